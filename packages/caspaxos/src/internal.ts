@@ -8,4 +8,4 @@ export {
   majorityOf,
   type ReplicaStanding,
 } from "./linearizable/rules.ts";
-export { STATE_FORM, summaryOf } from "./linearizable/state-summary.ts";
+export { jsonValuesOfState, STATE_FORM, summaryOf } from "./linearizable/state-summary.ts";

@@ -23,7 +23,15 @@ export {
 export { whyNotJson } from "./json-syntax.ts";
 export { isNodeName, NODE_NAME_FORM } from "./node-id.ts";
 export { groupByReason, nodesInWords } from "./nodes-in-words.ts";
-export { findRounded, keepsItsValue, roundedIn, whyRounded } from "./rounded-numbers.ts";
+export {
+  findRounded,
+  integerOf,
+  keepsItsValue,
+  roundedIn,
+  whyRounded,
+  withNumbersAsText,
+} from "./rounded-numbers.ts";
 export { shareInstances } from "./share-instances.ts";
+export { SORTABLE_DIGITS, SORTABLE_END, sortableNumber, sortableText } from "./sortable-parts.ts";
 export { systemWarning, warnOnce } from "./system-warning.ts";
 export { TransientMap } from "./transient-map.ts";

@@ -87,6 +87,28 @@ export function whyRounded(text: string): string | undefined {
   return `the number ${cut} would become ${Number(written)}: write it as text, in double quotes`;
 }
 
+/** Puts each number of a valid JSON text in quotes, so that `JSON.parse` keeps its digits. */
+export function withNumbersAsText(text: string): string {
+  let quoted = "";
+  let copied = 0;
+  forEachNumber(text, (start, end) => {
+    quoted += `${text.slice(copied, start)}"${text.slice(start, end)}"`;
+    copied = end;
+  });
+  return quoted + text.slice(copied);
+}
+
+/** A JSON number without its fraction. One with more than `digitsMax` digits gives ±10^`digitsMax`. */
+export function integerOf(written: string, digitsMax: number): bigint {
+  const { digits, exponent } = decimalOf(written);
+  const length = Math.max(0, digits.length + exponent);
+  const size =
+    length > digitsMax
+      ? 10n ** BigInt(digitsMax)
+      : BigInt(digits.slice(0, length).padEnd(length, "0"));
+  return written.startsWith("-") ? -size : size;
+}
+
 /** Visits the numbers of a valid JSON text. It jumps over strings, so long ones cost almost nothing. */
 function forEachNumber(
   text: string,

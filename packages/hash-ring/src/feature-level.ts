@@ -21,6 +21,9 @@ export const FEATURE_LEVEL = 6;
 /** The level from which owners may have cells. */
 export const CELLS_LEVEL = 6;
 
+/** The level from which buckets may have indexes. */
+export const INDEXES_LEVEL = 6;
+
 /** Whether a version may have a time beside its stamp (`Version.writtenAtMs`) under this ring record. */
 export function allowsWriteTimes({
   featureLevel = 1,

@@ -1,6 +1,7 @@
 // For the other packages of Coterie. These names may change in any release.
 
 export { summaryOf } from "@coterie/caspaxos/internal";
+export { INDEXES_LEVEL } from "@coterie/hash-ring/internal";
 export {
   contentFlags,
   FIRST_KEY,
@@ -14,11 +15,33 @@ export {
   rowInGroup,
   writeContent,
 } from "@coterie/versions/internal";
+export type {
+  IndexCommand,
+  IndexDefinition,
+  IndexScan,
+  IndexStats,
+  ScannedEntries,
+  WhyUnanswered,
+} from "./commands/index-commands.ts";
 export { type Feed, JOURNAL_TICK_MS } from "./commands/journal-commands.ts";
 export type { PageCommand } from "./commands/shard-commands.ts";
 export { NamedQuestions } from "./commands/shard-mailbox.ts";
 export type { AnswerTo, QuestionKind, QuestionOf } from "./commands/shard-questions.ts";
 export { WRITE_TRAITS } from "./commands/write-traits.ts";
+export { identityOf } from "./indexes/index-catalog.ts";
+export {
+  type FieldValue,
+  fieldValueOfJson,
+  LIST_ITEMS_MAX,
+  matchingTerms,
+  positionsOf,
+  rowOfPosition,
+  type TermBounds,
+  type TermRange,
+  termOfPosition,
+  termRangeOf,
+  whyTooManyItems,
+} from "./indexes/terms.ts";
 export { homeOfFeed, homeRingOf } from "./linearizable/home-of-row.ts";
 export { type AnyMailbox, refusedWrite, type Shard, shardOf } from "./local/shard.ts";
 export { type FoundDamage, findDamage, readNodeFacts } from "./offline-store.ts";
@@ -27,4 +50,4 @@ export { bucketIdOf, bucketIdsOf, contextOwnerOf, rowHashOf } from "./row-format
 export { LATE_MS } from "./rows/mint-stamp.ts";
 export { successor } from "./store/entries-of.ts";
 export { LostKeys } from "./store/lost-keys.ts";
-export type { AnySpace, Gap } from "./store/ordered-store.ts";
+export type { AnySpace, Gap, LinkedSpace } from "./store/ordered-store.ts";

@@ -13,6 +13,7 @@ import {
   DROPPED_KEYS,
   damagedMeta,
   getMeta,
+  INDEX,
   JOURNAL,
   LAYOUT,
   LEAVES,
@@ -263,8 +264,8 @@ export function findDamage(
   return found;
 }
 
-/** Sums of the rows, and what `markAllRecovering` replaces or deletes. */
-const NOT_COPIED = [LEAVES, LINEARIZABLE_KEYS, RECOVERING, ...PROMISES];
+/** Sums and indexes of the rows, and what `markAllRecovering` replaces or deletes. */
+const NOT_COPIED = [LEAVES, INDEX, LINEARIZABLE_KEYS, RECOVERING, ...PROMISES];
 
 /**
  * Copies the metadata from a store to one without rows, for which `markAllRecovering` is called next. Throws

@@ -32,6 +32,7 @@ import { DamageHandler } from "./damage/damage-handler.ts";
 import { OtherSpaces } from "./damage/other-spaces.ts";
 import { HintMinter } from "./hints/hint-minter.ts";
 import { HintStore } from "./hints/hint-store.ts";
+import { ShardIndexes } from "./indexes/shard-indexes.ts";
 import { ShardJournals } from "./journal/shard-journals.ts";
 import { DamagedRows } from "./leaves/damaged-rows.ts";
 import { MerkleLeaves } from "./leaves/merkle-leaves.ts";
@@ -97,6 +98,7 @@ export class ShardEngine {
   readonly #changer: RowChanger;
   readonly #counter: BucketCounter;
   readonly #journals: ShardJournals;
+  readonly #indexes: ShardIndexes;
   readonly #scrub: Scrub;
   readonly #damage: DamageHandler;
   readonly #clock: Pick<Clock, "nowMs">;
@@ -167,7 +169,17 @@ export class ShardEngine {
     this.#clock = options.clock;
     this.#counter = counter;
     this.#journals = journals;
-    const observers = [counter, this.#journals, ...(options.observers ?? [])];
+    const indexes = new ShardIndexes(transaction, {
+      store,
+      meta,
+      hasNoRows: (bucket) => damagedRows.count === 0 && counter.hasNoRows(bucket),
+      onDamagedRow: (writing, space, row) => {
+        if (space === "rows") this.#dropper.recoverDamaged(writing, row);
+        else this.#linearizable.dropIfDamaged(writing, row);
+      },
+    });
+    this.#indexes = indexes;
+    const observers = [counter, this.#journals, indexes, ...(options.observers ?? [])];
     const changer = new RowChanger(meta, leaves, this.#damagedRows, observers);
     this.#changer = changer;
     const eraGuard = new EraGuard(eraStore, meta, changer, hints);
@@ -181,7 +193,7 @@ export class ShardEngine {
     const shared = { meta, hints, eraStore, eraGuard, random, clock };
     this.#hintMinter = new HintMinter({ ...shared, hybridClock, limits });
     this.#linearizable = new LinearizableStore(meta, changer);
-    const stored = { leaves, damagedRows, journals, linearizable: this.#linearizable };
+    const stored = { leaves, damagedRows, journals, indexes, linearizable: this.#linearizable };
     this.#damage = new DamageHandler({
       ...shared,
       ...stored,
@@ -194,7 +206,7 @@ export class ShardEngine {
         return this.#commitOwn(stage);
       },
     });
-    const further = new OtherSpaces(meta, journals, this.#damage);
+    const further = new OtherSpaces(meta, journals, indexes, this.#damage);
     this.#scrub = new Scrub(transaction, { ...options, ...stored, further });
     this.#transaction = transaction;
     this.#writing = true;
@@ -236,7 +248,8 @@ export class ShardEngine {
     scanLinearizableKeys: (transaction, scan) => this.#linearizable.scan(transaction, scan),
     linearizableRange: (reading, asked) =>
       readLinearizableRange(reading, asked, this.#linearizable),
-    bucketCounts: (transaction) => this.#counter.answer(transaction),
+    index: (transaction, scan) => this.#indexes.scan(transaction, scan),
+    bucketCounts: (transaction) => this.#counter.answer(transaction, this.#indexes.bucketCounts),
     meta: (transaction, prefix) => ({
       type: "meta",
       entries: this.#meta.nodeEntries(transaction, prefix),
@@ -354,6 +367,10 @@ export class ShardEngine {
         return this.#dropper.dropDamaged(transaction, command);
       case "maintainJournals":
         return this.#journals.maintain(transaction, command);
+      case "setIndexes":
+      case "buildIndexes":
+      case "removeEntries":
+        return this.#indexes.stage(transaction, command);
       case "setRecovering":
         this.#journals.noteRecovery();
         return this.#meta.setRecovering(transaction, command) ?? { type: "accepted" };
@@ -447,6 +464,7 @@ export class ShardEngine {
       recoveryMark: recoveryMarks.lastMark,
       ...this.#hints.counts,
       ...this.#journals.stats,
+      ...this.#indexes.stats,
       eras: this.#eraStore.list,
       ...this.#sums,
       lastFault: this.#lastFault,
@@ -463,6 +481,7 @@ export class ShardEngine {
     this.#commitOwn((transaction) => {
       this.#leaves.flush(transaction, Infinity, Infinity);
       this.#counter.save(transaction);
+      this.#indexes.save();
       this.#scrub.save(transaction);
     });
     this.#store.close();
@@ -542,6 +561,7 @@ export class ShardEngine {
     try {
       this.#writer.stageActor(transaction);
       this.#journals.beforeCommit(transaction);
+      this.#indexes.beforeCommit(transaction);
       transaction.commit();
       return undefined;
     } catch (error) {

@@ -7,20 +7,21 @@ import {
   type Space,
   type StoreStats,
 } from "@coterie/shard-engine";
+import { INDEXES_LEVEL } from "@coterie/shard-engine/internal";
 import type Database from "better-sqlite3";
 import { BackgroundSync } from "./background-sync.ts";
 import { DiskReserve } from "./disk-reserve.ts";
 import { FileShrinker } from "./file-shrinker.ts";
 import { hasLogAside, keepLogAside } from "./files/damaged-log.ts";
 import type { Durability } from "./files/durability.ts";
-import { FORMAT_WITH_LINKS, FORMAT_WITH_LOG } from "./files/file-origin.ts";
+import { FORMAT_WITH_ENTRIES, FORMAT_WITH_LINKS, FORMAT_WITH_LOG } from "./files/file-origin.ts";
 import { createTable, hasTable, markUnwitnessed, OpenFile, PAGE_BYTES } from "./files/open-file.ts";
 import { createPrivateFile } from "./files/private-files.ts";
 import { logOf, sideFiles } from "./files/shard-files.ts";
 import { COMMIT_LOG_SCHEMA } from "./layout/commit-log.ts";
 import { DirectLayout, JOURNAL_TABLE } from "./layout/direct-layout.ts";
 import { LARGE_VALUES_SCHEMA } from "./layout/large-values.ts";
-import { addLinks, UNLINKED_TABLE } from "./layout/linked-tree.ts";
+import { addIndexEntries, addLinks, UNLINKED_TABLE } from "./layout/linked-tree.ts";
 import { LoggedLayout } from "./layout/logged-layout.ts";
 import { REST_PAUSE_MS } from "./layout/mover.ts";
 import { SPACES, Tree } from "./layout/tree.ts";
@@ -70,7 +71,7 @@ const LINKS_LEVEL = 5;
  * connections reset.)
  *
  * A new file has the `DirectLayout`, which every release reads. `upgradeLayout` gives it the `LoggedLayout`, and
- * later links its keys (`LinkedTree`).
+ * later links its keys (`LinkedTree`) and adds a table for the entries of indexes.
  */
 export class SqliteStore implements OrderedStore {
   readonly file: string;
@@ -171,6 +172,8 @@ export class SqliteStore implements OrderedStore {
     this.#hasCommitLog = format >= FORMAT_WITH_LOG || hasTable(database, "commit_log");
     if (this.#hasCommitLog) this.#direct.journal = new Tree(database, JOURNAL_TABLE);
     if (format >= FORMAT_WITH_LINKS || hasTable(database, UNLINKED_TABLE)) this.#direct.useLinks();
+    if (format >= FORMAT_WITH_ENTRIES || hasTable(database, SPACES.indexEntries.table))
+      this.#direct.useIndexEntries();
     this.#wasLinking = this.#direct.isLinked && Object.keys(this.#readUnlinked()).length > 0;
     this.#tune();
   }
@@ -256,14 +259,16 @@ export class SqliteStore implements OrderedStore {
   /** Changes the tables in one small transaction for each format. `maintain` then converts the rows. */
   upgradeLayout(featureLevel = 0): void {
     const needsLinks = featureLevel >= LINKS_LEVEL && !this.#direct.isLinked;
-    if (this.#hasCommitLog && !needsLinks) return;
+    const needsEntries = featureLevel >= INDEXES_LEVEL && !this.hasIndexEntries;
+    if (this.#hasCommitLog && !needsLinks && !needsEntries) return;
     this.#assertFree();
     try {
       const rows = this.#direct.trees[SPACES.rows.id]!;
       const isNew = !this.#hasCommitLog && rows.lengths(new Uint8Array(0), 1).length === 0;
       if (!this.#hasCommitLog) this.#addCommitLog();
       if (needsLinks) this.#addLinks();
-      this.#wasLinking = needsLinks && !isNew;
+      if (needsLinks) this.#wasLinking = !isNew;
+      if (needsEntries) this.#addIndexEntries();
     } catch (error) {
       throw storageErrorOf(error, this.file);
     }
@@ -289,6 +294,19 @@ export class SqliteStore implements OrderedStore {
     });
     this.#direct.useLinks();
     this.#logged?.mover.convertAgain();
+  }
+
+  #addIndexEntries(): void {
+    this.#open.inTransaction(() => {
+      addIndexEntries(this.#database);
+      this.#database.pragma(`user_version = ${FORMAT_WITH_ENTRIES}`);
+    });
+    this.#direct.useIndexEntries();
+    this.#prefetcher?.findRoots();
+  }
+
+  get hasIndexEntries(): boolean {
+    return this.#direct.trees[SPACES.indexEntries.id] !== undefined;
   }
 
   get hasJournal(): boolean {

@@ -124,11 +124,11 @@ describe("a damaged or wrong file is refused with advice", () => {
   test("when a newer version wrote it", async () => {
     const { directory, files } = await filled();
     const database = new Database(files[0]!);
-    database.pragma("user_version = 4");
+    database.pragma("user_version = 5");
     database.close();
-    writeFileSync(`${files[0]}-witness`, encodeStamp({ number: 1, detail: 4 }));
+    writeFileSync(`${files[0]}-witness`, encodeStamp({ number: 1, detail: 5 }));
     expect(await refusal(directory)).toContain(
-      "has format 4 and this version reads up to 3: it was written by a newer version",
+      "has format 5 and this version reads up to 4: it was written by a newer version",
     );
     await expect(quarantine(directory)).rejects.toMatchObject({ kind: "foreign" });
   });

@@ -1,6 +1,7 @@
 import { ByteReader } from "@coterie/core";
 
-// Coordinators encode the state of a linearizable key. A shard reads only its beginning, to count deleted keys.
+// Coordinators encode the state of a linearizable key. A shard reads its beginning to count deleted keys, and its
+// values to index them.
 //
 // The stored form: format u8 | knownAbove | fence | number of changes u8 | their ids (16 bytes), each with the distance
 // of its version to the one before | distance to the version of the key | flags u8 | [written at | expires at | value].
@@ -17,7 +18,11 @@ export const STATE_FORM = {
   EXPIRES: 4,
   ID_BYTES: 16,
 } as const;
-const { FORMAT, WITH_MARKS, DELETED, EXPIRES, ID_BYTES } = STATE_FORM;
+const { FORMAT, WITH_MARKS, INTENT, COMMITS, DELETED, EXPIRES, ID_BYTES } = STATE_FORM;
+/** The encoding in the flags of a JSON value. */
+const JSON_VALUE = 2;
+/** What an intent does to its key, if it does more than to write it. */
+const [CHECKS, FENCED] = [0, 2];
 
 /** What is told of a state without its value. */
 export interface LinearizableSummary {
@@ -44,13 +49,7 @@ export function summaryOf(head: Uint8Array): LinearizableSummary | undefined {
 }
 
 function readSummary(reader: ByteReader): LinearizableSummary {
-  let version = reader.varint();
-  const fence = reader.varint();
-  for (let left = reader.uint8(); left > 0; left--) {
-    reader.skip(ID_BYTES);
-    version += reader.varint();
-  }
-  version += reader.varint();
+  const { version, fence } = readVersion(reader);
   const flags = reader.uint8();
   const isDeleted = flags === DELETED;
   if (isDeleted || (flags & EXPIRES) === 0) {
@@ -58,4 +57,61 @@ function readSummary(reader: ByteReader): LinearizableSummary {
   }
   reader.varint(); // written at
   return { version, fence, isDeleted, expiresAtMs: reader.varint() };
+}
+
+/**
+ * The JSON values that a key has, or gets if its intent commits. They are views of the state, and may have expired.
+ * Throws `CodecError` if the bytes are no state.
+ */
+export function jsonValuesOfState(state: Uint8Array): Uint8Array[] {
+  const reader = new ByteReader(state);
+  const hasMarks = reader.uint8() === WITH_MARKS;
+  const marks = hasMarks ? reader.uint8() : 0;
+  const isClosed = hasMarks && reader.varint() > 0;
+  readVersion(reader);
+  const flags = readContentFlags(reader);
+  if (isClosed) reader.varint();
+  const values = marks & INTENT ? readJsonOfIntent(reader) : [];
+  if (marks & COMMITS) skipCommits(reader);
+  if ((flags & ~EXPIRES) === JSON_VALUE) values.push(reader.raw(reader.remaining));
+  return values;
+}
+
+function readVersion(reader: ByteReader): { version: number; fence: number } {
+  let version = reader.varint();
+  const fence = reader.varint();
+  for (let left = reader.uint8(); left > 0; left--) {
+    reader.skip(ID_BYTES);
+    version += reader.varint();
+  }
+  return { version: version + reader.varint(), fence };
+}
+
+/** Goes past the times that follow the flags. */
+function readContentFlags(reader: ByteReader): number {
+  const flags = reader.uint8();
+  if (flags !== DELETED) reader.varint();
+  if (flags & EXPIRES) reader.varint();
+  return flags;
+}
+
+function readJsonOfIntent(reader: ByteReader): Uint8Array[] {
+  reader.skip(ID_BYTES);
+  reader.block(); // the first key
+  for (let i = 0; i < 3; i++) reader.varint(); // the ticket, and when the transaction began
+  const kind = reader.uint8();
+  if (kind === CHECKS) return [];
+  if (kind === FENCED) reader.varint();
+  const flags = readContentFlags(reader);
+  if (flags === DELETED) return [];
+  const value = reader.block();
+  return (flags & ~EXPIRES) === JSON_VALUE ? [value] : [];
+}
+
+function skipCommits(reader: ByteReader): void {
+  for (let commits = reader.varint(); commits > 0; commits--) {
+    reader.skip(2 * ID_BYTES);
+    for (let i = 0; i < 2; i++) reader.varint(); // the version and the ticket
+    for (let rows = reader.varint(); rows > 0; rows--) reader.block();
+  }
 }

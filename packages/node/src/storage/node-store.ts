@@ -31,6 +31,8 @@ import {
 import {
   type AnswerTo,
   type AnyMailbox,
+  type IndexCommand,
+  type IndexScan,
   type QuestionKind,
   type QuestionOf,
   type RangeQuestion,
@@ -375,6 +377,23 @@ export class NodeStore {
   /** See `MaintainJournalsCommand`. Throws `StoreFailure`. */
   async maintainJournals(tick: boolean): Promise<void> {
     await this.#onEveryShard({ type: "maintainJournals", tick });
+  }
+
+  // Indexes.
+
+  /** An answer from each shard that has some of the partitions. Each has up to `limit` entries. */
+  scanIndex(scan: IndexScan): Promise<AnswerTo<"index">[]> {
+    // Copies, as in `readRange`.
+    const asked = { ...scan, from: new Uint8Array(scan.from), to: new Uint8Array(scan.to) };
+    const shards = this.#shards.filter((_, shard) =>
+      scan.partitions.some((partition) => partition % this.#shards.length === shard),
+    );
+    return Promise.all(shards.map((shard) => shard.ask("index", asked)));
+  }
+
+  /** Gives the command to every shard. Throws `StoreFailure`. */
+  async changeIndexes(command: IndexCommand): Promise<void> {
+    await this.#onEveryShard(command);
   }
 
   // The node's own facts, and the condition of its shards.

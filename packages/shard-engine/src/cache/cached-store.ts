@@ -71,6 +71,10 @@ export class CachedStore implements Required<OrderedStore> {
     return this.#store.hasJournal === true;
   }
 
+  get hasIndexEntries(): boolean {
+    return this.#store.hasIndexEntries === true;
+  }
+
   has(row: RowKey): boolean {
     return this.#rows.find(row) !== undefined;
   }

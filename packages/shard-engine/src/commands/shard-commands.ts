@@ -7,6 +7,7 @@ import type {
   Collected,
   RemoveExpiredValuesCommand,
 } from "./collection-commands.ts";
+import type { IndexCommand } from "./index-commands.ts";
 import type { MaintainJournalsCommand } from "./journal-commands.ts";
 import type {
   ClearLinearizableCommand,
@@ -128,6 +129,7 @@ export type WriteCommand =
   | AdoptEraCommand
   | MaintainJournalsCommand
   | WriteLinearizableCommand
+  | IndexCommand
   | ClearLinearizableCommand
   | NoteDroppedKeysCommand;
 

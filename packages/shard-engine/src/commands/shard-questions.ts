@@ -1,5 +1,6 @@
 import type { RangeQuestion, RangeRows } from "@coterie/versions/internal";
 import type { CollectionAnswer, CollectionQuestion } from "./collection-commands.ts";
+import type { IndexScan, ScannedEntries } from "./index-commands.ts";
 import type { JournalPage, JournalQuestion } from "./journal-commands.ts";
 import type { Lasting } from "./lasting.ts";
 import type {
@@ -24,6 +25,7 @@ interface ShardQuestions {
   collection: [CollectionQuestion, CollectionAnswer];
   scanLinearizableKeys: [LinearizableScan, LinearizableScanResult];
   linearizableRange: [LinearizableRange, ListedKeys];
+  index: [IndexScan, ScannedEntries];
   bucketCounts: [undefined, BucketCounts];
   meta: [prefix: string, MetaResult];
   /** Takes one step of a pass of the scrub, which reads all data. The first question begins the pass. */
@@ -52,7 +54,7 @@ export interface BucketCount {
   readonly linearizable: boolean;
   keys: number;
   tombstones: number;
-  /** Of the row keys and the encoded versions, also those of tombstones. */
+  /** Of the row keys and the encoded versions, also those of tombstones, or of the entries of an index. */
   bytes: number;
 }
 

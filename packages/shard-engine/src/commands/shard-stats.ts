@@ -1,5 +1,6 @@
 import type { ActorId } from "@coterie/vector-clock";
 import type { StoreStats } from "../store/ordered-store.ts";
+import type { IndexStats } from "./index-commands.ts";
 import type { JournalStats } from "./journal-commands.ts";
 
 /** What a shard reports about itself. Counters begin when it is opened. */
@@ -46,6 +47,9 @@ export interface ShardStats {
   readonly eras: readonly (readonly [number, number, number])[];
   /** Absent if the shard stores nothing for feeds. */
   readonly journals?: JournalStats;
+  /** Both are absent if the shard stores nothing for indexes. The entries of dropped ones wait to be deleted. */
+  readonly indexes?: readonly IndexStats[];
+  readonly droppedIndexes?: number;
   readonly minted: number;
   readonly merged: number;
   readonly read: number;

@@ -1,5 +1,6 @@
 import type { Clock, RowKey } from "@coterie/core";
 import type { HintStore } from "../hints/hint-store.ts";
+import type { ShardIndexes } from "../indexes/shard-indexes.ts";
 import type { ShardJournals } from "../journal/shard-journals.ts";
 import type { DamagedRows } from "../leaves/damaged-rows.ts";
 import type { MerkleLeaves } from "../leaves/merkle-leaves.ts";
@@ -34,6 +35,7 @@ interface Parts {
   readonly linearizable: LinearizableStore;
   readonly hints: HintStore;
   readonly journals: ShardJournals;
+  readonly indexes: ShardIndexes;
   readonly clock: Pick<Clock, "nowMs">;
   /** Makes the shard forget what it has cached or counted of its rows. */
   readonly forget: () => void;
@@ -49,6 +51,7 @@ interface Parts {
  * | rows, linearizable keys | their partitions recover from other replicas |
  * | hints | they are dropped. The comparison of replicas brings their writes |
  * | a part of a journal | the journal begins anew, as after a lost disk |
+ * | entries of an index | the index is built again from the rows |
  * | metadata, or a page that cannot be read | the file is reported, and an operator puts it aside |
  *
  * Invariant: a gap is mended only in a transaction that marks all partitions which it touches. Until then, the store
@@ -68,8 +71,8 @@ export class DamageHandler {
 
   /** In how many places the shard has found lost or damaged data since its start. */
   get found(): number {
-    const { damagedRows, leaves, journals } = this.#parts;
-    return this.#found + damagedRows.found + leaves.losses + journals.damaged;
+    const { damagedRows, leaves, journals, indexes } = this.#parts;
+    return this.#found + damagedRows.found + leaves.losses + journals.damaged + indexes.mismatches;
   }
 
   /** Why the disk could not return something lately. */
@@ -80,9 +83,10 @@ export class DamageHandler {
     return isRecent ? fault.detail : undefined;
   }
 
-  /** Whether reads or feeds fail until `remove` has run. */
+  /** Whether reads, feeds or queries fail until `remove` has run. */
   get isUrgent(): boolean {
-    return this.#gaps.length > 0 || this.#parts.journals.mustRenew;
+    const { journals, indexes } = this.#parts;
+    return this.#gaps.length > 0 || journals.mustRenew || indexes.mustRenew;
   }
 
   /** To be called for each error with which the store ends a read. */
@@ -155,8 +159,12 @@ export class DamageHandler {
   }
 
   #mend(transaction: OrderedTransaction, gap: Gap): void {
-    const { meta, dropper, hints } = this.#parts;
+    const { meta, dropper, hints, indexes } = this.#parts;
     transaction.mend?.(gap);
+    if (gap.space === "indexEntries") {
+      indexes.noteLoss(gap);
+      return;
+    }
     if (gap.space === "hints") {
       hints.doubtCounts();
       return;

@@ -1,3 +1,4 @@
+import type { ShardIndexes } from "../indexes/shard-indexes.ts";
 import type { ShardJournals } from "../journal/shard-journals.ts";
 import type { FurtherChecks } from "../leaves/scrub.ts";
 import { checkMetaEntry } from "../meta/meta-space.ts";
@@ -8,7 +9,7 @@ import { entriesOf, successor } from "../store/entries-of.ts";
 import type { OrderedTransaction } from "../store/ordered-store.ts";
 import type { DamageHandler } from "./damage-handler.ts";
 
-const SPACES = ["linearizableKeys", "hints", "meta", "journal"] as const;
+const SPACES = ["linearizableKeys", "hints", "meta", "journal", "indexEntries"] as const;
 const FIRST_KEY = new Uint8Array(0);
 /** A step over large values ends early. All writes of the shard wait while it runs. */
 const STEP_BYTES = 1 << 20;
@@ -17,14 +18,21 @@ const STEP_BYTES = 1 << 20;
 export class OtherSpaces implements FurtherChecks {
   readonly #meta: ShardMeta;
   readonly #journals: ShardJournals;
+  readonly #indexes: ShardIndexes;
   readonly #damage: DamageHandler;
   /** The index of the space that is being read, and the next key in it. */
   #space = 0;
   #from: Uint8Array = FIRST_KEY;
 
-  constructor(meta: ShardMeta, journals: ShardJournals, damage: DamageHandler) {
+  constructor(
+    meta: ShardMeta,
+    journals: ShardJournals,
+    indexes: ShardIndexes,
+    damage: DamageHandler,
+  ) {
     this.#meta = meta;
     this.#journals = journals;
+    this.#indexes = indexes;
     this.#damage = damage;
   }
 
@@ -33,12 +41,15 @@ export class OtherSpaces implements FurtherChecks {
   }
 
   get entries(): number {
-    return this.#meta.linearizableKeys;
+    // An audit reads each entry and its row.
+    const { indexes = [] } = this.#indexes.stats;
+    return indexes.reduce((sum, { entries }) => sum + 2 * entries, this.#meta.linearizableKeys);
   }
 
   rewind(): void {
     this.#begin(0);
     this.#journals.rewindCheck();
+    this.#indexes.audit.rewind();
   }
 
   step(transaction: OrderedTransaction, entriesMax: number): void {
@@ -46,6 +57,8 @@ export class OtherSpaces implements FurtherChecks {
     for (let space = SPACES[this.#space]; space !== undefined; space = SPACES[this.#space]) {
       if (space === "journal") {
         if (this.#journals.checkSome(transaction, entriesMax)) return;
+      } else if (space === "indexEntries") {
+        if (this.#indexes.audit.step(transaction, entriesMax)) return;
       } else {
         for (const { key, value } of entriesOf(transaction, space, this.#from, undefined)) {
           if (space === "meta") checkMetaEntry(transaction, { key, value });

@@ -31,6 +31,8 @@ export const DROPPED_KEYS = "dropped/";
 export const JOURNAL = "journal/";
 /** Present while the space `journal` may have entries. */
 export const HAS_JOURNALS = "has-journals";
+/** The definition of an index, and how far it is built: `index/<id>`. See `IndexCatalog`. */
+export const INDEX = "index/";
 
 /** Entries that are read at a time. */
 const PAGE_ENTRIES = 10_000;

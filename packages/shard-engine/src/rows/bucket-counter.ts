@@ -1,12 +1,13 @@
 import { compareBytes, decodeUtf8, encodeUtf8, type RowKey } from "@coterie/core";
 import { hasValue } from "@coterie/versions/internal";
 import type { RowChange, RowObserver } from "../changes/row-changer.ts";
+import type { IndexDefinition } from "../commands/index-commands.ts";
 import type { BucketCount, BucketCounts } from "../commands/shard-questions.ts";
 import { hasLinearizableValue } from "../linearizable/linearizable-row-codec.ts";
 import { BUCKET_COUNTS, decodeMeta, putMeta } from "../meta/meta-space.ts";
 import type { ShardMeta } from "../meta/shard-meta.ts";
 import { decodeFoundRow, type StoredRow } from "../row-format/row-codec.ts";
-import { bucketIdOf, parseRowKey, tokenOf } from "../row-format/row-key.ts";
+import { bucketIdOf, bucketIdsOf, parseRowKey, tokenOf } from "../row-format/row-key.ts";
 import { entriesOf, successor } from "../store/entries-of.ts";
 import type { OrderedTransaction } from "../store/ordered-store.ts";
 
@@ -113,7 +114,8 @@ export class BucketCounter implements RowObserver {
     return STEP_PAUSE_MS;
   }
 
-  answer(transaction: OrderedTransaction): BucketCounts {
+  /** `further`: what the buckets take beside their rows. */
+  answer(transaction: OrderedTransaction, further: readonly BucketCount[]): BucketCounts {
     this.step(transaction, SAMPLE_ROWS);
     const counts = this.#spaces.flatMap((space) =>
       entriesWithRows(space).map(([, { n, isGrouped, ...count }]) => ({
@@ -121,7 +123,13 @@ export class BucketCounter implements RowObserver {
         ...scaled(count, isGrouped ? 1 : 1 / this.#shareBefore(space.cursor, n)),
       })),
     );
-    return { type: "bucketCounts", counts, estimated: !this.#isComplete };
+    return { type: "bucketCounts", counts: [...counts, ...further], estimated: !this.#isComplete };
+  }
+
+  /** False also if not all rows are counted. */
+  hasNoRows({ bucket, generation, linearizable }: Omit<IndexDefinition, "fields">): boolean {
+    const { cursor, counts } = this.#spaces[linearizable ? 1 : 0];
+    return cursor === undefined && bucketIdsOf(bucket, generation).every((id) => !counts.has(id));
   }
 
   /** Stores the counts for the next start. No row may change afterwards. */

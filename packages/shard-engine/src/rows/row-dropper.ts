@@ -1,3 +1,4 @@
+import type { RowKey } from "@coterie/core";
 import type { RowChanger } from "../changes/row-changer.ts";
 import { isRefused, refused } from "../commands/refusal.ts";
 import type { DropDamagedCommand, DropRowCommand, Staged } from "../commands/shard-commands.ts";
@@ -88,6 +89,14 @@ export class RowDropper {
         else this.#meta.stageRecovering(transaction, partition, true);
       }
     }
+  }
+
+  /** Lets the partition of a damaged row recover at once, because something else now lacks what the row holds. */
+  recoverDamaged(transaction: OrderedTransaction, row: RowKey): void {
+    const { shard, shards, partitions } = this.#meta;
+    this.#damagedRows.add(row);
+    for (const partition of partitionsOfDamagedKey(row, partitions))
+      if (partition % shards === shard) this.recoverLost(transaction, partition);
   }
 
   /**

@@ -4,6 +4,7 @@ import {
   type AnySpace,
   type Entry,
   type Gap,
+  type LinkedSpace,
   type OrderedStore,
   type OrderedTransaction,
   type Space,
@@ -130,6 +131,10 @@ export class MemoryStore implements OrderedStore {
     return this.#isLayoutUpgraded;
   }
 
+  get hasIndexEntries(): boolean {
+    return this.#isLayoutUpgraded;
+  }
+
   upgradeLayout(): void {
     assert(this.#open === undefined, "the layout changes between transactions");
     this.#isLayoutUpgraded = true;
@@ -220,7 +225,7 @@ export class MemoryStore implements OrderedStore {
    * Simulates damage that hides a key from a store which notices that: reads throw `LostKeys` until the gap is mended.
    * It does nothing if the open transaction has written the key.
    */
-  loseKey(space: Space, key: Uint8Array): void {
+  loseKey(space: LinkedSpace, key: Uint8Array): void {
     if (this.#open?.writes.some((write) => bytesEqual(write.key, key))) return;
     this.#revision++;
     this.#spaces[space].set(key, LOST);
@@ -395,6 +400,7 @@ function emptySpaces(): Spaces {
     hints: new SortedMap(),
     meta: new SortedMap(),
     journal: new SortedMap(),
+    indexEntries: new SortedMap(),
   };
 }
 
@@ -405,5 +411,6 @@ function copySpaces(spaces: MemorySnapshot["spaces"]): Spaces {
     hints: spaces.hints.copy(),
     meta: spaces.meta.copy(),
     journal: spaces.journal?.copy() ?? new SortedMap(),
+    indexEntries: spaces.indexEntries?.copy() ?? new SortedMap(),
   };
 }

@@ -4,8 +4,11 @@
  */
 export type Space = "rows" | "linearizableKeys" | "hints" | "meta";
 
+/** The spaces in which a store may notice lost keys. Only some stores have entries: see `hasIndexEntries`. */
+export type LinkedSpace = Space | "indexEntries";
+
 /** Includes the journal of the feeds, which only some stores have: see `OrderedStore.hasJournal`. */
-export type AnySpace = Space | "journal";
+export type AnySpace = LinkedSpace | "journal";
 
 /** One key and its value. Both belong to the store: read them, do not change them. */
 export interface Entry {
@@ -15,7 +18,7 @@ export interface Entry {
 
 /** Two neighbouring keys between which a store may have lost others. Undefined stands for an end of the space. */
 export interface Gap {
-  readonly space: Space;
+  readonly space: LinkedSpace;
   readonly before: Uint8Array | undefined;
   readonly next: Uint8Array | undefined;
 }
@@ -106,6 +109,8 @@ export interface OrderedStore {
   upgradeLayout?(featureLevel?: number): void;
   /** Whether transactions take the space "journal", which feeds need. It may become true with `upgradeLayout`. */
   readonly hasJournal?: boolean;
+  /** The same for the space "indexEntries". Such a store must have `rangeDescending`, and should notice lost keys. */
+  readonly hasIndexEntries?: boolean;
   /**
    * Checks a little of what only a start would read. `isThorough`: all of it, and later reads go to the disk again.
    * Called between transactions. Throws `StorageError` for damage that the store cannot repair.

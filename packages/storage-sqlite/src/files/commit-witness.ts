@@ -16,7 +16,7 @@ import {
   type Stamp,
 } from "./commit-counter.ts";
 import { syncDirectoryNow } from "./durable-directory.ts";
-import { FORMAT_WITH_LINKS } from "./file-origin.ts";
+import { FORMAT_WITH_ENTRIES } from "./file-origin.ts";
 import { createPrivateFile } from "./private-files.ts";
 import { witnessOf } from "./shard-files.ts";
 
@@ -50,7 +50,7 @@ export class CommitWitness {
 
   /** Whether the store's last writer knew no format that this version lacks. Then a strange header is damage. */
   get isOfKnownFormat(): boolean {
-    return this.#found !== undefined && this.#found.detail <= FORMAT_WITH_LINKS;
+    return this.#found !== undefined && this.#found.detail <= FORMAT_WITH_ENTRIES;
   }
 
   get saysMixed(): boolean {
@@ -117,5 +117,5 @@ export class CommitWitness {
 
 /** Beside the number stands the newest format that this version knows. */
 function write(descriptor: number, number: number): void {
-  writeSync(descriptor, encodeStamp({ number, detail: FORMAT_WITH_LINKS }), 0, STAMP_BYTES, 0);
+  writeSync(descriptor, encodeStamp({ number, detail: FORMAT_WITH_ENTRIES }), 0, STAMP_BYTES, 0);
 }

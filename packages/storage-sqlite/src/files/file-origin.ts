@@ -8,6 +8,8 @@ export const FORMAT = 1;
 export const FORMAT_WITH_LOG = 2;
 /** The format from feature level 5 on, in which each key is linked to the next one (`LinkedTree`). */
 export const FORMAT_WITH_LINKS = 3;
+/** The format from feature level 6 on, with a table for the entries of indexes. */
+export const FORMAT_WITH_ENTRIES = 4;
 
 /** What a file says about itself. */
 export interface FileOrigin {
@@ -29,10 +31,10 @@ export function checkOrigin(file: string, { applicationId, format, tables }: Fil
       `${file} is a database of another program (application id ${applicationId}): move it away, or choose another directory`,
     );
   }
-  if (format > FORMAT_WITH_LINKS) {
+  if (format > FORMAT_WITH_ENTRIES) {
     throw new StorageError(
       "foreign",
-      `${file} has format ${format} and this version reads up to ${FORMAT_WITH_LINKS}: it was written by a newer version, start that one`,
+      `${file} has format ${format} and this version reads up to ${FORMAT_WITH_ENTRIES}: it was written by a newer version, start that one`,
     );
   }
 }

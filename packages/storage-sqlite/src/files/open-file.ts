@@ -2,7 +2,7 @@ import { accessSync, closeSync, fsyncSync, openSync, readSync, rmSync } from "no
 import { dirname } from "node:path";
 import { StorageError } from "@coterie/shard-engine";
 import type Database from "better-sqlite3";
-import { SPACES } from "../layout/tree.ts";
+import { FIRST_SPACES, SPACES } from "../layout/tree.ts";
 import { openDatabase } from "../open-database.ts";
 import { commitErrorOf, damageOf, needsWriter, storageErrorOf } from "../sqlite-error.ts";
 import { CommitCounter, FRAME_HEADER_BYTES, LOG_HEADER_BYTES } from "./commit-counter.ts";
@@ -351,7 +351,7 @@ export function createTable(database: Database.Database, table: string): void {
 
 function createTables(database: Database.Database): void {
   database.transaction(() => {
-    for (const { table } of Object.values(SPACES)) createTable(database, table);
+    for (const space of FIRST_SPACES) createTable(database, SPACES[space].table);
     if (database.readonly) return;
     database.pragma(`application_id = ${APPLICATION_ID}`);
     database.pragma(`user_version = ${FORMAT}`);

@@ -3,7 +3,7 @@ import type { Entry, OrderedTransaction, Space } from "@coterie/shard-engine";
 import type { AnySpace, Gap } from "@coterie/shard-engine/internal";
 import type Database from "better-sqlite3";
 import { LinkedTree } from "./linked-tree.ts";
-import { DAMAGED, SPACES, type Stored, Tree } from "./tree.ts";
+import { DAMAGED, FIRST_SPACES, SPACES, type Stored, Tree } from "./tree.ts";
 
 /** How keys and values lie in the tables of a file. Its methods run in the open transaction of SQLite. */
 export type Layout = Omit<Required<OrderedTransaction<AnySpace>>, "commit" | "rollback" | "mend">;
@@ -23,18 +23,18 @@ export class DirectLayout implements Layout {
 
   constructor(database: Database.Database) {
     this.#database = database;
-    for (const { id, table } of Object.values(SPACES)) this.trees[id] = new Tree(database, table);
+    for (const { id, table } of FIRST_SPACES.map((space) => SPACES[space]))
+      this.trees[id] = new Tree(database, table);
   }
 
   get isLinked(): boolean {
     return this.trees[0] instanceof LinkedTree;
   }
 
-  /** To be called for a file of format 3. */
   /** For each space that has keys without links, about which share of its keys these are. */
   get unlinked(): Partial<Record<Space, number>> {
     const unlinked: Partial<Record<Space, number>> = {};
-    for (const space of Object.keys(SPACES) as Space[]) {
+    for (const space of FIRST_SPACES) {
       const tree = this.trees[SPACES[space].id];
       const share = tree instanceof LinkedTree ? tree.unlinkedShare : 1;
       if (share !== undefined) unlinked[space] = share;
@@ -42,10 +42,16 @@ export class DirectLayout implements Layout {
     return unlinked;
   }
 
+  /** To be called for a file of format 3. */
   useLinks(): void {
-    for (const space of Object.keys(SPACES) as Space[]) {
+    for (const space of FIRST_SPACES) {
       this.trees[SPACES[space].id] = new LinkedTree(this.#database, space);
     }
+  }
+
+  /** To be called for a file of format 4. */
+  useIndexEntries(): void {
+    this.trees[SPACES.indexEntries.id] = new LinkedTree(this.#database, "indexEntries");
   }
 
   mend(gap: Gap): void {
@@ -87,7 +93,7 @@ export class DirectLayout implements Layout {
 
   #treeOf(space: AnySpace): Tree {
     const tree = space === "journal" ? this.journal : this.trees[SPACES[space].id];
-    assert(tree !== undefined, "the journal was used before the layout was upgraded");
+    assert(tree !== undefined, "a space was used before the layout was upgraded");
     return tree;
   }
 }

@@ -1,11 +1,11 @@
 import { compareBytes } from "@coterie/core";
-import type { Space } from "@coterie/shard-engine";
-import { type Gap, LostKeys, successor } from "@coterie/shard-engine/internal";
+import { type Gap, type LinkedSpace, LostKeys, successor } from "@coterie/shard-engine/internal";
 import type Database from "better-sqlite3";
 import { damageOf, pathOf } from "../sqlite-error.ts";
 import type { Column } from "./range-query.ts";
 import {
   DAMAGED,
+  FIRST_SPACES,
   OUT_OF_ORDER,
   SPACES,
   type Stored,
@@ -43,7 +43,7 @@ interface Neighbours {
  */
 export class LinkedTree extends Tree {
   readonly #file: string;
-  readonly #space: Space;
+  readonly #space: LinkedSpace;
   readonly #around: Database.Statement<[Uint8Array, Uint8Array], [Column, Column, Column]>;
   readonly #insert: Database.Statement<[Uint8Array, Stored, number | null]>;
   readonly #overwriteBytes: Database.Statement<[Stored, Uint8Array]>;
@@ -57,7 +57,7 @@ export class LinkedTree extends Tree {
   /** Whether the last key was absent. The next one probably is, too, so a search for its row would be in vain. */
   #wasAbsent = false;
 
-  constructor(database: Database.Database, space: Space) {
+  constructor(database: Database.Database, space: LinkedSpace) {
     const { table, id } = SPACES[space];
     super(database, table, true);
     this.#file = pathOf(database);
@@ -247,7 +247,8 @@ export class LinkedTree extends Tree {
       if (!isFound) throw damageOf(this.#file, OUT_OF_ORDER);
     }
     const gap = { space: this.#space, before: before === START ? undefined : before, next };
-    throw new LostKeys(`${this.#file} has lost keys, which other replicas will bring back`, gap);
+    const source = this.#space === "indexEntries" ? "its rows" : "other replicas";
+    throw new LostKeys(`${this.#file} has lost keys, which ${source} will bring back`, gap);
   }
 
   #faultOf(before: Key, link: Column, next: Uint8Array | undefined): number | undefined {
@@ -274,7 +275,7 @@ export class LinkedTree extends Tree {
  */
 export function addLinks(database: Database.Database): void {
   database.exec(`CREATE TABLE ${UNLINKED_TABLE} (space INTEGER PRIMARY KEY, key BLOB)`);
-  for (const space of Object.keys(SPACES) as Space[]) {
+  for (const space of FIRST_SPACES) {
     const { table, id } = SPACES[space];
     database.exec(
       `ALTER TABLE ${table} ADD COLUMN link INTEGER; INSERT INTO ${UNLINKED_TABLE} VALUES (${id}, x'')`,
@@ -283,6 +284,13 @@ export function addLinks(database: Database.Database): void {
     tree.addStart(database);
     tree.linkSome();
   }
+}
+
+/** Creates the table for the entries of indexes, in the open transaction. It has links from its beginning. */
+export function addIndexEntries(database: Database.Database): void {
+  const columns = "key BLOB PRIMARY KEY, value BLOB NOT NULL, link INTEGER";
+  database.exec(`CREATE TABLE ${SPACES.indexEntries.table} (${columns}) WITHOUT ROWID`);
+  new LinkedTree(database, "indexEntries").addStart(database);
 }
 
 function hashOn(hash: number, key: Uint8Array | undefined): number {

@@ -1,5 +1,6 @@
 import { compareBytes } from "@coterie/core";
-import type { Entry, Space } from "@coterie/shard-engine";
+import type { Entry } from "@coterie/shard-engine";
+import type { LinkedSpace } from "@coterie/shard-engine/internal";
 import type { OpenFile } from "../files/open-file.ts";
 import type { Prefetcher } from "../prefetch/prefetcher.ts";
 import { CommitLog } from "./commit-log.ts";
@@ -41,14 +42,14 @@ export class LoggedLayout implements Layout {
     this.mover = new Mover(file, trees, this.#overlay, this.#large);
   }
 
-  get(space: Space, key: Uint8Array): Uint8Array | undefined {
+  get(space: LinkedSpace, key: Uint8Array): Uint8Array | undefined {
     const { id } = SPACES[space];
     const recent = this.#overlay.get(id, key);
     const stored = recent === undefined ? this.#trees[id]!.get(key) : copyOf(recent);
     return stored === undefined ? undefined : this.#large.resolve(id, key, stored);
   }
 
-  put(space: Space, key: Uint8Array, value: Uint8Array, isBulk?: boolean): void {
+  put(space: LinkedSpace, key: Uint8Array, value: Uint8Array, isBulk?: boolean): void {
     const { id } = SPACES[space];
     this.mover.checkRoom();
     if (isBulk && value.length <= SMALL_BYTES_MAX) {
@@ -66,24 +67,25 @@ export class LoggedLayout implements Layout {
     this.#overlay.write(id, key, this.#large.add(id, key, value));
   }
 
-  delete(space: Space, key: Uint8Array): void {
+  delete(space: LinkedSpace, key: Uint8Array): void {
     const { id } = SPACES[space];
     const tree = this.#trees[id]!;
     this.mover.checkRoom();
     // The log needs the delete, too. Otherwise a replay would bring back an earlier put.
     this.#large.free(id, key, this.#overlay.write(id, key, undefined));
-    this.#large.free(id, key, tree.get(key));
+    // An entry has no value. So a gap among the entries fails no write of a row.
+    if (space !== "indexEntries") this.#large.free(id, key, tree.get(key));
     tree.delete(key);
   }
 
-  range(space: Space, from: Uint8Array, to: Uint8Array | undefined, limit: number): Entry[] {
+  range(space: LinkedSpace, from: Uint8Array, to: Uint8Array | undefined, limit: number): Entry[] {
     const { id } = SPACES[space];
     const older = this.#trees[id]!.range(from, to, limit);
     return this.#merge(id, older, this.#overlay.range(id, from, to, limit), limit, 1);
   }
 
   rangeDescending(
-    space: Space,
+    space: LinkedSpace,
     from: Uint8Array,
     to: Uint8Array | undefined,
     limit: number,
@@ -119,7 +121,7 @@ export class LoggedLayout implements Layout {
   }
 
   /** What the overlay has for the key. */
-  recent(space: Space, key: Uint8Array): Stored | undefined {
+  recent(space: LinkedSpace, key: Uint8Array): Stored | undefined {
     return this.#overlay.get(SPACES[space].id, key);
   }
 

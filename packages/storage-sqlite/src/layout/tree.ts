@@ -1,16 +1,23 @@
 import { compareBytes } from "@coterie/core";
 import type { Space } from "@coterie/shard-engine";
+import type { LinkedSpace } from "@coterie/shard-engine/internal";
 import type Database from "better-sqlite3";
 import { damageOf, pathOf } from "../sqlite-error.ts";
 import { type Column, RangeQuery, type Row } from "./range-query.ts";
 
 /** The table of each space, and the number that stands for the space in other tables. */
-export const SPACES: Readonly<Record<Space, { readonly table: string; readonly id: number }>> = {
+export const SPACES: Readonly<
+  Record<LinkedSpace, { readonly table: string; readonly id: number }>
+> = {
   rows: { table: "rows", id: 0 },
   linearizableKeys: { table: "registers", id: 1 },
   hints: { table: "hints", id: 2 },
   meta: { table: "meta", id: 3 },
+  indexEntries: { table: "index_entries", id: 4 },
 };
+
+/** The spaces that a file of any format has. */
+export const FIRST_SPACES: readonly Space[] = ["rows", "linearizableKeys", "hints", "meta"];
 
 /** A value, or the id under which `LargeValues` has it. */
 export type Stored = Uint8Array | number;

@@ -16,12 +16,13 @@ export class Questions {
     const id = this.#id++;
     return new Promise((resolve) => {
       this.#waiting.set(id, resolve);
-      if (ask.type === "ask" && ask.kind === "range") this.#gather({ id, ask });
+      if (ask.type === "ask" && (ask.kind === "range" || ask.kind === "index"))
+        this.#gather({ id, ask });
       else this.#send({ id, ask });
     });
   }
 
-  /** Range reads are frequent, so those of one turn share a message, and so do their answers. */
+  /** Range reads and scans of indexes are frequent, so those of one turn share a message, and so do their answers. */
   #gather(question: Question): void {
     if (this.#gathered.push(question) > 1) return;
     setImmediate(() => this.#send(this.#gathered.splice(0)));

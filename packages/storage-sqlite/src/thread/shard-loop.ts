@@ -358,5 +358,6 @@ export class ShardLoop {
 function addsData(command: WriteCommand): boolean {
   if (command.type === "page") return command.writes.some(addsData);
   if (command.type === "linearizable") return command.step !== "drop" && command.step !== "forget";
+  if (command.type === "buildIndexes") return true;
   return command.type === "mint" || command.type === "merge" || command.type === "keepHint";
 }

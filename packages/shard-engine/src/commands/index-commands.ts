@@ -1,0 +1,64 @@
+/** An index is identified by its bucket and its fields. So nodes need not agree on its name, or on when it began. */
+export interface IndexDefinition {
+  readonly bucket: string;
+  readonly generation: number;
+  readonly linearizable: boolean;
+  /** Paths such as "address.city". */
+  readonly fields: readonly string[];
+}
+
+/** Names the indexes of all buckets. The shard begins to build the new ones, and drops those that are not named. */
+export interface SetIndexesCommand {
+  readonly type: "setIndexes";
+  readonly indexes: readonly IndexDefinition[];
+}
+
+/** Gives the next rows their entries in the indexes that are not built yet, and begins damaged indexes anew. */
+export interface BuildIndexesCommand {
+  readonly type: "buildIndexes";
+  readonly rowsMax: number;
+}
+
+/** Deletes the next entries of indexes that were dropped or begun anew. */
+export interface RemoveEntriesCommand {
+  readonly type: "removeEntries";
+  readonly entriesMax: number;
+}
+
+export type IndexCommand = SetIndexesCommand | BuildIndexesCommand | RemoveEntriesCommand;
+
+/** Reads the entries of an index that belong to some partitions, in the order of their positions. */
+export interface IndexScan {
+  readonly epoch: number;
+  readonly index: IndexDefinition;
+  /** The N of the bucket. */
+  readonly n: number;
+  /** Those of other shards are ignored. */
+  readonly partitions: readonly number[];
+  /** Positions: `from` is inclusive, and `to` exclusive. */
+  readonly from: Uint8Array;
+  readonly to: Uint8Array;
+  readonly reverse: boolean;
+  readonly limit: number;
+}
+
+/** Why a replica cannot answer for a partition. An index that it does not know yet, or builds again, is `building`. */
+export type WhyUnanswered = "building" | "recovering" | "notPrimary";
+
+export interface ScannedEntries {
+  readonly type: "entries";
+  /** The positions in the order of the scan, each as a `ByteWriter.block`. */
+  readonly positions: Uint8Array;
+  /** The answer is complete up to this position, which is included. Undefined: to the end of the range. */
+  readonly bound: Uint8Array | undefined;
+  /** The partitions about which the answer says nothing. */
+  readonly unanswered: readonly { readonly partition: number; readonly why: WhyUnanswered }[];
+}
+
+export interface IndexStats extends IndexDefinition {
+  /** About how much of the shard's rows has been read. It is 1 only when the index is built. */
+  readonly builtShare: number;
+  /** After a crash, these two may be a little off until the scrub has read the index. */
+  readonly entries: number;
+  readonly bytes: number;
+}

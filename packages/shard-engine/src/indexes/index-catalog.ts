@@ -1,0 +1,185 @@
+import { compareBytes, decodeUtf8, encodeUtf8, fromHex, type RowKey, toHex } from "@coterie/core";
+import type { RowChange } from "../changes/row-changer.ts";
+import type { IndexDefinition } from "../commands/index-commands.ts";
+import { INDEX, listMeta, putMeta } from "../meta/meta-space.ts";
+import { bucketIdOf, bucketIdsOf } from "../row-format/row-key.ts";
+import type { OrderedTransaction } from "../store/ordered-store.ts";
+
+/** The size of an index is stored again after this many changes, so that few commits write a further page. */
+const UNSAVED_MAX = 1_024;
+
+/** What changes about an index. */
+interface IndexState {
+  /** The rows from this key on have no entries yet. Undefined when the index is built. */
+  unbuiltFrom: RowKey | undefined;
+  /** It was dropped or found damaged, and its entries are being deleted. */
+  isDropped: boolean;
+  entries: number;
+  bytes: number;
+  /** Changes since it was stored. */
+  unsaved: number;
+}
+
+/** One index in one shard. */
+export interface Index extends Readonly<IndexState> {
+  /** The keys of its entries begin with it. No other index gets it while one of them is left. */
+  readonly id: number;
+  readonly definition: IndexDefinition;
+  readonly space: RowChange["space"];
+}
+
+type Saved = IndexDefinition & Omit<IndexState, "unbuiltFrom" | "unsaved"> & { from?: string };
+
+/** The same text for all definitions of the same index. */
+export function identityOf({ bucket, generation, linearizable, fields }: IndexDefinition): string {
+  return JSON.stringify([bucket, generation, linearizable, fields]);
+}
+
+/** Whether building has come past this row, so that its entries must follow its changes. */
+export function hasReached({ unbuiltFrom }: Index, row: RowKey): boolean {
+  return unbuiltFrom === undefined || compareBytes(row, unbuiltFrom) < 0;
+}
+
+/**
+ * The indexes of a shard, and how far each is built. They are stored with the entries, so a shard keeps them right
+ * from its first write after a start, whatever its node knows. A change counts at once, and is undone if its
+ * transaction does not commit.
+ */
+export class IndexCatalog {
+  #all: readonly Index[] = [];
+  #live: readonly Index[] = [];
+  readonly #byBucketId = new Map<string, Index[]>();
+  readonly #byIdentity = new Map<string, Index>();
+  /** How things were before the open transaction. */
+  #allBefore: readonly Index[] | undefined;
+  readonly #statesBefore = new Map<Index, IndexState>();
+
+  constructor(transaction: OrderedTransaction) {
+    this.#arrange(
+      listMeta(transaction, INDEX).map(({ key, value }) => {
+        const { from, isDropped, entries, bytes, ...definition }: Saved = JSON.parse(
+          decodeUtf8(value),
+        );
+        const unbuiltFrom = from === undefined ? undefined : fromHex(from);
+        const state = { unbuiltFrom, isDropped, entries, bytes, unsaved: 0 };
+        return indexOf(Number(key.slice(INDEX.length)), definition, state);
+      }),
+    );
+  }
+
+  /** Those that are not dropped. */
+  get live(): readonly Index[] {
+    return this.#live;
+  }
+
+  get dropped(): readonly Index[] {
+    return this.#all.filter(({ isDropped }) => isDropped);
+  }
+
+  find(definition: IndexDefinition): Index | undefined {
+    return this.#byIdentity.get(identityOf(definition));
+  }
+
+  /** The live indexes of a row's bucket. Undefined if there are none. */
+  ofRow(space: RowChange["space"], row: RowKey): readonly Index[] | undefined {
+    if (this.#byBucketId.size === 0) return undefined;
+    const indexes = this.#byBucketId.get(bucketIdOf(row));
+    return indexes?.some((index) => index.space !== space)
+      ? indexes.filter((index) => index.space === space)
+      : indexes;
+  }
+
+  /** Drops some indexes and begins others. `unbuiltFrom` says for each new one where building must begin. */
+  replace(
+    dropped: readonly Index[],
+    added: readonly IndexDefinition[],
+    unbuiltFrom: (definition: IndexDefinition) => RowKey | undefined,
+  ): void {
+    this.#allBefore ??= this.#all;
+    for (const index of dropped) this.#change(index, UNSAVED_MAX).isDropped = true;
+    let id = this.#all.reduce((highest, index) => Math.max(highest, index.id), 0);
+    const empty = { isDropped: false, entries: 0, bytes: 0, unsaved: 0 };
+    const begun = added.map((each) =>
+      indexOf(++id, each, { unbuiltFrom: unbuiltFrom(each), ...empty }),
+    );
+    for (const index of begun) this.#change(index, UNSAVED_MAX);
+    this.#arrange([...this.#all, ...begun]);
+  }
+
+  /** Forgets a dropped index of which no entry is left. */
+  forget(transaction: OrderedTransaction, index: Index): void {
+    this.#allBefore ??= this.#all;
+    this.#arrange(this.#all.filter((each) => each !== index));
+    transaction.delete("meta", encodeUtf8(INDEX + index.id));
+  }
+
+  advance(index: Index, unbuiltFrom: RowKey | undefined): void {
+    this.#change(index, UNSAVED_MAX).unbuiltFrom = unbuiltFrom;
+  }
+
+  /** Notes that an entry was put (1) or deleted (-1). */
+  count(index: Index, key: Uint8Array, sign: 1 | -1): void {
+    const state = this.#change(index, 1);
+    state.entries += sign;
+    state.bytes += sign * key.length;
+  }
+
+  /** Sets the size that the scrub has counted, between transactions. */
+  correctSize(index: Index, entries: number, bytes: number): void {
+    if (entries !== index.entries || bytes !== index.bytes)
+      Object.assign(index, { entries, bytes, unsaved: UNSAVED_MAX });
+  }
+
+  /** Stores all sizes with this transaction, because the shard closes. */
+  saveAll(): void {
+    for (const index of this.#all) if (index.unsaved > 0) this.#change(index, UNSAVED_MAX);
+  }
+
+  beforeCommit(transaction: OrderedTransaction): void {
+    for (const index of this.#statesBefore.keys()) {
+      if (index.unsaved < UNSAVED_MAX || !this.#all.includes(index)) continue;
+      const { id, definition, unbuiltFrom, isDropped, entries, bytes } = index;
+      const from = unbuiltFrom && { from: toHex(unbuiltFrom) };
+      const saved: Saved = { isDropped, entries, bytes, ...definition, ...from };
+      putMeta(transaction, INDEX + id, encodeUtf8(JSON.stringify(saved)));
+      this.#change(index, 0).unsaved = 0;
+    }
+  }
+
+  afterTransaction(committed: boolean): void {
+    if (this.#statesBefore.size === 0 && this.#allBefore === undefined) return;
+    if (!committed) {
+      for (const [index, before] of this.#statesBefore) Object.assign(index, before);
+      if (this.#allBefore !== undefined) this.#arrange(this.#allBefore);
+    }
+    this.#statesBefore.clear();
+    this.#allBefore = undefined;
+  }
+
+  #change(index: Index, changes: number): IndexState {
+    if (!this.#statesBefore.has(index)) {
+      const { unbuiltFrom, isDropped, entries, bytes, unsaved } = index;
+      this.#statesBefore.set(index, { unbuiltFrom, isDropped, entries, bytes, unsaved });
+    }
+    const state: IndexState = index;
+    state.unsaved += changes;
+    return state;
+  }
+
+  #arrange(all: readonly Index[]): void {
+    this.#all = all;
+    this.#live = all.filter(({ isDropped }) => !isDropped);
+    this.#byBucketId.clear();
+    this.#byIdentity.clear();
+    for (const index of this.#live) {
+      const { definition } = index;
+      this.#byIdentity.set(identityOf(definition), index);
+      for (const id of bucketIdsOf(definition.bucket, definition.generation))
+        this.#byBucketId.set(id, [...(this.#byBucketId.get(id) ?? []), index]);
+    }
+  }
+}
+
+function indexOf(id: number, definition: IndexDefinition, state: IndexState): Index {
+  return { id, definition, space: definition.linearizable ? "linearizableKeys" : "rows", ...state };
+}

@@ -1,0 +1,246 @@
+import { bytesEqual, compareBytes, type RowKey } from "@coterie/core";
+import { INDEXES_LEVEL } from "@coterie/hash-ring/internal";
+import type { RowChange, RowObserver } from "../changes/row-changer.ts";
+import type {
+  IndexCommand,
+  IndexDefinition,
+  IndexScan,
+  IndexStats,
+  ScannedEntries,
+} from "../commands/index-commands.ts";
+import { type Refused, refused } from "../commands/refusal.ts";
+import type { ShardStats, Staged } from "../commands/shard-commands.ts";
+import type { BucketCount } from "../commands/shard-questions.ts";
+import type { ShardMeta } from "../meta/shard-meta.ts";
+import { decodeFoundRow } from "../row-format/row-codec.ts";
+import { tokenOf } from "../row-format/row-key.ts";
+import { entriesOf } from "../store/entries-of.ts";
+import type { AnySpace, Gap, OrderedStore, OrderedTransaction } from "../store/ordered-store.ts";
+import { entryKey, keyAtPosition, NO_BYTES, storedTerms, valuesOf } from "./entry-format.ts";
+import { IndexAudit } from "./index-audit.ts";
+import { hasReached, type Index, IndexCatalog, identityOf } from "./index-catalog.ts";
+import { scanEntries } from "./scan-entries.ts";
+import { JsonFields } from "./terms.ts";
+
+type Transaction = OrderedTransaction<AnySpace>;
+
+/** A step of building ends early over large rows: it may read this many bytes for each row that it may read. */
+const BYTES_PER_ROW = 2_048;
+/** Below every row, and long enough to have a token. */
+const FIRST_ROW = new Uint8Array(8);
+
+interface Parts {
+  readonly store: Pick<OrderedStore, "hasIndexEntries">;
+  readonly meta: ShardMeta;
+  /** True only if the shard is sure that it has no row of the bucket. */
+  readonly hasNoRows: (bucket: IndexDefinition) => boolean;
+  /** Must see to it that the partition of the row recovers, in this transaction. */
+  readonly onDamagedRow: (transaction: Transaction, space: Index["space"], row: RowKey) => void;
+}
+
+/**
+ * The indexes of a shard (docs/internals/indexes.md). It sees every change of a row, and writes the row's entries in
+ * the same transaction.
+ *
+ * Invariants:
+ * 1. The rows that building has reached have exactly their entries, and the others have none.
+ * 2. A scan answers for a partition only if building has passed it, and it is not recovering.
+ * 3. An index that is found damaged answers nothing. The next commit drops it, and begins another one in its place.
+ */
+export class ShardIndexes implements RowObserver {
+  readonly audit: IndexAudit;
+  readonly #parts: Parts;
+  readonly #catalog: IndexCatalog;
+  readonly #damaged = new Set<Index>();
+  #mismatches = 0;
+
+  constructor(transaction: Transaction, parts: Parts) {
+    this.#parts = parts;
+    this.#catalog = new IndexCatalog(transaction);
+    this.audit = new IndexAudit(this.#catalog, (index) => {
+      this.#damaged.add(index);
+      this.#mismatches++;
+    });
+  }
+
+  /** How often the scrub has found that an index differs from its rows, since the start. */
+  get mismatches(): number {
+    return this.#mismatches;
+  }
+
+  /** Whether a damaged index waits for a commit. */
+  get mustRenew(): boolean {
+    return this.#damaged.size > 0;
+  }
+
+  changed(transaction: Transaction, { space, row, before, after }: RowChange): void {
+    const indexes = this.#catalog.ofRow(space, row);
+    if (indexes === undefined) return;
+    const [old, now] = [valuesOf(space, before.stored), valuesOf(space, after)];
+    if (old.length === now.length && old.every((value, i) => bytesEqual(value, now[i]!))) return;
+    const [oldFields, newFields] = [fieldsOf(old), fieldsOf(now)];
+    for (const index of indexes) {
+      if (!hasReached(index, row)) continue;
+      const outdated = storedTerms(oldFields, index.definition.fields);
+      for (const term of storedTerms(newFields, index.definition.fields))
+        if (!outdated.delete(term)) this.#write(transaction, index, term, row, 1);
+      for (const term of outdated) this.#write(transaction, index, term, row, -1);
+    }
+  }
+
+  /** Puts (1) or deletes (-1) one entry. */
+  #write(transaction: Transaction, index: Index, term: string, row: RowKey, sign: 1 | -1): void {
+    const key = entryKey(index.id, term, row);
+    if (sign > 0) transaction.put("indexEntries", key, NO_BYTES);
+    else transaction.delete("indexEntries", key);
+    this.#catalog.count(index, key, sign);
+    this.audit.changed(index, row, key, sign);
+  }
+
+  scan(transaction: Transaction, scan: IndexScan): ScannedEntries | Refused {
+    const index = this.#catalog.find(scan.index);
+    const trusted = index !== undefined && this.#damaged.has(index) ? undefined : index;
+    return scanEntries(transaction, scan, trusted, this.#parts.meta);
+  }
+
+  stage(transaction: Transaction, command: IndexCommand): Staged {
+    if (command.type === "setIndexes") return this.#set(command.indexes);
+    if (command.type === "buildIndexes") this.#build(transaction, command.rowsMax);
+    else this.#remove(transaction, command.entriesMax);
+    return { type: "accepted" };
+  }
+
+  #set(definitions: readonly IndexDefinition[]): Staged {
+    const { store, meta, hasNoRows } = this.#parts;
+    const level = meta.shardRing?.ring.record.featureLevel ?? 1;
+    if (definitions.length > 0 && (level < INDEXES_LEVEL || !store.hasIndexEntries))
+      return refused("storage", `indexes need a store of feature level ${INDEXES_LEVEL}`);
+    const wanted = new Map(definitions.map((each) => [identityOf(each), each]));
+    const dropped = this.#catalog.live.filter(
+      ({ definition }) => !wanted.delete(identityOf(definition)),
+    );
+    this.#catalog.replace(dropped, [...wanted.values()], (each) =>
+      hasNoRows(each) ? undefined : FIRST_ROW,
+    );
+    return { type: "accepted" };
+  }
+
+  /** The rows of all buckets are mixed. So one walk serves all indexes, and begins where the last of them stands. */
+  #build(transaction: Transaction, rowsMax: number): void {
+    const unbuilt = this.#catalog.live.filter(({ unbuiltFrom }) => unbuiltFrom !== undefined);
+    const [last] = unbuilt.sort((a, b) => compareBytes(a.unbuiltFrom!, b.unbuiltFrom!));
+    if (last === undefined) return;
+    const { space } = last;
+    let left = rowsMax;
+    let next: RowKey | undefined;
+    for (const { key: row, value } of entriesOf(transaction, space, last.unbuiltFrom!, undefined)) {
+      if (left <= 0) {
+        next = new Uint8Array(row);
+        break;
+      }
+      const entries = this.#enter(transaction, space, row, value);
+      left -= Math.max(1, entries, value.length / BYTES_PER_ROW);
+    }
+    for (const index of unbuilt) {
+      if (index.space === space && (next === undefined || !hasReached(index, next)))
+        this.#catalog.advance(index, next);
+    }
+  }
+
+  /** Gives a row its entries in the indexes that have not reached it. Returns how many these are. */
+  #enter(transaction: Transaction, space: Index["space"], row: RowKey, value: Uint8Array): number {
+    const stored = decodeFoundRow(row, value);
+    if (stored === undefined) this.#parts.onDamagedRow(transaction, space, row);
+    let values: JsonFields[] | undefined;
+    let entries = 0;
+    for (const index of this.#catalog.ofRow(space, row) ?? []) {
+      if (hasReached(index, row)) continue;
+      values ??= fieldsOf(valuesOf(space, stored));
+      const terms = storedTerms(values, index.definition.fields);
+      for (const term of terms) this.#write(transaction, index, term, row, 1);
+      entries += terms.size;
+    }
+    return entries;
+  }
+
+  #remove(transaction: Transaction, entriesMax: number): void {
+    const [index] = this.#catalog.dropped;
+    if (index === undefined) return;
+    const { id } = index;
+    const entries = transaction.range(
+      "indexEntries",
+      keyAtPosition(id),
+      keyAtPosition(id + 1),
+      entriesMax,
+    );
+    for (const { key } of entries) {
+      transaction.delete("indexEntries", key);
+      this.#catalog.count(index, key, -1);
+    }
+    if (entries.length < entriesMax) this.#catalog.forget(transaction, index);
+  }
+
+  /** To be called in the transaction that mends a gap among the entries. */
+  noteLoss({ before, next }: Gap): void {
+    for (const index of this.#catalog.live) {
+      const isBefore =
+        before !== undefined && compareBytes(keyAtPosition(index.id + 1), before) <= 0;
+      const isAfter = next !== undefined && compareBytes(keyAtPosition(index.id), next) >= 0;
+      if (!isBefore && !isAfter) this.#damaged.add(index);
+    }
+  }
+
+  /** Stores the sizes for the next start. */
+  save(): void {
+    this.#catalog.saveAll();
+  }
+
+  beforeCommit(transaction: Transaction): void {
+    if (this.mustRenew) {
+      const damaged = [...this.#damaged].filter(({ isDropped }) => !isDropped);
+      this.#catalog.replace(
+        damaged,
+        damaged.map(({ definition }) => definition),
+        () => FIRST_ROW,
+      );
+    }
+    this.#catalog.beforeCommit(transaction);
+  }
+
+  afterTransaction(committed: boolean): void {
+    this.#catalog.afterTransaction(committed);
+    this.audit.afterTransaction(committed);
+    if (committed && this.mustRenew) this.#damaged.clear();
+  }
+
+  /** The entries as a part of the size of their buckets. */
+  get bucketCounts(): BucketCount[] {
+    return this.#catalog.live
+      .filter(({ bytes }) => bytes > 0)
+      .map(({ definition: { bucket, generation, linearizable }, bytes }) => ({
+        bucket,
+        generation,
+        linearizable,
+        keys: 0,
+        tombstones: 0,
+        bytes,
+      }));
+  }
+
+  /** Empty if the store has nothing of any index. */
+  get stats(): Pick<ShardStats, "indexes" | "droppedIndexes"> {
+    const { live, dropped } = this.#catalog;
+    if (live.length + dropped.length === 0) return {};
+    const indexes = live.map((index): IndexStats => {
+      const from = this.#damaged.has(index) ? FIRST_ROW : index.unbuiltFrom;
+      const builtShare = from === undefined ? 1 : tokenOf(from).high / 2 ** 32;
+      const [entries, bytes] = [Math.max(0, index.entries), Math.max(0, index.bytes)];
+      return { builtShare, entries, bytes, ...index.definition };
+    });
+    return { indexes, droppedIndexes: dropped.length };
+  }
+}
+
+function fieldsOf(values: readonly Uint8Array[]): JsonFields[] {
+  return values.map((json) => new JsonFields(json));
+}

@@ -1,0 +1,168 @@
+import { compareBytes, encodeUtf8 } from "@coterie/core";
+import fc from "fast-check";
+import { describe, expect, test } from "vitest";
+import {
+  type FieldValue,
+  fieldValueOfJson,
+  LIST_ITEMS_MAX,
+  matchingTerms,
+  positionsOf,
+  TERM_BYTES_MAX,
+  type TermBounds,
+  termRangeOf,
+  whyTooManyItems,
+} from "./terms.ts";
+
+const RUNS = { seed: 1, numRuns: 1_000 };
+const ALL = termRangeOf({ equals: [] });
+
+const json = (text: string) => ({ encoding: "json", value: encodeUtf8(text) });
+const textOf = (value: FieldValue): string =>
+  typeof value === "bigint" ? String(value) : JSON.stringify(value);
+const matches = (text: string, fields: string[], bounds: TermBounds): boolean =>
+  matchingTerms(json(text), fields, termRangeOf(bounds)).length > 0;
+
+const text = fc.oneof(
+  fc.string({
+    unit: fc.constantFrom("\0", " ", "+", ",", "-", "2", "a", "é", "\uffff", "😀"),
+    maxLength: 4,
+  }),
+  fc
+    .string({ unit: fc.constantFrom("a", "é", " "), maxLength: 3 })
+    .map((end) => "x".repeat(TERM_BYTES_MAX - 3) + end),
+);
+const number = fc.oneof(
+  fc.integer({ min: -3, max: 3 }),
+  fc.double({ min: -(2 ** 52), max: 2 ** 52, noNaN: true }),
+  fc
+    .tuple(fc.bigInt(-11n, 11n), fc.bigInt(15n, 24n), fc.bigInt(-1n, 1n))
+    .map(([a, power, b]) => a * 10n ** power + b),
+);
+const fieldValue = fc.oneof(text, number, fc.boolean());
+
+/** The order that the manual promises. */
+function compare(a: FieldValue, b: FieldValue): number {
+  const rank = (value: FieldValue) => ({ boolean: 0, string: 2 })[typeof value as string] ?? 1;
+  if (rank(a) !== rank(b)) return rank(a) - rank(b);
+  if (typeof a === "string") return compareBytes(encodeUtf8(a), encodeUtf8(b as string));
+  return a < b ? -1 : Number(a > b);
+}
+
+describe("terms", () => {
+  test("sort like the tuples of their fields", () => {
+    const pair = fc.tuple(fieldValue, fieldValue);
+    const property = fc.property(pair, pair, fc.boolean(), (one, [a, b], isFirstSame) => {
+      const other = [isFirstSame ? one[0] : a, b] as const;
+      const order = compareBytes(
+        termRangeOf({ equals: one }).from,
+        termRangeOf({ equals: other }).from,
+      );
+      const expected = compare(one[0], other[0]) || compare(one[1], other[1]);
+      expect(Math.sign(order) + 0).toBe(Math.sign(expected) + 0);
+    });
+    fc.assert(property, RUNS);
+  });
+
+  test("a value matches exactly if its fields are within the bounds, and then its entry is among those scanned", () => {
+    const queries = fc.oneof(
+      ...[text, number, fc.boolean()].map((ofType: fc.Arbitrary<FieldValue>) => {
+        const bound = fc.option(ofType, { nil: undefined });
+        return fc.tuple(bound, bound, fc.oneof(ofType, ofType, fieldValue));
+      }),
+    );
+    const property = fc.property(
+      fc.array(fieldValue, { maxLength: 1 }),
+      queries,
+      (equals, [from, to, value]) => {
+        const isOfType = (bound: FieldValue) =>
+          (typeof bound).replace("bigint", "number") === (typeof value).replace("bigint", "number");
+        const expected =
+          (from === undefined || (isOfType(from) && compare(value, from) >= 0)) &&
+          (to === undefined || (isOfType(to) && compare(value, to) < 0));
+        const range = termRangeOf({ equals, from, to });
+        const content = json(`{"a":${textOf(equals[0] ?? 0)},"b":${textOf(value)}}`);
+        const terms = matchingTerms(content, equals.length > 0 ? ["a", "b"] : ["b"], range);
+        expect(terms.length).toBe(Number(expected));
+        const scanned = positionsOf(range);
+        for (const position of terms.flatMap((term) =>
+          [0, 255].map((row) => Uint8Array.of(...term, 0, row)),
+        )) {
+          expect(compareBytes(position, scanned.from)).toBeGreaterThanOrEqual(0);
+          expect(compareBytes(position, scanned.to)).toBeLessThan(0);
+        }
+      },
+    );
+    fc.assert(property, RUNS);
+  });
+
+  test("a prefix matches the texts that begin with it", () => {
+    const property = fc.property(text, text, fc.boolean(), (prefix, rest, isJoined) => {
+      const value = isJoined ? prefix + rest : rest;
+      expect(matches(JSON.stringify({ a: value }), ["a"], { equals: [], prefix })).toBe(
+        value.startsWith(prefix),
+      );
+    });
+    fc.assert(property, RUNS);
+  });
+
+  test("every number that JavaScript writes is found by that number", () => {
+    const property = fc.property(fc.double({ noNaN: true, noDefaultInfinity: true }), (a) => {
+      expect(matches(JSON.stringify({ a }), ["a"], { equals: [a] })).toBe(true);
+    });
+    fc.assert(property, RUNS);
+  });
+
+  test.each<[string, FieldValue, FieldValue]>([
+    ["1.0", 1, "1"],
+    ["10e-1", 1, true],
+    ["-0", 0, false],
+    ["0.10000000000000001", 0.1, 0.10000000000000002],
+    ["9007199254740993", 9007199254740993n, 9007199254740992n],
+    ["-9.007199254740993e15", -9007199254740993n, -9007199254740992n],
+    ["340282366920938463463374607431768211455", 2n ** 128n - 1n, 2n ** 128n],
+    ["1e400", 10n ** 400n, 10n ** 401n],
+    ["1e999999999999999999999", Infinity, 10n ** 400n],
+    ['"\\u00e9"', "é", "e\u0301"],
+  ])("%s equals %s and not %s", (written, same, other) => {
+    const value = `{"other": 9007199254740995, "a" : ${written}}`;
+    expect(matches(value, ["a"], { equals: [same] })).toBe(true);
+    expect(matches(value, ["a"], { equals: [fieldValueOfJson(written)!] })).toBe(true);
+    expect(matches(value, ["a"], { equals: [other] })).toBe(false);
+  });
+
+  test.each([
+    ['{"a":{"b":1}}', "a.b", 1],
+    ['{"a":[1,"x",null,{},[2],9007199254740993]}', "a", 3],
+    ['{"a":[{"b":1},{"b":[2,3]},{"c":4}]}', "a.b", 3],
+    ['{"a":[1,2],"b":true}', "b a", 2],
+    ['{"a":null,"a":1}', "a", 1],
+    ['{"a":[1],"b":[2]}', "a b", 0],
+    ['{"a":1}', "a b", 0],
+    ['{"a":null}', "a", 0],
+    ['{"a":{}}', "a", 0],
+    ['{"a":[]}', "a.length", 0],
+    ['{"a":"text"}', "a.length", 0],
+    ["{}", "constructor.name", 0],
+    ['[{"a":1}]', "a", 0],
+    ['{"a":1', "a", 0],
+    ["", "a", 0],
+  ])("%s in an index on %s has %i entries", (value, fields, entries) => {
+    expect(matchingTerms(json(value), fields.split(" "), ALL)).toHaveLength(entries);
+  });
+
+  test("text and bytes have no entry, even if they look like JSON or are marked as such", () => {
+    expect(matchingTerms({ ...json('{"a":1}'), encoding: "utf8" }, ["a"], ALL)).toEqual([]);
+    const gzip = Uint8Array.of(0x1f, 0x8b, 8, 0);
+    expect(matchingTerms({ encoding: "json", value: gzip }, ["a"], ALL)).toEqual([]);
+  });
+
+  test("only a list of an index can have too many items", () => {
+    const withItems = (length: number) =>
+      json(JSON.stringify({ a: 1, tags: Array(length).fill(7) }));
+    expect(whyTooManyItems(withItems(LIST_ITEMS_MAX), [["a", "tags"]])).toBeUndefined();
+    expect(whyTooManyItems(withItems(LIST_ITEMS_MAX + 1), [["a"]])).toBeUndefined();
+    expect(whyTooManyItems(withItems(LIST_ITEMS_MAX + 1), [["a"], ["a", "tags"]])).toContain(
+      "a list of 257 items in the index on a, tags, and 256 is the most",
+    );
+  });
+});

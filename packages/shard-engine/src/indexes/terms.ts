@@ -1,0 +1,224 @@
+// A *term* is what an index sorts a value by: the tuple of some of its fields, as bytes that sort like the tuple. Each
+// field is a letter for its type and a part of the SDK's `sortable`. So 5 and "5" differ, and all booleans come before
+// all numbers, and these before all texts.
+import { CodecError, compareBytes, decodeUtf8, encodeUtf8, type RowKey } from "@coterie/core";
+import {
+  integerOf,
+  SORTABLE_DIGITS,
+  SORTABLE_END,
+  sortableNumber,
+  sortableText,
+  withNumbersAsText,
+} from "@coterie/core/internal";
+import { prefixEnd, successor } from "@coterie/versions/internal";
+
+/** A stored term is cut after this many bytes. A query checks the whole term of each value that it finds. */
+export const TERM_BYTES_MAX = 256;
+/** A client cannot write a value whose indexed list has more items. A value that is stored already gets all entries. */
+export const LIST_ITEMS_MAX = 256;
+/** Longer integers all count as the same one. */
+const INTEGER_DIGITS_MAX = 1_000;
+const SORTABLE_MAX = 10n ** BigInt(SORTABLE_DIGITS);
+
+/** What a field must be to count. A number that is too large to be exact stands for the digits that JSON gives it. */
+export type FieldValue = string | number | bigint | boolean;
+
+/** The values of the first fields of an index, and bounds for the next one, which must have one type. */
+export interface TermBounds {
+  readonly equals: readonly FieldValue[];
+  /** Inclusive. */
+  readonly from?: FieldValue | undefined;
+  /** Exclusive. */
+  readonly to?: FieldValue | undefined;
+  readonly prefix?: string | undefined;
+}
+
+/** Terms or positions from `from` (inclusive) to `to` (exclusive). None if `to` is not above `from`. */
+export interface TermRange {
+  readonly from: Uint8Array;
+  readonly to: Uint8Array;
+}
+
+/** A stored or written value. Only the encoding `json` has fields. */
+interface Content {
+  readonly encoding: string;
+  readonly value: Uint8Array;
+}
+
+/** The fields of a JSON text. It is parsed once for all indexes. */
+export class JsonFields {
+  readonly #text: string = "";
+  readonly #parsed: unknown;
+  #withDigits: unknown;
+
+  /** Bytes that are no JSON have no fields. */
+  constructor(json: Uint8Array) {
+    try {
+      this.#text = decodeUtf8(json);
+      this.#parsed = JSON.parse(this.#text);
+    } catch (error) {
+      if (!(error instanceof CodecError || error instanceof SyntaxError)) throw error;
+    }
+  }
+
+  /**
+   * The whole terms for an index, one for each item if a field is a list. None if a field is missing or is no
+   * `FieldValue`, or if two fields are lists: their combinations would have no useful bound.
+   */
+  terms(fields: readonly string[]): string[] {
+    let terms = [""];
+    let lists = 0;
+    for (const field of fields) {
+      const found = this.#at(field);
+      if (Array.isArray(found) && ++lists > 1) return [];
+      const parts = (Array.isArray(found) ? found : [found]).filter(isFieldValue).map(partOf);
+      terms =
+        parts.length === 1
+          ? terms.map((term) => term + parts[0])
+          : terms.flatMap((term) => parts.map((part) => term + part));
+    }
+    return terms;
+  }
+
+  /** What a path such as "address.city" leads to. Integers beyond 2^53 are bigints with the digits of the text. */
+  #at(field: string): unknown {
+    const found = follow(this.#parsed, field);
+    if (!(Array.isArray(found) ? found.some(isInexact) : isInexact(found))) return found;
+    this.#withDigits ??= JSON.parse(withNumbersAsText(this.#text));
+    const written = follow(this.#withDigits, field);
+    const exact = (item: unknown, digits: unknown): unknown =>
+      isInexact(item) ? integerOf(digits as string, INTEGER_DIGITS_MAX) : item;
+    if (!Array.isArray(found)) return exact(found, written);
+    return found.map((item, i) => exact(item, (written as unknown[])[i]));
+  }
+}
+
+/** A path that leads through a list of objects gives the list of what each of them has there. */
+function follow(value: unknown, path: string): unknown {
+  let found = Array.isArray(value) ? undefined : value;
+  for (const name of path.includes(".") ? path.split(".") : [path]) {
+    found = Array.isArray(found)
+      ? found.flatMap((item) => fieldOf(item, name))
+      : fieldOf(found, name);
+  }
+  return found;
+}
+
+function fieldOf(value: unknown, name: string): unknown {
+  const isObject = typeof value === "object" && value !== null && !Array.isArray(value);
+  return isObject && Object.hasOwn(value, name)
+    ? (value as Record<string, unknown>)[name]
+    : undefined;
+}
+
+function isInexact(value: unknown): value is number {
+  return typeof value === "number" && Math.abs(value) > Number.MAX_SAFE_INTEGER;
+}
+
+function isFieldValue(value: unknown): value is FieldValue {
+  return typeof value !== "object" && value !== undefined;
+}
+
+/** Reads a bound that comes as JSON text, with all its digits. Undefined if it is no text, number or boolean. */
+export function fieldValueOfJson(json: string): FieldValue | undefined {
+  try {
+    const value: unknown = JSON.parse(json);
+    if (isInexact(value)) return integerOf(json.trim(), INTEGER_DIGITS_MAX);
+    return isFieldValue(value) ? value : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function typeOf(value: FieldValue): "b" | "n" | "s" {
+  if (typeof value === "string") return "s";
+  return typeof value === "boolean" ? "b" : "n";
+}
+
+function partOf(value: FieldValue): string {
+  if (typeof value === "string") return `s${sortableText(value)}${SORTABLE_END}`;
+  if (typeof value === "boolean") return `b${Number(value)}${SORTABLE_END}`;
+  return `n${digitsOf(value)}${SORTABLE_END}`;
+}
+
+/** An integer that is too long for `sortable` begins with a sign that is beyond all others, and with its length. */
+function digitsOf(value: number | bigint): string {
+  if (typeof value === "number" && !isInexact(value)) return sortableNumber(value);
+  const integer = integerOf(String(value).replace("Infinity", "1e9999"), INTEGER_DIGITS_MAX);
+  if (-SORTABLE_MAX < integer && integer < SORTABLE_MAX) return sortableNumber(integer);
+  const { length } = String(integer < 0 ? -integer : integer);
+  if (integer > 0) return `:${sortableNumber(length)}${integer}`;
+  const complement = String(10n ** BigInt(length) + integer).padStart(length, "0");
+  return `,${sortableNumber(-length)}${complement}`;
+}
+
+/** The whole terms that a query asks for. A bound admits only values of its own type. No number may be NaN. */
+export function termRangeOf({ equals, from, to, prefix }: TermBounds): TermRange {
+  const equal = equals.map(partOf).join("");
+  const bound = from ?? to;
+  let common = bound === undefined ? equal : equal + typeOf(bound);
+  if (prefix !== undefined) common = `${equal}s${sortableText(prefix)}`;
+  const first = encodeUtf8(common);
+  // No byte of UTF-8 is 0xff.
+  const end = common === "" ? Uint8Array.of(0xff) : prefixEnd(first);
+  const lower = from === undefined ? first : encodeUtf8(equal + partOf(from));
+  const upper = to === undefined ? end : encodeUtf8(equal + partOf(to));
+  return {
+    from: compareBytes(lower, first) > 0 ? lower : first,
+    to: compareBytes(upper, end) < 0 ? upper : end,
+  };
+}
+
+/** A term as it is stored. */
+export function cutTerm(term: Uint8Array): Uint8Array {
+  return term.length > TERM_BYTES_MAX ? term.subarray(0, TERM_BYTES_MAX) : term;
+}
+
+/** The exact check of a value against a query: its stored terms that match, ascending. None if it does not match. */
+export function matchingTerms(
+  { encoding, value }: Content,
+  fields: readonly string[],
+  { from, to }: TermRange,
+): Uint8Array[] {
+  if (encoding !== "json") return [];
+  return new JsonFields(value)
+    .terms(fields)
+    .map(encodeUtf8)
+    .filter((term) => compareBytes(term, from) >= 0 && compareBytes(term, to) < 0)
+    .map(cutTerm)
+    .sort(compareBytes);
+}
+
+/** Says why a client may not write this value to a bucket with these indexes. Undefined if it may. */
+export function whyTooManyItems(
+  { encoding, value }: Content,
+  indexes: readonly (readonly string[])[],
+): string | undefined {
+  // An item takes two bytes at least.
+  if (encoding !== "json" || indexes.length === 0 || value.length <= 2 * LIST_ITEMS_MAX)
+    return undefined;
+  const json = new JsonFields(value);
+  for (const fields of indexes) {
+    const { length } = json.terms(fields);
+    if (length > LIST_ITEMS_MAX)
+      return `the value has a list of ${length} items in the index on ${fields.join(", ")}, and ${LIST_ITEMS_MAX} is the most: split the value, or drop the index`;
+  }
+  return undefined;
+}
+
+// The *position* of an entry is: cut term | 0 | row key. No term has a 0, so positions sort by term, and then by row.
+// They are the same on every replica.
+
+/** The positions of all entries whose whole terms may be in the range. */
+export function positionsOf({ from, to }: TermRange): TermRange {
+  if (to.length <= TERM_BYTES_MAX) return { from: cutTerm(from), to };
+  return { from: cutTerm(from), to: prefixEnd(successor(cutTerm(to))) };
+}
+
+export function termOfPosition(position: Uint8Array): Uint8Array {
+  return position.subarray(0, position.indexOf(0));
+}
+
+export function rowOfPosition(position: Uint8Array): RowKey {
+  return position.subarray(position.indexOf(0) + 1);
+}

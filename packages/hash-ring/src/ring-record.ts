@@ -8,7 +8,7 @@ import {
   isNodeId,
   type NodeId,
 } from "@coterie/core";
-import { CELLS_LEVEL, FEATURE_LEVEL } from "./feature-level.ts";
+import { CELLS_LEVEL, FEATURE_LEVEL, INDEXES_LEVEL } from "./feature-level.ts";
 import type { Owner } from "./owner.ts";
 
 /** The format of records of level 1. */
@@ -82,7 +82,7 @@ interface Feed {
   readonly firstEpoch: number;
 }
 
-/** A bucket of linearizable keys. Its definition never changes. */
+/** A bucket of linearizable keys. Of its definition, only the indexes can change. */
 export interface LinearizableBucket {
   readonly name: string;
   /** The number of replicas of each key. */
@@ -91,6 +91,14 @@ export interface LinearizableBucket {
   readonly generation?: number;
   /** The region that has its replicas, or `"all"` if they are spread over the regions. Absent: there are no regions. */
   readonly home?: string;
+  /** Sorted by name. Absent if there are none. Only from level 6 on. */
+  readonly indexes?: readonly Index[];
+}
+
+/** An index of a bucket: its name, and the fields of JSON values by which it sorts them. */
+interface Index {
+  readonly name: string;
+  readonly fields: readonly string[];
 }
 
 /** The ring change that is in progress. */
@@ -305,11 +313,33 @@ function writeBuckets(
 ): void {
   assert(level > 1, "linearizable buckets need feature level 2");
   writer.varint(buckets.length);
-  for (const { name, n, home } of buckets) {
+  for (const { name, n, home, indexes = [] } of buckets) {
     writeName(writer, name);
     writer.uint8(n);
     writeRegion(writer, home, level);
+    if (level >= INDEXES_LEVEL) writeIndexes(writer, indexes);
+    else assert(indexes.length === 0, `indexes need feature level ${INDEXES_LEVEL}`);
   }
+}
+
+function writeIndexes(writer: ByteWriter, indexes: readonly Index[]): void {
+  writer.varint(indexes.length);
+  for (const { name, fields } of indexes) {
+    writeName(writer, name);
+    writer.varint(fields.length);
+    for (const field of fields) writer.block(encodeUtf8(field));
+  }
+}
+
+function readIndexes(reader: ByteReader): Index[] {
+  const indexes: Index[] = [];
+  for (let left = reader.varint(); left > 0; left--) {
+    const name = readName(reader);
+    const fields: string[] = [];
+    for (let count = reader.varint(); count > 0; count--) fields.push(decodeUtf8(reader.block()));
+    indexes.push({ name, fields });
+  }
+  return indexes;
 }
 
 function writeName(writer: ByteWriter, name: string): void {
@@ -329,7 +359,8 @@ function readBuckets(reader: ByteReader, level: number): LinearizableBucket[] {
     const n = reader.uint8();
     if (n === 0) throw new CodecError("a linearizable bucket without replicas");
     const home = readRegion(reader, level);
-    buckets.push(home === "" ? { name, n } : { name, n, home });
+    const indexes = level >= INDEXES_LEVEL ? readIndexes(reader) : [];
+    buckets.push({ name, n, ...(home !== "" && { home }), ...(indexes.length > 0 && { indexes }) });
   }
   if (!isAscending(buckets.map(({ name }) => name))) {
     throw new CodecError("linearizable buckets out of order");

@@ -4,6 +4,7 @@ import {
   joinDefinitions,
   sameDefinition,
 } from "./bucket-definition.ts";
+import { sameIndexes } from "./index-definitions.ts";
 
 /** The result of merging definitions. */
 export interface CatalogChange {
@@ -113,5 +114,6 @@ function isConflict(a: Definition, b: Definition): boolean {
 
 function isSameEntry(a: Definition, b: Definition): boolean {
   const hasSamePast = compareAges(a, b) === 0 && a.rLowest === b.rLowest && a.wLowest === b.wLowest;
-  return hasSamePast && sameDefinition(a, b) && a.unchosen === b.unchosen;
+  const hasSameSettings = sameDefinition(a, b) && sameIndexes(a.indexes, b.indexes);
+  return hasSamePast && hasSameSettings && a.unchosen === b.unchosen;
 }

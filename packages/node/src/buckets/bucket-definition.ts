@@ -9,11 +9,13 @@ import {
   REPLICAS_MAX,
   SETTING_NAMES,
   SETTINGS,
+  type Settings,
   whyRefused,
 } from "./bucket-settings.ts";
+import { indexFromWire, joinIndexes } from "./index-definitions.ts";
 
 /** A bucket, and the parts of its definition that nobody chose. */
-export interface Definition extends Bucket {
+export interface Definition extends Bucket, Settings {
   /**
    * The sum of the `PARTS` that nobody chose. Undefined: somebody chose all parts, or the definition comes from a
    * version without this field.
@@ -67,8 +69,10 @@ export function knownDefinition(wire: WireBucket): Definition | string {
   const settings = definitionFromWire(wire);
   if (typeof settings === "string") return settings;
   const { generation, dropped, revision, rLowest, wLowest } = wire;
+  const indexes = joinIndexes([...wire.indexes, ...wire.droppedIndexes].map(indexFromWire));
   return {
     ...inGeneration(settings, generation),
+    ...(indexes && { indexes }),
     ...(dropped && { dropped }),
     ...(revision > 0 && { revision, rLowest, wLowest }),
   };
@@ -98,7 +102,7 @@ function compareGenerations(a: Definition, b: Definition): number {
 
 /**
  * Joins what two nodes know of one name. The higher generation wins as a whole, and within it a bucket wins over the
- * mark of the drop. Then the higher revision wins.
+ * mark of the drop. Then the higher revision wins, but for the indexes, which have revisions of their own.
  */
 export function joinDefinitions(a: Definition, b: Definition): Definition {
   const order = compareAges(a, b);
@@ -108,6 +112,7 @@ export function joinDefinitions(a: Definition, b: Definition): Definition {
   if (later.revision === undefined) return joined;
   return {
     ...(order === 0 ? joined : later),
+    ...(joined.indexes && { indexes: joined.indexes }),
     revision: later.revision,
     rLowest: Math.min(a.rLowest ?? REPLICAS_MAX, b.rLowest ?? REPLICAS_MAX),
     wLowest: Math.min(a.wLowest ?? REPLICAS_MAX, b.wLowest ?? REPLICAS_MAX),

@@ -258,7 +258,10 @@ export class BucketFinder {
     }
     // Another copy of this request may have created the bucket long ago. This one must not undo a drop since then.
     if (this.#buckets.generationOf(name) > generation) return droppedMeanwhile(name);
-    const doubt = await this.#store(inGeneration(definition, generation), known);
+    // Whoever may create a bucket may not always add indexes to one that exists.
+    const { indexes: _, ...plain } = definition;
+    const stored = known === undefined ? definition : plain;
+    const doubt = await this.#store(inGeneration(stored, generation), known);
     if (doubt !== undefined) return failure(Error_Code.IN_DOUBT, doubt);
     if (isNewest && (await this.#isLinearizableNow(name))) return takenByLinearizable(name);
     const stands = this.#buckets.getKnown(name);
@@ -321,7 +324,7 @@ function takenByLinearizable(name: string): Failure {
   return failure(Error_Code.BUCKET_EXISTS, sentence);
 }
 
-function taken(asked: Bucket, known: Bucket): Failure {
+function taken(asked: Definition, known: Definition): Failure {
   const differs = differences(asked, known).map(
     (field) => `${field}=${known[field] ?? "none"}, not ${asked[field] ?? "none"}`,
   );

@@ -3,6 +3,7 @@ import type { Bucket } from "@coterie/quorum";
 import type { Mode } from "@coterie/versions";
 import type { Bucket as WireBucket } from "@coterie/wire";
 import { modeFromWire } from "../wire/bucket.ts";
+import { joinIndexes, type KnownIndex, whyInvalidIndexes } from "./index-definitions.ts";
 
 /** More replicas than this slow down every write and add little safety. */
 export const REPLICAS_MAX = 9;
@@ -17,17 +18,22 @@ export const TTL_MS_MAX = 3_155_760_000_000;
 export const PARTS = { numbers: 1, mode: 2, ttl: 4 };
 
 /** What the creator of a bucket chooses. The other fields name the bucket, or tell of its past. */
-export type Settings = Omit<Bucket, "name" | "generation" | "rLowest" | "wLowest">;
+export type Settings = Omit<Bucket, "name" | "generation" | "rLowest" | "wLowest"> & {
+  /** With the marks of dropped ones. `indexesOf` gives those that are in force. */
+  readonly indexes?: readonly KnownIndex[];
+};
 export type SettingName = keyof Settings;
 
 interface Setting<Name extends SettingName> {
-  /** One of the `PARTS`. */
+  /** One of the `PARTS`. 0: the values of all creators are added up, so two definitions never conflict in it. */
   readonly part: number;
   /** A change would move or convert data. */
   readonly isFixed: boolean;
   /** The flag of `coterie bucket create`, without its dashes, and the unit of its value. */
   readonly flag: string;
   readonly unit?: string;
+  /** For a flag that is repeated: its values. */
+  flagValues?(value: NonNullable<Settings[Name]>): readonly string[];
   /** The value that a request asks for, in a bucket of `n` replicas. Zero stands for the default. */
   fromWire(asked: WireBucket[Name], n: number): Settings[Name];
   whyInvalid(asked: WireBucket[Name], n: number): string | undefined;
@@ -110,6 +116,16 @@ export const SETTINGS: { readonly [Name in SettingName]-?: Setting<Name> } = {
       return a.ttlMs && b.ttlMs && Math.max(a.ttlMs, b.ttlMs);
     },
   },
+  indexes: {
+    part: 0,
+    isFixed: false,
+    flag: "index",
+    flagValues: (indexes) => indexes.map(({ name, fields }) => `${name}=${fields.join(",")}`),
+    fromWire: (asked) =>
+      joinIndexes(asked.map(({ name, fields }) => ({ name, fields, revision: 1 }))),
+    whyInvalid: whyInvalidIndexes,
+    join: (a, b, mode) => (mode === "types" ? undefined : joinIndexes(a.indexes, b.indexes)),
+  },
 };
 
 export const SETTING_NAMES = Object.keys(SETTINGS) as readonly SettingName[];
@@ -133,15 +149,18 @@ export function whyRefused(
   return SETTING_NAMES.map(why).find((sentence) => sentence !== undefined);
 }
 
-/** The settings in which two definitions differ. */
+/** The settings in which two definitions conflict. */
 export function differences(a: Settings, b: Settings): SettingName[] {
-  return SETTING_NAMES.filter((name) => a[name] !== b[name]);
+  return SETTING_NAMES.filter((name) => SETTINGS[name].part !== 0 && a[name] !== b[name]);
 }
 
 /** The flags with which `coterie bucket create` makes such a bucket. */
-export function flagsOf(settings: Settings): string {
-  const given = SETTING_NAMES.filter((name) => settings[name] !== undefined);
-  return given
-    .map((name) => `--${SETTINGS[name].flag} ${settings[name]}${SETTINGS[name].unit ?? ""}`)
-    .join(" ");
+export function flagsOf(settings: Partial<Settings>): string {
+  const flagsFor = (name: SettingName): readonly string[] => {
+    const { flag, unit = "", flagValues }: Setting<SettingName> = SETTINGS[name];
+    const value = settings[name];
+    const values = value === undefined ? [] : (flagValues?.(value) ?? [value]);
+    return values.map((each) => `--${flag} ${each}${unit}`);
+  };
+  return SETTING_NAMES.flatMap(flagsFor).join(" ");
 }

@@ -260,8 +260,8 @@ export class Buckets {
     );
   }
 
-  #noteDurable({ name, generation, revision }: Definition): void {
-    if (generation === undefined && revision === undefined) return;
+  #noteDurable({ name, generation, revision, indexes }: Definition): void {
+    if ((generation ?? revision ?? indexes) === undefined) return;
     if (generation !== undefined) this.#durableGenerations.set(name, generation);
     this.#changes++;
     this.onChanged();

@@ -11,10 +11,18 @@ import {
 import { inGeneration } from "../buckets/bucket-definition.ts";
 import { REPLICAS_DEFAULT, whyRefused } from "../buckets/bucket-settings.ts";
 import { feedOfBucket } from "../buckets/feed-of-bucket.ts";
+import {
+  type IndexChange,
+  indexesOf,
+  joinIndexes,
+  type KnownIndex,
+  sameIndexes,
+  withIndexChange,
+} from "../buckets/index-definitions.ts";
 import { featureLevelOf } from "../cluster/feature-levels.ts";
 import { requestRegion } from "../cluster/request-region.ts";
 import type { CoreWith } from "../core/core.ts";
-import { whyInvalidBucketName } from "../wire/bucket.ts";
+import { indexesToWire, whyInvalidBucketName } from "../wire/bucket.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
 
 export type LinearizableBucketsParts = CoreWith<
@@ -85,7 +93,8 @@ export class LinearizableBuckets {
         "linearizable buckets need the formats of release 0.2.0: finish the upgrade with `coterie upgrade finalize` first",
       );
     }
-    const wanted = { name, n, ...(home !== undefined && { home }) };
+    const plain = { name, n, ...(home !== undefined && { home }) };
+    const wanted = withIndexes(plain, joinIndexes(asked.indexes));
     const known = this.get(wanted.name);
     if (known !== undefined) return existing(known, wanted);
     const outcome = await this.#create(wanted);
@@ -189,6 +198,29 @@ export class LinearizableBuckets {
       : failure(Error_Code.UNAVAILABLE, `bucket "${name}" was not dropped: ${outcome.reason}`);
   }
 
+  /** Adds and drops indexes of this generation of a bucket. Returns the bucket as it is then. */
+  async changeIndexes(
+    { name, generation }: WireBucket,
+    change: IndexChange,
+  ): Promise<WireBucket | Failure> {
+    const outcome = await this.#parts.ringRegister.replaceRecord(
+      (record) => withChangedIndexes(record, name, generation, change),
+      true,
+    );
+    const subject = `the indexes of bucket "${name}"`;
+    if (outcome.type === "inDoubt") {
+      const sentence = `${subject} may have been changed: repeat the request (${outcome.reason})`;
+      return failure(Error_Code.IN_DOUBT, sentence);
+    }
+    const reason = outcome.type === "done" ? UNCHANGED : outcome.reason;
+    if (reason === UNCHANGED) await this.#spread();
+    const bucket = this.list().find((each) => each.name === name);
+    if (reason === UNCHANGED && bucket !== undefined) return bucket;
+    const mayPass = outcome.type !== "refused" || [CHANGING, GONE, UNCHANGED].includes(reason);
+    const code = mayPass ? Error_Code.UNAVAILABLE : Error_Code.INVALID;
+    return failure(code, `${subject} were not changed: ${bucket ? reason : GONE}`);
+  }
+
   /**
    * Waits until the owners that can be reached serve under the new ring. A node that does not know a bucket asks a
    * majority of them, and so it finds out.
@@ -204,6 +236,7 @@ type Verdict = ReturnType<Parameters<RingRegister["replaceRecord"]>[0]>;
 
 const CHANGING = "a ring change is in progress: wait for its end";
 const RESERVED = "somebody creates it just now";
+const UNCHANGED = "they are as wanted already";
 const GONE = "it was dropped before";
 const refused = (reason: string): Verdict => ({ type: "refused", reason });
 
@@ -269,6 +302,32 @@ function withoutBucket(
   return { type: "accepted", record: all.length === 0 ? next : { ...next, linearizable: all } };
 }
 
+function withChangedIndexes(
+  record: RingRecord,
+  name: string,
+  generation: number,
+  change: IndexChange,
+): Verdict {
+  const { linearizable = [], epoch } = record;
+  const old = linearizable.find((each) => each.name === name);
+  if (old === undefined || (old.generation ?? 0) !== generation) return refused(GONE);
+  const known = withIndexChange(old.indexes ?? [], change);
+  if (typeof known === "string") return refused(known);
+  if (sameIndexes(known, old.indexes)) return refused(UNCHANGED);
+  if (record.phase !== "stable") return refused(CHANGING);
+  const all = linearizable.with(linearizable.indexOf(old), withIndexes(old, known));
+  return { type: "accepted", record: { ...record, epoch: epoch + 1, linearizable: all } };
+}
+
+function withIndexes(
+  { indexes: _, ...bucket }: LinearizableBucket,
+  known: readonly KnownIndex[] | undefined,
+): LinearizableBucket {
+  const inForce = indexesOf({ name: bucket.name, indexes: known });
+  const indexes = inForce.map(({ name, fields }) => ({ name, fields }));
+  return indexes.length === 0 ? bucket : { ...bucket, indexes };
+}
+
 function existing(known: LinearizableBucket, wanted: LinearizableBucket) {
   if (wanted.home !== undefined && wanted.home !== known.home) {
     return taken(
@@ -287,7 +346,7 @@ function taken(name: string, how: string): Failure {
   );
 }
 
-function toWire({ name, n, home, generation = 0 }: LinearizableBucket): WireBucket {
+function toWire({ name, n, home, indexes, generation = 0 }: LinearizableBucket): WireBucket {
   const majority = Math.floor(n / 2) + 1;
   const numbers = { n, r: majority, w: majority, rMin: majority, wMin: majority };
   return create(BucketSchema, {
@@ -295,6 +354,7 @@ function toWire({ name, n, home, generation = 0 }: LinearizableBucket): WireBuck
     generation,
     home,
     ...numbers,
+    ...indexesToWire(indexes),
     mode: BucketMode.LINEARIZABLE,
   });
 }

@@ -137,12 +137,16 @@ const OPERATIONS: OperationTable = {
     needFirst: ({ name }) => ({ right: "any", bucket: name }),
     need: ({ name }) => ({ right: "create", bucket: name }),
     audited: true,
-    serve: ({ clients }, bucket) => clients.define(bucket),
+    serve: ({ clients, access }, bucket, { caller }) =>
+      clients.define(bucket, () => access.bucketRefusal(caller, "admin", bucket.name)),
   },
   createBucket: {
     need: ({ bucket }) => ({ right: "create", bucket: bucket?.name ?? "" }),
     audited: true,
-    serve: ({ operators }, request) => operators.createBucket(request),
+    serve: ({ operators, access }, request, { caller }) =>
+      operators.createBucket(request, () =>
+        access.bucketRefusal(caller, "admin", request.bucket!.name),
+      ),
   },
   dropBucket: {
     need: ({ name }) => ({ right: "admin", bucket: name }),

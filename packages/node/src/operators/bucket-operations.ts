@@ -23,21 +23,27 @@ import {
   defaultBucket,
   definitionFromWire,
   inGeneration,
+  knownDefinition,
   sameDefinition,
 } from "../buckets/bucket-definition.ts";
 import { flagsOf, SETTING_NAMES, SETTINGS } from "../buckets/bucket-settings.ts";
 import { describeBucket } from "../buckets/feed-of-bucket.ts";
+import { type IndexChange, sameIndexes, withIndexChange } from "../buckets/index-definitions.ts";
 import { whyNotFinalized } from "../cluster/feature-levels.ts";
 import type { Core } from "../core/core.ts";
 import { type SetFeedParts, setFeed, unchangedFeed } from "../feed/set-feed.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
+import { whyNoIndexChange } from "../requests/define-bucket.ts";
 import { bucketToWire, droppedBucket, whyInvalidBucketName } from "../wire/bucket.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
 
 export interface BucketOperationsParts
   extends SetFeedParts,
     Pick<Core, "readiness" | "buckets" | "bucketFinder"> {
-  readonly linearizableBuckets: Pick<LinearizableBuckets, "drop" | "get" | "list">;
+  readonly linearizableBuckets: Pick<
+    LinearizableBuckets,
+    "drop" | "get" | "list" | "changeIndexes"
+  >;
   /** The other members that may serve clients. */
   readonly living: () => readonly NodeId[];
   readonly status: () => Promise<GetStatusResponse | Failure>;
@@ -95,21 +101,54 @@ export class BucketOperations {
     const { name } = request;
     const found = (await this.#find(name, "changing a bucket")) ?? this.#unknown(name);
     if (isFailure(found)) return found;
-    const next = whyFixed(found, request) ?? whyInvalid(found, request) ?? revised(found, request);
+    const change = { add: request.addIndexes, drop: request.dropIndexes };
+    const why =
+      whyFixed(found, request) ??
+      whyInvalid(found, request) ??
+      whyNoIndexChange(this.#parts, found, change);
+    if (why !== undefined) return failure(Error_Code.INVALID, why);
+    const answer = await (found.mode === BucketMode.LINEARIZABLE
+      ? this.#alterLinearizable(found, change)
+      : this.#alterOrdinary(found, request, change));
+    if (isFailure(answer)) return answer;
+    const { r, w, ttlMs, indexes } = answer.bucket!;
+    const hasSameNumbers = found.r === r && found.w === w && found.ttlMs === ttlMs;
+    answer.unchanged = hasSameNumbers && sameIndexes(found.indexes, indexes);
+    return answer;
+  }
+
+  async #alterOrdinary(
+    found: WireBucket,
+    request: AlterBucketRequest,
+    change: IndexChange,
+  ): Promise<AlterBucketResponse | Failure> {
+    const { name } = found;
+    const next = altered(found, request, change);
     if (typeof next === "string") return failure(Error_Code.INVALID, next);
     const stored = await this.#publish(next, "changed");
     if (!("unheard" in stored)) return stored;
     const stands = this.#parts.buckets.getKnown(name);
     if (stands === undefined) return this.#unknown(name);
-    if (!sameDefinition(stands, next)) {
+    const again = withIndexChange(stands.indexes ?? [], change);
+    const hasIndexes = typeof again !== "string" && sameIndexes(again, stands.indexes);
+    if (!hasIndexes || (namesNumbers(request) && !sameDefinition(stands, next))) {
       const sentence = `somebody else has changed bucket "${name}" at the same time: look at it, and change it again`;
       return failure(Error_Code.IN_DOUBT, sentence);
     }
-    return create(AlterBucketResponseSchema, {
-      bucket: describeBucket(this.#parts.cluster, stands),
-      unchanged: found.r === next.r && found.w === next.w && found.ttlMs === (next.ttlMs ?? 0),
-      ...stored,
-    });
+    const bucket = describeBucket(this.#parts.cluster, stands);
+    return create(AlterBucketResponseSchema, { bucket, ...stored });
+  }
+
+  async #alterLinearizable(
+    found: WireBucket,
+    change: IndexChange,
+  ): Promise<AlterBucketResponse | Failure> {
+    const { cluster, peers, linearizableBuckets } = this.#parts;
+    const bucket = await linearizableBuckets.changeIndexes(found, change);
+    if (isFailure(bucket)) return bucket;
+    const owners = oldAndNewOwners(cluster.ring.record);
+    const unheard = owners.filter((id) => id !== cluster.self && !peers.isUp(id));
+    return create(AlterBucketResponseSchema, { bucket, unheard });
   }
 
   async setFeed(request: SetFeedRequest): Promise<SetFeedResponse | Failure> {
@@ -191,6 +230,25 @@ function settingsOf(bucket: WireBucket): Definition | string {
   return definitionFromWire({ ...bucket, unchosen: 0, home: undefined });
 }
 
+/** What a request makes of an ordinary bucket, or the sentence that refuses it. */
+function altered(
+  old: WireBucket,
+  request: AlterBucketRequest,
+  change: IndexChange,
+): Definition | string {
+  const known = knownDefinition(old);
+  if (typeof known === "string") return known;
+  const next = namesNumbers(request) ? revised(old, request) : known;
+  if (typeof next === "string") return next;
+  const indexes = withIndexChange(known.indexes ?? [], change);
+  if (typeof indexes === "string") return indexes;
+  return indexes.length === 0 ? next : { ...next, indexes };
+}
+
+function namesNumbers({ r, w, ttlMs, noTtl }: AlterBucketRequest): boolean {
+  return (r ?? w ?? ttlMs) !== undefined || noTtl;
+}
+
 /** The next revision of a bucket, or the sentence that refuses it. */
 function revised(old: WireBucket, request: AlterBucketRequest): Definition | string {
   const { r = old.r, w = old.w, ttlMs = request.noTtl ? 0 : old.ttlMs } = request;
@@ -204,15 +262,15 @@ function revised(old: WireBucket, request: AlterBucketRequest): Definition | str
   };
 }
 
-function whyInvalid(
-  { name, n, mode }: WireBucket,
-  { r, w, ttlMs, noTtl }: AlterBucketRequest,
-): string | undefined {
-  if (mode === BucketMode.LINEARIZABLE) {
-    return `bucket "${name}" is linearizable, and has nothing to change: its calls always need a majority, and each put says when its value expires`;
+function whyInvalid(bucket: WireBucket, request: AlterBucketRequest): string | undefined {
+  const { name, n, mode } = bucket;
+  const { r, w, ttlMs, noTtl, addIndexes, dropIndexes } = request;
+  const namesIndexes = addIndexes.length + dropIndexes.length > 0;
+  if (mode === BucketMode.LINEARIZABLE && (namesNumbers(request) || !namesIndexes)) {
+    return `bucket "${name}" is linearizable, and has nothing to change but its indexes: its calls always need a majority, and each put says when its value expires`;
   }
-  if ((r ?? w ?? ttlMs) === undefined && !noTtl)
-    return "nothing to change: name r, w or a time to live";
+  if (!namesNumbers(request) && !namesIndexes)
+    return "nothing to change: name r, w, a time to live or an index";
   for (const [field, value = 1] of Object.entries({ r, w })) {
     if (value < 1 || value > n)
       return `${field}=${value} is outside 1 to ${n}: bucket "${name}" has n=${n}`;
@@ -247,11 +305,12 @@ function whyFixed(old: WireBucket, request: AlterBucketRequest): string | undefi
     ...wanted,
     n,
     mode: isLinearizable ? BucketMode.SIBLINGS : mode,
+    indexes: mode === BucketMode.TYPES ? [] : old.indexes,
   });
   if (typeof checked === "string") return checked;
   const home = old.home === undefined ? "" : ` --home ${old.home}`;
   const settings = isLinearizable
-    ? `--n ${checked.n} --mode linearizable${home}`
+    ? `--n ${checked.n} --mode linearizable${home} ${flagsOf({ indexes: checked.indexes ?? [] })}`.trim()
     : flagsOf(checked);
   const creation = (bucket: string): string => `bucket create ${bucket} ${settings}`;
   const commands =

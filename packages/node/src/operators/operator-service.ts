@@ -7,7 +7,6 @@ import {
   type BackUpRequest,
   type BackUpResponse,
   BackUpResponseSchema,
-  BucketMode,
   type CreateBucketRequest,
   type CreateBucketResponse,
   CreateBucketResponseSchema,
@@ -71,8 +70,9 @@ import {
 } from "../linearizable/explain-linearizable-key.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import type { NodePorts } from "../node-ports.ts";
+import { type ChangeGuard, defineBucket } from "../requests/define-bucket.ts";
 import type { NodeStart } from "../start/node-start.ts";
-import { bucketToWire, droppedBucket } from "../wire/bucket.ts";
+import { droppedBucket } from "../wire/bucket.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 import { whyInvalidKey } from "../wire/request-checks.ts";
 import { keyOf } from "../wire/request-key.ts";
@@ -106,7 +106,10 @@ export interface OperatorServiceParts
       | "ringRegister"
       | "reportPoller"
     > {
-  readonly linearizableBuckets: Pick<LinearizableBuckets, "define" | "drop" | "get" | "list">;
+  readonly linearizableBuckets: Pick<
+    LinearizableBuckets,
+    "define" | "drop" | "get" | "list" | "changeIndexes"
+  >;
   readonly defaultN: number;
   readonly reporter: NodeReporter;
   readonly handoff: Handoff;
@@ -255,20 +258,17 @@ export class OperatorService {
       : explainKey(this.#parts, bucket, key, group);
   }
 
-  async createBucket(request: CreateBucketRequest): Promise<CreateBucketResponse | Failure> {
+  async createBucket(
+    request: CreateBucketRequest,
+    guard?: ChangeGuard,
+  ): Promise<CreateBucketResponse | Failure> {
     const refusal = this.#startRefusal();
     if (refusal !== undefined) return refusal;
     if (request.bucket === undefined) {
       return failure(Error_Code.INVALID, "the request names no bucket to create");
     }
-    if (request.bucket.mode === BucketMode.LINEARIZABLE) {
-      const made = await this.#parts.linearizableBuckets.define(request.bucket);
-      return "bucket" in made ? create(CreateBucketResponseSchema, made) : made;
-    }
-    const defined = await this.#parts.bucketFinder.define(request.bucket);
-    if (!("bucket" in defined)) return defined;
-    const { bucket, existed } = defined;
-    return create(CreateBucketResponseSchema, { bucket: bucketToWire(bucket), existed });
+    const made = await defineBucket(this.#parts, request.bucket, 0, guard);
+    return "bucket" in made ? create(CreateBucketResponseSchema, made) : made;
   }
 
   listBuckets(): ListBucketsResponse {

@@ -1,5 +1,4 @@
 import {
-  BucketMode,
   type DeleteRequest,
   type DeleteResponse,
   Error_Code,
@@ -30,10 +29,10 @@ import { beginRequest, endRequest } from "../observation/request-span.ts";
 import type { Span, Spans } from "../observation/spans.ts";
 import { placesFor } from "../overload/bulkheads.ts";
 import { LongPolls } from "../overload/long-polls.ts";
-import { bucketToWire } from "../wire/bucket.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 import type { AnswerOf, RequestKind, RequestOf } from "../wire/request-kinds.ts";
 import { type CommitParts, commit } from "./commit.ts";
+import { type ChangeGuard, defineBucket } from "./define-bucket.ts";
 import { KEY_OPERATIONS } from "./key-operations.ts";
 import { listKeys, ROWS_MAX } from "./list-keys.ts";
 import { RequestPath } from "./serve.ts";
@@ -167,16 +166,11 @@ export class ClientService {
   }
 
   /** Creates a bucket, or refuses because another definition exists under its name. */
-  async define(asked: WireBucket): Promise<WireBucket | Failure> {
-    const { readiness, bucketFinder } = this.#parts;
-    if (readiness.whyNotReady !== undefined)
-      return failure(Error_Code.NOT_READY, readiness.whyNotReady);
-    if (asked.mode === BucketMode.LINEARIZABLE) {
-      const made = await this.#parts.linearizableBuckets.define(asked);
-      return "bucket" in made ? made.bucket : made;
-    }
-    const defined = await bucketFinder.define(asked, partsLeftOut(asked));
-    return "bucket" in defined ? bucketToWire(defined.bucket) : defined;
+  async define(asked: WireBucket, guard?: ChangeGuard): Promise<WireBucket | Failure> {
+    const { whyNotReady } = this.#parts.readiness;
+    if (whyNotReady !== undefined) return failure(Error_Code.NOT_READY, whyNotReady);
+    const made = await defineBucket(this.#parts, asked, partsLeftOut(asked), guard);
+    return "bucket" in made ? made.bucket : made;
   }
 
   /** Number of requests that are running. */

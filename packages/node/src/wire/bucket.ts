@@ -2,6 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import type { Bucket } from "@coterie/quorum";
 import type { Mode } from "@coterie/versions";
 import { BucketMode, BucketSchema, Error_Code, type Bucket as WireBucket } from "@coterie/wire";
+import { IndexSchema } from "@coterie/wire/internal";
 import { type Failure, failure } from "./failure.ts";
 
 const NAME = /^[A-Za-z0-9._-]{1,64}$/;
@@ -26,8 +27,26 @@ export function droppedBucket(name: string, generation: number): Failure {
   return { ...failure(Error_Code.BUCKET_UNKNOWN, sentence), generation };
 }
 
-export function bucketToWire(bucket: Bucket): WireBucket {
-  return create(BucketSchema, { ...bucket, mode: WIRE_MODES[bucket.mode] });
+/** An index, or without fields the mark of its drop. */
+interface Index {
+  readonly name: string;
+  readonly fields: readonly string[];
+  readonly revision?: number;
+}
+
+export function bucketToWire(bucket: Bucket & { readonly indexes?: readonly Index[] }): WireBucket {
+  const mode = WIRE_MODES[bucket.mode];
+  return create(BucketSchema, { ...bucket, ...indexesToWire(bucket.indexes), mode });
+}
+
+export function indexesToWire(
+  known: readonly Index[] = [],
+): Pick<WireBucket, "indexes" | "droppedIndexes"> {
+  const all = known.map((each) => create(IndexSchema, { ...each, fields: [...each.fields] }));
+  return {
+    indexes: all.filter(({ fields }) => fields.length > 0),
+    droppedIndexes: all.filter(({ fields }) => fields.length === 0),
+  };
 }
 
 const WIRE_MODES = {

@@ -1,0 +1,104 @@
+// Creates buckets of any mode, and gives them the indexes that a program declares.
+import { INDEXES_LEVEL } from "@coterie/hash-ring/internal";
+import { BucketMode, Error_Code, type Bucket as WireBucket } from "@coterie/wire";
+import {
+  type IndexChange,
+  indexesOf,
+  missingIndexes,
+  whyInvalidIndexes,
+  withIndexChange,
+} from "../buckets/index-definitions.ts";
+import { whyNotFinalized } from "../cluster/feature-levels.ts";
+import type { Core } from "../core/core.ts";
+import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
+import { bucketToWire } from "../wire/bucket.ts";
+import { type Failure, failure, isFailure } from "../wire/failure.ts";
+
+export interface DefineBucketParts extends Pick<Core, "cluster" | "buckets" | "bucketFinder"> {
+  readonly linearizableBuckets: Pick<LinearizableBuckets, "define" | "changeIndexes">;
+}
+
+/** Says why the caller may not change a bucket that exists. Undefined if it may. */
+export type ChangeGuard = () => Failure | undefined;
+
+/**
+ * Creates a bucket, or finds it with the same definition. One that exists gets the indexes that it lacks, and keeps all
+ * that it has: programs of different versions open the same bucket. `unchosen` is as in `Definition`.
+ */
+export async function defineBucket(
+  parts: DefineBucketParts,
+  asked: WireBucket,
+  unchosen: number,
+  guard?: ChangeGuard,
+): Promise<{ bucket: WireBucket; existed: boolean } | Failure> {
+  const change = { add: asked.indexes, drop: [] };
+  const why = whyNoIndexChange(parts, asked, change);
+  if (why !== undefined) return failure(Error_Code.INVALID, why);
+  const isLinearizable = asked.mode === BucketMode.LINEARIZABLE;
+  const made = await (isLinearizable
+    ? parts.linearizableBuckets.define(asked)
+    : defineOrdinary(parts, asked, unchosen));
+  if (!("bucket" in made) || missingIndexes(made.bucket.indexes, change.add).length === 0)
+    return made;
+  const refusal = guard?.();
+  if (refusal !== undefined) {
+    const advice = `It lacks an index that is asked for: an administrator can add it with "coterie bucket set ${asked.name}"`;
+    return { ...refusal, message: `${refusal.message}. ${advice}` };
+  }
+  const bucket = await (isLinearizable
+    ? parts.linearizableBuckets.changeIndexes(made.bucket, change)
+    : addToOrdinary(parts, asked.name, change));
+  return isFailure(bucket) ? bucket : { bucket, existed: made.existed };
+}
+
+/** Why no bucket of this mode can have such a change now, whatever indexes it has. Undefined if one can. */
+export function whyNoIndexChange(
+  { cluster }: Pick<Core, "cluster">,
+  { name, mode }: Pick<WireBucket, "name" | "mode">,
+  { add }: IndexChange,
+): string | undefined {
+  if (add.length === 0) return undefined;
+  if (mode === BucketMode.TYPES)
+    return `bucket "${name}" has data types, and only JSON values that are put as a whole can be indexed: use the mode siblings, lww or linearizable`;
+  const alone = whyInvalidIndexes(add) ?? withIndexChange([], { add, drop: [] });
+  if (typeof alone === "string") return alone;
+  return whyNotFinalized(
+    cluster.hasRing ? cluster.ring.record : undefined,
+    "an index",
+    INDEXES_LEVEL,
+  );
+}
+
+async function defineOrdinary(
+  { bucketFinder }: DefineBucketParts,
+  asked: WireBucket,
+  unchosen: number,
+): Promise<{ bucket: WireBucket; existed: boolean } | Failure> {
+  const made = await bucketFinder.define(asked, unchosen);
+  return "bucket" in made ? { bucket: bucketToWire(made.bucket), existed: made.existed } : made;
+}
+
+/** Needs no majority, so that a program can start on either side of a cut. */
+async function addToOrdinary(
+  { buckets, bucketFinder }: DefineBucketParts,
+  name: string,
+  change: IndexChange,
+): Promise<WireBucket | Failure> {
+  // An addition must follow the last drop under its name, or that drop would undo it.
+  await bucketFinder.refresh(name);
+  const known = buckets.getKnown(name);
+  if (known !== undefined) {
+    const indexes = withIndexChange(known.indexes ?? [], change);
+    if (typeof indexes === "string") return failure(Error_Code.INVALID, indexes);
+    const obstacle = await buckets.define({ ...known, indexes });
+    if (obstacle !== undefined) {
+      const sentence = `this node cannot keep the indexes of bucket "${name}" now: ${obstacle}`;
+      return failure(Error_Code.IN_DOUBT, sentence);
+    }
+  }
+  const stands = buckets.getKnown(name);
+  if (stands !== undefined && missingIndexes(indexesOf(stands), change.add).length === 0)
+    return bucketToWire(stands);
+  const sentence = `somebody else has changed bucket "${name}" at the same time: try again`;
+  return failure(Error_Code.UNAVAILABLE, sentence);
+}

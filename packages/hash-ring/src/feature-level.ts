@@ -32,6 +32,3 @@ export function allowsWriteTimes({
 }): boolean {
   return featureLevel >= 2;
 }
-
-/** From this level on, buckets can have indexes. */
-export const INDEXES_LEVEL = 6;

@@ -177,6 +177,13 @@ export function conditionMetrics(condition: Condition): Registry {
       "Running time since their oldest entry",
       (storage.journalAgeMs ?? 0) / 1_000,
     );
+    gauge("index_entries", "Entries of all indexes on this node", storage.indexEntries ?? 0);
+    gauge("index_bytes", "Size of these entries", storage.indexBytes ?? 0);
+    gauge(
+      "index_built_ratio",
+      "How far the least advanced index is built; 1 if all are",
+      storage.indexBuiltShare ?? 1,
+    );
     gauge(
       "recovering_partitions",
       "Partitions that may lack data and do not count for reads",

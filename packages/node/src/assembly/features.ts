@@ -4,6 +4,7 @@ import { type Answerers, answerersOf, type Feature } from "../core/feature.ts";
 import { wireBuckets, wireMembers, wireRing, wireStorage } from "../core/wire-core.ts";
 import { type FeedFeature, wireFeed } from "../feed/wire-feed.ts";
 import { wireHints } from "../hints/wire-hints.ts";
+import { wireIndexMaintenance } from "../indexes/index-maintenance.ts";
 import { wireQueries } from "../indexes/wire-queries.ts";
 import { type LinearizableFeature, wireLinearizable } from "../linearizable/wire-linearizable.ts";
 import { type OperatorsFeature, wireOperators } from "../operators/wire-operators.ts";
@@ -55,6 +56,7 @@ export function wireFeatures(core: Core, hooks: StartHooks): Features {
     wireBuckets(core),
     feed,
     wireQueries(),
+    wireIndexMaintenance(core),
     collection,
     requests,
     operators,

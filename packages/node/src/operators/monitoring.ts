@@ -70,6 +70,10 @@ export interface StorageCondition {
   /** The size of the journals of all feeds, and the running time since their oldest entry. */
   readonly journalBytes?: number;
   readonly journalAgeMs?: number;
+  /** The entries of all indexes, and the share of rows that the least advanced index has read: 1 if all are built. */
+  readonly indexEntries?: number;
+  readonly indexBytes?: number;
+  readonly indexBuiltShare?: number;
   readonly recoveringPartitions: number;
   readonly suspectRows: number;
   /** In how many places the shards have found lost or damaged data since the start. */
@@ -157,6 +161,7 @@ export class Monitoring {
     const shards = await this.#parts.store.stats();
     const sum = (figure: (shard: ShardStats) => number | undefined): number =>
       shards.reduce((total, shard) => total + (figure(shard) ?? 0), 0);
+    const indexes = shards.flatMap((shard) => shard.indexes ?? []);
     return {
       rows: sum(({ rows }) => rows),
       rowBytes: sum(({ rowBytes }) => rowBytes),
@@ -170,6 +175,9 @@ export class Monitoring {
       hintBytes: sum(({ hintBytes }) => hintBytes),
       journalBytes: sum(({ journals }) => journals?.bytes),
       journalAgeMs: Math.max(...shards.map(({ journals }) => journals?.ageMs ?? 0)),
+      indexEntries: indexes.reduce((total, { entries }) => total + entries, 0),
+      indexBytes: indexes.reduce((total, { bytes }) => total + bytes, 0),
+      indexBuiltShare: indexes.reduce((least, { builtShare }) => Math.min(least, builtShare), 1),
       recoveringPartitions: recoveringCount(this.#parts, shards),
       suspectRows: sum(({ suspectRows }) => suspectRows),
       damageFound: sum(({ damageFound }) => damageFound),

@@ -34,6 +34,7 @@ import {
 } from "../wire/request-checks.ts";
 import { deletion } from "./delete.ts";
 import { fixExpiry } from "./expiry.ts";
+import { whyListTooLong } from "./list-limit.ts";
 import type { RequestPath, RequestPathParts } from "./serve.ts";
 
 export interface CommitParts extends RequestPathParts {
@@ -154,6 +155,10 @@ async function resolve(
     return refusal(`bucket "${name}" is not linearizable, so it has no transactions`);
   const why = whyNotFinalized(cluster.ring.record, "a transaction", 5);
   if (why !== undefined) return refusal(why);
+  for (const [i, each] of request.keys.entries()) {
+    const tooLong = whyListTooLong(each, bucket);
+    if (tooLong !== undefined) return refusal(`key ${i + 1} of the transaction: ${tooLong}`);
+  }
   return request.keys.map((each) => {
     const { key, group, action, ifVersion } = each;
     const row = rowOf(bucket, key, group.length === 0 ? undefined : group);

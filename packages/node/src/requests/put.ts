@@ -11,6 +11,7 @@ import {
 import { newBucketOfWrite, whyNoSuchWrite } from "./conditions.ts";
 import { expiryAfter, fixExpiry } from "./expiry.ts";
 import type { KeyOperation } from "./key-operation.ts";
+import { whyListTooLong } from "./list-limit.ts";
 
 const ANSWER = "coterie.v1.PutResponse";
 
@@ -28,7 +29,14 @@ export const put: KeyOperation<"put"> = {
     (isForwarded ? undefined : whyInvalidValue(request)),
   newBucket: newBucketOfWrite,
   complete: fixExpiry,
-  whyNotFor: whyNoSuchWrite,
+  whyNotFor: (request, bucket, record) =>
+    whyNoSuchWrite(request, bucket) ??
+    (bucket.mode === "linearizable"
+      ? whyListTooLong(
+          request,
+          record.linearizable?.find(({ name }) => name === request.bucket),
+        )
+      : undefined),
 
   coordinate(request, target, rows) {
     const { ttlMs, mode } = target.bucket;
@@ -36,6 +44,9 @@ export const put: KeyOperation<"put"> = {
       const why = `bucket ${request.bucket} has data types, which merge: change the key with Update ("coterie add" and "coterie remove" do), not with Put`;
       return Promise.resolve(failure(Error_Code.INVALID, why));
     }
+    // Not in `whyNotFor`, because a node that has forwarded the request may not know the index yet.
+    const tooLong = whyListTooLong(request, target.bucket);
+    if (tooLong !== undefined) return Promise.resolve(failure(Error_Code.INVALID, tooLong));
     const bucketExpiryMs = ttlMs === undefined ? undefined : expiryAfter(ttlMs, request, rows.time);
     return rows.write(ANSWER, request, target, contentOf(request, bucketExpiryMs), request.context);
   },

@@ -1,4 +1,4 @@
-import { summaryOf } from "@coterie/caspaxos/internal";
+import { jsonValuesOfState, summaryOf } from "@coterie/caspaxos/internal";
 import { STATE_HEAD_BYTES } from "@coterie/shard-engine";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
@@ -237,4 +237,40 @@ test("a state comes back from its bytes, and its beginning says everything but t
       if (isDeleted) expect(bytes.length).toBeLessThanOrEqual(STATE_HEAD_BYTES);
     }),
   );
+});
+
+test("a shard finds the JSON values of a state and of its intent", () => {
+  const optional = <T>(present: fc.Arbitrary<T>) => fc.option(present, { nil: undefined, freq: 3 });
+  const [number, id, row] = [fc.maxSafeNat(), fc.constant("ab".repeat(16)), fc.uint8Array()];
+  const content = optional(
+    fc.record({
+      value: fc.uint8Array(),
+      encoding: fc.constantFrom("bytes", "utf8", "json", "json"),
+      writtenAtMs: number,
+      expiresAtMs: optional(number),
+    }),
+  );
+  const ticket = fc.record({ epoch: fc.integer({ min: 1 }), atUs: number });
+  const attempt = fc.record({ id, firstRow: optional(row), ticket, begunAtMs: number });
+  const write = optional(fc.record({ content, fence: optional(number) }));
+  const commit = fc.record({
+    id,
+    operationId: id,
+    version: number,
+    atUs: number,
+    rows: fc.array(row),
+  });
+  const marks = fc.record(
+    { intent: fc.record({ attempt, write }), closed: ticket, commits: fc.array(commit) },
+    { requiredKeys: [] },
+  );
+  const property = fc.property(content, marks, (content, marks) => {
+    const changes = [{ operationId: "cd".repeat(16), version: 300 }];
+    const state = { content, version: 300, fence: 2, knownAbove: 1, changes, ...marks };
+    const values = [marks.intent?.write?.content, content].flatMap((each) =>
+      each?.encoding === "json" ? [each.value] : [],
+    );
+    expect(jsonValuesOfState(encodeState(state))).toEqual(values);
+  });
+  fc.assert(property, { seed: 1, numRuns: 300 });
 });

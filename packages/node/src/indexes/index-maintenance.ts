@@ -1,0 +1,117 @@
+import { type IndexDefinition, identityOf } from "@coterie/shard-engine/internal";
+import { PassLoop } from "../background/pass-loop.ts";
+import { indexesOf } from "../buckets/index-definitions.ts";
+import type { Core } from "../core/core.ts";
+import type { Feature } from "../core/feature.ts";
+
+type Parts = Pick<Core, "clock" | "timers" | "cluster" | "store" | "buckets" | "isQuiet">;
+
+/** How soon the node sees that a shard has begun a damaged index anew, or tries a step again that has failed. */
+const IDLE_PAUSE_MS = 1_000;
+/**
+ * Rows or entries in one step, for which the other work of a shard waits. Steps begin small and double, so that work
+ * which has just begun does not surprise the clients.
+ */
+const STEP_SIZE = { first: 8, besideClients: 512, max: 8_192 };
+/** While clients use the node, each step is followed by a pause this many times as long. */
+const REST_FACTOR = 3;
+
+/**
+ * Tells the shards which indexes the buckets have, and lets them build the new ones and delete the entries of dropped
+ * ones. The shards store how far they have come, so nothing here needs to survive a restart. The loop rests while there
+ * is neither an index nor anything left of one.
+ */
+class IndexMaintenance {
+  readonly #parts: Parts;
+  readonly #loop: PassLoop;
+  /** Before the start, the buckets may not be loaded. Their indexes would seem to be dropped. */
+  #isStarted = false;
+  #stepSize = STEP_SIZE.first;
+  #pauseMs = IDLE_PAUSE_MS;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+    this.#loop = new PassLoop({
+      timers: parts.timers,
+      pauseMs: () => (this.#isNeeded ? this.#pauseMs : undefined),
+      pass: () => this.#pass(),
+    });
+  }
+
+  start(): void {
+    this.#isStarted = true;
+    this.followDefinitions();
+  }
+
+  stop(): void {
+    this.#loop.stop();
+  }
+
+  /** It does not pause first: an index that comes before the first row of its bucket needs no building. */
+  followDefinitions(): void {
+    if (this.#isNeeded) this.#loop.passNow();
+  }
+
+  get #isNeeded(): boolean {
+    const { cluster, store } = this.#parts;
+    if (!this.#isStarted || !cluster.hasRing) return false;
+    return store.lastStats?.some(({ indexes }) => indexes) || this.#definitions().length > 0;
+  }
+
+  #definitions(): IndexDefinition[] {
+    const { buckets, cluster } = this.#parts;
+    const { linearizable = [] } = cluster.ring.record;
+    return [buckets.list(), linearizable].flatMap((list) =>
+      list.flatMap((bucket) =>
+        indexesOf(bucket).map(({ fields }) => ({
+          bucket: bucket.name,
+          generation: bucket.generation ?? 0,
+          linearizable: list === linearizable,
+          fields,
+        })),
+      ),
+    );
+  }
+
+  async #pass(): Promise<void> {
+    const { clock, store, isQuiet } = this.#parts;
+    this.#pauseMs = IDLE_PAUSE_MS;
+    await this.#tellShards();
+    const shards = await store.stats();
+    // On a full disk, only deleting works, and it makes room for building.
+    const mustRemove = shards.some(({ droppedIndexes }) => droppedIndexes);
+    const mustBuild = shards.some(({ indexes }) =>
+      indexes?.some(({ builtShare }) => builtShare < 1),
+    );
+    if (!mustRemove && !mustBuild) {
+      this.#stepSize = STEP_SIZE.first;
+      return;
+    }
+    const size = Math.min(this.#stepSize, isQuiet() ? STEP_SIZE.max : STEP_SIZE.besideClients);
+    const beganMs = clock.monotonicMs();
+    // To delete an entry takes several times as long as to write one.
+    if (mustRemove) await store.changeIndexes({ type: "removeEntries", entriesMax: size / 4 });
+    if (mustBuild) await store.changeIndexes({ type: "buildIndexes", rowsMax: size });
+    const restMs = isQuiet() ? 0 : REST_FACTOR * (clock.monotonicMs() - beganMs);
+    this.#pauseMs = Math.min(restMs, IDLE_PAUSE_MS);
+    this.#stepSize = 2 * size;
+  }
+
+  async #tellShards(): Promise<void> {
+    const { store } = this.#parts;
+    const indexes = this.#definitions();
+    const wanted = new Set(indexes.map(identityOf));
+    const isKnown = store.lastStats?.every(
+      ({ indexes: held = [] }) =>
+        held.length === wanted.size && held.every((each) => wanted.has(identityOf(each))),
+    );
+    if (!isKnown) await store.changeIndexes({ type: "setIndexes", indexes });
+  }
+}
+
+/** Keeps the indexes of this node's shards as the definitions of the buckets say. */
+export function wireIndexMaintenance(core: Core): Feature {
+  const maintenance = new IndexMaintenance(core);
+  const follow = (): void => maintenance.followDefinitions();
+  return { work: [maintenance], onRing: follow, onBucketsChanged: follow };
+}

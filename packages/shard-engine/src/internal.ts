@@ -30,12 +30,14 @@ export type { AnswerTo, QuestionKind, QuestionOf } from "./commands/shard-questi
 export { WRITE_TRAITS } from "./commands/write-traits.ts";
 export { identityOf } from "./indexes/index-catalog.ts";
 export {
+  cutTerm,
   type FieldValue,
   fieldValueOfJson,
   LIST_ITEMS_MAX,
   matchingTerms,
   positionsOf,
   rowOfPosition,
+  TERM_BYTES_MAX,
   type TermBounds,
   type TermRange,
   termOfPosition,

@@ -89,7 +89,7 @@ export function weighPeerReply({ body }: PeerReply): number {
         SMALL,
       );
     case "readIndex":
-      return SMALL + body.value.entries.length;
+      return SMALL + body.value.positions.length;
     case "journal":
       return body.value.pages
         .flatMap(({ runs }) => runs)

@@ -10,7 +10,7 @@ const BOUNDS: readonly number[] = [
 
 /** The histograms of `RequestCounts` have finer bins, of which the last is for a minute and more. */
 const FINE_BINS = 81;
-const READS: readonly string[] = ["get", "get_range", "list_keys"];
+const READS: readonly string[] = ["get", "get_range", "list_keys", "query_index"];
 /** The results that are the cluster's fault, as in the alert CoterieRequestsFail. */
 const FAILURES: readonly string[] = [
   "unavailable",

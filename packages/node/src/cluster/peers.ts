@@ -120,6 +120,7 @@ const REQUESTS: ReadonlySet<PeerCall["body"]["case"]> = new Set([
   "merge",
   "read",
   "readRange",
+  "readIndex",
   "linearizableKey",
   "linearizableRange",
   "transactionStep",

@@ -1,8 +1,45 @@
-import { Error_Code } from "@coterie/wire";
+import { ByteWriter } from "@coterie/core";
+import { PAGE_BYTES_MAX, type WhyUnanswered } from "@coterie/shard-engine/internal";
+import { create } from "@coterie/wire";
+import {
+  type ReadIndex,
+  type ReadIndexResult,
+  ReadIndexResultSchema,
+} from "@coterie/wire/internal";
+import type { Core } from "../core/core.ts";
 import type { Answering } from "../core/feature.ts";
-import { failure } from "../wire/failure.ts";
+import type { NodeStore } from "../storage/node-store.ts";
+import { positionsIn, uniteEntries, withSurplus } from "../wire/index-entries.ts";
+import { refusalToWire } from "../wire/refusal.ts";
 
-/** Answers queries of indexes. */
-export function wireQueries(): Answering<"readIndex"> {
-  return { answers: { readIndex: () => failure(Error_Code.INVALID, "this node has no indexes") } };
+/** Shows this node's entries to the nodes that answer queries. */
+export function wireQueries({ store }: Core): Answering<"readIndex"> {
+  return { answers: { readIndex: (request) => readIndex(store, request) } };
+}
+
+/** Unites the answers of the shards. If one shard refuses, the node does. */
+async function readIndex(store: NodeStore, request: ReadIndex): Promise<ReadIndexResult> {
+  const { epoch, bucket, generation, linearizable, fields, n, partitions, from, to, reverse } =
+    request;
+  const index = { bucket, generation, linearizable, fields };
+  const limit = withSurplus(request.limit, 1 / store.shardCount);
+  const answers = await store.scanIndex({ epoch, index, n, partitions, from, to, reverse, limit });
+  const refusal = answers.find((answer) => answer.type === "refused");
+  if (refusal !== undefined) return create(ReadIndexResultSchema, refusalToWire(refusal));
+  const scans = answers.filter((answer) => answer.type === "entries");
+  const united = uniteEntries(
+    scans.map(({ positions, bound }) => ({ positions: positionsIn(positions), bound })),
+    reverse,
+  );
+  const blocks = new ByteWriter(1_024);
+  const last = united.positions.find((position) => blocks.block(position).length >= PAGE_BYTES_MAX);
+  const unanswered = scans.flatMap((scan) => scan.unanswered);
+  const partitionsIf = (is: (why: WhyUnanswered) => boolean): number[] =>
+    unanswered.filter(({ why }) => is(why)).map(({ partition }) => partition);
+  return create(ReadIndexResultSchema, {
+    positions: blocks.finish(),
+    bound: last ?? united.bound,
+    unbuilt: partitionsIf((why) => why === "building"),
+    recovering: partitionsIf((why) => why !== "building"),
+  });
 }

@@ -7,6 +7,7 @@ export type ClientOperation =
   | Exclude<RequestKind, "getRange">
   | "get_range"
   | "list_keys"
+  | "query_index"
   | "commit";
 
 /** How many replicas the client asked for. `number`: it named R or W. `default`: the bucket decides. */

@@ -111,7 +111,10 @@ const OPERATIONS: OperationTable = {
   queryIndex: {
     need: ({ bucket }) => ({ right: "read", bucket }),
     audited: false,
-    serve: (_, { bucket }) => failure(Error_Code.INVALID, `bucket "${bucket}" has no indexes`),
+    serve: ({ clients }, request, { leftMs, traceparent }) => {
+      if (leftMs !== undefined) request.timeoutMs = Math.min(request.timeoutMs || leftMs, leftMs);
+      return clients.queryIndex(request, traceparent);
+    },
   },
   readFeed: {
     need: ({ bucket }) => ({ right: "read", bucket }),
@@ -170,6 +173,8 @@ const OPERATIONS: OperationTable = {
       const shown = operators.showBucket(request);
       if (request.withSize && !isFailure(shown))
         [shown.size] = await operators.bucketSizes([shown.bucket!]);
+      if (request.withIndexStates && !isFailure(shown))
+        shown.indexStates = await operators.indexStates(request.name);
       return shown;
     },
   },

@@ -48,6 +48,7 @@ import {
 import {
   type BucketSize,
   type GetTopResponse,
+  type IndexState,
   type RevokeCertificateRequest,
   type RevokeCertificateResponse,
   RevokeCertificateResponseSchema,
@@ -80,6 +81,7 @@ import { BucketOperations } from "./bucket-operations.ts";
 import { type BucketSizesParts, bucketSizes } from "./bucket-sizes.ts";
 import { explainKey } from "./explain-key.ts";
 import { failureMargins } from "./failure-margins.ts";
+import { indexStates } from "./index-states.ts";
 import type { LogLevels } from "./log-levels.ts";
 import type { NodeReporter } from "./node-reporter.ts";
 import type { RepairOperations } from "./repair-operations.ts";
@@ -105,6 +107,7 @@ export interface OperatorServiceParts
       | "ringGossip"
       | "ringRegister"
       | "reportPoller"
+      | "replicas"
     > {
   readonly linearizableBuckets: Pick<
     LinearizableBuckets,
@@ -297,6 +300,10 @@ export class OperatorService {
 
   bucketSizes(buckets: readonly WireBucket[]): Promise<BucketSize[]> {
     return bucketSizes(this.#parts, buckets);
+  }
+
+  indexStates(bucket: string): Promise<IndexState[]> {
+    return indexStates(this.#parts, bucket);
   }
 
   async top(mayRead: (bucket: string) => boolean): Promise<GetTopResponse | Failure> {

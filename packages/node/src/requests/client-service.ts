@@ -13,7 +13,12 @@ import {
   type UpdateResponse,
   type Bucket as WireBucket,
 } from "@coterie/wire";
-import type { CommitRequest, CommitResponse } from "@coterie/wire/internal";
+import type {
+  CommitRequest,
+  CommitResponse,
+  QueryIndexRequest,
+  QueryIndexResponse,
+} from "@coterie/wire/internal";
 import { partsLeftOut } from "../buckets/bucket-definition.ts";
 import type { CoreWith } from "../core/core.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
@@ -35,6 +40,7 @@ import { type CommitParts, commit } from "./commit.ts";
 import { type ChangeGuard, defineBucket } from "./define-bucket.ts";
 import { KEY_OPERATIONS } from "./key-operations.ts";
 import { listKeys, ROWS_MAX } from "./list-keys.ts";
+import { IndexQueries } from "./queries/index-queries.ts";
 import { RequestPath } from "./serve.ts";
 import type { ForwardingFacts } from "./target-resolver.ts";
 import { topologyOf } from "./topology.ts";
@@ -44,7 +50,7 @@ export interface ClientServiceParts
   extends CommitParts,
     ListAtHomeParts,
     WatchesParts,
-    CoreWith<"store" | "buckets" | "gate"> {
+    CoreWith<"store" | "buckets" | "gate" | "replicas" | "installedRing"> {
   readonly linearizableBuckets: LinearizableBuckets;
   /** How long a deleted key is remembered at least. */
   readonly collectGraceMs: number;
@@ -69,11 +75,13 @@ export class ClientService {
   readonly watches: Watches;
   readonly #parts: ClientServiceParts;
   readonly #path: RequestPath;
+  readonly #queries: IndexQueries;
 
   constructor(parts: ClientServiceParts) {
     this.#parts = parts;
     this.longPolls = new LongPolls(parts.timers);
     this.#path = new RequestPath(parts);
+    this.#queries = new IndexQueries(parts, this.#path);
     this.watches = new Watches(parts, (read) =>
       this.#path.serve("key" in read ? "get" : "getRange", read),
     );
@@ -158,6 +166,16 @@ export class ClientService {
   commit(request: CommitRequest, traceparent?: string): Promise<CommitResponse | Failure> {
     const span = this.#beginSpan("commit", "default", request, traceparent);
     return this.#observe("commit", "default", span, () => commit(this.#parts, this.#path, request));
+  }
+
+  /** Reads one page of the keys whose values have certain fields. */
+  queryIndex(
+    request: QueryIndexRequest,
+    traceparent?: string,
+  ): Promise<QueryIndexResponse | Failure> {
+    const level = requestLevelOf(request.r, request.level);
+    const span = this.#beginSpan("query_index", level, request, traceparent);
+    return this.#observe("query_index", level, span, () => this.#queries.query(request));
   }
 
   /** The ring and the addresses, for clients that send requests straight to a replica. */

@@ -72,6 +72,16 @@ export class RequestPath {
     return this.#admit({ operation, request, deadlineMs, forwarded, span }, timeoutMs);
   }
 
+  /** Serves a part of a request that has passed the gate as a whole. */
+  serveAdmitted<Kind extends RequestKind>(
+    kind: Kind,
+    request: RequestOf<Kind>,
+    deadlineMs: number,
+  ): Answer<Kind> {
+    const operation = KEY_OPERATIONS[kind];
+    return this.#check({ operation, request, deadlineMs, forwarded: undefined, span: undefined });
+  }
+
   /** 1. Refuses the request if it is too large, or if the node is overloaded. */
   #admit<Kind extends RequestKind>(served: Served<Kind>, timeoutMs: number): Answer<Kind> {
     const { limits, linearizableBuckets } = this.#parts;

@@ -252,10 +252,10 @@ function linearizable(
  * Gives a request the bucket's generation, or refuses it if it has another one. A second attempt of a write may arrive
  * long after the first was acknowledged. It must not bring the value into a new bucket of the same name.
  */
-function bindToGeneration(
-  request: RequestOf<RequestKind>,
+export function bindToGeneration(
+  request: Pick<GetRequest, "generation">,
   bucket: Bucket | LinearizableBucket,
-): Destination | undefined {
+): Extract<Destination, { type: "refused" }> | undefined {
   const { name, generation = 0 } = bucket;
   request.generation ??= generation;
   if (request.generation === generation) return undefined;

@@ -381,6 +381,10 @@ export class NodeStore {
 
   // Indexes.
 
+  get shardCount(): number {
+    return this.#shards.length;
+  }
+
   /** An answer from each shard that has some of the partitions. Each has up to `limit` entries. */
   scanIndex(scan: IndexScan): Promise<AnswerTo<"index">[]> {
     // Copies, as in `readRange`.

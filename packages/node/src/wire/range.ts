@@ -8,14 +8,19 @@ const BOUNDS = ["from", "to", "prefix", "after"] as const;
 /** Says what is wrong with the limit or the bounds of a range. Undefined if nothing is. */
 export function whyInvalidRange(request: GetRangeRequest, keyBytesMax: number): string | undefined {
   const { from, to, limit = PAGE_ENTRIES.usual } = request;
-  if (limit < 1 || limit > PAGE_ENTRIES.max)
-    return `a page has a limit of 1 to ${PAGE_ENTRIES.max} entries, not ${limit}`;
+  const why = whyInvalidLimit(limit);
+  if (why !== undefined) return why;
   const long = BOUNDS.find((name) => request[name].length > keyBytesMax);
   if (long !== undefined)
     return `"${long}" has ${request[long].length} bytes, and a key has at most ${keyBytesMax}`;
   if (to.length > 0 && compareBytes(from, to) > 0)
     return `"from" comes after "to": "from" is the lower key, also when the range is read in reverse`;
   return undefined;
+}
+
+export function whyInvalidLimit(limit: number): string | undefined {
+  if (limit >= 1 && limit <= PAGE_ENTRIES.max) return undefined;
+  return `a page has a limit of 1 to ${PAGE_ENTRIES.max} entries, not ${limit}`;
 }
 
 /** The keys that are within all bounds of a request. */

@@ -23,11 +23,14 @@ const LIKE_SECONDS = { min: 1e9, max: 1e11 };
 
 /** Says what is wrong with the fields that every request for a key has. */
 export function whyInvalidKeyOrQuorum(request: RequestOf<RequestKind>): string | undefined {
-  return (
-    whyInvalidKey(request.bucket, request) ??
-    whyInvalidLevel(request.level) ??
-    whyInvalidRegions(request.regions)
-  );
+  return whyInvalidKey(request.bucket, request) ?? whyInvalidQuorum(request);
+}
+
+export function whyInvalidQuorum({
+  level,
+  regions,
+}: Pick<GetRequest, "level" | "regions">): string | undefined {
+  return whyInvalidLevel(level) ?? whyInvalidRegions(regions);
 }
 
 export function whyValueTooLarge({ length }: Uint8Array, bytesMax: number): string | undefined {

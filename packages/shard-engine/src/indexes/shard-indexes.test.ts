@@ -19,6 +19,7 @@ import { parseRowKey, partitionOfRow, rowKey } from "../row-format/row-key.ts";
 import type { ShardEngine } from "../shard-engine.ts";
 import { MemoryStore } from "../store/memory-store.ts";
 import {
+  cutTerm,
   matchingTerms,
   positionsOf,
   rowOfPosition,
@@ -123,7 +124,7 @@ function expectedPositions(
     )
     .flatMap(({ row, versions }) =>
       versions!.siblings
-        .flatMap((version) => matchingTerms(version, fields, ALL))
+        .flatMap((version) => matchingTerms(version, fields, ALL).map(cutTerm))
         .map((term) => `${toHex(term)}00${toHex(row)}`),
     );
   return [...new Set(positions)].sort();

@@ -2,6 +2,7 @@ import { compareBytes, encodeUtf8 } from "@coterie/core";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
+  cutTerm,
   type FieldValue,
   fieldValueOfJson,
   LIST_ITEMS_MAX,
@@ -84,9 +85,9 @@ describe("terms", () => {
         const terms = matchingTerms(content, equals.length > 0 ? ["a", "b"] : ["b"], range);
         expect(terms.length).toBe(Number(expected));
         const scanned = positionsOf(range);
-        for (const position of terms.flatMap((term) =>
-          [0, 255].map((row) => Uint8Array.of(...term, 0, row)),
-        )) {
+        for (const position of terms
+          .map(cutTerm)
+          .flatMap((term) => [0, 255].map((row) => Uint8Array.of(...term, 0, row)))) {
           expect(compareBytes(position, scanned.from)).toBeGreaterThanOrEqual(0);
           expect(compareBytes(position, scanned.to)).toBeLessThan(0);
         }

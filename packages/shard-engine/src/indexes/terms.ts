@@ -174,7 +174,7 @@ export function cutTerm(term: Uint8Array): Uint8Array {
   return term.length > TERM_BYTES_MAX ? term.subarray(0, TERM_BYTES_MAX) : term;
 }
 
-/** The exact check of a value against a query: its stored terms that match, ascending. None if it does not match. */
+/** The exact check of a value against a query: its whole terms that match, ascending. None if it does not match. */
 export function matchingTerms(
   { encoding, value }: Content,
   fields: readonly string[],
@@ -185,7 +185,6 @@ export function matchingTerms(
     .terms(fields)
     .map(encodeUtf8)
     .filter((term) => compareBytes(term, from) >= 0 && compareBytes(term, to) < 0)
-    .map(cutTerm)
     .sort(compareBytes);
 }
 

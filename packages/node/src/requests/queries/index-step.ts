@@ -1,0 +1,206 @@
+// One step of a query: it asks so many owners for their next entries that each partition has R answers.
+import type { NodeId } from "@coterie/core";
+import type { RingView } from "@coterie/hash-ring";
+import type { IndexDefinition, TermRange } from "@coterie/shard-engine/internal";
+import { Error_Code } from "@coterie/wire";
+import type { ReadIndex, ReadIndexResult } from "@coterie/wire/internal";
+import { withinTime } from "../../background/within-time.ts";
+import type { CoreWith } from "../../core/core.ts";
+import { askInEpoch } from "../../ring/installed/ask-in-epoch.ts";
+import { type Failure, failure } from "../../wire/failure.ts";
+import { type Entries, positionsIn, uniteEntries, withSurplus } from "../../wire/index-entries.ts";
+import { type Coverage, coverageOf, type Need } from "./index-coverage.ts";
+
+export type IndexStepParts = CoreWith<"peers" | "ringGossip" | "replicas">;
+
+/** What all steps of a page have in common. */
+export interface IndexRead {
+  readonly name: string;
+  readonly index: IndexDefinition;
+  readonly n: number;
+  /** Undefined: a majority. */
+  readonly r: number | undefined;
+  readonly reverse: boolean;
+  readonly deadlineMs: number;
+}
+
+export interface SteppedEntries extends Entries {
+  /** The owners whose answers have counted. */
+  readonly heard: readonly NodeId[];
+}
+
+/** An owner's answer, with the partitions for which it does not count. Or a clause that says why there is none. */
+type Reply =
+  | (ReadIndexResult & { readonly lacks: ReadonlySet<number>; readonly builtShare: number })
+  | string;
+
+/** An owner is slow after some times its recent latency, because a step reads many entries. */
+const HEDGE = { factor: 3, msMin: 50 };
+const RETRY_AFTER_MS = 200;
+
+/** A step lives in one epoch, which each shard checks in its transaction, because former primaries drop their rows. */
+export class IndexStep {
+  readonly #parts: IndexStepParts;
+  readonly #read: IndexRead;
+  readonly #ring: RingView;
+  readonly #coverage: Coverage;
+  /** While each answer counts for all its partitions, those with the same primaries need no look of their own. */
+  #needs: readonly Need[];
+  readonly #awaited = new Map<NodeId, Promise<void>>();
+  /** Awaited owners in whose place others are asked. */
+  readonly #slow = new Set<NodeId>();
+  readonly #replies = new Map<NodeId, Reply>();
+
+  /** `ring` is the view of the regions that count. */
+  constructor(parts: IndexStepParts, read: IndexRead, ring: RingView) {
+    this.#parts = parts;
+    this.#read = read;
+    this.#ring = ring;
+    this.#coverage = coverageOf(ring, read.n, read.r);
+    this.#needs = this.#coverage.distinctNeeds;
+  }
+
+  /** Reads about `wanted` entries from the start of the range. */
+  async run(range: TermRange, wanted: number): Promise<SteppedEntries | Failure> {
+    const { clock, timers, replicas } = this.#parts;
+    for (;;) {
+      const open = this.#needs.filter((need) => this.#answersFor(need) < need.required);
+      if (open.length === 0) return this.#entries();
+      const hopeless = open.find((need) => this.#isHopeless(need));
+      const leftMs = this.#read.deadlineMs - clock.monotonicMs();
+      if (hopeless !== undefined || leftMs < 1) return this.#failure(hopeless ?? open[0]!);
+      for (const node of this.#choose(open))
+        this.#awaited.set(node, this.#ask(node, range, wanted, leftMs));
+      const prompt = [...this.#awaited.keys()].filter((node) => !this.#slow.has(node));
+      const latencyMs = Math.max(0, ...prompt.map((node) => replicas.expectedLatencyMs(node)));
+      const hedgeMs = Math.min(leftMs / 2, Math.max(HEDGE.msMin, HEDGE.factor * latencyMs));
+      const next = Promise.race(this.#awaited.values()).then(() => true);
+      const [hasReply] = await withinTime(timers, prompt.length > 0 ? hedgeMs : leftMs, [next]);
+      if (!hasReply) for (const node of prompt) this.#slow.add(node);
+    }
+  }
+
+  /** Asks all owners how far they are. `isReady`: a query would succeed. */
+  async survey(): Promise<{ replies: ReadonlyMap<NodeId, Reply>; isReady: boolean }> {
+    const { needs, partitionsOf } = this.#coverage;
+    const leftMs = this.#read.deadlineMs - this.#parts.clock.monotonicMs();
+    const nothing = { from: new Uint8Array(0), to: new Uint8Array(0) };
+    await Promise.all([...partitionsOf.keys()].map((node) => this.#ask(node, nothing, 0, leftMs)));
+    const isReady = needs.every((need) => this.#answersFor(need) >= need.required);
+    return { replies: this.#replies, isReady };
+  }
+
+  #counts(node: NodeId, partition: number): boolean {
+    const reply = this.#replies.get(node);
+    return typeof reply === "object" && !reply.lacks.has(partition);
+  }
+
+  #answersFor({ partition, primaries }: Need): number {
+    let answers = 0;
+    for (const node of primaries) if (this.#counts(node, partition)) answers++;
+    return answers;
+  }
+
+  #isHopeless(need: Need): boolean {
+    const unheard = need.primaries.filter((node) => !this.#replies.has(node));
+    return this.#answersFor(need) + unheard.length < need.required;
+  }
+
+  /** As few further owners as will do if they answer. All partitions prefer the same ones: this node, then the fast. */
+  #choose(open: readonly Need[]): ReadonlySet<NodeId> {
+    const { self, replicas } = this.#parts;
+    const { partitionsOf } = this.#coverage;
+    const rankOf = (node: NodeId): number => (node === self ? 0 : replicas.isDown(node) ? 2 : 1);
+    const unasked = replicas
+      .rank([...partitionsOf.keys()])
+      .filter((node) => !this.#awaited.has(node) && !this.#replies.has(node))
+      .sort((a, b) => rankOf(a) - rankOf(b));
+    const chosen = new Set<NodeId>();
+    const isExpected = (node: NodeId): boolean =>
+      chosen.has(node) || (this.#awaited.has(node) && !this.#slow.has(node));
+    for (const need of open) {
+      let missing = need.required - this.#answersFor(need);
+      for (const node of need.primaries) if (isExpected(node)) missing--;
+      for (let i = 0; missing > 0 && i < unasked.length; i++) {
+        if (chosen.has(unasked[i]!) || !need.primaries.includes(unasked[i]!)) continue;
+        chosen.add(unasked[i]!);
+        missing--;
+      }
+    }
+    return chosen;
+  }
+
+  async #ask(node: NodeId, { from, to }: TermRange, wanted: number, leftMs: number): Promise<void> {
+    const { index, n, reverse } = this.#read;
+    const { record } = this.#ring;
+    const partitions = this.#coverage.partitionsOf.get(node)!;
+    const request: ReadIndex = {
+      $typeName: "coterie.v1.ReadIndex",
+      epoch: record.epoch,
+      bucket: index.bucket,
+      generation: index.generation,
+      linearizable: index.linearizable,
+      fields: [...index.fields],
+      n,
+      partitions,
+      from,
+      to,
+      reverse,
+      limit: withSurplus(wanted, partitions.length / record.partitions),
+    };
+    const ask = () => askInEpoch(this.#parts, node, "readIndex", request, Math.ceil(leftMs));
+    let asked = await ask();
+    if ("otherRing" in asked) asked = await ask();
+    this.#awaited.delete(node);
+    if (asked.type !== "answer") return void this.#replies.set(node, asked.reason);
+    const { unbuilt, recovering } = asked.value;
+    const lacks = new Set([...unbuilt, ...recovering]);
+    if (lacks.size > 0) this.#needs = this.#coverage.needs;
+    const builtShare = 1 - unbuilt.length / partitions.length;
+    this.#replies.set(node, { lacks, builtShare, ...asked.value });
+  }
+
+  #entries(): SteppedEntries {
+    const heard: NodeId[] = [];
+    const answers: Entries[] = [];
+    for (const [node, reply] of this.#replies) {
+      if (typeof reply === "string") continue;
+      if (reply.lacks.size < this.#coverage.partitionsOf.get(node)!.length) heard.push(node);
+      answers.push({ positions: positionsIn(reply.positions), bound: reply.bound });
+    }
+    const { positions, bound } = uniteEntries(answers, this.#read.reverse);
+    return { positions, bound, heard };
+  }
+
+  /** Explains one partition that lacks answers. If building would give it enough, the build is the reason. */
+  #failure(need: Need): Failure {
+    const { name, index } = this.#read;
+    const { partition, primaries, required } = need;
+    const subject = `index "${name}" of bucket "${index.bucket}"`;
+    const received = this.#answersFor(need);
+    const shares: number[] = [];
+    const causes: string[] = [];
+    for (const node of primaries.filter((each) => !this.#counts(each, partition))) {
+      const reply = this.#replies.get(node);
+      const isBuilding = typeof reply === "object" && reply.unbuilt.includes(partition);
+      if (isBuilding) shares.push(reply.builtShare);
+      const lack = isBuilding
+        ? "it builds the index"
+        : "it is recovering, its data may be incomplete";
+      causes.push(`${node}: ${typeof reply === "object" ? lack : (reply ?? "no answer yet")}`);
+    }
+    const unheard = primaries.filter((node) => !this.#replies.has(node)).length;
+    if (shares.length > 0 && received + shares.length + unheard >= required) {
+      const builtShare = Math.min(...shares);
+      const sentence = `${subject} is not built yet: about ${Math.floor(100 * builtShare)} % is done. Try again later. "coterie bucket show ${index.bucket}" shows the progress`;
+      return {
+        ...failure(Error_Code.UNAVAILABLE, sentence, { retryAfterMs: RETRY_AFTER_MS }),
+        builtShare,
+      };
+    }
+    if (primaries.length < required) causes.push(`the ring has only ${primaries.length} owners`);
+    const advice = this.#read.r === undefined || required === 1 ? "" : ", or ask for fewer answers";
+    const sentence = `a query of ${subject} needs ${required} ${required === 1 ? "answer" : "answers"} for each partition, and partition ${partition} has ${received} (${causes.join("; ")}). Try again when the nodes are back${advice}`;
+    return failure(Error_Code.UNAVAILABLE, sentence, { required, received });
+  }
+}

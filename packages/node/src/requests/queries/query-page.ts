@@ -1,0 +1,241 @@
+import { bytesEqual, compareBytes, type RowKey, toHex } from "@coterie/core";
+import {
+  cutTerm,
+  PAGE_BYTES_MAX,
+  rowOfPosition,
+  successor,
+  TERM_BYTES_MAX,
+  type TermRange,
+  termOfPosition,
+} from "@coterie/shard-engine/internal";
+import type { IndexMatch } from "@coterie/wire/internal";
+import { type Failure, isFailure } from "../../wire/failure.ts";
+import { type Entries, orderOf } from "../../wire/index-entries.ts";
+import { fingerprintOf, type QueryCursor } from "./query-cursor.ts";
+
+/** A key as a get has found it. */
+export interface ReadKey {
+  readonly match: IndexMatch;
+  /** For each sibling that matches, its first whole term in the order of the query. */
+  readonly terms: readonly Uint8Array[];
+  readonly bytes: number;
+}
+
+export interface PageRequest {
+  /** The positions of the whole query. */
+  readonly range: TermRange;
+  readonly reverse: boolean;
+  readonly limit: number;
+  readonly cursor: QueryCursor | undefined;
+  /** The size of a key of the previous page. 0: not known. */
+  readonly keyBytes: number;
+  /** The page should end now, so that it reaches the caller in time. */
+  isLate(): boolean;
+  readEntries(range: TermRange, wanted: number): Promise<Entries | Failure>;
+  readKey(row: RowKey): Promise<ReadKey | Failure>;
+}
+
+export interface Page {
+  readonly matches: IndexMatch[];
+  /** Undefined: the query ends here. */
+  readonly next: QueryCursor | undefined;
+}
+
+/** A key that matches, with the positions of its siblings that are not behind the cursor. The first is its place. */
+interface Found {
+  readonly row: RowKey;
+  readonly key: ReadKey;
+  readonly term: Uint8Array;
+  readonly positions: readonly Uint8Array[];
+}
+
+/** The work of a page, if most entries are stale, or belong to keys that it has already. */
+const STEPS_MAX = 16;
+const KEYS_MAX = 2_000;
+const READ_BYTES_MAX = 8 * PAGE_BYTES_MAX;
+/** Keys that are read at a time. The first ones show how large they are. */
+const WAVE_KEYS = { first: 8, max: 64 };
+/** So many entries with the same cut term are sorted by their whole terms. More come in the order of their rows. */
+const TIED_MAX = 128;
+/** Keeps a cursor small enough for a URL. A key that it has forgotten can come a second time. */
+const RETURNED_MAX = 256;
+
+/**
+ * Makes one page of a query. Entries only say which keys to read. What a get finds decides whether a key is returned,
+ * and where. The rules:
+ *
+ * 1. A page covers positions only up to the last one that it has handled. A short page is not the end.
+ * 2. A value has one place: that of its first term in the range of the whole query. Its other entries are passed over.
+ * 3. A key with siblings has the place of the first one that is not behind the cursor. The earlier pages may not have
+ *    seen the others, so only the cursor can tell that the key was returned.
+ * 4. Entries with the same cut term are *tied*. A page reads all of them before it returns one.
+ */
+export class QueryPage {
+  /** The keys that were read, and their bytes. */
+  readonly cost = { keys: 0, bytes: 0 };
+  readonly #request: PageRequest;
+  readonly #order: ReturnType<typeof orderOf>;
+  readonly #returned: ReadonlySet<number>;
+  /** By row. Undefined: the key needs no further look. */
+  readonly #read = new Map<string, Found | Failure | undefined>();
+  /** The keys whose place the page has reached. */
+  readonly #found: Found[] = [];
+  #foundBytes = 0;
+  #handled: Uint8Array | undefined;
+  /** The last handled position that is not tied with one that may follow, and how many were handled since. */
+  #untied: Uint8Array | undefined;
+  #tied = 0;
+
+  constructor(request: PageRequest) {
+    this.#request = request;
+    this.#order = orderOf(request.reverse);
+    this.#returned = new Set(request.cursor?.returned);
+  }
+
+  /** A failure after the first key only ends the page early. The next page then meets it. */
+  async fill(): Promise<Page | Failure> {
+    const { limit, cursor, readEntries } = this.#request;
+    let edge = cursor?.edge;
+    for (let steps = 1, wanted = limit; ; steps++, wanted = Math.min(2 * wanted, KEYS_MAX)) {
+      const entries = await readEntries(this.#rangeFrom(edge), wanted);
+      if (isFailure(entries)) return this.#untied ? this.#page(false) : entries;
+      const { positions, bound } = entries;
+      const names = positions.map((position) => toHex(rowOfPosition(position)));
+      for (const [at, position] of positions.entries()) {
+        const name = names[at]!;
+        this.#approach(position);
+        if (this.#isFull() || (!this.#read.has(name) && this.#isSpent())) return this.#page(false);
+        if (!this.#read.has(name)) await this.#readWave(positions.slice(at), names.slice(at));
+        const read = this.#read.get(name);
+        if (read !== undefined && isFailure(read)) return this.#untied ? this.#page(false) : read;
+        if (read !== undefined && this.#order(read.positions[0]!, position) <= 0) {
+          this.#found.push(read);
+          this.#foundBytes += read.key.bytes;
+          this.#read.set(name, undefined);
+        }
+        this.#pass(position);
+      }
+      if (bound === undefined) return this.#page(true);
+      this.#approach(bound);
+      this.#pass(bound);
+      if (this.#isFull() || steps === STEPS_MAX || this.#isLate()) return this.#page(false);
+      edge = this.#edgeAfter(bound);
+    }
+  }
+
+  #approach(position: Uint8Array): void {
+    if (this.#tied === 0 || bytesEqual(termOfPosition(position), termOfPosition(this.#handled!)))
+      return;
+    this.#untied = this.#handled;
+    this.#tied = 0;
+  }
+
+  #pass(position: Uint8Array): void {
+    if (termOfPosition(position).length < TERM_BYTES_MAX) this.#untied = position;
+    else if (this.#handled === undefined || !bytesEqual(position, this.#handled)) this.#tied++;
+    this.#handled = position;
+  }
+
+  #isFull(): boolean {
+    if (this.#tied > 0) return this.#tied > TIED_MAX;
+    return this.#found.length >= this.#request.limit || this.#foundBytes >= PAGE_BYTES_MAX;
+  }
+
+  #isSpent(): boolean {
+    const { keys, bytes } = this.cost;
+    return keys >= KEYS_MAX || bytes >= READ_BYTES_MAX || this.#isLate();
+  }
+
+  /** A page does not hurry until it has got somewhere. */
+  #isLate(): boolean {
+    return this.#untied !== undefined && this.#request.isLate();
+  }
+
+  /** Reads the next keys that are not read yet: as many as may still be needed, and as fit. */
+  async #readWave(positions: readonly Uint8Array[], names: readonly string[]): Promise<void> {
+    const { limit, keyBytes, readKey } = this.#request;
+    const { cost } = this;
+    const meanBytes = cost.keys === 0 ? keyBytes : cost.bytes / cost.keys;
+    const fitting = meanBytes === 0 ? WAVE_KEYS.first : Math.ceil(PAGE_BYTES_MAX / meanBytes);
+    const needed = Math.max(
+      limit - this.#found.length,
+      cost.keys - this.#found.length,
+      this.#tied,
+      1,
+    );
+    const count = Math.min(needed, fitting, WAVE_KEYS.max);
+    const reads: Promise<void>[] = [];
+    for (let at = 0; at < positions.length && reads.length < count; at++) {
+      const [name, row] = [names[at]!, rowOfPosition(positions[at]!)];
+      if (this.#read.has(name)) continue;
+      this.#read.set(name, undefined);
+      if (this.#returned.size > 0 && this.#returned.has(fingerprintOf(row))) continue;
+      const note = (key: ReadKey | Failure): void => {
+        cost.keys++;
+        if (!isFailure(key)) cost.bytes += key.bytes;
+        this.#read.set(name, isFailure(key) ? key : this.#placed(row, key));
+      };
+      reads.push(readKey(row).then(note));
+    }
+    await Promise.all(reads);
+  }
+
+  /** Undefined if the key has no place in what is left of the query. */
+  #placed(row: RowKey, key: ReadKey): Found | undefined {
+    const edge = this.#request.cursor?.edge;
+    const ahead = key.terms
+      .toSorted(this.#order)
+      .map((term) => ({ term, position: positionOf(term, row) }))
+      .filter(({ position }) => edge === undefined || this.#isAhead(position, edge));
+    const positions = ahead.map(({ position }) => position);
+    return ahead[0] && { row, key, term: ahead[0].term, positions };
+  }
+
+  #page(isAtEnd: boolean): Page {
+    const { limit, cursor } = this.#request;
+    const order = this.#order;
+    const byPlace = (a: Found, b: Found): number => order(a.positions[0]!, b.positions[0]!);
+    const last = isAtEnd ? undefined : (this.#untied ?? this.#handled);
+    const covered = this.#found.filter(({ positions }) => !last || order(positions[0]!, last) <= 0);
+    const hasAllTied = isAtEnd || this.#untied !== undefined;
+    covered.sort((a, b) => (hasAllTied && order(a.term, b.term)) || byPlace(a, b));
+    let bytes = 0;
+    const taken = covered.filter(({ key }, i) => {
+      bytes += key.bytes;
+      return i === 0 || (i < limit && bytes <= 2 * PAGE_BYTES_MAX);
+    });
+    const matches = taken.map(({ key }) => key.match);
+    const [waiting] = covered.slice(taken.length).sort(byPlace);
+    const edge = waiting ? this.#edgeBefore(waiting.positions[0]!) : last && this.#edgeAfter(last);
+    if (edge === undefined) return { matches, next: undefined };
+    const again = taken.filter(({ positions }) => this.#isAhead(positions.at(-1)!, edge));
+    const returned = [...(cursor?.returned ?? []), ...again.map(({ row }) => fingerprintOf(row))];
+    return { matches, next: { edge, returned: returned.slice(-RETURNED_MAX) } };
+  }
+
+  #rangeFrom(edge: Uint8Array | undefined): TermRange {
+    const { range, reverse } = this.#request;
+    if (edge === undefined) return range;
+    return reverse ? { from: range.from, to: edge } : { from: edge, to: range.to };
+  }
+
+  #isAhead(position: Uint8Array, edge: Uint8Array): boolean {
+    return compareBytes(position, edge) < 0 === this.#request.reverse;
+  }
+
+  #edgeBefore(position: Uint8Array): Uint8Array {
+    return this.#request.reverse ? successor(position) : position;
+  }
+
+  #edgeAfter(position: Uint8Array): Uint8Array {
+    return this.#request.reverse ? position : successor(position);
+  }
+}
+
+function positionOf(wholeTerm: Uint8Array, row: RowKey): Uint8Array {
+  const term = cutTerm(wholeTerm);
+  const position = new Uint8Array(term.length + 1 + row.length);
+  position.set(term);
+  position.set(row, term.length + 1);
+  return position;
+}

@@ -1,10 +1,12 @@
-import { readFileSync, renameSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { counter, type Store, set } from "@coterie/client";
 import { encodeUtf8 } from "@coterie/core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { readFacts, writeFacts } from "../../apps/cli/src/cluster-backup/backup-directory.ts";
+import { BackupHistory } from "../../apps/cli/src/cluster-backup/backup-history.ts";
 import { restoreCluster } from "../../apps/cli/src/cluster-backup/restore-cluster.ts";
+import type { SavedKey } from "../../apps/cli/src/cluster-backup/sorted-keys.ts";
 import { type Load, startLoad } from "../support/load.ts";
 import { RealCluster, temporaryDirectory } from "../support/real-cluster.ts";
 
@@ -96,36 +98,39 @@ test("a damaged file is refused by its name, and only --accept-loss restores the
   expect(await cluster.run(["restore", monday, "--check"])).toMatchObject({ code: 0, stderr: "" });
 });
 
+/** All keys of a backup, and then an error. */
+async function* thenFailing(history: BackupHistory): AsyncGenerator<SavedKey[]> {
+  yield* history.keysAt(history.marks[0]!);
+  throw new Error("interrupted");
+}
+
 test("three new nodes get all that was acknowledged before the backup, also when the restore was interrupted", async () => {
   const smaller = await RealCluster.start(3, ["--partitions", "16"]);
   try {
     const refused = await cluster.run(["restore", monday]);
     const way = /has data already.* or add --merge to keep this data/;
     expect(refused).toMatchObject({ code: 2, stderr: expect.stringMatching(way) });
-    // The last file cannot be read at first, so the restore ends when the others are done.
-    const facts = await readFacts(monday);
-    const last = join(monday, facts.files.at(-1)!.name);
-    renameSync(last, `${last}.away`);
+    const history = await BackupHistory.open(monday);
     const notes: string[] = [];
     const interrupted = restoreCluster({
       access: { cluster: smaller.addresses, timeoutMs: 0 },
       directory: monday,
-      facts,
+      facts: history.facts,
+      keys: thenFailing(history),
       patienceMs: 60_000,
       merge: false,
       onNote: (sentence) => notes.push(sentence),
       onProgress: () => {},
     });
-    await expect(interrupted).rejects.toThrow(/ENOENT/);
+    await expect(interrupted).rejects.toThrow("interrupted");
     expect(notes).toEqual([]);
-    renameSync(`${last}.away`, last);
     await smaller.changeUser("set", "bob", "--read", "notes");
     const restored = await smaller.run(["restore", monday]);
     expect(restored).toMatchObject({
       code: 0,
       stdout: expect.stringMatching(/ and 3 users restored in /),
     });
-    expect(restored.stderr).toMatch(/continuing: 63 of 64 files are done/);
+    expect(restored.stderr).toMatch(/continuing after [\d,]+ rows/);
     expect(restored.stderr).toMatch(/other rights than in the backup stay in force for bob: /);
     const { stdout: users } = await smaller.run(["user", "list", "--json"]);
     expect(JSON.parse(users).users).toEqual([
@@ -280,18 +285,19 @@ test("a stopped backup or restore does not go on over the drop of a bucket", asy
     for (const each of [whole, half]) await single.run(["backup", "--whole-cluster", each]);
     const { endedAt: _, ...unfinished } = await readFacts(half);
     await writeFacts(half, unfinished);
-    const facts = await readFacts(whole);
+    const history = await BackupHistory.open(whole);
     const stopped = restoreCluster({
       access: { cluster: single.addresses, timeoutMs: 60_000 },
       directory: whole,
-      facts: { ...facts, files: [...facts.files, { ...facts.files[0]!, name: "missing" }] },
+      facts: history.facts,
+      keys: thenFailing(history),
       patienceMs: 60_000,
       merge: true,
       buckets: ["parts"],
       onNote: () => {},
       onProgress: () => {},
     });
-    await expect(stopped).rejects.toThrow(/ENOENT/);
+    await expect(stopped).rejects.toThrow("interrupted");
     await run("bucket drop parts --keep-settings --yes");
     await single.run(["restore", whole, "--merge", "--bucket", "parts"]);
     expect.soft(await run("keys parts")).toMatchObject({ stdout: "bolt\n" });

@@ -6,7 +6,14 @@ import { type BackupFacts, checkBackup } from "./backup-directory.ts";
 import { factsOf } from "./catalog.ts";
 import { type Chain, catalogAt, endOf, keysAtStep, upTo } from "./log-chain.ts";
 import { LogDirectory } from "./log-directory.ts";
-import { checksumInName, type LogFile, type Mark, readMarks, runAt } from "./log-file.ts";
+import {
+  checksumInName,
+  type LogFile,
+  lastStepInName,
+  type Mark,
+  readMarks,
+  runAt,
+} from "./log-file.ts";
 import { type RowFile, readPages } from "./row-file.ts";
 import {
   differences,
@@ -90,6 +97,23 @@ export class BackupHistory {
         sha256: checksumInName(name),
       })),
     };
+  }
+
+  /** The newest mark at which this bucket exists. */
+  lastMarkWith(bucket: string): Mark | undefined {
+    const changes = this.#chains.flat().flatMap(({ catalogs }) => catalogs.map(([step]) => step));
+    for (const end of [Infinity, ...changes.sort((a, b) => b - a)]) {
+      const mark = this.marks.findLast(({ step }) => step < end);
+      if (mark && this.factsAt(mark).buckets.some(({ name }) => name === bucket)) return mark;
+    }
+    return undefined;
+  }
+
+  /** Whether the log goes on after the newest mark, but a file on the way is damaged. */
+  get endsAtDamage(): boolean {
+    const newest = this.marks.at(-1)!.step;
+    const reached = Math.max(newest, ...this.#chains.map((chain) => endOf(chain).last));
+    return [...this.#log.damaged.keys()].some((name) => lastStepInName(name) > reached);
   }
 
   /** The keys that exist at a mark, in the order of their row keys. A batch may be empty. */

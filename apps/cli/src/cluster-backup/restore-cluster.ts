@@ -1,10 +1,9 @@
-import { readFile, rm, writeFile } from "node:fs/promises";
-import { join } from "node:path";
 import type { Store } from "@coterie/client";
 import { mapConcurrently } from "@coterie/client/core";
-import { toHex } from "@coterie/core";
+import { compareBytes, toHex } from "@coterie/core";
 import { nodesInWords } from "@coterie/core/internal";
 import { parseRowKey } from "@coterie/shard-engine";
+import { EMPTY_VERSIONS, encodeVersions } from "@coterie/versions";
 import {
   type BackupRow,
   BackupRowSchema,
@@ -24,16 +23,17 @@ import { type DeletedKeys, type Row, Undeleter } from "./deleted-keys.ts";
 import { droppedSince } from "./dropped-buckets.ts";
 import { NodePool, onNewNodes } from "./node-pool.ts";
 import { createBuckets, restoreFeeds } from "./restore-buckets.ts";
+import { type RestoreJob, RestoreProgress } from "./restore-progress.ts";
 import { type RestoredUsers, restoreRevocations, restoreUsers } from "./restore-users.ts";
 import { restoredEpoch } from "./restored-epoch.ts";
-import { groupByKeys, readPages } from "./row-file.ts";
+import { bytesOfKey, type SavedKey, type SortedKeys, shareBefore } from "./sorted-keys.ts";
 
-export interface RestoreOptions {
+export interface RestoreOptions extends RestoreJob {
   /** How to reach the cluster. The deadline does not count. */
   readonly access: ClusterOptions;
-  readonly directory: string;
   /** The content of the backup, which was checked. */
   readonly facts: BackupFacts;
+  readonly keys: SortedKeys;
   /** How long a part may fail before the command gives up. */
   readonly patienceMs: number;
   /** Restores into a cluster that has data. */
@@ -48,11 +48,16 @@ export interface RestoreOptions {
   /** New tokens of locks are above this one, whatever the backup says. */
   readonly aboveToken?: number | undefined;
   readonly onNote: (sentence: string) => void;
-  readonly onProgress: (bytes: number, rows: number) => void;
+  /** `share` goes from 0 to 1. */
+  readonly onProgress: (share: number, rows: number) => void;
 }
 
-/** Pages that are sent at the same time. Each has about 256 KiB. */
+/** Rows are sent in pages of about this size, and this many pages at the same time. */
+const PAGE_BYTES = 256 * 1024;
 const PAGES_AT_ONCE = 8;
+/** How often the progress is stored. */
+const SAVE_MS = 1_000;
+const NO_VERSIONS = encodeVersions(EMPTY_VERSIONS);
 const GROUPS_LEVEL = 3;
 
 export interface Restored {
@@ -76,27 +81,20 @@ export function restoreCluster(options: RestoreOptions): Promise<Restored> {
 
 /** With a store, keys that were deleted since the backup are looked for. */
 async function restoreInto(options: RestoreOptions, store: Store | undefined): Promise<Restored> {
-  const {
-    access,
-    directory,
-    facts,
-    patienceMs,
-    merge,
-    undelete = false,
-    onNote,
-    onProgress,
-  } = options;
+  const { access, facts, patienceMs, merge, undelete = false, onNote, onProgress } = options;
   const cluster = new ClusterAdmin({ ...access, timeoutMs: patienceMs });
   const status = await cluster.ask("getStatus", {});
-  const progress = new RestoreProgress(directory, toHex(status.clusterId), facts.id, options);
+  const progress = new RestoreProgress(options, toHex(status.clusterId));
   const stopped = await progress.load();
-  if (stopped === undefined && !merge) checkEmpty(status);
   const owners = status.nodes.filter(({ owner }) => owner);
   const buckets = options.buckets && new Set(options.buckets);
   const listed = await cluster.ask("listBuckets", {});
+  // A bucket that does not exist is empty, whatever the others have.
+  const isNew = buckets !== undefined && !listed.buckets.some(({ name }) => buckets.has(name));
+  if (stopped === undefined && !merge && !isNew) checkEmpty(status);
   const skipped = bucketsToSkip(listed, toHex(status.clusterId), options);
   const isWanted = (name: string): boolean => buckets?.has(name) ?? !skipped.has(name);
-  // A drop since the stopped restore has also dropped rows of its finished files.
+  // A drop since the stopped restore has also dropped the rows that it had sent.
   const dropped = droppedSince({ ...facts, generations: stopped?.generations ?? [] }, listed);
   const done = dropped.some(isWanted) ? undefined : stopped;
   checkGroups(status, facts.groupedBuckets?.find(isWanted));
@@ -123,8 +121,7 @@ async function restoreInto(options: RestoreOptions, store: Store | undefined): P
       done?.deleted,
     );
   try {
-    if (done !== undefined)
-      onNote(`continuing: ${done.files.length} of ${facts.files.length} files are done`);
+    if (done !== undefined) onNote(`continuing after ${quantityToText(done.rows ?? 0, "row")}`);
     const saved = facts.buckets.filter(({ name }) => isWanted(name));
     const existing = await createBuckets(pool, status, saved, onNote);
     const created = await pool.ask("listBuckets", {});
@@ -139,35 +136,36 @@ async function restoreInto(options: RestoreOptions, store: Store | undefined): P
     // A request without rows raises the tokens at every owner. The cluster of the backup mostly has them already.
     const mustRise = isOtherCluster || options.aboveToken !== undefined || status.epoch < minEpoch;
     if (hasTokens && mustRise) await send([]);
-    const finished = new Set(done?.files);
-    let bytes = 0;
-    let rows = done?.rows ?? 0;
-    const save = () =>
-      progress.save({ files: [...finished], rows, generations, deleted: undeleter?.found }, onNote);
+    let { upTo, rows = 0 } = done ?? {};
+    let savedMs = 0;
+    const save = async (): Promise<void> => {
+      await progress.save({ upTo, rows, generations, deleted: undeleter?.found }, onNote);
+      savedMs = performance.now();
+    };
+    const sentBefore = Buffer.from(upTo ?? "", "hex");
+    const isDue = ({ row }: SavedKey): boolean =>
+      compareBytes(row, sentBefore) > 0 && isWanted(parseRowKey(row).bucket);
     await save();
-    for (const file of facts.files) {
-      if (!finished.has(file.name)) {
-        const groups = groupByKeys(readPages(join(directory, file.name)));
-        const sent = mapConcurrently(groups, PAGES_AT_ONCE, async (pages) => {
-          const merged: BackupRow[] = [];
-          for (const page of pages) {
-            const wanted = page.rows.filter(({ row }) => isWanted(parseRowKey(row).bucket));
-            if (wanted.length > 0) await send(wanted);
-            merged.push(...wanted);
-          }
-          await undeleter?.lookAt(merged);
-          return merged.length;
-        });
-        for await (const count of sent) {
-          rows += count;
-          onProgress(bytes, rows);
-        }
-        finished.add(file.name);
-        await save();
+    const sent = mapConcurrently(pagesOf(options.keys, isDue), PAGES_AT_ONCE, async (page) => {
+      // The parts of a large key have up to 4 MiB each.
+      const isLarge =
+        page.length > 1 && page.reduce((sum, each) => sum + each.versions.length, 0) > PAGE_BYTES;
+      for (const part of isLarge ? page.map((row) => [row]) : [page]) await send(part);
+      await undeleter?.lookAt(page);
+      return page;
+    });
+    try {
+      for await (const page of sent) {
+        const { row } = page.at(-1)!;
+        upTo = toHex(row);
+        rows += page.length;
+        onProgress(shareBefore(row), rows);
+        if (performance.now() > savedMs + SAVE_MS) await save();
       }
-      bytes += file.bytes;
-      onProgress(bytes, rows);
+    } finally {
+      await save();
     }
+    onProgress(1, rows);
     // After the rows, each of which would otherwise get an entry that no consumer reads.
     await restoreFeeds(pool, options, saved, existing);
     const known = buckets === undefined ? (facts.users ?? []) : [];
@@ -178,6 +176,28 @@ async function restoreInto(options: RestoreOptions, store: Store | undefined): P
   } finally {
     pool.close();
   }
+}
+
+/** The rows of some keys in pages. All parts of a key are in one page. */
+async function* pagesOf(
+  keys: SortedKeys,
+  isWanted: (key: SavedKey) => boolean,
+): AsyncGenerator<BackupRow[]> {
+  let page: BackupRow[] = [];
+  let bytes = 0;
+  for await (const batch of keys) {
+    for (const key of batch.filter(isWanted)) {
+      if (page.length > 0 && bytes + bytesOfKey(key) > PAGE_BYTES) {
+        yield page;
+        [page, bytes] = [[], 0];
+      }
+      bytes += bytesOfKey(key);
+      // A deleted linearizable key may have nothing but its fence.
+      for (const part of key.parts)
+        page.push(part.versions.length > 0 ? part : { ...part, versions: NO_VERSIONS });
+    }
+  }
+  if (page.length > 0) yield page;
 }
 
 /** A dropped bucket comes back into a cluster with data only if the operator names it. */
@@ -230,64 +250,4 @@ function checkEmpty({ nodes }: GetStatusResponse): void {
     "unavailable",
     `${nodesInWords(silent)} cannot say whether the cluster is empty: start it first, or try again`,
   );
-}
-
-/** What a restore has done. */
-interface Done {
-  /** Names of the files that the cluster has completely. */
-  readonly files: readonly string[];
-  readonly rows?: number;
-  /** Of the buckets that got the rows. */
-  readonly generations?: BackupFacts["generations"];
-  readonly deleted?: DeletedKeys | undefined;
-}
-
-/**
- * A file beside the backup that says which files this cluster has completely. With it, a restore that was stopped
- * continues, and a cluster that is not empty is known to be its own work.
- */
-class RestoreProgress {
-  readonly #path: string;
-  readonly #job: { readonly clusterId: string; readonly backup: string; readonly choice?: string };
-
-  constructor(
-    directory: string,
-    clusterId: string,
-    backup: string,
-    { buckets, undelete = false }: Pick<RestoreOptions, "buckets" | "undelete">,
-  ) {
-    this.#path = `${directory}.coterie-restore`;
-    const isAll = buckets === undefined && !undelete;
-    const choice = JSON.stringify([buckets ?? null, undelete]);
-    this.#job = { clusterId, backup, ...(isAll ? {} : { choice }) };
-  }
-
-  /** Undefined if no restore of this backup into this cluster was stopped. */
-  async load(): Promise<Done | undefined> {
-    try {
-      const stored = JSON.parse(await readFile(this.#path, "utf8"));
-      const { clusterId, backup, choice } = this.#job;
-      if (stored.clusterId !== clusterId || stored.backup !== backup) return undefined;
-      if (stored.choice !== choice) return undefined;
-      return stored as Done;
-    } catch {
-      return undefined;
-    }
-  }
-
-  async save(done: Done, onNote: (sentence: string) => void): Promise<void> {
-    try {
-      await writeFile(this.#path, JSON.stringify({ ...this.#job, ...done }));
-    } catch (error) {
-      if (done.files.length > 0) return;
-      const why = (error as Error).message;
-      onNote(
-        `progress cannot be stored (${why}): after an interruption, run this again with --merge`,
-      );
-    }
-  }
-
-  async remove(): Promise<void> {
-    await rm(this.#path, { force: true }).catch(() => {});
-  }
 }

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { type BackupRow, BackupRowSchema, create } from "@coterie/wire";
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
-import { groupByKeys, pagesIn, RowFileWriter, readPages } from "./row-file.ts";
+import { pagesIn, RowFileWriter, readPages } from "./row-file.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "coterie-rows-"));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -80,17 +80,6 @@ function rowOf(key: number, bytes: number): BackupRow {
   const versions = new Uint8Array(bytes).fill(key);
   return create(BackupRowSchema, { row: Uint8Array.of(key), versions });
 }
-
-test("pages that have parts of one key are read together, and others one by one", async () => {
-  const [large, small] = [4 << 20, 10];
-  const parts = [rowOf(1, small), rowOf(2, small), rowOf(2, large), rowOf(2, small)];
-  const others = [rowOf(3, small), rowOf(4, large), rowOf(5, large)];
-  const { path } = await written([...parts, ...others]);
-  const groups: number[][][] = [];
-  for await (const group of groupByKeys(readPages(path)))
-    groups.push(group.map((page) => page.rows.map(({ row }) => row[0]!)));
-  expect(groups).toEqual([[[1, 2], [2], [2, 3]], [[4]], [[5]]]);
-});
 
 test("large rows are read back from a page of their own", async () => {
   const large = [1, 2, 3].map((key) => rowOf(key, 4 << 20));

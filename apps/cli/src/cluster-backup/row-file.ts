@@ -4,7 +4,6 @@ import { type FileHandle, open, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { sizeDelimitedDecodeStream, sizeDelimitedEncode } from "@bufbuild/protobuf/wire";
-import { bytesEqual } from "@coterie/core";
 import { type BackupPage, BackupPageSchema, type BackupRow, create } from "@coterie/wire";
 import { renameDurably } from "../output/durable-files.ts";
 
@@ -120,25 +119,4 @@ export function readPages(path: string, pageBytes = PAGE_BYTES): AsyncIterable<B
 
 export function pagesIn(chunks: AsyncIterable<Uint8Array>): AsyncIterable<BackupPage> {
   return sizeDelimitedDecodeStream(BackupPageSchema, chunks);
-}
-
-/**
- * Returns the pages in groups, so that no key is in two of them. Nearly always, a group is one page. But a key with
- * large concurrent values has several rows, one after the other, and these can be in several pages.
- */
-export async function* groupByKeys(
-  pages: AsyncIterable<BackupPage>,
-): AsyncGenerator<readonly BackupPage[]> {
-  let group: BackupPage[] = [];
-  for await (const page of pages) {
-    const last = group.at(-1)?.rows.at(-1);
-    const first = page.rows[0];
-    const continues = last !== undefined && first !== undefined && bytesEqual(last.row, first.row);
-    if (group.length > 0 && !continues) {
-      yield group;
-      group = [];
-    }
-    group.push(page);
-  }
-  if (group.length > 0) yield group;
 }

@@ -1,4 +1,4 @@
-import { bytesEqual, compareBytes } from "@coterie/core";
+import { ByteReader, bytesEqual, compareBytes } from "@coterie/core";
 import { parseRowKey } from "@coterie/shard-engine";
 import { type BackupPage, type BackupRow, BackupRowSchema, create } from "@coterie/wire";
 import type { RowFileWriter } from "./row-file.ts";
@@ -32,6 +32,11 @@ function partsOf(row: BackupRow): BackupRow[] {
 
 export function bytesOfKey({ row, parts }: SavedKey): number {
   return parts.reduce((sum, { versions }) => sum + versions.length, row.length);
+}
+
+/** Which share of all keys comes before this one, from 0 to 1. Row keys begin with a hash, so they are spread evenly. */
+export function shareBefore(row: Uint8Array): number {
+  return new ByteReader(row).uint32() / 2 ** 32;
 }
 
 /** The states in sorted pages. Rows for which a page names no step get `defaultStep`. */

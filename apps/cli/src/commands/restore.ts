@@ -1,29 +1,32 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import type { Command } from "@commander-js/extra-typings";
-import { isNodeId } from "@coterie/core";
+import { isNodeId, toHex } from "@coterie/core";
 import { restore, restoreAsNew } from "@coterie/storage-node";
 import { checkNodeBackup } from "@coterie/storage-node/internal";
 import { CliError } from "../cli-error.ts";
+import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, certificateOf, wholeNumber } from "../cluster/cluster-options.ts";
-import {
-  type BackupFacts,
-  checkBackup,
-  isClusterBackup,
-} from "../cluster-backup/backup-directory.ts";
+import { type BackupFacts, isClusterBackup } from "../cluster-backup/backup-directory.ts";
+import { BackupHistory } from "../cluster-backup/backup-history.ts";
+import { flagFor, markInWords, markUntil, timeOfMark } from "../cluster-backup/choose-mark.ts";
 import type { DeletedKeys } from "../cluster-backup/deleted-keys.ts";
+import type { Mark } from "../cluster-backup/log-file.ts";
 import { restoreCluster } from "../cluster-backup/restore-cluster.ts";
+import { markToContinue } from "../cluster-backup/restore-progress.ts";
 import type { RestoredUsers } from "../cluster-backup/restore-users.ts";
 import { onDataFiles } from "../data-files.ts";
 import { progressBar } from "../dev/progress-bar.ts";
 import { warnOfIdleFlags } from "../input/idle-flags.ts";
+import { moment, momentInWords } from "../input/moment.ts";
 import { notEmpty } from "../input/not-empty.ts";
 import type { OptionsOf } from "../input/option-types.ts";
 import { contentInWords, linearizableGapsInWords } from "../output/backup-text.ts";
 import { commandToPaste } from "../output/command-to-paste.ts";
+import { markToJson, momentsInWords, momentsToJson } from "../output/moments-text.ts";
 import { RIGHTS_NEED_TLS, unheardInWords } from "../output/rights-text.ts";
 import { bytesToText, quantityToText } from "../output/table.ts";
-import { note, print, printJson, type Terminal } from "../output/terminal.ts";
+import { note, print, printJson, programName, type Terminal } from "../output/terminal.ts";
 import { secondsSince } from "../transfer/summary.ts";
 import { transferBar } from "../transfer/transfer-bar.ts";
 
@@ -37,7 +40,12 @@ function declare(command: Command) {
       "[directory]",
       "for the backup of one node: its new data directory; it must not exist",
     )
-    .option("--check", "only read the backup and compare all checksums")
+    .option(
+      "--at <time>",
+      'restore this moment of a backup that follows, such as 09:59 or "15m ago" (default: the newest)',
+      moment,
+    )
+    .option("--check", "only read the backup, compare all checksums, and tell its moments")
     .option(
       "--accept-loss",
       "use a backup that is not complete: nodes were down, or some of its rows are damaged",
@@ -89,11 +97,14 @@ nodes, and must be empty. First all checksums are compared, so a damaged backup 
 get the permissions that they had. A user whom the cluster knows already keeps its own. A restore that was stopped continues
 when you run the same command again.
 
+A backup that was made with --follow has many moments. --at takes the last one that is not after its time, and says which.
+A time without a zone is local.
+
 With --merge the cluster may have data. Nothing of it is overwritten: values that differ are kept beside each other, or
 the last write wins in buckets of that mode. Keys that were deleted since the backup stay deleted. The command counts them,
-and ends with exit code 4 if there are any. --undelete brings them back. After a delete by mistake, name the bucket as well,
-because keys that were deleted on purpose come back, too. Deleted keys come back in any case in linearizable buckets, and
-after the nodes have forgotten the delete, which takes an hour at least. A dropped bucket comes back only with --bucket.
+and ends with exit code 4 if there are any. --undelete brings them back. Deleted keys come back in any case in linearizable
+buckets, and after the nodes have forgotten the delete, which takes an hour at least. A dropped bucket comes back only with
+--bucket, and then needs no --merge. To repair a bucket after wrong writes or deletes, use "${program} undo".
 
 The backup of one node becomes a new data directory, after the checksum of each row was compared. Without --new-cluster
 the new directory is the same node as the one in the backup, with the same id. Never start the old directory again. The
@@ -106,13 +117,13 @@ It can never join the old cluster.
 Examples:
   ${program} restore ./monday --check
   ${program} restore ./monday --cluster 10.1.0.1:7400
-  ${program} restore ./monday --undelete --bucket carts
+  ${program} restore ./live --at "yesterday 22:00" --bucket carts
   ${program} restore ./n1.backup ./n1.restored
   ${program} node --data ./n1.restored --join 127.0.0.1:7401
   ${program} restore ./n1.backup ./staging --new-cluster`;
 
 /** Options that the backup of one node does not have. */
-const WHOLE_ONLY = ["merge", "undelete", "bucket", "aboveToken"] as const;
+const WHOLE_ONLY = ["merge", "undelete", "bucket", "aboveToken", "at"] as const;
 /** Options that only the backup of one node has. */
 const NODE_ONLY = [
   ["newCluster", "--new-cluster"],
@@ -172,13 +183,14 @@ function refuseForWhole(backup: string, options: Options): void {
 
 async function restoreWhole(terminal: Terminal, directory: string, options: Options) {
   const beganMs = performance.now();
-  const { facts, damagedFiles } = await checked(terminal, directory, options);
+  const { history, damagedFiles } = await checked(terminal, directory, options);
+  for (const fault of history.faults) note(terminal, `warning: ${fault}`);
+  if (options.check && history.facts.follows) return checkMoments(terminal, history, options);
+  const mark = await markToRestore(terminal, directory, history, options);
+  // Tokens must rise above those of the newest moment, whichever one is restored.
+  const facts = { ...history.factsAt(mark), epoch: history.marks.at(-1)!.epoch };
   const { bucket: buckets } = options;
-  const unknown = buckets?.find((name) => !facts.buckets.some((bucket) => bucket.name === name));
-  if (unknown !== undefined) {
-    const known = facts.buckets.map(({ name }) => name).join(", ");
-    throw new CliError("usage", `the backup has no bucket "${unknown}". It has ${known}`);
-  }
+  refuseUnknown(history, facts, buckets);
   let skipped: readonly string[] = [];
   const bytes = facts.files.reduce((sum, file) => sum + file.bytes, 0);
   let rows = facts.files.reduce((sum, file) => sum + file.rows, 0);
@@ -187,20 +199,20 @@ async function restoreWhole(terminal: Terminal, directory: string, options: Opti
   if (!options.check) {
     const bar = transferBar(terminal, bytes, options);
     try {
-      const restored = await restoreCluster({
+      ({ users, deleted, skipped, rows } = await restoreCluster({
         access: options,
         directory,
         facts,
+        keys: history.keysAt(mark),
+        moment: facts.follows && { mark, typed: options.at?.text },
         patienceMs: options.timeoutMs,
         merge: options.merge === true || options.undelete === true,
         ...(options.undelete === undefined ? {} : { undelete: options.undelete }),
         buckets,
         aboveToken: options.aboveToken,
         onNote: bar.say,
-        onProgress: bar.update,
-      });
-      ({ users, deleted, skipped } = restored);
-      if (buckets !== undefined || skipped.length > 0) rows = restored.rows;
+        onProgress: (share, sent) => bar.update(share * bytes, sent),
+      }));
     } finally {
       bar.stop();
     }
@@ -210,6 +222,7 @@ async function restoreWhole(terminal: Terminal, directory: string, options: Opti
   if (options.json) {
     const result = { id, begunAt, rows, bytes, seconds, incompletePartitions, incompleteBuckets };
     const more = {
+      ...(facts.follows && { moment: markToJson(mark) }),
       ...(users && { users }),
       ...(deleted && { deleted }),
       ...(skipped.length > 0 && { skipped }),
@@ -228,31 +241,130 @@ async function restoreWhole(terminal: Terminal, directory: string, options: Opti
     const others = skipped.length > 0 ? `all buckets but ${skipped.join(", ")}` : undefined;
     const which = buckets?.join(", ") ?? others;
     const some = which && `${quantityToText(rows, "row")} of ${which}`;
-    print(terminal, `${some ?? contentInWords(facts)} restored in ${seconds} s`);
+    print(terminal, `${some ?? contentInWords(facts, rows)} restored in ${seconds} s`);
     if (deleted !== undefined && deleted.restored > 0) {
       const again = quantityToText(deleted.restored, "deleted key");
       print(terminal, `${again} written again with the value of the backup`);
     }
     if (users !== undefined) noteUsers(terminal, facts, users, options);
   }
-  if (incompletePartitions.length > 0) {
-    const count = `${incompletePartitions.length} of ${facts.partitions} partitions`;
+  noteLosses(terminal, directory, facts, damagedFiles);
+  if (deleted !== undefined && deleted.kept > 0 && options.undelete === undefined) {
+    throw stillDeleted(terminal, directory, deleted.kept, options, facts.follows && mark);
+  }
+  if (users !== undefined && users.unheard.length > 0) {
+    throw new CliError("in_doubt", `all is restored, but ${unheardInWords(users.unheard)}`);
+  }
+}
+
+/** Chooses the mark, and tells it. */
+async function markToRestore(
+  terminal: Terminal,
+  directory: string,
+  history: BackupHistory,
+  options: Options,
+): Promise<Mark> {
+  const { at, bucket: buckets, acceptLoss } = options;
+  const newest = history.marks.at(-1)!;
+  if (!history.facts.follows) {
+    if (at === undefined) return newest;
+    const why = `${directory} was made without --follow, so it has only one moment`;
+    throw new CliError("usage", `${why}, with ${markInWords(newest)}: leave out --at`);
+  }
+  const asked = (): Mark => {
+    if (at === undefined && history.endsAtDamage && !acceptLoss) {
+      const ways = `Use another copy of the backup, or restore what is left with ${flagFor(AT, newest)}`;
+      throw new CliError(
+        "storage",
+        `the newest moments are lost, because a file is damaged. ${ways}`,
+      );
+    }
+    return markUntil(history, at, { ...AT, buckets, acceptLoss });
+  };
+  const clusterId = async (): Promise<string> =>
+    toHex((await new ClusterAdmin(options).ask("getStatus", {})).clusterId);
+  const begun = await markToContinue(
+    history,
+    { directory, buckets },
+    { typed: at?.text, mark: asked },
+    clusterId,
+  );
+  const mark = begun ?? asked();
+  if (at !== undefined && begun === undefined) note(terminal, `--at is ${momentInWords(at.ms)}`);
+  const which = begun ? "the moment of the interrupted restore," : "the moment";
+  note(terminal, `restoring ${which} with ${markInWords(mark)}`);
+  if (at !== undefined && options.merge) {
+    const undo = `${programName(terminal)} undo`;
+    note(terminal, `a merge leaves the cluster's later writes in place. "${undo}" takes them back`);
+  }
+  return mark;
+}
+
+const AT = { flag: "--at" };
+
+function refuseUnknown(
+  history: BackupHistory,
+  facts: BackupFacts,
+  buckets: readonly string[] = [],
+): void {
+  const unknown = buckets.find((name) => !facts.buckets.some((bucket) => bucket.name === name));
+  if (unknown === undefined) return;
+  const last = history.lastMarkWith(unknown);
+  const known = facts.buckets.map(({ name }) => name).join(", ");
+  throw new CliError(
+    "usage",
+    last === undefined
+      ? `the backup has no bucket "${unknown}". It has ${known || "none"}`
+      : `bucket "${unknown}" did not exist at this moment. For its last moment, use ${flagFor(AT, last)}`,
+  );
+}
+
+/** Tells what a following backup has, and which mark a restore with the same flags would take. */
+function checkMoments(terminal: Terminal, history: BackupHistory, options: Options): void {
+  const { at, bucket: buckets, acceptLoss } = options;
+  const isAsked = at !== undefined || buckets !== undefined;
+  const mark = isAsked ? markUntil(history, at, { ...AT, buckets, acceptLoss }) : undefined;
+  if (mark !== undefined) refuseUnknown(history, history.factsAt(mark), buckets);
+  const { faults, facts } = history;
+  if (options.json && faults.length === 0) {
+    const moments = momentsToJson(history);
+    printJson(terminal, { id: facts.id, moments, moment: mark && markToJson(mark) });
+  } else if (!options.json) {
+    const lines = momentsInWords(history).join("\n");
+    print(terminal, `${faults.length === 0 ? "sound" : "left"}: ${lines}`);
+    if (at !== undefined) print(terminal, `--at is ${momentInWords(at.ms)}`);
+    if (mark !== undefined) print(terminal, `a restore would have ${markInWords(mark)}`);
+  }
+  if (faults.length === 0) return;
+  throw new CliError(
+    "storage",
+    "files of the backup are damaged or missing: for the moments that it has lost, use another copy",
+    { faults, moments: momentsToJson(history) },
+  );
+}
+
+/** Says what the restored state may lack. */
+function noteLosses(
+  terminal: Terminal,
+  directory: string,
+  facts: BackupFacts,
+  damagedFiles: BackupFacts["files"],
+): void {
+  const { incompletePartitions, incompleteBuckets, follows } = facts;
+  if (follows ? incompleteBuckets.length > 0 : incompletePartitions.length > 0) {
+    const count = follows
+      ? ""
+      : `${incompletePartitions.length} of ${facts.partitions} partitions of `;
     note(
       terminal,
-      `writes may be missing in ${count} of ${incompleteBuckets.join(", ")}: the backup could not read all nodes`,
+      `writes may be missing in ${count}${incompleteBuckets.join(", ")}: the backup could not read all nodes`,
     );
   }
   for (const { name, rows: lost } of damagedFiles) {
     const fault = existsSync(resolve(directory, name)) ? "damaged" : "missing";
     note(terminal, `${name} is ${fault}, so its ${quantityToText(lost, "row")} are not restored`);
   }
-  for (const gap of linearizableGapsInWords(facts)) note(terminal, gap);
-  if (deleted !== undefined && deleted.kept > 0 && options.undelete === undefined) {
-    throw stillDeleted(terminal, directory, deleted.kept, options);
-  }
-  if (users !== undefined && users.unheard.length > 0) {
-    throw new CliError("in_doubt", `all is restored, but ${unheardInWords(users.unheard)}`);
-  }
+  if (!follows) for (const gap of linearizableGapsInWords(facts)) note(terminal, gap);
 }
 
 /** Whoever restores after a delete by mistake must not take this for a success. */
@@ -261,9 +373,10 @@ function stillDeleted(
   directory: string,
   count: number,
   options: Options,
+  mark: Mark | undefined,
 ): CliError {
   const buckets = options.bucket?.flatMap((name) => ["--bucket", name]) ?? [];
-  const flags = ["--undelete", ...buckets];
+  const flags = ["--undelete", ...buckets, ...(mark ? ["--at", timeOfMark(mark)] : [])];
   const cure = commandToPaste(terminal, ["restore", directory], options, flags);
   const keys = `${quantityToText(count, "key")} of the backup ${count === 1 ? "stays" : "stay"} deleted`;
   return new CliError(
@@ -298,14 +411,15 @@ async function checked(
   terminal: Terminal,
   directory: string,
   { acceptLoss, check }: Options,
-): Promise<{ facts: BackupFacts; damagedFiles: BackupFacts["files"] }> {
+): Promise<{ history: BackupHistory; damagedFiles: BackupFacts["files"] }> {
   const damagedFiles: BackupFacts["files"][number][] = [];
   const leaveOut = acceptLoss && !check ? damagedFiles.push.bind(damagedFiles) : undefined;
   const bar = progressBar(terminal);
   try {
     const begin = (files: number): void => bar.begin("files checked", files);
-    const facts = await checkBackup(directory, { begin, step: bar.step }, acceptLoss, leaveOut);
-    return { facts, damagedFiles };
+    const progress = { begin, step: bar.step };
+    const history = await BackupHistory.open(directory, { progress, acceptLoss, leaveOut });
+    return { history, damagedFiles };
   } finally {
     bar.end();
   }

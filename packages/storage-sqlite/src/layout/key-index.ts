@@ -1,4 +1,3 @@
-import { compareBytes } from "@coterie/core";
 import { readNumber } from "./log-entry.ts";
 
 const CHUNK_KEYS_MAX = 128;
@@ -20,15 +19,16 @@ function newChunk(keys: number): Chunk {
  * shifts little. It holds only numbers, which give the garbage collector no work.
  */
 export class KeyIndex {
-  readonly #keyAt: (address: number) => Uint8Array;
+  readonly #compareAt: (address: number, key: Uint8Array) => number;
   /** There is at least one. Only a single one can be empty. */
   readonly #chunks: Chunk[] = [newChunk(0)];
   /** Where the last `#seek` has ended. */
   #chunk = 0;
   #slot = 0;
 
-  constructor(keyAt: (address: number) => Uint8Array) {
-    this.#keyAt = keyAt;
+  /** `compareAt` compares the key at an address with another one. */
+  constructor(compareAt: (address: number, key: Uint8Array) => number) {
+    this.#compareAt = compareAt;
   }
 
   get(key: Uint8Array): number | undefined {
@@ -117,7 +117,7 @@ export class KeyIndex {
 
   #compare(chunk: Chunk, slot: number, prefix: number, key: Uint8Array): number {
     return (
-      chunk.pairs[2 * slot]! - prefix || compareBytes(this.#keyAt(chunk.pairs[2 * slot + 1]!), key)
+      chunk.pairs[2 * slot]! - prefix || this.#compareAt(chunk.pairs[2 * slot + 1]!, key)
     );
   }
 }

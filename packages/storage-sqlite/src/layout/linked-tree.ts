@@ -96,18 +96,42 @@ export class LinkedTree extends Tree {
   }
 
   override replace(key: Uint8Array, value: Stored): Stored | undefined {
-    if (!this.#wasAbsent && this.#overwriteBytes.run(value, key).changes > 0) return undefined;
-    const { before, next, fault } = this.#neighboursOf(key);
-    this.#wasAbsent = !isSame(next, key);
-    if (!this.#wasAbsent) {
-      const held = super.get(key);
-      this.#overwrite.run(value, key);
-      return held;
+    return this.replaceAll([{ key, value }])[0];
+  }
+
+  /** New keys between the same two neighbours get their final links at once, which halves the statements. */
+  override replaceAll(entries: readonly StoredEntry[]): (Stored | undefined)[] {
+    const replaced: (Stored | undefined)[] = [];
+    while (replaced.length < entries.length) {
+      const { key, value } = entries[replaced.length]!;
+      if (!this.#wasAbsent && this.#overwriteBytes.run(value, key).changes > 0) {
+        replaced.push(undefined);
+        continue;
+      }
+      const neighbours = this.#neighboursOf(key);
+      this.#wasAbsent = !isSame(neighbours.next, key);
+      if (this.#wasAbsent) replaced.length = this.#insertBetween(neighbours, entries, replaced.length);
+      else {
+        replaced.push(super.get(key));
+        this.#overwrite.run(value, key);
+      }
     }
-    this.#insert.run(key, value, fault === undefined ? null : this.#linkOf(key, next) ^ fault);
-    this.#link({ before, next: key, fault });
-    this.#last = { before: new Uint8Array(key), next, fault };
-    return undefined;
+    return replaced;
+  }
+
+  /** Inserts the entries from number `first` on that belong between the neighbours. Returns the number after them. */
+  #insertBetween({ before, next, fault }: Neighbours, entries: readonly StoredEntry[], first: number): number {
+    this.#link({ before, next: entries[first]!.key, fault });
+    for (let at = first; ; at++) {
+      const { key, value } = entries[at]!;
+      const following = entries[at + 1]?.key;
+      const isLast = isBeyond(following, next);
+      const link = this.#linkOf(key, isLast ? next : following);
+      this.#insert.run(key, value, fault === undefined ? null : link ^ fault);
+      if (!isLast) continue;
+      this.#last = { before: new Uint8Array(key), next, fault };
+      return at + 1;
+    }
   }
 
   override delete(key: Uint8Array): void {

@@ -52,6 +52,17 @@ export function keyAt(bytes: Uint8Array, at: number): Uint8Array {
   return bytes.subarray(at + HEAD_BYTES, keyEnd(bytes, at));
 }
 
+/** Compares the key of an entry with another one. A view for each comparison would cost more than the rest. */
+export function compareKeyAt(bytes: Uint8Array, at: number, key: Uint8Array): number {
+  const length = lengthAt(bytes, at + 2);
+  const shorter = Math.min(length, key.length);
+  for (let i = 0, own = at + HEAD_BYTES; i < shorter; i++, own++) {
+    const difference = bytes[own]! - key[i]!;
+    if (difference !== 0) return difference;
+  }
+  return length - key.length;
+}
+
 /** A view, not a copy. */
 export function storedAt(bytes: Uint8Array, at: number): Stored {
   if (bytes[at + 1] === KIND.large) return readNumber(bytes, keyEnd(bytes, at), ID_BYTES);

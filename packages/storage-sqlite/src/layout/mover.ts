@@ -157,9 +157,9 @@ export class Mover {
   #moveSlice(rowsMax: number = SLICE_ROWS): number {
     const { space, entries, bytes } = this.#nextSlice(rowsMax);
     this.#fault = this.#commit(() => {
-      for (const { key, value } of entries) {
-        const before = this.#trees[space]!.replace(key, value);
-        if (before !== value) this.#large.free(space, key, before);
+      const replaced = this.#trees[space]!.replaceAll(entries);
+      for (const [i, { key, value }] of entries.entries()) {
+        if (replaced[i] !== value) this.#large.free(space, key, replaced[i]);
         this.#overlay.release(space, key);
       }
       this.#overlay.trim();

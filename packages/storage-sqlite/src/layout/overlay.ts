@@ -1,6 +1,7 @@
 import { type CommitLog, RECORD_BYTES_MAX } from "./commit-log.ts";
 import { KeyIndex } from "./key-index.ts";
 import {
+  compareKeyAt,
   entryBytes,
   entryEnd,
   isDeleteAt,
@@ -53,8 +54,9 @@ export class Overlay {
   /** Reads the log. Entries that were moved already become live again, and moving them twice does no harm. */
   constructor(log: CommitLog) {
     this.#log = log;
-    const keyOf = (address: number): Uint8Array => this.#read(address, keyAt);
-    for (const { id } of Object.values(SPACES)) this.#indexes[id] = new KeyIndex(keyOf);
+    const compareAt = (address: number, key: Uint8Array): number =>
+      compareKeyAt(this.#segmentOf(address).bytes, offsetOf(address), key);
+    for (const { id } of Object.values(SPACES)) this.#indexes[id] = new KeyIndex(compareAt);
     log.replay((id, record) => {
       const address = this.#reserve(record.length);
       const segment = this.#segmentOf(address);

@@ -100,6 +100,11 @@ export class Tree {
     return before;
   }
 
+  /** Puts entries in ascending order. Returns what `replace` returns for each. */
+  replaceAll(entries: readonly StoredEntry[]): (Stored | undefined)[] {
+    return entries.map(({ key, value }) => this.replace(key, value));
+  }
+
   delete(key: Uint8Array): void {
     this.#delete.run(key);
   }

@@ -156,7 +156,7 @@ test("a whole shard answers every question", () => {
     expect(shard.answers()).toEqual(right);
     shard.engine.close();
   }
-  expect(right.size).toBe(400 + 200 + 2 * 16 + 5);
+  expect(right.size).toBe(400 + 200 + 2 * 16 + 9);
 });
 
 test(`no damage to a file makes a shard vouch for what it has lost (seeds ${FROM} to ${TO})`, {

@@ -29,6 +29,7 @@ const ROWS = [
 ];
 const LINEARIZABLE = rowsOf(200, (name) => rowKey("accounts", name));
 const HINTED = rowsOf(100, (name) => rowKey("carts", name));
+const INDEX = { bucket: "carts", generation: 0, linearizable: false, fields: ["tags"] };
 const FACTS = Array.from({ length: 60 }, (_, i) => `fact/${i}`);
 
 /** The answers of a shard, by question. A question to which it refuses a binding answer has none. */
@@ -62,6 +63,7 @@ export class FullShard {
     const record = encodeRingRecord({ ...ring, feeds, linearizable: [{ name: "accounts", n: 1 }] });
     this.#commit([{ type: "installRing", self: "a", record }]);
     this.#commit([{ type: "maintainJournals", tick: false }]);
+    this.#commit([{ type: "setIndexes", indexes: [INDEX] }]);
   }
 
   /** Writes every `step`th key of each kind. Some values are large, and some rows are deletes. */
@@ -70,7 +72,9 @@ export class FullShard {
     const mint = (row: Uint8Array, i: number) => {
       const tombstone = (i + round) % 11 === 0;
       const operationId = `${round}${i}`.padStart(32, "0");
-      return putOf("unused", tombstone ? "" : textOf(i), {
+      const json = JSON.stringify({ tags: [i, `${round} ${i}`], text: textOf(i) });
+      return putOf("unused", tombstone ? "" : json, {
+        encoding: "json",
         row,
         bucket: BUCKET,
         tombstone,
@@ -122,6 +126,22 @@ export class FullShard {
     for (const reverse of [false, true]) {
       const question = { ...range, reverse, causalityOnly: false, standIn: false };
       note(`group, reverse: ${reverse}`, engine.ask("range", question));
+    }
+    for (const reverse of [false, true]) {
+      const scan = {
+        epoch,
+        index: INDEX,
+        n: 1,
+        partitions: [...Array(PARTITIONS).keys()],
+        reverse,
+        limit: ALL,
+      };
+      // The numbers, and the texts.
+      for (const type of "ns") {
+        const found = engine.ask("index", { ...scan, from: bytes(type), to: bytes(`${type}~`) });
+        const recovering = found.type === "entries" && found.unanswered.length > 0;
+        note(`entries ${type}, reverse: ${reverse}`, { ...found, recovering });
+      }
     }
     const cursor = { journals: [], positions: [], cursorEpoch: 1, limit: ALL, bytesMax: 1e9 };
     const page = engine.ask("journal", { epoch, feed: 1, ...cursor });

@@ -116,8 +116,6 @@ export class KeyIndex {
   }
 
   #compare(chunk: Chunk, slot: number, prefix: number, key: Uint8Array): number {
-    return (
-      chunk.pairs[2 * slot]! - prefix || this.#compareAt(chunk.pairs[2 * slot + 1]!, key)
-    );
+    return chunk.pairs[2 * slot]! - prefix || this.#compareAt(chunk.pairs[2 * slot + 1]!, key);
   }
 }

@@ -110,7 +110,8 @@ export class LinkedTree extends Tree {
       }
       const neighbours = this.#neighboursOf(key);
       this.#wasAbsent = !isSame(neighbours.next, key);
-      if (this.#wasAbsent) replaced.length = this.#insertBetween(neighbours, entries, replaced.length);
+      if (this.#wasAbsent)
+        replaced.length = this.#insertBetween(neighbours, entries, replaced.length);
       else {
         replaced.push(super.get(key));
         this.#overwrite.run(value, key);
@@ -120,7 +121,11 @@ export class LinkedTree extends Tree {
   }
 
   /** Inserts the entries from number `first` on that belong between the neighbours. Returns the number after them. */
-  #insertBetween({ before, next, fault }: Neighbours, entries: readonly StoredEntry[], first: number): number {
+  #insertBetween(
+    { before, next, fault }: Neighbours,
+    entries: readonly StoredEntry[],
+    first: number,
+  ): number {
     this.#link({ before, next: entries[first]!.key, fault });
     for (let at = first; ; at++) {
       const { key, value } = entries[at]!;

@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
+import { CliError } from "../cli-error.ts";
 import { type BackupLock, faultOf } from "./backup-directory.ts";
 import { type Chain, chainsOf } from "./log-chain.ts";
 import {
@@ -61,6 +62,18 @@ export class LogDirectory {
     const fault = await faultOf(join(this.path, name), checksumInName(name));
     if (fault !== undefined) this.#setAside(name, fault);
     return fault === undefined;
+  }
+
+  /** Throws `CliError` unless all are whole. A damaged file must never go into a new one with a right checksum. */
+  async checkAll(files: readonly LogFile[]): Promise<void> {
+    for (const file of files) {
+      if (await this.check(file)) continue;
+      const why = this.damaged.get(file.name);
+      throw new CliError(
+        "storage",
+        `${join(this.path, file.name)} is ${why ? `damaged: ${why}` : "missing"}`,
+      );
+    }
   }
 
   async write(content: LogContent): Promise<LogFile> {

@@ -33,8 +33,6 @@ export interface LogHeader {
   /** 0 for a base. */
   readonly first: number;
   readonly last: number;
-  /** By the clock of the machine that has written the file. */
-  readonly writtenMs: number;
   /**
    * Each start of the follower is a run with a random id. These are the runs of the file's steps and of the step before
    * them. If a directory was put back to an earlier state and continued, two steps may have one number, but not one run.
@@ -53,6 +51,8 @@ export interface LogHeader {
 export interface LogFile extends LogHeader {
   readonly name: string;
   readonly bytes: number;
+  /** When the file was finished, in wall time. */
+  readonly writtenMs: number;
   /** Undefined if the file has no mark. The others are not kept in memory: see `readMarks`. */
   readonly firstMark: Mark | undefined;
   readonly lastMark: Mark | undefined;
@@ -103,7 +103,14 @@ export async function writeLogFile(
     await writeKeys(writer, keys, isBase(header) ? header.last : undefined);
     lock?.confirm?.();
     const { name, bytes } = await writer.finish((sha256) => `${stem}-${sha256}`);
-    return { ...header, name, bytes, firstMark: marks[0], lastMark: marks.at(-1) };
+    return {
+      ...header,
+      name,
+      bytes,
+      writtenMs: Date.now(),
+      firstMark: marks[0],
+      lastMark: marks.at(-1),
+    };
   } finally {
     await writer.close();
   }
@@ -113,8 +120,8 @@ export async function writeLogFile(
 export async function readLogFile(directory: string, name: string): Promise<LogFile> {
   const { marks, ...header } = await readHeader(join(directory, name));
   if (header.last !== lastStepInName(name)) throw new Error("its name does not fit its content");
-  const { size: bytes } = await stat(join(directory, name));
-  return { ...header, name, bytes, firstMark: marks[0], lastMark: marks.at(-1) };
+  const { size: bytes, mtimeMs: writtenMs } = await stat(join(directory, name));
+  return { ...header, name, bytes, writtenMs, firstMark: marks[0], lastMark: marks.at(-1) };
 }
 
 export async function readMarks(directory: string, { name }: LogFile): Promise<readonly Mark[]> {

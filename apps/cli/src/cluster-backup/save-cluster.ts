@@ -38,6 +38,8 @@ export interface SaveOptions {
   readonly acceptLoss: boolean;
   /** Accepts a complete backup of this cluster in the directory, if it is not damaged. */
   readonly once?: boolean;
+  /** The rows are the base of a following backup, which has taken this cursor before. */
+  readonly baseOf?: Uint8Array;
   /** Called when an earlier attempt is continued, or is complete already. */
   readonly onContinue: (facts: BackupFacts) => void;
   readonly onProgress: (partitions: number, of: number, rows: number) => void;

@@ -89,6 +89,17 @@ export async function* filterKeys(
   for await (const batch of keys) yield batch.filter(isWanted);
 }
 
+/** Throws the signal's reason in place of the next batch. */
+export async function* untilAborted(
+  keys: SortedKeys,
+  signal: AbortSignal,
+): AsyncGenerator<readonly SavedKey[]> {
+  for await (const batch of keys) {
+    signal.throwIfAborted();
+    yield batch;
+  }
+}
+
 /** All states of all streams. It holds about one batch of each stream. */
 export function mergeKeys(streams: readonly SortedKeys[]): SortedKeys {
   if (streams.length <= 1) return streams[0] ?? [];

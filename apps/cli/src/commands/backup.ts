@@ -5,13 +5,19 @@ import { CliError } from "../cli-error.ts";
 import { clusterAddresses } from "../cluster/cluster-address.ts";
 import { addClusterOptions, wholeNumber } from "../cluster/cluster-options.ts";
 import { addNodeOption, askOneNode } from "../cluster/one-node.ts";
+import { type BackupLock, lockBackup, readFacts } from "../cluster-backup/backup-directory.ts";
+import { checkCluster, connectFollower } from "../cluster-backup/followed-cluster.ts";
+import { follow } from "../cluster-backup/follower.ts";
 import { deleteEarlierAttempts, deleteOldBackups } from "../cluster-backup/old-backups.ts";
 import { type SavedCluster, saveCluster } from "../cluster-backup/save-cluster.ts";
 import { onUserFiles } from "../data-files.ts";
 import type { OptionsOf } from "../input/option-types.ts";
+import { ttl } from "../input/ttl.ts";
 import { contentInWords, linearizableGapsInWords } from "../output/backup-text.ts";
+import { FollowerLog } from "../output/follower-log.ts";
 import { bytesToText } from "../output/table.ts";
 import { note, print, printJson, type Terminal } from "../output/terminal.ts";
+import { StopSignal } from "../process/stop-signal.ts";
 import { secondsSince } from "../transfer/summary.ts";
 import { transferBar } from "../transfer/transfer-bar.ts";
 
@@ -19,6 +25,7 @@ import { transferBar } from "../transfer/transfer-bar.ts";
 const TIMEOUT_MS = 86_400_000;
 /** How long a part of a cluster may fail to answer before the command gives up. */
 const PATIENCE_MS = 30_000;
+const KEEP_FOR_MS = 7 * 86_400_000;
 
 function declare(command: Command) {
   const own = command
@@ -39,6 +46,19 @@ function declare(command: Command) {
     .option(
       "--once",
       "with --whole-cluster: if the directory has a complete backup of this cluster, check it and succeed. For jobs that may be repeated",
+    )
+    .option(
+      "--follow",
+      "with --whole-cluster: keep the backup current until the command is stopped",
+    )
+    .option(
+      "--keep-for <duration>",
+      "with --follow: how far back the backup can restore any moment (default: 7d)",
+      ttl,
+    )
+    .option(
+      "--unfollow",
+      "with --whole-cluster: tell the nodes that the following backup in the directory has stopped for good",
     );
   return addClusterOptions(
     addNodeOption(own, "without --whole-cluster: the node that copies its database"),
@@ -50,11 +70,39 @@ function declare(command: Command) {
 type Options = OptionsOf<typeof declare>;
 
 export function define(command: Command, terminal: Terminal): void {
-  declare(command).action((directory, options) =>
-    options.wholeCluster
-      ? backUpCluster(terminal, directory, options)
-      : backUpNode(terminal, directory, options),
-  );
+  declare(command).action((directory, options) => {
+    checkFlags(options);
+    if (options.follow) return followCluster(terminal, resolve(directory), options);
+    if (options.unfollow) return unfollowCluster(terminal, resolve(directory), options);
+    return (options.wholeCluster ? backUpCluster : backUpNode)(terminal, directory, options);
+  });
+}
+
+/** Throws `CliError` for flags that do not fit together. */
+function checkFlags(options: Options): void {
+  const given = (...names: readonly (keyof Options)[]): string | undefined =>
+    names
+      .find((name) => options[name] !== undefined)
+      ?.replace(/[A-Z]/, "-$&")
+      .toLowerCase();
+  const refuse = (message: string): never => {
+    throw new CliError("usage", message);
+  };
+  const whole = given("acceptLoss", "keep", "once", "follow", "unfollow");
+  if (whole && !options.wholeCluster) refuse(`--${whole} needs --whole-cluster`);
+  if (options.wholeCluster && given("node"))
+    refuse("--whole-cluster saves all nodes: leave out --node");
+  if (given("keepFor") && !options.follow) {
+    refuse("--keep-for needs --follow. To delete old backups that do not follow, use --keep");
+  }
+  if (options.follow && given("keep")) {
+    refuse(
+      "--keep counts backups, and --follow has only one: use --keep-for, such as --keep-for 7d",
+    );
+  }
+  const endless = given("follow", "unfollow");
+  const plain = given("acceptLoss", "keep", "once") ?? (options.follow && given("unfollow"));
+  if (endless && plain) refuse(`--${plain} does not fit --${endless}: leave out one of them`);
 }
 
 export const help = (program: string): string => `
@@ -63,21 +111,75 @@ users with their permissions. The cluster serves meanwhile. A backup that was st
 checks it and loads it into another cluster. If too many nodes are down, it saves all that the others have, and ends with
 exit code 4. With --keep, such a backup replaces earlier ones that lack the same nodes.
 
+With --follow the command runs like a service, and adds the changes of all buckets every few seconds. \`${program} restore --at\`
+and \`${program} undo\` can then go back to any moment of the last --keep-for. It waits for nodes and for disk space by itself,
+and continues after a restart. You can copy its directory at any time. If you stop it for good, run the command once with
+--unfollow. Otherwise the nodes keep changes for it, and report its lag, for another day.
+
 Without --whole-cluster one node copies its own database, which is only its share of the data. The node keeps running.
 It is the first one in --cluster, or that of --node.
 
 Examples:
   ${program} backup --whole-cluster ./monday --cluster 10.0.0.1:7400,10.0.0.2:7400
+  ${program} backup --whole-cluster ./live --follow --keep-for 7d
   ${program} backup ./n1.backup
   ${program} backup ./n2.backup --node n2`;
+
+async function followCluster(
+  terminal: Terminal,
+  directory: string,
+  options: Options,
+): Promise<void> {
+  const cluster = connectFollower(options);
+  const log = new FollowerLog(terminal, options.json === true);
+  const stop = new StopSignal();
+  try {
+    await onUserFiles(`cannot write ${directory}`, () =>
+      follow({
+        cluster,
+        directory,
+        keepMs: options.keepFor ?? KEEP_FOR_MS,
+        signal: stop.abortSignal,
+        onEvent: (event) => log.add(event),
+      }),
+    );
+    log.stopped();
+  } finally {
+    stop.release();
+    cluster.close();
+  }
+}
+
+async function unfollowCluster(
+  terminal: Terminal,
+  directory: string,
+  options: Options,
+): Promise<void> {
+  const facts = await readFacts(directory);
+  if (!facts.follows)
+    throw new CliError("usage", `the backup in ${directory} was made without --follow`);
+  const cluster = connectFollower(options);
+  let lock: BackupLock | undefined;
+  try {
+    lock = await onUserFiles(`cannot write ${directory}`, () => lockBackup(directory));
+    checkCluster(directory, facts, await cluster.identify());
+    await cluster.end(facts.id);
+  } finally {
+    lock?.release();
+    cluster.close();
+  }
+  if (options.json) return printJson(terminal, { directory, id: facts.id });
+  print(
+    terminal,
+    `the nodes keep no more changes for ${directory}. Its moments can still be restored`,
+  );
+}
 
 async function backUpCluster(
   terminal: Terminal,
   directory: string,
   options: Options,
 ): Promise<void> {
-  if (options.node !== undefined)
-    throw new CliError("usage", "--whole-cluster saves all nodes: leave out --node");
   const beganMs = performance.now();
   let bar: ReturnType<typeof transferBar> | undefined;
   let saved: SavedCluster;
@@ -173,9 +275,6 @@ function partitionsToText(numbers: readonly number[], partitions: number): strin
 }
 
 async function backUpNode(terminal: Terminal, directory: string, options: Options): Promise<void> {
-  if (options.acceptLoss) throw new CliError("usage", "--accept-loss needs --whole-cluster");
-  if (options.keep !== undefined) throw new CliError("usage", "--keep needs --whole-cluster");
-  if (options.once) throw new CliError("usage", "--once needs --whole-cluster");
   const target = resolve(directory);
   const [first, ...others] = clusterAddresses(options.cluster);
   const copied = await askOneNode(options, "write", "backUp", { directory: target });

@@ -7,6 +7,7 @@ const SIGNALS = ["SIGINT", "SIGTERM"] as const;
  */
 export class StopSignal {
   #signal: string | undefined;
+  readonly #aborter = new AbortController();
   #stopWaiting = (): void => {};
 
   constructor() {
@@ -16,6 +17,11 @@ export class StopSignal {
   /** The signal that has come. */
   get signal(): string | undefined {
     return this.#signal;
+  }
+
+  /** Aborts when a signal comes. */
+  get abortSignal(): AbortSignal {
+    return this.#aborter.signal;
   }
 
   /** From now on, signals have their usual effect. */
@@ -49,6 +55,7 @@ export class StopSignal {
 
   readonly #onSignal = (signal: string): void => {
     this.#signal = signal;
+    this.#aborter.abort();
     this.#stopWaiting();
   };
 }

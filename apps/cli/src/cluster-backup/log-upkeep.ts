@@ -1,0 +1,175 @@
+import { statfs } from "node:fs/promises";
+import { join } from "node:path";
+import { CliError } from "../cli-error.ts";
+import { bytesToText } from "../output/table.ts";
+import { type Chain, catalogAt, keysAtStep } from "./log-chain.ts";
+import type { LogDirectory } from "./log-directory.ts";
+import { type LogFile, lastStepInName, type Mark, readKeys, readMarks, runAt } from "./log-file.ts";
+import { mergeKeys, untilAborted } from "./sorted-keys.ts";
+
+/** This many files of about the same number of steps become one, and once more this many of those. */
+const MERGED_FILES = 64;
+const MERGED_TIMES = 2;
+/** Fewer files are merged if they have this size together. A file of this size is not merged again. */
+const LARGE_BYTES = 32 << 20;
+/** How long the files stay that a fold or a merge has replaced, unless the backup keeps less than this. */
+const FOLDED_STAY_MS = 24 * 3_600_000;
+const MERGED_STAY_MS = 3_600_000;
+
+/**
+ * Bounds the size of a following backup and the number of its files.
+ *
+ * - A *merge* makes one file of many small ones, with all their marks.
+ * - A *fold* makes a new base of the old one and the steps that are too old to keep.
+ *
+ * Both only add a file. What it replaces is deleted much later, because a program that copies the directory may have
+ * listed the old files and not the new one. Merges touch only the end of the log, so a copy that is too slow for their
+ * shorter time still has a chain.
+ */
+export class LogUpkeep {
+  readonly #log: LogDirectory;
+  readonly #keepMs: number;
+  readonly #signal: AbortSignal;
+  readonly #mergedFiles: number;
+
+  constructor(log: LogDirectory, keepMs: number, signal: AbortSignal, mergedFiles = MERGED_FILES) {
+    this.#mergedFiles = mergedFiles;
+    this.#log = log;
+    this.#keepMs = keepMs;
+    this.#signal = signal;
+  }
+
+  /** Deletes what is no longer needed, and merges what is due. It may run beside a fold. */
+  async tidy(): Promise<void> {
+    await this.#log.list();
+    for (const name of this.#obsolete()) await this.#log.delete(name);
+    for (let files = this.#toMerge(); files !== undefined; files = this.#toMerge()) {
+      await this.#merge(files);
+    }
+  }
+
+  /** Folds if that is due, and then returns the oldest mark of the new base. */
+  async fold(): Promise<Mark | undefined> {
+    const { chains, path } = this.#log;
+    const chain = chains.at(-1);
+    // While the base before this one is still there, a third would take too much space.
+    if (chain === undefined || (chains.length > 1 && chain[0].firstMark !== undefined))
+      return undefined;
+    const mark = await this.#markToFoldAt(chain);
+    if (mark === undefined) return undefined;
+    const { step } = mark;
+    const files = chain.filter(({ first }) => first <= step);
+    const { bavail, bsize } = await statfs(path);
+    if (bavail * bsize < chain[0].bytes) {
+      const [needed, free] = [chain[0].bytes, bavail * bsize].map(bytesToText);
+      throw new CliError("storage", `a new base needs about ${needed}, and only ${free} are free`);
+    }
+    await this.#log.checkAll(files);
+    const header = {
+      first: 0,
+      last: step,
+      runs: [[step, runAt(files.at(-1)!, step)!] as const],
+      catalogs: [[step, catalogAt(chain, step)] as const],
+      gaps: [],
+      largestBytes: files.reduce((most, file) => Math.max(most, file.largestBytes), 0),
+    };
+    const keys = untilAborted(keysAtStep(path, chain, step, path), this.#signal);
+    await this.#log.write({ header, marks: [mark], keys });
+    return mark;
+  }
+
+  /**
+   * The last mark that is old enough and vouches for all buckets. A fold writes the whole base, so it waits until it
+   * frees half of that size, or until the log is half as long again as it should be.
+   */
+  async #markToFoldAt(chain: Chain): Promise<Mark | undefined> {
+    const [base, ...log] = chain;
+    const oldest = chain.find(({ firstMark }) => firstMark)?.firstMark;
+    const newest = chain.findLast(({ lastMark }) => lastMark)?.lastMark;
+    if (oldest === undefined || newest === undefined) return undefined;
+    // One clock that jumps ahead must not fold the whole log.
+    const untilMs = Math.min(Date.now(), newest.secondMs) - this.#keepMs;
+    const isOld = (mark: Mark | undefined): boolean =>
+      mark !== undefined && mark.secondMs <= untilMs;
+    for (const file of log.filter(({ firstMark }) => isOld(firstMark)).reverse()) {
+      const marks = await readMarks(this.#log.path, file);
+      const mark = marks.findLast((each) => isOld(each) && each.incompleteBuckets.length === 0);
+      if (mark === undefined) continue;
+      const freed = bytesOf(log.filter(({ last }) => last <= mark.step));
+      const isDue = freed >= base.bytes / 2 || oldest.secondMs <= untilMs - this.#keepMs / 2;
+      // The last step has the cursor, which a base has not.
+      return isDue && mark.step > oldest.step && mark.step < newest.step ? mark : undefined;
+    }
+    return undefined;
+  }
+
+  #toMerge(): readonly LogFile[] | undefined {
+    const chain = this.#log.chains.at(-1) ?? [];
+    // The file with the first mark stays, so that the slowest copy has one.
+    const firstMarked = chain.findIndex(({ firstMark }) => firstMark !== undefined);
+    const level = (file: LogFile): number => levelOf(file, this.#mergedFiles);
+    let alike: LogFile[] = [];
+    for (const file of firstMarked < 0 ? [] : chain.slice(firstMarked + 1)) {
+      const before = alike.at(-1);
+      if (before && (level(before) !== level(file) || before.last + 1 !== file.first)) alike = [];
+      if (level(file) === MERGED_TIMES) continue;
+      alike.push(file);
+      if (alike.length === this.#mergedFiles || bytesOf(alike) >= LARGE_BYTES) return alike;
+    }
+    return undefined;
+  }
+
+  async #merge(files: readonly LogFile[]): Promise<void> {
+    const { path } = this.#log;
+    await this.#log.checkAll(files);
+    const { last, cursor } = files.at(-1)!;
+    const runs = files.flatMap((file) => file.runs);
+    const header = {
+      first: files[0]!.first,
+      last,
+      runs: runs.filter(([, id], at) => id !== runs[at - 1]?.[1]),
+      catalogs: files.flatMap(({ catalogs }) => catalogs),
+      gaps: files.flatMap(({ gaps }) => gaps),
+      largestBytes: Math.max(...files.map(({ largestBytes }) => largestBytes)),
+      cursor,
+    };
+    const marks = (await Promise.all(files.map((file) => readMarks(path, file)))).flat();
+    const keys = mergeKeys(files.map(({ name }) => readKeys(join(path, name))));
+    await this.#log.write({ header, marks, keys: untilAborted(keys, this.#signal) });
+  }
+
+  /** The names of the files to delete. A base comes before its log, so that no chain is left with a hole. */
+  #obsolete(): Set<string> {
+    const { chains, files, damaged } = this.#log;
+    const hasStayed = ({ writtenMs }: LogFile, stayMs: number): boolean =>
+      Date.now() - writtenMs >= Math.min(stayMs, this.#keepMs);
+    // A base without a mark is no fold: it follows a lost file. The moments before it are kept as long as all others.
+    const base = chains.findLast(
+      (chain) =>
+        chain.some(({ firstMark }) => firstMark !== undefined) &&
+        hasStayed(chain[0], chain[0].firstMark ? FOLDED_STAY_MS : Infinity),
+    )?.[0];
+    const names = [...files.map(({ name }) => name), ...damaged.keys()].sort();
+    const obsolete = new Set(
+      names.filter((name) => base && name !== base.name && lastStepInName(name) <= base.last),
+    );
+    const used = new Set(chains.flat());
+    const merged = [...used].filter((file) => file.first > 0 && hasStayed(file, MERGED_STAY_MS));
+    for (const file of files.filter((each) => !used.has(each))) {
+      const isReplaced = merged.some(({ first, last }) => first <= file.first && file.last <= last);
+      if (isReplaced) obsolete.add(file.name);
+    }
+    return obsolete;
+  }
+}
+
+/** How many merges have made a file, or `MERGED_TIMES` if it is large. */
+function levelOf({ first, last, bytes }: LogFile, mergedFiles: number): number {
+  let level = bytes >= LARGE_BYTES ? MERGED_TIMES : 0;
+  while (level < MERGED_TIMES && last - first + 1 >= mergedFiles ** (level + 1)) level++;
+  return level;
+}
+
+function bytesOf(files: readonly LogFile[]): number {
+  return files.reduce((sum, { bytes }) => sum + bytes, 0);
+}

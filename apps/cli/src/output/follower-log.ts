@@ -1,0 +1,111 @@
+import type { FollowerEvent } from "../cluster-backup/follower.ts";
+import { momentToText } from "../input/moment.ts";
+import { quantityToText } from "./table.ts";
+import { print, printJson, type Terminal } from "./terminal.ts";
+
+interface Line {
+  readonly event: string;
+  readonly message: string;
+  readonly [field: string]: unknown;
+}
+
+/** How long the follower stays in a state before its line is printed again. */
+const REPEAT_MS: Readonly<Record<string, number>> = {
+  progress: 10_000,
+  waiting: 300_000,
+  incomplete: 300_000,
+  following: 3_600_000,
+};
+
+const CAUSES = {
+  new: "saving the base",
+  expired:
+    "the nodes no longer have all changes since the last mark: comparing all rows. The backup will have a gap",
+  damaged:
+    "a file of the backup is missing or damaged: saving a new base. The backup will have a gap",
+};
+
+/** The output of `coterie backup --follow`. It prints a line when the state changes, and seldom otherwise. */
+export class FollowerLog {
+  readonly #terminal: Terminal;
+  readonly #isJson: boolean;
+  #state = "";
+  #printedMs = 0;
+  #lastMarkMs: number | undefined;
+
+  constructor(terminal: Terminal, isJson: boolean) {
+    this.#terminal = terminal;
+    this.#isJson = isJson;
+  }
+
+  add(event: FollowerEvent): void {
+    if (event.event === "mark") this.#lastMarkMs = event.mark.firstMs;
+    const line = lineOf(event);
+    const repeatMs = REPEAT_MS[line.event];
+    if (repeatMs !== undefined) {
+      // A scan that waits for nodes makes some progress in each attempt.
+      const isVain = line.event === "progress" && this.#state.startsWith("waiting");
+      const state = isVain ? this.#state : `${line.event} ${line["on"] ?? line["buckets"] ?? ""}`;
+      const pauseMs = isVain ? REPEAT_MS["waiting"]! : repeatMs;
+      if (state === this.#state && performance.now() - this.#printedMs < pauseMs) return;
+      this.#state = state;
+      this.#printedMs = performance.now();
+    }
+    this.#print(line);
+  }
+
+  stopped(): void {
+    const firstMs = this.#lastMarkMs;
+    const reached = firstMs === undefined ? "" : ` with all writes before ${momentToText(firstMs)}`;
+    this.#print({
+      event: "stopped",
+      message: `stopped${reached}. The same command continues`,
+      firstMs,
+    });
+  }
+
+  #print(line: Line): void {
+    if (this.#isJson) printJson(this.#terminal, { time: new Date().toISOString(), ...line });
+    else print(this.#terminal, line.message);
+  }
+}
+
+function lineOf(event: FollowerEvent): Line {
+  switch (event.event) {
+    case "scanning":
+      return { ...event, message: [CAUSES[event.cause], ...event.faults].join(". ") };
+    case "progress": {
+      const { partitions, of, rows } = event;
+      return {
+        ...event,
+        message: `${partitions} of ${of} partitions read, ${quantityToText(rows, "row")}`,
+      };
+    }
+    case "mark": {
+      const { firstMs, incompleteBuckets: buckets } = event.mark;
+      const message = `following: the backup has all writes before ${momentToText(firstMs)}`;
+      if (buckets.length === 0) return { event: "following", message, firstMs };
+      const nodes = event.unread.map(({ node, reason }) => `${node} (${reason})`).join(", ");
+      const but = `except in ${buckets.join(", ")}${nodes && `, which must wait for ${nodes}`}`;
+      return { event: "incomplete", message: `${message}, ${but}`, firstMs, buckets };
+    }
+    case "waiting":
+      return {
+        ...event,
+        message: `waiting for the ${event.on}, and trying again: ${event.reason}`,
+      };
+    case "folded": {
+      const { firstMs } = event.mark;
+      return {
+        event: "folded",
+        message: `the log before ${momentToText(firstMs)} is folded into a new base`,
+        firstMs,
+      };
+    }
+    case "untidy":
+      return {
+        ...event,
+        message: `cannot shorten the log now, so the backup grows: ${event.reason}`,
+      };
+  }
+}

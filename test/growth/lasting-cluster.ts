@@ -17,7 +17,7 @@ const FOUNDERS = ["n1", "n2", "n3"];
 const CACHE_BYTES = 16 << 10;
 /** Less than the number of keys, so that the tables of a program are full after a day, too. */
 const TABLE_SIZE = 3;
-const SPACES = ["rows", "linearizableKeys", "hints", "meta", "journal"] as const;
+const SPACES = ["rows", "linearizableKeys", "hints", "meta", "journal", "indexEntries"] as const;
 
 interface Running {
   readonly process: SimulatedProcess;

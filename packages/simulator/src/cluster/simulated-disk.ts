@@ -78,8 +78,8 @@ export class SimulatedDisk {
     this.#failedSync = undefined;
   }
 
-  #rows(space: "rows" | "linearizableKeys" | "hints" = "rows"): readonly Entry[] {
-    return this.#store.snapshot().spaces[space].range(new Uint8Array(), undefined, ROWS_MAX);
+  #rows(space: "rows" | "linearizableKeys" | "hints" | "indexEntries" = "rows"): readonly Entry[] {
+    return this.#store.snapshot().spaces[space]!.range(new Uint8Array(), undefined, ROWS_MAX);
   }
 
   #failIfDue(): void {
@@ -139,6 +139,13 @@ export class SimulatedDisk {
     else this.#store.flipBit("linearizableKeys", damaged.key, 8 * place + 7);
     const after = this.#rows("linearizableKeys").find(({ key }) => bytesEqual(key, damaged.key))!;
     this.#rottenLinearizableKeys.set(toHex(damaged.key), toHex(after.value));
+  }
+
+  /** Hides one entry of an index. The place is taken modulo their number. */
+  loseIndexEntry(place: number): void {
+    const entries = this.#rows("indexEntries");
+    this.#everRotted = true;
+    this.#store.loseKey("indexEntries", entries[place % entries.length]!.key);
   }
 
   /** Flips one bit in the key of a row. The row is then found under another key, or not at all. */

@@ -11,6 +11,7 @@ import { EXPIRY_MUTATIONS } from "./expiry-mutations.ts";
 import { FEED_MUTATIONS } from "./feed-mutations.ts";
 import { GROUP_MUTATIONS } from "./group-mutations.ts";
 import { IDLE_LINK_MUTATIONS } from "./idle-link-mutations.ts";
+import { INDEX_ENTRY_MUTATIONS } from "./index-entry-mutations.ts";
 import { LIFECYCLE_MUTATIONS } from "./lifecycle-mutations.ts";
 import { LINEARIZABLE_MUTATIONS } from "./linearizable-mutations.ts";
 import { LOST_REGION_MUTATIONS } from "./lost-region-mutations.ts";
@@ -467,6 +468,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...EXPIRY_MUTATIONS,
   ...CLOCK_MUTATIONS,
   ...DAMAGE_MUTATIONS,
+  ...INDEX_ENTRY_MUTATIONS,
   ...REGION_SEED_MUTATIONS,
   ...REGION_QUORUM_MUTATIONS,
   ...RANGE_MUTATIONS,

@@ -1,0 +1,37 @@
+import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
+
+const TERMS = "shard-engine/indexes/terms.js";
+const scenario = (title: string) => ({ file: "index-entries.test.ts", title });
+
+/** The rules by which a replica keeps the entries of an index, broken one by one. */
+export const INDEX_ENTRY_MUTATIONS: readonly Mutation[] = [
+  mutationShownBy(
+    scenario("long integers keep their digits"),
+    "a term has a long integer as JavaScript rounds it",
+    edit(TERMS, "isInexact(item) ? integerOf(digits, INTEGER_DIGITS_MAX) : item", "item"),
+  ),
+  mutationShownBy(
+    scenario("a term that is cut"),
+    "the bounds of a scan are not cut as terms are",
+    edit(TERMS, "{ from: cutTerm(from), to: prefixEnd(", "{ from, to: prefixEnd("),
+  ),
+  mutationShownBy(
+    scenario("each sibling has its entries"),
+    "only the first sibling has entries",
+    edit(
+      "shard-engine/indexes/entry-format.js",
+      "(versions).siblings",
+      "(versions).siblings.slice(0, 1)",
+    ),
+  ),
+  mutationShownBy(
+    scenario("an index answers only when it is built"),
+    "a replica answers for partitions in which the index is not built",
+    edit("shard-engine/indexes/scan-entries.js", "partition < built ?", "true ?"),
+  ),
+  mutationShownBy(
+    scenario("a lost entry is not taken for an absent one"),
+    "a gap among the entries is mended, and the index is not built again",
+    edit("shard-engine/damage/damage-handler.js", "indexes.noteLoss(gap);", ""),
+  ),
+];

@@ -9,6 +9,7 @@ resources:
   - network-policy.yaml
   - init-job.yaml
   # - backup.yaml # saves the whole cluster each night
+  # - following-backup.yaml # keeps a backup current, to restore any moment of the last week
   # - pod-monitor.yaml # lets the Prometheus Operator find the nodes
   # - gateway.yaml # serves the cluster over HTTP
   # - gateway-monitor.yaml # lets the Prometheus Operator find the gateways, and reach their data

@@ -1,9 +1,17 @@
 import { appendFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, test } from "vitest";
-import { coterie } from "../support/coterie-process.ts";
-import { RealCluster } from "../support/real-cluster.ts";
-import { containerOf, imageVariables, nodeWithTls, objectsIn } from "./manifests.ts";
+import { freePorts } from "@coterie/local-cluster";
+import { expect, onTestFinished, test } from "vitest";
+import { CoterieProcess, coterie } from "../support/coterie-process.ts";
+import { RealCluster, temporaryDirectory } from "../support/real-cluster.ts";
+import {
+  containerIn,
+  containerOf,
+  imageVariables,
+  nodeWithTls,
+  objectsIn,
+  withTls,
+} from "./manifests.ts";
 
 // A node with these settings is reached by other machines, so it could refuse them.
 test("a node accepts the settings file for systemd, which has a certificate", async () => {
@@ -77,4 +85,34 @@ test("the job for backups saves the whole cluster to its volume, in a directory 
   } finally {
     await cluster.stop();
   }
+});
+
+test("the unit and the manifest of a following backup run one command, which waits for its cluster until SIGTERM", async () => {
+  const pod = containerIn(withTls(objectsIn("following-backup.yaml")[1]), "backup");
+  expect(pod.variables).toMatchObject({
+    COTERIE_CLUSTER: "coterie:7400",
+    COTERIE_TLS_CERT: "/certs/admin.crt",
+  });
+  const unit = readFileSync(
+    join(import.meta.dirname, "../../packaging/systemd/coterie-backup.service"),
+    "utf8",
+  );
+  const writable = /^ReadWritePaths=(.+)$/m.exec(unit)![1]!;
+  const argsIn = (volume: string): string[] =>
+    pod.args.map((word) => word.replace("/backups", volume));
+  expect(unit).toContain(`\nExecStart=/usr/bin/env coterie ${argsIn(writable).join(" ")}\n`);
+
+  const volume = temporaryDirectory();
+  onTestFinished(volume.remove);
+  const [port] = await freePorts(1);
+  const args = [...argsIn(volume.path), "--cluster", `127.0.0.1:${port}`, "--timeout-ms", "200"];
+  const follower = new CoterieProcess(args);
+  onTestFinished(() => follower.signal("SIGKILL"));
+  expect(await follower.firstLine()).toContain("waiting for the cluster");
+  expect(await coterie(args)).toMatchObject({ code: 2, stderr: expect.stringContaining("in use") });
+  follower.signal("SIGTERM");
+  expect(await follower.finished).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining("stopped"),
+  });
 });

@@ -58,7 +58,7 @@ export interface BackupFacts {
 const FORMAT = 3;
 export const FACTS = "backup.json";
 const SUMS = "SHA256SUMS";
-/** What a directory may have before `backup.json` exists. The last one belongs to a file system that is mounted there. */
+/** What a directory may have before `backup.json` exists. The last one comes with a mounted disk. */
 const FIRST_FILES = [`${FACTS}.new`, SUMS, `${SUMS}.new`, "lost+found"];
 /** The folder in which a following backup saves the whole cluster, before the rows go to its log. */
 export const SCAN = `scan${PARTIAL}`;

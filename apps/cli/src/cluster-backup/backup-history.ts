@@ -54,7 +54,7 @@ export class BackupHistory {
   /** The oldest first. There is at least one. */
   readonly marks: Mark[] = [];
   readonly gaps: Gap[] = [];
-  /** A sentence for each file that is damaged, and for files that are missing. The marks do not depend on these files. */
+  /** A sentence for each file that is damaged, and for files that are missing. No mark depends on these files. */
   readonly faults: string[] = [];
   readonly #log: LogDirectory;
   readonly #checked = new Set<string>();

@@ -35,7 +35,7 @@ export interface LogHeader {
   readonly last: number;
   /**
    * Each start of the follower is a run with a random id. These are the runs of the file's steps and of the step before
-   * them. If a directory was put back to an earlier state and continued, two steps may have one number, but not one run.
+   * them. If a directory was put back to an earlier state, two steps may have one number, but not one run.
    */
   readonly runs: readonly (readonly [fromStep: number, id: string])[];
   /** One for each step that has changed it. A base always has one. */

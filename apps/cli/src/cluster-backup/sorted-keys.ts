@@ -34,7 +34,7 @@ export function bytesOfKey({ row, parts }: SavedKey): number {
   return parts.reduce((sum, { versions }) => sum + versions.length, row.length);
 }
 
-/** Which share of all keys comes before this one, from 0 to 1. Row keys begin with a hash, so they are spread evenly. */
+/** Which share of all keys comes before this one, from 0 to 1. Row keys begin with a hash, so they spread evenly. */
 export function shareBefore(row: Uint8Array): number {
   return new ByteReader(row).uint32() / 2 ** 32;
 }

@@ -56,7 +56,7 @@ export interface BackupFacts {
 
 /** The newest format. A backup has the lowest one that its content allows, so that earlier releases can read it. */
 const FORMAT = 3;
-export const FACTS = "backup.json";
+const FACTS = "backup.json";
 const SUMS = "SHA256SUMS";
 /** What a directory may have before `backup.json` exists. The last one comes with a mounted disk. */
 const FIRST_FILES = [`${FACTS}.new`, SUMS, `${SUMS}.new`, "lost+found"];

@@ -29,6 +29,7 @@ export interface DiskLinearizableKey {
   /** Of the bucket. Absent: 0. */
   readonly generation?: number;
   readonly key: Uint8Array;
+  readonly keyGroup?: Uint8Array;
   /** What this replica has accepted last. Undefined: nothing yet, or the row is damaged. */
   readonly accepted: LinearizableProposal | undefined;
 }

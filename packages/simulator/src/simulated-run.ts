@@ -18,6 +18,7 @@ import { type ProtocolState, stateOfEvent, stateOfReceipt } from "./cluster/prot
 import { SimulatedCluster, type SimulatedClusterOptions } from "./cluster/simulated-cluster.ts";
 import { underWay } from "./cluster/under-way.ts";
 import { Disaster } from "./disasters/disaster.ts";
+import { Tellers } from "./disasters/tellers.ts";
 import { drawCellLayout, ONE_CELL, TWO_CELLS } from "./faults/cell-plan.ts";
 import { type DrawnFaults, drawFaults, ringFaultsOf } from "./faults/drawn-faults.ts";
 import type { FaultKind } from "./faults/fault.ts";
@@ -80,6 +81,7 @@ const AMBUSH_SEEDS = 2 ** 51;
 const REGION_SEEDS = 59 * 2 ** 46;
 const CELL_LAYOUT_SEEDS = 65 * 2 ** 46;
 const DISASTER_SEEDS = 61 * 2 ** 46;
+const TELLER_SEEDS = 67 * 2 ** 46;
 
 /**
  * The number of clients that a run needs. The faster faults follow one another, the more calls wait for their timeouts,
@@ -116,6 +118,7 @@ export class SimulatedRun {
   #nemesis!: Nemesis;
   #scene: AmbushScene | undefined;
   #disaster: Disaster | undefined;
+  #tellers: Tellers | undefined;
   readonly #loads: { workload: Workload; harness: Harness; load: Load }[] = [];
 
   constructor(world: World, options: SimulationOptions, large?: LargeCluster) {
@@ -391,14 +394,16 @@ export class SimulatedRun {
     // The earlier clients have closed their sessions.
     for (let i = 0; i < CLIENTS_IN_DISASTER; i++) this.#addClient();
     this.#clients.splice(0, this.#clients.length - CLIENTS_IN_DISASTER);
-    const random = new SeededRandom(this.#options.seed + DISASTER_SEEDS);
-    const disaster = new Disaster({
-      world,
-      cluster,
-      random,
-      clients: this.#clients,
-      bucket: this.#bucket,
-    });
+    const { seed, transactions } = this.#options;
+    const random = new SeededRandom(seed + DISASTER_SEEDS);
+    if (transactions)
+      this.#tellers = new Tellers({
+        world,
+        cluster,
+        random: new SeededRandom(seed + TELLER_SEEDS),
+      });
+    const parts = { world, cluster, random, clients: this.#clients, bucket: this.#bucket };
+    const disaster = new Disaster(parts, this.#tellers);
     this.#disaster = disaster;
     const loss = await disaster.play();
     if (disaster.violations.length > 0) return disaster.violations;
@@ -407,7 +412,7 @@ export class SimulatedRun {
     cluster.watch.ringsByEpoch.clear();
     return [
       ...this.#judgeHistory(excuse(this.history, loss), settled, unhandled, []),
-      ...(await disaster.witnesses.judge(settled.final)),
+      ...(await disaster.judge(settled.final)),
       ...(await writeEverywhere(world, cluster, this.#clientOptions)),
     ];
   }
@@ -446,7 +451,12 @@ export class SimulatedRun {
     return {
       seed: this.#options.seed,
       violations,
-      calls: Object.assign({}, history.tally(), ...this.#loads.map(({ harness }) => harness.tally)),
+      calls: Object.assign(
+        {},
+        history.tally(),
+        ...this.#loads.map(({ harness }) => harness.tally),
+        this.#tellers?.tally,
+      ),
       overlapping: history.overlapping(),
       ...this.#loads.reduce<LoadReport>((all, { load }) => Object.assign(all, load.report?.()), {}),
       faults: {

@@ -22,6 +22,8 @@ const POLL_MS = 500;
 
 /** Carries out the commands of `coterie` that a recovery needs, as an operator types them. Time passes meanwhile. */
 export class CommandLine {
+  /** Whether a command with `--accept-loss` was sent. One that has failed may still have an effect. */
+  hasAcceptedLoss = false;
   readonly #parts: HarnessParts;
   readonly #nodes: readonly SimulatedMachine[];
 
@@ -71,6 +73,7 @@ export class CommandLine {
     const { cluster, random } = this.#parts;
     const [command, verb = "", ...names] = line.split(" --")[0]!.trim().split(" ");
     const acceptLoss = line.includes("--accept-loss");
+    this.hasAcceptedLoss ||= acceptLoss;
     const region = /--region (\S+)/.exec(line)?.[1];
     if (command === "repair") return repairs.begin(create(RepairRequestSchema, { acceptLoss }));
     if (verb === "drop") return buckets.drop(create(DropBucketRequestSchema, { name: names[0]! }));

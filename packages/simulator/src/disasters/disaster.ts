@@ -3,9 +3,11 @@ import type { NodeEvent } from "@coterie/node";
 import type { MemorySnapshot } from "@coterie/shard-engine";
 import type { Loss } from "../checkers/excuses.ts";
 import type { Violation } from "../checkers/violation.ts";
+import type { FinalState } from "../cluster/final-state.ts";
 import type { SimulatedMachine } from "../cluster/simulated-machine.ts";
 import { DISASTER_KINDS } from "../faults/region-plan.ts";
 import { CommandLine } from "./command-line.ts";
+import type { Tellers } from "./tellers.ts";
 import { Witnesses, type WitnessParts } from "./witnesses.ts";
 
 /** As in a real cluster. Frequent comparisons would soon hide a replica that wrongly counts as complete. */
@@ -26,7 +28,6 @@ const ADVICE_ROUNDS = 120;
  */
 export class Disaster {
   readonly kind: (typeof DISASTER_KINDS)[number];
-  readonly witnesses: Witnesses;
   readonly violations: Violation[] = [];
   readonly #parts: WitnessParts;
   /** The region that is hit. */
@@ -35,9 +36,11 @@ export class Disaster {
   readonly #survivors: readonly SimulatedMachine[];
   readonly #backups: ReadonlyMap<SimulatedMachine, MemorySnapshot>;
   readonly #commands: CommandLine;
+  readonly #witnesses: Witnesses;
+  readonly #tellers: Tellers | undefined;
 
   /** The cluster must be well. */
-  constructor(parts: WitnessParts) {
+  constructor(parts: WitnessParts, tellers?: Tellers) {
     const { world, cluster, random } = parts;
     const spared = pick(random, cluster.ring.regions);
     this.#parts = parts;
@@ -47,7 +50,8 @@ export class Disaster {
     this.#survivors = cluster.nodes.filter((node) => !this.#victims.includes(node));
     this.#backups = new Map(this.#victims.map((node) => [node, node.disk.copy()]));
     this.#commands = new CommandLine(parts, this.#survivors);
-    this.witnesses = new Witnesses(parts);
+    this.#witnesses = new Witnesses(parts);
+    this.#tellers = tellers;
   }
 
   #drawVictims(): SimulatedMachine[] {
@@ -73,9 +77,18 @@ export class Disaster {
       await this.#attempt();
     }
     if ((await this.#followAdvice()) && (await this.#addRegion())) await this.#tidyUp();
-    await this.witnesses.stop();
+    await this.#witnesses.stop();
+    await this.#tellers?.stop();
     await this.#commands.repair();
     return loss;
+  }
+
+  /** Call this when the nodes agree. */
+  async judge(final: FinalState): Promise<Violation[]> {
+    return [
+      ...(await this.#witnesses.judge(final)),
+      ...((await this.#tellers?.judge(this.#commands.hasAcceptedLoss)) ?? []),
+    ];
   }
 
   /** A real process ends when it is barred. */
@@ -92,12 +105,13 @@ export class Disaster {
     for (const node of cluster.nodes) this.#configure(node);
     await this.#restart(cluster.nodes, 0);
     if (below(random, 4) > 0) await this.#addRegion();
-    await this.witnesses.begin();
+    await this.#witnesses.begin();
+    await this.#tellers?.begin();
     await world.run(below(random, 2_000));
     if (below(random, 3) > 0) return;
     // An outage leaves replicas behind, and the operator repairs them.
     await this.#restart(cluster.nodesIn(pick(random, cluster.ring.regions)), 3_000);
-    await this.witnesses.checkRepair(() => this.#commands.repair());
+    await this.#witnesses.checkRepair(() => this.#commands.repair());
   }
 
   async #strike(): Promise<Loss> {
@@ -116,7 +130,8 @@ export class Disaster {
       cluster.watch.lose(node.id);
     }
     world.geography.heal();
-    return this.witnesses.onLoss(nodes);
+    this.#tellers?.onLoss(nodes, cluster.ring);
+    return this.#witnesses.onLoss(nodes, cluster.ring);
   }
 
   #changeRing(): Promise<unknown> {
@@ -222,7 +237,7 @@ export class Disaster {
     const removed = this.#victims.filter((node) => cluster.isRemoved(node));
     for (const node of removed) this.#startOnce(node);
     await world.run(MEET_MS);
-    for (const node of removed) await this.witnesses.checkRemoved(node);
+    for (const node of removed) await this.#witnesses.checkRemoved(node);
     for (const node of removed) node.crash();
   }
 

@@ -95,12 +95,9 @@ export class Witnesses {
   }
 
   /** Notes what each machine has at the moment at which these are lost. */
-  onLoss(victims: readonly NodeId[]): Loss {
+  onLoss(victims: readonly NodeId[], ring: RingView): Loss {
     const { world, cluster } = this.#parts;
     const left = cluster.nodes.filter(({ id }) => !victims.includes(id));
-    const [ring] = left
-      .flatMap(({ storageNode }) => storageNode?.ring ?? [])
-      .sort((a, b) => b.record.epoch - a.record.epoch);
     for (const [key, number] of this.#owed) {
       const keepers = left.filter(({ id }) => !hasHandedOver(id, key, ring));
       const kept = Math.max(0, ...keepers.map(({ disk }) => numberOn(disk.copy(), key)));
@@ -211,8 +208,8 @@ export class Witnesses {
 }
 
 /** When a ring change has ended, the former replicas erase a linearizable key, whatever happens to the new ones. */
-function hasHandedOver(node: NodeId, key: string, ring: RingView | undefined): boolean {
-  if (ring?.record.phase !== "stable") return false;
+function hasHandedOver(node: NodeId, key: string, ring: RingView): boolean {
+  if (ring.record.phase !== "stable") return false;
   const row = rowKey(LEDGER.name, bytesOf(key));
   const partition = partitionOfRow(row, ring.record.partitions);
   return !homeRingOf(ring, row).isPrimary(node, partition, LEDGER.n);

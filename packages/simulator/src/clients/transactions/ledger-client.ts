@@ -50,8 +50,8 @@ export class LedgerClient {
     const book = this.#ledger.drawBook();
     const some = shuffle(random, [...book.keys]).slice(0, 2 + below(random, 2));
     const acts = [
-      () => this.#transfer(book),
-      () => this.#transfer(book),
+      () => this.transfer(book),
+      () => this.transfer(book),
       () => this.#append(book, some),
       () => this.#appendByRule(book),
       () => this.audit(book, pick(random, [book.keys, book.accounts, some])),
@@ -103,7 +103,7 @@ export class LedgerClient {
     return true;
   }
 
-  #transfer(book: Book): Promise<boolean> {
+  transfer(book: Book): Promise<boolean> {
     const { random } = this.#harness;
     const [from, to] = shuffle(random, [...book.accounts]) as [string, string];
     const amount = 1 + below(random, 5);

@@ -315,6 +315,15 @@ export const COMMAND_CASES: Readonly<Record<string, CommandCase>> = {
     const restore = cli(trial, `restore ${backup} --merge --bucket ${trial.name}`);
     await trial.completes(restore, () => keysOf(trial.judge.rawBucket(trial.name)), [...KEYS]);
   },
+  undo: async (trial, bed) => {
+    await filled(trial);
+    const backup = join(bed.directory, trial.name);
+    await eventually(() => bed.json(`backup --whole-cluster ${backup} --once`));
+    const bucket = trial.judge.rawBucket(trial.name);
+    await bucket.delete(KEYS[0]!, await bucket.get(KEYS[0]!), trial.everywhere);
+    const undo = cli(trial, `undo ${backup} --bucket ${trial.name} --yes`);
+    await trial.completes(undo, () => keysOf(bucket), [...KEYS]);
+  },
   repair: (trial, bed) => {
     const repair = cli(trial, "repair --partition 1 --json", (out) =>
       assert.deepEqual(idsOf(JSON.parse(out).nodes), bed.owners),

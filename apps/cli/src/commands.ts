@@ -192,6 +192,11 @@ const recovery: readonly CommandEntry[] = [
     load: () => import("./commands/restore.ts"),
   },
   {
+    name: "undo",
+    summary: "take back the writes of a span of time in a bucket, from a backup",
+    load: () => import("./commands/undo.ts"),
+  },
+  {
     name: "repair",
     summary: "compare replicas now and repair differences",
     load: () => import("./commands/repair.ts"),

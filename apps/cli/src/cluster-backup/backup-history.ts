@@ -4,7 +4,7 @@ import { CliError } from "../cli-error.ts";
 import { momentToText } from "../input/moment.ts";
 import { type BackupFacts, checkBackup } from "./backup-directory.ts";
 import { factsOf } from "./catalog.ts";
-import { type Chain, catalogAt, endOf, keysAtStep, upTo } from "./log-chain.ts";
+import { type Chain, catalogAt, endOf, keysAtStep, mergeLog, upTo } from "./log-chain.ts";
 import { LogDirectory } from "./log-directory.ts";
 import {
   checksumInName,
@@ -124,6 +124,16 @@ export class BackupHistory {
     const layers = [files, ...changes.map((file) => [file])];
     const all = mergeKeys(layers.map((layer, at) => keysIn(pagesOf(path, layer), at)));
     yield* filterKeys(latestKeys(all), ({ parts }) => parts.length > 0);
+  }
+
+  /** The last wanted state of each key that has changed after a mark, as far as the log of the newest base has it. */
+  async *keysAfter(
+    { step }: Mark,
+    isWanted: (key: SavedKey) => boolean,
+  ): AsyncGenerator<SavedKey[]> {
+    const [, ...log] = await this.#presentChain(this.marks.at(-1)!.step);
+    const later = log.filter(({ last }) => last > step);
+    yield* latestKeys(mergeLog(this.#log.path, later, (key) => key.step > step && isWanted(key)));
   }
 
   /** The keys whose rows differ between two marks. The values may still be equal, if only the clocks differ. */

@@ -49,19 +49,34 @@ export function catalogAt(chain: Chain, step: number): Catalog {
   return changes.sort(([a], [b]) => a - b).at(-1)![1];
 }
 
-/** The keys that exist at this step. A log that is too long for one merge is first merged into files in `scratch`. */
-export async function* keysAtStep(
+/** The keys that exist at this step. */
+export function keysAtStep(
   directory: string,
   chain: Chain,
   step: number,
   scratch = tmpdir(),
 ): AsyncGenerator<SavedKey[]> {
   const [base, ...log] = upTo(chain, step);
+  const isUpTo = (key: SavedKey): boolean => key.step > base.last && key.step <= step;
+  const all = mergeKeys([
+    readKeys(join(directory, base.name)),
+    mergeLog(directory, log, isUpTo, scratch),
+  ]);
+  return filterKeys(latestKeys(all), existsIn(catalogAt(chain, step)));
+}
+
+/**
+ * The wanted states in these files, among them the last one of each key. A log that is too long for one merge is first
+ * merged into files in `scratch`.
+ */
+export async function* mergeLog(
+  directory: string,
+  log: readonly LogFile[],
+  isWanted: (key: SavedKey) => boolean,
+  scratch = tmpdir(),
+): AsyncGenerator<readonly SavedKey[]> {
   const inputs = log.map(({ name, bytes, largestBytes }) => ({
-    keys: filterKeys(
-      readKeys(join(directory, name)),
-      (key) => key.step > base.last && key.step <= step,
-    ),
+    keys: filterKeys(readKeys(join(directory, name)), isWanted),
     heldBytes: Math.min(bytes, Math.max(LOG_PAGE_BYTES, largestBytes)),
   }));
   const made: string[] = [];
@@ -78,8 +93,7 @@ export async function* keysAtStep(
       }
       return readKeys(path);
     });
-    const all = mergeKeys([readKeys(join(directory, base.name)), mergeKeys(streams)]);
-    yield* filterKeys(latestKeys(all), existsIn(catalogAt(chain, step)));
+    yield* mergeKeys(streams);
   } finally {
     for (const path of made) await rm(path, { force: true });
   }

@@ -1,4 +1,3 @@
-import { createInterface } from "node:readline";
 import { type Command, Option } from "@commander-js/extra-typings";
 import { type BucketInfo, shortageOfOwners } from "@coterie/client/core";
 import { nodesInWords } from "@coterie/core/internal";
@@ -9,6 +8,7 @@ import { addClusterOptions, type ClusterOptions, wholeNumber } from "../cluster/
 import { groupOption, inGroup } from "../cluster/group-option.ts";
 import { withExistingBucket } from "../cluster/with-store.ts";
 import { onNewNodes } from "../cluster-backup/node-pool.ts";
+import { answerTo } from "../input/answer-to.ts";
 import { warnIfRepeated } from "../input/idle-flags.ts";
 import { notEmpty } from "../input/not-empty.ts";
 import type { OptionsOf } from "../input/option-types.ts";
@@ -221,15 +221,6 @@ this name fail until the bucket is created again.
 Examples:
   ${program} bucket drop imports
   ${program} bucket drop cache --keep-settings --yes`;
-
-/** Empty if the input ends first. */
-async function answerTo({ stdin, stderr }: Terminal, question: string): Promise<string> {
-  stderr.write(question);
-  const lines = createInterface({ input: stdin });
-  const { value = "" } = await lines[Symbol.asyncIterator]().next();
-  lines.close();
-  return value.trim();
-}
 
 function printChange(
   terminal: Terminal,

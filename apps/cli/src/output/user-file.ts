@@ -21,6 +21,7 @@ const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 export async function writeUserFile<T>(
   file: string,
   write: (output: Writable) => Promise<T>,
+  modeIfNew = 0o666,
 ): Promise<T> {
   let partial: string | undefined;
   let output: Writable | undefined;
@@ -37,7 +38,7 @@ export async function writeUserFile<T>(
     if (isReplaced) partial = `${target}.${randomBytes(4).toString("hex")}.partial`;
     output = createWriteStream(partial ?? target, {
       flush: isReplaced,
-      ...(there && { mode: there.mode & 0o777 }),
+      mode: there === undefined ? modeIfNew : there.mode & 0o777,
     });
     // The disk may refuse a line at any time, even while the next one is still being made.
     const refused = new Promise<never>((_, reject) => output!.once("error", reject));

@@ -306,7 +306,7 @@ function contentOf(versions: Uint8Array): LinearizableContent | Obstacle | undef
   return { value, encoding, expiresAtMs, writtenAtMs: stamp.wallMs };
 }
 
-function asVersions(
+export function asVersions(
   { value, encoding, expiresAtMs, writtenAtMs }: LinearizableContent,
   version: number,
 ): Uint8Array {

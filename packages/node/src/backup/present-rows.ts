@@ -1,19 +1,31 @@
-import { ByteWriter } from "@coterie/core";
-import type { Bucket, Consistency } from "@coterie/quorum";
+import { ByteWriter, type RowKey } from "@coterie/core";
+import type { Bucket, Consistency, LinearizableState } from "@coterie/quorum";
 import { IntervalClock } from "@coterie/vector-clock";
-import { decodeCausalityOf, partOfVersions } from "@coterie/versions";
+import {
+  decodeCausalityOf,
+  decodeVersions,
+  EMPTY_VERSIONS,
+  encodeVersions,
+  partOfVersions,
+} from "@coterie/versions";
 import { create, Error_Code } from "@coterie/wire";
 import {
   type ReadRowsRequest,
   type ReadRowsResponse,
   ReadRowsResponseSchema,
 } from "@coterie/wire/internal";
-import { bucketNameOf, rowInGeneration } from "../buckets/bucket-of-row.ts";
+import type { Obstacle } from "../background/obstacle.ts";
+import { type BucketIdentity, bucketNameOf, rowInGeneration } from "../buckets/bucket-of-row.ts";
 import type { CoreWith } from "../core/core.ts";
 import { RowSizes } from "../replicas/row-sizes.ts";
 import { type Failure, failure } from "../wire/failure.ts";
+import { asVersions, type LinearizableRowsParts } from "./linearizable-rows.ts";
 
-export type PresentRowsParts = CoreWith<"cluster" | "buckets" | "coordinator">;
+export type PresentRowsParts = CoreWith<"cluster" | "buckets" | "coordinator"> &
+  Pick<LinearizableRowsParts, "linearizableBuckets" | "transferCoordinator" | "transactions">;
+
+/** Reads the version set of one row. */
+type Reader = (row: RowKey) => Promise<Uint8Array | Obstacle>;
 
 /** An answer has about this many bytes at most. A larger version set is sent in parts. */
 const ANSWER_BYTES = 4 << 20;
@@ -22,7 +34,7 @@ const ROW_TIMEOUT_MS = 30_000;
 
 /** Reads keys as a get does, but answers with their version sets: with dots, tombstones and expired values. */
 export async function readPresentRows(
-  { clock, cluster, buckets, coordinator }: PresentRowsParts,
+  parts: PresentRowsParts,
   { rows, generation }: ReadRowsRequest,
   have: IntervalClock,
   withinMs: number,
@@ -31,15 +43,11 @@ export async function readPresentRows(
   const [name, ...others] = new Set(rows.map(bucketNameOf));
   if (name === undefined || others.length > 0)
     return failure(Error_Code.INVALID, "the rows are not those of one bucket");
-  const bucket = buckets.get(name);
-  if (bucket === undefined || (bucket.generation ?? 0) !== generation)
-    return failure(Error_Code.BUCKET_UNKNOWN, `bucket "${name}" was dropped, or is linearizable`);
-  const consistency = majorityOf(bucket, cluster.ring.record.owners.length);
-  const deadlineMs = clock.monotonicMs() + Math.min(withinMs, ROW_TIMEOUT_MS);
-  const get = (saved: Uint8Array) => {
-    const row = rowInGeneration(saved, generation);
-    return coordinator.get({ row, bucket, consistency, monotonic: false, deadlineMs });
-  };
+  const deadlineMs = parts.clock.monotonicMs() + Math.min(withinMs, ROW_TIMEOUT_MS);
+  const reader = readerOf(parts, { name, generation }, deadlineMs);
+  if (reader === undefined)
+    return failure(Error_Code.BUCKET_UNKNOWN, `bucket "${name}" was dropped`);
+  const get = (row: RowKey) => reader(rowInGeneration(row, generation));
   const sizes = new RowSizes(ANSWER_BYTES / 4);
   const { versions } = answer;
   for (let bytes = 0; versions.length < rows.length; ) {
@@ -48,15 +56,10 @@ export async function readPresentRows(
     const bytesBefore = bytes;
     for (const read of await Promise.all(batch.map(get))) {
       const isFirst = versions.length === 0;
-      if (read.type !== "ok")
-        return isFirst ? failure(Error_Code.UNAVAILABLE, read.detail) : answer;
-      bytes += read.versions.length;
+      if (typeof read === "string") return isFirst ? failure(Error_Code.UNAVAILABLE, read) : answer;
+      bytes += read.length;
       if (!isFirst && bytes > ANSWER_BYTES) return answer;
-      const part = partOfVersions(
-        read.versions,
-        isFirst ? have : IntervalClock.EMPTY,
-        ANSWER_BYTES,
-      );
+      const part = partOfVersions(read, isFirst ? have : IntervalClock.EMPTY, ANSWER_BYTES);
       versions.push(part.versions);
       if (!part.more) continue;
       const writer = new ByteWriter(64);
@@ -67,6 +70,48 @@ export async function readPresentRows(
     sizes.note(bytes - bytesBefore, batch.length);
   }
   return answer;
+}
+
+/** Undefined if there is no such bucket in this generation. */
+function readerOf(
+  parts: PresentRowsParts,
+  { name, generation }: BucketIdentity,
+  deadlineMs: number,
+): Reader | undefined {
+  const { cluster, buckets, coordinator, linearizableBuckets, transferCoordinator, transactions } =
+    parts;
+  const linearizable = linearizableBuckets.get(name);
+  if (linearizable !== undefined) {
+    if ((linearizable.generation ?? 0) !== generation) return undefined;
+    return async (row) => {
+      const key = { row, n: linearizable.n };
+      const stored = await transferCoordinator.read(key, deadlineMs);
+      const read = await transactions.intents.lookThrough(key, stored, { deadlineMs });
+      return read.type === "ok" ? versionsOf(read.state) : read.detail;
+    };
+  }
+  const bucket = buckets.get(name);
+  if (bucket === undefined || (bucket.generation ?? 0) !== generation) return undefined;
+  const consistency = majorityOf(bucket, cluster.ring.record.owners.length);
+  return async (row) => {
+    const read = await coordinator.get({ row, bucket, consistency, monotonic: false, deadlineMs });
+    return read.type === "ok" ? read.versions : read.detail;
+  };
+}
+
+/** A linearizable key as a backup has it. A deleted one is a tombstone with the version of its delete. */
+function versionsOf(state: LinearizableState | undefined): Uint8Array {
+  if (state?.content !== undefined) return asVersions(state.content, state.version);
+  // A transaction that only holds an absent key leaves a state, but no write.
+  if (state === undefined || state.changes.length === 0) return encodeVersions(EMPTY_VERSIONS);
+  const empty = {
+    value: new Uint8Array(0),
+    encoding: "bytes",
+    writtenAtMs: 0,
+    expiresAtMs: undefined,
+  } as const;
+  const { context, siblings } = decodeVersions(asVersions(empty, state.version));
+  return encodeVersions({ context, siblings: [{ ...siblings[0]!, tombstone: true }] });
 }
 
 /** A strict read of a majority, as far as the cluster has the nodes for it. */

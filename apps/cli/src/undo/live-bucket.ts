@@ -1,0 +1,173 @@
+import { CoterieError, type RawBucket } from "@coterie/client";
+import { mapConcurrently } from "@coterie/client/core";
+import { randomBytes, systemRandom, toHex } from "@coterie/core";
+import { whyNotJson } from "@coterie/core/internal";
+import { undoEntries } from "@coterie/data-types/internal";
+import { parseRowKey } from "@coterie/shard-engine";
+import {
+  decodeVersions,
+  EMPTY_VERSIONS,
+  encodeVersions,
+  JoinedParts,
+  partOfVersions,
+  type VersionSet,
+} from "@coterie/versions";
+import {
+  type KeyToUndo,
+  UndoDots,
+  type Undone,
+  type UndoRun,
+  undoValues,
+} from "@coterie/versions/internal";
+import { type Bucket, BucketMode } from "@coterie/wire";
+import type { ClusterTime } from "../cluster/cluster-time.ts";
+import { inGroup } from "../cluster/group-option.ts";
+import { type NodePool, onNewNodes } from "../cluster-backup/node-pool.ts";
+
+export interface LiveBucketParts {
+  readonly pool: NodePool;
+  readonly definition: Bucket;
+  readonly raw: RawBucket;
+  readonly clusterTime: ClusterTime;
+  readonly timeoutMs: number;
+}
+
+export interface OfRow {
+  readonly row: Uint8Array;
+}
+
+/** What to write in place of the state that was read. */
+export interface KeyWrite extends OfRow {
+  readonly now: VersionSet;
+  readonly set: VersionSet;
+}
+
+/** Keys are read in pages of at most this many keys and about this many bytes, and this many pages at the same time. */
+const PAGE = { keys: 256, bytes: 512 << 10 };
+export const PAGES_AT_ONCE = 8;
+const WRITES_AT_ONCE = 8;
+const REFUSALS: ReadonlySet<string> = new Set(["VERSION_MISMATCH", "INVALID"]);
+/** The most bytes of versions in one message, which may have 8 MiB. */
+const MESSAGE_BYTES = 7 << 20;
+
+/** A bucket of a running cluster, as an undo reads and writes it. */
+export class LiveBucket {
+  readonly #parts: LiveBucketParts;
+  readonly #dots = new UndoDots(toHex(randomBytes(systemRandom, 8)));
+
+  constructor(parts: LiveBucketParts) {
+    this.#parts = parts;
+  }
+
+  get definition(): Bucket {
+    return this.#parts.definition;
+  }
+
+  get hasDataTypes(): boolean {
+    return this.definition.mode === BucketMode.TYPES;
+  }
+
+  get isLinearizable(): boolean {
+    return this.definition.mode === BucketMode.LINEARIZABLE;
+  }
+
+  /** What `oppositeOf` needs at present, for a window that has ended at this time. */
+  async runUntil(endMs: number): Promise<UndoRun> {
+    return { nowMs: Math.max(0, await this.#parts.clusterTime()), endMs, dots: this.#dots };
+  }
+
+  oppositeOf(key: KeyToUndo, run: UndoRun): Undone {
+    if (this.hasDataTypes) return undoEntries(key, run);
+    if (!this.isLinearizable)
+      return undoValues(this.definition.mode === BucketMode.LWW ? "lww" : "siblings", key, run);
+    // A linearizable key gets a new version when its value expires, which is no write of a client.
+    const hasExpired = (key.after.siblings[0]?.expiresAtMs ?? Infinity) <= run.nowMs;
+    return undoValues("lww", hasExpired ? { ...key, after: EMPTY_VERSIONS } : key, run);
+  }
+
+  /** Yields the keys with their present states, as many at a time as one answer has. */
+  async *read<Key extends OfRow>(keys: readonly Key[]): AsyncGenerator<[Key, VersionSet][]> {
+    const { pool, definition } = this.#parts;
+    let parts: JoinedParts | undefined;
+    let have: Uint8Array = new Uint8Array(0);
+    for (let at = 0; at < keys.length; ) {
+      const rows = keys.slice(at).map(({ row }) => row);
+      const request = { rows, have, generation: definition.generation };
+      const answer = await onNewNodes(() => pool.ask("readRows", request), "undo writes");
+      const { versions } = answer;
+      have = answer.nextHave;
+      if (have.length > 0) parts ??= new JoinedParts();
+      parts?.add(versions[0]!);
+      if (have.length > 0) continue;
+      if (parts !== undefined) versions[0] = parts.versions;
+      parts = undefined;
+      yield versions.map((each) => [keys[at++]!, decodeVersions(each)]);
+    }
+  }
+
+  /**
+   * Returns the writes that were not made, each with its error. Only linearizable keys refuse a write: if a client has
+   * come first, or if the bucket no longer allows the old value. In other buckets, every write merges.
+   */
+  async write<Write extends KeyWrite>(writes: readonly Write[]): Promise<[Write, CoterieError][]> {
+    if (this.isLinearizable) {
+      const refused: [Write, CoterieError][] = [];
+      const swap = (write: Write): Promise<void> =>
+        this.#swap(write).catch((error: unknown) => {
+          if (!(error instanceof CoterieError && REFUSALS.has(error.code))) throw error;
+          refused.push([write, error]);
+        });
+      for await (const _ of mapConcurrently(writes, WRITES_AT_ONCE, swap));
+      return refused;
+    }
+    const rows = writes.map(({ row, set }) => ({ row, versions: encodeVersions(set) }));
+    const isSmall = ({ versions }: (typeof rows)[number]): boolean => versions.length <= PAGE.bytes;
+    const { pool } = this.#parts;
+    for await (const page of pagesOf([rows.filter(isSmall)], ({ versions }) => versions.length))
+      await pool.write("restoreRows", { rows: page });
+    for (const { row, versions } of rows.filter((each) => !isSmall(each))) {
+      const sent = new JoinedParts();
+      for (let more = true; more; ) {
+        const part = partOfVersions(versions, sent.have, MESSAGE_BYTES);
+        await pool.write("restoreRows", { rows: [{ row, versions: part.versions }] });
+        ({ more } = part);
+        if (more) sent.add(part.versions);
+      }
+    }
+    return [];
+  }
+
+  /** Writes a linearizable key if it still has the version that was read. Its fence stays. */
+  async #swap({ row, now, set }: KeyWrite): Promise<void> {
+    const { raw, timeoutMs } = this.#parts;
+    const { key, keyGroup } = parseRowKey(row);
+    const bucket = inGroup(raw, keyGroup);
+    const { tombstone, value: bytes, encoding, expiresAtMs } = set.siblings[0]!;
+    const options = { ifVersion: now.siblings[0]?.dot.counter ?? 0, timeoutMs };
+    // Earlier releases have stored any bytes as JSON. Nodes take such a value only as bytes.
+    const isBytes =
+      encoding === "entry" || (encoding === "json" && whyNotJson(bytes) !== undefined);
+    const value = { bytes, encoding: isBytes ? "bytes" : encoding } as const;
+    if (tombstone) await bucket.delete(key, { context: new Uint8Array(0) }, options);
+    else await bucket.put(key, value, "unseen", { expiresAtMs, ...options });
+  }
+}
+
+/** Gathers keys into pages for `LiveBucket.read`. */
+export async function* pagesOf<Key extends OfRow>(
+  batches: AsyncIterable<readonly Key[]> | Iterable<readonly Key[]>,
+  bytesOf: (key: Key) => number,
+): AsyncGenerator<Key[]> {
+  let page: Key[] = [];
+  let bytes = 0;
+  for await (const batch of batches) {
+    for (const key of batch) {
+      page.push(key);
+      bytes += key.row.length + bytesOf(key);
+      if (page.length < PAGE.keys && bytes < PAGE.bytes) continue;
+      yield page;
+      [page, bytes] = [[], 0];
+    }
+  }
+  if (page.length > 0) yield page;
+}

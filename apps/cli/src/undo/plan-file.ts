@@ -1,0 +1,161 @@
+// The plan of an undo is a file, so that it can be larger than memory, and people can edit it. Its first line is a
+// `PlanHead` as JSON. Each further line is one key: what people read, and the key's states as `data`.
+import type { FileHandle } from "node:fs/promises";
+import { ByteReader, ByteWriter, encodeUtf8 } from "@coterie/core";
+import { hashOf } from "@coterie/versions/internal";
+import { CliError } from "../cli-error.ts";
+
+export interface PlanHead {
+  readonly clusterId: string;
+  readonly bucket: string;
+  readonly generation: number;
+  /** The window as the marks make it, in milliseconds since the Unix epoch. */
+  readonly beginMs: number;
+  readonly endMs: number;
+  /** The window as the user has named it. */
+  readonly fromMs?: number | undefined;
+  readonly toMs?: number | undefined;
+  readonly plannedMs: number;
+}
+
+/** One key of a plan. */
+export interface PlanLine {
+  /** Like the next three fields, this is only for people. */
+  readonly key: string;
+  readonly group?: string | undefined;
+  /** The beginning of the value. Null: the key is absent. */
+  readonly before: string | null;
+  readonly now: string | null;
+  readonly action: "restore" | "delete" | "reverse" | "skip";
+  /**
+   * Present if a later write stands in the way of the undo, or of a part of it. True: the key gets its old value all
+   * the same. It is the one field that people may change.
+   */
+  readonly overwrite?: boolean | undefined;
+  readonly row: Uint8Array;
+  /** Encoded version sets: before the window, after it, and with `overwrite` when the plan was made. */
+  readonly states: readonly Uint8Array[];
+}
+
+const FORMAT = 1;
+const NEWLINE = 10;
+
+export function headToText(head: PlanHead): string {
+  return `${JSON.stringify({ coterieUndoPlan: FORMAT, ...head, check: checkOfHead(head) })}\n`;
+}
+
+export function lineToText(head: PlanHead, line: PlanLine): string {
+  const { key, group, action, overwrite, before, now, row, states } = line;
+  const writer = new ByteWriter(256).block(row);
+  for (const state of states) writer.block(state);
+  const data = Buffer.from(writer.finish()).toString("base64");
+  const check = checkOf(head, line, data);
+  return `${JSON.stringify({ key, group, action, overwrite, before, now, data, check })}\n`;
+}
+
+/** A plan on disk. It stays the same file, whatever gets its name meanwhile. All methods throw `CliError`. */
+export class PlanFile {
+  readonly head: PlanHead;
+  readonly #path: string;
+  readonly #file: FileHandle;
+
+  private constructor(path: string, file: FileHandle, head: PlanHead) {
+    this.#path = path;
+    this.#file = file;
+    this.head = head;
+  }
+
+  /** `path` is for messages. The caller closes the file. */
+  static async read(path: string, file: FileHandle): Promise<PlanFile> {
+    const { buffer, bytesRead } = await file.read(Buffer.alloc(4_096), 0, 4_096, 0);
+    const [first = ""] = buffer.toString("utf8", 0, bytesRead).split("\n");
+    const { coterieUndoPlan: format, check, ...fields } = objectOf(first);
+    const head = fields as unknown as PlanHead;
+    if (format === FORMAT && check === checkOfHead(head)) return new PlanFile(path, file, head);
+    throw new CliError(
+      "usage",
+      typeof format === "number" && format > FORMAT
+        ? `${path} has format ${format}: use a newer version of coterie`
+        : `${path} does not begin with the line that --save-plan has written: keep that line as it is, and save the file as UTF-8`,
+    );
+  }
+
+  /** The keys, in batches. */
+  async *lines(): AsyncGenerator<PlanLine[]> {
+    let number = 0;
+    for await (const texts of linesIn(this.#file)) {
+      yield texts.flatMap((text) =>
+        ++number === 1 || text.trim() === "" ? [] : this.#lineOf(text, number),
+      );
+    }
+  }
+
+  #lineOf(text: string, number: number): PlanLine {
+    const { data, check, ...fields } = objectOf(text);
+    const line = fields as unknown as PlanLine;
+    const isSwitch = line.overwrite === undefined || typeof line.overwrite === "boolean";
+    if (typeof data !== "string" || !isSwitch || check !== checkOf(this.head, line, data)) {
+      throw new CliError(
+        "usage",
+        `line ${number} of ${this.#path} was changed, or is cut short. You can delete whole lines, and change "overwrite":false to true. To give a key another value, use put`,
+      );
+    }
+    const reader = new ByteReader(Buffer.from(data, "base64"));
+    const row = reader.block();
+    const states: Uint8Array[] = [];
+    while (reader.remaining > 0) states.push(reader.block());
+    const { key, group, action, overwrite, before, now } = line;
+    return { key, group, action, overwrite, before, now, row, states };
+  }
+}
+
+function checkOfHead({ clusterId, bucket, generation, endMs }: PlanHead): string {
+  return hashOf(encodeUtf8(JSON.stringify([clusterId, bucket, generation, endMs])));
+}
+
+/** Whoever edits a value in a plan expects it to be written. So every such change is noticed. */
+function checkOf(head: PlanHead, line: PlanLine, data: string): string {
+  const { key, group, action, overwrite, before, now } = line;
+  const fields = [
+    head.bucket,
+    head.endMs,
+    key,
+    group,
+    action,
+    overwrite === undefined,
+    before,
+    now,
+  ];
+  return hashOf(Buffer.from(JSON.stringify(fields) + data));
+}
+
+/** Empty if the text is no JSON object. */
+function objectOf(text: string): Record<string, unknown> {
+  try {
+    return { ...JSON.parse(text.trim()) };
+  } catch {
+    return {};
+  }
+}
+
+/** A line has all states of its key, so its length has no limit. */
+async function* linesIn(file: FileHandle): AsyncGenerator<string[]> {
+  let rest: Buffer[] = [];
+  for (let position = 0; ; ) {
+    const { buffer, bytesRead } = await file.read({
+      buffer: Buffer.allocUnsafe(1 << 17),
+      position,
+    });
+    if (bytesRead === 0) return yield [Buffer.concat(rest).toString()];
+    position += bytesRead;
+    const chunk = buffer.subarray(0, bytesRead);
+    const end = chunk.lastIndexOf(NEWLINE);
+    if (end >= 0) {
+      yield Buffer.concat([...rest, chunk.subarray(0, end)])
+        .toString()
+        .split("\n");
+      rest = [];
+    }
+    rest.push(chunk.subarray(end + 1));
+  }
+}

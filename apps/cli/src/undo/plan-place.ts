@@ -1,0 +1,63 @@
+import { createHash, randomUUID } from "node:crypto";
+import { accessSync, constants, existsSync, renameSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import process from "node:process";
+import { withoutIgnored } from "../process/hangup.ts";
+
+const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
+
+/**
+ * Where an undo keeps its plan. Once the plan is confirmed, it stays until it has run to its end. The same command finds
+ * it there after an interruption. A new plan could have another window, because "now" and "15m ago" move.
+ */
+export class PlanPlace {
+  /** For a plan that is not confirmed yet. */
+  readonly draft: string;
+  readonly path: string;
+  /** False if the directory of the backup is read-only. Then only --plan continues an undo. */
+  readonly isFoundAgain: boolean;
+
+  /** `job` has all that makes one command differ from another. */
+  constructor(directory: string, job: readonly unknown[]) {
+    this.isFoundAgain = isWritable(dirname(directory));
+    const name = createHash("sha256").update(JSON.stringify(job)).digest("hex").slice(0, 12);
+    // Other users can write to the temporary directory, so nothing that lies there is trusted.
+    this.path = this.isFoundAgain
+      ? `${directory}.coterie-undo-${name}`
+      : join(tmpdir(), `coterie-undo-${randomUUID()}`);
+    this.draft = `${this.path}.${randomUUID().slice(0, 8)}.draft`;
+    for (const signal of withoutIgnored(SIGNALS)) process.once(signal, this.#stop);
+  }
+
+  get hasPlan(): boolean {
+    return existsSync(this.path);
+  }
+
+  confirm(): void {
+    if (existsSync(this.draft)) renameSync(this.draft, this.path);
+  }
+
+  finish(): void {
+    rmSync(this.path, { force: true });
+  }
+
+  close(): void {
+    for (const signal of SIGNALS) process.off(signal, this.#stop);
+    rmSync(this.draft, { force: true });
+  }
+
+  readonly #stop = (signal: NodeJS.Signals): void => {
+    this.close();
+    process.kill(process.pid, signal);
+  };
+}
+
+function isWritable(directory: string): boolean {
+  try {
+    accessSync(directory, constants.W_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,108 @@
+import { momentInWords, momentToText } from "../input/moment.ts";
+import { keyInWords } from "../output/key-value-text.ts";
+import { countToText, durationToText, quantityToText } from "../output/table.ts";
+import { visible } from "../output/visible.ts";
+import type { PlanFile, PlanHead, PlanLine } from "./plan-file.ts";
+
+export type Sample = Pick<PlanLine, "key" | "group" | "before" | "now">;
+
+const SAMPLES_MAX = 5;
+
+/** Counts keys, and keeps the first few. */
+export class Samples {
+  count = 0;
+  readonly samples: Sample[] = [];
+
+  add({ key, group, before, now }: PlanLine): void {
+    if (++this.count <= SAMPLES_MAX) this.samples.push({ key, group, before, now });
+  }
+
+  /** A line for each key, and one for the rest. */
+  toLines(show: (sample: Sample) => string): string[] {
+    const rest = this.count - this.samples.length;
+    const lines = [
+      ...this.samples.map(show),
+      ...(rest > 0 ? [`and ${countToText(rest)} more`] : []),
+    ];
+    return lines.map((line) => `  ${line}`);
+  }
+}
+
+/** What becomes of a key, after its count. */
+const FATES = {
+  restore: "to get the old value back",
+  delete: "to delete, absent before the window",
+  reverse: "to get the opposite change",
+  overwrite: "changed again after the window, to get the old value back all the same",
+  partly: "with fields that were changed again after the window, to undo in the other fields",
+  skip: "changed again after the window, to leave alone",
+} as const;
+
+/** The keys of a plan, by what becomes of them. */
+export type PlanSummary = Record<keyof typeof FATES, Samples>;
+
+/** Reads the whole plan, so a line that was spoiled is refused before anything is written. */
+export async function summarize(plan: PlanFile, overwrite: boolean): Promise<PlanSummary> {
+  const fates = Object.keys(FATES).map((fate) => [fate, new Samples()]);
+  const summary = Object.fromEntries(fates) as PlanSummary;
+  for await (const lines of plan.lines()) {
+    for (const line of lines) {
+      const kept = line.action === "skip" ? "skip" : "partly";
+      const later = overwrite || line.overwrite ? "overwrite" : kept;
+      summary[line.overwrite === undefined ? line.action : later].add(line);
+    }
+  }
+  return summary;
+}
+
+export function keysIn(summary: PlanSummary): number {
+  return Object.values(summary).reduce((sum, { count }) => sum + count, 0);
+}
+
+export function planInWords(head: PlanHead, summary: PlanSummary, isLinearizable: boolean): string {
+  const cell = (text: string | null): string => (text === null ? "(absent)" : visible(text));
+  const show = ({ key, group, before, now }: Sample): string =>
+    `${keyInWords(key, group)}\n      before  ${cell(before)}\n      now     ${cell(now)}`;
+  const lines = [...windowInWords(head), ""];
+  for (const [fate, keys] of Object.entries(summary) as [keyof PlanSummary, Samples][]) {
+    if (keys.count > 0)
+      lines.push(`${quantityToText(keys.count, "key")} ${FATES[fate]}`, ...keys.toLines(show), "");
+  }
+  if (summary.skip.count + summary.partly.count > 0)
+    lines.push("--overwrite gives the keys that were changed again their old values too.");
+  if (keysIn(summary) === summary.skip.count)
+    return [...lines, "There is nothing to undo."].join("\n");
+  const transactions =
+    " A transaction is not undone at once, and stays undone in part if one of its keys is left out. Stop the programs that need these keys to fit together.";
+  lines.push(
+    "The undo takes back the writes of all programs in this window.",
+    `Keys are written one by one, so readers see a mix until the end.${isLinearizable ? transactions : ""}`,
+  );
+  return lines.join("\n");
+}
+
+export function planToJson(head: PlanHead, summary: PlanSummary): object {
+  const [from, to] = [head.beginMs, head.endMs].map((ms) => new Date(ms).toISOString());
+  return { bucket: head.bucket, from, to, plan: summary };
+}
+
+function windowInWords({ bucket, beginMs, endMs, fromMs, toMs }: PlanHead): string[] {
+  const spanOf = (ms: number): string => (ms < 1_000 ? `${Math.ceil(ms)} ms` : durationToText(ms));
+  const wider = [
+    ...(fromMs !== undefined && beginMs < fromMs
+      ? [`begins ${spanOf(fromMs - beginMs)} earlier`]
+      : []),
+    ...(toMs !== undefined && endMs > toMs ? [`ends ${spanOf(endMs - toMs)} later`] : []),
+  ];
+  const lines = [
+    `Undo in bucket "${bucket}"`,
+    `  from  ${momentInWords(fromMs ?? beginMs)}`,
+    `  to    ${momentInWords(toMs ?? endMs)}`,
+  ];
+  if (wider.length === 0) return lines;
+  const window = `from ${momentToText(beginMs)} to ${momentToText(endMs)}`;
+  return [
+    ...lines,
+    `The backup's nearest moments widen the window: it ${wider.join(" and ")}, ${window}.`,
+  ];
+}

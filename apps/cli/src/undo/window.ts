@@ -1,0 +1,248 @@
+import { setTimeout as pause } from "node:timers/promises";
+import { compareBytes } from "@coterie/core";
+import { decodeVersions, EMPTY_VERSIONS, JoinedParts, type VersionSet } from "@coterie/versions";
+import { hasValue } from "@coterie/versions/internal";
+import { type BackupPage, BackupPageSchema, create, type ListBucketsResponse } from "@coterie/wire";
+import { CliError } from "../cli-error.ts";
+import type { BackupFacts } from "../cluster-backup/backup-directory.ts";
+import { BackupHistory, type HistoryOptions } from "../cluster-backup/backup-history.ts";
+import { flagFor, markFrom, markInWords, markUntil } from "../cluster-backup/choose-mark.ts";
+import { droppedSince } from "../cluster-backup/dropped-buckets.ts";
+import { LogDirectory } from "../cluster-backup/log-directory.ts";
+import type { Mark } from "../cluster-backup/log-file.ts";
+import type { NodePool } from "../cluster-backup/node-pool.ts";
+import {
+  differences,
+  filterKeys,
+  type KeyChange,
+  keysIn,
+  type SavedKey,
+  type SortedKeys,
+} from "../cluster-backup/sorted-keys.ts";
+import { type Moment, momentInWords } from "../input/moment.ts";
+import { durationToText } from "../output/table.ts";
+
+/** A key that differs between the two ends of a window. */
+export interface ChangedKey {
+  readonly row: Uint8Array;
+  readonly before: VersionSet;
+  readonly after: VersionSet;
+  /** If the key was absent after the window: the last value that the backup has seen since. */
+  readonly between: VersionSet | undefined;
+  readonly bytes: number;
+}
+
+/** The time in which writes are undone, as the marks of a backup make it. */
+export interface Window {
+  readonly beginMs: number;
+  readonly endMs: number;
+  /** The state after the window is whatever the cluster has when a key is read. */
+  readonly endsNow: boolean;
+  changes(): AsyncIterable<readonly ChangedKey[]>;
+}
+
+export interface WindowRequest {
+  readonly directory: string;
+  readonly facts: BackupFacts;
+  readonly bucket: string;
+  /** Whether a row is one of those to undo. */
+  readonly isChosen: (row: Uint8Array) => boolean;
+  readonly from: Moment | undefined;
+  /** Undefined: now. */
+  readonly to: Moment | undefined;
+  /** By the cluster's clock. */
+  readonly nowMs: number;
+  readonly acceptLoss: boolean | undefined;
+  readonly pool: NodePool;
+  readonly listed: ListBucketsResponse;
+  /** How long to wait for the next mark. */
+  readonly patienceMs: number;
+  readonly progress: NonNullable<HistoryOptions["progress"]> & { end(): void };
+  readonly onNote: (sentence: string) => void;
+}
+
+const POLL_MS = 250;
+/** Clocks differ, so a time that is a little ahead does not count as the future. */
+const AHEAD_MS = 5_000;
+
+/** Finds the marks for an undo. Throws `CliError`. */
+export function openWindow(request: WindowRequest): Promise<Window> {
+  return request.facts.follows ? betweenMarks(request) : sinceBackup(request);
+}
+
+async function betweenMarks(request: WindowRequest): Promise<Window> {
+  const { from, nowMs, to = { text: "now", ms: nowMs }, bucket, acceptLoss, isChosen } = request;
+  if (from === undefined)
+    throw new CliError("usage", `say when the wrong writes began, as in --from "15m ago"`);
+  if (to.ms <= from.ms) {
+    const [begin, end] = [momentInWords(from.ms), momentInWords(to.ms)];
+    throw new CliError(
+      "usage",
+      `the window begins at ${begin}, which is not before its end at ${end}`,
+    );
+  }
+  if (to.ms > nowMs + AHEAD_MS)
+    throw new CliError(
+      "usage",
+      `${momentInWords(to.ms)} is in the future: leave out --to to undo until now`,
+    );
+  await waitForMark(request, to.ms);
+  const history = await openHistory(request);
+  const needs = { buckets: [bucket], acceptLoss };
+  const first = markUntil(history, from, { flag: "--from", ...needs });
+  const last = markFrom(history, to, { flag: "--to", ...needs });
+  if (last === undefined) throw endsEarlier(request, history.marks.at(-1));
+  for (const mark of [first, last]) refuseDropped(request, history, mark);
+  const chosen = (keys: SortedKeys): SortedKeys => filterKeys(keys, ({ row }) => isChosen(row));
+  const isValue = ({ row, parts }: SavedKey): boolean =>
+    isChosen(row) && parts.some(({ versions }) => versions.length > 0 && hasValue(versions));
+  return {
+    beginMs: Math.floor(first.firstMs),
+    endMs: Math.ceil(last.secondMs),
+    endsNow: false,
+    changes: () =>
+      decoded(
+        differences(chosen(history.keysAt(first)), chosen(history.keysAt(last))),
+        history.keysAfter(last, isValue),
+      ),
+  };
+}
+
+/** A plain backup has one mark. So the window goes from there to what the cluster has now. */
+async function sinceBackup(request: WindowRequest): Promise<Window> {
+  const { directory, from, to, bucket, isChosen, nowMs, acceptLoss } = request;
+  const history = await openHistory(request);
+  const mark = history.marks[0]!;
+  const plain = `${directory} was made without --follow, and has ${markInWords(mark)}`;
+  if (to !== undefined)
+    throw new CliError("usage", `${plain}. It can only undo all writes since then: leave out --to`);
+  if (from !== undefined && from.ms < mark.secondMs)
+    throw new CliError("usage", `${plain}. For ${momentInWords(from.ms)}, use an older backup`);
+  markUntil(history, undefined, { flag: "--from", buckets: [bucket], acceptLoss });
+  refuseDropped(request, history, mark);
+  const chosen = (keys: SortedKeys): SortedKeys => filterKeys(keys, ({ row }) => isChosen(row));
+  return {
+    beginMs: Math.floor(mark.firstMs),
+    endMs: Math.ceil(nowMs),
+    endsNow: true,
+    changes: () =>
+      decoded(differences(chosen(history.keysAt(mark)), chosen(keysIn(presentPages(request)))), []),
+  };
+}
+
+async function openHistory({
+  directory,
+  progress,
+  acceptLoss,
+  onNote,
+}: WindowRequest): Promise<BackupHistory> {
+  // No damaged file is left out, because its keys would seem to be created in the window.
+  const history = await BackupHistory.open(directory, { progress, acceptLoss }).finally(
+    progress.end,
+  );
+  for (const fault of history.faults) onNote(`warning: ${fault}`);
+  return history;
+}
+
+/** Waits until the follower has stored a mark with all writes before this time. */
+async function waitForMark(request: WindowRequest, ms: number): Promise<void> {
+  const { directory, patienceMs, onNote } = request;
+  const log = new LogDirectory(directory);
+  const untilMs = performance.now() + patienceMs;
+  for (let looks = 0; ; looks++) {
+    await log.list();
+    const marks = log.files.flatMap(({ lastMark }) => lastMark ?? []);
+    const newest = marks.sort((a, b) => a.step - b.step).at(-1);
+    if (newest !== undefined && newest.firstMs >= ms) return;
+    if (performance.now() > untilMs) throw endsEarlier(request, newest);
+    if (looks === 0)
+      onNote(
+        `waiting up to ${durationToText(patienceMs)} for the follower to save the end of the window`,
+      );
+    await pause(POLL_MS);
+  }
+}
+
+function endsEarlier({ directory }: WindowRequest, newest: Mark | undefined): CliError {
+  const otherWay = newest ? `, or end the window with ${flagFor({ flag: "--to" }, newest)}` : "";
+  return new CliError(
+    "unavailable",
+    `the backup does not reach the end of the window: check that "coterie backup --follow" runs for ${directory}${otherWay}`,
+  );
+}
+
+function refuseDropped(request: WindowRequest, history: BackupHistory, mark: Mark): void {
+  const { bucket, listed } = request;
+  const facts = history.factsAt(mark);
+  if (![...droppedSince(facts, listed), ...(facts.droppedBuckets ?? [])].includes(bucket)) return;
+  const at = facts.follows ? ` ${flagFor({ flag: "--at" }, mark)}` : "";
+  throw new CliError(
+    "usage",
+    `bucket "${bucket}" was dropped since then, and this is a new one. To add the old keys to it, restore them with --merge --bucket ${bucket}${at}`,
+  );
+}
+
+/** All rows that the cluster has, in their order. */
+async function* presentPages({
+  pool,
+  bucket,
+  acceptLoss,
+}: WindowRequest): AsyncGenerator<BackupPage> {
+  const { partitions: end } = await pool.ask("planClusterBackup", {});
+  let next: { partition: number; from?: Uint8Array; have?: Uint8Array } = { partition: 0 };
+  while (next.partition < end) {
+    const page = await pool.ask("readClusterBackup", { end, ...next });
+    if (page.incompleteBuckets.includes(bucket) && !acceptLoss) {
+      const nodes = page.gaps.map(({ node }) => node).join(", ");
+      throw new CliError(
+        "unavailable",
+        `some writes of bucket "${bucket}" may be only on ${nodes}, which cannot be read: try again later, or add --accept-loss to undo the others`,
+      );
+    }
+    yield create(BackupPageSchema, { rows: page.rows });
+    next = { partition: page.nextPartition, from: page.next, have: page.nextHave };
+  }
+}
+
+/** Decodes the changes, and adds to each key what `later` has of it. */
+async function* decoded(
+  changes: AsyncIterable<readonly KeyChange[]>,
+  later: SortedKeys,
+): AsyncGenerator<ChangedKey[]> {
+  const laterKeys = oneByOne(later);
+  let next: IteratorResult<SavedKey> | undefined;
+  const laterOf = async (row: Uint8Array): Promise<VersionSet | undefined> => {
+    while (next === undefined || (!next.done && compareBytes(next.value.row, row) < 0))
+      next = await laterKeys.next();
+    return next.done || compareBytes(next.value.row, row) > 0 ? undefined : setOf(next.value.parts);
+  };
+  try {
+    for await (const batch of changes) {
+      const keys: ChangedKey[] = [];
+      for (const change of batch) {
+        const { row } = change;
+        const [before, after] = [setOf(change.before), setOf(change.after)];
+        const between = after.siblings.length === 0 ? await laterOf(row) : undefined;
+        const parts = [...change.before, ...change.after];
+        const bytes = parts.reduce((sum, { versions }) => sum + versions.length, 0);
+        keys.push({ row, before, after, between, bytes });
+      }
+      yield keys;
+    }
+  } finally {
+    await laterKeys.return(undefined);
+  }
+}
+
+async function* oneByOne(keys: SortedKeys): AsyncGenerator<SavedKey> {
+  for await (const batch of keys) yield* batch;
+}
+
+function setOf(parts: SavedKey["parts"]): VersionSet {
+  const [first, second] = parts;
+  if (first === undefined || first.versions.length === 0) return EMPTY_VERSIONS;
+  if (second === undefined) return decodeVersions(first.versions);
+  const whole = new JoinedParts();
+  for (const { versions } of parts) whole.add(versions);
+  return decodeVersions(whole.versions);
+}

@@ -48,6 +48,7 @@ export { homeOfFeed, homeRingOf } from "./linearizable/home-of-row.ts";
 export { type AnyMailbox, refusedWrite, type Shard, shardOf } from "./local/shard.ts";
 export { type FoundDamage, findDamage, readNodeFacts } from "./offline-store.ts";
 export { decodeListedKeys, type ListedKey } from "./ranges/read-linearizable-range.ts";
+export { decodeNamedRows, encodeNames, type NamedRow } from "./ranges/read-named-rows.ts";
 export { bucketIdOf, bucketIdsOf, contextOwnerOf, rowHashOf } from "./row-format/row-key.ts";
 export { LATE_MS } from "./rows/mint-stamp.ts";
 export { successor } from "./store/entries-of.ts";

@@ -16,6 +16,7 @@ import {
   INDEX,
   JOURNAL,
   LAYOUT,
+  LEASE,
   LEAVES,
   LINEARIZABLE_KEYS,
   listMeta,
@@ -67,6 +68,7 @@ export function markAllRecovering(store: OrderedStore): void {
   for (const promises of PROMISES) drop(transaction, promises);
   // Cursors may be ahead of these journals, so the next start begins new ones.
   drop(transaction, JOURNAL);
+  drop(transaction, LEASE);
   // The mark of a single partition would count instead of this one, with the epoch of an earlier loss.
   drop(transaction, RECOVERING);
   putMeta(transaction, RECOVERING_ALL, new Uint8Array());

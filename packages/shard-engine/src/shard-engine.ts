@@ -42,6 +42,7 @@ import { EraStore } from "./meta/era-store.ts";
 import { checkAllMeta, damagedMeta } from "./meta/meta-space.ts";
 import { ShardMeta } from "./meta/shard-meta.ts";
 import { readLinearizableRange } from "./ranges/read-linearizable-range.ts";
+import { readNamedRows } from "./ranges/read-named-rows.ts";
 import { readRange } from "./ranges/read-range.ts";
 import { installRing } from "./ring/install-ring.ts";
 import { BucketCounter } from "./rows/bucket-counter.ts";
@@ -150,7 +151,9 @@ export class ShardEngine {
     const meta = new ShardMeta(transaction, options.shard, options.shards);
     checkAllMeta(transaction);
     const eraStore = new EraStore(transaction);
-    const hints = new HintStore(meta, eraStore, { clock, hintBytesMax });
+    const journals = new ShardJournals(store, meta, options);
+    const onChange = journals.leased.hintChanged;
+    const hints = new HintStore(meta, eraStore, { clock, hintBytesMax, onChange });
     const counter = new BucketCounter(transaction, meta);
     const forget = (): void => {
       store.forget?.();
@@ -158,7 +161,6 @@ export class ShardEngine {
     };
     const leaves = new MerkleLeaves(transaction, options, forget);
     const damagedRows = new DamagedRows(() => store.forget?.());
-    const journals = new ShardJournals(store, meta, options);
     this.#store = store;
     this.#damagedRows = damagedRows;
     this.#meta = meta;
@@ -243,6 +245,9 @@ export class ShardEngine {
     range: (reading, asked) => readRange(reading, asked, this.#meta, this.#eraStore, this.#rows),
     hints: (transaction, scan) => ({ type: "hints", ...this.#hints.scan(transaction, scan) }),
     journal: (transaction, question) => this.#journals.read(transaction, question),
+    leasedJournal: (transaction, question) => this.#journals.leased.read(transaction, question),
+    namedRows: (reading, asked) =>
+      readNamedRows(reading, asked, this.#meta, this.#eraStore, this.#rows),
     merkle: (transaction, question) => this.#rows.merkle(transaction, question),
     collection: (transaction, question) => this.#collector.answer(transaction, question),
     scanLinearizableKeys: (transaction, scan) => this.#linearizable.scan(transaction, scan),
@@ -365,6 +370,8 @@ export class ShardEngine {
         return { type: "accepted" };
       case "dropDamaged":
         return this.#dropper.dropDamaged(transaction, command);
+      case "leaseJournal":
+        return this.#journals.leased.stage(transaction, command);
       case "maintainJournals":
         return this.#journals.maintain(transaction, command);
       case "setIndexes":

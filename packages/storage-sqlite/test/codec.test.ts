@@ -94,6 +94,14 @@ const write: fc.Arbitrary<WriteCommand> = fc.oneof(
     partition: fc.nat(65_535),
     which: fc.constantFrom("damaged", "leftover"),
   }),
+  whole<Command<"leaseJournal">>({
+    type: fc.constant("leaseJournal"),
+    follower: fc.string(),
+    linearizable: fc.boolean(),
+    leaseMs: fc.nat(),
+    inPlaceOf: fc.array(fc.nat()),
+    refill: fc.boolean(),
+  }),
   whole<Command<"maintainJournals">>({ type: fc.constant("maintainJournals"), tick: fc.boolean() }),
   whole<Command<"noteDroppedKeys">>({
     type: fc.constant("noteDroppedKeys"),

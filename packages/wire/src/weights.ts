@@ -26,6 +26,8 @@ export function weighPeerCall({ body }: PeerCall): number {
       return weighRows(body.value.rows);
     case "relayed":
       return SMALL + body.value.request.length;
+    case "namedRows":
+      return SMALL + body.value.names.length;
     case "roots":
       return SMALL + 2 * body.value.roots.length;
     case "leaves":
@@ -90,7 +92,10 @@ export function weighPeerReply({ body }: PeerReply): number {
       );
     case "readIndex":
       return SMALL + body.value.positions.length;
+    case "namedRows":
+      return body.value.answers.reduce((sum, { length }) => sum + length, SMALL);
     case "journal":
+    case "leasedJournal":
       return body.value.pages
         .flatMap(({ runs }) => runs)
         .reduce((sum, { rows }) => sum + LITTLE + rows.length, SMALL);

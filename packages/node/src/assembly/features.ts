@@ -1,3 +1,4 @@
+import { wireBackup } from "../backup/wire-backup.ts";
 import { wireCollection } from "../collection/wire-collection.ts";
 import type { Core } from "../core/core.ts";
 import { type Answerers, answerersOf, type Feature } from "../core/feature.ts";
@@ -33,6 +34,7 @@ export function wireFeatures(core: Core, hooks: StartHooks): Features {
   const collection = wireCollection(core, hints, ringChanges);
   const requests = wireRequests(core, hints, collection, linearizable);
   const feed = wireFeed(core, linearizable);
+  const backup = wireBackup(core, linearizable, feed, ringChanges);
   const operators = wireOperators(core, {
     ...start,
     ...hints,
@@ -41,6 +43,7 @@ export function wireFeatures(core: Core, hooks: StartHooks): Features {
     ...repair,
     ...collection,
     ...requests,
+    ...backup,
   });
   // Features are loaded, started, notified and stopped in this order.
   const list = [
@@ -55,6 +58,7 @@ export function wireFeatures(core: Core, hooks: StartHooks): Features {
     linearizable,
     wireBuckets(core),
     feed,
+    backup,
     wireIndexMaintenance(core),
     wireQueries(core),
     collection,

@@ -1,7 +1,15 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
-import { ByteReader, ByteWriter, bytesEqual, CodecError, compareBytes, sleep } from "@coterie/core";
+import {
+  ByteReader,
+  ByteWriter,
+  bytesEqual,
+  CodecError,
+  compareBytes,
+  type NodeId,
+  sleep,
+} from "@coterie/core";
 import { nodesInWords } from "@coterie/core/internal";
-import { oldAndNewOwners } from "@coterie/hash-ring";
+import { oldAndNewOwners, type RingView } from "@coterie/hash-ring";
 import type { Bucket, LinearizableKey } from "@coterie/quorum";
 import { stepToEpoch } from "@coterie/rebalance";
 import { parseRowKey, partitionOfRow } from "@coterie/shard-engine";
@@ -28,7 +36,6 @@ import {
 } from "@coterie/wire/internal";
 import { rowInGeneration } from "../buckets/bucket-of-row.ts";
 import { whyNoGroups } from "../cluster/feature-levels.ts";
-import { mostInOneRegion } from "../cluster/request-region.ts";
 import type { CoreWith } from "../core/core.ts";
 import { yieldMs } from "../overload/yield-ms.ts";
 import { bytesOfRows, type CopiedRow } from "../replicas/cluster-replicas.ts";
@@ -69,7 +76,7 @@ interface CompletedPage extends MergedPage {
 }
 
 /** The most bytes of versions in one answer. Larger version sets are sent in parts. */
-const PART_BYTES = 4 << 20;
+export const PART_BYTES = 4 << 20;
 /** About this many bytes, and at most this many partitions, are read together with a small first one. */
 const FURTHER_BYTES = 1 << 20;
 const PARTITIONS_MAX = 32;
@@ -88,6 +95,25 @@ const LAST_BACKUP = "last-backup";
 export async function lastBackupMs(store: Pick<NodeStore, "meta">): Promise<number> {
   const [entry] = await store.meta(LAST_BACKUP);
   return entry === undefined ? 0 : 1_000 * new ByteReader(entry.value).uint32();
+}
+
+/** Throws `StoreFailure`. */
+export function recordBackup(store: Pick<NodeStore, "putMeta">, atMs: number): Promise<void> {
+  return store.putMeta(LAST_BACKUP, new ByteWriter(4).uint32(Math.floor(atMs / 1_000)).finish());
+}
+
+/** An acknowledged write of the bucket is on at least this many nodes of one region. */
+export function copiesOf({ w, wLowest = w, wMin }: Bucket): number {
+  return Math.min(wLowest, wMin);
+}
+
+/** Whether a write with this many copies may be on these owners only. A small region has fewer copies to give. */
+export function mayHide(ring: RingView, unread: readonly NodeId[], copies: number): boolean {
+  return ring.regions.some((region) => {
+    const { owners } = ring.inRegion(region).record;
+    const count = unread.filter((id) => ring.regionOf(id) === region).length;
+    return count >= Math.min(copies, owners.length || copies);
+  });
 }
 
 /** Reads the data of the whole cluster for a backup, and takes in the data of one. */
@@ -119,8 +145,7 @@ export class ClusterBackup {
   /** Keeps the time of a complete backup. Only the program that writes its files knows of the end. */
   async record(): Promise<RecordClusterBackupResponse> {
     const { store, clock } = this.#parts;
-    const seconds = Math.floor(clock.nowMs() / 1_000);
-    await store.putMeta(LAST_BACKUP, new ByteWriter(4).uint32(seconds).finish());
+    await recordBackup(store, clock.nowMs());
     return create(RecordClusterBackupResponseSchema);
   }
 
@@ -394,13 +419,9 @@ export class ClusterBackup {
    */
   #incomplete({ gaps, incompleteBuckets = [] }: CompletedPage): string[] {
     const { ring } = this.#parts.cluster;
-    const owners = ring.record.owners.length;
-    const unread = mostInOneRegion(ring, [...gaps.keys()]);
     const ordinary = this.#parts.buckets
       .list()
-      .filter(
-        ({ w, wLowest = w, wMin }) => unread > 0 && unread >= Math.min(wLowest, wMin, owners),
-      );
+      .filter((bucket) => mayHide(ring, [...gaps.keys()], copiesOf(bucket)));
     return [...ordinary.map(({ name }) => name), ...incompleteBuckets];
   }
 }
@@ -431,20 +452,27 @@ function inParts(
     const next = { rows, nextPartition: partitionOfRow(row, partitions), next: row };
     if (rows.length > 0 && bytes + versions.length > PART_BYTES) return next;
     const had = bytesEqual(row, from) ? have : IntervalClock.EMPTY;
-    const part = partOfVersions(versions, had, PART_BYTES);
+    const part = nextPart(versions, had);
     rows.push({ row: rowInGeneration(row, 0), versions: part.versions, fence });
     bytes += part.versions.length;
-    if (part.more) {
-      const { context } = decodeCausalityOf(part.versions);
-      const writer = new ByteWriter(64);
-      had.join(context).encode(writer);
-      return { ...next, nextHave: writer.finish() };
-    }
+    if (part.have !== undefined) return { ...next, nextHave: part.have };
   }
   return { rows, ...rest };
 }
 
-function clockOf(bytes: Uint8Array): IntervalClock | undefined {
+/** The next part of a version set. If more follow, `have` is the clock of all parts so far. */
+export function nextPart(
+  whole: Uint8Array,
+  had: IntervalClock,
+): { versions: Uint8Array; have?: Uint8Array } {
+  const { versions, more } = partOfVersions(whole, had, PART_BYTES);
+  if (!more) return { versions };
+  const writer = new ByteWriter(64);
+  had.join(decodeCausalityOf(versions).context).encode(writer);
+  return { versions, have: writer.finish() };
+}
+
+export function clockOf(bytes: Uint8Array): IntervalClock | undefined {
   if (bytes.length === 0) return IntervalClock.EMPTY;
   try {
     return IntervalClock.decode(new ByteReader(bytes));

@@ -258,7 +258,7 @@ export class MergedRows {
 const NOTHING = new Uint8Array(0);
 
 /** Whether a set with the clocks `theirs` has anything that `merged` lacks. */
-function adds(theirs: Uint8Array, merged: Uint8Array): boolean {
+export function adds(theirs: Uint8Array, merged: Uint8Array): boolean {
   const ours = causalityOf(merged);
   // Replicas mostly agree, and then nothing needs to be decoded.
   return !bytesEqual(ours, theirs) && !subsumes(decodeCausality(ours), decodeCausality(theirs));

@@ -13,7 +13,7 @@ const STEP_PAUSE_MS = 5;
 
 /**
  * Lets the shards refill, trim and remove their journals, and ends the feeds of dropped buckets. The loop rests while
- * there is neither a feed nor anything left of one. Each new ring must start it.
+ * there is neither a journal nor anything left of one. Each new ring and each new lease must start it.
  */
 export function journalMaintenance({
   clock,

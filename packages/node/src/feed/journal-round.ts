@@ -159,20 +159,27 @@ export class JournalRound {
 
   #add(source: Source): void {
     this.#sources.push(source);
-    let writtenAtMs = 0;
-    for (const run of source.page.runs) {
-      writtenAtMs = Math.max(writtenAtMs, run.writtenAtMs);
-      const reader = new ByteReader(run.rows);
-      for (let position = run.first; reader.remaining > 0; position++) {
-        const row = reader.block();
-        const name: string = Reflect.apply(String.fromCharCode, undefined, row);
-        this.entries.push({ source, position, row, name, writtenAtMs, rowBytes: run.meanRowBytes });
-        source.end = position;
-      }
-    }
+    for (const entry of entriesIn(source)) this.entries.push(entry);
   }
 }
 
-function isRead({ page, position, end }: Source): boolean {
+/** Decodes the page of a source, and sets its `end`. */
+export function entriesIn(source: Source): JournalEntry[] {
+  const entries: JournalEntry[] = [];
+  let writtenAtMs = 0;
+  for (const run of source.page.runs) {
+    writtenAtMs = Math.max(writtenAtMs, run.writtenAtMs);
+    const reader = new ByteReader(run.rows);
+    for (let position = run.first; reader.remaining > 0; position++) {
+      const row = reader.block();
+      const name: string = Reflect.apply(String.fromCharCode, undefined, row);
+      entries.push({ source, position, row, name, writtenAtMs, rowBytes: run.meanRowBytes });
+      source.end = position;
+    }
+  }
+  return entries;
+}
+
+export function isRead({ page, position, end }: Source): boolean {
   return position === end && !page.more;
 }

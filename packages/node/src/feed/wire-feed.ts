@@ -1,3 +1,4 @@
+import type { PassLoop } from "../background/pass-loop.ts";
 import type { Core } from "../core/core.ts";
 import type { Answering } from "../core/feature.ts";
 import type { LinearizableFeature } from "../linearizable/wire-linearizable.ts";
@@ -9,6 +10,8 @@ import { JournalWaits } from "./journal-waits.ts";
 export interface FeedFeature extends Answering<"journal"> {
   readonly feeds: FeedReader;
   readonly journalWaits: JournalWaits;
+  /** Must be started when a journal has begun. */
+  readonly journalMaintenance: Pick<PassLoop, "start">;
 }
 
 /** Keeps the journals of changes, and reads them for clients. */
@@ -24,6 +27,7 @@ export function wireFeed(core: Core, linearizable: LinearizableFeature): FeedFea
   return {
     feeds,
     journalWaits,
+    journalMaintenance: maintenance,
     work: [maintenance],
     onRing: () => maintenance.start(),
     answers: { journal: (request) => readJournals(core.store, request) },

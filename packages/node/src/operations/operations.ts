@@ -1,11 +1,5 @@
 import type { DescMessage, MessageInitShape, MessageShape } from "@bufbuild/protobuf";
-import {
-  type AdminService,
-  type ClientCall,
-  type ClientReply,
-  Error_Code,
-  type KvService,
-} from "@coterie/wire";
+import type { AdminService, ClientCall, ClientReply, KvService } from "@coterie/wire";
 import { isLongPoll } from "@coterie/wire/internal";
 import type { Access, Caller, Need } from "../access/access.ts";
 import type { FeedReader } from "../feed/feed-reader.ts";
@@ -13,7 +7,7 @@ import type { OperatorService } from "../operators/operator-service.ts";
 import type { LongPoll, PollOrigin } from "../overload/long-polls.ts";
 import type { ClientService } from "../requests/client-service.ts";
 import { isWritten } from "../requests/commit.ts";
-import { type Failure, failure, isFailure } from "../wire/failure.ts";
+import { type Failure, isFailure } from "../wire/failure.ts";
 import {
   type AnswerOf,
   type Bodies,
@@ -233,7 +227,7 @@ const OPERATIONS: OperationTable = {
   readClusterBackup: { ...ADMINS, serve: ({ operators }, r) => operators.clusterBackup.read(r) },
   readBackupChanges: {
     ...ADMINS,
-    serve: () => failure(Error_Code.UNAVAILABLE, "this node cannot read changes for a backup"),
+    serve: ({ operators }, request) => operators.backupChanges.read(request),
   },
   recordClusterBackup: {
     ...ADMINS_AUDITED,

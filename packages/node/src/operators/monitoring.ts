@@ -5,6 +5,7 @@ import type { ShardStats } from "@coterie/shard-engine";
 import type { MemberState } from "@coterie/swim";
 import type { RegionLag } from "@coterie/wire/internal";
 import { lastBackupMs } from "../backup/cluster-backup.ts";
+import type { Followers } from "../backup/followers.ts";
 import type { CollectionLeader } from "../collection/collection-leader.ts";
 import type { TombstoneWait } from "../collection/collection-status.ts";
 import type { CoreWith } from "../core/core.ts";
@@ -52,6 +53,8 @@ export interface NodeCondition {
   readonly transactions?: { readonly closed: number; readonly cleanedUp: number };
   /** One for each other region. */
   readonly regionLags?: readonly RegionLag[];
+  /** The backups that follow the cluster. One that was stopped on purpose has no lag. */
+  readonly followers?: readonly { readonly id: string; readonly lagMs: number }[];
 }
 
 /** What the shards of this node say, added up. */
@@ -67,7 +70,7 @@ export interface StorageCondition {
   readonly failedCommits: number;
   readonly hints: number;
   readonly hintBytes: number;
-  /** The size of the journals of all feeds, and the running time since their oldest entry. */
+  /** The size of the journals of all feeds and backups, and the running time since their oldest entry. */
   readonly journalBytes?: number;
   readonly journalAgeMs?: number;
   /** The entries of all indexes, and the share of rows that the least advanced index has read: 1 if all are built. */
@@ -104,6 +107,7 @@ export interface MonitoringParts
     | "gate"
     | "comparisonIntervalMs"
   > {
+  readonly followers: Followers;
   readonly handoff: Handoff;
   readonly replicaComparison: ReplicaComparison;
   readonly collectionLeader: CollectionLeader;
@@ -153,6 +157,7 @@ export class Monitoring {
       crossedBytes: { ...this.#parts.peers.crossedBytes },
       transactions: { ...this.#parts.transactions.intents.counts },
       regionLags: this.#parts.regionLags(),
+      followers: this.#parts.followers.list(),
     };
   }
 

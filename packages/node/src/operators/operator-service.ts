@@ -54,7 +54,9 @@ import {
   RevokeCertificateResponseSchema,
 } from "@coterie/wire/internal";
 import { isRevocation } from "../access/revocations.ts";
+import type { BackupChanges } from "../backup/backup-changes.ts";
 import type { ClusterBackup } from "../backup/cluster-backup.ts";
+import type { Followers } from "../backup/followers.ts";
 import { replicationFactorsOf } from "../buckets/bucket-rules.ts";
 import { REPLICAS_MAX } from "../buckets/bucket-settings.ts";
 import type { Buckets } from "../buckets/buckets.ts";
@@ -119,6 +121,8 @@ export interface OperatorServiceParts
   readonly collectionLeader: CollectionLeader;
   readonly backUp: NodePorts["backUp"];
   readonly clusterBackup: ClusterBackup;
+  readonly backupChanges: BackupChanges;
+  readonly followers: Followers;
   readonly repairs: RepairOperations;
   readonly logLevels: LogLevels;
   readonly nodeStart: Pick<NodeStart, "found">;
@@ -138,6 +142,7 @@ export class OperatorService {
   readonly repairs: RepairOperations;
   /** Copies the whole cluster, and restores it. `backUp` copies only the directory of this node. */
   readonly clusterBackup: ClusterBackup;
+  readonly backupChanges: BackupChanges;
   /** What the nodes log. */
   readonly logLevels: LogLevels;
   readonly #parts: OperatorServiceParts;
@@ -150,6 +155,7 @@ export class OperatorService {
     this.upgrades = new UpgradeOperations({ ...parts, status });
     this.repairs = parts.repairs;
     this.clusterBackup = parts.clusterBackup;
+    this.backupChanges = parts.backupChanges;
     this.logLevels = parts.logLevels;
   }
 
@@ -195,6 +201,7 @@ export class OperatorService {
       partitions,
       answeredBy: self,
       relays: true,
+      followers: this.#parts.followers.list().filter(({ hasEnded }) => !hasEnded),
       couldRegroup: couldRegroup(cluster.ring.record, defaultN),
       margins: failureMargins(cluster.ring, nodes, defaultN, replicationFactorsOf(buckets.list())),
       nodes,

@@ -1,5 +1,6 @@
 import { create, NodeReportSchema } from "@coterie/wire";
 import { ClusterBackup } from "../backup/cluster-backup.ts";
+import type { BackupFeature } from "../backup/wire-backup.ts";
 import type { CollectionFeature } from "../collection/wire-collection.ts";
 import type { Core } from "../core/core.ts";
 import type { Answering, Feature } from "../core/feature.ts";
@@ -30,6 +31,7 @@ type Observed = Omit<
     RingChangesFeature &
     RepairFeature &
     CollectionFeature &
+    BackupFeature &
     RequestsFeature,
   keyof Feature
 >;

@@ -45,6 +45,8 @@ const NEED_A_RING: readonly PeerCall["body"]["case"][] = [
   "scanLinearizableKeys",
   "linearizableRange",
   "transactionStep",
+  "leasedJournal",
+  "namedRows",
 ];
 
 /** Answers every call from another node, or has it answered by the part of this node that it is for. */

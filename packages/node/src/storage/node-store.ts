@@ -365,13 +365,27 @@ export class NodeStore {
     await durable(this.#shardWith(partition).write(note));
   }
 
-  // The journals of feeds.
+  // The journals of feeds and backups.
 
   /** A page from each shard. The shards share the limits. */
   readJournals(question: QuestionOf<"journal">): Promise<AnswerTo<"journal">[]> {
     const limit = Math.ceil(question.limit / this.#shards.length);
     const share = { ...question, limit, bytesMax: question.bytesMax / this.#shards.length };
     return Promise.all(this.#shards.map((shard) => shard.ask("journal", share)));
+  }
+
+  /** Asks every shard. The shards share the limits. */
+  askEachShard<K extends "leasedJournal" | "namedRows">(
+    kind: K,
+    share: (shards: number) => QuestionOf<K>,
+  ): Promise<AnswerTo<K>[]> {
+    const question = share(this.#shards.length);
+    return Promise.all(this.#shards.map((shard) => shard.ask(kind, question)));
+  }
+
+  /** See `LeaseJournalCommand`. Throws `StoreFailure`. */
+  leaseJournals(command: Extract<WriteCommand, { type: "leaseJournal" }>): Promise<void> {
+    return this.#onEveryShard(command);
   }
 
   /** See `MaintainJournalsCommand`. Throws `StoreFailure`. */

@@ -12,6 +12,39 @@ export interface MaintainJournalsCommand {
   readonly tick: boolean;
 }
 
+/** A follower has one journal of all rows and hints, and one of all linearizable keys. */
+export interface LeaseName {
+  readonly follower: string;
+  readonly linearizable: boolean;
+}
+
+/** Begins or ends a leased journal, with the commit. */
+export interface LeaseJournalCommand extends LeaseName {
+  readonly type: "leaseJournal";
+  /** 0 ends the journal. */
+  readonly leaseMs: number;
+  /** A journal begins only in place of one of these. 0 stands for none. */
+  readonly inPlaceOf: readonly number[];
+  /** Whether the rows that are there get entries. If not, only a cursor that was made afterwards can read it. */
+  readonly refill: boolean;
+}
+
+/** Reads a leased journal, and renews its lease. */
+export interface LeasedJournalQuestion
+  extends LeaseName,
+    Omit<JournalQuestion, "feed" | "cursorEpoch"> {
+  readonly leaseMs: number;
+  /** For each of the journals: the entries up to this position may be deleted. */
+  readonly stored: readonly number[];
+}
+
+/** If the shard has no such journal, the page has the id 0 and a gap. */
+export interface LeasedJournalPage extends Omit<JournalPage, "witnessed" | "covered"> {
+  /** The position of the journal's last entry. Undefined while it is refilled. */
+  readonly end: number | undefined;
+  readonly hasHints: boolean;
+}
+
 export interface JournalQuestion {
   readonly epoch: number;
   /** The feed's `firstEpoch`. */

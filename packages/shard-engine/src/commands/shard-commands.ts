@@ -8,7 +8,7 @@ import type {
   RemoveExpiredValuesCommand,
 } from "./collection-commands.ts";
 import type { IndexCommand } from "./index-commands.ts";
-import type { MaintainJournalsCommand } from "./journal-commands.ts";
+import type { LeaseJournalCommand, MaintainJournalsCommand } from "./journal-commands.ts";
 import type {
   ClearLinearizableCommand,
   NoteDroppedKeysCommand,
@@ -127,6 +127,7 @@ export type WriteCommand =
   | MailboxRoundCommand
   | RemoveExpiredValuesCommand
   | AdoptEraCommand
+  | LeaseJournalCommand
   | MaintainJournalsCommand
   | WriteLinearizableCommand
   | IndexCommand

@@ -1,7 +1,12 @@
 import type { RangeQuestion, RangeRows } from "@coterie/versions/internal";
 import type { CollectionAnswer, CollectionQuestion } from "./collection-commands.ts";
 import type { IndexScan, ScannedEntries } from "./index-commands.ts";
-import type { JournalPage, JournalQuestion } from "./journal-commands.ts";
+import type {
+  JournalPage,
+  JournalQuestion,
+  LeasedJournalPage,
+  LeasedJournalQuestion,
+} from "./journal-commands.ts";
 import type { Lasting } from "./lasting.ts";
 import type {
   LinearizableRange,
@@ -21,6 +26,8 @@ interface ShardQuestions {
   range: [RangeQuestion & { readonly bucket: { readonly n: number } }, ShardRangeRows];
   hints: [HintScan, HintScanResult];
   journal: [JournalQuestion, JournalPage];
+  leasedJournal: [LeasedJournalQuestion, LeasedJournalPage];
+  namedRows: [NamedRowsQuestion, NamedRows];
   merkle: [MerkleQuestion, MerkleAnswer];
   collection: [CollectionQuestion, CollectionAnswer];
   scanLinearizableKeys: [LinearizableScan, LinearizableScanResult];
@@ -35,6 +42,25 @@ interface ShardQuestions {
 export interface ShardRangeRows extends RangeRows {
   /** Set if all rows that the shard has looked at are live and stay so for a while. A cache may keep such an answer. */
   readonly lasting?: Lasting | undefined;
+}
+
+/** Asks for rows or hints by their keys. The shard passes over the keys of other shards. */
+export interface NamedRowsQuestion {
+  readonly epoch: number;
+  readonly hints: boolean;
+  /** See `encodeNames`. */
+  readonly names: Uint8Array;
+  /** The shard stops when it has read this much. Of a larger row, it tells only the causality. */
+  readonly bytesMax: number;
+}
+
+export interface NamedRows {
+  readonly type: "namedRows";
+  /** See `decodeNamedRows`. */
+  readonly answer: Uint8Array;
+  /** The answer is complete for this many of the first names. */
+  readonly answered: number;
+  readonly recovering: boolean;
 }
 
 export interface Verified {

@@ -36,5 +36,6 @@ export const WRITE_TRAITS: Readonly<Record<WriteCommand["type"], WriteTraits>> =
   linearizable: { synced: true, forgetsCache: false, countsForQuorum: true },
   clearLinearizableKeys: { synced: true, forgetsCache: false, countsForQuorum: false },
   noteDroppedKeys: { synced: true, forgetsCache: false, countsForQuorum: false },
+  leaseJournal: { synced: true, forgetsCache: false, countsForQuorum: false },
   maintainJournals: { synced: false, forgetsCache: false, countsForQuorum: false },
 };

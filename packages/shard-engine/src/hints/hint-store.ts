@@ -31,7 +31,7 @@ import type { EraStore } from "../meta/era-store.ts";
 import type { ShardMeta } from "../meta/shard-meta.ts";
 import { ringOfEpoch } from "../ring/ring-check.ts";
 import { decodeFoundRow, encodeRow, HINT_N, type StoredRow } from "../row-format/row-codec.ts";
-import { partitionOfRow } from "../row-format/row-key.ts";
+import { isRowKey, partitionOfRow } from "../row-format/row-key.ts";
 import { entriesOf } from "../store/entries-of.ts";
 import type { Entry, OrderedTransaction } from "../store/ordered-store.ts";
 
@@ -51,6 +51,8 @@ export interface HintStoreOptions {
   readonly clock: Pick<Clock, "nowMs">;
   /** Limit for the keys and values of all hints, in bytes. A hint beyond it is refused as `overloaded`. */
   readonly hintBytesMax: number;
+  /** Called in the transaction in which the hint of a row gets new versions, or goes. */
+  readonly onChange: (transaction: OrderedTransaction, row: RowKey, bytes: number) => void;
 }
 
 /**
@@ -63,6 +65,7 @@ export class HintStore {
   readonly #eraStore: EraStore;
   readonly #clock: Pick<Clock, "nowMs">;
   readonly #bytesMax: number;
+  readonly #onChange: HintStoreOptions["onChange"];
   #hints = 0;
   #bytes = 0;
   /** Changes in the open transaction. */
@@ -75,6 +78,7 @@ export class HintStore {
     this.#eraStore = eraStore;
     this.#clock = options.clock;
     this.#bytesMax = options.hintBytesMax;
+    this.#onChange = options.onChange;
   }
 
   get isCounted(): boolean {
@@ -171,6 +175,7 @@ export class HintStore {
     transaction.put("hints", row, value);
     this.#staged.bytes += grown;
     if (before === undefined) this.#staged.hints++;
+    this.#onChange(transaction, row, value.length);
     return undefined;
   }
 
@@ -238,6 +243,7 @@ export class HintStore {
     transaction.delete("hints", key);
     this.#staged.bytes -= key.length + value.length;
     this.#staged.hints--;
+    if (isRowKey(key)) this.#onChange(transaction, key, value.length);
   }
 
   /** The primaries that a hint is for, as far as it can be read. */

@@ -1,13 +1,21 @@
-import { ByteReader, ByteWriter, type Clock, type RowKey } from "@coterie/core";
 import {
-  type Feed,
+  ByteReader,
+  ByteWriter,
+  type Clock,
+  compareBytes,
+  type Random,
+  type RowKey,
+} from "@coterie/core";
+import {
   JOURNAL_TICK_MS,
   type JournalPage,
   type JournalQuestion,
   type JournalRun,
 } from "../commands/journal-commands.ts";
-import { bucketIdOf, bucketIdsOf, isRowKey } from "../row-format/row-key.ts";
+import { HAS_JOURNALS, putMeta } from "../meta/meta-space.ts";
+import { bucketIdOf, isRowKey } from "../row-format/row-key.ts";
 import { entriesOf, successor } from "../store/entries-of.ts";
+import type { Space } from "../store/ordered-store.ts";
 import {
   type Block,
   blocksAfter,
@@ -31,10 +39,27 @@ const WORK_BYTES = 4_096;
 /** Entries of a journal, and the position of the last one. */
 type Entries = Pick<JournalPage, "after" | "runs" | "more" | "gap"> & { readonly last: number };
 
-/** The keys of one bucket that have changed in one shard, in the order of the changes. */
+export interface JournalPorts {
+  readonly clock: Pick<Clock, "nowMs">;
+  readonly random: Random;
+}
+
+/** Stores an empty journal under a new id. Cursors that do not know it need its entries from position 1 on. */
+export function beginJournal(
+  transaction: Transaction,
+  { random, clock }: JournalPorts,
+  { floor, refillFrom }: Pick<Head, "floor" | "refillFrom">,
+): Journal {
+  const id = (random.uint32() >>> 12) * 2 ** 32 + random.uint32();
+  const head = { floor, end: floor, next: floor + 1, bytes: 0, ticks: 0, refillFrom };
+  putHead(transaction, id, head);
+  putMeta(transaction, HAS_JOURNALS, new Uint8Array(0));
+  return new Journal(id, head, clock);
+}
+
+/** The keys that have changed in one shard, in the order of the changes. */
 export class Journal {
   readonly id: number;
-  readonly bucketIds: readonly string[];
   /** The position up to which the scrub has read in its present pass. */
   checkedTo = 0;
   readonly #clock: Pick<Clock, "nowMs">;
@@ -48,16 +73,19 @@ export class Journal {
   #ticks: number;
   #ageMs = 0;
 
-  constructor(id: number, { name, generation }: Feed, head: Head, clock: Pick<Clock, "nowMs">) {
+  constructor(id: number, head: Head, clock: Pick<Clock, "nowMs">) {
     this.id = id;
     this.#clock = clock;
-    this.bucketIds = bucketIdsOf(name, generation);
     this.#committed = head;
     this.#ticks = head.ticks;
   }
 
   get isRefilling(): boolean {
     return this.#committed.refillFrom !== undefined;
+  }
+
+  get end(): number {
+    return this.#committed.end;
   }
 
   get size(): { bytes: number; ageMs: number } {
@@ -143,33 +171,50 @@ export class Journal {
     if (bytes > 0 && this.#ticks - ticks >= TICKS_PER_SAVE) this.#stageHead();
   }
 
-  /** Enters the next rows that the shard had when the journal began. Returns the work done. */
-  refill(transaction: Transaction, workMax: number, space: "rows" | "linearizableKeys"): number {
+  /** Enters the next rows that the shard had when the journal began, by default of all buckets. Returns the work done. */
+  refill(
+    transaction: Transaction,
+    workMax: number,
+    spaces: readonly Space[],
+    bucketIds?: readonly string[],
+  ): number {
     const from = (this.#staged ?? this.#committed).refillFrom;
     if (from === undefined || workMax <= 0) return 0;
     const head = this.#stageHead();
     head.refillFrom = undefined;
     let work = 0;
-    for (const { key, value } of entriesOf(transaction, space, from, undefined)) {
-      if (this.bucketIds.includes(bucketIdOf(key)) && isRowKey(key))
-        this.append(transaction, key, value.length);
-      work += 1 + value.length / WORK_BYTES;
-      if (work < workMax) continue;
-      head.refillFrom = successor(key);
-      break;
+    const found: [row: RowKey, bytes: number][] = [];
+    // The spaces advance together, as far as the fullest one comes.
+    for (const space of spaces) {
+      const workEnd = work + workMax;
+      for (const { key, value } of entriesOf(transaction, space, from, head.refillFrom)) {
+        if ((bucketIds?.includes(bucketIdOf(key)) ?? true) && isRowKey(key))
+          found.push([key, value.length]);
+        work += 1 + value.length / WORK_BYTES;
+        if (work < workEnd) continue;
+        head.refillFrom = successor(key);
+        break;
+      }
     }
+    const { refillFrom: next } = head;
+    for (const [row, bytes] of found)
+      if (next === undefined || compareBytes(row, next) < 0) this.append(transaction, row, bytes);
     return work;
   }
 
-  /** Deletes blocks that are older than `keepMs`, and damaged ones among them. Returns the work done. */
-  trim(transaction: Transaction, workMax: number, keepMs: number): number {
+  /**
+   * Deletes blocks that are older than `keepMs` or end at or before `spentTo`, and damaged ones among them. Returns the
+   * work done.
+   */
+  trim(transaction: Transaction, workMax: number, keepMs: number, spentTo = 0): number {
     let work = 0;
     for (const stored of blocksAfter(transaction, this.id, 0)) {
       const block = decodeBlock(stored);
       // The block may have been written at the very end of its tick.
       if (block !== undefined)
         this.#ageMs = Math.max(0, this.#ticks - block.ticks - 1) * JOURNAL_TICK_MS;
-      if (work >= workMax || (block !== undefined && this.#ageMs < keepMs)) return work;
+      const isNeeded = this.#ageMs < keepMs && lastPositionOf(stored) > spentTo;
+      if (work >= workMax || (block !== undefined && isNeeded)) return work;
       const head = this.#stageHead();
       if (block !== undefined) head.floor = lastPositionOf(stored);
       head.bytes = Math.max(0, head.bytes - stored.key.length - stored.value.length);

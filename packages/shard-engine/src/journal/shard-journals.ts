@@ -1,4 +1,4 @@
-import { ByteReader, ByteWriter, type Clock, encodeUtf8, type Random } from "@coterie/core";
+import { ByteReader, ByteWriter, encodeUtf8 } from "@coterie/core";
 import type { Cause, RowChange, RowObserver } from "../changes/row-changer.ts";
 import type {
   Feed,
@@ -13,10 +13,11 @@ import { homeOfFeed } from "../linearizable/home-of-row.ts";
 import { getMeta, HAS_JOURNALS, JOURNAL, listMeta, putMeta } from "../meta/meta-space.ts";
 import type { ShardMeta, ShardRing } from "../meta/shard-meta.ts";
 import { ringOfEpoch } from "../ring/ring-check.ts";
-import { bucketIdOf, isRowKey } from "../row-format/row-key.ts";
+import { bucketIdOf, bucketIdsOf, isRowKey } from "../row-format/row-key.ts";
 import type { OrderedStore } from "../store/ordered-store.ts";
-import { Journal } from "./journal.ts";
-import { getHead, journalKey, putHead, type Transaction } from "./journal-format.ts";
+import { beginJournal, Journal, type JournalPorts } from "./journal.ts";
+import { getHead, journalKey, type Transaction } from "./journal-format.ts";
+import { LeasedJournals } from "./leased-journals.ts";
 import {
   extendSpans,
   readSpans,
@@ -31,11 +32,6 @@ const ENTERED: ReadonlySet<Cause> = new Set(["write", "merge", "collected"]);
 const STEP_WORK = 512;
 const NO_BYTES = new Uint8Array(0);
 
-interface Ports {
-  readonly clock: Pick<Clock, "nowMs">;
-  readonly random: Random;
-}
-
 interface FeedJournal {
   readonly feed: Feed;
   readonly journal: Journal;
@@ -46,12 +42,14 @@ interface FeedJournal {
 
 /**
  * Keeps a journal for each feed of the ring, while this node is an owner (docs/internals/feed.md). A journal begins and
- * ends in the transaction that installs the ring, so no write of an epoch with the feed is without its entry.
+ * ends in the transaction that installs the ring, so no write of an epoch with the feed is without its entry. The journals
+ * of backups share the space and the maintenance.
  */
 export class ShardJournals implements RowObserver {
+  readonly leased: LeasedJournals;
   readonly #store: Pick<OrderedStore, "hasJournal">;
   readonly #meta: ShardMeta;
-  readonly #ports: Ports;
+  readonly #ports: JournalPorts;
   #committed: readonly FeedJournal[] = [];
   #staged: readonly FeedJournal[] | undefined;
   readonly #byBucketId = new Map<string, Journal>();
@@ -64,7 +62,8 @@ export class ShardJournals implements RowObserver {
   readonly #damaged = new Set<Journal>();
   #damagedCount = 0;
 
-  constructor(store: Pick<OrderedStore, "hasJournal">, meta: ShardMeta, ports: Ports) {
+  constructor(store: Pick<OrderedStore, "hasJournal">, meta: ShardMeta, ports: JournalPorts) {
+    this.leased = new LeasedJournals(store, meta, ports);
     this.#store = store;
     this.#meta = meta;
     this.#ports = ports;
@@ -85,16 +84,16 @@ export class ShardJournals implements RowObserver {
         this.#damagedCount++;
         return [];
       }
-      const journal = new Journal(id, feed, head, this.#ports.clock);
+      const journal = new Journal(id, head, this.#ports.clock);
       journal.skipPositions();
       return [{ feed, journal, wholeFrom: reader.varint(), spans: readSpans(reader) }];
     });
-    return feeds.length > 0;
+    return this.leased.open(transaction) || feeds.length > 0;
   }
 
   /** How many journals were found damaged since the start. */
   get damaged(): number {
-    return this.#damagedCount;
+    return this.#damagedCount + this.leased.damaged;
   }
 
   /** Whether a damaged journal waits for a commit. */
@@ -102,8 +101,10 @@ export class ShardJournals implements RowObserver {
     return this.#damaged.size > 0;
   }
 
-  changed(transaction: Transaction, { row, after, cause }: RowChange): void {
+  changed(transaction: Transaction, change: RowChange): void {
+    this.leased.changed(transaction, change);
     if (this.#byBucketId.size === 0) return;
+    const { row, after, cause } = change;
     const journal = this.#byBucketId.get(bucketIdOf(row));
     if (journal === undefined) return;
     // A row must not leave before the refill has come to it.
@@ -120,6 +121,7 @@ export class ShardJournals implements RowObserver {
     // A new store gets the space only after its first ring. Its journals begin a commit later, and are refilled.
     if (!this.#store.hasJournal) return;
     for (const { journal } of this.#committed) journal.beforeCommit(transaction);
+    this.leased.beforeCommit(transaction);
     if (this.#mustFollowRing || this.#meta.currentRing !== this.#meta.shardRing)
       this.#followRing(transaction);
   }
@@ -127,6 +129,7 @@ export class ShardJournals implements RowObserver {
   afterTransaction(committed: boolean): void {
     for (const { journal } of this.#committed) journal.afterTransaction(committed);
     if (committed && this.#areRemainsDeleted) this.#hasRemains = false;
+    if (this.leased.afterTransaction(committed)) this.#hasRemains = true;
     if (committed && this.#staged !== undefined) this.#putInForce(this.#staged);
     this.#staged = undefined;
     if (committed && this.#store.hasJournal) this.#mustFollowRing = false;
@@ -179,7 +182,8 @@ export class ShardJournals implements RowObserver {
       left -= journal.trim(transaction, left, feed.keepMs);
     }
     for (const { feed, journal } of this.#committed)
-      left -= journal.refill(transaction, left, this.#spaceOf(feed));
+      left -= journal.refill(transaction, left, [this.#spaceOf(feed)], idsOf(feed));
+    left -= this.leased.maintain(transaction, tick, left);
     if (this.#hasRemains && left > 0) this.#deleteRemains(transaction, Math.ceil(left));
     this.#isBehind = left <= 0;
     return { type: "accepted" };
@@ -187,11 +191,15 @@ export class ShardJournals implements RowObserver {
 
   /** Empty if the store has nothing of any journal. */
   get stats(): { readonly journals?: JournalStats } {
-    if (this.#committed.length === 0 && !this.#hasRemains) return {};
-    const sizes = this.#committed.map(({ journal }) => journal.size);
+    const sizes = this.#journals.map(({ size }) => size);
+    if (sizes.length === 0 && !this.#hasRemains) return {};
     const bytes = sizes.reduce((sum, size) => sum + size.bytes, 0);
     const ageMs = Math.max(0, ...sizes.map((size) => size.ageMs));
     return { journals: { bytes, ageMs, isBehind: this.#isBehind || this.#hasRemains } };
+  }
+
+  get #journals(): Journal[] {
+    return [...this.#committed.map(({ journal }) => journal), ...this.leased.journals];
   }
 
   #spaceOf(feed: Feed): RowChange["space"] {
@@ -225,26 +233,15 @@ export class ShardJournals implements RowObserver {
   }
 
   #begin(transaction: Transaction, feed: Feed): FeedJournal {
-    const { random, clock } = this.#ports;
     const { shardRing, epoch } = this.#meta;
-    const id = (random.uint32() >>> 12) * 2 ** 32 + random.uint32();
     // Rows that are older than the feed need no entries, because a consumer loads them.
     const isFeedNew = shardRing !== undefined && epoch < feed.firstEpoch;
     const mustRefill =
       !isFeedNew && transaction.range(this.#spaceOf(feed), NO_BYTES, undefined, 1).length > 0;
-    const head = {
-      floor: 0,
-      end: 0,
-      next: 1,
-      bytes: 0,
-      ticks: 0,
-      refillFrom: mustRefill ? NO_BYTES : undefined,
-    };
-    putHead(transaction, id, head);
-    putMeta(transaction, HAS_JOURNALS, NO_BYTES);
+    const refillFrom = mustRefill ? NO_BYTES : undefined;
     return {
       feed,
-      journal: new Journal(id, feed, head, clock),
+      journal: beginJournal(transaction, this.#ports, { floor: 0, refillFrom }),
       wholeFrom: epoch + 1,
       spans: new Map(),
     };
@@ -256,14 +253,14 @@ export class ShardJournals implements RowObserver {
     this.#committed = next;
     this.#damaged.clear();
     this.#byBucketId.clear();
-    for (const journal of journals) {
-      for (const bucketId of journal.bucketIds) this.#byBucketId.set(bucketId, journal);
+    for (const { feed, journal } of next) {
+      for (const bucketId of idsOf(feed)) this.#byBucketId.set(bucketId, journal);
     }
   }
 
   /** Deletes what lies before, between and after the living journals. */
   #deleteRemains(transaction: Transaction, limit: number): void {
-    const ids = this.#committed.map(({ journal }) => journal.id).sort((a, b) => a - b);
+    const ids = this.#journals.map(({ id }) => id).sort((a, b) => a - b);
     for (let i = 0; i <= ids.length; i++) {
       const from = i === 0 ? NO_BYTES : journalKey(ids[i - 1]! + 1, 0);
       const to = i === ids.length ? undefined : journalKey(ids[i]!, 0);
@@ -274,6 +271,10 @@ export class ShardJournals implements RowObserver {
     if (ids.length === 0) transaction.delete("meta", encodeUtf8(HAS_JOURNALS));
     this.#areRemainsDeleted = true;
   }
+}
+
+function idsOf({ name, generation }: Feed): string[] {
+  return bucketIdsOf(name, generation);
 }
 
 function feedsOf(shardRing: ShardRing | undefined): readonly Feed[] {

@@ -29,6 +29,8 @@ export const LINEARIZABLE_KEYS = "registers";
 export const DROPPED_KEYS = "dropped/";
 /** The id and the spans of a feed's journal: `journal/<first epoch>`. See `ShardJournals`. */
 export const JOURNAL = "journal/";
+/** The id and the lease of a backup's journal: `lease/<name>`. See `LeasedJournals`. */
+export const LEASE = "lease/";
 /** Present while the space `journal` may have entries. */
 export const HAS_JOURNALS = "has-journals";
 /** The definition of an index, and how far it is built: `index/<id>`. See `IndexCatalog`. */

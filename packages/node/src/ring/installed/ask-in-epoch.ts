@@ -23,6 +23,8 @@ export async function askInEpoch<
   Kind extends
     | PagedKind
     | "journal"
+    | "leasedJournal"
+    | "namedRows"
     | "readIndex"
     | "roots"
     | "leaves"

@@ -1,0 +1,209 @@
+import { fromBinary, toBinary } from "@bufbuild/protobuf";
+import { bytesEqual, type NodeId } from "@coterie/core";
+import { type BackupRow, create, Error_Code } from "@coterie/wire";
+import {
+  type BackupCursor,
+  BackupCursorSchema,
+  type ReadBackupChangesRequest,
+  type ReadBackupChangesResponse,
+  ReadBackupChangesResponseSchema,
+  ReadLeasedJournal_Step,
+  ReadBackupChangesRequest_Step as Step,
+} from "@coterie/wire/internal";
+import { describeBucket } from "../buckets/feed-of-bucket.ts";
+import { whyNotFinalized } from "../cluster/feature-levels.ts";
+import type { CoreWith } from "../core/core.ts";
+import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
+import { type Failure, failure, isFailure } from "../wire/failure.ts";
+import { askBackupJournals, type Lease } from "./backup-journals.ts";
+import { type OrdinaryChangesParts, readOrdinaryChanges } from "./ordinary-changes.ts";
+
+/** The part of the call that is about linearizable buckets. */
+export interface LinearizableChanges {
+  read(question: {
+    readonly lease: Lease;
+    /** That of the last page. Undefined for the first cursor. */
+    readonly cursor: Uint8Array | undefined;
+    /** The ordinary buckets are ready for a mark. */
+    readonly wantsMark: boolean;
+  }): Promise<LinearizablePage | Failure>;
+}
+
+export interface LinearizablePage {
+  readonly rows: readonly BackupRow[];
+  readonly cursor: Uint8Array;
+  readonly more: boolean;
+  readonly gaps: ReadonlyMap<NodeId, string>;
+  /** Set if the rows so far are a state with all writes that were acknowledged before `firstMs`. */
+  readonly whole?: { readonly firstMs: number; readonly incompleteBuckets: readonly string[] };
+}
+
+export interface BackupChangesParts
+  extends OrdinaryChangesParts,
+    CoreWith<"readiness" | "installedRing" | "bucketFinder"> {
+  readonly linearizableBuckets: Pick<LinearizableBuckets, "list">;
+  readonly linearizableChanges: LinearizableChanges;
+}
+
+const FOLLOWER = /^[A-Za-z0-9._-]{1,64}$/;
+const LEASE_MS = { min: 1_000, max: 366 * 86_400_000 };
+/** Nodes keep leased journals from this feature level on. */
+const LEASES_LEVEL = 6;
+/** How often a page is read again because the ring has changed meanwhile. */
+const TRIES = 4;
+
+/** Answers `ReadBackupChanges`, at any node. docs/internals/going-back.md explains the rules. */
+export class BackupChanges {
+  readonly #parts: BackupChangesParts;
+
+  constructor(parts: BackupChangesParts) {
+    this.#parts = parts;
+  }
+
+  async read(request: ReadBackupChangesRequest): Promise<ReadBackupChangesResponse | Failure> {
+    const { readiness, cluster, clockCheck } = this.#parts;
+    if (readiness.whyNotReady !== undefined)
+      return failure(Error_Code.NOT_READY, readiness.whyNotReady);
+    const why =
+      whyInvalid(request) ??
+      whyNotFinalized(cluster.ring.record, "a backup that reads changes", LEASES_LEVEL);
+    if (why !== undefined) return failure(Error_Code.INVALID, why);
+    if (request.step !== Step.UNSPECIFIED) return this.#renewOrEnd(request);
+    if (clockCheck.trouble !== undefined) {
+      const detail = `this node cannot tell the time of a mark, because ${clockCheck.trouble}: ask another one`;
+      return failure(Error_Code.UNAVAILABLE, detail);
+    }
+    const cursor = request.cursor.length === 0 ? undefined : await this.#decode(request);
+    if (cursor !== undefined && isFailure(cursor)) return cursor;
+    return this.#page(request, cursor);
+  }
+
+  async #page(
+    { follower, leaseMs, stored, onlyLinearizable }: ReadBackupChangesRequest,
+    from: BackupCursor | undefined,
+  ): Promise<ReadBackupChangesResponse | Failure> {
+    const { cluster, clockCheck, linearizableBuckets, linearizableChanges } = this.#parts;
+    const markMs = from?.markMs ?? 0;
+    const lease = { follower, leaseMs: Math.ceil(leaseMs), stored, markMs: stored ? markMs : 0 };
+    const ordinary = onlyLinearizable ? undefined : await this.#ordinary(lease, from);
+    if (typeof ordinary === "string") return expired(ordinary);
+    const wantsMark = from !== undefined && (onlyLinearizable || ordinary?.whole !== undefined);
+    const linearizable = await linearizableChanges.read({
+      lease,
+      cursor: from?.linearizable,
+      wantsMark,
+    });
+    if (isFailure(linearizable)) return linearizable;
+    const { epoch } = cluster.ring.record;
+    const wholes = [ordinary?.whole ?? [], linearizable.whole ?? []].flat();
+    const mark =
+      wantsMark && linearizable.whole !== undefined
+        ? {
+            firstMs: Math.floor(Math.min(...wholes.map(({ firstMs }) => firstMs))),
+            secondMs: Math.ceil(clockCheck.latestMs),
+            incompleteBuckets: wholes.flatMap(({ incompleteBuckets }) => incompleteBuckets),
+            epoch,
+          }
+        : undefined;
+    if (mark !== undefined && ordinary !== undefined) ordinary.progress.readyMs = 0;
+    const cursor = create(BackupCursorSchema, {
+      clusterId: cluster.clusterId,
+      origin: this.#origin,
+      epoch,
+      follower,
+      markMs: mark?.incompleteBuckets.length === 0 ? mark.firstMs : markMs,
+      ordinary: ordinary?.progress,
+      linearizable: linearizable.cursor,
+    });
+    const described = (ordinary?.buckets ?? []).map((bucket) => describeBucket(cluster, bucket));
+    return create(ReadBackupChangesResponseSchema, {
+      rows: [...(ordinary?.rows ?? []), ...linearizable.rows],
+      cursor: toBinary(BackupCursorSchema, cursor),
+      buckets: [...described, ...linearizableBuckets.list()],
+      mark,
+      more: linearizable.more || ordinary?.more === true,
+      gaps: gapsOf(new Map([...(ordinary?.gaps ?? []), ...linearizable.gaps])),
+    });
+  }
+
+  /** Nodes refuse the questions of an old ring. That must not make them count as unread. */
+  async #ordinary(
+    lease: Lease,
+    from: BackupCursor | undefined,
+  ): ReturnType<typeof readOrdinaryChanges> {
+    const { cluster } = this.#parts;
+    for (let tries = 1; ; tries++) {
+      const { ring } = cluster;
+      const page = await readOrdinaryChanges(this.#parts, lease, from?.ordinary);
+      const isOutdated = typeof page !== "string" && page.gaps.size > 0 && ring !== cluster.ring;
+      if (!isOutdated || tries === TRIES) return page;
+    }
+  }
+
+  async #renewOrEnd(request: ReadBackupChangesRequest): Promise<ReadBackupChangesResponse> {
+    const { follower, leaseMs, onlyLinearizable } = request;
+    const lease = { follower, leaseMs: Math.ceil(leaseMs), stored: false, markMs: 0 };
+    const step =
+      request.step === Step.END ? ReadLeasedJournal_Step.END : ReadLeasedJournal_Step.RENEW;
+    const rounds = await Promise.all(
+      (onlyLinearizable ? [true] : [true, false]).map((linearizable) =>
+        askBackupJournals(this.#parts, { lease, linearizable, step }),
+      ),
+    );
+    const gaps = gapsOf(new Map(rounds.flatMap(({ unread }) => [...unread])));
+    return create(ReadBackupChangesResponseSchema, { gaps });
+  }
+
+  async #decode(request: ReadBackupChangesRequest): Promise<BackupCursor | Failure> {
+    const { cluster, bucketFinder } = this.#parts;
+    const cursor = decodeCursor(request.cursor);
+    const isOwn = cursor?.follower === request.follower;
+    if (!isOwn || (cursor.ordinary === undefined) !== request.onlyLinearizable) {
+      const detail =
+        "the cursor is damaged, or is from another backup: pass it exactly as you got it";
+      return failure(Error_Code.INVALID, detail);
+    }
+    if (!bytesEqual(cursor.clusterId, cluster.clusterId))
+      return failure(Error_Code.INVALID, "the backup is of another cluster: check the address");
+    const isBehind = (): boolean => cluster.ring.record.epoch < cursor.epoch;
+    const isNewest =
+      (isBehind() || cursor.origin !== this.#origin) && (await bucketFinder.refreshRing());
+    if (!isBehind() && cursor.origin === this.#origin) return cursor;
+    if (!isNewest)
+      return failure(
+        Error_Code.UNAVAILABLE,
+        "too few owners answer to tell this node the newest ring: try again",
+      );
+    return expired(
+      isBehind() ? "the cluster was set back to an older state" : "the ring was forced",
+    );
+  }
+
+  get #origin(): string {
+    return this.#parts.installedRing.state?.value.origin ?? "";
+  }
+}
+
+function whyInvalid({ follower, leaseMs, step }: ReadBackupChangesRequest): string | undefined {
+  if (!FOLLOWER.test(follower))
+    return `the id of a follower has 1 to 64 characters of A-Z a-z 0-9 . _ -, unlike ${JSON.stringify(follower)}`;
+  if (!(step in Step)) return `this node does not know step ${step}`;
+  if (step === Step.END || (leaseMs >= LEASE_MS.min && leaseMs <= LEASE_MS.max)) return undefined;
+  return `a lease lasts for a second to a year, not for ${leaseMs} ms`;
+}
+
+function decodeCursor(bytes: Uint8Array): BackupCursor | undefined {
+  try {
+    return fromBinary(BackupCursorSchema, bytes);
+  } catch {
+    return undefined;
+  }
+}
+
+function gapsOf(unread: ReadonlyMap<NodeId, string>): { node: NodeId; reason: string }[] {
+  return [...unread].map(([node, reason]) => ({ node, reason }));
+}
+
+function expired(why: string): Failure {
+  return failure(Error_Code.CURSOR_EXPIRED, `the backup cannot go on from its cursor: ${why}`);
+}

@@ -2,6 +2,11 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { counter, type Store, set } from "@coterie/client";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { openBackup } from "../../apps/cli/src/cluster-backup/backup-directory.ts";
+import { BackupHistory } from "../../apps/cli/src/cluster-backup/backup-history.ts";
+import { EMPTY_CATALOG, withBuckets } from "../../apps/cli/src/cluster-backup/catalog.ts";
+import { LogDirectory } from "../../apps/cli/src/cluster-backup/log-directory.ts";
+import { differences, type SavedKey } from "../../apps/cli/src/cluster-backup/sorted-keys.ts";
 import { RealCluster, temporaryDirectory } from "../support/real-cluster.ts";
 
 let cluster: RealCluster;
@@ -83,4 +88,65 @@ test("a saved plan repairs every kind of bucket, keeps later writes, and counts 
     stderr: expect.stringContaining("was changed"),
   });
   expect(await run("undo", backup, "--bucket", "lww", "--yes")).toContain("1 key undone");
+});
+
+/** Returns a function that adds the present state as the next step of a log, and returns the times of its mark. */
+function logIn(path: string): () => Promise<{ first: string; second: string }> {
+  let step = 0;
+  let last: SavedKey[] = [];
+  return async () => {
+    const plain = `${path}-${++step}`;
+    const firstMs = Date.now();
+    await run("backup", "--whole-cluster", plain);
+    const secondMs = Date.now();
+    const history = await BackupHistory.open(plain);
+    const { clusterId, partitions, buckets, epoch = 0 } = history.facts;
+    await openBackup(path, { clusterId, partitions, follows: true });
+    const [present, changed]: [SavedKey[], SavedKey[]] = [[], []];
+    for await (const batch of history.keysAt(history.marks[0]!)) present.push(...batch);
+    for await (const batch of differences([last], [present]))
+      changed.push(...batch.map(({ row, after }) => ({ row, step, parts: after })));
+    last = present;
+    const catalogs = [[step, withBuckets(EMPTY_CATALOG, buckets, 1)] as const];
+    const steps = { first: step === 1 ? 0 : step, last: step, runs: [[0, "run"] as const] };
+    await new LogDirectory(path).write({
+      header: { ...steps, catalogs, writtenMs: secondMs, gaps: [], largestBytes: 1_000 },
+      marks: [{ step, firstMs, secondMs, epoch, incompleteBuckets: [] }],
+      keys: [changed],
+    });
+    return { first: new Date(firstMs).toISOString(), second: new Date(secondMs).toISOString() };
+  };
+}
+
+test("one command repairs the half of a bucket that a program has spoiled, and later writes stay", async () => {
+  const live = join(directory.path, "live");
+  const takeMark = logIn(live);
+  const prices = store.bucket<number>("prices", { mode: "lww" });
+  const keys = Array.from({ length: 20 }, (_, number) => `item ${number}`);
+  const values = () => Promise.all(keys.map(async (key) => (await prices.get(key)).value));
+  for (const key of keys) await prices.put(key, 5);
+  const { second: from } = await takeMark();
+  for (const key of keys.slice(0, 10)) await prices.put(key, 0);
+  const { first: to } = await takeMark();
+  await prices.put(keys[0]!, 0);
+  await prices.put(keys[19]!, 7);
+
+  const undo = ["undo", live, "--bucket", "prices", "--from", from, "--to", to, "--yes"];
+  expect(await run(...undo)).toMatch(
+    /widen the window.*9 keys undone.*a later write stays in 1 key/s,
+  );
+  expect(await values()).toEqual([0, ...Array(18).fill(5), 7]);
+  expect(await run(...undo, "--overwrite")).toContain("1 key undone");
+  expect(await values()).toEqual([...Array(19).fill(5), 7]);
+
+  expect(await run("restore", live, "--check")).toMatch(/^sound: 2 moments from /);
+  expect(await cluster.run(["restore", live, "--at", "2020-01-01"])).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining("before the oldest moment"),
+  });
+  await run("bucket", "drop", "prices", "--yes");
+  expect(await run("restore", live, "--bucket", "prices", "--at", from)).toMatch(
+    /^20 rows of prices/,
+  );
+  expect(await run("get", "prices", keys[1]!)).toMatch(/^5\b/);
 });

@@ -1,7 +1,7 @@
 // The opposite of what a window has done to a counter, so that it counts once, however often it is written.
 //
 // The value of a counter is what its series have counted, less what removals have noted of them (see `Tally`). Both
-// only move forward, so a window has moved each of them over a span of numbers: from the tally 7 with the total 100, say,
+// only move forward, so a window has moved each over a span of numbers: from the tally 7 with the total 100, say,
 // to the tally 9 with the total 130. The opposite of that span is two tallies, one with +100 and one with −130. They
 // have the numbers of its ends, and series whose names follow from the series that they undo. So the same opposite is
 // the same two tallies. And the counter tells which spans are undone: an undo of a wider window takes only the rest.

@@ -8,7 +8,7 @@ import { withoutIgnored } from "../process/hangup.ts";
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 /**
- * Where an undo keeps its plan. Once the plan is confirmed, it stays until it has run to its end. The same command finds
+ * Where an undo keeps its plan. A confirmed plan stays until it has run to its end. The same command finds
  * it there after an interruption. A new plan could have another window, because "now" and "15m ago" move.
  */
 export class PlanPlace {

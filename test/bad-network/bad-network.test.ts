@@ -52,6 +52,7 @@ test.runIf(isLinux)("every call of the SDK has a case, or is known to use no net
       store.constructor,
       store.election("listed").constructor,
       store.lease("listed").constructor,
+      store.rawBucket("listed").index("listed").constructor,
       ...(await bucketClasses()),
     ].flatMap(({ name, prototype }) => functionsOf(prototype).map((method) => `${name}.${method}`)),
   ];

@@ -9,7 +9,16 @@ import { readPages } from "../../apps/cli/src/cluster-backup/row-file.ts";
 import { CoterieProcess, command, coterie, type Finished } from "../support/coterie-process.ts";
 import { eventually } from "../support/eventually.ts";
 import { SPARE, type Testbed } from "./testbed.ts";
-import { type Attempt, filled, KEYS, keysOf, type Outcome, type Trial, valueIn } from "./trial.ts";
+import {
+  type Attempt,
+  filled,
+  indexed,
+  KEYS,
+  keysOf,
+  type Outcome,
+  type Trial,
+  valueIn,
+} from "./trial.ts";
 
 /** These ask no cluster at an address. They work on files, or start nodes of their own. */
 export const WITHOUT_NETWORK: readonly string[] = [
@@ -155,6 +164,27 @@ export const COMMAND_CASES: Readonly<Record<string, CommandCase>> = {
     await filled(trial, "group");
     const lines = KEYS.map((key) => `${key}\t${trial.value(key)}`);
     await trial.reads(cli(trial, `range ${trial.name} group`, linesOf), lines);
+  },
+  query: async (trial) => {
+    await indexed(trial);
+    const keys = (out: string) => linesOf(out).map((line) => line.split("\t")[0]);
+    await trial.reads(cli(trial, `query ${trial.name} byRank --reverse`, keys), [...KEYS]);
+  },
+  "index add": async (trial, bed) => {
+    await filled(trial);
+    await trial.completes(
+      cli(trial, `index add ${trial.name} byName name`),
+      async () => (await bucketOf(trial, bed)).indexes,
+      { byName: ["name"] },
+    );
+  },
+  "index drop": async (trial, bed) => {
+    await indexed(trial);
+    await trial.changes(
+      cli(trial, `index drop ${trial.name} byRank`),
+      async () => (await bucketOf(trial, bed)).indexes,
+      undefined,
+    );
   },
   watch: async (trial) => {
     await lww(trial).put(trial.name, "old");

@@ -1,11 +1,13 @@
 // One case for each call of the SDK, by the class that defines it.
 import assert from "node:assert/strict";
 import {
+  type BucketIndex,
   CoterieError,
   connect,
   counter,
   flag,
   map,
+  type RawEntry,
   register,
   type Store,
   set,
@@ -15,6 +17,7 @@ import {
   type Case,
   collect,
   filled,
+  indexed,
   KEYS,
   keysOf,
   type Trial,
@@ -29,6 +32,7 @@ export const WITHOUT_NETWORK: readonly string[] = [
   ...["SiblingBucket", "MergedBucket", "RawBucket", "TypedBucket", "LinearizableBucket"].map(
     (name) => `${name}.group`,
   ),
+  "ReadableBucket.index",
   // They only throw an error that says what to use instead.
   ...["SiblingBucket", "LinearizableBucket", "TypedBucket"].map((name) => `${name}.touch`),
   ...["atomic", "transact"].map((name) => `ReadableBucket.${name}`),
@@ -331,6 +335,27 @@ export const SDK_CASES: Readonly<Record<string, Case>> = {
   },
   "ReadableBucket.feedCursor": followsFeed,
   "ReadableBucket.feed": followsFeed,
+  "ReadableBucket.consume": async (trial) => {
+    await (await filled(trial)).enableFeed();
+    const consume = async (store: Store): Promise<string[]> => {
+      const keys = new Set<string>();
+      const finished = new AbortController();
+      const onRetry = (error: unknown): void => {
+        // The case only reads the bucket, whatever has become of the consumer's lock and cursor.
+        throw new CoterieError("UNAVAILABLE", String(error));
+      };
+      await own(store, trial).consume(
+        "case",
+        ({ key }) => keys.add(key).size === KEYS.length && finished.abort(),
+        { signal: finished.signal, ttlMs: HOUR_MS, onRetry },
+      );
+      return [...keys].sort();
+    };
+    await trial.reads(sdk(trial, consume), [...KEYS]);
+  },
+  "BucketIndex.range": onIndex(async (index) => (await index.range({ from: 0 })).entries),
+  "BucketIndex.entries": onIndex((index) => collect(index.entries({ from: 0 }))),
+  "BucketIndex.ready": onIndex((index) => index.ready().then(() => collect(index.entries()))),
 
   "SiblingBucket.put": onKey(
     siblings,
@@ -496,6 +521,16 @@ export const SDK_CASES: Readonly<Record<string, Case>> = {
     (bucket, key) => bucket.enable(key),
   ),
 };
+
+/** A query that finds all keys. */
+function onIndex(query: (index: BucketIndex<RawEntry>) => Promise<RawEntry[]>): Case {
+  return async (trial) => {
+    await indexed(trial);
+    const keys = async (store: Store) =>
+      (await query(store.rawBucket(trial.name).index("byRank"))).map(({ key }) => key);
+    await trial.reads(sdk(trial, keys), KEYS.toReversed());
+  };
+}
 
 /** Takes a cursor, and reads the keys that the judge writes afterwards. */
 async function followsFeed(trial: Trial): Promise<void> {

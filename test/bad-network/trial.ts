@@ -182,6 +182,16 @@ export async function filled(trial: Trial, group?: string) {
   return bucket;
 }
 
+/** Creates a bucket with the name of the trial, whose index `byRank` has `KEYS` from the last to the first. */
+export async function indexed(trial: Trial): Promise<void> {
+  const indexes = { byRank: ["rank"] } as const;
+  const bucket = trial.judge.bucket<{ rank: number }>(trial.name, { mode: "lww", indexes });
+  await bucket.putMany(
+    KEYS.map((key, at) => ({ key, value: { rank: KEYS.length - at }, ...trial.everywhere })),
+  );
+  await bucket.index("byRank").ready();
+}
+
 export async function keysOf(bucket: {
   keys(): AsyncIterable<{ key: string }>;
 }): Promise<string[]> {

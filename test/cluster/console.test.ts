@@ -39,6 +39,9 @@ beforeAll(async () => {
       many.group(key).put("only", 3),
     ]),
   );
+  const towns = store.bucket("towns", { mode: "lww", indexes: { byZip: ["land", "zip"] } });
+  for (const zip of [1, 2]) await towns.group("north").put(`t${zip}`, { land: "de", zip });
+  await towns.index("byZip").ready();
   await store.bucket("likes", { type: counter() }).increment("k", 7);
   const names = store.bucket("names", { mode: "linearizable" });
   ({ version } = await names.atomic().put("k", 7).put("inner", 8, { group: "g" }).commit());
@@ -87,6 +90,11 @@ test("a visitor browses every kind of data, and sees a restart also after a relo
     await press("Data", "names", "g /", "inner");
     expect(await page.locator("pre").textContent()).toBe("8");
     await page.getByRole("row", { name: `n1 ${version} ` }).waitFor();
+    await press("Data", "towns");
+    await page.getByLabel("land").fill("de");
+    await page.getByLabel("zip").fill("2");
+    await press("Find", "north / t2");
+    expect(await page.locator("pre").textContent()).toContain('"zip": 2');
     await press("Data", "carts", "0xff00");
     expect(await page.locator("pre").textContent()).toMatch(/^00 01 02/);
     const [download] = await Promise.all([page.waitForEvent("download"), press("Download")]);

@@ -83,6 +83,25 @@ test.each([
   },
 );
 
+test("a reader is told what a consumer and a new index need, and goes on reading", async () => {
+  const warnings: string[] = [];
+  const onWarning = (sentence: string): void => void warnings.push(sentence);
+  const options = { tls: tlsOf("reader"), timeoutMs: PATIENCE_MS, onWarning };
+  await using reader = await connect(cluster.addresses, options);
+  const carts = reader.bucket("carts", { indexes: { byUser: ["user"] } });
+  const saying = (words: string) => ({
+    code: "FORBIDDEN",
+    message: expect.stringContaining(words),
+  });
+  await carts.get("k");
+  const command = "coterie index add carts byUser user";
+  await expect(carts.index("byUser").range()).rejects.toMatchObject(saying(command));
+  expect(warnings).toEqual([expect.stringContaining(command)]);
+  await expect(carts.consume("copy", () => {})).rejects.toMatchObject(
+    saying('writes bucket "locks"'),
+  );
+});
+
 test("a user who may only write can count, and is not told the value", async () => {
   await using writer = await sessionOf("writer");
   const counted = await writer.bucket("tags", { type: counter() }).increment("n");

@@ -1,7 +1,9 @@
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { freePorts } from "@coterie/local-cluster";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { command } from "../support/coterie-process.ts";
+import { eventually } from "../support/eventually.ts";
 import { RealCluster, temporaryDirectory } from "../support/real-cluster.ts";
 
 const directory = temporaryDirectory();
@@ -14,6 +16,9 @@ beforeAll(async () => {
   for (const line of [
     "put users ada tea",
     "feed enable users --keep 7d",
+    "bucket create towns --n 1 --mode lww --index byLand=land,zip",
+    'put towns Mitte {"land":"de","zip":"10115"} --json-value',
+    "index add towns byZip zip",
     ...LOCKS.map((name) => `bucket create ${name} --mode linearizable --n 1`),
   ])
     expect(await old.run(line.split(" "))).toMatchObject({ code: 0 });
@@ -27,6 +32,16 @@ afterAll(async () => {
 
 async function shown(cluster: RealCluster, bucket: string): Promise<string> {
   return (await cluster.run(["bucket", "show", bucket, "--json"])).stdout;
+}
+
+async function expectTowns(cluster: RealCluster, bucket: string): Promise<void> {
+  const { indexes } = JSON.parse(await shown(cluster, bucket)).bucket;
+  expect(indexes).toEqual({ byLand: ["land", "zip"], byZip: ["zip"] });
+  await eventually(async () =>
+    expect((await cluster.run(["query", bucket, "byLand", "de", "--prefix", "101"])).stdout).toBe(
+      'Mitte\t{"land":"de","zip":"10115"}\n',
+    ),
+  );
 }
 
 /** Runs the command that a message names in quotes. */
@@ -47,7 +62,34 @@ test("a single node gets the feed back, and the restore says how to meet R and W
   expect(await shown(single, "users")).toContain('"feedKeepMs":604800000');
   expect(stderr).toContain('bucket "users" has R=2 and W=2, which 1 node cannot meet');
   await follow(single, stderr);
+  await expectTowns(single, "towns");
   expect((await single.run(["get", "users", "ada"])).stdout).toBe("tea");
+});
+
+test("backup.json has indexes beside its buckets, where earlier releases ignore them", () => {
+  const { buckets, indexes } = JSON.parse(readFileSync(join(backup, "backup.json"), "utf8"));
+  expect(JSON.stringify(buckets)).not.toMatch(/indexes/i);
+  expect(indexes).toContainEqual({ bucket: "towns", name: "byZip", fields: ["zip"] });
+});
+
+test("an import creates its bucket with the indexes of the export, or says how to add them", async () => {
+  const file = join(directory.path, "towns.ndjson");
+  await old.run(["export", "towns", file]);
+  expect(await old.run(["import", "copy", file])).toMatchObject({ code: 0 });
+  await expectTowns(old, "copy");
+  expect((await old.run(["index", "drop", "copy", "byZip"])).stdout).toContain(
+    "no index byZip now",
+  );
+  await follow(old, (await old.run(["import", "copy", file])).stderr);
+  expect((await old.run(["bucket", "show", "copy"])).stdout).toContain("index byZip on zip: ready");
+});
+
+test("a query that takes a word for a number says how to ask for text", async () => {
+  const advice = expect.stringContaining(`'"10115"'`);
+  const query = (word: string) => old.run(["query", "towns", "byZip", word]);
+  expect(await query("10115")).toMatchObject({ code: 0, stdout: "", stderr: advice });
+  expect((await query('"10115"')).stdout).toContain("Mitte");
+  expect((await old.run(["explain", "towns", "Mitte"])).stdout).toContain('byZip: ["10115"]');
 });
 
 test("a merge leaves a feed as it is, and says how to enable one that is off", async () => {

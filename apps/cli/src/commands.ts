@@ -61,6 +61,17 @@ const data: readonly CommandEntry[] = [
     endsWithReader: true,
   },
   {
+    name: "query",
+    summary: "find keys by fields of their values",
+    load: () => import("./commands/query.ts"),
+    endsWithReader: true,
+  },
+  {
+    name: "index",
+    summary: "add and drop the indexes that queries need",
+    load: () => import("./commands/index.ts"),
+  },
+  {
     name: "add",
     summary: "add items to a set, which merges by itself",
     load: () => import("./commands/add.ts"),

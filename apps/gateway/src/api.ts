@@ -8,6 +8,7 @@ import {
 } from "./endpoints/buckets.ts";
 import { disableFeed, enableFeed, feedCursor, readFeed, watch } from "./endpoints/changes.ts";
 import { changeKey } from "./endpoints/data-types.ts";
+import { addIndex, dropIndex, queryIndex } from "./endpoints/indexes.ts";
 import { deleteKey, getKey, putKey, touchKey } from "./endpoints/keys.ts";
 import { listKeys } from "./endpoints/listings.ts";
 import { getLock, releaseLock, renewLock, takeLock } from "./endpoints/locks.ts";
@@ -26,6 +27,7 @@ export const API: readonly Endpoint[] = [
     path: "/v1/buckets/{bucket}/key",
   })),
   ...[touchKey, listKeys, readMany, writeMany, clearKeys, commit],
+  ...[queryIndex, addIndex, dropIndex],
   ...[watch, readFeed, feedCursor, enableFeed, disableFeed],
   ...[takeLock, renewLock, releaseLock, getLock],
   ...[listBuckets, getBucket, createBucket, alterBucket, dropBucket],

@@ -45,7 +45,9 @@ const look = (state: string): ClusterLook => ({
   },
   repair: undefined,
   regions: { columns: ["region", "nodes answer"], rows: [["eu", "1 of 2"]] },
-  buckets: [{ name: "<i>carts</i>", mode: "lww", n: 3, r: 2, w: 2, ttlMs: 0, size: undefined }],
+  buckets: [
+    { name: "<i>carts</i>", mode: "lww", n: 3, r: 2, w: 2, ttlMs: 0, indexes: [], size: undefined },
+  ],
 });
 
 describe.skipIf(isMissing)(`in a browser${SKIPPED}`, () => {

@@ -6,6 +6,7 @@ import { fromJson, type JsonValue, toJson } from "@bufbuild/protobuf";
 import { DirectoryLock, StorageError } from "@coterie/storage-node";
 import { refusesLocks } from "@coterie/storage-node/internal";
 import { type Bucket, BucketMode, BucketSchema, type User, UserSchema } from "@coterie/wire";
+import { IndexSchema } from "@coterie/wire/internal";
 import { CliError } from "../cli-error.ts";
 import { renameDurably, syncName } from "../output/durable-files.ts";
 import { DirectoryLease } from "./directory-lease.ts";
@@ -162,6 +163,13 @@ export async function openBackup(
   return { facts, continued: false };
 }
 
+/** In `backup.json`, indexes stand beside the buckets. So an earlier release can still restore the keys. */
+interface SavedIndex {
+  readonly bucket: string;
+  readonly name: string;
+  readonly fields: string[];
+}
+
 /**
  * Replaces `backup.json`. If the backup is complete now, the checksums of all files come first. So a backup that is
  * stopped between the two can still be continued.
@@ -172,11 +180,22 @@ export async function writeFacts(
   lock?: BackupLock,
 ): Promise<void> {
   // Only the settings, because earlier releases refuse fields that they do not know.
-  const past = { generation: 0, revision: 0, rLowest: 0, wLowest: 0 };
+  const past = {
+    generation: 0,
+    revision: 0,
+    rLowest: 0,
+    wLowest: 0,
+    indexes: [],
+    droppedIndexes: [],
+  };
+  const all = facts.buckets.flatMap(({ name: bucket, indexes }) =>
+    indexes.map(({ name, fields }): SavedIndex => ({ bucket, name, fields })),
+  );
+  const indexes = all.length === 0 ? undefined : all;
   const buckets = facts.buckets.map((bucket) => toJson(BucketSchema, { ...bucket, ...past }));
   const users = facts.users?.map((user) => toJson(UserSchema, user));
   const format = facts.follows || facts.changes?.length ? 3 : facts.groupedBuckets ? 2 : 1;
-  const text = `${JSON.stringify({ format, ...facts, buckets, users }, undefined, 2)}\n`;
+  const text = `${JSON.stringify({ format, ...facts, buckets, indexes, users }, undefined, 2)}\n`;
   if (facts.endedAt !== undefined || facts.awaitsNodes || facts.follows) {
     const own = { name: FACTS, sha256: createHash("sha256").update(text).digest("hex") };
     const lines = [own, ...facts.files, ...(facts.changes ?? [])].map(
@@ -196,14 +215,24 @@ export async function readFacts(directory: string): Promise<BackupFacts> {
     throw new CliError("usage", `${directory} is no backup: ${(error as Error).message}`);
   }
   try {
-    const { format, buckets, users, ...facts } = JSON.parse(text) as BackupFacts & {
+    const {
+      format,
+      buckets,
+      indexes = [],
+      users,
+      ...facts
+    } = JSON.parse(text) as BackupFacts & {
       format: number;
+      indexes?: SavedIndex[];
     };
     if (format > FORMAT) {
       const newer = `${directory} has format ${format}, and this version reads up to ${FORMAT}`;
       throw new CliError("storage", `${newer}: use a newer version of coterie`);
     }
     const decoded = buckets.map((bucket) => fromJson(BucketSchema, bucket as unknown as JsonValue));
+    const byName = new Map(decoded.map((bucket) => [bucket.name, bucket]));
+    for (const { bucket, ...index } of indexes)
+      byName.get(bucket)!.indexes.push(fromJson(IndexSchema, index));
     if (users === undefined) return { ...facts, buckets: decoded };
     const known = users.map((user) => fromJson(UserSchema, user as unknown as JsonValue));
     return { ...facts, buckets: decoded, users: known };

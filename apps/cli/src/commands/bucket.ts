@@ -1,4 +1,4 @@
-import { type Command, Option } from "@commander-js/extra-typings";
+import { type Command, InvalidArgumentError, Option } from "@commander-js/extra-typings";
 import { type BucketInfo, shortageOfOwners } from "@coterie/client/core";
 import { nodesInWords } from "@coterie/core/internal";
 import type { Bucket } from "@coterie/wire";
@@ -14,7 +14,13 @@ import { notEmpty } from "../input/not-empty.ts";
 import type { OptionsOf } from "../input/option-types.ts";
 import { ttl, ttlToText } from "../input/ttl.ts";
 import { sizeToCells, sizeToJson, sizeToText } from "../output/bucket-size-text.ts";
-import { bucketToJson, type ModeName, modes, modeToText } from "../output/bucket-text.ts";
+import {
+  bucketToJson,
+  indexToText,
+  type ModeName,
+  modes,
+  modeToText,
+} from "../output/bucket-text.ts";
 import { table } from "../output/table.ts";
 import { note, print, printJson, programName, type Terminal } from "../output/terminal.ts";
 import { secondsSince } from "../transfer/summary.ts";
@@ -79,8 +85,20 @@ function declareCreate(command: Command) {
     .option(
       "--home <region>",
       'the region that has the replicas of a linearizable bucket, or "all" to spread them (default: that of the node that is asked)',
+    )
+    .option(
+      "--index <name=fields>",
+      "an index, such as byEmail=email,at. It can be repeated",
+      withIndex,
     );
   return addClusterOptions(create, CHANGE_TIMEOUT_MS);
+}
+
+function withIndex(text: string, earlier: { name: string; fields: string[] }[] = []) {
+  const [, name, fields] = /^([^=]+)=(.+)$/s.exec(text) ?? [];
+  if (fields === undefined)
+    throw new InvalidArgumentError("Give a name and its fields, as in byEmail=email,at.");
+  return [...earlier, { name: name!, fields: fields.split(",") }];
 }
 
 type CreateOptions = OptionsOf<typeof declareCreate>;
@@ -90,10 +108,19 @@ function defineCreate(command: Command, terminal: Terminal): void {
   create.action(async (name, options) => {
     checkMode(options);
     const { n = 0, r = 0, w = 0, rMin = 0, wMin = 0, mode, home, ttl: ttlMs = 0 } = options;
-    const bucket = { name, n, r, w, rMin, wMin, mode: modes[mode], ttlMs, home } satisfies Record<
-      keyof BucketInfo | "rMin" | "wMin",
-      unknown
-    >;
+    const { index: indexes = [] } = options;
+    const bucket = {
+      name,
+      n,
+      r,
+      w,
+      rMin,
+      wMin,
+      mode: modes[mode],
+      ttlMs,
+      home,
+      indexes,
+    } satisfies Record<keyof BucketInfo | "rMin" | "wMin", unknown>;
     const cluster = new ClusterAdmin(options);
     const { bucket: made, existed } = await cluster.command("createBucket", { bucket });
     if (!existed) await warn(terminal, cluster, made!);
@@ -341,15 +368,25 @@ async function listAll(terminal: Terminal, options: ClusterOptions): Promise<voi
 }
 
 async function showOne(terminal: Terminal, name: string, options: ClusterOptions): Promise<void> {
-  const { bucket, size } = await new ClusterAdmin(options).ask("showBucket", {
+  const { bucket, size, indexStates } = await new ClusterAdmin(options).ask("showBucket", {
     name,
     withSize: true,
+    withIndexStates: true,
   });
   if (options.json) {
-    return printJson(terminal, { bucket: { ...bucketToJson(bucket!), ...sizeToJson(size) } });
+    const states = indexStates.map(({ $typeName: _, ...state }) => state);
+    const shown = { ...bucketToJson(bucket!), ...sizeToJson(size) };
+    return printJson(terminal, {
+      bucket: shown,
+      ...(states.length > 0 && { indexStates: states }),
+    });
   }
   print(terminal, line(bucket!));
   if (size !== undefined) print(terminal, sizeToText(size));
+  for (const index of bucket!.indexes) {
+    const state = indexStates.find((each) => each.name === index.name);
+    print(terminal, indexToText(index, state));
+  }
 }
 
 function row({ name, mode, n, r, w, rMin, wMin, ttlMs }: Bucket): string[] {

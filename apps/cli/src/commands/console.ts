@@ -61,6 +61,13 @@ export function define(command: Command, terminal: Terminal): void {
                   afterGroup: bytesIn(asked, "afterGroup"),
                 }),
               ),
+              "query.json": forOwner((asked) =>
+                browser.query(
+                  placeIn(asked).bucket,
+                  asked.get("index") ?? "",
+                  asked.getAll("equals"),
+                ),
+              ),
               "key.json": forOwner((asked) => browser.explain(placeIn(asked))),
               "value.json": forOwner((asked) => browser.read(placeIn(asked))),
               "download.json": forOwner((asked) =>

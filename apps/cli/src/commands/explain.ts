@@ -65,6 +65,9 @@ function replicaToJson(view: ReplicaView) {
     ...(keptBecause === "" ? {} : { keptBecause }),
     intent: view.intent && intentToJson(view.intent),
     listedCommits: view.listedCommits,
+    ...(view.indexes.length > 0 && {
+      indexes: view.indexes.map(({ index, terms }) => ({ index, terms })),
+    }),
   };
 }
 
@@ -131,6 +134,8 @@ function printReplica(terminal: Terminal, view: ReplicaView, isLinearizable: boo
   print(terminal, `\n${bold(view.nodeId)}  ${size}${recovering}`);
   if (view.clock !== "") print(terminal, dim(`  seen ${view.clock}`));
   for (const version of view.versions) print(terminal, `  ${describe(version)}`);
+  for (const { index, terms } of view.indexes)
+    print(terminal, `  index ${index}: ${visible(terms.join(" ")) || "no entry"}`);
   for (const sentence of transactionsInWords(view)) print(terminal, yellow(`  ${sentence}`));
   if (view.keptBecause !== "") print(terminal, dim(`  ${view.keptBecause}`));
 }

@@ -8,7 +8,7 @@ import { follow } from "../cluster/follow.ts";
 import { withExistingBucket } from "../cluster/with-store.ts";
 import type { OptionsOf } from "../input/option-types.ts";
 import { commandToPaste } from "../output/command-to-paste.ts";
-import { contextBytesToText, valueToJson, valueToText } from "../output/key-value-text.ts";
+import { entryToLines } from "../output/key-value-text.ts";
 import { note, type Terminal } from "../output/terminal.ts";
 import { visible } from "../output/visible.ts";
 
@@ -62,7 +62,8 @@ async function range(
     let shown = 0;
     for await (const entry of bucket.group(group).entries(asked)) {
       if (shown++ === limit) return last;
-      if (!terminal.stdout.write(linesOf(entry, options))) await once(terminal.stdout, "drain");
+      if (!terminal.stdout.write(entryToLines(entry, options.json)))
+        await once(terminal.stdout, "drain");
       last = entry;
     }
     if (shown === 0 && !options.json)
@@ -101,21 +102,11 @@ async function followPage(
     name,
     (bucket, more) => bucket.group(group).watchRange({ ...asked, ...more }),
     ({ entries, next }) => {
-      const lines = entries.map((entry) => linesOf(entry, options));
+      const lines = entries.map((entry) => entryToLines(entry, options.json));
       const hasMore = next !== undefined;
       if (options.json)
         return `{"entries":[${lines.map((line) => line.trimEnd())}],"more":${hasMore}}`;
       return `${lines.join("") || "(no keys)\n"}${hasMore ? "(later keys are not watched)\n" : ""}`;
     },
   );
-}
-
-function linesOf(
-  { key, keyBytes, siblings, context, version }: RawEntry,
-  { json }: Options,
-): string {
-  if (!json) return siblings.map((each) => `${visible(key)}\t${valueToText(each)}\n`).join("");
-  const name = valueToJson({ bytes: keyBytes, encoding: "utf8" });
-  const rest = JSON.stringify({ context: contextBytesToText(context), version }).slice(1);
-  return `{"key":${name},"values":[${siblings.map(valueToJson).join(",")}],${rest}\n`;
 }

@@ -310,13 +310,14 @@ function bucketLooks({ buckets, sizes }: ListBucketsResponse): BucketLook[] {
   const sizeOf = new Map(
     sizes.map(({ name, keys, bytes, whyEstimated }) => [name, { keys, bytes, whyEstimated }]),
   );
-  return buckets.map(({ name, mode, n, r, w, ttlMs }) => ({
+  return buckets.map(({ name, mode, n, r, w, ttlMs, indexes }) => ({
     name,
     mode: modeToText(mode),
     n,
     r,
     w,
     ttlMs,
+    indexes: indexes.map(({ name, fields }) => ({ name, fields })),
     size: sizeOf.get(name),
   }));
 }

@@ -6,6 +6,7 @@ import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import type { ClusterOptions } from "../cluster/cluster-options.ts";
 import { withExistingBucket } from "../cluster/with-store.ts";
+import { adviceOnTypes, fieldValue } from "../input/field-value.ts";
 import { transactionsInWords } from "../output/transaction-text.ts";
 import { nameOf, previewOf, textOf } from "./stored-text.ts";
 
@@ -58,6 +59,20 @@ export class DataBrowser {
           `no key was found within ${SEARCH_MS / 1_000} s. Open a key by its whole name, or search on with \`coterie keys\``,
         );
       }
+    });
+  }
+
+  /** The first keys whose fields have the values that these words stand for. */
+  query(bucket: string, index: string, words: readonly string[]): Promise<KeyPage> {
+    return this.#open({ bucket, group: undefined }, async (opened) => {
+      const { timeoutMs } = this.#options();
+      const query = { equals: words.map(fieldValue), limit: PAGE_ROWS, timeoutMs };
+      const { entries, next } = await opened.index(index).range(query);
+      return {
+        rows: entries.map(keyRow),
+        hasMore: next !== undefined,
+        advice: adviceOnTypes(words),
+      };
     });
   }
 
@@ -170,10 +185,11 @@ function groupRow(group: Uint8Array, keys: number): KeyRow {
   };
 }
 
-function keyRow({ keyBytes, siblings }: RawEntry): KeyRow {
+function keyRow({ keyBytes, groupBytes, siblings }: RawEntry): KeyRow {
   return {
     type: "key",
     name: nameOf(keyBytes),
+    ...(groupBytes && { group: nameOf(groupBytes) }),
     preview: previewOf(siblings[0]!),
     siblings: siblings.length,
     bytes: siblings.reduce((sum, { bytes }) => sum + bytes.length, 0),

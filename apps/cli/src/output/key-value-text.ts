@@ -1,4 +1,4 @@
-import type { RawValue } from "@coterie/client";
+import type { RawEntry, RawValue } from "@coterie/client";
 import { decodeUtf8, encodeUtf8 } from "@coterie/core";
 import { CliError } from "../cli-error.ts";
 import { visible } from "./visible.ts";
@@ -96,4 +96,15 @@ export function contextBytesFromText(text: string): Uint8Array {
     );
   }
   return new Uint8Array(Buffer.from(text, "base64url"));
+}
+
+/** A key with its values: one line of JSON, or a line for each sibling. */
+export function entryToLines(entry: RawEntry, json: boolean | undefined): string {
+  const { key, keyBytes, group, groupBytes, siblings, context, version } = entry;
+  const place = group === undefined ? visible(key) : `${visible(group)}\t${visible(key)}`;
+  if (!json) return siblings.map((each) => `${place}\t${valueToText(each)}\n`).join("");
+  const nameOf = (bytes: Uint8Array): string => valueToJson({ bytes, encoding: "utf8" });
+  const names = `${groupBytes ? `"group":${nameOf(groupBytes)},` : ""}"key":${nameOf(keyBytes)}`;
+  const rest = JSON.stringify({ context: contextBytesToText(context), version }).slice(1);
+  return `{${names},"values":[${siblings.map(valueToJson).join(",")}],${rest}\n`;
 }

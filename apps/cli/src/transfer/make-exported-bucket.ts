@@ -19,6 +19,10 @@ export async function makeExportedBucket(
 ): Promise<void> {
   if (kind === undefined) return;
   const { mode, ttlMs } = kind;
+  const indexes = Object.entries(kind.indexes ?? {}).map(([name, fields]) => ({
+    name,
+    fields: [...fields],
+  }));
   const there = (await store.buckets()).find((bucket) => bucket.name === name);
   if (there === undefined) {
     if (mode === "types") {
@@ -27,12 +31,18 @@ export async function makeExportedBucket(
         `the export is of a bucket with data types, and has only the values that readers see. "backup" and "restore" keep such a bucket. To keep the values as plain JSON, create the bucket first: bucket create ${name}`,
       );
     }
-    if (mode === "siblings" && ttlMs === undefined) return;
-    const bucket = { name, mode: modes[mode], ttlMs: ttlMs ?? 0 };
+    if (mode === "siblings" && ttlMs === undefined && indexes.length === 0) return;
+    const bucket = { name, mode: modes[mode], ttlMs: ttlMs ?? 0, indexes };
     await new ClusterAdmin(options).command("createBucket", { bucket });
     // From now on, this client knows the mode.
     await store.buckets();
-  } else if (there.mode !== mode || there.ttlMs !== ttlMs) {
+    return;
+  }
+  for (const index of indexes.filter((each) => !Object.hasOwn(there.indexes ?? {}, each.name))) {
+    const command = `coterie index add ${name} ${index.name} ${index.fields.join(" ")}`;
+    say(`bucket ${name} lacks an index of the exported one. To add it, run "${command}"`);
+  }
+  if (there.mode !== mode || there.ttlMs !== ttlMs) {
     say(`bucket ${name} is ${kindText(there)}; the export is of one that is ${kindText(kind)}`);
   }
 }

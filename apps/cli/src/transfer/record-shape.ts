@@ -10,7 +10,7 @@ import { isOfDynamoDb } from "./dynamodb-item.ts";
  * The parts of a bucket's definition that belong to its data: how it handles concurrent writes, and how long a put
  * lives.
  */
-export type BucketKind = Pick<BucketInfo, "mode" | "ttlMs">;
+export type BucketKind = Pick<BucketInfo, "mode" | "ttlMs" | "indexes">;
 
 /** What a line writes: one value, or the siblings of an exported key. */
 export interface ImportRecord {

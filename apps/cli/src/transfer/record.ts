@@ -41,7 +41,7 @@ interface Base64 {
  * JSON. `expiresAtMs` is present only if a value expires. `onlyGroup` is set in the export of one group.
  */
 export function exportLine(
-  { name, mode = "siblings", ttlMs }: Partial<BucketKind> & { readonly name: string },
+  { name, mode = "siblings", ttlMs, indexes }: Partial<BucketKind> & { readonly name: string },
   { keyBytes, groupBytes, siblings, context, version }: Omit<RawEntry, "receipt">,
   onlyGroup?: string,
 ): string {
@@ -57,7 +57,9 @@ export function exportLine(
     ...(expiries.some((at) => at !== null) ? { expiresAtMs: expiries } : {}),
     [group === undefined ? "context" : "groupContext"]: contextBytesToText(context),
     version,
-    ...(mode !== "siblings" || ttlMs !== undefined ? { definition: { mode, ttlMs } } : {}),
+    ...((mode !== "siblings" || ttlMs || indexes) && {
+      definition: { mode, ttlMs, ...(indexes && { indexes }) },
+    }),
   };
   return JSON.stringify(line);
 }
@@ -169,11 +171,14 @@ export function keyToJson(bytes: Uint8Array): string | Base64 {
   return isText(bytes) ? Buffer.from(bytes).toString() : base64(bytes);
 }
 
-function kindOf({ mode, ttlMs }: Partial<BucketKind>): BucketKind {
+function kindOf({ mode, ttlMs, indexes }: Partial<BucketKind>): BucketKind {
   const isTtl = Number.isSafeInteger(ttlMs) && Number(ttlMs) > 0;
+  const isFields = (fields: unknown): boolean =>
+    Array.isArray(fields) && fields.every((field) => typeof field === "string");
   return {
     mode: mode === "lww" || mode === "linearizable" || mode === "types" ? mode : "siblings",
     ttlMs: isTtl ? ttlMs : undefined,
+    ...(indexes && Object.values(indexes).every(isFields) && { indexes }),
   };
 }
 

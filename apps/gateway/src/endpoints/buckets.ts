@@ -24,6 +24,10 @@ const bucketSchema = z
     w: z.int32(),
     ttl: z.string().optional(),
     home: z.string().optional(),
+    indexes: z
+      .record(z.string(), z.array(z.string()).readonly())
+      .optional()
+      .describe("The fields of each index."),
   })
   .meta({ id: "Bucket" });
 
@@ -44,7 +48,7 @@ const SETTINGS = {
   home: z.string().optional().describe("The region of a linearizable bucket, or `all`."),
 } satisfies Record<Named<keyof BucketDefinition>, unknown>;
 
-const changedSchema = z.object({
+export const changedSchema = z.object({
   bucket: bucketSchema,
   unheard: z.array(z.string()).describe("The nodes that have not confirmed the change yet."),
 });
@@ -189,7 +193,19 @@ async function find({ buckets, caller }: Call, name: string): Promise<BucketInfo
   return (await buckets.all(caller)).find((bucket) => bucket.name === name);
 }
 
-function shown({ name, mode, n, r, w, ttlMs, home }: BucketInfo): z.infer<typeof bucketSchema> {
+export function shown({
+  name,
+  mode,
+  n,
+  r,
+  w,
+  ttlMs,
+  home,
+  indexes,
+}: BucketInfo): z.infer<typeof bucketSchema> {
   const ttl = ttlMs === undefined ? undefined : durationToText(ttlMs);
-  return { name, mode, n, r, w, ttl, home } satisfies Record<Named<keyof BucketInfo>, unknown>;
+  return { name, mode, n, r, w, ttl, home, indexes } satisfies Record<
+    Named<keyof BucketInfo>,
+    unknown
+  >;
 }

@@ -24,12 +24,16 @@ export const pageSchema = z
   })
   .meta({ id: "Page" });
 
+export const PAGE = {
+  cursor: z.string().min(1, "is empty").optional().describe("`next` of the page before."),
+  values: flag("With `false`, the entries have no values.").optional(),
+};
+
 const LIST = {
   ...BUCKET,
   ...GROUP,
   ...RANGE,
-  cursor: z.string().min(1, "is empty").optional().describe("`next` of the page before."),
-  values: flag("With `false`, the entries have no values.").optional(),
+  ...PAGE,
   ...BASE64_KEYS,
   ...READ,
   ...BOOKMARK,

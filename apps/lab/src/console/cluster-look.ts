@@ -135,6 +135,7 @@ export interface BucketLook {
   readonly r: number;
   readonly w: number;
   readonly ttlMs: number;
+  readonly indexes: readonly { readonly name: string; readonly fields: readonly string[] }[];
   /** Without the copies. Undefined: no owner could tell. */
   readonly size:
     | { readonly keys: number; readonly bytes: number; readonly whyEstimated: string }
@@ -205,6 +206,8 @@ export interface Name {
 export interface KeyPage {
   readonly rows: readonly KeyRow[];
   readonly hasMore: boolean;
+  /** For a query: what to try if it has found nothing. */
+  readonly advice?: string | undefined;
 }
 
 export type KeyRow =
@@ -217,6 +220,8 @@ export type KeyRow =
   | {
       readonly type: "key";
       readonly name: Name;
+      /** In the result of a query. */
+      readonly group?: Name;
       readonly preview: string;
       readonly siblings: number;
       readonly bytes: number;

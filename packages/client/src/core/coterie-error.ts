@@ -53,6 +53,8 @@ export interface NodeRefusal {
   readonly mismatches?: readonly { readonly index: number; readonly version: number }[];
   /** For a linearizable write or a commit in doubt: its keys cannot tell what became of it. */
   readonly cannotTell?: true;
+  /** For a query of an index that is being built: the share that is done, from 0 to 1. */
+  readonly builtShare?: number;
 }
 
 /** A key of a transaction whose condition does not hold. */

@@ -13,6 +13,7 @@ export type {
   Merge,
   MergeFunction,
 } from "./buckets/bucket-options.ts";
+export type { ConsumeHandler, ConsumeOptions, ConsumeTurn } from "./buckets/consumer.ts";
 export type { EnableFeedOptions, FeedEntry, FeedOptions, FeedPage } from "./buckets/feed.ts";
 export type { RangeOptions, RangePage } from "./buckets/group-range.ts";
 export type { ClearOptions, EntriesOptions, KeyRange, KeysOptions } from "./buckets/key-range.ts";
@@ -80,6 +81,13 @@ export type {
   TypedWritten,
 } from "./data-types/typed-bucket.ts";
 export { counter, flag, map, record, register, set } from "./data-types/types.ts";
+export type {
+  BucketIndex,
+  IndexEntriesOptions,
+  IndexRangeOptions,
+  IndexReadyOptions,
+} from "./indexes/bucket-index.ts";
+export type { IndexDefinitions, Indexes, IndexQuery, IndexValue } from "./indexes/index-types.ts";
 export type { Election, ElectionOptions, Leadership } from "./locks/election.ts";
 export type { Lease, LeaseTerm } from "./locks/lease.ts";
 export type { Lock, LockHolder, LockOptions } from "./locks/lock.ts";

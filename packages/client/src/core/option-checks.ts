@@ -140,11 +140,19 @@ export function checkName(name: string, value: unknown, expected: string): void 
   if (typeof value !== "string" || value === "") refuse(name, value, expected);
 }
 
+/** Checks the name of a consumer or an index. */
+export function checkIdentifier(name: string, value: unknown): void {
+  if (typeof value !== "string" || !/^[\w.-]{1,64}$/.test(value))
+    refuse(name, value, "1 to 64 characters of A-Z a-z 0-9 . _ -");
+}
+
 export function checkReplicas(name: string, value: number): void {
   checkCount(name, value, 0, REPLICAS_MAX);
 }
 
-export function checkEncoding(encoding: unknown): void {
+export function checkEncoding(encoding: unknown, hasIndexes: boolean): void {
+  if (hasIndexes && encoding !== "json")
+    refuse("encoding", encoding, "json, because only JSON values have fields for indexes");
   if (ENCODINGS.includes(encoding)) return;
   refuse("encoding", encoding, "json (any JSON value), utf8 (text) or bytes (a Uint8Array)");
 }

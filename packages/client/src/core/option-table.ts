@@ -21,7 +21,7 @@ const RANGE = ["prefix", "after", "afterGroup", "concurrency"];
 const BOUNDS = ["from", "to"];
 const ORDER = [...BOUNDS, "prefix", "after", "cursor", "reverse", "limit", "bytesMax"];
 const PAGE = [...LIMITS, "level", "strict", "regions", "r", ...ORDER];
-const CODEC = ["schema", "encoding", "definition", "mode", "defaults"];
+const CODEC = ["schema", "encoding", "definition", "mode", "defaults", "indexes"];
 const WAIT = [...LIMITS, "waitMs", "onWait", "onRenew"];
 
 const READS = {
@@ -34,11 +34,18 @@ const READS = {
   keys: [...READ, ...BOUNDS, "reverse", ...RANGE, "limit"],
   clear: [...READ, "w", ...BOUNDS, ...RANGE, "onProgress"],
 };
+const QUERY = ["equals", ...BOUNDS, "prefix", "reverse", "onUnreadable"];
+const queries = (read: readonly string[]) => ({
+  "index.range": [...read, ...QUERY, "cursor", "limit", "bytesMax"],
+  "index.entries": [...read, ...QUERY],
+  "index.ready": [...LIMITS, "onProgress"],
+});
 const FEED = {
   enableFeed: [...LIMITS, "keepMs"],
   disableFeed: LIMITS,
   feedCursor: LIMITS,
   feed: [...LIMITS, "cursor", "limit", "onRetry", "onUnreadable"],
+  consume: [...LIMITS, "ttlMs", "onBegin", "onRetry", "onUnreadable"],
 };
 const ATOMIC = {
   "atomic.put": ["group", "ifVersion", ...EXPIRY],
@@ -50,6 +57,7 @@ const DELETE_MANY = [...LIMITS, "level", "strict", "regions", "w", "concurrency"
 const SIBLINGS = {
   bucket: [...CODEC, "regions"],
   ...READS,
+  ...queries(READ),
   ...FEED,
   put: [...WRITE, ...EXPIRY],
   putMany: ["concurrency", "bookmark"],
@@ -86,6 +94,7 @@ export const OPTION_TABLE = {
     entries: [...LIMITS, ...BOUNDS, "reverse", ...RANGE, "onUnreadable"],
     keys: [...LIMITS, ...BOUNDS, "reverse", ...RANGE, "limit"],
     clear: [...LIMITS, ...BOUNDS, ...RANGE, "onProgress"],
+    ...queries(LIMITS),
     ...FEED,
     ...ATOMIC,
     transact: [...LIMITS, "operationId", "fence", "bookmark"],
@@ -100,6 +109,7 @@ export const OPTION_TABLE = {
   raw: {
     bucket: ["defaults"],
     ...READS,
+    ...queries(READ),
     ...FEED,
     put: [...WRITE, ...CONDITIONS, ...EXPIRY],
     delete: [...WRITE, ...CONDITIONS],
@@ -111,14 +121,13 @@ export const OPTION_TABLE = {
       ...["timeoutMs", "connectTimeoutMs", "callsMax", "discover", "failFast"],
       ...["onWarning", "tracer", "name", "limits", "region", "zone", "failover", "defaults"],
     ],
-    definition: SETTING_NAMES,
+    definition: SETTING_NAMES.filter((name) => name !== "indexes"),
     bookmark: ["bytesMax"],
     dropBucket: [...LIMITS, "keepSettings"],
     alterBucket: [
       ...LIMITS,
       ...SETTING_NAMES.filter((name) => SETTINGS[name].canChange),
-      "n",
-      "mode",
+      ...["addIndexes", "dropIndexes", "n", "mode"],
     ],
     lock: [...WAIT, "ttlMs", "about"],
     "lease.take": [...LIMITS, "waitMs", "onWait", "ttlMs", "about"],
@@ -249,6 +258,11 @@ export class OptionGate {
     return taken as Options;
   }
 
+  /** Whether this kind of bucket has the call. */
+  has(call: Call): boolean {
+    return call in this.#calls;
+  }
+
   /** Looks for an expiry or a condition that a call got as a part of its basis, and not among its options. */
   checkBasis(call: Call, basis: unknown, taken: object): void {
     if (typeof basis !== "object" || basis === null) return;
@@ -329,9 +343,15 @@ function whyNotIgnored(call: Call, name: string): string | undefined {
     return "A version belongs to put or delete of atomic. transact checks the versions of the keys that it has read";
   if (name === "group" && ["transact", "atomic.commit"].includes(call))
     return "The transaction would use other keys: begin it with bucket.group(name), or pass the group with each key";
+  if (name === "indexes" && call !== "alterBucket")
+    return "Indexes are an option of store.bucket, for a bucket of JSON values. Data types have none";
+  if (call === "index.range" || call === "index.entries")
+    return "The query would find other keys. It selects by equals, from (inclusive), to (exclusive) and prefix";
   if (call === "dropBucket") return "The call would drop the whole bucket";
   if (call === "enableFeed") return "The time for which a feed keeps changes is keepMs";
-  if (call === "alterBucket") return "Only r, w and ttlMs can change";
+  if (call === "consume" && /^(cursor|from.*|since|start.*|prefix|group)$/i.test(name))
+    return "A consumer begins with all existing keys of its bucket or group. To choose a cursor, use feed";
+  if (call === "alterBucket") return "Only r, w, ttlMs and the indexes can change";
   if (name === "group" && ["clear", "delete", "deleteMany"].includes(call)) {
     return `The call would delete other keys: write bucket.group(name).${call}(…)`;
   }
@@ -357,10 +377,11 @@ function copyOfOption(name: string, value: unknown): unknown {
   if (name === "operationId" && value !== undefined && typeof value !== "string") {
     throw new CoterieError("INVALID", "an operationId is a string of 32 hexadecimal digits");
   }
-  const isCallback = name === "onRetry" || name === "onUnreadable";
+  const isCallback = name === "onRetry" || name === "onUnreadable" || name === "onBegin";
   if (isCallback && value !== undefined && typeof value !== "function")
     throw new CoterieError("INVALID", `${name} is a function, not a ${typeof value}`);
   if (typeof value !== "object" || value === null) return value;
+  if (name === "equals" || name === "indexes" || name === "addIndexes") return snapshot(value);
   if (name !== "basis" && name !== "seen")
     return ArrayBuffer.isView(value) ? snapshot(value) : value;
   const context = snapshot((value as { readonly context?: unknown }).context);

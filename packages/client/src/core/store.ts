@@ -17,10 +17,18 @@ import type {
   BucketInfo,
   BucketModeName,
   BucketOptions,
+  Indexed,
   Merge,
+  MergeAdvice,
+  Merging,
 } from "./buckets/bucket-options.ts";
-import { checkLinearizableDefinition } from "./buckets/bucket-settings.ts";
+import {
+  checkIndexes,
+  checkLinearizableDefinition,
+  type Settings,
+} from "./buckets/bucket-settings.ts";
 import { BucketWithCodec } from "./buckets/bucket-with-codec.ts";
+import type { ConsumerRecords, Place } from "./buckets/consumer.ts";
 import { Feed } from "./buckets/feed.ts";
 import { LinearizableBucket, type LinearizableOptions } from "./buckets/linearizable-bucket.ts";
 import { MergedBucket } from "./buckets/merged-bucket.ts";
@@ -36,6 +44,8 @@ import type { CallDefaults } from "./call-options.ts";
 import { CoterieError } from "./coterie-error.ts";
 import type { DataType } from "./data-types/data-type.ts";
 import { TypeUpdates } from "./data-types/type-updates.ts";
+import { DeclaredIndexes } from "./indexes/declared-indexes.ts";
+import type { IndexDefinitions, Indexes, TermsOf } from "./indexes/index-types.ts";
 import { Election, type ElectionOptions } from "./locks/election.ts";
 import { Lease } from "./locks/lease.ts";
 import { type Lock, type LockOptions, type LockPorts, takeLock } from "./locks/lock.ts";
@@ -74,15 +84,6 @@ export interface TypeOptions<Bucket, Value = unknown> {
   /** With `false`, calls fail on a dropped bucket. A bucket that never existed then gets the default settings. */
   readonly recreate?: boolean | undefined;
 }
-
-/** How a bucket that resolves conflicts is opened. `{ mode: "lww" }` and `{ merge: "lww" }` are the same. */
-type Merging<T> =
-  | { merge: Merge<T>; mode?: "siblings" | "lww" | undefined }
-  | { mode: "lww"; merge?: undefined };
-
-/** No value has this type. It makes the compiler's message helpful when a merge fits no form of `bucket`. */
-type MergeAdvice =
-  "A merge is 'lww' (the last write wins) or a function that makes one value of two";
 
 const CONNECT_TIMEOUT_MS = 5_000;
 /** A client gives up on a silent node sooner than nodes do, because it can ask another one. */
@@ -131,6 +132,7 @@ export class Store implements AsyncDisposable {
   /** For each `lww` bucket that was opened. */
   readonly #orders = new Map<string, WriteOrder>();
   readonly #operations: Operations;
+  readonly #onWarning: (sentence: string) => void;
   readonly #warnOnce: (sentence: string) => void;
   readonly #defaults: CallDefaults | undefined;
 
@@ -154,6 +156,7 @@ export class Store implements AsyncDisposable {
     const { callsMax = 4_096, name = "client", limits = {} } = options;
     const ports = { dialer, clock, timers, random };
     const { onWarning = () => {} } = options;
+    this.#onWarning = onWarning;
     this.#warnOnce = warnOnce(onWarning);
     this.#gate("store").take("connect", options);
     for (const limit of Object.keys(limits)) {
@@ -290,10 +293,16 @@ export class Store implements AsyncDisposable {
     options?: BucketOptions<T> & {
       encoding?: "json";
       schema?: undefined;
+      indexes?: IndexDefinitions;
       merge?: Merge<T> | undefined;
       mode?: "siblings" | "lww" | undefined;
     },
   ): Unstorable<LossIn<T>>;
+  /** A bucket that resolves conflicts by itself, with indexes. */
+  bucket<T, const I extends Indexes<T> = Indexes<T>>(
+    name: string,
+    options: BucketOptions<T> & Indexed<I> & Merging<T>,
+  ): MergedBucket<T, TermsOf<T, I>>;
   /**
    * A bucket of JSON values that resolves conflicts by itself. A function merges two values when they are read. With
    * `"lww"` the nodes keep the last write and lose the other one. This call sends nothing to the cluster. The bucket's
@@ -321,8 +330,22 @@ export class Store implements AsyncDisposable {
   /** Returns no bucket, because JSON would lose a part of such values. */
   bucket<T>(
     name: NameOfUnstorable<T>,
-    options: LinearizableOptions<T> & { encoding?: "json"; schema?: undefined },
+    options: LinearizableOptions<T> & {
+      encoding?: "json";
+      schema?: undefined;
+      indexes?: IndexDefinitions;
+    },
   ): Unstorable<LossIn<T>>;
+  /** A linearizable bucket with indexes. */
+  bucket<T, const I extends Indexes<T> = Indexes<T>>(
+    name: string,
+    options: LinearizableOptions<T> & Indexed<I>,
+  ): LinearizableBucket<T, TermsOf<T, I>>;
+  /** A bucket with siblings and indexes. */
+  bucket<T, const I extends Indexes<T> = Indexes<T>>(
+    name: string,
+    options: BucketOptions<T> & Indexed<I> & { merge?: undefined; mode?: "siblings" | undefined },
+  ): SiblingBucket<T, TermsOf<T, I>>;
   /**
    * A bucket of JSON values for data that must not have two answers: balances, unique names, who does a job. Each key
    * is linearizable, and writes can depend on its version (compare-and-set). Calls need a majority of the key's
@@ -376,13 +399,15 @@ export class Store implements AsyncDisposable {
       definition: given = {},
       regions,
       defaults: own,
-    } = this.#gate(kind).take("bucket", options as BucketOptions<T>);
+      indexes,
+    } = this.#gate(kind).take("bucket", options as BucketOptions<T> & Pick<Settings, "indexes">);
     const defaults = joinDefaults(own, joinDefaults({ regions }, this.#defaults));
     const gate = new OptionGate(kind, this.#warnOnce, () => defaults);
-    const definition = this.#gate("store").take("definition", given);
+    const definition = { indexes, ...this.#gate("store").take("definition", given) };
     if (kind === "typed")
       return this.#typedBucket(name, options as TypeOptions<unknown>, definition, gate);
-    checkEncoding(encoding);
+    checkEncoding(encoding, indexes !== undefined);
+    if (indexes !== undefined) checkIndexes("indexes", indexes);
     const codec = new ValueCodec(name, encoding, schema, this.#warnOnce, this.#sender);
     if (kind === "linearizable")
       return this.#linearizable(
@@ -410,13 +435,28 @@ export class Store implements AsyncDisposable {
     bucket: string,
     gate: OptionGate,
     mode?: BucketModeName,
-    definition: BucketDefinition = {},
+    definition: Settings = {},
     creates = true,
   ): Scope {
-    const ready = this.#guard.readinessOf(bucket, mode, definition, creates);
+    const declaring = { bucket, admin: this.#admin, view: this.#view, warn: this.#warnOnce };
+    const indexes = new DeclaredIndexes(declaring, definition.indexes);
+    const onChecked = (): void => indexes.addInBackground();
+    const ready = this.#guard.readinessOf(bucket, mode, definition, creates, onChecked);
     const parts = { bucket, gate, ready, kvClient: this.#kvClient, view: this.#view };
     const shared = { sender: this.#sender, admin: this.#admin, timeoutMs: this.#ports.timeoutMs };
-    return { feed: new Feed({ ...parts, ...shared }), operations: this.#operations, ...parts };
+    const feed = new Feed({ ...parts, ...shared });
+    const consumerRecords = (): ConsumerRecords => ({
+      lock: (name, options) => this.lock(name, options),
+      places: this.#leases<Place>(LEASE_BUCKETS.locks),
+    });
+    return {
+      feed,
+      consumerRecords,
+      indexes,
+      onWarning: this.#onWarning,
+      operations: this.#operations,
+      ...parts,
+    };
   }
 
   #orderOf(bucket: string): WriteOrder {
@@ -489,7 +529,7 @@ export class Store implements AsyncDisposable {
     );
   }
 
-  #leases(bucket: string): LinearizableBucket<LockRecord> {
+  #leases<T = LockRecord>(bucket: string): LinearizableBucket<T> {
     const scope = this.#scope(bucket, this.#gate("linearizable"), "linearizable");
     return this.#linearizable(scope, new ValueCodec(bucket, "json"), this.#urgentKvClient);
   }
@@ -550,7 +590,7 @@ export class Store implements AsyncDisposable {
   }
 
   /**
-   * Changes r, w or the time to live of a bucket. Needs a majority of the nodes, and the right `admin`.
+   * Changes r, w, the time to live or the indexes of a bucket. Needs a majority of the nodes, and the right `admin`.
    *
    * @example
    * await store.alterBucket("sessions", { ttlMs: 3_600_000 });

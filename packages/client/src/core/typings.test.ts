@@ -137,3 +137,69 @@ test("the mode decides the type of a bucket, also in options that are spread", (
   // @ts-expect-error this mode belongs into `defaults`
   void (() => store.bucket("b", { mode: "strict" }));
 });
+
+interface Order {
+  readonly email: string;
+  readonly state: "held" | "sold";
+  readonly at?: number;
+  readonly tags: readonly string[];
+  readonly address: { readonly city: string } | null;
+  readonly items: readonly { readonly sku: number }[];
+}
+
+test("an index has up to four fields that the values have, and only one list", () => {
+  const mode = "linearizable";
+  void (() => store.bucket<Order>("o", { mode, indexes: { a: ["address.city", "tags", "at"] } }));
+  void (() => store.bucket<Order>("o", { mode: "lww", indexes: { a: ["items.sku"] } }));
+  void (() =>
+    store
+      .bucket("o", { indexes: { a: ["any", "thing"] } })
+      .index("a")
+      .range({ equals: [1] }));
+  // @ts-expect-error no such field
+  void (() => store.bucket<Order>("o", { mode, indexes: { a: ["mail"] } }));
+  // @ts-expect-error an object is no field
+  void (() => store.bucket<Order>("o", { indexes: { a: ["address"] } }));
+  // @ts-expect-error two lists
+  void (() => store.bucket<Order>("o", { mode, indexes: { a: ["tags", "items.sku"] } }));
+  // @ts-expect-error five fields
+  void (() => store.bucket<Order>("o", { mode, indexes: { a: ["at", "at", "at", "at", "at"] } }));
+  const byTime = () => store.bucket<Order>("o", { indexes: { a: ["at"] } }).index("a");
+  // @ts-expect-error no field is a date
+  void (() => byTime().range({ to: new Date() }));
+});
+
+test("a query has the types of the fields of its index", () => {
+  const indexes = { due: ["state", "at"], tagged: ["tags"] } as const;
+  const open = () => store.bucket<Order, typeof indexes>("o", { mode: "linearizable", indexes });
+  const due = () => open().index("due");
+  void (() => due().range());
+  void (() => due().range({ equals: ["held"], to: 5, limit: 1 }));
+  void (() => due().entries({ prefix: "he" }));
+  void (() =>
+    open()
+      .index("tagged")
+      .range({ equals: ["red"] }));
+  void ((): LinearizableBucket<Order> => open());
+  // @ts-expect-error no such index
+  void (() => open().index("other"));
+  // @ts-expect-error no such state
+  void (() => due().range({ equals: ["lost"] }));
+  // @ts-expect-error the second field is a number
+  void (() => due().range({ equals: ["held"], to: "5" }));
+  // @ts-expect-error a number has no prefix
+  void (() => due().range({ equals: ["held"], prefix: "5" }));
+  // @ts-expect-error there is no third field
+  void (() => due().range({ equals: ["held", 5], from: 5 }));
+  // @ts-expect-error a linearizable bucket has no quorums to choose
+  void (() => due().range({ r: 1 }));
+});
+
+test("with a schema, the compiler infers the indexes too", () => {
+  const schema = z.object({ at: z.coerce.date() });
+  const byTime = () =>
+    store.bucket("o", { mode: "lww", schema, indexes: { byTime: ["at"] } }).index("byTime");
+  void (async () => (await byTime().range({ to: new Date() })).entries[0]?.value.at.getTime());
+  // @ts-expect-error the field is a date
+  void (() => byTime().range({ to: 5 }));
+});

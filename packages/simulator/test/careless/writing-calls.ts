@@ -426,7 +426,10 @@ const of = (name: string, methods: string) => methods.split(" ").map((each) => `
 
 /** The other methods of the same classes. */
 export const OTHER_CALLS: readonly string[] = [
-  ...of("ReadableBucket", "get getMany range watch watchRange entries keys feed feedCursor"),
+  ...of(
+    "ReadableBucket",
+    "get getMany range watch watchRange entries keys feed feedCursor consume index",
+  ),
   ...of("Store", "ready close bucket rawBucket buckets bookmark lease election"),
   ...of("Election", "leader follow"),
   "Lease.holder",

@@ -10,8 +10,11 @@ export function Buckets({ buckets }: { buckets: readonly BucketLook[] }) {
       {buckets.length === 0 ? (
         <p class="hint">There is no bucket yet, or none for which you have a permission.</p>
       ) : (
-        <Table words={["bucket"]} figures={["keys", "size", "mode", "N / R / W", "time to live"]}>
-          {buckets.map(({ name, mode, n, r, w, ttlMs, size: held }) => (
+        <Table
+          words={["bucket"]}
+          figures={["keys", "size", "mode", "N / R / W", "time to live", "indexes"]}
+        >
+          {buckets.map(({ name, mode, n, r, w, ttlMs, indexes, size: held }) => (
             <tr key={name}>
               <td>
                 <Link to={{ tab: "Data", bucket: name }}>{name}</Link>
@@ -23,6 +26,7 @@ export function Buckets({ buckets }: { buckets: readonly BucketLook[] }) {
                 {n} / {r} / {w}
               </td>
               <td class="figure">{ttlMs > 0 ? duration(ttlMs) : "–"}</td>
+              <td class="figure">{indexes.map((index) => index.name).join(", ") || "–"}</td>
             </tr>
           ))}
         </Table>

@@ -4,6 +4,7 @@ import { Link } from "../parts.tsx";
 import { place } from "../place.ts";
 import { Buckets } from "./buckets.tsx";
 import { Keys } from "./keys.tsx";
+import { Query } from "./query.tsx";
 import { Replicas } from "./replicas.tsx";
 import { Value } from "./value.tsx";
 
@@ -13,6 +14,7 @@ export function Data({ look }: { look: ClusterLook }) {
   const at = place.value;
   const { tab, bucket, group, key } = at;
   if (bucket === undefined) return <Buckets buckets={look.buckets} />;
+  const indexes = group ? [] : look.buckets.find(({ name }) => name === bucket)?.indexes;
   const list = { ...at, key: undefined };
   return (
     <>
@@ -38,7 +40,12 @@ export function Data({ look }: { look: ClusterLook }) {
         </button>
       </div>
       {key === undefined ? (
-        <Keys key={turn} at={at} />
+        <>
+          <Keys key={turn} at={at} />
+          {indexes?.map((index) => (
+            <Query key={`${turn} ${bucket} ${index.name}`} at={at} index={index} />
+          ))}
+        </>
       ) : (
         <div key={turn} class="columns">
           <Value at={at} />

@@ -50,7 +50,7 @@ export function Keys({ at }: { at: Place }) {
   );
 }
 
-function Row({ row, at }: { row: KeyRow; at: Place }) {
+export function Row({ row, at }: { row: KeyRow; at: Place }) {
   return row.type === "group" ? (
     <tr>
       <td class="name">
@@ -65,7 +65,10 @@ function Row({ row, at }: { row: KeyRow; at: Place }) {
   ) : (
     <tr>
       <td class="name">
-        <Link to={{ ...at, key: row.name }}>{row.name.text}</Link>
+        <Link to={{ ...at, key: row.name }}>
+          {row.group && `${row.group.text} / `}
+          {row.name.text}
+        </Link>
       </td>
       <td class="wide">
         {row.siblings > 1 && <mark>{row.siblings} siblings</mark>} <code>{row.preview}</code>

@@ -9,12 +9,13 @@ import {
 } from "@coterie/wire/internal";
 import type { CallOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
-import { checkCallOptions } from "../option-checks.ts";
+import type { IndexDefinitions } from "../indexes/index-types.ts";
+import { checkCallOptions, refuse } from "../option-checks.ts";
 import { type CallLimits, timeLeft, waitInTime } from "../requests/call-time.ts";
 import { ANY_NODE } from "../requests/request.ts";
 import { type BucketGuardParts, modeName, modeToWire } from "./bucket-guard.ts";
 import type { BucketInfo } from "./bucket-options.ts";
-import { checkDefinition } from "./bucket-settings.ts";
+import { checkDefinition, checkIndexes, indexesToWire } from "./bucket-settings.ts";
 
 /** Options of `Store.dropBucket`. */
 export interface DropBucketOptions extends Pick<CallOptions, "signal" | "timeoutMs"> {
@@ -30,6 +31,10 @@ export interface AlterBucketOptions extends Pick<CallOptions, "signal" | "timeou
   readonly w?: number;
   /** Time to live of later writes that name no expiry, in milliseconds. `null`: they stay for ever. */
   readonly ttlMs?: number | null;
+  /** Nodes build them in the background: see `ready` of an index. */
+  readonly addIndexes?: IndexDefinitions;
+  /** Their names. They are dropped before others are added. */
+  readonly dropIndexes?: readonly string[];
 }
 
 /** The result of a drop or a change of settings. */
@@ -79,15 +84,19 @@ export class BucketAdmin {
     name: string,
     options: AlterBucketOptions & { readonly n?: number; readonly mode?: string },
   ): Promise<BucketChanged> {
-    const { n, r, w, ttlMs, mode: asked } = options;
+    const { n, r, w, ttlMs, mode: asked, addIndexes = {}, dropIndexes = [] } = options;
     checkCall(name, options);
     checkDefinition({ ...options, ttlMs: ttlMs ?? 0 }, "");
+    checkIndexes("addIndexes", addIndexes);
+    if (!Array.isArray(dropIndexes) || dropIndexes.some((each) => typeof each !== "string"))
+      refuse("dropIndexes", dropIndexes, "a list of names");
     if (ttlMs === 0)
       throw new CoterieError("INVALID", "ttlMs is 0: to keep values for ever, pass null");
     const mode = asked === undefined ? 0 : modeToWire(asked);
     if (mode === undefined) throw new CoterieError("INVALID", `there is no mode "${asked}"`);
     const settings = { n, r, w, mode, ttlMs: ttlMs ?? undefined, noTtl: ttlMs === null };
-    const value = create(AlterBucketRequestSchema, { name, ...settings });
+    const indexes = { addIndexes: indexesToWire(addIndexes), dropIndexes: [...dropIndexes] };
+    const value = create(AlterBucketRequestSchema, { name, ...settings, ...indexes });
     const left = timeLeft(this.#parts.sender, options, this.#parts.timeoutMs);
     const { bucket, unheard } = await this.#send({ case: "alterBucket", value }, left(), true);
     await this.#learnOfChange(left());
@@ -140,7 +149,16 @@ function checkCall(name: string, { timeoutMs, signal }: CallLimits): void {
   checkCallOptions({ timeoutMs, signal });
 }
 
-export function bucketInfoOf({ name, n, r, w, mode, ttlMs, home }: WireBucket): BucketInfo {
+export function bucketInfoOf({
+  name,
+  n,
+  r,
+  w,
+  mode,
+  ttlMs,
+  home,
+  indexes,
+}: WireBucket): BucketInfo {
   return {
     name,
     n,
@@ -149,5 +167,8 @@ export function bucketInfoOf({ name, n, r, w, mode, ttlMs, home }: WireBucket): 
     mode: modeName(mode) ?? "siblings",
     ttlMs: ttlMs === 0 ? undefined : ttlMs,
     ...(home !== undefined && { home }),
+    ...(indexes.length > 0 && {
+      indexes: Object.fromEntries(indexes.map((each) => [each.name, [...each.fields]])),
+    }),
   };
 }

@@ -7,8 +7,14 @@ import { type CallLimits, timeLeft, waitInTime } from "../requests/call-time.ts"
 import type { ClusterView } from "../requests/cluster-view.ts";
 import { ANY_NODE } from "../requests/request.ts";
 import type { RequestSender } from "../requests/request-sender.ts";
-import type { BucketDefinition, BucketModeName } from "./bucket-options.ts";
-import { checkDefinition, differences, SETTINGS } from "./bucket-settings.ts";
+import type { BucketModeName } from "./bucket-options.ts";
+import {
+  checkDefinition,
+  differences,
+  indexesToWire,
+  SETTINGS,
+  type Settings,
+} from "./bucket-settings.ts";
 
 /** For each mode, what its nodes do with two writes, and how a program opens such a bucket. */
 const MODES = {
@@ -99,8 +105,9 @@ export class BucketGuard {
   readinessOf(
     name: string,
     mode: BucketModeName | undefined,
-    definition: BucketDefinition,
-    creates = true,
+    definition: Settings,
+    creates: boolean,
+    onChecked: () => void,
   ): Readiness {
     let check: Promise<void> | undefined;
     let refreshed: Promise<void> | undefined;
@@ -108,6 +115,7 @@ export class BucketGuard {
     const checked = (): Promise<void> => {
       check ??= Promise.resolve(refreshed)
         .then(() => mode && this.#check(name, mode, definition, creates))
+        .then(onChecked)
         .catch((error) => {
           check = undefined;
           throw error;
@@ -159,7 +167,7 @@ export class BucketGuard {
   async #check(
     name: string,
     mode: BucketModeName,
-    wanted: BucketDefinition,
+    wanted: Settings,
     creates: boolean,
   ): Promise<void> {
     checkDefinition(wanted);
@@ -195,13 +203,18 @@ export class BucketGuard {
   async #make(
     name: string,
     mode: BucketModeName,
-    definition: BucketDefinition,
+    { indexes, ...definition }: Settings,
   ): Promise<WireBucket> {
     // The bucket may have been created or changed without this client knowing it. So the client asks first.
     await this.#view.refresh();
     const found = this.#known(name);
     if (found !== undefined) return found;
-    const value = create(BucketSchema, { name, ...definition, mode: MODES[mode].wire });
+    const value = create(BucketSchema, {
+      name,
+      ...definition,
+      indexes: indexesToWire(indexes),
+      mode: MODES[mode].wire,
+    });
     try {
       const { body } = await this.#sender.perform({
         writes: false,

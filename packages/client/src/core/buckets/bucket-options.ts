@@ -1,4 +1,5 @@
 import type { CallDefaults } from "../call-options.ts";
+import type { IndexDefinitions } from "../indexes/index-types.ts";
 import type { EncodingName } from "../values/raw-value.ts";
 import type { StandardSchema } from "../values/standard-schema.ts";
 
@@ -42,6 +43,8 @@ export interface BucketInfo extends Required<Omit<BucketDefinition, "ttlMs" | "h
   readonly ttlMs: number | undefined;
   /** Of a linearizable bucket in a cluster with regions. */
   readonly home?: string;
+  /** Absent if it has none. */
+  readonly indexes?: IndexDefinitions;
 }
 
 /** How the values of a bucket are checked and stored. */
@@ -61,4 +64,20 @@ export interface BucketOptions<T> {
   readonly regions?: "local" | "each" | undefined;
   /** Applies when the bucket is created. Other settings are an error, or a warning if somebody has changed them. */
   readonly definition?: BucketDefinition;
+}
+
+/** How a bucket that resolves conflicts is opened. `{ mode: "lww" }` and `{ merge: "lww" }` are the same. */
+export type Merging<T> =
+  | { merge: Merge<T>; mode?: "siblings" | "lww" | undefined }
+  | { mode: "lww"; merge?: undefined };
+
+/** No value has this type. It makes the compiler's message helpful when a merge fits no form of `bucket`. */
+export type MergeAdvice =
+  "A merge is 'lww' (the last write wins) or a function that makes one value of two";
+
+/** How a bucket with indexes is opened. */
+export interface Indexed<I> {
+  /** The fields of each index, by its name. The bucket's first use adds those that it lacks, and drops none. */
+  readonly indexes: I;
+  readonly encoding?: "json";
 }

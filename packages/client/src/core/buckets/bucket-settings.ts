@@ -1,17 +1,25 @@
 // The settings of a bucket, one row for each. The SDK takes, checks, compares and reports settings by this table.
 import type { Bucket as WireBucket } from "@coterie/wire";
-import { checkName, checkReplicas, checkTtl, refuse } from "../option-checks.ts";
+import type { IndexDefinitions } from "../indexes/index-types.ts";
+import { checkIdentifier, checkName, checkReplicas, checkTtl, refuse } from "../option-checks.ts";
 import type { BucketDefinition } from "./bucket-options.ts";
 
-export type SettingName = keyof BucketDefinition;
+/** All that a program can say of a bucket when it opens it, besides its mode. */
+export interface Settings extends BucketDefinition {
+  readonly indexes?: IndexDefinitions | undefined;
+}
+
+export type SettingName = keyof Settings;
 
 interface Setting<Name extends SettingName> {
-  /** Whether `Store.alterBucket` can change it. */
+  /** Whether `Store.alterBucket` takes a new value for it. */
   readonly canChange: boolean;
   /** Throws a `CoterieError` that calls the value `name`. Zero stands for the default. */
-  check(name: string, value: NonNullable<BucketDefinition[Name]>): void;
+  check(name: string, value: NonNullable<Settings[Name]>): void;
   /** Why a linearizable bucket cannot have it. */
   readonly notLinearizable?: string;
+  /** A bucket may have another value than a program names. */
+  readonly mayDiffer?: true;
 }
 
 const QUORUM = {
@@ -33,12 +41,13 @@ export const SETTINGS: { readonly [Name in SettingName]-?: Setting<Name> } = {
     canChange: false,
     check: (name, value) => checkName(name, value, 'the name of a region, or "all"'),
   },
+  indexes: { canChange: false, check: checkIndexes, mayDiffer: true },
 };
 
 export const SETTING_NAMES = Object.keys(SETTINGS) as readonly SettingName[];
 
 /** Checks the values of a definition. Throws a `CoterieError`. */
-export function checkDefinition(definition: BucketDefinition, prefix = "definition."): void {
+export function checkDefinition(definition: Settings, prefix = "definition."): void {
   for (const name of SETTING_NAMES) {
     const setting: Setting<SettingName> = SETTINGS[name];
     if (definition[name] !== undefined) setting.check(prefix + name, definition[name]);
@@ -46,7 +55,7 @@ export function checkDefinition(definition: BucketDefinition, prefix = "definiti
 }
 
 /** Refuses the settings that a linearizable bucket does not have. */
-export function checkLinearizableDefinition(definition: BucketDefinition = {}): void {
+export function checkLinearizableDefinition(definition: Settings = {}): void {
   for (const name of SETTING_NAMES) {
     const why = SETTINGS[name].notLinearizable;
     if (why !== undefined && definition[name])
@@ -55,6 +64,30 @@ export function checkLinearizableDefinition(definition: BucketDefinition = {}): 
 }
 
 /** The settings that a definition asks for, and that the bucket does not have. */
-export function differences(known: WireBucket, wanted: BucketDefinition): SettingName[] {
-  return SETTING_NAMES.filter((name) => wanted[name] && wanted[name] !== known[name]);
+export function differences(known: WireBucket, wanted: Settings): SettingName[] {
+  return SETTING_NAMES.filter(
+    (name) => !SETTINGS[name].mayDiffer && wanted[name] && wanted[name] !== known[name],
+  );
+}
+
+/** Checks the form of indexes. The nodes check their limits. */
+export function checkIndexes(option: string, indexes: IndexDefinitions): void {
+  if (typeof indexes !== "object" || indexes === null || Array.isArray(indexes))
+    refuse(
+      option,
+      indexes,
+      'an object with the fields of each index, such as { byEmail: ["email"] }',
+    );
+  for (const [name, fields] of Object.entries(indexes)) {
+    checkIdentifier("the name of an index", name);
+    const isList = Array.isArray(fields) && fields.every((field) => typeof field === "string");
+    if (!isList || fields.length === 0)
+      refuse(`${option}.${name}`, fields, 'a list of fields, such as ["email"]');
+  }
+}
+
+export function indexesToWire(
+  indexes: IndexDefinitions = {},
+): { name: string; fields: string[] }[] {
+  return Object.entries(indexes).map(([name, fields]) => ({ name, fields: [...fields] }));
 }

@@ -16,7 +16,7 @@ import { siblingOf, unexpectedAnswer } from "../requests/key-messages.ts";
 import type { KvClient } from "../requests/kv-client.ts";
 import { ANY_NODE } from "../requests/request.ts";
 import type { RequestSender } from "../requests/request-sender.ts";
-import { idOfKey, KeyInGroup, textOfKey } from "../values/key.ts";
+import { idOfKey, KeyInGroup, namesOf } from "../values/key.ts";
 import { printedBriefly, printedWithValues } from "../values/printed.ts";
 import { lastExpiryOf, type RawRead } from "../values/raw-value.ts";
 import { type ListOptions, shown, shownInList } from "../values/shown.ts";
@@ -58,7 +58,7 @@ export interface FeedPage<R> {
 }
 
 type WithoutReceipt<R> = R extends unknown ? Omit<R, "receipt"> : never;
-type Decode<R> = (read: RawRead) => R | Promise<R>;
+export type Decode<R> = (read: RawRead) => R | Promise<R>;
 
 interface Change {
   readonly key: Uint8Array | KeyInGroup;
@@ -226,25 +226,28 @@ async function newEntries<R>(
     const id = idOfKey(change.key);
     const fingerprint = fingerprintOf(change.read);
     if (fingerprint !== undefined && delivered.get(id) === fingerprint) continue;
-    // The decoders of buckets only pass a receipt on, and the feed has none.
-    const show = () => shown(decode, change.read as RawRead, bucket, change.key);
-    const names = namesOf(change.key);
-    const decoded = await shownInList(show, names, options);
+    const entry = await entryOf(bucket, change, decode, options);
     delivered.keep(id, fingerprint);
-    if (decoded === undefined) continue;
-    const { receipt: _, ...read } = decoded as R & { receipt: unknown };
-    const expiresAtMs = lastExpiryOf(change.read.siblings);
-    entries.push(
-      printedBriefly({ read: printedBriefly(read as WithoutReceipt<R>), expiresAtMs, ...names }),
-    );
+    if (entry !== undefined) entries.push(entry);
   }
   return entries;
 }
 
-function namesOf(key: Change["key"]): LiveKey {
-  return key instanceof KeyInGroup
-    ? { group: textOfKey(key.group), groupBytes: key.group, ...namesOf(key.key) }
-    : { key: textOfKey(key), keyBytes: key };
+/** Decodes a change. Undefined if `onUnreadable` has taken it. */
+export async function entryOf<R>(
+  bucket: string,
+  change: Change,
+  decode: Decode<R>,
+  options: ListOptions,
+): Promise<FeedEntry<R> | undefined> {
+  // The decoders of buckets only pass a receipt on, and the feed has none.
+  const show = () => shown(decode, change.read as RawRead, bucket, change.key);
+  const names = namesOf(change.key);
+  const decoded = await shownInList(show, names, options);
+  if (decoded === undefined) return undefined;
+  const { receipt: _, ...read } = decoded as R & { receipt: unknown };
+  const expiresAtMs = lastExpiryOf(change.read.siblings);
+  return printedBriefly({ read: printedBriefly(read as WithoutReceipt<R>), expiresAtMs, ...names });
 }
 
 /**

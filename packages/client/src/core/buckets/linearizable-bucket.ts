@@ -4,6 +4,7 @@ import type {
   LinearizablePutOptions,
   LinearizableWriteOptions,
 } from "../call-options.ts";
+import type { AnyTerms } from "../indexes/index-types.ts";
 import type {
   LinearizableKvClient,
   RawVersionedRead,
@@ -82,10 +83,11 @@ export interface LinearizableBucketParts<T> extends Scope {
  * A bucket in which everyone sees the same value of a key at the same time. Each call needs a majority of the key's
  * replicas, and fails without one. All calls reject with a `CoterieError`.
  */
-export class LinearizableBucket<T> extends ReadableBucket<
+export class LinearizableBucket<T, Terms = AnyTerms> extends ReadableBucket<
   VersionedRead<T>,
   VersionedEntry<T>,
-  "r" | "w" | "level" | "strict" | "mode" | "regions" | "monotonic"
+  "r" | "w" | "level" | "strict" | "mode" | "regions" | "monotonic",
+  Terms
 > {
   readonly #parts: LinearizableBucketParts<T>;
 

@@ -1,4 +1,5 @@
 import type { PutOptions, TouchOptions, WriteOptions } from "../call-options.ts";
+import type { AnyTerms } from "../indexes/index-types.ts";
 import type { Operation } from "../requests/operation.ts";
 import {
   type Basis,
@@ -61,7 +62,12 @@ interface MergedParts<T> {
  * also has this object's own last write, even if the nodes that have answered do not know it yet. All calls reject
  * with a `CoterieError`.
  */
-export class MergedBucket<T> extends ReadableBucket<SettledRead<T>, SettledEntry<T>> {
+export class MergedBucket<T, Terms = AnyTerms> extends ReadableBucket<
+  SettledRead<T>,
+  SettledEntry<T>,
+  never,
+  Terms
+> {
   readonly #calls: BucketWithCodec<T>;
   readonly #parts: MergedParts<T>;
 
@@ -273,7 +279,9 @@ export class MergedBucket<T> extends ReadableBucket<SettledRead<T>, SettledEntry
     const { siblings, ...rest } = read;
     // For an `lww` key, the nodes keep only one version.
     const merge = this.#parts.merge === "lww" ? (a: T) => a : this.#parts.merge;
-    return { value: siblings.reduce((a, b) => merge(a, b)), ...rest, kind: "value" };
+    const value = siblings.reduce((a, b) => merge(a, b));
+    this.#calls.scope.indexes.warnIfHidden(value, siblings);
+    return { value, ...rest, kind: "value" };
   }
 
   /** Undefined if the key must be read first. In `lww` it never must, because the stamp decides. */

@@ -8,6 +8,7 @@ import { CoterieError } from "../coterie-error.ts";
 export interface CursorScope {
   readonly clusterId: Uint8Array;
   readonly bucket: string;
+  /** Its name. For an index: what the query selects. */
   readonly group: Uint8Array;
   readonly reverse: boolean | undefined;
 }
@@ -31,7 +32,7 @@ export function decodeCursor(cursor: unknown, scope: CursorScope): Uint8Array {
   if (!bytesEqual(body.subarray(0, HASH_BYTES), hashOfScope(scope))) {
     throw new CoterieError(
       "INVALID",
-      "the cursor belongs to another group, bucket, direction or cluster: use it with the range that returned it",
+      "the cursor belongs to another group, query, bucket, direction or cluster: use it with the range that returned it",
     );
   }
   return body.subarray(HASH_BYTES);

@@ -1,6 +1,8 @@
 import type { ReadOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
-import type { OptionGate } from "../option-table.ts";
+import { BucketIndex, type IndexParts } from "../indexes/bucket-index.ts";
+import type { AnyTerms, ValuesOf } from "../indexes/index-types.ts";
+import { checkIdentifier } from "../option-checks.ts";
 import type { CallLimits } from "../requests/call-time.ts";
 import type { Sender } from "../requests/waiting-sender.ts";
 import { type FullKey, fullKey, type Key, ownKey } from "../values/key.ts";
@@ -9,24 +11,21 @@ import type { RawRead } from "../values/raw-value.ts";
 import { andThen, type ListOptions, shown, shownInList } from "../values/shown.ts";
 import type { ValueCodec } from "../values/value-codec.ts";
 import { clearBucket, type Remove } from "./clear-bucket.ts";
-import type { EnableFeedOptions, Feed, FeedOptions, FeedPage } from "./feed.ts";
 import {
-  type KeyWithRead,
-  type RangeOptions,
-  type RangePage,
-  readRange,
-  type ScanParts,
-} from "./group-range.ts";
+  type ConsumeHandler,
+  type ConsumeOptions,
+  Consumer,
+  type ConsumerParts,
+} from "./consumer.ts";
+import type { EnableFeedOptions, Feed, FeedOptions, FeedPage } from "./feed.ts";
+import { type KeyWithRead, type RangeOptions, type RangePage, readRange } from "./group-range.ts";
 import type { ClearOptions, EntriesOptions, KeysOptions } from "./key-range.ts";
 import { type LiveKey, liveEntries, liveKeys } from "./live-keys.ts";
 import { getMany, type ManyOptions } from "./many.ts";
 import { KEY, PAGE, type WatchOptions, watch } from "./watch.ts";
 
 /** A bucket or one of its groups, as one program has opened it. */
-export interface Scope extends ScanParts {
-  readonly gate: OptionGate;
-  readonly feed: Feed;
-}
+export type Scope = ConsumerParts & IndexParts;
 
 type Without<Options, No extends string> = Options & { readonly [Name in No]?: never };
 
@@ -37,15 +36,15 @@ interface Reader<R> {
   /** Gives a read the form that callers get. */
   readonly show: (read: RawRead) => R | Promise<R>;
   /** Undefined if `show` runs no schema. */
-  readonly codec?: Pick<ValueCodec<unknown>, "inTime">;
+  readonly codec?: Pick<ValueCodec<unknown>, "inTime" | "mayHaveDates">;
   readonly remove: Remove;
 }
 
 /**
  * The reading half of every kind of bucket. `R` is the result of `get`, and `E` a live key with its read. `No` names
- * the options that this kind lacks.
+ * the options that this kind lacks. `Terms` has the types of the fields of each index.
  */
-export abstract class ReadableBucket<R, E, No extends string = never> {
+export abstract class ReadableBucket<R, E, No extends string = never, Terms = AnyTerms> {
   readonly #scope: Scope;
   readonly #reader: Reader<R>;
 
@@ -194,6 +193,29 @@ export abstract class ReadableBucket<R, E, No extends string = never> {
     }
   }
 
+  /** An index of the bucket, which finds keys by fields of their values. This call sends nothing. */
+  index<Name extends keyof Terms & string>(name: Name): BucketIndex<E, ValuesOf<Terms, Name>, No> {
+    checkIdentifier("the name of an index", name);
+    if (!this.#scope.gate.has("index.range"))
+      throw new CoterieError(
+        "INVALID",
+        `bucket "${this.name}" has data types, and so no indexes: keep such values as JSON in a bucket of another mode`,
+      );
+    if (this.#scope.group !== undefined)
+      throw new CoterieError(
+        "INVALID",
+        "an index belongs to the whole bucket: call this on the bucket, and look at `group` of each entry",
+      );
+    return new BucketIndex(this.#scope, name, {
+      mayHaveDates: this.#reader.codec?.mayHaveDates ?? false,
+      entryOf: (read, names, options) =>
+        andThen(
+          this.#shownEntry(read, names, options),
+          (entry) => entry && printedBriefly({ ...names, ...entry } as E),
+        ),
+    });
+  }
+
   /**
    * Deletes every live key and returns their number. The bucket stays, with its definition. Concurrent writes may stay.
    * After a failure, another call continues.
@@ -223,6 +245,25 @@ export abstract class ReadableBucket<R, E, No extends string = never> {
    */
   feed(options: FeedOptions): AsyncGenerator<FeedPage<R>, void, undefined> {
     return this.#feed.pages(options, this.#reader.show);
+  }
+
+  /**
+   * Calls `handler` for each existing key, and then for each change, at least once and one after the other. Of all
+   * processes that use this name, one runs at a time, and goes on where the last one has stopped. A handler that throws
+   * is called again after a pause. Resolves after `signal` or `store.close()`.
+   *
+   * @example
+   * await orders.consume("mailer", async ({ key, read }) => {
+   *   if (read.kind === "value") await sendMail(key, read.value);
+   * });
+   */
+  async consume(
+    name: string,
+    handler: ConsumeHandler<R>,
+    options: ConsumeOptions = {},
+  ): Promise<void> {
+    const taken = this.#scope.gate.take("consume", options);
+    return new Consumer(this.#scope, name, handler, this.#reader.show, taken).run();
   }
 
   get #feed(): Feed {

@@ -1,5 +1,6 @@
 import type { PutOptions, WriteOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
+import type { AnyTerms } from "../indexes/index-types.ts";
 import { waitInTime } from "../requests/call-time.ts";
 import { withoutOperationId } from "../requests/operation.ts";
 import {
@@ -40,7 +41,12 @@ type SeenKey = Seen & { readonly key: Key; readonly keyBytes?: Key; readonly gro
  * A bucket whose conflicts the caller resolves. A read returns concurrent writes as siblings, which have no
  * `value`. Each write says what it has seen. All calls reject with a `CoterieError`.
  */
-export class SiblingBucket<T> extends ReadableBucket<Read<T>, Entry<T>> {
+export class SiblingBucket<T, Terms = AnyTerms> extends ReadableBucket<
+  Read<T>,
+  Entry<T>,
+  never,
+  Terms
+> {
   readonly #calls: BucketWithCodec<T>;
 
   static {

@@ -211,16 +211,19 @@ export class KvClient {
     });
     if (body.case !== "getRange") throw unexpectedAnswer("range read", body);
     const full = (key: Uint8Array): FullKey => new KeyInGroup(group, key);
-    const contextFor = (key: Uint8Array, context: Uint8Array): Uint8Array | undefined => {
-      if (options.monotonic) return undefined;
-      if (this.#retried.isEmpty) return context;
-      return followingAll(this.#retried, nameOfKey(bucket, full(key)), context);
-    };
+    const contextFor = (key: Uint8Array, context: Uint8Array): Uint8Array | undefined =>
+      options.monotonic ? undefined : this.contextInPage(bucket, full(key), context);
     const page = await pageOf(body.value, contextFor, (key) =>
       this.get(bucket, full(key), options),
     );
     if (written.length === 0) return page;
     return withKeys(page, options, written, (key) => this.get(bucket, full(key), left()));
+  }
+
+  /** The context for a key that a page has brought. Undefined if only a get can tell it: see `followingAll`. */
+  contextInPage(bucket: string, key: FullKey, context: Uint8Array): Uint8Array | undefined {
+    if (this.#retried.isEmpty) return context;
+    return followingAll(this.#retried, nameOfKey(bucket, key), context);
   }
 
   /** When a value that is put now expires, by the cluster's time. Undefined: never, as far as this client knows. */

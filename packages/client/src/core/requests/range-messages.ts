@@ -37,7 +37,7 @@ type Bound = "from" | "to" | "prefix" | "after";
 
 const NOTHING = new Uint8Array(0);
 export const LIMITS = { usual: 100, max: 1_000 };
-const GETS_AT_ONCE = 16;
+export const GETS_AT_ONCE = 16;
 
 /** The fields of a request that say what to read. Throws a `CoterieError`. */
 export function rangeFields(

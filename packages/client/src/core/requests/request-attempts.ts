@@ -326,7 +326,8 @@ export class RequestAttempts {
 
   /** Nodes refuse a message of an older generation. So a late copy cannot write to a new bucket of the same name. */
   #nameGeneration({ value }: ClientCall["body"]): void {
-    if (value === undefined || !("key" in value || "group" in value || "keys" in value)) return;
+    if (value === undefined) return;
+    if (!("key" in value || "group" in value || "keys" in value || "equals" in value)) return;
     this.#bucket = value.bucket;
     this.#bound ??= this.#shared.view.generationOf(value.bucket);
     value.generation = this.#bound.generation;

@@ -98,6 +98,7 @@ export function judgeFailure(
     message: detail,
     ...(failure.byReplica && { byReplica: true }),
     ...(failure.cannotTell && { cannotTell: true }),
+    ...(failure.builtShare !== undefined && { builtShare: failure.builtShare }),
     ...(failure.mismatches.length > 0 && { mismatches: failure.mismatches }),
   };
   const final = { type: "final", detail, refusal } as const;
@@ -112,6 +113,8 @@ export function judgeFailure(
   } as const;
   switch (failure.code) {
     case Error_Code.UNAVAILABLE:
+      // Every node waits for the same index, and none of them is at fault.
+      if (failure.builtShare !== undefined) return { ...final, code: "UNAVAILABLE" };
       return {
         ...again,
         doubt: false,

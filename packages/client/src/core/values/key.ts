@@ -102,3 +102,9 @@ export interface LiveKey {
   readonly group?: string;
   readonly groupBytes?: Uint8Array;
 }
+
+export function namesOf(key: Uint8Array | KeyInGroup): LiveKey {
+  return key instanceof KeyInGroup
+    ? { group: textOfKey(key.group), groupBytes: key.group, ...namesOf(key.key) }
+    : { key: textOfKey(key), keyBytes: key };
+}

@@ -47,6 +47,11 @@ export class ValueCodec<T> {
     this.#schema = schema;
   }
 
+  /** Whether values can have dates. Only a schema restores them from JSON. */
+  get mayHaveDates(): boolean {
+    return this.#schema !== undefined;
+  }
+
   /** Waits for a result that the schema has to check, within the limits of its call. A schema may hang. */
   inTime<R>(result: R | Promise<R>, left: () => CallLimits): R | Promise<R> {
     if (this.#schema === undefined || this.#waits === undefined || !isPromise(result))

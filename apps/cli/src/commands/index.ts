@@ -1,0 +1,112 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Command } from "@commander-js/extra-typings";
+import { nodesInWords } from "@coterie/core/internal";
+import type { IndexState } from "@coterie/wire/internal";
+import { CliError } from "../cli-error.ts";
+import { ClusterAdmin } from "../cluster/cluster-admin.ts";
+import { addClusterOptions, type ClusterOptions } from "../cluster/cluster-options.ts";
+import { onNewNodes } from "../cluster-backup/node-pool.ts";
+import { bucketToJson, indexToText } from "../output/bucket-text.ts";
+import { note, print, printJson, type Terminal } from "../output/terminal.ts";
+import { progressLines, terminalBar } from "../output/terminal-bar.ts";
+
+const TIMEOUT_MS = 30_000;
+/** Between two questions how far the index is. The pause doubles. */
+const PAUSE_MS = { first: 50, max: 1_000 };
+
+export function define(command: Command, terminal: Terminal): void {
+  const add = command
+    .command("add")
+    .description("add an index to a bucket, and wait until it answers queries")
+    .argument("<bucket>")
+    .argument("<name>")
+    .argument("<fields...>", "one to four fields of the JSON values; a dot leads into an object")
+    .option("--no-wait", "return at once, while the nodes build the index");
+  addClusterOptions(add, TIMEOUT_MS).action(async (bucket, name, words, options) => {
+    const index = { name, fields: words.flatMap((word) => word.split(",")).filter(Boolean) };
+    const changed = await alter(terminal, options, { name: bucket, addIndexes: [index] });
+    const state = options.wait ? await untilReady(terminal, options, bucket, name) : undefined;
+    if (options.json) return printJson(terminal, { ...changed, ready: state?.ready });
+    print(terminal, `${bucket} has the ${indexToText(index, state)}`);
+  });
+  const drop = command
+    .command("drop")
+    .description("drop an index; the keys stay")
+    .argument("<bucket>")
+    .argument("<name>");
+  addClusterOptions(drop, TIMEOUT_MS).action(async (bucket, name, options) => {
+    const changed = await alter(terminal, options, { name: bucket, dropIndexes: [name] });
+    if (options.json) return printJson(terminal, changed);
+    print(terminal, `${bucket} has no index ${name}${changed.unchanged ? ", as before" : " now"}`);
+  });
+}
+
+export const help = (program: string): string => `
+Clients go on working meanwhile. The nodes go on building if you stop the command. "bucket show" lists the indexes of a
+bucket, and "query" reads one.
+
+Examples:
+  ${program} index add orders byEmail email at
+  ${program} index drop orders byEmail`;
+
+async function alter(
+  terminal: Terminal,
+  options: ClusterOptions,
+  request: {
+    name: string;
+    addIndexes?: { name: string; fields: string[] }[];
+    dropIndexes?: string[];
+  },
+) {
+  const { bucket, unheard, unchanged } = await onNewNodes(
+    () => new ClusterAdmin(options).command("alterBucket", request),
+    "keep an index",
+  );
+  if (unheard.length > 0) {
+    const warning = `warning: ${nodesInWords(unheard)} did not confirm, and will hear of it from other nodes`;
+    note(terminal, warning);
+  }
+  return { bucket: bucketToJson(bucket!), unheard, unchanged };
+}
+
+/** Waits until every owner that answers has built the index. */
+async function untilReady(
+  terminal: Terminal,
+  options: ClusterOptions,
+  bucket: string,
+  name: string,
+): Promise<IndexState> {
+  const line = progressLines(terminal, options.json);
+  const bar = terminal.stderr.isTTY
+    ? terminalBar(terminal, "{bar} {percentage}% built  {eta_formatted} to go")
+    : undefined;
+  bar?.start(1_000, 0);
+  let builtMs: number | undefined;
+  try {
+    for (let pauseMs = PAUSE_MS.first; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS.max)) {
+      const request = { name: bucket, withIndexStates: true };
+      const { indexStates } = await new ClusterAdmin(options).ask("showBucket", request);
+      const state = indexStates.find((each) => each.name === name);
+      if (state?.ready && state.building.length === 0) return state;
+      bar?.update(Math.floor(1_000 * (state?.builtShare ?? 0)));
+      if (bar === undefined) line(`${Math.floor(100 * (state?.builtShare ?? 0))} % built`);
+      // Nobody who answers is at work, so waiting helps only if nodes return or hear of the index.
+      builtMs = state?.building.length ? undefined : (builtMs ?? performance.now());
+      if (builtMs !== undefined && performance.now() - builtMs > options.timeoutMs)
+        throw notReady(bucket, name, state);
+      await sleep(pauseMs);
+    }
+  } finally {
+    bar?.stop();
+  }
+}
+
+function notReady(bucket: string, name: string, state: IndexState | undefined): CliError {
+  if (state === undefined)
+    return new CliError("invalid", `somebody has dropped the index "${name}" of "${bucket}" again`);
+  const why = `${nodesInWords(state.unheard) || "replicas that recover"} cannot answer for it`;
+  return new CliError(
+    "unavailable",
+    `the index "${name}" is added, but ${why}: see "coterie status"`,
+  );
+}

@@ -1,0 +1,61 @@
+import { useState } from "preact/hooks";
+import { pathOf, useAnswer } from "../ask.ts";
+import type { BucketLook, KeyPage } from "../cluster-look.ts";
+import { Awaited, Card, Table } from "../parts.tsx";
+import type { Place } from "../place.ts";
+import { Row } from "./keys.tsx";
+
+/** Finds keys of a bucket by one of its indexes. */
+export function Query({ at, index }: { at: Place; index: BucketLook["indexes"][number] }) {
+  const [words, setWords] = useState(index.fields.map(() => ""));
+  const [asked, setAsked] = useState<string>();
+  return (
+    <Card title={`Index ${index.name}`} aside="in the order of its fields">
+      <form
+        class="fields"
+        onSubmit={(event) => {
+          event.preventDefault();
+          const equals = words.slice(0, words.findLastIndex((word) => word !== "") + 1);
+          const path = pathOf("query.json", { bucket: at.bucket, index: index.name });
+          setAsked(`${path}&${new URLSearchParams(equals.map((word) => ["equals", word]))}`);
+        }}
+      >
+        {index.fields.map((field, place) => (
+          <input
+            key={field}
+            aria-label={field}
+            placeholder={field}
+            value={words[place]}
+            onInput={({ currentTarget }) => setWords(words.with(place, currentTarget.value))}
+          />
+        ))}
+        <button type="submit" class="act">
+          Find
+        </button>
+      </form>
+      {asked && <Matches at={at} path={asked} />}
+    </Card>
+  );
+}
+
+function Matches({ at, path }: { at: Place; path: string }) {
+  const answer = useAnswer<KeyPage>(path);
+  const { rows, hasMore, advice } = answer.value ?? {};
+  return (
+    <>
+      <Awaited answer={answer} />
+      {rows?.length === 0 && <p class="hint">No value matches. {advice}</p>}
+      {rows?.[0] && (
+        <Table words={["key", "value"]} figures={["size"]}>
+          {rows.map((row) => {
+            const group = row.type === "key" ? row.group : undefined;
+            return (
+              <Row key={`${group?.base64} ${row.name.base64}`} row={row} at={{ ...at, group }} />
+            );
+          })}
+        </Table>
+      )}
+      {hasMore && <p class="hint">These are the first ones. “coterie query” prints all.</p>}
+    </>
+  );
+}

@@ -1,0 +1,301 @@
+import { create } from "@bufbuild/protobuf";
+import { decodeUtf8, encodeUtf8, inLanes } from "@coterie/core";
+import { BucketMode } from "@coterie/wire";
+import {
+  type IndexMatch,
+  QueryIndexRequestSchema,
+  type QueryIndexResponse,
+} from "@coterie/wire/internal";
+import type { RangeOptions, RangePage, ScanParts } from "../buckets/group-range.ts";
+import { decodeCursor, encodeCursor } from "../buckets/range-cursor.ts";
+import { CoterieError } from "../coterie-error.ts";
+import { checkBound } from "../option-checks.ts";
+import type { OptionGate } from "../option-table.ts";
+import { type CallLimits, waitInTime } from "../requests/call-time.ts";
+import { keyFieldsOf, receiptOf, siblingOf, unexpectedAnswer } from "../requests/key-messages.ts";
+import { GETS_AT_ONCE, LIMITS, rangeFields } from "../requests/range-messages.ts";
+import { ANY_NODE } from "../requests/request.ts";
+import { KeyInGroup, type LiveKey, namesOf } from "../values/key.ts";
+import { printedWithValues } from "../values/printed.ts";
+import type { RawRead } from "../values/raw-value.ts";
+import type { ListOptions } from "../values/shown.ts";
+import type { DeclaredIndexes } from "./declared-indexes.ts";
+import type { IndexQuery, IndexValue } from "./index-types.ts";
+import { Selection } from "./selection.ts";
+
+/** Options of `range` of an index, besides what it selects. */
+export interface IndexRangeOptions extends Omit<RangeOptions, "from" | "to" | "prefix" | "after"> {
+  /** As in a get. */
+  readonly monotonic?: boolean | undefined;
+}
+
+/** Options of `entries` of an index, besides what it selects. */
+export type IndexEntriesOptions = Omit<IndexRangeOptions, "cursor" | "limit" | "bytesMax">;
+
+/** Options of `ready` of an index. `timeoutMs` limits each request, and not the wait. */
+export interface IndexReadyOptions extends CallLimits {
+  /** Called while the index is being built, with the share that is done, from 0 to 1. */
+  readonly onProgress?: ((builtShare: number) => void) | undefined;
+}
+
+export interface IndexParts extends ScanParts {
+  readonly gate: OptionGate;
+  readonly indexes: DeclaredIndexes;
+}
+
+/** How the kind of bucket shows what a query has found. */
+export interface EntryMaker<E> {
+  /** Undefined if `onUnreadable` has taken the key. */
+  entryOf(
+    read: RawRead,
+    names: LiveKey,
+    options: ListOptions,
+  ): E | undefined | Promise<E | undefined>;
+  readonly mayHaveDates: boolean;
+}
+
+type Options = IndexQuery & IndexRangeOptions;
+type Without<No extends string> = { readonly [Name in No]?: never };
+
+interface Found {
+  readonly key: Uint8Array | KeyInGroup;
+  read: RawRead;
+  /** Whether the read is the one that a node has checked. */
+  readonly isChecked: boolean;
+}
+
+/** How often a query asks again for an index that is being built. The pause doubles. */
+const BUILD_PAUSE_MS = { first: 20, max: 500 };
+
+/**
+ * Finds the keys of a bucket by fields of their values (docs/indexes.md). `E` is a key with its read, `Values` has the
+ * types of the fields, and `No` names the options that this kind of bucket lacks.
+ */
+export class BucketIndex<E, Values = IndexValue[], No extends string = never> {
+  readonly name: string;
+  readonly #parts: IndexParts;
+  readonly #maker: EntryMaker<E>;
+
+  /** Use `index` of a bucket. */
+  constructor(parts: IndexParts, name: string, maker: EntryMaker<E>) {
+    this.#parts = parts;
+    this.name = name;
+    this.#maker = maker;
+  }
+
+  /**
+   * Reads one page of the keys that match, in the order of the fields. While the index is being built, the call waits
+   * until its timeout, and then fails with `UNAVAILABLE`.
+   *
+   * @example
+   * const { entries, next } = await orders.index("byEmail").range({ equals: ["ada@example.org"], limit: 20 });
+   */
+  async range(
+    options: IndexQuery<Values> & IndexRangeOptions & Without<No> = {} as never,
+  ): Promise<RangePage<E>> {
+    const { bucket, gate, kvClient, view } = this.#parts;
+    const taken = gate.take("index.range", options as Options);
+    const selection = new Selection(taken, this.#maker.mayHaveDates);
+    const { limit = LIMITS.usual, reverse } = rangeFields({
+      limit: taken.limit,
+      reverse: taken.reverse,
+    });
+    const { cursor, bytesMax = Number.POSITIVE_INFINITY } = taken;
+    checkBound("bytesMax", bytesMax, 1);
+    const query = encodeUtf8(JSON.stringify([this.name, selection.toWire()]));
+    const scope = { clusterId: view.topology.clusterId, bucket, group: query, reverse };
+    let after = cursor === undefined ? undefined : decodeCursor(cursor, scope);
+    const entries: E[] = [];
+    let bytes = 0;
+    do {
+      const left = kvClient.timeLeft(taken);
+      const page = await this.#page(selection, left, after, limit - entries.length);
+      for (const found of page.found) {
+        const showing = this.#entryOf(found, selection, taken);
+        const late = "the bucket's schema has not returned in time";
+        const entry =
+          showing instanceof Promise
+            ? await waitInTime(showing, left(), kvClient.sender, late)
+            : showing;
+        if (entry !== undefined) entries.push(entry);
+        for (const sibling of found.read.siblings) bytes += sibling.bytes.length;
+      }
+      after = page.next;
+    } while (after !== undefined && entries.length < limit && bytes < bytesMax);
+    return printedWithValues({ entries, next: after && encodeCursor(after, scope) });
+  }
+
+  /** Every key that matches, in the order of the fields. It reads only as fast as the caller takes the entries. */
+  entries(
+    options: IndexQuery<Values> & IndexEntriesOptions & Without<No> = {} as never,
+  ): AsyncGenerator<E, void, undefined> {
+    const given = options as Options;
+    return this.#parts.gate.list("index.entries", given, (taken) => this.#entries(taken));
+  }
+
+  async *#entries(options: Options): AsyncGenerator<E, void, undefined> {
+    const { kvClient } = this.#parts;
+    const selection = new Selection(options, this.#maker.mayHaveDates);
+    let after: Uint8Array | undefined;
+    // The first page is small, for callers that stop early.
+    let limit = LIMITS.usual;
+    do {
+      const page = await this.#page(selection, kvClient.timeLeft(options), after, limit);
+      for (const found of page.found) {
+        kvClient.sender.throwIfEnded(options.signal);
+        const showing = this.#entryOf(found, selection, options);
+        const entry = await kvClient.sender.unlessEnded(showing, options.signal);
+        if (entry !== undefined) yield entry;
+      }
+      after = page.next;
+      limit = LIMITS.max;
+    } while (after !== undefined);
+  }
+
+  /** Resolves when the index can answer queries, however long it takes to build. */
+  async ready(options: IndexReadyOptions = {}): Promise<void> {
+    const { gate, kvClient } = this.#parts;
+    const { onProgress, ...limits } = gate.take("index.ready", options);
+    // Any query tells. This one finds next to nothing.
+    const nothing = new Selection({ equals: ["\0"] }, false);
+    const ask = () => this.#ask(nothing, kvClient.timeLeft(limits), undefined, 1);
+    await this.#whenBuilt(ask, limits.signal, (builtShare) => {
+      onProgress?.(builtShare);
+      return true;
+    });
+  }
+
+  /** One answer of a node. It may be short or empty, and still have a `next`. */
+  async #page(
+    selection: Selection,
+    left: () => Options & { timeoutMs: number },
+    after: Uint8Array | undefined,
+    limit: number,
+  ): Promise<{ found: Found[]; next: Uint8Array | undefined }> {
+    const { bucket, kvClient } = this.#parts;
+    const ask = () => this.#ask(selection, left, after, limit);
+    const hasTime = (_: number, pauseMs: number): boolean => left().timeoutMs > 2 * pauseMs;
+    const answer = await this.#whenBuilt(ask, left().signal, hasTime);
+    const receipt = receiptOf(answer.receipt);
+    const found = answer.matches.map((match) => this.#foundOf(match, receipt));
+    const readAgain = async (each: Found): Promise<void> => {
+      each.read = await kvClient.get(bucket, each.key, left());
+    };
+    const unchecked = found.filter(({ isChecked }) => !isChecked);
+    await inLanes(unchecked, () => GETS_AT_ONCE, readAgain);
+    return { found, next: answer.next.length > 0 ? answer.next : undefined };
+  }
+
+  /** As in a range, a key needs a get if it is too large for a page, or if this client has repeated a write of it. */
+  #foundOf({ group, entry }: IndexMatch, receipt: RawRead["receipt"]): Found {
+    const { bucket, kvClient } = this.#parts;
+    const { siblings, context, tooLarge, version } = entry!;
+    const key = group.length === 0 ? entry!.key : new KeyInGroup(group, entry!.key);
+    const own = tooLarge ? undefined : kvClient.contextInPage(bucket, key, context);
+    const read = { siblings: siblings.map(siblingOf), context: own ?? context, receipt };
+    const isChecked = own !== undefined;
+    return { key, read: version === undefined ? read : { version, ...read }, isChecked };
+  }
+
+  /** Undefined if the key does not match after all. Nodes check each sibling, but a merge makes another value of them. */
+  #entryOf(
+    { key, read, isChecked }: Found,
+    selection: Selection,
+    options: ListOptions,
+  ): E | undefined | Promise<E | undefined> {
+    const matches = (json: string): boolean => selection.matches(JSON.parse(json), this.#fields);
+    const texts = (): string[] =>
+      read.siblings.flatMap(({ bytes, encoding }) => (encoding === "json" ? jsonIn(bytes) : []));
+    if (!isChecked && !texts().some(matches)) return undefined;
+    const showing = this.#maker.entryOf(read, namesOf(key), options);
+    if (read.siblings.length === 1) return showing;
+    return Promise.resolve(showing).then((entry) => {
+      const isMerged = entry !== undefined && "value" in Object(entry);
+      return isMerged && !matches(JSON.stringify((entry as { value?: unknown }).value))
+        ? undefined
+        : entry;
+    });
+  }
+
+  /** Without any, every value matches. */
+  get #fields(): readonly string[] {
+    const { bucket, indexes, view } = this.#parts;
+    const known = view.topology.buckets.get(bucket)?.indexes;
+    return (
+      indexes.fieldsOf(this.name) ?? known?.find(({ name }) => name === this.name)?.fields ?? []
+    );
+  }
+
+  async #whenBuilt(
+    ask: () => Promise<QueryIndexResponse>,
+    signal: AbortSignal | undefined,
+    goesOn: (builtShare: number, pauseMs: number) => boolean,
+  ): Promise<QueryIndexResponse> {
+    for (
+      let pauseMs = BUILD_PAUSE_MS.first;
+      ;
+      pauseMs = Math.min(2 * pauseMs, BUILD_PAUSE_MS.max)
+    ) {
+      try {
+        return await ask();
+      } catch (error) {
+        const builtShare = error instanceof CoterieError ? error.refusal?.builtShare : undefined;
+        if (builtShare === undefined || !goesOn(builtShare, pauseMs)) throw error;
+      }
+      await this.#parts.kvClient.sender.pause(pauseMs, signal);
+    }
+  }
+
+  #ask(
+    selection: Selection,
+    left: () => Options & { timeoutMs: number },
+    after: Uint8Array | undefined,
+    limit: number,
+  ): Promise<QueryIndexResponse> {
+    const { bucket, indexes, kvClient, ready, view } = this.#parts;
+    return ready(left(), async (options) => {
+      const { level, strict, regions } = keyFieldsOf(bucket, "any", options);
+      const { r = 0, monotonic = false, reverse = false } = options;
+      const declared = indexes.fieldsOf(this.name);
+      if (!indexes.exists(this.name)) {
+        const learning: Promise<unknown> = declared ? indexes.add() : view.refresh();
+        const late = `no node has said in time whether bucket "${bucket}" has the index "${this.name}"`;
+        await waitInTime(learning, left(), kvClient.sender, late);
+      }
+      const isLinearizable = view.generationOf(bucket).mode === BucketMode.LINEARIZABLE;
+      const asked = { bucket, index: this.name, fields: [...(declared ?? [])], reverse, limit };
+      const read = { level, strict, regions, r, monotonic, ...(after && { after }) };
+      const { body } = await kvClient.sender.perform({
+        writes: false,
+        route: { bucket, reach: view.topology.reachOf(bucket, options), ...ANY_NODE },
+        timeoutMs: left().timeoutMs,
+        signal: options.signal,
+        // A node that has not heard of a linearizable bucket may answer for an ordinary one of its name.
+        accepts: (reply) =>
+          !isLinearizable || (reply.case === "queryIndex" && reply.value.linearizable),
+        body: (timeoutMs) => ({
+          case: "queryIndex",
+          value: create(QueryIndexRequestSchema, {
+            timeoutMs,
+            ...asked,
+            ...read,
+            ...selection.toWire(),
+          }),
+        }),
+      });
+      if (body.case !== "queryIndex") throw unexpectedAnswer("query", body);
+      return body.value;
+    });
+  }
+}
+
+/** The text of stored JSON. None if it is damaged. */
+function jsonIn(bytes: Uint8Array): string[] {
+  try {
+    const text = decodeUtf8(bytes);
+    JSON.parse(text);
+    return [text];
+  } catch {
+    return [];
+  }
+}

@@ -1,0 +1,95 @@
+import type { Bucket as WireBucket } from "@coterie/wire";
+import type { BucketAdmin } from "../buckets/bucket-admin.ts";
+import { CoterieError } from "../coterie-error.ts";
+import type { ClusterView } from "../requests/cluster-view.ts";
+import type { IndexDefinitions } from "./index-types.ts";
+import { termsOf } from "./selection.ts";
+
+interface DeclaredIndexesParts {
+  readonly bucket: string;
+  readonly admin: BucketAdmin;
+  readonly view: ClusterView;
+  readonly warn: (sentence: string) => void;
+}
+
+/**
+ * The indexes with which a program has opened a bucket. Those that the bucket lacks are added once, at its first use.
+ * None is ever dropped or changed, because other programs may rely on it.
+ */
+export class DeclaredIndexes {
+  readonly #parts: DeclaredIndexesParts;
+  readonly #declared: IndexDefinitions;
+  #added: Promise<void> | undefined;
+
+  constructor(parts: DeclaredIndexesParts, declared: IndexDefinitions = {}) {
+    this.#parts = parts;
+    this.#declared = declared;
+  }
+
+  /** Undefined if the program has not declared this index. */
+  fieldsOf(name: string): readonly string[] | undefined {
+    return Object.hasOwn(this.#declared, name) ? this.#declared[name] : undefined;
+  }
+
+  /** Only queries wait for the indexes. So writes go on while no majority can be reached, or without the permission. */
+  addInBackground(): void {
+    this.add().catch((error: CoterieError) => {
+      if (error.code !== "CLOSED") this.#parts.warn(error.message);
+    });
+  }
+
+  /** Calls at the same time share one attempt. After a failure, the next call makes another one. */
+  add(): Promise<void> {
+    this.#added ??= this.#addMissing().catch((error) => {
+      this.#added = undefined;
+      throw error;
+    });
+    return this.#added;
+  }
+
+  /** Whether the bucket has an index of this name, as far as this client knows. */
+  exists(name: string): boolean {
+    return this.#known.some((index) => index.name === name);
+  }
+
+  /** Nodes index siblings. So a merge that makes new values of their fields hides the key from some queries. */
+  warnIfHidden(merged: unknown, siblings: readonly unknown[]): void {
+    const { bucket, warn } = this.#parts;
+    for (const [name, fields] of Object.entries(this.#declared)) {
+      const stored = new Set(siblings.flatMap((sibling) => termsOf(sibling, fields)));
+      if (termsOf(merged, fields).every((term) => stored.has(term))) continue;
+      warn(
+        `the merge of bucket "${bucket}" has made a value that the index "${name}" finds only after the next write of its key, because no sibling has these fields. Index only fields that the merge takes together from one sibling`,
+      );
+    }
+  }
+
+  get #known(): WireBucket["indexes"] {
+    return this.#parts.view.topology.buckets.get(this.#parts.bucket)?.indexes ?? [];
+  }
+
+  get #missing(): [string, readonly string[]][] {
+    return Object.entries(this.#declared).filter(([name]) => !this.exists(name));
+  }
+
+  async #addMissing(): Promise<void> {
+    const { bucket, admin, view } = this.#parts;
+    if (this.#missing.length > 0) await view.refreshAnew();
+    const missing = this.#missing;
+    if (missing.length === 0) return;
+    try {
+      await admin.alter(bucket, { addIndexes: Object.fromEntries(missing) });
+    } catch (cause) {
+      if (!(cause instanceof CoterieError) || cause.code === "CLOSED") throw cause;
+      // Another process of the same program may have added them at the same time.
+      await view.refreshAnew();
+      const [first] = this.#missing;
+      if (first === undefined) return;
+      const command = `coterie index add ${bucket} ${first[0]} ${first[1].join(" ")}`;
+      const advice = cause.code === "FORBIDDEN" ? `. An administrator can run "${command}"` : "";
+      const message = `bucket "${bucket}" lacks the index "${first[0]}", and this program cannot add it: ${cause.reason}${advice}`;
+      const code = cause.code === "IN_DOUBT" ? "UNAVAILABLE" : cause.code;
+      throw new CoterieError(code, message, { cause, refusal: cause.refusal });
+    }
+  }
+}

@@ -1,0 +1,95 @@
+import { compareBytes, encodeUtf8, isWellFormed } from "@coterie/core";
+import type { QueryIndexRequest } from "@coterie/wire/internal";
+import { refuse } from "../option-checks.ts";
+import type { IndexQuery } from "./index-types.ts";
+
+type Plain = string | number | bigint | boolean;
+
+/** The values and bounds of a query, checked and as JSON has them. */
+export class Selection {
+  readonly #equals: readonly Plain[];
+  readonly #from: Plain | undefined;
+  readonly #to: Plain | undefined;
+  readonly #prefix: string | undefined;
+
+  /** Throws a `CoterieError`. Only a bucket with a schema can store dates. */
+  constructor({ equals = [], from, to, prefix }: IndexQuery, mayHaveDates: boolean) {
+    if (!Array.isArray(equals))
+      refuse("equals", equals, "a list with a value for each of the first fields");
+    if (prefix !== undefined && typeof prefix !== "string") refuse("prefix", prefix, "text");
+    const plain = (name: string, value: unknown) => plainOf(name, value, mayHaveDates);
+    this.#equals = Array.from(equals, (value, at) => plain(`equals[${at}]`, value));
+    this.#from = from === undefined ? undefined : plain("from", from);
+    this.#to = to === undefined ? undefined : plain("to", to);
+    this.#prefix = prefix === undefined ? undefined : String(plain("prefix", prefix));
+  }
+
+  toWire(): Pick<QueryIndexRequest, "equals" | "from" | "to" | "prefix"> {
+    const [from, to, prefix] = [this.#from, this.#to, this.#prefix].map((bound) =>
+      bound === undefined ? undefined : jsonOf(bound),
+    );
+    return { equals: this.#equals.map(jsonOf), from, to, prefix };
+  }
+
+  /** The check that nodes make, for a value that they have not seen: one that was merged, or read later. */
+  matches(json: unknown, fields: readonly string[]): boolean {
+    return fields.every((field, at) =>
+      valuesAt(json, field.split(".")).some((value) => this.#admits(value, at)),
+    );
+  }
+
+  #admits(value: Plain, at: number): boolean {
+    if (at < this.#equals.length) return compare(value, this.#equals[at]!) === 0;
+    if (at > this.#equals.length) return true;
+    const [from, to, prefix] = [this.#from, this.#to, this.#prefix];
+    return (
+      (from === undefined || compare(value, from) >= 0) &&
+      (to === undefined || compare(value, to) < 0) &&
+      (prefix === undefined || (typeof value === "string" && value.startsWith(prefix)))
+    );
+  }
+}
+
+function plainOf(name: string, value: unknown, mayHaveDates: boolean): Plain {
+  if (value instanceof Date) {
+    if (mayHaveDates && Number.isFinite(value.getTime())) return value.toJSON();
+    refuse(name, value, "what the field has, such as date.getTime() or date.toISOString()");
+  }
+  if (typeof value === "string" && isWellFormed(value)) return value;
+  if (typeof value === "bigint" || typeof value === "boolean") return value;
+  if (typeof value === "number" && Number.isFinite(value)) return value;
+  return refuse(name, value, "text of whole characters, a finite number, true or false");
+}
+
+function jsonOf(value: Plain): string {
+  return typeof value === "bigint" ? String(value) : JSON.stringify(value);
+}
+
+/** The tuples by which an index with these fields finds a value, as texts. */
+export function termsOf(value: unknown, fields: readonly string[]): string[] {
+  const json: unknown = JSON.parse(JSON.stringify(value ?? null));
+  const parts = fields.map((field) => valuesAt(json, field.split(".")).map(jsonOf));
+  if (parts.filter(({ length }) => length > 1).length > 1) return [];
+  return parts.reduce((terms, next) =>
+    terms.flatMap((term) => next.map((part) => `${term},${part}`)),
+  );
+}
+
+/** What a path leads to. A list stands for each of its items. */
+function valuesAt(json: unknown, [name, ...rest]: readonly string[]): Plain[] {
+  const items: unknown[] = Array.isArray(json) ? json : [json];
+  return items.flatMap((item) => {
+    if (item === null || item === undefined) return [];
+    if (typeof item !== "object") return name === undefined ? [item as Plain] : [];
+    const hasField = name !== undefined && Object.hasOwn(item, name);
+    return hasField ? valuesAt((item as Record<string, unknown>)[name], rest) : [];
+  });
+}
+
+/** NaN if the types differ. Texts compare by their code points. */
+function compare(value: Plain, bound: Plain): number {
+  if (typeof value === "string" && typeof bound === "string")
+    return compareBytes(encodeUtf8(value), encodeUtf8(bound));
+  const isSameType = typeof value === (typeof bound === "bigint" ? "number" : typeof bound);
+  return isSameType ? Number(value) - Number(bound) : Number.NaN;
+}

@@ -1,0 +1,188 @@
+import { type StandardSchema, type Store, set } from "@coterie/client/core";
+import { afterEach, beforeEach, expect, it } from "vitest";
+import { SdkProcess } from "../../src/clients/sdk-process.ts";
+import { orError } from "../../src/clients/single-writes.ts";
+import { Scenario } from "../../src/scenario/scenario.ts";
+
+let scenario: Scenario;
+let store: Store;
+let warnings: string[];
+
+beforeEach(async () => {
+  scenario = await Scenario.begin({ nodes: 3 });
+  const { world, cluster } = scenario;
+  warnings = [];
+  const storeOptions = {
+    defaults: { timeoutMs: 5_000 },
+    onWarning: (sentence: string) => void warnings.push(sentence),
+  };
+  const options = { name: "app", world, cluster, random: world.random, storeOptions };
+  store = (await SdkProcess.start(options)).store;
+  await scenario.run(200);
+});
+afterEach(() => scenario.close());
+
+type Item = { kind: string; rank: number };
+
+const indexes = { byRank: ["kind", "rank"] } as const;
+const done = <T>(call: Promise<T>): Promise<T> => scenario.world.until(call, 120_000);
+const items = () => store.bucket<Item>("b", { mode: "lww", indexes, defaults: { strict: true } });
+const saying = (code: string, words: string) => ({ code, message: expect.stringContaining(words) });
+const indexesOf = async (bucket: string) =>
+  (await done(store.buckets())).find(({ name }) => name === bucket)?.indexes;
+const keysOf = async (page: Promise<{ entries: { key: string }[] }>) =>
+  (await done(page)).entries.map(({ key }) => key);
+const fill = (count: number) =>
+  done(
+    store.bucket<Item>("b", { mode: "lww", defaults: { strict: true } }).putMany(
+      Array.from({ length: count }, (_, rank) => ({
+        key: `k${rank}`,
+        value: { kind: "a", rank },
+      })),
+    ),
+  );
+
+it.each(["lww", "linearizable"] as const)(
+  "a new %s bucket answers a query at once, with the group of each key",
+  async (mode) => {
+    const bucket = mode === "lww" ? items() : store.bucket<Item>("b", { mode, indexes });
+    expect(await keysOf(bucket.index("byRank").range())).toEqual([]);
+    await done(bucket.put("two", { kind: "a", rank: 2 }).then(() => {}));
+    await done(
+      bucket
+        .group("g")
+        .put("one", { kind: "a", rank: 1 })
+        .then(() => {}),
+    );
+    await done(bucket.put("other", { kind: "b", rank: 1 }).then(() => {}));
+    const { entries } = await done<{ entries: object[] }>(
+      bucket.index("byRank").range({ equals: ["a"] }),
+    );
+    expect(entries).toMatchObject([
+      { group: "g", key: "one", value: { rank: 1 } },
+      { key: "two", value: { rank: 2 } },
+    ]);
+    expect(warnings).toEqual([]);
+  },
+);
+
+it("an index that is declared for a full bucket answers its first query, in pages and as a stream", async () => {
+  await fill(130);
+  const index = items().index("byRank");
+  const query = { equals: ["a"], from: 10, to: 15, reverse: true, limit: 3 };
+  const first = await done(index.range(query));
+  expect(first.entries.map(({ key }) => key)).toEqual(["k14", "k13", "k12"]);
+  expect(await keysOf(index.range({ ...query, cursor: first.next }))).toEqual(["k11", "k10"]);
+  const foreign = index.range({ ...query, equals: ["b"], cursor: first.next });
+  expect(await done(orError(foreign))).toMatchObject(saying("INVALID", "another group, query"));
+  const stream = async (): Promise<number[]> => {
+    const ranks = [];
+    for await (const { value } of index.entries({ prefix: "a" })) ranks.push(value.rank);
+    return ranks;
+  };
+  expect(await done(stream())).toEqual(Array.from({ length: 130 }, (_, rank) => rank));
+});
+
+it("opening a bucket with other indexes adds them, and neither drops nor changes one", async () => {
+  await done(items().get("k"));
+  const other = store.bucket<Item>("b", {
+    mode: "lww",
+    indexes: { byRank: ["rank"], more: ["kind"] },
+  });
+  await done(other.index("more").ready());
+  expect(await indexesOf("b")).toEqual({ ...indexes, more: ["kind"] });
+  expect(await done(orError(other.index("byRank").range()))).toMatchObject(
+    saying("INVALID", "kind"),
+  );
+});
+
+it("a running program does not bring back an index that was dropped", async () => {
+  const index = items().index("byRank");
+  await done(index.range());
+  await done(store.alterBucket("b", { dropIndexes: ["byRank"] }));
+  expect(await done(orError(index.range()))).toMatchObject(saying("INVALID", "byRank"));
+  expect(await indexesOf("b")).toBeUndefined();
+});
+
+it("a write goes on while its declared index cannot be added, and a later query adds it", async () => {
+  await fill(1);
+  const [, ...others] = scenario.cluster.nodes.map(({ id }) => id);
+  scenario.crash(...others);
+  const bucket = items();
+  await done(bucket.put("k1", { kind: "a", rank: 1 }, { strict: false, w: 1 }));
+  await scenario.run(15_000);
+  expect(warnings).toEqual([expect.stringContaining('lacks the index "byRank"')]);
+  await scenario.start(...others);
+  await scenario.run(15_000);
+  expect(await keysOf(bucket.index("byRank").range())).toEqual(["k0", "k1"]);
+});
+
+it("a key with siblings is found by each of them, and with a merge only if the merged value matches", async () => {
+  const plain = store.bucket<Item>("b", { indexes, defaults: { strict: true } });
+  for (const rank of [1, 2]) await done(plain.put("k", { kind: "a", rank }, "unseen"));
+  const merge = (a: Item, b: Item): Item => (a.rank > b.rank ? a : b);
+  const merged = store.bucket<Item>("b", { merge, indexes });
+  const found = async (query: object) => [
+    await keysOf(plain.index("byRank").range(query)),
+    await keysOf(merged.index("byRank").range(query)),
+  ];
+  expect(await found({ equals: ["a", 1] })).toEqual([["k"], []]);
+  expect(await found({ equals: ["a"], to: 2 })).toEqual([["k"], []]);
+  expect(await found({ equals: ["a"], from: 2 })).toEqual([["k"], ["k"]]);
+  expect(await found({ prefix: "a" })).toEqual([["k"], ["k"]]);
+  expect(warnings).toEqual([]);
+  const sum = (a: Item, b: Item): Item => ({ kind: "a", rank: a.rank + b.rank });
+  await done(store.bucket<Item>("b", { merge: sum, indexes }).get("k"));
+  expect(warnings).toEqual([expect.stringContaining('"byRank" finds only after the next write')]);
+});
+
+it("finds dates that a schema restores, and integers with all their digits", async () => {
+  const schema: StandardSchema<unknown, { at: Date }> = {
+    "~standard": {
+      version: 1,
+      vendor: "test",
+      validate: (value) => ({ value: { at: new Date((value as { at: string }).at) } }),
+    },
+  };
+  const events = store.bucket("b", { mode: "lww", schema, indexes: { byTime: ["at"] } });
+  for (const year of [2020, 2030]) await done(events.put(`${year}`, { at: new Date(`${year}`) }));
+  expect(await keysOf(events.index("byTime").range({ to: new Date("2025") }))).toEqual(["2020"]);
+  const raw = store.rawBucket("b");
+  for (const id of [2n ** 60n, 2n ** 60n + 1n]) {
+    const bytes = new TextEncoder().encode(`{"at":${id}}`);
+    await done(raw.put(`${id % 2n}`, { bytes, encoding: "json" }, "unseen"));
+  }
+  expect(await keysOf(raw.index("byTime").range({ equals: [2n ** 60n + 1n] }))).toEqual(["1"]);
+});
+
+it("brings values that are too large for a page", async () => {
+  const bucket = store.bucket("b", { indexes });
+  for (const rank of [1, 2])
+    await done(bucket.put("k", { kind: "a", rank, text: "x".repeat(900_000) }, "unseen"));
+  const { entries } = await done(bucket.index("byRank").range({ equals: ["a", 2] }));
+  expect(entries.map((entry) => entry.kind === "siblings" && entry.siblings.length)).toEqual([2]);
+});
+
+const query = (options: object) => items().index("byRank").range(options);
+
+it.each<[string, () => unknown, string]>([
+  ["an unknown index", () => items().index("byRnak").range(), "byRnak"],
+  ["bounds of two types", () => query({ from: 1, to: "b" }), "type"],
+  ["more values than fields", () => query({ equals: ["a", 1, 2] }), "field"],
+  ["a value in place of a list", () => query({ equals: "a" }), "equals is"],
+  ["a value that is undefined", () => query({ equals: [undefined] }), "equals[0]"],
+  ["a date without a schema", () => query({ to: new Date() }), "getTime"],
+  ["a bound by another name", () => query({ lt: 5 }), "would find other keys"],
+  ["a query of a group", () => items().group("g").index("byRank"), "whole bucket"],
+  ["a query of data types", () => store.bucket("t", { type: set() }).index("a"), "data types"],
+  [
+    "indexes of data types",
+    () => store.bucket("t", { type: set(), indexes } as never),
+    "Data types",
+  ],
+  ["indexes of text", () => store.bucket("t", { encoding: "utf8", indexes } as never), "JSON"],
+  ["a field in place of a list", () => store.bucket("t", { indexes: { a: "b" } } as never), "list"],
+])("refuses %s", async (_, call, words) => {
+  const error = await done(orError((async () => call())()));
+  expect(error).toMatchObject(saying("INVALID", words));
+});

@@ -37,7 +37,7 @@ const buy = (customer: string, id: string, { item, count }: Order) =>
 const newestOrders = (customer: string) =>
   orders.group(`orders/${customer}`).range({ reverse: true, limit: 20 });
 
-// That was the shop. The rest plays its customers. outbox.ts shows a relay that sends the mails.
+// That was the shop. The rest plays its customers. ticket-shop.ts shows a consumer that sends mails.
 
 /** All calls of the shop are safe to repeat, also after a doubt. */
 async function surely<T>(call: () => Promise<T>, triesLeft = 5): Promise<T> {

@@ -9,6 +9,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { program } from "../support/coterie-process.ts";
 import { eventually, PATIENCE_MS } from "../support/eventually.ts";
 import { RealCluster } from "../support/real-cluster.ts";
+import { buyAllTickets } from "./ticket-customers.ts";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 
@@ -119,20 +120,13 @@ const ENDINGS = {
 history: 201 messages, back to "hello"
 `,
   "job-queue.ts": "200 of 200 jobs are done\n",
-  "outbox.ts": `the relay is killed after 10 mails
-with the next relay, 60 of 60 orders have their mail
-`,
   "shop.ts": `4 people want one address, and 1 has it
 of 20 orders for 2 of 25 teas, 12 are placed, with 12 mails
 1 tea is left
 `,
-  "email-index.ts": `30 sign up: the index finds 30 at example.com, 0 at example.org
-20 move: the index finds 10 at example.com, 20 at example.org
-5 leave: the index finds 10 at example.com, 15 at example.org
-`,
 };
 
-test("chat, queue, outbox, shop and index lose nothing while nodes are killed and a node joins", async () => {
+test("chat, queue, shop and ticket shop lose nothing while nodes are killed and a node joins", async () => {
   const begun = new Set<string>();
   let isOver = false;
   const runs = Object.entries(ENDINGS).map(async ([name, ending]) => {
@@ -142,6 +136,13 @@ test("chat, queue, outbox, shop and index lose nothing while nodes are killed an
       expect((await running).stdout.slice(-ending.length)).toBe(ending);
     }
   });
+  runs.push(
+    buyAllTickets(
+      cluster.addresses,
+      () => begun.add("tickets"),
+      () => isOver,
+    ),
+  );
   const disturb = async (): Promise<void> => {
     await eventually(() => expect(begun.size).toBe(runs.length));
     await cluster.kill("n1");

@@ -65,6 +65,13 @@ test("the program of the page on the feed prints its change", async () => {
   expect(await runBlock(/^```ts\n([\s\S]*?)^```/m.exec(page)![1]!)).toBe("tea 3\n");
 });
 
+test("the program of the page on indexes prints what its comments say", async () => {
+  const page = readFileSync(join(root, "docs/indexes.md"), "utf8");
+  const program = /^```ts\n([\s\S]*?)^```/m.exec(page)![1]!;
+  const promised = [...program.matchAll(/console\.log.*\/\/ (.*\n)/g)].map(([, line]) => line);
+  expect(await runBlock(program)).toBe(promised.join(""));
+});
+
 test("the shopping cart keeps what devices add at once, and what one takes out stays out", async () => {
   const told = await example("shopping-cart.ts");
   expect(told).toContain("the cart has milk, tea\n");

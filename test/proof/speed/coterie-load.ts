@@ -7,6 +7,7 @@ import { closedLoop, Latencies, openLoop, Values } from "@coterie/bench/internal
 import type { Bookmark, ReadOptions } from "@coterie/client";
 import { systemClock, systemTimers } from "@coterie/core";
 import { ChangesLoad } from "./changes-load.ts";
+import { IndexLoad } from "./index-load.ts";
 import { GROUP, type Load, type Outcome, orderedKey } from "./load.ts";
 
 const TIMEOUT_MS = 10_000;
@@ -21,6 +22,7 @@ const sdk: typeof import("@coterie/client") = await import(
 );
 const store = await sdk.connect(addresses, { timeoutMs: TIMEOUT_MS });
 const changes = new ChangesLoad(store, () => sdk.connect(addresses, { timeoutMs: TIMEOUT_MS }));
+const indexes = new IndexLoad(store);
 
 const bookmarks: Bookmark[] = [];
 const idleStores: (typeof store)[] = [];
@@ -183,6 +185,10 @@ setInterval(() => {
 const buckets = new Map<string, [Calls, Values]>();
 for await (const line of createInterface(process.stdin)) {
   const load: Load = JSON.parse(line);
+  if (load.json !== undefined) {
+    console.log(JSON.stringify(await run(load, indexes.requestOf(load))));
+    continue;
+  }
   const bucket = buckets.get(load.bucket) ?? [callsOf(load), new Values(load.valueBytes)];
   buckets.set(load.bucket, bucket);
   await changes.prepare(load);

@@ -21,7 +21,8 @@ export interface Load {
     | "watch"
     | "feed"
     | "transfer"
-    | "order";
+    | "order"
+    | "change";
   readonly bucket: string;
   /** With `linearizable`, a put is a compare-and-set. With `lww`, it has no context. */
   readonly mode: "siblings" | "lww" | "linearizable";
@@ -43,6 +44,11 @@ export interface Load {
   readonly sharesKey?: boolean;
   /** Watches of keys that nobody writes. They stay open until a load has none. */
   readonly idleWatches?: number;
+  /**
+   * The values are JSON, in a bucket with or without an index. Then `put` writes new keys, `change` gives a key another
+   * term, and `get` and `range` query the index.
+   */
+  readonly json?: "plain" | "indexed";
   readonly hasFeed?: boolean;
   /** Each key has a reader of its own, whose bookmark has the last read. */
   readonly hasBookmark?: boolean;

@@ -5,6 +5,7 @@ import { bookmark, feed, page, pages, plain, watch } from "./changes-rows.ts";
 import { cold, evicted, warmBesideCold } from "./cold-rows.ts";
 import { FILLED, readIntoCache } from "./filled-shard.ts";
 import { httpWatches, overHttp } from "./http-rows.ts";
+import { building, indexedPuts, indexPages, lookUps, nineLookUps } from "./index-rows.ts";
 import { joinUnderLoad, lossUnderLoad, moves } from "./moving-rows.ts";
 import type { Curve } from "./plot.ts";
 import { figures, type Run, type Turns, type Work } from "./run.ts";
@@ -92,6 +93,13 @@ export const PARTS: Readonly<Record<string, Readonly<Record<string, Row>>>> = {
     transfers,
     "shared-key": sharedKey,
     "linearizable-pages": linearizablePages,
+  },
+  indexes: {
+    building,
+    "indexed-put": indexedPuts,
+    "index-pages": indexPages,
+    "look-up": lookUps,
+    "nine-look-up": nineLookUps,
   },
   http: {
     "http-get": (run) => overHttp(run, "get"),

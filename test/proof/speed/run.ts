@@ -42,16 +42,14 @@ export class Run {
   }
 
   /** Writes the keys to those stores that do not have them yet. */
-  async fill(stores: readonly Store[], work: Work): Promise<void> {
+  async fill(stores: readonly Store[], work: Work, secondsMax = FILL_SECONDS_MAX): Promise<void> {
     for (const store of stores) {
       const buckets = filled.get(store) ?? new Set();
       if (store.putsNewKeys || buckets.has(work.bucket)) continue;
       filled.set(store, buckets.add(work.bucket));
-      await this.turn(
-        store,
-        { ...work, operation: "fill" },
-        FILL_SECONDS_MAX / this.pace.seconds,
-      ).catch(this.fail);
+      await this.turn(store, { ...work, operation: "fill" }, secondsMax / this.pace.seconds).catch(
+        this.fail,
+      );
     }
   }
 

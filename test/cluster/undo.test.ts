@@ -7,6 +7,7 @@ import { BackupHistory } from "../../apps/cli/src/cluster-backup/backup-history.
 import { EMPTY_CATALOG, withBuckets } from "../../apps/cli/src/cluster-backup/catalog.ts";
 import { LogDirectory } from "../../apps/cli/src/cluster-backup/log-directory.ts";
 import { differences, type SavedKey } from "../../apps/cli/src/cluster-backup/sorted-keys.ts";
+import { valueIn } from "../bad-network/trial.ts";
 import { RealCluster, temporaryDirectory } from "../support/real-cluster.ts";
 
 let cluster: RealCluster;
@@ -110,7 +111,7 @@ function logIn(path: string): () => Promise<{ first: string; second: string }> {
     const catalogs = [[step, withBuckets(EMPTY_CATALOG, buckets, 1)] as const];
     const steps = { first: step === 1 ? 0 : step, last: step, runs: [[0, "run"] as const] };
     await new LogDirectory(path).write({
-      header: { ...steps, catalogs, writtenMs: secondMs, gaps: [], largestBytes: 1_000 },
+      header: { ...steps, catalogs, gaps: [], largestBytes: 1_000 },
       marks: [{ step, firstMs, secondMs, epoch, incompleteBuckets: [] }],
       keys: [changed],
     });
@@ -123,7 +124,7 @@ test("one command repairs the half of a bucket that a program has spoiled, and l
   const takeMark = logIn(live);
   const prices = store.bucket<number>("prices", { mode: "lww" });
   const keys = Array.from({ length: 20 }, (_, number) => `item ${number}`);
-  const values = () => Promise.all(keys.map(async (key) => (await prices.get(key)).value));
+  const values = () => Promise.all(keys.map(async (key) => valueIn(await prices.get(key))));
   for (const key of keys) await prices.put(key, 5);
   const { second: from } = await takeMark();
   for (const key of keys.slice(0, 10)) await prices.put(key, 0);

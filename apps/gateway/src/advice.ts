@@ -7,6 +7,11 @@ const STEPS: readonly (readonly [RegExp, string])[] = [
   ],
   [/"coterie bucket create ([^" ]+) --mode (\w+)"/, "PUT /v1/buckets/$1?mode=$2"],
   [/`coterie bucket create`/, "PUT /v1/buckets/NAME?mode=MODE"],
+  [
+    /declare it where .* "coterie index add"/,
+    "add it with PUT /v1/buckets/BUCKET/indexes/NAME?fields=FIELDS",
+  ],
+  [/\. "coterie bucket show [^"]+" shows the progress/, ""],
   [/"coterie bucket list"/, "GET /v1/buckets"],
   [/begin again with an empty one$/, "begin again with Coterie-Bookmark: new"],
   [/Send the bytes that a get or put .*/, "Read the key, and send its Coterie-Context unchanged."],

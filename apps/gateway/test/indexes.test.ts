@@ -27,7 +27,10 @@ test.each(["lww", "linearizable"])(
     expect(await keys(numbers)).toEqual(["k3", "k2"]);
     expect(await keys(`${numbers}&cursor=${(await page(numbers)).next}`)).toEqual(["k1"]);
     expect((await one.send(`DELETE ${path}?${PATIENT}`)).json.bucket).not.toHaveProperty("indexes");
-    expect(await page("")).toMatchObject({ status: 400, detail: expect.stringContaining("byZip") });
+    expect(await page("")).toMatchObject({
+      status: 400,
+      detail: expect.stringMatching(/byZip.*PUT/),
+    });
   },
 );
 

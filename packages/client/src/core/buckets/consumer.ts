@@ -1,5 +1,5 @@
 // A named consumer of a bucket's feed (docs/feed.md). Its lock lets one process run at a time, and the lock's token
-// fences its saved place. A place is saved only after all before it is handled, so each change is handled at least once.
+// fences its saved place. A place is saved after all before it is handled, so each change comes at least once.
 import { bytesEqual, fromHex, toHex } from "@coterie/core";
 import { BucketMode } from "@coterie/wire";
 import { LEASE_BUCKETS } from "@coterie/wire/internal";

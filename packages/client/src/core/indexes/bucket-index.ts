@@ -197,7 +197,7 @@ export class BucketIndex<E, Values = IndexValue[], No extends string = never> {
     return { key, read: version === undefined ? read : { version, ...read }, isChecked };
   }
 
-  /** Undefined if the key does not match after all. Nodes check each sibling, but a merge makes another value of them. */
+  /** Undefined if the key does not match after all. Nodes check each sibling, but a merge makes a new value. */
   #entryOf(
     { key, read, isChecked }: Found,
     selection: Selection,

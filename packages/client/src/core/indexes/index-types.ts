@@ -21,7 +21,7 @@ interface Field<Path, Value, IsInList> {
   readonly isInList: IsInList;
 }
 
-/** The union of all fields of `T` that an index can have. It looks only some levels deep: types may contain themselves. */
+/** All fields of `T` that an index can have. It looks only some levels deep: types may contain themselves. */
 type FieldIn<
   T,
   Path extends string = "",

@@ -264,5 +264,5 @@ function whyNoIndex(bucket: QueriedBucket, other: NamedIndex | undefined, wanted
     return `${wanted} of ${subject} has the fields ${other.fields.join(", ")}, and the query expects others`;
   const names = indexesOf(bucket).map(({ name }) => name);
   const has = names.length === 0 ? "none" : names.join(", ");
-  return `${subject} has no ${wanted} (it has ${has}): declare it where you open the bucket, or add it with "coterie bucket set"`;
+  return `${subject} has no ${wanted} (it has ${has}): declare it where you open the bucket, or add it with "coterie index add"`;
 }

@@ -7,7 +7,9 @@ export { groupsOf, inRegions } from "./quorum-tally.ts";
 export type { Found, Wanted } from "./read/wider-read.ts";
 export { receiptOf } from "./receipt.ts";
 export type { RegionPlacement } from "./replicas.ts";
+export { type CutVote, cutVerdict, decidingRowOf, settled } from "./transactions/cut.ts";
 export { givenUp, type Intents, type VisibleRead } from "./transactions/intents.ts";
+export { paced } from "./transactions/paced.ts";
 export type { Registers } from "./transactions/registers.ts";
 export {
   applyStep,

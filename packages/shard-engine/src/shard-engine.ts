@@ -37,6 +37,7 @@ import { ShardJournals } from "./journal/shard-journals.ts";
 import { DamagedRows } from "./leaves/damaged-rows.ts";
 import { MerkleLeaves } from "./leaves/merkle-leaves.ts";
 import { Scrub } from "./leaves/scrub.ts";
+import { BucketSnapshots } from "./linearizable/bucket-snapshots.ts";
 import { LinearizableStore } from "./linearizable/linearizable-store.ts";
 import { EraStore } from "./meta/era-store.ts";
 import { checkAllMeta, damagedMeta } from "./meta/meta-space.ts";
@@ -112,6 +113,7 @@ export class ShardEngine {
   readonly #eraGuard: EraGuard;
   readonly #collector: ShardCollector;
   readonly #linearizable: LinearizableStore;
+  readonly #snapshots: BucketSnapshots;
   #transaction: OrderedTransaction | undefined;
   #writing = false;
   /** Whether a write that must be synced (`WRITE_TRAITS`) has not been synced yet. */
@@ -181,7 +183,14 @@ export class ShardEngine {
       },
     });
     this.#indexes = indexes;
-    const observers = [counter, this.#journals, indexes, ...(options.observers ?? [])];
+    this.#snapshots = new BucketSnapshots(meta);
+    const observers = [
+      counter,
+      this.#journals,
+      indexes,
+      this.#snapshots,
+      ...(options.observers ?? []),
+    ];
     const changer = new RowChanger(meta, leaves, this.#damagedRows, observers);
     this.#changer = changer;
     const eraGuard = new EraGuard(eraStore, meta, changer, hints);
@@ -255,6 +264,9 @@ export class ShardEngine {
       readLinearizableRange(reading, asked, this.#linearizable),
     index: (transaction, scan) => this.#indexes.scan(transaction, scan),
     bucketCounts: (transaction) => this.#counter.answer(transaction, this.#indexes.bucketCounts),
+    beginSnapshot: (_, question) => this.#snapshots.begin(question),
+    readSnapshot: (transaction, question) => this.#snapshots.read(transaction, question),
+    endSnapshot: (_, id) => this.#snapshots.end(id),
     meta: (transaction, prefix) => ({
       type: "meta",
       entries: this.#meta.nodeEntries(transaction, prefix),

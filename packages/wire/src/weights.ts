@@ -44,6 +44,11 @@ export function weighPeerCall({ body }: PeerCall): number {
       return SMALL + weighKey(body.value) + body.value.value.length;
     case "linearizableKey":
       return SMALL + body.value.state.length;
+    case "cut": {
+      const { step } = body.value;
+      const rows = step.case === "read" ? step.value.rows : [];
+      return rows.reduce((sum, row) => sum + row.length, SMALL);
+    }
     case "transactionStep":
       return body.value.others.reduce(
         (sum, row) => sum + row.length,
@@ -99,6 +104,8 @@ export function weighPeerReply({ body }: PeerReply): number {
       return body.value.pages
         .flatMap(({ runs }) => runs)
         .reduce((sum, { rows }) => sum + LITTLE + rows.length, SMALL);
+    case "cut":
+      return body.value.keys.reduce((sum, { state }) => sum + LITTLE + state.length, SMALL);
     case "scanLinearizableKeys":
       return body.value.keys.reduce(
         (sum, { row, state }) => sum + SMALL + row.length + state.length,

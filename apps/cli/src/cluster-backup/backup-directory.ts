@@ -47,8 +47,14 @@ export interface BackupFacts {
   readonly incompletePartitions: readonly number[];
   /** The buckets of these writes. */
   readonly incompleteBuckets: readonly string[];
+  /** The linearizable buckets of which no cut could be taken. Undefined if none was tried. */
+  readonly uncutBuckets?: readonly string[] | undefined;
+  /** While the backup is not complete: the first cursor for its cut, in base64. */
+  readonly cursor?: string | undefined;
+  /** The name of the journals for that cursor. Unlike `id`, it stays when a file is replaced. */
+  readonly follower?: string;
   /** Sorted files whose rows replace those of `files`, and of earlier ones in this list. */
-  readonly changes?: readonly RowFile[];
+  readonly changes?: readonly RowFile[] | undefined;
   /** The times of the saved state by the cluster's clock, if they are known (`BackupMark`). */
   readonly mark?: { readonly firstMs: number; readonly secondMs: number };
   /** The backup follows its cluster. Then these facts never change, and all data is in its log (`log-file.ts`). */
@@ -75,6 +81,11 @@ export interface BackupLock {
 
 export function linearizableBucketsOf({ buckets }: BackupFacts): readonly string[] {
   return buckets.filter(({ mode }) => mode === BucketMode.LINEARIZABLE).map(({ name }) => name);
+}
+
+/** Whether nobody had to accept a loss for this backup. */
+export function lacksNothing({ incompletePartitions, uncutBuckets = [] }: BackupFacts): boolean {
+  return incompletePartitions.length === 0 && uncutBuckets.length === 0;
 }
 
 export function unreadNodesOf({ files }: BackupFacts): readonly string[] {
@@ -255,7 +266,9 @@ export async function checkBackup(
   const facts = await readFacts(directory);
   if (facts.endedAt === undefined && !facts.follows && !(facts.awaitsNodes && acceptLoss)) {
     let advice = "run the same `coterie backup` again to complete it";
-    if (facts.awaitsNodes)
+    if (facts.awaitsNodes && unreadNodesOf(facts).length === 0)
+      advice += ", or add --accept-loss to take it with parts of transactions";
+    else if (facts.awaitsNodes)
       advice += `, or add --accept-loss to do without the writes that only ${unreadNodesOf(facts).join(", ")} had`;
     throw new CliError("storage", `the backup in ${directory} is not complete: ${advice}`);
   }

@@ -5,6 +5,7 @@ import {
   type BackupFacts,
   deleteIfIdle,
   isClusterBackup,
+  lacksNothing,
   readFacts,
   unreadNodesOf,
 } from "./backup-directory.ts";
@@ -28,7 +29,7 @@ export async function deleteOldBackups(
 ): Promise<readonly string[]> {
   const found = await backupsBeside(directory, clusterId);
   // Somebody has accepted that the others lack writes.
-  const whole = found.filter(({ facts }) => facts.incompletePartitions.length === 0);
+  const whole = found.filter(({ facts }) => lacksNothing(facts));
   const now = new Date().toISOString();
   const ends = whole.flatMap(({ facts }) => facts.endedAt ?? []).filter((end) => end <= now);
   const oldestKept = ends.sort().at(-keep);

@@ -16,10 +16,13 @@ import { CliError } from "../cli-error.ts";
 import { clusterAddresses } from "../cluster/cluster-address.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import type { ClusterOptions } from "../cluster/cluster-options.ts";
+import { BackupCut, CUTS_LEVEL } from "./backup-cut.ts";
 import {
   type BackupFacts,
   type BackupLock,
   checkBackup,
+  lacksNothing,
+  linearizableBucketsOf,
   lockBackup,
   openBackup,
   writeFacts,
@@ -40,6 +43,8 @@ export interface SaveOptions {
   readonly once?: boolean;
   /** The rows are the base of a following backup, which has taken this cursor before. */
   readonly baseOf?: Uint8Array;
+  /** Saves only this linearizable bucket, for an export. Nobody will continue or record this backup. */
+  readonly onlyBucket?: string;
   /** Called when an earlier attempt is continued, or is complete already. */
   readonly onContinue: (facts: BackupFacts) => void;
   readonly onProgress: (partitions: number, of: number, rows: number) => void;
@@ -67,6 +72,8 @@ const PAUSE_MS = 1_000;
 const RECORD_MS = 3_000;
 /** The nodes note the present time. For a backup that is older than this, that would silence the alert wrongly. */
 const FRESH_MS = 3_600_000;
+/** A backup that is continued later than this reads all rows again, because its journals are gone. */
+const LEASE_MS = { backup: 24 * 3_600_000, export: 600_000 };
 
 /**
  * Saves all data of a cluster into one directory while it serves. The nodes merge the replicas of each partition
@@ -107,7 +114,7 @@ export async function saveCluster(options: SaveOptions): Promise<SavedCluster> {
       users,
       revoked,
     }).run();
-    if (saved.facts.endedAt !== undefined && saved.facts.incompletePartitions.length === 0) {
+    if (saved.facts.endedAt !== undefined && lacksNothing(saved.facts) && !options.onlyBucket) {
       await pool.tellAll("recordClusterBackup", RECORD_MS);
     }
     return saved;
@@ -135,7 +142,7 @@ async function acceptComplete(
     },
   });
   const isFresh = Date.now() - Date.parse(facts.endedAt!) < FRESH_MS;
-  if (isFresh && facts.incompletePartitions.length === 0) {
+  if (isFresh && lacksNothing(facts)) {
     await pool.tellAll("recordClusterBackup", RECORD_MS);
   }
   return { facts, unread: new Map(), missing: { partitions: [], buckets: [] } };
@@ -188,17 +195,111 @@ class ClusterSaver {
   }
 
   async run(): Promise<SavedCluster> {
+    const { acceptLoss, baseOf, onlyBucket } = this.#options;
+    const cut = new BackupCut(
+      this.#pool,
+      this.#facts.follower ?? this.#facts.id,
+      onlyBucket ? LEASE_MS.export : LEASE_MS.backup,
+    );
+    try {
+      const missing = baseOf === undefined ? await this.#saveWithCut(cut) : await this.#saveRows();
+      const { cursor, uncutBuckets = [] } = this.#facts;
+      const isComplete = missing.length === 0 && (acceptLoss || uncutBuckets.length === 0);
+      await this.#finish(isComplete);
+      if (cursor !== undefined && (isComplete || onlyBucket)) await cut.end();
+      const buckets = [...this.#incompleteBuckets].sort();
+      return {
+        facts: this.#facts,
+        unread: this.#unread,
+        missing: { partitions: missing, buckets },
+      };
+    } finally {
+      cut.close();
+    }
+  }
+
+  /** Rows are read again unless the journals for the cut have begun before them, and still exist. */
+  async #saveWithCut(cut: BackupCut): Promise<number[]> {
+    for (let hasExpired = false; ; ) {
+      if (this.#facts.cursor === undefined && (await this.#needsCut())) {
+        const cursor = Buffer.from(await cut.begin()).toString("base64");
+        this.#files.clear();
+        await this.#save({ cursor, follower: cut.follower, awaitsNodes: undefined });
+      }
+      const cursor = this.#cursor;
+      if (cursor !== undefined) {
+        cut.keepJournals();
+        await this.#save({ changes: undefined, uncutBuckets: undefined });
+      }
+      const missing = await this.#saveRows();
+      if (cursor === undefined && !(await this.#needsCut())) return missing;
+      try {
+        if (cursor === undefined) continue;
+        await this.#saveCut(cut, cursor);
+        return missing;
+      } catch (error) {
+        if (hasExpired || !(error instanceof CliError && error.code === "cursor_expired"))
+          throw error;
+        hasExpired = true;
+        await this.#save({ cursor: undefined });
+      }
+    }
+  }
+
+  get #cursor(): Uint8Array | undefined {
+    const { cursor } = this.#facts;
+    return (
+      this.#options.baseOf ?? (cursor === undefined ? undefined : Buffer.from(cursor, "base64"))
+    );
+  }
+
+  get #linearizable(): readonly string[] {
+    const all = linearizableBucketsOf({ ...this.#facts, buckets: [...this.#buckets.values()] });
+    return all.filter((name) => name === (this.#options.onlyBucket ?? name));
+  }
+
+  async #needsCut(): Promise<boolean> {
+    if (this.#linearizable.length === 0) return false;
+    return (await this.#pool.ask("getStatus", {})).featureLevel >= CUTS_LEVEL;
+  }
+
+  async #saveCut(cut: BackupCut, cursor: Uint8Array): Promise<void> {
+    const { directory, patienceMs } = this.#options;
+    // No cut helps a bucket whose rows were read without a majority.
+    const isLost = (name: string): boolean =>
+      this.#incomplete.size > 0 && this.#incompleteBuckets.has(name);
+    const { changes, mark, gaps } = await cut.save({
+      directory,
+      cursor,
+      patienceMs,
+      isGoodEnough: ({ incompleteBuckets }) =>
+        this.#linearizable.every((name) => isLost(name) || !incompleteBuckets.includes(name)),
+      onAnswer: ({ rows, buckets }) => {
+        this.#noteBuckets(buckets);
+        this.#noteGroups(rows);
+      },
+    });
+    const uncutBuckets = this.#linearizable.filter(
+      (name) => isLost(name) || mark.incompleteBuckets.includes(name),
+    );
+    for (const { node, reason } of uncutBuckets.length > 0 ? gaps : [])
+      this.#unread.set(node, this.#unread.get(node) ?? reason);
+    this.#epoch = Math.max(this.#epoch, mark.epoch);
+    await this.#save({ changes: changes.length > 0 ? changes : undefined, uncutBuckets });
+  }
+
+  /** Returns the partitions that keep the backup from being complete. */
+  async #saveRows(): Promise<number[]> {
     const { partitions } = this.#plan;
     const count = Math.min(FILES_MAX, partitions);
     const each = partitions / count;
     const missing: number[] = [];
+    [this.#partitions, this.#rows] = [0, 0];
     const saved = mapConcurrently(Array(count).keys(), FILES_AT_ONCE, (number) =>
       this.#saveFile(number, number * each, (number + 1) * each),
     );
     for await (const incomplete of saved) missing.push(...incomplete);
-    await this.#finish(missing.length === 0);
-    const buckets = [...this.#incompleteBuckets].sort();
-    return { facts: this.#facts, unread: this.#unread, missing: { partitions: missing, buckets } };
+    return missing;
   }
 
   /**
@@ -219,7 +320,12 @@ class ClusterSaver {
     try {
       let next = { partition: from, from: NOTHING, have: NOTHING };
       while (next.partition < end) {
-        const page = await this.#read({ ...next, end });
+        const page = await this.#read({
+          ...next,
+          end,
+          cursor: this.#cursor,
+          linearizableBucket: this.#options.onlyBucket,
+        });
         this.#epoch = Math.max(this.#epoch, page.epoch);
         this.#hasFences &&= page.epoch > 0;
         for (const partition of page.incomplete) incomplete.add(partition);
@@ -290,7 +396,7 @@ class ClusterSaver {
     const now = await this.#pool.ask("listBuckets", {});
     const droppedBuckets = droppedSince(this.#facts, now);
     await this.#save({
-      ...(isComplete && { endedAt: new Date().toISOString() }),
+      ...(isComplete && { endedAt: new Date().toISOString(), cursor: undefined }),
       awaitsNodes: isComplete ? undefined : true,
       feeds: now.buckets.flatMap(({ name, feedKeepMs }) =>
         feedKeepMs ? { bucket: name, keepMs: feedKeepMs } : [],

@@ -213,8 +213,12 @@ async function backUpCluster(
       await onUserFiles("cannot delete old backups", () => deleteEarlierAttempts(directory, facts));
     throw incomplete(nodes, missing, facts.partitions);
   }
+  if (facts.endedAt === undefined) throw withoutCut(nodes, facts.uncutBuckets ?? []);
   const rows = facts.files.reduce((sum, file) => sum + file.rows, 0);
-  const bytes = facts.files.reduce((sum, file) => sum + file.bytes, 0);
+  const bytes = [...facts.files, ...(facts.changes ?? [])].reduce(
+    (sum, file) => sum + file.bytes,
+    0,
+  );
   const { incompletePartitions, incompleteBuckets } = facts;
   const deleted =
     keep === undefined
@@ -238,7 +242,7 @@ async function backUpCluster(
     const where = partitionsToText(incompletePartitions, facts.partitions);
     const whose = bucketsToText(incompleteBuckets);
     note(terminal, `acknowledged writes may be missing in ${where} of ${whose}, as you accepted`);
-  } else if (unread.size > 0) {
+  } else if (unread.size > 0 && !facts.uncutBuckets?.length) {
     const why = "the other nodes have all that was acknowledged with the W of its bucket";
     note(terminal, `not read for some time: ${nodes}. The backup is complete: ${why}`);
   }
@@ -255,6 +259,14 @@ function incomplete(
     "unavailable",
     `the backup is not complete: acknowledged writes may be only on ${nodes}, ${where}. All that the other nodes have is saved, and \`coterie restore --accept-loss\` can load it. Start the missing nodes and run the same command again, which reads what is missing. Or add --accept-loss to do without these writes. In a bucket that \`coterie ring status\` does not name as at risk, they can only be sloppy writes, or those with a w below its w-min`,
     { partitions, buckets },
+  );
+}
+
+function withoutCut(nodes: string, buckets: readonly string[]): CliError {
+  return new CliError(
+    "unavailable",
+    `the backup is not complete: it may have parts of transactions in ${bucketsToText(buckets)}, because the keys could not be brought to one moment without ${nodes}. Run the same command again when these nodes are back, which reads only what has changed. Or add --accept-loss to take the backup as it is`,
+    { buckets },
   );
 }
 

@@ -1,13 +1,29 @@
 import { once } from "node:events";
+import { tmpdir } from "node:os";
+import { resolve } from "node:path";
 import type { Command } from "@commander-js/extra-typings";
-import type { BucketInfo, RawBucket } from "@coterie/client";
+import type { BucketInfo } from "@coterie/client";
+import { CliError } from "../cli-error.ts";
 import { addReadOptions } from "../cluster/consistency-options.ts";
 import { groupOption, inGroup } from "../cluster/group-option.ts";
 import { withExistingBucket } from "../cluster/with-store.ts";
+import { BackupHistory } from "../cluster-backup/backup-history.ts";
+import { markInWords, markUntil } from "../cluster-backup/choose-mark.ts";
+import { saveCluster } from "../cluster-backup/save-cluster.ts";
+import { onUserFiles } from "../data-files.ts";
+import { moment, momentInWords } from "../input/moment.ts";
+import { notEmpty } from "../input/not-empty.ts";
 import type { OptionsOf } from "../input/option-types.ts";
-import type { Terminal } from "../output/terminal.ts";
+import { linearizableGapsInWords } from "../output/backup-text.ts";
+import { bucketToJson } from "../output/bucket-text.ts";
+import { note, type Terminal } from "../output/terminal.ts";
 import { writeUserFile } from "../output/user-file.ts";
 import { exportLine } from "../transfer/record.ts";
+import {
+  type ExportedEntry,
+  savedEntries,
+  withScratchDirectory,
+} from "../transfer/saved-entries.ts";
 import { printExported, secondsSince } from "../transfer/summary.ts";
 import { transferBar } from "../transfer/transfer-bar.ts";
 import { addTransferOptions, callOptionsOf } from "../transfer/transfer-options.ts";
@@ -18,7 +34,21 @@ function declare(command: Command) {
   const own = addReadOptions(command)
     .argument("<bucket>")
     .argument("[file]", "output file (default: stdout, which is also `-`)")
-    .addOption(groupOption("only the keys of this group"));
+    .addOption(groupOption("only the keys of this group"))
+    .option(
+      "--snapshot",
+      "all keys of a linearizable bucket as at one moment, with no half of a transaction",
+    )
+    .option(
+      "--backup <directory>",
+      "read the bucket from this backup, and not from the cluster",
+      notEmpty,
+    )
+    .option(
+      "--at <time>",
+      'with --backup: the moment, such as 09:59 or "15m ago" (default: the newest)',
+      moment,
+    );
   return addTransferOptions(own);
 }
 
@@ -28,12 +58,15 @@ export function define(command: Command, terminal: Terminal): void {
   declare(command).action(async (name, path, options) => {
     const file = STDOUT.includes(path) ? undefined : path;
     const beganMs = performance.now();
-    const records = await withExistingBucket(options, name, (bucket, info) => {
-      const source = { info, bucket: inGroup(bucket, options.group) };
-      return file === undefined
+    if (options.at !== undefined && options.backup === undefined)
+      throw new CliError("usage", "only a backup has earlier moments: name one with --backup");
+    const write: Write = (source) =>
+      file === undefined
         ? writeEntries(terminal, source, terminal.stdout, options)
         : writeUserFile(file, (output) => writeEntries(terminal, source, output, options));
-    });
+    const records = await (options.backup === undefined
+      ? fromCluster(terminal, name, options, write)
+      : fromBackup(terminal, resolve(options.backup), name, options, write));
     const summary = { records, failed: 0, seconds: secondsSince(beganMs) };
     const to = file === undefined ? { ...terminal, stdout: terminal.stderr } : terminal;
     printExported(to, summary, options.json === true);
@@ -49,26 +82,142 @@ file appears when the export is complete; a named pipe gets the lines at once. W
 JSON that parsing would change, such as 2.50 or 1e400, is written as a string with the encoding "json-text".
 \`jq -r '.values[0]'\` prints it with all its digits.
 
+Keys are read one after another, so an export can have half of a transaction. --snapshot prevents that. It needs an
+admin, and room for the bucket in the temporary directory. Lines from a snapshot or a backup have an empty context.
+
 Examples:
   ${program} export carts carts.ndjson
+  ${program} export accounts accounts.ndjson --snapshot
+  ${program} export carts carts.ndjson --backup ./live --at "15m ago"
   ${program} export carts | gzip > carts.ndjson.gz`;
 
 interface Source {
-  readonly info: BucketInfo;
-  readonly bucket: RawBucket;
+  readonly info: Parameters<typeof exportLine>[0];
+  readonly entries: AsyncIterable<ExportedEntry>;
+}
+
+/** Returns the number of records. */
+type Write = (source: Source) => Promise<number>;
+
+function fromCluster(
+  terminal: Terminal,
+  name: string,
+  options: Options,
+  write: Write,
+): Promise<number> {
+  return withExistingBucket(options, name, (bucket, info) => {
+    if (options.snapshot) return fromCut(terminal, info, options, write);
+    const { concurrency, r, group } = options;
+    return write({
+      info,
+      entries: inGroup(bucket, group).entries({ ...callOptionsOf(options), r, concurrency }),
+    });
+  });
+}
+
+/** Later rows replace earlier ones. So the bucket is saved as in a backup first, and exported from there. */
+function fromCut(
+  terminal: Terminal,
+  { name, mode }: BucketInfo,
+  options: Options,
+  write: Write,
+): Promise<number> {
+  if (mode !== "linearizable")
+    throw new CliError(
+      "usage",
+      `only linearizable buckets have transactions, and "${name}" is none: leave out --snapshot`,
+    );
+  const work = async (directory: string): Promise<number> => {
+    const bar = transferBar(terminal, undefined, options);
+    const { facts, unread } = await saveCluster({
+      access: options,
+      directory,
+      patienceMs: options.timeoutMs,
+      acceptLoss: false,
+      onlyBucket: name,
+      onContinue: () => {},
+      onProgress: (_, __, rows) => bar.update(0, rows),
+    }).finally(bar.stop);
+    if (facts.uncutBuckets === undefined)
+      throw new CliError(
+        "usage",
+        "--snapshot needs feature level 6: run `coterie upgrade finalize` first",
+      );
+    if (facts.droppedBuckets?.includes(name))
+      throw new CliError("bucket_unknown", `bucket "${name}" was dropped during the export`);
+    if (facts.endedAt === undefined) {
+      const nodes = [...unread].map(([node, reason]) => `${node} (${reason})`).join(", ");
+      throw new CliError(
+        "unavailable",
+        `the keys cannot be brought to one moment without ${nodes}: try again later`,
+      );
+    }
+    const history = await BackupHistory.open(directory);
+    const saved = facts.buckets.find((bucket) => bucket.name === name)!;
+    return write({
+      info: infoOf(saved),
+      entries: savedEntries(history, history.marks[0]!, saved, options.group),
+    });
+  };
+  return onUserFiles(`cannot write to ${tmpdir()}, which TMPDIR changes`, () =>
+    withScratchDirectory(tmpdir(), work),
+  );
+}
+
+async function fromBackup(
+  terminal: Terminal,
+  directory: string,
+  name: string,
+  options: Options,
+  write: Write,
+): Promise<number> {
+  const { at, group, snapshot } = options;
+  const history = await BackupHistory.open(directory);
+  for (const fault of history.faults) note(terminal, `warning: ${fault}`);
+  const { follows } = history.facts;
+  if (at !== undefined && !follows)
+    throw new CliError(
+      "usage",
+      `${directory} was made without --follow, so it has only one moment: leave out --at`,
+    );
+  // The loss of a plain backup was accepted when it was made.
+  const mark = markUntil(history, at, { flag: "--at", buckets: [name], acceptLoss: !follows });
+  const facts = history.factsAt(mark);
+  const bucket = facts.buckets.find((each) => each.name === name);
+  if (bucket === undefined)
+    throw new CliError(
+      "bucket_unknown",
+      `the backup has no bucket "${name}"${follows ? " at this moment" : ""}`,
+    );
+  const own = {
+    ...facts,
+    buckets: [bucket],
+    uncutBuckets: facts.uncutBuckets?.filter((each) => each === name),
+  };
+  const gaps = follows ? [] : linearizableGapsInWords(own);
+  if (snapshot && gaps.length > 0) throw new CliError("storage", gaps.join("; "));
+  for (const gap of gaps) note(terminal, `warning: ${gap}`);
+  if (mark.incompleteBuckets.includes(name) || facts.droppedBuckets?.includes(name))
+    note(terminal, `warning: the backup may lack writes of "${name}"`);
+  if (at !== undefined) note(terminal, `--at is ${momentInWords(at.ms)}`);
+  if (!options.json) note(terminal, `exporting the moment with ${markInWords(mark)}`);
+  return write({ info: infoOf(bucket), entries: savedEntries(history, mark, bucket, group) });
+}
+
+function infoOf(bucket: Parameters<typeof bucketToJson>[0]): Source["info"] {
+  return bucketToJson(bucket) as Source["info"];
 }
 
 async function writeEntries(
   terminal: Terminal,
-  { info, bucket }: Source,
+  { info, entries }: Source,
   output: NodeJS.WritableStream,
   options: Options,
 ): Promise<number> {
   const bar = transferBar(terminal, undefined, options);
   let records = 0;
   try {
-    const { concurrency, r } = options;
-    for await (const entry of bucket.entries({ ...callOptionsOf(options), r, concurrency })) {
+    for await (const entry of entries) {
       if (!output.write(`${exportLine(info, entry, options.group)}\n`)) await once(output, "drain");
       bar.update(0, ++records);
     }

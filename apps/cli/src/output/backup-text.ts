@@ -21,6 +21,14 @@ export function linearizableGapsInWords(facts: BackupFacts): readonly string[] {
       : "are missing";
     gaps.push(`linearizable keys of ${incomplete.join(", ")} that had no majority ${fate}`);
   }
+  const { uncutBuckets: uncut = facts.hasFences ? buckets : [] } = facts;
+  if (uncut.length > 0) {
+    const why =
+      facts.uncutBuckets === undefined
+        ? "the cluster was below feature level 6, which `coterie upgrade finalize` raises"
+        : "too few of their replicas answered";
+    gaps.push(`the backup may have parts of transactions in ${uncut.join(", ")}, because ${why}`);
+  }
   if (buckets.length > 0 && !facts.hasFences) {
     gaps.push(
       "the backup lacks fences, because release 0.2.0 has read it: stop all holders of locks before a restored cluster is used",

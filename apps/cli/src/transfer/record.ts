@@ -42,7 +42,13 @@ interface Base64 {
  */
 export function exportLine(
   { name, mode = "siblings", ttlMs, indexes }: Partial<BucketKind> & { readonly name: string },
-  { keyBytes, groupBytes, siblings, context, version }: Omit<RawEntry, "receipt">,
+  {
+    keyBytes,
+    groupBytes,
+    siblings,
+    context,
+    version,
+  }: Pick<RawEntry, "keyBytes" | "groupBytes" | "siblings" | "context" | "version">,
   onlyGroup?: string,
 ): string {
   const group = groupBytes === undefined ? onlyGroup : keyToJson(groupBytes);

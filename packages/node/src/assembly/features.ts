@@ -1,3 +1,4 @@
+import { wireCuts } from "../backup/cut/wire-cuts.ts";
 import { wireBackup } from "../backup/wire-backup.ts";
 import { wireCollection } from "../collection/wire-collection.ts";
 import type { Core } from "../core/core.ts";
@@ -59,6 +60,7 @@ export function wireFeatures(core: Core, hooks: StartHooks): Features {
     wireBuckets(core),
     feed,
     backup,
+    wireCuts(core),
     wireIndexMaintenance(core),
     wireQueries(core),
     collection,

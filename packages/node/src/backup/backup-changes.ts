@@ -1,6 +1,6 @@
-import { fromBinary, toBinary } from "@bufbuild/protobuf";
+import { toBinary } from "@bufbuild/protobuf";
 import { bytesEqual, type NodeId } from "@coterie/core";
-import { type BackupRow, create, Error_Code } from "@coterie/wire";
+import { create, Error_Code } from "@coterie/wire";
 import {
   type BackupCursor,
   BackupCursorSchema,
@@ -14,37 +14,23 @@ import { describeBucket } from "../buckets/feed-of-bucket.ts";
 import { whyNotFinalized } from "../cluster/feature-levels.ts";
 import type { CoreWith } from "../core/core.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
+import { bytesOfRows } from "../replicas/cluster-replicas.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
+import { decodeCursor } from "./backup-cursor.ts";
 import { askBackupJournals, type Lease } from "./backup-journals.ts";
+import type { LayoutCutsParts } from "./cut/layout-cuts.ts";
+import { readLinearizableChanges } from "./cut/linearizable-changes.ts";
 import { type OrdinaryChangesParts, readOrdinaryChanges } from "./ordinary-changes.ts";
-
-/** The part of the call that is about linearizable buckets. */
-export interface LinearizableChanges {
-  read(question: {
-    readonly lease: Lease;
-    /** That of the last page. Undefined for the first cursor. */
-    readonly cursor: Uint8Array | undefined;
-    /** The ordinary buckets are ready for a mark. */
-    readonly wantsMark: boolean;
-  }): Promise<LinearizablePage | Failure>;
-}
-
-export interface LinearizablePage {
-  readonly rows: readonly BackupRow[];
-  readonly cursor: Uint8Array;
-  readonly more: boolean;
-  readonly gaps: ReadonlyMap<NodeId, string>;
-  /** Set if the rows so far are a state with all writes that were acknowledged before `firstMs`. */
-  readonly whole?: { readonly firstMs: number; readonly incompleteBuckets: readonly string[] };
-}
 
 export interface BackupChangesParts
   extends OrdinaryChangesParts,
+    LayoutCutsParts,
     CoreWith<"readiness" | "installedRing" | "bucketFinder"> {
   readonly linearizableBuckets: Pick<LinearizableBuckets, "list">;
-  readonly linearizableChanges: LinearizableChanges;
 }
 
+/** The rows of an answer have at most this many bytes, so that it fits into a message. */
+const ANSWER_BYTES = 7 << 20;
 const FOLLOWER = /^[A-Za-z0-9._-]{1,64}$/;
 const LEASE_MS = { min: 1_000, max: 366 * 86_400_000 };
 /** Nodes keep leased journals from this feature level on. */
@@ -82,18 +68,19 @@ export class BackupChanges {
     { follower, leaseMs, stored, onlyLinearizable }: ReadBackupChangesRequest,
     from: BackupCursor | undefined,
   ): Promise<ReadBackupChangesResponse | Failure> {
-    const { cluster, clockCheck, linearizableBuckets, linearizableChanges } = this.#parts;
+    const { cluster, clockCheck, linearizableBuckets } = this.#parts;
     const markMs = from?.markMs ?? 0;
     const lease = { follower, leaseMs: Math.ceil(leaseMs), stored, markMs: stored ? markMs : 0 };
     const ordinary = onlyLinearizable ? undefined : await this.#ordinary(lease, from);
     if (typeof ordinary === "string") return expired(ordinary);
     const wantsMark = from !== undefined && (onlyLinearizable || ordinary?.whole !== undefined);
-    const linearizable = await linearizableChanges.read({
+    const linearizable = await readLinearizableChanges(this.#parts, {
+      bytesMax: ANSWER_BYTES - bytesOfRows(ordinary?.rows ?? []),
       lease,
       cursor: from?.linearizable,
       wantsMark,
     });
-    if (isFailure(linearizable)) return linearizable;
+    if (typeof linearizable === "string") return expired(linearizable);
     const { epoch } = cluster.ring.record;
     const wholes = [ordinary?.whole ?? [], linearizable.whole ?? []].flat();
     const mark =
@@ -190,14 +177,6 @@ function whyInvalid({ follower, leaseMs, step }: ReadBackupChangesRequest): stri
   if (!(step in Step)) return `this node does not know step ${step}`;
   if (step === Step.END || (leaseMs >= LEASE_MS.min && leaseMs <= LEASE_MS.max)) return undefined;
   return `a lease lasts for a second to a year, not for ${leaseMs} ms`;
-}
-
-function decodeCursor(bytes: Uint8Array): BackupCursor | undefined {
-  try {
-    return fromBinary(BackupCursorSchema, bytes);
-  } catch {
-    return undefined;
-  }
 }
 
 function gapsOf(unread: ReadonlyMap<NodeId, string>): { node: NodeId; reason: string }[] {

@@ -42,7 +42,13 @@ import { bytesOfRows, type CopiedRow } from "../replicas/cluster-replicas.ts";
 import type { NodeStore } from "../storage/node-store.ts";
 import { bucketToWire } from "../wire/bucket.ts";
 import { type Failure, failure } from "../wire/failure.ts";
-import { LinearizableRows, type LinearizableRowsParts, PAGE_MS } from "./linearizable-rows.ts";
+import { decodeCursor } from "./backup-cursor.ts";
+import {
+  type Base,
+  LinearizableRows,
+  type LinearizableRowsParts,
+  PAGE_MS,
+} from "./linearizable-rows.ts";
 import {
   type MergedPage,
   type MergedRow,
@@ -167,11 +173,21 @@ export class ClusterBackup {
     }
     const have = clockOf(request.have);
     if (have === undefined) return failure(Error_Code.INVALID, "`have` is not a clock");
+    const { cursor: encoded, linearizableBucket: only } = request;
+    const cursor = encoded && decodeCursor(encoded);
+    if (encoded && !cursor) return failure(Error_Code.INVALID, "the cursor is damaged");
     const beganMs = clock.monotonicMs();
     const pages = await this.#withLinearizableKeys(
       partition,
       from,
-      await this.#pages(partition, end, from),
+      // An export reads no ordinary rows.
+      only === undefined ? await this.#pages(partition, end, from) : blankPages(end - partition),
+      cursor && {
+        epoch: cursor.epoch,
+        only,
+        leaveEpoch: async () =>
+          (await this.#reachEpoch(cursor.epoch + 1, "begin an epoch for the backup"))?.message,
+      },
     );
     const restMs = yieldMs(clock.monotonicMs() - beganMs, slownessMs());
     if (restMs > 0) await sleep(timers, restMs);
@@ -222,6 +238,7 @@ export class ClusterBackup {
     partition: number,
     from: Uint8Array,
     pages: readonly MergedPage[] | string,
+    base: Base | undefined,
   ): Promise<readonly CompletedPage[] | string> {
     if (typeof pages === "string" || this.#parts.linearizableBuckets.list().length === 0)
       return pages;
@@ -240,6 +257,7 @@ export class ClusterBackup {
         start,
         page.next,
         page.gaps,
+        base,
       );
       if (typeof linearizable === "string") return linearizable;
       const { next = page.next, incompleteBuckets } = linearizable;
@@ -374,7 +392,10 @@ export class ClusterBackup {
   }
 
   /** The epoch leads each version. So one step of the ring raises the versions of all keys, also of absent ones. */
-  async #reachEpoch(epoch: number): Promise<Failure | undefined> {
+  async #reachEpoch(
+    epoch: number,
+    purpose = "raise the tokens of locks",
+  ): Promise<Failure | undefined> {
     const { cluster, ringRegister, installedRing } = this.#parts;
     if (cluster.ring.record.epoch >= epoch) return undefined;
     if (epoch > EPOCH_MAX) {
@@ -384,7 +405,7 @@ export class ClusterBackup {
     const step = await ringRegister.replaceRecord((record) => stepToEpoch(record, epoch));
     await installedRing.untilInstalled();
     if (step.type === "done" || cluster.ring.record.epoch >= epoch) return undefined;
-    const detail = `a majority of the owners must agree to raise the tokens of locks: ${step.reason}`;
+    const detail = `a majority of the owners must agree to ${purpose}: ${step.reason}`;
     return failure(Error_Code.UNAVAILABLE, detail);
   }
 
@@ -424,6 +445,11 @@ export class ClusterBackup {
       .filter((bucket) => mayHide(ring, [...gaps.keys()], copiesOf(bucket)));
     return [...ordinary.map(({ name }) => name), ...incompleteBuckets];
   }
+}
+
+/** Pages without ordinary rows. Unlike `EMPTY_PAGE`, they may get linearizable keys. */
+function blankPages(count: number): MergedPage[] {
+  return Array.from({ length: Math.min(count, PARTITIONS_MAX) }, () => ({ ...EMPTY_PAGE }));
 }
 
 /** Where the next answer begins. */

@@ -71,6 +71,7 @@ class Partition {
       clock,
       random,
       transactions: new Transactions({ clock, timers: clock, random, registers }),
+      registers,
       cluster: { ring: new RingView({ ...ring, linearizable: [bucket] }) },
       ringGossip: { agreeWith: async () => {} },
       peers: {

@@ -1,6 +1,7 @@
 import { type Ballot, compareBallots } from "@coterie/caspaxos";
 import { compareBytes, type NodeId, type RowKey, randomBytes, toHex } from "@coterie/core";
-import { type Layout, layoutName, layoutsOf } from "@coterie/hash-ring/internal";
+import type { RingView } from "@coterie/hash-ring";
+import { type Layout, layoutName, layoutOfBucket, layoutsOf } from "@coterie/hash-ring/internal";
 import {
   type LinearizableContent,
   type LinearizableCoordinator,
@@ -9,7 +10,12 @@ import {
   readableLinearizableState,
   visibleVersion,
 } from "@coterie/quorum";
-import type { Transactions } from "@coterie/quorum/internal";
+import {
+  decidingRowOf,
+  isExpired,
+  type Registers,
+  type Transactions,
+} from "@coterie/quorum/internal";
 import {
   coversMajorities,
   LINEARIZABLE_RULES,
@@ -37,6 +43,7 @@ export interface LinearizableRowsParts
   readonly linearizableBuckets: Pick<LinearizableBuckets, "get" | "list">;
   readonly transferCoordinator: Pick<LinearizableCoordinator, "read" | "change">;
   readonly transactions: Pick<Transactions, "intents">;
+  readonly registers: Pick<Registers, "take">;
 }
 
 interface LinearizablePage {
@@ -56,11 +63,24 @@ interface Reading {
   readonly unread: Pick<ReadonlySet<NodeId>, "has">;
   /** Each `layoutName` whose keys cannot be read as by a client, because too many of their primaries are unread. */
   readonly lost: Set<string>;
+  readonly base: Base | undefined;
+}
+
+/** The keys are read for a base, which cuts will bring up to date. */
+export interface Base {
+  /** That of the first cursor. */
+  readonly epoch: number;
+  /** The only bucket that is wanted. */
+  readonly only: string | undefined;
+  /** Brings the ring to a later epoch. */
+  readonly leaveEpoch: () => Promise<Obstacle | undefined>;
 }
 
 interface ListedKey extends LinearizableKey, Layout {
-  /** If the key has no majority: the newest state that one of the other replicas has accepted. */
-  readonly survivor?: { readonly ballot: Ballot; readonly state: Uint8Array };
+  /** The highest ballot among the replicas that were asked. `state` is empty unless one of them has sent it. */
+  readonly newest: { readonly ballot: Ballot; state: Uint8Array };
+  /** How many of these replicas have another ballot, or none. */
+  others: number;
 }
 
 interface ListedKeys {
@@ -84,6 +104,10 @@ const ACTOR = "0000000000000001";
 /**
  * The linearizable keys of a backup. Each one is read as by a client, so the backup has its value of some moment during
  * the backup, and its fence. A restore gives it a new, higher version.
+ *
+ * A base must also make sure that no key changes without an entry after its cursor (`cut.ts` in packages/quorum). A
+ * proposal from before the cursor could do that. So the base asks all primaries, or else two in a later epoch, in which
+ * no such proposal can be chosen. It saves a state on which they agree as it is, and renews any other key.
  */
 export class LinearizableRows {
   readonly #parts: LinearizableRowsParts;
@@ -103,8 +127,9 @@ export class LinearizableRows {
     from: Uint8Array,
     end: Uint8Array | undefined,
     unread: Pick<ReadonlySet<NodeId>, "has">,
+    base?: Base,
   ): Promise<LinearizablePage | string> {
-    const reading: Reading = { partition, end, unread, lost: new Set() };
+    const reading: Reading = { partition, end, unread, base, lost: new Set() };
     for (;;) {
       const { size } = reading.lost;
       const page = await this.#page(reading, from);
@@ -155,19 +180,34 @@ export class LinearizableRows {
 
   /** Undefined if there is nothing to save. */
   async #valueOf(reading: Reading, key: ListedKey): Promise<MergedRow | string | undefined> {
-    if (reading.lost.has(layoutName(key))) {
-      return asRow(key, key.survivor && readableLinearizableState(key.survivor.state));
-    }
     const { transferCoordinator, transactions, clock, cluster } = this.#parts;
+    const only = reading.base?.only;
+    if (only !== undefined && parseRowKey(key.row).bucket !== only) return undefined;
+    const { state } = key.newest;
+    const listed = state.length === 0 ? undefined : readableLinearizableState(state);
+    const isPlain =
+      listed && key.others === 0 && !listed.intent && !isExpired(listed, clock.nowMs());
+    if (isPlain || reading.lost.has(layoutName(key))) return asRow(key, listed);
     const untilMs = clock.monotonicMs() + KEY_TIMEOUT_MS;
-    const stored = await transferCoordinator.read(key, untilMs);
+    const stored =
+      (await this.#renew(reading, key, untilMs)) ?? (await transferCoordinator.read(key, untilMs));
     if (stored.type === "failed") return this.#isLost(reading, key) ? undefined : stored.detail;
-    const read = await transactions.intents.lookThrough(key, stored, { deadlineMs: untilMs });
+    const deciding = decidingRowOf(stored.state);
+    const read =
+      (deciding && (await this.#renew(reading, { row: deciding, n: key.n }, untilMs))) ??
+      (await transactions.intents.lookThrough(key, stored, { deadlineMs: untilMs }));
     if (read.type === "ok") return asRow(key, read.state);
     // The key's intent is decided in another partition. Without a majority there, the backup has the old value.
     const { firstRow = key.row } = stored.state!.intent!.attempt;
     const partition = partitionOfRow(firstRow, cluster.ring.record.partitions);
     return this.#isLost({ ...reading, partition }, key) ? undefined : read.detail;
+  }
+
+  /** Makes the first cut look at a key. Undefined if that is done, or not needed. */
+  async #renew({ base }: Reading, { row, n }: LinearizableKey, untilMs: number) {
+    const result =
+      base && (await this.#parts.registers.take({ row, n }, { type: "renew" }, untilMs));
+    return result?.type === "failed" ? result : undefined;
   }
 
   /** Gives a key the saved value if it is absent, and the saved fence if that is higher than its own. */
@@ -213,53 +253,81 @@ export class LinearizableRows {
    * first of them stopped, because behind that it may lack keys.
    */
   async #list(reading: Reading, from: Uint8Array): Promise<ListedKeys | string> {
-    const { partition, end, unread, lost } = reading;
-    const { cluster } = this.#parts;
-    const { ring } = cluster;
+    const { end, lost } = reading;
     // All replicas are asked in one epoch, because only together they have each key.
-    const { epoch } = ring.record;
+    const { ring } = this.#parts.cluster;
     const found = new Map<string, ListedKey>();
     let stop = end;
     for (const layout of layoutsOf(ring.record)) {
-      const { n, home } = layout;
+      const only = reading.base?.only;
+      if (only !== undefined && layoutOfBucket(ring.record, only) !== layout) continue;
       const isLost = lost.has(layoutName(layout));
-      const [all] = ring.atHome(home).readGroups(partition, n);
-      // Nobody waits for a node that is known not to answer, unless it is needed.
-      const primaries = all!.filter((id) => !unread.has(id));
-      if (!isLost) primaries.push(...all!.filter((id) => unread.has(id)));
-      const required = isLost ? primaries.length : LINEARIZABLE_RULES.sourcesNeeded(primaries, n);
-      const scan = create(ScanLinearizableKeysSchema, {
-        epoch,
-        partition,
-        n,
-        home,
-        from,
-        ballots: !isLost,
-      });
-      const { pages, obstacle } = await scanReplicas(
-        this.#parts,
-        scan,
-        primaries,
-        required,
-        AS_TRANSFER,
-      );
+      const { pages, obstacle, lacksPrimary } = await this.#scan(reading, ring, layout, from);
+      if (obstacle !== undefined && (isLost || !this.#isLost(reading, layout)))
+        return `too few replicas can list linearizable keys (${obstacle})`;
+      if (lacksPrimary && obstacle === undefined) {
+        const refused = await reading.base!.leaveEpoch();
+        if (refused === undefined) return this.#list(reading, from);
+        const owners = ring.record.owners.map(({ id }) => id);
+        if (2 * owners.filter((id) => reading.unread.has(id)).length < owners.length)
+          return refused;
+        lost.add(layoutName(layout));
+      }
       for (const page of pages) {
         for (const { row, ballot, state } of page.keys) {
           const id = toHex(row);
-          const other = found.get(id)?.survivor;
-          if (!isLost || ballot === undefined) found.set(id, { row, ...layout });
-          else if (other === undefined || compareBallots(ballot, other.ballot) > 0) {
-            found.set(id, { row, survivor: { ballot, state }, ...layout });
-          }
+          const other = found.get(id);
+          const order = other === undefined ? 1 : compareBallots(ballot!, other.newest.ballot);
+          if (order > 0)
+            found.set(id, {
+              row,
+              newest: { ballot: ballot!, state },
+              others: pages.length - 1,
+              ...layout,
+            });
+          if (order === 0) other!.others--;
+          if (order === 0 && state.length > 0) other!.newest.state = state;
         }
         if (page.next.length > 0 && isBefore(page.next, stop)) stop = page.next.slice();
       }
-      if (obstacle !== undefined && (isLost || !this.#isLost(reading, layout)))
-        return `too few replicas can list linearizable keys (${obstacle})`;
     }
     const keys = [...found.values()].filter(({ row }) => isBefore(row, stop));
     keys.sort((a, b) => compareBytes(a.row, b.row));
     return { keys, next: stop === end ? undefined : stop };
+  }
+
+  /** Asks the primaries of a layout for a page. `lacksPrimary`: a base needs all of them, and cannot have that. */
+  async #scan(
+    { partition, unread, lost, base }: Reading,
+    ring: RingView,
+    layout: Layout,
+    from: Uint8Array,
+  ) {
+    const { n, home } = layout;
+    const { epoch, phase } = ring.record;
+    const isLost = lost.has(layoutName(layout));
+    const [all] = ring.atHome(home).readGroups(partition, n);
+    // Nobody waits for a node that is known not to answer, unless it is needed.
+    const primaries = all!.filter((id) => !unread.has(id));
+    const needsAll = base !== undefined && epoch <= base.epoch && !isLost;
+    const asksAll = isLost || (needsAll && primaries.length === all!.length);
+    if (!asksAll) primaries.push(...all!.filter((id) => unread.has(id)));
+    const needed = isLost ? primaries.length : LINEARIZABLE_RULES.sourcesNeeded(primaries, n);
+    // One replica sends the states of a base. If they are not known, keys are read one by one.
+    const scanAt = (node: NodeId) => {
+      const ballots = !isLost && (base === undefined || node !== primaries[0]);
+      return create(ScanLinearizableKeysSchema, { epoch, partition, n, home, from, ballots });
+    };
+    const required = asksAll ? primaries.length : needed;
+    const { pages, obstacle } = await scanReplicas(
+      this.#parts,
+      scanAt,
+      primaries,
+      required,
+      AS_TRANSFER,
+    );
+    const lacksPrimary = needsAll && (pages.length < all!.length || phase !== "stable");
+    return { pages, obstacle: pages.length < needed ? obstacle : undefined, lacksPrimary };
   }
 
   /**
@@ -285,8 +353,9 @@ function isBefore(row: RowKey, end: Uint8Array | undefined): boolean {
   return end === undefined || compareBytes(row, end) < 0;
 }
 
-function asRow(
-  { row }: LinearizableKey,
+/** A key as backups have it. Undefined if there is nothing to save. */
+export function asRow(
+  { row }: Pick<LinearizableKey, "row">,
   state: LinearizableState | undefined,
 ): MergedRow | undefined {
   if (state === undefined) return undefined;

@@ -47,7 +47,17 @@ const TRIPS = 6;
 /** The least time for a coordinator, besides round trips, and the share of its time that is left for its answer. */
 const COORDINATOR_MS = 500;
 const COORDINATOR_SHARE = 0.9;
-const QUESTIONS = ["intend", "commit", "close", "finish", "forget", "recall", "read", "choose"];
+const QUESTIONS = [
+  "intend",
+  "commit",
+  "close",
+  "finish",
+  "forget",
+  "recall",
+  "renew",
+  "read",
+  "choose",
+];
 
 /** Takes the steps of transactions to the coordinators of their keys, and answers them as such a coordinator. */
 export class ClusterRegisters implements Registers {

@@ -44,7 +44,13 @@ export async function listAtHome(
   });
   const primaries = peers.rank(ring.atHome(home).readGroups(partition, n)[0]!);
   const required = LINEARIZABLE_RULES.sourcesNeeded(primaries, n);
-  const { pages, obstacle } = await scanReplicas(parts, scan, primaries, required, CALL_TIMEOUT_MS);
+  const { pages, obstacle } = await scanReplicas(
+    parts,
+    () => scan,
+    primaries,
+    required,
+    CALL_TIMEOUT_MS,
+  );
   const where = home === undefined ? "" : ` of the home "${home}"`;
   if (obstacle !== undefined) return `too few replicas${where} answer (${obstacle})`;
   return unitePages(pages.map(({ keys, next }) => ({ rows: keys, next })));
@@ -69,7 +75,7 @@ export function unitePages(
 /** Asks replicas for the same page, in their order, until `required` have answered. `obstacle` is set if fewer have. */
 export async function scanReplicas(
   parts: AskInEpochParts,
-  scan: ScanLinearizableKeys,
+  scanAt: (node: NodeId) => ScanLinearizableKeys,
   replicas: readonly NodeId[],
   required: number,
   timeoutMs: number,
@@ -78,7 +84,7 @@ export async function scanReplicas(
   const pages: ScanLinearizableKeysResult[] = [];
   const obstacles: Obstacle[] = [];
   const ask = async (node: NodeId): Promise<void> => {
-    const asked = await askInEpoch(parts, node, "scanLinearizableKeys", scan, timeoutMs);
+    const asked = await askInEpoch(parts, node, "scanLinearizableKeys", scanAt(node), timeoutMs);
     if (asked.type === "answer") pages.push(asked.value);
     else obstacles.push(`${node}: ${asked.reason}`);
   };

@@ -47,6 +47,7 @@ const NEED_A_RING: readonly PeerCall["body"]["case"][] = [
   "transactionStep",
   "leasedJournal",
   "namedRows",
+  "cut",
 ];
 
 /** Answers every call from another node, or has it answered by the part of this node that it is for. */

@@ -40,6 +40,7 @@ import {
   shardOf,
 } from "@coterie/shard-engine/internal";
 import { type Era, FIRST_ERA, type RoundNumber } from "@coterie/versions";
+import { AcceptHolds } from "./accept-holds.ts";
 import { CommitListeners } from "./commit-listeners.ts";
 import {
   firstRowOf,
@@ -69,6 +70,7 @@ export interface RecoveringPartition {
  */
 export class NodeStore {
   readonly writeGate: QuorumWriteGate;
+  readonly acceptHolds: AcceptHolds;
   readonly hints: StoredHints;
   readonly commits = new CommitListeners();
   readonly #shards: readonly Shard[];
@@ -81,15 +83,16 @@ export class NodeStore {
     const shards = mailboxes.map(shardOf);
     assert(shards.length > 0, "a node has at least one shard");
     this.#shards = shards;
+    this.acceptHolds = new AcceptHolds((command) => {
+      const shard = this.#indexOf(firstRowOf(command));
+      const write = shards[shard]!.write(command);
+      this.commits.note(command, write);
+      // Behind the gate, because the time that a write waits there says nothing about the disk.
+      this.#onCommit?.(write.committed);
+      return write;
+    });
     this.writeGate = new QuorumWriteGate({
-      write: (command) => {
-        const shard = this.#indexOf(firstRowOf(command));
-        const write = shards[shard]!.write(command);
-        this.commits.note(command, write);
-        // Behind the gate, because the time that a write waits there says nothing about the disk.
-        this.#onCommit?.(write.committed);
-        return write;
-      },
+      write: (command) => this.acceptHolds.pass(command),
       partitionOf: (row) => partitionOfRow(row, this.#partitions),
     });
     this.hints = new StoredHints(shards, () => this.#partitions);
@@ -347,6 +350,25 @@ export class NodeStore {
     return this.#shardOf(row).ask("linearizableRange", { ...question, ...bounds, row });
   }
 
+  /** Reads keys from a snapshot, in their order. Every shard must still have the snapshot. */
+  async readSnapshot(question: QuestionOf<"readSnapshot">): Promise<AnswerTo<"readSnapshot">> {
+    const shards = question.rows.map((row) => this.#indexOf(row));
+    const answers = await Promise.all(
+      this.#shards.map((shard, index) => {
+        // Copies, as in `readRange`.
+        const rows = question.rows.filter((_, at) => shards[at] === index);
+        return shard.ask("readSnapshot", {
+          ...question,
+          rows: rows.map((row) => new Uint8Array(row)),
+        });
+      }),
+    );
+    const refusal = answers.find((answer) => answer.type === "refused");
+    if (refusal !== undefined) return refusal;
+    const keys = answers.map((answer) => ("keys" in answer ? [...answer.keys].reverse() : []));
+    return { type: "snapshotKeys", keys: shards.map((index) => keys[index]!.pop()!) };
+  }
+
   /** Deletes linearizable keys of one partition. Throws `StoreFailure`. */
   async clearLinearizableKeys(command: Omit<ClearLinearizableCommand, "type">): Promise<void> {
     for (;;) {
@@ -375,7 +397,7 @@ export class NodeStore {
   }
 
   /** Asks every shard. The shards share the limits. */
-  askEachShard<K extends "leasedJournal" | "namedRows">(
+  askEachShard<K extends QuestionKind>(
     kind: K,
     share: (shards: number) => QuestionOf<K>,
   ): Promise<AnswerTo<K>[]> {

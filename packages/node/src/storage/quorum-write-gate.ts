@@ -111,7 +111,8 @@ function underOldRing({ staged, committed }: ShardWrite): RowWrite {
   return { staged, committed: committed.then((commit) => ({ ...commit, ringMayBeOld: true })) };
 }
 
-function whenReleased(write: Promise<RowWrite>): RowWrite {
+/** A write that has not gone to its shard yet. */
+export function whenReleased(write: Promise<RowWrite>): RowWrite {
   return {
     staged: write.then(({ staged }) => staged),
     committed: write.then(({ committed }) => committed),

@@ -57,6 +57,8 @@ export type KeyStep =
   | { readonly type: "release"; readonly id: string }
   /** Takes a commit from the list of the first key. */
   | { readonly type: "forget"; readonly id: string }
+  /** Writes the state again as it is, also that of an absent key. So the journals name the key once more. */
+  | { readonly type: "renew" }
   /** Asks the first key whether an earlier call of the operation has committed. */
   | ({ readonly type: "recall" } & Asked);
 
@@ -94,7 +96,10 @@ export const VALUES_BYTES_MAX = 6 << 20;
 const LISTED_BYTES_MAX = 256 << 10;
 
 /** What has become of an attempt, by the state of its first key. */
-export function fateOf(first: LinearizableState | undefined, { id, ticket }: Attempt): Fate {
+export function fateOf(
+  first: Pick<LinearizableState, "commits" | "closed" | "intent"> | undefined,
+  { id, ticket }: Attempt,
+): Fate {
   const listed = first?.commits?.find((commit) => commit.id === id);
   if (listed !== undefined) return { type: "committed", version: listed.version };
   const isClosed = first?.closed !== undefined && compareTickets(ticket, first.closed) <= 0;
@@ -149,6 +154,8 @@ export function applyStep(
       const others = commits.filter(({ id }) => id !== step.id);
       return { state: others.length === 0 ? rest : { ...rest, commits: others }, ...done };
     }
+    case "renew":
+      return { state: before, ...done };
     case "recall": {
       const version = versionMadeBy(before, step.operationId);
       if (version !== undefined) return { type: "repeated", version };

@@ -17,6 +17,12 @@ import type {
 import type { MerkleAnswer, MerkleQuestion } from "./merkle-question.ts";
 import type { Refused } from "./refusal.ts";
 import type { HintScan, HintScanResult, MetaResult } from "./shard-commands.ts";
+import type {
+  BeginSnapshot,
+  ReadSnapshot,
+  SnapshotBegun,
+  SnapshotKeys,
+} from "./snapshot-commands.ts";
 
 /**
  * What a shard can be asked about its committed data: for each kind, the question and the answer. Both are plain data,
@@ -33,6 +39,9 @@ interface ShardQuestions {
   scanLinearizableKeys: [LinearizableScan, LinearizableScanResult];
   linearizableRange: [LinearizableRange, ListedKeys];
   index: [IndexScan, ScannedEntries];
+  beginSnapshot: [BeginSnapshot, SnapshotBegun];
+  readSnapshot: [ReadSnapshot, SnapshotKeys];
+  endSnapshot: [id: string, { readonly type: "accepted" }];
   bucketCounts: [undefined, BucketCounts];
   meta: [prefix: string, MetaResult];
   /** Takes one step of a pass of the scrub, which reads all data. The first question begins the pass. */

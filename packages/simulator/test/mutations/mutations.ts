@@ -6,6 +6,7 @@ import { CELL_MUTATIONS } from "./cell-mutations.ts";
 import { CELL_PLACEMENT_MUTATIONS } from "./cell-placement-mutations.ts";
 import { CHANGE_MUTATIONS } from "./change-mutations.ts";
 import { CLOCK_MUTATIONS } from "./clock-mutations.ts";
+import { CUT_MUTATIONS } from "./cut-mutations.ts";
 import { DAMAGE_MUTATIONS } from "./damage-mutations.ts";
 import { EXPIRY_MUTATIONS } from "./expiry-mutations.ts";
 import { FEED_MUTATIONS } from "./feed-mutations.ts";
@@ -482,6 +483,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...SDK_MUTATIONS,
   ...GROUP_MUTATIONS,
   ...FEED_MUTATIONS,
+  ...CUT_MUTATIONS,
   ...WATCH_MUTATIONS,
   ...BULKHEAD_MUTATIONS,
   ...WAVE_MUTATIONS,

@@ -25,6 +25,7 @@ export async function askInEpoch<
     | "journal"
     | "leasedJournal"
     | "namedRows"
+    | "cut"
     | "readIndex"
     | "roots"
     | "leaves"

@@ -1,0 +1,94 @@
+// The keys of a bucket in a backup, as an export lists them.
+import { rmSync } from "node:fs";
+import { mkdtemp, rm } from "node:fs/promises";
+import { join } from "node:path";
+import process from "node:process";
+import type { RawEntry, RawSibling } from "@coterie/client";
+import { bytesEqual, encodeUtf8 } from "@coterie/core";
+import { jsonOf } from "@coterie/data-types";
+import { withoutExpired } from "@coterie/data-types/internal";
+import { parseRowKey } from "@coterie/shard-engine";
+import {
+  decodeVersions,
+  highestStamp,
+  live,
+  mergeVersions,
+  timeOfWrite,
+  type VersionSet,
+} from "@coterie/versions";
+import { type Bucket, BucketMode } from "@coterie/wire";
+import type { BackupHistory } from "../cluster-backup/backup-history.ts";
+import type { Mark } from "../cluster-backup/log-file.ts";
+import { withoutIgnored } from "../process/hangup.ts";
+
+export type ExportedEntry = Pick<
+  RawEntry,
+  "keyBytes" | "groupBytes" | "siblings" | "context" | "version"
+>;
+
+/** The cluster may have another bucket of this name by now, in which the saved clocks would mean something else. */
+const NO_CONTEXT = new Uint8Array(0);
+
+/** The keys that had a value at a mark. With `group`, only those of that group. */
+export async function* savedEntries(
+  history: BackupHistory,
+  mark: Mark,
+  { name, mode }: Bucket,
+  group: string | undefined,
+): AsyncGenerator<ExportedEntry> {
+  const wanted = group === undefined ? undefined : encodeUtf8(group);
+  for await (const batch of history.keysAt(mark)) {
+    for (const { row, parts } of batch) {
+      const { bucket, key, keyGroup } = parseRowKey(row);
+      if (bucket !== name || (wanted && !(keyGroup && bytesEqual(keyGroup, wanted)))) continue;
+      const set = parts
+        .map(({ versions }) => decodeVersions(versions))
+        .reduce((a, b) => mergeVersions("siblings", a, b));
+      const siblings = siblingsOf(set, mode, mark.secondMs);
+      if (siblings.length === 0) continue;
+      yield {
+        keyBytes: key,
+        siblings,
+        context: NO_CONTEXT,
+        ...(keyGroup && { groupBytes: keyGroup }),
+        ...(mode === BucketMode.LINEARIZABLE && { version: set.siblings[0]!.dot.counter }),
+      };
+    }
+  }
+}
+
+/** What a reader would have got at that time. */
+function siblingsOf(set: VersionSet, mode: BucketMode, nowMs: number): RawSibling[] {
+  if (mode === BucketMode.TYPES) {
+    const json = jsonOf(withoutExpired(set, nowMs));
+    if (json === undefined) return [];
+    const writtenAtMs = highestStamp(set).wallMs;
+    return [{ bytes: encodeUtf8(json), encoding: "json", writtenAtMs, expiresAtMs: undefined }];
+  }
+  return live(set, nowMs).map((version) => ({
+    bytes: version.value,
+    encoding: version.encoding === "entry" ? "bytes" : version.encoding,
+    writtenAtMs: timeOfWrite(version),
+    expiresAtMs: version.expiresAtMs,
+  }));
+}
+
+/** Runs work with a new directory in `parent`, and deletes that afterwards, also if a signal ends the process. */
+export async function withScratchDirectory<T>(
+  parent: string,
+  work: (directory: string) => Promise<T>,
+): Promise<T> {
+  const directory = await mkdtemp(join(parent, "coterie-export-"));
+  const signals = withoutIgnored(["SIGINT", "SIGTERM", "SIGHUP"]);
+  const stop = (signal: NodeJS.Signals): void => {
+    rmSync(directory, { recursive: true, force: true });
+    process.kill(process.pid, signal);
+  };
+  for (const signal of signals) process.once(signal, stop);
+  try {
+    return await work(directory);
+  } finally {
+    for (const signal of signals) process.off(signal, stop);
+    await rm(directory, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,353 @@
+import type { MessageInitShape } from "@bufbuild/protobuf";
+import {
+  encodeUtf8,
+  fraction,
+  type NodeId,
+  type RowKey,
+  randomBytes,
+  sleep,
+  toHex,
+  xxh64,
+} from "@coterie/core";
+import { nodesInWords } from "@coterie/core/internal";
+import type { RingView } from "@coterie/hash-ring";
+import { type Layout, layoutName } from "@coterie/hash-ring/internal";
+import { paced } from "@coterie/quorum/internal";
+import { bucketIdOf, bucketIdsOf } from "@coterie/shard-engine/internal";
+import { type BackupRow, BackupRowSchema, create } from "@coterie/wire";
+import {
+  type Cut,
+  CutSchema,
+  HoldAcceptsSchema,
+  type JournalProgress,
+  type LayoutProgress,
+  LayoutProgressSchema,
+} from "@coterie/wire/internal";
+import type { CoreWith } from "../../core/core.ts";
+import type { JournalEntry } from "../../feed/journal-round.ts";
+import type { LinearizableFeature } from "../../linearizable/wire-linearizable.ts";
+import {
+  askBackupJournals,
+  type BackupJournalsParts,
+  type BackupRound,
+  type Lease,
+} from "../backup-journals.ts";
+import { asRow } from "../linearizable-rows.ts";
+import { type CutKey, CutKeys, CutLost } from "./cut-keys.ts";
+import { askCut, holdFromNearby, Majorities } from "./hold-together.ts";
+
+export type LayoutCutsParts = BackupJournalsParts &
+  CoreWith<"clockCheck"> &
+  Pick<LinearizableFeature, "registers" | "transactions">;
+
+interface Target {
+  readonly ring: RingView;
+  readonly layout: Layout;
+  readonly lease: Lease;
+  /** As in `JournalsQuestion`. */
+  readonly keptAfter: ReadonlyMap<number, number>;
+}
+
+interface LayoutPage {
+  /** A row without versions says that the key is absent. */
+  readonly rows: readonly BackupRow[];
+  readonly progress: LayoutProgress;
+}
+
+/** The leases of the tries of one call. Writers wait for a whole lease only if the leader or a member stalls. */
+const LEASES_MS = [80, 160, 320, 640];
+/** This many entries are looked at to learn which buckets have changed. If there are more, all buckets are held. */
+const LOOK_AHEAD_KEYS = 16_384;
+const PAGE_KEYS = 1_000;
+/** The keys that are looked up for a page had about this many bytes when they were written. */
+const LOOKED_UP_BYTES = 2 << 20;
+const RENEW_MS = 5_000;
+
+/**
+ * Reads one page of the buckets of a layout, on the way to a cut. The journals name the keys, and the snapshots of one
+ * moment have their states. `cut.ts` in packages/quorum has the rules.
+ *
+ * The cursor passes an entry only when its key cannot change without a later entry at a majority. So the pages of a cut
+ * that is lost halfway stay valid, and the next cut goes on behind them. Nobody has to remember anything else.
+ */
+export class LayoutCuts {
+  readonly #parts: LayoutCutsParts;
+  readonly #target: Target;
+  /** The ring of the layout's home. */
+  readonly #home: RingView;
+  /** The buckets of the layout, by `bucketIdOf`. */
+  readonly #buckets = new Map<string, { readonly name: string; readonly generation: number }>();
+  /** The nodes that could not be used in this call, each with the reason as a clause. */
+  readonly #gaps = new Map<NodeId, string>();
+
+  constructor(parts: LayoutCutsParts, target: Target) {
+    this.#parts = parts;
+    this.#target = target;
+    const { ring, layout } = target;
+    this.#home = ring.atHome(layout.home);
+    for (const { name, generation = 0, ...rest } of ring.record.linearizable ?? []) {
+      if (layoutName(rest) !== layoutName(layout)) continue;
+      for (const id of bucketIdsOf(name, generation)) this.#buckets.set(id, { name, generation });
+    }
+  }
+
+  /** A string says why the cursor has expired. */
+  async read(from: LayoutProgress): Promise<LayoutPage | string> {
+    const { cluster, timers, random } = this.#parts;
+    const { epoch } = this.#target.ring.record;
+    let open = from.open;
+    if (open !== undefined && open.epoch !== epoch) open = this.#end(open);
+    for (const leaseMs of LEASES_MS) {
+      const begun = open ?? (await this.#begin(from, leaseMs));
+      const answer =
+        typeof begun === "object" && "members" in begun ? await this.#page(from, begun) : begun;
+      // The answers of a later ring may name buckets that this one lacks. The next call knows them.
+      if (cluster.ring.record.epoch > epoch) {
+        if (typeof answer === "object" && answer.progress.open) this.#end(answer.progress.open);
+        return { rows: [], progress: from };
+      }
+      if (answer !== undefined) return answer;
+      open = undefined;
+      // Writers catch up, and two backups do not meet again.
+      await sleep(timers, leaseMs * (1 + fraction(random)));
+    }
+    return this.#withoutCut(from, from.journals!);
+  }
+
+  /** Takes a cut, unless none is needed or none can succeed. Undefined if another try may do better. */
+  async #begin(
+    from: LayoutProgress,
+    leaseMs: number,
+  ): Promise<Cut | LayoutPage | string | undefined> {
+    const { clockCheck, random } = this.#parts;
+    const { ring, layout, lease } = this.#target;
+    const firstMs = Math.floor(clockCheck.earliestMs);
+    const round = await this.#askJournals(from, LOOK_AHEAD_KEYS);
+    const answering = [...round.answers.keys()];
+    if (
+      !this.#knowsDeletes(
+        from,
+        round,
+        round.progress.nodes.map(({ id }) => id),
+      )
+    ) {
+      const lost = round.progress.nodes.filter(({ isLost }) => isLost).map(({ id }) => id);
+      return `unread changes are gone at ${nodesInWords(lost)}, because the lease was over or the disks were lost`;
+    }
+    for (const [node, reason] of round.unread) this.#gaps.set(node, reason);
+    if (!this.#areMajorities(answering) || !this.#knowsDeletes(from, round, answering))
+      return this.#withoutCut(from, round.progress);
+
+    const changed = new Set(
+      round.entries.flatMap(({ row }) => this.#buckets.get(bucketIdOf(row))?.name ?? []),
+    );
+    const isRead = round.sources.every(({ page, end }) => end >= (page.end ?? end));
+    const whole = answering.filter((node) =>
+      round.answers
+        .get(node)!
+        .pages.every(({ end, recovering }) => end !== undefined && !recovering),
+    );
+    const knowsAllChanges = isRead && this.#areMajorities(whole);
+    if (changed.size === 0 && (knowsAllChanges || !isRead)) {
+      for (const source of round.sources) source.position = source.end;
+      return knowsAllChanges
+        ? this.#atCut(from, round, firstMs, [])
+        : pageOf(from, [], { journals: round.progress });
+    }
+
+    // A node that has spoilt the last try is left out if the others can do without it.
+    const reliable = answering.filter((node) => !this.#gaps.has(node) || round.unread.has(node));
+    const nodes =
+      this.#areMajorities(reliable) && this.#knowsDeletes(from, round, reliable)
+        ? reliable
+        : answering;
+    const id = toHex(randomBytes(random, 16));
+    const { epoch } = ring.record;
+    const all = new Map([...this.#buckets.values()].map((bucket) => [bucket.name, bucket]));
+    const buckets = [...all.values()].filter(({ name }) => !knowsAllChanges || changed.has(name));
+    const journal = { epoch, follower: lease.follower, leaseMs: lease.leaseMs, linearizable: true };
+    const hold = create(HoldAcceptsSchema, { buckets, leaseMs, journal });
+    const members = await holdFromNearby(
+      this.#parts,
+      { ring: this.#home, n: layout.n },
+      id,
+      hold,
+      nodes,
+    );
+    const cut = create(CutSchema, {
+      id,
+      epoch,
+      members,
+      firstMs,
+      buckets: buckets.map(({ name }) => name),
+    });
+    const counting = members.filter(({ counts }) => counts);
+    if (new Majorities(this.#home, layout.n, counting).areComplete) return cut;
+    this.#end(cut);
+    // Replicas that recover will not be done at the next try.
+    const isVain =
+      members.length === nodes.length && !new Majorities(this.#home, layout.n, members).areComplete;
+    if (isVain) return this.#withoutCut(from, round.progress);
+    for (const node of leaseMs === LEASES_MS.at(-1) ? nodes : []) {
+      if (!this.#gaps.has(node) && !counting.some((member) => member.node === node))
+        this.#gaps.set(node, "it was too slow to stand still with the others");
+    }
+    return undefined;
+  }
+
+  /** Undefined if the cut is lost. */
+  async #page(from: LayoutProgress, cut: Cut): Promise<LayoutPage | undefined> {
+    const { n } = this.#target.layout;
+    const round = await this.#askJournals(from, PAGE_KEYS);
+    const members = cut.members.map(({ node }) => node);
+    for (const node of [...round.answers.keys()])
+      if (!members.includes(node)) round.leaveOut(node, "it has no snapshot");
+    const ends = new Map(
+      cut.members.flatMap(({ journals, ends }) => journals.map((id, at) => [id, ends[at]!])),
+    );
+    const entries = round.entries.filter(
+      ({ source, position }) => position <= (ends.get(source.page.journal) ?? 0),
+    );
+    const isOwn = ({ row }: JournalEntry): boolean => this.#buckets.has(bucketIdOf(row));
+    // Another bucket was unchanged a moment before the hold. Its keys are left to the next cut.
+    const wasHeld = ({ row }: CutKey): boolean =>
+      cut.buckets.includes(this.#buckets.get(bucketIdOf(row))!.name);
+    let keys: CutKey[];
+    try {
+      for (const { node, journals } of cut.members) {
+        if (!journals.every((id) => round.sources.some(({ page }) => page.journal === id)))
+          throw new CutLost(node, round.unread.get(node) ?? "its journal begins anew");
+      }
+      keys = await new CutKeys(this.#parts, this.#home, n, cut).read(rowsOf(entries.filter(isOwn)));
+      await this.#renew(keys.filter((key) => key.mustRenew || !wasHeld(key)));
+    } catch (error) {
+      if (!(error instanceof CutLost)) throw error;
+      this.#gaps.set(error.node, error.message);
+      return this.#end(cut);
+    }
+    const passed = new Set<string>();
+    for (const entry of entries) {
+      if (isOwn(entry) && passed.add(entry.name).size > keys.length) break;
+      entry.source.position = entry.position;
+    }
+    const rows = keys
+      .filter(wasHeld)
+      .map(({ row, state }) => create(BackupRowSchema, { row, ...asRow({ row }, state) }));
+    if (round.sources.some(({ page, position }) => position < ends.get(page.journal)!))
+      return pageOf(from, rows, { journals: round.progress, open: cut });
+    this.#end(cut);
+    if (this.#knowsDeletes(from, round, members))
+      return this.#atCut(from, round, cut.firstMs, rows);
+    return pageOf(from, rows, { journals: round.progress });
+  }
+
+  /** A node with a journal that has to begin anew counts as silent. The next question begins it. */
+  async #askJournals({ journals: progress }: LayoutProgress, keys: number): Promise<BackupRound> {
+    const { lease, keptAfter } = this.#target;
+    const round = await askBackupJournals(this.#parts, {
+      lease,
+      linearizable: true,
+      progress,
+      keys,
+      keptAfter,
+    });
+    for (const { id, broken } of round.progress.nodes)
+      if (broken.length > 0 && round.answers.has(id)) round.leaveOut(id, "its journal begins anew");
+    return round;
+  }
+
+  /** Writes keys again, so that the next cut looks at them whichever replicas it reaches. Throws `CutLost`. */
+  #renew(keys: readonly CutKey[]): Promise<void> {
+    const { self, clock, registers, transactions } = this.#parts;
+    return paced(keys, async ({ row, state }) => {
+      const key = { row, n: this.#target.layout.n };
+      const result = await registers.take(key, { type: "renew" }, clock.monotonicMs() + RENEW_MS);
+      if (result.type === "failed")
+        throw new CutLost(self, `it cannot decide a key (${result.detail})`);
+      // The intent of a dead leader would cause one cut after the other.
+      if (state?.intent !== undefined) void transactions.intents.cleanUp(key);
+      return "bytes" in result ? result.bytes : 0;
+    });
+  }
+
+  /**
+   * Whether the journals of these nodes name each key of the backup that has been dropped since. At the last cut such a
+   * key was on a majority of witnesses, and it cannot leave a disk without an entry.
+   */
+  #knowsDeletes(
+    { placement }: LayoutProgress,
+    round: BackupRound,
+    nodes: readonly NodeId[],
+  ): boolean {
+    const { ring, layout } = this.#target;
+    const witnesses = round.progress.nodes.filter(({ witnessIn }) => witnessIn !== undefined);
+    const telling = witnesses
+      .filter(({ id, isLost }) => !isLost && nodes.includes(id))
+      .map(({ id }) => id);
+    const majority = Math.min(witnesses.length, Math.floor(layout.n / 2) + 1);
+    if (this.#buckets.size === 0 || witnesses.length - telling.length < majority) return true;
+    return placement === placementOf(ring, layout) && this.#areMajorities(telling);
+  }
+
+  #areMajorities(nodes: readonly NodeId[]): boolean {
+    const members = nodes.map((node) => ({ node, recovering: [] }));
+    return (
+      this.#buckets.size === 0 ||
+      new Majorities(this.#home, this.#target.layout.n, members).areComplete
+    );
+  }
+
+  #atCut(
+    from: LayoutProgress,
+    round: BackupRound,
+    firstMs: number,
+    rows: readonly BackupRow[],
+  ): LayoutPage {
+    round.setGoal(firstMs);
+    round.endGoal(true);
+    const placement = placementOf(this.#target.ring, this.#target.layout);
+    const rest = { firstMs, isCut: true, gaps: Object.fromEntries(round.unread) };
+    return pageOf(from, rows, { journals: round.progress, placement, rest });
+  }
+
+  #withoutCut(from: LayoutProgress, journals: JournalProgress): LayoutPage {
+    const firstMs = Math.floor(this.#parts.clockCheck.earliestMs);
+    return pageOf(from, [], {
+      journals,
+      rest: { firstMs, isCut: false, gaps: Object.fromEntries(this.#gaps) },
+    });
+  }
+
+  #end({ id, members }: Cut): undefined {
+    for (const { node } of members)
+      void askCut(this.#parts, node, id, { case: "end", value: true });
+  }
+}
+
+/** A hash of what decides which nodes have the keys of a layout. */
+export function placementOf(ring: RingView, { home }: Layout): number {
+  const { owners, next } = ring.atHome(home).record;
+  const { high, low } = xxh64(encodeUtf8(JSON.stringify([owners, next])));
+  return (high >>> 12) * 2 ** 32 + low;
+}
+
+function pageOf(
+  { name, placement }: LayoutProgress,
+  rows: readonly BackupRow[],
+  progress: MessageInitShape<typeof LayoutProgressSchema> & { $typeName?: undefined },
+): LayoutPage {
+  return { rows, progress: create(LayoutProgressSchema, { name, placement, ...progress }) };
+}
+
+/** The keys that the first entries name, each once. */
+function rowsOf(entries: readonly JournalEntry[]): RowKey[] {
+  const rows = new Map<string, RowKey>();
+  let bytes = 0;
+  for (const { name, row, rowBytes } of entries) {
+    if (rows.has(name)) continue;
+    if (rows.size === PAGE_KEYS || bytes > LOOKED_UP_BYTES) break;
+    rows.set(name, row);
+    bytes += rowBytes;
+  }
+  return [...rows.values()];
+}

@@ -92,7 +92,7 @@ test("a visitor browses every kind of data, and sees a restart also after a relo
     await page.getByRole("row", { name: `n1 ${version} ` }).waitFor();
     await press("Data", "towns");
     await page.getByLabel("land").fill("de");
-    await page.getByLabel("zip").fill("2");
+    await page.getByLabel("zip", { exact: true }).fill("2");
     await press("Find", "north / t2");
     expect(await page.locator("pre").textContent()).toContain('"zip": 2');
     await press("Data", "carts", "0xff00");

@@ -613,3 +613,22 @@ tests:
               summary: "The last complete backup of the cluster is over 36 hours old"
               runbook: docs/runbook.md#a-backup-is-missing
               description: "The output of `coterie backup --whole-cluster` says why."
+
+  - name: a backup that follows has died, and another one was ended while a node was down
+    interval: 1m
+    input_series:
+      - series: 'coterie_backup_lag_seconds{job="coterie", instance="n1", follower="dead"}'
+        values: 2+60x20
+      - series: 'coterie_backup_lag_seconds{job="coterie", instance="n1", follower="ended"}'
+        values: 0x20
+      - series: 'coterie_backup_lag_seconds{job="coterie", instance="n2", follower="ended"}'
+        values: 2+60x20
+    alert_rule_test:
+      - alertname: CoterieBackupLags
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: coterie, follower: dead }
+            exp_annotations:
+              summary: "The backup dead is more than 5 minutes behind"
+              runbook: docs/runbook.md#a-backup-lags
+              description: "Read the output of `coterie backup --follow`. If it was stopped for good, run it once with `--unfollow`."

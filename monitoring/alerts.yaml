@@ -244,3 +244,13 @@ groups:
           summary: "The last complete backup of the cluster is over 36 hours old"
           runbook: docs/runbook.md#a-backup-is-missing
           description: "The output of `coterie backup --whole-cluster` says why."
+
+      # The minimum, because a node that was away has missed later marks, or the end of the backup.
+      - alert: CoterieBackupLags
+        expr: min by (job, follower) (coterie_backup_lag_seconds) > 300
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "The backup {{ $labels.follower }} is more than 5 minutes behind"
+          runbook: docs/runbook.md#a-backup-lags
+          description: "Read the output of `coterie backup --follow`. If it was stopped for good, run it once with `--unfollow`."

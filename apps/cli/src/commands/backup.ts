@@ -114,7 +114,7 @@ exit code 4. With --keep, such a backup replaces earlier ones that lack the same
 With --follow the command runs like a service, and adds the changes of all buckets every few seconds. \`${program} restore --at\`
 and \`${program} undo\` can then go back to any moment of the last --keep-for. It waits for nodes and for disk space by itself,
 and continues after a restart. You can copy its directory at any time. If you stop it for good, run the command once with
---unfollow. Otherwise the nodes keep changes for it, and report its lag, for another day.
+--unfollow. Otherwise the nodes keep changes for it for another day, and report its lag.
 
 Without --whole-cluster one node copies its own database, which is only its share of the data. The node keeps running.
 It is the first one in --cluster, or that of --node.

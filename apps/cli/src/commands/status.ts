@@ -123,6 +123,9 @@ function statusToJson(response: GetStatusResponse, regions: readonly RegionStatu
     })),
     ...(regions.length > 0 && { regions }),
     cells: cellStatus(nodes),
+    ...(response.followers.length > 0 && {
+      followers: response.followers.map(({ $typeName: _, $unknown: __, ...follower }) => follower),
+    }),
     margins: response.margins.map(({ $typeName: _, $unknown: __, region, ...margin }) => ({
       region: region || undefined,
       ...margin,
@@ -170,6 +173,11 @@ function printStatus(
   for (const line of advice(terminal, options, nodes, ring, hasZones)) print(terminal, line);
   const upgrade = upgradeAdvice(response, (...words) => commandToPaste(terminal, words, options));
   if (upgrade !== undefined) print(terminal, upgrade);
+  for (const { id, lagMs, hasMark, silentMs } of response.followers) {
+    const state = hasMark ? `lag ${Math.round(lagMs / 1_000)} s` : "no whole mark yet";
+    const silence = silentMs > 60_000 ? `, silent for ${Math.round(silentMs / 60_000)} min` : "";
+    print(terminal, `backup ${id} follows this cluster: ${state}${silence}`);
+  }
   const linking = linkingInWords(response);
   const isNews = nodes.some(({ wasLinking, linkedShare = 1 }) => wasLinking || linkedShare < 1);
   if (linking !== undefined && isNews) print(terminal, linking);

@@ -112,6 +112,13 @@ export function conditionMetrics(condition: Condition): Registry {
   });
   for (const [boundary, bytes] of Object.entries(node.crossedBytes ?? {}))
     crossed.inc({ boundary }, bytes);
+  const backupLag = gauges(
+    "backup_lag_seconds",
+    "Time since the last whole mark of a backup that follows; 0 if it was ended",
+    ["follower"],
+  );
+  for (const { id, lagMs } of node.followers?.length ? node.followers : [{ id: "", lagMs: 0 }])
+    backupLag.labels(id).set(lagMs / 1_000);
   const byRegion = (name: string, help: string) => gauges(name, help, ["other_region"]);
   const owed = byRegion("region_hints", "Writes that are kept for another region");
   const lag = byRegion("region_lag_seconds", "Age of the oldest of them");

@@ -162,7 +162,7 @@ async function deliver(
     });
     delivered.set(name, key);
     bytes += state.length;
-    if (have !== undefined) progress.part = create(OrdinaryProgress_PartSchema, { have, ...key });
+    if (have !== undefined) progress.part = create(OrdinaryProgress_PartSchema, { ...key, have });
   }
   const stopped = new Set<Source>();
   for (const entry of entries) {

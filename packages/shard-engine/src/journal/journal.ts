@@ -171,7 +171,7 @@ export class Journal {
     if (bytes > 0 && this.#ticks - ticks >= TICKS_PER_SAVE) this.#stageHead();
   }
 
-  /** Enters the next rows that the shard had when the journal began, by default of all buckets. Returns the work done. */
+  /** Enters the next rows that the shard had at first, by default of all buckets. Returns the work done. */
   refill(
     transaction: Transaction,
     workMax: number,

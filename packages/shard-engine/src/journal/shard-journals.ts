@@ -42,8 +42,8 @@ interface FeedJournal {
 
 /**
  * Keeps a journal for each feed of the ring, while this node is an owner (docs/internals/feed.md). A journal begins and
- * ends in the transaction that installs the ring, so no write of an epoch with the feed is without its entry. The journals
- * of backups share the space and the maintenance.
+ * ends in the transaction that installs the ring, so no write of an epoch with the feed is without its entry. The
+ * journals of backups share the space and the maintenance.
  */
 export class ShardJournals implements RowObserver {
   readonly leased: LeasedJournals;

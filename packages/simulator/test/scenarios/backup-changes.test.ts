@@ -1,0 +1,196 @@
+import { decodeUtf8, encodeUtf8 } from "@coterie/core";
+import { isFailure } from "@coterie/node";
+import { parseRowKey, rowKey } from "@coterie/shard-engine";
+import { decodeVersions, EMPTY_VERSIONS, encodeVersions, JoinedParts } from "@coterie/versions";
+import { create, Error_Code, RestoreRowsRequestSchema } from "@coterie/wire";
+import {
+  DropBucketRequestSchema,
+  ReadBackupChangesRequestSchema,
+  ReadBackupChangesRequest_Step as Step,
+} from "@coterie/wire/internal";
+import { afterEach, expect, it } from "vitest";
+import { Scenario, type ScenarioOptions } from "../../src/scenario/scenario.ts";
+
+const OWNERS = ["n1", "n2", "n3"];
+const COLLECTING = { collection: { graceMs: 0, intervalMs: 50 } };
+let scenario: Scenario;
+let cursor: Uint8Array;
+let leaseMs: number;
+/** The rows that the follower has got, by key. */
+let saved: Map<string, Uint8Array>;
+
+const done = <T>(call: Promise<T>): Promise<T> => scenario.world.until(call, 60_000);
+const node = (id: string) => scenario.machine(id).storageNode!;
+const ask = (via: string, fields = {}) => {
+  const request = { follower: "f", leaseMs, cursor, stored: true, ...fields };
+  const { backupChanges } = node(via).operators;
+  return done(backupChanges.read(create(ReadBackupChangesRequestSchema, request)));
+};
+
+async function begin(options: ScenarioOptions = {}, lease = 600_000, via = "n1"): Promise<void> {
+  scenario = await Scenario.begin({ nodes: 3, ...options });
+  [cursor, leaseMs, saved] = [new Uint8Array(), lease, new Map()];
+  if (options.featureLevel === undefined) await next(via);
+}
+afterEach(() => scenario.close());
+
+async function next(via = "n1") {
+  const page = await ask(via);
+  if (isFailure(page)) return expect.fail(page.message);
+  cursor = page.cursor;
+  for (const { row, versions, continues } of page.rows) {
+    const key = decodeUtf8(parseRowKey(row).key);
+    const parts = new JoinedParts();
+    if (continues) for (const part of [saved.get(key)!, versions]) parts.add(part);
+    if (versions.length === 0) saved.delete(key);
+    else saved.set(key, continues ? parts.versions : versions);
+  }
+  return page;
+}
+
+function valuesOf(versions: Uint8Array): string {
+  const texts = decodeVersions(versions).siblings.map(({ value }) => decodeUtf8(value));
+  return `${texts.map((text) => scenario.valueOf(text) ?? text.length).sort()}`;
+}
+
+/** The state at the next whole mark. */
+async function atWholeMark(via = "n1"): Promise<string[]> {
+  for (let pages = 0; pages < 60; pages++) {
+    const { mark, more } = await next(via);
+    if (mark?.incompleteBuckets.length === 0)
+      return [...saved].map(([key, versions]) => `${key}=${valuesOf(versions)}`).sort();
+    if (!more) await scenario.run(1_000);
+  }
+  return expect.fail("no whole mark comes");
+}
+
+async function restartAfter(id: string, change = () => {}): Promise<void> {
+  scenario.crash(id);
+  change();
+  await scenario.start(id);
+  await scenario.run(4_000);
+}
+
+it("a mark has the present state of each changed key, also while one node is down", async () => {
+  await begin();
+  for (const key of ["a", "b"]) await scenario.via("n1").put(key, "1");
+  expect(await atWholeMark()).toEqual(["a=1", "b=1"]);
+  scenario.crash("n3");
+  await scenario.via("n1").get("b");
+  await scenario.via("n1").delete("b");
+  expect(await atWholeMark("n2")).toEqual(["a=1"]);
+});
+
+it("a mark has a write that exists only as hints", async () => {
+  await begin({ nodes: 5 });
+  const all = scenario.nodesOf("a");
+  const [primaries, fallbacks] = [all.slice(0, 3), all.slice(3)];
+  for (const from of fallbacks) scenario.splitNetwork([from], primaries);
+  await scenario.run(15_000);
+  await scenario.via(fallbacks[0]!).put("a", "1");
+  expect((await next(fallbacks[0])).mark?.incompleteBuckets).toEqual(["story"]);
+  expect([...saved.keys()]).toEqual(["a"]);
+  scenario.heal();
+  expect(await atWholeMark()).toEqual(["a=1"]);
+});
+
+it("marks name what a cut between regions may hide, and are whole again afterwards", async () => {
+  await begin({ regions: { eu: 3, us: 3 } }, 600_000, "eu1");
+  scenario.cutRegion("us");
+  await scenario.via("us1").put("far", "1");
+  const { mark, gaps } = await next("eu1");
+  expect(mark?.incompleteBuckets).toEqual(["story"]);
+  expect(gaps.map((gap) => gap.node).sort()).toEqual(["us1", "us2", "us3"]);
+  scenario.heal();
+  expect(await atWholeMark("eu1")).toEqual(["far=1"]);
+});
+
+it("a key that was read without the nodes of an earlier write is read again", async () => {
+  await begin();
+  scenario.isolate("n3");
+  await scenario.via("n1").put("a", "1");
+  expect(await atWholeMark()).toEqual(["a=1"]);
+  await scenario.client("bob").via("n3").put("a", "2", { w: 1 });
+  scenario.crash("n1", "n2");
+  await next("n3");
+  await scenario.start("n1", "n2");
+  scenario.heal();
+  expect((await atWholeMark("n3"))[0]).toMatch(/^a=1/);
+});
+
+it("a collected delete is delivered while one journal is left", async () => {
+  await begin(COLLECTING);
+  await scenario.via("n1").put("a", "1");
+  await atWholeMark();
+  await scenario.via("n1").get("a");
+  await scenario.via("n1").delete("a");
+  await scenario.run(5_000);
+  for (const id of ["n2", "n3"]) await restartAfter(id, () => scenario.machine(id).wipe());
+  expect(await atWholeMark()).toEqual([]);
+});
+
+it("the backup goes on when all owners were replaced while it was away", async () => {
+  await begin({ nodes: 6, owners: 3 });
+  const nodes = ["n4", "n5", "n6"].map((id) => ({ id, weight: 1, zone: "" }));
+  await scenario.changeRing("n1", { kind: "join", nodes });
+  await scenario.run(5_000);
+  await scenario.changeRing("n4", { kind: "leave", nodes: OWNERS });
+  await scenario.run(5_000);
+  await scenario.via("n4").put("a", "1");
+  expect(await atWholeMark("n4")).toEqual(["a=1"]);
+});
+
+it("a bucket that was dropped and created again has a new generation and no old rows", async () => {
+  await begin();
+  await scenario.via("n1").put("old", "1");
+  const drop = create(DropBucketRequestSchema, { name: "story", keepSettings: true });
+  await done(node("n1").operators.buckets.drop(drop));
+  await scenario.via("n1").put("new", "1");
+  expect((await next("n2")).buckets).toMatchObject([{ name: "story", generation: 1 }]);
+  expect([...saved.keys()]).toEqual(["new"]);
+});
+
+it("a row that is larger than a message comes in parts, with no mark between them", async () => {
+  await begin();
+  for (let at = 0; at < 9; at++) {
+    // A put would meet the limit of a key's size, which concurrent writers can pass.
+    const dot = { actor: `${at}`.padStart(16, "0"), counter: 1 };
+    const version = {
+      dot,
+      stamp: { wallMs: 1, logical: 0 },
+      operationId: `${at}`.padStart(32, "0"),
+      tombstone: false,
+      encoding: "bytes" as const,
+      expiresAtMs: undefined,
+      value: new Uint8Array(900_000),
+    };
+    const versions = encodeVersions({
+      context: EMPTY_VERSIONS.context.add(dot),
+      siblings: [version],
+    });
+    const rows = [{ row: rowKey("story", encodeUtf8("a")), versions }];
+    await done(
+      node("n1").operators.clusterBackup.restore(create(RestoreRowsRequestSchema, { rows }), 9_000),
+    );
+  }
+  expect(await atWholeMark("n2")).toEqual([`a=${Array(9).fill(900_000)}`]);
+});
+
+it("a lease ends across restarts, and the lag grows until the follower is ended", async () => {
+  await begin({}, 20_000);
+  await scenario.via("n1").put("a", "1");
+  await atWholeMark();
+  await next();
+  for (let round = 0; round < 3; round++) for (const id of OWNERS) await restartAfter(id);
+  expect((await scenario.machine("n1").stats()).journals).toBeUndefined();
+  expect((await done(node("n1").monitoring.storage())).lastBackupMs).toBeGreaterThan(0);
+  expect(node("n1").monitoring.node().followers![0]!.lagMs).toBeGreaterThan(30_000);
+  expect(await ask("n1")).toMatchObject({ code: Error_Code.CURSOR_EXPIRED });
+  await ask("n1", { step: Step.END });
+  expect(node("n2").monitoring.node().followers).toMatchObject([{ id: "f", lagMs: 0 }]);
+});
+
+it("the call is refused until the upgrade is finalized", async () => {
+  await begin({ featureLevel: 5 });
+  expect(await ask("n1")).toMatchObject({ message: expect.stringContaining("feature level 6") });
+});

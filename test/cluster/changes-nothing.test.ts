@@ -38,6 +38,7 @@ const ASK = [
   ...["watch kept k --count 1", "watch absent k --count 1", "feed read absent"],
   ...["status", "top", "members", "log-level", "bucket list", "user list", "hints", "hints list"],
   ...["ring shares", "ring status", "upgrade status"],
+  "undo @/cluster-backup --bucket kept --dry-run",
 ];
 /** They inspect until Ctrl-C. */
 const FOLLOW = ["watch kept k", "console"];

@@ -1,13 +1,11 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { counter, type Store, set } from "@coterie/client";
-import { afterAll, beforeAll, expect, test } from "vitest";
-import { openBackup } from "../../apps/cli/src/cluster-backup/backup-directory.ts";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { BackupHistory } from "../../apps/cli/src/cluster-backup/backup-history.ts";
-import { EMPTY_CATALOG, withBuckets } from "../../apps/cli/src/cluster-backup/catalog.ts";
-import { LogDirectory } from "../../apps/cli/src/cluster-backup/log-directory.ts";
-import { differences, type SavedKey } from "../../apps/cli/src/cluster-backup/sorted-keys.ts";
 import { valueIn } from "../bad-network/trial.ts";
+import { CoterieProcess } from "../support/coterie-process.ts";
+import { eventually, PATIENCE_MS } from "../support/eventually.ts";
 import { RealCluster, temporaryDirectory } from "../support/real-cluster.ts";
 
 let cluster: RealCluster;
@@ -64,12 +62,12 @@ test("a saved plan repairs every kind of bucket, keeps later writes, and counts 
   for (const mode of modes) await put(mode, "again", "bad");
   await visits.increment("home", 2);
   await carts.add("alice", "tea");
-  expect(await cluster.run(["undo", "--plan", planOf("lww")])).toMatchObject({
+  expect(await cluster.run(["undo", "--run-plan", planOf("lww")])).toMatchObject({
     code: 2,
     stdout: expect.stringContaining("3 keys to get the old value back"),
     stderr: expect.stringContaining("add --yes"),
   });
-  for (const name of [...names, ...names]) await run("undo", "--plan", planOf(name), "--yes");
+  for (const name of [...names, ...names]) await run("undo", "--run-plan", planOf(name), "--yes");
 
   for (const mode of modes) {
     const reads = await Promise.all(
@@ -84,53 +82,48 @@ test("a saved plan repairs every kind of bucket, keeps later writes, and counts 
   expect(await run("get", "carts", "alice")).toContain('["milk","tea"]');
 
   writeFileSync(planOf("lww"), readFileSync(planOf("lww"), "utf8").replace('"good"', '"fine"'));
-  expect(await cluster.run(["undo", "--plan", planOf("lww"), "--yes"])).toMatchObject({
+  expect(await cluster.run(["undo", "--run-plan", planOf("lww"), "--yes"])).toMatchObject({
     code: 2,
     stderr: expect.stringContaining("was changed"),
   });
   expect(await run("undo", backup, "--bucket", "lww", "--yes")).toContain("1 key undone");
 });
 
-/** Returns a function that adds the present state as the next step of a log, and returns the times of its mark. */
-function logIn(path: string): () => Promise<{ first: string; second: string }> {
-  let step = 0;
-  let last: SavedKey[] = [];
-  return async () => {
-    const plain = `${path}-${++step}`;
-    const firstMs = Date.now();
-    await run("backup", "--whole-cluster", plain);
-    const secondMs = Date.now();
-    const history = await BackupHistory.open(plain);
-    const { clusterId, partitions, buckets, epoch = 0 } = history.facts;
-    await openBackup(path, { clusterId, partitions, follows: true });
-    const [present, changed]: [SavedKey[], SavedKey[]] = [[], []];
-    for await (const batch of history.keysAt(history.marks[0]!)) present.push(...batch);
-    for await (const batch of differences([last], [present]))
-      changed.push(...batch.map(({ row, after }) => ({ row, step, parts: after })));
-    last = present;
-    const catalogs = [[step, withBuckets(EMPTY_CATALOG, buckets, 1)] as const];
-    const steps = { first: step === 1 ? 0 : step, last: step, runs: [[0, "run"] as const] };
-    await new LogDirectory(path).write({
-      header: { ...steps, catalogs, gaps: [], largestBytes: 1_000 },
-      marks: [{ step, firstMs, secondMs, epoch, incompleteBuckets: [] }],
-      keys: [changed],
+/** Starts a follower. The function waits for its next mark, and returns the two times of that mark. */
+function follow(path: string): () => Promise<{ first: string; second: string }> {
+  const env = { COTERIE_CLUSTER: cluster.addresses, COTERIE_TIMEOUT_MS: `${PATIENCE_MS}` };
+  const follower = new CoterieProcess(["backup", "--whole-cluster", path, "--follow"], { env });
+  onTestFinished(async () => {
+    follower.signal("SIGKILL");
+    await follower.finished;
+  });
+  return () => {
+    const nowMs = Date.now();
+    return eventually(async () => {
+      const { firstMs, secondMs, incompleteBuckets } = (await BackupHistory.open(path)).marks.at(
+        -1,
+      )!;
+      expect(firstMs, follower.stderr).toBeGreaterThan(nowMs);
+      expect(incompleteBuckets).not.toContain("prices");
+      const [first, second] = [Math.floor(firstMs), Math.ceil(secondMs)];
+      return { first: new Date(first).toISOString(), second: new Date(second).toISOString() };
     });
-    return { first: new Date(firstMs).toISOString(), second: new Date(secondMs).toISOString() };
   };
 }
 
 test("one command repairs the half of a bucket that a program has spoiled, and later writes stay", async () => {
   const live = join(directory.path, "live");
-  const takeMark = logIn(live);
+  const nextMark = follow(live);
   const prices = store.bucket<number>("prices", { mode: "lww" });
   const keys = Array.from({ length: 20 }, (_, number) => `item ${number}`);
   const values = () => Promise.all(keys.map(async (key) => valueIn(await prices.get(key))));
   for (const key of keys) await prices.put(key, 5);
-  const { second: from } = await takeMark();
+  const { second: from } = await nextMark();
   for (const key of keys.slice(0, 10)) await prices.put(key, 0);
-  const { first: to } = await takeMark();
+  const { first: to } = await nextMark();
   await prices.put(keys[0]!, 0);
   await prices.put(keys[19]!, 7);
+  const { second: beforeUndo } = await nextMark();
 
   const undo = ["undo", live, "--bucket", "prices", "--from", from, "--to", to, "--yes"];
   expect(await run(...undo)).toMatch(
@@ -140,7 +133,12 @@ test("one command repairs the half of a bucket that a program has spoiled, and l
   expect(await run(...undo, "--overwrite")).toContain("1 key undone");
   expect(await values()).toEqual([...Array(19).fill(5), 7]);
 
-  expect(await run("restore", live, "--check")).toMatch(/^sound: 2 moments from /);
+  expect(await run("undo", live, "--bucket", "prices", "--from", beforeUndo, "--yes")).toContain(
+    "10 keys undone",
+  );
+  expect(await values()).toEqual([...Array(10).fill(0), ...Array(9).fill(5), 7]);
+
+  expect(await run("restore", live, "--check")).toMatch(/^sound: \d+ moments from /);
   expect(await cluster.run(["restore", live, "--at", "2020-01-01"])).toMatchObject({
     code: 2,
     stderr: expect.stringContaining("before the oldest moment"),

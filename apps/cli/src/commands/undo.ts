@@ -80,7 +80,7 @@ function declare(command: Command) {
         .conflicts("overwrite"),
     )
     .addOption(
-      new Option("--plan <file>", "run a saved plan").argParser(notEmpty).conflicts(PLANNING),
+      new Option("--run-plan <file>", "run a saved plan").argParser(notEmpty).conflicts(PLANNING),
     )
     .option("--accept-loss", "use moments at which the backup could not read all nodes");
   return addClusterOptions(
@@ -94,12 +94,12 @@ type Options = OptionsOf<typeof declare>;
 
 export function define(command: Command, terminal: Terminal): void {
   declare(command).action(async (backup, options) => {
-    const { plan, bucket } = options;
+    const { runPlan: plan, bucket } = options;
     if (plan !== undefined) return withUndo(terminal, options, (undo) => undo.runSaved(plan));
     if (backup === undefined || bucket === undefined)
       throw new CliError(
         "usage",
-        "name the directory of a backup and --bucket, or a saved plan with --plan",
+        "name the directory of a backup and --bucket, or a saved plan with --run-plan",
       );
     const directory = resolve(backup);
     const facts = await readFacts(directory);
@@ -121,7 +121,7 @@ Examples:
   ${program} undo ./live --bucket carts --from "15m ago" --prefix user/ --yes
   ${program} undo ./monday --bucket carts --key alice
   ${program} undo ./live --bucket carts --from 10:00 --save-plan plan.ndjson
-  ${program} undo --plan plan.ndjson`;
+  ${program} undo --run-plan plan.ndjson`;
 
 /** The cluster in which writes are undone. */
 interface Target {
@@ -194,7 +194,7 @@ class Undo {
         : note(this.#terminal, `nothing was changed. To run the plan: ${next}`);
     }
     const job = [facts.id, name, bucket.definition.generation, from?.text, to?.text, digest];
-    const place = new PlanPlace(directory, job);
+    const place = new PlanPlace(directory, job, this.#options.dryRun === true);
     this.#place = place;
     let plan = await this.#interrupted(place);
     if (plan === undefined) {
@@ -367,7 +367,11 @@ class Undo {
 
   #command(plan: string): string {
     const overwrite = this.#options.overwrite ? ["--overwrite"] : [];
-    return commandToPaste(this.#terminal, ["undo"], this.#options, ["--plan", plan, ...overwrite]);
+    return commandToPaste(this.#terminal, ["undo"], this.#options, [
+      "--run-plan",
+      plan,
+      ...overwrite,
+    ]);
   }
 }
 

@@ -15,18 +15,19 @@ export class PlanPlace {
   /** For a plan that is not confirmed yet. */
   readonly draft: string;
   readonly path: string;
-  /** False if the directory of the backup is read-only. Then only --plan continues an undo. */
+  /** False if the directory of the backup is read-only. Then only --run-plan continues an undo. */
   readonly isFoundAgain: boolean;
 
   /** `job` has all that makes one command differ from another. */
-  constructor(directory: string, job: readonly unknown[]) {
+  constructor(directory: string, job: readonly unknown[], isDryRun: boolean) {
     this.isFoundAgain = isWritable(dirname(directory));
     const name = createHash("sha256").update(JSON.stringify(job)).digest("hex").slice(0, 12);
     // Other users can write to the temporary directory, so nothing that lies there is trusted.
     this.path = this.isFoundAgain
       ? `${directory}.coterie-undo-${name}`
       : join(tmpdir(), `coterie-undo-${randomUUID()}`);
-    this.draft = `${this.path}.${randomUUID().slice(0, 8)}.draft`;
+    const stem = isDryRun ? join(tmpdir(), "coterie-undo") : this.path;
+    this.draft = `${stem}.${randomUUID()}.draft`;
     for (const signal of withoutIgnored(SIGNALS)) process.once(signal, this.#stop);
   }
 

@@ -90,7 +90,9 @@ async function betweenMarks(request: WindowRequest): Promise<Window> {
   const history = await openHistory(request);
   const needs = { buckets: [bucket], acceptLoss };
   const first = markUntil(history, from, { flag: "--from", ...needs });
-  const last = markFrom(history, to, { flag: "--to", ...needs });
+  // "Now" is the next mark, even if the follower has made a gap to get there.
+  const nextMs = history.marks.find(({ firstMs }) => firstMs >= nowMs)?.firstMs ?? nowMs;
+  const last = markFrom(history, request.to ?? { ...to, ms: nextMs }, { flag: "--to", ...needs });
   if (last === undefined) throw endsEarlier(request, history.marks.at(-1));
   for (const mark of [first, last]) refuseDropped(request, history, mark);
   const chosen = (keys: SortedKeys): SortedKeys => filterKeys(keys, ({ row }) => isChosen(row));

@@ -20,6 +20,7 @@ function bucketsOf(store: Store) {
     prices: store.bucket<number>("prices", { merge: "lww" }),
     sessions: store.bucket<number>("sessions", { merge: "lww", definition: { ttlMs: MINUTE_MS } }),
     accounts: store.bucket<number>("accounts", { mode: "linearizable" }),
+    people: store.bucket<{ age: number }>("people", { mode: "lww", indexes: { byAge: ["age"] } }),
     visits: store.bucket("visits", { type: counter() }),
     rates: store.bucket("rates", { type: counter(), definition: { ttlMs: MINUTE_MS } }),
     tags: store.bucket("tags", { type: set<number>() }),
@@ -29,7 +30,7 @@ function bucketsOf(store: Store) {
 
 /** The calls of one program. It keeps its buckets, as programs do, so that their tables last. */
 export function callsOf(store: Store): Readonly<Record<string, Call>> {
-  const { carts, merged, prices, sessions, accounts, visits, rates, tags, profiles } =
+  const { carts, merged, prices, sessions, accounts, people, visits, rates, tags, profiles } =
     bucketsOf(store);
   const bookmark = store.bookmark();
   const orders = prices.group("orders");
@@ -65,6 +66,8 @@ export function callsOf(store: Store): Readonly<Record<string, Call>> {
         tx.put(key, ((await tx.get(key)) ?? 0) + 1);
         tx.in(entries).put(key, 1);
       }),
+    "indexed put": (key, age) => (age % 3 === 0 ? people.delete(key) : people.put(key, { age })),
+    query: (_, from) => people.index("byAge").range({ from }),
     count: (key) => visits.increment(key),
     "count in a window": (key) => rates.increment(key),
     add: (key, value) => tags.add(key, value % 4),
@@ -118,7 +121,7 @@ export async function followForEver(store: Store): Promise<void> {
 /** What happens once a day. */
 export async function chores(store: Store): Promise<void> {
   await (await store.election("boss").campaign("me")).resign();
-  await store.bucket<number>("scratch", { merge: "lww" }).put("a", 1);
-  await store.alterBucket("scratch", { w: 3 });
+  await store.bucket<{ age: number }>("scratch", { merge: "lww" }).put("a", { age: 1 });
+  await store.alterBucket("scratch", { w: 3, addIndexes: { byAge: ["age"] } });
   await store.dropBucket("scratch");
 }

@@ -213,9 +213,13 @@ export class BackupRound {
   /** A mark has reached the goal. If it vouches for all deletes, the present owners are the witnesses from now on. */
   endGoal(vouchesForDeletes: boolean): void {
     this.#progress.goalMs = 0;
-    for (const node of vouchesForDeletes ? this.#progress.nodes : []) {
-      // A journal that has begun after the goal lacks the deletes between.
-      if (!hasGoal(node) && this.ring.isOldOrNewOwner(node.id)) continue;
+    const { nodes } = this.#progress;
+    // A journal that has begun after the goal lacks the deletes between.
+    const late = nodes.filter((node) => !hasGoal(node) && this.ring.isOldOrNewOwner(node.id));
+    // Nodes that have left stay witnesses until their successors are.
+    const lacksSuccessors = late.some(({ witnessIn }) => witnessIn === undefined);
+    for (const node of vouchesForDeletes ? nodes : []) {
+      if (late.includes(node) || (lacksSuccessors && !this.ring.isOldOrNewOwner(node.id))) continue;
       node.isLost = false;
       node.witnessIn = this.ring.regionOf(node.id);
     }

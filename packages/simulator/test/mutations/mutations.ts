@@ -1,4 +1,5 @@
 import { ALL_CLEAR_MUTATIONS } from "./all-clear-mutations.ts";
+import { BACKUP_CHANGE_MUTATIONS } from "./backup-change-mutations.ts";
 import { BOOKMARK_MUTATIONS } from "./bookmark-mutations.ts";
 import { BULKHEAD_MUTATIONS } from "./bulkhead-mutations.ts";
 import { CELL_CHANGE_MUTATIONS } from "./cell-change-mutations.ts";
@@ -483,6 +484,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...SDK_MUTATIONS,
   ...GROUP_MUTATIONS,
   ...FEED_MUTATIONS,
+  ...BACKUP_CHANGE_MUTATIONS,
   ...CUT_MUTATIONS,
   ...WATCH_MUTATIONS,
   ...BULKHEAD_MUTATIONS,

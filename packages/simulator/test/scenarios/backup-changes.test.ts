@@ -2,7 +2,7 @@ import { decodeUtf8, encodeUtf8 } from "@coterie/core";
 import { isFailure } from "@coterie/node";
 import { parseRowKey, rowKey } from "@coterie/shard-engine";
 import { decodeVersions, EMPTY_VERSIONS, encodeVersions, JoinedParts } from "@coterie/versions";
-import { create, Error_Code, RestoreRowsRequestSchema } from "@coterie/wire";
+import { create, Error_Code, PutRequestSchema, RestoreRowsRequestSchema } from "@coterie/wire";
 import {
   DropBucketRequestSchema,
   ReadBackupChangesRequestSchema,
@@ -110,12 +110,15 @@ it("a key that was read without the nodes of an earlier write is read again", as
   scenario.isolate("n3");
   await scenario.via("n1").put("a", "1");
   expect(await atWholeMark()).toEqual(["a=1"]);
-  await scenario.client("bob").via("n3").put("a", "2", { w: 1 });
+  await scenario.client("bob").via("n3").put("a", "2");
   scenario.crash("n1", "n2");
   await next("n3");
+  expect(valuesOf(saved.get("a")!)).toBe("2");
   await scenario.start("n1", "n2");
+  await scenario.run(4_000);
+  expect((await next("n1")).mark?.incompleteBuckets).toEqual(["story"]);
   scenario.heal();
-  expect((await atWholeMark("n3"))[0]).toMatch(/^a=1/);
+  expect(await atWholeMark("n3")).toEqual(["a=1,2"]);
 });
 
 it("a collected delete is delivered while one journal is left", async () => {
@@ -129,15 +132,101 @@ it("a collected delete is delivered while one journal is left", async () => {
   expect(await atWholeMark()).toEqual([]);
 });
 
-it("the backup goes on when all owners were replaced while it was away", async () => {
-  await begin({ nodes: 6, owners: 3 });
-  const nodes = ["n4", "n5", "n6"].map((id) => ({ id, weight: 1, zone: "" }));
+it("a delete on owners that the follower has never seen is delivered", async () => {
+  const absent = ["n4", "n5", "n6"];
+  await begin({ nodes: 6, owners: 3, absent, ...COLLECTING });
+  await scenario.via("n1").put("old", "1");
+  await scenario.run(500);
+  await atWholeMark();
+  await scenario.start(...absent);
+  await scenario.run(3_000);
+  const nodes = absent.map((id) => ({ id, weight: 1, zone: "" }));
   await scenario.changeRing("n1", { kind: "join", nodes });
   await scenario.run(5_000);
   await scenario.changeRing("n4", { kind: "leave", nodes: OWNERS });
   await scenario.run(5_000);
+  await scenario.via("n4").get("old");
+  await scenario.via("n4").delete("old");
+  await scenario.run(5_000);
+  expect(absent.flatMap((id) => scenario.stored(id))).toEqual([]);
   await scenario.via("n4").put("a", "1");
   expect(await atWholeMark("n4")).toEqual(["a=1"]);
+});
+
+it("the cursor expires when all journals were set back with their disks", async () => {
+  await begin(COLLECTING);
+  const copies = OWNERS.map((id) => scenario.machine(id).disk.copy());
+  for (const [at, id] of OWNERS.entries())
+    await restartAfter(id, () => scenario.machine(id).restoreCopy(copies[at]!));
+  expect(await ask("n1")).toMatchObject({ code: Error_Code.CURSOR_EXPIRED });
+});
+
+it("a journal that begins late names the writes that its node took before", async () => {
+  await begin();
+  await restartAfter("n3", () => scenario.machine("n3").wipe());
+  await scenario.run(4_000);
+  scenario.isolate("n1");
+  await scenario.via("n2").put("a", "1", { strict: true });
+  scenario.crash("n2");
+  // The journal of n3 begins before n1 can get the key.
+  for (let pages = 0; pages < 2; pages++) await next("n3");
+  await scenario.run(2_000);
+  await next("n3");
+  expect([...saved.keys()]).toEqual(["a"]);
+});
+
+it("marks go on while the follower never catches up, and each has all earlier writes", async () => {
+  await begin();
+  const acknowledgedMs = new Map<string, number>();
+  let marks = 0;
+  for (let pages = 0; pages < 6; pages++) {
+    for (let at = 0; at < 4; at++) {
+      const key = `${pages} ${at}`;
+      const put = { bucket: "story", key: encodeUtf8(key), value: new Uint8Array(400_000) };
+      await done(node("n1").clients.put(create(PutRequestSchema, put)));
+      acknowledgedMs.set(key, scenario.machine("n1").clock.nowMs());
+    }
+    await scenario.run(100);
+    const { mark, more } = await next();
+    expect(more).toBe(true);
+    if (mark === undefined) continue;
+    marks++;
+    const earlier = [...acknowledgedMs].filter(([, atMs]) => atMs < mark.firstMs);
+    expect(mark.incompleteBuckets).toEqual([]);
+    expect(earlier.filter(([key]) => !saved.has(key))).toEqual([]);
+  }
+  expect(marks).toBeGreaterThan(1);
+});
+
+it("a node with a wrong clock refuses the call", async () => {
+  await begin();
+  scenario.machine("n1").clock.offsetMs = 3_600_000;
+  expect(await ask("n1")).toMatchObject({ message: expect.stringContaining("its clock is") });
+  expect((await next("n2")).mark?.incompleteBuckets).toEqual([]);
+});
+
+it("two followers of one node get the same rows, and their stored entries are deleted", async () => {
+  await begin({ nodes: 1, bucket: { n: 1, r: 1, w: 1, rMin: 1, wMin: 1 } });
+  const other = { follower: "g", cursor: new Uint8Array() };
+  const first = await ask("n1", other);
+  if (isFailure(first)) return expect.fail(first.message);
+  expect(await scenario.via("n1").put("a", "1")).toMatchObject({ outcome: "ok" });
+  expect(await atWholeMark()).toEqual(["a=1"]);
+  await next();
+  await scenario.run(2_000);
+  expect(await ask("n1", { ...other, cursor: first.cursor })).toMatchObject({ rows: [{}] });
+  await ask("n1", { ...other, step: Step.END });
+  await scenario.run(2_000);
+  expect((await scenario.machine("n1").stats()).journals?.bytes).toBe(0);
+  expect(await done(node("n1").operators.status())).toMatchObject({ followers: [{ id: "f" }] });
+});
+
+it("a node that has missed a drop does not list the dropped bucket again", async () => {
+  await begin();
+  scenario.isolate("n3");
+  await done(node("n1").operators.buckets.drop(create(DropBucketRequestSchema, { name: "story" })));
+  expect((await next("n1")).buckets).toEqual([]);
+  expect((await next("n3")).buckets).toEqual([]);
 });
 
 it("a bucket that was dropped and created again has a new generation and no old rows", async () => {

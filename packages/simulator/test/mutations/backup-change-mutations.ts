@@ -1,0 +1,87 @@
+import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
+
+const LEASES = "shard-engine/journal/leased-journals.js";
+const ROUND = "node/backup/backup-journals.js";
+const CHANGES = "node/backup/ordinary-changes.js";
+
+function bug(title: string, name: string, ...change: Parameters<typeof edit>): Mutation {
+  const scenario = { file: "backup-changes.test.ts", title };
+  return mutationShownBy(scenario, `backup changes: ${name}`, edit(...change));
+}
+
+/** Bugs for the rules of docs/internals/going-back.md. */
+export const BACKUP_CHANGE_MUTATIONS: readonly Mutation[] = [
+  bug(
+    "only as hints",
+    "a hint gets no entry",
+    LEASES,
+    "this.#append(transaction, false, row, bytes)",
+    "{}",
+  ),
+  bug("never seen", "a moved row gets no entry", LEASES, '=== "dropped"', '=== "moved"'),
+  bug(
+    "begins late",
+    "a late journal is not refilled",
+    LEASES,
+    "refillFrom: NO_BYTES",
+    "refillFrom: undefined",
+  ),
+  bug("across restarts", "a restart renews a lease", LEASES, "!isSaved ||", ""),
+  bug(
+    "set back",
+    "a restored store keeps its journals",
+    "shard-engine/offline-store.js",
+    "drop(transaction, LEASE);",
+    "",
+  ),
+  bug(
+    "only as hints",
+    "hints are not read",
+    "node/backup/changed-rows.js",
+    "(hasHints || isHandedOver)",
+    "false",
+  ),
+  bug("never catches up", "a mark comes before its goal", ROUND, "position >= goal", "true"),
+  bug(
+    "never catches up",
+    "the goal moves with each page",
+    CHANGES,
+    "round.progress.goalMs === 0",
+    "true",
+  ),
+  bug(
+    "cut between regions",
+    "a mark vouches despite unread nodes",
+    CHANGES,
+    "mayHide(round.ring, without, copiesOf(bucket))",
+    "false",
+  ),
+  bug(
+    "is read again",
+    "a doubtful state is forgotten",
+    CHANGES,
+    "mayHide(round.ring, unread, copiesOf(bucket))",
+    "false",
+  ),
+  bug(
+    "across restarts",
+    "lost journals end no cursor",
+    ROUND,
+    "!this.mayMissDeletes(n, [])",
+    "true",
+  ),
+  bug(
+    "missed a drop",
+    "the cursor's buckets do not count",
+    CHANGES,
+    "catalog.merge(definitionsFromWire(progress.buckets));",
+    "",
+  ),
+  bug(
+    "wrong clock",
+    "a wrong clock gives marks",
+    "node/backup/backup-changes.js",
+    "clockCheck.trouble !== undefined",
+    "false",
+  ),
+];

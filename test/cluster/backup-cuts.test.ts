@@ -71,3 +71,16 @@ test.each([
   await besideTransfers("backup", "--whole-cluster", backup);
   expectAllMoney(await succeed("export", "bank", "--backup", backup, "--snapshot"));
 });
+
+test("a backup without a majority fails, and has its cut when it is continued", async () => {
+  await cluster.kill("n2");
+  const backup = join(directory.path, "continued");
+  const failed = await cluster.run(["backup", "--whole-cluster", backup]);
+  expect(failed).toMatchObject({ code: 4, stderr: expect.stringContaining("is not complete") });
+  const checked = await cluster.run(["restore", backup, "--check", "--accept-loss"]);
+  expect(checked.stderr).toContain("may have parts of transactions in bank");
+  await cluster.restart("n2");
+  await eventually(() => bank.get("a0"));
+  await besideTransfers("backup", "--whole-cluster", backup);
+  expectAllMoney(await succeed("export", "bank", "--backup", backup, "--snapshot"));
+});

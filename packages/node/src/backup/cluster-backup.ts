@@ -185,8 +185,7 @@ export class ClusterBackup {
       cursor && {
         epoch: cursor.epoch,
         only,
-        leaveEpoch: async () =>
-          (await this.#reachEpoch(cursor.epoch + 1, "begin an epoch for the backup"))?.message,
+        leaveEpoch: () => this.#leaveEpoch(cursor.epoch),
       },
     );
     const restMs = yieldMs(clock.monotonicMs() - beganMs, slownessMs());
@@ -377,6 +376,13 @@ export class ClusterBackup {
     if (refusal !== undefined) return refusal;
     await this.#parts.ringGossip.spread();
     return this.#checkOwners(epoch);
+  }
+
+  /** For a base that cannot read all primaries. Returns why the ring stays in this epoch, or undefined. */
+  async #leaveEpoch(epoch: number): Promise<string | undefined> {
+    const refusal = await this.#reachEpoch(epoch + 1, "begin an epoch for the backup");
+    if (refusal === undefined) await this.#parts.ringGossip.spread();
+    return refusal?.message;
   }
 
   /** Refuses unless every owner answers, and has reached this epoch. */

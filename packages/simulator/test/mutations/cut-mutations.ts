@@ -6,7 +6,11 @@ const inOrder = (title: string) => ({
   title,
 });
 
-/** Bugs in what a cut makes of the replicas' answers. The explorer takes the other rules away by itself. */
+const LAYOUTS = "node/backup/cut/layout-cuts.js";
+const KEYS = "node/backup/cut/cut-keys.js";
+const onNodes = (title: string) => ({ file: "cuts.test.ts", title });
+
+/** Bugs for the rules of `cut.ts` in packages/quorum. */
 export const CUT_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     inOrder("a commit, and leases"),
@@ -22,5 +26,50 @@ export const CUT_MUTATIONS: readonly Mutation[] = [
     inOrder("a put that one cut sees"),
     "cut: a later proposal of a replica that does not count is ignored",
     edit(CUT, "isLatest && ", ""),
+  ),
+  mutationShownBy(
+    onNodes("a leader that stalls"),
+    "cut: nobody holds back its accepts",
+    edit("node/storage/accept-holds.js", "this.#waiting.size > 0", "false"),
+  ),
+  mutationShownBy(
+    onNodes("a leader that stalls"),
+    "cut: a replica counts although its lease was over",
+    edit("node/backup/cut/hold-together.js", " && released.value.wasHeld", ""),
+  ),
+  mutationShownBy(
+    onNodes("each mark has all the money"),
+    "cut: a snapshot shows later changes",
+    edit("shard-engine/linearizable/bucket-snapshots.js", "if (before.has(name))", "if (false)"),
+  ),
+  mutationShownBy(
+    onNodes("a mark does not vouch"),
+    "cut: a minority is enough",
+    edit("node/backup/cut/hold-together.js", "!coversMajorities(groups, whole, this.#n)", "false"),
+  ),
+  mutationShownBy(
+    onNodes("whose leader died after its decision"),
+    "cut: first keys are not read",
+    edit(KEYS, "if (rows.length === 0)", "if (true)"),
+  ),
+  mutationShownBy(
+    onNodes("an intent that an earlier cut has seen"),
+    "cut: a key with an intent is not renewed",
+    edit(KEYS, " || firstRow !== undefined", ""),
+  ),
+  mutationShownBy(
+    onNodes("a base asks for a new epoch"),
+    "cut: a base without all primaries stays in the epoch of its cursor",
+    edit("node/backup/linearizable-rows.js", "lacksPrimary && obstacle === undefined", "false"),
+  ),
+  mutationShownBy(
+    onNodes("a cut does not outlive its ring"),
+    "cut: a snapshot is read under another ring",
+    edit(LAYOUTS, "open.epoch !== epoch", "false"),
+    edit(
+      "shard-engine/linearizable/bucket-snapshots.js",
+      "isOneRound(snapshot.epoch, this.#meta.epoch)",
+      "isOneRound(0, 0)",
+    ),
   ),
 ];

@@ -24,7 +24,7 @@ import {
   LayoutProgressSchema,
 } from "@coterie/wire/internal";
 import type { CoreWith } from "../../core/core.ts";
-import type { JournalEntry } from "../../feed/journal-round.ts";
+import type { JournalEntry, Source } from "../../feed/journal-round.ts";
 import type { LinearizableFeature } from "../../linearizable/wire-linearizable.ts";
 import {
   askBackupJournals,
@@ -208,7 +208,7 @@ export class LayoutCuts {
     const entries = round.entries.filter(
       ({ source, position }) => position <= (ends.get(source.page.journal) ?? 0),
     );
-    const isOwn = ({ row }: JournalEntry): boolean => this.#buckets.has(bucketIdOf(row));
+    const due = lastEntries(entries).filter(({ row }) => this.#buckets.has(bucketIdOf(row)));
     // Another bucket was unchanged a moment before the hold. Its keys are left to the next cut.
     const wasHeld = ({ row }: CutKey): boolean =>
       cut.buckets.includes(this.#buckets.get(bucketIdOf(row))!.name);
@@ -218,18 +218,14 @@ export class LayoutCuts {
         if (!journals.every((id) => round.sources.some(({ page }) => page.journal === id)))
           throw new CutLost(node, round.unread.get(node) ?? "its journal begins anew");
       }
-      keys = await new CutKeys(this.#parts, this.#home, n, cut).read(rowsOf(entries.filter(isOwn)));
+      keys = await new CutKeys(this.#parts, this.#home, n, cut).read(rowsOf(due));
       await this.#renew(keys.filter((key) => key.mustRenew || !wasHeld(key)));
     } catch (error) {
       if (!(error instanceof CutLost)) throw error;
       this.#gaps.set(error.node, error.message);
       return this.#end(cut);
     }
-    const passed = new Set<string>();
-    for (const entry of entries) {
-      if (isOwn(entry) && passed.add(entry.name).size > keys.length) break;
-      entry.source.position = entry.position;
-    }
+    pass(entries, new Set(due), keys.length);
     const rows = keys
       .filter(wasHeld)
       .map(({ row, state }) => create(BackupRowSchema, { row, ...asRow({ row }, state) }));
@@ -337,6 +333,29 @@ function pageOf(
   progress: MessageInitShape<typeof LayoutProgressSchema> & { $typeName?: undefined },
 ): LayoutPage {
   return { rows, progress: create(LayoutProgressSchema, { name, placement, ...progress }) };
+}
+
+/** The last entry of each key in each journal. So a large key that changes often is not sent for each change. */
+function lastEntries(entries: readonly JournalEntry[]): JournalEntry[] {
+  const last = new Map(
+    entries.map((entry) => [`${entry.source.page.journal} ${entry.name}`, entry]),
+  );
+  const kept = new Set(last.values());
+  return entries.filter((entry) => kept.has(entry));
+}
+
+/** Moves each journal up to its first entry that is due, and whose key is not among the first `count` ones. */
+function pass(
+  entries: readonly JournalEntry[],
+  due: ReadonlySet<JournalEntry>,
+  count: number,
+): void {
+  const read = new Set([...new Set([...due].map(({ name }) => name))].slice(0, count));
+  const stopped = new Set<Source>();
+  for (const entry of entries) {
+    if (due.has(entry) && !read.has(entry.name)) stopped.add(entry.source);
+    if (!stopped.has(entry.source)) entry.source.position = entry.position;
+  }
 }
 
 /** The keys that the first entries name, each once. */

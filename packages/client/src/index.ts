@@ -11,6 +11,7 @@ export type { ReadNumbers } from "./core/buckets/raw-bucket.ts";
 export {
   type AbsentRead,
   type AlterBucketOptions,
+  type AnyTerms,
   type Atomic,
   type AtomicOptions,
   type Basis,
@@ -124,6 +125,7 @@ export {
   type StoreOptions,
   set,
   sortable,
+  type TermsOf,
   type TouchOptions,
   type Tracer,
   type TracerSpan,

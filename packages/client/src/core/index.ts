@@ -87,7 +87,14 @@ export type {
   IndexRangeOptions,
   IndexReadyOptions,
 } from "./indexes/bucket-index.ts";
-export type { IndexDefinitions, Indexes, IndexQuery, IndexValue } from "./indexes/index-types.ts";
+export type {
+  AnyTerms,
+  IndexDefinitions,
+  Indexes,
+  IndexQuery,
+  IndexValue,
+  TermsOf,
+} from "./indexes/index-types.ts";
 export type { Election, ElectionOptions, Leadership } from "./locks/election.ts";
 export type { Lease, LeaseTerm } from "./locks/lease.ts";
 export type { Lock, LockHolder, LockOptions } from "./locks/lock.ts";

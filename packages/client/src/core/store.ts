@@ -17,10 +17,7 @@ import type {
   BucketInfo,
   BucketModeName,
   BucketOptions,
-  Indexed,
   Merge,
-  MergeAdvice,
-  Merging,
 } from "./buckets/bucket-options.ts";
 import {
   checkIndexes,
@@ -84,6 +81,22 @@ export interface TypeOptions<Bucket, Value = unknown> {
   /** With `false`, calls fail on a dropped bucket. A bucket that never existed then gets the default settings. */
   readonly recreate?: boolean | undefined;
 }
+
+/** How a bucket that resolves conflicts is opened. `{ mode: "lww" }` and `{ merge: "lww" }` are the same. */
+type Merging<T> =
+  | { merge: Merge<T>; mode?: "siblings" | "lww" | undefined }
+  | { mode: "lww"; merge?: undefined };
+
+/** No value has this type. It makes the compiler's message helpful when a merge fits no form of `bucket`. */
+type MergeAdvice =
+  "A merge is 'lww' (the last write wins) or a function that makes one value of two";
+
+/** How a bucket with indexes is opened. */
+type Indexed<I> = {
+  /** The fields of each index, by its name. The bucket's first use adds those that it lacks, and drops none. */
+  readonly indexes: I;
+  readonly encoding?: "json";
+};
 
 const CONNECT_TIMEOUT_MS = 5_000;
 /** A client gives up on a silent node sooner than nodes do, because it can ask another one. */

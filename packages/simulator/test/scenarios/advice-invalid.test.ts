@@ -89,7 +89,7 @@ const ROWS: readonly Row[] = [
     () => store.alterBucket("notes", { ttlMs: null }),
   ],
   [
-    "name r, w or a time to live",
+    "name r, w, a time to live or an index",
     () => store.alterBucket("notes", {}),
     () => store.alterBucket("notes", { w: 2 }),
   ],

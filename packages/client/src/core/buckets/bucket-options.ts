@@ -65,19 +65,3 @@ export interface BucketOptions<T> {
   /** Applies when the bucket is created. Other settings are an error, or a warning if somebody has changed them. */
   readonly definition?: BucketDefinition;
 }
-
-/** How a bucket that resolves conflicts is opened. `{ mode: "lww" }` and `{ merge: "lww" }` are the same. */
-export type Merging<T> =
-  | { merge: Merge<T>; mode?: "siblings" | "lww" | undefined }
-  | { mode: "lww"; merge?: undefined };
-
-/** No value has this type. It makes the compiler's message helpful when a merge fits no form of `bucket`. */
-export type MergeAdvice =
-  "A merge is 'lww' (the last write wins) or a function that makes one value of two";
-
-/** How a bucket with indexes is opened. */
-export interface Indexed<I> {
-  /** The fields of each index, by its name. The bucket's first use adds those that it lacks, and drops none. */
-  readonly indexes: I;
-  readonly encoding?: "json";
-}

@@ -1,7 +1,7 @@
 import type { ReadOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
 import { BucketIndex, type IndexParts } from "../indexes/bucket-index.ts";
-import type { AnyTerms, ValuesOf } from "../indexes/index-types.ts";
+import type { AnyTerms, IndexValue } from "../indexes/index-types.ts";
 import { checkIdentifier } from "../option-checks.ts";
 import type { CallLimits } from "../requests/call-time.ts";
 import type { Sender } from "../requests/waiting-sender.ts";
@@ -28,6 +28,8 @@ import { KEY, PAGE, type WatchOptions, watch } from "./watch.ts";
 export type Scope = ConsumerParts & IndexParts;
 
 type Without<Options, No extends string> = Options & { readonly [Name in No]?: never };
+
+type ValuesOf<Terms, Name extends keyof Terms> = unknown extends Terms ? IndexValue[] : Terms[Name];
 
 /** How the reads of one kind of bucket differ from those of the others. */
 interface Reader<R> {

@@ -15,11 +15,11 @@ type FieldList<One, Any> =
   | readonly [One, One, Any, One?]
   | readonly [One, One, One, Any];
 
-interface Field<Path, Value, IsInList> {
+type Field<Path, Value, IsInList> = {
   readonly path: Path;
   readonly value: Value;
   readonly isInList: IsInList;
-}
+};
 
 /** All fields of `T` that an index can have. It looks only some levels deep: types may contain themselves. */
 type FieldIn<
@@ -64,10 +64,6 @@ export type TermsOf<T, I> = string extends keyof I
 // biome-ignore lint/suspicious/noExplicitAny: only `any` is assignable in both directions
 export type AnyTerms = any;
 
-export type ValuesOf<Terms, Name extends keyof Terms> = unknown extends Terms
-  ? IndexValue[]
-  : Terms[Name];
-
 /** What a query selects: values for the first fields of the index, and bounds for the next one. */
 export type IndexQuery<Values = IndexValue[], Equal extends unknown[] = []> = Values extends [
   infer Next,
@@ -85,13 +81,13 @@ type Equals<Values extends unknown[]> = Values extends []
   : { readonly equals: Readonly<Values> };
 
 /** Only values of the type of the bounds match. */
-interface Bounds<Value> {
+type Bounds<Value> = {
   /** This value and higher ones, in both directions. */
   readonly from?: Widened<Value> | undefined;
   /** Values below this one, in both directions. */
   readonly to?: Widened<Value> | undefined;
   /** Texts that begin with this. */
   readonly prefix?: (Value extends string | Date ? string : never) | undefined;
-}
+};
 
 type Widened<Value> = Value extends string ? string : Value extends number ? number : Value;

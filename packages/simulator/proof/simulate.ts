@@ -26,6 +26,7 @@ const FEATURES = {
   expiry: true,
   lifecycle: true,
   transactions: true,
+  backup: true,
 };
 
 const PROOFS: Readonly<Record<string, Runs>> = {
@@ -34,6 +35,7 @@ const PROOFS: Readonly<Record<string, Runs>> = {
   ambushes: { seeds: 400, ...AMBUSHES },
   linearizable: { seeds: 10_000, nodes: 5, operations: 300, linearizable: true },
   transactions: { seeds: 5_000, nodes: 5, operations: 300, transactions: true },
+  backups: { seeds: 2_000, nodes: 5, operations: 300, backup: true },
   types: { seeds: 10_000, nodes: 5, operations: 300, types: true },
   // Other seeds than those of tests and of daily work, which the code is known to pass.
   "fresh-ambushes": { seeds: 10_000, afterSeed: 2_000_000, ...AMBUSHES },
@@ -117,10 +119,11 @@ function print(): void {
   console.log(
     `calls while another client wrote the same key: ${count(campaign.overlapping)} successful`,
   );
-  if (runs.transactions) {
-    const calls = Object.entries(campaign.calls).filter(([name]) => name.startsWith("ledger "));
-    const counts = calls.sort().map(([name, times]) => `${name.slice(7)} ${count(times)}`);
-    console.log(`transactions: ${counts.join(", ")}`);
+  const titles = { "ledger ": "transactions", "disaster ": "in disasters", "backup ": "backups" };
+  for (const [prefix, title] of Object.entries(titles)) {
+    const calls = Object.entries(campaign.calls).filter(([name]) => name.startsWith(prefix));
+    const counts = calls.sort().map(([name, n]) => `${name.slice(prefix.length)} ${count(n)}`);
+    if (counts.length > 0) console.log(`${title}: ${counts.join(", ")}`);
   }
   const { linearizable, types } = campaign;
   if (linearizable !== undefined) {

@@ -1,3 +1,4 @@
+import { backup } from "./backup/backup.ts";
 import { bookmarks } from "./bookmark-users.ts";
 import { cells } from "./cell-clients.ts";
 import { feed } from "./feed/feed-load.ts";
@@ -27,6 +28,7 @@ export const WORKLOADS = {
   transactions,
   wrongClocks,
   cells,
+  backup,
 } as const;
 
 type Workloads = typeof WORKLOADS;

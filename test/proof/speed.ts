@@ -19,7 +19,10 @@ interface Saved extends Measured, Pick<Run, "failures" | "loadCores"> {
 
 const { values: flags } = parseArgs({
   options: {
-    rows: { type: "string", default: "peers,keys-get,nodes,cold,moving,changes,transactions,http" },
+    rows: {
+      type: "string",
+      default: "peers,keys-get,nodes,cold,moving,changes,transactions,backup,http",
+    },
     turns: { type: "string" },
     seconds: { type: "string" },
     release: { type: "string" },

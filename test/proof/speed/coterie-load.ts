@@ -170,8 +170,8 @@ async function run(load: Load, request: Request): Promise<Outcome> {
   } else if (load.perSecond === undefined) await closedLoop(loop, load.clients);
   else await openLoop(loop, load.perSecond);
   const seconds = (performance.now() - startMs) / 1_000;
-  const { count, p50, p99, p999 } = latencies.summary();
-  return { operations: count, seconds, errors, firstError, p50, p99, p999 };
+  const { count, p50, p99, p999, max } = latencies.summary();
+  return { operations: count, seconds, errors, firstError, p50, p99, p999, max };
 }
 
 // Idle nodes empty their commit logs. That would move their work from their own turns into those of other stores.

@@ -73,6 +73,8 @@ export interface Outcome {
   readonly p50: number;
   readonly p99: number;
   readonly p999: number;
+  /** Only Coterie's load program tells it. */
+  readonly max?: number;
 }
 
 export interface LoadProgram {

@@ -1,5 +1,6 @@
 // What the proof `speed` measures. A row is one measurement, and gives one or more lines of the table.
 import { thousands } from "../report/text-table.ts";
+import { backupLag, besideBackup, cutWait } from "./backup-rows.ts";
 import { newDisk, nineNodes, oneDown } from "./cell-rows.ts";
 import { bookmark, feed, page, pages, plain, watch } from "./changes-rows.ts";
 import { cold, evicted, warmBesideCold } from "./cold-rows.ts";
@@ -100,6 +101,12 @@ export const PARTS: Readonly<Record<string, Readonly<Record<string, Row>>>> = {
     "index-pages": indexPages,
     "look-up": lookUps,
     "nine-look-up": nineLookUps,
+  },
+  backup: {
+    "backup-put": (run) => besideBackup(run, "put", PUT),
+    "backup-commit": (run) => besideBackup(run, "transaction of three keys", COMMIT),
+    "backup-lag": (run) => backupLag(run, PUT),
+    "backup-wait": (run) => cutWait(run, CAS),
   },
   http: {
     "http-get": (run) => overHttp(run, "get"),

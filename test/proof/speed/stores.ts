@@ -19,6 +19,7 @@ import {
 } from "./garage.ts";
 import { type Load, type LoadProgram, startLoad, together } from "./load.ts";
 import type { Store } from "./turns.ts";
+import { Follower } from "./watched-command.ts";
 
 export const ROOT = join(import.meta.dirname, "../../..");
 
@@ -26,6 +27,11 @@ export type PeerName = "etcd" | "Garage" | "Redis" | "skeleton";
 
 export interface Coterie extends Store {
   readonly cluster: RealCluster;
+}
+
+/** Its processes are the nodes and a backup that follows them. */
+interface Followed extends Coterie {
+  readonly follower: Follower;
 }
 
 /** Its processes are the nodes and the gateway. */
@@ -108,6 +114,28 @@ export class Stores {
     return this.#once(`group ${keys}`, () =>
       this.#startCoterie("this build", ROOT, 3, { keys, isGroup: true }),
     );
+  }
+
+  /** Three nodes of this build, each with a filled file. */
+  filled(keys: number): Promise<Coterie> {
+    return this.#once(`filled ${keys}`, () => this.#startCoterie("this build", ROOT, 3, { keys }));
+  }
+
+  /** Two equal clusters of this build. A backup follows the first. */
+  async withAndWithoutBackup(): Promise<[Followed, Coterie]> {
+    const start = (name: string): Promise<Coterie> =>
+      this.#startCoterie(name, ROOT, 3, { keys: 0 });
+    const follow = async (): Promise<Followed> => {
+      const store = await start("with a backup");
+      const follower = new Follower(store.cluster, join(this.#directory(), "backup"));
+      this.#closers.push(() => follower.stop().catch(console.error));
+      await follower.catchUp();
+      return { ...store, follower, pids: () => [...store.pids(), follower.pid] };
+    };
+    return [
+      await this.#once("with a backup", follow),
+      await this.#once("without a backup", () => start("without a backup")),
+    ];
   }
 
   /** Three filled nodes with a small cache of rows. */

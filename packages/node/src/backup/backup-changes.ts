@@ -72,7 +72,8 @@ export class BackupChanges {
     const markMs = from?.markMs ?? 0;
     const lease = { follower, leaseMs: Math.ceil(leaseMs), stored, markMs: stored ? markMs : 0 };
     const ordinary = onlyLinearizable ? undefined : await this.#ordinary(lease, from);
-    if (typeof ordinary === "string") return expired(ordinary);
+    if (typeof ordinary === "string")
+      return from ? expired(ordinary) : failure(Error_Code.UNAVAILABLE, ordinary);
     const wantsMark = from !== undefined && (onlyLinearizable || ordinary?.whole !== undefined);
     const linearizable = await readLinearizableChanges(this.#parts, {
       bytesMax: ANSWER_BYTES - bytesOfRows(ordinary?.rows ?? []),

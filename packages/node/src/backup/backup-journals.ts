@@ -166,6 +166,13 @@ export class BackupRound {
     return `unread changes are gone at ${nodesInWords(lost)}, because the lease was over or the disks were lost`;
   }
 
+  /** Why a first cursor would expire as soon as the silent owners answer. The follower would save a base in vain. */
+  whyNoStart(n: number): string | undefined {
+    const silent = [...this.unread.keys()].filter((id) => !this.answers.has(id));
+    if (!this.mayMissDeletes(n, silent)) return undefined;
+    return `the backup cannot begin while ${nodesInWords(silent)} cannot record changes: see \`coterie status\`, and try again`;
+  }
+
   /** Whether a delete may be known only to lost journals and to these nodes. */
   mayMissDeletes(n: number, unread: readonly NodeId[]): boolean {
     const witnesses = this.#progress.nodes.filter(({ witnessIn }) => witnessIn !== undefined);

@@ -53,7 +53,7 @@ const PAGE_BYTES = 1 << 20;
 
 /**
  * Reads the next changes of all ordinary buckets. docs/internals/going-back.md has the rules. A string says why the
- * cursor has expired. Without `from`, it begins the journals.
+ * cursor has expired. Without `from`, it begins the journals, and a string says why too few have begun.
  */
 export async function readOrdinaryChanges(
   parts: OrdinaryChangesParts,
@@ -74,8 +74,8 @@ export async function readOrdinaryChanges(
   });
   const catalog = await learnBuckets(parts, round, progress);
   const buckets = catalog.list().filter(({ name }) => catalog.getForClients(name) !== undefined);
-  const why =
-    round.whyExpired(Math.min(...buckets.map(({ n }) => n))) ?? whyDoubtsStay(round, progress);
+  const n = Math.min(...buckets.map(({ n }) => n));
+  const why = from ? (round.whyExpired(n) ?? whyDoubtsStay(round, progress)) : round.whyNoStart(n);
   if (why !== undefined && buckets.length > 0) return why;
   const { rows, unread } = await deliver(parts, round, catalog, progress, doubt);
   const isCaughtUp = doubt === undefined && round.sources.every(isRead);

@@ -146,3 +146,20 @@ it("pages and feeds are read through the SDK, and checked", async () => {
   expect(calls["getRange ok"]).toBeGreaterThan(20);
   expect(calls["readFeed ok"]).toBeGreaterThan(20);
 });
+
+it("a backup that follows gets marks under all faults, and each has what it promises", async () => {
+  const campaign = new Campaign();
+  for (const seed of [1, 2, 3]) {
+    const report = await simulate({
+      seed,
+      nodes: 5,
+      operations: 150,
+      faults: FAULT_KINDS,
+      backup: true,
+    });
+    expect(report.violations).toEqual([]);
+    campaign.add(report);
+  }
+  expect(campaign.calls["backup mark whole"]).toBeGreaterThan(10);
+  expect(campaign.calls["backup payment ok"]).toBeGreaterThan(3);
+});

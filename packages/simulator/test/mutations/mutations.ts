@@ -1,5 +1,6 @@
 import { ALL_CLEAR_MUTATIONS } from "./all-clear-mutations.ts";
 import { BACKUP_CHANGE_MUTATIONS } from "./backup-change-mutations.ts";
+import { BACKUP_SEED_MUTATIONS } from "./backup-seed-mutations.ts";
 import { BOOKMARK_MUTATIONS } from "./bookmark-mutations.ts";
 import { BULKHEAD_MUTATIONS } from "./bulkhead-mutations.ts";
 import { CELL_CHANGE_MUTATIONS } from "./cell-change-mutations.ts";
@@ -472,6 +473,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...DAMAGE_MUTATIONS,
   ...INDEX_ENTRY_MUTATIONS,
   ...REGION_SEED_MUTATIONS,
+  ...BACKUP_SEED_MUTATIONS,
   ...REGION_QUORUM_MUTATIONS,
   ...RANGE_MUTATIONS,
   ...RARE_ORDER_MUTATIONS,

@@ -283,3 +283,17 @@ it("the call is refused until the upgrade is finalized", async () => {
   await begin({ featureLevel: 5 });
   expect(await ask("n1")).toMatchObject({ message: expect.stringContaining("feature level 6") });
 });
+
+it("a backup gets no first cursor while N owners are silent, because it would expire after the base", async () => {
+  await begin({ nodes: 5 });
+  const silent = ["n3", "n4", "n5"];
+  const first = { follower: "second", cursor: new Uint8Array() };
+  scenario.crash(...silent);
+  expect(await ask("n1", first)).toMatchObject({
+    code: Error_Code.UNAVAILABLE,
+    message: expect.stringContaining("n3, n4, n5"),
+  });
+  await scenario.start("n3");
+  await scenario.run(10_000);
+  expect(isFailure(await ask("n1", first))).toBe(false);
+});

@@ -1,0 +1,26 @@
+import { edit, type Mutation, mutationIn } from "./mutation.ts";
+
+const BACKUPS = { backup: true, operations: 150 } as const;
+
+/** Bugs that show whether seeds with a backup reach their checkers. Scenarios show those of the single rules. */
+export const BACKUP_SEED_MUTATIONS: readonly Mutation[] = [
+  mutationIn(
+    BACKUPS,
+    "backups: under load, a cut finishes no intent",
+    edit("quorum/transactions/cut.js", 'fate.type === "committed"', "false"),
+  ),
+  mutationIn(
+    BACKUPS,
+    "backups: under load, a mark vouches despite unread nodes",
+    edit("node/backup/ordinary-changes.js", "without.has(name)", "false"),
+  ),
+  mutationIn(
+    BACKUPS,
+    "backups: under load, a deleted key is not delivered as absent",
+    edit(
+      "node/backup/ordinary-changes.js",
+      "        rows,\n",
+      "rows: rows.filter((row) => row.versions.length > 0),\n",
+    ),
+  ),
+];

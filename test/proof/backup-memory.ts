@@ -81,9 +81,9 @@ async function measure(keys: number): Promise<void> {
   note("follower: that undo", await secondsOf(() => follower.catchUp()), follower);
   await follower.stop();
 
-  const bases = (): number => readdirSync(directory).filter((name) => /^base/.test(name)).length;
+  const bases = (): string => `${readdirSync(directory).filter((name) => /^base-/.test(name))}`;
   const before = bases();
-  const folder = new Follower(cluster, directory, "--keep-for", "1m");
+  const folder = new Follower(cluster, directory, "--keep-for", "10s");
   const fold = (): Promise<void> =>
     eventually(async () => {
       await folder.nextLagMs();

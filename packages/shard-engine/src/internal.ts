@@ -33,6 +33,7 @@ export {
   cutTerm,
   type FieldValue,
   fieldValueOfJson,
+  JsonFields,
   LIST_ITEMS_MAX,
   matchingTerms,
   positionsOf,

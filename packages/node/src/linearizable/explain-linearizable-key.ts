@@ -19,6 +19,7 @@ import {
 } from "@coterie/wire";
 import { IntentViewSchema } from "@coterie/wire/internal";
 import { rowOf } from "../buckets/bucket-of-row.ts";
+import { explainTerms } from "../buckets/explain-terms.ts";
 import type { Core } from "../core/core.ts";
 import { failure } from "../wire/failure.ts";
 import { encodingToWire } from "../wire/request-checks.ts";
@@ -61,7 +62,7 @@ export async function explainLinearizableKey(
   const viewOf = async (nodeId: NodeId): Promise<ReplicaView> => {
     const options = { epoch, deadlineMs: clock.monotonicMs() + ASK_TIMEOUT_MS };
     const told = await linearizableReplicas.readAccepted(nodeId, linearizableKey, "state", options);
-    if (told.type === "accepted") return replicaView(nodeId, row, told.accepted, askFate);
+    if (told.type === "accepted") return replicaView(nodeId, row, told.accepted, askFate, bucket);
     if (told.type === "refused" && told.reason === "recovering") {
       return create(ReplicaViewSchema, { nodeId, recovering: true });
     }
@@ -83,6 +84,7 @@ async function replicaView(
   row: RowKey,
   accepted: LinearizableProposal | undefined,
   askFate: AskFate,
+  { indexes }: WireBucket,
 ): Promise<ReplicaView> {
   if (accepted === undefined) return create(ReplicaViewSchema, { nodeId });
   const { ballot, state } = accepted;
@@ -106,6 +108,7 @@ async function replicaView(
     nodeId,
     rowBytes: state.length,
     versions: [version],
+    indexes: explainTerms(indexes, [content, held.intent?.write?.content]),
     ...(await marksOf(row, held, askFate)),
   });
 }

@@ -13,7 +13,9 @@ import {
   ReplicaViewSchema,
 } from "@coterie/wire";
 import { rowOf } from "../buckets/bucket-of-row.ts";
+import { explainTerms } from "../buckets/explain-terms.ts";
 import { describeBucket } from "../buckets/feed-of-bucket.ts";
+import { indexesOf, type NamedIndex } from "../buckets/index-definitions.ts";
 import { askPeer } from "../cluster/ask-peer.ts";
 import type { Core } from "../core/core.ts";
 import { failure } from "../wire/failure.ts";
@@ -43,23 +45,29 @@ export async function explainKey(
     bucket: describeBucket(parts.cluster, bucket),
     preferenceList: [...ring.ownersRing(bucket.n).preferenceList(partition)],
     primaryCount: ring.ownersRing(bucket.n).primaries(partition).length,
-    replicas: await Promise.all(primaries.map((id) => viewOf(parts, id, row))),
+    replicas: await Promise.all(primaries.map((id) => viewOf(parts, id, row, indexesOf(bucket)))),
   });
 }
 
-async function viewOf({ peers }: ExplainKeyParts, id: NodeId, row: RowKey): Promise<ReplicaView> {
+async function viewOf(
+  { peers }: ExplainKeyParts,
+  id: NodeId,
+  row: RowKey,
+  indexes: readonly NamedIndex[],
+): Promise<ReplicaView> {
   const request = create(ExplainRowSchema, { row });
   const asked = await askPeer(peers, id, "explain", request, ASK_TIMEOUT_MS);
   if (asked.type !== "answer") return unseen(id, asked.reason);
   const { versions, recovering, keptBecause } = asked.value;
   const encoded = versions.length === 0 ? undefined : versions;
-  return { ...replicaView(id, encoded, recovering), keptBecause };
+  return { ...replicaView(id, encoded, recovering, indexes), keptBecause };
 }
 
 function replicaView(
   nodeId: NodeId,
   encoded: Uint8Array | undefined,
   recovering: boolean,
+  indexes: readonly NamedIndex[],
 ): ReplicaView {
   if (encoded === undefined) return create(ReplicaViewSchema, { nodeId, recovering });
   const set: VersionSet = decodeVersions(encoded);
@@ -68,6 +76,7 @@ function replicaView(
     recovering,
     rowBytes: encoded.length,
     clock: describeClock(set.context),
+    indexes: explainTerms(indexes, set.siblings),
     versions: set.siblings.map((version) => ({
       dot: `${version.dot.actor}:${version.dot.counter}`,
       writtenAtMs: timeOfWrite(version),

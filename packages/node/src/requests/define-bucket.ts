@@ -38,11 +38,13 @@ export async function defineBucket(
   const made = await (isLinearizable
     ? parts.linearizableBuckets.define(asked)
     : defineOrdinary(parts, asked, unchosen));
-  if (!("bucket" in made) || missingIndexes(made.bucket.indexes, change.add).length === 0)
-    return made;
+  if (!("bucket" in made)) return made;
+  const [missing] = missingIndexes(made.bucket.indexes, change.add);
+  if (missing === undefined) return made;
   const refusal = guard?.();
   if (refusal !== undefined) {
-    const advice = `It lacks an index that is asked for: an administrator can add it with "coterie bucket set ${asked.name}"`;
+    const command = `coterie index add ${asked.name} ${missing.name} ${missing.fields.join(" ")}`;
+    const advice = `It lacks an index: an administrator can run "${command}"`;
     return { ...refusal, message: `${refusal.message}. ${advice}` };
   }
   const bucket = await (isLinearizable

@@ -80,6 +80,16 @@ export class JsonFields {
     return terms;
   }
 
+  /** The values of the fields in each of the `terms`, for people to read. */
+  tuples(fields: readonly string[]): FieldValue[][] {
+    let tuples: FieldValue[][] = this.terms(fields).length === 0 ? [] : [[]];
+    for (const field of fields) {
+      const items = [this.#at(field)].flat().filter(isFieldValue);
+      tuples = tuples.flatMap((tuple) => items.map((item) => [...tuple, item]));
+    }
+    return tuples;
+  }
+
   /** What a path such as "address.city" leads to. Integers beyond 2^53 are bigints with the digits of the text. */
   #at(field: string): unknown {
     const found = follow(this.#parsed, field);

@@ -191,7 +191,10 @@ export class IndexStep {
     }
     const unheard = primaries.filter((node) => !this.#replies.has(node)).length;
     if (shares.length > 0 && received + shares.length + unheard >= required) {
-      const builtShare = Math.min(...shares);
+      // That of the last replica which the query needs.
+      const builtShare = shares.sort((a, b) => b - a)[
+        Math.max(1, required - received - unheard) - 1
+      ]!;
       const sentence = `${subject} is not built yet: about ${Math.floor(100 * builtShare)} % is done. Try again later. "coterie bucket show ${index.bucket}" shows the progress`;
       return {
         ...failure(Error_Code.UNAVAILABLE, sentence, { retryAfterMs: RETRY_AFTER_MS }),

@@ -1,0 +1,28 @@
+import { type FieldValue, JsonFields, LIST_ITEMS_MAX } from "@coterie/shard-engine/internal";
+import { create } from "@coterie/wire";
+import { type IndexTerms, IndexTermsSchema } from "@coterie/wire/internal";
+import type { NamedIndex } from "./index-definitions.ts";
+
+/** Longer strings are shown with their beginning. */
+const LENGTH_MAX = 300;
+
+/** What each index sorts a replica's values of one key by. */
+export function explainTerms(
+  indexes: readonly NamedIndex[],
+  contents: readonly ({ readonly encoding: string; readonly value: Uint8Array } | undefined)[],
+): IndexTerms[] {
+  if (indexes.length === 0) return [];
+  const values = contents.flatMap((each) =>
+    each?.encoding === "json" ? new JsonFields(each.value) : [],
+  );
+  return indexes.map(({ name, fields }) => {
+    const tuples = values.flatMap((value) => value.tuples(fields)).slice(0, LIST_ITEMS_MAX);
+    const terms = new Set(tuples.map((tuple) => `[${tuple.map(asJson).join(",")}]`));
+    return create(IndexTermsSchema, { index: name, terms: [...terms] });
+  });
+}
+
+function asJson(value: FieldValue): string {
+  if (typeof value !== "string") return String(value);
+  return JSON.stringify(value.length > LENGTH_MAX ? `${value.slice(0, LENGTH_MAX)}…` : value);
+}

@@ -259,6 +259,28 @@ test("an administrator enables a feed, which is audited, and only readers follow
   await eventually(() => expect(cluster.log("n1")).toMatch(/user admin.*"SetFeed".*carts/));
 });
 
+test("only an administrator changes the indexes of a bucket, and only readers query them", async () => {
+  const indexes = [{ name: "byOwner", fields: ["owner"] }];
+  const [admin, noAdmin] = [adminClient(...grpcOf("admin")), adminClient(...grpcOf("writer"))];
+  const [reader, writer] = [kvClient(...grpcOf("reader")), kvClient(...grpcOf("writer"))];
+  const query = { bucket: "pets", index: "byOwner" };
+  const results = [
+    await noAdmin.createBucket({ bucket: { name: "pets", n: 1 } }),
+    await noAdmin.createBucket({ bucket: { name: "pets", n: 1, indexes } }),
+    await noAdmin.alterBucket({ name: "pets", addIndexes: indexes }),
+    await admin.createBucket({ bucket: { name: "pets", n: 1, indexes } }),
+    await noAdmin.createBucket({ bucket: { name: "pets", n: 1, indexes } }),
+    await noAdmin.alterBucket({ name: "pets", dropIndexes: ["byOwner"] }),
+    await writer.queryIndex(query),
+  ];
+  await eventually(async () =>
+    expect(await reader.queryIndex(query)).toMatchObject({ type: "ok" }),
+  );
+  for (const client of [admin, noAdmin, reader, writer]) client.close();
+  const codes = results.map((each) => (each.type === "ok" ? "ok" : Error_Code[each.error.code]));
+  expect(codes).toEqual(["ok", "FORBIDDEN", "FORBIDDEN", "ok", "ok", "FORBIDDEN", "FORBIDDEN"]);
+});
+
 test("top shows keys as text, and only to a user who may read their bucket", async () => {
   const top = async (user: string, ...flags: string[]) =>
     (await cluster.run(["top", "--limit", "100", "--tls-cert", tlsOf(user).cert, ...flags])).stdout;

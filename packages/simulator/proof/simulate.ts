@@ -27,6 +27,7 @@ const FEATURES = {
   lifecycle: true,
   transactions: true,
   backup: true,
+  indexes: true,
 };
 
 const PROOFS: Readonly<Record<string, Runs>> = {

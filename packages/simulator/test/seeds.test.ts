@@ -118,6 +118,14 @@ it("simulated operators know the last ring while no node runs", async () => {
   scenario.close();
 });
 
+it("queries keep their promise while values change and indexes are added and dropped", async () => {
+  const run = { nodes: 5, operations: 100, faults: FAULT_KINDS, indexes: true };
+  const { violations, calls } = await simulate({ ...run, seed: 1 });
+  expect(violations).toEqual([]);
+  for (const call of ["query ok", "query failed", "alterBucketIndexed ok", "commitIndexed ok"])
+    expect(calls[call], call).toBeGreaterThan(0);
+});
+
 it("transactions commit, are refused and are repeated while leaders die, and all are serializable", async () => {
   const run = { nodes: 5, operations: 300, faults: FAULT_KINDS, transactions: true };
   const campaign = new Campaign();

@@ -2,6 +2,7 @@ import { backup } from "./backup/backup.ts";
 import { bookmarks } from "./bookmark-users.ts";
 import { cells } from "./cell-clients.ts";
 import { feed } from "./feed/feed-load.ts";
+import { indexes } from "./indexes/indexes.ts";
 import { lastWrites, writeOrder } from "./last-writes.ts";
 import { lifecycle } from "./lifecycle/lifecycle.ts";
 import { linearizable } from "./linearizable-clients.ts";
@@ -29,6 +30,7 @@ export const WORKLOADS = {
   wrongClocks,
   cells,
   backup,
+  indexes,
 } as const;
 
 type Workloads = typeof WORKLOADS;

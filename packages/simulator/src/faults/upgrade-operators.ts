@@ -8,16 +8,19 @@ import type { UpgradeFault, UpgradeFaultKind } from "./upgrade-fault.ts";
 
 /**
  * The feature level that nodes of the old release know: the first one. With transactions, it is the last one without
- * them, or the one in which they do not share checked keys.
+ * them, or the one in which they do not share checked keys. With indexes alone, it is the last one without them.
  */
 export function oldLevelOf({
   seed,
   transactions,
+  indexes,
 }: {
   readonly seed: number;
   readonly transactions?: boolean;
+  readonly indexes?: boolean;
 }): number {
-  return transactions ? 4 + (seed % 2) : 1;
+  if (transactions) return 4 + (seed % 2);
+  return indexes ? 5 : 1;
 }
 
 const NEW = FEATURE_LEVEL;

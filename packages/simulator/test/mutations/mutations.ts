@@ -19,6 +19,7 @@ import { LIFECYCLE_MUTATIONS } from "./lifecycle-mutations.ts";
 import { LINEARIZABLE_MUTATIONS } from "./linearizable-mutations.ts";
 import { LOST_REGION_MUTATIONS } from "./lost-region-mutations.ts";
 import { edit, type Mutation, mutation, mutationIn, mutationShownBy } from "./mutation.ts";
+import { QUERY_MUTATIONS } from "./query-mutations.ts";
 import { RANGE_MUTATIONS } from "./range-mutations.ts";
 import { RARE_ORDER_MUTATIONS } from "./rare-order-mutations.ts";
 import { REGION_CHANGE_MUTATIONS } from "./region-change-mutations.ts";
@@ -476,6 +477,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...BACKUP_SEED_MUTATIONS,
   ...REGION_QUORUM_MUTATIONS,
   ...RANGE_MUTATIONS,
+  ...QUERY_MUTATIONS,
   ...RARE_ORDER_MUTATIONS,
   ...REGION_REPAIR_MUTATIONS,
   ...REGION_CLIENT_MUTATIONS,

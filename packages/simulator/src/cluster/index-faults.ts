@@ -1,0 +1,53 @@
+import { decodeUtf8, toHex } from "@coterie/core";
+import { readableLinearizableState } from "@coterie/quorum";
+import { linearizableKeysOnDisk, parseRowKey, rowKey, rowsOnDisk } from "@coterie/shard-engine";
+import { cutTerm, matchingTerms, rowOfPosition, termRangeOf } from "@coterie/shard-engine/internal";
+import type { SimulatedDisk } from "./simulated-disk.ts";
+
+const EVERY_TERM = termRangeOf({ equals: [] });
+/** The key of an entry begins with the number of its index. */
+const ID_BYTES = 4;
+
+/**
+ * Says how the entries on a disk differ from those that its rows call for, if these buckets all have these indexes.
+ * Undefined if they do not. The entries of damaged rows stay until the scrub finds them, and do no harm.
+ */
+export function faultOfEntries(
+  disk: SimulatedDisk,
+  buckets: readonly string[],
+  indexes: readonly (readonly string[])[],
+): string | undefined {
+  const snapshot = disk.copy();
+  const ordinary = rowsOnDisk(snapshot)
+    .filter(({ hintFor }) => hintFor.length === 0)
+    .map(({ row, versions }) => ({
+      row,
+      contents: (versions?.siblings ?? []).flatMap((each) => [each, ...(each.twins ?? [])]),
+    }));
+  const linearizable = linearizableKeysOnDisk(snapshot).map((held) => {
+    const { bucket, key, generation, keyGroup, accepted } = held;
+    const state = accepted && readableLinearizableState(accepted.state);
+    const contents = [state?.content, state?.intent?.write?.content].filter((each) => !!each);
+    return { row: rowKey(bucket, key, generation, keyGroup), contents };
+  });
+  const stored = snapshot.spaces.indexEntries?.range(new Uint8Array(), undefined, Infinity) ?? [];
+  const unclaimed = new Map(stored.map(({ key }) => [toHex(key.subarray(ID_BYTES)), key]));
+  let wanted = 0;
+  for (const { row, contents } of [...ordinary, ...linearizable]) {
+    const { bucket, key } = parseRowKey(row);
+    for (const fields of buckets.includes(bucket) ? indexes : []) {
+      const terms = contents.flatMap((content) => matchingTerms(content, fields, EVERY_TERM));
+      for (const term of new Set(terms.map((each) => toHex(cutTerm(each))))) {
+        wanted++;
+        if (!unclaimed.delete(`${term}00${toHex(row)}`))
+          return `key ${decodeUtf8(key)} of ${bucket} lacks an entry for ${fields.join(", ")}`;
+      }
+    }
+  }
+  if (stored.length === wanted || disk.everRotted) return undefined;
+  const [extra] = [...unclaimed.values()].map((key) =>
+    parseRowKey(rowOfPosition(key.subarray(ID_BYTES))),
+  );
+  const example = extra ? `, such as one of key ${decodeUtf8(extra.key)} of ${extra.bucket}` : "";
+  return `${stored.length - wanted} entries belong to no value${example}`;
+}

@@ -1,0 +1,49 @@
+import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
+
+const STEP = "node/requests/queries/index-step.js";
+const PAGE = "node/requests/queries/query-page.js";
+const file = "index-queries.test.ts";
+
+/** Bugs in queries, and in the definitions of indexes. */
+export const QUERY_MUTATIONS: readonly Mutation[] = [
+  mutationShownBy(
+    { file, title: "is not built" },
+    "query: a replica counts where it has not built the index",
+    edit(STEP, "[...unbuilt, ...recovering]", "recovering"),
+  ),
+  mutationShownBy(
+    { file, title: "has lost its disk" },
+    "query: a recovering replica counts",
+    edit(STEP, "[...unbuilt, ...recovering]", "unbuilt"),
+  ),
+  mutationShownBy(
+    { file, title: "a single partition" },
+    "query: it returns what too few replicas have",
+    edit(STEP, "this.#failure(hopeless ?? open[0])", "this.#entries()"),
+  ),
+  mutationShownBy(
+    { file, title: "every answer is complete" },
+    "query: a page goes beyond the nearest bound",
+    edit("node/wire/index-entries.js", "const [bound] =", "const [, bound] ="),
+  ),
+  mutationShownBy(
+    { file, title: "among stale entries" },
+    "query: a short page ends the query",
+    edit(PAGE, "const last = isAtEnd ?", "const last = isAtEnd || this.#found.length === 0 ?"),
+  ),
+  mutationShownBy(
+    { file, title: "it has siblings" },
+    "query: the cursor forgets the keys that were returned",
+    edit(PAGE, "new Set(request.cursor?.returned)", "new Set()"),
+  ),
+  mutationShownBy(
+    { file, title: "its term is cut" },
+    "query: cut terms come in the order of their rows",
+    edit(PAGE, "hasAllTied && order", "false && order"),
+  ),
+  mutationShownBy(
+    { file: "index-definitions.test.ts", title: "does not come back" },
+    "query: the mark of a dropped index is not kept",
+    edit("node/buckets/bucket-definition.js", ", ...wire.droppedIndexes]", "]"),
+  ),
+];

@@ -1,0 +1,68 @@
+// Releases before 0.6.0 know no indexes. They open and change a bucket without naming any.
+import { decodeUtf8 } from "@coterie/core";
+import { adminClient, kvClient } from "@coterie/transport-grpc";
+import { BucketMode } from "@coterie/wire";
+import { beforeAll, describe, expect, test } from "vitest";
+import { eventually, PATIENCE_MS } from "../support/eventually.ts";
+import { RealCluster } from "../support/real-cluster.ts";
+import { releasedBuild, withoutRelease } from "./released-build.ts";
+import { RELEASES } from "./releases.ts";
+
+const MODES = { lww: BucketMode.LWW, linearizable: BucketMode.LINEARIZABLE };
+
+describe.skipIf(withoutRelease !== undefined)("buckets with an index", () => {
+  let cluster: RealCluster;
+  let kv: ReturnType<typeof kvClient>;
+
+  beforeAll(async () => {
+    cluster = await RealCluster.start(1);
+    const at = [cluster.node("n1").address, { timeoutMs: PATIENCE_MS }] as const;
+    const admin = adminClient(...at);
+    for (const [name, mode] of Object.entries(MODES)) {
+      const bucket = { name, mode, n: 1, indexes: [{ name: "byWriter", fields: ["writer"] }] };
+      await eventually(async () =>
+        expect(await admin.createBucket({ bucket })).toMatchObject({ type: "ok" }),
+      );
+    }
+    admin.close();
+    kv = kvClient(...at);
+    return () => {
+      kv.close();
+      return cluster.stop();
+    };
+  });
+
+  async function keysBy(bucket: string, writer: string): Promise<string[]> {
+    const page = await kv.queryIndex({ bucket, index: "byWriter", equals: [`"${writer}"`] });
+    if (page.type !== "ok") throw new Error(page.error.message);
+    return page.response.matches.map(({ entry }) => decodeUtf8(entry!.key));
+  }
+
+  test.each(RELEASES)(
+    "keep it when release $commit opens or changes them, and index what it writes",
+    async ({ commit, featureLevel }) => {
+      const { client, program } = await releasedBuild(commit);
+      const value = { writer: commit };
+      await eventually(async () => {
+        const store = await client.connect(cluster.addresses, { timeoutMs: PATIENCE_MS });
+        try {
+          await store.bucket("lww", { merge: "lww", definition: { n: 1 } }).put(commit, value);
+          if (featureLevel < 2) return;
+          await store
+            .bucket("linearizable", { mode: "linearizable", definition: { n: 1 } })
+            .put(commit, value);
+        } finally {
+          await store.close();
+        }
+      });
+      if (featureLevel >= 3) {
+        const words = ["bucket", "set", "lww", "--w", "1"];
+        await eventually(async () =>
+          expect(await cluster.run(words, { program })).toMatchObject({ code: 0 }),
+        );
+      }
+      for (const bucket of featureLevel < 2 ? ["lww"] : Object.keys(MODES))
+        expect(await eventually(() => keysBy(bucket, commit))).toEqual([commit]);
+    },
+  );
+});

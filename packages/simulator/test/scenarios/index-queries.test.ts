@@ -185,8 +185,11 @@ describe("a page", () => {
   it("goes only as far as every answer is complete", async () => {
     await begin("lww");
     await people.put("n1", { k0: { age: 0 }, k8: { age: 8 }, k9: { age: 9 } });
-    await behindTheBackOfN3(() => people.put("n1", aged(8)));
-    expect(await people.find("n3", { limit: 3 })).toBe(all(10));
+    await behindTheBackOfN3(async () => {
+      await people.put("n1", aged(8));
+      await people.put("n1", { x: { age: 0.3 }, y: { age: 0.6 } }, { expiresAtMs: 1 });
+    });
+    expect(await people.find("n2", { limit: 3 })).toBe(all(10));
   });
 
   it("ends early among stale entries, and the query goes on", async () => {

@@ -162,7 +162,7 @@ export class IndexedBucket {
   }
 
   #placeOf(name: string): Pick<Init<typeof GetRequestSchema>, "bucket" | "key" | "groupedKey"> {
-    const [key, group] = name.split("/").reverse().map(encodeUtf8);
+    const [key = new Uint8Array(), group] = name.split("/").reverse().map(encodeUtf8);
     return group ? { bucket: this.name, groupedKey: { group, key } } : { bucket: this.name, key };
   }
 }

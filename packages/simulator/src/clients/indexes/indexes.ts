@@ -143,7 +143,10 @@ class QueryClient {
         if (found.has(key) || all.every(({ isRefused }) => isRefused)) continue;
         const values = await this.keys.read(key);
         if (values === undefined) return false;
-        const missed = values.find((value) => placeOf(value, answered));
+        // Two nodes may disagree on whether a value has expired, and then so do two gets.
+        const lasts = (id: number): boolean =>
+          !all.some((each) => each.expires && each.value?.id === id);
+        const missed = values.find((value) => lasts(value.id) && placeOf(value, answered));
         harness.blame(
           "queries",
           key,

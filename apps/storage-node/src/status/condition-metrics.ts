@@ -178,7 +178,7 @@ export function conditionMetrics(condition: Condition): Registry {
     counter("commit_failures_total", "Commits that failed", storage.failedCommits);
     gauge("hints", "Writes that are kept for other nodes", storage.hints);
     gauge("hint_bytes", "Size of their keys and values", storage.hintBytes);
-    gauge("journal_bytes", "Size of the journals of all feeds", storage.journalBytes ?? 0);
+    gauge("journal_bytes", "Size of the journals of feeds and backups", storage.journalBytes ?? 0);
     gauge(
       "journal_age_seconds",
       "Running time since their oldest entry",

@@ -127,11 +127,16 @@ export class Follower {
     return { causes: this.#causes, sinceMs: world.time.monotonicMs() };
   }
 
-  #onExpiry({ causes, sinceMs }: Position, message: string): void {
+  #onExpiry({ causes, sinceMs, saved }: Position, message: string): void {
     const harness = this.#harness;
     // A clock may run a tenth too fast.
     const isLate = 1.2 * (harness.world.time.monotonicMs() - sinceMs) > this.#leaseMs;
-    if (!isLate && !causes.hasCause(undefined))
+    // One cursor serves all buckets, so the one with the fewest replicas decides.
+    const buckets = harness.cluster.nodes.flatMap(
+      ({ storageNode }) => storageNode?.operators.listBuckets().buckets ?? [],
+    );
+    const n = Math.min(...[...buckets, ...saved.buckets].map((bucket) => bucket.n));
+    if (!isLate && causes.lostMachines < n && !causes.hasCause(undefined))
       harness.blame("follower", undefined, `without cause, ${message}`);
     harness.count("backup cursor", "expired");
     this.#position = this.#stored = undefined;

@@ -166,7 +166,7 @@ function never(): Span {
 }
 
 /** The fields of a request that name a key. */
-export function fieldsOf({ bucket, key }: Pick<Item, "bucket" | "key">): {
+function fieldsOf({ bucket, key }: Pick<Item, "bucket" | "key">): {
   bucket: string;
   key?: Uint8Array;
   groupedKey?: { group: Uint8Array; key: Uint8Array };

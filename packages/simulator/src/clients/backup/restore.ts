@@ -1,6 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { isFailure } from "@coterie/node";
 import { copyMessage } from "@coterie/peer-session/testing";
+import { parseRowKey } from "@coterie/shard-engine";
 import { CreateBucketRequestSchema, RestoreRowsRequestSchema } from "@coterie/wire";
 import { violationOf } from "../../checkers/backup.ts";
 import type { Violation } from "../../checkers/violation.ts";
@@ -10,7 +11,6 @@ import { textOf } from "../client-answer.ts";
 import { Harness, QUORUMS } from "../harness.ts";
 import { LifecycleClient } from "../lifecycle/lifecycle-client.ts";
 import type { Mark } from "./follower.ts";
-import { fieldsOf } from "./item-writers.ts";
 
 const CALL_MS = 10_000;
 
@@ -36,7 +36,8 @@ export async function checkRestore(mark: Mark, { seed, time }: World): Promise<V
   const client = new LifecycleClient(harness, "reader");
   const violations: Violation[] = [];
   for (const row of mark.saved.rows) {
-    const value = { strict: true, ...fieldsOf(row) };
+    const { bucket, key, keyGroup: group } = parseRowKey(row.row.row);
+    const value = { bucket, strict: true, ...(group ? { groupedKey: { group, key } } : { key }) };
     const read = await harness.until(client.call({ case: "get", value }));
     if (row.expiresAtMs <= world.time.nowMs()) continue;
     const texts = read.case === "get" ? read.value.siblings.map(({ value }) => textOf(value)) : [];

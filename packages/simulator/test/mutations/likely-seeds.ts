@@ -37,6 +37,7 @@ export const LIKELY_SEEDS: Readonly<Record<string, number>> = {
   "feed: copies of a row get no entry": 22,
   "feed: only some owners are asked": 2,
   "feed: trimmed entries are skipped": 3,
+  "backups: under load, a deleted key is not delivered as absent": 6,
   "disasters: the successors of a region copy nothing from the others": 4,
   "disasters: removed nodes admit each other and serve on": 5,
   "disasters: neither a repair nor the end of an outage compares linearizable keys": 9,

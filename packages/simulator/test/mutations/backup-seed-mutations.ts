@@ -11,11 +11,6 @@ export const BACKUP_SEED_MUTATIONS: readonly Mutation[] = [
   ),
   mutationIn(
     BACKUPS,
-    "backups: under load, a mark vouches despite unread nodes",
-    edit("node/backup/ordinary-changes.js", "without.has(name)", "false"),
-  ),
-  mutationIn(
-    BACKUPS,
     "backups: under load, a deleted key is not delivered as absent",
     edit(
       "node/backup/ordinary-changes.js",

@@ -1,5 +1,5 @@
-// The proof `backup-memory`. A backup follows three large nodes, a program overwrites many keys, and `coterie undo` brings
-// them back. Then the backup folds its log into a new base. No command may need more memory for more keys than a limit.
+// The proof `backup-memory`. A backup follows three large nodes, a program overwrites many keys, and `coterie undo`
+// brings them back. Then the backup folds its log into a new base. The memory of each command must stay under a limit.
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";

@@ -43,7 +43,7 @@ export async function backupLag(run: Run, work: Work): Lines {
   return { lines: [limitLine(title, seconds, LIMITS.lagSeconds)] };
 }
 
-/** No writer waits longer for a cut than the slowest write takes. The cluster without a backup shows the other delays. */
+/** No writer waits longer for a cut than the slowest write takes. The other cluster shows the usual delays. */
 export async function cutWait(run: Run, work: Work): Lines {
   const turns = await withAndWithout(run, work, { ...work, perSecond: WRITES_PER_SECOND });
   const [followed = [], without = []] = figures(turns, "max");

@@ -85,7 +85,7 @@ function checkBooksAddUp(contents: Contents, times: MarkTimes): Violation[] {
   );
 }
 
-/** When nobody writes any more, a whole mark comes that has what a plain backup has, in the buckets of all workloads. */
+/** When nobody writes any more, a whole mark comes that has what a plain backup has, in all buckets. */
 async function compareWithCluster(harness: Harness, follower: Follower): Promise<void> {
   const { world } = harness;
   const read = async (): Promise<SavedRows | undefined> => {

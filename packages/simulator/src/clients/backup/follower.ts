@@ -35,8 +35,8 @@ const PAUSE_MS = 1_000;
 const KILL_SHARE = 15;
 
 /**
- * Does what `coterie backup --follow` does, in memory. It stores only some of its positions. When it is killed, it stays
- * away for a while, and goes on from the last one that it has stored.
+ * Does what `coterie backup --follow` does, in memory. It stores only some of its positions. When it is killed, it
+ * stays away for a while, and goes on from the last one that it has stored.
  */
 export class Follower {
   readonly marks: Mark[] = [];

@@ -36,6 +36,7 @@ const ASK = [
     (change) => `ring ${change} --plan`,
   ),
   ...["watch kept k --count 1", "watch absent k --count 1", "feed read absent"],
+  ...["query kept byName", "query absent byName"],
   ...["status", "top", "members", "log-level", "bucket list", "user list", "hints", "hints list"],
   ...["ring shares", "ring status", "upgrade status"],
   "undo @/cluster-backup --bucket kept --dry-run",
@@ -49,6 +50,7 @@ const CHANGE = [
   ...["pause", "resume", "throttle", "abort", "name-region", "force"].map((name) => `ring ${name}`),
   ...["ca", "node", "client", "revoke"].map((name) => `certs ${name}`),
   ...["feed enable", "feed disable", "user set", "user revoke", "hints drain", "upgrade finalize"],
+  ...["index add", "index drop"],
   ...["init", "backup", "repair", "reclaim", "quarantine", "compact"],
   // These have clusters of their own.
   ...["dev", "lab", "simulate", "chaos"],
@@ -73,6 +75,7 @@ beforeAll(async () => {
   await cluster.changeUser("set", "ada", "--read", "kept");
   for (const line of [
     "put kept k v",
+    "index add kept byName name",
     `backup @/node-backup --cluster ${cluster.node("n1").address}`,
     "backup @/cluster-backup --whole-cluster",
     "certs ca --dir @/certs",

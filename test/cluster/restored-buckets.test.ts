@@ -89,6 +89,7 @@ test("a query that takes a word for a number says how to ask for text", async ()
   const query = (word: string) => old.run(["query", "towns", "byZip", word]);
   expect(await query("10115")).toMatchObject({ code: 0, stdout: "", stderr: advice });
   expect((await query('"10115"')).stdout).toContain("Mitte");
+  expect((await old.run(["explain", "towns", "Mitte"])).stdout).toContain('byZip: ["10115"]');
 });
 
 test("a merge leaves a feed as it is, and says how to enable one that is off", async () => {

@@ -36,7 +36,7 @@ export const MODES = {
   types: BucketMode.TYPES,
 };
 
-export function inWords({ code, message }: Failure): string {
+function inWords({ code, message }: Failure): string {
   return `${Error_Code[code]}: ${message}`;
 }
 

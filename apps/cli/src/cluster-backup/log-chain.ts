@@ -3,7 +3,14 @@ import { rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { type Catalog, existsIn } from "./catalog.ts";
-import { isBase, LOG_PAGE_BYTES, type LogFile, readKeys, runAt } from "./log-file.ts";
+import {
+  isBase,
+  LOG_PAGE_BYTES,
+  LOG_READ_BYTES,
+  type LogFile,
+  readKeys,
+  runAt,
+} from "./log-file.ts";
 import { PARTIAL, RowFileWriter } from "./row-file.ts";
 import {
   filterKeys,
@@ -77,7 +84,7 @@ export async function* mergeLog(
 ): AsyncGenerator<readonly SavedKey[]> {
   const inputs = log.map(({ name, bytes, largestBytes }) => ({
     keys: filterKeys(readKeys(join(directory, name)), isWanted),
-    heldBytes: Math.min(bytes, Math.max(LOG_PAGE_BYTES, largestBytes)),
+    heldBytes: Math.min(bytes, Math.max(LOG_READ_BYTES, largestBytes)),
   }));
   const made: string[] = [];
   try {
@@ -126,7 +133,7 @@ async function fewEnough(
     const group = left.splice(0, count);
     const streams = group.map(({ keys }) => keys);
     if (left.length === 0) return streams;
-    const heldBytes = Math.max(LOG_PAGE_BYTES, ...group.map((input) => input.heldBytes));
+    const heldBytes = Math.max(LOG_READ_BYTES, ...group.map((input) => input.heldBytes));
     left.push({ keys: await store(latestKeys(mergeKeys(streams))), heldBytes });
   }
 }

@@ -58,8 +58,10 @@ export interface LogFile extends LogHeader {
   readonly lastMark: Mark | undefined;
 }
 
-/** The pages are small, because a reader holds one of each file. */
-export const LOG_PAGE_BYTES = 32 * 1024;
+/** The pages are small, because a reader holds one of each file, and its rows take ten times their size as objects. */
+export const LOG_PAGE_BYTES = 8 * 1024;
+/** How much of a file is read at once. */
+export const LOG_READ_BYTES = 32 * 1024;
 
 const NAME = /^(?:base|log-\d{10})-\d{10}-[0-9a-f]{64}$/;
 
@@ -130,10 +132,10 @@ export async function readMarks(directory: string, { name }: LogFile): Promise<r
 
 /** Opens the file when the first batch is asked for. */
 export async function* readKeys(path: string): AsyncGenerator<SavedKey[]> {
-  yield* keysIn(readPages(path, LOG_PAGE_BYTES));
+  yield* keysIn(readPages(path, LOG_READ_BYTES));
 }
 
 async function readHeader(path: string): Promise<LogHeader & Pick<LogContent, "marks">> {
-  for await (const { header = "" } of readPages(path, LOG_PAGE_BYTES)) return JSON.parse(header);
+  for await (const { header = "" } of readPages(path, LOG_READ_BYTES)) return JSON.parse(header);
   throw new Error("it is empty");
 }

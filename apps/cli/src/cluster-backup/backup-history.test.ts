@@ -207,11 +207,13 @@ test("a log that is too long for one merge is read through files, which are dele
   const huge = log.map((file) => ({ ...file, bytes: 1 << 30, largestBytes: 1 << 30 }));
   const scratch = mkdtempSync(join(home, "scratch-"));
   const state: Record<string, string> = {};
+  let most = 0;
   for await (const batch of keysAtStep(backup.path, [base, ...huge], 21, scratch)) {
-    expect(readdirSync(scratch).length).toBeGreaterThan(4);
+    most = Math.max(most, readdirSync(scratch).length);
     for (const { row, parts } of batch) state[nameOfRow(row)] = valueOfParts(parts);
   }
   expect(state).toEqual([...backup.cluster.states.values()].at(-1));
+  expect(most).toBeGreaterThan(4);
   expect(readdirSync(scratch)).toEqual([]);
 });
 

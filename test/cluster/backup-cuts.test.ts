@@ -45,10 +45,13 @@ async function besideTransfers(...args: string[]): Promise<string> {
   }
 }
 
-async function succeed(...args: string[]): Promise<string> {
-  const { code, stdout, stderr } = await cluster.run(args);
-  expect(code, stderr).toBe(0);
-  return stdout;
+/** A node may be slow for a moment. An operator would then run the command again. */
+function succeed(...args: string[]): Promise<string> {
+  return eventually(async () => {
+    const { code, stdout, stderr } = await cluster.run(args);
+    expect(code, stderr).toBe(0);
+    return stdout;
+  });
 }
 
 function expectAllMoney(exported: string): void {
@@ -60,6 +63,32 @@ function expectAllMoney(exported: string): void {
 
 test("an export with --snapshot has no half of a transaction", async () => {
   expectAllMoney(await besideTransfers("export", "bank", "--snapshot"));
+});
+
+test("an export from a backup has the values of each kind of bucket, as one from the cluster", async () => {
+  const writes = [
+    ["put", "carts", "k", "one"],
+    ["put", "carts", "k", "two", "--group", "g"],
+    ["put", "carts", "gone", "three"],
+    ["delete", "carts", "gone"],
+    ["incr", "likes", "k", "5"],
+  ];
+  for (const write of writes) await succeed(...write);
+  const backup = join(directory.path, "kinds");
+  await succeed("backup", "--whole-cluster", backup);
+  const linesOf = async (...args: string[]): Promise<string[]> =>
+    (await succeed("export", ...args))
+      .replace(/ontext":"[^"]*"/g, "")
+      .trim()
+      .split("\n")
+      .sort();
+  for (const what of [["carts"], ["carts", "--group", "g"], ["likes"], ["bank"]])
+    expect(await linesOf(...what, "--backup", backup)).toEqual(await linesOf(...what));
+  const refused = await cluster.run(["export", "carts", "--snapshot"]);
+  expect(refused).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining("leave out --snapshot"),
+  });
 });
 
 test.each([

@@ -8,6 +8,7 @@ import {
   type BackupRow,
   create,
   Encoding,
+  Error_Code,
   type ExchangeRequest,
   PutRequestSchema,
   ReadClusterBackupRequestSchema,
@@ -65,8 +66,8 @@ function keep(rows: readonly BackupRow[]): void {
   }
 }
 
-function ask() {
-  const request = { follower: "f", leaseMs: 600_000, onlyLinearizable: true, cursor };
+function ask(leaseMs = 600_000) {
+  const request = { follower: "f", leaseMs, onlyLinearizable: true, cursor };
   return operators().backupChanges.read(create(ReadBackupChangesRequestSchema, request));
 }
 
@@ -330,6 +331,25 @@ it("a mark does not vouch for a bucket without a majority", async () => {
   await scenario.start("n3");
   await untilWholeMark();
   expect(amountOf("a0")).toBe(7);
+});
+
+it("a backup that began with one node goes on when a second one is back", async () => {
+  await begin();
+  scenario.crash("n2", "n3");
+  await next();
+  await scenario.start("n2");
+  await scenario.run(3_000);
+  await done(bank.put("a0", account(7)));
+  await untilWholeMark();
+  expect(amountOf("a0")).toBe(7);
+});
+
+it("a cursor expires if all journals are lost that could name a dropped key", async () => {
+  await begin();
+  await saveBase();
+  await next(ask(1_000));
+  await scenario.run(5_000);
+  expect(await done(ask())).toMatchObject({ code: Error_Code.CURSOR_EXPIRED });
 });
 
 it("a base asks for a new epoch only if it cannot read a primary", async () => {

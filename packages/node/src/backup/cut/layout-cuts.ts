@@ -22,6 +22,8 @@ import {
   type JournalProgress,
   type LayoutProgress,
   LayoutProgressSchema,
+  type LayoutProgress_Placement as Placement,
+  LayoutProgress_PlacementSchema as PlacementSchema,
 } from "@coterie/wire/internal";
 import type { CoreWith } from "../../core/core.ts";
 import type { JournalEntry, Source } from "../../feed/journal-round.ts";
@@ -62,6 +64,8 @@ const PAGE_KEYS = 1_000;
 /** The keys that are looked up for a page had about this many bytes when they were written. */
 const LOOKED_UP_BYTES = 2 << 20;
 const RENEW_MS = 5_000;
+/** A ring change takes three epochs. So the owners need six to become other ones, and the same again. */
+const THERE_AND_BACK_EPOCHS = 6;
 
 /**
  * Reads one page of the buckets of a layout, on the way to a cut. The journals name the keys, and the snapshots of one
@@ -282,7 +286,15 @@ export class LayoutCuts {
       .map(({ id }) => id);
     const majority = Math.min(witnesses.length, Math.floor(layout.n / 2) + 1);
     if (this.#buckets.size === 0 || witnesses.length - telling.length < majority) return true;
-    return placement === placementOf(ring, layout) && this.#areMajorities(telling);
+    const now = placementOf(ring, layout);
+    if (placement?.owners !== now.owners) return false;
+    if (now.epoch >= placement.epoch + THERE_AND_BACK_EPOCHS) return this.#areMajorities(telling);
+    // The primaries have stayed, and a key is dropped only when each of them has its delete.
+    for (let partition = 0; partition < ring.record.partitions; partition++) {
+      const groups = this.#home.writeGroups(partition, layout.n);
+      if (!groups.every((group) => group.some((id) => telling.includes(id)))) return false;
+    }
+    return true;
   }
 
   #areMajorities(nodes: readonly NodeId[]): boolean {
@@ -320,11 +332,14 @@ export class LayoutCuts {
   }
 }
 
-/** A hash of what decides which nodes have the keys of a layout. */
-export function placementOf(ring: RingView, { home }: Layout): number {
+/** What decides which nodes have the keys of a layout. */
+export function placementOf(ring: RingView, { home }: Layout): Placement {
   const { owners, next } = ring.atHome(home).record;
   const { high, low } = xxh64(encodeUtf8(JSON.stringify([owners, next])));
-  return (high >>> 12) * 2 ** 32 + low;
+  return create(PlacementSchema, {
+    owners: (high >>> 12) * 2 ** 32 + low,
+    epoch: ring.record.epoch,
+  });
 }
 
 function pageOf(

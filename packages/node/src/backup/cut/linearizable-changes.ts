@@ -118,7 +118,11 @@ function layoutsIn({ record }: RingView): ReturnType<typeof layoutsOf> {
 }
 
 /** The backup has none of its rows yet, so entries that were lost before do not matter. */
-function newLayout(name: string, placement: number, { journals }: LayoutProgress): LayoutProgress {
+function newLayout(
+  name: string,
+  placement: LayoutProgress["placement"],
+  { journals }: LayoutProgress,
+): LayoutProgress {
   const nodes = journals!.nodes.map((node) => ({ ...node, isLost: false }));
   return create(LayoutProgressSchema, { name, placement, journals: { ...journals!, nodes } });
 }

@@ -8,19 +8,19 @@ export interface IndexDefinition {
 }
 
 /** Names the indexes of all buckets. The shard begins to build the new ones, and drops those that are not named. */
-export interface SetIndexesCommand {
+interface SetIndexesCommand {
   readonly type: "setIndexes";
   readonly indexes: readonly IndexDefinition[];
 }
 
 /** Gives the next rows their entries in the indexes that are not built yet, and begins damaged indexes anew. */
-export interface BuildIndexesCommand {
+interface BuildIndexesCommand {
   readonly type: "buildIndexes";
   readonly rowsMax: number;
 }
 
 /** Deletes the next entries of indexes that were dropped or begun anew. */
-export interface RemoveEntriesCommand {
+interface RemoveEntriesCommand {
   readonly type: "removeEntries";
   readonly entriesMax: number;
 }

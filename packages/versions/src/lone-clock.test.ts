@@ -41,7 +41,9 @@ test("the clock of a lone version is the same as after decoding the set, also fo
       const isRepeated = repeated === true;
       expect(told).toMatchObject({ context: right.context, dot, stamp, isRepeated });
       expect(isOperationAt(bytes, told!.operationAt, operationId)).toBe(true);
-      expect(isOperationAt(bytes, told!.operationAt, operation(78))).toBe(false);
+      // Damage can turn the id into any other one.
+      const other = operation(operationId === operation(78) ? 79 : 78);
+      expect(isOperationAt(bytes, told!.operationAt, other)).toBe(false);
       lone++;
     }),
     { numRuns: 400 },

@@ -39,8 +39,7 @@ test("an import restores an export, byte for byte", () => {
   const keys = fc.uint8Array({ minLength: 1, maxLength: 8 });
   const siblings = fc.array(sibling, { minLength: 1, maxLength: 3 });
   const property = fc.property(keys, siblings, fc.uint8Array(), (keyBytes, values, context) => {
-    const key = new TextDecoder().decode(keyBytes);
-    const line = exportLine(PLAIN, { key, keyBytes, siblings: values, context });
+    const line = exportLine(PLAIN, { keyBytes, siblings: values, context });
     const record = parseLine(line, "b", undefined);
     if (typeof record === "string") expect.fail(record);
     const bytes = typeof record.key === "string" ? encode(record.key) : record.key;

@@ -138,7 +138,8 @@ async function besideTransfers(work: () => Promise<void>, pauseMs = 0): Promise<
   }
   await done(Promise.all(tellers));
   await untilWholeMark();
-  for (const key of KEYS) expect(amountOf(key)).toBe((await done(bank.get(key))).value!.amount);
+  for (const key of KEYS)
+    expect(await done(bank.get(key))).toMatchObject({ value: { amount: amountOf(key) } });
 }
 
 /** Calls `onHold` with the id of the cut whenever this node asks another one to hold. */

@@ -5,7 +5,6 @@ import { BucketMode } from "@coterie/wire";
 import { LEASE_BUCKETS } from "@coterie/wire/internal";
 import type { ReadOptions } from "../call-options.ts";
 import { CoterieError, type ErrorCode } from "../coterie-error.ts";
-import type { Lock, LockOptions } from "../locks/lock.ts";
 import { onAbort } from "../on-abort.ts";
 import { checkCallOptions, checkIdentifier, checkLockOptions, refuse } from "../option-checks.ts";
 import type { OptionGate } from "../option-table.ts";
@@ -59,7 +58,10 @@ export interface Place {
  * leaves a place with a fence that the lock's tokens never reach.
  */
 export interface ConsumerRecords {
-  lock(name: string, options: LockOptions): Promise<Lock>;
+  lock(
+    name: string,
+    options: Pick<ConsumeOptions, "ttlMs" | "timeoutMs" | "signal">,
+  ): Promise<{ readonly token: number; readonly signal: AbortSignal; release(): Promise<void> }>;
   readonly places: {
     get(name: string, options: CallLimits): Promise<{ readonly value?: Place; kind: string }>;
     put(name: string, place: Place, options: CallLimits & { fence: number }): Promise<unknown>;

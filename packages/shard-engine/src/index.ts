@@ -126,7 +126,8 @@ export {
   shardOfRow,
   tokenOf,
 } from "./row-format/row-key.ts";
-export { ShardEngine, type ShardEngineOptions } from "./shard-engine.ts";
+export { ShardEngine } from "./shard-engine.ts";
+export type { ShardEngineOptions } from "./shard-parts.ts";
 export { type MemorySnapshot, MemoryStore, type MemoryStoreOptions } from "./store/memory-store.ts";
 export {
   type Entry,

@@ -12,7 +12,8 @@ import type {
   Staged,
 } from "../src/commands/shard-commands.ts";
 import { rowKey } from "../src/row-format/row-key.ts";
-import { ShardEngine, type ShardEngineOptions } from "../src/shard-engine.ts";
+import { ShardEngine } from "../src/shard-engine.ts";
+import type { ShardEngineOptions } from "../src/shard-parts.ts";
 import { MemoryStore } from "../src/store/memory-store.ts";
 
 const PARTITIONS = 16;

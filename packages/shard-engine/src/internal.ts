@@ -35,7 +35,6 @@ export {
   fieldValueOfJson,
   JsonFields,
   LIST_ITEMS_MAX,
-  matchingTerms,
   positionsOf,
   rowOfPosition,
   TERM_BYTES_MAX,

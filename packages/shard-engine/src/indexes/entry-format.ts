@@ -33,7 +33,7 @@ export function entryKey(id: number, term: string, row: RowKey): Uint8Array {
 export function storedTerms(values: readonly JsonFields[], fields: readonly string[]): Set<string> {
   const stored = new Set<string>();
   for (const value of values) {
-    for (const term of value.terms(fields)) {
+    for (const term of value.terms(fields, TERM_BYTES_MAX)) {
       if (/[\x80-\uffff]/.test(term)) stored.add(String.fromCharCode(...cutTerm(encodeUtf8(term))));
       else stored.add(term.slice(0, TERM_BYTES_MAX));
     }

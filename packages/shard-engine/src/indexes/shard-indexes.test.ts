@@ -20,7 +20,7 @@ import type { ShardEngine } from "../shard-engine.ts";
 import { MemoryStore } from "../store/memory-store.ts";
 import {
   cutTerm,
-  matchingTerms,
+  JsonFields,
   positionsOf,
   rowOfPosition,
   type TermBounds,
@@ -28,7 +28,6 @@ import {
 } from "./terms.ts";
 
 const PARTITIONS = [...Array(16).keys()];
-const ALL = termRangeOf({ equals: [] });
 const indexOn = (...fields: string[]): IndexDefinition => ({
   bucket: "orders",
   generation: 0,
@@ -124,8 +123,9 @@ function expectedPositions(
     )
     .flatMap(({ row, versions }) =>
       versions!.siblings
-        .flatMap((version) => matchingTerms(version, fields, ALL).map(cutTerm))
-        .map((term) => `${toHex(term)}00${toHex(row)}`),
+        .filter(({ encoding }) => encoding === "json")
+        .flatMap(({ value }) => new JsonFields(value).terms(fields, Infinity))
+        .map((term) => `${toHex(cutTerm(encodeUtf8(term)))}00${toHex(row)}`),
     );
   return [...new Set(positions)].sort();
 }

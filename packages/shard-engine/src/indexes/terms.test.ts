@@ -1,12 +1,13 @@
 import { compareBytes, encodeUtf8 } from "@coterie/core";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { storedTerms } from "./entry-format.ts";
 import {
   cutTerm,
   type FieldValue,
   fieldValueOfJson,
+  JsonFields,
   LIST_ITEMS_MAX,
-  matchingTerms,
   positionsOf,
   TERM_BYTES_MAX,
   type TermBounds,
@@ -15,13 +16,13 @@ import {
 } from "./terms.ts";
 
 const RUNS = { seed: 1, numRuns: 1_000 };
-const ALL = termRangeOf({ equals: [] });
 
 const json = (text: string) => ({ encoding: "json", value: encodeUtf8(text) });
+const fieldsOf = (text: string) => new JsonFields(encodeUtf8(text));
 const textOf = (value: FieldValue): string =>
   typeof value === "bigint" ? String(value) : JSON.stringify(value);
 const matches = (text: string, fields: string[], bounds: TermBounds): boolean =>
-  matchingTerms(json(text), fields, termRangeOf(bounds)).length > 0;
+  fieldsOf(text).firstTermIn(fields, termRangeOf(bounds), false) !== undefined;
 
 const text = fc.oneof(
   fc.string({
@@ -81,8 +82,9 @@ describe("terms", () => {
           (from === undefined || (isOfType(from) && compare(value, from) >= 0)) &&
           (to === undefined || (isOfType(to) && compare(value, to) < 0));
         const range = termRangeOf({ equals, from, to });
-        const content = json(`{"a":${textOf(equals[0] ?? 0)},"b":${textOf(value)}}`);
-        const terms = matchingTerms(content, equals.length > 0 ? ["a", "b"] : ["b"], range);
+        const content = fieldsOf(`{"a":${textOf(equals[0] ?? 0)},"b":${textOf(value)}}`);
+        const term = content.firstTermIn(equals.length > 0 ? ["a", "b"] : ["b"], range, false);
+        const terms = term === undefined ? [] : [term];
         expect(terms.length).toBe(Number(expected));
         const scanned = positionsOf(range);
         for (const position of terms
@@ -148,13 +150,40 @@ describe("terms", () => {
     ['{"a":1', "a", 0],
     ["", "a", 0],
   ])("%s in an index on %s has %i entries", (value, fields, entries) => {
-    expect(matchingTerms(json(value), fields.split(" "), ALL)).toHaveLength(entries);
+    expect(fieldsOf(value).terms(fields.split(" "), Infinity)).toHaveLength(entries);
   });
 
-  test("text and bytes have no entry, even if they look like JSON or are marked as such", () => {
-    expect(matchingTerms({ ...json('{"a":1}'), encoding: "utf8" }, ["a"], ALL)).toEqual([]);
-    const gzip = Uint8Array.of(0x1f, 0x8b, 8, 0);
-    expect(matchingTerms({ encoding: "json", value: gzip }, ["a"], ALL)).toEqual([]);
+  test("bytes have no entry, even if they are marked as JSON", () => {
+    expect(new JsonFields(Uint8Array.of(0x1f, 0x8b, 8, 0)).terms(["a"], Infinity)).toEqual([]);
+  });
+
+  test("a list between two texts gives the same entries and places as its items would alone", () => {
+    const long = fc.tuple(text, text).map((both) => both.join(""));
+    const items = fc.array(fieldValue, { maxLength: 4 });
+    const property = fc.property(long, items, long, items, (a, list, c, [from, to]) => {
+      const value = fieldsOf(`{"a":${textOf(a)},"b":[${list.map(textOf)}],"c":${textOf(c)}}`);
+      const fields = ["a", "b", "c"];
+      const whole = list.map((b) => termRangeOf({ equals: [a, b, c] }).from);
+      const stored = value.terms(fields, TERM_BYTES_MAX).map((term) => cutTerm(encodeUtf8(term)));
+      expect(stored).toEqual(whole.map(cutTerm));
+      const range = termRangeOf({ equals: to === undefined ? [] : [a], from, to });
+      const inRange = whole
+        .filter((term) => compareBytes(term, range.from) >= 0 && compareBytes(term, range.to) < 0)
+        .sort(compareBytes);
+      expect(value.firstTermIn(fields, range, false)).toEqual(inRange[0]);
+      expect(value.firstTermIn(fields, range, true)).toEqual(inRange.at(-1));
+    });
+    fc.assert(property, { ...RUNS, numRuns: 300 });
+  });
+
+  test("a long list does not multiply a long text", () => {
+    const value = fieldsOf(
+      JSON.stringify({ text: "x".repeat(500_000), tags: [...Array(20_000).keys()] }),
+    );
+    const fields = ["tags", "text"];
+    expect(storedTerms([value], fields).size).toBe(20_000);
+    const last = value.firstTermIn(fields, termRangeOf({ equals: [] }), true)!;
+    expect(compareBytes(last, termRangeOf({ equals: [19_999, "x".repeat(500_000)] }).from)).toBe(0);
   });
 
   test("only a list of an index can have too many items", () => {

@@ -45,6 +45,16 @@ interface Content {
   readonly value: Uint8Array;
 }
 
+/** The terms of one value differ only in the item of a list. So a long text beside the list is held once. */
+interface Terms {
+  readonly head: string;
+  /** Without a list, there is one empty item. */
+  readonly items: readonly string[];
+  readonly tail: string;
+}
+
+const NO_TERMS: Terms = { head: "", items: [], tail: "" };
+
 /** The fields of a JSON text. It is parsed once for all indexes. */
 export class JsonFields {
   readonly #text: string = "";
@@ -62,27 +72,49 @@ export class JsonFields {
   }
 
   /**
-   * The whole terms for an index, one for each item if a field is a list. None if a field is missing or is no
-   * `FieldValue`, or if two fields are lists: their combinations would have no useful bound.
+   * The terms for an index, one for each item if a field is a list. Only their first `bytes` bytes are right, so that
+   * many items do not multiply a long text.
    */
-  terms(fields: readonly string[]): string[] {
-    let terms = [""];
-    let lists = 0;
+  terms(fields: readonly string[], bytes: number): string[] {
+    const terms = this.#terms(fields);
+    return terms.items.map((item) => beginningOf(terms, item, bytes));
+  }
+
+  /** The exact check of a query: the first whole term in the range, in its direction. Undefined if there is none. */
+  firstTermIn(
+    fields: readonly string[],
+    range: TermRange,
+    reverse: boolean,
+  ): Uint8Array | undefined {
+    const { from, to } = range;
+    const terms = this.#terms(fields);
+    let first: { item: string; bytes: Uint8Array } | undefined;
+    for (const item of terms.items) {
+      const bytes = encodeUtf8(item);
+      if (first !== undefined && compareBytes(bytes, first.bytes) < 0 === reverse) continue;
+      const term = encodeUtf8(beginningOf(terms, item, Math.max(from.length, to.length)));
+      if (compareBytes(term, from) >= 0 && compareBytes(term, to) < 0) first = { item, bytes };
+    }
+    return first && encodeUtf8(terms.head + first.item + terms.tail);
+  }
+
+  /** None if a field is missing or is no `FieldValue`, or if two are lists: their combinations would be too many. */
+  #terms(fields: readonly string[]): Terms {
+    let [head, tail] = ["", ""];
+    let items: string[] | undefined;
     for (const field of fields) {
       const found = this.#at(field);
-      if (Array.isArray(found) && ++lists > 1) return [];
-      const parts = (Array.isArray(found) ? found : [found]).filter(isFieldValue).map(partOf);
-      terms =
-        parts.length === 1
-          ? terms.map((term) => term + parts[0])
-          : terms.flatMap((term) => parts.map((part) => term + part));
+      if (Array.isArray(found) && !items) items = found.filter(isFieldValue).map(partOf);
+      else if (!isFieldValue(found)) return NO_TERMS;
+      else if (items) tail += partOf(found);
+      else head += partOf(found);
     }
-    return terms;
+    return { head, items: items ?? [""], tail };
   }
 
   /** The values of the fields in each of the `terms`, for people to read. */
   tuples(fields: readonly string[]): FieldValue[][] {
-    let tuples: FieldValue[][] = this.terms(fields).length === 0 ? [] : [[]];
+    let tuples: FieldValue[][] = this.#terms(fields).items.length === 0 ? [] : [[]];
     for (const field of fields) {
       const items = [this.#at(field)].flat().filter(isFieldValue);
       tuples = tuples.flatMap((tuple) => items.map((item) => [...tuple, item]));
@@ -101,6 +133,11 @@ export class JsonFields {
     if (!Array.isArray(found)) return exact(found, written);
     return found.map((item, i) => exact(item, (written as unknown[])[i]));
   }
+}
+
+/** A character has at least one byte. One more is kept, because it may be the second half of a pair. */
+function beginningOf({ head, tail }: Terms, item: string, bytes: number): string {
+  return head.slice(0, bytes + 1) + item + tail.slice(0, bytes + 1);
 }
 
 /** A path that leads through a list of objects gives the list of what each of them has there. */
@@ -184,20 +221,6 @@ export function cutTerm(term: Uint8Array): Uint8Array {
   return term.length > TERM_BYTES_MAX ? term.subarray(0, TERM_BYTES_MAX) : term;
 }
 
-/** The exact check of a value against a query: its whole terms that match, ascending. None if it does not match. */
-export function matchingTerms(
-  { encoding, value }: Content,
-  fields: readonly string[],
-  { from, to }: TermRange,
-): Uint8Array[] {
-  if (encoding !== "json") return [];
-  return new JsonFields(value)
-    .terms(fields)
-    .map(encodeUtf8)
-    .filter((term) => compareBytes(term, from) >= 0 && compareBytes(term, to) < 0)
-    .sort(compareBytes);
-}
-
 /** Says why a client may not write this value to a bucket with these indexes. Undefined if it may. */
 export function whyTooManyItems(
   { encoding, value }: Content,
@@ -208,7 +231,7 @@ export function whyTooManyItems(
     return undefined;
   const json = new JsonFields(value);
   for (const fields of indexes) {
-    const { length } = json.terms(fields);
+    const { length } = json.terms(fields, 0);
     if (length > LIST_ITEMS_MAX)
       return `the value has a list of ${length} items in the index on ${fields.join(", ")}, and ${LIST_ITEMS_MAX} is the most: split the value, or drop the index`;
   }

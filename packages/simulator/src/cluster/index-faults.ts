@@ -1,10 +1,9 @@
-import { decodeUtf8, toHex } from "@coterie/core";
+import { decodeUtf8, encodeUtf8, toHex } from "@coterie/core";
 import { readableLinearizableState } from "@coterie/quorum";
 import { linearizableKeysOnDisk, parseRowKey, rowKey, rowsOnDisk } from "@coterie/shard-engine";
-import { cutTerm, matchingTerms, rowOfPosition, termRangeOf } from "@coterie/shard-engine/internal";
+import { cutTerm, JsonFields, rowOfPosition } from "@coterie/shard-engine/internal";
 import type { SimulatedDisk } from "./simulated-disk.ts";
 
-const EVERY_TERM = termRangeOf({ equals: [] });
 /** The key of an entry begins with the number of its index. */
 const ID_BYTES = 4;
 
@@ -36,8 +35,10 @@ export function faultOfEntries(
   for (const { row, contents } of [...ordinary, ...linearizable]) {
     const { bucket, key } = parseRowKey(row);
     for (const fields of buckets.includes(bucket) ? indexes : []) {
-      const terms = contents.flatMap((content) => matchingTerms(content, fields, EVERY_TERM));
-      for (const term of new Set(terms.map((each) => toHex(cutTerm(each))))) {
+      const terms = contents.flatMap(({ encoding, value }) =>
+        encoding === "json" ? new JsonFields(value).terms(fields, Infinity) : [],
+      );
+      for (const term of new Set(terms.map((each) => toHex(cutTerm(encodeUtf8(each)))))) {
         wanted++;
         if (!unclaimed.delete(`${term}00${toHex(row)}`))
           return `key ${decodeUtf8(key)} of ${bucket} lacks an entry for ${fields.join(", ")}`;

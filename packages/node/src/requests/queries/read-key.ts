@@ -1,6 +1,6 @@
 import type { RowKey } from "@coterie/core";
 import { parseRowKey } from "@coterie/shard-engine";
-import { matchingTerms, type TermRange } from "@coterie/shard-engine/internal";
+import { JsonFields, type TermRange } from "@coterie/shard-engine/internal";
 import { Encoding, type GetRequest, type GetResponse } from "@coterie/wire";
 import { type QueryIndexRequest, weighPage } from "@coterie/wire/internal";
 import { type Failure, isFailure } from "../../wire/failure.ts";
@@ -32,8 +32,8 @@ export async function readKey(
     if (!answer.continues) terms.length = 0;
     for (const { value, encoding } of answer.siblings) {
       if (encoding !== Encoding.JSON) continue;
-      const matching = matchingTerms({ encoding: "json", value }, fields, range);
-      if (matching.length > 0) terms.push(matching.at(request.reverse ? -1 : 0)!);
+      const term = new JsonFields(value).firstTermIn(fields, range, request.reverse);
+      if (term !== undefined) terms.push(term);
     }
   } while (answer.next.length > 0);
   const { siblings, context, version, continues } = answer;

@@ -32,9 +32,9 @@ import { entriesOf, successor } from "./store/entries-of.ts";
 import { LostKeys } from "./store/lost-keys.ts";
 import {
   type Gap,
+  type LinkedSpace,
   type OrderedStore,
   type OrderedTransaction,
-  type Space,
   StorageError,
 } from "./store/ordered-store.ts";
 
@@ -232,14 +232,19 @@ export interface FoundDamage {
 /**
  * Reads all rows, linearizable keys and hints, and verifies their checksums. It changes nothing. After each
  * megabyte, `onRead` gets what was read since its last call. No engine may have the store open. Throws `StorageError`.
+ *
+ * It also reads the entries of indexes, but leaves out their gaps. No data is lost there, and only the engine may mend
+ * them, because it must build the index again.
  */
 export function findDamage(
   store: OrderedStore,
   onRead?: (bytes: number, entries: number) => void,
-  spaces: readonly Space[] = ["rows", "linearizableKeys", "hints"],
+  spaces: readonly LinkedSpace[] = ["rows", "linearizableKeys", "hints", "indexEntries"],
 ): FoundDamage {
   const found: FoundDamage = { damaged: 0, gaps: [] };
   for (const space of spaces) {
+    const isData = space !== "indexEntries";
+    if (!isData && !store.hasIndexEntries) continue;
     for (let from: Uint8Array | undefined = new Uint8Array(); from !== undefined; ) {
       const transaction = store.begin();
       const start: Uint8Array = from;
@@ -247,7 +252,7 @@ export function findDamage(
       from = undefined;
       try {
         for (const { key, value } of entriesOf(transaction, space, start, undefined)) {
-          if (decodeFoundRow(key, value) === undefined) found.damaged++;
+          if (isData && decodeFoundRow(key, value) === undefined) found.damaged++;
           bytes += key.length + value.length;
           entries++;
           if (bytes < STEP_BYTES) continue;
@@ -257,10 +262,10 @@ export function findDamage(
         transaction.rollback();
       } catch (error) {
         if (!(error instanceof LostKeys)) throw error;
-        found.gaps.push(error.gap);
+        if (isData) found.gaps.push(error.gap);
         from = error.gap.next && successor(error.gap.next);
       }
-      onRead?.(bytes, entries);
+      onRead?.(bytes, isData ? entries : 0);
     }
   }
   return found;

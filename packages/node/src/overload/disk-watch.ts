@@ -60,7 +60,8 @@ export class DiskWatch {
     this.#readFault = readFault;
     const damageFound = shards.reduce((sum, shard) => sum + (shard.damageFound ?? 0), 0);
     if (damageFound > this.#damageFound) {
-      const cure = "other replicas replace it. Check the disk, and run `coterie repair --verify`";
+      const cure =
+        "other replicas replace lost values, and a damaged index is built again from the values. Check the disk, and run `coterie repair --verify`";
       onReadFault(`data was lost or damaged (places since the start: ${damageFound}): ${cure}`);
     }
     this.#damageFound = damageFound;

@@ -1,7 +1,8 @@
 import { statSync } from "node:fs";
 import { join } from "node:path";
 import { below, pick, SeededRandom } from "@coterie/core";
-import type { OrderedTransaction, Space } from "@coterie/shard-engine";
+import type { OrderedTransaction } from "@coterie/shard-engine";
+import type { LinkedSpace } from "@coterie/shard-engine/internal";
 import { orderedStoreContract } from "@coterie/shard-engine/testing";
 import Database from "better-sqlite3";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
@@ -80,13 +81,15 @@ test("a bulk row bypasses the log, and a replay of the key's earlier entries doe
 });
 
 describe("a store and a plain map", () => {
-  const SPACES: Space[] = ["rows", "rows", "rows", "hints", "linearizableKeys", "meta"];
+  const FIRST: LinkedSpace[] = ["rows", "rows", "rows", "hints", "linearizableKeys", "meta"];
+  const SPACES: LinkedSpace[] = [...FIRST, "indexEntries", "indexEntries"];
+  type Transaction = OrderedTransaction<LinkedSpace>;
   type Model = Map<string, string>;
 
   function expectRange(
-    transaction: OrderedTransaction,
+    transaction: Transaction,
     model: Model,
-    space: Space,
+    space: LinkedSpace,
     [from, to, limit]: [string, string, number],
   ): void {
     const keys = [...model.keys()].filter((key) => key >= space + from && key < space + to);
@@ -101,13 +104,18 @@ describe("a store and a plain map", () => {
     expect(downwards.map(({ key }) => space + text(key))).toEqual(keys.reverse().slice(0, limit));
   }
 
-  function operate(transaction: OrderedTransaction, model: Model, random: SeededRandom): void {
+  function operate(
+    transaction: Transaction,
+    model: Model,
+    spaces: LinkedSpace[],
+    random: SeededRandom,
+  ): void {
     const anyKey = () =>
       pick(random, ["", "a long prefix "]) + below(random, pick(random, [9, 700]));
-    const [space, key, dice] = [pick(random, SPACES), anyKey(), below(random, 100)];
+    const [space, key, dice] = [pick(random, spaces), anyKey(), below(random, 100)];
     if (dice < 65) {
       const size = pick(random, [0, 20, 200, 900, 1_900, 1_900, 1_901, 9_000]);
-      const value = "".padEnd(size, `${below(random, 1e9)} `);
+      const value = "".padEnd(space === "indexEntries" ? 0 : size, `${below(random, 1e9)} `);
       transaction.put(space, bytes(key), bytes(value));
       model.set(space + key, value);
     } else if (dice < 80) {
@@ -119,18 +127,19 @@ describe("a store and a plain map", () => {
   }
 
   test.each([1, 2, 3])(
-    "agree through two upgrades, rollbacks, moves and restarts (seed %i)",
+    "agree through three upgrades, rollbacks, moves and restarts (seed %i)",
     (seed) => {
       const random = new SeededRandom(seed);
       let store = open();
       let model: Model = new Map();
       for (let round = 0; round < 150; round++) {
         if (round === 20) store.upgradeLayout();
-        if (round === 90) store.upgradeLayout(5);
+        if (round === 70) store.upgradeLayout(5);
+        if (round === 90) store.upgradeLayout(6);
         const transaction = store.begin();
         const changed = new Map(model);
         for (let n = pick(random, [1, 5, 30, 400]); n > 0; n--)
-          operate(transaction, changed, random);
+          operate(transaction, changed, store.hasIndexEntries ? SPACES : FIRST, random);
         if (below(random, 5) > 0) model = changed;
         if (model === changed) transaction.commit();
         else transaction.rollback();

@@ -13,7 +13,8 @@ export interface IndexedWrite {
   /** Undefined for a delete. */
   readonly value: IndexedValue | undefined;
   readonly isStrict: boolean;
-  readonly expires: boolean;
+  /** In wall time. Infinity if it does not expire. */
+  readonly expiresAtMs: number;
   readonly beganMs: number;
   acknowledgedMs?: number;
   /** It has failed, and nothing was written. */
@@ -34,6 +35,8 @@ export interface Query {
 /** All pages of a query that has just ended. */
 export interface AnsweredQuery extends Query {
   readonly beganMs: number;
+  /** In wall time. A value that expires up to `surelyMs` must be hidden, and one after `perhapsMs` must not. */
+  readonly expired: { readonly surelyMs: number; readonly perhapsMs: number };
   /** False: a later page has failed. */
   readonly isWhole: boolean;
   /** Its terms are so long that they are cut. */
@@ -73,7 +76,7 @@ export function faultOfQuery(
     query.strict && isStrict && acknowledgedMs < query.beganMs;
   const isOwed = (write: IndexedWrite, all: readonly IndexedWrite[]): boolean =>
     isSeen(write) &&
-    !write.expires &&
+    write.expiresAtMs > query.expired.perhapsMs &&
     all.every((other) => other === write || other.isRefused || other.replaces(write) === false);
   const shown = new Set<string>();
   let last: Tuple | undefined;
@@ -84,6 +87,8 @@ export function faultOfQuery(
       return [key, "it has a value that was never written to it"];
     if (writes.some((write) => all.some((other) => isSeen(other) && other.replaces(write!))))
       return [key, "it has a value that an acknowledged write has replaced"];
+    if (writes.some((write) => write!.expiresAtMs <= query.expired.surelyMs))
+      return [key, "it has a value that has expired"];
     const places = values.flatMap((value) => [placeOf(value, query)].filter((place) => !!place));
     if (places.length === 0) return [key, "none of its values matches"];
     const state = `${key} ${values.map(({ id }) => id).sort()}`;

@@ -109,8 +109,8 @@ export class SimulatedDisk {
 
   /**
    * Flips one bit in each of these rows and in one linearizable key, and returns how many rows that are. Places are
-   * taken modulo the number of rows. If the first place is `LOSING_PLACE` or higher, they are lost instead, and so is
-   * one hint.
+   * taken modulo the number of rows. If the first place is `LOSING_PLACE` or higher, they are lost instead, and so are
+   * one hint and one entry of an index.
    */
   rot(rows: readonly number[]): number {
     const entries = this.#rows();
@@ -127,6 +127,7 @@ export class SimulatedDisk {
     this.#rotLinearizableKey(place, isLost);
     const hints = isLost ? this.#rows("hints") : [];
     if (hints.length > 0) this.#store.loseKey("hints", hints[place % hints.length]!.key);
+    if (isLost) this.loseIndexEntry(place);
     return entries.length === 0 ? 0 : picked.size;
   }
 
@@ -141,9 +142,10 @@ export class SimulatedDisk {
     this.#rottenLinearizableKeys.set(toHex(damaged.key), toHex(after.value));
   }
 
-  /** Hides one entry of an index. The place is taken modulo their number. */
+  /** Hides one entry of an index, if there are any. The place is taken modulo their number. */
   loseIndexEntry(place: number): void {
     const entries = this.#rows("indexEntries");
+    if (entries.length === 0) return;
     this.#everRotted = true;
     this.#store.loseKey("indexEntries", entries[place % entries.length]!.key);
   }

@@ -3,7 +3,7 @@ import { type AnsweredQuery, faultOfQuery, type IndexedWrite } from "../../src/c
 
 /** Write `id` has the rank `id`, and is acknowledged. It replaces the earlier writes of its key. */
 function put(id: number, more: Partial<IndexedWrite> = {}): IndexedWrite {
-  const facts = { isStrict: true, expires: false, beganMs: id, acknowledgedMs: id + 0.5 };
+  const facts = { isStrict: true, expiresAtMs: 100 * id, beganMs: id, acknowledgedMs: id + 0.5 };
   return { value: { id, rank: id }, ...facts, replaces: (other) => other.beganMs < id, ...more };
 }
 
@@ -18,7 +18,14 @@ function faultOf(shown: string, more: Partial<AnsweredQuery> = {}, writes = WRIT
     .split(" ")
     .map(([key, id]) => ({ key: key!, values: [put(Number(id)).value!] }));
   const query = { fields: ["rank"], equals: [], reverse: false, strict: true, beganMs: 9 };
-  const answered = { ...query, isWhole: true, isCut: false, matches, ...more };
+  const answered = {
+    ...query,
+    expired: { surelyMs: 0, perhapsMs: 9 },
+    isWhole: true,
+    isCut: false,
+    matches,
+    ...more,
+  };
   return faultOfQuery(answered, writes)?.join(": ") ?? "none";
 }
 
@@ -31,6 +38,14 @@ it.each([
   ["a1 b3", { to: 3 }, "b: none of its values matches"],
   ["a1 b4", {}, "b: it has a value that was never written to it"],
   ["b2", { strict: false }, "none"],
+  [
+    "b3",
+    { expired: { surelyMs: 0, perhapsMs: 99 } },
+    "a: its acknowledged value 1 matches, and is missing",
+  ],
+  ["b3", { expired: { surelyMs: 0, perhapsMs: 100 } }, "none"],
+  ["a1 b3", { expired: { surelyMs: 99, perhapsMs: 100 } }, "none"],
+  ["a1 b3", { expired: { surelyMs: 100, perhapsMs: 100 } }, "a: it has a value that has expired"],
 ])("the keys %s of a query with %o have the fault: %s", (shown, more, fault) => {
   expect(faultOf(shown, more)).toBe(fault);
 });

@@ -3,6 +3,7 @@ import { decodeUtf8, encodeUtf8 } from "@coterie/core";
 import { isFailure } from "@coterie/node";
 import { BucketMode, BucketSchema, create, Encoding, PutRequestSchema } from "@coterie/wire";
 import {
+  AlterBucketRequestSchema,
   CommitKey_Action,
   CommitRequestSchema,
   QueryIndexRequestSchema,
@@ -121,4 +122,19 @@ it("a lost entry is not taken for an absent one, and its index is built again", 
   for (const _ of [1, 2]) expect(["fails", ["p1", "p2", "p3"]]).toContainEqual(await find());
   await scenario.run(3_000);
   expect(await find()).toEqual(["p1", "p2", "p3"]);
+});
+
+it("the entries of the last index are deleted, although the node crashes after the drop", async () => {
+  await begin(["age"]);
+  for (let age = 0; age < 200; age++) await put(`p${age}`, `{"age":${age}}`);
+  const machine = scenario.machine("n1");
+  const entries = () =>
+    machine.disk.copy().spaces.indexEntries!.range(new Uint8Array(), undefined, Infinity);
+  const drop = create(AlterBucketRequestSchema, { name: bucket, dropIndexes: ["i"] });
+  await until(machine.storageNode!.operators.buckets.alter(drop));
+  scenario.crash("n1");
+  expect(entries().length).toBeGreaterThan(0);
+  await scenario.start("n1");
+  await scenario.run(5_000);
+  expect(entries()).toEqual([]);
 });

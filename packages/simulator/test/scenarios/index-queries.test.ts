@@ -1,6 +1,6 @@
 import { encodeUtf8, type NodeId } from "@coterie/core";
 import { isFailure } from "@coterie/node";
-import { create, Encoding, ExplainKeyRequestSchema, Level } from "@coterie/wire";
+import { create, Encoding, ExplainKeyRequestSchema, GetRequestSchema, Level } from "@coterie/wire";
 import { CommitKey_Action, CommitRequestSchema, Regions } from "@coterie/wire/internal";
 import { afterEach, describe, expect, it } from "vitest";
 import { Scenario, type ScenarioOptions } from "../../src/scenario/scenario.ts";
@@ -88,6 +88,22 @@ describe.each(["siblings", "lww", "linearizable"] as const)("in a bucket of mode
     expect(await people.find("n1")).toBe("k0 brief k1");
     await scenario.run(5_000);
     expect(await people.find("n1")).toBe("k0 k1");
+  });
+
+  it("a fast clock hides no value, and a slow one shows an expired value as long as its gets do", async () => {
+    await begin(mode);
+    await people.put("n1", { brief: { age: 1 } }, { ttlMs: 20_000 });
+    scenario.machine("n2").clock.offsetMs = 45_000;
+    scenario.machine("n3").clock.offsetMs = -45_000;
+    await scenario.run(10_000);
+    for (const node of ["n1", "n2", "n3"]) expect(await people.find(node)).toBe("brief");
+    await scenario.run(15_000);
+    for (const node of ["n1", "n2"]) expect(await people.find(node)).toBe("");
+    const get = create(GetRequestSchema, { bucket: people.name, key: encodeUtf8("brief") });
+    const got = await people.until(people.at("n3").clients.get(get));
+    expect(got).toMatchObject({ siblings: { length: (await people.page("n3")).matches.length } });
+    await scenario.run(45_000);
+    expect(await people.find("n3")).toBe("");
   });
 
   it("a cursor outlasts restarts and a ring change, and queries are whole in each of its phases", async () => {

@@ -22,6 +22,8 @@ export const NOTE = "note".repeat(66);
 /** Writes go to the newest keys. So each key is contended for a while, and then owed to every query. */
 const BUSY_KEYS = 4;
 const KEYS_MAX = 60;
+/** Some values expire during a query, and some only if clocks leap. */
+const LIVES_MS_MAX = [2_000, 20_000, 10_000_000];
 const NOTHING = new Uint8Array(0);
 
 interface Write extends IndexedWrite {
@@ -69,12 +71,15 @@ export class IndexedKeys {
   }
 
   async #write(name: string): Promise<void> {
-    const { random, cluster } = this.#harness;
+    const { random, world, cluster } = this.#harness;
     const known = this.writes.get(name)!.filter(({ context }) => context !== undefined);
     const base = this.mode === "siblings" && below(random, 3) > 0 ? known.at(-1) : undefined;
     const isDelete = below(random, 5) === 0;
-    const expires = !isDelete && this.#facts.options.expiry === true && below(random, 5) === 0;
-    const write = this.#begin(name, isDelete ? undefined : this.#drawValue(), base, expires);
+    const expires = !isDelete && this.#facts.options.expiry === true && below(random, 3) === 0;
+    const expiresAtMs = expires
+      ? Math.ceil(world.time.nowMs()) + below(random, pick(random, LIVES_MS_MAX))
+      : Infinity;
+    const write = this.#begin(name, isDelete ? undefined : this.#drawValue(), base, expiresAtMs);
     const common = {
       ...this.#placeOf(name),
       strict: write.isStrict,
@@ -82,7 +87,7 @@ export class IndexedKeys {
       context: base?.context ?? NOTHING,
       begunAtMs: cluster.nodes[0]!.clock.nowMs(),
     };
-    const content = { ...contentOf(write), ...(expires && { ttlMs: 1 + below(random, 2_000) }) };
+    const content = { ...contentOf(write), ...(expires && { expiresAtMs }) };
     const answer = await (isDelete
       ? this.#caller.call("delete", create(DeleteRequestSchema, common), name)
       : this.#caller.call("put", create(PutRequestSchema, { ...common, ...content }), name));
@@ -91,7 +96,7 @@ export class IndexedKeys {
   }
 
   async #commit(names: readonly string[]): Promise<void> {
-    const writes = names.map((name) => this.#begin(name, this.#drawValue(), undefined, false));
+    const writes = names.map((name) => this.#begin(name, this.#drawValue(), undefined, Infinity));
     const keys = names.map((name, i) => {
       const { key, groupedKey } = this.#placeOf(name);
       return { action: CommitKey_Action.PUT, key, ...groupedKey, ...contentOf(writes[i]!) };
@@ -117,13 +122,13 @@ export class IndexedKeys {
     name: string,
     value: IndexedValue | undefined,
     base: Write | undefined,
-    expires: boolean,
+    expiresAtMs: number,
   ): Write {
     const { random, world } = this.#harness;
     const write: Write = {
       value,
       base,
-      expires,
+      expiresAtMs,
       isStrict: this.mode === "linearizable" || below(random, 4) > 0,
       operationId: randomBytes(random, 16),
       beganMs: world.time.monotonicMs(),

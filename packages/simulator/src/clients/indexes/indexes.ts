@@ -12,6 +12,7 @@ import {
 import { faultOfEntries } from "../../cluster/index-faults.ts";
 import type { Harness } from "../harness.ts";
 import type { OptionalWorkload } from "../workload.ts";
+import { ExpiryTimes } from "./expiry-times.ts";
 import { IndexedKeys, type IndexedMode, NOTE, RANKS, TAGS, valuesOf } from "./indexed-keys.ts";
 import { WireCaller } from "./wire-caller.ts";
 
@@ -36,6 +37,7 @@ export const indexes: OptionalWorkload = {
   async begin(harness, facts) {
     const { world, cluster, random } = harness;
     const caller = new WireCaller(harness);
+    const times = new ExpiryTimes(harness, facts.areClocksRight);
     const home =
       world.geography.regions.length > 0
         ? pick(random, [...cluster.ring.regions, "all"])
@@ -45,7 +47,7 @@ export const indexes: OptionalWorkload = {
       const keys = new IndexedKeys(harness, facts, caller, mode);
       await harness.createBucket(keys.bucket, mode, {}, home);
       clients.push(
-        new QueryClient(harness, caller, keys, mode === "linearizable" ? home : undefined),
+        new QueryClient(harness, caller, times, keys, mode === "linearizable" ? home : undefined),
       );
     }
     // In the other seeds, the indexes are built amid faults.
@@ -78,9 +80,17 @@ class QueryClient {
   readonly keys: IndexedKeys;
   readonly #harness: Harness;
   readonly #caller: WireCaller;
+  readonly #times: ExpiryTimes;
   readonly #home: string | undefined;
 
-  constructor(harness: Harness, caller: WireCaller, keys: IndexedKeys, home: string | undefined) {
+  constructor(
+    harness: Harness,
+    caller: WireCaller,
+    times: ExpiryTimes,
+    keys: IndexedKeys,
+    home: string | undefined,
+  ) {
+    this.#times = times;
     this.keys = keys;
     this.#harness = harness;
     this.#caller = caller;
@@ -138,14 +148,15 @@ class QueryClient {
       const whole = { equals: [], reverse: false, strict: true };
       const answered = (await this.open()) ? await this.#query(index, whole, 1_000) : undefined;
       if (!answered?.isWhole) return false;
+      const reachedMs = this.#times.reachedMs("healed");
       const found = new Set(answered.matches.map(({ key }) => key));
       for (const [key, all] of writes) {
         if (found.has(key) || all.every(({ isRefused }) => isRefused)) continue;
         const values = await this.keys.read(key);
         if (values === undefined) return false;
-        // Two nodes may disagree on whether a value has expired, and then so do two gets.
+        // A node with a slow clock shows a value that has expired, so a get may show more than the query.
         const lasts = (id: number): boolean =>
-          !all.some((each) => each.expires && each.value?.id === id);
+          all.some((each) => each.value?.id === id && each.expiresAtMs > reachedMs);
         const missed = values.find((value) => lasts(value.id) && placeOf(value, answered));
         harness.blame(
           "queries",
@@ -193,7 +204,11 @@ class QueryClient {
       isWhole = after.length === 0;
     }
     const isCut = index.name === "byNote";
-    const answered = { ...asked, fields: index.fields, beganMs, isWhole, isCut, matches };
+    const expired = {
+      surelyMs: this.#times.passedMs(beganMs),
+      perhapsMs: this.#times.reachedMs("amid faults"),
+    };
+    const answered = { ...asked, fields: index.fields, beganMs, expired, isWhole, isCut, matches };
     harness.count("query", isWhole ? "ok" : "failed");
     const fault = faultOfQuery(answered, writes);
     if (fault !== undefined) {

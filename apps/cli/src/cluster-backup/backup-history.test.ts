@@ -23,6 +23,8 @@ import { LogDirectory } from "./log-directory.ts";
 import type { LogContent, LogFile } from "./log-file.ts";
 import { LogUpkeep } from "./log-upkeep.ts";
 import { LogWriter } from "./log-writer.ts";
+import { RowFileWriter } from "./row-file.ts";
+import { differences } from "./sorted-keys.ts";
 
 const HOUR_MS = 3_600_000;
 let home: string;
@@ -34,6 +36,7 @@ beforeEach(() => {
 
 afterEach(() => {
   vi.useRealTimers();
+  vi.restoreAllMocks();
   rmSync(home, { recursive: true });
 });
 
@@ -168,7 +171,7 @@ test("the changes between two marks are the keys whose states differ", async () 
   await backup.mark();
   const history = await BackupHistory.open(backup.path);
   const changes = [];
-  for await (const batch of history.changesBetween(history.marks[0]!, history.marks[2]!))
+  for await (const batch of differences(history.keysAt(history.marks[0]!), history.keysAt(history.marks[2]!)))
     changes.push(...batch);
   const told = changes.map(({ row, before, after }) => [
     nameOfRow(row),
@@ -197,7 +200,7 @@ test("comparing finds keys that are gone, and all rows of a bucket that was crea
   expect(history.factsAt(before!).generations).toEqual([["users", 1]]);
 });
 
-test("a log that is too long for one merge is read through files, which are deleted afterwards", async () => {
+test("a log that is too long for one merge is read through files that have no name", async () => {
   const backup = await Backup.begin();
   for (let count = 0; count < 20; count++) {
     backup.change();
@@ -207,14 +210,13 @@ test("a log that is too long for one merge is read through files, which are dele
   const huge = log.map((file) => ({ ...file, bytes: 1 << 30, largestBytes: 1 << 30 }));
   const scratch = mkdtempSync(join(home, "scratch-"));
   const state: Record<string, string> = {};
-  let most = 0;
+  const made = vi.spyOn(RowFileWriter, "createScratch");
   for await (const batch of keysAtStep(backup.path, [base, ...huge], 21, scratch)) {
-    most = Math.max(most, readdirSync(scratch).length);
+    expect(readdirSync(scratch)).toEqual([]);
     for (const { row, parts } of batch) state[nameOfRow(row)] = valueOfParts(parts);
   }
   expect(state).toEqual([...backup.cluster.states.values()].at(-1));
-  expect(most).toBeGreaterThan(4);
-  expect(readdirSync(scratch)).toEqual([]);
+  expect(made.mock.calls.length).toBeGreaterThan(4);
 });
 
 test("the backup keeps the time that was asked for, in a bounded number of files and at most two bases", async () => {

@@ -16,9 +16,7 @@ import {
 } from "./log-file.ts";
 import { type RowFile, readPages } from "./row-file.ts";
 import {
-  differences,
   filterKeys,
-  type KeyChange,
   keysIn,
   latestKeys,
   mergeKeys,
@@ -134,11 +132,6 @@ export class BackupHistory {
     const [, ...log] = await this.#presentChain(this.marks.at(-1)!.step);
     const later = log.filter(({ last }) => last > step);
     yield* latestKeys(mergeLog(this.#log.path, later, (key) => key.step > step && isWanted(key)));
-  }
-
-  /** The keys whose rows differ between two marks. The values may still be equal, if only the clocks differ. */
-  changesBetween(before: Mark, after: Mark): AsyncGenerator<KeyChange[]> {
-    return differences(this.keysAt(before), this.keysAt(after));
   }
 
   async #readLog(progress: NonNullable<HistoryOptions["progress"]>): Promise<void> {

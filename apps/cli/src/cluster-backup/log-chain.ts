@@ -1,7 +1,6 @@
-import { randomUUID } from "node:crypto";
-import { rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { basename, join } from "node:path";
+import { join } from "node:path";
+import { onUserFiles } from "../data-files.ts";
 import { type Catalog, existsIn } from "./catalog.ts";
 import {
   isBase,
@@ -11,9 +10,10 @@ import {
   readKeys,
   runAt,
 } from "./log-file.ts";
-import { PARTIAL, RowFileWriter } from "./row-file.ts";
+import { RowFileWriter } from "./row-file.ts";
 import {
   filterKeys,
+  keysIn,
   latestKeys,
   mergeKeys,
   type SavedKey,
@@ -86,23 +86,18 @@ export async function* mergeLog(
     keys: filterKeys(readKeys(join(directory, name)), isWanted),
     heldBytes: Math.min(bytes, Math.max(LOG_READ_BYTES, largestBytes)),
   }));
-  const made: string[] = [];
+  const writers: RowFileWriter[] = [];
+  const store = async (keys: SortedKeys): Promise<SortedKeys> => {
+    const writer = await RowFileWriter.createScratch(scratch, LOG_PAGE_BYTES);
+    writers.push(writer);
+    await writeKeys(writer, keys);
+    return keysIn(await writer.readBack(LOG_READ_BYTES));
+  };
   try {
-    const streams = await fewEnough(inputs, async (keys) => {
-      const path = join(scratch, `coterie-merge-${randomUUID()}${PARTIAL}`);
-      made.push(path);
-      const writer = await RowFileWriter.create(path, LOG_PAGE_BYTES);
-      try {
-        await writeKeys(writer, keys);
-        await writer.finish(basename(path));
-      } finally {
-        await writer.close();
-      }
-      return readKeys(path);
-    });
-    yield* mergeKeys(streams);
+    const doing = `cannot merge the log in ${scratch}${scratch === directory ? "" : ", which TMPDIR changes"}`;
+    yield* mergeKeys(await onUserFiles(doing, () => fewEnough(inputs, store)));
   } finally {
-    for (const path of made) await rm(path, { force: true });
+    for (const writer of writers) await writer.close();
   }
 }
 

@@ -26,7 +26,7 @@ import { createBuckets, restoreFeeds } from "./restore-buckets.ts";
 import { type RestoreJob, RestoreProgress } from "./restore-progress.ts";
 import { type RestoredUsers, restoreRevocations, restoreUsers } from "./restore-users.ts";
 import { restoredEpoch } from "./restored-epoch.ts";
-import { bytesOfKey, type SavedKey, type SortedKeys, shareBefore } from "./sorted-keys.ts";
+import { bytesOfKey, copyOf, pagesOf, type SavedKey, type SortedKeys, shareBefore } from "./sorted-keys.ts";
 
 export interface RestoreOptions extends RestoreJob {
   /** How to reach the cluster. The deadline does not count. */
@@ -53,7 +53,7 @@ export interface RestoreOptions extends RestoreJob {
 }
 
 /** Rows are sent in pages of about this size, and this many pages at the same time. */
-const PAGE_BYTES = 256 * 1024;
+const PAGE = { items: Infinity, bytes: 256 * 1024 };
 const PAGES_AT_ONCE = 8;
 /** How often the progress is stored. */
 const SAVE_MS = 1_000;
@@ -146,12 +146,12 @@ async function restoreInto(options: RestoreOptions, store: Store | undefined): P
     const isDue = ({ row }: SavedKey): boolean =>
       compareBytes(row, sentBefore) > 0 && isWanted(parseRowKey(row).bucket);
     await save();
-    const sent = mapConcurrently(pagesOf(options.keys, isDue), PAGES_AT_ONCE, async (page) => {
-      // The parts of a large key have up to 4 MiB each.
-      const isLarge =
-        page.length > 1 && page.reduce((sum, each) => sum + each.versions.length, 0) > PAGE_BYTES;
-      for (const part of isLarge ? page.map((row) => [row]) : [page]) await send(part);
-      await undeleter?.lookAt(page);
+    const pages = pagesOf(keysToSend(options.keys, isDue), bytesOfKey, PAGE);
+    const sent = mapConcurrently(pages, PAGES_AT_ONCE, async (page) => {
+      const parts = page.flatMap((key) => key.parts);
+      // A page of one key may be large: each of its parts has up to 4 MiB.
+      for (const some of page.length === 1 ? parts.map((part) => [part]) : [parts]) await send(some);
+      await undeleter?.lookAt(parts);
       return page;
     });
     try {
@@ -178,26 +178,21 @@ async function restoreInto(options: RestoreOptions, store: Store | undefined): P
   }
 }
 
-/** The rows of some keys in pages. All parts of a key are in one page. */
-async function* pagesOf(
+/** The wanted keys, with rows as the nodes take them. */
+async function* keysToSend(
   keys: SortedKeys,
   isWanted: (key: SavedKey) => boolean,
-): AsyncGenerator<BackupRow[]> {
-  let page: BackupRow[] = [];
-  let bytes = 0;
+): AsyncGenerator<SavedKey[]> {
   for await (const batch of keys) {
-    for (const key of batch.filter(isWanted)) {
-      if (page.length > 0 && bytes + bytesOfKey(key) > PAGE_BYTES) {
-        yield page;
-        [page, bytes] = [[], 0];
-      }
-      bytes += bytesOfKey(key);
+    yield batch.filter(isWanted).map((key) => {
+      const row = copyOf(key.row);
       // A deleted linearizable key may have nothing but its fence.
-      for (const part of key.parts)
-        page.push(part.versions.length > 0 ? part : { ...part, versions: NO_VERSIONS });
-    }
+      const parts = key.parts.map(({ versions, fence }) =>
+        create(BackupRowSchema, { row, versions: versions.length > 0 ? copyOf(versions) : NO_VERSIONS, fence }),
+      );
+      return { row, step: key.step, parts };
+    });
   }
-  if (page.length > 0) yield page;
 }
 
 /** A dropped bucket comes back into a cluster with data only if the operator names it. */

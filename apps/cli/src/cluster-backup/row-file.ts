@@ -55,7 +55,14 @@ export class RowFileWriter {
   static async create(path: string, pageBytes = PAGE_BYTES): Promise<RowFileWriter> {
     // Two commands never write to the same file, even where no lock keeps them apart.
     const partial = `${path}.${randomUUID()}${PARTIAL}`;
-    return new RowFileWriter(path, partial, await open(partial, "w", BACKUP_FILE_MODE), pageBytes);
+    return new RowFileWriter(path, partial, await open(partial, "w+", BACKUP_FILE_MODE), pageBytes);
+  }
+
+  /** A file for `readBack`. It has no name, so nothing is left of it however the process ends. */
+  static async createScratch(directory: string, pageBytes: number): Promise<RowFileWriter> {
+    const writer = await RowFileWriter.create(join(directory, "coterie-merge"), pageBytes);
+    await rm(writer.#partial, { force: true });
+    return writer;
   }
 
   /** A file of a log begins with this. */
@@ -87,6 +94,12 @@ export class RowFileWriter {
       typeof naming === "string" ? this.#path : join(dirname(this.#path), name),
     );
     return { name, bytes: this.#bytes, rows: this.#rows, sha256 };
+  }
+
+  /** Ends the writing, and returns the pages. They are read once, this many bytes at a time. */
+  async readBack(readBytes: number): Promise<AsyncIterable<BackupPage>> {
+    await this.#flush();
+    return pagesIn(this.#file.createReadStream({ start: 0, highWaterMark: readBytes }));
   }
 
   /** Deletes the file unless it was finished. */

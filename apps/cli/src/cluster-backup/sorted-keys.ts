@@ -1,5 +1,6 @@
 import { ByteReader, bytesEqual, compareBytes } from "@coterie/core";
 import { parseRowKey } from "@coterie/shard-engine";
+import { decodeVersions, EMPTY_VERSIONS, JoinedParts, type VersionSet } from "@coterie/versions";
 import { type BackupPage, type BackupRow, BackupRowSchema, create } from "@coterie/wire";
 import type { RowFileWriter } from "./row-file.ts";
 
@@ -32,6 +33,46 @@ function partsOf(row: BackupRow): BackupRow[] {
 
 export function bytesOfKey({ row, parts }: SavedKey): number {
   return parts.reduce((sum, { versions }) => sum + versions.length, row.length);
+}
+
+/** The version set that the parts of a key make. It shares no buffer with them: see `copyOf`. */
+export function versionsOf(parts: SavedKey["parts"]): VersionSet {
+  const [first, second] = parts;
+  if (first === undefined || first.versions.length === 0) return EMPTY_VERSIONS;
+  if (second === undefined) return decodeVersions(copyOf(first.versions));
+  const whole = new JoinedParts();
+  for (const { versions } of parts) whole.add(copyOf(versions));
+  return decodeVersions(whole.versions);
+}
+
+/**
+ * The bytes of a row are a view of all that was read with it. Whoever gathers a few rows of many must copy them, or
+ * keeps the whole file in memory.
+ */
+export function copyOf(bytes: Uint8Array): Uint8Array {
+  return new Uint8Array(bytes);
+}
+
+/** Gathers items into pages. A page has at most this many items and bytes, or one item that is larger. */
+export async function* pagesOf<Item>(
+  batches: AsyncIterable<readonly Item[]> | Iterable<readonly Item[]>,
+  bytesOf: (item: Item) => number,
+  max: { readonly items: number; readonly bytes: number },
+): AsyncGenerator<Item[]> {
+  let page: Item[] = [];
+  let bytes = 0;
+  for await (const batch of batches) {
+    for (const item of batch) {
+      const own = bytesOf(item);
+      if (page.length === max.items || (page.length > 0 && bytes + own > max.bytes)) {
+        yield page;
+        [page, bytes] = [[], 0];
+      }
+      page.push(item);
+      bytes += own;
+    }
+  }
+  if (page.length > 0) yield page;
 }
 
 /** Which share of all keys comes before this one, from 0 to 1. Row keys begin with a hash, so they spread evenly. */

@@ -9,16 +9,15 @@ import { jsonOf } from "@coterie/data-types";
 import { withoutExpired } from "@coterie/data-types/internal";
 import { parseRowKey } from "@coterie/shard-engine";
 import {
-  decodeVersions,
   highestStamp,
   live,
-  mergeVersions,
   timeOfWrite,
   type VersionSet,
 } from "@coterie/versions";
 import { type Bucket, BucketMode } from "@coterie/wire";
 import type { BackupHistory } from "../cluster-backup/backup-history.ts";
 import type { Mark } from "../cluster-backup/log-file.ts";
+import { versionsOf } from "../cluster-backup/sorted-keys.ts";
 import { withoutIgnored } from "../process/hangup.ts";
 
 export type ExportedEntry = Pick<
@@ -41,9 +40,7 @@ export async function* savedEntries(
     for (const { row, parts } of batch) {
       const { bucket, key, keyGroup } = parseRowKey(row);
       if (bucket !== name || (wanted && !(keyGroup && bytesEqual(keyGroup, wanted)))) continue;
-      const set = parts
-        .map(({ versions }) => decodeVersions(versions))
-        .reduce((a, b) => mergeVersions("siblings", a, b));
+      const set = versionsOf(parts);
       const siblings = siblingsOf(set, mode, mark.secondMs);
       if (siblings.length === 0) continue;
       yield {

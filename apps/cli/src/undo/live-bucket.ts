@@ -23,6 +23,7 @@ import { type Bucket, BucketMode } from "@coterie/wire";
 import type { ClusterTime } from "../cluster/cluster-time.ts";
 import { inGroup } from "../cluster/group-option.ts";
 import { type NodePool, onNewNodes } from "../cluster-backup/node-pool.ts";
+import { pagesOf } from "../cluster-backup/sorted-keys.ts";
 
 export interface LiveBucketParts {
   readonly pool: NodePool;
@@ -43,7 +44,7 @@ export interface KeyWrite extends OfRow {
 }
 
 /** Keys are read in pages of at most this many keys and about this many bytes, and this many pages at the same time. */
-const PAGE = { keys: 256, bytes: 512 << 10 };
+const PAGE = { items: 256, bytes: 512 << 10 };
 export const PAGES_AT_ONCE = 8;
 const WRITES_AT_ONCE = 8;
 const REFUSALS: ReadonlySet<string> = new Set(["VERSION_MISMATCH", "INVALID"]);
@@ -123,7 +124,7 @@ export class LiveBucket {
     const rows = writes.map(({ row, set }) => ({ row, versions: encodeVersions(set) }));
     const isSmall = ({ versions }: (typeof rows)[number]): boolean => versions.length <= PAGE.bytes;
     const { pool } = this.#parts;
-    for await (const page of pagesOf([rows.filter(isSmall)], ({ versions }) => versions.length))
+    for await (const page of inPages([rows.filter(isSmall)], ({ versions }) => versions.length))
       await pool.write("restoreRows", { rows: page });
     for (const { row, versions } of rows.filter((each) => !isSmall(each))) {
       const sent = new JoinedParts();
@@ -154,20 +155,9 @@ export class LiveBucket {
 }
 
 /** Gathers keys into pages for `LiveBucket.read`. */
-export async function* pagesOf<Key extends OfRow>(
+export function inPages<Key extends OfRow>(
   batches: AsyncIterable<readonly Key[]> | Iterable<readonly Key[]>,
   bytesOf: (key: Key) => number,
 ): AsyncGenerator<Key[]> {
-  let page: Key[] = [];
-  let bytes = 0;
-  for await (const batch of batches) {
-    for (const key of batch) {
-      page.push(key);
-      bytes += key.row.length + bytesOf(key);
-      if (page.length < PAGE.keys && bytes < PAGE.bytes) continue;
-      yield page;
-      [page, bytes] = [[], 0];
-    }
-  }
-  if (page.length > 0) yield page;
+  return pagesOf(batches, (key) => key.row.length + bytesOf(key), PAGE);
 }

@@ -1,6 +1,6 @@
 import { mapConcurrently } from "@coterie/client/core";
 import { decodeVersions } from "@coterie/versions";
-import { type KeyWrite, type LiveBucket, PAGES_AT_ONCE, pagesOf } from "./live-bucket.ts";
+import { type KeyWrite, type LiveBucket, PAGES_AT_ONCE, inPages } from "./live-bucket.ts";
 import type { PlanFile, PlanLine } from "./plan-file.ts";
 import { Samples } from "./plan-text.ts";
 
@@ -55,7 +55,7 @@ export async function runPlan(
   const bytesOf = ({ states }: PlanLine): number =>
     states.reduce((sum, { length }) => sum + length, 0);
   let keys = 0;
-  for await (const count of mapConcurrently(pagesOf(plan.lines(), bytesOf), PAGES_AT_ONCE, undo)) {
+  for await (const count of mapConcurrently(inPages(plan.lines(), bytesOf), PAGES_AT_ONCE, undo)) {
     keys += count;
     onProgress(keys);
   }

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { compareBytes } from "@coterie/core";
-import { decodeVersions, EMPTY_VERSIONS, JoinedParts, type VersionSet } from "@coterie/versions";
+import type { VersionSet } from "@coterie/versions";
 import { hasValue } from "@coterie/versions/internal";
 import { type BackupPage, BackupPageSchema, create, type ListBucketsResponse } from "@coterie/wire";
 import { CliError } from "../cli-error.ts";
@@ -12,12 +12,14 @@ import { LogDirectory } from "../cluster-backup/log-directory.ts";
 import type { Mark } from "../cluster-backup/log-file.ts";
 import type { NodePool } from "../cluster-backup/node-pool.ts";
 import {
+  copyOf,
   differences,
   filterKeys,
   type KeyChange,
   keysIn,
   type SavedKey,
   type SortedKeys,
+  versionsOf,
 } from "../cluster-backup/sorted-keys.ts";
 import { type Moment, momentInWords } from "../input/moment.ts";
 import { durationToText } from "../output/table.ts";
@@ -216,14 +218,14 @@ async function* decoded(
   const laterOf = async (row: Uint8Array): Promise<VersionSet | undefined> => {
     while (next === undefined || (!next.done && compareBytes(next.value.row, row) < 0))
       next = await laterKeys.next();
-    return next.done || compareBytes(next.value.row, row) > 0 ? undefined : setOf(next.value.parts);
+    return next.done || compareBytes(next.value.row, row) > 0 ? undefined : versionsOf(next.value.parts);
   };
   try {
     for await (const batch of changes) {
       const keys: ChangedKey[] = [];
       for (const change of batch) {
-        const { row } = change;
-        const [before, after] = [setOf(change.before), setOf(change.after)];
+        const row = copyOf(change.row);
+        const [before, after] = [versionsOf(change.before), versionsOf(change.after)];
         const between = after.siblings.length === 0 ? await laterOf(row) : undefined;
         const parts = [...change.before, ...change.after];
         const bytes = parts.reduce((sum, { versions }) => sum + versions.length, 0);
@@ -238,13 +240,4 @@ async function* decoded(
 
 async function* oneByOne(keys: SortedKeys): AsyncGenerator<SavedKey> {
   for await (const batch of keys) yield* batch;
-}
-
-function setOf(parts: SavedKey["parts"]): VersionSet {
-  const [first, second] = parts;
-  if (first === undefined || first.versions.length === 0) return EMPTY_VERSIONS;
-  if (second === undefined) return decodeVersions(first.versions);
-  const whole = new JoinedParts();
-  for (const { versions } of parts) whole.add(versions);
-  return decodeVersions(whole.versions);
 }

@@ -112,7 +112,6 @@ export class ModelCluster implements FollowedCluster {
 
   async renew(): Promise<void> {}
   async end(): Promise<void> {}
-  async record(): Promise<void> {}
   close(): void {}
 
   #rowsOf(name: string): BackupRow[] {

@@ -171,7 +171,10 @@ test("the changes between two marks are the keys whose states differ", async () 
   await backup.mark();
   const history = await BackupHistory.open(backup.path);
   const changes = [];
-  for await (const batch of differences(history.keysAt(history.marks[0]!), history.keysAt(history.marks[2]!)))
+  for await (const batch of differences(
+    history.keysAt(history.marks[0]!),
+    history.keysAt(history.marks[2]!),
+  ))
     changes.push(...batch);
   const told = changes.map(({ row, before, after }) => [
     nameOfRow(row),
@@ -256,6 +259,25 @@ test("the last mark that vouches for all buckets is not folded away", async () =
   expect(marks.filter(({ incompleteBuckets }) => incompleteBuckets.length === 0)).toMatchObject([
     { step: 4 },
   ]);
+});
+
+test("while no mark vouches for all buckets, the log stays bounded, and its marks keep their states", async () => {
+  const backup = await Backup.begin(2 * HOUR_MS);
+  await backup.run(3, HOUR_MS);
+  backup.cluster.incompleteBuckets = ["carts"];
+  await backup.run(12, HOUR_MS);
+  const reader = await BackupHistory.open(backup.path);
+  for (let hour = 0; hour < 30; hour++) {
+    backup.cluster.delete("queue", `job ${hour - 1}`);
+    backup.cluster.put("queue", `job ${hour}`, "x".repeat(10_000));
+    await backup.run(1, HOUR_MS);
+    if (hour % 10 === 9) await backup.verified();
+  }
+  expect(backup.log.files.reduce((sum, { bytes }) => sum + bytes, 0)).toBeLessThan(200_000);
+  await expect(stateAt(reader, reader.marks.at(-2)!)).rejects.toThrow(/no longer has the files/);
+  backup.cluster.incompleteBuckets = [];
+  await backup.run(8, HOUR_MS);
+  expect(await backup.verified()).toMatchObject({ faults: [] });
 });
 
 test("a copy restores, whenever it lists the directory and whenever it reads each file", async () => {
@@ -367,6 +389,26 @@ test("a backup without a whole base, or without a mark, says why it has nothing 
   await expect(BackupHistory.open(backup.path)).rejects.toThrow(
     /base-\S+ is damaged.*another copy/,
   );
+});
+
+test("a reader that accepts the loss gets the whole pages of a damaged base, and the log", async () => {
+  const backup = await Backup.begin(undefined, ({ cluster }) => {
+    for (let key = 0; key < 100; key++) cluster.put("carts", `k${key}`, "x".repeat(1_000));
+  });
+  backup.cluster.put("carts", "later", "1");
+  await backup.mark();
+  const path = join(backup.path, backup.names("base-")[0]!);
+  const bytes = readFileSync(path).fill(0, 12_000, 20_000).fill("y", 60_000, 60_001);
+  writeFileSync(path, bytes.subarray(0, -1));
+  await expect(BackupHistory.open(backup.path)).rejects.toThrow(/--accept-loss/);
+  const history = await BackupHistory.open(backup.path, { leaveOut: () => {} });
+  const mark = history.marks[0]!;
+  const state = await stateAt(history, mark);
+  expect(backup.cluster.states.get(mark.firstMs)).toMatchObject({ ...state, "carts/later": "1" });
+  expect(state["carts/later"]).toBe("1");
+  // Four pages of eight keys are lost at most.
+  expect(Object.keys(state).length).toBeGreaterThanOrEqual(102 - 4 * 8);
+  expect(history.damagedBaseAt(mark)).toMatch(/^base-/);
 });
 
 test("steps from before and after the directory was put back to an earlier state are not mixed", async () => {

@@ -15,13 +15,7 @@ import {
   runAt,
 } from "./log-file.ts";
 import { type RowFile, readPages } from "./row-file.ts";
-import {
-  filterKeys,
-  keysIn,
-  latestKeys,
-  mergeKeys,
-  type SavedKey,
-} from "./sorted-keys.ts";
+import { filterKeys, keysIn, latestKeys, mergeKeys, type SavedKey } from "./sorted-keys.ts";
 
 /** The time between two marks that follow each other, of which the backup knows nothing. */
 export interface Gap {
@@ -31,7 +25,7 @@ export interface Gap {
   readonly reason: string;
 }
 
-/** As the arguments of `checkBackup`. Only a plain backup uses the last two. */
+/** As the arguments of `checkBackup`. A following backup needs no `acceptLoss`, and `leaveOut` only allows a damaged base. */
 export interface HistoryOptions {
   readonly progress?: Parameters<typeof checkBackup>[1];
   readonly acceptLoss?: boolean | undefined;
@@ -69,7 +63,7 @@ export class BackupHistory {
     const { progress = NO_PROGRESS, acceptLoss, leaveOut } = options;
     const facts = await checkBackup(directory, progress, acceptLoss, leaveOut);
     const history = new BackupHistory(directory, facts);
-    if (facts.follows) await history.#readLog(progress);
+    if (facts.follows) await history.#readLog(progress, leaveOut !== undefined);
     else history.marks.push(markOfPlain(facts));
     return history;
   }
@@ -107,6 +101,12 @@ export class BackupHistory {
     return undefined;
   }
 
+  /** The damaged base that this mark needs, if any. */
+  damagedBaseAt({ step }: Mark): string | undefined {
+    const base = chainWith(this.#chains, step)?.[0];
+    return base?.isDamaged && base.name;
+  }
+
   /** Whether the log goes on after the newest mark, but a file on the way is damaged. */
   get endsAtDamage(): boolean {
     const newest = this.marks.at(-1)!.step;
@@ -134,33 +134,47 @@ export class BackupHistory {
     yield* latestKeys(mergeLog(this.#log.path, later, (key) => key.step > step && isWanted(key)));
   }
 
-  async #readLog(progress: NonNullable<HistoryOptions["progress"]>): Promise<void> {
+  async #readLog(
+    progress: NonNullable<HistoryOptions["progress"]>,
+    takesDamagedBase: boolean,
+  ): Promise<void> {
     const log = this.#log;
     const marksOf = new Map<string, readonly Mark[]>();
-    for (let listings = 1; listings <= LISTINGS_MAX; listings++) {
-      await log.list();
+    const readChains = async (onChecked?: () => void): Promise<void> => {
       for (;;) {
         const unread = [...new Set(log.chains.flat())].filter(({ name }) => !marksOf.has(name));
-        if (unread.length === 0) break;
+        if (unread.length === 0) return;
         if (marksOf.size === 0) progress.begin(unread.length);
         // The newest first, because the follower soon replaces its small files.
         for (const file of unread.reverse()) {
           // If this fails, so does the check.
           const marks = await readMarks(log.path, file).catch(() => []);
           if (await this.#check(file)) marksOf.set(file.name, marks);
-          if (listings === 1) progress.step();
+          onChecked?.();
         }
       }
+    };
+    for (let listings = 1; listings <= LISTINGS_MAX; listings++) {
+      await log.list();
+      await readChains(listings === 1 ? progress.step : undefined);
       if (log.chains.some((chain) => endOf(chain).last === log.lastStep)) break;
+    }
+    for (const name of takesDamagedBase ? [...log.damaged.keys()].sort().reverse() : []) {
+      // An older base that is whole may lead to the same step.
+      if (chainWith(log.chains, lastStepInName(name)) === undefined) await log.admit(name);
+      await readChains();
     }
     this.#chains = log.chains;
     for (const [name, why] of log.damaged)
       this.faults.push(`${join(log.path, name)} is damaged: ${why}`);
     this.#collectMarks(marksOf);
     if (this.marks.length > 0) return;
+    const hasBase =
+      !takesDamagedBase && [...log.damaged.keys()].some((name) => name.startsWith("base-"));
+    const otherWay = hasBase ? ", or restore the rest with --accept-loss" : "";
     const message =
       this.faults.length > 0
-        ? `${log.path} has no moment that can be restored: ${this.faults.join("; ")}. Use another copy of the backup`
+        ? `${log.path} has no moment that can be restored: ${this.faults.join("; ")}. Use another copy of the backup${otherWay}`
         : `the backup in ${log.path} has no moment to restore yet: let \`coterie backup --follow\` run until it reports its first mark`;
     throw new CliError("storage", message);
   }
@@ -207,7 +221,11 @@ export class BackupHistory {
     const chain = chainWith(log.chains, step);
     let isWhole = chain !== undefined && runAt(endOf(chain), step) === runAt(endOf(known), step);
     for (const file of chain ?? []) isWhole &&= await this.#check(file);
-    if (isWhole) return chain!;
+    // Thinning leaves a chain without the steps in between.
+    const marks = isWhole
+      ? await readMarks(log.path, chain!.find(({ last }) => last >= step)!)
+      : [];
+    if (marks.some((mark) => mark.step === step)) return chain!;
     throw new CliError(
       "storage",
       `${log.path} no longer has the files for this moment: run the command again, which tells the moments that are left`,
@@ -215,7 +233,8 @@ export class BackupHistory {
   }
 
   async #check(file: LogFile): Promise<boolean> {
-    if (this.#checked.has(file.name) || (await this.#log.check(file))) this.#checked.add(file.name);
+    if (file.isDamaged || this.#checked.has(file.name) || (await this.#log.check(file)))
+      this.#checked.add(file.name);
     return this.#checked.has(file.name);
   }
 }

@@ -59,7 +59,7 @@ export function gapsOf({ marks, gaps }: Marks): Gap[] {
   return marks.flatMap((before, at) => {
     const after = marks[at - 1] ?? before;
     const apartMs = before.firstMs - after.secondMs;
-    const reason = () => `the follower took no mark for ${durationToText(apartMs)}`;
+    const reason = () => `it has no moment for ${durationToText(apartMs)}`;
     return recorded.get(before) ?? (apartMs > APART_MS ? { after, before, reason: reason() } : []);
   });
 }

@@ -1,21 +1,15 @@
 import { setTimeout } from "node:timers/promises";
 import { CoterieError, type RawBucket, type RawRead, type Store } from "@coterie/client";
 import { mapConcurrently } from "@coterie/client/core";
-import { bytesEqual, randomBytes, systemRandom, toHex } from "@coterie/core";
+import { randomBytes, systemRandom, toHex } from "@coterie/core";
 import { whyNotJson } from "@coterie/core/internal";
 import { renewed } from "@coterie/data-types";
 import { parseRowKey } from "@coterie/shard-engine";
-import {
-  decodeVersions,
-  encodeVersions,
-  JoinedParts,
-  live,
-  partOfVersions,
-  type VersionSet,
-} from "@coterie/versions";
+import { encodeVersions, live, type VersionSet } from "@coterie/versions";
 import type { BackupRow } from "@coterie/wire";
 import type { ClusterTime } from "../cluster/cluster-time.ts";
 import { inGroup } from "../cluster/group-option.ts";
+import { partsToSend, type SavedKey, versionsOf } from "./sorted-keys.ts";
 
 /** Keys of a backup that were deleted in the cluster since. */
 export interface DeletedKeys {
@@ -28,8 +22,6 @@ export type Row = Pick<BackupRow, "row" | "versions">;
 
 /** Several pages are looked at together, and each has thousands of rows. */
 const KEYS_AT_ONCE = 16;
-/** The most bytes of versions in one message, which may have 8 MiB. */
-const MESSAGE_BYTES = 7 << 20;
 /** Between two attempts to read a key. */
 const PAUSE_MS = 500;
 
@@ -66,9 +58,9 @@ export class Undeleter {
     return { restored: this.#restored, kept: this.#kept };
   }
 
-  /** Call this when the rows are merged. They must have all parts of each key, or only some of it would come back. */
-  async lookAt(rows: readonly Row[]): Promise<void> {
-    const looks = mapConcurrently(joined(rows), KEYS_AT_ONCE, (row) => this.#look(row));
+  /** Call this when the keys are merged. */
+  async lookAt(keys: readonly SavedKey[]): Promise<void> {
+    const looks = mapConcurrently(keys, KEYS_AT_ONCE, (key) => this.#look(key));
     for await (const _ of looks);
   }
 
@@ -87,9 +79,9 @@ export class Undeleter {
     }
   }
 
-  async #look({ row, versions }: Row): Promise<void> {
+  async #look({ row, parts }: SavedKey): Promise<void> {
     const { store, undelete, timeoutMs, clusterTime } = this.#options;
-    const set = decodeVersions(versions);
+    const set = versionsOf(parts);
     const [value, another] = live(set, await clusterTime());
     if (value === undefined) return;
     const { bucket: name, key, keyGroup } = parseRowKey(row);
@@ -123,31 +115,7 @@ export class Undeleter {
    * what is larger than a message takes several.
    */
   async #mergeAll(row: Uint8Array, set: VersionSet): Promise<void> {
-    const versions = encodeVersions(set);
-    const sent = new JoinedParts();
-    for (let more = true; more; ) {
-      const part = partOfVersions(versions, sent.have, MESSAGE_BYTES);
-      await this.#options.merge({ row, versions: part.versions });
-      sent.add(part.versions);
-      ({ more } = part);
-    }
-  }
-}
-
-/** Makes one row of neighbours that are parts of the same key. */
-function* joined(rows: readonly Row[]): Generator<Row> {
-  for (let at = 0; at < rows.length; ) {
-    const first = rows[at]!;
-    let end = at + 1;
-    while (end < rows.length && bytesEqual(rows[end]!.row, first.row)) end++;
-    const parts = rows.slice(at, end);
-    at = end;
-    if (parts.length === 1) {
-      yield first;
-      continue;
-    }
-    const whole = new JoinedParts();
-    for (const { versions } of parts) whole.add(versions);
-    yield { row: first.row, versions: whole.versions };
+    for (const versions of partsToSend(encodeVersions(set)))
+      await this.#options.merge({ row, versions });
   }
 }

@@ -36,8 +36,6 @@ export interface FollowedCluster {
     cursor: Uint8Array,
     onProgress: SaveOptions["onProgress"],
   ): Promise<SavedCluster>;
-  /** Tells the nodes that a complete backup exists, for their alert. */
-  record(): Promise<void>;
   close(): void;
 }
 
@@ -82,7 +80,6 @@ export function connectFollower(access: ClusterOptions): FollowedCluster {
         onContinue: () => {},
         onProgress,
       }),
-    record: () => pool.tellAll("recordClusterBackup", patienceMs),
     close: () => pool.close(),
   };
 }

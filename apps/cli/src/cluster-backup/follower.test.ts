@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, rmSync, truncateSync } from "node:fs";
+import { appendFileSync, mkdtempSync, readdirSync, rmSync, truncateSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -126,6 +126,19 @@ test("after its last file was cut, it saves a new base, and the moments before t
   const [first] = await followFor(1);
   expect(first).toMatchObject({ cause: "damaged", faults: [expect.stringContaining(name)] });
   expect(await verified()).toMatchObject({ marks: { length: 3 }, gaps: { length: 1 } });
+});
+
+test("it finds that an old file was damaged, and saves a new base", async () => {
+  await followFor(2);
+  const name = readdirSync(directory).find((each) => each.startsWith("base-"))!;
+  appendFileSync(join(directory, name), "x");
+  let hasScanned = false;
+  await followFor(Infinity, (call, stop) => {
+    hasScanned ||= call === "saved";
+    if (hasScanned && call === "users") stop();
+  });
+  await followFor(1);
+  expect((await verified()).faults).toEqual([expect.stringContaining(`${name} is damaged`)]);
 });
 
 test("it ends when its address leads to another cluster, at the start or later", async () => {

@@ -48,8 +48,8 @@ const PAUSE_MS = 1_000;
 /** After this long without a mark, the follower says so. */
 const OVERDUE_MS = 30_000;
 const RENEW_MS = 5_000;
-const RECORD_MS = 600_000;
 const UPKEEP_MS = 60_000;
+const CHECK_MS = 24 * 3_600_000;
 /** A fold that has failed may have filled the disk, so it is not tried again for this many pauses. */
 const PAUSES_AFTER_FAILURE = 10;
 /** Errors that do not pass by waiting. */
@@ -79,10 +79,9 @@ class Follower {
   readonly #log: LogDirectory;
   readonly #failed = new AbortController();
   readonly #signal: AbortSignal;
-  /** Monotonic times: of the last answer with changes, of the last mark, and of the last report to the nodes. */
+  /** Monotonic times: of the last answer with changes, and of the last mark. */
   #answeredMs = performance.now();
   #markedMs = performance.now();
-  #recordedMs = -Infinity;
 
   constructor(options: FollowOptions, lock: BackupLock) {
     this.#options = options;
@@ -101,6 +100,7 @@ class Follower {
     const jobs = [
       this.#follow(facts, writer),
       this.#keepLease(facts),
+      this.#checkFiles(),
       this.#keepUp(() => upkeep.tidy()),
       this.#keepUp(async () => {
         const mark = await upkeep.fold();
@@ -172,10 +172,6 @@ class Follower {
     await this.#patiently(() => writer.writeStep(mark));
     this.#markedMs = performance.now();
     onEvent({ event: "mark", mark, unread });
-    if (mark.incompleteBuckets.length === 0 && this.#markedMs - this.#recordedMs > RECORD_MS) {
-      this.#recordedMs = this.#markedMs;
-      await this.#unlessStopped(cluster.record());
-    }
     if (!more) await this.#pause(MARK_PAUSE_MS);
   }
 
@@ -215,6 +211,15 @@ class Follower {
       if (performance.now() - this.#answeredMs < RENEW_MS) continue;
       // The calls for changes meet the same failures, and report them.
       await this.#unlessStopped(this.#options.cluster.renew(id).catch(() => {}));
+    }
+  }
+
+  /** No step after a damaged file can be restored. Such a file ends the chain, so that a new base is saved. */
+  async #checkFiles(): Promise<never> {
+    for (;;) {
+      for (const file of this.#log.chains.at(-1) ?? [])
+        await this.#unlessStopped(this.#log.check(file));
+      await this.#pause(CHECK_MS);
     }
   }
 

@@ -1,5 +1,4 @@
 import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { onUserFiles } from "../data-files.ts";
 import { type Catalog, existsIn } from "./catalog.ts";
 import {
@@ -12,6 +11,7 @@ import {
 } from "./log-file.ts";
 import { RowFileWriter } from "./row-file.ts";
 import {
+  differences,
   filterKeys,
   keysIn,
   latestKeys,
@@ -65,11 +65,21 @@ export function keysAtStep(
 ): AsyncGenerator<SavedKey[]> {
   const [base, ...log] = upTo(chain, step);
   const isUpTo = (key: SavedKey): boolean => key.step > base.last && key.step <= step;
-  const all = mergeKeys([
-    readKeys(join(directory, base.name)),
-    mergeLog(directory, log, isUpTo, scratch),
-  ]);
+  const all = mergeKeys([readKeys(directory, base), mergeLog(directory, log, isUpTo, scratch)]);
   return filterKeys(latestKeys(all), existsIn(catalogAt(chain, step)));
+}
+
+/** The states that lead from a step of the chain to a later step, which has these keys and this catalog. */
+export async function* changesTo(
+  directory: string,
+  chain: Chain,
+  fromStep: number,
+  { step, catalog, keys }: { step: number; catalog: Catalog; keys: SortedKeys },
+): AsyncGenerator<SavedKey[]> {
+  // A bucket that was created again needs all its rows, also those that the dropped one had.
+  const saved = filterKeys(keysAtStep(directory, chain, fromStep, directory), existsIn(catalog));
+  for await (const changes of differences(saved, keys))
+    yield changes.map(({ row, after }) => ({ row, step, parts: after }));
 }
 
 /**
@@ -82,9 +92,9 @@ export async function* mergeLog(
   isWanted: (key: SavedKey) => boolean,
   scratch = tmpdir(),
 ): AsyncGenerator<readonly SavedKey[]> {
-  const inputs = log.map(({ name, bytes, largestBytes }) => ({
-    keys: filterKeys(readKeys(join(directory, name)), isWanted),
-    heldBytes: Math.min(bytes, Math.max(LOG_READ_BYTES, largestBytes)),
+  const inputs = log.map((file) => ({
+    keys: filterKeys(readKeys(directory, file), isWanted),
+    heldBytes: Math.min(file.bytes, Math.max(LOG_READ_BYTES, file.largestBytes)),
   }));
   const writers: RowFileWriter[] = [];
   const store = async (keys: SortedKeys): Promise<SortedKeys> => {
@@ -107,8 +117,11 @@ interface Input {
   readonly heldBytes: number;
 }
 
-/** One merge reads this many files at once. Between the two numbers, their pages may take `heldBytes` together. */
-const FAN_IN = { min: 4, max: 400, heldBytes: 4 << 20 };
+/**
+ * One merge reads this many files at once. Between the two numbers, their pages may take `heldBytes` together. As
+ * objects they take about ten times as much, V8 lets its heap grow to three times that, and an undo has three merges.
+ */
+const FAN_IN = { min: 4, max: 200, heldBytes: 2 << 20 };
 
 /**
  * Merges groups of inputs into one each, until one merge can take the rest. The newest go first, because the follower

@@ -10,6 +10,7 @@ import {
   type LogContent,
   type LogFile,
   lastStepInName,
+  readDamagedBase,
   readLogFile,
   writeLogFile,
 } from "./log-file.ts";
@@ -62,6 +63,12 @@ export class LogDirectory {
     const fault = await faultOf(join(this.path, name), checksumInName(name));
     if (fault !== undefined) this.#setAside(name, fault);
     return fault === undefined;
+  }
+
+  /** Lets a damaged base begin a chain again, if its header is whole. Only for a reader that accepts the loss. */
+  async admit(name: string): Promise<void> {
+    const base = await readDamagedBase(this.path, name).catch(() => undefined);
+    if (base !== undefined) this.#files.set(name, base);
   }
 
   /** Throws `CliError` unless all are whole. A damaged file must never go into a new one with a right checksum. */

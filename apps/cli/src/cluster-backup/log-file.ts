@@ -3,6 +3,7 @@ import { join } from "node:path";
 import type { BackupLock } from "./backup-directory.ts";
 import type { Catalog } from "./catalog.ts";
 import { RowFileWriter, readPages } from "./row-file.ts";
+import { wholePages } from "./sealed-pages.ts";
 import { keysIn, type SavedKey, type SortedKeys, writeKeys } from "./sorted-keys.ts";
 
 // The log of a following backup is a sequence of steps, numbered from 1. A step has the new states of some keys, and
@@ -56,6 +57,8 @@ export interface LogFile extends LogHeader {
   /** Undefined if the file has no mark. The others are not kept in memory: see `readMarks`. */
   readonly firstMark: Mark | undefined;
   readonly lastMark: Mark | undefined;
+  /** A base of which only the whole pages are read. */
+  readonly isDamaged?: true;
 }
 
 /** The pages are small, because a reader holds one of each file, and its rows take ten times their size as objects. */
@@ -101,7 +104,7 @@ export async function writeLogFile(
   const stem = isBase(header) ? `base-${last}` : `log-${first}-${last}`;
   const writer = await RowFileWriter.create(join(directory, stem), LOG_PAGE_BYTES);
   try {
-    await writer.writeHeader(JSON.stringify({ ...header, marks }));
+    await writer.writeHeader(JSON.stringify({ ...header, marks }), isBase(header));
     await writeKeys(writer, keys, isBase(header) ? header.last : undefined);
     lock?.confirm?.();
     const { name, bytes } = await writer.finish((sha256) => `${stem}-${sha256}`);
@@ -126,13 +129,30 @@ export async function readLogFile(directory: string, name: string): Promise<LogF
   return { ...header, name, bytes, writtenMs, firstMark: marks[0], lastMark: marks.at(-1) };
 }
 
+/** A damaged base, if its first page is whole. */
+export async function readDamagedBase(
+  directory: string,
+  name: string,
+): Promise<LogFile | undefined> {
+  if (!name.startsWith("base-")) return undefined;
+  for await (const { header } of wholePages(join(directory, name)))
+    return header === undefined
+      ? undefined
+      : { ...(await readLogFile(directory, name)), isDamaged: true };
+  return undefined;
+}
+
 export async function readMarks(directory: string, { name }: LogFile): Promise<readonly Mark[]> {
   return (await readHeader(join(directory, name))).marks;
 }
 
 /** Opens the file when the first batch is asked for. */
-export async function* readKeys(path: string): AsyncGenerator<SavedKey[]> {
-  yield* keysIn(readPages(path, LOG_READ_BYTES));
+export async function* readKeys(
+  directory: string,
+  { name, isDamaged }: LogFile,
+): AsyncGenerator<SavedKey[]> {
+  const path = join(directory, name);
+  yield* keysIn(isDamaged ? wholePages(path) : readPages(path, LOG_READ_BYTES));
 }
 
 async function readHeader(path: string): Promise<LogHeader & Pick<LogContent, "marks">> {

@@ -1,10 +1,17 @@
 import { statfs } from "node:fs/promises";
-import { join } from "node:path";
 import { CliError } from "../cli-error.ts";
 import { bytesToText } from "../output/table.ts";
-import { type Chain, catalogAt, keysAtStep } from "./log-chain.ts";
+import { type Chain, catalogAt, changesTo, keysAtStep, upTo } from "./log-chain.ts";
 import type { LogDirectory } from "./log-directory.ts";
-import { type LogFile, lastStepInName, type Mark, readKeys, readMarks, runAt } from "./log-file.ts";
+import {
+  type LogFile,
+  type LogHeader,
+  lastStepInName,
+  type Mark,
+  readKeys,
+  readMarks,
+  runAt,
+} from "./log-file.ts";
 import { mergeKeys, untilAborted } from "./sorted-keys.ts";
 
 /** This many files of about the same number of steps become one, and once more this many of those. */
@@ -21,8 +28,10 @@ const MERGED_STAY_MS = 3_600_000;
  *
  * - A *merge* makes one file of many small ones, with all their marks.
  * - A *fold* makes a new base of the old one and the steps that are too old to keep.
+ * - While no mark vouches for all buckets, the last one that did must stay. Then *thinning* takes the place of folds: it
+ *   makes one step of the later steps that are too old to keep.
  *
- * Both only add a file. What it replaces is deleted much later, because a program that copies the directory may have
+ * Each only adds a file. What it replaces is deleted much later, because a program that copies the directory may have
  * listed the old files and not the new one. Merges touch only the end of the log, so a copy that is too slow for their
  * shorter time still has a chain.
  */
@@ -39,13 +48,14 @@ export class LogUpkeep {
     this.#signal = signal;
   }
 
-  /** Deletes what is no longer needed, and merges what is due. It may run beside a fold. */
+  /** Deletes what is no longer needed, and merges and thins what is due. It may run beside a fold. */
   async tidy(): Promise<void> {
     await this.#log.list();
     for (const name of this.#obsolete()) await this.#log.delete(name);
     for (let files = this.#toMerge(); files !== undefined; files = this.#toMerge()) {
       await this.#merge(files);
     }
+    await this.#thin();
   }
 
   /** Folds if that is due, and then returns the oldest mark of the new base. */
@@ -87,13 +97,12 @@ export class LogUpkeep {
     const oldest = chain.find(({ firstMark }) => firstMark)?.firstMark;
     const newest = chain.findLast(({ lastMark }) => lastMark)?.lastMark;
     if (oldest === undefined || newest === undefined) return undefined;
-    // One clock that jumps ahead must not fold the whole log.
-    const untilMs = Math.min(Date.now(), newest.secondMs) - this.#keepMs;
+    const untilMs = this.#tooOldMs(chain);
     const isOld = (mark: Mark | undefined): boolean =>
       mark !== undefined && mark.secondMs <= untilMs;
     for (const file of log.filter(({ firstMark }) => isOld(firstMark)).reverse()) {
       const marks = await readMarks(this.#log.path, file);
-      const mark = marks.findLast((each) => isOld(each) && each.incompleteBuckets.length === 0);
+      const mark = marks.findLast((each) => isOld(each) && isWhole(each));
       if (mark === undefined) continue;
       const freed = bytesOf(log.filter(({ last }) => last <= mark.step));
       const isDue = freed >= base.bytes / 2 || oldest.secondMs <= untilMs - this.#keepMs / 2;
@@ -101,6 +110,45 @@ export class LogUpkeep {
       return isDue && mark.step > oldest.step && mark.step < newest.step ? mark : undefined;
     }
     return undefined;
+  }
+
+  /** Marks up to this time need not be kept. One clock that jumps ahead must not end the whole log. */
+  #tooOldMs(chain: readonly LogFile[]): number {
+    const newestMs = chain.findLast(({ lastMark }) => lastMark)?.lastMark?.secondMs ?? 0;
+    return Math.min(Date.now(), newestMs) - this.#keepMs;
+  }
+
+  /**
+   * The new file has only how its last step differs from the step before its first. So no merge may run meanwhile: a
+   * chain could then enter the file at another step.
+   */
+  async #thin(): Promise<void> {
+    const { chains, path } = this.#log;
+    const chain = chains.at(-1);
+    if (chain === undefined) return;
+    const untilMs = this.#tooOldMs(chain);
+    const firstMarked = chain.findIndex(({ firstMark }) => firstMark !== undefined);
+    const end = chain.findLastIndex(({ lastMark }) => lastMark && lastMark.secondMs <= untilMs) + 1;
+    let begin = end;
+    while (begin > firstMarked + 1 && !(await readMarks(path, chain[begin - 1]!)).some(isWhole))
+      begin--;
+    const files = chain.slice(begin, end);
+    // It reads the base, and writes the result of the last thinning again.
+    if (files.length < 2 || bytesOf(files.slice(1)) < bytesOf([chain[0], files[0]!]) / 2) return;
+    const { last: from } = chain[begin - 1]!;
+    const { last: step, lastMark } = files.at(-1)!;
+    await this.#log.checkAll(upTo(chain, step));
+    const state = {
+      step,
+      catalog: catalogAt(chain, step),
+      keys: keysAtStep(path, chain, step, path),
+    };
+    const keys = untilAborted(changesTo(path, chain, from, state), this.#signal);
+    await this.#log.write({
+      header: { ...headerOfAll(files), first: from + 1 },
+      marks: [lastMark!],
+      keys,
+    });
   }
 
   #toMerge(): readonly LogFile[] | undefined {
@@ -122,20 +170,13 @@ export class LogUpkeep {
   async #merge(files: readonly LogFile[]): Promise<void> {
     const { path } = this.#log;
     await this.#log.checkAll(files);
-    const { last, cursor } = files.at(-1)!;
-    const runs = files.flatMap((file) => file.runs);
-    const header = {
-      first: files[0]!.first,
-      last,
-      runs: runs.filter(([, id], at) => id !== runs[at - 1]?.[1]),
-      catalogs: files.flatMap(({ catalogs }) => catalogs),
-      gaps: files.flatMap(({ gaps }) => gaps),
-      largestBytes: Math.max(...files.map(({ largestBytes }) => largestBytes)),
-      cursor,
-    };
     const marks = (await Promise.all(files.map((file) => readMarks(path, file)))).flat();
-    const keys = mergeKeys(files.map(({ name }) => readKeys(join(path, name))));
-    await this.#log.write({ header, marks, keys: untilAborted(keys, this.#signal) });
+    const keys = mergeKeys(files.map((file) => readKeys(path, file)));
+    await this.#log.write({
+      header: headerOfAll(files),
+      marks,
+      keys: untilAborted(keys, this.#signal),
+    });
   }
 
   /** The names of the files to delete. A base comes before its log, so that no chain is left with a hole. */
@@ -161,6 +202,25 @@ export class LogUpkeep {
     }
     return obsolete;
   }
+}
+
+function isWhole({ incompleteBuckets }: Mark): boolean {
+  return incompleteBuckets.length === 0;
+}
+
+/** The header of a file that replaces these. */
+function headerOfAll(files: readonly LogFile[]): LogHeader {
+  const { last, cursor } = files.at(-1)!;
+  const runs = files.flatMap((file) => file.runs);
+  return {
+    first: files[0]!.first,
+    last,
+    runs: runs.filter(([, id], at) => id !== runs[at - 1]?.[1]),
+    catalogs: files.flatMap(({ catalogs }) => catalogs),
+    gaps: files.flatMap(({ gaps }) => gaps),
+    largestBytes: Math.max(...files.map(({ largestBytes }) => largestBytes)),
+    cursor,
+  };
 }
 
 /** How many merges have made a file, or `MERGED_TIMES` if it is large. */

@@ -5,22 +5,14 @@ import type { BackupMark, ReadBackupChangesResponse } from "@coterie/wire/intern
 import {
   type Catalog,
   EMPTY_CATALOG,
-  existsIn,
   groupedBucketsOf,
   withBuckets,
   withGroups,
 } from "./catalog.ts";
-import { type Chain, catalogAt, endOf, keysAtStep } from "./log-chain.ts";
+import { type Chain, catalogAt, changesTo, endOf } from "./log-chain.ts";
 import type { LogDirectory } from "./log-directory.ts";
 import { type LogFile, runAt } from "./log-file.ts";
-import {
-  bytesOfKey,
-  ChangedKeys,
-  differences,
-  filterKeys,
-  type SavedKey,
-  type SortedKeys,
-} from "./sorted-keys.ts";
+import { bytesOfKey, ChangedKeys, type SortedKeys } from "./sorted-keys.ts";
 
 type Answer = Pick<ReadBackupChangesResponse, "rows" | "cursor" | "buckets">;
 
@@ -128,23 +120,15 @@ export class LogWriter {
     };
     const next = { ...content, ...this.#nextStep(cursor) };
     const base = { ...next, first: 0, last: step, runs: [[step, this.#run] as const] };
+    await this.#log.checkAll(chain ?? []);
     const file = await this.#log.write({
       header: chain ? next : base,
       marks: [],
-      keys: chain ? this.#changesTo(keys, chain, catalog) : keys,
+      keys: chain
+        ? changesTo(this.#log.path, chain, endOf(chain).last, { step, catalog, keys })
+        : keys,
     });
     this.#continueAfter(file, catalog);
-  }
-
-  async *#changesTo(scan: SortedKeys, chain: Chain, catalog: Catalog): AsyncGenerator<SavedKey[]> {
-    const { path } = this.#log;
-    const { last } = endOf(chain);
-    await this.#log.checkAll(chain);
-    // A bucket that was created again needs all its rows, also those that the dropped one had.
-    const saved = filterKeys(keysAtStep(path, chain, last, path), existsIn(catalog));
-    for await (const changes of differences(saved, scan)) {
-      yield changes.map(({ row, after }) => ({ row, step: last + 1, parts: after }));
-    }
   }
 
   #nextStep(cursor: Uint8Array): Pick<LogFile, "first" | "last" | "runs" | "cursor"> {

@@ -26,7 +26,14 @@ import { createBuckets, restoreFeeds } from "./restore-buckets.ts";
 import { type RestoreJob, RestoreProgress } from "./restore-progress.ts";
 import { type RestoredUsers, restoreRevocations, restoreUsers } from "./restore-users.ts";
 import { restoredEpoch } from "./restored-epoch.ts";
-import { bytesOfKey, copyOf, pagesOf, type SavedKey, type SortedKeys, shareBefore } from "./sorted-keys.ts";
+import {
+  bytesOfKey,
+  copyOf,
+  pagesOf,
+  type SavedKey,
+  type SortedKeys,
+  shareBefore,
+} from "./sorted-keys.ts";
 
 export interface RestoreOptions extends RestoreJob {
   /** How to reach the cluster. The deadline does not count. */
@@ -126,6 +133,13 @@ async function restoreInto(options: RestoreOptions, store: Store | undefined): P
     const existing = await createBuckets(pool, status, saved, onNote);
     const created = await pool.ask("listBuckets", {});
     const generations = created.buckets.map(({ name, generation }) => [name, generation] as const);
+    let { upTo, rows = 0 } = done ?? {};
+    let savedMs = 0;
+    const save = async (): Promise<void> => {
+      await progress.save({ upTo, rows, generations, deleted: undeleter?.found }, onNote);
+      savedMs = performance.now();
+    };
+    await save();
     const members = status.nodes.map(({ id }) => id);
     // The cluster of the backup knows its revocations, and may have taken some back since.
     const isOtherCluster = toHex(status.clusterId) !== facts.clusterId;
@@ -136,22 +150,16 @@ async function restoreInto(options: RestoreOptions, store: Store | undefined): P
     // A request without rows raises the tokens at every owner. The cluster of the backup mostly has them already.
     const mustRise = isOtherCluster || options.aboveToken !== undefined || status.epoch < minEpoch;
     if (hasTokens && mustRise) await send([]);
-    let { upTo, rows = 0 } = done ?? {};
-    let savedMs = 0;
-    const save = async (): Promise<void> => {
-      await progress.save({ upTo, rows, generations, deleted: undeleter?.found }, onNote);
-      savedMs = performance.now();
-    };
     const sentBefore = Buffer.from(upTo ?? "", "hex");
     const isDue = ({ row }: SavedKey): boolean =>
       compareBytes(row, sentBefore) > 0 && isWanted(parseRowKey(row).bucket);
-    await save();
     const pages = pagesOf(keysToSend(options.keys, isDue), bytesOfKey, PAGE);
     const sent = mapConcurrently(pages, PAGES_AT_ONCE, async (page) => {
       const parts = page.flatMap((key) => key.parts);
       // A page of one key may be large: each of its parts has up to 4 MiB.
-      for (const some of page.length === 1 ? parts.map((part) => [part]) : [parts]) await send(some);
-      await undeleter?.lookAt(parts);
+      for (const some of page.length === 1 ? parts.map((part) => [part]) : [parts])
+        await send(some);
+      await undeleter?.lookAt(page);
       return page;
     });
     try {
@@ -188,7 +196,11 @@ async function* keysToSend(
       const row = copyOf(key.row);
       // A deleted linearizable key may have nothing but its fence.
       const parts = key.parts.map(({ versions, fence }) =>
-        create(BackupRowSchema, { row, versions: versions.length > 0 ? copyOf(versions) : NO_VERSIONS, fence }),
+        create(BackupRowSchema, {
+          row,
+          versions: versions.length > 0 ? copyOf(versions) : NO_VERSIONS,
+          fence,
+        }),
       );
       return { row, step: key.step, parts };
     });

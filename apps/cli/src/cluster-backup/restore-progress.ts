@@ -1,4 +1,4 @@
-import { readFile, rm, writeFile } from "node:fs/promises";
+import { readFile, rename, rm, writeFile } from "node:fs/promises";
 import { CliError } from "../cli-error.ts";
 import type { BackupFacts } from "./backup-directory.ts";
 import type { BackupHistory } from "./backup-history.ts";
@@ -65,7 +65,9 @@ export class RestoreProgress {
 
   async save(done: Done, onNote: (sentence: string) => void): Promise<void> {
     try {
-      await writeFile(this.#path, JSON.stringify({ ...this.#job, ...done }));
+      // A command that is killed must not leave an empty file.
+      await writeFile(`${this.#path}.new`, JSON.stringify({ ...this.#job, ...done }));
+      await rename(`${this.#path}.new`, this.#path);
     } catch (error) {
       if (this.#hasWarned) return;
       this.#hasWarned = true;
@@ -79,7 +81,8 @@ export class RestoreProgress {
   }
 
   async remove(): Promise<void> {
-    await rm(this.#path, { force: true }).catch(() => {});
+    for (const path of [this.#path, `${this.#path}.new`])
+      await rm(path, { force: true }).catch(() => {});
   }
 }
 

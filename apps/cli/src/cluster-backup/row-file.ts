@@ -6,6 +6,7 @@ import { promisify } from "node:util";
 import { sizeDelimitedDecodeStream, sizeDelimitedEncode } from "@bufbuild/protobuf/wire";
 import { type BackupPage, BackupPageSchema, type BackupRow, create } from "@coterie/wire";
 import { renameDurably } from "../output/durable-files.ts";
+import { sealed } from "./sealed-pages.ts";
 
 /** What `backup.json` says of a file with rows. */
 export interface RowFile {
@@ -39,6 +40,7 @@ export class RowFileWriter {
   readonly #file: FileHandle;
   readonly #hash: Hash = createHash("sha256");
   readonly #pageBytesMax: number;
+  #isSealed = false;
   #page: BackupRow[] = [];
   #steps: number[] = [];
   #pageBytes = 0;
@@ -65,8 +67,9 @@ export class RowFileWriter {
     return writer;
   }
 
-  /** A file of a log begins with this. */
-  writeHeader(header: string): Promise<void> {
+  /** A file of a log begins with this. `isSealed` holds for all its pages. */
+  writeHeader(header: string, isSealed: boolean): Promise<void> {
+    this.#isSealed = isSealed;
     return this.#append(create(BackupPageSchema, { header }));
   }
 
@@ -118,7 +121,9 @@ export class RowFileWriter {
   }
 
   async #append(page: BackupPage): Promise<void> {
-    const bytes = sizeDelimitedEncode(BackupPageSchema, page);
+    const bytes = this.#isSealed
+      ? sealed(page, this.#bytes)
+      : sizeDelimitedEncode(BackupPageSchema, page);
     await this.#file.writeFile(bytes);
     this.#hash.update(bytes);
     this.#bytes += bytes.length;

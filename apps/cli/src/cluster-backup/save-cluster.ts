@@ -114,9 +114,7 @@ export async function saveCluster(options: SaveOptions): Promise<SavedCluster> {
       users,
       revoked,
     }).run();
-    if (saved.facts.endedAt !== undefined && lacksNothing(saved.facts) && !options.onlyBucket) {
-      await pool.tellAll("recordClusterBackup", RECORD_MS);
-    }
+    if (saved.facts.endedAt !== undefined) await record(options, pool, saved.facts);
     return saved;
   } finally {
     lock?.release();
@@ -126,10 +124,11 @@ export async function saveCluster(options: SaveOptions): Promise<SavedCluster> {
 
 /** Ends the work of a command that was stopped after it had completed the backup. */
 async function acceptComplete(
-  { directory, onProgress }: SaveOptions,
+  options: SaveOptions,
   pool: NodePool,
   facts: BackupFacts,
 ): Promise<SavedCluster> {
+  const { directory, onProgress } = options;
   const rows = facts.files.reduce((sum, file) => sum + file.rows, 0);
   let [checked, files] = [0, 1];
   await checkBackup(directory, {
@@ -141,11 +140,18 @@ async function acceptComplete(
       onProgress(Math.floor(share * facts.partitions), facts.partitions, Math.floor(share * rows));
     },
   });
-  const isFresh = Date.now() - Date.parse(facts.endedAt!) < FRESH_MS;
-  if (isFresh && lacksNothing(facts)) {
-    await pool.tellAll("recordClusterBackup", RECORD_MS);
-  }
+  if (Date.now() - Date.parse(facts.endedAt!) < FRESH_MS) await record(options, pool, facts);
   return { facts, unread: new Map(), missing: { partitions: [], buckets: [] } };
+}
+
+/** Tells the nodes of a complete backup, for their alert. A base is none: only its first mark can be restored. */
+async function record(
+  { baseOf, onlyBucket }: SaveOptions,
+  pool: NodePool,
+  facts: BackupFacts,
+): Promise<void> {
+  if (lacksNothing(facts) && !baseOf && !onlyBucket)
+    await pool.tellAll("recordClusterBackup", RECORD_MS);
 }
 
 const NOTHING: Uint8Array = new Uint8Array(0);

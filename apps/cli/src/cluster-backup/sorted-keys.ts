@@ -1,6 +1,12 @@
 import { ByteReader, bytesEqual, compareBytes } from "@coterie/core";
 import { parseRowKey } from "@coterie/shard-engine";
-import { decodeVersions, EMPTY_VERSIONS, JoinedParts, type VersionSet } from "@coterie/versions";
+import {
+  decodeVersions,
+  EMPTY_VERSIONS,
+  JoinedParts,
+  partOfVersions,
+  type VersionSet,
+} from "@coterie/versions";
 import { type BackupPage, type BackupRow, BackupRowSchema, create } from "@coterie/wire";
 import type { RowFileWriter } from "./row-file.ts";
 
@@ -43,6 +49,19 @@ export function versionsOf(parts: SavedKey["parts"]): VersionSet {
   const whole = new JoinedParts();
   for (const { versions } of parts) whole.add(copyOf(versions));
   return decodeVersions(whole.versions);
+}
+
+/** The most bytes of versions in one message, which may have 8 MiB. */
+const MESSAGE_BYTES = 7 << 20;
+
+/** An encoded version set in as few parts as messages allow. */
+export function* partsToSend(versions: Uint8Array): Generator<Uint8Array> {
+  for (const sent = new JoinedParts(); ; ) {
+    const part = partOfVersions(versions, sent.have, MESSAGE_BYTES);
+    yield part.versions;
+    if (!part.more) return;
+    sent.add(part.versions);
+  }
 }
 
 /**

@@ -3,9 +3,10 @@ import type { Command } from "@commander-js/extra-typings";
 import { groupByReason } from "@coterie/core/internal";
 import { CliError } from "../cli-error.ts";
 import { clusterAddresses } from "../cluster/cluster-address.ts";
+import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, wholeNumber } from "../cluster/cluster-options.ts";
 import { addNodeOption, askOneNode } from "../cluster/one-node.ts";
-import { type BackupLock, lockBackup, readFacts } from "../cluster-backup/backup-directory.ts";
+import { isClusterBackup, lockBackup, readFacts } from "../cluster-backup/backup-directory.ts";
 import { checkCluster, connectFollower } from "../cluster-backup/followed-cluster.ts";
 import { follow } from "../cluster-backup/follower.ts";
 import { deleteEarlierAttempts, deleteOldBackups } from "../cluster-backup/old-backups.ts";
@@ -25,6 +26,8 @@ import { transferBar } from "../transfer/transfer-bar.ts";
 const TIMEOUT_MS = 86_400_000;
 /** How long a part of a cluster may fail to answer before the command gives up. */
 const PATIENCE_MS = 30_000;
+/** A follower that runs calls the nodes more often than this. */
+const RUNNING_MS = 15_000;
 const KEEP_FOR_MS = 7 * 86_400_000;
 
 function declare(command: Command) {
@@ -58,7 +61,7 @@ function declare(command: Command) {
     )
     .option(
       "--unfollow",
-      "with --whole-cluster: tell the nodes that the following backup in the directory has stopped for good",
+      "with --whole-cluster: tell the nodes that the following backup in the directory has stopped for good. If that is lost, name the id of the backup in its place",
     );
   return addClusterOptions(
     addNodeOption(own, "without --whole-cluster: the node that copies its database"),
@@ -73,7 +76,7 @@ export function define(command: Command, terminal: Terminal): void {
   declare(command).action((directory, options) => {
     checkFlags(options);
     if (options.follow) return followCluster(terminal, resolve(directory), options);
-    if (options.unfollow) return unfollowCluster(terminal, resolve(directory), options);
+    if (options.unfollow) return unfollowCluster(terminal, directory, options);
     return (options.wholeCluster ? backUpCluster : backUpNode)(terminal, directory, options);
   });
 }
@@ -150,22 +153,19 @@ async function followCluster(
   }
 }
 
-async function unfollowCluster(
-  terminal: Terminal,
-  directory: string,
-  options: Options,
-): Promise<void> {
+async function unfollowCluster(terminal: Terminal, named: string, options: Options): Promise<void> {
+  const directory = resolve(named);
+  if (!(await isClusterBackup(directory))) return unfollowLost(terminal, named, options);
   const facts = await readFacts(directory);
   if (!facts.follows)
     throw new CliError("usage", `the backup in ${directory} was made without --follow`);
+  const lock = await onUserFiles(`cannot write ${directory}`, () => lockBackup(directory));
   const cluster = connectFollower(options);
-  let lock: BackupLock | undefined;
   try {
-    lock = await onUserFiles(`cannot write ${directory}`, () => lockBackup(directory));
     checkCluster(directory, facts, await cluster.identify());
     await cluster.end(facts.id);
   } finally {
-    lock?.release();
+    lock.release();
     cluster.close();
   }
   if (options.json) return printJson(terminal, { directory, id: facts.id });
@@ -173,6 +173,29 @@ async function unfollowCluster(
     terminal,
     `the nodes keep no more changes for ${directory}. Its moments can still be restored`,
   );
+}
+
+/** Without the directory and its lock, only the nodes can tell whether the follower still runs. */
+async function unfollowLost(terminal: Terminal, id: string, options: Options): Promise<void> {
+  const timeoutMs = Math.min(PATIENCE_MS, options.timeoutMs);
+  const { followers } = await new ClusterAdmin({ ...options, timeoutMs }).ask("getStatus", {});
+  const follower = followers.find((each) => each.id === id);
+  if (follower === undefined) {
+    const ids = followers.map((each) => each.id).join(", ");
+    const advice = ids
+      ? `if its directory is lost, name its id. The cluster knows ${ids}`
+      : "none follows this cluster";
+    throw new CliError("usage", `${id} is no backup: ${advice}`);
+  }
+  if (follower.silentMs < RUNNING_MS)
+    throw new CliError(
+      "usage",
+      `backup ${id} has just called the nodes: stop it, and try again in ${RUNNING_MS / 1_000} s`,
+    );
+  const cluster = connectFollower(options);
+  await cluster.end(id).finally(() => cluster.close());
+  if (options.json) return printJson(terminal, { id });
+  print(terminal, `the nodes keep no more changes for backup ${id}`);
 }
 
 async function backUpCluster(
@@ -231,6 +254,7 @@ async function backUpCluster(
     const gaps = [...unread].map(([node, reason]) => ({ node, reason }));
     const seconds = secondsSince(beganMs);
     const told = { ...result, seconds, unread: gaps, incompletePartitions, incompleteBuckets };
+    for (const gap of linearizableGapsInWords(facts)) note(terminal, gap);
     return printJson(terminal, keep === undefined ? told : { ...told, deleted });
   }
   print(

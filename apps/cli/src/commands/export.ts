@@ -48,7 +48,8 @@ function declare(command: Command) {
       "--at <time>",
       'with --backup: the moment, such as 09:59 or "15m ago" (default: the newest)',
       moment,
-    );
+    )
+    .option("--accept-loss", "with --backup: use a moment at which it could not read all nodes");
   return addTransferOptions(own);
 }
 
@@ -60,6 +61,8 @@ export function define(command: Command, terminal: Terminal): void {
     const beganMs = performance.now();
     if (options.at !== undefined && options.backup === undefined)
       throw new CliError("usage", "only a backup has earlier moments: name one with --backup");
+    if (options.acceptLoss && options.backup === undefined)
+      throw new CliError("usage", "--accept-loss needs --backup");
     const write: Write = (source) =>
       file === undefined
         ? writeEntries(terminal, source, terminal.stdout, options)
@@ -171,8 +174,8 @@ async function fromBackup(
   options: Options,
   write: Write,
 ): Promise<number> {
-  const { at, group, snapshot } = options;
-  const history = await BackupHistory.open(directory);
+  const { at, group, snapshot, acceptLoss } = options;
+  const history = await BackupHistory.open(directory, { acceptLoss });
   for (const fault of history.faults) note(terminal, `warning: ${fault}`);
   const { follows } = history.facts;
   if (at !== undefined && !follows)
@@ -181,7 +184,11 @@ async function fromBackup(
       `${directory} was made without --follow, so it has only one moment: leave out --at`,
     );
   // The loss of a plain backup was accepted when it was made.
-  const mark = markUntil(history, at, { flag: "--at", buckets: [name], acceptLoss: !follows });
+  const mark = markUntil(history, at, {
+    flag: "--at",
+    buckets: [name],
+    acceptLoss: acceptLoss || !follows,
+  });
   const facts = history.factsAt(mark);
   const bucket = facts.buckets.find((each) => each.name === name);
   if (bucket === undefined)
@@ -189,12 +196,7 @@ async function fromBackup(
       "bucket_unknown",
       `the backup has no bucket "${name}"${follows ? " at this moment" : ""}`,
     );
-  const own = {
-    ...facts,
-    buckets: [bucket],
-    uncutBuckets: facts.uncutBuckets?.filter((each) => each === name),
-  };
-  const gaps = follows ? [] : linearizableGapsInWords(own);
+  const gaps = follows ? [] : linearizableGapsInWords(facts, name);
   if (snapshot && gaps.length > 0) throw new CliError("storage", gaps.join("; "));
   for (const gap of gaps) note(terminal, `warning: ${gap}`);
   if (mark.incompleteBuckets.includes(name) || facts.droppedBuckets?.includes(name))

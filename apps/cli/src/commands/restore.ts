@@ -7,7 +7,11 @@ import { checkNodeBackup } from "@coterie/storage-node/internal";
 import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, certificateOf, wholeNumber } from "../cluster/cluster-options.ts";
-import { type BackupFacts, isClusterBackup } from "../cluster-backup/backup-directory.ts";
+import {
+  type BackupFacts,
+  isClusterBackup,
+  lacksNothing,
+} from "../cluster-backup/backup-directory.ts";
 import { BackupHistory } from "../cluster-backup/backup-history.ts";
 import { flagFor, markInWords, markUntil, timeOfMark } from "../cluster-backup/choose-mark.ts";
 import type { DeletedKeys } from "../cluster-backup/deleted-keys.ts";
@@ -191,6 +195,8 @@ async function restoreWhole(terminal: Terminal, directory: string, options: Opti
   const facts = { ...history.factsAt(mark), epoch: history.marks.at(-1)!.epoch };
   const { bucket: buckets } = options;
   refuseUnknown(history, facts, buckets);
+  const damagedBase = history.damagedBaseAt(mark);
+  damagedFiles.push(...facts.files.filter(({ name }) => name === damagedBase));
   let skipped: readonly string[] = [];
   const bytes = facts.files.reduce((sum, file) => sum + file.bytes, 0);
   let rows = facts.files.reduce((sum, file) => sum + file.rows, 0);
@@ -233,7 +239,7 @@ async function restoreWhole(terminal: Terminal, directory: string, options: Opti
     const content = `${contentInWords(facts)} (${bytesToText(bytes)})`;
     print(
       terminal,
-      incompletePartitions.length === 0
+      lacksNothing(facts)
         ? `sound: ${content}, with all writes before ${begunAt}`
         : `incomplete: ${content} of ${begunAt}. No file is damaged, but not all nodes were read`,
     );
@@ -362,7 +368,8 @@ function noteLosses(
   }
   for (const { name, rows: lost } of damagedFiles) {
     const fault = existsSync(resolve(directory, name)) ? "damaged" : "missing";
-    note(terminal, `${name} is ${fault}, so its ${quantityToText(lost, "row")} are not restored`);
+    const which = follows ? "the keys in its damaged parts" : `its ${quantityToText(lost, "row")}`;
+    note(terminal, `${name} is ${fault}, so ${which} are not restored`);
   }
   if (!follows) for (const gap of linearizableGapsInWords(facts)) note(terminal, gap);
 }
@@ -411,7 +418,7 @@ async function checked(
   terminal: Terminal,
   directory: string,
   { acceptLoss, check }: Options,
-): Promise<{ history: BackupHistory; damagedFiles: BackupFacts["files"] }> {
+): Promise<{ history: BackupHistory; damagedFiles: BackupFacts["files"][number][] }> {
   const damagedFiles: BackupFacts["files"][number][] = [];
   const leaveOut = acceptLoss && !check ? damagedFiles.push.bind(damagedFiles) : undefined;
   const bar = progressBar(terminal);

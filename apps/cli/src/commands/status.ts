@@ -21,7 +21,7 @@ import {
   regionStatus,
 } from "../output/region-status.ts";
 import { cellStatus, survivalInWords } from "../output/survival-text.ts";
-import { table } from "../output/table.ts";
+import { durationToText, table } from "../output/table.ts";
 import { colors, print, printJson, type Terminal } from "../output/terminal.ts";
 import { linkingInWords, upgradeAdvice } from "../output/upgrade-text.ts";
 import { adviceInWords } from "../ring/advice.ts";
@@ -174,9 +174,16 @@ function printStatus(
   const upgrade = upgradeAdvice(response, (...words) => commandToPaste(terminal, words, options));
   if (upgrade !== undefined) print(terminal, upgrade);
   for (const { id, lagMs, hasMark, silentMs } of response.followers) {
-    const state = hasMark ? `lag ${Math.round(lagMs / 1_000)} s` : "no whole mark yet";
-    const silence = silentMs > 60_000 ? `, silent for ${Math.round(silentMs / 60_000)} min` : "";
-    print(terminal, `backup ${id} follows this cluster: ${state}${silence}`);
+    const state = hasMark ? `lag ${durationToText(lagMs)}` : "no whole mark yet";
+    const end = commandToPaste(terminal, ["backup", id], options, [
+      "--whole-cluster",
+      "--unfollow",
+    ]);
+    const silence = `, silent for ${durationToText(silentMs)}. If it has stopped for good: ${end}`;
+    print(
+      terminal,
+      `backup ${id} follows this cluster: ${state}${silentMs > 60_000 ? silence : ""}`,
+    );
   }
   const linking = linkingInWords(response);
   const isNews = nodes.some(({ wasLinking, linkedShare = 1 }) => wasLinking || linkedShare < 1);

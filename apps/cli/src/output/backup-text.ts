@@ -10,9 +10,9 @@ export function contentInWords(
   return users.length === 0 ? data : `${data} and ${quantityToText(users.length, "user")}`;
 }
 
-/** What a backup lacks of its linearizable keys, in sentences. */
-export function linearizableGapsInWords(facts: BackupFacts): readonly string[] {
-  const buckets = linearizableBucketsOf(facts);
+/** What a plain backup lacks of its linearizable keys, or of those of one bucket, in sentences. */
+export function linearizableGapsInWords(facts: BackupFacts, only?: string): readonly string[] {
+  const buckets = linearizableBucketsOf(facts).filter((name) => name === (only ?? name));
   const incomplete = buckets.filter((name) => facts.incompleteBuckets.includes(name));
   const gaps: string[] = [];
   if (incomplete.length > 0) {
@@ -21,7 +21,7 @@ export function linearizableGapsInWords(facts: BackupFacts): readonly string[] {
       : "are missing";
     gaps.push(`linearizable keys of ${incomplete.join(", ")} that had no majority ${fate}`);
   }
-  const { uncutBuckets: uncut = facts.hasFences ? buckets : [] } = facts;
+  const uncut = buckets.filter((name) => facts.uncutBuckets?.includes(name) ?? facts.hasFences);
   if (uncut.length > 0) {
     const why =
       facts.uncutBuckets === undefined

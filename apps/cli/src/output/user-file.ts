@@ -3,15 +3,11 @@ import { once } from "node:events";
 import { createWriteStream, readlinkSync, realpathSync, rmSync } from "node:fs";
 import { rm, stat } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
-import process from "node:process";
 import type { Writable } from "node:stream";
 import { getSystemErrorMap } from "node:util";
 import { CliError } from "../cli-error.ts";
-import { withoutIgnored } from "../process/hangup.ts";
+import { cleanUpAtSignals } from "../process/clean-up-at-signals.ts";
 import { renameDurably } from "./durable-files.ts";
-
-/** Signals that end the process. Before that, the unfinished file is deleted. */
-const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 /**
  * Writes a file that the user names. A regular file appears when it is complete, and until then an older one stays. It
@@ -25,11 +21,9 @@ export async function writeUserFile<T>(
 ): Promise<T> {
   let partial: string | undefined;
   let output: Writable | undefined;
-  const stop = (signal: NodeJS.Signals): void => {
+  const release = cleanUpAtSignals(() => {
     if (partial !== undefined) rmSync(partial, { force: true });
-    process.kill(process.pid, signal);
-  };
-  for (const signal of withoutIgnored(SIGNALS)) process.once(signal, stop);
+  });
   try {
     const there = await stat(file).catch(ifMissing);
     const isReplaced = there === undefined || there.isFile();
@@ -60,7 +54,7 @@ export async function writeUserFile<T>(
     const why = isMissing ? "its directory does not exist" : error.message;
     throw new CliError("usage", `cannot write ${file}: ${why}`);
   } finally {
-    for (const signal of SIGNALS) process.off(signal, stop);
+    release();
   }
 }
 

@@ -2,23 +2,17 @@
 import { rmSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { join } from "node:path";
-import process from "node:process";
 import type { RawEntry, RawSibling } from "@coterie/client";
 import { bytesEqual, encodeUtf8 } from "@coterie/core";
 import { jsonOf } from "@coterie/data-types";
 import { withoutExpired } from "@coterie/data-types/internal";
 import { parseRowKey } from "@coterie/shard-engine";
-import {
-  highestStamp,
-  live,
-  timeOfWrite,
-  type VersionSet,
-} from "@coterie/versions";
+import { highestStamp, live, timeOfWrite, type VersionSet } from "@coterie/versions";
 import { type Bucket, BucketMode } from "@coterie/wire";
 import type { BackupHistory } from "../cluster-backup/backup-history.ts";
 import type { Mark } from "../cluster-backup/log-file.ts";
 import { versionsOf } from "../cluster-backup/sorted-keys.ts";
-import { withoutIgnored } from "../process/hangup.ts";
+import { cleanUpAtSignals } from "../process/clean-up-at-signals.ts";
 
 export type ExportedEntry = Pick<
   RawEntry,
@@ -76,16 +70,11 @@ export async function withScratchDirectory<T>(
   work: (directory: string) => Promise<T>,
 ): Promise<T> {
   const directory = await mkdtemp(join(parent, "coterie-export-"));
-  const signals = withoutIgnored(["SIGINT", "SIGTERM", "SIGHUP"]);
-  const stop = (signal: NodeJS.Signals): void => {
-    rmSync(directory, { recursive: true, force: true });
-    process.kill(process.pid, signal);
-  };
-  for (const signal of signals) process.once(signal, stop);
+  const release = cleanUpAtSignals(() => rmSync(directory, { recursive: true, force: true }));
   try {
     return await work(directory);
   } finally {
-    for (const signal of signals) process.off(signal, stop);
+    release();
     await rm(directory, { recursive: true, force: true });
   }
 }

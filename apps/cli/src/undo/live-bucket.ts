@@ -9,7 +9,6 @@ import {
   EMPTY_VERSIONS,
   encodeVersions,
   JoinedParts,
-  partOfVersions,
   type VersionSet,
 } from "@coterie/versions";
 import {
@@ -23,7 +22,7 @@ import { type Bucket, BucketMode } from "@coterie/wire";
 import type { ClusterTime } from "../cluster/cluster-time.ts";
 import { inGroup } from "../cluster/group-option.ts";
 import { type NodePool, onNewNodes } from "../cluster-backup/node-pool.ts";
-import { pagesOf } from "../cluster-backup/sorted-keys.ts";
+import { pagesOf, partsToSend } from "../cluster-backup/sorted-keys.ts";
 
 export interface LiveBucketParts {
   readonly pool: NodePool;
@@ -48,8 +47,6 @@ const PAGE = { items: 256, bytes: 512 << 10 };
 export const PAGES_AT_ONCE = 8;
 const WRITES_AT_ONCE = 8;
 const REFUSALS: ReadonlySet<string> = new Set(["VERSION_MISMATCH", "INVALID"]);
-/** The most bytes of versions in one message, which may have 8 MiB. */
-const MESSAGE_BYTES = 7 << 20;
 
 /** A bucket of a running cluster, as an undo reads and writes it. */
 export class LiveBucket {
@@ -122,18 +119,14 @@ export class LiveBucket {
       return refused;
     }
     const rows = writes.map(({ row, set }) => ({ row, versions: encodeVersions(set) }));
-    const isSmall = ({ versions }: (typeof rows)[number]): boolean => versions.length <= PAGE.bytes;
     const { pool } = this.#parts;
-    for await (const page of inPages([rows.filter(isSmall)], ({ versions }) => versions.length))
-      await pool.write("restoreRows", { rows: page });
-    for (const { row, versions } of rows.filter((each) => !isSmall(each))) {
-      const sent = new JoinedParts();
-      for (let more = true; more; ) {
-        const part = partOfVersions(versions, sent.have, MESSAGE_BYTES);
-        await pool.write("restoreRows", { rows: [{ row, versions: part.versions }] });
-        ({ more } = part);
-        if (more) sent.add(part.versions);
-      }
+    // A large row has a page of its own.
+    for await (const page of inPages([rows], ({ versions }) => versions.length)) {
+      const { row, versions } = page[0]!;
+      if (page.length > 1) await pool.write("restoreRows", { rows: page });
+      else
+        for (const part of partsToSend(versions))
+          await pool.write("restoreRows", { rows: [{ row, versions: part }] });
     }
     return [];
   }

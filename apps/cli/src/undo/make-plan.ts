@@ -8,7 +8,7 @@ import { encodeVersions, live, type VersionSet } from "@coterie/versions";
 import { hasLaterWrite, newerThan, type UndoRun } from "@coterie/versions/internal";
 import { shareBefore } from "../cluster-backup/sorted-keys.ts";
 import { valueToText } from "../output/key-value-text.ts";
-import { type LiveBucket, PAGES_AT_ONCE, inPages } from "./live-bucket.ts";
+import { inPages, type LiveBucket, PAGES_AT_ONCE } from "./live-bucket.ts";
 import { headToText, lineToText, type PlanHead, type PlanLine } from "./plan-file.ts";
 import type { ChangedKey, Window } from "./window.ts";
 

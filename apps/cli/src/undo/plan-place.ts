@@ -2,10 +2,7 @@ import { createHash, randomUUID } from "node:crypto";
 import { accessSync, constants, existsSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import process from "node:process";
-import { withoutIgnored } from "../process/hangup.ts";
-
-const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
+import { cleanUpAtSignals } from "../process/clean-up-at-signals.ts";
 
 /**
  * Where an undo keeps its plan. A confirmed plan stays until it has run to its end. The same command finds
@@ -17,6 +14,7 @@ export class PlanPlace {
   readonly path: string;
   /** False if the directory of the backup is read-only. Then only --run-plan continues an undo. */
   readonly isFoundAgain: boolean;
+  readonly #release = cleanUpAtSignals(() => this.close());
 
   /** `job` has all that makes one command differ from another. */
   constructor(directory: string, job: readonly unknown[], isDryRun: boolean) {
@@ -28,7 +26,6 @@ export class PlanPlace {
       : join(tmpdir(), `coterie-undo-${randomUUID()}`);
     const stem = isDryRun ? join(tmpdir(), "coterie-undo") : this.path;
     this.draft = `${stem}.${randomUUID()}.draft`;
-    for (const signal of withoutIgnored(SIGNALS)) process.once(signal, this.#stop);
   }
 
   get hasPlan(): boolean {
@@ -44,14 +41,9 @@ export class PlanPlace {
   }
 
   close(): void {
-    for (const signal of SIGNALS) process.off(signal, this.#stop);
+    this.#release();
     rmSync(this.draft, { force: true });
   }
-
-  readonly #stop = (signal: NodeJS.Signals): void => {
-    this.close();
-    process.kill(process.pid, signal);
-  };
 }
 
 function isWritable(directory: string): boolean {

@@ -1,6 +1,6 @@
 import { mapConcurrently } from "@coterie/client/core";
 import { decodeVersions } from "@coterie/versions";
-import { type KeyWrite, type LiveBucket, PAGES_AT_ONCE, inPages } from "./live-bucket.ts";
+import { inPages, type KeyWrite, type LiveBucket, PAGES_AT_ONCE } from "./live-bucket.ts";
 import type { PlanFile, PlanLine } from "./plan-file.ts";
 import { Samples } from "./plan-text.ts";
 

@@ -22,6 +22,7 @@ import {
   versionsOf,
 } from "../cluster-backup/sorted-keys.ts";
 import { type Moment, momentInWords } from "../input/moment.ts";
+import { linearizableGapsInWords } from "../output/backup-text.ts";
 import { durationToText } from "../output/table.ts";
 
 /** A key that differs between the two ends of a window. */
@@ -117,13 +118,17 @@ async function sinceBackup(request: WindowRequest): Promise<Window> {
   const { directory, from, to, bucket, isChosen, nowMs, acceptLoss } = request;
   const history = await openHistory(request);
   const mark = history.marks[0]!;
-  const plain = `${directory} was made without --follow, and has ${markInWords(mark)}`;
-  if (to !== undefined)
-    throw new CliError("usage", `${plain}. It can only undo all writes since then: leave out --to`);
-  if (from !== undefined && from.ms < mark.secondMs)
-    throw new CliError("usage", `${plain}. For ${momentInWords(from.ms)}, use an older backup`);
+  // A window that begins hours before --from would undo good writes.
+  if (from !== undefined || to !== undefined) {
+    throw new CliError(
+      "usage",
+      `${directory} was made without --follow, and has ${markInWords(mark)}. It can only undo all writes since then: leave out --from and --to`,
+    );
+  }
   markUntil(history, undefined, { flag: "--from", buckets: [bucket], acceptLoss });
   refuseDropped(request, history, mark);
+  for (const gap of linearizableGapsInWords(history.facts, bucket))
+    request.onNote(`warning: ${gap}`);
   const chosen = (keys: SortedKeys): SortedKeys => filterKeys(keys, ({ row }) => isChosen(row));
   return {
     beginMs: Math.floor(mark.firstMs),
@@ -218,7 +223,9 @@ async function* decoded(
   const laterOf = async (row: Uint8Array): Promise<VersionSet | undefined> => {
     while (next === undefined || (!next.done && compareBytes(next.value.row, row) < 0))
       next = await laterKeys.next();
-    return next.done || compareBytes(next.value.row, row) > 0 ? undefined : versionsOf(next.value.parts);
+    return next.done || compareBytes(next.value.row, row) > 0
+      ? undefined
+      : versionsOf(next.value.parts);
   };
   try {
     for await (const batch of changes) {

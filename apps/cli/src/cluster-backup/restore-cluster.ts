@@ -166,7 +166,7 @@ async function restoreInto(options: RestoreOptions, store: Store | undefined): P
       for await (const page of sent) {
         const { row } = page.at(-1)!;
         upTo = toHex(row);
-        rows += page.length;
+        for (const { parts } of page) rows += parts.length;
         onProgress(shareBefore(row), rows);
         if (performance.now() > savedMs + SAVE_MS) await save();
       }

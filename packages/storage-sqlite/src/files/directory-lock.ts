@@ -32,14 +32,16 @@ export class DirectoryLock {
   constructor(directory: string) {
     const file = join(directory, "lock");
     const pidFile = join(directory, "lock.pid");
+    let holder: Database.Database | undefined;
     try {
       mkdirSync(directory, { recursive: true, mode: PRIVATE_DIRECTORY });
       // SQLite would only say that it cannot open the file, and not why.
       accessSync(directory, constants.W_OK);
-      this.#holder = hold(file);
+      holder = hold(file);
       createPrivateFile(pidFile);
       writeFileSync(pidFile, `${process.pid}\n`);
     } catch (error) {
+      holder?.close();
       if (error instanceof Database.SqliteError && refusesLocks(directory))
         throw noLocksIn(directory);
       if (error instanceof Database.SqliteError && error.code === "SQLITE_BUSY") {
@@ -47,6 +49,7 @@ export class DirectoryLock {
       }
       throw storageErrorOf(error, directory);
     }
+    this.#holder = holder;
     this.#files = [pidFile, file];
   }
 

@@ -19,6 +19,8 @@ import { getHead, type Transaction } from "./journal-format.ts";
 
 /** Each journal costs every write an entry. */
 const JOURNALS_MAX = 32;
+/** A backup that runs calls more often. The journal of one that has stopped gives way when there are too many. */
+const STOPPED_MS = 300_000;
 /** The idle time is stored this often, or ten times in a shorter lease. A restart prolongs a lease by that much. */
 const SAVE_MS_MAX = 60_000;
 const LINEARIZABLE = `${LEASE}linearizable/`;
@@ -102,8 +104,15 @@ export class LeasedJournals {
     } else if (inPlaceOf.includes(old?.journal.id ?? 0)) {
       if (!this.#store.hasJournal) return refused("storage", "its store has no journals");
       const others = leases.filter((each) => each !== old);
-      if (others.length >= JOURNALS_MAX)
-        return refused("overloaded", `it keeps ${JOURNALS_MAX} journals for other backups already`);
+      if (others.length >= JOURNALS_MAX) {
+        const idlest = others.sort((a, b) => a.idleMs - b.idleMs).pop()!;
+        if (idlest.idleMs < STOPPED_MS)
+          return refused(
+            "overloaded",
+            `it keeps ${JOURNALS_MAX} journals for other backups already`,
+          );
+        this.#end(transaction, idlest);
+      }
       const start = refill
         ? { floor: 0, refillFrom: NO_BYTES }
         : { floor: 1, refillFrom: undefined };

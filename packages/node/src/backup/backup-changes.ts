@@ -72,13 +72,12 @@ export class BackupChanges {
     const markMs = from?.markMs ?? 0;
     const lease = { follower, leaseMs: Math.ceil(leaseMs), stored, markMs: stored ? markMs : 0 };
     const ordinary = onlyLinearizable ? undefined : await this.#ordinary(lease, from);
-    if (typeof ordinary === "string")
-      return from ? expired(ordinary) : failure(Error_Code.UNAVAILABLE, ordinary);
+    if (typeof ordinary === "string") return expired(ordinary);
     const wantsMark = from !== undefined && (onlyLinearizable || ordinary?.whole !== undefined);
     const linearizable = await readLinearizableChanges(this.#parts, {
       bytesMax: ANSWER_BYTES - bytesOfRows(ordinary?.rows ?? []),
       lease,
-      cursor: from?.linearizable,
+      known: from?.layouts,
       wantsMark,
     });
     if (typeof linearizable === "string") return expired(linearizable);
@@ -101,7 +100,7 @@ export class BackupChanges {
       follower,
       markMs: mark?.incompleteBuckets.length === 0 ? mark.firstMs : markMs,
       ordinary: ordinary?.progress,
-      linearizable: linearizable.cursor,
+      layouts: linearizable.layouts,
     });
     const described = (ordinary?.buckets ?? []).map((bucket) => describeBucket(cluster, bucket));
     return create(ReadBackupChangesResponseSchema, {

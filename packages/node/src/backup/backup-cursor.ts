@@ -4,7 +4,9 @@ import { type BackupCursor, BackupCursorSchema } from "@coterie/wire/internal";
 /** A cursor of `ReadBackupChanges`. Undefined if the bytes are none. */
 export function decodeCursor(bytes: Uint8Array): BackupCursor | undefined {
   try {
-    return fromBinary(BackupCursorSchema, bytes);
+    const cursor = fromBinary(BackupCursorSchema, bytes);
+    const { layouts } = cursor;
+    return layouts.length > 0 && layouts.every(({ journals }) => journals) ? cursor : undefined;
   } catch {
     return undefined;
   }

@@ -16,6 +16,7 @@ import {
 import type { CoreWith } from "../core/core.ts";
 import { entriesIn, type JournalEntry, type Source } from "../feed/journal-round.ts";
 import { askInEpoch } from "../ring/installed/ask-in-epoch.ts";
+import { RECOVERING } from "./merged-rows.ts";
 
 export type BackupJournalsParts = CoreWith<"peers" | "ringGossip" | "replicas" | "cluster">;
 
@@ -45,7 +46,7 @@ export interface JournalsQuestion {
 /** A node that takes longer is left out of this round. */
 const TIMEOUT_MS = 2_000;
 const ENTRIES_MIN = 256;
-const RECOVERING = "it is recovering, and may lack data";
+export const BEGINS_ANEW = "its journal begins anew";
 
 /**
  * Asks all members for their journals, which renews the lease. Nodes that hand their hints over to others are asked
@@ -102,12 +103,15 @@ export async function askBackupJournals(
  *
  * A *witness* is a node that was an owner at the last mark. Each row that the backup has was on witnesses then, and a
  * row cannot leave a disk without an entry. So a delete goes unnoticed only if N witnesses of each region lose entries.
+ *
+ * A *late* witness had no journal at the first cursor. It may have missed deletes, but never alone, because the base
+ * has no key that only late ones know (`EarlyJournals`).
  */
 export class BackupRound {
   readonly ring: RingView;
   /** The nodes that have answered. */
   readonly answers = new Map<NodeId, ReadLeasedJournalResult>();
-  /** The owners that are silent or recovering, each with the reason as a clause. */
+  /** The owners that are silent, recover or lack a journal, each with the reason as a clause. */
   readonly unread = new Map<NodeId, string>();
   /** The journals that can be read. Whoever delivers an entry sets the `position` of its source. */
   sources: Source[] = [];
@@ -129,18 +133,25 @@ export class BackupRound {
       node ??= progress.nodes[progress.nodes.push(create(JournalProgress_NodeSchema, { id })) - 1]!;
       if (typeof answer !== "string") this.#add(node, answer);
       if (!ring.isOldOrNewOwner(id)) continue;
-      if (isFirst) node.witnessIn = ring.regionOf(id);
+      if (isFirst) {
+        node.witnessIn = ring.regionOf(id);
+        node.isLate = !hasJournals(node);
+      }
       if (typeof answer === "string") this.unread.set(id, answer);
       else if (answer.pages.some(({ recovering }) => recovering)) this.unread.set(id, RECOVERING);
     }
     const isGone = ({ id }: JournalProgress_Node): boolean =>
       !ring.isOldOrNewOwner(id) && !this.answers.has(id);
-    for (const node of progress.nodes) node.isLost ||= isGone(node) && node.witnessIn !== undefined;
-    progress.nodes = progress.nodes.filter((node) => !isGone(node) || node.isLost);
+    for (const node of progress.nodes.filter(isGone))
+      node.isLost ||= node.witnessIn !== undefined && node.journals.length > 0;
+    progress.nodes = progress.nodes.filter((node) => !isGone(node) || node.isLost || node.isLate);
     const placed = this.sources.flatMap((source) =>
       entriesIn(source).map((entry, at, all) => ({ entry, place: (at + 1) / all.length })),
     );
     this.entries = placed.sort((a, b) => a.place - b.place).map(({ entry }) => entry);
+    // A row from such a node could leave its disk without an entry. The next question begins its journal.
+    for (const { id, broken } of progress.nodes)
+      if (broken.length > 0 && this.answers.has(id)) this.leaveOut(id, BEGINS_ANEW);
   }
 
   /** The progress after the entries that were delivered. */
@@ -151,6 +162,15 @@ export class BackupRound {
     return this.#progress;
   }
 
+  /** Moves each journal past these entries, up to its first one that has to wait for a later page. */
+  pass(entries: readonly JournalEntry[], mustWait: (entry: JournalEntry) => boolean): void {
+    const stopped = new Set<Source>();
+    for (const entry of entries) {
+      if (mustWait(entry)) stopped.add(entry.source);
+      if (!stopped.has(entry.source)) entry.source.position = entry.position;
+    }
+  }
+
   /** Treats a node as if it had not answered. */
   leaveOut(node: NodeId, reason: string): void {
     this.answers.delete(node);
@@ -159,26 +179,32 @@ export class BackupRound {
     this.entries = this.entries.filter(({ source }) => source.node !== node);
   }
 
-  /** Why deletes in a bucket with this N may be lost for good. */
-  whyExpired(n: number): string | undefined {
-    if (!this.mayMissDeletes(n, [])) return undefined;
-    const lost = this.#progress.nodes.filter(({ isLost }) => isLost).map(({ id }) => id);
-    return `unread changes are gone at ${nodesInWords(lost)}, because the lease was over or the disks were lost`;
+  get witnesses(): JournalProgress_Node[] {
+    return this.#progress.nodes.filter(({ witnessIn }) => witnessIn !== undefined);
   }
 
-  /** Why a first cursor would expire as soon as the silent owners answer. The follower would save a base in vain. */
-  whyNoStart(n: number): string | undefined {
-    const silent = [...this.unread.keys()].filter((id) => !this.answers.has(id));
-    if (!this.mayMissDeletes(n, silent)) return undefined;
-    return `the backup cannot begin while ${nodesInWords(silent)} cannot record changes: see \`coterie status\`, and try again`;
+  /** What has happened to the witnesses, for a cursor that expires. */
+  get losses(): string {
+    const lost = this.witnesses.filter(({ isLost }) => isLost).map(({ id }) => id);
+    const late = this.witnesses.filter(({ isLate }) => isLate).map(({ id }) => id);
+    const clauses = [
+      lost.length > 0
+        ? `unread changes are gone at ${nodesInWords(lost)}, because the lease was over, disks were lost or nodes were removed`
+        : "the ring has changed",
+    ];
+    if (late.length > 0) clauses.push(`${nodesInWords(late)} did not answer when the backup began`);
+    return clauses.join(", and ");
   }
 
-  /** Whether a delete may be known only to lost journals and to these nodes. */
+  /** Whether a delete in a bucket with this N may be known only to lost journals and to those of these nodes. */
   mayMissDeletes(n: number, unread: readonly NodeId[]): boolean {
-    const witnesses = this.#progress.nodes.filter(({ witnessIn }) => witnessIn !== undefined);
+    const { witnesses } = this;
+    const isMissed = ({ id, isLost, journals }: JournalProgress_Node): boolean =>
+      isLost || (journals.length > 0 && unread.includes(id));
+    if (!witnesses.some(isMissed)) return false;
     return witnesses.every(({ witnessIn: region }) => {
       const group = witnesses.filter(({ witnessIn }) => witnessIn === region);
-      const blind = group.filter(({ id, isLost }) => isLost || unread.includes(id));
+      const blind = group.filter((node) => node.isLate || isMissed(node));
       return blind.length >= Math.min(n, group.length);
     });
   }
@@ -191,7 +217,7 @@ export class BackupRound {
       for (const journal of node.journals)
         journal.goal = pages.find((page) => page.journal === journal.id)?.end;
       const isWhole = node.broken.length === 0 && pages.every(({ end }) => end !== undefined);
-      node.whyUnread = this.unread.get(node.id) ?? (isWhole ? "" : "its journal begins anew");
+      node.whyUnread = this.unread.get(node.id) ?? (isWhole ? "" : BEGINS_ANEW);
     }
   }
 
@@ -212,7 +238,7 @@ export class BackupRound {
         }
       }
       if (this.ring.isOldOrNewOwner(id))
-        unread.set(id, whyUnread || (this.unread.get(id) ?? "its journal begins anew"));
+        unread.set(id, whyUnread || (this.unread.get(id) ?? BEGINS_ANEW));
     }
     return { unread, slow };
   }
@@ -222,12 +248,14 @@ export class BackupRound {
     this.#progress.goalMs = 0;
     const { nodes } = this.#progress;
     // A journal that has begun after the goal lacks the deletes between.
-    const late = nodes.filter((node) => !hasGoal(node) && this.ring.isOldOrNewOwner(node.id));
+    const behind = nodes.filter((node) => !hasGoal(node) && this.ring.isOldOrNewOwner(node.id));
     // Nodes that have left stay witnesses until their successors are.
-    const lacksSuccessors = late.some(({ witnessIn }) => witnessIn === undefined);
+    const lacksSuccessors = behind.some(({ witnessIn }) => witnessIn === undefined);
     for (const node of vouchesForDeletes ? nodes : []) {
-      if (late.includes(node) || (lacksSuccessors && !this.ring.isOldOrNewOwner(node.id))) continue;
+      if (behind.includes(node) || (lacksSuccessors && !this.ring.isOldOrNewOwner(node.id)))
+        continue;
       node.isLost = false;
+      node.isLate = false;
       node.witnessIn = this.ring.regionOf(node.id);
     }
   }
@@ -240,7 +268,6 @@ export class BackupRound {
     for (const page of answer.pages) {
       const { journal: id, after, gap } = page;
       const known = before.find((each) => each.id === id);
-      node.isLost ||= node.witnessIn !== undefined && (known === undefined || gap !== "");
       if (gap !== "") {
         node.broken.push(id);
         continue;
@@ -248,11 +275,15 @@ export class BackupRound {
       node.journals.push(known ?? create(JournalProgress_JournalSchema, { id, position: after }));
       this.sources.push({ node: node.id, page, position: after, end: after });
     }
+    if (node.witnessIn !== undefined)
+      node.isLost ||= before.some((journal) => !node.journals.includes(journal));
   }
 }
 
-function hasGoal({ journals, broken }: JournalProgress_Node): boolean {
-  return (
-    journals.length > 0 && broken.length === 0 && journals.every(({ goal }) => goal !== undefined)
-  );
+function hasJournals({ journals, broken }: JournalProgress_Node): boolean {
+  return journals.length > 0 && broken.length === 0;
+}
+
+function hasGoal(node: JournalProgress_Node): boolean {
+  return hasJournals(node) && node.journals.every(({ goal }) => goal !== undefined);
 }

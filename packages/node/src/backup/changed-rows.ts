@@ -16,7 +16,7 @@ import { AS_TRANSFER } from "../cluster/transfer-window.ts";
 import type { CoreWith } from "../core/core.ts";
 import { askInEpoch } from "../ring/installed/ask-in-epoch.ts";
 import type { BackupRound } from "./backup-journals.ts";
-import { adds } from "./merged-rows.ts";
+import { adds, OUTDATED, RECOVERING } from "./merged-rows.ts";
 import { ReplicaPages, type ReplicaPagesParts } from "./replica-pages.ts";
 
 export type ChangedRowsParts = ReplicaPagesParts & CoreWith<"replicas">;
@@ -118,7 +118,7 @@ export class ChangedRows {
     const result = await askInEpoch(this.#parts, node, "namedRows", request, AS_TRANSFER);
     if (result.type !== "answer") return this.#noteUnread(node, result.reason);
     const { answers, answered, recovering } = result.value;
-    if (recovering) this.#noteUnread(node, "it is recovering, and may lack data");
+    if (recovering) this.#noteUnread(node, RECOVERING);
     for (const answer of answers) {
       for (const named of decodeNamedRows(answer)) {
         const reading = asked[named.index]!;
@@ -136,7 +136,7 @@ export class ChangedRows {
     let merged: Uint8Array | undefined;
     for (const each of held) {
       if (isOutdated(each.era, reading)) {
-        this.#noteUnread(each.node, "its copy is older than the last removal of deleted keys");
+        this.#noteUnread(each.node, OUTDATED);
         continue;
       }
       if (merged !== undefined && !adds(each.causality, merged)) continue;

@@ -14,7 +14,7 @@ import type { Bucket, LinearizableKey } from "@coterie/quorum";
 import { stepToEpoch } from "@coterie/rebalance";
 import { parseRowKey, partitionOfRow } from "@coterie/shard-engine";
 import { IntervalClock } from "@coterie/vector-clock";
-import { decodeCausalityOf, decodeVersions, partOfVersions } from "@coterie/versions";
+import { decodeVersions } from "@coterie/versions";
 import {
   type BackupRow,
   Error_Code,
@@ -43,6 +43,7 @@ import type { NodeStore } from "../storage/node-store.ts";
 import { bucketToWire } from "../wire/bucket.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 import { decodeCursor } from "./backup-cursor.ts";
+import { EarlyJournals } from "./early-journals.ts";
 import {
   type Base,
   LinearizableRows,
@@ -58,6 +59,7 @@ import {
 import { type PresentRowsParts, readPresentRows } from "./present-rows.ts";
 import { ReplicaPages, type ReplicaPagesParts } from "./replica-pages.ts";
 import { RestoredRows, type RestoredRowsParts } from "./restored-rows.ts";
+import { clockOf, nextPart, PART_BYTES } from "./row-parts.ts";
 
 export type ClusterBackupParts = ReplicaPagesParts &
   Omit<MergedRowsParts, "pages"> &
@@ -81,8 +83,6 @@ interface CompletedPage extends MergedPage {
   readonly incompleteBuckets?: readonly string[];
 }
 
-/** The most bytes of versions in one answer. Larger version sets are sent in parts. */
-export const PART_BYTES = 4 << 20;
 /** About this many bytes, and at most this many partitions, are read together with a small first one. */
 const FURTHER_BYTES = 1 << 20;
 const PARTITIONS_MAX = 32;
@@ -176,14 +176,19 @@ export class ClusterBackup {
     const { cursor: encoded, linearizableBucket: only } = request;
     const cursor = encoded && decodeCursor(encoded);
     if (encoded && !cursor) return failure(Error_Code.INVALID, "the cursor is damaged");
+    const early = cursor?.ordinary && new EarlyJournals(cursor.ordinary.journals);
     const beganMs = clock.monotonicMs();
     const pages = await this.#withLinearizableKeys(
       partition,
       from,
       // An export reads no ordinary rows.
-      only === undefined ? await this.#pages(partition, end, from) : blankPages(end - partition),
+      only === undefined
+        ? await this.#pages(partition, end, from, early)
+        : blankPages(end - partition),
       cursor && {
         epoch: cursor.epoch,
+        early: new EarlyJournals(cursor.layouts[0]!.journals),
+        isFollowed: early !== undefined,
         only,
         leaveEpoch: () => this.#leaveEpoch(cursor.epoch),
       },
@@ -201,15 +206,14 @@ export class ClusterBackup {
       next === undefined ? { nextPartition: following } : { nextPartition: following - 1, next };
     const names = new Set(rows.map(({ row }) => parseRowKey(row).bucket));
     const gaps = new Map(pages.flatMap((page) => [...page.gaps]));
+    const incomplete = pages.map((page, at) => this.#incomplete(partition + at, page, early));
     return create(ReadClusterBackupResponseSchema, {
       ...inParts(rows, { from, have, partitions, rest }),
       buckets: this.#definitions([...names]),
       epoch: cluster.ring.record.epoch,
       gaps: [...gaps].map(([node, reason]) => ({ node, reason })),
-      incomplete: [...pages.keys()]
-        .filter((at) => this.#incomplete(pages[at]!).length > 0)
-        .map((at) => partition + at),
-      incompleteBuckets: [...new Set(pages.flatMap((page) => this.#incomplete(page)))],
+      incomplete: incomplete.flatMap((buckets, at) => (buckets.length > 0 ? partition + at : [])),
+      incompleteBuckets: [...new Set(incomplete.flat())],
     });
   }
 
@@ -283,12 +287,13 @@ export class ClusterBackup {
     partition: number,
     end: number,
     from: Uint8Array,
+    early: EarlyJournals | undefined,
   ): Promise<readonly MergedPage[] | string> {
     const count = Math.min(AHEAD_MAX, end - partition);
     const ahead = Array.from({ length: count }, (_, at) => partition + at);
     const empty = from.length === 0 ? await this.#merged.findEmpty(ahead) : new Set<number>();
     const read = async (each: number, start = new Uint8Array()): Promise<MergedPage | string> =>
-      empty.has(each) ? EMPTY_PAGE : this.#merged.read(each, start);
+      empty.has(each) ? EMPTY_PAGE : this.#merged.read(each, start, early);
     const first = await read(partition, from.slice());
     // The end of a large partition says nothing about the size of the next ones.
     if (typeof first === "string" || first.next !== undefined || from.length > 0) {
@@ -442,13 +447,19 @@ export class ClusterBackup {
 
   /**
    * The buckets of which a write may be missing because some owners could not be read. An acknowledged write is on as
-   * many nodes as its bucket asks for, so fewer unread nodes cannot hide it.
+   * many nodes as its bucket asks for, so fewer unread nodes cannot hide it. A base lacks nothing that later changes bring.
    */
-  #incomplete({ gaps, incompleteBuckets = [] }: CompletedPage): string[] {
+  #incomplete(
+    partition: number,
+    { gaps, incompleteBuckets = [] }: CompletedPage,
+    early: EarlyJournals | undefined,
+  ): readonly string[] {
     const { ring } = this.#parts.cluster;
-    const ordinary = this.#parts.buckets
-      .list()
-      .filter((bucket) => mayHide(ring, [...gaps.keys()], copiesOf(bucket)));
+    if (early?.areAtAnyOf([...gaps.keys()]) === false) return incompleteBuckets;
+    const ordinary = this.#parts.buckets.list().filter((bucket) => {
+      const leftOut = early?.latePrimaries(ring, partition, bucket.n) ?? [];
+      return mayHide(ring, [...new Set([...gaps.keys(), ...leftOut])], copiesOf(bucket));
+    });
     return [...ordinary.map(({ name }) => name), ...incompleteBuckets];
   }
 }
@@ -490,26 +501,4 @@ function inParts(
     if (part.have !== undefined) return { ...next, nextHave: part.have };
   }
   return { rows, ...rest };
-}
-
-/** The next part of a version set. If more follow, `have` is the clock of all parts so far. */
-export function nextPart(
-  whole: Uint8Array,
-  had: IntervalClock,
-): { versions: Uint8Array; have?: Uint8Array } {
-  const { versions, more } = partOfVersions(whole, had, PART_BYTES);
-  if (!more) return { versions };
-  const writer = new ByteWriter(64);
-  had.join(decodeCausalityOf(versions).context).encode(writer);
-  return { versions, have: writer.finish() };
-}
-
-export function clockOf(bytes: Uint8Array): IntervalClock | undefined {
-  if (bytes.length === 0) return IntervalClock.EMPTY;
-  try {
-    return IntervalClock.decode(new ByteReader(bytes));
-  } catch (error) {
-    if (error instanceof CodecError) return undefined;
-    throw error;
-  }
 }

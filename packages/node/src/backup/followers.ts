@@ -85,6 +85,7 @@ export class Followers {
     for (const [other, { calledMs: thenMs }] of this.#known) {
       if (calledMs - thenMs < FORGET_MS) continue;
       this.#known.delete(other);
+      this.#saved.delete(other);
       await store.putMeta(META + other, undefined);
     }
   }

@@ -34,6 +34,7 @@ import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.t
 import { scanReplicas } from "../linearizable/list-at-home.ts";
 import { RowSizes } from "../replicas/row-sizes.ts";
 import type { AskInEpochParts } from "../ring/installed/ask-in-epoch.ts";
+import type { EarlyJournals } from "./early-journals.ts";
 import type { MergedRow } from "./merged-rows.ts";
 
 export interface LinearizableRowsParts
@@ -70,6 +71,9 @@ interface Reading {
 export interface Base {
   /** That of the first cursor. */
   readonly epoch: number;
+  readonly early: EarlyJournals;
+  /** False for a plain backup. It does not wait for late journals, so it must learn which keys it lacks. */
+  readonly isFollowed: boolean;
   /** The only bucket that is wanted. */
   readonly only: string | undefined;
   /** Brings the ring to a later epoch. */
@@ -253,20 +257,23 @@ export class LinearizableRows {
    * first of them stopped, because behind that it may lack keys.
    */
   async #list(reading: Reading, from: Uint8Array): Promise<ListedKeys | string> {
-    const { end, lost } = reading;
+    const { partition, end, lost, base } = reading;
     // All replicas are asked in one epoch, because only together they have each key.
     const { ring } = this.#parts.cluster;
     const found = new Map<string, ListedKey>();
     let stop = end;
     for (const layout of layoutsOf(ring.record)) {
-      const only = reading.base?.only;
-      if (only !== undefined && layoutOfBucket(ring.record, only) !== layout) continue;
+      if (base?.only !== undefined && layoutOfBucket(ring.record, base.only) !== layout) continue;
+      if (base?.early.latePrimaries(ring.atHome(layout.home), partition, layout.n).length) {
+        if (!base.isFollowed) this.#isLost(reading, layout);
+        continue;
+      }
       const isLost = lost.has(layoutName(layout));
       const { pages, obstacle, lacksPrimary } = await this.#scan(reading, ring, layout, from);
       if (obstacle !== undefined && (isLost || !this.#isLost(reading, layout)))
         return `too few replicas can list linearizable keys (${obstacle})`;
       if (lacksPrimary && obstacle === undefined) {
-        const refused = await reading.base!.leaveEpoch();
+        const refused = await base!.leaveEpoch();
         if (refused === undefined) return this.#list(reading, from);
         const owners = ring.record.owners.map(({ id }) => id);
         if (2 * owners.filter((id) => reading.unread.has(id)).length < owners.length)

@@ -19,6 +19,7 @@ import { requestRegion } from "../cluster/request-region.ts";
 import type { Core } from "../core/core.ts";
 import type { EmptyPartitions } from "../replicas/empty-partitions.ts";
 import { RowSizes } from "../replicas/row-sizes.ts";
+import type { EarlyJournals } from "./early-journals.ts";
 import type { NoPage, Page, PageRequest, ReplicaPages } from "./replica-pages.ts";
 
 export interface MergedRowsParts extends Pick<Core, "self" | "timers"> {
@@ -44,6 +45,10 @@ export interface MergedPage {
   /** Owners that could not be read completely, each with the reason as a clause. */
   readonly gaps: ReadonlyMap<NodeId, string>;
 }
+
+/** Why a node that answers counts as unread. */
+export const RECOVERING = "it is recovering, and may lack data";
+export const OUTDATED = "its copy is older than the last removal of deleted keys";
 
 /** A page ends after about this many bytes. */
 const PAGE_BYTES = 1 << 20;
@@ -89,13 +94,17 @@ export class MergedRows {
     this.#parts = parts;
   }
 
-  /** Returns a clause that says why the partition cannot be read now, or the next page. */
-  async read(partition: number, from: Uint8Array): Promise<MergedPage | string> {
+  /** Returns a clause that says why the partition cannot be read now, or the next page. A base passes `early`. */
+  async read(
+    partition: number,
+    from: Uint8Array,
+    early?: EarlyJournals,
+  ): Promise<MergedPage | string> {
     let obstacle = "";
     for (let tries = 0; tries < TRIES; tries++) {
       if (tries > 0) await this.#pause();
       const isLast = tries + 1 === TRIES;
-      const page = await this.#tryToRead(partition, from, isLast);
+      const page = await this.#tryToRead(partition, from, isLast, early);
       if (typeof page !== "string") return page;
       obstacle = page;
     }
@@ -123,6 +132,7 @@ export class MergedRows {
     partition: number,
     from: Uint8Array,
     isLast: boolean,
+    early: EarlyJournals | undefined,
   ): Promise<MergedPage | string> {
     const { ring } = this.#parts.cluster;
     const request: PageRequest = { epoch: ring.record.epoch, partition, from };
@@ -135,7 +145,7 @@ export class MergedRows {
         if (page.otherRing && !isLast) return `${node} has another ring`;
         gaps.set(node, page.reason);
       } else if (page.recovering) {
-        gaps.set(node, "it is recovering, and may lack data");
+        gaps.set(node, RECOVERING);
       }
     }
     const collected = Math.max(0, ...sources.map(({ page }) => page.era.collected));
@@ -145,9 +155,13 @@ export class MergedRows {
       if (!ring.isOldOrNewOwner(node)) continue;
       // It learns of the round in a moment. If not, it is an old copy, and every owner refuses what it has.
       if (!isLast) return `${node} does not know yet which deleted keys were removed`;
-      gaps.set(node, "its copy is older than the last removal of deleted keys");
+      gaps.set(node, OUTDATED);
     }
-    const merged = await this.#mergeSources(sources.filter(isCurrent), request);
+    const isLeftOut: RowFilter = ({ held }, n) =>
+      early !== undefined &&
+      !early.areAtAnyOf(held.map(({ source }) => source.node)) &&
+      early.latePrimaries(ring, partition, n).length > 0;
+    const merged = await this.#mergeSources(sources.filter(isCurrent), request, isLeftOut);
     return typeof merged === "string" ? merged : { ...merged, gaps };
   }
 
@@ -190,6 +204,7 @@ export class MergedRows {
   async #mergeSources(
     sources: readonly Source[],
     request: PageRequest,
+    isLeftOut: RowFilter,
   ): Promise<Omit<MergedPage, "gaps"> | string> {
     const ends = sources.flatMap(({ page }) => (page.next === undefined ? [] : [page.next]));
     const end = ends.sort(compareBytes)[0];
@@ -203,7 +218,8 @@ export class MergedRows {
       if (bytes >= (isAtHand ? AT_HAND_BYTES : PAGE_BYTES)) return { rows, next: first.row };
       const batch = aligned.slice(at, at + this.#rowSizes.rowsIn(PAGE_BYTES, ROWS_AT_ONCE));
       const bytesBefore = bytes;
-      for (const merged of await Promise.all(batch.map((row) => this.#merge(row, request)))) {
+      const merging = batch.map((row) => this.#merge(row, request, isLeftOut));
+      for (const merged of await Promise.all(merging)) {
         if (typeof merged === "string") return merged;
         if (merged.versions.length === 0) continue;
         rows.push(merged);
@@ -215,13 +231,19 @@ export class MergedRows {
     return { rows, next: end };
   }
 
-  /** Merges what the nodes have of one row. If it is deleted, `versions` is empty. */
-  async #merge({ row, held }: AlignedRow, request: PageRequest): Promise<MergedRow | string> {
+  /** Merges what the nodes have of one row. If it is deleted or left out, `versions` is empty. */
+  async #merge(
+    aligned: AlignedRow,
+    request: PageRequest,
+    isLeftOut: RowFilter,
+  ): Promise<MergedRow | string> {
+    const { row, held } = aligned;
     const bucket = await this.#bucketOf(row, held[0]!.source.node);
     if (bucket === undefined) {
       if (isDroppedRow(this.#parts.buckets, row)) return { row, versions: NOTHING };
       return `the bucket of a row is not known to ${this.#parts.self} yet`;
     }
+    if (isLeftOut(aligned, bucket.n)) return { row, versions: NOTHING };
     let merged: Uint8Array | undefined;
     for (const { source, causality, versions } of held) {
       if (merged !== undefined && !adds(causality, merged)) continue;
@@ -273,6 +295,9 @@ interface AlignedRow {
     readonly versions: Uint8Array | undefined;
   }[];
 }
+
+/** `n` is that of the row's bucket. */
+type RowFilter = (row: AlignedRow, n: number) => boolean;
 
 /** Walks through the sorted pages side by side, up to `end`. */
 function* alignRows(

@@ -23,9 +23,10 @@ import {
   type Lease,
 } from "./backup-journals.ts";
 import { type ChangedRow, ChangedRows, type ChangedRowsParts } from "./changed-rows.ts";
-import { clockOf, copiesOf, mayHide, nextPart, PART_BYTES } from "./cluster-backup.ts";
+import { copiesOf, mayHide } from "./cluster-backup.ts";
 import { addDoubt, shortenDoubt, startsOf } from "./doubts.ts";
 import { digestOf } from "./journal-service.ts";
+import { clockOf, nextPart, PART_BYTES } from "./row-parts.ts";
 
 export type OrdinaryChangesParts = BackupJournalsParts &
   ChangedRowsParts &
@@ -53,7 +54,7 @@ const PAGE_BYTES = 1 << 20;
 
 /**
  * Reads the next changes of all ordinary buckets. docs/internals/going-back.md has the rules. A string says why the
- * cursor has expired. Without `from`, it begins the journals, and a string says why too few have begun.
+ * cursor has expired. Without `from`, it begins the journals.
  */
 export async function readOrdinaryChanges(
   parts: OrdinaryChangesParts,
@@ -74,9 +75,9 @@ export async function readOrdinaryChanges(
   });
   const catalog = await learnBuckets(parts, round, progress);
   const buckets = catalog.list().filter(({ name }) => catalog.getForClients(name) !== undefined);
-  const n = Math.min(...buckets.map(({ n }) => n));
-  const why = from ? (round.whyExpired(n) ?? whyDoubtsStay(round, progress)) : round.whyNoStart(n);
-  if (why !== undefined && buckets.length > 0) return why;
+  if (buckets.some(({ n }) => round.mayMissDeletes(n, []))) return round.losses;
+  if (buckets.length > 0 && hasLostDoubts(round, progress))
+    return "some keys were read while too many nodes were away, and the journal that names them is gone";
   const { rows, unread } = await deliver(parts, round, catalog, progress, doubt);
   const isCaughtUp = doubt === undefined && round.sources.every(isRead);
   if (from !== undefined && (isCaughtUp || round.progress.goalMs === 0)) round.setGoal(askedMs);
@@ -117,7 +118,10 @@ async function learnBuckets(
   catalog.merge(definitionsFromWire(progress.buckets));
   catalog.merge(buckets.entries());
   catalog.hideLinearizableNames(new Set(round.ring.record.linearizable?.map(({ name }) => name)));
+  const before = progress.buckets.length;
   progress.buckets = catalog.entries().map(bucketToWire);
+  // A goal that was reached before says nothing about a bucket that was not known then.
+  if (progress.buckets.length > before) progress.readyMs = 0;
   return catalog;
 }
 
@@ -164,12 +168,10 @@ async function deliver(
     bytes += state.length;
     if (have !== undefined) progress.part = create(OrdinaryProgress_PartSchema, { ...key, have });
   }
-  const stopped = new Set<Source>();
-  for (const entry of entries) {
-    const { source, name, position } = entry;
-    if (!delivered.has(name) && !skipped.has(name) && isIn(doubt, entry)) stopped.add(source);
-    if (!stopped.has(source)) source.position = position;
-  }
+  round.pass(
+    entries,
+    (entry) => !delivered.has(entry.name) && !skipped.has(entry.name) && isIn(doubt, entry),
+  );
   if (doubt !== undefined) {
     shortenDoubt(doubt, round.sources);
     // These positions are not those of the cursor.
@@ -219,11 +221,9 @@ function canEnd(doubt: Doubt, round: BackupRound, unread: ReadonlyMap<NodeId, st
   return !mayHide(round.ring, [...unread.keys()], doubt.copies) && round.sources.some(isAtHand);
 }
 
-function whyDoubtsStay(round: BackupRound, { doubts }: OrdinaryProgress): string | undefined {
+function hasLostDoubts(round: BackupRound, { doubts }: OrdinaryProgress): boolean {
   const known = round.progress.nodes.flatMap(({ journals }) => journals.map(({ id }) => id));
-  return [...startsOf(doubts).keys()].every((journal) => known.includes(journal))
-    ? undefined
-    : "some keys were read while too many nodes were away, and the journal that names them is gone";
+  return [...startsOf(doubts).keys()].some((journal) => !known.includes(journal));
 }
 
 /** Ends the goal, unless more entries would let it vouch for more buckets. Returns the unread owners. */

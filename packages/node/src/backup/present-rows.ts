@@ -1,13 +1,7 @@
-import { ByteWriter, type RowKey } from "@coterie/core";
+import type { RowKey } from "@coterie/core";
 import type { Bucket, Consistency, LinearizableState } from "@coterie/quorum";
 import { IntervalClock } from "@coterie/vector-clock";
-import {
-  decodeCausalityOf,
-  decodeVersions,
-  EMPTY_VERSIONS,
-  encodeVersions,
-  partOfVersions,
-} from "@coterie/versions";
+import { decodeVersions, EMPTY_VERSIONS, encodeVersions } from "@coterie/versions";
 import { create, Error_Code } from "@coterie/wire";
 import {
   type ReadRowsRequest,
@@ -20,6 +14,7 @@ import type { CoreWith } from "../core/core.ts";
 import { RowSizes } from "../replicas/row-sizes.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 import { asVersions, type LinearizableRowsParts } from "./linearizable-rows.ts";
+import { nextPart, PART_BYTES } from "./row-parts.ts";
 
 export type PresentRowsParts = CoreWith<"cluster" | "buckets" | "coordinator"> &
   Pick<LinearizableRowsParts, "linearizableBuckets" | "transferCoordinator" | "transactions">;
@@ -27,8 +22,6 @@ export type PresentRowsParts = CoreWith<"cluster" | "buckets" | "coordinator"> &
 /** Reads the version set of one row. */
 type Reader = (row: RowKey) => Promise<Uint8Array | Obstacle>;
 
-/** An answer has about this many bytes at most. A larger version set is sent in parts. */
-const ANSWER_BYTES = 4 << 20;
 const ROWS_AT_ONCE = 64;
 const ROW_TIMEOUT_MS = 30_000;
 
@@ -48,23 +41,21 @@ export async function readPresentRows(
   if (reader === undefined)
     return failure(Error_Code.BUCKET_UNKNOWN, `bucket "${name}" was dropped`);
   const get = (row: RowKey) => reader(rowInGeneration(row, generation));
-  const sizes = new RowSizes(ANSWER_BYTES / 4);
+  const sizes = new RowSizes(PART_BYTES / 4);
   const { versions } = answer;
   for (let bytes = 0; versions.length < rows.length; ) {
-    const count = sizes.rowsIn(ANSWER_BYTES, ROWS_AT_ONCE);
+    const count = sizes.rowsIn(PART_BYTES, ROWS_AT_ONCE);
     const batch = rows.slice(versions.length, versions.length + count);
     const bytesBefore = bytes;
     for (const read of await Promise.all(batch.map(get))) {
       const isFirst = versions.length === 0;
       if (typeof read === "string") return isFirst ? failure(Error_Code.UNAVAILABLE, read) : answer;
       bytes += read.length;
-      if (!isFirst && bytes > ANSWER_BYTES) return answer;
-      const part = partOfVersions(read, isFirst ? have : IntervalClock.EMPTY, ANSWER_BYTES);
+      if (!isFirst && bytes > PART_BYTES) return answer;
+      const part = nextPart(read, isFirst ? have : IntervalClock.EMPTY);
       versions.push(part.versions);
-      if (!part.more) continue;
-      const writer = new ByteWriter(64);
-      have.join(decodeCausalityOf(part.versions).context).encode(writer);
-      answer.nextHave = writer.finish();
+      if (part.have === undefined) continue;
+      answer.nextHave = part.have;
       return answer;
     }
     sizes.note(bytes - bytesBefore, batch.length);

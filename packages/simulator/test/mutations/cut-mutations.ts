@@ -8,6 +8,7 @@ const inOrder = (title: string) => ({
 
 const LAYOUTS = "node/backup/cut/layout-cuts.js";
 const KEYS = "node/backup/cut/cut-keys.js";
+const ROWS = "node/backup/linearizable-rows.js";
 const onNodes = (title: string) => ({ file: "cuts.test.ts", title });
 
 /** Bugs for the rules of `cut.ts` in packages/quorum. */
@@ -58,9 +59,41 @@ export const CUT_MUTATIONS: readonly Mutation[] = [
     edit(KEYS, " || firstRow !== undefined", ""),
   ),
   mutationShownBy(
+    onNodes("a replica that recovers"),
+    "cut: a replica that recovers counts for a hold",
+    edit("node/backup/cut/hold-together.js", "new Set(recovering)", "new Set()"),
+  ),
+  mutationShownBy(
+    onNodes("a replica that recovers"),
+    "cut: a replica that recovers vouches that nothing has changed",
+    edit(LAYOUTS, "(node) => !round.unread.has(node)", "() => true"),
+  ),
+  mutationShownBy(
+    onNodes("seen at a minority"),
+    "cut: an undecided key is not renewed",
+    edit(KEYS, "!isDecided || ", ""),
+  ),
+  mutationShownBy(
+    onNodes("is not saved in half"),
+    "cut: a base does not renew first keys",
+    edit(ROWS, "decidingRowOf(stored.state)", "undefined"),
+    // A reader closes an attempt of an earlier epoch, which also writes its first key.
+    edit(ROWS, "transactions.intents.lookThrough(key, stored, { deadlineMs: untilMs })", "stored"),
+  ),
+  mutationShownBy(
+    onNodes("can be dropped before"),
+    "cut: a base has keys that only late journals know",
+    edit(ROWS, "layout.n).length)", "layout.n).length < 0)"),
+  ),
+  mutationShownBy(
+    onNodes("the region gets a name"),
+    "cut: a renamed home goes on from the positions of another layout",
+    edit("node/backup/cut/linearizable-changes.js", " ?? known.find(mayBeRenamed)", ""),
+  ),
+  mutationShownBy(
     onNodes("a base asks for a new epoch"),
     "cut: a base without all primaries stays in the epoch of its cursor",
-    edit("node/backup/linearizable-rows.js", "lacksPrimary && obstacle === undefined", "false"),
+    edit(ROWS, "lacksPrimary && obstacle === undefined", "false"),
   ),
   mutationShownBy(
     onNodes("a cut does not outlive its ring"),

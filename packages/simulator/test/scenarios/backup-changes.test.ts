@@ -2,7 +2,14 @@ import { decodeUtf8, encodeUtf8 } from "@coterie/core";
 import { isFailure } from "@coterie/node";
 import { parseRowKey, rowKey } from "@coterie/shard-engine";
 import { decodeVersions, EMPTY_VERSIONS, encodeVersions, JoinedParts } from "@coterie/versions";
-import { create, Error_Code, PutRequestSchema, RestoreRowsRequestSchema } from "@coterie/wire";
+import {
+  type BackupRow,
+  create,
+  Error_Code,
+  PutRequestSchema,
+  ReadClusterBackupRequestSchema,
+  RestoreRowsRequestSchema,
+} from "@coterie/wire";
 import {
   DropBucketRequestSchema,
   ReadBackupChangesRequestSchema,
@@ -38,14 +45,33 @@ async function next(via = "n1") {
   const page = await ask(via);
   if (isFailure(page)) return expect.fail(page.message);
   cursor = page.cursor;
-  for (const { row, versions, continues } of page.rows) {
+  keep(page.rows);
+  return page;
+}
+
+/** Returns the partitions that the nodes call incomplete. */
+async function saveBase(via: string): Promise<number[]> {
+  const end = scenario.cluster.ring.record.partitions;
+  const incomplete: number[] = [];
+  for (let partition = 0; partition < end; ) {
+    const request = create(ReadClusterBackupRequestSchema, { partition, end, cursor });
+    const page = await done(node(via).operators.clusterBackup.read(request));
+    if (isFailure(page)) return expect.fail(page.message);
+    keep(page.rows);
+    incomplete.push(...page.incomplete);
+    partition = page.nextPartition;
+  }
+  return incomplete;
+}
+
+function keep(rows: readonly BackupRow[]): void {
+  for (const { row, versions, continues } of rows) {
     const key = decodeUtf8(parseRowKey(row).key);
     const parts = new JoinedParts();
     if (continues) for (const part of [saved.get(key)!, versions]) parts.add(part);
     if (versions.length === 0) saved.delete(key);
     else saved.set(key, continues ? parts.versions : versions);
   }
-  return page;
 }
 
 function valuesOf(versions: Uint8Array): string {
@@ -284,16 +310,94 @@ it("the call is refused until the upgrade is finalized", async () => {
   expect(await ask("n1")).toMatchObject({ message: expect.stringContaining("feature level 6") });
 });
 
-it("a backup gets no first cursor while N owners are silent, because it would expire after the base", async () => {
-  await begin({ nodes: 5 });
-  const silent = ["n3", "n4", "n5"];
-  const first = { follower: "second", cursor: new Uint8Array() };
-  scenario.crash(...silent);
-  expect(await ask("n1", first)).toMatchObject({
-    code: Error_Code.UNAVAILABLE,
-    message: expect.stringContaining("n3, n4, n5"),
-  });
+it("a mark does not vouch for a bucket whose last write only unread nodes have", async () => {
+  await begin();
+  scenario.isolate("n3");
+  await scenario.via("n1").put("a", "1");
+  const { mark } = await next("n3");
+  expect([mark?.incompleteBuckets, saved.size]).toEqual([["story"], 0]);
+});
+
+const SINGLE = { bucket: { n: 1, r: 1, w: 1, rMin: 1, wMin: 1 }, ...COLLECTING };
+const KEYS = [..."abcdefghijkl"];
+
+/** Writes all keys, stops these nodes, and takes a first cursor of another follower. */
+async function beginWithout(down: string[], options: ScenarioOptions, via = "n1"): Promise<void> {
+  await begin(options, 600_000, via);
+  await ask(via, { step: Step.END });
+  for (const key of KEYS) await scenario.via(via).put(key, "1");
+  await scenario.run(500);
+  scenario.crash(...down);
+  cursor = new Uint8Array();
+  await next(via);
+}
+
+async function deleteAndCollect(key: string): Promise<void> {
+  await scenario.via("n1").get(key);
+  await scenario.via("n1").delete(key);
+  await scenario.run(5_000);
+  expect(OWNERS.flatMap((id) => scenario.stored(id)).map((row) => row.key)).not.toContain(key);
+}
+
+it.each<[string, string[], ScenarioOptions, string]>([
+  ["the only replica of some keys", ["n3"], SINGLE, "n1"],
+  ["three of five owners", ["n3", "n4", "n5"], { nodes: 5 }, "n1"],
+  ["a region", ["us1", "us2", "us3"], { regions: { eu: 3, us: 3 } }, "eu1"],
+])("a backup begins without %s, and becomes whole later", async (_, down, options, via) => {
+  await beginWithout(down, options, via);
+  expect(await saveBase(via)).toEqual([]);
+  const { mark, gaps } = await next(via);
+  expect([mark?.incompleteBuckets, gaps.map((gap) => gap.node).sort()]).toEqual([["story"], down]);
+  await scenario.start(...down);
+  expect(await atWholeMark(via)).toEqual(KEYS.map((key) => `${key}=1`));
+});
+
+it("a base is incomplete if a node fails whose journal has begun", async () => {
+  await beginWithout(["n3"], SINGLE);
+  scenario.crash("n2");
+  expect(await saveBase("n1")).not.toEqual([]);
+});
+
+it("a base has no key that can be deleted before its node begins a journal", async () => {
+  await beginWithout(["n3"], SINGLE);
+  await scenario.start("n3");
+  await scenario.run(4_000);
+  await saveBase("n1");
+  const key = KEYS.find((each) => scenario.nodesOf(each)[0] === "n3")!;
+  await deleteAndCollect(key);
+  expect(await atWholeMark()).toEqual(KEYS.flatMap((each) => (each === key ? [] : `${each}=1`)));
+});
+
+it("no change is read from a node without a journal", async () => {
+  await beginWithout(["n3"], SINGLE);
+  const key = KEYS.find((each) => scenario.nodesOf(each)[0] === "n3")!;
+  await scenario.run(10_000);
+  // Its hint gives the key an entry at another node.
+  await scenario.client("bob").via("n1").put(key, "2");
   await scenario.start("n3");
   await scenario.run(10_000);
-  expect(isFailure(await ask("n1", first))).toBe(false);
+  const { gaps } = await next();
+  expect([gaps.map((gap) => gap.node), saved.has(key)]).toEqual([["n3"], false]);
+});
+
+it("the cursor expires if a journal is lost that has begun late", async () => {
+  await beginWithout(["n3"], SINGLE);
+  await scenario.start("n3");
+  await scenario.run(4_000);
+  for (let pages = 0; pages < 2; pages++) await next();
+  await restartAfter("n3", () => scenario.machine("n3").wipe());
+  expect(await ask("n1")).toMatchObject({ message: expect.stringContaining("gone at n3") });
+});
+
+it("the journals of stopped backups give way to a new one", async () => {
+  await begin({ nodes: 1, ...SINGLE }, 3_600_000);
+  const beginAnother = (follower: string) =>
+    ask("n1", { follower, cursor: new Uint8Array(), onlyLinearizable: true });
+  for (let at = 0; at < 30; at++) await beginAnother(`stopped-${at}`);
+  expect(await beginAnother("new")).toMatchObject({ gaps: [{ node: "n1" }] });
+  await scenario.run(310_000);
+  await next();
+  expect(await beginAnother("new")).toMatchObject({ gaps: [] });
+  await scenario.via("n1").put("a", "1");
+  expect(await atWholeMark()).toEqual(["a=1"]);
 });

@@ -5,6 +5,8 @@ import { isFailure } from "@coterie/node";
 import { parseRowKey } from "@coterie/shard-engine";
 import { decodeVersions } from "@coterie/versions";
 import {
+  AmendRingChangeRequest_Order,
+  AmendRingChangeRequestSchema,
   type BackupRow,
   create,
   Encoding,
@@ -22,6 +24,7 @@ import {
 import { afterEach, expect, it } from "vitest";
 import { SdkProcess } from "../../src/clients/sdk-process.ts";
 import { nextSenderOf } from "../../src/cluster/transaction-steps.ts";
+import type { Message } from "../../src/recording/messages.ts";
 import { Scenario, type ScenarioOptions } from "../../src/scenario/scenario.ts";
 
 interface Account {
@@ -37,8 +40,11 @@ let store: Store;
 let bank: LinearizableBucket<Account>;
 /** The node that serves the backup. */
 let via: string;
+/** False: a plain backup. */
+let follows: boolean;
 let cursor: Uint8Array;
 let saved: Map<string, BackupRow>;
+let onMessage: (message: Message) => void;
 
 const done = <T>(call: Promise<T>): Promise<T> => scenario.world.until(call, 120_000);
 const operators = () => scenario.machine(via).storageNode!.operators;
@@ -46,6 +52,7 @@ const nowMs = (): number => scenario.world.time.monotonicMs();
 const account = (amount: number, bytes = 0): Account => ({ amount, padding: "x".repeat(bytes) });
 
 async function begin(options: ScenarioOptions = {}, bytes = 0): Promise<void> {
+  onMessage = () => {};
   scenario = await Scenario.begin({ nodes: 3, ...options });
   const { world, cluster } = scenario;
   via = cluster.nodes[0]!.id;
@@ -54,7 +61,7 @@ async function begin(options: ScenarioOptions = {}, bytes = 0): Promise<void> {
   bank = store.bucket<Account>("bank", { mode: "linearizable" });
   for (const key of KEYS) await done(bank.put(key, account(100, bytes)));
   await scenario.run(1_000);
-  [cursor, saved] = [new Uint8Array(), new Map()];
+  [follows, cursor, saved] = [false, new Uint8Array(), new Map()];
 }
 afterEach(() => scenario.close());
 
@@ -67,7 +74,7 @@ function keep(rows: readonly BackupRow[]): void {
 }
 
 function ask(leaseMs = 600_000) {
-  const request = { follower: "f", leaseMs, onlyLinearizable: true, cursor };
+  const request = { follower: "f", leaseMs, onlyLinearizable: !follows, cursor };
   return operators().backupChanges.read(create(ReadBackupChangesRequestSchema, request));
 }
 
@@ -79,16 +86,21 @@ async function next(asked = ask()) {
   return page;
 }
 
-async function saveBase(): Promise<void> {
+/** `meanwhile` runs between the first cursor and the rows. Returns the buckets that are called incomplete. */
+async function saveBase(meanwhile = async () => {}): Promise<string[]> {
   await next();
+  await meanwhile();
+  const incomplete = new Set<string>();
   const end = scenario.cluster.ring.record.partitions;
   for (let at = { partition: 0, from: new Uint8Array() as Uint8Array }; at.partition < end; ) {
     const request = create(ReadClusterBackupRequestSchema, { ...at, end, cursor });
     const page = await done(operators().clusterBackup.read(request));
     if (isFailure(page)) return expect.fail(page.message);
+    for (const name of page.incompleteBuckets) incomplete.add(name);
     keep(page.rows);
     at = { partition: page.nextPartition, from: page.next };
   }
+  return [...incomplete];
 }
 
 function amountOf(key: string): number {
@@ -343,6 +355,127 @@ it("a backup that began with one node goes on when a second one is back", async 
   await done(bank.put("a0", account(7)));
   await untilWholeMark();
   expect(amountOf("a0")).toBe(7);
+});
+
+it.each([
+  ["a follower", true, []],
+  ["a plain backup", false, ["story", "bank"]],
+])(
+  "%s begins while the home of a bucket is cut off, and becomes whole later",
+  async (_, isFollower, lacking) => {
+    await begin({ regions: { eu: 3, us: 3 } });
+    [via, follows] = ["us1", isFollower];
+    scenario.cutRegion("eu");
+    expect(await saveBase()).toEqual(lacking);
+    const { mark, gaps } = await next();
+    expect(mark?.incompleteBuckets).toContain("bank");
+    expect(gaps.map(({ node }) => node).sort()).toEqual(["eu1", "eu2", "eu3"]);
+    scenario.heal();
+    await expectAllMoney(1);
+  },
+);
+
+it("a base has no linearizable key that can be dropped before a journal names it", async () => {
+  await begin({ regions: { eu: 3, us: 3 } });
+  via = "us1";
+  scenario.cutRegion("eu");
+  await saveBase(async () => {
+    scenario.heal();
+    await scenario.run(10_000);
+  });
+  expect(saved.size).toBe(0);
+  await expectAllMoney(1);
+});
+
+function putSeven(node: string): Promise<unknown> {
+  const put = { bucket: "bank", key: encodeUtf8("a0"), value: encodeUtf8('{"amount":7}') };
+  const request = create(PutRequestSchema, { encoding: Encoding.JSON, ...put });
+  return scenario.machine(node).storageNode!.clients.put(request);
+}
+
+it("a mark does not count on a replica that recovers", async () => {
+  await begin();
+  await saveBase();
+  scenario.isolate("n1");
+  await scenario.run(5_000);
+  expect(await done(putSeven("n2"))).not.toHaveProperty("code");
+  scenario.crash("n2", "n3");
+  scenario.machine("n2").wipe();
+  scenario.heal();
+  await scenario.start("n2");
+  for (let pages = 0; pages < 6; pages++) {
+    await scenario.run(1_000);
+    expect((await next()).mark?.incompleteBuckets).toEqual(["bank"]);
+  }
+  await scenario.start("n3");
+  await untilWholeMark();
+  expect(amountOf("a0")).toBe(7);
+});
+
+/** Resolves with the node that next proposes a state of a0, when only that node has accepted it and all have crashed. */
+async function crashInProposal(write: () => void): Promise<string> {
+  const proposing = new Promise<string>((resolve) => {
+    onMessage = ({ from, key, phase, isReply }) => {
+      if (key === "a0" && phase === "accept" && !isReply) resolve(from);
+    };
+  });
+  write();
+  const proposer = await done(
+    proposing.then((from) => {
+      scenario.crash(...["n1", "n2", "n3", "n4"].filter((id) => id !== from));
+      return from;
+    }),
+  );
+  await scenario.run(100);
+  scenario.crash(proposer);
+  return proposer;
+}
+
+it("a proposal that one cut has seen at a minority stays the value of its key", async () => {
+  await begin({ nodes: 4, owners: 3, onMessage: (message) => onMessage(message) });
+  await saveBase();
+  const proposer = await crashInProposal(() => void putSeven("n4"));
+  const [second, third] = ["n1", "n2", "n3"].filter((id) => id !== proposer) as [string, string];
+  via = second;
+  await scenario.start(proposer, second);
+  await untilWholeMark();
+  expect(amountOf("a0")).toBe(7);
+  scenario.crash(proposer);
+  await scenario.start(third);
+  await scenario.run(5_000);
+  expect(await done(bank.get("a0"))).toMatchObject({ value: { amount: 7 } });
+});
+
+it("a commit from before the first cursor, which only one replica has, is not saved in half", async () => {
+  await begin({ nodes: 4, owners: 3, onMessage: (message) => onMessage(message) });
+  const proposer = await crashInProposal(leadTransfer);
+  const [second, third] = ["n1", "n2", "n3"].filter((id) => id !== proposer) as [string, string];
+  via = second;
+  await scenario.start(proposer, second, third);
+  await scenario.run(300);
+  await saveBase(async () => scenario.crash(proposer));
+  scenario.crash(third);
+  await scenario.start(proposer);
+  await expectAllMoney(1);
+});
+
+it("each layout goes on from its own positions when the region gets a name", async () => {
+  await begin();
+  const single = store.bucket<Account>("single", { mode: "linearizable", definition: { n: 1 } });
+  const keys = KEYS.map((key) => `single ${key}`);
+  for (const key of keys) await done(single.put(key, account(1)));
+  await saveBase();
+  for (const key of keys) await done(single.put(key, account(2)));
+  // Only the bucket with three replicas is read further.
+  scenario.crash("n3");
+  expect((await next()).mark?.incompleteBuckets).toEqual(["single"]);
+  await scenario.start("n3");
+  await scenario.run(4_000);
+  const naming = { order: AmendRingChangeRequest_Order.NAME_REGION, region: "eu" };
+  await done(operators().rings.amend(create(AmendRingChangeRequestSchema, naming)));
+  expect(scenario.cluster.ring.regions).toEqual(["eu"]);
+  await untilWholeMark();
+  expect(keys.map(amountOf)).toEqual(keys.map(() => 2));
 });
 
 it("a cursor expires if all journals are lost that could name a dropped key", async () => {

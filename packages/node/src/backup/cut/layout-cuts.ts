@@ -9,7 +9,6 @@ import {
   toHex,
   xxh64,
 } from "@coterie/core";
-import { nodesInWords } from "@coterie/core/internal";
 import type { RingView } from "@coterie/hash-ring";
 import { type Layout, layoutName } from "@coterie/hash-ring/internal";
 import { paced } from "@coterie/quorum/internal";
@@ -26,12 +25,13 @@ import {
   LayoutProgress_PlacementSchema as PlacementSchema,
 } from "@coterie/wire/internal";
 import type { CoreWith } from "../../core/core.ts";
-import type { JournalEntry, Source } from "../../feed/journal-round.ts";
+import type { JournalEntry } from "../../feed/journal-round.ts";
 import type { LinearizableFeature } from "../../linearizable/wire-linearizable.ts";
 import {
   askBackupJournals,
   type BackupJournalsParts,
   type BackupRound,
+  BEGINS_ANEW,
   type Lease,
 } from "../backup-journals.ts";
 import { asRow } from "../linearizable-rows.ts";
@@ -128,29 +128,23 @@ export class LayoutCuts {
     const firstMs = Math.floor(clockCheck.earliestMs);
     const round = await this.#askJournals(from, LOOK_AHEAD_KEYS);
     const answering = [...round.answers.keys()];
-    if (
-      !this.#knowsDeletes(
-        from,
-        round,
-        round.progress.nodes.map(({ id }) => id),
-      )
-    ) {
-      const lost = round.progress.nodes.filter(({ isLost }) => isLost).map(({ id }) => id);
-      return `unread changes are gone at ${nodesInWords(lost)}, because the lease was over or the disks were lost`;
-    }
+    const witnesses = round.witnesses.map(({ id }) => id);
+    if (!this.#knowsDeletes(from, round, witnesses)) return round.losses;
     for (const [node, reason] of round.unread) this.#gaps.set(node, reason);
-    if (!this.#areMajorities(answering) || !this.#knowsDeletes(from, round, answering))
+    const filled = answering.filter((node) =>
+      round.answers.get(node)!.pages.every(({ end }) => end !== undefined),
+    );
+    // No writer waits for a cut that cannot succeed.
+    if (!this.#areMajorities(filled) || !this.#knowsDeletes(from, round, answering)) {
+      for (const node of answering) if (!filled.includes(node)) this.#gaps.set(node, BEGINS_ANEW);
       return this.#withoutCut(from, round.progress);
+    }
 
     const changed = new Set(
       round.entries.flatMap(({ row }) => this.#buckets.get(bucketIdOf(row))?.name ?? []),
     );
     const isRead = round.sources.every(({ page, end }) => end >= (page.end ?? end));
-    const whole = answering.filter((node) =>
-      round.answers
-        .get(node)!
-        .pages.every(({ end, recovering }) => end !== undefined && !recovering),
-    );
+    const whole = filled.filter((node) => !round.unread.has(node));
     const knowsAllChanges = isRead && this.#areMajorities(whole);
     if (changed.size === 0 && (knowsAllChanges || !isRead)) {
       for (const source of round.sources) source.position = source.end;
@@ -220,7 +214,7 @@ export class LayoutCuts {
     try {
       for (const { node, journals } of cut.members) {
         if (!journals.every((id) => round.sources.some(({ page }) => page.journal === id)))
-          throw new CutLost(node, round.unread.get(node) ?? "its journal begins anew");
+          throw new CutLost(node, round.unread.get(node) ?? BEGINS_ANEW);
       }
       keys = await new CutKeys(this.#parts, this.#home, n, cut).read(rowsOf(due));
       await this.#renew(keys.filter((key) => key.mustRenew || !wasHeld(key)));
@@ -229,7 +223,9 @@ export class LayoutCuts {
       this.#gaps.set(error.node, error.message);
       return this.#end(cut);
     }
-    pass(entries, new Set(due), keys.length);
+    const read = new Set([...new Set(due.map(({ name }) => name))].slice(0, keys.length));
+    const waiting = new Set(due.filter(({ name }) => !read.has(name)));
+    round.pass(entries, (entry) => waiting.has(entry));
     const rows = keys
       .filter(wasHeld)
       .map(({ row, state }) => create(BackupRowSchema, { row, ...asRow({ row }, state) }));
@@ -241,19 +237,9 @@ export class LayoutCuts {
     return pageOf(from, rows, { journals: round.progress });
   }
 
-  /** A node with a journal that has to begin anew counts as silent. The next question begins it. */
-  async #askJournals({ journals: progress }: LayoutProgress, keys: number): Promise<BackupRound> {
+  #askJournals({ journals: progress }: LayoutProgress, keys: number): Promise<BackupRound> {
     const { lease, keptAfter } = this.#target;
-    const round = await askBackupJournals(this.#parts, {
-      lease,
-      linearizable: true,
-      progress,
-      keys,
-      keptAfter,
-    });
-    for (const { id, broken } of round.progress.nodes)
-      if (broken.length > 0 && round.answers.has(id)) round.leaveOut(id, "its journal begins anew");
-    return round;
+    return askBackupJournals(this.#parts, { lease, linearizable: true, progress, keys, keptAfter });
   }
 
   /** Writes keys again, so that the next cut looks at them whichever replicas it reaches. Throws `CutLost`. */
@@ -280,20 +266,26 @@ export class LayoutCuts {
     nodes: readonly NodeId[],
   ): boolean {
     const { ring, layout } = this.#target;
-    const witnesses = round.progress.nodes.filter(({ witnessIn }) => witnessIn !== undefined);
-    const telling = witnesses
-      .filter(({ id, isLost }) => !isLost && nodes.includes(id))
-      .map(({ id }) => id);
+    const { home = "all" } = layout;
+    const elsewhere = home === "all" ? [] : ring.regions.filter((region) => region !== home);
+    const witnesses = round.witnesses.filter(({ witnessIn }) => !elsewhere.includes(witnessIn!));
+    const whole = witnesses.filter(({ isLost }) => !isLost);
+    const late = whole.filter(({ isLate }) => isLate).map(({ id }) => id);
+    // The base has keys of late primaries only if these share them with an early one.
+    const mayShare = layout.n > 1 && witnesses.some(({ isLate }) => !isLate);
+    const telling = whole
+      .map(({ id }) => id)
+      .filter((id) => nodes.includes(id) && !(mayShare && late.includes(id)));
     const majority = Math.min(witnesses.length, Math.floor(layout.n / 2) + 1);
     if (this.#buckets.size === 0 || witnesses.length - telling.length < majority) return true;
     const now = placementOf(ring, layout);
     if (placement?.owners !== now.owners) return false;
     if (now.epoch >= placement.epoch + THERE_AND_BACK_EPOCHS) return this.#areMajorities(telling);
     // The primaries have stayed, and a key is dropped only when each of them has its delete.
-    for (let partition = 0; partition < ring.record.partitions; partition++) {
-      const groups = this.#home.writeGroups(partition, layout.n);
-      if (!groups.every((group) => group.some((id) => telling.includes(id)))) return false;
-    }
+    const tells = (group: readonly NodeId[]): boolean =>
+      group.some((id) => telling.includes(id)) || group.every((id) => late.includes(id));
+    for (let partition = 0; partition < ring.record.partitions; partition++)
+      if (!this.#home.writeGroups(partition, layout.n).every(tells)) return false;
     return true;
   }
 
@@ -357,20 +349,6 @@ function lastEntries(entries: readonly JournalEntry[]): JournalEntry[] {
   );
   const kept = new Set(last.values());
   return entries.filter((entry) => kept.has(entry));
-}
-
-/** Moves each journal up to its first entry that is due, and whose key is not among the first `count` ones. */
-function pass(
-  entries: readonly JournalEntry[],
-  due: ReadonlySet<JournalEntry>,
-  count: number,
-): void {
-  const read = new Set([...new Set([...due].map(({ name }) => name))].slice(0, count));
-  const stopped = new Set<Source>();
-  for (const entry of entries) {
-    if (due.has(entry) && !read.has(entry.name)) stopped.add(entry.source);
-    if (!stopped.has(entry.source)) entry.source.position = entry.position;
-  }
 }
 
 /** The keys that the first entries name, each once. */

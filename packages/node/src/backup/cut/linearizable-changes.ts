@@ -1,11 +1,9 @@
-import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import type { RingView } from "@coterie/hash-ring";
-import { layoutName, layoutsOf } from "@coterie/hash-ring/internal";
+import { type Layout, layoutName, layoutsOf } from "@coterie/hash-ring/internal";
 import { type BackupRow, create } from "@coterie/wire";
 import {
   type LayoutProgress,
   LayoutProgressSchema,
-  LinearizableProgressSchema,
   ReadLeasedJournal_Step as Step,
 } from "@coterie/wire/internal";
 import { bucketOfRow, rowInGeneration } from "../../buckets/bucket-of-row.ts";
@@ -15,8 +13,8 @@ import { LayoutCuts, type LayoutCutsParts, placementOf } from "./layout-cuts.ts"
 
 export interface LinearizableQuestion {
   readonly lease: Lease;
-  /** That of the last page. Undefined for the first cursor. */
-  readonly cursor: Uint8Array | undefined;
+  /** The `layouts` of the last page. Undefined for the first cursor. */
+  readonly known: readonly LayoutProgress[] | undefined;
   /** The ordinary buckets are ready for a mark. */
   readonly wantsMark: boolean;
   /** What is left of the answer for these rows. */
@@ -25,7 +23,7 @@ export interface LinearizableQuestion {
 
 export interface LinearizablePage {
   readonly rows: readonly BackupRow[];
-  readonly cursor: Uint8Array;
+  readonly layouts: LayoutProgress[];
   readonly more: boolean;
   readonly gaps: ReadonlyMap<string, string>;
   /** Set if the rows so far are cuts with all writes from before `firstMs`, except in these buckets. */
@@ -46,22 +44,17 @@ const PAGE_BYTES = 1 << 20;
  */
 export async function readLinearizableChanges(
   parts: LayoutCutsParts,
-  { lease, cursor, wantsMark, bytesMax }: LinearizableQuestion,
+  { lease, known, wantsMark, bytesMax }: LinearizableQuestion,
 ): Promise<LinearizablePage | string> {
   const { cluster } = parts;
   const { ring } = cluster;
-  if (cursor === undefined) return firstPage(parts, ring, lease);
-  const known = fromBinary(LinearizableProgressSchema, cursor).layouts;
+  if (known === undefined) return firstPage(parts, ring, lease);
   const keptAfter = lowestPositions(known);
   const rows: BackupRow[] = [];
   const layouts: LayoutProgress[] = [];
   let isAsked = false;
   for (const layout of layoutsIn(ring)) {
-    const name = layoutName(layout);
-    // The positions of any other layout are from before the first bucket of a new one.
-    const from =
-      known.find((each) => each.name === name) ??
-      newLayout(name, placementOf(ring, layout), known[0]!);
+    const from = progressOf(layout, ring, known);
     const bytes = bytesOfRows(rows);
     const isDue = from.rest === undefined && bytes < PAGE_BYTES;
     const page = isDue
@@ -89,7 +82,7 @@ export async function readLinearizableChanges(
     rows: rows.flatMap((each) =>
       bucketOfRow(present, each.row) ? { ...each, row: rowInGeneration(each.row) } : [],
     ),
-    cursor: encode(layouts),
+    layouts,
     more,
     gaps: new Map(rests.flatMap(({ gaps }) => Object.entries(gaps))),
     ...(!more && { whole: { firstMs, incompleteBuckets } }),
@@ -110,21 +103,32 @@ async function firstPage(
       placement: placementOf(round.ring, layout),
     }),
   );
-  return { rows: [], cursor: encode(layouts), more: false, gaps: round.unread };
+  return { rows: [], layouts, more: false, gaps: round.unread };
 }
 
-function layoutsIn({ record }: RingView): ReturnType<typeof layoutsOf> {
+function layoutsIn({ record }: RingView): readonly Layout[] {
   return layoutsOf(record).length > 0 ? layoutsOf(record) : [NO_LAYOUT];
 }
 
-/** The backup has none of its rows yet, so entries that were lost before do not matter. */
-function newLayout(
-  name: string,
-  placement: LayoutProgress["placement"],
-  { journals }: LayoutProgress,
+function progressOf(
+  layout: Layout,
+  ring: RingView,
+  known: readonly LayoutProgress[],
 ): LayoutProgress {
-  const nodes = journals!.nodes.map((node) => ({ ...node, isLost: false }));
-  return create(LayoutProgressSchema, { name, placement, journals: { ...journals!, nodes } });
+  const name = layoutName(layout);
+  const present = layoutsIn(ring).map(layoutName);
+  // The only region of a cluster can get another name, and then all homes change with it.
+  const mayBeRenamed = (old: LayoutProgress): boolean =>
+    !present.includes(old.name) &&
+    old.name.startsWith(layoutName({ n: layout.n })) &&
+    old.name !== layoutName({ n: layout.n, home: "all" });
+  const same = known.find((each) => each.name === name) ?? known.find(mayBeRenamed);
+  if (same !== undefined) return { ...same, name };
+  // The positions of any other layout are from before the first bucket of a new one. Earlier losses do not matter.
+  const journals = known[0]!.journals!;
+  const nodes = journals.nodes.map((node) => ({ ...node, isLost: false }));
+  const placement = placementOf(ring, layout);
+  return create(LayoutProgressSchema, { name, placement, journals: { ...journals, nodes } });
 }
 
 /** By the id of a journal, the position up to which all layouts have read it. */
@@ -139,8 +143,4 @@ function lowestPositions(layouts: readonly LayoutProgress[]): Map<number, number
   return new Map(
     ids.map((id) => [id, Math.min(...each.map((positions) => positions.get(id) ?? 0))]),
   );
-}
-
-function encode(layouts: LayoutProgress[]): Uint8Array {
-  return toBinary(LinearizableProgressSchema, create(LinearizableProgressSchema, { layouts }));
 }

@@ -35,10 +35,7 @@ export class BackupCalls {
   }
 
   /** Reads all rows, and repeats each page until it is complete. Undefined if `goesOn` says no before a page. */
-  async base(
-    goesOn: () => Promise<boolean>,
-    cursor: Uint8Array = new Uint8Array(),
-  ): Promise<SavedRows | undefined> {
+  async base(goesOn: () => Promise<boolean>, cursor?: Uint8Array): Promise<SavedRows | undefined> {
     const { world, cluster } = this.#harness;
     const end = cluster.ring.record.partitions;
     const saved = new SavedRows();

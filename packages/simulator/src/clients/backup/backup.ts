@@ -34,7 +34,8 @@ export const backup: OptionalWorkload = {
     const writers = new ItemWriters(harness, facts.areClocksRight);
     await writers.begin();
     const follower = new Follower(harness);
-    const following = follower.run().finally(keepLooking(world, () => follower.look()));
+    const stopLooking = keepLooking(world, () => follower.losses.look());
+    const following = follower.run().finally(stopLooking);
     return {
       async judge() {
         if ((cluster.ring.record.featureLevel ?? 1) >= FEATURE_LEVEL) {

@@ -1,4 +1,4 @@
-import { below, pick } from "@coterie/core";
+import { below, type NodeId, pick } from "@coterie/core";
 import { isFailure } from "@coterie/node";
 import { Error_Code } from "@coterie/wire";
 import {
@@ -7,9 +7,9 @@ import {
   ReadBackupChangesRequest_Step as Step,
 } from "@coterie/wire/internal";
 import type { MarkTimes } from "../../checkers/backup.ts";
-import { ExpiryCauses } from "../feed/expiry-causes.ts";
-import { type Harness, QUORUMS } from "../harness.ts";
+import type { Harness } from "../harness.ts";
 import { BackupCalls } from "./backup-calls.ts";
+import { JournalLosses } from "./journal-losses.ts";
 import { SavedRows } from "./saved-rows.ts";
 
 /** A state that the nodes have offered for a restore. */
@@ -24,9 +24,20 @@ export interface Mark extends MarkTimes {
 interface Position {
   readonly cursor: Uint8Array;
   readonly saved: SavedRows;
-  /** What has happened since the last whole mark was asked for, or the first cursor. */
-  readonly causes: ExpiryCauses;
+  /** When the last whole mark was asked for, or the first cursor. */
+  readonly markedMs: number;
+  /** What a cursor has to answer for. See `Past`. */
+  readonly past: Past;
+  readonly nextPast: Past;
+}
+
+/**
+ * The time since the first cursor, or since a whole mark for which all owners were read. A journal may still have been
+ * filling at that mark without being named, so the past is forgotten only at the second one.
+ */
+interface Past {
   readonly sinceMs: number;
+  readonly late: readonly NodeId[];
 }
 
 const FOLLOWER = "simulated";
@@ -40,16 +51,19 @@ const KILL_SHARE = 15;
  */
 export class Follower {
   readonly marks: Mark[] = [];
+  readonly losses: JournalLosses;
   readonly #harness: Harness;
   readonly #calls: BackupCalls;
   readonly #leaseMs: number;
   #position: Position | undefined;
   #stored: Position | undefined;
-  #causes: ExpiryCauses | undefined;
+  /** When each owner was last named as unread. */
+  readonly #unreadMs = new Map<NodeId, number>();
   #isStopped = false;
 
   constructor(harness: Harness) {
     this.#harness = harness;
+    this.losses = new JournalLosses(harness.world, harness.cluster);
     this.#calls = new BackupCalls(harness);
     this.#leaseMs = pick(harness.random, [20_000, 3_600_000, 3_600_000]);
   }
@@ -73,15 +87,9 @@ export class Follower {
     this.#isStopped = true;
   }
 
-  /** See `ExpiryCauses.look`. */
-  look(): void {
-    for (const causes of new Set([this.#causes, this.#position?.causes, this.#stored?.causes]))
-      causes?.look();
-  }
-
   /** Takes a first cursor, and saves a base. Returns whether it could. */
   async #begin(): Promise<boolean> {
-    const since = this.#watch();
+    const sinceMs = this.#nowMs;
     const asked = { follower: FOLLOWER, leaseMs: this.#leaseMs };
     const first = await this.#calls.changes(asked);
     if (first === undefined || isFailure(first)) return false;
@@ -91,14 +99,16 @@ export class Follower {
     }, first.cursor);
     if (saved === undefined) return false;
     this.#harness.count("backup base", "ok");
-    this.#position = this.#stored = { cursor: first.cursor, saved, ...since };
+    const past = { sinceMs, late: first.gaps.map(({ node }) => node) };
+    this.#stored = { cursor: first.cursor, saved, markedMs: sinceMs, past, nextPast: past };
+    this.#position = this.#stored;
     return true;
   }
 
   /** Reads the next changes. Returns whether there are more. */
   async #follow(position: Position): Promise<boolean> {
     const harness = this.#harness;
-    const since = this.#watch();
+    const askedMs = this.#nowMs;
     const answer = await this.#calls.changes({
       follower: FOLLOWER,
       leaseMs: this.#leaseMs,
@@ -114,36 +124,41 @@ export class Follower {
     saved.add(answer.rows, answer.buckets);
     saved.setBuckets(answer.buckets);
     this.#log(answer);
-    if (answer.mark !== undefined) this.#noteMark(answer.mark, saved, since.sinceMs);
-    const isWhole = answer.mark?.incompleteBuckets.length === 0;
-    this.#position = { ...position, ...(isWhole && since), cursor: answer.cursor, saved };
+    for (const { node } of answer.gaps) this.#unreadMs.set(node, this.#nowMs);
+    this.#position = { ...position, cursor: answer.cursor, saved };
+    const mark = answer.mark && this.#noteMark(answer.mark, saved, askedMs);
+    if (mark?.told.incompleteBuckets.length === 0) {
+      const { firstMs: sinceMs } = mark;
+      const hasReadAll = [...this.#unreadMs.values()].every((atMs) => atMs < sinceMs);
+      const pasts = hasReadAll && { past: position.nextPast, nextPast: { sinceMs, late: [] } };
+      this.#position = { ...this.#position, markedMs: askedMs, ...pasts };
+    }
     if (below(harness.random, 2) === 0) this.#stored = this.#position;
     return answer.more;
   }
 
-  #watch(): Pick<Position, "causes" | "sinceMs"> {
-    const { world, cluster } = this.#harness;
-    this.#causes = new ExpiryCauses(cluster, QUORUMS.n);
-    return { causes: this.#causes, sinceMs: world.time.monotonicMs() };
+  get #nowMs(): number {
+    return this.#harness.world.time.monotonicMs();
   }
 
-  #onExpiry({ causes, sinceMs, saved }: Position, message: string): void {
+  #onExpiry({ markedMs, past, saved }: Position, message: string): void {
     const harness = this.#harness;
     // A clock may run a tenth too fast.
-    const isLate = 1.2 * (harness.world.time.monotonicMs() - sinceMs) > this.#leaseMs;
-    // One cursor serves all buckets, so the one with the fewest replicas decides.
+    const isOver = (sinceMs: number): boolean => 1.2 * (this.#nowMs - sinceMs) > this.#leaseMs;
+    const unread = [...this.#unreadMs].flatMap(([id, atMs]) => (atMs >= past.sinceMs ? id : []));
+    const lapsed = isOver(past.sinceMs) ? [...unread, ...past.late] : [];
     const buckets = harness.cluster.nodes.flatMap(
       ({ storageNode }) => storageNode?.operators.listBuckets().buckets ?? [],
     );
-    const n = Math.min(...[...buckets, ...saved.buckets].map((bucket) => bucket.n));
-    if (!isLate && causes.lostMachines < n && !causes.hasCause(undefined))
+    const hasCause = this.losses.hasCause({ lapsed, ...past }, [...buckets, ...saved.buckets]);
+    if (!isOver(markedMs) && !hasCause)
       harness.blame("follower", undefined, `without cause, ${message}`);
     harness.count("backup cursor", "expired");
     this.#position = this.#stored = undefined;
   }
 
   /** The times of a mark are those of some node's clock, which may be wrong. */
-  #noteMark(told: BackupMark, saved: SavedRows, askedMs: number): void {
+  #noteMark(told: BackupMark, saved: SavedRows, askedMs: number): Mark {
     const { world, cluster } = this.#harness;
     const nowMs = world.time.monotonicMs();
     const originMs = world.time.nowMs() - nowMs;
@@ -152,6 +167,7 @@ export class Follower {
     const secondMs = Math.min(nowMs, told.secondMs - originMs - Math.min(...offsetsMs) + 1);
     this.marks.push({ told, firstMs, secondMs, askedMs, saved });
     this.#harness.count("backup mark", told.incompleteBuckets.length === 0 ? "whole" : "partial");
+    return this.marks.at(-1)!;
   }
 
   #log({ rows, buckets, mark, gaps }: ReadBackupChangesResponse): void {

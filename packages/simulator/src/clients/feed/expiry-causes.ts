@@ -59,12 +59,6 @@ export class ExpiryCauses {
     );
   }
 
-  /** How many machines were not whole at that moment, or have lost their disk since. */
-  get lostMachines(): number {
-    const { nodes } = this.#cluster;
-    return nodes.filter((node) => node.disk.revision[0] !== this.#disks.get(node)).length;
-  }
-
   /** `aloneIn`: the region that has served the cursor during a cut. Only its replicas are witnesses then. */
   hasCause(aloneIn: string | undefined): boolean {
     this.look();

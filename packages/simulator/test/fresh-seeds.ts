@@ -13,10 +13,10 @@ export const FEATURES: readonly Partial<SimulationOptions>[] = [
   { types: true },
   { linearizable: true },
   { sdk: true },
-  { watches: true },
+  { watches: true, indexes: true, operations: 150 },
   { bookmarks: true, deletes: true, ringChanges: true },
   { bookmarks: true, regions: true, nodes: 3 },
-  { expiry: true },
+  { expiry: true, backup: true, operations: 150 },
   { sdk: true, linearizable: true, ringChanges: true },
   { ranges: true, deletes: true },
   { ranges: true, ringChanges: true },
@@ -52,6 +52,8 @@ export const FEATURES: readonly Partial<SimulationOptions>[] = [
     expiry: true,
     lifecycle: true,
     transactions: true,
+    backup: true,
+    indexes: true,
   },
 ];
 

@@ -118,6 +118,9 @@ async function compareWithCluster(harness: Harness, follower: Follower): Promise
 /** One node that is down does not keep a mark from vouching for the buckets with the usual quorums. */
 async function followWithoutOne(harness: Harness, follower: Follower): Promise<void> {
   const { world, cluster, random } = harness;
+  const { ring } = cluster;
+  // Two owners have no majority without one.
+  if (ring.regions.some((region) => ring.inRegion(region).record.owners.length < 3)) return;
   const node = pick(random, cluster.nodes);
   world.log.add("backup", `stops ${node.id}`);
   node.crash();

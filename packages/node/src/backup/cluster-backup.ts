@@ -447,7 +447,8 @@ export class ClusterBackup {
 
   /**
    * The buckets of which a write may be missing because some owners could not be read. An acknowledged write is on as
-   * many nodes as its bucket asks for, so fewer unread nodes cannot hide it. A base lacks nothing that later changes bring.
+   * many nodes as its bucket asks for, so fewer unread nodes cannot hide it. A base lacks nothing that later changes
+   * bring.
    */
   #incomplete(
     partition: number,

@@ -412,7 +412,7 @@ it("a mark does not count on a replica that recovers", async () => {
   expect(amountOf("a0")).toBe(7);
 });
 
-/** Resolves with the node that next proposes a state of a0, when only that node has accepted it and all have crashed. */
+/** Crashes all nodes when only its proposer has accepted the next state of a0. Returns the proposer. */
 async function crashInProposal(write: () => void): Promise<string> {
   const proposing = new Promise<string>((resolve) => {
     onMessage = ({ from, key, phase, isReply }) => {

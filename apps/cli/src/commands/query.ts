@@ -35,7 +35,7 @@ export function define(command: Command, terminal: Terminal): void {
       return count;
     });
     if (json) return;
-    const advice = adviceOnTypes([...values, options.from, options.to]) ?? "";
+    const advice = adviceOnTypes([...values, options.from, options.to], "'") ?? "";
     if (found === 0) note(terminal, `No value matches. ${advice}`.trimEnd());
     if (found > (limit ?? found)) note(terminal, "There are more: raise --limit, or leave it out.");
   });

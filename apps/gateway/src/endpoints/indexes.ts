@@ -1,8 +1,7 @@
 // Querying, adding and dropping the indexes of a bucket.
-import type { IndexValue } from "@coterie/client";
 import * as z from "zod";
 import { endpoint, json } from "../endpoint.ts";
-import { indexValueOf, partsOf } from "../entries.ts";
+import { type IndexValue, indexValueOf, partsOf } from "../entries.ts";
 import { LIMITS } from "../limits.ts";
 import {
   BASE64_KEYS,

@@ -1,11 +1,12 @@
 export type { Bookmark } from "./bookmarks/bookmark.ts";
+export type { TypeOptions } from "./bucket-opener.ts";
 export type {
-  AlterBucketOptions,
   BucketChanged,
   DropBucketOptions,
 } from "./buckets/bucket-admin.ts";
 export { shortageOfOwners } from "./buckets/bucket-guard.ts";
 export type {
+  AlterBucketOptions,
   BucketDefinition,
   BucketInfo,
   BucketModeName,
@@ -13,7 +14,7 @@ export type {
   Merge,
   MergeFunction,
 } from "./buckets/bucket-options.ts";
-export type { ConsumeHandler, ConsumeOptions, ConsumeTurn } from "./buckets/consumer.ts";
+export type { ConsumeHandler, ConsumeOptions } from "./buckets/consumer.ts";
 export type { EnableFeedOptions, FeedEntry, FeedOptions, FeedPage } from "./buckets/feed.ts";
 export type { RangeOptions, RangePage } from "./buckets/group-range.ts";
 export type { ClearOptions, EntriesOptions, KeyRange, KeysOptions } from "./buckets/key-range.ts";
@@ -81,20 +82,8 @@ export type {
   TypedWritten,
 } from "./data-types/typed-bucket.ts";
 export { counter, flag, map, record, register, set } from "./data-types/types.ts";
-export type {
-  BucketIndex,
-  IndexEntriesOptions,
-  IndexRangeOptions,
-  IndexReadyOptions,
-} from "./indexes/bucket-index.ts";
-export type {
-  AnyTerms,
-  IndexDefinitions,
-  Indexes,
-  IndexQuery,
-  IndexValue,
-  TermsOf,
-} from "./indexes/index-types.ts";
+export type { BucketIndex } from "./indexes/bucket-index.ts";
+export type { Indexes, IndexQuery } from "./indexes/index-types.ts";
 export type { Election, ElectionOptions, Leadership } from "./locks/election.ts";
 export type { Lease, LeaseTerm } from "./locks/lease.ts";
 export type { Lock, LockHolder, LockOptions } from "./locks/lock.ts";
@@ -122,7 +111,7 @@ export type {
   ValueRead,
   Written,
 } from "./result.ts";
-export { openStore, Store, type TypeOptions } from "./store.ts";
+export { openStore, Store } from "./store.ts";
 export type { StoreOptions, StorePorts } from "./store-options.ts";
 export type { Atomic } from "./transactions/atomic.ts";
 export type { CommitOptions, Committed } from "./transactions/commits.ts";

@@ -345,8 +345,6 @@ function whyNotIgnored(call: Call, name: string): string | undefined {
     return "The transaction would use other keys: begin it with bucket.group(name), or pass the group with each key";
   if (name === "indexes" && call !== "alterBucket")
     return "Indexes are an option of store.bucket, for a bucket of JSON values. Data types have none";
-  if (call === "index.range" || call === "index.entries")
-    return "The query would find other keys. It selects by equals, from (inclusive), to (exclusive) and prefix";
   if (call === "dropBucket") return "The call would drop the whole bucket";
   if (call === "enableFeed") return "The time for which a feed keeps changes is keepMs";
   if (call === "consume" && /^(cursor|from.*|since|start.*|prefix|group)$/i.test(name))
@@ -370,7 +368,11 @@ function whyNotIgnored(call: Call, name: string): string | undefined {
   ) {
     return "The time after which others take over is ttlMs of the lock or election, in milliseconds";
   }
-  return NEVER_IGNORED.find(([pattern]) => pattern.test(meant))?.[1];
+  const advice = NEVER_IGNORED.find(([pattern]) => pattern.test(meant))?.[1];
+  // Any other name in a query may be meant as a condition, such as `email` or `where`.
+  if (advice === undefined && /^index\.(range|entries)/.test(call) && name !== "strict")
+    return "The query would find other keys. It selects by equals, from (inclusive), to (exclusive) and prefix";
+  return advice;
 }
 
 function copyOfOption(name: string, value: unknown): unknown {

@@ -1,61 +1,36 @@
 import { type Clock, systemClock, systemRandom, systemTimers, toHex } from "@coterie/core";
 import { warnOnce } from "@coterie/core/internal";
 import { LINK_LIMITS as ALL_LINK_LIMITS, type LinkLimits } from "@coterie/peer-session";
-import { BucketMode } from "@coterie/wire";
 import { LEASE_BUCKETS } from "@coterie/wire/internal";
 import { type Bookmark, BookmarkEntries } from "./bookmarks/bookmark.ts";
+import { BucketOpener, type TypeOptions } from "./bucket-opener.ts";
 import {
-  type AlterBucketOptions,
   BucketAdmin,
   type BucketChanged,
   bucketInfoOf,
   type DropBucketOptions,
 } from "./buckets/bucket-admin.ts";
-import { BucketGuard } from "./buckets/bucket-guard.ts";
 import type {
-  BucketDefinition,
+  AlterBucketOptions,
   BucketInfo,
-  BucketModeName,
   BucketOptions,
   Merge,
 } from "./buckets/bucket-options.ts";
-import {
-  checkIndexes,
-  checkLinearizableDefinition,
-  type Settings,
-} from "./buckets/bucket-settings.ts";
-import { BucketWithCodec } from "./buckets/bucket-with-codec.ts";
-import type { ConsumerRecords, Place } from "./buckets/consumer.ts";
-import { Feed } from "./buckets/feed.ts";
-import { LinearizableBucket, type LinearizableOptions } from "./buckets/linearizable-bucket.ts";
-import { MergedBucket } from "./buckets/merged-bucket.ts";
-import { OwnWrites } from "./buckets/own-writes.ts";
-import { RawBucket } from "./buckets/raw-bucket.ts";
-import type { Scope } from "./buckets/readable-bucket.ts";
+import type { LinearizableBucket, LinearizableOptions } from "./buckets/linearizable-bucket.ts";
+import type { MergedBucket } from "./buckets/merged-bucket.ts";
+import type { RawBucket } from "./buckets/raw-bucket.ts";
 import { RunningFunctions } from "./buckets/running-functions.ts";
-import { SiblingBucket } from "./buckets/sibling-bucket.ts";
-import { Turns } from "./buckets/turns.ts";
-import { WriteOrder } from "./buckets/write-order.ts";
+import type { SiblingBucket } from "./buckets/sibling-bucket.ts";
 import { joinDefaults } from "./call-defaults.ts";
-import type { CallDefaults } from "./call-options.ts";
 import { CoterieError } from "./coterie-error.ts";
-import type { DataType } from "./data-types/data-type.ts";
-import { TypeUpdates } from "./data-types/type-updates.ts";
-import { DeclaredIndexes } from "./indexes/declared-indexes.ts";
-import type { IndexDefinitions, Indexes, TermsOf } from "./indexes/index-types.ts";
+import type { Indexes, IndexQuery } from "./indexes/index-types.ts";
 import { Election, type ElectionOptions } from "./locks/election.ts";
 import { Lease } from "./locks/lease.ts";
 import { type Lock, type LockOptions, type LockPorts, takeLock } from "./locks/lock.ts";
 import type { LockRecord } from "./locks/lock-claim.ts";
 import { VersionWatch } from "./locks/version-watch.ts";
-import { Operations } from "./operations.ts";
-import {
-  checkEncoding,
-  checkLinearizableBucket,
-  checkStoreOptions,
-  mergeOf,
-} from "./option-checks.ts";
-import { type Kind, OptionGate } from "./option-table.ts";
+import { checkStoreOptions } from "./option-checks.ts";
+import { OptionGate } from "./option-table.ts";
 import { REMEMBERED_MAX } from "./recent.ts";
 import { ClusterView } from "./requests/cluster-view.ts";
 import { KvClient } from "./requests/kv-client.ts";
@@ -63,24 +38,7 @@ import { LinearizableKvClient } from "./requests/linearizable-kv-client.ts";
 import { RequestSender } from "./requests/request-sender.ts";
 import { TracedRequestSender } from "./requests/traced-request-sender.ts";
 import type { StoreOptions, StorePorts } from "./store-options.ts";
-import { Commits } from "./transactions/commits.ts";
-import { Transactor } from "./transactions/transact.ts";
 import type { LossIn, NameOfUnstorable, Unstorable } from "./values/storable.ts";
-import { ValueCodec } from "./values/value-codec.ts";
-
-/** Options of a bucket with a data type. */
-export interface TypeOptions<Bucket, Value = unknown> {
-  /** What each key is: `counter`, `set`, `register`, `flag` or `map`. */
-  readonly type: DataType<Value, unknown, Bucket>;
-  /** Options for all calls of this object, such as `{ strict: true }`. */
-  readonly defaults?: CallDefaults | undefined;
-  /** Short for `defaults: { regions }`. */
-  readonly regions?: "local" | "each" | undefined;
-  /** Applies when the bucket is created. Other settings are an error, or a warning if somebody has changed them. */
-  readonly definition?: BucketDefinition;
-  /** With `false`, calls fail on a dropped bucket. A bucket that never existed then gets the default settings. */
-  readonly recreate?: boolean | undefined;
-}
 
 /** How a bucket that resolves conflicts is opened. `{ mode: "lww" }` and `{ merge: "lww" }` are the same. */
 type Merging<T> =
@@ -97,6 +55,11 @@ type Indexed<I> = {
   readonly indexes: I;
   readonly encoding?: "json";
 };
+
+/** The type of the queries of each index. If a caller names `T` but not `I`, the compiler does not infer `I`. */
+type QueriesOf<T, I> = string extends keyof I
+  ? Record<string, IndexQuery<T>>
+  : { [Name in keyof I]: IndexQuery<T, I[Name]> };
 
 const CONNECT_TIMEOUT_MS = 5_000;
 /** A client gives up on a silent node sooner than nodes do, because it can ask another one. */
@@ -131,23 +94,12 @@ export async function openStore(
 export class Store implements AsyncDisposable {
   readonly #view: ClusterView;
   readonly #sender: RequestSender;
-  readonly #kvClient: KvClient;
-  readonly #linearizableKvClient: LinearizableKvClient;
-  /** For locks and elections. A holder must not lose its lock because its own work fills the store with calls. */
-  readonly #urgentKvClient: LinearizableKvClient;
-  readonly #transactions: { readonly commits: Commits; readonly transactor: Transactor };
-  readonly #guard: BucketGuard;
+  readonly #opener: BucketOpener;
   readonly #admin: BucketAdmin;
+  readonly #gate: OptionGate;
   readonly #ports: LockPorts;
   /** What waits for longer than a call. */
   readonly #whenClosed = new Set<() => void>();
-  readonly #running: RunningFunctions;
-  /** For each `lww` bucket that was opened. */
-  readonly #orders = new Map<string, WriteOrder>();
-  readonly #operations: Operations;
-  readonly #onWarning: (sentence: string) => void;
-  readonly #warnOnce: (sentence: string) => void;
-  readonly #defaults: CallDefaults | undefined;
 
   /** Use `openStore` or `connect`. */
   constructor(
@@ -164,14 +116,13 @@ export class Store implements AsyncDisposable {
     options: StoreOptions,
   ) {
     checkStoreOptions(options);
-    this.#defaults = joinDefaults(options.defaults);
-    const timeoutMs = this.#defaults?.timeoutMs ?? options.timeoutMs ?? 5_000;
+    const defaults = joinDefaults(options.defaults);
+    const timeoutMs = defaults?.timeoutMs ?? options.timeoutMs ?? 5_000;
     const { callsMax = 4_096, name = "client", limits = {} } = options;
     const ports = { dialer, clock, timers, random };
     const { onWarning = () => {} } = options;
-    this.#onWarning = onWarning;
-    this.#warnOnce = warnOnce(onWarning);
-    this.#gate("store").take("connect", options);
+    this.#gate = new OptionGate("store", warnOnce(onWarning));
+    this.#gate.take("connect", options);
     for (const limit of Object.keys(limits)) {
       if (!(limit in ALL_LINK_LIMITS)) onWarning(`connect has no limit "${limit}", and ignores it`);
     }
@@ -197,20 +148,9 @@ export class Store implements AsyncDisposable {
       tracer === undefined
         ? new RequestSender(senderOptions)
         : new TracedRequestSender(senderOptions, tracer);
-    this.#kvClient = new KvClient(this.#sender, this.#view, timeoutMs, keystream);
-    this.#running = new RunningFunctions(this.#sender, asyncStorage);
-    this.#operations = new Operations(this.#sender, this.#running, timeoutMs);
     const parts = { sender: this.#sender, view: this.#view, timeoutMs };
-    this.#linearizableKvClient = new LinearizableKvClient({ ...parts, isUrgent: false });
-    this.#urgentKvClient = new LinearizableKvClient({ ...parts, isUrgent: true });
-    this.#transactions = {
-      commits: new Commits(
-        { ...parts, running: this.#running, isUrgent: false },
-        this.#linearizableKvClient,
-      ),
-      transactor: new Transactor(this.#running, this.#turns()),
-    };
-    const versions = new VersionWatch(this.#sender, this.#urgentKvClient);
+    const urgentKvClient = new LinearizableKvClient({ ...parts, isUrgent: true });
+    const versions = new VersionWatch(this.#sender, urgentKvClient);
     // No promise may depend on the wall clock of this machine.
     const clusterClock: Clock = {
       nowMs: () => this.#view.nodesClock.likeliestMs,
@@ -224,7 +164,19 @@ export class Store implements AsyncDisposable {
       versions,
     };
     this.#admin = new BucketAdmin(parts);
-    this.#guard = new BucketGuard({ ...parts, failFast, onWarning });
+    this.#opener = new BucketOpener({
+      ...parts,
+      failFast,
+      onWarning,
+      defaults,
+      kvClient: new KvClient(this.#sender, this.#view, timeoutMs, keystream),
+      urgentKvClient,
+      running: new RunningFunctions(this.#sender, asyncStorage),
+      admin: this.#admin,
+      storeGate: this.#gate,
+      clock: clusterClock,
+      lock: (name, options) => this.lock(name, options),
+    });
   }
 
   /** Resolves when a node has said where keys are. `openStore` has waited for this. */
@@ -306,16 +258,16 @@ export class Store implements AsyncDisposable {
     options?: BucketOptions<T> & {
       encoding?: "json";
       schema?: undefined;
-      indexes?: IndexDefinitions;
+      indexes?: Indexes;
       merge?: Merge<T> | undefined;
       mode?: "siblings" | "lww" | undefined;
     },
   ): Unstorable<LossIn<T>>;
-  /** A bucket that resolves conflicts by itself, with indexes. */
+  /** A bucket that keeps the last write, with indexes. A bucket with a merge function has none. */
   bucket<T, const I extends Indexes<T> = Indexes<T>>(
     name: string,
-    options: BucketOptions<T> & Indexed<I> & Merging<T>,
-  ): MergedBucket<T, TermsOf<T, I>>;
+    options: BucketOptions<T> & Indexed<I> & Merging<T> & { merge?: "lww" | undefined },
+  ): MergedBucket<T, QueriesOf<T, I>>;
   /**
    * A bucket of JSON values that resolves conflicts by itself. A function merges two values when they are read. With
    * `"lww"` the nodes keep the last write and lose the other one. This call sends nothing to the cluster. The bucket's
@@ -346,19 +298,19 @@ export class Store implements AsyncDisposable {
     options: LinearizableOptions<T> & {
       encoding?: "json";
       schema?: undefined;
-      indexes?: IndexDefinitions;
+      indexes?: Indexes;
     },
   ): Unstorable<LossIn<T>>;
   /** A linearizable bucket with indexes. */
   bucket<T, const I extends Indexes<T> = Indexes<T>>(
     name: string,
     options: LinearizableOptions<T> & Indexed<I>,
-  ): LinearizableBucket<T, TermsOf<T, I>>;
+  ): LinearizableBucket<T, QueriesOf<T, I>>;
   /** A bucket with siblings and indexes. */
   bucket<T, const I extends Indexes<T> = Indexes<T>>(
     name: string,
     options: BucketOptions<T> & Indexed<I> & { merge?: undefined; mode?: "siblings" | undefined },
-  ): SiblingBucket<T, TermsOf<T, I>>;
+  ): SiblingBucket<T, QueriesOf<T, I>>;
   /**
    * A bucket of JSON values for data that must not have two answers: balances, unique names, who does a job. Each key
    * is linearizable, and writes can depend on its version (compare-and-set). Calls need a majority of the key's
@@ -390,117 +342,8 @@ export class Store implements AsyncDisposable {
       mode?: "siblings" | undefined;
     },
   ): SiblingBucket<T>;
-  bucket<T>(
-    name: string,
-    options:
-      | LinearizableOptions<T>
-      | TypeOptions<unknown>
-      | (BucketOptions<T> & {
-          merge?: Merge<T> | MergeAdvice | undefined;
-          mode?: "siblings" | "lww" | undefined;
-          type?: undefined;
-        }) = {},
-  ): unknown {
-    const kind = kindOf(options);
-    if (kind === "linearizable") {
-      checkLinearizableBucket(options as LinearizableOptions<T>);
-      checkLinearizableDefinition(options.definition);
-    }
-    const {
-      encoding = "json",
-      schema,
-      definition: given = {},
-      regions,
-      defaults: own,
-      indexes,
-    } = this.#gate(kind).take("bucket", options as BucketOptions<T> & Pick<Settings, "indexes">);
-    const defaults = joinDefaults(own, joinDefaults({ regions }, this.#defaults));
-    const gate = new OptionGate(kind, this.#warnOnce, () => defaults);
-    const definition = { indexes, ...this.#gate("store").take("definition", given) };
-    if (kind === "typed")
-      return this.#typedBucket(name, options as TypeOptions<unknown>, definition, gate);
-    checkEncoding(encoding, indexes !== undefined);
-    if (indexes !== undefined) checkIndexes("indexes", indexes);
-    const codec = new ValueCodec(name, encoding, schema, this.#warnOnce, this.#sender);
-    if (kind === "linearizable")
-      return this.#linearizable(
-        this.#scope(name, gate, kind, definition),
-        codec,
-        this.#linearizableKvClient,
-      );
-    const merge = mergeOf<T>(options as { merge?: unknown; mode?: unknown });
-    const scope = this.#scope(name, gate, merge === "lww" ? "lww" : "siblings", definition);
-    if (merge === undefined) return new SiblingBucket(new BucketWithCodec(scope, codec));
-    const order = merge === "lww" ? this.#orderOf(name) : undefined;
-    const calls = new BucketWithCodec(scope, codec, order ? undefined : this.#ownWrites());
-    return new MergedBucket(calls, { merge, order, turns: order?.turns ?? this.#turns() });
-  }
-
-  #turns(): Turns {
-    return new Turns(this.#sender, this.#running);
-  }
-
-  #gate(kind: Kind): OptionGate {
-    return new OptionGate(kind, this.#warnOnce);
-  }
-
-  #scope(
-    bucket: string,
-    gate: OptionGate,
-    mode?: BucketModeName,
-    definition: Settings = {},
-    creates = true,
-  ): Scope {
-    const declaring = { bucket, admin: this.#admin, view: this.#view, warn: this.#warnOnce };
-    const indexes = new DeclaredIndexes(declaring, definition.indexes);
-    const onChecked = (): void => indexes.addInBackground();
-    const ready = this.#guard.readinessOf(bucket, mode, definition, creates, onChecked);
-    const parts = { bucket, gate, ready, kvClient: this.#kvClient, view: this.#view };
-    const shared = { sender: this.#sender, admin: this.#admin, timeoutMs: this.#ports.timeoutMs };
-    const feed = new Feed({ ...parts, ...shared });
-    const consumerRecords = (): ConsumerRecords => ({
-      lock: (name, options) => this.lock(name, options),
-      places: this.#leases<Place>(LEASE_BUCKETS.locks),
-    });
-    return {
-      feed,
-      consumerRecords,
-      indexes,
-      onWarning: this.#onWarning,
-      operations: this.#operations,
-      ...parts,
-    };
-  }
-
-  #orderOf(bucket: string): WriteOrder {
-    const order = this.#orders.get(bucket) ?? new WriteOrder(bucket, this.#sender, this.#running);
-    this.#orders.set(bucket, order);
-    return order;
-  }
-
-  #ownWrites(): OwnWrites {
-    const deletesKeptMs = (): number => this.#view.topology.collectGraceMs;
-    return new OwnWrites(this.#ports.clock, deletesKeptMs, this.#sender.tableSize);
-  }
-
-  #typedBucket<Bucket>(
-    name: string,
-    { type, recreate }: TypeOptions<Bucket>,
-    definition: BucketDefinition,
-    gate: OptionGate,
-  ): Bucket {
-    if (typeof type?.open !== "function") {
-      throw new CoterieError(
-        "INVALID",
-        "type must be the result of counter(), set(), register(), flag(), map({ … }) or record(…): write { type: set() }, with the parentheses",
-      );
-    }
-    const scope = this.#scope(name, gate, "types", definition, recreate);
-    const calls = new BucketWithCodec(
-      scope,
-      new ValueCodec<unknown>(name, "json", undefined, this.#warnOnce),
-    );
-    return type.open({ calls, updates: new TypeUpdates(scope) });
+  bucket(name: string, options: object = {}): unknown {
+    return this.#opener.open(name, options);
   }
 
   /**
@@ -513,16 +356,16 @@ export class Store implements AsyncDisposable {
    */
   lock(name: string, options: LockOptions = {}): Promise<Lock> {
     return takeLock(
-      this.#leases(LEASE_BUCKETS.locks),
+      this.#opener.leases(LEASE_BUCKETS.locks),
       name,
-      this.#gate("store").take("lock", options),
+      this.#gate.take("lock", options),
       this.#ports,
     );
   }
 
   /** The lock `name`, for a holder that renews it by itself, perhaps from another process. This call sends nothing. */
   lease(name: string): Lease {
-    return new Lease(this.#leases(LEASE_BUCKETS.locks), name, this.#gate("store"), this.#ports);
+    return new Lease(this.#opener.leases(LEASE_BUCKETS.locks), name, this.#gate, this.#ports);
   }
 
   /**
@@ -535,53 +378,17 @@ export class Store implements AsyncDisposable {
   election(name: string, options: ElectionOptions = {}): Election {
     const bucket = this.bucket<LockRecord>(LEASE_BUCKETS.elections, { mode: "linearizable" });
     return new Election(
-      { bucket, leases: this.#leases(bucket.name), gate: this.#gate("store") },
+      { bucket, leases: this.#opener.leases(bucket.name), gate: this.#gate },
       name,
-      this.#gate("store").take("election", options),
+      this.#gate.take("election", options),
       this.#ports,
     );
-  }
-
-  #leases<T = LockRecord>(bucket: string): LinearizableBucket<T> {
-    const scope = this.#scope(bucket, this.#gate("linearizable"), "linearizable");
-    return this.#linearizable(scope, new ValueCodec(bucket, "json"), this.#urgentKvClient);
-  }
-
-  #linearizable<T>(
-    scope: Scope,
-    codec: ValueCodec<T>,
-    linearizableKvClient: LinearizableKvClient,
-  ): LinearizableBucket<T> {
-    return new LinearizableBucket({
-      ...scope,
-      ...this.#transactions,
-      linearizableKvClient,
-      codec,
-      turns: this.#turns(),
-    });
   }
 
   /** A bucket's stored bytes. Its first write creates it, with the defaults, if it does not exist. */
   rawBucket(name: string, options: Pick<BucketOptions<unknown>, "defaults"> = {}): RawBucket {
     // As the argument of `map`, this gets an index after the name.
-    const { defaults: own } =
-      typeof options === "number" ? {} : this.#gate("raw").take("bucket", options);
-    const defaults = joinDefaults(own, this.#defaults);
-    const ofLinearizable = joinDefaults({ timeoutMs: defaults?.timeoutMs });
-    const isLinearizable = (): boolean =>
-      this.#view.generationOf(name).mode === BucketMode.LINEARIZABLE;
-    const gate = new OptionGate(
-      "raw",
-      this.#warnOnce,
-      defaults && (() => (isLinearizable() ? ofLinearizable : defaults)),
-    );
-    return new RawBucket({
-      ...this.#scope(name, gate),
-      order: () =>
-        this.#view.generationOf(name).mode === BucketMode.LWW ? this.#orderOf(name) : undefined,
-      linearizableKvClient: this.#linearizableKvClient,
-      commits: this.#transactions.commits,
-    });
+    return this.#opener.openRaw(name, typeof options === "number" ? {} : options);
   }
 
   /** The buckets that exist, asked for now. Throws `UNAVAILABLE` if no node answers. */
@@ -599,7 +406,7 @@ export class Store implements AsyncDisposable {
    * of the nodes, and the right `admin`. Calls of open buckets of this name fail until it is created again.
    */
   async dropBucket(name: string, options: DropBucketOptions = {}): Promise<BucketChanged> {
-    return this.#admin.drop(name, this.#gate("store").take("dropBucket", options));
+    return this.#admin.drop(name, this.#gate.take("dropBucket", options));
   }
 
   /**
@@ -609,7 +416,7 @@ export class Store implements AsyncDisposable {
    * await store.alterBucket("sessions", { ttlMs: 3_600_000 });
    */
   async alterBucket(name: string, options: AlterBucketOptions): Promise<BucketChanged> {
-    return this.#admin.alter(name, this.#gate("store").take("alterBucket", options));
+    return this.#admin.alter(name, this.#gate.take("alterBucket", options));
   }
 
   /**
@@ -622,7 +429,7 @@ export class Store implements AsyncDisposable {
    * response.cookie("seen", bookmark.toString());
    */
   bookmark(text?: string | null, options: { readonly bytesMax?: number } = {}): Bookmark {
-    const { bytesMax } = this.#gate("store").take("bookmark", options);
+    const { bytesMax } = this.#gate.take("bookmark", options);
     const bookmark = new BookmarkEntries(
       this.#view.topology.clusterId,
       this.#view.nodesClock,
@@ -651,12 +458,4 @@ export class Store implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.close();
   }
-}
-
-/** The kind of bucket that these options open. */
-function kindOf(options: object): Kind {
-  const { type, mode, merge }: Record<string, unknown> = Object(options);
-  if (type !== undefined) return "typed";
-  if (mode === "linearizable") return "linearizable";
-  return merge === undefined && mode !== "lww" ? "siblings" : "merged";
 }

@@ -164,6 +164,8 @@ test("an index has up to four fields that the values have, and only one list", (
   void (() => store.bucket<Order>("o", { mode, indexes: { a: ["tags", "items.sku"] } }));
   // @ts-expect-error five fields
   void (() => store.bucket<Order>("o", { mode, indexes: { a: ["at", "at", "at", "at", "at"] } }));
+  // @ts-expect-error an index cannot find merged values
+  void (() => store.bucket<Order>("o", { merge: (a) => a, indexes: { a: ["at"] } }));
   const byTime = () => store.bucket<Order>("o", { indexes: { a: ["at"] } }).index("a");
   // @ts-expect-error no field is a date
   void (() => byTime().range({ to: new Date() }));

@@ -117,23 +117,28 @@ it("a write goes on while its declared index cannot be added, and a later query 
   expect(await keysOf(bucket.index("byRank").range())).toEqual(["k0", "k1"]);
 });
 
-it("a key with siblings is found by each of them, and with a merge only if the merged value matches", async () => {
-  const plain = store.bucket<Item>("b", { indexes, defaults: { strict: true } });
-  for (const rank of [1, 2]) await done(plain.put("k", { kind: "a", rank }, "unseen"));
-  const merge = (a: Item, b: Item): Item => (a.rank > b.rank ? a : b);
-  const merged = store.bucket<Item>("b", { merge, indexes });
-  const found = async (query: object) => [
-    await keysOf(plain.index("byRank").range(query)),
-    await keysOf(merged.index("byRank").range(query)),
-  ];
-  expect(await found({ equals: ["a", 1] })).toEqual([["k"], []]);
-  expect(await found({ equals: ["a"], to: 2 })).toEqual([["k"], []]);
-  expect(await found({ equals: ["a"], from: 2 })).toEqual([["k"], ["k"]]);
-  expect(await found({ prefix: "a" })).toEqual([["k"], ["k"]]);
-  expect(warnings).toEqual([]);
-  const sum = (a: Item, b: Item): Item => ({ kind: "a", rank: a.rank + b.rank });
-  await done(store.bucket<Item>("b", { merge: sum, indexes }).get("k"));
-  expect(warnings).toEqual([expect.stringContaining('"byRank" finds only after the next write')]);
+it("a key with siblings is found by each of them, and comes once with all of them", async () => {
+  const bucket = store.bucket<Item>("b", { indexes, defaults: { strict: true } });
+  for (const rank of [1, 2]) await done(bucket.put("k", { kind: "a", rank }, "unseen"));
+  for (const query of [{ equals: ["a", 1] }, { equals: ["a"], from: 2 }, { prefix: "a" }]) {
+    const { entries } = await done(bucket.index("byRank").range(query));
+    expect(entries).toMatchObject([{ key: "k", siblings: { length: 2 } }]);
+  }
+});
+
+it("a program that declares no index queries those that the bucket has", async () => {
+  await fill(1);
+  await done(items().index("byRank").ready());
+  expect(await keysOf(store.bucket("b", { mode: "lww" }).index("byRank").range())).toEqual(["k0"]);
+});
+
+it("a name that the program has not declared fails before any query", () => {
+  expect(() => items().index("byRnak")).toThrow('"byRnak": use one of byRank');
+});
+
+it("a query of a linearizable bucket passes over `strict`, as a get does", async () => {
+  const index = store.bucket<Item>("b", { mode: "linearizable", indexes }).index("byRank");
+  expect(await keysOf(index.range({ strict: true } as never))).toEqual([]);
 });
 
 it("finds dates that a schema restores, and integers with all their digits", async () => {
@@ -155,18 +160,41 @@ it("finds dates that a schema restores, and integers with all their digits", asy
   expect(await keysOf(raw.index("byTime").range({ equals: [2n ** 60n + 1n] }))).toEqual(["1"]);
 });
 
-it("brings values that are too large for a page", async () => {
-  const bucket = store.bucket("b", { indexes });
-  for (const rank of [1, 2])
-    await done(bucket.put("k", { kind: "a", rank, text: "x".repeat(900_000) }, "unseen"));
-  const { entries } = await done(bucket.index("byRank").range({ equals: ["a", 2] }));
-  expect(entries.map((entry) => entry.kind === "siblings" && entry.siblings.length)).toEqual([2]);
+it("brings values that are too large for a page, also next to a bound with many digits", async () => {
+  await done(store.bucket("b", { indexes }).index("byRank").ready());
+  const raw = store.rawBucket("b");
+  for (const rank of [2n ** 60n, 2n ** 61n]) {
+    const json = `{"kind":"a","rank":${rank},"text":"${"x".repeat(900_000)}"}`;
+    await done(raw.put("k", { bytes: new TextEncoder().encode(json), encoding: "json" }, "unseen"));
+  }
+  const { entries } = await done(raw.index("byRank").range({ equals: ["a"], to: 2n ** 60n + 1n }));
+  expect(entries.map(({ siblings }) => siblings.length)).toEqual([2]);
 });
 
 const query = (options: object) => items().index("byRank").range(options);
 
 it.each<[string, () => unknown, string]>([
-  ["an unknown index", () => items().index("byRnak").range(), "byRnak"],
+  ["an unknown index", () => store.bucket("b").index("byRnak").range(), "byRnak"],
+  [
+    "indexes with a merge",
+    () => store.bucket("b", { merge: Math.max, indexes } as never),
+    "without merge",
+  ],
+  [
+    "a query with a merge",
+    () => store.bucket<number>("b", { merge: Math.max }).index("a"),
+    "without merge",
+  ],
+  ["a bookmark", () => query({ bookmark: store.bookmark() }), "take a bookmark"],
+  [
+    "a direction as text",
+    () =>
+      items()
+        .index("byRank")
+        .entries({ reverse: "no" } as never)
+        .next(),
+    "reverse is",
+  ],
   ["bounds of two types", () => query({ from: 1, to: "b" }), "type"],
   ["more values than fields", () => query({ equals: ["a", 1, 2] }), "field"],
   ["a value in place of a list", () => query({ equals: "a" }), "equals is"],

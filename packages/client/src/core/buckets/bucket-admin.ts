@@ -9,32 +9,17 @@ import {
 } from "@coterie/wire/internal";
 import type { CallOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
-import type { IndexDefinitions } from "../indexes/index-types.ts";
 import { checkCallOptions, refuse } from "../option-checks.ts";
 import { type CallLimits, timeLeft, waitInTime } from "../requests/call-time.ts";
 import { ANY_NODE } from "../requests/request.ts";
 import { type BucketGuardParts, modeName, modeToWire } from "./bucket-guard.ts";
-import type { BucketInfo } from "./bucket-options.ts";
+import type { AlterBucketOptions, BucketInfo } from "./bucket-options.ts";
 import { checkDefinition, checkIndexes, indexesToWire } from "./bucket-settings.ts";
 
 /** Options of `Store.dropBucket`. */
 export interface DropBucketOptions extends Pick<CallOptions, "signal" | "timeoutMs"> {
   /** An empty bucket with the same settings takes its place, so running programs go on. Default `false`. */
   readonly keepSettings?: boolean;
-}
-
-/** What `Store.alterBucket` changes. Absent settings stay as they are. */
-export interface AlterBucketOptions extends Pick<CallOptions, "signal" | "timeoutMs"> {
-  /** Answers that a read waits for, from 1 to N. */
-  readonly r?: number;
-  /** Durable copies that a write waits for, from 1 to N. */
-  readonly w?: number;
-  /** Time to live of later writes that name no expiry, in milliseconds. `null`: they stay for ever. */
-  readonly ttlMs?: number | null;
-  /** Nodes build them in the background: see `ready` of an index. */
-  readonly addIndexes?: IndexDefinitions;
-  /** Their names. They are dropped before others are added. */
-  readonly dropIndexes?: readonly string[];
 }
 
 /** The result of a drop or a change of settings. */
@@ -94,12 +79,23 @@ export class BucketAdmin {
       throw new CoterieError("INVALID", "ttlMs is 0: to keep values for ever, pass null");
     const mode = asked === undefined ? 0 : modeToWire(asked);
     if (mode === undefined) throw new CoterieError("INVALID", `there is no mode "${asked}"`);
-    const settings = { n, r, w, mode, ttlMs: ttlMs ?? undefined, noTtl: ttlMs === null };
-    const indexes = { addIndexes: indexesToWire(addIndexes), dropIndexes: [...dropIndexes] };
-    const value = create(AlterBucketRequestSchema, { name, ...settings, ...indexes });
+    const changes = {
+      r,
+      w,
+      ttlMs: ttlMs ?? undefined,
+      addIndexes: indexesToWire(addIndexes),
+      dropIndexes: [...dropIndexes],
+    } satisfies Record<Exclude<keyof AlterBucketOptions, keyof CallLimits>, unknown>;
+    const noTtl = ttlMs === null;
+    const value = create(AlterBucketRequestSchema, { name, n, mode, noTtl, ...changes });
     const left = timeLeft(this.#parts.sender, options, this.#parts.timeoutMs);
     const { bucket, unheard } = await this.#send({ case: "alterBucket", value }, left(), true);
     await this.#learnOfChange(left());
+    if (changes.addIndexes.length > 0 && bucket!.indexes.length === 0)
+      throw new CoterieError(
+        "INVALID",
+        `a node runs an older release, which has ignored the indexes of bucket "${name}": upgrade all nodes first`,
+      );
     return { bucket: bucketInfoOf(bucket!), unheard };
   }
 

@@ -1,5 +1,5 @@
-import type { CallDefaults } from "../call-options.ts";
-import type { IndexDefinitions } from "../indexes/index-types.ts";
+import type { CallDefaults, CallOptions } from "../call-options.ts";
+import type { Indexes } from "../indexes/index-types.ts";
 import type { EncodingName } from "../values/raw-value.ts";
 import type { StandardSchema } from "../values/standard-schema.ts";
 
@@ -44,7 +44,21 @@ export interface BucketInfo extends Required<Omit<BucketDefinition, "ttlMs" | "h
   /** Of a linearizable bucket in a cluster with regions. */
   readonly home?: string;
   /** Absent if it has none. */
-  readonly indexes?: IndexDefinitions;
+  readonly indexes?: Indexes;
+}
+
+/** What `Store.alterBucket` changes. Absent settings stay as they are. */
+export interface AlterBucketOptions extends Pick<CallOptions, "signal" | "timeoutMs"> {
+  /** Answers that a read waits for, from 1 to N. */
+  readonly r?: number;
+  /** Durable copies that a write waits for, from 1 to N. */
+  readonly w?: number;
+  /** Time to live of later writes that name no expiry, in milliseconds. `null`: they stay for ever. */
+  readonly ttlMs?: number | null;
+  /** Nodes build them in the background: see `ready` of an index. */
+  readonly addIndexes?: Indexes;
+  /** Their names. They are dropped before others are added. */
+  readonly dropIndexes?: readonly string[];
 }
 
 /** How the values of a bucket are checked and stored. */

@@ -1,19 +1,19 @@
 // The settings of a bucket, one row for each. The SDK takes, checks, compares and reports settings by this table.
 import type { Bucket as WireBucket } from "@coterie/wire";
-import type { IndexDefinitions } from "../indexes/index-types.ts";
+import type { Indexes } from "../indexes/index-types.ts";
 import { checkIdentifier, checkName, checkReplicas, checkTtl, refuse } from "../option-checks.ts";
-import type { BucketDefinition } from "./bucket-options.ts";
+import type { AlterBucketOptions, BucketDefinition } from "./bucket-options.ts";
 
 /** All that a program can say of a bucket when it opens it, besides its mode. */
 export interface Settings extends BucketDefinition {
-  readonly indexes?: IndexDefinitions | undefined;
+  readonly indexes?: Indexes | undefined;
 }
 
 export type SettingName = keyof Settings;
 
 interface Setting<Name extends SettingName> {
   /** Whether `Store.alterBucket` takes a new value for it. */
-  readonly canChange: boolean;
+  readonly canChange: Name extends keyof AlterBucketOptions ? true : false;
   /** Throws a `CoterieError` that calls the value `name`. Zero stands for the default. */
   check(name: string, value: NonNullable<Settings[Name]>): void;
   /** Why a linearizable bucket cannot have it. */
@@ -26,7 +26,7 @@ const QUORUM = {
   canChange: true,
   check: checkReplicas,
   notLinearizable: "each call needs a majority",
-};
+} as const;
 
 export const SETTINGS: { readonly [Name in SettingName]-?: Setting<Name> } = {
   n: { canChange: false, check: checkReplicas },
@@ -71,7 +71,7 @@ export function differences(known: WireBucket, wanted: Settings): SettingName[] 
 }
 
 /** Checks the form of indexes. The nodes check their limits. */
-export function checkIndexes(option: string, indexes: IndexDefinitions): void {
+export function checkIndexes(option: string, indexes: Indexes): void {
   if (typeof indexes !== "object" || indexes === null || Array.isArray(indexes))
     refuse(
       option,
@@ -86,8 +86,6 @@ export function checkIndexes(option: string, indexes: IndexDefinitions): void {
   }
 }
 
-export function indexesToWire(
-  indexes: IndexDefinitions = {},
-): { name: string; fields: string[] }[] {
+export function indexesToWire(indexes: Indexes = {}): { name: string; fields: string[] }[] {
   return Object.entries(indexes).map(([name, fields]) => ({ name, fields: [...fields] }));
 }

@@ -4,7 +4,6 @@ import type {
   LinearizablePutOptions,
   LinearizableWriteOptions,
 } from "../call-options.ts";
-import type { AnyTerms } from "../indexes/index-types.ts";
 import type {
   LinearizableKvClient,
   RawVersionedRead,
@@ -83,11 +82,12 @@ export interface LinearizableBucketParts<T> extends Scope {
  * A bucket in which everyone sees the same value of a key at the same time. Each call needs a majority of the key's
  * replicas, and fails without one. All calls reject with a `CoterieError`.
  */
-export class LinearizableBucket<T, Terms = AnyTerms> extends ReadableBucket<
+// biome-ignore lint/suspicious/noExplicitAny: only with `any` is a bucket with known indexes also one without
+export class LinearizableBucket<T, Queries = any> extends ReadableBucket<
   VersionedRead<T>,
   VersionedEntry<T>,
   "r" | "w" | "level" | "strict" | "mode" | "regions" | "monotonic",
-  Terms
+  Queries
 > {
   readonly #parts: LinearizableBucketParts<T>;
 

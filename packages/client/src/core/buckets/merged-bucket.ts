@@ -1,5 +1,4 @@
 import type { PutOptions, TouchOptions, WriteOptions } from "../call-options.ts";
-import type { AnyTerms } from "../indexes/index-types.ts";
 import type { Operation } from "../requests/operation.ts";
 import {
   type Basis,
@@ -62,11 +61,12 @@ interface MergedParts<T> {
  * also has this object's own last write, even if the nodes that have answered do not know it yet. All calls reject
  * with a `CoterieError`.
  */
-export class MergedBucket<T, Terms = AnyTerms> extends ReadableBucket<
+// biome-ignore lint/suspicious/noExplicitAny: only with `any` is a bucket with known indexes also one without
+export class MergedBucket<T, Queries = any> extends ReadableBucket<
   SettledRead<T>,
   SettledEntry<T>,
   never,
-  Terms
+  Queries
 > {
   readonly #calls: BucketWithCodec<T>;
   readonly #parts: MergedParts<T>;
@@ -81,6 +81,7 @@ export class MergedBucket<T, Terms = AnyTerms> extends ReadableBucket<
       remove: async (operation, key, read, options) =>
         this.#remember(key, await calls.delete(operation, key, read, options)),
       codec: calls.codec,
+      mergesSiblings: parts.merge !== "lww",
     });
     this.#calls = calls;
     this.#parts = parts;
@@ -279,9 +280,7 @@ export class MergedBucket<T, Terms = AnyTerms> extends ReadableBucket<
     const { siblings, ...rest } = read;
     // For an `lww` key, the nodes keep only one version.
     const merge = this.#parts.merge === "lww" ? (a: T) => a : this.#parts.merge;
-    const value = siblings.reduce((a, b) => merge(a, b));
-    this.#calls.scope.indexes.warnIfHidden(value, siblings);
-    return { value, ...rest, kind: "value" };
+    return { value: siblings.reduce((a, b) => merge(a, b)), ...rest, kind: "value" };
   }
 
   /** Undefined if the key must be read first. In `lww` it never must, because the stamp decides. */

@@ -1,7 +1,8 @@
 import type { ReadOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
 import { BucketIndex, type IndexParts } from "../indexes/bucket-index.ts";
-import type { AnyTerms, IndexValue } from "../indexes/index-types.ts";
+import { mergeHasNoIndexes } from "../indexes/declared-indexes.ts";
+import type { IndexQuery } from "../indexes/index-types.ts";
 import { checkIdentifier } from "../option-checks.ts";
 import type { CallLimits } from "../requests/call-time.ts";
 import type { Sender } from "../requests/waiting-sender.ts";
@@ -29,7 +30,9 @@ export type Scope = ConsumerParts & IndexParts;
 
 type Without<Options, No extends string> = Options & { readonly [Name in No]?: never };
 
-type ValuesOf<Terms, Name extends keyof Terms> = unknown extends Terms ? IndexValue[] : Terms[Name];
+type QueryOf<Queries, Name extends keyof Queries> = unknown extends Queries
+  ? IndexQuery
+  : Queries[Name];
 
 /** How the reads of one kind of bucket differ from those of the others. */
 interface Reader<R> {
@@ -40,13 +43,20 @@ interface Reader<R> {
   /** Undefined if `show` runs no schema. */
   readonly codec?: Pick<ValueCodec<unknown>, "inTime" | "mayHaveDates">;
   readonly remove: Remove;
+  /** Whether `show` makes one value of siblings, with a function of the caller. */
+  readonly mergesSiblings?: boolean;
 }
 
 /**
  * The reading half of every kind of bucket. `R` is the result of `get`, and `E` a live key with its read. `No` names
- * the options that this kind lacks. `Terms` has the types of the fields of each index.
+ * the options that this kind lacks. `Queries` has the type of the queries of each index.
  */
-export abstract class ReadableBucket<R, E, No extends string = never, Terms = AnyTerms> {
+export abstract class ReadableBucket<
+  R,
+  E,
+  No extends string = never,
+  Queries = Record<string, IndexQuery>,
+> {
   readonly #scope: Scope;
   readonly #reader: Reader<R>;
 
@@ -195,14 +205,21 @@ export abstract class ReadableBucket<R, E, No extends string = never, Terms = An
     }
   }
 
-  /** An index of the bucket, which finds keys by fields of their values. This call sends nothing. */
-  index<Name extends keyof Terms & string>(name: Name): BucketIndex<E, ValuesOf<Terms, Name>, No> {
+  /**
+   * An index of the bucket, which finds keys by fields of their values. If the bucket was opened with `indexes`, it must
+   * be one of them. This call sends nothing.
+   */
+  index<Name extends keyof Queries & string>(
+    name: Name,
+  ): BucketIndex<E, QueryOf<Queries, Name>, No> {
     checkIdentifier("the name of an index", name);
     if (!this.#scope.gate.has("index.range"))
       throw new CoterieError(
         "INVALID",
         `bucket "${this.name}" has data types, and so no indexes: keep such values as JSON in a bucket of another mode`,
       );
+    if (this.#reader.mergesSiblings) throw mergeHasNoIndexes(this.name);
+    this.#scope.indexes.checkName(name);
     if (this.#scope.group !== undefined)
       throw new CoterieError(
         "INVALID",

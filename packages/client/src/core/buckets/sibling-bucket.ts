@@ -1,6 +1,5 @@
 import type { PutOptions, WriteOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
-import type { AnyTerms } from "../indexes/index-types.ts";
 import { waitInTime } from "../requests/call-time.ts";
 import { withoutOperationId } from "../requests/operation.ts";
 import {
@@ -41,11 +40,12 @@ type SeenKey = Seen & { readonly key: Key; readonly keyBytes?: Key; readonly gro
  * A bucket whose conflicts the caller resolves. A read returns concurrent writes as siblings, which have no
  * `value`. Each write says what it has seen. All calls reject with a `CoterieError`.
  */
-export class SiblingBucket<T, Terms = AnyTerms> extends ReadableBucket<
+// biome-ignore lint/suspicious/noExplicitAny: only with `any` is a bucket with known indexes also one without
+export class SiblingBucket<T, Queries = any> extends ReadableBucket<
   Read<T>,
   Entry<T>,
   never,
-  Terms
+  Queries
 > {
   readonly #calls: BucketWithCodec<T>;
 

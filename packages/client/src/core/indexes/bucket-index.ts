@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { decodeUtf8, encodeUtf8, inLanes } from "@coterie/core";
+import { encodeUtf8, inLanes } from "@coterie/core";
 import { BucketMode } from "@coterie/wire";
 import {
   type IndexMatch,
@@ -8,6 +8,7 @@ import {
 } from "@coterie/wire/internal";
 import type { RangeOptions, RangePage, ScanParts } from "../buckets/group-range.ts";
 import { decodeCursor, encodeCursor } from "../buckets/range-cursor.ts";
+import type { ReadOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
 import { checkBound } from "../option-checks.ts";
 import type { OptionGate } from "../option-table.ts";
@@ -20,23 +21,15 @@ import { printedWithValues } from "../values/printed.ts";
 import type { RawRead } from "../values/raw-value.ts";
 import type { ListOptions } from "../values/shown.ts";
 import type { DeclaredIndexes } from "./declared-indexes.ts";
-import type { IndexQuery, IndexValue } from "./index-types.ts";
+import type { IndexQuery } from "./index-types.ts";
 import { Selection } from "./selection.ts";
 
 /** Options of `range` of an index, besides what it selects. */
-export interface IndexRangeOptions extends Omit<RangeOptions, "from" | "to" | "prefix" | "after"> {
-  /** As in a get. */
-  readonly monotonic?: boolean | undefined;
-}
+type PageOptions = Omit<RangeOptions, "from" | "to" | "prefix" | "after"> &
+  Pick<ReadOptions, "monotonic">;
 
 /** Options of `entries` of an index, besides what it selects. */
-export type IndexEntriesOptions = Omit<IndexRangeOptions, "cursor" | "limit" | "bytesMax">;
-
-/** Options of `ready` of an index. `timeoutMs` limits each request, and not the wait. */
-export interface IndexReadyOptions extends CallLimits {
-  /** Called while the index is being built, with the share that is done, from 0 to 1. */
-  readonly onProgress?: ((builtShare: number) => void) | undefined;
-}
+type StreamOptions = Omit<PageOptions, "cursor" | "limit" | "bytesMax">;
 
 export interface IndexParts extends ScanParts {
   readonly gate: OptionGate;
@@ -54,24 +47,23 @@ export interface EntryMaker<E> {
   readonly mayHaveDates: boolean;
 }
 
-type Options = IndexQuery & IndexRangeOptions;
+type Options = IndexQuery & PageOptions;
 type Without<No extends string> = { readonly [Name in No]?: never };
 
-interface Found {
+/** A key of a node's answer. */
+interface Listed {
   readonly key: Uint8Array | KeyInGroup;
-  read: RawRead;
-  /** Whether the read is the one that a node has checked. */
-  readonly isChecked: boolean;
+  read?: RawRead;
 }
 
 /** How often a query asks again for an index that is being built. The pause doubles. */
 const BUILD_PAUSE_MS = { first: 20, max: 500 };
 
 /**
- * Finds the keys of a bucket by fields of their values (docs/indexes.md). `E` is a key with its read, `Values` has the
- * types of the fields, and `No` names the options that this kind of bucket lacks.
+ * Finds the keys of a bucket by fields of their values (docs/indexes.md). `E` is a key with its read, `Query` is what a
+ * query can select, and `No` names the options that this kind of bucket lacks.
  */
-export class BucketIndex<E, Values = IndexValue[], No extends string = never> {
+export class BucketIndex<E, Query = IndexQuery, No extends string = never> {
   readonly name: string;
   readonly #parts: IndexParts;
   readonly #maker: EntryMaker<E>;
@@ -90,9 +82,7 @@ export class BucketIndex<E, Values = IndexValue[], No extends string = never> {
    * @example
    * const { entries, next } = await orders.index("byEmail").range({ equals: ["ada@example.org"], limit: 20 });
    */
-  async range(
-    options: IndexQuery<Values> & IndexRangeOptions & Without<No> = {} as never,
-  ): Promise<RangePage<E>> {
+  async range(options: Query & PageOptions & Without<No> = {} as never): Promise<RangePage<E>> {
     const { bucket, gate, kvClient, view } = this.#parts;
     const taken = gate.take("index.range", options as Options);
     const selection = new Selection(taken, this.#maker.mayHaveDates);
@@ -110,15 +100,15 @@ export class BucketIndex<E, Values = IndexValue[], No extends string = never> {
     do {
       const left = kvClient.timeLeft(taken);
       const page = await this.#page(selection, left, after, limit - entries.length);
-      for (const found of page.found) {
-        const showing = this.#entryOf(found, selection, taken);
+      for (const { key, read } of page.found) {
+        const showing = this.#maker.entryOf(read, namesOf(key), taken);
         const late = "the bucket's schema has not returned in time";
         const entry =
           showing instanceof Promise
             ? await waitInTime(showing, left(), kvClient.sender, late)
             : showing;
         if (entry !== undefined) entries.push(entry);
-        for (const sibling of found.read.siblings) bytes += sibling.bytes.length;
+        for (const sibling of read.siblings) bytes += sibling.bytes.length;
       }
       after = page.next;
     } while (after !== undefined && entries.length < limit && bytes < bytesMax);
@@ -127,7 +117,7 @@ export class BucketIndex<E, Values = IndexValue[], No extends string = never> {
 
   /** Every key that matches, in the order of the fields. It reads only as fast as the caller takes the entries. */
   entries(
-    options: IndexQuery<Values> & IndexEntriesOptions & Without<No> = {} as never,
+    options: Query & StreamOptions & Without<No> = {} as never,
   ): AsyncGenerator<E, void, undefined> {
     const given = options as Options;
     return this.#parts.gate.list("index.entries", given, (taken) => this.#entries(taken));
@@ -136,14 +126,15 @@ export class BucketIndex<E, Values = IndexValue[], No extends string = never> {
   async *#entries(options: Options): AsyncGenerator<E, void, undefined> {
     const { kvClient } = this.#parts;
     const selection = new Selection(options, this.#maker.mayHaveDates);
+    rangeFields({ reverse: options.reverse });
     let after: Uint8Array | undefined;
     // The first page is small, for callers that stop early.
     let limit = LIMITS.usual;
     do {
       const page = await this.#page(selection, kvClient.timeLeft(options), after, limit);
-      for (const found of page.found) {
+      for (const { key, read } of page.found) {
         kvClient.sender.throwIfEnded(options.signal);
-        const showing = this.#entryOf(found, selection, options);
+        const showing = this.#maker.entryOf(read, namesOf(key), options);
         const entry = await kvClient.sender.unlessEnded(showing, options.signal);
         if (entry !== undefined) yield entry;
       }
@@ -152,8 +143,13 @@ export class BucketIndex<E, Values = IndexValue[], No extends string = never> {
     } while (after !== undefined);
   }
 
-  /** Resolves when the index can answer queries, however long it takes to build. */
-  async ready(options: IndexReadyOptions = {}): Promise<void> {
+  /**
+   * Resolves when the index can answer queries, however long it takes to build. `timeoutMs` limits each request, and
+   * `signal` the wait. `onProgress` gets the share that is built, from 0 to 1.
+   */
+  async ready(
+    options: CallLimits & { readonly onProgress?: ((builtShare: number) => void) | undefined } = {},
+  ): Promise<void> {
     const { gate, kvClient } = this.#parts;
     const { onProgress, ...limits } = gate.take("index.ready", options);
     // Any query tells. This one finds next to nothing.
@@ -171,50 +167,33 @@ export class BucketIndex<E, Values = IndexValue[], No extends string = never> {
     left: () => Options & { timeoutMs: number },
     after: Uint8Array | undefined,
     limit: number,
-  ): Promise<{ found: Found[]; next: Uint8Array | undefined }> {
+  ): Promise<{ found: Required<Listed>[]; next: Uint8Array | undefined }> {
     const { bucket, kvClient } = this.#parts;
     const ask = () => this.#ask(selection, left, after, limit);
     const hasTime = (_: number, pauseMs: number): boolean => left().timeoutMs > 2 * pauseMs;
     const answer = await this.#whenBuilt(ask, left().signal, hasTime);
     const receipt = receiptOf(answer.receipt);
-    const found = answer.matches.map((match) => this.#foundOf(match, receipt));
-    const readAgain = async (each: Found): Promise<void> => {
-      each.read = await kvClient.get(bucket, each.key, left());
+    const keys = answer.matches.map((match) => this.#keyOf(match, receipt));
+    const readAgain = async (each: Listed): Promise<void> => {
+      const read = await kvClient.get(bucket, each.key, left());
+      // The key may have changed since the node has checked it.
+      if (read.siblings.some((value) => selection.matches(value, this.#fields))) each.read = read;
     };
-    const unchecked = found.filter(({ isChecked }) => !isChecked);
-    await inLanes(unchecked, () => GETS_AT_ONCE, readAgain);
+    const unread = keys.filter(({ read }) => read === undefined);
+    await inLanes(unread, () => GETS_AT_ONCE, readAgain);
+    const found = keys.filter((each): each is Required<Listed> => each.read !== undefined);
     return { found, next: answer.next.length > 0 ? answer.next : undefined };
   }
 
-  /** As in a range, a key needs a get if it is too large for a page, or if this client has repeated a write of it. */
-  #foundOf({ group, entry }: IndexMatch, receipt: RawRead["receipt"]): Found {
+  /** As in a range, a key has no `read` yet if it is too large for a page, or if this client has repeated a write of it. */
+  #keyOf({ group, entry }: IndexMatch, receipt: RawRead["receipt"]): Listed {
     const { bucket, kvClient } = this.#parts;
-    const { siblings, context, tooLarge, version } = entry!;
+    const { siblings, tooLarge, version } = entry!;
     const key = group.length === 0 ? entry!.key : new KeyInGroup(group, entry!.key);
-    const own = tooLarge ? undefined : kvClient.contextInPage(bucket, key, context);
-    const read = { siblings: siblings.map(siblingOf), context: own ?? context, receipt };
-    const isChecked = own !== undefined;
-    return { key, read: version === undefined ? read : { version, ...read }, isChecked };
-  }
-
-  /** Undefined if the key does not match after all. Nodes check each sibling, but a merge makes a new value. */
-  #entryOf(
-    { key, read, isChecked }: Found,
-    selection: Selection,
-    options: ListOptions,
-  ): E | undefined | Promise<E | undefined> {
-    const matches = (json: string): boolean => selection.matches(JSON.parse(json), this.#fields);
-    const texts = (): string[] =>
-      read.siblings.flatMap(({ bytes, encoding }) => (encoding === "json" ? jsonIn(bytes) : []));
-    if (!isChecked && !texts().some(matches)) return undefined;
-    const showing = this.#maker.entryOf(read, namesOf(key), options);
-    if (read.siblings.length === 1) return showing;
-    return Promise.resolve(showing).then((entry) => {
-      const isMerged = entry !== undefined && "value" in Object(entry);
-      return isMerged && !matches(JSON.stringify((entry as { value?: unknown }).value))
-        ? undefined
-        : entry;
-    });
+    const context = tooLarge ? undefined : kvClient.contextInPage(bucket, key, entry!.context);
+    if (context === undefined) return { key };
+    const read = { siblings: siblings.map(siblingOf), context, receipt };
+    return { key, read: version === undefined ? read : { version, ...read } };
   }
 
   /** Without any, every value matches. */
@@ -286,16 +265,5 @@ export class BucketIndex<E, Values = IndexValue[], No extends string = never> {
       if (body.case !== "queryIndex") throw unexpectedAnswer("query", body);
       return body.value;
     });
-  }
-}
-
-/** The text of stored JSON. None if it is damaged. */
-function jsonIn(bytes: Uint8Array): string[] {
-  try {
-    const text = decodeUtf8(bytes);
-    JSON.parse(text);
-    return [text];
-  } catch {
-    return [];
   }
 }

@@ -2,8 +2,7 @@ import type { Bucket as WireBucket } from "@coterie/wire";
 import type { BucketAdmin } from "../buckets/bucket-admin.ts";
 import { CoterieError } from "../coterie-error.ts";
 import type { ClusterView } from "../requests/cluster-view.ts";
-import type { IndexDefinitions } from "./index-types.ts";
-import { termsOf } from "./selection.ts";
+import type { Indexes } from "./index-types.ts";
 
 interface DeclaredIndexesParts {
   readonly bucket: string;
@@ -18,10 +17,10 @@ interface DeclaredIndexesParts {
  */
 export class DeclaredIndexes {
   readonly #parts: DeclaredIndexesParts;
-  readonly #declared: IndexDefinitions;
+  readonly #declared: Indexes;
   #added: Promise<void> | undefined;
 
-  constructor(parts: DeclaredIndexesParts, declared: IndexDefinitions = {}) {
+  constructor(parts: DeclaredIndexesParts, declared: Indexes = {}) {
     this.#parts = parts;
     this.#declared = declared;
   }
@@ -29,6 +28,16 @@ export class DeclaredIndexes {
   /** Undefined if the program has not declared this index. */
   fieldsOf(name: string): readonly string[] | undefined {
     return Object.hasOwn(this.#declared, name) ? this.#declared[name] : undefined;
+  }
+
+  /** A program that declares indexes uses only these. So a misspelled name fails before its first query. */
+  checkName(name: string): void {
+    const names = Object.keys(this.#declared);
+    if (names.length === 0 || names.includes(name)) return;
+    throw new CoterieError(
+      "INVALID",
+      `bucket "${this.#parts.bucket}" was not opened with an index "${name}": use one of ${names.join(", ")}, or add it to the option indexes`,
+    );
   }
 
   /** Only queries wait for the indexes. So writes go on while no majority can be reached, or without the permission. */
@@ -50,18 +59,6 @@ export class DeclaredIndexes {
   /** Whether the bucket has an index of this name, as far as this client knows. */
   exists(name: string): boolean {
     return this.#known.some((index) => index.name === name);
-  }
-
-  /** Nodes index siblings. So a merge that makes new values of their fields hides the key from some queries. */
-  warnIfHidden(merged: unknown, siblings: readonly unknown[]): void {
-    const { bucket, warn } = this.#parts;
-    for (const [name, fields] of Object.entries(this.#declared)) {
-      const stored = new Set(siblings.flatMap((sibling) => termsOf(sibling, fields)));
-      if (termsOf(merged, fields).every((term) => stored.has(term))) continue;
-      warn(
-        `the merge of bucket "${bucket}" has made a value that the index "${name}" finds only after the next write of its key, because no sibling has these fields. Index only fields that the merge takes together from one sibling`,
-      );
-    }
   }
 
   get #known(): WireBucket["indexes"] {
@@ -92,4 +89,12 @@ export class DeclaredIndexes {
       throw new CoterieError(code, message, { cause, refusal: cause.refusal });
     }
   }
+}
+
+/** A merge can make a value that no sibling has, such as a sum. No node has seen it, so a query would miss its key. */
+export function mergeHasNoIndexes(bucket: string): CoterieError {
+  return new CoterieError(
+    "INVALID",
+    `bucket "${bucket}" is opened with a merge function, and an index cannot find merged values. For queries, open it a second time with indexes and without merge: a key is then found by each of its siblings`,
+  );
 }

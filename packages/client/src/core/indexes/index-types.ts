@@ -1,13 +1,26 @@
 // What the compiler knows of indexes: which fields the type of a bucket's values has, and what a query may say of them.
 
+/**
+ * The indexes of a bucket by name, each with its fields. A dot leads into an object, as in `"address.city"`. With a
+ * type `T` of the values, each index has one to four of its fields, of which at most one is a list or in a list.
+ */
+export type Indexes<T = unknown> = Readonly<
+  Record<
+    string,
+    unknown extends T ? readonly string[] : FieldList<PathIn<T, false>, PathIn<T, boolean>>
+  >
+>;
+
+/**
+ * What a query selects: values for the first `Fields` of an index, and bounds for the next one. Without `Fields`, a
+ * query can have any value that some field of `T` can have.
+ */
+export type IndexQuery<T = unknown, Fields = undefined> = Fields extends readonly string[]
+  ? Selecting<ValuesAt<T, Fields>>
+  : Selecting<ValueAt<FieldIn<T>, PathIn<T, boolean>>[]>;
+
 /** What a query compares a field with. A `bigint` is a number with all its digits, and a `Date` is its JSON text. */
-export type IndexValue = string | number | bigint | boolean | Date;
-
-/** The indexes of a bucket by name, each with its fields. A dot leads into an object, as in `"address.city"`. */
-export type IndexDefinitions = Readonly<Record<string, readonly string[]>>;
-
-/** Indexes that fit values of type `T`. Each has one to four fields, of which at most one is a list or in a list. */
-export type Indexes<T> = Readonly<Record<string, FieldList<PathIn<T, false>, PathIn<T, boolean>>>>;
+type Comparable = string | number | bigint | boolean | Date;
 
 type FieldList<One, Any> =
   | readonly [Any, One?, One?, One?]
@@ -28,7 +41,7 @@ type FieldIn<
   IsInList = false,
   Levels = [1, 1, 1, 1, 1, 1],
 > = unknown extends T
-  ? Field<Path | Below<Path, string>, IndexValue, IsInList>
+  ? Field<Path | Below<Path, string>, Comparable, IsInList>
   : T extends string | number | boolean | Date
     ? Path extends ""
       ? never
@@ -52,24 +65,8 @@ type ValueAt<F, Asked> =
 
 type ValuesAt<T, Paths> = { -readonly [At in keyof Paths]: ValueAt<FieldIn<T>, Paths[At]> };
 
-/**
- * For each index, the types of its fields. If a caller names `T` but not `I`, the compiler infers neither. Then a query
- * can have any value that some field of `T` can have.
- */
-export type TermsOf<T, I> = string extends keyof I
-  ? Record<string, ValueAt<FieldIn<T>, PathIn<T, boolean>>[]>
-  : { [Name in keyof I]: ValuesAt<T, I[Name]> };
-
-/** The terms of a bucket whose indexes the compiler does not know. Any bucket with indexes is also such a bucket. */
-// biome-ignore lint/suspicious/noExplicitAny: only `any` is assignable in both directions
-export type AnyTerms = any;
-
-/** What a query selects: values for the first fields of the index, and bounds for the next one. */
-export type IndexQuery<Values = IndexValue[], Equal extends unknown[] = []> = Values extends [
-  infer Next,
-  ...infer Rest,
-]
-  ? (Equals<Equal> & Bounds<Next>) | IndexQuery<Rest, [...Equal, Next]>
+type Selecting<Values, Equal extends unknown[] = []> = Values extends [infer Next, ...infer Rest]
+  ? (Equals<Equal> & Bounds<Next>) | Selecting<Rest, [...Equal, Next]>
   : Values extends []
     ? Equals<Equal> & Bounds<never>
     : Values extends (infer Value)[]

@@ -1,6 +1,7 @@
-import { compareBytes, encodeUtf8, isWellFormed } from "@coterie/core";
+import { compareBytes, decodeUtf8, encodeUtf8, isWellFormed } from "@coterie/core";
 import type { QueryIndexRequest } from "@coterie/wire/internal";
 import { refuse } from "../option-checks.ts";
+import type { RawValue } from "../values/raw-value.ts";
 import type { IndexQuery } from "./index-types.ts";
 
 type Plain = string | number | bigint | boolean;
@@ -31,8 +32,9 @@ export class Selection {
     return { equals: this.#equals.map(jsonOf), from, to, prefix };
   }
 
-  /** The check that nodes make, for a value that they have not seen: one that was merged, or read later. */
-  matches(json: unknown, fields: readonly string[]): boolean {
+  /** Checks a value that was read after a node had checked its key. */
+  matches({ bytes, encoding }: RawValue, fields: readonly string[]): boolean {
+    const json = encoding === "json" ? parsed(bytes) : undefined;
     return fields.every((field, at) =>
       valuesAt(json, field.split(".")).some((value) => this.#admits(value, at)),
     );
@@ -42,9 +44,11 @@ export class Selection {
     if (at < this.#equals.length) return compare(value, this.#equals[at]!) === 0;
     if (at > this.#equals.length) return true;
     const [from, to, prefix] = [this.#from, this.#to, this.#prefix];
+    // A long integer is rounded here. If that makes it equal to `to`, the node's exact check stands.
+    const isRounded = typeof value === "number" && Math.abs(value) > Number.MAX_SAFE_INTEGER;
     return (
       (from === undefined || compare(value, from) >= 0) &&
-      (to === undefined || compare(value, to) < 0) &&
+      (to === undefined || compare(value, to) < 0 || (isRounded && compare(value, to) === 0)) &&
       (prefix === undefined || (typeof value === "string" && value.startsWith(prefix)))
     );
   }
@@ -65,14 +69,13 @@ function jsonOf(value: Plain): string {
   return typeof value === "bigint" ? String(value) : JSON.stringify(value);
 }
 
-/** The tuples by which an index with these fields finds a value, as texts. */
-export function termsOf(value: unknown, fields: readonly string[]): string[] {
-  const json: unknown = JSON.parse(JSON.stringify(value ?? null));
-  const parts = fields.map((field) => valuesAt(json, field.split(".")).map(jsonOf));
-  if (parts.filter(({ length }) => length > 1).length > 1) return [];
-  return parts.reduce((terms, next) =>
-    terms.flatMap((term) => next.map((part) => `${term},${part}`)),
-  );
+/** Undefined if the bytes are no JSON. */
+function parsed(bytes: Uint8Array): unknown {
+  try {
+    return JSON.parse(decodeUtf8(bytes));
+  } catch {
+    return undefined;
+  }
 }
 
 /** What a path leads to. A list stands for each of its items. */

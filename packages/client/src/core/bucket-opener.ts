@@ -1,0 +1,239 @@
+import type { Clock } from "@coterie/core";
+import { BucketMode } from "@coterie/wire";
+import { LEASE_BUCKETS } from "@coterie/wire/internal";
+import type { BucketAdmin } from "./buckets/bucket-admin.ts";
+import { BucketGuard, type BucketGuardParts } from "./buckets/bucket-guard.ts";
+import type { BucketDefinition, BucketModeName, BucketOptions } from "./buckets/bucket-options.ts";
+import {
+  checkIndexes,
+  checkLinearizableDefinition,
+  type Settings,
+} from "./buckets/bucket-settings.ts";
+import { BucketWithCodec } from "./buckets/bucket-with-codec.ts";
+import type { ConsumerRecords, Place } from "./buckets/consumer.ts";
+import { Feed } from "./buckets/feed.ts";
+import { LinearizableBucket } from "./buckets/linearizable-bucket.ts";
+import { MergedBucket } from "./buckets/merged-bucket.ts";
+import { OwnWrites } from "./buckets/own-writes.ts";
+import { RawBucket } from "./buckets/raw-bucket.ts";
+import type { Scope } from "./buckets/readable-bucket.ts";
+import type { RunningFunctions } from "./buckets/running-functions.ts";
+import { SiblingBucket } from "./buckets/sibling-bucket.ts";
+import { Turns } from "./buckets/turns.ts";
+import { WriteOrder } from "./buckets/write-order.ts";
+import { joinDefaults } from "./call-defaults.ts";
+import type { CallDefaults } from "./call-options.ts";
+import { CoterieError } from "./coterie-error.ts";
+import type { DataType } from "./data-types/data-type.ts";
+import { TypeUpdates } from "./data-types/type-updates.ts";
+import { DeclaredIndexes, mergeHasNoIndexes } from "./indexes/declared-indexes.ts";
+import type { LockRecord } from "./locks/lock-claim.ts";
+import { Operations } from "./operations.ts";
+import { checkEncoding, checkLinearizableBucket, mergeOf } from "./option-checks.ts";
+import { type Kind, OptionGate } from "./option-table.ts";
+import type { KvClient } from "./requests/kv-client.ts";
+import { LinearizableKvClient } from "./requests/linearizable-kv-client.ts";
+import { Commits } from "./transactions/commits.ts";
+import { Transactor } from "./transactions/transact.ts";
+import { ValueCodec } from "./values/value-codec.ts";
+
+/** Options of a bucket with a data type. */
+export interface TypeOptions<Bucket, Value = unknown> {
+  /** What each key is: `counter`, `set`, `register`, `flag` or `map`. */
+  readonly type: DataType<Value, unknown, Bucket>;
+  /** Options for all calls of this object, such as `{ strict: true }`. */
+  readonly defaults?: CallDefaults | undefined;
+  /** Short for `defaults: { regions }`. */
+  readonly regions?: "local" | "each" | undefined;
+  /** Applies when the bucket is created. Other settings are an error, or a warning if somebody has changed them. */
+  readonly definition?: BucketDefinition;
+  /** With `false`, calls fail on a dropped bucket. A bucket that never existed then gets the default settings. */
+  readonly recreate?: boolean | undefined;
+}
+
+export interface BucketOpenerParts extends BucketGuardParts {
+  readonly defaults: CallDefaults | undefined;
+  readonly kvClient: KvClient;
+  /** For locks and elections. A holder must not lose its lock because its own work fills the store with calls. */
+  readonly urgentKvClient: LinearizableKvClient;
+  readonly running: RunningFunctions;
+  readonly admin: BucketAdmin;
+  readonly storeGate: OptionGate;
+  /** Its wall time is that of the cluster. */
+  readonly clock: Clock;
+  readonly lock: ConsumerRecords["lock"];
+}
+
+/** Makes the bucket objects of one store from the options of its caller, and has what these objects share. */
+export class BucketOpener {
+  readonly #parts: BucketOpenerParts;
+  readonly #warnOnce: (sentence: string) => void;
+  readonly #guard: BucketGuard;
+  readonly #operations: Operations;
+  readonly #linearizableKvClient: LinearizableKvClient;
+  readonly #transactions: { readonly commits: Commits; readonly transactor: Transactor };
+  /** For each `lww` bucket that was opened. */
+  readonly #orders = new Map<string, WriteOrder>();
+
+  constructor(parts: BucketOpenerParts) {
+    const { sender, view, timeoutMs, running } = parts;
+    const calling = { sender, view, timeoutMs, isUrgent: false };
+    this.#parts = parts;
+    this.#warnOnce = parts.storeGate.warn;
+    this.#guard = new BucketGuard(parts);
+    this.#operations = new Operations(sender, running, timeoutMs);
+    this.#linearizableKvClient = new LinearizableKvClient(calling);
+    this.#transactions = {
+      commits: new Commits({ running, ...calling }, this.#linearizableKvClient),
+      transactor: new Transactor(running, this.#turns()),
+    };
+  }
+
+  /** The signatures of `Store.bucket` say which options give which class. */
+  open(name: string, options: BucketOptions<unknown> & Pick<Settings, "indexes">): unknown {
+    const kind = kindOf(options);
+    if (kind === "linearizable") {
+      checkLinearizableBucket(options);
+      checkLinearizableDefinition(options.definition);
+    }
+    const {
+      encoding = "json",
+      schema,
+      definition: given = {},
+      regions,
+      defaults: own,
+      indexes,
+    } = this.#gate(kind).take("bucket", options);
+    const defaults = joinDefaults(own, joinDefaults({ regions }, this.#parts.defaults));
+    const gate = new OptionGate(kind, this.#warnOnce, () => defaults);
+    const definition = { indexes, ...this.#parts.storeGate.take("definition", given) };
+    if (kind === "typed")
+      return this.#typed(name, options as TypeOptions<unknown>, definition, gate);
+    checkEncoding(encoding, indexes !== undefined);
+    if (indexes !== undefined) checkIndexes("indexes", indexes);
+    const codec = new ValueCodec(name, encoding, schema, this.#warnOnce, this.#parts.sender);
+    if (kind === "linearizable")
+      return this.#linearizable(
+        this.#scope(name, gate, kind, definition),
+        codec,
+        this.#linearizableKvClient,
+      );
+    const merge = mergeOf(options as { merge?: unknown; mode?: unknown });
+    if (typeof merge === "function" && indexes !== undefined) throw mergeHasNoIndexes(name);
+    const scope = this.#scope(name, gate, merge === "lww" ? "lww" : "siblings", definition);
+    if (merge === undefined) return new SiblingBucket(new BucketWithCodec(scope, codec));
+    const order = merge === "lww" ? this.#orderOf(name) : undefined;
+    const calls = new BucketWithCodec(scope, codec, order ? undefined : this.#ownWrites());
+    return new MergedBucket(calls, { merge, order, turns: order?.turns ?? this.#turns() });
+  }
+
+  openRaw(name: string, options: Pick<BucketOptions<unknown>, "defaults">): RawBucket {
+    const { defaults: own } = this.#gate("raw").take("bucket", options);
+    const defaults = joinDefaults(own, this.#parts.defaults);
+    const ofLinearizable = joinDefaults({ timeoutMs: defaults?.timeoutMs });
+    const hasMode = (mode: BucketMode): boolean =>
+      this.#parts.view.generationOf(name).mode === mode;
+    const gate = new OptionGate(
+      "raw",
+      this.#warnOnce,
+      defaults && (() => (hasMode(BucketMode.LINEARIZABLE) ? ofLinearizable : defaults)),
+    );
+    return new RawBucket({
+      ...this.#scope(name, gate),
+      order: () => (hasMode(BucketMode.LWW) ? this.#orderOf(name) : undefined),
+      linearizableKvClient: this.#linearizableKvClient,
+      commits: this.#transactions.commits,
+    });
+  }
+
+  /** The bucket of the locks or of the elections, as their holders use it. */
+  leases<T = LockRecord>(bucket: string): LinearizableBucket<T> {
+    const scope = this.#scope(bucket, this.#gate("linearizable"), "linearizable");
+    return this.#linearizable(scope, new ValueCodec(bucket, "json"), this.#parts.urgentKvClient);
+  }
+
+  #typed<Bucket>(
+    name: string,
+    { type, recreate }: TypeOptions<Bucket>,
+    definition: BucketDefinition,
+    gate: OptionGate,
+  ): Bucket {
+    if (typeof type?.open !== "function") {
+      throw new CoterieError(
+        "INVALID",
+        "type must be the result of counter(), set(), register(), flag(), map({ … }) or record(…): write { type: set() }, with the parentheses",
+      );
+    }
+    const scope = this.#scope(name, gate, "types", definition, recreate);
+    const calls = new BucketWithCodec(
+      scope,
+      new ValueCodec<unknown>(name, "json", undefined, this.#warnOnce),
+    );
+    return type.open({ calls, updates: new TypeUpdates(scope) });
+  }
+
+  #linearizable<T>(
+    scope: Scope,
+    codec: ValueCodec<T>,
+    linearizableKvClient: LinearizableKvClient,
+  ): LinearizableBucket<T> {
+    return new LinearizableBucket({
+      ...scope,
+      ...this.#transactions,
+      linearizableKvClient,
+      codec,
+      turns: this.#turns(),
+    });
+  }
+
+  #scope(
+    bucket: string,
+    gate: OptionGate,
+    mode?: BucketModeName,
+    definition: Settings = {},
+    creates = true,
+  ): Scope {
+    const { admin, view, kvClient, sender, timeoutMs, lock, onWarning } = this.#parts;
+    const declaring = { bucket, admin, view, warn: this.#warnOnce };
+    const indexes = new DeclaredIndexes(declaring, definition.indexes);
+    const onChecked = (): void => indexes.addInBackground();
+    const ready = this.#guard.readinessOf(bucket, mode, definition, creates, onChecked);
+    const parts = { bucket, gate, ready, kvClient, view };
+    return {
+      feed: new Feed({ sender, admin, timeoutMs, ...parts }),
+      consumerRecords: () => ({ lock, places: this.leases<Place>(LEASE_BUCKETS.locks) }),
+      indexes,
+      onWarning,
+      operations: this.#operations,
+      ...parts,
+    };
+  }
+
+  #gate(kind: Kind): OptionGate {
+    return new OptionGate(kind, this.#warnOnce);
+  }
+
+  #turns(): Turns {
+    return new Turns(this.#parts.sender, this.#parts.running);
+  }
+
+  #orderOf(bucket: string): WriteOrder {
+    const { sender, running } = this.#parts;
+    const order = this.#orders.get(bucket) ?? new WriteOrder(bucket, sender, running);
+    this.#orders.set(bucket, order);
+    return order;
+  }
+
+  #ownWrites(): OwnWrites {
+    const { clock, view, sender } = this.#parts;
+    return new OwnWrites(clock, () => view.topology.collectGraceMs, sender.tableSize);
+  }
+}
+
+/** The kind of bucket that these options open. */
+function kindOf(options: object): Kind {
+  const { type, mode, merge }: Record<string, unknown> = Object(options);
+  if (type !== undefined) return "typed";
+  if (mode === "linearizable") return "linearizable";
+  return merge === undefined && mode !== "lww" ? "siblings" : "merged";
+}

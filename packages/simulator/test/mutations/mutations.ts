@@ -8,6 +8,7 @@ import { CELL_MUTATIONS } from "./cell-mutations.ts";
 import { CELL_PLACEMENT_MUTATIONS } from "./cell-placement-mutations.ts";
 import { CHANGE_MUTATIONS } from "./change-mutations.ts";
 import { CLOCK_MUTATIONS } from "./clock-mutations.ts";
+import { CONSUMER_MUTATIONS } from "./consumer-mutations.ts";
 import { CUT_MUTATIONS } from "./cut-mutations.ts";
 import { DAMAGE_MUTATIONS } from "./damage-mutations.ts";
 import { EXPIRY_MUTATIONS } from "./expiry-mutations.ts";
@@ -488,6 +489,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...SDK_MUTATIONS,
   ...GROUP_MUTATIONS,
   ...FEED_MUTATIONS,
+  ...CONSUMER_MUTATIONS,
   ...BACKUP_CHANGE_MUTATIONS,
   ...CUT_MUTATIONS,
   ...WATCH_MUTATIONS,

@@ -1,27 +1,44 @@
-import { type ConsumeOptions, type StandardSchema, type Store, set } from "@coterie/client/core";
+import {
+  type ConsumeHandler,
+  type ConsumeOptions,
+  type SettledRead,
+  type StandardSchema,
+  type Store,
+  set,
+} from "@coterie/client/core";
+import { below, sleep } from "@coterie/core";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { SdkProcess } from "../../src/clients/sdk-process.ts";
 import { orError } from "../../src/clients/single-writes.ts";
-import { Scenario } from "../../src/scenario/scenario.ts";
+import { Scenario, type ScenarioOptions } from "../../src/scenario/scenario.ts";
 
 let scenario: Scenario;
 let store: Store;
 let warnings: string[];
 
-beforeEach(async () => {
-  scenario = await Scenario.begin({ nodes: 3 });
+beforeEach(() => begin({ nodes: 3 }));
+afterEach(() => scenario.close());
+
+async function begin(options: ScenarioOptions): Promise<void> {
+  scenario = await Scenario.begin(options);
   warnings = [];
   store = await start("app");
   await scenario.run(200);
-});
-afterEach(() => scenario.close());
+}
 
-async function start(name: string): Promise<Store> {
+function beginAnew(options: ScenarioOptions): Promise<void> {
+  scenario.close();
+  return begin(options);
+}
+
+function startProcess(name: string, region?: string): Promise<SdkProcess> {
   const { world, cluster } = scenario;
   const storeOptions = { onWarning: (sentence: string) => void warnings.push(sentence) };
-  const options = { name, world, cluster, random: world.random, storeOptions };
-  return (await SdkProcess.start(options)).store;
+  return SdkProcess.start({ name, world, cluster, random: world.random, region, storeOptions });
 }
+
+const start = async (name: string, region?: string): Promise<Store> =>
+  (await startProcess(name, region)).store;
 
 const NUMBER: StandardSchema<unknown, number> = {
   "~standard": {
@@ -104,6 +121,91 @@ it("a process that takes over in the middle of the existing keys repeats at most
   expect(new Set([...first.seen, ...second.seen]).size).toBe(250);
 });
 
+it("a consumer that is stopped among the existing keys goes on at the key that it was handling", async () => {
+  const keys = ["a", "b", "c"];
+  for (const group of [numbers(), numbers().group("g"), numbers().group("h")])
+    await done(group.putMany(keys.map((key) => ({ key, value: 1 }))));
+  const finished: string[] = [];
+  for (let turn = 0; turn < 8; turn++) {
+    const stopper = new AbortController();
+    const handler: ConsumeHandler<unknown> = ({ group, key }, { signal }) => {
+      if (finished.length > turn) stopper.abort();
+      if (!signal.aborted) finished.push(`${group}/${key}`);
+    };
+    await done(numbers().consume("copy", handler, { signal: stopper.signal }));
+  }
+  expect(new Set(finished).size).toBe(8);
+  const { seen } = consume(store);
+  await scenario.run(2_000);
+  expect(seen).toHaveLength(1);
+});
+
+it("a change comes again if its process dies in the handler", async () => {
+  const doomed = await startProcess("doomed");
+  consume(doomed.store, () => scenario.world.sleep(1_000).then(() => doomed.process.die()));
+  await scenario.run(2_000);
+  const heir = consume(store);
+  await done(numbers().put("k", 1));
+  await scenario.run(15_000);
+  expect(heir.seen).toEqual(["k=1"]);
+});
+
+it("gets a write that comes while it handles the existing keys", async () => {
+  await fill(1);
+  const { seen } = consume(store, () => seen.length === 0 && numbers().put("k0", 1));
+  await scenario.run(3_000);
+  expect(seen).toEqual(["k0=0", "k0=1"]);
+});
+
+it("ends with the last value of each key while processes and nodes are killed", async () => {
+  const { world, cluster } = scenario;
+  const written = new Map(Array.from({ length: 120 }, (_, value) => [`k${value}`, value]));
+  const copy = new Map<string, number>();
+  await fill(written.size);
+  const join = async (name: string): Promise<SdkProcess["process"]> => {
+    const { store: own, process } = await startProcess(name);
+    const handler: ConsumeHandler<SettledRead<number>> = async ({ key, read }) => {
+      await sleep(process, 20);
+      if (read.kind === "value") copy.set(key, read.value);
+      else copy.delete(key);
+    };
+    void numbers(own).consume("copy", handler, { ttlMs: 1_000 });
+    return process;
+  };
+  for (let round = 0; round < 8; round++) {
+    const process = await join(`consumer ${round}`);
+    const { id } = cluster.nodes[round % 3]!;
+    scenario.crash(id);
+    for (let count = 0; count < 10; count++) {
+      const key = `k${below(world.random, 120)}`;
+      await done(count === 0 ? numbers().delete(key) : numbers().put(key, 1_000 + round));
+      if (count === 0) written.delete(key);
+      else written.set(key, 1_000 + round);
+    }
+    await scenario.start(id);
+    await scenario.run(1_000 + below(world.random, 3_000));
+    process.die();
+  }
+  await join("last");
+  await scenario.run(15_000);
+  expect(copy).toEqual(written);
+});
+
+it("a process that was paused in its handler handles no further key", async () => {
+  await fill(3);
+  const paused = await startProcess("paused");
+  const sleeper = consume(paused.store, () => {
+    paused.process.pause();
+    return scenario.world.sleep(10_000);
+  });
+  await scenario.run(1_000);
+  const heir = consume(store);
+  await scenario.run(30_000);
+  paused.process.resume();
+  await scenario.run(15_000);
+  expect([sleeper.seen.length, heir.seen.length]).toEqual([1, 3]);
+});
+
 it("a former holder that wakes up cannot set the cursor back", async () => {
   await fill(0);
   let wake = (): void => {};
@@ -135,7 +237,7 @@ it("a key that always fails is reported and never skipped, until somebody correc
   await done(store.bucket("b", { mode: "lww" }).put("bad", "text", STRICT));
   const seen: unknown[] = [];
   const checked = store.bucket("b", { mode: "lww", schema: NUMBER });
-  void checked.consume("copy", ({ read }, { attempt }) => seen.push([read, attempt > 5]));
+  void checked.consume("copy", ({ read }, { attempt }) => seen.push([read, attempt]));
   await scenario.run(60_000);
   expect(seen).toEqual([]);
   expect(warnings.length).toBeGreaterThan(5);
@@ -143,7 +245,121 @@ it("a key that always fails is reported and never skipped, until somebody correc
   expect(warnings[0]).toContain('consumer "copy" of bucket "b" tries key "bad" again');
   await done(numbers().put("bad", 1));
   await scenario.run(31_000);
-  expect(seen[0]).toMatchObject([{ value: 1 }, true]);
+  expect(seen[0]).toMatchObject([{ value: 1 }, 1]);
+});
+
+it("calls a failing handler again after pauses that double, and reports each failure", async () => {
+  await fill(1);
+  const calledMs: number[] = [];
+  const reported: unknown[] = [];
+  const handler: ConsumeHandler<unknown> = (_, { attempt }) => {
+    calledMs.push(scenario.world.time.monotonicMs());
+    if (attempt < 12) throw attempt;
+  };
+  void numbers().consume("copy", handler, {
+    onRetry: (error, key) => reported.push([error, key?.key]),
+  });
+  await scenario.run(120_000);
+  const pauses = calledMs.slice(1).map((ms, at) => Math.floor((ms - calledMs[at]!) / 100));
+  expect(pauses).toEqual([1, 2, 4, 8, 16, 32, 64, 128, 256, 300, 300]);
+  expect(reported).toEqual(pauses.map((_, at) => [at + 1, "k0"]));
+});
+
+it("begins again with all keys after its cursor has expired, and says so", async () => {
+  await fill(2);
+  await done(numbers().enableFeed({ keepMs: 1_000 }));
+  const first = consume(store);
+  await scenario.run(2_000);
+  await first.stop();
+  await done(numbers().delete("k0"));
+  await scenario.run(10_000);
+  const second = consume(store, () => {}, { onBegin: () => second.seen.push("begin") });
+  await scenario.run(3_000);
+  expect(second.seen).toEqual(["begin", "k1=1"]);
+  expect(warnings).toEqual([
+    expect.stringMatching(/begins again with all keys: .* expired: [^.]*$/),
+  ]);
+});
+
+it("its first start waits for the end of a ring change", async () => {
+  await beginAnew({ nodes: 4, owners: 3 });
+  await fill(1);
+  await scenario.changeRing("n1", { kind: "join", nodes: [{ id: "n4", weight: 1, zone: "" }] });
+  scenario.crash("n4");
+  const { seen, ended } = consume(store);
+  const failures: unknown[] = [];
+  ended.catch((error) => failures.push(error));
+  await scenario.run(5_000);
+  expect(warnings.join()).toContain("ring change");
+  await scenario.start("n4");
+  await scenario.run(60_000);
+  expect([failures, seen]).toEqual([[], ["k0=0"]]);
+});
+
+it("goes on in one process after the bucket of the locks was dropped", async () => {
+  await fill(1);
+  const first = consume(store);
+  await scenario.run(20_000);
+  const admin = await start("admin");
+  await done(admin.dropBucket("locks"));
+  const second = consume(admin);
+  for (let value = 1; value <= 10; value++) {
+    await done(numbers().put("k0", value));
+    await scenario.run(100);
+  }
+  await scenario.run(10_000);
+  await done(numbers().put("later", 1));
+  await scenario.run(2_000);
+  expect([...first.seen, ...second.seen].filter((each) => each === "later=1")).toHaveLength(1);
+});
+
+it("tells when a value expires, and later that it is gone", async () => {
+  await beginAnew({ nodes: 3, collection: { graceMs: 0, intervalMs: 500 } });
+  const seen: unknown[] = [];
+  await done(numbers().put("gone", 1, { ttlMs: 1 }));
+  await done(numbers().put("k", 1, { ttlMs: 5_000 }));
+  await scenario.run(100);
+  void numbers().consume("copy", ({ key, read, expiresAtMs }) => {
+    if (key === "k" || read.kind === "value") seen.push([read.kind, expiresAtMs]);
+  });
+  await scenario.run(20_000);
+  expect(seen.slice(0, 2)).toEqual([
+    ["value", expect.any(Number)],
+    ["absent", undefined],
+  ]);
+});
+
+it("works with a single node, also after its restart", async () => {
+  await beginAnew({ nodes: 1, replicasDefault: 1, bucket: { n: 1, r: 1, w: 1, rMin: 1, wMin: 1 } });
+  await fill(1);
+  const { seen } = consume(store);
+  await scenario.run(2_000);
+  scenario.crash("n1");
+  await scenario.start("n1");
+  await scenario.run(5_000);
+  await done(numbers().put("later", 1));
+  await scenario.run(15_000);
+  expect(seen).toEqual(["k0=0", "later=1"]);
+});
+
+it("begins with keys that only another region has, and runs in one region at a time", async () => {
+  await beginAnew({ regions: { eu: 3, us: 3 } });
+  const [eu, us] = [await start("in eu", "eu"), await start("in us", "us")];
+  const patient = { timeoutMs: 10_000 };
+  await done(numbers(eu).enableFeed(patient));
+  await done(eu.lock("any", patient).then((lock) => lock.release()));
+  scenario.cutRegion("us");
+  await done(numbers(us).put("far", 1));
+  const consumers = [eu, us].map((at) => consume(at, () => {}, { ttlMs: 10_000 }));
+  await scenario.run(10_000);
+  scenario.heal();
+  await scenario.run(40_000);
+  await done(numbers(us).put("later", 2));
+  await scenario.run(5_000);
+  expect(consumers.map(({ seen }) => [...new Set(seen)]).sort()).toEqual([
+    [],
+    ["far=1", "later=2"],
+  ]);
 });
 
 it("ends with what onRetry throws, and gives its lock back", async () => {

@@ -32,17 +32,20 @@ export interface ConsumeOptions extends CallLimits, ListOptions {
   readonly onRetry?: ((error: unknown, key: LiveKey | undefined) => void) | undefined;
 }
 
-/** What a handler of `consume` knows of its turn. */
-export interface ConsumeTurn {
+/** Handles one key for `consume`. `R` is the result of the bucket's `get`. */
+export type ConsumeHandler<R> = (
+  entry: FeedEntry<R>,
+  /** `attempt` is 1 at first, and counts on while the handler fails for this key in this process. */
+  turn: Turn & { readonly attempt: number },
+) => unknown;
+
+/** The time in which one process has the consumer's lock. */
+type Turn = {
   /** Aborts when the consumer is stopped, and before another process can take over. */
   readonly signal: AbortSignal;
   /** The token of the consumer's lock, for writes to linearizable buckets. */
   readonly fence: number;
-  /** 1 at first. It counts on while the handler fails for this key in this process. */
-  readonly attempt: number;
-}
-
-export type ConsumeHandler<R> = (entry: FeedEntry<R>, turn: ConsumeTurn) => unknown;
+};
 
 /** How far a consumer has come. */
 export interface Place {
@@ -75,12 +78,12 @@ export interface ConsumerParts extends ScanParts {
   readonly consumerRecords: () => ConsumerRecords;
 }
 
-type Turn = Omit<ConsumeTurn, "attempt">;
-
 /** The most keys that are handled a second time after a crash. */
 const KEYS_PER_SAVE = 100;
 /** The pause after a failure doubles each time. */
 const PAUSE_MS = { first: 100, max: 30_000 };
+/** After this time without a break, the timers of the process get their turn. They renew the lock, or end it. */
+const BUSY_MS_MAX = 50;
 /** After these, the consumer waits for its next turn. */
 const TURN_ENDS: readonly ErrorCode[] = ["LOCK_LOST", "FENCED", "IN_DOUBT"];
 
@@ -97,6 +100,7 @@ export class Consumer<R> {
   #verdict: unknown;
   /** Failures of the cluster since the last progress. */
   #failures = 0;
+  #lastBreakMs = 0;
 
   constructor(
     parts: ConsumerParts,
@@ -133,7 +137,7 @@ export class Consumer<R> {
         if (isStopped()) return;
         if (!mayPass(error)) throw this.#explained(error);
         this.#report(error);
-        await sender.pause(pauseMs(++this.#failures), signal);
+        await this.#pause(pauseMs(++this.#failures), signal);
       }
     }
   }
@@ -169,10 +173,9 @@ export class Consumer<R> {
       try {
         await this.#handleChanges(place, turn);
       } catch (error) {
-        const isExpired = error instanceof CoterieError && error.code === "CURSOR_EXPIRED";
-        if (!isExpired || error === this.#verdict) throw error;
+        if (!hasCode(error, "CURSOR_EXPIRED") || error === this.#verdict) throw error;
         this.#report(error);
-        await this.#parts.kvClient.sender.pause(pauseMs(++this.#failures), turn.signal);
+        await this.#pause(pauseMs(++this.#failures), turn.signal);
         place = undefined;
       }
     }
@@ -184,7 +187,7 @@ export class Consumer<R> {
     const limits = this.#limitsOf(turn);
     // Only a bucket without a feed needs the admin permission.
     const cursor = await feed.cursor(limits).catch(async (error) => {
-      if (!(error instanceof CoterieError && error.code === "INVALID")) throw error;
+      if (!hasCode(error, "INVALID")) throw error;
       await feed.set("enableFeed", limits);
       return feed.cursor(limits);
     });
@@ -201,13 +204,22 @@ export class Consumer<R> {
     const options = { after, afterGroup, ...this.#freshRead(turn) };
     const ofGroup = group && { group: textOfKey(group), groupBytes: group };
     let handled = 0;
-    for await (const { read, ...names } of liveEntries(this.#parts, options)) {
-      await this.#handle({ ...ofGroup, ...names }, read, turn);
-      if (++handled % KEYS_PER_SAVE !== 0) continue;
-      const { keyBytes, groupBytes } = names;
-      const last = { after: toHex(keyBytes), afterGroup: groupBytes && toHex(groupBytes) };
-      await this.#save({ listing: last, ...place }, turn);
-      this.#failures = 0;
+    let unsaved: Place | undefined;
+    try {
+      for await (const { read, ...names } of liveEntries(this.#parts, options)) {
+        await this.#handle({ ...ofGroup, ...names }, read, turn);
+        const { keyBytes, groupBytes } = names;
+        const last = { after: toHex(keyBytes), afterGroup: groupBytes && toHex(groupBytes) };
+        unsaved = { listing: last, ...place };
+        if (++handled % KEYS_PER_SAVE !== 0) continue;
+        await this.#save(unsaved, turn);
+        unsaved = undefined;
+        this.#failures = 0;
+      }
+    } catch (error) {
+      // Without this, a consumer with short turns would never get beyond its first keys.
+      if (unsaved !== undefined) await this.#save(unsaved, turn).catch(() => {});
+      throw error;
     }
     return this.#save(place, turn);
   }
@@ -231,13 +243,14 @@ export class Consumer<R> {
   /** Each further attempt reads the key anew. So a key that always fails can be corrected or deleted. */
   #handle(names: LiveKey, first: Omit<RawRead, "receipt">, turn: Turn): Promise<void> {
     const { bucket, kvClient } = this.#parts;
-    return this.#insist(names, turn, async (attempt) => {
-      const { keyBytes, groupBytes } = names;
-      const key = groupBytes ? new KeyInGroup(groupBytes, keyBytes) : keyBytes;
-      const read = attempt === 1 ? first : await kvClient.get(bucket, key, this.#freshRead(turn));
+    const { keyBytes, groupBytes } = names;
+    const key = groupBytes ? new KeyInGroup(groupBytes, keyBytes) : keyBytes;
+    let attempt = 0;
+    return this.#insist(names, turn, async (isFirst) => {
+      const read = isFirst ? first : await kvClient.get(bucket, key, this.#freshRead(turn));
       const decoding = entryOf(bucket, { key, read }, this.#decode, this.#options);
       const entry = await kvClient.sender.unlessEnded(decoding, turn.signal);
-      if (entry !== undefined) await this.#handler(entry, { attempt, ...turn });
+      if (entry !== undefined) await this.#handler(entry, { attempt: ++attempt, ...turn });
     });
   }
 
@@ -245,20 +258,28 @@ export class Consumer<R> {
   async #insist(
     key: LiveKey | undefined,
     { signal }: Turn,
-    work: (attempt: number) => Promise<unknown>,
+    work: (isFirst: boolean) => Promise<unknown>,
   ): Promise<void> {
     const { sender } = this.#parts.kvClient;
-    for (let attempt = 1; ; attempt++) {
+    for (let failures = 0; ; ) {
+      if (sender.monotonicMs - this.#lastBreakMs > BUSY_MS_MAX) await this.#pause(0, signal);
       sender.throwIfEnded(signal);
       try {
-        await work(attempt);
-        return;
+        await work(failures === 0);
+        // Code that has seen the signal may have returned early, so its key comes again.
+        return sender.throwIfEnded(signal);
       } catch (error) {
         sender.throwIfEnded(signal);
         this.#report(error, key);
-        await sender.pause(pauseMs(attempt), signal);
+        await this.#pause(pauseMs(++failures), signal);
       }
     }
+  }
+
+  async #pause(ms: number, signal: AbortSignal | undefined): Promise<void> {
+    const { sender } = this.#parts.kvClient;
+    await sender.pause(ms, signal);
+    this.#lastBreakMs = sender.monotonicMs;
   }
 
   /** It takes no signal, so a consumer that is stopped still saves what it has done. */
@@ -283,23 +304,32 @@ export class Consumer<R> {
   }
 
   #report(error: unknown, key?: LiveKey): void {
-    const { bucket, gate, onWarning } = this.#parts;
-    // A key that holds up the consumer is told each time, and other failures once.
-    const warn = key === undefined ? gate.warn : onWarning;
-    const { onRetry } = this.#options;
-    const what = key ? ` key ${showKey(fullKey(key.keyBytes, key.groupBytes))}` : "";
-    const why = error instanceof Error ? error.message : String(error);
+    const { onRetry = () => this.#warn(error, key) } = this.#options;
     try {
-      if (onRetry !== undefined) onRetry(error, key);
-      else warn(`consumer "${this.#name}" of bucket "${bucket}" tries${what} again: ${why}`);
+      onRetry(error, key);
     } catch (verdict) {
       this.#verdict = verdict;
       throw verdict;
     }
   }
 
+  /** A failing key and an expired cursor are told each time, and other failures once. */
+  #warn(error: unknown, key: LiveKey | undefined): void {
+    const { bucket, gate, onWarning } = this.#parts;
+    const subject = `consumer "${this.#name}" of bucket "${bucket}"`;
+    const why = error instanceof Error ? error.message : String(error);
+    if (key !== undefined)
+      onWarning(
+        `${subject} tries key ${showKey(fullKey(key.keyBytes, key.groupBytes))} again: ${why}`,
+      );
+    else if (hasCode(error, "CURSOR_EXPIRED"))
+      // The rest of the message is advice for those who keep a cursor themselves.
+      onWarning(`${subject} begins again with all keys: ${why.split(/\. [A-Z]/)[0]}`);
+    else gate.warn(`${subject} tries again: ${why}`);
+  }
+
   #explained(error: unknown): unknown {
-    if (!(error instanceof CoterieError && error.code === "FORBIDDEN")) return error;
+    if (!hasCode(error, "FORBIDDEN")) return error;
     const { bucket } = this.#parts;
     const needs = `A consumer reads bucket "${bucket}", and reads and writes bucket "${LEASE_BUCKETS.locks}". It also needs the admin permission for "${bucket}", unless somebody has run "coterie feed enable ${bucket}"`;
     const detail = { refusal: error.refusal, cause: error };
@@ -307,11 +337,17 @@ export class Consumer<R> {
   }
 }
 
-/** A dropped bucket may be created again. */
+function hasCode(error: unknown, code: ErrorCode): error is CoterieError {
+  return error instanceof CoterieError && error.code === code;
+}
+
+/** A dropped bucket may be created again. Nodes refuse a new feed, and a new bucket of locks, until a ring change ends. */
 function mayPass(error: unknown): boolean {
   if (!(error instanceof CoterieError)) return false;
+  const { retryable, code, refusal } = error;
+  const isRingChanging = refusal?.message.includes("a ring change is in progress") ?? false;
   return (
-    error.retryable || TURN_ENDS.includes(error.code) || error.refusal?.code === "BUCKET_UNKNOWN"
+    retryable || TURN_ENDS.includes(code) || refusal?.code === "BUCKET_UNKNOWN" || isRingChanging
   );
 }
 

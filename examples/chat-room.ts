@@ -1,5 +1,5 @@
-// A chat room is a group of keys in the order of time. Ranges read its history, and the feed brings every new message.
-import { CoterieError, connect, sortable } from "@coterie/client";
+// A chat room is a group of keys in the order of time. Ranges read its history, and a consumer gets every message.
+import { connect, sortable } from "@coterie/client";
 
 const SPEAKERS = ["ada", "bob", "eve", "max"];
 const MESSAGES_EACH = 50;
@@ -8,9 +8,7 @@ const SCREEN = { ...STRICT, reverse: true, limit: 25 };
 const ROOM = `room-${crypto.randomUUID()}`;
 
 await using store = await connect(undefined, { timeoutMs: 30_000 });
-const chat = store.bucket<string>("chat", { mode: "lww" });
-const room = chat.group(ROOM);
-await chat.enableFeed();
+const room = store.bucket<string>("chat", { mode: "lww" }).group(ROOM);
 
 /** The random part keeps two messages of the same millisecond apart. */
 async function say(text: string): Promise<void> {
@@ -21,30 +19,19 @@ async function talk(speaker: string): Promise<void> {
   for (let number = 1; number <= MESSAGES_EACH; number++) await say(`${speaker}: ${number}`);
 }
 
-/** Every message at least once. The cursor comes first, so the feed has whatever the history misses. */
-async function* messages(): AsyncGenerator<{ key: string; value: string }> {
-  const cursor = await chat.feedCursor();
-  yield* room.entries({ ...STRICT, regions: "each" });
-  try {
-    for await (const { entries } of chat.feed({ cursor })) {
-      for (const { group, key, read } of entries) {
-        if (group === ROOM && read.kind === "value") yield { key, value: read.value };
-      }
-    }
-  } catch (error) {
-    if (!(error instanceof CoterieError && error.code === "CURSOR_EXPIRED")) throw error;
-    yield* messages();
-  }
-}
-
 /** A message can come twice, or after a later one. Its key tells a repeat, and gives its place on the screen. */
 async function listen(expected: number): Promise<void> {
   const heard = new Map<string, string>();
-  for await (const { key, value } of messages()) {
-    if (heard.size === 0) console.log(`first: ${value}`);
-    heard.set(key, value);
-    if (heard.size === expected) break;
-  }
+  const finished = new AbortController();
+  await room.consume(
+    "screen",
+    ({ key, read }) => {
+      if (read.kind !== "value") return;
+      if (heard.size === 0) console.log(`first: ${read.value}`);
+      if (heard.set(key, read.value).size === expected) finished.abort();
+    },
+    { signal: finished.signal },
+  );
   console.log(`live: ${heard.size} of ${expected} messages`);
 }
 

@@ -1,5 +1,5 @@
-// A shop in one linearizable bucket. No e-mail address has two customers, the stock never goes negative, and each order
-// has its mail in an outbox. Transactions keep all that true, so no program has to clean up after a crash.
+// A shop in one linearizable bucket. No e-mail address has two customers, and the stock never goes negative.
+// Transactions keep both true, so no program has to clean up after a crash.
 import { CoterieError, connect, sortable } from "@coterie/client";
 
 interface Order {
@@ -30,7 +30,6 @@ const buy = (customer: string, id: string, { item, count }: Order) =>
     if (left < count) return false;
     tx.put(`stock/${item}`, left - count);
     own.put(id, { item, count });
-    tx.in(texts).put(`${customer}/${id}`, `Thank you for ${count} × ${item}`, { group: "outbox" });
     return true;
   });
 
@@ -69,10 +68,7 @@ await Promise.all(
 );
 
 const pages = await Promise.all(people.map((each) => surely(() => newestOrders(each))));
-const mails = await surely(() => texts.group("outbox").range({ prefix: run }));
 const left = await surely(() => stock.get(`stock/${item}`));
 const placed = pages.flatMap(({ entries }) => entries).length;
-console.log(
-  `of 20 orders for 2 of 25 teas, ${placed} are placed, with ${mails.entries.length} mails`,
-);
+console.log(`of 20 orders for 2 of 25 teas, ${placed} are placed`);
 console.log(`${left.kind === "value" ? left.value : "no"} tea is left`);

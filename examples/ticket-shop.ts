@@ -1,6 +1,6 @@
 // A ticket shop that never sells a seat twice. Reservations expire, customers find their orders by e-mail address, and
 // each sale gets a mail. Run any number of these servers, and kill any of them: each request is safe to repeat.
-import { createServer } from "node:http";
+import { createServer, type IncomingMessage } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "@coterie/client";
 
@@ -33,12 +33,15 @@ const settle = (id: string, state: "sold" | "expired") =>
     return state;
   });
 
-async function answer(method: string, { pathname, searchParams }: URL): Promise<unknown> {
+async function answer({ method, url = "" }: IncomingMessage): Promise<unknown> {
+  const { pathname, searchParams } = new URL(url, "http://shop");
   const [id, email] = [`order${pathname}`, searchParams.get("email") ?? ""];
   if (method === "PUT") return reserve(id, email);
   if (method === "POST") return settle(id, "sold");
-  const { entries } = await orders.index("byEmail").range({ equals: [email], reverse: true });
-  return Object.fromEntries(entries.map(({ key, value }) => [key, value.state]));
+  const states: Record<string, string> = {};
+  for await (const { key, value } of orders.index("byEmail").entries({ equals: [email] }))
+    states[key] = value.state;
+  return states;
 }
 
 async function expireDue(): Promise<void> {
@@ -47,7 +50,7 @@ async function expireDue(): Promise<void> {
 }
 
 const server = createServer((request, response) =>
-  answer(request.method!, new URL(request.url!, "http://shop")).then(
+  answer(request).then(
     (result) => response.end(JSON.stringify(result)),
     (error) => response.writeHead(503).end(error.message),
   ),

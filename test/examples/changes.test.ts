@@ -121,7 +121,7 @@ history: 201 messages, back to "hello"
 `,
   "job-queue.ts": "200 of 200 jobs are done\n",
   "shop.ts": `4 people want one address, and 1 has it
-of 20 orders for 2 of 25 teas, 12 are placed, with 12 mails
+of 20 orders for 2 of 25 teas, 12 are placed
 1 tea is left
 `,
 };

@@ -46,7 +46,7 @@ const look = (state: string): ClusterLook => ({
   repair: undefined,
   regions: { columns: ["region", "nodes answer"], rows: [["eu", "1 of 2"]] },
   buckets: [
-    { name: "<i>carts</i>", mode: "lww", n: 3, r: 2, w: 2, ttlMs: 0, indexes: [], size: undefined },
+    { name: "<i>carts</i>", mode: "lww", n: 3, r: 2, w: 2, ttlMs: undefined, size: undefined },
   ],
 });
 

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { FailedAttempts, judgeFailure } from "@coterie/client/core";
-import { Error_Code } from "@coterie/wire";
+import { type Bucket, Error_Code } from "@coterie/wire";
 import { CliError } from "../cli-error.ts";
 import { cliErrorOf } from "../cluster/client-error.ts";
 import {
@@ -146,10 +146,19 @@ export async function onNewNodes<T>(
     if (!(error instanceof CliError && /does not implement the method/.test(error.message))) {
       throw error;
     }
-    const advice = "upgrade all nodes first";
-    throw new CliError(
-      "unavailable",
-      `a node runs an older version, which cannot ${what}: ${advice}`,
-    );
+    throw tooOld(what);
   }
+}
+
+/** For a bucket that was asked to have indexes. An older node ignores that part of a request. */
+export function checkHasIndexes({ name, indexes }: Bucket): void {
+  if (indexes.length === 0) throw tooOld(`keep an index, so bucket "${name}" has none`);
+}
+
+function tooOld(what: string): CliError {
+  const advice = "upgrade all nodes first";
+  return new CliError(
+    "unavailable",
+    `a node runs an older version, which cannot ${what}: ${advice}`,
+  );
 }

@@ -1,5 +1,5 @@
 import { type Command, InvalidArgumentError, Option } from "@commander-js/extra-typings";
-import { type BucketInfo, shortageOfOwners } from "@coterie/client/core";
+import { type AlterBucketOptions, type BucketInfo, shortageOfOwners } from "@coterie/client/core";
 import { nodesInWords } from "@coterie/core/internal";
 import type { Bucket } from "@coterie/wire";
 import { CliError } from "../cli-error.ts";
@@ -7,7 +7,7 @@ import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, type ClusterOptions, wholeNumber } from "../cluster/cluster-options.ts";
 import { groupOption, inGroup } from "../cluster/group-option.ts";
 import { withExistingBucket } from "../cluster/with-store.ts";
-import { onNewNodes } from "../cluster-backup/node-pool.ts";
+import { checkHasIndexes, onNewNodes } from "../cluster-backup/node-pool.ts";
 import { answerTo } from "../input/answer-to.ts";
 import { warnIfRepeated } from "../input/idle-flags.ts";
 import { notEmpty } from "../input/not-empty.ts";
@@ -123,6 +123,7 @@ function defineCreate(command: Command, terminal: Terminal): void {
     } satisfies Record<keyof BucketInfo | "rMin" | "wMin", unknown>;
     const cluster = new ClusterAdmin(options);
     const { bucket: made, existed } = await cluster.command("createBucket", { bucket });
+    if (indexes.length > 0) checkHasIndexes(made!);
     if (!existed) await warn(terminal, cluster, made!);
     if (options.json) return printJson(terminal, { bucket: bucketToJson(made!), existed });
     print(terminal, `${existed ? "was there already" : "created"}: ${line(made!)}`);
@@ -164,7 +165,11 @@ function defineSet(command: Command, terminal: Terminal): void {
   set.addHelpText("after", setHelp(programName(terminal)));
   addClusterOptions(set, CHANGE_TIMEOUT_MS).action(async (name, options) => {
     const { n, r, w, rMin, wMin, mode, ttl: ttlMs } = options;
-    if ([n, r, w, rMin, wMin, mode, ttlMs].every((each) => each === undefined)) {
+    const changes = { r, w, ttlMs } satisfies Record<
+      keyof AlterBucketOptions & keyof BucketInfo,
+      unknown
+    >;
+    if ([n, rMin, wMin, mode, ...Object.values(changes)].every((each) => each === undefined)) {
       const help = `${programName(terminal)} bucket set --help`;
       throw new CliError(
         "usage",
@@ -394,12 +399,28 @@ function row({ name, mode, n, r, w, rMin, wMin, ttlMs }: Bucket): string[] {
   return [name, modeToText(mode), ...[n, r, w, rMin, wMin].map(String), expiry];
 }
 
-function line({ name, mode, n, r, w, rMin, wMin, ttlMs, feedKeepMs, home }: Bucket): string {
-  if (mode === modes.linearizable) {
-    const place = home === undefined ? "" : `  home ${home}`;
-    return `${name}  ${modeToText(mode)}${place}  N=${n}; each call needs ${w} of these replicas`;
-  }
-  const expiry = ttlMs > 0 ? `  puts live ${ttlToText(ttlMs)}` : "";
-  const feed = feedKeepMs ? `  feed keeps ${ttlToText(feedKeepMs)}` : "";
-  return `${name}  ${modeToText(mode)}  N=${n} R=${r} W=${w}  strict minimum R=${rMin} W=${wMin}${expiry}${feed}`;
+/** All settings, except the indexes, which have lines of their own. */
+function line(bucket: Bucket): string {
+  const {
+    name,
+    mode,
+    n,
+    r,
+    w,
+    rMin,
+    wMin,
+    ttlMs,
+    feedKeepMs,
+    home,
+    indexes: _,
+    ...unshown
+  } = bucketToJson(bucket);
+  unshown satisfies Record<string, never>;
+  const quorums =
+    mode === "linearizable"
+      ? `N=${n}; each call needs ${w} of these replicas`
+      : `N=${n} R=${r} W=${w}  strict minimum R=${rMin} W=${wMin}`;
+  const expiry = ttlMs && `puts live ${ttlToText(ttlMs)}`;
+  const feed = feedKeepMs && `feed keeps ${ttlToText(feedKeepMs)}`;
+  return [name, mode, home && `home ${home}`, quorums, expiry, feed].filter(Boolean).join("  ");
 }

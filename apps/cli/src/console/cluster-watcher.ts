@@ -1,3 +1,4 @@
+import type { BucketInfo } from "@coterie/client";
 import { nodeIdsIn, toHex } from "@coterie/core";
 import type {
   BucketLook,
@@ -25,7 +26,7 @@ import { type Admin, ClusterAdmin } from "../cluster/cluster-admin.ts";
 import type { ClusterOptions } from "../cluster/cluster-options.ts";
 import { MemberAddresses } from "../cluster/member-addresses.ts";
 import { type Ranked, type Ranking, readTop, type Top } from "../cluster/read-top.ts";
-import { modeToText } from "../output/bucket-text.ts";
+import { bucketToJson } from "../output/bucket-text.ts";
 import { byId } from "../output/node-status.ts";
 import { REGION_COLUMNS, regionRow, regionStatus } from "../output/region-status.ts";
 import { survivalInWords } from "../output/survival-text.ts";
@@ -310,15 +311,9 @@ function bucketLooks({ buckets, sizes }: ListBucketsResponse): BucketLook[] {
   const sizeOf = new Map(
     sizes.map(({ name, keys, bytes, whyEstimated }) => [name, { keys, bytes, whyEstimated }]),
   );
-  return buckets.map(({ name, mode, n, r, w, ttlMs, indexes }) => ({
-    name,
-    mode: modeToText(mode),
-    n,
-    r,
-    w,
-    ttlMs,
-    indexes: indexes.map(({ name, fields }) => ({ name, fields })),
-    size: sizeOf.get(name),
+  return buckets.map((each) => ({
+    size: sizeOf.get(each.name),
+    ...(bucketToJson(each) as BucketInfo),
   }));
 }
 

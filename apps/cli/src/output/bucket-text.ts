@@ -38,9 +38,9 @@ export function indexToText(
   return `${what}: ${facts.filter(Boolean).join("; ")}`;
 }
 
-export function modeToText(mode: BucketMode): string {
+export function modeToText(mode: BucketMode): ModeName {
   const known = Object.entries(modes).find(([, wire]) => wire === mode);
-  return known?.[0] ?? "siblings";
+  return (known?.[0] as ModeName | undefined) ?? "siblings";
 }
 
 export function encodingToText(encoding: Encoding): string {

@@ -1,5 +1,6 @@
 // Listing, creating, changing and dropping buckets.
 import {
+  type AlterBucketOptions,
   type BucketDefinition,
   type BucketInfo,
   type BucketModeName,
@@ -47,6 +48,19 @@ const SETTINGS = {
   ttl: TTL.optional(),
   home: z.string().optional().describe("The region of a linearizable bucket, or `all`."),
 } satisfies Record<Named<keyof BucketDefinition>, unknown>;
+
+/** The parameters with which a bucket is changed. Its indexes have requests of their own. */
+const CHANGES = {
+  ...QUORUMS,
+  ttl: z
+    .union([z.literal("none"), TTL], "must be a duration, such as 30d, or none")
+    .meta({
+      anyOf: undefined,
+      type: "string",
+      description: "How long values live that are written without an expiry, or `none`.",
+    })
+    .optional(),
+} satisfies Record<Named<keyof AlterBucketOptions & keyof BucketDefinition>, unknown>;
 
 export const changedSchema = z.object({
   bucket: bucketSchema,
@@ -115,27 +129,14 @@ export const alterBucket = endpoint({
   method: "PATCH",
   path: PATH,
   summary: "Change r, w or the time to live of a bucket",
-  parameters: {
-    ...BUCKET,
-    ...QUORUMS,
-    ttl: z
-      .union([z.literal("none"), TTL], "must be a duration, such as 30d, or none")
-      .meta({
-        anyOf: undefined,
-        type: "string",
-        description: "How long values live that are written without an expiry, or `none`.",
-      })
-      .optional(),
-    ...TIMEOUT,
-  },
+  parameters: { ...BUCKET, ...CHANGES, ...TIMEOUT },
   answers: { 200: { description: "The bucket after the change.", body: changedSchema } },
   isIdempotent: true,
-  async answer({ bucket: name, ttl, r, w }, { store, caller }) {
+  async answer({ bucket: name, ttl, timeout: _, ...rest }, { store, caller }) {
     const settings = {
-      ...(r && { r }),
-      ...(w && { w }),
+      ...rest,
       ...(ttl && { ttlMs: ttl === "none" ? null : ttl }),
-    };
+    } as AlterBucketOptions;
     const { bucket, unheard } = await store.alterBucket(name, { ...settings, ...caller.limits() });
     return json({ bucket: shown(bucket), unheard });
   },

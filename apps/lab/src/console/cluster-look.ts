@@ -1,3 +1,5 @@
+import type { BucketInfo } from "@coterie/client/core";
+
 /** A real cluster at one moment, as `coterie console` tells it to its page. */
 export interface ClusterLook {
   /** In the order of their ids. */
@@ -128,14 +130,7 @@ export interface PlacementLook {
   readonly slices: readonly string[];
 }
 
-export interface BucketLook {
-  readonly name: string;
-  readonly mode: string;
-  readonly n: number;
-  readonly r: number;
-  readonly w: number;
-  readonly ttlMs: number;
-  readonly indexes: readonly { readonly name: string; readonly fields: readonly string[] }[];
+export interface BucketLook extends BucketInfo {
   /** Without the copies. Undefined: no owner could tell. */
   readonly size:
     | { readonly keys: number; readonly bytes: number; readonly whyEstimated: string }

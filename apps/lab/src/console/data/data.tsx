@@ -14,7 +14,7 @@ export function Data({ look }: { look: ClusterLook }) {
   const at = place.value;
   const { tab, bucket, group, key } = at;
   if (bucket === undefined) return <Buckets buckets={look.buckets} />;
-  const indexes = group ? [] : look.buckets.find(({ name }) => name === bucket)?.indexes;
+  const indexes = group ? undefined : look.buckets.find(({ name }) => name === bucket)?.indexes;
   const list = { ...at, key: undefined };
   return (
     <>
@@ -42,8 +42,8 @@ export function Data({ look }: { look: ClusterLook }) {
       {key === undefined ? (
         <>
           <Keys key={turn} at={at} />
-          {indexes?.map((index) => (
-            <Query key={`${turn} ${bucket} ${index.name}`} at={at} index={index} />
+          {Object.entries(indexes ?? {}).map(([name, fields]) => (
+            <Query key={`${turn} ${bucket} ${name}`} at={at} name={name} fields={fields} />
           ))}
         </>
       ) : (

@@ -1,26 +1,36 @@
 import { useState } from "preact/hooks";
 import { pathOf, useAnswer } from "../ask.ts";
-import type { BucketLook, KeyPage } from "../cluster-look.ts";
+import type { KeyPage } from "../cluster-look.ts";
 import { Awaited, Card, Table } from "../parts.tsx";
 import type { Place } from "../place.ts";
 import { Row } from "./keys.tsx";
 
 /** Finds keys of a bucket by one of its indexes. */
-export function Query({ at, index }: { at: Place; index: BucketLook["indexes"][number] }) {
-  const [words, setWords] = useState(index.fields.map(() => ""));
-  const [asked, setAsked] = useState<string>();
+export function Query({
+  at,
+  name,
+  fields,
+}: {
+  at: Place;
+  name: string;
+  fields: readonly string[];
+}) {
+  const [words, setWords] = useState(fields.map(() => ""));
+  // `turn` counts, so that the same query is asked anew.
+  const [asked, setAsked] = useState<{ path: string; turn: number }>();
   return (
-    <Card title={`Index ${index.name}`} aside="in the order of its fields">
+    <Card title={`Index ${name}`} aside="in the order of its fields">
       <form
         class="fields"
         onSubmit={(event) => {
           event.preventDefault();
           const equals = words.slice(0, words.findLastIndex((word) => word !== "") + 1);
-          const path = pathOf("query.json", { bucket: at.bucket, index: index.name });
-          setAsked(`${path}&${new URLSearchParams(equals.map((word) => ["equals", word]))}`);
+          const path = pathOf("query.json", { bucket: at.bucket, index: name });
+          const values = new URLSearchParams(equals.map((word) => ["equals", word]));
+          setAsked({ path: `${path}&${values}`, turn: (asked?.turn ?? 0) + 1 });
         }}
       >
-        {index.fields.map((field, place) => (
+        {fields.map((field, place) => (
           <input
             key={field}
             aria-label={field}
@@ -33,7 +43,7 @@ export function Query({ at, index }: { at: Place; index: BucketLook["indexes"][n
           Find
         </button>
       </form>
-      {asked && <Matches at={at} path={asked} />}
+      {asked && <Matches key={asked.turn} at={at} path={asked.path} />}
     </Card>
   );
 }

@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { readFacts } from "../../apps/cli/src/cluster-backup/backup-directory.ts";
 import { CoterieProcess } from "../support/coterie-process.ts";
 import { eventually } from "../support/eventually.ts";
 import { RealCluster } from "../support/real-cluster.ts";
@@ -37,6 +38,10 @@ test("a following backup that is killed continues, also after a restart of its c
   expect(await follower.finished).toMatchObject({
     code: 0,
     stdout: expect.not.stringContaining("gap"),
+  });
+  expect(await old.run(["backup", "--whole-cluster", "lost", "--unfollow"])).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining((await readFacts(backup[2]!)).id),
   });
   expect(await old.run([...backup, "--unfollow"])).toMatchObject({ code: 0 });
 

@@ -86,6 +86,9 @@ test("a saved plan repairs every kind of bucket, keeps later writes, and counts 
     code: 2,
     stderr: expect.stringContaining("was changed"),
   });
+  expect(
+    await cluster.run(["undo", backup, "--bucket", "lww", "--from", "1s ago", "--yes"]),
+  ).toMatchObject({ code: 2, stderr: expect.stringContaining("leave out --from") });
   expect(await run("undo", backup, "--bucket", "lww", "--yes")).toContain("1 key undone");
 });
 

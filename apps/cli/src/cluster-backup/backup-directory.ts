@@ -55,8 +55,6 @@ export interface BackupFacts {
   readonly follower?: string;
   /** Sorted files whose rows replace those of `files`, and of earlier ones in this list. */
   readonly changes?: readonly RowFile[] | undefined;
-  /** The times of the saved state by the cluster's clock, if they are known (`BackupMark`). */
-  readonly mark?: { readonly firstMs: number; readonly secondMs: number };
   /** The backup follows its cluster. Then these facts never change, and all data is in its log (`log-file.ts`). */
   readonly follows?: true;
 }

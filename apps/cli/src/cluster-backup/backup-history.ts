@@ -25,7 +25,7 @@ export interface Gap {
   readonly reason: string;
 }
 
-/** As the arguments of `checkBackup`. A following backup needs no `acceptLoss`, and `leaveOut` only allows a damaged base. */
+/** As the arguments of `checkBackup`. In a following backup, `leaveOut` only allows a damaged base. */
 export interface HistoryOptions {
   readonly progress?: Parameters<typeof checkBackup>[1];
   readonly acceptLoss?: boolean | undefined;
@@ -78,7 +78,6 @@ export class BackupHistory {
       id: `${this.facts.id}/${mark.step}`,
       begunAt: new Date(mark.firstMs).toISOString(),
       endedAt: new Date(mark.secondMs).toISOString(),
-      mark: { firstMs: mark.firstMs, secondMs: mark.secondMs },
       epoch: mark.epoch,
       hasFences: true,
       incompleteBuckets: mark.incompleteBuckets,
@@ -245,9 +244,10 @@ function chainWith(chains: readonly Chain[], step: number): Chain | undefined {
   return chain && upTo(chain, step);
 }
 
-function markOfPlain({ mark, begunAt, endedAt, epoch = 0, incompleteBuckets }: BackupFacts): Mark {
-  const times = mark ?? { firstMs: Date.parse(begunAt), secondMs: Date.parse(endedAt ?? begunAt) };
-  return { step: 0, ...times, epoch, incompleteBuckets };
+function markOfPlain({ begunAt, endedAt, epoch = 0, incompleteBuckets }: BackupFacts): Mark {
+  // A backup that waits for nodes does not tell when it has read its last row.
+  const secondMs = endedAt === undefined ? Date.now() : Date.parse(endedAt);
+  return { step: 0, firstMs: Date.parse(begunAt), secondMs, epoch, incompleteBuckets };
 }
 
 async function* pagesOf(

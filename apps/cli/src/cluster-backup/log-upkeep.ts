@@ -28,8 +28,8 @@ const MERGED_STAY_MS = 3_600_000;
  *
  * - A *merge* makes one file of many small ones, with all their marks.
  * - A *fold* makes a new base of the old one and the steps that are too old to keep.
- * - While no mark vouches for all buckets, the last one that did must stay. Then *thinning* takes the place of folds: it
- *   makes one step of the later steps that are too old to keep.
+ * - While no mark vouches for all buckets, the last one that did must stay. Then *thinning* takes the place of folds:
+ *   it makes one step of the later steps that are too old to keep.
  *
  * Each only adds a file. What it replaces is deleted much later, because a program that copies the directory may have
  * listed the old files and not the new one. Merges touch only the end of the log, so a copy that is too slow for their

@@ -1,15 +1,19 @@
 // The opposite of what a window has done to a counter, so that it counts once, however often it is written.
 //
-// The value of a counter is what its series have counted, less what removals have noted of them (see `Tally`). Both
-// only move forward, so a window has moved each over a span of numbers: from the tally 7 with the total 100, say,
-// to the tally 9 with the total 130. The opposite of that span is two tallies, one with +100 and one with −130. They
-// have the numbers of its ends, and series whose names follow from the series that they undo. So the same opposite is
-// the same two tallies. And the counter tells which spans are undone: an undo of a wider window takes only the rest.
+// Each increment of a client is in effect or not. It is in effect from when its series counts it until a removal notes
+// it (see `Tally`), or until an undo takes it back. An undo finds the increments for which this differs between the two
+// ends of its window, and puts them back as they were at the beginning. So no order of undos takes an increment back
+// twice, and an undo that was undone can be made again.
+//
+// Increments are known as spans of their series: from the tally 7 with the total 100, say, to the tally 9 with the total
+// 130. A *correction* takes a span back, or lets it count again. It is two tallies, here one with +100 and one with
+// −130. They have the numbers of the span's ends, and series whose names follow from the series that they correct. So
+// two runs at the same time write the same tallies, and a later run finds them.
 import { encodeUtf8 } from "@coterie/core";
 import type { Version } from "@coterie/versions";
-import { hashOf, type KeyToUndo, type UndoWrite } from "@coterie/versions/internal";
+import { hashOf, isOfUndo, type KeyToUndo, type UndoWrite } from "@coterie/versions/internal";
 import { type Entry, encodeEntry, entryOf, type Path } from "./entry.ts";
-import { type Count, Counter, countOf, countText, type Tally } from "./tally.ts";
+import { type Count, Counter, countOf, countText, isNote, type Tally } from "./tally.ts";
 
 /** The entries of one item, flag, register or counter, in the three states of its key. */
 export interface Part extends Record<keyof KeyToUndo, Version[]> {
@@ -23,7 +27,13 @@ export type Opposite =
   | undefined;
 
 type Point = Pick<Tally, "number" | "total">;
-type Span = readonly [from: Point, to: Point];
+
+/** The increments of a series after `from`, up to `to`. With the sign 1 they are added, and with −1 taken away. */
+interface Span {
+  readonly from: Point;
+  readonly to: Point;
+  readonly sign: number;
+}
 
 /** How far a series has come. */
 interface Series {
@@ -34,94 +44,135 @@ interface Series {
 
 type State = ReadonlyMap<string, Series>;
 
-/** Tallies by the time at which they expire. */
-type Tallies = Map<number | undefined, Tally[]>;
-
 const START: Point = { number: 0, total: 0 };
-/** With which sign the two sides of a series add to the value. */
-const SIGNS = { counted: 1, noted: -1 } as const;
+const SIGNS = [1, -1] as const;
 
 export function undoCounter(part: Part): Opposite {
-  const [before, after, now] = [stateOf(part.before), stateOf(part.after), stateOf(part.now)];
-  const [wanted, present] = [counterOf(part.before).value, counterOf(part.now)];
-  const opposite = oppositeOf(before, after, now);
-  const isUnwritten = [...now].every(
-    ([name, { counted }]) => counted.number <= (after.get(name)?.counted.number ?? 0),
-  );
-  const isToVanish = wanted === undefined && present.value !== undefined && isUnwritten;
-  const isToAppear = wanted !== undefined && counterOf(part.after).value === undefined;
-  const isToCount = (tallies: readonly Tally[]): boolean =>
-    tallies.reduce((sum, { total }) => sum + BigInt(total), 0n) !== 0n ||
-    (isToAppear && present.value === undefined);
-  const due = [...opposite].filter(([, tallies]) => isToCount(tallies));
-  if (due.length === 0 && !isToVanish) return undefined;
-  // A removal has taken the increments of the window already. Their opposite would count below zero.
-  if (isRemovedSince(after, now)) return present.value === wanted ? undefined : "changedAgain";
+  const [before, after] = [stateOf(part.before), stateOf(part.after)];
+  // The read may have missed the last tallies of the window.
+  const now = stateOf([...part.after, ...part.now]);
   const { path } = part.entry;
-  if (!isToVanish) {
-    const added = due.flatMap(([expiresAtMs, tallies]) =>
-      tallies.map((tally) => writeOf(path, { type: "tally", tally }, expiresAtMs)),
-    );
-    return { removed: [], added };
-  }
-  // The note takes the opposite too, in case that another run writes it.
-  for (const tally of [...opposite.values()].flat()) present.add({ type: "tally", tally });
-  const lastMs = Math.max(...[...now.values()].map(({ expiresAtMs }) => expiresAtMs ?? Infinity));
-  const note = writeOf(path, present.noted!, Number.isFinite(lastMs) ? lastMs : undefined);
-  return { removed: part.now, added: [note] };
-}
-
-/** The tallies that undo those spans of the window which no earlier run has undone. */
-function oppositeOf(before: State, after: State, now: State): Tallies {
-  const opposite: Tallies = new Map();
-  for (const name of new Set([...before.keys(), ...after.keys()])) {
-    const first = before.get(name) ?? { counted: START, noted: START, expiresAtMs: undefined };
-    // A series that is gone was removed as a whole.
-    const last = after.get(name) ?? { ...first, noted: first.counted };
-    const { expiresAtMs } = before.get(name) ?? last;
-    for (const side of ["counted", "noted"] as const) {
-      const sign = SIGNS[side];
-      const seriesOf = (index: number, end: "from" | "to"): string =>
-        hashOf(encodeUtf8(`undo ${name} ${side} ${index} ${end}`));
-      let spans: readonly Span[] = [[first[side], last[side]]];
-      let index = 0;
-      for (; now.has(seriesOf(index, "to")); index++) {
-        // An undo within the window is undone like any other write.
-        if (after.has(seriesOf(index, "to"))) continue;
-        const from = now.get(seriesOf(index, "from"))?.counted ?? START;
-        const to = now.get(seriesOf(index, "to"))!.counted;
-        const start = { number: from.number - 1, total: sign * from.total };
-        const end = { number: to.number, total: -sign * to.total };
-        spans = spans.flatMap((span) => without(span, [start, end]));
-      }
-      for (const [from, to] of spans.filter(([a, b]) => a.number < b.number)) {
-        const tallies = opposite.get(expiresAtMs) ?? [];
-        opposite.set(expiresAtMs, tallies);
-        // The number of a tally is at least 1.
-        tallies.push(
-          { series: seriesOf(index, "from"), number: from.number + 1, total: sign * from.total },
-          { series: seriesOf(index++, "to"), number: to.number, total: -sign * to.total },
-        );
-      }
+  // A series that is gone was removed as a whole. Its note is written again, so that later runs find its corrections.
+  const gone = [...before].filter(([name]) => !now.has(name));
+  const added = gone.map(([series, { counted, expiresAtMs }]) =>
+    writeOf(path, { type: "noted", tallies: [{ ...counted, series }] }, expiresAtMs),
+  );
+  const present = counterOf([...part.after, ...part.now]);
+  let [isDue, isAnyMissing, isAnyLeft] = [false, false, false];
+  const known = new Map([...now, ...after, ...before]);
+  for (const name of seriesOfClients(known)) {
+    const due: Span[] = [];
+    for (const { from, to, times } of piecesOf(name, [before, after, now])) {
+      const [first, last, latest] = times as [number, number, number];
+      const sign = first === last ? 0 : Math.sign(first - latest);
+      isAnyMissing ||= first !== last && latest <= 0;
+      isAnyLeft ||= latest + sign !== 0;
+      if (sign === 0) continue;
+      const isJoined = due.at(-1)?.sign === sign && due.at(-1)!.to === from;
+      due.push({ from: isJoined ? due.pop()!.from : from, to, sign });
+    }
+    for (const tally of talliesFor(name, due, known)) {
+      isDue = true;
+      present.add({ type: "tally", tally });
+      added.push(writeOf(path, { type: "tally", tally }, known.get(name)!.expiresAtMs));
     }
   }
-  return opposite;
+  // What a client has removed since must not come back.
+  const read = stateOf(part.now);
+  const isCollected = [...after.keys()].some((name) => !read.has(name));
+  if (isCollected || (isAnyMissing && isNotedSince(after, part.now))) {
+    const isAsBefore = counterOf(part.now).value === counterOf(part.before).value;
+    return isAsBefore || !(isDue || isAnyMissing) ? undefined : "changedAgain";
+  }
+  if (!isDue) return undefined;
+  if (isAnyLeft) return { removed: [], added };
+  // Without an increment, the counter is absent. The note takes the corrections too, in case that another run writes them.
+  const lastMs = Math.max(...[...now.values()].map(({ expiresAtMs }) => expiresAtMs ?? Infinity));
+  const note = writeOf(path, present.noted!, Number.isFinite(lastMs) ? lastMs : undefined);
+  return { removed: part.now.filter((each) => !isNoteOfClient(each)), added: [note] };
 }
 
-/** What is left of a span before and after another one. Each of the two may be empty. */
-function without([from, to]: Span, [start, end]: Span): Span[] {
-  const rest: Span[] = [
-    [from, start.number < to.number ? start : to],
-    [end.number > from.number ? end : from, to],
-  ];
-  return rest.filter(([a, b]) => a.number < b.number);
+/** The names of the two tallies of a correction. Those with one sign are numbered from 0. */
+function namesOf(series: string, sign: number, index: number): [from: string, to: string] {
+  const nameOf = (end: string): string =>
+    hashOf(encodeUtf8(`undo ${series} ${sign} ${index} ${end}`));
+  return [nameOf("from"), nameOf("to")];
 }
 
-function isRemovedSince(after: State, now: State): boolean {
-  return (
-    [...after.keys()].some((name) => !now.has(name)) ||
-    [...now].some(([name, { noted }]) => noted.number > (after.get(name)?.noted.number ?? 0))
+/** The names of the corrections that a series has with this sign. */
+function correctionsOf(series: string, sign: number, state: State): [from: string, to: string][] {
+  const all: [string, string][] = [];
+  for (;;) {
+    const names = namesOf(series, sign, all.length);
+    if (!names.every((name) => state.has(name))) return all;
+    all.push(names);
+  }
+}
+
+function seriesOfClients(state: State): string[] {
+  const names = [...state.keys()];
+  const ofUndos = new Set(
+    names.flatMap((name) => SIGNS.flatMap((sign) => correctionsOf(name, sign, state).flat())),
   );
+  return names.filter((name) => !ofUndos.has(name));
+}
+
+/** The tallies of new corrections. The number of a tally is at least 1. */
+function talliesFor(series: string, spans: readonly Span[], state: State): Tally[] {
+  return SIGNS.flatMap((sign) => {
+    const used = correctionsOf(series, sign, state).length;
+    return spans
+      .filter((span) => span.sign === sign)
+      .flatMap(({ from, to }, at) => {
+        const [first, second] = namesOf(series, sign, used + at);
+        return [
+          { series: first, number: from.number + 1, total: -sign * from.total },
+          { series: second, number: to.number, total: sign * to.total },
+        ];
+      });
+  });
+}
+
+/** What a series adds to the value: what it has counted, and its corrections, as far as no removal has noted them. */
+function spansOf(series: string, state: State): Span[] {
+  const own = state.get(series);
+  const spans: Span[] = own ? [{ from: own.noted, to: own.counted, sign: 1 }] : [];
+  for (const sign of SIGNS) {
+    for (const names of correctionsOf(series, sign, state)) {
+      const [first, second] = names.map((name) => state.get(name)) as [Series, Series];
+      if (second.noted.number > 0) continue;
+      const from = { number: first.counted.number - 1, total: -sign * first.counted.total };
+      const to = { number: second.counted.number, total: sign * second.counted.total };
+      spans.push({ from, to, sign });
+    }
+  }
+  return spans;
+}
+
+/** Cuts a series at the ends of all spans. `times`: how often each state counts the increments of a piece. */
+function piecesOf(series: string, states: readonly State[]) {
+  const spans = states.map((state) => spansOf(series, state));
+  const ends = new Map(
+    spans.flat().flatMap(({ from, to }) => [from, to].map((end) => [end.number, end])),
+  );
+  const points = [...ends.values()].sort((a, b) => a.number - b.number);
+  return points.slice(1).map((to, at) => {
+    const covers = (span: Span): boolean =>
+      span.from.number < to.number && to.number <= span.to.number;
+    const times = spans.map((each) => each.filter(covers).reduce((sum, { sign }) => sum + sign, 0));
+    return { from: points[at]!, to, times };
+  });
+}
+
+/** Whether a client has removed more than it had at the end of the window. */
+function isNotedSince(after: State, now: readonly Version[]): boolean {
+  return [...stateOf(now.filter(isNoteOfClient))].some(
+    ([name, { noted }]) => noted.number > (after.get(name)?.noted.number ?? 0),
+  );
+}
+
+function isNoteOfClient(version: Version): boolean {
+  return !isOfUndo(version) && isNote(version.value);
 }
 
 function stateOf(versions: readonly Version[]): State {

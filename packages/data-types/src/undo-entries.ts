@@ -1,13 +1,16 @@
 // The opposite of what a window has done to a key with data types. Each item, flag, register and counter is undone by
 // itself, so that later changes of the key stay. `undo.ts` of `@coterie/versions` says how the result is written.
 import { laterStamp, nextStamp, ZERO_STAMP } from "@coterie/hybrid-clock";
-import { IntervalClock } from "@coterie/vector-clock";
+import { type Dot, IntervalClock } from "@coterie/vector-clock";
 import { mergeVersions, type Version, type VersionSet } from "@coterie/versions";
 import {
-  contentOf,
+  copyOf,
   hasLaterWrite,
+  isOfUndo,
   type KeyToUndo,
+  laterWrites,
   newerThan,
+  originOf,
   tombstoneOf,
   UndoDots,
   type Undone,
@@ -15,6 +18,7 @@ import {
   type UndoWrite,
   withUndo,
 } from "@coterie/versions/internal";
+import { dotsOf } from "./apply-changes.ts";
 import { isLater } from "./contents.ts";
 import { encodeEntry, entryOf, placeOf } from "./entry.ts";
 import { withoutExpired } from "./expiry.ts";
@@ -25,6 +29,7 @@ import { type Opposite, type Part, undoCounter } from "./undo-counter.ts";
 
 /** What has happened to a key since the window. */
 interface Since {
+  /** Without the copies of what the window has left. */
   readonly written: ReadonlySet<Version>;
   /** A client may have removed what the key lacks, although the window had removed it before. */
   readonly mayHaveRemoved: boolean;
@@ -37,8 +42,13 @@ export function undoEntries(key: KeyToUndo, run: UndoRun): Undone {
   const now = withoutExpired(latest, run.nowMs);
   const after = isWritten ? withoutExpired(key.after, run.nowMs) : now;
   const before = withoutExpired(key.before, run.nowMs);
-  const written = newerThan(after, now);
-  const mayHaveRemoved = isWritten && (jsonOf(now) === undefined || hasLostUndo(key));
+  const origins = new Set(isWritten ? after.siblings.map(originOf) : []);
+  const written = newerThan(after, now).filter(
+    (each) => !(isOfUndo(each) && origins.has(originOf(each))),
+  );
+  const isByUndos = key.now.siblings.length > 0 && laterWrites(key, run).every(isOfUndo);
+  const mayHaveRemoved =
+    isWritten && ((jsonOf(now) === undefined && !isByUndos) || hasLostUndo(key));
   const since = { written: new Set(written), mayHaveRemoved };
   const laterShape = new Shape({ context: now.context, siblings: written });
   const isInTheWay = ({ encoding, value }: UndoWrite): boolean =>
@@ -58,7 +68,11 @@ export function undoEntries(key: KeyToUndo, run: UndoRun): Undone {
     for (const write of opposite.added) added.push(write);
   }
   if (added.length === 0 && removed.length > 0) added.push(tombstoneOf("entry"));
-  return { set: added.length > 0 ? withUndo(now, removed, added, run) : undefined, isChangedAgain };
+  if (added.length === 0) return { set: undefined, isChangedAgain };
+  const { context, siblings } = withUndo(now, removed, added, run);
+  const ofUndos = removed.flatMap(dotsOf).filter(({ actor }) => UndoDots.isOfValues(actor));
+  const receipts = IntervalClock.of(ofUndos.map(UndoDots.receiptFor));
+  return { set: { context: context.join(receipts), siblings }, isChangedAgain };
 }
 
 /** Undoes an item, a flag or a register. */
@@ -68,16 +82,18 @@ function undoPart({ entry, before, after, now }: Part, since: Since): Opposite {
   const ofWindow = now.filter((version) => !since.written.has(version));
   if (ofWindow.length < now.length) {
     if (entry.kind === "register") return "changedAgain";
-    // The item was added again, and that stays.
-    return wanted === undefined ? { removed: ofWindow, added: [] } : undefined;
+    if (wanted !== undefined) return undefined;
+    // A client has added the item again, and that stays. If it was an undo, the user has to choose.
+    const isByClient = now.some((each) => since.written.has(each) && !isOfUndo(each));
+    return isByClient ? { removed: ofWindow, added: [] } : "changedAgain";
   }
   if (wanted === undefined) return { removed: now, added: [] };
   if (now.length === 0 && (after.length > 0 || since.mayHaveRemoved)) return "changedAgain";
-  if (entry.kind !== "register") return { removed: now, added: [contentOf(wanted)] };
+  if (entry.kind !== "register") return { removed: now, added: before.map(copyOf) };
   // As in `lww`, the next stamp loses against a value that is set at the same time.
   const last = [wanted, ...now].reduce((stamp, each) => laterStamp(stamp, each.stamp), ZERO_STAMP);
   const value = encodeEntry(entryOf(wanted));
-  const write = { ...contentOf(wanted), encoding: "entry", value, stamp: nextStamp(last) } as const;
+  const write = { ...copyOf(wanted), encoding: "entry", value, stamp: nextStamp(last) } as const;
   return { removed: now, added: [write] };
 }
 
@@ -96,16 +112,20 @@ function looksLike(a: Version | undefined, b: Version | undefined): boolean {
 }
 
 /**
- * Whether an undo has written an entry since the window, and that entry is gone. Then an item that is missing may have
- * been brought back once, and removed on purpose.
+ * Whether an undo has written an entry since the window, and a client has removed it. Then an item that is missing may
+ * have been brought back once, and removed on purpose.
  */
 function hasLostUndo({ before, after, now }: KeyToUndo): boolean {
-  const present = now.siblings.flatMap((each) => [each, ...(each.twins ?? [])]);
   const known = before.context
     .join(after.context)
-    .join(IntervalClock.of(present.map(({ dot }) => dot)));
-  const ofUndo = now.context.intervals().filter(({ actor }) => UndoDots.isOfValues(actor));
-  return !known.descends(IntervalClock.ofIntervals(ofUndo));
+    .join(IntervalClock.of(now.siblings.flatMap(dotsOf)));
+  const isLost = (dot: Dot): boolean =>
+    !known.contains(dot) && !now.context.contains(UndoDots.receiptFor(dot));
+  for (const { actor, from, to } of now.context.intervals()) {
+    if (!UndoDots.isOfValues(actor)) continue;
+    for (let counter = from; counter <= to; counter++) if (isLost({ actor, counter })) return true;
+  }
+  return false;
 }
 
 function partsOf(states: Record<keyof KeyToUndo, VersionSet>): Iterable<Part> {

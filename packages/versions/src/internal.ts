@@ -36,12 +36,15 @@ export {
 export type { RowRead } from "./replica-protocol/row-read.ts";
 export { touch } from "./touch.ts";
 export {
-  contentOf,
+  copyOf,
   hashOf,
   hasLaterWrite,
   haveSameValues,
+  isOfUndo,
   type KeyToUndo,
+  laterWrites,
   newerThan,
+  originOf,
   tombstoneOf,
   UndoDots,
   type Undone,

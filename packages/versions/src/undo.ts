@@ -5,7 +5,10 @@
 // `lww`, such a put would win over every write before it. So the undo takes the next stamp after the one that it
 // replaces, which loses against every later write.
 //
-// Writes are told apart by their dots, never by their values. A later write of the same value is a later write.
+// One rule makes undos compose: what differs between the two ends of a window goes back to its first state, if it is
+// still as the window has left it. Writes are told apart by their dots, never by their values. A later write of the
+// same value is a later write. But what an undo brings back is a *copy*, which counts as the write that it copies. So
+// after an undo was undone, the key is as the window has left it, and the window can be undone again.
 import { ByteWriter, bytesEqual, encodeUtf8, xxh64 } from "@coterie/core";
 import { type HlcStamp, laterStamp, nextStamp } from "@coterie/hybrid-clock";
 import { type ActorId, compareDots, type Dot, IntervalClock } from "@coterie/vector-clock";
@@ -49,10 +52,14 @@ export interface Undone {
 /** A version that an undo writes, before it has a dot. */
 export interface UndoWrite extends WriteContent {
   readonly stamp?: HlcStamp;
+  /** Only for a copy: see `originOf`. */
+  readonly origin?: string;
 }
 
 /** The actors of an undo are lower than those of nodes, so that it also loses against a write with the same stamp. */
 const ACTOR_PREFIX = "000000";
+/** The operation id of an undo's write has 16 digits for its origin, 8 that set it apart, and then these. */
+const OPERATION_SUFFIX = "756e646f";
 /** The longest time that a node gives a write. */
 const WRITE_MS = 60_000;
 const NOTHING = new Uint8Array(0);
@@ -71,6 +78,11 @@ export class UndoDots {
     return actor.startsWith(ACTOR_PREFIX) && actor.endsWith("e");
   }
 
+  /** A dot without a version. In a clock it says that an undo, and no client, has removed this value of an undo. */
+  static receiptFor({ actor, counter }: Dot): Dot {
+    return { actor: `${actor.slice(0, -1)}d`, counter };
+  }
+
   next({ tombstone }: WriteContent): Dot {
     return { actor: this.#name + (tombstone ? "f" : "e"), counter: ++this.#counter };
   }
@@ -81,29 +93,58 @@ export function undoValues(mode: "siblings" | "lww", key: KeyToUndo, run: UndoRu
   const wanted = live(key.before, run.nowMs);
   const isAsBefore = (set: VersionSet): boolean => haveSameValues(live(set, run.nowMs), wanted);
   if (isAsBefore(key.after)) return { set: undefined, isChangedAgain: false };
-  if (hasLaterWrite(key, run)) return { set: undefined, isChangedAgain: !isAsBefore(key.now) };
+  if (hasLaterWrite(key, run) && !isBroughtBack(key, run))
+    return { set: undefined, isChangedAgain: !isAsBefore(key.now) };
   // The read may have missed the last write of the window.
   const now = mergeVersions(mode, key.now, key.after);
   if (isAsBefore(now)) return { set: undefined, isChangedAgain: false };
   if (mode === "lww") {
     const stamp = nextStamp(stampToBeat(now, key.before, run));
-    const write = { ...(wanted[0] ?? tombstoneOf("bytes")), stamp };
+    const write = { ...(wanted[0] ? copyOf(wanted[0]) : tombstoneOf("bytes")), stamp };
     return { set: withUndo(now, now.siblings, [write], run), isChangedAgain: false };
   }
   const removed = now.siblings.filter((version) => !isAmong(version, wanted));
-  const missing = wanted.filter((version) => !isAmong(version, now.siblings)).map(contentOf);
+  const missing = wanted.filter((version) => !isAmong(version, now.siblings)).map(copyOf);
   const added = missing.length > 0 ? missing : [tombstoneOf("bytes")];
   return { set: withUndo(now, removed, added, run), isChangedAgain: false };
 }
 
-/** Whether the key was written after the window. */
-export function hasLaterWrite({ before, after, now }: KeyToUndo, run: UndoRun): boolean {
+/** Whether undos have put the key back as the window has left it. */
+function isBroughtBack(key: KeyToUndo, run: UndoRun): boolean {
+  const [left, present] = [live(key.after, run.nowMs), live(key.now, run.nowMs)];
+  const later = laterWrites(key, run);
+  const origins = new Set(left.map(originOf));
+  return (
+    later.length > 0 &&
+    later.every(isOfUndo) &&
+    present.every((each) => origins.has(originOf(each))) &&
+    haveSameValues(left, present)
+  );
+}
+
+/** Whether the key was written after the window, by a client or by an undo. */
+export function hasLaterWrite(key: KeyToUndo, run: UndoRun): boolean {
   // A row goes away when its delete is collected, or after its values have expired.
-  if (now.siblings.length === 0) return live(after, run.nowMs).length > 0;
-  if (after.siblings.length > 0) return newerThan(after, now).length > 0;
-  return newerThan(before, now).some(
+  if (key.now.siblings.length === 0) return live(key.after, run.nowMs).length > 0;
+  return laterWrites(key, run).length > 0;
+}
+
+/** The versions of the key that were written after the window. */
+export function laterWrites({ before, after, now }: KeyToUndo, run: UndoRun): readonly Version[] {
+  if (after.siblings.length > 0) return newerThan(after, now);
+  return newerThan(before, now).filter(
     (each) => isLive(each, run.nowMs) || timeOfWrite(each) > run.endMs,
   );
+}
+
+/** Whether an undo has made this write. A touch of it is a client's, although it has the same operation id. */
+export function isOfUndo(write: Pick<Version, "operationId" | "touchOf">): boolean {
+  return write.touchOf === undefined && write.operationId.endsWith(OPERATION_SUFFIX);
+}
+
+/** 16 hexadecimal digits, which are the same for a write, its copies, and their copies. */
+export function originOf({ operationId }: Version): string {
+  return isOfUndo({ operationId }) ? operationId.slice(0, 16) : hashOf(encodeUtf8(operationId));
 }
 
 /** The writes that a state has not seen. Another attempt of an operation is no other write, but a touch is. */
@@ -131,7 +172,8 @@ export function withUndo(
   const present = { wallMs: Math.floor(Math.max(nowMs, endMs)), logical: 0 };
   const follows = followedBy(removed);
   const versions = added.map((write, index): Version => {
-    const operationId = hashOf(encodeUtf8(`${basis} ${index}`)) + hashOf(write.value);
+    const own = hashOf(encodeUtf8(`${basis} ${index} ${hashOf(write.value)}`));
+    const operationId = (write.origin ?? own) + own.slice(0, 8) + OPERATION_SUFFIX;
     const version = newVersion(dots.next(write), write.stamp ?? present, operationId, write);
     if (index === 0 && follows.length > 0) version.follows = follows;
     return version;
@@ -148,8 +190,9 @@ export function tombstoneOf(encoding: WriteContent["encoding"]): WriteContent {
   return { tombstone: true, encoding, expiresAtMs: undefined, value: NOTHING };
 }
 
-export function contentOf({ tombstone, encoding, expiresAtMs, value }: Version): WriteContent {
-  return { tombstone, encoding, expiresAtMs, value };
+export function copyOf(version: Version): UndoWrite {
+  const { tombstone, encoding, expiresAtMs, value } = version;
+  return { tombstone, encoding, expiresAtMs, value, origin: originOf(version) };
 }
 
 /** 16 hexadecimal digits. */

@@ -136,8 +136,9 @@ export class LiveBucket {
     const { raw, timeoutMs } = this.#parts;
     const { key, keyGroup } = parseRowKey(row);
     const bucket = inGroup(raw, keyGroup);
-    const { tombstone, value: bytes, encoding, expiresAtMs } = set.siblings[0]!;
-    const options = { ifVersion: now.siblings[0]?.dot.counter ?? 0, timeoutMs };
+    const { tombstone, value: bytes, encoding, expiresAtMs, operationId } = set.siblings[0]!;
+    const ifVersion = now.siblings[0]?.dot.counter ?? 0;
+    const options = { ifVersion, operationId, firstAttempt: true, timeoutMs };
     // Earlier releases have stored any bytes as JSON. Nodes take such a value only as bytes.
     const isBytes =
       encoding === "entry" || (encoding === "json" && whyNotJson(bytes) !== undefined);

@@ -24,6 +24,7 @@ import {
 } from "@coterie/shard-engine";
 import { IntervalClock } from "@coterie/vector-clock";
 import { decodeVersions, encodeVersions } from "@coterie/versions";
+import { isOfUndo } from "@coterie/versions/internal";
 import { create, ScanLinearizableKeysSchema } from "@coterie/wire";
 import type { Obstacle } from "../background/obstacle.ts";
 import { rowInGeneration } from "../buckets/bucket-of-row.ts";
@@ -366,8 +367,8 @@ export function asRow(
   state: LinearizableState | undefined,
 ): MergedRow | undefined {
   if (state === undefined) return undefined;
-  const { content, version, fence } = state;
-  if (content !== undefined) return { row, fence, versions: asVersions(content, version) };
+  const { content, fence } = state;
+  if (content !== undefined) return { row, fence, versions: asVersions(content, state) };
   if (fence === 0) return undefined;
   return { row, fence, versions: encodeVersions({ context: IntervalClock.EMPTY, siblings: [] }) };
 }
@@ -384,11 +385,13 @@ function contentOf(versions: Uint8Array): LinearizableContent | Obstacle | undef
 
 export function asVersions(
   { value, encoding, expiresAtMs, writtenAtMs }: LinearizableContent,
-  version: number,
+  { version, changes }: Pick<LinearizableState, "version" | "changes">,
 ): Uint8Array {
   const dot = { actor: ACTOR, counter: version };
   const stamp = { wallMs: writtenAtMs, logical: 0 };
-  const operationId = version.toString(16).padStart(32, "0");
+  // The id of an undo's write tells which earlier write it has brought back.
+  const ofUndo = changes.find((change) => change.version === version && isOfUndo(change));
+  const operationId = ofUndo?.operationId ?? version.toString(16).padStart(32, "0");
   const sibling = {
     dot,
     stamp,

@@ -92,7 +92,7 @@ function readerOf(
 
 /** A linearizable key as a backup has it. A deleted one is a tombstone with the version of its delete. */
 function versionsOf(state: LinearizableState | undefined): Uint8Array {
-  if (state?.content !== undefined) return asVersions(state.content, state.version);
+  if (state?.content !== undefined) return asVersions(state.content, state);
   // A transaction that only holds an absent key leaves a state, but no write.
   if (state === undefined || state.changes.length === 0) return encodeVersions(EMPTY_VERSIONS);
   const empty = {
@@ -101,7 +101,7 @@ function versionsOf(state: LinearizableState | undefined): Uint8Array {
     writtenAtMs: 0,
     expiresAtMs: undefined,
   } as const;
-  const { context, siblings } = decodeVersions(asVersions(empty, state.version));
+  const { context, siblings } = decodeVersions(asVersions(empty, state));
   return encodeVersions({ context, siblings: [{ ...siblings[0]!, tombstone: true }] });
 }
 

@@ -93,7 +93,7 @@ test("a saved plan repairs every kind of bucket, keeps later writes, and counts 
 });
 
 /** Starts a follower. The function waits for its next mark, and returns the two times of that mark. */
-function follow(path: string): () => Promise<{ first: string; second: string }> {
+function follow(path: string, bucket: string): () => Promise<{ first: string; second: string }> {
   const env = { COTERIE_CLUSTER: cluster.addresses, COTERIE_TIMEOUT_MS: `${PATIENCE_MS}` };
   const follower = new CoterieProcess(["backup", "--whole-cluster", path, "--follow"], { env });
   onTestFinished(async () => {
@@ -107,7 +107,7 @@ function follow(path: string): () => Promise<{ first: string; second: string }> 
         -1,
       )!;
       expect(firstMs, follower.stderr).toBeGreaterThan(nowMs);
-      expect(incompleteBuckets).not.toContain("prices");
+      expect(incompleteBuckets).not.toContain(bucket);
       const [first, second] = [Math.floor(firstMs), Math.ceil(secondMs)];
       return { first: new Date(first).toISOString(), second: new Date(second).toISOString() };
     });
@@ -116,7 +116,7 @@ function follow(path: string): () => Promise<{ first: string; second: string }> 
 
 test("one command repairs the half of a bucket that a program has spoiled, and later writes stay", async () => {
   const live = join(directory.path, "live");
-  const nextMark = follow(live);
+  const nextMark = follow(live, "prices");
   const prices = store.bucket<number>("prices", { mode: "lww" });
   const keys = Array.from({ length: 20 }, (_, number) => `item ${number}`);
   const values = () => Promise.all(keys.map(async (key) => valueIn(await prices.get(key))));
@@ -141,6 +141,13 @@ test("one command repairs the half of a bucket that a program has spoiled, and l
   );
   expect(await values()).toEqual([...Array(10).fill(0), ...Array(9).fill(5), 7]);
 
+  expect(await run(...undo)).toContain("9 keys undone");
+  expect(await values()).toEqual([0, ...Array(18).fill(5), 7]);
+  expect(await cluster.run([...undo, "--key", "itme 1"])).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('has no key "itme 1"'),
+  });
+
   expect(await run("restore", live, "--check")).toMatch(/^sound: \d+ moments from /);
   expect(await cluster.run(["restore", live, "--at", "2020-01-01"])).toMatchObject({
     code: 2,
@@ -151,4 +158,27 @@ test("one command repairs the half of a bucket that a program has spoiled, and l
     /^20 rows of prices/,
   );
   expect(await run("get", "prices", keys[1]!)).toMatch(/^5\b/);
+});
+
+test("an undo of linearizable keys prints the window that takes it back, and can then be made again", async () => {
+  const live = join(directory.path, "accounts");
+  const nextMark = follow(live, "accounts");
+  const accounts = store.bucket<number>("accounts", { mode: "linearizable" });
+  const values = () =>
+    Promise.all(["alice", "bob"].map(async (key) => (await accounts.get(key)).value));
+  for (const key of ["alice", "bob"]) await accounts.put(key, 5);
+  const { second: from } = await nextMark();
+  await accounts.put("alice", 0);
+  await accounts.delete("bob");
+  const { second: to } = await nextMark();
+  const undo = (...[begin, end]: string[]) =>
+    run("undo", live, "--bucket", "accounts", "--from", begin!, "--to", end!, "--yes");
+
+  expect(await undo(from, to)).toMatch(
+    /take back this undo.* --bucket accounts --from '.+' --to '/,
+  );
+  await undo(to, (await nextMark()).second);
+  expect(await values()).toEqual([0, undefined]);
+  await undo(from, to);
+  expect(await values()).toEqual([5, 5]);
 });

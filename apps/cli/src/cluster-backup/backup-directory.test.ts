@@ -134,7 +134,7 @@ test("only one backup at a time goes into a directory", async () => {
   const shared = join(home, "shared");
   const lock = await lockBackup(shared);
   await openBackup(shared, CLUSTER);
-  await expect(lockBackup(shared)).rejects.toThrow(/name another directory$/);
+  await expect(lockBackup(shared)).rejects.toThrow(/in use by [^:]+: [^:]+ another directory$/);
   lock.release();
   const next = await lockBackup(shared);
   expect(await openBackup(shared, CLUSTER)).toMatchObject({ continued: true });

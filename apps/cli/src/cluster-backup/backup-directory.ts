@@ -110,8 +110,7 @@ export async function lockBackup(directory: string): Promise<BackupLock> {
     return new DirectoryLock(directory);
   } catch (error) {
     if (!(error instanceof StorageError)) throw error;
-    if (error.kind === "full") throw new CliError("storage", error.message);
-    throw new CliError("usage", `${error.message}: wait for it, or name another directory`);
+    throw new CliError(error.kind === "full" ? "storage" : "usage", error.message);
   }
 }
 

@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { CliError } from "../cli-error.ts";
-import { momentToText } from "../input/moment.ts";
 import { type BackupFacts, checkBackup } from "./backup-directory.ts";
 import { factsOf } from "./catalog.ts";
+import { timeOfMark } from "./choose-mark.ts";
 import { type Chain, catalogAt, endOf, keysAtStep, mergeLog, upTo } from "./log-chain.ts";
 import { LogDirectory } from "./log-directory.ts";
 import {
@@ -201,8 +201,7 @@ export class BackupHistory {
       if (end >= (next?.last ?? this.#log.lastStep)) continue;
       reason = "files of the backup are missing or damaged";
       const last = this.marks.at(-1);
-      const until =
-        last && next === undefined ? `, so it ends at ${momentToText(last.firstMs)}` : "";
+      const until = last && next === undefined ? `, so it ends at ${timeOfMark(last)}` : "";
       this.faults.push(
         `${this.#log.path} lacks a whole file with step ${end + 1} of its log${until}`,
       );

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { moment } from "../input/moment.ts";
 import type { BackupFacts } from "./backup-directory.ts";
-import { markFrom, markUntil } from "./choose-mark.ts";
+import { markFrom, markUntil, timeOfMark } from "./choose-mark.ts";
 import type { Mark } from "./log-file.ts";
 import { markToContinue, RestoreProgress } from "./restore-progress.ts";
 
@@ -40,7 +40,7 @@ test("a state has no write from after its moment, and the end of a window has al
     0, 10, 500,
   ]);
   expect(markUntil(history, undefined, AT).step).toBe(500);
-  expect([-5, 9, 501].map((each) => markFrom(history, at(each), TO)?.step)).toEqual([
+  expect([-5, 9, 502].map((each) => markFrom(history, at(each), TO)?.step)).toEqual([
     0,
     10,
     undefined,
@@ -53,6 +53,14 @@ test("a moment outside the backup or in a gap is refused, with times that work",
   expect(advisedBy(markUntil, 35)).toEqual([30, 40]);
   expect(advisedBy(markUntil, 200)).toEqual([40, 500]);
   expect(advisedBy(markFrom, 35, TO)).toEqual([30, 40]);
+});
+
+test("the time that messages give a mark leads to that mark in each flag", () => {
+  for (const mark of marks) {
+    const typed = moment(timeOfMark(mark));
+    expect(markUntil(history, typed, { ...AT, acceptLoss: true })).toBe(mark);
+    expect(markFrom(history, typed, { ...TO, acceptLoss: true })).toBe(mark);
+  }
 });
 
 test("a mark that lacks a bucket is taken only for other buckets, or with an accepted loss", () => {

@@ -1,6 +1,6 @@
 // From the times that people name to the marks of a backup.
 import { CliError } from "../cli-error.ts";
-import { type Moment, momentInWords, momentToText } from "../input/moment.ts";
+import { ageInWords, exactMomentToText, type Moment, momentInWords } from "../input/moment.ts";
 import { quote } from "../output/command-to-paste.ts";
 import { durationToText } from "../output/table.ts";
 import type { BackupHistory, Gap } from "./backup-history.ts";
@@ -30,11 +30,17 @@ export function markUntil(history: Marks, moment: Moment | undefined, needs: Mar
   const mark = marks.findLast(({ secondMs }) => secondMs <= ms);
   if (mark === undefined) {
     const why = `${momentInWords(ms)} is before the oldest moment of the backup`;
-    throw new CliError("usage", `${why}: name a later one, from ${flagFor(needs, marks[0]!)} on`);
+    throw new CliError(
+      "usage",
+      `${why}: name a later one. The oldest is ${flagFor(needs, marks[0]!)}`,
+    );
   }
   if (moment !== undefined && mark === marks.at(-1) && ms > mark.secondMs + BEHIND_MS) {
     const why = `${momentInWords(ms)} is after the newest moment of the backup`;
-    throw new CliError("usage", `${why}: name an earlier one, up to ${flagFor(needs, mark)}`);
+    throw new CliError(
+      "usage",
+      `${why}: name an earlier one. The newest is ${flagFor(needs, mark)}`,
+    );
   }
   refuseGap(history, ms, needs);
   const isWhole = (each: Mark): boolean => lacksOf(each, needs).length === 0;
@@ -44,13 +50,18 @@ export function markUntil(history: Marks, moment: Moment | undefined, needs: Mar
 }
 
 /** The first mark that has every write from before the moment. Undefined if there is none yet. Throws `CliError`. */
-export function markFrom(history: Marks, { ms }: Moment, needs: MarkNeeds): Mark | undefined {
+export function markFrom(history: Marks, moment: Moment, needs: MarkNeeds): Mark | undefined {
   const { marks } = history;
-  const mark = marks.find(({ firstMs }) => firstMs >= ms);
+  const mark = marks.find((each) => reaches(each, moment));
   if (mark === undefined) return undefined;
-  refuseGap(history, ms, needs);
+  refuseGap(history, Math.min(moment.ms, mark.firstMs), needs);
   const isWhole = (each: Mark): boolean => lacksOf(each, needs).length === 0;
   return vouched(mark, needs, () => marks.find((each) => each.step > mark.step && isWhole(each)));
+}
+
+/** Whether a mark has every write from before the moment, or the moment is exactly the time that messages give it. */
+export function reaches({ firstMs, secondMs }: Mark, { ms, lastMs }: Moment): boolean {
+  return firstMs >= ms || (lastMs === undefined && ms === Math.ceil(secondMs));
 }
 
 /** The times of which the backup has no moment. */
@@ -65,20 +76,20 @@ export function gapsOf({ marks, gaps }: Marks): Gap[] {
 }
 
 /** Says what the state of a mark has. */
-export function markInWords({ firstMs, secondMs }: Mark): string {
-  const [first, second] = [momentInWords(Math.floor(firstMs)), momentToText(Math.ceil(secondMs))];
-  return `all writes before ${first}, and none after ${second}`;
+export function markInWords(mark: Mark): string {
+  const lagMs = Math.ceil(mark.secondMs - mark.firstMs);
+  const lag = lagMs < 1_000 ? `${lagMs} ms` : durationToText(lagMs + 999);
+  return `the moment ${timeOfMark(mark)} (${ageInWords(mark.secondMs)}), with all writes up to ${lag} before it`;
 }
 
-/** The time that leads to this mark. */
-export function timeOfMark({ secondMs }: Mark): string {
-  return momentToText(Math.ceil(secondMs));
+/** The one time by which messages name a mark. It leads to that mark in `--at`, `--from` and `--to`. */
+export function timeOfMark({ secondMs }: Pick<Mark, "secondMs">): string {
+  return exactMomentToText(Math.ceil(secondMs));
 }
 
-/** The flag that leads to this mark, ready to be pasted. The end of a window is the first time of its mark. */
+/** The flag that leads to this mark, ready to be pasted. */
 export function flagFor({ flag }: Pick<MarkNeeds, "flag">, mark: Mark): string {
-  const time = flag === "--to" ? momentToText(Math.floor(mark.firstMs)) : timeOfMark(mark);
-  return `${flag} ${quote(time)}`;
+  return `${flag} ${quote(timeOfMark(mark))}`;
 }
 
 function refuseGap(history: Marks, ms: number, needs: MarkNeeds): void {

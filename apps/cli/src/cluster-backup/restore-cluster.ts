@@ -97,8 +97,9 @@ async function restoreInto(options: RestoreOptions, store: Store | undefined): P
   const buckets = options.buckets && new Set(options.buckets);
   const listed = await cluster.ask("listBuckets", {});
   // A bucket that does not exist is empty, whatever the others have.
-  const isNew = buckets !== undefined && !listed.buckets.some(({ name }) => buckets.has(name));
-  if (stopped === undefined && !merge && !isNew) checkEmpty(status);
+  const existing = listed.buckets.find(({ name }) => buckets?.has(name))?.name;
+  const isNew = buckets !== undefined && existing === undefined;
+  if (stopped === undefined && !merge && !isNew) checkEmpty(status, existing);
   const skipped = bucketsToSkip(listed, toHex(status.clusterId), options);
   const isWanted = (name: string): boolean => buckets?.has(name) ?? !skipped.has(name);
   // A drop since the stopped restore has also dropped the rows that it had sent.
@@ -237,11 +238,17 @@ function checkGroups({ featureLevel }: GetStatusResponse, groupedBucket: string 
   );
 }
 
-/** Throws `CliError` unless it is certain that the cluster has no data. */
-function checkEmpty({ nodes }: GetStatusResponse): void {
+/** Throws `CliError` unless it is certain that the cluster has no data. `existing`: a bucket that was asked for. */
+function checkEmpty({ nodes }: GetStatusResponse, existing: string | undefined): void {
   const owners = nodes.filter(({ owner }) => owner);
   const held = owners.map(({ rows, hints, linearizableKeys }) => rows + hints + linearizableKeys);
   const rows = Math.max(...held);
+  if (rows > 0 && existing !== undefined) {
+    throw new CliError(
+      "usage",
+      `bucket "${existing}" exists already, in a cluster that has data. Drop the bucket first to replace it, or add --merge to keep its keys beside those of the backup`,
+    );
+  }
   if (rows > 0) {
     throw new CliError(
       "usage",

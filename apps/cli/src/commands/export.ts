@@ -202,7 +202,7 @@ async function fromBackup(
   if (mark.incompleteBuckets.includes(name) || facts.droppedBuckets?.includes(name))
     note(terminal, `warning: the backup may lack writes of "${name}"`);
   if (at !== undefined) note(terminal, `--at is ${momentInWords(at.ms)}`);
-  if (!options.json) note(terminal, `exporting the moment with ${markInWords(mark)}`);
+  if (!options.json) note(terminal, `exporting ${markInWords(mark)}`);
   return write({ info: infoOf(bucket), entries: savedEntries(history, mark, bucket, group) });
 }
 

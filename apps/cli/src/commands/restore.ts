@@ -274,8 +274,8 @@ async function markToRestore(
   const newest = history.marks.at(-1)!;
   if (!history.facts.follows) {
     if (at === undefined) return newest;
-    const why = `${directory} was made without --follow, so it has only one moment`;
-    throw new CliError("usage", `${why}, with ${markInWords(newest)}: leave out --at`);
+    const why = `${directory} was made without --follow, so it has only`;
+    throw new CliError("usage", `${why} ${markInWords(newest)}: leave out --at`);
   }
   const asked = (): Mark => {
     if (at === undefined && history.endsAtDamage && !acceptLoss) {
@@ -297,8 +297,8 @@ async function markToRestore(
   );
   const mark = begun ?? asked();
   if (at !== undefined && begun === undefined) note(terminal, `--at is ${momentInWords(at.ms)}`);
-  const which = begun ? "the moment of the interrupted restore," : "the moment";
-  note(terminal, `restoring ${which} with ${markInWords(mark)}`);
+  const which = begun ? "continuing the interrupted restore of" : "restoring";
+  note(terminal, `${which} ${markInWords(mark)}`);
   if (at !== undefined && options.merge) {
     const undo = `${programName(terminal)} undo`;
     note(terminal, `a merge leaves the cluster's later writes in place. "${undo}" takes them back`);

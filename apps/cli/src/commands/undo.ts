@@ -17,7 +17,7 @@ import { NodePool } from "../cluster-backup/node-pool.ts";
 import { BACKUP_FILE_MODE } from "../cluster-backup/row-file.ts";
 import { progressBar } from "../dev/progress-bar.ts";
 import { answerTo } from "../input/answer-to.ts";
-import { moment, momentInWords } from "../input/moment.ts";
+import { exactMomentToText, moment, momentInWords } from "../input/moment.ts";
 import { notEmpty } from "../input/not-empty.ts";
 import type { OptionsOf } from "../input/option-types.ts";
 import { commandToPaste } from "../output/command-to-paste.ts";
@@ -27,14 +27,21 @@ import { note, print, printJson, type Terminal } from "../output/terminal.ts";
 import { writeUserFile } from "../output/user-file.ts";
 import { secondsSince } from "../transfer/summary.ts";
 import { transferBar } from "../transfer/transfer-bar.ts";
-import { chosenKeys } from "../undo/chosen-keys.ts";
+import { type ChosenKeys, chosenKeys } from "../undo/chosen-keys.ts";
 import { LiveBucket } from "../undo/live-bucket.ts";
 import { makePlan } from "../undo/make-plan.ts";
 import { PlanFile, type PlanHead } from "../undo/plan-file.ts";
 import { PlanPlace } from "../undo/plan-place.ts";
-import { keysIn, planInWords, planToJson, type Sample, summarize } from "../undo/plan-text.ts";
+import {
+  keysIn,
+  LEFT_ALONE,
+  planInWords,
+  planToJson,
+  type Sample,
+  summarize,
+} from "../undo/plan-text.ts";
 import { Outcome, runPlan } from "../undo/run-plan.ts";
-import { openWindow } from "../undo/window.ts";
+import { endOfWindow, openWindow } from "../undo/window.ts";
 
 /** How long a step may fail, and how long the follower may take for its next mark. */
 const PATIENCE_MS = 60_000;
@@ -42,6 +49,8 @@ const PATIENCE_MS = 60_000;
 const SAME_JOB_MS = 6 * 3_600_000;
 /** A larger difference between the clocks of this machine and the cluster gets a warning. */
 const SKEW_MS = 5_000;
+/** The clocks of some nodes are ahead of the time that most have reached. */
+const MARGIN_MS = 1_000;
 /** Progress is shown in this many steps. */
 const STEPS = 10_000;
 
@@ -62,7 +71,7 @@ function declare(command: Command) {
     .argument("[backup]", "directory that `coterie backup --whole-cluster` writes or has written")
     .option("--bucket <name>", "the bucket to repair", notEmpty)
     .option("--from <time>", 'before the first wrong write, such as 10:00 or "15m ago"', moment)
-    .option("--to <time>", "after the last wrong write (default: now)", moment)
+    .option("--to <time>", "the last wrong write; 10:20 includes 10:20:59 (default: now)", moment)
     .option("--prefix <text>", "only keys that begin with it", notEmpty)
     .addOption(groupOption("only the keys of this group"))
     .option(
@@ -155,6 +164,8 @@ async function withUndo(terminal: Terminal, options: Options, use: (undo: Undo) 
   }
 }
 
+type Times = readonly [fromMs: number, toMs: number];
+
 /** One run of the command. */
 class Undo {
   readonly #terminal: Terminal;
@@ -162,6 +173,7 @@ class Undo {
   readonly #target: Target;
   readonly #files: FileHandle[] = [];
   #place: PlanPlace | undefined;
+  #isContinued = false;
 
   constructor(terminal: Terminal, options: Options, target: Target) {
     this.#terminal = terminal;
@@ -183,8 +195,8 @@ class Undo {
     this.#refuseOther(facts.clusterId, `${directory} is the backup of another cluster`);
     const bucket = this.#bucket(name);
     const { from, to, prefix, group, key, keysFrom, savePlan, json } = this.#options;
-    const { isChosen, digest } = await chosenKeys(name, { prefix, group, key, keysFrom });
-    const write = (path: string) => this.#writePlan(path, { directory, facts, bucket, isChosen });
+    const chosen = await chosenKeys(name, { prefix, group, key, keysFrom });
+    const write = (path: string) => this.#writePlan(path, { directory, facts, bucket, chosen });
     if (savePlan !== undefined) {
       await write(savePlan);
       await this.#show(bucket, await this.#open(savePlan), true);
@@ -193,7 +205,7 @@ class Undo {
         ? undefined
         : note(this.#terminal, `nothing was changed. To run the plan: ${next}`);
     }
-    const job = [facts.id, name, bucket.definition.generation, from?.text, to?.text, digest];
+    const job = [facts.id, name, bucket.definition.generation, from?.text, to?.text, chosen.digest];
     const place = new PlanPlace(directory, job, this.#options.dryRun === true);
     this.#place = place;
     let plan = await this.#interrupted(place);
@@ -220,6 +232,7 @@ class Undo {
     const { plannedMs, fromMs } = plan.head;
     const isSameMoment = fromMs !== undefined && fromMs === this.#options.from?.ms;
     if (!isSameMoment && Date.now() - plannedMs > SAME_JOB_MS) return undefined;
+    this.#isContinued = true;
     note(
       this.#terminal,
       `continuing the undo of ${momentInWords(plannedMs)}, with its window. For a new plan, delete ${place.path}`,
@@ -233,7 +246,7 @@ class Undo {
       directory: string;
       facts: BackupFacts;
       bucket: LiveBucket;
-      isChosen: (row: Uint8Array) => boolean;
+      chosen: ChosenKeys;
     },
   ): Promise<void> {
     const [terminal, options] = [this.#terminal, this.#options];
@@ -245,18 +258,28 @@ class Undo {
     const checks = progressBar(terminal);
     const window = await openWindow({
       ...source,
+      isChosen: source.chosen.isChosen,
       ...{ bucket: name, from, to, nowMs, acceptLoss, pool, listed, patienceMs },
       progress: { ...checks, begin: (files) => checks.begin("files checked", files) },
       onNote: (sentence) => note(terminal, sentence),
     });
-    const { beginMs, endMs } = window;
-    const asked = { fromMs: from?.ms, toMs: to?.ms ?? Math.ceil(nowMs), plannedMs: Date.now() };
-    const head: PlanHead = { clusterId, bucket: name, generation, beginMs, endMs, ...asked };
+    const { beginMs, earliestMs, endMs } = window;
+    const head: PlanHead = {
+      ...{ clusterId, bucket: name, generation, beginMs, earliestMs, endMs },
+      backup: source.facts.follows ? source.directory : undefined,
+      fromMs: from?.ms,
+      toMs: to === undefined ? Math.ceil(nowMs) : endOfWindow(to, nowMs),
+      plannedMs: Date.now(),
+    };
     const bar = transferBar(terminal, STEPS, options);
     const onProgress = (share: number, keys: number): void => bar.update(share * STEPS, keys);
     await writeUserFile(
       path,
-      (output) => makePlan(source.bucket, window, head, output, onProgress),
+      async (output) => {
+        await makePlan(source.bucket, window, head, output, onProgress);
+        const warning = source.chosen.checkFound();
+        if (warning !== undefined) bar.say(`warning: ${warning}`);
+      },
       BACKUP_FILE_MODE,
     ).finally(bar.stop);
   }
@@ -294,6 +317,7 @@ class Undo {
     if (due > 0) await this.#confirm(due);
     this.#place?.confirm();
     const beganMs = performance.now();
+    const clusterBeganMs = (await bucket.runUntil(plan.head.endMs)).nowMs || Date.now();
     const outcome = new Outcome();
     const bar = transferBar(terminal, keysIn(summary), options);
     if (due > 0 && !json) bar.say(`undoing. After an interruption, ${howToContinue}`);
@@ -311,14 +335,47 @@ class Undo {
     this.#place?.finish();
     const seconds = secondsSince(beganMs);
     const { refused, whyRefused, ...counts } = outcome;
+    const ran =
+      outcome.undone > 0 ? this.#timeOfRun(plan.head, clusterBeganMs, beganMs) : undefined;
     if (!json && due > 0) print(terminal, outcomeInWords(outcome, seconds));
+    if (!json && ran !== undefined) this.#printWayBack(plan.head, ran);
     if (refused.count > 0) {
       const [{ key, group }] = refused.samples as [Sample];
       const keys = `${quantityToText(refused.count, "key")}, such as ${keyInWords(key, group)}`;
       const message = `the bucket does not take the old value of ${keys}: ${whyRefused}`;
       throw new CliError("invalid", message, { refusedKeys: refused, ...counts });
     }
-    if (json) printJson(terminal, { ...planToJson(plan.head, summary), ...counts, seconds });
+    if (json)
+      printJson(terminal, {
+        ...planToJson(plan.head, summary),
+        ...counts,
+        seconds,
+        ran: ran && { from: new Date(ran[0]).toISOString(), to: new Date(ran[1]).toISOString() },
+      });
+  }
+
+  /** A window with all writes of this undo, by the cluster's clock. It never reaches into the window that was undone. */
+  #timeOfRun(head: PlanHead, clusterBeganMs: number, beganMs: number): Times {
+    const earlierMs = this.#isContinued ? Date.now() - head.plannedMs : 0;
+    const fromMs = Math.max(head.endMs, Math.floor(clusterBeganMs - earlierMs));
+    const passedMs = clusterBeganMs + performance.now() - beganMs;
+    const endedMs = Date.now() - passedMs > SKEW_MS ? passedMs : Math.max(passedMs, Date.now());
+    return [fromMs, Math.ceil(Math.max(fromMs, endedMs) + MARGIN_MS)];
+  }
+
+  #printWayBack({ backup, bucket }: PlanHead, [fromMs, toMs]: Times): void {
+    if (backup === undefined) return;
+    const { prefix, group, key = [], keysFrom } = this.#options;
+    const [from, to] = [exactMomentToText(fromMs), exactMomentToText(toMs)];
+    const flags = [
+      ...Object.entries({ bucket, from, to, prefix, group, "keys-from": keysFrom }),
+      ...key.map((each) => ["key", each]),
+    ].flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, value]));
+    const command = commandToPaste(this.#terminal, ["undo", backup], this.#options, flags);
+    print(
+      this.#terminal,
+      `To take back this undo, with all other writes of the same time: ${command}`,
+    );
   }
 
   async #confirm(keys: number): Promise<void> {
@@ -336,7 +393,9 @@ class Undo {
     const { listed, pool, store } = this.#target;
     const definition = listed.buckets.find((bucket) => bucket.name === name);
     if (definition === undefined) {
-      const advice = `A dropped bucket comes back with "coterie restore BACKUP --bucket ${name}"`;
+      const advice = listed.dropped.includes(name)
+        ? `It was dropped, and comes back with "coterie restore BACKUP --bucket ${name}". With a backup that follows, add --at and a time before the drop`
+        : `The cluster has ${listed.buckets.map((bucket) => bucket.name).join(", ") || "none"}`;
       throw new CliError("bucket_unknown", `there is no bucket "${name}". ${advice}`);
     }
     const { timeoutMs } = this.#options;
@@ -381,7 +440,7 @@ function outcomeInWords({ undone, alreadyUndone, left }: Outcome, seconds: numbe
     lines.push(`${quantityToText(alreadyUndone, "key")} needed no change any more`);
   if (left.count > 0) {
     const keys = left.toLines(({ key, group }) => keyInWords(key, group));
-    lines.push(`a later write stays in ${quantityToText(left.count, "key")}`, ...keys);
+    lines.push(`a later write stays in ${quantityToText(left.count, "key")}`, ...keys, LEFT_ALONE);
   }
   return lines.join("\n");
 }

@@ -63,7 +63,7 @@ describe("a moment", () => {
       "twice, because they were set back. Add +02:00 for the first time, or +01:00",
     ],
     ["2025-03-30 02:30", "skipped this time"],
-    ["23:50", "later today, because it is 2026-03-01 11:30:00 +01:00 now"],
+    ["23:50", "has not come yet today: it is now 2026-03-01 11:30:00 +01:00"],
     ["2026-02-30 10:00", "no such day"],
     ["25:00", "No day has this time"],
     ["01/03/2026 10:00", "Write the year first"],
@@ -87,6 +87,19 @@ describe("a moment", () => {
     expect(read("03:00 CST", { ...here, zone: "America/Chicago" })).toBe(
       "2026-03-01T09:00:00.000Z",
     );
+  });
+
+  it.each([
+    ["10:20", 59_999],
+    ["10:20:15", 999],
+    ["1772355600", 999],
+    ["10:20:15.000", 0],
+    ["15m ago", 0],
+    ["yesterday", 24 * 3_600_000 - 1],
+    ["2025-10-26", 25 * 3_600_000 - 1],
+  ])("lasts as long as the smallest unit that it names: %s", (text, moreMs) => {
+    const { ms, lastMs = ms } = momentOf(text, here);
+    expect(lastMs - ms).toBe(moreMs);
   });
 
   it("is repeated in a form that can be typed again", () => {

@@ -10,6 +10,8 @@ export interface Moment {
   readonly text: string;
   /** Milliseconds since the Unix epoch. */
   readonly ms: number;
+  /** If the text names a whole second, minute or day, which begins at `ms`: its last millisecond. */
+  readonly lastMs?: number;
 }
 
 /** The present time and the local zone. Tests name their own. */
@@ -43,7 +45,9 @@ export function moment(text: string): Moment {
 /** Throws `InvalidArgumentError` unless the text names exactly one moment. */
 export function momentOf(text: string, here: Here): Moment {
   const plain = text.trim().replace(/\s+/g, " ");
-  return { text, ms: relative(plain, here) ?? unixTime(plain) ?? calendarTime(plain, here) };
+  const ms = relative(plain, here) ?? unixTime(plain);
+  if (ms === undefined) return { text, ...calendarTime(plain, here) };
+  return /^@?\d{10}$/.test(plain) ? { text, ms, lastMs: ms + 999 } : { text, ms };
 }
 
 /** A moment in the local zone, in a form that can be typed again: `2026-03-01 10:00:00.250 +01:00`. */
@@ -53,10 +57,19 @@ export function momentToText(ms: number, zone?: string): string {
   return `${local.replace("T", " ")} ${offsetMs === 0 ? "UTC" : offsetToText(offsetMs)}`;
 }
 
-/** The same with its age, which shows a wrong day or zone at a glance. */
+/** The same, but always with milliseconds, so that it does not name a whole second. */
+export function exactMomentToText(ms: number): string {
+  return momentToText(ms).replace(/(:\d\d:\d\d) /, "$1.000 ");
+}
+
+/** A moment with its age, which shows a wrong day or zone at a glance. */
 export function momentInWords(ms: number, { nowMs, zone }: Here = { nowMs: Date.now() }): string {
+  return `${momentToText(ms, zone)} (${ageInWords(ms, nowMs)})`;
+}
+
+export function ageInWords(ms: number, nowMs = Date.now()): string {
   const span = durationToText(Math.abs(nowMs - ms));
-  return `${momentToText(ms, zone)} (${ms - nowMs >= 1_000 ? `in ${span}` : `${span} ago`})`;
+  return ms - nowMs >= 1_000 ? `in ${span}` : `${span} ago`;
 }
 
 function relative(text: string, { nowMs }: Here): number | undefined {
@@ -79,7 +92,7 @@ function unixTime(text: string): number | undefined {
 }
 
 /** Takes the parts out of the text one by one, because programs print them in many orders. */
-function calendarTime(text: string, here: Here): number {
+function calendarTime(text: string, here: Here): Omit<Moment, "text"> {
   let rest = text
     .replace(/^\[(.*)\]$/, "$1")
     .replace(/ \(.*\)$/, "")
@@ -99,7 +112,7 @@ function calendarTime(text: string, here: Here): number {
     );
   }
   const inNumbers = take(/\b(\d{4})[-/](\d\d?)[-/](\d\d?)[T_]?/i)?.map(Number);
-  const timeMs = takeTime(take);
+  const [timeMs, spanMs] = takeTime(take) ?? [];
   const zone = takeZone(take, here);
   const today = new Date(here.nowMs + zone.offsetAt(here.nowMs));
   const day = inNumbers ?? takeDay(take, today);
@@ -113,10 +126,11 @@ function calendarTime(text: string, here: Here): number {
   if (day === undefined && ms > here.nowMs) {
     const now = momentToText(here.nowMs, here.zone);
     throw refusal(
-      `That is later today, because it is ${now} now. Add the zone or the day, as in "yesterday ${text}".`,
+      `That time has not come yet today: it is now ${now}. Add the zone or the day, as in "yesterday ${text}".`,
     );
   }
-  return ms;
+  const dayMs = DAY_MS + zone.offsetAt(ms) - zone.offsetAt(ms + DAY_MS);
+  return spanMs === 1 ? { ms } : { ms, lastMs: ms + (spanMs ?? dayMs) - 1 };
 }
 
 /** Removes the first match from the text, and returns its groups. */
@@ -124,17 +138,18 @@ type Take = (pattern: RegExp) => (string | undefined)[] | undefined;
 /** Year, month from 1, and day. */
 type Day = readonly number[];
 
-/** Milliseconds since midnight. */
-function takeTime(take: Take): number | undefined {
+/** Milliseconds since midnight, and how many milliseconds have this name. */
+function takeTime(take: Take): [number, number] | undefined {
   const found =
     take(/(?<![\d+-])(\d\d?):(\d\d)(?::(\d\d)(?:[.,](\d+))?)?(?!\d)(?: ?([ap])m\b)?/i) ??
     take(/\b(\d\d?)()()() ?([ap])m\b/i);
   if (found === undefined) return undefined;
   const [hour = 0, minute = 0, second = 0] = found.map((part) => Number(part ?? 0));
-  const [, , , fraction = "", half] = found;
+  const [, , seconds, fraction = "", half] = found;
   if (hour > (half ? 12 : 23) || minute > 59 || second > 59) throw refusal("No day has this time.");
   const hours = half ? (hour % 12) + (half.toLowerCase() === "p" ? 12 : 0) : hour;
-  return ((hours * 60 + minute) * 60 + second) * 1_000 + Number(`${fraction}000`.slice(0, 3));
+  const ms = ((hours * 60 + minute) * 60 + second) * 1_000 + Number(`${fraction}000`.slice(0, 3));
+  return [ms, fraction ? 1 : seconds ? 1_000 : 60_000];
 }
 
 /** A day in words. The system log leaves out the year, which is then that of the last such day. */

@@ -1,5 +1,6 @@
+import { timeOfMark } from "../cluster-backup/choose-mark.ts";
 import type { FollowerEvent } from "../cluster-backup/follower.ts";
-import { momentToText } from "../input/moment.ts";
+import type { Mark } from "../cluster-backup/log-file.ts";
 import { quantityToText } from "./table.ts";
 import { print, printJson, type Terminal } from "./terminal.ts";
 
@@ -31,7 +32,7 @@ export class FollowerLog {
   readonly #isJson: boolean;
   #state = "";
   #printedMs = 0;
-  #lastMarkMs: number | undefined;
+  #lastMark: Pick<Mark, "firstMs" | "secondMs"> | undefined;
 
   constructor(terminal: Terminal, isJson: boolean) {
     this.#terminal = terminal;
@@ -39,7 +40,7 @@ export class FollowerLog {
   }
 
   add(event: FollowerEvent): void {
-    if (event.event === "mark") this.#lastMarkMs = event.mark.firstMs;
+    if (event.event === "mark") this.#lastMark = event.mark;
     const line = lineOf(event);
     const repeatMs = REPEAT_MS[line.event];
     if (repeatMs !== undefined) {
@@ -55,12 +56,12 @@ export class FollowerLog {
   }
 
   stopped(): void {
-    const firstMs = this.#lastMarkMs;
-    const reached = firstMs === undefined ? "" : ` with all writes before ${momentToText(firstMs)}`;
+    const mark = this.#lastMark;
+    const reached = mark === undefined ? "" : ` at the moment ${timeOfMark(mark)}`;
     this.#print({
       event: "stopped",
       message: `stopped${reached}. The same command continues`,
-      firstMs,
+      firstMs: mark?.firstMs,
     });
   }
 
@@ -83,7 +84,7 @@ function lineOf(event: FollowerEvent): Line {
     }
     case "mark": {
       const { firstMs, incompleteBuckets: buckets } = event.mark;
-      const message = `following: the backup has all writes before ${momentToText(firstMs)}`;
+      const message = `following: the backup has reached the moment ${timeOfMark(event.mark)}`;
       if (buckets.length === 0) return { event: "following", message, firstMs };
       const nodes = event.unread.map(({ node, reason }) => `${node} (${reason})`).join(", ");
       const but = `except in ${buckets.join(", ")}${nodes && `, which must wait for ${nodes}`}`;
@@ -98,7 +99,7 @@ function lineOf(event: FollowerEvent): Line {
       const { firstMs } = event.mark;
       return {
         event: "folded",
-        message: `the log before ${momentToText(firstMs)} is folded into a new base`,
+        message: `the log before ${timeOfMark(event.mark)} is folded into a new base`,
         firstMs,
       };
     }

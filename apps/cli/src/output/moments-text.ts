@@ -1,7 +1,7 @@
 import type { BackupHistory } from "../cluster-backup/backup-history.ts";
 import { gapsOf, timeOfMark } from "../cluster-backup/choose-mark.ts";
 import type { Mark } from "../cluster-backup/log-file.ts";
-import { momentInWords } from "../input/moment.ts";
+import { ageInWords } from "../input/moment.ts";
 import { quantityToText } from "./table.ts";
 
 /** Marks in a row that do not vouch for the same buckets. */
@@ -13,7 +13,7 @@ interface Incomplete {
 /** Which moments a following backup has, in lines. */
 export function momentsInWords(history: BackupHistory): string[] {
   const { marks } = history;
-  const newest = momentInWords(Math.ceil(marks.at(-1)!.secondMs));
+  const newest = `${timeOfMark(marks.at(-1)!)} (${ageInWords(marks.at(-1)!.secondMs)})`;
   return [
     `${quantityToText(marks.length, "moment")} from ${timeOfMark(marks[0]!)} to ${newest}`,
     ...gapsOf(history).map(

@@ -21,6 +21,8 @@ export interface ChosenKeys {
   readonly isChosen: (row: Uint8Array) => boolean;
   /** Differs if the choice does. */
   readonly digest: string;
+  /** Call it after all rows were tested. Throws `CliError` if none was chosen. Returns a warning if only some were. */
+  readonly checkFound: () => string | undefined;
 }
 
 /** The chosen keys of this bucket. Throws `CliError`. */
@@ -34,16 +36,49 @@ export async function chosenKeys(
   for (const key of named ?? []) listed?.add(key);
   const hash = createHash("sha256").update(JSON.stringify([prefix, group]));
   for (const key of listed ?? []) hash.update(`${key}\n`);
-  const isChosen = (row: Uint8Array): boolean => {
+  const found = new Set<string>();
+  let isAnyFound = false;
+  const fits = (row: Uint8Array): boolean => {
     const { bucket, key, keyGroup } = parseRowKey(row);
     if (bucket !== name || !bytesEqual(key.subarray(0, begin.length), begin)) return false;
     if (wantedGroup && !(keyGroup && bytesEqual(keyGroup, wantedGroup))) return false;
     if (listed === undefined) return true;
     // As `coterie keys` prints them: without --group, a key in a group follows the name of the group and a tab.
     const inGroup = keyGroup && !wantedGroup ? `${Buffer.from(keyGroup)}\t` : "";
-    return listed.has(`${inGroup}${Buffer.from(key)}`);
+    const text = `${inGroup}${Buffer.from(key)}`;
+    if (!listed.has(text)) return false;
+    found.add(text);
+    return true;
   };
-  return { isChosen, digest: hash.digest("hex") };
+  const isChosen = (row: Uint8Array): boolean => {
+    const isIt = fits(row);
+    isAnyFound ||= isIt;
+    return isIt;
+  };
+  const checkFound = (): string | undefined => {
+    const missing = [...(listed ?? [])].find((key) => !found.has(key));
+    const where = `before and after the window, bucket "${name}"`;
+    if (isAnyFound) {
+      const count = `${countToText((listed?.size ?? 0) - found.size)} of the named keys`;
+      return missing && `${where} lacks ${count}, such as ${JSON.stringify(missing)}`;
+    }
+    const traits = [
+      ...(listed?.size === 1
+        ? [JSON.stringify(missing)]
+        : listed
+          ? ["of those that are named"]
+          : []),
+      ...(group === undefined ? [] : [`in group ${JSON.stringify(group)}`]),
+      ...(prefix === "" ? [] : [`that begins with ${JSON.stringify(prefix)}`]),
+    ];
+    if (traits.length === 0) return undefined;
+    const hint = listed && group === undefined ? ", and add --group for a key in a group" : "";
+    throw new CliError(
+      "usage",
+      `${where} has no key ${traits.join(" ")}: check the spelling${hint}`,
+    );
+  };
+  return { isChosen, digest: hash.digest("hex"), checkFound };
 }
 
 async function listIn(file: string): Promise<Set<string>> {

@@ -5,15 +5,15 @@ import { jsonOf } from "@coterie/data-types";
 import { withoutExpired } from "@coterie/data-types/internal";
 import { parseRowKey } from "@coterie/shard-engine";
 import { encodeVersions, live, type VersionSet } from "@coterie/versions";
-import { hasLaterWrite, newerThan, type UndoRun } from "@coterie/versions/internal";
+import { hasLaterWrite, isOfUndo, newerThan, type UndoRun } from "@coterie/versions/internal";
 import { shareBefore } from "../cluster-backup/sorted-keys.ts";
 import { valueToText } from "../output/key-value-text.ts";
 import { inPages, type LiveBucket, PAGES_AT_ONCE } from "./live-bucket.ts";
 import { headToText, lineToText, type PlanHead, type PlanLine } from "./plan-file.ts";
 import type { ChangedKey, Window } from "./window.ts";
 
-/** A plan shows this many characters of a value. */
-const SHOWN_MAX = 60;
+/** A plan shows this many characters of a value, and this many concurrent values. */
+const SHOWN_MAX = { characters: 60, values: 3 };
 
 /** Compares the keys that the window has changed with their present states, and writes a line for each that is due. */
 export async function makePlan(
@@ -63,8 +63,11 @@ function lineOf(
   const states = { before, after, now };
   const opposite = bucket.oppositeOf(states, run);
   const isUntouched = after.siblings.length === 0 && !hasLaterWrite(states, run);
+  const isDeletedByUndo =
+    now.siblings.length > 0 && now.siblings.every((each) => each.tombstone && isOfUndo(each));
   // The key was deleted in the window, then written, and deleted again. The cluster may show nothing of that.
-  const wasWritten = isUntouched && between !== undefined && newerThan(before, between).length > 0;
+  const since = between === undefined ? [] : newerThan(before, between);
+  const wasWritten = isDeletedByUndo ? !since.every(isOfUndo) : isUntouched && since.length > 0;
   const set = wasWritten ? undefined : opposite.set;
   const isChangedAgain = opposite.isChangedAgain || set !== opposite.set;
   if (set === undefined && !isChangedAgain) return undefined;
@@ -79,7 +82,9 @@ function lineOf(
     action: set === undefined ? "skip" : action,
     overwrite: isChangedAgain ? false : undefined,
     before: shownBefore,
+    after: isChangedAgain ? shown(bucket, after, run) : undefined,
     now: shown(bucket, now, run),
+    result: set !== undefined && bucket.hasDataTypes ? shown(bucket, set, run) : undefined,
     row,
     states: sets.map((each) => encodeVersions(each)),
   };
@@ -96,9 +101,13 @@ function shown(bucket: LiveBucket, set: VersionSet, { nowMs }: UndoRun): string 
     : live(set, nowMs).map(({ value: bytes, encoding }) =>
         valueToText({ bytes, encoding: encoding === "entry" ? "bytes" : encoding }, (text) => text),
       );
-  const [first] = texts;
-  if (first === undefined) return null;
-  const begin = [...first.slice(0, 2 * SHOWN_MAX)].slice(0, SHOWN_MAX).join("");
-  const others = texts.length > 1 ? ` (1 of ${texts.length} values)` : "";
-  return `${begin}${begin.length < first.length ? "…" : ""}${others}`;
+  if (texts.length <= 1) return texts[0] === undefined ? null : beginOf(texts[0]);
+  const rest = texts.length > SHOWN_MAX.values ? ["…"] : [];
+  return `${texts.length} values: ${[...texts.slice(0, SHOWN_MAX.values).map(beginOf), ...rest].join(" | ")}`;
+}
+
+function beginOf(text: string): string {
+  const { characters } = SHOWN_MAX;
+  const begin = [...text.slice(0, 2 * characters)].slice(0, characters).join("");
+  return begin.length < text.length ? `${begin}…` : begin;
 }

@@ -12,6 +12,10 @@ export interface PlanHead {
   /** The window as the marks make it, in milliseconds since the Unix epoch. */
   readonly beginMs: number;
   readonly endMs: number;
+  /** No write of the window was acknowledged before this time, which is a little before `beginMs`. */
+  readonly earliestMs: number;
+  /** The directory of the backup, if it follows. */
+  readonly backup?: string | undefined;
   /** The window as the user has named it. */
   readonly fromMs?: number | undefined;
   readonly toMs?: number | undefined;
@@ -20,12 +24,16 @@ export interface PlanHead {
 
 /** One key of a plan. */
 export interface PlanLine {
-  /** Like the next three fields, this is only for people. */
+  /** Like the next five fields, this is only for people. */
   readonly key: string;
   readonly group?: string | undefined;
   /** The beginning of the value. Null: the key is absent. */
   readonly before: string | null;
+  /** At the end of the window. Only present with `overwrite`. */
+  readonly after?: string | null | undefined;
   readonly now: string | null;
+  /** After the undo, without `overwrite`. Only present with `reverse`. */
+  readonly result?: string | null | undefined;
   readonly action: "restore" | "delete" | "reverse" | "skip";
   /**
    * Present if a later write stands in the way of the undo, or of a part of it. True: the key gets its old value all
@@ -45,12 +53,12 @@ export function headToText(head: PlanHead): string {
 }
 
 export function lineToText(head: PlanHead, line: PlanLine): string {
-  const { key, group, action, overwrite, before, now, row, states } = line;
+  const { key, group, action, overwrite, before, after, now, result, row, states } = line;
   const writer = new ByteWriter(256).block(row);
   for (const state of states) writer.block(state);
   const data = Buffer.from(writer.finish()).toString("base64");
   const check = checkOf(head, line, data);
-  return `${JSON.stringify({ key, group, action, overwrite, before, now, data, check })}\n`;
+  return `${JSON.stringify({ key, group, action, overwrite, before, after, now, result, data, check })}\n`;
 }
 
 /** A plan on disk. It stays the same file, whatever gets its name meanwhile. All methods throw `CliError`. */
@@ -104,8 +112,8 @@ export class PlanFile {
     const row = reader.block();
     const states: Uint8Array[] = [];
     while (reader.remaining > 0) states.push(reader.block());
-    const { key, group, action, overwrite, before, now } = line;
-    return { key, group, action, overwrite, before, now, row, states };
+    const { key, group, action, overwrite, before, after, now, result } = line;
+    return { key, group, action, overwrite, before, after, now, result, row, states };
   }
 }
 
@@ -115,7 +123,7 @@ function checkOfHead({ clusterId, bucket, generation, endMs }: PlanHead): string
 
 /** Whoever edits a value in a plan expects it to be written. So every such change is noticed. */
 function checkOf(head: PlanHead, line: PlanLine, data: string): string {
-  const { key, group, action, overwrite, before, now } = line;
+  const { key, group, action, overwrite, before, after, now, result } = line;
   const fields = [
     head.bucket,
     head.endMs,
@@ -124,7 +132,9 @@ function checkOf(head: PlanHead, line: PlanLine, data: string): string {
     action,
     overwrite === undefined,
     before,
+    after,
     now,
+    result,
   ];
   return hashOf(Buffer.from(JSON.stringify(fields) + data));
 }

@@ -1,10 +1,10 @@
-import { momentInWords, momentToText } from "../input/moment.ts";
+import { momentInWords } from "../input/moment.ts";
 import { keyInWords } from "../output/key-value-text.ts";
 import { countToText, durationToText, quantityToText } from "../output/table.ts";
 import { visible } from "../output/visible.ts";
 import type { PlanFile, PlanHead, PlanLine } from "./plan-file.ts";
 
-export type Sample = Pick<PlanLine, "key" | "group" | "before" | "now">;
+export type Sample = Pick<PlanLine, "key" | "group" | "before" | "after" | "now" | "result">;
 
 const SAMPLES_MAX = 5;
 
@@ -13,8 +13,8 @@ export class Samples {
   count = 0;
   readonly samples: Sample[] = [];
 
-  add({ key, group, before, now }: PlanLine): void {
-    if (++this.count <= SAMPLES_MAX) this.samples.push({ key, group, before, now });
+  add({ key, group, before, after, now, result }: Sample): void {
+    if (++this.count <= SAMPLES_MAX) this.samples.push({ key, group, before, after, now, result });
   }
 
   /** A line for each key, and one for the rest. */
@@ -38,6 +38,11 @@ const FATES = {
   skip: "changed again after the window, to leave alone",
 } as const;
 
+/** What to do about keys in which a later write stays. */
+export const LEFT_ALONE = `A later write may build on a wrong value, so check the keys that were changed again, and any sum over them.
+--save-plan FILE lists them all, with their values before the window, after it, and now.
+Correct them with new writes, or add --overwrite to give them their old values, which loses the later writes.`;
+
 /** The keys of a plan, by what becomes of them. */
 export type PlanSummary = Record<keyof typeof FATES, Samples>;
 
@@ -49,7 +54,8 @@ export async function summarize(plan: PlanFile, overwrite: boolean): Promise<Pla
     for (const line of lines) {
       const kept = line.action === "skip" ? "skip" : "partly";
       const later = overwrite || line.overwrite ? "overwrite" : kept;
-      summary[line.overwrite === undefined ? line.action : later].add(line);
+      const fate = line.overwrite === undefined ? line.action : later;
+      summary[fate].add(fate === "overwrite" ? { ...line, result: undefined } : line);
     }
   }
   return summary;
@@ -60,18 +66,18 @@ export function keysIn(summary: PlanSummary): number {
 }
 
 export function planInWords(head: PlanHead, summary: PlanSummary, isLinearizable: boolean): string {
-  const cell = (text: string | null): string => (text === null ? "(absent)" : visible(text));
-  const show = ({ key, group, before, now }: Sample): string =>
-    `${keyInWords(key, group)}\n      before  ${cell(before)}\n      now     ${cell(now)}`;
   const lines = [...windowInWords(head), ""];
   for (const [fate, keys] of Object.entries(summary) as [keyof PlanSummary, Samples][]) {
     if (keys.count > 0)
-      lines.push(`${quantityToText(keys.count, "key")} ${FATES[fate]}`, ...keys.toLines(show), "");
+      lines.push(
+        `${quantityToText(keys.count, "key")} ${FATES[fate]}`,
+        ...keys.toLines(sampleInWords),
+        "",
+      );
   }
-  if (summary.skip.count + summary.partly.count > 0)
-    lines.push("--overwrite gives the keys that were changed again their old values too.");
-  if (keysIn(summary) === summary.skip.count)
-    return [...lines, "There is nothing to undo."].join("\n");
+  if (summary.skip.count + summary.partly.count > 0) lines.push(LEFT_ALONE);
+  if (keysIn(summary) === 0) return [...lines, "There is nothing to undo."].join("\n");
+  if (keysIn(summary) === summary.skip.count) return [...lines, "Nothing is undone."].join("\n");
   const transactions =
     " A transaction is not undone at once, and stays undone in part if one of its keys is left out. Stop the programs that need these keys to fit together.";
   lines.push(
@@ -81,16 +87,23 @@ export function planInWords(head: PlanHead, summary: PlanSummary, isLinearizable
   return lines.join("\n");
 }
 
+function sampleInWords({ key, group, before, after, now, result }: Sample): string {
+  const rows = Object.entries({ before, after, now, result }).flatMap(([name, text]) =>
+    text === undefined ? [] : `${name.padEnd(6)}  ${text === null ? "(absent)" : visible(text)}`,
+  );
+  return [keyInWords(key, group), ...rows].join("\n      ");
+}
+
 export function planToJson(head: PlanHead, summary: PlanSummary): object {
   const [from, to] = [head.beginMs, head.endMs].map((ms) => new Date(ms).toISOString());
   return { bucket: head.bucket, from, to, plan: summary };
 }
 
-function windowInWords({ bucket, beginMs, endMs, fromMs, toMs }: PlanHead): string[] {
+function windowInWords({ bucket, beginMs, earliestMs, endMs, fromMs, toMs }: PlanHead): string[] {
   const spanOf = (ms: number): string => (ms < 1_000 ? `${Math.ceil(ms)} ms` : durationToText(ms));
   const wider = [
-    ...(fromMs !== undefined && beginMs < fromMs
-      ? [`begins ${spanOf(fromMs - beginMs)} earlier`]
+    ...(fromMs !== undefined && earliestMs < fromMs
+      ? [`begins ${spanOf(fromMs - earliestMs)} earlier`]
       : []),
     ...(toMs !== undefined && endMs > toMs ? [`ends ${spanOf(endMs - toMs)} later`] : []),
   ];
@@ -100,9 +113,5 @@ function windowInWords({ bucket, beginMs, endMs, fromMs, toMs }: PlanHead): stri
     `  to    ${momentInWords(toMs ?? endMs)}`,
   ];
   if (wider.length === 0) return lines;
-  const window = `from ${momentToText(beginMs)} to ${momentToText(endMs)}`;
-  return [
-    ...lines,
-    `The backup's nearest moments widen the window: it ${wider.join(" and ")}, ${window}.`,
-  ];
+  return [...lines, `The backup's nearest moments widen the window: it ${wider.join(" and ")}.`];
 }

@@ -6,7 +6,13 @@ import { type BackupPage, BackupPageSchema, create, type ListBucketsResponse } f
 import { CliError } from "../cli-error.ts";
 import type { BackupFacts } from "../cluster-backup/backup-directory.ts";
 import { BackupHistory, type HistoryOptions } from "../cluster-backup/backup-history.ts";
-import { flagFor, markFrom, markInWords, markUntil } from "../cluster-backup/choose-mark.ts";
+import {
+  flagFor,
+  markFrom,
+  markInWords,
+  markUntil,
+  reaches,
+} from "../cluster-backup/choose-mark.ts";
 import { droppedSince } from "../cluster-backup/dropped-buckets.ts";
 import { LogDirectory } from "../cluster-backup/log-directory.ts";
 import type { Mark } from "../cluster-backup/log-file.ts";
@@ -23,6 +29,7 @@ import {
 } from "../cluster-backup/sorted-keys.ts";
 import { type Moment, momentInWords } from "../input/moment.ts";
 import { linearizableGapsInWords } from "../output/backup-text.ts";
+import { quote } from "../output/command-to-paste.ts";
 import { durationToText } from "../output/table.ts";
 
 /** A key that differs between the two ends of a window. */
@@ -38,6 +45,8 @@ export interface ChangedKey {
 /** The time in which writes are undone, as the marks of a backup make it. */
 export interface Window {
   readonly beginMs: number;
+  /** As in `PlanHead`. */
+  readonly earliestMs: number;
   readonly endMs: number;
   /** The state after the window is whatever the cluster has when a key is read. */
   readonly endsNow: boolean;
@@ -73,8 +82,21 @@ export function openWindow(request: WindowRequest): Promise<Window> {
   return request.facts.follows ? betweenMarks(request) : sinceBackup(request);
 }
 
+/** A window includes the whole minute, second or day that its end names, as far as that has passed. */
+export function endOfWindow({ ms, lastMs = ms }: Moment, nowMs: number): number {
+  return Math.max(ms, Math.min(lastMs, Math.ceil(nowMs)));
+}
+
 async function betweenMarks(request: WindowRequest): Promise<Window> {
-  const { from, nowMs, to = { text: "now", ms: nowMs }, bucket, acceptLoss, isChosen } = request;
+  const {
+    from,
+    nowMs,
+    to: named = { text: "now", ms: nowMs },
+    bucket,
+    acceptLoss,
+    isChosen,
+  } = request;
+  const to = { ...named, ms: endOfWindow(named, nowMs) };
   if (from === undefined)
     throw new CliError("usage", `say when the wrong writes began, as in --from "15m ago"`);
   if (to.ms <= from.ms) {
@@ -89,20 +111,24 @@ async function betweenMarks(request: WindowRequest): Promise<Window> {
       "usage",
       `${momentInWords(to.ms)} is in the future: leave out --to to undo until now`,
     );
-  await waitForMark(request, to.ms);
+  await waitForMark(request, to);
   const history = await openHistory(request);
   const needs = { buckets: [bucket], acceptLoss };
   const first = markUntil(history, from, { flag: "--from", ...needs });
   // "Now" is the next mark, even if the follower has made a gap to get there.
   const nextMs = history.marks.find(({ firstMs }) => firstMs >= nowMs)?.firstMs ?? nowMs;
-  const last = markFrom(history, request.to ?? { ...to, ms: nextMs }, { flag: "--to", ...needs });
+  const last = markFrom(history, request.to ? to : { ...to, ms: nextMs }, {
+    flag: "--to",
+    ...needs,
+  });
   if (last === undefined) throw endsEarlier(request, history.marks.at(-1));
-  for (const mark of [first, last]) refuseDropped(request, history, mark);
+  for (const mark of [first, last]) refuseDropped(request, history, mark, first);
   const chosen = (keys: SortedKeys): SortedKeys => filterKeys(keys, ({ row }) => isChosen(row));
   const isValue = ({ row, parts }: SavedKey): boolean =>
     isChosen(row) && parts.some(({ versions }) => versions.length > 0 && hasValue(versions));
   return {
-    beginMs: Math.floor(first.firstMs),
+    beginMs: Math.ceil(first.secondMs),
+    earliestMs: Math.floor(first.firstMs),
     endMs: Math.ceil(last.secondMs),
     endsNow: false,
     changes: () =>
@@ -122,16 +148,17 @@ async function sinceBackup(request: WindowRequest): Promise<Window> {
   if (from !== undefined || to !== undefined) {
     throw new CliError(
       "usage",
-      `${directory} was made without --follow, and has ${markInWords(mark)}. It can only undo all writes since then: leave out --from and --to`,
+      `${directory} was made without --follow, and has only ${markInWords(mark)}. It can only undo all writes since then: leave out --from and --to`,
     );
   }
   markUntil(history, undefined, { flag: "--from", buckets: [bucket], acceptLoss });
-  refuseDropped(request, history, mark);
+  refuseDropped(request, history, mark, mark);
   for (const gap of linearizableGapsInWords(history.facts, bucket))
     request.onNote(`warning: ${gap}`);
   const chosen = (keys: SortedKeys): SortedKeys => filterKeys(keys, ({ row }) => isChosen(row));
   return {
     beginMs: Math.floor(mark.firstMs),
+    earliestMs: Math.floor(mark.firstMs),
     endMs: Math.ceil(nowMs),
     endsNow: true,
     changes: () =>
@@ -154,7 +181,7 @@ async function openHistory({
 }
 
 /** Waits until the follower has stored a mark with all writes before this time. */
-async function waitForMark(request: WindowRequest, ms: number): Promise<void> {
+async function waitForMark(request: WindowRequest, end: Moment): Promise<void> {
   const { directory, patienceMs, onNote } = request;
   const log = new LogDirectory(directory);
   const untilMs = performance.now() + patienceMs;
@@ -162,7 +189,7 @@ async function waitForMark(request: WindowRequest, ms: number): Promise<void> {
     await log.list();
     const marks = log.files.flatMap(({ lastMark }) => lastMark ?? []);
     const newest = marks.sort((a, b) => a.step - b.step).at(-1);
-    if (newest !== undefined && newest.firstMs >= ms) return;
+    if (newest !== undefined && reaches(newest, end)) return;
     if (performance.now() > untilMs) throw endsEarlier(request, newest);
     if (looks === 0)
       onNote(
@@ -180,14 +207,22 @@ function endsEarlier({ directory }: WindowRequest, newest: Mark | undefined): Cl
   );
 }
 
-function refuseDropped(request: WindowRequest, history: BackupHistory, mark: Mark): void {
+function refuseDropped(
+  request: WindowRequest,
+  history: BackupHistory,
+  mark: Mark,
+  first: Mark,
+): void {
   const { bucket, listed } = request;
   const facts = history.factsAt(mark);
   if (![...droppedSince(facts, listed), ...(facts.droppedBuckets ?? [])].includes(bucket)) return;
-  const at = facts.follows ? ` ${flagFor({ flag: "--at" }, mark)}` : "";
+  const at = facts.follows ? ` ${flagFor({ flag: "--at" }, first)}` : "";
+  const [name, backup] = [quote(bucket), quote(request.directory)];
   throw new CliError(
     "usage",
-    `bucket "${bucket}" was dropped since then, and this is a new one. To add the old keys to it, restore them with --merge --bucket ${bucket}${at}`,
+    `bucket "${bucket}" was dropped since then, and an undo cannot reach back before a drop, even if the bucket was restored. ` +
+      `To write back some keys, run "coterie export ${name} FILE --backup ${backup}${at}", keep their lines, and load them with "coterie import --replace". ` +
+      `For all keys, or for counters, sets and maps, drop the bucket again, which loses all later writes, and run "coterie restore ${backup} --bucket ${name}${at}"`,
   );
 }
 

@@ -5,10 +5,10 @@
 // ends of its window, and puts them back as they were at the beginning. So no order of undos takes an increment back
 // twice, and an undo that was undone can be made again.
 //
-// Increments are known as spans of their series: from the tally 7 with the total 100, say, to the tally 9 with the total
-// 130. A *correction* takes a span back, or lets it count again. It is two tallies, here one with +100 and one with
-// −130. They have the numbers of the span's ends, and series whose names follow from the series that they correct. So
-// two runs at the same time write the same tallies, and a later run finds them.
+// Increments are known as spans of their series: from the tally 7 with the total 100, say, to the tally 9 with the
+// total 130. A *correction* takes a span back, or lets it count again. It is two tallies, here one with +100 and one
+// with −130. They have the numbers of the span's ends, and series whose names follow from the series that they correct.
+// So two runs at the same time write the same tallies, and a later run finds them.
 import { encodeUtf8 } from "@coterie/core";
 import type { Version } from "@coterie/versions";
 import { hashOf, isOfUndo, type KeyToUndo, type UndoWrite } from "@coterie/versions/internal";
@@ -86,7 +86,7 @@ export function undoCounter(part: Part): Opposite {
   }
   if (!isDue) return undefined;
   if (isAnyLeft) return { removed: [], added };
-  // Without an increment, the counter is absent. The note takes the corrections too, in case that another run writes them.
+  // Without an increment, the counter is absent. The note takes the corrections too, which another run may write.
   const lastMs = Math.max(...[...now.values()].map(({ expiresAtMs }) => expiresAtMs ?? Infinity));
   const note = writeOf(path, present.noted!, Number.isFinite(lastMs) ? lastMs : undefined);
   return { removed: part.now.filter((each) => !isNoteOfClient(each)), added: [note] };

@@ -354,7 +354,7 @@ class Undo {
       });
   }
 
-  /** A window with all writes of this undo, by the cluster's clock. It never reaches into the window that was undone. */
+  /** A window with all writes of this undo, by the cluster's clock. It begins after the window that was undone. */
   #timeOfRun(head: PlanHead, clusterBeganMs: number, beganMs: number): Times {
     const earlierMs = this.#isContinued ? Date.now() - head.plannedMs : 0;
     const fromMs = Math.max(head.endMs, Math.floor(clusterBeganMs - earlierMs));

@@ -221,7 +221,7 @@ function refuseDropped(
   throw new CliError(
     "usage",
     `bucket "${bucket}" was dropped since then, and an undo cannot reach back before a drop, even if the bucket was restored. ` +
-      `To write back some keys, run "coterie export ${name} FILE --backup ${backup}${at}", keep their lines, and load them with "coterie import --replace". ` +
+      `To write back some keys, run "coterie export ${name} FILE --backup ${backup}${at}", keep their lines, and load them with "coterie import ${name} FILE --replace". ` +
       `For all keys, or for counters, sets and maps, drop the bucket again, which loses all later writes, and run "coterie restore ${backup} --bucket ${name}${at}"`,
   );
 }

@@ -52,8 +52,6 @@ export const FEATURES: readonly Partial<SimulationOptions>[] = [
     expiry: true,
     lifecycle: true,
     transactions: true,
-    backup: true,
-    indexes: true,
   },
 ];
 

@@ -206,6 +206,12 @@ function checkCount(name: string, value: number, min: number, max: number): void
 }
 
 export function refuse(name: string, value: unknown, expected: string): never {
-  const shown = typeof value === "string" ? JSON.stringify(value) : String(value);
-  throw new CoterieError("INVALID", `${name} is ${shown}; it must be ${expected}`);
+  throw new CoterieError("INVALID", `${name} is ${inWords(value)}; it must be ${expected}`);
+}
+
+function inWords(value: unknown): string {
+  if (typeof value === "string") return JSON.stringify(value);
+  if (Array.isArray(value)) return value.length === 0 ? "an empty list" : "a list";
+  const isPlain = Object.prototype.toString.call(value) === "[object Object]";
+  return isPlain ? "an object" : String(value);
 }

@@ -47,7 +47,17 @@ type Merging<T> =
 
 /** No value has this type. It makes the compiler's message helpful when a merge fits no form of `bucket`. */
 type MergeAdvice =
-  "A merge is 'lww' (the last write wins) or a function that makes one value of two";
+  "A merge is 'lww' (the last write wins) or a function that makes one value of two. A function allows no indexes";
+
+/**
+ * No value has this type either. The compiler explains a mistake by the last form of `bucket`. With this in that form,
+ * it names the wrong field of an index, and not the mode.
+ */
+type IndexAdvice<T> = {
+  mode?: "siblings" | "lww" | "linearizable" | undefined;
+  indexes: "Write `as const` after indexes in a variable" | Indexes<T>;
+  "indexes need a fixed mode, and no merge function": never;
+};
 
 /** How a bucket with indexes is opened. */
 type Indexed<I> = {
@@ -334,13 +344,12 @@ export class Store implements AsyncDisposable {
    * const read = await notes.get("n1");
    * await notes.put("n1", { text: "milk" }, read); // replaces what the read has seen
    */
-  bucket<T>(
+  bucket<T, _ = never>(
     name: string,
-    options?: BucketOptions<T> & {
-      encoding?: "json";
-      merge?: MergeAdvice | undefined;
-      mode?: "siblings" | undefined;
-    },
+    options?: BucketOptions<T> & { encoding?: "json"; merge?: MergeAdvice | undefined } & (
+        | { mode?: "siblings" | undefined; indexes?: undefined }
+        | IndexAdvice<T>
+      ),
   ): SiblingBucket<T>;
   bucket(name: string, options: object = {}): unknown {
     return this.#opener.open(name, options);

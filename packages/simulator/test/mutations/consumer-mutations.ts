@@ -36,6 +36,12 @@ export const CONSUMER_MUTATIONS: readonly Mutation[] = [
     "await this.#save({ clusterId, cursor: page.cursor }, turn); for (const { read, expiresAtMs: _, ...names } of page.entries) {",
   ),
   bug(
+    "while processes and nodes are killed",
+    "it does not wait for the handler of a change",
+    "await this.#handle(names, read, turn);",
+    "void this.#handle(names, read, turn).catch(() => {});",
+  ),
+  bug(
     "goes on where it has stopped",
     "it never saves the cursor of a page",
     "page.cursor !== saved",
@@ -60,7 +66,7 @@ export const CONSUMER_MUTATIONS: readonly Mutation[] = [
     "cursor }",
   ),
   bug(
-    "while processes and nodes are killed",
+    "repeats at most a hundred",
     "its saved place forgets that existing keys are left",
     "{ listing: last, ...place }",
     "place",

@@ -132,7 +132,8 @@ it("a consumer that is stopped among the existing keys goes on at the key that i
       if (finished.length > turn) stopper.abort();
       if (!signal.aborted) finished.push(`${group}/${key}`);
     };
-    await done(numbers().consume("copy", handler, { signal: stopper.signal }));
+    void numbers().consume("copy", handler, { signal: stopper.signal });
+    await scenario.run(1_000);
   }
   expect(new Set(finished).size).toBe(8);
   const { seen } = consume(store);
@@ -165,7 +166,8 @@ it("ends with the last value of each key while processes and nodes are killed", 
   const join = async (name: string): Promise<SdkProcess["process"]> => {
     const { store: own, process } = await startProcess(name);
     const handler: ConsumeHandler<SettledRead<number>> = async ({ key, read }) => {
-      await sleep(process, 20);
+      // A change takes so long that the kill comes in the middle of it.
+      await sleep(process, read.kind === "value" && read.value >= 1_000 ? 250 : 10);
       if (read.kind === "value") copy.set(key, read.value);
       else copy.delete(key);
     };
@@ -174,6 +176,7 @@ it("ends with the last value of each key while processes and nodes are killed", 
   };
   for (let round = 0; round < 8; round++) {
     const process = await join(`consumer ${round}`);
+    await scenario.run(2_000 + below(world.random, 2_000));
     const { id } = cluster.nodes[round % 3]!;
     scenario.crash(id);
     for (let count = 0; count < 10; count++) {
@@ -182,12 +185,12 @@ it("ends with the last value of each key while processes and nodes are killed", 
       if (count === 0) written.delete(key);
       else written.set(key, 1_000 + round);
     }
-    await scenario.start(id);
-    await scenario.run(1_000 + below(world.random, 3_000));
+    await scenario.run(below(world.random, 200));
     process.die();
+    await scenario.start(id);
   }
   await join("last");
-  await scenario.run(15_000);
+  await scenario.run(30_000);
   expect(copy).toEqual(written);
 });
 
@@ -207,15 +210,14 @@ it("a process that was paused in its handler handles no further key", async () =
 });
 
 it("a former holder that wakes up cannot set the cursor back", async () => {
-  await fill(0);
+  await fill(2);
   let wake = (): void => {};
   const woken = new Promise<void>((resolve) => {
     wake = resolve;
   });
-  const sleeper = consume(await start("sleeper"), () => woken, { onRetry: () => {} });
+  const work = (): unknown => sleeper.seen.length === 1 && woken;
+  const sleeper = consume(await start("sleeper"), work, { onRetry: () => {} });
   await scenario.run(2_000);
-  await done(numbers().put("old", 1));
-  await scenario.run(1_000);
   const { network } = scenario.world;
   const addresses = scenario.cluster.nodes.map(({ clientAddress }) => clientAddress);
   for (const to of addresses) network.hold("sleeper", to);
@@ -224,12 +226,12 @@ it("a former holder that wakes up cannot set the cursor back", async () => {
   await done(numbers().put("new", 2));
   for (const to of addresses) network.release("sleeper", to);
   await scenario.run(10_000);
-  expect(heir.seen).toEqual(["old=1", "new=2"]);
+  expect(heir.seen.sort()).toEqual(["k0=0", "k1=1", "new=2"]);
   const place = () => done(store.rawBucket("locks").get("consumer/b/copy:place"));
   const { version } = await place();
   wake();
   await scenario.run(2_000);
-  expect(sleeper.seen).toEqual(["old=1"]);
+  expect(sleeper.seen).toHaveLength(2);
   expect((await place()).version).toBe(version);
 });
 

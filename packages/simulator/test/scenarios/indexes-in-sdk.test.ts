@@ -132,6 +132,31 @@ it("a program that declares no index queries those that the bucket has", async (
   expect(await keysOf(store.bucket("b", { mode: "lww" }).index("byRank").range())).toEqual(["k0"]);
 });
 
+it("a query that finds nothing with a number in a text says so", async () => {
+  await fill(2);
+  expect(await keysOf(query({ equals: ["a"], from: 5 }))).toEqual([]);
+  expect(warnings).toEqual([]);
+  expect(await keysOf(query({ equals: ["a"], from: "1" }))).toEqual([]);
+  expect(warnings).toEqual([expect.stringContaining("Number()")]);
+});
+
+it("the wait for an index outlasts an outage", async () => {
+  await fill(1_500);
+  await done(store.alterBucket("b", { addIndexes: indexes }));
+  for (const { disk } of scenario.cluster.nodes) disk.commitMs = 400;
+  const [, ...others] = scenario.cluster.nodes.map(({ id }) => id);
+  let isDown = false;
+  const onProgress = (): void => {
+    if (!isDown) scenario.crash(...others);
+    isDown = true;
+  };
+  const ready = orError(items().index("byRank").ready({ onProgress }));
+  await scenario.run(10_000);
+  expect(isDown).toBe(true);
+  await scenario.start(...others);
+  expect(await done(ready)).toBeUndefined();
+});
+
 it("a name that the program has not declared fails before any query", () => {
   expect(() => items().index("byRnak")).toThrow('"byRnak": use one of byRank');
 });
@@ -150,8 +175,11 @@ it("finds dates that a schema restores, and integers with all their digits", asy
     },
   };
   const events = store.bucket("b", { mode: "lww", schema, indexes: { byTime: ["at"] } });
-  for (const year of [2020, 2030]) await done(events.put(`${year}`, { at: new Date(`${year}`) }));
+  for (const year of ["2020", "2030", "+010000"])
+    await done(events.put(year, { at: new Date(year) }));
   expect(await keysOf(events.index("byTime").range({ to: new Date("2025") }))).toEqual(["2020"]);
+  const far = events.index("byTime").range({ to: new Date(8.64e15) });
+  expect(await done(orError(far))).toMatchObject(saying("INVALID", "years 0 to 9999"));
   const raw = store.rawBucket("b");
   for (const id of [2n ** 60n, 2n ** 60n + 1n]) {
     const bytes = new TextEncoder().encode(`{"at":${id}}`);
@@ -199,6 +227,7 @@ it.each<[string, () => unknown, string]>([
   ["more values than fields", () => query({ equals: ["a", 1, 2] }), "field"],
   ["a value in place of a list", () => query({ equals: "a" }), "equals is"],
   ["a value that is undefined", () => query({ equals: [undefined] }), "equals[0]"],
+  ["a list in a list", () => query({ equals: [["a"]] }), "equals[0] is a list"],
   ["a date without a schema", () => query({ to: new Date() }), "getTime"],
   ["a bound by another name", () => query({ lt: 5 }), "would find other keys"],
   ["a query of a group", () => items().group("g").index("byRank"), "whole bucket"],

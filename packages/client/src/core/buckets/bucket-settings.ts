@@ -82,7 +82,7 @@ export function checkIndexes(option: string, indexes: Indexes): void {
     checkIdentifier("the name of an index", name);
     const isList = Array.isArray(fields) && fields.every((field) => typeof field === "string");
     if (!isList || fields.length === 0)
-      refuse(`${option}.${name}`, fields, 'a list of fields, such as ["email"]');
+      refuse(`${option}.${name}`, fields, 'a list of the names of fields, such as ["email"]');
   }
 }
 

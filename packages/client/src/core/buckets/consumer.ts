@@ -341,7 +341,7 @@ function hasCode(error: unknown, code: ErrorCode): error is CoterieError {
   return error instanceof CoterieError && error.code === code;
 }
 
-/** A dropped bucket may be created again. Nodes refuse a new feed, and a new bucket of locks, until a ring change ends. */
+/** A dropped bucket may be created again. A ring change holds up a new feed, and a new bucket of locks. */
 function mayPass(error: unknown): boolean {
   if (!(error instanceof CoterieError)) return false;
   const { retryable, code, refusal } = error;

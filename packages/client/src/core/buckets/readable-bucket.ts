@@ -206,8 +206,8 @@ export abstract class ReadableBucket<
   }
 
   /**
-   * An index of the bucket, which finds keys by fields of their values. If the bucket was opened with `indexes`, it must
-   * be one of them. This call sends nothing.
+   * An index of the bucket, which finds keys by fields of their values. If the bucket was opened with `indexes`, it
+   * must be one of them. This call sends nothing.
    */
   index<Name extends keyof Queries & string>(
     name: Name,

@@ -145,7 +145,8 @@ export class BucketIndex<E, Query = IndexQuery, No extends string = never> {
 
   /**
    * Resolves when the index can answer queries, however long it takes to build. `timeoutMs` limits each request, and
-   * `signal` the wait. `onProgress` gets the share that is built, from 0 to 1.
+   * `signal` the wait. It fails if the first request does, and outlasts later outages. `onProgress` gets the share that
+   * is built, from 0 to 1.
    */
   async ready(
     options: CallLimits & { readonly onProgress?: ((builtShare: number) => void) | undefined } = {},
@@ -172,6 +173,11 @@ export class BucketIndex<E, Query = IndexQuery, No extends string = never> {
     const ask = () => this.#ask(selection, left, after, limit);
     const hasTime = (_: number, pauseMs: number): boolean => left().timeoutMs > 2 * pauseMs;
     const answer = await this.#whenBuilt(ask, left().signal, hasTime);
+    const isEmpty = after === undefined && answer.matches.length + answer.next.length === 0;
+    if (isEmpty && selection.hasNumberAsText)
+      this.#parts.gate.warn(
+        `a query of index "${this.name}" has found nothing, and its bound is a number in a text. If the field is a number, convert the bound with Number()`,
+      );
     const receipt = receiptOf(answer.receipt);
     const keys = answer.matches.map((match) => this.#keyOf(match, receipt));
     const readAgain = async (each: Listed): Promise<void> => {
@@ -185,7 +191,7 @@ export class BucketIndex<E, Query = IndexQuery, No extends string = never> {
     return { found, next: answer.next.length > 0 ? answer.next : undefined };
   }
 
-  /** As in a range, a key has no `read` yet if it is too large for a page, or if this client has repeated a write of it. */
+  /** As in a range, a key still needs a get if it is too large, or if this client has repeated a write of it. */
   #keyOf({ group, entry }: IndexMatch, receipt: RawRead["receipt"]): Listed {
     const { bucket, kvClient } = this.#parts;
     const { siblings, tooLarge, version } = entry!;
@@ -210,6 +216,7 @@ export class BucketIndex<E, Query = IndexQuery, No extends string = never> {
     signal: AbortSignal | undefined,
     goesOn: (builtShare: number, pauseMs: number) => boolean,
   ): Promise<QueryIndexResponse> {
+    let builtShare: number | undefined;
     for (
       let pauseMs = BUILD_PAUSE_MS.first;
       ;
@@ -218,7 +225,8 @@ export class BucketIndex<E, Query = IndexQuery, No extends string = never> {
       try {
         return await ask();
       } catch (error) {
-        const builtShare = error instanceof CoterieError ? error.refusal?.builtShare : undefined;
+        if (!(error instanceof CoterieError && error.retryable)) throw error;
+        builtShare = error.refusal?.builtShare ?? builtShare;
         if (builtShare === undefined || !goesOn(builtShare, pauseMs)) throw error;
       }
       await this.#parts.kvClient.sender.pause(pauseMs, signal);

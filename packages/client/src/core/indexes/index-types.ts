@@ -68,13 +68,16 @@ type ValuesAt<T, Paths> = { -readonly [At in keyof Paths]: ValueAt<FieldIn<T>, P
 type Selecting<Values, Equal extends unknown[] = []> = Values extends [infer Next, ...infer Rest]
   ? (Equals<Equal> & Bounds<Next>) | Selecting<Rest, [...Equal, Next]>
   : Values extends []
-    ? Equals<Equal> & Bounds<never>
+    ? Equals<Equal> & { readonly [Name in keyof Bounds<never>]?: BoundAdvice | undefined }
     : Values extends (infer Value)[]
       ? { readonly equals?: readonly Value[] | undefined } & Bounds<Value>
       : never;
 
+/** No value has this type. It makes the compiler's message helpful when a query fits no form. */
+type BoundAdvice = "A bound has the type of the first field for which `equals` has no value";
+
 type Equals<Values extends unknown[]> = Values extends []
-  ? { readonly equals?: readonly [] | undefined }
+  ? { readonly equals?: readonly BoundAdvice[] | undefined }
   : { readonly equals: Readonly<Values> };
 
 /** Only values of the type of the bounds match. */

@@ -6,6 +6,9 @@ import type { IndexQuery } from "./index-types.ts";
 
 type Plain = string | number | bigint | boolean;
 
+/** The text of a date after the year 9999 begins with "+", and so sorts before this and all other dates. */
+const AFTER_FAR_DATES = "-";
+
 /** The values and bounds of a query, checked and as JSON has them. */
 export class Selection {
   readonly #equals: readonly Plain[];
@@ -20,9 +23,25 @@ export class Selection {
     if (prefix !== undefined && typeof prefix !== "string") refuse("prefix", prefix, "text");
     const plain = (name: string, value: unknown) => plainOf(name, value, mayHaveDates);
     this.#equals = Array.from(equals, (value, at) => plain(`equals[${at}]`, value));
-    this.#from = from === undefined ? undefined : plain("from", from);
+    for (const [name, bound] of Object.entries({ from, to })) {
+      if (bound instanceof Date && /^[+-]/.test(bound.toJSON()))
+        refuse(
+          name,
+          bound,
+          "in the years 0 to 9999, in which dates sort as text. For no limit, leave it out",
+        );
+    }
+    const lowest = to instanceof Date ? AFTER_FAR_DATES : undefined;
+    this.#from = from === undefined ? lowest : plain("from", from);
     this.#to = to === undefined ? undefined : plain("to", to);
     this.#prefix = prefix === undefined ? undefined : String(plain("prefix", prefix));
+  }
+
+  /** Such a bound often comes from a URL or a form, and is meant as a number. */
+  get hasNumberAsText(): boolean {
+    return [this.#from, this.#to].some(
+      (bound) => typeof bound === "string" && /^-?\d+(\.\d+)?$/.test(bound),
+    );
   }
 
   toWire(): Pick<QueryIndexRequest, "equals" | "from" | "to" | "prefix"> {

@@ -12,7 +12,7 @@ import { type Refused, refused } from "../commands/refusal.ts";
 import type { ShardStats, Staged } from "../commands/shard-commands.ts";
 import type { BucketCount } from "../commands/shard-questions.ts";
 import type { ShardMeta } from "../meta/shard-meta.ts";
-import { decodeFoundRow } from "../row-format/row-codec.ts";
+import { decodeFoundRow, type StoredRow } from "../row-format/row-codec.ts";
 import { tokenOf } from "../row-format/row-key.ts";
 import { entriesOf } from "../store/entries-of.ts";
 import type { AnySpace, Gap, OrderedStore, OrderedTransaction } from "../store/ordered-store.ts";
@@ -28,6 +28,12 @@ type Transaction = OrderedTransaction<AnySpace>;
 const BYTES_PER_ROW = 2_048;
 /** Below every row, and long enough to have a token. */
 const FIRST_ROW = new Uint8Array(8);
+
+interface NewEntry {
+  readonly index: Index;
+  readonly term: string;
+  readonly row: RowKey;
+}
 
 interface Parts {
   readonly store: Pick<OrderedStore, "hasIndexEntries">;
@@ -131,6 +137,7 @@ export class ShardIndexes implements RowObserver {
     const [last] = unbuilt.sort((a, b) => compareBytes(a.unbuiltFrom!, b.unbuiltFrom!));
     if (last === undefined) return;
     const { space } = last;
+    const entries: NewEntry[] = [];
     let left = rowsMax;
     let next: RowKey | undefined;
     for (const { key: row, value } of entriesOf(transaction, space, last.unbuiltFrom!, undefined)) {
@@ -138,27 +145,32 @@ export class ShardIndexes implements RowObserver {
         next = new Uint8Array(row);
         break;
       }
-      const entries = this.#enter(transaction, space, row, value);
-      left -= Math.max(1, entries, value.length / BYTES_PER_ROW);
+      const stored = decodeFoundRow(row, value);
+      if (stored === undefined) this.#parts.onDamagedRow(transaction, space, row);
+      const lacking = this.#lackingEntries(space, row, stored);
+      for (const entry of lacking) entries.push(entry);
+      left -= Math.max(1, lacking.length, value.length / BYTES_PER_ROW);
     }
+    // In this order, the store's searches meet the same memory again. That saves a fifth of the time.
+    entries.sort(
+      (a, b) => a.index.id - b.index.id || (a.term < b.term ? -1 : Number(a.term > b.term)),
+    );
+    for (const { index, term, row } of entries) this.#write(transaction, index, term, row, 1);
     for (const index of unbuilt) {
       if (index.space === space && (next === undefined || !hasReached(index, next)))
         this.#catalog.advance(index, next);
     }
   }
 
-  /** Gives a row its entries in the indexes that have not reached it. Returns how many these are. */
-  #enter(transaction: Transaction, space: Index["space"], row: RowKey, value: Uint8Array): number {
-    const stored = decodeFoundRow(row, value);
-    if (stored === undefined) this.#parts.onDamagedRow(transaction, space, row);
+  /** The entries of a row in the indexes that have not reached it. */
+  #lackingEntries(space: Index["space"], row: RowKey, stored: StoredRow | undefined): NewEntry[] {
+    const entries: NewEntry[] = [];
     let values: JsonFields[] | undefined;
-    let entries = 0;
     for (const index of this.#catalog.ofRow(space, row) ?? []) {
       if (hasReached(index, row)) continue;
       values ??= fieldsOf(valuesOf(space, stored));
-      const terms = storedTerms(values, index.definition.fields);
-      for (const term of terms) this.#write(transaction, index, term, row, 1);
-      entries += terms.size;
+      for (const term of storedTerms(values, index.definition.fields))
+        entries.push({ index, term, row });
     }
     return entries;
   }

@@ -94,6 +94,14 @@ export class KeyIndex {
   /** Goes to the place where the key is or belongs. True if it is there. */
   #seek(key: Uint8Array): boolean {
     const prefix = readNumber(key, 0, PREFIX_BYTES);
+    // The mover removes one key after the other, and each stands where the last one stood.
+    const last = this.#chunks[this.#chunk];
+    if (
+      last !== undefined &&
+      this.#slot < last.keys &&
+      this.#compare(last, this.#slot, prefix, key) === 0
+    )
+      return true;
     this.#chunk = 0;
     for (let high = this.#chunks.length - 1; this.#chunk < high; ) {
       const middle = (this.#chunk + high + 1) >>> 1;

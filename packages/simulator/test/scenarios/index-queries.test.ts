@@ -197,6 +197,21 @@ describe("each key comes once and in its place", () => {
   });
 });
 
+it("a write that one replica alone has is found once it has reached the others", async () => {
+  await begin("lww");
+  await scenario.run(1_000);
+  scenario.crash("n2", "n3");
+  await people.put("n1", { lone: { age: 1 } }, { w: 1 });
+  scenario.crash("n1");
+  await scenario.start("n2", "n3");
+  await scenario.run(3_000);
+  expect(await people.find("n2", { strict: true })).toBe("");
+  await scenario.start("n1");
+  await scenario.run(30_000);
+  scenario.crash("n1");
+  expect(await people.find("n2", { strict: true })).toBe("lone");
+});
+
 describe("a page", () => {
   it("goes only as far as every answer is complete", async () => {
     await begin("lww");

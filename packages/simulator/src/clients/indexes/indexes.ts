@@ -139,7 +139,10 @@ class QueryClient {
     await this.#query(index, { equals, from, to, ...options }, pick(random, [2, 5, 8, 100]));
   }
 
-  /** The nodes agree now. So each index must show exactly what gets show, also the sloppy writes. */
+  /**
+   * In the end, each index must show what gets show, also the writes that were sloppy or in doubt. Such a write may
+   * still be on one replica alone, so a query that lacks it is repeated.
+   */
   async judge(): Promise<void> {
     const harness = this.#harness;
     const { bucket, writes } = this.keys;
@@ -158,18 +161,16 @@ class QueryClient {
         const lasts = (id: number): boolean =>
           all.some((each) => each.value?.id === id && each.expiresAtMs > reachedMs);
         const missed = values.find((value) => lasts(value.id) && placeOf(value, answered));
-        harness.blame(
-          "queries",
-          key,
-          missed && `${index.name} of ${bucket} lacks value ${missed.id}`,
-        );
+        if (missed === undefined) continue;
+        harness.world.log.add(harness.name, `${index.name} still lacks value ${missed.id}`, key);
+        return false;
       }
       return true;
     };
     for (const index of INDEXES)
       await harness.insist(
         undefined,
-        `${index.name} of ${bucket} cannot be read`,
+        `${index.name} of ${bucket} cannot be read, or lacks a value that gets show`,
         () => compare(index),
         LAST_TRIES,
       );

@@ -93,8 +93,6 @@ class Days {
     await this.#until(followForEver(stores[0]!));
     this.#programs.push(...stores.map(callsOf));
     for (const name of Object.keys(this.#programs[0]!)) this.calls[name] = 0;
-    this.calls["mark of a backup"] = 0;
-    void this.#cluster.followBackup(() => this.calls["mark of a backup"]!++);
   }
 
   async live(day: number, workMs: number): Promise<void> {

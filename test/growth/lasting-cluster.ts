@@ -1,13 +1,11 @@
 import { join } from "node:path";
 import { Store } from "@coterie/client/core";
-import { type NodeId, randomBytes, sleep, toHex } from "@coterie/core";
-import { isFailure, StorageNode } from "@coterie/node";
+import { type NodeId, randomBytes, toHex } from "@coterie/core";
+import { StorageNode } from "@coterie/node";
 import { beginChange, type ChangeRequest } from "@coterie/rebalance";
 import { parseRowKey, ShardEngine } from "@coterie/shard-engine";
 import { CachedStore, CommittedRowCache, LocalMailbox } from "@coterie/shard-engine/local";
 import { SqliteStore } from "@coterie/storage-sqlite";
-import { create, Error_Code } from "@coterie/wire";
-import { ReadBackupChangesRequestSchema } from "@coterie/wire/internal";
 import {
   MachineClock,
   SimulatedProcess,
@@ -19,8 +17,6 @@ const FOUNDERS = ["n1", "n2", "n3"];
 const CACHE_BYTES = 16 << 10;
 /** Less than the number of keys, so that the tables of a program are full after a day, too. */
 const TABLE_SIZE = 3;
-/** Longer than any run, so journals shrink only because the backup has stored their entries. */
-const LEASE_MS = 366 * 86_400_000;
 const SPACES = ["rows", "linearizableKeys", "hints", "meta", "journal", "indexEntries"] as const;
 
 interface Running {
@@ -138,22 +134,6 @@ export class LastingCluster {
   close(store: Store): void {
     store.close();
     this.#programs.delete(store);
-  }
-
-  /** Follows the cluster for ever, as a backup does, and throws the rows away. `onMark` hears of each whole mark. */
-  async followBackup(onMark: () => void): Promise<void> {
-    const { node, process } = this.#running.get("n1")!;
-    const asked = { follower: "backup", leaseMs: LEASE_MS, stored: true };
-    for (let cursor: Uint8Array = new Uint8Array(); ; ) {
-      const request = create(ReadBackupChangesRequestSchema, { cursor, ...asked });
-      const answer = await node.operators.backupChanges.read(request);
-      if (!isFailure(answer)) {
-        cursor = answer.cursor;
-        if (answer.mark?.incompleteBuckets.length === 0) onMark();
-      } else if (answer.code === Error_Code.CURSOR_EXPIRED) cursor = new Uint8Array();
-      // The timers of a process stand still while it is frozen.
-      await sleep(process, 1_000);
-    }
   }
 
   /** Orders a change of the ring, and waits for its end. */

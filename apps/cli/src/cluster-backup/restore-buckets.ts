@@ -4,7 +4,7 @@ import { CliError } from "../cli-error.ts";
 import { bucketToJson, modeToText } from "../output/bucket-text.ts";
 import { countToText, quantityToText } from "../output/table.ts";
 import type { BackupFacts } from "./backup-directory.ts";
-import { type NodePool, onNewNodes } from "./node-pool.ts";
+import { checkHasIndexes, type NodePool, onNewNodes } from "./node-pool.ts";
 
 type OnNote = (sentence: string) => void;
 
@@ -53,16 +53,53 @@ export async function createBuckets(
   }
   for (const bucket of saved) {
     const there = known.get(bucket.name);
-    if (there !== undefined && settingsOf(there) !== settingsOf(bucket)) {
-      onNote(`bucket "${bucket.name}" exists with other settings, and keeps them`);
-    }
+    const other = there === undefined ? "" : differences(there, bucket).join("; ");
+    if (other !== "")
+      onNote(`bucket "${bucket.name}" exists with other settings, and keeps them (${other})`);
     warnOfQuorums(status, there ?? bucket, onNote);
   }
   return known;
 }
 
-function settingsOf(bucket: Bucket): string {
-  return JSON.stringify({ ...bucketToJson(bucket), feedKeepMs: undefined });
+/** Leaves out the feed and the indexes, which a restore gives back. */
+function differences(there: Bucket, saved: Bucket): string[] {
+  const { feedKeepMs: _feed, indexes: _indexes, ...kept } = bucketToJson(there);
+  const had: Record<string, unknown> = bucketToJson(saved);
+  return Object.entries(kept)
+    .filter(([setting, value]) => value !== had[setting])
+    .map(([setting, value]) => `${setting}=${value ?? "none"}, not ${had[setting] ?? "none"}`);
+}
+
+/** Gives the buckets that existed the indexes that they had. In a merge, they keep their own choice. */
+export async function restoreIndexes(
+  pool: NodePool,
+  { merge, onNote }: { merge: boolean; onNote: OnNote },
+  saved: readonly Bucket[],
+  existing: ReadonlyMap<string, Bucket>,
+): Promise<void> {
+  for (const { name: bucket, indexes } of saved.filter(({ name }) => existing.has(name))) {
+    for (const { name, fields } of indexes) {
+      const subject = `index "${name}" of bucket "${bucket}"`;
+      const present = existing.get(bucket)!.indexes.find((each) => each.name === name);
+      if (present !== undefined) {
+        const [kept, had] = [present.fields.join(", "), fields.join(", ")];
+        if (kept !== had)
+          onNote(`warning: ${subject} keeps its fields ${kept}. In the backup it has ${had}`);
+        continue;
+      }
+      const request = { name: bucket, addIndexes: [{ name, fields }] };
+      const obstacle = merge
+        ? "the bucket keeps its present settings"
+        : await whyRefused(async () => {
+            checkHasIndexes((await pool.write("alterBucket", request)).bucket!);
+          }, "keep an index");
+      onNote(
+        obstacle === undefined
+          ? `bucket "${bucket}" has its index "${name}" again`
+          : `warning: ${subject} is not restored (${obstacle}). To add it, run "coterie index add ${bucket} ${name} ${fields.join(" ")}"`,
+      );
+    }
+  }
 }
 
 /** The home that a bucket had, if this cluster can have it. Otherwise the region of the node that was asked. */
@@ -102,7 +139,10 @@ export async function restoreFeeds(
     const obstacle =
       merge && existing.has(bucket)
         ? "it keeps its present settings"
-        : await enableFeed(pool, bucket, keepMs);
+        : await whyRefused(
+            () => pool.write("setFeed", { bucket, keepMs, enabled: true }),
+            "keep a feed",
+          );
     onNote(
       obstacle === undefined
         ? `bucket "${bucket}" has its feed again. Its consumers must take a new cursor`
@@ -112,14 +152,12 @@ export async function restoreFeeds(
 }
 
 /** Returns why the cluster refuses, for example during a ring change. The restore goes on all the same. */
-async function enableFeed(
-  pool: NodePool,
-  bucket: string,
-  keepMs: number,
+async function whyRefused(
+  change: () => Promise<unknown>,
+  what: string,
 ): Promise<string | undefined> {
-  const request = { bucket, keepMs, enabled: true };
   try {
-    await onNewNodes(() => pool.write("setFeed", request), "keep a feed");
+    await onNewNodes(change, what);
     return undefined;
   } catch (error) {
     if (!(error instanceof CliError)) throw error;

@@ -22,7 +22,7 @@ import { type BackupFacts, linearizableBucketsOf } from "./backup-directory.ts";
 import { type DeletedKeys, type Row, Undeleter } from "./deleted-keys.ts";
 import { droppedSince } from "./dropped-buckets.ts";
 import { NodePool, onNewNodes } from "./node-pool.ts";
-import { createBuckets, restoreFeeds } from "./restore-buckets.ts";
+import { createBuckets, restoreFeeds, restoreIndexes } from "./restore-buckets.ts";
 import { type RestoreJob, RestoreProgress } from "./restore-progress.ts";
 import { type RestoredUsers, restoreRevocations, restoreUsers } from "./restore-users.ts";
 import { restoredEpoch } from "./restored-epoch.ts";
@@ -132,6 +132,8 @@ async function restoreInto(options: RestoreOptions, store: Store | undefined): P
     if (done !== undefined) onNote(`continuing after ${quantityToText(done.rows ?? 0, "row")}`);
     const saved = facts.buckets.filter(({ name }) => isWanted(name));
     const existing = await createBuckets(pool, status, saved, onNote);
+    // Before the rows, so that the indexes need no building.
+    await restoreIndexes(pool, options, saved, existing);
     const created = await pool.ask("listBuckets", {});
     const generations = created.buckets.map(({ name, generation }) => [name, generation] as const);
     let { upTo, rows = 0 } = done ?? {};

@@ -38,9 +38,16 @@ export async function makeExportedBucket(
     await store.buckets();
     return;
   }
-  for (const index of indexes.filter((each) => !Object.hasOwn(there.indexes ?? {}, each.name))) {
+  const present = new Map(Object.entries(there.indexes ?? {}));
+  for (const index of indexes) {
+    const [fields, wanted] = [present.get(index.name)?.join(", "), index.fields.join(", ")];
     const command = `coterie index add ${name} ${index.name} ${index.fields.join(" ")}`;
-    say(`bucket ${name} lacks an index of the exported one. To add it, run "${command}"`);
+    if (fields === undefined)
+      say(`bucket ${name} lacks an index of the exported one. To add it, run "${command}"`);
+    else if (fields !== wanted)
+      say(
+        `bucket ${name} keeps its index ${index.name} on ${fields}; the exported one is on ${wanted}`,
+      );
   }
   if (there.mode !== mode || there.ttlMs !== ttlMs) {
     say(`bucket ${name} is ${kindText(there)}; the export is of one that is ${kindText(kind)}`);

@@ -55,10 +55,15 @@ test("the backup of one node names the node, and the flag that saves all", async
   expect(stderr).toMatch(/only the share of node n1.*--whole-cluster/);
 });
 
-test("a single node gets the feed back, and the restore says how to meet R and W", async () => {
+test("a single node gets the feed and the indexes back, and the restore says how to meet R and W", async () => {
   const single = await RealCluster.start(1);
   onTestFinished(() => single.stop());
+  await single.run(
+    "bucket create towns --n 1 --mode lww --ttl 1d --index byLand=land,zip".split(" "),
+  );
   const { stderr } = await single.run(["restore", backup]);
+  expect(stderr).toContain("keeps them (ttlMs=86400000, not none)");
+  expect(stderr).toContain('bucket "towns" has its index "byZip" again');
   expect(await shown(single, "users")).toContain('"feedKeepMs":604800000');
   expect(stderr).toContain('bucket "users" has R=2 and W=2, which 1 node cannot meet');
   await follow(single, stderr);
@@ -81,7 +86,9 @@ test("an import creates its bucket with the indexes of the export, or says how t
     "no index byZip now",
   );
   await follow(old, (await old.run(["import", "copy", file])).stderr);
-  expect((await old.run(["bucket", "show", "copy"])).stdout).toContain("index byZip on zip: ready");
+  expect((await old.run(["bucket", "show", "copy"])).stdout).toContain(
+    "index byZip on zip: ready; 1 entry",
+  );
 });
 
 test("a query that takes a word for a number says how to ask for text", async () => {
@@ -90,6 +97,25 @@ test("a query that takes a word for a number says how to ask for text", async ()
   expect(await query("10115")).toMatchObject({ code: 0, stdout: "", stderr: advice });
   expect((await query('"10115"')).stdout).toContain("Mitte");
   expect((await old.run(["explain", "towns", "Mitte"])).stdout).toContain('byZip: ["10115"]');
+});
+
+test("an index without entries gets a warning, and a merge names an index that differs", async () => {
+  await old.run(["index", "drop", "towns", "byZip"]);
+  const lacking = await old.run(["restore", backup, "--merge"]);
+  const warning = expect.stringContaining("no value has an entry in index byZip");
+  await eventually(async () => {
+    const added = await old.run(["index", "add", "towns", "byZip", "zpi"]);
+    expect(added).toMatchObject({ stdout: expect.stringContaining("0 entries"), stderr: warning });
+    expect((await old.run(["bucket", "show", "towns"])).stderr).toEqual(warning);
+  });
+  const explained = await old.run(["explain", "towns", "Mitte"]);
+  expect(explained.stdout).toContain('no entry, because the field "zpi" is missing');
+  const differing = await old.run(["restore", backup, "--merge"]);
+  expect(differing.stderr).toContain("keeps its fields zpi. In the backup it has zip");
+  await old.run(["index", "drop", "towns", "byZip"]);
+  await follow(old, lacking.stderr);
+  await expectTowns(old, "towns");
+  expect((await old.run(["index", "list", "towns"])).stderr).toContain("bucket show");
 });
 
 test("a merge leaves a feed as it is, and says how to enable one that is off", async () => {

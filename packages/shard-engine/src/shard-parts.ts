@@ -107,7 +107,7 @@ export class ShardParts {
     const indexes = new ShardIndexes(transaction, {
       store,
       meta,
-      hasNoRows: (bucket) => damagedRows.count === 0 && counter.hasNoRows(bucket),
+      knownRows: (bucket) => (damagedRows.count === 0 ? counter.knownRows(bucket) : undefined),
       onDamagedRow: (writing, space, row) => {
         if (space === "rows") this.#dropper.recoverDamaged(writing, row);
         else this.linearizable.dropIfDamaged(writing, row);

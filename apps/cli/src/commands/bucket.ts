@@ -17,6 +17,7 @@ import { sizeToCells, sizeToJson, sizeToText } from "../output/bucket-size-text.
 import {
   bucketToJson,
   indexToText,
+  indexWarnings,
   type ModeName,
   modes,
   modeToText,
@@ -391,6 +392,8 @@ async function showOne(terminal: Terminal, name: string, options: ClusterOptions
   for (const index of bucket!.indexes) {
     const state = indexStates.find((each) => each.name === index.name);
     print(terminal, indexToText(index, state));
+    for (const warning of state ? indexWarnings(name, state, size?.keys) : [])
+      note(terminal, warning);
   }
 }
 

@@ -66,7 +66,11 @@ function replicaToJson(view: ReplicaView) {
     intent: view.intent && intentToJson(view.intent),
     listedCommits: view.listedCommits,
     ...(view.indexes.length > 0 && {
-      indexes: view.indexes.map(({ index, terms }) => ({ index, terms })),
+      indexes: view.indexes.map(({ index, terms, whyNone }) => ({
+        index,
+        terms,
+        whyNone: whyNone || undefined,
+      })),
     }),
   };
 }
@@ -134,8 +138,10 @@ function printReplica(terminal: Terminal, view: ReplicaView, isLinearizable: boo
   print(terminal, `\n${bold(view.nodeId)}  ${size}${recovering}`);
   if (view.clock !== "") print(terminal, dim(`  seen ${view.clock}`));
   for (const version of view.versions) print(terminal, `  ${describe(version)}`);
-  for (const { index, terms } of view.indexes)
-    print(terminal, `  index ${index}: ${visible(terms.join(" ")) || "no entry"}`);
+  for (const { index, terms, whyNone } of view.indexes) {
+    const none = whyNone === "" ? "no entry" : `no entry, because ${whyNone}`;
+    print(terminal, `  index ${index}: ${visible(terms.join(" ") || none)}`);
+  }
   for (const sentence of transactionsInWords(view)) print(terminal, yellow(`  ${sentence}`));
   if (view.keptBecause !== "") print(terminal, dim(`  ${view.keptBecause}`));
 }

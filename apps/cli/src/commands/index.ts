@@ -6,7 +6,7 @@ import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, type ClusterOptions } from "../cluster/cluster-options.ts";
 import { checkHasIndexes, onNewNodes } from "../cluster-backup/node-pool.ts";
-import { bucketToJson, indexToText } from "../output/bucket-text.ts";
+import { bucketToJson, indexToText, indexWarnings } from "../output/bucket-text.ts";
 import { note, print, printJson, type Terminal } from "../output/terminal.ts";
 import { progressLines, terminalBar } from "../output/terminal-bar.ts";
 
@@ -26,8 +26,12 @@ export function define(command: Command, terminal: Terminal): void {
     const index = { name, fields: words.flatMap((word) => word.split(",")).filter(Boolean) };
     const changed = await alter(terminal, options, { name: bucket, addIndexes: [index] });
     const state = options.wait ? await untilReady(terminal, options, bucket, name) : undefined;
-    if (options.json) return printJson(terminal, { ...changed, ready: state?.ready });
+    const { ready, entries, longLists } = state ?? {};
+    if (options.json) return printJson(terminal, { ...changed, ready, entries, longLists });
     print(terminal, `${bucket} has the ${indexToText(index, state)}`);
+    if (state === undefined) return;
+    const keys = entries === 0 ? await countKeys(options, bucket) : undefined;
+    for (const warning of indexWarnings(bucket, state, keys)) note(terminal, warning);
   });
   const drop = command
     .command("drop")
@@ -38,6 +42,10 @@ export function define(command: Command, terminal: Terminal): void {
     const changed = await alter(terminal, options, { name: bucket, dropIndexes: [name] });
     if (options.json) return printJson(terminal, changed);
     print(terminal, `${bucket} has no index ${name}${changed.unchanged ? ", as before" : " now"}`);
+  });
+  command.on("command:*", ([word]: string[]) => {
+    const advice = '"coterie bucket show BUCKET" lists the indexes of a bucket';
+    throw new CliError("usage", `there is no command "${word}"; there are add, drop. ${advice}`);
   });
 }
 
@@ -83,14 +91,17 @@ async function untilReady(
     : undefined;
   bar?.start(1_000, 0);
   let builtMs: number | undefined;
+  let share = 0;
   try {
     for (let pauseMs = PAUSE_MS.first; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS.max)) {
       const request = { name: bucket, withIndexStates: true };
       const { indexStates } = await new ClusterAdmin(options).ask("showBucket", request);
       const state = indexStates.find((each) => each.name === name);
       if (state?.ready && state.building.length === 0) return state;
-      bar?.update(Math.floor(1_000 * (state?.builtShare ?? 0)));
-      if (bar === undefined) line(`${Math.floor(100 * (state?.builtShare ?? 0))} % built`);
+      // The mean falls when an owner that is ahead does not answer.
+      share = Math.max(share, state?.building.length ? state.builtShare : 0);
+      bar?.update(Math.floor(1_000 * share));
+      if (bar === undefined) line(`${Math.floor(100 * share)} % built`);
       // Nobody who answers is at work, so waiting helps only if nodes return or hear of the index.
       builtMs = state?.building.length ? undefined : (builtMs ?? performance.now());
       if (builtMs !== undefined && performance.now() - builtMs > options.timeoutMs)
@@ -99,6 +110,16 @@ async function untilReady(
     }
   } finally {
     bar?.stop();
+  }
+}
+
+/** Undefined if no node says it now. That is no failure, because the index is there. */
+async function countKeys(options: ClusterOptions, name: string): Promise<number | undefined> {
+  try {
+    return (await new ClusterAdmin(options).ask("showBucket", { name, withSize: true })).size?.keys;
+  } catch (error) {
+    if (!(error instanceof CliError)) throw error;
+    return undefined;
   }
 }
 

@@ -2,6 +2,7 @@ import type { BucketInfo } from "@coterie/client";
 import { nodesInWords } from "@coterie/core/internal";
 import { type Bucket, BucketMode, Encoding } from "@coterie/wire";
 import type { IndexState } from "@coterie/wire/internal";
+import { countToText, quantityToText } from "./table.ts";
 import { visible } from "./visible.ts";
 
 export const modes = {
@@ -28,14 +29,30 @@ export function indexToText(
 ): string {
   const what = `index ${name} on ${visible(fields.join(", "))}`;
   if (state === undefined) return what;
-  const { ready, builtShare, building, unheard } = state;
+  const { ready, builtShare, building, unheard, entries } = state;
   const facts = [
     ready ? "ready" : "not ready",
+    ready &&
+      building.length === 0 &&
+      `${countToText(entries)} ${entries === 1 ? "entry" : "entries"}`,
     building.length > 0 &&
       `${Math.floor(100 * builtShare)} % built, and ${nodesInWords(building)} still at work`,
     unheard.length > 0 && `no answer from ${nodesInWords(unheard)}`,
   ];
   return `${what}: ${facts.filter(Boolean).join("; ")}`;
+}
+
+/** What is probably not as the owner of an index wants it. `keys` is the number of keys in its bucket. */
+export function indexWarnings(bucket: string, state: IndexState, keys = 0): string[] {
+  const { name, ready, building, entries, longLists } = state;
+  const isEmpty = ready && building.length === 0 && entries === 0;
+  return [
+    isEmpty &&
+      keys > 0 &&
+      `warning: no value has an entry in index ${name}, so its queries find nothing. "coterie explain ${bucket} KEY" says why a key has none`,
+    longLists > 0 &&
+      `warning: index ${name} has ${quantityToText(longLists, "key")} with a list of more than 256 items. A write of such a key is refused unless it shortens the list to 256`,
+  ].filter((each) => each !== false);
 }
 
 export function modeToText(mode: BucketMode): ModeName {

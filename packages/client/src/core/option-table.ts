@@ -328,7 +328,9 @@ export class OptionGate {
 
   #nameOf(call: Call): string {
     if (this.#kind === "store" || call.includes(".")) return call;
-    return `${call === "bucket" ? "" : `${call} in `}a ${this.#kind} bucket`;
+    const bucket =
+      this.#kind === "merged" ? "a bucket with lww or a merge function" : `a ${this.#kind} bucket`;
+    return call === "bucket" ? bucket : `${call} in ${bucket}`;
   }
 }
 

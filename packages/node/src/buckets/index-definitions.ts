@@ -22,6 +22,17 @@ const INDEXES_MAX = 8;
 const FIELDS_MAX = 4;
 const FIELD_LENGTH_MAX = 128;
 const NAME = /^[A-Za-z0-9._-]{1,64}$/;
+/** What other query languages write in a field. Here it would be part of a name, and the index would stay empty. */
+const FOREIGN_SYNTAX: readonly (readonly [RegExp, string])[] = [
+  [
+    /\[(-?\d*|\*)\]|\.\*(\.|$)/,
+    "a path leads through a list by itself, as in items.sku, and finds each item",
+  ],
+  [/,/, "give each field by itself, without a comma"],
+  [/^[-+]/, "a field has no direction, and a query can read the index in reverse"],
+  [/^\$\./, 'a path begins with the name of a field, without "$."'],
+  [/^\s|\s$/, "it begins or ends with a space"],
+];
 
 /** The indexes that a bucket of any mode has now, sorted by name. */
 export function indexesOf(bucket: {
@@ -59,14 +70,20 @@ export function whyInvalidIndexes(indexes: readonly NamedIndex[]): string | unde
     names.add(name);
     if (fields.length < 1 || fields.length > FIELDS_MAX)
       return `an index has 1 to ${FIELDS_MAX} fields; "${name}" has ${fields.length}`;
-    const bad = fields.find(
-      (each) => each.length > FIELD_LENGTH_MAX || each.split(".").includes(""),
-    );
-    if (bad !== undefined)
-      return `${JSON.stringify(bad.slice(0, 80))} cannot be a field of index "${name}": use a name or a path such as address.city, with at most ${FIELD_LENGTH_MAX} characters`;
+    for (const field of fields) {
+      const why = whyInvalidField(field);
+      if (why !== undefined)
+        return `${JSON.stringify(field.slice(0, 80))} cannot be a field of index "${name}": ${why}`;
+    }
     if (new Set(fields).size < fields.length) return `index "${name}" names a field twice`;
   }
   return undefined;
+}
+
+function whyInvalidField(field: string): string | undefined {
+  if (field.length > FIELD_LENGTH_MAX || field.split(".").includes(""))
+    return `use a name or a path such as address.city, with at most ${FIELD_LENGTH_MAX} characters`;
+  return FOREIGN_SYNTAX.find(([syntax]) => syntax.test(field))?.[1];
 }
 
 /** What is known after a change, or the sentence that refuses it. Repeating a change does nothing. */

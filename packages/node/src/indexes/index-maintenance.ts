@@ -26,6 +26,7 @@ class IndexMaintenance {
   readonly #loop: PassLoop;
   /** Before the start, the buckets may not be loaded. Their indexes would seem to be dropped. */
   #isStarted = false;
+  #hasAskedForCounts = false;
   #stepSize = STEP_SIZE.first;
   #pauseMs = IDLE_PAUSE_MS;
 
@@ -77,6 +78,9 @@ class IndexMaintenance {
     const { clock, store, isQuiet } = this.#parts;
     this.#pauseMs = IDLE_PAUSE_MS;
     await this.#tellShards();
+    // After a crash, a shard counts its rows only when it is asked. Until then it cannot tell that a bucket is new.
+    if (!this.#hasAskedForCounts) await store.bucketCounts();
+    this.#hasAskedForCounts = true;
     const shards = await store.stats();
     // On a full disk, only deleting works, and it makes room for building.
     const mustRemove = shards.some(({ droppedIndexes }) => droppedIndexes);

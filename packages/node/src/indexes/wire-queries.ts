@@ -19,11 +19,32 @@ export function wireQueries({ store }: Core): Answering<"readIndex"> {
 
 /** Unites the answers of the shards. If one shard refuses, the node does. */
 async function readIndex(store: NodeStore, request: ReadIndex): Promise<ReadIndexResult> {
-  const { epoch, bucket, generation, linearizable, fields, n, partitions, from, to, reverse } =
-    request;
+  const {
+    epoch,
+    bucket,
+    generation,
+    linearizable,
+    fields,
+    n,
+    partitions,
+    from,
+    to,
+    reverse,
+    withSize,
+  } = request;
   const index = { bucket, generation, linearizable, fields };
   const limit = withSurplus(request.limit, 1 / store.shardCount);
-  const answers = await store.scanIndex({ epoch, index, n, partitions, from, to, reverse, limit });
+  const answers = await store.scanIndex({
+    epoch,
+    index,
+    n,
+    partitions,
+    from,
+    to,
+    reverse,
+    limit,
+    withSize,
+  });
   const refusal = answers.find((answer) => answer.type === "refused");
   if (refusal !== undefined) return create(ReadIndexResultSchema, refusalToWire(refusal));
   const scans = answers.filter((answer) => answer.type === "entries");
@@ -41,5 +62,7 @@ async function readIndex(store: NodeStore, request: ReadIndex): Promise<ReadInde
     bound: last ?? united.bound,
     unbuilt: partitionsIf((why) => why === "building"),
     recovering: partitionsIf((why) => why !== "building"),
+    entries: scans.reduce((sum, { size }) => sum + (size?.entries ?? 0), 0),
+    longLists: scans.reduce((sum, { size }) => sum + (size?.longLists ?? 0), 0),
   });
 }

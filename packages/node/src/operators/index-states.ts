@@ -28,14 +28,20 @@ export async function indexStates(parts: IndexStatesParts, name: string): Promis
       deadlineMs: parts.clock.monotonicMs() + ASK_TIMEOUT_MS,
     };
     const step = new IndexStep(parts, read, ringOfReads(parts, bucket, true));
-    const { replies, isReady } = await step.survey();
+    const { replies, isReady, copies } = await step.survey();
     const state = create(IndexStateSchema, { name: index.name, ready: isReady });
     for (const node of [...replies.keys()].sort()) {
       const reply = replies.get(node)!;
       if (typeof reply === "string") state.unheard.push(node);
       else if (reply.builtShare < 1) state.building.push(node);
-      state.builtShare += typeof reply === "string" ? 0 : reply.builtShare;
+      if (typeof reply === "string") continue;
+      state.builtShare += reply.builtShare;
+      state.entries += reply.entries;
+      state.longLists += reply.longLists;
     }
+    const inOneCopy = (sum: number): number => sum && Math.max(1, Math.round(sum / copies));
+    state.entries = inOneCopy(state.entries);
+    state.longLists = inOneCopy(state.longLists);
     state.builtShare /= Math.max(1, replies.size - state.unheard.length);
     return state;
   };

@@ -40,6 +40,14 @@ export interface IndexScan {
   readonly to: Uint8Array;
   readonly reverse: boolean;
   readonly limit: number;
+  readonly withSize?: boolean;
+}
+
+/** What a shard holds of an index, in all its partitions. */
+export interface IndexSize {
+  readonly entries: number;
+  /** Rows with a list that is longer than clients may write. */
+  readonly longLists: number;
 }
 
 /** Why a replica cannot answer for a partition. An index that it does not know yet, or builds again, is `building`. */
@@ -53,6 +61,8 @@ export interface ScannedEntries {
   readonly bound: Uint8Array | undefined;
   /** The partitions about which the answer says nothing. */
   readonly unanswered: readonly { readonly partition: number; readonly why: WhyUnanswered }[];
+  /** Only if the scan asks for it, and the shard has the index. */
+  readonly size?: IndexSize;
 }
 
 export interface IndexStats extends IndexDefinition {

@@ -6,7 +6,7 @@ import { bucketIdOf, bucketIdsOf } from "../row-format/row-key.ts";
 import type { OrderedTransaction } from "../store/ordered-store.ts";
 
 /** The size of an index is stored again after this many changes, so that few commits write a further page. */
-const UNSAVED_MAX = 1_024;
+export const UNSAVED_MAX = 1_024;
 
 /** What changes about an index. */
 interface IndexState {
@@ -16,6 +16,8 @@ interface IndexState {
   isDropped: boolean;
   entries: number;
   bytes: number;
+  /** Rows with a list that is longer than clients may write. */
+  longLists: number;
   /** Changes since it was stored. */
   unsaved: number;
 }
@@ -57,11 +59,16 @@ export class IndexCatalog {
   constructor(transaction: OrderedTransaction) {
     this.#arrange(
       listMeta(transaction, INDEX).map(({ key, value }) => {
-        const { from, isDropped, entries, bytes, ...definition }: Saved = JSON.parse(
-          decodeUtf8(value),
-        );
+        const {
+          from,
+          isDropped,
+          entries,
+          bytes,
+          longLists = 0,
+          ...definition
+        }: Saved = JSON.parse(decodeUtf8(value));
         const unbuiltFrom = from === undefined ? undefined : fromHex(from);
-        const state = { unbuiltFrom, isDropped, entries, bytes, unsaved: 0 };
+        const state = { unbuiltFrom, isDropped, entries, bytes, longLists, unsaved: 0 };
         return indexOf(Number(key.slice(INDEX.length)), definition, state);
       }),
     );
@@ -89,19 +96,13 @@ export class IndexCatalog {
       : indexes;
   }
 
-  /** Drops some indexes and begins others. `unbuiltFrom` says for each new one where building must begin. */
-  replace(
-    dropped: readonly Index[],
-    added: readonly IndexDefinition[],
-    unbuiltFrom: (definition: IndexDefinition) => RowKey | undefined,
-  ): void {
+  /** Drops some indexes and begins others. `unbuiltFrom` is where their building begins. */
+  replace(dropped: readonly Index[], added: readonly IndexDefinition[], unbuiltFrom: RowKey): void {
     this.#allBefore ??= this.#all;
     for (const index of dropped) this.#change(index, UNSAVED_MAX).isDropped = true;
     let id = this.#all.reduce((highest, index) => Math.max(highest, index.id), 0);
-    const empty = { isDropped: false, entries: 0, bytes: 0, unsaved: 0 };
-    const begun = added.map((each) =>
-      indexOf(++id, each, { unbuiltFrom: unbuiltFrom(each), ...empty }),
-    );
+    const empty = { isDropped: false, entries: 0, bytes: 0, longLists: 0, unsaved: 0 };
+    const begun = added.map((each) => indexOf(++id, each, { unbuiltFrom, ...empty }));
     for (const index of begun) this.#change(index, UNSAVED_MAX);
     this.#arrange([...this.#all, ...begun]);
   }
@@ -124,6 +125,10 @@ export class IndexCatalog {
     state.bytes += sign * key.length;
   }
 
+  countLongLists(index: Index, change: number): void {
+    this.#change(index, UNSAVED_MAX).longLists += change;
+  }
+
   /** Sets the size that the scrub has counted, between transactions. */
   correctSize(index: Index, entries: number, bytes: number): void {
     if (entries !== index.entries || bytes !== index.bytes)
@@ -138,9 +143,9 @@ export class IndexCatalog {
   beforeCommit(transaction: OrderedTransaction): void {
     for (const index of this.#statesBefore.keys()) {
       if (index.unsaved < UNSAVED_MAX || !this.#all.includes(index)) continue;
-      const { id, definition, unbuiltFrom, isDropped, entries, bytes } = index;
+      const { id, definition, unbuiltFrom, isDropped, entries, bytes, longLists } = index;
       const from = unbuiltFrom && { from: toHex(unbuiltFrom) };
-      const saved: Saved = { isDropped, entries, bytes, ...definition, ...from };
+      const saved: Saved = { isDropped, entries, bytes, longLists, ...definition, ...from };
       putMeta(transaction, INDEX + id, encodeUtf8(JSON.stringify(saved)));
       this.#change(index, 0).unsaved = 0;
     }
@@ -158,8 +163,8 @@ export class IndexCatalog {
 
   #change(index: Index, changes: number): IndexState {
     if (!this.#statesBefore.has(index)) {
-      const { unbuiltFrom, isDropped, entries, bytes, unsaved } = index;
-      this.#statesBefore.set(index, { unbuiltFrom, isDropped, entries, bytes, unsaved });
+      const { unbuiltFrom, isDropped, entries, bytes, longLists, unsaved } = index;
+      this.#statesBefore.set(index, { unbuiltFrom, isDropped, entries, bytes, longLists, unsaved });
     }
     const state: IndexState = index;
     state.unsaved += changes;

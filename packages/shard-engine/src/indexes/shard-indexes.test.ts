@@ -263,9 +263,33 @@ describe("a scan", () => {
 
 describe("building", () => {
   test("is not needed for a bucket without rows, however many rows others have", () => {
-    const { engine } = filled(50);
+    const { engine } = filled(200);
     setIndexes(engine, { ...BY_AGE, bucket: "new" }, BY_AGE);
     expect(engine.stats().indexes).toMatchObject([{ builtShare: 1 }, { builtShare: 0 }]);
+  });
+
+  test("is done at once for a small bucket, whose first writes may come before its index", () => {
+    const { engine } = filled(2);
+    for (let key = 0; key < 200; key++)
+      put(engine, "x", { row: rowKey("large", Uint8Array.of(key)) });
+    put(engine, '{"age":9}', {
+      row: rowKey("orders", encodeUtf8("k"), 0, encodeUtf8("g")),
+      encoding: "json",
+    });
+    write(engine, { type: "dropRow", epoch: 1, row: rowOf(0), n: 3, ofDroppedBucket: true });
+    setIndexes(engine, BY_AGE);
+    expect(scan(engine)).toMatchObject({ keys: ["1", "k"], unanswered: [] });
+  });
+
+  test("reads all rows if the shard has not seen the bucket begin", () => {
+    const shard = filled(2);
+    shard.engine.close();
+    const { engine } = restart(shard);
+    putJson(engine, 2, { age: 2 });
+    setIndexes(engine, BY_AGE);
+    expect(scan(engine).unanswered).toHaveLength(16);
+    maintain(engine);
+    expect(scan(engine).keys).toEqual(["0", "1", "2"]);
   });
 
   test("goes on after a restart where it was", () => {
@@ -279,14 +303,17 @@ describe("building", () => {
     expect(engine.stats().indexes).toMatchObject([{ builtShare: 1, entries: 200 }]);
   });
 
-  test("lets the partition of a damaged row recover, because the row gets no entry", () => {
-    const shard = filled(20);
-    shard.store.flipBit("rows", rowOf(7), 200);
-    setIndexes(shard.engine, BY_AGE);
-    maintain(shard.engine);
-    const partition = partitionOfRow(rowOf(7), 16);
-    expect(scan(restart(shard).engine).unanswered).toEqual([{ partition, why: "recovering" }]);
-  });
+  test.each([20, 200])(
+    "lets the partition of a damaged row recover, because the row gets no entry (%i rows)",
+    (rows) => {
+      const shard = filled(rows);
+      shard.store.flipBit("rows", rowOf(7), 200);
+      setIndexes(shard.engine, BY_AGE);
+      maintain(shard.engine);
+      const partition = partitionOfRow(rowOf(7), 16);
+      expect(scan(restart(shard).engine).unanswered).toEqual([{ partition, why: "recovering" }]);
+    },
+  );
 
   test("is refused before feature level 6", () => {
     const { engine } = start({ ring: ringOf(1, ["a"]) });

@@ -5,6 +5,7 @@ import type {
   IndexCommand,
   IndexDefinition,
   IndexScan,
+  IndexSize,
   IndexStats,
   ScannedEntries,
 } from "../commands/index-commands.ts";
@@ -18,7 +19,7 @@ import { entriesOf } from "../store/entries-of.ts";
 import type { AnySpace, Gap, OrderedStore, OrderedTransaction } from "../store/ordered-store.ts";
 import { entryKey, keyAtPosition, NO_BYTES, storedTerms, valuesOf } from "./entry-format.ts";
 import { IndexAudit } from "./index-audit.ts";
-import { hasReached, type Index, IndexCatalog, identityOf } from "./index-catalog.ts";
+import { hasReached, type Index, IndexCatalog, identityOf, UNSAVED_MAX } from "./index-catalog.ts";
 import { scanEntries } from "./scan-entries.ts";
 import { JsonFields } from "./terms.ts";
 
@@ -38,8 +39,8 @@ interface NewEntry {
 interface Parts {
   readonly store: Pick<OrderedStore, "hasIndexEntries">;
   readonly meta: ShardMeta;
-  /** True only if the shard is sure that it has no row of the bucket. */
-  readonly hasNoRows: (bucket: IndexDefinition) => boolean;
+  /** Keys among which are all rows of the bucket. Undefined if it has many, or if the shard is not sure. */
+  readonly knownRows: (bucket: IndexDefinition) => readonly RowKey[] | undefined;
   /** Must see to it that the partition of the row recovers, in this transaction. */
   readonly onDamagedRow: (transaction: Transaction, space: Index["space"], row: RowKey) => void;
 }
@@ -91,6 +92,7 @@ export class ShardIndexes implements RowObserver {
       for (const term of storedTerms(newFields, index.definition.fields))
         if (!outdated.delete(term)) this.#write(transaction, index, term, row, 1);
       for (const term of outdated) this.#write(transaction, index, term, row, -1);
+      this.#countLongLists(index, oldFields, newFields);
     }
   }
 
@@ -106,18 +108,20 @@ export class ShardIndexes implements RowObserver {
   scan(transaction: Transaction, scan: IndexScan): ScannedEntries | Refused {
     const index = this.#catalog.find(scan.index);
     const trusted = index !== undefined && this.#damaged.has(index) ? undefined : index;
-    return scanEntries(transaction, scan, trusted, this.#parts.meta);
+    const scanned = scanEntries(transaction, scan, trusted, this.#parts.meta);
+    if (!scan.withSize || trusted === undefined || scanned.type === "refused") return scanned;
+    return { size: sizeOf(transaction, trusted), ...scanned };
   }
 
   stage(transaction: Transaction, command: IndexCommand): Staged {
-    if (command.type === "setIndexes") return this.#set(command.indexes);
+    if (command.type === "setIndexes") return this.#set(transaction, command.indexes);
     if (command.type === "buildIndexes") this.#build(transaction, command.rowsMax);
     else this.#remove(transaction, command.entriesMax);
     return { type: "accepted" };
   }
 
-  #set(definitions: readonly IndexDefinition[]): Staged {
-    const { store, meta, hasNoRows } = this.#parts;
+  #set(transaction: Transaction, definitions: readonly IndexDefinition[]): Staged {
+    const { store, meta, knownRows } = this.#parts;
     const level = meta.shardRing?.ring.record.featureLevel ?? 1;
     if (definitions.length > 0 && (level < INDEXES_LEVEL || !store.hasIndexEntries))
       return refused("storage", `indexes need a store of feature level ${INDEXES_LEVEL}`);
@@ -125,10 +129,35 @@ export class ShardIndexes implements RowObserver {
     const dropped = this.#catalog.live.filter(
       ({ definition }) => !wanted.delete(identityOf(definition)),
     );
-    this.#catalog.replace(dropped, [...wanted.values()], (each) =>
-      hasNoRows(each) ? undefined : FIRST_ROW,
-    );
+    this.#catalog.replace(dropped, [...wanted.values()], FIRST_ROW);
+    for (const index of this.#catalog.live) {
+      const rows = index.unbuiltFrom && knownRows(index.definition);
+      if (rows !== undefined) this.#buildAtOnce(transaction, index, rows);
+    }
     return { type: "accepted" };
+  }
+
+  /** `rows` includes all rows of the bucket. */
+  #buildAtOnce(transaction: Transaction, index: Index, rows: readonly RowKey[]): void {
+    const { space, definition } = index;
+    for (const row of rows) {
+      const value = hasReached(index, row) ? undefined : transaction.get(space, row);
+      if (value === undefined) continue;
+      const stored = decodeFoundRow(row, value);
+      if (stored === undefined) this.#parts.onDamagedRow(transaction, space, row);
+      const values = fieldsOf(valuesOf(space, stored));
+      for (const term of storedTerms(values, definition.fields))
+        this.#write(transaction, index, term, row, 1);
+      this.#countLongLists(index, [], values);
+    }
+    this.#catalog.advance(index, undefined);
+  }
+
+  /** Follows the change of one row's values in the number of rows whose list is too long for a write. */
+  #countLongLists(index: Index, old: readonly JsonFields[], now: readonly JsonFields[]): void {
+    const isLong = (value: JsonFields): boolean => value.hasTooManyItems(index.definition.fields);
+    const change = Number(now.some(isLong)) - Number(old.some(isLong));
+    if (change !== 0) this.#catalog.countLongLists(index, change);
   }
 
   /** The rows of all buckets are mixed. So one walk serves all indexes, and begins where the last of them stands. */
@@ -162,13 +191,14 @@ export class ShardIndexes implements RowObserver {
     }
   }
 
-  /** The entries of a row in the indexes that have not reached it. */
+  /** The entries of a row in the indexes that have not reached it. It also counts the row's long lists. */
   #lackingEntries(space: Index["space"], row: RowKey, stored: StoredRow | undefined): NewEntry[] {
     const entries: NewEntry[] = [];
     let values: JsonFields[] | undefined;
     for (const index of this.#catalog.ofRow(space, row) ?? []) {
       if (hasReached(index, row)) continue;
       values ??= fieldsOf(valuesOf(space, stored));
+      this.#countLongLists(index, [], values);
       for (const term of storedTerms(values, index.definition.fields))
         entries.push({ index, term, row });
     }
@@ -213,7 +243,7 @@ export class ShardIndexes implements RowObserver {
       this.#catalog.replace(
         damaged,
         damaged.map(({ definition }) => definition),
-        () => FIRST_ROW,
+        FIRST_ROW,
       );
     }
     this.#catalog.beforeCommit(transaction);
@@ -251,6 +281,13 @@ export class ShardIndexes implements RowObserver {
     });
     return { indexes, droppedIndexes: dropped.length };
   }
+}
+
+/** A crash loses the last changes of the stored size. So a small index is counted, and never seems to be empty. */
+function sizeOf(transaction: Transaction, { id, entries, longLists }: Index): IndexSize {
+  const [from, to] = [keyAtPosition(id), keyAtPosition(id + 1)];
+  const { length } = transaction.range("indexEntries", from, to, UNSAVED_MAX);
+  return { entries: length < UNSAVED_MAX ? length : Math.max(length, entries), longLists };
 }
 
 function fieldsOf(values: readonly Uint8Array[]): JsonFields[] {

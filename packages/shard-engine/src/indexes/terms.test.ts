@@ -196,3 +196,17 @@ describe("terms", () => {
     );
   });
 });
+
+test.each([
+  ['{"a":1,"b":{"c":[true]}}', undefined],
+  ["{a:1}", "the value is not valid JSON"],
+  ['[{"a":1}]', "the value is not a JSON object"],
+  ['{"a":1}', 'the field "b.c" is missing'],
+  ['{"a":null}', 'the field "a" is null'],
+  ['{"a":{}}', 'the field "a" is an object'],
+  ['{"a":1,"b":[{"d":1}]}', 'the list "b.c" has no text, number or boolean'],
+  ['{"a":[1],"b":[{"c":1}]}', '"a" and "b.c" are both lists, and only one field may be'],
+])("%s has a term, or a reason why it has none", (text, why) => {
+  expect(fieldsOf(text).whyNoTerms(["a", "b.c"])).toBe(why);
+  expect(fieldsOf(text).terms(["a", "b.c"], 9)).toHaveLength(why ? 0 : 1);
+});

@@ -112,6 +112,37 @@ export class JsonFields {
     return { head, items: items ?? [""], tail };
   }
 
+  /** Whether a client may not write this value. Most values need only a look at the lengths of their lists. */
+  hasTooManyItems(fields: readonly string[]): boolean {
+    if (this.#text.length <= 2 * LIST_ITEMS_MAX) return false;
+    const isLong = (found: unknown): boolean =>
+      Array.isArray(found) && found.length > LIST_ITEMS_MAX;
+    return (
+      fields.some((field) => isLong(follow(this.#parsed, field))) &&
+      isLong(this.#terms(fields).items)
+    );
+  }
+
+  /** Says why the value has no term. Undefined if it has one. */
+  whyNoTerms(fields: readonly string[]): string | undefined {
+    if (this.#parsed === undefined) return "the value is not valid JSON";
+    if (typeof this.#parsed !== "object" || this.#parsed === null || Array.isArray(this.#parsed))
+      return "the value is not a JSON object";
+    let list: string | undefined;
+    for (const field of fields) {
+      const [found, name] = [this.#at(field), JSON.stringify(field)];
+      if (found === undefined) return `the field ${name} is missing`;
+      if (found === null) return `the field ${name} is null`;
+      if (isFieldValue(found)) continue;
+      if (!Array.isArray(found)) return `the field ${name} is an object`;
+      if (list !== undefined)
+        return `${list} and ${name} are both lists, and only one field may be`;
+      if (!found.some(isFieldValue)) return `the list ${name} has no text, number or boolean`;
+      list = name;
+    }
+    return undefined;
+  }
+
   /** The values of the fields in each of the `terms`, for people to read. */
   tuples(fields: readonly string[]): FieldValue[][] {
     let tuples: FieldValue[][] = this.#terms(fields).items.length === 0 ? [] : [[]];
@@ -230,12 +261,9 @@ export function whyTooManyItems(
   if (encoding !== "json" || indexes.length === 0 || value.length <= 2 * LIST_ITEMS_MAX)
     return undefined;
   const json = new JsonFields(value);
-  for (const fields of indexes) {
-    const { length } = json.terms(fields, 0);
-    if (length > LIST_ITEMS_MAX)
-      return `the value has a list of ${length} items in the index on ${fields.join(", ")}, and ${LIST_ITEMS_MAX} is the most: split the value, or drop the index`;
-  }
-  return undefined;
+  const fields = indexes.find((each) => json.hasTooManyItems(each));
+  if (fields === undefined) return undefined;
+  return `the value has a list of ${json.terms(fields, 0).length} items in the index on ${fields.join(", ")}, and ${LIST_ITEMS_MAX} is the most: split the value, or drop the index`;
 }
 
 // The *position* of an entry is: cut term | 0 | row key. No term has a 0, so positions sort by term, and then by row.

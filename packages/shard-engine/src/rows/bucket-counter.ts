@@ -10,12 +10,15 @@ import { decodeFoundRow, type StoredRow } from "../row-format/row-codec.ts";
 import { bucketIdOf, bucketIdsOf, parseRowKey, tokenOf } from "../row-format/row-key.ts";
 import { entriesOf, successor } from "../store/entries-of.ts";
 import type { OrderedTransaction } from "../store/ordered-store.ts";
+import { SmallBuckets } from "./small-buckets.ts";
 
 /** A question reads this many uncounted rows itself. So a small shard is exact at once, and others have a sample. */
 const SAMPLE_ROWS = 2_048;
 /** A step over large rows ends early: it may read this many bytes for each row that it may read. */
 const BYTES_PER_ROW = 4_096;
 const STEP_PAUSE_MS = 5;
+/** A bucket with more bytes is too large to be read in one transaction, however few rows it has. */
+const SMALL_BYTES_MAX = 16 * 1_024 * 1_024;
 
 type Sums = Pick<BucketCount, "keys" | "tombstones" | "bytes">;
 type Count = BucketCount & { n: number; isGrouped: boolean };
@@ -26,6 +29,7 @@ interface CountedSpace {
   counts: Map<string, Count>;
   /** The first row key that is not counted yet. Undefined when all are. */
   cursor: RowKey | undefined;
+  small: SmallBuckets;
 }
 
 /** The number of the shard's actors, and the counts of each space. */
@@ -43,8 +47,8 @@ type Saved = [actors: number, spaces: [string, Count][][]];
 export class BucketCounter implements RowObserver {
   readonly #meta: ShardMeta;
   readonly #spaces: readonly [CountedSpace, CountedSpace] = [
-    { space: "rows", counts: new Map(), cursor: undefined },
-    { space: "linearizableKeys", counts: new Map(), cursor: undefined },
+    { space: "rows", counts: new Map(), cursor: undefined, small: new SmallBuckets() },
+    { space: "linearizableKeys", counts: new Map(), cursor: undefined, small: new SmallBuckets() },
   ];
   /** The counts that the open transaction has changed, with their sums before it. */
   readonly #undo = new Map<Count, Sums>();
@@ -73,6 +77,7 @@ export class BucketCounter implements RowObserver {
     const stored = after ?? before.stored;
     if (stored === undefined) return;
     if (counted.cursor !== undefined && compareBytes(row, counted.cursor) >= 0) return;
+    if (before.stored === undefined) noteNewRow(counted, row);
     const count = countOf(counted, row, stored);
     if (!this.#undo.has(count)) this.#undo.set(count, scaled(count, 1));
     if (before.stored !== undefined) add(count, row, before.stored, -1);
@@ -95,6 +100,7 @@ export class BucketCounter implements RowObserver {
     for (const space of this.#spaces) {
       space.counts = new Map();
       space.cursor = new Uint8Array(0);
+      space.small = new SmallBuckets();
     }
   }
 
@@ -126,10 +132,17 @@ export class BucketCounter implements RowObserver {
     return { type: "bucketCounts", counts: [...counts, ...further], estimated: !this.#isComplete };
   }
 
-  /** False also if not all rows are counted. */
-  hasNoRows({ bucket, generation, linearizable }: Omit<IndexDefinition, "fields">): boolean {
-    const { cursor, counts } = this.#spaces[linearizable ? 1 : 0];
-    return cursor === undefined && bucketIdsOf(bucket, generation).every((id) => !counts.has(id));
+  /** The keys of all rows of an empty or small bucket, and perhaps of deleted ones. Undefined if they are not known. */
+  knownRows({ bucket, generation, linearizable }: IndexDefinition): RowKey[] | undefined {
+    const { cursor, counts, small } = this.#spaces[linearizable ? 1 : 0];
+    if (cursor !== undefined) return undefined;
+    const all: RowKey[] = [];
+    for (const id of bucketIdsOf(bucket, generation).filter((each) => counts.has(each))) {
+      const rows = small.rowsOf(id);
+      if (rows === undefined || counts.get(id)!.bytes > SMALL_BYTES_MAX) return undefined;
+      all.push(...rows);
+    }
+    return all;
   }
 
   /** Stores the counts for the next start. No row may change afterwards. */
@@ -172,6 +185,12 @@ function countOn(transaction: OrderedTransaction, counted: CountedSpace, rowsMax
     if (++rows >= rowsMax || bytes >= rowsMax * BYTES_PER_ROW) return;
   }
   counted.cursor = undefined;
+}
+
+function noteNewRow({ cursor, counts, small }: CountedSpace, row: RowKey): void {
+  const id = bucketIdOf(row);
+  if (cursor === undefined && !counts.has(id)) small.begin(id);
+  small.add(id, row);
 }
 
 function countOf({ space, counts }: CountedSpace, row: RowKey, { n }: StoredRow): Count {

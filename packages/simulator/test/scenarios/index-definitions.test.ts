@@ -142,8 +142,50 @@ it("both sides of a cut add indexes, and all of them stay", async () => {
   const [names, other] = everywhere();
   expect([names!.split(" ").length, other]).toEqual([9, undefined]);
   expect(await people.find("n1", { fields: ["city"] })).toBe("ada bob");
-  expect(await people.find("n1", { fields: ["age"] })).toMatch(/^INVALID.*expects others/);
+  expect(await people.find("n1", { fields: ["age"] })).toMatch(
+    /^INVALID.*expects age: .*index drop/,
+  );
   expect(await people.alter("n1", { r: 1, dropIndexes: ["a0"] })).toBe("changed");
+});
+
+it("a field in the syntax of another query language is refused, with advice", async () => {
+  await begin("lww");
+  const advice = {
+    "items[0].sku": "as in items.sku",
+    "items[].sku": "as in items.sku",
+    "items.*.sku": "as in items.sku",
+    "email,at": "without a comma",
+    "-at": "in reverse",
+    "$.at": 'without "$."',
+    "at\t": "a space",
+  };
+  for (const [i, why] of Object.entries(advice))
+    expect(await people.open("n1", { i })).toContain(why);
+  expect(await people.open("n1", { i: "weight[kg] first-name $id" })).toBe("i");
+  expect(await people.alter("n1", adding({ j: "-at" }))).toMatch(/^INVALID.*in reverse/);
+});
+
+it("the state of an index counts its entries and the lists that are too long, also after a crash", async () => {
+  await begin("lww", { nodes: 5 });
+  const tags = Array.from({ length: 300 }, (_, i) => i);
+  const states = async () => {
+    await scenario.run(3_000);
+    const all = await people.until(people.at("n1").operators.indexStates(people.name));
+    return all.map(({ name, entries, longLists }) => `${name} ${entries} ${longLists}`);
+  };
+  await people.open("n1", { age: "age", typo: "aeg" });
+  await people.put("n1", { ...PEOPLE, long: { tags } }, { w: 3 });
+  await people.open("n1", { atOnce: "tags" });
+  expect(await states()).toEqual(["age 2 0", "atOnce 300 1", "typo 0 0"]);
+  await people.alter("n1", { dropIndexes: ["atOnce"] });
+  await scenario.run(1_000);
+  const nodes = scenario.cluster.nodes.map(({ id }) => id);
+  scenario.crash(...nodes);
+  await scenario.start(...nodes);
+  await people.open("n1", { walked: "tags" });
+  expect(await states()).toEqual(["age 2 0", "typo 0 0", "walked 300 1"]);
+  await people.put("n1", { long: { tags: [1] } }, { w: 3 });
+  expect(await states()).toEqual(["age 2 0", "typo 0 0", "walked 1 0"]);
 });
 
 it("a bucket with data types has no indexes", async () => {

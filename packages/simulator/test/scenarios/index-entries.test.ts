@@ -115,6 +115,20 @@ it("an index answers only when it is built, and building waits for a full disk a
   expect(await find()).toHaveLength(200);
 });
 
+it("after a crash, a node with indexes counts its rows, so that a new bucket needs no building", async () => {
+  await begin(["age"]);
+  for (let age = 0; age < 50; age++) await put(`p${age}`, `{"age":${age}}`);
+  scenario.crash("n1");
+  await scenario.start("n1");
+  await scenario.run(1_000);
+  const indexes = [{ name: "i", fields: ["age"] }];
+  const defined = clients().define(create(BucketSchema, { name: "new", n: 1, indexes }));
+  const machine = scenario.machine("n1");
+  while ((await machine.stats()).indexes!.length < 2) await scenario.run(1);
+  expect((await machine.stats()).indexes).toMatchObject([{ builtShare: 1 }, { builtShare: 1 }]);
+  await until(defined);
+});
+
 it("a lost entry is not taken for an absent one, and its index is built again", async () => {
   await begin(["age"]);
   for (const age of [1, 2, 3]) await put(`p${age}`, `{"age":${age}}`);

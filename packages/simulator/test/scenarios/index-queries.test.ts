@@ -134,6 +134,12 @@ describe.each(["siblings", "lww", "linearizable"] as const)("in a bucket of mode
     expect(explained).toMatchObject({
       replicas: Array(3).fill({ indexes: [{ index: "i", terms }] }),
     });
+    await people.put("n1", { b: { tags: ["x"], age: null } });
+    await scenario.run(100);
+    const ofB = { ...request, key: encodeUtf8("b") };
+    expect(await people.until(people.at("n1").operators.explain(ofB))).toMatchObject({
+      replicas: Array(3).fill({ indexes: [{ terms: [], whyNone: 'the field "age" is null' }] }),
+    });
   });
 });
 
@@ -321,9 +327,18 @@ describe("a query fails and says why", () => {
     await people.put("n1", aged(20), { w: 3 });
     scenario.crash("n4", "n5");
     expect(await people.find("n1", { equals: ["99"] })).toMatch(
-      /^UNAVAILABLE: a query of index "i" of bucket "people" needs 2 answers for each partition, and partition \d+ has [01] \(.*n4: .*ask for fewer answers/,
+      /^UNAVAILABLE: a query of index "i" of bucket "people" needs 2 answers for each partition, and at most 1 can come for partition \d+ \(.*n4: .*ask for fewer answers/,
     );
     expect(await people.find("n1", { level: Level.ONE })).toBe(all(20));
+  });
+
+  it("if its time runs out, without calling the nodes down", async () => {
+    await begin("lww");
+    await scenario.run(1_000);
+    scenario.isolate("n1");
+    expect(await people.find("n1", { timeoutMs: 100 })).toMatch(
+      /had 1 when the time ran out \(n\d: no answer in time; n\d: no answer in time\). Try again with a longer timeout/,
+    );
   });
 
   it("if it would have to count a replica that has lost its disk", async () => {
@@ -381,7 +396,7 @@ describe("a query fails and says why", () => {
     const refusals: [Query, string][] = [
       [{ index: "j" }, 'has no index "j" (it has i)'],
       [{ bucket: "peeple" }, 'BUCKET_UNKNOWN: there is no bucket "peeple"'],
-      [{ fields: ["age"] }, "has the fields city, age, and the query expects others"],
+      [{ fields: ["age"] }, "has the fields city, age, and the query expects age: declare"],
       [{ equals: ["Oslo"] }, 'value 1 of "equals" must be the JSON text of a string'],
       [{ to: "null" }, '"to" must be the JSON text'],
       [{ equals: ["1", "2", "3"] }, '"equals" has 3 values'],

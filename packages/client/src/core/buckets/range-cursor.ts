@@ -11,6 +11,8 @@ export interface CursorScope {
   /** Its name. For an index: what the query selects. */
   readonly group: Uint8Array;
   readonly reverse: boolean | undefined;
+  /** It is from a query of an index. */
+  readonly isQuery?: boolean;
 }
 
 const HASH_BYTES = 8;
@@ -24,9 +26,10 @@ export function encodeCursor(key: Uint8Array, scope: CursorScope): string {
 export function decodeCursor(cursor: unknown, scope: CursorScope): Uint8Array {
   const body = bodyOf(cursor);
   if (body === undefined) {
+    const orAfter = scope.isQuery ? "" : ", or a key as `after`";
     throw new CoterieError(
       "INVALID",
-      "the cursor is damaged, or not from a range: pass `next` of a page unchanged, or a key as `after`",
+      `the cursor is damaged, or not from a range: pass \`next\` of a page unchanged${orAfter}`,
     );
   }
   if (!bytesEqual(body.subarray(0, HASH_BYTES), hashOfScope(scope))) {

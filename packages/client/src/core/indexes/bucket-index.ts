@@ -93,7 +93,13 @@ export class BucketIndex<E, Query = IndexQuery, No extends string = never> {
     const { cursor, bytesMax = Number.POSITIVE_INFINITY } = taken;
     checkBound("bytesMax", bytesMax, 1);
     const query = encodeUtf8(JSON.stringify([this.name, selection.toWire()]));
-    const scope = { clusterId: view.topology.clusterId, bucket, group: query, reverse };
+    const scope = {
+      clusterId: view.topology.clusterId,
+      bucket,
+      group: query,
+      reverse,
+      isQuery: true,
+    };
     let after = cursor === undefined ? undefined : decodeCursor(cursor, scope);
     const entries: E[] = [];
     let bytes = 0;
@@ -156,8 +162,11 @@ export class BucketIndex<E, Query = IndexQuery, No extends string = never> {
     // Any query tells. This one finds next to nothing.
     const nothing = new Selection({ equals: ["\0"] }, false);
     const ask = () => this.#ask(nothing, kvClient.timeLeft(limits), undefined, 1);
+    let highest = 0;
     await this.#whenBuilt(ask, limits.signal, (builtShare) => {
-      onProgress?.(builtShare);
+      // Each answer may tell of another replica.
+      highest = Math.max(highest, builtShare);
+      onProgress?.(highest);
       return true;
     });
   }

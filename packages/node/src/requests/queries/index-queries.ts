@@ -82,13 +82,20 @@ export class IndexQueries {
       return failure(Error_Code.NOT_READY, readiness.whyNotReady);
     const beganMs = clock.monotonicMs();
     const waitsUntilMs = beganMs + Math.min(BUILD.waitMs, (deadlineMs - beganMs) / 4);
+    let unbuilt: Failure | undefined;
     for (let isCertain: boolean | undefined; ; ) {
       const target = this.#find(request, isCertain ?? true);
       const answer = isFailure(target)
         ? target
         : await this.#page(request, target, keySlot, deadlineMs);
-      if (!isFailure(answer) || (answer !== target && answer.builtShare === undefined))
-        return answer;
+      if (!isFailure(answer)) return answer;
+      if (answer !== target) {
+        // If the time runs out during a further look, the build is still the reason.
+        const isLate =
+          answer.code === Error_Code.UNAVAILABLE && deadlineMs - clock.monotonicMs() <= 1;
+        if (answer.builtShare === undefined) return (isLate && unbuilt) || answer;
+        unbuilt = answer;
+      }
       // This node may have missed a new index, or a drop. Or the replicas have not heard of the index yet.
       if (isCertain === undefined)
         isCertain = await this.#refresh(request.bucket, answer === target, deadlineMs);
@@ -129,7 +136,8 @@ export class IndexQueries {
       const sentence = `this node does not know ${wanted} of bucket "${name}", and too few owners answer to tell it: try again`;
       return failure(Error_Code.UNAVAILABLE, sentence);
     }
-    if (bucket !== undefined) return failure(Error_Code.INVALID, whyNoIndex(bucket, index, wanted));
+    if (bucket !== undefined)
+      return failure(Error_Code.INVALID, whyNoIndex(bucket, index, wanted, fields));
     if (buckets.isDroppedName(name)) return droppedBucket(name, buckets.generationOf(name));
     return failure(Error_Code.BUCKET_UNKNOWN, `there is no bucket "${name}", and so no ${wanted}`);
   }
@@ -255,13 +263,18 @@ function requiredOf(
   return required.type === "count" ? required.count : required.detail;
 }
 
-/** `other` has the wanted name, but not the wanted fields. */
-function whyNoIndex(bucket: QueriedBucket, other: NamedIndex | undefined, wanted: string): string {
+/** `other` has the wanted name, but not the `expected` fields. */
+function whyNoIndex(
+  bucket: QueriedBucket,
+  other: NamedIndex | undefined,
+  wanted: string,
+  expected: readonly string[],
+): string {
   const subject = `bucket "${bucket.name}"`;
   if (isOrdinary(bucket) && bucket.mode === "types")
     return `${subject} has data types, and such a bucket has no indexes`;
   if (other !== undefined)
-    return `${wanted} of ${subject} has the fields ${other.fields.join(", ")}, and the query expects others`;
+    return `${wanted} of ${subject} has the fields ${other.fields.join(", ")}, and the query expects ${expected.join(", ").slice(0, 600)}: declare the index under another name, or drop the old one with "coterie index drop ${bucket.name} ${other.name}"`;
   const names = indexesOf(bucket).map(({ name }) => name);
   const has = names.length === 0 ? "none" : names.join(", ");
   return `${subject} has no ${wanted} (it has ${has}): declare it where you open the bucket, or add it with "coterie index add"`;

@@ -34,6 +34,14 @@ type Reply =
   | (ReadIndexResult & { readonly lacks: ReadonlySet<number>; readonly builtShare: number })
   | string;
 
+interface Survey {
+  readonly replies: ReadonlyMap<NodeId, Reply>;
+  /** A query would succeed. */
+  readonly isReady: boolean;
+  /** How many copies of the bucket the owners that have answered hold together. */
+  readonly copies: number;
+}
+
 /** An owner is slow after some times its recent latency, because a step reads many entries. */
 const HEDGE = { factor: 3, msMin: 50 };
 const RETRY_AFTER_MS = 200;
@@ -49,6 +57,8 @@ export class IndexStep {
   readonly #awaited = new Map<NodeId, Promise<void>>();
   /** Awaited owners in whose place others are asked. */
   readonly #slow = new Set<NodeId>();
+  /** Owners that had not answered when the time ran out. They may be healthy. */
+  readonly #late = new Set<NodeId>();
   readonly #replies = new Map<NodeId, Reply>();
 
   /** `ring` is the view of the regions that count. */
@@ -80,14 +90,21 @@ export class IndexStep {
     }
   }
 
-  /** Asks all owners how far they are. `isReady`: a query would succeed. */
-  async survey(): Promise<{ replies: ReadonlyMap<NodeId, Reply>; isReady: boolean }> {
+  /** Asks all owners how far they are, and how much they hold. */
+  async survey(): Promise<Survey> {
     const { needs, partitionsOf } = this.#coverage;
     const leftMs = this.#read.deadlineMs - this.#parts.clock.monotonicMs();
     const nothing = { from: new Uint8Array(0), to: new Uint8Array(0) };
     await Promise.all([...partitionsOf.keys()].map((node) => this.#ask(node, nothing, 0, leftMs)));
     const isReady = needs.every((need) => this.#answersFor(need) >= need.required);
-    return { replies: this.#replies, isReady };
+    let heard = 0;
+    for (const [node, { length }] of partitionsOf)
+      if (typeof this.#replies.get(node) === "object") heard += length;
+    return { replies: this.#replies, isReady, copies: heard / this.#ring.record.partitions };
+  }
+
+  get #isTimeOver(): boolean {
+    return this.#read.deadlineMs - this.#parts.clock.monotonicMs() <= 1;
   }
 
   #counts(node: NodeId, partition: number): boolean {
@@ -147,11 +164,13 @@ export class IndexStep {
       to,
       reverse,
       limit: withSurplus(wanted, partitions.length / record.partitions),
+      withSize: wanted === 0,
     };
     const ask = () => askInEpoch(this.#parts, node, "readIndex", request, Math.ceil(leftMs));
     let asked = await ask();
     if ("otherRing" in asked) asked = await ask();
     this.#awaited.delete(node);
+    if (asked.type !== "answer" && this.#isTimeOver) this.#late.add(node);
     if (asked.type !== "answer") return void this.#replies.set(node, asked.reason);
     const { unbuilt, recovering } = asked.value;
     const lacks = new Set([...unbuilt, ...recovering]);
@@ -180,21 +199,21 @@ export class IndexStep {
     const received = this.#answersFor(need);
     const shares: number[] = [];
     const causes: string[] = [];
+    const unheard = primaries.filter((node) => !this.#replies.has(node) || this.#late.has(node));
     for (const node of primaries.filter((each) => !this.#counts(each, partition))) {
+      if (unheard.includes(node)) continue;
       const reply = this.#replies.get(node);
       const isBuilding = typeof reply === "object" && reply.unbuilt.includes(partition);
       if (isBuilding) shares.push(reply.builtShare);
       const lack = isBuilding
         ? "it builds the index"
         : "it is recovering, its data may be incomplete";
-      causes.push(`${node}: ${typeof reply === "object" ? lack : (reply ?? "no answer yet")}`);
+      causes.push(`${node}: ${typeof reply === "object" ? lack : reply}`);
     }
-    const unheard = primaries.filter((node) => !this.#replies.has(node)).length;
-    if (shares.length > 0 && received + shares.length + unheard >= required) {
+    const possible = received + unheard.length;
+    if (shares.length > 0 && possible + shares.length >= required) {
       // That of the last replica which the query needs.
-      const builtShare = shares.sort((a, b) => b - a)[
-        Math.max(1, required - received - unheard) - 1
-      ]!;
+      const builtShare = shares.sort((a, b) => b - a)[Math.max(1, required - possible) - 1]!;
       const sentence = `${subject} is not built yet: about ${Math.floor(100 * builtShare)} % is done. Try again later. "coterie bucket show ${index.bucket}" shows the progress`;
       return {
         ...failure(Error_Code.UNAVAILABLE, sentence, { retryAfterMs: RETRY_AFTER_MS }),
@@ -203,7 +222,12 @@ export class IndexStep {
     }
     if (primaries.length < required) causes.push(`the ring has only ${primaries.length} owners`);
     const advice = this.#read.r === undefined || required === 1 ? "" : ", or ask for fewer answers";
-    const sentence = `a query of ${subject} needs ${required} ${required === 1 ? "answer" : "answers"} for each partition, and partition ${partition} has ${received} (${causes.join("; ")}). Try again when the nodes are back${advice}`;
+    const needs = `a query of ${subject} needs ${required} ${required === 1 ? "answer" : "answers"} for each partition`;
+    const late = unheard.map((node) => `${node}: no answer in time`);
+    const sentence =
+      possible < required
+        ? `${needs}, and at most ${possible} can come for partition ${partition} (${causes.join("; ")}). Try again when the nodes are back${advice}`
+        : `${needs}, and partition ${partition} had ${received} when the time ran out (${[...causes, ...late].join("; ")}). Try again with a longer timeout. "coterie status" shows whether nodes are down`;
     return failure(Error_Code.UNAVAILABLE, sentence, { required, received });
   }
 }

@@ -162,12 +162,15 @@ it("ends with the last value of each key while processes and nodes are killed", 
   const { world, cluster } = scenario;
   const written = new Map(Array.from({ length: 120 }, (_, value) => [`k${value}`, value]));
   const copy = new Map<string, number>();
+  let handling = 0;
   await fill(written.size);
   const join = async (name: string): Promise<SdkProcess["process"]> => {
     const { store: own, process } = await startProcess(name);
     const handler: ConsumeHandler<SettledRead<number>> = async ({ key, read }) => {
       // A change takes so long that the kill comes in the middle of it.
-      await sleep(process, read.kind === "value" && read.value >= 1_000 ? 250 : 10);
+      const isChange = read.kind === "value" && read.value >= 1_000;
+      if (isChange) handling = read.value;
+      await sleep(process, isChange ? 250 : 10);
       if (read.kind === "value") copy.set(key, read.value);
       else copy.delete(key);
     };
@@ -177,17 +180,19 @@ it("ends with the last value of each key while processes and nodes are killed", 
   for (let round = 0; round < 8; round++) {
     const process = await join(`consumer ${round}`);
     await scenario.run(2_000 + below(world.random, 2_000));
-    const { id } = cluster.nodes[round % 3]!;
-    scenario.crash(id);
+    // A node that returns delivers its keys again, which would hide a loss. So some rounds kill none.
+    const down = round % 2 === 0 ? [cluster.nodes[round % 3]!.id] : [];
+    scenario.crash(...down);
     for (let count = 0; count < 10; count++) {
       const key = `k${below(world.random, 120)}`;
       await done(count === 0 ? numbers().delete(key) : numbers().put(key, 1_000 + round));
       if (count === 0) written.delete(key);
       else written.set(key, 1_000 + round);
     }
+    for (let ms = 0; ms < 20_000 && handling !== 1_000 + round; ms += 20) await scenario.run(20);
     await scenario.run(below(world.random, 200));
     process.die();
-    await scenario.start(id);
+    await scenario.start(...down);
   }
   await join("last");
   await scenario.run(30_000);

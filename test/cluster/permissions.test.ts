@@ -37,6 +37,7 @@ beforeAll(async () => {
       "client admin --admin",
       "client reader",
       "client writer",
+      "client mailer",
     ].map((each) => `certs ${each} --dir ${certs}`),
   ]) {
     const { code, stderr } = await cluster.run(words.split(" "));
@@ -100,6 +101,33 @@ test("a reader is told what a consumer and a new index need, and goes on reading
   await expect(carts.consume("copy", () => {})).rejects.toMatchObject(
     saying('writes bucket "locks"'),
   );
+});
+
+test("a consumer needs no admin permission once its bucket has a feed", async () => {
+  const asAdmin = ["--tls-cert", tlsOf("admin").cert];
+  await cluster.changeUser(
+    "set",
+    "mailer",
+    "--read",
+    "mails,locks",
+    "--write",
+    "locks",
+    ...asAdmin,
+  );
+  await using admin = await sessionOf("admin");
+  await using mailer = await sessionOf("mailer");
+  const mails = admin.bucket("mails", { mode: "lww", definition: { n: 1 } });
+  await mails.put("k", 1);
+  const consume = () => {
+    const stop = new AbortController();
+    return mailer
+      .bucket("mails", { mode: "lww" })
+      .consume("m", ({ key }) => stop.abort(key), { signal: stop.signal })
+      .then(() => stop.signal.reason);
+  };
+  await expect(consume()).rejects.toThrow("coterie feed enable mails");
+  await mails.enableFeed();
+  expect(await consume()).toBe("k");
 });
 
 test("a user who may only write can count, and is not told the value", async () => {

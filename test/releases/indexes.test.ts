@@ -1,8 +1,9 @@
 // Releases before 0.6.0 know no indexes. They open and change a bucket without naming any.
+import { connect } from "@coterie/client";
 import { decodeUtf8 } from "@coterie/core";
 import { adminClient, kvClient } from "@coterie/transport-grpc";
 import { BucketMode } from "@coterie/wire";
-import { beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { eventually, PATIENCE_MS } from "../support/eventually.ts";
 import { RealCluster } from "../support/real-cluster.ts";
 import { releasedBuild, withoutRelease } from "./released-build.ts";
@@ -66,3 +67,20 @@ describe.skipIf(withoutRelease !== undefined)("buckets with an index", () => {
     },
   );
 });
+
+test.skipIf(withoutRelease !== undefined)(
+  "a node of release 0.5.0 ignores a new index, and commands and the SDK say so",
+  async () => {
+    const { program } = await releasedBuild("40537d5");
+    const cluster = await RealCluster.start(1, [], 1, () => program);
+    onTestFinished(() => cluster.stop());
+    const advice = expect.stringContaining("upgrade all nodes first");
+    for (const line of ["bucket create b --n 1 --index i=a", "index add b i a --no-wait"])
+      await eventually(async () =>
+        expect(await cluster.run(line.split(" "))).toMatchObject({ code: 4, stderr: advice }),
+      );
+    await using store = await connect(cluster.addresses, { timeoutMs: PATIENCE_MS });
+    const adding = store.alterBucket("b", { addIndexes: { i: ["a"] } });
+    await expect(adding).rejects.toMatchObject({ code: "INVALID", message: advice });
+  },
+);

@@ -143,7 +143,9 @@ export async function onNewNodes<T>(
   try {
     return await work();
   } catch (error) {
-    if (!(error instanceof CliError && /does not implement the method/.test(error.message))) {
+    // To a node that knows no indexes, a change of them looks empty.
+    const isUnknown = /does not implement the method|^nothing to change/;
+    if (!(error instanceof CliError && isUnknown.test(error.message))) {
       throw error;
     }
     throw tooOld(what);

@@ -89,13 +89,19 @@ export class BucketAdmin {
     const noTtl = ttlMs === null;
     const value = create(AlterBucketRequestSchema, { name, n, mode, noTtl, ...changes });
     const left = timeLeft(this.#parts.sender, options, this.#parts.timeoutMs);
-    const { bucket, unheard } = await this.#send({ case: "alterBucket", value }, left(), true);
+    // A node that knows no indexes carries out the rest of the request, or finds nothing to change.
+    const isOfIndexes = changes.addIndexes.length + dropIndexes.length > 0;
+    const { bucket, unheard } = await this.#send(
+      { case: "alterBucket", value },
+      left(),
+      true,
+    ).catch((error: CoterieError) => {
+      throw isOfIndexes && error.refusal?.message.startsWith("nothing to change")
+        ? tooOld(name)
+        : error;
+    });
     await this.#learnOfChange(left());
-    if (changes.addIndexes.length > 0 && bucket!.indexes.length === 0)
-      throw new CoterieError(
-        "INVALID",
-        `a node runs an older release, which has ignored the indexes of bucket "${name}": upgrade all nodes first`,
-      );
+    if (changes.addIndexes.length > 0 && bucket!.indexes.length === 0) throw tooOld(name);
     return { bucket: bucketInfoOf(bucket!), unheard };
   }
 
@@ -138,6 +144,13 @@ export class BucketAdmin {
     if (body.case === call.case) return body.value as Answer<Case>;
     throw new CoterieError("UNAVAILABLE", `a node answered ${call.case} with ${body.case}`);
   }
+}
+
+function tooOld(bucket: string): CoterieError {
+  return new CoterieError(
+    "INVALID",
+    `a node runs an older release, which has ignored the indexes of bucket "${bucket}": upgrade all nodes first`,
+  );
 }
 
 function checkCall(name: string, { timeoutMs, signal }: CallLimits): void {

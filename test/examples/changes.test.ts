@@ -60,6 +60,14 @@ describe("coterie feed", () => {
     expect(await read("news")).toMatchObject({ code: 2, stderr });
   });
 
+  test("of a linearizable bucket is shown with its settings", async () => {
+    for (const line of ["bucket create exact --mode linearizable", "feed enable exact --keep 2h"])
+      await eventually(async () => expect(await coterie(line)).toMatchObject({ code: 0 }));
+    await eventually(async () =>
+      expect((await coterie("bucket show exact")).stdout).toContain("feed keeps 2h"),
+    );
+  });
+
   test("takes a cursor file as editors save it, and leaves a damaged one alone", async () => {
     const cursor = (await begin("edited")).trim();
     await coterie("put edited a x --strict");

@@ -165,7 +165,12 @@ test("an undo of linearizable keys prints the window that takes it back, and can
   const nextMark = follow(live, "accounts");
   const accounts = store.bucket<number>("accounts", { mode: "linearizable" });
   const values = () =>
-    Promise.all(["alice", "bob"].map(async (key) => (await accounts.get(key)).value));
+    Promise.all(
+      ["alice", "bob"].map(async (key) => {
+        const read = await accounts.get(key);
+        return read.kind === "value" ? read.value : undefined;
+      }),
+    );
   for (const key of ["alice", "bob"]) await accounts.put(key, 5);
   const { second: from } = await nextMark();
   await accounts.put("alice", 0);

@@ -3,7 +3,6 @@ import { join } from "node:path";
 import { CliError } from "../cli-error.ts";
 import { type BackupFacts, checkBackup } from "./backup-directory.ts";
 import { factsOf } from "./catalog.ts";
-import { timeOfMark } from "./choose-mark.ts";
 import { type Chain, catalogAt, endOf, keysAtStep, mergeLog, upTo } from "./log-chain.ts";
 import { LogDirectory } from "./log-directory.ts";
 import {
@@ -13,6 +12,7 @@ import {
   type Mark,
   readMarks,
   runAt,
+  timeOfMark,
 } from "./log-file.ts";
 import { type RowFile, readPages } from "./row-file.ts";
 import { filterKeys, keysIn, latestKeys, mergeKeys, type SavedKey } from "./sorted-keys.ts";

@@ -4,8 +4,9 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { moment } from "../input/moment.ts";
 import type { BackupFacts } from "./backup-directory.ts";
-import { markFrom, markUntil, timeOfMark } from "./choose-mark.ts";
+import { markFrom, markUntil } from "./choose-mark.ts";
 import type { Mark } from "./log-file.ts";
+import { timeOfMark } from "./log-file.ts";
 import { markToContinue, RestoreProgress } from "./restore-progress.ts";
 
 const START_MS = Date.parse("2026-03-01T10:00:00Z");

@@ -1,10 +1,10 @@
 // From the times that people name to the marks of a backup.
 import { CliError } from "../cli-error.ts";
-import { ageInWords, exactMomentToText, type Moment, momentInWords } from "../input/moment.ts";
+import { ageInWords, type Moment, momentInWords } from "../input/moment.ts";
 import { quote } from "../output/command-to-paste.ts";
 import { durationToText } from "../output/table.ts";
 import type { BackupHistory, Gap } from "./backup-history.ts";
-import type { Mark } from "./log-file.ts";
+import { type Mark, timeOfMark } from "./log-file.ts";
 
 export type Marks = Pick<BackupHistory, "marks" | "gaps">;
 
@@ -80,11 +80,6 @@ export function markInWords(mark: Mark): string {
   const lagMs = Math.ceil(mark.secondMs - mark.firstMs);
   const lag = lagMs < 1_000 ? `${lagMs} ms` : durationToText(lagMs + 999);
   return `the moment ${timeOfMark(mark)} (${ageInWords(mark.secondMs)}), with all writes up to ${lag} before it`;
-}
-
-/** The one time by which messages name a mark. It leads to that mark in `--at`, `--from` and `--to`. */
-export function timeOfMark({ secondMs }: Pick<Mark, "secondMs">): string {
-  return exactMomentToText(Math.ceil(secondMs));
 }
 
 /** The flag that leads to this mark, ready to be pasted. */

@@ -1,5 +1,6 @@
 import { stat } from "node:fs/promises";
 import { join } from "node:path";
+import { exactMomentToText } from "../input/moment.ts";
 import type { BackupLock } from "./backup-directory.ts";
 import type { Catalog } from "./catalog.ts";
 import { RowFileWriter, readPages } from "./row-file.ts";
@@ -27,6 +28,11 @@ export interface Mark {
   readonly epoch: number;
   /** The buckets that the mark does not vouch for. */
   readonly incompleteBuckets: readonly string[];
+}
+
+/** The one time by which messages name a mark. It leads to that mark in `--at`, `--from` and `--to`. */
+export function timeOfMark({ secondMs }: Pick<Mark, "secondMs">): string {
+  return exactMomentToText(Math.ceil(secondMs));
 }
 
 /** What a file says of itself, besides its marks. */

@@ -2,9 +2,10 @@ import { readFile, rename, rm, writeFile } from "node:fs/promises";
 import { CliError } from "../cli-error.ts";
 import type { BackupFacts } from "./backup-directory.ts";
 import type { BackupHistory } from "./backup-history.ts";
-import { flagFor, timeOfMark } from "./choose-mark.ts";
+import { flagFor } from "./choose-mark.ts";
 import type { DeletedKeys } from "./deleted-keys.ts";
 import type { Mark } from "./log-file.ts";
+import { timeOfMark } from "./log-file.ts";
 
 /** What a restore has done. */
 export interface Done {

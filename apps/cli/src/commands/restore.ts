@@ -13,9 +13,10 @@ import {
   lacksNothing,
 } from "../cluster-backup/backup-directory.ts";
 import { BackupHistory } from "../cluster-backup/backup-history.ts";
-import { flagFor, markInWords, markUntil, timeOfMark } from "../cluster-backup/choose-mark.ts";
+import { flagFor, markInWords, markUntil } from "../cluster-backup/choose-mark.ts";
 import type { DeletedKeys } from "../cluster-backup/deleted-keys.ts";
 import type { Mark } from "../cluster-backup/log-file.ts";
+import { timeOfMark } from "../cluster-backup/log-file.ts";
 import { restoreCluster } from "../cluster-backup/restore-cluster.ts";
 import { markToContinue } from "../cluster-backup/restore-progress.ts";
 import type { RestoredUsers } from "../cluster-backup/restore-users.ts";

@@ -1,6 +1,6 @@
-import { timeOfMark } from "../cluster-backup/choose-mark.ts";
 import type { FollowerEvent } from "../cluster-backup/follower.ts";
 import type { Mark } from "../cluster-backup/log-file.ts";
+import { timeOfMark } from "../cluster-backup/log-file.ts";
 import { quantityToText } from "./table.ts";
 import { print, printJson, type Terminal } from "./terminal.ts";
 

@@ -1,6 +1,7 @@
 import type { BackupHistory } from "../cluster-backup/backup-history.ts";
-import { gapsOf, timeOfMark } from "../cluster-backup/choose-mark.ts";
+import { gapsOf } from "../cluster-backup/choose-mark.ts";
 import type { Mark } from "../cluster-backup/log-file.ts";
+import { timeOfMark } from "../cluster-backup/log-file.ts";
 import { ageInWords } from "../input/moment.ts";
 import { quantityToText } from "./table.ts";
 

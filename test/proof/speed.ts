@@ -21,7 +21,7 @@ const { values: flags } = parseArgs({
   options: {
     rows: {
       type: "string",
-      default: "peers,keys-get,nodes,cold,moving,changes,transactions,backup,http",
+      default: "peers,keys-get,nodes,cold,moving,changes,transactions,backup,indexes,http",
     },
     turns: { type: "string" },
     seconds: { type: "string" },

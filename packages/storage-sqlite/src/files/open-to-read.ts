@@ -6,7 +6,8 @@ import { absenceOf, sideFiles, targetOf } from "./shard-files.ts";
 
 /**
  * Opens a connection that cannot write, and that does not write the log into the file when it closes. Call `tidy`
- * after that.
+ * after that. A connection that may write would apply even a log that does not belong to the file. So whatever checks a
+ * file opens it this way first.
  *
  * A file without a log is opened as immutable, so SQLite creates nothing, and the disk may be read-only. To read a log,
  * SQLite needs a file for its index. That file loses its name once it is open, so even a kill does not leave it.

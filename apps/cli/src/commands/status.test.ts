@@ -58,6 +58,22 @@ test("for a dead owner, status names the harmless way, the cost, and then the co
   expect(shown).not.toContain("ring join");
 });
 
+test.each([
+  ["n2 may still be alive. Ask again in some seconds.", [], false],
+  ["n3 may be running: DNS has not answered. Repair DNS, and ask again.", [], false],
+  ["The ring cannot do without these ids. Start n2 on other machines.", [], true],
+  ["Let the other owners take over, or start new nodes and ask again.", ["ring", "remove"], true],
+])(
+  "status announces advice for lost nodes only if it follows: %s",
+  async (text, command, follows) => {
+    const given = { lost: ["n2"], text, command };
+    const shown = await status(cluster, { phase: "stable" }, given);
+    expect(shown).toContain("Start n2 again, or repair the network.");
+    expect(shown).toContain(text);
+    expect(shown.includes("only for nodes that are switched off for ever")).toBe(follows);
+  },
+);
+
 test("an owner that was stopped, or that nobody has heard of, gets the same advice as a dead one", async () => {
   for (const state of ["left", "unknown"]) {
     const shown = await status([cluster[0]!, { id: "n2", owner: true, state }], {});

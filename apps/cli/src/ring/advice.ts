@@ -23,9 +23,12 @@ export function adviceInWords(
   const lost = advice.lost
     .filter((id) => !givenUp.includes(id))
     .sort((a, b) => byId({ id: a }, { id: b }));
-  const harmless = `Start ${nodesInWords(lost)} again, or repair the network. The rest of this advice is only for nodes that are switched off for ever.`;
+  const harmless = `Start ${nodesInWords(lost)} again, or repair the network.`;
+  // While an owner may still be alive, the node proposes no way to give it up, and only tells us to ask again.
+  const isUndecided = command.length === 0 && /ask again/i.test(text);
+  const warning = "The rest of this advice is only for nodes that are switched off for ever.";
   return [
-    ...(lost.length > 0 ? [harmless] : []),
+    ...(lost.length === 0 ? [] : [isUndecided ? harmless : `${harmless} ${warning}`]),
     ...risksInWords(advice),
     text,
     ...(command.length > 0 ? [`Next: ${commandToPaste(terminal, command, options, flags)}`] : []),

@@ -13,6 +13,8 @@ const REPORTED_MAX = 100;
  * A row takes a free counter. If there is none, its request is dropped, together with one request of every counter.
  * That frees the counters of rare rows. Each such round drops 257 requests of different rows, so no row loses more than
  * 1/257 of all requests, and no count is too high. The sum of several summaries has the same bound.
+ *
+ * A node keeps up to 12 summaries. They take about 1 MiB with keys of 100 bytes, and 14 MiB with the longest keys.
  */
 export class FrequentRows {
   readonly #ids = new Float64Array(COUNTERS);

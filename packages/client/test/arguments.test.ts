@@ -311,7 +311,10 @@ test("the manual shows the options that each call takes", () => {
       );
   const shown = tables.flatMap(([kinds, , ...rows]) =>
     rows.flatMap(([call, ...cells]) =>
-      cells.flatMap((cell, i) => namesIn(cell).map((name) => `${kinds![i + 1]} ${call} ${name}`)),
+      cells.flatMap((cell, i) => {
+        const columns = kinds![i + 1]!.split(", ");
+        return columns.flatMap((kind) => namesIn(cell).map((name) => `${kind} ${call} ${name}`));
+      }),
     ),
   );
   const taken = Object.entries(OPTION_TABLE).flatMap(([kind, calls]) =>

@@ -222,12 +222,12 @@ function defineDrop(command: Command, terminal: Terminal): void {
     .command("drop")
     .description("delete a bucket with all its keys, at once")
     .argument("<name>")
-    .option("--yes", "do not ask for confirmation; a drop cannot be undone")
+    .option("--yes", "do not ask for confirmation; only a backup can bring the bucket back")
     .option("--keep-settings", "put an empty bucket with the same settings in its place");
   drop.addHelpText("after", dropHelp(programName(terminal)));
   addClusterOptions(drop, CHANGE_TIMEOUT_MS).action(async (name, options) => {
     const { yes, keepSettings = false } = options;
-    const effect = `this deletes bucket "${name}" with all its keys, and cannot be undone`;
+    const effect = `this deletes bucket "${name}" with all its keys, and only a backup can bring them back`;
     if (!yes && !terminal.stdin.isTTY) throw new CliError("usage", `${effect}: add --yes to do it`);
     const found = await onNewNodes(
       () => new ClusterAdmin(options).ask("dropBucket", { name, lookUp: true }),
@@ -276,7 +276,7 @@ function defineClear(command: Command, terminal: Terminal): void {
     .command("clear")
     .description("delete every key of a bucket; its name and definition stay")
     .argument("<name>")
-    .option("--yes", "confirm the deletion; it cannot be undone")
+    .option("--yes", "confirm the deletion; only a backup can bring the keys back")
     .option("--prefix <text>", "only keys that begin with it", notEmpty)
     .addOption(groupOption("only the keys of this group"));
   warnIfRepeated(terminal, clear, ["prefix", "group"]);

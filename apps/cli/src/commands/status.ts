@@ -174,7 +174,7 @@ function printStatus(
   const upgrade = upgradeAdvice(response, (...words) => commandToPaste(terminal, words, options));
   if (upgrade !== undefined) print(terminal, upgrade);
   for (const { id, lagMs, hasMark, silentMs } of response.followers) {
-    const state = hasMark ? `lag ${durationToText(lagMs)}` : "no whole mark yet";
+    const state = hasMark ? `lag ${durationToText(lagMs)}` : "no complete moment yet";
     const end = commandToPaste(terminal, ["backup", id], options, [
       "--whole-cluster",
       "--unfollow",

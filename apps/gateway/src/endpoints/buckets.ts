@@ -146,7 +146,7 @@ export const dropBucket = endpoint({
   id: "dropBucket",
   method: "DELETE",
   path: PATH,
-  summary: "Drop a bucket with all its keys, which cannot be undone",
+  summary: "Drop a bucket with all its keys, which only a backup can bring back",
   parameters: {
     ...BUCKET,
     // A client turns the path of the key "../../b" into that of a bucket.

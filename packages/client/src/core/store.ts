@@ -411,8 +411,9 @@ export class Store implements AsyncDisposable {
   }
 
   /**
-   * Drops a bucket with all its keys, which cannot be undone. Nodes free the space in the background. Needs a majority
-   * of the nodes, and the right `admin`. Calls of open buckets of this name fail until it is created again.
+   * Drops a bucket with all its keys, which only a backup can bring back. Nodes free the space in the background.
+   * Needs a majority of the nodes, and the right `admin`. Calls of open buckets of this name fail until it is created
+   * again.
    */
   async dropBucket(name: string, options: DropBucketOptions = {}): Promise<BucketChanged> {
     return this.#admin.drop(name, this.#gate.take("dropBucket", options));

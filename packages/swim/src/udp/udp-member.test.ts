@@ -8,6 +8,7 @@ import { UdpMember, type UdpMemberOptions } from "./udp-member.ts";
 const key = (fill: number): Uint8Array => new Uint8Array(32).fill(fill);
 const open: UdpMember[] = [];
 afterEach(async () => {
+  vi.useRealTimers();
   await Promise.all(open.splice(0).map((member) => member.close()));
 });
 
@@ -121,11 +122,30 @@ test("an address that nobody can reach, or that is none, is refused", async () =
   await expect(member("a", { advertise: "here" })).rejects.toThrow('"here" is not host:port');
 });
 
-test("closing twice has the effect of closing once, and nothing happens afterwards", async () => {
-  const a = await member("a");
+test("a member that is closed, even twice, has no timer, sends nothing and stores nothing", async () => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  // The seed has a socket, but never answers, because its key is another one.
+  const seed = await member("seed", { keys: new KeyRing(key(2)) });
+  const timersOfSeed = vi.getTimerCount();
+  const keys = new KeyRing(key(1));
+  // Each datagram is sealed before it is sent.
+  const seal = vi.spyOn(keys, "seal");
+  const [observe, persist] = [vi.fn(), vi.fn(async () => {})];
+  const a = await member("a", { keys, observe, persist, incarnationReserve: 0 });
+  const waiting = expect(a.join([seed.address])).rejects.toThrow("the member is closed");
+  expect(vi.getTimerCount()).toBeGreaterThan(timersOfSeed);
+  for (const spy of [seal, observe, persist]) expect(spy).toHaveBeenCalled();
+
+  await seed.close();
+  vi.clearAllMocks();
   await a.close();
   await a.close();
-  a.join(["127.0.0.1:1"]);
+  const late = expect(a.join([seed.address])).rejects.toThrow("the member is closed");
+  a.updateMetadata(new Uint8Array([1]));
+
+  expect(vi.getTimerCount()).toBe(0);
+  for (const spy of [seal, observe, persist]) expect(spy).not.toHaveBeenCalled();
+  await Promise.all([waiting, late]);
 });
 
 const fewest = { host: "127.0.0.1", port: 0, keys: new KeyRing(key(1)) };

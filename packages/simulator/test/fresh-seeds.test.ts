@@ -1,6 +1,11 @@
 import { it } from "vitest";
 import { expectNoViolation, FIRST, optionsOf } from "./fresh-seeds.ts";
-import { loseDiskDuringJoin, loseMajority } from "./scenarios/recovery-drill.ts";
+import {
+  drawDiskLoss,
+  drawMajorityLoss,
+  loseDiskDuringJoin,
+  loseMajority,
+} from "./scenarios/recovery-drill.ts";
 
 /** No further seed begins after this time. In `seeds.test.ts`, every set of features gets one. */
 const SECONDS = 60;
@@ -16,8 +21,8 @@ it(`fresh seeds, from ${FIRST} on, keep what is promised`, async () => {
 it.each([FIRST, FIRST + 1, FIRST + 2])(
   "the recoveries of the manual end, seed %i",
   async (seed) => {
-    await loseMajority(seed);
-    await loseDiskDuringJoin(seed);
+    await loseMajority(drawMajorityLoss(seed));
+    await loseDiskDuringJoin(drawDiskLoss(seed));
   },
   300_000,
 );

@@ -1,5 +1,5 @@
 import type { NodeStatus } from "@coterie/wire";
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { Scenario } from "../../src/scenario/scenario.ts";
 import { loseDiskDuringJoin, loseMajority } from "./recovery-drill.ts";
 import { operatorAt, until } from "./ring-operator.ts";
@@ -10,17 +10,51 @@ async function statusOf(scenario: Scenario, node: string): Promise<NodeStatus | 
   return "nodes" in status ? status.nodes.find(({ id }) => id === node) : undefined;
 }
 
-it.each([
-  [3, "new nodes that are still recovering replace two of three owners"],
-  [12, "the same with linearizable keys"],
-  [8, "some partitions have lost all their primaries"],
-  [7, "the only survivor was restarted, and the new owners must become fallbacks"],
-  [4, "the lost nodes come back under their ids, with empty disks"],
-])("the steps for a lost majority end, seed %i: %s", (seed) => loseMajority(seed));
+describe("the steps for a lost majority bring the cluster back", () => {
+  const twoOfThree = { owners: 3, lost: ["n1", "n3"], at: "n2" };
+  const fourOfFive = { owners: 5, lost: ["n1", "n2", "n4", "n5"], at: "n3" };
 
-it.each([1, 2])("a join ends although a disk is lost meanwhile, seed %i", (seed) =>
-  loseDiskDuringJoin(seed),
-);
+  it("when new nodes that are still recovering replace two of three owners", async () => {
+    expect(await loseMajority(twoOfThree)).toMatchObject({ lostKeys: 0 });
+  });
+
+  it("with the linearizable keys of which one copy is left", async () => {
+    const damage = await loseMajority({ ...twoOfThree, hasLinearizableKeys: true });
+    expect(damage).toMatchObject({ lostKeys: 0 });
+  });
+
+  it("when some partitions have lost all their primaries during a ring change", async () => {
+    const damage = await loseMajority({
+      ...fourOfFive,
+      hasLinearizableKeys: true,
+      changeRunsMs: 0,
+    });
+    expect(damage.phase).toBe("joining");
+    expect(damage.lostKeys).toBeGreaterThan(0);
+  });
+
+  it("when the only survivor was restarted, so that the new owners must become its fallbacks", async () => {
+    const damage = await loseMajority({ ...fourOfFive, changeRunsMs: 0, restartsSurvivors: true });
+    expect(damage.phase).toBe("joining");
+  });
+
+  it("when the lost owners return under their ids, with empty disks", async () => {
+    const damage = await loseMajority({ ...fourOfFive, hasLinearizableKeys: true, keepsIds: true });
+    expect(damage.lostKeys).toBeGreaterThan(0);
+  });
+});
+
+describe("a join ends without an operator", () => {
+  const join = { owners: 4, joiners: 2, hasLinearizableKeys: true, changeRunsMs: 0 };
+
+  it.each([
+    ["an old owner loses its disk, and is down for seconds", { lost: "n4", downMs: 5_000 }],
+    ["an old owner loses its disk, and is back before it is missed", { lost: "n4", downMs: 40 }],
+    ["a joining node loses its disk", { lost: "n5", downMs: 40 }],
+  ])("although %s", async (_, loss) => {
+    expect(await loseDiskDuringJoin({ ...join, ...loss })).toEqual({ phase: "joining" });
+  });
+});
 
 it("a node has no linearizable keys any more when its leave is done", async () => {
   const keys = Array.from({ length: 30 }, (_, i) => `score ${i}`);

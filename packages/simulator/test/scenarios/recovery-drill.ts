@@ -1,4 +1,4 @@
-// The recoveries of docs/add-and-remove-nodes.md, step by step. A seed draws who is lost, and at which moment.
+// The recoveries of docs/add-and-remove-nodes.md, step by step. A test states the loss, or a seed draws one.
 import { create } from "@bufbuild/protobuf";
 import { below, encodeUtf8, type NodeId, pick, SeededRandom, shuffle } from "@coterie/core";
 import { partitionOfRow, rowKey } from "@coterie/shard-engine";
@@ -10,8 +10,45 @@ import { operatorAt, until } from "./ring-operator.ts";
 const CARTS = Array.from({ length: 8 }, (_, i) => `cart ${i}`);
 const SCORES = Array.from({ length: 4 }, (_, i) => `score ${i}`);
 
-/** Half of the owners or more are lost. The operator follows "Without a majority", with no pause after `ring force`. */
-export async function loseMajority(seed: number): Promise<void> {
+/** A cluster with a value in each key. Its nodes are called n1, n2 and so on. */
+interface Cluster {
+  readonly owners: number;
+  readonly hasLinearizableKeys?: boolean;
+  /** Decides the delays of messages. Default 1. */
+  readonly seed?: number;
+}
+
+/** Half of the owners or more are lost. */
+interface MajorityLoss extends Cluster {
+  readonly lost: readonly NodeId[];
+  /** The survivor to which the operator talks. */
+  readonly at: NodeId;
+  /** A change of that survivor's weight has run for this time when the owners are lost. */
+  readonly changeRunsMs?: number | undefined;
+  readonly restartsSurvivors?: boolean;
+  /** The lost owners return under their ids, with empty disks. Otherwise new nodes replace them. */
+  readonly keepsIds?: boolean;
+  /** The time from the start of the empty nodes to `ring force`. Default 5,000. */
+  readonly forceAfterMs?: number;
+}
+
+/** Nodes join, and one disk is lost meanwhile: that of an old owner or of a new one. */
+interface DiskLoss extends Cluster {
+  readonly joiners: number;
+  readonly lost: NodeId;
+  /** The join has run for this time when the disk is lost. */
+  readonly changeRunsMs: number;
+  readonly downMs: number;
+}
+
+/** What the loss has hit, so that a test can check that its situation has come about. */
+interface Damage {
+  readonly phase: string;
+  /** The number of keys that no survivor could hand on. */
+  readonly lostKeys: number;
+}
+
+export function drawMajorityLoss(seed: number): MajorityLoss {
   const random = new SeededRandom(seed);
   const owners = ids(1, 3 + below(random, 3));
   const lost = shuffle(random, [...owners]).slice(
@@ -19,24 +56,55 @@ export async function loseMajority(seed: number): Promise<void> {
     Math.min(owners.length - 1, Math.ceil(owners.length / 2) + below(random, 2)),
   );
   const left = owners.filter((id) => !lost.includes(id));
-  const keepsIds = below(random, 4) === 0;
-  const spares = keepsIds ? [] : ids(owners.length + 1, lost.length);
-  const { scenario, keys } = await filledCluster(seed, owners, spares);
-  const at = pick(random, left);
-  if (below(random, 3) === 0) {
+  return {
+    seed,
+    owners: owners.length,
+    hasLinearizableKeys: seed % 2 === 0,
+    lost,
+    keepsIds: below(random, 4) === 0,
+    at: pick(random, left),
+    changeRunsMs: below(random, 3) === 0 ? below(random, 1_500) : undefined,
+    restartsSurvivors: below(random, 2) === 0,
+    forceAfterMs: 1_000 + below(random, 8_000),
+  };
+}
+
+export function drawDiskLoss(seed: number): DiskLoss {
+  const random = new SeededRandom(seed);
+  const owners = 3 + below(random, 2);
+  const joiners = 1 + below(random, 3);
+  return {
+    seed,
+    owners,
+    hasLinearizableKeys: seed % 2 === 0,
+    joiners,
+    lost: pick(random, ids(1, owners + joiners)),
+    changeRunsMs: below(random, 1_500),
+    downMs: 20 * 2 ** below(random, 9),
+  };
+}
+
+/** The operator follows "Without a majority", with no pause after `ring force`. Fails unless the cluster recovers. */
+export async function loseMajority(loss: MajorityLoss): Promise<Damage> {
+  const { owners, lost, at, changeRunsMs, keepsIds, forceAfterMs = 5_000 } = loss;
+  const left = ids(1, owners).filter((id) => !lost.includes(id));
+  const spares = keepsIds ? [] : ids(owners + 1, lost.length);
+  const { scenario, keys } = await filledCluster(loss, spares);
+  if (changeRunsMs !== undefined) {
     await scenario.changeRing(at, { kind: "weight", node: at, weight: 2 }, false);
-    await scenario.run(below(random, 1_500));
+    await scenario.run(changeRunsMs);
   }
+  const { phase } = scenario.cluster.ring.record;
   const kept = keys.filter((key) => survives(scenario, key, left));
   scenario.crash(...lost);
-  if (below(random, 2) === 0) {
+  if (loss.restartsSurvivors) {
     scenario.crash(...left);
     await scenario.start(...left);
   }
   await untilGone(scenario, at, lost);
 
   await startEmpty(scenario, keepsIds ? lost : spares, at);
-  await scenario.run(1_000 + below(random, 8_000));
+  await scenario.run(forceAfterMs);
   const operator = operatorAt(scenario, at);
   expect(await operator.force(...(keepsIds ? [] : lost))).toHaveProperty("state");
   if (keepsIds) {
@@ -53,25 +121,26 @@ export async function loseMajority(seed: number): Promise<void> {
     expect(await operator.begin({ change, acceptLoss: true })).toMatchObject({ state: {} });
   }
   await expectRecovered(scenario, at, keys, kept);
+  return { phase, lostKeys: keys.length - kept.length };
 }
 
-/** Nodes join, and one disk is lost meanwhile: that of an old owner or of a new one. No operator has to act. */
-export async function loseDiskDuringJoin(seed: number): Promise<void> {
-  const random = new SeededRandom(seed);
-  const owners = ids(1, 3 + below(random, 2));
-  const joiners = ids(owners.length + 1, 1 + below(random, 3));
-  const { scenario, keys } = await filledCluster(seed, owners, joiners);
-  const lost = pick(random, [...owners, ...joiners]);
-  const at = owners.find((id) => id !== lost)!;
+/** Fails unless the join ends with all keys, although no operator acts. */
+export async function loseDiskDuringJoin(loss: DiskLoss): Promise<Pick<Damage, "phase">> {
+  const { owners, lost } = loss;
+  const joiners = ids(owners + 1, loss.joiners);
+  const { scenario, keys } = await filledCluster(loss, joiners);
+  const at = ids(1, owners).find((id) => id !== lost)!;
   await startEmpty(scenario, joiners, at);
   await scenario.run(1_000);
   const change = { case: "join" as const, value: { nodes: joiners } };
   expect(await operatorAt(scenario, at).begin({ change })).toMatchObject({ state: {} });
-  await scenario.run(below(random, 1_500));
+  await scenario.run(loss.changeRunsMs);
+  const { phase } = scenario.cluster.ring.record;
   scenario.crash(lost);
-  await scenario.run(20 * 2 ** below(random, 9));
+  await scenario.run(loss.downMs);
   await startEmpty(scenario, [lost], at);
   await expectRecovered(scenario, at, keys, keys);
+  return { phase };
 }
 
 function ids(first: number, count: number): NodeId[] {
@@ -87,16 +156,15 @@ function survives(scenario: Scenario, key: string, left: readonly NodeId[]): boo
   return ring.writeGroups(partition, 3).every((group) => group.some((id) => left.includes(id)));
 }
 
-/** Every primary has each of its keys. With even seeds, some keys are linearizable. */
+/** Every primary has each of its keys. */
 async function filledCluster(
-  seed: number,
-  owners: readonly NodeId[],
+  { owners, hasLinearizableKeys, seed = 1 }: Cluster,
   absent: readonly NodeId[],
 ): Promise<{ scenario: Scenario; keys: string[] }> {
-  const scores = seed % 2 === 0 ? SCORES : [];
+  const scores = hasLinearizableKeys ? SCORES : [];
   const otherKeys = new Map(scores.map((key) => [key, "linearizable" as const]));
-  const nodes = owners.length + absent.length;
-  const scenario = await Scenario.begin({ seed, nodes, owners: owners.length, absent, otherKeys });
+  const nodes = owners + absent.length;
+  const scenario = await Scenario.begin({ seed, nodes, owners, absent, otherKeys });
   const keys = [...CARTS, ...scores];
   for (const key of keys) await scenario.client("ann", key).via("n1").put(key, "milk");
   await scenario.run(500);

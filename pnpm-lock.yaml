@@ -346,9 +346,6 @@ importers:
       '@coterie/shard-engine':
         specifier: workspace:*
         version: link:../../packages/shard-engine
-      '@coterie/storage-node':
-        specifier: workspace:*
-        version: link:../storage-node
       '@coterie/storage-sqlite':
         specifier: workspace:*
         version: link:../../packages/storage-sqlite
@@ -1546,6 +1543,9 @@ importers:
       '@coterie/node':
         specifier: workspace:*
         version: link:../packages/node
+      '@coterie/peer-session':
+        specifier: workspace:*
+        version: link:../packages/peer-session
       '@coterie/quorum':
         specifier: workspace:*
         version: link:../packages/quorum

@@ -1,7 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type BenchResult, PLAN_DEFAULTS, runBench, runSkeleton } from "@coterie/bench";
+import { type BenchResult, PLAN_DEFAULTS, runBench } from "@coterie/bench";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { runSkeleton } from "../proof/skeleton/run-skeleton.ts";
 import { command } from "../support/coterie-process.ts";
 import { RealCluster, temporaryDirectory } from "../support/real-cluster.ts";
 import { refusingAddress } from "../support/refusing-address.ts";

@@ -3,16 +3,10 @@
 import { mkdirSync } from "node:fs";
 import { loadavg } from "node:os";
 import { join } from "node:path";
-import {
-  PLAN_DEFAULTS,
-  runBench,
-  runSkeleton,
-  sqliteCeiling,
-  streamCeiling,
-  syncCeiling,
-} from "@coterie/bench";
+import { PLAN_DEFAULTS, runBench, sqliteCeiling, streamCeiling, syncCeiling } from "@coterie/bench";
 import { temporaryDirectory } from "../support/real-cluster.ts";
 import { textTable, thousands } from "./report/text-table.ts";
+import { runSkeleton } from "./skeleton/run-skeleton.ts";
 
 const isQuick = process.argv.includes("--quick");
 const SECONDS = isQuick ? 1 : 5;

@@ -17,8 +17,6 @@ const programs = [
   "packages/storage-sqlite/dist/files/compact-thread",
   "packages/simulator/dist/seed-worker",
   "apps/bench/dist/load/load-process",
-  "apps/bench/dist/skeleton/skeleton-node",
-  "apps/bench/dist/skeleton/write-thread",
   "apps/bench/dist/ceilings/echo-process",
 ];
 

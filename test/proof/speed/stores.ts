@@ -2,13 +2,13 @@ import { execFileSync, type SpawnOptions, spawn, spawnSync } from "node:child_pr
 import { once } from "node:events";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { runSkeleton } from "@coterie/bench";
 import { listenersOf } from "@coterie/bench/internal";
 import { freePorts } from "@coterie/local-cluster";
 import { eventually } from "../../support/eventually.ts";
 import { succeed } from "../../support/moves.ts";
 import { RealCluster, temporaryDirectory } from "../../support/real-cluster.ts";
 import { slowDisk } from "../../support/slow-disk.ts";
+import { runSkeleton } from "../skeleton/run-skeleton.ts";
 import { copyRows, type Filling, filledShard, finishConversion } from "./filled-shard.ts";
 import {
   configureGarage,

@@ -1,6 +1,7 @@
 import { type ChildProcess, fork } from "node:child_process";
 import { join } from "node:path";
 import { V8_FLAGS } from "@coterie/storage-node/v8-flags";
+import { build } from "esbuild";
 
 export interface ToSkeleton {
   readonly addresses: readonly string[];
@@ -24,9 +25,9 @@ const NODES = 3;
  * the same. `directory` must be empty. Never keep data in it.
  */
 export async function runSkeleton(directory: string): Promise<Skeleton> {
+  const program = await compile();
   const children = Array.from({ length: NODES }, (_, index) => {
     const id = `n${index + 1}`;
-    const program = new URL("./skeleton-node.js", import.meta.url);
     // Uses the same V8 flags as a node, because their effect is not part of the store's cost.
     return fork(program, [join(directory, `${id}.sqlite`), id], { execArgv: [...V8_FLAGS] });
   });
@@ -51,6 +52,24 @@ export async function runSkeleton(directory: string): Promise<Skeleton> {
     await close();
     throw error;
   }
+}
+
+/** Returns the file of a node's program. It does not run under tsx, which makes the creation of functions slower. */
+async function compile(): Promise<string> {
+  // From there, the programs find the packages that they import.
+  const outdir = join(import.meta.dirname, "../../node_modules/.cache/skeleton");
+  await build({
+    absWorkingDir: import.meta.dirname,
+    entryPoints: ["skeleton-node.ts", "write-thread.ts"],
+    outdir,
+    outExtension: { ".js": ".mjs" },
+    bundle: true,
+    packages: "external",
+    format: "esm",
+    platform: "node",
+    target: "node20",
+  });
+  return join(outdir, "skeleton-node.mjs");
 }
 
 type Heard<T extends FromSkeleton["type"]> = Extract<FromSkeleton, { type: T }>;

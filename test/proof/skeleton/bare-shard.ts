@@ -17,7 +17,7 @@ export class BareShard {
   #flushing = false;
 
   constructor(file: string) {
-    this.#worker = new Worker(new URL("./write-thread.js", import.meta.url), { workerData: file });
+    this.#worker = new Worker(new URL("./write-thread.mjs", import.meta.url), { workerData: file });
     this.#worker.on("message", (message: FromThread) => this.#receive(message));
     this.#worker.on("error", (error) => {
       throw error;

@@ -282,7 +282,7 @@ describe("a start that is refused", () => {
   });
 });
 
-test("the keys of a node that has only lost its witness are not called lost", async () => {
+test("the keys of a node that has only lost its last-commit file are not called lost", async () => {
   const one = await RealCluster.start(1, ["--replicas-default", "1", "--shards", "1"]);
   try {
     await one.run(["put", "b", "k", "v"]);

@@ -80,7 +80,7 @@ describe.concurrent("a node does not start, says why in a sentence, and exits wi
     const data = await lived("newer");
     const file = openSync(shardFile(data), "r+");
     writeSync(file, Buffer.from([0, 0, 0, 99]), 0, 4, 60);
-    // The witness of this version would show that the header was damaged.
+    // The last-commit file of this version would show that the header was damaged.
     rmSync(`${shardFile(data)}-witness`);
     const refused = await start("--data", data);
     expect(refused.code).toBe(4);

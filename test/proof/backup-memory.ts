@@ -1,5 +1,6 @@
 // The proof `backup-memory`. A backup follows three large nodes, a program overwrites many keys, and `coterie undo`
-// brings them back. Then the backup folds its log into a new base. The memory of each command must stay under a limit.
+// brings them back. Then the backup consolidates its log into a new base. The memory of each command must stay under a
+// limit.
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -17,7 +18,7 @@ const CLIENTS = 64;
 const SPOILED_SHARE = 10;
 /** Longer than the time between the two times of a mark. */
 const MARGIN_MS = 3_000;
-const FOLD_MS_MAX = 3_600_000;
+const CONSOLIDATION_MS_MAX = 3_600_000;
 
 const { values: flags } = parseArgs({
   options: {
@@ -83,14 +84,14 @@ async function measure(keys: number): Promise<void> {
 
   const bases = (): string => `${readdirSync(directory).filter((name) => /^base-/.test(name))}`;
   const before = bases();
-  const folder = new Follower(cluster, directory, "--keep-for", "10s");
-  const fold = (): Promise<void> =>
+  const restarted = new Follower(cluster, directory, "--keep-for", "10s");
+  const consolidation = (): Promise<void> =>
     eventually(async () => {
-      await folder.nextLagMs();
+      await restarted.nextLagMs();
       if (bases() === before) throw new Error("the backup has no new base");
-    }, FOLD_MS_MAX);
-  note("follower: fold", await secondsOf(fold), folder);
-  await folder.stop();
+    }, CONSOLIDATION_MS_MAX);
+  note("follower: consolidation", await secondsOf(consolidation), restarted);
+  await restarted.stop();
 
   await forEachSpoiled(async (key) => {
     const read = await bucket.get(key);

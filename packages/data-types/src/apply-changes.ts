@@ -14,8 +14,8 @@
 // `stampAbove` and `Tally`.
 //
 // A removal adds the dots that it takes to the clock, also at a replica that has never had them. That replica still
-// shows what they had replaced. So a request that replaces something first adds a *witness* to the clock: a dot without
-// a version, which no read finds among the entries. A clock with the witness also has the effect of the request.
+// shows what they had replaced. So a request that replaces something first adds a *request dot* to the clock: a dot
+// without a version, which no read finds among the entries. A clock with that dot also has the effect of the request.
 import { bytesEqual } from "@coterie/core";
 import { type HlcStamp, ZERO_STAMP } from "@coterie/hybrid-clock";
 import { compareDots, type Dot, IntervalClock } from "@coterie/vector-clock";
@@ -51,7 +51,7 @@ export interface ChangesRequest {
   readonly nowMs?: number;
   /** Returns a new dot, higher than every counter that its actor has used. */
   readonly nextDot: () => Dot;
-  /** Whether the request leaves a witness if it replaces something. Bookmarks rely on it. */
+  /** Whether the request leaves a request dot if it replaces something. Bookmarks rely on it. */
   readonly leavesWitness?: boolean;
   /**
    * Returns a stamp that is higher than those of the registers that a change replaces. Undefined if one of them was
@@ -105,11 +105,11 @@ export function applyChanges(
   const nowMs = timeOf(request);
   let shape = new Shape(withoutExpired(set, nowMs));
   let onlyMarks = true;
-  let witness: Dot | undefined;
+  let requestDot: Dot | undefined;
   const add = (content: Omit<Version, "dot">, replaced: CoveredEntries): Version => {
     const { context: requestContext, follows } = replaced;
     const { repeated } = request;
-    if (request.leavesWitness && !requestContext.isEmpty) witness ??= request.nextDot();
+    if (request.leavesWitness && !requestContext.isEmpty) requestDot ??= request.nextDot();
     // With a spread, V8 would make a new shape for every write (docs/decisions/0024).
     const write = Object.assign({}, content, {
       dot: request.nextDot(),
@@ -178,8 +178,8 @@ export function applyChanges(
     onlyMarks = false;
   }
   set = last === undefined ? before : rejoined(set, aside);
-  if (witness !== undefined && !set.context.contains(witness))
-    set = { context: set.context.add(witness), siblings: set.siblings };
+  if (requestDot !== undefined && !set.context.contains(requestDot))
+    set = { context: set.context.add(requestDot), siblings: set.siblings };
   if (!onlyMarks) set = withoutExpired(set, nowMs);
   if (notesFrom + 1 >= changes.length)
     return { type: "changed", set, seen, last, superseded, onlyMarks };

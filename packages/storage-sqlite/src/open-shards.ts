@@ -18,13 +18,13 @@ import { ensureDirectory, makeDirectory, syncDirectory } from "./files/durable-d
 import {
   absenceOf,
   countShards,
+  lastCommitFileOf,
   logOf,
   removeCompactedCopy,
   replacementOf,
   shardFile,
   shardsOf,
   sideFiles,
-  witnessOf,
 } from "./files/shard-files.ts";
 import { SqliteStore, type SqliteStoreOptions } from "./sqlite-store.ts";
 import type { MailboxLimits } from "./thread/mailbox-limits.ts";
@@ -129,7 +129,7 @@ export async function openNodeShards(
     const released = Promise.all(mailboxes.map((mailbox) => mailbox.ended)).then(() => {
       // The first file goes last, so that an interruption leaves no later shard without it.
       for (const file of isDiscarded ? files.toReversed() : []) {
-        for (const name of [...sideFiles(file), witnessOf(file), file])
+        for (const name of [...sideFiles(file), lastCommitFileOf(file), file])
           rmSync(name, { force: true });
       }
       lock.release();
@@ -157,7 +157,8 @@ export async function openNodeShards(
 /**
  * Whether no node has used the directory yet. A first start may have been interrupted after it had created some of the
  * files, of which the last may be empty. They are created in order, and a node writes to the first one as soon as all
- * of them exist. A file is written before it gets a log or a witness, so an empty file with either has lost data.
+ * of them exist. A file is written before it gets a log or a last-commit file, so an empty file with either has lost
+ * data.
  */
 function wasNeverUsed(directory: string): boolean {
   const shards = shardsOf(directory);
@@ -168,7 +169,7 @@ function wasNeverUsed(directory: string): boolean {
   if (absenceOf(first) !== undefined) {
     return (
       existsSync(first) &&
-      ![logOf(first), witnessOf(first), ...later].some((file) => existsSync(file))
+      ![logOf(first), lastCommitFileOf(first), ...later].some((file) => existsSync(file))
     );
   }
   if (later.every((file) => absenceOf(file) === undefined)) return false;

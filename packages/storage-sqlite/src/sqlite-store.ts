@@ -15,7 +15,7 @@ import { FileShrinker } from "./file-shrinker.ts";
 import { hasLogAside, keepLogAside } from "./files/damaged-log.ts";
 import type { Durability } from "./files/durability.ts";
 import { FORMAT_WITH_ENTRIES, FORMAT_WITH_LINKS, FORMAT_WITH_LOG } from "./files/file-origin.ts";
-import { createTable, hasTable, markUnwitnessed, OpenFile, PAGE_BYTES } from "./files/open-file.ts";
+import { createTable, hasTable, markStandalone, OpenFile, PAGE_BYTES } from "./files/open-file.ts";
 import { createPrivateFile } from "./files/private-files.ts";
 import { logOf, sideFiles } from "./files/shard-files.ts";
 import { COMMIT_LOG_SCHEMA } from "./layout/commit-log.ts";
@@ -134,8 +134,8 @@ export class SqliteStore implements OrderedStore {
   }
 
   /**
-   * Calls `read` with the store in an existing file. The file, its log and its witness keep their bytes. Only if SQLite
-   * cannot read the log in this way, as on a full disk, the store is opened as usual. Throws `StorageError`.
+   * Calls `read` with the store in an existing file. The file, its log and its last-commit file keep their bytes. Only
+   * if SQLite cannot read the log in this way, as on a full disk, the store is opened as usual. Throws `StorageError`.
    * @internal
    */
   static inspect<T>(file: string, read: (store: SqliteStore) => T): T {
@@ -335,7 +335,7 @@ export class SqliteStore implements OrderedStore {
   /** Does one short step of background work, between transactions. Returns the milliseconds until the next one. */
   maintain(): number {
     this.#assertFree();
-    this.#open.flushWitness();
+    this.#open.flushLastCommitFile();
     this.#reserve?.look();
     if (this.#reserve?.mayMoveRows === false) return REST_PAUSE_MS;
     return this.#logged?.mover.step() ?? REST_PAUSE_MS;
@@ -414,7 +414,7 @@ export class SqliteStore implements OrderedStore {
     };
     try {
       await this.#database.backup(file, { progress });
-      markUnwitnessed(file);
+      markStandalone(file);
       await sync.finish();
     } catch (error) {
       throw storageErrorOf(error, file);

@@ -12,7 +12,7 @@ import { compareBytes } from "@coterie/core";
 import { openShards, quarantine, reclaim, SqliteStore } from "@coterie/storage-sqlite";
 import Database from "better-sqlite3";
 import { describe, expect, test, vi } from "vitest";
-import { encodeStamp } from "../src/files/commit-counter.ts";
+import { encodeCommitRecord } from "../src/files/commit-counter.ts";
 import { damageMeta, destroyLeaf, flipBitNear, flipBits, overwrite } from "./damage-files.ts";
 import { installRing, put, putOf, read, rowOf } from "./rows.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
@@ -126,7 +126,7 @@ describe("a damaged or wrong file is refused with advice", () => {
     const database = new Database(files[0]!);
     database.pragma("user_version = 5");
     database.close();
-    writeFileSync(`${files[0]}-witness`, encodeStamp({ number: 1, detail: 5 }));
+    writeFileSync(`${files[0]}-witness`, encodeCommitRecord({ number: 1, detail: 5 }));
     expect(await refusal(directory)).toContain(
       "has format 5 and this version reads up to 4: it was written by a newer version",
     );

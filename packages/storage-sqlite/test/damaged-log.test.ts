@@ -133,7 +133,7 @@ describe("a file that is missing or old", () => {
     },
   );
 
-  test("lets a store recover that was closed in order, also if the witness is gone with it", () => {
+  test("lets a store recover that was closed in order, also if the last-commit file is gone with it", () => {
     const store = SqliteStore.open(newFile());
     commit(store, 1);
     store.close();
@@ -308,11 +308,11 @@ describe("no commit counts as lost", () => {
     expect(found(filled())).toMatchObject({ rows: 20, recovers: false });
     const store = SqliteStore.open(newFile());
     for (let key = 0; key < 19; key++) commit(store, key);
-    const witness = readFileSync(`${store.file}-witness`);
+    const lastCommit = readFileSync(`${store.file}-witness`);
     commit(store, 19);
     const interrupted = killed(store);
     store.close();
-    writeFileSync(`${interrupted}-witness`, witness);
+    writeFileSync(`${interrupted}-witness`, lastCommit);
     damageLog(interrupted, -5000);
     const { left, ...first } = found(interrupted);
     expect(first).toEqual({ rows: 19, recovers: false });

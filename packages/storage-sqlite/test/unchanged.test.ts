@@ -186,7 +186,7 @@ describe("a restore", () => {
 describe.each([
   ["stays", ["", "-wal"]],
   ["moves with it", ["", "-wal", "-witness"]],
-])("a file that is a link to another disk, whose witness %s,", (_, ends) => {
+])("a file that is a link to another disk, whose last-commit file %s,", (_, ends) => {
   function linked(state: "killed" | "stopped"): { directory: string; target: string } {
     const directory = copyOf(state);
     const [link, target] = [join(directory, SECOND), join(`${directory} disk`, "moved")];

@@ -105,7 +105,7 @@ class Backup {
 
   async keepUp(): Promise<void> {
     await this.#upkeep.tidy();
-    await this.#upkeep.fold();
+    await this.#upkeep.consolidate();
   }
 
   /** Changes a few keys, and now and then drops a bucket. */
@@ -250,7 +250,7 @@ test("a large base that hardly changes is not written again whenever the log is 
   expect(bases.size).toBe(3);
 });
 
-test("the last mark that vouches for all buckets is not folded away", async () => {
+test("the last mark that vouches for all buckets is not consolidated away", async () => {
   const backup = await Backup.begin(2 * HOUR_MS);
   await backup.run(3, HOUR_MS);
   backup.cluster.incompleteBuckets = ["carts"];

@@ -27,7 +27,7 @@ export type FollowerEvent =
     }
   | { readonly event: "mark"; readonly mark: BackupMark; readonly unread: readonly BackupGap[] }
   | { readonly event: "waiting"; readonly on: "cluster" | "disk"; readonly reason: string }
-  | { readonly event: "folded"; readonly mark: Mark }
+  | { readonly event: "consolidated"; readonly mark: Mark }
   | { readonly event: "untidy"; readonly reason: string };
 
 export interface FollowOptions {
@@ -50,7 +50,7 @@ const OVERDUE_MS = 30_000;
 const RENEW_MS = 5_000;
 const UPKEEP_MS = 60_000;
 const CHECK_MS = 24 * 3_600_000;
-/** A fold that has failed may have filled the disk, so it is not tried again for this many pauses. */
+/** A consolidation that has failed may have filled the disk, so it is not tried again for this many pauses. */
 const PAUSES_AFTER_FAILURE = 10;
 /** Errors that do not pass by waiting. */
 const LASTING: readonly ErrorCode[] = ["usage", "invalid", "forbidden", "wrong_cluster"];
@@ -103,8 +103,8 @@ class Follower {
       this.#checkFiles(),
       this.#keepUp(() => upkeep.tidy()),
       this.#keepUp(async () => {
-        const mark = await upkeep.fold();
-        if (mark !== undefined) this.#options.onEvent({ event: "folded", mark });
+        const mark = await upkeep.consolidate();
+        if (mark !== undefined) this.#options.onEvent({ event: "consolidated", mark });
       }),
     ];
     // No job ends by itself. The lock is held until the last one has stopped writing.

@@ -51,7 +51,7 @@ export interface LogHeader {
   readonly gaps: readonly number[];
   /** The size of the largest state. A reader holds at least this much of the file in memory. */
   readonly largestBytes: number;
-  /** Where the follower continues after the last step, in Base64. Undefined in a base that was folded. */
+  /** Where the follower continues after the last step, in Base64. Undefined in a base that was consolidated. */
   readonly cursor?: string | undefined;
 }
 

@@ -19,17 +19,17 @@ const MERGED_FILES = 64;
 const MERGED_TIMES = 2;
 /** Fewer files are merged if they have this size together. A file of this size is not merged again. */
 const LARGE_BYTES = 32 << 20;
-/** How long the files stay that a fold or a merge has replaced, unless the backup keeps less than this. */
-const FOLDED_STAY_MS = 24 * 3_600_000;
+/** How long the files stay that a consolidation or a merge has replaced, unless the backup keeps less than this. */
+const CONSOLIDATED_STAY_MS = 24 * 3_600_000;
 const MERGED_STAY_MS = 3_600_000;
 
 /**
  * Bounds the size of a following backup and the number of its files.
  *
  * - A *merge* makes one file of many small ones, with all their marks.
- * - A *fold* makes a new base of the old one and the steps that are too old to keep.
- * - While no mark vouches for all buckets, the last one that did must stay. Then *thinning* takes the place of folds:
- *   it makes one step of the later steps that are too old to keep.
+ * - A *consolidation* makes a new base of the old one and the steps that are too old to keep.
+ * - While no mark vouches for all buckets, the last one that did must stay. Then *thinning* takes the place of
+ *   consolidations: it makes one step of the later steps that are too old to keep.
  *
  * Each only adds a file. What it replaces is deleted much later, because a program that copies the directory may have
  * listed the old files and not the new one. Merges touch only the end of the log, so a copy that is too slow for their
@@ -48,7 +48,7 @@ export class LogUpkeep {
     this.#signal = signal;
   }
 
-  /** Deletes what is no longer needed, and merges and thins what is due. It may run beside a fold. */
+  /** Deletes what is no longer needed, and merges and thins what is due. It may run beside a consolidation. */
   async tidy(): Promise<void> {
     await this.#log.list();
     for (const name of this.#obsolete()) await this.#log.delete(name);
@@ -58,14 +58,14 @@ export class LogUpkeep {
     await this.#thin();
   }
 
-  /** Folds if that is due, and then returns the oldest mark of the new base. */
-  async fold(): Promise<Mark | undefined> {
+  /** Consolidates if that is due, and then returns the oldest mark of the new base. */
+  async consolidate(): Promise<Mark | undefined> {
     const { chains, path } = this.#log;
     const chain = chains.at(-1);
     // While the base before this one is still there, a third would take too much space.
     if (chain === undefined || (chains.length > 1 && chain[0].firstMark !== undefined))
       return undefined;
-    const mark = await this.#markToFoldAt(chain);
+    const mark = await this.#markToConsolidateAt(chain);
     if (mark === undefined) return undefined;
     const { step } = mark;
     const files = chain.filter(({ first }) => first <= step);
@@ -89,10 +89,10 @@ export class LogUpkeep {
   }
 
   /**
-   * The last mark that is old enough and vouches for all buckets. A fold writes the whole base, so it waits until it
-   * frees half of that size, or until the log is half as long again as it should be.
+   * The last mark that is old enough and vouches for all buckets. A consolidation writes the whole base, so it waits
+   * until it frees half of that size, or until the log is half as long again as it should be.
    */
-  async #markToFoldAt(chain: Chain): Promise<Mark | undefined> {
+  async #markToConsolidateAt(chain: Chain): Promise<Mark | undefined> {
     const [base, ...log] = chain;
     const oldest = chain.find(({ firstMark }) => firstMark)?.firstMark;
     const newest = chain.findLast(({ lastMark }) => lastMark)?.lastMark;
@@ -184,11 +184,11 @@ export class LogUpkeep {
     const { chains, files, damaged } = this.#log;
     const hasStayed = ({ writtenMs }: LogFile, stayMs: number): boolean =>
       Date.now() - writtenMs >= Math.min(stayMs, this.#keepMs);
-    // A base without a mark is no fold: it follows a lost file. The moments before it are kept as long as all others.
+    // A base without a mark follows a lost file. The moments before it are kept as long as all others.
     const base = chains.findLast(
       (chain) =>
         chain.some(({ firstMark }) => firstMark !== undefined) &&
-        hasStayed(chain[0], chain[0].firstMark ? FOLDED_STAY_MS : Infinity),
+        hasStayed(chain[0], chain[0].firstMark ? CONSOLIDATED_STAY_MS : Infinity),
     )?.[0];
     const names = [...files.map(({ name }) => name), ...damaged.keys()].sort();
     const obsolete = new Set(

@@ -95,11 +95,11 @@ function lineOf(event: FollowerEvent): Line {
         ...event,
         message: `waiting for the ${event.on}, and trying again: ${event.reason}`,
       };
-    case "folded": {
+    case "consolidated": {
       const { firstMs } = event.mark;
       return {
-        event: "folded",
-        message: `the log before ${timeOfMark(event.mark)} is folded into a new base`,
+        event: "consolidated",
+        message: `the log before ${timeOfMark(event.mark)} is consolidated into a new base`,
         firstMs,
       };
     }

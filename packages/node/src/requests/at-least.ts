@@ -39,19 +39,19 @@ export function wantedBy(atLeast: AtLeast, { row, bucket }: RequestTarget): Want
 }
 
 /**
- * Adds to the context of an update the witnesses of its dots (see `applyChanges`), each of which comes just before one.
+ * Adds to the context of an update its request dots (see `applyChanges`). Each comes just before a dot of the context.
  * It adds no dot of an entry of the row, so the context replaces and removes no more than before.
  */
-export function withWitnesses(contextToken: Uint8Array, versions: Uint8Array): Uint8Array {
+export function withRequestDots(contextToken: Uint8Array, versions: Uint8Array): Uint8Array {
   const { context, stamp, follows, token } = readContextToken(contextToken)!;
   const row = decodeCausalityOf(versions);
   const present = IntervalClock.of(row.dots);
-  const witnesses = context
+  const requestDots = context
     .intervals()
     .map(({ actor, from }) => ({ actor, counter: from - 1 }))
     .filter((dot) => row.context.contains(dot) && !present.contains(dot));
   return encodeContextToken(
-    { context: context.join(IntervalClock.of(witnesses)), stamp, follows },
+    { context: context.join(IntervalClock.of(requestDots)), stamp, follows },
     token,
   );
 }

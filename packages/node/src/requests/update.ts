@@ -4,7 +4,7 @@ import { Error_Code, weighChanges } from "@coterie/wire";
 import { whyNotFinalized } from "../cluster/feature-levels.ts";
 import { failure, isFailure } from "../wire/failure.ts";
 import { whyInvalidClientTime, whyInvalidOperationId } from "../wire/request-checks.ts";
-import { withWitnesses } from "./at-least.ts";
+import { withRequestDots } from "./at-least.ts";
 import type { Content } from "./coordinator-adapter.ts";
 import { isRemoval, shardChangesOf, whyInvalidChanges } from "./data-types/data-type-changes.ts";
 import { valueAfter } from "./data-types/typed-answer.ts";
@@ -64,7 +64,7 @@ export const update: KeyOperation<"update"> = {
       content,
       request.context,
       ({ context }, outcome) => ({
-        context: request.atLeast ? withWitnesses(context, outcome.versions!) : context,
+        context: request.atLeast ? withRequestDots(context, outcome.versions!) : context,
         ...(request.wantValue && { value: valueAfter(request, outcome, rows.time.earliestMs) }),
       }),
     );

@@ -7,8 +7,8 @@ import type { FinalState } from "../cluster/final-state.ts";
 import type { SimulatedMachine } from "../cluster/simulated-machine.ts";
 import { DISASTER_KINDS } from "../faults/region-plan.ts";
 import { CommandLine } from "./command-line.ts";
+import { DisasterClients, type DisasterParts } from "./disaster-clients.ts";
 import type { Tellers } from "./tellers.ts";
-import { Witnesses, type WitnessParts } from "./witnesses.ts";
 
 /** As in a real cluster. Frequent comparisons would soon hide a replica that wrongly counts as complete. */
 const COMPARISON_MS = 600_000;
@@ -29,18 +29,18 @@ const ADVICE_ROUNDS = 120;
 export class Disaster {
   readonly kind: (typeof DISASTER_KINDS)[number];
   readonly violations: Violation[] = [];
-  readonly #parts: WitnessParts;
+  readonly #parts: DisasterParts;
   /** The region that is hit. */
   readonly #region: string;
   #victims: readonly SimulatedMachine[];
   readonly #survivors: readonly SimulatedMachine[];
   readonly #backups: ReadonlyMap<SimulatedMachine, MemorySnapshot>;
   readonly #commands: CommandLine;
-  readonly #witnesses: Witnesses;
+  readonly #clients: DisasterClients;
   readonly #tellers: Tellers | undefined;
 
   /** The cluster must be well. */
-  constructor(parts: WitnessParts, tellers?: Tellers) {
+  constructor(parts: DisasterParts, tellers?: Tellers) {
     const { world, cluster, random } = parts;
     const spared = pick(random, cluster.ring.regions);
     this.#parts = parts;
@@ -50,7 +50,7 @@ export class Disaster {
     this.#survivors = cluster.nodes.filter((node) => !this.#victims.includes(node));
     this.#backups = new Map(this.#victims.map((node) => [node, node.disk.copy()]));
     this.#commands = new CommandLine(parts, this.#survivors);
-    this.#witnesses = new Witnesses(parts);
+    this.#clients = new DisasterClients(parts);
     this.#tellers = tellers;
   }
 
@@ -77,7 +77,7 @@ export class Disaster {
       await this.#attempt();
     }
     if ((await this.#followAdvice()) && (await this.#addRegion())) await this.#tidyUp();
-    await this.#witnesses.stop();
+    await this.#clients.stop();
     await this.#tellers?.stop();
     await this.#commands.repair();
     return loss;
@@ -86,7 +86,7 @@ export class Disaster {
   /** Call this when the nodes agree. */
   async judge(final: FinalState): Promise<Violation[]> {
     return [
-      ...(await this.#witnesses.judge(final)),
+      ...(await this.#clients.judge(final)),
       ...((await this.#tellers?.judge(this.#commands.hasAcceptedLoss)) ?? []),
     ];
   }
@@ -105,13 +105,13 @@ export class Disaster {
     for (const node of cluster.nodes) this.#configure(node);
     await this.#restart(cluster.nodes, 0);
     if (below(random, 4) > 0) await this.#addRegion();
-    await this.#witnesses.begin();
+    await this.#clients.begin();
     await this.#tellers?.begin();
     await world.run(below(random, 2_000));
     if (below(random, 3) > 0) return;
     // An outage leaves replicas behind, and the operator repairs them.
     await this.#restart(cluster.nodesIn(pick(random, cluster.ring.regions)), 3_000);
-    await this.#witnesses.checkRepair(() => this.#commands.repair());
+    await this.#clients.checkRepair(() => this.#commands.repair());
   }
 
   async #strike(): Promise<Loss> {
@@ -131,7 +131,7 @@ export class Disaster {
     }
     world.geography.heal();
     this.#tellers?.onLoss(nodes, cluster.ring);
-    return this.#witnesses.onLoss(nodes, cluster.ring);
+    return this.#clients.onLoss(nodes, cluster.ring);
   }
 
   #changeRing(): Promise<unknown> {
@@ -237,7 +237,7 @@ export class Disaster {
     const removed = this.#victims.filter((node) => cluster.isRemoved(node));
     for (const node of removed) this.#startOnce(node);
     await world.run(MEET_MS);
-    for (const node of removed) await this.#witnesses.checkRemoved(node);
+    for (const node of removed) await this.#clients.checkRemoved(node);
     for (const node of removed) node.crash();
   }
 

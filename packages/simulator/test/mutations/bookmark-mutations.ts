@@ -80,13 +80,13 @@ export const BOOKMARK_MUTATIONS: readonly Mutation[] = [
   ),
   mutationShownBy(
     { file, title: "does not bring back" },
-    "bookmarks: an update leaves no witness",
+    "bookmarks: an update leaves no request dot",
     edit("shard-engine/rows/add-changes-to-row.js", "leavesWitness: true", "leavesWitness: false"),
   ),
   mutationShownBy(
     { file, title: "does not bring back" },
-    "bookmarks: a writer is not told its witness",
-    edit(UPDATE, "withWitnesses(context, outcome.versions)", "context"),
+    "bookmarks: a writer is not told its request dot",
+    edit(UPDATE, "withRequestDots(context, outcome.versions)", "context"),
   ),
   mutationShownBy(
     { file, title: "a later lww write" },

@@ -469,7 +469,7 @@ it("a replica that lost its disk counts for no strict read while its only source
   scenario.close();
 });
 
-it("a node that has lost its disk is no witness that a bucket does not exist", async () => {
+it("a node that has lost its disk cannot vouch that a bucket does not exist", async () => {
   const scenario = await Scenario.begin({ nodes: 3, timeoutMs: 5_000 });
   const clients = (id: string) => scenario.machine(id).storageNode!.clients;
   const request = { bucket: "new", key: Uint8Array.of(1), strict: true };

@@ -15,34 +15,34 @@ export const LOG_HEADER_BYTES = 32;
 export const FRAME_HEADER_BYTES = 24;
 
 /** A commit's number and one more small number, with their checksum: number f64 | detail u32 | checksum u32. */
-export const STAMP_BYTES = 16;
+export const COMMIT_RECORD_BYTES = 16;
 const CHECKED_BYTES = 12;
 
-export interface Stamp {
+export interface CommitRecord {
   readonly number: number;
   readonly detail: number;
 }
 
-export function encodeStamp({ number, detail }: Stamp): Buffer {
-  const bytes = Buffer.allocUnsafe(STAMP_BYTES);
+export function encodeCommitRecord({ number, detail }: CommitRecord): Buffer {
+  const bytes = Buffer.allocUnsafe(COMMIT_RECORD_BYTES);
   bytes.writeDoubleBE(number);
   bytes.writeUInt32BE(detail, 8);
   bytes.writeUInt32BE(xxh64(bytes.subarray(0, CHECKED_BYTES)).low, CHECKED_BYTES);
   return bytes;
 }
 
-/** Undefined for anything but a whole stamp. */
-export function decodeStamp(bytes: unknown): Stamp | undefined {
-  if (!Buffer.isBuffer(bytes) || bytes.length !== STAMP_BYTES) return undefined;
+/** Undefined for anything but a whole record. */
+export function decodeCommitRecord(bytes: unknown): CommitRecord | undefined {
+  if (!Buffer.isBuffer(bytes) || bytes.length !== COMMIT_RECORD_BYTES) return undefined;
   const isWhole = bytes.readUInt32BE(CHECKED_BYTES) === xxh64(bytes.subarray(0, CHECKED_BYTES)).low;
   return isWhole ? { number: bytes.readDoubleBE(), detail: bytes.readUInt32BE(8) } : undefined;
 }
 
 /**
- * `open`: the file needs its log. `closed`: it was closed in order. `unwitnessed`: it is complete, and has never had a
- * witness, like a backup or the file of an earlier release. The place in this list is stored.
+ * `open`: the file needs its log. `closed`: it was closed in order. `standalone`: it is complete, and has never had a
+ * last-commit file, like a backup or the file of an earlier release. The place in this list is stored.
  */
-const STATES = ["open", "closed", "unwitnessed"] as const;
+const STATES = ["open", "closed", "standalone"] as const;
 export type FileState = (typeof STATES)[number];
 
 /** What a file says about its last commit. */
@@ -62,9 +62,9 @@ export class CommitCounter {
   constructor(database: Database.Database) {
     this.#database = database;
     const hasTable = this.#page !== undefined;
-    const stamp =
-      hasTable && decodeStamp(database.prepare(`SELECT last FROM ${TABLE}`).pluck().get());
-    this.#last = stamp ? commitOf(stamp) : { number: 0, state: hasTable ? "open" : "unwitnessed" };
+    const record =
+      hasTable && decodeCommitRecord(database.prepare(`SELECT last FROM ${TABLE}`).pluck().get());
+    this.#last = record ? commitOf(record) : { number: 0, state: hasTable ? "open" : "standalone" };
     this.#staged = this.#last;
   }
 
@@ -81,7 +81,7 @@ export class CommitCounter {
       );
     }
     this.#update ??= this.#database.prepare(`UPDATE ${TABLE} SET last = ?`);
-    this.#update.run(encodeStamp({ number, detail: STATES.indexOf(state) }));
+    this.#update.run(encodeCommitRecord({ number, detail: STATES.indexOf(state) }));
     this.#staged = { number, state };
   }
 
@@ -120,8 +120,8 @@ export class CommitCounter {
   /** What the main file says without its log. Undefined if it has no number. */
   lastIn(main: number): LastCommit | undefined {
     const pageBytes = this.#database.pragma("page_size", { simple: true }) as number;
-    const stamp = this.#page && stampIn(main, this.#page * pageBytes);
-    return stamp ? commitOf(stamp) : undefined;
+    const record = this.#page && recordIn(main, this.#page * pageBytes);
+    return record ? commitOf(record) : undefined;
   }
 
   get #page(): number | undefined {
@@ -130,17 +130,17 @@ export class CommitCounter {
   }
 }
 
-function commitOf({ number, detail }: Stamp): LastCommit {
+function commitOf({ number, detail }: CommitRecord): LastCommit {
   return { number, state: STATES[detail] ?? "open" };
 }
 
-function stampIn(descriptor: number, pageEnd: number): Stamp | undefined {
-  return decodeStamp(readAt(descriptor, pageEnd - STAMP_BYTES, STAMP_BYTES));
+function recordIn(descriptor: number, pageEnd: number): CommitRecord | undefined {
+  return decodeCommitRecord(readAt(descriptor, pageEnd - COMMIT_RECORD_BYTES, COMMIT_RECORD_BYTES));
 }
 
 /** The number in the page that ends at this position, or 0. */
 function numberIn(descriptor: number, pageEnd: number): number {
-  return stampIn(descriptor, pageEnd)?.number ?? 0;
+  return recordIn(descriptor, pageEnd)?.number ?? 0;
 }
 
 /** Bytes after the end of the file are zeros. */

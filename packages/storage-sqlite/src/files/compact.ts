@@ -9,18 +9,18 @@ import { damagedLogsOf } from "./damaged-log.ts";
 import { DirectoryLock } from "./directory-lock.ts";
 import { diskSpaceOf } from "./disk-space.ts";
 import { syncDirectory } from "./durable-directory.ts";
-import { markUnwitnessed } from "./open-file.ts";
+import { markStandalone } from "./open-file.ts";
 import { createPrivateFile } from "./private-files.ts";
 import {
   compactedCopyOf,
   countShards,
   DATA_OF_A_NODE,
   expectData,
+  lastCommitFileOf,
   removeCompactedCopy,
   shardFile,
   sideFiles,
   targetOf,
-  witnessOf,
 } from "./shard-files.ts";
 
 export interface CompactReport {
@@ -91,9 +91,9 @@ async function rewrite(file: string, onCopied: (share: number) => void): Promise
     createPrivateFile(copy);
     chmodSync(copy, statSync(file).mode);
     await copyInThread(file);
-    markUnwitnessed(copy);
+    markStandalone(copy);
     SqliteStore.open(copy).close();
-    rmSync(witnessOf(copy), { force: true });
+    rmSync(lastCommitFileOf(copy), { force: true });
     // A log of the old file would be replayed into the new one. Closing deletes it, unless the disk fails.
     const [log] = [file, copy].flatMap(sideFiles).filter((name) => name.endsWith("-wal"));
     if (log !== undefined)

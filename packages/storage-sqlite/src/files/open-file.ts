@@ -6,10 +6,10 @@ import { FIRST_SPACES, SPACES } from "../layout/tree.ts";
 import { openDatabase } from "../open-database.ts";
 import { commitErrorOf, damageOf, needsWriter, storageErrorOf } from "../sqlite-error.ts";
 import { CommitCounter, FRAME_HEADER_BYTES, LOG_HEADER_BYTES } from "./commit-counter.ts";
-import { CommitWitness } from "./commit-witness.ts";
 import { keepLogAside, setLogAside } from "./damaged-log.ts";
 import type { Durability } from "./durability.ts";
 import { APPLICATION_ID, checkOrigin, FORMAT } from "./file-origin.ts";
+import { LastCommitFile } from "./last-commit-file.ts";
 import { openToRead } from "./open-to-read.ts";
 import { createPrivateFile } from "./private-files.ts";
 import { rewriteLog } from "./rewrite-log.ts";
@@ -18,7 +18,7 @@ import { absenceOf, hasLog, logOf, targetOf } from "./shard-files.ts";
 interface FileOptions {
   readonly durability?: Durability;
   readonly pageBytes?: number;
-  /** The file, its log and its witness keep their bytes. Default false. */
+  /** The file, its log and its last-commit file keep their bytes. Default false. */
   readonly isReadOnly?: boolean;
 }
 
@@ -42,12 +42,13 @@ const WRITE_VERSION = { at: 18, max: 2 };
 
 /**
  * The one connection to a shard's SQLite file, which holds the file's lock. All commits that change data pass through
- * here, get a number, and are witnessed when they are on the disk. So the next start knows whether the file has them.
+ * here, get a number, and are noted in the last-commit file when they are on the disk. So the next start knows whether
+ * the file has them.
  */
 export class OpenFile {
   readonly #name: string;
   readonly #durability: Durability;
-  readonly #witness: CommitWitness;
+  readonly #lastCommitFile: LastCommitFile;
   readonly database: Database.Database;
   /** Whether the file lacked commits that were on the disk, when it was opened. */
   readonly hasLostCommits: boolean;
@@ -69,7 +70,7 @@ export class OpenFile {
     this.#name = name;
     this.#durability = options.durability ?? "full";
     accessSync(dirname(name));
-    this.#witness = new CommitWitness(name);
+    this.#lastCommitFile = new LastCommitFile(name);
     if (options.isReadOnly) {
       ({ database: this.database, tidy: this.#tidy } = openToRead(name));
     } else {
@@ -124,7 +125,7 @@ export class OpenFile {
   /** With `full`, this returns when the log is synced to the disk. If it throws, call `rollBack`. */
   commit(isLast = false): void {
     const before = this.#counter.last;
-    this.#witness.ensure(before.number);
+    this.#lastCommitFile.ensure(before.number);
     this.#counter.stage(isLast ? "closed" : "open");
     try {
       this.#commit.run();
@@ -132,7 +133,7 @@ export class OpenFile {
       throw commitErrorOf(error, this.#name);
     }
     this.#counter.afterCommit();
-    if (this.#durability === "full") this.#witness.note(this.#counter.last.number);
+    if (this.#durability === "full") this.#lastCommitFile.note(this.#counter.last.number);
     // A copy of the main file alone must show that it needs its log.
     if (before.state !== "open")
       this.#unlessDiskFails(() => this.database.pragma("wal_checkpoint(PASSIVE)"));
@@ -169,7 +170,7 @@ export class OpenFile {
       const { kind, message, cause } = storageErrorOf(error, this.#name);
       throw new StorageError(kind, message, { cause, inDoubt: true });
     }
-    this.#witness.note(this.#counter.last.number);
+    this.#lastCommitFile.note(this.#counter.last.number);
   }
 
   /** Writes everything to the main file, so that the next start finds nothing in the log. */
@@ -178,8 +179,8 @@ export class OpenFile {
   }
 
   /** To be called about once a second. */
-  flushWitness(): void {
-    this.#witness.flush();
+  flushLastCommitFile(): void {
+    this.#lastCommitFile.flush();
   }
 
   /** Rolls back an open transaction, and notes in the file that it is complete. */
@@ -198,7 +199,7 @@ export class OpenFile {
   #release(): void {
     this.database.close();
     this.#tidy?.();
-    this.#witness.close();
+    this.#lastCommitFile.close();
     if (this.#main !== undefined) closeSync(this.#main);
     this.#main = undefined;
   }
@@ -219,7 +220,8 @@ export class OpenFile {
         tables: roots.length,
       });
     } catch (error) {
-      if (this.#witness.isOfKnownFormat) throw damageOf(this.#name, "its header has changed");
+      if (this.#lastCommitFile.isOfKnownFormat)
+        throw damageOf(this.#name, "its header has changed");
       throw error;
     }
     this.#main ??= openSync(this.#name, "r");
@@ -244,14 +246,14 @@ export class OpenFile {
     if (age === "older" && database.readonly) this.#refuseLeftLog();
     if (age !== "fits" && !database.readonly) {
       // `checkWithLog` could not read the file. Closing it will delete the log, so the finding is stored first.
-      this.#witness.noteMixed();
+      this.#lastCommitFile.noteMixed();
       setLogAside(this.#name, () => {});
       keepLogAside(this.#name);
     }
-    if (age !== "fits" || this.#witness.saysMixed) {
+    if (age !== "fits" || this.#lastCommitFile.saysMixed) {
       throw damageOf(this.#name, "the file and its log were from different times");
     }
-    if (this.#witness.missesCommitsAfter(this.#counter.last)) return true;
+    if (this.#lastCommitFile.missesCommitsAfter(this.#counter.last)) return true;
     const pageBytes = database.pragma("page_size", { simple: true }) as number;
     const bytes = LOG_HEADER_BYTES + frames * (FRAME_HEADER_BYTES + pageBytes);
     if (frames > 0 && !database.readonly) rewriteLog(logOf(this.#name), bytes);
@@ -261,7 +263,7 @@ export class OpenFile {
   /** Throws if an old log lies beside a file that is whole without it. That is no damage, and needs no quarantine. */
   #refuseLeftLog(): void {
     const alone = this.#counter.lastIn(this.#main!);
-    if (alone === undefined || alone.state === "open" || this.#witness.saysMixed) return;
+    if (alone === undefined || alone.state === "open" || this.#lastCommitFile.saysMixed) return;
     throw new StorageError(
       "foreign",
       `${logOf(this.#name)} is older than its file, which was closed later and needs no log. It is probably left from an earlier copy, as by rsync without --delete: delete this log, and try again`,
@@ -288,12 +290,12 @@ function checkWithLog(file: string): void {
   }
 }
 
-/** Notes in a new file, such as a backup, that it is complete without a log and a witness. */
-export function markUnwitnessed(file: string): void {
+/** Notes in a new file, such as a backup, that it is complete without a log and a last-commit file. */
+export function markStandalone(file: string): void {
   const database = openDatabase(file);
   try {
     database.pragma("locking_mode = EXCLUSIVE");
-    database.transaction(() => new CommitCounter(database).stage("unwitnessed"))();
+    database.transaction(() => new CommitCounter(database).stage("standalone"))();
   } finally {
     database.close();
   }

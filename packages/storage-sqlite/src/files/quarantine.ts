@@ -8,16 +8,16 @@ import { checkStore } from "./check-store.ts";
 import { damagedLogsOf } from "./damaged-log.ts";
 import { DirectoryLock } from "./directory-lock.ts";
 import { ensureDirectory, syncDirectory } from "./durable-directory.ts";
-import { markUnwitnessed } from "./open-file.ts";
+import { markStandalone } from "./open-file.ts";
 import {
   absenceOf,
   DATA_OF_A_NODE,
   expectData,
+  lastCommitFileOf,
   replacementOf,
   shardFile,
   shardsOf,
   sideFiles,
-  witnessOf,
 } from "./shard-files.ts";
 
 /** A shard that starts empty again. */
@@ -100,9 +100,9 @@ async function replace(file: string, movedTo: string): Promise<boolean> {
   if (existsSync(file)) rmSync(replacement, { force: true });
   const metaKept = prepare(replacement, file);
   await ensureDirectory(movedTo);
-  markUnwitnessed(replacement);
-  rmSync(witnessOf(replacement), { force: true });
-  for (const name of [...damagedLogsOf(file), ...sideFiles(file), file, witnessOf(file)]) {
+  markStandalone(replacement);
+  rmSync(lastCommitFileOf(replacement), { force: true });
+  for (const name of [...damagedLogsOf(file), ...sideFiles(file), file, lastCommitFileOf(file)]) {
     // Of a link to another disk, only the link moves. Its target stays there with its log.
     const isHere = dirname(name) === dirname(file) && lstatSync(name, { throwIfNoEntry: false });
     if (isHere) renameSync(name, join(movedTo, basename(name)));

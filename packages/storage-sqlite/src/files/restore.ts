@@ -13,7 +13,7 @@ import type { FoundDamage } from "@coterie/shard-engine/internal";
 import { SqliteStore } from "../sqlite-store.ts";
 import { checkStore } from "./check-store.ts";
 import { makeDirectory } from "./durable-directory.ts";
-import { markUnwitnessed } from "./open-file.ts";
+import { markStandalone } from "./open-file.ts";
 import { createPrivateFile, PRIVATE_FILE } from "./private-files.ts";
 import {
   absenceOf,
@@ -65,8 +65,8 @@ export async function restore(
           ...check(store),
           wasClosed: store.commits.wasClosed,
         }));
-        // The file of a stopped node lacks nothing, although its witness is not copied.
-        if (wasClosed) markUnwitnessed(file);
+        // The file of a stopped node lacks nothing, although its last-commit file is not copied.
+        if (wasClosed) markStandalone(file);
         prepareCopy(file, gaps, replaceBirth);
       });
     }

@@ -31,8 +31,8 @@ export function hasLog(file: string): boolean {
   return absenceOf(logOf(file)) === undefined;
 }
 
-/** The file of a store's `CommitWitness`. It lies beside a link, unless somebody has moved it with the target. */
-export function witnessOf(file: string): string {
+/** The path of a store's `LastCommitFile`. It lies beside a link, unless somebody has moved it with the target. */
+export function lastCommitFileOf(file: string): string {
   const [here, there] = [`${file}-witness`, `${targetOf(file)}-witness`];
   return !existsSync(here) && existsSync(there) ? there : here;
 }
@@ -50,7 +50,8 @@ export function compactedCopyOf(file: string): string {
 /** Deletes what an interrupted `compact` has left. It takes space, and holds values that may be deleted later. */
 export function removeCompactedCopy(file: string): void {
   const copy = compactedCopyOf(file);
-  for (const name of [...sideFiles(copy), witnessOf(copy), copy]) rmSync(name, { force: true });
+  for (const name of [...sideFiles(copy), lastCommitFileOf(copy), copy])
+    rmSync(name, { force: true });
 }
 
 /** The files that SQLite keeps beside a file. The log is part of the data. */

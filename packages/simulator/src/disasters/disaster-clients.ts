@@ -17,7 +17,7 @@ import type { FinalState } from "../cluster/final-state.ts";
 import type { SimulatedMachine } from "../cluster/simulated-machine.ts";
 import { storedKeys } from "../scenario/stored-key.ts";
 
-export interface WitnessParts extends HarnessParts {
+export interface DisasterParts extends HarnessParts {
   /** The usual clients of the run, and their bucket. */
   readonly clients: readonly SimulatedClient[];
   readonly bucket: Bucket;
@@ -40,8 +40,8 @@ const READY_MS = 1_500;
 const LAST_PAGE_MS = 2_500;
 
 /** The clients that work through a disaster: the usual ones, users of linearizable keys, and consumers of a feed. */
-export class Witnesses {
-  readonly #parts: WitnessParts;
+export class DisasterClients {
+  readonly #parts: DisasterParts;
   readonly #harness: Harness;
   readonly #client: LifecycleClient;
   readonly #consumers: readonly Consumer[];
@@ -49,10 +49,10 @@ export class Witnesses {
   readonly #owed = new Map<string, number>(KEYS.map((key) => [key, 0]));
   #isAfterLoss = false;
 
-  constructor(parts: WitnessParts) {
+  constructor(parts: DisasterParts) {
     this.#parts = parts;
-    this.#harness = new Harness("witness", parts);
-    this.#client = new LifecycleClient(this.#harness, "witness");
+    this.#harness = new Harness("visitor", parts);
+    this.#client = new LifecycleClient(this.#harness, "visitor");
     this.#consumers = parts.world.geography.regions.map((region) => ({ region, copy: new Map() }));
   }
 

@@ -9,40 +9,40 @@ import {
 } from "node:fs";
 import { dirname } from "node:path";
 import {
-  decodeStamp,
-  encodeStamp,
+  COMMIT_RECORD_BYTES,
+  type CommitRecord,
+  decodeCommitRecord,
+  encodeCommitRecord,
   type LastCommit,
-  STAMP_BYTES,
-  type Stamp,
 } from "./commit-counter.ts";
 import { syncDirectoryNow } from "./durable-directory.ts";
 import { FORMAT_WITH_ENTRIES } from "./file-origin.ts";
 import { createPrivateFile } from "./private-files.ts";
-import { witnessOf } from "./shard-files.ts";
+import { lastCommitFileOf } from "./shard-files.ts";
 
 /** In place of a number: the file mixes pages of different times. No commit makes up for that. */
 const MIXED = Number.POSITIVE_INFINITY;
 
 /**
  * A small file beside a store that names the store's last durable commit. SQLite takes a log that is damaged, short or
- * missing for one that a crash has ended, and an old copy for the present file. Only a witness outside its files can
+ * missing for one that a crash has ended, and an old copy for the present file. Only a number outside its files can
  * show that commits are lost.
  *
- * A number is written after its commit was synced, so the witness is never ahead, and no power cut looks like a loss.
- * Commits do not wait for the witness to reach the disk. After a power cut, it may therefore lack the last second.
+ * A number is written after its commit was synced, so this file is never ahead, and no power cut looks like a loss.
+ * Commits do not wait for this file to reach the disk. After a power cut, it may therefore lack the last second.
  */
-export class CommitWitness {
+export class LastCommitFile {
   readonly #file: string;
-  /** What the last process has left. Undefined if the witness is missing or damaged. */
-  readonly #found: Stamp | undefined;
+  /** What the last process has left. Undefined if the file is missing or damaged. */
+  readonly #found: CommitRecord | undefined;
   #descriptor: number | undefined;
   #isFlushDue = false;
   #isFlushing = false;
 
   constructor(store: string) {
-    this.#file = witnessOf(store);
+    this.#file = lastCommitFileOf(store);
     try {
-      this.#found = decodeStamp(readFileSync(this.#file));
+      this.#found = decodeCommitRecord(readFileSync(this.#file));
     } catch (error) {
       if (!["ENOENT", "EIO"].includes((error as NodeJS.ErrnoException).code!)) throw error;
     }
@@ -59,13 +59,13 @@ export class CommitWitness {
 
   /**
    * Whether a store with this last commit may have lost later ones. Whoever puts an old copy in place often deletes the
-   * files beside it, so a file whose witness is gone proves nothing.
+   * files beside it, so a store whose last-commit file is gone proves nothing.
    */
   missesCommitsAfter({ number, state }: LastCommit): boolean {
-    return this.#found === undefined ? state !== "unwitnessed" : this.#found.number > number;
+    return this.#found === undefined ? state !== "standalone" : this.#found.number > number;
   }
 
-  /** To be called before each commit. The first call makes the witness durable, and throws if the disk fails. */
+  /** To be called before each commit. The first call makes this file durable, and throws if the disk fails. */
   ensure(durable: number): void {
     if (this.#descriptor !== undefined) return;
     createPrivateFile(this.#file);
@@ -73,7 +73,7 @@ export class CommitWitness {
     try {
       if (this.#found === undefined || this.#found.number > durable || durable === MIXED) {
         write(descriptor, durable);
-        ftruncateSync(descriptor, STAMP_BYTES);
+        ftruncateSync(descriptor, COMMIT_RECORD_BYTES);
         fsyncSync(descriptor);
         syncDirectoryNow(dirname(this.#file));
       }
@@ -84,7 +84,7 @@ export class CommitWitness {
     this.#descriptor = descriptor;
   }
 
-  /** Closing such a store merges its two files, and then only the witness knows what it is. */
+  /** Closing such a store merges its two files, and then only this file knows what it is. */
   noteMixed(): void {
     this.ensure(MIXED);
   }
@@ -96,7 +96,7 @@ export class CommitWitness {
       write(this.#descriptor, number);
       this.#isFlushDue = true;
     } catch {
-      // The commit stands, and a witness may be behind.
+      // The commit stands, and this file may be behind.
     }
   }
 
@@ -117,5 +117,6 @@ export class CommitWitness {
 
 /** Beside the number stands the newest format that this version knows. */
 function write(descriptor: number, number: number): void {
-  writeSync(descriptor, encodeStamp({ number, detail: FORMAT_WITH_ENTRIES }), 0, STAMP_BYTES, 0);
+  const record = encodeCommitRecord({ number, detail: FORMAT_WITH_ENTRIES });
+  writeSync(descriptor, record, 0, COMMIT_RECORD_BYTES, 0);
 }

@@ -30,10 +30,13 @@ export type KeyComparison = Comparison & Layout;
 type Direction = "pull" | "both";
 type Keys = readonly ScannedLinearizableKey[];
 
-/** When a comparison last succeeded, and why it has failed since. */
+/**
+ * When a comparison last succeeded, and why it has failed since. A new epoch interrupts the comparisons that are
+ * running, which is no fault. So a failure counts only while the epoch of its comparison lasts.
+ */
 interface Agreement {
   readonly sinceMs: number;
-  readonly failure?: string;
+  readonly failure?: { readonly epoch: number; readonly reason: string };
 }
 
 const CALL_TIMEOUT_MS = 3_000;
@@ -64,7 +67,10 @@ export class LinearizableComparison {
     const monotonicMs = this.#parts.clock.monotonicMs();
     let oldest: Agreement = { sinceMs: monotonicMs };
     for (const each of this.#agreements.values()) if (each.sinceMs < oldest.sinceMs) oldest = each;
-    return { ageMs: monotonicMs - oldest.sinceMs, failure: oldest.failure };
+    const { sinceMs, failure } = oldest;
+    const isCurrent =
+      failure !== undefined && failure.epoch === this.#parts.cluster.ring.record.epoch;
+    return { ageMs: monotonicMs - sinceMs, failure: isCurrent ? failure.reason : undefined };
   }
 
   /** Comparisons come and go with rings. A new one ages from now on. */
@@ -115,7 +121,7 @@ export class LinearizableComparison {
     const beganMs = clock.monotonicMs();
     const theirs = await this.#keysAtPeer(comparison, epoch, ours);
     if (typeof theirs === "string") {
-      this.#note(comparison, beganMs, theirs);
+      this.#note(comparison, epoch, beganMs, theirs);
       return { ...NOTHING_COPIED, comparison, failure: theirs };
     }
     let failure: Obstacle | undefined;
@@ -136,7 +142,7 @@ export class LinearizableComparison {
     };
     const pulled = await copyAll(newerKeys(theirs, ours), peer, self);
     const pushed = direction === "both" ? await copyAll(newerKeys(ours, theirs), self, peer) : 0;
-    this.#note(comparison, beganMs, failure);
+    this.#note(comparison, epoch, beganMs, failure);
     return { comparison, failure, differed: pulled + pushed > 0, pulled, pushed, theirs };
   }
 
@@ -148,11 +154,16 @@ export class LinearizableComparison {
     return held.type === "accepted" && !isNewer(ballot, held.accepted?.ballot);
   }
 
-  #note(comparison: KeyComparison, beganMs: number, failure: Obstacle | undefined): void {
+  #note(
+    comparison: KeyComparison,
+    epoch: number,
+    beganMs: number,
+    failure: Obstacle | undefined,
+  ): void {
     const last = this.#agreements.get(nameOf(comparison));
     if (last === undefined) return;
     const next = failure
-      ? { ...last, failure: `${comparison.peer}: ${failure}` }
+      ? { ...last, failure: { epoch, reason: `${comparison.peer}: ${failure}` } }
       : { sinceMs: beganMs };
     this.#agreements.set(nameOf(comparison), next);
   }

@@ -127,6 +127,20 @@ it("the status counts linearizable keys as not compared until a repair", async (
   expect(await ageMs()).toBeLessThan(31_000);
 });
 
+it("the status reports no failure for comparisons that a new epoch has interrupted", async () => {
+  await begin({ nodes: 3 });
+  // The comparisons of n1 wait in n3 until the ring has changed.
+  s.machine("n3").pause();
+  const repair = create(RepairRequestSchema, { nodeId: "n1" });
+  await answer(operators("n1").repairs.begin(repair));
+  await s.run(100);
+  await accounts.createBucket("new");
+  s.machine("n3").resume();
+  await s.run(1_000);
+  const { nodes } = await answer(operators("n1").status());
+  expect(nodes.map(({ repairFailure }) => repairFailure)).toEqual(["", "", ""]);
+});
+
 it("a region that returns fetches the writes of the home all at once", async () => {
   await begin({ regions: { eu: 3, us: 3 }, roundTripMs: 80 }, "all");
   await missWrites(["eu1", "eu2", "eu3"], "us1");

@@ -17,7 +17,8 @@ const orders = store.bucket<Order, typeof indexes>("tickets", { mode: "lineariza
 const reserve = (id: string, email: string) =>
   orders.transact(async (tx) => {
     const [order, taken = 0] = await Promise.all([tx.get(id), tx.in(counts).get("taken")]);
-    if (order !== undefined || taken === SEATS) return order?.state ?? "sold out";
+    if (order !== undefined) return order.email === email ? order.state : "id in use";
+    if (taken === SEATS) return "sold out";
     tx.in(counts).put("taken", taken + 1);
     tx.put(id, { email, state: "held", until: Date.now() + holdMs });
     return "held";

@@ -92,6 +92,8 @@ export async function buyAllTickets(
       told[`order/${id}`] = await paying;
     }
     expect(await ask("PUT", "/late?email=late@example.org")).toBe("sold out");
+    const usedId = sold()[0]!.slice(6);
+    expect(await ask("PUT", `/${usedId}?email=late@example.org`)).toBe("id in use");
     for (const [key, state] of Object.entries(told))
       expect(await ask("GET", `/?email=${key.slice(6)}@example.org`)).toEqual({ [key]: state });
     await eventually(() => expect([...mails].sort()).toEqual(sold().sort()));

@@ -30,13 +30,10 @@ export type KeyComparison = Comparison & Layout;
 type Direction = "pull" | "both";
 type Keys = readonly ScannedLinearizableKey[];
 
-/**
- * When a comparison last succeeded, and why it has failed since. A new epoch interrupts the comparisons that are
- * running, which is no fault. So a failure counts only while the epoch of its comparison lasts.
- */
+/** When a comparison last succeeded, and why it has failed since. An interruption by a new epoch is no failure here. */
 interface Agreement {
   readonly sinceMs: number;
-  readonly failure?: { readonly epoch: number; readonly reason: string };
+  readonly failure?: string;
 }
 
 const CALL_TIMEOUT_MS = 3_000;
@@ -67,10 +64,7 @@ export class LinearizableComparison {
     const monotonicMs = this.#parts.clock.monotonicMs();
     let oldest: Agreement = { sinceMs: monotonicMs };
     for (const each of this.#agreements.values()) if (each.sinceMs < oldest.sinceMs) oldest = each;
-    const { sinceMs, failure } = oldest;
-    const isCurrent =
-      failure !== undefined && failure.epoch === this.#parts.cluster.ring.record.epoch;
-    return { ageMs: monotonicMs - sinceMs, failure: isCurrent ? failure.reason : undefined };
+    return { ageMs: monotonicMs - oldest.sinceMs, failure: oldest.failure };
   }
 
   /** Comparisons come and go with rings. A new one ages from now on. */
@@ -116,13 +110,13 @@ export class LinearizableComparison {
     epoch: number,
     ours: Keys,
   ): Promise<Compared & { readonly theirs?: Keys }> {
-    const { self, clock } = this.#parts;
+    const { self, clock, cluster } = this.#parts;
     const { peer, n } = comparison;
     const beganMs = clock.monotonicMs();
     const theirs = await this.#keysAtPeer(comparison, epoch, ours);
-    if (typeof theirs === "string") {
-      this.#note(comparison, epoch, beganMs, theirs);
-      return { ...NOTHING_COPIED, comparison, failure: theirs };
+    if ("reason" in theirs) {
+      if (!theirs.otherRing) this.#note(comparison, beganMs, theirs.reason);
+      return { ...NOTHING_COPIED, comparison, failure: theirs.reason };
     }
     let failure: Obstacle | undefined;
     const copyAll = async (keys: Keys, from: NodeId, to: NodeId): Promise<number> => {
@@ -142,7 +136,8 @@ export class LinearizableComparison {
     };
     const pulled = await copyAll(newerKeys(theirs, ours), peer, self);
     const pushed = direction === "both" ? await copyAll(newerKeys(ours, theirs), self, peer) : 0;
-    this.#note(comparison, epoch, beganMs, failure);
+    if (failure === undefined || epoch === cluster.ring.record.epoch)
+      this.#note(comparison, beganMs, failure);
     return { comparison, failure, differed: pulled + pushed > 0, pulled, pushed, theirs };
   }
 
@@ -154,16 +149,11 @@ export class LinearizableComparison {
     return held.type === "accepted" && !isNewer(ballot, held.accepted?.ballot);
   }
 
-  #note(
-    comparison: KeyComparison,
-    epoch: number,
-    beganMs: number,
-    failure: Obstacle | undefined,
-  ): void {
+  #note(comparison: KeyComparison, beganMs: number, failure: Obstacle | undefined): void {
     const last = this.#agreements.get(nameOf(comparison));
     if (last === undefined) return;
     const next = failure
-      ? { ...last, failure: { epoch, reason: `${comparison.peer}: ${failure}` } }
+      ? { ...last, failure: `${comparison.peer}: ${failure}` }
       : { sinceMs: beganMs };
     this.#agreements.set(nameOf(comparison), next);
   }
@@ -172,8 +162,8 @@ export class LinearizableComparison {
     { peer, ...place }: KeyComparison,
     epoch: number,
     ours: Keys,
-  ): Promise<Keys | Obstacle> {
-    if (!this.#parts.peers.isUp(peer)) return "it does not answer";
+  ): Promise<Keys | { readonly reason: Obstacle; readonly otherRing?: true }> {
+    if (!this.#parts.peers.isUp(peer)) return { reason: "it does not answer" };
     const all: ScannedLinearizableKey[] = [];
     const digest = digestOf(ours);
     const pages = pagesAt(this.#parts, peer, "scanLinearizableKeys", (from) => {
@@ -181,7 +171,7 @@ export class LinearizableComparison {
       return create(ScanLinearizableKeysSchema, from.length === 0 ? { digest, ...asked } : asked);
     });
     for await (const page of pages) {
-      if (page.type !== "answer") return page.reason;
+      if (page.type !== "answer") return page;
       if (page.value.same) return ours;
       for (const { row, ballot, state } of page.value.keys) {
         if (ballot !== undefined) all.push({ row, ballot: ballotFromWire(ballot), state });

@@ -82,7 +82,9 @@ async function measure(keys: number): Promise<void> {
   note("follower: that undo", await secondsOf(() => follower.catchUp()), follower);
   await follower.stop();
 
-  const bases = (): string => `${readdirSync(directory).filter((name) => /^base-/.test(name))}`;
+  // A base that is still being written has a longer name.
+  const bases = (): string =>
+    `${readdirSync(directory).filter((name) => /^base-\d+-\w+$/.test(name))}`;
   const before = bases();
   const restarted = new Follower(cluster, directory, "--keep-for", "10s");
   const consolidation = (): Promise<void> =>

@@ -150,6 +150,8 @@ class BookmarkUsers implements Load {
     const written = await write(visit, value, replaced, basis);
     this.#log(visit, `wrote ${what} at ${written.receipt.acknowledged}`);
     known.noteGone(replaced, final);
+    // The last write wins over all that ended before it began, also over those that this user has not seen.
+    if (subject.mode === "lww") known.noteGone(final, final);
     if (value === undefined) return;
     known.present.add(value);
     // A write that has lost to a stamp from the future is minted again.

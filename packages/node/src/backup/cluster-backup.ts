@@ -6,6 +6,7 @@ import {
   CodecError,
   compareBytes,
   type NodeId,
+  type RowKey,
   sleep,
 } from "@coterie/core";
 import { nodesInWords } from "@coterie/core/internal";
@@ -34,7 +35,7 @@ import {
   type RecordClusterBackupResponse,
   RecordClusterBackupResponseSchema,
 } from "@coterie/wire/internal";
-import { rowInGeneration } from "../buckets/bucket-of-row.ts";
+import { bucketOfRow, rowInGeneration } from "../buckets/bucket-of-row.ts";
 import { whyNoGroups } from "../cluster/feature-levels.ts";
 import type { CoreWith } from "../core/core.ts";
 import { yieldMs } from "../overload/yield-ms.ts";
@@ -199,7 +200,7 @@ export class ClusterBackup {
       const detail = `partition ${partition} cannot be read now: ${pages}. Try again in a moment`;
       return failure(Error_Code.UNAVAILABLE, detail);
     }
-    const rows = pages.flatMap((page) => page.rows);
+    const rows = pages.flatMap((page) => page.rows).filter(({ row }) => this.#hasBucket(row));
     const { next } = pages.at(-1)!;
     const following = partition + pages.length;
     const rest =
@@ -227,6 +228,12 @@ export class ClusterBackup {
     if (trouble === undefined) return undefined;
     const detail = `this node cannot tell which linearizable keys have expired: ${trouble}`;
     return failure(Error_Code.UNAVAILABLE, detail);
+  }
+
+  /** False if the bucket was dropped since the row was read. Its name may be that of another one now. */
+  #hasBucket(row: RowKey): boolean {
+    const { buckets, linearizableBuckets } = this.#parts;
+    return (bucketOfRow(buckets, row) ?? bucketOfRow(linearizableBuckets, row)) !== undefined;
   }
 
   /** The definitions of these buckets, and of all linearizable ones. */

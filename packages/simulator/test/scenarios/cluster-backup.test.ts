@@ -1,5 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { decodeUtf8, encodeUtf8, type NodeId, xxh64 } from "@coterie/core";
+import { isFailure } from "@coterie/node";
 import { partitionOfRow, rowKey } from "@coterie/shard-engine";
 import { decodeVersions, EMPTY_VERSIONS, encodeVersions } from "@coterie/versions";
 import {
@@ -7,10 +8,13 @@ import {
   BackupRowSchema,
   GetRequestSchema,
   PutRequestSchema,
+  ReadClusterBackupRequestSchema,
   RestoreRowsRequestSchema,
 } from "@coterie/wire";
 import { AlterBucketRequestSchema, DropBucketRequestSchema } from "@coterie/wire/internal";
 import { expect, it } from "vitest";
+import { createBucket } from "../../src/clients/create-bucket.ts";
+import { QUORUMS } from "../../src/clients/harness.ts";
 import { Scenario } from "../../src/scenario/scenario.ts";
 import { type Backup, backUp } from "./back-up.ts";
 
@@ -279,6 +283,34 @@ it("a backup has no generations and no dropped rows, and is restored into the pr
   expect(await restore(scenario, "n1", rows)).toMatchObject(RESTORED);
   expect((await get(scenario, "n2")).values).toEqual(["milk"]);
 });
+
+it.each([true, false])(
+  "a page that overlaps a drop has rows only with their own bucket (keepSettings: %s)",
+  async (keepSettings) => {
+    const scenario = await Scenario.begin({ nodes: 3 });
+    const { world, cluster } = scenario;
+    const { buckets, clusterBackup } = scenario.machine("n1").storageNode!.operators;
+    // Its keys are read after the ordinary rows, which leaves time for the drop.
+    await createBucket(world, cluster, { ...QUORUMS, name: "accounts", mode: "linearizable" });
+    const partition = partitionOf("cart");
+    const read = create(ReadClusterBackupRequestSchema, { partition, end: partition + 1 });
+    const drop = create(DropBucketRequestSchema, { name: "story", keepSettings });
+    const counts = new Set<number>();
+    for (let generation = 0; generation < 40; generation++) {
+      await createBucket(world, cluster, { ...QUORUMS, name: "story", mode: "siblings" });
+      await put(scenario, "n1", "dropped");
+      await scenario.run(100);
+      const dropped = world.sleep(generation / 2).then(() => buckets.drop(drop));
+      const reading = world.sleep(10).then(() => clusterBackup.read(read));
+      const [page] = await world.until(Promise.all([reading, dropped]), 60_000);
+      if (isFailure(page)) throw new Error(page.message);
+      counts.add(page.rows.length);
+      if (page.rows.length > 0)
+        expect(page.buckets.find(({ name }) => name === "story")).toMatchObject({ generation });
+    }
+    expect(counts).toEqual(new Set([0, 1]));
+  },
+);
 
 it("a backup without one node may lack writes if the bucket once had a w of 1", async () => {
   const scenario = await Scenario.begin({ nodes: 3 });

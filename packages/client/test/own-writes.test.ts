@@ -122,6 +122,21 @@ test("what is remembered of an own write does not keep the whole message in memo
   expect(missing?.value.bytes.buffer.byteLength).toBe(3);
 });
 
+test.each([
+  { answered: ["n2", "n3"], intersects: true, isMerged: false },
+  { answered: ["n2", "n3"], intersects: false, isMerged: true },
+  // Another region, or a lower quorum than the bucket has.
+  { answered: ["n4", "n5"], intersects: true, isMerged: true },
+])("an own write to n1 and n2 that a read lacks: %j", ({ answered, intersects, isMerged }) => {
+  const own = new OwnWrites(new VirtualTime(), () => 3_600_000);
+  const receipt = { intersects: true, acknowledged: ["n1", "n2"] } as unknown as Receipt;
+  const value = { bytes: Uint8Array.of(1), encoding: "bytes" } as const;
+  own.keep("k", value, { context: CONTEXT, receipt } as Written);
+  const read = { ...receipt, intersects, acknowledged: answered };
+  const missing = own.missingFrom("k", { siblings: [], context: new Uint8Array(0), receipt: read });
+  expect(missing?.value).toEqual(isMerged ? value : undefined);
+});
+
 /** A client that merges texts. Its reads find nothing, and its puts are answered one after the other. */
 async function withAnswers(...answers: (Answer | undefined)[]) {
   const cluster = new ScriptedCluster();

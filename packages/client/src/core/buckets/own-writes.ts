@@ -1,7 +1,7 @@
 import { type Clock, surplusKeys } from "@coterie/core";
 import { readContextToken } from "@coterie/versions";
 import { REMEMBERED_MAX } from "../recent.ts";
-import type { Written } from "../result.ts";
+import type { Receipt, Written } from "../result.ts";
 import type { RawRead, RawValue } from "../values/raw-value.ts";
 import { copyOf } from "./last-seen.ts";
 
@@ -14,8 +14,7 @@ interface OwnWrite {
   readonly monotonicMs: number;
   readonly expiresAtMs: number | undefined;
   readonly context: Uint8Array;
-  /** Whether every read whose own quorum intersects has seen this write. */
-  readonly intersects: boolean;
+  readonly receipt: Receipt;
 }
 
 /**
@@ -63,7 +62,7 @@ export class OwnWrites {
       wallMs: this.#clock.nowMs(),
       monotonicMs: this.#clock.monotonicMs(),
       context: copyOf(context),
-      intersects: receipt.intersects,
+      receipt,
       expiresAtMs,
     });
     this.#bytes += bytes.length;
@@ -107,7 +106,7 @@ export class OwnWrites {
     { context, receipt }: RawRead,
   ): Pick<OwnWrite, "value" | "context" | "expiresAtMs"> | undefined {
     const write = this.#writes.get(key);
-    if (write === undefined || (write.intersects && receipt.intersects)) return undefined;
+    if (write === undefined || overlap(write.receipt, receipt)) return undefined;
     const wallMs = this.#clock.nowMs();
     const isExpired = write.expiresAtMs !== undefined && write.expiresAtMs <= wallMs;
     // The monotonic clock stands still while the machine sleeps, and the clocks of the nodes can be set.
@@ -124,6 +123,15 @@ export class OwnWrites {
       expiresAtMs: write.expiresAtMs,
     };
   }
+}
+
+/**
+ * Whether the read has asked a node that took the write. `intersects` alone does not say so: it speaks only of one
+ * region, and of another request with the quorum of the bucket.
+ */
+function overlap(write: Receipt, read: Receipt): boolean {
+  const isShared = (node: string): boolean => write.acknowledged.includes(node);
+  return write.intersects && read.intersects && read.acknowledged.some(isShared);
 }
 
 /** Whether the context covers the write. True as well if the write's own context is in an unknown format. */

@@ -48,13 +48,16 @@ export const transactions: OptionalWorkload = {
     harness.repeat(1_000, () => follower.poll());
     const stopLooking = keepLooking(world, () => follower.look());
     if (below(random, 2) === 0) harness.disturb(processes[0]!);
-    if (mayCrash && below(random, 3) > 0) harness.repeat(3_000, () => strikeLeader(harness));
+    let isAtWork = false;
+    if (mayCrash && below(random, 3) > 0)
+      harness.repeat(3_000, () => strikeLeader(harness, () => isAtWork));
     if (below(random, 3) === 0) {
       for (const store of stores) harness.repeat(600, () => usePair(harness, store, home));
       harness.repeat(4_000, () => harness.call("drop", stores[1]!.dropBucket(PAIRS)));
     }
     return {
       async work(operations) {
+        isAtWork = true;
         const untilMs = ledger.nowMs + operations * CALL_MS;
         while (harness.calls < operations && ledger.nowMs < untilMs) await world.sleep(100);
       },
@@ -64,14 +67,17 @@ export const transactions: OptionalWorkload = {
   },
 };
 
-/** Kills or pauses the next node that sends some step: before the step arrives, or a moment later. */
-async function strikeLeader(harness: Harness): Promise<void> {
+/**
+ * Kills or pauses the next node that sends some step: before the step arrives, or a moment later. It waits for
+ * `isAtWork`, because the workloads that begin after this one need all nodes to create their buckets.
+ */
+async function strikeLeader(harness: Harness, isAtWork: () => boolean): Promise<void> {
   const { world, cluster, random } = harness;
   const step = pick(random, LEADER_STEPS);
   const leader = await Promise.race([nextSenderOf(step, cluster.nodes), world.sleep(2_000)]);
   const afterMs = pick(random, [0, 0, 1, 5]);
   if (afterMs > 0) await world.sleep(afterMs);
-  if (harness.isOver || !leader?.isRunning || leader.isPaused) return;
+  if (!isAtWork() || harness.isOver || !leader?.isRunning || leader.isPaused) return;
   const how = pick(random, ["killed", "killed", "paused"]);
   world.log.add("nemesis", `${leader.id} is ${how} at its step "${step}"`);
   harness.count(`ledger leader at ${step}`, how);

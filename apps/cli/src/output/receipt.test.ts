@@ -17,4 +17,6 @@ test("a receipt says why a read may miss a write", () => {
   expect(receiptToText({ ...weak, primaries: 1 }, "w")).toContain(
     "a fallback stood in for a primary",
   );
+  const inChange = { ...weak, acknowledged: ["n3", "n4", "n5", "n6"], primaries: 3 };
+  expect(receiptToText(inChange, "w")).toContain("a fallback stood in for a primary");
 });

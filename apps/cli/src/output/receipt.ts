@@ -18,7 +18,9 @@ export function receiptToJson(receipt: Receipt) {
 export function receiptToText(receipt: Receipt, letter: "r" | "w"): string {
   const { acknowledged, primaries, required, intersects, regions } = receipt;
   const where = regions === undefined ? "" : ` in ${regions.join(" and ")}`;
-  const why = primaries < required ? "a fallback stood in for a primary" : "R+W does not exceed N";
+  // During a ring change, old and new primaries together can be more than are required.
+  const hasFallback = primaries < acknowledged.length;
+  const why = hasFallback ? "a fallback stood in for a primary" : "R+W does not exceed N";
   const weak = intersects ? "" : `; ${why}, so a read may miss a write`;
   return `${[...acknowledged].sort().join(", ")} (${letter}=${required}${where}${weak})`;
 }

@@ -216,6 +216,12 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
       "const known = bucketOfRow(buckets, row)",
       "const known = buckets.list()[0]",
     ),
+    edit(BACKUP, "this.#hasBucket(row)", "true"),
+  ),
+  mutationShownBy(
+    { file: BACKUPS, title: "overlaps a drop" },
+    "drop: a page of a backup gives its rows to the next bucket of their name",
+    edit(BACKUP, "this.#hasBucket(row)", "true"),
   ),
   mutationShownBy(
     { file: BACKUPS, title: "has no generations" },
@@ -231,6 +237,15 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
     { file: DROPS, title: "reads of a lower r" },
     "settings: intersects counts with the present r",
     edit("quorum/receipt.js", "bucket.rLowest ?? bucket.r", "bucket.r"),
+  ),
+  mutationShownBy(
+    { file: "rare-orders.test.ts", title: "too few of the old primaries" },
+    "ring change: intersects counts only the new primaries",
+    edit(
+      "quorum/receipt.js",
+      "for (const group of groups)",
+      "for (const group of groups.slice(-1))",
+    ),
   ),
   mutationIn(
     { ...LIFE, faults: ["clockJump", "clockLeap"] },

@@ -159,3 +159,17 @@ it("proposers of the ring register let one another finish over long links", asyn
   }
   scenario.close();
 });
+
+it("a put that has too few of the old primaries during a ring change does not say that it intersects", async () => {
+  const scenario = await Scenario.begin({ nodes: 5 });
+  const [staying, away, leaver] = scenario.nodesOf("cart") as [string, string, string];
+  await scenario.via(staying).put("other", "bread");
+  await scenario.changeRing(staying, { kind: "leave", nodes: [leaver] });
+  scenario.crash(away, leaver);
+  await scenario.run(5_000);
+  const told = await scenario.via(staying).put("cart", "milk");
+  expect(told).toMatchObject({ outcome: "ok", primaries: 2, intersects: false });
+  expect(told.acknowledged).toHaveLength(3);
+  await scenario.start(away, leaver);
+  expect(await scenario.settle()).toEqual([]);
+});

@@ -136,6 +136,8 @@ export class TenantKeys {
     this.#checkValues(key, answer.value, generation, put);
     const [read, written] = [answer.value.receipt!, put?.receipt];
     if (!read.intersects || written === undefined || written.primaries < written.required) return;
+    // During a ring change, `primaries` counts old and new ones, and a fallback may stand in for one of either.
+    if (!written.intersects && written.primaries < written.acknowledged.length) return;
     if (!overlap(read.regions?.names, written.regions?.names)) return;
     // A node that has not heard of a lower w cannot allow for it. Then the receipt of the write promises nothing.
     if (!written.intersects && agreed?.generation !== generation) return;

@@ -34,6 +34,8 @@ type Keys = readonly ScannedLinearizableKey[];
 interface Agreement {
   readonly sinceMs: number;
   readonly failure?: string;
+  /** The other node, if it was down at the failure. */
+  readonly absent?: NodeId | undefined;
 }
 
 const CALL_TIMEOUT_MS = 3_000;
@@ -59,12 +61,14 @@ export class LinearizableComparison {
     return this.#copiedKeys;
   }
 
-  /** The comparison that has not succeeded for the longest time. */
+  /** The comparison that has not succeeded for the longest time. A node that is back is no longer its failure. */
   get mostOverdue(): { readonly ageMs: number; readonly failure: string | undefined } {
     const monotonicMs = this.#parts.clock.monotonicMs();
     let oldest: Agreement = { sinceMs: monotonicMs };
     for (const each of this.#agreements.values()) if (each.sinceMs < oldest.sinceMs) oldest = each;
-    return { ageMs: monotonicMs - oldest.sinceMs, failure: oldest.failure };
+    const { sinceMs, failure, absent } = oldest;
+    const isBack = absent !== undefined && this.#parts.peers.isUp(absent);
+    return { ageMs: monotonicMs - sinceMs, failure: isBack ? undefined : failure };
   }
 
   /** Comparisons come and go with rings. A new one ages from now on. */
@@ -152,8 +156,10 @@ export class LinearizableComparison {
   #note(comparison: KeyComparison, beganMs: number, failure: Obstacle | undefined): void {
     const last = this.#agreements.get(nameOf(comparison));
     if (last === undefined) return;
+    const { peer } = comparison;
+    const absent = this.#parts.peers.isUp(peer) ? undefined : peer;
     const next = failure
-      ? { ...last, failure: `${comparison.peer}: ${failure}` }
+      ? { ...last, failure: `${peer}: ${failure}`, absent }
       : { sinceMs: beganMs };
     this.#agreements.set(nameOf(comparison), next);
   }

@@ -141,6 +141,20 @@ it("the status reports no failure for comparisons that a new epoch has interrupt
   expect(nodes.map(({ repairFailure }) => repairFailure)).toEqual(["", "", ""]);
 });
 
+it("the status no longer says that a node does not answer when it is back", async () => {
+  await begin({ nodes: 3 });
+  const failure = async (): Promise<string> =>
+    (await answer(operators("n1").status())).nodes[0]!.repairFailure;
+  s.crash("n1", "n2", "n3");
+  s.machine("n1").comparisonIntervalMs = 600_000;
+  await s.start("n1");
+  await s.run(610_000);
+  expect(await failure()).toContain("it does not answer");
+  await s.start("n2", "n3");
+  await s.run(45_000);
+  expect(await failure()).toBe("");
+});
+
 it("a region that returns fetches the writes of the home all at once", async () => {
   await begin({ regions: { eu: 3, us: 3 }, roundTripMs: 80 }, "all");
   await missWrites(["eu1", "eu2", "eu3"], "us1");

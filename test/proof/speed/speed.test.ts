@@ -14,6 +14,13 @@ test("another side begins each turn, and a turn that fails leaves a gap", async 
   expect(failures).toEqual(["down"]);
 });
 
+test("every second round runs backwards", async () => {
+  let order = "";
+  const sides = [..."abc"].map((name) => async () => (order += name));
+  await alternate(2, sides, () => {});
+  expect(order).toBe("abcbac");
+});
+
 test("a ratio is taken within each turn in which both sides have a result", () => {
   const etcd = [50, 7, 400, 150];
   const line: Line = {

@@ -33,8 +33,9 @@ const REST_WAIT_MS = 2_000;
 const writtenBefore = new WeakMap<Store, number>();
 
 /**
- * Lets the sides take turns. Another one begins each time, because it finds the machine as the last one has left it.
- * Resolves to the results of each side. A turn that fails is undefined, and the others go on.
+ * Lets the sides take turns. A side finds the machine as the last one has left it. So another one begins each round,
+ * and every second round runs backwards. Resolves to the results of each side. A turn that fails is undefined, and
+ * the others go on.
  */
 export async function alternate<T>(
   turns: number,
@@ -44,7 +45,7 @@ export async function alternate<T>(
   const results = sides.map(() => new Array<T | undefined>(turns).fill(undefined));
   for (let turn = 0; turn < turns; turn++) {
     for (let step = 0; step < sides.length; step++) {
-      const side = (turn + step) % sides.length;
+      const side = (turn + (turn % 2 === 0 ? step : sides.length - step)) % sides.length;
       try {
         results[side]![turn] = await sides[side]!();
       } catch (error) {

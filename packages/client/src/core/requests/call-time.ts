@@ -30,7 +30,8 @@ export function timeLeft<Options extends CallLimits>(
   if (!Number.isFinite(timeoutMs) || timeoutMs <= 0) return () => ({ ...options, timeoutMs });
   const endMs = clock.monotonicMs + timeoutMs;
   const leftMs = (): number => Math.max(TIME_MS_MIN, Math.ceil(endMs - clock.monotonicMs));
-  return () => ({ ...options, timeoutMs: leftMs() });
+  // A field after a spread would give each result a shape of its own, which is slow to read (decision 24).
+  return () => Object.assign({}, options, { timeoutMs: leftMs() });
 }
 
 /** What ends the waits of a store. */

@@ -120,7 +120,7 @@ export class LinearizableKvClient {
     const { answer, version } = await this.#read(bucket, key, options, sender);
     const siblings = answer.siblings.map(siblingOf);
     const read = { siblings, context: NOTHING, receipt: receiptOf(answer.receipt), version };
-    return answer.ageMs === undefined ? read : { ...read, ageMs: answer.ageMs };
+    return answer.ageMs === undefined ? read : { ageMs: answer.ageMs, ...read };
   }
 
   /** A read for a transaction, which checks the exact version later. */

@@ -61,7 +61,10 @@ export class LinearizableComparison {
     return this.#copiedKeys;
   }
 
-  /** The comparison that has not succeeded for the longest time. A node that is back is no longer its failure. */
+  /**
+   * The comparison that has not succeeded for the longest time. If it failed because a node was down, and that node is
+   * back, no failure is reported: the next attempt can be minutes away.
+   */
   get mostOverdue(): { readonly ageMs: number; readonly failure: string | undefined } {
     const monotonicMs = this.#parts.clock.monotonicMs();
     let oldest: Agreement = { sinceMs: monotonicMs };

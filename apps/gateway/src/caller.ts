@@ -1,4 +1,5 @@
 import type { ServerResponse } from "node:http";
+import type { Socket } from "node:net";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { Problem } from "./problem.ts";
 
@@ -12,21 +13,34 @@ export interface Limits {
   readonly timeoutMs: number;
 }
 
+/**
+ * The controller that the last request of a connection did not abort. The next request takes it over, because with a
+ * new signal for each request, a gateway on Node 20 serves a quarter fewer gets.
+ */
+const unused = new WeakMap<Socket, AbortController>();
+
 /** The client of one request: whether it still waits for the answer, and for how long. */
 export class Caller {
   readonly #response: ServerResponse;
-  readonly #ended = new AbortController();
   readonly #beganMs = performance.now();
   readonly #timeoutMs: number | undefined;
+  #ended: AbortController;
   #timer: NodeJS.Timeout | undefined;
 
   /** `timeoutMs` is the parameter `timeout`, if the request has it. */
   constructor(response: ServerResponse, timeoutMs: number | undefined) {
     this.#response = response;
     this.#timeoutMs = timeoutMs;
+    const { socket } = response.req;
+    this.#ended = unused.get(socket) ?? new AbortController();
+    unused.delete(socket);
     response.once("close", () => {
       clearTimeout(this.#timer);
       if (!response.writableFinished) this.#ended.abort();
+      if (this.#ended.signal.aborted) return;
+      unused.set(socket, this.#ended);
+      // Nothing that is left of this request may abort the next one.
+      this.#ended = new AbortController();
     });
   }
 
@@ -55,8 +69,11 @@ export class Caller {
     const { signal } = this.limits();
     return new Promise((resolve, reject) => {
       if (signal.aborted) return reject(timeIsOver());
-      signal.addEventListener("abort", () => reject(timeIsOver()));
-      work().then(resolve, reject);
+      const giveUp = (): void => reject(timeIsOver());
+      signal.addEventListener("abort", giveUp);
+      work()
+        .then(resolve, reject)
+        .finally(() => signal.removeEventListener("abort", giveUp));
     });
   }
 

@@ -1,13 +1,13 @@
 // Proxies and clients that repeat, compress, stall and give up.
-import { once } from "node:events";
-import type { ServerResponse } from "node:http";
+import { getEventListeners, once } from "node:events";
+import { Agent, type ServerResponse } from "node:http";
 import { connect } from "node:net";
 import { PassThrough } from "node:stream";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { describe, expect, test, vi } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { LIMITS } from "../src/limits.ts";
 import { WaitingAnswers } from "../src/waiting-answers.ts";
-import { type Client, JSON_BODY, twoGateways } from "./two-gateways.ts";
+import { Client, JSON_BODY, twoGateways } from "./two-gateways.ts";
 
 const world = twoGateways();
 const EVENT_SOURCE = { accept: "text/event-stream" };
@@ -275,4 +275,43 @@ test("a request ends at its timeout, also while the gateway asks which buckets t
     json: { retryable: true },
   });
   await events.return();
+});
+
+describe("requests that follow each other on one connection", () => {
+  async function overOneConnection() {
+    const store = await world.cluster.via(...world.cluster.nodes);
+    const agent = new Agent({ keepAlive: true, maxSockets: 1 });
+    onTestFinished(() => agent.destroy());
+    return { store, agent, client: new Client((await world.start({ store })).gateway, agent) };
+  }
+
+  test("are not ended by the one before, whether it was a scan or ran out of time", async () => {
+    const { store, client } = await overOneConnection();
+    const read = async () => (await client.send("GET lww/keys/next?timeout=20s")).status;
+    await client.send("PUT lww/keys/next?timeout=20s", {}, [1]);
+    expect((await client.send("GET lww/keys?timeout=20s")).status).toBe(200);
+    expect(await read()).toBe(200);
+    vi.spyOn(store, "buckets").mockReturnValueOnce(new Promise(() => {}));
+    expect((await client.send("GET /v1/buckets?timeout=50ms")).status).toBe(503);
+    expect(await read()).toBe(200);
+  });
+
+  test("share a signal, leave no listener on it, and still end when their client leaves", async () => {
+    const { store, agent, client } = await overOneConnection();
+    const alter = vi.spyOn(store, "alterBucket");
+    const change = () => client.send("PATCH lww?r=2&timeout=20s");
+    expect((await change()).status).toBe(200);
+    const { signal } = alter.mock.calls[0]![1];
+    await client.send("GET /v1/buckets?timeout=20s");
+    expect(getEventListeners(signal!, "abort")).toEqual([]);
+
+    alter.mockReturnValueOnce(new Promise(() => {}));
+    const left = expect(change()).rejects.toThrow();
+    await expect.poll(() => alter.mock.calls.length, { timeout: 20_000 }).toBe(2);
+    expect(alter.mock.calls[1]![1].signal).toBe(signal);
+    expect(signal!.aborted).toBe(false);
+    agent.destroy();
+    await left;
+    await expect.poll(() => signal!.aborted, { timeout: 10_000 }).toBe(true);
+  });
 });

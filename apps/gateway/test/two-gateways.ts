@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { type IncomingHttpHeaders, type IncomingMessage, request } from "node:http";
+import { type Agent, type IncomingHttpHeaders, type IncomingMessage, request } from "node:http";
 import { createInterface } from "node:readline";
 import { type TestCluster, testCluster } from "@coterie/testing";
 import { afterAll, beforeAll, expect } from "vitest";
@@ -20,9 +20,12 @@ interface Answer {
 /** A client that sends paths as they are given. It compares each answer with what the OpenAPI document says. */
 export class Client {
   readonly gateway: Gateway;
+  readonly #agent: Agent | false;
 
-  constructor(gateway: Gateway) {
+  /** Without an agent, each request has a connection of its own. */
+  constructor(gateway: Gateway, agent: Agent | false = false) {
     this.gateway = gateway;
+    this.#agent = agent;
   }
 
   /** `line` is a method and a path. A path that begins with a name is that of a bucket. */
@@ -61,7 +64,7 @@ export class Client {
       ...(body && { "content-length": Buffer.byteLength(body) }),
       ...headers,
     };
-    const sent = request(this.gateway.url, { method, path, headers: all, agent: false });
+    const sent = request(this.gateway.url, { method, path, headers: all, agent: this.#agent });
     const [response] = (await once(sent.end(body), "response")) as [IncomingMessage];
     return { response, method, path };
   }

@@ -70,6 +70,8 @@ for (const [flag, copy] of Object.entries({ release, before })) {
 const folder = join(ROOT, ".coterie", flags.quick ? "speed-quick" : "speed");
 mkdirSync(folder, { recursive: true });
 const stores = new Stores(release, flags.filled, before);
+// Each process of a store has a listener that ends it with this one.
+process.setMaxListeners(0);
 let stopping: Promise<void> | undefined;
 for (const signal of ["SIGINT", "SIGTERM"]) {
   process.on(signal, () => {

@@ -1,4 +1,4 @@
-// The rows for the HTTP gateway. The last release has none, so it takes no turns.
+// The rows for the HTTP gateway.
 import { thousands } from "../report/text-table.ts";
 import { figures, type Run, type Work } from "./run.ts";
 import type { Line } from "./table.ts";
@@ -19,23 +19,23 @@ const WATCHES: Work = { ...PUT, operation: "watch", keys: 1_000 };
 const WATCH_SECONDS_MAX = 30;
 const MEBIBYTES_MAX = 200;
 
-/** The gateway and the SDK use the same nodes and the same keys. */
+/** The gateways of both builds and the SDK use the same nodes and the same keys. */
 export async function overHttp(run: Run, operation: "get" | "put"): Lines {
   const work = { ...PUT, operation };
-  const [sdk, gateway] = [await run.stores.present(), await run.stores.gateway()];
+  const [sdk, gateways] = [await run.stores.present(), await run.stores.gateways()];
   const peers = await run.stores.etcdGateway();
-  const stores = [gateway, sdk, ...peers];
+  const stores = [...gateways, sdk, ...peers];
   await run.fill([sdk, ...peers], work);
   await run.warmUp(stores, work);
   const turns = await run.alternate(stores, (store) => run.turn(store, work));
-  const [rate = [], sdkRate = [], etcdRate] = figures(turns, "perSecond");
-  const [cpu = [], sdkCpu = []] = figures(turns, "cpuUs");
+  const [rate = [], releasedRate = [], sdkRate = [], etcdRate] = figures(turns, "perSecond");
+  const [cpu = [], releasedCpu = [], sdkCpu = []] = figures(turns, "cpuUs");
   const title = `${operation} over HTTP, 100 B`;
   const rateBeside = (name: string, theirs: typeof rate, goal: number): Line => ({
     title: `${title}: requests/s`,
-    builds: [rate],
+    builds: [rate, releasedRate],
     better: "higher",
-    against: { name, builds: [theirs] },
+    against: { name, builds: [theirs, theirs] },
     goal,
   });
   return {
@@ -44,9 +44,9 @@ export async function overHttp(run: Run, operation: "get" | "put"): Lines {
       rateBeside("SDK", sdkRate, 0.4),
       {
         title: `${title}: CPU µs with the gateway`,
-        builds: [cpu],
+        builds: [cpu, releasedCpu],
         better: "lower",
-        against: { name: "nodes under the SDK", builds: [sdkCpu] },
+        against: { name: "nodes under the SDK", builds: [sdkCpu, sdkCpu] },
       },
     ],
   };

@@ -162,21 +162,23 @@ export class Stores {
     );
   }
 
-  /** One `coterie http` in front of the nodes of `present`. */
-  gateway(): Promise<Gateway> {
-    return this.#once("gateway", () => this.newGateway());
+  /** A `coterie http` of this build, and one of the release. Both stand in front of the nodes of `present`. */
+  async gateways(): Promise<[Gateway, Gateway]> {
+    const of = (name: string, build: string): Promise<Gateway> =>
+      this.#once(name, () => this.newGateway(name, build));
+    return [await of("the gateway", ROOT), await of("the release's gateway", this.#release)];
   }
 
   /** A further one, which has had no requests. */
-  async newGateway(): Promise<Gateway> {
+  async newGateway(name = "the gateway", build: string = ROOT): Promise<Gateway> {
     const { cluster, pids } = await this.present();
     const program = buildPeerLoad(this.#directory());
     const address = `127.0.0.1:${(await freePorts(1))[0]}`;
     const args = ["http", "--cluster", cluster.addresses, "--listen", address];
-    const pid = this.#spawn(join(ROOT, "apps/cli/bin/coterie"), args);
-    await listening("the gateway", [address]);
+    const pid = this.#spawn(join(build, "apps/cli/bin/coterie"), args);
+    await listening(name, [address]);
     const load = this.#load(program, ["coterie-gateway", address]);
-    return { name: "the gateway", pid, pids: () => [...pids(), pid], load };
+    return { name, pid, pids: () => [...pids(), pid], load };
   }
 
   /** etcd with a load program that speaks JSON over HTTP, if etcd is installed. */

@@ -1,9 +1,8 @@
-// The rows for ranges, watches, the feed and bookmarks. The last release has none of these, so it takes no turns.
+// The rows for ranges, watches, the feed and bookmarks.
 import { thousands } from "../report/text-table.ts";
 import { FILLED } from "./filled-shard.ts";
-import { figures, type Run, type Work } from "./run.ts";
+import { figures, type Run, type Side, type Work } from "./run.ts";
 import { type Line, middle, type Series } from "./table.ts";
-import type { Store } from "./turns.ts";
 
 type Lines = Promise<{ lines: Line[] }>;
 
@@ -20,18 +19,20 @@ const WITH_FEED: Work = { ...WITHOUT_FEED, bucket: "fed", hasFeed: true };
 
 export async function page(run: Run): Lines {
   const keys = run.pace.isQuick ? 20_000 : 1_000_000;
-  const [small, large] = [await run.stores.present(), await run.stores.present(keys)];
-  await run.fill([small], PAGE);
-  const sides: [Store, Work][] = [
+  const [small, large] = [
+    await run.stores.builds(),
+    await run.stores.builds({ keys, isGroup: true }),
+  ];
+  await run.fill(small, PAGE);
+  const sides: Side[] = [
     [small, PAGE],
     [small, { ...PAGE, operation: "getMany" }],
     [large, { ...PAGE, keys }],
   ];
-  for (const [store, work] of sides) await run.warmUp([store], work);
-  const turns = await run.alternate(sides, ([store, work]) =>
-    run.turn(store, { ...work, clients: 1 }, 0.5),
-  );
-  const [few, byName, many] = figures(turns, "p50");
+  for (const [builds, work] of sides) await run.warmUp(builds, work);
+  const oneAtATime = sides.map(([builds, work]): Side => [builds, { ...work, clients: 1 }]);
+  const turns = await run.compare(oneAtATime, 0.5);
+  const [few, byName, many] = turns.map((side) => figures(side, "p50"));
   const title = (among: number): string => `page of 50 among ${thousands(among)} keys: median ms`;
   return {
     lines: [
@@ -43,13 +44,14 @@ export async function page(run: Run): Lines {
 
 export async function pages(run: Run): Lines {
   const peers = await run.stores.peers(["etcd", "Garage"], PAGE.operation);
-  const stores = [await run.stores.present(), ...peers];
+  const stores = [...(await run.stores.builds()), ...peers];
   await run.fill(stores, PAGE);
   await run.warmUp(stores, PAGE);
   const turns = await run.alternate(stores, (store) => run.turn(store, PAGE));
-  const [ours = [], ...theirs] = figures(turns, "perSecond");
+  const rates = figures(turns, "perSecond");
+  const [ours, theirs] = [rates.slice(0, 2), rates.slice(2).map((peer) => [peer, peer])];
   const title = "page of 50: requests/s";
-  if (peers.length === 0) return { lines: [{ title, builds: [ours], better: "higher" }] };
+  if (peers.length === 0) return { lines: [{ title, builds: ours, better: "higher" }] };
   return {
     lines: peers.map(({ name }, index) =>
       line(title, ours, [name, theirs[index]], "higher", name === "etcd" ? 0.8 : 1.3),
@@ -58,8 +60,8 @@ export async function pages(run: Run): Lines {
 }
 
 export async function watch(run: Run, get: Work): Lines {
-  const store = await run.stores.present();
-  await run.fill([store], get);
+  const builds = await run.stores.builds();
+  await run.fill(builds, get);
   const idleWatches = 5_000;
   const works = (["watch", "get"] as const).map((operation) => ({
     ...get,
@@ -67,21 +69,29 @@ export async function watch(run: Run, get: Work): Lines {
     idleWatches,
     clients: 1,
   }));
-  for (const work of works) await run.warmUp([store], work);
-  const turns = await run.alternate(works, (work) => run.turn(store, work, 0.5));
-  const [watched, got] = figures(turns, "p50");
+  for (const work of works) await run.warmUp(builds, work);
+  const turns = await run.compare(
+    works.map((work) => [builds, work]),
+    0.5,
+  );
+  const [watched, got] = turns.map((side) => figures(side, "p50"));
   const title = `from a write to its watcher, ${thousands(idleWatches)} idle watches: median ms`;
   return { lines: [line(title, watched, ["get", got], "lower", 3)] };
 }
 
 export async function feed(run: Run): Lines {
-  const store = await run.stores.present();
-  const catchUp: Work = { ...WITH_FEED, operation: "feed" };
-  for (const work of [WITHOUT_FEED, WITH_FEED, catchUp]) await run.warmUp([store], work);
-  const turns = await run.alternate([WITHOUT_FEED, WITH_FEED, catchUp], (work) =>
-    run.turn(store, work),
+  const builds = await run.stores.builds();
+  const works: Work[] = [WITHOUT_FEED, WITH_FEED, { ...WITH_FEED, operation: "feed" }];
+  for (const work of works) await run.warmUp(builds, work);
+  // The consumer needs puts to catch up with, so the works of a build keep their order.
+  const rounds = await run.alternate(builds, async (store) => {
+    const rates: number[] = [];
+    for (const work of works) rates.push((await run.turn(store, work)).perSecond);
+    return rates;
+  });
+  const [without, puts, delivered] = works.map((_, index) =>
+    rounds.map((own) => own.map((rates) => rates?.[index] ?? null)),
   );
-  const [without, puts, delivered] = figures(turns, "perSecond");
   return {
     lines: [
       line("put with a feed: requests/s", puts, ["without", without], "higher", 0.85),
@@ -91,14 +101,16 @@ export async function feed(run: Run): Lines {
 }
 
 export async function bookmark(run: Run, get: Work): Lines {
-  const store = await run.stores.present();
-  await run.fill([store], get);
+  const builds = await run.stores.builds();
+  await run.fill(builds, get);
   const works = [{ ...get, hasBookmark: true }, get];
-  for (const work of works) await run.warmUp([store], work);
-  const turns = await run.alternate(works, (work) => run.turn(store, work));
-  const [marked, without] = figures(turns, "cpuUs");
+  for (const work of works) await run.warmUp(builds, work);
+  const turns = await run.compare(works.map((work) => [builds, work]));
+  const [marked, without] = turns.map((side) => figures(side, "cpuUs"));
   const [allMarked, allWithout] = turns.map((side) =>
-    side.map((turn) => (turn ? turn.cpuUs + (1e6 * turn.loadCores) / turn.perSecond : null)),
+    side.map((own) =>
+      own.map((turn) => (turn ? turn.cpuUs + (1e6 * turn.loadCores) / turn.perSecond : null)),
+    ),
   );
   const title = "get with a bookmark that is met: µs of CPU";
   return {
@@ -117,10 +129,10 @@ export async function plain(run: Run, works: readonly Work[]): Lines {
     await run.fill(stores, work);
     await run.warmUp(stores, work);
     const turns = await run.alternate(stores, (store) => run.turn(store, work));
-    const [now, before] = figures(turns, "perSecond");
+    const [now = [], before = []] = figures(turns, "perSecond");
     const linearizable = work.commitKeys ? "transaction" : "compare-and-set";
     const name = work.mode === "linearizable" ? linearizable : work.operation;
-    lines.push(line(`plain ${name}: requests/s`, now, ["earlier build", before], "higher"));
+    lines.push(line(`plain ${name}: requests/s`, [now], ["earlier build", [before]], "higher"));
   }
   return { lines };
 }
@@ -128,20 +140,21 @@ export async function plain(run: Run, works: readonly Work[]): Lines {
 /** Without `goal`, the ratio must be within the spread: no worse than the other side's worst turn to its median. */
 function line(
   title: string,
-  ours: Series | undefined,
-  [name, theirs = []]: [string, Series | undefined],
+  ours: readonly Series[] | undefined,
+  [name, theirs = []]: [string, readonly Series[] | undefined],
   better: Line["better"],
   goal?: number,
 ): Line {
+  const [present = []] = theirs;
   const worst = Math[better === "higher" ? "min" : "max"](
-    ...theirs.filter((each) => each !== null),
+    ...present.filter((each) => each !== null),
   );
-  const spread = Number((worst / middle(theirs)).toFixed(2));
+  const spread = Number((worst / middle(present)).toFixed(2));
   return {
     title,
-    builds: [ours ?? []],
+    builds: ours ?? [],
     better,
-    against: { name, builds: [theirs] },
+    against: { name, builds: theirs },
     goal: goal ?? spread,
   };
 }

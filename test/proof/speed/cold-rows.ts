@@ -24,16 +24,22 @@ function workOf({ pace }: Run, operation: "get" | "put"): Work {
 
 export async function cold(run: Run, operation: "get" | "put"): Lines {
   const work = workOf(run, operation);
-  const stores = [await run.stores.cold(work, "slow"), await run.stores.cold(work, "real")];
-  await run.warmUp(stores, work);
-  const turns = await run.alternate(stores, (store) => run.turn(store, work));
-  const [slow = [], quick = []] = figures(turns, "perSecond");
+  const [delayed, real] = [
+    await run.stores.cold(work, "slow"),
+    await run.stores.cold(work, "real"),
+  ];
+  await run.warmUp([...delayed, ...real], work);
+  const turns = await run.compare([
+    [delayed, work],
+    [real, work],
+  ]);
+  const [slow = [], quick = []] = turns.map((side) => figures(side, "perSecond"));
   const title = `${operation} on an imitated network disk`;
-  const against = { name: "no delay", builds: [quick] };
-  const memory = figures(turns, "mebibytes").slice(0, 1);
+  const against = { name: "no delay", builds: quick };
+  const memory = figures(turns[0]!, "mebibytes").slice(0, 1);
   return {
     lines: [
-      { title: `${title}: requests/s`, builds: [slow], better: "higher", against, goal: 0.7 },
+      { title: `${title}: requests/s`, builds: slow, better: "higher", against, goal: 0.7 },
       { title: `${title}: MiB of a node`, builds: memory, better: "lower" },
     ],
   };
@@ -41,22 +47,25 @@ export async function cold(run: Run, operation: "get" | "put"): Lines {
 
 export async function warmBesideCold(run: Run): Lines {
   const work = workOf(run, "get");
-  const store = await run.stores.cold(work, "slow");
-  await run.warmUp([store], work);
-  const beside = { keys: work.keys, perSecond: (await run.turn(store, work)).perSecond / 2 };
+  const builds = await run.stores.cold(work, "slow");
+  await run.warmUp(builds, work);
+  const beside = { keys: work.keys, perSecond: (await run.turn(builds[0], work)).perSecond / 2 };
   const alone: Work = { ...work, ...WARM };
-  await run.turn(store, alone);
-  const turns = await run.alternate([{ ...alone, beside }, alone], (side) => run.turn(store, side));
-  const [mixed = [], quiet = []] = figures(turns, "p99");
+  for (const store of builds) await run.turn(store, alone);
+  const turns = await run.compare([
+    [builds, { ...alone, beside }],
+    [builds, alone],
+  ]);
+  const [mixed = [], quiet = []] = turns.map((side) => figures(side, "p99"));
   const title = "warm get beside cold ones at half the capacity: p99 ms";
-  const against = { name: "alone", builds: [quiet] };
-  return { lines: [{ title, builds: [mixed], better: "lower", against, goal: 3 }] };
+  const against = { name: "alone", builds: quiet };
+  return { lines: [{ title, builds: mixed, better: "lower", against, goal: 3 }] };
 }
 
-/** Gets from the real disk, in both builds. Before each turn, the nodes' files leave the system's cache. */
+/** Gets from the real disk. Before each turn, the nodes' files leave the system's cache. */
 export async function evicted(run: Run): Lines {
   const work = workOf(run, "get");
-  const stores = [await run.stores.cold(work, "real"), await run.stores.cold(work, "real", true)];
+  const stores = await run.stores.cold(work, "real");
   await run.warmUp(stores, work);
   const turns = await run.alternate(stores, (store) => {
     evict(store);

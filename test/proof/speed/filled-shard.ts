@@ -1,5 +1,5 @@
 // Large stores are filled offline, in the order of their rows. Ten million puts would take an hour for each build.
-// The last release writes the files, so that both builds can open them. Only this build can write a group.
+// The last release writes the files, so that both builds can open them.
 import { randomBytes } from "node:crypto";
 import {
   createReadStream,

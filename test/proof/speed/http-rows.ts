@@ -55,16 +55,20 @@ export async function overHttp(run: Run, operation: "get" | "put"): Lines {
 /** Each turn has a new gateway. Otherwise the garbage of earlier turns would count, and grow with their number. */
 export async function httpWatches(run: Run): Lines {
   await run.fill([await run.stores.present()], PUT);
-  const turns = await run.alternate([WATCHES], async (work) => {
-    const gateway = await run.stores.newGateway();
+  const turns = await run.alternate(["this build", "the release"] as const, async (build) => {
+    const gateway = await run.stores.newGateway(build);
     const turn = await run
-      .turn({ ...gateway, pids: () => [gateway.pid] }, work, WATCH_SECONDS_MAX / run.pace.seconds)
+      .turn(
+        { ...gateway, pids: () => [gateway.pid] },
+        WATCHES,
+        WATCH_SECONDS_MAX / run.pace.seconds,
+      )
       .finally(() => process.kill(gateway.pid, "SIGKILL"));
-    if (turn.operations < work.keys) throw new Error(`only ${turn.operations} watches are open`);
+    if (turn.operations < WATCHES.keys) throw new Error(`only ${turn.operations} watches are open`);
     return turn;
   });
   const title = `${thousands(WATCHES.keys)} watches over HTTP: MiB of the gateway`;
-  const against = { name: "limit", builds: [turns[0]!.map(() => MEBIBYTES_MAX)] };
+  const against = { name: "limit", builds: turns.map((own) => own.map(() => MEBIBYTES_MAX)) };
   const builds = figures(turns, "mebibytes");
   return { lines: [{ title, builds, better: "lower", against, goal: 1 }] };
 }

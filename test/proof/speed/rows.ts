@@ -80,9 +80,8 @@ export const PARTS: Readonly<Record<string, Readonly<Record<string, Row>>>> = {
     "nine-down": oneDown,
     "nine-disk": newDisk,
   },
+  before: { plain: (run) => plain(run, [PUT, GET, CAS, COMMIT]) },
   changes: {
-    // First, while both clusters have had the same load.
-    plain: (run) => plain(run, [PUT, GET, CAS, COMMIT]),
     page,
     pages,
     watch: (run) => watch(run, GET),
@@ -230,7 +229,7 @@ function manyKeys(operation: "put" | "get"): Row {
     const [many, few] = run.pace.isQuick ? [100_000, 10_000] : [10_000_000, 100_000];
     const works = new Map<Coterie, Work>();
     for (const keys of [many, few]) {
-      for (const store of await run.stores.builds(3, keys))
+      for (const store of await run.stores.builds({ keys }))
         works.set(store, { ...PUT, ...FILLED, operation, keys });
     }
     for (const [store, work] of works) await run.warmUp([store], work);
@@ -247,7 +246,7 @@ function manyKeys(operation: "put" | "get"): Row {
 
 async function bytes(run: Run): Promise<Measured> {
   const work = { ...PUT, ...FILLED, keys: diskKeys(run) };
-  const builds = await run.stores.builds(3, work.keys);
+  const builds = await run.stores.builds({ keys: work.keys });
   await run.warmUp(builds, work);
   const turns = await run.alternate(builds, (store) => run.turn(store, work, LONG));
   const perPut = (some: Turns): number =>
@@ -271,7 +270,7 @@ async function bytes(run: Run): Promise<Measured> {
 
 async function start(run: Run): Promise<Measured> {
   const keys = diskKeys(run);
-  const turns = await run.alternate(await run.stores.builds(3, keys), async ({ cluster }) => {
+  const turns = await run.alternate(await run.stores.builds({ keys }), async ({ cluster }) => {
     await cluster.end("n1");
     const beganMs = performance.now();
     await cluster.restart("n1");

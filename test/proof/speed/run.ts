@@ -13,6 +13,8 @@ export interface Pace {
 
 export type Work = Omit<Load, "seconds">;
 export type Turns = readonly (Turn | undefined)[];
+/** One side of a comparison. Its stores are usually this build and the last release. */
+export type Side = readonly [stores: readonly Store[], work: Work];
 
 /**
  * These puts of 100 bytes fill the commit log of a large store. Only then do further puts pay for moving rows into the
@@ -61,8 +63,7 @@ export class Run {
       const ofNodes = kinds.size > 0 ? ofUsed : WARM_UP.forEachNewNode * store.pids().length;
       const length = ["etcd", "Garage", "Redis"].includes(store.name) ? WARM_UP.compiled : ofNodes;
       warm.set(store, kinds.add(kind));
-      const hasLongLog =
-        store.name === "this build" && work.operation === "put" && work.keys > LOG_PUTS;
+      const hasLongLog = work.operation === "put" && work.keys > LOG_PUTS;
       let missing = hasLongLog ? (LOG_PUTS * 200) / (100 + work.valueBytes) : requestsMin;
       for (let seconds = length * this.pace.seconds; missing > 0; seconds = this.pace.seconds) {
         const turn = await takeTurn(store, { ...work, seconds }).catch(this.fail);
@@ -94,6 +95,13 @@ export class Run {
       stores.map((store) => () => take(store)),
       this.fail,
     );
+  }
+
+  /** Each store of each side takes turns with the work of its side. Resolves to the turns by side and store. */
+  async compare(sides: readonly Side[], length = 1): Promise<Turns[][]> {
+    const pairs = sides.flatMap(([stores, work]) => stores.map((store) => ({ store, work })));
+    const turns = await this.alternate(pairs, ({ store, work }) => this.turn(store, work, length));
+    return sides.map(([stores]) => turns.splice(0, stores.length));
   }
 
   readonly fail = (error: unknown): undefined => {

@@ -23,6 +23,7 @@ import { Follower } from "./watched-command.ts";
 
 export const ROOT = join(import.meta.dirname, "../../..");
 
+type BuildName = "this build" | "the release";
 export type PeerName = "etcd" | "Garage" | "Redis" | "skeleton";
 
 export interface Coterie extends Store {
@@ -74,13 +75,11 @@ export class Stores {
     this.#filled = filled;
   }
 
-  /** A cluster of this build, and one of the release. With `keys`, each node has a filled file. */
-  async builds(nodes = 3, keys = 0): Promise<[Coterie, Coterie]> {
-    const of = (name: string, build: string): Promise<Coterie> =>
-      this.#once(`${name} ${nodes} ${keys}`, () =>
-        this.#startCoterie(name, build, nodes, { keys }),
-      );
-    return [await of("this build", ROOT), await of("the release", this.#release)];
+  /** Three nodes of this build, and three of the release. With `keys`, each node has a filled file. */
+  builds(filling: Filling = { keys: 0 }): Promise<[Coterie, Coterie]> {
+    return this.#ofBothBuilds(JSON.stringify(filling), (name, build) =>
+      this.#startCoterie(name, build, 3, filling),
+    );
   }
 
   /** Nine nodes of this build in three cells, and nine that all share partitions with each other. */
@@ -109,11 +108,9 @@ export class Stores {
     });
   }
 
-  /** Three nodes of this build, with a group of this many keys. */
-  present(keys = 0): Promise<Coterie> {
-    return this.#once(`group ${keys}`, () =>
-      this.#startCoterie("this build", ROOT, 3, { keys, isGroup: true }),
-    );
+  /** Three empty nodes of this build. */
+  present(): Promise<Coterie> {
+    return this.#once("present", () => this.#startCoterie("this build", ROOT, 3, { keys: 0 }));
   }
 
   /** Three nodes of this build, each with a filled file. */
@@ -138,10 +135,9 @@ export class Stores {
     ];
   }
 
-  /** Three filled nodes with a small cache of rows. */
-  cold(filling: Filling, disk: "slow" | "real", isRelease = false): Promise<Coterie> {
-    const [name, build] = isRelease ? ["the release", this.#release] : ["this build", ROOT];
-    return this.#once(`${name} ${disk}`, () => {
+  /** Three filled nodes of each build, with a small cache of rows. */
+  cold(filling: Filling, disk: "slow" | "real"): Promise<[Coterie, Coterie]> {
+    return this.#ofBothBuilds(disk, (name, build) => {
       const via = disk === "slow" ? slowDisk(this.#directory()) : [];
       return this.#startCoterie(name, build, 3, filling, {
         options: ["--cache-bytes", "8000000"],
@@ -163,19 +159,18 @@ export class Stores {
   }
 
   /** A `coterie http` of this build, and one of the release. Both stand in front of the nodes of `present`. */
-  async gateways(): Promise<[Gateway, Gateway]> {
-    const of = (name: string, build: string): Promise<Gateway> =>
-      this.#once(name, () => this.newGateway(name, build));
-    return [await of("the gateway", ROOT), await of("the release's gateway", this.#release)];
+  gateways(): Promise<[Gateway, Gateway]> {
+    return this.#ofBothBuilds("gateway", (name) => this.newGateway(name));
   }
 
   /** A further one, which has had no requests. */
-  async newGateway(name = "the gateway", build: string = ROOT): Promise<Gateway> {
+  async newGateway(of: BuildName): Promise<Gateway> {
+    const name = `the gateway of ${of}`;
     const { cluster, pids } = await this.present();
     const program = buildPeerLoad(this.#directory());
     const address = `127.0.0.1:${(await freePorts(1))[0]}`;
     const args = ["http", "--cluster", cluster.addresses, "--listen", address];
-    const pid = this.#spawn(join(build, "apps/cli/bin/coterie"), args);
+    const pid = this.#spawn(join(this.#copyOf(of), "apps/cli/bin/coterie"), args);
     await listening(name, [address]);
     const load = this.#load(program, ["coterie-gateway", address]);
     return { name, pid, pids: () => [...pids(), pid], load };
@@ -211,6 +206,19 @@ export class Stores {
     return this.#started.get(key) as Promise<T>;
   }
 
+  async #ofBothBuilds<T extends Store>(
+    key: string,
+    start: (name: BuildName, build: string) => Promise<T>,
+  ): Promise<[T, T]> {
+    const of = (name: BuildName): Promise<T> =>
+      this.#once(`${name} ${key}`, () => start(name, this.#copyOf(name)));
+    return [await of("this build"), await of("the release")];
+  }
+
+  #copyOf(name: BuildName): string {
+    return name === "this build" ? ROOT : this.#release;
+  }
+
   async #startCoterie(
     name: string,
     build: string,
@@ -222,8 +230,8 @@ export class Stores {
       owners = nodes,
     }: { owners?: number; options?: string[]; via?: string[] } = {},
   ): Promise<Coterie> {
-    const { keys, isGroup } = filling;
-    const writer = isGroup ? ROOT : this.#release;
+    const { keys } = filling;
+    const writer = this.#release;
     const filled = keys > 0 && (await filledShard(writer, this.#filled, filling));
     console.error(`  ${name}: ${nodes} nodes start with ${keys} keys`);
     const programOf = (root: string) => (): string => join(root, "apps/cli/bin/coterie");

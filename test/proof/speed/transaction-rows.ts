@@ -1,4 +1,4 @@
-// The rows for transactions and linearizable ranges. The row `plain` compares transactions with the last release.
+// The rows for transactions and linearizable ranges.
 import { figures, type Run, type Work } from "./run.ts";
 import type { Line } from "./table.ts";
 
@@ -31,28 +31,30 @@ const PAGE: Work = {
 const TIMEOUT_MS = 5_000;
 
 export async function commit(run: Run): Lines {
-  const stores = [await run.stores.present(), ...(await run.stores.peers(["etcd"]))];
+  const stores = [...(await run.stores.builds()), ...(await run.stores.peers(["etcd"]))];
   await run.fill(stores, COMMIT);
   await run.warmUp(stores, COMMIT);
   const turns = await run.alternate(stores, (store) => run.turn(store, COMMIT));
-  const [ours = [], theirs] = figures(turns, "perSecond");
+  const [ours = [], released = [], theirs] = figures(turns, "perSecond");
   const line: Line = {
     title: "transaction of three keys: requests/s",
-    builds: [ours],
+    builds: [ours, released],
     better: "higher",
   };
   return {
-    lines: [theirs ? { ...line, against: { name: "etcd", builds: [theirs] }, goal: 0.7 } : line],
+    lines: [
+      theirs ? { ...line, against: { name: "etcd", builds: [theirs, theirs] }, goal: 0.7 } : line,
+    ],
   };
 }
 
 /** Each client waits for its transfer. So all make progress if no transfer takes as long as the timeout. */
 export async function transfers(run: Run): Lines {
-  const store = await run.stores.present();
-  await run.warmUp([store], TRANSFER);
-  const turns = await run.alternate([store], () => run.turn(store, TRANSFER, 3));
+  const builds = await run.stores.builds();
+  await run.warmUp(builds, TRANSFER);
+  const turns = await run.alternate(builds, (store) => run.turn(store, TRANSFER, 3));
   const title = `${TRANSFER.clients} clients transfer among ${TRANSFER.keys} accounts`;
-  const against = { name: "timeout", builds: [turns[0]!.map(() => TIMEOUT_MS)] };
+  const against = { name: "timeout", builds: turns.map((own) => own.map(() => TIMEOUT_MS)) };
   return {
     lines: [
       { title: `${title}: requests/s`, builds: figures(turns, "perSecond"), better: "higher" },
@@ -67,6 +69,7 @@ export async function transfers(run: Run): Lines {
   };
 }
 
+/** Release 0.5.0 takes no turns, because many of these transactions end in doubt there. */
 export async function sharedKey(run: Run): Lines {
   const store = await run.stores.present();
   const works: Work[] = [{ ...ORDER, sharesKey: true }, ORDER];
@@ -80,15 +83,15 @@ export async function sharedKey(run: Run): Lines {
 }
 
 export async function linearizablePages(run: Run): Lines {
-  const store = await run.stores.present();
+  const builds = await run.stores.builds();
   const works: Work[] = [PAGE, { ...PAGE, bucket: "lww-pages", mode: "lww" }];
   for (const work of works) {
-    await run.fill([store], work);
-    await run.warmUp([store], work);
+    await run.fill(builds, work);
+    await run.warmUp(builds, work);
   }
-  const turns = await run.alternate(works, (work) => run.turn(store, work));
-  const [ours = [], ordinary = []] = figures(turns, "perSecond");
-  const against = { name: "`lww`", builds: [ordinary] };
+  const turns = await run.compare(works.map((work) => [builds, work]));
+  const [ours = [], ordinary = []] = turns.map((side) => figures(side, "perSecond"));
+  const against = { name: "`lww`", builds: ordinary };
   const title = "linearizable page of 50: requests/s";
-  return { lines: [{ title, builds: [ours], better: "higher", against, goal: 0.7 }] };
+  return { lines: [{ title, builds: ours, better: "higher", against, goal: 0.7 }] };
 }

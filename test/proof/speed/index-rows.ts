@@ -22,8 +22,7 @@ const PLAIN: Work = {
 };
 const INDEXED: Work = { ...PLAIN, bucket: "indexed", json: "indexed" };
 const LOOK_UP: Work = { ...INDEXED, bucket: "found", operation: "get" };
-/** The time that a fill of many keys may take. */
-const FILL_SECONDS_MAX = 900;
+const BUILD_SECONDS_MAX = 900;
 const LOOK_MS = 100;
 const MEBIBYTES_MAX = 512;
 
@@ -55,9 +54,9 @@ async function compare(run: Run, sides: readonly (readonly [Store, Work])[]) {
 export async function building(run: Run): Lines {
   const store = await run.stores.present();
   const keys = run.pace.isQuick ? 30_000 : 300_000;
-  const work: Work = { ...PLAIN, bucket: "built", operation: "fill", keys };
+  const work: Work = { ...PLAIN, bucket: "built", keys };
   await run.warmUp([store], { ...work, operation: "change" });
-  const puts = await run.turn(store, work, FILL_SECONDS_MAX / run.pace.seconds);
+  const puts = await run.writeKeys(store, work);
   const turns = await run.alternate([store], ({ cluster }) => secondsToBuild(cluster, work.bucket));
   const built = turns[0]!.map((seconds) => (seconds ? keys / seconds : null));
   return {
@@ -80,7 +79,7 @@ async function secondsToBuild(cluster: RealCluster, bucket: string): Promise<num
     const seconds = await secondsOf(async () => {
       await client.alterBucket(bucket, { addIndexes: INDEXES });
       for (
-        const untilMs = performance.now() + FILL_SECONDS_MAX * 1_000;
+        const untilMs = performance.now() + BUILD_SECONDS_MAX * 1_000;
         performance.now() < untilMs;
         await sleep(LOOK_MS)
       ) {
@@ -127,7 +126,6 @@ export async function indexPages(run: Run): Lines {
 export async function lookUps(run: Run): Lines {
   const store = await run.stores.present();
   const many = { ...LOOK_UP, bucket: "many", keys: run.pace.isQuick ? 30_000 : 1_000_000 };
-  await run.fill([store], many, FILL_SECONDS_MAX);
   const turns = await compare(run, [
     [store, many],
     [store, LOOK_UP],

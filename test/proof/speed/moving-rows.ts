@@ -9,7 +9,6 @@ type Lines = Promise<{ lines: Line[] }>;
 
 /** With so few, a partition has several pages, as in a large store. */
 const PARTITIONS = 64;
-const FILL_SECONDS_MAX = 120;
 /** After this time, the nodes know that their clients have left. */
 const QUIET_MS = 3_000;
 
@@ -23,11 +22,7 @@ async function filled(run: Run, name: string, keys: number): Promise<[Coterie, W
     valueBytes: 1_000,
     clients: 64,
   };
-  const fill = await run.turn(
-    store,
-    { ...work, operation: "fill" },
-    FILL_SECONDS_MAX / run.pace.seconds,
-  );
+  const fill = await run.writeKeys(store, work);
   return [store, work, fill.perSecond];
 }
 

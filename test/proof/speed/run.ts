@@ -21,7 +21,7 @@ export type Side = readonly [stores: readonly Store[], work: Work];
  * tree.
  */
 const LOG_PUTS = 130_000;
-const FILL_SECONDS_MAX = 120;
+const FILL_SECONDS_MAX = 1_800;
 /** Warm-up, in lengths of a turn. New nodes need the most, because V8 is still compiling. */
 const WARM_UP = { forEachNewNode: 2, newCode: 3, node: 1, compiled: 0.5 };
 
@@ -44,15 +44,23 @@ export class Run {
   }
 
   /** Writes the keys to those stores that do not have them yet. */
-  async fill(stores: readonly Store[], work: Work, secondsMax = FILL_SECONDS_MAX): Promise<void> {
+  async fill(stores: readonly Store[], work: Work): Promise<void> {
     for (const store of stores) {
       const buckets = filled.get(store) ?? new Set();
       if (store.putsNewKeys || buckets.has(work.bucket)) continue;
       filled.set(store, buckets.add(work.bucket));
-      await this.turn(store, { ...work, operation: "fill" }, secondsMax / this.pace.seconds).catch(
-        this.fail,
-      );
+      await this.writeKeys(store, work).catch(this.fail);
     }
+  }
+
+  /** Writes each key once. It throws if its time runs out, because later figures count on all keys. */
+  async writeKeys(store: Store, work: Work): Promise<Turn> {
+    const fill: Work = { ...work, operation: "fill" };
+    const turn = await this.turn(store, fill, FILL_SECONDS_MAX / this.pace.seconds);
+    if (turn.seconds < FILL_SECONDS_MAX) return turn;
+    throw new Error(
+      `${store.name}: only ${turn.operations} of ${work.keys} keys were written in time`,
+    );
   }
 
   async warmUp(stores: readonly Store[], work: Work, requestsMin = 1): Promise<void> {

@@ -1,7 +1,7 @@
 // The rows for nine nodes: what cells gain, and what they cost.
 import { setTimeout as sleep } from "node:timers/promises";
 import { wipeAndRecover } from "../../support/moves.ts";
-import { figures, type Run, type Work } from "./run.ts";
+import { figures, type Run, WARM_UP_REQUESTS_PER_NODE, type Work } from "./run.ts";
 import type { Line, Series } from "./table.ts";
 import type { Store } from "./turns.ts";
 
@@ -16,8 +16,6 @@ const WORK: Work = {
   valueBytes: 100,
   clients: 192,
 };
-/** V8 compiles a function after a number of calls. So slower clusters need more time to become equally warm. */
-const WARM_UP_REQUESTS = 180_000;
 /** After this time, the nodes know that one of them is dead. */
 const NOTICED_MS = 8_000;
 
@@ -79,7 +77,7 @@ async function prepare(
   const work = { ...WORK, operation, ...(run.pace.isQuick && { keys: 600 }) };
   // New nodes are too slow for more requests at once, and the SDK would refuse some.
   await run.fill(stores, { ...work, clients: WORK.clients / 3 });
-  await run.warmUp(stores, work, run.pace.isQuick ? 1 : WARM_UP_REQUESTS);
+  await run.warmUp(stores, work, run.pace.isQuick ? 1 : 9 * WARM_UP_REQUESTS_PER_NODE);
   return work;
 }
 

@@ -67,10 +67,9 @@ export async function evicted(run: Run): Lines {
   const work = workOf(run, "get");
   const stores = await run.stores.cold(work, "real");
   await run.warmUp(stores, work);
-  const turns = await run.alternate(stores, (store) => {
-    evict(store);
-    return run.turn(store, work, EVICTED_LENGTH);
-  });
+  const turns = await run.alternate(stores, (store) =>
+    run.turn({ ...store, beforeTurn: () => evict(store) }, work, EVICTED_LENGTH),
+  );
   const title = "get from the real disk: requests/s";
   return { lines: [{ title, builds: figures(turns, "perSecond"), better: "higher" }] };
 }

@@ -102,7 +102,8 @@ export function startLoad(
       if (done) throw new Error("the load program has ended");
       return JSON.parse(value);
     },
-    close: () => child.stdin.end(),
+    // The end of its input would not stop a fill that is under way.
+    close: () => child.kill(),
   };
 }
 

@@ -4,7 +4,7 @@ import { backupLag, besideBackup, cutWait } from "./backup-rows.ts";
 import { newDisk, nineNodes, oneDown } from "./cell-rows.ts";
 import { bookmark, feed, page, pages, plain, watch } from "./changes-rows.ts";
 import { cold, evicted, warmBesideCold } from "./cold-rows.ts";
-import { FILLED, readIntoCache } from "./filled-shard.ts";
+import { FILLED } from "./filled-shard.ts";
 import { httpWatches, overHttp } from "./http-rows.ts";
 import { building, indexedPuts, indexPages, lookUps, nineLookUps } from "./index-rows.ts";
 import { joinUnderLoad, lossUnderLoad, moves } from "./moving-rows.ts";
@@ -233,11 +233,7 @@ function manyKeys(operation: "put" | "get"): Row {
         works.set(store, { ...PUT, ...FILLED, operation, keys });
     }
     for (const [store, work] of works) await run.warmUp([store], work);
-    const turns = await run.alternate([...works], async ([store, work]) => {
-      // The system drops idle pages from its cache, and begins with the files that were read first.
-      for (const { dataDirectory } of store.cluster.nodes) await readIntoCache(dataDirectory);
-      return run.turn(store, work);
-    });
+    const turns = await run.alternate([...works], ([store, work]) => run.turn(store, work));
     const title = `${operation}, ${thousands(many)} keys`;
     const cpu = growth(title, `${thousands(few)} keys`, turns, 1.5);
     return { lines: operation === "put" ? [cpu] : [cpu, memory(title, turns, MEBIBYTES.any)] };

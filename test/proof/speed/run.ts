@@ -24,6 +24,8 @@ const LOG_PUTS = 130_000;
 const FILL_SECONDS_MAX = 1_800;
 /** Warm-up, in lengths of a turn. New nodes need the most, because V8 is still compiling. */
 const WARM_UP = { forEachNewNode: 2, newCode: 3, node: 1, compiled: 0.5 };
+/** V8 compiles a function after a number of calls. So on a slow machine, the time alone would leave new nodes cold. */
+export const WARM_UP_REQUESTS_PER_NODE = 20_000;
 
 /** The buckets that each store has got. */
 const filled = new WeakMap<Store, Set<string>>();
@@ -69,10 +71,17 @@ export class Run {
       const kinds = warm.get(store) ?? new Set();
       const ofUsed = kinds.has(kind) ? WARM_UP.node : WARM_UP.newCode;
       const ofNodes = kinds.size > 0 ? ofUsed : WARM_UP.forEachNewNode * store.pids().length;
-      const length = ["etcd", "Garage", "Redis"].includes(store.name) ? WARM_UP.compiled : ofNodes;
+      const isCompiled = ["etcd", "Garage", "Redis"].includes(store.name);
+      const length = isCompiled ? WARM_UP.compiled : ofNodes;
+      const isCounted = kinds.size === 0 && !isCompiled && !this.pace.isQuick && isCheap(work);
       warm.set(store, kinds.add(kind));
       const hasLongLog = work.operation === "put" && work.keys > LOG_PUTS;
-      let missing = hasLongLog ? (LOG_PUTS * 200) / (100 + work.valueBytes) : requestsMin;
+      let missing = Math.max(
+        requestsMin,
+        isCounted ? WARM_UP_REQUESTS_PER_NODE * store.pids().length : 0,
+        hasLongLog ? (LOG_PUTS * 200) / (100 + work.valueBytes) : 0,
+      );
+      await store.beforeTurn?.();
       for (let seconds = length * this.pace.seconds; missing > 0; seconds = this.pace.seconds) {
         const turn = await takeTurn(store, { ...work, seconds }).catch(this.fail);
         missing -= turn?.operations ?? missing;
@@ -81,6 +90,7 @@ export class Run {
   }
 
   async turn(store: Store, work: Work, length = 1): Promise<Turn> {
+    await store.beforeTurn?.();
     const turn = await takeTurn(store, { ...work, seconds: length * this.pace.seconds });
     const { name } = store;
     if (turn.errors > 0) this.fail(`${name}: ${turn.errors} requests failed: ${turn.firstError}`);
@@ -116,6 +126,12 @@ export class Run {
     this.failures.push(String(error));
     console.error(`  ${error}`);
   };
+}
+
+/** Whether a cluster serves thousands of these requests in a second. */
+function isCheap({ operation, mode, valueBytes, clients }: Work): boolean {
+  const isPlain = ["put", "get"].includes(operation) && mode !== "linearizable";
+  return isPlain && valueBytes <= 1_024 && clients >= 64;
 }
 
 /** One figure of each turn, for each store. */

@@ -9,7 +9,13 @@ import { succeed } from "../../support/moves.ts";
 import { RealCluster, temporaryDirectory } from "../../support/real-cluster.ts";
 import { slowDisk } from "../../support/slow-disk.ts";
 import { runSkeleton } from "../skeleton/run-skeleton.ts";
-import { copyRows, type Filling, filledShard, finishConversion } from "./filled-shard.ts";
+import {
+  copyRows,
+  type Filling,
+  filledShard,
+  finishConversion,
+  readIntoCache,
+} from "./filled-shard.ts";
 import {
   configureGarage,
   foundGarage,
@@ -137,12 +143,15 @@ export class Stores {
 
   /** Three filled nodes of each build, with a small cache of rows. */
   cold(filling: Filling, disk: "slow" | "real"): Promise<[Coterie, Coterie]> {
-    return this.#ofBothBuilds(disk, (name, build) => {
+    return this.#ofBothBuilds(disk, async (name, build) => {
       const via = disk === "slow" ? slowDisk(this.#directory()) : [];
-      return this.#startCoterie(name, build, 3, filling, {
+      const store = await this.#startCoterie(name, build, 3, filling, {
         options: ["--cache-bytes", "8000000"],
         via,
       });
+      // After a start, a node verifies all its rows. Unless it is asked to hurry, that takes CPU during all turns.
+      await succeed(store.cluster, "repair", "--verify");
+      return store;
     });
   }
 
@@ -256,7 +265,12 @@ export class Stores {
       await cluster.settled({ recovered: true });
     }
     const pids = (): number[] => ids.flatMap((id) => cluster.process(id).pid ?? []);
-    return { name, cluster, pids, load: this.#sdkLoad(build, cluster.addresses) };
+    // The system drops idle pages from its cache, and begins with the files that were read first.
+    const beforeTurn = async (): Promise<void> => {
+      for (const { dataDirectory } of cluster.nodes) await readIntoCache(dataDirectory);
+    };
+    const load = this.#sdkLoad(build, cluster.addresses);
+    return { name, cluster, pids, load, ...(filled && { beforeTurn }) };
   }
 
   async #startSkeleton(): Promise<Store> {

@@ -10,6 +10,8 @@ export interface Store {
   /** Its puts make new keys, so it is not filled before. */
   readonly putsNewKeys?: boolean;
   pids(): readonly number[];
+  /** Brings its files into the state in which each turn begins. */
+  beforeTurn?(): Promise<void> | void;
 }
 
 /** What one store did in one turn. */

@@ -10,11 +10,13 @@ import { latencyPlot } from "./speed/plot.ts";
 import { type Measured, PARTS } from "./speed/rows.ts";
 import { Run } from "./speed/run.ts";
 import { ROOT, Stores, versionOf } from "./speed/stores.ts";
-import { between, manualTable, shortfalls, speedTable } from "./speed/table.ts";
+import { between, manualTable, shortfalls, speedTable, turnsOf } from "./speed/table.ts";
 
 interface Saved extends Measured, Pick<Run, "failures" | "loadCores"> {
   readonly name: string;
+  /** What the rows of one table must share. */
   readonly setting: string;
+  readonly turns: number;
 }
 
 const { values: flags } = parseArgs({
@@ -91,6 +93,7 @@ for (const [part, rows] of Object.entries(PARTS)) {
     const saved = {
       name,
       setting: setting(),
+      turns: pace.turns,
       ...measured,
       failures: run.failures,
       loadCores: run.loadCores,
@@ -123,7 +126,7 @@ function setting(): string {
     versionOf("Garage"),
     versionOf("Redis"),
   ].filter(Boolean);
-  return `Commit ${commit} on ${machine}, ${programs.join(", ")}. Turns: ${pace.turns} of ${pace.seconds} s${pace.isQuick ? ", with `--quick`" : ""}.`;
+  return `Commit ${commit} on ${machine}, ${programs.join(", ")}. A turn lasts ${pace.seconds} s${pace.isQuick ? ", with `--quick`" : ""}.`;
 }
 
 function report(rows: readonly Saved[]): string {
@@ -137,7 +140,7 @@ function report(rows: readonly Saved[]): string {
       rows.flatMap(({ lines }) => lines),
       version,
     ),
-    ...new Set(rows.map((row) => row.setting)),
+    ...new Set(rows.map((row) => `${row.setting} ${turnsOf(rows)}`)),
     `Cores that a load program used, at most: ${cores.join(", ") || "none"}.`,
     ...rows.flatMap(failuresOf),
   ].join("\n\n");
@@ -164,7 +167,7 @@ function writePage(): void {
     );
   const parts = [
     manualTable(rows.flatMap(({ lines }) => lines)),
-    ...settings,
+    `${rows[0]!.setting} ${turnsOf(rows)}`,
     ...rows.flatMap(failuresOf),
   ];
   const curves = rows.flatMap((row) => row.curves ?? []).filter(({ points }) => points.length > 0);

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { latencyPlot } from "./plot.ts";
-import { between, type Line, manualTable, shortfalls, speedTable } from "./table.ts";
+import { between, type Line, manualTable, shortfalls, speedTable, turnsOf } from "./table.ts";
 import { alternate } from "./turns.ts";
 
 test("another side begins each turn, and a turn that fails leaves a gap", async () => {
@@ -60,6 +60,11 @@ test("a missed goal is named, and so is a median that is worse than every turn o
   expect(of(105)).toEqual(["MiB misses its goal"]);
   expect(of(111)).toEqual(["MiB misses its goal", "MiB is worse than in the release"]);
   expect(of(null)).toContain("MiB misses its goal");
+});
+
+test("a table names the fewest and the most turns of its rows", () => {
+  expect(turnsOf([{ turns: 5 }, { turns: 5 }])).toBe("Turns of each line: 5.");
+  expect(turnsOf([{ turns: 5 }, { turns: 15 }, { turns: 3 }])).toBe("Turns of each line: 3 to 15.");
 });
 
 test("the plot has a linear axis for the load and a logarithmic one for the latency", () => {

@@ -72,6 +72,13 @@ export function manualTable(lines: readonly Line[]): string {
   );
 }
 
+/** A sentence that says how many turns the rows had. A doubtful row is measured again with more. */
+export function turnsOf(rows: readonly { readonly turns: number }[]): string {
+  const counts = rows.map(({ turns }) => turns);
+  const ends = new Set([Math.min(...counts), Math.max(...counts)]);
+  return `Turns of each line: ${[...ends].join(" to ")}.`;
+}
+
 /** A sentence for each goal that is missed, and for each median that is worse than every turn of the release. */
 export function shortfalls(lines: readonly Line[]): string[] {
   const sentences = new Set<string>();

@@ -146,13 +146,13 @@ function report(rows: readonly Saved[]): string {
   ].join("\n\n");
 }
 
-function failuresOf({ name, failures }: Saved): string[] {
+function failuresOf({ name, failures }: Pick<Saved, "name" | "failures">): string[] {
   return failures.length === 0
     ? []
     : [`Failures in \`${name}\`: ${failures.length}. The first: ${failures[0]}`];
 }
 
-/** Writes the last result of each row into the manual. The row `plain` only compares builds, and is left out. */
+/** Writes each row's last result into the manual, without the release and the row `plain`, which compares builds. */
 function writePage(): void {
   const files = rowNames
     .filter((name) => name !== "plain")
@@ -168,7 +168,9 @@ function writePage(): void {
   const parts = [
     manualTable(rows.flatMap(({ lines }) => lines)),
     `${rows[0]!.setting} ${turnsOf(rows)}`,
-    ...rows.flatMap(failuresOf),
+    ...rows.flatMap(({ name, failures }) =>
+      failuresOf({ name, failures: failures.filter((text) => !text.includes("the release: ")) }),
+    ),
   ];
   const curves = rows.flatMap((row) => row.curves ?? []).filter(({ points }) => points.length > 0);
   if (curves.length > 0) {

@@ -14,6 +14,7 @@ import { join } from "node:path";
 import { finished } from "node:stream/promises";
 import { encodeUtf8, systemClock, systemRandom } from "@coterie/core";
 import type { OrderedStore } from "@coterie/shard-engine";
+import { RELEASES } from "../../releases/releases.ts";
 import { thousands } from "../report/text-table.ts";
 import { GROUP, orderedKey } from "./load.ts";
 
@@ -21,6 +22,8 @@ import { GROUP, orderedKey } from "./load.ts";
 export const FILLED = { bucket: "filled", mode: "lww", valueBytes: 100 } as const;
 
 export const SHARD_FILE = "shard-0-of-1.sqlite";
+/** The files have the layout of this level. Otherwise the nodes would convert every row during the turns. */
+const FEATURE_LEVEL = RELEASES.at(-1)!.featureLevel;
 /** A store asks for a pause of this length when it has no background work left. */
 const REST_PAUSE_MS = 1_000;
 const PAGE_BYTES = 8_192;
@@ -44,13 +47,15 @@ export async function filledShard(
 ): Promise<string> {
   const { keys, isGroup, valueBytes } = filling;
   const kind = (isGroup ? "-in-a-group" : "") + (valueBytes ? `-of-${valueBytes}` : "");
-  const file = join(directory, `${keys}-keys${kind}.sqlite`);
+  const file = join(directory, `${keys}-keys${kind}-level-${FEATURE_LEVEL}.sqlite`);
   if (existsSync(file)) return file;
   const unfinished = `${file}.unfinished`;
   mkdirSync(directory, { recursive: true });
   for (const ending of ["", "-wal"]) rmSync(unfinished + ending, { force: true });
   const engine: Engine = await import(join(release, "packages/shard-engine/dist/index.js"));
+  await finishLayout(release, unfinished);
   fill(engine, await openStore(release, unfinished), filling);
+  await finishLayout(release, unfinished);
   renameSync(unfinished, file);
   return file;
 }
@@ -102,10 +107,10 @@ export async function readIntoCache(dataDirectory: string): Promise<void> {
   await finished(createReadStream(file, { highWaterMark: 128 * PAGE_BYTES }).resume());
 }
 
-/** Gives a stopped node's file the layout with a commit log. The node itself would do that during the turns. */
-export async function finishConversion(build: string, dataDirectory: string): Promise<void> {
-  const store = await openStore(build, join(dataDirectory, SHARD_FILE));
-  store.upgradeLayout();
+/** Gives a file the layout of `FEATURE_LEVEL` and an empty commit log, so that no background work is left. */
+async function finishLayout(build: string, file: string): Promise<void> {
+  const store = await openStore(build, file);
+  store.upgradeLayout(FEATURE_LEVEL);
   // A store does no background work before it has read its commit log.
   store.drainLog();
   while (store.maintain() < REST_PAUSE_MS);
@@ -115,7 +120,9 @@ export async function finishConversion(build: string, dataDirectory: string): Pr
 async function openStore(
   build: string,
   file: string,
-): Promise<OrderedStore & { upgradeLayout(): void; drainLog(): void; maintain(): number }> {
+): Promise<
+  OrderedStore & { upgradeLayout(level: number): void; drainLog(): void; maintain(): number }
+> {
   const { SqliteStore } = await import(join(build, "packages/storage-sqlite/dist/index.js"));
   return SqliteStore.open(file, { durability: "normal" });
 }

@@ -5,7 +5,7 @@ import { secondsOf } from "../../support/moves.ts";
 import type { RealCluster } from "../../support/real-cluster.ts";
 import { thousands } from "../report/text-table.ts";
 import { INDEXES } from "./index-load.ts";
-import { figures, type Run, type Work } from "./run.ts";
+import { figures, type Run, WARM_UP_REQUESTS_PER_NODE, type Work } from "./run.ts";
 import type { Line, Series } from "./table.ts";
 import type { Store } from "./turns.ts";
 
@@ -42,10 +42,10 @@ function line(
   };
 }
 
-async function compare(run: Run, sides: readonly (readonly [Store, Work])[]) {
+async function compare(run: Run, sides: readonly (readonly [Store, Work])[], warmUpRequests = 1) {
   for (const [store, work] of sides) {
     await run.fill([store], work);
-    await run.warmUp([store], work);
+    await run.warmUp([store], work, warmUpRequests);
   }
   return run.alternate(sides, ([store, work]) => run.turn(store, work));
 }
@@ -155,6 +155,8 @@ export async function nineLookUps(run: Run): Lines {
   const turns = await compare(
     run,
     stores.map((store) => [store, { ...LOOK_UP, clients: 32 }]),
+    // Most nodes take part in each look-up.
+    run.pace.isQuick ? 1 : WARM_UP_REQUESTS_PER_NODE,
   );
   const [cells, plain, three] = figures(turns, "cpuUs");
   const of = (name: string, series: Series | undefined): Line => ({

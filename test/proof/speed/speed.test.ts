@@ -1,5 +1,10 @@
-import { expect, test } from "vitest";
+import { SqliteStore } from "@coterie/storage-sqlite";
+import { expect, onTestFinished, test } from "vitest";
+import { RELEASES } from "../../releases/releases.ts";
+import { temporaryDirectory } from "../../support/real-cluster.ts";
+import { filledShard } from "./filled-shard.ts";
 import { latencyPlot } from "./plot.ts";
+import { ROOT } from "./stores.ts";
 import { between, type Line, manualTable, shortfalls, speedTable, turnsOf } from "./table.ts";
 import { alternate } from "./turns.ts";
 
@@ -65,6 +70,16 @@ test("a missed goal is named, and so is a median that is worse than every turn o
 test("a table names the fewest and the most turns of its rows", () => {
   expect(turnsOf([{ turns: 5 }, { turns: 5 }])).toBe("Turns of each line: 5.");
   expect(turnsOf([{ turns: 5 }, { turns: 15 }, { turns: 3 }])).toBe("Turns of each line: 3 to 15.");
+});
+
+test("a node of the last release finds no key to link in a filled file", async () => {
+  const { path, remove } = temporaryDirectory();
+  onTestFinished(remove);
+  const store = SqliteStore.open(await filledShard(ROOT, path, { keys: 1_000 }));
+  store.upgradeLayout(RELEASES.at(-1)!.featureLevel);
+  const { unlinked } = store.stats();
+  store.close();
+  expect(unlinked).toEqual({});
 });
 
 test("the plot has a linear axis for the load and a logarithmic one for the latency", () => {

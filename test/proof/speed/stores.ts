@@ -9,13 +9,7 @@ import { succeed } from "../../support/moves.ts";
 import { RealCluster, temporaryDirectory } from "../../support/real-cluster.ts";
 import { slowDisk } from "../../support/slow-disk.ts";
 import { runSkeleton } from "../skeleton/run-skeleton.ts";
-import {
-  copyRows,
-  type Filling,
-  filledShard,
-  finishConversion,
-  readIntoCache,
-} from "./filled-shard.ts";
+import { copyRows, type Filling, filledShard, readIntoCache } from "./filled-shard.ts";
 import {
   configureGarage,
   foundGarage,
@@ -259,7 +253,6 @@ export class Stores {
       await Promise.all(
         cluster.nodes.map(({ dataDirectory }) => copyRows(writer, filled, dataDirectory)),
       );
-      for (const { dataDirectory } of cluster.nodes) await finishConversion(build, dataDirectory);
       cluster.programOf = programOf(build);
       await cluster.restart(...ids);
       await cluster.settled({ recovered: true });

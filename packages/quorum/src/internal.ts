@@ -24,3 +24,4 @@ export {
   Transactions,
 } from "./transactions/transactions.ts";
 export { Relay } from "./write/relay.ts";
+export { tooFewOwners } from "./write/write-quorum.ts";

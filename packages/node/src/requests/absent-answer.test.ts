@@ -71,3 +71,14 @@ test("the owners that know no such bucket count as replicas, and the read needs 
   expect(read({ r: 3, strict: true })).toMatchObject({ code: Error_Code.UNAVAILABLE, received: 2 });
   expect(read({ r: 4 })).toMatchObject({ code: Error_Code.INVALID });
 });
+
+test("a cluster that is too small for the read says how to get more nodes or fewer copies", () => {
+  const owners = [{ id: "n1", weight: 1, zone: "" }];
+  const ring = new RingView(stableRing({ epoch: 1, partitions: 8, owners }));
+  const absent = { toldBy: ["n1"], wouldBe: defaultBucket("carts") };
+  const row = rowKey("carts", encodeUtf8("alice"));
+  expect(absentAnswer(create(GetRequestSchema), row, absent, { self: "n1", ring })).toMatchObject({
+    code: Error_Code.UNAVAILABLE,
+    message: expect.stringMatching(/only 1 node stores data: .*coterie ring join.*--n 1/),
+  });
+});

@@ -1,7 +1,7 @@
 import type { NodeId, RowKey } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
 import { type Acknowledgement, requiredCount } from "@coterie/quorum";
-import { groupsOf, inRegions, receiptOf } from "@coterie/quorum/internal";
+import { groupsOf, inRegions, receiptOf, tooFewOwners } from "@coterie/quorum/internal";
 import { contextOwnerOf } from "@coterie/shard-engine/internal";
 import { EMPTY_VERSIONS } from "@coterie/versions";
 import {
@@ -54,7 +54,7 @@ export function absentAnswer(
     const received = primaries.length + stoodIn.length;
     if (received < required) {
       const silent = group.primaries.filter((id) => !told.includes(id)).join(", ");
-      const why = silent ? `${silent}: silent or recovering` : "too few nodes store data";
+      const why = silent ? `${silent}: silent or recovering` : tooFewOwners(received);
       const detail = `the read needs ${required} answers${inRegions([group])}, and got ${received}: each says that bucket "${wouldBe.name}" does not exist (${why})`;
       return failure(Error_Code.UNAVAILABLE, detail, { required, received });
     }

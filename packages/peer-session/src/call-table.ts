@@ -79,6 +79,7 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
   #added = 0;
   readonly #inFlight = new InFlight<Held<Call, Reply>>();
   #heldBytes = 0;
+  #largeBytes = 0;
   #dueMs = Number.POSITIVE_INFINITY;
   // All promises share this executor, so that a call needs no closure of its own.
   #settle!: (result: CallResult<Reply>) => void;
@@ -113,6 +114,11 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
 
   get queued(): number {
     return this.#waiting.length + this.#urgent.length + this.#large.length;
+  }
+
+  /** The size of the large calls that wait or are in flight. */
+  get largeBytes(): number {
+    return this.#largeBytes;
   }
 
   /** When to call `expire` next. `Infinity`: never. */
@@ -152,7 +158,7 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
       sentMs: undefined,
       settle: this.#settle,
     };
-    this.#heldBytes += bytes;
+    this.#countBytes(held, 1);
     if (deadlineMs < this.#dueMs) this.#dueMs = deadlineMs;
     if (urgent) this.#urgent.push(held);
     else if (!this.#addToLarge(held)) this.#waiting.push(held);
@@ -232,7 +238,7 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
   lose(reason: string): void {
     this.#longPolls = 0;
     for (const held of this.#inFlight.takeAll()) {
-      this.#heldBytes -= held.bytes;
+      this.#countBytes(held, -1);
       held.settle?.({ type: "lost", reason });
     }
   }
@@ -249,8 +255,13 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
 
   #remove(held: Held<Call, Reply>): void {
     this.#inFlight.delete(held);
-    this.#heldBytes -= held.bytes;
+    this.#countBytes(held, -1);
     if (held.isLongPoll) this.#longPolls--;
+  }
+
+  #countBytes({ bytes }: Held<Call, Reply>, step: 1 | -1): void {
+    this.#heldBytes += step * bytes;
+    if (bytes >= LARGE_BYTES) this.#largeBytes += step * bytes;
   }
 
   #refuseQueues(queues: readonly Fifo<Held<Call, Reply>>[], reason: string): void {
@@ -334,7 +345,7 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
 
   #refuse(held: Held<Call, Reply>, reason: string): void {
     this.#countKey(held, -1);
-    this.#heldBytes -= held.bytes;
+    this.#countBytes(held, -1);
     held.settle?.({ type: "notSent", reason });
     held.settle = undefined;
   }

@@ -195,6 +195,11 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
     return this.#calls.queued;
   }
 
+  /** The size of the large calls that have no reply yet. A small call may have to wait behind them. */
+  get largeBytes(): number {
+    return this.#calls.largeBytes;
+  }
+
   /** For how long the link has expected a frame in vain. An idle session expects only replies. */
   get silentMs(): number {
     return this.#pulse.silentMs(this.#options.clock.monotonicMs());
@@ -267,6 +272,11 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
     this.#alarm.by(this.#calls.dueMs);
     this.#flushAtEndOfTurn();
     return result;
+  }
+
+  /** Ends the calls that still wait as `notSent`, so that their callers can ask another peer. Urgent ones stay. */
+  withdraw(reason: string): void {
+    this.#calls.refuseOrdinary(reason);
   }
 
   /** Sends the calls that are held. */

@@ -51,6 +51,7 @@ export class Coordinator {
         ...options.readRepair,
       }),
     };
+    ports.replicas.lateness?.listen(() => this.#tools.timers.goAround());
     this.#reads = new SharedReads(ports.timers, {
       read: (request, answer, replicas) =>
         read(this.#portsWith(replicas), this.#tools, request, answer),
@@ -135,7 +136,7 @@ export interface CoordinatorCounts {
   readonly readsShared: number;
   /** Reads sent to one more replica because another was slow. */
   readonly hedges: number;
-  /** Hedges that the budget did not allow. */
+  /** Hedges that had to wait for the budget. */
   readonly hedgesWithheld: number;
   /** Merges sent to replicas that a read found stale. */
   readonly repairs: number;

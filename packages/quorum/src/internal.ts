@@ -1,5 +1,6 @@
 // For the other packages of Coterie. These names may change in any release.
 
+export { inAskingOrder, type Lateness } from "./lateness.ts";
 export { applyChange, isExpired } from "./linearizable/linearizable-state.ts";
 export { nodesOf, readVerdict } from "./linearizable/round.ts";
 export { decodeIntent, encodeIntent, encodeState } from "./linearizable/state-codec.ts";
@@ -7,6 +8,7 @@ export { groupsOf, inRegions } from "./quorum-tally.ts";
 export type { Found, Wanted } from "./read/wider-read.ts";
 export { receiptOf } from "./receipt.ts";
 export type { RegionPlacement } from "./replicas.ts";
+export { isLedBy } from "./transactions/attempt-id.ts";
 export { type CutVote, cutVerdict, decidingRowOf, settled } from "./transactions/cut.ts";
 export { givenUp, type Intents, type VisibleRead } from "./transactions/intents.ts";
 export { paced } from "./transactions/paced.ts";

@@ -2,6 +2,7 @@ import type { Clock, NodeId, NodeIdList, Random, RowKey, Timers } from "@coterie
 import type { Era } from "@coterie/versions";
 import type { Minted, RowRead, MintCommand as ShardMintCommand } from "@coterie/versions/internal";
 import type { Bucket } from "./bucket.ts";
+import type { Lateness } from "./lateness.ts";
 import type { ReplicaFailure } from "./replica-failure.ts";
 
 /** The nodes of one row under one epoch of the ring. During a ring change there are two write groups. */
@@ -114,6 +115,8 @@ export interface ReadOptions {
  */
 export interface Replicas {
   readonly self: NodeId;
+  /** Without it, no replica is ever late, and only hedges pass a slow one. */
+  readonly lateness?: Lateness | undefined;
   /** The nodes of the row under the newest ring that this node has made durable. `eachRegion`: see `Consistency`. */
   placement(rowKey: RowKey, bucket: Bucket, eachRegion?: boolean): Placement;
   /** `durable` settles after `staged`. Ignore `durable` if `staged` is refused. */
@@ -140,7 +143,7 @@ export interface Replicas {
     bucket: Bucket,
     options: ReadOptions,
   ): ReplicaRead | Promise<ReplicaRead>;
-  /** Sorts the nodes by recent latency and phi, the best first. The place of this node in the result means nothing. */
+  /** Sorts the nodes by lateness, latency and phi, the best first. The place of this node among them means nothing. */
   rank(nodes: readonly NodeId[]): readonly NodeId[];
   /** The recent p95 of a node's answers, in milliseconds. */
   expectedLatencyMs(node: NodeId): number;

@@ -16,8 +16,10 @@ export interface TimedRequest {
   index: number;
   /** How long to wait before the next hedge, in milliseconds. A request without it is never hedged. */
   hedgeDelayMs?(): number;
-  /** Sends a hedge. False if none could be sent: then it is not called again. */
+  /** A hedge is due. False if nobody is left to ask: then it is not called again. */
   hedge?(): boolean;
+  /** Some node was found late. If the request waits for it, it asks another one. */
+  goAround?(): void;
   /** The deadline has passed. */
   onDeadline(): void;
 }
@@ -60,6 +62,11 @@ export class RequestTimers {
       this.#waiting[request.index] = last;
       last.index = request.index;
     }
+  }
+
+  /** To be called when a node was found late. */
+  goAround(): void {
+    for (const request of [...this.#waiting]) if (this.#isWaiting(request)) request.goAround?.();
   }
 
   #isWaiting(request: TimedRequest): boolean {

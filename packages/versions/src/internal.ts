@@ -34,6 +34,7 @@ export {
   WRONG_ERA,
 } from "./replica-protocol/refusal.ts";
 export type { RowRead } from "./replica-protocol/row-read.ts";
+export { SECOND_WRITE_MS } from "./second-write.ts";
 export { touch } from "./touch.ts";
 export {
   copyOf,

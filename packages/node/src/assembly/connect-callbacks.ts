@@ -1,6 +1,7 @@
 import { ALL_REGIONS } from "@coterie/hash-ring/internal";
 import { boundariesOf } from "../cluster/boundaries.ts";
 import { type RemovalNotice, removalNoticeIn } from "../cluster/removed-node.ts";
+import { requestRegion } from "../cluster/request-region.ts";
 import type { Core } from "../core/core.ts";
 import type { PeerService } from "../peer-calls/peer-service.ts";
 import type { Features } from "./features.ts";
@@ -31,6 +32,12 @@ export function connectCallbacks(
     callSelf: (id, body, timeoutMs) =>
       id === core.self ? peerService.answerSelf(body, timeoutMs) : undefined,
     boundaryTo: boundariesOf(cluster),
+    regionOf: (id) => {
+      if (!cluster.hasRing) return undefined;
+      // If this node owns nothing, it has no region. Then its peers are the nodes that get its requests.
+      const region = cluster.ring.regionOf(id);
+      return id === core.self ? (region ?? requestRegion(cluster.ring, id)) : region;
+    },
     isSpread: (bucket) => linearizableBuckets.get(bucket)?.home === ALL_REGIONS,
   };
   installedRing.onState = (state) => {

@@ -14,6 +14,7 @@ import {
   PeerLink,
   type PeerLinkOptions,
 } from "@coterie/peer-session";
+import type { Responsiveness } from "@coterie/peer-session/internal";
 import { PhiAccrual } from "@coterie/phi-accrual";
 import type { Era } from "@coterie/versions";
 import {
@@ -27,9 +28,10 @@ import {
 } from "@coterie/wire";
 import { commonIdlePace, keyOfCall } from "@coterie/wire/internal";
 import type { NodeEvent } from "../node-event.ts";
-import { isForEachRegion } from "../wire/request-kinds.ts";
+import { isAwaitedByClient, isForEachRegion } from "../wire/request-kinds.ts";
 import type { Boundary } from "./boundaries.ts";
 import { Latency } from "./latency.ts";
+import { PeerLateness } from "./peer-lateness.ts";
 import { AS_TRANSFER, TRANSFER_WORK_MS, TransferWindow } from "./transfer-window.ts";
 
 export type Link = PeerLink<NodeHello, PeerCall, PeerReply>;
@@ -38,6 +40,7 @@ type LinkOptions = PeerLinkOptions<NodeHello, PeerCall, PeerReply>;
 interface Peer {
   readonly link: Link;
   readonly latency: Latency;
+  readonly responsiveness: Responsiveness;
   readonly window: TransferWindow;
   /** Fed by every frame of the peer, heartbeats and replies alike. Its time is that of `watchedMs`. */
   readonly rhythm: PhiAccrual;
@@ -79,6 +82,7 @@ export interface PeerHooks {
   readonly onUp: (id: NodeId) => void;
   readonly isDialledByOthers?: (id: NodeId) => boolean;
   readonly boundaryTo?: (id: NodeId) => Boundary | undefined;
+  readonly regionOf?: (id: NodeId) => string | undefined;
   /** Whether a bucket has its majorities over all regions. */
   readonly isSpread?: (bucket: string) => boolean;
 }
@@ -115,24 +119,6 @@ const OTHER_ZONE_FACTOR = 3;
 const WEIGHED_MS = 1;
 const RANKED_MAX = 32;
 
-/** The calls that reads and writes of clients wait for. They keep a link awake. */
-const REQUESTS: ReadonlySet<PeerCall["body"]["case"]> = new Set([
-  "merge",
-  "read",
-  "readRange",
-  "readIndex",
-  "linearizableKey",
-  "linearizableRange",
-  "transactionStep",
-  "put",
-  "get",
-  "getRange",
-  "delete",
-  "update",
-  "touch",
-  "relayed",
-] as const);
-
 /** What a call to a member can have. */
 export interface PeerCallOptions {
   /** Overtakes waiting calls. Only for calls that failure detection depends on. */
@@ -155,6 +141,7 @@ export class Peers {
   hooks!: PeerHooks;
   /** The approximate size of this node's calls and their replies, by what they have crossed. */
   readonly crossedBytes: Record<Boundary, number> = { zone: 0, region: 0 };
+  readonly lateness: PeerLateness;
   readonly #parts: PeersParts;
   readonly #peers = new Map<NodeId, Peer>();
   /** The number of sessions that each node has opened to this one. */
@@ -165,6 +152,11 @@ export class Peers {
 
   constructor(parts: PeersParts) {
     this.#parts = parts;
+    this.lateness = new PeerLateness({
+      ...parts,
+      regionOf: (id) => this.hooks.regionOf?.(id),
+      roundTripMs: (id) => this.roundTripMs(id),
+    });
   }
 
   /** Keeps a link to the member at this address. If the member was known, it has moved there. */
@@ -197,14 +189,19 @@ export class Peers {
       },
       onState: (state) => {
         if (state === "up") onUp(id);
+        if (state === "up") this.lateness.sessionOpened();
         if (state !== "connecting") onTried();
       },
-      onArrival: () => rhythm.heartbeat(watchedMs(rhythm, link)),
+      onArrival: (monotonicMs) => {
+        rhythm.heartbeat(watchedMs(rhythm, link));
+        this.lateness.frameArrived(monotonicMs);
+      },
     });
     const latency = new Latency(ASSUMED_LATENCY_MS);
     this.#peers.set(id, {
       link,
       latency,
+      responsiveness: this.lateness.addPeer(id, link),
       window: new TransferWindow({
         clock: this.#parts.clock,
         roundTripMs: () => this.roundTripMs(id),
@@ -228,6 +225,7 @@ export class Peers {
   drop(id: NodeId): void {
     this.#peers.get(id)?.link.close("the node was removed from the cluster");
     this.#peers.delete(id);
+    this.lateness.remove(id);
   }
 
   /**
@@ -297,7 +295,7 @@ export class Peers {
     options?: PeerCallOptions,
   ): Promise<CallResult<PeerReply>> {
     const own = this.hooks.callSelf?.(id, body, workMsOf(timeoutMs));
-    if (own !== undefined) return own;
+    if (own !== undefined) return isAwaitedByClient(body) ? this.lateness.followOwn(own) : own;
     const tripMs = options?.isDeadline ? 0 : this.roundTripMs(id);
     return this.callFor(id, body, timeoutMs + tripMs, asItIs, options);
   }
@@ -323,17 +321,21 @@ export class Peers {
     if (asFallback) call.asFallback = true;
     if (traceparent !== undefined) call.traceparent = traceparent;
     if (timeoutMs === AS_TRANSFER) call.isTransfer = true;
+    const isLongPoll = this.isLongPoll(call);
+    const isFollowed = !isLongPoll && !call.isTransfer && isAwaitedByClient(body);
+    if (isFollowed) this.lateness.callBegan(peer.responsiveness);
     const sent = call.isTransfer
       ? peer.window.transfer(call)
       : peer.link.call(call, timeoutMs, urgent);
     return sent.then((result) => {
+      if (isFollowed) peer.responsiveness.callEnded(this.#parts.clock.monotonicMs());
       const boundary = this.hooks.boundaryTo?.(id);
       if (boundary !== undefined && result.type !== "notSent") {
         const replyBytes = result.type === "reply" ? weighPeerReply(result.reply) : 0;
         this.crossedBytes[boundary] += weighPeerCall(call) + replyBytes;
       }
       noteRoundTrip(peer, result, urgent);
-      if (this.isLongPoll(call)) return read(result);
+      if (isLongPoll) return read(result);
       if (result.type === "lost") peer.latency.replied(workMsOf(timeoutMs));
       else if (result.type === "reply" && !call.isTransfer && saysLatency(result, peer.latency)) {
         peer.latency.replied(result.latencyMs);
@@ -411,6 +413,13 @@ export class Peers {
     return this.#peers.get(id)?.link.refusesCalls ?? true;
   }
 
+  /** Whether a member is late, while one of `others` could take its place. Those may include this node. */
+  canPass(id: NodeId, others: readonly NodeId[]): boolean {
+    const isFit = (other: NodeId): boolean =>
+      !this.lateness.isLate(other) && !this.#peers.get(other)?.link.refusesCalls;
+    return this.lateness.isLate(id) && others.some(isFit);
+  }
+
   /** The circuit of the link. Undefined if there is no link. */
   circuitOf(id: NodeId): CircuitState | undefined {
     return this.#peers.get(id)?.link.circuit;
@@ -438,7 +447,7 @@ export class Peers {
     return [...this.#peers.keys()].filter((id) => this.isUp(id));
   }
 
-  /** Sorts the nodes: those that can be reached, are in this zone and answer fast come first. */
+  /** Sorts the nodes: those that can be reached, are not avoided, are in this zone and answer fast come first. */
   rank(nodes: readonly NodeId[]): readonly NodeId[] {
     this.#weigh();
     // By insertion, because the lists are short.
@@ -469,7 +478,7 @@ export class Peers {
     for (const [id, peer] of this.#peers) {
       const { state, refusesCalls, inFlight, queued } = peer.link;
       const isSound = state === "up" && !refusesCalls && !isDoubtful(peer);
-      const doubtMs = isSound ? 0 : DOUBT_MS;
+      const doubtMs = (isSound ? this.lateness.avoidance(id) : 3) * DOUBT_MS;
       const factor = this.hooks.boundaryTo?.(id) === undefined ? 1 : OTHER_ZONE_FACTOR;
       peer.cost = doubtMs + factor * peer.latency.averageMs * (1 + (inFlight + queued) / 64);
     }
@@ -486,6 +495,7 @@ export class Peers {
   }
 
   close(): void {
+    this.lateness.close();
     for (const { link } of this.#peers.values()) link.close("this node is stopping");
     this.#parts.dialer.close?.();
   }
@@ -517,6 +527,8 @@ export class Peers {
       check: (theirs, identity) => {
         onAnswer?.(theirs, (id && this.addressOf(id)) ?? address, identity);
         const peer = id === undefined ? undefined : this.#peers.get(id);
+        if (peer?.startId !== undefined && !bytesEqual(peer.startId, theirs.startId))
+          peer.responsiveness.restarted(clock.monotonicMs());
         if (peer !== undefined) peer.startId = theirs.startId;
         const fault = check(id, theirs, identity);
         if (fault !== undefined) onRefused(fault);
@@ -531,7 +543,7 @@ export class Peers {
       isCostly: isFar,
       skipsAttempt: () => id !== undefined && this.hooks.isDialledByOthers?.(id) === true,
       idleHeartbeatMs: commonIdlePace,
-      isUpkeep: ({ body }) => !REQUESTS.has(body.case),
+      isUpkeep: ({ body }) => !isAwaitedByClient(body),
       ...on,
     });
   }

@@ -28,7 +28,7 @@ export interface NodeHealth {
 export function buildNodeHealth(
   { limits }: StorageNodeConfig,
   { clock, timers, freeBytes, onEvent }: NodePorts,
-  { store }: LocalState,
+  { store, birth }: LocalState,
   { clockCheck, membership, peers }: NodeNetwork,
 ): NodeHealth {
   const slowness = new SlownessMonitor({
@@ -37,7 +37,8 @@ export function buildNodeHealth(
     onLag: (lagMs) => membership.noteLag(lagMs),
     onChange: (reason) => onEvent({ type: "degraded", reason }),
   });
-  store.watchCommits((committed) => slowness.watchCommit(committed));
+  peers.lateness.addOwnShards(birth.nodeId, () => store.untilAnswering());
+  store.watchCommits((committed) => slowness.watchCommit(peers.lateness.followOwn(committed)));
   const disk = new DiskWatch({
     timers,
     store,

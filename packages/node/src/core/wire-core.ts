@@ -55,12 +55,13 @@ export function wireMembers(core: Core): Answering<"swim" | "users"> {
 }
 
 /** Watches the disk, and shows the partitions on it to other nodes. */
-export function wireStorage(core: Core): Answering<"scan" | "roots" | "leaves"> {
+export function wireStorage(core: Core): Answering<"probe" | "scan" | "roots" | "leaves"> {
   const { store, cluster, isQuiet } = core;
   const partitions = new PartitionService(store, () => cluster.ring.record.epoch, isQuiet);
   return {
     work: [core.slowness, core.disk.loop],
     answers: {
+      probe: (probe) => core.peers.lateness.probe(core.self).then(() => probe),
       scan: (request) => core.copyPace.serve(request, partitions.scan(request)),
       roots: (request) => partitions.compareRoots(request),
       leaves: (request) => partitions.exchangeLeaves(request),

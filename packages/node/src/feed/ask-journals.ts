@@ -22,6 +22,8 @@ export type AskJournalsParts = Pick<Core, "peers" | "ringGossip" | "timers" | "r
 const ANSWER_BYTES = 1 << 20;
 /** Journals grow unevenly, so each owner is asked for more than its share of a page. */
 const SURPLUS = 1.25;
+/** An owner is passed for this share of the time for which it keeps entries. If they stay unread, the cursor expires. */
+const PASSED_SHARE = 0.1;
 
 /** Answers with a page of each shard. If one shard refuses, the node does. */
 export async function readJournals(
@@ -34,7 +36,10 @@ export async function readJournals(
   return create(ReadJournalResultSchema, refusal ? refusalToWire(refusal) : { pages });
 }
 
-/** Asks all owners for enough entries to name `keys` keys. With 0 keys, it asks where the journals end. */
+/**
+ * Asks all owners for enough entries to name `keys` keys. With 0 keys, it asks where the journals end. Late owners count
+ * as silent if `mayLack` allows the round without them. A later page has their entries.
+ */
 export async function askJournals(
   parts: AskJournalsParts,
   record: RingRecord,
@@ -42,6 +47,7 @@ export async function askJournals(
   from: FeedProgress,
   keys: number,
   timeoutMs: number,
+  mayLack: (round: JournalRound) => boolean = () => false,
 ): Promise<JournalRound> {
   const { timers, replicas } = parts;
   const owners = oldAndNewOwners(record);
@@ -55,14 +61,24 @@ export async function askJournals(
       keys * SURPLUS * Math.min(1, (feed.n * regionsOf(record.owners).length) / owners.length),
     ),
   });
-  const ask = async (node: NodeId) => {
-    if (replicas.isDown(node)) return undefined;
-    const asked = await askInEpoch(parts, node, "journal", request, timeoutMs);
-    return "otherRing" in asked ? askInEpoch(parts, node, "journal", request, timeoutMs) : asked;
+  const pages = new Map<NodeId, ReadJournalResult["pages"] | undefined>();
+  const ask = async (node: NodeId): Promise<void> => {
+    pages.set(node, undefined);
+    if (replicas.isDown(node)) return;
+    let asked = await askInEpoch(parts, node, "journal", request, timeoutMs);
+    if ("otherRing" in asked) asked = await askInEpoch(parts, node, "journal", request, timeoutMs);
+    if (asked.type === "answer") pages.set(node, asked.value.pages);
   };
-  const answers = await withinTime(timers, timeoutMs, owners.map(ask));
-  const pages = answers.map((answer) =>
-    answer?.type === "answer" ? answer.value.pages : undefined,
-  );
-  return new JournalRound(record, feed, from, new Map(owners.map((node, i) => [node, pages[i]])));
+  const { lateness } = replicas;
+  const isPassed = (node: NodeId): boolean =>
+    lateness.isLate(node) &&
+    lateness.avoided().some(({ id, forMs }) => id === node && forMs < PASSED_SHARE * feed.keepMs);
+  const asking = owners.map(ask);
+  const all = withinTime(timers, timeoutMs, asking);
+  const prompt = owners.map((node, i) => lateness.unless(() => isPassed(node), asking[i]));
+  await Promise.race([all, Promise.all(prompt)]);
+  const round = new JournalRound(record, feed, from, pages);
+  if (round.silent.length === 0 || mayLack(round)) return round;
+  await all;
+  return new JournalRound(record, feed, from, pages);
 }

@@ -78,7 +78,12 @@ export class LinearizableStateReader {
     const placement = linearizableReplicas.placement(key);
     const nodes = nodesOf(placement.writeGroups).filter((node) => !this.#silent.includes(node));
     const teller = nodes.includes(self) ? self : nodes[0];
-    const asked = nodes.map((node) => this.#ask(node, key, node === teller, placement.epoch));
+    const { lateness } = this.#parts.peers;
+    const asked = nodes.map((node) => {
+      const asking = this.#ask(node, key, node === teller, placement.epoch);
+      // A node that is late already is asked on purpose: see `askJournals`.
+      return lateness.isLate(node) ? asking : lateness.unlessLate(node, asking);
+    });
     const told = await withinTime(timers, this.leftMs / 2, asked);
     const ballots = new Map<NodeId, Ballot | undefined>();
     for (const [i, each] of told.entries())

@@ -77,7 +77,18 @@ export class StateReader {
         replicas.read(node, row, i === 0 ? "versions" : "causality", this.#bucket, options),
       );
     });
-    const all = await withinTime(timers, this.leftMs / 2, asked);
+    const nodes = surveys.flatMap((survey) => survey.nodes);
+    const answering = withinTime(timers, this.leftMs / 2, asked);
+    // A node that was late before has been asked on purpose: see `askJournals`.
+    const { lateness } = replicas;
+    const prompt = [...new Set(nodes)].filter((node) => !lateness.isLate(node));
+    const all =
+      (await lateness.unless(() => prompt.some((node) => lateness.isLate(node)), answering)) ??
+      (await withinTime(
+        timers,
+        this.leftMs / 2,
+        asked.map((reply, i) => lateness.unlessLate(nodes[i]!, reply)),
+      ));
     let at = 0;
     const states = surveys.map((survey) => {
       const replies = all.slice(at, at + survey.nodes.length);

@@ -1,5 +1,6 @@
 import type { Clock, NodeId } from "@coterie/core";
 import type { Era } from "@coterie/versions";
+import { SECOND_WRITE_MS } from "@coterie/versions/internal";
 import { Error_Code } from "@coterie/wire";
 import { askPeer } from "../cluster/ask-peer.ts";
 import type { Cluster } from "../cluster/cluster.ts";
@@ -11,6 +12,7 @@ import { type Failure, isFailure } from "../wire/failure.ts";
 import {
   type AnswerOf,
   isForEachRegion,
+  isRead,
   isWrite,
   type RequestKind,
   type RequestOf,
@@ -19,7 +21,7 @@ import {
 export interface ForwardingParts extends AskInEpochParts {
   readonly self: NodeId;
   readonly clock: Clock;
-  readonly peers: Pick<Peers, "call" | "longestRoundTripMs">;
+  readonly peers: Pick<Peers, "call" | "lateness" | "canPass" | "longestRoundTripMs">;
   readonly cluster: Pick<Cluster, "ring">;
 }
 
@@ -45,6 +47,8 @@ interface Candidates<Kind extends RequestKind> {
   readonly asFallback?: boolean;
   /** The key has its majority over all regions. */
   readonly isSpread?: boolean;
+  /** How long a write stays at least with a node that is late. Default `SECOND_WRITE_MS`. */
+  readonly writeMovesAfterMs?: number;
 }
 
 interface Attempts<Kind extends RequestKind> {
@@ -56,6 +60,8 @@ interface Attempts<Kind extends RequestKind> {
   readonly isInDoubt: boolean;
 }
 
+type Reply<Kind extends RequestKind> = AnswerOf<Kind> | Failure | "lost" | "notSent";
+
 /** Share of its time that another node gets. The rest is for its answer to come back. */
 const COORDINATOR_SHARE = 0.9;
 /** The least time for an attempt over long links. In equal shares of a short timeout, no attempt could succeed. */
@@ -65,7 +71,8 @@ const FAR_TRIPS = 3;
 
 /**
  * Asks one node after the other to coordinate a request, until one answers. A write may be sent again, because its
- * operation id makes it one write. After an attempt with an unknown outcome, it is marked as a retry.
+ * operation id makes it one write. After an attempt with an unknown outcome, it is marked as a retry. A node that
+ * turns out to be late is not waited for, if a prompt one is left.
  */
 export async function askCoordinators<Kind extends RequestKind>(
   { self, clock, cluster, peers, ringGossip }: ForwardingParts,
@@ -78,9 +85,13 @@ export async function askCoordinators<Kind extends RequestKind>(
     reservedShare = 0,
     asFallback = false,
     isSpread = false,
+    writeMovesAfterMs = SECOND_WRITE_MS,
   }: Candidates<Kind>,
 ): Promise<Attempts<Kind>> {
   const refusals: Failure[] = [];
+  const movesAfterMs = isRead(request) ? 0 : writeMovesAfterMs;
+  /** The attempt at a late node, as long as no other attempt is in doubt. */
+  let passed: Promise<Reply<Kind>> | undefined;
   while (nodes.length > 0) {
     const node = nodes[0]!;
     const leftMs = target.deadlineMs - clock.monotonicMs();
@@ -92,14 +103,22 @@ export async function askCoordinators<Kind extends RequestKind>(
     if (patienceMs < 1) break;
     nodes = nodes.slice(1);
     const attempt = isInDoubt ? { ...request, retry: true } : request;
-    const answer = await (node === self && coordinateHere
-      ? coordinateHere(attempt)
-      : forward(node, attempt, patienceMs));
-    if (answer === "lost") isInDoubt = isWrite(request);
-    if (typeof answer === "string") continue;
+    const isHere = node === self && coordinateHere !== undefined;
+    const asking = isHere ? coordinateHere(attempt) : forward(node, attempt, patienceMs);
+    const answer = await (isHere || movesAfterMs >= patienceMs
+      ? asking
+      : peers.lateness.unless(() => peers.canPass(node, nodes), asking, movesAfterMs));
+    if (answer === undefined || answer === "lost") noteDoubt(answer ? undefined : asking);
+    if (typeof answer !== "object") continue;
     const refusal = isFailure(answer) ? answer : refusalIn?.(answer, node);
     if (refusal === undefined) return { answer, refusals, isInDoubt };
-    if (refusal.code === Error_Code.IN_DOUBT) isInDoubt = isWrite(request);
+    if (refusal.cannotTell)
+      return {
+        answer: isInDoubt ? await awaitPassed(refusal) : refusal,
+        refusals,
+        isInDoubt: true,
+      };
+    if (refusal.code === Error_Code.IN_DOUBT) noteDoubt(undefined);
     if (refusal.code === Error_Code.NOT_PRIMARY) await ringGossip.agreeWith(node);
     const next = after(refusal.code, nodes);
     if (next === undefined) return { answer: refusal, refusals, isInDoubt };
@@ -107,6 +126,23 @@ export async function askCoordinators<Kind extends RequestKind>(
     nodes = next;
   }
   return { answer: undefined, refusals, isInDoubt };
+
+  function noteDoubt(atLateNode: typeof passed): void {
+    passed = isInDoubt ? undefined : atLateNode;
+    isInDoubt = isWrite(request);
+  }
+
+  /**
+   * The key has forgotten what the first attempt did, but the late node may still tell. Its refusal counts only if the
+   * second attempt did nothing, because the key may have forgotten that one too.
+   */
+  async function awaitPassed(forgotten: Failure): Promise<AnswerOf<Kind> | Failure> {
+    const first = await passed;
+    const isTrue =
+      typeof first === "object" &&
+      (!isFailure(first) || (forgotten.didNothing && isSettled(first)));
+    return isTrue ? first : { ...forgotten, didNothing: undefined };
+  }
 
   function goesFar(node: NodeId): boolean {
     const { ring } = cluster;
@@ -123,7 +159,7 @@ export async function askCoordinators<Kind extends RequestKind>(
     node: NodeId,
     attempt: RequestOf<Kind>,
     patienceMs: number,
-  ): Promise<AnswerOf<Kind> | Failure | "lost" | "notSent"> {
+  ): Promise<Reply<Kind>> {
     const sent = { ...attempt, timeoutMs: Math.ceil(patienceMs * COORDINATOR_SHARE) };
     const span = target.span?.begin("forward", { node });
     const options = {
@@ -137,4 +173,9 @@ export async function askCoordinators<Kind extends RequestKind>(
     else span?.end(asked.type === "error" ? resultOf(asked.value) : asked.type, asked.reason);
     return "value" in asked ? asked.value : asked.type;
   }
+}
+
+/** Whether every coordinator would refuse a linearizable write in this way. */
+function isSettled({ code, cannotTell }: Failure): boolean {
+  return code === Error_Code.VERSION_MISMATCH || code === Error_Code.FENCED || cannotTell === true;
 }

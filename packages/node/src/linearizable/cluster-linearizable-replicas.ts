@@ -45,6 +45,11 @@ export class ClusterLinearizableReplicas implements LinearizableReplicas {
     return this.#parts.self;
   }
 
+  /** No client waits for a transfer, and to go around its replica would send a large state twice. */
+  get lateness(): LinearizableReplicas["lateness"] {
+    return this.#parts.asTransfers ? undefined : this.#parts.peers.lateness;
+  }
+
   placement({ row, n }: LinearizableKey): LinearizablePlacement {
     const ring = homeRingOf(this.#parts.cluster.ring, row);
     const { epoch, partitions } = ring.record;
@@ -80,7 +85,7 @@ export class ClusterLinearizableReplicas implements LinearizableReplicas {
     if (from === self) {
       const reading = linearizableKeyService.read(key, want, options.epoch);
       return reading instanceof Promise
-        ? this.#inTime(reading, options).then(acceptedOf)
+        ? this.#inTime(this.#parts.peers.lateness.followOwn(reading), options).then(acceptedOf)
         : acceptedOf(reading);
     }
     const call = callToWire(options.epoch, key.row, { type: want });

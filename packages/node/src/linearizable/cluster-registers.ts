@@ -1,4 +1,5 @@
 import type { NodeId } from "@coterie/core";
+import { oldAndNewOwners } from "@coterie/hash-ring";
 import {
   type Failed,
   type LinearizableCoordinator,
@@ -11,6 +12,7 @@ import {
   encodeIntent,
   encodeState,
   givenUp,
+  isLedBy,
   type KeyStep,
   type Registers,
   type StepResult,
@@ -68,6 +70,10 @@ export class ClusterRegisters implements Registers {
     this.#parts = parts;
   }
 
+  get self(): NodeId {
+    return this.#parts.self;
+  }
+
   get epoch(): number {
     return this.#parts.cluster.ring.record.epoch;
   }
@@ -82,6 +88,15 @@ export class ClusterRegisters implements Registers {
 
   get sharesChecks(): boolean {
     return featureLevelOf(this.#parts.cluster.ring.record) >= 6;
+  }
+
+  /** This node may have no call at the leader. So it sends a probe, and has the verdict at a later look. */
+  isLeaderLate(attempt: Parameters<typeof isLedBy>[0]): boolean {
+    const { self, cluster, peers } = this.#parts;
+    const leader = oldAndNewOwners(cluster.ring.record).find((id) => isLedBy(attempt, id));
+    if (leader === undefined || leader === self) return false;
+    void peers.lateness.probe(leader);
+    return peers.lateness.isLate(leader) || !peers.isUp(leader);
   }
 
   /** Any node can read while the replicas agree. */
@@ -141,7 +156,7 @@ export class ClusterRegisters implements Registers {
     return linearizableCoordinator.take(key, question as KeyStep, deadlineMs);
   }
 
-  /** Asks one primary after the other. Every step may be taken twice. */
+  /** Asks one primary after the other, and waits for no late one. Every step may be taken twice. */
   async #ask(key: LinearizableKey, question: Question, deadlineMs: number): Promise<Outcome> {
     const { self, clock, peers } = this.#parts;
     let last = givenUp("the deadline passed");
@@ -152,7 +167,7 @@ export class ClusterRegisters implements Registers {
       const leastMs = Math.min(leftMs, COORDINATOR_MS + (TRIPS / 2) * peers.longestRoundTripMs);
       const outcome = await (nodes[0] === self
         ? this.#coordinate(key, question, deadlineMs)
-        : this.#forward(nodes[0]!, key, question, Math.max(leastMs, leftMs / nodes.length)));
+        : this.#forward(nodes, key, question, Math.max(leastMs, leftMs / nodes.length)));
       if (outcome.type !== "failed" && outcome.type !== "inDoubt") return outcome;
       if (outcome.type === "inDoubt" && question.type === "commit") question.isRepeat = true;
       // A node that was reached says more than one that was not.
@@ -164,8 +179,15 @@ export class ClusterRegisters implements Registers {
     return last;
   }
 
-  async #forward(node: NodeId, { row }: LinearizableKey, question: Question, patienceMs: number) {
+  /** Asks the first of these nodes. */
+  async #forward(
+    nodes: readonly NodeId[],
+    { row }: LinearizableKey,
+    question: Question,
+    patienceMs: number,
+  ) {
     const { peers, ringGossip } = this.#parts;
+    const node = nodes[0]!;
     const fields = {
       type: question.type === "release" ? "finish" : question.type,
       intent: "intent" in question ? encodeIntent(question.intent) : NOTHING,
@@ -175,9 +197,8 @@ export class ClusterRegisters implements Registers {
       timeoutMs: Math.ceil(patienceMs * COORDINATOR_SHARE),
     };
     const call = create(TransactionStepSchema, Object.assign({}, question, fields));
-    const asked = await askPeer(peers, node, "transactionStep", call, patienceMs, {
-      isDeadline: true,
-    });
+    const asking = askPeer(peers, node, "transactionStep", call, patienceMs, { isDeadline: true });
+    const asked = (await peers.lateness.unless(() => peers.canPass(node, nodes), asking)) ?? LATE;
     if (asked.type === "answer") return resultFromWire(asked.value, question);
     const { code, required = 0, received = 0 } = asked.type === "error" ? asked.value : {};
     if (code === Error_Code.NOT_PRIMARY) await ringGossip.agreeWith(node);
@@ -192,6 +213,7 @@ export class ClusterRegisters implements Registers {
 }
 
 const NOTHING = new Uint8Array(0);
+const LATE = { type: "lost", reason: "it is late" } as const;
 
 function resultToWire(outcome: Exclude<Outcome, Failed>): TransactionStepResult {
   const isDone = outcome.type === "intended" || outcome.type === "committed";
@@ -202,6 +224,7 @@ function resultToWire(outcome: Exclude<Outcome, Failed>): TransactionStepResult 
   }
   if ("version" in outcome) result.version = outcome.version;
   if ("bytes" in outcome) result.valueBytes = outcome.bytes;
+  if (outcome.type === "unknown" && outcome.didNothing) result.didNothing = true;
   if ("fence" in outcome) result.fence = outcome.fence;
   if ("ticket" in outcome)
     [result.epoch, result.atUs] = [outcome.ticket.epoch, outcome.ticket.atUs];
@@ -214,6 +237,7 @@ function resultFromWire(result: TransactionStepResult, question: Question): Outc
   const { type, version, fence, epoch, atUs, intent, state, valueBytes: bytes } = result;
   if (type === "done" && question.type === "intend") return { type: "intended", version, bytes };
   if (type === "done") return version > 0 ? { type: "committed", version } : { type, bytes };
+  if (type === "unknown") return { type, didNothing: result.didNothing };
   if (type === "blocked") return { type, blockedBy: decodeIntent(intent).attempt };
   if (type !== "ok") return { type, version, fence, ticket: { epoch, atUs } } as StepResult;
   const { $typeName: _, regions: __, ...receipt } = result.receipt!;

@@ -1,7 +1,7 @@
 // Who coordinates the requests for a linearizable key.
 import type { NodeId } from "@coterie/core";
 import type { LinearizableKey } from "@coterie/quorum";
-import { partitionOfRow } from "@coterie/shard-engine";
+import { partitionOfRow, tokenOf } from "@coterie/shard-engine";
 import { homeRingOf } from "@coterie/shard-engine/internal";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { Peers } from "../cluster/peers.ts";
@@ -9,7 +9,7 @@ import type { Peers } from "../cluster/peers.ts";
 interface Parts {
   readonly self: NodeId;
   readonly cluster: Pick<Cluster, "ring">;
-  readonly peers: Pick<Peers, "refuses">;
+  readonly peers: Pick<Peers, "refuses" | "lateness">;
 }
 
 export function primariesOf({ cluster }: Parts, { row, n }: LinearizableKey): readonly NodeId[] {
@@ -17,9 +17,13 @@ export function primariesOf({ cluster }: Parts, { row, n }: LinearizableKey): re
   return ring.readGroups(partitionOfRow(row, ring.record.partitions), n)[0]!;
 }
 
-/** The primaries, the first one first. Those that are known to be down come last. */
+/** The primaries, the first one first. Those that are avoided come after the others, and those that are down last. */
 export function coordinatorsOf(parts: Parts, key: LinearizableKey): readonly NodeId[] {
+  const { self, peers } = parts;
+  const lot = tokenOf(key.row).high;
+  const rankOf = (id: NodeId): number =>
+    id !== self && peers.refuses(id) ? 3 : peers.lateness.avoidance(id, lot);
   const primaries = primariesOf(parts, key);
-  const isDown = (id: NodeId): boolean => id !== parts.self && parts.peers.refuses(id);
-  return [...primaries.filter((id) => !isDown(id)), ...primaries.filter(isDown)];
+  if (primaries.every((id) => rankOf(id) === 0)) return primaries;
+  return [...primaries].sort((a, b) => rankOf(a) - rankOf(b));
 }

@@ -10,7 +10,13 @@ import {
   type Receipt,
   readableLinearizableState,
 } from "@coterie/quorum";
-import { type Intents, isExpired, nodesOf, readVerdict } from "@coterie/quorum/internal";
+import {
+  type Intents,
+  inAskingOrder,
+  isExpired,
+  nodesOf,
+  readVerdict,
+} from "@coterie/quorum/internal";
 import { coversMajorities, LINEARIZABLE_RULES, refused } from "@coterie/shard-engine";
 import {
   decodeListedKeys,
@@ -126,8 +132,7 @@ export class LinearizableRanges {
     const { epoch, writeGroups } = placement;
     const { row, n } = first;
     const all = nodesOf(writeGroups);
-    const others = replicas.rank(all.filter((id) => id !== self));
-    const unasked = all.includes(self) ? [self, ...others] : [...others];
+    const unasked = inAskingOrder(replicas, all);
     const limit = request.limit ?? PAGE_ENTRIES.usual;
     const answers = new Map<NodeId, ReadLinearizableRangeResult>();
     const open = new Map<NodeId, Promise<void>>();
@@ -143,6 +148,10 @@ export class LinearizableRanges {
       else reasons.push(`${node}: ${asked.reason}`);
       isOtherRing ||= "otherRing" in asked;
     };
+    const untilAnswered = (withinMs: number): Promise<unknown> => {
+      const prompt = Array.from(open, ([node, asked]) => peers.lateness.unlessLate(node, asked));
+      return withinTime(timers, withinMs, prompt);
+    };
     const teller = unasked[0]!;
     let hedgeMs = HEDGE_MS;
     while (unasked.length > 0 && !coversMajorities(writeGroups, open, n)) {
@@ -150,7 +159,7 @@ export class LinearizableRanges {
       open.set(node, ask(node, node === teller));
       hedgeMs = Math.max(hedgeMs, 2 * replicas.expectedLatencyMs(node));
     }
-    await withinTime(timers, hedgeMs, [...open.values()]);
+    await untilAnswered(hedgeMs);
     const isEnough = (): boolean => coversMajorities(writeGroups, answers, n);
     let keys = isEnough() ? mergeLists(answers, placement, n, request.reverse) : undefined;
     if (keys === undefined || keys.some(({ isOld }) => isOld)) {
@@ -161,7 +170,7 @@ export class LinearizableRanges {
     if (open.size > 0 && keys?.some(({ isOld }) => isOld)) {
       const leftMs = deadlineMs - clock.monotonicMs();
       const lastMs = Math.min(LAST_MS + peers.longestRoundTripMs, leftMs / 4);
-      await withinTime(timers, lastMs, [...open.values()]);
+      await untilAnswered(lastMs);
       keys = mergeLists(answers, placement, n, request.reverse);
     }
     const required = majorityOf(writeGroups[0]!, n);

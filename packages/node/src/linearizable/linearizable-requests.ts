@@ -37,7 +37,7 @@ export interface LinearizableRequestsParts extends ForwardingParts {
   readonly random: Random;
   readonly clockCheck: Pick<ClockCheck, "clusterMs">;
   readonly cluster: Pick<Cluster, "ring">;
-  readonly peers: Pick<Peers, "call" | "refuses" | "longestRoundTripMs">;
+  readonly peers: ForwardingParts["peers"] & Pick<Peers, "refuses">;
   readonly linearizableCoordinator: LinearizableCoordinator;
   readonly intents: Pick<Intents, "lookThrough" | "pass">;
   readonly ranges: Pick<LinearizableRanges, "read">;
@@ -81,7 +81,7 @@ const MEANINGS: Readonly<Record<Error_Code, "final" | "passing" | "other">> = {
 };
 
 /**
- * Answers requests for linearizable keys. The first primary that can be reached coordinates all requests for a key,
+ * Answers requests for linearizable keys. The first primary that is not late coordinates all requests for a key,
  * because it then remembers the key's state. Answers are right whoever coordinates.
  */
 export class LinearizableRequests {
@@ -189,6 +189,8 @@ export class LinearizableRequests {
       coordinateHere,
       isSpread: this.#isSpread(key),
       refusalIn: refusalOfOlderRing,
+      // Of two attempts that name one version, at most one is carried out. Without a version, no second one is.
+      writeMovesAfterMs: "ifVersion" in request && request.ifVersion ? 0 : Number.POSITIVE_INFINITY,
       after: (code, rest) => {
         if (code !== Error_Code.NOT_PRIMARY) return MEANINGS[code] === "final" ? undefined : rest;
         // Under the newer ring, others may have to coordinate.
@@ -196,8 +198,6 @@ export class LinearizableRequests {
       },
     });
     if (answer !== undefined) return answer;
-    const forgotten = refusals.find(({ cannotTell }) => cannotTell);
-    if (forgotten !== undefined) return forgotten;
     const refusal = refusals.at(-1);
     const wasTried = isWrite(request) && request.retry;
     // An earlier attempt may have been carried out, whatever became of this one. A full node only asks for patience.
@@ -279,6 +279,7 @@ function answerToWrite<Name extends string>(
         received: outcome.received,
         operationId: request.operationId,
         ...(outcome.cannotTell && { cannotTell: true }),
+        ...(outcome.didNothing && { didNothing: true }),
       });
     case "failed":
       return failureOf(outcome);

@@ -23,7 +23,7 @@ import type { Relay } from "./relay.ts";
 
 export interface ClientSessionsParts
   extends ServingNode,
-    Pick<Core, "clock" | "timers" | "cluster" | "startId"> {
+    Pick<Core, "clock" | "timers" | "cluster" | "peers" | "startId"> {
   readonly relay: Relay;
   readonly onFault: (error: unknown, doing: string) => void;
 }
@@ -32,7 +32,7 @@ export type ClientSessions = SessionServer<ServerHello, ClientCall, ClientReply,
 
 /** Serves the streams of SDKs. They carry the requests of `KvService`, many at a time on one session. */
 export function clientSessions(parts: ClientSessionsParts): ClientSessions {
-  const { clock, timers, cluster, onFault } = parts;
+  const { clock, timers, cluster, peers, onFault } = parts;
   const reply = (id: number, kind: string, value: object): ClientReply => ({
     $typeName: "coterie.v1.ClientReply",
     id,
@@ -44,7 +44,7 @@ export function clientSessions(parts: ClientSessionsParts): ClientSessions {
     timers,
     greet: (theirs) => greet(parts, theirs),
     idleHeartbeatMs: commonIdlePace,
-    handle: ({ id, body, timeoutMs, traceparent, waitId, nodeId }, { session }) => {
+    handle: ({ id, body, timeoutMs, traceparent, waitId, nodeId, hasChoice }, { session }) => {
       const { case: kind, value } = body;
       if (kind === undefined) {
         const detail = "this node does not know the call: the client is of a newer version";
@@ -53,6 +53,11 @@ export function clientSessions(parts: ClientSessionsParts): ClientSessions {
       if (kind === "endWait") {
         parts.clients.longPolls.end(session, value.waitId);
         return reply(id, kind, value);
+      }
+      if (kind === "probe") return peers.lateness.untilServing().then(() => reply(id, kind, value));
+      if (hasChoice && peers.lateness.isCutOff) {
+        const detail = `node ${cluster.self} hears none of its peers at present: nothing was done`;
+        return reply(id, "error", failure(Error_Code.UNAVAILABLE, detail));
       }
       // The call may have waited for its turn on the stream. A request without a deadline gets the node's default.
       const isLimited = timeoutMs > 0 && "timeoutMs" in value && value.timeoutMs > 0;
@@ -94,6 +99,7 @@ function greet(
     clusterId: cluster.clusterId,
     nodeId: cluster.self,
     relays: true,
+    knowsChoice: true,
     process: { startId, monotonicMs: clock.monotonicMs() },
     epoch: cluster.hasRing ? cluster.ring.record.epoch : 0,
   };

@@ -56,7 +56,10 @@ type OfMethod<M extends { input: DescMessage; output: DescMessage }> = Operation
   MessageShape<M["input"]>,
   MessageInitShape<M["output"]>
 >;
-type SessionOnly = Exclude<keyof Bodies<ClientCall>, keyof Methods | "topology" | "endWait">;
+type SessionOnly = Exclude<
+  keyof Bodies<ClientCall>,
+  keyof Methods | "topology" | "endWait" | "probe"
+>;
 type OperationTable = { readonly [Name in keyof Methods]: OfMethod<Methods[Name]> } & {
   readonly [Name in SessionOnly]: Operation<Bodies<ClientCall>[Name], Bodies<ClientReply>[Name]>;
 };

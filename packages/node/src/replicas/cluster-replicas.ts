@@ -84,6 +84,7 @@ const SINGLE_ROW_LANES = 64;
  */
 export class ClusterReplicas implements Replicas {
   readonly self: NodeId;
+  readonly lateness: Peers["lateness"];
   /** Keeps a hint for a primary that missed a write. `connectCallbacks` sets it to `Handoff.keepHint`. */
   onMissed!: Replicas["onMissed"];
   readonly #clock: Clock;
@@ -111,6 +112,7 @@ export class ClusterReplicas implements Replicas {
     membership,
   }: ClusterReplicasParts) {
     this.self = self;
+    this.lateness = peers.lateness;
     this.#clock = clock;
     this.#relayPorts = { clock, timers, random, replicas: this };
     this.#clockCheck = clockCheck;
@@ -340,7 +342,8 @@ export class ClusterReplicas implements Replicas {
   ): ReplicaRead | Promise<ReplicaRead> {
     if (from === this.self) {
       if (this.#isDropped(bucket)) return DROPPED;
-      return this.#store.read({ epoch, row, bucket, want, standIn: asFallback });
+      const read = this.#store.read({ epoch, row, bucket, want, standIn: asFallback });
+      return this.lateness.followOwn(read);
     }
     const value: ReadRow = {
       $typeName: "coterie.v1.ReadRow",
@@ -373,7 +376,7 @@ export class ClusterReplicas implements Replicas {
     if (from === this.self)
       return this.#isDropped(bucket)
         ? Promise.resolve(DROPPED)
-        : this.#store.readRange(question, bucket);
+        : this.lateness.followOwn(this.#store.readRange(question, bucket));
     const value = { $typeName: "coterie.v1.ReadRange" as const, ...question };
     return this.#callReplica(
       from,

@@ -29,6 +29,10 @@ export class TracedReplicas implements Replicas {
     return this.#replicas.self;
   }
 
+  get lateness(): Replicas["lateness"] {
+    return this.#replicas.lateness;
+  }
+
   mint(command: LocalMint): ReturnType<Replicas["mint"]> {
     const span = this.#requestSpan.begin(command.asFallback ? "hint" : "write", {
       node: this.self,

@@ -189,8 +189,12 @@ async function write(
   if (outcome.type !== "inDoubt" && !(retry && outcome.type === "failed"))
     return notCommitted(outcome, request, keys);
   // An earlier call may have committed, whatever became of this one.
-  const cannotTell = outcome.type === "inDoubt" ? outcome.cannotTell : undefined;
-  return { ...failure(Error_Code.IN_DOUBT, outcome.detail, { operationId }), cannotTell };
+  const { cannotTell, didNothing } = outcome.type === "inDoubt" ? outcome : {};
+  return {
+    ...failure(Error_Code.IN_DOUBT, outcome.detail, { operationId }),
+    cannotTell,
+    didNothing,
+  };
 }
 
 async function read(

@@ -455,6 +455,11 @@ export class NodeStore {
     await this.#onEveryShard({ type: "putMeta", key: PROBE, value: new Uint8Array() });
   }
 
+  /** Asks the thread of each shard the cheapest question. A thread that waits for its disk answers only afterwards. */
+  async untilAnswering(): Promise<void> {
+    await this.askEachShard("meta", () => PROBE);
+  }
+
   /** Waits for the threads of the shards, so it takes as long as a commit takes. */
   async stats(): Promise<readonly ShardStats[]> {
     this.#lastStats = await Promise.all(this.#shards.map((shard) => shard.stats()));

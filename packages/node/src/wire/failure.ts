@@ -16,6 +16,8 @@ export interface FailureDetail {
   byReplica?: boolean;
   /** No retry will end the doubt. */
   cannotTell?: true;
+  /** With `cannotTell`: only other attempts are in doubt. */
+  didNothing?: true;
 }
 
 /** Makes a failure as a message. `message` is a sentence that says what failed and what to do. */

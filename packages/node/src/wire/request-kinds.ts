@@ -20,10 +20,33 @@ export type PeerAnswers = Bodies<PeerReply>;
 export type PeerCallKind = keyof PeerRequests;
 
 /** The requests of clients that one node coordinates, and that other nodes forward to it. */
-export type RequestKind = PeerCallKind & keyof Bodies<ClientCall>;
+export type RequestKind = Exclude<PeerCallKind & keyof Bodies<ClientCall>, "probe">;
 export type AnyWrite = Extract<RequestOf<RequestKind>, { operationId: Uint8Array }>;
 export type RequestOf<Kind extends RequestKind> = PeerRequests[Kind];
 export type AnswerOf<Kind extends RequestKind> = PeerAnswers[Kind];
+
+const AWAITED_BY_CLIENTS: ReadonlySet<PeerCall["body"]["case"]> = new Set([
+  "merge",
+  "read",
+  "readRange",
+  "readIndex",
+  "journal",
+  "linearizableKey",
+  "linearizableRange",
+  "transactionStep",
+  "put",
+  "get",
+  "getRange",
+  "delete",
+  "update",
+  "touch",
+  "relayed",
+] as const);
+
+/** Whether reads and writes of clients wait for such a call. It keeps its link awake, and its silence causes a probe. */
+export function isAwaitedByClient(body: PeerCall["body"]): boolean {
+  return AWAITED_BY_CLIENTS.has(body.case);
+}
 
 /** Whether fallbacks count for the request's quorum. */
 export function isSloppy(request: RequestOf<RequestKind>): boolean {

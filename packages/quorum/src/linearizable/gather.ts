@@ -1,5 +1,6 @@
 import type { NodeId } from "@coterie/core";
 import { NOT_PRIMARY } from "@coterie/versions/internal";
+import type { Lateness } from "../lateness.ts";
 import type { NoAnswer } from "./linearizable-replicas.ts";
 
 /** Why too few replicas have answered as it was hoped. */
@@ -25,15 +26,25 @@ type Outvoted = { readonly type: "outvoted"; readonly promised: { readonly count
  * `isPossible` says whether enough could still come, given all nodes that have answered well or not answered yet. If
  * all have answered and there is no result, that is a miss as well. `onNowhere` is called if each node has said for
  * certain that it has not done what it was asked for, perhaps after the result.
+ *
+ * If one replica has outvoted the round, and only a late one could still save it, a new round is quicker than to wait.
  */
 export function gather<Good extends { readonly type: string }, Result>(
   nodes: readonly NodeId[],
   ask: (node: NodeId) => Promise<Good | Outvoted | NoAnswer>,
   add: (node: NodeId, answer: Good) => Result | undefined,
   isPossible: (nodes: ReadonlySet<NodeId>) => boolean,
+  lateness: Lateness | undefined,
   onNowhere: () => void = () => {},
 ): Promise<Result | NoMajority> {
-  return new Promise((resolve) => {
+  return new Promise((settle) => {
+    let stopListening: (() => void) | undefined;
+    let hasEnded = false;
+    const resolve = (result: Result | NoMajority): void => {
+      hasEnded = true;
+      stopListening?.();
+      settle(result);
+    };
     const hopeful = new Set(nodes);
     const failures: string[] = [];
     let outvotedBy = 0;
@@ -42,8 +53,13 @@ export function gather<Good extends { readonly type: string }, Result>(
     let received = 0;
     let refusals = 0;
     let open = nodes.length;
+    const needsLateNode = (): boolean => {
+      if (lateness === undefined || (outvotedBy === 0 && otherRing === undefined)) return false;
+      stopListening ??= lateness.listen(giveUpIfHopeless);
+      return !isPossible(new Set([...hopeful].filter((node) => !lateness.isLate(node))));
+    };
     const giveUpIfHopeless = (): void => {
-      if (open > 0 && isPossible(hopeful)) return;
+      if (hasEnded || (open > 0 && isPossible(hopeful) && !needsLateNode())) return;
       const detail = failures.join("; ");
       const about = { outvotedBy, otherRing, isSlow, received, isHindered: false, detail };
       resolve({ type: "missed", ...about });

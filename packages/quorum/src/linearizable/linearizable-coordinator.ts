@@ -7,6 +7,7 @@ import type { Ports } from "../replicas.ts";
 import { RequestTimers } from "../request-timers.ts";
 import type { KeyStep } from "../transactions/steps.ts";
 import { ChosenStates } from "./chosen-states.ts";
+import { KeyHistories } from "./key-histories.ts";
 import type { LinearizableKey, LinearizableReplicas } from "./linearizable-replicas.ts";
 import { LinearizableRounds, type RoundTools } from "./linearizable-rounds.ts";
 import type { LinearizableChange } from "./linearizable-state.ts";
@@ -65,6 +66,7 @@ export class LinearizableCoordinator {
     const { clock, timers, random, replicas } = ports;
     this.#ports = ports;
     this.#timers = new RequestTimers(ports);
+    replicas.lateness?.listen(() => this.#timers.goAround());
     this.#quietReads = new SharedReads(timers, {
       read: (request, answer) => this.#readQuietly(request, answer),
       areAlike: () => true,
@@ -75,6 +77,7 @@ export class LinearizableCoordinator {
       random,
       replicas,
       chosen: new ChosenStates(memoryBytes ?? MEMORY_BYTES),
+      histories: new KeyHistories(),
       newBallot: (epoch) => {
         const proposer = `${proposerId}.${(this.#ballots++).toString(36)}`;
         const ballot = newBallot(epoch, this.#highest, proposer);
@@ -191,11 +194,11 @@ export class LinearizableCoordinator {
       placement,
       deadlineMs: Math.min(request.deadlineMs, slowMs),
       onFound: (found) => {
-        request.askOthers = undefined;
+        request.asking = undefined;
         if (!request.isAnswered) this.#answerRead(key, request, placement, found);
       },
     });
-    request.askOthers = () => read.askOthers();
+    request.asking = read;
     read.begin();
   }
 

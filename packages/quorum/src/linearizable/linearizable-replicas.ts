@@ -28,7 +28,10 @@ export interface ReplicaCallOptions {
 
 /** A coordinator's access to the replicas of linearizable keys. Its promises never reject. */
 export interface LinearizableReplicas
-  extends Pick<Replicas, "self" | "rank" | "expectedLatencyMs" | "isDown" | "agreeOnEpoch"> {
+  extends Pick<
+    Replicas,
+    "self" | "lateness" | "rank" | "expectedLatencyMs" | "isDown" | "agreeOnEpoch"
+  > {
   /** What the distance of a node adds to each call. Default 0. */
   roundTripMs?(node: NodeId): number;
   /** The primaries of the key under the newest ring that this node has made durable. */

@@ -13,12 +13,14 @@ import type { Ports } from "../replicas.ts";
 import { applyStep, type StepEffect } from "../transactions/steps.ts";
 import type { ChosenStates } from "./chosen-states.ts";
 import { gather, type NoMajority } from "./gather.ts";
+import type { KeyHistories } from "./key-histories.ts";
 import type { LinearizableKey, LinearizableReplicas } from "./linearizable-replicas.ts";
 import {
   applyChange,
   CHANGES_REMEMBERED,
   type ChangeEffect,
   emptyState,
+  epochOf,
   expire,
   isExpired,
   type LinearizableState,
@@ -38,6 +40,7 @@ import { decodeState, encodeState, readableState } from "./state-codec.ts";
 export interface RoundTools extends Pick<Ports, "clock" | "timers" | "random"> {
   readonly replicas: LinearizableReplicas;
   readonly chosen: ChosenStates;
+  readonly histories: KeyHistories;
   /** A ballot that was never used before, and is higher than all that this node knows of. */
   readonly newBallot: (epoch: number) => Ballot;
   /** Called with each counter that this node hears of, so that `newBallot` exceeds it. */
@@ -178,7 +181,7 @@ export class LinearizableRounds {
     const behind = open.filter((each) => sinceEpochOf(each) > epoch());
     if (behind.length === 0) return;
     const others = nodesOf(writeGroups).filter((id) => id !== replicas.self);
-    for (const other of others.filter((id) => !replicas.isDown(id))) {
+    for (const other of replicas.rank(others).filter((id) => !replicas.isDown(id))) {
       if (behind.every((each) => sinceEpochOf(each) <= epoch())) return;
       await replicas.agreeOnEpoch(other, Math.max(...behind.map(sinceEpochOf)));
     }
@@ -255,6 +258,7 @@ export class LinearizableRounds {
         bytes,
       });
     }
+    this.#tools.histories.note(this.#name, epoch, before, plan.state, known === undefined);
     this.#missedRounds = 0;
     this.#answer(open, plan, placement, accepted);
     return "answered";
@@ -302,6 +306,7 @@ export class LinearizableRounds {
         return prepared && { droppedBefore, ...prepared };
       },
       (nodes) => coversMajorities(readGroups, nodes, n),
+      replicas.lateness,
     );
   }
 
@@ -322,6 +327,7 @@ export class LinearizableRounds {
         return isChosen(placement, n, accepted) ? [...accepted] : undefined;
       },
       (nodes) => coversMajorities(placement.writeGroups, nodes, n),
+      replicas.lateness,
       onNowhere,
     );
   }
@@ -344,10 +350,15 @@ export class LinearizableRounds {
     for (const request of inTime) {
       if (request.kind === "read") continue;
       const known = { basedOn: request.basedOn, droppedBefore };
-      const effect =
+      const applyTo = (present: LinearizableState | undefined): ChangeEffect | StepEffect =>
         request.kind === "change"
-          ? applyChange(state, request.change, counter, known)
-          : applyStep(state, request.step, counter, known);
+          ? applyChange(present, request.change, counter, known)
+          : applyStep(present, request.step, counter, known);
+      let effect = applyTo(state);
+      if (effect.type === "unknown" && state !== undefined) {
+        const widened = this.#tools.histories.widen(this.#name, epochOf(counter), state);
+        effect = toldByHistory(effect, applyTo(widened), state);
+      }
       if ("state" in effect) state = effect.state;
       // Before the drop, an earlier attempt may have reached a minority. Only a chosen state makes that one void.
       if (effect.type === "versionMismatch" && droppedBefore > 0 && !isFirstAttempt(request))
@@ -437,6 +448,20 @@ export class LinearizableRounds {
   }
 }
 
+/** A longer memory may tell what became of a request. It changes only the answer, and never what is proposed. */
+function toldByHistory(
+  unknown: ChangeEffect | StepEffect,
+  told: ChangeEffect | StepEffect,
+  before: LinearizableState,
+): ChangeEffect | StepEffect {
+  const isAnswer =
+    told.type === "repeated" ||
+    told.type === "versionMismatch" ||
+    told.type === "fenced" ||
+    !("state" in told);
+  return isAnswer ? { ...told, state: ("state" in unknown && unknown.state) || before } : unknown;
+}
+
 function isFirstAttempt(request: PendingChange | PendingStep): boolean {
   return request.kind === "change" && !request.change.retry && request.basedOn === undefined;
 }
@@ -492,6 +517,7 @@ function answerChange(request: PendingChange, effect: ChangeEffect, receipt: Rec
         received: 0,
         detail: `an earlier attempt may have been carried out, ${effect.cannotTell ? "and the key no longer tells" : "or may still be"}: read the key, and write with the version that it has now`,
         ...(effect.cannotTell && { cannotTell: true }),
+        ...(effect.cannotTell && request.basedOn === undefined && { didNothing: true }),
       });
       break;
     case "blocked":

@@ -1,6 +1,7 @@
 import type { Ballot } from "@coterie/caspaxos";
 import { coversMajorities, type LinearizableProposal } from "@coterie/caspaxos/internal";
 import type { Clock, NodeId } from "@coterie/core";
+import { inAskingOrder } from "../lateness.ts";
 import type {
   AcceptedRead,
   LinearizableKey,
@@ -23,7 +24,7 @@ export type Found =
 
 export interface MajorityReadParts {
   readonly clock: Pick<Clock, "nowMs">;
-  readonly replicas: Pick<LinearizableReplicas, "self" | "rank" | "readAccepted">;
+  readonly replicas: Pick<LinearizableReplicas, "self" | "lateness" | "rank" | "readAccepted">;
   readonly key: LinearizableKey;
   readonly placement: LinearizablePlacement;
   /** No replica is waited for any longer than this. On the monotonic clock, in milliseconds. */
@@ -52,11 +53,8 @@ export class MajorityRead {
 
   constructor(parts: MajorityReadParts) {
     const { replicas, placement } = parts;
-    const { self } = replicas;
-    const all = nodesOf(placement.writeGroups);
-    const ranked = replicas.rank(all.filter((id) => id !== self));
     this.#parts = parts;
-    this.#others = ranked.length < all.length ? [self, ...ranked] : [...ranked];
+    this.#others = inAskingOrder(replicas, nodesOf(placement.writeGroups));
     this.#teller = this.#others[0]!;
   }
 
@@ -76,6 +74,29 @@ export class MajorityRead {
     const others = this.#others.splice(0);
     this.#open += others.length;
     for (const id of others) this.#ask(id);
+  }
+
+  /** To be called when a node was found late. */
+  goAround(): void {
+    const { lateness } = this.#parts.replicas;
+    if (this.#hasEnded || !this.#awaited.some((node) => lateness?.isLate(node))) return;
+    this.askOthers();
+    if (!this.#hasEnded && this.#isRoundQuicker()) this.#end(UNSETTLED);
+  }
+
+  get #awaited(): readonly NodeId[] {
+    return nodesOf(this.#parts.placement.writeGroups).filter(
+      (id) => !this.#others.includes(id) && !this.#ballots.has(id) && !this.#failed.includes(id),
+    );
+  }
+
+  /** Whether a majority has answered and differs, and all other replicas are late. */
+  #isRoundQuicker(): boolean {
+    const { replicas, placement, key } = this.#parts;
+    return (
+      coversMajorities(placement.writeGroups, this.#ballots, key.n) &&
+      this.#awaited.every((node) => replicas.lateness?.isLate(node))
+    );
   }
 
   #ask(node: NodeId): void {
@@ -111,7 +132,8 @@ export class MajorityRead {
       this.#failed.push(node);
       this.askOthers();
     }
-    if (this.#open === 0 || !this.#isPossible()) this.#end(UNSETTLED);
+    if (this.#hasEnded) return;
+    if (this.#open === 0 || !this.#isPossible() || this.#isRoundQuicker()) this.#end(UNSETTLED);
   }
 
   /** Whether a majority could still answer. */

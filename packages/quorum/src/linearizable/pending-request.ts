@@ -3,6 +3,7 @@ import type { Receipt } from "../receipt.ts";
 import type { RequestTimers, TimedRequest } from "../request-timers.ts";
 import type { KeyStep, StepResult } from "../transactions/steps.ts";
 import type { ChangeEffect, LinearizableChange, LinearizableState } from "./linearizable-state.ts";
+import type { MajorityRead } from "./majority-read.ts";
 import type { Attempt } from "./transaction-marks.ts";
 
 export type ChangeOutcome =
@@ -22,6 +23,8 @@ interface InDoubt {
   readonly type: "inDoubt";
   /** The key has forgotten the change, so no retry will end the doubt. */
   readonly cannotTell?: true;
+  /** With `cannotTell`: this attempt has proposed nothing. */
+  readonly didNothing?: true;
   readonly required: number;
   readonly received: number;
   readonly detail: string;
@@ -92,8 +95,8 @@ export class PendingRead extends PendingRequest<ReadOutcome> {
   needsRound = false;
   /** Called instead of a round if the read needs one, and the node that leads the key's rounds is to be asked. */
   onUnsettled: (() => void) | undefined;
-  /** Asks the other replicas as well, because the first ones are slow. Set while the read uses this. */
-  askOthers: (() => void) | undefined;
+  /** Set while the read asks replicas without a round. */
+  asking: MajorityRead | undefined;
   hedgeAfterMs = Number.POSITIVE_INFINITY;
 
   hedgeDelayMs(): number {
@@ -101,8 +104,12 @@ export class PendingRead extends PendingRequest<ReadOutcome> {
   }
 
   hedge(): boolean {
-    this.askOthers?.();
+    this.asking?.askOthers();
     return false;
+  }
+
+  goAround(): void {
+    this.asking?.goAround();
   }
 
   giveUp(reason: FailureReason, detail: string): void {

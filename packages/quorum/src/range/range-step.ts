@@ -4,14 +4,14 @@ import type { Bucket } from "../bucket.ts";
 import { EpochAgreement } from "../epoch-agreement.ts";
 import type { Failed } from "../outcomes.ts";
 import { groupsOf } from "../quorum-tally.ts";
-import { type ReadRequest, type ReadTools, SLOW_MS } from "../read/read.ts";
+import { HedgedRead } from "../read/hedged-read.ts";
+import type { ReadRequest, ReadTools } from "../read/read.ts";
 import { ReadEra } from "../read/read-era.ts";
 import { candidatesOf } from "../read/read-fan-out.ts";
 import { type Candidate, ReadQuorum } from "../read/read-quorum.ts";
 import { type Receipt, receiptOf } from "../receipt.ts";
 import { detailOf, type ReplicaFailure, reasonOf } from "../replica-failure.ts";
 import type { Placement, Ports } from "../replicas.ts";
-import type { TimedRequest } from "../request-timers.ts";
 import { tooFewOwners } from "../write/write-quorum.ts";
 
 /** What range reads need of the replicas besides `Replicas`. */
@@ -58,21 +58,14 @@ interface Attempt {
  * One step of a range read: it gathers the answers of R replicas, and keeps rules 6 to 8 (see `readPage`). Replicas are
  * chosen, replaced and hedged as for a get. One sends versions, the others only causality.
  */
-export class RangeStep implements TimedRequest {
+export class RangeStep extends HedgedRead {
   readonly #ports: Ports;
   readonly #tools: ReadTools;
   readonly #request: StepRequest;
   readonly #answer: (outcome: StepOutcome) => void;
   readonly #agreement: EpochAgreement;
-  readonly deadlineMs: number;
-  // Kept by `RequestTimers`.
-  dueMs = 0;
-  mayHedge = false;
-  index = 0;
   #attempt: Attempt;
   #isAnswered = false;
-  /** No fallback is asked in place of a slow primary before this time. */
-  #slowAtMs = 0;
 
   constructor(
     ports: Ports,
@@ -80,19 +73,18 @@ export class RangeStep implements TimedRequest {
     request: StepRequest,
     answer: (outcome: StepOutcome) => void,
   ) {
+    super(ports, tools.hedges, request.read.deadlineMs);
     this.#ports = ports;
     this.#tools = tools;
     this.#request = request;
     this.#answer = answer;
     this.#agreement = new EpochAgreement(ports);
-    this.deadlineMs = request.read.deadlineMs;
     this.#attempt = this.#newAttempt();
   }
 
   begin(): void {
     const monotonicMs = this.#ports.clock.monotonicMs();
-    this.#slowAtMs = monotonicMs + Math.min(SLOW_MS, (this.deadlineMs - monotonicMs) / 2);
-    this.#tools.hedges.deposit();
+    this.beginHedging(monotonicMs);
     this.#evaluate();
     if (!this.#isAnswered) this.#tools.timers.begin(this, monotonicMs);
   }
@@ -198,26 +190,22 @@ export class RangeStep implements TimedRequest {
   }
 
   /** A step reads many rows, so it may take some times as long as the recent calls to its replicas. */
-  hedgeDelayMs(): number {
-    const { replicas, clock } = this.#ports;
-    const latencies = this.#attempt.quorum.awaited.map((node) => replicas.expectedLatencyMs(node));
-    const slowInMs = this.#spare?.role === "fallback" ? this.#slowAtMs - clock.monotonicMs() : 0;
-    return Math.max(slowInMs, HEDGE_FACTOR * Math.max(1, ...latencies));
+  protected usualMs(p95Ms: number): number {
+    return HEDGE_FACTOR * Math.max(1, p95Ms);
   }
 
-  hedge(): boolean {
-    const spare = this.#spare;
-    if (spare === undefined) return false;
-    if (spare.role === "fallback" && this.#ports.clock.monotonicMs() < this.#slowAtMs) return true;
-    if (!this.#tools.hedges.withdraw()) return false;
+  protected get quorum(): ReadQuorum {
+    return this.#attempt.quorum;
+  }
+
+  protected askSpare(spare: Candidate): void {
     const { quorum, counted, withVersions } = this.#attempt;
     const hasVersions = counted.some(({ node }) => withVersions.has(node));
     quorum.ask(spare);
     this.#ask(spare, hasVersions);
-    return true;
   }
 
-  get #spare(): Candidate | undefined {
+  protected get spare(): Candidate | undefined {
     const { quorum, candidates } = this.#attempt;
     return quorum.spare(candidates.filter(({ node }) => !this.#ports.replicas.isDown(node)));
   }

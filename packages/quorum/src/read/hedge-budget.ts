@@ -6,6 +6,9 @@ export interface HedgeOptions {
   readonly burst: number;
 }
 
+/** While hedges wait, each such time earns as much as a read. So they get their turn also if no further read comes. */
+const READ_MS = 10;
+
 /**
  * Each read adds a part of a credit, and each hedge takes one (Dean and Barroso, "The Tail at Scale"). When all
  * replicas become slow, hedges stay at `ratio` of the reads and do not double the load. A hedge adds nothing, so hedges
@@ -17,6 +20,7 @@ export class HedgeBudget {
   #credit: number;
   #sent = 0;
   #withheld = 0;
+  #earnedMs = 0;
 
   constructor({ ratio, burst }: HedgeOptions) {
     this.#ratio = ratio;
@@ -37,6 +41,15 @@ export class HedgeBudget {
   /** To be called for each read. */
   deposit(): void {
     this.#credit = Math.min(this.#burst, this.#credit + this.#ratio);
+  }
+
+  /** Like `withdraw`, for a hedge that was withheld before. */
+  withdrawLater(monotonicMs: number): boolean {
+    if (monotonicMs - this.#earnedMs >= READ_MS) {
+      this.#earnedMs = monotonicMs;
+      this.deposit();
+    }
+    return this.#credit >= 1 && this.withdraw();
   }
 
   /** Takes a credit for a hedge. False if there is none: then no hedge may be sent. */

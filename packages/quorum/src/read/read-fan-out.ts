@@ -1,6 +1,7 @@
 import { CodecError, type NodeId, type RowKey } from "@coterie/core";
 import type { Era, RoundNumber } from "@coterie/versions";
 import type { Bucket } from "../bucket.ts";
+import { inAskingOrder } from "../lateness.ts";
 import { groupsOf } from "../quorum-tally.ts";
 import { detailOf, reasonOf } from "../replica-failure.ts";
 import type { Placement, ReplicaRead, Replicas, Want } from "../replicas.ts";
@@ -58,8 +59,8 @@ export class ReadFanOut {
   readonly #candidates: readonly Candidate[];
   #fetched: readonly NodeId[] = [];
   #failures: readonly string[] = [];
-  /** Number of open requests for whole version sets. */
-  #versionsAwaited = 0;
+  /** The nodes that were asked for their whole version set, and have not answered. */
+  #versionsAwaited: readonly NodeId[] = [];
 
   constructor(listener: ReadFanOutListener, options: ReadFanOutOptions) {
     const { placement, required, strict, bucket, replicas } = options;
@@ -125,13 +126,13 @@ export class ReadFanOut {
   /** Asks one more replica: for the whole version set if that answer is still missing, else for its causality. */
   askSpare(spare: Candidate): void {
     this.quorum.ask(spare);
-    this.#read(spare, this.#versionsAwaited > 0 ? "versions" : "causality");
+    this.#read(spare, this.#versionsAwaited.length > 0 ? "versions" : "causality");
   }
 
   #askMore(): void {
     if (!this.#listener.isCallerWaiting || this.quorum.outcome.type !== "pending") return;
     for (const candidate of this.quorum.choose(this.#candidates)) {
-      const enough = this.merge.hasVersions || this.#versionsAwaited > 0;
+      const enough = this.merge.hasVersions || this.#versionsAwaited.length > 0;
       this.#read(candidate, enough ? "causality" : "versions");
     }
   }
@@ -139,7 +140,7 @@ export class ReadFanOut {
   #read(candidate: Candidate, needed: Want): void {
     const { replicas, row, bucket, placement, deadlineMs, asksAllPrimaries } = this.#options;
     const want = asksAllPrimaries ? "versions" : needed;
-    if (want === "versions") this.#versionsAwaited++;
+    if (want === "versions") this.#versionsAwaited = [...this.#versionsAwaited, candidate.node];
     const { epoch } = placement;
     const options = { epoch, deadlineMs, asFallback: candidate.role === "fallback" };
     const read = replicas.read(candidate.node, row, want, bucket, options);
@@ -154,12 +155,13 @@ export class ReadFanOut {
   }
 
   #onReply(candidate: Candidate, want: Want, reply: ReplicaRead): void {
-    if (want === "versions") this.#versionsAwaited--;
+    if (want === "versions")
+      this.#versionsAwaited = this.#versionsAwaited.filter((node) => node !== candidate.node);
     if (reply.type === "row") this.#checkEra(candidate, want, reply);
     else if (reply.type === "refused" && reasonOf(reply) === "epoch") {
       this.#onOtherEpoch(candidate, want, reply.epoch, reply.detail);
     } else this.#onFailure(candidate, detailOf(reply));
-    this.#fetchUnresolved();
+    this.fetchUnresolved();
     this.#listener.onReply(this);
   }
 
@@ -233,10 +235,12 @@ export class ReadFanOut {
     });
   }
 
-  /** Fetches missing versions from one replica at a time, because the others often have the same ones. */
-  #fetchUnresolved(): void {
+  /** Fetches missing versions from one prompt replica at a time, because the others often have the same ones. */
+  fetchUnresolved(): void {
     const { unresolved } = this.merge;
-    if (unresolved.length === 0 || this.#versionsAwaited > 0) return;
+    if (unresolved.length === 0) return;
+    const { lateness } = this.#options.replicas;
+    if (this.#versionsAwaited.some((node) => !lateness?.isLate(node))) return;
     const node = unresolved.find((other) => !this.#fetched.includes(other));
     if (node === undefined) return;
     const candidate = this.#candidates.find((other) => other.node === node);
@@ -246,25 +250,17 @@ export class ReadFanOut {
   }
 }
 
-/**
- * The nodes that a read may ask, the best first: this node if it is a primary, the other primaries by rank, then
- * fallbacks.
- */
+/** The nodes that a read may ask, the best first: the primaries, then the fallbacks. */
 export function candidatesOf(
   { readGroups }: Placement,
   fallbacks: readonly NodeId[],
   replicas: Replicas,
 ): readonly Candidate[] {
-  const { self } = replicas;
   const primaries = readGroups.length === 1 ? readGroups[0]! : [...new Set(readGroups.flat())];
-  let candidates: readonly Candidate[] = primaries.includes(self)
-    ? [{ node: self, role: "primary" }]
-    : [];
-  for (const node of replicas.rank(primaries)) {
-    if (node !== self) candidates = [...candidates, { node, role: "primary" }];
-  }
+  const candidates: Candidate[] = [];
+  for (const node of inAskingOrder(replicas, primaries)) candidates.push({ node, role: "primary" });
   for (const node of fallbacks) {
-    if (!primaries.includes(node)) candidates = [...candidates, { node, role: "fallback" }];
+    if (!primaries.includes(node)) candidates.push({ node, role: "fallback" });
   }
   return candidates;
 }

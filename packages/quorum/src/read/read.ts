@@ -5,11 +5,13 @@ import { EpochAgreement } from "../epoch-agreement.ts";
 import type { FailureReason, GetOutcome } from "../outcomes.ts";
 import { type Receipt, receiptOf } from "../receipt.ts";
 import type { Ports } from "../replicas.ts";
-import type { RequestTimers, TimedRequest } from "../request-timers.ts";
+import type { RequestTimers } from "../request-timers.ts";
 import { type Consistency, requiredCount } from "../required-count.ts";
 import { tooFewOwners } from "../write/write-quorum.ts";
 import type { HedgeBudget } from "./hedge-budget.ts";
+import { HedgedRead } from "./hedged-read.ts";
 import { ReadFanOut, type ReadFanOutListener } from "./read-fan-out.ts";
+import type { Candidate, ReadQuorum } from "./read-quorum.ts";
 import type { ReadRepair } from "./read-repair.ts";
 import { WriteBack } from "./write-back.ts";
 
@@ -50,8 +52,8 @@ export function areReadsAlike(a: ReadRequest, b: ReadRequest): boolean {
 
 /**
  * Carries out one read (Dynamo §4.5). It asks the R best replicas, one for the version set and the others for its
- * causality only. When a replica fails, the next one is asked at once. When one is silent for longer than its recent
- * p95, another one is asked as well (a hedge).
+ * causality only. When a replica fails, the next one is asked at once. When one is late, or silent for longer than its
+ * recent p95, another one is asked as well (`HedgedRead`).
  *
  * `answer` is called once: when R replies count, when that has become impossible, or at the deadline. Later replies
  * still serve read repair.
@@ -67,29 +69,20 @@ export function read(
   else new ReadFlow(ports, tools, request, required.count, answer).begin();
 }
 
-/** Primaries that have not answered after this time may hang, and a fallback is asked in their place. */
-export const SLOW_MS = 500;
-
 /**
  * Carries out one read. A `ReadFanOut` asks the replicas. The result of a monotonic read is written back. The caller is
  * answered once, and stale replicas are repaired. Every event ends in `#evaluate`.
  */
-class ReadFlow implements TimedRequest, ReadFanOutListener {
+class ReadFlow extends HedgedRead implements ReadFanOutListener {
   readonly #ports: Ports;
   readonly #tools: ReadTools;
   readonly #request: ReadRequest;
   readonly #required: number;
   readonly #answer: (outcome: GetOutcome) => void;
-  // Kept by `RequestTimers`.
-  dueMs = 0;
-  mayHedge = false;
-  index = 0;
   readonly #agreement: EpochAgreement;
   #fanOut: ReadFanOut;
   #writeBack: WriteBack | undefined;
   #isAnswered = false;
-  /** A fallback knows only what was written while a primary was away. So slow primaries have time until then. */
-  #slowAtMs = 0;
 
   constructor(
     ports: Ports,
@@ -98,6 +91,7 @@ class ReadFlow implements TimedRequest, ReadFanOutListener {
     required: number,
     answer: (outcome: GetOutcome) => void,
   ) {
+    super(ports, tools.hedges, request.deadlineMs);
     this.#ports = ports;
     this.#tools = tools;
     this.#request = request;
@@ -113,14 +107,9 @@ class ReadFlow implements TimedRequest, ReadFanOutListener {
       this.#fail("deadline", ["the deadline had passed on arrival"]);
       return;
     }
-    this.#slowAtMs = monotonicMs + Math.min(SLOW_MS, (this.deadlineMs - monotonicMs) / 2);
-    this.#tools.hedges.deposit();
+    this.beginHedging(monotonicMs);
     this.#fanOut.begin();
     if (!this.#isAnswered) this.#tools.timers.begin(this, monotonicMs);
-  }
-
-  get deadlineMs(): number {
-    return this.#request.deadlineMs;
   }
 
   #newFanOut(lastClosed = 0): ReadFanOut {
@@ -251,25 +240,25 @@ class ReadFlow implements TimedRequest, ReadFanOutListener {
     merge.takeStale();
   }
 
-  /** The recent p95 latency of the slowest replica that the read waits for. */
-  hedgeDelayMs(): number {
-    let delayMs = 0;
-    for (const node of this.#fanOut.quorum.awaited) {
-      delayMs = Math.max(delayMs, this.#ports.replicas.expectedLatencyMs(node));
-    }
-    if (this.#fanOut.spare?.role !== "fallback") return delayMs;
-    return Math.max(delayMs, this.#slowAtMs - this.#ports.clock.monotonicMs());
+  protected get quorum(): ReadQuorum {
+    return this.#fanOut.quorum;
   }
 
-  /** Asks one more node, unless it is a fallback and the primaries are not slow yet. False: no more can be asked. */
-  hedge(): boolean {
-    const { spare } = this.#fanOut;
-    if (spare === undefined) return false;
-    const monotonicMs = this.#ports.clock.monotonicMs();
-    if (spare.role === "fallback" && monotonicMs < this.#slowAtMs) return true;
-    if (!this.#tools.hedges.withdraw()) return false;
+  protected get spare(): Candidate | undefined {
+    return this.#fanOut.spare;
+  }
+
+  protected askSpare(spare: Candidate): void {
     this.#fanOut.askSpare(spare);
-    return true;
+  }
+
+  protected usualMs(p95Ms: number): number {
+    return p95Ms;
+  }
+
+  override goAround(): void {
+    super.goAround();
+    this.#fanOut.fetchUnresolved();
   }
 
   onDeadline(): void {

@@ -28,6 +28,8 @@ export interface Rival {
 export const CLEAN_UP_MS = 10_000;
 /** The pause between two looks at an open transaction. It doubles each time. */
 const PAUSE_MS = { first: 1, max: 50 };
+/** Most attempts end within this time. After it, a rival asks whether their leader is late. */
+const LEADER_MS = 10;
 
 export const CLOSED: Decision = { type: "closed" };
 
@@ -157,9 +159,9 @@ export class Intents {
   }
 
   /**
-   * Undefined if the intent has gone without a decision. The rival waits for an older transaction, but only briefly:
-   * its leader may be dead. A younger one is closed at once, so no two transactions wait for each other (wound-wait,
-   * Rosenkrantz et al. 1978).
+   * Undefined if the intent has gone without a decision. The rival waits for an older transaction, but only briefly,
+   * and not for a late leader. A younger one is closed at once, so no two transactions wait for each other
+   * (wound-wait, Rosenkrantz et al. 1978).
    */
   async #awaitDecision(
     key: LinearizableKey,
@@ -176,6 +178,9 @@ export class Intents {
       if (fate.type !== "open") return fate;
       if (isVain?.()) return givenUp("another key of the transaction has failed");
       if (clock.monotonicMs() >= untilMs) return this.close(key, attempt, deadlineMs);
+      const isOverdue = clock.monotonicMs() - beganMs >= LEADER_MS + earlierMsOf(attempt);
+      if (isOverdue && registers.isLeaderLate?.(attempt))
+        return this.close(key, attempt, deadlineMs);
       await sleep(timers, pauseMs);
       // A leader that gives up before its commit only removes its intents.
       const read = await registers.read(key, deadlineMs);
@@ -193,9 +198,7 @@ export class Intents {
       begunAtMs === attempt.begunAtMs ? id < attempt.id : begunAtMs < attempt.begunAtMs;
     if (isOlder) return 0;
     const leftMs = patienceMs - Math.max(0, this.#ageMs(attempt.ticket.atUs));
-    // Each further attempt gets the time of the earlier ones, so that readers cannot starve a slow transaction.
-    const earlierMs = Math.max(0, attempt.ticket.atUs / 1_000 - attempt.begunAtMs);
-    return isHasty ? Math.min(leftMs, readPatienceMs + earlierMs) : leftMs;
+    return isHasty ? Math.min(leftMs, readPatienceMs + earlierMsOf(attempt)) : leftMs;
   }
 
   /** Makes the first key decide now. `key` is any key of the transaction. */
@@ -232,6 +235,11 @@ export class Intents {
   #ageMs(atUs: number): number {
     return this.#ports.clock.nowMs() - atUs / 1_000;
   }
+}
+
+/** Each further attempt gets the time of the earlier ones, so that impatient rivals cannot starve a slow transaction. */
+function earlierMsOf({ ticket, begunAtMs }: Attempt): number {
+  return Math.max(0, ticket.atUs / 1_000 - begunAtMs);
 }
 
 /** A request that has ended before it has changed anything. */

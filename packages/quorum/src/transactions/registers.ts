@@ -1,5 +1,7 @@
+import type { NodeId } from "@coterie/core";
 import type { LinearizableKey } from "../linearizable/linearizable-replicas.ts";
 import type { ReadOutcome } from "../linearizable/pending-request.ts";
+import type { Attempt } from "../linearizable/transaction-marks.ts";
 import type { Failed } from "../outcomes.ts";
 import type { Ports } from "../replicas.ts";
 import type { KeyStep, StepResult } from "./steps.ts";
@@ -17,6 +19,10 @@ export interface Registers {
   readonly readPatienceMs: number;
   /** Whether the readers of all nodes wait for an attempt that is checking. If not, checked keys need intents. */
   readonly sharesChecks: boolean;
+  /** The node that leads the transactions which begin here. */
+  readonly self?: NodeId;
+  /** Whether the leader of an attempt is late or down. Default: none is. */
+  isLeaderLate?(attempt: Attempt): boolean;
   /** The state as it is stored, with its intent. */
   read(key: LinearizableKey, deadlineMs: number): Promise<ReadOutcome>;
   /** A step that has `failed` may still be carried out. In a commit step, `isRepeat` is then set. */

@@ -71,8 +71,8 @@ export type StepResult =
   | { readonly type: "repeated"; readonly version: number }
   /** The attempt can never commit. One with a higher ticket can. */
   | { readonly type: "closed"; readonly ticket: Ticket }
-  /** The key has changed too often to tell whether the operation has committed. */
-  | { readonly type: "unknown" }
+  /** The key has changed too often to tell whether the operation has committed. `didNothing`: this attempt has not. */
+  | { readonly type: "unknown"; readonly didNothing?: boolean | undefined }
   /** The old and the new value do not fit into one state. */
   | { readonly type: "tooLarge" }
   | Obstacle;
@@ -212,7 +212,7 @@ function commit(
   const lowest = Math.max(step.version, (ifVersion ?? 0) + 1);
   const mayBeForgotten = isRepeat && isOver && before.knownAbove >= lowest;
   if (mayBeForgotten || mayBeRepeated(before, step, undefined))
-    return { type: "unknown", state: closed };
+    return { type: "unknown", didNothing: !isRepeat, state: closed };
 
   // Another transaction holds the key.
   const obstacle = obstacleTo(before, ifVersion, write?.fence);

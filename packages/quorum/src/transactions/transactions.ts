@@ -1,4 +1,4 @@
-import { fraction, randomBytes, sleep, toHex } from "@coterie/core";
+import { fraction, sleep } from "@coterie/core";
 import type { LinearizableKey } from "../linearizable/linearizable-replicas.ts";
 import {
   type Intent,
@@ -10,6 +10,7 @@ import {
 } from "../linearizable/linearizable-state.ts";
 import { type Attempt, compareTickets, type Ticket } from "../linearizable/transaction-marks.ts";
 import type { Failed } from "../outcomes.ts";
+import { newAttemptId } from "./attempt-id.ts";
 import { CLEAN_UP_MS, CLOSED, givenUp, Intents, type Rival } from "./intents.ts";
 import { paced } from "./paced.ts";
 import type { TransactionPorts } from "./registers.ts";
@@ -65,7 +66,13 @@ type Refusal =
 
 export type CommitOutcome =
   | { readonly type: "committed"; readonly version: number }
-  | { readonly type: "inDoubt"; readonly detail: string; readonly cannotTell?: true }
+  /** `didNothing`: only other calls of the operation are in doubt. */
+  | {
+      readonly type: "inDoubt";
+      readonly detail: string;
+      readonly cannotTell?: true;
+      readonly didNothing?: true;
+    }
   | Refusal;
 
 /** The longest pause before another attempt. It doubles each time. */
@@ -74,11 +81,12 @@ const PAUSE_MS = { first: 2, max: 64 };
 /** In the year 2112. A ticket above it is still an exact number. */
 const TIME_US_MAX = 2 ** 52;
 
-const UNKNOWN: CommitOutcome = {
+const UNKNOWN = {
   type: "inDoubt",
   detail: "an earlier attempt may have committed, and its keys no longer tell: read them",
   cannotTell: true,
-};
+} as const;
+const OTHERS_UNKNOWN: CommitOutcome = { ...UNKNOWN, didNothing: true };
 
 /**
  * Leads transactions over linearizable keys. This is two-phase commit whose decision is stored in a replicated key, the
@@ -180,6 +188,7 @@ export class Transactions {
     this.#end(first, attempt, held, decided.type === "committed" ? decided : CLOSED);
     if (decided.type === "committed" || decided.type === "repeated")
       return { type: "committed", version: decided.version };
+    if (decided.type === "unknown" && decided.didNothing) return OTHERS_UNKNOWN;
     return decided.type === "closed" ? decided : (refusalAmong([first], [decided]) ?? UNKNOWN);
   }
 
@@ -294,7 +303,7 @@ export class Transactions {
     const lasts =
       outcome.type === "fenced" ||
       (outcome.type === "versionMismatch" && outcome.mismatches.some(({ key }) => key.ifVersion));
-    return recalled.type === "done" && lasts ? outcome : UNKNOWN;
+    return recalled.type === "done" && lasts ? outcome : OTHERS_UNKNOWN;
   }
 
   /**
@@ -373,7 +382,7 @@ export class Transactions {
     const isEnough = closed === undefined || compareTickets(own, closed) > 0;
     const ticket = isEnough ? own : { ...closed, atUs: Math.max(own.atUs, closed.atUs + 1) };
     return {
-      id: toHex(randomBytes(random, 16)),
+      id: newAttemptId(random, registers.self ?? ""),
       firstRow: first?.row,
       ticket,
       begunAtMs: Math.max(0, begunAtMs),

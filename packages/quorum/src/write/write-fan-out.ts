@@ -170,11 +170,13 @@ export class WriteFanOut {
     }
   }
 
-  /** The first primary that is up. A fallback will do if the write needs the region and may use fallbacks. */
+  /** The first primary that is up and prompt. A fallback will do if the write needs the region and is sloppy. */
   #chooseRelay(region: RegionPlacement, failed?: NodeId): NodeId | undefined {
     const isFit = (node: NodeId): boolean => node !== failed && !this.target.replicas.isDown(node);
     const fallbacks = region.mustConfirm && !this.shape.strict ? region.fallbacks : NO_NODES;
-    return region.primaries.find(isFit) ?? fallbacks.find(isFit);
+    const { lateness } = this.target.replicas;
+    const prompt = region.primaries.find((node) => isFit(node) && !lateness?.isAvoided(node));
+    return prompt ?? region.primaries.find(isFit) ?? fallbacks.find(isFit);
   }
 
   #beginRelay(node: NodeId, region: RegionPlacement, isSecond: boolean): void {
@@ -324,7 +326,11 @@ export class WriteFanOut {
   #assignFallback(primary: NodeId): boolean {
     const { replicas } = this.target;
     this.#fallbackAssignments ??= new FallbackAssignments(this.nearFallbacks);
-    const node = this.#fallbackAssignments.take(primary, (fallback) => replicas.isDown(fallback));
+    const isDown = (id: NodeId): boolean => replicas.isDown(id);
+    const isDownOrLate = (id: NodeId): boolean => isDown(id) || !!replicas.lateness?.isLate(id);
+    const node =
+      this.#fallbackAssignments.take(primary, isDownOrLate) ??
+      this.#fallbackAssignments.take(primary, isDown);
     if (node !== undefined) this.#beginCopy(node, primary);
     return node !== undefined;
   }

@@ -16,7 +16,7 @@ import { Locality, type LocalityOptions } from "./locality.ts";
 import { MemberLinks, type MemberLinksOptions } from "./member-links.ts";
 import type { NodeLink } from "./node-link.ts";
 import { NodesClock } from "./nodes-clock.ts";
-import type { Route } from "./request.ts";
+import { ANY_NODE, type Route } from "./request.ts";
 import { Topology } from "./topology.ts";
 import { judge } from "./verdict.ts";
 
@@ -144,21 +144,19 @@ export class ClusterView {
   }
 
   /**
-   * The members to which a call can go, the best first. Members that answer come first, then those that answer but have
-   * asked for a pause, then the others. In each group, primaries come first. `preferenceList` returns all owners in
-   * their order. If no primary answers, the first owner that does will coordinate the request, so it is asked first.
-   * `inRingOrder`: ask that owner first in any case, so that all clients choose the same one. `isBound`: see `Reach`.
+   * The members to which a call can go, the best first: the healthy ones, those that are avoided or have asked for a
+   * pause, the late ones, and those without a session. In each group, primaries come first. If no primary is healthy,
+   * the first healthy owner will coordinate the request, so it is asked first. `inRingOrder`: ask that owner first in
+   * any case, so that all clients choose the same one.
    */
-  candidates(
-    primariesOf: () => readonly NodeId[],
-    preferenceList?: () => readonly NodeId[],
-    inRingOrder = false,
-    isBound = false,
-  ): NodeLink[] {
+  candidates(route: Route, inRingOrder = false): NodeLink[] {
+    const { preferenceList, token } = route;
+    const isBound = route.reach === "bound";
     const ranked = [...(this.locality.linksFor(isBound) ?? this.links.usable)];
     // To know the primaries, the whole ring must be computed. A command that asks one node does without.
     if (ranked.length <= 1) return ranked;
-    const primaries = primariesOf();
+    const primaries = route.primaries();
+    const lot = token?.high ?? this.links.judge.drawLot();
     const monotonicMs = this.#options.clock.monotonicMs();
     const isScattered = ranked.length >= 2 * primaries.length;
     // Sorts by insertion, because the lists are short and each call needs one.
@@ -166,7 +164,8 @@ export class ClusterView {
     let healthyPrimaries = 0;
     for (let i = 0; i < ranked.length; i++) {
       const link = ranked[i]!;
-      const tier = this.#tierOf(link, primaries, monotonicMs);
+      const isPrimary = link.nodeId !== undefined && primaries.includes(link.nodeId);
+      const tier = 2 * link.avoidance(lot, monotonicMs) + (isPrimary ? 0 : 1);
       const cost = tier * TIER_MS + link.costMs(monotonicMs, isScattered);
       if (cost < TIER_MS) healthyPrimaries++;
       // The primaries are watched from now on, so that their timeouts do not add up.
@@ -182,14 +181,8 @@ export class ClusterView {
     this.locality.preferZone(ranked, healthyPrimaries, monotonicMs);
     if (preferenceList === undefined || (costs[0]! < TIER_MS && !inRingOrder)) return ranked;
     const owners = preferenceList().map((id) => this.links.linkTo(id));
-    const first = owners.find((link) => link?.state === "up" && !link.isAvoided(monotonicMs));
+    const first = owners.find((link) => link?.avoidance(lot, monotonicMs) === 0);
     return first === undefined ? ranked : [first, ...ranked.filter((link) => link !== first)];
-  }
-
-  #tierOf(link: NodeLink, primaries: readonly NodeId[], monotonicMs: number): number {
-    const isPrimary = link.nodeId !== undefined && primaries.includes(link.nodeId);
-    const health = link.state !== "up" ? 4 : link.isAvoided(monotonicMs) ? 2 : 0;
-    return health + (isPrimary ? 0 : 1);
   }
 
   /** The member of the own region to which a bridge relays the nth attempt of a call. Undefined for other links. */
@@ -296,15 +289,27 @@ export class ClusterView {
 
   async #refresh(): Promise<boolean> {
     // Any region can say that the own one has moved or left, so the others come last.
-    const links = [...new Set([...this.candidates(() => []), ...this.links.usable])];
+    const links = [...new Set([...this.candidates(ANY_NODE), ...this.links.usable])];
     for (const link of links) {
-      if ((await this.#ask(link, REFRESH_MS)) === undefined) return true;
+      if (await this.#askUnlessLate(link)) return true;
       if (this.#closed) return false;
     }
     // Every member may have a new address. So the seeds are asked without delay.
     this.links.connectToSeeds();
     this.#refreshIn(REFRESH_SOON_MS);
     return false;
+  }
+
+  /** Returns whether the answer of the node was used, before the node was found late. */
+  #askUnlessLate(link: NodeLink): Promise<boolean> {
+    const { onLate } = this.links;
+    let look: () => void;
+    return new Promise<boolean>((resolve, reject) => {
+      look = () => link.responsiveness.isLate && resolve(false);
+      // A node that is late already is the last hope.
+      if (link.isPrompt) onLate.add(look);
+      this.#ask(link, REFRESH_MS).then((failure) => resolve(failure === undefined), reject);
+    }).finally(() => onLate.delete(look));
   }
 
   /** Asks one node again and again. Undefined if its answer was used. */

@@ -75,16 +75,11 @@ export const OUTRUN_MS = { first: 4, max: 64 };
 export const OUTRUNS_MAX = 2;
 /** The first writes go to any primary, so that a short program need not compute the ring. */
 const FORWARDED_WRITES = 100;
-/**
- * So do urgent writes, and those with less time than this. If the coordinator hangs, a node that forwards gives it up
- * in time. A client notices only when the session has been silent for 2.5 s.
- */
-const DIRECT_MS_MIN = 4_000;
 
 /**
  * The calls of `KvService` for keys of linearizable buckets, for which writes are compare-and-set: they name the
  * version that they replace. They are not hedged, because two coordinators of one key hold each other up. After a lost
- * answer, the same operation is sent again, and the nodes know whether it was carried out.
+ * answer, or if its node is late, the same operation is sent again, and the nodes know whether it was carried out.
  */
 export class LinearizableKvClient {
   readonly #parts: LinearizableKeysParts;
@@ -153,8 +148,8 @@ export class LinearizableKvClient {
   }
 
   /** Whether the next write goes to the coordinator of its key. Any other node would forward it there. */
-  goesDirect(timeoutMs: number): boolean {
-    return ++this.#writes > FORWARDED_WRITES && timeoutMs >= DIRECT_MS_MIN && !this.#parts.isUrgent;
+  goesDirect(): boolean {
+    return ++this.#writes > FORWARDED_WRITES;
   }
 
   async #read(
@@ -346,8 +341,9 @@ export class LinearizableKvClient {
         isUrgent,
         accepts: hasVersion,
         writes: true,
-        prefersFirstPrimary: this.goesDirect(timeoutMs),
+        prefersFirstPrimary: this.goesDirect(),
         hedges: false,
+        isExact: Boolean(ifVersion),
         operation,
         body,
       });

@@ -1,5 +1,6 @@
 import type { NodeId } from "@coterie/core";
 import { LINK_LIMITS } from "@coterie/peer-session";
+import { LatenessJudge } from "@coterie/peer-session/internal";
 import { NodeLink, type NodeLinkOptions } from "./node-link.ts";
 import type { Topology } from "./topology.ts";
 import { Waves } from "./waves.ts";
@@ -30,6 +31,9 @@ const BUSY_SHARE = 1 / 16;
  * does. An address proves nothing, so only the hello says which node of which cluster a link leads to.
  */
 export class MemberLinks {
+  readonly judge: LatenessJudge;
+  /** Each is called when a node was found late. */
+  readonly onLate = new Set<() => void>();
   readonly #options: MemberLinksOptions;
   readonly #onState: (link: NodeLink) => void;
   readonly #waves: Waves;
@@ -48,6 +52,14 @@ export class MemberLinks {
   constructor(options: MemberLinksOptions, onState: (link: NodeLink) => void) {
     this.#options = options;
     this.#onState = onState;
+    const onLate = (): void => {
+      for (const link of this.all) link.withdrawIfLate();
+      // By then, the calls that were given back have their results.
+      options.timers.endOfTurn(() => {
+        for (const listener of [...this.onLate]) listener();
+      });
+    };
+    this.judge = new LatenessJudge({ ...options, othersMin: 1, onLate });
     const { inFlightMax = LINK_LIMITS.inFlightMax } = options.limits;
     this.#waves = new Waves(options.clock, options.timers, BUSY_SHARE * inFlightMax);
     this.#usable = [...new Set(options.seeds)].map((seed) => this.#at(seed));
@@ -118,10 +130,14 @@ export class MemberLinks {
     return links.some(({ state, whyEnded }) => state === "connecting" && whyEnded === undefined);
   }
 
-  /** Sorts members: first those that answer this client, then those that answer other nodes. */
+  /** Sorts members: first those that answer this client promptly, then those that answer other nodes. */
   rank(members: readonly NodeId[]): NodeId[] {
-    const tierOf = (id: NodeId): number =>
-      isUp(this.linkTo(id)) ? 0 : this.#topology?.silent.has(id) ? 2 : 1;
+    const lot = this.judge.drawLot();
+    const tierOf = (id: NodeId): number => {
+      const link = this.linkTo(id);
+      if (!isUp(link)) return this.#topology?.silent.has(id) ? 4 : 3;
+      return link!.responsiveness.avoidance(lot, this.#options.clock.monotonicMs());
+    };
     return [...members].sort((a, b) => tierOf(a) - tierOf(b));
   }
 
@@ -222,6 +238,8 @@ export class MemberLinks {
     const link: NodeLink = new NodeLink({
       ...this.#options,
       waves: this.#waves,
+      judge: this.judge,
+      region: () => this.#topology?.regionOf(link),
       address,
       isSeed,
       isFar: this.#topology?.regionOf({ address }) !== this.#topology?.region,

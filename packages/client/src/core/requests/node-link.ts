@@ -1,5 +1,12 @@
 import { create } from "@bufbuild/protobuf";
-import { type Clock, identityInWords, type NodeId, type Random, type Timers } from "@coterie/core";
+import {
+  bytesEqual,
+  type Clock,
+  identityInWords,
+  type NodeId,
+  type Random,
+  type Timers,
+} from "@coterie/core";
 import {
   type CallResult,
   type Dialer,
@@ -8,6 +15,7 @@ import {
   type LinkState,
   PeerLink,
 } from "@coterie/peer-session";
+import type { LatenessJudge, Responsiveness } from "@coterie/peer-session/internal";
 import {
   type ClientCall,
   type ClientHello,
@@ -45,6 +53,9 @@ export interface NodeLinkOptions {
   readonly failFast: boolean;
   /** All links of a client share them. */
   readonly waves: Waves;
+  readonly judge: LatenessJudge;
+  /** Undefined while it is not known. */
+  readonly region: () => string | undefined;
   /** Whether the node is known to be in another region. */
   readonly isFar?: boolean;
   /** Whether the user has given the address. Only such an address may lead to a proxy that has its own certificate. */
@@ -58,8 +69,6 @@ export interface NodeLinkOptions {
   readonly onState: (link: NodeLink) => void;
 }
 
-/** A node that takes longer than this is not preferred to a quicker one. */
-const PROMPT_MS = 250;
 /**
  * A busy client keeps to one node of a cell for this time, unless the node has this many calls. Then the client chooses
  * again, so that all nodes get their turn and a slow one keeps few calls waiting.
@@ -68,12 +77,34 @@ const TURN = { ms: 100, callsMax: 2 * FULL_FRAME_CALLS };
 /** Added to each latency, so that calls count at a node that has not answered yet. */
 const BASE_MS = 0.1;
 const END_WAIT_MS = 5_000;
+/** A node of an earlier release refuses it, and that is an answer too. */
+const PROBE: ClientCall = {
+  $typeName: "coterie.v1.ClientCall",
+  id: 0,
+  timeoutMs: 0,
+  body: { case: "probe", value: { $typeName: "coterie.v1.Probe" } },
+};
 /** A session takes four round trips to open, and each may go around the earth. */
 const FAR_HANDSHAKE_MS = 2_400;
+
+/** What a call to a node can have. */
+interface CallTerms {
+  readonly traceparent?: string | undefined;
+  /** See `Reach`. */
+  readonly isFar?: boolean;
+  /** Whether it passes calls that wait in the session. */
+  readonly overtakes?: boolean;
+  /** The node that is to answer, whichever one is at this address. */
+  readonly nodeId?: NodeId | undefined;
+  /** Whether the node should refuse at once if it is cut off, because another one could be asked. */
+  readonly hasChoice?: boolean;
+}
 
 /** The session to one node, and how well the node answers. */
 export class NodeLink {
   readonly hedgeSlots = new HedgeSlots();
+  readonly responsiveness: Responsiveness;
+  readonly #judge: LatenessJudge;
   readonly #link: PeerLink<ClientHello, ClientCall, ClientReply, ServerHello>;
   readonly #clock: Clock;
   readonly #latency = new PeakEwma();
@@ -81,7 +112,7 @@ export class NodeLink {
   readonly #queueMeter = new QueueMeter();
   /** Calls under way for which the node waits for another region. */
   readonly #farCalls = new Set<ClientCall>();
-  /** How many more calls may overtake others. The link would refuse further ones. */
+  /** How many more calls may overtake others. The link would refuse further ones. One place is for a probe. */
   #urgentLeft: number;
   #greetedMs = 0;
   /** A turn begins when the node gets a call and has no other. */
@@ -89,6 +120,7 @@ export class NodeLink {
   #lastWaitId = 0;
   #nodeId: NodeId | undefined;
   #relays = false;
+  #knowsChoice = false;
   /** What the last hello said of the node's process, and when it came. */
   #hello: { readonly process: ProcessTime; readonly atMs: number } | undefined;
   #refusal: Error_Code | undefined;
@@ -103,7 +135,14 @@ export class NodeLink {
     const { name, clusterId, onState } = options;
     this.#clock = options.clock;
     this.#waves = options.waves;
-    this.#urgentLeft = options.limits.urgentMax ?? LINK_LIMITS.urgentMax;
+    this.#urgentLeft = (options.limits.urgentMax ?? LINK_LIMITS.urgentMax) - 1;
+    this.#judge = options.judge;
+    this.responsiveness = options.judge.add({
+      region: options.region,
+      isUp: () => this.state === "up",
+      probe: async (timeoutMs) => (await this.#link.call(PROBE, timeoutMs, true)).type === "reply",
+      largeBytes: () => this.#link.largeBytes,
+    });
     this.#link = new PeerLink({
       ...options,
       hello: () => {
@@ -118,6 +157,10 @@ export class NodeLink {
       check: (theirs, identity) => {
         this.#nodeId = theirs.nodeId;
         this.#relays = theirs.relays === true;
+        this.#knowsChoice = theirs.knowsChoice === true;
+        const before = this.#hello?.process.startId;
+        if (before && theirs.process && !bytesEqual(before, theirs.process.startId))
+          this.responsiveness.restarted(this.#clock.monotonicMs());
         this.#hello = theirs.process && {
           process: theirs.process,
           atMs: this.#clock.monotonicMs(),
@@ -137,6 +180,8 @@ export class NodeLink {
       onState: (state, reason) => {
         if (state === "up") this.#whyEnded = undefined;
         else if (state === "down") this.#whyEnded = reason;
+        if (state === "up") this.#judge.lookSoon(this.#clock.monotonicMs());
+        else if (state === "closed") this.#judge.remove(this.responsiveness);
         this.#closeIfRetired();
         onState(this);
       },
@@ -144,7 +189,7 @@ export class NodeLink {
       handshakeMs: () => (options.isFar || this.#whyEnded !== undefined ? FAR_HANDSHAKE_MS : 0),
       failOver: true,
       idleHeartbeatMs: commonIdlePace,
-      isUpkeep: ({ body }) => body.case === "topology",
+      isUpkeep: ({ body }) => body.case === "topology" || body.case === "probe",
       isRefusalFinal: () => this.whyForbidden !== undefined,
       weigh: weighClientCall,
       keyOf: keyOfCall,
@@ -174,9 +219,14 @@ export class NodeLink {
     return { ...process, monotonicMs: process.monotonicMs + this.#clock.monotonicMs() - atMs };
   }
 
-  /** Whether the node has answered quickly of late. */
+  /** Whether there is a session, and the node is not late. */
   get isPrompt(): boolean {
-    return this.#latency.costMs(this.#clock.monotonicMs()) <= PROMPT_MS;
+    return this.state === "up" && !this.responsiveness.isLate;
+  }
+
+  /** If the node is late, gives back the calls that have not left yet. They go elsewhere without any doubt. */
+  withdrawIfLate(): void {
+    if (this.responsiveness.isLate) this.#link.withdraw(`node ${this.#nodeId} is late`);
   }
 
   latencyMs(monotonicMs: number): number {
@@ -221,7 +271,7 @@ export class NodeLink {
     const { queued } = this.#link;
     const { waiting } = this.#latency;
     const latencyMs = this.#latency.costMs(monotonicMs);
-    if (this.state === "up" && latencyMs <= PROMPT_MS) {
+    if (this.state === "up") {
       const hasTurn = isScattered && this.#waves.isBusy && monotonicMs < this.#turnEndsMs;
       if (hasTurn && waiting > 0 && waiting < TURN.callsMax) return BASE_MS / (2 + waiting);
       if (queued > 0 && queued < FULL_FRAME_CALLS) return BASE_MS / 2;
@@ -236,6 +286,12 @@ export class NodeLink {
 
   isAvoided(monotonicMs: number): boolean {
     return monotonicMs < this.#avoidedUntilMs;
+  }
+
+  /** As `Responsiveness.avoidance`. A node that has refused a call gets at least 1, and one without a session 3. */
+  avoidance(lot: number, monotonicMs: number): number {
+    if (this.state !== "up") return 3;
+    return this.responsiveness.avoidance(lot, monotonicMs) || Number(this.isAvoided(monotonicMs));
   }
 
   /** Keeps requests away from the node for this time, because it has asked for that. */
@@ -261,18 +317,12 @@ export class NodeLink {
     this.#link.wake(monotonicMs);
   }
 
-  /**
-   * Sends a call. Its promise resolves to what `read` returns for the result. `isFar`: see `Reach`. `nodeId`: the node
-   * that is to answer, whichever one is at this address.
-   */
+  /** Sends a call. Its promise resolves to what `read` returns for the result. */
   call<T>(
     body: ClientCall["body"],
     timeoutMs: number,
     read: (result: CallResult<ClientReply>, monotonicMs: number) => T,
-    traceparent?: string,
-    isFar = false,
-    overtakes = false,
-    nodeId?: NodeId,
+    { traceparent, isFar, overtakes, nodeId, hasChoice }: CallTerms = {},
   ): Promise<T> {
     const startMs = this.#clock.monotonicMs();
     if (this.#latency.waiting === 0) this.#turnEndsMs = startMs + TURN.ms;
@@ -280,7 +330,9 @@ export class NodeLink {
     const call: ClientCall = { $typeName: "coterie.v1.ClientCall", id: 0, timeoutMs: 0, body };
     if (traceparent !== undefined) call.traceparent = traceparent;
     if (nodeId !== undefined) call.nodeId = nodeId;
+    if (hasChoice && this.#knowsChoice) call.hasChoice = true;
     if (isFar) this.#farCalls.add(call);
+    this.#judge.callBegan(this.responsiveness, startMs);
     const isUrgent = overtakes && this.#urgentLeft > 0 && this.state === "up";
     if (isUrgent) this.#urgentLeft--;
     const kind = isFar || overtakes || nodeId !== undefined ? undefined : kindOf(call);
@@ -288,6 +340,7 @@ export class NodeLink {
     return this.#link.call(call, timeoutMs, isUrgent, wave !== undefined).then((result) => {
       if (isUrgent) this.#urgentLeft++;
       const monotonicMs = this.#clock.monotonicMs();
+      this.responsiveness.callEnded(monotonicMs);
       const isRefusal = result.type === "reply" && result.reply.body.case === "error";
       if (waiting === undefined) this.#farCalls.delete(call);
       else this.#latency.end(waiting, monotonicMs, isRefusal);
@@ -308,9 +361,13 @@ export class NodeLink {
   poll(
     body: ClientCall["body"],
     timeoutMs: number,
+    waitMs: number,
     read: (result: CallResult<ClientReply>, monotonicMs: number) => void,
     nodeId?: NodeId,
   ): () => void {
+    if (body.case === "readFeed") body.value.waitMs = waitMs;
+    else if (body.case === "get" || body.case === "getRange")
+      body.value.wait &&= { ...body.value.wait, waitMs };
     const waitId = ++this.#lastWaitId >>> 0;
     const call: ClientCall = {
       $typeName: "coterie.v1.ClientCall",
@@ -320,9 +377,12 @@ export class NodeLink {
       waitId,
     };
     let isAnswered = false;
+    this.responsiveness.countPoll(1);
+    this.#judge.lookSoon(this.#clock.monotonicMs());
     void this.#link
-      .call(nodeId === undefined ? call : { ...call, nodeId }, timeoutMs)
+      .call(nodeId === undefined ? call : { ...call, nodeId }, timeoutMs + waitMs)
       .then((result) => {
+        this.responsiveness.countPoll(-1);
         isAnswered = result.type === "reply";
         read(result, this.#clock.monotonicMs());
       });

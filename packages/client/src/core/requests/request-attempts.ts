@@ -8,6 +8,7 @@ import {
   type Timers,
 } from "@coterie/core";
 import type { CallResult } from "@coterie/peer-session";
+import { SECOND_WRITE_MS } from "@coterie/versions/internal";
 import type { ClientCall, ClientReply } from "@coterie/wire";
 import { type ProcessTime, weighCommit } from "@coterie/wire/internal";
 import type { CoterieError } from "../coterie-error.ts";
@@ -49,7 +50,7 @@ interface Receiver {
 
 /** A hedged write can leave a twin (two dots of one operation), so a write waits longer for its hedge than a read. */
 const HEDGE_MS = {
-  near: { reads: { min: 10, max: 300 }, writes: { min: 250, max: 500 } },
+  near: { reads: { min: 10, max: 300 }, writes: { min: SECOND_WRITE_MS, max: 500 } },
   far: { reads: { min: 50, max: 1_000 }, writes: { min: 1_000, max: 2_000 } },
 };
 /**
@@ -65,6 +66,7 @@ const BACKOFF_MS_MAX = 500;
 const NODE_WAIT_MS = 50;
 /** The share of the remaining time that a node gets. The rest is for its answer to arrive. */
 const NODE_SHARE = 0.9;
+const NO_LINKS: readonly NodeLink[] = [];
 
 /**
  * The attempts of one call: one after the other, each with hedges if it is late, until an answer ends the call or the
@@ -77,15 +79,20 @@ export class RequestAttempts {
   readonly isLongPoll: boolean;
   readonly #shared: SharedByRequests;
   readonly #request: Request;
-  readonly #deadlineMs: number;
+  #deadlineMs: number;
   readonly #done: (outcome: Performed | CoterieError) => void;
   #tried: NodeLink[] = [];
   #targets: readonly NodeLink[] = [];
   /** Number of attempts that have begun, and of messages that were sent for them. */
   #attempts = 0;
   #sent = 0;
-  /** Number of messages of this attempt that have no answer yet. */
-  #pending = 0;
+  /** Where messages of this attempt have no answer yet, and when the last one left. */
+  #awaited: readonly NodeLink[] = NO_LINKS;
+  #sentMs = 0;
+  /** `moved`: the request has left a late node. `stays`: only that node can still tell its outcome. */
+  #move: "none" | "moved" | "stays" = "none";
+  /** What is left of the wait of a long poll. */
+  #waitMs: number;
   /** The attempts that have failed. Undefined if there is none and no earlier call is in doubt. */
   #failed: FailedAttempts | undefined;
   #timer: Timer | undefined;
@@ -114,7 +121,8 @@ export class RequestAttempts {
     this.#shared = shared;
     this.#request = request;
     this.#done = done;
-    this.isLongPoll = (request.waitMs ?? 0) > 0;
+    this.#waitMs = request.waitMs ?? 0;
+    this.isLongPoll = this.#waitMs > 0;
     this.isInBurst = this.#countCall(1) > BURST_CALLS;
     this.#deadlineMs = shared.clock.monotonicMs() + request.timeoutMs;
   }
@@ -152,8 +160,57 @@ export class RequestAttempts {
     this.#finish(errorOf(writes && this.#mayBeDone, operation?.id));
   }
 
+  /**
+   * If the request waits only for late nodes, it goes to a prompt one. That happens once for each fault, so it needs no
+   * credit. The answer of a late node still counts if it comes first.
+   */
+  goAround(): void {
+    if (!this.#isHeldUp) return;
+    const { writes, isExact, givesWay, timeoutMs } = this.#request;
+    if (givesWay) {
+      this.#failed ??= new FailedAttempts();
+      this.#failed.add(unreachable("it is late"));
+      this.#fail();
+      return;
+    }
+    const mayMove = !writes || isExact || this.#isHedged;
+    if (!mayMove || !this.#rank()[0]?.isPrompt) return;
+    const monotonicMs = this.#shared.clock.monotonicMs();
+    const waitedMs = monotonicMs - this.#sentMs;
+    this.#timer?.cancel();
+    if (writes && !isExact && waitedMs + 1 < SECOND_WRITE_MS) {
+      this.#wait(SECOND_WRITE_MS - waitedMs, () => this.#moveOn());
+      return;
+    }
+    if (this.isLongPoll) {
+      this.#endPoll?.();
+      this.#waitMs = Math.max(1, Math.ceil(this.#waitMs - waitedMs));
+      this.#deadlineMs = monotonicMs + timeoutMs;
+    }
+    this.#moveOn();
+  }
+
+  get #isHeldUp(): boolean {
+    const isOpen = !this.#isOver && !this.#failed?.isRefused && !this.#isForgotten;
+    const isLate = (link: NodeLink): boolean => link.responsiveness.isLate;
+    return isOpen && this.#move !== "stays" && this.#pending > 0 && this.#awaited.every(isLate);
+  }
+
+  #moveOn(): void {
+    const monotonicMs = this.#shared.clock.monotonicMs();
+    const others = this.#rank().filter((link) => link.isPrompt && !this.#awaited.includes(link));
+    if (others.length === 0 || !this.#hasTimeAt(monotonicMs)) return;
+    this.#move = "moved";
+    this.#targets = others;
+    this.#askTargets(monotonicMs);
+  }
+
+  get #pending(): number {
+    return this.#awaited.length;
+  }
+
   #attempt(): void {
-    const { clock, retries, latency, hedges, view } = this.#shared;
+    const { clock, retries, view } = this.#shared;
     const monotonicMs = clock.monotonicMs();
     const leftMs = this.#deadlineMs - monotonicMs;
     const hasTime = this.#hasTimeAt(monotonicMs);
@@ -179,9 +236,16 @@ export class RequestAttempts {
       this.#fail();
       return;
     }
+    this.#askTargets(monotonicMs);
+  }
+
+  /** Asks the first target now, and the others as hedges. */
+  #askTargets(monotonicMs: number): void {
     this.#attempts++;
-    void this.#launch(first, false, monotonicMs);
+    void this.#launch(this.#targets[0]!, false, monotonicMs);
     if (!this.#isHedged) return;
+    const { latency, hedges } = this.#shared;
+    const leftMs = this.#deadlineMs - monotonicMs;
     const kind = this.#request.writes ? "writes" : "reads";
     const lateMs = latency[kind].p95Ms * 1.5;
     const { min, max } = HEDGE_MS[this.#shared.distance][kind];
@@ -242,7 +306,6 @@ export class RequestAttempts {
   #rank(): readonly NodeLink[] {
     const { view } = this.#shared;
     const { route, only, once } = this.#request;
-    const { primaries, preferenceList } = route;
     if (only !== undefined) {
       const link = view.links.linkFor(only);
       return link === undefined ? [] : [link];
@@ -251,14 +314,9 @@ export class RequestAttempts {
     // All clients send the increments of a key to its first primary. So the values that they get lack nothing, and the
     // counter has one tally.
     const prefersFirst = once || this.#request.prefersFirstPrimary;
-    let known = view.candidates(
-      primaries,
-      preferenceList,
-      this.isInBurst || prefersFirst,
-      this.#isBound,
-    );
-    if (prefersFirst && !known[0]?.isPrompt)
-      known = view.candidates(primaries, preferenceList, false, this.#isBound);
+    let known = view.candidates(route, this.isInBurst || prefersFirst);
+    // A prompt node can forward the request, so even a retry there is better than a first attempt at a late one.
+    if (known[0]?.isPrompt) known = known.filter((link) => !link.responsiveness.isLate);
     const connected = this.#needsConnection ? known.filter(({ state }) => state === "up") : [];
     const all = connected.length > 0 ? connected : known;
     const tried = this.#tried;
@@ -283,8 +341,9 @@ export class RequestAttempts {
 
   #launch(link: NodeLink, isHedge: boolean, monotonicMs: number): Promise<void> {
     const mayBeDone = this.#mayBeDone;
-    this.#pending++;
-    this.#sent++;
+    this.#awaited = [...this.#awaited, link];
+    this.#sentMs = monotonicMs;
+    const nth = ++this.#sent;
     if (!this.#tried.includes(link)) this.#tried.push(link);
     const leftMs = this.#deadlineMs - monotonicMs;
     const { traceparent, route, only, once } = this.#request;
@@ -302,9 +361,11 @@ export class RequestAttempts {
     if (body.case === "put") this.#valueKiB = body.value.value.length >> 10;
     if (body.case === "commit") this.#valueKiB = weighCommit(body.value.keys) >> 10;
     const answered = (result: CallResult<ClientReply>, endMs: number): void => {
-      this.#pending--;
+      const at = this.#awaited.indexOf(link);
+      this.#awaited = this.#pending === 1 ? NO_LINKS : this.#awaited.filter((_, i) => i !== at);
       if (this.#isOver && this.isLongPoll) return;
-      const verdict = this.#judge(link, isHedge, monotonicMs, endMs, result);
+      let verdict = this.#judge(link, isHedge, monotonicMs, endMs, result);
+      if (this.#move !== "none") verdict = this.#afterMove(verdict, !mayBeDone && nth < this.#sent);
       if (verdict.type === "again" && verdict.code !== "OVERLOADED") {
         const isRelayed = nodeId !== undefined && nodeId !== link.nodeId;
         // Behind the link there may be a node now that was not tried.
@@ -318,10 +379,34 @@ export class RequestAttempts {
       else this.#onVerdict(verdict, endMs, result.type === "notSent");
     };
     const isFar = route.reach === "far";
+    // A linearizable key needs a majority, so a node that is cut off is of no use to it.
+    const hasChoice =
+      nth === 1 && this.#request.isExact !== undefined && !!this.#targets[1]?.isPrompt;
     if (!this.isLongPoll)
-      return link.call(body, leftMs, answered, traceparent, isFar, overtakes, nodeId);
-    this.#endPoll = link.poll(body, leftMs + this.#request.waitMs!, answered, nodeId);
+      return link.call(body, leftMs, answered, {
+        traceparent,
+        isFar,
+        overtakes,
+        nodeId,
+        hasChoice,
+      });
+    this.#endPoll = link.poll(body, leftMs, this.#waitMs, answered, nodeId);
     return Promise.resolve();
+  }
+
+  /**
+   * Two attempts of a linearizable write are under way, and their key remembers only its last operations. In two cases
+   * an answer then says only that its own attempt did nothing:
+   * - The first attempt is refused. It does not know of the second one, whose success the key may have forgotten.
+   * - The second one finds that the key has forgotten too much. The first one can still tell what it did itself.
+   */
+  #afterMove(verdict: Verdict, isOvertaken: boolean): Verdict {
+    if (verdict.type === "final" && verdict.endsDoubt && isOvertaken)
+      return unreachable(verdict.detail);
+    const hasOtherDoubt = this.#failed?.inDoubt || this.#request.operation?.mayBeDone;
+    if (verdict.type !== "again" || !verdict.didNothing || hasOtherDoubt) return verdict;
+    this.#move = "stays";
+    return unreachable(verdict.detail);
   }
 
   /** Nodes refuse a message of an older generation. So a late copy cannot write to a new bucket of the same name. */
@@ -361,6 +446,7 @@ export class RequestAttempts {
     return (
       this.#mayBeDone &&
       this.#request.writes &&
+      !this.#request.isExact &&
       value !== undefined &&
       "retry" in value &&
       !value.retry
@@ -431,9 +517,14 @@ export class RequestAttempts {
     if (wasNotSent && this.#shared.view.links.isShutOut) this.#noteIfForbidden();
     const { isRefused } = this.#failed;
     if (isRefused || this.#pending === 0) this.#timer?.cancel();
+    if (verdict.type === "again" && this.#isHeldUp && this.#shared.retries.spend()) {
+      this.#timer?.cancel();
+      this.#wait(verdict.waitMs || NODE_WAIT_MS, () => this.goAround());
+    }
     // Another node may be carrying out what this one has refused, so its answer is awaited. For a read that does not
-    // matter.
-    if (this.#pending > 0 && (this.#request.writes || !isRefused)) return;
+    // matter, and neither for a refusal that is true of all attempts.
+    const isSettled = this.#request.isExact && verdict.type === "final" && verdict.endsDoubt;
+    if (this.#pending > 0 && (this.#request.writes || !isRefused) && !isSettled) return;
     const givesWay = this.#request.givesWay && verdict.code !== "OVERLOADED";
     if (verdict.type === "final" || isRefused || this.#isForgotten || givesWay) {
       this.#fail();

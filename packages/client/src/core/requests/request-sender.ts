@@ -80,6 +80,9 @@ export class RequestSender {
     this.#near = sharedBy(options, "near");
     this.#far = sharedBy(options, "far");
     this.#light = { ...sharedBy(options, "near"), overtakes: true };
+    options.view.links.onLate.add(() => {
+      for (const call of [...this.#active.keys()]) call.goAround();
+    });
   }
 
   get timers(): Timers {

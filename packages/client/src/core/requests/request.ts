@@ -43,15 +43,20 @@ export interface Request {
    * same write.
    */
   readonly writes: boolean;
-  /** Whether to ask another node when an answer is late. Default `true`. */
+  /** Whether to ask another node when an answer is slow. Default `true`. */
   readonly hedges?: boolean;
+  /**
+   * For a linearizable write or a commit: whether it names an exact version. Only one attempt can find that version, so
+   * such a write may leave a late node at once. Any other one must wait for the node that has it.
+   */
+  readonly isExact?: boolean | undefined;
   /**
    * Whether a reply is one to this request. Otherwise nothing was done that matters to it, and other nodes are asked.
    * Default: every reply is.
    */
   readonly accepts?: (body: ClientReply["body"]) => boolean;
   readonly route: Route;
-  /** Whether to ask the first node of `preferenceList` that answers, unless it is slow. */
+  /** Whether to ask the first node of `preferenceList` that answers, unless it is avoided. */
   readonly prefersFirstPrimary?: boolean;
   /** Whether a node serves many such requests for one key together: see `BURST_CALLS`. */
   readonly isBatched?: boolean;

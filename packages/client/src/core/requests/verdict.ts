@@ -28,6 +28,8 @@ export type Verdict =
       readonly avoidMs: number;
       readonly required?: number;
       readonly received?: number;
+      /** The doubt is only about other attempts. */
+      readonly didNothing?: boolean | undefined;
       readonly refusal?: NodeRefusal;
     };
 
@@ -122,7 +124,12 @@ export function judgeFailure(
         avoidMs: UNAVAILABLE_AVOID_MS,
       };
     case Error_Code.IN_DOUBT:
-      return { ...again, doubt: writes, waitMs: UNAVAILABLE_WAIT_MS };
+      return {
+        ...again,
+        doubt: writes,
+        didNothing: failure.didNothing,
+        waitMs: UNAVAILABLE_WAIT_MS,
+      };
     case Error_Code.OVERLOADED:
       return overloaded(again, failure.retryAfterMs || 100);
     case Error_Code.NOT_READY:

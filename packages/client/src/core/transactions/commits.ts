@@ -209,8 +209,9 @@ export class Commits {
         timeoutMs,
         writes: operation !== undefined,
         // The coordinator of the first key takes two of the steps without a message.
-        prefersFirstPrimary: this.#keys.goesDirect(timeoutMs),
+        prefersFirstPrimary: this.#keys.goesDirect(),
         hedges: false,
+        isExact: Boolean(versions[0]),
         ...(operation && { operation }),
         body: (leftMs, again) => ({
           case: "commit",

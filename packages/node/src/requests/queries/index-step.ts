@@ -1,6 +1,7 @@
 // One step of a query: it asks so many owners for their next entries that each partition has R answers.
 import type { NodeId } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
+import { inAskingOrder } from "@coterie/quorum/internal";
 import type { IndexDefinition, TermRange } from "@coterie/shard-engine/internal";
 import { Error_Code } from "@coterie/wire";
 import type { ReadIndex, ReadIndexResult } from "@coterie/wire/internal";
@@ -58,7 +59,7 @@ export class IndexStep {
   /** Awaited owners in whose place others are asked. */
   readonly #slow = new Set<NodeId>();
   /** Owners that had not answered when the time ran out. They may be healthy. */
-  readonly #late = new Set<NodeId>();
+  readonly #timedOut = new Set<NodeId>();
   readonly #replies = new Map<NodeId, Reply>();
 
   /** `ring` is the view of the regions that count. */
@@ -85,8 +86,11 @@ export class IndexStep {
       const latencyMs = Math.max(0, ...prompt.map((node) => replicas.expectedLatencyMs(node)));
       const hedgeMs = Math.min(leftMs / 2, Math.max(HEDGE.msMin, HEDGE.factor * latencyMs));
       const next = Promise.race(this.#awaited.values()).then(() => true);
-      const [hasReply] = await withinTime(timers, prompt.length > 0 ? hedgeMs : leftMs, [next]);
-      if (!hasReply) for (const node of prompt) this.#slow.add(node);
+      const isLate = (node: NodeId): boolean => replicas.lateness.isLate(node);
+      const news = replicas.lateness.unless(() => prompt.some(isLate), next);
+      const [hasReply] = await withinTime(timers, prompt.length > 0 ? hedgeMs : leftMs, [news]);
+      const slow = prompt.some(isLate) || hasReply ? prompt.filter(isLate) : prompt;
+      for (const node of slow) this.#slow.add(node);
     }
   }
 
@@ -125,13 +129,11 @@ export class IndexStep {
 
   /** As few further owners as will do if they answer. All partitions prefer the same ones: this node, then the fast. */
   #choose(open: readonly Need[]): ReadonlySet<NodeId> {
-    const { self, replicas } = this.#parts;
+    const { replicas } = this.#parts;
     const { partitionsOf } = this.#coverage;
-    const rankOf = (node: NodeId): number => (node === self ? 0 : replicas.isDown(node) ? 2 : 1);
-    const unasked = replicas
-      .rank([...partitionsOf.keys()])
-      .filter((node) => !this.#awaited.has(node) && !this.#replies.has(node))
-      .sort((a, b) => rankOf(a) - rankOf(b));
+    const unasked = inAskingOrder(replicas, [...partitionsOf.keys()]).filter(
+      (node) => !this.#awaited.has(node) && !this.#replies.has(node),
+    );
     const chosen = new Set<NodeId>();
     const isExpected = (node: NodeId): boolean =>
       chosen.has(node) || (this.#awaited.has(node) && !this.#slow.has(node));
@@ -170,7 +172,7 @@ export class IndexStep {
     let asked = await ask();
     if ("otherRing" in asked) asked = await ask();
     this.#awaited.delete(node);
-    if (asked.type !== "answer" && this.#isTimeOver) this.#late.add(node);
+    if (asked.type !== "answer" && this.#isTimeOver) this.#timedOut.add(node);
     if (asked.type !== "answer") return void this.#replies.set(node, asked.reason);
     const { unbuilt, recovering } = asked.value;
     const lacks = new Set([...unbuilt, ...recovering]);
@@ -199,7 +201,9 @@ export class IndexStep {
     const received = this.#answersFor(need);
     const shares: number[] = [];
     const causes: string[] = [];
-    const unheard = primaries.filter((node) => !this.#replies.has(node) || this.#late.has(node));
+    const unheard = primaries.filter(
+      (node) => !this.#replies.has(node) || this.#timedOut.has(node),
+    );
     for (const node of primaries.filter((each) => !this.#counts(each, partition))) {
       if (unheard.includes(node)) continue;
       const reply = this.#replies.get(node);

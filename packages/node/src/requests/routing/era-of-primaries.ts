@@ -9,7 +9,7 @@ import type { RequestTarget } from "./routed-request.ts";
 export interface EraOfPrimariesParts {
   readonly clock: Clock;
   readonly cluster: Pick<Cluster, "ring">;
-  readonly peers: Pick<Peers, "rank" | "call" | "longestRoundTripMs">;
+  readonly peers: Pick<Peers, "rank" | "call" | "lateness" | "canPass" | "longestRoundTripMs">;
   readonly ringGossip: Pick<RingGossip, "agreeWith">;
   readonly replicas: Pick<Replicas, "read">;
 }
@@ -38,7 +38,11 @@ export async function eraOfPrimaries(
     const { epoch } = cluster.ring.record;
     const asFallback = fallbacks.includes(owner);
     const options = { epoch, deadlineMs: monotonicMs + patienceMs, asFallback };
-    const read = await replicas.read(owner, row, "causality", bucket, options);
+    const read = await peers.lateness.unless(
+      () => peers.canPass(owner, owners.slice(tried)),
+      replicas.read(owner, row, "causality", bucket, options),
+    );
+    if (read === undefined) continue;
     if (read.type === "row") return read.era ?? FIRST_ERA;
     if (read.type === "refused" && reasonOf(read) === "epoch") await ringGossip.agreeWith(owner);
   }

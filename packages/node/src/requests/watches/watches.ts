@@ -227,12 +227,13 @@ export class Watches {
     const { cluster, peers } = this.#parts;
     const primaries = this.#primariesOf(waiter);
     if (primaries.length === 0 || primaries.includes(cluster.self)) return true;
-    if (waiter.relay === "none") void this.#relay(waiter, peers.rank(primaries)[0]!);
+    if (waiter.relay === "none") void this.#relay(waiter, peers.rank(primaries));
     return waiter.relay === "asked";
   }
 
-  async #relay(waiter: Waiter, primary: NodeId): Promise<void> {
+  async #relay(waiter: Waiter, primaries: readonly NodeId[]): Promise<void> {
     const { clock, peers, timers } = this.#parts;
+    const primary = primaries[0]!;
     const askedMs = clock.monotonicMs();
     const waitMs = Math.max(1, Math.floor(waiter.endMs - askedMs));
     const read = { ...waiter.request, wait: { ...waiter.wait, waitMs } };
@@ -241,10 +242,15 @@ export class Watches {
       ...(isGet(read) ? { get: read } : { getRange: read }),
     };
     waiter.relay = "asked";
-    const asked = await askPeer(peers, primary, "awaitChange", call, waitMs + POLL_MS);
-    if (asked.type === "answer" && asked.value.changed) wake(waiter);
+    const asking = askPeer(peers, primary, "awaitChange", call, waitMs + POLL_MS);
+    const asked = await peers.lateness.followPoll(
+      primary,
+      peers.lateness.unless(() => peers.canPass(primary, primaries), asking),
+    );
+    if (asked?.type === "answer" && asked.value.changed) wake(waiter);
     // A primary that is down, full or of an older release answers at once. Then this becomes a poll.
-    await sleep(timers, Math.max(0, askedMs + POLL_MS - clock.monotonicMs()));
+    const pauseMs = asked === undefined ? PAUSE_MS : POLL_MS;
+    await sleep(timers, Math.max(0, askedMs + pauseMs - clock.monotonicMs()));
     waiter.relay = "none";
     wake(waiter);
   }

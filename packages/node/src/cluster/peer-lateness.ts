@@ -1,0 +1,212 @@
+import type { Clock, NodeId, Timer, Timers } from "@coterie/core";
+import type { PeerLink } from "@coterie/peer-session";
+import { LatenessJudge, type Responsiveness } from "@coterie/peer-session/internal";
+import type { Lateness } from "@coterie/quorum/internal";
+import type { NodeHello, PeerCall, PeerReply } from "@coterie/wire";
+
+interface PeerLatenessParts {
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly regionOf: (id: NodeId) => string | undefined;
+  readonly roundTripMs: (id: NodeId) => number;
+}
+
+/** A member that gets less than its usual share of this node's requests. This node's own id stands for its shards. */
+interface Avoided {
+  readonly id: NodeId;
+  readonly forMs: number;
+  readonly share: number;
+}
+
+const PROBE: PeerCall = {
+  $typeName: "coterie.v1.PeerCall",
+  id: 0,
+  timeoutMs: 0,
+  body: { case: "probe", value: { $typeName: "coterie.v1.Probe" } },
+};
+
+/** Of two peers, one answers if only one node is bad. If neither does, this node is probably the bad one. */
+const WITNESSES = 2;
+/** For how long both must be silent before this node says so: this time, and some times what they usually take. */
+const CUT_OFF = { ms: 50, factor: 3 };
+
+/**
+ * Which replicas are late, as this node sees them. `LatenessJudge` has the rule. This node's own shards are judged like
+ * a peer. A peer answers a probe when the threads of its shards have, so a disk that stalls makes it late too.
+ */
+export class PeerLateness implements Lateness {
+  readonly #parts: PeerLatenessParts;
+  readonly #judge: LatenessJudge;
+  readonly #members = new Map<NodeId, Responsiveness>();
+  readonly #listeners = new Set<() => void>();
+  #own: Responsiveness | undefined;
+  #isFollowingOwn = false;
+  #heardMs = 0;
+
+  constructor(parts: PeerLatenessParts) {
+    this.#parts = parts;
+    const onLate = (): void => {
+      for (const listener of [...this.#listeners]) listener();
+    };
+    // The own shards need no network, so they alone are no measure for a peer.
+    this.#judge = new LatenessJudge({ ...parts, othersMin: 2, onLate });
+  }
+
+  addPeer(id: NodeId, link: PeerLink<NodeHello, PeerCall, PeerReply>): Responsiveness {
+    const member = this.#judge.add({
+      region: () => this.#parts.regionOf(id),
+      isUp: () => link.state === "up",
+      // A node of an earlier release refuses the call, and that is an answer too.
+      probe: async (timeoutMs) => (await link.call(PROBE, timeoutMs, true)).type === "reply",
+      largeBytes: () => link.largeBytes,
+    });
+    this.#members.set(id, member);
+    return member;
+  }
+
+  /** `askShards` settles when the thread of each shard has answered. */
+  addOwnShards(self: NodeId, askShards: () => Promise<unknown>): void {
+    this.#own = this.#judge.add({
+      region: () => this.#parts.regionOf(self),
+      isUp: () => true,
+      probe: async () => (await Promise.allSettled([askShards()]))[0].status === "fulfilled",
+      largeBytes: () => 0,
+    });
+    this.#members.set(self, this.#own);
+  }
+
+  remove(id: NodeId): void {
+    const member = this.#members.get(id);
+    if (member !== undefined) this.#judge.remove(member);
+    this.#members.delete(id);
+  }
+
+  close(): void {
+    for (const id of this.#members.keys()) this.remove(id);
+  }
+
+  // What the node tells the judge.
+
+  callBegan(member: Responsiveness): void {
+    this.#judge.callBegan(member, this.#parts.clock.monotonicMs());
+  }
+
+  sessionOpened(): void {
+    this.#judge.lookSoon(this.#parts.clock.monotonicMs());
+  }
+
+  frameArrived(monotonicMs: number): void {
+    this.#heardMs = monotonicMs;
+  }
+
+  /** Follows work of the own shards, and returns it. To follow one piece at a time is enough, and costs little. */
+  followOwn<Work>(work: Work): Work {
+    const own = this.#own;
+    if (this.#isFollowingOwn || own === undefined || !(work instanceof Promise)) return work;
+    this.#isFollowingOwn = true;
+    this.callBegan(own);
+    const end = (): void => {
+      this.#isFollowingOwn = false;
+      own.callEnded(this.#parts.clock.monotonicMs());
+    };
+    work.then(end, end);
+    return work;
+  }
+
+  /** Has a member probed for as long as a long poll waits at it. */
+  followPoll<T>(id: NodeId, poll: Promise<T>): Promise<T> {
+    const member = this.#members.get(id);
+    member?.countPoll(1);
+    this.#judge.lookSoon(this.#parts.clock.monotonicMs());
+    return poll.finally(() => member?.countPoll(-1));
+  }
+
+  /** Probes a member that a request waits for without having called it. */
+  async probe(id: NodeId): Promise<void> {
+    const member = this.#members.get(id);
+    if (member !== undefined) await this.#judge.probe(member);
+  }
+
+  /**
+   * Answers the probe of a client. Like a request, it needs the own shards and one peer. So to its clients, a node that
+   * is cut off from its peers is late.
+   */
+  async untilServing(): Promise<void> {
+    if (this.#own === undefined) return;
+    const peers = this.#judge.othersOf(this.#own).slice(0, WITNESSES);
+    const answers = peers.map((peer) => this.#judge.probe(peer));
+    await this.#judge.probe(this.#own);
+    if (answers.length === WITNESSES) await Promise.race(answers);
+  }
+
+  // What requests ask.
+
+  isLate(id: NodeId): boolean {
+    return this.#members.get(id)?.isLate === true;
+  }
+
+  isAvoided(id: NodeId): boolean {
+    return this.avoidance(id) > 0;
+  }
+
+  /** See `Responsiveness.avoidance`. */
+  avoidance(id: NodeId, lot: number = this.#judge.drawLot()): number {
+    return this.#members.get(id)?.avoidance(lot, this.#parts.clock.monotonicMs()) ?? 0;
+  }
+
+  listen(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+
+  /** The result of a member's work, or undefined as soon as that member is late. The work goes on in any case. */
+  unlessLate<T>(id: NodeId, work: T | Promise<T>): Promise<T | undefined> {
+    return this.unless(() => this.isLate(id), work);
+  }
+
+  /** Like `unlessLate`, for any condition that a late member makes true. It waits for at least `leastMs`. */
+  unless<T>(isVain: () => boolean, work: T | Promise<T>, leastMs = 0): Promise<T | undefined> {
+    const { clock, timers } = this.#parts;
+    const earliestMs = clock.monotonicMs() + leastMs;
+    return new Promise((resolve, reject) => {
+      let timer: Timer | undefined;
+      const end = (): void => {
+        stopListening();
+        timer?.cancel();
+        resolve(undefined);
+      };
+      const look = (): void => {
+        if (!isVain()) return;
+        timer?.cancel();
+        const leftMs = earliestMs - clock.monotonicMs();
+        if (leftMs >= 1) timer = timers.after(leftMs, look);
+        else end();
+      };
+      const stopListening = this.listen(look);
+      void Promise.resolve(work).then(resolve, reject).then(end);
+      look();
+    });
+  }
+
+  /** Whether this node hears no peer any more, although it has probed several. */
+  get isCutOff(): boolean {
+    const monotonicMs = this.#parts.clock.monotonicMs();
+    if (monotonicMs - this.#heardMs < CUT_OFF.ms) return false;
+    let silent = 0;
+    for (const [id, member] of this.#members) {
+      if (member === this.#own || member.probe === undefined) continue;
+      const usualMs = Math.max(member.peakMs(monotonicMs), this.#parts.roundTripMs(id));
+      if (monotonicMs - member.probe.sentMs > CUT_OFF.ms + CUT_OFF.factor * usualMs) silent++;
+    }
+    return silent >= WITNESSES;
+  }
+
+  avoided(): readonly Avoided[] {
+    const monotonicMs = this.#parts.clock.monotonicMs();
+    return Array.from(this.#members, ([id, member]) => ({
+      id,
+      forMs: monotonicMs - member.avoidedSinceMs,
+      share: member.share(monotonicMs),
+    })).filter(({ share }) => share < 1);
+  }
+}

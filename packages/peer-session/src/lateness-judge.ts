@@ -1,0 +1,156 @@
+import type { Clock, Timers } from "@coterie/core";
+import { Alarm } from "./alarm.ts";
+import { QUIET_MS, Responsiveness } from "./responsiveness.ts";
+
+/** How the judge reaches one node. */
+interface Probed {
+  /** Distance is no lateness, so only nodes of one region are compared. */
+  region(): string | undefined;
+  /** Whether there is a session. A node without one gets no probes, and keeps its last verdict. */
+  isUp(): boolean;
+  /** Resolves to whether the node has answered. Never rejects. */
+  probe(timeoutMs: number): Promise<boolean>;
+  /** The size of the large calls that the node has not answered yet. */
+  largeBytes(): number;
+}
+
+interface LatenessJudgeParts {
+  readonly clock: Clock;
+  readonly timers: Timers;
+  /** A node is late only if at least this many others can be compared with it. */
+  readonly othersMin: number;
+  /** Called for each overdue probe. Requests that wait for a late node should go elsewhere now. */
+  readonly onLate: () => void;
+}
+
+/** A node is compared with this many others at most, so that the work does not grow with the cluster. */
+const OTHERS_MAX = 4;
+/** The least time between two looks at an open probe. A timer that is late by as much shows a stall of this process. */
+const LOOK_MS = 10;
+const PROBE_TIMEOUT_MS = 5_000;
+/** A caller is idle after this time without a call. */
+const IDLE_MS = 1_000;
+
+/**
+ * Finds the nodes that are *late*: much slower than the others are now. The SDK has one judge, and so has each node.
+ *
+ * The age of a call cannot tell that. A call may be slow because its value is large, its key is hot, or its node waits
+ * for the bad one. So an unanswered call only raises the question, and *probes* decide it. A probe is a tiny call that
+ * costs every node the same.
+ *
+ * 1. A node that leaves its calls unanswered for some milliseconds gets a probe.
+ * 2. If that probe stays unanswered too, some other nodes get one.
+ * 3. The node is late if its probe takes much longer than most of theirs. So if all are slow, none is late.
+ * 4. A late node is probed until it is prompt again. Then it gets its requests back step by step.
+ *
+ * A verdict only chooses among nodes that would all answer rightly. So a wrong one costs time, and never data.
+ */
+export class LatenessJudge {
+  readonly #parts: LatenessJudgeParts;
+  readonly #alarm: Alarm;
+  readonly #nodes = new Map<Responsiveness, Probed>();
+  readonly #answers = new Map<Responsiveness, Promise<boolean>>();
+  #calledMs = Number.NEGATIVE_INFINITY;
+  #lot = 0;
+
+  constructor(parts: LatenessJudgeParts) {
+    this.#parts = parts;
+    this.#alarm = new Alarm(parts.clock, parts.timers, this.#look);
+  }
+
+  add(probed: Probed): Responsiveness {
+    const node = new Responsiveness();
+    this.#nodes.set(node, probed);
+    return node;
+  }
+
+  /** A judge without nodes has no timer. */
+  remove(node: Responsiveness): void {
+    this.#nodes.delete(node);
+    if (this.#nodes.size === 0) this.#alarm.cancel();
+  }
+
+  /** The lot of a request without a key: see `Responsiveness.avoidance`. Steps of the golden ratio spread evenly. */
+  drawLot(): number {
+    this.#lot = (this.#lot + 40_503) & 0xffff;
+    return this.#lot;
+  }
+
+  /** To be called when a call begins that a client waits for. Each needs a `callEnded` of its node. */
+  callBegan(node: Responsiveness, monotonicMs: number): void {
+    node.callBegan(monotonicMs);
+    this.#calledMs = monotonicMs;
+    this.lookSoon(monotonicMs);
+  }
+
+  /** To be called when a session has opened, or a long poll has begun. */
+  lookSoon(monotonicMs: number): void {
+    if (this.#nodes.size > this.#parts.othersMin) this.#alarm.by(monotonicMs + QUIET_MS);
+  }
+
+  /** Sends a probe, unless one is under way. Resolves to whether it was answered. */
+  probe(node: Responsiveness): Promise<boolean> {
+    const running = this.#answers.get(node);
+    if (running !== undefined) return running;
+    const probed = this.#nodes.get(node);
+    if (!probed?.isUp()) return Promise.resolve(false);
+    const { clock } = this.#parts;
+    node.probeSent(clock.monotonicMs(), probed.largeBytes());
+    this.#alarm.by(clock.monotonicMs() + LOOK_MS);
+    const answer = probed.probe(PROBE_TIMEOUT_MS).then((isAnswered) => {
+      this.#answers.delete(node);
+      node.probeEnded(isAnswered, clock.monotonicMs());
+      this.lookSoon(clock.monotonicMs());
+      return isAnswered;
+    });
+    this.#answers.set(node, answer);
+    return answer;
+  }
+
+  /** The nodes with which one is compared. Those that were called last come first, because they share its load. */
+  othersOf(node: Responsiveness): Responsiveness[] {
+    const region = this.#nodes.get(node)?.region();
+    const others: Responsiveness[] = [];
+    for (const [other, probed] of this.#nodes)
+      if (other !== node && probed.isUp() && probed.region() === region) others.push(other);
+    others.sort((a, b) => Number(a.isLate) - Number(b.isLate) || b.calledMs - a.calledMs || 0);
+    return others.slice(0, OTHERS_MAX);
+  }
+
+  readonly #look = (monotonicMs: number, lagMs: number): void => {
+    const isIdle = monotonicMs - this.#calledMs > IDLE_MS;
+    if (lagMs >= LOOK_MS) for (const node of this.#answers.keys()) node.forgive(lagMs);
+    let hasFound = false;
+    let nextMs = Number.POSITIVE_INFINITY;
+    for (const [node, probed] of this.#nodes) {
+      const { probe } = node;
+      if (probe?.isOverdue || !probed.isUp()) continue;
+      if (probe !== undefined) {
+        hasFound = this.#compare(node, probe.sentMs, monotonicMs) || hasFound;
+        const pauseMs = Math.max(LOOK_MS, (monotonicMs - probe.sentMs) / 8);
+        nextMs = Math.min(nextMs, monotonicMs + pauseMs);
+        continue;
+      }
+      const dueMs = node.probeDueMs(monotonicMs, isIdle);
+      if (dueMs > monotonicMs) nextMs = Math.min(nextMs, dueMs);
+      else if (node.isLate || this.othersOf(node).length >= this.#parts.othersMin)
+        void this.probe(node);
+    }
+    this.#alarm.by(nextMs);
+    if (hasFound) this.#parts.onLate();
+  };
+
+  /** Steps 2 and 3. Returns whether the probe is overdue. */
+  #compare(node: Responsiveness, sentMs: number, monotonicMs: number): boolean {
+    if (monotonicMs < sentMs + Math.max(LOOK_MS, 2 * node.peakMs(monotonicMs))) return false;
+    const others = this.othersOf(node);
+    if (others.length < this.#parts.othersMin) return false;
+    const timesMs = others.map((other) => {
+      const tookMs = other.probeMs(sentMs, monotonicMs);
+      if (tookMs === undefined) void this.probe(other);
+      return tookMs ?? Number.POSITIVE_INFINITY;
+    });
+    // More than half of the others are at least as fast as this.
+    return node.judge(new Float64Array(timesMs).sort()[others.length >> 1]!, monotonicMs);
+  }
+}

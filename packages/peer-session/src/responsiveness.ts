@@ -1,0 +1,216 @@
+/** A node is probed if calls wait for it, and it has answered nothing for this long. */
+export const QUIET_MS = 15;
+/** No node is late within this time. Every process has shorter stalls. */
+const FLOOR_MS = 25;
+/** Beyond that, a node may take this many times as long as the others. */
+const FACTOR = 3;
+/** A node with more work than the others is slower without being ill. Its own recent probes excuse up to this much. */
+const OWN_PEAK_MS_MAX = 100;
+const PEAK_HALF_LIFE_MS = 1_000;
+/** A probe may wait behind the caller's own calls: this long for each, and 1 ms for each KiB of the large ones. */
+const QUEUE_MS = { perCall: 0.5, max: 1_000 };
+/** The pause between probes that no silence has caused. `idle` holds while the caller makes no calls at all. */
+const PAUSE_MS = { avoided: 50, busy: 100, idle: 1_000 };
+/**
+ * Each late probe adds its delay to the penalty of its node. When the node is prompt again, it gets no requests for the
+ * time of its penalty. Then its share grows for `RAMP_FACTOR` times as long. So a short stall costs little, and a node
+ * returns more slowly after each relapse.
+ */
+const PENALTY_MS = { probeMax: 500, max: 4_000, halfLife: 10_000 };
+const RAMP_FACTOR = 3;
+/** A new process is slow until it has compiled its code and filled its caches. */
+const RESTART_RAMP_MS = 3_000;
+
+interface Probe {
+  readonly sentMs: number;
+  /** The part of its delay that is not the fault of the node. */
+  excusedMs: number;
+  isOverdue: boolean;
+}
+
+/**
+ * How one node answers one caller: when it needs a probe, whether it is late, and which share of its requests it gets.
+ * Pure. Times are monotonic. `LatenessJudge` sends the probes, and compares the nodes.
+ */
+export class Responsiveness {
+  #calls = 0;
+  #polls = 0;
+  #calledMs = Number.NEGATIVE_INFINITY;
+  /** Since then, some call has always been open. */
+  #busySinceMs = 0;
+  /** Since then, no call has ended. */
+  #quietSinceMs = 0;
+  #probe: Probe | undefined;
+  /** When the last probe ended, and how long it took. Infinite if it got no answer. */
+  #probedMs = Number.NEGATIVE_INFINITY;
+  #tookMs = 0;
+  readonly #peak = new Fading(PEAK_HALF_LIFE_MS);
+  readonly #penalty = new Fading(PENALTY_MS.halfLife);
+  #isLate = false;
+  #avoidedSinceMs = 0;
+  /** Between these times, the share grows from 0 to 1. */
+  #rampFromMs = Number.NEGATIVE_INFINITY;
+  #rampToMs = Number.NEGATIVE_INFINITY;
+
+  /** Whether its latest probe is or was overdue. Then requests do not wait for the node, if another one will do. */
+  get isLate(): boolean {
+    return this.#isLate;
+  }
+
+  /** When its last call began. */
+  get calledMs(): number {
+    return this.#calledMs;
+  }
+
+  /** The probe that is under way. */
+  get probe(): Readonly<Probe> | undefined {
+    return this.#probe;
+  }
+
+  /** When its share last fell below 1. */
+  get avoidedSinceMs(): number {
+    return this.#avoidedSinceMs;
+  }
+
+  /** The share of its usual requests that the node gets, from 0 to 1. */
+  share(monotonicMs: number): number {
+    if (this.#isLate || monotonicMs <= this.#rampFromMs) return 0;
+    if (monotonicMs >= this.#rampToMs) return 1;
+    return (monotonicMs - this.#rampFromMs) / (this.#rampToMs - this.#rampFromMs);
+  }
+
+  /**
+   * Orders nodes for a request. 0: the node gets it as usual. 1: the request is not in its share yet. 2: it is late.
+   * `lot` is any 32-bit hash of the request. With that of a key, all callers give keys back in the same order.
+   */
+  avoidance(lot: number, monotonicMs: number): 0 | 1 | 2 {
+    if (this.#isLate) return 2;
+    return (lot & 0xffff) < 0x1_0000 * this.share(monotonicMs) ? 0 : 1;
+  }
+
+  /** The time of its slowest recent probes. */
+  peakMs(monotonicMs: number): number {
+    return this.#peak.at(monotonicMs);
+  }
+
+  callBegan(monotonicMs: number): void {
+    this.#calledMs = monotonicMs;
+    if (this.#calls++ > 0) return;
+    this.#busySinceMs = monotonicMs;
+    this.#quietSinceMs = monotonicMs;
+  }
+
+  callEnded(monotonicMs: number): void {
+    this.#calls--;
+    this.#quietSinceMs = monotonicMs;
+  }
+
+  /** Counts the long polls at the node. Their silence says nothing, so only probes show whether they wait in vain. */
+  countPoll(step: 1 | -1): void {
+    this.#polls += step;
+  }
+
+  /** When the next probe is due. `isCallerIdle`: no node has had a call lately. */
+  probeDueMs(monotonicMs: number, isCallerIdle: boolean): number {
+    const peakMs = this.peakMs(monotonicMs);
+    const routineMs = PAUSE_MS.busy + FACTOR * peakMs;
+    let dueMs = Number.POSITIVE_INFINITY;
+    if (!isCallerIdle && this.share(monotonicMs) < 1) dueMs = this.#probedMs + PAUSE_MS.avoided;
+    else if (this.#isLate || this.#polls > 0)
+      dueMs = this.#probedMs + (isCallerIdle ? PAUSE_MS.idle : routineMs);
+    if (this.#calls === 0) return dueMs;
+    // The pauses double while a call takes long at a node that answers its probes.
+    const probedForMs = Math.max(0, this.#probedMs - this.#quietSinceMs);
+    const silentAtMs = this.#quietSinceMs + 2 * probedForMs + QUIET_MS + peakMs;
+    // A node that answers all the time may still answer slowly, or only some of its calls.
+    return Math.min(dueMs, silentAtMs, Math.max(this.#busySinceMs, this.#probedMs) + routineMs);
+  }
+
+  /** `largeBytes`: the size of the large calls that the node has not answered yet. */
+  probeSent(monotonicMs: number, largeBytes: number): void {
+    const queueMs = Math.min(QUEUE_MS.max, this.#calls * QUEUE_MS.perCall + largeBytes / 1_024);
+    const excusedMs = queueMs + Math.min(OWN_PEAK_MS_MAX, this.peakMs(monotonicMs));
+    this.#probe = { sentMs: monotonicMs, excusedMs, isOverdue: false };
+  }
+
+  /** To be called when the caller itself stood still. The answer may have arrived unread. */
+  forgive(lagMs: number): void {
+    if (this.#probe !== undefined) this.#probe.excusedMs += lagMs;
+  }
+
+  /** How long a probe takes now, as a measure for other nodes. Undefined if none has ended since `sinceMs`. */
+  probeMs(sinceMs: number, monotonicMs: number): number | undefined {
+    if (this.#probedMs < sinceMs) return undefined;
+    const openMs = monotonicMs - (this.#probe?.sentMs ?? monotonicMs);
+    return Math.max(this.#tookMs, openMs, this.peakMs(monotonicMs));
+  }
+
+  /** The rule: the open probe is overdue if it takes much longer than those of the others. Returns whether it is. */
+  judge(othersMs: number, monotonicMs: number): boolean {
+    const probe = this.#probe!;
+    if (monotonicMs - probe.sentMs < FLOOR_MS + probe.excusedMs + FACTOR * othersMs) return false;
+    if (this.share(monotonicMs) === 1) {
+      this.#avoidedSinceMs = monotonicMs;
+      this.#notePeak(monotonicMs - probe.sentMs, monotonicMs);
+    }
+    probe.isOverdue = true;
+    this.#isLate = true;
+    return true;
+  }
+
+  probeEnded(isAnswered: boolean, monotonicMs: number): void {
+    const { sentMs, isOverdue } = this.#probe!;
+    const tookMs = monotonicMs - sentMs;
+    this.#probe = undefined;
+    this.#probedMs = monotonicMs;
+    this.#tookMs = isAnswered ? tookMs : Number.POSITIVE_INFINITY;
+    const penaltyMs = this.#penalty.at(monotonicMs);
+    if (isOverdue) {
+      const addedMs = Math.min(PENALTY_MS.probeMax, tookMs - FLOOR_MS);
+      this.#penalty.set(Math.min(PENALTY_MS.max, penaltyMs + addedMs), monotonicMs);
+    } else if (isAnswered) {
+      // The delays of a bad node must not become the measure by which it is judged.
+      if (this.share(monotonicMs) > 0) this.#notePeak(tookMs, monotonicMs);
+      if (this.#isLate) this.#ramp(monotonicMs + penaltyMs, RAMP_FACTOR * penaltyMs);
+      this.#isLate = false;
+    }
+  }
+
+  /** To be called when a new process answers in the place of the last one. */
+  restarted(monotonicMs: number): void {
+    if (this.share(monotonicMs) === 1) this.#avoidedSinceMs = monotonicMs;
+    this.#isLate = false;
+    this.#ramp(monotonicMs, RESTART_RAMP_MS);
+  }
+
+  #ramp(fromMs: number, forMs: number): void {
+    this.#rampFromMs = fromMs;
+    this.#rampToMs = fromMs + forMs;
+  }
+
+  /** The peak rises in steps. Otherwise one stall of all nodes would hide a bad one for many seconds. */
+  #notePeak(tookMs: number, monotonicMs: number): void {
+    const peakMs = this.peakMs(monotonicMs);
+    if (tookMs > peakMs) this.#peak.set(Math.min(tookMs, 2 * peakMs + FLOOR_MS), monotonicMs);
+  }
+}
+
+/** A number that falls by half in each half-life. */
+class Fading {
+  readonly #halfLifeMs: number;
+  #value = 0;
+  #setMs = 0;
+
+  constructor(halfLifeMs: number) {
+    this.#halfLifeMs = halfLifeMs;
+  }
+
+  at(monotonicMs: number): number {
+    return this.#value && this.#value * 2 ** ((this.#setMs - monotonicMs) / this.#halfLifeMs);
+  }
+
+  set(value: number, monotonicMs: number): void {
+    this.#value = value;
+    this.#setMs = monotonicMs;
+  }
+}

@@ -64,12 +64,13 @@ describe("linearizable writes of a client that has made many", () => {
     expect((await askedBy(20, putInTime)).toSorted()).toEqual(coordinators.toSorted());
   });
 
-  test("go to the quickest node if they have little time", async () => {
-    expect(new Set(await askedBy(20, (key) => put(key, 1_000))).size).toBe(1);
+  test("pass a silent coordinator even if they have little time", async () => {
+    cluster.network.hold("client", coordinators[0]!);
+    expect(await askedBy(20, (key) => put(key, 300))).toHaveLength(20);
   });
 
   test("avoid a coordinator that is late", async () => {
-    cluster.scripts.set(coordinators[0]!, () => undefined);
+    cluster.network.hold(coordinators[0]!, "client");
     putInTime("key 0").catch(() => {});
     await cluster.time.run(300);
     expect(await askedBy(20, (key) => putInTime(`other ${key}`))).not.toContain(coordinators[0]);

@@ -35,7 +35,7 @@ export class ScriptedCluster {
   readonly time = new VirtualTime();
   readonly network = new MemoryNetwork({ time: this.time });
   readonly scripts = new Map<string, Script>();
-  /** Which node was asked what, in order, definitions and topologies aside. */
+  /** Which node was asked what, in order, definitions, probes and topologies aside. */
   readonly asked: { readonly node: string; readonly call: ClientCall }[] = [];
   topologies = 0;
   greetings = 0;
@@ -117,6 +117,7 @@ export class ScriptedCluster {
   }
 
   #answer(id: string, call: ClientCall): Answer | Promise<Answer> {
+    if (call.body.case === "probe") return call.body;
     if (call.body.case === "topology") {
       this.topologies++;
       if (!this.isFounded) return refuse(Error_Code.NOT_READY);

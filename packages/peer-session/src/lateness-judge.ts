@@ -126,7 +126,7 @@ export class LatenessJudge {
       const { probe } = node;
       if (probe?.isOverdue || !probed.isUp()) continue;
       if (probe !== undefined) {
-        hasFound = this.#compare(node, probe.sentMs, monotonicMs) || hasFound;
+        hasFound = this.#compare(node, monotonicMs) || hasFound;
         const pauseMs = Math.max(LOOK_MS, (monotonicMs - probe.sentMs) / 8);
         nextMs = Math.min(nextMs, monotonicMs + pauseMs);
         continue;
@@ -141,8 +141,9 @@ export class LatenessJudge {
   };
 
   /** Steps 2 and 3. Returns whether the probe is overdue. */
-  #compare(node: Responsiveness, sentMs: number, monotonicMs: number): boolean {
-    if (monotonicMs < sentMs + Math.max(LOOK_MS, 2 * node.peakMs(monotonicMs))) return false;
+  #compare(node: Responsiveness, monotonicMs: number): boolean {
+    const { sentMs, excusedMs } = node.probe!;
+    if (monotonicMs < sentMs + Math.max(LOOK_MS, excusedMs)) return false;
     const others = this.othersOf(node);
     if (others.length < this.#parts.othersMin) return false;
     const timesMs = others.map((other) => {

@@ -91,6 +91,7 @@ function versionOf(name: string): Version {
 
 /** Nodes that do as they are told, for tests of the flows over the port. */
 export class ScriptedReplicas implements Replicas {
+  readonly lateness = new ScriptedLateness();
   readonly self: NodeId = "a";
   readonly calls: Call[] = [];
   readonly missed: NodeId[] = [];
@@ -207,5 +208,23 @@ export class ScriptedReplicas implements Replicas {
     return new Promise((resolve) => {
       if (reply !== "silence") this.#timers.after(reply.afterMs, () => resolve(reply.reply));
     });
+  }
+}
+
+/** Nodes are late from when the test says so. */
+export class ScriptedLateness {
+  readonly #late = new Set<string>();
+  readonly #listeners = new Set<() => void>();
+  readonly isLate = (node: string) => this.#late.has(node);
+  readonly isAvoided = this.isLate;
+
+  find(node: string): void {
+    this.#late.add(node);
+    for (const listener of this.#listeners) listener();
+  }
+
+  listen(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
   }
 }

@@ -6,6 +6,7 @@ import type { LinearizableCoordinator } from "@coterie/quorum";
 import { rowKey } from "@coterie/shard-engine";
 import { PeerReplySchema, PutRequestSchema, PutResponseSchema } from "@coterie/wire";
 import { expect, test } from "vitest";
+import { NOBODY_LATE } from "../../test/nobody-late.ts";
 import type { Peers } from "../cluster/peers.ts";
 import { LinearizableRequests } from "./linearizable-requests.ts";
 
@@ -33,7 +34,7 @@ test("an answer without a version is of an ordinary bucket: the node is told of 
         told.push(node);
       },
     },
-    peers: { ...peers, longestRoundTripMs: 0 },
+    peers: { ...peers, ...NOBODY_LATE, longestRoundTripMs: 0 },
     // n4 is no primary, so it coordinates nothing.
     linearizableCoordinator: {} as LinearizableCoordinator,
     clockCheck: { clusterMs: 0 },

@@ -1,4 +1,6 @@
+import { VirtualTime } from "@coterie/core/testing";
 import { expect, test } from "vitest";
+import { ScriptedLateness } from "../../test/scripted-replicas.ts";
 import { gather } from "./gather.ts";
 import type { NoAnswer } from "./linearizable-replicas.ts";
 
@@ -16,6 +18,7 @@ async function isNowhere(third: NoAnswer | { type: "accepted" }): Promise<boolea
     async (node) => (node === "c" ? third : NOT_SENT),
     () => undefined,
     () => true,
+    undefined,
     () => {
       isCalled = true;
     },
@@ -47,4 +50,30 @@ test("it gives up as soon as no majority is possible, and does not wait for the 
     (hopeful) => hopeful.size >= 2,
   );
   expect(missed).toMatchObject({ isSlow: false, detail: "a: it is down; b: it is down" });
+});
+
+test("a round that one replica has outvoted ends when the last one is found late", async () => {
+  const lateness = new ScriptedLateness();
+  const answers = {
+    a: { type: "accepted" },
+    b: { type: "outvoted", promised: { counter: 7 } },
+    c: new Promise<never>(() => {}),
+  } as const;
+  let result: unknown;
+  const ask = async (node: string) => answers[node as "a"];
+  void gather(
+    ["a", "b", "c"],
+    ask,
+    () => undefined,
+    ({ size }) => size >= 2,
+    lateness,
+  ).then((missed) => {
+    result = missed;
+  });
+  const time = new VirtualTime();
+  await time.run(1);
+  expect(result).toBeUndefined();
+  lateness.find("c");
+  await time.run(1);
+  expect(result).toMatchObject({ type: "missed", outvotedBy: 7 });
 });

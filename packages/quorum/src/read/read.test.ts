@@ -107,15 +107,39 @@ describe("hedges", () => {
     expect(flow.reads).toEqual(["a:versions", "b:causality", "c:versions"]);
   });
 
-  test("without budget there is no hedge", async () => {
+  test("an empty budget delays a hedge, also if no further read comes", async () => {
     const flow = new Flow({}, { hedge: { ratio: 0.25, burst: 1 } });
     flow.replicas.holds("a", OLD);
     flow.replicas.node("b").read = () => "silence";
     flow.replicas.holds("c", OLD);
-    const types: string[] = [];
-    for (let i = 0; i < 22; i++) types.push((await flow.get()).type);
-    expect(types.filter((type) => type === "ok").length).toBe(6);
-    expect(flow.coordinator.counts).toMatchObject({ hedges: 6, hedgesWithheld: 16 });
+    expect(await flow.get()).toMatchObject({ type: "ok" });
+    expect(await flow.get()).toMatchObject({ type: "ok" });
+    expect(flow.coordinator.counts).toMatchObject({ hedges: 2, hedgesWithheld: 1 });
+  });
+
+  test("without any budget, a read goes around only a replica that is late", async () => {
+    const flow = new Flow({}, { hedge: { ratio: 0, burst: 0 } });
+    flow.replicas.node("b").read = () => "silence";
+    expect(await flow.get()).toMatchObject({ type: "failed" });
+    flow.time.after(40, () => flow.replicas.lateness.find("b"));
+    expect(await flow.get()).toMatchObject({ type: "ok" });
+    expect(flow.coordinator.counts.hedges).toBe(0);
+  });
+
+  test("a coordinator whose own shard is late reads the others", async () => {
+    const flow = new Flow();
+    flow.replicas.lateness.find("a");
+    await flow.get();
+    expect(flow.reads).toEqual(["b:versions", "c:causality"]);
+  });
+
+  test("missing versions are fetched although a late replica was asked for them", async () => {
+    const flow = new Flow();
+    flow.replicas.node("a").read = () => "silence";
+    flow.replicas.holds("b", NEW);
+    flow.replicas.holds("c", OLD);
+    flow.time.after(40, () => flow.replicas.lateness.find("a"));
+    expect(dots(await flow.get())).toEqual(["a2"]);
   });
 
   test("a replica that is down is not hedged to", async () => {

@@ -7,7 +7,7 @@ export const IDLE_LINK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "send no heartbeat" },
     "idle links: probes keep them awake",
-    edit("node/cluster/peers.js", "!REQUESTS.has(body.case)", "false"),
+    edit("node/cluster/peers.js", "!isAwaitedByClient(body)", "false"),
   ),
   mutationShownBy(
     { file, title: "across a silent cut" },

@@ -16,6 +16,7 @@ import { FEED_MUTATIONS } from "./feed-mutations.ts";
 import { GROUP_MUTATIONS } from "./group-mutations.ts";
 import { IDLE_LINK_MUTATIONS } from "./idle-link-mutations.ts";
 import { INDEX_ENTRY_MUTATIONS } from "./index-entry-mutations.ts";
+import { LATENESS_MUTATIONS } from "./lateness-mutations.ts";
 import { LIFECYCLE_MUTATIONS } from "./lifecycle-mutations.ts";
 import { LINEARIZABLE_MUTATIONS } from "./linearizable-mutations.ts";
 import { LOST_REGION_MUTATIONS } from "./lost-region-mutations.ts";
@@ -495,6 +496,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...WATCH_MUTATIONS,
   ...BULKHEAD_MUTATIONS,
   ...WAVE_MUTATIONS,
+  ...LATENESS_MUTATIONS,
   ...CELL_MUTATIONS,
   ...BOOKMARK_MUTATIONS,
   ...LIFECYCLE_MUTATIONS,

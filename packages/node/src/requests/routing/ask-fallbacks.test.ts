@@ -9,6 +9,7 @@ import {
   PutResponseSchema,
 } from "@coterie/wire";
 import { expect, test } from "vitest";
+import { NOBODY_LATE } from "../../../test/nobody-late.ts";
 import { defaultBucket } from "../../buckets/bucket-definition.ts";
 import type { Peers } from "../../cluster/peers.ts";
 import { failure } from "../../wire/failure.ts";
@@ -51,7 +52,7 @@ async function asked(answers: Record<string, Answer>, { newerRing = false } = {}
       self: "a",
       clock: time,
       cluster,
-      peers: { longestRoundTripMs: 0, call },
+      peers: { ...NOBODY_LATE, longestRoundTripMs: 0, call },
       ringGossip: { agreeWith },
     },
     {

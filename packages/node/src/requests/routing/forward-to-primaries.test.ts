@@ -13,6 +13,7 @@ import {
   PutResponseSchema,
 } from "@coterie/wire";
 import { expect, test } from "vitest";
+import { NOBODY_LATE } from "../../../test/nobody-late.ts";
 import { defaultBucket } from "../../buckets/bucket-definition.ts";
 import { rejectedCall } from "../../peer-calls/peer-service.ts";
 import { failure } from "../../wire/failure.ts";
@@ -45,7 +46,12 @@ async function put(rings: readonly (readonly string[])[], answers: readonly Answ
     self: "x",
     clock: new VirtualTime(),
     cluster,
-    peers: { longestRoundTripMs: 0, rank: (nodes) => nodes, call: async () => answers[calls++]! },
+    peers: {
+      ...NOBODY_LATE,
+      longestRoundTripMs: 0,
+      rank: (nodes) => nodes,
+      call: async () => answers[calls++]!,
+    },
     ringGossip: {
       agreeWith: async () => {
         cluster.ring = ringOf(rings.at(-1)!);

@@ -40,8 +40,8 @@ export class WiderRead {
   readonly #era = new ReadEra();
   readonly #answered: NodeId[] = [];
   #state: "open" | "covered" | "outdated" = "open";
-  #wake = (): void => {};
-  #awaited = 0;
+  #look = (): void => {};
+  readonly #awaited = new Set<NodeId>();
 
   constructor(ports: Ports, request: ReadRequest, first: Found, wanted: Wanted) {
     this.#ports = ports;
@@ -81,17 +81,21 @@ export class WiderRead {
 
   /** Resolves when the read is decided, all have answered, or the rest is slow. Slow answers still count later. */
   #ask(nodes: readonly NodeId[], stepsLeft: number): Promise<void> {
-    const { clock, timers } = this.#ports;
+    const { clock, timers, replicas } = this.#ports;
     const shareMs = Math.max(0, this.#request.deadlineMs - clock.monotonicMs()) / stepsLeft;
     return new Promise((resolve) => {
-      const timer = timers.after(
-        Math.min(stepsLeft > 1 ? SLOW_MS : LAST_WAIT_MS, shareMs),
-        resolve,
-      );
-      this.#wake = (): void => {
+      const end = (): void => {
         timer.cancel();
+        stopListening?.();
         resolve();
       };
+      const timer = timers.after(Math.min(stepsLeft > 1 ? SLOW_MS : LAST_WAIT_MS, shareMs), end);
+      const isPassed = (node: NodeId): boolean =>
+        stepsLeft > 1 && !!replicas.lateness?.isLate(node);
+      this.#look = (): void => {
+        if (this.#state !== "open" || [...this.#awaited].every(isPassed)) end();
+      };
+      const stopListening = replicas.lateness?.listen(this.#look);
       for (const node of nodes) void this.#read(node);
     });
   }
@@ -101,13 +105,14 @@ export class WiderRead {
     const { row, bucket, deadlineMs } = this.#request;
     const asFallback = !this.#primaries.includes(node);
     const options = { epoch: this.#everywhere.epoch, deadlineMs, asFallback };
-    this.#awaited++;
+    this.#awaited.add(node);
     const asked = Promise.resolve(replicas.read(node, row, "versions", bucket, options));
     const reply = await asked.catch(() => undefined);
     if (reply?.type === "row" && this.#state === "open") this.#add(node, reply);
     if (reply?.type === "refused" && reasonOf(reply) === "epoch")
       replicas.agreeOnEpoch(node, reply.epoch).catch(() => {});
-    if (--this.#awaited === 0 || this.#state !== "open") this.#wake();
+    this.#awaited.delete(node);
+    this.#look();
   }
 
   #add(node: NodeId, { versions, era, recovering }: Extract<ReplicaRead, { type: "row" }>): void {

@@ -108,6 +108,17 @@ test("among many nodes, a fault causes probes at only a few", async () => {
   expect(nodes.filter(({ probes }) => probes > 0)).toHaveLength(4);
 });
 
+test("a quiet client sends few probes, also to a node that it avoids or waits at", async () => {
+  const { time, judge, nodes, first } = nodesIn("", "", "");
+  first.judged.restarted(0);
+  judge.pollBegan(nodes[1]!.judged, 0);
+  for (let i = 0; i < 6; i++) {
+    nodes[2]!.call();
+    await time.run(500);
+  }
+  expect(nodes.map(({ probes }) => probes)).toEqual([6, 3, 0]);
+});
+
 test("a limping node gets nothing in its good moments", async () => {
   const { first, load } = nodesIn("", "", "");
   const shares: number[] = [];
@@ -134,8 +145,7 @@ test("a node gets its share back step by step, and more slowly after a relapse",
 
 test("a long poll at a frozen node is found, although the client makes no call", async () => {
   const { time, judge, first } = nodesIn("", "", "");
-  first.judged.countPoll(1);
-  judge.lookSoon(0);
+  judge.pollBegan(first.judged, 0);
   await time.run(10_000);
   expect(first.probes).toBe(10);
   first.freeze(5_000);

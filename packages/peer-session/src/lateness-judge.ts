@@ -6,6 +6,8 @@ import { QUIET_MS, Responsiveness } from "./responsiveness.ts";
 interface Probed {
   /** Distance is no lateness, so only nodes of one region are compared. */
   region(): string | undefined;
+  /** The round trip to the node, if it is in another region. */
+  distanceMs?(): number;
   /** Whether there is a session. A node without one gets no probes, and keeps its last verdict. */
   isUp(): boolean;
   /** Resolves to whether the node has answered. Never rejects. */
@@ -28,8 +30,6 @@ const OTHERS_MAX = 4;
 /** The least time between two looks at an open probe. A timer that is late by as much shows a stall of this process. */
 const LOOK_MS = 10;
 const PROBE_TIMEOUT_MS = 5_000;
-/** A caller is idle after this time without a call. */
-const IDLE_MS = 1_000;
 
 /**
  * Finds the nodes that are *late*: much slower than the others are now. The SDK has one judge, and so has each node.
@@ -50,7 +50,7 @@ export class LatenessJudge {
   readonly #alarm: Alarm;
   readonly #nodes = new Map<Responsiveness, Probed>();
   readonly #answers = new Map<Responsiveness, Promise<boolean>>();
-  #calledMs = Number.NEGATIVE_INFINITY;
+  #calls = 0;
   #lot = 0;
 
   constructor(parts: LatenessJudgeParts) {
@@ -79,11 +79,18 @@ export class LatenessJudge {
   /** To be called when a call begins that a client waits for. Each needs a `callEnded` of its node. */
   callBegan(node: Responsiveness, monotonicMs: number): void {
     node.callBegan(monotonicMs);
-    this.#calledMs = monotonicMs;
+    this.#calls++;
     this.lookSoon(monotonicMs);
   }
 
-  /** To be called when a session has opened, or a long poll has begun. */
+  /** To be called when a long poll begins. Each needs a `countPoll(-1)` of its node. */
+  pollBegan(node: Responsiveness, monotonicMs: number): void {
+    node.countPoll(1);
+    this.#calls++;
+    this.lookSoon(monotonicMs);
+  }
+
+  /** To be called when a session has opened. */
   lookSoon(monotonicMs: number): void {
     if (this.#nodes.size > this.#parts.othersMin) this.#alarm.by(monotonicMs + QUIET_MS);
   }
@@ -95,7 +102,7 @@ export class LatenessJudge {
     const probed = this.#nodes.get(node);
     if (!probed?.isUp()) return Promise.resolve(false);
     const { clock } = this.#parts;
-    node.probeSent(clock.monotonicMs(), probed.largeBytes());
+    node.probeSent(clock.monotonicMs(), this.#calls, probed.largeBytes());
     this.#alarm.by(clock.monotonicMs() + LOOK_MS);
     const answer = probed.probe(PROBE_TIMEOUT_MS).then((isAnswered) => {
       this.#answers.delete(node);
@@ -118,7 +125,6 @@ export class LatenessJudge {
   }
 
   readonly #look = (monotonicMs: number, lagMs: number): void => {
-    const isIdle = monotonicMs - this.#calledMs > IDLE_MS;
     if (lagMs >= LOOK_MS) for (const node of this.#answers.keys()) node.forgive(lagMs);
     let hasFound = false;
     let nextMs = Number.POSITIVE_INFINITY;
@@ -131,7 +137,7 @@ export class LatenessJudge {
         nextMs = Math.min(nextMs, monotonicMs + pauseMs);
         continue;
       }
-      const dueMs = node.probeDueMs(monotonicMs, isIdle);
+      const dueMs = node.probeDueMs(monotonicMs, this.#calls);
       if (dueMs > monotonicMs) nextMs = Math.min(nextMs, dueMs);
       else if (node.isLate || this.othersOf(node).length >= this.#parts.othersMin)
         void this.probe(node);
@@ -152,6 +158,8 @@ export class LatenessJudge {
       return tookMs ?? Number.POSITIVE_INFINITY;
     });
     // More than half of the others are at least as fast as this.
-    return node.judge(new Float64Array(timesMs).sort()[others.length >> 1]!, monotonicMs);
+    const othersMs = new Float64Array(timesMs).sort()[others.length >> 1]!;
+    const distancesMs = others.map((other) => this.#nodes.get(other)!.distanceMs?.() ?? 0);
+    return node.judge(othersMs, Math.min(...distancesMs), monotonicMs);
   }
 }

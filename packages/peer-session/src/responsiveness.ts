@@ -9,8 +9,10 @@ const OWN_PEAK_MS_MAX = 100;
 const PEAK_HALF_LIFE_MS = 1_000;
 /** A probe may wait behind the caller's own calls: this long for each, and 1 ms for each KiB of the large ones. */
 const QUEUE_MS = { perCall: 0.5, max: 1_000 };
-/** The pause between probes that no silence has caused. `idle` holds while the caller makes no calls at all. */
+/** The pause between probes that no silence has caused. */
 const PAUSE_MS = { avoided: 50, busy: 100, idle: 1_000 };
+/** The short pauses also take this many calls to any nodes. So thousands of quiet clients cause few probes. */
+const PAUSE_CALLS = { avoided: 1, polled: 16 };
 /**
  * Each late probe adds its delay to the penalty of its node. When the node is prompt again, it gets no requests for the
  * time of its penalty. Then its share grows for `RAMP_FACTOR` times as long. So a short stall costs little, and a node
@@ -44,6 +46,8 @@ export class Responsiveness {
   /** When the last probe ended, and how long it took. Infinite if it got no answer. */
   #probedMs = Number.NEGATIVE_INFINITY;
   #tookMs = 0;
+  /** How many calls the caller had made at that probe. */
+  #probedAtCall = 0;
   readonly #peak = new Fading(PEAK_HALF_LIFE_MS);
   readonly #penalty = new Fading(PENALTY_MS.halfLife);
   #isLate = false;
@@ -110,14 +114,15 @@ export class Responsiveness {
     this.#polls += step;
   }
 
-  /** When the next probe is due. `isCallerIdle`: no node has had a call lately. */
-  probeDueMs(monotonicMs: number, isCallerIdle: boolean): number {
+  /** When the next probe is due. `allCalls`: how many calls the caller has made so far, to any nodes. */
+  probeDueMs(monotonicMs: number, allCalls: number): number {
     const peakMs = this.peakMs(monotonicMs);
     const routineMs = PAUSE_MS.busy + FACTOR * peakMs;
-    let dueMs = Number.POSITIVE_INFINITY;
-    if (!isCallerIdle && this.share(monotonicMs) < 1) dueMs = this.#probedMs + PAUSE_MS.avoided;
-    else if (this.#isLate || this.#polls > 0)
-      dueMs = this.#probedMs + (isCallerIdle ? PAUSE_MS.idle : routineMs);
+    const calls = allCalls - this.#probedAtCall;
+    let pauseMs = this.#isLate || this.#polls > 0 ? PAUSE_MS.idle : Number.POSITIVE_INFINITY;
+    if (this.#polls > 0 && calls >= PAUSE_CALLS.polled) pauseMs = Math.min(pauseMs, routineMs);
+    if (calls >= PAUSE_CALLS.avoided && this.share(monotonicMs) < 1) pauseMs = PAUSE_MS.avoided;
+    const dueMs = Number.isFinite(pauseMs) ? this.#probedMs + pauseMs : pauseMs;
     if (this.#calls === 0) return dueMs;
     // The pauses double while a call takes long at a node that answers its probes.
     const probedForMs = Math.max(0, this.#probedMs - this.#quietSinceMs);
@@ -127,7 +132,8 @@ export class Responsiveness {
   }
 
   /** `largeBytes`: the size of the large calls that the node has not answered yet. */
-  probeSent(monotonicMs: number, largeBytes: number): void {
+  probeSent(monotonicMs: number, allCalls: number, largeBytes: number): void {
+    this.#probedAtCall = allCalls;
     const queueMs = Math.min(QUEUE_MS.max, this.#calls * QUEUE_MS.perCall + largeBytes / 1_024);
     const excusedMs = queueMs + Math.min(OWN_PEAK_MS_MAX, this.peakMs(monotonicMs));
     this.#probe = { sentMs: monotonicMs, excusedMs, isOverdue: false };
@@ -145,10 +151,14 @@ export class Responsiveness {
     return Math.max(this.#tookMs, openMs, this.peakMs(monotonicMs));
   }
 
-  /** The rule: the open probe is overdue if it takes much longer than those of the others. Returns whether it is. */
-  judge(othersMs: number, monotonicMs: number): boolean {
+  /**
+   * The rule: the open probe is overdue if it takes much longer than those of the others. Returns whether it is.
+   * `distanceMs` is the part of their time that is the way to their region, which does not vary.
+   */
+  judge(othersMs: number, distanceMs: number, monotonicMs: number): boolean {
     const probe = this.#probe!;
-    if (monotonicMs - probe.sentMs < FLOOR_MS + probe.excusedMs + FACTOR * othersMs) return false;
+    const limitMs = FLOOR_MS + distanceMs + FACTOR * Math.max(0, othersMs - distanceMs);
+    if (monotonicMs - probe.sentMs < limitMs + probe.excusedMs) return false;
     if (this.share(monotonicMs) === 1) {
       this.#avoidedSinceMs = monotonicMs;
       this.#notePeak(monotonicMs - probe.sentMs, monotonicMs);

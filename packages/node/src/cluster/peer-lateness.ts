@@ -27,6 +27,8 @@ const PROBE: PeerCall = {
 
 /** Of two peers, one answers if only one node is bad. If neither does, this node is probably the bad one. */
 const WITNESSES = 2;
+/** Probes of clients share an answer of this age, so that their cost does not grow with the number of clients. */
+const SHARED_MS = 10;
 /** For how long both must be silent before this node says so: this time, and some times what they usually take. */
 const CUT_OFF = { ms: 50, factor: 3 };
 
@@ -39,22 +41,26 @@ export class PeerLateness implements Lateness {
   readonly #judge: LatenessJudge;
   readonly #members = new Map<NodeId, Responsiveness>();
   readonly #listeners = new Set<() => void>();
+  /** The peers whose session has broken. Their calls wait for the next one, so they count as late. */
+  readonly #broken = new Set<NodeId>();
+  #self: NodeId = "";
   #own: Responsiveness | undefined;
   #isFollowingOwn = false;
   #heardMs = 0;
+  /** When the last probe of a client began that has been answered. */
+  #servedMs = Number.NEGATIVE_INFINITY;
 
   constructor(parts: PeerLatenessParts) {
     this.#parts = parts;
-    const onLate = (): void => {
-      for (const listener of [...this.#listeners]) listener();
-    };
     // The own shards need no network, so they alone are no measure for a peer.
-    this.#judge = new LatenessJudge({ ...parts, othersMin: 2, onLate });
+    this.#judge = new LatenessJudge({ ...parts, othersMin: 2, onLate: () => this.#tell() });
   }
 
   addPeer(id: NodeId, link: PeerLink<NodeHello, PeerCall, PeerReply>): Responsiveness {
+    const { regionOf, roundTripMs } = this.#parts;
     const member = this.#judge.add({
-      region: () => this.#parts.regionOf(id),
+      region: () => regionOf(id),
+      distanceMs: () => (regionOf(id) === regionOf(this.#self) ? 0 : roundTripMs(id)),
       isUp: () => link.state === "up",
       // A node of an earlier release refuses the call, and that is an answer too.
       probe: async (timeoutMs) => (await link.call(PROBE, timeoutMs, true)).type === "reply",
@@ -66,6 +72,7 @@ export class PeerLateness implements Lateness {
 
   /** `askShards` settles when the thread of each shard has answered. */
   addOwnShards(self: NodeId, askShards: () => Promise<unknown>): void {
+    this.#self = self;
     this.#own = this.#judge.add({
       region: () => this.#parts.regionOf(self),
       isUp: () => true,
@@ -79,6 +86,7 @@ export class PeerLateness implements Lateness {
     const member = this.#members.get(id);
     if (member !== undefined) this.#judge.remove(member);
     this.#members.delete(id);
+    this.#broken.delete(id);
   }
 
   close(): void {
@@ -91,7 +99,13 @@ export class PeerLateness implements Lateness {
     this.#judge.callBegan(member, this.#parts.clock.monotonicMs());
   }
 
-  sessionOpened(): void {
+  sessionBroke(id: NodeId): void {
+    this.#broken.add(id);
+    this.#parts.timers.endOfTurn(() => this.#tell());
+  }
+
+  sessionOpened(id: NodeId): void {
+    this.#broken.delete(id);
     this.#judge.lookSoon(this.#parts.clock.monotonicMs());
   }
 
@@ -116,8 +130,7 @@ export class PeerLateness implements Lateness {
   /** Has a member probed for as long as a long poll waits at it. */
   followPoll<T>(id: NodeId, poll: Promise<T>): Promise<T> {
     const member = this.#members.get(id);
-    member?.countPoll(1);
-    this.#judge.lookSoon(this.#parts.clock.monotonicMs());
+    if (member !== undefined) this.#judge.pollBegan(member, this.#parts.clock.monotonicMs());
     return poll.finally(() => member?.countPoll(-1));
   }
 
@@ -132,17 +145,19 @@ export class PeerLateness implements Lateness {
    * is cut off from its peers is late.
    */
   async untilServing(): Promise<void> {
-    if (this.#own === undefined) return;
+    const beganMs = this.#parts.clock.monotonicMs();
+    if (this.#own === undefined || beganMs - this.#servedMs < SHARED_MS) return;
     const peers = this.#judge.othersOf(this.#own).slice(0, WITNESSES);
     const answers = peers.map((peer) => this.#judge.probe(peer));
     await this.#judge.probe(this.#own);
     if (answers.length === WITNESSES) await Promise.race(answers);
+    this.#servedMs = beganMs;
   }
 
   // What requests ask.
 
   isLate(id: NodeId): boolean {
-    return this.#members.get(id)?.isLate === true;
+    return this.#members.get(id)?.isLate === true || this.#broken.has(id);
   }
 
   isAvoided(id: NodeId): boolean {
@@ -151,6 +166,7 @@ export class PeerLateness implements Lateness {
 
   /** See `Responsiveness.avoidance`. */
   avoidance(id: NodeId, lot: number = this.#judge.drawLot()): number {
+    if (this.#broken.has(id)) return 2;
     return this.#members.get(id)?.avoidance(lot, this.#parts.clock.monotonicMs()) ?? 0;
   }
 
@@ -159,9 +175,24 @@ export class PeerLateness implements Lateness {
     return () => this.#listeners.delete(listener);
   }
 
+  #tell(): void {
+    for (const listener of [...this.#listeners]) listener();
+  }
+
   /** The result of a member's work, or undefined as soon as that member is late. The work goes on in any case. */
   unlessLate<T>(id: NodeId, work: T | Promise<T>): Promise<T | undefined> {
     return this.unless(() => this.isLate(id), work);
+  }
+
+  /** Like `unlessLate`, for a kind of call that `Peers` does not follow. A member that is late already is not asked. */
+  async askIfPrompt<T>(id: NodeId, ask: () => Promise<T>): Promise<T | undefined> {
+    const member = this.#members.get(id);
+    if (member === undefined) return ask();
+    if (this.isLate(id)) return undefined;
+    this.callBegan(member);
+    return this.unlessLate(id, ask()).finally(() =>
+      member.callEnded(this.#parts.clock.monotonicMs()),
+    );
   }
 
   /** Like `unlessLate`, for any condition that a late member makes true. It waits for at least `leastMs`. */

@@ -175,6 +175,7 @@ export class Peers {
       acceptablePauseMs: LINK_LIMITS.heartbeatMs,
     });
     let wasOpen = false;
+    let wasUp = false;
     let onTried: () => void;
     const tried = new Promise<void>((resolve) => {
       onTried = resolve;
@@ -188,8 +189,10 @@ export class Peers {
         wasOpen = isOpen;
       },
       onState: (state) => {
+        if (state === "up") this.lateness.sessionOpened(id);
+        else if (state === "down" && wasUp) this.lateness.sessionBroke(id);
+        wasUp = state === "up";
         if (state === "up") onUp(id);
-        if (state === "up") this.lateness.sessionOpened();
         if (state !== "connecting") onTried();
       },
       onArrival: (monotonicMs) => {

@@ -72,12 +72,14 @@ export async function askJournals(
   const { lateness } = replicas;
   const isPassed = (node: NodeId): boolean =>
     lateness.isLate(node) &&
-    lateness.avoided().some(({ id, forMs }) => id === node && forMs < PASSED_SHARE * feed.keepMs);
+    !lateness.avoided().some(({ id, forMs }) => id === node && forMs >= PASSED_SHARE * feed.keepMs);
   const asking = owners.map(ask);
   const all = withinTime(timers, timeoutMs, asking);
   const prompt = owners.map((node, i) => lateness.unless(() => isPassed(node), asking[i]));
   await Promise.race([all, Promise.all(prompt)]);
-  const round = new JournalRound(record, feed, from, pages);
+  // A late owner that has answered by chance would still hold up the reads of the keys.
+  const ofPrompt = new Map(owners.map((id) => [id, isPassed(id) ? undefined : pages.get(id)]));
+  const round = new JournalRound(record, feed, from, ofPrompt);
   if (round.silent.length === 0 || mayLack(round)) return round;
   await all;
   return new JournalRound(record, feed, from, pages);

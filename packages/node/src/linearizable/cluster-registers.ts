@@ -96,7 +96,7 @@ export class ClusterRegisters implements Registers {
     const leader = oldAndNewOwners(cluster.ring.record).find((id) => isLedBy(attempt, id));
     if (leader === undefined || leader === self) return false;
     void peers.lateness.probe(leader);
-    return peers.lateness.isLate(leader) || !peers.isUp(leader);
+    return peers.lateness.isLate(leader);
   }
 
   /** Any node can read while the replicas agree. */

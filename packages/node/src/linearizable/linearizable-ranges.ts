@@ -164,7 +164,11 @@ export class LinearizableRanges {
     let keys = isEnough() ? mergeLists(answers, placement, n, request.reverse) : undefined;
     if (keys === undefined || keys.some(({ isOld }) => isOld)) {
       for (const node of unasked) open.set(node, ask(node, !answers.has(teller)));
-      while (!isEnough() && open.size > 0) await Promise.race(open.values());
+      // Under the new ring, the prompt replicas are enough.
+      const isVain = (): boolean =>
+        isOtherRing && [...open.keys()].every((node) => peers.lateness.isLate(node));
+      while (!isEnough() && open.size > 0 && !isVain())
+        await peers.lateness.unless(isVain, Promise.race(open.values()));
       keys = isEnough() ? mergeLists(answers, placement, n, request.reverse) : undefined;
     }
     if (open.size > 0 && keys?.some(({ isOld }) => isOld)) {

@@ -50,6 +50,7 @@ export async function listAtHome(
     primaries,
     required,
     CALL_TIMEOUT_MS,
+    peers.lateness,
   );
   const where = home === undefined ? "" : ` of the home "${home}"`;
   if (obstacle !== undefined) return `too few replicas${where} answer (${obstacle})`;
@@ -72,20 +73,29 @@ export function unitePages(
   return { rows: rows.sort((a, b) => compareBytes(a.row, b.row)), next };
 }
 
-/** Asks replicas for the same page, in their order, until `required` have answered. `obstacle` is set if fewer have. */
+/**
+ * Asks replicas for the same page, in their order, until `required` have answered. `obstacle` is set if fewer have. With
+ * `lateness`, a late replica goes to the end of the line, once.
+ */
 export async function scanReplicas(
   parts: AskInEpochParts,
   scanAt: (node: NodeId) => ScanLinearizableKeys,
   replicas: readonly NodeId[],
   required: number,
   timeoutMs: number,
+  lateness?: Core["peers"]["lateness"],
 ): Promise<{ pages: ScanLinearizableKeysResult[]; obstacle?: Obstacle }> {
   const unasked = [...replicas];
   const pages: ScanLinearizableKeysResult[] = [];
   const obstacles: Obstacle[] = [];
+  const passed = new Set<NodeId>();
   const ask = async (node: NodeId): Promise<void> => {
-    const asked = await askInEpoch(parts, node, "scanLinearizableKeys", scanAt(node), timeoutMs);
-    if (asked.type === "answer") pages.push(asked.value);
+    const scan = () => askInEpoch(parts, node, "scanLinearizableKeys", scanAt(node), timeoutMs);
+    const asked = await (lateness && !passed.has(node) ? lateness.askIfPrompt(node, scan) : scan());
+    if (asked === undefined) {
+      passed.add(node);
+      unasked.push(node);
+    } else if (asked.type === "answer") pages.push(asked.value);
     else obstacles.push(`${node}: ${asked.reason}`);
   };
   while (pages.length < required && unasked.length > 0)

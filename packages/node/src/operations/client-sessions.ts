@@ -65,9 +65,13 @@ export function clientSessions(parts: ClientSessionsParts): ClientSessions {
       const call = { caller: session, leftMs, traceparent, show, waitId };
       const name = kind === "topology" ? "getTopology" : kind;
       if (nodeId !== undefined && nodeId !== cluster.self) {
-        return parts.relay
-          .pass(nodeId, name, value, call, timeoutMs)
-          .then(({ answer, epoch }) => ({ ...reply(id, kind, answer), epoch }));
+        const pass = (): Promise<ClientReply> =>
+          parts.relay
+            .pass(nodeId, name, value, call, timeoutMs)
+            .then(({ answer, epoch }) => ({ ...reply(id, kind, answer), epoch }));
+        if (!hasChoice || kind !== "listKeys") return pass();
+        const late = reply(id, kind, failure(Error_Code.UNAVAILABLE, "the node is late"));
+        return peers.lateness.askIfPrompt(nodeId, pass).then((answer) => answer ?? late);
       }
       const answer = serveOperation(parts, name, value, call);
       return answer instanceof Promise

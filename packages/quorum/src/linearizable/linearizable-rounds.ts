@@ -183,7 +183,9 @@ export class LinearizableRounds {
     const others = nodesOf(writeGroups).filter((id) => id !== replicas.self);
     for (const other of replicas.rank(others).filter((id) => !replicas.isDown(id))) {
       if (behind.every((each) => sinceEpochOf(each) <= epoch())) return;
-      await replicas.agreeOnEpoch(other, Math.max(...behind.map(sinceEpochOf)));
+      const agreeing = replicas.agreeOnEpoch(other, Math.max(...behind.map(sinceEpochOf)));
+      // If only a late node knows the ring, the client's next attempt finds it here.
+      await (replicas.lateness?.askIfPrompt?.(other, () => agreeing) ?? agreeing);
     }
     for (const request of behind) {
       const since = sinceEpochOf(request);

@@ -43,6 +43,6 @@ export const LATENESS_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "if all links are slow" },
     "lateness: a node is judged without a look at the others",
-    edit("peer-session/responsiveness.js", "FACTOR * othersMs", "0"),
+    edit("peer-session/responsiveness.js", "FACTOR * Math.max(0, othersMs - distanceMs)", "0"),
   ),
 ];

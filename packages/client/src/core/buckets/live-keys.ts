@@ -242,7 +242,9 @@ async function keysUnder(
     for (const listing of open) {
       listing.waiting = view.links.rank(listing.waiting);
       const next = listing.waiting.splice(0, listing.required - listing.received);
-      if (next.length === 0) return { lacking: listing };
+      // To begin again under the new ring is quicker than to wait for a node that is late or down.
+      const isHeldUp = listing.isMoving && next.some((node) => listing.passedOver.includes(node));
+      if (next.length === 0 || isHeldUp) return { lacking: listing };
       for (const node of next) asked.set(node, [...(asked.get(node) ?? []), listing]);
     }
     await Promise.all(
@@ -293,7 +295,8 @@ async function listAt(
     const further = left.map(({ partition }) => partition);
     let from: Uint8Array = new Uint8Array(0);
     let complete = true;
-    const givesWay = listing.waiting.length > 0 && !listing.passedOver.includes(node);
+    const givesWay =
+      (listing.waiting.length > 0 || listing.isMoving) && !listing.passedOver.includes(node);
     try {
       do {
         const asked = { bucket, partition: listing.partition, from, further, limit: PAGE_ROWS };

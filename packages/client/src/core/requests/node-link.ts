@@ -96,7 +96,7 @@ interface CallTerms {
   readonly overtakes?: boolean;
   /** The node that is to answer, whichever one is at this address. */
   readonly nodeId?: NodeId | undefined;
-  /** Whether the node should refuse at once if it is cut off, because another one could be asked. */
+  /** Whether the node should refuse at once if it is cut off, or would relay the call to a late one. */
   readonly hasChoice?: boolean;
 }
 
@@ -377,8 +377,7 @@ export class NodeLink {
       waitId,
     };
     let isAnswered = false;
-    this.responsiveness.countPoll(1);
-    this.#judge.lookSoon(this.#clock.monotonicMs());
+    this.#judge.pollBegan(this.responsiveness, this.#clock.monotonicMs());
     void this.#link
       .call(nodeId === undefined ? call : { ...call, nodeId }, timeoutMs + waitMs)
       .then((result) => {

@@ -168,9 +168,7 @@ export class RequestAttempts {
     if (!this.#isHeldUp) return;
     const { writes, isExact, givesWay, timeoutMs } = this.#request;
     if (givesWay) {
-      this.#failed ??= new FailedAttempts();
-      this.#failed.add(unreachable("it is late"));
-      this.#fail();
+      this.#giveWay();
       return;
     }
     const mayMove = !writes || isExact || this.#isHedged;
@@ -188,6 +186,18 @@ export class RequestAttempts {
       this.#deadlineMs = monotonicMs + timeoutMs;
     }
     this.#moveOn();
+  }
+
+  #giveWay(): void {
+    this.#failed ??= new FailedAttempts();
+    this.#failed.add(unreachable("it is late"));
+    this.#fail();
+  }
+
+  /** See `CallTerms`. A linearizable key needs a majority, so a node that is cut off is of no use to it. */
+  get #hasChoice(): boolean {
+    const { givesWay, isExact } = this.#request;
+    return givesWay ?? (this.#sent === 1 && isExact !== undefined && !!this.#targets[1]?.isPrompt);
   }
 
   get #isHeldUp(): boolean {
@@ -236,7 +246,8 @@ export class RequestAttempts {
       this.#fail();
       return;
     }
-    this.#askTargets(monotonicMs);
+    if (this.#request.givesWay && first.responsiveness.isLate) this.#giveWay();
+    else this.#askTargets(monotonicMs);
   }
 
   /** Asks the first target now, and the others as hedges. */
@@ -379,9 +390,7 @@ export class RequestAttempts {
       else this.#onVerdict(verdict, endMs, result.type === "notSent");
     };
     const isFar = route.reach === "far";
-    // A linearizable key needs a majority, so a node that is cut off is of no use to it.
-    const hasChoice =
-      nth === 1 && this.#request.isExact !== undefined && !!this.#targets[1]?.isPrompt;
+    const hasChoice = this.#hasChoice;
     if (!this.isLongPoll)
       return link.call(body, leftMs, answered, {
         traceparent,

@@ -1,23 +1,17 @@
-import {
-  bytesEqual,
-  type Clock,
-  fraction,
-  type NodeId,
-  type Random,
-  type Timer,
-  type Timers,
-} from "@coterie/core";
+import { type Clock, fraction, type Random, type Timer, type Timers } from "@coterie/core";
 import type { CallResult } from "@coterie/peer-session";
 import { SECOND_WRITE_MS } from "@coterie/versions/internal";
 import type { ClientCall, ClientReply } from "@coterie/wire";
-import { type ProcessTime, weighCommit } from "@coterie/wire/internal";
+import { weighCommit } from "@coterie/wire/internal";
 import type { CoterieError } from "../coterie-error.ts";
 import type { Recent } from "../recent.ts";
 import { TIME_MS_MIN, writeMsMin } from "./call-time.ts";
 import type { BucketGeneration, ClusterView } from "./cluster-view.ts";
 import { FailedAttempts, unreachable } from "./failed-attempts.ts";
+import { hedgeDelayMs } from "./hedge-delay.ts";
 import type { LatencyWindow } from "./latency-window.ts";
 import type { NodeLink } from "./node-link.ts";
+import { linksTo, type Receiver } from "./receiver.ts";
 import type { Performed, Request } from "./request.ts";
 import type { RetryBudget } from "./retry-budget.ts";
 import { judge, MODE_UNKNOWN, UNCONFIRMED, type Verdict } from "./verdict.ts";
@@ -30,7 +24,7 @@ export interface SharedByRequests {
   readonly random: Random;
   /** Ask each node only once. */
   readonly failFast: boolean;
-  readonly distance: keyof typeof HEDGE_MS;
+  readonly distance: "near" | "far";
   readonly hedges: RetryBudget;
   readonly retries: RetryBudget;
   readonly latency: { readonly reads: LatencyWindow; readonly writes: LatencyWindow };
@@ -42,25 +36,11 @@ export interface SharedByRequests {
   readonly pauseEndsMs: Recent<number>;
 }
 
-interface Receiver {
-  readonly link: NodeLink;
-  readonly nodeId: NodeId | undefined;
-  readonly process: ProcessTime | undefined;
-}
-
-/** A hedged write can leave a twin (two dots of one operation), so a write waits longer for its hedge than a read. */
-const HEDGE_MS = {
-  near: { reads: { min: 10, max: 300 }, writes: { min: SECOND_WRITE_MS, max: 500 } },
-  far: { reads: { min: 50, max: 1_000 }, writes: { min: 1_000, max: 2_000 } },
-};
 /**
  * A batched call that finds this many others for its key is part of a burst. It goes to the first primary and is hedged
  * late. With one coordinator, replicas only replace their row. With several, they merge it for each batch.
  */
 const BURST_CALLS = 8;
-const BURST_HEDGE_MS = 2_000;
-/** A put of a large value is hedged later, by 1 ms for each KiB: its hedge would burden the nodes that are slow. */
-const LARGE_VALUE_KIB = 32;
 const BACKOFF_MS_MAX = 500;
 /** How long a request without hedges waits before it looks again for a node with a connection. */
 const NODE_WAIT_MS = 50;
@@ -255,18 +235,11 @@ export class RequestAttempts {
     this.#attempts++;
     void this.#launch(this.#targets[0]!, false, monotonicMs);
     if (!this.#isHedged) return;
-    const { latency, hedges } = this.#shared;
+    const { latency, hedges, distance } = this.#shared;
     const leftMs = this.#deadlineMs - monotonicMs;
     const kind = this.#request.writes ? "writes" : "reads";
-    const lateMs = latency[kind].p95Ms * 1.5;
-    const { min, max } = HEDGE_MS[this.#shared.distance][kind];
-    const usualMs = Math.min(Math.max(lateMs, min), max);
-    const extraMs = this.#valueKiB < LARGE_VALUE_KIB ? 0 : Math.min(this.#valueKiB, leftMs * 0.25);
-    this.#hedge(
-      1,
-      this.isInBurst ? Math.min(BURST_HEDGE_MS, leftMs * 0.4) : usualMs + extraMs,
-      hedges,
-    );
+    const call = { kind, distance, valueKiB: this.#valueKiB, isInBurst: this.isInBurst } as const;
+    this.#hedge(1, hedgeDelayMs(call, latency[kind].p95Ms, leftMs), hedges);
   }
 
   /** Whether a message may still be sent. A write that is in doubt already has nothing to lose. */
@@ -321,7 +294,7 @@ export class RequestAttempts {
       const link = view.links.linkFor(only);
       return link === undefined ? [] : [link];
     }
-    if (once && this.#mayBeDone) return this.#sameProcess();
+    if (once && this.#mayBeDone) return linksTo(this.#receiver!, view.links);
     // All clients send the increments of a key to its first primary. So the values that they get lack nothing, and the
     // counter has one tally.
     const prefersFirst = once || this.#request.prefersFirstPrimary;
@@ -337,17 +310,6 @@ export class RequestAttempts {
       ...all.filter((link) => !this.#tried.includes(link)),
       ...all.filter((link) => this.#tried.includes(link)),
     ];
-  }
-
-  /** The link to the process that got the last attempt. None if that process is gone, or recognises no repeats. */
-  #sameProcess(): readonly NodeLink[] {
-    const { link: first, nodeId, process } = this.#receiver!;
-    if (process === undefined) return [];
-    // Through a load balancer, the next connection leads to another node. That one relays the call.
-    const link = this.#shared.view.links.linkFor(nodeId!) ?? first;
-    if (link.relays && link.nodeId !== nodeId) return [link];
-    const present = link.state === "closed" ? undefined : link.process;
-    return present && bytesEqual(process.startId, present.startId) ? [link] : [];
   }
 
   #launch(link: NodeLink, isHedge: boolean, monotonicMs: number): Promise<void> {

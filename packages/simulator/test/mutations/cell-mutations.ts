@@ -27,7 +27,11 @@ export const CELL_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "die does not wait for them" },
     "cells: a listing waits for a dead node although another primary can answer",
-    edit("client/core/buckets/live-keys.js", "listing.waiting.length > 0 &&", "false &&"),
+    edit(
+      "client/core/buckets/live-keys.js",
+      "(listing.waiting.length > 0 || listing.isMoving) &&",
+      "false &&",
+    ),
   ),
   mutationShownBy(
     { file, title: "creates no bucket" },

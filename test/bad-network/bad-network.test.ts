@@ -1,8 +1,7 @@
 // Every command and every call of the SDK, through bad networks. Each must give the right answer or a truthful error.
-import { readdirSync } from "node:fs";
-import { join } from "node:path";
 import * as sdk from "@coterie/client";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { everyCall, functionsOf, LOCAL_CALLS } from "../../packages/simulator/test/every-call.ts";
 import { everyCommand } from "../support/every-command.ts";
 import { balancers } from "./balancers.ts";
 import * as commandCases from "./command-cases.ts";
@@ -42,23 +41,10 @@ test.runIf(isLinux)("every call of the SDK has a case, or is known to use no net
     discover: false,
     timeoutMs: 120_000,
   });
-  await using lock = await store.lock("listed");
-  await using lead = await store.election("listed").campaign("test");
-  const calls = [
-    ...functionsOf(sdk),
-    ...functionsOf(lock).map((name) => `Lock.${name}`),
-    ...functionsOf(lead).map((name) => `Leadership.${name}`),
-    ...[
-      store.constructor,
-      store.election("listed").constructor,
-      store.lease("listed").constructor,
-      store.rawBucket("listed").index("listed").constructor,
-      ...(await bucketClasses()),
-    ].flatMap(({ name, prototype }) => functionsOf(prototype).map((method) => `${name}.${method}`)),
-  ];
-  expect([...Object.keys(SDK_CASES), ...IN_EVERY_CASE, ...WITHOUT_NETWORK].sort()).toEqual(
-    calls.sort(),
-  );
+  const calls = [...functionsOf({ ...sdk }), ...(await everyCall(store))];
+  expect(
+    [...Object.keys(SDK_CASES), ...IN_EVERY_CASE, ...LOCAL_CALLS, ...WITHOUT_NETWORK].sort(),
+  ).toEqual(calls.sort());
 });
 
 test.runIf(isLinux).for(Object.entries(NETWORKS))("%s", async ([, network]) => {
@@ -87,25 +73,3 @@ test.runIf(isLinux).for(Object.entries(balancers()))(
     await tryReloads(bed, balancer);
   },
 );
-
-function functionsOf(object: object): string[] {
-  return Object.entries(Object.getOwnPropertyDescriptors(object))
-    .filter(
-      ([name, { value, get }]) =>
-        name !== "constructor" &&
-        typeof (object === sdk ? (value ?? get?.()) : value) === "function",
-    )
-    .map(([name]) => name);
-}
-
-/** `ReadableBucket`, and every class in the SDK's sources that extends it. */
-async function bucketClasses(): Promise<{ name: string; prototype: object }[]> {
-  const core = join(import.meta.dirname, "../../packages/client/src/core");
-  const files = readdirSync(core, { recursive: true, encoding: "utf8" }).filter((file) =>
-    /(?<!\.test)\.ts$/.test(file),
-  );
-  const modules: object[] = await Promise.all(files.map((file) => import(join(core, file))));
-  const exported = [...new Set(modules.flatMap((module) => Object.values(module)))];
-  const base = exported.find((each) => each?.name === "ReadableBucket");
-  return exported.filter((each) => each === base || each?.prototype instanceof base);
-}

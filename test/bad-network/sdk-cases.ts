@@ -24,18 +24,10 @@ import {
   valueIn,
 } from "./trial.ts";
 
-/** These send nothing. */
+/** These exports send nothing. */
 export const WITHOUT_NETWORK: readonly string[] = [
   ...["contextFromText", "contextToText", "sortable", "CoterieError", "ManyError"],
   ...["counter", "flag", "map", "record", "register", "set"],
-  ...["bucket", "rawBucket", "election", "lease", "bookmark"].map((name) => `Store.${name}`),
-  ...["SiblingBucket", "MergedBucket", "RawBucket", "TypedBucket", "LinearizableBucket"].map(
-    (name) => `${name}.group`,
-  ),
-  "ReadableBucket.index",
-  // They only throw an error that says what to use instead.
-  ...["SiblingBucket", "LinearizableBucket", "TypedBucket"].map((name) => `${name}.touch`),
-  ...["atomic", "transact"].map((name) => `ReadableBucket.${name}`),
 ];
 
 /** Every case makes these calls. */

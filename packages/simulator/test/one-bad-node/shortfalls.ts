@@ -1,0 +1,71 @@
+import { CoterieError } from "@coterie/client/core";
+import type { Run } from "./run-seed.ts";
+import type { Sample } from "./stopwatch.ts";
+
+const SLOWEST_MS = 300;
+const P99_MS = 100;
+/** With fewer samples, the p99 is the slowest call. */
+const P99_SAMPLES = 100;
+/** So long after a node has become bad, it may still be given a write. */
+const NOTICE_MS = 100;
+
+/** Calls that do not count for the p99. Their other limits hold unless the exception says otherwise. */
+interface Exception {
+  readonly calls: RegExp;
+  /** It holds only for calls that were under way before the fault could be noticed. */
+  readonly atOnset?: true;
+  readonly mayWait?: true;
+  readonly mayBeInDoubt?: true;
+}
+
+const EXCEPTIONS: readonly Exception[] = [
+  // An increment that the bad node has received would count twice if another node took it too.
+  { calls: /\.increment /, atOnset: true, mayWait: true, mayBeInDoubt: true },
+  // An ordinary write that it has received is repeated elsewhere only after 250 ms, because a repeat can leave a twin.
+  {
+    calls: /^(Merged|Sibling|Raw|Typed|Set|Flag|Register)Bucket\.(?!atomic)|\.clear /,
+    atOnset: true,
+  },
+  // A cursor has a position of each owner, and a change of a bucket is told to each owner.
+  { calls: /\.(feedCursor|enableFeed|disableFeed|alterBucket|dropBucket) /, mayWait: true },
+];
+
+/** One sentence for each call of the SDK and each limit that it has missed. */
+export function shortfalls({ samples, onsetsMs }: Run): string[] {
+  const exceptionOf = ({ call, beganMs, tookMs }: Sample) =>
+    EXCEPTIONS.find(
+      ({ calls, atOnset }) =>
+        calls.test(call) &&
+        (!atOnset || onsetsMs.some((ms) => beganMs <= ms + NOTICE_MS && beganMs + tookMs >= ms)),
+    );
+  const isSlow = (sample: Sample) =>
+    sample.tookMs === Infinity || (sample.tookMs > SLOWEST_MS && !exceptionOf(sample)?.mayWait);
+  const hasFailed = (sample: Sample) =>
+    sample.error instanceof CoterieError && sample.error.inDoubt
+      ? !exceptionOf(sample)?.mayBeInDoubt
+      : "error" in sample;
+  const found: string[] = [];
+  const judgeP99 = (call: string, all: readonly Sample[]): void => {
+    const counted = all.filter((sample) => !exceptionOf(sample));
+    const p99 = counted[Math.floor(counted.length / 100)];
+    if (counted.length >= P99_SAMPLES && p99!.tookMs > P99_MS)
+      found.push(`${call}: the p99 of ${counted.length} is ${inWords(p99!)}`);
+  };
+  const slowestFirst = [...samples].sort((a, b) => b.tookMs - a.tookMs);
+  for (const call of new Set(samples.map((sample) => sample.call))) {
+    const own = slowestFirst.filter((sample) => sample.call === call);
+    const [slow, failed] = [own.filter(isSlow), own.filter(hasFailed)];
+    if (failed[0])
+      found.push(
+        `${call}: ${failed.length} of ${own.length} failed, after ${inWords(failed[0])}: ${failed[0].error}`,
+      );
+    if (slow[0])
+      found.push(`${call}: ${slow.length} of ${own.length} slow, up to ${inWords(slow[0])}`);
+    else judgeP99(call, own);
+  }
+  judgeP99("all calls", slowestFirst);
+  return found;
+}
+
+const inWords = ({ beganMs, tookMs }: Sample) =>
+  `${Math.round(tookMs)} ms (begun at ${Math.round(beganMs)} ms)`;

@@ -24,7 +24,9 @@ export interface Request {
 /** What the client hears: the values that it has read, or what became of its write. */
 export type Result =
   | { readonly type: "read"; readonly values: Readonly<Record<string, string>> }
-  | { readonly type: "committed" | "refused" | "unknown" };
+  | { readonly type: "committed" | "refused" | "unknown" }
+  /** It cannot tell what other calls of its operation did, but it has changed nothing itself. */
+  | { readonly type: "didNothing" };
 
 /** An answer to a request. `hasCopy`: the request was sent twice, and the first copy got no answer. */
 export interface Reply extends Answer {
@@ -173,15 +175,20 @@ export class Caller {
     const keys = Object.entries(actionsOf(this.#setting, this.#number)!).map(([key, action]) =>
       keyOf(key as Key, action, `${operation}`),
     );
-    if ("put" in call) {
-      const change = { ...asked, ifVersion: undefined, ...keys[0]!.write! };
-      const put = () => ask(call.put, { type: "change", change }) as Promise<{ type: string }>;
-      const { type } = await intents.pass(keys[0]!, { deadlineMs: DEADLINE_MS }, put);
-      return { type: type === "changed" ? "committed" : "refused" };
-    }
-    const { type } = await transactions.commit({ ...asked, keys }, DEADLINE_MS);
-    if (type === "committed") return { type };
-    return { type: type === "inDoubt" || (retry && type === "failed") ? "unknown" : "refused" };
+    const first = keys[0]!;
+    const change = { ...asked, ifVersion: first.ifVersion, ...first.write! };
+    const put = () =>
+      ask(keyAt(first), { type: "change", change, isBurst: "burst" in call }) as Promise<{
+        type: string;
+      }>;
+    const outcome = await ("commit" in this.#setting.calls[operation - 1]!
+      ? transactions.commit({ ...asked, keys }, DEADLINE_MS)
+      : intents.pass(first, { deadlineMs: DEADLINE_MS }, put));
+    const { type } = outcome;
+    if (["committed", "changed", "unchanged"].includes(type)) return { type: "committed" };
+    if (("didNothing" in outcome && outcome.didNothing) || (retry && type === "failed"))
+      return { type: "didNothing" };
+    return { type: type === "inDoubt" || type === "unknown" ? "unknown" : "refused" };
   }
 }
 

@@ -10,6 +10,13 @@ const settings: Readonly<Record<string, Setting>> = {
   "two commits that cross, with a fault": { calls: [FORTH, BACK], faults: 1 },
   "a commit and its repeat, with a fault": { calls: [FORTH, { repeat: 1 }], faults: 1 },
   "a commit, its repeat and a put": { calls: [FORTH, { repeat: 1 }, { put: "b" }] },
+  "a commit and its repeat on a hot key, with a fault": {
+    calls: [FORTH, { repeat: 1 }, { burst: "a" }],
+    faults: 1,
+  },
+  "a commit with a check and its repeat on a hot key": {
+    calls: [{ commit: { a: "swap", b: "check" } }, { repeat: 1 }, { burst: "a" }],
+  },
   "a commit of three keys and a put, with a fault": {
     calls: [{ commit: { a: "swap", b: "put", c: "check" } }, { put: "c" }],
     faults: 1,

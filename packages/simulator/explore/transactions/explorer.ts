@@ -15,6 +15,7 @@ import { actionsOf, KEYS, type Key, operationOf, type Setting } from "./setting.
 import {
   ask,
   FIRST_STORE,
+  FIRST_VERSION,
   nameOfStore,
   placeOf,
   type Store,
@@ -44,6 +45,8 @@ interface Party {
   readonly progress: Progress;
   /** How many entries the history had when the call began. Undefined if it takes effect in one step. */
   readonly since?: number | undefined;
+  /** Of its put: see `Question`. */
+  readonly basedOn?: number;
 }
 
 /** A copy of a request that got no answer. */
@@ -108,7 +111,7 @@ async function stepsOf(world: World, setting: Setting, callers: readonly Caller[
   const { copies, store } = world;
   const mayFault = world.faults < (setting.faults ?? 0);
   const faults = world.faults + 1;
-  for (const [at, { progress }] of world.parties.entries()) {
+  for (const [at, { progress, basedOn }] of world.parties.entries()) {
     const number = at + 1;
     for (const request of progress.open) {
       const { name, key, question } = request;
@@ -123,9 +126,16 @@ async function stepsOf(world: World, setting: Setting, callers: readonly Caller[
           await callers[at]!.after(progress, { to: name, hasCopy, ...answer }),
         );
       const sent =
-        hasCopy && question.type === "commit" ? { ...question, isRepeat: true } : question;
+        hasCopy && question.type === "commit"
+          ? { ...question, isRepeat: true }
+          : { ...question, ...(basedOn && { basedOn }) };
       const { answer, after } = carryOut(world, setting, number, { name, key, question: sent });
       steps.push([`${number}: ${name} is ${answer.outcome.type}`, await reply(after, answer)]);
+      if (mayFault && answer.outcome.type === "changed" && !("burst" in setting.calls[at]!)) {
+        const unaware = { progress, basedOn: store.states[key]?.version ?? FIRST_VERSION };
+        const parties = world.parties.map((each, i) => (i === at ? unaware : each));
+        steps.push([`${number}: ${name} is chosen unnoticed`, { ...after, faults, parties }]);
+      }
       // A single put is not sent twice without a word: the retry of its client has rules of its own.
       if (question.type === "read" || question.type === "change") continue;
       if (hasCopy || mayFault)
@@ -156,7 +166,7 @@ function carryOut(world: World, setting: Setting, number: number, { key, questio
   const { answer, after: store } = ask(world.store, key, question);
   const isDecided =
     (question.type === "commit" || question.type === "change") &&
-    (store.states[key]?.changes.length ?? 0) > (world.store.states[key]?.changes.length ?? 0);
+    store.states[key]?.changes.at(-1) !== world.store.states[key]?.changes.at(-1);
   if (!isDecided) return { answer, after: { ...world, store } };
   const operation = operationOf(setting, number);
   const actions = Object.entries(actionsOf(setting, number)!);
@@ -218,9 +228,13 @@ function whyUntrue({ parties, history }: World, setting: Setting): string | unde
   for (const [at, { progress }] of parties.entries()) {
     const type = progress.result?.type;
     const isDone = history.some(({ operation }) => operation === operationOf(setting, at + 1));
-    const isRepeated = setting.calls.some((call) => "repeat" in call && call.repeat === at + 1);
+    // The key may have forgotten the success of a repeat, and then it refuses the first call.
+    const repeats = parties.filter((_, i) => i !== at && operationOf(setting, i + 1) === at + 1);
+    const isFinal = repeats.every(
+      ({ progress: { result } }) => setting.believesFirstRefusal || result?.type === "didNothing",
+    );
     if (type === "committed" && !isDone) return `${at + 1} is told of a commit that did not happen`;
-    if (type === "refused" && isDone && !isRepeated) return `${at + 1} is refused, and took effect`;
+    if (type === "refused" && isDone && isFinal) return `${at + 1} is refused, and took effect`;
   }
   return undefined;
 }
@@ -258,7 +272,9 @@ function alone(first: Store) {
 
 /** Two moments with the same name have the same future. */
 function nameOf({ store, parties, copies, faults, history }: World): string {
-  const calls = parties.map(({ progress, since = "" }) => `${progress.id}.${since}`);
+  const calls = parties.map(
+    ({ progress, since = "", basedOn = "" }) => `${progress.id}.${since}.${basedOn}`,
+  );
   const isOpen = ({ number, name }: Copy): boolean =>
     parties[number - 1]!.progress.open.some((request) => request.name === name);
   const late = copies

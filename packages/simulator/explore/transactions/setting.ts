@@ -9,10 +9,12 @@ export type Actions = Readonly<Partial<Record<Key, Action>>>;
 /** One call, at a node of its own. It writes its number, counted from 1. Later calls have higher tickets. */
 export type Call =
   | { readonly commit: Actions }
-  /** The client has given up the commit with this number, which may still be under way, and repeats it. */
+  /** The client repeats the commit or put with this number, which may still run at any later moment. */
   | { readonly repeat: number }
-  /** A put of a single key. */
-  | { readonly put: Key }
+  /** A put of a single key. `isExact`: it asks for the first version. */
+  | { readonly put: Key; readonly isExact?: true }
+  /** So many puts at one moment that the key forgets all earlier operations. */
+  | { readonly burst: Key }
   /** A get, or with several keys a transaction that only reads. */
   | { readonly read: readonly Key[] }
   /** Upkeep takes all transactions for old. */
@@ -27,13 +29,16 @@ export interface Setting {
   readonly drops?: boolean;
   /** The calls whose nodes have not heard of feature level 6, so that they give checked keys intents. */
   readonly behind?: readonly number[];
+  /** Takes a rule away: a client believes the refusal of its first call, whatever its repeats have answered. */
+  readonly believesFirstRefusal?: boolean;
 }
 
 /** What the call with this number asks for. Undefined if it does not write. */
 export function actionsOf({ calls }: Setting, number: number): Actions | undefined {
   const call = calls[number - 1]!;
   if ("repeat" in call) return actionsOf({ calls }, call.repeat);
-  if ("put" in call) return { [call.put]: "put" };
+  if ("put" in call) return { [call.put]: call.isExact ? "swap" : "put" };
+  if ("burst" in call) return { [call.burst]: "put" };
   return "commit" in call ? call.commit : undefined;
 }
 

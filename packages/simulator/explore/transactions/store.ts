@@ -9,7 +9,13 @@ import { KEYS, type Key } from "./setting.ts";
 export type Question =
   | KeyStep
   | { readonly type: "read" }
-  | { readonly type: "change"; readonly change: LinearizableChange };
+  | {
+      readonly type: "change";
+      readonly change: LinearizableChange;
+      readonly isBurst: boolean;
+      /** Its coordinator has proposed it on a state of this version, and has not heard that it was chosen. */
+      readonly basedOn?: number;
+    };
 
 export interface Answer {
   readonly outcome: { readonly type: string; readonly [field: string]: unknown };
@@ -66,10 +72,34 @@ export function ask(store: Store, key: Key, question: Question): { answer: Answe
   const known = { droppedBefore: epoch };
   const { state = before, ...outcome }: { type: string; state?: LinearizableState } =
     question.type === "change"
-      ? applyChange(before, question.change, counter, known)
+      ? applyChange(
+          question.isBurst ? afterBurst(before, question.change, counter) : before,
+          question.change,
+          counter,
+          { ...known, basedOn: question.basedOn },
+        )
       : applyStep(before, question, counter, known);
+  // As the coordinator of a key does.
+  if (question.type === "change" && "cannotTell" in outcome)
+    Object.assign(outcome, { didNothing: question.basedOn === undefined });
   const after = { epoch, states: { ...states, [key]: state } };
   return { answer: { outcome, name: JSON.stringify(outcome) }, after };
+}
+
+/** Repeats a change under other ids, until the key remembers nothing that came before. An intent blocks them all. */
+function afterBurst(
+  first: LinearizableState | undefined,
+  change: LinearizableChange,
+  counter: number,
+) {
+  let state = first;
+  for (let i = 16; (state?.knownAbove ?? 0) <= (first?.version ?? 0); i++) {
+    const operationId = i.toString(16) + change.operationId.slice(2);
+    const effect = applyChange(state, { ...change, operationId }, counter);
+    if (effect.type !== "changed") break;
+    state = effect.state;
+  }
+  return state;
 }
 
 /** The store in a new epoch, without the row of this key. Undefined if upkeep would keep the row. */

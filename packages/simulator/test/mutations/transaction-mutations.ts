@@ -17,6 +17,21 @@ const bursts = (title: string): ScenarioName => ({ file: "large-bursts.test.ts",
 /** The rules of transactions, taken away one by one (see `steps.ts`), and those of their pages and their feed. */
 export const TRANSACTION_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
+    search("a repeated put without a version"),
+    "transactions, hot key: a retry without a version is carried out",
+    edit(STATE, "ifVersion === 0 || lowest < knownAbove", "lowest < knownAbove"),
+  ),
+  mutationShownBy(
+    search("a put that moves twice"),
+    "transactions, hot key: a retry is refused although the key may have forgotten its first attempt",
+    edit(STATE, "ifVersion === 0 || lowest < knownAbove", "ifVersion === 0"),
+  ),
+  mutationShownBy(
+    search("a moved commit of one key"),
+    "transactions, hot key: the second copy of a commit step says that its call did nothing",
+    edit(STEPS, "didNothing: !isRepeat", "didNothing: true"),
+  ),
+  mutationShownBy(
     search("a write skew"),
     "transactions, lock, then check: the first key gets no intent",
     edit(LEADER, "[first, ...others]", "others"),

@@ -2,7 +2,7 @@
 // rule of `steps.ts` away, and one of these searches then fails.
 import { expect, it } from "vitest";
 import { explore } from "../../explore/transactions/explorer.ts";
-import type { Setting } from "../../explore/transactions/setting.ts";
+import type { Call, Setting } from "../../explore/transactions/setting.ts";
 
 const COMMIT = { commit: { a: "swap", b: "put" } } as const;
 const DELETE = { commit: { a: "delete", b: "put" } } as const;
@@ -38,3 +38,36 @@ it.each<[string, Setting]>([
   expect(violation).toBeUndefined();
   expect(states).toBeGreaterThan(20);
 });
+
+const SWAP = { put: "a", isExact: true } as const;
+const SINGLE = { commit: { a: "swap" } } as const;
+const MOVED = [{ repeat: 1 }, { burst: "a" }] as const;
+
+it.each<[string, Setting]>([
+  ["a put that moves twice", { calls: [SWAP, ...MOVED, { repeat: 1 }, { put: "a" }], faults: 2 }],
+  ["a repeated put without a version", { calls: [{ put: "a" }, ...MOVED], faults: 1 }],
+  ["a moved commit of one key", { calls: [SINGLE, ...MOVED], faults: 2 }],
+  ["a moved commit of two keys", { calls: [COMMIT, ...MOVED] }],
+  [
+    "a repeated commit without a version",
+    { calls: [{ commit: { a: "put" } }, ...MOVED], faults: 1 },
+  ],
+  [
+    "a commit whose step moves",
+    { calls: [{ commit: { a: "put", b: "put" } }, { burst: "a" }, { cleanUp: "a" }], faults: 1 },
+  ],
+])("on a hot key, %s takes effect once, and its client hears the truth", async (_, setting) => {
+  const { states, violation } = await explore(setting);
+  expect(violation).toBeUndefined();
+  expect(states).toBeGreaterThan(10);
+});
+
+it.each([SWAP, SINGLE])(
+  "only on a hot key, a moved %j may take effect although its first call is refused",
+  async (call) => {
+    const beside = (rival: Call) =>
+      explore({ calls: [call, { repeat: 1 }, rival], believesFirstRefusal: true });
+    expect((await beside({ put: "a" })).violation).toBeUndefined();
+    expect((await beside({ burst: "a" })).violation?.at(-1)).toBe("1 is refused, and took effect");
+  },
+);

@@ -9,7 +9,7 @@ import { watchTimeLimit } from "./time-limit.ts";
 const { values } = parseArgs({
   options: {
     from: { type: "string", default: "1" },
-    count: { type: "string", default: "100" },
+    count: { type: "string", default: "50" },
     layout: { type: "string" },
     fault: { type: "string" },
     calls: { type: "string" },

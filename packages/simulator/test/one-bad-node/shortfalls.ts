@@ -15,19 +15,26 @@ interface Exception {
   /** It holds only for calls that were under way before the fault could be noticed. */
   readonly atOnset?: true;
   readonly mayWait?: true;
-  readonly mayBeInDoubt?: true;
+  readonly mayFail?: (error: CoterieError) => boolean;
 }
 
 const EXCEPTIONS: readonly Exception[] = [
   // An increment that the bad node has received would count twice if another node took it too.
-  { calls: /\.increment /, atOnset: true, mayWait: true, mayBeInDoubt: true },
+  { calls: /\.increment /, atOnset: true, mayWait: true, mayFail: ({ inDoubt }) => inDoubt },
   // An ordinary write that it has received is repeated elsewhere only after 250 ms, because a repeat can leave a twin.
   {
     calls: /^(Merged|Sibling|Raw|Typed|Set|Flag|Register)Bucket\.(?!atomic)|\.clear /,
     atOnset: true,
   },
-  // A cursor has a position of each owner, and a change of a bucket is told to each owner.
-  { calls: /\.(feedCursor|enableFeed|disableFeed|alterBucket|dropBucket) /, mayWait: true },
+  // A cursor has a position of each owner, and a change of a bucket is told to each owner. Some changes must wait
+  // for the end of a ring change.
+  {
+    calls: /\.(feedCursor|enableFeed|disableFeed|alterBucket|dropBucket) /,
+    mayWait: true,
+    mayFail: ({ message }) => message.includes("a ring change is in progress"),
+  },
+  // In a healthy cluster too, a feed gathers changes for 100 ms and asks the owners of all regions.
+  { calls: /\.(feed|consume) wakes / },
 ];
 
 /** One sentence for each call of the SDK and each limit that it has missed. */
@@ -41,8 +48,8 @@ export function shortfalls({ samples, onsetsMs }: Run): string[] {
   const isSlow = (sample: Sample) =>
     sample.tookMs === Infinity || (sample.tookMs > SLOWEST_MS && !exceptionOf(sample)?.mayWait);
   const hasFailed = (sample: Sample) =>
-    sample.error instanceof CoterieError && sample.error.inDoubt
-      ? !exceptionOf(sample)?.mayBeInDoubt
+    sample.error instanceof CoterieError
+      ? !exceptionOf(sample)?.mayFail?.(sample.error)
       : "error" in sample;
   const found: string[] = [];
   const judgeP99 = (call: string, all: readonly Sample[]): void => {

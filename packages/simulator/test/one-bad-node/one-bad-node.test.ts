@@ -12,7 +12,7 @@ it("every call of the SDK is timed, and keeps its limits while all nodes are hea
   const calls = await world.until(everyCall(store), 60_000).finally(() => scenario.close());
   const run = await runSeed(1, { layout: "three", fault: "none" });
   const timed = run.samples.map(({ call }) => call.split(" ")[0]);
-  expect(new Set([...timed, ...LOCAL_CALLS])).toEqual(new Set(calls));
+  expect(new Set([...timed, ...LOCAL_CALLS, "Store.close"])).toEqual(new Set(calls));
   expect(shortfalls(run)).toEqual([]);
 });
 

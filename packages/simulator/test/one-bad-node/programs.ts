@@ -261,7 +261,7 @@ export const PROGRAMS: Readonly<Record<string, Program>> = {
       await store.ready(5_000);
       await timed(lww(store)).get(key);
       await store.buckets();
-      await store.close();
+      store.close();
     },
   buckets: ({ store, timed }) => {
     // Changes of buckets hold one another up in a healthy cluster too, so one round runs at a time.

@@ -72,7 +72,7 @@ const listings =
     };
   };
 
-/** One loop follows a bucket for the whole run. A round times from the acknowledgement of a put until its key arrives. */
+/** One loop follows a bucket throughout. A round times from the acknowledgement of a put until its key arrives. */
 const follows =
   (
     method: string,

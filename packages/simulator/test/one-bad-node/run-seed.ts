@@ -29,8 +29,8 @@ export interface Choices {
 /** Its times count from the first moment of the fault. */
 export interface Run {
   readonly title: string;
-  /** The moments at which the node became bad. */
-  readonly onsetsMs: readonly number[];
+  /** Each time that the node became bad, and when the programs next asked it for a key. */
+  readonly onsets: readonly { readonly badMs: number; readonly askedMs: number }[];
   /** The calls that had not ended when the fault began. */
   readonly samples: readonly Sample[];
 }
@@ -46,7 +46,13 @@ export async function runSeed(seed: number, choices: Choices = {}): Promise<Run>
   const drawnFault =
     pick(random, ["", "", "flapping-"]) + pick(random, Object.keys(FAULTS).slice(1));
   const { layout = drawnLayout, fault = drawnFault, programs = Object.keys(PROGRAMS) } = choices;
-  const scenario = await Scenario.begin({ ...LAYOUTS[layout], seed, timeoutMs: TIMEOUT_MS });
+  let onMessage: ScenarioOptions["onMessage"];
+  const scenario = await Scenario.begin({
+    ...LAYOUTS[layout],
+    seed,
+    timeoutMs: TIMEOUT_MS,
+    onMessage: (message) => onMessage?.(message),
+  });
   try {
     const { world, cluster } = scenario;
     const bad = pick(random, cluster.nodes);
@@ -101,6 +107,11 @@ export async function runSeed(seed: number, choices: Choices = {}): Promise<Run>
 
     const zeroMs = world.time.monotonicMs();
     const nowMs = () => world.time.monotonicMs() - zeroMs;
+    const askedMs: number[] = [];
+    const asker = discover ? "app1" : healthy.id;
+    onMessage = ({ from, to, key }) => {
+      if (from === asker && to === bad.id && key !== undefined) askedMs.push(nowMs());
+    };
     const kind = fault.replace("flapping-", "");
     const spellMs = () => (kind === fault ? FAULT_MS : 200 + below(random, 800));
     const spells: [number, number][] = [];
@@ -116,7 +127,10 @@ export async function runSeed(seed: number, choices: Choices = {}): Promise<Run>
     const times = spells.map((spell) => spell.map(Math.round).join(" to ")).join(", ");
     return {
       title: `seed ${seed}: ${layout}, ${bad.id} ${fault} from ${times} ms, busy with ${busy}`,
-      onsetsMs: spells.map(([fromMs]) => fromMs),
+      onsets: spells.map(([badMs, endMs]) => ({
+        badMs,
+        askedMs: askedMs.find((ms) => ms >= badMs && ms < endMs) ?? badMs,
+      })),
       samples: running
         .flatMap(({ stopwatch }) => stopwatch.samples)
         .map((sample) => ({ ...sample, beganMs: sample.beganMs - zeroMs }))

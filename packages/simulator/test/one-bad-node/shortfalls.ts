@@ -6,7 +6,7 @@ const SLOWEST_MS = 300;
 const P99_MS = 100;
 /** With fewer samples, the p99 is the slowest call. */
 const P99_SAMPLES = 100;
-/** So long after a node has become bad, it may still be given a write. */
+/** So long after its first request, a bad node may still be given a write. */
 const NOTICE_MS = 100;
 
 /** Calls that do not count for the p99. Their other limits hold unless the exception says otherwise. */
@@ -38,12 +38,15 @@ const EXCEPTIONS: readonly Exception[] = [
 ];
 
 /** One sentence for each call of the SDK and each limit that it has missed. */
-export function shortfalls({ samples, onsetsMs }: Run): string[] {
+export function shortfalls({ samples, onsets }: Run): string[] {
   const exceptionOf = ({ call, beganMs, tookMs }: Sample) =>
     EXCEPTIONS.find(
       ({ calls, atOnset }) =>
         calls.test(call) &&
-        (!atOnset || onsetsMs.some((ms) => beganMs <= ms + NOTICE_MS && beganMs + tookMs >= ms)),
+        (!atOnset ||
+          onsets.some(
+            ({ badMs, askedMs }) => beganMs <= askedMs + NOTICE_MS && beganMs + tookMs >= badMs,
+          )),
     );
   const isSlow = (sample: Sample) =>
     sample.tookMs === Infinity || (sample.tookMs > SLOWEST_MS && !exceptionOf(sample)?.mayWait);

@@ -116,6 +116,10 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
     return this.#waiting.length + this.#urgent.length + this.#large.length;
   }
 
+  get urgentQueued(): number {
+    return this.#urgent.length;
+  }
+
   /** The size of the large calls that wait or are in flight. */
   get largeBytes(): number {
     return this.#largeBytes;
@@ -166,11 +170,12 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
   }
 
   /** Returns copies of the calls for the next frame, with id and remaining time. From then on they are in flight. */
-  take(monotonicMs: number): Call[] {
+  take(monotonicMs: number, onlyUrgent = false): Call[] {
     const frame: Call[] = [];
     const { urgentMax } = this.#limits;
     const inFlightMax = this.#inFlightMax();
     const bytes = this.#takeFrom(this.#urgent, inFlightMax + urgentMax, frame, 0, monotonicMs);
+    if (onlyUrgent) return frame;
     // Small calls leave a place for an older large one. Otherwise they could keep it waiting for ever.
     const placesMax = this.#isLargeNext ? inFlightMax - 1 : inFlightMax;
     this.#takeFrom(this.#waiting, placesMax, frame, bytes, monotonicMs);

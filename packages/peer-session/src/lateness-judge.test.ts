@@ -26,8 +26,9 @@ function nodesIn(...regions: string[]) {
         facts.frozenUntilMs = time.monotonicMs() + ms;
       },
       call(workMs = 0) {
-        judge.callBegan(judged, time.monotonicMs());
-        void answer(workMs).then(() => judged.callEnded(time.monotonicMs()));
+        const beganMs = time.monotonicMs();
+        judge.callBegan(judged, beganMs);
+        void answer(workMs).then(() => judged.callEnded(beganMs, time.monotonicMs()));
       },
     });
   });
@@ -48,6 +49,13 @@ test("nodes that answer their calls get no probes", async () => {
   const { nodes, load } = nodesIn("", "", "");
   await load(2_000);
   expect(nodes.map(({ probes }) => probes)).toEqual([0, 0, 0]);
+});
+
+test("busy nodes whose calls overlap get hardly any probes", async () => {
+  const { nodes, first, load } = nodesIn("", "", "");
+  for (const node of nodes) node.delayMs = 40;
+  await load(5_000);
+  expect(first.probes).toBe(1);
 });
 
 test("a frozen node is late within 50 ms, even if the only call of the client waits for it", async () => {

@@ -131,7 +131,7 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
   /** Number of frames that were sent and are not written yet. Calls wait until it is 0. */
   #unwritten = 0;
   #flushing = false;
-  /** All waiting calls wait for `release`. */
+  /** All waiting calls wait for `release`, except urgent ones. */
   #isHeld = false;
   #pulse: Pulse;
   #awakeUntilMs = Number.NEGATIVE_INFINITY;
@@ -241,6 +241,7 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
    * `urgent` calls overtake waiting ones and have their own limit. Only for a few calls, such as probes.
    *
    * A call that `isHeld` causes no frame. It is sent at the next `release`, or together with a call that is not held.
+   * If it is urgent too, it is sent at once, and the other held calls go on waiting.
    */
   call(call: Call, timeoutMs: number, urgent = false, isHeld = false): Promise<CallResult<Reply>> {
     if (this.#state === "closed") {
@@ -267,7 +268,7 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
       this.wake(monotonicMs);
       if (isLongPoll) this.#awakeUntilMs = Math.max(this.#awakeUntilMs, monotonicMs + leftMs);
     }
-    this.#isHeld = isHeld && (this.#isHeld || this.queued === 0);
+    this.#isHeld = isHeld && (this.#isHeld || this.queued === this.#calls.urgentQueued);
     const result = this.#calls.add(call, leftMs, monotonicMs, urgent, isTransfer);
     this.#alarm.by(this.#calls.dueMs);
     this.#flushAtEndOfTurn();
@@ -381,7 +382,8 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
   }
 
   get #canFlush(): boolean {
-    return this.#unwritten === 0 && this.#state === "up" && this.queued > 0 && !this.#isHeld;
+    const ready = this.#isHeld ? this.#calls.urgentQueued : this.queued;
+    return this.#unwritten === 0 && this.#state === "up" && ready > 0;
   }
 
   readonly #flushNow = (): void => {
@@ -407,11 +409,11 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
     }
     // A busy process has long turns. With only one frame in each turn, the link would send too little.
     for (let frames = 0; frames < FRAMES_A_TURN; frames++) {
-      const requests = this.#calls.take(monotonicMs);
+      const requests = this.#calls.take(monotonicMs, this.#isHeld);
       if (requests.length > 0) this.#send(requests, monotonicMs);
       if (requests.length < this.#limits.frameCallsMax) break;
     }
-    if (this.#calls.queued === 0) return;
+    if (this.#calls.queued === 0 || this.#isHeld) return;
     // A frame is read only when all of it has arrived. So large calls come last, in a frame of their own.
     const large = this.#calls.takeLarge(monotonicMs);
     if (large.length === 0) return;

@@ -1,5 +1,7 @@
 /** A node is probed if calls wait for it, and it has answered nothing for this long. */
 export const QUIET_MS = 15;
+/** Silences that have lately ended well are added to that, up to this length. So long calls cause few probes. */
+const USUAL_SILENCE_MS_MAX = 50;
 /** No node is late within this time. Every process has shorter stalls. */
 const FLOOR_MS = 25;
 /** Beyond that, a node may take this many times as long as the others. */
@@ -7,8 +9,8 @@ const FACTOR = 3;
 /** A node with more work than the others is slower without being ill. Its own recent probes excuse up to this much. */
 const OWN_PEAK_MS_MAX = 100;
 const PEAK_HALF_LIFE_MS = 1_000;
-/** A probe may wait behind the caller's own calls: this long for each, and 1 ms for each KiB of the large ones. */
-const QUEUE_MS = { perCall: 0.5, max: 1_000 };
+/** A probe may wait behind the caller's own calls. */
+const QUEUE_MS = { perCall: 0.5, perLargeKiB: 1 };
 /** The pause between probes that no silence has caused. */
 const PAUSE_MS = { avoided: 50, busy: 100, idle: 1_000 };
 /** The short pauses also take this many calls to any nodes. So thousands of quiet clients cause few probes. */
@@ -38,8 +40,9 @@ export class Responsiveness {
   #calls = 0;
   #polls = 0;
   #calledMs = Number.NEGATIVE_INFINITY;
-  /** Since then, some call has always been open. */
-  #busySinceMs = 0;
+  /** So many of the calls that had begun at that time are still open. This shows old calls without a list of all. */
+  #oldCalls = 0;
+  #countedMs = 0;
   /** Since then, no call has ended. */
   #quietSinceMs = 0;
   #probe: Probe | undefined;
@@ -49,6 +52,7 @@ export class Responsiveness {
   /** How many calls the caller had made at that probe. */
   #probedAtCall = 0;
   readonly #peak = new Fading(PEAK_HALF_LIFE_MS);
+  readonly #usualSilence = new Fading(PEAK_HALF_LIFE_MS);
   readonly #penalty = new Fading(PENALTY_MS.halfLife);
   #isLate = false;
   #avoidedSinceMs = 0;
@@ -99,14 +103,22 @@ export class Responsiveness {
 
   callBegan(monotonicMs: number): void {
     this.#calledMs = monotonicMs;
-    if (this.#calls++ > 0) return;
-    this.#busySinceMs = monotonicMs;
+    if (this.#calls++ === 0) this.#quietSinceMs = monotonicMs;
+    if (this.#oldCalls === 0 || monotonicMs === this.#countedMs) this.#countCalls(monotonicMs);
+  }
+
+  callEnded(beganMs: number, monotonicMs: number): void {
+    this.#calls--;
+    if (beganMs <= this.#countedMs && --this.#oldCalls === 0) this.#countCalls(monotonicMs);
+    const silentMs = Math.min(USUAL_SILENCE_MS_MAX, monotonicMs - this.#quietSinceMs);
+    if (silentMs > QUIET_MS && !this.#isLate && silentMs > this.#usualSilence.at(monotonicMs))
+      this.#usualSilence.set(silentMs, monotonicMs);
     this.#quietSinceMs = monotonicMs;
   }
 
-  callEnded(monotonicMs: number): void {
-    this.#calls--;
-    this.#quietSinceMs = monotonicMs;
+  #countCalls(monotonicMs: number): void {
+    this.#oldCalls = this.#calls;
+    this.#countedMs = monotonicMs;
   }
 
   /** Counts the long polls at the node. Their silence says nothing, so only probes show whether they wait in vain. */
@@ -126,15 +138,16 @@ export class Responsiveness {
     if (this.#calls === 0) return dueMs;
     // The pauses double while a call takes long at a node that answers its probes.
     const probedForMs = Math.max(0, this.#probedMs - this.#quietSinceMs);
-    const silentAtMs = this.#quietSinceMs + 2 * probedForMs + QUIET_MS + peakMs;
+    const usualMs = 2 * peakMs + this.#usualSilence.at(monotonicMs);
+    const silentAtMs = this.#quietSinceMs + 2 * probedForMs + QUIET_MS + usualMs;
     // A node that answers all the time may still answer slowly, or only some of its calls.
-    return Math.min(dueMs, silentAtMs, Math.max(this.#busySinceMs, this.#probedMs) + routineMs);
+    return Math.min(dueMs, silentAtMs, Math.max(this.#countedMs, this.#probedMs) + routineMs);
   }
 
   /** `largeBytes`: the size of the large calls that the node has not answered yet. */
   probeSent(monotonicMs: number, allCalls: number, largeBytes: number): void {
     this.#probedAtCall = allCalls;
-    const queueMs = Math.min(QUEUE_MS.max, this.#calls * QUEUE_MS.perCall + largeBytes / 1_024);
+    const queueMs = this.#calls * QUEUE_MS.perCall + (largeBytes / 1_024) * QUEUE_MS.perLargeKiB;
     const excusedMs = queueMs + Math.min(OWN_PEAK_MS_MAX, this.peakMs(monotonicMs));
     this.#probe = { sentMs: monotonicMs, excusedMs, isOverdue: false };
   }

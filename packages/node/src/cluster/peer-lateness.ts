@@ -95,8 +95,15 @@ export class PeerLateness implements Lateness {
 
   // What the node tells the judge.
 
-  callBegan(member: Responsiveness): void {
-    this.#judge.callBegan(member, this.#parts.clock.monotonicMs());
+  /** Returns the time, which `callEnded` needs. */
+  callBegan(member: Responsiveness): number {
+    const beganMs = this.#parts.clock.monotonicMs();
+    this.#judge.callBegan(member, beganMs);
+    return beganMs;
+  }
+
+  callEnded(member: Responsiveness, beganMs: number): void {
+    member.callEnded(beganMs, this.#parts.clock.monotonicMs());
   }
 
   sessionBroke(id: NodeId): void {
@@ -118,10 +125,10 @@ export class PeerLateness implements Lateness {
     const own = this.#own;
     if (this.#isFollowingOwn || own === undefined || !(work instanceof Promise)) return work;
     this.#isFollowingOwn = true;
-    this.callBegan(own);
+    const beganMs = this.callBegan(own);
     const end = (): void => {
       this.#isFollowingOwn = false;
-      own.callEnded(this.#parts.clock.monotonicMs());
+      this.callEnded(own, beganMs);
     };
     work.then(end, end);
     return work;
@@ -189,10 +196,8 @@ export class PeerLateness implements Lateness {
     const member = this.#members.get(id);
     if (member === undefined) return ask();
     if (this.isLate(id)) return undefined;
-    this.callBegan(member);
-    return this.unlessLate(id, ask()).finally(() =>
-      member.callEnded(this.#parts.clock.monotonicMs()),
-    );
+    const beganMs = this.callBegan(member);
+    return this.unlessLate(id, ask()).finally(() => this.callEnded(member, beganMs));
   }
 
   /** Like `unlessLate`, for any condition that a late member makes true. It waits for at least `leastMs`. */

@@ -326,12 +326,12 @@ export class Peers {
     if (timeoutMs === AS_TRANSFER) call.isTransfer = true;
     const isLongPoll = this.isLongPoll(call);
     const isFollowed = !isLongPoll && !call.isTransfer && isAwaitedByClient(body);
-    if (isFollowed) this.lateness.callBegan(peer.responsiveness);
+    const beganMs = isFollowed ? this.lateness.callBegan(peer.responsiveness) : 0;
     const sent = call.isTransfer
       ? peer.window.transfer(call)
       : peer.link.call(call, timeoutMs, urgent);
     return sent.then((result) => {
-      if (isFollowed) peer.responsiveness.callEnded(this.#parts.clock.monotonicMs());
+      if (isFollowed) this.lateness.callEnded(peer.responsiveness, beganMs);
       const boundary = this.hooks.boundaryTo?.(id);
       if (boundary !== undefined && result.type !== "notSent") {
         const replyBytes = result.type === "reply" ? weighPeerReply(result.reply) : 0;

@@ -193,9 +193,11 @@ export class FeedReader {
     const { record, feed, bucket } = target;
     // The keys can need two more trips. An owner that is too far for those must count as silent, or the page is empty.
     const timeoutMs = Math.min(JOURNAL_TIMEOUT_MS, (READING_SHARE * workMs) / 3);
+    // After a new ring, the page begins again anyway.
     const mayLack = (round: JournalRound): boolean =>
-      !round.mayHideWrite(round.silent, bucket.wMin) &&
-      !isMostlySilent(record, round.silent, undefined);
+      cluster.ring.record.epoch > record.epoch ||
+      (!round.mayHideWrite(round.silent, bucket.wMin) &&
+        !isMostlySilent(record, round.silent, undefined));
     const round = await askJournals(this.#parts, record, feed, cursor, limit, timeoutMs, mayLack);
     if (round.silent.length > 0 && (await this.#isOutdated(record, deadlineMs)))
       return this.#page(request, encoded, deadlineMs - clock.monotonicMs());

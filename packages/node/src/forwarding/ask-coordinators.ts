@@ -89,7 +89,9 @@ export async function askCoordinators<Kind extends RequestKind>(
   }: Candidates<Kind>,
 ): Promise<Attempts<Kind>> {
   const refusals: Failure[] = [];
-  const movesAfterMs = isRead(request) ? 0 : writeMovesAfterMs;
+  // A second copy of a large value would burden links that may only be full. So it waits 1 ms for each KiB.
+  const valueKiB = "value" in request ? request.value.length >> 10 : 0;
+  const movesAfterMs = isRead(request) ? 0 : writeMovesAfterMs + valueKiB;
   /** The attempt at a late node, as long as no other attempt is in doubt. */
   let passed: Promise<Reply<Kind>> | undefined;
   while (nodes.length > 0) {

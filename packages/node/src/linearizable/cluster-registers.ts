@@ -198,7 +198,10 @@ export class ClusterRegisters implements Registers {
     };
     const call = create(TransactionStepSchema, Object.assign({}, question, fields));
     const asking = askPeer(peers, node, "transactionStep", call, patienceMs, { isDeadline: true });
-    const asked = (await peers.lateness.unless(() => peers.canPass(node, nodes), asking)) ?? LATE;
+    // As in `askCoordinators`, a large value stays for longer.
+    const leastMs = fields.intent.length >> 10;
+    const asked =
+      (await peers.lateness.unless(() => peers.canPass(node, nodes), asking, leastMs)) ?? LATE;
     if (asked.type === "answer") return resultFromWire(asked.value, question);
     const { code, required = 0, received = 0 } = asked.type === "error" ? asked.value : {};
     if (code === Error_Code.NOT_PRIMARY) await ringGossip.agreeWith(node);

@@ -20,6 +20,8 @@ it.each([
   [1, "frozen", "three"],
   [2, "slow-disk", "cells"],
   [3, "flapping-isolated", "forwarding"],
+  [12, "limping", "regions"],
+  [5, "unplugged", "joining"],
 ])("no call notices one bad node (seed %i, %s, %s)", async (seed, fault, layout) => {
   expect(shortfalls(await runSeed(seed, { layout, fault }))).toEqual([]);
 });

@@ -10,7 +10,7 @@ export const LAYOUTS: Readonly<Record<string, ScenarioOptions>> = {
   five: { nodes: 5 },
   cells: { nodes: 6 },
   /** The programs run in the first region. */
-  regions: { regions: { eu: 3, us: 3 } },
+  regions: { regions: { eu: 3, us: 3 }, roundTripMs: 80 },
   /** The fourth node begins to join just before the fault. */
   joining: { nodes: 4, owners: 3 },
   /** The SDK knows only one healthy node. */
@@ -29,6 +29,8 @@ export interface Choices {
 /** Its times count from the first moment of the fault. */
 export interface Run {
   readonly title: string;
+  /** Between its regions. 0 without regions. */
+  readonly roundTripMs: number;
   /** Each time that the node became bad, and when the programs next asked it for a key. */
   readonly onsets: readonly { readonly badMs: number; readonly askedMs: number }[];
   /** The calls that had not ended when the fault began. */
@@ -127,6 +129,7 @@ export async function runSeed(seed: number, choices: Choices = {}): Promise<Run>
     const times = spells.map((spell) => spell.map(Math.round).join(" to ")).join(", ");
     return {
       title: `seed ${seed}: ${layout}, ${bad.id} ${fault} from ${times} ms, busy with ${busy}`,
+      roundTripMs: LAYOUTS[layout]!.roundTripMs ?? 0,
       onsets: spells.map(([badMs, endMs]) => ({
         badMs,
         askedMs: askedMs.find((ms) => ms >= badMs && ms < endMs) ?? badMs,

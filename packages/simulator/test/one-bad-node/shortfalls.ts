@@ -15,6 +15,8 @@ interface Exception {
   /** It holds only for calls that were under way before the fault could be noticed. */
   readonly atOnset?: true;
   readonly mayWait?: true;
+  /** It may take so many round trips to another region longer. */
+  readonly longTrips?: number;
   readonly mayFail?: (error: CoterieError) => boolean;
 }
 
@@ -34,11 +36,12 @@ const EXCEPTIONS: readonly Exception[] = [
     mayFail: ({ message }) => message.includes("a ring change is in progress"),
   },
   // In a healthy cluster too, a feed gathers changes for 100 ms and asks the owners of all regions.
-  { calls: /\.(feed|consume) wakes / },
+  // To find a late one there takes four round trips.
+  { calls: /\.(feed|consume) wakes /, longTrips: 4 },
 ];
 
 /** One sentence for each call of the SDK and each limit that it has missed. */
-export function shortfalls({ samples, onsets }: Run): string[] {
+export function shortfalls({ samples, onsets, roundTripMs }: Run): string[] {
   const exceptionOf = ({ call, beganMs, tookMs }: Sample) =>
     EXCEPTIONS.find(
       ({ calls, atOnset }) =>
@@ -48,8 +51,12 @@ export function shortfalls({ samples, onsets }: Run): string[] {
             ({ badMs, askedMs }) => beganMs <= askedMs + NOTICE_MS && beganMs + tookMs >= badMs,
           )),
     );
-  const isSlow = (sample: Sample) =>
-    sample.tookMs === Infinity || (sample.tookMs > SLOWEST_MS && !exceptionOf(sample)?.mayWait);
+  const isSlow = (sample: Sample) => {
+    const { mayWait, longTrips = 0 } = exceptionOf(sample) ?? {};
+    return mayWait
+      ? sample.tookMs === Infinity
+      : sample.tookMs > SLOWEST_MS + longTrips * roundTripMs;
+  };
   const hasFailed = (sample: Sample) =>
     sample.error instanceof CoterieError
       ? !exceptionOf(sample)?.mayFail?.(sample.error)

@@ -140,7 +140,8 @@ export class NodeLink {
     this.responsiveness = options.judge.add({
       region: options.region,
       isUp: () => this.state === "up",
-      probe: async (timeoutMs) => (await this.#link.call(PROBE, timeoutMs, true)).type === "reply",
+      probe: async (timeoutMs) =>
+        (await this.#link.call(PROBE, timeoutMs, true, true)).type === "reply",
       largeBytes: () => this.#link.largeBytes,
     });
     this.#link = new PeerLink({
@@ -340,7 +341,7 @@ export class NodeLink {
     return this.#link.call(call, timeoutMs, isUrgent, wave !== undefined).then((result) => {
       if (isUrgent) this.#urgentLeft++;
       const monotonicMs = this.#clock.monotonicMs();
-      this.responsiveness.callEnded(monotonicMs);
+      this.responsiveness.callEnded(startMs, monotonicMs);
       const isRefusal = result.type === "reply" && result.reply.body.case === "error";
       if (waiting === undefined) this.#farCalls.delete(call);
       else this.#latency.end(waiting, monotonicMs, isRefusal);

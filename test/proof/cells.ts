@@ -1,4 +1,4 @@
-// The proof `cells`. Two clusters of the last release are upgraded under a checked load of the present and the released
+// The proof `cells`. Two clusters of release 0.5.0 are upgraded under a checked load of the present and the released
 // SDK. One grows into cells, loses a node of each and shrinks again. The other is regrouped. An argument, `grow` or
 // `regroup`, runs only one of them.
 

@@ -69,10 +69,10 @@ describe.skipIf(withoutRelease !== undefined)("on a cluster of two cells", () =>
     return () => cluster.stop();
   });
 
-  test("the command line of the last release backs up all keys", async () => {
-    const { program } = await releasedBuild();
+  test.each(["40537d5", "492fe111"])("the command line of %s backs up all keys", async (commit) => {
+    const { program } = await releasedBuild(commit);
     const saved = await eventually(async () => {
-      const words = ["backup", "--whole-cluster", join(cluster.directory, "backup"), "--json"];
+      const words = ["backup", "--whole-cluster", join(cluster.directory, commit), "--json"];
       const { code, stdout, stderr } = await cluster.run(words, { program });
       if (code !== 0) throw new Error(stderr);
       return JSON.parse(stdout);

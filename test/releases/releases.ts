@@ -8,6 +8,7 @@ export const RELEASES = [
   { commit: "92ca22a", featureLevel: 3 },
   { commit: "ca76d36", featureLevel: 4 },
   { commit: "40537d5", featureLevel: 5 },
+  { commit: "492fe111", featureLevel: 6 },
 ] as const;
 
 export const COMMITS: readonly string[] = RELEASES.map(({ commit }) => commit);

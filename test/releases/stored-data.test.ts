@@ -16,7 +16,7 @@ function unpack(commit: string, archive: string): string {
   return directory.path;
 }
 
-/** What each step of a release's `program.ts` printed. `resume` goes on from stored cursors of a feed and a range. */
+/** What each step of a release's `program.ts` printed. `resume` goes on from cursors or a consumer's position. */
 const OUTPUTS = { read: "expected.txt", resume: "expected-resume.txt" } as const;
 
 async function expectOutput(
@@ -45,9 +45,10 @@ test.each([
     try {
       const { nodes } = JSON.parse(await dev.firstLine()) as { nodes: { address: string }[] };
       const addresses = nodes.map(({ address }) => address);
-      // A region has three nodes. The program runs in each region.
-      for (let first = 0; first < addresses.length; first += 3) {
-        const region = addresses.slice(first, first + 3).join(",");
+      // The program runs once in each region. Where there are several regions, each has three nodes.
+      const regionSize = archive === "regions.tar.gz" ? 3 : addresses.length;
+      for (let first = 0; first < addresses.length; first += regionSize) {
+        const region = addresses.slice(first, first + regionSize).join(",");
         await expectOutput(commit, "read", region);
         if (existsSync(fixturePath(commit, OUTPUTS.resume)))
           await expectOutput(commit, "resume", region);
@@ -77,6 +78,7 @@ const EXPORTED_RECORDS: Readonly<Record<string, number>> = {
   "92ca22a": 300,
   ca76d36: 122,
   "40537d5": 199,
+  "492fe111": 199,
 };
 
 // The first release had no backup of a whole cluster.

@@ -69,7 +69,7 @@ export async function transfers(run: Run): Lines {
   };
 }
 
-/** Release 0.5.0 takes no turns, because many of these transactions end in doubt there. */
+/** Compares two loads on this build. The last release takes no turns. */
 export async function sharedKey(run: Run): Lines {
   const store = await run.stores.present();
   const works: Work[] = [{ ...ORDER, sharesKey: true }, ORDER];

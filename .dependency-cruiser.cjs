@@ -191,7 +191,6 @@ module.exports = {
       from: {},
       to: { dependencyTypes: ["npm-no-pkg", "npm-unknown"] },
     },
-    { name: "no-cycles", severity: "error", from: {}, to: { circular: true } },
     {
       name: "no-orphans",
       comment: "a module that nothing imports and that imports nothing",
@@ -212,6 +211,7 @@ module.exports = {
   options: {
     doNotFollow: { path: "node_modules" },
     exclude: { path: "^(packages|apps)/[^/]+/dist/" },
+    skipAnalysisNotInRules: true,
     tsPreCompilationDeps: true,
     combinedDependencies: false,
     webpackConfig: { fileName: "tools/source-aliases.cjs" },

@@ -1,4 +1,4 @@
-// Two folders can import each other although no two files do. The rule `no-cycles` sees only files.
+// Two folders can import each other although no two files do. So cycles are looked for between groups of files.
 
 export interface CruisedModule {
   readonly source: string;

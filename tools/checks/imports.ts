@@ -3,6 +3,7 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync } from "node:fs";
 import { join, relative } from "node:path";
+import { TEST_FLAGS } from "../../packages/simulator/test/test-flags.ts";
 import { root } from "../workspace.ts";
 import { type CruisedModule, findCycle } from "./folder-cycles.ts";
 
@@ -27,9 +28,18 @@ function sourceFiles(folder: string): string[] {
 const expected = groups.flatMap((group) => sourceFiles(join(at, group)));
 
 const bin = join(root, "node_modules/.bin");
+const cruiser = join(root, "node_modules/dependency-cruiser/bin/dependency-cruise.mjs");
 const cruised = spawnSync(
-  join(bin, "depcruise"),
-  [...expected, "--config", ".dependency-cruiser.cjs", "--output-type", "json"],
+  process.execPath,
+  [
+    ...TEST_FLAGS,
+    cruiser,
+    ...expected,
+    "--config",
+    ".dependency-cruiser.cjs",
+    "--output-type",
+    "json",
+  ],
   { cwd: at, encoding: "utf8", maxBuffer: 1 << 28 },
 );
 if (!cruised.stdout.startsWith("{")) {
@@ -53,7 +63,9 @@ if (result.summary.violations.length > 0) {
   console.error(report.stdout);
   process.exit(1);
 }
+// The cruiser's own rule for cycles searches anew from each import, which takes a quarter of its time.
 const withoutCycles = {
+  files: /.+/,
   packages: /^(packages|apps)\/[^/]+\/src\//,
   "the folders and files in packages/node/src": /^packages\/node\/src\/[^/]+/,
 };

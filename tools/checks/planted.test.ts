@@ -121,6 +121,15 @@ describe("the cruiser of imports", () => {
     expect([...broken].sort()).toEqual(forbidden.map(({ name }) => name).sort());
   });
 
+  test("names a cycle between two files", () => {
+    emptyPackages();
+    plant("packages/core/src/one.ts", 'import "./two.ts";');
+    plant("packages/core/src/two.ts", 'import "./one.ts";');
+    const { failed, output } = cruise();
+    expect(failed).toBe(true);
+    expect(output).toContain("core/src/two.ts → packages/core/src/one.ts");
+  });
+
   test("names a cycle between a folder and a file beside it, although no two files form one", () => {
     emptyPackages();
     plant("packages/node/src/event.ts", 'import "./storage/low.ts";');

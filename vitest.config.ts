@@ -22,5 +22,5 @@ export const common = {
 };
 
 export default defineConfig({
-  test: { ...filesOfTier("quick"), ...common, execArgv: [...TEST_FLAGS] },
+  test: { ...filesOfTier(process.cwd()), ...common, execArgv: [...TEST_FLAGS] },
 });

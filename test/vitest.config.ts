@@ -18,7 +18,7 @@ function parentOfData(): string {
 
 export default defineConfig({
   test: {
-    ...filesOfTier("full"),
+    ...filesOfTier(import.meta.dirname),
     ...common,
     // Clusters of real processes often wait for one another and for their timers, so two files at a time keep two cores
     // busy. With more, nodes get so little CPU that their calls to one another time out.

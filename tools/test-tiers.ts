@@ -1,32 +1,114 @@
 // Which test files `npm test` runs (the tier `quick`), and which `npm run test:full` does. A file is in exactly one.
+import { readdirSync } from "node:fs";
+import { join, relative } from "node:path";
 import { configDefaults } from "vitest/config";
 
-/** In packages, apps and tools, only these are left to the full tier. */
-const SLOW = [
-  "**/explorer.test.ts",
-  // Runs of many seeds.
-  "test/{seeds,simulate-seeds}.test.ts",
-  "test/many-nodes/*.test.ts",
-  // It creates 1,000 linearizable buckets.
-  "test/scenarios/advice-limits.test.ts",
-  // Planted bugs quote built text, which a rename changes.
-  "test/mutations/mutations.test.ts",
-  // In a browser.
-  "test/{page,other-pages}.test.ts",
-  // Real files that are damaged, and processes that are killed or profiled.
-  "test/{any-damage,damage,damaged-log,kill,object-shapes,space}.test.ts",
+const root = join(import.meta.dirname, "..");
+
+/** In packages, apps and tools, these files are left to the full tier. The names lack the ending `.test.ts`. */
+export const SLOW: Readonly<Record<string, readonly string[]>> = {
+  // Explorers, and long runs of random cases.
+  "packages/caspaxos": ["src/explorer", "src/schedule"],
+  "packages/collection": ["src/explorer"],
+  "packages/quorum": ["src/linearizable/explorer", "src/replicated/never-wrong"],
+  "packages/rebalance": ["src/explorer"],
+  "packages/data-types": ["src/histories"],
+  "packages/hash-ring": ["src/cells"],
+  "packages/versions": ["src/histories"],
+  "packages/peer-session": ["src/peer-session.chaos"],
+  "packages/swim": ["proof/acceptance"],
+  "packages/simulator": [
+    "test/availability",
+    "test/determinism",
+    "test/many-nodes/many-nodes",
+    "test/mutations/find-bug",
+    "test/seeds",
+    "test/simulate-seeds",
+  ],
+  // Thousands of calls, many megabytes, or a profiled process.
+  "packages/testing": [
+    "src/large-siblings",
+    "test/faults",
+    "test/long-contexts",
+    "test/object-shapes",
+  ],
+  "packages/transport-grpc": ["src/codec", "src/compression", "src/receive-window", "src/resets"],
+  "apps/gateway": ["test/neighbours", "test/server"],
+  // Real files that are damaged or copied, and many threads and processes that are started or killed.
+  "packages/storage-sqlite": [
+    "src/files/private-files",
+    "src/layout/logged-layout",
+    "src/open-shards",
+    "test/any-damage",
+    "test/backup",
+    "test/damage",
+    "test/damaged-log",
+    "test/failed-sync",
+    "test/full-disk",
+    "test/kill",
+    "test/slow-disk",
+    "test/space",
+    "test/unchanged",
+  ],
+  "apps/storage-node": ["src/open-data"],
+  "apps/cli": [
+    "src/cluster-backup/backup-history",
+    "src/commands/lab",
+    "src/commands/simulate",
+    "src/launcher",
+  ],
+  // Every scene played to its end, and pages in a browser.
+  "apps/lab": ["src/scenes/answers", "test/other-pages", "test/page"],
   // Each runs compilers over many files.
-  "checks/{planted,deprecated-names}.test.ts",
-  "packing/pack.test.ts",
-];
+  tools: ["checks/deprecated-names", "checks/planted", "packing/pack"],
+};
+
+/** Of the simulator's scenarios, only this sample for each feature is in the quick tier. */
+export const SCENARIOS: Readonly<Record<string, readonly string[]>> = {
+  "reads, writes and hints": ["quorums", "versions", "last-write-wins", "failures"],
+  "the SDK": ["sdk-calls"],
+  "advice in errors": ["advice-invalid"],
+  buckets: ["both-kinds-of-bucket"],
+  "ranges and groups": ["ranges"],
+  "data types": ["typed-keys"],
+  "expiry and collection": ["touch", "expired-values"],
+  "linearizable keys": ["linearizable-rounds"],
+  transactions: ["shared-checks"],
+  indexes: ["index-definitions"],
+  feeds: ["feed-in-sdk"],
+  watches: ["watches"],
+  bookmarks: ["bookmarks"],
+  backups: ["linearizable-backup"],
+  repair: ["trees", "damaged-disks"],
+  overload: ["bulkheads"],
+  membership: ["members"],
+  "ring changes": ["ring-orders"],
+  cells: ["cell-placement"],
+  regions: ["regions-founding"],
+  upgrades: ["upgrades"],
+};
 
 /** In test/, only these are in the quick tier. */
 const QUICK = [
-  "client/*.test.ts",
+  "client/{keys-after-a-ring-change,retries}.test.ts",
   "cluster/commands.test.ts",
   "proof/**/*.test.ts",
   "releases/released-{exports,flags,routes}.test.ts",
 ];
+
+/** The slow files of the suite that runs in this folder of the repository. */
+function slowFiles(folder: string): string[] {
+  const listed = (SLOW[folder] ?? []).map((name) => `${name}.test.ts`);
+  if (folder !== "packages/simulator") return listed;
+  const sample = Object.values(SCENARIOS).flatMap((names) =>
+    names.map((name) => `${name}.test.ts`),
+  );
+  const others = readdirSync(join(root, folder, "test/scenarios"), {
+    recursive: true,
+    encoding: "utf8",
+  }).filter((file) => file.endsWith(".test.ts") && !sample.includes(file));
+  return [...listed, ...others.map((file) => `test/scenarios/${file}`)];
+}
 
 interface Files {
   include?: string[];
@@ -34,11 +116,13 @@ interface Files {
   passWithNoTests?: boolean;
 }
 
-/** Options of vitest for the tier in COTERIE_TIER. Without that variable, all files run. */
-export function filesOfTier(usualTier: "quick" | "full"): Files {
+/** Options of vitest for the suite in `directory` and the tier in COTERIE_TIER. Without a tier, all files run. */
+export function filesOfTier(directory: string): Files {
   const tier = process.env["COTERIE_TIER"];
   if (tier === undefined) return {};
-  const exceptions = usualTier === "quick" ? SLOW : QUICK;
+  const folder = relative(root, directory);
+  const [usualTier, exceptions] =
+    folder === "test" ? ["full", QUICK] : ["quick", slowFiles(folder)];
   if (tier === usualTier) return { exclude: [...configDefaults.exclude, ...exceptions] };
   return { include: exceptions, passWithNoTests: true };
 }

@@ -3,5 +3,5 @@ import { filesOfTier } from "./test-tiers.ts";
 
 // Each of these tests runs a real tool on a copy of the repository.
 export default defineConfig({
-  test: { ...filesOfTier("quick"), testTimeout: 60_000, hookTimeout: 60_000 },
+  test: { ...filesOfTier(import.meta.dirname), testTimeout: 60_000, hookTimeout: 60_000 },
 });

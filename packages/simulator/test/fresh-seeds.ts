@@ -55,7 +55,7 @@ export const FEATURES: readonly Partial<SimulationOptions>[] = [
   },
 ];
 
-export function optionsOf(seed: number): SimulationOptions {
+function optionsOf(seed: number): SimulationOptions {
   const features = FEATURES[seed % FEATURES.length];
   return { seed, nodes: 5, operations: 300, faults: FAULT_KINDS, ...features };
 }
@@ -81,4 +81,13 @@ export async function expectNoViolation(seed: number): Promise<void> {
     throw new Error(`${error} (again: ${again})`, { cause: error });
   });
   expect(violations, `again: ${again}`).toEqual([]);
+}
+
+/** Runs the seeds from `first` on. No further seed begins after this time. */
+export async function expectNoViolationFor(seconds: number, first: number): Promise<void> {
+  const endMs = performance.now() + seconds * 1_000;
+  for (let seed = first; performance.now() < endMs; seed++) {
+    // One disaster alone can take minutes.
+    if (!optionsOf(seed).disasters) await expectNoViolation(seed);
+  }
 }

@@ -6,12 +6,31 @@ import { Campaign } from "../src/campaign.ts";
 import { FAULT_KINDS } from "../src/faults/fault.ts";
 import { Scenario } from "../src/scenario/scenario.ts";
 import { simulate } from "../src/simulation.ts";
-import { expectNoViolation, FEATURES, FIRST } from "./fresh-seeds.ts";
+import { expectNoViolation, expectNoViolationFor, FEATURES, FIRST } from "./fresh-seeds.ts";
+import {
+  drawDiskLoss,
+  drawMajorityLoss,
+  loseDiskDuringJoin,
+  loseMajority,
+} from "./scenarios/recovery-drill.ts";
 
 it.each(FEATURES.map((_, i) => FIRST + i))(
   "each set of features keeps what is promised, fresh seed %i",
   expectNoViolation,
   600_000,
+);
+
+it("further fresh seeds keep what is promised", async () => {
+  await expectNoViolationFor(45, FIRST + FEATURES.length);
+}, 300_000);
+
+it.each([FIRST, FIRST + 1, FIRST + 2])(
+  "the recoveries of the manual end, seed %i",
+  async (seed) => {
+    await loseMajority(drawMajorityLoss(seed));
+    await loseDiskDuringJoin(drawDiskLoss(seed));
+  },
+  300_000,
 );
 
 describe("clusters under all faults at once keep what they promise", () => {

@@ -1,6 +1,5 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { findBug } from "./find-bug.ts";
 import { LIKELY_SEEDS } from "./likely-seeds.ts";
 import { MUTATIONS } from "./mutations.ts";
 
@@ -16,17 +15,6 @@ it.each(MUTATIONS)("can still be put in: $name", ({ edits }) => {
 it("each likely seed belongs to a bug that seeds look for", () => {
   const names = MUTATIONS.filter(({ scenario }) => scenario === undefined).map(({ name }) => name);
   expect(Object.keys(LIKELY_SEEDS).filter((name) => !names.includes(name))).toEqual([]);
-});
-
-/** One bug for each kind of rule, of those that the first seeds find. The proof "mutations" plants all of them. */
-it.each([
-  "a merge overwrites the row",
-  "a replica acknowledges before its commit",
-  "the operation id of a retry is ignored",
-  "W-1 copies are enough",
-])("the simulator finds: %s", async (name) => {
-  const mutation = MUTATIONS.find((each) => each.name === name)!;
-  expect(await findBug(mutation, { seedsMax: 5, operations: 300 })).toMatchObject({ by: "seed" });
 });
 
 it.each(MUTATIONS.flatMap(({ scenario }) => scenario ?? []))(

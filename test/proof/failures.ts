@@ -12,9 +12,8 @@ import { quantileMs, startLoad, type Timed } from "../support/load.ts";
 const CALLS_PER_SECOND = 100;
 const HEALTHY_S = Number(process.env["SECONDS"] ?? 20);
 const FAULT_S = Number(process.env["SECONDS"] ?? 30);
-/** After the first time no call may fail. After the second one, latency is judged as well. */
-const GRACE_MS = 2_000;
-const SETTLED_MS = 5_000;
+/** The limit for each call during a fault. The typical p99 alone would not show a stall at its beginning. */
+const SLOWEST_MS = 300;
 /** If the spans without a fault differ by more than this factor, the machine is too busy to judge latency. */
 const NOISE = 2;
 const DRAIN_MS = 120_000;
@@ -30,9 +29,8 @@ interface Fault {
 interface Row {
   readonly fault: Fault;
   readonly healthy: readonly Timed[];
-  readonly early: readonly Timed[];
-  readonly late: readonly Timed[];
-  readonly settled: readonly Timed[];
+  readonly harmed: readonly Timed[];
+  readonly calls: number;
   readonly drainedS: number;
   readonly writes: number;
   readonly missing: readonly string[];
@@ -114,9 +112,8 @@ async function suffer(store: Store, fault: Fault): Promise<Row> {
   return {
     fault,
     healthy: load.between(beganMs, faultMs),
-    early: load.between(faultMs, faultMs + GRACE_MS),
-    late: load.between(faultMs + GRACE_MS, Number.POSITIVE_INFINITY),
-    settled: load.between(faultMs + SETTLED_MS, healMs),
+    harmed: load.between(faultMs, healMs),
+    calls: load.calls.length,
     drainedS,
     writes: load.acknowledged.size,
     missing,
@@ -129,8 +126,6 @@ async function suffer(store: Store, fault: Fault): Promise<Row> {
 function report(): boolean {
   const healthyMs = rows.map(({ healthy }) => typicalP99Ms(healthy));
   const isNoisy = Math.max(...healthyMs) > NOISE * Math.min(...healthyMs);
-  const failed = (calls: readonly Timed[]) =>
-    calls.filter(({ error }) => error !== undefined).length;
   console.log(
     `Five nodes, N=3, sloppy R=W=2, ${CALLS_PER_SECOND} calls/s through the SDK, puts and gets in turn; latency counts
 from the moment a call was due. Healthy: the ${HEALTHY_S} s before the fault. The fault stands for ${FAULT_S} s.
@@ -139,29 +134,17 @@ p99 is the median over spans of ${WINDOW_MS / 1_000} s, so that a moment in whic
 `,
   );
   table([
-    [
-      "fault",
-      "calls",
-      "failed in 2 s",
-      "failed later",
-      "healthy p50",
-      "p99",
-      "0-5 s max",
-      "5 s on: p50",
-      "p99",
-      "ratio",
-    ],
-    ...rows.map(({ fault, healthy, early, late, settled }) => [
+    ["fault", "calls", "failed", "healthy p50", "p99", "fault: slowest", "p50", "p99", "ratio"],
+    ...rows.map(({ fault, healthy, harmed, calls, failures }) => [
       `${fault.name} (${fault.node})`,
-      String(healthy.length + early.length + late.length),
-      String(failed(early)),
-      String(failed(late)),
+      String(calls),
+      String(failures.length),
       ms(quantileMs(healthy, 0.5)),
       ms(typicalP99Ms(healthy)),
-      ms(Math.max(quantileMs(early, 1), quantileMs(late.slice(0, 3 * CALLS_PER_SECOND), 1))),
-      ms(quantileMs(settled, 0.5)),
-      ms(typicalP99Ms(settled)),
-      `× ${(typicalP99Ms(settled) / typicalP99Ms(healthy)).toFixed(2)}`,
+      ms(quantileMs(harmed, 1)),
+      ms(quantileMs(harmed, 0.5)),
+      ms(typicalP99Ms(harmed)),
+      `× ${(typicalP99Ms(harmed) / typicalP99Ms(healthy)).toFixed(2)}`,
     ]),
   ]);
   console.log("\nAfter healing:\n");
@@ -181,11 +164,16 @@ p99 is the median over spans of ${WINDOW_MS / 1_000} s, so that a moment in whic
       ms(clientLagMs),
     ]),
   ]);
-  const isWhole = rows.every(({ late, missing }) => failed(late) === 0 && missing.length === 0);
-  const isQuick = rows.every(({ settled }, i) => typicalP99Ms(settled) < 2 * healthyMs[i]!);
+  const isWhole = rows.every(
+    ({ failures, missing }) => failures.length === 0 && missing.length === 0,
+  );
+  const isQuick = rows.every(
+    ({ harmed }, i) =>
+      quantileMs(harmed, 1) < SLOWEST_MS && typicalP99Ms(harmed) < 2 * healthyMs[i]!,
+  );
   console.log(`
-No call fails from 2 s after each fault, and every acknowledged write is on all its primaries: ${isWhole ? "yes" : "NO"}.
-From 5 s after each fault p99 is below twice its healthy value: ${isQuick ? "yes" : "NO"}.`);
+No call fails, and every acknowledged write is on all its primaries: ${isWhole ? "yes" : "NO"}.
+From the first moment of each fault, no call takes ${SLOWEST_MS} ms, and p99 is below twice its healthy value: ${isQuick ? "yes" : "NO"}.`);
   if (isNoisy) {
     const span = `${ms(Math.min(...healthyMs))} to ${ms(Math.max(...healthyMs))}`;
     console.log(

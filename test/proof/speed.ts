@@ -6,11 +6,19 @@ import { cpus, totalmem } from "node:os";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { releasedBuild } from "../releases/released-build.ts";
-import { latencyPlot } from "./speed/plot.ts";
+import { latencyPlot, timelinePlot } from "./speed/plot.ts";
 import { type Measured, PARTS } from "./speed/rows.ts";
 import { Run } from "./speed/run.ts";
 import { ROOT, Stores, versionOf } from "./speed/stores.ts";
-import { between, manualTable, shortfalls, speedTable, turnsOf } from "./speed/table.ts";
+import {
+  between,
+  faultTable,
+  type Line,
+  manualTable,
+  shortfalls,
+  speedTable,
+  turnsOf,
+} from "./speed/table.ts";
 
 interface Saved extends Measured, Pick<Run, "failures" | "loadCores"> {
   readonly name: string;
@@ -23,7 +31,7 @@ const { values: flags } = parseArgs({
   options: {
     rows: {
       type: "string",
-      default: "peers,keys-get,nodes,cold,moving,changes,transactions,backup,indexes,http",
+      default: "peers,keys-get,nodes,cold,moving,changes,transactions,backup,indexes,http,faults",
     },
     turns: { type: "string" },
     seconds: { type: "string" },
@@ -141,7 +149,7 @@ function report(rows: readonly Saved[]): string {
       version,
     ),
     ...new Set(rows.map((row) => `${row.setting} ${turnsOf(rows)}`)),
-    `Cores that a load program used, at most: ${cores.join(", ") || "none"}.`,
+    ...(cores.length > 0 ? [`Cores that a load program used, at most: ${cores.join(", ")}.`] : []),
     ...rows.flatMap(failuresOf),
   ].join("\n\n");
 }
@@ -152,21 +160,39 @@ function failuresOf({ name, failures }: Pick<Saved, "name" | "failures">): strin
     : [`Failures in \`${name}\`: ${failures.length}. The first: ${failures[0]}`];
 }
 
-/** Writes each row's last result into the manual, without the release and the row `plain`, which compares builds. */
+/**
+ * Writes each row's last result into the manual, without the release and the row `plain`, which compares builds. The
+ * faults have a section of their own. A section without results stays as it is.
+ */
 function writePage(): void {
-  const files = rowNames
+  const rows = rowNames
     .filter((name) => name !== "plain")
     .map((name) => join(folder, `${name}.json`))
-    .filter(existsSync);
-  if (files.length === 0) refuse(`--write: ${folder} has no results yet`);
-  const rows = files.map((file): Saved => JSON.parse(readFileSync(file, "utf8")));
+    .filter(existsSync)
+    .map((file): Saved => JSON.parse(readFileSync(file, "utf8")));
+  if (rows.length === 0) refuse(`--write: ${folder} has no results yet`);
+  const faults = rows.filter(({ name }) => name in PARTS["faults"]!);
+  writeSection("faults", faults, faultTable);
+  writeSection(
+    "speed",
+    rows.filter((row) => !faults.includes(row)),
+    manualTable,
+  );
+}
+
+function writeSection(
+  section: string,
+  rows: readonly Saved[],
+  tableOf: (lines: Line[]) => string,
+): void {
+  if (rows.length === 0) return;
   const settings = new Set(rows.map((row) => row.setting));
   if (settings.size > 1)
     refuse(
       `--write: ${folder} has results of several commits or settings. Delete the older files, or measure those rows again`,
     );
   const parts = [
-    manualTable(rows.flatMap(({ lines }) => lines)),
+    tableOf(rows.flatMap(({ lines }) => lines)),
     `${rows[0]!.setting} ${turnsOf(rows)}`,
     ...rows.flatMap(({ name, failures }) =>
       failuresOf({ name, failures: failures.filter((text) => !text.includes("the release: ")) }),
@@ -177,7 +203,12 @@ function writePage(): void {
     writeFileSync(join(ROOT, "docs/latency.svg"), latencyPlot(curves));
     parts.push("![Median and p99 of the latency of a put, against the load](latency.svg)");
   }
+  const timelines = rows.flatMap(({ timeline }) => timeline ?? []);
+  if (timelines.length > 0) {
+    writeFileSync(join(ROOT, "docs/faults.svg"), timelinePlot(timelines));
+    parts.push("![Latency over time, while each node in turn has a fault](faults.svg)");
+  }
   const page = join(ROOT, "docs/performance.md");
-  writeFileSync(page, between(readFileSync(page, "utf8"), "speed", parts.join("\n\n")));
-  console.error("docs/performance.md has the results");
+  writeFileSync(page, between(readFileSync(page, "utf8"), section, parts.join("\n\n")));
+  console.error(`docs/performance.md has the results of ${section}`);
 }

@@ -8,7 +8,7 @@ import type { Bookmark, ReadOptions } from "@coterie/client";
 import { systemClock, systemTimers } from "@coterie/core";
 import { ChangesLoad } from "./changes-load.ts";
 import { IndexLoad } from "./index-load.ts";
-import { GROUP, type Load, type Outcome, orderedKey } from "./load.ts";
+import { GROUP, type Load, type Outcome, orderedKey, STEADY_CALLS } from "./load.ts";
 
 const TIMEOUT_MS = 10_000;
 /** How often a client looks for a key that no other is using. */
@@ -92,6 +92,7 @@ function requestOf(load: Load, calls: Calls, values: Values): Request {
   if (operation === "watch") return () => changes.writeToWatcher(values.next());
   if (operation === "transfer") return transferOf(load);
   if (operation === "order") return orderOf(load, values);
+  if (operation === "steady") return steadyOf(load, values);
   const nameOf = pageKeys === undefined ? (key: number) => `user${key}` : orderedKey;
   const put: Request = (key) => calls.put(nameOf(key), values.next());
   const get: Request = async (key) => {
@@ -102,6 +103,23 @@ function requestOf(load: Load, calls: Calls, values: Values): Request {
   };
   if (operation === "half") return (key) => (Math.random() < 0.5 ? get(key) : put(key));
   return operation === "get" ? get : put;
+}
+
+function steadyOf({ bucket }: Load, values: Values): Request {
+  const buckets = {
+    lww: store.bucket(`${bucket}-lww`, { encoding: "bytes", mode: "lww" }),
+    linearizable: store.bucket(`${bucket}-linearizable`, {
+      encoding: "bytes",
+      mode: "linearizable",
+    }),
+  };
+  let made = 0;
+  return async (key) => {
+    const { mode, operation } = STEADY_CALLS[made++ % STEADY_CALLS.length]!;
+    if (operation === "put") await buckets[mode].put(`user${key}`, values.next());
+    else if ((await buckets[mode].get(`user${key}`)).kind !== "value")
+      throw new Error(`user${key} has no value`);
+  };
 }
 
 /** Each client has a store of its own, because the transactions of one store would take turns. */
@@ -137,6 +155,8 @@ function orderOf({ bucket, sharesKey }: Load, values: Values): Request {
 async function run(load: Load, request: Request): Promise<Outcome> {
   const latencies = new Latencies();
   const busy = new Set<number>();
+  const each: number[] = [];
+  let begun = 0;
   let errors = 0;
   let firstError = "";
   const draw = (): number => {
@@ -146,6 +166,7 @@ async function run(load: Load, request: Request): Promise<Outcome> {
     }
   };
   const operate = async (intendedMs: number, key = draw()): Promise<void> => {
+    const index = begun++;
     busy.add(key);
     try {
       const result = await request(key);
@@ -156,6 +177,7 @@ async function run(load: Load, request: Request): Promise<Outcome> {
       await nextTurn();
     }
     busy.delete(key);
+    if (load.operation === "steady") each[index] = performance.now() - intendedMs;
   };
   const startMs = performance.now();
   const untilMs = startMs + load.seconds * 1_000;
@@ -171,7 +193,7 @@ async function run(load: Load, request: Request): Promise<Outcome> {
   else await openLoop(loop, load.perSecond);
   const seconds = (performance.now() - startMs) / 1_000;
   const { count, p50, p99, p999, max } = latencies.summary();
-  return { operations: count, seconds, errors, firstError, p50, p99, p999, max };
+  return { operations: count, seconds, errors, firstError, p50, p99, p999, max, each };
 }
 
 // Idle nodes empty their commit logs. That would move their work from their own turns into those of other stores.

@@ -23,7 +23,7 @@ const MEBIBYTES_MAX = 200;
 export async function overHttp(run: Run, operation: "get" | "put"): Lines {
   const work = { ...PUT, operation };
   const [sdk, gateways] = [await run.stores.present(), await run.stores.gateways()];
-  const peers = await run.stores.etcdGateway();
+  const peers = await run.stores.etcd("etcd-gateway");
   const stores = [...gateways, sdk, ...peers];
   await run.fill([sdk, ...peers], work);
   await run.warmUp(stores, work);

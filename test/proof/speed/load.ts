@@ -8,7 +8,7 @@ export interface Load {
    * `fill` writes each key once. `tidy` drops old versions, in a store that keeps them. `range` and `getMany` read a
    * page. `watch` times writes from their acknowledgement to their watcher. `feed` reads the last puts from the feed.
    * `transfer` reads and writes two random keys in a transaction, and `order` reads one key and writes another. Over
-   * HTTP, `watch` opens a watch of each key, and changes the key once.
+   * HTTP, `watch` opens a watch of each key, and changes the key once. `steady` makes the `STEADY_CALLS` in turn.
    */
   readonly operation:
     | "put"
@@ -22,7 +22,8 @@ export interface Load {
     | "feed"
     | "transfer"
     | "order"
-    | "change";
+    | "change"
+    | "steady";
   readonly bucket: string;
   /** With `linearizable`, a put is a compare-and-set. With `lww`, it has no context. */
   readonly mode: "siblings" | "lww" | "linearizable";
@@ -55,6 +56,14 @@ export interface Load {
   readonly seconds: number;
 }
 
+/** Each mode has the bucket `BUCKET-MODE`. These puts have no condition. peer-load/main.go has the same order. */
+export const STEADY_CALLS = [
+  { mode: "lww", operation: "put" },
+  { mode: "lww", operation: "get" },
+  { mode: "linearizable", operation: "put" },
+  { mode: "linearizable", operation: "get" },
+] as const;
+
 export const GROUP = "room";
 
 /** Sorts like its number. */
@@ -75,6 +84,8 @@ export interface Outcome {
   readonly p999: number;
   /** Only Coterie's load program tells it. */
   readonly max?: number;
+  /** Only of `steady`: the latency of each request, also of a failed one, in the order in which they were due. */
+  readonly each?: readonly number[];
 }
 
 export interface LoadProgram {

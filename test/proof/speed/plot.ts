@@ -6,11 +6,21 @@ export interface Curve {
   readonly points: { readonly perSecond: number; readonly p50: number; readonly p99: number }[];
 }
 
+/** The latencies during one turn with faults. */
+export interface Timeline {
+  readonly title: string;
+  readonly stepMs: number;
+  readonly faults: readonly { readonly atMs: number; readonly forMs: number }[];
+  /** For each curve, the slowest of the calls that were due in each step. */
+  readonly slowestMs: Readonly<Record<string, readonly number[]>>;
+}
+
+const PANEL = { height: 100, gap: 40, ticksMs: [1, 10, 100, 1_000, 10_000] };
 const AREA = { left: 60, right: 570, top: 50, bottom: 330 };
-const COLOURS = ["#0072b2", "#d55e00"];
+const COLOURS = ["#0072b2", "#d55e00", "#009e73"];
 const ROUND = [0.1, 1, 10, 100, 1e3, 1e4, 1e5].flatMap((power) => [power, 2 * power, 5 * power]);
 
-/** An SVG picture of latency against load. It has a background, so that it can be read on dark pages. */
+/** An SVG picture of latency against load. */
 export function latencyPlot(curves: readonly Curve[]): string {
   const { left, right, top, bottom } = AREA;
   const all = curves.flatMap(({ points }) => points);
@@ -36,21 +46,70 @@ export function latencyPlot(curves: readonly Curve[]): string {
       ];
     }),
   );
-  const title = "Latency of a put in ms, on a logarithmic scale";
-  return [
-    '<svg xmlns="http://www.w3.org/2000/svg" width="740" height="390" viewBox="0 0 740 390" font-family="sans-serif" font-size="13">',
-    `<title>${title}</title>`,
-    '<rect width="740" height="390" fill="#fff"/>',
-    text(left, top - 22, "start", title),
-    ...ROUND.filter((ms) => ms >= low && ms <= high).map(
-      (ms) =>
-        `<path d="M${left} ${y(ms)}H${right}" stroke="#ddd"/>${text(left - 8, y(ms) + 4, "end", String(ms))}`,
-    ),
+  return picture("Latency of a put in ms, on a logarithmic scale", 390, [
+    ...ROUND.filter((ms) => ms >= low && ms <= high).map((ms) => gridLine(y(ms), String(ms))),
     ...rates.map((rate) => text(x(rate), bottom + 20, "middle", thousands(rate))),
     text((left + right) / 2, bottom + 44, "middle", "puts of 100 B offered per second"),
     ...drawn,
+  ]);
+}
+
+/** An SVG picture of latency over time, with one panel for each fault. */
+export function timelinePlot(timelines: readonly Timeline[]): string {
+  const { left, right } = AREA;
+  const { height, gap, ticksMs } = PANEL;
+  const { stepMs, slowestMs: first } = timelines[0]!;
+  const curves = timelines.flatMap(({ slowestMs }) => Object.values(slowestMs));
+  const endMs = stepMs * Math.max(1, ...curves.map(({ length }) => length));
+  const x = (ms: number): number => Math.round(left + ((right - left) * ms) / endMs);
+  const topOf = (panel: number): number => 64 + panel * (height + gap);
+  const stroke = (curve: number) => `fill="none" stroke="${COLOURS[curve]}" stroke-width="1.5"`;
+  const panels = timelines.flatMap(({ title, faults, slowestMs }, panel) => {
+    const top = topOf(panel);
+    const y = (ms: number): number =>
+      Math.round(top + height * (1 - Math.log(Math.max(1, ms)) / Math.log(ticksMs.at(-1)!)));
+    return [
+      text(left, top - 8, "start", title),
+      ...faults.map(
+        ({ atMs, forMs }) =>
+          `<path d="M${x(atMs)} ${top}v${height}H${x(atMs + forMs)}V${top}" fill="#eee"/>`,
+      ),
+      ...ticksMs.map((ms) => gridLine(y(ms), thousands(ms))),
+      ...Object.values(slowestMs).map((points, curve) => {
+        const places = points.map((ms, step) => [x((step + 0.5) * stepMs), y(ms)]);
+        return `<polyline points="${places.join(" ")}" ${stroke(curve)}/>`;
+      }),
+    ];
+  });
+  const bottom = topOf(timelines.length) - gap;
+  const title = `The slowest call of each ${stepMs} ms, in ms. In each grey span, another node has the fault.`;
+  return picture(title, bottom + 36, [
+    ...panels,
+    ...[0, 1, 2, 3]
+      .map((third) => (endMs * third) / 3)
+      .map((ms) => text(x(ms), bottom + 20, "middle", `${ms / 1_000} s`)),
+    ...Object.keys(first).flatMap((name, curve) => [
+      `<path d="M${right + 10} ${topOf(0) + 22 * curve}h16" ${stroke(curve)}/>`,
+      text(right + 32, topOf(0) + 22 * curve + 4, "start", name),
+    ]),
+  ]);
+}
+
+/** It has a background, so that it can be read on dark pages. */
+function picture(title: string, height: number, parts: readonly string[]): string {
+  return [
+    `<svg xmlns="http://www.w3.org/2000/svg" width="740" height="${height}" viewBox="0 0 740 ${height}" font-family="sans-serif" font-size="13">`,
+    `<title>${title}</title>`,
+    `<rect width="740" height="${height}" fill="#fff"/>`,
+    text(AREA.left, AREA.top - 22, "start", title),
+    ...parts,
     "</svg>\n",
   ].join("\n");
+}
+
+function gridLine(y: number, label: string): string {
+  const { left, right } = AREA;
+  return `<path d="M${left} ${y}H${right}" stroke="#ddd"/>${text(left - 8, y + 4, "end", label)}`;
 }
 
 function text(x: number, y: number, anchor: string, content: string): string {

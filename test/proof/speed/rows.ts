@@ -4,11 +4,12 @@ import { backupLag, besideBackup, cutWait } from "./backup-rows.ts";
 import { newDisk, nineNodes, oneDown } from "./cell-rows.ts";
 import { bookmark, feed, page, pages, plain, watch } from "./changes-rows.ts";
 import { cold, evicted, warmBesideCold } from "./cold-rows.ts";
+import { FROZEN, KILLED, LIMPING, RESTARTED, STALLED, underFault } from "./fault-rows.ts";
 import { FILLED } from "./filled-shard.ts";
 import { httpWatches, overHttp } from "./http-rows.ts";
 import { building, indexedPuts, indexPages, lookUps, nineLookUps } from "./index-rows.ts";
 import { joinUnderLoad, lossUnderLoad, moves } from "./moving-rows.ts";
-import type { Curve } from "./plot.ts";
+import type { Curve, Timeline } from "./plot.ts";
 import { figures, type Run, type Turns, type Work } from "./run.ts";
 import type { Coterie, PeerName } from "./stores.ts";
 import { type Line, middle } from "./table.ts";
@@ -18,6 +19,7 @@ import type { Store, Turn } from "./turns.ts";
 export interface Measured {
   readonly lines: readonly Line[];
   readonly curves?: readonly Curve[];
+  readonly timeline?: Timeline;
 }
 
 type Row = (run: Run) => Promise<Measured>;
@@ -111,6 +113,14 @@ export const PARTS: Readonly<Record<string, Readonly<Record<string, Row>>>> = {
     "http-get": (run) => overHttp(run, "get"),
     "http-put": (run) => overHttp(run, "put"),
     "http-watches": httpWatches,
+  },
+  // Restarts come last, because they leave nodes whose code V8 has not compiled yet.
+  faults: {
+    frozen: (run) => underFault(run, FROZEN),
+    limping: (run) => underFault(run, LIMPING),
+    stalled: (run) => underFault(run, STALLED),
+    killed: (run) => underFault(run, KILLED),
+    restarted: (run) => underFault(run, RESTARTED),
   },
   more: {
     "get-one": beside("get, 100 B, asks one replica", { ...GET, asksOne: true }, NO_GOALS),

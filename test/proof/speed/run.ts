@@ -135,6 +135,9 @@ function isCheap({ operation, mode, valueBytes, clients }: Work): boolean {
 }
 
 /** One figure of each turn, for each store. */
-export function figures(all: readonly Turns[], name: Exclude<keyof Turn, "firstError">): Series[] {
+export function figures(
+  all: readonly Turns[],
+  name: Exclude<keyof Turn, "firstError" | "each">,
+): Series[] {
   return all.map((turns) => turns.map((turn) => turn?.[name] ?? null));
 }

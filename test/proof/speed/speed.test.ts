@@ -3,9 +3,17 @@ import { expect, onTestFinished, test } from "vitest";
 import { RELEASES } from "../../releases/releases.ts";
 import { temporaryDirectory } from "../../support/real-cluster.ts";
 import { filledShard } from "./filled-shard.ts";
-import { latencyPlot } from "./plot.ts";
+import { latencyPlot, timelinePlot } from "./plot.ts";
 import { ROOT } from "./stores.ts";
-import { between, type Line, manualTable, shortfalls, speedTable, turnsOf } from "./table.ts";
+import {
+  between,
+  faultTable,
+  type Line,
+  manualTable,
+  shortfalls,
+  speedTable,
+  turnsOf,
+} from "./table.ts";
 import { alternate } from "./turns.ts";
 
 test("another side begins each turn, and a turn that fails leaves a gap", async () => {
@@ -88,6 +96,28 @@ test("the plot has a linear axis for the load and a logarithmic one for the late
     { perSecond: 5_000, p50: 10, p99: 90 },
   ];
   expect(latencyPlot([{ name: "etcd", points }])).toContain('points="315,330 570,190"');
+});
+
+test("the plot over time shades the fault, and has a point in the middle of each step", () => {
+  const faults = [{ atMs: 1_000, forMs: 1_000 }];
+  const slowestMs = { etcd: [1, 10_000, 100] };
+  const plot = timelinePlot([{ title: "frozen", stepMs: 1_000, faults, slowestMs }]);
+  expect(plot).toContain('d="M230 64v100H400V64"');
+  expect(plot).toContain('points="145,164 315,64 485,114"');
+});
+
+test("the table of faults has the p99 and the slowest call in one row, and no limit in etcd's columns", () => {
+  const line = (ms: number, name: string): Line => ({
+    title: "frozen, get: ms",
+    builds: [[ms]],
+    better: "lower",
+    against: { name, builds: [[ms * 10]] },
+  });
+  const table = faultTable(["etcd", "limit"].flatMap((name) => [line(20, name), line(30, name)]));
+  expect(table.replace(/ +/g, " ").split("\n").slice(2)).toEqual([
+    "| frozen, get | 20 | 30 | 200 | 300 |",
+    "| frozen, get | 20 | 30 | | |",
+  ]);
 });
 
 test("only the text between the markers is replaced", () => {

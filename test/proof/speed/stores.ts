@@ -2,12 +2,13 @@ import { execFileSync, type SpawnOptions, spawn, spawnSync } from "node:child_pr
 import { once } from "node:events";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { listenersOf } from "@coterie/bench/internal";
 import { freePorts } from "@coterie/local-cluster";
 import { eventually } from "../../support/eventually.ts";
 import { succeed } from "../../support/moves.ts";
 import { RealCluster, temporaryDirectory } from "../../support/real-cluster.ts";
-import { slowDisk } from "../../support/slow-disk.ts";
+import { slowDisk, stallingDisk } from "../../support/slow-disk.ts";
 import { runSkeleton } from "../skeleton/run-skeleton.ts";
 import { copyRows, type Filling, filledShard, readIntoCache } from "./filled-shard.ts";
 import {
@@ -38,6 +39,17 @@ interface Followed extends Coterie {
 /** Its processes are the nodes and the gateway. */
 interface Gateway extends Store {
   readonly pid: number;
+}
+
+export interface Restartable extends Store {
+  /** Ends the node with this index, and starts it again after `downMs`. */
+  restart(node: number, signal: "SIGKILL" | "SIGTERM", downMs: number): Promise<void>;
+}
+
+interface Stallable extends Coterie, Restartable {
+  readonly gateway: Store;
+  /** The disk of the node stalls while this file exists. */
+  stallFileOf(node: number): string;
 }
 
 const PROGRAMS = { etcd: "etcd", Garage: "garage", Redis: "redis-server" } as const;
@@ -155,6 +167,26 @@ export class Stores {
     return this.#once(name, () => this.#startCoterie("this build", ROOT, 4, { keys: 0 }, settings));
   }
 
+  /** Three empty nodes of this build, with a gateway. */
+  withStallingDisks(): Promise<Stallable> {
+    return this.#once("stalling", async (): Promise<Stallable> => {
+      const directory = this.#directory();
+      const via = stallingDisk(directory);
+      const store = await this.#startCoterie("this build", ROOT, 3, { keys: 0 }, { via });
+      const { cluster, pids } = store;
+      return {
+        ...store,
+        gateway: await this.newGateway("this build", store),
+        stallFileOf: (node) => join(directory, String(pids()[node])),
+        restart: async (node, signal, downMs) => {
+          const { id } = cluster.nodes[node]!;
+          await Promise.all([cluster.process(id).stop(signal), sleep(downMs)]);
+          await cluster.restart(id);
+        },
+      };
+    });
+  }
+
   before(): Promise<Coterie> {
     return this.#once("before", () =>
       this.#startCoterie("the earlier build", this.#before, 3, { keys: 0 }),
@@ -167,22 +199,21 @@ export class Stores {
   }
 
   /** A further one, which has had no requests. */
-  async newGateway(of: BuildName): Promise<Gateway> {
+  async newGateway(of: BuildName, nodes?: Coterie): Promise<Gateway> {
     const name = `the gateway of ${of}`;
-    const { cluster, pids } = await this.present();
+    const { cluster, pids } = nodes ?? (await this.present());
     const program = buildPeerLoad(this.#directory());
     const address = `127.0.0.1:${(await freePorts(1))[0]}`;
     const args = ["http", "--cluster", cluster.addresses, "--listen", address];
-    const pid = this.#spawn(join(this.#copyOf(of), "apps/cli/bin/coterie"), args);
+    const { pid } = this.#spawn(join(this.#copyOf(of), "apps/cli/bin/coterie"), args);
     await listening(name, [address]);
     const load = this.#load(program, ["coterie-gateway", address]);
     return { name, pid, pids: () => [...pids(), pid], load };
   }
 
-  /** etcd with a load program that speaks JSON over HTTP, if etcd is installed. */
-  async etcdGateway(): Promise<Store[]> {
+  /** etcd, if it is installed. With `etcd-gateway`, its load program speaks JSON over HTTP. */
+  async etcd(protocol: "etcd" | "etcd-gateway" = "etcd"): Promise<Restartable[]> {
     if (!isInstalled("etcd")) return [];
-    const protocol = "etcd-gateway";
     return [await this.#once(protocol, () => this.#startPeer("etcd", "writes", protocol))];
   }
 
@@ -277,7 +308,7 @@ export class Stores {
     name: keyof typeof PROGRAMS,
     use: GarageUse,
     protocol: string = name,
-  ): Promise<Store> {
+  ): Promise<Restartable> {
     const directory = this.#directory();
     const program = buildPeerLoad(directory);
     const ports = await freePorts(6);
@@ -292,18 +323,33 @@ export class Stores {
       Redis: redisArguments,
     };
     const env = isGarage ? garageEnvironment() : process.env;
-    const pids = directories.map((cwd, index) =>
-      this.#spawn(PROGRAMS[name], argumentsOf[name](ports, index), { cwd, env }),
-    );
+    const start = (node: number) =>
+      this.#spawn(PROGRAMS[name], argumentsOf[name](ports, node), { cwd: directories[node], env });
+    const nodes = directories.map((_, node) => start(node));
     // The first writes wait for a leader, or for a replica.
     await listening(name, addresses);
     const variables = isGarage ? await foundGarage(directories) : {};
     const load = this.#load(program, [protocol, ...addresses], variables);
-    return { name, pids: () => pids, load, putsNewKeys: isGarage && use === "writes" };
+    return {
+      name,
+      pids: () => nodes.map(({ pid }) => pid),
+      load,
+      putsNewKeys: isGarage && use === "writes",
+      restart: async (node, signal, downMs) => {
+        process.kill(nodes[node]!.pid, signal);
+        await Promise.all([nodes[node]!.ended, sleep(downMs)]);
+        nodes[node] = start(node);
+        await listening(name, addresses);
+      },
+    };
   }
 
-  /** Returns the process id. It is detached like our nodes, because Linux may share the CPU between sessions first. */
-  #spawn(program: string, args: readonly string[], options: SpawnOptions = {}): number {
+  /** The process is detached like our nodes, because Linux may share the CPU between sessions first. */
+  #spawn(
+    program: string,
+    args: readonly string[],
+    options: SpawnOptions = {},
+  ): { pid: number; ended: Promise<unknown> } {
     const child = spawn(program, args, {
       ...options,
       detached: true,
@@ -317,7 +363,7 @@ export class Stores {
       kill();
       return ended;
     });
-    return child.pid!;
+    return { pid: child.pid!, ended };
   }
 
   #sdkLoad(build: string, addresses: string): LoadProgram {

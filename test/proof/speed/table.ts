@@ -72,6 +72,21 @@ export function manualTable(lines: readonly Line[]): string {
   );
 }
 
+/** The manual's table for faults. The lines come in pairs: a p99, and the slowest call. */
+export function faultTable(lines: readonly Line[]): string {
+  return textTable(
+    ["fault and call", "p99 ms", "slowest ms", "etcd: p99 ms", "etcd: slowest ms"],
+    lines.flatMap(({ title }, index) => {
+      if (index % 2 === 1) return [];
+      const pair = lines.slice(index, index + 2);
+      const etcd = pair.map(({ against }) =>
+        against?.name === "etcd" ? figure(middle(against.builds[0])) : "",
+      );
+      return [[title.split(":")[0]!, ...pair.map(({ builds }) => withSpread(builds[0]!)), ...etcd]];
+    }),
+  );
+}
+
 /** A sentence that says how many turns the rows had. A doubtful row is measured again with more. */
 export function turnsOf(rows: readonly { readonly turns: number }[]): string {
   const counts = rows.map(({ turns }) => turns);

@@ -6,17 +6,24 @@ import (
 	"math/rand"
 	"strconv"
 	"sync"
+	"time"
 
 	"go.etcd.io/etcd/clientv3"
+	"go.uber.org/zap"
 )
+
+// etcd's client waits for a member that hangs. Under faults, it gets this time for an attempt, and then tries again.
+const attemptTimeout = 250 * time.Millisecond
 
 // connectEtcd uses etcd's own client, which spreads its calls over all members.
 func connectEtcd(addresses []string) store {
-	etcd, err := clientv3.New(clientv3.Config{Endpoints: addresses})
+	logging := zap.NewProductionConfig()
+	logging.Level = zap.NewAtomicLevelAt(zap.ErrorLevel)
+	etcd, err := clientv3.New(clientv3.Config{Endpoints: addresses, LogConfig: &logging})
 	must(err)
 	var revisions sync.Map
-	return store{depth: 1, call: func(l *load, client int) error {
-		ctx, cancel := context.WithTimeout(context.Background(), timeout)
+	attempt := func(l *load, client int, limit time.Duration) error {
+		ctx, cancel := context.WithTimeout(context.Background(), limit)
 		defer cancel()
 		key := l.nextKey(client)
 		switch {
@@ -67,6 +74,16 @@ func connectEtcd(addresses []string) store {
 				revisions.Store(key, written.Header.Revision)
 			}
 			return err
+		}
+	}
+	return store{depth: 1, call: func(l *load, client int) error {
+		if !l.expectsFaults {
+			return attempt(l, client, timeout)
+		}
+		for began := time.Now(); ; time.Sleep(10 * time.Millisecond) {
+			if err := attempt(l, client, attemptTimeout); err == nil || time.Since(began) > timeout {
+				return err
+			}
 		}
 	}}
 }

@@ -27,6 +27,7 @@ type load struct {
 	AsksOne                   bool
 	value                     string
 	filled                    int64
+	expectsFaults             bool
 }
 
 // nextKey draws a key. For a compare-and-set, each client has its own keys, so that none is refused.
@@ -55,6 +56,14 @@ func (l *load) nextIsGet() bool {
 	return l.Operation == "get" || l.Operation == "half" && rand.Intn(2) == 0
 }
 
+// steadyCall returns the load for one request of the operation `steady`. See STEADY_CALLS in ../load.ts.
+func (l load) steadyCall(index int) *load {
+	l.Operation = []string{"put", "get"}[index%2]
+	l.Bucket += []string{"-lww", "-linearizable"}[index/2%2]
+	l.expectsFaults = true
+	return &l
+}
+
 // store sends `depth` requests with each call. `begin` is optional, and runs before each load.
 type store struct {
 	depth int
@@ -67,10 +76,11 @@ func run(s store, l *load) map[string]any {
 		lock       sync.Mutex
 		pending    sync.WaitGroup
 		latencies  []float64
+		each       []float64
 		failed     int
 		firstError string
 	)
-	operate := func(client int, intended time.Time) {
+	operate := func(l *load, client int, intended time.Time) float64 {
 		err := s.call(l, client)
 		ms := time.Since(intended).Seconds() * 1000
 		lock.Lock()
@@ -80,6 +90,7 @@ func run(s store, l *load) map[string]any {
 		} else if failed++; failed == 1 {
 			firstError = err.Error()
 		}
+		return ms
 	}
 	if s.begin != nil {
 		s.begin()
@@ -87,20 +98,30 @@ func run(s store, l *load) map[string]any {
 	start := time.Now()
 	switch {
 	case l.Operation == "tidy":
-		operate(0, start)
+		operate(l, 0, start)
 	case l.PerSecond > 0:
+		if l.Operation == "steady" {
+			each = make([]float64, int(math.Ceil(l.PerSecond*l.Seconds)))
+		}
 		for sent := 0.0; sent < l.PerSecond*l.Seconds; sent++ {
 			due := start.Add(time.Duration(sent / l.PerSecond * float64(time.Second)))
 			time.Sleep(time.Until(due))
 			pending.Add(1)
-			go func() { operate(0, due); pending.Done() }()
+			go func(index int) {
+				defer pending.Done()
+				if each == nil {
+					operate(l, 0, due)
+				} else {
+					each[index] = operate(l.steadyCall(index), 0, due)
+				}
+			}(int(sent))
 		}
 	default:
 		for client := 0; client*s.depth < l.Clients; client++ {
 			pending.Add(1)
 			go func(client int) {
 				for time.Since(start).Seconds() < l.Seconds && atomic.LoadInt64(&l.filled) < int64(l.Keys) {
-					operate(client, time.Now())
+					operate(l, client, time.Now())
 				}
 				pending.Done()
 			}(client)
@@ -109,7 +130,7 @@ func run(s store, l *load) map[string]any {
 	pending.Wait()
 	outcome := map[string]any{
 		"operations": len(latencies) * s.depth, "seconds": time.Since(start).Seconds(),
-		"errors": failed * s.depth, "firstError": firstError,
+		"errors": failed * s.depth, "firstError": firstError, "each": each,
 	}
 	sort.Float64s(latencies)
 	for name, share := range map[string]float64{"p50": 0.5, "p99": 0.99, "p999": 0.999} {

@@ -212,6 +212,36 @@ tests:
               runbook: docs/runbook.md#a-node-is-degraded
               description: "`coterie status` tells more."
 
+  - name: a node that is avoided for long or again and again gets one alert, and a restart gets none
+    interval: 1m
+    input_series:
+      - series: 'coterie_avoided_seconds{job="coterie", instance="n1", member="n1"}'
+        values: "0x20"
+      - series: 'coterie_avoided_seconds{job="coterie", instance="n1", member="n2"}'
+        values: "_ 5 stale"
+      - series: 'coterie_avoided_seconds{job="coterie", instance="n1", member="n3"}'
+        values: "60+60x12 stale"
+      - series: 'coterie_avoided_seconds{job="coterie", instance="n2", member="n3"}'
+        values: "59+60x12 stale"
+      - series: 'coterie_avoided_seconds{job="coterie", instance="n1", member="n4"}'
+        values: "20 stale 20 stale 20 stale 20 stale 20 stale 20 stale 20 stale"
+    alert_rule_test:
+      - { alertname: CoterieNodeAvoided, eval_time: 9m, exp_alerts: [] }
+      - alertname: CoterieNodeAvoided
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: coterie, member: n3 }
+            exp_annotations:
+              summary: n3 answers late, and was last avoided for 12m 0s
+              runbook: docs/runbook.md#a-node-is-avoided
+              description: "The other nodes serve its requests. Check its process, CPU, disk and network."
+          - exp_labels: { severity: warning, job: coterie, member: n4 }
+            exp_annotations:
+              summary: n4 answers late, and was last avoided for 20s
+              runbook: docs/runbook.md#a-node-is-avoided
+              description: "The other nodes serve its requests. Check its process, CPU, disk and network."
+      - { alertname: CoterieNodeAvoided, eval_time: 15m, exp_alerts: [] }
+
   - name: a full disk on which a new node has made space in the files of the database
     interval: 1m
     input_series:

@@ -72,6 +72,16 @@ groups:
           runbook: docs/runbook.md#a-node-is-degraded
           description: "`coterie status` tells more."
 
+      # Seen by the others. The range bridges the moments in which a bad node is quick, or no client is active.
+      - alert: CoterieNodeAvoided
+        expr: max by (job, namespace, member) (max_over_time(coterie_avoided_seconds[2m])) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.member }} answers late, and was last avoided for {{ $value | humanizeDuration }}"
+          runbook: docs/runbook.md#a-node-is-avoided
+          description: "The other nodes serve its requests. Check its process, CPU, disk and network."
+
       # What is free in the files of the database counts as well. Older releases do not report it.
       - alert: CoterieDiskNearlyFull
         expr: |

@@ -65,6 +65,9 @@ const sentences: Readonly<Record<NodeEvent["type"], string>> = {
   joined: "joined the cluster",
   member: "the state of a member changed",
   circuit: "the circuit to a member opened or closed",
+  avoidanceBegan:
+    "avoids a member that answers late: if this lasts, check that member's process, CPU, disk and network",
+  avoidanceEnded: "no longer avoids a member",
   degraded: "this node became slow or recovered",
   disk: "the disk of this node started or stopped failing",
   damagedLog:
@@ -108,6 +111,7 @@ function levelOf(event: NodeEvent): "debug" | "info" | "warn" | "error" {
     case "secondCluster":
     case "fault":
       return "error";
+    case "avoidanceBegan":
     case "damagedLog":
     case "recoveredInPart":
     case "joinRefused":

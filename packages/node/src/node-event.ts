@@ -29,6 +29,12 @@ export type NodeEvent =
       readonly isOpen: boolean;
       readonly reason: string;
     }
+  /** This node has avoided a late member for `forMs`, or gives it all its requests again. Its own id means its disk. */
+  | {
+      readonly type: "avoidanceBegan" | "avoidanceEnded";
+      readonly id: NodeId;
+      readonly forMs: number;
+    }
   /** This node became slow, or (without a reason) is fast again. */
   | { readonly type: "degraded"; readonly reason: string | undefined }
   /** The disk of this node stopped taking writes, or (without a reason) takes them again. */

@@ -295,3 +295,40 @@ test("status proposes to regroup only while all owners answer", async () => {
   expect(await statusOfCells(6, [2], { couldRegroup: true })).not.toContain(proposal);
   expect(await statusOfCells(6, [], {})).not.toContain(proposal);
 });
+
+/** Three nodes, of which those in `by` avoid n3. */
+function avoiding(by: string[], forMs: number, share = 0, uptimeMs = 600_000): Node[] {
+  return ["n1", "n2", "n3"].map((id) => ({
+    id,
+    owner: true,
+    ...lives,
+    uptimeMs,
+    avoids: { nodes: by.includes(id) ? [{ id: "n3", forMs, share }] : [] },
+  }));
+}
+
+test.each([
+  [["n1", "n2"], 0, /^n3 has been avoided by n1, n2 for 12 s, .* check its process, CPU/m],
+  [["n1", "n3"], 0, /^n3 has been avoided by n1 for 12 s, .* check its disk/m],
+  [["n3"], 0, /^n3 has avoided its own disk for 12 s/m],
+  [["n1"], 0.25, /^n3 has been .* has 25 % of its requests back/m],
+])("status names a node that %j avoid, with the share %d", async (by, share, line) => {
+  expect(await status(avoiding(by, 12_000, share))).toMatch(line);
+});
+
+test("an avoided node needs attention after a minute, but not if it has just started", async () => {
+  expect(await status(avoiding(["n1"], 59_000))).not.toContain("attention");
+  expect(await status(avoiding(["n1"], 60_000))).toContain("needs attention: n3");
+  expect(await status(avoiding(["n1"], 300_000, 0, 2_000))).not.toContain("attention");
+});
+
+test("the JSON says who avoids a node, also if that node does not answer", async () => {
+  const silent = { id: "n3", state: "suspect" };
+  const nodes = [avoiding(["n1"], 3_000, 0.5)[0]!, avoiding(["n2"], 2_000)[1]!, silent];
+  const { stdout } = await askScriptedNode(["status", "--json"], {
+    getStatus: async () => ({ nodes }),
+  });
+  const [n1, , n3] = JSON.parse(stdout).nodes;
+  expect(n1).not.toHaveProperty("avoided");
+  expect(n3.avoided).toEqual({ by: ["n1", "n2"], forMs: 3_000, share: 0 });
+});

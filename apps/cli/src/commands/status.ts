@@ -11,6 +11,7 @@ import type {
 import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, type ClusterOptions } from "../cluster/cluster-options.ts";
+import { avoidanceInWords, avoidanceOf } from "../output/avoided-nodes.ts";
 import { commandToPaste } from "../output/command-to-paste.ts";
 import { GONE, hasAnswered } from "../output/node-silence.ts";
 import { byId, headline, nodeSummary, nodeTable } from "../output/node-status.ts";
@@ -64,6 +65,8 @@ Linearizable keys count with all their replicas, wherever these are.
 Below the nodes stands which further failure would cost some keys their majority. Do not stop a node that is named there.
 A node that is recovering or "does not answer" counts as failed.
 
+A node that answers much later than the others is "avoided": they serve its requests. After a minute, it needs attention.
+
 Examples:
   ${program} status
   ${program} status --json | jq '.nodes[] | select(.state != "alive")'`;
@@ -89,6 +92,7 @@ function statusToJson(response: GetStatusResponse, regions: readonly RegionStatu
       region: node.region,
       cell: node.cell,
       answers: hasAnswered(node),
+      avoided: avoidanceOf(node, nodes),
       ...(node.nameFault === undefined ? {} : { nameFault: node.nameFault }),
       // Others may know the version of a node that does not answer. All other facts are its own.
       ...(node.uptimeMs === 0
@@ -162,10 +166,14 @@ function printStatus(
   ring: GetRingChangeResponse | undefined,
   hasZones: boolean,
 ): void {
-  const { dim } = colors(terminal);
+  const { dim, yellow } = colors(terminal);
   const { clusterId, epoch, partitions, answeredBy, nodes } = response;
   const isListed = options.all || nodes.length <= LISTED_MAX;
   print(terminal, isListed ? nodeTable(terminal, nodes) : nodeSummary(nodes));
+  for (const node of nodes) {
+    const avoided = avoidanceInWords(node, nodes);
+    if (avoided !== undefined) print(terminal, yellow(`${node.id} ${avoided}`));
+  }
   if (regions.length > 0)
     print(terminal, `\n${table(terminal, REGION_COLUMNS, regions.map(regionRow))}`);
   if (nodes.filter(({ owner }) => owner).length > 1)

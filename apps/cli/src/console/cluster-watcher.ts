@@ -26,6 +26,7 @@ import { type Admin, ClusterAdmin } from "../cluster/cluster-admin.ts";
 import type { ClusterOptions } from "../cluster/cluster-options.ts";
 import { MemberAddresses } from "../cluster/member-addresses.ts";
 import { type Ranked, type Ranking, readTop, type Top } from "../cluster/read-top.ts";
+import { avoidanceInWords, isAvoidedForLong } from "../output/avoided-nodes.ts";
 import { bucketToJson } from "../output/bucket-text.ts";
 import { byId } from "../output/node-status.ts";
 import { REGION_COLUMNS, regionRow, regionStatus } from "../output/region-status.ts";
@@ -110,7 +111,11 @@ export class ClusterWatcher {
     const shares = new Map(owners.map(({ id, share }) => [id, share]));
     const reports = status.nodes.map((node) => reportOf(node, seen));
     const look: ClusterLook = {
-      nodes: status.nodes.map((node) => nodeLook(node, seen, shares.get(node.id) ?? 0)),
+      nodes: status.nodes.map((node, index) => ({
+        ...nodeLook(node, seen, shares.get(node.id) ?? 0),
+        avoided: avoidanceInWords(reports[index]!, reports),
+        isAvoidedForLong: isAvoidedForLong(reports[index]!, reports),
+      })),
       links: views.flatMap((view) => linksOf(view.status)),
       ring: ringLook(status, change.type === "ok" ? change.response.state : undefined),
       repair: repairLook(repairs.type === "ok" ? repairs.response.nodes : []),

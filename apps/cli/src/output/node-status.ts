@@ -1,6 +1,7 @@
 // The nodes in the output of `coterie status`: a row for each, or a summary of a large cluster.
 import { groupByReason, nodesInWords } from "@coterie/core/internal";
 import type { NodeStatus } from "@coterie/wire";
+import { isAvoidedForLong } from "./avoided-nodes.ts";
 import { silenceOf } from "./node-silence.ts";
 import { bytesToText, countToText, durationToText, quantityToText, table } from "./table.ts";
 import { colors, type Terminal } from "./terminal.ts";
@@ -18,7 +19,7 @@ export function byId(a: { id: string }, b: { id: string }): number {
 
 /** Undefined if all nodes are well. */
 export function headline(terminal: Terminal, nodes: readonly NodeStatus[]): string | undefined {
-  const ill = nodes.filter(needsAttention);
+  const ill = nodes.filter((node) => needsAttention(node, nodes));
   if (ill.length === 0) return undefined;
   const who = `${ill.length} of ${quantityToText(nodes.length, "node")}`;
   const ids = nodesInWords(ill.map(({ id }) => id));
@@ -48,16 +49,16 @@ export function nodeSummary(nodes: readonly NodeStatus[]): string {
     `compared at most ${durationToText(comparedMs)} ago`,
   ];
   return [
-    ...(nodes.some(needsAttention) ? [] : ["No node needs attention."]),
+    ...(nodes.some((node) => needsAttention(node, nodes)) ? [] : ["No node needs attention."]),
     ...groupByReason(entries).map(({ node, reason }) => `  ${node}: ${reason}`),
     `${answering.length} of ${nodes.length} nodes answer: ${sums.join(", ")}`,
   ].join("\n");
 }
 
 /** A node that stores nothing may stay away after it was stopped. */
-function needsAttention(node: NodeStatus): boolean {
+function needsAttention(node: NodeStatus, all: readonly NodeStatus[]): boolean {
   const isMissed = node.state !== "alive" && (node.owner || node.state !== "left");
-  return isMissed || problemsOf(node).length > 0;
+  return isMissed || problemsOf(node).length > 0 || isAvoidedForLong(node, all);
 }
 
 /** What is wrong with a node, besides its state. */

@@ -27,6 +27,9 @@ export interface NodeLook {
   readonly cell?: string | undefined;
   /** What most of the others say of it: alive, suspect, dead or unknown. */
   readonly state: string;
+  /** Who avoids it because it answers late, and for how long, in sentences that follow its id. */
+  readonly avoided?: string | undefined;
+  readonly isAvoidedForLong?: boolean;
   /** Whether it reports about itself. What follows is 0 or empty if not. */
   readonly isAnswering: boolean;
   readonly version: string;

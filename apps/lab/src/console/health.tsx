@@ -3,7 +3,7 @@ import { useEffect } from "preact/hooks";
 import { list } from "../words.ts";
 import type { ClusterLook } from "./cluster-look.ts";
 import { cluster } from "./console.ts";
-import { count, grouped, type News, nameOfChange, problemsOf } from "./news.ts";
+import { count, grouped, type News, nameOfChange, problemsOf, remarksOn } from "./news.ts";
 import { Card } from "./parts.tsx";
 
 /** The headline counts more nodes than these. */
@@ -13,7 +13,10 @@ const NAMED_MAX = 4;
 export function Health({ look, failure }: { look: ClusterLook; failure: string }) {
   const isOld = failure !== "";
   const problems = isOld ? [] : problemsOf(look);
-  const title = isOld ? "No news from the cluster" : headline(look.nodes.length, problems);
+  const told = isOld ? [] : [...problems, ...remarksOn(look)];
+  const title = isOld
+    ? "No news from the cluster"
+    : headline(look.nodes.length, problems, told.length > 0);
   useEffect(() => {
     document.title = `${title} – Coterie`;
   }, [title]);
@@ -21,9 +24,9 @@ export function Health({ look, failure }: { look: ClusterLook; failure: string }
     <article class={isOld || problems.length > 0 ? "health ill" : "health"}>
       <h1>{title}</h1>
       {isOld && <p role="status">The picture shows what was seen last. {failure}</p>}
-      {problems.length > 0 && (
+      {told.length > 0 && (
         <ul class="news" aria-live="polite">
-          {grouped(problems).map((problem) => (
+          {grouped(told).map((problem) => (
             <Told key={`${problem.node} ${problem.text}`} news={problem} />
           ))}
         </ul>
@@ -56,8 +59,9 @@ export function Changes() {
   );
 }
 
-function headline(nodes: number, problems: readonly News[]): string {
+function headline(nodes: number, problems: readonly News[], hasNews: boolean): string {
   const ill = [...new Set(problems.map(({ node }) => node ?? "The ring"))];
+  if (ill.length === 0 && hasNews) return "No node needs attention";
   if (ill.length === 0) return nodes === 1 ? "The node is well" : `All ${nodes} nodes are well`;
   if (ill.length > NAMED_MAX && !ill.includes("The ring"))
     return `${ill.length} of ${nodes} nodes need attention`;

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { ClusterLook, NodeLook } from "./cluster-look.ts";
-import { changesBetween, grouped, illFirst, problemsOf } from "./news.ts";
+import { changesBetween, grouped, illFirst, problemsOf, remarksOn } from "./news.ts";
 
 const node = (id: string, facts: Partial<NodeLook> = {}): NodeLook => ({
   id,
@@ -106,4 +106,15 @@ test("among a hundred nodes, the dead share a line, and the ill come first", () 
     { id: "n100" },
     { id: "n1" },
   ]);
+});
+
+test("an avoided node is news once, a remark at first, and a problem if it lasts", () => {
+  const well = look([node("n1")]);
+  const brief = look([node("n1", { avoided: "for 2 s" })]);
+  const long = look([node("n1", { avoided: "for 2 min", isAvoidedForLong: true })]);
+  expect(told(changesBetween(well, brief))).toEqual(["n1 answers late, and is avoided"]);
+  expect(changesBetween(brief, long)).toEqual([]);
+  expect(told(changesBetween(long, well))).toEqual(["n1 is no longer avoided"]);
+  expect([remarksOn(brief), problemsOf(brief)].map(told)).toEqual([["n1 for 2 s"], []]);
+  expect([remarksOn(long), problemsOf(long)].map(told)).toEqual([[], ["n1 for 2 min"]]);
 });

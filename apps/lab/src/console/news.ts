@@ -59,6 +59,8 @@ function changesOf(before: NodeLook | undefined, after: NodeLook): string[] {
   const changes: string[] = [];
   if (before.state !== after.state) changes.push(STATES[after.state] ?? `is ${after.state}`);
   if (after.isAnswering && after.uptimeMs < before.uptimeMs) changes.push("has started again");
+  if (!before.avoided && after.avoided) changes.push("answers late, and is avoided");
+  if (before.avoided && !after.avoided && after.isAnswering) changes.push("is no longer avoided");
   if (before.isOwner !== after.isOwner) {
     changes.push(after.isOwner ? "is to keep data from now on" : "keeps no data any more");
   }
@@ -107,6 +109,13 @@ export function nameOfChange({ kind, nodes }: NonNullable<ClusterLook["ring"]["c
   return `${list(nodes)} ${isOne ? (one[kind as keyof typeof one] ?? verb) : verb}`;
 }
 
+/** What is unusual now, but needs no attention yet. */
+export function remarksOn({ nodes }: ClusterLook): News[] {
+  return nodes.flatMap(({ id, avoided, isAvoidedForLong }) =>
+    avoided && !isAvoidedForLong ? [{ node: id, text: avoided }] : [],
+  );
+}
+
 /** What is wrong now, node by node. */
 export function problemsOf(look: ClusterLook): News[] {
   const waiting = (id: string): string => {
@@ -127,6 +136,7 @@ export function problemsOf(look: ClusterLook): News[] {
       texts.push("is silent. The others ask one another about it.");
     else if (node.state !== "alive") texts.push("is not known to the others.");
     else if (!node.isAnswering) texts.push("does not say how it is.");
+    if (node.avoided && node.isAvoidedForLong) texts.push(node.avoided);
     if (node.degraded !== "") texts.push(`says: ${node.degraded}.`);
     if (node.recoveringPartitions > 0) {
       const why = node.recoveryWaitsFor === "" ? "" : ` It waits: ${node.recoveryWaitsFor}.`;

@@ -26,7 +26,7 @@ const STATES = ["alive", "suspect", "dead", "left", "unknown"] as const;
 
 /**
  * Makes the metrics of one scrape. What is not known has no sample, so that Prometheus shows a gap and not a wrong
- * number. Labels other than `bucket` have a fixed set of values, and all of them are always there.
+ * number. Labels other than `bucket` and `member` have a fixed set of values, which are all always there.
  */
 export function conditionMetrics(condition: Condition): Registry {
   const { id, version, isReady, comparisonIntervalS, tls } = condition;
@@ -86,6 +86,14 @@ export function conditionMetrics(condition: Condition): Registry {
   }
   const open = others.filter(({ isCircuitOpen }) => isCircuitOpen).length;
   gauge("open_circuits", "Other nodes to which calls fail at once", open);
+  const avoided = gauges(
+    "avoided_seconds",
+    "For how long this node has avoided a member that answers late",
+    ["member"],
+  );
+  // Other members have a sample only while they are avoided. Otherwise each pair of nodes would cost a series.
+  avoided.labels(id).set(0);
+  for (const member of node.avoided ?? []) avoided.labels(member.id).set(member.forMs / 1_000);
 
   if (ring !== undefined) {
     gauge("ring_epoch", "Number of the ring record in force", ring.epoch);

@@ -13,6 +13,7 @@ import type { Handoff } from "../hints/handoff.ts";
 import type { HeldBack } from "../overload/overload-gate.ts";
 import type { ReplicaComparison } from "../repair/replica-comparison.ts";
 import type { RingChangeReporter } from "../ring-changes/ring-change-reporter.ts";
+import type { AvoidedMember } from "./avoidance-watch.ts";
 import { recoveringCount } from "./recovering-count.ts";
 
 /** What is wrong with a degraded node. A disk that is only slow counts as `slow`. */
@@ -33,6 +34,8 @@ export interface NodeCondition {
   /** Why each kind of trouble is there, as a phrase. Undefined if it is not. */
   readonly troubles: Readonly<Record<Trouble, string | undefined>>;
   readonly others: readonly SeenNode[];
+  /** The members that this node has avoided for a second or more. */
+  readonly avoided?: readonly AvoidedMember[];
   /** Undefined before the node has a ring. */
   readonly ring: Pick<RingRecord, "epoch" | "phase"> | undefined;
   /** Client requests that are running. */
@@ -117,6 +120,7 @@ export interface MonitoringParts
   readonly requests: () => number;
   readonly waiters: () => number;
   readonly regionLags: () => RegionLag[];
+  readonly avoided: () => readonly AvoidedMember[];
 }
 
 /**
@@ -157,6 +161,7 @@ export class Monitoring {
       crossedBytes: { ...this.#parts.peers.crossedBytes },
       transactions: { ...this.#parts.transactions.intents.counts },
       regionLags: this.#parts.regionLags(),
+      avoided: this.#parts.avoided(),
       followers: this.#parts.followers.list(),
     };
   }

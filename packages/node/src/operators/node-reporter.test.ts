@@ -17,6 +17,7 @@ test("while a long commit keeps the shards busy, a node reports what is wrong wi
     troubles: () => [undefined, "its disk needs 1200 ms per commit"],
     featureLevel: 2,
     recovery: { waitsFor: "" },
+    avoided: () => [],
     regionLags: () => [],
     replicaComparison: { facts: { unrepairedMs: 0, repairedRows: 0, repairFailure: "" } },
     collectionLeader: {

@@ -9,6 +9,7 @@ import type { ComparisonFacts, ReplicaComparison } from "../repair/replica-compa
 import type { ReplicaRecovery } from "../repair/replica-recovery.ts";
 import type { NodeStore } from "../storage/node-store.ts";
 import { VERSION } from "../version.ts";
+import type { AvoidedMember } from "./avoidance-watch.ts";
 import { type RecoveringCountParts, recoveringCount } from "./recovering-count.ts";
 
 /** What a node reports about itself to operators. */
@@ -41,6 +42,7 @@ export interface NodeStatusFacts extends ComparisonFacts, CollectionFacts {
   /** Empty if the node has no log of its own. */
   readonly logLevel: string;
   readonly regionLags: RegionLag[];
+  readonly avoids?: { nodes: AvoidedMember[] };
   readonly requests?: RequestCounts | undefined;
   /** Which share of the keys has links. It is 1 only if all have. */
   readonly linkedShare?: number;
@@ -53,6 +55,7 @@ export interface NodeReporterParts extends RecoveringCountParts {
   /** What is wrong with the node at present, as phrases. Undefined entries are skipped. */
   readonly troubles: () => readonly (string | undefined)[];
   readonly regionLags: () => RegionLag[];
+  readonly avoided: () => readonly AvoidedMember[];
   readonly replicaComparison: Pick<ReplicaComparison, "facts">;
   readonly recovery: Pick<ReplicaRecovery, "waitsFor">;
   readonly collectionLeader: Pick<CollectionLeader, "facts">;
@@ -120,6 +123,7 @@ export class NodeReporter {
       logLevel: ports.log?.level ?? "",
       requests: ports.requestCounts?.(),
       regionLags: this.#parts.regionLags(),
+      avoids: { nodes: [...this.#parts.avoided()] },
       linkedShare: linkedShareOf(shards),
       wasLinking: shards.some(({ storage }) => storage?.wasLinking),
       ...replicaComparison.facts,

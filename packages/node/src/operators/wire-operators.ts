@@ -10,6 +10,7 @@ import type { RepairFeature } from "../repair/wire-repair.ts";
 import type { RequestsFeature } from "../requests/wire-requests.ts";
 import type { RingChangesFeature } from "../ring-changes/wire-ring-changes.ts";
 import type { StartFeature } from "../start/wire-start.ts";
+import { AvoidanceWatch } from "./avoidance-watch.ts";
 import { countBuckets } from "./bucket-sizes.ts";
 import { LogLevels } from "./log-levels.ts";
 import { Monitoring } from "./monitoring.ts";
@@ -40,7 +41,18 @@ type Observed = Omit<
 export function wireOperators(core: Core, observed: Observed): OperatorsFeature {
   const { ports, troubles } = core;
   const { clients } = observed;
-  const parts = { ...core, ...observed, regionLags: () => regionLags({ ...core, ...observed }) };
+  const avoidance = new AvoidanceWatch({
+    ...core,
+    // A member that was stopped keeps its last verdict, and may stay away for ever.
+    avoided: () =>
+      core.peers.lateness.avoided().filter(({ id }) => core.membership.stateOf(id) !== "left"),
+  });
+  const parts = {
+    ...core,
+    ...observed,
+    avoided: () => avoidance.look(),
+    regionLags: () => regionLags({ ...core, ...observed }),
+  };
   const reporter = new NodeReporter({
     ...parts,
     troubles: () => Object.values(troubles()),
@@ -69,6 +81,7 @@ export function wireOperators(core: Core, observed: Observed): OperatorsFeature 
   return {
     operators,
     monitoring,
+    work: [avoidance.loop],
     answers: {
       repair: (request) => repairs.answer(request),
       logLevel: (request) => logLevels.answer(request),

@@ -14,7 +14,18 @@ export function NodeTable({ look }: { look: ClusterLook }) {
         figures={["share", "requests/s", "rows", "files", "free", "up for"]}
       >
         {illFirst(look).map(
-          ({ id, cell, state, share, isAnswering, rows, diskBytes, diskFreeBytes, uptimeMs }) => {
+          ({
+            id,
+            cell,
+            state,
+            avoided,
+            share,
+            isAnswering,
+            rows,
+            diskBytes,
+            diskFreeBytes,
+            uptimeMs,
+          }) => {
             const traffic = sampled?.find((each) => each.id === id)?.traffic;
             return (
               <tr key={id}>
@@ -23,7 +34,9 @@ export function NodeTable({ look }: { look: ClusterLook }) {
                   <Link to={{ tab: "Nodes", node: id }}>{id}</Link>
                 </td>
                 {hasCells && <td>{cell ?? "–"}</td>}
-                <td class={state === "alive" ? "" : "bad"}>{state}</td>
+                <td class={state === "alive" ? "" : "bad"}>
+                  {avoided ? `${state}, avoided` : state}
+                </td>
                 <td class="figure">{percent(share)}</td>
                 <td class="figure">{traffic ? figure(traffic.reads + traffic.writes) : "–"}</td>
                 <td class="figure">{isAnswering ? figure(rows) : "–"}</td>

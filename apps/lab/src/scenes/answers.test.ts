@@ -286,8 +286,7 @@ const TRIALS: Record<string, () => Promise<void>> = {
       { outcome: "ok", values: ["30"] },
     ]);
     const write = experiment.calls.find((call) => call.value === "80")!;
-    expect(write.endMs! - write.beganMs).toBeGreaterThan(900);
-    expect(write.endMs! - write.beganMs).toBeLessThan(2_500);
+    expect(write.endMs! - write.beganMs).toBeLessThan(900);
   },
   async crowd() {
     const visitor = await Visitor.after("crowd");

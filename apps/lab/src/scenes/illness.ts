@@ -4,10 +4,12 @@ import { get, lastCall, put } from "./acts.ts";
 import type { Finding, Scene } from "./scene.ts";
 
 const KEY = "photo";
+const LINEARIZABLE = "password";
 const SLOW_MS = 1_200;
 
+/** It keeps the photo too, and would coordinate each write of the password. */
 function ill(experiment: Experiment): string {
-  return experiment.primaries(KEY)[1]!;
+  return experiment.primaries(LINEARIZABLE)[0]!;
 }
 
 export const illness: Scene = {
@@ -27,6 +29,7 @@ export const illness: Scene = {
     r: 2,
     w: 2,
     timeoutMs: 5_000,
+    kinds: { [LINEARIZABLE]: "linearizable" },
   },
   keys: [KEY],
   lines: 1,
@@ -54,9 +57,16 @@ export const illness: Scene = {
       button: "Save with three copies",
       beats: [{ acts: () => [put("alice", KEY, "hills", { w: 3, strict: true })], restMs: 50 }],
     },
+    {
+      text: (experiment) =>
+        `Alice’s password is a linearizable key: the machines agree on each change. Usually ${ill(experiment)} leads that, and it has the slow disk. Let her change the password.`,
+      button: "Change the password",
+      shows: { keys: [LINEARIZABLE] },
+      beats: [{ acts: () => [put("alice", LINEARIZABLE, "tulip")], restMs: 50 }],
+    },
   ],
   surprise: findings,
-  idea: "A machine can answer every ping, and still be too slow to use. If you wait for two of three copies, you do not notice one slow machine. If you wait for all three, you are as slow as the slowest.",
+  idea: "A machine can answer every ping, and still be too slow to use. If you wait for two of three copies, you do not notice one slow machine. That holds for linearizable keys too, because any two machines can agree. If you wait for all three, you are as slow as the slowest.",
   question:
     "Choose the machine that Alice asks, and slow its disk as well. Then let her write, and wait for two machines. Does she notice it now?",
   answer:
@@ -68,9 +78,12 @@ function findings(experiment: Experiment): Finding[] | undefined {
   const two = lastCall(experiment, { value: "beach" });
   const three = lastCall(experiment, { value: "hills" });
   if (two?.told?.outcome !== "ok" || three?.told?.outcome !== "ok") return undefined;
+  const agreed = lastCall(experiment, { value: "tulip" });
+  if (agreed?.told?.outcome !== "ok") return undefined;
+  const tookAgreed = agreed.endMs! - agreed.beganMs;
   const tookTwo = two.endMs! - two.beganMs;
   const tookThree = three.endMs! - three.beganMs;
-  if (tookThree < 5 * tookTwo) return undefined;
+  if (tookThree < 5 * tookTwo || tookAgreed > SLOW_MS / 2) return undefined;
   const accusers = experiment.observed.news.filter(({ about }) => about === ill(experiment));
   return [
     {
@@ -91,6 +104,12 @@ function findings(experiment: Experiment): Finding[] | undefined {
       text: `“Ok” after ${ms(tookThree)}.`,
       fromMs: three.beganMs,
       toMs: three.endMs!,
+    },
+    {
+      subject: "Password",
+      text: `“Ok” after ${ms(tookAgreed)}. Two machines agreed, and nobody waited for the slow disk.`,
+      fromMs: agreed.beganMs,
+      toMs: agreed.endMs!,
     },
   ];
 }

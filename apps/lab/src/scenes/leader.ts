@@ -61,7 +61,7 @@ export const leaderDies: Scene = {
     "A clerk moves coins from Ann to Ben in one transaction. One machine leads it, in two phases. First it locks Ben’s purse with a note, which has his new sum. Then it writes Ann’s purse, and that decides. Between the two phases, the leader dies.",
   bet: {
     question: "Ben’s purse is locked, and a colleague wants to write it. How long does that take?",
-    choices: ["Until the leader is back", "A second or two", "No longer than usual"],
+    choices: ["Until the leader is back", "A second or two", "About as long as usual"],
     outcome(experiment) {
       const usual = experiment.calls.find(({ kind }) => kind === "commit");
       const call = lastCall(experiment, { client: "colleague", kind: "commit" });
@@ -131,7 +131,7 @@ export const leaderDies: Scene = {
       },
       {
         subject: "Writers",
-        text: `The colleague’s transaction took ${ms(tookMs(write!))}. It waited a little for the leader. Then it had “given up” written into Ann’s purse, and removed the note.`,
+        text: `The colleague’s transaction took ${ms(tookMs(write!))}. The leader did not answer. So the transaction had “given up” written into Ann’s purse, and removed the note.`,
         fromMs: write!.beganMs,
         toMs: write!.endMs!,
       },

@@ -32,10 +32,12 @@ import { stateInWords } from "../ring/state-text.ts";
 
 /** More nodes get a summary in place of a row for each. */
 const LISTED_MAX = 12;
+/** A frozen node may be asked first. Then the next one needs over a second, because it waits for the frozen one too. */
+const TIMEOUT_MS = 9_000;
 
 export function define(command: Command, terminal: Terminal): void {
   const own = command.option("--all", `list every node, also if there are more than ${LISTED_MAX}`);
-  addClusterOptions(own).action(async (options) => {
+  addClusterOptions(own, TIMEOUT_MS).action(async (options) => {
     const cluster = new ClusterAdmin(options);
     const [response, ring, placed] = await Promise.all([
       cluster.ask("getStatus", {}),

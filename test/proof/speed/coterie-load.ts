@@ -167,17 +167,19 @@ async function run(load: Load, request: Request): Promise<Outcome> {
   };
   const operate = async (intendedMs: number, key = draw()): Promise<void> => {
     const index = begun++;
+    let ms = TIMEOUT_MS;
     busy.add(key);
     try {
       const result = await request(key);
-      latencies.record(typeof result === "number" ? result : performance.now() - intendedMs);
+      ms = typeof result === "number" ? result : performance.now() - intendedMs;
+      latencies.record(ms);
     } catch (error) {
       errors++;
       firstError ||= String(error);
       await nextTurn();
     }
     busy.delete(key);
-    if (load.operation === "steady") each[index] = performance.now() - intendedMs;
+    if (load.operation === "steady") each[index] = ms;
   };
   const startMs = performance.now();
   const untilMs = startMs + load.seconds * 1_000;

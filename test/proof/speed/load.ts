@@ -84,7 +84,7 @@ export interface Outcome {
   readonly p999: number;
   /** Only Coterie's load program tells it. */
   readonly max?: number;
-  /** Only of `steady`: the latency of each request, also of a failed one, in the order in which they were due. */
+  /** Only of `steady`: the latencies in the order in which the requests were due. A failed one has the timeout. */
   readonly each?: readonly number[];
 }
 

@@ -87,10 +87,12 @@ func run(s store, l *load) map[string]any {
 		defer lock.Unlock()
 		if err == nil {
 			latencies = append(latencies, ms)
-		} else if failed++; failed == 1 {
+			return ms
+		}
+		if failed++; failed == 1 {
 			firstError = err.Error()
 		}
-		return ms
+		return timeout.Seconds() * 1000
 	}
 	if s.begin != nil {
 		s.begin()

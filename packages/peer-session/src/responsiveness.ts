@@ -138,7 +138,7 @@ export class Responsiveness {
     if (this.#calls === 0) return dueMs;
     // The pauses double while a call takes long at a node that answers its probes.
     const probedForMs = Math.max(0, this.#probedMs - this.#quietSinceMs);
-    const usualMs = 2 * peakMs + this.#usualSilence.at(monotonicMs);
+    const usualMs = Math.max(2 * peakMs, this.#usualSilence.at(monotonicMs));
     const silentAtMs = this.#quietSinceMs + 2 * probedForMs + QUIET_MS + usualMs;
     // A node that answers all the time may still answer slowly, or only some of its calls.
     return Math.min(dueMs, silentAtMs, Math.max(this.#countedMs, this.#probedMs) + routineMs);

@@ -22,7 +22,9 @@ export type AskJournalsParts = Pick<Core, "peers" | "ringGossip" | "timers" | "r
 const ANSWER_BYTES = 1 << 20;
 /** Journals grow unevenly, so each owner is asked for more than its share of a page. */
 const SURPLUS = 1.25;
-/** An owner is passed for this share of the time for which it keeps entries. If they stay unread, the cursor expires. */
+/**
+ * An owner is passed for this share of the time for which it keeps entries. If they stay unread, the cursor expires.
+ */
 const PASSED_SHARE = 0.1;
 
 /** Answers with a page of each shard. If one shard refuses, the node does. */
@@ -37,8 +39,8 @@ export async function readJournals(
 }
 
 /**
- * Asks all owners for enough entries to name `keys` keys. With 0 keys, it asks where the journals end. Late owners count
- * as silent if `mayLack` allows the round without them. A later page has their entries.
+ * Asks all owners for enough entries to name `keys` keys. With 0 keys, it asks where the journals end. Late owners
+ * count as silent if `mayLack` allows the round without them. A later page has their entries.
  */
 export async function askJournals(
   parts: AskJournalsParts,

@@ -74,8 +74,8 @@ export function unitePages(
 }
 
 /**
- * Asks replicas for the same page, in their order, until `required` have answered. `obstacle` is set if fewer have. With
- * `lateness`, a late replica goes to the end of the line, once.
+ * Asks replicas for the same page, in their order, until `required` have answered. `obstacle` is set if fewer have.
+ * With `lateness`, a late replica goes to the end of the line, once.
  */
 export async function scanReplicas(
   parts: AskInEpochParts,

@@ -43,7 +43,9 @@ const AWAITED_BY_CLIENTS: ReadonlySet<PeerCall["body"]["case"]> = new Set([
   "relayed",
 ] as const);
 
-/** Whether reads and writes of clients wait for such a call. It keeps its link awake, and its silence causes a probe. */
+/**
+ * Whether reads and writes of clients wait for such a call. It keeps its link awake, and its silence causes a probe.
+ */
 export function isAwaitedByClient(body: PeerCall["body"]): boolean {
   return AWAITED_BY_CLIENTS.has(body.case);
 }

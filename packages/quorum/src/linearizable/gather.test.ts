@@ -57,11 +57,11 @@ test("a round that one replica has outvoted ends when the last one is found late
   const answers = {
     a: { type: "accepted" },
     b: { type: "outvoted", promised: { counter: 7 } },
-    c: new Promise<never>(() => {}),
   } as const;
   let result: unknown;
-  const ask = async (node: string) => answers[node as "a"];
-  void gather(
+  const ask = async (node: string) =>
+    node === "c" ? new Promise<never>(() => {}) : answers[node as "a" | "b"];
+  void gather<{ type: "accepted" }, never>(
     ["a", "b", "c"],
     ask,
     () => undefined,

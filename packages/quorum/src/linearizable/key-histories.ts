@@ -9,7 +9,9 @@ interface History extends Memory {
   readonly version: number;
 }
 
-/** A history ends after this many changes. Even on a hot key, the callers of the former coordinator have come by then. */
+/**
+ * A history ends after this many changes. Even on a hot key, the callers of the former coordinator have come by then.
+ */
 const CHANGES_MAX = 256;
 /** Those that were changed last stay. So all of them together take about 10 MiB at most. */
 const KEYS_MAX = 256;
@@ -25,7 +27,9 @@ const KEYS_MAX = 256;
 export class KeyHistories {
   readonly #histories = new Map<string, History>();
 
-  /** To be called when `after` was chosen in place of `before`. `mayBegin`: another coordinator may have had the key. */
+  /**
+   * To be called when `after` was chosen in place of `before`. `mayBegin`: another coordinator may have had the key.
+   */
   note(
     key: string,
     epoch: number,

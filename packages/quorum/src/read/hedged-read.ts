@@ -11,7 +11,7 @@ const WITHHELD_MS = 10;
 /**
  * When a get or a step of a page asks one more replica. It does so for two reasons:
  *
- * - A replica that it waits for is *late*. This happens once for each fault, so it cannot feed an overload, and is free.
+ * - A replica that it waits for is *late*. That is free: it happens once for each fault, and feeds no overload.
  * - The read is slow by itself. Such a *hedge* needs a credit. An empty budget delays it, and never cancels it.
  */
 export abstract class HedgedRead implements TimedRequest {

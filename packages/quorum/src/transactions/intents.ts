@@ -237,7 +237,9 @@ export class Intents {
   }
 }
 
-/** Each further attempt gets the time of the earlier ones, so that impatient rivals cannot starve a slow transaction. */
+/**
+ * Each further attempt gets the time of the earlier ones, so that impatient rivals cannot starve a slow transaction.
+ */
 function earlierMsOf({ ticket, begunAtMs }: Attempt): number {
   return Math.max(0, ticket.atUs / 1_000 - begunAtMs);
 }

@@ -48,6 +48,7 @@ test("it gives up as soon as no majority is possible, and does not wait for the 
     (node) => (node === "c" ? new Promise<never>(() => {}) : Promise.resolve(NOT_SENT)),
     () => undefined,
     (hopeful) => hopeful.size >= 2,
+    undefined,
   );
   expect(missed).toMatchObject({ isSlow: false, detail: "a: it is down; b: it is down" });
 });

@@ -21,7 +21,7 @@ let scenario: Scenario;
 const done = <T>(call: Promise<T>): Promise<T> => scenario.world.until(call, 120_000);
 
 async function begin(timeoutMs: number): Promise<Files> {
-  scenario = await Scenario.begin({ nodes: 3 });
+  scenario = await Scenario.begin({ nodes: 3, seed: 2 });
   onTestFinished(() => scenario.close());
   const { world, cluster } = scenario;
   const options = { name: "app", storeOptions: { timeoutMs } };

@@ -40,7 +40,8 @@ it("tells each message of a write: who sends it to whom, why, when it arrives an
 });
 
 it("tells a hint, its way home, and a repair apart", async () => {
-  const { scenario, messages } = await watched();
+  // With some seeds, a hint mends the replica before the read finds it stale.
+  const { scenario, messages } = await watched({ seed: 22 });
   const [a, b, c] = scenario.nodesOf("cart");
   scenario.crash(c!);
   await scenario.run(300);

@@ -86,7 +86,8 @@ async function freeze(store: Store, node: number, forMs: number): Promise<void> 
   process.kill(pid, "SIGCONT");
 }
 
-const prepared = new WeakSet<Store>();
+/** A turn that has restarted all nodes leaves them cold, which the next turn must not measure. */
+const warmPids = new WeakMap<Store, string>();
 
 /** Each kind of call gets two lines: its p99 and its slowest call. */
 export async function underFault(
@@ -101,14 +102,16 @@ export async function underFault(
     if (store === coterie) loads.push(steady(run, coterie.gateway, work, "gateway", node));
     return (await Promise.all(loads)).flat();
   };
-  for (const store of stores.filter((each) => !prepared.has(each))) {
+  const warmUp = async (store: Store): Promise<void> => {
+    if (warmPids.get(store) === `${store.pids()}`) return;
     for (const { mode } of STEADY_CALLS)
       await run.fill([store], { ...work, mode, bucket: `${work.bucket}-${mode}` });
     await load(store, 0);
-    prepared.add(store);
-  }
+    warmPids.set(store, `${store.pids()}`);
+  };
   const turnMs = run.pace.seconds * 1_000;
   const [own = [], etcd] = await run.alternate(stores, async (store) => {
+    await warmUp(store);
     const calls: Call[][] = [];
     for (const node of NODES) {
       console.error(`  ${store.name}, node ${node + 1}: ${fault.title}`);

@@ -420,6 +420,9 @@ importers:
       '@commander-js/extra-typings':
         specifier: 'catalog:'
         version: 14.0.0(commander@14.0.3)
+      '@coterie/backup':
+        specifier: workspace:*
+        version: link:../../packages/backup
       '@coterie/bench':
         specifier: workspace:*
         version: link:../bench
@@ -745,6 +748,43 @@ importers:
       '@typescript/native':
         specifier: 'catalog:'
         version: typescript@7.0.2
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.23.15)(yaml@2.9.1))
+
+  packages/backup:
+    dependencies:
+      '@bufbuild/protobuf':
+        specifier: 'catalog:'
+        version: 2.17.0
+      '@coterie/client':
+        specifier: workspace:*
+        version: link:../client
+      '@coterie/core':
+        specifier: workspace:*
+        version: link:../core
+      '@coterie/data-types':
+        specifier: workspace:*
+        version: link:../data-types
+      '@coterie/shard-engine':
+        specifier: workspace:*
+        version: link:../shard-engine
+      '@coterie/versions':
+        specifier: workspace:*
+        version: link:../versions
+      '@coterie/wire':
+        specifier: workspace:*
+        version: link:../wire
+    devDependencies:
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+      '@typescript/native':
+        specifier: 'catalog:'
+        version: typescript@7.0.2
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
       vitest:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.23.15)(yaml@2.9.1))
@@ -1225,6 +1265,9 @@ importers:
       '@bufbuild/protobuf':
         specifier: 'catalog:'
         version: 2.17.0
+      '@coterie/backup':
+        specifier: workspace:*
+        version: link:../backup
       '@coterie/caspaxos':
         specifier: workspace:*
         version: link:../caspaxos
@@ -1510,6 +1553,9 @@ importers:
       '@coterie/anti-entropy':
         specifier: workspace:*
         version: link:../packages/anti-entropy
+      '@coterie/backup':
+        specifier: workspace:*
+        version: link:../packages/backup
       '@coterie/bench':
         specifier: workspace:*
         version: link:../apps/bench

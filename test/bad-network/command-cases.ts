@@ -1,11 +1,13 @@
 // One case for each command. Each runs as a process of its own, unless its `Way` says otherwise.
+
 import assert from "node:assert/strict";
 import { existsSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { readPages } from "@coterie/backup/internal";
 import { counter, set } from "@coterie/client";
 import type { ClusterLook } from "@coterie/lab/console";
 import { parseRowKey } from "@coterie/shard-engine";
-import { readPages } from "../../apps/cli/src/cluster-backup/row-file.ts";
+import { localDirectory } from "../../apps/cli/src/backup/local-directory.ts";
 import { CoterieProcess, command, coterie, type Finished } from "../support/coterie-process.ts";
 import { eventually } from "../support/eventually.ts";
 import { SPARE, type Testbed } from "./testbed.ts";
@@ -457,7 +459,7 @@ export const RING_CASES: Readonly<Record<string, CommandCase>> = {
 async function keysInBackup(directory: string, bucket: string): Promise<string[]> {
   const keys = new Set<string>();
   for (const file of readdirSync(directory).filter((name) => name.startsWith("rows-"))) {
-    for await (const { rows } of readPages(join(directory, file))) {
+    for await (const { rows } of readPages(localDirectory(directory), file)) {
       for (const row of rows.map((each) => parseRowKey(each.row)))
         if (row.bucket === bucket) keys.add(Buffer.from(row.key).toString());
     }

@@ -1,12 +1,19 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import {
+  openBackup,
+  type PlainManifest,
+  type RestoreOptions,
+  readManifest,
+  restoreCluster,
+  writeManifest,
+} from "@coterie/backup/internal";
 import { counter, type Store, set } from "@coterie/client";
 import { encodeUtf8 } from "@coterie/core";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { readFacts, writeFacts } from "../../apps/cli/src/cluster-backup/backup-directory.ts";
-import { BackupHistory } from "../../apps/cli/src/cluster-backup/backup-history.ts";
-import { restoreCluster } from "../../apps/cli/src/cluster-backup/restore-cluster.ts";
-import type { SavedKey } from "../../apps/cli/src/cluster-backup/sorted-keys.ts";
+import { localDirectory } from "../../apps/cli/src/backup/local-directory.ts";
+import { sayNotes } from "../../apps/cli/src/backup/note-text.ts";
+import { withCluster } from "../../apps/cli/src/backup/remote-cluster.ts";
 import { type Load, startLoad } from "../support/load.ts";
 import { RealCluster, temporaryDirectory } from "../support/real-cluster.ts";
 
@@ -73,7 +80,7 @@ test("five nodes under load are saved while one of them dies", async () => {
 });
 
 test("a damaged file is refused by its name, and only --accept-loss restores the others", async () => {
-  const { files } = await readFacts(monday);
+  const { files } = await manifestIn(monday);
   const { name } = files.find(({ rows }) => rows > 0)!;
   const file = join(monday, name);
   const bytes = readFileSync(file);
@@ -98,10 +105,26 @@ test("a damaged file is refused by its name, and only --accept-loss restores the
   expect(await cluster.run(["restore", monday, "--check"])).toMatchObject({ code: 0, stderr: "" });
 });
 
-/** All keys of a backup, and then an error. */
-async function* thenFailing(history: BackupHistory): AsyncGenerator<SavedKey[]> {
-  yield* history.keysAt(history.marks[0]!);
-  throw new Error("interrupted");
+async function manifestIn(path: string): Promise<PlainManifest> {
+  return (await readManifest(localDirectory(path))) as PlainManifest;
+}
+
+/** A restore that reads all keys of a backup, and then fails. */
+async function restoreInPart(
+  into: RealCluster,
+  path: string,
+  options: Pick<RestoreOptions, "merge" | "buckets" | "onNote">,
+): Promise<unknown> {
+  const backup = await openBackup(localDirectory(path));
+  const mark = backup.timeline.newest;
+  const keys = backup.keysAt(mark);
+  backup.keysAt = async function* () {
+    yield* keys;
+    throw new Error("interrupted");
+  };
+  return withCluster({ cluster: into.addresses, timeoutMs: 60_000 }, (cluster) =>
+    restoreCluster({ cluster, backup, mark, patienceMs: 60_000, onProgress: () => {}, ...options }),
+  );
 }
 
 test("three new nodes get all that was acknowledged before the backup, also when the restore was interrupted", async () => {
@@ -110,18 +133,9 @@ test("three new nodes get all that was acknowledged before the backup, also when
     const refused = await cluster.run(["restore", monday]);
     const way = /has data already.* or add --merge to keep this data/;
     expect(refused).toMatchObject({ code: 2, stderr: expect.stringMatching(way) });
-    const history = await BackupHistory.open(monday);
     const notes: string[] = [];
-    const interrupted = restoreCluster({
-      access: { cluster: smaller.addresses, timeoutMs: 0 },
-      directory: monday,
-      facts: history.facts,
-      keys: thenFailing(history),
-      patienceMs: 60_000,
-      merge: false,
-      onNote: (sentence) => notes.push(sentence),
-      onProgress: () => {},
-    });
+    const onNote = sayNotes((sentence) => notes.push(sentence));
+    const interrupted = restoreInPart(smaller, monday, { merge: false, onNote });
     await expect(interrupted).rejects.toThrow("interrupted");
     expect(notes).toEqual([]);
     await smaller.changeUser("set", "bob", "--read", "notes");
@@ -256,7 +270,7 @@ test("with two nodes down, the backup says which partitions may lack writes, and
   }
   const accepted = await save("--accept-loss");
   expect(accepted).toMatchObject({ code: 0, stderr: expect.stringMatching(/as you accepted/) });
-  expect((await readFacts(tuesday)).incompleteBuckets).toContain("accounts");
+  expect((await manifestIn(tuesday)).incompleteBuckets).toContain("accounts");
   const wednesday = join(directory.path, "wednesday");
   const later = ["backup", "--whole-cluster", wednesday];
   expect(await cluster.run(later)).toMatchObject({ code: 4 });
@@ -266,7 +280,7 @@ test("with two nodes down, the backup says which partitions may lack writes, and
   expect(completed).toMatchObject({ code: 0, stderr: expect.stringMatching(/^continuing/) });
   expect((await cluster.run(["restore", wednesday, "--check"])).stdout).toMatch(/^sound: /);
   const rows = async (from: string): Promise<number> =>
-    (await readFacts(from)).files.reduce((sum, file) => sum + file.rows, 0);
+    (await manifestIn(from)).files.reduce((sum, file) => sum + file.rows, 0);
   // Some accounts have two of their three replicas on the nodes that were down. The third one had them.
   expect(await rows(tuesday)).toBe(await rows(wednesday));
   expect(await cluster.run(["restore", tuesday, "--check"])).toMatchObject({
@@ -283,19 +297,12 @@ test("a stopped backup or restore does not go on over the drop of a bucket", asy
     await run("bucket create parts --n 1");
     await run("put parts bolt 7");
     for (const each of [whole, half]) await single.run(["backup", "--whole-cluster", each]);
-    const { endedAt: _, ...unfinished } = await readFacts(half);
-    await writeFacts(half, unfinished);
-    const history = await BackupHistory.open(whole);
-    const stopped = restoreCluster({
-      access: { cluster: single.addresses, timeoutMs: 60_000 },
-      directory: whole,
-      facts: history.facts,
-      keys: thenFailing(history),
-      patienceMs: 60_000,
+    const { endedAt: _, ...unfinished } = await manifestIn(half);
+    await writeManifest(localDirectory(half), unfinished);
+    const stopped = restoreInPart(single, whole, {
       merge: true,
       buckets: ["parts"],
       onNote: () => {},
-      onProgress: () => {},
     });
     await expect(stopped).rejects.toThrow("interrupted");
     await run("bucket drop parts --keep-settings --yes");

@@ -1,6 +1,7 @@
 import { join } from "node:path";
+import { readManifest } from "@coterie/backup/internal";
 import { expect, onTestFinished, test } from "vitest";
-import { readFacts } from "../../apps/cli/src/cluster-backup/backup-directory.ts";
+import { localDirectory } from "../../apps/cli/src/backup/local-directory.ts";
 import { CoterieProcess } from "../support/coterie-process.ts";
 import { eventually } from "../support/eventually.ts";
 import { RealCluster } from "../support/real-cluster.ts";
@@ -41,7 +42,7 @@ test("a following backup that is killed continues, also after a restart of its c
   });
   expect(await old.run(["backup", "--whole-cluster", "lost", "--unfollow"])).toMatchObject({
     code: 2,
-    stderr: expect.stringContaining((await readFacts(backup[2]!)).id),
+    stderr: expect.stringContaining((await readManifest(localDirectory(backup[2]!))).id),
   });
   expect(await old.run([...backup, "--unfollow"])).toMatchObject({ code: 0 });
 

@@ -1,8 +1,9 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { openBackup } from "@coterie/backup/internal";
 import { counter, type Store, set } from "@coterie/client";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { BackupHistory } from "../../apps/cli/src/cluster-backup/backup-history.ts";
+import { localDirectory } from "../../apps/cli/src/backup/local-directory.ts";
 import { valueIn } from "../bad-network/trial.ts";
 import { CoterieProcess } from "../support/coterie-process.ts";
 import { eventually, PATIENCE_MS } from "../support/eventually.ts";
@@ -103,9 +104,9 @@ function follow(path: string, bucket: string): () => Promise<{ first: string; se
   return () => {
     const nowMs = Date.now();
     return eventually(async () => {
-      const { firstMs, secondMs, incompleteBuckets } = (await BackupHistory.open(path)).marks.at(
-        -1,
-      )!;
+      const { firstMs, secondMs, incompleteBuckets } = (
+        await openBackup(localDirectory(path))
+      ).timeline.marks.at(-1)!;
       expect(firstMs, follower.stderr).toBeGreaterThan(nowMs);
       expect(incompleteBuckets).not.toContain(bucket);
       const [first, second] = [Math.floor(firstMs), Math.ceil(secondMs)];

@@ -11,6 +11,7 @@ type Exports = Readonly<Record<string, Readonly<Record<string, "value" | "type">
 /** For each import path, the members of its classes and types. Type parameters are `any`. */
 type Members = Readonly<Record<string, Readonly<Record<string, readonly string[]>>>>;
 
+const PACKAGES = join(import.meta.dirname, "../../packages");
 const directory = temporaryDirectory();
 afterAll(() => directory.remove());
 
@@ -84,15 +85,14 @@ function namesIn(file: string): string[] {
 
 /** Each name of each entry of the packages, except `/internal`, as "PATH NAME". */
 function publicNames(): string[] {
-  const packages = join(import.meta.dirname, "../../packages");
-  return readdirSync(packages).flatMap((folder) => {
-    const manifest = join(packages, folder, "package.json");
+  return readdirSync(PACKAGES).flatMap((folder) => {
+    const manifest = join(PACKAGES, folder, "package.json");
     if (!existsSync(manifest)) return [];
     const { name, exports } = JSON.parse(readFileSync(manifest, "utf8"));
     return Object.entries<{ types: string }>(exports)
       .filter(([entry]) => entry !== "./internal" && entry !== "./package.json")
       .flatMap(([entry, { types }]) =>
-        namesIn(join(packages, folder, types)).map((each) => `${name}${entry.slice(1)} ${each}`),
+        namesIn(join(PACKAGES, folder, types)).map((each) => `${name}${entry.slice(1)} ${each}`),
       );
   });
 }
@@ -114,7 +114,10 @@ test("each package is listed once, and only those for use gain public names", ()
   const listed = packagesByHeading();
   const packageOf = (name: string): string => name.split(/[/ ]/)[1]!;
   const present = publicNames();
-  expect([...listed.values()].flat().sort()).toEqual([...new Set(present.map(packageOf))].sort());
+  const folders = readdirSync(PACKAGES).filter((name) =>
+    existsSync(join(PACKAGES, name, "package.json")),
+  );
+  expect([...listed.values()].flat().sort()).toEqual(folders.sort());
   const released: Exports = JSON.parse(fixture(COMMITS.at(-1)!, "exports.json"));
   const gained = present.filter((each) => {
     const [path = "", name = ""] = each.split(" ");

@@ -1,21 +1,34 @@
 import { resolve } from "node:path";
 import type { Command } from "@commander-js/extra-typings";
+import {
+  bytesOfFiles,
+  type Cluster,
+  type Directory,
+  deleteEarlierAttempts,
+  deleteOldBackups,
+  endJournals,
+  Follower,
+  isClusterBackup,
+  readManifest,
+  rowsOfFiles,
+  type SavedCluster,
+  saveCluster,
+  unfollow,
+} from "@coterie/backup/internal";
 import { groupByReason } from "@coterie/core/internal";
+import { contentInWords, linearizableGapsInWords } from "../backup/backup-text.ts";
+import { withWordedFaults } from "../backup/fault-text.ts";
+import { FollowerLog } from "../backup/follower-log.ts";
+import { localDirectory } from "../backup/local-directory.ts";
+import { withCluster } from "../backup/remote-cluster.ts";
 import { CliError } from "../cli-error.ts";
 import { clusterAddresses } from "../cluster/cluster-address.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, wholeNumber } from "../cluster/cluster-options.ts";
 import { addNodeOption, askOneNode } from "../cluster/one-node.ts";
-import { isClusterBackup, lockBackup, readFacts } from "../cluster-backup/backup-directory.ts";
-import { checkCluster, connectFollower } from "../cluster-backup/followed-cluster.ts";
-import { follow } from "../cluster-backup/follower.ts";
-import { deleteEarlierAttempts, deleteOldBackups } from "../cluster-backup/old-backups.ts";
-import { type SavedCluster, saveCluster } from "../cluster-backup/save-cluster.ts";
 import { onUserFiles } from "../data-files.ts";
 import type { OptionsOf } from "../input/option-types.ts";
 import { ttl } from "../input/ttl.ts";
-import { contentInWords, linearizableGapsInWords } from "../output/backup-text.ts";
-import { FollowerLog } from "../output/follower-log.ts";
 import { bytesToText } from "../output/table.ts";
 import { note, print, printJson, type Terminal } from "../output/terminal.ts";
 import { StopSignal } from "../process/stop-signal.ts";
@@ -26,6 +39,8 @@ import { transferBar } from "../transfer/transfer-bar.ts";
 const TIMEOUT_MS = 86_400_000;
 /** How long a part of a cluster may fail to answer before the command gives up. */
 const PATIENCE_MS = 30_000;
+/** How long a call may fail before the follower says what it waits for. */
+const FOLLOWER_PATIENCE_MS = 5_000;
 /** A follower that runs calls the nodes more often than this. */
 const RUNNING_MS = 15_000;
 const KEEP_FOR_MS = 7 * 86_400_000;
@@ -73,12 +88,14 @@ function declare(command: Command) {
 type Options = OptionsOf<typeof declare>;
 
 export function define(command: Command, terminal: Terminal): void {
-  declare(command).action((directory, options) => {
-    checkFlags(options);
-    if (options.follow) return followCluster(terminal, resolve(directory), options);
-    if (options.unfollow) return unfollowCluster(terminal, directory, options);
-    return (options.wholeCluster ? backUpCluster : backUpNode)(terminal, directory, options);
-  });
+  declare(command).action((directory, options) =>
+    withWordedFaults(() => {
+      checkFlags(options);
+      if (options.follow) return followCluster(terminal, localDirectory(directory), options);
+      if (options.unfollow) return unfollowCluster(terminal, directory, options);
+      return (options.wholeCluster ? backUpCluster : backUpNode)(terminal, directory, options);
+    }),
+  );
 }
 
 /** Throws `CliError` for flags that do not fit together. */
@@ -128,47 +145,41 @@ Examples:
   ${program} backup ./n1.backup
   ${program} backup ./n2.backup --node n2`;
 
-async function followCluster(
-  terminal: Terminal,
-  directory: string,
-  options: Options,
-): Promise<void> {
-  const cluster = connectFollower(options);
-  const log = new FollowerLog(terminal, options.json === true);
-  const stop = new StopSignal();
-  try {
-    await onUserFiles(`cannot write ${directory}`, () =>
-      follow({
-        cluster,
-        directory,
-        keepMs: options.keepFor ?? KEEP_FOR_MS,
-        signal: stop.abortSignal,
-        onEvent: (event) => log.add(event),
-      }),
+function asFollower(options: Options, use: (cluster: Cluster) => Promise<void>): Promise<void> {
+  const timeoutMs = Math.min(FOLLOWER_PATIENCE_MS, options.timeoutMs);
+  return withCluster({ ...options, timeoutMs }, use, true);
+}
+
+function followCluster(terminal: Terminal, directory: Directory, options: Options): Promise<void> {
+  return asFollower(options, async (cluster) => {
+    const log = new FollowerLog(terminal, options.json === true);
+    const keepMs = options.keepFor ?? KEEP_FOR_MS;
+    const follower = new Follower({
+      cluster,
+      directory,
+      keepMs,
+      onEvent: (event) => log.add(event),
+    });
+    const stop = new StopSignal();
+    stop.abortSignal.addEventListener("abort", () => follower.stop());
+    await onUserFiles(`cannot write ${directory.path}`, () => follower.run()).finally(() =>
+      stop.release(),
     );
     log.stopped();
-  } finally {
-    stop.release();
-    cluster.close();
-  }
+  });
 }
 
 async function unfollowCluster(terminal: Terminal, named: string, options: Options): Promise<void> {
-  const directory = resolve(named);
-  if (!(await isClusterBackup(directory))) return unfollowLost(terminal, named, options);
-  const facts = await readFacts(directory);
-  if (!facts.follows)
+  const local = localDirectory(named);
+  const directory = local.path;
+  if (!(await isClusterBackup(local))) return unfollowLost(terminal, named, options);
+  const manifest = await readManifest(local);
+  if (!manifest.follows)
     throw new CliError("usage", `the backup in ${directory} was made without --follow`);
-  const lock = await onUserFiles(`cannot write ${directory}`, () => lockBackup(directory));
-  const cluster = connectFollower(options);
-  try {
-    checkCluster(directory, facts, await cluster.identify());
-    await cluster.end(facts.id);
-  } finally {
-    lock.release();
-    cluster.close();
-  }
-  if (options.json) return printJson(terminal, { directory, id: facts.id });
+  await onUserFiles(`cannot write ${directory}`, () =>
+    asFollower(options, (cluster) => unfollow(cluster, local, manifest)),
+  );
+  if (options.json) return printJson(terminal, { directory, id: manifest.id });
   print(
     terminal,
     `the nodes keep no more changes for ${directory}. Its moments can still be restored`,
@@ -192,8 +203,7 @@ async function unfollowLost(terminal: Terminal, id: string, options: Options): P
       "usage",
       `backup ${id} has just called the nodes: stop it, and try again in ${RUNNING_MS / 1_000} s`,
     );
-  const cluster = connectFollower(options);
-  await cluster.end(id).finally(() => cluster.close());
+  await asFollower(options, (cluster) => endJournals(cluster, id));
   if (options.json) return printJson(terminal, { id });
   print(terminal, `the nodes keep no more changes for backup ${id}`);
 }
@@ -204,73 +214,74 @@ async function backUpCluster(
   options: Options,
 ): Promise<void> {
   const beganMs = performance.now();
+  const local = localDirectory(directory);
+  const patienceMs = Math.min(PATIENCE_MS, options.timeoutMs);
   let bar: ReturnType<typeof transferBar> | undefined;
   let saved: SavedCluster;
   try {
     saved = await onUserFiles(`cannot write ${directory}`, () =>
-      saveCluster({
-        access: options,
-        directory: resolve(directory),
-        patienceMs: Math.min(PATIENCE_MS, options.timeoutMs),
-        acceptLoss: options.acceptLoss === true,
-        once: options.once === true,
-        onContinue: ({ begunAt, endedAt }) => {
-          const doing = endedAt === undefined ? "continuing the" : "checking the complete";
-          note(terminal, `${doing} backup of ${begunAt}: later writes may be missing`);
-        },
-        onProgress: (partitions, of, rows) => {
-          bar ??= transferBar(terminal, of, options);
-          bar.update(partitions, rows);
-        },
-      }),
+      withCluster({ ...options, timeoutMs: patienceMs }, (cluster) =>
+        saveCluster({
+          cluster,
+          directory: local,
+          patienceMs,
+          acceptLoss: options.acceptLoss === true,
+          once: options.once === true,
+          onContinue: ({ begunAt, endedAt }) => {
+            const doing = endedAt === undefined ? "continuing the" : "checking the complete";
+            note(terminal, `${doing} backup of ${begunAt}: later writes may be missing`);
+          },
+          onProgress: (partitions, of, rows) => {
+            bar ??= transferBar(terminal, of, options);
+            bar.update(partitions, rows);
+          },
+        }),
+      ),
     );
   } finally {
     bar?.stop();
   }
-  const { facts, unread, missing } = saved;
+  const { manifest, unread, missing } = saved;
   const reasons = groupByReason([...unread].map(([node, reason]) => ({ node, reason })));
   const nodes = reasons.map(({ node, reason }) => `${node} (${reason})`).join(", ");
   const { keep } = options;
   if (missing.partitions.length > 0) {
     if (keep !== undefined)
-      await onUserFiles("cannot delete old backups", () => deleteEarlierAttempts(directory, facts));
-    throw incomplete(nodes, missing, facts.partitions);
+      await onUserFiles("cannot delete old backups", () => deleteEarlierAttempts(local, manifest));
+    throw incomplete(nodes, missing, manifest.partitions);
   }
-  if (facts.endedAt === undefined) throw withoutCut(nodes, facts.uncutBuckets ?? []);
-  const rows = facts.files.reduce((sum, file) => sum + file.rows, 0);
-  const bytes = [...facts.files, ...(facts.changes ?? [])].reduce(
-    (sum, file) => sum + file.bytes,
-    0,
-  );
-  const { incompletePartitions, incompleteBuckets } = facts;
+  if (manifest.endedAt === undefined) throw withoutCut(nodes, manifest.uncutBuckets ?? []);
+  const rows = rowsOfFiles(manifest.files);
+  const bytes = bytesOfFiles([...manifest.files, ...(manifest.changes ?? [])]);
+  const { incompletePartitions, incompleteBuckets } = manifest;
   const deleted =
     keep === undefined
       ? []
       : await onUserFiles("cannot delete old backups", () =>
-          deleteOldBackups(directory, facts.clusterId, keep),
+          deleteOldBackups(local, manifest.clusterId, keep),
         );
   if (options.json) {
-    const result = { directory: resolve(directory), id: facts.id, rows, bytes };
+    const result = { directory: resolve(directory), id: manifest.id, rows, bytes };
     const gaps = [...unread].map(([node, reason]) => ({ node, reason }));
     const seconds = secondsSince(beganMs);
     const told = { ...result, seconds, unread: gaps, incompletePartitions, incompleteBuckets };
-    for (const gap of linearizableGapsInWords(facts)) note(terminal, gap);
+    for (const gap of linearizableGapsInWords(manifest)) note(terminal, gap);
     return printJson(terminal, keep === undefined ? told : { ...told, deleted });
   }
   print(
     terminal,
-    `${contentInWords(facts)} (${bytesToText(bytes)}) saved to ${resolve(directory)} in ${secondsSince(beganMs)} s`,
+    `${contentInWords(manifest, rows)} (${bytesToText(bytes)}) saved to ${resolve(directory)} in ${secondsSince(beganMs)} s`,
   );
   if (deleted.length > 0) print(terminal, `deleted old backups: ${deleted.join(", ")}`);
   if (incompletePartitions.length > 0) {
-    const where = partitionsToText(incompletePartitions, facts.partitions);
+    const where = partitionsToText(incompletePartitions, manifest.partitions);
     const whose = bucketsToText(incompleteBuckets);
     note(terminal, `acknowledged writes may be missing in ${where} of ${whose}, as you accepted`);
-  } else if (unread.size > 0 && !facts.uncutBuckets?.length) {
+  } else if (unread.size > 0 && !manifest.uncutBuckets?.length) {
     const why = "the other nodes have all that was acknowledged with the W of its bucket";
     note(terminal, `not read for some time: ${nodes}. The backup is complete: ${why}`);
   }
-  for (const gap of linearizableGapsInWords(facts)) note(terminal, gap);
+  for (const gap of linearizableGapsInWords(manifest)) note(terminal, gap);
 }
 
 function incomplete(

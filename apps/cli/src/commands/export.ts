@@ -1,20 +1,22 @@
 import { once } from "node:events";
 import { tmpdir } from "node:os";
-import { resolve } from "node:path";
 import type { Command } from "@commander-js/extra-typings";
+import { type Directory, openBackup, saveBucket } from "@coterie/backup/internal";
 import type { BucketInfo } from "@coterie/client";
+import { linearizableGapsInWords } from "../backup/backup-text.ts";
+import { flawInWords } from "../backup/damage-text.ts";
+import { withWordedFaults } from "../backup/fault-text.ts";
+import { localDirectory } from "../backup/local-directory.ts";
+import { markInWords } from "../backup/moments-text.ts";
+import { withCluster } from "../backup/remote-cluster.ts";
 import { CliError } from "../cli-error.ts";
 import { addReadOptions } from "../cluster/consistency-options.ts";
 import { groupOption, inGroup } from "../cluster/group-option.ts";
 import { withExistingBucket } from "../cluster/with-store.ts";
-import { BackupHistory } from "../cluster-backup/backup-history.ts";
-import { markInWords, markUntil } from "../cluster-backup/choose-mark.ts";
-import { saveCluster } from "../cluster-backup/save-cluster.ts";
 import { onUserFiles } from "../data-files.ts";
 import { moment, momentInWords } from "../input/moment.ts";
 import { notEmpty } from "../input/not-empty.ts";
 import type { OptionsOf } from "../input/option-types.ts";
-import { linearizableGapsInWords } from "../output/backup-text.ts";
 import { bucketToJson } from "../output/bucket-text.ts";
 import { note, type Terminal } from "../output/terminal.ts";
 import { writeUserFile } from "../output/user-file.ts";
@@ -67,9 +69,11 @@ export function define(command: Command, terminal: Terminal): void {
       file === undefined
         ? writeEntries(terminal, source, terminal.stdout, options)
         : writeUserFile(file, (output) => writeEntries(terminal, source, output, options));
-    const records = await (options.backup === undefined
-      ? fromCluster(terminal, name, options, write)
-      : fromBackup(terminal, resolve(options.backup), name, options, write));
+    const records = await withWordedFaults(() =>
+      options.backup === undefined
+        ? fromCluster(terminal, name, options, write)
+        : fromBackup(terminal, localDirectory(options.backup), name, options, write),
+    );
     const summary = { records, failed: 0, seconds: secondsSince(beganMs) };
     const to = file === undefined ? { ...terminal, stdout: terminal.stderr } : terminal;
     printExported(to, summary, options.json === true);
@@ -130,36 +134,32 @@ function fromCut(
       "usage",
       `only linearizable buckets have transactions, and "${name}" is none: leave out --snapshot`,
     );
-  const work = async (directory: string): Promise<number> => {
+  const work = async (path: string): Promise<number> => {
+    const directory = localDirectory(path);
     const bar = transferBar(terminal, undefined, options);
-    const { facts, unread } = await saveCluster({
-      access: options,
-      directory,
-      patienceMs: options.timeoutMs,
-      acceptLoss: false,
-      onlyBucket: name,
-      onContinue: () => {},
-      onProgress: (_, __, rows) => bar.update(0, rows),
-    }).finally(bar.stop);
-    if (facts.uncutBuckets === undefined)
+    const onProgress = (_: number, __: number, rows: number): void => bar.update(0, rows);
+    const { manifest, unread } = await withCluster(options, (cluster) =>
+      saveBucket({ cluster, directory, patienceMs: options.timeoutMs, onProgress }, name),
+    ).finally(bar.stop);
+    if (manifest.uncutBuckets === undefined)
       throw new CliError(
         "usage",
         "--snapshot needs feature level 6: run `coterie upgrade finalize` first",
       );
-    if (facts.droppedBuckets?.includes(name))
+    if (manifest.droppedBuckets?.includes(name))
       throw new CliError("bucket_unknown", `bucket "${name}" was dropped during the export`);
-    if (facts.endedAt === undefined) {
+    if (manifest.endedAt === undefined) {
       const nodes = [...unread].map(([node, reason]) => `${node} (${reason})`).join(", ");
       throw new CliError(
         "unavailable",
         `the keys cannot be brought to one moment without ${nodes}: try again later`,
       );
     }
-    const history = await BackupHistory.open(directory);
-    const saved = facts.buckets.find((bucket) => bucket.name === name)!;
+    const backup = await openBackup(directory);
+    const saved = manifest.buckets.find((bucket) => bucket.name === name)!;
     return write({
       info: infoOf(saved),
-      entries: savedEntries(history, history.marks[0]!, saved, options.group),
+      entries: savedEntries(backup, backup.timeline.newest, saved, options.group),
     });
   };
   return onUserFiles(`cannot write to ${tmpdir()}, which TMPDIR changes`, () =>
@@ -169,41 +169,30 @@ function fromCut(
 
 async function fromBackup(
   terminal: Terminal,
-  directory: string,
+  directory: Directory,
   name: string,
   options: Options,
   write: Write,
 ): Promise<number> {
   const { at, group, snapshot, acceptLoss } = options;
-  const history = await BackupHistory.open(directory, { acceptLoss });
-  for (const fault of history.faults) note(terminal, `warning: ${fault}`);
-  const { follows } = history.facts;
-  if (at !== undefined && !follows)
-    throw new CliError(
-      "usage",
-      `${directory} was made without --follow, so it has only one moment: leave out --at`,
-    );
-  // The loss of a plain backup was accepted when it was made.
-  const mark = markUntil(history, at, {
-    flag: "--at",
-    buckets: [name],
-    acceptLoss: acceptLoss || !follows,
-  });
-  const facts = history.factsAt(mark);
-  const bucket = facts.buckets.find((each) => each.name === name);
+  const backup = await openBackup(directory, { acceptLoss });
+  for (const flaw of backup.flaws) note(terminal, `warning: ${flawInWords(flaw)}`);
+  const mark = backup.choose(at, { role: "at", buckets: [name], acceptLoss });
+  const state = backup.stateAt(mark);
+  const bucket = state.buckets.find((each) => each.name === name);
   if (bucket === undefined)
     throw new CliError(
       "bucket_unknown",
-      `the backup has no bucket "${name}"${follows ? " at this moment" : ""}`,
+      `the backup has no bucket "${name}"${backup.manifest.follows ? " at this moment" : ""}`,
     );
-  const gaps = follows ? [] : linearizableGapsInWords(facts, name);
+  const gaps = linearizableGapsInWords(backup.manifest, name);
   if (snapshot && gaps.length > 0) throw new CliError("storage", gaps.join("; "));
   for (const gap of gaps) note(terminal, `warning: ${gap}`);
-  if (mark.incompleteBuckets.includes(name) || facts.droppedBuckets?.includes(name))
+  if (mark.incompleteBuckets.includes(name) || state.droppedBuckets?.includes(name))
     note(terminal, `warning: the backup may lack writes of "${name}"`);
   if (at !== undefined) note(terminal, `--at is ${momentInWords(at.ms)}`);
   if (!options.json) note(terminal, `exporting ${markInWords(mark)}`);
-  return write({ info: infoOf(bucket), entries: savedEntries(history, mark, bucket, group) });
+  return write({ info: infoOf(bucket), entries: savedEntries(backup, mark, bucket, group) });
 }
 
 function infoOf(bucket: Parameters<typeof bucketToJson>[0]): Source["info"] {

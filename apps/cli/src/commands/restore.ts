@@ -1,34 +1,51 @@
-import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import type { Command } from "@commander-js/extra-typings";
-import { isNodeId, toHex } from "@coterie/core";
-import { restore, restoreAsNew } from "@coterie/storage-node";
-import { checkNodeBackup } from "@coterie/storage-node/internal";
-import { CliError } from "../cli-error.ts";
-import { ClusterAdmin } from "../cluster/cluster-admin.ts";
-import { addClusterOptions, certificateOf, wholeNumber } from "../cluster/cluster-options.ts";
 import {
-  type BackupFacts,
+  type Backup,
+  bytesOfFiles,
+  type Cluster,
+  checkHasBuckets,
+  type Definitions,
   isClusterBackup,
   lacksNothing,
-} from "../cluster-backup/backup-directory.ts";
-import { BackupHistory } from "../cluster-backup/backup-history.ts";
-import { flagFor, markInWords, markUntil } from "../cluster-backup/choose-mark.ts";
-import type { DeletedKeys } from "../cluster-backup/deleted-keys.ts";
-import type { Mark } from "../cluster-backup/log-file.ts";
-import { timeOfMark } from "../cluster-backup/log-file.ts";
-import { restoreCluster } from "../cluster-backup/restore-cluster.ts";
-import { markToContinue } from "../cluster-backup/restore-progress.ts";
-import type { RestoredUsers } from "../cluster-backup/restore-users.ts";
+  type Mark,
+  type MarkNeeds,
+  markToContinue,
+  openBackup,
+  type PlainManifest,
+  type Restored,
+  type RestoredUsers,
+  restoreCluster,
+  rowsOfFiles,
+} from "@coterie/backup/internal";
+import type { Store } from "@coterie/client/core";
+import { isNodeId } from "@coterie/core";
+import { restore, restoreAsNew } from "@coterie/storage-node";
+import { checkNodeBackup } from "@coterie/storage-node/internal";
+import { contentInWords, linearizableGapsInWords } from "../backup/backup-text.ts";
+import { flawInWords } from "../backup/damage-text.ts";
+import { withWordedFaults } from "../backup/fault-text.ts";
+import { localDirectory } from "../backup/local-directory.ts";
+import {
+  markInWords,
+  markToJson,
+  momentsInWords,
+  momentsToJson,
+  timeOfMark,
+} from "../backup/moments-text.ts";
+import { sayNotes } from "../backup/note-text.ts";
+import { withCluster } from "../backup/remote-cluster.ts";
+import { CliError } from "../cli-error.ts";
+import { addClusterOptions, certificateOf, wholeNumber } from "../cluster/cluster-options.ts";
+import { ownCertificateIds, ownUser } from "../cluster/own-user.ts";
+import { withStore } from "../cluster/with-store.ts";
 import { onDataFiles } from "../data-files.ts";
 import { progressBar } from "../dev/progress-bar.ts";
 import { warnOfIdleFlags } from "../input/idle-flags.ts";
 import { moment, momentInWords } from "../input/moment.ts";
 import { notEmpty } from "../input/not-empty.ts";
 import type { OptionsOf } from "../input/option-types.ts";
-import { contentInWords, linearizableGapsInWords } from "../output/backup-text.ts";
 import { commandToPaste } from "../output/command-to-paste.ts";
-import { markToJson, momentsInWords, momentsToJson } from "../output/moments-text.ts";
 import { RIGHTS_NEED_TLS, unheardInWords } from "../output/rights-text.ts";
 import { bytesToText, quantityToText } from "../output/table.ts";
 import { note, print, printJson, programName, type Terminal } from "../output/terminal.ts";
@@ -92,7 +109,7 @@ export function define(command: Command, terminal: Terminal): void {
         "with a directory: the backup of one node is restored on this machine",
       );
     }
-    return restoreAny(terminal, resolve(backup), directory, options);
+    return withWordedFaults(() => restoreAny(terminal, resolve(backup), directory, options));
   });
 }
 
@@ -141,7 +158,7 @@ async function restoreAny(
   directory: string | undefined,
   options: Options,
 ): Promise<void> {
-  const isWhole = await isClusterBackup(backup);
+  const isWhole = await isClusterBackup(localDirectory(backup));
   if (isWhole) refuseForWhole(backup, options);
   if (isWhole && directory !== undefined) {
     const advice = "leave out the directory, and name nodes of the new cluster with --cluster";
@@ -188,78 +205,43 @@ function refuseForWhole(backup: string, options: Options): void {
 
 async function restoreWhole(terminal: Terminal, directory: string, options: Options) {
   const beganMs = performance.now();
-  const { history, damagedFiles } = await checked(terminal, directory, options);
-  for (const fault of history.faults) note(terminal, `warning: ${fault}`);
-  if (options.check && history.facts.follows) return checkMoments(terminal, history, options);
-  const mark = await markToRestore(terminal, directory, history, options);
-  // Tokens must rise above those of the newest moment, whichever one is restored.
-  const facts = { ...history.factsAt(mark), epoch: history.marks.at(-1)!.epoch };
-  const { bucket: buckets } = options;
-  refuseUnknown(history, facts, buckets);
-  const damagedBase = history.damagedBaseAt(mark);
-  damagedFiles.push(...facts.files.filter(({ name }) => name === damagedBase));
-  let skipped: readonly string[] = [];
-  const bytes = facts.files.reduce((sum, file) => sum + file.bytes, 0);
-  let rows = facts.files.reduce((sum, file) => sum + file.rows, 0);
-  let users: RestoredUsers | undefined;
-  let deleted: DeletedKeys | undefined;
-  if (!options.check) {
-    const bar = transferBar(terminal, bytes, options);
-    try {
-      ({ users, deleted, skipped, rows } = await restoreCluster({
-        access: options,
-        directory,
-        facts,
-        keys: history.keysAt(mark),
-        moment: facts.follows && { mark, typed: options.at?.text },
-        patienceMs: options.timeoutMs,
-        merge: options.merge === true || options.undelete === true,
-        ...(options.undelete === undefined ? {} : { undelete: options.undelete }),
-        buckets,
-        aboveToken: options.aboveToken,
-        onNote: bar.say,
-        onProgress: (share, sent) => bar.update(share * bytes, sent),
-      }));
-    } finally {
-      bar.stop();
-    }
-  }
+  const backup = await checked(terminal, directory, options);
+  const { manifest } = backup;
+  for (const flaw of backup.flaws) note(terminal, `warning: ${flawInWords(flaw)}`);
+  if (options.check)
+    return manifest.follows
+      ? checkMoments(terminal, backup, options)
+      : checkPlain(terminal, backup, manifest, options, beganMs);
+  const [mark, { rows, users, deleted, skipped }] = await withCluster(options, async (cluster) => {
+    const chosen = await markToRestore(terminal, cluster, backup, options);
+    return [chosen, await restoreMark(terminal, cluster, backup, chosen, options)] as const;
+  });
+  const state = backup.stateAt(mark);
   const seconds = secondsSince(beganMs);
-  const { id, begunAt, incompletePartitions, incompleteBuckets } = facts;
   if (options.json) {
-    const result = { id, begunAt, rows, bytes, seconds, incompletePartitions, incompleteBuckets };
-    const more = {
-      ...(facts.follows && { moment: markToJson(mark) }),
-      ...(users && { users }),
+    printJson(terminal, {
+      ...resultToJson(backup, mark, rows, seconds),
+      users,
       ...(deleted && { deleted }),
       ...(skipped.length > 0 && { skipped }),
-      ...(damagedFiles.length > 0 && { damagedFiles: damagedFiles.map(({ name }) => name) }),
-    };
-    printJson(terminal, { ...result, ...more });
-  } else if (options.check) {
-    const content = `${contentInWords(facts)} (${bytesToText(bytes)})`;
-    print(
-      terminal,
-      lacksNothing(facts)
-        ? `sound: ${content}, with all writes before ${begunAt}`
-        : `incomplete: ${content} of ${begunAt}. No file is damaged, but not all nodes were read`,
-    );
+      ...(state.lost.length > 0 && { damagedFiles: state.lost.map(({ name }) => name) }),
+    });
   } else {
     const others = skipped.length > 0 ? `all buckets but ${skipped.join(", ")}` : undefined;
-    const which = buckets?.join(", ") ?? others;
+    const which = options.bucket?.join(", ") ?? others;
     const some = which && `${quantityToText(rows, "row")} of ${which}`;
-    print(terminal, `${some ?? contentInWords(facts, rows)} restored in ${seconds} s`);
+    print(terminal, `${some ?? contentInWords(state, rows)} restored in ${seconds} s`);
     if (deleted !== undefined && deleted.restored > 0) {
       const again = quantityToText(deleted.restored, "deleted key");
       print(terminal, `${again} written again with the value of the backup`);
     }
-    if (users !== undefined) noteUsers(terminal, facts, users, options);
+    noteUsers(terminal, state, users, options);
   }
-  noteLosses(terminal, directory, facts, damagedFiles);
+  noteLosses(terminal, backup, mark);
   if (deleted !== undefined && deleted.kept > 0 && options.undelete === undefined) {
-    throw stillDeleted(terminal, directory, deleted.kept, options, facts.follows && mark);
+    throw stillDeleted(terminal, directory, deleted.kept, options, manifest.follows && mark);
   }
-  if (users !== undefined && users.unheard.length > 0) {
+  if (users.unheard.length > 0) {
     throw new CliError("in_doubt", `all is restored, but ${unheardInWords(users.unheard)}`);
   }
 }
@@ -267,36 +249,14 @@ async function restoreWhole(terminal: Terminal, directory: string, options: Opti
 /** Chooses the mark, and tells it. */
 async function markToRestore(
   terminal: Terminal,
-  directory: string,
-  history: BackupHistory,
+  cluster: Cluster,
+  backup: Backup,
   options: Options,
 ): Promise<Mark> {
-  const { at, bucket: buckets, acceptLoss } = options;
-  const newest = history.marks.at(-1)!;
-  if (!history.facts.follows) {
-    if (at === undefined) return newest;
-    const why = `${directory} was made without --follow, so it has only`;
-    throw new CliError("usage", `${why} ${markInWords(newest)}: leave out --at`);
-  }
-  const asked = (): Mark => {
-    if (at === undefined && history.endsAtDamage && !acceptLoss) {
-      const ways = `Use another copy of the backup, or restore what is left with ${flagFor(AT, newest)}`;
-      throw new CliError(
-        "storage",
-        `the newest moments are lost, because a file is damaged. ${ways}`,
-      );
-    }
-    return markUntil(history, at, { ...AT, buckets, acceptLoss });
-  };
-  const clusterId = async (): Promise<string> =>
-    toHex((await new ClusterAdmin(options).ask("getStatus", {})).clusterId);
-  const begun = await markToContinue(
-    history,
-    { directory, buckets },
-    { typed: at?.text, mark: asked },
-    clusterId,
-  );
-  const mark = begun ?? asked();
+  const { at } = options;
+  const begun = await markToContinue(backup, cluster, at, needsOf(options));
+  const mark = begun ?? backup.choose(at, needsOf(options));
+  if (!backup.manifest.follows) return mark;
   if (at !== undefined && begun === undefined) note(terminal, `--at is ${momentInWords(at.ms)}`);
   const which = begun ? "continuing the interrupted restore of" : "restoring";
   note(terminal, `${which} ${markInWords(mark)}`);
@@ -307,37 +267,85 @@ async function markToRestore(
   return mark;
 }
 
-const AT = { flag: "--at" };
+function needsOf({ bucket: buckets, acceptLoss }: Options): MarkNeeds {
+  return { role: "at", buckets, acceptLoss };
+}
 
-function refuseUnknown(
-  history: BackupHistory,
-  facts: BackupFacts,
-  buckets: readonly string[] = [],
+function restoreMark(
+  terminal: Terminal,
+  cluster: Cluster,
+  backup: Backup,
+  mark: Mark,
+  options: Options,
+): Promise<Restored> {
+  const { bucket: buckets, undelete, aboveToken } = options;
+  checkHasBuckets(backup, mark, buckets);
+  const merge = options.merge === true || undelete === true;
+  const restorer = certificateOf(options) && {
+    user: ownUser(options),
+    certificateIds: ownCertificateIds(options),
+  };
+  const { bytes } = backup.stateAt(mark);
+  const bar = transferBar(terminal, bytes, options);
+  const run = (store?: Store): Promise<Restored> =>
+    restoreCluster({
+      ...{ cluster, store, restorer, backup, mark, buckets, merge, undelete, aboveToken },
+      typed: options.at?.text,
+      patienceMs: options.timeoutMs,
+      onNote: sayNotes(bar.say),
+      onProgress: (share, sent) => bar.update(share * bytes, sent),
+    });
+  return (merge && undelete !== false ? withStore(options, run) : run()).finally(bar.stop);
+}
+
+function resultToJson(backup: Backup, mark: Mark, rows: number, seconds: number): object {
+  const { manifest } = backup;
+  const { id, bytes } = backup.stateAt(mark);
+  const moment = markToJson(mark);
+  return {
+    ...{ id, begunAt: moment.writesBefore, rows, bytes, seconds },
+    incompletePartitions: manifest.follows ? [] : manifest.incompletePartitions,
+    incompleteBuckets: mark.incompleteBuckets,
+    ...(manifest.follows && { moment }),
+  };
+}
+
+function checkPlain(
+  terminal: Terminal,
+  backup: Backup,
+  manifest: PlainManifest,
+  options: Options,
+  beganMs: number,
 ): void {
-  const unknown = buckets.find((name) => !facts.buckets.some((bucket) => bucket.name === name));
-  if (unknown === undefined) return;
-  const last = history.lastMarkWith(unknown);
-  const known = facts.buckets.map(({ name }) => name).join(", ");
-  throw new CliError(
-    "usage",
-    last === undefined
-      ? `the backup has no bucket "${unknown}". It has ${known || "none"}`
-      : `bucket "${unknown}" did not exist at this moment. For its last moment, use ${flagFor(AT, last)}`,
-  );
+  const mark = backup.choose(options.at, needsOf(options));
+  checkHasBuckets(backup, mark, options.bucket);
+  const { files, begunAt } = manifest;
+  const rows = rowsOfFiles(files);
+  const content = `${contentInWords(manifest, rows)} (${bytesToText(bytesOfFiles(files))})`;
+  if (options.json) printJson(terminal, resultToJson(backup, mark, rows, secondsSince(beganMs)));
+  else if (lacksNothing(manifest))
+    print(terminal, `sound: ${content}, with all writes before ${begunAt}`);
+  else
+    print(
+      terminal,
+      `incomplete: ${content} of ${begunAt}. No file is damaged, but not all nodes were read`,
+    );
+  noteLosses(terminal, backup, mark);
 }
 
 /** Tells what a following backup has, and which mark a restore with the same flags would take. */
-function checkMoments(terminal: Terminal, history: BackupHistory, options: Options): void {
-  const { at, bucket: buckets, acceptLoss } = options;
+function checkMoments(terminal: Terminal, backup: Backup, options: Options): void {
+  const { at, bucket: buckets } = options;
+  const { manifest, timeline } = backup;
   const isAsked = at !== undefined || buckets !== undefined;
-  const mark = isAsked ? markUntil(history, at, { ...AT, buckets, acceptLoss }) : undefined;
-  if (mark !== undefined) refuseUnknown(history, history.factsAt(mark), buckets);
-  const { faults, facts } = history;
+  const mark = isAsked ? timeline.until(at, needsOf(options)) : undefined;
+  if (mark !== undefined) checkHasBuckets(backup, mark, buckets);
+  const faults = backup.flaws.map(flawInWords);
   if (options.json && faults.length === 0) {
-    const moments = momentsToJson(history);
-    printJson(terminal, { id: facts.id, moments, moment: mark && markToJson(mark) });
+    const moments = momentsToJson(timeline);
+    printJson(terminal, { id: manifest.id, moments, moment: mark && markToJson(mark) });
   } else if (!options.json) {
-    const lines = momentsInWords(history).join("\n");
+    const lines = momentsInWords(timeline).join("\n");
     print(terminal, `${faults.length === 0 ? "sound" : "left"}: ${lines}`);
     if (at !== undefined) print(terminal, `--at is ${momentInWords(at.ms)}`);
     if (mark !== undefined) print(terminal, `a restore would have ${markInWords(mark)}`);
@@ -346,33 +354,30 @@ function checkMoments(terminal: Terminal, history: BackupHistory, options: Optio
   throw new CliError(
     "storage",
     "files of the backup are damaged or missing: for the moments that it has lost, use another copy",
-    { faults, moments: momentsToJson(history) },
+    { faults, moments: momentsToJson(timeline) },
   );
 }
 
 /** Says what the restored state may lack. */
-function noteLosses(
-  terminal: Terminal,
-  directory: string,
-  facts: BackupFacts,
-  damagedFiles: BackupFacts["files"],
-): void {
-  const { incompletePartitions, incompleteBuckets, follows } = facts;
-  if (follows ? incompleteBuckets.length > 0 : incompletePartitions.length > 0) {
-    const count = follows
+function noteLosses(terminal: Terminal, backup: Backup, mark: Mark): void {
+  const { manifest } = backup;
+  if (mark.incompleteBuckets.length > 0) {
+    const count = manifest.follows
       ? ""
-      : `${incompletePartitions.length} of ${facts.partitions} partitions of `;
+      : `${manifest.incompletePartitions.length} of ${manifest.partitions} partitions of `;
     note(
       terminal,
-      `writes may be missing in ${count}${incompleteBuckets.join(", ")}: the backup could not read all nodes`,
+      `writes may be missing in ${count}${mark.incompleteBuckets.join(", ")}: the backup could not read all nodes`,
     );
   }
-  for (const { name, rows: lost } of damagedFiles) {
-    const fault = existsSync(resolve(directory, name)) ? "damaged" : "missing";
-    const which = follows ? "the keys in its damaged parts" : `its ${quantityToText(lost, "row")}`;
+  for (const { name, damage, rows } of backup.stateAt(mark).lost) {
+    const fault =
+      damage.type === "missing" || damage.type === "unreadable" ? damage.type : "damaged";
+    const which =
+      rows === undefined ? "the keys in its damaged parts" : `its ${quantityToText(rows, "row")}`;
     note(terminal, `${name} is ${fault}, so ${which} are not restored`);
   }
-  if (!follows) for (const gap of linearizableGapsInWords(facts)) note(terminal, gap);
+  for (const gap of linearizableGapsInWords(manifest)) note(terminal, gap);
 }
 
 /** Whoever restores after a delete by mistake must not take this for a success. */
@@ -397,13 +402,13 @@ function stillDeleted(
 /** Says who may do what in the cluster now, where that is not simply as in the backup. */
 function noteUsers(
   terminal: Terminal,
-  facts: BackupFacts,
+  saved: Definitions,
   { kept, restored }: RestoredUsers,
   options: Options,
 ): void {
   const command = (...words: string[]): string =>
     commandToPaste(terminal, ["user", ...words], options);
-  if (facts.users === undefined && certificateOf(options) !== undefined) {
+  if (saved.users === undefined && certificateOf(options) !== undefined) {
     const cure = `give them their rights with ${command("set")}`;
     note(terminal, `the backup has no users, because an earlier version made it: ${cure}`);
   }
@@ -419,15 +424,13 @@ async function checked(
   terminal: Terminal,
   directory: string,
   { acceptLoss, check }: Options,
-): Promise<{ history: BackupHistory; damagedFiles: BackupFacts["files"][number][] }> {
-  const damagedFiles: BackupFacts["files"][number][] = [];
-  const leaveOut = acceptLoss && !check ? damagedFiles.push.bind(damagedFiles) : undefined;
+): Promise<Backup> {
   const bar = progressBar(terminal);
   try {
     const begin = (files: number): void => bar.begin("files checked", files);
     const progress = { begin, step: bar.step };
-    const history = await BackupHistory.open(directory, { progress, acceptLoss, leaveOut });
-    return { history, damagedFiles };
+    const salvage = acceptLoss && !check;
+    return await openBackup(localDirectory(directory), { progress, acceptLoss, salvage });
   } finally {
     bar.end();
   }

@@ -1,18 +1,9 @@
 // Moments as people type them, or copy them from a log. `Date.parse` would guess: it reads "10" as a day in 2001,
 // 30 February as a day in March, and the hour that comes twice in autumn as the first one.
+import type { Moment } from "@coterie/backup/internal";
 import { durationMsOf } from "@coterie/core/internal";
 import { InvalidArgumentError } from "commander";
 import { durationToText } from "../output/table.ts";
-
-/** A point in time that a user has named. */
-export interface Moment {
-  /** As it was typed. */
-  readonly text: string;
-  /** Milliseconds since the Unix epoch. */
-  readonly ms: number;
-  /** If the text names a whole second, minute or day, which begins at `ms`: its last millisecond. */
-  readonly lastMs?: number;
-}
 
 /** The present time and the local zone. Tests name their own. */
 export interface Here {

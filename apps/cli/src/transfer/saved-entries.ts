@@ -1,7 +1,9 @@
 // The keys of a bucket in a backup, as an export lists them.
+
 import { rmSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { join } from "node:path";
+import { type Backup, type Mark, versionsOf } from "@coterie/backup/internal";
 import type { RawEntry, RawSibling } from "@coterie/client";
 import { bytesEqual, encodeUtf8 } from "@coterie/core";
 import { jsonOf } from "@coterie/data-types";
@@ -9,9 +11,6 @@ import { withoutExpired } from "@coterie/data-types/internal";
 import { parseRowKey } from "@coterie/shard-engine";
 import { highestStamp, live, timeOfWrite, type VersionSet } from "@coterie/versions";
 import { type Bucket, BucketMode } from "@coterie/wire";
-import type { BackupHistory } from "../cluster-backup/backup-history.ts";
-import type { Mark } from "../cluster-backup/log-file.ts";
-import { versionsOf } from "../cluster-backup/sorted-keys.ts";
 import { cleanUpAtSignals } from "../process/clean-up-at-signals.ts";
 
 export type ExportedEntry = Pick<
@@ -24,13 +23,13 @@ const NO_CONTEXT = new Uint8Array(0);
 
 /** The keys that had a value at a mark. With `group`, only those of that group. */
 export async function* savedEntries(
-  history: BackupHistory,
+  backup: Backup,
   mark: Mark,
   { name, mode }: Bucket,
   group: string | undefined,
 ): AsyncGenerator<ExportedEntry> {
   const wanted = group === undefined ? undefined : encodeUtf8(group);
-  for await (const batch of history.keysAt(mark)) {
+  for await (const batch of backup.keysAt(mark)) {
     for (const { row, parts } of batch) {
       const { bucket, key, keyGroup } = parseRowKey(row);
       if (bucket !== name || (wanted && !(keyGroup && bytesEqual(keyGroup, wanted)))) continue;

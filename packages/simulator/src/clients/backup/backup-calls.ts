@@ -1,16 +1,21 @@
-import { create, type MessageInitShape } from "@bufbuild/protobuf";
-import { below, pick } from "@coterie/core";
-import { type Failure, isFailure, type StorageNode } from "@coterie/node";
-import { ReadClusterBackupRequestSchema } from "@coterie/wire";
+import type { DescMessage } from "@bufbuild/protobuf";
+import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import {
-  ReadBackupChangesRequestSchema,
-  type ReadBackupChangesResponse,
-} from "@coterie/wire/internal";
+  type AdminMethod,
+  type AdminRequest,
+  type AdminResponse,
+  BackupError,
+  type Cluster,
+  type Faults,
+} from "@coterie/backup/internal";
+import { below, pick, sleep, type Timers } from "@coterie/core";
+import type { Failure } from "@coterie/node";
+import { isFailure } from "@coterie/node";
+import { serveOperation } from "@coterie/node/internal";
+import { AdminService, create, Error_Code } from "@coterie/wire";
 import type { SimulatedMachine } from "../../cluster/simulated-machine.ts";
 import type { Harness } from "../harness.ts";
-import { SavedRows } from "./saved-rows.ts";
-
-type ChangesRequest = MessageInitShape<typeof ReadBackupChangesRequestSchema>;
+import type { CursorWatch } from "./cursor-watch.ts";
 
 const TIMEOUT_MS = 8_000;
 const RETRY_MS = 500;
@@ -19,64 +24,105 @@ const LATE_SHARE = 20;
 const LATE_MS_MAX = 2_000;
 /** One call in this many goes to another node, although the last one has succeeded. */
 const MOVE_SHARE = 5;
+const TRIES = 3;
+const CALL = {
+  caller: { identity: undefined, from: "backup" },
+  leftMs: TIMEOUT_MS,
+  traceparent: undefined,
+  show: () => "",
+};
+const KINDS: Partial<Record<Error_Code, Faults["cluster"]["kind"]>> = {
+  [Error_Code.CURSOR_EXPIRED]: "expired",
+  [Error_Code.INVALID]: "lasting",
+};
 
-/** Sends the calls of `coterie backup` to the nodes. A call without an answer may still be carried out. */
-export class BackupCalls {
+/** The cluster as the commands for backups see it. A call without an answer may still be carried out. */
+export class BackupCalls implements Cluster {
   readonly #harness: Harness;
+  readonly #timers: Timers;
+  readonly #watch: CursorWatch | undefined;
   #node: SimulatedMachine | undefined;
 
-  constructor(harness: Harness) {
+  /** `timers` are those of the calling process, so that no answer reaches it while it is paused or dead. */
+  constructor(harness: Harness, timers: Timers = harness.world.time, watch?: CursorWatch) {
     this.#harness = harness;
+    this.#timers = timers;
+    this.#watch = watch;
   }
 
-  changes(fields: ChangesRequest): Promise<ReadBackupChangesResponse | Failure | undefined> {
-    const request = create(ReadBackupChangesRequestSchema, fields);
-    return this.#call("changes", ({ backupChanges }) => backupChanges.read(request));
-  }
-
-  /** Reads all rows, and repeats each page until it is complete. Undefined if `goesOn` says no before a page. */
-  async base(goesOn: () => Promise<boolean>, cursor?: Uint8Array): Promise<SavedRows | undefined> {
-    const { world, cluster } = this.#harness;
-    const end = cluster.ring.record.partitions;
-    const saved = new SavedRows();
-    for (
-      let next = create(ReadClusterBackupRequestSchema, { end, cursor });
-      next.partition < end;
-    ) {
-      if (!(await goesOn())) return undefined;
-      const request = next;
-      const page = await this.#call("base", ({ clusterBackup }) => clusterBackup.read(request));
-      if (page === undefined || isFailure(page) || page.incomplete.length > 0) {
-        this.#node = undefined;
-        await world.sleep(RETRY_MS);
-        continue;
-      }
-      saved.add(page.rows, page.buckets);
-      next = { ...next, partition: page.nextPartition, from: page.next, have: page.nextHave };
+  async ask<M extends AdminMethod>(method: M, fields: AdminRequest<M>): Promise<AdminResponse<M>> {
+    const { input, output }: Record<"input" | "output", DescMessage> = AdminService.method[method];
+    const request = create(input, fields);
+    for (let tries = 1; ; tries++) {
+      const askedMs = this.#harness.world.time.monotonicMs();
+      const answer = await this.#call(method, request);
+      if (answer !== undefined) this.#watch?.see(request, answer, askedMs);
+      if (answer !== undefined && !isFailure(answer))
+        return fromBinary(
+          output,
+          toBinary(output, create(output, { ...answer })),
+        ) as AdminResponse<M>;
+      const kind = answer && KINDS[answer.code];
+      if (kind !== undefined || tries === TRIES)
+        throw new BackupError({
+          type: "cluster",
+          kind: kind ?? "unavailable",
+          message: answer?.message ?? "no answer",
+        });
+      await sleep(this.#timers, RETRY_MS);
     }
-    return saved;
   }
 
-  async #call<Answer extends object>(
-    what: string,
-    send: (operators: StorageNode["operators"]) => Promise<Answer | Failure>,
-  ): Promise<Answer | Failure | undefined> {
+  write<M extends AdminMethod>(method: M, fields: AdminRequest<M>): Promise<AdminResponse<M>> {
+    return this.ask(method, fields);
+  }
+
+  async tellAll(method: AdminMethod): Promise<void> {
+    const request = create(AdminService.method[method].input);
+    await Promise.all(
+      this.#harness.cluster.nodes.map((node) => this.#exchange(node, method, request)),
+    );
+  }
+
+  /** It knows all machines anyway. */
+  meet(): void {}
+
+  async passedMs(): Promise<number> {
+    return (await this.ask("listBuckets", {})).passedMs ?? -Infinity;
+  }
+
+  async #call(method: AdminMethod, request: object): Promise<object | Failure | undefined> {
     const { world, cluster, random } = this.#harness;
     if (this.#node === undefined || below(random, MOVE_SHARE) === 0)
       this.#node = pick(random, cluster.nodes);
     const node = this.#node;
-    const exchange = async (): Promise<Answer | Failure | undefined> => {
+    const answer = await this.#exchange(node, method, request);
+    if (answer !== undefined && !isFailure(answer)) return answer;
+    world.log.add(
+      "backup",
+      `fails with ${method} at ${node.id}: ${answer?.message ?? "no answer"}`,
+    );
+    this.#node = undefined;
+    return answer;
+  }
+
+  async #exchange(
+    node: SimulatedMachine,
+    method: AdminMethod,
+    request: object,
+  ): Promise<object | undefined> {
+    const { world } = this.#harness;
+    const exchange = async (): Promise<object | undefined> => {
       await this.#travel();
       while (node.isPaused) await world.sleep(RETRY_MS);
-      world.log.add("backup", `asks ${node.id} for ${what}`);
-      const answer = node.storageNode && (await send(node.storageNode.operators));
+      world.log.add("backup", `calls ${method} at ${node.id}`);
+      const answer =
+        node.storageNode && (await serveOperation(node.storageNode, method, request, CALL));
       await this.#travel();
       return answer;
     };
     const answer = await Promise.race([exchange(), world.sleep(TIMEOUT_MS)]);
-    if (answer !== undefined && !isFailure(answer)) return answer;
-    world.log.add("backup", `gets no ${what} from ${node.id}: ${answer?.message ?? "no answer"}`);
-    this.#node = undefined;
+    await sleep(this.#timers, 0);
     return answer;
   }
 

@@ -1,4 +1,6 @@
-import { pick } from "@coterie/core";
+import { BackupError, type Directory, openBackup, saveCluster } from "@coterie/backup/internal";
+import { below, pick } from "@coterie/core";
+import type { BackupMark } from "@coterie/wire/internal";
 import {
   type Contents,
   checkItems,
@@ -13,16 +15,19 @@ import type { Harness } from "../harness.ts";
 import { contentOf, LEDGER } from "../transactions/ledger.ts";
 import type { OptionalWorkload, RunFacts } from "../workload.ts";
 import { BackupCalls } from "./backup-calls.ts";
-import { Follower, type Mark } from "./follower.ts";
+import { BackupMachine } from "./backup-machine.ts";
+import { CursorWatch, type OfferedMark } from "./cursor-watch.ts";
 import { ItemWriters, SHED, SHELF, TILL } from "./item-writers.ts";
 import { checkRestore } from "./restore.ts";
-import type { SavedRows } from "./saved-rows.ts";
+import { contentsIn, rowsAt, type SavedRow } from "./saved-rows.ts";
 
 /** The first feature level with backups that follow. */
 const FEATURE_LEVEL = 6;
 const MARK_TRIES = { tries: 120, pauseMs: 500 };
 /** The time in which a node that has started meets the others. */
 const MEET_MS = 3_000;
+/** While the clients work, a follower lives for at most this many steps. A mark takes about ten. */
+const STEPS_MAX = 500;
 
 /** A backup follows the cluster. All its marks are checked, and one of them is restored. */
 export const backup: OptionalWorkload = {
@@ -33,36 +38,71 @@ export const backup: OptionalWorkload = {
     const { world, cluster, random } = harness;
     const writers = new ItemWriters(harness, facts.areClocksRight);
     await writers.begin();
-    const follower = new Follower(harness);
-    const stopLooking = keepLooking(world, () => follower.losses.look());
-    const following = follower.run().finally(stopLooking);
+    const watch = new CursorWatch(harness);
+    const machine = new BackupMachine(harness, watch);
+    const leaseMs = pick(random, [20_000, 3_600_000, 3_600_000]);
+    machine.limits = { ...machine.limits, leaseMs, markPauseMs: pick(random, [200, 700]) };
+    const stopLooking = keepLooking(world, () => watch.losses.look());
+    machine.start();
+    harness.loop(() => killOnce(harness, machine));
     return {
       async judge() {
         if ((cluster.ring.record.featureLevel ?? 1) >= FEATURE_LEVEL) {
-          await harness.until(compareWithCluster(harness, follower));
-          await harness.until(followWithoutOne(harness, follower));
+          await harness.until(compareWithCluster(harness, { machine, watch }));
+          await harness.until(followWithoutOne(harness, { machine, watch }));
         }
-        follower.stop();
-        await harness.until(following);
-        const faults = follower.marks.map((mark) => checkMark(mark, harness, writers, facts));
-        // Later marks mostly repeat the fault of the first.
-        const violations = faults.find((found) => found.length > 0) ?? [];
-        if (follower.marks.length > 0)
-          violations.push(...(await checkRestore(pick(random, follower.marks), world)));
+        machine.kill();
+        stopLooking();
+        const violations: Violation[] = [];
+        if (machine.marks.length > 0) {
+          const saved = await openBackup(machine.directory());
+          const { marks } = saved.timeline;
+          if (saved.flaws.length > 0 || marks.length < machine.marks.length)
+            harness.blame("follower", undefined, "the backup has lost marks that it had reported");
+          for (const mark of marks) {
+            const offered = watch.offerOf(mark);
+            if (mark.incompleteBuckets.join() !== offered.told.incompleteBuckets.join())
+              violations.push(
+                violationOf("", offered, "vouches for other buckets than the nodes did"),
+              );
+            violations.push(
+              ...checkMark(offered, await rowsAt(saved, mark), harness, writers, facts),
+            );
+            // Later marks mostly repeat the fault of the first.
+            if (violations.length > 0) break;
+          }
+          violations.push(...(await checkRestore(machine, pick(random, marks), world)));
+        }
         for (const { checker, key, detail } of violations) harness.blame(checker, key, detail);
       },
     };
   },
 };
 
+interface Following {
+  readonly machine: BackupMachine;
+  readonly watch: CursorWatch;
+}
+
+/** Kills the follower at any of its steps, and starts it again after a while. */
+async function killOnce(harness: Harness, machine: BackupMachine): Promise<void> {
+  const { world, random } = harness;
+  machine.killAt(1 + below(random, STEPS_MAX));
+  while (machine.process !== undefined && !harness.isOver) await world.sleep(200);
+  if (machine.process !== undefined) return machine.process.disarm();
+  await world.sleep(pick(random, [0, 0, 1_000, 5_000, 25_000]));
+  machine.start();
+}
+
 function checkMark(
-  mark: Mark,
+  mark: OfferedMark,
+  rows: readonly SavedRow[],
   { cluster }: Harness,
   writers: ItemWriters,
   { bucket, history }: RunFacts,
 ): Violation[] {
   const check = (name: string, rule: (contents: Contents) => Violation[]): Violation[] =>
-    mark.told.incompleteBuckets.includes(name) ? [] : rule(mark.saved.contentsOf(name));
+    mark.told.incompleteBuckets.includes(name) ? [] : rule(contentsIn(rows, name));
   const { timesMinted } = cluster.watch;
   return [
     ...check(bucket.name, (contents) => checkSavedHistory(history, timesMinted, contents, mark)),
@@ -87,36 +127,54 @@ function checkBooksAddUp(contents: Contents, times: MarkTimes): Violation[] {
 }
 
 /** When nobody writes any more, a whole mark comes that has what a plain backup has, in all buckets. */
-async function compareWithCluster(harness: Harness, follower: Follower): Promise<void> {
+async function compareWithCluster(harness: Harness, follower: Following): Promise<void> {
   const { world } = harness;
-  const read = async (): Promise<SavedRows | undefined> => {
-    let { tries } = MARK_TRIES;
-    return new BackupCalls(harness).base(async () => tries-- > 0);
-  };
-  const plain = await read();
+  const { machine } = follower;
+  const read = () => savePlain(harness, machine.directory("/backups/plain"));
+  const plain = await harness.insist(undefined, "no plain backup can be read", read, MARK_TRIES);
   const mark = await nextMark(
     harness,
     follower,
     "no whole mark comes",
     (gaps) => gaps.length === 0,
   );
-  if (plain === undefined) harness.blame("answers", undefined, "no plain backup can be read");
   if (plain === undefined || mark === undefined) return;
   const offsetsMs = harness.cluster.nodes.flatMap(({ clock }) => [...clock.offsetsMs]);
   const latestMs = world.time.nowMs() + Math.max(...offsetsMs);
-  const byName = ({ rows }: SavedRows) => new Map(rows.map((r) => [`${r.bucket} ${r.key}`, r]));
-  const [ours, theirs] = [byName(mark.saved), byName(plain)];
+  const saved = await openBackup(machine.directory());
+  const stored = saved.timeline.marks.findLast(({ secondMs }) => secondMs === mark.secondMs)!;
+  const byName = (rows: SavedRow[]) => new Map(rows.map((r) => [`${r.bucket} ${r.key}`, r]));
+  const [ours, theirs] = [byName(await rowsAt(saved, stored)), byName(plain)];
   for (const [name, { bucket, key }] of new Map([...ours, ...theirs])) {
     const rows = [ours.get(name), theirs.get(name)];
     if (rows.some((row) => row !== undefined && row.expiresAtMs <= latestMs)) continue;
-    const [saved, stored] = rows.map((row) => row?.values.join(" ") ?? "");
-    const detail = `the last mark has [${saved}] in ${bucket}, and the cluster has [${stored}]`;
-    if (saved !== stored) harness.blame("marks", key, detail);
+    const [has, should] = rows.map((row) => row?.values.join(" ") ?? "");
+    const detail = `the last mark has [${has}] in ${bucket}, and the cluster has [${should}]`;
+    if (has !== should) harness.blame("marks", key, detail);
+  }
+}
+
+/** Undefined if the backup is not complete yet. The next call continues it. */
+async function savePlain(harness: Harness, directory: Directory): Promise<SavedRow[] | undefined> {
+  const silent = { onContinue: (): void => {}, onProgress: (): void => {} };
+  try {
+    await saveCluster({
+      cluster: new BackupCalls(harness),
+      directory,
+      acceptLoss: false,
+      once: true,
+      ...silent,
+    });
+    const plain = await openBackup(directory);
+    return await rowsAt(plain, plain.timeline.newest);
+  } catch (error) {
+    if (!(error instanceof BackupError)) throw error;
+    return undefined;
   }
 }
 
 /** One node that is down does not keep a mark from vouching for the buckets with the usual quorums. */
-async function followWithoutOne(harness: Harness, follower: Follower): Promise<void> {
+async function followWithoutOne(harness: Harness, follower: Following): Promise<void> {
   const { world, cluster, random } = harness;
   const { ring } = cluster;
   // Two owners have no majority without one.
@@ -134,13 +192,15 @@ async function followWithoutOne(harness: Harness, follower: Follower): Promise<v
 /** Waits for a mark of the present. `isGood` gets the buckets that it does not vouch for. */
 function nextMark(
   harness: Harness,
-  { marks }: Follower,
+  { machine, watch }: Following,
   fault: string,
   isGood: (incompleteBuckets: readonly string[]) => boolean,
-): Promise<Mark | undefined> {
+): Promise<BackupMark | undefined> {
   const nowMs = harness.world.time.monotonicMs();
   // The round of the first one may have begun before the call that has ended it.
-  const find = async (): Promise<Mark | undefined> =>
-    marks.filter(({ askedMs, told }) => askedMs > nowMs && isGood(told.incompleteBuckets))[1];
+  const find = async (): Promise<BackupMark | undefined> =>
+    machine.marks.filter(
+      (told) => watch.offerOf(told).askedMs > nowMs && isGood(told.incompleteBuckets),
+    )[1];
   return harness.insist(undefined, fault, find, MARK_TRIES);
 }

@@ -1,41 +1,39 @@
-import { create } from "@bufbuild/protobuf";
-import { isFailure } from "@coterie/node";
-import { copyMessage } from "@coterie/peer-session/testing";
+import { BackupError, type Mark, openBackup, restoreCluster } from "@coterie/backup/internal";
 import { parseRowKey } from "@coterie/shard-engine";
-import { CreateBucketRequestSchema, RestoreRowsRequestSchema } from "@coterie/wire";
 import { violationOf } from "../../checkers/backup.ts";
 import type { Violation } from "../../checkers/violation.ts";
-import { SimulatedCluster } from "../../cluster/simulated-cluster.ts";
-import { World } from "../../world/world.ts";
+import type { World } from "../../world/world.ts";
 import { textOf } from "../client-answer.ts";
-import { Harness, QUORUMS } from "../harness.ts";
 import { LifecycleClient } from "../lifecycle/lifecycle-client.ts";
-import type { Mark } from "./follower.ts";
+import { BackupCalls } from "./backup-calls.ts";
+import type { BackupMachine } from "./backup-machine.ts";
+import { rowsAt } from "./saved-rows.ts";
+import { startWorld } from "./start-world.ts";
 
 const CALL_MS = 10_000;
 
-/** Restores a mark into a new cluster, in a world of its own. A client must read there what the mark has. */
-export async function checkRestore(mark: Mark, { seed, time }: World): Promise<Violation[]> {
-  const world = new World(seed, { copy: copyMessage });
-  world.time.jumpWallMs(time.nowMs() - world.time.nowMs());
-  const cluster = new SimulatedCluster({
-    world,
-    nodes: 3,
-    partitions: 4,
-    bucket: { name: "unused", mode: "siblings", ...QUORUMS },
-    requestTimeoutMs: CALL_MS,
-    collection: {},
-    hintBytesMax: 1 << 20,
-    onEvent: () => {},
-    reach: () => {},
-  });
-  await cluster.startAll();
-  const harness = new Harness("restore", { world, cluster, random: world.random });
-  const refusal = await harness.until(restore(mark, cluster));
-  if (refusal !== undefined) return [violationOf("", mark, `cannot be restored: ${refusal}`)];
+/** Restores a mark into a new cluster. A client must read there what the mark has. */
+export async function checkRestore(
+  machine: BackupMachine,
+  mark: Mark,
+  { seed, time }: World,
+): Promise<Violation[]> {
+  const harness = await startWorld("restore", seed, 3, time.nowMs());
+  const { world } = harness;
+  const backup = await harness.until(openBackup(machine.directory(undefined, harness)));
+  const cluster = new BackupCalls(harness);
+  const silent = { onNote: (): void => {}, onProgress: (): void => {} };
+  try {
+    await harness.until(
+      restoreCluster({ cluster, backup, mark, merge: false, patienceMs: CALL_MS, ...silent }),
+    );
+  } catch (error) {
+    if (!(error instanceof BackupError)) throw error;
+    return [violationOf("", mark, `cannot be restored: ${error.message}`)];
+  }
   const client = new LifecycleClient(harness, "reader");
   const violations: Violation[] = [];
-  for (const row of mark.saved.rows) {
+  for (const row of await rowsAt(backup, mark)) {
     const { bucket, key, keyGroup: group } = parseRowKey(row.row.row);
     const value = { bucket, strict: true, ...(group ? { groupedKey: { group, key } } : { key }) };
     const read = await harness.until(client.call({ case: "get", value }));
@@ -47,23 +45,4 @@ export async function checkRestore(mark: Mark, { seed, time }: World): Promise<V
   }
   harness.close();
   return violations;
-}
-
-/** Returns the message of the first call that fails. */
-async function restore(
-  { saved, told }: Mark,
-  cluster: SimulatedCluster,
-): Promise<string | undefined> {
-  const { operators } = cluster.nodes[0]!.storageNode!;
-  for (const { name, mode, n, r, w, rMin, wMin, ttlMs } of saved.buckets) {
-    const bucket = { name, mode, n, r, w, rMin, wMin, ttlMs };
-    const created = await operators.createBucket(create(CreateBucketRequestSchema, { bucket }));
-    if (isFailure(created)) return created.message;
-  }
-  for (const rows of [[], saved.rows.map(({ row }) => row)]) {
-    const request = create(RestoreRowsRequestSchema, { rows, minEpoch: told.epoch + 10_000 });
-    const restored = await operators.clusterBackup.restore(request, CALL_MS);
-    if (isFailure(restored)) return restored.message;
-  }
-  return undefined;
 }

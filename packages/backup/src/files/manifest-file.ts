@@ -1,0 +1,128 @@
+import { fromJson, type JsonValue, toJson } from "@bufbuild/protobuf";
+import { decodeUtf8, encodeUtf8 } from "@coterie/core";
+import { BucketSchema, UserSchema } from "@coterie/wire";
+import { IndexSchema } from "@coterie/wire/internal";
+import { BackupError } from "../model/backup-error.ts";
+import type { Manifest, PlainManifest } from "../model/manifest.ts";
+import type { Directory } from "../ports/directory.ts";
+import { type BackupLock, isDiskError } from "../ports/machine.ts";
+import { damaged, damageOf, tryReading } from "./damage.ts";
+
+/** The newest format. A backup has the lowest one that its content allows, so that earlier releases can read it. */
+const FORMAT = 3;
+export const MANIFEST = "backup.json";
+export const SUMS = "SHA256SUMS";
+
+/** Whether a directory has the backup of a whole cluster. */
+export async function isClusterBackup(directory: Directory): Promise<boolean> {
+  try {
+    return (await directory.list()).includes(MANIFEST);
+  } catch (error) {
+    if (!isDiskError(error)) throw error;
+    if (error.code === "ENOENT") return false;
+    throw new BackupError({ type: "noBackup", path: directory.path, detail: error.message });
+  }
+}
+
+/** In `backup.json`, indexes stand beside the buckets. So an earlier release can still restore the keys. */
+interface SavedIndex {
+  readonly bucket: string;
+  readonly name: string;
+  readonly fields: string[];
+}
+
+/**
+ * Replaces `backup.json`. If the backup is complete now, the checksums of all files come first. So a backup that is
+ * stopped between the two can still be continued.
+ */
+export async function writeManifest(
+  directory: Directory,
+  manifest: Manifest,
+  lock?: BackupLock,
+): Promise<void> {
+  const bytes = encode(manifest);
+  if (manifest.follows || manifest.endedAt !== undefined || manifest.awaitsNodes) {
+    const own = {
+      name: MANIFEST,
+      sha256: directory.machine.codecs.sha256().update(bytes).digest("hex"),
+    };
+    const files = manifest.follows ? [] : [...manifest.files, ...(manifest.changes ?? [])];
+    const lines = [own, ...files].map(({ name, sha256 }) => `${sha256}  ${name}\n`);
+    await directory.replace(SUMS, encodeUtf8(lines.join("")), lock);
+  }
+  await directory.replace(MANIFEST, bytes, lock);
+}
+
+function encode(manifest: Manifest): Uint8Array {
+  const json = manifest.follows ? { format: 3, ...manifest } : plainToJson(manifest);
+  return encodeUtf8(`${JSON.stringify(json, undefined, 2)}\n`);
+}
+
+function plainToJson(manifest: PlainManifest): object {
+  // Only the settings, because earlier releases refuse fields that they do not know.
+  const past = {
+    generation: 0,
+    revision: 0,
+    rLowest: 0,
+    wLowest: 0,
+    indexes: [],
+    droppedIndexes: [],
+  };
+  const all = manifest.buckets.flatMap(({ name: bucket, indexes }) =>
+    indexes.map(({ name, fields }): SavedIndex => ({ bucket, name, fields })),
+  );
+  const indexes = all.length === 0 ? undefined : all;
+  const buckets = manifest.buckets.map((bucket) => toJson(BucketSchema, { ...bucket, ...past }));
+  const users = manifest.users?.map((user) => toJson(UserSchema, user));
+  const format = manifest.changes?.length ? 3 : manifest.groupedBuckets ? 2 : 1;
+  return { format, ...manifest, buckets, indexes, users };
+}
+
+/** Throws `BackupError` if the file is missing or damaged, or of a newer format. */
+export async function readManifest(directory: Directory): Promise<Manifest> {
+  const { path } = directory;
+  const found = await tryReading(directory, MANIFEST, async () => {
+    const { format, ...json } = JSON.parse(decodeUtf8(await directory.read(MANIFEST)));
+    return {
+      format: format as number,
+      manifest: format > FORMAT ? undefined : manifestOfJson(json),
+    };
+  });
+  if (found.type === "missing") throw new BackupError({ type: "noBackup", path });
+  if (found.type !== "read") throw damaged(directory, MANIFEST, found);
+  const { format, manifest } = found.value;
+  if (manifest === undefined)
+    throw new BackupError({ type: "newerFormat", path, format, known: FORMAT });
+  return manifest;
+}
+
+interface ManifestJson extends Omit<PlainManifest, "buckets" | "users"> {
+  readonly buckets: JsonValue[];
+  readonly indexes?: SavedIndex[];
+  readonly users?: JsonValue[];
+}
+
+function manifestOfJson({ indexes = [], users, ...json }: ManifestJson): Manifest {
+  const buckets = json.buckets.map((bucket) => fromJson(BucketSchema, bucket));
+  const byName = new Map(buckets.map((bucket) => [bucket.name, bucket]));
+  for (const { bucket, ...index } of indexes)
+    byName.get(bucket)!.indexes.push(fromJson(IndexSchema, index));
+  return {
+    ...json,
+    buckets,
+    ...(users && { users: users.map((user) => fromJson(UserSchema, user)) }),
+  };
+}
+
+/** Throws `BackupError` unless `backup.json` has the checksum that it was written with. */
+export async function checkManifest(directory: Directory): Promise<void> {
+  const sum = await tryReading(directory, SUMS, async () => {
+    const lines = decodeUtf8(await directory.read(SUMS)).split("\n");
+    const own = lines.find((line) => line.endsWith(`  ${MANIFEST}`));
+    if (own === undefined) throw new Error(`it has no checksum of ${MANIFEST}`);
+    return own.split("  ")[0]!;
+  });
+  if (sum.type !== "read") throw damaged(directory, SUMS, sum);
+  const damage = await damageOf(directory, MANIFEST, sum.value);
+  if (damage !== undefined) throw damaged(directory, MANIFEST, damage);
+}

@@ -1,0 +1,61 @@
+// For the command line and the simulator. These names may change in any release.
+
+export { isClusterBackup, readManifest, writeManifest } from "./files/manifest-file.ts";
+export { RowFileWriter, readPages } from "./files/row-file.ts";
+export { versionsOf } from "./files/sorted-keys.ts";
+export { endJournals, unfollow } from "./follow/followed-cluster.ts";
+export { Follower, type FollowerEvent, type FollowerLimits } from "./follow/follower.ts";
+export {
+  BackupError,
+  type Damage,
+  type Fault,
+  type Faults,
+  type Flaw,
+  type KeyChoice,
+} from "./model/backup-error.ts";
+export {
+  bytesOfFiles,
+  type Definitions,
+  lacksNothing,
+  linearizableBucketsOf,
+  type Manifest,
+  type PlainManifest,
+  rowsOfFiles,
+  unreadNodesOf,
+} from "./model/manifest.ts";
+export type { Gap, Mark, Moment, MomentRole } from "./model/mark.ts";
+export type { Note, Notes, Obstacle, OnNote } from "./model/note.ts";
+export type { AdminMethod, AdminRequest, AdminResponse, Cluster } from "./ports/cluster.ts";
+export { Directory } from "./ports/directory.ts";
+export {
+  BACKUP_FILE_MODE,
+  type Disk,
+  diskError,
+  isDiskError,
+  type Machine,
+  type ReadableFile,
+  type WritableFile,
+} from "./ports/machine.ts";
+export { MEMORY_CODECS, MemoryDisk, MemoryVolume, type OnDiskCall } from "./ports/memory-disk.ts";
+export { type Backup, checkHasBuckets } from "./read/backup.ts";
+export { openBackup } from "./read/open-backup.ts";
+export { type MarkNeeds, Timeline } from "./read/timeline.ts";
+export { type Restored, type RestoreOptions, restoreCluster } from "./restore/restore-cluster.ts";
+export { markToContinue } from "./restore/restore-progress.ts";
+export type { RestoredUsers } from "./restore/restore-users.ts";
+export { backupToContinue, beginBackup } from "./save/backup-directory.ts";
+export type { SavedCluster } from "./save/cluster-saver.ts";
+export { deleteEarlierAttempts, deleteOldBackups } from "./save/old-backups.ts";
+export { saveBucket, saveCluster } from "./save/save-cluster.ts";
+export { LiveBucket } from "./undo/live-bucket.ts";
+export type { PlanOutput } from "./undo/make-plan.ts";
+export { PlanFile, type PlanHead } from "./undo/plan-file.ts";
+export {
+  countKeys,
+  type PlanSummary,
+  type Sample,
+  Samples,
+  summarize,
+} from "./undo/plan-summary.ts";
+export { Outcome } from "./undo/run-plan.ts";
+export { type Draft, findTarget, type Times, Undo, type UndoRequest } from "./undo/undo.ts";

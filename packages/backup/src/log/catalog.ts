@@ -1,0 +1,98 @@
+import { fromJson, type JsonValue, toJson } from "@bufbuild/protobuf";
+import { parseRowKey } from "@coterie/shard-engine";
+import { bucketIdOf, bucketIdsOf } from "@coterie/shard-engine/internal";
+import { type Bucket, BucketSchema, type User, UserSchema } from "@coterie/wire";
+import type { SavedKey } from "../files/sorted-keys.ts";
+import type { Definitions } from "../model/manifest.ts";
+
+/** All that a continuous backup saves besides rows, as it is at one step of the log. It is stored as JSON. */
+export interface Catalog {
+  /** Each bucket that the backup has seen, in its newest generation. */
+  readonly buckets: readonly CatalogBucket[];
+  readonly users: readonly JsonValue[];
+  /** As in `Definitions`. */
+  readonly revoked: readonly string[];
+}
+
+interface CatalogBucket {
+  readonly name: string;
+  readonly generation: number;
+  /** Rows have no generation. Those of earlier steps than this one belong to a bucket that was dropped. */
+  readonly sinceStep: number;
+  /** Undefined if the bucket was dropped. */
+  readonly definition?: JsonValue | undefined;
+  readonly hasGroups?: true;
+}
+
+export const EMPTY_CATALOG: Catalog = { buckets: [], users: [], revoked: [] };
+
+/** The catalog after a node has listed these buckets in this step. */
+export function withBuckets(catalog: Catalog, listed: readonly Bucket[], step: number): Catalog {
+  const buckets = new Map<string, CatalogBucket>();
+  for (const known of catalog.buckets) buckets.set(known.name, { ...known, definition: undefined });
+  for (const bucket of listed) {
+    const { name, generation } = bucket;
+    const known = buckets.get(name);
+    const same = known?.generation === generation ? known : { name, generation, sinceStep: step };
+    buckets.set(name, { ...same, definition: toJson(BucketSchema, bucket) });
+  }
+  return { ...catalog, buckets: [...buckets.values()] };
+}
+
+export function withUsers(
+  catalog: Catalog,
+  users: readonly User[],
+  revoked: readonly string[],
+): Catalog {
+  return { ...catalog, users: users.map((user) => toJson(UserSchema, user)), revoked };
+}
+
+/** The catalog after these buckets were seen with keys in groups. */
+export function withGroups(catalog: Catalog, names: ReadonlySet<string>): Catalog {
+  const buckets = catalog.buckets.map((each) =>
+    names.has(each.name) ? { ...each, hasGroups: true as const } : each,
+  );
+  return { ...catalog, buckets };
+}
+
+export function groupedBucketsOf(keys: readonly SavedKey[]): Set<string> {
+  const names = new Set<string>();
+  for (const { row } of keys) {
+    const { bucket, keyGroup } = parseRowKey(row);
+    if (keyGroup !== undefined) names.add(bucket);
+  }
+  return names;
+}
+
+/** Returns the test for whether the last state of a key is a key that exists, in a bucket that exists. */
+export function existsIn({ buckets }: Catalog): (key: SavedKey) => boolean {
+  const sinceSteps = new Map<string, number>();
+  for (const { name, sinceStep, definition } of buckets) {
+    if (definition === undefined) continue;
+    for (const id of bucketIdsOf(name, 0)) sinceSteps.set(id, sinceStep);
+  }
+  return ({ row, step, parts }) =>
+    parts.length > 0 && step >= (sinceSteps.get(bucketIdOf(row)) ?? Infinity);
+}
+
+/** The catalog in the form that a plain backup has. */
+export function definitionsOf(catalog: Catalog): Definitions {
+  const existing = catalog.buckets.filter(({ definition }) => definition !== undefined);
+  const buckets = existing.map(({ definition }) => fromJson(BucketSchema, definition!));
+  const groupedBuckets = existing.filter(({ hasGroups }) => hasGroups).map(({ name }) => name);
+  const past = { generation: 0, revision: 0, rLowest: 0, wLowest: 0, feedKeepMs: undefined };
+  return {
+    buckets: buckets
+      .map((bucket) => ({ ...bucket, ...past }))
+      .sort((a, b) => (a.name < b.name ? -1 : 1)),
+    generations: existing.flatMap(({ name, generation }) =>
+      generation > 0 ? [[name, generation] as const] : [],
+    ),
+    feeds: buckets.flatMap(({ name, feedKeepMs }) =>
+      feedKeepMs ? { bucket: name, keepMs: feedKeepMs } : [],
+    ),
+    ...(groupedBuckets.length > 0 && { groupedBuckets }),
+    users: catalog.users.map((user) => fromJson(UserSchema, user)),
+    revoked: catalog.revoked,
+  };
+}

@@ -1,0 +1,9 @@
+/** The sizes of a log. Simulations choose small ones, so that short runs reach every rule. */
+export interface LogLimits {
+  /** Rows are written without a mark when they take this much memory. */
+  readonly stepBytes: number;
+  /** This many files of about the same number of steps become one, and once more this many of those. */
+  readonly mergedFiles: number;
+}
+
+export const LOG_LIMITS: LogLimits = { stepBytes: 16 << 20, mergedFiles: 64 };

@@ -1,0 +1,159 @@
+import { randomBytes, toHex } from "@coterie/core";
+import type { Bucket } from "@coterie/wire";
+import type { BackupMark, ReadBackupChangesResponse } from "@coterie/wire/internal";
+import { bytesOfKey, ChangedKeys, type SortedKeys } from "../files/sorted-keys.ts";
+import type { Codecs } from "../ports/machine.ts";
+import {
+  type Catalog,
+  EMPTY_CATALOG,
+  groupedBucketsOf,
+  withBuckets,
+  withGroups,
+} from "./catalog.ts";
+import { type Chain, catalogAt, changesTo, endOf } from "./log-chain.ts";
+import type { LogDirectory } from "./log-directory.ts";
+import { type LogFile, runAt } from "./log-file.ts";
+import type { LogLimits } from "./log-limits.ts";
+
+type Answer = Pick<ReadBackupChangesResponse, "rows" | "cursor" | "buckets">;
+
+/** All rows of the cluster, read after a new cursor was taken. Only the changes since the cursor make them a state. */
+export interface Scan {
+  readonly cursor: Uint8Array;
+  /** The buckets that came with the cursor. */
+  readonly buckets: readonly Bucket[];
+  readonly groupedBuckets: readonly string[];
+  readonly keys: SortedKeys;
+}
+
+/** The size of the largest state of a scan is not known before its file is written. */
+const SCAN_LARGEST_BYTES = 1 << 20;
+
+/**
+ * Appends steps to the log of a continuous backup. Each step is one new file, which also has the cursor. So a follower
+ * that is killed at any point continues after its last whole step. A write that fails can be repeated.
+ */
+export class LogWriter {
+  /** Where the answers so far end. */
+  cursor: Uint8Array = new Uint8Array(0);
+  /** Whether all answers up to the cursor are on disk. */
+  isStored = true;
+  /** What the next step will have. */
+  catalog: Catalog = EMPTY_CATALOG;
+  readonly #log: LogDirectory;
+  readonly #limits: LogLimits;
+  readonly #codecs: Codecs;
+  readonly #run: string;
+  #end: LogFile | undefined;
+  #storedCatalog: Catalog = EMPTY_CATALOG;
+  #changed = new ChangedKeys();
+
+  private constructor(log: LogDirectory, limits: LogLimits) {
+    const { codecs, random } = log.directory.machine;
+    this.#log = log;
+    this.#limits = limits;
+    this.#codecs = codecs;
+    this.#run = toHex(randomBytes(random, 4));
+  }
+
+  static async open(log: LogDirectory, limits: LogLimits): Promise<LogWriter> {
+    await log.list();
+    const writer = new LogWriter(log, limits);
+    const chain = log.chains.findLast((each) => endOf(each).last === log.lastStep);
+    if (chain !== undefined && (await log.check(endOf(chain)))) {
+      writer.#continueAfter(endOf(chain), catalogAt(chain, log.lastStep));
+    }
+    return writer;
+  }
+
+  /** The chain that new steps continue. Undefined if a base is needed: the log is empty, or it has lost a file. */
+  get chain(): Chain | undefined {
+    return this.#log.chains.findLast((chain) => endOf(chain).last === this.#end?.last);
+  }
+
+  /** The step that the next one follows. The number of a step that a lost file may have had is not used again. */
+  get afterStep(): number {
+    return Math.max(this.#end?.last ?? 0, this.#log.lastStep);
+  }
+
+  /** Whether to write a step before this answer is added. The parts of one row always stay in one step. */
+  isFullBefore({ rows }: Answer): boolean {
+    return this.#changed.bytes >= this.#limits.stepBytes && rows.length > 0 && !rows[0]!.continues;
+  }
+
+  add({ rows, cursor, buckets }: Answer): void {
+    const step = this.#end!.last + 1;
+    const generations = new Map(this.catalog.buckets.map((each) => [each.name, each.generation]));
+    for (const { name, generation } of buckets) {
+      if (generation !== (generations.get(name) ?? generation)) this.#changed.drop(name);
+    }
+    this.catalog = withBuckets(this.catalog, buckets, step);
+    this.#changed.add(rows);
+    this.cursor = cursor;
+    this.isStored = false;
+  }
+
+  /** Writes the answers since the last step. */
+  async writeStep(mark?: Omit<BackupMark, "$typeName">): Promise<void> {
+    const step = this.#end!.last + 1;
+    const keys = this.#changed.sorted(step);
+    const catalog = withGroups(this.catalog, groupedBucketsOf(keys));
+    const header = {
+      ...this.#nextStep(this.cursor),
+      catalogs:
+        JSON.stringify(catalog) === JSON.stringify(this.#storedCatalog)
+          ? []
+          : [[step, catalog] as const],
+      gaps: [],
+      largestBytes: keys.reduce((most, key) => Math.max(most, bytesOfKey(key)), 0),
+    };
+    const marks = [];
+    if (mark !== undefined) {
+      const { firstMs, secondMs, epoch, incompleteBuckets } = mark;
+      marks.push({ step, firstMs, secondMs, epoch, incompleteBuckets });
+    }
+    this.#continueAfter(await this.#log.write({ header, marks, keys: [keys] }), catalog);
+  }
+
+  /** Writes how the scan differs from the end of the log, as a gap. Without a chain, the scan becomes a new base. */
+  async writeScan({ cursor, buckets, groupedBuckets, keys }: Scan): Promise<void> {
+    const { chain } = this;
+    const step = this.afterStep + 1;
+    const listed = withBuckets(chain ? this.#storedCatalog : EMPTY_CATALOG, buckets, step);
+    const catalog = withGroups(listed, new Set(groupedBuckets));
+    const content = {
+      catalogs: [[step, catalog] as const],
+      gaps: [step],
+      largestBytes: SCAN_LARGEST_BYTES,
+    };
+    const next = { ...content, ...this.#nextStep(cursor) };
+    const base = { ...next, first: 0, last: step, runs: [[step, this.#run] as const] };
+    await this.#log.checkAll(chain ?? []);
+    const file = await this.#log.write({
+      header: chain ? next : base,
+      marks: [],
+      keys: chain
+        ? changesTo(this.#log.directory, chain, endOf(chain).last, { step, catalog, keys })
+        : keys,
+    });
+    this.#continueAfter(file, catalog);
+  }
+
+  #nextStep(cursor: Uint8Array): Pick<LogFile, "first" | "last" | "runs" | "cursor"> {
+    const before = this.#end?.last ?? 0;
+    const run = (this.#end && runAt(this.#end, before)) ?? this.#run;
+    const runs: [number, string][] = [[before, run]];
+    if (run !== this.#run) runs.push([before + 1, this.#run]);
+    const text = this.#codecs.toBase64(cursor);
+    return { first: before + 1, last: before + 1, runs, cursor: text };
+  }
+
+  #continueAfter(file: LogFile, catalog: Catalog): void {
+    this.#end = file;
+    this.catalog = catalog;
+    this.#storedCatalog = catalog;
+    this.#changed = new ChangedKeys();
+    this.cursor = this.#codecs.fromBase64(file.cursor ?? "");
+    this.isStored = true;
+  }
+}

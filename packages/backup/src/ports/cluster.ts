@@ -1,0 +1,31 @@
+import type { MessageInitShape, MessageShape } from "@bufbuild/protobuf";
+import type { AdminService } from "@coterie/wire";
+import type { Definitions } from "../model/manifest.ts";
+
+type Methods = typeof AdminService.method;
+export type AdminMethod = keyof Methods;
+export type AdminRequest<M extends AdminMethod> = MessageInitShape<Methods[M]["input"]>;
+export type AdminResponse<M extends AdminMethod> = MessageShape<Methods[M]["output"]>;
+
+/**
+ * The calls of operators. Each call may go to any node, and may be repeated. If no node answers for some time, or one
+ * refuses, the call throws the fault `cluster`.
+ */
+export interface Cluster {
+  ask<M extends AdminMethod>(method: M, request: AdminRequest<M>): Promise<AdminResponse<M>>;
+  /** For a call that changes something, so that a failure may leave it in doubt. */
+  write<M extends AdminMethod>(method: M, request: AdminRequest<M>): Promise<AdminResponse<M>>;
+  /** Sends an empty request once to every member, whatever they answer. */
+  tellAll(method: AdminMethod, timeoutMs: number): Promise<void>;
+  /** From now on, these members may be asked too. */
+  meet(clusterId: Uint8Array, members: readonly { id: string; address: string }[]): void;
+  /** The wall time by which values have expired. `-Infinity` if no node can tell. */
+  passedMs(): Promise<number>;
+}
+
+export async function listUsers(
+  cluster: Cluster,
+): Promise<Required<Pick<Definitions, "users" | "revoked">>> {
+  const { users, revokedCertificates, removedNodes } = await cluster.ask("listUsers", {});
+  return { users, revoked: [...revokedCertificates, ...removedNodes.map((id) => `node/${id}`)] };
+}

@@ -1,0 +1,241 @@
+import { compareBytes, sleep } from "@coterie/core";
+import type { VersionSet } from "@coterie/versions";
+import { hasValue } from "@coterie/versions/internal";
+import { type BackupPage, BackupPageSchema, create, type ListBucketsResponse } from "@coterie/wire";
+import {
+  copyOf,
+  differences,
+  filterKeys,
+  type KeyChange,
+  keysIn,
+  type SavedKey,
+  type SortedKeys,
+  versionsOf,
+} from "../files/sorted-keys.ts";
+import { LogDirectory } from "../log/log-directory.ts";
+import { BackupError } from "../model/backup-error.ts";
+import { droppedSince } from "../model/dropped-buckets.ts";
+import type {
+  ContinuousManifest,
+  Definitions,
+  Manifest,
+  PlainManifest,
+} from "../model/manifest.ts";
+import type { Mark, Moment } from "../model/mark.ts";
+import type { OnNote } from "../model/note.ts";
+import type { Cluster } from "../ports/cluster.ts";
+import type { Directory } from "../ports/directory.ts";
+import type { OpenOptions } from "../read/backup.ts";
+import { ContinuousBackup } from "../read/continuous-backup.ts";
+import { PlainBackup } from "../read/plain-backup.ts";
+import { type MarkNeeds, reaches } from "../read/timeline.ts";
+
+/** A key that differs between the two ends of a window. */
+export interface ChangedKey {
+  readonly row: Uint8Array;
+  readonly before: VersionSet;
+  readonly after: VersionSet;
+  /** If the key was absent after the window: the last value that the backup has seen since. */
+  readonly between: VersionSet | undefined;
+  readonly bytes: number;
+}
+
+/** The time in which writes are undone, as the marks of a backup make it. */
+export interface Window {
+  readonly beginMs: number;
+  /** As in `PlanHead`. */
+  readonly earliestMs: number;
+  readonly endMs: number;
+  /** The state after the window is whatever the cluster has when a key is read. */
+  readonly endsNow: boolean;
+  changes(): AsyncIterable<readonly ChangedKey[]>;
+}
+
+export interface WindowRequest {
+  readonly directory: Directory;
+  readonly manifest: Manifest;
+  readonly bucket: string;
+  /** Whether a row is one of those to undo. */
+  readonly isChosen: (row: Uint8Array) => boolean;
+  readonly from: Moment | undefined;
+  /** Undefined: now. */
+  readonly to: Moment | undefined;
+  /** By the cluster's clock. */
+  readonly nowMs: number;
+  readonly acceptLoss: boolean | undefined;
+  readonly cluster: Cluster;
+  readonly listed: ListBucketsResponse;
+  /** How long to wait for the next mark. */
+  readonly patienceMs: number;
+  readonly progress?: (OpenOptions["progress"] & { end(): void }) | undefined;
+  readonly onNote: OnNote;
+}
+
+const POLL_MS = 250;
+/** Clocks differ, so a time that is a little ahead does not count as the future. */
+const AHEAD_MS = 5_000;
+
+/** Finds the marks for an undo. Throws `BackupError`. */
+export function openWindow(request: WindowRequest): Promise<Window> {
+  const { manifest } = request;
+  return manifest.follows ? betweenMarks(request, manifest) : sinceBackup(request, manifest);
+}
+
+/** A window includes the whole minute, second or day that its end names, as far as that has passed. */
+export function endOfWindow({ ms, lastMs = ms }: Moment, nowMs: number): number {
+  return Math.max(ms, Math.min(lastMs, Math.ceil(nowMs)));
+}
+
+async function betweenMarks(request: WindowRequest, manifest: ContinuousManifest): Promise<Window> {
+  const {
+    from,
+    nowMs,
+    to: named = { text: "now", ms: nowMs },
+    bucket,
+    acceptLoss,
+    isChosen,
+  } = request;
+  const to = { ...named, ms: endOfWindow(named, nowMs) };
+  const { directory, progress, onNote } = request;
+  if (from === undefined) throw new BackupError({ type: "noBeginning", path: directory.path });
+  if (to.ms <= from.ms)
+    throw new BackupError({ type: "emptyWindow", fromMs: from.ms, toMs: to.ms });
+  if (to.ms > nowMs + AHEAD_MS) throw new BackupError({ type: "endsInFuture", toMs: to.ms });
+  await waitForMark(request, to);
+  // No damaged file is salvaged, because its lost keys would seem to be created in the window.
+  const backup = await ContinuousBackup.open(directory, manifest, { progress }).finally(
+    progress?.end,
+  );
+  for (const flaw of backup.flaws) onNote({ type: "flaw", flaw });
+  const { timeline } = backup;
+  const needs = { buckets: [bucket], acceptLoss };
+  const first = timeline.until(from, { role: "from", ...needs });
+  // "Now" is the next mark, even if the follower has made a gap to get there.
+  const nextMs = timeline.marks.find(({ firstMs }) => firstMs >= nowMs)?.firstMs ?? nowMs;
+  const last = timeline.from(request.to ? to : { ...to, ms: nextMs }, { role: "to", ...needs });
+  if (last === undefined) throw endsEarlier(request, timeline.newest);
+  for (const mark of [first, last]) refuseDropped(request, backup.stateAt(mark), first);
+  const chosen = (keys: SortedKeys): SortedKeys => filterKeys(keys, ({ row }) => isChosen(row));
+  const isValue = ({ row, parts }: SavedKey): boolean =>
+    isChosen(row) && parts.some(({ versions }) => versions.length > 0 && hasValue(versions));
+  return {
+    beginMs: Math.ceil(first.secondMs),
+    earliestMs: Math.floor(first.firstMs),
+    endMs: Math.ceil(last.secondMs),
+    endsNow: false,
+    changes: () =>
+      decoded(
+        differences(chosen(backup.keysAt(first)), chosen(backup.keysAt(last))),
+        backup.keysAfter(last, isValue),
+      ),
+  };
+}
+
+/** A plain backup has one mark. So the window goes from there to what the cluster has now. */
+async function sinceBackup(request: WindowRequest, manifest: PlainManifest): Promise<Window> {
+  const { directory, from, to, bucket, isChosen, nowMs, acceptLoss, progress } = request;
+  const backup = await PlainBackup.open(directory, manifest, { progress, acceptLoss }).finally(
+    progress?.end,
+  );
+  const needs: MarkNeeds = { role: "from", buckets: [bucket], acceptLoss };
+  // This refuses any time, because a window that begins hours before it would undo good writes.
+  backup.choose(from ?? to, needs);
+  const mark = backup.timeline.until(undefined, needs);
+  refuseDropped(request, manifest, undefined);
+  request.onNote({ type: "fromPlainBackup", manifest, bucket });
+  const chosen = (keys: SortedKeys): SortedKeys => filterKeys(keys, ({ row }) => isChosen(row));
+  return {
+    beginMs: Math.floor(mark.firstMs),
+    earliestMs: Math.floor(mark.firstMs),
+    endMs: Math.ceil(nowMs),
+    endsNow: true,
+    changes: () =>
+      decoded(differences(chosen(backup.keysAt()), chosen(keysIn(presentPages(request)))), []),
+  };
+}
+
+/** Waits until the follower has stored a mark with all writes before this time. */
+async function waitForMark(request: WindowRequest, end: Moment): Promise<void> {
+  const { directory, patienceMs, onNote } = request;
+  const { clock, timers } = directory.machine;
+  const log = new LogDirectory(directory);
+  const untilMs = clock.monotonicMs() + patienceMs;
+  for (let looks = 0; ; looks++) {
+    await log.list();
+    const marks = log.files.flatMap(({ lastMark }) => lastMark ?? []);
+    const newest = marks.sort((a, b) => a.step - b.step).at(-1);
+    if (newest !== undefined && reaches(newest, end)) return;
+    if (clock.monotonicMs() > untilMs) throw endsEarlier(request, newest);
+    if (looks === 0) onNote({ type: "awaitingMark", patienceMs });
+    await sleep(timers, POLL_MS);
+  }
+}
+
+function endsEarlier({ directory }: WindowRequest, newest: Mark | undefined): BackupError {
+  return new BackupError({ type: "endNotSaved", path: directory.path, newest });
+}
+
+/** `mark` begins the window. */
+function refuseDropped(
+  { directory, bucket, listed }: WindowRequest,
+  saved: Definitions,
+  mark: Mark | undefined,
+): void {
+  if ([...droppedSince(saved, listed), ...(saved.droppedBuckets ?? [])].includes(bucket))
+    throw new BackupError({ type: "droppedSince", path: directory.path, bucket, mark });
+}
+
+/** All rows that the cluster has, in their order. */
+async function* presentPages({
+  cluster,
+  bucket,
+  acceptLoss,
+}: WindowRequest): AsyncGenerator<BackupPage> {
+  const { partitions: end } = await cluster.ask("planClusterBackup", {});
+  let next: { partition: number; from?: Uint8Array; have?: Uint8Array } = { partition: 0 };
+  while (next.partition < end) {
+    const page = await cluster.ask("readClusterBackup", { end, ...next });
+    if (page.incompleteBuckets.includes(bucket) && !acceptLoss) {
+      const nodes = page.gaps.map(({ node }) => node);
+      throw new BackupError({ type: "presentUnread", bucket, nodes });
+    }
+    yield create(BackupPageSchema, { rows: page.rows });
+    next = { partition: page.nextPartition, from: page.next, have: page.nextHave };
+  }
+}
+
+/** Decodes the changes, and adds to each key what `later` has of it. */
+async function* decoded(
+  changes: AsyncIterable<readonly KeyChange[]>,
+  later: SortedKeys,
+): AsyncGenerator<ChangedKey[]> {
+  const laterKeys = oneByOne(later);
+  let next: IteratorResult<SavedKey> | undefined;
+  const laterOf = async (row: Uint8Array): Promise<VersionSet | undefined> => {
+    while (next === undefined || (!next.done && compareBytes(next.value.row, row) < 0))
+      next = await laterKeys.next();
+    return next.done || compareBytes(next.value.row, row) > 0
+      ? undefined
+      : versionsOf(next.value.parts);
+  };
+  try {
+    for await (const batch of changes) {
+      const keys: ChangedKey[] = [];
+      for (const change of batch) {
+        const row = copyOf(change.row);
+        const [before, after] = [versionsOf(change.before), versionsOf(change.after)];
+        const between = after.siblings.length === 0 ? await laterOf(row) : undefined;
+        const parts = [...change.before, ...change.after];
+        const bytes = parts.reduce((sum, { versions }) => sum + versions.length, 0);
+        keys.push({ row, before, after, between, bytes });
+      }
+      yield keys;
+    }
+  } finally {
+    await laterKeys.return(undefined);
+  }
+}
+
+async function* oneByOne(keys: SortedKeys): AsyncGenerator<SavedKey> {
+  for await (const batch of keys) yield* batch;
+}

@@ -1,0 +1,146 @@
+import { fromBinary, isMessage, toBinary } from "@bufbuild/protobuf";
+import { assert, type NodeId, toHex } from "@coterie/core";
+import { isFailure } from "@coterie/node";
+import { type Bucket, Error_Code } from "@coterie/wire";
+import {
+  BackupCursorSchema,
+  type BackupMark,
+  ReadBackupChangesRequestSchema,
+  type ReadBackupChangesResponse,
+  ReadBackupChangesResponseSchema,
+  ReadBackupChangesRequest_Step as Step,
+} from "@coterie/wire/internal";
+import type { MarkTimes } from "../../checkers/backup.ts";
+import type { Harness } from "../harness.ts";
+import { JournalLosses } from "./journal-losses.ts";
+import { decodeRow } from "./saved-rows.ts";
+
+/** A state that the nodes have offered for a restore. */
+export interface OfferedMark extends MarkTimes {
+  readonly told: BackupMark;
+  /** When the call that has brought it was sent. */
+  readonly askedMs: number;
+}
+
+/** How far a follower has come. */
+interface Position {
+  readonly buckets: readonly Bucket[];
+  /** When the last whole mark was asked for, or the first cursor. */
+  readonly markedMs: number;
+  /** What a cursor has to answer for. See `Past`. */
+  readonly past: Past;
+  readonly nextPast: Past;
+}
+
+/**
+ * The time since the first cursor, or since a whole mark for which all owners were read. A journal may still have been
+ * filling at that mark without being named, so the past is forgotten only at the second one.
+ */
+interface Past {
+  readonly sinceMs: number;
+  readonly late: readonly NodeId[];
+}
+
+/** Listens to the calls of a follower. It notes when each mark was really made, and checks why cursors expire. */
+export class CursorWatch {
+  readonly losses: JournalLosses;
+  readonly #harness: Harness;
+  readonly #marks = new Map<string, OfferedMark>();
+  readonly #positions = new Map<string, Position>();
+  /** When each owner was last named as unread. */
+  readonly #unreadMs = new Map<NodeId, number>();
+
+  constructor(harness: Harness) {
+    this.#harness = harness;
+    this.losses = new JournalLosses(harness.world, harness.cluster);
+  }
+
+  offerOf({ firstMs, secondMs }: MarkTimes): OfferedMark {
+    return this.#marks.get(`${firstMs} ${secondMs}`)!;
+  }
+
+  see(request: object, answer: object, askedMs: number): void {
+    if (!isMessage(request, ReadBackupChangesRequestSchema) || request.step !== Step.UNSPECIFIED)
+      return;
+    const position = this.#positions.get(nameOfCursor(request.cursor));
+    assert(
+      position !== undefined || request.cursor.length === 0,
+      "the follower has changed a cursor",
+    );
+    if (isMessage(answer, ReadBackupChangesResponseSchema)) {
+      const next = position
+        ? this.#follow(position, answer, askedMs)
+        : this.#begin(answer, askedMs);
+      this.#positions.set(nameOfCursor(answer.cursor), next);
+    } else if (position && isFailure(answer) && answer.code === Error_Code.CURSOR_EXPIRED) {
+      this.#onExpiry(position, request.leaseMs, answer.message);
+    }
+  }
+
+  #begin({ gaps, buckets }: ReadBackupChangesResponse, sinceMs: number): Position {
+    const past = { sinceMs, late: gaps.map(({ node }) => node) };
+    return { buckets, markedMs: sinceMs, past, nextPast: past };
+  }
+
+  #follow(position: Position, answer: ReadBackupChangesResponse, askedMs: number): Position {
+    const { buckets } = answer;
+    this.#log(answer);
+    for (const { node } of answer.gaps) this.#unreadMs.set(node, this.#nowMs);
+    const mark = answer.mark && this.#noteMark(answer.mark, askedMs);
+    if (mark?.told.incompleteBuckets.length === 0) {
+      const { firstMs: sinceMs } = mark;
+      const hasReadAll = [...this.#unreadMs.values()].every((atMs) => atMs < sinceMs);
+      const pasts = hasReadAll && { past: position.nextPast, nextPast: { sinceMs, late: [] } };
+      return { ...position, buckets, markedMs: askedMs, ...pasts };
+    }
+    return { ...position, buckets };
+  }
+
+  get #nowMs(): number {
+    return this.#harness.world.time.monotonicMs();
+  }
+
+  #onExpiry({ markedMs, past, buckets: saved }: Position, leaseMs: number, message: string): void {
+    const harness = this.#harness;
+    // A clock may run a tenth too fast.
+    const isOver = (sinceMs: number): boolean => 1.2 * (this.#nowMs - sinceMs) > leaseMs;
+    const unread = [...this.#unreadMs].flatMap(([id, atMs]) => (atMs >= past.sinceMs ? id : []));
+    const lapsed = isOver(past.sinceMs) ? [...unread, ...past.late] : [];
+    const buckets = harness.cluster.nodes.flatMap(
+      ({ storageNode }) => storageNode?.operators.listBuckets().buckets ?? [],
+    );
+    const hasCause = this.losses.hasCause({ lapsed, ...past }, [...buckets, ...saved]);
+    if (!isOver(markedMs) && !hasCause)
+      harness.blame("follower", undefined, `without cause, ${message}`);
+    harness.count("backup cursor", "expired");
+  }
+
+  /** The times of a mark are those of some node's clock, which may be wrong. */
+  #noteMark(told: BackupMark, askedMs: number): OfferedMark {
+    const { world, cluster } = this.#harness;
+    const nowMs = world.time.monotonicMs();
+    const originMs = world.time.nowMs() - nowMs;
+    const offsetsMs = [...cluster.nodes, ...cluster.gone].flatMap((n) => [...n.clock.offsetsMs]);
+    const firstMs = told.firstMs - originMs - Math.max(...offsetsMs) - 1;
+    const secondMs = Math.min(nowMs, told.secondMs - originMs - Math.min(...offsetsMs) + 1);
+    this.#marks.set(`${told.firstMs} ${told.secondMs}`, { told, firstMs, secondMs, askedMs });
+    this.#harness.count("backup mark", told.incompleteBuckets.length === 0 ? "whole" : "partial");
+    return this.offerOf(told);
+  }
+
+  #log({ rows, mark, gaps }: ReadBackupChangesResponse): void {
+    const { log } = this.#harness.world;
+    for (const { bucket, key, values } of rows.flatMap(decodeRow))
+      log.add("backup", `gets [${values.join(" ")}] in ${bucket}`, key);
+    const lacks = gaps.map(({ node, reason }) => `, without ${node} (${reason})`).join("");
+    const end = mark ? `a mark for all but [${mark.incompleteBuckets}]` : "no mark";
+    log.add("backup", `gets ${rows.length} rows and ${end}${lacks}`);
+  }
+}
+
+/** The order of its buckets means nothing. */
+function nameOfCursor(bytes: Uint8Array): string {
+  const cursor = fromBinary(BackupCursorSchema, bytes);
+  cursor.ordinary?.buckets.sort((a, b) => (a.name < b.name ? -1 : 1));
+  return toHex(toBinary(BackupCursorSchema, cursor));
+}

@@ -23,7 +23,7 @@ export {
   rowsOfFiles,
   unreadNodesOf,
 } from "./model/manifest.ts";
-export type { Gap, Mark, Moment, MomentRole } from "./model/mark.ts";
+export type { Gap, Mark, Moment, MomentRole, NamedTime } from "./model/mark.ts";
 export type { Note, Notes, Obstacle, OnNote } from "./model/note.ts";
 export type { AdminMethod, AdminRequest, AdminResponse, Cluster } from "./ports/cluster.ts";
 export { Directory } from "./ports/directory.ts";
@@ -39,7 +39,7 @@ export {
 export { MEMORY_CODECS, MemoryDisk, MemoryVolume, type OnDiskCall } from "./ports/memory-disk.ts";
 export { type Backup, checkHasBuckets } from "./read/backup.ts";
 export { openBackup } from "./read/open-backup.ts";
-export { type MarkNeeds, Timeline } from "./read/timeline.ts";
+export { type MarkNeeds, Timeline, wholeUntilMs } from "./read/timeline.ts";
 export { type Restored, type RestoreOptions, restoreCluster } from "./restore/restore-cluster.ts";
 export { markToContinue } from "./restore/restore-progress.ts";
 export type { RestoredUsers } from "./restore/restore-users.ts";

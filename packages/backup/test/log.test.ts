@@ -3,9 +3,13 @@ import { PARTIAL } from "../src/files/row-file.ts";
 import { differences } from "../src/files/sorted-keys.ts";
 import { keysAtStep } from "../src/log/log-chain.ts";
 import { isLogFileName, lastStepInName } from "../src/log/log-file.ts";
+import { diskError } from "../src/ports/machine.ts";
 import { openBackup } from "../src/read/open-backup.ts";
 import { HOUR_MS, ScriptedBackup } from "./scripted-backup.ts";
 import { nameOfRow, stateAt, valueOfParts } from "./scripted-changes.ts";
+
+/** A file is only as old as its last step, and has at most this many. */
+const FILE_STEPS = 9;
 
 test("each mark has the state of its moment, through merges, drops and restarts", async () => {
   const backup = await ScriptedBackup.begin();
@@ -103,7 +107,7 @@ test("the backup keeps the time that was asked for, in a bounded number of files
   expect(history.flaws).toEqual([]);
   expect(history.timeline.gaps.filter(({ cause }) => cause !== "apart")).toEqual([]);
   expect(backup.machine.clock.nowMs() - history.timeline.marks[0]!.firstMs).toBeLessThanOrEqual(
-    31 * HOUR_MS,
+    (31 + FILE_STEPS) * HOUR_MS,
   );
 });
 
@@ -112,7 +116,7 @@ test("a large base that hardly changes is not written again whenever the log is 
     cluster.put("carts", "large", "x".repeat(1 << 20)),
   );
   const bases = new Set<string>();
-  for (let hour = 0; hour < 450; hour += 10) {
+  for (let hour = 0; hour < 450 + 10 * FILE_STEPS; hour += 10) {
     await backup.mark(10 * HOUR_MS);
     await backup.keepUp();
     for (const name of backup.names("base-")) bases.add(name);
@@ -244,6 +248,18 @@ test.each(Object.keys(FAULTS))(
     if (fault !== "missing") expect(flaws[0]).toMatchObject({ type: "file", path });
   },
 );
+
+test.each([
+  [2, []],
+  [Infinity, [{ damage: { type: "unreadable" } }, { type: "step" }]],
+])("a file whose disk fails %d times is not called damaged", async (times, flaws) => {
+  const backup = await backupOfFiveMarks();
+  let left = times;
+  backup.machine.onCall = (syscall, path) => {
+    if (path.includes("log-0000000004") && left-- > 0) throw diskError("EIO", syscall, path);
+  };
+  expect((await backup.verified()).flaws).toMatchObject(flaws);
+});
 
 test("a damaged file is not merged into one with a right checksum", async () => {
   const backup = await backupOfFiveMarks();

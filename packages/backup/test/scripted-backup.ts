@@ -19,9 +19,9 @@ export class ScriptedBackup {
   readonly machine = new MemoryMachine();
   readonly directory = new Directory(this.machine, "/backups/live");
   readonly log = new LogDirectory(this.directory);
-  limits: LogLimits = { ...LOG_LIMITS, mergedFiles: 3 };
+  limits: LogLimits = { ...LOG_LIMITS, mergedFiles: 3, steadySteps: 0 };
   readonly #random = new SeededRandom(1);
-  #upkeep!: LogUpkeep;
+  upkeep!: LogUpkeep;
   #writer!: LogWriter;
 
   static async begin(
@@ -31,7 +31,7 @@ export class ScriptedBackup {
     const backup = new ScriptedBackup();
     backup.cluster.put("carts", "first", "0");
     prepare?.(backup);
-    backup.#upkeep = new LogUpkeep(
+    backup.upkeep = new LogUpkeep(
       backup.log,
       keepMs,
       new Stop(backup.machine.timers),
@@ -66,8 +66,8 @@ export class ScriptedBackup {
   }
 
   async keepUp(): Promise<void> {
-    await this.#upkeep.tidy();
-    await this.#upkeep.consolidate();
+    await this.upkeep.tidy();
+    await this.upkeep.consolidate();
   }
 
   /** Changes a few keys, and now and then drops a bucket. */

@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import { drawAmbush } from "../src/ambushes/draw-ambush.ts";
 import { noPrimary } from "../src/ambushes/no-primary-ambush.ts";
 import { Campaign } from "../src/campaign.ts";
+import { playWeeks } from "../src/clients/backup/backup-weeks.ts";
 import { FAULT_KINDS } from "../src/faults/fault.ts";
 import { Scenario } from "../src/scenario/scenario.ts";
 import { simulate } from "../src/simulation.ts";
@@ -174,7 +175,7 @@ it("pages and feeds are read through the SDK, and checked", async () => {
   expect(calls["readFeed ok"]).toBeGreaterThan(20);
 });
 
-it("a backup that follows gets marks under all faults, and each has what it promises", async () => {
+it("a continuous backup gets marks under all faults, and each has what it promises", async () => {
   const campaign = new Campaign();
   for (const seed of [1, 2, 3]) {
     const report = await simulate({
@@ -189,4 +190,12 @@ it("a backup that follows gets marks under all faults, and each has what it prom
   }
   expect(campaign.calls["backup mark whole"]).toBeGreaterThan(10);
   expect(campaign.calls["backup payment ok"]).toBeGreaterThan(3);
+  expect(campaign.calls["backup weeks played"]).toBe(1);
 });
+
+it.each([1, 2, 4, 5])(
+  "a continuous backup keeps its history through weeks of mishaps: seed %i",
+  async (seed) => {
+    expect(await playWeeks(seed)).toEqual([]);
+  },
+);

@@ -5,9 +5,9 @@ import { CliError } from "../cli-error.ts";
 import { momentInWords } from "../input/moment.ts";
 import { modeToText } from "../output/bucket-text.ts";
 import { quote } from "../output/command-to-paste.ts";
-import { bytesToText, quantityToText } from "../output/table.ts";
-import { cureFor, damageInWords, damagesOf, flawInWords } from "./damage-text.ts";
-import { flagFor, gapInWords, markInWords, timeOfMark } from "./moments-text.ts";
+import { bytesToText, durationToText, quantityToText } from "../output/table.ts";
+import { cureFor, damageInWords, damagesOf, flawInWords, mayBeWhole } from "./damage-text.ts";
+import { flagFor, gapInWords, markInWords, numberOfMark, timeOfMark } from "./moments-text.ts";
 
 /** Runs the work of a command. Turns a `BackupError` into a `CliError`. */
 export async function withWordedFaults<T>(work: () => Promise<T>): Promise<T> {
@@ -98,7 +98,7 @@ const WORDS: { readonly [Type in keyof Faults]: (fault: Faults[Type]) => CliErro
   logBroken: ({ path, damage }) => storage(`${path} ${damageInWords(damage)}`),
   noRoom: ({ neededBytes, freeBytes }) =>
     storage(
-      `a new base needs about ${bytesToText(neededBytes)}, and only ${bytesToText(freeBytes)} are free`,
+      `only ${bytesToText(freeBytes)} are free, and the backup needs about ${bytesToText(neededBytes)}, with the room for a new base: enlarge the volume, or start the command with a shorter --keep-for`,
     ),
 
   noMoment: ({ path, flaws, hasDamagedBase }) =>
@@ -125,6 +125,16 @@ const WORDS: { readonly [Type in keyof Faults]: (fault: Faults[Type]) => CliErro
     usage(
       `${momentInWords(ms)} is in a gap of the backup: ${gapInWords(gap)}. Name the moment before the gap with ${flagFor(role, gap.after)}, or the one after it with ${flagFor(role, gap.before)}`,
     ),
+  ambiguous({ role, ms, marks }) {
+    const flags = marks.map((mark) => `--${role} ${numberOfMark(mark)}`).join(" or ");
+    return usage(
+      `${momentInWords(ms)} fits ${marks.length} moments of the backup, because the clocks of the nodes were set back. Name one of them, here in the order in which they were saved: ${flags}`,
+    );
+  },
+  noSuchStep: ({ step, oldest, newest }) =>
+    usage(
+      `the backup has no ${numberOfMark({ step })}: name a time. Its oldest is ${numberOfMark(oldest)}, its newest is ${numberOfMark(newest)}, and some numbers are left out`,
+    ),
   incompleteMark({ role, mark, buckets, whole }) {
     const ways = whole
       ? `Name the nearest whole moment with ${flagFor(role, whole)}, or add`
@@ -133,9 +143,9 @@ const WORDS: { readonly [Type in keyof Faults]: (fault: Faults[Type]) => CliErro
       `at ${timeOfMark(mark)} the backup could not read enough nodes, so ${buckets.join(", ")} may lack writes or have a part of a transaction. ${ways} --accept-loss to use this moment`,
     );
   },
-  newestLost: ({ newest }) =>
+  newestLost: ({ newest, flaws }) =>
     storage(
-      `the newest moments are lost, because a file is damaged. Use another copy of the backup, or restore what is left with ${flagFor("at", newest)}`,
+      `the newest moments ${mayBeWhole(damagesOf(flaws)) ? "are out of reach, because a file cannot be read" : "are lost, because a file is damaged"}. ${cureFor(damagesOf(flaws))}, or restore what is left with ${flagFor("at", newest)}`,
     ),
   momentGone: ({ path }) =>
     storage(
@@ -191,6 +201,10 @@ const WORDS: { readonly [Type in keyof Faults]: (fault: Faults[Type]) => CliErro
   emptyWindow: ({ fromMs, toMs }) =>
     usage(
       `the window begins at ${momentInWords(fromMs)}, which is not before its end at ${momentInWords(toMs)}`,
+    ),
+  tooWide: ({ widerMs }) =>
+    usage(
+      `nothing was changed: the backup's nearest moments widen the window by ${durationToText(widerMs)}, and --yes does not agree to that. Leave out --yes to see the plan first, or use --save-plan and then --run-plan`,
     ),
   endsInFuture: ({ toMs }) =>
     usage(`${momentInWords(toMs)} is in the future: leave out --to to undo until now`),

@@ -1,5 +1,5 @@
 import type { FollowerEvent, Mark } from "@coterie/backup/internal";
-import { quantityToText } from "../output/table.ts";
+import { bytesToText, quantityToText } from "../output/table.ts";
 import { print, printJson, type Terminal } from "../output/terminal.ts";
 import { damageInWords } from "./damage-text.ts";
 import { wordedError } from "./fault-text.ts";
@@ -103,6 +103,11 @@ function lineOf(event: FollowerEvent): Line {
         message: `waiting for the ${on}, and trying again: ${reason}`,
       };
     }
+    case "filling":
+      return {
+        ...event,
+        message: `warning: the volume has room for only ${bytesToText(event.spareBytes)} more of changes. Enlarge it, or start the command with a shorter --keep-for`,
+      };
     case "consolidated": {
       const { firstMs } = event.mark;
       return {

@@ -1,4 +1,10 @@
-import type { Gap, Mark, MomentRole, Timeline } from "@coterie/backup/internal";
+import {
+  type Gap,
+  type Mark,
+  type MomentRole,
+  type Timeline,
+  wholeUntilMs,
+} from "@coterie/backup/internal";
 import { ageInWords, exactMomentToText } from "../input/moment.ts";
 import { quote } from "../output/command-to-paste.ts";
 import { durationToText, quantityToText } from "../output/table.ts";
@@ -38,8 +44,10 @@ export function momentsToJson({ marks, gaps }: Timeline): object {
 }
 
 /** The state has all writes before `writesBefore`, and none after `at`. */
-export function markToJson({ firstMs, secondMs }: Mark): { writesBefore: string; at: string } {
+export function markToJson(mark: Mark): { name: string; writesBefore: string; at: string } {
+  const { firstMs, secondMs } = mark;
   return {
+    name: numberOfMark(mark),
     writesBefore: new Date(firstMs).toISOString(),
     at: new Date(Math.ceil(secondMs)).toISOString(),
   };
@@ -56,21 +64,31 @@ function incompleteOf(marks: readonly Mark[]): Incomplete[] {
   return spans;
 }
 
-/** The one time by which messages name a mark. It leads to that mark in `--at`, `--from` and `--to`. */
+/** The one time by which messages name a mark. It leads to that mark in all flags, unless it `sharesTime`. */
 export function timeOfMark({ secondMs }: Pick<Mark, "secondMs">): string {
   return exactMomentToText(Math.ceil(secondMs));
 }
 
 /** Says what the state of a mark has. */
 export function markInWords(mark: Mark): string {
-  const lagMs = Math.ceil(mark.secondMs - mark.firstMs);
+  const lagMs = Math.ceil(mark.secondMs - wholeUntilMs(mark));
   const lag = lagMs < 1_000 ? `${lagMs} ms` : durationToText(lagMs + 999);
-  return `the moment ${timeOfMark(mark)} (${ageInWords(mark.secondMs)}), with all writes up to ${lag} before it`;
+  const which = mark.sharesTime ? `${numberOfMark(mark)} of` : "the moment";
+  return `${which} ${timeOfMark(mark)} (${ageInWords(mark.secondMs)}), with all writes up to ${lag} before it`;
+}
+
+/** The name of a mark that no clock can confuse. */
+export function numberOfMark({ step }: Pick<Mark, "step">): string {
+  return `moment-${step}`;
+}
+
+export function nameOfMark(mark: Mark): string {
+  return mark.sharesTime ? numberOfMark(mark) : timeOfMark(mark);
 }
 
 /** The flag that leads to this mark, ready to be pasted. */
 export function flagFor(role: MomentRole, mark: Mark): string {
-  return `--${role} ${quote(timeOfMark(mark))}`;
+  return `--${role} ${quote(nameOfMark(mark))}`;
 }
 
 /** Why there is a gap, as a clause. */
@@ -81,6 +99,10 @@ export function gapInWords({ after, before, cause }: Gap): string {
     case "files":
       return "files of the backup are missing or damaged";
     case "apart":
-      return `it has no moment for ${durationToText(before.firstMs - after.secondMs)}`;
+      return `it has no moment for ${durationToText(before.secondMs - after.secondMs)}`;
+    case "blurred":
+      return "the backup lagged, so its moments have only some writes of that time";
+    case "setBack":
+      return "the clocks of the nodes were set back";
   }
 }

@@ -2,6 +2,7 @@ import { randomUUID } from "node:crypto";
 import { accessSync, constants, existsSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { isDiskError } from "@coterie/backup/internal";
 import { cleanUpAtSignals } from "../process/clean-up-at-signals.ts";
 
 /**
@@ -9,22 +10,29 @@ import { cleanUpAtSignals } from "../process/clean-up-at-signals.ts";
  * it there after an interruption. A new plan could have another window, because "now" and "15m ago" move.
  */
 export class PlanPlace {
+  path: string;
   /** For a plan that is not confirmed yet. */
-  readonly draft: string;
-  readonly path: string;
-  /** False if the directory of the backup is read-only. Then only --run-plan continues an undo. */
-  readonly isFoundAgain: boolean;
+  draft: string;
+  /** False if the plan cannot lie beside the backup. Then only --run-plan continues an undo. */
+  isFoundAgain = true;
   readonly #release = cleanUpAtSignals(() => this.close());
 
   /** `name` differs from command to command. */
   constructor(directory: string, name: string, isDryRun: boolean) {
-    this.isFoundAgain = isWritable(dirname(directory));
-    // Other users can write to the temporary directory, so nothing that lies there is trusted.
-    this.path = this.isFoundAgain
-      ? `${directory}.coterie-undo-${name}`
-      : join(tmpdir(), `coterie-undo-${randomUUID()}`);
-    const stem = isDryRun ? join(tmpdir(), "coterie-undo") : this.path;
-    this.draft = `${stem}.${randomUUID()}.draft`;
+    this.path = `${directory}.coterie-undo-${name}`;
+    this.draft = `${isDryRun ? join(tmpdir(), "coterie-undo") : this.path}.${randomUUID()}.draft`;
+    if (!isWritable(dirname(directory))) this.#moveAway();
+  }
+
+  /** Writes the draft. If the volume of the backup is full, it goes to the temporary directory. */
+  async write(writeTo: (path: string) => Promise<void>): Promise<void> {
+    try {
+      await writeTo(this.draft);
+    } catch (error) {
+      if (!(this.isFoundAgain && error instanceof Error && isDiskError(error.cause))) throw error;
+      this.#moveAway();
+      await writeTo(this.draft);
+    }
   }
 
   get hasPlan(): boolean {
@@ -42,6 +50,13 @@ export class PlanPlace {
   close(): void {
     this.#release();
     rmSync(this.draft, { force: true });
+  }
+
+  /** Other users can write to the temporary directory, so nothing that lies there is trusted. */
+  #moveAway(): void {
+    this.isFoundAgain = false;
+    this.path = join(tmpdir(), `coterie-undo-${randomUUID()}`);
+    this.draft = `${this.path}.draft`;
   }
 }
 

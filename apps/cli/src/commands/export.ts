@@ -190,7 +190,7 @@ async function fromBackup(
   for (const gap of gaps) note(terminal, `warning: ${gap}`);
   if (mark.incompleteBuckets.includes(name) || state.droppedBuckets?.includes(name))
     note(terminal, `warning: the backup may lack writes of "${name}"`);
-  if (at !== undefined) note(terminal, `--at is ${momentInWords(at.ms)}`);
+  if (at?.ms !== undefined) note(terminal, `--at is ${momentInWords(at.ms)}`);
   if (!options.json) note(terminal, `exporting ${markInWords(mark)}`);
   return write({ info: infoOf(bucket), entries: savedEntries(backup, mark, bucket, group) });
 }

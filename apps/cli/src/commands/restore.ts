@@ -23,7 +23,7 @@ import { isNodeId } from "@coterie/core";
 import { restore, restoreAsNew } from "@coterie/storage-node";
 import { checkNodeBackup } from "@coterie/storage-node/internal";
 import { contentInWords, linearizableGapsInWords } from "../backup/backup-text.ts";
-import { flawInWords } from "../backup/damage-text.ts";
+import { cureFor, damagesOf, flawInWords, mayBeWhole } from "../backup/damage-text.ts";
 import { withWordedFaults } from "../backup/fault-text.ts";
 import { localDirectory } from "../backup/local-directory.ts";
 import {
@@ -31,7 +31,7 @@ import {
   markToJson,
   momentsInWords,
   momentsToJson,
-  timeOfMark,
+  nameOfMark,
 } from "../backup/moments-text.ts";
 import { sayNotes } from "../backup/note-text.ts";
 import { withCluster } from "../backup/remote-cluster.ts";
@@ -257,7 +257,8 @@ async function markToRestore(
   const begun = await markToContinue(backup, cluster, at, needsOf(options));
   const mark = begun ?? backup.choose(at, needsOf(options));
   if (!backup.manifest.follows) return mark;
-  if (at !== undefined && begun === undefined) note(terminal, `--at is ${momentInWords(at.ms)}`);
+  if (at?.ms !== undefined && begun === undefined)
+    note(terminal, `--at is ${momentInWords(at.ms)}`);
   const which = begun ? "continuing the interrupted restore of" : "restoring";
   note(terminal, `${which} ${markInWords(mark)}`);
   if (at !== undefined && options.merge) {
@@ -347,13 +348,15 @@ function checkMoments(terminal: Terminal, backup: Backup, options: Options): voi
   } else if (!options.json) {
     const lines = momentsInWords(timeline).join("\n");
     print(terminal, `${faults.length === 0 ? "sound" : "left"}: ${lines}`);
-    if (at !== undefined) print(terminal, `--at is ${momentInWords(at.ms)}`);
+    if (at?.ms !== undefined) print(terminal, `--at is ${momentInWords(at.ms)}`);
     if (mark !== undefined) print(terminal, `a restore would have ${markInWords(mark)}`);
   }
   if (faults.length === 0) return;
   throw new CliError(
     "storage",
-    "files of the backup are damaged or missing: for the moments that it has lost, use another copy",
+    mayBeWhole(damagesOf(backup.flaws))
+      ? `files of the backup cannot be read now. ${cureFor(damagesOf(backup.flaws))}`
+      : "files of the backup are damaged or missing: for the moments that it has lost, use another copy",
     { faults, moments: momentsToJson(timeline) },
   );
 }
@@ -389,7 +392,7 @@ function stillDeleted(
   mark: Mark | undefined,
 ): CliError {
   const buckets = options.bucket?.flatMap((name) => ["--bucket", name]) ?? [];
-  const flags = ["--undelete", ...buckets, ...(mark ? ["--at", timeOfMark(mark)] : [])];
+  const flags = ["--undelete", ...buckets, ...(mark ? ["--at", nameOfMark(mark)] : [])];
   const cure = commandToPaste(terminal, ["restore", directory], options, flags);
   const keys = `${quantityToText(count, "key")} of the backup ${count === 1 ? "stays" : "stay"} deleted`;
   return new CliError(

@@ -178,9 +178,18 @@ class UndoCommand {
 
   async planAndRun(directory: Directory, manifest: Manifest, name: string): Promise<void> {
     const bucket = this.#undo.bucketOfBackup(directory, manifest, name);
-    const { from, acceptLoss, savePlan, json } = this.#options;
+    const { from, acceptLoss, savePlan, json, yes: isUnseen = false } = this.#options;
     const to = this.#options.to?.text.trim().toLowerCase() === "now" ? undefined : this.#options.to;
-    const request = { directory, manifest, bucket, from, to, acceptLoss, keys: await this.#keys() };
+    const request = {
+      directory,
+      manifest,
+      bucket,
+      from,
+      to,
+      acceptLoss,
+      isUnseen,
+      keys: await this.#keys(),
+    };
     if (savePlan !== undefined) {
       await this.#write(await this.#draft(request), bucket, savePlan);
       await this.#show(bucket, await this.#open(savePlan), true);
@@ -197,7 +206,8 @@ class UndoCommand {
     this.#place = place;
     let plan = await this.#interrupted(request, place);
     if (plan === undefined) {
-      await this.#write(await this.#draft(request), bucket, place.draft);
+      const draft = await this.#draft(request);
+      await place.write((path) => this.#write(draft, bucket, path));
       plan = await this.#open(place.draft);
     }
     await this.#run(

@@ -28,6 +28,15 @@ describe("a moment", () => {
     "Sun Mar 01 2026 10:00:00 GMT+0100 (Central European Standard Time)",
     "Mar  1 10:00:00",
     "March 1, 2026 10am",
+    "March 1, 2026, 11:00:00 (UTC+2)",
+    "March 1, 2026, 09:00:00 (UTC)",
+    "March 1, 2026, 01:00 (UTC-08:00)",
+    "2026-03-01 10:00:00 +01:00 (1 h 30 min ago)",
+    "2026-03-01 14:30:00 +0530 IST",
+    "2026-03-01T04:00-05:00",
+    "2026-03-01 04:00 -05:00",
+    "01-Mar-2026 10:00:00",
+    "Sun Mar  1 11:00:00 SAST 2026",
     "[01/Mar/2026:09:00:00 +0000]",
     "10:00",
     " 9:00 UTC ",
@@ -46,6 +55,7 @@ describe("a moment", () => {
     ["now", "2026-03-01T10:30:00.000Z"],
     ["an hour ago", "2026-03-01T09:30:00.000Z"],
     ["yesterday 23:50", "2026-02-28T22:50:00.000Z"],
+    ["10:00 (yesterday)", "2026-02-28T09:00:00.000Z"],
     ["12:05 am", "2026-02-28T23:05:00.000Z"],
     ["2026-02-27", "2026-02-26T23:00:00.000Z"],
     ["Dec 31 23:00:00", "2025-12-31T22:00:00.000Z"],
@@ -77,13 +87,31 @@ describe("a moment", () => {
     ["friday 10:00", "not a time such as"],
     ["10:00 XYZ", "not a time such as"],
     ["09:00-10:00", "two times"],
+    ["yesterday 10:00-10:30", "two times"],
+    ["2026-02-27 10:00-11:00", "two times"],
+    ["10am-11", "two times"],
+    ["2026-02-27-11:00", "not a time such as"],
+    ["10:00 (Pacific Time)", "not a time such as"],
+    ["10:00 +02:00 CET", "two zones"],
+    ["10:00 UTC Europe/Berlin", "two zones"],
+    ["2026-03-01T09:00:00Z (UTC+1)", "two zones"],
+    ["Mon Mar 1 10:00:00 2026", "another day of the week"],
   ])("%s is refused", (text, reason) => {
-    const where = text.includes("IST") ? { ...here, zone: "UTC" } : here;
-    expect(() => read(text, where)).toThrow(reason);
+    expect(() => read(text)).toThrow(reason);
+  });
+
+  it.each([
+    ["CST", "America/New_York"],
+    ["CST", "America/Bogota"],
+    ["IST", "Europe/London"],
+    ["PST", "Asia/Singapore"],
+  ])("does not take %s for the zone of %s, which only has one of its offsets", (name, zone) => {
+    expect(() => read(`2026-02-27 10:00 ${name}`, { ...here, zone })).toThrow("Several zones");
   });
 
   it("takes an abbreviation of several zones as this machine means it", () => {
     expect(read("17:00 CST", { ...here, zone: "Asia/Shanghai" })).toBe("2026-03-01T09:00:00.000Z");
+    expect(read("05:00 CDT", { ...here, zone: "America/Havana" })).toBe("2026-03-01T09:00:00.000Z");
     expect(read("03:00 CST", { ...here, zone: "America/Chicago" })).toBe(
       "2026-03-01T09:00:00.000Z",
     );

@@ -1,40 +1,40 @@
 // Moments as people type them, or copy them from a log. `Date.parse` would guess: it reads "10" as a day in 2001,
 // 30 February as a day in March, and the hour that comes twice in autumn as the first one.
-import type { Moment } from "@coterie/backup/internal";
+import type { Moment, NamedTime } from "@coterie/backup/internal";
 import { durationMsOf } from "@coterie/core/internal";
-import { InvalidArgumentError } from "commander";
 import { durationToText } from "../output/table.ts";
+import {
+  ABBREVIATION,
+  DAY_MS,
+  type Here,
+  offsetAt,
+  offsetToText,
+  refusal,
+  type ZoneParts,
+  zoneOf,
+} from "./time-zones.ts";
 
-/** The present time and the local zone. Tests name their own. */
-export interface Here {
-  readonly nowMs: number;
-  /** A name such as `Europe/Berlin`. Undefined: the zone of this machine. */
-  readonly zone?: string;
-}
-
-const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
 const MONTHS =
   "january february march april may june july august september october november december".split(
     " ",
   );
 const EXAMPLES = `10:00, "yesterday 22:30", "15m ago" or 2026-03-01T09:59:00Z`;
 
-/** The abbreviations that `date` prints, with their hours ahead of UTC. Some stand for several zones. */
-// biome-ignore format: a table
-const ABBREVIATIONS: ReadonlyMap<string, readonly number[]> = new Map(Object.entries({
-  z: [0], utc: [0], gmt: [0], wet: [0], west: [1], bst: [1], cet: [1], cest: [2], eet: [2], eest: [3], msk: [3],
-  ist: [5.5, 2, 1], hkt: [8], jst: [9], kst: [9], aest: [10], aedt: [11], nzst: [12], nzdt: [13],
-  est: [-5], edt: [-4], cst: [-6, 8, -5], cdt: [-5, -4], mst: [-7], mdt: [-6], pst: [-8, 8], pdt: [-7],
-}));
+const WEEKDAYS = ["sun", "mon", "tue", "wed", "thu", "fri", "sat"];
+/** Whole times of JavaScript and of our own messages. Their brackets only repeat the zone, or tell the age. */
+const COMMENTED = [
+  /^(\w{3} \w{3} \d\d \d{4} \d\d:\d\d:\d\d GMT[+-]\d{4}) \(.*\)$/,
+  /^(\d{4}-\d\d-\d\d \d\d:\d\d:[\d.]+ (?:UTC|[+-]\d\d:\d\d)) \(.* ago\)$/,
+];
 
 /** Parses the value of a flag. A time without a zone is local. */
 export function moment(text: string): Moment {
-  return momentOf(text, { nowMs: Date.now() });
+  const step = /^moment-(\d{1,10})$/.exec(text.trim())?.[1];
+  return step ? { text, step: Number(step) } : momentOf(text, { nowMs: Date.now() });
 }
 
 /** Throws `InvalidArgumentError` unless the text names exactly one moment. */
-export function momentOf(text: string, here: Here): Moment {
+export function momentOf(text: string, here: Here): NamedTime {
   const plain = text.trim().replace(/\s+/g, " ");
   const ms = relative(plain, here) ?? unixTime(plain);
   if (ms === undefined) return { text, ...calendarTime(plain, here) };
@@ -83,12 +83,12 @@ function unixTime(text: string): number | undefined {
 }
 
 /** Takes the parts out of the text one by one, because programs print them in many orders. */
-function calendarTime(text: string, here: Here): Omit<Moment, "text"> {
-  let rest = text
+function calendarTime(text: string, here: Here): Omit<NamedTime, "text"> {
+  let rest = COMMENTED.reduce((left, pattern) => left.replace(pattern, "$1"), text)
     .replace(/^\[(.*)\]$/, "$1")
-    .replace(/ \(.*\)$/, "")
+    .replace(/ \((.*)\)$/, " $1")
     .replace(/^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)/, "$1-$2-$3T$4:$5:$6")
-    .replace(/^(\d\d?)\/([a-z]{3})\/(\d{4}):/i, "$1 $2 $3 ");
+    .replace(/^(\d\d?)[/-]([a-z]{3})[/-](\d{4})\b:?/i, "$1 $2 $3 ");
   const take: Take = (pattern) => {
     const found = pattern.exec(rest);
     rest = rest.replace(pattern, " ");
@@ -97,22 +97,29 @@ function calendarTime(text: string, here: Here): Omit<Moment, "text"> {
   if (/(?<![\d:./-])\d\d?[./]\d\d?[./]\d{2,4}/.test(rest)) {
     throw refusal("Its day and month can be confused. Write the year first, as in 2026-03-01.");
   }
-  if (/^\d\d?:\d\d ?- ?\d\d?:\d\d$/.test(rest)) {
-    throw refusal(
-      "It looks like two times. Name one, or write its zone without a colon, as in -0500.",
-    );
+  // Only programs put the minus of a zone directly after a time, and they write a date and a T or seconds before it.
+  const isOfProgram = /^\d{4}-\d\d-\d\d(T\d\d:\d\d| \d\d:\d\d:\d\d)/i.test(rest);
+  if (
+    /^\d\d?:\d\d -\d\d?:\d\d$/.test(rest) ||
+    (!isOfProgram && /(:\d\d([.,]\d+)?|\d ?[ap]m)(-| - )\d/i.test(rest))
+  ) {
+    throw refusal('It looks like two times. Name one, or write its zone as in "10:00 -0500".');
   }
-  const inNumbers = take(/\b(\d{4})[-/](\d\d?)[-/](\d\d?)[T_]?/i)?.map(Number);
+  const inNumbers = take(/\b(\d{4})[-/](\d\d?)[-/](\d\d?)(?![\d+-])[T_]?/i)?.map(Number);
   const [timeMs, spanMs] = takeTime(take) ?? [];
-  const zone = takeZone(take, here);
+  const zone = zoneOf(takeZone(take), here);
   const today = new Date(here.nowMs + zone.offsetAt(here.nowMs));
   const day = inNumbers ?? takeDay(take, today);
-  take(/\b(?:mon|tues?|wed(?:nes)?|thu(?:rs)?|fri|sat(?:ur)?|sun)(?:day)?\b/i);
-  const isWeekdayAlone = day === undefined && /\b(mon|tue|wed|thu|fri|sat|sun)/i.test(text);
+  const [weekday] =
+    take(/\b(mon|tues?|wed(?:nes)?|thu(?:rs)?|fri|sat(?:ur)?|sun)(?:day)?\b/i) ?? [];
+  const isWeekdayAlone = day === undefined && weekday !== undefined;
   if (/[^ ,]/.test(rest) || isWeekdayAlone || (day === undefined && timeMs === undefined)) {
     throw refusal(`It is not a time such as ${EXAMPLES}.`);
   }
-  const ms = zone.momentOf(startOf(day ?? dayOf(today)) + (timeMs ?? 0));
+  const midnightMs = startOf(day ?? dayOf(today));
+  if (weekday?.toLowerCase().startsWith(WEEKDAYS[new Date(midnightMs).getUTCDay()]!) === false)
+    throw refusal("Its date has another day of the week. Correct it, or add the year.");
+  const ms = zone.momentOf(midnightMs + (timeMs ?? 0));
   // To take the day before would turn a wrong zone into a whole day of lost writes.
   if (day === undefined && ms > here.nowMs) {
     const now = momentToText(here.nowMs, here.zone);
@@ -168,68 +175,15 @@ function startOf([year = 0, month = 0, day = 0]: Day): number {
   throw refusal("The calendar has no such day.");
 }
 
-interface Zone {
-  /** By how much its clocks are ahead of UTC at a moment. */
-  offsetAt(ms: number): number;
-  /** The moment at which its clocks show this time, which is given as if the zone were UTC. */
-  momentOf(shownMs: number): number;
-}
-
-function takeZone(take: Take, here: Here): Zone {
+function takeZone(take: Take): ZoneParts {
   const [sign, hours, minutes = "0"] =
-    take(/(?:\b(?:utc|gmt))?([+-])(\d\d?)(?::?([0-5]\d))?\b/i) ?? [];
+    take(/(?:\b(?:utc|gmt) ?| )([+-])(\d\d?)(?::?(00|30|45))?\b/i) ?? [];
   const [region] = take(/\[?\b([a-z]+(?:\/[a-z_-]+)+)\]?/i) ?? [];
-  const [name] = take(new RegExp(`\\b(${[...ABBREVIATIONS.keys()].join("|")})\\b`, "i")) ?? [];
-  if (sign !== undefined) {
-    if (Number(hours) > 14) throw refusal("No zone is so far from UTC.");
-    return fixedZone(Number(`${sign}1`) * (Number(hours) * 60 + Number(minutes)) * 60_000);
-  }
-  if (name === undefined) return namedZone(region ?? here.zone);
-  const offsets = ABBREVIATIONS.get(name.toLowerCase())!.map((each) => each * HOUR_MS);
-  // Of several meanings, it has the one that this machine has in summer or in winter.
-  const own = [0, 120, 240].map((days) => offsetAt(here.nowMs - days * DAY_MS, here.zone));
-  const offsetMs = offsets.find((each) => offsets.length === 1 || own.includes(each));
-  if (offsetMs !== undefined) return fixedZone(offsetMs);
-  const choice = offsets.map(offsetToText).join(" or ");
-  throw refusal(`Several zones are called ${name}. Write ${choice} in its place.`);
-}
-
-function fixedZone(offsetMs: number): Zone {
-  return { offsetAt: () => offsetMs, momentOf: (shownMs) => shownMs - offsetMs };
-}
-
-function namedZone(zone: string | undefined): Zone {
-  const momentOf = (shownMs: number): number => {
-    const around = new Set([-DAY_MS, DAY_MS].map((step) => offsetAt(shownMs + step, zone)));
-    const fitting = [...around].filter((each) => offsetAt(shownMs - each, zone) === each);
-    if (fitting.length === 1) return shownMs - fitting[0]!;
-    const [before, after] = [...around].map(offsetToText);
-    throw refusal(
-      fitting.length === 0
-        ? `The clocks skipped this time when they were set forward. Name another time, or add ${before} or ${after}.`
-        : `The clocks showed this time twice, because they were set back. Add ${before} for the first time, or ${after} for the second.`,
-    );
-  };
-  return { offsetAt: (ms) => offsetAt(ms, zone), momentOf };
-}
-
-function offsetAt(ms: number, zone: string | undefined): number {
-  if (zone === undefined) return -new Date(ms).getTimezoneOffset() * 60_000;
-  let format: Intl.DateTimeFormat;
-  try {
-    format = new Intl.DateTimeFormat("en", { timeZone: zone, timeZoneName: "longOffset" });
-  } catch {
-    throw refusal(`There is no zone ${zone}.`);
-  }
-  const [, sign = "+", hours = 0, minutes = 0] =
-    /([+-])(\d\d):(\d\d)/.exec(format.format(ms)) ?? [];
-  return Number(`${sign}1`) * (Number(hours) * 60 + Number(minutes)) * 60_000;
-}
-
-function offsetToText(offsetMs: number): string {
-  return `${offsetMs < 0 ? "-" : "+"}${new Date(Math.abs(offsetMs)).toISOString().slice(11, 16)}`;
-}
-
-function refusal(sentence: string): InvalidArgumentError {
-  return new InvalidArgumentError(sentence);
+  const [abbreviation] = take(ABBREVIATION) ?? [];
+  if (Number(hours) > 14) throw refusal("No zone is so far from UTC.");
+  const offsetMs =
+    sign === undefined
+      ? undefined
+      : Number(`${sign}1`) * (Number(hours) * 60 + Number(minutes)) * 60_000;
+  return { offsetMs, region, abbreviation };
 }

@@ -52,7 +52,7 @@ export async function writeUserFile<T>(
       throw error;
     const isMissing = "code" in error && error.code === "ENOENT";
     const why = isMissing ? "its directory does not exist" : error.message;
-    throw new CliError("usage", `cannot write ${file}: ${why}`);
+    throw new CliError("usage", `cannot write ${file}: ${why}`, {}, { cause: error });
   } finally {
     release();
   }

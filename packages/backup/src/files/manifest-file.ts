@@ -1,15 +1,15 @@
 import { fromJson, type JsonValue, toJson } from "@bufbuild/protobuf";
-import { decodeUtf8, encodeUtf8 } from "@coterie/core";
+import { bytesEqual, decodeUtf8, encodeUtf8 } from "@coterie/core";
 import { BucketSchema, UserSchema } from "@coterie/wire";
 import { IndexSchema } from "@coterie/wire/internal";
 import { BackupError } from "../model/backup-error.ts";
-import type { Manifest, PlainManifest } from "../model/manifest.ts";
+import type { Manifest, PlainManifest, RowFile } from "../model/manifest.ts";
 import type { Directory } from "../ports/directory.ts";
 import { type BackupLock, isDiskError } from "../ports/machine.ts";
-import { damaged, damageOf, tryReading } from "./damage.ts";
+import { damaged, tryReading } from "./damage.ts";
 
 /** The newest format. A backup has the lowest one that its content allows, so that earlier releases can read it. */
-const FORMAT = 3;
+const FORMAT = 4;
 export const MANIFEST = "backup.json";
 export const SUMS = "SHA256SUMS";
 
@@ -41,16 +41,43 @@ export async function writeManifest(
   lock?: BackupLock,
 ): Promise<void> {
   const bytes = encode(manifest);
-  if (manifest.follows || manifest.endedAt !== undefined || manifest.awaitsNodes) {
-    const own = {
-      name: MANIFEST,
-      sha256: directory.machine.codecs.sha256().update(bytes).digest("hex"),
-    };
-    const files = manifest.follows ? [] : [...manifest.files, ...(manifest.changes ?? [])];
-    const lines = [own, ...files].map(({ name, sha256 }) => `${sha256}  ${name}\n`);
-    await directory.replace(SUMS, encodeUtf8(lines.join("")), lock);
-  }
+  if (manifest.follows) await writeSums(directory, bytes, [], lock);
+  else if (manifest.endedAt !== undefined || manifest.awaitsNodes)
+    await writeSums(directory, bytes, [...manifest.files, ...(manifest.changes ?? [])], lock);
   await directory.replace(MANIFEST, bytes, lock);
+}
+
+/** Lets a continuous backup have compact steps. Readers that do not know these refuse it from now on. */
+export async function raiseFormat(directory: Directory, lock?: BackupLock): Promise<void> {
+  await checkManifest(directory);
+  const stored = await directory.read(MANIFEST);
+  const raised = inFormat(directory, stored, 4);
+  if (bytesEqual(stored, raised)) return;
+  await writeSums(directory, raised, [], lock);
+  await directory.replace(MANIFEST, raised, lock);
+}
+
+/** The manifest of a continuous backup with this format. Any other one stays as it is. */
+function inFormat({ machine }: Directory, manifest: Uint8Array, format: number): Uint8Array {
+  const text = machine.codecs.toText(manifest);
+  return text.includes('"follows": true')
+    ? encodeUtf8(text.replace(/(?<="format": )[34]/, `${format}`))
+    : manifest;
+}
+
+function writeSums(
+  directory: Directory,
+  manifest: Uint8Array,
+  files: readonly RowFile[],
+  lock: BackupLock | undefined,
+): Promise<void> {
+  const own = { name: MANIFEST, sha256: sha256Of(directory, manifest) };
+  const lines = [own, ...files].map(({ name, sha256 }) => `${sha256}  ${name}\n`);
+  return directory.replace(SUMS, encodeUtf8(lines.join("")), lock);
+}
+
+function sha256Of({ machine }: Directory, bytes: Uint8Array): string {
+  return machine.codecs.sha256().update(bytes).digest("hex");
 }
 
 function encode(manifest: Manifest): Uint8Array {
@@ -123,6 +150,11 @@ export async function checkManifest(directory: Directory): Promise<void> {
     return own.split("  ")[0]!;
   });
   if (sum.type !== "read") throw damaged(directory, SUMS, sum);
-  const damage = await damageOf(directory, MANIFEST, sum.value);
-  if (damage !== undefined) throw damaged(directory, MANIFEST, damage);
+  const stored = await tryReading(directory, MANIFEST, () => directory.read(MANIFEST));
+  if (stored.type !== "read") throw damaged(directory, MANIFEST, stored);
+  // A crash or a copy may catch `raiseFormat` between its two files.
+  const sums = [3, 4].map((format) =>
+    sha256Of(directory, inFormat(directory, stored.value, format)),
+  );
+  if (!sums.includes(sum.value)) throw damaged(directory, MANIFEST, { type: "checksum" });
 }

@@ -38,8 +38,13 @@ function partsOf(row: BackupRow): BackupRow[] {
   return row.versions.length === 0 && row.fence === 0 ? [] : [row];
 }
 
-export function bytesOfKey({ row, parts }: SavedKey): number {
+export function bytesOfKey({ row, parts }: Omit<SavedKey, "step">): number {
   return parts.reduce((sum, { versions }) => sum + versions.length, row.length);
+}
+
+/** What a state takes in a file, with the tags and lengths around it. */
+export function storedBytesOf(key: Omit<SavedKey, "step">): number {
+  return bytesOfKey(key) + 16;
 }
 
 /** The version set that the parts of a key make. It shares no buffer with them: see `copyOf`. */
@@ -282,6 +287,10 @@ export class ChangedKeys {
   /** The memory that the rows take. A replaced row counts, because it shares its buffer with others. */
   bytes = 0;
   readonly #keys = new Map<string, { row: Uint8Array; parts: BackupRow[] }>();
+
+  get storedBytes(): number {
+    return [...this.#keys.values()].reduce((sum, key) => sum + storedBytesOf(key), 0);
+  }
 
   add(rows: readonly BackupRow[]): void {
     for (const each of rows) {

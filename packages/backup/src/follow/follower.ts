@@ -8,12 +8,14 @@ import { LogDirectory } from "../log/log-directory.ts";
 import { LOG_LIMITS, type LogLimits } from "../log/log-limits.ts";
 import { LogUpkeep } from "../log/log-upkeep.ts";
 import { LogWriter } from "../log/log-writer.ts";
+import type { Room } from "../log/reserve.ts";
 import { BackupError, clusterFaultOf, type Damage, type Fault } from "../model/backup-error.ts";
 import type { ContinuousManifest } from "../model/manifest.ts";
+import { bytesOfFiles } from "../model/manifest.ts";
 import type { Mark } from "../model/mark.ts";
 import { type Cluster, listUsers } from "../ports/cluster.ts";
 import type { Directory } from "../ports/directory.ts";
-import { isDiskError } from "../ports/machine.ts";
+import { type DiskError, isDiskError } from "../ports/machine.ts";
 import { Stop } from "../ports/stop.ts";
 import { backupToContinue, beginBackup } from "../save/backup-directory.ts";
 import { checkCluster, identify } from "./followed-cluster.ts";
@@ -34,6 +36,7 @@ export type FollowerEvent =
     }
   | { readonly event: "mark"; readonly mark: BackupMark; readonly unread: readonly BackupGap[] }
   | { readonly event: "waiting"; readonly on: "cluster" | "disk"; readonly error: Error }
+  | { readonly event: "filling"; readonly spareBytes: number }
   | { readonly event: "consolidated"; readonly mark: Mark }
   | { readonly event: "untidy"; readonly error: Error };
 
@@ -62,6 +65,10 @@ const UPKEEP_MS = 60_000;
 const CHECK_MS = 24 * 3_600_000;
 /** A consolidation that has failed may have filled the disk, so it is not tried again for this many pauses. */
 const PAUSES_AFTER_FAILURE = 10;
+/** A file is given up when its disk has failed this often. The pauses between the attempts take 17 minutes in all. */
+const READ_FAILURES_MAX = 10;
+/** The follower warns this often while less than this share of its space is left. */
+const FILLING = { everyMs: 3_600_000, share: 0.2 };
 const STOPPED = new Error("the follower was stopped");
 
 /**
@@ -77,9 +84,11 @@ export class Follower {
   readonly #clock: Clock;
   readonly #stop: Stop;
   readonly #log: LogDirectory;
-  /** Monotonic times: of the last answer with changes, and of the last mark. */
+  readonly #upkeep: LogUpkeep;
+  /** Monotonic times: of the last answer with changes, of the last mark, and of the last warning. */
   #answeredMs: number;
   #markedMs: number;
+  #warnedMs = -Infinity;
 
   constructor(options: FollowOptions) {
     const { clock, timers } = options.directory.machine;
@@ -87,7 +96,10 @@ export class Follower {
     this.#limits = { ...LIMITS, ...options.limits };
     this.#clock = clock;
     this.#stop = new Stop(timers);
-    this.#log = new LogDirectory(options.directory);
+    this.#log = new LogDirectory(options.directory, (failures, error) =>
+      this.#waitForFile(failures, error),
+    );
+    this.#upkeep = new LogUpkeep(this.#log, options.keepMs, this.#stop, this.#limits);
     this.#answeredMs = this.#markedMs = clock.monotonicMs();
   }
 
@@ -111,7 +123,7 @@ export class Follower {
   async #begin(): Promise<ContinuousManifest> {
     const { cluster, directory } = this.#options;
     const identity = await this.#patiently(() => this.#stop.race(identify(cluster)));
-    const manifest = await backupToContinue(directory, identity);
+    const manifest = await this.#patiently(() => backupToContinue(directory, identity));
     if (manifest === undefined)
       return beginBackup(directory, { ...identity, follows: true as const });
     if (manifest.follows) return manifest;
@@ -119,19 +131,14 @@ export class Follower {
   }
 
   async #runJobs(manifest: ContinuousManifest): Promise<void> {
-    const { directory, keepMs } = this.#options;
-    const writer = await LogWriter.open(this.#log, this.#limits);
-    await deleteScan(directory, writer.afterStep);
-    const upkeep = new LogUpkeep(this.#log, keepMs, this.#stop, this.#limits);
+    const writer = await this.#patiently(() => LogWriter.open(this.#log, this.#limits));
+    await this.#patiently(() => deleteScan(this.#options.directory, writer.afterStep));
     const jobs = [
       this.#follow(manifest, writer),
       this.#keepLease(manifest),
       this.#checkFiles(),
-      this.#keepUp(() => upkeep.tidy()),
-      this.#keepUp(async () => {
-        const mark = await upkeep.consolidate();
-        if (mark !== undefined) this.#options.onEvent({ event: "consolidated", mark });
-      }),
+      this.#keepUp(() => this.#upkeep.tidy()),
+      this.#keepUp(async () => this.#onConsolidated(await this.#upkeep.consolidate())),
     ];
     // No job ends by itself. The lock is held until the last one has stopped writing.
     await Promise.all(jobs.map((job) => job.catch((error) => this.#stop.stop(error))));
@@ -174,7 +181,7 @@ export class Follower {
   ): Promise<void> {
     const { cluster, onEvent } = this.#options;
     const { mark, gaps: unread, more } = answer;
-    if (writer.isFullBefore(answer)) await this.#patiently(() => writer.writeStep());
+    if (writer.isFullBefore(answer)) await this.#writeStep(writer);
     writer.add(answer);
     if (mark === undefined) {
       if (this.#clock.monotonicMs() - this.#markedMs > OVERDUE_MS) {
@@ -192,10 +199,47 @@ export class Follower {
       const { users, revoked } = await this.#stop.race(listUsers(cluster));
       writer.catalog = withUsers(writer.catalog, users, revoked);
     });
-    await this.#patiently(() => writer.writeStep(mark));
+    await this.#writeStep(writer, mark);
     this.#markedMs = this.#clock.monotonicMs();
     onEvent({ event: "mark", mark, unread });
     if (!more) await this.#stop.pause(this.#limits.markPauseMs);
+  }
+
+  #writeStep(writer: LogWriter, mark?: BackupMark): Promise<void> {
+    return this.#patiently(async () => {
+      this.#warnIfFilling(await this.#upkeep.reserve.check(writer.pendingBytes));
+      await writer.writeStep(mark);
+    });
+  }
+
+  #warnIfFilling({ freeBytes, neededBytes }: Room): void {
+    const spareBytes = freeBytes - neededBytes;
+    const isFilling = spareBytes < FILLING.share * (bytesOfFiles(this.#log.files) + freeBytes);
+    if (!isFilling || this.#clock.monotonicMs() - this.#warnedMs < FILLING.everyMs) return;
+    this.#warnedMs = this.#clock.monotonicMs();
+    this.#options.onEvent({ event: "filling", spareBytes });
+  }
+
+  /** If this fails, the follower goes on waiting for its disk, and has said so. */
+  async #makeRoom(): Promise<void> {
+    const { cluster, directory } = this.#options;
+    try {
+      const { passedMs } = await this.#stop.race(cluster.ask("listBuckets", {}));
+      this.#onConsolidated(await this.#upkeep.makeRoom(passedMs, () => deleteScan(directory)));
+    } catch (error) {
+      this.#throwIfLasting(error);
+    }
+  }
+
+  #onConsolidated(mark: Mark | undefined): void {
+    if (mark !== undefined) this.#options.onEvent({ event: "consolidated", mark });
+  }
+
+  async #waitForFile(failures: number, error: DiskError): Promise<boolean> {
+    if (failures > READ_FAILURES_MAX) return false;
+    this.#options.onEvent({ event: "waiting", on: "disk", error });
+    await this.#stop.pause(PAUSE_MS * 2 ** (failures - 1));
+    return true;
   }
 
   async #scan(
@@ -241,7 +285,7 @@ export class Follower {
   async #checkFiles(): Promise<never> {
     for (;;) {
       for (const file of this.#log.chains.at(-1) ?? [])
-        await this.#stop.race(this.#log.check(file));
+        await this.#patiently(() => this.#stop.race(this.#log.check(file)));
       await this.#stop.pause(CHECK_MS);
     }
   }
@@ -270,6 +314,7 @@ export class Follower {
       } catch (error) {
         const on = this.#throwIfLasting(error);
         this.#options.onEvent({ event: "waiting", on, error: error as Error });
+        if (isOutOfRoom(error)) await this.#makeRoom();
       }
       await this.#stop.pause(PAUSE_MS);
     }
@@ -309,10 +354,17 @@ function awaitedFor(fault: Fault): "cluster" | "disk" | undefined {
     case "scanSpoiled":
       return "cluster";
     case "damaged":
+      return fault.damage.type === "unreadable" ? "disk" : undefined;
     case "logBroken":
     case "noRoom":
       return "disk";
     default:
       return undefined;
   }
+}
+
+function isOutOfRoom(error: unknown): boolean {
+  return error instanceof BackupError
+    ? error.fault.type === "noRoom"
+    : isDiskError(error, "ENOSPC", "EDQUOT");
 }

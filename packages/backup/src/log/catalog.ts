@@ -12,9 +12,13 @@ export interface Catalog {
   readonly users: readonly JsonValue[];
   /** As in `Definitions`. */
   readonly revoked: readonly string[];
+  /** Only in the compact form (`compact-step.ts`): the definitions in the cursor, each in Base64. */
+  readonly cursorBuckets?: readonly string[];
+  /** Only in the compact form: those of the last mark that has any. */
+  readonly incompleteBuckets?: readonly string[];
 }
 
-interface CatalogBucket {
+export interface CatalogBucket {
   readonly name: string;
   readonly generation: number;
   /** Rows have no generation. Those of earlier steps than this one belong to a bucket that was dropped. */
@@ -65,14 +69,19 @@ export function groupedBucketsOf(keys: readonly SavedKey[]): Set<string> {
 }
 
 /** Returns the test for whether the last state of a key is a key that exists, in a bucket that exists. */
-export function existsIn({ buckets }: Catalog): (key: SavedKey) => boolean {
+export function existsIn(catalog: Catalog): (key: SavedKey) => boolean {
+  const hasBucket = hasBucketIn(catalog);
+  return (key) => key.parts.length > 0 && hasBucket(key);
+}
+
+/** Returns the test for whether the bucket of a state was not dropped since. */
+export function hasBucketIn({ buckets }: Catalog): (key: Omit<SavedKey, "parts">) => boolean {
   const sinceSteps = new Map<string, number>();
   for (const { name, sinceStep, definition } of buckets) {
     if (definition === undefined) continue;
     for (const id of bucketIdsOf(name, 0)) sinceSteps.set(id, sinceStep);
   }
-  return ({ row, step, parts }) =>
-    parts.length > 0 && step >= (sinceSteps.get(bucketIdOf(row)) ?? Infinity);
+  return ({ row, step }) => step >= (sinceSteps.get(bucketIdOf(row)) ?? Infinity);
 }
 
 /** The catalog in the form that a plain backup has. */

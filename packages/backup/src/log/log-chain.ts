@@ -13,6 +13,7 @@ import { BackupError } from "../model/backup-error.ts";
 import { Directory } from "../ports/directory.ts";
 import { isDiskError } from "../ports/machine.ts";
 import { type Catalog, existsIn } from "./catalog.ts";
+import { type CatalogEntry, catalogAfter } from "./compact-step.ts";
 import {
   isBase,
   LOG_PAGE_BYTES,
@@ -52,9 +53,14 @@ export function upTo([base, ...log]: Chain, step: number): Chain {
   return [base, ...log.filter(({ first }) => first <= step && step > base.last)];
 }
 
+/** The catalog of the base, and then its changes in their order. */
+export function catalogsOf([base, ...log]: Chain): CatalogEntry[] {
+  const later = log.flatMap(({ catalogs }) => catalogs).filter(([step]) => step > base.last);
+  return [...base.catalogs, ...later.sort(([a], [b]) => a - b)];
+}
+
 export function catalogAt(chain: Chain, step: number): Catalog {
-  const changes = chain.flatMap(({ catalogs }) => catalogs).filter(([since]) => since <= step);
-  return changes.sort(([a], [b]) => a - b).at(-1)![1];
+  return catalogAfter(catalogsOf(chain).filter(([since]) => since <= step));
 }
 
 /** The keys that exist at this step. */
@@ -95,7 +101,7 @@ export async function* mergeLog(
 ): AsyncGenerator<readonly SavedKey[]> {
   const inputs = log.map((file) => ({
     keys: filterKeys(readKeys(directory, file), isWanted),
-    heldBytes: Math.min(file.bytes, Math.max(LOG_READ_BYTES, file.largestBytes)),
+    heldBytes: heldBytesOf(file),
   }));
   const writers: RowFileWriter[] = [];
   const store = async (keys: SortedKeys): Promise<SortedKeys> => {
@@ -128,6 +134,25 @@ interface Input {
  */
 const FAN_IN = { min: 4, max: 200, heldBytes: 2 << 20 };
 
+function heldBytesOf({ bytes, largestBytes }: LogFile): number {
+  return Math.min(bytes, Math.max(LOG_READ_BYTES, largestBytes));
+}
+
+/** How many of the first inputs one merge can take. */
+function fanIn(heldBytes: readonly number[]): number {
+  let [count, bytes] = [0, 0];
+  for (const each of heldBytes.slice(0, FAN_IN.max)) {
+    bytes += each;
+    if (count < FAN_IN.min || bytes <= FAN_IN.heldBytes) count++;
+  }
+  return count;
+}
+
+/** The first files, as many as `mergeLog` reads without files of its own. */
+export function mergedAtOnce(log: readonly LogFile[]): LogFile[] {
+  return log.slice(0, fanIn(log.map(heldBytesOf)));
+}
+
 /**
  * Merges groups of inputs into one each, until one merge can take the rest. The newest go first, because the follower
  * soon replaces its small files.
@@ -138,12 +163,7 @@ async function fewEnough(
 ): Promise<SortedKeys[]> {
   const left = inputs.toReversed();
   for (;;) {
-    let [count, bytes] = [0, 0];
-    for (const { heldBytes } of left.slice(0, FAN_IN.max)) {
-      bytes += heldBytes;
-      if (count < FAN_IN.min || bytes <= FAN_IN.heldBytes) count++;
-    }
-    const group = left.splice(0, count);
+    const group = left.splice(0, fanIn(left.map(({ heldBytes }) => heldBytes)));
     const streams = group.map(({ keys }) => keys);
     if (left.length === 0) return streams;
     const heldBytes = Math.max(LOG_READ_BYTES, ...group.map((input) => input.heldBytes));

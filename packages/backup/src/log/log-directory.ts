@@ -1,5 +1,6 @@
-import { damageOf, tryReading } from "../files/damage.ts";
+import { damageOf, type Patience, tryReading } from "../files/damage.ts";
 import { BackupError, type Damage } from "../model/backup-error.ts";
+import type { Mark } from "../model/mark.ts";
 import type { Directory } from "../ports/directory.ts";
 import type { BackupLock } from "../ports/machine.ts";
 import { type Chain, chainsOf } from "./log-chain.ts";
@@ -11,6 +12,7 @@ import {
   lastStepInName,
   readDamagedBase,
   readLogFile,
+  readMarks,
   writeLogFile,
 } from "./log-file.ts";
 
@@ -21,9 +23,11 @@ export class LogDirectory {
   readonly damaged = new Map<string, Damage>();
   /** Only the follower writes, and it has the lock. */
   lock: BackupLock | undefined;
+  readonly #patience: Patience | undefined;
   readonly #files = new Map<string, LogFile>();
 
-  constructor(directory: Directory) {
+  constructor(directory: Directory, patience?: Patience) {
+    this.#patience = patience;
     this.directory = directory;
   }
 
@@ -48,15 +52,19 @@ export class LogDirectory {
     for (const name of known) if (!names.has(name)) this.#forget(name);
     for (const name of names) {
       if (this.#files.has(name) || this.damaged.has(name)) continue;
-      const found = await tryReading(this.directory, name, () => readLogFile(this.directory, name));
-      if (found.type === "read") this.#files.set(name, found.value);
-      else this.#setAside(name, found);
+      const file = await this.#read(name, () => readLogFile(this.directory, name));
+      if (file !== undefined) this.#files.set(name, file);
     }
+  }
+
+  /** Undefined if the file is damaged or gone. Then no chain has it from now on. */
+  marksOf(file: LogFile): Promise<readonly Mark[] | undefined> {
+    return this.#read(file.name, () => readMarks(this.directory, file));
   }
 
   /** Compares the checksum of a file. If it is damaged or gone, no chain has it from now on. */
   async check({ name }: LogFile): Promise<boolean> {
-    const damage = await damageOf(this.directory, name, checksumInName(name));
+    const damage = await damageOf(this.directory, name, checksumInName(name), this.#patience);
     if (damage !== undefined) this.#setAside(name, damage);
     return damage === undefined;
   }
@@ -86,6 +94,13 @@ export class LogDirectory {
     this.lock?.confirm?.();
     await this.directory.remove(name);
     this.#forget(name);
+  }
+
+  async #read<T>(name: string, read: () => Promise<T>): Promise<T | undefined> {
+    const found = await tryReading(this.directory, name, read, this.#patience);
+    if (found.type === "read") return found.value;
+    this.#setAside(name, found);
+    return undefined;
   }
 
   #forget(name: string): void {

@@ -4,7 +4,8 @@ import { keysIn, type SavedKey, type SortedKeys, writeKeys } from "../files/sort
 import type { Mark } from "../model/mark.ts";
 import type { Directory } from "../ports/directory.ts";
 import type { BackupLock } from "../ports/machine.ts";
-import type { Catalog } from "./catalog.ts";
+import { diskError } from "../ports/machine.ts";
+import type { CatalogEntry } from "./compact-step.ts";
 
 // The log of a continuous backup is a sequence of steps, numbered from 1. A step has the new states of some keys, and
 // most steps end with a mark. The log is stored in two kinds of files:
@@ -25,16 +26,22 @@ export interface LogHeader {
    * them. If a directory was put back to an earlier state, two steps may have one number, but not one run.
    */
   readonly runs: readonly (readonly [fromStep: number, id: string])[];
-  /** One for each step that has changed it. A base always has one. */
-  readonly catalogs: readonly (readonly [step: number, catalog: Catalog])[];
+  /** One for each step that has changed it. A base always has a whole one. */
+  readonly catalogs: readonly CatalogEntry[];
   /** The steps in which the follower has caught up by comparing. */
   readonly gaps: readonly number[];
   /** The size of the largest state. A reader holds at least this much of the file in memory. */
   readonly largestBytes: number;
-  /** Where the follower continues after the last step, in Base64. Undefined in a base that was consolidated. */
-  readonly cursor?: string | undefined;
 }
 
+/** Where the follower continues after the last step of a file, in Base64. A consolidated base has neither field. */
+export interface StoredCursor {
+  readonly cursor?: string | undefined;
+  /** In the compact form: the cursor without the `cursorBuckets` of the catalog. */
+  readonly cursorRest?: string | undefined;
+}
+
+/** What a process keeps in memory of each file. */
 export interface LogFile extends LogHeader {
   readonly name: string;
   readonly bytes: number;
@@ -77,20 +84,21 @@ export function runAt({ runs }: LogHeader, step: number): string | undefined {
 
 export interface LogContent {
   readonly header: LogHeader;
+  readonly position?: StoredCursor;
   readonly marks: readonly Mark[];
   readonly keys: SortedKeys;
 }
 
 export async function writeLogFile(
   directory: Directory,
-  { header, marks, keys }: LogContent,
+  { header, position, marks, keys }: LogContent,
   lock?: BackupLock,
 ): Promise<LogFile> {
   const [first, last] = [header.first, header.last].map((step) => String(step).padStart(10, "0"));
   const stem = isBase(header) ? `base-${last}` : `log-${first}-${last}`;
   const writer = await RowFileWriter.create(directory, stem, LOG_PAGE_BYTES);
   try {
-    await writer.writeHeader(JSON.stringify({ ...header, marks }), isBase(header));
+    await writer.writeHeader(JSON.stringify({ ...header, ...position, marks }), isBase(header));
     await writeKeys(writer, keys, isBase(header) ? header.last : undefined);
     lock?.confirm?.();
     const { name, bytes } = await writer.finish((sha256) => `${stem}-${sha256}`);
@@ -109,10 +117,10 @@ export async function writeLogFile(
 
 /** Reads only the beginning of the file. Throws if that is damaged. */
 export async function readLogFile(directory: Directory, name: string): Promise<LogFile> {
-  const { marks, ...header } = await readHeader(directory, name);
+  const { marks, cursor: _, cursorRest: __, ...header } = await readHeader(directory, name);
   if (header.last !== lastStepInName(name)) throw new Error("its name does not fit its content");
   const facts = await directory.stat(name);
-  if (facts === undefined) throw new Error("it is gone");
+  if (facts === undefined) throw diskError("ENOENT", "stat", directory.pathOf(name));
   const { bytes, writtenMs } = facts;
   return { ...header, name, bytes, writtenMs, firstMark: marks[0], lastMark: marks.at(-1) };
 }
@@ -134,6 +142,11 @@ export async function readMarks(directory: Directory, { name }: LogFile): Promis
   return (await readHeader(directory, name)).marks;
 }
 
+export async function readCursor(directory: Directory, { name }: LogFile): Promise<StoredCursor> {
+  const { cursor, cursorRest } = await readHeader(directory, name);
+  return { cursor, cursorRest };
+}
+
 /** Opens the file when the first batch is asked for. */
 export async function* readKeys(
   directory: Directory,
@@ -147,7 +160,7 @@ export async function* readKeys(
 async function readHeader(
   directory: Directory,
   name: string,
-): Promise<LogHeader & Pick<LogContent, "marks">> {
+): Promise<LogHeader & StoredCursor & Pick<LogContent, "marks">> {
   for await (const { header = "" } of readPages(directory, name, LOG_READ_BYTES))
     return JSON.parse(header);
   throw new Error("it is empty");

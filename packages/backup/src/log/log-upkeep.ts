@@ -3,17 +3,28 @@ import { BackupError } from "../model/backup-error.ts";
 import { bytesOfFiles } from "../model/manifest.ts";
 import { isWhole, type Mark } from "../model/mark.ts";
 import type { Stop } from "../ports/stop.ts";
-import { type Chain, catalogAt, changesTo, keysAtStep, upTo } from "./log-chain.ts";
+import {
+  type Chain,
+  catalogAt,
+  changesTo,
+  endOf,
+  keysAtStep,
+  mergedAtOnce,
+  upTo,
+} from "./log-chain.ts";
 import type { LogDirectory } from "./log-directory.ts";
 import {
   type LogFile,
   type LogHeader,
   lastStepInName,
+  readCursor,
   readKeys,
   readMarks,
   runAt,
 } from "./log-file.ts";
 import type { LogLimits } from "./log-limits.ts";
+import { Reserve } from "./reserve.ts";
+import { lastOldStep, presentAt, presentOfMarks } from "./retention.ts";
 
 const MERGED_TIMES = 2;
 /** Fewer files are merged if they have this size together. A file of this size is not merged again. */
@@ -21,6 +32,8 @@ const LARGE_BYTES = 32 << 20;
 /** How long the files stay that a consolidation or a merge has replaced, unless the backup keeps less than this. */
 const CONSOLIDATED_STAY_MS = 24 * 3_600_000;
 const MERGED_STAY_MS = 3_600_000;
+/** A backup that keeps only a short time has one steady step for this much of it, which delays it by a tenth. */
+const KEPT_MS_PER_STEADY_STEP = 30_000;
 
 /**
  * Bounds the size of a continuous backup and the number of its files.
@@ -32,52 +45,120 @@ const MERGED_STAY_MS = 3_600_000;
  *
  * Each only adds a file. What it replaces is deleted much later, because a program that copies the directory may have
  * listed the old files and not the new one. Merges touch only the end of the log, so a copy that is too slow for their
- * shorter time still has a chain.
+ * shorter time still has a chain. Only when the volume is full, nothing waits for copies.
  */
 export class LogUpkeep {
+  readonly reserve: Reserve;
   readonly #log: LogDirectory;
   readonly #keepMs: number;
   readonly #stop: Stop;
   readonly #mergedFiles: number;
+  readonly #steadySteps: number;
+  readonly #tidying = new Turns();
+  readonly #consolidating = new Turns();
 
-  constructor(log: LogDirectory, keepMs: number, stop: Stop, { mergedFiles }: LogLimits) {
-    this.#mergedFiles = mergedFiles;
+  constructor(
+    log: LogDirectory,
+    keepMs: number,
+    stop: Stop,
+    { mergedFiles, steadySteps }: LogLimits,
+  ) {
+    this.reserve = new Reserve(log, stop);
     this.#log = log;
     this.#keepMs = keepMs;
     this.#stop = stop;
+    this.#mergedFiles = mergedFiles;
+    this.#steadySteps = Math.min(steadySteps, Math.floor(keepMs / KEPT_MS_PER_STEADY_STEP));
   }
 
   /** Deletes what is no longer needed, and merges and thins what is due. It may run beside a consolidation. */
-  async tidy(): Promise<void> {
-    await this.#log.list();
-    for (const name of this.#obsolete()) await this.#log.delete(name);
-    for (let files = this.#toMerge(); files !== undefined; files = this.#toMerge()) {
-      await this.#merge(files);
-    }
-    await this.#thin();
+  tidy(): Promise<void> {
+    return this.#tidying.take(async () => {
+      await this.#log.list();
+      await this.#deleteReplaced(this.#lastOldStep(), this.#keepMs);
+      for (let files = this.#toMerge(); files !== undefined; files = this.#toMerge()) {
+        await this.#merge(files);
+      }
+      await this.#thin(this.#lastOldStep());
+    });
   }
 
-  /** Consolidates if that is due, and then returns the oldest mark of the new base. */
-  async consolidate(): Promise<Mark | undefined> {
+  /**
+   * Consolidates if that is due, and then returns the mark of the new base. It writes the whole base, so it waits until
+   * it frees half of that size, or until the log is half as long again as it should be.
+   */
+  consolidate(): Promise<Mark | undefined> {
+    return this.#consolidating.take(async () => {
+      const due = await this.#toConsolidate(this.#lastOldStep());
+      if (due === undefined) return undefined;
+      const [base, ...log] = due.chain;
+      const isWorthIt = bytesOfFiles(log) >= base.bytes / 2 || this.#lastOldStep(1.5) > base.last;
+      return isWorthIt ? this.#consolidate(due) : undefined;
+    });
+  }
+
+  /**
+   * Frees what it can at once, because the volume is full. It keeps all moments that are not old. No marks are written
+   * meanwhile, so the caller tells the time of the nodes. `clear` deletes other files that may have taken the reserve.
+   */
+  makeRoom(nodesMs: number | undefined, clear: () => Promise<void>): Promise<Mark | undefined> {
+    const work = async (): Promise<Mark | undefined> => {
+      const oldStep = this.#lastOldStep(1, nodesMs);
+      if (await this.#deleteReplaced(oldStep, 0)) return undefined;
+      const due = await this.#toConsolidate(oldStep);
+      await (due === undefined ? this.#thin(oldStep) : clear());
+      const mark = due && (await this.#consolidate(due));
+      await this.#deleteReplaced(oldStep, 0);
+      return mark;
+    };
+    return this.#consolidating.take(() => this.#tidying.take(work));
+  }
+
+  /** The last step that is older than so many times the time to keep. */
+  #lastOldStep(times = 1, nodesMs?: number): number {
     const { chains, directory } = this.#log;
+    const nodes = nodesMs
+      ? presentAt(nodesMs)
+      : presentOfMarks(chains.at(-1) ?? [], this.#steadySteps);
+    const own = presentAt(directory.machine.clock.nowMs());
+    return lastOldStep(chains, { nodes, own }, times * this.#keepMs);
+  }
+
+  /** The last old mark that vouches for all buckets. On a tight volume, one that needs no temporary files. */
+  async #toConsolidate(oldStep: number): Promise<Consolidation | undefined> {
+    const { chains } = this.#log;
     const chain = chains.at(-1);
     // While the base before this one is still there, a third would take too much space.
     if (chain === undefined || (chains.length > 1 && chain[0].firstMark !== undefined))
       return undefined;
-    const mark = await this.#markToConsolidateAt(chain);
-    if (mark === undefined) return undefined;
+    const [base, ...log] = chain;
+    const old = log.filter(({ last }) => last <= oldStep);
+    if (old.length === 0) return undefined;
+    const { freeBytes, neededBytes } = await this.reserve.roomFor(0);
+    const near = freeBytes - neededBytes >= bytesOfFiles(old) ? old : mergedAtOnce(old);
+    // The last step has the cursor, which a base has not.
+    const canBeBase = (mark: Mark): boolean =>
+      isWhole(mark) && mark.step > base.last && mark.step < endOf(chain).last;
+    for (const file of [...near.toReversed(), ...old.slice(near.length)]) {
+      const mark = file.lastMark && (await this.#log.marksOf(file))?.findLast(canBeBase);
+      if (mark !== undefined) return { chain: upTo(chain, mark.step), mark };
+    }
+    return undefined;
+  }
+
+  async #consolidate({ chain, mark }: Consolidation): Promise<Mark> {
+    const { directory } = this.#log;
     const { step } = mark;
-    const files = chain.filter(({ first }) => first <= step);
     const [neededBytes, freeBytes] = [chain[0].bytes, await directory.freeBytes()];
     if (freeBytes < neededBytes) throw new BackupError({ type: "noRoom", neededBytes, freeBytes });
-    await this.#log.checkAll(files);
+    await this.#log.checkAll(chain);
     const header = {
       first: 0,
       last: step,
-      runs: [[step, runAt(files.at(-1)!, step)!] as const],
+      runs: [[step, runAt(endOf(chain), step)!] as const],
       catalogs: [[step, catalogAt(chain, step)] as const],
       gaps: [],
-      largestBytes: files.reduce((most, file) => Math.max(most, file.largestBytes), 0),
+      largestBytes: chain.reduce((most, file) => Math.max(most, file.largestBytes), 0),
     };
     const keys = untilStopped(keysAtStep(directory, chain, step, directory), this.#stop);
     await this.#log.write({ header, marks: [mark], keys });
@@ -85,46 +166,15 @@ export class LogUpkeep {
   }
 
   /**
-   * The last mark that is old enough and vouches for all buckets. A consolidation writes the whole base, so it waits
-   * until it frees half of that size, or until the log is half as long again as it should be.
-   */
-  async #markToConsolidateAt(chain: Chain): Promise<Mark | undefined> {
-    const [base, ...log] = chain;
-    const oldest = chain.find(({ firstMark }) => firstMark)?.firstMark;
-    const newest = chain.findLast(({ lastMark }) => lastMark)?.lastMark;
-    if (oldest === undefined || newest === undefined) return undefined;
-    const untilMs = this.#tooOldMs(chain);
-    const isOld = (mark: Mark | undefined): boolean =>
-      mark !== undefined && mark.secondMs <= untilMs;
-    for (const file of log.filter(({ firstMark }) => isOld(firstMark)).reverse()) {
-      const marks = await readMarks(this.#log.directory, file);
-      const mark = marks.findLast((each) => isOld(each) && isWhole(each));
-      if (mark === undefined) continue;
-      const freed = bytesOfFiles(log.filter(({ last }) => last <= mark.step));
-      const isDue = freed >= base.bytes / 2 || oldest.secondMs <= untilMs - this.#keepMs / 2;
-      // The last step has the cursor, which a base has not.
-      return isDue && mark.step > oldest.step && mark.step < newest.step ? mark : undefined;
-    }
-    return undefined;
-  }
-
-  /** Marks up to this time need not be kept. One clock that jumps ahead must not end the whole log. */
-  #tooOldMs(chain: readonly LogFile[]): number {
-    const newestMs = chain.findLast(({ lastMark }) => lastMark)?.lastMark?.secondMs ?? 0;
-    return Math.min(this.#log.directory.machine.clock.nowMs(), newestMs) - this.#keepMs;
-  }
-
-  /**
    * The new file has only how its last step differs from the step before its first. So no merge may run meanwhile: a
    * chain could then enter the file at another step.
    */
-  async #thin(): Promise<void> {
+  async #thin(oldStep: number): Promise<void> {
     const { chains, directory } = this.#log;
     const chain = chains.at(-1);
     if (chain === undefined) return;
-    const untilMs = this.#tooOldMs(chain);
     const firstMarked = chain.findIndex(({ firstMark }) => firstMark !== undefined);
-    const end = chain.findLastIndex(({ lastMark }) => lastMark && lastMark.secondMs <= untilMs) + 1;
+    const end = chain.findLastIndex(({ lastMark, last }) => lastMark && last <= oldStep) + 1;
     let begin = end;
     while (
       begin > firstMarked + 1 &&
@@ -146,6 +196,7 @@ export class LogUpkeep {
     const keys = untilStopped(changesTo(directory, chain, from, state), this.#stop);
     await this.#log.write({
       header: { ...headerOfAll(files), first: from + 1 },
+      position: await readCursor(directory, files.at(-1)!),
       marks: [lastMark!],
       keys,
     });
@@ -169,26 +220,30 @@ export class LogUpkeep {
 
   async #merge(files: readonly LogFile[]): Promise<void> {
     const { directory } = this.#log;
+    await this.reserve.check(bytesOfFiles(files));
     await this.#log.checkAll(files);
     const marks = (await Promise.all(files.map((file) => readMarks(directory, file)))).flat();
     const keys = mergeKeys(files.map((file) => readKeys(directory, file)));
     await this.#log.write({
       header: headerOfAll(files),
+      position: await readCursor(directory, files.at(-1)!),
       marks,
       keys: untilStopped(keys, this.#stop),
     });
   }
 
-  /** The names of the files to delete. A base comes before its log, so that no chain is left with a hole. */
-  #obsolete(): Set<string> {
-    const { chains, files, damaged } = this.#log;
+  /** Returns whether there were any. A base goes before its log, so that no chain is left with a hole. */
+  async #deleteReplaced(oldStep: number, stayMsMax: number): Promise<boolean> {
+    const { chains, files, damaged, directory } = this.#log;
+    // A wrong clock may shorten the stay, which costs no moment.
     const hasStayed = ({ writtenMs }: LogFile, stayMs: number): boolean =>
-      this.#log.directory.machine.clock.nowMs() - writtenMs >= Math.min(stayMs, this.#keepMs);
-    // A base without a mark follows a lost file. The moments before it are kept as long as all others.
+      Math.abs(directory.machine.clock.nowMs() - writtenMs) >= Math.min(stayMs, stayMsMax);
+    // The steps before a base must be old now, whatever the clocks have said when it was made. If no older base is
+    // left, their deletion has begun already.
     const base = chains.findLast(
-      (chain) =>
-        chain.some(({ firstMark }) => firstMark !== undefined) &&
-        hasStayed(chain[0], chain[0].firstMark ? CONSOLIDATED_STAY_MS : Infinity),
+      ([each], at) =>
+        (each.last <= oldStep || (at === 0 && each.firstMark !== undefined)) &&
+        hasStayed(each, CONSOLIDATED_STAY_MS),
     )?.[0];
     const names = [...files.map(({ name }) => name), ...damaged.keys()].sort();
     const obsolete = new Set(
@@ -200,13 +255,31 @@ export class LogUpkeep {
       const isReplaced = merged.some(({ first, last }) => first <= file.first && file.last <= last);
       if (isReplaced) obsolete.add(file.name);
     }
-    return obsolete;
+    for (const name of obsolete) await this.#log.delete(name);
+    return obsolete.size > 0;
+  }
+}
+
+/** The mark of a new base, and the files that it is made of. */
+interface Consolidation {
+  readonly chain: Chain;
+  readonly mark: Mark;
+}
+
+/** Runs jobs one after the other. */
+class Turns {
+  #last: Promise<unknown> = Promise.resolve();
+
+  take<T>(job: () => Promise<T>): Promise<T> {
+    const result = this.#last.then(job);
+    this.#last = result.catch(() => {});
+    return result;
   }
 }
 
 /** The header of a file that replaces these. */
 function headerOfAll(files: readonly LogFile[]): LogHeader {
-  const { last, cursor } = files.at(-1)!;
+  const { last } = files.at(-1)!;
   const runs = files.flatMap((file) => file.runs);
   return {
     first: files[0]!.first,
@@ -215,7 +288,6 @@ function headerOfAll(files: readonly LogFile[]): LogHeader {
     catalogs: files.flatMap(({ catalogs }) => catalogs),
     gaps: files.flatMap(({ gaps }) => gaps),
     largestBytes: Math.max(...files.map(({ largestBytes }) => largestBytes)),
-    cursor,
   };
 }
 

@@ -1,7 +1,9 @@
 import { randomBytes, toHex } from "@coterie/core";
 import type { Bucket } from "@coterie/wire";
 import type { BackupMark, ReadBackupChangesResponse } from "@coterie/wire/internal";
+import { raiseFormat } from "../files/manifest-file.ts";
 import { bytesOfKey, ChangedKeys, type SortedKeys } from "../files/sorted-keys.ts";
+import { isWhole, type Mark } from "../model/mark.ts";
 import type { Codecs } from "../ports/machine.ts";
 import {
   type Catalog,
@@ -10,9 +12,10 @@ import {
   withBuckets,
   withGroups,
 } from "./catalog.ts";
+import { AS_IN_CATALOG, changeBetween, joinCursor, splitCursor } from "./compact-step.ts";
 import { type Chain, catalogAt, changesTo, endOf } from "./log-chain.ts";
 import type { LogDirectory } from "./log-directory.ts";
-import { type LogFile, runAt } from "./log-file.ts";
+import { type LogFile, readCursor, runAt, type StoredCursor } from "./log-file.ts";
 import type { LogLimits } from "./log-limits.ts";
 
 type Answer = Pick<ReadBackupChangesResponse, "rows" | "cursor" | "buckets">;
@@ -47,6 +50,7 @@ export class LogWriter {
   #end: LogFile | undefined;
   #storedCatalog: Catalog = EMPTY_CATALOG;
   #changed = new ChangedKeys();
+  #hasCompactFormat = false;
 
   private constructor(log: LogDirectory, limits: LogLimits) {
     const { codecs, random } = log.directory.machine;
@@ -61,7 +65,13 @@ export class LogWriter {
     const writer = new LogWriter(log, limits);
     const chain = log.chains.findLast((each) => endOf(each).last === log.lastStep);
     if (chain !== undefined && (await log.check(endOf(chain)))) {
-      writer.#continueAfter(endOf(chain), catalogAt(chain, log.lastStep));
+      const catalog = catalogAt(chain, log.lastStep);
+      const { fromBase64 } = writer.#codecs;
+      const { cursor = "", cursorRest } = await readCursor(log.directory, endOf(chain));
+      const buckets = catalog.cursorBuckets?.map((each) => fromBase64(each)) ?? [];
+      const whole =
+        cursorRest === undefined ? fromBase64(cursor) : joinCursor(fromBase64(cursorRest), buckets);
+      writer.#continueAfter(endOf(chain), catalog, whole);
     }
     return writer;
   }
@@ -74,6 +84,11 @@ export class LogWriter {
   /** The step that the next one follows. The number of a step that a lost file may have had is not used again. */
   get afterStep(): number {
     return Math.max(this.#end?.last ?? 0, this.#log.lastStep);
+  }
+
+  /** About the size of the rows of the next step. */
+  get pendingBytes(): number {
+    return this.#changed.storedBytes;
   }
 
   /** Whether to write a step before this answer is added. The parts of one row always stay in one step. */
@@ -97,22 +112,30 @@ export class LogWriter {
   async writeStep(mark?: Omit<BackupMark, "$typeName">): Promise<void> {
     const step = this.#end!.last + 1;
     const keys = this.#changed.sorted(step);
-    const catalog = withGroups(this.catalog, groupedBucketsOf(keys));
-    const header = {
-      ...this.#nextStep(this.cursor),
-      catalogs:
-        JSON.stringify(catalog) === JSON.stringify(this.#storedCatalog)
-          ? []
-          : [[step, catalog] as const],
-      gaps: [],
-      largestBytes: keys.reduce((most, key) => Math.max(most, bytesOfKey(key)), 0),
-    };
-    const marks = [];
+    const whole = withGroups(this.catalog, groupedBucketsOf(keys));
+    const marks: Mark[] = [];
     if (mark !== undefined) {
       const { firstMs, secondMs, epoch, incompleteBuckets } = mark;
       marks.push({ step, firstMs, secondMs, epoch, incompleteBuckets });
     }
-    this.#continueAfter(await this.#log.write({ header, marks, keys: [keys] }), catalog);
+    const isCompact =
+      whole.cursorBuckets !== undefined ||
+      JSON.stringify(whole).length > this.#limits.wholeCatalogBytes;
+    const { catalog, ...content } = isCompact
+      ? await this.#compact(whole, marks)
+      : { catalog: whole, marks, position: { cursor: this.#codecs.toBase64(this.cursor) } };
+    const change = changeBetween(this.#storedCatalog, catalog);
+    const header = {
+      ...this.#nextStep(),
+      catalogs: change === undefined ? [] : [[step, isCompact ? change : catalog] as const],
+      gaps: [],
+      largestBytes: keys.reduce((most, key) => Math.max(most, bytesOfKey(key)), 0),
+    };
+    this.#continueAfter(
+      await this.#log.write({ header, ...content, keys: [keys] }),
+      catalog,
+      this.cursor,
+    );
   }
 
   /** Writes how the scan differs from the end of the log, as a gap. Without a chain, the scan becomes a new base. */
@@ -126,34 +149,57 @@ export class LogWriter {
       gaps: [step],
       largestBytes: SCAN_LARGEST_BYTES,
     };
-    const next = { ...content, ...this.#nextStep(cursor) };
+    const next = { ...content, ...this.#nextStep() };
     const base = { ...next, first: 0, last: step, runs: [[step, this.#run] as const] };
     await this.#log.checkAll(chain ?? []);
     const file = await this.#log.write({
       header: chain ? next : base,
+      position: { cursor: this.#codecs.toBase64(cursor) },
       marks: [],
       keys: chain
         ? changesTo(this.#log.directory, chain, endOf(chain).last, { step, catalog, keys })
         : keys,
     });
-    this.#continueAfter(file, catalog);
+    this.#continueAfter(file, catalog, cursor);
   }
 
-  #nextStep(cursor: Uint8Array): Pick<LogFile, "first" | "last" | "runs" | "cursor"> {
+  /** Moves the lists of buckets from the cursor and the mark to the catalog. */
+  async #compact(
+    whole: Catalog,
+    marks: readonly Mark[],
+  ): Promise<{ catalog: Catalog; marks: Mark[]; position: StoredCursor }> {
+    if (!this.#hasCompactFormat) await raiseFormat(this.#log.directory, this.#log.lock);
+    this.#hasCompactFormat = true;
+    const { toBase64 } = this.#codecs;
+    const { rest, buckets } = splitCursor(this.cursor);
+    const { incompleteBuckets = [] } = marks.find((mark) => !isWhole(mark)) ?? whole;
+    return {
+      catalog: {
+        ...whole,
+        cursorBuckets: buckets.map((each) => toBase64(each)),
+        incompleteBuckets,
+      },
+      marks: marks.map((mark) =>
+        isWhole(mark) ? mark : { ...mark, incompleteBuckets: [AS_IN_CATALOG] },
+      ),
+      position: { cursorRest: toBase64(rest) },
+    };
+  }
+
+  #nextStep(): Pick<LogFile, "first" | "last" | "runs"> {
     const before = this.#end?.last ?? 0;
     const run = (this.#end && runAt(this.#end, before)) ?? this.#run;
     const runs: [number, string][] = [[before, run]];
     if (run !== this.#run) runs.push([before + 1, this.#run]);
-    const text = this.#codecs.toBase64(cursor);
-    return { first: before + 1, last: before + 1, runs, cursor: text };
+    return { first: before + 1, last: before + 1, runs };
   }
 
-  #continueAfter(file: LogFile, catalog: Catalog): void {
+  #continueAfter(file: LogFile, catalog: Catalog, cursor: Uint8Array): void {
     this.#end = file;
     this.catalog = catalog;
     this.#storedCatalog = catalog;
     this.#changed = new ChangedKeys();
-    this.cursor = this.#codecs.fromBase64(file.cursor ?? "");
+    this.cursor = cursor;
     this.isStored = true;
   }
 }

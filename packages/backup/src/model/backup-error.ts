@@ -58,13 +58,15 @@ export interface Faults {
   beforeOldest: { role: MomentRole; ms: number; oldest: Mark };
   afterNewest: { role: MomentRole; ms: number; newest: Mark };
   inGap: { role: MomentRole; ms: number; gap: Gap };
+  ambiguous: { role: MomentRole; ms: number; marks: readonly Mark[] };
+  noSuchStep: { step: number; oldest: Mark; newest: Mark };
   incompleteMark: {
     role: MomentRole;
     mark: Mark;
     buckets: readonly string[];
     whole: Mark | undefined;
   };
-  newestLost: { newest: Mark };
+  newestLost: { newest: Mark; flaws: readonly Flaw[] };
   momentGone: { path: string };
 
   // Restoring
@@ -80,6 +82,7 @@ export interface Faults {
   noBucket: { bucket: string; listed: ListBucketsResponse };
   noBeginning: { path: string };
   emptyWindow: { fromMs: number; toMs: number };
+  tooWide: { widerMs: number };
   endsInFuture: { toMs: number };
   endNotSaved: { path: string; newest: Mark | undefined };
   droppedSince: { path: string; bucket: string; mark: Mark | undefined };

@@ -10,17 +10,35 @@ export interface Mark {
   readonly epoch: number;
   /** The buckets that the mark does not vouch for. */
   readonly incompleteBuckets: readonly string[];
+  /** Its time does not lead to it alone, so messages must name its step. Only `Timeline` sets this. */
+  readonly sharesTime?: true;
 }
 
 /** The time between two marks that follow each other, which the backup cannot restore. */
 export interface Gap {
   readonly after: Mark;
   readonly before: Mark;
-  readonly cause: "compared" | "files" | "apart";
+  /**
+   * - `compared`: the follower has lost its cursor, and has read all rows.
+   * - `files`: a part of the log is lost.
+   * - `apart`: a long time has no mark, or the clocks were set forward.
+   * - `blurred`: the two times of the mark before it are far apart, because the follower lagged.
+   * - `setBack`: the clocks were set back.
+   */
+  readonly cause: "compared" | "files" | "apart" | "blurred" | "setBack";
 }
 
-/** A point in time that a user has named. */
-export interface Moment {
+/** What a user has named. */
+export type Moment = NamedTime | NamedStep;
+
+/** A mark by its place in the log, which no clock can change. */
+export interface NamedStep {
+  readonly text: string;
+  readonly step: number;
+  readonly ms?: never;
+}
+
+export interface NamedTime {
   /** As it was typed. */
   readonly text: string;
   /** Milliseconds since the Unix epoch. */

@@ -1,7 +1,16 @@
 import { checkManifest } from "../files/manifest-file.ts";
 import { latestKeys, type SavedKey } from "../files/sorted-keys.ts";
 import { definitionsOf } from "../log/catalog.ts";
-import { type Chain, catalogAt, endOf, keysAtStep, mergeLog, upTo } from "../log/log-chain.ts";
+import { AS_IN_CATALOG } from "../log/compact-step.ts";
+import {
+  type Chain,
+  catalogAt,
+  catalogsOf,
+  endOf,
+  keysAtStep,
+  mergeLog,
+  upTo,
+} from "../log/log-chain.ts";
 import { LogDirectory } from "../log/log-directory.ts";
 import { type LogFile, lastStepInName, readMarks, runAt } from "../log/log-file.ts";
 import { BackupError, type Flaw } from "../model/backup-error.ts";
@@ -48,7 +57,11 @@ export class ContinuousBackup implements Backup {
 
   choose(moment: Moment | undefined, needs: MarkNeeds): Mark {
     if (moment === undefined && this.#endsAtDamage && !needs.acceptLoss)
-      throw new BackupError({ type: "newestLost", newest: this.timeline.newest });
+      throw new BackupError({
+        type: "newestLost",
+        newest: this.timeline.newest,
+        flaws: this.flaws,
+      });
     return this.timeline.until(moment, needs);
   }
 
@@ -64,10 +77,18 @@ export class ContinuousBackup implements Backup {
   }
 
   lastMarkWith(bucket: string): Mark | undefined {
-    const changes = this.#chains.flat().flatMap(({ catalogs }) => catalogs.map(([step]) => step));
-    for (const end of [Infinity, ...changes.sort((a, b) => b - a)]) {
-      const mark = this.timeline.marks.findLast(({ step }) => step < end);
-      if (mark && this.stateAt(mark).buckets.some(({ name }) => name === bucket)) return mark;
+    for (const chain of this.#chains.toReversed()) {
+      let end = endOf(chain).last + 1;
+      for (const [since, catalog] of catalogsOf(chain).reverse()) {
+        const buckets = "buckets" in catalog ? catalog.buckets : catalog.changedBuckets;
+        const entry = buckets.find(({ name }) => name === bucket);
+        if (entry === undefined) continue;
+        const mark =
+          entry.definition &&
+          this.timeline.marks.findLast(({ step }) => since <= step && step < end);
+        if (mark) return this.timeline.named(mark);
+        end = since;
+      }
     }
     return undefined;
   }
@@ -106,9 +127,10 @@ export class ContinuousBackup implements Backup {
         if (marksOf.size === 0) progress?.begin(unread.length);
         // The newest first, because the follower soon replaces its small files.
         for (const file of unread.reverse()) {
-          // If this fails, so does the check.
-          const marks = await readMarks(this.directory, file).catch(() => []);
-          if (await this.#check(file)) marksOf.set(file.name, marks);
+          const marks = file.isDamaged
+            ? await readMarks(this.directory, file)
+            : await log.marksOf(file);
+          if (marks !== undefined && (await this.#check(file))) marksOf.set(file.name, marks);
           onChecked?.();
         }
       }
@@ -148,7 +170,7 @@ export class ContinuousBackup implements Backup {
       const [base] = chain;
       const next = this.#chains[at + 1]?.[0];
       const compared = chain.flatMap((file) => file.gaps);
-      for (const mark of chain.flatMap(({ name }) => marksOf.get(name)!)) {
+      for (const mark of marksIn(chain, marksOf)) {
         const after = marks.at(-1);
         if (mark.step < base.last || mark.step >= (next?.last ?? Infinity)) continue;
         if (after !== undefined) {
@@ -160,7 +182,8 @@ export class ContinuousBackup implements Backup {
         marks.push(mark);
       }
       const end = endOf(chain).last;
-      if (end >= (next?.last ?? this.#log.lastStep)) continue;
+      // A base from a scan is a step of its own, and has that step as its only gap.
+      if (end >= (next ? next.last - next.gaps.length : this.#log.lastStep)) continue;
       cause = "files";
       this.flaws.push({
         type: "step",
@@ -203,4 +226,17 @@ export class ContinuousBackup implements Backup {
 function chainWith(chains: readonly Chain[], step: number): Chain | undefined {
   const chain = chains.findLast((each) => each[0].last <= step && step <= endOf(each).last);
   return chain && upTo(chain, step);
+}
+
+/** The marks of a chain as the nodes have told them. Marks that lack the same buckets share one list. */
+function* marksIn(chain: Chain, marksOf: ReadonlyMap<string, readonly Mark[]>): Generator<Mark> {
+  const lists = catalogsOf(chain).filter(([, { incompleteBuckets }]) => incompleteBuckets);
+  for (const { name } of chain) {
+    for (const mark of marksOf.get(name)!) {
+      const isListed = mark.incompleteBuckets[0] === AS_IN_CATALOG;
+      const listed =
+        isListed && lists.findLast(([since]) => since <= mark.step)?.[1].incompleteBuckets;
+      yield listed ? { ...mark, incompleteBuckets: listed } : mark;
+    }
+  }
 }

@@ -1,5 +1,5 @@
-import { BackupError } from "../model/backup-error.ts";
-import type { Gap, Mark, Moment, MomentRole } from "../model/mark.ts";
+import { BackupError, type Fault } from "../model/backup-error.ts";
+import type { Gap, Mark, Moment, MomentRole, NamedTime } from "../model/mark.ts";
 
 /** What a command needs of a mark. */
 export interface MarkNeeds {
@@ -10,77 +10,178 @@ export interface MarkNeeds {
   readonly acceptLoss?: boolean | undefined;
 }
 
-/** Two marks that are further apart have a gap between them, even if the follower has missed no change. */
-const APART_MS = 60_000;
-/** A moment may be this far behind the newest mark. The follower is always a little late. */
+/** No time leads to a state that may lack the writes of a longer span than this. Such a span is a gap. */
+export const APART_MS = 60_000;
+/** A time may be this far behind the newest mark, because the follower is always a little late. */
 const BEHIND_MS = 15_000;
+/** Marks come from different nodes. So their times may go back by this much although no clock was set. */
+const JITTER_MS = 2_000;
 
-/** Leads from the times that people name to the marks of a backup. Each choice throws `BackupError`. */
+/** Marks in a row without a gap. Only within a stretch does a later time mean a later mark. */
+interface Stretch {
+  readonly marks: Mark[];
+  /** Undefined for the newest stretch. */
+  gapAfter?: Gap;
+}
+
+/**
+ * Leads from what people name to the marks of a backup. Marks are ordered by their steps. Their times are only labels,
+ * which a wrong clock may have written. So each stretch is asked by itself, and a time must fit exactly one.
+ *
+ * Each choice throws `BackupError`.
+ */
 export class Timeline {
   /** In the order of their steps. */
   readonly marks: readonly Mark[];
-  readonly gaps: readonly Gap[];
+  readonly #stretches: Stretch[] = [{ marks: [] }];
 
   /** `recorded`: the gaps that the files tell of. Others follow from the times of the marks. */
   constructor(marks: readonly Mark[], recorded: readonly Gap[]) {
-    const known = new Map(recorded.map((gap) => [gap.before, gap]));
+    const known = new Map(recorded.map(({ before, cause }) => [before, cause]));
     this.marks = marks;
-    this.gaps = marks.flatMap((before, at): Gap | [] => {
-      const after = marks[at - 1] ?? before;
-      const isApart = before.firstMs - after.secondMs > APART_MS;
-      return known.get(before) ?? (isApart ? { after, before, cause: "apart" } : []);
-    });
+    for (const before of marks) {
+      const stretch = this.#stretches.at(-1)!;
+      const after = stretch.marks.at(-1);
+      const cause = after && (known.get(before) ?? causeOfGap(after, before));
+      if (cause === undefined) stretch.marks.push(before);
+      else {
+        stretch.gapAfter = { after: after!, before, cause };
+        this.#stretches.push({ marks: [before] });
+      }
+    }
+  }
+
+  get gaps(): Gap[] {
+    return this.#stretches.flatMap(({ gapAfter }) => gapAfter ?? []);
   }
 
   get newest(): Mark {
-    return this.marks.at(-1)!;
+    return this.named(this.marks.at(-1)!);
   }
 
   /** The last mark that has no write from after the moment. Without a moment, the newest one. */
   until(moment: Moment | undefined, needs: MarkNeeds): Mark {
-    const { role } = needs;
-    const ms = moment?.ms ?? Infinity;
-    const mark = this.marks.findLast(({ secondMs }) => secondMs <= ms);
-    if (mark === undefined)
-      throw new BackupError({ type: "beforeOldest", role, ms, oldest: this.marks[0]! });
-    if (moment !== undefined && mark === this.newest && ms > mark.secondMs + BEHIND_MS)
-      throw new BackupError({ type: "afterNewest", role, ms, newest: mark });
-    this.#refuseGap(ms, needs);
-    return this.#vouched(mark, needs);
+    if (moment === undefined) return this.#vouched(this.newest, needs);
+    return this.#choose(moment, needs, ({ ms }) => this.#lastUntil(ms));
   }
 
-  /** The first mark that has every write from before the moment. Undefined if there is none yet. */
-  from(moment: Moment, needs: MarkNeeds): Mark | undefined {
-    const mark = this.marks.find((each) => reaches(each, moment));
-    if (mark === undefined) return undefined;
-    this.#refuseGap(Math.min(moment.ms, mark.firstMs), needs);
-    return this.#vouched(mark, needs);
-  }
-
-  #refuseGap(ms: number, { role }: MarkNeeds): void {
-    const gap = this.gaps.find(({ after, before }) =>
-      role === "to"
-        ? after.firstMs < ms && ms < Math.floor(before.firstMs)
-        : Math.ceil(after.secondMs) < ms && ms < before.secondMs,
+  /** The first mark that has every write from before the moment. A time only leads to marks after `afterStep`. */
+  from(moment: Moment, needs: MarkNeeds, afterStep = -1): Mark {
+    return this.#choose(moment, needs, (time) =>
+      this.#firstFrom(time).filter(({ step }) => step > afterStep),
     );
-    if (gap !== undefined) throw new BackupError({ type: "inGap", role, ms, gap });
+  }
+
+  /** The mark as a message can name it. */
+  named(mark: Mark): Mark {
+    const ms = Math.ceil(mark.secondMs);
+    const fitting = [...this.#lastUntil(ms), ...this.#firstFrom({ text: "", ms })];
+    return fitting.length === 2 && fitting.every(({ step }) => step === mark.step)
+      ? mark
+      : { ...mark, sharesTime: true };
+  }
+
+  #lastUntil(ms: number): Mark[] {
+    return this.#stretches.flatMap((stretch) => lastUntil(stretch, ms) ?? []);
+  }
+
+  #firstFrom(time: NamedTime): Mark[] {
+    return this.#stretches.flatMap((stretch) => firstFrom(stretch, time) ?? []);
+  }
+
+  #choose(moment: Moment, needs: MarkNeeds, fit: (time: NamedTime) => Mark[]): Mark {
+    const { role } = needs;
+    if (moment.ms === undefined) {
+      const mark = this.marks.find(({ step }) => step === moment.step);
+      if (mark !== undefined) return this.#vouched(mark, needs);
+      throw new BackupError({
+        type: "noSuchStep",
+        step: moment.step,
+        oldest: this.marks[0]!,
+        newest: this.newest,
+      });
+    }
+    const marks = fit(moment);
+    if (marks.length === 0) throw new BackupError(this.#outside(moment.ms, role));
+    if (marks.length > 1) throw new BackupError({ type: "ambiguous", role, ms: moment.ms, marks });
+    return this.#vouched(marks[0]!, needs);
+  }
+
+  /** Names the marks whose times are nearest to one that fits none. */
+  #outside(ms: number, role: MomentRole): Fault {
+    const endMs = ({ marks }: Stretch): number => marks.at(-1)!.secondMs;
+    const beginMs = ({ marks }: Stretch): number => marks[0]!.secondMs;
+    const [earlier] = this.#stretches
+      .filter((each) => beginMs(each) <= ms)
+      .sort((a, b) => endMs(b) - endMs(a));
+    const [later] = this.#stretches
+      .filter((each) => beginMs(each) > ms)
+      .sort((a, b) => beginMs(a) - beginMs(b));
+    const before = later && this.named(later.marks[0]!);
+    if (earlier === undefined) return { type: "beforeOldest", role, ms, oldest: before! };
+    const { gapAfter: gap } = earlier;
+    if (gap === undefined || before === undefined)
+      return { type: "afterNewest", role, ms, newest: this.newest };
+    return {
+      type: "inGap",
+      role,
+      ms,
+      gap: { cause: gap.cause, after: this.named(gap.after), before },
+    };
   }
 
   #vouched(mark: Mark, needs: MarkNeeds): Mark {
     const { role, acceptLoss } = needs;
     const isNeeded = (name: string): boolean => needs.buckets?.includes(name) ?? true;
     const buckets = mark.incompleteBuckets.filter(isNeeded);
-    if (buckets.length === 0 || acceptLoss) return mark;
+    if (buckets.length === 0 || acceptLoss) return this.named(mark);
     const vouches = ({ incompleteBuckets }: Mark): boolean => !incompleteBuckets.some(isNeeded);
     const whole =
       role === "to"
         ? this.marks.find((each) => each.step > mark.step && vouches(each))
         : this.marks.findLast((each) => each.step < mark.step && vouches(each));
-    throw new BackupError({ type: "incompleteMark", role, mark, buckets, whole });
+    throw new BackupError({
+      type: "incompleteMark",
+      role,
+      mark,
+      buckets,
+      whole: whole && this.named(whole),
+    });
   }
 }
 
-/** Whether a mark has every write from before the moment, or the moment is exactly the time that messages give it. */
-export function reaches({ firstMs, secondMs }: Mark, { ms, lastMs }: Moment): boolean {
-  return firstMs >= ms || (lastMs === undefined && ms === Math.ceil(secondMs));
+/** Whether a mark has every write from before the time, or the time is exactly the one that messages give it. */
+export function reaches(mark: Mark, time: NamedTime): boolean {
+  return wholeUntilMs(mark) >= time.ms || isNameOf(mark, time);
+}
+
+/** The first time of a mark, unless the clocks were set back before its second. */
+export function wholeUntilMs({ firstMs, secondMs }: Mark): number {
+  return Math.min(firstMs, secondMs);
+}
+
+function isNameOf({ secondMs }: Mark, { ms, lastMs }: NamedTime): boolean {
+  return lastMs === undefined && ms === Math.ceil(secondMs);
+}
+
+/** The span that no state is sure of reaches from the first time of one mark to the second time of the next. */
+function causeOfGap(after: Mark, before: Mark): Gap["cause"] | undefined {
+  if (before.secondMs < after.secondMs - JITTER_MS) return "setBack";
+  if (before.secondMs - Math.min(wholeUntilMs(after), before.firstMs) <= APART_MS) return undefined;
+  return before.secondMs - after.secondMs > APART_MS / 2 ? "apart" : "blurred";
+}
+
+function lastUntil({ marks, gapAfter }: Stretch, ms: number): Mark | undefined {
+  const last = marks.at(-1)!;
+  // If no later time follows, the clocks have still gone on for a little while.
+  const isOpen = gapAfter === undefined || gapAfter.cause === "setBack";
+  const isNear = isOpen && ms <= Math.min(last.secondMs + BEHIND_MS, last.firstMs + APART_MS);
+  if (ms > Math.ceil(last.secondMs) && !isNear) return undefined;
+  return marks.findLast(({ secondMs }) => secondMs <= ms);
+}
+
+function firstFrom({ marks }: Stretch, time: NamedTime): Mark | undefined {
+  const mark = marks.find((each) => reaches(each, time));
+  // The first mark also has all writes of the gap before it.
+  return mark !== marks[0] || isNameOf(mark!, time) ? mark : undefined;
 }

@@ -5,6 +5,7 @@ import type { Mark, Moment } from "../model/mark.ts";
 import type { OnNote } from "../model/note.ts";
 import type { Cluster } from "../ports/cluster.ts";
 import type { Directory } from "../ports/directory.ts";
+import { isDiskError } from "../ports/machine.ts";
 import type { Backup } from "../read/backup.ts";
 import type { MarkNeeds } from "../read/timeline.ts";
 import type { DeletedKeys } from "./deleted-keys.ts";
@@ -109,7 +110,8 @@ export async function markToContinue(
   if (isApart || stored.clusterId !== toHex((await cluster.ask("getStatus", {})).clusterId))
     return undefined;
   const { mark: old, typed } = stored.moment;
-  const mark = timeline.marks.find(({ step }) => step === old.step);
+  const kept = timeline.marks.find(({ step }) => step === old.step);
+  const mark = kept && timeline.named(kept);
   if (mark !== undefined && (typed === at?.text || backup.choose(at, needs).step === mark.step))
     return mark;
   const progressPath = directory.parent.pathOf(nameFor(directory));
@@ -128,7 +130,10 @@ function nameFor({ name }: Directory): string {
 async function read(directory: Directory): Promise<Stored | undefined> {
   try {
     return JSON.parse(decodeUtf8(await directory.parent.read(nameFor(directory))));
-  } catch {
+  } catch (error) {
+    // To forget an interrupted restore could mix the keys of two marks.
+    if (isDiskError(error) && !isDiskError(error, "ENOENT", "EACCES", "EISDIR", "ENAMETOOLONG"))
+      throw error;
     return undefined;
   }
 }

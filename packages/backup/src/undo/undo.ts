@@ -7,12 +7,13 @@ import type { OnNote } from "../model/note.ts";
 import type { Cluster } from "../ports/cluster.ts";
 import type { Directory } from "../ports/directory.ts";
 import type { Checksum, Machine } from "../ports/machine.ts";
+import { APART_MS } from "../read/timeline.ts";
 import { ChosenKeys } from "./chosen-keys.ts";
 import { LiveBucket } from "./live-bucket.ts";
 import { makePlan, type PlanOutput } from "./make-plan.ts";
 import type { PlanFile, PlanHead } from "./plan-file.ts";
 import { type Outcome, runPlan } from "./run-plan.ts";
-import { endOfWindow, openWindow, type WindowRequest } from "./window.ts";
+import { openWindow, type Window, type WindowRequest } from "./window.ts";
 export interface UndoParts {
   readonly machine: Machine;
   readonly cluster: Cluster;
@@ -29,6 +30,8 @@ export interface UndoRequest
   > {
   readonly bucket: LiveBucket;
   readonly keys: KeyChoice;
+  /** The user has agreed beforehand, and will not see the plan before it runs. */
+  readonly isUnseen: boolean;
 }
 
 /** A window that was found in the backup. Its keys are still to be compared. */
@@ -121,7 +124,7 @@ export class Undo {
 
   async draft(request: UndoRequest): Promise<Draft> {
     const { machine, cluster, patienceMs, onNote } = this.#parts;
-    const { directory, manifest, bucket, from, to } = request;
+    const { directory, manifest, bucket } = request;
     const { name, generation } = bucket.definition;
     const chosen = new ChosenKeys(name, request.keys, machine.codecs);
     const nowMs = await this.#clusterMs();
@@ -130,12 +133,13 @@ export class Undo {
       ...{ bucket: name, nowMs, cluster, listed: this.#listed, patienceMs, onNote },
       isChosen: (row) => chosen.has(row),
     });
-    const { beginMs, earliestMs, endMs } = window;
+    if (request.isUnseen) refuseWide(window);
+    const { beginMs, earliestMs, endMs, fromMs, toMs } = window;
     const head: PlanHead = {
       ...{ clusterId: this.#clusterId, bucket: name, generation, beginMs, earliestMs, endMs },
       backup: manifest.follows ? directory.path : undefined,
-      fromMs: from?.ms,
-      toMs: to === undefined ? Math.ceil(nowMs) : endOfWindow(to, nowMs),
+      fromMs,
+      toMs,
       plannedMs: machine.clock.nowMs(),
     };
     return {
@@ -181,4 +185,12 @@ export class Undo {
     const raw = store.rawBucket(name);
     return new LiveBucket({ cluster, definition, raw, random: machine.random, timeoutMs });
   }
+}
+
+/** Whoever agrees to a window has not agreed to a much wider one. A short window may grow by less than a long one. */
+function refuseWide({ earliestMs, endMs, fromMs, toMs }: Window): void {
+  if (fromMs === undefined) return;
+  const widerMs = Math.max(0, fromMs - earliestMs) + Math.max(0, endMs - toMs);
+  const allowedMs = Math.min(APART_MS, Math.max(APART_MS / 2, toMs - fromMs));
+  if (widerMs > allowedMs) throw new BackupError({ type: "tooWide", widerMs });
 }

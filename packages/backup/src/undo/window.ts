@@ -21,14 +21,14 @@ import type {
   Manifest,
   PlainManifest,
 } from "../model/manifest.ts";
-import type { Mark, Moment } from "../model/mark.ts";
+import type { Mark, Moment, NamedTime } from "../model/mark.ts";
 import type { OnNote } from "../model/note.ts";
 import type { Cluster } from "../ports/cluster.ts";
 import type { Directory } from "../ports/directory.ts";
 import type { OpenOptions } from "../read/backup.ts";
 import { ContinuousBackup } from "../read/continuous-backup.ts";
 import { PlainBackup } from "../read/plain-backup.ts";
-import { type MarkNeeds, reaches } from "../read/timeline.ts";
+import { type MarkNeeds, reaches, wholeUntilMs } from "../read/timeline.ts";
 
 /** A key that differs between the two ends of a window. */
 export interface ChangedKey {
@@ -46,6 +46,9 @@ export interface Window {
   /** As in `PlanHead`. */
   readonly earliestMs: number;
   readonly endMs: number;
+  /** The window as it was named. */
+  readonly fromMs: number | undefined;
+  readonly toMs: number;
   /** The state after the window is whatever the cluster has when a key is read. */
   readonly endsNow: boolean;
   changes(): AsyncIterable<readonly ChangedKey[]>;
@@ -82,26 +85,27 @@ export function openWindow(request: WindowRequest): Promise<Window> {
 }
 
 /** A window includes the whole minute, second or day that its end names, as far as that has passed. */
-export function endOfWindow({ ms, lastMs = ms }: Moment, nowMs: number): number {
+function endOfWindow({ ms, lastMs = ms }: NamedTime, nowMs: number): number {
   return Math.max(ms, Math.min(lastMs, Math.ceil(nowMs)));
 }
 
 async function betweenMarks(request: WindowRequest, manifest: ContinuousManifest): Promise<Window> {
   const {
+    directory,
     from,
+    to: named,
     nowMs,
-    to: named = { text: "now", ms: nowMs },
     bucket,
     acceptLoss,
     isChosen,
+    progress,
+    onNote,
   } = request;
-  const to = { ...named, ms: endOfWindow(named, nowMs) };
-  const { directory, progress, onNote } = request;
   if (from === undefined) throw new BackupError({ type: "noBeginning", path: directory.path });
-  if (to.ms <= from.ms)
+  const to = named?.ms === undefined ? named : { ...named, ms: endOfWindow(named, nowMs) };
+  if (to?.ms !== undefined && from.ms !== undefined && to.ms <= from.ms)
     throw new BackupError({ type: "emptyWindow", fromMs: from.ms, toMs: to.ms });
-  if (to.ms > nowMs + AHEAD_MS) throw new BackupError({ type: "endsInFuture", toMs: to.ms });
-  await waitForMark(request, to);
+  const end = await waitForEnd(request, to);
   // No damaged file is salvaged, because its lost keys would seem to be created in the window.
   const backup = await ContinuousBackup.open(directory, manifest, { progress }).finally(
     progress?.end,
@@ -110,18 +114,20 @@ async function betweenMarks(request: WindowRequest, manifest: ContinuousManifest
   const { timeline } = backup;
   const needs = { buckets: [bucket], acceptLoss };
   const first = timeline.until(from, { role: "from", ...needs });
-  // "Now" is the next mark, even if the follower has made a gap to get there.
-  const nextMs = timeline.marks.find(({ firstMs }) => firstMs >= nowMs)?.firstMs ?? nowMs;
-  const last = timeline.from(request.to ? to : { ...to, ms: nextMs }, { role: "to", ...needs });
-  if (last === undefined) throw endsEarlier(request, timeline.newest);
+  const last = timeline.from(end, { role: "to", ...needs }, first.step);
+  const fromMs = from.ms ?? Math.ceil(first.secondMs);
+  const toMs = Math.ceil(to === undefined ? nowMs : (to.ms ?? last.secondMs));
+  if (last.step <= first.step) throw new BackupError({ type: "emptyWindow", fromMs, toMs });
   for (const mark of [first, last]) refuseDropped(request, backup.stateAt(mark), first);
   const chosen = (keys: SortedKeys): SortedKeys => filterKeys(keys, ({ row }) => isChosen(row));
   const isValue = ({ row, parts }: SavedKey): boolean =>
     isChosen(row) && parts.some(({ versions }) => versions.length > 0 && hasValue(versions));
   return {
     beginMs: Math.ceil(first.secondMs),
-    earliestMs: Math.floor(first.firstMs),
+    earliestMs: Math.floor(wholeUntilMs(first)),
     endMs: Math.ceil(last.secondMs),
+    fromMs,
+    toMs,
     endsNow: false,
     changes: () =>
       decoded(
@@ -148,31 +154,46 @@ async function sinceBackup(request: WindowRequest, manifest: PlainManifest): Pro
     beginMs: Math.floor(mark.firstMs),
     earliestMs: Math.floor(mark.firstMs),
     endMs: Math.ceil(nowMs),
+    fromMs: undefined,
+    toMs: Math.ceil(nowMs),
     endsNow: true,
     changes: () =>
       decoded(differences(chosen(backup.keysAt()), chosen(keysIn(presentPages(request)))), []),
   };
 }
 
-/** Waits until the follower has stored a mark with all writes before this time. */
-async function waitForMark(request: WindowRequest, end: Moment): Promise<void> {
-  const { directory, patienceMs, onNote } = request;
+/**
+ * Waits until the follower has stored a mark with all writes up to the end of the window. "Now" becomes the step of a
+ * mark that is stored from now on, because a wrong clock may have given an earlier mark a later time.
+ */
+async function waitForEnd(request: WindowRequest, to: Moment | undefined): Promise<Moment> {
+  if (to !== undefined && to.ms === undefined) return to;
+  const { directory, nowMs, patienceMs, onNote } = request;
   const { clock, timers } = directory.machine;
+  const end = to ?? { text: "now", ms: nowMs };
   const log = new LogDirectory(directory);
+  await log.list();
+  const { lastStep } = log;
   const untilMs = clock.monotonicMs() + patienceMs;
   for (let looks = 0; ; looks++) {
-    await log.list();
-    const marks = log.files.flatMap(({ lastMark }) => lastMark ?? []);
-    const newest = marks.sort((a, b) => a.step - b.step).at(-1);
-    if (newest !== undefined && reaches(newest, end)) return;
-    if (clock.monotonicMs() > untilMs) throw endsEarlier(request, newest);
+    const marks = log.files
+      .flatMap(({ lastMark }) => lastMark ?? [])
+      .sort((a, b) => a.step - b.step);
+    const newest = marks.at(-1);
+    if (end.ms > nowMs + AHEAD_MS) {
+      // The clocks may have shown that time before they were set back.
+      if (marks.some((mark) => reaches(mark, end))) return end;
+      throw new BackupError({ type: "endsInFuture", toMs: end.ms });
+    }
+    if (to !== undefined && newest !== undefined && reaches(newest, to)) return to;
+    const next = marks.find((mark) => mark.step > lastStep && wholeUntilMs(mark) >= nowMs);
+    if (to === undefined && next !== undefined) return { text: end.text, step: next.step };
+    if (clock.monotonicMs() > untilMs)
+      throw new BackupError({ type: "endNotSaved", path: directory.path, newest });
     if (looks === 0) onNote({ type: "awaitingMark", patienceMs });
     await sleep(timers, POLL_MS);
+    await log.list();
   }
-}
-
-function endsEarlier({ directory }: WindowRequest, newest: Mark | undefined): BackupError {
-  return new BackupError({ type: "endNotSaved", path: directory.path, newest });
 }
 
 /** `mark` begins the window. */

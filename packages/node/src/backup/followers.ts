@@ -4,7 +4,7 @@ import { lastBackupMs, recordBackup } from "./cluster-backup.ts";
 
 /** Times are by the cluster's clock. */
 interface Follower {
-  /** The first time of its last whole mark. Before the first one: when it last worked on its base. */
+  /** The first time of its last whole mark. Before the first one: when it first called. */
   readonly sinceMs: number;
   readonly calledMs: number;
   readonly hasMark: boolean;
@@ -55,13 +55,13 @@ export class Followers {
   }
 
   /** A follower has called. `markMs` is 0 if it has named no whole mark. Throws `StoreFailure`. */
-  async note(id: string, markMs: number, isSavingBase: boolean): Promise<void> {
+  async note(id: string, markMs: number): Promise<void> {
     const calledMs = this.#nowMs;
     const known = this.#known.get(id);
     const before = known?.hasEnded ? undefined : known;
     const hasMark = markMs > 0 || before?.hasMark === true;
-    const stays = before !== undefined && (hasMark || !isSavingBase);
-    const sinceMs = markMs || (stays ? before.sinceMs : calledMs);
+    // A base that is tried again and again protects nothing, so work on it does not end the lag.
+    const sinceMs = markMs || (before?.sinceMs ?? calledMs);
     await this.#set(id, { sinceMs, calledMs, hasMark, hasEnded: false });
   }
 

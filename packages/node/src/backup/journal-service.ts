@@ -86,8 +86,7 @@ export class JournalService {
     const { step, follower, linearizable, broken, markMs } = request;
     const isReading = step === Step.UNSPECIFIED;
     if (!linearizable) {
-      const noted =
-        step === Step.END ? followers.end(follower) : followers.note(follower, markMs, !isReading);
+      const noted = step === Step.END ? followers.end(follower) : followers.note(follower, markMs);
       // A disk that takes no writes can still be read.
       await noted.catch((error) => {
         if (!(error instanceof StoreFailure) || !isReading) throw error;

@@ -18,4 +18,18 @@ export const BACKUP_SEED_MUTATIONS: readonly Mutation[] = [
       "rows: rows.filter((row) => row.versions.length > 0),\n",
     ),
   ),
+  mutationIn(
+    BACKUPS,
+    "backups: a file gets its name before it is on disk",
+    edit("backup/files/row-file.js", "await this.#file.sync();", ""),
+  ),
+  mutationIn(
+    BACKUPS,
+    "backups: an undo leaves the keys that its window has created",
+    edit(
+      "backup/undo/make-plan.js",
+      "page.filter(isChanged)",
+      "page.filter((key) => key.before.siblings.length > 0)",
+    ),
+  ),
 ];

@@ -1,5 +1,6 @@
 import { ALL_CLEAR_MUTATIONS } from "./all-clear-mutations.ts";
 import { BACKUP_CHANGE_MUTATIONS } from "./backup-change-mutations.ts";
+import { BACKUP_HISTORY_MUTATIONS } from "./backup-history-mutations.ts";
 import { BACKUP_SEED_MUTATIONS } from "./backup-seed-mutations.ts";
 import { BOOKMARK_MUTATIONS } from "./bookmark-mutations.ts";
 import { BULKHEAD_MUTATIONS } from "./bulkhead-mutations.ts";
@@ -492,6 +493,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...FEED_MUTATIONS,
   ...CONSUMER_MUTATIONS,
   ...BACKUP_CHANGE_MUTATIONS,
+  ...BACKUP_HISTORY_MUTATIONS,
   ...CUT_MUTATIONS,
   ...WATCH_MUTATIONS,
   ...BULKHEAD_MUTATIONS,

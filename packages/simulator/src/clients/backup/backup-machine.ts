@@ -27,6 +27,8 @@ export class BackupMachine {
   readonly volume: MemoryVolume;
   /** Of all its processes. */
   readonly events: FollowerEvent[] = [];
+  /** The marks that the follower has reported as stored. */
+  readonly marks: BackupMark[] = [];
   /** Both hold from the next start on. */
   keepMs = 7 * 86_400_000;
   limits: Partial<FollowerLimits>;
@@ -42,12 +44,12 @@ export class BackupMachine {
     this.#watch = watch;
     this.clock = new MachineClock(world.time);
     this.volume = new MemoryVolume(this.clock);
-    this.limits = { stepBytes: pick(random, [1, 16 << 20]), mergedFiles: pick(random, [3, 8]) };
-  }
-
-  /** The marks that the follower has reported as stored. */
-  get marks(): BackupMark[] {
-    return this.events.flatMap((event) => (event.event === "mark" ? event.mark : []));
+    this.limits = {
+      stepBytes: pick(random, [1, 16 << 20]),
+      mergedFiles: pick(random, [3, 8]),
+      wholeCatalogBytes: pick(random, [0, 4_000]),
+      steadySteps: 12,
+    };
   }
 
   /** A directory of the volume, for another command than the follower. That command may run in another world. */
@@ -104,8 +106,8 @@ export class BackupMachine {
   #onEvent(event: FollowerEvent): void {
     if (event.event === "progress") return;
     this.events.push(event);
+    if (event.event === "mark") this.marks.push(event.mark);
     const detail = "error" in event ? `: ${event.error.message}` : "";
     this.#harness.world.log.add("backup", `says ${event.event}${detail}`);
-    if (event.event === "consolidated") this.#harness.count("backup log", "consolidated");
   }
 }

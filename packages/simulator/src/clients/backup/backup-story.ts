@@ -6,6 +6,7 @@ import {
   type Mark,
   type MarkNeeds,
   type Moment,
+  type NamedTime,
   Outcome,
   openBackup,
   PlanFile,
@@ -183,6 +184,7 @@ export class BackupStory {
       from,
       to,
       keys: {},
+      isUnseen: true,
       acceptLoss: false,
     });
     const path = `${machine.disk.temporaryPath}/plan`;
@@ -209,12 +211,18 @@ export class BackupStory {
   }
 }
 
-export function momentAt(ms: number): Moment {
+export function momentAt(ms: number): NamedTime {
   return { text: `${ms}`, ms };
 }
 
+/** If a time fits several marks, the operator names each by its step. */
 function marksFor(backup: Backup, ms: number): Mark[] {
-  return [backup.choose(momentAt(ms), AT)];
+  try {
+    return [backup.choose(momentAt(ms), AT)];
+  } catch (error) {
+    if (!(error instanceof BackupError && error.fault.type === "ambiguous")) throw error;
+    return error.fault.marks.map(({ step }) => backup.choose({ text: "", step }, AT));
+  }
 }
 
 async function stateAt(backup: Backup, mark: Mark): Promise<State> {

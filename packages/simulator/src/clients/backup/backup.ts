@@ -16,6 +16,7 @@ import { contentOf, LEDGER } from "../transactions/ledger.ts";
 import type { OptionalWorkload, RunFacts } from "../workload.ts";
 import { BackupCalls } from "./backup-calls.ts";
 import { BackupMachine } from "./backup-machine.ts";
+import { playWeeks } from "./backup-weeks.ts";
 import { CursorWatch, type OfferedMark } from "./cursor-watch.ts";
 import { ItemWriters, SHED, SHELF, TILL } from "./item-writers.ts";
 import { checkRestore } from "./restore.ts";
@@ -28,6 +29,8 @@ const MARK_TRIES = { tries: 120, pauseMs: 500 };
 const MEET_MS = 3_000;
 /** While the clients work, a follower lives for at most this many steps. A mark takes about ten. */
 const STEPS_MAX = 500;
+/** One run in this many ends with weeks in the life of another backup. */
+const WEEKS_SHARE = 5;
 
 /** A backup follows the cluster. All its marks are checked, and one of them is restored. */
 export const backup: OptionalWorkload = {
@@ -72,6 +75,10 @@ export const backup: OptionalWorkload = {
             if (violations.length > 0) break;
           }
           violations.push(...(await checkRestore(machine, pick(random, marks), world)));
+        }
+        if (world.seed % WEEKS_SHARE === 3) {
+          violations.push(...(await playWeeks(world.seed)));
+          harness.count("backup weeks", "played");
         }
         for (const { checker, key, detail } of violations) harness.blame(checker, key, detail);
       },

@@ -1,0 +1,126 @@
+import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
+
+const RETENTION = "backup/log/retention.js";
+const UPKEEP = "backup/log/log-upkeep.js";
+const TIMELINE = "backup/read/timeline.js";
+
+function bug(title: string, name: string, ...change: Parameters<typeof edit>): Mutation {
+  const scenario = { file: "backup-history.test.ts", title };
+  return mutationShownBy(scenario, `backup history: ${name}`, edit(...change));
+}
+
+/** Bugs for the rules of docs/internals/backup-log.md. */
+export const BACKUP_HISTORY_MUTATIONS: readonly Mutation[] = [
+  bug(
+    "behind for seconds",
+    "a step with an early date takes the earlier ones along",
+    RETENTION,
+    "for (const file of files)",
+    'for (const file of files.filter((each) => ageOf(each.writtenMs, own) !== "young"))',
+  ),
+  bug(
+    "jump ahead twice",
+    "retention asks only the clocks of the nodes",
+    RETENTION,
+    "ageOf(file.writtenMs, own)",
+    '"old"',
+  ),
+  bug(
+    "jump ahead twice",
+    "retention asks only the clock of the follower",
+    UPKEEP,
+    "{ nodes, own }",
+    "{ nodes: own, own }",
+  ),
+  bug(
+    "jump ahead twice",
+    "retention believes a jump at once",
+    RETENTION,
+    "Math.min(...times)",
+    "times.at(-1)",
+  ),
+  bug(
+    "made too early",
+    "a base ends the steps before it, however young",
+    UPKEEP,
+    "each.last <= oldStep",
+    "true",
+  ),
+  bug(
+    "none for ever",
+    "a date in the future stays young",
+    RETENTION,
+    "ms > latestMs + CLOCK_DIFFERENCE_MS_MAX",
+    "false",
+  ),
+  bug(
+    "lock no later moment",
+    "times are taken to rise",
+    TIMELINE,
+    "before.secondMs < after.secondMs - JITTER_MS",
+    "false",
+  ),
+  bug(
+    "lock no later moment",
+    "an undo until now ends at an old mark with a late date",
+    "backup/undo/window.js",
+    "mark.step > lastStep",
+    "true",
+  ),
+  bug(
+    "shown twice",
+    "a time that fits two moments takes the first",
+    TIMELINE,
+    "marks.length > 1",
+    "false",
+  ),
+  bug(
+    "outage during a backlog",
+    "a gap lies only between two marks",
+    TIMELINE,
+    "before.secondMs - Math.min(wholeUntilMs(after), before.firstMs)",
+    "before.firstMs - after.secondMs",
+  ),
+  bug(
+    "outage during a backlog",
+    "a much wider window runs unseen",
+    "backup/undo/undo.js",
+    "widerMs > allowedMs",
+    "false",
+  ),
+  bug(
+    "leaves the room",
+    "the log takes the reserve",
+    "backup/log/reserve.js",
+    "room.freeBytes < room.neededBytes",
+    "false",
+  ),
+  bug(
+    "leaves the room",
+    "a full volume waits for the usual upkeep",
+    "backup/follow/follower.js",
+    "if (isOutOfRoom(error))",
+    "if (false)",
+  ),
+  bug(
+    "among many",
+    "each step has all buckets",
+    "backup/log/log-writer.js",
+    "this.#limits.wholeCatalogBytes",
+    "Infinity",
+  ),
+  bug(
+    "for a moment",
+    "a read error is damage",
+    "backup/files/damage.js",
+    "await patience(failures, error)",
+    "false",
+  ),
+  bug(
+    "rising lag",
+    "work on a base ends the lag",
+    "node/backup/followers.js",
+    "before?.sinceMs ?? calledMs",
+    "calledMs",
+  ),
+];

@@ -54,9 +54,9 @@ import {
   RevokeCertificateResponseSchema,
 } from "@coterie/wire/internal";
 import { isRevocation } from "../access/revocations.ts";
-import type { BackupChanges } from "../backup/backup-changes.ts";
-import type { ClusterBackup } from "../backup/cluster-backup.ts";
-import type { Followers } from "../backup/followers.ts";
+import type { BackupChanges } from "../backup/follow/backup-changes.ts";
+import type { Followers } from "../backup/journals/followers.ts";
+import type { ClusterBackup } from "../backup/wire-backup.ts";
 import { replicationFactorsOf } from "../buckets/bucket-rules.ts";
 import { REPLICAS_MAX } from "../buckets/bucket-settings.ts";
 import type { Buckets } from "../buckets/buckets.ts";

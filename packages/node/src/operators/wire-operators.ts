@@ -1,5 +1,4 @@
 import { create, NodeReportSchema } from "@coterie/wire";
-import { ClusterBackup } from "../backup/cluster-backup.ts";
 import type { BackupFeature } from "../backup/wire-backup.ts";
 import type { CollectionFeature } from "../collection/wire-collection.ts";
 import type { Core } from "../core/core.ts";
@@ -60,16 +59,11 @@ export function wireOperators(core: Core, observed: Observed): OperatorsFeature 
   });
   const logLevels = new LogLevels({ ...core, log: ports.log });
   const repairs = new RepairOperations(parts);
-  const clusterBackup = new ClusterBackup({
-    ...parts,
-    slownessMs: () => (core.isQuiet() ? 0 : core.slownessMs()),
-  });
   const operators = new OperatorService({
     ...parts,
     defaultN: core.bucketFinder.defaultN,
     backUp: ports.backUp,
     reporter,
-    clusterBackup,
     repairs,
     logLevels,
   });

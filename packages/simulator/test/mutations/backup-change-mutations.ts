@@ -1,8 +1,8 @@
 import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
 
 const LEASES = "shard-engine/journal/leased-journals.js";
-const ROUND = "node/backup/backup-journals.js";
-const CHANGES = "node/backup/ordinary-changes.js";
+const ROUND = "node/backup/journals/backup-journals.js";
+const CHANGES = "node/backup/follow/ordinary-changes.js";
 
 function bug(title: string, name: string, ...change: Parameters<typeof edit>): Mutation {
   const scenario = { file: "backup-changes.test.ts", title };
@@ -37,7 +37,7 @@ export const BACKUP_CHANGE_MUTATIONS: readonly Mutation[] = [
   bug(
     "only as hints",
     "hints are not read",
-    "node/backup/changed-rows.js",
+    "node/backup/follow/changed-rows.js",
     "(hasHints || isHandedOver)",
     "false",
   ),
@@ -87,14 +87,14 @@ export const BACKUP_CHANGE_MUTATIONS: readonly Mutation[] = [
   bug(
     "can be deleted before",
     "a base has keys that only late journals know",
-    "node/backup/merged-rows.js",
+    "node/backup/scan/merged-rows.js",
     "isLeftOut(aligned, bucket.n)",
     "false",
   ),
   bug(
     "a base is incomplete",
     "a base does without any node",
-    "node/backup/cluster-backup.js",
+    "node/backup/scan/cluster-scan.js",
     "early?.areAtAnyOf([...gaps.keys()]) === false",
     "early",
   ),
@@ -115,7 +115,7 @@ export const BACKUP_CHANGE_MUTATIONS: readonly Mutation[] = [
   bug(
     "wrong clock",
     "a wrong clock gives marks",
-    "node/backup/backup-changes.js",
+    "node/backup/follow/backup-changes.js",
     "clockCheck.trouble !== undefined",
     "false",
   ),

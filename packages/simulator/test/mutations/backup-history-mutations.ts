@@ -119,7 +119,7 @@ export const BACKUP_HISTORY_MUTATIONS: readonly Mutation[] = [
   bug(
     "rising lag",
     "work on a base ends the lag",
-    "node/backup/followers.js",
+    "node/backup/journals/followers.js",
     "before?.sinceMs ?? calledMs",
     "calledMs",
   ),

@@ -8,7 +8,7 @@ const inOrder = (title: string) => ({
 
 const LAYOUTS = "node/backup/cut/layout-cuts.js";
 const KEYS = "node/backup/cut/cut-keys.js";
-const ROWS = "node/backup/linearizable-rows.js";
+const ROWS = "node/backup/scan/linearizable-rows.js";
 const onNodes = (title: string) => ({ file: "cuts.test.ts", title });
 
 /** Bugs for the rules of `cut.ts` in packages/quorum. */

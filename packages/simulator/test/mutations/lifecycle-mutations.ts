@@ -13,7 +13,7 @@ const RESOLVER = "node/requests/target-resolver.js";
 const REMOVER = "node/buckets/dropped-row-remover.js";
 const MERGE = "versions/merge.js";
 const DROPS = "dropped-buckets.test.ts";
-const BACKUP = "node/backup/cluster-backup.js";
+const BACKUP = "node/backup/scan/cluster-scan.js";
 const BACKUPS = "cluster-backup.test.ts";
 const file = "touch.test.ts";
 
@@ -212,7 +212,7 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
     { file: BACKUPS, title: "has no generations" },
     "drop: a backup has the rows of dropped generations",
     edit(
-      "node/backup/merged-rows.js",
+      "node/backup/scan/merged-rows.js",
       "const known = bucketOfRow(buckets, row)",
       "const known = buckets.list()[0]",
     ),
@@ -226,12 +226,16 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: BACKUPS, title: "has no generations" },
     "drop: a restore writes to the first generation",
-    edit(BACKUP, "rowInGeneration(row.row, bucket.generation)", "row.row"),
+    edit(
+      "node/backup/restore/cluster-restore.js",
+      "rowInGeneration(row.row, bucket.generation)",
+      "row.row",
+    ),
   ),
   mutationShownBy(
     { file: BACKUPS, title: "once had a w of 1" },
     "settings: a backup counts with the present w",
-    edit(BACKUP, "Math.min(wLowest, ", "Math.min(w, "),
+    edit("node/backup/common/copies.js", "Math.min(wLowest, ", "Math.min(w, "),
   ),
   mutationShownBy(
     { file: DROPS, title: "reads of a lower r" },

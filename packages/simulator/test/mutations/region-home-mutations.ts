@@ -38,7 +38,7 @@ export const REGION_HOME_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: HOMES, title: "a backup has" },
     "regions: a restore writes to one region",
-    edit("node/backup/restored-rows.js", "bucket, true)", "bucket)"),
+    edit("node/backup/restore/restored-rows.js", "bucket, true)", "bucket)"),
   ),
   mutationShownBy(
     { file: FEED, title: "a consumer goes on" },

@@ -27,14 +27,15 @@ import {
 import type { CoreWith } from "../../core/core.ts";
 import type { JournalEntry } from "../../feed/journal-round.ts";
 import type { LinearizableFeature } from "../../linearizable/wire-linearizable.ts";
+import type { Expired } from "../common/setback.ts";
 import {
   askBackupJournals,
   type BackupJournalsParts,
   type BackupRound,
   BEGINS_ANEW,
   type Lease,
-} from "../backup-journals.ts";
-import { asRow } from "../linearizable-rows.ts";
+} from "../journals/backup-journals.ts";
+import { asRow } from "../scan/linearizable-rows.ts";
 import { type CutKey, CutKeys, CutLost } from "./cut-keys.ts";
 import { askCut, holdFromNearby, Majorities } from "./hold-together.ts";
 
@@ -50,7 +51,15 @@ interface Target {
   readonly keptAfter: ReadonlyMap<number, number>;
 }
 
+/** How one try to take a cut begins. After `retry`, another try may do better. */
+type Begun =
+  | { readonly type: "cut"; readonly cut: Cut }
+  | { readonly type: "retry" }
+  | LayoutPage
+  | Expired;
+
 interface LayoutPage {
+  readonly type: "page";
   /** A row without versions says that the key is absent. */
   readonly rows: readonly BackupRow[];
   readonly progress: LayoutProgress;
@@ -95,22 +104,20 @@ export class LayoutCuts {
     }
   }
 
-  /** A string says why the cursor has expired. */
-  async read(from: LayoutProgress): Promise<LayoutPage | string> {
+  async read(from: LayoutProgress): Promise<LayoutPage | Expired> {
     const { cluster, timers, random } = this.#parts;
     const { epoch } = this.#target.ring.record;
     let open = from.open;
     if (open !== undefined && open.epoch !== epoch) open = this.#end(open);
     for (const leaseMs of LEASES_MS) {
-      const begun = open ?? (await this.#begin(from, leaseMs));
-      const answer =
-        typeof begun === "object" && "members" in begun ? await this.#page(from, begun) : begun;
+      const begun: Begun = open ? { type: "cut", cut: open } : await this.#begin(from, leaseMs);
+      const answer = begun.type === "cut" ? await this.#page(from, begun.cut) : begun;
       // The answers of a later ring may name buckets that this one lacks. The next call knows them.
       if (cluster.ring.record.epoch > epoch) {
-        if (typeof answer === "object" && answer.progress.open) this.#end(answer.progress.open);
-        return { rows: [], progress: from };
+        if (answer?.type === "page" && answer.progress.open) this.#end(answer.progress.open);
+        return { type: "page", rows: [], progress: from };
       }
-      if (answer !== undefined) return answer;
+      if (answer !== undefined && answer.type !== "retry") return answer;
       open = undefined;
       // Writers catch up, and two backups do not meet again.
       await sleep(timers, leaseMs * (1 + fraction(random)));
@@ -118,18 +125,16 @@ export class LayoutCuts {
     return this.#withoutCut(from, from.journals!);
   }
 
-  /** Takes a cut, unless none is needed or none can succeed. Undefined if another try may do better. */
-  async #begin(
-    from: LayoutProgress,
-    leaseMs: number,
-  ): Promise<Cut | LayoutPage | string | undefined> {
+  /** Takes a cut, unless none is needed or none can succeed. */
+  async #begin(from: LayoutProgress, leaseMs: number): Promise<Begun> {
     const { clockCheck, random } = this.#parts;
     const { ring, layout, lease } = this.#target;
     const firstMs = Math.floor(clockCheck.earliestMs);
     const round = await this.#askJournals(from, LOOK_AHEAD_KEYS);
     const answering = [...round.answers.keys()];
     const witnesses = round.witnesses.map(({ id }) => id);
-    if (!this.#knowsDeletes(from, round, witnesses)) return round.losses;
+    if (!this.#knowsDeletes(from, round, witnesses))
+      return { type: "expired", reason: round.losses };
     for (const [node, reason] of round.unread) this.#gaps.set(node, reason);
     const filled = answering.filter((node) =>
       round.answers.get(node)!.pages.every(({ end }) => end !== undefined),
@@ -180,7 +185,7 @@ export class LayoutCuts {
       buckets: buckets.map(({ name }) => name),
     });
     const counting = members.filter(({ counts }) => counts);
-    if (new Majorities(this.#home, layout.n, counting).areComplete) return cut;
+    if (new Majorities(this.#home, layout.n, counting).areComplete) return { type: "cut", cut };
     this.#end(cut);
     // Replicas that recover will not be done at the next try.
     const isVain =
@@ -190,7 +195,7 @@ export class LayoutCuts {
       if (!this.#gaps.has(node) && !counting.some((member) => member.node === node))
         this.#gaps.set(node, "it was too slow to stand still with the others");
     }
-    return undefined;
+    return { type: "retry" };
   }
 
   /** Undefined if the cut is lost. */
@@ -339,7 +344,11 @@ function pageOf(
   rows: readonly BackupRow[],
   progress: MessageInitShape<typeof LayoutProgressSchema> & { $typeName?: undefined },
 ): LayoutPage {
-  return { rows, progress: create(LayoutProgressSchema, { name, placement, ...progress }) };
+  return {
+    type: "page",
+    rows,
+    progress: create(LayoutProgressSchema, { name, placement, ...progress }),
+  };
 }
 
 /** The last entry of each key in each journal. So a large key that changes often is not sent for each change. */

@@ -8,7 +8,8 @@ import {
 } from "@coterie/wire/internal";
 import { bucketOfRow, rowInGeneration } from "../../buckets/bucket-of-row.ts";
 import { bytesOfRows } from "../../replicas/cluster-replicas.ts";
-import { askBackupJournals, type Lease } from "../backup-journals.ts";
+import type { Expired } from "../common/setback.ts";
+import { askBackupJournals, type Lease } from "../journals/backup-journals.ts";
 import { LayoutCuts, type LayoutCutsParts, placementOf } from "./layout-cuts.ts";
 
 export interface LinearizableQuestion {
@@ -22,6 +23,7 @@ export interface LinearizableQuestion {
 }
 
 export interface LinearizablePage {
+  readonly type: "page";
   readonly rows: readonly BackupRow[];
   readonly layouts: LayoutProgress[];
   readonly more: boolean;
@@ -36,7 +38,7 @@ const NO_LAYOUT = { n: 0 };
 const PAGE_BYTES = 1 << 20;
 
 /**
- * Reads the next changes of all linearizable buckets. A string says why the cursor has expired.
+ * Reads the next changes of all linearizable buckets.
  *
  * The buckets with one N and one home have the same replicas, and are cut together. Each such layout has its own
  * positions in the journals, so one that lacks a majority holds up no other. A layout that has reached its cut rests
@@ -45,7 +47,7 @@ const PAGE_BYTES = 1 << 20;
 export async function readLinearizableChanges(
   parts: LayoutCutsParts,
   { lease, known, wantsMark, bytesMax }: LinearizableQuestion,
-): Promise<LinearizablePage | string> {
+): Promise<LinearizablePage | Expired> {
   const { cluster } = parts;
   const { ring } = cluster;
   if (known === undefined) return firstPage(parts, ring, lease);
@@ -60,7 +62,7 @@ export async function readLinearizableChanges(
     const page = isDue
       ? await new LayoutCuts(parts, { ring, layout, lease, keptAfter }).read(from)
       : undefined;
-    if (typeof page === "string") return page;
+    if (page?.type === "expired") return page;
     isAsked ||= isDue;
     const fits = page !== undefined && bytes + bytesOfRows(page.rows) <= bytesMax;
     if (fits) rows.push(...page.rows);
@@ -79,6 +81,7 @@ export async function readLinearizableChanges(
   // A bucket may have been dropped meanwhile, and its name may be that of another one now.
   const present = { get: (name: string) => buckets.find((each) => each.name === name) };
   return {
+    type: "page",
     rows: rows.flatMap((each) =>
       bucketOfRow(present, each.row) ? { ...each, row: rowInGeneration(each.row) } : [],
     ),
@@ -103,7 +106,7 @@ async function firstPage(
       placement: placementOf(round.ring, layout),
     }),
   );
-  return { rows: [], layouts, more: false, gaps: round.unread };
+  return { type: "page", rows: [], layouts, more: false, gaps: round.unread };
 }
 
 function layoutsIn({ record }: RingView): readonly Layout[] {

@@ -5,8 +5,8 @@ import type { ReplicaWrite } from "@coterie/quorum";
 import { rowKey } from "@coterie/shard-engine";
 import { decodeVersions, type Era } from "@coterie/versions";
 import { expect, test } from "vitest";
-import { TOUCHED } from "../../test/touched-value.ts";
-import { defaultBucket } from "../buckets/bucket-definition.ts";
+import { TOUCHED } from "../../../test/touched-value.ts";
+import { defaultBucket } from "../../buckets/bucket-definition.ts";
 import { RestoredRows } from "./restored-rows.ts";
 
 const ROW = rowKey("carts", encodeUtf8("alice"));

@@ -13,10 +13,11 @@ import {
   ReadLeasedJournalSchema,
   ReadLeasedJournal_Step as Step,
 } from "@coterie/wire/internal";
-import type { CoreWith } from "../core/core.ts";
-import { entriesIn, type JournalEntry, type Source } from "../feed/journal-round.ts";
-import { askInEpoch } from "../ring/installed/ask-in-epoch.ts";
-import { RECOVERING } from "./merged-rows.ts";
+import type { CoreWith } from "../../core/core.ts";
+import { entriesIn, type JournalEntry, type Source } from "../../feed/journal-round.ts";
+import { askInEpoch } from "../../ring/installed/ask-in-epoch.ts";
+import { isNotNow, type NotNow, notNow } from "../common/setback.ts";
+import { RECOVERING } from "../scan/merged-rows.ts";
 
 export type BackupJournalsParts = CoreWith<"peers" | "ringGossip" | "replicas" | "cluster">;
 
@@ -62,9 +63,9 @@ export async function askBackupJournals(
   const { ring } = cluster;
   const owners = oldAndNewOwners(ring.record);
   const share = Math.min(1, (3 * ring.regions.length) / owners.length);
-  const answers = new Map<NodeId, ReadLeasedJournalResult | string>();
-  const ask = async (node: NodeId): Promise<ReadLeasedJournalResult | string> => {
-    if (replicas.isDown(node)) return "it does not answer";
+  const answers = new Map<NodeId, ReadLeasedJournalResult | NotNow>();
+  const ask = async (node: NodeId): Promise<ReadLeasedJournalResult | NotNow> => {
+    if (replicas.isDown(node)) return notNow("it does not answer");
     const { journals = [], broken = [] } = progress.nodes.find(({ id }) => id === node) ?? {};
     const request = create(ReadLeasedJournalSchema, {
       epoch: ring.record.epoch,
@@ -84,7 +85,7 @@ export async function askBackupJournals(
     let asked = await askInEpoch(parts, node, "leasedJournal", request, TIMEOUT_MS);
     if ("otherRing" in asked)
       asked = await askInEpoch(parts, node, "leasedJournal", request, TIMEOUT_MS);
-    return asked.type === "answer" ? asked.value : asked.reason;
+    return asked.type === "answer" ? asked.value : notNow(asked.reason);
   };
   const nodes = [...new Set([...owners, self, ...peers.up()])];
   for (const keepsHints of [false, true]) {
@@ -122,7 +123,7 @@ export class BackupRound {
   constructor(
     ring: RingView,
     from: JournalProgress,
-    answers: ReadonlyMap<NodeId, ReadLeasedJournalResult | string>,
+    answers: ReadonlyMap<NodeId, ReadLeasedJournalResult | NotNow>,
     isFirst: boolean,
   ) {
     this.ring = ring;
@@ -131,13 +132,13 @@ export class BackupRound {
     for (const [id, answer] of answers) {
       let node = progress.nodes.find((each) => each.id === id);
       node ??= progress.nodes[progress.nodes.push(create(JournalProgress_NodeSchema, { id })) - 1]!;
-      if (typeof answer !== "string") this.#add(node, answer);
+      if (!isNotNow(answer)) this.#add(node, answer);
       if (!ring.isOldOrNewOwner(id)) continue;
       if (isFirst) {
         node.witnessIn = ring.regionOf(id);
         node.isLate = !hasJournals(node);
       }
-      if (typeof answer === "string") this.unread.set(id, answer);
+      if (isNotNow(answer)) this.unread.set(id, answer.reason);
       else if (answer.pages.some(({ recovering }) => recovering)) this.unread.set(id, RECOVERING);
     }
     const isGone = ({ id }: JournalProgress_Node): boolean =>

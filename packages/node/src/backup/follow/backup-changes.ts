@@ -10,16 +10,16 @@ import {
   ReadLeasedJournal_Step,
   ReadBackupChangesRequest_Step as Step,
 } from "@coterie/wire/internal";
-import { describeBucket } from "../buckets/feed-of-bucket.ts";
-import { whyNotFinalized } from "../cluster/feature-levels.ts";
-import type { CoreWith } from "../core/core.ts";
-import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
-import { bytesOfRows } from "../replicas/cluster-replicas.ts";
-import { type Failure, failure, isFailure } from "../wire/failure.ts";
-import { decodeCursor } from "./backup-cursor.ts";
-import { askBackupJournals, type Lease } from "./backup-journals.ts";
-import type { LayoutCutsParts } from "./cut/layout-cuts.ts";
-import { readLinearizableChanges } from "./cut/linearizable-changes.ts";
+import { describeBucket } from "../../buckets/feed-of-bucket.ts";
+import { whyNotFinalized } from "../../cluster/feature-levels.ts";
+import type { CoreWith } from "../../core/core.ts";
+import type { LinearizableBuckets } from "../../linearizable/linearizable-buckets.ts";
+import { bytesOfRows } from "../../replicas/cluster-replicas.ts";
+import { type Failure, failure, isFailure } from "../../wire/failure.ts";
+import { decodeCursor } from "../common/backup-cursor.ts";
+import type { LayoutCutsParts } from "../cut/layout-cuts.ts";
+import { readLinearizableChanges } from "../cut/linearizable-changes.ts";
+import { askBackupJournals, type Lease } from "../journals/backup-journals.ts";
 import { type OrdinaryChangesParts, readOrdinaryChanges } from "./ordinary-changes.ts";
 
 export interface BackupChangesParts
@@ -72,7 +72,7 @@ export class BackupChanges {
     const markMs = from?.markMs ?? 0;
     const lease = { follower, leaseMs: Math.ceil(leaseMs), stored, markMs: stored ? markMs : 0 };
     const ordinary = onlyLinearizable ? undefined : await this.#ordinary(lease, from);
-    if (typeof ordinary === "string") return expired(ordinary);
+    if (ordinary?.type === "expired") return expired(ordinary.reason);
     const wantsMark = from !== undefined && (onlyLinearizable || ordinary?.whole !== undefined);
     const linearizable = await readLinearizableChanges(this.#parts, {
       bytesMax: ANSWER_BYTES - bytesOfRows(ordinary?.rows ?? []),
@@ -80,7 +80,7 @@ export class BackupChanges {
       known: from?.layouts,
       wantsMark,
     });
-    if (typeof linearizable === "string") return expired(linearizable);
+    if (linearizable.type === "expired") return expired(linearizable.reason);
     const { epoch } = cluster.ring.record;
     const wholes = [ordinary?.whole ?? [], linearizable.whole ?? []].flat();
     const mark =
@@ -122,7 +122,7 @@ export class BackupChanges {
     for (let tries = 1; ; tries++) {
       const { ring } = cluster;
       const page = await readOrdinaryChanges(this.#parts, lease, from?.ordinary);
-      const isOutdated = typeof page !== "string" && page.gaps.size > 0 && ring !== cluster.ring;
+      const isOutdated = page.type === "page" && page.gaps.size > 0 && ring !== cluster.ring;
       if (!isOutdated || tries === TRIES) return page;
     }
   }

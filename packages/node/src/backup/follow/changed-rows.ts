@@ -11,13 +11,13 @@ import {
 } from "@coterie/versions";
 import { create } from "@coterie/wire";
 import { ReadNamedRowsSchema } from "@coterie/wire/internal";
-import { requestRegion } from "../cluster/request-region.ts";
-import { AS_TRANSFER } from "../cluster/transfer-window.ts";
-import type { CoreWith } from "../core/core.ts";
-import { askInEpoch } from "../ring/installed/ask-in-epoch.ts";
-import type { BackupRound } from "./backup-journals.ts";
-import { adds, OUTDATED, RECOVERING } from "./merged-rows.ts";
-import { ReplicaPages, type ReplicaPagesParts } from "./replica-pages.ts";
+import { requestRegion } from "../../cluster/request-region.ts";
+import { AS_TRANSFER } from "../../cluster/transfer-window.ts";
+import type { CoreWith } from "../../core/core.ts";
+import { askInEpoch } from "../../ring/installed/ask-in-epoch.ts";
+import { ReplicaPages, type ReplicaPagesParts } from "../common/replica-pages.ts";
+import type { BackupRound } from "../journals/backup-journals.ts";
+import { adds, OUTDATED, RECOVERING } from "../scan/merged-rows.ts";
 
 export type ChangedRowsParts = ReplicaPagesParts & CoreWith<"replicas">;
 

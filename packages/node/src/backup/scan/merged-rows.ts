@@ -10,17 +10,18 @@ import {
   predatesClosedRound,
   subsumes,
 } from "@coterie/versions";
-import { bucketOfRow, isDroppedRow } from "../buckets/bucket-of-row.ts";
-import { replicationFactorsOf } from "../buckets/bucket-rules.ts";
-import type { Buckets } from "../buckets/buckets.ts";
-import type { Cluster } from "../cluster/cluster.ts";
-import type { Peers } from "../cluster/peers.ts";
-import { requestRegion } from "../cluster/request-region.ts";
-import type { Core } from "../core/core.ts";
-import type { EmptyPartitions } from "../replicas/empty-partitions.ts";
-import { RowSizes } from "../replicas/row-sizes.ts";
+import { bucketOfRow, isDroppedRow } from "../../buckets/bucket-of-row.ts";
+import { replicationFactorsOf } from "../../buckets/bucket-rules.ts";
+import type { Buckets } from "../../buckets/buckets.ts";
+import type { Cluster } from "../../cluster/cluster.ts";
+import type { Peers } from "../../cluster/peers.ts";
+import { requestRegion } from "../../cluster/request-region.ts";
+import type { Core } from "../../core/core.ts";
+import type { EmptyPartitions } from "../../replicas/empty-partitions.ts";
+import { RowSizes } from "../../replicas/row-sizes.ts";
+import type { NoPage, Page, PageRequest, ReplicaPages } from "../common/replica-pages.ts";
+import { isNotNow, type NotNow, notNow } from "../common/setback.ts";
 import type { EarlyJournals } from "./early-journals.ts";
-import type { NoPage, Page, PageRequest, ReplicaPages } from "./replica-pages.ts";
 
 export interface MergedRowsParts extends Pick<Core, "self" | "timers"> {
   readonly cluster: Pick<Cluster, "ring">;
@@ -94,21 +95,18 @@ export class MergedRows {
     this.#parts = parts;
   }
 
-  /** Returns a clause that says why the partition cannot be read now, or the next page. A base passes `early`. */
+  /** Reads the next page of a partition. A base passes `early`. */
   async read(
     partition: number,
     from: Uint8Array,
     early?: EarlyJournals,
-  ): Promise<MergedPage | string> {
-    let obstacle = "";
-    for (let tries = 0; tries < TRIES; tries++) {
-      if (tries > 0) await this.#pause();
-      const isLast = tries + 1 === TRIES;
+  ): Promise<MergedPage | NotNow> {
+    for (let tries = 1; ; tries++) {
+      const isLast = tries === TRIES;
       const page = await this.#tryToRead(partition, from, isLast, early);
-      if (typeof page !== "string") return page;
-      obstacle = page;
+      if (isLast || !isNotNow(page)) return page;
+      await this.#pause();
     }
-    return obstacle;
   }
 
   /**
@@ -133,7 +131,7 @@ export class MergedRows {
     from: Uint8Array,
     isLast: boolean,
     early: EarlyJournals | undefined,
-  ): Promise<MergedPage | string> {
+  ): Promise<MergedPage | NotNow> {
     const { ring } = this.#parts.cluster;
     const request: PageRequest = { epoch: ring.record.epoch, partition, from };
     const gaps = new Map<NodeId, string>();
@@ -142,7 +140,7 @@ export class MergedRows {
       if (page.type === "page") sources.push({ node, hints, page });
       if (!ring.isOldOrNewOwner(node)) continue;
       if (page.type === "none") {
-        if (page.otherRing && !isLast) return `${node} has another ring`;
+        if (page.otherRing && !isLast) return notNow(`${node} has another ring`);
         gaps.set(node, page.reason);
       } else if (page.recovering) {
         gaps.set(node, RECOVERING);
@@ -154,7 +152,7 @@ export class MergedRows {
     for (const { node } of sources.filter((source) => !isCurrent(source))) {
       if (!ring.isOldOrNewOwner(node)) continue;
       // It learns of the round in a moment. If not, it is an old copy, and every owner refuses what it has.
-      if (!isLast) return `${node} does not know yet which deleted keys were removed`;
+      if (!isLast) return notNow(`${node} does not know yet which deleted keys were removed`);
       gaps.set(node, OUTDATED);
     }
     const isLeftOut: RowFilter = ({ held }, n) =>
@@ -162,7 +160,7 @@ export class MergedRows {
       !early.areAtAnyOf(held.map(({ source }) => source.node)) &&
       early.latePrimaries(ring, partition, n).length > 0;
     const merged = await this.#mergeSources(sources.filter(isCurrent), request, isLeftOut);
-    return typeof merged === "string" ? merged : { ...merged, gaps };
+    return isNotNow(merged) ? merged : { ...merged, gaps };
   }
 
   /** Asks every node for its hints and then for its rows, in the order that the class explains. */
@@ -205,7 +203,7 @@ export class MergedRows {
     sources: readonly Source[],
     request: PageRequest,
     isLeftOut: RowFilter,
-  ): Promise<Omit<MergedPage, "gaps"> | string> {
+  ): Promise<Omit<MergedPage, "gaps"> | NotNow> {
     const ends = sources.flatMap(({ page }) => (page.next === undefined ? [] : [page.next]));
     const end = ends.sort(compareBytes)[0];
     const rows: MergedRow[] = [];
@@ -220,7 +218,7 @@ export class MergedRows {
       const bytesBefore = bytes;
       const merging = batch.map((row) => this.#merge(row, request, isLeftOut));
       for (const merged of await Promise.all(merging)) {
-        if (typeof merged === "string") return merged;
+        if (isNotNow(merged)) return merged;
         if (merged.versions.length === 0) continue;
         rows.push(merged);
         bytes += merged.row.length + merged.versions.length;
@@ -236,12 +234,12 @@ export class MergedRows {
     aligned: AlignedRow,
     request: PageRequest,
     isLeftOut: RowFilter,
-  ): Promise<MergedRow | string> {
+  ): Promise<MergedRow | NotNow> {
     const { row, held } = aligned;
     const bucket = await this.#bucketOf(row, held[0]!.source.node);
     if (bucket === undefined) {
       if (isDroppedRow(this.#parts.buckets, row)) return { row, versions: NOTHING };
-      return `the bucket of a row is not known to ${this.#parts.self} yet`;
+      return notNow(`the bucket of a row is not known to ${this.#parts.self} yet`);
     }
     if (isLeftOut(aligned, bucket.n)) return { row, versions: NOTHING };
     let merged: Uint8Array | undefined;
@@ -251,7 +249,7 @@ export class MergedRows {
       const theirs =
         versions ?? (await this.#parts.pages.versionsOf(node, row, { ...request, hints }));
       // It was delivered, collected or moved since the page was read.
-      if (theirs === undefined) return `a row has changed its place at ${node}`;
+      if (theirs === undefined) return notNow(`a row has changed its place at ${node}`);
       merged =
         merged === undefined
           ? theirs

@@ -10,13 +10,13 @@ import {
 } from "@coterie/quorum";
 import { partitionOfRow, WRONG_ERA } from "@coterie/shard-engine";
 import { decodeVersions, type Era, encodeVersions } from "@coterie/versions";
-import type { Obstacle } from "../background/obstacle.ts";
-import type { Cluster } from "../cluster/cluster.ts";
-import { whyNotFinalized } from "../cluster/feature-levels.ts";
-import { AS_TRANSFER } from "../cluster/transfer-window.ts";
-import type { ClusterReplicas, CopiedRow } from "../replicas/cluster-replicas.ts";
-import { PAGE_ROWS } from "../replicas/read-partition.ts";
-import type { NodeStore } from "../storage/node-store.ts";
+import type { Obstacle } from "../../background/obstacle.ts";
+import type { Cluster } from "../../cluster/cluster.ts";
+import { whyNotFinalized } from "../../cluster/feature-levels.ts";
+import { AS_TRANSFER } from "../../cluster/transfer-window.ts";
+import type { ClusterReplicas, CopiedRow } from "../../replicas/cluster-replicas.ts";
+import { PAGE_ROWS } from "../../replicas/read-partition.ts";
+import type { NodeStore } from "../../storage/node-store.ts";
 
 export interface RestoredRowsParts {
   readonly clock: Clock;

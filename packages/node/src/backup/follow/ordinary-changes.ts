@@ -10,29 +10,31 @@ import {
   OrdinaryProgressSchema,
   ReadLeasedJournal_Step as Step,
 } from "@coterie/wire/internal";
-import { BucketCatalog } from "../buckets/bucket-catalog.ts";
-import { definitionsFromWire } from "../buckets/bucket-definition.ts";
-import { bucketOfRow, rowInGeneration } from "../buckets/bucket-of-row.ts";
-import type { CoreWith } from "../core/core.ts";
-import { isRead, type JournalEntry, type Source } from "../feed/journal-round.ts";
-import { bucketToWire } from "../wire/bucket.ts";
+import { BucketCatalog } from "../../buckets/bucket-catalog.ts";
+import { definitionsFromWire } from "../../buckets/bucket-definition.ts";
+import { bucketOfRow, rowInGeneration } from "../../buckets/bucket-of-row.ts";
+import type { CoreWith } from "../../core/core.ts";
+import { isRead, type JournalEntry, type Source } from "../../feed/journal-round.ts";
+import { bucketToWire } from "../../wire/bucket.ts";
+import { copiesOf, mayHide } from "../common/copies.ts";
+import { clockOf, nextPart, PART_BYTES } from "../common/row-parts.ts";
+import type { Expired } from "../common/setback.ts";
 import {
   askBackupJournals,
   type BackupJournalsParts,
   type BackupRound,
   type Lease,
-} from "./backup-journals.ts";
+} from "../journals/backup-journals.ts";
+import { digestOf } from "../journals/journal-service.ts";
 import { type ChangedRow, ChangedRows, type ChangedRowsParts } from "./changed-rows.ts";
-import { copiesOf, mayHide } from "./cluster-backup.ts";
 import { addDoubt, shortenDoubt, startsOf } from "./doubts.ts";
-import { digestOf } from "./journal-service.ts";
-import { clockOf, nextPart, PART_BYTES } from "./row-parts.ts";
 
 export type OrdinaryChangesParts = BackupJournalsParts &
   ChangedRowsParts &
   CoreWith<"buckets" | "clockCheck">;
 
 export interface OrdinaryPage {
+  readonly type: "page";
   readonly rows: BackupRow[];
   readonly buckets: readonly Bucket[];
   readonly more: boolean;
@@ -53,14 +55,14 @@ const KEYS_MAX = 4_096;
 const PAGE_BYTES = 1 << 20;
 
 /**
- * Reads the next changes of all ordinary buckets. docs/internals/going-back.md has the rules. A string says why the
- * cursor has expired. Without `from`, it begins the journals.
+ * Reads the next changes of all ordinary buckets. docs/internals/going-back.md has the rules. Without `from`, it
+ * begins the journals.
  */
 export async function readOrdinaryChanges(
   parts: OrdinaryChangesParts,
   lease: Lease,
   from: OrdinaryProgress | undefined,
-): Promise<OrdinaryPage | string> {
+): Promise<OrdinaryPage | Expired> {
   const progress = from ? clone(OrdinaryProgressSchema, from) : create(OrdinaryProgressSchema);
   const askedMs = Math.floor(parts.clockCheck.earliestMs);
   const doubt = progress.doubts.find(({ isDue }) => isDue);
@@ -75,9 +77,14 @@ export async function readOrdinaryChanges(
   });
   const catalog = await learnBuckets(parts, round, progress);
   const buckets = catalog.list().filter(({ name }) => catalog.getForClients(name) !== undefined);
-  if (buckets.some(({ n }) => round.mayMissDeletes(n, []))) return round.losses;
+  if (buckets.some(({ n }) => round.mayMissDeletes(n, [])))
+    return { type: "expired", reason: round.losses };
   if (buckets.length > 0 && hasLostDoubts(round, progress))
-    return "some keys were read while too many nodes were away, and the journal that names them is gone";
+    return {
+      type: "expired",
+      reason:
+        "some keys were read while too many nodes were away, and the journal that names them is gone",
+    };
   const { rows, unread } = await deliver(parts, round, catalog, progress, doubt);
   const isCaughtUp = doubt === undefined && round.sources.every(isRead);
   if (from !== undefined && (isCaughtUp || round.progress.goalMs === 0)) round.setGoal(askedMs);
@@ -91,6 +98,7 @@ export async function readOrdinaryChanges(
     ({ position, end, page }) => position < end || (page.more && page.runs.length > 0),
   );
   return {
+    type: "page",
     rows,
     buckets,
     more: hasEntries || (due ?? doubt ?? progress.part) !== undefined,

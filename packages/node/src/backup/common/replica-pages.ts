@@ -2,11 +2,11 @@ import { create } from "@bufbuild/protobuf";
 import { bytesEqual, type NodeId, type RowKey } from "@coterie/core";
 import type { Era } from "@coterie/versions";
 import { type RowClock, ScanRowsSchema } from "@coterie/wire";
-import { bucketOfRow } from "../buckets/bucket-of-row.ts";
-import { AS_TRANSFER } from "../cluster/transfer-window.ts";
-import type { CoreWith } from "../core/core.ts";
-import { askInEpoch } from "../ring/installed/ask-in-epoch.ts";
-import { eraFromWire } from "../wire/era.ts";
+import { bucketOfRow } from "../../buckets/bucket-of-row.ts";
+import { AS_TRANSFER } from "../../cluster/transfer-window.ts";
+import type { CoreWith } from "../../core/core.ts";
+import { askInEpoch } from "../../ring/installed/ask-in-epoch.ts";
+import { eraFromWire } from "../../wire/era.ts";
 
 export type ReplicaPagesParts = CoreWith<
   "peers" | "ringGossip" | "cluster" | "buckets" | "replicas"

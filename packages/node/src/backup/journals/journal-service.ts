@@ -10,13 +10,13 @@ import {
   ReadNamedRowsResultSchema,
   ReadLeasedJournal_Step as Step,
 } from "@coterie/wire/internal";
-import type { PassLoop } from "../background/pass-loop.ts";
-import type { Buckets } from "../buckets/buckets.ts";
-import type { CoreWith } from "../core/core.ts";
-import type { LeftoverRemover } from "../ring-changes/leftover-remover.ts";
-import { StoreFailure } from "../storage/store-failure.ts";
-import { bucketToWire } from "../wire/bucket.ts";
-import { NO_EPOCH, refusalToWire } from "../wire/refusal.ts";
+import type { PassLoop } from "../../background/pass-loop.ts";
+import type { Buckets } from "../../buckets/buckets.ts";
+import type { CoreWith } from "../../core/core.ts";
+import type { LeftoverRemover } from "../../ring-changes/leftover-remover.ts";
+import { StoreFailure } from "../../storage/store-failure.ts";
+import { bucketToWire } from "../../wire/bucket.ts";
+import { NO_EPOCH, refusalToWire } from "../../wire/refusal.ts";
 import type { Followers } from "./followers.ts";
 
 export interface JournalServiceParts extends CoreWith<"store" | "buckets" | "cluster"> {

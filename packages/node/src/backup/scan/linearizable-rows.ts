@@ -1,5 +1,5 @@
 import { type Ballot, compareBallots } from "@coterie/caspaxos";
-import { compareBytes, type NodeId, type RowKey, randomBytes, toHex } from "@coterie/core";
+import { compareBytes, type NodeId, type RowKey, toHex } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
 import { type Layout, layoutName, layoutOfBucket, layoutsOf } from "@coterie/hash-ring/internal";
 import {
@@ -8,7 +8,6 @@ import {
   type LinearizableKey,
   type LinearizableState,
   readableLinearizableState,
-  visibleVersion,
 } from "@coterie/quorum";
 import {
   decidingRowOf,
@@ -23,18 +22,18 @@ import {
   partitionOfRow,
 } from "@coterie/shard-engine";
 import { IntervalClock } from "@coterie/vector-clock";
-import { decodeVersions, encodeVersions } from "@coterie/versions";
+import { encodeVersions } from "@coterie/versions";
 import { isOfUndo } from "@coterie/versions/internal";
 import { create, ScanLinearizableKeysSchema } from "@coterie/wire";
-import type { Obstacle } from "../background/obstacle.ts";
-import { rowInGeneration } from "../buckets/bucket-of-row.ts";
-import type { Cluster } from "../cluster/cluster.ts";
-import { AS_TRANSFER } from "../cluster/transfer-window.ts";
-import type { Core } from "../core/core.ts";
-import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
-import { scanReplicas } from "../linearizable/list-at-home.ts";
-import { RowSizes } from "../replicas/row-sizes.ts";
-import type { AskInEpochParts } from "../ring/installed/ask-in-epoch.ts";
+import { rowInGeneration } from "../../buckets/bucket-of-row.ts";
+import type { Cluster } from "../../cluster/cluster.ts";
+import { AS_TRANSFER } from "../../cluster/transfer-window.ts";
+import type { Core } from "../../core/core.ts";
+import type { LinearizableBuckets } from "../../linearizable/linearizable-buckets.ts";
+import { scanReplicas } from "../../linearizable/list-at-home.ts";
+import { RowSizes } from "../../replicas/row-sizes.ts";
+import type { AskInEpochParts } from "../../ring/installed/ask-in-epoch.ts";
+import { isNotNow, type NotNow, notNow } from "../common/setback.ts";
 import type { EarlyJournals } from "./early-journals.ts";
 import type { MergedRow } from "./merged-rows.ts";
 
@@ -78,7 +77,7 @@ export interface Base {
   /** The only bucket that is wanted. */
   readonly only: string | undefined;
   /** Brings the ring to a later epoch. */
-  readonly leaveEpoch: () => Promise<Obstacle | undefined>;
+  readonly leaveEpoch: () => Promise<NotNow | undefined>;
 }
 
 interface ListedKey extends LinearizableKey, Layout {
@@ -95,7 +94,7 @@ interface ListedKeys {
 }
 
 /** How long one key may take. Its calls are transfers, which end sooner if a replica does not answer. */
-const KEY_TIMEOUT_MS = 120_000;
+export const KEY_TIMEOUT_MS = 120_000;
 const KEYS_AT_ONCE = 16;
 /** An answer ends after about this many bytes. */
 const PAGE_BYTES = 1 << 20;
@@ -124,8 +123,7 @@ export class LinearizableRows {
 
   /**
    * The keys with a value or a fence from `from` on and before `end`, about as many as fit into an answer. If the nodes
-   * in `unread` take their majority away, they are as the other replicas have them. A string is a clause that says why
-   * keys cannot be read now.
+   * in `unread` take their majority away, they are as the other replicas have them.
    */
   async read(
     partition: number,
@@ -133,7 +131,7 @@ export class LinearizableRows {
     end: Uint8Array | undefined,
     unread: Pick<ReadonlySet<NodeId>, "has">,
     base?: Base,
-  ): Promise<LinearizablePage | string> {
+  ): Promise<LinearizablePage | NotNow> {
     const reading: Reading = { partition, end, unread, base, lost: new Set() };
     for (;;) {
       const { size } = reading.lost;
@@ -143,7 +141,7 @@ export class LinearizableRows {
     }
   }
 
-  async #page(reading: Reading, from: Uint8Array): Promise<LinearizablePage | string> {
+  async #page(reading: Reading, from: Uint8Array): Promise<LinearizablePage | NotNow> {
     const rows: MergedRow[] = [];
     let bytes = 0;
     let count = 0;
@@ -158,7 +156,7 @@ export class LinearizableRows {
       clock.monotonicMs() < untilMs
     ) {
       const listed = await this.#list(reading, next);
-      if (typeof listed === "string") return listed;
+      if (isNotNow(listed)) return listed;
       const { keys } = listed;
       let at = 0;
       while (at < keys.length && bytes <= PAGE_BYTES) {
@@ -166,7 +164,7 @@ export class LinearizableRows {
         const read = await Promise.all(batch.map((key) => this.#valueOf(reading, key)));
         const bytesBefore = bytes;
         for (const each of read) {
-          if (typeof each === "string") return each;
+          if (isNotNow(each)) return each;
           if (each === undefined) continue;
           rows.push(each);
           bytes += each.row.length + each.versions.length;
@@ -184,7 +182,7 @@ export class LinearizableRows {
   }
 
   /** Undefined if there is nothing to save. */
-  async #valueOf(reading: Reading, key: ListedKey): Promise<MergedRow | string | undefined> {
+  async #valueOf(reading: Reading, key: ListedKey): Promise<MergedRow | NotNow | undefined> {
     const { transferCoordinator, transactions, clock, cluster } = this.#parts;
     const only = reading.base?.only;
     if (only !== undefined && parseRowKey(key.row).bucket !== only) return undefined;
@@ -196,7 +194,8 @@ export class LinearizableRows {
     const untilMs = clock.monotonicMs() + KEY_TIMEOUT_MS;
     const stored =
       (await this.#renew(reading, key, untilMs)) ?? (await transferCoordinator.read(key, untilMs));
-    if (stored.type === "failed") return this.#isLost(reading, key) ? undefined : stored.detail;
+    if (stored.type === "failed")
+      return this.#isLost(reading, key) ? undefined : notNow(stored.detail);
     const deciding = decidingRowOf(stored.state);
     const read =
       (deciding && (await this.#renew(reading, { row: deciding, n: key.n }, untilMs))) ??
@@ -205,7 +204,7 @@ export class LinearizableRows {
     // The key's intent is decided in another partition. Without a majority there, the backup has the old value.
     const { firstRow = key.row } = stored.state!.intent!.attempt;
     const partition = partitionOfRow(firstRow, cluster.ring.record.partitions);
-    return this.#isLost({ ...reading, partition }, key) ? undefined : read.detail;
+    return this.#isLost({ ...reading, partition }, key) ? undefined : notNow(read.detail);
   }
 
   /** Makes the first cut look at a key. Undefined if that is done, or not needed. */
@@ -215,49 +214,11 @@ export class LinearizableRows {
     return result?.type === "failed" ? result : undefined;
   }
 
-  /** Gives a key the saved value if it is absent, and the saved fence if that is higher than its own. */
-  async restore(
-    key: LinearizableKey,
-    versions: Uint8Array,
-    fence: number,
-  ): Promise<Obstacle | undefined> {
-    const { transferCoordinator, transactions, random, clock } = this.#parts;
-    const { intents } = transactions;
-    const untilMs = clock.monotonicMs() + KEY_TIMEOUT_MS;
-    const saved = contentOf(versions);
-    if (typeof saved === "string") return saved;
-    const rival = { deadlineMs: untilMs };
-    const read =
-      fence > 0
-        ? await intents.lookThrough(key, await transferCoordinator.read(key, untilMs), rival)
-        : undefined;
-    if (read?.type === "failed") return read.detail;
-    const raisesFence = fence > (read?.state?.fence ?? 0);
-    if (saved === undefined && !raisesFence) return undefined;
-    // Only a write raises a fence, so a value that stays is written again.
-    const kept = raisesFence ? read?.state : undefined;
-    const change = {
-      // A new one, because the same backup may be restored again after the key was deleted.
-      operationId: toHex(randomBytes(random, 16)),
-      retry: false,
-      sinceEpoch: 0,
-      ifVersion: visibleVersion(kept),
-      fence: raisesFence ? fence : undefined,
-      content: kept?.content ?? saved,
-    };
-    const outcome = await intents.pass(key, rival, () =>
-      transferCoordinator.change(key, change, untilMs),
-    );
-    const isOutrun = outcome.type === "versionMismatch" || outcome.type === "fenced";
-    if (raisesFence && isOutrun) return "a client has changed the key meanwhile";
-    return outcome.type === "failed" || outcome.type === "inDoubt" ? outcome.detail : undefined;
-  }
-
   /**
    * Lists the next keys before `end`. Asks enough replicas that one of them has each key. The list ends where the
    * first of them stopped, because behind that it may lack keys.
    */
-  async #list(reading: Reading, from: Uint8Array): Promise<ListedKeys | string> {
+  async #list(reading: Reading, from: Uint8Array): Promise<ListedKeys | NotNow> {
     const { partition, end, lost, base } = reading;
     // All replicas are asked in one epoch, because only together they have each key.
     const { ring } = this.#parts.cluster;
@@ -272,7 +233,7 @@ export class LinearizableRows {
       const isLost = lost.has(layoutName(layout));
       const { pages, obstacle, lacksPrimary } = await this.#scan(reading, ring, layout, from);
       if (obstacle !== undefined && (isLost || !this.#isLost(reading, layout)))
-        return `too few replicas can list linearizable keys (${obstacle})`;
+        return notNow(`too few replicas can list linearizable keys (${obstacle})`);
       if (lacksPrimary && obstacle === undefined) {
         const refused = await base!.leaveEpoch();
         if (refused === undefined) return this.#list(reading, from);
@@ -348,12 +309,15 @@ export class LinearizableRows {
     lost.add(layoutName(layout));
     return true;
   }
+}
 
-  /** The key of a row from a backup, if its bucket is linearizable here. Throws `CodecError`. */
-  keyOf(row: RowKey): LinearizableKey | undefined {
-    const bucket = this.#parts.linearizableBuckets.get(parseRowKey(row).bucket);
-    return bucket && { row: rowInGeneration(row, bucket.generation), n: bucket.n };
-  }
+/** The key of a row from a backup, if its bucket is linearizable here. Throws `CodecError`. */
+export function linearizableKeyOf(
+  { linearizableBuckets }: LinearizableRowsParts,
+  row: RowKey,
+): LinearizableKey | undefined {
+  const bucket = linearizableBuckets.get(parseRowKey(row).bucket);
+  return bucket && { row: rowInGeneration(row, bucket.generation), n: bucket.n };
 }
 
 /** Without `end`, every row is before it. */
@@ -371,16 +335,6 @@ export function asRow(
   if (content !== undefined) return { row, fence, versions: asVersions(content, state) };
   if (fence === 0) return undefined;
   return { row, fence, versions: encodeVersions({ context: IntervalClock.EMPTY, siblings: [] }) };
-}
-
-/** Undefined if the key was saved for its fence alone. */
-function contentOf(versions: Uint8Array): LinearizableContent | Obstacle | undefined {
-  const [version] = decodeVersions(versions).siblings;
-  if (version === undefined) return undefined;
-  const { value, encoding, expiresAtMs, stamp } = version;
-  if (encoding === "entry")
-    return "it has a value of a data type, which a linearizable key cannot have";
-  return { value, encoding, expiresAtMs, writtenAtMs: stamp.wallMs };
 }
 
 export function asVersions(

@@ -8,30 +8,34 @@ import {
   type ReadRowsResponse,
   ReadRowsResponseSchema,
 } from "@coterie/wire/internal";
-import type { Obstacle } from "../background/obstacle.ts";
-import { type BucketIdentity, bucketNameOf, rowInGeneration } from "../buckets/bucket-of-row.ts";
-import type { CoreWith } from "../core/core.ts";
-import { RowSizes } from "../replicas/row-sizes.ts";
-import { type Failure, failure } from "../wire/failure.ts";
-import { asVersions, type LinearizableRowsParts } from "./linearizable-rows.ts";
-import { nextPart, PART_BYTES } from "./row-parts.ts";
+import { type BucketIdentity, bucketNameOf, rowInGeneration } from "../../buckets/bucket-of-row.ts";
+import type { CoreWith } from "../../core/core.ts";
+import { RowSizes } from "../../replicas/row-sizes.ts";
+import { type Failure, failure } from "../../wire/failure.ts";
+import { clockOf, nextPart, PART_BYTES } from "../common/row-parts.ts";
+import { isNotNow, type NotNow, notNow } from "../common/setback.ts";
+import { asVersions, type LinearizableRowsParts } from "../scan/linearizable-rows.ts";
 
 export type PresentRowsParts = CoreWith<"cluster" | "buckets" | "coordinator"> &
   Pick<LinearizableRowsParts, "linearizableBuckets" | "transferCoordinator" | "transactions">;
 
 /** Reads the version set of one row. */
-type Reader = (row: RowKey) => Promise<Uint8Array | Obstacle>;
+type Reader = (row: RowKey) => Promise<Uint8Array | NotNow>;
 
 const ROWS_AT_ONCE = 64;
 const ROW_TIMEOUT_MS = 30_000;
 
 /** Reads keys as a get does, but answers with their version sets: with dots, tombstones and expired values. */
 export async function readPresentRows(
-  parts: PresentRowsParts,
-  { rows, generation }: ReadRowsRequest,
-  have: IntervalClock,
+  parts: PresentRowsParts & CoreWith<"readiness">,
+  request: ReadRowsRequest,
   withinMs: number,
 ): Promise<ReadRowsResponse | Failure> {
+  const { rows, generation } = request;
+  const { whyNotReady } = parts.readiness;
+  if (whyNotReady !== undefined) return failure(Error_Code.NOT_READY, whyNotReady);
+  const have = clockOf(request.have);
+  if (have === undefined) return failure(Error_Code.INVALID, "`have` is not a clock");
   const answer = create(ReadRowsResponseSchema);
   const [name, ...others] = new Set(rows.map(bucketNameOf));
   if (name === undefined || others.length > 0)
@@ -49,7 +53,7 @@ export async function readPresentRows(
     const bytesBefore = bytes;
     for (const read of await Promise.all(batch.map(get))) {
       const isFirst = versions.length === 0;
-      if (typeof read === "string") return isFirst ? failure(Error_Code.UNAVAILABLE, read) : answer;
+      if (isNotNow(read)) return isFirst ? failure(Error_Code.UNAVAILABLE, read.reason) : answer;
       bytes += read.length;
       if (!isFirst && bytes > PART_BYTES) return answer;
       const part = nextPart(read, isFirst ? have : IntervalClock.EMPTY);
@@ -78,7 +82,7 @@ function readerOf(
       const key = { row, n: linearizable.n };
       const stored = await transferCoordinator.read(key, deadlineMs);
       const read = await transactions.intents.lookThrough(key, stored, { deadlineMs });
-      return read.type === "ok" ? versionsOf(read.state) : read.detail;
+      return read.type === "ok" ? versionsOf(read.state) : notNow(read.detail);
     };
   }
   const bucket = buckets.get(name);
@@ -86,7 +90,7 @@ function readerOf(
   const consistency = majorityOf(bucket, cluster.ring.record.owners.length);
   return async (row) => {
     const read = await coordinator.get({ row, bucket, consistency, monotonic: false, deadlineMs });
-    return read.type === "ok" ? read.versions : read.detail;
+    return read.type === "ok" ? read.versions : notNow(read.detail);
   };
 }
 

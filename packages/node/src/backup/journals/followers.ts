@@ -1,6 +1,6 @@
 import { ByteReader, ByteWriter } from "@coterie/core";
-import type { CoreWith } from "../core/core.ts";
-import { lastBackupMs, recordBackup } from "./cluster-backup.ts";
+import type { CoreWith } from "../../core/core.ts";
+import { lastBackupMs, recordBackup } from "../common/last-backup.ts";
 
 /** Times are by the cluster's clock. */
 interface Follower {

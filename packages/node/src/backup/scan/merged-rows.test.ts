@@ -6,9 +6,10 @@ import { IntervalClock } from "@coterie/vector-clock";
 import { causalityOf, decodeVersions, type Era, encodeVersions, mint } from "@coterie/versions";
 import { create, RowClockSchema } from "@coterie/wire";
 import { expect, test } from "vitest";
-import { defaultBucket } from "../buckets/bucket-definition.ts";
+import { defaultBucket } from "../../buckets/bucket-definition.ts";
+import type { NoPage, Page, PageRequest } from "../common/replica-pages.ts";
+import { isNotNow } from "../common/setback.ts";
 import { MergedRows } from "./merged-rows.ts";
-import type { NoPage, Page, PageRequest } from "./replica-pages.ts";
 
 const ROW = rowKey("carts", encodeUtf8("alice"));
 const owners = ["a", "b", "c"].map((id) => ({ id, weight: 1, zone: "" }));
@@ -70,7 +71,7 @@ async function read(answer: (node: NodeId, attempt: number) => Page | NoPage) {
   const reading = rows.read(0, new Uint8Array());
   await time.run(10_000);
   const merged = await reading;
-  if (typeof merged === "string") throw new Error(merged);
+  if (isNotNow(merged)) throw new Error(merged.reason);
   const values = merged.rows.flatMap(({ versions }) => decodeVersions(versions).siblings);
   return { values: values.map(({ value }) => decodeUtf8(value)), gaps: [...merged.gaps] };
 }

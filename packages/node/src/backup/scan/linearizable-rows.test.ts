@@ -12,6 +12,7 @@ import {
   ScanLinearizableKeysResultSchema,
 } from "@coterie/wire";
 import { expect, test } from "vitest";
+import { isNotNow, notNow } from "../common/setback.ts";
 import { LinearizableRows } from "./linearizable-rows.ts";
 
 const NODES = ["a", "b", "c"];
@@ -117,7 +118,7 @@ test("page by page, each key comes once, and keys are not listed again for every
   let next: Uint8Array | undefined = NOTHING;
   while (next !== undefined) {
     const page = await partition.rows.read(0, next, undefined, NOBODY);
-    if (typeof page === "string") throw new Error(page);
+    if (isNotNow(page)) throw new Error(page.reason);
     found.push(...page.rows.map(({ row }) => row));
     ({ next } = page);
     pages++;
@@ -151,7 +152,9 @@ test("keys without a majority come from the replica that is left if it is known 
     next: undefined,
     incompleteBuckets: ["accounts"],
   });
-  expect(await read("b")).toMatch(/^too few replicas can list linearizable keys/);
+  expect(await read("b")).toEqual(
+    notNow(expect.stringMatching(/^too few replicas can list linearizable keys/)),
+  );
   partition.down.delete("c");
   expect(await read("b")).toMatchObject({ rows: { length: 10 }, incompleteBuckets: [] });
 });

@@ -1,5 +1,6 @@
 // A state that was read while too many nodes were unread may lack a write that the backup already had. No later entry
 // need name that key. So the entries that led to such states are remembered, and read again when the nodes are back.
+
 import type { Bucket } from "@coterie/quorum";
 import { create } from "@coterie/wire";
 import {
@@ -7,8 +8,8 @@ import {
   OrdinaryProgress_DoubtSchema,
   OrdinaryProgress_StretchSchema,
 } from "@coterie/wire/internal";
-import { isRead, type Source } from "../feed/journal-round.ts";
-import { copiesOf } from "./cluster-backup.ts";
+import { isRead, type Source } from "../../feed/journal-round.ts";
+import { copiesOf } from "../common/copies.ts";
 
 /** Remembers an entry whose state may be incomplete. */
 export function addDoubt(doubts: Doubt[], bucket: Bucket, journal: number, position: number): void {

@@ -644,7 +644,7 @@ tests:
               runbook: docs/runbook.md#a-backup-is-missing
               description: "The output of `coterie backup --whole-cluster` says why."
 
-  - name: a backup that follows has died, and another one was ended while a node was down
+  - name: a continuous backup has died, and another one was ended while a node was down
     interval: 1m
     input_series:
       - series: 'coterie_backup_lag_seconds{job="coterie", instance="n1", follower="dead"}'

@@ -14,6 +14,8 @@ patches:
     path: backup.yaml
   - target: { kind: Deployment, name: coterie-following-backup }
     path: following-backup.yaml
+  - target: { kind: Deployment, name: coterie-restore }
+    path: following-backup.yaml
   - target: { kind: Deployment, name: coterie-gateway }
     path: gateway.yaml
   - target: { kind: PodMonitor, name: coterie-gateway }

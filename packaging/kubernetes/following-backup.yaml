@@ -40,9 +40,6 @@ spec:
           env:
             - name: COTERIE_CLUSTER
               value: coterie:7400
-            # For `coterie restore` and `coterie undo` in this pod, which merge a long log through temporary files.
-            - name: TMPDIR
-              value: /backups
           terminationMessagePolicy: FallbackToLogsOnError
           securityContext:
             allowPrivilegeEscalation: false
@@ -52,6 +49,55 @@ spec:
             requests: { cpu: 100m, memory: 512Mi }
           volumeMounts:
             - { name: backups, mountPath: /backups }
+            # For the temporary files of `coterie restore` and `coterie undo`, also when the backup's volume is full.
+            - { name: scratch, mountPath: /tmp }
       volumes:
         - name: backups
           persistentVolumeClaim: { claimName: coterie-following-backup }
+        - { name: scratch, emptyDir: {} }
+---
+# A pod that only mounts the volume. Scale it up for a restore into a new cluster, where the pod above cannot run.
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: coterie-restore
+  labels: { app.kubernetes.io/name: coterie-restore }
+spec:
+  replicas: 0
+  strategy: { type: Recreate }
+  selector:
+    matchLabels: { app.kubernetes.io/name: coterie-restore }
+  template:
+    metadata:
+      labels: { app.kubernetes.io/name: coterie-restore, coterie-client: "true" }
+    spec:
+      terminationGracePeriodSeconds: 1
+      automountServiceAccountToken: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1000
+        runAsGroup: 1000
+        fsGroup: 1000
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: { type: RuntimeDefault }
+      containers:
+        - name: restore
+          image: coterie
+          command: [sleep, infinity]
+          env:
+            - name: COTERIE_CLUSTER
+              value: coterie:7400
+          terminationMessagePolicy: FallbackToLogsOnError
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
+          resources:
+            requests: { cpu: 100m, memory: 512Mi }
+          volumeMounts:
+            - { name: backups, mountPath: /backups }
+            - { name: scratch, mountPath: /tmp }
+      volumes:
+        - name: backups
+          persistentVolumeClaim: { claimName: coterie-following-backup }
+        - { name: scratch, emptyDir: {} }

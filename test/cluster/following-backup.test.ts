@@ -1,3 +1,5 @@
+import { spawnSync } from "node:child_process";
+import { readFileSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { readManifest } from "@coterie/backup/internal";
 import { expect, onTestFinished, test } from "vitest";
@@ -5,6 +7,17 @@ import { localDirectory } from "../../apps/cli/src/backup/local-directory.ts";
 import { CoterieProcess } from "../support/coterie-process.ts";
 import { eventually } from "../support/eventually.ts";
 import { RealCluster } from "../support/real-cluster.ts";
+
+/** Where the commands of the manual would copy this directory to. */
+function targetsOfCopy(live: string): string[] {
+  const page = readFileSync(join(import.meta.dirname, "../../docs/reference/backup.md"), "utf8");
+  const [, commands] = /^live=.*\n([^`]+)/m.exec(page)!;
+  const printLast = '{ for word; do :; done; echo "$word"; }';
+  const script = `live=$1; rsync() ${printLast}; rclone() ${printLast}; ${commands}`;
+  return spawnSync("sh", ["-c", script, "sh", live], { encoding: "utf8" })
+    .stdout.split("\n")
+    .filter(Boolean);
+}
 
 test("a following backup that is killed continues, also after a restart of its cluster, and restores all of it", async () => {
   const [old, fresh] = await Promise.all([RealCluster.start(1), RealCluster.start(1)]);
@@ -15,8 +28,8 @@ test("a following backup that is killed continues, also after a restart of its c
     for (const line of lines)
       expect(await old.run(line.split(" ")), line).toMatchObject({ code: 0 });
   };
-  const follow = async (): Promise<CoterieProcess> => {
-    const follower = new CoterieProcess([...backup, "--follow", "--cluster", old.addresses]);
+  const follow = async ({ addresses } = old): Promise<CoterieProcess> => {
+    const follower = new CoterieProcess([...backup, "--follow", "--cluster", addresses]);
     onTestFinished(() => follower.signal("SIGKILL"));
     await eventually(async () => expect(follower.stdout + follower.stderr).toContain("following:"));
     return follower;
@@ -52,4 +65,18 @@ test("a following backup that is killed continues, also after a restart of its c
   expect(await fresh.run(["get", "carts", "bob"])).toMatchObject({ code: 3 });
   expect(await output("bucket list")).not.toContain("notes");
   expect(await output("bucket show users --json")).toContain('"feedKeepMs":604800000');
+
+  // The last step of a restore starts a new backup. A copy of that must not replace the copy of the old one.
+  const live = backup[2]!;
+  const before = targetsOfCopy(live);
+  expect(await fresh.run([...backup, "--follow"])).toMatchObject({ code: 2 });
+  renameSync(live, `${live}.old`);
+  expect(targetsOfCopy(live)).toEqual([]);
+  await follow(fresh);
+  expect(new Set([...before, ...targetsOfCopy(live)]).size).toBe(4);
+  const { moment } = JSON.parse(
+    (await fresh.run(["restore", live, "--check", "--bucket", "carts", "--json"])).stdout,
+  );
+  const exported = await fresh.run(["export", "carts", "--backup", live, "--at", moment.name]);
+  expect(exported.stdout).toContain("tea");
 });

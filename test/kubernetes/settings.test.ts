@@ -116,3 +116,20 @@ test("the unit and the manifest of a following backup run one command, which wai
     stdout: expect.stringContaining("stopped"),
   });
 });
+
+test("the pod for a restore has the volume, the certificate and the network of the follower, and needs no cluster", () => {
+  const [follower, restorer] = objectsIn("following-backup.yaml").slice(1).map(withTls);
+  const { volumes, securityContext, containers } = follower.spec.template.spec;
+  const [{ image, env, volumeMounts }] = containers;
+  expect(restorer.spec).toMatchObject({
+    replicas: 0,
+    template: {
+      metadata: { labels: { "coterie-client": "true" } },
+      spec: {
+        volumes,
+        securityContext,
+        containers: [{ image, env, volumeMounts, command: ["sleep", "infinity"] }],
+      },
+    },
+  });
+});

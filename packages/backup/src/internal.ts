@@ -2,9 +2,13 @@
 
 export { isClusterBackup, readManifest, writeManifest } from "./files/manifest-file.ts";
 export { RowFileWriter, readPages } from "./files/row-file.ts";
-export { versionsOf } from "./files/sorted-keys.ts";
+export { type SavedKey, versionsOf } from "./files/sorted-keys.ts";
 export { endJournals, unfollow } from "./follow/followed-cluster.ts";
 export { Follower, type FollowerEvent, type FollowerLimits } from "./follow/follower.ts";
+export type { Chain } from "./log/log-chain.ts";
+export { LogDirectory } from "./log/log-directory.ts";
+export { readCursor, readKeys } from "./log/log-file.ts";
+export { LOG_LIMITS } from "./log/log-limits.ts";
 export {
   BackupError,
   type Damage,

@@ -15,7 +15,7 @@ interface Incomplete {
   to: Mark;
 }
 
-/** Which moments a following backup has, in lines. */
+/** Which moments a continuous backup has, in lines. */
 export function momentsInWords({ marks, gaps }: Timeline): string[] {
   const newest = `${timeOfMark(marks.at(-1)!)} (${ageInWords(marks.at(-1)!.secondMs)})`;
   return [

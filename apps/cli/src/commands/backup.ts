@@ -67,7 +67,7 @@ function declare(command: Command) {
     )
     .option(
       "--follow",
-      "with --whole-cluster: keep the backup current until the command is stopped",
+      "with --whole-cluster: make a continuous backup, which stays current until the command is stopped",
     )
     .option(
       "--keep-for <duration>",
@@ -76,7 +76,7 @@ function declare(command: Command) {
     )
     .option(
       "--unfollow",
-      "with --whole-cluster: tell the nodes that the following backup in the directory has stopped for good. If that is lost, name the id of the backup in its place",
+      "with --whole-cluster: tell the nodes that the continuous backup in the directory has stopped for good. If that is lost, name the id of the backup in its place",
     );
   return addClusterOptions(
     addNodeOption(own, "without --whole-cluster: the node that copies its database"),
@@ -132,9 +132,10 @@ checks it and loads it into another cluster. If too many nodes are down, it save
 exit code 4. With --keep, such a backup replaces earlier ones that lack the same nodes.
 
 With --follow the command runs like a service, and adds the changes of all buckets every few seconds. \`${program} restore --at\`
-and \`${program} undo\` can then go back to any moment of the last --keep-for. It waits for nodes and for disk space by itself,
-and continues after a restart. You can copy its directory at any time. If you stop it for good, run the command once with
---unfollow. Otherwise the nodes keep changes for it for another day, and report its lag.
+and \`${program} undo\` can then go back to any moment of the last --keep-for. It waits for nodes by itself, and continues
+after a restart. If its volume is full, enlarge that, or start it with a shorter --keep-for. You can copy its directory at
+any time. If you stop it for good, run the command once with --unfollow. Otherwise the nodes keep changes for it for another
+day, and report its lag.
 
 Without --whole-cluster one node copies its own database, which is only its share of the data. The node keeps running.
 It is the first one in --cluster, or that of --node.

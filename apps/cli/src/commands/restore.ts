@@ -64,7 +64,7 @@ function declare(command: Command) {
     )
     .option(
       "--at <time>",
-      'restore this moment of a backup that follows, such as 09:59 or "15m ago" (default: the newest)',
+      'restore this moment of a continuous backup, such as 09:59 or "15m ago" (default: the newest)',
       moment,
     )
     .option("--check", "only read the backup, compare all checksums, and tell its moments")
@@ -119,8 +119,9 @@ nodes, and must be empty. First all checksums are compared, so a damaged backup 
 get the permissions that they had. A user whom the cluster knows already keeps its own. A restore that was stopped continues
 when you run the same command again.
 
-A backup that was made with --follow has many moments. --at takes the last one that is not after its time, and says which.
-A time without a zone is local.
+A continuous backup (--follow) has many moments. For a point-in-time restore, --at takes the last one that is not after its
+time, and says which. A time without a zone is local. If wrong clocks have given two moments one time, the command names
+both in the form moment-1234, which --at takes too.
 
 With --merge the cluster may have data. Nothing of it is overwritten: values that differ are kept beside each other, or
 the last write wins in buckets of that mode. Keys that were deleted since the backup stay deleted. The command counts them,
@@ -334,7 +335,7 @@ function checkPlain(
   noteLosses(terminal, backup, mark);
 }
 
-/** Tells what a following backup has, and which mark a restore with the same flags would take. */
+/** Tells what a continuous backup has, and which mark a restore with the same flags would take. */
 function checkMoments(terminal: Terminal, backup: Backup, options: Options): void {
   const { at, bucket: buckets } = options;
   const { manifest, timeline } = backup;

@@ -80,7 +80,12 @@ function declare(command: Command) {
     )
     .option("--keys-from <file>", "only the keys in this file, one in each line", notEmpty)
     .option("--overwrite", "also reset keys that were changed again after the window")
-    .addOption(new Option("--yes", "do not ask").conflicts(["dryRun", "savePlan"]))
+    .addOption(
+      new Option(
+        "--yes",
+        "do not ask, and refuse a window that the backup would widen much",
+      ).conflicts(["dryRun", "savePlan"]),
+    )
     .option("--dry-run", "only show the plan")
     .addOption(
       new Option("--save-plan <file>", "only write the plan to a file, with a line for each key")

@@ -122,7 +122,7 @@ export function conditionMetrics(condition: Condition): Registry {
     crossed.inc({ boundary }, bytes);
   const backupLag = gauges(
     "backup_lag_seconds",
-    "Time since the last complete moment of a backup that follows; 0 if it was ended",
+    "Time since the last complete moment of a continuous backup; 0 if it was ended",
     ["follower"],
   );
   for (const { id, lagMs } of node.followers?.length ? node.followers : [{ id: "", lagMs: 0 }])

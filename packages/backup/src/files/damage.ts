@@ -10,8 +10,11 @@ export type Patience = (failures: number, error: DiskError) => Promise<boolean>;
 
 /** Somebody waits for the command, and can run it again. */
 function briefly({ machine }: Directory): Patience {
-  return async (failures) =>
-    failures <= 3 && sleep(machine.timers, 100 * failures).then(() => true);
+  return async (failures, { code }) => {
+    if (failures > 3 || code === "EACCES") return false;
+    await sleep(machine.timers, 100 * failures);
+    return true;
+  };
 }
 
 /**

@@ -114,6 +114,10 @@ export async function readManifest(directory: Directory): Promise<Manifest> {
       format: format as number,
       manifest: format > FORMAT ? undefined : manifestOfJson(json),
     };
+  }).catch((error: unknown) => {
+    throw isDiskError(error, "EACCES")
+      ? new BackupError({ type: "noBackup", path, detail: error.message })
+      : error;
   });
   if (found.type === "missing") throw new BackupError({ type: "noBackup", path });
   if (found.type !== "read") throw damaged(directory, MANIFEST, found);

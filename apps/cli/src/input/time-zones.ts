@@ -22,7 +22,7 @@ const HOURS: Readonly<Record<string, number | Readonly<Record<string, number>>>>
   awst: 8, acst: 9.5, acdt: 10.5, aest: 10, aedt: 11, nzst: 12, nzdt: 13, hst: -10, hdt: -9, akst: -9, akdt: -8,
   nst: -3.5, ndt: -2.5, adt: -3, est: -5, edt: -4, mst: -7, mdt: -6, pdt: -7,
   ast: { Atlantic: -4, Arabian: 3 },
-  cst: { Central: -6, China: 8, Taipei: 8, Cuba: -5 },
+  cst: { Central: -6, China: 8, Taipei: 8, Taiwan: 8, Cuba: -5 },
   cdt: { Central: -5, Cuba: -4 },
   ist: { India: 5.5, Israel: 2, Irish: 1 },
   pst: { Pacific: -8, Philippine: 8 },

@@ -16,7 +16,7 @@ import {
   writeLogFile,
 } from "./log-file.ts";
 
-/** The files of a continuous backup, as far as this process has seen them. Others may add and delete files meanwhile. */
+/** The files of a continuous backup, as far as this process has seen them. Others may add and delete files. */
 export class LogDirectory {
   readonly directory: Directory;
   /** Why each of these files cannot be used. */

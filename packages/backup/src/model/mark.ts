@@ -32,7 +32,7 @@ export interface Gap {
 export type Moment = NamedTime | NamedStep;
 
 /** A mark by its place in the log, which no clock can change. */
-export interface NamedStep {
+interface NamedStep {
   readonly text: string;
   readonly step: number;
   readonly ms?: never;

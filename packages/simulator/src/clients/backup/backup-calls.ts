@@ -24,7 +24,9 @@ const LATE_SHARE = 20;
 const LATE_MS_MAX = 2_000;
 /** One call in this many goes to another node, although the last one has succeeded. */
 const MOVE_SHARE = 5;
-const TRIES = 3;
+const TRIES = 5;
+/** Only these calls are held back or moved. Otherwise the small calls around each mark would leave few marks. */
+const OF_ROWS: readonly AdminMethod[] = ["readBackupChanges", "readClusterBackup", "restoreRows"];
 const CALL = {
   caller: { identity: undefined, from: "backup" },
   leftMs: TIMEOUT_MS,
@@ -69,7 +71,7 @@ export class BackupCalls implements Cluster {
           kind: kind ?? "unavailable",
           message: answer?.message ?? "no answer",
         });
-      await sleep(this.#timers, RETRY_MS);
+      await sleep(this.#timers, (tries - 1) * RETRY_MS);
     }
   }
 
@@ -93,7 +95,7 @@ export class BackupCalls implements Cluster {
 
   async #call(method: AdminMethod, request: object): Promise<object | Failure | undefined> {
     const { world, cluster, random } = this.#harness;
-    if (this.#node === undefined || below(random, MOVE_SHARE) === 0)
+    if (this.#node === undefined || (OF_ROWS.includes(method) && below(random, MOVE_SHARE) === 0))
       this.#node = pick(random, cluster.nodes);
     const node = this.#node;
     const answer = await this.#exchange(node, method, request);
@@ -113,12 +115,12 @@ export class BackupCalls implements Cluster {
   ): Promise<object | undefined> {
     const { world } = this.#harness;
     const exchange = async (): Promise<object | undefined> => {
-      await this.#travel();
+      await this.#travel(method);
       while (node.isPaused) await world.sleep(RETRY_MS);
       world.log.add("backup", `calls ${method} at ${node.id}`);
       const answer =
         node.storageNode && (await serveOperation(node.storageNode, method, request, CALL));
-      await this.#travel();
+      await this.#travel(method);
       return answer;
     };
     const answer = await Promise.race([exchange(), world.sleep(TIMEOUT_MS)]);
@@ -126,8 +128,9 @@ export class BackupCalls implements Cluster {
     return answer;
   }
 
-  #travel(): Promise<unknown> {
+  #travel(method: AdminMethod): Promise<unknown> {
     const { world, random, isOver } = this.#harness;
-    return world.sleep(!isOver && below(random, LATE_SHARE) === 0 ? below(random, LATE_MS_MAX) : 1);
+    const isLate = !isOver && OF_ROWS.includes(method) && below(random, LATE_SHARE) === 0;
+    return world.sleep(isLate ? below(random, LATE_MS_MAX) : 1);
   }
 }

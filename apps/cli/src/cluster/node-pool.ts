@@ -44,6 +44,7 @@ export class NodePool {
   readonly #asked: string[] = [];
   readonly #patienceMs: number;
   #turn = 0;
+  #isClosed = false;
 
   /** A question that no node answers fails `patienceMs` after each was first asked in vain. */
   constructor(cluster: ClusterAdmin, addresses: readonly string[], patienceMs: number) {
@@ -78,6 +79,8 @@ export class NodePool {
     for (;;) {
       let reason = "";
       for (const address of this.#inOrder()) {
+        // A follower that is stopped does not wait for its questions. They must not keep the process alive.
+        if (this.#isClosed) throw new CliError("unavailable", "the command has ended");
         const client = this.#clientAt(address);
         this.#asked.push(address);
         const result = await whileAlive(call(client, { timeoutMs: ANSWER_MS }), () =>
@@ -112,6 +115,7 @@ export class NodePool {
   }
 
   close(): void {
+    this.#isClosed = true;
     this.#advertised.close();
     for (const client of this.#clients.values()) client.close();
   }

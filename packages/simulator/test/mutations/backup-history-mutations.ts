@@ -19,7 +19,7 @@ export const BACKUP_HISTORY_MUTATIONS: readonly Mutation[] = [
     'for (const file of files.filter((each) => ageOf(each.writtenMs, own) !== "young"))',
   ),
   bug(
-    "jump ahead twice",
+    "stay ahead for days",
     "retention asks only the clocks of the nodes",
     RETENTION,
     "ageOf(file.writtenMs, own)",
@@ -54,7 +54,7 @@ export const BACKUP_HISTORY_MUTATIONS: readonly Mutation[] = [
     "false",
   ),
   bug(
-    "lock no later moment",
+    "shown twice",
     "times are taken to rise",
     TIMELINE,
     "before.secondMs < after.secondMs - JITTER_MS",
@@ -96,7 +96,7 @@ export const BACKUP_HISTORY_MUTATIONS: readonly Mutation[] = [
     "false",
   ),
   bug(
-    "leaves the room",
+    "goes on by itself",
     "a full volume waits for the usual upkeep",
     "backup/follow/follower.js",
     "if (isOutOfRoom(error))",

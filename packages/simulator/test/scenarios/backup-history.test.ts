@@ -1,5 +1,4 @@
 // How a continuous backup chooses and keeps its moments. Each episode also checks the history by itself.
-
 import { diskError, type Faults } from "@coterie/backup/internal";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { BackupCalls } from "../../src/clients/backup/backup-calls.ts";
@@ -11,6 +10,7 @@ import {
   clocksAreWrong,
   daysPass,
   diskFills,
+  fillVolume,
   outageInBacklog,
   readsFail,
 } from "../../src/clients/backup/backup-weeks.ts";
@@ -52,6 +52,15 @@ it.each(["nodes", "follower", "all"] as const)(
     expect((await story.open()).timeline.marks[0]!.step).toBe(2);
   },
 );
+
+it("clocks of the nodes that stay ahead for days delete no moment", async () => {
+  setNodeClock(8 * DAY_MS);
+  for (let days = 0; days < 3; days++) {
+    await story.skip(25 * HOUR_MS);
+    await story.harness.world.run(65_000);
+  }
+  expect((await story.open()).timeline.marks[0]!.step).toBe(2);
+});
 
 it("a base that wrong clocks have made too early does not end the moments before it", async () => {
   await clocksAreWrong(story, 8 * DAY_MS, "all");
@@ -102,6 +111,15 @@ it("a follower leaves the room that it needs to shorten its log, although its da
   await diskFills(story);
   const said = machine.events.map(({ event }) => event).filter((event) => event !== "mark");
   expect([...new Set(said)]).toEqual(["scanning", "filling", "waiting", "consolidated"]);
+});
+
+it("a follower on a full volume keeps all young moments, and goes on by itself when they are old", async () => {
+  await fillVolume(story);
+  await story.harness.world.run(70_000);
+  await story.checkHistory();
+  expect(machine.events.at(-1)).toMatchObject({ event: "waiting", on: "disk" });
+  await story.skip(8 * DAY_MS);
+  await story.settle();
 });
 
 it("a new bucket among many takes little space", async () => {

@@ -15,6 +15,7 @@ import { checkRestore } from "./restore.ts";
 
 const BUCKETS = Object.keys(STORY_BUCKETS) as StoryBucket[];
 const KEYS = ["k0", "k1", "k2", "g/k3", "g/k4"];
+const PAGES = ["page0", "page1", "page2", "page3"];
 const ERRORS_MS = [
   -400 * DAY_MS,
   -8 * DAY_MS,
@@ -136,23 +137,29 @@ export async function outageInBacklog(story: BackupStory): Promise<Fault | undef
   return fault;
 }
 
-/** The log fills its volume. The operator starts the follower with a short time to keep, and that must help. */
-export async function diskFills(story: BackupStory): Promise<void> {
+/** Writes until the follower waits for its disk. */
+export async function fillVolume(story: BackupStory): Promise<void> {
   const { machine, harness } = story;
-  const { volume, keepMs, events } = machine;
+  const { volume, events } = machine;
   const known = events.length;
-  const pages = ["page0", "page1", "page2", "page3"];
   const isFull = (): boolean =>
     events.slice(known).some((each) => each.event === "waiting" && each.on === "disk");
   // The volume begins with room for any new base.
   const roomBytes = 260_000 + Math.ceil(1.2 * volume.usedBytes);
   volume.capacityBytes = volume.usedBytes + roomBytes;
   for (let round = 0; round < 200 && !isFull(); round++) {
-    await story.write("notes", pages[round % pages.length]!, 14_000);
+    await story.write("notes", PAGES[round % PAGES.length]!, 14_000);
     await harness.world.run(3_500);
   }
   if (!events.slice(known).some(({ event }) => event === "filling"))
     story.blame("the volume fills without a warning");
+}
+
+/** The log fills its volume. The operator starts the follower with a short time to keep, and that must help. */
+export async function diskFills(story: BackupStory): Promise<void> {
+  const { machine } = story;
+  const { volume, keepMs } = machine;
+  await fillVolume(story);
   machine.keepMs = 5_000;
   machine.start();
   await story.settle();
@@ -160,7 +167,7 @@ export async function diskFills(story: BackupStory): Promise<void> {
   machine.keepMs = keepMs;
   volume.capacityBytes = Infinity;
   machine.start();
-  for (const key of pages) await story.write("notes", key, "delete");
+  for (const key of PAGES) await story.write("notes", key, "delete");
 }
 
 /** For some seconds after a start, the disk fails some of its calls. No file is damaged. */

@@ -8,6 +8,7 @@ const root = join(import.meta.dirname, "..");
 /** In packages, apps and tools, these files are left to the full tier. The names lack the ending `.test.ts`. */
 export const SLOW: Readonly<Record<string, readonly string[]>> = {
   // Explorers, and long runs of random cases.
+  "packages/backup": ["test/log"],
   "packages/caspaxos": ["src/explorer", "src/schedule"],
   "packages/collection": ["src/explorer"],
   "packages/quorum": ["src/linearizable/explorer", "src/replicated/never-wrong"],
@@ -52,12 +53,7 @@ export const SLOW: Readonly<Record<string, readonly string[]>> = {
     "test/unchanged",
   ],
   "apps/storage-node": ["src/open-data"],
-  "apps/cli": [
-    "src/cluster-backup/backup-history",
-    "src/commands/lab",
-    "src/commands/simulate",
-    "src/launcher",
-  ],
+  "apps/cli": ["src/commands/lab", "src/commands/simulate", "src/launcher"],
   // Every scene played to its end, and pages in a browser.
   "apps/lab": ["src/scenes/answers", "test/other-pages", "test/page"],
   // Each runs compilers over many files.

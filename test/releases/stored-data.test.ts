@@ -3,7 +3,8 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
-import { CoterieProcess } from "../support/coterie-process.ts";
+import { CoterieProcess, coterie } from "../support/coterie-process.ts";
+import { eventually } from "../support/eventually.ts";
 import { RealCluster, temporaryDirectory } from "../support/real-cluster.ts";
 import { COMMITS, fixture, fixturePath } from "./releases.ts";
 
@@ -102,3 +103,48 @@ test.each(COMMITS.slice(1))(
     expect(recordsIn(ours)).toEqual(recordsIn(theirs));
   },
 );
+
+test("the continuous backup of 0.6.0 is followed further, and keeps its moments", async () => {
+  const data = join(unpack("492fe111", "data.tar.gz"), "data");
+  const backup = join(unpack("492fe111", "backup.tar.gz"), "backup");
+  const start = (args: string[]): CoterieProcess => {
+    const started = new CoterieProcess(args);
+    onTestFinished(async () => {
+      started.signal("SIGTERM");
+      await started.finished;
+    });
+    return started;
+  };
+  const exported = async (...flags: string[]): Promise<string> => {
+    const { code, stdout, stderr } = await coterie([
+      "export",
+      "notes",
+      "--backup",
+      backup,
+      ...flags,
+    ]);
+    expect(code, stderr).toBe(0);
+    return stdout;
+  };
+  const { moments } = JSON.parse((await coterie(["restore", backup, "--check", "--json"])).stdout);
+  const before = await exported();
+  const dev = start(["dev", "--json", "--base-port", "0", "--data", data]);
+  const cluster = ["--cluster", JSON.parse(await dev.firstLine()).nodes[0].address];
+  await eventually(async () =>
+    expect(await coterie(["put", "notes", "after-upgrade", "1", ...cluster])).toMatchObject({
+      code: 0,
+    }),
+  );
+  const follower = start([
+    "backup",
+    "--whole-cluster",
+    backup,
+    "--follow",
+    "--keep-for",
+    "3650d",
+    ...cluster,
+  ]);
+  await eventually(async () => expect(follower.stdout + follower.stderr).toContain("following:"));
+  await eventually(async () => expect(await exported()).toContain("after-upgrade"));
+  expect(await exported("--at", moments.to)).toBe(before);
+});

@@ -6,6 +6,7 @@ import { parseArgs } from "node:util";
 import {
   bytesOfFiles,
   type Chain,
+  type Cluster,
   LOG_LIMITS,
   LogDirectory,
   readCursor,
@@ -15,12 +16,14 @@ import {
 import { mapConcurrently } from "@coterie/client/core";
 import { compareBytes } from "@coterie/core";
 import { localDirectory } from "../../apps/cli/src/backup/local-directory.ts";
+import { withCluster } from "../../apps/cli/src/backup/remote-cluster.ts";
 import { eventually } from "../support/eventually.ts";
 import { secondsOf } from "../support/moves.ts";
 import { RealCluster } from "../support/real-cluster.ts";
 import { textTable, thousands } from "./report/text-table.ts";
 import { Follower, WatchedCommand } from "./speed/watched-command.ts";
 
+const KEYS = 10_000;
 const MARK_MS = 3_000;
 const WEEK_STEPS = (7 * 86_400_000) / MARK_MS;
 /** The single steps of the last hour are still there beside their merged files. */
@@ -42,15 +45,14 @@ console.log(textTable(["what", "bytes", "seconds", "peak MiB"], table));
 
 async function measure(): Promise<void> {
   const { path } = log.directory;
-  await using store = await cluster.connect();
-  const arrive = (number: number): Promise<unknown> =>
-    store
-      .bucket(`customer-${number}`, { mode: "lww", definition: { n: 1 } })
-      .put("key", number, { timeoutMs: 60_000 });
-  for await (const _ of mapConcurrently(Array(buckets).keys(), 32, arrive));
+  const store = await cluster.connect();
+  const carts = store.bucket("carts", { mode: "lww", definition: { n: 1 } });
+  for await (const _ of mapConcurrently(Array(KEYS).keys(), 64, (key) => carts.put(`${key}`, key)));
+  await store.close();
+  await createBuckets(Array(buckets).keys());
   const follower = new Follower(cluster, path);
   await follower.catchUp();
-  await arrive(buckets);
+  await createBuckets([buckets]);
   await follower.catchUp();
   await follower.catchUp();
   await follower.stop();
@@ -81,6 +83,16 @@ async function measure(): Promise<void> {
     }, 120_000);
   note("consolidate the week", undefined, await secondsOf(consolidation), restarted);
   await restarted.stop();
+}
+
+function createBuckets(numbers: Iterable<number>): Promise<void> {
+  const create = async (admin: Cluster): Promise<void> => {
+    const created = mapConcurrently(numbers, 128, (number) =>
+      admin.write("createBucket", { bucket: { name: `customer-${number}`, n: 1 } }),
+    );
+    for await (const _ of created);
+  };
+  return withCluster({ cluster: cluster.addresses, timeoutMs: 60_000 }, create);
 }
 
 /** Each step writes one key of the base again. */

@@ -104,8 +104,8 @@ export async function underFault(
   };
   const warmUp = async (store: Store): Promise<void> => {
     if (warmPids.get(store) === `${store.pids()}`) return;
-    for (const { mode } of STEADY_CALLS)
-      await run.fill([store], { ...work, mode, bucket: `${work.bucket}-${mode}` });
+    for (const mode of new Set(STEADY_CALLS.map((call) => call.mode)))
+      await run.writeKeys(store, { ...work, mode, bucket: `${work.bucket}-${mode}` });
     await load(store, 0);
     warmPids.set(store, `${store.pids()}`);
   };

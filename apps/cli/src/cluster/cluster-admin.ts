@@ -43,11 +43,14 @@ export class ClusterAdmin {
   readonly #addresses: readonly string[];
   readonly #credentials: DialCredentials | undefined;
   readonly #timeoutMs: number;
+  readonly #prefers: "first" | "quick";
   /** Deadline of the whole command, counted from its first request. */
   #endMs: number | undefined;
   #ordered: Promise<readonly string[]> | undefined;
 
-  constructor({ timeoutMs, ...access }: ClusterOptions) {
+  /** `prefers`: whether the command waits for the first address of a short list, or takes any node that is quick. */
+  constructor({ timeoutMs, ...access }: ClusterOptions, prefers: "first" | "quick" = "first") {
+    this.#prefers = prefers;
     this.#addresses = clusterAddresses(access.cluster);
     this.#credentials = credentialsOf(access);
     this.#timeoutMs = timeoutMs;
@@ -115,6 +118,7 @@ export class ClusterAdmin {
    * Puts an address first that is ready. If the first is not quick, all others are tried at once. In a long list, a
    * node must answer there. In a short one, DNS must have found the name, because slow DNS could take more than each
    * node's share of the time. That name is asked once more for each further IP address that it has.
+   * A command that prefers a quick node needs an answer in a short list too.
    */
   async #answeringFirst(): Promise<readonly string[]> {
     const addresses = this.#addresses;
@@ -123,8 +127,9 @@ export class ClusterAdmin {
     const probe = async (address: string): Promise<readonly string[]> => {
       if (addresses.length <= IN_TURN_MAX) {
         const host = parseAddress(address)?.host;
-        if (host === undefined || isIp(host)) return [address];
-        return (await names.find(host)).addresses.map(() => address);
+        const isName = host !== undefined && !isIp(host);
+        const found = isName ? (await names.find(host)).addresses.map(() => address) : [address];
+        if (this.#prefers === "first" || addresses.length === 1 || found.length > 1) return found;
       }
       const client = this.open(address);
       clients.push(client);

@@ -11,6 +11,8 @@ const silent = Array.from({ length: 33 }, () => createServer((socket) => sockets
 const addresses: string[] = [];
 const server = new GrpcServer().addService(AdminService, {
   listBuckets: async () => ({}),
+  getRing: async () => ({}),
+  getRingChange: async () => ({}),
   getStatus: async () => ({
     answeredBy: "n33",
     nodes: addresses.map((address, i) => ({ id: `n${i}`, address, uptimeMs: i < 33 ? 0 : 1 })),
@@ -42,4 +44,18 @@ test("so does the console", async () => {
   const watcher = new ClusterWatcher({ cluster: addresses.join(), timeoutMs: 20_000 });
   const { look } = await watcher.look().finally(() => watcher.close());
   expect(look.nodes.filter(({ isAnswering }) => isAnswering)).toMatchObject([{ id: "n33" }]);
+}, 60_000);
+
+test("status does not wait for the first of two addresses if that is silent", async () => {
+  const before = sockets.length;
+  const { stdout } = await runHere([
+    "status",
+    "--cluster",
+    addresses.slice(-2).join(),
+    "--timeout-ms",
+    "20000",
+  ]);
+  expect(stdout).toContain("answered by n33");
+  // Each of its three requests would have opened a connection there.
+  expect(sockets.length - before).toBe(1);
 }, 60_000);

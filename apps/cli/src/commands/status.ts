@@ -32,13 +32,13 @@ import { stateInWords } from "../ring/state-text.ts";
 
 /** More nodes get a summary in place of a row for each. */
 const LISTED_MAX = 12;
-/** A frozen node may be asked first. Then the next one needs over a second, because it waits for the frozen one too. */
+/** Each address gets a share of this time. A node needs over a second if it has to wait for a frozen one. */
 const TIMEOUT_MS = 9_000;
 
 export function define(command: Command, terminal: Terminal): void {
   const own = command.option("--all", `list every node, also if there are more than ${LISTED_MAX}`);
   addClusterOptions(own, TIMEOUT_MS).action(async (options) => {
-    const cluster = new ClusterAdmin(options);
+    const cluster = new ClusterAdmin(options, "quick");
     const [response, ring, placed] = await Promise.all([
       cluster.ask("getStatus", {}),
       options.json ? undefined : ifAnswered(cluster.ask("getRingChange", { advice: true })),
@@ -46,7 +46,7 @@ export function define(command: Command, terminal: Terminal): void {
     ]);
     const { nodes } = response;
     const listed = nodes.some(({ region }) => region)
-      ? await new ClusterAdmin(options).ask("listBuckets", {})
+      ? await new ClusterAdmin(options, "quick").ask("listBuckets", {})
       : undefined;
     const regions = regionStatus(nodes, listed?.buckets);
     if (options.json) return printJson(terminal, statusToJson(response, regions));

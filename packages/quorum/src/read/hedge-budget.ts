@@ -6,8 +6,8 @@ export interface HedgeOptions {
   readonly burst: number;
 }
 
-/** While hedges wait, each such time earns as much as a read. So they get their turn also if no further read comes. */
-const READ_MS = 10;
+/** This time without any read earns as much as so many reads. Otherwise a hedge could wait for ever. */
+const PAUSE = { ms: 100, reads: 10 };
 
 /**
  * Each read adds a part of a credit, and each hedge takes one (Dean and Barroso, "The Tail at Scale"). When all
@@ -20,7 +20,8 @@ export class HedgeBudget {
   #credit: number;
   #sent = 0;
   #withheld = 0;
-  #earnedMs = 0;
+  /** Since when hedges have waited while nothing was earned. */
+  #pausedMs: number | undefined;
 
   constructor({ ratio, burst }: HedgeOptions) {
     this.#ratio = ratio;
@@ -40,15 +41,15 @@ export class HedgeBudget {
 
   /** To be called for each read. */
   deposit(): void {
+    this.#pausedMs = undefined;
     this.#credit = Math.min(this.#burst, this.#credit + this.#ratio);
   }
 
   /** Like `withdraw`, for a hedge that was withheld before. */
   withdrawLater(monotonicMs: number): boolean {
-    if (monotonicMs - this.#earnedMs >= READ_MS) {
-      this.#earnedMs = monotonicMs;
-      this.deposit();
-    }
+    this.#pausedMs ??= monotonicMs;
+    if (monotonicMs - this.#pausedMs >= PAUSE.ms)
+      for (let i = 0; i < PAUSE.reads; i++) this.deposit();
     return this.#credit >= 1 && this.withdraw();
   }
 

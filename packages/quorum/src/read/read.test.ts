@@ -113,7 +113,8 @@ describe("hedges", () => {
     flow.replicas.node("b").read = () => "silence";
     flow.replicas.holds("c", OLD);
     expect(await flow.get()).toMatchObject({ type: "ok" });
-    expect(await flow.get()).toMatchObject({ type: "ok" });
+    const deadlineMs = flow.time.monotonicMs() + 500;
+    expect(await flow.get({ deadlineMs })).toMatchObject({ type: "ok" });
     expect(flow.coordinator.counts).toMatchObject({ hedges: 2, hedgesWithheld: 1 });
   });
 

@@ -48,41 +48,46 @@ export const backup: OptionalWorkload = {
     const stopLooking = keepLooking(world, () => watch.losses.look());
     machine.start();
     harness.loop(() => killOnce(harness, machine));
-    return {
-      async judge() {
-        if ((cluster.ring.record.featureLevel ?? 1) >= FEATURE_LEVEL) {
-          await harness.until(compareWithCluster(harness, { machine, watch }));
-          await harness.until(followWithoutOne(harness, { machine, watch }));
-        }
-        machine.kill();
-        stopLooking();
-        const violations: Violation[] = [];
-        if (machine.marks.length > 0) {
-          const saved = await openBackup(machine.directory());
-          const { marks } = saved.timeline;
-          if (saved.flaws.length > 0 || marks.length < machine.marks.length)
-            harness.blame("follower", undefined, "the backup has lost marks that it had reported");
-          for (const mark of marks) {
-            const offered = watch.offerOf(mark);
-            if (mark.incompleteBuckets.join() !== offered.told.incompleteBuckets.join())
-              violations.push(
-                violationOf("", offered, "vouches for other buckets than the nodes did"),
-              );
+    const judge = async (): Promise<void> => {
+      if ((cluster.ring.record.featureLevel ?? 1) >= FEATURE_LEVEL) {
+        await harness.until(compareWithCluster(harness, { machine, watch }));
+        await harness.until(followWithoutOne(harness, { machine, watch }));
+      }
+      machine.kill();
+      stopLooking();
+      const violations: Violation[] = [];
+      if (machine.marks.length > 0) {
+        const saved = await openBackup(machine.directory());
+        const { marks } = saved.timeline;
+        if (saved.flaws.length > 0 || marks.length < machine.marks.length)
+          harness.blame("follower", undefined, "the backup has lost marks that it had reported");
+        for (const mark of marks) {
+          const offered = watch.offerOf(mark);
+          if (mark.incompleteBuckets.join() !== offered.told.incompleteBuckets.join())
             violations.push(
-              ...checkMark(offered, await rowsAt(saved, mark), harness, writers, facts),
+              violationOf("", offered, "vouches for other buckets than the nodes did"),
             );
-            // Later marks mostly repeat the fault of the first.
-            if (violations.length > 0) break;
-          }
-          violations.push(...(await checkRestore(machine, pick(random, marks), world)));
+          violations.push(
+            ...checkMark(offered, await rowsAt(saved, mark), harness, writers, facts),
+          );
+          // Later marks mostly repeat the fault of the first.
+          if (violations.length > 0) break;
         }
-        if (world.seed % WEEKS_SHARE === 3) {
-          violations.push(...(await playWeeks(world.seed)));
-          harness.count("backup weeks", "played");
-        }
-        for (const { checker, key, detail } of violations) harness.blame(checker, key, detail);
-      },
+        violations.push(...(await checkRestore(machine, pick(random, marks), world)));
+      }
+      if (world.seed % WEEKS_SHARE === 3) {
+        violations.push(...(await playWeeks(world.seed)));
+        harness.count("backup weeks", "played");
+      }
+      for (const { checker, key, detail } of violations) harness.blame(checker, key, detail);
     };
+    const blame = (error: unknown): void => {
+      if (!(error instanceof BackupError)) throw error;
+      machine.kill();
+      stopLooking();
+      harness.blame("follower", undefined, `the backup cannot be read: ${error.message}`);
+    };
+    return { judge: () => judge().catch(blame) };
   },
 };
 

@@ -39,6 +39,7 @@ export const LIKELY_SEEDS: Readonly<Record<string, number>> = {
   "feed: trimmed entries are skipped": 3,
   "backups: under load, a deleted key is not delivered as absent": 3,
   "backups: under load, a cut finishes no intent": 8,
+  "backups: an undo leaves the keys that its window has created": 23,
   "disasters: the successors of a region copy nothing from the others": 4,
   "disasters: removed nodes admit each other and serve on": 5,
   "disasters: neither a repair nor the end of an outage compares linearizable keys": 9,

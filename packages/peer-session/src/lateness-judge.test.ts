@@ -10,11 +10,12 @@ function nodesIn(...regions: string[]) {
   const onLate = () => void foundAtMs.push(time.monotonicMs());
   const judge = new LatenessJudge({ clock: time, timers: time, othersMin: 1, onLate });
   const nodes = regions.map((region) => {
-    const facts = { delayMs: 1, frozenUntilMs: 0, largeBytes: 0, probes: 0 };
+    const facts = { delayMs: 1, distanceMs: 0, frozenUntilMs: 0, largeBytes: 0, probes: 0 };
     const answer = (workMs: number) =>
       sleep(time, Math.max(0, facts.frozenUntilMs - time.monotonicMs()) + facts.delayMs + workMs);
     const judged = judge.add({
       region: () => region,
+      distanceMs: () => facts.distanceMs,
       isUp: () => true,
       largeBytes: () => facts.largeBytes,
       probe: () => answer(0).then(() => ++facts.probes > 0),
@@ -99,6 +100,17 @@ test("a far node is compared only with those of its region", async () => {
   first.freeze(2_000);
   await load(1_000);
   expect(first.judged.isLate).toBe(true);
+});
+
+test("the distance of a far node excuses it only once", async () => {
+  const { nodes, first, load, foundAtMs } = nodesIn("far", "far", "far");
+  for (const node of nodes) Object.assign(node, { delayMs: 81, distanceMs: 80 });
+  for (const node of nodes) node.call(10_000);
+  await load(2_000);
+  expect(foundAtMs).toEqual([]);
+  first.delayMs = 160;
+  await load(1_000);
+  expect(foundAtMs).not.toEqual([]);
 });
 
 test("a probe may wait behind a large call", async () => {

@@ -102,7 +102,8 @@ export class LatenessJudge {
     const probed = this.#nodes.get(node);
     if (!probed?.isUp()) return Promise.resolve(false);
     const { clock } = this.#parts;
-    node.probeSent(clock.monotonicMs(), this.#calls, probed.largeBytes());
+    const distanceMs = probed.distanceMs?.() ?? 0;
+    node.probeSent(clock.monotonicMs(), this.#calls, probed.largeBytes(), distanceMs);
     this.#alarm.by(clock.monotonicMs() + LOOK_MS);
     const answer = probed.probe(PROBE_TIMEOUT_MS).then((isAnswered) => {
       this.#answers.delete(node);

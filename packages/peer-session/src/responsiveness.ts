@@ -144,11 +144,15 @@ export class Responsiveness {
     return Math.min(dueMs, silentAtMs, Math.max(this.#countedMs, this.#probedMs) + routineMs);
   }
 
-  /** `largeBytes`: the size of the large calls that the node has not answered yet. */
-  probeSent(monotonicMs: number, allCalls: number, largeBytes: number): void {
+  /**
+   * `largeBytes`: the size of the large calls that the node has not answered yet.
+   * `distanceMs`: the round trip to its region. It is a part of each probe, and `judge` allows for it already.
+   */
+  probeSent(monotonicMs: number, allCalls: number, largeBytes: number, distanceMs: number): void {
     this.#probedAtCall = allCalls;
     const queueMs = this.#calls * QUEUE_MS.perCall + (largeBytes / 1_024) * QUEUE_MS.perLargeKiB;
-    const excusedMs = queueMs + Math.min(OWN_PEAK_MS_MAX, this.peakMs(monotonicMs));
+    const ownPeakMs = Math.max(0, this.peakMs(monotonicMs) - distanceMs);
+    const excusedMs = queueMs + Math.min(OWN_PEAK_MS_MAX, ownPeakMs);
     this.#probe = { sentMs: monotonicMs, excusedMs, isOverdue: false };
   }
 

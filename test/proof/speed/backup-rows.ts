@@ -17,7 +17,7 @@ export async function besideBackup(run: Run, name: string, work: Work): Lines {
   const turns = await withAndWithout(run, work, work);
   const [followed = [], without = []] = figures(turns, "perSecond");
   const against = { name: "without", builds: [without] };
-  const title = `${name} beside a following backup: requests/s`;
+  const title = `${name} beside a continuous backup: requests/s`;
   return { lines: [{ title, builds: [followed], better: "higher", against, goal: 0.8 }] };
 }
 

@@ -1,4 +1,4 @@
-import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
+import { edit, editOfFile, type Mutation, mutationShownBy } from "./mutation.ts";
 
 const RETENTION = "backup/log/retention.js";
 const UPKEEP = "backup/log/log-upkeep.js";
@@ -122,5 +122,19 @@ export const BACKUP_HISTORY_MUTATIONS: readonly Mutation[] = [
     "node/backup/journals/followers.js",
     "before?.sinceMs ?? calledMs",
     "calledMs",
+  ),
+  mutationShownBy(
+    { folder: "apps/cli/src/input", file: "moment.test.ts", title: "is refused" },
+    "backup history: a zone in brackets is dropped",
+    editOfFile("apps/cli/src/input/moment.ts", '" $1")', '"")'),
+  ),
+  mutationShownBy(
+    { folder: "test/kubernetes", file: "settings.test.ts", title: "the pod for a restore" },
+    "backup history: a restore needs a pod that follows the lost cluster",
+    editOfFile(
+      "packaging/kubernetes/following-backup.yaml",
+      "command: [sleep, infinity]",
+      "args: [backup, /backup, --whole-cluster, --follow]",
+    ),
   ),
 ];

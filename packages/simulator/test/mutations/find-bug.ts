@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { TEST_FLAGS } from "../test-flags.ts";
-import type { Mutation, ScenarioName } from "./mutation.ts";
+import { type Mutation, type ScenarioName, urlOf } from "./mutation.ts";
 
 /** What has shown a planted bug. */
 export type Finding =
@@ -82,12 +82,14 @@ async function runScenario(mutation: Mutation, scenario: ScenarioName): Promise<
 
 async function failuresOf(
   mutation: Mutation,
-  { file, title }: ScenarioName,
+  scenario: ScenarioName,
   flags: readonly string[],
 ): Promise<readonly string[]> {
+  const { file, title } = scenario;
+  const path = fileURLToPath(urlOf(scenario));
   const manifest = createRequire(import.meta.url).resolve("vitest/package.json");
   const args = [
-    ...[join(dirname(manifest), "vitest.mjs"), "run", `test/scenarios/${file}`, ...flags],
+    ...[join(dirname(manifest), "vitest.mjs"), "run", path, "--dir", dirname(path), ...flags],
     ...["--testNamePattern", title, "--config", pathOf("planting.config.mjs"), "--reporter=json"],
   ];
   const env = environmentOf(mutation);

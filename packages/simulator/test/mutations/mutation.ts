@@ -1,8 +1,8 @@
 import type { SimulationOptions } from "../../src/simulation-report.ts";
 
-/** One change to a built module, as text that occurs there exactly once. */
+/** One change to a built module or another shipped file, as text that occurs there exactly once. */
 interface Edit {
-  /** Package and file, such as "quorum/dist/write/write-flow.js". */
+  /** Its path from `packages`, such as "quorum/dist/write/write-flow.js". */
   readonly module: string;
   readonly find: string;
   readonly replace: string;
@@ -11,8 +11,10 @@ interface Edit {
 /** How the runs that look for a bug differ from the usual ones, which have all kinds of faults. */
 export type Setting = Partial<Omit<SimulationOptions, "seed" | "keep">>;
 
-/** A test in `test/scenarios`. */
+/** A test that shows a bug. */
 export interface ScenarioName {
+  /** The folder of the file in the repository. Default: the simulator's scenarios. */
+  readonly folder?: string;
   readonly file: string;
   /** A part of its title. */
   readonly title: string;
@@ -29,6 +31,15 @@ export interface Mutation {
 
 export function edit(module: string, find: string, replace: string): Edit {
   return { module: module.replace("/", "/dist/"), find, replace };
+}
+
+/** A change to a file outside the packages, by its path in the repository. */
+export function editOfFile(path: string, find: string, replace: string): Edit {
+  return { module: `../${path}`, find, replace };
+}
+
+export function urlOf({ folder = "packages/simulator/test/scenarios", file }: ScenarioName): URL {
+  return new URL(`../../../../${folder}/${file}`, import.meta.url);
 }
 
 export function mutation(name: string, ...edits: readonly Edit[]): Mutation {

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { LIKELY_SEEDS } from "./likely-seeds.ts";
+import { urlOf } from "./mutation.ts";
 import { MUTATIONS } from "./mutations.ts";
 
 const packages = new URL("../../../", import.meta.url);
@@ -19,7 +20,7 @@ it("each likely seed belongs to a bug that seeds look for", () => {
 
 it.each(MUTATIONS.flatMap(({ scenario }) => scenario ?? []))(
   "a scenario is still there: $title",
-  ({ file, title }) => {
-    expect(readFileSync(new URL(`../scenarios/${file}`, import.meta.url), "utf8")).toContain(title);
+  (scenario) => {
+    expect(readFileSync(urlOf(scenario), "utf8")).toContain(scenario.title);
   },
 );

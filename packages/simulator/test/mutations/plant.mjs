@@ -6,7 +6,7 @@
  * @param {{ source?: unknown }} loaded
  */
 export function plant(edits, path, loaded) {
-  const own = edits.filter(({ module }) => path.endsWith(module));
+  const own = edits.filter(({ module }) => path.endsWith(module.replace("../", "/")));
   if (own.length === 0) return loaded;
   let text = String(loaded.source);
   for (const { module, find, replace } of own) {

@@ -169,21 +169,30 @@ test("a coordinator that is cut off says so at once, unless the client has no ot
 });
 
 test("a write that others have replaced stays so, however soon its frozen node wakes up", async () => {
-  const { store, others } = await begin();
-  const rival = (await app("rival")).store.bucket("plain", { mode: "lww" });
+  const { store } = await begin();
   const own = store.bucket("plain", { mode: "lww" });
-  await until(Promise.all([own.put("k", "first"), rival.put("other", "")]));
   const { network } = scenario.world;
-  const held = others[0]!.clientAddress;
-  for (let i = 0; i < 12; i++) {
+  const { nodes } = scenario.cluster;
+  let longestMs = 0;
+  await until(own.put("first", ""));
+  for (const bad of [...nodes, ...nodes]) {
+    const key = `k${nowMs()}`;
+    const rival = (await app(`rival of ${key}`, bad.id)).store.bucket("plain", { mode: "lww" });
     await scenario.run(1_500);
-    network.hold("app", held);
-    await until(own.put(`k${i}`, "old"));
-    await until(rival.put(`k${i}`, "new"));
-    network.release("app", held);
+    network.hold("app", bad.clientAddress);
+    // A node that had a copy of the second attempt would recognise the first.
+    for (const { address } of nodes) network.hold(address, bad.address);
+    longestMs = Math.max(longestMs, (await until(timed(own.put(key, "old")))).tookMs);
+    const replacing = rival.put(key, "new");
+    await scenario.run(3);
+    network.release("app", bad.clientAddress);
+    await scenario.run(3);
+    for (const { address } of nodes) network.release(address, bad.address);
+    await until(replacing);
     await scenario.run(50);
-    expect(await until(rival.get(`k${i}`, { level: "all" }))).toMatchObject({ value: "new" });
+    expect(await until(rival.get(key, { level: "all" }))).toMatchObject({ value: "new" });
   }
+  expect(longestMs, "no write has met the frozen node").toBeGreaterThan(25);
 });
 
 /** The coordinators of 60 keys that are written now. */

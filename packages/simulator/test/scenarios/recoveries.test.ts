@@ -38,6 +38,19 @@ describe("the steps for a lost majority bring the cluster back", () => {
     expect(damage.phase).toBe("joining");
   });
 
+  it("when a change that has switched is to give linearizable keys to the lost owners", async () => {
+    const damage = await loseMajority({
+      seed: 84_157_302,
+      owners: 5,
+      hasLinearizableKeys: true,
+      lost: ["n5", "n1", "n3"],
+      at: "n2",
+      changeRunsMs: 1_244,
+      forceAfterMs: 6_460,
+    });
+    expect(damage.phase).toBe("switched");
+  });
+
   it("when the lost owners return under their ids, with empty disks", async () => {
     const damage = await loseMajority({ ...fourOfFive, hasLinearizableKeys: true, keepsIds: true });
     expect(damage.lostKeys).toBeGreaterThan(0);

@@ -115,6 +115,17 @@ export async function loseMajority(loss: MajorityLoss): Promise<Damage> {
     );
   } else {
     if ((await operator.status()).phase === "joining") await operator.amend(Order.ABORT);
+    const { id } = await until(
+      scenario,
+      operator,
+      ({ id, aborting, blockers }) =>
+        id === "" ||
+        (!aborting &&
+          blockers.some(
+            ({ node, reason }) => lost.includes(node) && reason.includes("is to take over"),
+          )),
+    );
+    if (id !== "") await operator.amend(Order.ABORT);
     await until(scenario, operator, ({ id }) => id === "");
     const pairs = lost.map((old, i) => ({ old, by: spares[i]! }));
     const change = { case: "replaceAll" as const, value: { pairs } };

@@ -346,6 +346,8 @@ export class SimulatedRun {
     if (this.#options.upgrades) await this.#upgraders.stop();
     await this.#operators.stop();
     await this.#identities.ended();
+    // Nodes refuse a continuous backup until then.
+    if (this.#options.upgrades && this.#options.backup) await this.#upgraders.complete();
     for (const { harness } of this.#loads) await harness.stop();
   }
 

@@ -26,6 +26,7 @@ export function oldLevelOf({
 const NEW = FEATURE_LEVEL;
 /** How long the last orders may take. Nodes that crashed never answer theirs. */
 const PATIENCE_MS = 12_000;
+const FINALIZE_TRIES = 60;
 
 /**
  * Operators who upgrade the nodes one by one, sometimes go back, and finalize the upgrade. From an order to finalize on
@@ -75,7 +76,24 @@ export class UpgradeOperators {
     this.#active = false;
     const patience = this.#world.sleep(PATIENCE_MS);
     await this.#world.until(Promise.race([Promise.all(this.#acting), patience]), 60_000);
-    if (this.#orders === 0) return;
+    if (this.#orders > 0) this.#installEverywhere();
+  }
+
+  /** Call this after `stop`. Few runs get as far as a finalized upgrade by chance. */
+  async complete(): Promise<void> {
+    const { nodes } = this.#cluster;
+    this.#installEverywhere();
+    for (let tries = 0; tries < FINALIZE_TRIES; tries++) {
+      await this.#world.run(1_000);
+      if (this.#cluster.ring.record.featureLevel === NEW) return;
+      const { id, storageNode } = nodes[tries % nodes.length]!;
+      if (storageNode?.register !== undefined)
+        await this.#world.until(this.#finalize(id, storageNode), 60_000);
+    }
+    this.violations.push("the upgrade cannot be finalized although all has healed");
+  }
+
+  #installEverywhere(): void {
     this.#cluster.featureLevel = NEW;
     for (const node of this.#cluster.nodes) {
       if (node.featureLevel === this.#old) this.#install(node, NEW, 0);

@@ -22,8 +22,6 @@ import { ItemWriters, SHED, SHELF, TILL } from "./item-writers.ts";
 import { checkRestore } from "./restore.ts";
 import { contentsIn, rowsAt, type SavedRow } from "./saved-rows.ts";
 
-/** The first feature level with backups that follow. */
-const FEATURE_LEVEL = 6;
 const MARK_TRIES = { tries: 120, pauseMs: 500 };
 /** The time in which a node that has started meets the others. */
 const MEET_MS = 3_000;
@@ -38,7 +36,7 @@ export const backup: OptionalWorkload = {
   stream: 127 * 2 ** 46,
   endsWithFaults: true,
   async begin(harness, facts) {
-    const { world, cluster, random } = harness;
+    const { world, random } = harness;
     const writers = new ItemWriters(harness, facts.areClocksRight);
     await writers.begin();
     const watch = new CursorWatch(harness);
@@ -49,10 +47,8 @@ export const backup: OptionalWorkload = {
     machine.start();
     harness.loop(() => killOnce(harness, machine));
     const judge = async (): Promise<void> => {
-      if ((cluster.ring.record.featureLevel ?? 1) >= FEATURE_LEVEL) {
-        await harness.until(compareWithCluster(harness, { machine, watch }));
-        await harness.until(followWithoutOne(harness, { machine, watch }));
-      }
+      await harness.until(compareWithCluster(harness, { machine, watch }));
+      await harness.until(followWithoutOne(harness, { machine, watch }));
       machine.kill();
       stopLooking();
       const violations: Violation[] = [];

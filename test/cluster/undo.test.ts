@@ -130,9 +130,9 @@ test("one command repairs the half of a bucket that a program has spoiled, and l
   const { second: beforeUndo } = await nextMark();
 
   const undo = ["undo", live, "--bucket", "prices", "--from", from, "--to", to, "--yes"];
-  expect(await run(...undo)).toMatch(
-    /widen the window.*9 keys undone.*a later write stays in 1 key/s,
-  );
+  const said = await run(...undo);
+  expect(said).toMatch(/widen the window.*9 keys undone.*a later write stays in 1 key/s);
+  expect(said.match(/may build on a wrong value/g)).toHaveLength(1);
   expect(await values()).toEqual([0, ...Array(18).fill(5), 7]);
   expect(await run(...undo, "--overwrite")).toContain("1 key undone");
   expect(await values()).toEqual([...Array(19).fill(5), 7]);
@@ -149,7 +149,9 @@ test("one command repairs the half of a bucket that a program has spoiled, and l
     stderr: expect.stringContaining('has no key "itme 1"'),
   });
 
-  expect(await run("restore", live, "--check")).toMatch(/^sound: \d+ moments from /);
+  expect(await run("restore", live, "--check")).toMatch(
+    /^sound: \d+ moments from .*newest moment has .*prices/s,
+  );
   expect(await cluster.run(["restore", live, "--at", "2020-01-01"])).toMatchObject({
     code: 2,
     stderr: expect.stringContaining("before the oldest moment"),

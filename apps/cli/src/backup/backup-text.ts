@@ -1,10 +1,21 @@
 import { type Definitions, linearizableBucketsOf, type Manifest } from "@coterie/backup/internal";
-import { quantityToText } from "../output/table.ts";
+import { countToText, quantityToText } from "../output/table.ts";
+
+const NAMES_MAX = 10;
 
 /** What a backup of a whole cluster has: "6 rows of 2 buckets and 3 users". */
 export function contentInWords({ buckets, users = [] }: Definitions, rows: number): string {
   const data = `${quantityToText(rows, "row")} of ${quantityToText(buckets.length, "bucket")}`;
   return users.length === 0 ? data : `${data} and ${quantityToText(users.length, "user")}`;
+}
+
+/** "2 buckets: carts, users" */
+export function bucketsInWords({ buckets }: Definitions): string {
+  const names = buckets.slice(0, NAMES_MAX).map(({ name }) => name);
+  if (buckets.length > NAMES_MAX) names.push(`and ${countToText(buckets.length - NAMES_MAX)} more`);
+  return names.length === 0
+    ? "no buckets"
+    : `${quantityToText(buckets.length, "bucket")}: ${names.join(", ")}`;
 }
 
 /** What a plain backup lacks of its linearizable keys, or of those of one bucket, in sentences. */

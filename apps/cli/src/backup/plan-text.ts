@@ -35,6 +35,11 @@ export const LEFT_ALONE = `A later write may build on a wrong value, so check th
 --save-plan FILE lists them all, with their values before the window, after it, and now.
 Correct them with new writes, or add --overwrite to give them their old values, which loses the later writes.`;
 
+/** Whether the words of a plan have that advice. */
+export function leavesAlone({ skip, partly }: PlanSummary): boolean {
+  return skip.count + partly.count > 0;
+}
+
 export function planInWords(head: PlanHead, summary: PlanSummary, isLinearizable: boolean): string {
   const lines = [...windowInWords(head), ""];
   for (const [fate, keys] of Object.entries(summary) as [keyof PlanSummary, Samples][]) {
@@ -45,7 +50,7 @@ export function planInWords(head: PlanHead, summary: PlanSummary, isLinearizable
         "",
       );
   }
-  if (summary.skip.count + summary.partly.count > 0) lines.push(LEFT_ALONE);
+  if (leavesAlone(summary)) lines.push(LEFT_ALONE);
   if (countKeys(summary) === 0) return [...lines, "There is nothing to undo."].join("\n");
   if (countKeys(summary) === summary.skip.count) return [...lines, "Nothing is undone."].join("\n");
   const transactions =

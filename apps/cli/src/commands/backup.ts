@@ -113,7 +113,7 @@ function checkFlags(options: Options): void {
   if (options.wholeCluster && given("node"))
     refuse("--whole-cluster saves all nodes: leave out --node");
   if (given("keepFor") && !options.follow) {
-    refuse("--keep-for needs --follow. To delete old backups that do not follow, use --keep");
+    refuse("--keep-for needs --follow. To delete old plain backups, use --keep");
   }
   if (options.follow && given("keep")) {
     refuse(

@@ -22,7 +22,7 @@ import type { Store } from "@coterie/client/core";
 import { isNodeId } from "@coterie/core";
 import { restore, restoreAsNew } from "@coterie/storage-node";
 import { checkNodeBackup } from "@coterie/storage-node/internal";
-import { contentInWords, linearizableGapsInWords } from "../backup/backup-text.ts";
+import { bucketsInWords, contentInWords, linearizableGapsInWords } from "../backup/backup-text.ts";
 import { cureFor, damagesOf, flawInWords, mayBeWhole } from "../backup/damage-text.ts";
 import { withWordedFaults } from "../backup/fault-text.ts";
 import { localDirectory } from "../backup/local-directory.ts";
@@ -351,6 +351,8 @@ function checkMoments(terminal: Terminal, backup: Backup, options: Options): voi
     print(terminal, `${faults.length === 0 ? "sound" : "left"}: ${lines}`);
     if (at?.ms !== undefined) print(terminal, `--at is ${momentInWords(at.ms)}`);
     if (mark !== undefined) print(terminal, `a restore would have ${markInWords(mark)}`);
+    const saved = bucketsInWords(backup.stateAt(mark ?? timeline.newest));
+    print(terminal, `${mark ? "that" : "the newest"} moment has ${saved}`);
   }
   if (faults.length === 0) return;
   throw new CliError(

@@ -13,6 +13,7 @@ import {
   Outcome,
   PlanFile,
   type PlanHead,
+  type PlanSummary,
   type ReadableFile,
   readManifest,
   type Sample,
@@ -28,7 +29,13 @@ import { localDirectory, localMachine } from "../backup/local-directory.ts";
 import { sayNotes } from "../backup/note-text.ts";
 import { planOutput } from "../backup/plan-output.ts";
 import { PlanPlace } from "../backup/plan-place.ts";
-import { LEFT_ALONE, planInWords, planToJson, samplesToLines } from "../backup/plan-text.ts";
+import {
+  LEFT_ALONE,
+  leavesAlone,
+  planInWords,
+  planToJson,
+  samplesToLines,
+} from "../backup/plan-text.ts";
 import { withCluster } from "../backup/remote-cluster.ts";
 import { CliError } from "../cli-error.ts";
 import { cliErrorOf } from "../cluster/client-error.ts";
@@ -308,7 +315,7 @@ class UndoCommand {
     const seconds = secondsSince(beganMs);
     const { refused, whyRefused, ...counts } = outcome;
     const ran = outcome.undone > 0 ? times : undefined;
-    if (!json && due > 0) print(terminal, outcomeInWords(outcome, seconds));
+    if (!json && due > 0) print(terminal, outcomeInWords(outcome, seconds, summary));
     if (!json && ran !== undefined) this.#printWayBack(plan.head, ran);
     if (refused.count > 0) {
       const [{ key, group }] = refused.samples as [Sample];
@@ -369,13 +376,18 @@ class UndoCommand {
   }
 }
 
-function outcomeInWords({ undone, alreadyUndone, left }: Outcome, seconds: number): string {
+function outcomeInWords(
+  { undone, alreadyUndone, left }: Outcome,
+  seconds: number,
+  planned: PlanSummary,
+): string {
   const lines = [`${quantityToText(undone, "key")} undone in ${seconds} s`];
   if (alreadyUndone > 0)
     lines.push(`${quantityToText(alreadyUndone, "key")} needed no change any more`);
   if (left.count > 0) {
     const keys = samplesToLines(left, ({ key, group }) => keyInWords(key, group));
-    lines.push(`a later write stays in ${quantityToText(left.count, "key")}`, ...keys, LEFT_ALONE);
+    lines.push(`a later write stays in ${quantityToText(left.count, "key")}`, ...keys);
+    if (!leavesAlone(planned)) lines.push(LEFT_ALONE);
   }
   return lines.join("\n");
 }

@@ -191,6 +191,14 @@ it("a continuous backup gets marks under all faults, and each has what it promis
   expect(campaign.calls["backup mark whole"]).toBeGreaterThan(10);
   expect(campaign.calls["backup payment ok"]).toBeGreaterThan(3);
   expect(campaign.calls["backup weeks played"]).toBe(1);
+  expect(campaign.calls["backup answer short"]).toBeGreaterThan(3);
+});
+
+it("a continuous backup that nodes of an old release refuse begins after their upgrade", async () => {
+  const run = { seed: 1, nodes: 5, operations: 150, faults: FAULT_KINDS };
+  const { calls, violations } = await simulate({ ...run, backup: true, upgrades: true });
+  expect(violations).toEqual([]);
+  expect(calls["backup mark whole"]).toBeGreaterThan(0);
 });
 
 it.each([1, 2, 4, 5])(

@@ -162,7 +162,9 @@ export class Follower {
     writer: LogWriter,
   ): Promise<ReadBackupChangesResponse | undefined> {
     try {
-      const answer = await this.#ask(manifest, { cursor: writer.cursor, stored: writer.isStored });
+      const answer =
+        (await this.#changesOfSameBuckets(manifest, writer)) ??
+        (await this.#ask(manifest, { cursor: writer.cursor, stored: writer.isStored }));
       this.#answeredMs = this.#clock.monotonicMs();
       return answer;
     } catch (error) {
@@ -170,6 +172,24 @@ export class Follower {
       // An address may lead to another cluster by now.
       if (kind !== "unavailable") await this.#checkCluster(manifest);
       if (kind === "expired") return undefined;
+      throw error;
+    }
+  }
+
+  /**
+   * Asks without the definitions of the buckets. Undefined if the node has other ones, or does not know digests. Such a
+   * node has judged without the cursor's buckets, so neither its rows nor an expiry count.
+   */
+  async #changesOfSameBuckets(
+    manifest: ContinuousManifest,
+    { shortCursor, isStored }: LogWriter,
+  ): Promise<ReadBackupChangesResponse | undefined> {
+    if (shortCursor === undefined) return undefined;
+    try {
+      const answer = await this.#ask(manifest, { ...shortCursor, stored: isStored });
+      return answer.bucketsDigest === shortCursor.bucketsDigest ? answer : undefined;
+    } catch (error) {
+      if (clusterFaultOf(error)?.kind === "expired") return undefined;
       throw error;
     }
   }
@@ -336,7 +356,7 @@ export class Follower {
 
   #ask(
     { id }: ContinuousManifest,
-    request: { step?: Step; cursor?: Uint8Array; stored?: boolean },
+    request: { step?: Step; cursor?: Uint8Array; stored?: boolean; bucketsDigest?: number },
   ): Promise<ReadBackupChangesResponse> {
     const lease = { follower: id, leaseMs: this.#limits.leaseMs };
     return this.#stop.race(

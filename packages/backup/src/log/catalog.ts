@@ -53,8 +53,10 @@ export function withUsers(
 
 /** The catalog after these buckets were seen with keys in groups. */
 export function withGroups(catalog: Catalog, names: ReadonlySet<string>): Catalog {
+  const isNew = ({ name, hasGroups }: CatalogBucket): boolean => !hasGroups && names.has(name);
+  if (!catalog.buckets.some(isNew)) return catalog;
   const buckets = catalog.buckets.map((each) =>
-    names.has(each.name) ? { ...each, hasGroups: true as const } : each,
+    isNew(each) ? { ...each, hasGroups: true as const } : each,
   );
   return { ...catalog, buckets };
 }

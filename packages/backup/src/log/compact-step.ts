@@ -24,18 +24,24 @@ export const AS_IN_CATALOG = "*";
 
 /** Undefined if the two are the same. */
 export function changeBetween(before: Catalog, after: Catalog): CatalogChange | undefined {
-  const isSame = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b);
-  const known = new Map(before.buckets.map((bucket) => [bucket.name, bucket]));
-  const [had, has] = [new Set(before.cursorBuckets), new Set(after.cursorBuckets)];
-  const lists = WHOLE_LISTS.filter((name) => !isSame(before[name], after[name]));
+  const lists = WHOLE_LISTS.filter(
+    (name) => JSON.stringify(before[name]) !== JSON.stringify(after[name]),
+  );
   const change = {
-    changedBuckets: after.buckets.filter((bucket) => !isSame(bucket, known.get(bucket.name))),
-    cursorAdded: [...has].filter((each) => !had.has(each)),
-    cursorRemoved: [...had].filter((each) => !has.has(each)),
+    changedBuckets: addedTo(before.buckets, after.buckets),
+    cursorAdded: addedTo(before.cursorBuckets, after.cursorBuckets),
+    cursorRemoved: addedTo(after.cursorBuckets, before.cursorBuckets),
   };
   if (lists.length === 0 && Object.values(change).every(({ length }) => length === 0))
     return undefined;
   return { ...change, ...Object.fromEntries(lists.map((name) => [name, after[name]])) };
+}
+
+/** A list stays the same object while the nodes report no change, so most steps compare nothing. */
+function addedTo<T>(before: readonly T[] = [], after: readonly T[] = []): T[] {
+  if (before === after) return [];
+  const known = new Set(before.map((each) => JSON.stringify(each)));
+  return after.filter((each) => !known.has(JSON.stringify(each)));
 }
 
 /** The catalog after these entries, of which the first is a whole one. */

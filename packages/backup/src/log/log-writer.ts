@@ -18,7 +18,7 @@ import type { LogDirectory } from "./log-directory.ts";
 import { type LogFile, readCursor, runAt, type StoredCursor } from "./log-file.ts";
 import type { LogLimits } from "./log-limits.ts";
 
-type Answer = Pick<ReadBackupChangesResponse, "rows" | "cursor" | "buckets">;
+type Answer = Pick<ReadBackupChangesResponse, "rows" | "cursor" | "buckets" | "bucketsDigest">;
 
 /** All rows of the cluster, read after a new cursor was taken. Only the changes since the cursor make them a state. */
 export interface Scan {
@@ -37,8 +37,6 @@ const SCAN_LARGEST_BYTES = 1 << 20;
  * that is killed at any point continues after its last whole step. A write that fails can be repeated.
  */
 export class LogWriter {
-  /** Where the answers so far end. */
-  cursor: Uint8Array = new Uint8Array(0);
   /** Whether all answers up to the cursor are on disk. */
   isStored = true;
   /** What the next step will have. */
@@ -47,6 +45,10 @@ export class LogWriter {
   readonly #limits: LogLimits;
   readonly #codecs: Codecs;
   readonly #run: string;
+  /** In the compact form, it lacks the `cursorBuckets` of the catalog. */
+  #cursor: Uint8Array = new Uint8Array(0);
+  /** As in the last answer. Only in the compact form. */
+  #bucketsDigest: number | undefined;
   #end: LogFile | undefined;
   #storedCatalog: Catalog = EMPTY_CATALOG;
   #changed = new ChangedKeys();
@@ -68,12 +70,23 @@ export class LogWriter {
       const catalog = catalogAt(chain, log.lastStep);
       const { fromBase64 } = writer.#codecs;
       const { cursor = "", cursorRest } = await readCursor(log.directory, endOf(chain));
-      const buckets = catalog.cursorBuckets?.map((each) => fromBase64(each)) ?? [];
-      const whole =
-        cursorRest === undefined ? fromBase64(cursor) : joinCursor(fromBase64(cursorRest), buckets);
-      writer.#continueAfter(endOf(chain), catalog, whole);
+      writer.#continueAfter(endOf(chain), catalog);
+      if (cursorRest === undefined) writer.#takeCursor(fromBase64(cursor));
+      else writer.#cursor = fromBase64(cursorRest);
     }
     return writer;
+  }
+
+  /** Where the answers so far end. */
+  get cursor(): Uint8Array {
+    const buckets = this.catalog.cursorBuckets?.map((each) => this.#codecs.fromBase64(each));
+    return buckets === undefined ? this.#cursor : joinCursor(this.#cursor, buckets);
+  }
+
+  /** The cursor with a digest in place of its buckets. Undefined if they are few, or the last answer had no digest. */
+  get shortCursor(): { cursor: Uint8Array; bucketsDigest: number } | undefined {
+    const bucketsDigest = this.#bucketsDigest;
+    return bucketsDigest === undefined ? undefined : { cursor: this.#cursor, bucketsDigest };
   }
 
   /** The chain that new steps continue. Undefined if a base is needed: the log is empty, or it has lost a file. */
@@ -96,15 +109,14 @@ export class LogWriter {
     return this.#changed.bytes >= this.#limits.stepBytes && rows.length > 0 && !rows[0]!.continues;
   }
 
-  add({ rows, cursor, buckets }: Answer): void {
-    const step = this.#end!.last + 1;
-    const generations = new Map(this.catalog.buckets.map((each) => [each.name, each.generation]));
-    for (const { name, generation } of buckets) {
-      if (generation !== (generations.get(name) ?? generation)) this.#changed.drop(name);
+  add({ rows, cursor, buckets, bucketsDigest }: Answer): void {
+    if (bucketsDigest !== undefined && bucketsDigest === this.#bucketsDigest) {
+      this.#cursor = splitCursor(cursor).rest;
+    } else {
+      this.#takeBuckets(buckets);
+      this.#takeCursor(cursor, bucketsDigest);
     }
-    this.catalog = withBuckets(this.catalog, buckets, step);
     this.#changed.add(rows);
-    this.cursor = cursor;
     this.isStored = false;
   }
 
@@ -112,30 +124,26 @@ export class LogWriter {
   async writeStep(mark?: Omit<BackupMark, "$typeName">): Promise<void> {
     const step = this.#end!.last + 1;
     const keys = this.#changed.sorted(step);
+    const isLarge = (): boolean =>
+      JSON.stringify(this.catalog).length > this.#limits.wholeCatalogBytes;
+    if (!this.#isCompact && isLarge()) this.#splitCursor(this.#cursor);
     const whole = withGroups(this.catalog, groupedBucketsOf(keys));
     const marks: Mark[] = [];
     if (mark !== undefined) {
       const { firstMs, secondMs, epoch, incompleteBuckets } = mark;
       marks.push({ step, firstMs, secondMs, epoch, incompleteBuckets });
     }
-    const isCompact =
-      whole.cursorBuckets !== undefined ||
-      JSON.stringify(whole).length > this.#limits.wholeCatalogBytes;
-    const { catalog, ...content } = isCompact
+    const { catalog, ...content } = this.#isCompact
       ? await this.#compact(whole, marks)
       : { catalog: whole, marks, position: { cursor: this.#codecs.toBase64(this.cursor) } };
     const change = changeBetween(this.#storedCatalog, catalog);
     const header = {
       ...this.#nextStep(),
-      catalogs: change === undefined ? [] : [[step, isCompact ? change : catalog] as const],
+      catalogs: change === undefined ? [] : [[step, this.#isCompact ? change : catalog] as const],
       gaps: [],
       largestBytes: keys.reduce((most, key) => Math.max(most, bytesOfKey(key)), 0),
     };
-    this.#continueAfter(
-      await this.#log.write({ header, ...content, keys: [keys] }),
-      catalog,
-      this.cursor,
-    );
+    this.#continueAfter(await this.#log.write({ header, ...content, keys: [keys] }), catalog);
   }
 
   /** Writes how the scan differs from the end of the log, as a gap. Without a chain, the scan becomes a new base. */
@@ -160,29 +168,50 @@ export class LogWriter {
         ? changesTo(this.#log.directory, chain, endOf(chain).last, { step, catalog, keys })
         : keys,
     });
-    this.#continueAfter(file, catalog, cursor);
+    this.#continueAfter(file, catalog);
+    this.#takeCursor(cursor);
   }
 
-  /** Moves the lists of buckets from the cursor and the mark to the catalog. */
+  get #isCompact(): boolean {
+    return this.catalog.cursorBuckets !== undefined;
+  }
+
+  #takeBuckets(buckets: readonly Bucket[]): void {
+    const generations = new Map(this.catalog.buckets.map((each) => [each.name, each.generation]));
+    for (const { name, generation } of buckets) {
+      if (generation !== (generations.get(name) ?? generation)) this.#changed.drop(name);
+    }
+    this.catalog = withBuckets(this.catalog, buckets, this.#end!.last + 1);
+  }
+
+  #takeCursor(whole: Uint8Array, bucketsDigest?: number): void {
+    this.#bucketsDigest = this.#isCompact ? bucketsDigest : undefined;
+    if (this.#isCompact) this.#splitCursor(whole);
+    else this.#cursor = whole;
+  }
+
+  /** Moves the list of buckets from the cursor to the catalog. */
+  #splitCursor(whole: Uint8Array): void {
+    const { rest, buckets } = splitCursor(whole);
+    const cursorBuckets = buckets.map((each) => this.#codecs.toBase64(each));
+    this.catalog = { ...this.catalog, cursorBuckets };
+    this.#cursor = rest;
+  }
+
+  /** Moves the list of buckets from the mark to the catalog. */
   async #compact(
     whole: Catalog,
     marks: readonly Mark[],
   ): Promise<{ catalog: Catalog; marks: Mark[]; position: StoredCursor }> {
     if (!this.#hasCompactFormat) await raiseFormat(this.#log.directory, this.#log.lock);
     this.#hasCompactFormat = true;
-    const { toBase64 } = this.#codecs;
-    const { rest, buckets } = splitCursor(this.cursor);
     const { incompleteBuckets = [] } = marks.find((mark) => !isWhole(mark)) ?? whole;
     return {
-      catalog: {
-        ...whole,
-        cursorBuckets: buckets.map((each) => toBase64(each)),
-        incompleteBuckets,
-      },
+      catalog: { ...whole, incompleteBuckets },
       marks: marks.map((mark) =>
         isWhole(mark) ? mark : { ...mark, incompleteBuckets: [AS_IN_CATALOG] },
       ),
-      position: { cursorRest: toBase64(rest) },
+      position: { cursorRest: this.#codecs.toBase64(this.#cursor) },
     };
   }
 
@@ -194,12 +223,11 @@ export class LogWriter {
     return { first: before + 1, last: before + 1, runs };
   }
 
-  #continueAfter(file: LogFile, catalog: Catalog, cursor: Uint8Array): void {
+  #continueAfter(file: LogFile, catalog: Catalog): void {
     this.#end = file;
     this.catalog = catalog;
     this.#storedCatalog = catalog;
     this.#changed = new ChangedKeys();
-    this.cursor = cursor;
     this.isStored = true;
   }
 }

@@ -3,6 +3,7 @@ import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
 const LEASES = "shard-engine/journal/leased-journals.js";
 const ROUND = "node/backup/journals/backup-journals.js";
 const CHANGES = "node/backup/follow/ordinary-changes.js";
+const ANSWERS = "node/backup/follow/backup-changes.js";
 
 function bug(title: string, name: string, ...change: Parameters<typeof edit>): Mutation {
   const scenario = { file: "backup-changes.test.ts", title };
@@ -109,13 +110,27 @@ export const BACKUP_CHANGE_MUTATIONS: readonly Mutation[] = [
     "missed a drop",
     "the cursor's buckets do not count",
     CHANGES,
-    "catalog.merge(definitionsFromWire(progress.buckets));",
-    "",
+    "definitionsFromWire(progress.buckets)",
+    "[]",
+  ),
+  bug(
+    "missed a drop",
+    "a digest stands for buckets that the node does not know",
+    ANSWERS,
+    "ordinary?.isCursorAhead === false",
+    "true",
+  ),
+  bug(
+    "only after a change",
+    "the digest leaves out the feeds",
+    ANSWERS,
+    "cluster.ring.record.feeds ?? []",
+    "[]",
   ),
   bug(
     "wrong clock",
     "a wrong clock gives marks",
-    "node/backup/follow/backup-changes.js",
+    ANSWERS,
     "clockCheck.trouble !== undefined",
     "false",
   ),

@@ -110,6 +110,13 @@ export const BACKUP_HISTORY_MUTATIONS: readonly Mutation[] = [
     "Infinity",
   ),
   bug(
+    "among many",
+    "the follower takes any answer to a short cursor",
+    "backup/follow/follower.js",
+    "answer.bucketsDigest === shortCursor.bucketsDigest",
+    "true",
+  ),
+  bug(
     "for a moment",
     "a read error is damage",
     "backup/files/damage.js",

@@ -1,9 +1,12 @@
+import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import { decodeUtf8, encodeUtf8 } from "@coterie/core";
 import { isFailure } from "@coterie/node";
 import { parseRowKey, rowKey } from "@coterie/shard-engine";
 import { decodeVersions, EMPTY_VERSIONS, encodeVersions, JoinedParts } from "@coterie/versions";
 import {
   type BackupRow,
+  BucketMode,
+  CreateBucketRequestSchema,
   create,
   Error_Code,
   PutRequestSchema,
@@ -11,8 +14,11 @@ import {
   RestoreRowsRequestSchema,
 } from "@coterie/wire";
 import {
+  BackupCursorSchema,
   DropBucketRequestSchema,
   ReadBackupChangesRequestSchema,
+  ReadBackupChangesResponseSchema,
+  SetFeedRequestSchema,
   ReadBackupChangesRequest_Step as Step,
 } from "@coterie/wire/internal";
 import { afterEach, expect, it } from "vitest";
@@ -20,6 +26,9 @@ import { Scenario, type ScenarioOptions } from "../../src/scenario/scenario.ts";
 
 const OWNERS = ["n1", "n2", "n3"];
 const COLLECTING = { collection: { graceMs: 0, intervalMs: 50 } };
+const NO_ANSWER = create(ReadBackupChangesResponseSchema);
+const FEED = { bucket: "story", enabled: true };
+const TILL = { bucket: { name: "till", n: 3, mode: BucketMode.LINEARIZABLE } };
 let scenario: Scenario;
 let cursor: Uint8Array;
 let leaseMs: number;
@@ -28,6 +37,7 @@ let saved: Map<string, Uint8Array>;
 
 const done = <T>(call: Promise<T>): Promise<T> => scenario.world.until(call, 60_000);
 const node = (id: string) => scenario.machine(id).storageNode!;
+const buckets = () => node("n1").operators.buckets;
 const ask = (via: string, fields = {}) => {
   const request = { follower: "f", leaseMs, cursor, stored: true, ...fields };
   const { backupChanges } = node(via).operators;
@@ -47,6 +57,13 @@ async function next(via = "n1") {
   cursor = page.cursor;
   keep(page.rows);
   return page;
+}
+
+/** Asks with a digest in place of the buckets in the cursor. */
+function askShort(via: string, bucketsDigest: number | undefined) {
+  const short = fromBinary(BackupCursorSchema, cursor);
+  short.ordinary!.buckets = [];
+  return ask(via, { cursor: toBinary(BackupCursorSchema, short), bucketsDigest });
 }
 
 /** Returns the partitions that the nodes call incomplete. */
@@ -251,8 +268,30 @@ it("a node that has missed a drop does not list the dropped bucket again", async
   await begin();
   scenario.isolate("n3");
   await done(node("n1").operators.buckets.drop(create(DropBucketRequestSchema, { name: "story" })));
-  expect((await next("n1")).buckets).toEqual([]);
-  expect((await next("n3")).buckets).toEqual([]);
+  const { buckets: listed, bucketsDigest } = await next("n1");
+  expect(listed).toEqual([]);
+  expect(await askShort("n3", bucketsDigest)).toEqual(NO_ANSWER);
+  const page = await next("n3");
+  expect([page.buckets, page.bucketsDigest]).toEqual([[], undefined]);
+});
+
+it.each([
+  ["a drop", () => buckets().drop(create(DropBucketRequestSchema, { name: "story" }))],
+  ["a feed", () => buckets().setFeed(create(SetFeedRequestSchema, FEED))],
+  [
+    "a linearizable bucket",
+    () => node("n1").operators.createBucket(create(CreateBucketRequestSchema, TILL)),
+  ],
+])("with a digest, any node sends the buckets only after a change: %s", async (_, change) => {
+  await begin();
+  const { bucketsDigest } = await next();
+  await scenario.via("n1").put("a", "1");
+  const page = await askShort("n2", bucketsDigest);
+  if (isFailure(page)) return expect.fail(page.message);
+  expect(page).toMatchObject({ bucketsDigest, buckets: [], rows: { length: 1 } });
+  expect(fromBinary(BackupCursorSchema, page.cursor).ordinary!.buckets).toEqual([]);
+  await done<unknown>(change());
+  expect(await askShort("n1", bucketsDigest)).toEqual(NO_ANSWER);
 });
 
 it("a bucket that was dropped and created again has a new generation and no old rows", async () => {
@@ -316,6 +355,8 @@ it("a mark does not vouch for a bucket whose last write only unread nodes have",
   await scenario.via("n1").put("a", "1");
   const { mark } = await next("n3");
   expect([mark?.incompleteBuckets, saved.size]).toEqual([["story"], 0]);
+  // Each step of the log stores the cursor.
+  expect(fromBinary(BackupCursorSchema, cursor).ordinary!.readyWithout).toEqual([]);
 });
 
 const SINGLE = { bucket: { n: 1, r: 1, w: 1, rMin: 1, wMin: 1 }, ...COLLECTING };

@@ -1,5 +1,5 @@
 import { toBinary } from "@bufbuild/protobuf";
-import { bytesEqual, type NodeId } from "@coterie/core";
+import { bytesEqual, encodeUtf8, type NodeId } from "@coterie/core";
 import { create, Error_Code } from "@coterie/wire";
 import {
   type BackupCursor,
@@ -15,11 +15,13 @@ import { whyNotFinalized } from "../../cluster/feature-levels.ts";
 import type { CoreWith } from "../../core/core.ts";
 import type { LinearizableBuckets } from "../../linearizable/linearizable-buckets.ts";
 import { bytesOfRows } from "../../replicas/cluster-replicas.ts";
+import { bucketToWire } from "../../wire/bucket.ts";
 import { type Failure, failure, isFailure } from "../../wire/failure.ts";
 import { decodeCursor } from "../common/backup-cursor.ts";
 import type { LayoutCutsParts } from "../cut/layout-cuts.ts";
 import { readLinearizableChanges } from "../cut/linearizable-changes.ts";
 import { askBackupJournals, type Lease } from "../journals/backup-journals.ts";
+import { digestOf, digestOfBytes } from "../journals/journal-service.ts";
 import { type OrdinaryChangesParts, readOrdinaryChanges } from "./ordinary-changes.ts";
 
 export interface BackupChangesParts
@@ -61,14 +63,20 @@ export class BackupChanges {
     }
     const cursor = request.cursor.length === 0 ? undefined : await this.#decode(request);
     if (cursor !== undefined && isFailure(cursor)) return cursor;
+    if (request.bucketsDigest !== undefined) {
+      if (cursor?.ordinary === undefined || request.bucketsDigest !== this.#bucketsDigest)
+        return create(ReadBackupChangesResponseSchema);
+      cursor.ordinary.buckets = this.#parts.buckets.entries().map(bucketToWire);
+    }
     return this.#page(request, cursor);
   }
 
   async #page(
-    { follower, leaseMs, stored, onlyLinearizable }: ReadBackupChangesRequest,
+    { follower, leaseMs, stored, onlyLinearizable, bucketsDigest }: ReadBackupChangesRequest,
     from: BackupCursor | undefined,
   ): Promise<ReadBackupChangesResponse | Failure> {
     const { cluster, clockCheck, linearizableBuckets } = this.#parts;
+    const digest = this.#bucketsDigest;
     const markMs = from?.markMs ?? 0;
     const lease = { follower, leaseMs: Math.ceil(leaseMs), stored, markMs: stored ? markMs : 0 };
     const ordinary = onlyLinearizable ? undefined : await this.#ordinary(lease, from);
@@ -92,21 +100,27 @@ export class BackupChanges {
             epoch,
           }
         : undefined;
-    if (mark !== undefined && ordinary !== undefined) ordinary.progress.readyMs = 0;
+    const hasOwnBuckets = ordinary?.isCursorAhead === false && digest === this.#bucketsDigest;
+    const isShort = hasOwnBuckets && bucketsDigest === digest;
     const cursor = create(BackupCursorSchema, {
       clusterId: cluster.clusterId,
       origin: this.#origin,
       epoch,
       follower,
       markMs: mark?.incompleteBuckets.length === 0 ? mark.firstMs : markMs,
-      ordinary: ordinary?.progress,
+      ordinary: ordinary && {
+        ...ordinary.progress,
+        ...(mark && { readyMs: 0, readyWithout: [] }),
+        ...(isShort && { buckets: [] }),
+      },
       layouts: linearizable.layouts,
     });
     const described = (ordinary?.buckets ?? []).map((bucket) => describeBucket(cluster, bucket));
     return create(ReadBackupChangesResponseSchema, {
       rows: [...(ordinary?.rows ?? []), ...linearizable.rows],
       cursor: toBinary(BackupCursorSchema, cursor),
-      buckets: [...described, ...linearizableBuckets.list()],
+      buckets: isShort ? [] : [...described, ...linearizableBuckets.list()],
+      bucketsDigest: hasOwnBuckets ? digest : undefined,
       mark,
       more: linearizable.more || ordinary?.more === true,
       gaps: gapsOf(new Map([...(ordinary?.gaps ?? []), ...linearizable.gaps])),
@@ -164,6 +178,13 @@ export class BackupChanges {
     return expired(
       isBehind() ? "the cluster was set back to an older state" : "the ring was forced",
     );
+  }
+
+  /** Of all that this node would tell a follower about the buckets. */
+  get #bucketsDigest(): number {
+    const { buckets, cluster, linearizableBuckets } = this.#parts;
+    const told = [digestOf(buckets), cluster.ring.record.feeds ?? [], linearizableBuckets.list()];
+    return digestOfBytes(encodeUtf8(JSON.stringify(told)));
   }
 
   get #origin(): string {

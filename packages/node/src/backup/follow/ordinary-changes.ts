@@ -37,6 +37,8 @@ export interface OrdinaryPage {
   readonly type: "page";
   readonly rows: BackupRow[];
   readonly buckets: readonly Bucket[];
+  /** The cursor has a definition or a drop that this node does not know. */
+  readonly isCursorAhead: boolean;
   readonly more: boolean;
   readonly gaps: ReadonlyMap<NodeId, string>;
   /** Set if the rows so far have all writes that were acknowledged before `firstMs`, except in these buckets. */
@@ -75,7 +77,7 @@ export async function readOrdinaryChanges(
     keptAfter: startsOf(progress.doubts),
     readAfter: startsOf(doubt ? [doubt] : []),
   });
-  const catalog = await learnBuckets(parts, round, progress);
+  const { catalog, isCursorAhead } = await learnBuckets(parts, round, progress);
   const buckets = catalog.list().filter(({ name }) => catalog.getForClients(name) !== undefined);
   if (buckets.some(({ n }) => round.mayMissDeletes(n, [])))
     return { type: "expired", reason: round.losses };
@@ -101,6 +103,7 @@ export async function readOrdinaryChanges(
     type: "page",
     rows,
     buckets,
+    isCursorAhead,
     more: hasEntries || (due ?? doubt ?? progress.part) !== undefined,
     gaps: new Map([...unread, ...gaps]),
     whole: wholeOf(buckets, progress),
@@ -113,7 +116,7 @@ async function learnBuckets(
   { buckets }: OrdinaryChangesParts,
   round: BackupRound,
   progress: OrdinaryProgress,
-): Promise<BucketCatalog> {
+): Promise<{ catalog: BucketCatalog; isCursorAhead: boolean }> {
   const others = [...round.answers].filter(
     ([, answer]) => answer.bucketsDigest !== digestOf(buckets),
   );
@@ -123,14 +126,14 @@ async function learnBuckets(
     }),
   );
   const catalog = new BucketCatalog();
-  catalog.merge(definitionsFromWire(progress.buckets));
   catalog.merge(buckets.entries());
+  const { adopted } = catalog.merge(definitionsFromWire(progress.buckets));
   catalog.hideLinearizableNames(new Set(round.ring.record.linearizable?.map(({ name }) => name)));
   const before = progress.buckets.length;
   progress.buckets = catalog.entries().map(bucketToWire);
   // A goal that was reached before says nothing about a bucket that was not known then.
   if (progress.buckets.length > before) progress.readyMs = 0;
-  return catalog;
+  return { catalog, isCursorAhead: adopted.length > 0 };
 }
 
 /** Reads the keys that the entries name, and moves the positions. With `doubt`, the entries are read a second time. */

@@ -117,8 +117,13 @@ export function digestOf(buckets: Pick<Buckets, "list" | "entries">): number {
   const list = buckets.list();
   if (!DIGESTS.has(list)) {
     const all = create(BucketSyncSchema, { buckets: buckets.entries().map(bucketToWire) });
-    const { high, low } = xxh64(toBinary(BucketSyncSchema, all));
-    DIGESTS.set(list, (high >>> 12) * 2 ** 32 + low);
+    DIGESTS.set(list, digestOfBytes(toBinary(BucketSyncSchema, all)));
   }
   return DIGESTS.get(list)!;
+}
+
+/** It has 52 bits, so that it fits into a double. */
+export function digestOfBytes(bytes: Uint8Array): number {
+  const { high, low } = xxh64(bytes);
+  return (high >>> 12) * 2 ** 32 + low;
 }

@@ -47,6 +47,8 @@ export class CursorWatch {
   readonly #harness: Harness;
   readonly #marks = new Map<string, OfferedMark>();
   readonly #positions = new Map<string, Position>();
+  /** What each digest stands for. */
+  readonly #digested = new Map<number, { buckets: Bucket[]; inCursor: Bucket[] }>();
   /** When each owner was last named as unread. */
   readonly #unreadMs = new Map<NodeId, number>();
 
@@ -62,19 +64,34 @@ export class CursorWatch {
   see(request: object, answer: object, askedMs: number): void {
     if (!isMessage(request, ReadBackupChangesRequestSchema) || request.step !== Step.UNSPECIFIED)
       return;
-    const position = this.#positions.get(nameOfCursor(request.cursor));
+    const { bucketsDigest } = request;
+    const isAnswer = isMessage(answer, ReadBackupChangesResponseSchema);
+    const isShort = bucketsDigest !== undefined;
+    // The follower asks again with the whole cursor.
+    if (isShort && !(isAnswer && answer.bucketsDigest === bucketsDigest)) return;
+    const left = isShort ? this.#digested.get(bucketsDigest)! : undefined;
+    const position = this.#positions.get(nameOfCursor(request.cursor, left?.inCursor));
     assert(
       position !== undefined || request.cursor.length === 0,
       "the follower has changed a cursor",
     );
-    if (isMessage(answer, ReadBackupChangesResponseSchema)) {
+    if (isAnswer) {
+      const { buckets } = left ?? answer;
+      if (isShort) this.#harness.count("backup answer", "short");
+      else this.#noteDigest(answer);
       const next = position
-        ? this.#follow(position, answer, askedMs)
+        ? this.#follow(position, { ...answer, buckets }, askedMs)
         : this.#begin(answer, askedMs);
-      this.#positions.set(nameOfCursor(answer.cursor), next);
+      this.#positions.set(nameOfCursor(answer.cursor, left?.inCursor), next);
     } else if (position && isFailure(answer) && answer.code === Error_Code.CURSOR_EXPIRED) {
       this.#onExpiry(position, request.leaseMs, answer.message);
     }
+  }
+
+  #noteDigest({ bucketsDigest, buckets, cursor }: ReadBackupChangesResponse): void {
+    if (bucketsDigest === undefined) return;
+    const inCursor = fromBinary(BackupCursorSchema, cursor).ordinary!.buckets;
+    this.#digested.set(bucketsDigest, { buckets, inCursor });
   }
 
   #begin({ gaps, buckets }: ReadBackupChangesResponse, sinceMs: number): Position {
@@ -138,9 +155,10 @@ export class CursorWatch {
   }
 }
 
-/** The order of its buckets means nothing. */
-function nameOfCursor(bytes: Uint8Array): string {
+/** The order of its buckets means nothing, and neither does whether some are `leftOut`. */
+function nameOfCursor(bytes: Uint8Array, leftOut: readonly Bucket[] = []): string {
   const cursor = fromBinary(BackupCursorSchema, bytes);
+  cursor.ordinary?.buckets.push(...leftOut);
   cursor.ordinary?.buckets.sort((a, b) => (a.name < b.name ? -1 : 1));
   return toHex(toBinary(BackupCursorSchema, cursor));
 }

@@ -11,11 +11,17 @@ export function contentInWords({ buckets, users = [] }: Definitions, rows: numbe
 
 /** "2 buckets: carts, users" */
 export function bucketsInWords({ buckets }: Definitions): string {
-  const names = buckets.slice(0, NAMES_MAX).map(({ name }) => name);
-  if (buckets.length > NAMES_MAX) names.push(`and ${countToText(buckets.length - NAMES_MAX)} more`);
-  return names.length === 0
+  const names = namesInWords(buckets.map(({ name }) => name));
+  return buckets.length === 0
     ? "no buckets"
-    : `${quantityToText(buckets.length, "bucket")}: ${names.join(", ")}`;
+    : `${quantityToText(buckets.length, "bucket")}: ${names}`;
+}
+
+/** The first names, and how many are left. A cluster may have thousands of buckets. */
+export function namesInWords(names: readonly string[]): string {
+  const first = names.slice(0, NAMES_MAX).join(", ");
+  const rest = names.length - NAMES_MAX;
+  return rest > 0 ? `${first} and ${countToText(rest)} more` : first;
 }
 
 /** What a plain backup lacks of its linearizable keys, or of those of one bucket, in sentences. */

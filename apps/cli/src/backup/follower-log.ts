@@ -1,6 +1,7 @@
 import type { FollowerEvent, Mark } from "@coterie/backup/internal";
 import { bytesToText, quantityToText } from "../output/table.ts";
 import { print, printJson, type Terminal } from "../output/terminal.ts";
+import { namesInWords } from "./backup-text.ts";
 import { damageInWords } from "./damage-text.ts";
 import { wordedError } from "./fault-text.ts";
 import { timeOfMark } from "./moments-text.ts";
@@ -91,7 +92,7 @@ function lineOf(event: FollowerEvent): Line {
       const message = `following: the backup has reached the moment ${timeOfMark(event.mark)}`;
       if (buckets.length === 0) return { event: "following", message, firstMs };
       const nodes = event.unread.map(({ node, reason }) => `${node} (${reason})`).join(", ");
-      const but = `except in ${buckets.join(", ")}${nodes && `, which must wait for ${nodes}`}`;
+      const but = `except in ${namesInWords(buckets)}${nodes && `, which must wait for ${nodes}`}`;
       return { event: "incomplete", message: `${message}, ${but}`, firstMs, buckets };
     }
     case "waiting": {

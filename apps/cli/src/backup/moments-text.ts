@@ -8,6 +8,7 @@ import {
 import { ageInWords, exactMomentToText } from "../input/moment.ts";
 import { quote } from "../output/command-to-paste.ts";
 import { durationToText, quantityToText } from "../output/table.ts";
+import { namesInWords } from "./backup-text.ts";
 
 /** Marks in a row that do not vouch for the same buckets. */
 interface Incomplete {
@@ -25,7 +26,7 @@ export function momentsInWords({ marks, gaps }: Timeline): string[] {
     ),
     ...incompleteOf(marks).map(
       ({ from, to }) =>
-        `incomplete from ${timeOfMark(from)} to ${timeOfMark(to)}: too few nodes could be read for ${from.incompleteBuckets.join(", ")}`,
+        `incomplete from ${timeOfMark(from)} to ${timeOfMark(to)}: too few nodes could be read for ${namesInWords(from.incompleteBuckets)}`,
     ),
   ];
 }

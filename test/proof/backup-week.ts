@@ -1,6 +1,7 @@
 // The proof `backup-week`: the space, time and memory of a continuous backup with many buckets and a week of moments.
 // A real follower begins the backup. The week is then written at once, in the files that its merges would have left.
 
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import {
@@ -62,14 +63,10 @@ async function measure(): Promise<void> {
   note("step with a new bucket", chain.findLast(({ catalogs }) => catalogs.length > 0)!.bytes);
   note("step without changes", chain.at(-1)!.bytes);
 
-  await writeWeek(chain);
-  const check = new WatchedCommand(cluster, ["restore", path, "--check"]);
-  note(
-    `open ${thousands(WEEK_STEPS)} moments`,
-    bytesOfFiles(log.files),
-    await secondsOf(() => check.ended),
-    check,
-  );
+  await followAndOpen("a few");
+  await log.list();
+  await writeWeek(log.chains.at(-1)!);
+  await followAndOpen(thousands(WEEK_STEPS));
 
   const restarted = new Follower(cluster, path, "--keep-for", "1s");
   const consolidation = (): Promise<void> =>
@@ -83,6 +80,26 @@ async function measure(): Promise<void> {
     }, 120_000);
   note("consolidate the week", undefined, await secondsOf(consolidation), restarted);
   await restarted.stop();
+}
+
+/** The same two commands before and after the week show what the moments cost. */
+async function followAndOpen(moments: string): Promise<void> {
+  const { path } = log.directory;
+  const follower = new Follower(cluster, path, "--keep-for", "30d");
+  const counts = async (): Promise<{ step: number; bytes: number }> => {
+    await follower.catchUp();
+    await follower.catchUp();
+    await log.list();
+    const io = /rchar: (\d+)\nwchar: (\d+)/.exec(readFileSync(`/proc/${follower.pid}/io`, "utf8"))!;
+    return { step: log.lastStep, bytes: Number(io[1]) + Number(io[2]) };
+  };
+  const [before, after] = [await counts(), await counts()];
+  await follower.stop();
+  const bytes = (after.bytes - before.bytes) / (after.step - before.step);
+  note(`follow after ${moments} moments: I/O of a step`, bytes, undefined, follower);
+  const check = new WatchedCommand(cluster, ["restore", path, "--check"]);
+  const seconds = await secondsOf(() => check.ended);
+  note(`open ${moments} moments`, bytesOfFiles(log.files), seconds, check);
 }
 
 function createBuckets(numbers: Iterable<number>): Promise<void> {

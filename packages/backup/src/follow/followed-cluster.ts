@@ -7,7 +7,9 @@ import type { Directory } from "../ports/directory.ts";
 
 /** Also learns the present addresses of the nodes. */
 export async function identify(cluster: Cluster): Promise<ClusterIdentity> {
-  const { clusterId, partitions, nodes } = await cluster.ask("planClusterBackup", {});
+  const { clusterId, partitions, nodes } = await cluster.ask("planClusterBackup", {
+    withoutBuckets: true,
+  });
   cluster.meet(clusterId, nodes);
   return { clusterId: toHex(clusterId), partitions };
 }

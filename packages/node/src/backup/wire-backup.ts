@@ -46,7 +46,7 @@ export function wireBackup(
   return {
     followers,
     clusterBackup: {
-      plan: () => scan.plan(),
+      plan: (request) => scan.plan(request),
       read: (request) => scan.read(request),
       record: () => scan.record(),
       restore: (request, withinMs) => restore.restore(request, withinMs),

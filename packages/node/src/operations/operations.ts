@@ -226,7 +226,10 @@ const OPERATIONS: OperationTable = {
   },
 
   backUp: { ...ADMINS_AUDITED, serve: ({ operators }, r) => operators.backUp(r) },
-  planClusterBackup: { ...ADMINS_AUDITED, serve: (node) => node.operators.clusterBackup.plan() },
+  planClusterBackup: {
+    ...ADMINS_AUDITED,
+    serve: ({ operators }, request) => operators.clusterBackup.plan(request),
+  },
   readClusterBackup: { ...ADMINS, serve: ({ operators }, r) => operators.clusterBackup.read(r) },
   readBackupChanges: {
     ...ADMINS,

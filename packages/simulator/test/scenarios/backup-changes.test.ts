@@ -9,6 +9,7 @@ import {
   CreateBucketRequestSchema,
   create,
   Error_Code,
+  PlanClusterBackupRequestSchema,
   PutRequestSchema,
   ReadClusterBackupRequestSchema,
   RestoreRowsRequestSchema,
@@ -292,6 +293,14 @@ it.each([
   expect(fromBinary(BackupCursorSchema, page.cursor).ordinary!.buckets).toEqual([]);
   await done<unknown>(change());
   expect(await askShort("n1", bucketsDigest)).toEqual(NO_ANSWER);
+});
+
+it("a follower can identify the cluster without getting its buckets", async () => {
+  await begin();
+  const { clusterBackup } = node("n1").operators;
+  expect(clusterBackup.plan()).toMatchObject({ buckets: [{ name: "story" }] });
+  const request = create(PlanClusterBackupRequestSchema, { withoutBuckets: true });
+  expect(clusterBackup.plan(request)).toMatchObject({ buckets: [] });
 });
 
 it("a bucket that was dropped and created again has a new generation and no old rows", async () => {

@@ -4,6 +4,7 @@ import { parseRowKey, partitionOfRow } from "@coterie/shard-engine";
 import { IntervalClock } from "@coterie/vector-clock";
 import {
   Error_Code,
+  type PlanClusterBackupRequest,
   type PlanClusterBackupResponse,
   PlanClusterBackupResponseSchema,
   type ReadClusterBackupRequest,
@@ -80,14 +81,15 @@ export class ClusterScan {
     this.#linearizable = new LinearizableRows(parts);
   }
 
-  plan(): PlanClusterBackupResponse | Failure {
+  plan(request?: PlanClusterBackupRequest): PlanClusterBackupResponse | Failure {
     const { cluster, readiness, buckets } = this.#parts;
     if (readiness.whyNotReady !== undefined)
       return failure(Error_Code.NOT_READY, readiness.whyNotReady);
+    const listed = request?.withoutBuckets ? [] : buckets.listForClients();
     return create(PlanClusterBackupResponseSchema, {
       clusterId: cluster.clusterId,
       partitions: cluster.ring.record.partitions,
-      buckets: this.#definitions(buckets.listForClients().map(({ name }) => name)),
+      buckets: this.#definitions(listed.map(({ name }) => name)),
       nodes: cluster.addresses(),
     });
   }

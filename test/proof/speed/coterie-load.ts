@@ -213,7 +213,9 @@ for await (const line of createInterface(process.stdin)) {
     console.log(JSON.stringify(await run(load, indexes.requestOf(load))));
     continue;
   }
-  const bucket = buckets.get(load.bucket) ?? [callsOf(load), new Values(load.valueBytes)];
+  // A second fill must not build on the versions of the first, because other calls may have written since.
+  const known = load.operation === "fill" ? undefined : buckets.get(load.bucket);
+  const bucket = known ?? [callsOf(load), new Values(load.valueBytes)];
   buckets.set(load.bucket, bucket);
   await changes.prepare(load);
   const beside = load.beside && run({ ...load, ...load.beside }, requestOf(load, ...bucket));

@@ -12,7 +12,7 @@ export const SLOW: Readonly<Record<string, readonly string[]>> = {
   "packages/caspaxos": ["src/explorer", "src/schedule"],
   "packages/collection": ["src/explorer"],
   "packages/quorum": ["src/linearizable/explorer", "src/replicated/never-wrong"],
-  "packages/rebalance": ["src/explorer"],
+  "packages/rebalance": ["src/cell-histories", "src/explorer"],
   "packages/data-types": ["src/histories"],
   "packages/hash-ring": ["src/cells"],
   "packages/versions": ["src/histories"],

@@ -6,7 +6,6 @@ metadata:
   labels: { app.kubernetes.io/name: coterie }
 spec:
   serviceName: coterie-nodes
-  # Change this in steps of three: three pods that join together become a cell.
   # For fewer, run `coterie ring leave` first: see docs/kubernetes.md.
   replicas: 3
   # All at once: a node is ready only when its cluster exists, and the cluster needs the first three.

@@ -1,6 +1,6 @@
-// The proof `cells`. Two clusters of release 0.5.0 are upgraded under a checked load of the present and the released
-// SDK. One grows into cells, loses a node of each and shrinks again. The other is regrouped. An argument, `grow` or
-// `regroup`, runs only one of them.
+// The proof `cells`. Two clusters of release 0.5.0 are upgraded under a checked load of three SDKs: those of this build,
+// of 0.6.0 and of 0.5.0. One grows node by node, loses nodes and shrinks again. The other is regrouped. An argument,
+// `grow` or `regroup`, runs only one of them.
 
 import assert from "node:assert/strict";
 import { connect, type Store } from "@coterie/client";
@@ -19,6 +19,11 @@ const KEYS = 2_000;
 const TIMEOUT_MS = 30_000;
 
 const released = await releasedBuild("40537d5");
+const SDKS = {
+  present: connect,
+  "0.6.0": (await releasedBuild("492fe111")).client.connect,
+  "0.5.0": released.client.connect,
+};
 
 /** A cluster of the release under load. Each step of its operator is printed, and followed by checks. */
 class Trial {
@@ -31,7 +36,7 @@ class Trial {
   }
 
   async beginLoad(): Promise<void> {
-    for (const open of [connect, released.client.connect])
+    for (const open of Object.values(SDKS))
       this.#stores.push(await open(this.cluster.addresses, { timeoutMs: TIMEOUT_MS }));
     const entries = Array.from({ length: KEYS }, (_, i) => ({
       key: `${i}`,
@@ -81,7 +86,7 @@ class Trial {
     await this.check(line);
   }
 
-  /** The load goes on, both SDKs list all earlier keys, and the released command line understands the cluster. */
+  /** The load goes on, all SDKs list all earlier keys, and the released command line understands the cluster. */
   async check(what: string): Promise<void> {
     const load = this.#load!;
     await load.goesOn(100);
@@ -89,7 +94,7 @@ class Trial {
       const keys = new Set<unknown>();
       for await (const key of store.bucket("before", { merge: "lww" }).keys({ mode: "strict" }))
         keys.add(key);
-      const sdk = i === 0 ? "present" : "released";
+      const sdk = Object.keys(SDKS)[i];
       if (keys.size !== KEYS) load.misses.push(`${what}: the ${sdk} SDK lists ${keys.size} keys`);
     }
     for (const line of ["ring status", "ring", "status"])
@@ -114,18 +119,23 @@ class Trial {
 }
 
 async function grow(trial: Trial): Promise<void> {
-  await trial.step("ring join n4 n5 n6", [3, 3]);
-  assert.match(await trial.run("ring join n7 --plan"), /3 nodes that join in one command/);
-  await trial.step("ring join n7 n8 n9", [3, 3, 3]);
-  const lost = (await trial.cells()).map((ids) => ids[1]!);
-  await trial.cluster.kill(...lost);
-  await eventually(() => trial.run(`ring remove ${lost.join(" ")} --plan`));
-  await trial.check(`${lost.join(" ")} are killed`);
-  await trial.step(`ring remove ${lost.join(" ")}`, [3, 3]);
-  await trial.step("ring leave n9", [5]);
-  await trial.step("ring join n9", [3, 3]);
-  const leaving = (await trial.cells()).find((ids) => !ids.includes("n1"))!;
-  await trial.step(`ring leave ${leaving.join(" ")}`, [3]);
+  await trial.step("ring join n4", [1, 3]);
+  await trial.step("ring join n5", [2, 3]);
+  await trial.step("ring join n6", [3, 3]);
+  await trial.cluster.kill("n2", "n5");
+  await trial.check("a node of each cell is killed");
+  await trial.cluster.restart("n2", "n5");
+  await trial.cluster.settled();
+  assert.match(await trial.run("ring join n7 --plan"), /Cell c3 is incomplete.*2 more nodes/);
+  await trial.step("ring join n7", [1, 3, 3]);
+  await trial.cluster.kill("n2");
+  await eventually(() => trial.run("ring remove n2 --plan"));
+  await trial.check("n2 is killed");
+  await trial.step("ring remove n2", [1, 2, 3]);
+  assert.match(await trial.run("status"), /Cells c1, c3 are incomplete.*ring regroup/);
+  await trial.step("ring leave n7", [2, 3]);
+  await trial.step("ring leave n6", [2, 2]);
+  await trial.step("ring leave n5", [1, 2]);
 }
 
 async function regroup(trial: Trial): Promise<void> {
@@ -153,7 +163,7 @@ async function regroup(trial: Trial): Promise<void> {
 }
 
 const STORIES = [
-  { story: grow, nodes: 9, owners: 3 },
+  { story: grow, nodes: 7, owners: 3 },
   { story: regroup, nodes: 7, owners: 6 },
 ];
 for (const { story, nodes, owners } of STORIES) {

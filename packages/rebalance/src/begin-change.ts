@@ -3,8 +3,8 @@ import { nodesInWords } from "@coterie/core/internal";
 import { type Owner, type RecordedChange, type RingRecord, RingView } from "@coterie/hash-ring";
 import { whyNoClusterRing } from "@coterie/hash-ring/internal";
 import { withCells } from "./cell-changes.ts";
+import { inCell } from "./cell-rules.ts";
 import { type ChangeVerdict, changeInWords, refused } from "./change-orders.ts";
-import { inCell } from "./choose-cells.ts";
 import { DEFAULT_RULES } from "./quorum-rules.ts";
 import {
   leavingRegions,
@@ -62,8 +62,10 @@ export interface BeginChangeOptions {
   readonly throttle?: number;
   /** The largest N of the ordinary buckets. Each of several regions needs as many owners. Default 3. */
   readonly largestN?: number;
-  /** The N of new buckets. Cells have at least as many owners, and at least 3. */
+  /** The N of new buckets. A complete cell has as many owners. */
   readonly defaultN?: number;
+  /** The owners whose disks are nearly full. If it can, a join chooses cells with which they copy nothing. */
+  readonly full?: ReadonlySet<NodeId>;
   /** The owners that `ring force` has given up. They have no vote, and can copy nothing. */
   readonly givenUp?: ReadonlySet<NodeId>;
 }
@@ -83,7 +85,7 @@ export function beginChange(
   const why = whyInvalid(record, request, nodes, options);
   if (why !== undefined) return refused(why);
   const asked = ownersAfter(record.owners, request);
-  const next = whyOwnersUnfit(record, asked) ?? inCells(record, request, asked, options.defaultN);
+  const next = whyOwnersUnfit(record, asked) ?? inCells(record, request, asked, options);
   if (typeof next === "string") return refused(next);
   const isGivenUp = (id: NodeId): boolean =>
     options.givenUp?.has(id) === true && !options.members.get(id);
@@ -130,20 +132,20 @@ export function beginChange(
   );
 }
 
-/** A replacement and a new weight keep all cells. So does the removal of a node that owns nothing. */
+/** A replacement keeps all cells, so that only the new node copies data. */
 function inCells(
   record: RingRecord,
   request: ChangeRequest,
   asked: readonly Owner[],
-  defaultN: number | undefined,
+  { defaultN, full }: BeginChangeOptions,
 ): readonly Owner[] | string {
   if (request.kind === "regroup") {
     const isNamed = request.cell !== undefined || nodesOf(request).length > 0;
     return withCells(record, asked, isNamed ? "named" : "regrouped", defaultN);
   }
-  if (asked.length === record.owners.length) return asked;
+  if (request.kind === "replace" || request.kind === "replaceAll") return asked;
   const isNamed = request.kind === "join" && request.nodes.some(({ cell }) => cell !== undefined);
-  return withCells(record, asked, isNamed ? "named" : "chosen", defaultN);
+  return withCells(record, asked, isNamed ? "named" : "chosen", defaultN, full);
 }
 
 /**

@@ -1,9 +1,9 @@
 import { compareRings, type Owner, Ring, type RingRecord, stableRing } from "@coterie/hash-ring";
-import { cellsOf, isSoundCell, ownersIn, regionsOf } from "@coterie/hash-ring/internal";
+import { cellsOf, ownersIn } from "@coterie/hash-ring/internal";
 import { describe, expect, test } from "vitest";
 import { beginChange, type ChangeRequest } from "./begin-change.ts";
-import { cellAdvice } from "./cell-changes.ts";
-import { cellRules, chooseCells } from "./choose-cells.ts";
+import { cellAdvice } from "./cell-advice.ts";
+import { chooseCells } from "./choose-cells.ts";
 
 const PARTITIONS = 256;
 
@@ -30,25 +30,28 @@ function ringOfCells(...cells: string[]): RingRecord {
 }
 
 function founded(members: readonly Owner[], defaultN = 3): RingRecord {
-  return ringOf(chooseCells([], members, cellRules(PARTITIONS, defaultN)));
+  return ringOf(chooseCells([], members, { partitions: PARTITIONS, n: defaultN }));
 }
 
-function begin(record: RingRecord, request: ChangeRequest, defaultN = 3) {
+function begin(record: RingRecord, request: ChangeRequest, defaultN = 3, full: string[] = []) {
   const newcomers = request.kind === "join" ? request.nodes.map(({ id }) => id) : [];
   if (request.kind === "replace") newcomers.push(request.by);
   const members = new Map(newcomers.map((id) => [id, true]));
   const options = { id: "00c0ffee00c0ffee", acceptLoss: false, members, defaultN };
-  return beginChange(record, request, options);
+  return beginChange(record, request, { ...options, full: new Set(full) });
 }
 
-function first(record: RingRecord, request: ChangeRequest): RingRecord {
-  const verdict = begin(record, request);
+function first(record: RingRecord, request: ChangeRequest, full: string[] = []): RingRecord {
+  const verdict = begin(record, request, 3, full);
   if (verdict.type === "refused") throw new Error(verdict.reason);
   return verdict.record;
 }
 
 function after(record: RingRecord, ...requests: ChangeRequest[]): RingRecord {
-  return requests.reduce((ring, each) => ringOf(first(ring, each).next, ring.featureLevel), record);
+  return requests.reduce(
+    (ring, each) => ringOf(first(ring, each).next, ring.featureLevel, ring.partitions),
+    record,
+  );
 }
 
 const join = (text: string, cell?: string): ChangeRequest => ({
@@ -67,10 +70,21 @@ function sizes(record: RingRecord): number[] {
   return [...cellsOf(record.owners).values()].map(({ length }) => length).sort();
 }
 
-function moved(before: readonly Owner[], next: readonly Owner[]): number {
-  const options = { partitions: PARTITIONS, replicas: 3, cells: true };
-  return compareRings(Ring.build(before, options), Ring.build(next, options)).movedReplicas;
+function moves({ owners: before, next, partitions }: RingRecord) {
+  const options = { partitions, replicas: 3, cells: true };
+  return compareRings(Ring.build(before, options), Ring.build(next, options));
 }
+
+/** The most partitions that an owner holds for each unit of its weight, against the same owners without cells. */
+function fullest({ owners: all }: RingRecord, replicas = 3): number {
+  const most = (cells: boolean) => {
+    const ring = Ring.build(all, { partitions: 1_024, replicas, cells });
+    return Math.max(...all.map(({ id, weight }) => ring.partitionsOf(id).length / weight));
+  };
+  return most(true) / most(false);
+}
+
+const NINE = ["n1 n2 n3", "n4 n5 n6", "n7 n8 n9"];
 
 describe("a new cluster", () => {
   test("has no cells below six owners, and then as many as it can", () => {
@@ -83,7 +97,13 @@ describe("a new cluster", () => {
     ]);
     expect(layout(founded(numbered(12)))["c4"]).toBe("n10 n11 n12");
     expect(sizes(founded(numbered(11), 5))).toEqual([5, 6]);
-    expect(sizes(founded(numbered(6), 1))).toEqual([3, 3]);
+    expect(sizes(founded(numbered(6), 1))).toEqual([6]);
+  });
+
+  test("with two replicas and two zones loads equal owners equally", () => {
+    const ring = founded(owners("a1 a2 a3 b1 b2 b3"), 2);
+    expect(layout(ring)).toEqual({ c1: "a1 b1", c2: "a2 b2", c3: "a3 b3" });
+    expect(fullest(ring, 2)).toBeLessThan(1.05);
   });
 
   test("gives each cell all zones, and forms no more cells than its smallest zone allows", () => {
@@ -108,21 +128,80 @@ describe("a join", () => {
     expect(layout(ring)).toEqual({ c1: "n1 n2 n3", c2: "n4 n5 n6", c3: "n7 n8 n9" });
   });
 
-  test("of single nodes fills the smallest cell, and splits one that reaches six", () => {
-    expect(layout(after(ringOfCells("n1 n2 n3 n4", "n5 n6 n7"), join("n8")))["c2"]).toContain("n8");
-    const five = after(founded(numbered(3)), join("n4"), join("n5"));
-    expect(five.owners).toEqual(numbered(5));
-    expect(sizes(after(five, join("n6")))).toEqual([3, 3]);
+  test.each([16, 64, 128, 256, 1_024, 4_096])(
+    "of equal nodes, one at a time, completes a cell at 6, 9 and 12 owners: %i partitions",
+    (partitions) => {
+      for (const zones of ["nnn", "abc"]) {
+        const ids = Array.from({ length: 12 }, (_, i) => `${zones[i % 3]}${i + 1}`);
+        let ring = ringOf(owners(ids.slice(0, 3).join(" ")), 6, partitions);
+        const seen = ids.slice(3).map((id) => {
+          ring = after(ring, join(id));
+          return sizes(ring).reverse().join("");
+        });
+        expect(seen.join(" ")).toBe("31 32 33 331 332 333 3331 3332 3333");
+      }
+    },
+  );
+
+  test("fills the place of an owner that has left", () => {
+    const ring = after(ringOfCells("a1 b1 c1", "a2 b2 c2"), leave("b1"), join("a3"), join("b3"));
+    expect(layout(ring)).toEqual({ c1: "a1 b3 c1", c2: "a2 b2 c2", c3: "a3" });
   });
 
-  test("of one node after the other in each zone ends as a new cell", () => {
-    const ring = after(ringOfCells("a1 b1 c1", "a2 b2 c2"), join("a3"), join("b3"), join("c3"));
-    expect(sizes(ring)).toEqual([3, 3, 3]);
+  test("of several nodes completes cells if none is left over, and otherwise keeps them together", () => {
+    const four = ringOfCells("n1 n2 n3", "n4");
+    expect(sizes(after(four, join("n5 n6 n7 n8 n9")))).toEqual([3, 3, 3]);
+    expect(layout(after(four, join("n5 n6 n7 n8")))["c3"]).toBe("n5 n6 n7 n8");
+  });
+
+  test.each([3, 4, 5, 8, 9])(
+    "of %i new machines and the leave of all old ones copy the data about once",
+    (count) => {
+      const old = numbered(count).map(({ id }) => id);
+      const grown = old.slice(3).reduce((ring, id) => after(ring, join(id)), founded(numbered(3)));
+      const joining = join(old.map((id) => `${id}0`).join(" "));
+      const changes = [first(grown, joining), first(after(grown, joining), leave(old.join(" ")))];
+      const copies = changes.reduce((sum, change) => sum + moves(change).movedReplicas, 0);
+      expect(copies / (3 * PARTITIONS)).toBeLessThan(1.2);
+      expect(cellAdvice(ringOf(changes[1]!.next))).toEqual([]);
+    },
+  );
+
+  test("keeps a node of another weight out of a cell that it would spoil", () => {
+    const ring = after(ringOfCells("n1 n2 n3", "n4 n5"), join("n6*4"));
+    expect(layout(ring)).toEqual({ c1: "n1 n2 n3", c2: "n4 n5", c3: "n6" });
+  });
+
+  test("completes no cell if that would load the owners unevenly", () => {
+    const ring = after(ringOfCells("n1 n2*4 n3*4", "n4 n5"), join("n6"));
+    expect(sizes(ring)).toEqual([1, 2, 3]);
+    expect(fullest(ring)).toBeLessThan(1.05);
+  });
+
+  test("of a third zone relieves the owners of the other two", () => {
+    const ring = after(founded(owners("a1 a2 a3 b1 b2 b3")), join("c1 c2 c3"));
+    expect(fullest(ring)).toBeLessThan(1.05);
+  });
+
+  test("gives nothing to an owner whose disk is full, and so ends without it", () => {
+    const grown = (count: number) =>
+      numbered(count)
+        .slice(3)
+        .reduce((ring, { id }) => after(ring, join(id)), ringOf(numbered(3), 6, 1_024));
+    // Among 3 + 1, 3 + 2 and 3 + 3 + 2 owners, some gain in every layout.
+    const inOneCell = [3, 4, 5].map((count) => ringOf(numbered(count), 6, 1_024));
+    const gainers = [...inOneCell, ...[6, 7, 9, 10, 11].map(grown)].flatMap((ring) =>
+      ring.owners
+        .filter(({ id }) => moves(first(ring, join("n99"), [id])).gained.has(id))
+        .map(({ id }) => `${id} of ${ring.owners.length}`),
+    );
+    expect(gainers).toEqual([]);
   });
 
   test("first completes a cluster that is smaller than a cell", () => {
     expect(sizes(after(founded(numbered(2)), join("n3 n4 n5")))).toEqual([5]);
     expect(sizes(after(founded(numbered(2)), join("n3 n4 n5 n6")))).toEqual([3, 3]);
+    expect(sizes(after(ringOfCells("n1", "n2"), join("n3")))).toEqual([3]);
   });
 
   test("forms no cells in a large cluster without any, and its plan names the command that does", () => {
@@ -138,7 +217,12 @@ describe("a join", () => {
 
   test("splits no cell that an operator has named", () => {
     const ring = after(founded(numbered(3)), join("n4 n5 n6 n7 n8 n9", "big"), join("n10"));
-    expect(sizes(ring)).toEqual([4, 6]);
+    expect(sizes(ring)).toEqual([1, 3, 6]);
+  });
+
+  test("takes the cell that an operator names, also for one node", () => {
+    const ring = after(founded(numbered(3)), join("n4", "rack2"), join("n5", "rack2"));
+    expect(layout(ring)["rack2"]).toBe("n4 n5");
   });
 
   test("forms no cells before the upgrade is finalized", () => {
@@ -152,31 +236,29 @@ describe("a join", () => {
 });
 
 describe("an owner that goes", () => {
-  test("is made up for by a larger cell, with an owner of its zone", () => {
-    const ring = after(ringOfCells("a1 b1 c1", "a2 b2 b3 c2", "a3 a4 b4 c3"), leave("a1"));
-    expect(layout(ring)).toMatchObject({
-      c1: expect.stringMatching(/^a[34] b1 c1$/),
-      c2: "a2 b2 b3 c2",
-    });
+  test("leaves its cell incomplete, and little more than its own data moves", () => {
+    const begun = first(ringOfCells(...NINE), { kind: "remove", nodes: ["n5"] });
+    expect(layout(ringOf(begun.next))).toEqual({ c1: NINE[0], c2: "n4 n6", c3: NINE[2] });
+    expect(moves(begun).movedReplicas / (3 * PARTITIONS)).toBeLessThan(0.15);
   });
 
-  test("dissolves its cell if no other can spare an owner", () => {
-    const ring = after(ringOfCells("n1 n2 n3", "n4 n5 n6", "n7 n8 n9"), leave("n5"));
-    expect(layout(ring)).toEqual({
-      c1: expect.stringMatching(/^n1 n2 n3 n[46]$/),
-      c3: expect.stringMatching(/^n[46] n7 n8 n9$/),
-    });
+  test("moves a bystander only if the loads would be uneven otherwise, and the plan says so", () => {
+    const begun = first(ringOfCells("n1 n2*4 n3*4", "n4 n5 n6", "n7"), leave("n7"));
+    expect(layout(ringOf(begun.next))).toEqual({ c1: "n1 n2", c2: "n4 n5 n6", c3: "n3" });
+    expect(fullest(ringOf(begun.next))).toBeLessThan(1.05);
+    expect(cellAdvice(begun)).toEqual([expect.stringContaining("n3 gets a cell of its own")]);
   });
 
-  test("with one of each other cell dissolves only one cell, which refills the others", () => {
-    const ring = ringOfCells("a1 b1 c1", "a2 b2 c2", "a3 b3 c3");
-    const removed = after(ring, { kind: "remove", nodes: ["a1", "b2", "c3"] });
-    expect(layout(removed)).toEqual({ c2: "a2 b1 c2", c3: "a3 b3 c1" });
-  });
-
-  test("takes no owner from another cell for one that is dissolved anyway", () => {
-    const ring = after(ringOfCells("a1 b1 c1", "a2 b2 c2", "a3 b3 b4 c3"), leave("b1 c1"));
-    expect(layout(ring)).toEqual({ c2: "a2 b2 c2", c3: "a1 a3 b3 b4 c3" });
+  test("changes no cell that an operator has named, and none of another region", () => {
+    const uneven = ringOfCells("n1 n2*4 n3*4", "n4 n5 n6").owners;
+    const named = uneven.map((owner) => ({ ...owner, cell: `rack-${owner.cell}` }));
+    const stray = { id: "n7", zone: "", weight: 1, cell: "c1" };
+    const begun = first(ringOf([...named, stray]), leave("n7"));
+    expect(begun.next).toEqual(named);
+    expect(cellAdvice(begun)).toEqual([expect.stringContaining("evens that out")]);
+    const eu = uneven.map((owner) => ({ ...owner, region: "eu" }));
+    const us = owners("u1 u2 u3 u4").map((owner) => ({ ...owner, region: "us" }));
+    expect(ownersIn(first(ringOf([...eu, ...us]), leave("u4")).next, "eu")).toEqual(eu);
   });
 
   test("leaves its cell to its replacement", () => {
@@ -189,15 +271,29 @@ describe("an owner that goes", () => {
   });
 });
 
+test("a new weight takes its owner out of a cell that would hold it back too much", () => {
+  const weigh = (weight: number): ChangeRequest => ({ kind: "weight", node: "n5", weight });
+  const ring = after(ringOfCells(...NINE), weigh(3));
+  expect(layout(ring)).toEqual({ c1: NINE[0], c2: "n4 n6", c3: NINE[2], c4: "n5" });
+  expect(fullest(ring)).toBeLessThan(1.05);
+  const large = first(founded(numbered(30)), weigh(2));
+  expect(sizes(ringOf(large.next))).toEqual(Array(10).fill(3));
+  expect(cellAdvice(large)).toEqual([expect.stringContaining("give them all the same weight")]);
+});
+
 describe("a regrouping", () => {
-  test("moves less than the cells of a new cluster would, and a second one is refused", () => {
-    const before = ringOf(numbered(12));
-    const regrouped = after(before, REGROUP);
-    expect(sizes(regrouped)).toEqual([3, 3, 3, 3]);
-    const plain = moved(before.owners, founded(numbered(12)).owners);
-    expect(moved(before.owners, regrouped.owners)).toBeLessThan(plain);
+  test("puts the highest numbers into one cell, and a second one is refused", () => {
+    const regrouped = after(ringOf(numbered(12)), REGROUP);
+    expect(layout(regrouped)).toEqual(layout(founded(numbered(12))));
     expect(begin(regrouped, REGROUP)).toMatchObject({
       reason: expect.stringContaining("no better"),
+    });
+  });
+
+  test("moves only the owners of an incomplete cell, if that is enough", () => {
+    expect(layout(after(ringOfCells("n1 n5 n7", "n2 n4 n6", "n3 n8"), REGROUP))).toEqual({
+      c1: expect.stringMatching(/^(?=.*n1)(?=.*n5)(?=.*n7)/),
+      c2: expect.stringMatching(/^(?=.*n2)(?=.*n4)(?=.*n6)/),
     });
   });
 
@@ -216,10 +312,15 @@ describe("a regrouping", () => {
 });
 
 test.each<[ChangeRequest, string]>([
-  [join("a3 b3", "x"), "cell x would have only a3, b3, but each cell needs 3 owners"],
   [
-    join("a3 a4 b3", "x"),
-    "cell x would have only a3, a4, b3, but each cell needs owners in 3 zones",
+    {
+      kind: "regroup",
+      nodes: [
+        { id: "a1", cell: "c2" },
+        { id: "b2", cell: "c1" },
+      ],
+    },
+    "cell c1 would have only b1, b2, c1, but each cell needs owners in 3 zones",
   ],
   [join("a3 b3 c3", "x y"), '"x y" is not the name of a cell'],
   [{ kind: "regroup", nodes: [{ id: "a1", cell: "c2" }] }, "cell c1 would have only b1, c1"],
@@ -229,74 +330,45 @@ test.each<[ChangeRequest, string]>([
   expect(verdict).toEqual({ type: "refused", reason: expect.stringContaining(reason) });
 });
 
-test.each<[ChangeRequest, string | undefined]>([
-  [join("n10"), "3 nodes that join in one command become a new cell"],
-  [join("n10 n11 n12"), undefined],
-  [join("a1"), "each would need an owner of the new zone"],
-  [join("a1 a2 a3"), undefined],
-  [leave("n5"), "coterie ring leave n4 n5 n6`"],
-  [leave("n4 n5 n6"), undefined],
-  [{ kind: "remove", nodes: ["n5"] }, "coterie ring replace OLD NEW"],
-  [{ kind: "replace", old: "n5", by: "n10" }, undefined],
-  [{ kind: "weight", node: "n5", weight: 2 }, "give them all the same weight"],
-])("a plan names a better way only if there is one: %j", (request, words) => {
-  const advice = cellAdvice(first(ringOfCells("n1 n2 n3", "n4 n5 n6", "n7 n8 n9"), request));
-  expect(advice).toEqual(words === undefined ? [] : [expect.stringContaining(words)]);
-});
+describe("advice", () => {
+  test("is not needed for complete cells", () => {
+    const ring = ringOfCells(...NINE);
+    for (const record of [ring, first(ring, join("n10 n11 n12")), first(ring, leave("n4 n5 n6"))])
+      expect(cellAdvice(record)).toEqual([]);
+  });
 
-test("after any sequence of changes, each region has sound cells or only one", () => {
-  let state = 86;
-  const below = (bound: number): number => {
-    state = (state * 48_271) % 0x7fff_ffff;
-    return state % bound;
-  };
-  let withCells = 0;
-  for (let run = 0; run < 80; run++) {
-    const [n, zones, weights, regions] = [
-      3 + below(4) * below(2),
-      1 + below(6),
-      1 + below(2),
-      1 + below(2),
-    ];
-    let count = 0;
-    const draw = (length: number, region: number): Owner[] =>
-      Array.from({ length }, () => ({
-        id: `n${count++}`,
-        weight: 1 + below(weights),
-        zone: `z${below(zones)}`,
-        region: `r${region}`,
-      }));
-    const founders = Array.from({ length: regions }, (_, i) => draw(3 + below(12), i)).flat();
-    let ring = ringOf(chooseCells([], founders, cellRules(8, n)), 6, 8);
-    for (let step = 0; step < 12; step++) {
-      const some = () => ring.owners[below(ring.owners.length)]!.id;
-      const requests: ChangeRequest[] = [
-        { kind: "join", nodes: draw(1 + below(7), below(regions + 1)) },
-        { kind: "join", nodes: draw(1, below(regions)) },
-        { kind: "leave", nodes: [some()] },
-        { kind: "remove", nodes: [...new Set([some(), some(), some()])] },
-        { kind: "replace", old: some(), by: `n${count++}` },
-        { kind: "weight", node: some(), weight: 1 + below(3) },
-        REGROUP,
-      ];
-      const request = requests[below(requests.length)]!;
-      const verdict = begin(ring, request, n);
-      if (verdict.type === "accepted") ring = ringOf(verdict.record.next, 6, 8);
-      else
-        expect(verdict.reason).toMatch(
-          /nothing would change|owners that N=3 needs|last owner|--accept-loss/,
-        );
-      for (const region of regionsOf(ring.owners)) {
-        const all = ownersIn(ring.owners, region);
-        const cells = [...cellsOf(all).values()];
-        if (cells.length === 1) continue;
-        withCells++;
-        expect(
-          cells.filter((cell) => !isSoundCell(cell, all, n)),
-          `run ${run}`,
-        ).toEqual([]);
-      }
-    }
-  }
-  expect(withCells).toBeGreaterThan(300);
+  test("says what an incomplete cell costs, and names both cures with their true prices", () => {
+    const begun = first(ringOfCells(...NINE), leave("n5"));
+    const ring = ringOf(begun.next);
+    expect(cellAdvice(begun)).toEqual(cellAdvice(ring));
+    expect(cellAdvice(ring)[0]).toMatch(/^Cell c2 is incomplete, so \d+ % of the partitions/);
+    const share = (request: ChangeRequest) =>
+      (100 * moves(first(ring, request)).movedReplicas) / (3 * PARTITIONS);
+    const [, ofJoin, ofRegroup] =
+      /one more node completes the cells, and moves about (\d+) %.*regroup.* about (\d+) %/.exec(
+        cellAdvice(ring)[0]!,
+      )!;
+    expect(Math.abs(Number(ofJoin) - share(join("n10")))).toBeLessThan(3);
+    expect(Number(ofRegroup)).toBe(Math.round(share(REGROUP)));
+    for (const cure of [join("n10"), REGROUP]) expect(cellAdvice(after(ring, cure))).toEqual([]);
+  });
+
+  test("names no regrouping for four owners, which lose nothing", () => {
+    const [advice] = cellAdvice(ringOfCells("n1 n2 n3", "n4"));
+    expect(advice).toMatch(/costs nothing.*join` of 2 more nodes completes/);
+    expect(advice).not.toContain("regroup");
+  });
+
+  test("names the zone and weight that a cell lacks, and no regrouping that would end all cells", () => {
+    const ring = ringOfCells("a1 b1 c1", "a2*2 c2*2", "a3 b3 c3");
+    expect(cellAdvice(ring)[0]).toContain("one more node with weight 2 in zone b");
+    expect(cellAdvice(ring)[0]).not.toContain("regroup");
+    expect(begin(ring, REGROUP).type).toBe("refused");
+  });
+
+  test("names no regrouping that would be refused", () => {
+    const ring = founded(owners("n1 n2 n3 n4 n5 n6*3"));
+    expect(begin(ring, REGROUP).type).toBe("refused");
+    expect(cellAdvice(ring)).toEqual([]);
+  });
 });

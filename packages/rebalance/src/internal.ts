@@ -1,8 +1,8 @@
 // For Coterie's other packages. These names may change in any release.
 export { handoverBlockers, lastHintBlockers, nodesAcceptedAsLost } from "./blockers.ts";
-export { cellAdvice, withCells } from "./cell-changes.ts";
+export { cellAdvice } from "./cell-advice.ts";
+export { whyCellsIncomplete, withCells } from "./cell-changes.ts";
 export { changeAsOrdered } from "./change-orders.ts";
-export { cellRules, whyCellsUnsound } from "./choose-cells.ts";
 export { foreseenBlockers } from "./next-step.ts";
 export { nameRegion } from "./region-changes.ts";
 export type { HandoverReport, Side } from "./report.ts";

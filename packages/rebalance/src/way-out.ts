@@ -1,11 +1,11 @@
 // What an operator can do about lost owners. The advice is always one step: the next one depends on how this one went.
 
 import type { NodeId } from "@coterie/core";
-import { type Owner, oldAndNewOwners, type RingView } from "@coterie/hash-ring";
-import { cellsOf, isSoundCell, ownersIn, regionsOf } from "@coterie/hash-ring/internal";
+import { oldAndNewOwners, type RingView } from "@coterie/hash-ring";
+import { ownersIn, regionsOf } from "@coterie/hash-ring/internal";
 import { nodesToRemove } from "./blockers.ts";
 import { nextStep, type RingReports, switchBlockers } from "./next-step.ts";
-import { DEFAULT_RULES, weakestRules } from "./quorum-rules.ts";
+import { weakestRules } from "./quorum-rules.ts";
 import { leavingRegions } from "./region-changes.ts";
 import type { HandoverReport, Side } from "./report.ts";
 import { scanDuties } from "./scan-duties.ts";
@@ -126,9 +126,7 @@ function takeOut(situation: Situation): WayOut | undefined {
   const n = Math.max(largestN, ...linearizable.map((bucket) => bucket.n));
   const hasRoom = regionsOf(owners).every((region) => ownersIn(left, region).length >= n);
   if (spares.length < single.length && hasRoom) {
-    const text = regionsOf(left).some((region) => hasBrokenCell(ownersIn(left, region)))
-      ? "It is cheapest to start new nodes with --join and ask again, because only they will copy data. Without new nodes, other owners must change cells, which moves several times as much."
-      : "Let the other owners take over, or start new nodes with --join and ask again.";
+    const text = "Let the other owners take over, or start new nodes with --join and ask again.";
     return step(text, ["ring", "remove", ...lost], ...flags);
   }
   const where =
@@ -139,11 +137,6 @@ function takeOut(situation: Situation): WayOut | undefined {
       : "";
   const command = ["ring", "replace", ...withSuccessors(single, spares)];
   return step(`Let new nodes take over.${start}${where}`, command, ...flags);
-}
-
-function hasBrokenCell(owners: readonly Owner[]): boolean {
-  const cells = [...cellsOf(owners).values()];
-  return cells.length > 1 && cells.some((cell) => !isSoundCell(cell, owners, DEFAULT_RULES.n));
 }
 
 /** Pairs of an old and a new node. A member has no region yet, so the best guess is the most similar id. */

@@ -34,6 +34,27 @@ export async function nineNodes(run: Run, operation: "put" | "get"): Lines {
   };
 }
 
+/** What an incomplete cell costs: 3 + 3 + 2 and 3 + 3 + 3 + 1 owners, against nine in complete cells. */
+export async function incompleteCells(run: Run): Lines {
+  const stores = [
+    await run.stores.grown(8),
+    await run.stores.grown(10),
+    await run.stores.inCells(),
+  ];
+  const lines: Line[] = [];
+  for (const operation of ["put", "get"] as const) {
+    const work = await prepare(run, stores, operation);
+    const turns = await run.alternate(stores, (store) => run.turn(store, work));
+    const [eight, ten, nine] = figures(turns, "cpuUs");
+    const line = { better: "lower", against: { name: "nine in cells", builds: [nine!] } } as const;
+    lines.push(
+      { ...line, title: `${operation}, eight nodes, one cell of two: CPU µs`, builds: [eight!] },
+      { ...line, title: `${operation}, ten nodes, one cell of one: CPU µs`, builds: [ten!] },
+    );
+  }
+  return { lines };
+}
+
 /** Each cluster gets half of the requests that it can serve with all its nodes. */
 export async function oneDown(run: Run): Lines {
   const stores = await run.stores.nine();

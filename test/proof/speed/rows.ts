@@ -1,7 +1,7 @@
 // What the proof `speed` measures. A row is one measurement, and gives one or more lines of the table.
 import { thousands } from "../report/text-table.ts";
 import { backupLag, besideBackup, cutWait } from "./backup-rows.ts";
-import { newDisk, nineNodes, oneDown } from "./cell-rows.ts";
+import { incompleteCells, newDisk, nineNodes, oneDown } from "./cell-rows.ts";
 import { bookmark, feed, page, pages, plain, watch } from "./changes-rows.ts";
 import { cold, evicted, warmBesideCold } from "./cold-rows.ts";
 import { FROZEN, KILLED, LIMPING, RESTARTED, STALLED, underFault } from "./fault-rows.ts";
@@ -81,6 +81,7 @@ export const PARTS: Readonly<Record<string, Readonly<Record<string, Row>>>> = {
     "nine-get": (run) => nineNodes(run, "get"),
     "nine-down": oneDown,
     "nine-disk": newDisk,
+    incomplete: incompleteCells,
   },
   before: { plain: (run) => plain(run, [PUT, GET, CAS, COMMIT]) },
   changes: {

@@ -94,19 +94,31 @@ export class Stores {
     );
   }
 
-  /** Nine nodes of this build in three cells, and nine that all share partitions with each other. */
+  /** Nine nodes of this build in three cells. */
+  inCells(): Promise<Coterie> {
+    return this.#once("cells", () => this.#startCoterie("cells", ROOT, 9, { keys: 0 }));
+  }
+
+  /** Those, and nine that all share partitions with each other. */
   async nine(): Promise<[Coterie, Coterie]> {
-    const start = (name: string): Promise<Coterie> =>
-      this.#startCoterie(name, ROOT, 9, { keys: 0 });
     const inOneCell = async (): Promise<Coterie> => {
-      const store = await start("no cells");
+      const store = await this.#startCoterie("no cells", ROOT, 9, { keys: 0 });
       await succeed(store.cluster, "ring", "regroup", "--cell", "all");
       return store;
     };
-    return [
-      await this.#once("cells", () => start("cells")),
-      await this.#once("no cells", inOneCell),
-    ];
+    return [await this.inCells(), await this.#once("no cells", inOneCell)];
+  }
+
+  /** A cluster of this build that has grown to its size from complete cells, so that its last cell is incomplete. */
+  grown(nodes: 8 | 10): Promise<Coterie> {
+    const name = `${nodes} nodes`;
+    return this.#once(name, async () => {
+      const owners = nodes - (nodes % 3);
+      const store = await this.#startCoterie(name, ROOT, nodes, { keys: 0 }, { owners });
+      const added = store.cluster.nodes.slice(owners).map(({ id }) => id);
+      await succeed(store.cluster, "ring", "join", ...added);
+      return store;
+    });
   }
 
   /** Three clusters of three that count as one store. */

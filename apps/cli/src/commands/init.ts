@@ -85,8 +85,8 @@ all. It waits for nodes that are still starting, and until the owners have joine
 harm: an existing cluster is not changed. With only one address, such as that of a tunnel, the nodes are those in that
 node's --join.
 
-Six or more owners form cells of three or a few more, which share their data only with each other. To choose the cells
-yourself, write each owner as ID/CELL. If all have the same cell, each shares data with all others.
+With N=3, six or more owners form cells of three or a few more, which share their data only with each other. To choose
+the cells yourself, write each owner as ID/CELL. If all have the same cell, each shares data with all others.
 
 If the cluster will grow, choose --partitions for its later size: 1024 suit 30 owners in a region, and 4096 suit 120.
 

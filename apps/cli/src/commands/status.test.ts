@@ -290,9 +290,9 @@ test("of many cells, status names those that lack a node, the worst first", asyn
 });
 
 test("status proposes to regroup only while all owners answer", async () => {
-  const proposal = "coterie ring regroup --plan";
-  expect(await statusOfCells(6, [], { couldRegroup: true })).toContain(proposal);
-  expect(await statusOfCells(6, [2], { couldRegroup: true })).not.toContain(proposal);
+  const proposal = "`coterie ring regroup` forms them";
+  expect(await statusOfCells(6, [], { advice: [proposal] })).toContain(proposal);
+  expect(await statusOfCells(6, [2], { advice: [proposal] })).not.toContain(proposal);
   expect(await statusOfCells(6, [], {})).not.toContain(proposal);
 });
 

@@ -129,6 +129,7 @@ function statusToJson(response: GetStatusResponse, regions: readonly RegionStatu
     })),
     ...(regions.length > 0 && { regions }),
     cells: cellStatus(nodes),
+    ...(response.advice.length > 0 && { advice: response.advice }),
     ...(response.followers.length > 0 && {
       followers: response.followers.map(({ $typeName: _, $unknown: __, ...follower }) => follower),
     }),
@@ -201,10 +202,8 @@ function printStatus(
   const owners = nodes.filter(({ owner }) => owner);
   const few = whyTooFewPartitions(partitions, owners);
   if (few !== undefined) print(terminal, dim(few));
-  if (response.couldRegroup && owners.every(hasAnswered)) {
-    const plan = commandToPaste(terminal, ["ring", "regroup"], options, ["--plan"]);
-    print(terminal, dim(`With cells, these nodes would serve more and survive more: ${plan}`));
-  }
+  // While a node is down, nobody should be led to begin a change.
+  if (owners.every(hasAnswered)) for (const text of response.advice) print(terminal, dim(text));
   const leaders = isListed
     ? nodes
     : nodes.toSorted((a, b) => a.lastRoundMs - b.lastRoundMs).slice(-1);

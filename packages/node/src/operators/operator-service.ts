@@ -1,7 +1,8 @@
 import { create } from "@bufbuild/protobuf";
 import type { NodeId } from "@coterie/core";
+import type { RingRecord } from "@coterie/hash-ring";
 import { ownersIn, whyNoClusterRing, whyTooFewOwners } from "@coterie/hash-ring/internal";
-import { cellRules, whyCellsUnsound } from "@coterie/rebalance/internal";
+import { cellAdvice, whyCellsIncomplete } from "@coterie/rebalance/internal";
 import { parseRowKey, StorageError } from "@coterie/shard-engine";
 import {
   type BackUpRequest,
@@ -146,6 +147,7 @@ export class OperatorService {
   /** What the nodes log. */
   readonly logLevels: LogLevels;
   readonly #parts: OperatorServiceParts;
+  #advised: { readonly record: RingRecord; readonly advice: string[] } | undefined;
 
   constructor(parts: OperatorServiceParts) {
     this.#parts = parts;
@@ -176,7 +178,7 @@ export class OperatorService {
       const why =
         whyNoClusterRing(owners, founding.partitions) ??
         whyTooFewOwners(owners, this.#parts.defaultN) ??
-        whyCellsUnsound(owners, cellRules(founding.partitions, this.#parts.defaultN));
+        whyCellsIncomplete(owners, this.#parts.defaultN);
       if (why !== undefined) return failure(Error_Code.INVALID, why);
     }
     const outcome = await this.#parts.nodeStart.found(founding, withinMs);
@@ -195,6 +197,7 @@ export class OperatorService {
     if (refusal !== undefined) return refusal;
     const { epoch, partitions } = cluster.ring.record;
     const nodes = await Promise.all(this.#nodeIds().map((id) => this.#statusOf(id)));
+    const advice = this.#cellAdvice();
     return create(GetStatusResponseSchema, {
       clusterId: cluster.clusterId,
       epoch,
@@ -202,11 +205,21 @@ export class OperatorService {
       answeredBy: self,
       relays: true,
       followers: this.#parts.followers.list().filter(({ hasEnded }) => !hasEnded),
-      couldRegroup: couldRegroup(cluster.ring.record, defaultN),
+      couldRegroup: advice.length > 0 && couldRegroup(cluster.ring.record, defaultN),
+      advice,
       margins: failureMargins(cluster.ring, nodes, defaultN, replicationFactorsOf(buckets.list())),
       nodes,
       ...this.upgrades.report(nodes),
     });
+  }
+
+  /** It takes several rings to compute, and a console asks every second. */
+  #cellAdvice(): string[] {
+    const { record } = this.#parts.cluster.ring;
+    if (record.phase !== "stable") return [];
+    if (this.#advised?.record !== record)
+      this.#advised = { record, advice: cellAdvice(record, this.#parts.defaultN) };
+    return this.#advised.advice;
   }
 
   ring({ n, withPartitions }: GetRingRequest): GetRingResponse | Failure {

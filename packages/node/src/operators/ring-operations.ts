@@ -63,6 +63,8 @@ const CHANGE_ID = /^[0-9a-f]{16}$/;
 const HANDOVER = { polls: 10, pauseMs: 300 };
 /** Files that are more than this many times as large as their rows are mostly empty, and say nothing about new rows. */
 const DISK_OVERHEAD_MAX = 3;
+/** An owner with less free disk may have no room for what a join gives it. `share` is that of its files. */
+const ROOM_MIN = { bytes: 2 ** 20, share: 0.2 };
 
 const ORDERS: Readonly<
   Record<
@@ -98,17 +100,16 @@ export class RingOperations {
     const { cluster, ringRegister, reportPoller } = this.#parts;
     const change = this.#checkedChange(request);
     if (!("kind" in change)) return change;
+    const statuses = this.#parts.status().then((status) => (isFailure(status) ? [] : status.nodes));
+    const full = change.kind === "join" ? (await statuses).filter(isNearlyFull) : [];
     const attempt = new BeginAttempt(request, (record) =>
-      this.#decideFirstRecord(record, change, request),
+      this.#decideFirstRecord(record, change, request, new Set(full.map(({ id }) => id))),
     );
     if (request.plan) {
       const verdict = attempt.decide(cluster.ring.record);
       if (verdict.type === "refused") return failure(Error_Code.INVALID, verdict.reason);
-      const [plan, reports] = await Promise.all([
-        this.#planOf(verdict.record),
-        reportPoller.poll(),
-      ]);
-      const awaited = foreseenBlockers(verdict.record, reports, cluster.givenUp);
+      const awaited = foreseenBlockers(verdict.record, await reportPoller.poll(), cluster.givenUp);
+      const plan = this.#planOf(verdict.record, await statuses);
       plan.waitsFor = awaited.map((blocker) => create(RingBlockerSchema, blocker));
       return create(BeginRingChangeResponseSchema, { plan });
     }
@@ -117,7 +118,7 @@ export class RingOperations {
     const hasBegunBefore =
       outcome.type === "refused" && attempt.firstRecord?.change?.id === request.id;
     if (!hasBegunBefore && outcome.type !== "done") return this.#failureOf(outcome);
-    const plan = await this.#planOf(attempt.firstRecord!);
+    const plan = this.#planOf(attempt.firstRecord!, await statuses);
     return create(BeginRingChangeResponseSchema, { plan, state: await this.#state() });
   }
 
@@ -226,6 +227,7 @@ export class RingOperations {
     record: RingRecord,
     changeRequest: ChangeRequest,
     { id, acceptLoss, throttle }: BeginRingChangeRequest,
+    full: ReadonlySet<NodeId>,
   ): ChangeVerdict {
     const { self, cluster, membership, peers, buckets, defaultN } = this.#parts;
     const members = new Map<NodeId, boolean>([[self, true]]);
@@ -240,15 +242,13 @@ export class RingOperations {
     }
     const largestN = Math.max(defaultN, ...replicationFactorsOf(buckets.list()));
     const { givenUp } = cluster;
-    const options = { id, acceptLoss, members, perhapsAlive, largestN, defaultN, givenUp };
+    const options = { id, acceptLoss, members, perhapsAlive, largestN, defaultN, givenUp, full };
     return beginChange(record, changeRequest, throttle === 0 ? options : { ...options, throttle });
   }
 
-  async #planOf(record: RingRecord) {
+  #planOf(record: RingRecord, statuses: readonly NodeStatus[]) {
     const rules = this.#rules();
     const ring = new RingView(record);
-    const status = await this.#parts.status();
-    const statuses = isFailure(status) ? [] : status.nodes;
     const bytes = this.#bytesPerReplica(rules, statuses);
     const { placements, nodes, bytes: all } = planChange(ring, rules, () => bytes);
     return create(RingPlanSchema, {
@@ -324,6 +324,10 @@ export class RingOperations {
       }),
     });
   }
+}
+
+function isNearlyFull({ diskSizeBytes, diskFreeBytes, diskBytes }: NodeStatus): boolean {
+  return diskSizeBytes > 0 && diskFreeBytes < ROOM_MIN.bytes + ROOM_MIN.share * diskBytes;
 }
 
 /** A node keeps what it gives up until the change ends. So it needs room for all that it copies. */

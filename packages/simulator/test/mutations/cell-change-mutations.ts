@@ -8,21 +8,21 @@ export const CELL_CHANGE_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "three nodes that join become a cell" },
     "choice of cells: a small cluster never gets cells",
-    edit(CHOICE, "members.length >= UNGROUPED_OWNERS", "members.length > 0"),
+    edit(CHOICE, "before.length >= UNGROUPED_OWNERS", "before.length > 0"),
   ),
   mutationShownBy(
-    { file, title: "a lost node of each cell" },
-    "choice of cells: a cell that has lost an owner stays as it is",
-    edit(CHOICE, "mend(cells, spare, regionRules);", ""),
+    { file, title: "one node at a time" },
+    "choice of cells: a single node never completes a cell",
+    edit(CHOICE, "lack([...cell, owner]) < lack(cell)", "false"),
   ),
   mutationShownBy(
-    { file, title: "a lost node of each cell" },
-    "choice of cells: a cell is refilled from any zone",
-    edit(CHOICE, "2 * Math.max(0, rules.zones - byZone(cell).length)", "0"),
+    { file, title: "a change of weight" },
+    "choice of cells: cells never give way to balance",
+    edit(CHOICE, "isBalanced(after, rules.n)", "true"),
   ),
   mutationShownBy(
     { file, title: "only when it is regrouped" },
     "choice of cells: a join regroups a large cluster",
-    edit(CHOICE, "members.length >= UNGROUPED_OWNERS", "false"),
+    edit(CHOICE, "before.length >= UNGROUPED_OWNERS", "false"),
   ),
 ];

@@ -65,27 +65,57 @@ it("three nodes that join become a cell, which takes partitions from all their o
   expect(await s.settle()).toEqual([]);
 });
 
-it("a lost node of each cell is removed without a loss, and the cells that remain have all zones", async () => {
+it("a cluster grows and shrinks one node at a time, and no other owner changes its cell", async () => {
+  await begin({ nodes: 7, owners: 3 });
+  for (const [line, after] of [
+    ["ring join n4", "n1 n2 n3 / n4"],
+    ["ring join n5", "n1 n2 n3 / n4 n5"],
+    ["ring join n6", "n1 n2 n3 / n4 n5 n6"],
+    ["ring leave n2", "n1 n3 / n4 n5 n6"],
+    ["ring join n7", "n1 n3 n7 / n4 n5 n6"],
+  ] as const) {
+    await run(line);
+    await write(line);
+    expect((await cells()).map((ids) => ids.join(" ")).join(" / ")).toBe(after);
+    await expectAll(line);
+  }
+  expect(await s.settle()).toEqual([]);
+});
+
+it("a lost node of each cell is removed without a loss, and the status names the regrouping that is due", async () => {
   await begin({ nodes: 9, zones: ["a", "b", "c"] });
   await lose("n2", "n6", "n7");
-  const asked = s.machine("n1").storageNode!.operators.rings.progress({ advice: true });
-  expect(await s.world.until(asked, 60_000)).toMatchObject({
-    advice: { text: expect.stringContaining("cheapest to start new nodes") },
-  });
   await run("ring remove n2 n6 n7");
   await write("during");
+  expect(await sizes()).toEqual([2, 2, 2]);
+  const status = () => s.world.until(s.machine("n1").storageNode!.operators.status(), 60_000);
+  expect(await status()).toMatchObject({
+    advice: [expect.stringMatching(/^Cells c1, c2, c3 are incomplete.*ring regroup/)],
+    margins: [{ survivesOnePerCell: false }],
+  });
+  await operatorAt(s, "n1").begin({ change: { case: "regroup", value: {} } });
   const zones = (await cells()).map((ids) => ids.map((id) => Number(id[1]) % 3).sort());
   expect(zones).toEqual([
     [0, 1, 2],
     [0, 1, 2],
   ]);
+  expect(await status()).toMatchObject({ advice: [], margins: [{ survivesOnePerCell: true }] });
   await expectAll("during");
 });
 
+it("a change of weight is carried out in a cell that could not hold it", async () => {
+  await begin({ nodes: 6 });
+  await run("ring weight n5 3");
+  await write("during");
+  expect(await cells()).toEqual([["n1", "n2", "n3"], ["n4", "n6"], ["n5"]]);
+  await expectAll("during");
+  expect(await s.settle()).toEqual([]);
+});
+
 it.each([
-  ["two nodes of a cell", ["n5", "n6"], [3, 4]],
+  ["two nodes of a cell", ["n5", "n6"], [1, 3, 3]],
   ["a whole cell", ["n4", "n5", "n6"], [3, 3]],
-  ["most of the owners", ["n3", "n5", "n6", "n8", "n9"], [4]],
+  ["most of the owners", ["n3", "n5", "n6", "n8", "n9"], [1, 1, 2]],
 ])("after the loss of %s, the advice leads to a cluster without them", async (_, lost, left) => {
   await begin({ nodes: 9 });
   await s.run(2_000);

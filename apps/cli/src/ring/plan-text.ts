@@ -4,9 +4,6 @@ import { colors, note, print, type Terminal } from "../output/terminal.ts";
 import { regionInWords } from "./regions.ts";
 import { blockersInWords } from "./state-text.ts";
 
-/** A node needs about this much free disk to write anything. */
-const COMMIT_BYTES = 2 ** 20;
-
 export function planToJson({
   placements,
   nodes,
@@ -64,7 +61,7 @@ export function noteAwaited(terminal: Terminal, plan: RingPlan | undefined): voi
 /** Warns of the nodes that have no room for what they are to copy. The sizes are estimates, so the change may begin. */
 export function noteFullDisks(terminal: Terminal, plan: RingPlan | undefined): void {
   for (const { id, diskBytes = 0, diskFreeBytes = Infinity } of plan?.nodes ?? []) {
-    if (diskBytes === 0 || diskBytes + COMMIT_BYTES <= diskFreeBytes) continue;
+    if (diskBytes <= diskFreeBytes) continue;
     note(
       terminal,
       `warning: ${id} needs about ${bytesToText(Math.round(diskBytes))} more disk, and has ${bytesToText(diskFreeBytes)} free. With a full disk it takes no writes. Give it more space first: \`coterie ring abort\` cancels a change that has begun.`,

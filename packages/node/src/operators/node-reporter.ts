@@ -39,6 +39,8 @@ export interface NodeStatusFacts extends ComparisonFacts, CollectionFacts {
   readonly diskSizeBytes: number;
   /** The disk did not answer in time. What the shards count is older, and the space on the disk is unknown. */
   readonly diskSilent: boolean;
+  /** Whether a shard refuses new data, because only its reserve is left. */
+  readonly diskFull?: boolean;
   /** Empty if the node has no log of its own. */
   readonly logLevel: string;
   readonly regionLags: RegionLag[];
@@ -120,6 +122,7 @@ export class NodeReporter {
       diskFreeBytes: diskFreeBytes + sum(({ storage }) => storage?.reusableBytes ?? 0),
       diskSizeBytes,
       diskSilent: inTime === undefined,
+      diskFull: shards.some(({ storage }) => storage?.whyFull !== undefined),
       logLevel: ports.log?.level ?? "",
       requests: ports.requestCounts?.(),
       regionLags: this.#parts.regionLags(),

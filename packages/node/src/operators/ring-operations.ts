@@ -63,8 +63,8 @@ const CHANGE_ID = /^[0-9a-f]{16}$/;
 const HANDOVER = { polls: 10, pauseMs: 300 };
 /** Files that are more than this many times as large as their rows are mostly empty, and say nothing about new rows. */
 const DISK_OVERHEAD_MAX = 3;
-/** An owner with less free disk may have no room for what a join gives it. `share` is that of its files. */
-const ROOM_MIN = { bytes: 2 ** 20, share: 0.2 };
+/** An owner whose free disk is less than this share of its files may have no room for what a join gives it. */
+const ROOM_MIN = 0.2;
 
 const ORDERS: Readonly<
   Record<
@@ -326,8 +326,8 @@ export class RingOperations {
   }
 }
 
-function isNearlyFull({ diskSizeBytes, diskFreeBytes, diskBytes }: NodeStatus): boolean {
-  return diskSizeBytes > 0 && diskFreeBytes < ROOM_MIN.bytes + ROOM_MIN.share * diskBytes;
+function isNearlyFull({ diskFull, diskSizeBytes, diskFreeBytes, diskBytes }: NodeStatus): boolean {
+  return diskFull || (diskSizeBytes > 0 && diskFreeBytes < ROOM_MIN * diskBytes);
 }
 
 /** A node keeps what it gives up until the change ends. So it needs room for all that it copies. */
@@ -337,7 +337,7 @@ function diskNeed(id: NodeId, bytes: number, nodes: readonly NodeStatus[]) {
   const node = nodes.find((each) => each.id === id && each.diskSizeBytes > 0);
   return {
     diskBytes: bytes * Math.max(1, overhead || 1),
-    ...(node && { diskFreeBytes: node.diskFreeBytes }),
+    ...(node && { diskFreeBytes: node.diskFull ? 0 : node.diskFreeBytes }),
   };
 }
 

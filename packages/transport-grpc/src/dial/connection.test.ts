@@ -20,17 +20,17 @@ const file = (name: string): Buffer =>
   readFileSync(new URL(`../../test/tls/localhost-${name}.pem`, import.meta.url));
 const certificate = file("certificate");
 
-/** Uses a name, because TLS does not accept an IP address as a server name. */
+/** Uses a name, because Node warns of an IP address as a server name. */
 const named = (address: string): string => address.replace("127.0.0.1", "localhost");
 
 /** A node that speaks TLS, and a cable to it. */
-async function secureNode(): Promise<{ address: string; cable: Cable }> {
+async function secureNode(at?: string): Promise<{ address: string; cable: Cable }> {
   const node = new TestNode({
     credentials: ServerCredentials.createSsl(null, [
       { private_key: file("key"), cert_chain: certificate },
     ]),
   });
-  const address = await node.listen();
+  const address = await node.listen(at);
   const cable = await Cable.to(() => address);
   cleanup.push(
     () => node.stop(),
@@ -55,6 +55,28 @@ describe("with credentials for TLS", () => {
     expect(await client.getTopology({})).toMatchObject({ type: "ok" });
     expect(await plain.getTopology({})).toMatchObject({ type: "failed" });
   });
+
+  // The second case takes the way of newer versions of Node, also if this one is older.
+  test.each([process.versions.node, "26.0.0"])(
+    "on Node %s, they reach an IP address, but only if the certificate names it",
+    async (version) => {
+      const setVersion = (value: string): void =>
+        void Object.defineProperty(process.versions, "node", { value });
+      const real = process.versions.node;
+      cleanup.push(() => setVersion(real));
+      setVersion(version);
+      const askAt = async (at: string) => {
+        const { address } = await secureNode(at);
+        const client = kvClient(address, { credentials: credentials.createSsl(certificate) });
+        cleanup.push(() => client.close());
+        return client.getTopology({});
+      };
+      expect(await askAt("127.0.0.1:0")).toMatchObject({ type: "ok" });
+      expect(await askAt("[::1]:0")).toMatchObject({
+        error: { message: expect.stringMatching(/::1.* is not in the cert's/) },
+      });
+    },
+  );
 
   test("credentials need not be of our class, as those of another copy of grpc-js are not", async () => {
     const { address } = await secureNode();

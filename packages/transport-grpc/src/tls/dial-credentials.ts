@@ -36,14 +36,19 @@ export async function secureWith(
   if (credentials instanceof DialCredentials) return credentials[SECURE](socket, authority, signal);
   if (typeof credentials._createSecureConnector !== "function")
     throw new TypeError("these are no channel credentials of @grpc/grpc-js 1.13 or newer");
-  const connector = credentials._createSecureConnector({ scheme: "dns", path: authority }, {});
+  const host = parseAddress(authority)?.host ?? "";
+  // grpc-js always sends a server name, and Node refuses an IP address there since version 25. With a dot at its end,
+  // Node takes it, and still looks for that IP address in the certificate.
+  const isRefused = isIp(host) && Number.parseInt(process.versions.node, 10) >= 25;
+  const options = isRefused ? { "grpc.ssl_target_name_override": `${host}.` } : {};
+  const connector = credentials._createSecureConnector({ scheme: "dns", path: authority }, options);
   signal.addEventListener("abort", () => connector.destroy());
   await connector.waitForReady();
   const made = await connector.connect(socket).catch((error: Error | string) => {
     throw typeof error === "string" ? new Error(error) : error;
   });
   const headersFor = async (path: string): Promise<OutgoingHttpHeaders> => {
-    const service_url = `https://${parseAddress(authority)?.host}${path.slice(0, path.lastIndexOf("/"))}`;
+    const service_url = `https://${host}${path.slice(0, path.lastIndexOf("/"))}`;
     const ofCalls = connector.getCallCredentials();
     return (await ofCalls.generateMetadata({ method_name: path, service_url })).toHttp2Headers();
   };

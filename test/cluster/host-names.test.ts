@@ -1,6 +1,7 @@
 // Nodes, commands and the SDK with name servers that are slow or silent. The test replaces /etc/resolv.conf, so it
 // starts itself again in a network and a mount namespace of its own.
 import { execFile, spawnSync } from "node:child_process";
+import { lookup } from "node:dns/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { connect } from "@coterie/client";
@@ -9,7 +10,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test 
 import { FaultyProxy } from "../failures/faulty-proxy.ts";
 import { CoterieProcess, coterie } from "../support/coterie-process.ts";
 import { eventually, PATIENCE_MS } from "../support/eventually.ts";
-import { NameServers } from "../support/name-servers.ts";
+import { NameServers, NO_SUCH_NAME, SERVER_FAILURE } from "../support/name-servers.ts";
 import { RealCluster, temporaryDirectory } from "../support/real-cluster.ts";
 
 const UNSHARE = ["-rnm", "sh", "-c", 'ip link set lo up && exec "$@"', "-"];
@@ -49,7 +50,7 @@ function inIsolation(): void {
     servers = await NameServers.start(
       directory.path,
       "other.test shop.test",
-      "127.0.0.1 localhost listed\n",
+      "127.0.0.1 localhost listed gone-but-listed\n",
     );
     const places = [1, 2, 3].map((i) => {
       servers.records.set(`db${i}.test`, ["127.0.0.1"]);
@@ -59,6 +60,7 @@ function inIsolation(): void {
   });
   afterEach(() => {
     servers.delayMs = () => 0;
+    servers.errorOf = () => undefined;
     servers.setOptions("");
   });
   afterAll(async () => {
@@ -154,6 +156,30 @@ function inIsolation(): void {
     );
   });
 
+  test("the last address serves while the first name server fails and the second does not know the name", async () => {
+    servers.records.set("inner.shop.test", ["127.0.0.1"]);
+    expect(await answerAt("inner")).toBe("n1");
+    servers.errorOf = (server) => (server === 0 ? SERVER_FAILURE : NO_SUCH_NAME);
+    await expect(lookup("inner")).rejects.toMatchObject({ code: "ENOTFOUND" });
+    expect([await answerAt("inner"), await answerAt("inner")]).toEqual(["n1", "n1"]);
+  });
+
+  test("a machine without IPv6 asks for no such address", async () => {
+    // The resolver does not count 127.0.0.1 and ::1 as addresses of the machine.
+    await run("ip", ["address", "add", "192.0.2.1/32", "dev", "lo"]);
+    onTestFinished(
+      async () => void (await run("ip", ["address", "del", "192.0.2.1/32", "dev", "lo"])),
+    );
+    servers.records.set("four.test", ["127.0.0.1"]);
+    const kinds = new Set<string>();
+    servers.delayMs = (name, _, isIpv6) => {
+      if (name === "four.test") kinds.add(isIpv6 ? "IPv6" : "IPv4");
+      return 0;
+    };
+    expect(await answerAt("four.test")).toBe("n1");
+    expect([...kinds]).toEqual(["IPv4"]);
+  });
+
   test("the errors of calls, commands and the SDK name DNS", async () => {
     servers.delayMs = () => NEVER;
     expect(await answerAt("mute.test", 200)).toBe("DNS has not answered for the name mute.test");
@@ -172,20 +198,69 @@ function inIsolation(): void {
     }
   });
 
-  test("a silent name holds up neither the other seeds nor the lookups of the program", async () => {
+  /** Returns a list of addresses: so many whose lookups outlast the test, and then n1 under the name `host`. */
+  function afterSilentNames(count: number, host: string): string {
     servers.delayMs = (name) => (name.startsWith("gone") ? NEVER : 0);
     servers.setOptions("timeout:30 attempts:5");
-    servers.records.set("payments.test", ["127.0.0.1"]);
+    const silent = Array.from({ length: count }, (_, i) => `gone${i}.test:1`);
+    return [...silent, `${host}:7501`].join();
+  }
+
+  /** Returns what a program prints. It does not wait for the lookups that still run at its end. */
+  async function printedBy(code: string, env = {}): Promise<string> {
     const program = `
       const { connect } = await import("@coterie/client");
-      await connect("gone.test:1,db1.test:7501", { discover: false, connectTimeoutMs: ${PATIENCE_MS} });
-      await (await import("node:dns/promises")).lookup("payments.test");
-      process.kill(process.pid, "SIGINT"); // the lookup of the silent name still runs`;
-    const ended = run(process.execPath, ["--input-type=module", "-e", program], {
-      timeout: PATIENCE_MS,
-    });
-    await expect(ended).rejects.toMatchObject({ signal: "SIGINT" });
+      ${code}
+      process.kill(process.pid, "SIGINT");`;
+    const options = { timeout: PATIENCE_MS, env: { ...process.env, ...env } };
+    const ended = await run(
+      process.execPath,
+      ["--input-type=module", "-e", program],
+      options,
+    ).catch((error) => error);
+    expect(ended).toMatchObject({ signal: "SIGINT" });
+    return ended.stdout;
+  }
+
+  test.each([
+    ["in DNS", "db1.test"],
+    ["in a search domain", "short"],
+    ["in /etc/hosts", "gone-but-listed"],
+  ])("silent names hold up neither a seed %s nor the lookups of the program", async (_, host) => {
+    for (const name of ["payments.test", "short.shop.test"])
+      servers.records.set(name, ["127.0.0.1"]);
+    const printed = await printedBy(`
+      await connect("${afterSilentNames(20, host)}", { discover: false, connectTimeoutMs: ${PATIENCE_MS} });
+      console.log((await (await import("node:dns/promises")).lookup("payments.test")).address);`);
+    expect(printed).toBe("127.0.0.1\n");
   });
+
+  test("if a silent name holds the only thread, the error does not blame the healthy name", async () => {
+    const code = `await connect("${afterSilentNames(1, "localhost")}", { connectTimeoutMs: 1000 })
+      .catch((error) => console.log(error.message));`;
+    expect(await printedBy(code, { UV_THREADPOOL_SIZE: "2" })).toMatch(
+      /localhost:7501 does not answer: the lookup of the host name waits until DNS has answered for other names/,
+    );
+  });
+
+  test.each([
+    [2, "status", /n1/],
+    [20, "status", /n1/],
+    [2, "put silent k v", /./],
+  ])(
+    "after %i silent names, the command %s reaches the healthy one",
+    async (count, words, printed) => {
+      const flags = [
+        "--cluster",
+        afterSilentNames(count, "db1.test"),
+        "--timeout-ms",
+        `${PATIENCE_MS}`,
+      ];
+      const command = new CoterieProcess([...words.split(" "), ...flags]);
+      onTestFinished(() => command.signal("SIGKILL"));
+      await eventually(() => expect(command.stdout).toMatch(printed));
+    },
+  );
 
   test("if each lookup takes longer than an attempt to connect, commands work and a restarted node takes writes", async () => {
     await cluster.end("n3");
@@ -224,6 +299,12 @@ function inIsolation(): void {
     expect(stdout + ofRing).not.toMatch(/replace|remove|force|Start n|Give up/);
     servers.delayMs = () => 0;
     await cluster.settled();
+  });
+
+  test("a node joins through a name that stands after more silent names than it has threads", async () => {
+    const node = await startNewNode(7507, "--join", afterSilentNames(40, "db1.test"));
+    onTestFinished(() => node.signal("SIGKILL"));
+    await eventually(() => expect(node.stdout + node.stderr).toMatch(/joined the cluster/));
   });
 
   test("a node that may create a cluster joins the one behind a name that leads first to itself", async () => {

@@ -6,7 +6,8 @@ import { join } from "node:path";
 
 const SERVERS = ["127.0.0.2", "127.0.0.3"];
 const [A, AAAA] = [1, 28];
-const NO_SUCH_NAME = 3;
+export const SERVER_FAILURE = 2;
+export const NO_SUCH_NAME = 3;
 
 /** The two name servers of this process. It must run in a network and a mount namespace of its own. */
 export class NameServers {
@@ -14,6 +15,8 @@ export class NameServers {
   readonly records = new Map<string, readonly string[]>();
   /** How long server 0 or 1 takes to answer. Infinity: it does not. */
   delayMs: (name: string, server: number, isIpv6: boolean) => number = () => 0;
+  /** The error with which server 0 or 1 answers every question. Undefined: it answers from `records`. */
+  errorOf: (server: number) => number | undefined = () => undefined;
   readonly #sockets: Socket[] = [];
   #settings = { file: "", lines: "" };
 
@@ -58,7 +61,8 @@ export class NameServers {
     }
     const name = labels.join(".").toLowerCase();
     const type = question.readUInt16BE(end + 1);
-    const addresses = this.records.get(name);
+    const error = this.errorOf(server);
+    const addresses = error === undefined ? this.records.get(name) : undefined;
     const records = (addresses ?? []).flatMap((address) => {
       if (type !== (address === "::1" ? AAAA : A)) return [];
       const data = type === A ? address.split(".").map(Number) : [...Buffer.alloc(15), 1];
@@ -66,7 +70,7 @@ export class NameServers {
       return [Buffer.from([0xc0, 12, 0, type, 0, 1, 0, 0, 0, 0, 0, data.length, ...data])];
     });
     const answer = Buffer.concat([question.subarray(0, end + 5), ...records]);
-    answer.writeUInt16BE(0x8180 | (addresses === undefined ? NO_SUCH_NAME : 0), 2);
+    answer.writeUInt16BE(0x8180 | (addresses === undefined ? (error ?? NO_SUCH_NAME) : 0), 2);
     answer.writeUInt16BE(records.length, 6);
     answer.writeUInt32BE(0, 8);
     const delayMs = this.delayMs(name, server, type === AAAA);

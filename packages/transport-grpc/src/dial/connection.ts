@@ -14,7 +14,7 @@ import { OPEN_BYTES, ReceiveWindow, WINDOW_BYTES } from "../receive-window.ts";
 import { identityInNames } from "../tls/certificate-identity.ts";
 import { type Secured, secureWith } from "../tls/dial-credentials.ts";
 import { type CallCarrier, type CallEvents, GrpcCall } from "./grpc-call.ts";
-import { dnsIsSilent, type HostNames, isIp, passOver } from "./host-names.ts";
+import { type HostNames, isIp, passOver, whyNotFound } from "./host-names.ts";
 import { openFirst, openSocket } from "./open-socket.ts";
 import { StallGuard } from "./stall-guard.ts";
 
@@ -45,7 +45,7 @@ export class Connection {
   #opened: Opened | undefined;
   #window: ReceiveWindow | undefined;
   #receivedBytes = 0;
-  #obstacle: string | undefined;
+  #obstacle: (() => string) | undefined;
 
   /** `address` is `host:port`, or has one of gRPC's schemes `dns:`, `ipv4:`, `ipv6:` and `unix:`. */
   constructor(address: string, options: ConnectionOptions) {
@@ -69,7 +69,7 @@ export class Connection {
 
   /** Why DNS keeps the connection from opening, or may be doing so. Undefined if it does not. */
   get obstacle(): string | undefined {
-    return this.#obstacle;
+    return this.#obstacle?.();
   }
 
   /** False once it has failed or was closed, or the server has said that it takes no further calls. */
@@ -138,10 +138,10 @@ export class Connection {
     const host = /[^ -~]/.test(name) ? domainToASCII(name) : name;
     this.#authority = formatAddress({ host, port });
     if (isIp(name)) return openFirst(places, open, signal);
-    this.#obstacle = dnsIsSilent(name);
+    this.#obstacle = () => whyNotFound(name);
     const { addresses, isOld } = await this.#options.names.find(name);
-    const old = `${dnsIsSilent(name)}, and its last known address`;
-    this.#obstacle = isOld ? `${old} does not answer` : undefined;
+    const old = `${whyNotFound(name)}, and its last known address`;
+    this.#obstacle = isOld ? () => `${old} does not answer` : undefined;
     const openIp = async (ip: string, attempt: AbortSignal): Promise<Opened> => {
       attempt.addEventListener("abort", () => this.#chosen?.ip === ip || passOver(name, ip));
       const opened = await open({ host: ip, port }, attempt);

@@ -1,12 +1,18 @@
 // Host names. The system's resolver decides what a name means. Its lookups cannot be cancelled, and each holds a thread
 // of Node's pool until the resolver gives up. So this file decides which lookups run, and who waits for them.
-import { lookup as askSystem } from "node:dns/promises";
+import dns from "node:dns";
+import { lookup } from "node:dns/promises";
 import { isIPv4 } from "node:net";
+import { CAN_ASK_SERVERS, isUnknownToFirstServer, untilAnswered } from "./name-servers.ts";
 
 /** If the addresses of a name are known from before, connections wait this long for a lookup. */
 const FRESH_MS = 250;
 /** A resolver waits at least a second for a name server. A lookup that took this long has met a silent one. */
 const SILENT_MS = 900;
+/** If a lookup has waited this long for a thread, the name servers are asked whether they answer for its name. */
+const QUEUED_MS = 50;
+/** As in `net.connect`: the system asks only for the kinds of address that this machine has. */
+const HINTS = process.platform === "win32" ? 0 : dns.ADDRCONFIG;
 
 export interface Found {
   /** In the order in which they should be tried. */
@@ -28,10 +34,21 @@ interface Name {
   found?: Promise<Found> | undefined;
 }
 
+/** A lookup that waits for a thread. */
+interface Waiting {
+  /** It waits as long as one of these wants it. */
+  readonly users: Set<HostNames>;
+  /** What the name servers do when they are asked directly. */
+  servers: "not asked" | "silent" | "answered";
+  /** Aborted when the wait is over. */
+  readonly over: AbortController;
+  run(): Promise<void>;
+}
+
 const names = new Map<string, Name>();
-/** The lookups that wait for a thread, in the order of their arrival. Each waits as long as a client wants it. */
-const waiting = new Map<Name, { readonly users: Set<HostNames>; run(): Promise<void> }>();
-let running = 0;
+/** In the order of their arrival. */
+const waiting = new Map<Name, Waiting>();
+const running = new Set<Name>();
 
 /**
  * One client's use of host names. Each connection looks its name up anew, because addresses change. A lookup outlives
@@ -53,9 +70,10 @@ export class HostNames {
 
   /** Drops the waiting lookups that no other client wants. Their promises are never settled. */
   cancel(): void {
-    for (const [name, { users }] of waiting) {
+    for (const [name, { users, over }] of waiting) {
       if (!users.delete(this) || users.size > 0) continue;
       waiting.delete(name);
+      over.abort();
       name.found = undefined;
     }
   }
@@ -80,51 +98,93 @@ function enqueue(name: Name): Promise<Found> {
     const timer =
       name.addresses.length > 0 ? setTimeout(useOld, name.wasSilent ? 0 : FRESH_MS) : undefined;
     const run = async (): Promise<void> => {
-      const beganMs = performance.now();
-      try {
-        const found = await askSystem(name.text, { all: true });
-        name.addresses = [...new Set(found.map(({ address }) => address))];
-        name.wasSilent = false;
-        resolve({ addresses: name.addresses, isOld: false });
-      } catch (error) {
-        const { code, message } = error as NodeJS.ErrnoException;
-        const isUnknown = code === "ENOTFOUND";
-        name.wasSilent = performance.now() - beganMs >= SILENT_MS;
-        // After a silent name server, the resolver asks the next one. That is often a public one, which knows no
-        // internal name. So only a prompt answer shows that a name is gone.
-        if (isUnknown && !name.wasSilent) name.addresses = [];
-        if (name.addresses.length > 0) useOld();
-        else if (isUnknown) reject(new Error(`DNS does not know the name ${name.text}`));
-        else reject(new Error(`${dnsIsSilent(name.text)} (${code ?? message})`));
-      }
+      const fault = await lookUp(name);
       clearTimeout(timer);
       name.found = undefined;
+      if (fault === undefined) resolve({ addresses: name.addresses, isOld: false });
+      else if (name.addresses.length > 0) useOld();
+      else reject(new Error(fault));
     };
-    waiting.set(name, { users: new Set(), run });
+    const over = new AbortController();
+    const wait: Waiting = { users: new Set(), servers: "not asked", over, run };
+    waiting.set(name, wait);
+    if (!CAN_ASK_SERVERS) return;
+    const queued = setTimeout(async () => {
+      wait.servers = "silent";
+      if (await untilAnswered(name.text, over.signal)) wait.servers = "answered";
+      runLookups();
+    }, QUEUED_MS);
+    over.signal.addEventListener("abort", () => clearTimeout(queued));
   });
+}
+
+/** Asks the system, and notes what it says of the name. Returns a sentence if it gives no address. */
+async function lookUp(name: Name): Promise<string | undefined> {
+  const beganMs = performance.now();
+  try {
+    name.addresses = await askSystem(name);
+    name.wasSilent = false;
+    return undefined;
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    name.wasSilent = performance.now() - beganMs >= SILENT_MS;
+    if (code !== "ENOTFOUND") return `${dnsIsSilent(name.text)} (${code ?? message})`;
+    if (name.addresses.length > 0 && (await isGone(name))) name.addresses = [];
+    return `DNS does not know the name ${name.text}`;
+  }
+}
+
+async function askSystem(name: Name): Promise<readonly string[]> {
+  running.add(name);
+  try {
+    const found = await lookup(name.text, { all: true, hints: HINTS });
+    return [...new Set(found.map(({ address }) => address))];
+  } finally {
+    running.delete(name);
+    queueMicrotask(runLookups);
+  }
+}
+
+/**
+ * Whether the system's "no such name" can be believed. If the first name server is silent or fails, the resolver asks
+ * the next one. That is often a public one, which knows no internal name.
+ */
+async function isGone({ text, wasSilent }: Name): Promise<boolean> {
+  return !wasSilent && (!CAN_ASK_SERVERS || isUnknownToFirstServer(text, SILENT_MS));
 }
 
 /**
  * Node gives lookups half of its pool, which is two threads by default. We take half of these, and leave the others to
- * the program. A name that was silent waits behind the others. A name that has no address yet may take one more thread,
- * so that one silent name among the seeds does not keep a program from starting.
+ * the program. A promising name may take one more thread. So silent names do not hold it up, however many they are.
  */
 function runLookups(): void {
-  const share = Math.max(1, (Number(process.env["UV_THREADPOOL_SIZE"]) || 4) >> 2);
-  const inOrder = [...waiting].sort(([a], [b]) => Number(a.wasSilent) - Number(b.wasSilent));
-  for (const [name, { run }] of inOrder) {
-    const isNew = name.addresses.length === 0 && !name.wasSilent;
-    if (running >= share + Number(isNew)) continue;
+  const poolSize = Number(process.env["UV_THREADPOOL_SIZE"]) || 4;
+  const threads = (poolSize + 1) >> 1;
+  const share = Math.max(1, poolSize >> 2);
+  const place = (name: Name): number => (isPromising(name) ? 0 : 1 + Number(name.wasSilent));
+  for (const [name, { over, run }] of [...waiting].sort(([a], [b]) => place(a) - place(b))) {
+    if (running.size >= Math.min(threads, share + Number(isPromising(name)))) return;
     waiting.delete(name);
-    running++;
-    void run().then(() => {
-      running--;
-      runLookups();
-    });
+    over.abort();
+    void run();
   }
 }
 
-export function dnsIsSilent(name: string): string {
+/** Where the name servers cannot be asked, a name without an address gets one chance. */
+function isPromising(name: Name): boolean {
+  if (CAN_ASK_SERVERS) return waiting.get(name)?.servers === "answered";
+  return name.addresses.length === 0 && !name.wasSilent;
+}
+
+/** Why the name has no new address so far. The sentence begins with "DNS". */
+export function whyNotFound(text: string): string {
+  const wait = waiting.get(names.get(text)!);
+  if (wait === undefined || wait.servers === "silent") return dnsIsSilent(text);
+  const others = [...running].map((name) => name.text).join(" and ");
+  return `DNS is busy with ${others}, so the lookup of ${text} waits for a thread`;
+}
+
+function dnsIsSilent(name: string): string {
   return `DNS has not answered for the name ${name}`;
 }
 

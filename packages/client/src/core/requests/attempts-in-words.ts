@@ -13,6 +13,7 @@ export const ADVICE_IF_SILENT = "check the addresses, and that the nodes run";
 /** Texts of Node for connections that failed, in plain words. */
 const CAUSES: readonly (readonly [RegExp, string])[] = [
   [/\bDNS has not answered\b/, "DNS has not answered for the host name"],
+  [/\bDNS is busy\b/, "the lookup of the host name waits until DNS has answered for other names"],
   [/\bDNS does not know\b|\bENOTFOUND\b/, "DNS does not know the host name"],
   [/\bECONNREFUSED\b/, "connection refused"],
   [/\bE(HOST|NET)UNREACH\b/, "there is no route to it"],

@@ -82,10 +82,11 @@ function incompleteInWords(owners: readonly Owner[], rules: CellRules): string[]
   if (owners.length < 2 * rules.n)
     return [`${subject} incomplete, which costs nothing in so small a cluster.`, ...join];
   const spread = percent(spreadShare(ringOf(owners, rules)));
+  const regrouped = regroupCells(owners, rules);
   const regrouping =
-    formCells(owners, rules.n).length === 1
-      ? "With their zones and weights, the present owners can form no complete cells that are evenly loaded."
-      : `${REGROUP} forms complete cells of the present owners, ${priceOf(owners, regroupCells(owners, rules), rules)}.`;
+    regrouped === owners
+      ? "With their zones and weights, the present owners can form no better cells."
+      : `${REGROUP} forms complete cells of the present owners, ${priceOf(owners, regrouped, rules)}.`;
   return [
     `${subject} incomplete, so ${spread} of the partitions have replicas in several cells.`,
     "Their requests take more CPU, and two failures in different cells can cost them their majority.",

@@ -114,6 +114,13 @@ describe("a new cluster", () => {
     expect(sizes(founded(owners("a1 a2 a3 b1 b2 b3 c1")))).toEqual([7]);
   });
 
+  test("leaves a cell incomplete if its zones are unequal, and the next join completes it", () => {
+    const ring = founded(owners("a1 b1 c1 a2 b2 c2 a3 b3"));
+    expect(layout(ring)).toEqual({ c1: "a1 b1 c1", c2: "a2 b2 c2", c3: "a3 b3" });
+    expect(begin(ring, REGROUP).type).toBe("refused");
+    expect(sizes(after(ring, join("c3")))).toEqual([3, 3, 3]);
+  });
+
   test("puts like weights together, and forms no cells that would waste a heavy owner", () => {
     const cells = { c1: "n2 n4 n6", c2: "n1 n3 n5" };
     expect(layout(founded(owners("n1 n2*2 n3 n4*2 n5 n6*2")))).toEqual(cells);

@@ -19,7 +19,7 @@ import {
   loadsOf,
   ringOf,
 } from "./cell-rules.ts";
-import { formCells } from "./form-cells.ts";
+import { fillCells, formCells } from "./form-cells.ts";
 
 /** From this many owners on, a region without cells keeps its placement until an operator regroups it. */
 const UNGROUPED_OWNERS = 6;
@@ -87,7 +87,7 @@ function layoutsOfJoin(
   }
   // The name of an only cell does not affect the placement, so it gets one for free.
   const cells: Cells = present.size === 1 ? new Map([[name || "c1", before]]) : present;
-  const filled = fill(cells, newcomers, n);
+  const filled = fillCells(cells, newcomers, n);
   const together = withNewCells(cells, formCells(newcomers, n));
   const singles = newcomers.map((owner) => [owner]);
   const alone = Array.from({ length: namesTried }, (_, i) => withNewCells(cells, singles, i));
@@ -101,24 +101,6 @@ function layoutsOfJoin(
   const layouts = [...first, ...alone, ...(asOne.length > 0 ? [] : enlarged)];
   // An uneven cell would spoil the balance as soon as the next one is complete.
   return isEven(before, n) ? [...layouts, ...asOne] : [...asOne, ...layouts];
-}
-
-/**
- * Each newcomer joins the cell that is nearest to complete, or begins a new one. It must have the weight of its mates,
- * because all owners of a cell of N hold the same partitions.
- */
-function fill(present: Cells, newcomers: readonly Owner[], n: number): Owner[] {
-  const cells = new Map(present);
-  const all = [...present.values(), newcomers].flat();
-  const lack = (cell: readonly Owner[]): number => lackOf(cell, all, n);
-  for (const owner of newcomers.toSorted(byNumber)) {
-    const [[name, mates] = [freeName(cells), []]] = [...cells]
-      .filter(([, cell]) => cell.every(({ weight }) => weight === owner.weight))
-      .filter(([, cell]) => lack([...cell, owner]) < lack(cell))
-      .sort(([, a], [, b]) => lack(a) - lack(b));
-    cells.set(name, [...mates, owner]);
-  }
-  return inCells(cells);
 }
 
 function withNewCells(present: Cells, added: readonly (readonly Owner[])[], skipped = 0): Owner[] {

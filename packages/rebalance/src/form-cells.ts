@@ -5,43 +5,81 @@ import { cellsOf } from "@coterie/hash-ring/internal";
 import {
   byNumber,
   type CellRules,
+  type Cells,
   freeName,
   inCell,
   inCells,
+  incompleteCells,
   isBalanced,
+  lackOf,
   ringOf,
   sum,
   zonesOf,
 } from "./cell-rules.ts";
 
-/** Divides owners into as many complete cells as even loads allow, or returns them as one. */
+/** If no division makes all cells complete, at least this share of the owners must get into complete ones. */
+const COMPLETE_MIN = 0.75;
+
+/**
+ * Divides owners into as many complete cells as even loads allow. If their zones or weights allow none, it leaves a few
+ * owners in incomplete cells, or else returns all as one.
+ */
 export function formCells(owners: readonly Owner[], n: number): (readonly Owner[])[] {
   // With one replica, owners share no partitions.
-  for (let count = n === 1 ? 1 : mostCells(owners, n); count > 1; count--) {
+  if (n === 1 || mostCells(owners, n) < 2) return [owners];
+  for (let count = mostCells(owners, n); count > 1; count--) {
     const cells = deal(owners, count);
     if (isBalanced(inCells(new Map(cells.map((cell, i) => [`c${i}`, cell]))), n)) return cells;
   }
-  return [owners];
+  const filled = fillCells(new Map(), owners, n);
+  const isWorthIt = completeShare(filled, n) >= COMPLETE_MIN && isBalanced(filled, n);
+  return isWorthIt ? [...cellsOf(filled).values()] : [owners];
 }
 
-/** The owners of a region in the cells of `formCells`. A present cell that is like one of those stays as it is. */
+/**
+ * Each newcomer joins the cell that is nearest to complete, or begins a new one. It must have the weight of its mates,
+ * because all owners of a cell of N hold the same partitions.
+ */
+export function fillCells(present: Cells, newcomers: readonly Owner[], n: number): Owner[] {
+  const cells = new Map(present);
+  const all = [...present.values(), newcomers].flat();
+  const lack = (cell: readonly Owner[]): number => lackOf(cell, all, n);
+  for (const owner of newcomers.toSorted(byNumber)) {
+    const [[name, mates] = [freeName(cells), []]] = [...cells]
+      .filter(([, cell]) => cell.every(({ weight }) => weight === owner.weight))
+      .filter(([, cell]) => lack([...cell, owner]) < lack(cell))
+      .sort(([, a], [, b]) => lack(a) - lack(b));
+    cells.set(name, [...mates, owner]);
+  }
+  return inCells(cells);
+}
+
+/**
+ * The owners of a region in the cells of `formCells`. A present cell that is like one of those stays as it is. Returns
+ * `owners` itself if they have incomplete cells, and those cells would be no better.
+ */
 export function regroupCells(owners: readonly Owner[], rules: CellRules): readonly Owner[] {
-  const formed = formCells(owners, rules.n);
-  // Incomplete cells are better than none, unless each owner has every partition anyway.
-  const isNoGain = formed.length === 1 && owners.length > rules.n && isBalanced(owners, rules.n);
-  if (isNoGain) return owners;
   const present = [...cellsOf(owners)].map(([name, cell]) => ({ name, shape: shapeOf(cell) }));
   const cells = new Map<string, readonly Owner[]>();
   const unnamed: (readonly Owner[])[] = [];
-  for (const cell of formed) {
+  for (const cell of formCells(owners, rules.n)) {
     const shape = shapeOf(cell);
     const like = present.find((each) => each.shape === shape && !cells.has(each.name));
     if (like === undefined) unnamed.push(cell);
     else cells.set(like.name, cell);
   }
   for (const cell of unnamed) cells.set(freeName(cells), cell);
+  const next = inCells(cells);
   // Without cells, each owner has about as much of any new cell. So the owners stay in the order of their numbers.
-  return present.length === 1 ? inCells(cells) : withFewestMoves(owners, inCells(cells), rules);
+  if (present.length === 1) return next;
+  const share = completeShare(owners, rules.n);
+  // Incomplete cells are better than none, unless each owner has every partition anyway.
+  const isBetter = cells.size > 1 ? completeShare(next, rules.n) > share : owners.length <= rules.n;
+  return share === 1 || isBetter ? withFewestMoves(owners, next, rules) : owners;
+}
+
+function completeShare(owners: readonly Owner[], n: number): number {
+  return 1 - incompleteCells(owners, n).flatMap(([, cell]) => cell).length / owners.length;
 }
 
 /** How many complete cells these owners can form. A zone helps each cell once. */

@@ -15,7 +15,7 @@ function cellsOfPartitions(n: number): (string | undefined)[][] {
 }
 
 it("a cluster of uneven cells keeps every partition in one of them, also after a restart", async () => {
-  s = await Scenario.begin({ nodes: 11, partitions: PARTITIONS, zones: ["a", "b", "c"] });
+  s = await Scenario.begin({ nodes: 11, partitions: PARTITIONS });
   const cells = cellsOfPartitions(3);
   expect(new Set(cells.map(String))).toEqual(new Set(["c1,c1,c1", "c2,c2,c2", "c3,c3,c3"]));
 

@@ -79,7 +79,8 @@ it("an operation that is sent again changes nothing, and is told its version", a
 });
 
 it("an operation that created a key is sent again later: it is carried out, unless the key may have been deleted and dropped", async () => {
-  const accounts = await Accounts.begin({ nodes: 6, owners: 3 });
+  // In one cell, the first join does not move the key. A key that moves is written anew, and is dropped later.
+  const accounts = await Accounts.begin({ nodes: 6, owners: 3, cell: "all" });
   const { scenario } = accounts;
   const { epoch } = scenario.machine("n1").storageNode!.ring!.record;
   const creates = { operationId: new Uint8Array(16).fill(7), sinceEpoch: epoch };

@@ -338,7 +338,8 @@ describe("a first owner that starts while the founder is away, and then loses it
 describe("a disk that is lost beside a member that has not heard of the newest ring", () => {
   /** n5 joins the ring of the four others while n2 is cut off. */
   async function joinWithoutN2(): Promise<Scenario> {
-    const scenario = await Scenario.begin({ nodes: 5, owners: 4 });
+    // In one cell, n5 takes the place of each owner in some partition.
+    const scenario = await Scenario.begin({ nodes: 5, owners: 4, cell: "all" });
     scenario.splitNetwork(["n2"], ["n1", "n3", "n4", "n5"]);
     await scenario.run(3_000);
     const join = { kind: "join", nodes: [{ id: "n5", weight: 1, zone: "" }] } as const;

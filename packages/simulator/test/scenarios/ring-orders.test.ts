@@ -18,8 +18,8 @@ it("a plan says what a change would move, and moves nothing", async () => {
   if (typeof told === "string") throw new Error(told);
   expect(told.state).toBeUndefined();
   const [placement] = told.plan!.placements;
-  expect(placement).toMatchObject({ n: 3, moved: 13, minimum: 13, copies: 3, unproven: 0 });
-  expect(told.plan!.nodes.map(({ id, gained }) => [id, gained[0]])).toContainEqual(["n4", 13]);
+  expect(placement).toMatchObject({ n: 3, moved: 9, minimum: 9, copies: 3, unproven: 0 });
+  expect(told.plan!.nodes.map(({ id, gained }) => [id, gained[0]])).toContainEqual(["n4", 9]);
   expect(await operator.status()).toMatchObject({ epoch: 1, phase: "stable", blockers: [] });
 });
 
@@ -103,11 +103,11 @@ it("a blocked change names the node that it waits for. It can be paused, and an 
   await scenario.run(5_000);
   expect(await operator.begin({ change: JOIN })).toMatchObject({ state: { phase: "joining" } });
   scenario.crash("n4");
-  const reason = "it does not answer, and is to copy 13 partitions";
+  const reason = "it does not answer, and is to copy 9 partitions";
   const blocked = await until(scenario, operator, ({ blockers }) =>
     blockers.some((blocker) => blocker.node === "n4" && blocker.reason === reason),
   );
-  expect(blocked).toMatchObject({ copied: 0, toCopy: 13 });
+  expect(blocked).toMatchObject({ copied: 0, toCopy: 9 });
   expect(await operator.amend(Order.PAUSE)).toMatchObject({
     state: { paused: true, blockers: [] },
   });

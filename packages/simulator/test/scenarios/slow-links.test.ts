@@ -180,7 +180,7 @@ describe.each([40_000, 1_000_000])("values of %i bytes cross a slow link", (valu
 });
 
 it("clients of a node that joins over a slow link wait less than a second", async () => {
-  await fill(await begin({ nodes: 4, owners: 3 }), 10_000);
+  await fill(await begin({ nodes: 4, owners: 3, timeoutMs: 5_000 }), 10_000);
   narrow(THREE, ["n4"]);
   await join("n4");
   let slowestMs = 0;

@@ -1,4 +1,4 @@
-// The proof `cells`. Two clusters of release 0.5.0 are upgraded under a checked load of three SDKs: those of this build,
+// The proof `cells`. Two clusters of 0.5.0 are upgraded under a checked load of three SDKs: those of this build,
 // of 0.6.0 and of 0.5.0. One grows node by node, loses nodes and shrinks again. The other is regrouped. An argument,
 // `grow` or `regroup`, runs only one of them.
 

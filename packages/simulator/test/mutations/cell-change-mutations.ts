@@ -13,7 +13,7 @@ export const CELL_CHANGE_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "one node at a time" },
     "choice of cells: a single node never completes a cell",
-    edit(CHOICE, "lack([...cell, owner]) < lack(cell)", "false"),
+    edit("rebalance/form-cells.js", "lack([...cell, owner]) < lack(cell)", "false"),
   ),
   mutationShownBy(
     { file, title: "a change of weight" },

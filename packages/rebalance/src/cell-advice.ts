@@ -80,13 +80,16 @@ function incompleteInWords(owners: readonly Owner[], rules: CellRules): string[]
   const subject = names.length === 1 ? `Cell ${names[0]} is` : `Cells ${nodesInWords(names)} are`;
   const join = joinInWords(owners, rules);
   if (owners.length < 2 * rules.n)
-    return [`${subject} incomplete, which costs nothing in so small a cluster.`, ...join];
+    return [
+      `${subject} incomplete, which costs neither speed nor safety in so small a cluster.`,
+      ...join,
+    ];
   const spread = percent(spreadShare(ringOf(owners, rules)));
   const regrouped = regroupCells(owners, rules);
   const regrouping =
     regrouped === owners
       ? "With their zones and weights, the present owners can form no better cells."
-      : `${REGROUP} forms complete cells of the present owners, ${priceOf(owners, regrouped, rules)}.`;
+      : `If the cluster is to keep its size, ${REGROUP} forms complete cells, ${priceOf(owners, regrouped, rules)}.`;
   return [
     `${subject} incomplete, so ${spread} of the partitions have replicas in several cells.`,
     "Their requests take more CPU, and two failures in different cells can cost them their majority.",
@@ -111,18 +114,21 @@ function joinInWords(owners: readonly Owner[], rules: CellRules): string[] {
   if (added.length > Math.max(rules.n, owners.length / 2)) return [];
   const after = chooseCells(owners, [...owners, ...added], rules);
   if (incompleteCells(after, rules.n).length > 0) return [];
-  const weights = added.map(({ weight }) => weight);
-  const zones = added.map(({ zone }) => zone || '""');
-  const words = [
-    added.length === 1
-      ? "A `coterie ring join` of one more node"
-      : `A \`coterie ring join\` of ${added.length} more nodes`,
-    weights.some((weight) => weight > 1) && `with ${listOf("weight", weights)}`,
-    added.some(({ zone }) => zone !== "") && `in ${listOf("zone", zones)}`,
-  ];
-  return [
-    `${words.filter(Boolean).join(" ")} completes the cells, ${priceOf(owners, after, rules)}.`,
-  ];
+  const price = priceOf(owners, after, rules);
+  return [`A \`coterie ring join\` of ${newcomersInWords(added)} completes the cells, ${price}.`];
+}
+
+/** "one more node in zone a and 2 more nodes with weight 3 in zone b" */
+function newcomersInWords(added: readonly Owner[]): string {
+  const kinds = added.map(
+    ({ weight, zone }) =>
+      `${weight > 1 ? ` with weight ${weight}` : ""}${zone && ` in zone ${zone}`}`,
+  );
+  const counted = [...new Set(kinds)].sort().map((kind) => {
+    const { length } = kinds.filter((each) => each === kind);
+    return `${length === 1 ? "one more node" : `${length} more nodes`}${kind}`;
+  });
+  return counted.join(" and ");
 }
 
 /** The zone that a cell needs most, and among those the one with the fewest owners. */
@@ -133,11 +139,6 @@ function rarestZone(owners: readonly Owner[], added: readonly Owner[], cell: Own
   return zonesOf(owners).sort(
     (a, b) => count(cell, a) - count(cell, b) || count(all, a) - count(all, b),
   )[0]!;
-}
-
-/** "zone a", or "the zones a, b" with one entry for each node. */
-function listOf(noun: string, values: readonly (string | number)[]): string {
-  return new Set(values).size === 1 ? `${noun} ${values[0]}` : `the ${noun}s ${values.join(", ")}`;
 }
 
 function spreadShare(ring: Ring): number {

@@ -362,7 +362,7 @@ describe("advice", () => {
 
   test("names no regrouping for four owners, which lose nothing", () => {
     const [advice] = cellAdvice(ringOfCells("n1 n2 n3", "n4"));
-    expect(advice).toMatch(/costs nothing.*join` of 2 more nodes completes/);
+    expect(advice).toMatch(/costs neither.*join` of 2 more nodes completes/);
     expect(advice).not.toContain("regroup");
   });
 

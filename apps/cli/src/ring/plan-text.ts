@@ -98,7 +98,9 @@ export function printPlan(
   const leaving = regions.filter(({ nextOwners }) => nextOwners === 0);
   for (const [i, placement] of placements.entries()) {
     const { n, moved, minimum, fullest, fullestHolds, fullestCap } = placement;
-    const ratio = minimum === 0 ? "" : ` (${(moved / minimum).toFixed(2)} × the minimum)`;
+    // The minimum only evens out the loads. A change that moves far more forms cells, and it is no measure of that.
+    const isMeasure = minimum > 0 && (cells.length === 0 || moved < 2 * minimum);
+    const ratio = isMeasure ? ` (${(moved / minimum).toFixed(2)} × the minimum)` : "";
     const full = `${fullest} will hold ${countToText(fullestHolds)}, at most ${countToText(fullestCap)}`;
     print(terminal, dim(`N=${n}: ${countToText(moved)} replicas move${ratio}; fullest: ${full}`));
     if (

@@ -104,7 +104,7 @@ function joinInWords(owners: readonly Owner[], rules: CellRules): string[] {
   for (const [, members] of incompleteCells(owners, rules.n)) {
     const { cell: _, seat: __, ...like } = members[0]!;
     const cell = [...members];
-    while (lackOf(cell, owners, rules.n) > 0) {
+    while (lackOf(cell, zonesOf(owners), rules.n) > 0) {
       const zone = rarestZone(owners, added, cell);
       cell.push({ ...like, id: `new-${owners.length + added.length}.x`, zone });
       added.push(cell.at(-1)!);

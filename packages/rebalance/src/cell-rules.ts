@@ -3,7 +3,7 @@
 // failures meet in one partition. But even loads rank above all that.
 
 import { type Owner, Ring } from "@coterie/hash-ring";
-import { cellsOf, fairParts, isSoundCell } from "@coterie/hash-ring/internal";
+import { cellsOf, fairParts } from "@coterie/hash-ring/internal";
 
 /** Cells fit the default N. A bucket with a larger N borrows from the next cell, and regroups nothing. */
 export interface CellRules {
@@ -19,15 +19,15 @@ const LOAD_MAX = 1.09;
 /** The names that the cluster gives: c1, c2, … */
 const NUMBERED = /^c(\d{1,15})$/;
 
-/** How many more owners a cell needs to be complete. `region` has all owners of its region. */
-export function lackOf(cell: readonly Owner[], region: readonly Owner[], n: number): number {
-  return Math.max(0, n - cell.length, Math.min(n, zonesOf(region).length) - zonesOf(cell).length);
+/** How many more owners a cell needs to be complete. `zones` are those of its region. */
+export function lackOf(cell: readonly Owner[], zones: readonly string[], n: number): number {
+  return Math.max(0, n - cell.length, Math.min(n, zones.length) - zonesOf(cell).length);
 }
 
 /** The incomplete cells of a region. An only cell lacks nothing that another one could have. */
 export function incompleteCells(region: readonly Owner[], n: number): [string, Owner[]][] {
-  const cells = [...cellsOf(region)];
-  return cells.length <= 1 ? [] : cells.filter(([, cell]) => !isSoundCell(cell, region, n));
+  const [cells, zones] = [[...cellsOf(region)], zonesOf(region)];
+  return cells.length <= 1 ? [] : cells.filter(([, cell]) => lackOf(cell, zones, n) > 0);
 }
 
 /**

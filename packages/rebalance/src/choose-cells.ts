@@ -18,6 +18,7 @@ import {
   lackOf,
   loadsOf,
   ringOf,
+  zonesOf,
 } from "./cell-rules.ts";
 import { fillCells, formCells } from "./form-cells.ts";
 
@@ -29,6 +30,8 @@ const GAIN_MAX = { share: 0.15, partitions: 12 };
 const MOVED_MAX = 1.45;
 /** For an owner with a full disk, so many names of a new cell are tried. Each name gives the cell other partitions. */
 const NAMES_TRIED = 24;
+/** The node builds a ring for each name, and does nothing else meanwhile. This limits names × owners × partitions. */
+const WORK_MAX = 2 ** 20;
 /** So many of the smallest cells are tried as a last resort for newcomers. */
 const CELLS_TRIED = 4;
 
@@ -45,7 +48,8 @@ export function chooseCells(
     const reweighed = after.filter(({ id, weight }) => old.get(id)!.weight !== weight);
     return isBalanced(after, rules.n) ? after : giveWay(after, reweighed, rules.n);
   }
-  const layouts = layoutsOfJoin(before, newcomers, rules.n, full.size > 0 ? NAMES_TRIED : 1);
+  const names = Math.min(NAMES_TRIED, Math.ceil(WORK_MAX / (after.length * rules.partitions)));
+  const layouts = layoutsOfJoin(before, newcomers, rules.n, full.size > 0 ? names : 1);
   const balanced = layouts.filter((layout) => isBalanced(layout, rules.n));
   return balanced.length === 1 ? balanced[0]! : cheapEnough(before, balanced, rules, full);
 }
@@ -92,7 +96,8 @@ function layoutsOfJoin(
   const singles = newcomers.map((owner) => [owner]);
   const alone = Array.from({ length: namesTried }, (_, i) => withNewCells(cells, singles, i));
   // Nodes that are enough for a cell stay together, so that they can replace all the old ones.
-  const fillsFirst = lackOf(newcomers, all, n) > 0 || incompleteCells(filled, n).length === 0;
+  const fillsFirst =
+    lackOf(newcomers, zonesOf(all), n) > 0 || incompleteCells(filled, n).length === 0;
   const enlarged = [...cells]
     .sort(([, a], [, b]) => a.length - b.length)
     .slice(0, CELLS_TRIED)

@@ -42,8 +42,8 @@ export function formCells(owners: readonly Owner[], n: number): (readonly Owner[
  */
 export function fillCells(present: Cells, newcomers: readonly Owner[], n: number): Owner[] {
   const cells = new Map(present);
-  const all = [...present.values(), newcomers].flat();
-  const lack = (cell: readonly Owner[]): number => lackOf(cell, all, n);
+  const zones = zonesOf([...present.values(), newcomers].flat());
+  const lack = (cell: readonly Owner[]): number => lackOf(cell, zones, n);
   for (const owner of newcomers.toSorted(byNumber)) {
     const [[name, mates] = [freeName(cells), []]] = [...cells]
       .filter(([, cell]) => cell.every(({ weight }) => weight === owner.weight))

@@ -23,6 +23,8 @@ export const IDLE_LINK_MUTATIONS: readonly Mutation[] = [
     { file, title: "fails over to another region in time" },
     "idle links: a late heartbeat wakes no other link",
     edit("client/core/requests/member-links.js", "() => this.wakeAll()", "() => {}"),
+    // Probes would wake them too.
+    edit("client/core/requests/member-links.js", "othersMin: 1", "othersMin: 99"),
   ),
   mutationShownBy(
     { file, title: "each is dialled by a few" },

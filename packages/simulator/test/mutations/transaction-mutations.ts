@@ -78,7 +78,7 @@ export const TRANSACTION_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     sharing("readers do not starve"),
     "transactions: readers have no more patience with a later attempt",
-    edit(INTENTS, "readPatienceMs + earlierMs", "readPatienceMs"),
+    edit(INTENTS, "readPatienceMs + earlierMsOf(attempt)", "readPatienceMs"),
   ),
   mutationShownBy(
     sharing("writers do not starve"),

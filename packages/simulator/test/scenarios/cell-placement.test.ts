@@ -15,7 +15,11 @@ function cellsOfPartitions(n: number): (string | undefined)[][] {
 }
 
 it("a cluster of uneven cells keeps every partition in one of them, also after a restart", async () => {
-  s = await Scenario.begin({ nodes: 11, partitions: PARTITIONS });
+  s = await Scenario.begin({ nodes: 10, partitions: PARTITIONS, zones: ["a", "b", "c"] });
+  // The cluster itself would choose no cell with two owners of one zone.
+  const regroup = { kind: "regroup", nodes: [{ id: "n10", cell: "c1" }] } as const;
+  expect(await s.changeRing("n1", regroup)).toBe("done");
+  await s.run(30_000);
   const cells = cellsOfPartitions(3);
   expect(new Set(cells.map(String))).toEqual(new Set(["c1,c1,c1", "c2,c2,c2", "c3,c3,c3"]));
 

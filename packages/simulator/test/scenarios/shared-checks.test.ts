@@ -128,8 +128,10 @@ it("readers do not starve a transaction whose commit steps are slow", async () =
   const { shop } = await begin();
   const { world } = scenario;
   let outcome: unknown;
+  let attempts = 0;
   const slowDown = async (): Promise<void> => {
     await nextSenderOf("commit", [scenario.machine(LEADER)]);
+    attempts++;
     for (const owner of OWNERS) world.network.hold(LEADER, owner);
     await world.sleep(350);
     for (const owner of OWNERS) world.network.release(LEADER, owner);
@@ -141,6 +143,7 @@ it("readers do not starve a transaction whose commit steps are slow", async () =
   });
   while (outcome === undefined) await done(shop.get("order"));
   expect(outcome).toMatchObject({ $typeName: "coterie.v1.CommitResponse" });
+  expect(attempts).toBe(2);
 });
 
 it("a checked key that was never written has not changed in a new epoch", async () => {

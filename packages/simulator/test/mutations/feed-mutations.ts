@@ -92,8 +92,8 @@ export const FEED_MUTATIONS: readonly Mutation[] = [
     "feed: caught up although a write quorum is silent",
     edit(ROUND, "!this.mayHideWrite([...this.silent, ...new Set(recovering)], wMin)", "true"),
   ),
-  mutationIn(
-    FEED,
+  mutationShownBy(
+    { file: "feed.test.ts", title: "after every owner has restarted" },
     "feed: a restart ends cursors",
     edit(JOURNAL, "block.previous > position", "block.first > position + 1"),
   ),

@@ -8,6 +8,7 @@ export const LIKELY_SEEDS: Readonly<Record<string, number>> = {
   "cells: a node that is no primary lists its own rows": 1,
   "a write is called failed because one node refused it, although an earlier attempt may have succeeded": 3,
   "hints may take any space": 3,
+  "drop: the generation is not read from a majority": 236,
   "a context of another key is accepted": 18,
   "a failed commit is acknowledged": 2,
   "a later write loses to a version with a stamp from the future": 2,

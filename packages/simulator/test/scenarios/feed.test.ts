@@ -251,6 +251,15 @@ describe("a feed", () => {
     expect(await catchUp()).toEqual(["a=1"]);
   });
 
+  it("goes on at its cursor after every owner has restarted", async () => {
+    await begin();
+    await put("early", "1");
+    expect(await catchUp()).toEqual(["early=1"]);
+    for (const id of OWNERS) await restartAfter(id, () => {});
+    await put("late", "2");
+    expect(await catchUp()).toEqual(["late=2"]);
+  });
+
   it("names all keys of a restored disk again", async () => {
     await begin();
     const copy = scenario.machine("n3").disk.copy();

@@ -5,6 +5,7 @@ import {
   ABORTED,
   AGAIN,
   DELETED,
+  FULL,
   GAINER_LOST,
   LEAVE,
   LEAVER_LOST,
@@ -35,6 +36,11 @@ const settings: [title: string, setting: Setting][] = [
   ["one of four owners leaves, and its disk is lost", LEAVER_LOST],
   ["one of four owners leaves, and the gainer's disk is lost", GAINER_LOST],
   ["one of four owners leaves, and the disk of an owner that stays is lost", STAYER_LOST],
+  ["the gainer has no room, and the change may be aborted", { ...FULL, aborts: 1 }],
+  [
+    "the gainer has no room, and the disk of an owner that stays is lost",
+    { ...STAYER_LOST, fullAt: FULL.fullAt! },
+  ],
   ["one of three owners leaves, another node joins", SHRUNK],
   ["two of five owners leave at once, two nodes gain the partition", TWO_LEAVE],
 ];

@@ -183,7 +183,8 @@ export class Nodes {
       const held = hasMissedRound ? NOTHING : world[at + ROW]!;
       const scanned = hasMissedRound ? 0 : world[at + SCANNED]!;
       const after = [...world];
-      after[at + ROW] = Math.max(held, world[placeOf(source) + ROW]!);
+      const isFull = nodes[node] === this.#setting.fullAt;
+      after[at + ROW] = isFull ? held : Math.max(held, world[placeOf(source) + ROW]!);
       after[at + SCANNED] = plus(scanned, source);
       if (hasMissedRound) after[at + KNOWS_COLLECTION] = 1;
       yield [`${nodes[node]} copies what ${nodes[source]} has`, after];

@@ -8,6 +8,7 @@ import {
   scanDuties,
   stepToEpoch,
 } from "../src/index.ts";
+import { dutiesAround } from "../src/scan-duties.ts";
 import type { Setting } from "./setting.ts";
 import { has, plus } from "./world.ts";
 
@@ -138,11 +139,14 @@ export class Rings {
         const knowsRing =
           without === "N - rMin + 1 old owners know that the ring has switched" &&
           record.phase === "switched";
+        const read = new Map(
+          nodes.filter((_, source) => has(whole, source)).map((id) => [id, new Set([0])]),
+        );
         const scans = change && {
           change: isForThisChange ? change.id : (told.change ?? ""),
-          whole: new Map(
-            nodes.filter((_, source) => has(whole, source)).map((id) => [id, new Set([0])]),
-          ),
+          ...(node === this.#setting.fullAt
+            ? { whole: new Map(), skipped: read }
+            : { whole: read }),
           partial: new Map(),
           obstacles: new Map(),
         };
@@ -160,6 +164,7 @@ export class Rings {
     const seemsDone =
       (without === "every gainer scans, whether the change names it or not" && !isNamed) ||
       (without === "owners that stay scan when there are fewer than N" && !has(gainers, node)) ||
+      (without === "owners that stay scan when a gainer has no room" && !has(gainers, node)) ||
       (without === "N - wMin + 1 sources are scanned" && scanned !== 0);
     return seemsDone ? sources[node]! : scanned;
   }
@@ -184,7 +189,10 @@ export class Rings {
       writes = [next];
     }
     if (without === "reads ask the old owners while joining" && phase === "joining") reads = next;
-    const duties = scanDuties(ring, [RULES]);
+    const duties = [
+      ...scanDuties(ring, [RULES]),
+      ...dutiesAround(ring, [RULES], ({ node }) => node === this.#setting.fullAt),
+    ];
     const made: Phase = {
       record,
       ring,

@@ -24,6 +24,8 @@ export interface Setting {
    */
   readonly history: "write" | "write, delete" | "collected";
   readonly ghostAt?: NodeId;
+  /** A gainer that has no room: its scans copy no row. */
+  readonly fullAt?: NodeId;
   /** Two nodes with the same role. Worlds that differ only by their names then count as one. */
   readonly alike?: readonly [NodeId, NodeId] | undefined;
   /** A condition that is taken away, to show that it is needed. */
@@ -38,6 +40,7 @@ export type Condition =
   | "every gainer scans, whether the change names it or not"
   | "N - wMin + 1 sources are scanned"
   | "owners that stay scan when there are fewer than N"
+  | "owners that stay scan when a gainer has no room"
   | "a source is scanned in joining"
   | "a gainer scans in joining"
   | "scans for another change do not count"

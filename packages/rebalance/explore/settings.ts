@@ -37,6 +37,9 @@ export const DELETED: Setting = { ...LEAVE, history: "write, delete" };
 /** The gainer has an old copy of a value that was deleted and collected while it did not own the partition. */
 export const LEFTOVER: Setting = { ...LEAVE, history: "collected", ghostAt: gainer };
 
+/** The gainer has no room, so the owners that stay scan in its place. */
+export const FULL: Setting = { ...LEAVE, fullAt: gainer, already: ["begins"] };
+
 /** The change may be aborted, and begins a second time. */
 export const AGAIN: Setting = {
   ...ABORTED,

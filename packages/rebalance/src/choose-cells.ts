@@ -133,7 +133,7 @@ function cheapEnough(
     for (const { id } of before) {
       const gains = gained.get(id)?.length ?? 0;
       const allowed = Math.max(GAIN_MAX.partitions, GAIN_MAX.share * old.partitionsOf(id).length);
-      if (full.has(id)) atFull += gains;
+      if (full.has(id) && gains > 0) atFull++;
       excess = Math.max(excess, gains / allowed - 1);
     }
     if (atFull === 0 && excess === 0) return layout;

@@ -5,6 +5,7 @@ import {
   ABORTED,
   AGAIN,
   DELETED,
+  FULL,
   LEAVE,
   LEAVER_LOST,
   LEFTOVER,
@@ -38,6 +39,13 @@ describe("a ring change and a client's requests, in every order", () => {
     expect(histories).toContain("stable → stable");
   });
 
+  test("reads are right if the change ends without the copy of a gainer that has no room", () => {
+    const { violation, histories } = new Explorer(FULL).run();
+    expect(violation).toBeUndefined();
+    expect(histories).toContain("stable → joining → switched → stable");
+    expect(new Explorer({ ...LEFTOVER, fullAt: FULL.fullAt! }).run().violation).toBeUndefined();
+  });
+
   test("a collected value that a gainer still had does not come back", () => {
     expect(new Explorer(LEFTOVER).run().violation).toBeUndefined();
   });
@@ -56,6 +64,7 @@ describe("each condition is needed: without it, a read is wrong in some run", ()
     ["every gainer scans, whether the change names it or not", plainly(LEAVE)],
     ["N - wMin + 1 sources are scanned", plainly(LEAVE)],
     ["owners that stay scan when there are fewer than N", { ...SHRUNK, already: ["begins"] }],
+    ["owners that stay scan when a gainer has no room", FULL],
     ["a source is scanned in joining", plainly(LEAVE)],
     ["scans for another change do not count", BEGUN_AGAIN],
     ["a gainer is told of collections as it copies", plainly(LEFTOVER)],

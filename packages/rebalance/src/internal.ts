@@ -6,6 +6,12 @@ export { changeAsOrdered } from "./change-orders.ts";
 export { foreseenBlockers } from "./next-step.ts";
 export { nameRegion } from "./region-changes.ts";
 export type { HandoverReport, Side } from "./report.ts";
-export { oldPrimariesFor, ownZoneFirst } from "./scan-duties.ts";
+export {
+  type DutyReport,
+  dutiesAround,
+  oldPrimariesFor,
+  ownZoneFirst,
+  reportedDuties,
+} from "./scan-duties.ts";
 export { copyProgressOf } from "./scan-progress.ts";
 export { wayOut } from "./way-out.ts";

@@ -2,8 +2,14 @@ import type { NodeId } from "@coterie/core";
 import type { RingRecord, RingView } from "@coterie/hash-ring";
 import { ALL_REGIONS } from "@coterie/hash-ring/internal";
 import { nodesAcceptedAsLost } from "./blockers.ts";
-import { countToOverlapEveryQuorum, homeRules, type QuorumRules } from "./quorum-rules.ts";
+import {
+  countToOverlapEveryQuorum,
+  homeRules,
+  type QuorumRules,
+  weakestRules,
+} from "./quorum-rules.ts";
 import { leavingRegions } from "./region-changes.ts";
+import type { ScanReport } from "./report.ts";
 
 /** What one node must scan before the ring may switch. A *scan* is the reading of a partition in order to copy it. */
 export interface ScanDuty {
@@ -18,6 +24,16 @@ export interface ScanDuty {
    * must be read too. Present only if the change accepts loss, and there are such primaries.
    */
   readonly elsewhere?: readonly NodeId[];
+  /** `node` holds the partition already, and scans it only because a gainer has no room for it. */
+  readonly standsIn?: true;
+}
+
+/** The gainers that have no room for a partition. */
+interface Skips {
+  /** Whether the node of this duty asks to skip it. */
+  readonly has: (duty: ScanDuty) => boolean;
+  /** On how many new primaries every write must be nevertheless. */
+  readonly copies: number;
 }
 
 /**
@@ -42,7 +58,52 @@ export function scanDuties(ring: RingView, rules: readonly QuorumRules[]): reado
 /** A cache, because several parts of a node ask for the duties of the same record. Records are immutable. */
 const dutiesCache = new WeakMap<RingRecord, { cacheKey: string; duties: readonly ScanDuty[] }>();
 
-function listDuties(ring: RingView, rules: readonly QuorumRules[]): readonly ScanDuty[] {
+/** The part of a node's report on which the duties depend. */
+export interface DutyReport {
+  readonly rules: readonly QuorumRules[];
+  readonly scans: Pick<ScanReport, "change" | "skipped"> | undefined;
+}
+
+/** The scans that a change needs, for the buckets and the full disks that these nodes have reported. */
+export function reportedDuties(
+  ring: RingView,
+  reports: ReadonlyMap<NodeId, DutyReport>,
+): readonly ScanDuty[] {
+  if (![...reports.values()].some(({ scans }) => scans?.skipped?.size))
+    return scanDuties(ring, weakestRules(reports));
+  const rules = [...reports.values()].flatMap((report) => report.rules);
+  return dutiesAround(ring, rules, ({ node, partition, sources, required }) => {
+    const scans = reports.get(node)?.scans;
+    const asked = sources.filter((source) => scans?.skipped?.get(source)?.has(partition));
+    return scans?.change === ring.record.change!.id && asked.length >= required;
+  });
+}
+
+/**
+ * The scans that a change needs if some gainers have no room. `rules` are those of all buckets.
+ *
+ * A gainer may skip a partition if the other new primaries are a write quorum of each bucket. They then all scan it,
+ * also those that hold it already. So every acknowledged write is on a write quorum of the new primaries, and the
+ * gainer is like a replica that was down during these writes. It gets the rows from the losers after the change.
+ */
+export function dutiesAround(
+  ring: RingView,
+  rules: readonly QuorumRules[],
+  hasNoRoom: (duty: ScanDuty) => boolean,
+): readonly ScanDuty[] {
+  const weakest = weakestRules(new Map([["", { rules }]]));
+  if (ring.record.change?.acceptLoss) return scanDuties(ring, weakest);
+  return listDuties(ring, weakest, (n) => {
+    const quorums = new Set(rules.filter((each) => each.n === n).map(({ wMin }) => wMin));
+    return { has: hasNoRoom, copies: Math.max(Math.floor(n / 2) + 1, ...quorums) };
+  });
+}
+
+function listDuties(
+  ring: RingView,
+  rules: readonly QuorumRules[],
+  skipsOf?: (n: number) => Skips,
+): readonly ScanDuty[] {
   const { record } = ring;
   if (record.phase === "stable") return [];
   const leaving = leavingRegions(record);
@@ -58,12 +119,13 @@ function listDuties(ring: RingView, rules: readonly QuorumRules[]): readonly Sca
       ...(looksElsewhere ? found.map((duty) => withOtherPrimaries(duty, view, n)) : found),
     );
   for (const { n, wMin } of rules) {
+    const skips = skipsOf?.(n);
     for (let partition = 0; partition < record.partitions; partition++) {
       for (const region of staying) {
         const after = ring.inRegion(region).nextRing(n)!.primaries(partition);
         for (const from of [region, ...handingOver]) {
           const before = oldPrimariesFor(ring, from, partition, n);
-          add(dutiesBetween(before, after, partition, wMin), ring, n);
+          add(dutiesBetween(before, after, partition, wMin, skips), ring, n);
         }
       }
     }
@@ -73,10 +135,11 @@ function listDuties(ring: RingView, rules: readonly QuorumRules[]): readonly Sca
       !view.regions.includes(ALL_REGIONS) &&
       rules.some((each) => each.n === n && each.wMin <= majority);
     if (isCovered) continue;
+    const skips = skipsOf?.(n);
     const [old, next] = [view.ownersRing(n), view.nextRing(n)!];
     for (let partition = 0; partition < record.partitions; partition++) {
       const [before, after] = [old.primaries(partition), next.primaries(partition)];
-      add(dutiesBetween(before, after, partition, majority), view, n);
+      add(dutiesBetween(before, after, partition, majority, skips), view, n);
     }
   }
   const sorted = ownZoneFirst(record);
@@ -96,18 +159,25 @@ function dutiesBetween(
   after: readonly NodeId[],
   partition: number,
   wMin: number,
+  skips: Skips | undefined,
 ): ScanDuty[] {
   const duties: ScanDuty[] = [];
   const shrinks = after.length < before.length;
   // N − wMin + 1: this many old primaries include one of every write quorum.
   const required = countToOverlapEveryQuorum(before.length, wMin);
-  for (const node of after) {
+  const withRoom = after.filter(
+    (node) => before.includes(node) || !skips?.has({ node, partition, sources: before, required }),
+  );
+  const isSkipped = withRoom.length < after.length && withRoom.length >= skips!.copies;
+  for (const node of isSkipped ? withRoom : after) {
     const isOldPrimary = before.includes(node);
-    if (isOldPrimary && !shrinks) continue;
+    if (isOldPrimary && !shrinks && !isSkipped) continue;
     const sources = before.filter((id) => id !== node);
     // A node that holds the partition already counts as one of its sources.
     const sourcesNeeded = Math.min(sources.length, isOldPrimary ? required - 1 : required);
-    if (sourcesNeeded > 0) duties.push({ node, partition, sources, required: sourcesNeeded });
+    if (sourcesNeeded === 0) continue;
+    const duty = { node, partition, sources, required: sourcesNeeded };
+    duties.push(isOldPrimary && isSkipped ? { ...duty, standsIn: true } : duty);
   }
   return duties;
 }

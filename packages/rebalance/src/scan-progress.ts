@@ -4,9 +4,8 @@ import { regionsOf } from "@coterie/hash-ring/internal";
 import type { ChangeBlocker } from "./blockers.ts";
 import { nodesAcceptedAsLost, nodesToRemove } from "./blockers.ts";
 import { changeAsOrdered } from "./change-orders.ts";
-import { weakestRules } from "./quorum-rules.ts";
 import type { NodeRingReport, ScanReport } from "./report.ts";
-import { type ScanDuty, scanDuties } from "./scan-duties.ts";
+import { reportedDuties, type ScanDuty } from "./scan-duties.ts";
 
 /** A duty that is not met yet. */
 export interface OpenDuty {
@@ -30,7 +29,7 @@ export function openDuties(
   givenUp: ReadonlySet<NodeId> = new Set(),
 ): readonly OpenDuty[] {
   const lost = nodesAcceptedAsLost(ring.record, givenUp);
-  return scanDuties(ring, weakestRules(reports)).flatMap((duty) => {
+  return reportedDuties(ring, reports).flatMap((duty) => {
     const open = openDutyOf(ring.record, lost, duty, reports);
     return open === undefined ? [] : [open];
   });
@@ -59,7 +58,7 @@ export function copyProgressOf(
     const counted = duties.filter(({ node }) => isCounted(node));
     return new Set(counted.map(({ node, partition }) => `${node} ${partition}`)).size;
   };
-  const total = places(scanDuties(ring, weakestRules(reports)));
+  const total = places(reportedDuties(ring, reports));
   const { phase, change } = ring.record;
   if (phase !== "joining" || change!.aborting) return { done: total, total };
   const open = places(openDuties(ring, reports, givenUp).map(({ duty }) => duty));

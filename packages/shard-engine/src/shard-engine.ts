@@ -7,7 +7,7 @@ import type {
   ReadLinearizableCommand,
 } from "./commands/linearizable-commands.ts";
 import type { MerkleAnswer, MerkleQuestion } from "./commands/merkle-question.ts";
-import { isRefused, type Refused, refusedByStore } from "./commands/refusal.ts";
+import { isRefused, type Refused, refused as refusal, refusedByStore } from "./commands/refusal.ts";
 import type {
   CommitResult,
   HintScan,
@@ -22,7 +22,7 @@ import type {
   WriteCommand,
 } from "./commands/shard-commands.ts";
 import type { AnswerTo, QuestionKind, QuestionOf } from "./commands/shard-questions.ts";
-import { WRITE_TRAITS } from "./commands/write-traits.ts";
+import { addsData, WRITE_TRAITS } from "./commands/write-traits.ts";
 import { damagedMeta } from "./meta/meta-space.ts";
 import { type ShardEngineOptions, ShardParts } from "./shard-parts.ts";
 import { type OrderedStore, type OrderedTransaction, StorageError } from "./store/ordered-store.ts";
@@ -192,6 +192,9 @@ export class ShardEngine {
    * the command's bytes after the batch.
    */
   stage(command: WriteCommand): Staged {
+    // On a full disk, new data is refused command by command. So it cannot fail the batch that stores a drop.
+    const { whyFull } = this.#store;
+    if (whyFull !== undefined && addsData(command)) return refusal("storage", whyFull);
     if (this.#inDoubt && !this.#writing) this.#overwriteCommitInDoubt();
     if (this.#failure !== undefined) return this.#refuse(refusedByStore(this.#failure));
     try {

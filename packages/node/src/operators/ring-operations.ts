@@ -23,6 +23,7 @@ import {
   cellAdvice,
   changeAsOrdered,
   copyProgressOf,
+  dutiesAround,
   foreseenBlockers,
   handoverBlockers,
   nameRegion,
@@ -251,6 +252,8 @@ export class RingOperations {
     const ring = new RingView(record);
     const bytes = this.#bytesPerReplica(rules, statuses);
     const { placements, nodes, bytes: all } = planChange(ring, rules, () => bytes);
+    const needs = new Map(nodes.map((node) => [node.id, diskNeed(node.id, node.bytes, statuses)]));
+    const skipping = this.#skipping(ring, needs);
     return create(RingPlanSchema, {
       placements: placements.map(({ fullest, ...placement }) => ({
         ...placement,
@@ -264,13 +267,28 @@ export class RingOperations {
         gained: [...gained],
         lost: [...lost],
         bytes: copied,
-        ...diskNeed(id, copied, statuses),
+        ...needs.get(id),
+        ...(skipping.includes(id) && { diskBytes: needs.get(id)!.diskFreeBytes! }),
       })),
       bytes: all,
       regions: regionChanges(ring),
       cells: cellsAfter(record),
-      advice: cellAdvice(record, this.#parts.defaultN),
+      advice: [...skipping.map(skipsInWords), ...cellAdvice(record, this.#parts.defaultN)],
     });
+  }
+
+  /** The old owners that lack room for what they gain in a join, and without whose copies it can end. */
+  #skipping(ring: RingView, needs: ReadonlyMap<NodeId, DiskNeed>): NodeId[] {
+    const { change, owners } = ring.record;
+    const full = owners
+      .map(({ id }) => id)
+      .filter((id) => {
+        const { diskBytes = 0, diskFreeBytes = Infinity } = needs.get(id) ?? {};
+        return diskBytes > diskFreeBytes;
+      });
+    if (change?.kind !== "join" || full.length === 0) return [];
+    const duties = dutiesAround(ring, this.#bucketRules(), ({ node }) => full.includes(node));
+    return full.filter((id) => duties.every(({ node }) => node !== id));
   }
 
   /**
@@ -296,9 +314,12 @@ export class RingOperations {
 
   /** What must be copied for the buckets that this node knows, and for those that are created by their first use. */
   #rules(): readonly QuorumRules[] {
-    const { self, buckets, cluster } = this.#parts;
-    const rules = [...rulesOf(buckets.list()), ...linearizableQuorumRules(cluster.ring.record)];
-    return weakestRules(new Map([[self, { rules }]]));
+    return weakestRules(new Map([[this.#parts.self, { rules: this.#bucketRules() }]]));
+  }
+
+  #bucketRules(): readonly QuorumRules[] {
+    const { buckets, cluster } = this.#parts;
+    return [...rulesOf(buckets.list()), ...linearizableQuorumRules(cluster.ring.record)];
   }
 
   async #state(polled?: RingReports): Promise<RingChangeState> {
@@ -330,8 +351,17 @@ function isNearlyFull({ diskFull, diskSizeBytes, diskFreeBytes, diskBytes }: Nod
   return diskFull || (diskSizeBytes > 0 && diskFreeBytes < ROOM_MIN * diskBytes);
 }
 
+function skipsInWords(id: NodeId): string {
+  return `${id} has no room for the partitions that it gains. The join ends without them, and ${id} gets them when it has deleted what it gives up. Until then, sloppy reads with r=1 can miss their keys.`;
+}
+
+interface DiskNeed {
+  readonly diskBytes: number;
+  readonly diskFreeBytes?: number;
+}
+
 /** A node keeps what it gives up until the change ends. So it needs room for all that it copies. */
-function diskNeed(id: NodeId, bytes: number, nodes: readonly NodeStatus[]) {
+function diskNeed(id: NodeId, bytes: number, nodes: readonly NodeStatus[]): DiskNeed {
   const total = (field: "diskBytes" | "rowBytes") => nodes.reduce((sum, n) => sum + n[field], 0);
   const overhead = Math.min(DISK_OVERHEAD_MAX, total("diskBytes") / total("rowBytes"));
   const node = nodes.find((each) => each.id === id && each.diskSizeBytes > 0);

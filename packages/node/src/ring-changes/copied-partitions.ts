@@ -45,6 +45,8 @@ export class CopiedPartitions {
   readonly obstacles = new Map<NodeId, Obstacle>();
   /** Sources that were recovering, and are not recorded because their linearizable keys cannot be copied yet. */
   readonly recovering = new Set<NodeId>();
+  /** See `ScanReport.skipped`. After a restart, the node finds out anew whether it has room. */
+  readonly skipped = new Map<NodeId, Set<number>>();
 
   constructor(store: MetaStore) {
     this.#store = store;
@@ -84,6 +86,7 @@ export class CopiedPartitions {
     this.#change = change ?? "";
     this.obstacles.clear();
     this.recovering.clear();
+    this.skipped.clear();
   }
 
   /** Whether the source was read to its end: as a whole replica, or as one that was recovering (`partial`). */
@@ -94,6 +97,10 @@ export class CopiedPartitions {
   /** Whether any source of the partition was read to its end. */
   hasAny(partition: number): boolean {
     return this.#copied.has(partition);
+  }
+
+  isSkipped(partition: number): boolean {
+    return [...this.skipped.values()].some((partitions) => partitions.has(partition));
   }
 
   /** Where the copy from this source goes on. Undefined: at the start. */
@@ -169,6 +176,7 @@ export class CopiedPartitions {
       change: this.#change,
       whole: this.#bySource("whole", waiting),
       partial: this.#bySource("partial", waiting),
+      ...(this.skipped.size > 0 && { skipped: this.skipped }),
       obstacles,
     };
   }

@@ -7,9 +7,11 @@ import type { Core } from "../core/core.ts";
 import type { LinearizableCopier } from "../linearizable/linearizable-copier.ts";
 import { scanWholePartition } from "../linearizable/partition-keys.ts";
 import { StoreFailure } from "../storage/store-failure.ts";
+import type { CopiedPartitions } from "./copied-partitions.ts";
 
 export interface KeyHandoverParts extends Pick<Core, "cluster" | "peers" | "store"> {
   readonly linearizableCopier: Pick<LinearizableCopier, "copy">;
+  readonly copiedPartitions: Pick<CopiedPartitions, "isSkipped">;
 }
 
 /** What this node must do before a change ends with the owners of `side`. */
@@ -77,7 +79,10 @@ export class KeyHandover {
       const acceptsLoss = change!.acceptLoss || givenUp.size > 0 || (areTooFew && side === "old");
       const duty = { ...layout, side, partition, acceptsLoss };
       if (up.length === 0 && erasing.includes(self)) yield { ...duty, source: undefined };
-      if (up.includes(self) && (areTooFew || recovers))
+      // The other new primaries have copied all keys of a partition for which this node had no room.
+      const isExcused =
+        side === "new" && !areTooFew && this.#parts.copiedPartitions.isSkipped(partition);
+      if (up.includes(self) && (areTooFew || recovers) && !isExcused)
         for (const source of erasing.filter(isUp)) yield { ...duty, source };
     }
   }

@@ -1,16 +1,27 @@
 import { findEmptyPartitions } from "@coterie/anti-entropy";
 import { inLanes, type NodeId, type RowKey, sleep } from "@coterie/core";
 import type { Bucket } from "@coterie/quorum";
-import { type ScanDuty, scanDuties, weakestRules } from "@coterie/rebalance";
+import type { ScanDuty } from "@coterie/rebalance";
+import { type DutyReport, reportedDuties } from "@coterie/rebalance/internal";
 import { PassLoop } from "../background/pass-loop.ts";
 import { linearizableQuorumRules, rulesOf } from "../buckets/bucket-rules.ts";
 import type { CoreWith } from "../core/core.ts";
 import type { LinearizableCopier, TakenStates } from "../linearizable/linearizable-copier.ts";
-import type { ReadPartitionResult } from "../replicas/read-partition.ts";
+import { type ReadPartitionResult, readPartition } from "../replicas/read-partition.ts";
 import type { CopiedPartitions } from "./copied-partitions.ts";
 
 export interface PartitionCopierParts
-  extends CoreWith<"cluster" | "buckets" | "peers" | "emptyPartitions" | "rowCopier" | "copyPace"> {
+  extends CoreWith<
+    | "cluster"
+    | "buckets"
+    | "peers"
+    | "emptyPartitions"
+    | "rowCopier"
+    | "copyPace"
+    | "store"
+    | "ringGossip"
+    | "reportPoller"
+  > {
   readonly copiedPartitions: CopiedPartitions;
   readonly linearizableCopier: Pick<LinearizableCopier, "copy">;
 }
@@ -68,6 +79,8 @@ export class PartitionCopier {
     await this.#askForBuckets();
     const lanes = (): number => this.#parts.copyPace.lanes;
     await this.#recordEmptyPartitions(change!.id);
+    if (await this.#hasNoRoom()) await this.#skipPartitions(change!.id);
+    else copiedPartitions.skipped.clear();
     const duties = this.#openDuties();
     await inLanes(duties, lanes, async (duty) => {
       if (this.#mayCopy(change?.id)) await this.#copyPartition(duty);
@@ -107,16 +120,59 @@ export class PartitionCopier {
 
   /** The scans that this node still has to make, for the buckets that it has just exchanged with the others. */
   #openDuties(): readonly ScanDuty[] {
-    const { cluster, buckets, copiedPartitions, self } = this.#parts;
+    const { cluster, buckets, copiedPartitions, self, reportPoller } = this.#parts;
     const known = [...rulesOf(buckets.list()), ...linearizableQuorumRules(cluster.ring.record)];
-    // For each N, the smallest quorums that any of these buckets allows. They decide how many sources must be read.
-    const rules = weakestRules(new Map([[self, { rules: known }]]));
-    return scanDuties(cluster.ring, rules).filter(({ node, partition, sources, required }) => {
-      const sourcesRead = sources.filter((source) =>
-        copiedPartitions.has(source, partition, "whole"),
-      );
-      return node === self && sourcesRead.length < required;
-    });
+    const { skipped } = copiedPartitions;
+    const own = { rules: known, scans: { change: cluster.ring.record.change?.id ?? "", skipped } };
+    // This node may have to stand in for others that have no room.
+    const full = [...reportPoller.latest].filter(
+      ([, { scans }]) => scans?.change === own.scans.change && scans.skipped,
+    );
+    const reports = new Map<NodeId, DutyReport>([...full, [self, own]]);
+    return reportedDuties(cluster.ring, reports).filter(
+      ({ node, partition, sources, required }) => {
+        const sourcesRead = sources.filter((source) =>
+          copiedPartitions.has(source, partition, "whole"),
+        );
+        return node === self && sourcesRead.length < required;
+      },
+    );
+  }
+
+  /** Whether this node is an old owner with a full disk, to which only the end of a join will give room. */
+  async #hasNoRoom(): Promise<boolean> {
+    const { cluster, store, self } = this.#parts;
+    const { change } = cluster.ring.record;
+    if (change?.kind !== "join" || change.nodes.includes(self)) return false;
+    if (this.#openDuties().length === 0 && this.#parts.copiedPartitions.skipped.size === 0)
+      return false;
+    return (await store.stats()).some(({ storage }) => storage?.whyFull !== undefined);
+  }
+
+  /**
+   * Asks to skip what is left to copy (`dutiesAround`). The node still reads one row from each source, in order to
+   * adopt its era. Otherwise it could keep old rows of the partition whose deletes were collected.
+   */
+  async #skipPartitions(changeId: string): Promise<void> {
+    const { skipped } = this.#parts.copiedPartitions;
+    const oneRow = { as: "gainer", pageRows: () => 1, to: new Uint8Array() } as const;
+    const silent = new Set<NodeId>();
+    for (const { partition, sources, standsIn } of this.#openDuties()) {
+      for (const source of standsIn ? [] : sources) {
+        if (silent.has(source) || skipped.get(source)?.has(partition)) continue;
+        const read = await readPartition(
+          this.#parts,
+          source,
+          partition,
+          oneRow,
+          async () => undefined,
+        );
+        if (!this.#mayCopy(changeId)) return;
+        if (read.obstacle !== undefined) silent.add(source);
+        else if (!read.recovering)
+          skipped.set(source, (skipped.get(source) ?? new Set<number>()).add(partition));
+      }
+    }
   }
 
   /** Records those partitions as copied that are empty at enough sources. */
@@ -136,7 +192,13 @@ export class PartitionCopier {
    * A recovering source may lack rows. It is copied too, but recorded as `partial`, which counts only with
    * `--accept-loss`. If too few sources were complete, such a change goes on with the primaries `elsewhere`.
    */
-  async #copyPartition({ partition, sources, required, elsewhere = [] }: ScanDuty): Promise<void> {
+  async #copyPartition({
+    partition,
+    sources,
+    required,
+    elsewhere = [],
+    standsIn,
+  }: ScanDuty): Promise<void> {
     const { copiedPartitions, timers } = this.#parts;
     const isWhole = (source: NodeId): boolean => copiedPartitions.has(source, partition, "whole");
     const stillNeeded = required - sources.filter(isWhole).length;
@@ -151,6 +213,7 @@ export class PartitionCopier {
       if (isWhole(source) || copiedPartitions.obstacles.has(source)) continue;
       // After one source, most rows are here. From the others, read only the clocks, and fetch the rows that differ.
       const withValues =
+        !standsIn &&
         copied.whole.length === 0 &&
         !copiedPartitions.hasAny(partition) &&
         !this.#sharesRowsWith(source);

@@ -26,6 +26,7 @@ export function reportToWire({
     change: scans?.change ?? "",
     whole: scans === undefined ? [] : readToWire(scans.whole),
     partial: scans === undefined ? [] : readToWire(scans.partial),
+    skipped: scans?.skipped === undefined ? [] : readToWire(scans.skipped),
     scanObstacles: scans === undefined ? [] : obstaclesToWire(scans.obstacles),
     leftovers: leftovers.partitions,
     leftoverObstacles: obstaclesToWire(leftovers.obstacles),
@@ -40,6 +41,7 @@ export function reportFromWire(report: RingReport): NodeRingReport {
     change,
     whole: readFromWire(report.whole),
     partial: readFromWire(report.partial),
+    ...(report.skipped.length > 0 && { skipped: readFromWire(report.skipped) }),
     obstacles: obstaclesFromWire(report.scanObstacles),
   };
   return {

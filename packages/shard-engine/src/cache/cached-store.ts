@@ -51,6 +51,10 @@ export class CachedStore implements Required<OrderedStore> {
     this.#rows.clear();
   }
 
+  get whyFull(): string | undefined {
+    return this.#store.whyFull;
+  }
+
   stats(): StoreStats | undefined {
     return this.#store.stats?.();
   }

@@ -39,3 +39,11 @@ export const WRITE_TRAITS: Readonly<Record<WriteCommand["type"], WriteTraits>> =
   leaseJournal: { synced: true, forgetsCache: false, countsForQuorum: false },
   maintainJournals: { synced: false, forgetsCache: false, countsForQuorum: false },
 };
+
+/** Whether a full disk refuses the command. The others may use its reserve. */
+export function addsData(command: WriteCommand): boolean {
+  if (command.type === "page") return command.writes.some(addsData);
+  if (command.type === "linearizable") return command.step !== "drop" && command.step !== "forget";
+  if (command.type === "buildIndexes") return true;
+  return command.type === "mint" || command.type === "merge" || command.type === "keepHint";
+}

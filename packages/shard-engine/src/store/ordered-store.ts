@@ -97,6 +97,8 @@ export interface OrderedStore {
    */
   forget?(): void;
   stats?(): StoreStats | undefined;
+  /** See `StoreStats.whyFull`. */
+  readonly whyFull?: string | undefined;
   /**
    * Waits until everything committed so far is on the disk. Only for a store whose commits do not wait for it. Throws
    * `StorageError`.

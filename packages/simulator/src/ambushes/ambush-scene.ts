@@ -168,6 +168,12 @@ export class AmbushScene {
     this.cluster.node(id).disk.isFull = true;
   }
 
+  fillDiskToReserve(id: NodeId): void {
+    if (!this.#active) return;
+    this.note(`the disk of ${id} has only its reserve left`);
+    this.cluster.node(id).disk.fillToReserve();
+  }
+
   failNextCommit(id: NodeId): void {
     if (this.#active) this.cluster.node(id).disk.failNextCommit();
   }

@@ -31,7 +31,10 @@ const slowLeaver: Ambush = {
   },
 };
 
-/** An owner cannot store the steps of a ring change. It serves under the old ring until the change is over. */
+/**
+ * An owner cannot store the steps of a ring change. It serves under the old ring until the change is over. If an old
+ * owner gains a partition in a join, that owner can store the steps but no rows, so the join must end without its copy.
+ */
 const laggard: Ambush = {
   name: "an old owner's disk is full for a whole ring change",
   needs: ["ringChanges"],
@@ -39,7 +42,10 @@ const laggard: Ambush = {
   async play(scene) {
     const { node } = await scene.phase("joining");
     const old = scene.owners.filter((id) => id !== node);
-    scene.fillDisk(pick(scene.random, old));
+    const full = pick(scene.random, old);
+    const gainer = oldGainerOfJoin(scene);
+    if (gainer === undefined) scene.fillDisk(full);
+    else scene.fillDiskToReserve(gainer);
     await Promise.race([scene.phase("stable"), scene.sleep(CHANGE_MS)]);
     await scene.sleep(1_000, 3_000);
   },
@@ -98,6 +104,13 @@ const crashAtPhase: Ambush = {
     await Promise.all(dying.map((id) => scene.crash(id, 20 + below(scene.random, 400))));
   },
 };
+
+function oldGainerOfJoin({ cluster: { ring }, bucket, owners }: AmbushScene): NodeId | undefined {
+  if (ring.record.change?.kind !== "join") return undefined;
+  return Array.from({ length: ring.record.partitions }, (_, each) => ring.gainers(each, bucket.n))
+    .flat()
+    .find((id) => owners.includes(id));
+}
 
 /** Two old owners of one partition. If the ring change moves partitions, it is one of those. */
 function pairThatMoves(scene: AmbushScene): NodeId[] {

@@ -8,6 +8,7 @@ import {
   MemoryStore,
   markAllRecovering,
   markReplacement,
+  type StoreStats,
 } from "@coterie/shard-engine";
 
 const COMMIT_MS = 2;
@@ -23,9 +24,20 @@ interface FailedSync {
   readonly onCommit: (afterMs: number) => void;
 }
 
+/** A store that can be full except for its reserve, as that of a real node. */
+class ReservingStore extends MemoryStore {
+  whyFull: string | undefined;
+
+  stats(): StoreStats | undefined {
+    const { whyFull } = this;
+    const work = { commits: 0, failedCommits: 0, writes: 0, commitMs: 0, commitMsMax: 0 };
+    return whyFull === undefined ? undefined : { whyFull, fileBytes: 0, walBytes: 0, ...work };
+  }
+}
+
 /** A machine's disk. It outlives processes. It may be slow, full or broken, and may be lost. */
 export class SimulatedDisk {
-  #store = new MemoryStore();
+  #store = new ReservingStore();
   /** The mean duration of one commit. */
   commitMs = COMMIT_MS;
   /** No commit succeeds. */
@@ -61,6 +73,11 @@ export class SimulatedDisk {
     return tookMs;
   }
 
+  /** The disk takes no more data until it is healed. Its reserve still takes deletions, and the node's own facts. */
+  fillToReserve(): void {
+    this.#store.whyFull = "there is no space left, except for a reserve";
+  }
+
   failNextCommit(): void {
     this.#failsNext = true;
   }
@@ -74,6 +91,7 @@ export class SimulatedDisk {
   heal(): void {
     this.commitMs = COMMIT_MS;
     this.isFull = false;
+    this.#store.whyFull = undefined;
     this.#failsNext = false;
     this.#failedSync = undefined;
   }
@@ -104,7 +122,7 @@ export class SimulatedDisk {
 
   /** The data directory is lost. The next start finds an empty one. */
   wipe(): void {
-    this.#store = new MemoryStore();
+    this.#store = new ReservingStore();
   }
 
   /**
@@ -165,7 +183,7 @@ export class SimulatedDisk {
   /** An operator puts the damaged file of a stopped node aside, as `coterie quarantine` does. */
   quarantine(): void {
     const damaged = this.#store.reopen();
-    this.#store = new MemoryStore();
+    this.#store = new ReservingStore();
     copyMeta(damaged, this.#store);
     markAllRecovering(this.#store);
   }
@@ -192,13 +210,13 @@ export class SimulatedDisk {
 
   /** Takes over a plain copy of another disk, such as a snapshot of a volume. Nothing marks it as a copy. */
   copyFrom(copy: MemorySnapshot): void {
-    this.#store = new MemoryStore();
+    this.#store = new ReservingStore();
     this.#store.restore(copy);
   }
 
   /** An operator restores an older copy of the directory in the documented way. All of it is marked as recovering. */
   restore(copy: MemorySnapshot): void {
-    this.#store = new MemoryStore();
+    this.#store = new ReservingStore();
     this.#store.restore(copy);
     markAllRecovering(this.#store.reopen());
     markReplacement(this.#store.reopen());
@@ -206,7 +224,7 @@ export class SimulatedDisk {
 
   /** An operator restores a copy as another node, with this id, in a cluster of its own. */
   restoreAsNew(copy: MemorySnapshot, id: NodeId, random: Random): void {
-    this.#store = new MemoryStore();
+    this.#store = new ReservingStore();
     this.#store.restore(copy);
     leaveCluster(this.#store.reopen(), (birth) => birthOfRestoredNode(birth, id, random));
   }

@@ -116,6 +116,16 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
     "a new primary copies a partition from one old primary only",
     edit("rebalance/scan-progress.js", "left.length : duty.required", "left.length : 1"),
   ),
+  mutationShownBy(
+    { file: "full-disk-joins.test.ts", title: "keeps the writes" },
+    "nobody scans in the place of a gainer that has no room",
+    edit("rebalance/scan-duties.js", "!shrinks && !isSkipped", "!shrinks"),
+  ),
+  mutationShownBy(
+    { file: "full-disk-joins.test.ts", title: "waits for room" },
+    "a gainer skips a partition whose other primaries are no write quorum",
+    edit("rebalance/scan-duties.js", "withRoom.length >= skips.copies", "true"),
+  ),
   mutationIn(
     RING_IN_AMBUSH,
     "a ring change does not wait until leaving nodes have delivered their hints",

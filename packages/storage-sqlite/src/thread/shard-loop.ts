@@ -2,9 +2,7 @@ import { type MessagePort, receiveMessageOnPort } from "node:worker_threads";
 import type { RowKey } from "@coterie/core";
 import {
   type CommitResult,
-  refused,
   type ShardEngine,
-  type Staged,
   StorageError,
   type WriteCommand,
 } from "@coterie/shard-engine";
@@ -228,7 +226,7 @@ export class ShardLoop {
       reply = this.#beginResults();
     }
     const commands = writes.map(({ task }) => task as WriteCommand);
-    for (const [i, staged] of this.#stage(commands).entries()) {
+    for (const [i, staged] of this.#engine.stageAll(commands).entries()) {
       const command = commands[i]!;
       reply.uint32(writes[i]!.id);
       encodeStaged(reply, staged, command.type === "merge" ? command.versions : undefined);
@@ -248,16 +246,6 @@ export class ShardLoop {
       .slice(-REUSABLE_BUFFERS_MAX);
     const large = frames.filter(({ byteLength }) => byteLength > USUAL_FRAME_BYTES_MAX);
     if (large.length > 0) freeFrames(large);
-  }
-
-  /** On a full disk, new data is refused command by command. So it cannot fail the batch that stores a drop. */
-  #stage(writes: readonly WriteCommand[]): Staged[] {
-    const detail = this.#store.whyFull;
-    if (detail === undefined) return this.#engine.stageAll(writes);
-    const staged = this.#engine.stageAll(writes.filter((command) => !addsData(command)));
-    return writes.map((command) =>
-      addsData(command) ? refused("storage", detail) : staged.shift()!,
-    );
   }
 
   #sendCommitted(): void {
@@ -353,11 +341,4 @@ export class ShardLoop {
   #sendAnswer(id: number, result: Answer["result"]): void {
     this.#port.postMessage({ id, result } satisfies Answer);
   }
-}
-
-function addsData(command: WriteCommand): boolean {
-  if (command.type === "page") return command.writes.some(addsData);
-  if (command.type === "linearizable") return command.step !== "drop" && command.step !== "forget";
-  if (command.type === "buildIndexes") return true;
-  return command.type === "mint" || command.type === "merge" || command.type === "keepHint";
 }

@@ -21,6 +21,8 @@ const REPORT_TIMEOUT_MS = 1_000;
 /** Asks the nodes how far they are with a ring change. `RingChangeReporter` answers for each of them. */
 export class RingReportPoller {
   readonly #parts: RingReportPollerParts;
+  /** The result of the last poll. During a change, the driver of every owner polls now and then. */
+  latest: RingReports = new Map();
 
   constructor(parts: RingReportPollerParts) {
     this.#parts = parts;
@@ -41,6 +43,7 @@ export class RingReportPoller {
       if (report.type === "answer") reports.set(id, reportFromWire(report.value));
     });
     await Promise.all(asked);
+    this.latest = reports;
     return reports;
   }
 }

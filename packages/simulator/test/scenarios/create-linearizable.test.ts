@@ -1,5 +1,6 @@
 import { BucketMode, CreateBucketRequestSchema, create, Error_Code } from "@coterie/wire";
 import { expect, it } from "vitest";
+import { SdkProcess } from "../../src/clients/sdk-process.ts";
 import { Scenario } from "../../src/scenario/scenario.ts";
 
 const BUCKET = { name: "accounts", mode: BucketMode.LINEARIZABLE, n: 3 };
@@ -41,5 +42,19 @@ it("a name that was reserved for a linearizable bucket and never used is free ag
   expect(await define()).toMatchObject({ code: Error_Code.BUCKET_EXISTS });
   await scenario.run(31_000);
   expect(await define()).toMatchObject({ existed: false });
+  scenario.close();
+});
+
+it("a hundred first calls at once succeed, although each opens the new bucket itself", async () => {
+  const scenario = await Scenario.begin();
+  const { world, cluster } = scenario;
+  const { store } = await SdkProcess.start({ name: "app", world, cluster, random: world.random });
+  scenario.crash("n2");
+  await scenario.run(15_000);
+  const puts = Array.from({ length: 100 }, (_, i) =>
+    store.bucket("accounts", { mode: "linearizable" }).put(`k${i}`, i),
+  );
+  const results = await world.until(Promise.allSettled(puts), 60_000);
+  expect(results.filter(({ status }) => status === "rejected")).toHaveLength(0);
   scenario.close();
 });

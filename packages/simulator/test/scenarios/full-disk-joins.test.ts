@@ -57,7 +57,6 @@ describe("a join in which an old owner with a full disk gains partitions", () =>
     await begin();
     s.crash("n2");
     await s.run(15_000);
-    await s.world.until(exact().put("first", "creates the bucket"), 60_000);
     // Linearizable keys have no hints, so n2 still lacks them during the join.
     await forAllKeys((key) => exact().put(key, key));
     s.machine("n1").disk.fillToReserve();

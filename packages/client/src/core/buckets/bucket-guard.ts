@@ -12,6 +12,7 @@ import {
   checkDefinition,
   differences,
   indexesToWire,
+  SETTING_NAMES,
   SETTINGS,
   type Settings,
 } from "./bucket-settings.ts";
@@ -84,6 +85,7 @@ export class BucketGuard {
   readonly #timeoutMs: number;
   readonly #failFast: boolean;
   readonly #onWarning: (sentence: string) => void;
+  readonly #making = new Map<string, Promise<WireBucket>>();
 
   constructor({ sender, view, timeoutMs, failFast, onWarning }: BucketGuardParts) {
     this.#sender = sender;
@@ -180,7 +182,7 @@ export class BucketGuard {
     const cached = this.#known(name);
     if (cached === undefined && !creates) return;
     const fits = cached?.mode === MODES[mode].wire && differences(cached, wanted).length === 0;
-    const known = cached && (fits || !creates) ? cached : await this.#make(name, mode, wanted);
+    const known = cached && (fits || !creates) ? cached : await this.#makeOnce(name, mode, wanted);
     checkMode(name, mode, known.mode);
     for (const field of differences(known, wanted)) {
       const fact = `bucket "${name}" has ${field}=${known[field] || "none"}, not ${wanted[field]}`;
@@ -198,6 +200,20 @@ export class BucketGuard {
 
   #known(name: string): WireBucket | undefined {
     return this.#view.topology.buckets.get(name);
+  }
+
+  /** A program may open the bucket anew for each call. Many creations at once would hold each other up. */
+  #makeOnce(name: string, mode: BucketModeName, wanted: Settings): Promise<WireBucket> {
+    const id = JSON.stringify([
+      name,
+      mode,
+      SETTING_NAMES.map((field) => wanted[field]),
+      wanted.indexes,
+    ]);
+    const making =
+      this.#making.get(id) ?? this.#make(name, mode, wanted).finally(() => this.#making.delete(id));
+    this.#making.set(id, making);
+    return making;
   }
 
   async #make(

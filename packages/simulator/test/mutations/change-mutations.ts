@@ -117,7 +117,7 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
     edit("rebalance/scan-progress.js", "left.length : duty.required", "left.length : 1"),
   ),
   mutationShownBy(
-    { file: "full-disk-joins.test.ts", title: "keeps the writes" },
+    { file: "full-disk-joins.test.ts", title: "switches only when" },
     "nobody scans in the place of a gainer that has no room",
     edit("rebalance/scan-duties.js", "!shrinks && !isSkipped", "!shrinks"),
   ),

@@ -18,10 +18,10 @@ const phase = () => s.cluster.ring.record.phase;
 const primaries = (key: string) => s.nodesOf(key).slice(0, 3);
 const holds = (node: NodeId, key: string) => s.stored(node).some((row) => row.key === key);
 
-async function join(id: NodeId): Promise<void> {
+async function join(id: NodeId, waitMs = 30_000): Promise<void> {
   const nodes = [{ id, weight: 1, zone: "", cell: "c2" }];
   expect(await s.changeRing("n3", { kind: "join", nodes })).toBe("done");
-  await s.run(30_000);
+  await s.run(waitMs);
 }
 
 /** Cells of three and of two owners. When n6 completes the second one, the first three owners gain partitions. */
@@ -53,7 +53,28 @@ describe("a join in which an old owner with a full disk gains partitions", () =>
     expect(KEYS.filter((key) => holds("n1", key))).toEqual(owned);
   });
 
-  it("keeps the writes that an owner that stays has missed", async () => {
+  it("switches only when a write quorum of the new primaries has each write", async () => {
+    await begin({ hintBytesMax: 0 });
+    s.machine("n2").disk.fillToReserve();
+    await forAllKeys((key) => story().put(key, key, "unseen", STRICT));
+    await s.run(1_000);
+    s.machine("n2").disk.heal();
+    s.machine("n1").disk.fillToReserve();
+
+    await join("n6", 0);
+    for (let step = 0; step < 1_000 && phase() === "joining"; step++) await s.run(20);
+
+    expect(phase()).toBe("switched");
+    const nodes = ["n1", "n2", "n3", "n4", "n5", "n6"];
+    const holders = KEYS.map((key) => nodes.filter((node) => holds(node, key)));
+    await s.run(30_000);
+    const copies = KEYS.map(
+      (key, i) => primaries(key).filter((node) => holders[i]!.includes(node)).length,
+    );
+    expect(Math.min(...copies)).toBe(2);
+  });
+
+  it("keeps the linearizable writes that an owner that stays has missed", async () => {
     await begin();
     s.crash("n2");
     await s.run(15_000);

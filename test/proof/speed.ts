@@ -1,5 +1,5 @@
 // The proof `speed`. This build, the last release and other stores get the same load in alternating turns.
-// docs/reference/benchmarks.md has the method and the flags. Each row saves its result, so a run can be made in parts.
+// docs/internals/benchmarks.md has the method and the flags. Each row saves its result, so a run can be made in parts.
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { cpus, totalmem } from "node:os";
@@ -12,8 +12,7 @@ import { Run } from "./speed/run.ts";
 import { ROOT, Stores, versionOf } from "./speed/stores.ts";
 import {
   between,
-  faultTable,
-  type Line,
+  failureNotes, faultTable, type Line, mainTable,
   manualTable,
   shortfalls,
   speedTable,
@@ -154,7 +153,7 @@ function report(rows: readonly Saved[]): string {
   ].join("\n\n");
 }
 
-function failuresOf({ name, failures }: Pick<Saved, "name" | "failures">): string[] {
+function failuresOf({ name, failures }: Saved): string[] {
   return failures.length === 0
     ? []
     : [`Failures in \`${name}\`: ${failures.length}. The first: ${failures[0]}`];
@@ -173,11 +172,9 @@ function writePage(): void {
   if (rows.length === 0) refuse(`--write: ${folder} has no results yet`);
   const faults = rows.filter(({ name }) => name in PARTS["faults"]!);
   writeSection("faults", faults, faultTable);
-  writeSection(
-    "speed",
-    rows.filter((row) => !faults.includes(row)),
-    manualTable,
-  );
+  const others = rows.filter((row) => !faults.includes(row));
+writeSection("speed", others, manualTable);
+if (others.length > 0) replaceSection("main", mainTable(others.flatMap(({ lines }) => lines)));
 }
 
 function writeSection(
@@ -194,9 +191,7 @@ function writeSection(
   const parts = [
     tableOf(rows.flatMap(({ lines }) => lines)),
     `${rows[0]!.setting} ${turnsOf(rows)}`,
-    ...rows.flatMap(({ name, failures }) =>
-      failuresOf({ name, failures: failures.filter((text) => !text.includes("the release: ")) }),
-    ),
+    ...rows.flatMap(failureNotes),
   ];
   const curves = rows.flatMap((row) => row.curves ?? []).filter(({ points }) => points.length > 0);
   if (curves.length > 0) {
@@ -208,7 +203,11 @@ function writeSection(
     writeFileSync(join(ROOT, "docs/faults.svg"), timelinePlot(timelines));
     parts.push("![Latency over time, while each node in turn has a fault](faults.svg)");
   }
-  const page = join(ROOT, "docs/performance.md");
-  writeFileSync(page, between(readFileSync(page, "utf8"), section, parts.join("\n\n")));
+  replaceSection(section, parts.join("\n\n"));
+}
+
+function replaceSection(section: string, text: string): void {
+const page = join(ROOT, "docs/performance.md");
+  writeFileSync(page, between(readFileSync(page, "utf8"), section, text));
   console.error(`docs/performance.md has the results of ${section}`);
 }

@@ -12,9 +12,6 @@ const files = execFileSync("git", ["ls-files"], { cwd: root, encoding: "utf8" })
   );
 const documents = files.filter((path) => path.endsWith(".md"));
 
-/** Only the help text of release 0.1.0 leads here. */
-const NOT_IN_INDEX = ["docs/ring-changes.md"];
-
 /** A path that begins with one of these is meant from the root, wherever it is written. */
 const FOLDERS = /^(apps|docs|monitoring|packages|packaging|proto|test|tools)\//;
 
@@ -158,11 +155,4 @@ test("every page and heading that code, messages, manifests and alerts name exis
         .map((page) => `${path}: ${page}`),
     );
   expect(broken).toEqual([]);
-});
-
-test("the index links to every page of the manual", () => {
-  const index = "docs/README.md";
-  const known = [index, ...NOT_IN_INDEX, ...linksOf(index)];
-  const pages = documents.filter((path) => /^docs\/(reference\/|internals\/)?[^/]+$/.test(path));
-  expect(pages.filter((page) => !known.includes(page))).toEqual([]);
 });

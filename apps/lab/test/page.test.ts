@@ -34,8 +34,8 @@ test("the page has no script but its own", () => {
   expect(html).not.toContain("module");
 });
 
-test.each(all)("$title: docs/theory.md links to the scene", ({ id, title }) => {
-  const theory = readFileSync(join(import.meta.dirname, "../../../docs/theory.md"), "utf8");
+test.each(all)("$title: docs/internals/theory.md links to the scene", ({ id, title }) => {
+  const theory = readFileSync(join(import.meta.dirname, "../../../docs/internals/theory.md"), "utf8");
   expect(theory).toContain(`[*${title}*][${id}]`);
   expect(theory).toContain(`[${id}]: http://127.0.0.1:7480/#${id}\n`);
 });

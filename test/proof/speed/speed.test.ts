@@ -1,3 +1,5 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { SqliteStore } from "@coterie/storage-sqlite";
 import { expect, onTestFinished, test } from "vitest";
 import { RELEASES } from "../../releases/releases.ts";
@@ -7,8 +9,7 @@ import { latencyPlot, timelinePlot } from "./plot.ts";
 import { ROOT } from "./stores.ts";
 import {
   between,
-  faultTable,
-  type Line,
+  failureNotes, faultTable, type Line, MAIN_LINES, mainTable,
   manualTable,
   shortfalls,
   speedTable,
@@ -54,6 +55,31 @@ test("a ratio is taken within each turn in which both sides have a result", () =
   );
   const { against: _, ...toRelease } = line;
   expect(manualTable([line, toRelease])).toBe(manualTable([line]));
+});
+
+test("a main line has one row with all its comparisons in the first table, and none in the second", () => {
+  const line = (title: string, name: string, rate: number): Line => ({
+    title, builds: [[100]], better: "higher", against: { name, builds: [[rate]] },
+  });
+  const put = "put, 100 B: requests/s";
+  const lines = [line("rare", "etcd", 20), line(put, "etcd", 50), line(put, "Redis", 400)];
+  const rowsOf = (table: string): string[] => table.replace(/ +/g, " ").split("\n").slice(2);
+  expect(rowsOf(mainTable(lines))).toEqual([`| ${put} | 100 | etcd: 50 (2.00); Redis: 400 (0.25) |`]);
+  expect(rowsOf(manualTable(lines))).toEqual(["| rare | 100 | etcd: 20 | 5.00 |"]);
+});
+
+test("the manual's page begins with all main lines", () => {
+  const page = readFileSync(join(ROOT, "docs/performance.md"), "utf8");
+  const titles = [...page.matchAll(/^\| (\w.*?) +\|/gm)].map(([, title]) => title);
+  expect(titles.slice(0, MAIN_LINES.length)).toEqual(MAIN_LINES);
+});
+
+test("the manual names the lines that had failures, without their errors", () => {
+  const lines = ["put: ms", "put: MiB"].map((title): Line => ({ title, builds: [], better: "lower" }));
+  const row = { name: "puts", lines, failures: ["no cells: CoterieError: too many calls"] };
+  expect(failureNotes(row)).toEqual(["Some requests or turns failed while these lines were measured: *put*."]);
+  expect(failureNotes({ ...row, lines: [] })).toEqual(["The benchmark `puts` failed, so its lines are missing."]);
+  expect(failureNotes({ ...row, failures: ["the release: down"] })).toEqual([]);
 });
 
 test("a missed goal is named, and so is a median that is worse than every turn of the release", () => {

@@ -65,7 +65,7 @@ export function versionOf(name: keyof typeof PROGRAMS): string | undefined {
 /** Also says so if it is not. */
 function isInstalled(name: keyof typeof PROGRAMS): boolean {
   if (versionOf(name) !== undefined) return true;
-  console.error(`${name} is not installed, so it takes no turns: see docs/reference/benchmarks.md`);
+  console.error(`${name} is not installed, so it takes no turns: see docs/internals/benchmarks.md`);
   return false;
 }
 
@@ -412,7 +412,7 @@ function buildPeerLoad(directory: string): string {
     return program;
   } catch (error) {
     throw new Error(
-      `the load program needs Go and etcd's client, which docs/reference/benchmarks.md names: ${error}`,
+      `the load program needs Go and etcd's client, which docs/internals/benchmarks.md names: ${error}`,
     );
   }
 }

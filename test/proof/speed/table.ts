@@ -58,10 +58,40 @@ export function speedTable(lines: readonly Line[], release: string): string {
   );
 }
 
-/** The table for someone who chooses a store: it has no goals and no earlier builds. */
+/** The titles of the lines by which people choose a store. */
+export const MAIN_LINES: readonly string[] = [
+  "put, 100 B: requests/s",
+  "get, 100 B: requests/s",
+  "put, 100 B, one in flight: requests/s",
+  "put, 100 KiB: requests/s",
+  "compare-and-set, 100 B: requests/s",
+  "transaction of three keys: requests/s",
+  "page of 50: requests/s",
+  "put over HTTP, 100 B: requests/s",
+  "get over HTTP, 100 B: requests/s",
+  "put, 100 B: MiB of a node",
+];
+
+/** The manual's first table. It has one row for each main line that was measured, with all its comparisons. */
+export function mainTable(lines: readonly Line[]): string {
+  return textTable(
+    ["", "Coterie", "compared with (ratio)"],
+    MAIN_LINES.flatMap((title) => {
+      const same = lines.filter((line) => line.title === title);
+      const present = same[0]?.builds[0];
+      if (present === undefined) return [];
+      const others = same
+        .flatMap(({ against }) => against ?? [])
+        .map(({ name, builds: [other] }) => `${name}: ${figure(middle(other))} (${figure(ratio(present, other))})`);
+      return [[title, withSpread(present), others.join("; ")]];
+    }),
+  );
+}
+
+/** The manual's table of all other lines. It has no goals and no earlier builds. */
 export function manualTable(lines: readonly Line[]): string {
   // A further line of the same figure without `against` has only a goal.
-  const shown = lines.filter(({ title, against }, i) => against || lines[i - 1]?.title !== title);
+  const shown = lines.filter(({ title, against }, i) => against || lines[i - 1]?.title !== title).filter(({ title }) => !MAIN_LINES.includes(title));
   return textTable(
     ["", "Coterie", "compared with", "ratio"],
     shown.map(({ title, builds: [present = []], against }, index) => [
@@ -85,6 +115,18 @@ export function faultTable(lines: readonly Line[]): string {
       return [[title.split(":")[0]!, ...pair.map(({ builds }) => withSpread(builds[0]!)), ...etcd]];
     }),
   );
+}
+
+/** What the manual says about the failures of a row. Their errors, and failures of the release, are only in the output. */
+export function failureNotes(row: {
+  readonly name: string;
+  readonly lines: readonly Line[];
+  readonly failures: readonly string[];
+}): string[] {
+  if (row.failures.every((text) => text.includes("the release: "))) return [];
+  if (row.lines.length === 0) return [`The benchmark \`${row.name}\` failed, so its lines are missing.`];
+  const titles = new Set(row.lines.map(({ title }) => `*${title.split(":")[0]}*`));
+  return [`Some requests or turns failed while these lines were measured: ${[...titles].join("; ")}.`];
 }
 
 /** A sentence that says how many turns the rows had. A doubtful row is measured again with more. */

@@ -12,7 +12,10 @@ import { Run } from "./speed/run.ts";
 import { ROOT, Stores, versionOf } from "./speed/stores.ts";
 import {
   between,
-  failureNotes, faultTable, type Line, mainTable,
+  failureNotes,
+  faultTable,
+  type Line,
+  mainTable,
   manualTable,
   shortfalls,
   speedTable,
@@ -173,8 +176,8 @@ function writePage(): void {
   const faults = rows.filter(({ name }) => name in PARTS["faults"]!);
   writeSection("faults", faults, faultTable);
   const others = rows.filter((row) => !faults.includes(row));
-writeSection("speed", others, manualTable);
-if (others.length > 0) replaceSection("main", mainTable(others.flatMap(({ lines }) => lines)));
+  writeSection("speed", others, manualTable);
+  if (others.length > 0) replaceSection("main", mainTable(others.flatMap(({ lines }) => lines)));
 }
 
 function writeSection(
@@ -207,7 +210,7 @@ function writeSection(
 }
 
 function replaceSection(section: string, text: string): void {
-const page = join(ROOT, "docs/performance.md");
+  const page = join(ROOT, "docs/performance.md");
   writeFileSync(page, between(readFileSync(page, "utf8"), section, text));
   console.error(`docs/performance.md has the results of ${section}`);
 }

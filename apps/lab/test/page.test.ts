@@ -35,7 +35,10 @@ test("the page has no script but its own", () => {
 });
 
 test.each(all)("$title: docs/internals/theory.md links to the scene", ({ id, title }) => {
-  const theory = readFileSync(join(import.meta.dirname, "../../../docs/internals/theory.md"), "utf8");
+  const theory = readFileSync(
+    join(import.meta.dirname, "../../../docs/internals/theory.md"),
+    "utf8",
+  );
   expect(theory).toContain(`[*${title}*][${id}]`);
   expect(theory).toContain(`[${id}]: http://127.0.0.1:7480/#${id}\n`);
 });

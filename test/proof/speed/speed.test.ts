@@ -9,7 +9,11 @@ import { latencyPlot, timelinePlot } from "./plot.ts";
 import { ROOT } from "./stores.ts";
 import {
   between,
-  failureNotes, faultTable, type Line, MAIN_LINES, mainTable,
+  failureNotes,
+  faultTable,
+  type Line,
+  MAIN_LINES,
+  mainTable,
   manualTable,
   shortfalls,
   speedTable,
@@ -59,12 +63,17 @@ test("a ratio is taken within each turn in which both sides have a result", () =
 
 test("a main line has one row with all its comparisons in the first table, and none in the second", () => {
   const line = (title: string, name: string, rate: number): Line => ({
-    title, builds: [[100]], better: "higher", against: { name, builds: [[rate]] },
+    title,
+    builds: [[100]],
+    better: "higher",
+    against: { name, builds: [[rate]] },
   });
   const put = "put, 100 B: requests/s";
   const lines = [line("rare", "etcd", 20), line(put, "etcd", 50), line(put, "Redis", 400)];
   const rowsOf = (table: string): string[] => table.replace(/ +/g, " ").split("\n").slice(2);
-  expect(rowsOf(mainTable(lines))).toEqual([`| ${put} | 100 | etcd: 50 (2.00); Redis: 400 (0.25) |`]);
+  expect(rowsOf(mainTable(lines))).toEqual([
+    `| ${put} | 100 | etcd: 50 (2.00); Redis: 400 (0.25) |`,
+  ]);
   expect(rowsOf(manualTable(lines))).toEqual(["| rare | 100 | etcd: 20 | 5.00 |"]);
 });
 
@@ -75,10 +84,16 @@ test("the manual's page begins with all main lines", () => {
 });
 
 test("the manual names the lines that had failures, without their errors", () => {
-  const lines = ["put: ms", "put: MiB"].map((title): Line => ({ title, builds: [], better: "lower" }));
+  const lines = ["put: ms", "put: MiB"].map(
+    (title): Line => ({ title, builds: [], better: "lower" }),
+  );
   const row = { name: "puts", lines, failures: ["no cells: CoterieError: too many calls"] };
-  expect(failureNotes(row)).toEqual(["Some requests or turns failed while these lines were measured: *put*."]);
-  expect(failureNotes({ ...row, lines: [] })).toEqual(["The benchmark `puts` failed, so its lines are missing."]);
+  expect(failureNotes(row)).toEqual([
+    "Some requests or turns failed while these lines were measured: *put*.",
+  ]);
+  expect(failureNotes({ ...row, lines: [] })).toEqual([
+    "The benchmark `puts` failed, so its lines are missing.",
+  ]);
   expect(failureNotes({ ...row, failures: ["the release: down"] })).toEqual([]);
 });
 

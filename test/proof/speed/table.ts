@@ -82,7 +82,10 @@ export function mainTable(lines: readonly Line[]): string {
       if (present === undefined) return [];
       const others = same
         .flatMap(({ against }) => against ?? [])
-        .map(({ name, builds: [other] }) => `${name}: ${figure(middle(other))} (${figure(ratio(present, other))})`);
+        .map(
+          ({ name, builds: [other] }) =>
+            `${name}: ${figure(middle(other))} (${figure(ratio(present, other))})`,
+        );
       return [[title, withSpread(present), others.join("; ")]];
     }),
   );
@@ -91,7 +94,9 @@ export function mainTable(lines: readonly Line[]): string {
 /** The manual's table of all other lines. It has no goals and no earlier builds. */
 export function manualTable(lines: readonly Line[]): string {
   // A further line of the same figure without `against` has only a goal.
-  const shown = lines.filter(({ title, against }, i) => against || lines[i - 1]?.title !== title).filter(({ title }) => !MAIN_LINES.includes(title));
+  const shown = lines
+    .filter(({ title, against }, i) => against || lines[i - 1]?.title !== title)
+    .filter(({ title }) => !MAIN_LINES.includes(title));
   return textTable(
     ["", "Coterie", "compared with", "ratio"],
     shown.map(({ title, builds: [present = []], against }, index) => [
@@ -124,9 +129,12 @@ export function failureNotes(row: {
   readonly failures: readonly string[];
 }): string[] {
   if (row.failures.every((text) => text.includes("the release: "))) return [];
-  if (row.lines.length === 0) return [`The benchmark \`${row.name}\` failed, so its lines are missing.`];
+  if (row.lines.length === 0)
+    return [`The benchmark \`${row.name}\` failed, so its lines are missing.`];
   const titles = new Set(row.lines.map(({ title }) => `*${title.split(":")[0]}*`));
-  return [`Some requests or turns failed while these lines were measured: ${[...titles].join("; ")}.`];
+  return [
+    `Some requests or turns failed while these lines were measured: ${[...titles].join("; ")}.`,
+  ];
 }
 
 /** A sentence that says how many turns the rows had. A doubtful row is measured again with more. */

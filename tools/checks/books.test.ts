@@ -8,7 +8,7 @@ const USERS_WORDS_MAX = 75_000;
 /** It only leads on to other pages, for the help text of release 0.1.0. */
 const SIGNPOST = "docs/ring-changes.md";
 
-/** What a program writes into a page: the text between two markers, or all after a comment that says how to renew it. */
+/** Generated text lies between two markers, or after a comment that says how to renew it. */
 const GENERATED = /<!-- (\w+): begin -->.*?<!-- \1: end -->|<!--[^>]*--update.*/gs;
 
 const read = (path: string): string => readFileSync(join(root, path), "utf8");

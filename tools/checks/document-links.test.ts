@@ -73,8 +73,8 @@ const pagesOfCode = documents.filter((path) =>
   /^(CONTRIBUTING|docs\/(internals|decisions)\/|packages\/README|apps\/)/.test(path),
 );
 
-/** What these pages name although it is not ours: a function of SQLite, and an example. */
-const FOREIGN_NAMES = ["walFrames", "x.test.ts"];
+/** What these pages name although it is not ours: a function of SQLite, a call of etcd, and an example. */
+const FOREIGN_NAMES = ["walFrames", "Txn", "x.test.ts"];
 
 /** The text of a source file without its comments, which can be as outdated as a page. */
 function codeOf(file: string): string {

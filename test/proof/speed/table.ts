@@ -122,7 +122,7 @@ export function faultTable(lines: readonly Line[]): string {
   );
 }
 
-/** What the manual says about the failures of a row. Their errors, and failures of the release, are only in the output. */
+/** What the manual says about the failures of a row. It leaves out their errors, and failures of the release. */
 export function failureNotes(row: {
   readonly name: string;
   readonly lines: readonly Line[];

@@ -91,7 +91,7 @@ describe("a join in which an old owner with a full disk gains partitions", () =>
     s.machine("n1").disk.heal();
     await s.run(15_000);
     const reads = await forAllKeys((key) => exact().get(key));
-    expect(reads.map(({ value }) => value)).toEqual(KEYS);
+    expect(reads.map((read) => read.kind === "value" && read.value)).toEqual(KEYS);
   });
 
   it("waits for room if a bucket needs every replica for a write", async () => {

@@ -38,6 +38,7 @@ beforeAll(async () => {
       "client reader",
       "client writer",
       "client mailer",
+      "client mover",
     ].map((each) => `certs ${each} --dir ${certs}`),
   ]) {
     const { code, stderr } = await cluster.run(words.split(" "));
@@ -331,4 +332,28 @@ test("top shows keys as text, and only to a user who may read their bucket", asy
   );
   expect(hidden).toContain("that you may not read");
   expect(hidden).not.toMatch(/secret|carts/);
+});
+
+test("who may use only one bucket imports the newest change of DynamoDB into it, and hears of the limit", async () => {
+  const rights = ["--read", "carts", "--write", "carts"];
+  await cluster.changeUser("set", "mover", ...rights, "--tls-cert", tlsOf("admin").cert);
+  const file = join(cluster.directory, "changes.json");
+  const Keys = { id: { S: "moved" } };
+  const changes = ["2", "1"].map((N) => ({
+    Metadata: { WriteTimestampMicros: { N } },
+    Keys,
+    NewImage: { ...Keys, n: { N } },
+  }));
+  writeFileSync(file, JSON.stringify(changes));
+  const run = (...words: string[]) => cluster.run([...words, "--tls-cert", tlsOf("mover").cert]);
+  const { code, stderr } = await run(
+    "import",
+    "carts",
+    file,
+    "--dynamodb",
+    "--key=id",
+    "--replace",
+  );
+  expect([code, stderr]).toEqual([0, expect.stringContaining("only within this run")]);
+  expect(JSON.parse((await run("get", "carts", "moved")).stdout)).toEqual({ id: "moved", n: 2 });
 });

@@ -1,6 +1,8 @@
+import { createHash } from "node:crypto";
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { gzipSync } from "node:zlib";
+import { gunzipSync, gzipSync } from "node:zlib";
+import { sortable } from "@coterie/client";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { RealCluster } from "../support/real-cluster.ts";
 
@@ -91,11 +93,43 @@ test.each([
   expect(readdirSync(parts)).toEqual(["1.csv", "2.gz", "3.csv"]);
 });
 
+test("the columns of a table make a sortable key on request, and a remark names the option", async () => {
+  const path = folder("typed", { "a.csv": "who,n\nz,1\na/b,10\na/b,9\n" });
+  const words = ["import", "typed", path, "--group", "g", "--key", "who", "--key", "n"];
+  expect((await cluster.run([...words, "--dry-run"])).stderr).toContain("--key-types text,number");
+  await cluster.run([...words, "--key-types", "text,number"]);
+  expect(Object.keys(await contents("typed"))).toEqual([
+    sortable("a/b", 9),
+    sortable("a/b", 10),
+    sortable("z", 1),
+  ]);
+});
+
+test("file names stay text in remarks and errors", async () => {
+  const name = "x\u001b[31m\ny";
+  const path = folder("names", {
+    [`_${name}`]: "x",
+    "a.csv": "id\n1\n",
+    [name]: "Title\nid,n\n2,3\n",
+  });
+  for (const words of [
+    ["import", "names", path, "--key", "id"],
+    ["import", "names", path, "--key", "id", "--dry-run"],
+    ["import", "names", name],
+    ["export", "names", join(name, "out")],
+    ["restore", name],
+  ]) {
+    const { stderr } = await cluster.run(words);
+    expect(stderr).toContain("x\\u001b[31m\\ny");
+    expect(stderr).not.toContain(name);
+  }
+});
+
 describe("an export of DynamoDB", () => {
   const ID = "12345678901234567891";
   const item = (id: string, n: string) => ({ id: { N: id }, n: { S: n } });
-  const change = (id: string, n?: string) => ({
-    Metadata: { WriteTimestampMicros: { N: "1" } },
+  const change = (id: string, n?: string, hour = 1) => ({
+    Metadata: { WriteTimestampMicros: { N: `${Date.parse(at(hour))}001` } },
     Keys: { id: { N: id } },
     ...(n && { NewImage: item(id, n) }),
   });
@@ -115,12 +149,16 @@ describe("an export of DynamoDB", () => {
       [`${id}/manifest-summary.json`]: JSON.stringify({
         tableArn: "t",
         outputFormat: "DYNAMODB_JSON",
+        itemCount: records.length,
         ...summary,
       }),
       [`${id}/manifest-files.checksum`]: "sQMSpEILNgoQmarvDFonGQ==",
       [`${id}/manifest-files.json`]: lines(
         parts.map(([path, all]) => ({
           itemCount: all.length,
+          md5Checksum: createHash("md5")
+            .update(gzipSync(lines(all)))
+            .digest("base64"),
           dataFileS3Key: `prefix/AWSDynamoDB/${path}`,
         })),
       ),
@@ -138,7 +176,7 @@ describe("an export of DynamoDB", () => {
       change("2", "newer"),
       change("9"),
     ]),
-    ...exported("a", { exportFromTime: at(2), exportToTime: at(3) }, [change("2", "newest")]),
+    ...exported("a", { exportFromTime: at(2), exportToTime: at(3) }, [change("2", "newest", 2)]),
   };
   const load = (bucket: string, path: string, ...flags: string[]) =>
     cluster.run(["import", bucket, path, "--key", "id", ...flags]);
@@ -158,6 +196,108 @@ describe("an export of DynamoDB", () => {
     },
   );
 
+  const ALL: Record<string, string | Uint8Array> = { ...FULL, ...CHANGES };
+  const NEWEST_FIRST = ["data/a-x.json.gz", "data/b-x.json.gz", "c/data/c-x.json.gz"];
+  const LATEST = { 2: [{ id: 2, n: "newest" }], [ID]: [`{"id":${ID},"n":"old"}`] };
+  const BARE = Object.fromEntries(NEWEST_FIRST.map((name) => [name, ALL[name]!]));
+  const UNZIPPED = Object.fromEntries(NEWEST_FIRST.map((name) => [name, gunzipSync(ALL[name]!)]));
+
+  async function replace(bucket: string, ...words: string[]) {
+    const ended = await load(bucket, "--dynamodb", "--replace", ...words);
+    expect(ended.code, ended.stderr).toBe(0);
+    return ended;
+  }
+
+  test.each([
+    ["directories", ALL, ["a", "b", "c"]],
+    ["data-folders", ALL, ["data", "c/data"]],
+    ["files", ALL, NEWEST_FIRST],
+    ["unzipped-files", { ...ALL, ...UNZIPPED }, NEWEST_FIRST],
+    ["files-without-manifests", BARE, NEWEST_FIRST],
+  ])(
+    "gives the latest state from %s, newest first, in one run or in several",
+    async (name, files, parts) => {
+      const paths = parts.map((part) => join(folder(name, files), part));
+      await replace(name, ...paths);
+      expect(await contents(name)).toEqual(LATEST);
+      await cluster.run(["bucket", "create", `${name}-2`, "--mode", "linearizable"]);
+      for (const path of paths) await replace(`${name}-2`, path);
+      expect(await contents(`${name}-2`)).toEqual(LATEST);
+    },
+  );
+
+  test("is not undone by changes from before it, until the bucket or its times are dropped", async () => {
+    const path = folder("later", {
+      ...ALL,
+      ...exported("d", { exportTime: at(4) }, [{ Item: item("7", "only") }]),
+    });
+    for (const dropped of ["later", "later.import-times"]) {
+      await replace("later", join(path, "d"));
+      const { stdout } = await replace("later", join(path, "a"));
+      expect(stdout).toMatch(/1 record was skipped.*bucket drop later.import-times/);
+      await cluster.run(["bucket", "drop", dropped, "--yes"]);
+      await cluster.run(["bucket", "create", "later"]);
+      expect((await replace("later", join(path, "a"))).stdout).toContain("1 record imported");
+    }
+  });
+
+  test("has its times in a bucket with the same quorums, which the cluster can meet", async () => {
+    await cluster.run(["bucket", "create", "few", "--n", "2", "--r", "1", "--w", "1"]);
+    await replace("few", folder("few", ALL));
+    await using store = await cluster.connect();
+    expect(store.rawBucket("few.import-times").readNumbers).toMatchObject({ n: 2, r: 1, w: 1 });
+  });
+
+  test("keeps the newer changes of a run that it continues", async () => {
+    const older = Array.from({ length: 100 }, (_, i) => change(`${101 - i}`, "x".repeat(1_000)));
+    const whole = gzipSync(older.map((each) => JSON.stringify(each)).join("\n"), { level: 0 });
+    const path = folder("resumed", {
+      1: JSON.stringify(change("2", undefined, 2)),
+      2: whole.subarray(0, 95_000),
+    });
+    await cluster.run(["bucket", "create", "resumed"]);
+    expect((await load("resumed", path, "--dynamodb", "--replace")).code).toBe(2);
+    const { stdout, stderr } = await replace("resumed", folder("resumed", { 2: whole }), "--json");
+    expect(stderr).toContain("continuing after");
+    expect(JSON.parse(stdout)).toMatchObject({ records: 99, deleted: 1, outdated: 1 });
+    expect(await contents("resumed")).not.toHaveProperty("2");
+  });
+
+  describe("with a sort key", () => {
+    const grouped = (bucket: string, records: object[], ...flags: string[]) =>
+      replace(
+        bucket,
+        folder(bucket, { f: JSON.stringify(records) }),
+        "--group-field",
+        "n",
+        ...flags,
+      );
+
+    test("keeps the order of numbers, and finds their keys for a delete", async () => {
+      const numbers = [1n - 10n ** 38n, -10, -9.5, 0, 2, 10, 10n ** 38n - 2n, 10n ** 38n - 1n];
+      await grouped(
+        "numbers",
+        [...numbers, 7].map((n) => item(`${n}`, "g")),
+      );
+      await grouped("numbers", [{ Keys: item("7.0", "g") }]);
+      expect(Object.keys(await contents("numbers"))).toEqual(numbers.map((n) => sortable(n)));
+    });
+
+    test("keeps the order of bytes", async () => {
+      await grouped(
+        "bytes",
+        ["/w==", "AA==", "AAE="].map((B) => ({ id: { B }, n: { S: "g" } })),
+      );
+      expect(Object.keys(await contents("bytes"))).toEqual(["00+", "0001+", "ff+"]);
+    });
+
+    test("goes on with text in a bucket that has such keys, also in a new group", async () => {
+      await grouped("texts", [item("9", "g"), item("10", "g")], "--key-types", "text");
+      await grouped("texts", [item("11", "new"), { Keys: item("9", "g") }]);
+      expect(Object.keys(await contents("texts"))).toEqual(["10", "11"]);
+    });
+  });
+
   test("is unwrapped only on request, and the fault names the option", async () => {
     expect((await load("b", folder("plain", FULL), "--dry-run")).stderr).toContain(
       "add --dynamodb",
@@ -167,6 +307,9 @@ describe("an export of DynamoDB", () => {
   test.each([
     ["data/c-x.json.gz is missing", {}, "c/data/c-x.json.gz"],
     ["manifest-summary.json is missing", {}, "c/manifest-summary.json"],
+    ["does not have the checksum", { "c/data/c-x.json.gz": gzipSync("{}\n{}\n{}\n") }, "nothing"],
+    ["has 2 of the 3 items", { "c/data/c-x.json": "{}\n{}\n" }, "c/data/c-x.json.gz"],
+    ["lists 0 of 3 items", { "c/manifest-files.json": "" }, "nothing"],
     ["leaves a gap in time", CHANGES, "b"],
     ["is a full export, and newer", exported("d", { exportTime: at(2) }, []), "nothing"],
     ["is of another table", exported("d", { exportTime: at(2), tableArn: "u" }, []), "nothing"],

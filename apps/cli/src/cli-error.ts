@@ -68,16 +68,19 @@ export class CliError extends Error {
   /** Further fields of the JSON form, beside `code` and `message`. `refused`: the cluster refuses this node.
    * `exitCode`: another one than that of `code`. */
   readonly facts: Readonly<Record<string, unknown>>;
+  /** The message has line ends of its own. Otherwise they belong to a name that it quotes, and are shown as escapes. */
+  readonly hasLines: boolean;
 
   constructor(
     code: ErrorCode,
     message: string,
     facts: Readonly<Record<string, unknown>> = {},
-    options?: ErrorOptions,
+    options?: ErrorOptions & { readonly hasLines?: boolean },
   ) {
     super(message, options);
     this.code = code;
     this.facts = facts;
+    this.hasLines = options?.hasLines === true;
   }
 
   get exitCode(): number {

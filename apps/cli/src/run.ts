@@ -4,6 +4,7 @@ import { commandOf, commands } from "./commands.ts";
 import { checkArguments } from "./input/argument-check.ts";
 import { colors, note, programName, type Terminal } from "./output/terminal.ts";
 import { fileFault } from "./output/user-file.ts";
+import { visible, visibleLines } from "./output/visible.ts";
 import { version } from "./version.ts";
 
 /** Carries out one command line and resolves to the exit code. Never rejects and never ends the process. */
@@ -109,7 +110,12 @@ function asCliError(error: unknown, argv: readonly string[], terminal: Terminal)
   const fault = fileFault(error);
   if (fault !== undefined) return new CliError("storage", fault, {}, { cause: error });
   const { message, stack } = error instanceof Error ? error : new Error(String(error));
-  return new CliError("internal", `${message} (this is a bug in coterie: ${stack ?? "no stack"})`);
+  return new CliError(
+    "internal",
+    `${message} (this is a bug in coterie: ${stack ?? "no stack"})`,
+    {},
+    { hasLines: true },
+  );
 }
 
 /** Turns an error of commander into one sentence, which names the help that has the answer. */
@@ -130,11 +136,12 @@ function usageError(
 
 /** Prints the error that ended a command to stderr. */
 export function printError(
-  { code, message, facts }: CliError,
+  { code, message, facts, hasLines }: CliError,
   json: boolean,
   terminal: Terminal,
 ): void {
   const red = colors(terminal, "stderr").red;
+  const shown = hasLines ? visibleLines(message) : visible(message);
   if (json) note(terminal, JSON.stringify({ error: { code, message, ...facts } }));
-  else note(terminal, `${red("coterie:")} ${message}`);
+  else note(terminal, `${red("coterie:")} ${shown}`);
 }

@@ -32,6 +32,12 @@ export {
   withNumbersAsText,
 } from "./rounded-numbers.ts";
 export { shareInstances } from "./share-instances.ts";
-export { SORTABLE_DIGITS, SORTABLE_END, sortableNumber, sortableText } from "./sortable-parts.ts";
+export {
+  SORTABLE_DIGITS,
+  SORTABLE_END,
+  sortableDecimal,
+  sortableNumber,
+  sortableText,
+} from "./sortable-parts.ts";
 export { systemWarning, warnOnce } from "./system-warning.ts";
 export { TransientMap } from "./transient-map.ts";

@@ -35,3 +35,31 @@ function decimalOf(value: number | bigint): { scaled: bigint; decimals: number }
   const [whole, fraction = ""] = mantissa.split(".");
   return { scaled: BigInt(whole + fraction), decimals: fraction.length - Number(exponent) };
 }
+
+const DECIMAL = /^([-+]?)(?=\.?\d)(\d*)(?:\.(\d*))?(?:e([-+]?\d{1,3}))?$/i;
+/** The length of a long number is written with three digits. */
+const LONG_DIGITS_MAX = 999;
+
+/**
+ * Like `sortableNumber`, for a number in decimal notation, of which it keeps every digit. A number with more than
+ * `SORTABLE_DIGITS` digits before its point begins with their count, after a mark that sorts outside all shorter
+ * numbers. Undefined if the text is no number, or has more than 999 such digits.
+ */
+export function sortableDecimal(text: string): string | undefined {
+  const [, sign, whole, fraction = "", exponent = 0] = DECIMAL.exec(text) ?? [];
+  if (whole === undefined || text.length > 2 * LONG_DIGITS_MAX) return undefined;
+  const shift = Number(exponent) - fraction.length;
+  const size = BigInt(whole + fraction) * 10n ** BigInt(Math.max(shift, 0));
+  const decimals = Math.max(-shift, 0);
+  const width = Math.max(SORTABLE_DIGITS, String(size).length - decimals);
+  if (width > LONG_DIGITS_MAX) return undefined;
+  const isNegative = sign === "-" && size > 0;
+  const digits = String(isNegative ? 10n ** BigInt(width + decimals) - size : size).padStart(
+    width + decimals,
+    "0",
+  );
+  const rest = digits.slice(width).replace(/0+$/, "");
+  const count = String(isNegative ? LONG_DIGITS_MAX - width : width).padStart(3, "0");
+  const mark = width > SORTABLE_DIGITS ? `${isNegative ? "-" : ":"}${count}` : "";
+  return `${isNegative ? "-" : ""}${mark}${digits.slice(0, width)}${rest && `.${rest}`}`;
+}

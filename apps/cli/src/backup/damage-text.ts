@@ -1,4 +1,5 @@
 import type { Damage, Flaw } from "@coterie/backup/internal";
+import { visible } from "../output/visible.ts";
 import { timeOfMark } from "./moments-text.ts";
 /** What follows the name of a file. */
 export function damageInWords(damage: Damage): string {
@@ -17,13 +18,13 @@ export function damageInWords(damage: Damage): string {
 export function flawInWords(flaw: Flaw): string {
   switch (flaw.type) {
     case "file":
-      return `${flaw.path} ${damageInWords(flaw.damage)}`;
+      return `${visible(flaw.path)} ${damageInWords(flaw.damage)}`;
     case "step": {
       const until = flaw.endsAt ? `, so it ends at ${timeOfMark(flaw.endsAt)}` : "";
-      return `${flaw.path} lacks a whole file with step ${flaw.step} of its log${until}`;
+      return `${visible(flaw.path)} lacks a whole file with step ${flaw.step} of its log${until}`;
     }
     case "base":
-      return `${flaw.path} lacks a whole base`;
+      return `${visible(flaw.path)} lacks a whole base`;
   }
 }
 

@@ -1,6 +1,7 @@
 import type { FollowerEvent, Mark } from "@coterie/backup/internal";
 import { bytesToText, quantityToText } from "../output/table.ts";
 import { print, printJson, type Terminal } from "../output/terminal.ts";
+import { visible } from "../output/visible.ts";
 import { namesInWords } from "./backup-text.ts";
 import { damageInWords } from "./damage-text.ts";
 import { wordedError } from "./fault-text.ts";
@@ -69,7 +70,7 @@ export class FollowerLog {
 
   #print(line: Line): void {
     if (this.#isJson) printJson(this.#terminal, { time: new Date().toISOString(), ...line });
-    else print(this.#terminal, line.message);
+    else print(this.#terminal, visible(line.message));
   }
 }
 

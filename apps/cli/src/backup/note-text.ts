@@ -1,8 +1,10 @@
 // The words for each `Note` of a restore or an undo.
+
 import type { Note, Notes, Obstacle, OnNote } from "@coterie/backup/internal";
 import type { Bucket } from "@coterie/wire";
 import { bucketToJson } from "../output/bucket-text.ts";
 import { countToText, durationToText, quantityToText } from "../output/table.ts";
+import { visible } from "../output/visible.ts";
 import { linearizableGapsInWords } from "./backup-text.ts";
 import { flawInWords } from "./damage-text.ts";
 import { flagFor } from "./moments-text.ts";
@@ -10,7 +12,7 @@ import { flagFor } from "./moments-text.ts";
 export function sayNotes(say: (sentence: string) => void): OnNote {
   return (note) => {
     const words = (WORDS[note.type] as (note: Note) => Sentences)(note);
-    for (const sentence of [words].flat()) say(sentence);
+    for (const sentence of [words].flat()) say(visible(sentence));
   };
 }
 

@@ -31,6 +31,7 @@ import type { OptionsOf } from "../input/option-types.ts";
 import { ttl } from "../input/ttl.ts";
 import { bytesToText } from "../output/table.ts";
 import { note, print, printJson, type Terminal } from "../output/terminal.ts";
+import { visible } from "../output/visible.ts";
 import { StopSignal } from "../process/stop-signal.ts";
 import { secondsSince } from "../transfer/summary.ts";
 import { transferBar } from "../transfer/transfer-bar.ts";
@@ -183,7 +184,7 @@ async function unfollowCluster(terminal: Terminal, named: string, options: Optio
   if (options.json) return printJson(terminal, { directory, id: manifest.id });
   print(
     terminal,
-    `the nodes keep no more changes for ${directory}. Its moments can still be restored`,
+    `the nodes keep no more changes for ${visible(directory)}. Its moments can still be restored`,
   );
 }
 
@@ -271,7 +272,7 @@ async function backUpCluster(
   }
   print(
     terminal,
-    `${contentInWords(manifest, rows)} (${bytesToText(bytes)}) saved to ${resolve(directory)} in ${secondsSince(beganMs)} s`,
+    `${contentInWords(manifest, rows)} (${bytesToText(bytes)}) saved to ${visible(resolve(directory))} in ${secondsSince(beganMs)} s`,
   );
   if (deleted.length > 0) print(terminal, `deleted old backups: ${deleted.join(", ")}`);
   if (incompletePartitions.length > 0) {

@@ -89,7 +89,7 @@ function defineCa(command: Command, terminal: Terminal): void {
       note(terminal, `now create certificates for the nodes: ${next}`);
     } else {
       const shared = folder.file(AUTHORITY, "crt");
-      const first = `first copy ${shared} to all machines, and wait until each node has logged "uses a new certificate"`;
+      const first = `first copy ${visible(shared)} to all machines, and wait until each node has logged "uses a new certificate"`;
       note(terminal, `${first}. Then renew all certificates: ${next} --renew`);
     }
   });
@@ -292,7 +292,7 @@ function report(
   for (const { certificate, key, owner, expires } of shown) {
     print(
       terminal,
-      `created ${certificate} and ${key} for ${owner}, valid until ${expires.slice(0, 10)}`,
+      `created ${visible(certificate)} and ${visible(key)} for ${owner}, valid until ${expires.slice(0, 10)}`,
     );
   }
 }

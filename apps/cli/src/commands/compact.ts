@@ -6,6 +6,7 @@ import { notEmpty } from "../input/not-empty.ts";
 import { bytesToText, quantityToText } from "../output/table.ts";
 import { note, print, printJson, type Terminal } from "../output/terminal.ts";
 import { terminalBar } from "../output/terminal-bar.ts";
+import { visible } from "../output/visible.ts";
 
 export function define(command: Command, terminal: Terminal): void {
   command
@@ -33,7 +34,7 @@ export function define(command: Command, terminal: Terminal): void {
       for (const path of notErased)
         note(
           terminal,
-          `warning: ${path} may still hold deleted values: delete it when no node is recovering`,
+          `warning: ${visible(path)} may still hold deleted values: delete it when no node is recovering`,
         );
     });
 }

@@ -12,6 +12,7 @@ import { notEmpty } from "../input/not-empty.ts";
 import type { OptionsOf } from "../input/option-types.ts";
 import { ttl, ttlToText } from "../input/ttl.ts";
 import { note, print, printJson, programName, type Terminal } from "../output/terminal.ts";
+import { visible } from "../output/visible.ts";
 import { readCursorFile, writeCursorFile } from "../transfer/cursor-file.ts";
 import { exportLine } from "../transfer/record.ts";
 
@@ -104,7 +105,7 @@ async function readFeed(
     await writeCursorFile(file, cursor);
     note(
       terminal,
-      `${file} does not exist, so reading begins now: earlier changes are left out, except those of nodes that are down now`,
+      `${visible(file)} does not exist, so reading begins now: earlier changes are left out, except those of nodes that are down now`,
     );
   }
   try {

@@ -11,19 +11,24 @@ import type { OptionsOf } from "../input/option-types.ts";
 import { ttl } from "../input/ttl.ts";
 import { valueToJson } from "../output/key-value-text.ts";
 import { note, print, type Terminal } from "../output/terminal.ts";
+import { progressLines } from "../output/terminal-bar.ts";
 import { visible } from "../output/visible.ts";
 import { StopSignal } from "../process/stop-signal.ts";
 import { CELL_SYNTAXES } from "../transfer/cell-syntax.ts";
+import { ChangeTimes } from "../transfer/change-times.ts";
 import { BEGINNING, Checkpoint, type Progress } from "../transfer/checkpoint.ts";
 import { type Conflicts, ContestedKeys } from "../transfer/contested-keys.ts";
+import { checkDataFile } from "../transfer/dynamodb-export.ts";
 import { importLines, type LineOutcome, placeOf, recordOf } from "../transfer/import-lines.ts";
 import { ImportTally } from "../transfer/import-tally.ts";
 import { type InputFile, inputFiles } from "../transfer/input-files.ts";
+import { KEY_TYPES, type KeyType } from "../transfer/key-types.ts";
 import { makeExportedBucket } from "../transfer/make-exported-bucket.ts";
 import { type FileRecords, readFiles } from "../transfer/read-files.ts";
 import { FORMATS } from "../transfer/read-records.ts";
 import type { RecordShape } from "../transfer/record-shape.ts";
-import { conflictsText, printImported, secondsSince } from "../transfer/summary.ts";
+import { withSortKeys } from "../transfer/sort-keys.ts";
+import { conflictsText, outdatedText, printImported, secondsSince } from "../transfer/summary.ts";
 import { type TransferBar, transferBar } from "../transfer/transfer-bar.ts";
 import { addTransferOptions, callOptionsOf } from "../transfer/transfer-options.ts";
 
@@ -47,6 +52,11 @@ function declare(command: Command) {
       (field: string, fields: readonly string[] = []) => [...fields, field],
     )
     .option("--key-separator <text>", "text between the parts of a combined key", KEY_SEPARATOR)
+    .option(
+      "--key-types <types>",
+      "how each --key sorts in a group: text, number or binary, as in text,number (default: text, or the type of DynamoDB's sort key)",
+      keyTypeNames,
+    )
     .addOption(groupOption("put all records into the group of this name").conflicts("groupField"))
     .option("--group-field <field>", "field or column with the group of each record")
     .option("--value <field>", "field to store (default: the whole record)")
@@ -66,6 +76,11 @@ function declare(command: Command) {
         "--cells <syntax>",
         "how a table writes its cells: in quotation marks where needed, as they are, or with the backslashes of PostgreSQL's COPY",
       ).choices(CELL_SYNTAXES),
+    )
+    .option(
+      "--delimiter <character>",
+      "character between the cells of a table, such as ';' or tab, if it is not recognised",
+      delimiterNamed,
     )
     .option(
       "--columns <names>",
@@ -92,9 +107,26 @@ function columnNames(text: string): string[] {
   throw new InvalidArgumentError("Each column needs a name of its own.");
 }
 
+function keyTypeNames(text: string): KeyType[] {
+  const types = text.split(",").map((name) => KEY_TYPES.find((type) => type === name.trim()));
+  if (types.every((type) => type !== undefined)) return types;
+  throw new InvalidArgumentError(`The types are ${KEY_TYPES.join(", ")}.`);
+}
+
+function delimiterNamed(text: string): string {
+  if (/^(tab|\\t)$/i.test(text)) return "\t";
+  if (Buffer.byteLength(text) === 1 && !/["\r\n\w]/.test(text)) return text;
+  throw new InvalidArgumentError("It must be tab, or one ASCII character such as ';'.");
+}
+
 export function define(command: Command, terminal: Terminal): void {
   declare(command).action(async (bucket, names, options) => {
-    const files = await inputFiles(names, (text) => note(terminal, text));
+    const files = await inputFiles(names, (text) => note(terminal, visible(text)));
+    const progress = progressLines(terminal, options.json);
+    for (const [done, { name, origin }] of files.entries()) {
+      progress(`${done} of ${files.length} files compared with their manifest`);
+      if (origin !== undefined) await checkDataFile(name, origin);
+    }
     await (options.dryRun === true ? tryOut : importFiles)(terminal, bucket, files, options);
   });
 }
@@ -108,7 +140,8 @@ export had read. Any other record is kept beside existing values that differ fro
 bucket that does not exist yet gets the mode and time to live that the export names.
 
 Several files are read in the order given, and those of a directory in the order of their names. Of a DynamoDB export,
-the manifests say which files are read. An incremental export needs --replace, and also deletes keys.
+the manifests say which files are read. An incremental export needs --replace, and also deletes keys. With --dynamodb,
+the newest state of each item wins, in any order of files and runs; the bucket BUCKET.import-times stores the times.
 
 Exit codes:
   0  all records are written
@@ -154,9 +187,9 @@ async function importFiles(
     const names = files.map(({ name }) => name);
     const checkpoint = isRepeatable ? new Checkpoint(names, job) : undefined;
     const from = (await checkpoint?.load()) ?? BEGINNING;
-    let say = (text: string): void => void note(terminal, text);
+    let say = (text: string): void => void note(terminal, visible(text));
     const records = await open(terminal, files, from, options, (text) => say(text));
-    if (from.lines > 0) note(terminal, `continuing after ${records.placeInWords(from)}`);
+    if (from.lines > 0) say(`continuing after ${records.placeInWords(from)}`);
     const bar = transferBar(terminal, bytes, options);
     say = bar.say;
     const parts = { store, bucketName, shape, options, files, records, from, checkpoint, bar };
@@ -166,6 +199,9 @@ async function importFiles(
     const conflicts = await fileImport.conflicts();
     const summary = tally.summary(conflicts?.count ?? 0, secondsSince(beganMs));
     printImported(terminal, summary, options.json === true);
+    if (summary.outdated && options.json !== true) {
+      print(terminal, outdatedText(terminal, bucketName, summary.outdated, options));
+    }
     if (conflicts !== undefined && options.json !== true) {
       print(terminal, conflictsText(terminal, bucketName, conflicts, options));
     }
@@ -193,12 +229,18 @@ class FileImport {
   readonly #parts: FileImportParts;
   readonly #bucket: RawBucket;
   readonly #contested = new ContestedKeys();
+  readonly #times: ChangeTimes | undefined;
 
   constructor(parts: FileImportParts) {
-    const { store, bucketName, from, records } = parts;
+    const { store, bucketName, from, records, files, options, bar } = parts;
     this.tally = new ImportTally(from, records);
     this.#parts = parts;
     this.#bucket = store.rawBucket(bucketName);
+    const [group, call] = [options.group, callOptionsOf(options)];
+    const admin = new ClusterAdmin(options);
+    this.#times =
+      options.dynamodb &&
+      new ChangeTimes({ store, admin, bucketName, group, files, call, say: bar.say });
   }
 
   /** Resolves when all records are written that can be, or when a signal has come. */
@@ -206,7 +248,7 @@ class FileImport {
     const { tally } = this;
     const { files, records, checkpoint, bar, options } = this.#parts;
     const stop = new StopSignal();
-    const save = saver(checkpoint, bar.say);
+    const save = saver(checkpoint, () => this.#times?.isResumable !== false, bar.say);
     const faultOf = faultTeller(options.json === true, files);
     try {
       for await (const outcome of await this.#outcomes(stop.until(records.lines))) {
@@ -239,7 +281,12 @@ class FileImport {
     const known = (await store.buckets()).find(({ name }) => name === bucketName);
     // An earlier import would have sent the same operation ids, and made the bucket. So may an earlier file.
     const firstAttempt = known === undefined && from === BEGINNING && files.length === 1;
-    return importLines(lines, from, {
+    const existing = known && {
+      bucket: this.#bucket,
+      read: readForWrite(callOptionsOf(options), this.#bucket),
+    };
+    const typed = withSortKeys(lines, { ...options, shape, existing, say: bar.say });
+    return importLines(typed, from, {
       bucket: this.#bucket,
       shape,
       group: options.group,
@@ -247,10 +294,14 @@ class FileImport {
       clusterTime: clusterTime(new ClusterAdmin(options)),
       replace: options.replace === true,
       mode: known?.mode,
+      times: this.#times,
       contested: this.#contested,
       write: { ...callOptionsOf(options), w: options.w, firstAttempt },
       concurrency: options.concurrency,
-      prepare: (kind) => makeExportedBucket(store, bucketName, kind, options, bar.say),
+      prepare: async (kind) => {
+        await makeExportedBucket(store, bucketName, kind, options, bar.say);
+        await this.#times?.open();
+      },
     });
   }
 }
@@ -263,13 +314,12 @@ async function tryOut(
   options: Options,
 ): Promise<void> {
   const shape = shapeOf(options);
-  const { lines, format, placeInWords } = await open(terminal, files, BEGINNING, options, (text) =>
-    note(terminal, text),
-  );
+  const say = (text: string): void => note(terminal, visible(text));
+  const { lines, format, placeInWords } = await open(terminal, files, BEGINNING, options, say);
   const faultOf = faultTeller(options.json === true, files);
   let [good, deletions, malformed] = [0, 0, 0];
   let more = "";
-  for await (const line of lines) {
+  for await (const line of withSortKeys(lines, { ...options, shape, say })) {
     if (line.stopsReading) {
       more = `: nothing after ${placeInWords({ ...line, lines: line.number - 1 })} was read`;
     }
@@ -311,8 +361,21 @@ function recordsOf(count: number): string {
   return count === 1 ? "1 record" : `${count} records`;
 }
 
-function shapeOf({ key, keySeparator, value, groupField }: Options): RecordShape | undefined {
-  if (key !== undefined) return { keyFields: key, keySeparator, valueField: value, groupField };
+function shapeOf({
+  key,
+  keySeparator,
+  keyTypes,
+  value,
+  groupField,
+}: Options): RecordShape | undefined {
+  if (keyTypes !== undefined && keyTypes.length !== key?.length) {
+    throw new CliError(
+      "usage",
+      "--key-types needs one type for each --key, as in --key-types text,number",
+    );
+  }
+  if (key !== undefined)
+    return { keyFields: key, keySeparator, keyTypes, valueField: value, groupField };
   if ((value ?? groupField) === undefined) return undefined;
   const [flag, own] = value === undefined ? ["--group-field", "groups"] : ["--value", "values"];
   throw new CliError(
@@ -334,9 +397,24 @@ function nameOf(shape: RecordShape | undefined): string | undefined {
 function nameOfRest(options: Options, isSeveral: boolean): string {
   const { ttl: ttlMs, replace, encoding, format, cells, group, groupField } = options;
   // Earlier releases name only the first two. So their checkpoints still fit where nothing else is given.
-  const { columns, records, dynamodb } = options;
+  const { columns, records, dynamodb, delimiter, keyTypes } = options;
+  // A run that has stored no times of changes cannot be continued.
+  const timed = dynamodb && replace;
   const several = isSeveral || undefined;
-  const rest = { encoding, format, cells, group, groupField, columns, records, dynamodb, several };
+  const rest = {
+    encoding,
+    format,
+    cells,
+    group,
+    groupField,
+    columns,
+    records,
+    dynamodb,
+    several,
+    delimiter,
+    keyTypes,
+    timed,
+  };
   const named = Object.values(rest).some((each) => each !== undefined) ? [rest] : [];
   return JSON.stringify([ttlMs ?? null, replace === true, ...named]);
 }
@@ -351,6 +429,8 @@ function open(
   const { format, encoding, key: keyFields = [], keySeparator } = options;
   if (keyFields.length < 2 && keySeparator !== KEY_SEPARATOR) {
     note(terminal, "--key-separator has no effect without a second --key");
+  } else if (keySeparator !== KEY_SEPARATOR && options.keyTypes?.some((type) => type !== "text")) {
+    note(terminal, "--key-separator has no effect on sortable keys");
   }
   if (options.dynamodb && keyFields.length === 0) {
     throw new CliError("usage", "--dynamodb needs --key, because an export does not name its key");
@@ -360,12 +440,16 @@ function open(
 }
 
 /** Saves the progress from time to time. If that fails, the import continues without a checkpoint. */
-function saver(checkpoint: Checkpoint | undefined, say: (text: string) => void) {
+function saver(
+  checkpoint: Checkpoint | undefined,
+  isResumable: () => boolean,
+  say: (text: string) => void,
+) {
   let savedMs = performance.now();
   let target = checkpoint;
   return {
     async ifDue(progress: Progress, everyMs: number): Promise<void> {
-      if (target === undefined || performance.now() - savedMs < everyMs) return;
+      if (target === undefined || performance.now() - savedMs < everyMs || !isResumable()) return;
       try {
         await target.save(progress);
         savedMs = performance.now();

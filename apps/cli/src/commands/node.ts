@@ -10,6 +10,7 @@ import {
 } from "@coterie/storage-node/config";
 import { CliError } from "../cli-error.ts";
 import { print, printJson, type Terminal } from "../output/terminal.ts";
+import { visible } from "../output/visible.ts";
 import { ignoreHangup } from "../process/hangup.ts";
 import { Supervisor } from "../process/supervisor.ts";
 
@@ -122,7 +123,7 @@ async function runNode(
     supervisor.tell({ type: "serving", ...facts });
     log.info(facts, "serving");
     if (json) printJson(terminal, { node: facts });
-    else print(terminal, `node ${id} serves at ${address}, data in ${dataDirectory}`);
+    else print(terminal, `node ${id} serves at ${address}, data in ${visible(dataDirectory)}`);
   }
   await ended;
 }

@@ -4,6 +4,7 @@ import { type QuarantineReport, quarantine } from "@coterie/storage-node";
 import { onDataFiles } from "../data-files.ts";
 import { notEmpty } from "../input/not-empty.ts";
 import { note, print, printJson, programName, type Terminal } from "../output/terminal.ts";
+import { visible } from "../output/visible.ts";
 
 export function define(command: Command, terminal: Terminal): void {
   command
@@ -15,8 +16,9 @@ export function define(command: Command, terminal: Terminal): void {
       if (json) return printJson(terminal, report);
       const { movedTo, damagedLogs } = report;
       if (movedTo !== undefined) tell(terminal, report, movedTo);
-      else if (damagedLogs.length === 0) print(terminal, `no file in ${directory} is damaged`);
-      for (const log of damagedLogs) print(terminal, `${log} has lost writes`);
+      else if (damagedLogs.length === 0)
+        print(terminal, `no file in ${visible(directory)} is damaged`);
+      for (const log of damagedLogs) print(terminal, `${visible(log)} has lost writes`);
       if (damagedLogs.length === 0) return;
       note(
         terminal,
@@ -34,9 +36,10 @@ Examples:
   ${program} quarantine .coterie/dev/n2`;
 
 function tell(terminal: Terminal, { shards }: QuarantineReport, movedTo: string): void {
-  print(terminal, `${shards.length} file(s) moved to ${movedTo}`);
+  print(terminal, `${shards.length} file(s) moved to ${visible(movedTo)}`);
   // A reason ends with the advice to run this command.
-  for (const { reason } of shards) print(terminal, `  ${reason.split(": stop the node")[0]}`);
+  for (const { reason } of shards)
+    print(terminal, `  ${visible(reason.split(": stop the node")[0]!)}`);
   // The node keeps its facts in its first shard only.
   if (shards.some(({ shard, metaKept }) => shard === 0 && !metaKept)) {
     note(

@@ -4,6 +4,7 @@ import { reclaim } from "@coterie/storage-node";
 import { onDataFiles } from "../data-files.ts";
 import { notEmpty } from "../input/not-empty.ts";
 import { note, print, printJson, type Terminal } from "../output/terminal.ts";
+import { visible } from "../output/visible.ts";
 
 export function define(command: Command, terminal: Terminal): void {
   command
@@ -15,7 +16,7 @@ export function define(command: Command, terminal: Terminal): void {
       if (json) return printJson(terminal, { directory });
       print(
         terminal,
-        `${directory} can be started again; the node will first catch up with the others`,
+        `${visible(directory)} can be started again; the node will first catch up with the others`,
       );
       note(terminal, "never start the other copy again");
     });

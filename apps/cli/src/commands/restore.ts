@@ -49,6 +49,7 @@ import { commandToPaste } from "../output/command-to-paste.ts";
 import { RIGHTS_NEED_TLS, unheardInWords } from "../output/rights-text.ts";
 import { bytesToText, quantityToText } from "../output/table.ts";
 import { note, print, printJson, programName, type Terminal } from "../output/terminal.ts";
+import { visible } from "../output/visible.ts";
 import { secondsSince } from "../transfer/summary.ts";
 import { transferBar } from "../transfer/transfer-bar.ts";
 
@@ -486,7 +487,7 @@ async function restoreAnew(
     restoreAsNew(backup, directory, id, how),
   );
   if (json) return printJson(terminal, { directory, id: newId });
-  print(terminal, `restored into ${directory} as node ${newId} of a new cluster`);
+  print(terminal, `restored into ${visible(directory)} as node ${newId} of a new cluster`);
   const start = commandToPaste(terminal, ["node"], undefined, ["--data", directory]);
   note(terminal, `start it: ${start}`);
 }
@@ -506,7 +507,7 @@ async function restoreFrom(
   }
   await withProgress(terminal, options, (how) => restore(backup, directory, how));
   if (json) return printJson(terminal, { directory });
-  print(terminal, `restored into ${directory}`);
+  print(terminal, `restored into ${visible(directory)}`);
   const flags = ["--data", directory, "--join", "HOST:PORT"];
   const start = commandToPaste(terminal, ["node"], undefined, flags);
   note(terminal, `start it, and never start the old directory again: ${start}`);

@@ -52,6 +52,7 @@ import { keyInWords } from "../output/key-value-text.ts";
 import { quantityToText } from "../output/table.ts";
 import { note, print, printJson, type Terminal } from "../output/terminal.ts";
 import { writeUserFile } from "../output/user-file.ts";
+import { visible } from "../output/visible.ts";
 import { secondsSince } from "../transfer/summary.ts";
 import { transferBar } from "../transfer/transfer-bar.ts";
 
@@ -242,7 +243,7 @@ class UndoCommand {
     this.#isContinued = true;
     note(
       this.#terminal,
-      `continuing the undo of ${momentInWords(plan.head.plannedMs)}, with its window. For a new plan, delete ${place.path}`,
+      `continuing the undo of ${momentInWords(plan.head.plannedMs)}, with its window. For a new plan, delete ${visible(place.path)}`,
     );
     return plan;
   }

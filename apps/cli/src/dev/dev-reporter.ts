@@ -11,6 +11,7 @@ import {
   programName,
   type Terminal,
 } from "../output/terminal.ts";
+import { visible } from "../output/visible.ts";
 import type { ClusterDirectory } from "./cluster-directory.ts";
 import { DEMO_BUCKET, type DemoReport } from "./demo.ts";
 
@@ -187,5 +188,5 @@ function speed(count: number, seconds: number, unit: string): string {
 /** Shortens paths below the working directory. */
 function here(path: string): string {
   const short = relative(process.cwd(), path);
-  return short.startsWith("..") || short === "" ? path : short;
+  return visible(short.startsWith("..") || short === "" ? path : short);
 }

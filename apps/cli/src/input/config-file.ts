@@ -1,7 +1,8 @@
 import { readFileSync } from "node:fs";
 import { settings } from "@coterie/storage-node/config";
-import { isPair, isScalar, parseDocument, visit } from "yaml";
+import { isPair, isScalar, parseDocument, visit, YAMLError } from "yaml";
 import { CliError } from "../cli-error.ts";
+import { visible } from "../output/visible.ts";
 import { encodingOf } from "./text-encoding.ts";
 
 /** Settings for which YAML's numbers and booleans count. Elsewhere `007` and `1e3` are names. */
@@ -15,7 +16,14 @@ export function readConfigFile(path: string): { path: string; content: unknown }
   try {
     return { path, content: parseSettings(decode(readFileSync(path))) };
   } catch (error) {
-    throw new CliError("usage", `--config ${path} cannot be read: ${(error as Error).message}`);
+    // The parser shows the lines around a fault.
+    const hasLines = error instanceof YAMLError;
+    throw new CliError(
+      "usage",
+      `--config ${visible(path)} cannot be read: ${(error as Error).message}`,
+      {},
+      { hasLines },
+    );
   }
 }
 

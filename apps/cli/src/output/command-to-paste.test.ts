@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { Command } from "commander";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { commandToPaste } from "./command-to-paste.ts";
+import { commandToPaste, quote } from "./command-to-paste.ts";
 import type { Terminal } from "./terminal.ts";
 
 const { stdin, stdout, stderr } = process;
@@ -36,4 +36,10 @@ test("the cluster is named when it is neither the default nor the environment's"
   );
   const same = terminal({ COTERIE_CLUSTER: "127.0.0.1:9" });
   expect(commandToPaste(same, ["status"], options)).toBe("coterie status");
+});
+
+test("a word with control characters is shown without them, and a shell reads it back", () => {
+  const word = "it's\\\u001b[31m\u202e7\n";
+  expect(quote(word)).toMatch(/^[ -~]+$/);
+  expect(execFileSync("bash", ["-c", `printf %s ${quote(word)}`], { encoding: "utf8" })).toBe(word);
 });

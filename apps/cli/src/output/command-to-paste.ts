@@ -1,5 +1,6 @@
 import { type ClusterOptions, DEFAULT_CLUSTER } from "../cluster/cluster-options.ts";
 import { programName, type Terminal } from "./terminal.ts";
+import { visible } from "./visible.ts";
 
 /**
  * A command line for the same cluster, ready to be pasted into a POSIX shell. `words` are the command and its
@@ -32,7 +33,15 @@ export function commandToPaste(
   return [programName(terminal), ...all.map(quote)].join(" ");
 }
 
-/** One word for a POSIX shell. */
+/** One word for a POSIX shell. Control characters are written as escapes in `$'…'`, which old versions of dash lack. */
 export function quote(word: string): string {
+  if (visible(word) !== word) return `$'${[...word].map(escaped).join("")}'`;
   return /^[A-Za-z0-9_@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
+}
+
+function escaped(character: string): string {
+  if (visible(character) === character) return character.replace(/['\\]/, "\\$&");
+  return [...Buffer.from(character)]
+    .map((byte) => `\\${byte.toString(8).padStart(3, "0")}`)
+    .join("");
 }

@@ -9,6 +9,7 @@ import {
 import { SWITCHES } from "@coterie/simulator/internal";
 import { quantityToText } from "../output/table.ts";
 import { colors, print, programName, type Terminal } from "../output/terminal.ts";
+import { visible } from "../output/visible.ts";
 
 /** Number of violations that are printed. The others are only counted. */
 const VIOLATIONS_SHOWN = 5;
@@ -28,7 +29,7 @@ export interface Finding {
 
 /** The command that shows a run that was written to a file. */
 export function labCommand(terminal: Terminal, file: string): string {
-  return `${programName(terminal)} lab ${file}`;
+  return `${programName(terminal)} lab ${visible(file)}`;
 }
 
 /** The command that repeats a run. */

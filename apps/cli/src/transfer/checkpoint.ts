@@ -20,6 +20,8 @@ export interface Progress {
   readonly expired?: number;
   /** Records that have deleted their key. */
   readonly deleted?: number;
+  /** Records of DynamoDB for whose key something newer was imported. */
+  readonly outdated?: number;
 }
 
 /** What an import does. It may continue an earlier one only if all of this is the same. */

@@ -14,7 +14,7 @@ test.each([
   ['{"M":{"S":{"N":"1"},"__proto__":{"S":"x"}}}', '{"S":1,"__proto__":"x"}'],
 ])("%s becomes %s, in an export and in the answer of a scan", (typed, plain) => {
   for (const text of [`{"Item":{"a":${typed}}}`, `{"a":${typed}}`]) {
-    expect(plainItem(text, false)).toEqual({ text: `{"a":${plain}}` });
+    expect(plainItem(text, false)).toMatchObject({ text: `{"a":${plain}}` });
   }
 });
 
@@ -30,10 +30,10 @@ test("a change gives its new image, or the key that was deleted, and needs --rep
   const change = { Metadata: { WriteTimestampMicros: { N: "1" } }, Keys: { id: { S: "a" } } };
   const image = (n: string) => ({ ...change.Keys, n: { N: n } });
   const updated = JSON.stringify({ ...change, OldImage: image("1"), NewImage: image("2") });
-  expect(plainItem(updated, true)).toEqual({ text: '{"id":"a","n":2}' });
+  expect(plainItem(updated, true)).toEqual({ text: '{"id":"a","n":2}', changedMicros: 1 });
   expect(plainItem(updated, false).fault).toContain("add --replace");
   for (const deleted of [change, { ...change, OldImage: image("1") }]) {
     const plain = plainItem(JSON.stringify(deleted), true);
-    expect(plain).toEqual({ text: '{"id":"a"}', isDeletion: true });
+    expect(plain).toEqual({ text: '{"id":"a"}', isDeletion: true, changedMicros: 1 });
   }
 });

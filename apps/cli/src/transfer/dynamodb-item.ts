@@ -19,7 +19,7 @@ const NUMBER = /^(?:\+|(-))?(?=\.?\d)0*(\d*)(?:\.(\d*))?([eE][+-]?\d+)?$/;
 export function plainItem(
   text: string,
   mayReplace: boolean,
-): Pick<Line, "text" | "fault" | "isDeletion"> {
+): Pick<Line, "text" | "fault" | "isDeletion" | "changedMicros" | "binaryFields"> {
   let record: unknown;
   try {
     record = JSON.parse(text);
@@ -28,13 +28,14 @@ export function plainItem(
     return { text };
   }
   if (!isObject(record)) return { text };
-  const { Item, Keys, NewImage } = record;
+  const { Item, Keys, NewImage, Metadata } = record;
   try {
-    if (!isItem(Keys)) return { text: mapOf(isItem(Item) ? Item : record, "") };
+    if (!isItem(Keys)) return itemOf(isItem(Item) ? Item : record);
     if (mayReplace) {
+      const changedMicros = microsOf(Metadata);
       return NewImage === undefined
-        ? { text: mapOf(Keys, ""), isDeletion: true }
-        : { text: mapOf(NewImage, "") };
+        ? { ...itemOf(Keys), changedMicros, isDeletion: true }
+        : { ...itemOf(NewImage), changedMicros };
     }
     const fault = "it is a change from an incremental export: add --replace, to replace and delete";
     return { text: undefined, fault };
@@ -44,6 +45,21 @@ export function plainItem(
     const fault = `its field "${error.message}" is no typed value of DynamoDB, such as {"S":"text"} or {"N":"7"}`;
     return { text: undefined, fault };
   }
+}
+
+function itemOf(fields: unknown): Pick<Line, "text" | "binaryFields"> {
+  const text = mapOf(fields, "");
+  const item = fields as Record<string, Fields>;
+  const binaryFields = Object.keys(item).filter((name) => "B" in item[name]!);
+  return { text, ...(binaryFields.length > 0 && { binaryFields }) };
+}
+
+/** Takes the time with or without its type. */
+function microsOf(metadata: unknown): number {
+  const time = isObject(metadata) ? metadata["WriteTimestampMicros"] : undefined;
+  const micros = Number(isObject(time) ? time["N"] : (time ?? 0));
+  if (Number.isSafeInteger(micros) && micros >= 0) return micros;
+  throw new NotTyped("Metadata.WriteTimestampMicros");
 }
 
 /** Whether a parsed record is an item in typed JSON, or a line of an export. */

@@ -14,6 +14,7 @@ import { readContextToken } from "@coterie/versions";
 import type { ClusterTime } from "../cluster/cluster-time.ts";
 import { readForWrite } from "../cluster/consistency-options.ts";
 import { inGroup } from "../cluster/group-option.ts";
+import type { ChangeTimes } from "./change-times.ts";
 import type { Progress } from "./checkpoint.ts";
 import { compactJson } from "./compact-json.ts";
 import type { ContestedKeys } from "./contested-keys.ts";
@@ -35,6 +36,8 @@ export interface ImportOptions {
   readonly replace: boolean;
   /** The mode of the bucket. Undefined: it does not exist yet. */
   readonly mode: BucketKind["mode"] | undefined;
+  /** Present if the records come from DynamoDB. */
+  readonly times?: ChangeTimes | undefined;
   readonly contested: ContestedKeys;
   readonly write: WriteOptions;
   readonly concurrency: number;
@@ -51,8 +54,9 @@ export interface ImportOptions {
  * - `skipped`: an earlier import wrote it, and since then it was deleted or replaced, or has expired.
  * - `expired`: it had expired before it was written.
  * - `deleted`: it asked to delete its key, which has no value now.
+ * - `outdated`: something newer was imported for its key.
  */
-type Fate = "written" | "unchanged" | "skipped" | "expired" | "deleted";
+type Fate = "written" | "unchanged" | "skipped" | "expired" | "deleted" | "outdated";
 
 /**
  * The result for a line. `progress` covers it and all lines before it. It does not change any more after the first
@@ -134,19 +138,20 @@ export function placeOf({
 
 /** Whether there were records, and all of them were malformed. Then the file may have some other content. */
 export function isAllMalformed(counts: Omit<Progress, "offset" | "lines">): boolean {
-  const { records, malformed, skipped = 0, expired = 0, deleted = 0 } = counts;
-  return records + skipped + expired + deleted === 0 && malformed > 0;
+  const { records, malformed, skipped = 0, expired = 0, deleted = 0, outdated = 0 } = counts;
+  return records + skipped + expired + deleted + outdated === 0 && malformed > 0;
 }
 
 /** What a line asks for. A deletion has no values. If the result is a string, it says what is wrong. */
 export function recordOf(
-  { text, fault = "", isDeletion }: Line,
+  { text, fault = "", isDeletion, keyTypes }: Line,
   bucket: string,
   { shape, group }: Pick<ImportOptions, "shape" | "group">,
 ): ImportRecord | string {
   if (text === undefined) return fault;
-  const ofKey = isDeletion && shape && { ...shape, valueField: undefined };
-  const record = intoGroup(parseLine(text, bucket, ofKey ?? shape), group);
+  const typed = keyTypes && shape ? { ...shape, keyTypes } : shape;
+  const ofKey = isDeletion && typed && { ...typed, valueField: undefined };
+  const record = intoGroup(parseLine(text, bucket, ofKey ?? typed), group);
   return isDeletion && typeof record !== "string" ? { ...record, values: [] } : record;
 }
 
@@ -166,7 +171,8 @@ export function countsWith<Counts extends Omit<Progress, "offset" | "lines">>(
     case "expired":
       return { ...counts, expired: expired + 1 };
     case "deleted":
-      return { ...counts, deleted: (counts.deleted ?? 0) + 1 };
+    case "outdated":
+      return { ...counts, [type]: (counts[type] ?? 0) + 1 };
     case "malformed":
       return { ...counts, malformed: malformed + 1 };
     default:
@@ -197,6 +203,10 @@ async function importLine(
     const target = { ...options, bucket: inGroup(options.bucket, record.group) };
     await ready(record);
     const work = async (before: Seen | undefined): Promise<Seen | undefined> => {
+      if (options.times !== undefined && !(await options.times.admit(record, line))) {
+        type = "outdated";
+        return before;
+      }
       if (line.isDeletion) {
         type = "deleted";
         return remove(record, target, queue);

@@ -58,7 +58,7 @@ export class ImportTally {
   }
 
   summary(conflicts: number, seconds: number): ImportSummary {
-    const { records, unchanged = 0, skipped = 0, expired = 0, deleted } = this.#counts;
+    const { records, unchanged = 0, skipped = 0, expired = 0, deleted, outdated } = this.#counts;
     const written = records - unchanged;
     const failed = this.faults;
     const doubt = this.#doubtful > 0 ? { inDoubt: this.#doubtful } : {};
@@ -69,6 +69,7 @@ export class ImportTally {
       skipped,
       expired,
       ...(deleted && { deleted }),
+      ...(outdated && { outdated }),
       failed,
       ...doubt,
       conflicts,

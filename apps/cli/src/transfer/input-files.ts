@@ -2,7 +2,7 @@ import { readdir, stat } from "node:fs/promises";
 import { basename, join, resolve, sep } from "node:path";
 import { CliError } from "../cli-error.ts";
 import { isCheckpoint } from "./checkpoint.ts";
-import { filesOfExports } from "./dynamodb-export.ts";
+import { filesOfExports, type Origin, originsOf } from "./dynamodb-export.ts";
 
 /** A file that an import reads. */
 export interface InputFile {
@@ -10,6 +10,8 @@ export interface InputFile {
   readonly name: string;
   /** Undefined for stdin or a pipe, such as `<(zcat dump.gz)` in a shell. They can be read only once. */
   readonly bytes: number | undefined;
+  /** Present if the manifest of a DynamoDB export lists the file. */
+  readonly origin?: Origin | undefined;
 }
 
 const SHOWN_MAX = 3;
@@ -35,7 +37,27 @@ export async function inputFiles(
     }
   }
   if (files.size === 0) throw new CliError("usage", `${names[0]} has no file to import`);
-  return [...files.values()];
+  return oldestFirst([...files.values()], new Set(names.map((name) => resolve(name))), say);
+}
+
+/** Sorts the files of DynamoDB's exports by time. Other files keep their places. */
+async function oldestFirst(
+  files: readonly InputFile[],
+  named: ReadonlySet<string>,
+  say: (sentence: string) => void,
+): Promise<InputFile[]> {
+  const loose = files.filter(({ origin, bytes }) => origin === undefined && bytes !== undefined);
+  const origins = await originsOf(
+    loose.map(({ name }) => name),
+    named,
+    say,
+  );
+  const all = files.map((file) => ({ origin: origins.get(file.name), ...file }));
+  const sorted = all
+    .filter(({ origin }) => origin)
+    .sort((a, b) => a.origin!.endMs - b.origin!.endMs);
+  let next = 0;
+  return all.map((file) => (file.origin === undefined ? file : sorted[next++]!));
 }
 
 async function filesAt(name: string, say: (sentence: string) => void): Promise<InputFile[]> {

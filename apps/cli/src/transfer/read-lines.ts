@@ -1,4 +1,5 @@
 import { CodecError, decodeUtf8 } from "@coterie/core";
+import type { KeyType } from "./key-types.ts";
 
 /** One line of a file, which may be larger than memory, or a record that may have several lines. */
 export interface Line {
@@ -22,6 +23,12 @@ export interface Line {
   readonly stopsReading?: true;
   /** The record says that its key was deleted. */
   readonly isDeletion?: true;
+  /** Present if the record is a change of a DynamoDB table: its time since 1970, or 0 if it names none. */
+  readonly changedMicros?: number;
+  /** The fields that are binary in DynamoDB, and base64 in `text`. */
+  readonly binaryFields?: readonly string[];
+  /** Takes the place of `RecordShape.keyTypes`. */
+  readonly keyTypes?: readonly KeyType[];
 }
 
 /** Where reading begins. */

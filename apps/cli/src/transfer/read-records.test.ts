@@ -532,3 +532,28 @@ describe("the records in a field", () => {
     expect(texts).toEqual(['{"id":1}', expect.stringContaining(fault)]);
   });
 });
+
+describe("the delimiter", () => {
+  const columns = ["id", "v"];
+
+  test.each([
+    ["A17;12,50\nB20;3,00\n", `--delimiter ';' to read line 1 as "A17" "12,50"`],
+    ["1\tSmith, Alice\n", "--delimiter tab"],
+    ["1|a;b\n", "--delimiter '|'"],
+    ["Prices, net\nA17;12,50\nB20;3,00\n", "--delimiter ';' to read line 2"],
+  ])("of %j is not guessed", async (content, advice) => {
+    await expect(read(content, { columns })).rejects.toThrow(advice);
+  });
+
+  test.each<[string, string, Partial<RecordOptions>, string]>([
+    ["its option", "A;12,50\n", { columns, delimiter: ";" }, "12,50"],
+    ["its option, if it is unusual", "id\u0001v\nA\u0001x,y\n", { delimiter: "\u0001" }, "x,y"],
+    ["the quotation marks of R", '"A";12,50\n', { columns }, "12,50"],
+    ["a quoted cell that has another one", 'A,"x;y"\n', { columns }, "x;y"],
+    ["the first line for Excel", "sep=;\r\nA;12,50\r\n", { columns }, "12,50"],
+    ["a header that repeats --columns", "id,v\nA,x;y\nB,x;y\n", { columns }, "x;y"],
+    ["the header, although a cell lists the key's name", "id;v\nA;en,id,fr\n", {}, "en,id,fr"],
+  ])("follows from %s", async (_, content, options, v) => {
+    expect((await read(content, options)).texts[0]).toBe(JSON.stringify({ id: "A", v }));
+  });
+});

@@ -2,6 +2,7 @@ import { CliError } from "../cli-error.ts";
 import { arrayInField } from "./array-in-field.ts";
 import type { CellSyntax } from "./cell-syntax.ts";
 import { type DecodedInput, decodeInput } from "./decode-input.ts";
+import { announcedDelimiter } from "./delimiter.ts";
 import { plainItem } from "./dynamodb-item.ts";
 import { type Line, type LineStart, readLines } from "./read-lines.ts";
 import { readTable } from "./read-table.ts";
@@ -26,6 +27,8 @@ export interface RecordOptions {
   readonly keyFields: readonly string[];
   /** Undefined: quoted, or in a table with tabs what its first rows show. */
   readonly cells?: CellSyntax | undefined;
+  /** The character between the cells of a table. Undefined: the content shows it. */
+  readonly delimiter?: string | undefined;
   /** The names of a table's columns. Undefined: its header has them. */
   readonly columns?: readonly string[] | undefined;
   /** The field of a JSON object whose array has the records. */
@@ -60,7 +63,7 @@ export async function readRecords(
   return { ...facts, lines: untilFault(plain, start) };
 }
 
-const TABLES_ONLY = ["cells", "columns"] as const;
+const TABLES_ONLY = ["cells", "columns", "delimiter"] as const;
 const JSON_ONLY = ["records", "dynamodb"] as const;
 
 async function recordsOf(
@@ -104,7 +107,7 @@ async function recordsOf(
 function tableOf(
   input: DecodedInput,
   start: LineStart,
-  { keyFields, cells, columns, say }: RecordOptions,
+  { keyFields, cells, columns, delimiter, say }: RecordOptions,
   format: Format,
 ): Pick<Records, "lines" | "remark"> {
   if (keyFields.length === 0) {
@@ -114,7 +117,8 @@ function tableOf(
         "it looks like a table: name the column that holds each record's key with --key",
     );
   }
-  const delimiters = format === "tsv" ? ["\t"] : undefined;
+  const named = delimiter ?? (format === "tsv" ? "\t" : announcedDelimiter(input.sample));
+  const delimiters = named === undefined ? undefined : [named];
   const shape =
     columns === undefined
       ? findTableShape(input, keyFields, delimiters, cells)

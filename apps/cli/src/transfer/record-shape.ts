@@ -5,6 +5,8 @@ import { isLosslessNumber, parse, stringify } from "lossless-json";
 import { quote } from "../output/command-to-paste.ts";
 import { compactJson } from "./compact-json.ts";
 import { isOfDynamoDb } from "./dynamodb-item.ts";
+import { type KeyType, sortablePart } from "./key-types.ts";
+import type { Line } from "./read-lines.ts";
 
 /**
  * The parts of a bucket's definition that belong to its data: how it handles concurrent writes, and how long a put
@@ -32,6 +34,8 @@ export interface RecordShape {
   readonly keyFields: readonly string[];
   /** The text between two parts of the key. */
   readonly keySeparator: string;
+  /** One for each of `keyFields`. Unless all are text, the key is that of the SDK's `sortable`, with no separator. */
+  readonly keyTypes?: readonly KeyType[] | undefined;
   /** The field that is stored. Undefined: the whole object. */
   readonly valueField: string | undefined;
   /** The field with the name of the record's group. */
@@ -42,12 +46,12 @@ export interface RecordShape {
 export function shapeRecord(
   value: object,
   text: string,
-  { keyFields, keySeparator, valueField, groupField }: RecordShape,
+  { keyFields, keySeparator, keyTypes, valueField, groupField }: RecordShape,
 ): ImportRecord | string {
   const parts: string[] = [];
+  const types = keyTypes?.some((type) => type !== "text") ? keyTypes : undefined;
   for (const asked of groupField === undefined ? keyFields : [...keyFields, groupField]) {
-    const isThere = fieldOf(value, asked) !== undefined;
-    const field = isThere ? asked : (meantName(Object.keys(value), asked) ?? asked);
+    const field = meantField(value, asked);
     const found = plain(fieldOf(value, field));
     if (found === undefined) {
       return `its field "${field}" is missing; it has ${namesOf(value)}${wrapping(value, field)}`;
@@ -60,24 +64,51 @@ export function shapeRecord(
     const part = typeof found === "string" ? found : digitsOf(text, field);
     if (part === "") return `its field "${field}" is empty`;
     if (!isWellFormed(part)) return `its field "${field}" holds half of a character`;
-    const isJoined = keyFields.length > 1 && parts.length < keyFields.length;
+    const isJoined = types === undefined && keyFields.length > 1 && parts.length < keyFields.length;
     if (isJoined && part.includes(keySeparator)) {
       return `its field "${field}" contains "${keySeparator}", which stands between the parts of a key: choose another with --key-separator`;
     }
-    parts.push(part);
+    const type = types?.[parts.length];
+    const written = type === undefined ? part : sortablePart(part, type);
+    if (written === undefined) {
+      const wanted = type === "number" ? "no number such as -12.5" : "not base64";
+      return `its field "${field}" is ${wanted}: correct it, or name the type text in --key-types`;
+    }
+    parts.push(written);
   }
   const stored = valueField === undefined ? compactJson(text) : fieldText(value, text, valueField);
   if (stored === undefined) return `its field "${valueField}" is missing`;
   if (!isWellFormed(stored)) return `its field "${valueField}" holds half of a character`;
   const isText = valueField !== undefined && typeof fieldOf(value, valueField) === "string";
   return {
-    key: parts.slice(0, keyFields.length).join(keySeparator),
+    key: parts.slice(0, keyFields.length).join(types === undefined ? keySeparator : ""),
     ...(groupField !== undefined && { group: parts.at(-1)! }),
     values: [
       { bytes: encodeUtf8(stored), encoding: isText ? "utf8" : "json", expiresAtMs: undefined },
     ],
     context: new Uint8Array(0),
   };
+}
+
+/** The types of the key's fields in a valid record. Unless it `isTyped`, a text of digits counts as a number. */
+export function keyTypesOf(
+  { text, binaryFields }: Line,
+  { keyFields }: RecordShape,
+  isTyped: boolean,
+): KeyType[] {
+  const value: object = JSON.parse(text!);
+  return keyFields.map((asked) => {
+    const field = meantField(value, asked);
+    if (binaryFields?.includes(field)) return "binary";
+    const found = plain(fieldOf(value, field));
+    const isDigits = !isTyped && /^-?(0|[1-9]\d*)(\.\d+)?$/.test(String(found));
+    return typeof found === "number" || isDigits ? "number" : "text";
+  });
+}
+
+function meantField(value: object, asked: string): string {
+  const isThere = fieldOf(value, asked) !== undefined;
+  return isThere ? asked : (meantName(Object.keys(value), asked) ?? asked);
 }
 
 /** Applies `--group` to the result of a line. Keys of different groups are not merged, because they may be equal. */

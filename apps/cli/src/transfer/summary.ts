@@ -2,6 +2,7 @@ import type { ClusterOptions } from "../cluster/cluster-options.ts";
 import { groupWords } from "../cluster/group-option.ts";
 import { commandToPaste } from "../output/command-to-paste.ts";
 import { print, type Terminal } from "../output/terminal.ts";
+import { timesBucketOf } from "./change-times.ts";
 import type { Conflicts } from "./contested-keys.ts";
 
 /** The result of a transfer. Its JSON form is documented and stable. */
@@ -26,6 +27,8 @@ export interface ImportSummary extends Summary {
   readonly expired: number;
   /** Records of an incremental export that have deleted their key. Absent if there are none. */
   readonly deleted?: number;
+  /** Records of DynamoDB for whose key something newer was imported. Absent if there are none. */
+  readonly outdated?: number;
   /** Keys of the records that have more than one value now. */
   readonly conflicts: number;
 }
@@ -48,6 +51,17 @@ export function printImported(terminal: Terminal, summary: ImportSummary, json: 
   }
   if (expired > 0) print(terminal, `${recordsWere(expired)} skipped: expired before this import`);
   if (deleted) print(terminal, `${deleted === 1 ? "1 key was" : `${deleted} keys were`} deleted`);
+}
+
+/** Says how many records were outdated, and how to get them all the same. */
+export function outdatedText(
+  terminal: Terminal,
+  bucket: string,
+  count: number,
+  options: ClusterOptions,
+): string {
+  const forget = commandToPaste(terminal, ["bucket", "drop", timesBucketOf(bucket)], options);
+  return `${recordsWere(count)} skipped: a newer export or change was imported. To go back to an older state, first run \`${forget}\``;
 }
 
 /** Says how many keys have several values, and how to settle that. */

@@ -2,6 +2,7 @@ import { CliError } from "../cli-error.ts";
 import { visible } from "../output/visible.ts";
 import { type CellSyntax, guessCellSyntax } from "./cell-syntax.ts";
 import type { DecodedInput } from "./decode-input.ts";
+import { announcedDelimiter, bestSplit, DELIMITERS, type Split } from "./delimiter.ts";
 import { NOT_UTF8 } from "./read-lines.ts";
 import { meantName } from "./record-shape.ts";
 import { type CellStyle, type Row, RowSplitter } from "./split-rows.ts";
@@ -25,8 +26,6 @@ export interface TableShape extends CellStyle {
 
 type Header = Pick<TableShape, "delimiter" | "columns" | "keyColumns"> & { readonly row: Row };
 
-const DELIMITERS = [",", ";", "\t", "|"];
-
 /** The header must be among the first rows. */
 const FIRST_ROWS = 50;
 
@@ -36,7 +35,7 @@ export const ROW_NUMBER: RegExp = /^\d+$/;
 
 /**
  * Finds the header and the delimiter. The header is the first row that has the columns of the key, whatever is above
- * it. The delimiter is the first one with which there is such a row. Names that differ in upper and lower case count
+ * it. The delimiter is the one with which most rows fit such a row. Names that differ in upper and lower case count
  * too, unless a wider row has the exact ones. Throws `CliError` if there is none, or if that row may be a record.
  */
 export function findTableShape(
@@ -66,7 +65,12 @@ export function findTableShape(
   let similar: Header | undefined;
   /** The widest header in which a part of the key is the column without a name. */
   let unnamed: Header | undefined;
-  for (const delimiter of delimiters) {
+  const splits = delimiters.map((delimiter): Split => {
+    const rows = [...rowsOf({ delimiter, isSpaced: true, isQuoted: true })];
+    return { delimiter, fitting: fittingHeader(rows, keyColumns) };
+  });
+  const best = bestSplit(splits)?.delimiter;
+  for (const delimiter of best === undefined ? delimiters : [best]) {
     let rows = 0;
     for (const row of rowsOf({ delimiter, isSpaced: true, isQuoted: true })) {
       if (++rows > FIRST_ROWS) break;
@@ -107,10 +111,25 @@ export function findTableShape(
   const there = widest.slice(0, 20).map((name) => `"${visible(name)}"`);
   throw new CliError(
     "usage",
-    `it looks like a table, and none of its first rows names ${wanted}: --key takes a column of the header, which seems to be ${there.join(", ")}. ${NO_HEADER}`,
+    `it looks like a table, and none of its first rows names ${wanted}: --key takes a column of the header, which seems to be ${there.join(", ")}. ${widest.length === 1 ? `${OTHER_DELIMITER}. ` : ""}${NO_HEADER}`,
   );
 }
 
+/** The first row that has the columns of the key, and the rows of its width. None unless most rows have it. */
+function fittingHeader(rows: readonly Row[], keyColumns: readonly string[]): Row[] {
+  const at = rows.slice(0, FIRST_ROWS).findIndex(({ cells }) => {
+    const names = cells.map((name) => name.trim().toLowerCase());
+    return names.length > 1 && keyColumns.every((name) => names.includes(name.toLowerCase()));
+  });
+  const fitting = at < 0 ? [] : rowsOfWidth(rows.slice(at), rows[at]!.cells.length);
+  return 2 * fitting.length > rows.filter(({ cells }) => widthOf(cells) > 0).length ? fitting : [];
+}
+
+function rowsOfWidth(rows: readonly Row[], width: number): Row[] {
+  return rows.filter(({ cells }) => cells.length >= width && widthOf(cells.slice(width)) === 0);
+}
+
+const OTHER_DELIMITER = "If another character stands between the cells, name it with --delimiter";
 const NO_HEADER = "If the table has no header, name its columns, as in --columns id,name,city";
 /** A number, a date, a time or a mail address. Few columns have such a name. */
 const DATA = /^[-+]?\d[\d.,:/ TZ+-]*$|^[^\s@]+@[^\s@]+$/;
@@ -157,7 +176,7 @@ function isUnlike(row: readonly string[], others: readonly Row[]): boolean {
 
 /**
  * The shape of a table whose columns the user has named. Every row is a record, except for a first one that has just
- * these names. The delimiter is the one with which most rows have so many cells. Throws `CliError` if there is none.
+ * these names. The delimiter is the one with which most rows have so many cells. Throws `CliError` unless just one is.
  */
 export function shapeWithColumns(
   { sample, isWhole }: Pick<DecodedInput, "sample" | "isWhole">,
@@ -171,26 +190,30 @@ export function shapeWithColumns(
     if (column !== undefined) return column;
     throw new CliError("usage", `--key ${visible(name)} is none of the names in --columns`);
   });
+  const linesAbove = announcedDelimiter(sample) === undefined ? 0 : 1;
   const splits = delimiters.map((delimiter) => {
     const splitter = new RowSplitter({ delimiter, isSpaced: false, isQuoted: true });
-    const rows = [...splitter.split(sample, isWhole)].filter(({ cells }) => cells.join("").trim());
-    const fitting = rows.filter(
-      ({ cells }) => cells.length >= columns.length && widthOf(cells.slice(columns.length)) === 0,
+    const rows = [...splitter.split(sample, isWhole)].filter(
+      ({ number, cells }) => number > linesAbove && cells.join("").trim(),
     );
-    // Each row has one cell if the delimiter is wrong. So for one column, only the width tells.
-    const score = columns.length > 1 ? fitting.length : 0;
-    return { delimiter, rows, fits: fitting.length > 0, score, width: rows[0]?.cells.length ?? 0 };
+    const fitting = rowsOfWidth(rows, columns.length);
+    return { delimiter, rows, fitting, width: rows[0]?.cells.length ?? 0 };
   });
-  const { delimiter, rows, fits, width } = splits.toSorted(
-    (a, b) => b.score - a.score || b.width - a.width,
-  )[0]!;
+  // Each row has one cell if the delimiter is wrong. So for one column, only the width tells.
+  const { delimiter, rows, fitting, width } =
+    splits.find(
+      ({ rows: [row], width }) =>
+        width === columns.length && width > 1 && lettersOf(row!.cells) === lettersOf(columns),
+    ) ??
+    (columns.length > 1 ? bestSplit(splits) : undefined) ??
+    splits.toSorted((a, b) => b.width - a.width)[0]!;
   const [first] = rows;
-  if (first !== undefined && !fits) {
+  if (first !== undefined && fitting.length === 0) {
     const what = `--columns has ${columns.length}, and line ${first.number} has ${width} cells`;
-    throw new CliError("usage", `each column needs a name: ${what}`);
+    throw new CliError("usage", `each column needs a name: ${what}. ${OTHER_DELIMITER}`);
   }
   const isHeader = first !== undefined && lettersOf(first.cells) === lettersOf(columns);
-  const headerLine = isHeader ? first.number : 0;
+  const headerLine = isHeader ? first.number : linesAbove;
   const isOdd =
     first !== undefined &&
     !isHeader &&

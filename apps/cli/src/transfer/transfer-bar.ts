@@ -1,6 +1,6 @@
 import { colors, note, type Terminal } from "../output/terminal.ts";
 import { progressLines, terminalBar } from "../output/terminal-bar.ts";
-import { printable } from "../output/visible.ts";
+import { visible } from "../output/visible.ts";
 
 export interface TransferBar {
   /** `done` has the unit of the total. */
@@ -17,7 +17,7 @@ export function transferBar(
   { json }: { readonly json?: boolean | undefined },
 ): TransferBar {
   const say = (text: string): void => {
-    note(terminal, text);
+    note(terminal, visible(text));
   };
   const beganMs = performance.now();
   const known = totalBytes !== undefined && totalBytes > 0;
@@ -41,7 +41,7 @@ export function transferBar(
       bar.update(known ? done : 0, { records, rate: Math.round(records / seconds) });
     },
     say: (text) => {
-      terminal.stderr.write(`\r\u001b[K${printable(text)}\n`);
+      terminal.stderr.write(`\r\u001b[K${visible(text)}\n`);
     },
     stop: () => bar.stop(),
   };

@@ -3,6 +3,9 @@ import { expect, test } from "vitest";
 import { sortable } from "./sortable.ts";
 
 const NUMBERS = [
+  -(10n ** 38n),
+  -(10n ** 20n),
+  1n - 10n ** 20n,
   -(2n ** 64n),
   -1e15,
   -10,
@@ -26,6 +29,9 @@ const NUMBERS = [
   new Date(11),
   2 ** 53,
   2n ** 53n + 1n,
+  10n ** 20n - 1n,
+  10n ** 20n,
+  10n ** 38n,
 ];
 const TEXTS = [
   "",

@@ -1,6 +1,7 @@
 import {
   SORTABLE_DIGITS,
   SORTABLE_END,
+  sortableDecimal,
   sortableNumber,
   sortableText,
 } from "@coterie/core/internal";
@@ -26,8 +27,11 @@ function digitsOf(part: number | bigint | Date): string {
   const isNumber = typeof value === "number" || typeof value === "bigint";
   if (isNumber && value < 10 ** SORTABLE_DIGITS && value > -(10 ** SORTABLE_DIGITS))
     return sortableNumber(value);
+  // A double of this size has lost digits, and would make another key than its writer means.
+  const long = typeof value === "bigint" ? sortableDecimal(String(value)) : undefined;
+  if (long !== undefined) return long;
   throw new CoterieError(
     "INVALID",
-    `sortable takes texts, dates and numbers between -1e${SORTABLE_DIGITS} and 1e${SORTABLE_DIGITS}, not ${String(part)}`,
+    `sortable takes texts, dates and numbers between -1e${SORTABLE_DIGITS} and 1e${SORTABLE_DIGITS}, or a bigint of up to 999 digits, not ${String(part)}`,
   );
 }

@@ -1,0 +1,158 @@
+// The files of DynamoDB's exports have random names, and people load them in any order, in any number of runs. So an
+// import remembers how new each key is, and leaves out what is older. The times are in a second bucket: a deleted key
+// needs its time too, the next run may be on another machine, and the keys may not fit into memory.
+//
+// A full export has one time for all keys of its table, including those that it lacks. Only changes cost a key each.
+import { createHash } from "node:crypto";
+import { type CallOptions, CoterieError, type RawBucket, type Store } from "@coterie/client";
+import { CallQueue } from "@coterie/client/core";
+import type { Bucket } from "@coterie/wire";
+import { CliError } from "../cli-error.ts";
+import type { ClusterAdmin } from "../cluster/cluster-admin.ts";
+import { readForWrite } from "../cluster/consistency-options.ts";
+import { bytesOf } from "./contested-keys.ts";
+import type { InputFile } from "./input-files.ts";
+import type { Line } from "./read-lines.ts";
+import type { ImportRecord } from "./record-shape.ts";
+
+const SUFFIX = ".import-times";
+const BUCKET_NAME_MAX = 64;
+/** Stands for the table of a file without a manifest. */
+const ANY_TABLE = "*";
+/** Has a time as soon as any key has one. */
+const ANY_KEY = "changes";
+
+/** The bucket that has the times of another one. */
+export function timesBucketOf(bucket: string): string {
+  return bucket.slice(0, BUCKET_NAME_MAX - SUFFIX.length) + SUFFIX;
+}
+
+interface ChangeTimesParts {
+  readonly store: Store;
+  readonly admin: ClusterAdmin;
+  readonly bucketName: string;
+  /** The group of all records. */
+  readonly group: string | undefined;
+  readonly files: readonly InputFile[];
+  readonly call: CallOptions;
+  readonly say: (sentence: string) => void;
+}
+
+/** Decides which records of DynamoDB are outdated. Times are microseconds since 1970, and 0 if there is none. */
+export class ChangeTimes {
+  readonly #parts: ChangeTimesParts;
+  readonly #bucket: RawBucket;
+  readonly #queue = new CallQueue();
+  /** The time of the newest full export of each table. */
+  readonly #fullMicros = new Map<string, number>();
+  /** Takes the place of the bucket, for a user who may not use that. */
+  #inMemory: Map<string, number> | undefined;
+  /** Undefined while the bucket of the times does not exist. */
+  #created: Promise<unknown> | undefined;
+  /** The bucket of the records. Undefined if the first write will create it. */
+  #imported: Bucket | undefined;
+  /** Resolves when `ANY_KEY` has a time. Undefined while no change was imported. */
+  #firstChange: Promise<unknown> | undefined;
+
+  constructor(parts: ChangeTimesParts) {
+    this.#parts = parts;
+    this.#bucket = parts.store.rawBucket(timesBucketOf(parts.bucketName));
+  }
+
+  /** Whether a run that continues this one would decide in the same way. Files with manifests are sorted by time. */
+  get isResumable(): boolean {
+    const isForgotten = this.#inMemory !== undefined && this.#firstChange !== undefined;
+    return !isForgotten || this.#parts.files.every(({ origin }) => origin !== undefined);
+  }
+
+  /** Call this before `admit`. */
+  async open(): Promise<void> {
+    const { admin, bucketName, files, group = "", say } = this.#parts;
+    const { buckets } = await admin.ask("listBuckets", {});
+    this.#imported = buckets.find(({ name }) => name === bucketName);
+    if (buckets.some(({ name }) => name === this.#bucket.name)) this.#created = Promise.resolve();
+    const changedMicros = await this.#raise(ANY_KEY, 0);
+    if (changedMicros > 0) this.#firstChange = Promise.resolve();
+    const tables = this.#fullMicros.set(ANY_TABLE, 0);
+    for (const { table, isFull, endMs } of files.flatMap(({ origin }) => origin ?? [])) {
+      for (const name of [table, ANY_TABLE])
+        tables.set(name, Math.max(tables.get(name) ?? 0, isFull ? endMs * 1_000 : 0));
+    }
+    for (const [table, micros] of tables) {
+      const before = await this.#raise(`table ${table} ${group}`, micros);
+      tables.set(table, Math.max(before, micros));
+      const importedMicros = before || changedMicros;
+      if (table !== ANY_TABLE && importedMicros > 0 && importedMicros < micros) {
+        say(
+          "the bucket has an older export, and a full export deletes nothing: to lose the items that were deleted since, import into a new bucket",
+        );
+      }
+    }
+  }
+
+  /**
+   * Whether the record is to be written. Its time is stored first, and the same time is admitted again. So a run that
+   * ends between the two writes is completed by the next one. Calls for one key must not overlap.
+   */
+  async admit({ key, group }: ImportRecord, { file = 0, changedMicros }: Line): Promise<boolean> {
+    const { origin } = this.#parts.files[file]!;
+    // An export has the state that each of its items had at its end.
+    const micros = origin === undefined ? (changedMicros ?? 0) : origin.endMs * 1_000;
+    if (micros > 0 && micros < this.#fullMicros.get(origin?.table ?? ANY_TABLE)!) return false;
+    const isChange = changedMicros !== undefined;
+    if (isChange && micros > 0) this.#firstChange ??= this.#raise(ANY_KEY, micros);
+    if (this.#firstChange === undefined) return true;
+    await this.#firstChange;
+    return micros >= (await this.#raise(bytesOf(key, group), isChange ? micros : 0));
+  }
+
+  /** Stores a time unless a later one is there, and returns the one that was there. With 0 it only reads. */
+  async #raise(name: string | Uint8Array, micros: number): Promise<number> {
+    const { bucketName, say } = this.#parts;
+    // The times of a dropped bucket do not count for the next one of its name.
+    const generation = this.#imported?.generation ?? 0;
+    const hash = createHash("sha256").update(`${bucketName} ${generation} `).update(name);
+    const key = hash.digest().toString("base64url", 0, 18);
+    if (this.#inMemory === undefined) {
+      try {
+        return await this.#raiseInBucket(key, micros);
+      } catch (error) {
+        const code =
+          error instanceof CoterieError || error instanceof CliError ? error.code : undefined;
+        if (code !== "FORBIDDEN" && code !== "forbidden") throw error;
+        this.#inMemory ??= new Map();
+      }
+    }
+    const before = this.#inMemory.get(key) ?? 0;
+    if (micros <= before) return before;
+    if (this.#inMemory.size === 0) {
+      say(
+        `you may not read and write bucket "${this.#bucket.name}", so the newest change wins only within this run: ask for these permissions, or import the exports oldest first`,
+      );
+    }
+    this.#inMemory.set(key, micros);
+    return before;
+  }
+
+  /** The bucket gets the quorums of the imported one, because a small cluster may not meet the default ones. */
+  #create(): Promise<unknown> {
+    const { n = 0, r = 0, w = 0, rMin = 0, wMin = 0 } = this.#imported ?? {};
+    const bucket = { name: this.#bucket.name, n, r, w, rMin, wMin };
+    return this.#parts.admin.command("createBucket", { bucket });
+  }
+
+  async #raiseInBucket(key: string, micros: number): Promise<number> {
+    if (micros > 0) this.#created ??= this.#create();
+    if (this.#created === undefined) return 0;
+    await this.#created;
+    const [bucket, { call }] = [this.#bucket, this.#parts];
+    const read = await this.#queue.run(() => bucket.get(key, readForWrite(call, bucket)));
+    const times = read.siblings.map(({ bytes }) => Number(Buffer.from(bytes).toString()));
+    const before = Math.max(0, ...times);
+    if (micros > before) {
+      const value = { bytes: Buffer.from(String(micros)), encoding: "json" } as const;
+      await this.#queue.run(() => bucket.put(key, value, read, call));
+    }
+    return before;
+  }
+}

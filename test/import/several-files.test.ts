@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { sortable } from "@coterie/client";
@@ -127,6 +127,7 @@ test("file names stay text in remarks and errors", async () => {
 
 describe("an export of DynamoDB", () => {
   const ID = "12345678901234567891";
+  const md5 = (content: string | Uint8Array) => createHash("md5").update(content).digest("base64");
   const item = (id: string, n: string) => ({ id: { N: id }, n: { S: n } });
   const change = (id: string, n?: string, hour = 1) => ({
     Metadata: { WriteTimestampMicros: { N: `${Date.parse(at(hour))}001` } },
@@ -144,6 +145,13 @@ describe("an export of DynamoDB", () => {
     ];
     const lines = (all: readonly object[]) =>
       all.map((each) => `${JSON.stringify(each)}\n`).join("");
+    const listed = lines(
+      parts.map(([path, all]) => ({
+        itemCount: all.length,
+        md5Checksum: md5(gzipSync(lines(all))),
+        dataFileS3Key: `prefix/AWSDynamoDB/${path}`,
+      })),
+    );
     return {
       [`${id}/_started`]: "",
       [`${id}/manifest-summary.json`]: JSON.stringify({
@@ -152,16 +160,8 @@ describe("an export of DynamoDB", () => {
         itemCount: records.length,
         ...summary,
       }),
-      [`${id}/manifest-files.checksum`]: "sQMSpEILNgoQmarvDFonGQ==",
-      [`${id}/manifest-files.json`]: lines(
-        parts.map(([path, all]) => ({
-          itemCount: all.length,
-          md5Checksum: createHash("md5")
-            .update(gzipSync(lines(all)))
-            .digest("base64"),
-          dataFileS3Key: `prefix/AWSDynamoDB/${path}`,
-        })),
-      ),
+      [`${id}/manifest-files.md5`]: md5(listed),
+      [`${id}/manifest-files.json`]: listed,
       ...Object.fromEntries(parts.map(([path, all]) => [path, gzipSync(lines(all))])),
     };
   }
@@ -283,6 +283,34 @@ describe("an export of DynamoDB", () => {
       expect(Object.keys(await contents("numbers"))).toEqual(numbers.map((n) => sortable(n)));
     });
 
+    test("has its range queries after the commands of the manual", async () => {
+      const versions = Array.from({ length: 12 }, (_, i) => i + 1);
+      const items = versions.map((n) => ({
+        Item: { page: { S: "home" }, version: { N: `${n}` } },
+      }));
+      const path = folder("recipe", exported("a", { exportTime: at(1) }, items));
+      const page = readFileSync(new URL("../../docs/coming-from.md", import.meta.url), "utf8");
+      let printed = "";
+      for (const [command] of page.matchAll(/(?<=^coterie ).* pages [^#\n]*/gm)) {
+        const words = command.trim().split(" ");
+        const ended = await cluster.run(words.map((word) => word.replace("./AWSDynamoDB", path)));
+        expect(ended.code, ended.stderr).toBe(0);
+        printed = ended.stdout;
+      }
+      expect(printed).toContain('"version":12');
+      await using store = await cluster.connect();
+      const home = store.rawBucket("pages").group("home");
+      const keys: string[] = [];
+      for await (const { key } of home.entries({ from: sortable(2), to: sortable(12) }))
+        keys.push(key);
+      expect(keys).toEqual(versions.slice(1, 11).map((n) => sortable(n)));
+    });
+
+    test("is not assumed if all items go into one group", async () => {
+      await replace("one", folder("one", { f: JSON.stringify(item("7", "x")) }), "--group", "g");
+      expect(await contents("one")).toHaveProperty("7");
+    });
+
     test("keeps the order of bytes", async () => {
       await grouped(
         "bytes",
@@ -307,9 +335,15 @@ describe("an export of DynamoDB", () => {
   test.each([
     ["data/c-x.json.gz is missing", {}, "c/data/c-x.json.gz"],
     ["manifest-summary.json is missing", {}, "c/manifest-summary.json"],
-    ["does not have the checksum", { "c/data/c-x.json.gz": gzipSync("{}\n{}\n{}\n") }, "nothing"],
-    ["has 2 of the 3 items", { "c/data/c-x.json": "{}\n{}\n" }, "c/data/c-x.json.gz"],
-    ["lists 0 of 3 items", { "c/manifest-files.json": "" }, "nothing"],
+    ["has another checksum", { "c/data/c-x.json.gz": gzipSync("{}\n{}\n{}\n") }, "nothing"],
+    ["has 2 items instead of 3", { "c/data/c-x.json": "{}\n{}\n" }, "c/data/c-x.json.gz"],
+    ["lists 0 of 3 items", { "c/manifest-files.json": "" }, "c/manifest-files.md5"],
+    ["files.json does not fit its checksum", { "c/manifest-files.json": "" }, "nothing"],
+    [
+      "summary.json does not fit its checksum",
+      { "c/manifest-summary.checksum": md5("") },
+      "nothing",
+    ],
     ["leaves a gap in time", CHANGES, "b"],
     ["is a full export, and newer", exported("d", { exportTime: at(2) }, []), "nothing"],
     ["is of another table", exported("d", { exportTime: at(2), tableArn: "u" }, []), "nothing"],

@@ -1,5 +1,4 @@
 // The words for each `Note` of a restore or an undo.
-
 import type { Note, Notes, Obstacle, OnNote } from "@coterie/backup/internal";
 import type { Bucket } from "@coterie/wire";
 import { bucketToJson } from "../output/bucket-text.ts";

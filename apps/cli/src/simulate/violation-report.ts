@@ -7,9 +7,9 @@ import {
   timelineOf,
 } from "@coterie/simulator";
 import { SWITCHES } from "@coterie/simulator/internal";
+import { quote } from "../output/command-to-paste.ts";
 import { quantityToText } from "../output/table.ts";
 import { colors, print, programName, type Terminal } from "../output/terminal.ts";
-import { visible } from "../output/visible.ts";
 
 /** Number of violations that are printed. The others are only counted. */
 const VIOLATIONS_SHOWN = 5;
@@ -29,7 +29,7 @@ export interface Finding {
 
 /** The command that shows a run that was written to a file. */
 export function labCommand(terminal: Terminal, file: string): string {
-  return `${programName(terminal)} lab ${visible(file)}`;
+  return `${programName(terminal)} lab ${quote(file)}`;
 }
 
 /** The command that repeats a run. */

@@ -45,6 +45,8 @@ export class ChangeTimes {
   readonly #queue = new CallQueue();
   /** The time of the newest full export of each table. */
   readonly #fullMicros = new Map<string, number>();
+  /** All files have manifests, and so come oldest first. */
+  readonly #isSorted: boolean;
   /** Takes the place of the bucket, for a user who may not use that. */
   #inMemory: Map<string, number> | undefined;
   /** Undefined while the bucket of the times does not exist. */
@@ -56,13 +58,13 @@ export class ChangeTimes {
 
   constructor(parts: ChangeTimesParts) {
     this.#parts = parts;
+    this.#isSorted = parts.files.every(({ origin }) => origin?.endMs);
     this.#bucket = parts.store.rawBucket(timesBucketOf(parts.bucketName));
   }
 
-  /** Whether a run that continues this one would decide in the same way. Files with manifests are sorted by time. */
+  /** Whether a run that continues this one would decide in the same way. */
   get isResumable(): boolean {
-    const isForgotten = this.#inMemory !== undefined && this.#firstChange !== undefined;
-    return !isForgotten || this.#parts.files.every(({ origin }) => origin !== undefined);
+    return this.#isSorted || this.#inMemory === undefined || this.#firstChange === undefined;
   }
 
   /** Call this before `admit`. */
@@ -97,12 +99,13 @@ export class ChangeTimes {
   async admit({ key, group }: ImportRecord, { file = 0, changedMicros }: Line): Promise<boolean> {
     const { origin } = this.#parts.files[file]!;
     // An export has the state that each of its items had at its end.
-    const micros = origin === undefined ? (changedMicros ?? 0) : origin.endMs * 1_000;
+    const micros = origin?.endMs ? origin.endMs * 1_000 : (changedMicros ?? 0);
     if (micros > 0 && micros < this.#fullMicros.get(origin?.table ?? ANY_TABLE)!) return false;
     const isChange = changedMicros !== undefined;
     if (isChange && micros > 0) this.#firstChange ??= this.#raise(ANY_KEY, micros);
     if (this.#firstChange === undefined) return true;
     await this.#firstChange;
+    if (this.#inMemory !== undefined && this.#isSorted) return true;
     return micros >= (await this.#raise(bytesOf(key, group), isChange ? micros : 0));
   }
 

@@ -2,6 +2,7 @@
 //
 //     AWSDynamoDB/ID/manifest-summary.json   one object: the table, the time and the format
 //     AWSDynamoDB/ID/manifest-files.json     one line for each data file
+//     AWSDynamoDB/ID/manifest-*.md5          the checksum of each manifest; AWS also documents the ending .checksum
 //     AWSDynamoDB/ID/data/*.json.gz          the items of a full export
 //     AWSDynamoDB/data/*.json.gz             the changes of all incremental exports
 import { createHash } from "node:crypto";
@@ -143,11 +144,10 @@ export async function checkDataFile(
   const refusal = (what: string): CliError =>
     new CliError(
       "usage",
-      `${name} ${what} in ${join(directory, FILES)}: copy the file from S3 again. If you have changed it on purpose, import it from a folder without manifests`,
+      `${name} differs from ${join(directory, FILES)} (${what}): copy the file from S3 again. If you have changed it on purpose, import it from a folder without manifests`,
     );
   const checksum = md5Checksum === undefined ? undefined : await checksumIfZipped(name);
-  if (checksum !== undefined && checksum !== md5Checksum)
-    throw refusal("does not have the checksum that stands");
+  if (checksum !== undefined && checksum !== md5Checksum) throw refusal("it has another checksum");
   if (checksum !== undefined || itemCount === undefined) return;
   let items = 0;
   try {
@@ -163,7 +163,7 @@ export async function checkDataFile(
     // The file has no items that can be read.
     if (!(error instanceof CliError)) throw error;
   }
-  if (items !== itemCount) throw refusal(`has ${items} of the ${itemCount} items that are counted`);
+  if (items !== itemCount) throw refusal(`it has ${items} items instead of ${itemCount}`);
 }
 
 /** Browsers unzip a download and keep its name, so the content decides. */
@@ -178,13 +178,34 @@ async function checksumIfZipped(name: string): Promise<string | undefined> {
   return isZipped ? hash.digest("base64") : undefined;
 }
 
+/** Throws `CliError` if a checksum stands beside the manifest, and does not fit. */
+async function readManifest(directory: string, name: string): Promise<string> {
+  const bytes = await readFile(join(directory, name)).catch((error: Error) => {
+    throw new CliError("usage", `cannot read a manifest: ${error.message}`);
+  });
+  for (const ending of [".md5", ".checksum"]) {
+    const beside = basename(name, ".json") + ending;
+    const checksum = await readFile(join(directory, beside), "utf8").catch(() => undefined);
+    if (
+      checksum !== undefined &&
+      checksum.trim() !== createHash("md5").update(bytes).digest("base64")
+    ) {
+      throw new CliError(
+        "usage",
+        `${join(directory, name)} does not fit its checksum: copy it from S3 again. If you have changed it on purpose, delete ${beside}`,
+      );
+    }
+  }
+  return bytes.toString();
+}
+
 async function summaryOf(directory: string): Promise<Summary & Pick<Origin, "endMs">> {
-  const summary: Summary = parsed(await readFile(join(directory, SUMMARY), "utf8"), directory);
+  const summary: Summary = parsed(await readManifest(directory, SUMMARY), directory);
   return { ...summary, endMs: Date.parse(summary.exportToTime ?? summary.exportTime ?? "") || 0 };
 }
 
 async function listedIn(directory: string): Promise<Listed[]> {
-  const lines = (await readFile(join(directory, FILES), "utf8")).split("\n");
+  const lines = (await readManifest(directory, FILES)).split("\n");
   return lines.filter((line) => line.trim() !== "").map((line) => parsed<Listed>(line, directory));
 }
 

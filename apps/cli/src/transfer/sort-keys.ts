@@ -55,7 +55,8 @@ async function choose(
   if (typeof record === "string") return undefined;
   const keyTypes = keyTypesOf(line, shape, dynamodb === true);
   if (keyTypes.every((type) => type === "text")) return {};
-  if (!dynamodb || keyTypes.length > 1) {
+  const isSortKey = dynamodb && shape.groupField !== undefined && keyTypes.length === 1;
+  if (!isSortKey) {
     say(
       `the keys of a group sort as text, with 10 before 9: to sort them by value, import into a new bucket with --key-types ${keyTypes.join()}`,
     );

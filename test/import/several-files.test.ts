@@ -241,11 +241,11 @@ describe("an export of DynamoDB", () => {
     }
   });
 
-  test("has its times in a bucket with the same quorums, which the cluster can meet", async () => {
+  test("has its times in a bucket whose quorums the cluster can meet", async () => {
     await cluster.run(["bucket", "create", "few", "--n", "2", "--r", "1", "--w", "1"]);
     await replace("few", folder("few", ALL));
     await using store = await cluster.connect();
-    expect(store.rawBucket("few.import-times").readNumbers).toMatchObject({ n: 2, r: 1, w: 1 });
+    expect(store.rawBucket("few.import-times").readNumbers).toMatchObject({ n: 1, r: 1, w: 1 });
   });
 
   test("keeps the newer changes of a run that it continues", async () => {

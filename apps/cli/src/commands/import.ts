@@ -237,10 +237,9 @@ class FileImport {
     this.#parts = parts;
     this.#bucket = store.rawBucket(bucketName);
     const [group, call] = [options.group, callOptionsOf(options)];
-    const admin = new ClusterAdmin(options);
     this.#times =
       options.dynamodb &&
-      new ChangeTimes({ store, admin, bucketName, group, files, call, say: bar.say });
+      new ChangeTimes({ store, cluster: options, bucketName, group, files, call, say: bar.say });
   }
 
   /** Resolves when all records are written that can be, or when a signal has come. */

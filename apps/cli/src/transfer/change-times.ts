@@ -6,9 +6,9 @@
 import { createHash } from "node:crypto";
 import { type CallOptions, CoterieError, type RawBucket, type Store } from "@coterie/client";
 import { CallQueue } from "@coterie/client/core";
-import type { Bucket } from "@coterie/wire";
 import { CliError } from "../cli-error.ts";
-import type { ClusterAdmin } from "../cluster/cluster-admin.ts";
+import { ClusterAdmin } from "../cluster/cluster-admin.ts";
+import type { ClusterOptions } from "../cluster/cluster-options.ts";
 import { readForWrite } from "../cluster/consistency-options.ts";
 import { bytesOf } from "./contested-keys.ts";
 import type { InputFile } from "./input-files.ts";
@@ -29,7 +29,7 @@ export function timesBucketOf(bucket: string): string {
 
 interface ChangeTimesParts {
   readonly store: Store;
-  readonly admin: ClusterAdmin;
+  readonly cluster: ClusterOptions;
   readonly bucketName: string;
   /** The group of all records. */
   readonly group: string | undefined;
@@ -40,9 +40,10 @@ interface ChangeTimesParts {
 
 /** Decides which records of DynamoDB are outdated. Times are microseconds since 1970, and 0 if there is none. */
 export class ChangeTimes {
+  /** The records use this queue too, because a refused call waits only for the calls of its own queue. */
+  readonly queue: CallQueue = new CallQueue();
   readonly #parts: ChangeTimesParts;
   readonly #bucket: RawBucket;
-  readonly #queue = new CallQueue();
   /** The time of the newest full export of each table. */
   readonly #fullMicros = new Map<string, number>();
   /** All files have manifests, and so come oldest first. */
@@ -51,8 +52,8 @@ export class ChangeTimes {
   #inMemory: Map<string, number> | undefined;
   /** Undefined while the bucket of the times does not exist. */
   #created: Promise<unknown> | undefined;
-  /** The bucket of the records. Undefined if the first write will create it. */
-  #imported: Bucket | undefined;
+  /** Of the imported bucket. The times of a dropped bucket do not count for the next one of its name. */
+  #generation = 0;
   /** Resolves when `ANY_KEY` has a time. Undefined while no change was imported. */
   #firstChange: Promise<unknown> | undefined;
 
@@ -69,9 +70,9 @@ export class ChangeTimes {
 
   /** Call this before `admit`. */
   async open(): Promise<void> {
-    const { admin, bucketName, files, group = "", say } = this.#parts;
-    const { buckets } = await admin.ask("listBuckets", {});
-    this.#imported = buckets.find(({ name }) => name === bucketName);
+    const { cluster, bucketName, files, group = "", say } = this.#parts;
+    const { buckets } = await new ClusterAdmin(cluster).ask("listBuckets", {});
+    this.#generation = buckets.find(({ name }) => name === bucketName)?.generation ?? 0;
     if (buckets.some(({ name }) => name === this.#bucket.name)) this.#created = Promise.resolve();
     const changedMicros = await this.#raise(ANY_KEY, 0);
     if (changedMicros > 0) this.#firstChange = Promise.resolve();
@@ -112,9 +113,7 @@ export class ChangeTimes {
   /** Stores a time unless a later one is there, and returns the one that was there. With 0 it only reads. */
   async #raise(name: string | Uint8Array, micros: number): Promise<number> {
     const { bucketName, say } = this.#parts;
-    // The times of a dropped bucket do not count for the next one of its name.
-    const generation = this.#imported?.generation ?? 0;
-    const hash = createHash("sha256").update(`${bucketName} ${generation} `).update(name);
+    const hash = createHash("sha256").update(`${bucketName} ${this.#generation} `).update(name);
     const key = hash.digest().toString("base64url", 0, 18);
     if (this.#inMemory === undefined) {
       try {
@@ -137,11 +136,16 @@ export class ChangeTimes {
     return before;
   }
 
-  /** The bucket gets the quorums of the imported one, because a small cluster may not meet the default ones. */
+  /** Reads of the times must meet their writes, and a small cluster may not reach the default quorums. */
   #create(): Promise<unknown> {
-    const { n = 0, r = 0, w = 0, rMin = 0, wMin = 0 } = this.#imported ?? {};
-    const bucket = { name: this.#bucket.name, n, r, w, rMin, wMin };
-    return this.#parts.admin.command("createBucket", { bucket });
+    const { store, bucketName, cluster } = this.#parts;
+    const imported = store.rawBucket(bucketName).readNumbers;
+    const n = imported && Math.min(imported.n, imported.owners ?? imported.n);
+    const quorums = n === undefined ? {} : { n, r: Math.ceil(n / 2), w: Math.floor(n / 2) + 1 };
+    // The time limit of a `ClusterAdmin` counts from its first request, and the first change may come hours later.
+    return new ClusterAdmin(cluster).command("createBucket", {
+      bucket: { name: this.#bucket.name, ...quorums },
+    });
   }
 
   async #raiseInBucket(key: string, micros: number): Promise<number> {
@@ -149,12 +153,12 @@ export class ChangeTimes {
     if (this.#created === undefined) return 0;
     await this.#created;
     const [bucket, { call }] = [this.#bucket, this.#parts];
-    const read = await this.#queue.run(() => bucket.get(key, readForWrite(call, bucket)));
+    const read = await this.queue.run(() => bucket.get(key, readForWrite(call, bucket)));
     const times = read.siblings.map(({ bytes }) => Number(Buffer.from(bytes).toString()));
     const before = Math.max(0, ...times);
     if (micros > before) {
       const value = { bytes: Buffer.from(String(micros)), encoding: "json" } as const;
-      await this.#queue.run(() => bucket.put(key, value, read, call));
+      await this.queue.run(() => bucket.put(key, value, read, call));
     }
     return before;
   }

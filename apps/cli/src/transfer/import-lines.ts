@@ -99,7 +99,7 @@ export async function* importLines(
     prepared ??= options.prepare(record.definition);
     return prepared;
   };
-  const queue = new CallQueue();
+  const queue = options.times?.queue ?? new CallQueue();
   const order = new KeyOrder<Seen | undefined>();
   const outcomes = mapConcurrently(lines, options.concurrency, async (line) => ({
     line,

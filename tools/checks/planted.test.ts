@@ -214,6 +214,24 @@ describe("the linter", () => {
     expect(guarded).toEqual([[...upTo(3), ...onVirtualTime].sort(), upTo(2).sort()]);
   });
 
+  test("catches each way to match or cut a message, and leaves codes alone", () => {
+    const wrong = [
+      'error.message.includes("full")',
+      'error.refusal?.message?.startsWith("full")',
+      'error.message.toLowerCase().endsWith("full")',
+      'error.message === "it is full"',
+      "/full/.test(error.message)",
+      'String(error).includes("full")',
+      'message.split(":")',
+      'reason.replace("full", "")',
+    ];
+    const right = ['error.code.startsWith("FULL")', 'error.reason === "FULL"', "fault.replaces"];
+    const file = "apps/cli/src/planted.ts";
+    plant(file, ...[...wrong, ...right].map((code, i) => `export const a${i} = ${code};`));
+    const found = run("biome", "lint", file).output.matchAll(/planted\.ts:(\d+):\d+ plugin/g);
+    expect([...found].map(([, line]) => Number(line)).sort()).toEqual(wrong.map((_, i) => i + 1));
+  });
+
   test("catches a file of more than 600 lines", () => {
     plant(
       "packages/swim/src/long.ts",

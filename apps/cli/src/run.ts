@@ -128,6 +128,7 @@ function usageError(
   if (code === "commander.help") {
     return new CliError("usage", `no command given: \`${program} --help\` lists all commands`);
   }
+  // biome-ignore lint/plugin: commander has laid out its text for a terminal
   const sentence = message.replace(/^error: /, "").replaceAll(/\s*\n\s*/g, " ");
   const command = commandOf(argv)?.name;
   const help = command === undefined ? program : `${program} ${command}`;

@@ -132,6 +132,7 @@ describe("recovery of a partition", () => {
   test("a demand that no cluster can meet stays blocked, with the reason and the way out", async () => {
     const { ports } = scene({ others: [], required: 1 });
     expect(await recoverPartition(ports, 7, () => false)).toMatchObject({
+      stuck: "noCopy",
       blockers: [
         expect.stringMatching(/^no other node has .* N=3: `coterie repair --accept-loss`/),
       ],

@@ -51,6 +51,11 @@ export interface RecoveryOptions {
   readonly onRound?: (pass: RecoveryPass) => void;
 }
 
+/** A blocked outcome and its pass also say whether an operator may have to accept a loss, and why. */
+export interface Stuck {
+  stuck?: "sourceRecovers" | "noCopy" | undefined;
+}
+
 /** The result of one pass over the recovering partitions. */
 export interface RecoveryPass {
   readonly recovered: number;
@@ -109,7 +114,9 @@ export class Recovery {
       if (outcome.type === "recovered") pass.recovered++;
       else {
         pass.blocked++;
-        if (pass.blocked === 1) pass.blockers = outcome.blockers;
+        if (pass.blocked > 1) return;
+        const { blockers, stuck }: typeof outcome & Stuck = outcome;
+        Object.assign(pass, { blockers }, stuck && { stuck });
       }
     };
     const together = [...empty.keys()];
@@ -232,16 +239,16 @@ export async function recoverPartition(
   if (unmet.length > 0) {
     const lossless = unmet.filter(({ evenRecovering }) => !evenRecovering);
     const needed = lossless.flatMap(({ others }) => others);
-    for (const source of recovering) {
-      if (needed.includes(source)) blockers.push(`${source}: it is recovering itself`);
-    }
+    const awaited = [...recovering].filter((source) => needed.includes(source));
+    for (const source of awaited) blockers.push(`${source}: it is recovering itself`);
     const unmeetable = lossless.find(({ others, required }) => others.length < required);
     if (unmeetable !== undefined) {
       const way = "`coterie repair --accept-loss` goes on without what was lost";
       blockers.push(`no other node has a copy of the keys with N=${unmeetable.n}: ${way}`);
     }
     if (obstacle !== undefined) blockers.push(obstacle);
-    return { type: "blocked", fetched, blockers };
+    const stuck = awaited.length > 0 ? "sourceRecovers" : unmeetable && "noCopy";
+    return { type: "blocked", fetched, blockers, ...(stuck && { stuck }) };
   }
   const refused = obstacle ?? (await ports.recovered(partition));
   if (refused === undefined) return { type: "recovered", fetched };

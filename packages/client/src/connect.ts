@@ -13,6 +13,7 @@ import { proxyTrust } from "@coterie/transport-grpc/internal";
 import { KvService } from "@coterie/wire";
 import type { ChannelCredentials } from "@grpc/grpc-js";
 import { CoterieError, openStore, type Store, type StoreOptions } from "./core/index.ts";
+import { distrustsServer } from "./core/requests/attempts-in-words.ts";
 
 export interface ConnectOptions extends StoreOptions {
   /**
@@ -28,8 +29,6 @@ export interface ConnectOptions extends StoreOptions {
 }
 
 const ADDRESS_DEFAULT = "127.0.0.1:7400";
-/** The words in which Node.js refuses the certificate of a server. */
-const DISTRUST = /self.signed|issuer certificate|first certificate|altnames/;
 const ADVICE_WITHOUT_CERTIFICATE =
   "For a proxy that ends TLS, pass its authority as tls: { ca }, and use a name that its certificate has. Nodes need a certificate of the client: pass tls: { cert }";
 
@@ -84,7 +83,7 @@ export async function connect(
   const region = options.region ?? (process.env["COTERIE_REGION"]?.trim() || undefined);
   const zone = options.zone ?? (process.env["COTERIE_ZONE"]?.trim() || undefined);
   return openStore(seeds, ports, { onWarning, ...options, region, zone }).catch((error) => {
-    const isDistrust = error.code === "UNAVAILABLE" && DISTRUST.test(error.message);
+    const isDistrust = error.code === "UNAVAILABLE" && distrustsServer(error);
     if (files === undefined || files.cert !== undefined || !isDistrust) throw error;
     throw new CoterieError("UNAVAILABLE", `${error.message}. ${ADVICE_WITHOUT_CERTIFICATE}`, {
       cause: error,

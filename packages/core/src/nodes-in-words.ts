@@ -25,6 +25,7 @@ export function groupByReason(entries: readonly NodeReason[]): readonly NodeReas
   if (entries.length <= NAMED_MAX) return entries;
   const groups = new Map<string, NodeReason[]>();
   for (const entry of entries) {
+    // biome-ignore lint/plugin: equal sentences are shown once, whatever they say
     const kind = entry.reason.replaceAll(entry.node, "").replace(/\d[\d.,]*/g, "");
     groups.set(kind, [...(groups.get(kind) ?? []), entry]);
   }

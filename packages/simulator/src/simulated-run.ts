@@ -371,7 +371,7 @@ export class SimulatedRun {
       await world.run(PARTING_MS);
       // A session that was idle when its other end vanished lasts until its next heartbeat is missing.
       const left = underWay(cluster.nodes);
-      if (left.length > 0 && left.every((sentence) => sentence.includes("session of")))
+      if (left.length > 0 && left.every(({ kind }) => kind === "session"))
         await world.run(IDLE_HEARTBEAT_MS);
     }
     for (const { kind, receipts } of [...history.writes, ...history.reads]) {
@@ -382,7 +382,7 @@ export class SimulatedRun {
         history,
         settled,
         unhandled,
-        checksLeftovers ? underWay(cluster.nodes) : [],
+        checksLeftovers ? underWay(cluster.nodes).map(({ sentence }) => sentence) : [],
       ),
       ...this.#loads.flatMap(({ harness }) => harness.violations),
       ...unwritable,

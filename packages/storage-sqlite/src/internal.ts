@@ -4,3 +4,4 @@ export { type DiskSpace, diskSpaceOf } from "./files/disk-space.ts";
 export { refusesLocks } from "./files/file-locks.ts";
 export { checkNodeBackup } from "./files/restore.ts";
 export { type NodeShards, openNodeShards } from "./open-shards.ts";
+export { withoutQuarantineAdvice } from "./sqlite-error.ts";

@@ -27,6 +27,7 @@ export function openDatabase(file: string, readonly = false): Database.Database 
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (!isPrebuilt || (code !== "ERR_DLOPEN_FAILED" && code !== "MODULE_NOT_FOUND")) throw error;
+    // biome-ignore lint/plugin: Node appends the stack of modules in further lines
     throw noBinary(`has no binary that runs on this machine (${message.split("\n")[0]})`);
   } finally {
     if (usesUris === undefined) delete process.env[USE_URI];

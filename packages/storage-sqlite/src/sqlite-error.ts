@@ -131,6 +131,22 @@ function damaged(file: string, cause: string): string {
   return `${file} is damaged (${cause}): stop the node and put the file aside with "${quarantineCommand(dirname(file))}", the other replicas hold what was in it`;
 }
 
+/** The advice at the end of that message, and of the engine's message for damaged metadata. */
+const QUARANTINE_ADVICE = /: stop the node .*/s;
+
+export function withoutQuarantineAdvice(message: string): string {
+  return message.replace(QUARANTINE_ADVICE, "");
+}
+
+/** Words the damage of `file` as that of the backup's file `original`, without advice that is meant for a node. */
+export function damageOfBackup(error: StorageError, file: string, original: string): StorageError {
+  const sentence = error.message.replace(QUARANTINE_ADVICE, ": use another backup");
+  const named = sentence.includes(file)
+    ? sentence.replace(file, () => original)
+    : `${original}: ${sentence}`;
+  return new StorageError("corrupt", named, { cause: error });
+}
+
 /** The error for data that cannot be right. */
 export function damageOf(file: string, cause: string): StorageError {
   return new StorageError("corrupt", damaged(file, cause));

@@ -1,6 +1,7 @@
 import { constants, createServer } from "node:http2";
 import { type AddressInfo, connect } from "node:net";
 import { Error_Code as Code, KvService } from "@coterie/wire";
+import { RELEASED_WORDS } from "@coterie/wire/internal";
 import { Client, credentials, type ServiceError, status as Status } from "@grpc/grpc-js";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { Cable } from "../test/cable.ts";
@@ -84,8 +85,11 @@ describe("unary calls", () => {
     expect((await client.getTopology({})).type).toBe("ok");
   });
 
-  test("a method that is not there is UNIMPLEMENTED", async () => {
-    expect((await raw(new Uint8Array(), "Steal"))?.code).toBe(Status.UNIMPLEMENTED);
+  test("a method that is not there is UNIMPLEMENTED, in the words that commands look for", async () => {
+    expect(await raw(new Uint8Array(), "Steal")).toMatchObject({
+      code: Status.UNIMPLEMENTED,
+      details: expect.stringContaining(RELEASED_WORDS.unknownCall),
+    });
   });
 
   test("a method that the server leaves out is UNIMPLEMENTED as well, and the others may answer with plain objects", async () => {

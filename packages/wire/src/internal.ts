@@ -8,6 +8,23 @@ export * from "./gen/coterie/v1/membership_pb.ts";
 export * from "./gen/coterie/v1/replica_pb.ts";
 export { LEASE_BUCKETS } from "./lease-buckets.ts";
 export { isLongPoll } from "./long-poll.ts";
+export { NAME_FAULTS, nameFaultIn } from "./name-faults.ts";
 export { NODE_METADATA } from "./node-metadata.ts";
 export { commonIdlePace, IDLE_HEARTBEAT_MS } from "./protocol-version.ts";
+export {
+  isRecoveryStuck,
+  isUndecided,
+  lacksCall,
+  lacksExpiryOfTypes,
+  lacksGroups,
+  lacksIndexes,
+  RELEASED_WORDS,
+  type Reason,
+  type Reasoned,
+  refusesMarkedId,
+  waitsForOlderNode,
+  waitsForRingChange,
+  withoutCursorAdvice,
+  withoutNothingDone,
+} from "./released-sentences.ts";
 export { weighCommit, weighPage } from "./weights.ts";

@@ -81,6 +81,7 @@ export class ChaosCluster {
         died: async ({ id }, reason, wasServing) => {
           if (wasServing) onFall(id, reason);
           else onNote(id, `cannot start: ${reason}`);
+          // biome-ignore lint/plugin: the run tests that the node gives this advice
           if (!reason.includes("coterie quarantine")) return;
           // An operator would do the same.
           onNote(id, await nodes.find((node) => node.id === id)!.putDamagedAside());

@@ -1,10 +1,13 @@
 import { type AdminMethod, BackupError, type Cluster, type Faults } from "@coterie/backup/internal";
-import { CliError, type ErrorCode } from "../cli-error.ts";
+import { CoterieError } from "@coterie/client/core";
+import { lacksCall, waitsForOlderNode } from "@coterie/wire/internal";
+import { CliError } from "../cli-error.ts";
 import { clusterAddresses } from "../cluster/cluster-address.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import type { ClusterOptions } from "../cluster/cluster-options.ts";
 import { clusterTime } from "../cluster/cluster-time.ts";
 import { NodePool, onNewNodes } from "../cluster/node-pool.ts";
+import { passes } from "../cluster/passing-errors.ts";
 
 const WHOLE = "save or restore whole clusters";
 /** What a node of an earlier release cannot do if it lacks a call. */
@@ -15,15 +18,6 @@ const PURPOSES: Partial<Record<AdminMethod, string>> = {
   readRows: "undo writes",
   alterBucket: "keep an index",
   setFeed: "keep a feed",
-};
-
-const KINDS: Partial<Record<ErrorCode, Faults["cluster"]["kind"]>> = {
-  unavailable: "unavailable",
-  cursor_expired: "expired",
-  usage: "lasting",
-  invalid: "lasting",
-  forbidden: "lasting",
-  wrong_cluster: "lasting",
 };
 
 /**
@@ -61,10 +55,16 @@ async function translated<T>(method: AdminMethod, call: () => Promise<T>): Promi
     return await (purpose === undefined ? call() : onNewNodes(call, purpose));
   } catch (cause) {
     if (!(cause instanceof CliError)) throw cause;
-    const { code, message } = cause;
-    const isTooOld =
-      method === "revokeCertificate" && /does not implement|older release/.test(message);
-    const kind = isTooOld ? "tooOld" : (KINDS[code] ?? "passing");
-    throw new BackupError({ type: "cluster", kind, message }, { cause });
+    const kind = kindOf(method, cause);
+    throw new BackupError({ type: "cluster", kind, message: cause.message }, { cause });
   }
+}
+
+function kindOf(method: AdminMethod, error: CliError): Faults["cluster"]["kind"] {
+  const refusal = error.cause instanceof CoterieError ? error.cause.refusal : undefined;
+  if (method === "revokeCertificate" && (lacksCall(error) || waitsForOlderNode(refusal)))
+    return "tooOld";
+  if (error.code === "cursor_expired") return "expired";
+  if (error.code === "unavailable") return "unavailable";
+  return passes(error) === "never" ? "lasting" : "passing";
 }

@@ -1,11 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { CliError, type ErrorCode } from "../cli-error.ts";
+import { CliError } from "../cli-error.ts";
+import { passes } from "./passing-errors.ts";
 
 /** A node that restarts is back sooner. */
 export const PATIENCE_MS = 30_000;
 const PAUSE_MS = 500;
-/** What nodes answer while they start, stop or have too much to do. */
-const PASSING: readonly ErrorCode[] = ["unavailable", "not_ready", "overloaded"];
 
 /**
  * Asks how far long work has come. It goes on in the cluster, whoever asks. So a command that follows it does not end
@@ -21,7 +20,7 @@ export async function askPatiently<T>(
     try {
       return await ask();
     } catch (error) {
-      if (!(error instanceof CliError && PASSING.includes(error.code))) throw error;
+      if (!(error instanceof CliError && passes(error) === "soon")) throw error;
       if (performance.now() >= endMs) {
         const message = `${error.message}. What was begun goes on without this command`;
         throw new CliError(error.code, message, {}, { cause: error });

@@ -27,6 +27,7 @@ const REFUSALS: Readonly<Record<string, ErrorCode>> = {
   NOT_READY: "not_ready",
   BUCKET_UNKNOWN: "bucket_unknown",
   INTERNAL: "internal",
+  UNSPECIFIED: "internal",
 };
 
 /** What to do if no node answers. */
@@ -41,6 +42,7 @@ function messageOf(
   if (code === "UNREADABLE") return `${message}. --field names a field of a map`;
   if (reason !== message && code === "MODE_MISMATCH") return `${reason}. Take another name`;
   if (reason !== message && operationId !== undefined) return `${reason}: ${ifInDoubt}`;
+  // biome-ignore lint/plugin: the SDK exports these words, so that a program can give its own advice
   return message.replace(ADVICE_IF_SILENT, CLUSTER_ADVICE);
 }
 

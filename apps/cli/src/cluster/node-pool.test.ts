@@ -64,3 +64,21 @@ test("while a node keeps one question waiting, the others go elsewhere", async (
   pool.close();
   expect(asked).toEqual([ADDRESSES[0], ADDRESSES[1], ADDRESSES[1], ADDRESSES[1]]);
 });
+
+test.each([
+  ["UNAVAILABLE", "forbidden"],
+  ["NOT_READY", "forbidden"],
+  ["OVERLOADED", "forbidden"],
+  ["NOT_PRIMARY", "forbidden"],
+  ["IN_DOUBT", "forbidden"],
+  ["INTERNAL", "internal"],
+  ["UNSPECIFIED", "internal"],
+  ["BUCKET_UNKNOWN", "bucket_unknown"],
+] as const)(
+  "the next node is asked only after an error that passes soon: %s",
+  async (first, code) => {
+    expect(await errorAfter("ask", Error_Code[first], Error_Code.FORBIDDEN)).toMatchObject({
+      code,
+    });
+  },
+);

@@ -1,7 +1,9 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { FailedAttempts, judgeFailure } from "@coterie/client/core";
-import { type Bucket, Error_Code } from "@coterie/wire";
+import type { Bucket } from "@coterie/wire";
+import { lacksCall, lacksIndexes } from "@coterie/wire/internal";
 import { CliError } from "../cli-error.ts";
+import { refusedBy } from "./ask-cluster.ts";
 import { cliErrorOf } from "./client-error.ts";
 import {
   type Admin,
@@ -13,6 +15,7 @@ import {
   type ResponseOf,
 } from "./cluster-admin.ts";
 import { MemberAddresses } from "./member-addresses.ts";
+import { passes } from "./passing-errors.ts";
 import { signOfLife, whileAlive } from "./while-alive.ts";
 
 interface Member {
@@ -25,9 +28,6 @@ const ANSWER_MS = 900_000;
 const PAUSE_MS = 500;
 /** A node that has not answered is asked last for this long. */
 const DOUBT_MS = 10_000;
-
-/** Besides refusals, these errors do not pass by waiting. A node that lacks a call answers with one of them. */
-const LASTING: ReadonlySet<Error_Code> = new Set([Error_Code.UNSPECIFIED, Error_Code.INTERNAL]);
 
 /**
  * Open connections to the nodes of a cluster, for commands that ask thousands of times. Each question may go to any
@@ -90,7 +90,7 @@ export class NodePool {
         if (result.type === "ok") return result.response;
         reason = result.error.message;
         attempts.add(judgeFailure(result.error, writes));
-        if (attempts.isRefused || LASTING.has(result.error.code)) {
+        if (attempts.isRefused || passes(refusedBy(result.error)) !== "soon") {
           throw cliErrorOf(attempts.error({}), reason);
         }
         if (result.isSilent) this.#doubtedUntil.set(address, performance.now() + DOUBT_MS);
@@ -147,9 +147,7 @@ export async function onNewNodes<T>(
   try {
     return await work();
   } catch (error) {
-    // To a node that knows no indexes, a change of them looks empty.
-    const isUnknown = /does not implement the method|^nothing to change/;
-    if (!(error instanceof CliError && isUnknown.test(error.message))) {
+    if (!(error instanceof CliError && (lacksCall(error) || lacksIndexes(error)))) {
       throw error;
     }
     throw tooOld(what);

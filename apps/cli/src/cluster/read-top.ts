@@ -1,6 +1,6 @@
 import type { UnaryCallOptions, UnaryResult } from "@coterie/transport-grpc/client";
 import { Error_Code } from "@coterie/wire";
-import type { TopEntry, TopLists } from "@coterie/wire/internal";
+import { lacksCall, type TopEntry, type TopLists } from "@coterie/wire/internal";
 import { keyToJson } from "../transfer/record.ts";
 import type { Admin } from "./cluster-admin.ts";
 
@@ -40,7 +40,7 @@ export async function readTop(
 ): Promise<UnaryResult<Top>> {
   const result = await admin.getTop({}, call);
   if (result.type !== "ok") {
-    if (!result.error.message.includes("does not implement")) return result;
+    if (!lacksCall(result.error)) return result;
     const message =
       "it runs a release before 0.3.0, which does not count keys: ask an upgraded node";
     return {

@@ -7,6 +7,7 @@ import {
   type ReplicaView,
   type VersionView,
 } from "@coterie/wire";
+import { lacksGroups } from "@coterie/wire/internal";
 import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions } from "../cluster/cluster-options.ts";
@@ -27,8 +28,7 @@ export function define(command: Command, terminal: Terminal): void {
     const response = await new ClusterAdmin(options)
       .ask("explainKey", request)
       .catch((error: Error) => {
-        // A node of an earlier release sees only the empty field `key`.
-        if (key === "" || !error.message.endsWith("this one is empty")) throw error;
+        if (key === "" || !lacksGroups(error)) throw error;
         throw new CliError("invalid", "--group needs nodes of release 0.3.0 or later");
       });
     if (options.json) printJson(terminal, { group, key, ...explainToJson(response) });

@@ -2,6 +2,7 @@ import type { Command } from "@commander-js/extra-typings";
 import { toHex } from "@coterie/core";
 import { nodesInWords } from "@coterie/core/internal";
 import { resolveConfig } from "@coterie/storage-node/config";
+import { refusesMarkedId } from "@coterie/wire/internal";
 import { CliError } from "../cli-error.ts";
 import { clusterAddresses } from "../cluster/cluster-address.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
@@ -62,7 +63,7 @@ export function define(command: Command, terminal: Terminal): void {
       const founded = await cluster.ask("foundCluster", request).catch((error: unknown) => {
         const unknown =
           error instanceof CliError &&
-          marked.find(({ id, region, cell }) => (region || cell) && error.message.includes(id));
+          marked.find(({ id, region, cell }) => (region || cell) && refusesMarkedId(error, id));
         if (!unknown) throw error;
         const needs = unknown.cell ? "cells need release 0.6.0" : "regions need release 0.3.0";
         throw new CliError("usage", `${needs} on all nodes, and ${first} has an older one`);

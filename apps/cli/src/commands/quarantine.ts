@@ -1,6 +1,7 @@
 import { resolve } from "node:path";
 import type { Command } from "@commander-js/extra-typings";
 import { type QuarantineReport, quarantine } from "@coterie/storage-node";
+import { withoutQuarantineAdvice } from "@coterie/storage-node/internal";
 import { onDataFiles } from "../data-files.ts";
 import { notEmpty } from "../input/not-empty.ts";
 import { note, print, printJson, programName, type Terminal } from "../output/terminal.ts";
@@ -37,9 +38,7 @@ Examples:
 
 function tell(terminal: Terminal, { shards }: QuarantineReport, movedTo: string): void {
   print(terminal, `${shards.length} file(s) moved to ${visible(movedTo)}`);
-  // A reason ends with the advice to run this command.
-  for (const { reason } of shards)
-    print(terminal, `  ${visible(reason.split(": stop the node")[0]!)}`);
+  for (const { reason } of shards) print(terminal, `  ${visible(withoutQuarantineAdvice(reason))}`);
   // The node keeps its facts in its first shard only.
   if (shards.some(({ shard, metaKept }) => shard === 0 && !metaKept)) {
     note(

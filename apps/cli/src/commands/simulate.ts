@@ -174,6 +174,7 @@ async function brokenRun(
   fault: string,
 ): Promise<CliError> {
   const replay = replayCommand(terminal, options);
+  // biome-ignore lint/plugin: the lines of a stack are only laid out
   const [what = "", ...where] = fault.split("\n");
   if (where.length > 0) note(terminal, where.join("\n"));
   const file = await writeRun(terminal, options);

@@ -1,5 +1,5 @@
 import { nodesInWords } from "@coterie/core/internal";
-import type { RingAdvice } from "@coterie/wire/internal";
+import { isUndecided, type RingAdvice } from "@coterie/wire/internal";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import type { ClusterOptions } from "../cluster/cluster-options.ts";
 import { commandToPaste } from "../output/command-to-paste.ts";
@@ -24,11 +24,9 @@ export function adviceInWords(
     .filter((id) => !givenUp.includes(id))
     .sort((a, b) => byId({ id: a }, { id: b }));
   const harmless = `Start ${nodesInWords(lost)} again, or repair the network.`;
-  // While an owner may still be alive, the node proposes no way to give it up, and only tells us to ask again.
-  const isUndecided = command.length === 0 && /ask again/i.test(text);
   const warning = "The rest of this advice is only for nodes that are switched off for ever.";
   return [
-    ...(lost.length === 0 ? [] : [isUndecided ? harmless : `${harmless} ${warning}`]),
+    ...(lost.length === 0 ? [] : [isUndecided(advice) ? harmless : `${harmless} ${warning}`]),
     ...risksInWords(advice),
     text,
     ...(command.length > 0 ? [`Next: ${commandToPaste(terminal, command, options, flags)}`] : []),

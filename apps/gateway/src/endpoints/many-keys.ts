@@ -191,6 +191,7 @@ export const writeMany = endpoint({
 
 /** An entry has fields where the write of one key has headers. */
 function inWordsOfEntry(message: string): string {
+  // biome-ignore lint/plugin: only names are replaced, whatever the sentence says
   return message.replaceAll("If-Match", "ifVersion").replaceAll("Coterie-Context", "context");
 }
 

@@ -57,6 +57,7 @@ class Run {
   /** The operations that the chosen violation is about. */
   readonly marked = computed(
     (): ReadonlySet<string> =>
+      // biome-ignore lint/plugin: this finds ids, whatever the sentence says
       new Set(this.violation.value?.detail.match(/\b[0-9a-f]{32}\b/g) ?? []),
   );
 
@@ -93,6 +94,7 @@ class Run {
     const call = this.recording.value!.calls.find(({ operations }) =>
       operations.some((operation) => this.marked.value.has(operation)),
     );
+    // biome-ignore lint/plugin: this finds keys, whatever the sentence says
     const words = violation.detail.split(/\W+/);
     const { keys } = this;
     const key = violation.key ?? call?.key ?? keys.value.find((each) => words.includes(each));

@@ -236,6 +236,7 @@ export class Experiment {
 
   /** A sentence of the cluster, with the values that were written in place of their operations. */
   inWords(sentence: string): string {
+    // biome-ignore lint/plugin: this finds ids, whatever the sentence says
     return sentence.replace(/[0-9a-f]{32}/g, (id) => `“${this.scenario.valueOf(id) ?? id}”`);
   }
 

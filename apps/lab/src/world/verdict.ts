@@ -28,6 +28,7 @@ export function verdictOf(experiment: Experiment, violations: readonly Violation
 }
 
 function sentenceOf(experiment: Experiment, { checker, detail }: Violation): string {
+  // biome-ignore lint/plugin: this finds an id, whatever the sentence says
   const operation = /[0-9a-f]{32}/.exec(detail)?.[0] ?? "";
   const value = experiment.scenario.valueOf(operation);
   const call = experiment.calls.find((each) => each.kind === "put" && each.value === value);

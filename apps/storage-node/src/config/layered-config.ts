@@ -41,7 +41,9 @@ export function resolveConfig(layers: ConfigLayers): ResolvedConfig {
   for (const setting of settings) {
     const given = find(setting, layers, content);
     origins[setting.name] = given?.origin ?? "default";
-    const parsed = nodeSettingsSchema.shape[setting.name].safeParse(given?.value);
+    const parsed = nodeSettingsSchema.shape[setting.name].safeParse(given?.value, {
+      error: whyWrongType,
+    });
     if (parsed.success) values[setting.name] = parsed.data;
     else problems.push(...parsed.error.issues.map((issue) => problem(given, setting, issue)));
   }
@@ -121,9 +123,13 @@ function sentence(issue: z.core.$ZodIssue): string {
     const unknown = issue.keys.map((key) => `"${key}"`).join(" and ");
     return `has no setting ${unknown}; it has id, weight, zone, region and cell`;
   }
-  const isOwn = !issue.message.startsWith("Invalid input");
-  if (isOwn || issue.code !== "invalid_type") return issue.message;
-  if (issue.message.endsWith("received undefined")) return "is missing";
+  return issue.message;
+}
+
+/** zod asks this only where the schema has no sentence of its own. */
+function whyWrongType(issue: z.core.$ZodRawIssue): string | undefined {
+  if (issue.code !== "invalid_type") return undefined;
+  if (issue.input === undefined) return "is missing";
   return `is not ${EXPECTED[issue.expected] ?? issue.expected}`;
 }
 

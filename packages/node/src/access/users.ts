@@ -2,6 +2,7 @@ import { create, equals, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { ByteWriter, bytesEqual, isNodeId, type NodeId, xxh64 } from "@coterie/core";
 import { nodesInWords } from "@coterie/core/internal";
 import { Error_Code, type User, UserSchema, type UserSync, UserSyncSchema } from "@coterie/wire";
+import { RELEASED_WORDS } from "@coterie/wire/internal";
 import { askPeer } from "../cluster/ask-peer.ts";
 import type { Peers } from "../cluster/peers.ts";
 import type { NodeEvent } from "../node-event.ts";
@@ -121,7 +122,8 @@ export class Users {
     if (outdated.length > 0) {
       return failure(
         Error_Code.INVALID,
-        `an older release cannot revoke certificates: upgrade ${nodesInWords(outdated)} first`,
+        `an ${RELEASED_WORDS.olderNode} cannot revoke certificates: upgrade ${nodesInWords(outdated)} first`,
+        { reason: "OLDER_NODE" },
       );
     }
     if (undo && !this.#users.has(name)) {

@@ -26,7 +26,7 @@ import {
   weighPeerCall,
   weighPeerReply,
 } from "@coterie/wire";
-import { commonIdlePace, keyOfCall } from "@coterie/wire/internal";
+import { commonIdlePace, keyOfCall, nameFaultIn } from "@coterie/wire/internal";
 import type { NodeEvent } from "../node-event.ts";
 import { isAwaitedByClient, isForEachRegion } from "../wire/request-kinds.ts";
 import type { Boundary } from "./boundaries.ts";
@@ -441,8 +441,8 @@ export class Peers {
    */
   nameFaultOf(id: NodeId): string | undefined {
     const fault = this.#peers.get(id)?.link.fault;
-    if (!fault?.startsWith("DNS ")) return undefined;
-    return fault.startsWith("DNS does not know") && !this.#callers.has(id) ? undefined : fault;
+    const kind = nameFaultIn(fault);
+    return kind === undefined || (kind === "unknown" && !this.#callers.has(id)) ? undefined : fault;
   }
 
   /** The members that can be reached now. */

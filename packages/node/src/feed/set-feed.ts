@@ -11,7 +11,7 @@ import {
 import { feedOfBucket } from "../buckets/feed-of-bucket.ts";
 import { whyNotFinalized } from "../cluster/feature-levels.ts";
 import type { Core } from "../core/core.ts";
-import { type Failure, failure } from "../wire/failure.ts";
+import { type Failure, failure, RING_CHANGING, recordFailure } from "../wire/failure.ts";
 
 export type SetFeedParts = Pick<Core, "cluster" | "ringRegister" | "ringGossip" | "peers">;
 
@@ -48,7 +48,7 @@ export async function setFeed(
   }
   if (outcome.type !== "done" && outcome.reason !== UNCHANGED) {
     const code = outcome.type === "refused" ? Error_Code.INVALID : Error_Code.UNAVAILABLE;
-    return failure(code, `${subject} was not changed: ${outcome.reason}`);
+    return recordFailure(code, `${subject} was not changed`, outcome.reason);
   }
   const { record } = cluster.ring;
   const others: NodeId[] = oldAndNewOwners(record).filter((id) => id !== cluster.self);
@@ -105,7 +105,7 @@ function withFeed(record: RingRecord, bucket: Bucket, wantedMs: number): ChangeV
 }
 
 function nextRecord({ feeds: _, ...record }: RingRecord, feeds: readonly Feed[]): ChangeVerdict {
-  if (record.phase !== "stable") return refused("a ring change is in progress: wait for its end");
+  if (record.phase !== "stable") return refused(RING_CHANGING);
   return {
     type: "accepted",
     record: { ...record, epoch: record.epoch + 1, ...(feeds.length > 0 && { feeds }) },

@@ -23,7 +23,7 @@ import { featureLevelOf } from "../cluster/feature-levels.ts";
 import { requestRegion } from "../cluster/request-region.ts";
 import type { CoreWith } from "../core/core.ts";
 import { indexesToWire, whyInvalidBucketName } from "../wire/bucket.ts";
-import { type Failure, failure, isFailure } from "../wire/failure.ts";
+import { type Failure, failure, isFailure, RING_CHANGING, recordFailure } from "../wire/failure.ts";
 
 export type LinearizableBucketsParts = CoreWith<
   "cluster" | "buckets" | "bucketFinder" | "ringRegister" | "ringGossip" | "peers"
@@ -113,7 +113,7 @@ export class LinearizableBuckets {
     }
     const reason = outcome.type === "done" ? "the ring has changed again" : outcome.reason;
     const code = outcome.type === "refused" ? Error_Code.INVALID : Error_Code.UNAVAILABLE;
-    return failure(code, `bucket "${wanted.name}" was not created: ${reason}`);
+    return recordFailure(code, `bucket "${wanted.name}" was not created`, reason);
   }
 
   /**
@@ -159,7 +159,7 @@ export class LinearizableBuckets {
         : "the cluster has no regions: leave the home out, or run `coterie ring name-region NAME` first";
     }
     // The home may be joining or leaving.
-    if (record.phase !== "stable") return CHANGING;
+    if (record.phase !== "stable") return RING_CHANGING;
     const { n, home = requestRegion(ring, this.#parts.cluster.self) } = bucket;
     const isSpread = home === ALL_REGIONS;
     if (!isSpread && !regions.includes(home)) {
@@ -195,7 +195,7 @@ export class LinearizableBuckets {
           Error_Code.IN_DOUBT,
           `bucket "${name}" may have been dropped: drop it again (${outcome.reason})`,
         )
-      : failure(Error_Code.UNAVAILABLE, `bucket "${name}" was not dropped: ${outcome.reason}`);
+      : recordFailure(Error_Code.UNAVAILABLE, `bucket "${name}" was not dropped`, outcome.reason);
   }
 
   /** Adds and drops indexes of this generation of a bucket. Returns the bucket as it is then. */
@@ -216,9 +216,9 @@ export class LinearizableBuckets {
     if (reason === UNCHANGED) await this.#spread();
     const bucket = this.list().find((each) => each.name === name);
     if (reason === UNCHANGED && bucket !== undefined) return bucket;
-    const mayPass = outcome.type !== "refused" || [CHANGING, GONE, UNCHANGED].includes(reason);
+    const mayPass = outcome.type !== "refused" || [RING_CHANGING, GONE, UNCHANGED].includes(reason);
     const code = mayPass ? Error_Code.UNAVAILABLE : Error_Code.INVALID;
-    return failure(code, `${subject} were not changed: ${bucket ? reason : GONE}`);
+    return recordFailure(code, `${subject} were not changed`, bucket ? reason : GONE);
   }
 
   /**
@@ -234,7 +234,6 @@ export class LinearizableBuckets {
 
 type Verdict = ReturnType<Parameters<RingRegister["replaceRecord"]>[0]>;
 
-const CHANGING = "a ring change is in progress: wait for its end";
 const RESERVED = "somebody creates it just now";
 const UNCHANGED = "they are as wanted already";
 const GONE = "it was dropped before";
@@ -252,7 +251,7 @@ function withReservation(record: RingRecord, name: string): Verdict {
   const { epoch, linearizable = [], reserved = [], phase } = record;
   if (linearizable.some((each) => each.name === name)) return refused("it exists already");
   if (reserved.includes(name)) return refused(RESERVED);
-  if (phase !== "stable") return refused(CHANGING);
+  if (phase !== "stable") return refused(RING_CHANGING);
   if (linearizable.length + reserved.length >= BUCKETS_MAX) {
     return refused(
       `there are ${BUCKETS_MAX} linearizable buckets already: put more keys into one of them`,
@@ -276,7 +275,7 @@ export function withoutReservation(
 function withBucket(record: RingRecord, bucket: LinearizableBucket): Verdict {
   const { linearizable = [], phase } = record;
   if (linearizable.some(({ name }) => name === bucket.name)) return refused("it exists already");
-  if (phase !== "stable") return refused(CHANGING);
+  if (phase !== "stable") return refused(RING_CHANGING);
   const verdict = withoutReservation(record, bucket.name);
   if (verdict.type === "refused") {
     return refused("another node has created an ordinary bucket of this name, or has failed to");
@@ -293,7 +292,7 @@ function withoutBucket(
 ): Verdict {
   const old = linearizable.find((each) => each.name === name);
   if (old === undefined || (old.generation ?? 0) !== generation) return refused(GONE);
-  if (record.phase !== "stable") return refused(CHANGING);
+  if (record.phase !== "stable") return refused(RING_CHANGING);
   const nextGeneration = Math.max(generation, record.nextGeneration ?? 0) + 1;
   const all = keepsSettings
     ? linearizable.with(linearizable.indexOf(old), inGeneration(old, nextGeneration))
@@ -314,7 +313,7 @@ function withChangedIndexes(
   const known = withIndexChange(old.indexes ?? [], change);
   if (typeof known === "string") return refused(known);
   if (sameIndexes(known, old.indexes)) return refused(UNCHANGED);
-  if (record.phase !== "stable") return refused(CHANGING);
+  if (record.phase !== "stable") return refused(RING_CHANGING);
   const all = linearizable.with(linearizable.indexOf(old), withIndexes(old, known));
   return { type: "accepted", record: { ...record, epoch: epoch + 1, linearizable: all } };
 }

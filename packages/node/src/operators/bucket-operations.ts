@@ -15,6 +15,7 @@ import {
   type DropBucketRequest,
   type DropBucketResponse,
   DropBucketResponseSchema,
+  RELEASED_WORDS,
   type SetFeedRequest,
   type SetFeedResponse,
 } from "@coterie/wire/internal";
@@ -270,7 +271,7 @@ function whyInvalid(bucket: WireBucket, request: AlterBucketRequest): string | u
     return `bucket "${name}" is linearizable, and has nothing to change but its indexes: its calls always need a majority, and each put says when its value expires`;
   }
   if (!namesNumbers(request) && !namesIndexes)
-    return "nothing to change: name r, w, a time to live or an index";
+    return `${RELEASED_WORDS.nothingToChange}: name r, w, a time to live or an index`;
   for (const [field, value = 1] of Object.entries({ r, w })) {
     if (value < 1 || value > n)
       return `${field}=${value} is outside 1 to ${n}: bucket "${name}" has n=${n}`;

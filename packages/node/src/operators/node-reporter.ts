@@ -19,6 +19,7 @@ export interface NodeStatusFacts extends ComparisonFacts, CollectionFacts {
   readonly recoveringPartitions: number;
   /** Whom or what the recovery waits for, as a sentence. Empty if it does not wait. */
   readonly recoveryWaitsFor: string;
+  readonly recoveryStuck?: boolean;
   readonly rows: number;
   /** Size of keys and stored values. */
   readonly rowBytes: number;
@@ -59,7 +60,7 @@ export interface NodeReporterParts extends RecoveringCountParts {
   readonly regionLags: () => RegionLag[];
   readonly avoided: () => readonly AvoidedMember[];
   readonly replicaComparison: Pick<ReplicaComparison, "facts">;
-  readonly recovery: Pick<ReplicaRecovery, "waitsFor">;
+  readonly recovery: Pick<ReplicaRecovery, "waitsFor" | "isStuck">;
   readonly collectionLeader: Pick<CollectionLeader, "facts">;
   readonly clock: Clock;
   readonly timers: Pick<Timers, "after">;
@@ -107,6 +108,7 @@ export class NodeReporter {
       uptimeMs: Math.round(clock.monotonicMs() - this.#startedMs),
       recoveringPartitions: recoveringCount(this.#parts, shards),
       recoveryWaitsFor: recovery.waitsFor,
+      recoveryStuck: recovery.isStuck,
       rows: sum((shard) => shard.rows),
       rowBytes: sum((shard) => shard.rowBytes),
       linearizableKeys: sum((shard) => shard.linearizableKeys),

@@ -4,7 +4,13 @@ import { nodesInWords } from "@coterie/core/internal";
 import { oldAndNewOwners } from "@coterie/hash-ring";
 import type { RingReports } from "@coterie/rebalance";
 import { wayOut } from "@coterie/rebalance/internal";
-import { type NodeStatus, type RingAdvice, RingAdviceSchema } from "@coterie/wire/internal";
+import {
+  isRecoveryStuck,
+  type NodeStatus,
+  RELEASED_WORDS,
+  type RingAdvice,
+  RingAdviceSchema,
+} from "@coterie/wire/internal";
 import { replicationFactorsOf } from "../buckets/bucket-rules.ts";
 import type { Core } from "../core/core.ts";
 import { bucketsAtRisk } from "./buckets-at-risk.ts";
@@ -29,9 +35,7 @@ export async function ringAdvice(
   const recovering = nodes.filter(
     ({ id, recoveringPartitions }) => recoveringPartitions > 0 && ring.isOldOrNewOwner(id),
   );
-  const isStuck = recovering.some(({ recoveryWaitsFor }) =>
-    recoveryWaitsFor.includes("--accept-loss"),
-  );
+  const isStuck = recovering.some(isRecoveryStuck);
   const withoutData = [...new Set([...lost, ...recovering.map(({ id }) => id)])].sort();
   const visible = [...buckets.list(), ...(ring.record.linearizable ?? [])].filter(({ name }) =>
     maySee(name),
@@ -46,13 +50,13 @@ export async function ringAdvice(
   const unsure = lost.filter(mayBeAlive);
   if (unsure.length > 0) {
     const text = `${nodesInWords(unsure)} may still be alive. Ask again in some seconds.`;
-    return create(RingAdviceSchema, { lost, withoutData, atRisk, text });
+    return create(RingAdviceSchema, { lost, withoutData, atRisk, text, undecided: true });
   }
   const unnamed = lost.filter((id) => peers.nameFaultOf(id) !== undefined);
   if (unnamed.length > 0) {
-    const text = `${nodesInWords(unnamed)} may be running: ${peers.nameFaultOf(unnamed[0]!)}. Repair DNS on the node that has answered, and ask again.`;
+    const text = `${nodesInWords(unnamed)} may be running: ${peers.nameFaultOf(unnamed[0]!)}. Repair DNS on the node that has answered, and ${RELEASED_WORDS.undecided}.`;
     const others = lost.filter((id) => !unnamed.includes(id));
-    return create(RingAdviceSchema, { lost: others, withoutData, atRisk, text });
+    return create(RingAdviceSchema, { lost: others, withoutData, atRisk, text, undecided: true });
   }
   const whileNotStuck = recovering.length > 0 ? "running" : "none";
   const way = wayOut({
@@ -74,6 +78,7 @@ export async function ringAdvice(
     withoutData,
     atRisk,
     text,
+    undecided: false,
     givenUp: [...givenUp],
     command: words,
     flags: [...flags],

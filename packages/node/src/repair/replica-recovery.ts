@@ -1,7 +1,14 @@
-import { type ComparePorts, Recovery, type SourceDemand } from "@coterie/anti-entropy";
+import {
+  type ComparePorts,
+  Recovery,
+  type RecoveryPass,
+  type SourceDemand,
+} from "@coterie/anti-entropy";
+import type { Stuck } from "@coterie/anti-entropy/internal";
 import { layoutsOf } from "@coterie/hash-ring/internal";
 import { countToOverlapEveryQuorum, type QuorumRules } from "@coterie/rebalance";
 import { lastHintBlockers } from "@coterie/rebalance/internal";
+import { RELEASED_WORDS } from "@coterie/wire/internal";
 import { rulesOf } from "../buckets/bucket-rules.ts";
 import { recoverySources } from "../cluster/recovery-sources.ts";
 import type { CoreWith } from "../core/core.ts";
@@ -45,7 +52,7 @@ export class ReplicaRecovery {
   readonly #recovery: Recovery;
   readonly #epochs: RecoveryEpochs;
   /** The nodes or reasons for which the last pass waited. */
-  #blockers: readonly string[] = [];
+  #waiting: Pick<RecoveryPass, "blockers"> & Stuck = { blockers: [] };
   /** By partition, the mark when its recovery began: see `NodeStore.endRecovery`. */
   #marks: ReadonlyMap<number, number> = new Map();
   /** Partitions with damaged rows, and when they were first seen. */
@@ -74,8 +81,8 @@ export class ReplicaRecovery {
         recovered: (partition) => this.#recovered(partition),
       },
       {
-        onRound: (pass) => {
-          this.#blockers = pass.blockers;
+        onRound: ({ stuck, ...pass }: RecoveryPass & Stuck) => {
+          this.#waiting = { blockers: pass.blockers, stuck };
           onEvent({ type: "recoveryRound", ...pass });
           this.#reportInPart();
         },
@@ -96,9 +103,14 @@ export class ReplicaRecovery {
 
   /** What the recovery waits for, as a sentence. Empty if it does not wait. */
   get waitsFor(): string {
-    const waitsFor = this.#blockers.join("; ");
-    if (!waitsFor.includes("is recovering itself")) return waitsFor;
-    return `${waitsFor}; if replicas wait for each other, see \`coterie repair --accept-loss\``;
+    const waitsFor = this.#waiting.blockers.join("; ");
+    if (this.#waiting.stuck !== "sourceRecovers") return waitsFor;
+    return `${waitsFor}; if replicas wait for each other, see \`coterie repair ${RELEASED_WORDS.recoveryStuck}\``;
+  }
+
+  /** Whether the recovery may need `acceptLoss` to end. */
+  get isStuck(): boolean {
+    return this.#waiting.stuck !== undefined;
   }
 
   /**
@@ -153,7 +165,7 @@ export class ReplicaRecovery {
   async #recovering(): Promise<readonly number[]> {
     const { store, clock } = this.#parts;
     const partitions = await this.#prepared();
-    if (partitions.length === 0) this.#blockers = [];
+    if (partitions.length === 0) this.#waiting = { blockers: [] };
     if (this.#hintObstacle !== undefined) await this.#pollHints();
     this.#marks = new Map(partitions.map(({ partition, mark }) => [partition, mark]));
     const monotonicMs = clock.monotonicMs();

@@ -1,10 +1,12 @@
 import { create } from "@bufbuild/protobuf";
 import { type Error_Code, ErrorSchema, type Error as Failure } from "@coterie/wire";
+import { RELEASED_WORDS, type Reason } from "@coterie/wire/internal";
 
 export type { Failure };
 
 /** Further fields of a failure. */
 export interface FailureDetail {
+  reason?: Reason;
   required?: number;
   received?: number;
   retryAfterMs?: number;
@@ -23,6 +25,14 @@ export interface FailureDetail {
 /** Makes a failure as a message. `message` is a sentence that says what failed and what to do. */
 export function failure(code: Error_Code, message: string, detail: FailureDetail = {}): Failure {
   return create(ErrorSchema, { code, message, ...detail });
+}
+
+/** Refuses a change of the ring's record that needs a stable ring. */
+export const RING_CHANGING = `${RELEASED_WORDS.ringChanging}: wait for its end`;
+
+/** The failure of a change of the ring's record. `why` comes from the ring register. */
+export function recordFailure(code: Error_Code, what: string, why: string): Failure {
+  return failure(code, `${what}: ${why}`, why === RING_CHANGING ? { reason: "RING_CHANGING" } : {});
 }
 
 /** Whether an answer or a result is a failure. */

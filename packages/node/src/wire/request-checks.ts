@@ -8,7 +8,7 @@ import {
   Encoding as WireEncoding,
   Level as WireLevel,
 } from "@coterie/wire";
-import { Regions } from "@coterie/wire/internal";
+import { RELEASED_WORDS, Regions } from "@coterie/wire/internal";
 import { whyInvalidBucketName } from "./bucket.ts";
 import { type KeyFields, keyOf } from "./request-key.ts";
 import type { RequestKind, RequestOf } from "./request-kinds.ts";
@@ -93,7 +93,7 @@ export function whyInvalidKey(
   const badName = whyInvalidBucketName(bucket);
   if (badName !== undefined) return badName;
   const { key, group } = keyOf(fields);
-  if (key.length === 0) return `a key has 1 to ${KEY_BYTES_MAX} bytes; this one is empty`;
+  if (key.length === 0) return RELEASED_WORDS.emptyKey;
   if (key.length > KEY_BYTES_MAX) {
     return `a key has 1 to ${KEY_BYTES_MAX} bytes; this one has ${key.length}. Put what is long into the value`;
   }

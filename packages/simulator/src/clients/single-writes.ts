@@ -1,6 +1,7 @@
 import { CoterieError, counter, flag, map, register, type Store, set } from "@coterie/client/core";
 import { below, pick, type Random } from "@coterie/core";
 import type { Violation } from "../checkers/violation.ts";
+import { asksToFinalize } from "../cluster/operator-reading.ts";
 import type { World } from "../world/world.ts";
 import { strictCallOf } from "./first-region.ts";
 
@@ -105,7 +106,7 @@ export class SingleWrites {
       const { count } = callsOf(reader, kind, key, this.#options);
       let found = await orError(count());
       // Without a finalized upgrade there is no bucket with data types, and so no write in it.
-      if (found instanceof CoterieError && found.message.includes("upgrade finalize")) found = 0;
+      if (found instanceof CoterieError && asksToFinalize(found)) found = 0;
       for (let reads = 1; found instanceof CoterieError && reads < READS_MAX; reads++) {
         await this.#options.world.sleep(500);
         found = await orError(count());

@@ -11,6 +11,7 @@ export function logNodeEvent(log: EventLog, node: NodeId, event: NodeEvent): voi
     log.add(node, JSON.stringify(event));
     return;
   }
+  // biome-ignore lint/plugin: the lines of a stack are only laid out
   const [detail = "", ...stack] = event.detail.split(/\n(?= {4}at )/);
   const aside = stack.length === 0 ? undefined : stack.join("\n");
   log.add(node, JSON.stringify({ ...event, detail }), undefined, aside);

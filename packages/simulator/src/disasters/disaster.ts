@@ -4,6 +4,7 @@ import type { MemorySnapshot } from "@coterie/shard-engine";
 import type { Loss } from "../checkers/excuses.ts";
 import type { Violation } from "../checkers/violation.ts";
 import type { FinalState } from "../cluster/final-state.ts";
+import { asksToReuseIds } from "../cluster/operator-reading.ts";
 import type { SimulatedMachine } from "../cluster/simulated-machine.ts";
 import { DISASTER_KINDS } from "../faults/region-plan.ts";
 import { CommandLine } from "./command-line.ts";
@@ -211,7 +212,7 @@ export class Disaster {
       waitsFor = `it says "${advice?.text ?? ""}", [${advice?.withoutData ?? ""}] lack data, and the ${state?.phase} ring waits for [${blockers}]`;
       if (advice?.command.length)
         await this.#commands.run([...advice.command, ...advice.flags].join(" "));
-      if (advice?.text.includes("cannot do without these ids")) await this.#reuse(advice.lost);
+      if (advice && asksToReuseIds(advice.text)) await this.#reuse(advice.lost);
       await world.run(ADVICE_MS);
     }
     const detail = `the advice of ring status does not make the cluster well: ${waitsFor}`;

@@ -1,5 +1,6 @@
 import { pick, type SeededRandom } from "@coterie/core";
 import { AmendRingChangeRequest_Order as Order } from "@coterie/wire";
+import { saysNodeIsUnknown } from "../cluster/operator-reading.ts";
 import type { SimulatedCluster } from "../cluster/simulated-cluster.ts";
 import type { SimulatedMachine } from "../cluster/simulated-machine.ts";
 import type { World } from "../world/world.ts";
@@ -101,7 +102,7 @@ export class NodeRemoval {
         this.#order(asked, tries),
         this.#parts.world.sleep(ANSWER_MS),
       ]);
-      if (heard?.includes(`does not know ${node.id}:`)) ignorant.add(asked);
+      if (saysNodeIsUnknown(heard, node.id)) ignorant.add(asked);
     }
   }
 

@@ -1,5 +1,6 @@
 import { below, pick, type SeededRandom } from "@coterie/core";
 import { AmendRingChangeRequest_Order as Order } from "@coterie/wire";
+import { saysMajorityAnswers } from "../cluster/operator-reading.ts";
 import type { SimulatedCluster } from "../cluster/simulated-cluster.ts";
 import type { SimulatedMachine } from "../cluster/simulated-machine.ts";
 import type { World } from "../world/world.ts";
@@ -31,7 +32,6 @@ const AGAIN_MS = 500;
 const LOOK_MS = 50;
 const LOOKS = 200;
 const ANSWER_MS = 15_000;
-const ANSWERS = "a majority of the owners answers";
 
 /**
  * A majority of the owners stops at one moment. Their operator assumes that they are gone and forces the ring without
@@ -118,7 +118,7 @@ export class RingForcing {
       if (running.length > 0) {
         const order = operators.amend(pick(random, running), Order.FORCE, gone);
         const heard = await Promise.race([order, this.#parts.world.sleep(ANSWER_MS)]);
-        const isDone = heard === "done" || heard?.startsWith(ANSWERS) === true;
+        const isDone = heard === "done" || saysMajorityAnswers(heard);
         if (isDone && this.#generation() > before) return;
       }
       await this.#parts.world.sleep(AGAIN_MS);

@@ -10,6 +10,7 @@ import {
   StorageError,
 } from "@coterie/shard-engine";
 import type { FoundDamage } from "@coterie/shard-engine/internal";
+import { damageOfBackup } from "../sqlite-error.ts";
 import { SqliteStore } from "../sqlite-store.ts";
 import { checkStore } from "./check-store.ts";
 import { makeDirectory } from "./durable-directory.ts";
@@ -147,10 +148,6 @@ function asBackup(file: string, original: string, work: () => void): void {
     work();
   } catch (error) {
     if (!(error instanceof StorageError) || error.kind !== "corrupt") throw error;
-    const sentence = error.message.replace(/: stop the node .*/s, ": use another backup");
-    const named = sentence.includes(file)
-      ? sentence.replace(file, () => original)
-      : `${original}: ${sentence}`;
-    throw new StorageError("corrupt", named, { cause: error });
+    throw damageOfBackup(error, file, original);
   }
 }

@@ -1,8 +1,10 @@
 // Host names. The system's resolver decides what a name means. Its lookups cannot be cancelled, and each holds a thread
 // of Node's pool until the resolver gives up. So this file decides which lookups run, and who waits for them.
+
 import dns from "node:dns";
 import { lookup } from "node:dns/promises";
 import { isIPv4 } from "node:net";
+import { NAME_FAULTS } from "@coterie/wire/internal";
 import { CAN_ASK_SERVERS, isUnknownToFirstServer, untilAnswered } from "./name-servers.ts";
 
 /** If the addresses of a name are known from before, connections wait this long for a lookup. */
@@ -130,7 +132,7 @@ async function lookUp(name: Name): Promise<string | undefined> {
     name.wasSilent = performance.now() - beganMs >= SILENT_MS;
     if (code !== "ENOTFOUND") return `${dnsIsSilent(name.text)} (${code ?? message})`;
     if (name.addresses.length > 0 && (await isGone(name))) name.addresses = [];
-    return `DNS does not know the name ${name.text}`;
+    return `${NAME_FAULTS.unknown} the name ${name.text}`;
   }
 }
 
@@ -181,11 +183,11 @@ export function whyNotFound(text: string): string {
   const wait = waiting.get(names.get(text)!);
   if (wait === undefined || wait.servers === "silent") return dnsIsSilent(text);
   const others = [...running].map((name) => name.text).join(" and ");
-  return `DNS is busy with ${others}, so the lookup of ${text} waits for a thread`;
+  return `${NAME_FAULTS.busy} with ${others}, so the lookup of ${text} waits for a thread`;
 }
 
 function dnsIsSilent(name: string): string {
-  return `DNS has not answered for the name ${name}`;
+  return `${NAME_FAULTS.silent} for the name ${name}`;
 }
 
 /** Whether a host needs no lookup. Node's test for IPv6 takes milliseconds to compile, and a name has no colon. */

@@ -4,6 +4,7 @@ import {
   type ClientCall,
   type ClientReply,
   DropBucketRequestSchema,
+  lacksIndexes,
   SetFeedRequestSchema,
   type Bucket as WireBucket,
 } from "@coterie/wire/internal";
@@ -96,9 +97,7 @@ export class BucketAdmin {
       left(),
       true,
     ).catch((error: CoterieError) => {
-      throw isOfIndexes && error.refusal?.message.startsWith("nothing to change")
-        ? tooOld(name)
-        : error;
+      throw isOfIndexes && error.refusal && lacksIndexes(error.refusal) ? tooOld(name) : error;
     });
     await this.#learnOfChange(left());
     if (changes.addIndexes.length > 0 && bucket!.indexes.length === 0) throw tooOld(name);

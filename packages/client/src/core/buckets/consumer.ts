@@ -2,7 +2,7 @@
 // fences its saved place. A place is saved after all before it is handled, so each change comes at least once.
 import { bytesEqual, fromHex, toHex } from "@coterie/core";
 import { BucketMode } from "@coterie/wire";
-import { LEASE_BUCKETS } from "@coterie/wire/internal";
+import { LEASE_BUCKETS, waitsForRingChange, withoutCursorAdvice } from "@coterie/wire/internal";
 import type { ReadOptions } from "../call-options.ts";
 import { CoterieError, type ErrorCode } from "../coterie-error.ts";
 import { onAbort } from "../on-abort.ts";
@@ -324,7 +324,7 @@ export class Consumer<R> {
       );
     else if (hasCode(error, "CURSOR_EXPIRED"))
       // The rest of the message is advice for those who keep a cursor themselves.
-      onWarning(`${subject} begins again with all keys: ${why.split(/\. [A-Z]/)[0]}`);
+      onWarning(`${subject} begins again with all keys: ${withoutCursorAdvice(why)}`);
     else gate.warn(`${subject} tries again: ${why}`);
   }
 
@@ -345,7 +345,7 @@ function hasCode(error: unknown, code: ErrorCode): error is CoterieError {
 function mayPass(error: unknown): boolean {
   if (!(error instanceof CoterieError)) return false;
   const { retryable, code, refusal } = error;
-  const isRingChanging = refusal?.message.includes("a ring change is in progress") ?? false;
+  const isRingChanging = waitsForRingChange(refusal);
   return (
     retryable || TURN_ENDS.includes(code) || refusal?.code === "BUCKET_UNKNOWN" || isRingChanging
   );

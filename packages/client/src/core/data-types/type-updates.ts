@@ -1,4 +1,5 @@
 import type { Change } from "@coterie/wire";
+import { lacksExpiryOfTypes } from "@coterie/wire/internal";
 import { LastSeen } from "../buckets/last-seen.ts";
 import type { Scope } from "../buckets/readable-bucket.ts";
 import type { WriteOptions } from "../call-options.ts";
@@ -89,10 +90,9 @@ export class TypeUpdates {
   }
 }
 
-/** A node of release 0.2.0 refuses a time to live without knowing what it refuses. */
 function explainGuard(error: unknown): unknown {
   if (!(error instanceof CoterieError) || error.inDoubt) return error;
-  if (!error.message.includes("the client may be newer")) return error;
+  if (!lacksExpiryOfTypes(error)) return error;
   return new CoterieError(
     "INVALID",
     'a time to live for data types needs release 0.3.0 on all nodes: upgrade them, and run "coterie upgrade finalize"',

@@ -1,3 +1,5 @@
+import { NAME_FAULTS } from "@coterie/wire/internal";
+
 /** An attempt at one node that has not succeeded. */
 export interface VainAttempt {
   readonly address: string;
@@ -12,9 +14,12 @@ export const ADVICE_IF_SILENT = "check the addresses, and that the nodes run";
 
 /** Texts of Node for connections that failed, in plain words. */
 const CAUSES: readonly (readonly [RegExp, string])[] = [
-  [/\bDNS has not answered\b/, "DNS has not answered for the host name"],
-  [/\bDNS is busy\b/, "the lookup of the host name waits until DNS has answered for other names"],
-  [/\bDNS does not know\b|\bENOTFOUND\b/, "DNS does not know the host name"],
+  [new RegExp(NAME_FAULTS.silent), "DNS has not answered for the host name"],
+  [
+    new RegExp(NAME_FAULTS.busy),
+    "the lookup of the host name waits until DNS has answered for other names",
+  ],
+  [new RegExp(`${NAME_FAULTS.unknown}|\\bENOTFOUND\\b`), "DNS does not know the host name"],
   [/\bECONNREFUSED\b/, "connection refused"],
   [/\bE(HOST|NET)UNREACH\b/, "there is no route to it"],
 ];
@@ -24,6 +29,11 @@ const CAUSES: readonly (readonly [RegExp, string])[] = [
  * before TLS begins is no such case: any reset does that.
  */
 const DISTRUST = /^(?!.*\bbefore TLS began\b).*\b(certificate|TLS)\b/;
+
+/** Whether the message quotes the words in which Node refuses the certificate of a server. */
+export function distrustsServer({ message }: Error): boolean {
+  return /self.signed|issuer certificate|first certificate|altnames/.test(message);
+}
 
 /** Whether nothing came from the node. If its certificate was wrong, other addresses would not help. */
 export function isSilence({ reason, refusal }: VainAttempt): boolean {

@@ -1,3 +1,4 @@
+import { withoutNothingDone } from "@coterie/wire/internal";
 import { advisedError, CoterieError } from "../coterie-error.ts";
 import type { Verdict } from "./verdict.ts";
 
@@ -91,7 +92,7 @@ export class FailedAttempts {
       return advisedError("IN_DOUBT", reason, `call again${how}, which is safe, or read`, facts);
     }
     if (!isAgain) return new CoterieError(last.code, detail, facts);
-    const reason = detail.replace(/[:;] nothing was done$/, "");
+    const reason = withoutNothingDone(detail);
     return new CoterieError(
       last.code,
       `${reason} (${timeoutMs === undefined ? "" : `gave up after ${timeoutMs} ms at most; `}nothing was done)`,

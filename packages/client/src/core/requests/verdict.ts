@@ -1,5 +1,6 @@
 import type { CallResult } from "@coterie/peer-session";
 import { type ClientReply, Error_Code, type Error as Failure } from "@coterie/wire";
+import { lacksGroups, type Reasoned } from "@coterie/wire/internal";
 import type { ErrorCode, NodeRefusal } from "../coterie-error.ts";
 
 /** The result of one attempt. */
@@ -95,9 +96,10 @@ export function judgeFailure(
   writes: boolean,
 ): Exclude<Verdict, { type: "done" }> {
   const { message: detail, required, received } = failure;
-  const refusal: NodeRefusal = {
+  const refusal: NodeRefusal & Reasoned = {
     code: Error_Code[failure.code] ?? String(failure.code),
     message: detail,
+    ...(failure.reason !== undefined && { reason: failure.reason }),
     ...(failure.byReplica && { byReplica: true }),
     ...(failure.cannotTell && { cannotTell: true }),
     ...(failure.builtShare !== undefined && { builtShare: failure.builtShare }),
@@ -151,7 +153,7 @@ export function judgeFailure(
       return { ...final, code: "FENCED", version: failure.version, endsDoubt: true };
     case Error_Code.INVALID:
     case Error_Code.BUCKET_UNKNOWN:
-      return { ...final, code: "INVALID", detail: detail === EMPTY_KEY ? NO_GROUPS : detail };
+      return { ...final, code: "INVALID", detail: lacksGroups(failure) ? NO_GROUPS : detail };
     case Error_Code.UNSPECIFIED:
     case Error_Code.INTERNAL:
     case Error_Code.NOT_PRIMARY:
@@ -164,8 +166,7 @@ export function judgeFailure(
   return { ...again, doubt: writes, waitMs: UNAVAILABLE_WAIT_MS };
 }
 
-/** The SDK sends an empty key only beside a grouped key. So this refusal is that of a node which knows no groups. */
-const EMPTY_KEY = "a key has 1 to 4096 bytes; this one is empty";
+/** The SDK sends an empty key only beside a grouped key. So only a node that knows no groups refuses it. */
 const NO_GROUPS =
   'a group of keys needs release 0.3.0 on all nodes: upgrade them, and run "coterie upgrade finalize"';
 

@@ -1,10 +1,6 @@
 import { fraction } from "@coterie/core";
 import { copyOf } from "../buckets/last-seen.ts";
-import {
-  FUNCTION_TOO_SLOW,
-  type RunningFunction,
-  type RunningFunctions,
-} from "../buckets/running-functions.ts";
+import type { RunningFunction, RunningFunctions } from "../buckets/running-functions.ts";
 import type { Turns } from "../buckets/turns.ts";
 import type { LinearizablePutOptions } from "../call-options.ts";
 import { CoterieError, type KeyMismatch } from "../coterie-error.ts";
@@ -317,8 +313,9 @@ async function decide<T>(call: Call<T>, wanted: readonly FullKey[]): Promise<Dec
   try {
     return await running.run(slips.begin(hasRead), () => runFunction(call, run, snapshot), left());
   } catch (error) {
+    const isTooSlow = error instanceof CoterieError && error.code === "UNAVAILABLE" && !run.isOver;
     // If the function waits for a read, that read fails at the same moment, and knows the cause.
-    if (error instanceof CoterieError && error.message === FUNCTION_TOO_SLOW && run.gets > 0) {
+    if (isTooSlow && run.gets > 0) {
       run.isOver = true;
       await Promise.all([...run.uses.values()].map(({ reading }) => reading));
     }

@@ -1,4 +1,5 @@
 // Translates the changes of an `UpdateRequest` for the shard that carries them out.
+
 import { create } from "@bufbuild/protobuf";
 import { CodecError, encodeUtf8, type Token, toHex } from "@coterie/core";
 import {
@@ -25,6 +26,7 @@ import {
   type VersionSet,
 } from "@coterie/versions";
 import { ChangeSchema, type UpdateRequest, type Change as WireChange } from "@coterie/wire";
+import { RELEASED_WORDS } from "@coterie/wire/internal";
 import { TTL_MS_MAX } from "../../buckets/bucket-settings.ts";
 
 /** A change as its client means it. */
@@ -245,7 +247,7 @@ function intentOf({ path, act }: WireChange): Intent | Invalid {
       return { whyInvalid: "a guard must be the last change" };
     case undefined:
       return {
-        whyInvalid: "this node does not know what a change is to do: the client may be newer",
+        whyInvalid: `this node does not know what a change is to do: ${RELEASED_WORDS.unknownChange}`,
       };
   }
 }

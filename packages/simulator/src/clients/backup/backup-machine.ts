@@ -11,6 +11,7 @@ import {
 } from "@coterie/backup/internal";
 import { pick, sleep } from "@coterie/core";
 import type { BackupMark } from "@coterie/wire/internal";
+import { asksToFinalize } from "../../cluster/operator-reading.ts";
 import { MachineClock, SimulatedProcess } from "../../cluster/simulated-process.ts";
 import type { Harness } from "../harness.ts";
 import { BackupCalls } from "./backup-calls.ts";
@@ -82,7 +83,7 @@ export class BackupMachine {
     });
     follower.run().catch((error: Error) => {
       // Nodes refuse a follower until their upgrade is finalized.
-      if (!isDiskError(error) && !error.message.includes("finalize"))
+      if (!isDiskError(error) && !asksToFinalize(error))
         harness.blame("follower", undefined, `the follower ends with ${error.message}`);
       process.after(RESTART_MS, () => this.start());
     });

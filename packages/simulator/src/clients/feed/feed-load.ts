@@ -1,6 +1,7 @@
 import { CoterieError, type RawRead, type Store } from "@coterie/client/core";
 import { below, pick, randomBytes, toHex } from "@coterie/core";
 import { ABSENT, FeedChecker, type FollowedKey } from "../../checkers/feed.ts";
+import { causeOfExpiry } from "../../cluster/operator-reading.ts";
 import { bytesOf, textOf } from "../client-answer.ts";
 import { type Harness, QUORUMS } from "../harness.ts";
 import { orError } from "../single-writes.ts";
@@ -181,8 +182,8 @@ class FeedLoad implements Load {
     consumer.following!.loop = undefined;
     if (code !== "INVALID" && code !== "CURSOR_EXPIRED") return;
     const { causes } = consumer.following!;
-    const region = /region (\S+) has served/.exec(message)?.[1];
-    const hasCause = message.includes("older than") ? this.#trims : causes.hasCause(region);
+    const { isTrimmed, region } = causeOfExpiry(message);
+    const hasCause = isTrimmed ? this.#trims : causes.hasCause(region);
     if (code === "INVALID" || !hasCause) this.#blame(undefined, `without cause, ${message}`);
     consumer.following = undefined;
   }

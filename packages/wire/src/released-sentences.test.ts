@@ -1,6 +1,4 @@
-import { create } from "@bufbuild/protobuf";
 import { expect, test } from "vitest";
-import { NodeStatusSchema, RingAdviceSchema } from "./gen/coterie/v1/admin_pb.ts";
 import {
   isRecoveryStuck,
   isUndecided,
@@ -62,7 +60,7 @@ test.each([
   [false, "Ask again, or use --accept-loss", false],
   [true, "wait", true],
 ])("advice and status are read only if their field is absent: %s, %s", (field, text, isSo) => {
-  expect(isUndecided(create(RingAdviceSchema, { undecided: field, text }))).toBe(isSo);
-  const status = create(NodeStatusSchema, { recoveryStuck: field, recoveryWaitsFor: text });
+  expect(isUndecided({ undecided: field, command: [], text })).toBe(isSo);
+  const status = { recoveryStuck: field, recoveryWaitsFor: text };
   expect(isRecoveryStuck(status)).toBe(isSo);
 });

@@ -2,8 +2,6 @@
 // programs of those releases read the text, and their nodes can only be understood by it. A new decision gets a
 // `Reason` or a field of its own, and no sentence here.
 
-import type { NodeStatus, RingAdvice } from "./gen/coterie/v1/admin_pb.ts";
-
 /** The values of `Error.reason`. */
 export type Reason = "RING_CHANGING" | "OLDER_NODE";
 
@@ -14,6 +12,17 @@ interface Said {
 
 export interface Reasoned extends Said {
   readonly reason?: string | undefined;
+}
+
+interface Advice {
+  readonly undecided?: boolean | undefined;
+  readonly command: readonly string[];
+  readonly text: string;
+}
+
+interface Status {
+  readonly recoveryStuck?: boolean | undefined;
+  readonly recoveryWaitsFor: string;
 }
 
 /** Released SDKs, commands and nodes look for these words in what a node says, so they must never change. */
@@ -49,14 +58,14 @@ export function waitsForOlderNode(error: Reasoned | undefined): boolean {
 }
 
 /** Whether an owner may still be alive, so that the advice proposes no way to give it up. */
-export function isUndecided({ undecided, command, text }: RingAdvice): boolean {
+export function isUndecided({ undecided, command, text }: Advice): boolean {
   return (
     undecided ?? (command.length === 0 && text.toLowerCase().includes(RELEASED_WORDS.undecided))
   );
 }
 
 /** Whether the node's recovery ends only if an operator accepts a loss. */
-export function isRecoveryStuck({ recoveryStuck, recoveryWaitsFor }: NodeStatus): boolean {
+export function isRecoveryStuck({ recoveryStuck, recoveryWaitsFor }: Status): boolean {
   return recoveryStuck ?? recoveryWaitsFor.includes(RELEASED_WORDS.recoveryStuck);
 }
 

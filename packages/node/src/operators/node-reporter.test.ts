@@ -16,7 +16,7 @@ test("while a long commit keeps the shards busy, a node reports what is wrong wi
     membership: { localHealth: 0 },
     troubles: () => [undefined, "its disk needs 1200 ms per commit"],
     featureLevel: 2,
-    recovery: { waitsFor: "" },
+    recovery: { waitsFor: "", isStuck: false },
     avoided: () => [],
     regionLags: () => [],
     replicaComparison: { facts: { unrepairedMs: 0, repairedRows: 0, repairFailure: "" } },

@@ -24,7 +24,7 @@ const commands = {
   pack: { run: (env) => run("tsx", ["tools/packing/pack.ts", ...args], { env }) },
   release: { run: (env) => run("tsx", ["tools/packing/release.ts", ...args], { env }) },
   lab: { run: (env) => run("vite", ["apps/lab", ...args], { env }) },
-  docs: { run: (env) => run("typedoc", ["--options", "tools/typedoc.json", ...args], { env }) },
+  docs: { run: (env) => run("tsx", ["tools/site/build-site.ts", ...args], { env }) },
 };
 
 async function main() {

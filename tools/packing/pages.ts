@@ -6,21 +6,21 @@ import { root } from "../workspace.ts";
 import { manifestAt, writeManifest } from "./manifest.ts";
 
 /** Code, which may look like a link, or a link or image with its text and target. */
-const CODE_OR_LINK = /^ *```.*?^ *```|`[^`\n]*`|!?\[((?:`[^`\n]*`|[^[\]`])*)\]\(([^)\s]+)\)/gms;
+export const CODE_OR_LINK = /^ *```.*?^ *```|`[^`\n]*`|!?\[((?:`[^`\n]*`|[^[\]`])*)\]\(([^)\s]+)\)/gms;
 
 /** The sentence of a README that says how to install the package from a clone, with the names in its command. */
 const INSTALL_FROM_CLONE =
   /(?:\[Install\]\([^)]*\)|To install)[^.`]*(?:`npm run pack -- ([^`]+)`[^.]*)?\./;
 
 /** The targets of a page's links to other files, without their anchors. */
-function linkedFiles(text: string): string[] {
+export function linkedFiles(text: string): string[] {
   return [...withInlineLinks(text).matchAll(CODE_OR_LINK)].flatMap(
     ([, , target]) => fileOf(target) ?? [],
   );
 }
 
 /** Turns each link of the form `[name]`, whose target stands in a line `[name]: target`, into `[name](target)`. */
-function withInlineLinks(text: string): string {
+export function withInlineLinks(text: string): string {
   const definition = /^\[([^\]]+)\]: (\S+)$\n?/gm;
   const targets = new Map([...text.matchAll(definition)].map(([, name, target]) => [name, target]));
   return text

@@ -1,5 +1,4 @@
 import { getEventListeners } from "node:events";
-import { readFileSync } from "node:fs";
 import { create, Encoding, Error_Code, GetResponseSchema, PutResponseSchema } from "@coterie/wire";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { z } from "zod";
@@ -286,43 +285,6 @@ test("calls with one signal share a listener, which ends all that are left", asy
   expect(getEventListeners(signal, "abort")).toHaveLength(1);
   stop.abort();
   expect((await cluster.outcome(Promise.all(calls))).result).toEqual(Array(4).fill("ABORTED"));
-});
-
-test("the manual shows the options that each call takes", () => {
-  const manual = readFileSync(new URL("../../../docs/reference/sdk.md", import.meta.url), "utf8");
-  const section = manual.split("\n## ").find((each) => each.startsWith("Options of each call"))!;
-  const cellsOf = (row: string): string[] =>
-    row
-      .split("|")
-      .slice(1, -1)
-      .map((cell) => cell.trim());
-  const [groups, ...tables] = section
-    .split("\n\n")
-    .filter((each) => each.startsWith("|"))
-    .map((table) => table.split("\n").map(cellsOf));
-  const namesIn = (cell: string): string[] =>
-    cell
-      .split(", ")
-      .filter(Boolean)
-      .flatMap((word) =>
-        word.startsWith("*")
-          ? namesIn(groups!.find(([name]) => name === word)![1]!)
-          : word.slice(1, -1),
-      );
-  const shown = tables.flatMap(([kinds, , ...rows]) =>
-    rows.flatMap(([call, ...cells]) =>
-      cells.flatMap((cell, i) => {
-        const columns = kinds![i + 1]!.split(", ");
-        return columns.flatMap((kind) => namesIn(cell).map((name) => `${kind} ${call} ${name}`));
-      }),
-    ),
-  );
-  const taken = Object.entries(OPTION_TABLE).flatMap(([kind, calls]) =>
-    Object.entries(calls).flatMap(([call, names]) =>
-      names.map((name) => `${kind} \`${call}\` ${name}`),
-    ),
-  );
-  expect(new Set(shown)).toEqual(new Set(taken));
 });
 
 test("a program that passes the options of its put to its get goes on, with a warning", async () => {

@@ -66,7 +66,7 @@ const SIBLINGS = {
   update: [...WRITE, "r", "monotonic", ...EXPIRY, "keepExpiry", "retries"],
 };
 
-/** The options that each call takes, for each kind of bucket. A test compares them with docs/reference/sdk.md. */
+/** The options that each call takes, for each kind of bucket. docs/reference/sdk-options.md is generated from it. */
 export const OPTION_TABLE = {
   siblings: SIBLINGS,
   merged: {

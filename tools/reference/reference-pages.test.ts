@@ -1,0 +1,18 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { root } from "../workspace.ts";
+import { commandsPage } from "./commands-page.ts";
+import { definedCommands } from "./defined-commands.ts";
+import { jsonPage } from "./json-page.ts";
+import { sdkOptionsPage } from "./sdk-options-page.ts";
+
+test.each<[string, () => Promise<string>]>([
+  ["commands.md", async () => commandsPage(await definedCommands())],
+  ["json-output.md", async () => jsonPage(await definedCommands())],
+  ["sdk-options.md", sdkOptionsPage],
+])("%s says what the code defines (--update renews it)", async (name, generate) => {
+  const page = join(root, "docs/reference", name);
+  const [introduction] = readFileSync(page, "utf8").split("-->");
+  await expect(`${introduction}-->\n\n${await generate()}\n`).toMatchFileSnapshot(page);
+}, 180_000);

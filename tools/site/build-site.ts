@@ -1,0 +1,69 @@
+// `npm run docs` builds the site: TypeDoc's reference of the SDK, with the two books as its documents.
+// It takes the flags of TypeDoc, such as `--out FOLDER`.
+import { cpSync } from "node:fs";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { Application, ArgumentsReader, TypeDocReader, TSConfigReader, DefaultTheme, DocumentReflection, KindRouter, type NavigationElement, type ProjectReflection, type Reflection, ReflectionKind } from "typedoc";
+import { root } from "../workspace.ts";
+import { navigationOfBooks } from "./navigation.ts";
+import { collectPages, HOME, urlOf } from "./pages.ts";
+import { indexSections } from "./search-index.ts";
+
+const { pages, images } = collectPages();
+const pathsByUrl = new Map([...pages.keys()].map((path) => [urlOf(path), path]));
+const urls = new Map<Reflection, string>();
+
+/** Gives each document the place that it has in the repository. */
+class SiteRouter extends KindRouter {
+  protected override getIdealBaseName(reflection: Reflection): string {
+    return urls.get(reflection)?.replace(/\.html$/, "") ?? super.getIdealBaseName(reflection);
+  }
+}
+
+class SiteTheme extends DefaultTheme {
+  override buildNavigation(project: ProjectReflection): NavigationElement[] {
+    const children = super.buildNavigation(project).filter(({ kind }) => kind !== ReflectionKind.Document);
+    return [...navigationOfBooks(pages), { text: "API of the SDK", path: "modules.html", children }];
+  }
+}
+
+/** The search prefers the guides, then their reference pages, and leaves out source files. */
+function weightOf(url: string): number {
+  if (pathsByUrl.get(url)?.endsWith(".md") === false) return 0;
+  if (/^docs\/[^/]+$/.test(url)) return 1;
+  return url.startsWith("docs/reference/") ? 0.9 : 0.6;
+}
+
+function addPages(project: ProjectReflection): void {
+  for (const [path, { title, markdown }] of pages) {
+    const content = [{ kind: "text" as const, text: markdown }];
+    if (path === HOME) {
+      project.readme = content;
+      continue;
+    }
+    const document = new DocumentReflection(title, project, content, {});
+    project.addChild(document);
+    project.registerReflection(document, undefined, undefined);
+    urls.set(document, urlOf(path));
+  }
+}
+
+const app = await Application.bootstrap(
+  { options: join(root, "tools/typedoc.json"), router: "site", theme: "site" },
+  [new ArgumentsReader(0), new TypeDocReader(), new TSConfigReader(), new ArgumentsReader(300)],
+);
+app.renderer.defineRouter("site", SiteRouter);
+app.renderer.defineTheme("site", SiteTheme);
+indexSections(app.renderer, weightOf);
+
+// TypeDoc prints its errors and warnings itself.
+const project = app.logger.hasErrors() ? undefined : await app.convert();
+if (project === undefined) process.exit(1);
+app.validate(project);
+if (app.logger.validationWarningCount > 0) process.exit(1);
+addPages(project);
+const out = app.options.getValue("out");
+await app.generateDocs(project, out);
+if (app.logger.hasErrors()) process.exit(1);
+for (const image of images) cpSync(join(root, image), join(out, urlOf(image)));
+console.log(`Open ${pathToFileURL(join(out, "index.html"))}`);

@@ -6,7 +6,8 @@ import { root } from "../workspace.ts";
 import { manifestAt, writeManifest } from "./manifest.ts";
 
 /** Code, which may look like a link, or a link or image with its text and target. */
-export const CODE_OR_LINK = /^ *```.*?^ *```|`[^`\n]*`|!?\[((?:`[^`\n]*`|[^[\]`])*)\]\(([^)\s]+)\)/gms;
+export const CODE_OR_LINK =
+  /^ *```.*?^ *```|`[^`\n]*`|!?\[((?:`[^`\n]*`|[^[\]`])*)\]\(([^)\s]+)\)/gms;
 
 /** The sentence of a README that says how to install the package from a clone, with the names in its command. */
 const INSTALL_FROM_CLONE =

@@ -15,7 +15,10 @@ export function commandsPage(commands: readonly DefinedCommand[]): string {
   const isCommon = ([term, meaning]: Row): boolean =>
     all.filter((row) => row[0] === term && row[1] === meaning).length >=
     commands.length * COMMON_SHARE;
-  const blocks = ["## Common flags", table(["flag", "meaning"], [...new Map(all.filter(isCommon))])];
+  const blocks = [
+    "## Common flags",
+    table(["flag", "meaning"], [...new Map(all.filter(isCommon))]),
+  ];
   for (const command of commands) {
     const heading = `## ${command.helpGroup().replace(/:$/, "")}`;
     if (command.parent === null && !blocks.includes(heading)) blocks.push(heading);
@@ -43,7 +46,10 @@ function sectionOf(command: DefinedCommand, isCommon: (flag: Row) => boolean): s
   return paragraphs([
     `${command.parent === null ? "###" : "####"} coterie ${command.fullName}`,
     `${usage}: ${prose(command.description() || command.summary())}`,
-    table(["argument or flag", "meaning"], [...described, ...flags.filter((flag) => !isCommon(flag))]),
+    table(
+      ["argument or flag", "meaning"],
+      [...described, ...flags.filter((flag) => !isCommon(flag))],
+    ),
     common.length === 0 ? "" : `[Common flags](#common-flags): ${common.join(", ")}.`,
     ...blocksOf(command.explanation),
   ]);

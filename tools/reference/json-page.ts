@@ -13,10 +13,22 @@ export function jsonPage(all: readonly DefinedCommand[]): string {
   );
   const program = compile(commands.map(({ actionAt }) => actionAt!.file));
   const sections = commands.map((command): [string, string] => {
-    const tables = printedValues(program, command).map((value) =>
-      table(["field", "type", "meaning"], new PrintedFields(program.getTypeChecker(), value).rows()),
+    const tables = printedValues(program, command).map((value): [string, string] => [
+      captionOf(value),
+      table(
+        ["field", "type", "meaning"],
+        new PrintedFields(program.getTypeChecker(), value).rows(),
+      ),
+    ]);
+    // The usual form has no caption, and comes first.
+    const forms = paragraphs(
+      namesByText(tables.sort(([a], [b]) => a.localeCompare(b, "en"))).flatMap(
+        ([text, [caption]], i, { length }) => [
+          length === 1 ? "" : caption || (i === 0 ? "" : "Or:"),
+          text,
+        ],
+      ),
     );
-    const forms = [...new Set(tables)].join("\n\nAnother form of line:\n\n");
     return [command.fullName, forms || "The command prints no JSON of its own on stdout."];
   });
   return paragraphs(
@@ -32,13 +44,32 @@ function variantsOf(types: readonly ts.Type[]): ts.Type[] {
 }
 
 function canBeUndefined(type: ts.Type): boolean {
-  return type.isUnion() ? type.types.some(canBeUndefined) : (type.flags & TypeFlags.Undefined) !== 0;
+  return type.isUnion()
+    ? type.types.some(canBeUndefined)
+    : (type.flags & TypeFlags.Undefined) !== 0;
+}
+
+/** Methods and private fields are not printed, and `$unknown` belongs to the library of protobuf. */
+function isData({ flags, name }: ts.Symbol): boolean {
+  return (
+    !(flags & (ts.SymbolFlags.Method | ts.SymbolFlags.Accessor)) && !/^(#|\$unknown)/.test(name)
+  );
+}
+
+/** If a command prints several forms of line, a comment `// JSON: …` above each statement says when. */
+function captionOf(value: ts.Expression): string {
+  const caption = (node: ts.Node): string | undefined =>
+    /\/\/ JSON: (.*)/.exec(node.getFullText().slice(0, node.getLeadingTriviaWidth()))?.[1];
+  const commented = ts.findAncestor(value, (node) => caption(node) !== undefined);
+  return commented === undefined ? "" : prose(caption(commented)!);
 }
 
 /** Describes one printed value. */
 class PrintedFields {
   readonly #checker: ts.TypeChecker;
   readonly #value: ts.Expression;
+  /** For each type with nested fields, the first path that has it. Later paths refer to that one. */
+  readonly #firstPaths = new Map<ts.Type, string>();
 
   constructor(checker: ts.TypeChecker, value: ts.Expression) {
     this.#checker = checker;
@@ -49,7 +80,9 @@ class PrintedFields {
   rows(): string[][] {
     const value = this.#value;
     // The compiler drops a spread of unknown fields without a trace.
-    const spreads = ts.isObjectLiteralExpression(value) ? value.properties.filter(ts.isSpreadAssignment) : [];
+    const spreads = ts.isObjectLiteralExpression(value)
+      ? value.properties.filter(ts.isSpreadAssignment)
+      : [];
     for (const { expression } of spreads) this.#nameOf(this.#checker.getTypeAtLocation(expression));
     const rows = this.#rowsBelow("", [this.#checker.getTypeAtLocation(value)]);
     if (rows.length === 0) throw this.#unknownFields();
@@ -62,8 +95,15 @@ class PrintedFields {
     const items = variants.flatMap((type) => this.#itemOf(type) ?? []);
     const objects = variants.filter((type) => this.#nameOf(type) === "object");
     const prefix = path === "" ? "" : `${path}.`;
-    const names = new Set(objects.flatMap((type) => type.getProperties().map(({ name }) => name)));
-    const rows = [...names].sort().flatMap((name) => {
+    const names = new Set(
+      objects.flatMap((type) =>
+        type
+          .getProperties()
+          .filter(isData)
+          .map(({ name }) => name),
+      ),
+    );
+    const rows = [...names].flatMap((name) => {
       const fields = objects.flatMap((type) => type.getProperty(name) ?? []);
       const own = fields.map((field) => checker.getTypeOfSymbol(field));
       const isOptional = fields.length < objects.length || own.some(canBeUndefined);
@@ -72,15 +112,23 @@ class PrintedFields {
     });
     return [
       ...rows,
-      ...this.#rowsOf(`${prefix}NAME`, objects.flatMap((type) => type.getStringIndexType() ?? [])),
+      ...this.#rowsOf(
+        `${prefix}NAME`,
+        objects.flatMap((type) => type.getStringIndexType() ?? []),
+      ),
       ...(items.length === 0 ? [] : this.#rowsBelow(`${path}[]`, items)),
     ];
   }
 
   #rowsOf(path: string, types: readonly ts.Type[], isOptional = false, comment = ""): string[][] {
-    if (variantsOf(types).length === 0) return [];
-    const row = [code(path) + (isOptional ? "?" : ""), this.#namesOf(types), prose(comment)];
-    return [row, ...this.#rowsBelow(path, types)];
+    const [type, other] = new Set(variantsOf(types));
+    if (type === undefined) return [];
+    const field = code(path) + (isOptional ? "?" : "");
+    const first = other === undefined ? this.#firstPaths.get(type) : undefined;
+    if (first !== undefined) return [[field, `as ${code(first)}`, prose(comment)]];
+    const nested = this.#rowsBelow(path, types);
+    if (other === undefined && nested.length > 0) this.#firstPaths.set(type, path);
+    return [[field, this.#namesOf(types), prose(comment)], ...nested];
   }
 
   #itemOf(type: ts.Type): ts.Type | undefined {

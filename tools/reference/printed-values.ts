@@ -56,7 +56,8 @@ function functionsNamed(name: ts.MemberName, checker: ts.TypeChecker): ts.Node[]
     .filter((each) => !each.getSourceFile().isDeclarationFile)
     .flatMap((each): readonly ts.Node[] => {
       // This is a function from `await import(…)`.
-      if (ts.isBindingElement(each)) return checker.getTypeAtLocation(each).getSymbol()?.declarations ?? [];
+      if (ts.isBindingElement(each))
+        return checker.getTypeAtLocation(each).getSymbol()?.declarations ?? [];
       return [ts.hasOnlyExpressionInitializer(each) ? (each.initializer ?? each) : each];
     })
     .filter(ts.isFunctionLike);

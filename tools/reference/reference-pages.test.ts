@@ -11,8 +11,12 @@ test.each<[string, () => Promise<string>]>([
   ["commands.md", async () => commandsPage(await definedCommands())],
   ["json-output.md", async () => jsonPage(await definedCommands())],
   ["sdk-options.md", sdkOptionsPage],
-])("%s says what the code defines (--update renews it)", async (name, generate) => {
-  const page = join(root, "docs/reference", name);
-  const [introduction] = readFileSync(page, "utf8").split("-->");
-  await expect(`${introduction}-->\n\n${await generate()}\n`).toMatchFileSnapshot(page);
-}, 180_000);
+])(
+  "%s says what the code defines (--update renews it)",
+  async (name, generate) => {
+    const page = join(root, "docs/reference", name);
+    const [introduction] = readFileSync(page, "utf8").split("-->");
+    await expect(`${introduction}-->\n\n${await generate()}\n`).toMatchFileSnapshot(page);
+  },
+  180_000,
+);

@@ -3,7 +3,19 @@
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { Application, ArgumentsReader, TypeDocReader, TSConfigReader, DefaultTheme, DocumentReflection, KindRouter, type NavigationElement, type ProjectReflection, type Reflection, ReflectionKind } from "typedoc";
+import {
+  Application,
+  ArgumentsReader,
+  DefaultTheme,
+  DocumentReflection,
+  KindRouter,
+  type NavigationElement,
+  type ProjectReflection,
+  type Reflection,
+  ReflectionKind,
+  TSConfigReader,
+  TypeDocReader,
+} from "typedoc";
 import { root } from "../workspace.ts";
 import { navigationOfBooks } from "./navigation.ts";
 import { collectPages, HOME, urlOf } from "./pages.ts";
@@ -22,8 +34,13 @@ class SiteRouter extends KindRouter {
 
 class SiteTheme extends DefaultTheme {
   override buildNavigation(project: ProjectReflection): NavigationElement[] {
-    const children = super.buildNavigation(project).filter(({ kind }) => kind !== ReflectionKind.Document);
-    return [...navigationOfBooks(pages), { text: "API of the SDK", path: "modules.html", children }];
+    const children = super
+      .buildNavigation(project)
+      .filter(({ kind }) => kind !== ReflectionKind.Document);
+    return [
+      ...navigationOfBooks(pages),
+      { text: "API of the SDK", path: "modules.html", children },
+    ];
   }
 }
 

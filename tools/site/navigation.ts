@@ -16,11 +16,18 @@ export function navigationOfBooks(pages: ReadonlyMap<string, Page>): NavigationE
       return { text, path: urlOf(path), ...(children.length > 0 && { children }) };
     });
   return Object.entries(BOOKS).map(([text, index]) => {
-    const chapters = read(index).split(/^## /m).slice(1).map((chapter) => ({
-      text: chapter.split("\n")[0]!,
-      children: entriesOf(linkedPaths(index, chapter)),
-    }));
-    return { text, path: urlOf(index), children: chapters.filter(({ children }) => children.length > 0) };
+    const chapters = read(index)
+      .split(/^## /m)
+      .slice(1)
+      .map((chapter) => ({
+        text: chapter.split("\n")[0]!,
+        children: entriesOf(linkedPaths(index, chapter)),
+      }));
+    return {
+      text,
+      path: urlOf(index),
+      children: chapters.filter(({ children }) => children.length > 0),
+    };
   });
 }
 

@@ -21,7 +21,9 @@ export interface Page {
 /** The place in the site of a path in the repository. Web servers often hide names that begin with a dot. */
 export function urlOf(path: string): string {
   if (path === HOME) return "index.html";
-  return IMAGE.test(path) ? path : `${path.replace(/\.md$/, "").replace(/(^|\/)\./g, "$1dot-")}.html`;
+  return IMAGE.test(path)
+    ? path
+    : `${path.replace(/\.md$/, "").replace(/(^|\/)\./g, "$1dot-")}.html`;
 }
 
 /** The paths in the repository that a text links to. The text is the page at `path`, or a part of it. */
@@ -35,7 +37,10 @@ export function collectPages(): { pages: Map<string, Page>; images: string[] } {
   const paths = new Set([...Object.values(BOOKS), "README.md"]);
   for (const path of paths) {
     if (IMAGE.test(path)) continue;
-    pages.set(path, path.endsWith(".md") || isFolder(path) ? textPage(path, paths) : sourcePage(path));
+    pages.set(
+      path,
+      path.endsWith(".md") || isFolder(path) ? textPage(path, paths) : sourcePage(path),
+    );
   }
   return { pages, images: [...paths].filter((path) => IMAGE.test(path)) };
 }

@@ -49,11 +49,21 @@ export function indexSections(renderer: Renderer, weightOf: (url: string) => num
   });
 }
 
-const ENTITIES: Readonly<Record<string, string>> = { amp: "&", lt: "<", gt: ">", quot: '"', "#39": "'", nbsp: " " };
+const ENTITIES: Readonly<Record<string, string>> = {
+  amp: "&",
+  lt: "<",
+  gt: ">",
+  quot: '"',
+  "#39": "'",
+  nbsp: " ",
+};
 
 function textOf(html: string): string {
   return html
-    .replace(/<button.*?<\/button>|<code class="tsd-tag">.*?<\/code>|<\/?(a|code|em|span|strong|wbr)\b[^>]*>/g, "")
+    .replace(
+      /<button.*?<\/button>|<code class="tsd-tag">.*?<\/code>|<\/?(a|code|em|span|strong|wbr)\b[^>]*>/g,
+      "",
+    )
     .replace(/<[^>]*>/g, " ")
     .replace(/&(#?\w+);/g, (whole, name: string) => ENTITIES[name] ?? whole)
     .replace(/\s+/g, " ")

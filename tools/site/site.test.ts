@@ -55,40 +55,49 @@ test("every link, anchor and image leads to something in the site", () => {
   expect(links.filter(({ path, link }) => isBroken(link, path))).toEqual([]);
 });
 
-test.for(["files", "a server"])("a reader finds pages by menu and search, from %s", { timeout: 180_000 }, async (origin, { skip, onTestFinished }) => {
-  const { port } = server.address() as AddressInfo;
-  const base = origin === "files" ? `${pathToFileURL(site)}/` : `http://127.0.0.1:${port}/manual/`;
-  const browser = await launchBrowser(skip);
-  onTestFinished(() => browser.close());
-  const page = await browser.newPage({ reducedMotion: "reduce" });
-  const errors: string[] = [];
-  page.on("pageerror", ({ message }) => errors.push(message));
-  const linksIn = async (selector: string): Promise<string[]> => {
-    const urls = await page.locator(`${selector} a`).evaluateAll((all) => all.map(({ href }) => href));
-    return urls.map((url) => url.replace(base, ""));
-  };
-  const search = async (words: string): Promise<string[]> => {
-    await page.locator("#tsd-search-input").fill(words);
-    return (await linksIn("#tsd-search-results")).slice(0, 5);
-  };
+test.for(["files", "a server"])(
+  "a reader finds pages by menu and search, from %s",
+  { timeout: 180_000 },
+  async (origin, { skip, onTestFinished }) => {
+    const { port } = server.address() as AddressInfo;
+    const base =
+      origin === "files" ? `${pathToFileURL(site)}/` : `http://127.0.0.1:${port}/manual/`;
+    const browser = await launchBrowser(skip);
+    onTestFinished(() => browser.close());
+    const page = await browser.newPage({ reducedMotion: "reduce" });
+    const errors: string[] = [];
+    page.on("pageerror", ({ message }) => errors.push(message));
+    const linksIn = async (selector: string): Promise<string[]> => {
+      const urls = await page
+        .locator(`${selector} a`)
+        .evaluateAll((all) => all.map(({ href }) => href));
+      return urls.map((url) => url.replace(base, ""));
+    };
+    const search = async (words: string): Promise<string[]> => {
+      await page.locator("#tsd-search-input").fill(words);
+      return (await linksIn("#tsd-search-results")).slice(0, 5);
+    };
 
-  await page.goto(`${base}docs/reference/sdk.html`);
-  await page.locator(".site-menu").getByText("For contributors").waitFor();
-  const menu = await linksIn(".site-menu");
-  expect(menu.filter((link) => isBroken(link))).toEqual([]);
-  for (const name of ["docs/tutorial", "docs/reference/commands", "docs/internals/architecture"])
-    expect(menu).toContain(`${name}.html`);
+    await page.goto(`${base}docs/reference/sdk.html`);
+    await page.locator(".site-menu").getByText("For contributors").waitFor();
+    const menu = await linksIn(".site-menu");
+    expect(menu.filter((link) => isBroken(link))).toEqual([]);
+    for (const name of ["docs/tutorial", "docs/reference/commands", "docs/internals/architecture"])
+      expect(menu).toContain(`${name}.html`);
 
-  await page.getByRole("button", { name: "Search" }).click();
-  expect(await search("undo")).toContain("docs/reference/commands.html#coterie-undo");
-  expect(await search("slow node")).toContainEqual(expect.stringMatching(/^docs\/[\w-]+\.html#.*slow/));
-  expect(await search("--keep-for")).toContain("docs/reference/commands.html#coterie-backup");
-  expect(await search("CoterieError")).toContainEqual(expect.stringMatching(/^classes\//));
-  expect(await search("<b>(*[\\")).toEqual([]);
+    await page.getByRole("button", { name: "Search" }).click();
+    expect(await search("undo")).toContain("docs/reference/commands.html#coterie-undo");
+    expect(await search("slow node")).toContainEqual(
+      expect.stringMatching(/^docs\/[\w-]+\.html#.*slow/),
+    );
+    expect(await search("--keep-for")).toContain("docs/reference/commands.html#coterie-backup");
+    expect(await search("CoterieError")).toContainEqual(expect.stringMatching(/^classes\//));
+    expect(await search("<b>(*[\\")).toEqual([]);
 
-  const [, second] = await search("undo");
-  await page.keyboard.press("ArrowDown");
-  await page.keyboard.press("Enter");
-  await page.waitForURL(base + second);
-  expect(errors).toEqual([]);
-});
+    const [, second] = await search("undo");
+    await page.keyboard.press("ArrowDown");
+    await page.keyboard.press("Enter");
+    await page.waitForURL(base + second);
+    expect(errors).toEqual([]);
+  },
+);

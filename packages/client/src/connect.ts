@@ -24,7 +24,11 @@ export interface ConnectOptions extends StoreOptions {
    * with what the environment names, or else with the authorities that Node.js trusts.
    */
   readonly tls?: CertificateFiles | { readonly ca: string | Uint8Array } | boolean | undefined;
-  /** Credentials of `@grpc/grpc-js` 1.13 or newer, in place of `tls`. */
+  /**
+   * Credentials of `@grpc/grpc-js` 1.13 or newer, in place of `tls`. From Node.js 25 on, an IP address reaches the
+   * server and `checkServerIdentity` with a dot at its end, as in `10.0.0.1.`. If a proxy refuses that server name, use
+   * `tls`.
+   */
   readonly credentials?: ChannelCredentials;
 }
 

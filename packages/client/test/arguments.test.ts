@@ -3,7 +3,6 @@ import { create, Encoding, Error_Code, GetResponseSchema, PutResponseSchema } fr
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { z } from "zod";
 import { type CoterieError, counter, map, set } from "../src/core/index.ts";
-import { OPTION_TABLE } from "../src/core/option-table.ts";
 import { type Answer, refuse, ScriptedCluster } from "./scripted-cluster.ts";
 
 let cluster: ScriptedCluster;

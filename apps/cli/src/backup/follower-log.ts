@@ -69,6 +69,7 @@ export class FollowerLog {
   }
 
   #print(line: Line): void {
+    // JSON: With --follow, for each event. Some events have further fields:
     if (this.#isJson) printJson(this.#terminal, { time: new Date().toISOString(), ...line });
     else print(this.#terminal, visible(line.message));
   }

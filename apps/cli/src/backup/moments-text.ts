@@ -31,7 +31,7 @@ export function momentsInWords({ marks, gaps }: Timeline): string[] {
   ];
 }
 
-export function momentsToJson({ marks, gaps }: Timeline): object {
+export function momentsToJson({ marks, gaps }: Timeline) {
   const span = (from: Mark, to: Mark) => ({ from: markToJson(from).at, to: markToJson(to).at });
   return {
     count: marks.length,

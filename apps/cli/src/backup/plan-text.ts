@@ -69,7 +69,7 @@ function sampleInWords({ key, group, before, after, now, result }: Sample): stri
   return [keyInWords(key, group), ...rows].join("\n      ");
 }
 
-export function planToJson(head: PlanHead, summary: PlanSummary): object {
+export function planToJson(head: PlanHead, summary: PlanSummary) {
   const [from, to] = [head.beginMs, head.endMs].map((ms) => new Date(ms).toISOString());
   return { bucket: head.bucket, from, to, plan: summary };
 }

@@ -181,6 +181,7 @@ async function unfollowCluster(terminal: Terminal, named: string, options: Optio
   await onUserFiles(`cannot write ${directory}`, () =>
     asFollower(options, (cluster) => unfollow(cluster, local, manifest)),
   );
+  // JSON: With --unfollow and a directory:
   if (options.json) return printJson(terminal, { directory, id: manifest.id });
   print(
     terminal,
@@ -206,6 +207,7 @@ async function unfollowLost(terminal: Terminal, id: string, options: Options): P
       `backup ${id} has just called the nodes: stop it, and try again in ${RUNNING_MS / 1_000} s`,
     );
   await asFollower(options, (cluster) => endJournals(cluster, id));
+  // JSON: With --unfollow and an id:
   if (options.json) return printJson(terminal, { id });
   print(terminal, `the nodes keep no more changes for backup ${id}`);
 }
@@ -268,6 +270,7 @@ async function backUpCluster(
     const seconds = secondsSince(beganMs);
     const told = { ...result, seconds, unread: gaps, incompletePartitions, incompleteBuckets };
     for (const gap of linearizableGapsInWords(manifest)) note(terminal, gap);
+    // JSON: For a whole cluster:
     return printJson(terminal, keep === undefined ? told : { ...told, deleted });
   }
   print(
@@ -331,6 +334,7 @@ async function backUpNode(terminal: Terminal, directory: string, options: Option
   const onlyOne = `this backup has only the share of node ${node}, and is on its machine. To save all data, add --whole-cluster`;
   if (options.json) {
     if (others.length > 0) note(terminal, onlyOne);
+    // JSON: For one node:
     return printJson(terminal, { directory: target, bytes, shards, seconds, node });
   }
   print(

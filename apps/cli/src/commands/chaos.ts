@@ -100,6 +100,7 @@ export function define(command: Command, terminal: Terminal): void {
         }
         const story = keepStory(directory, report);
         if (options.json) {
+          // JSON: After a violation:
           printJson(terminal, { ...facts, violations, story });
         } else {
           printChaos(terminal, report);

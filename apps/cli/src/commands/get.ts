@@ -9,10 +9,11 @@ import { groupOption, groupWords, inGroup } from "../cluster/group-option.ts";
 import { withBucket } from "../cluster/with-store.ts";
 import type { OptionsOf } from "../input/option-types.ts";
 import { commandToPaste } from "../output/command-to-paste.ts";
+import { jsonLine } from "../output/json-line.ts";
 import {
   contextBytesToText,
   keyInWords,
-  valueToJson,
+  valuesToJson,
   valueToText,
 } from "../output/key-value-text.ts";
 import { receiptToJson, receiptToText } from "../output/receipt.ts";
@@ -81,9 +82,13 @@ function lineOf({ siblings }: RawRead): string {
 }
 
 function jsonOf({ siblings, context, version, receipt }: RawRead): string {
-  const values = siblings.map(valueToJson).join(",");
-  const rest = { context: contextBytesToText(context), version, receipt: receiptToJson(receipt) };
-  return `{"values":[${values}],${JSON.stringify(rest).slice(1)}`;
+  return jsonLine({
+    /** Several values are siblings. An absent key has none. */
+    values: valuesToJson(siblings),
+    context: contextBytesToText(context),
+    version,
+    receipt: receiptToJson(receipt),
+  });
 }
 
 function printText(

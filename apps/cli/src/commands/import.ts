@@ -9,7 +9,8 @@ import { withStore } from "../cluster/with-store.ts";
 import { notEmpty } from "../input/not-empty.ts";
 import type { OptionsOf } from "../input/option-types.ts";
 import { ttl } from "../input/ttl.ts";
-import { valueToJson } from "../output/key-value-text.ts";
+import { jsonLine } from "../output/json-line.ts";
+import { valuesToJson } from "../output/key-value-text.ts";
 import { note, print, type Terminal } from "../output/terminal.ts";
 import { progressLines } from "../output/terminal-bar.ts";
 import { visible } from "../output/visible.ts";
@@ -337,11 +338,10 @@ async function tryOut(
     } else if (line.isDeletion) {
       deletions++;
     } else if (++good <= PREVIEWED_MAX) {
-      const [group, key] = [record.group, record.key].map(
-        (name) => name && JSON.stringify(Buffer.from(name).toString()),
-      );
-      const values = record.values.map(valueToJson).join(",");
-      print(terminal, `{${group ? `"group":${group},` : ""}"key":${key},"values":[${values}]}`);
+      const group = record.group && Buffer.from(record.group).toString();
+      const key = Buffer.from(record.key).toString();
+      // JSON: With --dry-run, for each of the first records:
+      print(terminal, jsonLine({ group, key, values: valuesToJson(record.values) }));
     }
   }
   const counts = {
@@ -352,6 +352,7 @@ async function tryOut(
   };
   const deleted = deletions > 0 ? ` and ${deletions} deleted` : "";
   const words = `${recordsOf(good)} of ${format} would be written${deleted}, ${malformed} malformed`;
+  // JSON: With --dry-run, the last line:
   print(terminal, options.json === true ? JSON.stringify(counts) : words);
   if (malformed > 0) throw new CliError("invalid", `${recordsOf(malformed)} malformed${more}`);
 }

@@ -8,6 +8,7 @@ import { follow } from "../cluster/follow.ts";
 import { withExistingBucket } from "../cluster/with-store.ts";
 import type { OptionsOf } from "../input/option-types.ts";
 import { commandToPaste } from "../output/command-to-paste.ts";
+import { JsonText, jsonLine } from "../output/json-line.ts";
 import { entryToLines } from "../output/key-value-text.ts";
 import { note, type Terminal } from "../output/terminal.ts";
 import { visible } from "../output/visible.ts";
@@ -105,7 +106,12 @@ async function followPage(
       const lines = entries.map((entry) => entryToLines(entry, options.json));
       const hasMore = next !== undefined;
       if (options.json)
-        return `{"entries":[${lines.map((line) => line.trimEnd())}],"more":${hasMore}}`;
+        // JSON: With --follow, for each state:
+        return jsonLine({
+          /** The keys of the page, each in the form of its line without --follow. */
+          entries: lines.map((line) => new JsonText(line.trimEnd())),
+          more: hasMore,
+        });
       return `${lines.join("") || "(no keys)\n"}${hasMore ? "(later keys are not watched)\n" : ""}`;
     },
   );

@@ -221,12 +221,22 @@ async function restoreWhole(terminal: Terminal, directory: string, options: Opti
   const state = backup.stateAt(mark);
   const seconds = secondsSince(beganMs);
   if (options.json) {
+    // JSON: For a whole cluster:
     printJson(terminal, {
       ...resultToJson(backup, mark, rows, seconds),
       users,
-      ...(deleted && { deleted }),
-      ...(skipped.length > 0 && { skipped }),
-      ...(state.lost.length > 0 && { damagedFiles: state.lost.map(({ name }) => name) }),
+      ...(deleted && {
+        /** Counts the keys that were deleted since the backup. `kept` are those that --merge has left deleted. */
+        deleted,
+      }),
+      ...(skipped.length > 0 && {
+        /** The buckets that were left out because they were dropped. */
+        skipped,
+      }),
+      ...(state.lost.length > 0 && {
+        /** The files of which --accept-loss has left out rows. */
+        damagedFiles: state.lost.map(({ name }) => name),
+      }),
     });
   } else {
     const others = skipped.length > 0 ? `all buckets but ${skipped.join(", ")}` : undefined;
@@ -301,7 +311,7 @@ function restoreMark(
   return (merge && undelete !== false ? withStore(options, run) : run()).finally(bar.stop);
 }
 
-function resultToJson(backup: Backup, mark: Mark, rows: number, seconds: number): object {
+function resultToJson(backup: Backup, mark: Mark, rows: number, seconds: number) {
   const { manifest } = backup;
   const { id, bytes } = backup.stateAt(mark);
   const moment = markToJson(mark);
@@ -309,7 +319,10 @@ function resultToJson(backup: Backup, mark: Mark, rows: number, seconds: number)
     ...{ id, begunAt: moment.writesBefore, rows, bytes, seconds },
     incompletePartitions: manifest.follows ? [] : manifest.incompletePartitions,
     incompleteBuckets: mark.incompleteBuckets,
-    ...(manifest.follows && { moment }),
+    ...(manifest.follows && {
+      /** Of a continuous backup. --at takes its `name` in place of a time. */
+      moment,
+    }),
   };
 }
 
@@ -325,6 +338,7 @@ function checkPlain(
   const { files, begunAt } = manifest;
   const rows = rowsOfFiles(files);
   const content = `${contentInWords(manifest, rows)} (${bytesToText(bytesOfFiles(files))})`;
+  // JSON: With --check, for a whole cluster:
   if (options.json) printJson(terminal, resultToJson(backup, mark, rows, secondsSince(beganMs)));
   else if (lacksNothing(manifest))
     print(terminal, `sound: ${content}, with all writes before ${begunAt}`);
@@ -346,6 +360,7 @@ function checkMoments(terminal: Terminal, backup: Backup, options: Options): voi
   const faults = backup.flaws.map(flawInWords);
   if (options.json && faults.length === 0) {
     const moments = momentsToJson(timeline);
+    // JSON: With --check, for a continuous backup:
     printJson(terminal, { id: manifest.id, moments, moment: mark && markToJson(mark) });
   } else if (!options.json) {
     const lines = momentsInWords(timeline).join("\n");
@@ -466,6 +481,7 @@ async function checkOneNode(terminal: Terminal, backup: string, options: Options
   const { rows } = await withProgress(terminal, { json: options.json }, async (how) =>
     checkNodeBackup(backup, how),
   );
+  // JSON: With --check, for one node:
   if (options.json) return printJson(terminal, { rows });
   print(terminal, `sound: the backup of one node, with ${quantityToText(rows, "row")}`);
 }
@@ -486,6 +502,7 @@ async function restoreAnew(
   const { result: newId } = await withProgress(terminal, options, (how) =>
     restoreAsNew(backup, directory, id, how),
   );
+  // JSON: For one node, with --new-cluster:
   if (json) return printJson(terminal, { directory, id: newId });
   print(terminal, `restored into ${visible(directory)} as node ${newId} of a new cluster`);
   const start = commandToPaste(terminal, ["node"], undefined, ["--data", directory]);
@@ -506,6 +523,7 @@ async function restoreFrom(
     );
   }
   await withProgress(terminal, options, (how) => restore(backup, directory, how));
+  // JSON: For one node:
   if (json) return printJson(terminal, { directory });
   print(terminal, `restored into ${visible(directory)}`);
   const flags = ["--data", directory, "--join", "HOST:PORT"];

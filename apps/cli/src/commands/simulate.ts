@@ -146,6 +146,7 @@ async function runSimulations(terminal: Terminal, options: Options): Promise<voi
     const { violations } = failed;
     const file = await writeRun(terminal, failedOptions!);
     const found = { ...toJson(first, campaign, speed), violations, replay, file };
+    // JSON: After a violation:
     printJson(terminal, found);
     throw new CliError("violation", sentence, { seed: failed.seed, replay });
   }

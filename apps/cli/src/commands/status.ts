@@ -108,16 +108,20 @@ function statusToJson(response: GetStatusResponse, regions: readonly RegionStatu
             ...(node.linearizableKeys === 0 ? {} : { linearizableKeys: node.linearizableKeys }),
             hints: node.hints,
             diskBytes: node.diskBytes,
+            /** 1 when all keys are linked: see docs/internals/old-upgrades.md#from-040. */
             linkedShare: node.linkedShare,
             ...(node.diskSizeBytes === 0
               ? {}
               : { diskFreeBytes: node.diskFreeBytes, diskSizeBytes: node.diskSizeBytes }),
+            /** The time since the most overdue comparison found two replicas equal. */
             unrepairedMs: node.unrepairedMs,
             repairedRows: node.repairedRows,
+            /** The number of damaged rows. */
             suspectRows: node.suspectRows,
             ...(node.degraded === "" ? {} : { degraded: node.degraded }),
             ...(node.logLevel === "" ? {} : { logLevel: node.logLevel }),
             ...(node.repairFailure === "" ? {} : { repairFailure: node.repairFailure }),
+            /** This field and the next four describe the removal of deleted keys: see docs/internals/deletes.md. */
             tombstones: node.tombstones,
             collectedRows: node.collectedRows,
             foldedClocks: node.foldedClocks,

@@ -8,6 +8,7 @@ import { addReadOptions } from "../cluster/consistency-options.ts";
 import { groupOption } from "../cluster/group-option.ts";
 import { warnOfIdleFlags } from "../input/idle-flags.ts";
 import type { OptionsOf } from "../input/option-types.ts";
+import { jsonLine } from "../output/json-line.ts";
 import { bytesToText, countToText } from "../output/table.ts";
 import { print, type Terminal } from "../output/terminal.ts";
 import { followKey } from "./get.ts";
@@ -114,16 +115,16 @@ async function view(
     const kept = `${countToText(hints)} hints kept, ${bytesToText(bytes)}`;
     return {
       text: `${membersToText(terminal, status)}\n${kept}; seen by ${status.answeredBy}`,
+      // JSON: Without a key, for each change:
       line: options.json
-        ? JSON.stringify({ members: states, hints })
+        ? jsonLine({ members: states, hints })
         : `${states.map(inWords).join("  ")}  ${kept}`,
     };
   } catch (error) {
     // An outage passes, and a wrong option does not.
     if (!(error instanceof CliError) || error.code === "usage") throw error;
-    const line = options.json
-      ? JSON.stringify({ error: { message: error.message } })
-      : error.message;
+    // JSON: Without a key, if the cluster cannot be asked:
+    const line = options.json ? jsonLine({ error: { message: error.message } }) : error.message;
     return { text: error.message, line, failure: error };
   }
 }

@@ -60,6 +60,7 @@ export class DevReporter {
   /** Prints two lines: what the demo did, and how fast it was. */
   demo(report: DemoReport, nodes: number): void {
     if (this.#json) {
+      // JSON: --demo adds this line:
       print(this.#terminal, JSON.stringify({ demo: report }));
       return;
     }

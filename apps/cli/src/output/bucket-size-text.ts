@@ -3,7 +3,7 @@ import { bytesToText, countToText, quantityToText } from "./table.ts";
 
 // The size of a bucket is undefined if no owner could tell it, for example because all run an older release.
 
-export function sizeToJson(size: BucketSize | undefined): object {
+export function sizeToJson(size: BucketSize | undefined) {
   if (size === undefined) return {};
   const { keys, tombstones, bytes, whyEstimated } = size;
   return { size: { keys, tombstones, bytes, whyEstimated: whyEstimated || undefined } };

@@ -16,7 +16,9 @@ export function jsonLine(result: object): string {
   let fields = "";
   for (const [name, value] of Object.entries(result)) {
     if (value === undefined) continue;
-    const json = isListOfTexts(value) ? `[${value.map(({ text }) => text)}]` : JSON.stringify(value);
+    const json = isListOfTexts(value)
+      ? `[${value.map(({ text }) => text)}]`
+      : JSON.stringify(value);
     fields += `,${JSON.stringify(name)}:${json}`;
   }
   return `{${fields.slice(1)}}`;

@@ -1,6 +1,7 @@
 import type { RawEntry, RawValue } from "@coterie/client";
 import { decodeUtf8, encodeUtf8 } from "@coterie/core";
 import { CliError } from "../cli-error.ts";
+import { JsonText, jsonLine } from "./json-line.ts";
 import { visible } from "./visible.ts";
 
 /**
@@ -103,8 +104,18 @@ export function entryToLines(entry: RawEntry, json: boolean | undefined): string
   const { key, keyBytes, group, groupBytes, siblings, context, version } = entry;
   const place = group === undefined ? visible(key) : `${visible(group)}\t${visible(key)}`;
   if (!json) return siblings.map((each) => `${place}\t${valueToText(each)}\n`).join("");
-  const nameOf = (bytes: Uint8Array): string => valueToJson({ bytes, encoding: "utf8" });
-  const names = `${groupBytes ? `"group":${nameOf(groupBytes)},` : ""}"key":${nameOf(keyBytes)}`;
-  const rest = JSON.stringify({ context: contextBytesToText(context), version }).slice(1);
-  return `{${names},"values":[${siblings.map(valueToJson).join(",")}],${rest}\n`;
+  const nameOf = (bytes: Uint8Array): string | { base64: string } =>
+    textOf(bytes) ?? { base64: Buffer.from(bytes).toString("base64") };
+  const line = jsonLine({
+    group: groupBytes && nameOf(groupBytes),
+    key: nameOf(keyBytes),
+    values: valuesToJson(siblings),
+    context: contextBytesToText(context),
+    version,
+  });
+  return `${line}\n`;
+}
+
+export function valuesToJson(values: readonly RawValue[]): JsonText[] {
+  return values.map((value) => new JsonText(valueToJson(value)));
 }

@@ -12,10 +12,10 @@ export function printConfig(
 ): void {
   const names = Object.keys(origins) as (keyof typeof origins)[];
   if (json) {
-    const entries = names.map((name) => [
-      name,
-      { value: config[name] ?? null, origin: origins[name] },
-    ]);
+    const entries = names.map(
+      (name) => [name, { value: config[name] ?? null, origin: origins[name] }] as const,
+    );
+    // JSON: With --print-config:
     print(terminal, JSON.stringify(Object.fromEntries(entries)));
     return;
   }

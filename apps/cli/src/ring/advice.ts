@@ -45,6 +45,6 @@ function risksInWords({ withoutData, atRisk }: RingAdvice): string[] {
   return [head, ...atRisk.map((risk) => `  ${risk}`)];
 }
 
-export function adviceToJson({ lost, atRisk, text, command, flags }: RingAdvice): object {
+export function adviceToJson({ lost, atRisk, text, command, flags }: RingAdvice) {
   return { lost, atRisk, text, command, flags };
 }

@@ -78,6 +78,7 @@ export async function followChange(
   } finally {
     bar.stop();
   }
+  // JSON: When the command has followed a change to its end:
   if (options.json) printJson(terminal, stateToJson(state));
   else if (state.paused) print(terminal, stateInWords(state));
   else if (missed === undefined) print(terminal, `done: ring epoch ${state.epoch}`);

@@ -1,6 +1,7 @@
 import type { EncodingName, RawEntry, RawSibling } from "@coterie/client";
 import { decodeUtf8, encodeUtf8, isWellFormed } from "@coterie/core";
 import { checkJsonDepth, VALUE_DEPTH_MAX } from "@coterie/core/internal";
+import { jsonLine } from "../output/json-line.ts";
 import { contextBytesToText } from "../output/key-value-text.ts";
 import {
   type BucketKind,
@@ -18,7 +19,8 @@ interface ExportedLine {
   readonly encodings: readonly LineEncoding[];
   readonly expiresAtMs?: readonly (number | null)[];
   readonly context?: string;
-  /** For a key in a group. Release 0.2.0 would ignore `group`, but it refuses a line without `context`. */
+  // Release 0.2.0 would ignore `group`, but it refuses a line without `context`.
+  /** For a key in a group, in place of `context`. */
   readonly groupContext?: string;
   /** Of a linearizable key. An import ignores it, because each write makes a version of its own. */
   readonly version?: number | undefined;
@@ -67,7 +69,7 @@ export function exportLine(
       definition: { mode, ttlMs, ...(indexes && { indexes }) },
     }),
   };
-  return JSON.stringify(line);
+  return jsonLine(line);
 }
 
 /**

@@ -7,8 +7,9 @@ import type { Conflicts } from "./contested-keys.ts";
 
 /** The result of a transfer. Its JSON form is documented and stable. */
 export interface Summary {
-  /** For an import, the records that are in the store now. */
+  /** For an import, the records that are in the store now: the sum of `written` and `unchanged`. */
   readonly records: number;
+  /** For an import, the records that are malformed, were refused or could not be written. */
   readonly failed: number;
   /** Number of `failed` records that may have been written all the same. Absent if there are none. */
   readonly inDoubt?: number;
@@ -34,6 +35,7 @@ export interface ImportSummary extends Summary {
 }
 
 export function printExported(terminal: Terminal, summary: Summary, json: boolean): void {
+  // JSON: The summary:
   print(terminal, json ? JSON.stringify(summary) : sentence("exported", summary));
 }
 

@@ -7,11 +7,14 @@ import type { Tracer } from "./requests/traced-request-sender.ts";
 
 /** Options of a store. All have defaults. */
 export interface StoreOptions {
-  /** Default time limit of a call, in milliseconds. Default 5000. */
+  /** The time limit of each call, including its retries, in milliseconds. Default 5000. */
   readonly timeoutMs?: number;
   /** Options for all calls of all buckets, such as `{ strict: true }`. Calls that lack an option ignore it. */
   readonly defaults?: CallDefaults | undefined;
-  /** How long opening waits until the first node answers, in milliseconds. Default 5000. */
+  /**
+   * How long opening waits until the first node answers, in milliseconds. Time in which the process is frozen does not
+   * count. Default 5000.
+   */
   readonly connectTimeoutMs?: number;
   /**
    * The highest number of calls at the same time. Further ones are refused as `OVERLOADED`. A higher limit takes more
@@ -33,7 +36,7 @@ export interface StoreOptions {
   readonly failFast?: boolean;
   /**
    * Called with a warning about something that works but is probably a mistake, such as a bucket with more replicas
-   * than there are nodes. Default: a warning of the process.
+   * than there are nodes. Default: `process.emitWarning`.
    */
   readonly onWarning?: (sentence: string) => void;
   /**
@@ -52,7 +55,7 @@ export interface StoreOptions {
   readonly failover?: boolean | undefined;
   /** The name of this client in the logs of the nodes. */
   readonly name?: string;
-  /** Limits and times of each session. */
+  /** Low-level limits and timeouts of each connection. */
   readonly limits?: Partial<LinkLimits>;
 }
 

@@ -3,5 +3,11 @@ import { filesOfTier } from "./test-tiers.ts";
 
 // Each of these tests runs a real tool on a copy of the repository.
 export default defineConfig({
-  test: { ...filesOfTier(import.meta.dirname), testTimeout: 60_000, hookTimeout: 60_000 },
+  test: {
+    ...filesOfTier(import.meta.dirname),
+    testTimeout: 60_000,
+    hookTimeout: 60_000,
+    // Node loads built packages much faster than vitest transforms them.
+    server: { deps: { external: [/\/dist\//] } },
+  },
 });

@@ -278,8 +278,10 @@ class UndoCommand {
     const summary = await summarize(plan, overwrite);
     const words = planInWords(plan.head, summary, bucket.isLinearizable);
     if (!json) print(this.#terminal, words);
-    else if (isLast) printJson(this.#terminal, planToJson(plan.head, summary));
-    else if (!yes && this.#terminal.stdin.isTTY) note(this.#terminal, words);
+    else if (isLast) {
+      // JSON: With --dry-run or --save-plan:
+      printJson(this.#terminal, planToJson(plan.head, summary));
+    } else if (!yes && this.#terminal.stdin.isTTY) note(this.#terminal, words);
     return summary;
   }
 

@@ -1,3 +1,4 @@
+import { basename } from "node:path";
 import ts from "typescript";
 import type { DefinedCommand } from "./defined-commands.ts";
 import { code, namesByText, paragraphs, prose, table } from "./markdown.ts";
@@ -5,6 +6,8 @@ import { printedValues } from "./printed-values.ts";
 import { commentOf, compile } from "./sources.ts";
 
 const { TypeFlags } = ts;
+/** More fixed strings than these are not listed. */
+const CHOICES_MAX = 12;
 
 /** The fields that each command prints with `--json`, from the types and doc comments of the printed values. */
 export function jsonPage(all: readonly DefinedCommand[]): string {
@@ -56,6 +59,13 @@ function isData({ flags, name }: ts.Symbol): boolean {
   );
 }
 
+/** Orders fields as the source has them. The compiler's own order begins with the last spread. */
+function bySource(a: ts.Symbol, b: ts.Symbol): number {
+  const placeOf = ({ declarations: [node] = [] }: ts.Symbol): string =>
+    node === undefined ? "" : `${basename(node.getSourceFile().fileName)} ${node.pos}`;
+  return placeOf(a).localeCompare(placeOf(b), "en", { numeric: true });
+}
+
 /** If a command prints several forms of line, a comment `// JSON: …` above each statement says when. */
 function captionOf(value: ts.Expression): string {
   const caption = (node: ts.Node): string | undefined =>
@@ -95,14 +105,8 @@ class PrintedFields {
     const items = variants.flatMap((type) => this.#itemOf(type) ?? []);
     const objects = variants.filter((type) => this.#nameOf(type) === "object");
     const prefix = path === "" ? "" : `${path}.`;
-    const names = new Set(
-      objects.flatMap((type) =>
-        type
-          .getProperties()
-          .filter(isData)
-          .map(({ name }) => name),
-      ),
-    );
+    const properties = objects.flatMap((type) => type.getProperties()).filter(isData);
+    const names = new Set(properties.sort(bySource).map(({ name }) => name));
     const rows = [...names].flatMap((name) => {
       const fields = objects.flatMap((type) => type.getProperty(name) ?? []);
       const own = fields.map((field) => checker.getTypeOfSymbol(field));
@@ -127,7 +131,7 @@ class PrintedFields {
     const first = other === undefined ? this.#firstPaths.get(type) : undefined;
     if (first !== undefined) return [[field, `as ${code(first)}`, prose(comment)]];
     const nested = this.#rowsBelow(path, types);
-    if (other === undefined && nested.length > 0) this.#firstPaths.set(type, path);
+    if (other === undefined && nested.length > 1) this.#firstPaths.set(type, path);
     return [[field, this.#namesOf(types), prose(comment)], ...nested];
   }
 
@@ -137,7 +141,8 @@ class PrintedFields {
 
   /** The names are sorted, because the order of a union depends on what the compiler has seen before. */
   #namesOf(types: readonly ts.Type[]): string {
-    return [...new Set(variantsOf(types).map((type) => this.#nameOf(type)))].sort().join(" or ");
+    const names = new Set(variantsOf(types).map((type) => this.#nameOf(type)));
+    return names.size > CHOICES_MAX ? "string" : [...names].sort().join(" or ");
   }
 
   #nameOf(type: ts.Type): string {

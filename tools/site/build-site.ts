@@ -21,6 +21,12 @@ import { navigationOfBooks } from "./navigation.ts";
 import { collectPages, HOME, urlOf } from "./pages.ts";
 import { indexSections } from "./search-index.ts";
 
+/** A piece of parsed Markdown. */
+interface Token {
+  type: string;
+  readonly children: readonly Token[] | null;
+}
+
 const { pages, images } = collectPages();
 const pathsByUrl = new Map([...pages.keys()].map((path) => [urlOf(path), path]));
 const urls = new Map<Reflection, string>();
@@ -69,6 +75,14 @@ const app = await Application.bootstrap(
   { options: join(root, "tools/typedoc.json"), router: "site", theme: "site" },
   [new ArgumentsReader(0), new TypeDocReader(), new TSConfigReader(), new ArgumentsReader(300)],
 );
+// TypeDoc would leave the code of a heading out of its anchor and of the page's menu, so it becomes plain text.
+app.options.setValue("markdownItLoader", (parser) => {
+  parser.core.ruler.push("plain_headings", ({ tokens }: { tokens: readonly Token[] }) => {
+    const headings = tokens.filter((_, i) => tokens[i - 1]?.type === "heading_open");
+    for (const part of headings.flatMap(({ children }) => children ?? []))
+      if (part.type === "code_inline") part.type = "text";
+  });
+});
 app.renderer.defineRouter("site", SiteRouter);
 app.renderer.defineTheme("site", SiteTheme);
 indexSections(app.renderer, weightOf);

@@ -60,6 +60,8 @@ function resolved(from: string, file: string): string {
 /** Adds the targets of the page's links to `linked`. */
 function textPage(path: string, linked: Set<string>): Page {
   const text = isFolder(path) ? listingOf(path) : readFileSync(join(root, path), "utf8");
+  for (const [, image] of text.matchAll(/^<img [^>]*?src="([^":]+)"/gm))
+    linked.add(resolved(path, image!));
   const relinked = (whole: string, _?: string, target?: string): string => {
     if (target === undefined || /^[a-z]+:/.test(target)) return whole;
     const [file, anchor] = target.split("#");

@@ -66,6 +66,10 @@ function search() {
     typed.length > 0 && items.length === 0 ? "No section has all of these words." : "";
 }
 
+// A result on the same page loads nothing, so the dialog must close as it does after Escape.
+document.getElementById("tsd-search-results").addEventListener("click", () => {
+  field.closest("dialog").dispatchEvent(new Event("cancel"));
+});
 field.addEventListener("input", search);
 document.getElementById("tsd-search-script").addEventListener("load", search);
 search();

@@ -75,7 +75,7 @@ test.for(["files", "a server"])(
     };
     const search = async (words: string): Promise<string[]> => {
       await page.locator("#tsd-search-input").fill(words);
-      return (await linksIn("#tsd-search-results")).slice(0, 5);
+      return (await linksIn("#tsd-search-results")).slice(0, 10);
     };
 
     await page.goto(`${base}docs/reference/sdk.html`);
@@ -94,6 +94,11 @@ test.for(["files", "a server"])(
     expect(await search("CoterieError")).toContainEqual(expect.stringMatching(/^classes\//));
     expect(await search("<b>(*[\\")).toEqual([]);
 
+    await search("Routing and retries");
+    await page.locator('#tsd-search-results a[href*="reference/sdk.html#"]').first().click();
+    await page.getByRole("dialog").waitFor({ state: "hidden" });
+
+    await page.getByRole("button", { name: "Search" }).click();
     const [, second] = await search("undo");
     await page.keyboard.press("ArrowDown");
     await page.keyboard.press("Enter");

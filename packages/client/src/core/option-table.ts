@@ -66,7 +66,10 @@ const SIBLINGS = {
   update: [...WRITE, "r", "monotonic", ...EXPIRY, "keepExpiry", "retries"],
 };
 
-/** The options that each call takes, for each kind of bucket. docs/reference/sdk-options.md is generated from it. */
+/**
+ * The options that each call takes, for each kind of bucket. docs/reference/sdk-options.md is generated from it.
+ * @public The generator imports it by its name, which knip cannot see.
+ */
 export const OPTION_TABLE = {
   siblings: SIBLINGS,
   merged: {

@@ -662,3 +662,34 @@ tests:
               summary: "The backup dead is more than 5 minutes behind"
               runbook: docs/runbook.md#a-backup-lags
               description: "Read the output of `coterie backup --follow`. If it was stopped for good, run it once with `--unfollow`."
+
+  - name: a stuck consumer and a stopped one get one alert each
+    interval: 1m
+    input_series:
+      - series: 'coterie_consumer_stuck_seconds{job="coterie", instance="n1", bucket="orders", consumer="mailer"}'
+        values: 0+60x30
+      - series: 'coterie_consumer_lag_seconds{job="coterie", instance="n1", bucket="orders", consumer="mailer"}'
+        values: 0+60x30
+      - series: 'coterie_consumer_stuck_seconds{job="coterie", instance="n1", bucket="orders", consumer="stopped"}'
+        values: 0x30
+      - series: 'coterie_consumer_lag_seconds{job="coterie", instance="n1", bucket="orders", consumer="stopped"}'
+        values: 0+60x30
+      - series: 'coterie_consumer_lag_seconds{job="coterie", instance="n1", bucket="orders", consumer="healthy"}'
+        values: 1x30
+    alert_rule_test:
+      - alertname: CoterieConsumerStuck
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: coterie, bucket: orders, consumer: mailer }
+            exp_annotations:
+              summary: "The consumer mailer of orders has been stuck at one key for 5 minutes"
+              runbook: docs/runbook.md#a-consumer-is-stuck-or-behind
+              description: "`coterie consumer list` names the key and the error."
+      - alertname: CoterieConsumerLags
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: coterie, bucket: orders, consumer: stopped }
+            exp_annotations:
+              summary: "The consumer stopped of orders is more than 15 minutes behind"
+              runbook: docs/runbook.md#a-consumer-is-stuck-or-behind
+              description: "`coterie consumer list` shows whether a process runs it."

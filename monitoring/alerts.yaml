@@ -264,3 +264,24 @@ groups:
           summary: "The backup {{ $labels.follower }} is more than 5 minutes behind"
           runbook: docs/runbook.md#a-backup-lags
           description: "Read the output of `coterie backup --follow`. If it was stopped for good, run it once with `--unfollow`."
+
+      - alert: CoterieConsumerStuck
+        expr: max by (job, bucket, consumer) (coterie_consumer_stuck_seconds) > 300
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "The consumer {{ $labels.consumer }} of {{ $labels.bucket }} has been stuck at one key for 5 minutes"
+          runbook: docs/runbook.md#a-consumer-is-stuck-or-behind
+          description: "`coterie consumer list` names the key and the error."
+
+      # For a consumer that runs on a schedule, raise the limit above its interval.
+      - alert: CoterieConsumerLags
+        expr: >-
+          max by (job, bucket, consumer) (coterie_consumer_lag_seconds) > 900
+          unless max by (job, bucket, consumer) (coterie_consumer_stuck_seconds) > 300
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The consumer {{ $labels.consumer }} of {{ $labels.bucket }} is more than 15 minutes behind"
+          runbook: docs/runbook.md#a-consumer-is-stuck-or-behind
+          description: "`coterie consumer list` shows whether a process runs it."

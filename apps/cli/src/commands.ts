@@ -99,6 +99,11 @@ const data: readonly CommandEntry[] = [
     endsWithReader: true,
   },
   {
+    name: "consumer",
+    summary: "list the consumers of feeds, and free, reset or remove one",
+    load: () => import("./commands/consumer.ts"),
+  },
+  {
     name: "lock",
     summary: "run a command on one machine at a time",
     load: () => import("./commands/lock.ts"),

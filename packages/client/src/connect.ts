@@ -1,5 +1,6 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { createHash } from "node:crypto";
+import { hostname } from "node:os";
 import { ADDRESS_FORM, parseAddress } from "@coterie/core";
 import {
   CertificateFault,
@@ -83,7 +84,7 @@ export async function connect(
   );
   const keystream = (secret: Uint8Array, outputLength: number): Uint8Array =>
     createHash("shake256", { outputLength }).update(secret).digest();
-  const ports = { dialer, keystream, asyncStorage: new AsyncLocalStorage() };
+  const ports = { dialer, keystream, aboutProcess, asyncStorage: new AsyncLocalStorage() };
   const region = options.region ?? (process.env["COTERIE_REGION"]?.trim() || undefined);
   const zone = options.zone ?? (process.env["COTERIE_ZONE"]?.trim() || undefined);
   return openStore(seeds, ports, { onWarning, ...options, region, zone }).catch((error) => {
@@ -93,6 +94,15 @@ export async function connect(
       cause: error,
     });
   });
+}
+
+function aboutProcess(): string {
+  try {
+    return `${hostname()}, process ${process.pid}`;
+  } catch {
+    // Deno tells the name of the host only with a permission.
+    return `process ${process.pid}`;
+  }
 }
 
 function warnInProcess(sentence: string): void {

@@ -21,6 +21,7 @@ const FEATURES = {
   sdk: true,
   ranges: true,
   feed: true,
+  consumers: true,
   watches: true,
   bookmarks: true,
   expiry: true,

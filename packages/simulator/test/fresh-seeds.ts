@@ -21,6 +21,7 @@ export const FEATURES: readonly Partial<SimulationOptions>[] = [
   { ranges: true, deletes: true },
   { ranges: true, ringChanges: true },
   { feed: true, deletes: true, ringChanges: true },
+  { consumers: true, ringChanges: true, operations: 150 },
   { upgrades: true },
   { transactions: true, ringChanges: true },
   { transactions: true, upgrades: true },

@@ -85,6 +85,7 @@ type LaterMethod =
   | "queryIndex"
   | "readFeed"
   | "setFeed"
+  | "listConsumers"
   | "getTop";
 
 /** One handler for each unary method of a protobuf-es service, and one listener for each bidirectional method. */

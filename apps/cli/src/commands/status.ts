@@ -13,6 +13,7 @@ import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, type ClusterOptions } from "../cluster/cluster-options.ts";
 import { avoidanceInWords, avoidanceOf } from "../output/avoided-nodes.ts";
 import { commandToPaste } from "../output/command-to-paste.ts";
+import { consumerProblem } from "../output/consumer-text.ts";
 import { GONE, hasAnswered } from "../output/node-silence.ts";
 import { byId, headline, nodeSummary, nodeTable } from "../output/node-status.ts";
 import {
@@ -39,10 +40,11 @@ export function define(command: Command, terminal: Terminal): void {
   const own = command.option("--all", `list every node, also if there are more than ${LISTED_MAX}`);
   addClusterOptions(own, TIMEOUT_MS).action(async (options) => {
     const cluster = new ClusterAdmin(options, "quick");
-    const [response, ring, placed] = await Promise.all([
+    const [response, ring, placed, surveyed] = await Promise.all([
       cluster.ask("getStatus", {}),
       options.json ? undefined : ifAnswered(cluster.ask("getRingChange", { advice: true })),
       options.json ? undefined : ifAnswered(cluster.ask("getRing", {})),
+      options.json ? undefined : ifAnswered(cluster.ask("listConsumers", { recent: true })),
     ]);
     const { nodes } = response;
     const listed = nodes.some(({ region }) => region)
@@ -55,6 +57,12 @@ export function define(command: Command, terminal: Terminal): void {
       if (line !== undefined) print(terminal, line);
     const hasZones = placed?.owners.some(({ zone }) => zone !== "") ?? false;
     printStatus(terminal, options, response, regions, ring, hasZones);
+    const [problem, ...more] =
+      surveyed?.consumers.flatMap((each) => consumerProblem(each) ?? []) ?? [];
+    if (problem === undefined) return;
+    const see = commandToPaste(terminal, ["consumer", "list"], options);
+    print(terminal, colors(terminal).yellow(problem));
+    print(terminal, `See ${more.length > 0 ? `this and ${more.length} more with ` : ""}${see}`);
   });
 }
 

@@ -20,6 +20,7 @@ import {
   type RepairState,
   type RingChangeState,
 } from "@coterie/wire";
+import type { ListConsumersResponse } from "@coterie/wire/internal";
 import { CliError } from "../cli-error.ts";
 import { clusterAddresses } from "../cluster/cluster-address.ts";
 import { type Admin, ClusterAdmin } from "../cluster/cluster-admin.ts";
@@ -28,6 +29,7 @@ import { MemberAddresses } from "../cluster/member-addresses.ts";
 import { type Ranked, type Ranking, readTop, type Top } from "../cluster/read-top.ts";
 import { avoidanceInWords, isAvoidedForLong } from "../output/avoided-nodes.ts";
 import { bucketToJson } from "../output/bucket-text.ts";
+import { CONSUMER_COLUMNS, consumerProblem, consumerRow } from "../output/consumer-text.ts";
 import { byId } from "../output/node-status.ts";
 import { REGION_COLUMNS, regionRow, regionStatus } from "../output/region-status.ts";
 import { survivalInWords } from "../output/survival-text.ts";
@@ -41,6 +43,7 @@ const VIEW_MS = 2_000;
 const HINTS_READ = 20;
 const REPLICAS = 3;
 const TOP_ENTRIES = 5;
+const CONSUMERS_MAX = 50;
 /** The picture of the ring has no room for more partitions. */
 const SLICES_MAX = 1_024;
 
@@ -96,7 +99,7 @@ export class ClusterWatcher {
     const call = { timeoutMs: VIEW_MS, nodeId };
     const isSameCluster = this.#clusterId === toHex(status.clusterId);
     this.#clusterId = toHex(status.clusterId);
-    const [change, placed, repairs, listed, top] = await Promise.all([
+    const [change, placed, repairs, listed, top, surveyed] = await Promise.all([
       admin.getRingChange({}, call),
       this.#placed?.epoch === status.epoch && isSameCluster
         ? undefined
@@ -104,6 +107,7 @@ export class ClusterWatcher {
       admin.getRepair({}, call),
       admin.listBuckets({ withSizes: true }, call),
       readTop(admin, call, TOP_ENTRIES),
+      admin.listConsumers({ recent: true }, call),
     ]);
     if (placed?.type === "ok") this.#placed = placed.response;
     if (listed.type === "ok") this.#listed = listed.response;
@@ -125,6 +129,7 @@ export class ClusterWatcher {
         columns: REGION_COLUMNS,
         rows: regionStatus(reports, this.#listed?.buckets).map(regionRow),
       },
+      consumers: surveyed.type === "ok" ? consumersLook(surveyed.response) : undefined,
       survival: survivalInWords(status),
       placements: this.#placed && placementLooks(this.#placed),
     };
@@ -320,6 +325,22 @@ function bucketLooks({ buckets, sizes }: ListBucketsResponse): BucketLook[] {
     size: sizeOf.get(each.name),
     ...(bucketToJson(each) as BucketInfo),
   }));
+}
+
+/** Of too many consumers, the page has those that are furthest behind. */
+function consumersLook({
+  consumers,
+  whyIncomplete,
+}: ListConsumersResponse): ClusterLook["consumers"] {
+  const byLag = consumers.toSorted((a, b) => (b.lagMs ?? 0) - (a.lagMs ?? 0));
+  const isCut = consumers.length > CONSUMERS_MAX;
+  const cut = isCut ? `the ${CONSUMERS_MAX} of ${consumers.length} with the highest lag` : "";
+  return {
+    columns: CONSUMER_COLUMNS,
+    rows: (isCut ? byLag.slice(0, CONSUMERS_MAX) : consumers).map(consumerRow),
+    aside: whyIncomplete === "" ? cut : `some may be missing: ${whyIncomplete}`,
+    problems: byLag.flatMap((each) => consumerProblem(each) ?? []).slice(0, TOP_ENTRIES),
+  };
 }
 
 function topLook(top: Top): TopLook {

@@ -7,8 +7,8 @@ import { Nodes } from "./nodes.tsx";
 import { HotKeys } from "./overview/hot-keys.tsx";
 import { NodeTable } from "./overview/node-table.tsx";
 import { Plots } from "./overview/plots.tsx";
-import { Regions } from "./overview/regions.tsx";
 import { Ring } from "./overview/ring.tsx";
+import { TextTable } from "./overview/text-table.tsx";
 import { go, type Place, place } from "./place.ts";
 
 const TABS = { Overview, Nodes, Data };
@@ -62,11 +62,12 @@ function Overview({ look }: { look: ClusterLook }) {
           ))}
         </div>
         <div class="columns">
-          {look.regions && <Regions regions={look.regions} />}
+          {look.regions && <TextTable title="Regions" {...look.regions} />}
           <NodeTable look={look} />
           <Buckets buckets={look.buckets} />
         </div>
       </div>
+      {look.consumers && <TextTable title="Consumers" {...look.consumers} />}
       {look.top !== undefined && <HotKeys top={look.top} />}
       <Changes />
     </>

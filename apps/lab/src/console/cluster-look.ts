@@ -11,7 +11,10 @@ export interface ClusterLook {
   readonly repair: { readonly comparisons: number; readonly compared: number } | undefined;
   /** Those that the user may see. */
   readonly buckets: readonly BucketLook[];
-  readonly regions?: RegionsLook;
+  /** The table of `coterie status`. It has no rows unless there are several regions. */
+  readonly regions?: TableLook;
+  /** The table of `coterie consumer list`, and sentences about those that need attention. */
+  readonly consumers?: (TableLook & { readonly problems: readonly string[] }) | undefined;
   /** The cells, and which further failure would cost a majority, in sentences. */
   readonly survival?: readonly string[];
   /** One for each region. */
@@ -112,8 +115,9 @@ export interface VersionLook {
   readonly writtenAtMs: number;
 }
 
-/** The table of `coterie status`. It has no rows unless there are several regions. */
-export interface RegionsLook {
+/** A table of the command line. */
+export interface TableLook {
+  readonly aside?: string;
   readonly columns: readonly string[];
   readonly rows: readonly (readonly string[])[];
 }

@@ -12,11 +12,13 @@ const NAMED_MAX = 4;
 /** What needs attention. It stands above every tab. */
 export function Health({ look, failure }: { look: ClusterLook; failure: string }) {
   const isOld = failure !== "";
-  const problems = isOld ? [] : problemsOf(look);
+  const ofCluster = problemsOf(look);
+  const ofConsumers = (look.consumers?.problems ?? []).map((text) => ({ node: undefined, text }));
+  const problems = isOld ? [] : [...ofCluster, ...ofConsumers];
   const told = isOld ? [] : [...problems, ...remarksOn(look)];
   const title = isOld
     ? "No news from the cluster"
-    : headline(look.nodes.length, problems, told.length > 0);
+    : headline(look.nodes.length, ofCluster, ofConsumers.length, told.length > 0);
   useEffect(() => {
     document.title = `${title} – Coterie`;
   }, [title]);
@@ -59,8 +61,15 @@ export function Changes() {
   );
 }
 
-function headline(nodes: number, problems: readonly News[], hasNews: boolean): string {
+function headline(
+  nodes: number,
+  problems: readonly News[],
+  consumers: number,
+  hasNews: boolean,
+): string {
   const ill = [...new Set(problems.map(({ node }) => node ?? "The ring"))];
+  if (ill.length === 0 && consumers > 0)
+    return consumers === 1 ? "A consumer needs attention" : "Consumers need attention";
   if (ill.length === 0 && hasNews) return "No node needs attention";
   if (ill.length === 0) return nodes === 1 ? "The node is well" : `All ${nodes} nodes are well`;
   if (ill.length > NAMED_MAX && !ill.includes("The ring"))

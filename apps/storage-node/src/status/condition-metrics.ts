@@ -1,5 +1,6 @@
 import type { NodeCondition, StorageCondition } from "@coterie/node";
 import type { DiskSpace } from "@coterie/storage-sqlite/internal";
+import type { ConsumerState } from "@coterie/wire/internal";
 import { Counter, Gauge, Registry } from "prom-client";
 import type { TlsCondition } from "../node-certificates.ts";
 
@@ -16,6 +17,7 @@ export interface Condition {
   readonly storage: StorageCondition | undefined;
   /** Undefined if it could not be read in time. */
   readonly disk: DiskSpace | undefined;
+  readonly consumers?: readonly ConsumerState[];
 }
 
 const PHASES = ["stable", "joining", "switched"] as const;
@@ -26,7 +28,7 @@ const STATES = ["alive", "suspect", "dead", "left", "unknown"] as const;
 
 /**
  * Makes the metrics of one scrape. What is not known has no sample, so that Prometheus shows a gap and not a wrong
- * number. Labels other than `bucket` and `member` have a fixed set of values, which are all always there.
+ * number. Labels other than `bucket`, `consumer` and `member` have a fixed set of values, which are always there.
  */
 export function conditionMetrics(condition: Condition): Registry {
   const { id, version, isReady, comparisonIntervalS, tls } = condition;
@@ -127,6 +129,21 @@ export function conditionMetrics(condition: Condition): Registry {
   );
   for (const { id, lagMs } of node.followers?.length ? node.followers : [{ id: "", lagMs: 0 }])
     backupLag.labels(id).set(lagMs / 1_000);
+  const byConsumer = (name: string, help: string, figure: ConsumerFigure): void => {
+    const family = gauges(name, help, ["bucket", "consumer"]);
+    for (const [id, ms] of highestByName(condition.consumers ?? [], figure))
+      family.labels(...id.split("/")).set(ms / 1_000);
+  };
+  byConsumer(
+    "consumer_lag_seconds",
+    "Age of the oldest change that a consumer has not handled",
+    ({ lagMs }) => lagMs,
+  );
+  byConsumer(
+    "consumer_stuck_seconds",
+    "For how long a consumer has been stuck at one key; 0 if it is not",
+    ({ task }) => (task?.stuck ? task.forMs : 0),
+  );
   const byRegion = (name: string, help: string) => gauges(name, help, ["other_region"]);
   const owed = byRegion("region_hints", "Writes that are kept for another region");
   const lag = byRegion("region_lag_seconds", "Age of the oldest of them");
@@ -232,4 +249,20 @@ export function conditionMetrics(condition: Condition): Registry {
     gauge("disk_size_bytes", "Size of the disk of the data directory", disk.sizeBytes);
   }
   return registry;
+}
+
+type ConsumerFigure = (consumer: ConsumerState) => number | undefined;
+
+/** By `bucket/name`. Consumers of groups share a series, because the names of groups are many, and data of users. */
+function highestByName(
+  consumers: readonly ConsumerState[],
+  figure: ConsumerFigure,
+): Map<string, number> {
+  const highest = new Map<string, number>();
+  for (const consumer of consumers) {
+    const id = `${consumer.bucket}/${consumer.name}`;
+    const value = figure(consumer);
+    if (value !== undefined) highest.set(id, Math.max(value, highest.get(id) ?? 0));
+  }
+  return highest.size > 0 ? highest : highest.set("/", 0);
 }

@@ -119,7 +119,10 @@ export class StatusPages {
   }
 
   async #condition(node: StorageNode): Promise<string> {
-    const stored = await within(this.#diskMs, this.#askDisk(node));
+    const [stored, consumers] = await Promise.all([
+      within(this.#diskMs, this.#askDisk(node)),
+      node.monitoring.consumers(),
+    ]);
     return conditionMetrics({
       id: node.id,
       version: VERSION,
@@ -129,6 +132,7 @@ export class StatusPages {
       node: node.monitoring.node(),
       storage: stored?.storage,
       disk: stored?.disk,
+      consumers,
     }).metrics();
   }
 

@@ -1,6 +1,6 @@
 import type { Clock } from "@coterie/core";
 import { BucketMode } from "@coterie/wire";
-import { LEASE_BUCKETS } from "@coterie/wire/internal";
+import { LEASE_BUCKETS, type Place } from "@coterie/wire/internal";
 import type { BucketAdmin } from "./buckets/bucket-admin.ts";
 import { BucketGuard, type BucketGuardParts } from "./buckets/bucket-guard.ts";
 import type { BucketDefinition, BucketModeName, BucketOptions } from "./buckets/bucket-options.ts";
@@ -10,7 +10,7 @@ import {
   type Settings,
 } from "./buckets/bucket-settings.ts";
 import { BucketWithCodec } from "./buckets/bucket-with-codec.ts";
-import type { ConsumerRecords, Place } from "./buckets/consumer.ts";
+import type { ConsumerRecords } from "./buckets/consumer.ts";
 import { Feed } from "./buckets/feed.ts";
 import { LinearizableBucket } from "./buckets/linearizable-bucket.ts";
 import { MergedBucket } from "./buckets/merged-bucket.ts";

@@ -13,7 +13,7 @@ import { shareInstances } from "@coterie/core/internal";
  * - `MODE_MISMATCH`: the bucket exists with another way to resolve conflicts.
  * - `VERSION_MISMATCH`: the key of a linearizable bucket has another version than `ifVersion`, which is in `version`.
  *   For a transaction, `mismatches` names the keys. Nothing was written.
- * - `FENCED`: the key was written with a higher `fence`, so another one holds the lock now. Nothing was written.
+ * - `FENCED`: the key was written with a higher `fence`, by a later holder or under another lock. Nothing was written.
  * - `LOCKED`: somebody else held the lock for as long as the caller wanted to wait.
  * - `LOCK_LOST`: the cluster did not confirm the lock in time, so another one may take it.
  * - `CURSOR_EXPIRED`: the feed no longer has all changes since the cursor. Take a new one, then load the bucket.

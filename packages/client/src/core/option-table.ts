@@ -45,7 +45,7 @@ const FEED = {
   disableFeed: LIMITS,
   feedCursor: LIMITS,
   feed: [...LIMITS, "cursor", "limit", "onRetry", "onUnreadable"],
-  consume: [...LIMITS, "ttlMs", "onBegin", "onRetry", "onUnreadable"],
+  consume: [...LIMITS, "from", "prefix", "about", "ttlMs", "onBegin", "onRetry", "onUnreadable"],
 };
 const ATOMIC = {
   "atomic.put": ["group", "ifVersion", ...EXPIRY],
@@ -352,8 +352,8 @@ function whyNotIgnored(call: Call, name: string): string | undefined {
     return "Indexes are an option of store.bucket, for a bucket of JSON values. Data types have none";
   if (call === "dropBucket") return "The call would drop the whole bucket";
   if (call === "enableFeed") return "The time for which a feed keeps changes is keepMs";
-  if (call === "consume" && /^(cursor|from.*|since|start.*|prefix|group)$/i.test(name))
-    return "A consumer begins with all existing keys of its bucket or group. To choose a cursor, use feed";
+  if (call === "consume" && /^(cursor|from.*|since|start.*|.*prefix.*|group)$/i.test(name))
+    return 'A consumer takes all keys of its bucket or group, unless it has a prefix or { from: "now" }. To choose a cursor, use feed';
   if (call === "alterBucket") return "Only r, w, ttlMs and the indexes can change";
   if (name === "group" && ["clear", "delete", "deleteMany"].includes(call)) {
     return `The call would delete other keys: write bucket.group(name).${call}(…)`;

@@ -73,6 +73,8 @@ export interface StorePorts {
   readonly asyncStorage?: AsyncStorage;
   /** SHAKE256, with which bookmarks encrypt the keys written in groups. Without it, their text shows these keys. */
   readonly keystream?: (secret: Uint8Array, length: number) => Uint8Array;
+  /** Tells operators which process runs a consumer. Without it, they see the `name` of the client. */
+  readonly aboutProcess?: () => string;
   /** How many keys or writes each table of the store remembers. Simulations make it small. Default 10000. */
   readonly tableSize?: number;
 }

@@ -121,6 +121,7 @@ export class Store implements AsyncDisposable {
       random = systemRandom,
       asyncStorage,
       keystream,
+      aboutProcess,
       tableSize = REMEMBERED_MAX,
     }: StorePorts,
     options: StoreOptions,
@@ -185,7 +186,8 @@ export class Store implements AsyncDisposable {
       admin: this.#admin,
       storeGate: this.#gate,
       clock: clusterClock,
-      lock: (name, options) => this.lock(name, options),
+      lock: (key, options) =>
+        this.lock(key, { ...options, about: options.about ?? aboutProcess?.() ?? name }),
     });
   }
 

@@ -44,6 +44,7 @@ export function wireFeatures(core: Core, hooks: StartHooks): Features {
     ...repair,
     ...collection,
     ...requests,
+    ...feed,
     ...backup,
   });
   // Features are loaded, started, notified and stopped in this order.

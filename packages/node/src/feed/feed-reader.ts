@@ -23,7 +23,7 @@ import { type Failure, failure, isFailure } from "../wire/failure.ts";
 import { type AskJournalsParts, askJournals } from "./ask-journals.ts";
 import { decodeFeedCursor, encodeFeedCursor, type FeedCursor } from "./feed-cursor.ts";
 import { fillPage, PAGE_BYTES } from "./fill-page.ts";
-import type { JournalRound } from "./journal-round.ts";
+import type { JournalEntry, JournalRound } from "./journal-round.ts";
 import type { JournalWaits } from "./journal-waits.ts";
 import {
   LinearizableStateReader,
@@ -62,6 +62,12 @@ interface Target {
   readonly record: RingRecord;
   readonly bucket: FeedBucket;
   readonly feed: Feed;
+}
+
+/** The first entries after a cursor, the oldest first. */
+interface Backlog {
+  readonly entries: readonly JournalEntry[];
+  readonly more: boolean;
 }
 
 const ENTRIES_MAX = 1_000;
@@ -116,6 +122,30 @@ export class FeedReader {
     } finally {
       this.#calls--;
     }
+  }
+
+  /** What waits behind a cursor, for operators. It reads no key. */
+  async backlog(name: string, encoded: Uint8Array): Promise<Backlog | "expired" | "unknown"> {
+    const cursor = this.#decode(encoded, name);
+    if (typeof cursor === "string") return "expired";
+    const target = this.#targetOf(cursor);
+    if (target === undefined) return "unknown";
+    if (isFailure(target)) return "expired";
+    const { record, feed, bucket } = target;
+    const isEnough = (round: JournalRound): boolean =>
+      !round.mayHideWrite(round.silent, bucket.wMin);
+    const round = await askJournals(
+      this.#parts,
+      record,
+      feed,
+      cursor,
+      ENTRIES_MAX,
+      JOURNAL_TIMEOUT_MS,
+      isEnough,
+    );
+    if (round.whyExpired !== undefined) return "expired";
+    if (round.entries.length === 0 && !isEnough(round)) return "unknown";
+    return { entries: round.entries, more: round.entries.some(({ source }) => source.page.more) };
   }
 
   async #firstCursor(name: string, workMs: number): Promise<ReadFeedResponse | Failure> {

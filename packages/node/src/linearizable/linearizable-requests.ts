@@ -25,7 +25,7 @@ import type { Cluster } from "../cluster/cluster.ts";
 import type { Peers } from "../cluster/peers.ts";
 import { askCoordinators, type ForwardingParts } from "../forwarding/ask-coordinators.ts";
 import { siblingOf } from "../wire/content.ts";
-import { type Failure, failure } from "../wire/failure.ts";
+import { type Failure, failure, WHY_FENCED } from "../wire/failure.ts";
 import { type AnswerOf, isWrite, type RequestKind, type RequestOf } from "../wire/request-kinds.ts";
 import { receiptToWire, type WriteResponse } from "../wire/write-response.ts";
 import { coordinatorsOf, primariesOf } from "./key-coordinators.ts";
@@ -271,7 +271,7 @@ function answerToWrite<Name extends string>(
     case "fenced":
       return failure(
         Error_Code.FENCED,
-        `a write or delete with fence ${outcome.fence} came before this one, which has ${request.fence}: nothing was written. The lock has another holder by now`,
+        `a write or delete with fence ${outcome.fence} came before this one, which has ${request.fence}: nothing was written. ${WHY_FENCED}`,
       );
     case "inDoubt":
       return failure(Error_Code.IN_DOUBT, outcome.detail, {

@@ -1,6 +1,6 @@
 import type { DescMessage, MessageInitShape, MessageShape } from "@bufbuild/protobuf";
 import type { AdminService, ClientCall, ClientReply, KvService } from "@coterie/wire";
-import { isLongPoll } from "@coterie/wire/internal";
+import { isLongPoll, LEASE_BUCKETS } from "@coterie/wire/internal";
 import type { Access, Caller, Need } from "../access/access.ts";
 import type { FeedReader } from "../feed/feed-reader.ts";
 import type { OperatorService } from "../operators/operator-service.ts";
@@ -197,6 +197,17 @@ const OPERATIONS: OperationTable = {
     ...KNOWN_USERS,
     serve: ({ operators, access }, _, { caller }) =>
       operators.top((bucket) => access.mayRead(caller, bucket)),
+  },
+  listConsumers: {
+    need: () => ({ right: "read", bucket: LEASE_BUCKETS.locks }),
+    audited: false,
+    serve: async ({ operators, access }, request, { caller, leftMs }) => {
+      const { consumers: all, whyIncomplete } = await operators.consumers.list(request, leftMs);
+      return {
+        consumers: all.filter(({ bucket }) => access.mayRead(caller, bucket)),
+        whyIncomplete,
+      };
+    },
   },
   getRing: { ...KNOWN_USERS, serve: ({ operators }, r) => operators.ring(r) },
   getRingChange: {

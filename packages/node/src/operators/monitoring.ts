@@ -3,11 +3,12 @@ import type { Transactions } from "@coterie/quorum/internal";
 import { copyProgress } from "@coterie/rebalance";
 import type { ShardStats } from "@coterie/shard-engine";
 import type { MemberState } from "@coterie/swim";
-import type { RegionLag } from "@coterie/wire/internal";
+import type { ConsumerState, RegionLag } from "@coterie/wire/internal";
 import { lastBackupMs } from "../backup/common/last-backup.ts";
 import type { Followers } from "../backup/journals/followers.ts";
 import type { CollectionLeader } from "../collection/collection-leader.ts";
 import type { TombstoneWait } from "../collection/collection-status.ts";
+import type { ConsumerSurvey } from "../consumers/consumer-survey.ts";
 import type { CoreWith } from "../core/core.ts";
 import type { Handoff } from "../hints/handoff.ts";
 import type { HeldBack } from "../overload/overload-gate.ts";
@@ -111,6 +112,7 @@ export interface MonitoringParts
     | "comparisonIntervalMs"
   > {
   readonly followers: Followers;
+  readonly consumers: ConsumerSurvey;
   readonly handoff: Handoff;
   readonly replicaComparison: ReplicaComparison;
   readonly collectionLeader: CollectionLeader;
@@ -130,7 +132,7 @@ export interface MonitoringParts
 const LOOK_MS_MAX = 60_000;
 const LOOKS = 2;
 
-/** Reports the condition of this node to monitoring, as numbers. It asks no other node. */
+/** Reports the condition of this node to monitoring, as numbers. Only `consumers` asks other nodes. */
 export class Monitoring {
   readonly #parts: MonitoringParts;
   /** When the most overdue comparison was last good, and when that was found out. By the monotonic clock. */
@@ -164,6 +166,11 @@ export class Monitoring {
       avoided: this.#parts.avoided(),
       followers: this.#parts.followers.list(),
     };
+  }
+
+  /** The named consumers of the whole cluster, if this node is one of those that report them. Takes up to a second. */
+  consumers(): Promise<readonly ConsumerState[]> {
+    return this.#parts.consumers.forMonitoring();
   }
 
   /** Waits for the threads of the shards, so it takes as long as a commit takes. */

@@ -66,6 +66,7 @@ import { askPeer } from "../cluster/ask-peer.ts";
 import { couldRegroup } from "../cluster/cells.ts";
 import { whyNoGroups } from "../cluster/feature-levels.ts";
 import type { CollectionLeader } from "../collection/collection-leader.ts";
+import type { ConsumerSurvey } from "../consumers/consumer-survey.ts";
 import type { CoreWith } from "../core/core.ts";
 import type { Handoff } from "../hints/handoff.ts";
 import {
@@ -124,6 +125,7 @@ export interface OperatorServiceParts
   readonly clusterBackup: ClusterBackup;
   readonly backupChanges: BackupChanges;
   readonly followers: Followers;
+  readonly consumers: ConsumerSurvey;
   readonly repairs: RepairOperations;
   readonly logLevels: LogLevels;
   readonly nodeStart: Pick<NodeStart, "found">;
@@ -144,6 +146,7 @@ export class OperatorService {
   /** Copies the whole cluster, and restores it. `backUp` copies only the directory of this node. */
   readonly clusterBackup: ClusterBackup;
   readonly backupChanges: BackupChanges;
+  readonly consumers: ConsumerSurvey;
   /** What the nodes log. */
   readonly logLevels: LogLevels;
   readonly #parts: OperatorServiceParts;
@@ -158,6 +161,7 @@ export class OperatorService {
     this.repairs = parts.repairs;
     this.clusterBackup = parts.clusterBackup;
     this.backupChanges = parts.backupChanges;
+    this.consumers = parts.consumers;
     this.logLevels = parts.logLevels;
   }
 

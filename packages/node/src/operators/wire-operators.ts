@@ -1,8 +1,10 @@
 import { create, NodeReportSchema } from "@coterie/wire";
 import type { BackupFeature } from "../backup/wire-backup.ts";
 import type { CollectionFeature } from "../collection/wire-collection.ts";
+import { ConsumerSurvey } from "../consumers/consumer-survey.ts";
 import type { Core } from "../core/core.ts";
 import type { Answering, Feature } from "../core/feature.ts";
+import type { FeedFeature } from "../feed/wire-feed.ts";
 import type { HintsFeature } from "../hints/wire-hints.ts";
 import type { LinearizableFeature } from "../linearizable/wire-linearizable.ts";
 import type { RepairFeature } from "../repair/wire-repair.ts";
@@ -31,6 +33,7 @@ type Observed = Omit<
     RingChangesFeature &
     RepairFeature &
     CollectionFeature &
+    FeedFeature &
     BackupFeature &
     RequestsFeature,
   keyof Feature
@@ -49,6 +52,7 @@ export function wireOperators(core: Core, observed: Observed): OperatorsFeature 
   const parts = {
     ...core,
     ...observed,
+    consumers: new ConsumerSurvey({ ...core, ...observed }),
     avoided: () => avoidance.look(),
     regionLags: () => regionLags({ ...core, ...observed }),
   };

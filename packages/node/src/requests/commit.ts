@@ -22,7 +22,7 @@ import { entryOf, failureOf } from "../linearizable/linearizable-messages.ts";
 import { placesFor } from "../overload/bulkheads.ts";
 import { keySlotOf } from "../overload/key-slot.ts";
 import { contentOf } from "../wire/content.ts";
-import { type Failure, failure, isFailure } from "../wire/failure.ts";
+import { type Failure, failure, isFailure, WHY_FENCED } from "../wire/failure.ts";
 import {
   whyInvalidEncoding,
   whyInvalidExpiry,
@@ -237,7 +237,7 @@ function notCommitted(
     case "fenced":
       return failure(
         Error_Code.FENCED,
-        `${nameOf(outcome.key)} was written with fence ${outcome.fence}, and this one has ${fence}: nothing was written. The lock has another holder by now`,
+        `${nameOf(outcome.key)} was written with fence ${outcome.fence}, and this one has ${fence}: nothing was written. ${WHY_FENCED}`,
       );
     case "tooLarge":
       return refusal(

@@ -225,7 +225,7 @@ interface PartialTarget extends Omit<RequestTarget, "bucket" | "row"> {
   readonly request: RequestOf<RequestKind>;
 }
 
-function rowFor(bucket: BucketIdentity, request: RequestOf<RequestKind>): RowKey {
+export function rowFor(bucket: BucketIdentity, request: RequestOf<RequestKind>): RowKey {
   const { key, group } = keyOf(request);
   return rowOf(bucket, key, group);
 }

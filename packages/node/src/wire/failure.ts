@@ -39,3 +39,7 @@ export function recordFailure(code: Error_Code, what: string, why: string): Fail
 export function isFailure(answer: object): answer is Failure {
   return (answer as Partial<Failure>).$typeName === "coterie.v1.Error";
 }
+
+/** A key keeps only the highest token, so a node cannot tell which lock it came from. */
+export const WHY_FENCED =
+  "The lock has another holder by now, unless a different lock or consumer fences this key too. A key can obey only one lock, because the tokens of two locks have no order";

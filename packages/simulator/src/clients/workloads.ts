@@ -2,6 +2,7 @@ import { backup } from "./backup/backup.ts";
 import { bookmarks } from "./bookmark-users.ts";
 import { cells } from "./cell-clients.ts";
 import { feed } from "./feed/feed-load.ts";
+import { consumers } from "./feed/named-consumers.ts";
 import { indexes } from "./indexes/indexes.ts";
 import { lastWrites, writeOrder } from "./last-writes.ts";
 import { lifecycle } from "./lifecycle/lifecycle.ts";
@@ -31,6 +32,7 @@ export const WORKLOADS = {
   cells,
   backup,
   indexes,
+  consumers,
 } as const;
 
 type Workloads = typeof WORKLOADS;

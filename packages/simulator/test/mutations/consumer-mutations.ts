@@ -1,12 +1,18 @@
-import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
+import { edit, type Mutation, mutationIn, mutationShownBy } from "./mutation.ts";
+
+const CONSUMER = "client/core/buckets/consumer.js";
+const KEEPER = { source: "client/core/buckets/place-keeper.js" };
+const RUNS = { file: "consumer-runs.test.ts" };
 
 /** A bug in `consume`, and a part of the title of the scenario that shows it. */
-function bug(title: string, name: string, find: string, replace: string): Mutation {
-  return mutationShownBy(
-    { file: "consumers.test.ts", title },
-    `consumer: ${name}`,
-    edit("client/core/buckets/consumer.js", find, replace),
-  );
+function bug(
+  title: string,
+  name: string,
+  find: string,
+  replace: string,
+  { source = CONSUMER, file = "consumers.test.ts" } = {},
+): Mutation {
+  return mutationShownBy({ file, title }, `consumer: ${name}`, edit(source, find, replace));
 }
 
 /** At least one bug for each promise of a named consumer. */
@@ -26,56 +32,58 @@ export const CONSUMER_MUTATIONS: readonly Mutation[] = [
   bug(
     "cannot set the cursor back",
     "its place is saved without a fence",
-    "{ fence, timeoutMs }",
-    "{ timeoutMs }",
+    "{ fence, timeoutMs, ifVersion",
+    "{ timeoutMs, ifVersion",
+    KEEPER,
   ),
   bug(
     "dies in the handler",
     "it saves its cursor before the handler runs",
-    "for (const { read, expiresAtMs: _, ...names } of page.entries) {",
-    "await this.#save({ clusterId, cursor: page.cursor }, turn); for (const { read, expiresAtMs: _, ...names } of page.entries) {",
+    "changes.slice(at)",
+    "changes.slice(at + 1)",
   ),
   bug(
     "while processes and nodes are killed",
     "it does not wait for the handler of a change",
-    "await this.#handle(names, read, turn);",
-    "void this.#handle(names, read, turn).catch(() => {});",
+    "await this.#handle(change, turn);",
+    "void this.#handle(change, turn).catch(() => {});",
   ),
   bug(
     "goes on where it has stopped",
     "it never saves the cursor of a page",
-    "page.cursor !== saved",
-    "false",
+    "keeper.saveAt({ clusterId, cursor: next })",
+    "keeper.saveAt({ clusterId, cursor })",
   ),
   bug(
     "at the key that it was handling",
     "a handler that returns at its signal counts as done",
-    "return sender.throwIfEnded(signal);",
-    "return;",
+    "await call(task.attempts);",
+    "await call(task.attempts); break;",
   ),
   bug(
-    "at the key that it was handling",
-    "a stop forgets which existing keys are done",
-    "unsaved !== undefined",
-    "false",
+    "handle each key once",
+    "a stop forgets which keys are done",
+    "await keeper.close();",
+    "",
+    RUNS,
   ),
   bug(
     "begins with the existing keys",
     "it passes over the existing keys",
-    "cursor, listing: {} }",
+    "cursor, listing: { sinceMs: this.#nowMs } }",
     "cursor }",
   ),
   bug(
     "repeats at most a hundred",
     "its saved place forgets that existing keys are left",
-    "{ listing: last, ...place }",
-    "place",
+    "cursor, listing: last }",
+    "cursor }",
   ),
   bug(
     "comes while it handles the existing keys",
     "it takes its cursor after the existing keys",
-    "return this.#save(place, turn);",
-    "return this.#save({ ...place, cursor: await this.#parts.feed.cursor({}) }, turn);",
+    "keeper.saveAt({ clusterId, cursor });",
+    "keeper.saveAt({ clusterId, cursor: await this.#parts.feed.cursor({}) });",
   ),
   bug(
     "after its cursor has expired",
@@ -104,7 +112,7 @@ export const CONSUMER_MUTATIONS: readonly Mutation[] = [
   bug(
     "pauses that double",
     "it does not report a failing handler",
-    "this.#report(error, key);",
+    "this.#report(error, key && namesOf(key));",
     "",
   ),
   bug(
@@ -112,6 +120,25 @@ export const CONSUMER_MUTATIONS: readonly Mutation[] = [
     "it tries a failing key with its old value",
     "isFirst ? first :",
     "true ? first :",
+  ),
+  mutationIn(
+    { consumers: true, operations: 50, faults: [] },
+    "consumer: a short run saves nothing of its page",
+    edit(CONSUMER, ", rest: restOf(changes.slice(at), next)", ""),
+  ),
+  bug(
+    "given up at its third attempt",
+    "it takes no more care after a crash",
+    "this.#carefulCalls += KEYS_PER_SAVE;",
+    ";",
+    { ...KEEPER, ...RUNS },
+  ),
+  bug(
+    "another lock fences out",
+    "it repeats a fenced write for ever",
+    "wasFenced = isFenced(error);",
+    "",
+    RUNS,
   ),
   bug("the end of a ring change", "a ring change ends it", "isRingChanging)", "false)"),
 ];

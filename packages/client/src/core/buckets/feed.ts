@@ -60,10 +60,25 @@ export interface FeedPage<R> {
 type WithoutReceipt<R> = R extends unknown ? Omit<R, "receipt"> : never;
 export type Decode<R> = (read: RawRead) => R | Promise<R>;
 
-interface Change {
+export interface Change {
   readonly key: Uint8Array | KeyInGroup;
   readonly read: WithoutReceipt<RawRead>;
 }
+
+/** A changed key whose values did not fit into the answer of the node. */
+export interface LargeChange extends Pick<Change, "key"> {
+  readonly readWhole: () => Promise<Change>;
+}
+
+/** A page before its repeats are dropped and its values decoded. */
+interface RawPage<C> extends Omit<FeedPage<never>, "entries"> {
+  readonly changes: readonly C[];
+}
+
+type RawPageOptions = Omit<FeedOptions, "limit" | "onUnreadable"> & {
+  /** Asked before each page. */
+  readonly limit: () => number;
+};
 
 interface FeedParts {
   readonly bucket: string;
@@ -126,13 +141,24 @@ export class Feed {
         `limit is a whole number from 1 to ${PAGE_ENTRIES_MAX}, not ${limit}`,
       );
     }
-    const { bucket, ready, sender } = this.#parts;
-    const delivered = new Recent<string | undefined>(sender.tableSize);
-    const pageOf = async (changes: readonly Change[], caughtUp: boolean): Promise<FeedPage<R>> => {
+    const { bucket, sender } = this.#parts;
+    const delivered = new DeliveredStates(sender.tableSize);
+    const options = { cursor, limit: () => limit, onRetry, ...limits };
+    for await (const { changes, ...page } of this.rawPages(options, "read")) {
       const decoding = newEntries(bucket, changes, delivered, decode, { onUnreadable });
       const entries = await sender.unlessEnded(decoding, limits.signal);
-      return printedWithValues({ entries, cursor, caughtUp });
-    };
+      yield printedWithValues({ entries, ...page });
+    }
+  }
+
+  /** Large keys are either read here, or only named, so that a page has all keys that its cursor passes. */
+  rawPages(options: RawPageOptions, large: "read"): AsyncGenerator<RawPage<Change>>;
+  rawPages(options: RawPageOptions, large: "named"): AsyncGenerator<RawPage<Change | LargeChange>>;
+  async *rawPages(
+    { cursor, limit, onRetry, ...limits }: RawPageOptions,
+    large: "read" | "named",
+  ): AsyncGenerator<RawPage<Change | LargeChange>> {
+    const { ready, sender } = this.#parts;
     let caughtUp = false;
     let stalledMs = 0;
     for (;;) {
@@ -140,17 +166,20 @@ export class Feed {
       const waitMs = caughtUp
         ? WAIT_MS
         : Math.min(WAIT_MS, 1 + Math.floor(STALLED_SHARE * stalledMs));
-      const asked = { cursor: cursorFromText(cursor), limit, waitMs };
+      const asked = { cursor: cursorFromText(cursor), limit: limit(), waitMs };
       const before = cursor;
-      let changes: Change[] = [];
+      let changes: (Change | LargeChange)[] = [];
       try {
         const answer: ReadFeedResponse = await ready(limits, (left) => this.#ask(asked, left));
-        // Each large key gets a page of its own, which bounds the memory. The cursor moves when all have come.
-        for (const large of answer.entries.filter(({ entry }) => entry!.tooLarge)) {
-          const whole = [await this.#readWhole(large, limits)];
-          yield await pageOf(whole, false);
+        const named: typeof changes = [];
+        for (const entry of answer.entries) {
+          const readWhole = (): Promise<Change> => this.#readWhole(entry, limits);
+          if (!entry.entry!.tooLarge) named.push(changeOf(entry));
+          else if (large === "named") named.push({ key: changeOf(entry).key, readWhole });
+          // Each large key gets a page of its own, which bounds the memory. The cursor moves when all have come.
+          else yield { changes: [await readWhole()], cursor, caughtUp: false };
         }
-        changes = answer.entries.filter(({ entry }) => !entry!.tooLarge).map(changeOf);
+        changes = named;
         cursor = cursorToText(answer.cursor);
         caughtUp = answer.caughtUp;
         stalledMs = caughtUp || cursor !== before ? 0 : stalledMs + asked.waitMs + PAUSE_MS;
@@ -160,7 +189,7 @@ export class Feed {
         caughtUp = false;
         stalledMs = 0;
       }
-      yield await pageOf(changes, caughtUp);
+      yield { changes, cursor, caughtUp };
       if (!caughtUp && cursor === before) await sender.pause(PAUSE_MS, limits.signal);
     }
   }
@@ -213,21 +242,42 @@ function changeOf({ group, entry }: WireEntry): Change {
   };
 }
 
+/** The last states of recent keys. Each replica names a write, so most states would otherwise come several times. */
+export class DeliveredStates {
+  readonly #size: number;
+  #fingerprints: Recent<string | undefined>;
+
+  constructor(size: number) {
+    this.#size = size;
+    this.#fingerprints = new Recent(size);
+  }
+
+  clear(): void {
+    this.#fingerprints = new Recent(this.#size);
+  }
+
+  /** Returns false for a repeat. */
+  add({ key, read }: Change): boolean {
+    const id = idOfKey(key);
+    const fingerprint = fingerprintOf(read);
+    if (fingerprint !== undefined && this.#fingerprints.get(id) === fingerprint) return false;
+    this.#fingerprints.keep(id, fingerprint);
+    return true;
+  }
+}
+
 /** Decodes the changes that differ from the last delivered state of their key. */
 async function newEntries<R>(
   bucket: string,
   changes: readonly Change[],
-  delivered: Recent<string | undefined>,
+  delivered: DeliveredStates,
   decode: Decode<R>,
   options: ListOptions,
 ): Promise<FeedEntry<R>[]> {
   const entries: FeedEntry<R>[] = [];
   for (const change of changes) {
-    const id = idOfKey(change.key);
-    const fingerprint = fingerprintOf(change.read);
-    if (fingerprint !== undefined && delivered.get(id) === fingerprint) continue;
+    if (!delivered.add(change)) continue;
     const entry = await entryOf(bucket, change, decode, options);
-    delivered.keep(id, fingerprint);
     if (entry !== undefined) entries.push(entry);
   }
   return entries;

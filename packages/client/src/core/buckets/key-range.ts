@@ -68,6 +68,19 @@ export function compareListed(a: Listed, b: Listed): number {
   );
 }
 
+export function prefixBytes(prefix: Key): Uint8Array {
+  if (typeof prefix !== "string" && !ArrayBuffer.isView(prefix)) {
+    throw new CoterieError("INVALID", `a prefix is text or a Uint8Array, not ${typeof prefix}`);
+  }
+  if (typeof prefix === "string" && !isWellFormed(prefix)) {
+    throw new CoterieError(
+      "INVALID",
+      "the prefix has half of a character (a lone surrogate): it would select other keys",
+    );
+  }
+  return typeof prefix === "string" ? encodeUtf8(prefix) : prefix;
+}
+
 /** Selects from the listing of a bucket. */
 export class RangeOfKeys {
   readonly #prefix: Uint8Array;
@@ -76,16 +89,7 @@ export class RangeOfKeys {
   readonly #start: Listed | undefined;
 
   constructor(bucket: string, { prefix = "", after, afterGroup }: KeyRange) {
-    if (typeof prefix !== "string" && !ArrayBuffer.isView(prefix)) {
-      throw new CoterieError("INVALID", `a prefix is text or a Uint8Array, not ${typeof prefix}`);
-    }
-    if (typeof prefix === "string" && !isWellFormed(prefix)) {
-      throw new CoterieError(
-        "INVALID",
-        "the prefix has half of a character (a lone surrogate): it would select other keys",
-      );
-    }
-    this.#prefix = typeof prefix === "string" ? encodeUtf8(prefix) : prefix;
+    this.#prefix = prefixBytes(prefix);
     this.#after = after === undefined ? undefined : keyBytes(after);
     const group = afterGroup === undefined ? undefined : groupBytes(afterGroup);
     if (group !== undefined && after === undefined) {

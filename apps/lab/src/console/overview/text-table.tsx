@@ -1,13 +1,13 @@
-import type { RegionsLook } from "../cluster-look.ts";
+import type { TableLook } from "../cluster-look.ts";
 import { Card, Table } from "../parts.tsx";
 
-export function Regions({ regions: { columns, rows } }: { regions: RegionsLook }) {
-  if (rows.length === 0) return null;
+export function TextTable({ title, columns, rows, aside = "" }: TableLook & { title: string }) {
+  if (rows.length === 0 && aside === "") return null;
   return (
-    <Card title="Regions">
+    <Card title={title} aside={aside}>
       <Table words={[...columns]}>
         {rows.map((cells) => (
-          <tr key={cells[0]}>
+          <tr key={`${cells[0]} ${cells[1]}`}>
             {columns.map((column, index) => (
               <td key={column}>{cells[index]}</td>
             ))}

@@ -1,0 +1,76 @@
+// What a named consumer keeps in the bucket of the locks. The SDK writes it, nodes read it for operators, and
+// `coterie consumer` changes it. Keys, groups and prefixes are in hexadecimal digits, and times are the cluster's.
+
+/** This group has a key for each consumer, named like its lock. So nodes find consumers without a scan. */
+export const CONSUMERS_GROUP = "consumers";
+export const CONSUMER_LOCK_PREFIX = "consumer/";
+/** The key of a consumer's place is that of its lock, with this end. */
+export const PLACE_SUFFIX = ":place";
+
+export interface ConsumerId {
+  readonly bucket: string;
+  readonly name: string;
+  readonly group?: string | undefined;
+}
+
+export function lockOfConsumer({ bucket, name, group }: ConsumerId): string {
+  return `${CONSUMER_LOCK_PREFIX}${bucket}/${name}${group ? `/${group}` : ""}`;
+}
+
+export function consumerOfLock(lock: string): ConsumerId | undefined {
+  const [, bucket, name, group] =
+    /^consumer\/([\w.-]{1,64})\/([\w.-]{1,64})(?:\/((?:[\da-f]{2}){1,1024}))?$/.exec(lock) ?? [];
+  return bucket && name ? { bucket, name, group } : undefined;
+}
+
+export type SavedKey = readonly [key: string, group?: string];
+
+/**
+ * How far a consumer has come. Release 0.6.0 reads only `clusterId`, `cursor` and the last key of `listing`. These are
+ * enough to miss no key, so its processes can take turns with later ones.
+ */
+export interface Place {
+  /** A restore brings places to a cluster that does not know their cursors. The consumer then begins again. */
+  readonly clusterId: string;
+  readonly cursor: string;
+  /** Until the existing keys are handled: the last one that is, and when the listing began. */
+  readonly listing?: {
+    readonly after?: string | undefined;
+    readonly afterGroup?: string | undefined;
+    readonly sinceMs?: number | undefined;
+    readonly task?: ConsumerTask | undefined;
+  };
+  /** What is left of the page after `cursor`, and the cursor after that page. `keys` is absent if they are too long. */
+  readonly rest?: { readonly cursor: string; readonly keys?: readonly SavedKey[] | undefined };
+  /** Use `taskOf` and `withTask`. */
+  readonly task?: ConsumerTask | undefined;
+  /** Keys without this prefix were passed over. */
+  readonly prefix?: string | undefined;
+  /** The token of the turn that has saved this. The last save of a turn has none, so a crash leaves it behind. */
+  readonly token?: number | undefined;
+}
+
+/** The key that a consumer has begun and not finished. */
+export interface ConsumerTask {
+  /** Absent for the call of `onBegin`. */
+  readonly key?: SavedKey | undefined;
+  readonly sinceMs: number;
+  /** The calls of the handler that have begun. */
+  readonly attempts: number;
+  /** Why the last one has failed. */
+  readonly error?: string | undefined;
+  /** An operator has given this key up. */
+  readonly skip?: true;
+}
+
+/** It belongs to no cluster, so its consumer begins with all existing keys. */
+export const PLACE_AT_START: Place = { clusterId: "", cursor: "" };
+
+export function taskOf(place: Place): ConsumerTask | undefined {
+  return (place.listing ?? place).task;
+}
+
+/** The task stands in the part that release 0.6.0 replaces when it gets further. So it never outlives its key. */
+export function withTask(place: Place, task: ConsumerTask | undefined): Place {
+  return place.listing ? { ...place, listing: { ...place.listing, task } } : { ...place, task };
+}

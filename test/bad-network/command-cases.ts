@@ -110,6 +110,24 @@ async function hasFeed(trial: Trial, bed: Testbed): Promise<boolean> {
   return Boolean((await bucketOf(trial, bed)).feedKeepMs);
 }
 
+/** Leaves the consumer "case" stuck at a key of a new bucket. Returns a look at its state. */
+async function stuckConsumer(trial: Trial, bed: Testbed): Promise<() => Promise<unknown>> {
+  const stop = new AbortController();
+  await (await filled(trial)).consume("case", () => Promise.reject(new Error("broken")), {
+    signal: stop.signal,
+    onRetry: (_, key) => key && stop.abort(),
+  });
+  return async () =>
+    (await eventually(() => bed.json(`consumer list ${trial.name}`))).consumers[0]?.state;
+}
+
+function changesConsumer(verb: string, after: string | undefined): CommandCase {
+  return async (trial, bed) => {
+    const change = cli(trial, `consumer ${verb} ${trial.name} case --yes`);
+    await trial.changes(change, await stuckConsumer(trial, bed), after);
+  };
+}
+
 export const COMMAND_CASES: Readonly<Record<string, CommandCase>> = {
   put: (trial) => {
     const value = trial.largeValue("new");
@@ -265,6 +283,14 @@ export const COMMAND_CASES: Readonly<Record<string, CommandCase>> = {
       [...new Set(linesOf(out).map((line) => JSON.parse(line).key))].sort();
     await trial.reads(cli(trial, `feed read ${trial.name} --cursor-file ${file}`, keys), [...KEYS]);
   },
+  "consumer list": async (trial, bed) => {
+    await stuckConsumer(trial, bed);
+    const line = `consumer list ${trial.name}`;
+    await shows(line, ({ consumers }) => consumers[0].at.error, "broken")(trial, bed);
+  },
+  "consumer skip": changesConsumer("skip", "stopped"),
+  "consumer reset": changesConsumer("reset --from now", "stopped"),
+  "consumer remove": changesConsumer("remove", undefined),
 
   status: shows("status", ({ nodes }) => idsOf(nodes), memberIds),
   members: shows("members", ({ members }) => idsOf(members), memberIds),

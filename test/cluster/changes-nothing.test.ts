@@ -38,7 +38,7 @@ const ASK = [
   ...["watch kept k --count 1", "watch absent k --count 1", "feed read absent"],
   ...["query kept byName", "query absent byName"],
   ...["status", "top", "members", "log-level", "bucket list", "user list", "hints", "hints list"],
-  ...["ring shares", "ring status", "upgrade status"],
+  ...["ring shares", "ring status", "upgrade status", "consumer list"],
   "undo @/cluster-backup --bucket kept --dry-run",
 ];
 /** They inspect until Ctrl-C. */
@@ -50,7 +50,7 @@ const CHANGE = [
   ...["pause", "resume", "throttle", "abort", "name-region", "force"].map((name) => `ring ${name}`),
   ...["ca", "node", "client", "revoke"].map((name) => `certs ${name}`),
   ...["feed enable", "feed disable", "user set", "user revoke", "hints drain", "upgrade finalize"],
-  ...["index add", "index drop"],
+  ...["index add", "index drop", "consumer skip", "consumer reset", "consumer remove"],
   ...["init", "backup", "repair", "reclaim", "quarantine", "compact"],
   // These have clusters of their own.
   ...["dev", "lab", "simulate", "chaos"],

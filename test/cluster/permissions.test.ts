@@ -129,6 +129,18 @@ test("a consumer needs no admin permission once its bucket has a feed", async ()
   await expect(consume()).rejects.toThrow("coterie feed enable mails");
   await mails.enableFeed();
   expect(await consume()).toBe("k");
+  for (const [user, consumers] of [
+    ["mailer", [{ name: "m" }]],
+    ["writer", []],
+  ] as const) {
+    const client = adminClient(...grpcOf(user));
+    await eventually(async () =>
+      expect(await client.listConsumers({ recent: true })).toMatchObject({
+        response: { consumers },
+      }),
+    );
+    client.close();
+  }
 });
 
 test("a user who may only write can count, and is not told the value", async () => {

@@ -59,8 +59,12 @@ export interface ConsumerTask {
   readonly attempts: number;
   /** Why the last one has failed. */
   readonly error?: string | undefined;
-  /** An operator has given this key up. */
-  readonly skip?: true;
+  /** An operator has given the key up in the state with this `stampOf`. Any other state is still handled. */
+  readonly skip?: string;
+}
+
+export function stampOf(siblings: readonly { readonly writtenAtMs: number }[]): string {
+  return JSON.stringify(siblings.map(({ writtenAtMs }) => writtenAtMs).sort());
 }
 
 /** It belongs to no cluster, so its consumer begins with all existing keys. */

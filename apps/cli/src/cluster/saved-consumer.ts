@@ -8,6 +8,7 @@ import {
   PLACE_SUFFIX,
   type Place,
   type SavedKey,
+  stampOf,
   taskOf,
   withTask,
 } from "@coterie/wire/internal";
@@ -55,11 +56,14 @@ export class SavedConsumer {
   }
 
   /** Gives this key up, if the consumer is still at it. */
-  skip(key: SavedKey): Promise<void> {
-    return this.#replace((place) => {
+  async skip(key: SavedKey): Promise<void> {
+    const whole = this.#store.rawBucket(this.#id.bucket);
+    const bucket = key[1] === undefined ? whole : whole.group(Buffer.from(key[1], "hex"));
+    const skip = stampOf((await bucket.get(Buffer.from(key[0], "hex"))).siblings);
+    await this.#replace((place) => {
       const task = taskOf(place);
       if (task !== undefined && `${task.key}` === `${key}`)
-        return withTask({ ...place, token: undefined }, { ...task, skip: true });
+        return withTask({ ...place, token: undefined }, { ...task, skip });
       throw new CliError("not_found", "the consumer has got past that key: nothing was skipped");
     });
   }
@@ -72,8 +76,11 @@ export class SavedConsumer {
       const who = (await this.#store.lease(this.#lock).holder())?.about || "a process";
       throw new CliError("locked", `${visible(who)} runs this consumer: stop it first`);
     });
-    await this.#places.group(CONSUMERS_GROUP).delete(this.#lock);
-    await this.#places.delete(this.#key, { fence: lock.token });
+    await this.#places
+      .atomic()
+      .delete(this.#key)
+      .delete(this.#lock, { group: CONSUMERS_GROUP })
+      .commit({ fence: lock.token });
   }
 
   /**
@@ -88,8 +95,8 @@ export class SavedConsumer {
       try {
         await this.#places.put(this.#key, isDerived ? next(place) : next, {
           fence: holder && holder.token + 1,
-          // A busy consumer saves too often for a compare-and-set. Without a holder, it finds one that begins now.
-          ifVersion: isDerived || holder === undefined ? version : undefined,
+          // A busy consumer saves too often for a compare-and-set. Without one, it finds a turn that begins now.
+          ifVersion: isDerived || holder?.overdue !== false ? version : undefined,
         });
         return;
       } catch (error) {

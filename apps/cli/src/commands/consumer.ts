@@ -162,8 +162,9 @@ function planSkip(consumer: SavedConsumer, place: Place): Plan {
   if (saved === undefined || (error === undefined && !hangs))
     throw new CliError("not_found", "the consumer is not stuck at a key: nothing was skipped");
   const [key, group] = [Buffer.from(saved[0], "hex"), Buffer.from(saved[1] ?? "", "hex")];
+  const advice = error === undefined ? ". If its handler still hangs, restart its process" : "";
   return {
-    effect: `will leave out ${keyInWords({ key, group })} until that key changes again`,
+    effect: `will leave out ${keyInWords({ key, group })} until that key changes again${advice}`,
     json: { skipped: { key: keyToJson(key), group: saved[1] && keyToJson(group) } },
     carryOut: () => consumer.skip(saved),
   };

@@ -199,9 +199,11 @@ const OPERATIONS: OperationTable = {
       operators.top((bucket) => access.mayRead(caller, bucket)),
   },
   listConsumers: {
-    need: () => ({ right: "read", bucket: LEASE_BUCKETS.locks }),
+    // The console and `coterie status` ask for every user, which must not count as denied access.
+    need: ({ recent }) => (recent ? "known" : { right: "read", bucket: LEASE_BUCKETS.locks }),
     audited: false,
     serve: async ({ operators, access }, request, { caller, leftMs }) => {
+      if (!access.mayRead(caller, LEASE_BUCKETS.locks)) return {};
       const { consumers: all, whyIncomplete } = await operators.consumers.list(request, leftMs);
       return {
         consumers: all.filter(({ bucket }) => access.mayRead(caller, bucket)),

@@ -77,7 +77,7 @@ async function shortRuns(runs: number, keys: number, ending: Ending): Promise<st
 
 async function survey() {
   const request = create(ListConsumersRequestSchema);
-  const { operators } = scenario.cluster.nodes[0]!.node!;
+  const { operators } = scenario.machine("n1").storageNode!;
   return (await done(operators.consumers.list(request))).consumers;
 }
 
@@ -176,6 +176,14 @@ it("a consumer from now leaves out the existing keys, but none that was written 
   expect(await run(undefined, { from: "now", onBegin })).toEqual(["away"]);
 });
 
+it("a consumer from now calls onBegin until one call has succeeded", async () => {
+  await run(undefined, { from: "now", onBegin: () => Promise.reject(), onRetry: () => {} });
+  let calls = 0;
+  for (let runs = 0; runs < 2; runs++)
+    await run(undefined, { from: "now", onBegin: () => calls++ });
+  expect(calls).toBe(1);
+});
+
 it("refuses a prefix whose keys it has passed over, and takes a narrower one", async () => {
   await run(undefined, { prefix: "a" });
   await write(["aa", "ab", "b"]);
@@ -197,6 +205,23 @@ it("a consumer that another lock fences out ends with the true cause", async () 
     cause: { message: expect.stringContaining("a different lock or consumer") },
   });
   expect(await survey()).toMatchObject([{ task: { stuck: true, attempts: 2 } }]);
+});
+
+it("the holder of a lock is told that a different lock may have fenced it out", async () => {
+  const tasks = store.bucket<number>("tasks", { mode: "linearizable" });
+  await done((await done(store.lock("b"))).release());
+  const locks = await done(Promise.all(["a", "b"].map((name) => store.lock(name))));
+  const [fence, higher] = locks.map(({ token }) => token).sort((a, b) => a - b);
+  await done(tasks.put("k", 0, { fence: higher }));
+  const writes: (() => Promise<unknown>)[] = [
+    () => tasks.put("k", 1, { fence }),
+    () => tasks.atomic().put("k", 1).put("other", 1).commit({ fence }),
+  ];
+  for (const write of writes)
+    expect(await done(orError(write()))).toMatchObject({
+      code: "FENCED",
+      message: expect.stringContaining("A key can obey only one lock"),
+    });
 });
 
 it("operators see the backlog of a stopped consumer, within its prefix and after its last key", async () => {

@@ -231,7 +231,7 @@ it("a former holder that wakes up cannot set the cursor back", async () => {
   await done(numbers().put("new", 2));
   for (const to of addresses) network.release("sleeper", to);
   await scenario.run(10_000);
-  expect(heir.seen.sort()).toEqual(["k0=0", "k1=1", "new=2"]);
+  expect([...sleeper.seen, ...heir.seen].sort()).toEqual(["k0=0", "k1=1", "new=2"]);
   const place = () => done(store.rawBucket("locks").get("consumer/b/copy:place"));
   const { version } = await place();
   wake();

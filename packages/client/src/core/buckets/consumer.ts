@@ -8,6 +8,7 @@ import {
   lockOfConsumer,
   PLACE_AT_START,
   type Place,
+  stampOf,
   waitsForRingChange,
   withoutCursorAdvice,
 } from "@coterie/wire/internal";
@@ -212,6 +213,9 @@ export class Consumer<R> {
     if (saved === undefined && this.#options.from === "now") {
       place = await turn.keeper.saveAt({ clusterId, cursor: await this.#firstCursor(turn) });
       await this.#callOnBegin(turn);
+    } else if (place?.task !== undefined && place.task.key === undefined) {
+      // An earlier turn has ended in that call.
+      await this.#callOnBegin(turn);
     }
     for (;;) {
       place ??= await this.#begin(clusterId, turn);
@@ -346,9 +350,14 @@ export class Consumer<R> {
   }
 
   /** Each further attempt reads the key anew. So a key that always fails can be corrected or deleted. */
-  #handle(first: Change, turn: Turn): Promise<void> {
+  async #handle(first: Change, turn: Turn): Promise<void> {
     const { bucket, kvClient } = this.#parts;
     const { signal, fence } = turn;
+    const skipped = turn.keeper.takeSkip(first.key);
+    if (skipped !== undefined && skipped === stampOf(first.read.siblings)) {
+      turn.delivered.add(first);
+      return;
+    }
     return this.#insist(first.key, turn, async (isFirst) => {
       const change = isFirst ? first : await this.#readAnew(first.key, turn);
       if (!isFirst) turn.delivered.add(change);
@@ -363,7 +372,7 @@ export class Consumer<R> {
     return { key, read: await kvClient.get(bucket, key, this.#freshRead(turn)) };
   }
 
-  /** Prepares and calls code of the caller until it succeeds, an operator gives it up, or the turn ends. */
+  /** Prepares and calls code of the caller until it succeeds, or the turn ends. */
   async #insist(
     key: Change["key"] | undefined,
     { signal, keeper }: Turn,
@@ -372,7 +381,7 @@ export class Consumer<R> {
     const { sender } = this.#parts.kvClient;
     let task = keeper.beginTask(key && savedKeyOf(key), this.#nowMs);
     let wasFenced = false;
-    for (let failures = 0; !task.skip; ) {
+    for (let failures = 0; ; ) {
       if (sender.monotonicMs - this.#lastBreakMs > BUSY_MS_MAX) await this.#pause(0, signal);
       sender.throwIfEnded(signal);
       let isSaving = false;

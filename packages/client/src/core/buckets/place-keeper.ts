@@ -110,6 +110,14 @@ export class PlaceKeeper {
     return this.note(inherited);
   }
 
+  /** Ends the task of a key that an operator has given up, and returns the stamp of the state to leave out. */
+  takeSkip(key: Uint8Array | KeyInGroup): string | undefined {
+    const task = this.#inherited;
+    if (task?.skip === undefined || `${task.key}` !== `${savedKeyOf(key)}`) return undefined;
+    this.dropInherited();
+    return task.skip;
+  }
+
   /** The key of the earlier turn has not come again, because it was deleted or lacks the prefix. */
   dropInherited(): void {
     this.#isSaved &&= this.#inherited === undefined;

@@ -164,7 +164,7 @@ function planSkip(consumer: SavedConsumer, place: Place): Plan {
   const [key, group] = [Buffer.from(saved[0], "hex"), Buffer.from(saved[1] ?? "", "hex")];
   const advice = error === undefined ? ". If its handler still hangs, restart its process" : "";
   return {
-    effect: `will leave out ${keyInWords({ key, group })} until that key changes again${advice}`,
+    effect: `will leave out ${keyInWords({ key, group })} until that key arrives again${advice}`,
     json: { skipped: { key: keyToJson(key), group: saved[1] && keyToJson(group) } },
     carryOut: () => consumer.skip(saved),
   };

@@ -52,7 +52,7 @@ const REPORTERS = 3;
 
 /**
  * Finds out how the named consumers are, from their records and the journals. So it also sees those whose process
- * hangs or is gone. It works only when somebody asks, and its reads do not count as requests of clients.
+ * hangs or is gone. It works only when somebody asks.
  */
 export class ConsumerSurvey {
   readonly #parts: ConsumerSurveyParts;

@@ -10,6 +10,7 @@ import type { OrderedTransaction } from "../store/ordered-store.ts";
 export type Cause =
   | "write" // a new version, or an accepted proposal
   | "merge" // a copy from another replica
+  | "confirmed" // a linearizable state is accepted again with a higher ballot, as by the first read in an epoch
   | "bookkeeping" // live values stay: a clock gets shorter, an expired value goes, or a promise is made or dropped
   | "collected" // a deleted or expired key is forgotten for good
   | "dropped" // its bucket was dropped

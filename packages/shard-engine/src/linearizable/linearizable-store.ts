@@ -1,6 +1,6 @@
 import { compareBallots } from "@coterie/caspaxos";
 import { LINEARIZABLE_RULES, type ReplicaStanding } from "@coterie/caspaxos/internal";
-import type { NodeId, RowKey } from "@coterie/core";
+import { bytesEqual, type NodeId, type RowKey } from "@coterie/core";
 import type { RingRecord, RingView } from "@coterie/hash-ring";
 import { layoutsOf } from "@coterie/hash-ring/internal";
 import type { Cause, RowChanger } from "../changes/row-changer.ts";
@@ -113,8 +113,9 @@ export class LinearizableStore {
         : ({ type: "accept", proposal: { ballot, state } } as const);
     const decided = vote(held, request, epoch, standing);
     if (decided.type === "abstains") return this.#abstained(decided);
-    if (decided.row !== undefined)
-      change(step === "prepare" ? "bookkeeping" : "write", decided.row);
+    // The feed has named this state when it came, and passes that entry only after the state is decided.
+    const cause = held.accepted && bytesEqual(held.accepted.state, state) ? "confirmed" : "write";
+    if (decided.row !== undefined) change(step === "prepare" ? "bookkeeping" : cause, decided.row);
     const { reply } = decided;
     if (reply.type !== "promise" || reply.accepted !== undefined) return { type: "voted", reply };
     const dropped = droppedBefore(transaction, partition);

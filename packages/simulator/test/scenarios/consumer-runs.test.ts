@@ -176,6 +176,20 @@ it("a consumer from now leaves out the existing keys, but none that was written 
   expect(await run(undefined, { from: "now", onBegin })).toEqual(["away"]);
 });
 
+it("a consumer from now does not get old linearizable keys that are only read", async () => {
+  const tasks = store.bucket<number>("tasks", { mode: "linearizable" });
+  await done(tasks.put("a", 1));
+  await done(tasks.atomic().put("b", 1).put("c", 1).commit());
+  await scenario.run(5_000);
+  const seen: string[] = [];
+  void tasks.consume("m", ({ key }) => seen.push(key), { from: "now" });
+  await scenario.run(5_000);
+  await done(tasks.getMany(["a", "b", "c"]));
+  await done(tasks.put("new", 1));
+  await scenario.run(2_000);
+  expect(seen).toEqual(["new"]);
+});
+
 it("a consumer from now calls onBegin until one call has succeeded", async () => {
   await run(undefined, { from: "now", onBegin: () => Promise.reject(), onRetry: () => {} });
   let calls = 0;

@@ -254,7 +254,7 @@ test("of the operators' calls, a reader may make only those that show something"
   }
   client.close();
   expect(allowed.sort().join(" ")).toBe(
-    "explainKey getRepair getRing getRingChange getStatus getTop listBuckets showBucket",
+    "explainKey getRepair getRing getRingChange getStatus getTop listBuckets listConsumers showBucket",
   );
 });
 

@@ -45,6 +45,7 @@ test("while the disk hangs, scrapes are answered and share one question to it", 
   let asked = 0;
   const monitoring = {
     whyNotReady: undefined,
+    consumers: async () => [],
     node: () => IDLE,
     storage: () => {
       asked++;

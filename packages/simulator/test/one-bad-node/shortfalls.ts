@@ -29,11 +29,11 @@ const EXCEPTIONS: readonly Exception[] = [
     atOnset: true,
   },
   // A cursor has a position of each owner, and a change of a bucket is told to each owner. Some changes must wait
-  // for the end of a ring change.
+  // for the end of a ring change. That refusal is in doubt if the bad node has got the first attempt.
   {
     calls: /\.(feedCursor|enableFeed|disableFeed|alterBucket|dropBucket) /,
     mayWait: true,
-    mayFail: ({ message }) => message.includes("a ring change is in progress"),
+    mayFail: (error) => (error.refusal ?? error).message.includes("a ring change is in progress"),
   },
   // In a healthy cluster too, a feed gathers changes for 100 ms and asks the owners of all regions.
   // To find a late one there takes four round trips.

@@ -213,7 +213,7 @@ it("a consumer that another lock fences out ends with the true cause", async () 
   const tasks = store.bucket<number>("tasks", { mode: "linearizable" });
   await done(tasks.put("k", 0, { fence: Number.MAX_SAFE_INTEGER }));
   const ended = tasks.consume("m", ({ key }, { fence }) => tasks.put(key, 1, { fence }));
-  expect(await done(orError(ended))).toMatchObject({
+  expect(await done(Promise.race([orError(ended), scenario.world.sleep(30_000)]))).toMatchObject({
     code: "FENCED",
     message: expect.stringContaining("still has its lock"),
     cause: { message: expect.stringContaining("a different lock or consumer") },

@@ -200,9 +200,11 @@ it("ends with the last value of each key while processes and nodes are killed", 
 });
 
 it("a process that was paused in its handler handles no further key", async () => {
-  await fill(3);
+  await fill(10);
   const paused = await startProcess("paused");
-  const sleeper = consume(paused.store, () => {
+  const sleeper = consume(paused.store, (): unknown => {
+    // The save before each of the first calls would stop it anyway.
+    if (sleeper.seen.length < 5) return;
     paused.process.pause();
     return scenario.world.sleep(10_000);
   });
@@ -211,7 +213,7 @@ it("a process that was paused in its handler handles no further key", async () =
   await scenario.run(30_000);
   paused.process.resume();
   await scenario.run(15_000);
-  expect([sleeper.seen.length, heir.seen.length]).toEqual([1, 3]);
+  expect([sleeper.seen.length, new Set([...sleeper.seen, ...heir.seen]).size]).toEqual([6, 10]);
 });
 
 it("a former holder that wakes up cannot set the cursor back", async () => {

@@ -1,7 +1,7 @@
 // The entries of a transaction or a batch in JSON. `coterie commit` loads this file without the rest of the gateway.
 import type { IndexQuery, Key, RawBucket, RawValue } from "@coterie/client";
 import { encodeUtf8, isWellFormed } from "@coterie/core";
-import { durationMsOf } from "@coterie/core/internal";
+import { durationMsOf, keepsItsValue } from "@coterie/core/internal";
 
 /** What a transaction or a batch does to one key. */
 export interface Entry {
@@ -176,14 +176,18 @@ export function partsOf(json: string, max = Infinity): string[] {
 /** What a query compares a field with. */
 export type IndexValue = NonNullable<IndexQuery["from"]>;
 
-/** What a JSON text means to a query of an index. A long integer keeps its digits. Undefined if no field can be so. */
+/** What a JSON text means to a query of an index. A long number keeps its digits. Undefined if no field can be so. */
 export function indexValueOf(json: string): IndexValue | undefined {
   try {
     const value: unknown = JSON.parse(json);
     if (typeof value === "object") return undefined;
     const isLong = /^-?\d+$/.test(json.trim()) && !Number.isSafeInteger(value);
     if (isLong) return BigInt(json);
-    return value === Infinity || value === -Infinity ? undefined : (value as IndexValue);
+    if (value === Infinity || value === -Infinity) return undefined;
+    const decimal = json.trim();
+    return typeof value === "number" && !keepsItsValue(decimal)
+      ? { decimal }
+      : (value as IndexValue);
   } catch {
     return undefined;
   }

@@ -10,6 +10,8 @@ export {
   withTypes,
 } from "./check-options.ts";
 export { durationMsOf, durationToText } from "./duration.ts";
+export { fieldAt } from "./field-path.ts";
+export { namesMoment, sortableMoment } from "./iso-moment.ts";
 export { checkJsonDepth, VALUE_DEPTH_MAX } from "./json-depth.ts";
 export {
   hasMethods,
@@ -25,7 +27,9 @@ export { isNodeName, NODE_NAME_FORM } from "./node-id.ts";
 export { groupByReason, nodesInWords } from "./nodes-in-words.ts";
 export {
   findRounded,
+  hasDecimals,
   integerOf,
+  isDecimal,
   keepsItsValue,
   roundedIn,
   whyRounded,

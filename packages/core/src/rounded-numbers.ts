@@ -8,6 +8,9 @@ const DIGITS_OF_DOUBLE = 17;
 /** A double has up to 309 digits before its point, and 1,074 behind it. */
 const DIGITS_MAX = 309 + 1_074;
 
+/** The decimal types of databases have up to this many digits. */
+const DIGITS_OF_DECIMAL = 38;
+
 /** Adds the numbers of a valid JSON text that are not exact to `rounded`, and returns that list. */
 export function findRounded(text: string, rounded: string[] = []): string[] {
   forEachNumber(text, (start, end, exponentLength) => {
@@ -26,6 +29,25 @@ export function keepsItsValue(written: string): boolean {
   if (!Number.isFinite(number)) return false;
   const [one, other] = [decimalOf(written), decimalOf(printed)];
   return one.digits === other.digits && one.exponent === other.exponent;
+}
+
+/**
+ * Whether an index must compare this JSON number by its digits, and not as a double. It is stricter than `isExact`,
+ * because some of a database's decimals happen to be doubles in full, and must sort among the others all the same.
+ */
+export function isDecimal(written: string): boolean {
+  if (keepsItsValue(written)) return false;
+  const { length } = decimalOf(written).digits;
+  return (length > DIGITS_OF_DOUBLE && length <= DIGITS_OF_DECIMAL) || !isExact(written);
+}
+
+/** Whether `isDecimal` holds for a number of this valid JSON text. */
+export function hasDecimals(text: string): boolean {
+  let has = false;
+  forEachNumber(text, (start, end, exponentLength) => {
+    if (end - start > DIGITS_KEPT || exponentLength >= 3) has ||= isDecimal(text.slice(start, end));
+  });
+  return has;
 }
 
 /** The first of these numbers whose rounded form the JSON text has, as a number or within a string. */
@@ -98,10 +120,10 @@ export function withNumbersAsText(text: string): string {
   return quoted + text.slice(copied);
 }
 
-/** A JSON number without its fraction. One with more than `digitsMax` digits gives ±10^`digitsMax`. */
-export function integerOf(written: string, digitsMax: number): bigint {
+/** A JSON number times 10^`shift`, without its fraction. More than `digitsMax` digits give ±10^`digitsMax`. */
+export function integerOf(written: string, digitsMax: number, shift = 0): bigint {
   const { digits, exponent } = decimalOf(written);
-  const length = Math.max(0, digits.length + exponent);
+  const length = Math.max(0, digits.length + exponent + shift);
   const size =
     length > digitsMax
       ? 10n ** BigInt(digitsMax)

@@ -13,16 +13,20 @@
  * | 4 | 0.4.0 | shards of format 5, in which a tombstone can stand for an expired value |
  * | 5 | 0.5.0 | shards of format 6, in files whose keys are linked; groups, feeds and states of format 2 in linearizable buckets |
  * | 6 | 0.6.0 | shards of format 7, cells in the ring record, and the other formats that `docs/upgrade.md` lists |
+ * | 7 | 0.7.0 | shards of format 8, with indexes of the second format |
  *
  * Readers do not ask for the level: they read every format that a release ever wrote.
  */
-export const FEATURE_LEVEL = 6;
+export const FEATURE_LEVEL = 7;
 
 /** The level from which owners may have cells. */
 export const CELLS_LEVEL = 6;
 
 /** The level from which buckets may have indexes. */
 export const INDEXES_LEVEL = 6;
+
+/** The level from which indexes have their second format. */
+export const SECOND_INDEX_FORMAT_LEVEL = 7;
 
 /** Whether a version may have a time beside its stamp (`Version.writtenAtMs`) under this ring record. */
 export function allowsWriteTimes({

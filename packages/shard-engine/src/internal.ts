@@ -28,20 +28,28 @@ export type { PageCommand } from "./commands/shard-commands.ts";
 export { NamedQuestions } from "./commands/shard-mailbox.ts";
 export type { AnswerTo, QuestionKind, QuestionOf } from "./commands/shard-questions.ts";
 export { WRITE_TRAITS } from "./commands/write-traits.ts";
+export { RowValue, storedTerms } from "./indexes/entry-format.ts";
 export { identityOf } from "./indexes/index-catalog.ts";
 export {
   cutTerm,
+  joined,
+  positionsOf,
+  rowOfPosition,
+  sharedLength,
+  TERM_BYTES_MAX,
+  termOfPosition,
+} from "./indexes/positions.ts";
+export {
   type FieldValue,
   fieldValueOfJson,
   JsonFields,
   LIST_ITEMS_MAX,
-  positionsOf,
-  rowOfPosition,
-  TERM_BYTES_MAX,
   type TermBounds,
   type TermRange,
-  termOfPosition,
   termRangeOf,
+  VIEW,
+  type View,
+  viewOf,
   whyTooManyItems,
 } from "./indexes/terms.ts";
 export { homeOfFeed, homeRingOf } from "./linearizable/home-of-row.ts";

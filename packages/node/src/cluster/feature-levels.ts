@@ -2,7 +2,7 @@ import { FEATURE_LEVEL, type RingRecord } from "@coterie/hash-ring";
 import type { NodeHello } from "@coterie/wire";
 
 /** The release that brought each feature level, from level 1 on. */
-const RELEASES = ["0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0"] as const;
+const RELEASES = ["0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"] as const;
 
 /** The first release that knows the level. */
 export function releaseOf(level: number): string {

@@ -1,10 +1,19 @@
 import { type IndexDefinition, identityOf } from "@coterie/shard-engine/internal";
 import { PassLoop } from "../background/pass-loop.ts";
-import { indexesOf } from "../buckets/index-definitions.ts";
+import { indexesOf, type NamedIndex } from "../buckets/index-definitions.ts";
 import type { Core } from "../core/core.ts";
 import type { Feature } from "../core/feature.ts";
+import type { IndexStepParts } from "../requests/queries/index-step.ts";
+import {
+  holdsFirstFormat,
+  presentFormat,
+  type QueriedBucket,
+  storedIndexOf,
+} from "../requests/queries/queried-bucket.ts";
+import { surveyIndex } from "../requests/queries/survey-index.ts";
 
-type Parts = Pick<Core, "clock" | "timers" | "cluster" | "store" | "buckets" | "isQuiet">;
+type Parts = IndexStepParts & Pick<Core, "cluster" | "store" | "buckets" | "isQuiet">;
+type BucketIndex = readonly [QueriedBucket, NamedIndex];
 
 /** How soon the node sees that a shard has begun a damaged index anew, or tries a step again that has failed. */
 const IDLE_PAUSE_MS = 1_000;
@@ -56,28 +65,54 @@ class IndexMaintenance {
   get #isNeeded(): boolean {
     const { cluster, store } = this.#parts;
     if (!this.#isStarted || !cluster.hasRing) return false;
-    return store.lastStats?.some(({ indexes }) => indexes) || this.#definitions().length > 0;
+    return store.lastStats?.some(({ indexes }) => indexes) || this.#indexes().length > 0;
   }
 
-  #definitions(): IndexDefinition[] {
+  #indexes(): BucketIndex[] {
     const { buckets, cluster } = this.#parts;
     const { linearizable = [] } = cluster.ring.record;
-    return [buckets.list(), linearizable].flatMap((list) =>
-      list.flatMap((bucket) =>
-        indexesOf(bucket).map(({ fields }) => ({
-          bucket: bucket.name,
-          generation: bucket.generation ?? 0,
-          linearizable: list === linearizable,
-          fields,
-        })),
-      ),
+    return [...buckets.list(), ...linearizable].flatMap((bucket) =>
+      indexesOf(bucket).map((index) => [bucket, index] as const),
     );
+  }
+
+  /** The indexes that answer in the first format after an upgrade, while the second one is built beside it. */
+  #outdated(): BucketIndex[] {
+    const { lastStats } = this.#parts.store;
+    const hasAny = lastStats?.some(({ indexes }) => indexes?.some(({ format }) => !format));
+    if (!hasAny || presentFormat(this.#parts) === undefined) return [];
+    return this.#indexes().filter((each) => holdsFirstFormat(this.#parts, ...each));
+  }
+
+  #definitions(keepsOutdated: boolean): IndexDefinition[] {
+    return [
+      ...this.#indexes().map((each) => storedIndexOf(...each, presentFormat(this.#parts))),
+      ...(keepsOutdated ? this.#outdated() : []).map((each) => storedIndexOf(...each, undefined)),
+    ];
+  }
+
+  /** Drops the first format once no owner that answers is still building the second one. */
+  async #dropOutdated(): Promise<void> {
+    const outdated = this.#outdated();
+    for (const each of outdated) {
+      const { isReady, replies } = await surveyIndex(this.#parts, ...each, 2);
+      const isBuilding = [...replies.values()].some(
+        (reply) => typeof reply === "object" && reply.builtShare < 1,
+      );
+      // If all have answered and the index is not ready, the first format cannot help either.
+      const isUnsure = !isReady && [...replies.values()].some((reply) => typeof reply === "string");
+      if (isBuilding || isUnsure) return;
+    }
+    if (outdated.length === 0) return;
+    await this.#tellShards(this.#definitions(false));
+    await this.#parts.store.stats();
   }
 
   async #pass(): Promise<void> {
     const { clock, store, isQuiet } = this.#parts;
     this.#pauseMs = IDLE_PAUSE_MS;
-    await this.#tellShards();
+    if (store.lastStats === undefined) await store.stats();
+    await this.#tellShards(this.#definitions(true));
     // After a crash, a shard counts its rows only when it is asked. Until then it cannot tell that a bucket is new.
     if (!this.#hasAskedForCounts) await store.bucketCounts();
     this.#hasAskedForCounts = true;
@@ -89,7 +124,7 @@ class IndexMaintenance {
     );
     if (!mustRemove && !mustBuild) {
       this.#stepSize = STEP_SIZE.first;
-      return;
+      return this.#dropOutdated();
     }
     const size = Math.min(this.#stepSize, isQuiet() ? STEP_SIZE.max : STEP_SIZE.besideClients);
     const beganMs = clock.monotonicMs();
@@ -101,9 +136,8 @@ class IndexMaintenance {
     this.#stepSize = 2 * size;
   }
 
-  async #tellShards(): Promise<void> {
+  async #tellShards(indexes: readonly IndexDefinition[]): Promise<void> {
     const { store } = this.#parts;
-    const indexes = this.#definitions();
     const wanted = new Set(indexes.map(identityOf));
     const isKnown = store.lastStats?.every(
       ({ indexes: held = [] }) =>

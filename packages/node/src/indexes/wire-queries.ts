@@ -31,8 +31,11 @@ async function readIndex(store: NodeStore, request: ReadIndex): Promise<ReadInde
     to,
     reverse,
     withSize,
+    view,
+    expiredByMs,
   } = request;
-  const index = { bucket, generation, linearizable, fields };
+  const format = request.secondFormat ? 2 : undefined;
+  const index = { bucket, generation, linearizable, fields, format } as const;
   const limit = withSurplus(request.limit, 1 / store.shardCount);
   const answers = await store.scanIndex({
     epoch,
@@ -44,6 +47,8 @@ async function readIndex(store: NodeStore, request: ReadIndex): Promise<ReadInde
     reverse,
     limit,
     withSize,
+    view,
+    expiredByMs,
   });
   const refusal = answers.find((answer) => answer.type === "refused");
   if (refusal !== undefined) return create(ReadIndexResultSchema, refusalToWire(refusal));
@@ -60,6 +65,7 @@ async function readIndex(store: NodeStore, request: ReadIndex): Promise<ReadInde
   return create(ReadIndexResultSchema, {
     positions: blocks.finish(),
     bound: last ?? united.bound,
+    tooManyAlike: scans.some(({ tooManyAlike }) => tooManyAlike),
     unbuilt: partitionsIf((why) => why === "building"),
     recovering: partitionsIf((why) => why !== "building"),
     entries: scans.reduce((sum, { size }) => sum + (size?.entries ?? 0), 0),

@@ -1,35 +1,31 @@
 import { create } from "@coterie/wire";
 import { type IndexState, IndexStateSchema } from "@coterie/wire/internal";
 import { indexesOf, type NamedIndex } from "../buckets/index-definitions.ts";
-import { IndexStep, type IndexStepParts } from "../requests/queries/index-step.ts";
+import type { Core } from "../core/core.ts";
+import type { IndexStepParts } from "../requests/queries/index-step.ts";
 import {
   bucketNamed,
-  isOrdinary,
+  holdsFirstFormat,
+  presentFormat,
   type QueriedBucketParts,
-  ringOfReads,
-  storedIndexOf,
 } from "../requests/queries/queried-bucket.ts";
+import { surveyIndex } from "../requests/queries/survey-index.ts";
 
-export type IndexStatesParts = IndexStepParts & QueriedBucketParts;
-
-const ASK_TIMEOUT_MS = 1_000;
+export type IndexStatesParts = IndexStepParts & QueriedBucketParts & Pick<Core, "store">;
 
 /** How far the owners of all regions have built each index of a bucket. */
 export async function indexStates(parts: IndexStatesParts, name: string): Promise<IndexState[]> {
   const bucket = bucketNamed(parts, name);
   if (bucket === undefined) return [];
   const stateOf = async (index: NamedIndex): Promise<IndexState> => {
-    const read = {
-      name: index.name,
-      index: storedIndexOf(bucket, index),
-      n: bucket.n,
-      r: isOrdinary(bucket) ? bucket.r : undefined,
-      reverse: false,
-      deadlineMs: parts.clock.monotonicMs() + ASK_TIMEOUT_MS,
-    };
-    const step = new IndexStep(parts, read, ringOfReads(parts, bucket, true));
-    const { replies, isReady, copies } = await step.survey();
-    const state = create(IndexStateSchema, { name: index.name, ready: isReady });
+    const format = presentFormat(parts);
+    const isRebuilt = format !== undefined && holdsFirstFormat(parts, bucket, index);
+    const [{ replies, isReady, copies }, old] = await Promise.all([
+      surveyIndex(parts, bucket, index, format),
+      isRebuilt ? surveyIndex(parts, bucket, index, undefined) : undefined,
+    ]);
+    const ready = isReady || old?.isReady === true;
+    const state = create(IndexStateSchema, { name: index.name, ready });
     for (const node of [...replies.keys()].sort()) {
       const reply = replies.get(node)!;
       if (typeof reply === "string") state.unheard.push(node);

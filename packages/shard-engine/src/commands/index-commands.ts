@@ -5,6 +5,8 @@ export interface IndexDefinition {
   readonly linearizable: boolean;
   /** Paths such as "address.city". */
   readonly fields: readonly string[];
+  /** Absent: the first format, that of feature level 6. After an upgrade, a shard has both for a while. */
+  readonly format?: 2 | undefined;
 }
 
 /** Names the indexes of all buckets. The shard begins to build the new ones, and drops those that are not named. */
@@ -41,6 +43,10 @@ export interface IndexScan {
   readonly reverse: boolean;
   readonly limit: number;
   readonly withSize?: boolean;
+  /** The `View` of the query. The entries of other views are passed over. */
+  readonly view?: number;
+  /** So are those of values that have expired by this time. */
+  readonly expiredByMs?: number;
 }
 
 /** What a shard holds of an index, in all its partitions. */
@@ -59,6 +65,8 @@ export interface ScannedEntries {
   readonly positions: Uint8Array;
   /** The answer is complete up to this position, which is included. Undefined: to the end of the range. */
   readonly bound: Uint8Array | undefined;
+  /** The range begins among more long texts with the same beginning than a scan can sort. The answer is void. */
+  readonly tooManyAlike?: boolean;
   /** The partitions about which the answer says nothing. */
   readonly unanswered: readonly { readonly partition: number; readonly why: WhyUnanswered }[];
   /** Only if the scan asks for it, and the shard has the index. */

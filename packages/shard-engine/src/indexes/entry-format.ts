@@ -1,16 +1,50 @@
-// The key of an entry is: id of its index u32 | position. Its value is empty. The store's links protect the keys.
+// The key of an entry is: id of its index u32 | stored term | 0 | row key. The store's links protect the keys.
+// Its value says which scans it is for: views u16 | expiry f64 | checksum u32. The usual entry is for all, and has none.
 
-import { jsonValuesOfState } from "@coterie/caspaxos/internal";
-import { CodecError, cutBytes, encodeUtf8, type RowKey } from "@coterie/core";
+import { jsonValuesOfState, summaryOf } from "@coterie/caspaxos/internal";
+import { CodecError, cutBytes, encodeUtf8, type RowKey, xxh64 } from "@coterie/core";
+import { SORTABLE_END } from "@coterie/core/internal";
 import { decodeVersions } from "@coterie/versions";
 import type { RowChange } from "../changes/row-changer.ts";
+import type { IndexDefinition } from "../commands/index-commands.ts";
 import { linearizableRowOf } from "../linearizable/linearizable-row-codec.ts";
 import type { StoredRow } from "../row-format/row-codec.ts";
 import { writeUint32 } from "../row-format/uint32.ts";
-import { cutTerm, type JsonFields, TERM_BYTES_MAX } from "./terms.ts";
+import { joined, TERM_BYTES_MAX } from "./positions.ts";
+import { JsonFields, VIEW } from "./terms.ts";
 
 export const ID_BYTES = 4;
 export const NO_BYTES: Uint8Array = new Uint8Array(0);
+/** Of a longer field, a stored term has this many bytes and a hash. So the fields after it keep their order. */
+export const PART_BYTES_MAX = 1_024;
+
+/** Which scans an entry is for. */
+export interface Audience {
+  /** One bit for each `View`. */
+  readonly views: number;
+  /** Infinity if one of the values with this term does not expire. */
+  readonly expiresAtMs: number;
+}
+
+const EVERYONE: Audience = { views: 0xffff, expiresAtMs: Infinity };
+const VALUE = { expiryAt: 2, checksumAt: 10, bytes: 14 };
+
+/** A JSON value of a row. It is parsed when the first index needs it. */
+export class RowValue {
+  readonly json: Uint8Array;
+  readonly expiresAtMs: number;
+  #fields: JsonFields | undefined;
+
+  constructor(json: Uint8Array, expiresAtMs = Infinity) {
+    this.json = json;
+    this.expiresAtMs = expiresAtMs;
+  }
+
+  get fields(): JsonFields {
+    this.#fields ??= new JsonFields(this.json);
+    return this.#fields;
+  }
+}
 
 /** The key at a position of an index. Without a position, it is below all entries of the index. */
 export function keyAtPosition(id: number, position: Uint8Array = NO_BYTES): Uint8Array {
@@ -29,23 +63,87 @@ export function entryKey(id: number, term: string, row: RowKey): Uint8Array {
   return key;
 }
 
-/** The distinct cut terms of a row's values, with one character for each byte. */
-export function storedTerms(values: readonly JsonFields[], fields: readonly string[]): Set<string> {
-  const stored = new Set<string>();
-  for (const value of values) {
-    for (const term of value.terms(fields, TERM_BYTES_MAX)) {
-      if (/[\x80-\uffff]/.test(term)) stored.add(String.fromCharCode(...cutTerm(encodeUtf8(term))));
-      else stored.add(term.slice(0, TERM_BYTES_MAX));
+export function entryValue(audience: Audience): Uint8Array {
+  if (isSameAudience(audience, EVERYONE)) return NO_BYTES;
+  const value = cutBytes(VALUE.bytes);
+  const fields = new DataView(value.buffer, value.byteOffset);
+  fields.setUint16(0, audience.views);
+  fields.setFloat64(VALUE.expiryAt, audience.expiresAtMs);
+  fields.setUint32(VALUE.checksumAt, checksumOf(value));
+  return value;
+}
+
+/** An entry with a damaged value is for everyone, because only a missing entry does harm. */
+export function audienceOf(value: Uint8Array): Audience {
+  if (value.length !== VALUE.bytes) return EVERYONE;
+  const fields = new DataView(value.buffer, value.byteOffset);
+  if (fields.getUint32(VALUE.checksumAt) !== checksumOf(value)) return EVERYONE;
+  return { views: fields.getUint16(0), expiresAtMs: fields.getFloat64(VALUE.expiryAt) };
+}
+
+function checksumOf(value: Uint8Array): number {
+  return xxh64(value.subarray(0, VALUE.checksumAt)).low >>> 0;
+}
+
+export function isSameAudience(a: Audience, b: Audience | undefined): boolean {
+  return a.views === b?.views && a.expiresAtMs === b.expiresAtMs;
+}
+
+/** The distinct terms of a row's values in all views, as they are stored, with one character for each byte. */
+export function storedTerms(
+  values: readonly RowValue[],
+  { fields, format }: Pick<IndexDefinition, "fields" | "format">,
+): Map<string, Audience> {
+  const stored = new Map<string, Audience>();
+  for (const { fields: value, expiresAtMs } of values) {
+    if (format === undefined) {
+      for (const term of value.terms(fields, VIEW.firstFormat, storedPart))
+        stored.set(term.slice(0, TERM_BYTES_MAX), EVERYONE);
+      continue;
+    }
+    const dates = value.fieldsWithTwoViews(fields);
+    for (let view = 0; view <= dates; view++) {
+      if ((view & dates) !== view) continue;
+      const audience = { views: viewsLike(view, dates), expiresAtMs };
+      for (const term of value.terms(fields, view, storedPart))
+        stored.set(term, united(audience, stored.get(term)));
     }
   }
   return stored;
+}
+
+/** The views that treat the fields `dates` as this one does. */
+function viewsLike(view: number, dates: number): number {
+  if (dates === 0) return EVERYONE.views;
+  let views = 0;
+  for (let other = 0; other <= VIEW.texts; other++)
+    if ((other & dates) === view) views |= 1 << other;
+  return views;
+}
+
+function united(a: Audience, b: Audience | undefined): Audience {
+  if (b === undefined) return a;
+  return { views: a.views | b.views, expiresAtMs: Math.max(a.expiresAtMs, b.expiresAtMs) };
+}
+
+function storedPart(part: string): string {
+  if (part.length <= PART_BYTES_MAX && !/[\x80-\uffff]/.test(part)) return part;
+  return Reflect.apply(String.fromCharCode, undefined, shortened(encodeUtf8(part)));
+}
+
+/** One field of a term with its `SORTABLE_END`, as it is stored. */
+export function shortened(part: Uint8Array): Uint8Array {
+  if (part.length <= PART_BYTES_MAX + 1) return part;
+  const { high, low } = xxh64(part);
+  const hash = [high, low].map((half) => (half >>> 0).toString(16).padStart(8, "0")).join("");
+  return joined(part.subarray(0, PART_BYTES_MAX), encodeUtf8(hash + SORTABLE_END));
 }
 
 /**
  * The JSON values that a read may return from a row, now or later: each sibling, or the value of a linearizable key and
  * that of its intent. An expired value keeps its entries until it is removed, because clocks differ.
  */
-export function valuesOf(space: RowChange["space"], stored: StoredRow | undefined): Uint8Array[] {
+export function valuesOf(space: RowChange["space"], stored: StoredRow | undefined): RowValue[] {
   if (stored === undefined) return [];
   try {
     return space === "rows" ? ofSiblings(stored) : ofLinearizableKey(stored);
@@ -56,16 +154,20 @@ export function valuesOf(space: RowChange["space"], stored: StoredRow | undefine
   }
 }
 
-function ofSiblings({ versions }: StoredRow): Uint8Array[] {
-  const values: Uint8Array[] = [];
+function ofSiblings({ versions }: StoredRow): RowValue[] {
+  const values: RowValue[] = [];
   for (const sibling of decodeVersions(versions).siblings) {
-    for (const { encoding, tombstone, value } of [sibling, ...(sibling.twins ?? [])])
-      if (encoding === "json" && !tombstone) values.push(value);
+    for (const { encoding, tombstone, value, expiresAtMs } of [sibling, ...(sibling.twins ?? [])])
+      if (encoding === "json" && !tombstone) values.push(new RowValue(value, expiresAtMs));
   }
   return values;
 }
 
-function ofLinearizableKey(stored: StoredRow): Uint8Array[] {
+function ofLinearizableKey(stored: StoredRow): RowValue[] {
   const { accepted } = linearizableRowOf(stored);
-  return accepted === undefined ? [] : jsonValuesOfState(accepted.state);
+  if (accepted === undefined) return [];
+  const summary = summaryOf(accepted.state);
+  // A value does not expire under an intent.
+  const expiresAtMs = summary?.isUnfinished ? undefined : summary?.expiresAtMs;
+  return jsonValuesOfState(accepted.state).map((json) => new RowValue(json, expiresAtMs));
 }

@@ -3,9 +3,9 @@ import { decodeFoundRow } from "../row-format/row-codec.ts";
 import { readUint32 } from "../row-format/uint32.ts";
 import { entriesOf, successor } from "../store/entries-of.ts";
 import type { AnySpace, Entry, OrderedTransaction } from "../store/ordered-store.ts";
-import { entryKey, NO_BYTES, storedTerms, valuesOf } from "./entry-format.ts";
+import { entryKey, entryValue, NO_BYTES, storedTerms, valuesOf } from "./entry-format.ts";
 import type { Index, IndexCatalog } from "./index-catalog.ts";
-import { JsonFields } from "./terms.ts";
+import { joined } from "./positions.ts";
 
 const SPACES = ["rows", "linearizableKeys", "indexEntries"] as const;
 type AuditedSpace = (typeof SPACES)[number];
@@ -48,12 +48,12 @@ export class IndexAudit {
   }
 
   /** To be called when the entry `key` of a row is put (1) or deleted (-1). */
-  changed(index: Index, row: RowKey, key: Uint8Array, sign: 1 | -1): void {
+  changed(index: Index, row: RowKey, key: Uint8Array, value: Uint8Array, sign: 1 | -1): void {
     if (this.#audited?.get(index.id)?.index !== index || !this.#hasPassed(index.space, row)) return;
     const sums = this.#staged.get(index) ?? { difference: 0, entries: 0, bytes: 0 };
     this.#staged.set(index, sums);
-    sums.difference ^= xxh64(key).low;
-    if (this.#hasPassed("indexEntries", key)) addStored(sums, key, sign);
+    sums.difference ^= hashOf(key, value);
+    if (this.#hasPassed("indexEntries", key)) addStored(sums, key, value, sign);
   }
 
   afterTransaction(committed: boolean): void {
@@ -105,17 +105,17 @@ export class IndexAudit {
   #add(space: AuditedSpace, { key, value }: Entry): void {
     if (space === "indexEntries") {
       const sums = this.#audited!.get(readUint32(key, 0));
-      if (sums !== undefined) addStored(sums, key, 1);
+      if (sums !== undefined) addStored(sums, key, value, 1);
       return;
     }
     const indexes = this.#catalog.ofRow(space, key);
     if (indexes === undefined) return;
-    const values = valuesOf(space, decodeFoundRow(key, value)).map((json) => new JsonFields(json));
+    const values = valuesOf(space, decodeFoundRow(key, value));
     for (const { id, definition } of indexes) {
       const sums = this.#audited!.get(id);
       if (sums === undefined) continue;
-      for (const term of storedTerms(values, definition.fields))
-        sums.difference ^= xxh64(entryKey(id, term, key)).low;
+      for (const [term, audience] of storedTerms(values, definition))
+        sums.difference ^= hashOf(entryKey(id, term, key), entryValue(audience));
     }
   }
 
@@ -124,8 +124,12 @@ export class IndexAudit {
   }
 }
 
-function addStored(sums: Sums, key: Uint8Array, sign: 1 | -1): void {
-  sums.difference ^= xxh64(key).low;
+function addStored(sums: Sums, key: Uint8Array, value: Uint8Array, sign: 1 | -1): void {
+  sums.difference ^= hashOf(key, value);
   sums.entries += sign;
   sums.bytes += sign * key.length;
+}
+
+function hashOf(key: Uint8Array, value: Uint8Array): number {
+  return xxh64(value.length === 0 ? key : joined(key, value)).low;
 }

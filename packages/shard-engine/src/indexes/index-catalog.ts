@@ -4,6 +4,7 @@ import type { IndexDefinition } from "../commands/index-commands.ts";
 import { INDEX, listMeta, putMeta } from "../meta/meta-space.ts";
 import { bucketIdOf, bucketIdsOf } from "../row-format/row-key.ts";
 import type { OrderedTransaction } from "../store/ordered-store.ts";
+import { HiddenSpans } from "./hidden-spans.ts";
 
 /** The size of an index is stored again after this many changes, so that few commits write a further page. */
 export const UNSAVED_MAX = 1_024;
@@ -28,13 +29,20 @@ export interface Index extends Readonly<IndexState> {
   readonly id: number;
   readonly definition: IndexDefinition;
   readonly space: RowChange["space"];
+  readonly hiddenSpans: HiddenSpans;
 }
 
 type Saved = IndexDefinition & Omit<IndexState, "unbuiltFrom" | "unsaved"> & { from?: string };
 
 /** The same text for all definitions of the same index. */
-export function identityOf({ bucket, generation, linearizable, fields }: IndexDefinition): string {
-  return JSON.stringify([bucket, generation, linearizable, fields]);
+export function identityOf({
+  bucket,
+  generation,
+  linearizable,
+  fields,
+  format,
+}: IndexDefinition): string {
+  return JSON.stringify([bucket, generation, linearizable, fields, format]);
 }
 
 /** Whether building has come past this row, so that its entries must follow its changes. */
@@ -186,5 +194,6 @@ export class IndexCatalog {
 }
 
 function indexOf(id: number, definition: IndexDefinition, state: IndexState): Index {
-  return { id, definition, space: definition.linearizable ? "linearizableKeys" : "rows", ...state };
+  const space = definition.linearizable ? "linearizableKeys" : "rows";
+  return { id, definition, space, hiddenSpans: new HiddenSpans(), ...state };
 }

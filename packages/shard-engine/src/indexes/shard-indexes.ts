@@ -1,5 +1,5 @@
 import { bytesEqual, compareBytes, type RowKey } from "@coterie/core";
-import { INDEXES_LEVEL } from "@coterie/hash-ring/internal";
+import { INDEXES_LEVEL, SECOND_INDEX_FORMAT_LEVEL } from "@coterie/hash-ring/internal";
 import type { RowChange, RowObserver } from "../changes/row-changer.ts";
 import type {
   IndexCommand,
@@ -16,12 +16,26 @@ import type { ShardMeta } from "../meta/shard-meta.ts";
 import { decodeFoundRow, type StoredRow } from "../row-format/row-codec.ts";
 import { tokenOf } from "../row-format/row-key.ts";
 import { entriesOf } from "../store/entries-of.ts";
-import type { AnySpace, Gap, OrderedStore, OrderedTransaction } from "../store/ordered-store.ts";
-import { entryKey, keyAtPosition, NO_BYTES, storedTerms, valuesOf } from "./entry-format.ts";
+import type {
+  AnySpace,
+  Entry,
+  Gap,
+  OrderedStore,
+  OrderedTransaction,
+} from "../store/ordered-store.ts";
+import {
+  type Audience,
+  entryKey,
+  entryValue,
+  isSameAudience,
+  keyAtPosition,
+  type RowValue,
+  storedTerms,
+  valuesOf,
+} from "./entry-format.ts";
 import { IndexAudit } from "./index-audit.ts";
 import { hasReached, type Index, IndexCatalog, identityOf, UNSAVED_MAX } from "./index-catalog.ts";
 import { scanEntries } from "./scan-entries.ts";
-import { JsonFields } from "./terms.ts";
 
 type Transaction = OrderedTransaction<AnySpace>;
 
@@ -30,10 +44,11 @@ const BYTES_PER_ROW = 2_048;
 /** Below every row, and long enough to have a token. */
 const FIRST_ROW = new Uint8Array(8);
 
-interface NewEntry {
+interface IndexEntry {
   readonly index: Index;
   readonly term: string;
   readonly row: RowKey;
+  readonly audience: Audience;
 }
 
 interface Parts {
@@ -64,13 +79,15 @@ export class ShardIndexes implements RowObserver {
   constructor(transaction: Transaction, parts: Parts) {
     this.#parts = parts;
     this.#catalog = new IndexCatalog(transaction);
-    this.audit = new IndexAudit(this.#catalog, (index) => {
-      this.#damaged.add(index);
-      this.#mismatches++;
-    });
+    this.audit = new IndexAudit(this.#catalog, (index) => this.#noteMismatch(index));
   }
 
-  /** How often the scrub has found that an index differs from its rows, since the start. */
+  #noteMismatch(index: Index): void {
+    this.#damaged.add(index);
+    this.#mismatches++;
+  }
+
+  /** How often the scrub or a scan has found that an index differs from its rows, since the start. */
   get mismatches(): number {
     return this.#mismatches;
   }
@@ -84,31 +101,46 @@ export class ShardIndexes implements RowObserver {
     const indexes = this.#catalog.ofRow(space, row);
     if (indexes === undefined) return;
     const [old, now] = [valuesOf(space, before.stored), valuesOf(space, after)];
-    if (old.length === now.length && old.every((value, i) => bytesEqual(value, now[i]!))) return;
-    const [oldFields, newFields] = [fieldsOf(old), fieldsOf(now)];
+    if (old.length === now.length && old.every((value, i) => isSameValue(value, now[i]!))) return;
     for (const index of indexes) {
       if (!hasReached(index, row)) continue;
-      const outdated = storedTerms(oldFields, index.definition.fields);
-      for (const term of storedTerms(newFields, index.definition.fields))
-        if (!outdated.delete(term)) this.#write(transaction, index, term, row, 1);
-      for (const term of outdated) this.#write(transaction, index, term, row, -1);
-      this.#countLongLists(index, oldFields, newFields);
+      const lacking = storedTerms(now, index.definition);
+      for (const [term, audience] of storedTerms(old, index.definition)) {
+        const entry = { index, term, row, audience };
+        if (isSameAudience(audience, lacking.get(term))) lacking.delete(term);
+        // A put replaces it, which costs less than a delete.
+        else if (lacking.has(term)) this.#count(entry, -1);
+        else transaction.delete("indexEntries", this.#count(entry, -1).key);
+      }
+      for (const [term, audience] of lacking)
+        this.#put(transaction, { index, term, row, audience });
+      this.#countLongLists(index, old, now);
     }
   }
 
-  /** Puts (1) or deletes (-1) one entry. */
-  #write(transaction: Transaction, index: Index, term: string, row: RowKey, sign: 1 | -1): void {
+  #put(transaction: Transaction, entry: IndexEntry): void {
+    const { key, value } = this.#count(entry, 1);
+    transaction.put("indexEntries", key, value);
+    entry.index.hiddenSpans.split(key);
+  }
+
+  /** Notes that an entry comes (1) or goes (-1), and returns it as it is stored. */
+  #count({ index, term, row, audience }: IndexEntry, sign: 1 | -1): Entry {
     const key = entryKey(index.id, term, row);
-    if (sign > 0) transaction.put("indexEntries", key, NO_BYTES);
-    else transaction.delete("indexEntries", key);
+    const value = entryValue(audience);
     this.#catalog.count(index, key, sign);
-    this.audit.changed(index, row, key, sign);
+    this.audit.changed(index, row, key, value, sign);
+    return { key, value };
   }
 
   scan(transaction: Transaction, scan: IndexScan): ScannedEntries | Refused {
     const index = this.#catalog.find(scan.index);
     const trusted = index !== undefined && this.#damaged.has(index) ? undefined : index;
     const scanned = scanEntries(transaction, scan, trusted, this.#parts.meta);
+    if (scanned === undefined) {
+      this.#noteMismatch(trusted!);
+      return this.scan(transaction, scan);
+    }
     if (!scan.withSize || trusted === undefined || scanned.type === "refused") return scanned;
     return { size: sizeOf(transaction, trusted), ...scanned };
   }
@@ -123,8 +155,11 @@ export class ShardIndexes implements RowObserver {
   #set(transaction: Transaction, definitions: readonly IndexDefinition[]): Staged {
     const { store, meta, knownRows } = this.#parts;
     const level = meta.shardRing?.ring.record.featureLevel ?? 1;
-    if (definitions.length > 0 && (level < INDEXES_LEVEL || !store.hasIndexEntries))
-      return refused("storage", `indexes need a store of feature level ${INDEXES_LEVEL}`);
+    const needed = definitions.some(({ format }) => format)
+      ? SECOND_INDEX_FORMAT_LEVEL
+      : INDEXES_LEVEL;
+    if (definitions.length > 0 && (level < needed || !store.hasIndexEntries))
+      return refused("storage", `indexes need a store of feature level ${needed}`);
     const wanted = new Map(definitions.map((each) => [identityOf(each), each]));
     const dropped = this.#catalog.live.filter(
       ({ definition }) => !wanted.delete(identityOf(definition)),
@@ -145,17 +180,18 @@ export class ShardIndexes implements RowObserver {
       if (value === undefined) continue;
       const stored = decodeFoundRow(row, value);
       if (stored === undefined) this.#parts.onDamagedRow(transaction, space, row);
-      const values = fieldsOf(valuesOf(space, stored));
-      for (const term of storedTerms(values, definition.fields))
-        this.#write(transaction, index, term, row, 1);
+      const values = valuesOf(space, stored);
+      for (const [term, audience] of storedTerms(values, definition))
+        this.#put(transaction, { index, term, row, audience });
       this.#countLongLists(index, [], values);
     }
     this.#catalog.advance(index, undefined);
   }
 
   /** Follows the change of one row's values in the number of rows whose list is too long for a write. */
-  #countLongLists(index: Index, old: readonly JsonFields[], now: readonly JsonFields[]): void {
-    const isLong = (value: JsonFields): boolean => value.hasTooManyItems(index.definition.fields);
+  #countLongLists(index: Index, old: readonly RowValue[], now: readonly RowValue[]): void {
+    const isLong = (value: RowValue): boolean =>
+      value.fields.hasTooManyItems(index.definition.fields);
     const change = Number(now.some(isLong)) - Number(old.some(isLong));
     if (change !== 0) this.#catalog.countLongLists(index, change);
   }
@@ -166,7 +202,7 @@ export class ShardIndexes implements RowObserver {
     const [last] = unbuilt.sort((a, b) => compareBytes(a.unbuiltFrom!, b.unbuiltFrom!));
     if (last === undefined) return;
     const { space } = last;
-    const entries: NewEntry[] = [];
+    const entries: IndexEntry[] = [];
     let left = rowsMax;
     let next: RowKey | undefined;
     for (const { key: row, value } of entriesOf(transaction, space, last.unbuiltFrom!, undefined)) {
@@ -184,7 +220,7 @@ export class ShardIndexes implements RowObserver {
     entries.sort(
       (a, b) => a.index.id - b.index.id || (a.term < b.term ? -1 : Number(a.term > b.term)),
     );
-    for (const { index, term, row } of entries) this.#write(transaction, index, term, row, 1);
+    for (const entry of entries) this.#put(transaction, entry);
     for (const index of unbuilt) {
       if (index.space === space && (next === undefined || !hasReached(index, next)))
         this.#catalog.advance(index, next);
@@ -192,15 +228,15 @@ export class ShardIndexes implements RowObserver {
   }
 
   /** The entries of a row in the indexes that have not reached it. It also counts the row's long lists. */
-  #lackingEntries(space: Index["space"], row: RowKey, stored: StoredRow | undefined): NewEntry[] {
-    const entries: NewEntry[] = [];
-    let values: JsonFields[] | undefined;
+  #lackingEntries(space: Index["space"], row: RowKey, stored: StoredRow | undefined): IndexEntry[] {
+    const entries: IndexEntry[] = [];
+    let values: RowValue[] | undefined;
     for (const index of this.#catalog.ofRow(space, row) ?? []) {
       if (hasReached(index, row)) continue;
-      values ??= fieldsOf(valuesOf(space, stored));
+      values ??= valuesOf(space, stored);
       this.#countLongLists(index, [], values);
-      for (const term of storedTerms(values, index.definition.fields))
-        entries.push({ index, term, row });
+      for (const [term, audience] of storedTerms(values, index.definition))
+        entries.push({ index, term, row, audience });
     }
     return entries;
   }
@@ -290,6 +326,6 @@ function sizeOf(transaction: Transaction, { id, entries, longLists }: Index): In
   return { entries: length < UNSAVED_MAX ? length : Math.max(length, entries), longLists };
 }
 
-function fieldsOf(values: readonly Uint8Array[]): JsonFields[] {
-  return values.map((json) => new JsonFields(json));
+function isSameValue(a: RowValue, b: RowValue): boolean {
+  return a.expiresAtMs === b.expiresAtMs && bytesEqual(a.json, b.json);
 }

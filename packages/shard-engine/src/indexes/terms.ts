@@ -1,27 +1,58 @@
 // A *term* is what an index sorts a value by: the tuple of some of its fields, as bytes that sort like the tuple. Each
 // field is a letter for its type and a part of the SDK's `sortable`. So 5 and "5" differ, and all booleans come before
 // all numbers, and these before all texts.
-import { CodecError, compareBytes, decodeUtf8, encodeUtf8, type RowKey } from "@coterie/core";
+import { CodecError, compareBytes, decodeUtf8, encodeUtf8 } from "@coterie/core";
 import {
+  fieldAt,
+  hasDecimals,
   integerOf,
+  isDecimal,
+  namesMoment,
   SORTABLE_DIGITS,
   SORTABLE_END,
+  sortableMoment,
   sortableNumber,
   sortableText,
   withNumbersAsText,
 } from "@coterie/core/internal";
-import { prefixEnd, successor } from "@coterie/versions/internal";
+import { prefixEnd } from "@coterie/versions/internal";
 
-/** A stored term is cut after this many bytes. A query checks the whole term of each value that it finds. */
-export const TERM_BYTES_MAX = 256;
 /** A client cannot write a value whose indexed list has more items. A value that is stored already gets all entries. */
 export const LIST_ITEMS_MAX = 256;
 /** Longer integers all count as the same one. */
 const INTEGER_DIGITS_MAX = 1_000;
+/** Further digits behind the point do not count. */
+const FRACTION_DIGITS_MAX = 1_000;
 const SORTABLE_MAX = 10n ** BigInt(SORTABLE_DIGITS);
 
+/**
+ * How a query sees the fields. An ISO date is a moment, whatever its form, unless the query compares the field with
+ * other text, such as a prefix. So a view has one bit for each of the four fields, which is set if its dates are text.
+ */
+export type View = number;
+
+export const VIEW = {
+  moments: 0,
+  texts: 0b1111,
+  /** That of an index of the first format: dates are text, fractions are doubles, and no name has a dot. */
+  firstFormat: 0b1_1111,
+} as const;
+
+/** A JSON number that a double cannot hold. */
+class Decimal {
+  readonly #written: string;
+
+  constructor(written: string) {
+    this.#written = written;
+  }
+
+  toString(): string {
+    return this.#written;
+  }
+}
+
 /** What a field must be to count. A number that is too large to be exact stands for the digits that JSON gives it. */
-export type FieldValue = string | number | bigint | boolean;
+export type FieldValue = string | number | bigint | boolean | Decimal;
 
 /** The values of the first fields of an index, and bounds for the next one, which must have one type. */
 export interface TermBounds {
@@ -53,6 +84,8 @@ interface Terms {
   readonly tail: string;
 }
 
+type Store = (part: string) => string;
+
 const NO_TERMS: Terms = { head: "", items: [], tail: "" };
 
 /** The fields of a JSON text. It is parsed once for all indexes. */
@@ -60,6 +93,7 @@ export class JsonFields {
   readonly #text: string = "";
   readonly #parsed: unknown;
   #withDigits: unknown;
+  #hasDecimals: boolean | undefined;
 
   /** Bytes that are no JSON have no fields. */
   constructor(json: Uint8Array) {
@@ -71,13 +105,25 @@ export class JsonFields {
     }
   }
 
-  /**
-   * The terms for an index, one for each item if a field is a list. Only their first `bytes` bytes are right, so that
-   * many items do not multiply a long text.
-   */
-  terms(fields: readonly string[], bytes: number): string[] {
-    const terms = this.#terms(fields);
-    return terms.items.map((item) => beginningOf(terms, item, bytes));
+  /** The terms for an index, one for each item if a field is a list. `store` sees the part of each field once. */
+  terms(fields: readonly string[], view: View = VIEW.moments, store?: Store): string[] {
+    const { head, items, tail } = this.#terms(fields, view, store);
+    return items.map((item) => head + item + tail);
+  }
+
+  /** The parts of which the terms consist. */
+  parts(fields: readonly string[]): string[] {
+    return fields.flatMap((field) => [this.#at(field)].flat().filter(isFieldValue).map(partOf));
+  }
+
+  /** One bit for each field with a date whose text is not that of its moment. */
+  fieldsWithTwoViews(fields: readonly string[]): number {
+    let bits = 0;
+    for (let at = 0; at < fields.length; at++) {
+      const found = fieldAt(this.#parsed, fields[at]!);
+      if (Array.isArray(found) ? found.some(hasTwoViews) : hasTwoViews(found)) bits |= 1 << at;
+    }
+    return bits;
   }
 
   /** The exact check of a query: the first whole term in the range, in its direction. Undefined if there is none. */
@@ -85,9 +131,10 @@ export class JsonFields {
     fields: readonly string[],
     range: TermRange,
     reverse: boolean,
+    view: View = VIEW.moments,
   ): Uint8Array | undefined {
     const { from, to } = range;
-    const terms = this.#terms(fields);
+    const terms = this.#terms(fields, view);
     let first: { item: string; bytes: Uint8Array } | undefined;
     for (const item of terms.items) {
       const bytes = encodeUtf8(item);
@@ -99,15 +146,16 @@ export class JsonFields {
   }
 
   /** None if a field is missing or is no `FieldValue`, or if two are lists: their combinations would be too many. */
-  #terms(fields: readonly string[]): Terms {
+  #terms(fields: readonly string[], view: View = VIEW.moments, store: Store = String): Terms {
     let [head, tail] = ["", ""];
     let items: string[] | undefined;
-    for (const field of fields) {
-      const found = this.#at(field);
-      if (Array.isArray(found) && !items) items = found.filter(isFieldValue).map(partOf);
+    for (let at = 0; at < fields.length; at++) {
+      const found = this.#at(fields[at]!, view);
+      if (Array.isArray(found) && !items)
+        items = found.filter(isFieldValue).map((item) => store(partIn(view, at, item)));
       else if (!isFieldValue(found)) return NO_TERMS;
-      else if (items) tail += partOf(found);
-      else head += partOf(found);
+      else if (items) tail += store(partIn(view, at, found));
+      else head += store(partIn(view, at, found));
     }
     return { head, items: items ?? [""], tail };
   }
@@ -118,7 +166,7 @@ export class JsonFields {
     const isLong = (found: unknown): boolean =>
       Array.isArray(found) && found.length > LIST_ITEMS_MAX;
     return (
-      fields.some((field) => isLong(follow(this.#parsed, field))) &&
+      fields.some((field) => isLong(fieldAt(this.#parsed, field))) &&
       isLong(this.#terms(fields).items)
     );
   }
@@ -153,16 +201,24 @@ export class JsonFields {
     return tuples;
   }
 
-  /** What a path such as "address.city" leads to. Integers beyond 2^53 are bigints with the digits of the text. */
-  #at(field: string): unknown {
-    const found = follow(this.#parsed, field);
-    if (!(Array.isArray(found) ? found.some(isInexact) : isInexact(found))) return found;
+  /** What a path such as "address.city" leads to. Numbers that a double cannot hold have the digits of the text. */
+  #at(field: string, view: View = VIEW.moments): unknown {
+    const namesHaveDots = view !== VIEW.firstFormat;
+    const found = fieldAt(this.#parsed, field, namesHaveDots);
+    if (!this.#mayBeRounded(found)) return found;
     this.#withDigits ??= JSON.parse(withNumbersAsText(this.#text));
-    const written = follow(this.#withDigits, field);
+    const written = fieldAt(this.#withDigits, field, namesHaveDots);
     const exact = (item: unknown, digits: unknown): unknown =>
-      isInexact(item) ? integerOf(digits as string, INTEGER_DIGITS_MAX) : item;
+      typeof item === "number" ? numberOf(digits as string, view) : item;
     if (!Array.isArray(found)) return exact(found, written);
     return found.map((item, i) => exact(item, (written as unknown[])[i]));
+  }
+
+  #mayBeRounded(found: unknown): boolean {
+    const isNumber = (item: unknown): boolean => typeof item === "number";
+    if (!(Array.isArray(found) ? found.some(isNumber) : isNumber(found))) return false;
+    this.#hasDecimals ??= hasDecimals(this.#text);
+    return this.#hasDecimals || (Array.isArray(found) ? found.some(isInexact) : isInexact(found));
   }
 }
 
@@ -171,22 +227,15 @@ function beginningOf({ head, tail }: Terms, item: string, bytes: number): string
   return head.slice(0, bytes + 1) + item + tail.slice(0, bytes + 1);
 }
 
-/** A path that leads through a list of objects gives the list of what each of them has there. */
-function follow(value: unknown, path: string): unknown {
-  let found = Array.isArray(value) ? undefined : value;
-  for (const name of path.includes(".") ? path.split(".") : [path]) {
-    found = Array.isArray(found)
-      ? found.flatMap((item) => fieldOf(item, name))
-      : fieldOf(found, name);
-  }
-  return found;
+function hasTwoViews(value: unknown): boolean {
+  return typeof value === "string" && sortableMoment(value) !== value;
 }
 
-function fieldOf(value: unknown, name: string): unknown {
-  const isObject = typeof value === "object" && value !== null && !Array.isArray(value);
-  return isObject && Object.hasOwn(value, name)
-    ? (value as Record<string, unknown>)[name]
-    : undefined;
+function numberOf(written: string, view: View): FieldValue {
+  const rounded = Number(written);
+  if (view === VIEW.firstFormat || !/[.eE]/.test(written))
+    return isInexact(rounded) ? integerOf(written, INTEGER_DIGITS_MAX) : rounded;
+  return isInexact(rounded) || isDecimal(written) ? new Decimal(written) : rounded;
 }
 
 function isInexact(value: unknown): value is number {
@@ -194,14 +243,14 @@ function isInexact(value: unknown): value is number {
 }
 
 function isFieldValue(value: unknown): value is FieldValue {
-  return typeof value !== "object" && value !== undefined;
+  return typeof value === "object" ? value instanceof Decimal : value !== undefined;
 }
 
 /** Reads a bound that comes as JSON text, with all its digits. Undefined if it is no text, number or boolean. */
-export function fieldValueOfJson(json: string): FieldValue | undefined {
+export function fieldValueOfJson(json: string, view: View = VIEW.moments): FieldValue | undefined {
   try {
     const value: unknown = JSON.parse(json);
-    if (isInexact(value)) return integerOf(json.trim(), INTEGER_DIGITS_MAX);
+    if (typeof value === "number") return numberOf(json.trim(), view);
     return isFieldValue(value) ? value : undefined;
   } catch {
     return undefined;
@@ -213,10 +262,27 @@ function typeOf(value: FieldValue): "b" | "n" | "s" {
   return typeof value === "boolean" ? "b" : "n";
 }
 
+/** The part of field number `at`. */
+function partIn(view: View, at: number, value: FieldValue): string {
+  return partOf(typeof value === "string" && !(view & (1 << at)) ? sortableMoment(value) : value);
+}
+
 function partOf(value: FieldValue): string {
   if (typeof value === "string") return `s${sortableText(value)}${SORTABLE_END}`;
   if (typeof value === "boolean") return `b${Number(value)}${SORTABLE_END}`;
-  return `n${digitsOf(value)}${SORTABLE_END}`;
+  return `n${value instanceof Decimal ? digitsOfDecimal(value) : digitsOf(value)}${SORTABLE_END}`;
+}
+
+/** The next lower integer and the distance from it. That is the form which `sortable` gives to a fraction. */
+function digitsOfDecimal(value: Decimal): string {
+  const written = String(value);
+  const places = Math.min(/e-/i.test(written) ? Infinity : written.length, FRACTION_DIGITS_MAX);
+  const scaled = integerOf(written, INTEGER_DIGITS_MAX + places, places);
+  const one = 10n ** BigInt(places);
+  const distance = ((scaled % one) + one) % one;
+  const floor = digitsOf((scaled - distance) / one);
+  if (distance === 0n) return floor;
+  return `${floor}.${/^.*[1-9]/.exec(String(distance).padStart(places, "0"))![0]}`;
 }
 
 /** An integer that is too long for `sortable` begins with a sign that is beyond all others, and with its length. */
@@ -230,26 +296,41 @@ function digitsOf(value: number | bigint): string {
   return `,${sortableNumber(-length)}${complement}`;
 }
 
+/** A field is seen as text if the query compares it with text that names no moment. */
+export function viewOf({ equals, from, to, prefix }: TermBounds): View {
+  const isText = (value: unknown): boolean => typeof value === "string" && !namesMoment(value);
+  const isBoundText = prefix !== undefined || (isText(from ?? to) && isText(to ?? from));
+  return equals.reduce<View>(
+    (view, value, at) => view | (Number(isText(value)) << at),
+    Number(isBoundText) << equals.length,
+  );
+}
+
 /** The whole terms that a query asks for. A bound admits only values of its own type. No number may be NaN. */
-export function termRangeOf({ equals, from, to, prefix }: TermBounds): TermRange {
-  const equal = equals.map(partOf).join("");
+export function termRangeOf(
+  { equals, from, to, prefix }: TermBounds,
+  view: View = VIEW.moments,
+): TermRange {
+  const equal = equals.map((value, at) => partIn(view, at, value)).join("");
   const bound = from ?? to;
   let common = bound === undefined ? equal : equal + typeOf(bound);
   if (prefix !== undefined) common = `${equal}s${sortableText(prefix)}`;
+  // The text of a Date stands for its whole millisecond, because its reader does not see further digits.
+  if (common === equal && isTextOfDate(equals.at(-1)) && !(view & (1 << (equals.length - 1))))
+    common = equal.slice(0, -SORTABLE_END.length);
   const first = encodeUtf8(common);
   // No byte of UTF-8 is 0xff.
   const end = common === "" ? Uint8Array.of(0xff) : prefixEnd(first);
-  const lower = from === undefined ? first : encodeUtf8(equal + partOf(from));
-  const upper = to === undefined ? end : encodeUtf8(equal + partOf(to));
+  const lower = from === undefined ? first : encodeUtf8(equal + partIn(view, equals.length, from));
+  const upper = to === undefined ? end : encodeUtf8(equal + partIn(view, equals.length, to));
   return {
     from: compareBytes(lower, first) > 0 ? lower : first,
     to: compareBytes(upper, end) < 0 ? upper : end,
   };
 }
 
-/** A term as it is stored. */
-export function cutTerm(term: Uint8Array): Uint8Array {
-  return term.length > TERM_BYTES_MAX ? term.subarray(0, TERM_BYTES_MAX) : term;
+function isTextOfDate(value: unknown): boolean {
+  return namesMoment(value) && /\.\d{3}Z$/.test(value);
 }
 
 /** Says why a client may not write this value to a bucket with these indexes. Undefined if it may. */
@@ -263,22 +344,5 @@ export function whyTooManyItems(
   const json = new JsonFields(value);
   const fields = indexes.find((each) => json.hasTooManyItems(each));
   if (fields === undefined) return undefined;
-  return `the value has a list of ${json.terms(fields, 0).length} items in the index on ${fields.join(", ")}, and ${LIST_ITEMS_MAX} is the most: split the value, or drop the index`;
-}
-
-// The *position* of an entry is: cut term | 0 | row key. No term has a 0, so positions sort by term, and then by row.
-// They are the same on every replica.
-
-/** The positions of all entries whose whole terms may be in the range. */
-export function positionsOf({ from, to }: TermRange): TermRange {
-  if (to.length <= TERM_BYTES_MAX) return { from: cutTerm(from), to };
-  return { from: cutTerm(from), to: prefixEnd(successor(cutTerm(to))) };
-}
-
-export function termOfPosition(position: Uint8Array): Uint8Array {
-  return position.subarray(0, position.indexOf(0));
-}
-
-export function rowOfPosition(position: Uint8Array): RowKey {
-  return position.subarray(position.indexOf(0) + 1);
+  return `the value has a list of ${json.terms(fields).length} items in the index on ${fields.join(", ")}, and ${LIST_ITEMS_MAX} is the most: split the value, or drop the index`;
 }

@@ -12,7 +12,7 @@ import type { ReadOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
 import { checkBound } from "../option-checks.ts";
 import type { OptionGate } from "../option-table.ts";
-import { type CallLimits, waitInTime } from "../requests/call-time.ts";
+import { type CallLimits, TIME_MS_MIN, waitInTime } from "../requests/call-time.ts";
 import { keyFieldsOf, receiptOf, siblingOf, unexpectedAnswer } from "../requests/key-messages.ts";
 import { GETS_AT_ONCE, LIMITS, rangeFields } from "../requests/range-messages.ts";
 import { ANY_NODE } from "../requests/request.ts";
@@ -21,7 +21,7 @@ import { printedWithValues } from "../values/printed.ts";
 import type { RawRead } from "../values/raw-value.ts";
 import type { ListOptions } from "../values/shown.ts";
 import type { DeclaredIndexes } from "./declared-indexes.ts";
-import type { IndexQuery } from "./index-types.ts";
+import type { IndexQuery, QueryWith } from "./index-types.ts";
 import { Selection } from "./selection.ts";
 
 /** Options of `range` of an index, besides what it selects. */
@@ -50,6 +50,13 @@ export interface EntryMaker<E> {
 type Options = IndexQuery & PageOptions;
 type Without<No extends string> = { readonly [Name in No]?: never };
 
+/** What the entries of all kinds of buckets have in common. */
+interface Shown {
+  readonly key: string;
+  readonly value?: unknown;
+  readonly siblings?: readonly { readonly value: unknown }[];
+}
+
 /** A key of a node's answer. */
 interface Listed {
   readonly key: Uint8Array | KeyInGroup;
@@ -76,13 +83,13 @@ export class BucketIndex<E, Query = IndexQuery, No extends string = never> {
   }
 
   /**
-   * Reads one page of the keys that match, in the order of the fields. While the index is being built, the call waits
-   * until its timeout, and then fails with `UNAVAILABLE`.
+   * Reads one page of the keys that match, in the order of the fields. `timeoutMs` limits the whole call. While the
+   * index is being built, the call waits until then, and fails with `UNAVAILABLE`.
    *
    * @example
    * const { entries, next } = await orders.index("byEmail").range({ equals: ["ada@example.org"], limit: 20 });
    */
-  async range(options: Query & PageOptions & Without<No> = {} as never): Promise<RangePage<E>> {
+  async range<Count extends number = number>(options: QueryWith<Query, Count> & PageOptions & Without<No> = {} as never): Promise<RangePage<E>> {
     const { bucket, gate, kvClient, view } = this.#parts;
     const taken = gate.take("index.range", options as Options);
     const selection = new Selection(taken, this.#maker.mayHaveDates);
@@ -103,8 +110,8 @@ export class BucketIndex<E, Query = IndexQuery, No extends string = never> {
     let after = cursor === undefined ? undefined : decodeCursor(cursor, scope);
     const entries: E[] = [];
     let bytes = 0;
-    do {
-      const left = kvClient.timeLeft(taken);
+    const left = kvClient.timeLeft(taken);
+    for (;;) {
       const page = await this.#page(selection, left, after, limit - entries.length);
       for (const { key, read } of page.found) {
         const showing = this.#maker.entryOf(read, namesOf(key), taken);
@@ -113,17 +120,23 @@ export class BucketIndex<E, Query = IndexQuery, No extends string = never> {
           showing instanceof Promise
             ? await waitInTime(showing, left(), kvClient.sender, late)
             : showing;
-        if (entry !== undefined) entries.push(entry);
+        if (entry !== undefined) entries.push(this.#checked(entry, read, selection));
         for (const sibling of read.siblings) bytes += sibling.bytes.length;
       }
       after = page.next;
-    } while (after !== undefined && entries.length < limit && bytes < bytesMax);
+      if (after === undefined || entries.length >= limit || bytes >= bytesMax) break;
+      if (left().timeoutMs <= TIME_MS_MIN)
+        throw new CoterieError(
+          "UNAVAILABLE",
+          `a query of index "${this.name}" had found ${entries.length} of ${limit} keys when its time ran out: raise timeoutMs, or lower the limit`,
+        );
+    }
     return printedWithValues({ entries, next: after && encodeCursor(after, scope) });
   }
 
   /** Every key that matches, in the order of the fields. It reads only as fast as the caller takes the entries. */
-  entries(
-    options: Query & StreamOptions & Without<No> = {} as never,
+  entries<Count extends number = number>(
+    options: QueryWith<Query, Count> & StreamOptions & Without<No> = {} as never,
   ): AsyncGenerator<E, void, undefined> {
     const given = options as Options;
     return this.#parts.gate.list("index.entries", given, (taken) => this.#entries(taken));
@@ -142,7 +155,7 @@ export class BucketIndex<E, Query = IndexQuery, No extends string = never> {
         kvClient.sender.throwIfEnded(options.signal);
         const showing = this.#maker.entryOf(read, namesOf(key), options);
         const entry = await kvClient.sender.unlessEnded(showing, options.signal);
-        if (entry !== undefined) yield entry;
+        if (entry !== undefined) yield this.#checked(entry, read, selection);
       }
       after = page.next;
       limit = LIMITS.max;
@@ -169,6 +182,19 @@ export class BucketIndex<E, Query = IndexQuery, No extends string = never> {
       onProgress?.(highest);
       return true;
     });
+  }
+
+  /** Throws if the caller would see a date that the index has put in another place. */
+  #checked(entry: E, { siblings }: RawRead, selection: Selection): E {
+    if (!selection.hasDates) return entry;
+    const shown = entry as Shown;
+    const values = shown.siblings?.map(({ value }) => value) ?? [shown.value];
+    const why = selection.whyMisdated(siblings, values, this.#fields);
+    if (why === undefined) return entry;
+    throw new CoterieError(
+      "INVALID",
+      `index "${this.name}" cannot order key ${JSON.stringify(shown.key)} by its date: ${why}`,
+    );
   }
 
   /** One answer of a node. It may be short or empty, and still have a `next`. */
@@ -242,7 +268,25 @@ export class BucketIndex<E, Query = IndexQuery, No extends string = never> {
     }
   }
 
-  #ask(
+  /** A refusal may mean that a declared index was dropped, alone or with its bucket. The query then adds it again. */
+  async #ask(
+    selection: Selection,
+    left: () => Options & { timeoutMs: number },
+    after: Uint8Array | undefined,
+    limit: number,
+  ): Promise<QueryIndexResponse> {
+    const { indexes, kvClient } = this.#parts;
+    try {
+      return await this.#askOnce(selection, left, after, limit);
+    } catch (error) {
+      const isRefused = error instanceof CoterieError && error.refusal?.code === "INVALID";
+      if (!isRefused || indexes.fieldsOf(this.name) === undefined) throw error;
+      await waitInTime(indexes.addAgain(this.name), left(), kvClient.sender, error.message);
+      return this.#askOnce(selection, left, after, limit);
+    }
+  }
+
+  #askOnce(
     selection: Selection,
     left: () => Options & { timeoutMs: number },
     after: Uint8Array | undefined,

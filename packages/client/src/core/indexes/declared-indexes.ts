@@ -12,12 +12,13 @@ interface DeclaredIndexesParts {
 }
 
 /**
- * The indexes with which a program has opened a bucket. Those that the bucket lacks are added once, at its first use.
- * None is ever dropped or changed, because other programs may rely on it.
+ * The indexes with which a program has opened a bucket. Those that the bucket lacks are added at its first use, and
+ * when a query misses one. None is ever dropped or changed, because other programs may rely on it.
  */
 export class DeclaredIndexes {
   readonly #parts: DeclaredIndexesParts;
   readonly #declared: Indexes;
+  readonly #addingAgain = new Map<string, Promise<void>>();
   #added: Promise<void> | undefined;
 
   constructor(parts: DeclaredIndexesParts, declared: Indexes = {}) {
@@ -49,11 +50,23 @@ export class DeclaredIndexes {
 
   /** Calls at the same time share one attempt. After a failure, the next call makes another one. */
   add(): Promise<void> {
-    this.#added ??= this.#addMissing().catch((error) => {
+    this.#added ??= this.#addMissing(Object.keys(this.#declared)).catch((error) => {
       this.#added = undefined;
       throw error;
     });
     return this.#added;
+  }
+
+  /** Asks the nodes whether the bucket still has this index, and adds it if not. Calls at the same time share that. */
+  addAgain(name: string): Promise<void> {
+    const adding =
+      this.#addingAgain.get(name) ??
+      this.#parts.view
+        .refreshAnew()
+        .then(() => this.#addMissing([name]))
+        .finally(() => this.#addingAgain.delete(name));
+    this.#addingAgain.set(name, adding);
+    return adding;
   }
 
   /** Whether the bucket has an index of this name, as far as this client knows. */
@@ -65,14 +78,16 @@ export class DeclaredIndexes {
     return this.#parts.view.topology.buckets.get(this.#parts.bucket)?.indexes ?? [];
   }
 
-  get #missing(): [string, readonly string[]][] {
-    return Object.entries(this.#declared).filter(([name]) => !this.exists(name));
+  #missing(names: readonly string[]): [string, readonly string[]][] {
+    return Object.entries(this.#declared).filter(
+      ([name]) => names.includes(name) && !this.exists(name),
+    );
   }
 
-  async #addMissing(): Promise<void> {
+  async #addMissing(names: readonly string[]): Promise<void> {
     const { bucket, admin, view } = this.#parts;
-    if (this.#missing.length > 0) await view.refreshAnew();
-    const missing = this.#missing;
+    if (this.#missing(names).length > 0) await view.refreshAnew();
+    const missing = this.#missing(names);
     if (missing.length === 0) return;
     try {
       await admin.alter(bucket, { addIndexes: Object.fromEntries(missing) });
@@ -80,7 +95,7 @@ export class DeclaredIndexes {
       if (!(cause instanceof CoterieError) || cause.code === "CLOSED") throw cause;
       // Another process of the same program may have added them at the same time.
       await view.refreshAnew();
-      const [first] = this.#missing;
+      const [first] = this.#missing(names);
       if (first === undefined) return;
       const command = `coterie index add ${bucket} ${first[0]} ${first[1].join(" ")}`;
       const advice = cause.code === "FORBIDDEN" ? `. An administrator can run "${command}"` : "";

@@ -1,8 +1,9 @@
 // What the compiler knows of indexes: which fields the type of a bucket's values has, and what a query may say of them.
 
 /**
- * The indexes of a bucket by name, each with its fields. A dot leads into an object, as in `"address.city"`. With a
- * type `T` of the values, each index has one to four of its fields, of which at most one is a list or in a list.
+ * The indexes of a bucket by name, each with its fields. A dot leads into an object, as in `"address.city"`, or is
+ * a part of a name. With a type `T` of the values, each index has one to four of its fields, of which at most one is a
+ * list or in a list.
  */
 export type Indexes<T = unknown> = Readonly<
   Record<
@@ -19,8 +20,29 @@ export type IndexQuery<T = unknown, Fields = undefined> = Fields extends readonl
   ? Selecting<ValuesAt<T, Fields>>
   : Selecting<ValueAt<FieldIn<T>, PathIn<T, boolean>>[]>;
 
-/** What a query compares a field with. A `bigint` is a number with all its digits, and a `Date` is its JSON text. */
-type Comparable = string | number | bigint | boolean | Date;
+/**
+ * `Query` as the argument of a call whose `equals` has `Count` values. Given the plain union, the compiler would
+ * compare a wrong call with an arbitrary form, and blame `equals` for whatever is wrong.
+ */
+export type QueryWith<Query, Count extends number> = {
+  readonly equals?: { readonly length: Count } | undefined;
+} & (number extends Count ? Query : FormWith<Query, Count>);
+
+type FormWith<Form, Count> = Form extends { readonly equals: { readonly length: infer Length } }
+  ? Length extends Count
+    ? Form
+    : never
+  : 0 extends Count
+    ? Form
+    : Form extends Equals<[]>
+      ? Omit<Form, "equals"> & { readonly equals?: undefined }
+      : Form;
+
+/** What a query compares a field with. A `Date` is a moment, in whichever ISO form the field has it. */
+type Comparable = string | number | LongNumber | boolean | Date;
+
+/** A number with all its digits, such as `{ decimal: "1767225600.123456789" }`. */
+type LongNumber = bigint | { readonly decimal: string };
 
 type FieldList<One, Any> =
   | readonly [Any, One?, One?, One?]
@@ -45,7 +67,7 @@ type FieldIn<
   : T extends string | number | boolean | Date
     ? Path extends ""
       ? never
-      : Field<Path, T extends number ? T | bigint : T, IsInList>
+      : Field<Path, T extends number ? T | LongNumber : T, IsInList>
     : Levels extends [unknown, ...infer Fewer]
       ? T extends readonly (infer Item)[]
         ? FieldIn<Item, Path, true, Fewer>
@@ -87,7 +109,7 @@ type Bounds<Value> = {
   /** Values below this one, in both directions. */
   readonly to?: Widened<Value> | undefined;
   /** Texts that begin with this. */
-  readonly prefix?: (Value extends string | Date ? string : never) | undefined;
+  readonly prefix?: (Value extends string | Date ? string : { readonly onlyTextHasAPrefix: never }) | undefined;
 };
 
 type Widened<Value> = Value extends string ? string : Value extends number ? number : Value;

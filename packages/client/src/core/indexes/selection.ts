@@ -1,12 +1,15 @@
 import { compareBytes, decodeUtf8, encodeUtf8, isWellFormed } from "@coterie/core";
+import { fieldAt, namesMoment, sortableMoment } from "@coterie/core/internal";
 import type { QueryIndexRequest } from "@coterie/wire/internal";
 import { refuse } from "../option-checks.ts";
 import type { RawValue } from "../values/raw-value.ts";
 import type { IndexQuery } from "./index-types.ts";
 
-type Plain = string | number | bigint | boolean;
+type Plain = Exclude<IndexQuery["from"], Date | undefined>;
 
-/** The text of a date after the year 9999 begins with "+", and so sorts before this and all other dates. */
+const JSON_NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?([eE][+-]?\d+)?$/;
+
+/** A date after the year 9999 begins with "+". Below feature level 7, it sorts before this and all other dates. */
 const AFTER_FAR_DATES = "-";
 
 /** The values and bounds of a query, checked and as JSON has them. */
@@ -15,6 +18,8 @@ export class Selection {
   readonly #from: Plain | undefined;
   readonly #to: Plain | undefined;
   readonly #prefix: string | undefined;
+  /** The numbers of the fields for which the query has a `Date`. */
+  readonly #dated: readonly number[];
 
   /** Throws a `CoterieError`. Only a bucket with a schema can store dates. */
   constructor({ equals = [], from, to, prefix }: IndexQuery, mayHaveDates: boolean) {
@@ -35,6 +40,12 @@ export class Selection {
     this.#from = from === undefined ? lowest : plain("from", from);
     this.#to = to === undefined ? undefined : plain("to", to);
     this.#prefix = prefix === undefined ? undefined : String(plain("prefix", prefix));
+    const compared = mayHaveDates ? [...equals, from instanceof Date ? from : to] : [];
+    this.#dated = compared.flatMap((value, at) => (value instanceof Date ? at : []));
+  }
+
+  get hasDates(): boolean {
+    return this.#dated.length > 0;
   }
 
   /** Such a bound often comes from a URL or a form, and is meant as a number. */
@@ -55,22 +66,59 @@ export class Selection {
   matches({ bytes, encoding }: RawValue, fields: readonly string[]): boolean {
     const json = encoding === "json" ? parsed(bytes) : undefined;
     return fields.every((field, at) =>
-      valuesAt(json, field.split(".")).some((value) => this.#admits(value, at)),
+      valuesAt(json, field).some((value) => this.#admits(value, at)),
     );
   }
 
-  #admits(value: Plain, at: number): boolean {
-    if (at < this.#equals.length) return compare(value, this.#equals[at]!) === 0;
+  /**
+   * Says why a key that a node has found by a `Date` is in the wrong place for its reader. `shown` are the values that
+   * the schema has made of `stored`. Undefined if schema and index agree.
+   */
+  whyMisdated(
+    stored: readonly RawValue[],
+    shown: readonly unknown[],
+    fields: readonly string[],
+  ): string | undefined {
+    for (const at of this.#dated) {
+      const field = fields[at];
+      if (field === undefined) continue;
+      const dates = shown
+        .flatMap((value) => valuesAt(value, field))
+        .filter((each) => each instanceof Date);
+      if (dates.length === 0) continue;
+      const texts = stored.flatMap(({ bytes }) => valuesAt(parsed(bytes), field));
+      const matching = texts.filter((text) => this.#admits(text, at));
+      if (matching.length === 0)
+        return `the nodes compare "${field}" as text. They compare moments once all have this release, and "coterie upgrade finalize" has rebuilt the index`;
+      const moments = new Set(dates.map((date) => millisecondOf(date.toJSON())));
+      if (!matching.some((text) => moments.has(millisecondOf(text))))
+        return `the schema reads "${field}" as another moment than the index, which knows only ISO dates and takes a time without a zone as UTC. Store the date with its zone, as toISOString does`;
+    }
+    return undefined;
+  }
+
+  #admits(value: unknown, at: number): boolean {
+    const equal = this.#equals[at];
+    if (namesMoment(equal)) return millisecondOf(value) === millisecondOf(equal);
+    if (equal !== undefined) return compare(value, equal, false) === 0;
     if (at > this.#equals.length) return true;
     const [from, to, prefix] = [this.#from, this.#to, this.#prefix];
-    // A long integer is rounded here. If that makes it equal to `to`, the node's exact check stands.
-    const isRounded = typeof value === "number" && Math.abs(value) > Number.MAX_SAFE_INTEGER;
+    const byMoment = prefix === undefined && (namesMoment(from) || namesMoment(to));
+    const toEnd = to === undefined ? -1 : compare(value, to, byMoment);
+    // A long number is rounded here. If that makes it equal to `to`, the node's exact check stands.
+    const isRounded =
+      typeof to === "object" ||
+      (typeof value === "number" && Math.abs(value) > Number.MAX_SAFE_INTEGER);
     return (
-      (from === undefined || compare(value, from) >= 0) &&
-      (to === undefined || compare(value, to) < 0 || (isRounded && compare(value, to) === 0)) &&
+      (from === undefined || compare(value, from, byMoment) >= 0) &&
+      (toEnd < 0 || (isRounded && toEnd === 0)) &&
       (prefix === undefined || (typeof value === "string" && value.startsWith(prefix)))
     );
   }
+}
+
+function millisecondOf(text: unknown): string | undefined {
+  return typeof text === "string" ? sortableMoment(text).replace(/Z\d+$/, "Z") : undefined;
 }
 
 function plainOf(name: string, value: unknown, mayHaveDates: boolean): Plain {
@@ -81,10 +129,16 @@ function plainOf(name: string, value: unknown, mayHaveDates: boolean): Plain {
   if (typeof value === "string" && isWellFormed(value)) return value;
   if (typeof value === "bigint" || typeof value === "boolean") return value;
   if (typeof value === "number" && Number.isFinite(value)) return value;
+  if (typeof value === "object" && value !== null && "decimal" in value) {
+    const { decimal } = value;
+    if (typeof decimal === "string" && JSON_NUMBER.test(decimal)) return { decimal };
+    refuse(`${name}.decimal`, decimal, 'the text of a number, such as "12.50"');
+  }
   return refuse(name, value, "text of whole characters, a finite number, true or false");
 }
 
 function jsonOf(value: Plain): string {
+  if (typeof value === "object") return value.decimal;
   return typeof value === "bigint" ? String(value) : JSON.stringify(value);
 }
 
@@ -98,20 +152,17 @@ function parsed(bytes: Uint8Array): unknown {
 }
 
 /** What a path leads to. A list stands for each of its items. */
-function valuesAt(json: unknown, [name, ...rest]: readonly string[]): Plain[] {
-  const items: unknown[] = Array.isArray(json) ? json : [json];
-  return items.flatMap((item) => {
-    if (item === null || item === undefined) return [];
-    if (typeof item !== "object") return name === undefined ? [item as Plain] : [];
-    const hasField = name !== undefined && Object.hasOwn(item, name);
-    return hasField ? valuesAt((item as Record<string, unknown>)[name], rest) : [];
-  });
+function valuesAt(json: unknown, field: string): unknown[] {
+  const isValue = (item: unknown): boolean =>
+    typeof item === "object" ? item instanceof Date : item !== undefined;
+  return [fieldAt(json, field)].flat().filter(isValue);
 }
 
 /** NaN if the types differ. Texts compare by their code points. */
-function compare(value: Plain, bound: Plain): number {
-  if (typeof value === "string" && typeof bound === "string")
-    return compareBytes(encodeUtf8(value), encodeUtf8(bound));
-  const isSameType = typeof value === (typeof bound === "bigint" ? "number" : typeof bound);
-  return isSameType ? Number(value) - Number(bound) : Number.NaN;
+function compare(value: unknown, bound: Plain, byMoment: boolean): number {
+  const bytesOf = (text: string): Uint8Array => encodeUtf8(byMoment ? sortableMoment(text) : text);
+  if (typeof bound === "string")
+    return typeof value === "string" ? compareBytes(bytesOf(value), bytesOf(bound)) : Number.NaN;
+  if (typeof value !== (typeof bound === "boolean" ? "boolean" : "number")) return Number.NaN;
+  return Number(value) - Number(typeof bound === "object" ? bound.decimal : bound);
 }

@@ -1,7 +1,7 @@
-import { ByteWriter, encodeUtf8, type NodeId, sleep } from "@coterie/core";
+import { encodeUtf8, type NodeId, sleep } from "@coterie/core";
 import { INDEXES_LEVEL } from "@coterie/hash-ring/internal";
 import { requiredCount } from "@coterie/quorum";
-import { PAGE_BYTES_MAX, positionsOf, type TermRange } from "@coterie/shard-engine/internal";
+import { PAGE_BYTES_MAX, positionsOf, type TermRange, VIEW } from "@coterie/shard-engine/internal";
 import { create, Error_Code, type Receipt, ReceiptSchema } from "@coterie/wire";
 import { type QueryIndexRequest, type QueryIndexResponse, Regions } from "@coterie/wire/internal";
 import { withinTime } from "../../background/within-time.ts";
@@ -24,17 +24,21 @@ import {
 } from "./index-step.ts";
 import {
   bucketNamed,
+  holdsFirstFormat,
+  type IndexFormat,
   isOrdinary,
+  presentFormat,
   type QueriedBucket,
   ringOfReads,
   storedIndexOf,
 } from "./queried-bucket.ts";
-import { termsOfQuery } from "./query-bounds.ts";
-import { decodeQueryCursor, encodeQueryCursor } from "./query-cursor.ts";
+import { needsSecondFormat, startOfPage } from "./query-cursor.ts";
 import { QueryPage } from "./query-page.ts";
 import { type KeyCheck, readKey } from "./read-key.ts";
 
-export type IndexQueriesParts = RequestPathParts & IndexStepParts & Pick<Core, "installedRing">;
+export type IndexQueriesParts = RequestPathParts &
+  IndexStepParts &
+  Pick<Core, "installedRing" | "store">;
 
 interface Target {
   readonly bucket: QueriedBucket;
@@ -44,6 +48,8 @@ interface Target {
 const NOTHING = new Uint8Array(0);
 /** A new index of a small bucket is built in a moment. So a query waits this long, and looks again after each pause. */
 const BUILD = { waitMs: 500, pauseMs: 50 };
+/** Clocks differ a little. So a linearizable key is read for this long after its expiry, which deletes it. */
+const FRESHLY_EXPIRED_MS = 1_000;
 
 /** Answers queries of indexes, at any node. docs/internals/indexes.md explains the rules. */
 export class IndexQueries {
@@ -87,7 +93,7 @@ export class IndexQueries {
       const target = this.#find(request, isCertain ?? true);
       const answer = isFailure(target)
         ? target
-        : await this.#page(request, target, keySlot, deadlineMs);
+        : await this.#pageInAnyFormat(request, target, keySlot, deadlineMs);
       if (!isFailure(answer)) return answer;
       if (answer !== target) {
         // If the time runs out during a further look, the build is still the reason.
@@ -142,36 +148,51 @@ export class IndexQueries {
     return failure(Error_Code.BUCKET_UNKNOWN, `there is no bucket "${name}", and so no ${wanted}`);
   }
 
-  async #page(
-    asked: QueryIndexRequest,
-    { bucket, index }: Target,
+  /** After an upgrade, the owners change from one format to the other. This node's own shards show the likelier one. */
+  async #pageInAnyFormat(
+    request: QueryIndexRequest,
+    target: Target,
     keySlot: number,
     deadlineMs: number,
   ): Promise<QueryIndexResponse | Failure> {
-    const { self, clock, cluster } = this.#parts;
+    const pageIn = (format: IndexFormat): Promise<QueryIndexResponse | Failure> =>
+      this.#page(request, target, format, keySlot, deadlineMs);
+    if (needsSecondFormat(request)) return pageIn(2);
+    if (presentFormat(this.#parts) === undefined) return pageIn(undefined);
+    const isOutdated = holdsFirstFormat(this.#parts, target.bucket, target.index);
+    const page = await pageIn(isOutdated ? undefined : 2);
+    if (!isFailure(page) || page.builtShare === undefined) return page;
+    const other = await pageIn(isOutdated ? 2 : undefined);
+    return isOutdated || !isFailure(other) ? other : page;
+  }
+
+  async #page(
+    asked: QueryIndexRequest,
+    { bucket, index }: Target,
+    format: IndexFormat,
+    keySlot: number,
+    deadlineMs: number,
+  ): Promise<QueryIndexResponse | Failure> {
+    const { self, clock, clockCheck, cluster } = this.#parts;
     const request = { ...asked, generation: bucket.generation ?? 0 };
-    const { reverse, after, limit = PAGE_ENTRIES.usual } = request;
+    const { reverse, limit = PAGE_ENTRIES.usual } = request;
     const r = requiredOf(request, bucket);
     if (typeof r === "string") return failure(Error_Code.INVALID, r);
-    const terms = termsOfQuery(request, index);
-    if (typeof terms === "string") return failure(Error_Code.INVALID, terms);
+    const start = startOfPage(request, index, format, cluster.clusterId);
+    if (typeof start === "string") return failure(Error_Code.INVALID, start);
+    const { terms, cursor } = start;
     const read = {
       name: index.name,
-      index: storedIndexOf(bucket, index),
+      index: storedIndexOf(bucket, index, format),
       n: bucket.n,
       r,
       reverse,
+      view: terms.view & VIEW.texts,
+      expiredByMs: isOrdinary(bucket)
+        ? clockCheck.earliestMs
+        : Math.max(0, clockCheck.clusterMs - FRESHLY_EXPIRED_MS),
       deadlineMs,
     };
-    const identity = new ByteWriter(256)
-      .block(cluster.clusterId)
-      .block(encodeUtf8(JSON.stringify([bucket.name, request.generation, index.fields, reverse])))
-      .block(terms.from)
-      .block(terms.to)
-      .finish();
-    const cursor = after.length === 0 ? undefined : decodeQueryCursor(after, identity);
-    if (after.length > 0 && cursor === undefined)
-      return failure(Error_Code.INVALID, FOREIGN_CURSOR);
 
     const heard = new Set<NodeId>();
     const receipts: Receipt[] = [];
@@ -188,7 +209,8 @@ export class IndexQueries {
     const halfTimeMs = (clock.monotonicMs() + deadlineMs) / 2;
     const eachRegion = request.regions === Regions.EACH;
     const filling = new QueryPage({
-      range: positionsOf(terms),
+      range: format === undefined ? positionsOf(terms) : terms,
+      areTermsCut: format === undefined,
       reverse,
       limit,
       cursor,
@@ -223,7 +245,7 @@ export class IndexQueries {
     return {
       $typeName: "coterie.v1.QueryIndexResponse",
       matches: page.matches,
-      next: page.next === undefined ? NOTHING : encodeQueryCursor(page.next, identity),
+      next: page.next === undefined ? NOTHING : start.encode(page.next),
       receipt,
       lookedAt: keys,
       linearizable: !isOrdinary(bucket),
@@ -250,9 +272,6 @@ export class IndexQueries {
   }
 }
 
-const FOREIGN_CURSOR =
-  "the cursor is not from this query: pass it exactly as you got it, with the same bucket, index, values and direction. It does not outlast a drop of the bucket";
-
 /** The R of a query, or the sentence that refuses it. Undefined: a majority. */
 function requiredOf(
   request: QueryIndexRequest,
@@ -277,5 +296,6 @@ function whyNoIndex(
     return `${wanted} of ${subject} has the fields ${other.fields.join(", ")}, and the query expects ${expected.join(", ").slice(0, 600)}: declare the index under another name, or drop the old one with "coterie index drop ${bucket.name} ${other.name}"`;
   const names = indexesOf(bucket).map(({ name }) => name);
   const has = names.length === 0 ? "none" : names.join(", ");
-  return `${subject} has no ${wanted} (it has ${has}): declare it where you open the bucket, or add it with "coterie index add"`;
+  const declare = expected.length === 0 ? "declare it where you open the bucket, or " : "";
+  return `${subject} has no ${wanted} (it has ${has}): ${declare}add it with "coterie index add"`;
 }

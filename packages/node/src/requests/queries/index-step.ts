@@ -2,7 +2,7 @@
 import type { NodeId } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
 import { inAskingOrder } from "@coterie/quorum/internal";
-import type { IndexDefinition, TermRange } from "@coterie/shard-engine/internal";
+import type { IndexDefinition, TermRange, View } from "@coterie/shard-engine/internal";
 import { Error_Code } from "@coterie/wire";
 import type { ReadIndex, ReadIndexResult } from "@coterie/wire/internal";
 import { withinTime } from "../../background/within-time.ts";
@@ -22,6 +22,8 @@ export interface IndexRead {
   /** Undefined: a majority. */
   readonly r: number | undefined;
   readonly reverse: boolean;
+  readonly view: View;
+  readonly expiredByMs: number;
   readonly deadlineMs: number;
 }
 
@@ -35,7 +37,7 @@ type Reply =
   | (ReadIndexResult & { readonly lacks: ReadonlySet<number>; readonly builtShare: number })
   | string;
 
-interface Survey {
+export interface Survey {
   readonly replies: ReadonlyMap<NodeId, Reply>;
   /** A query would succeed. */
   readonly isReady: boolean;
@@ -150,7 +152,7 @@ export class IndexStep {
   }
 
   async #ask(node: NodeId, { from, to }: TermRange, wanted: number, leftMs: number): Promise<void> {
-    const { index, n, reverse } = this.#read;
+    const { index, n, reverse, view, expiredByMs } = this.#read;
     const { record } = this.#ring;
     const partitions = this.#coverage.partitionsOf.get(node)!;
     const request: ReadIndex = {
@@ -167,6 +169,9 @@ export class IndexStep {
       reverse,
       limit: withSurplus(wanted, partitions.length / record.partitions),
       withSize: wanted === 0,
+      secondFormat: index.format === 2,
+      view,
+      expiredByMs,
     };
     const ask = () => askInEpoch(this.#parts, node, "readIndex", request, Math.ceil(leftMs));
     let asked = await ask();
@@ -181,16 +186,23 @@ export class IndexStep {
     this.#replies.set(node, { lacks, builtShare, ...asked.value });
   }
 
-  #entries(): SteppedEntries {
+  #entries(): SteppedEntries | Failure {
     const heard: NodeId[] = [];
     const answers: Entries[] = [];
     for (const [node, reply] of this.#replies) {
       if (typeof reply === "string") continue;
+      if (reply.tooManyAlike) return this.#cannotSort();
       if (reply.lacks.size < this.#coverage.partitionsOf.get(node)!.length) heard.push(node);
       answers.push({ positions: positionsIn(reply.positions), bound: reply.bound });
     }
     const { positions, bound } = uniteEntries(answers, this.#read.reverse);
     return { positions, bound, heard };
+  }
+
+  #cannotSort(): Failure {
+    const { name, index } = this.#read;
+    const sentence = `index "${name}" of bucket "${index.bucket}" has too many different texts whose first kilobyte is the same, and cannot sort them: ask for one of them with "equals", or index a field that has the part in which they differ`;
+    return failure(Error_Code.INVALID, sentence);
   }
 
   /** Explains one partition that lacks answers. If building would give it enough, the build is the reason. */

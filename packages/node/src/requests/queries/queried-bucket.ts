@@ -1,7 +1,9 @@
 import type { LinearizableBucket, RingView } from "@coterie/hash-ring";
+import { SECOND_INDEX_FORMAT_LEVEL } from "@coterie/hash-ring/internal";
 import type { Bucket } from "@coterie/quorum";
-import type { IndexDefinition } from "@coterie/shard-engine/internal";
+import { type IndexDefinition, identityOf } from "@coterie/shard-engine/internal";
 import type { NamedIndex } from "../../buckets/index-definitions.ts";
+import { featureLevelOf } from "../../cluster/feature-levels.ts";
 import { requestRegion } from "../../cluster/request-region.ts";
 import type { Core } from "../../core/core.ts";
 import type { LinearizableBuckets } from "../../linearizable/linearizable-buckets.ts";
@@ -23,15 +25,39 @@ export function isOrdinary(bucket: QueriedBucket): bucket is Bucket {
   return "mode" in bucket;
 }
 
+export type IndexFormat = IndexDefinition["format"];
+
+/** The format in which new indexes are built. */
+export function presentFormat({ cluster }: Pick<Core, "cluster">): IndexFormat {
+  return featureLevelOf(cluster.ring.record) >= SECOND_INDEX_FORMAT_LEVEL ? 2 : undefined;
+}
+
+/** Whether this node has an index in the first format. It keeps that until the owners have built the second one. */
+export function holdsFirstFormat(
+  { store }: Pick<Core, "store">,
+  bucket: QueriedBucket,
+  index: NamedIndex,
+): boolean {
+  const isIt = (held: IndexDefinition): boolean =>
+    held.format === undefined &&
+    held.bucket === bucket.name &&
+    identityOf(held) === identityOf(storedIndexOf(bucket, index, undefined));
+  return store.lastStats?.some(({ indexes }) => indexes?.some(isIt)) ?? false;
+}
+
 /** The index as shards know it. */
-export function storedIndexOf(bucket: QueriedBucket, { fields }: NamedIndex): IndexDefinition {
+export function storedIndexOf(
+  bucket: QueriedBucket,
+  { fields }: NamedIndex,
+  format: IndexFormat,
+): IndexDefinition {
   const { name, generation = 0 } = bucket;
-  return { bucket: name, generation, linearizable: !isOrdinary(bucket), fields };
+  return { bucket: name, generation, linearizable: !isOrdinary(bucket), fields, format };
 }
 
 /** The view of the regions in which a get of this node needs its quorum. */
 export function ringOfReads(
-  { self, cluster: { ring } }: QueriedBucketParts,
+  { self, cluster: { ring } }: Pick<Core, "self" | "cluster">,
   bucket: QueriedBucket,
   eachRegion: boolean,
 ): RingView {

@@ -4,6 +4,8 @@ import {
   fieldValueOfJson,
   type TermRange,
   termRangeOf,
+  type View,
+  viewOf,
 } from "@coterie/shard-engine/internal";
 import type { QueryIndexRequest } from "@coterie/wire/internal";
 import type { NamedIndex } from "../../buckets/index-definitions.ts";
@@ -13,15 +15,21 @@ const TYPES: Readonly<Record<string, string>> = {
   string: "a string",
   number: "a number",
   bigint: "a number",
+  object: "a number",
   boolean: "true or false",
 };
 const BOUND_LENGTH_MAX = 65_536;
 
-/** The whole terms that a query asks for, or the sentence that refuses its values. */
+export interface QueriedTerms extends TermRange {
+  readonly view: View;
+}
+
+/** The whole terms that a query asks for, or the sentence that refuses its values. They choose the view, too. */
 export function termsOfQuery(
   { equals, from, to, prefix }: QueryIndexRequest,
   { name, fields }: NamedIndex,
-): TermRange | string {
+  fixedView?: View,
+): QueriedTerms | string {
   const index = `index "${name}" has the ${fields.length === 1 ? "field" : "fields"} ${fields.join(", ")}`;
   const bounds = Object.entries({ from, to, prefix }).filter(([, text]) => text !== undefined);
   if (equals.length > fields.length) return `${index}, and "equals" has ${equals.length} values`;
@@ -38,7 +46,7 @@ export function termsOfQuery(
       return `${what} must be the JSON text of a string, a number, true or false: an index has no other values. A string needs its quotes`;
   }
   const read = (text: string | undefined): FieldValue | undefined =>
-    text === undefined ? undefined : fieldValueOfJson(text);
+    text === undefined ? undefined : fieldValueOfJson(text, fixedView);
   const [lower, upper, start] = [read(from), read(to), read(prefix)];
   if (start !== undefined && typeof start !== "string")
     return `"prefix" is ${TYPES[typeof start]}, and only a string can be one`;
@@ -47,8 +55,10 @@ export function termsOfQuery(
   if (other !== undefined)
     return `"${types[0]!.bound}" is ${types[0]!.type}, and "${other.bound}" is ${other.type}: bounds have one type`;
   const leading = equals.map((text) => read(text)!);
-  const between = termRangeOf({ equals: leading, from: lower, to: upper });
+  const all = { equals: leading, from: lower, to: upper, prefix: start };
+  const view = fixedView ?? viewOf(all);
+  const between = termRangeOf({ equals: leading, from: lower, to: upper }, view);
   if (compareBytes(between.from, between.to) > 0)
     return `"from" comes after "to": "from" is the lower value, also when the index is read in reverse`;
-  return termRangeOf({ equals: leading, from: lower, to: upper, prefix: start });
+  return { view, ...termRangeOf(all, view) };
 }

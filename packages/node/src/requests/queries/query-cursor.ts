@@ -1,4 +1,25 @@
-import { ByteReader, ByteWriter, bytesEqual, CodecError, type RowKey, xxh64 } from "@coterie/core";
+import {
+  ByteReader,
+  ByteWriter,
+  bytesEqual,
+  CodecError,
+  encodeUtf8,
+  type RowKey,
+  xxh64,
+} from "@coterie/core";
+import {
+  joined,
+  sharedLength,
+  TERM_BYTES_MAX,
+  type TermRange,
+  termOfPosition,
+  VIEW,
+  type View,
+} from "@coterie/shard-engine/internal";
+import type { QueryIndexRequest } from "@coterie/wire/internal";
+import type { NamedIndex } from "../../buckets/index-definitions.ts";
+import type { IndexFormat } from "./queried-bucket.ts";
+import { type QueriedTerms, termsOfQuery } from "./query-bounds.ts";
 
 /** Where a query goes on. It names no node and no ring, so every node can take it at any time. */
 export interface QueryCursor {
@@ -6,10 +27,63 @@ export interface QueryCursor {
   readonly edge: Uint8Array;
   /** The `fingerprintOf` keys that were returned, and that the query may meet again. */
   readonly returned: readonly number[];
+  /** The edge that the query had reached in an index of the first format. The keys behind it were returned. */
+  readonly cutEdge?: Uint8Array | undefined;
 }
 
-const FORMAT = 1;
+/** All that decides which keys come in which order. The checksum covers it, so a cursor fits no other query. */
+interface CursorScope {
+  readonly clusterId: Uint8Array;
+  /** The bucket with its generation, the fields and the direction. */
+  readonly names: readonly unknown[];
+  readonly terms: TermRange;
+}
+
+/** The first byte of a cursor names the format of its index. A `carried` query began in the first one. */
+const CURSOR_KIND = { first: 1, second: 2, carried: 3 } as const;
+/** A query keeps the order in which it began. One that began in the second format chooses its view. */
+const VIEWS: Readonly<Record<number, View>> = {
+  [CURSOR_KIND.first]: VIEW.firstFormat,
+  [CURSOR_KIND.carried]: VIEW.texts,
+};
 const CHECKSUM_BYTES = 8;
+const FOREIGN_CURSOR =
+  "the cursor is not from this query: pass it exactly as you got it, with the same bucket, index, values and direction. It does not outlast a drop of the bucket";
+
+interface PageStart {
+  readonly terms: QueriedTerms;
+  readonly cursor: QueryCursor | undefined;
+  encode(next: QueryCursor): Uint8Array;
+}
+
+/** Whether the query has gone on in an index of the second format. It cannot go back. */
+export function needsSecondFormat({ after }: QueryIndexRequest): boolean {
+  return after[0] === CURSOR_KIND.second || after[0] === CURSOR_KIND.carried;
+}
+
+/** Where a page begins in an index of this format, or the sentence that refuses the query. */
+export function startOfPage(
+  request: QueryIndexRequest,
+  index: NamedIndex,
+  format: IndexFormat,
+  clusterId: Uint8Array,
+): PageStart | string {
+  const { bucket, generation, reverse, after } = request;
+  const given = after[0] ?? CURSOR_KIND.second;
+  const inSecond = given === CURSOR_KIND.second ? given : CURSOR_KIND.carried;
+  const kind = format === undefined ? CURSOR_KIND.first : inSecond;
+  const terms = termsOfQuery(request, index, VIEWS[kind]);
+  if (typeof terms === "string") return terms;
+  const names = [bucket, generation, index.fields, reverse];
+  const encode = (next: QueryCursor): Uint8Array =>
+    encodeQueryCursor(next, kind, { clusterId, names, terms });
+  if (after.length === 0) return { terms, cursor: undefined, encode };
+  const before = given === kind ? terms : termsOfQuery(request, index, VIEWS[given]);
+  if (typeof before === "string") return before;
+  const cursor = decodeQueryCursor(after, { clusterId, names, terms: before });
+  if (cursor === undefined) return FOREIGN_CURSOR;
+  return { terms, cursor: given === kind ? cursor : carriedOver(cursor, reverse), encode };
+}
 
 /** 53 bits of a row key's hash. */
 export function fingerprintOf(row: RowKey): number {
@@ -17,9 +91,17 @@ export function fingerprintOf(row: RowKey): number {
   return (high >>> 11) * 2 ** 32 + (low >>> 0);
 }
 
-/** `query` is all that decides which keys come in which order. The checksum covers it, so the cursor fits no other. */
-export function encodeQueryCursor({ edge, returned }: QueryCursor, query: Uint8Array): Uint8Array {
-  const writer = new ByteWriter(128).uint8(FORMAT).block(edge);
+function encodeQueryCursor(
+  { edge, returned, cutEdge }: QueryCursor,
+  kind: number,
+  query: CursorScope,
+): Uint8Array {
+  const writer = new ByteWriter(128).uint8(kind);
+  // A long text that the query has itself would only make the cursor long.
+  const shared = sharedLength(edge, query.terms.from);
+  if (kind === CURSOR_KIND.first) writer.block(edge);
+  else writer.varint(shared).block(edge.subarray(shared));
+  if (kind === CURSOR_KIND.carried) writer.block(cutEdge!);
   for (const fingerprint of returned) writer.varint(fingerprint);
   const body = writer.finish();
   return new ByteWriter(body.length + CHECKSUM_BYTES)
@@ -29,23 +111,37 @@ export function encodeQueryCursor({ edge, returned }: QueryCursor, query: Uint8A
 }
 
 /** Undefined if the bytes are no cursor of this query. */
-export function decodeQueryCursor(bytes: Uint8Array, query: Uint8Array): QueryCursor | undefined {
+function decodeQueryCursor(bytes: Uint8Array, query: CursorScope): QueryCursor | undefined {
   const body = bytes.subarray(0, -CHECKSUM_BYTES);
-  if (body[0] !== FORMAT || !bytesEqual(checksumOf(body, query), bytes.subarray(body.length)))
-    return undefined;
+  if (!bytesEqual(checksumOf(body, query), bytes.subarray(body.length))) return undefined;
   try {
     const reader = new ByteReader(body.subarray(1));
-    const edge = reader.block();
+    const shared = body[0] === CURSOR_KIND.first ? 0 : reader.varint();
+    const edge = joined(query.terms.from.subarray(0, shared), reader.block());
+    const cutEdge = body[0] === CURSOR_KIND.carried ? reader.block() : undefined;
     const returned: number[] = [];
     while (reader.remaining > 0) returned.push(reader.varint());
-    return { edge, returned };
+    return { edge, returned, cutEdge };
   } catch (error) {
     if (error instanceof CodecError) return undefined;
     throw error;
   }
 }
 
-function checksumOf(body: Uint8Array, query: Uint8Array): Uint8Array {
+/** Takes a cursor of the first format into the second. Within a cut term, it goes back to where that term begins. */
+function carriedOver({ edge, returned }: QueryCursor, reverse: boolean): QueryCursor {
+  const term = termOfPosition(edge);
+  const start = reverse ? joined(term, [0xff]) : term;
+  return { edge: term.length < TERM_BYTES_MAX ? edge : start, returned, cutEdge: edge };
+}
+
+function checksumOf(body: Uint8Array, { clusterId, names, terms }: CursorScope): Uint8Array {
+  const query = new ByteWriter(256)
+    .block(clusterId)
+    .block(encodeUtf8(JSON.stringify(names)))
+    .block(terms.from)
+    .block(terms.to)
+    .finish();
   const { high, low } = xxh64(new ByteWriter(256).block(query).raw(body).finish());
   return new ByteWriter(CHECKSUM_BYTES).uint32(high).uint32(low).finish();
 }

@@ -3,6 +3,7 @@ import {
   cutTerm,
   PAGE_BYTES_MAX,
   rowOfPosition,
+  sharedLength,
   successor,
   TERM_BYTES_MAX,
   type TermRange,
@@ -24,6 +25,8 @@ export interface ReadKey {
 export interface PageRequest {
   /** The positions of the whole query. */
   readonly range: TermRange;
+  /** The index has the first format. */
+  readonly areTermsCut: boolean;
   readonly reverse: boolean;
   readonly limit: number;
   readonly cursor: QueryCursor | undefined;
@@ -59,6 +62,8 @@ const WAVE_KEYS = { first: 8, max: 64 };
 const TIED_MAX = 128;
 /** Keeps a cursor small enough for a URL. A key that it has forgotten can come a second time. */
 const RETURNED_MAX = 256;
+/** For the same reason, a longer edge keeps only the bytes that tell the positions on its two sides apart. */
+const LONG_EDGE_BYTES = 512;
 
 /**
  * Makes one page of a query. Entries only say which keys to read. What a get finds decides whether a key is returned,
@@ -68,7 +73,8 @@ const RETURNED_MAX = 256;
  * 2. A value has one place: that of its first term in the range of the whole query. Its other entries are passed over.
  * 3. A key with siblings has the place of the first one that is not behind the cursor. The earlier pages may not have
  *    seen the others, so only the cursor can tell that the key was returned.
- * 4. Entries with the same cut term are *tied*. A page reads all of them before it returns one.
+ * 4. A page has each key that it has read and whose place it covers, even if it has met no entry at that place.
+ * 5. In the first format, entries with the same cut term are *tied*. A page reads all of them before it returns one.
  */
 export class QueryPage {
   /** The keys that were read, and their bytes. */
@@ -104,10 +110,12 @@ export class QueryPage {
       for (const [at, position] of positions.entries()) {
         const name = names[at]!;
         this.#approach(position);
-        if (this.#isFull() || (!this.#read.has(name) && this.#isSpent())) return this.#page(false);
+        if (this.#isFull() || (!this.#read.has(name) && this.#isSpent()))
+          return this.#page(false, position);
         if (!this.#read.has(name)) await this.#readWave(positions.slice(at), names.slice(at));
         const read = this.#read.get(name);
-        if (read !== undefined && isFailure(read)) return this.#untied ? this.#page(false) : read;
+        if (read !== undefined && isFailure(read))
+          return this.#untied ? this.#page(false, position) : read;
         if (read !== undefined && this.#order(read.positions[0]!, position) <= 0) {
           this.#found.push(read);
           this.#foundBytes += read.key.bytes;
@@ -118,7 +126,9 @@ export class QueryPage {
       if (bound === undefined) return this.#page(true);
       this.#approach(bound);
       this.#pass(bound);
-      if (this.#isFull() || steps === STEPS_MAX || this.#isLate()) return this.#page(false);
+      // A long edge needs the position after it.
+      const mayEnd = this.#isFull() && !this.#isLong(bound);
+      if (mayEnd || steps === STEPS_MAX || this.#isLate()) return this.#page(false);
       edge = this.#edgeAfter(bound);
     }
   }
@@ -131,7 +141,8 @@ export class QueryPage {
   }
 
   #pass(position: Uint8Array): void {
-    if (termOfPosition(position).length < TERM_BYTES_MAX) this.#untied = position;
+    if (!this.#request.areTermsCut || termOfPosition(position).length < TERM_BYTES_MAX)
+      this.#untied = position;
     else if (this.#handled === undefined || !bytesEqual(position, this.#handled)) this.#tied++;
     this.#handled = position;
   }
@@ -182,21 +193,28 @@ export class QueryPage {
 
   /** Undefined if the key has no place in what is left of the query. */
   #placed(row: RowKey, key: ReadKey): Found | undefined {
-    const edge = this.#request.cursor?.edge;
+    const { areTermsCut, cursor } = this.#request;
+    const { edge, cutEdge } = cursor ?? {};
     const ahead = key.terms
-      .toSorted(this.#order)
-      .map((term) => ({ term, position: positionOf(term, row) }))
+      .filter((term) => !cutEdge || this.#isAhead(positionOf(cutTerm(term), row), cutEdge))
+      .sort(this.#order)
+      .map((term) => ({ term, position: positionOf(areTermsCut ? cutTerm(term) : term, row) }))
       .filter(({ position }) => edge === undefined || this.#isAhead(position, edge));
     const positions = ahead.map(({ position }) => position);
     return ahead[0] && { row, key, term: ahead[0].term, positions };
   }
 
-  #page(isAtEnd: boolean): Page {
+  /** `following` is the first position that the page has not handled, if that is known. */
+  #page(isAtEnd: boolean, following?: Uint8Array): Page {
     const { limit, cursor } = this.#request;
     const order = this.#order;
     const byPlace = (a: Found, b: Found): number => order(a.positions[0]!, b.positions[0]!);
     const last = isAtEnd ? undefined : (this.#untied ?? this.#handled);
-    const covered = this.#found.filter(({ positions }) => !last || order(positions[0]!, last) <= 0);
+    const moved = [...this.#read.values()].filter(
+      (read): read is Found => read !== undefined && !isFailure(read),
+    );
+    const all = [...this.#found, ...moved];
+    const covered = all.filter(({ positions }) => !last || order(positions[0]!, last) <= 0);
     const hasAllTied = isAtEnd || this.#untied !== undefined;
     covered.sort((a, b) => (hasAllTied && order(a.term, b.term)) || byPlace(a, b));
     let bytes = 0;
@@ -206,17 +224,40 @@ export class QueryPage {
     });
     const matches = taken.map(({ key }) => key.match);
     const [waiting] = covered.slice(taken.length).sort(byPlace);
-    const edge = waiting ? this.#edgeBefore(waiting.positions[0]!) : last && this.#edgeAfter(last);
+    const left = moved.map(({ positions }) => positions[0]!);
+    const [next] = following
+      ? [following, ...left.filter((each) => order(each, last!) > 0)].sort(order)
+      : [];
+    const edge = waiting
+      ? (this.#shortEdge(taken.at(-1)!.positions[0]!, waiting.positions[0]) ??
+        this.#edgeBefore(waiting.positions[0]!))
+      : last && (this.#shortEdge(last, next) ?? this.#edgeAfter(last));
     if (edge === undefined) return { matches, next: undefined };
     const again = taken.filter(({ positions }) => this.#isAhead(positions.at(-1)!, edge));
     const returned = [...(cursor?.returned ?? []), ...again.map(({ row }) => fingerprintOf(row))];
-    return { matches, next: { edge, returned: returned.slice(-RETURNED_MAX) } };
+    return {
+      matches,
+      next: { edge, returned: returned.slice(-RETURNED_MAX), cutEdge: cursor?.cutEdge },
+    };
   }
 
   #rangeFrom(edge: Uint8Array | undefined): TermRange {
     const { range, reverse } = this.#request;
     if (edge === undefined) return range;
+    // The edge of a cursor that comes from the first format can lie before the range.
+    if (this.#order(edge, reverse ? range.to : range.from) < 0) return range;
     return reverse ? { from: range.from, to: edge } : { from: edge, to: range.to };
+  }
+
+  #isLong(position: Uint8Array): boolean {
+    const { areTermsCut, range } = this.#request;
+    return !areTermsCut && position.length - sharedLength(position, range.from) > LONG_EDGE_BYTES;
+  }
+
+  /** The shortest edge between two positions that follow each other, if one of them is long. */
+  #shortEdge(last: Uint8Array, next: Uint8Array | undefined): Uint8Array | undefined {
+    if (next === undefined || !(this.#isLong(last) || this.#isLong(next))) return undefined;
+    return (this.#request.reverse ? last : next).subarray(0, sharedLength(last, next) + 1);
   }
 
   #isAhead(position: Uint8Array, edge: Uint8Array): boolean {
@@ -232,8 +273,7 @@ export class QueryPage {
   }
 }
 
-function positionOf(wholeTerm: Uint8Array, row: RowKey): Uint8Array {
-  const term = cutTerm(wholeTerm);
+function positionOf(term: Uint8Array, row: RowKey): Uint8Array {
   const position = new Uint8Array(term.length + 1 + row.length);
   position.set(term);
   position.set(row, term.length + 1);

@@ -1,9 +1,10 @@
 import type { RowKey } from "@coterie/core";
 import { parseRowKey } from "@coterie/shard-engine";
-import { JsonFields, type TermRange } from "@coterie/shard-engine/internal";
+import { JsonFields } from "@coterie/shard-engine/internal";
 import { Encoding, type GetRequest, type GetResponse } from "@coterie/wire";
 import { type QueryIndexRequest, weighPage } from "@coterie/wire/internal";
 import { type Failure, isFailure } from "../../wire/failure.ts";
+import type { QueriedTerms } from "./query-bounds.ts";
 import type { ReadKey } from "./query-page.ts";
 
 const NOTHING = new Uint8Array(0);
@@ -13,7 +14,7 @@ export interface KeyCheck {
   /** With the generation of its bucket, and the time that it has. */
   readonly request: QueryIndexRequest;
   readonly fields: readonly string[];
-  readonly terms: TermRange;
+  readonly terms: QueriedTerms;
   get(request: GetRequest): Promise<GetResponse | Failure>;
 }
 
@@ -32,7 +33,7 @@ export async function readKey(
     if (!answer.continues) terms.length = 0;
     for (const { value, encoding } of answer.siblings) {
       if (encoding !== Encoding.JSON) continue;
-      const term = new JsonFields(value).firstTermIn(fields, range, request.reverse);
+      const term = new JsonFields(value).firstTermIn(fields, range, request.reverse, range.view);
       if (term !== undefined) terms.push(term);
     }
   } while (answer.next.length > 0);

@@ -4,6 +4,7 @@ import { decodeUtf8 } from "@coterie/core";
 import { adminClient, kvClient } from "@coterie/transport-grpc";
 import { BucketMode } from "@coterie/wire";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { program as present } from "../support/coterie-process.ts";
 import { eventually, PATIENCE_MS } from "../support/eventually.ts";
 import { RealCluster } from "../support/real-cluster.ts";
 import { releasedBuild, withoutRelease } from "./released-build.ts";
@@ -82,5 +83,50 @@ test.skipIf(withoutRelease !== undefined)(
     await using store = await connect(cluster.addresses, { timeoutMs: PATIENCE_MS });
     const adding = store.alterBucket("b", { addIndexes: { i: ["a"] } });
     await expect(adding).rejects.toMatchObject({ code: "INVALID", message: advice });
+  },
+);
+
+test.skipIf(withoutRelease !== undefined)(
+  "an index of release 0.6.0 and its cursors work in a mixed cluster, and after finalizing has rebuilt it",
+  async () => {
+    const { client, program } = await releasedBuild("492fe111");
+    const cluster = await RealCluster.start(3, ["--partitions", "64"], 3, () => program);
+    onTestFinished(() => cluster.stop());
+    await using earlier = await client.connect(cluster.addresses, { timeoutMs: PATIENCE_MS });
+    await using later = await connect(cluster.addresses, { timeoutMs: PATIENCE_MS });
+    const indexes = { i: ["url", "at"] };
+    const options = { mode: "lww", indexes, defaults: { strict: true } } as const;
+    const [old, visits] = [earlier.bucket("visits", options), later.bucket("visits", options)];
+    const url = "茶 ".repeat(500);
+    const keys = Array.from({ length: 200 }, (_, i) => `${2000 + i}-01-01T00:00:00+02:00`);
+    const entries = keys.map((key) => ({ key, value: { url, at: key } }));
+    await eventually(() => old.putMany(entries));
+    const first = await eventually(() => old.index("i").range({ limit: 50 }));
+    const expectRest = async (): Promise<void> => {
+      for (const bucket of [old, visits]) {
+        const rest = await eventually(() =>
+          bucket.index("i").range({ cursor: first.next, limit: 200 }),
+        );
+        expect([...first.entries, ...rest.entries].map(({ key }) => key).sort()).toEqual(keys);
+      }
+    };
+    cluster.programOf = () => present;
+    for (const { id } of cluster.nodes) {
+      await cluster.end(id);
+      await cluster.restart(id);
+      await cluster.settled({ recovered: true });
+      await eventually(() => visits.deleteMany(keys.slice(0, 20)));
+      await eventually(() => visits.putMany(entries.slice(0, 20)));
+      await expectRest();
+    }
+    await eventually(async () =>
+      expect(await cluster.run(["upgrade", "finalize"])).toMatchObject({ code: 0 }),
+    );
+    await expectRest();
+    await eventually(async () => {
+      const latest = await old.index("i").range({ equals: [url], reverse: true, limit: 3 });
+      expect(latest.entries.map(({ key }) => key)).toEqual(keys.slice(-3).reverse());
+    });
+    await expectRest();
   },
 );

@@ -14,7 +14,7 @@ export function fieldAt(value: unknown, path: string, namesHaveDots = true): unk
     if (isFound || !namesHaveDots) return found;
     nothing ??= found;
   }
-  return Object.hasOwn(value, path) ? ownField(value, path) : nothing;
+  return Object.hasOwn(value, path) ? (value as Record<string, unknown>)[path] : nothing;
 }
 
 function ownField(value: object, name: string): unknown {

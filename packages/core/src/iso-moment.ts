@@ -1,7 +1,8 @@
 // biome-ignore-all lint/style/noRestrictedGlobals: this file uses the calendar of Date, and reads no clock.
 // Programs write one moment in many forms of ISO 8601. Indexes store the results of this file, so they never change.
 
-const DAY = String.raw`(\d{4}|[+-]\d{6})(?:-|(?=\d{4}T))(0[1-9]|1[0-2])(?:-?(0[1-9]|[12]\d|3[01])`;
+/** A day has both of its dashes, or none and a time. So 2030-0301 and 20300301 stay the numbers of invoices. */
+const DAY = String.raw`(\d{4}|[+-]\d{6})(?:-(?!\d{3})|(?=\d{4}T))(0[1-9]|1[0-2])(?:-?(0[1-9]|[12]\d|3[01])`;
 const TIME = String.raw`[T ]([01]\d|2[0-4])(?::?([0-5]\d)(?::?([0-5]\d|60)(?:[.,](\d{1,30}))?)?)?`;
 /** Java and Temporal add the name of the zone in brackets. */
 const ZONE = String.raw` ?(Z|UTC|([+-])([01]\d|2[0-3])(?::?([0-5]\d))?)(?:\[[^\]]{1,64}\]){0,2}`;
@@ -14,16 +15,22 @@ const DATE_MS_MAX = 8.64e15;
  * millisecond. A text without a zone counts as UTC. Any text that is no date is returned as it is.
  */
 export function sortableMoment(text: string): string {
-  const match = text.charCodeAt(0) > 0x39 || USUAL_FORM.test(text) ? null : ANY_FORM.exec(text);
+  const match = mayBeDate(text) && !USUAL_FORM.test(text) ? ANY_FORM.exec(text) : null;
   if (match === null) return text;
   const [, year, month, day = 1, hour = 0, minute = 0, second = 0, fraction = ""] = match;
   const [sign, zoneHours = 0, zoneMinutes = 0] = match.slice(9);
   const aheadMinutes = (sign === "-" ? -1 : 1) * (60 * +zoneHours + +zoneMinutes);
   const date = new Date(0);
   date.setUTCFullYear(Number(year), Number(month) - 1, +day);
+  if (date.getUTCDate() !== +day) return text;
   date.setUTCHours(+hour, +minute - aheadMinutes, +second, +fraction.slice(0, 3).padEnd(3, "0"));
   if (Number.isNaN(date.getTime())) return text;
   return sortableDate(date) + fraction.slice(3).replace(/0+$/, "");
+}
+
+/** Saves the patterns for most texts. A sign comes before the digits. */
+function mayBeDate(text: string): boolean {
+  return text.charCodeAt(0) <= 0x39;
 }
 
 /** The years outside of 0 to 9999 have a sign, and would not sort. They go into months that do not exist. */
@@ -36,5 +43,5 @@ function sortableDate(date: Date): string {
 
 /** Whether this is a text with a date, a time and a zone. Only such a value in a query asks for a moment. */
 export function namesMoment(value: unknown): value is string {
-  return typeof value === "string" && ANY_FORM.exec(value)?.[8] !== undefined;
+  return typeof value === "string" && mayBeDate(value) && ANY_FORM.exec(value)?.[8] !== undefined;
 }

@@ -20,6 +20,8 @@ export function sortableText(text: string): string {
  * value must have at most `SORTABLE_DIGITS` digits before its point.
  */
 export function sortableNumber(value: number | bigint): string {
+  if (Number.isSafeInteger(value) && value >= 0)
+    return String(value).padStart(SORTABLE_DIGITS, "0");
   const { scaled, decimals } = decimalOf(value);
   const width = SORTABLE_DIGITS + decimals;
   const digits = String(scaled < 0 ? 10n ** BigInt(width) + scaled : scaled).padStart(width, "0");

@@ -1,5 +1,5 @@
 // The key of an entry is: id of its index u32 | stored term | 0 | row key. The store's links protect the keys.
-// Its value says which scans it is for: views u16 | expiry f64 | checksum u32. The usual entry is for all, and has none.
+// Its value says which scans it is for: views u16 | expiry f64 | checksum u32. It is empty if they all are.
 
 import { jsonValuesOfState, summaryOf } from "@coterie/caspaxos/internal";
 import { CodecError, cutBytes, encodeUtf8, type RowKey, xxh64 } from "@coterie/core";

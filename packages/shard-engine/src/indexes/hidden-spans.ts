@@ -47,6 +47,11 @@ export class HiddenSpans {
     if (hit.length > 0) this.#replace(hit, halves);
   }
 
+  /** To be called when a transaction fails, because that brings back entries which a scan may not have seen. */
+  clear(): void {
+    this.#spans = [];
+  }
+
   #replace(old: readonly HiddenSpan[], added: readonly HiddenSpan[]): void {
     const kept = this.#spans.filter((span) => !old.includes(span));
     this.#spans = [...added, ...kept].slice(0, SPANS_MAX);

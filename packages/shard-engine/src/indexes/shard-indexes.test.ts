@@ -18,14 +18,9 @@ import { copyMeta } from "../offline-store.ts";
 import { parseRowKey, partitionOfRow, rowKey } from "../row-format/row-key.ts";
 import type { ShardEngine } from "../shard-engine.ts";
 import { MemoryStore } from "../store/memory-store.ts";
-import {
-  cutTerm,
-  JsonFields,
-  positionsOf,
-  rowOfPosition,
-  type TermBounds,
-  termRangeOf,
-} from "./terms.ts";
+import { PART_BYTES_MAX } from "./entry-format.ts";
+import { cutTerm, rowOfPosition } from "./positions.ts";
+import { JsonFields, type TermBounds, termRangeOf, VIEW } from "./terms.ts";
 
 const PARTITIONS = [...Array(16).keys()];
 const indexOn = (...fields: string[]): IndexDefinition => ({
@@ -33,8 +28,11 @@ const indexOn = (...fields: string[]): IndexDefinition => ({
   generation: 0,
   linearizable: false,
   fields,
+  format: 2,
 });
 const [BY_AGE, BY_TAG] = [indexOn("age"), indexOn("tags", "name")];
+const OLD_BY_TAG = { ...BY_TAG, format: undefined };
+const LONG = "x".repeat(PART_BYTES_MAX);
 const rowOf = (key: number | string) => rowKey("orders", encodeUtf8(String(key)));
 
 function ring(epoch: number, ids = "abc"): Uint8Array {
@@ -94,7 +92,7 @@ function scan(
     reverse: false,
     limit: 10_000,
   };
-  const answer = engine.ask("index", { ...usual, ...positionsOf(termRangeOf(bounds)), ...fields });
+  const answer = engine.ask("index", { ...usual, ...termRangeOf(bounds), ...fields });
   engine.commit();
   if (answer.type === "refused") throw new Error(answer.detail);
   const positions: Uint8Array[] = [];
@@ -114,7 +112,7 @@ function storedEntries(store: MemoryStore): Uint8Array[] {
 /** The positions that the rows on the disk call for. */
 function expectedPositions(
   store: MemoryStore,
-  { fields }: IndexDefinition,
+  { fields, format }: IndexDefinition,
   partitions: number[],
 ): string[] {
   const positions = rowsOnDisk(store.snapshot())
@@ -124,8 +122,11 @@ function expectedPositions(
     .flatMap(({ row, versions }) =>
       versions!.siblings
         .filter(({ encoding }) => encoding === "json")
-        .flatMap(({ value }) => new JsonFields(value).terms(fields, Infinity))
-        .map((term) => `${toHex(cutTerm(encodeUtf8(term)))}00${toHex(row)}`),
+        .flatMap(({ value }) =>
+          new JsonFields(value).terms(fields, format ? VIEW.moments : VIEW.firstFormat),
+        )
+        .map(encodeUtf8)
+        .map((term) => `${toHex(format ? term : cutTerm(term))}00${toHex(row)}`),
     );
   return [...new Set(positions)].sort();
 }
@@ -137,7 +138,7 @@ test.each([1, 2, 3, 4])(
     let shard = start({ ring: ring(1) });
     const other = start({ self: "b", ring: ring(1) }).engine;
     const contexts = new Map<string, Uint8Array>();
-    const name = () => pick(random, ["a", "é", "x".repeat(300), `${"x".repeat(300)}y`, null]);
+    const name = () => pick(random, ["a", "é", "2030-03-01", LONG, `${LONG}y`, null]);
     const value = () =>
       JSON.stringify({ age: below(random, 5), tags: [name(), name()], name: name() });
     let answered = 0;
@@ -167,7 +168,7 @@ test.each([1, 2, 3, 4])(
         () => write(engine, { type: "dropRow", epoch: 1, row, n: 3, ofDroppedBucket: true }),
         () =>
           below(random, 3) ||
-          setIndexes(engine, ...[BY_AGE, BY_TAG].filter(() => below(random, 4) > 0)),
+          setIndexes(engine, ...[BY_AGE, BY_TAG, OLD_BY_TAG].filter(() => below(random, 4) > 0)),
         ...Array(3).fill(() =>
           write(engine, { type: "buildIndexes", rowsMax: 1 + below(random, 20) }),
         ),
@@ -179,7 +180,7 @@ test.each([1, 2, 3, 4])(
         expect(engine.stats().damageFound).toBe(0);
         shard = restart(shard);
       }
-      for (const index of [BY_AGE, BY_TAG]) {
+      for (const index of [BY_AGE, BY_TAG, OLD_BY_TAG]) {
         const { positions, unanswered } = scan(shard.engine, { index });
         const partitions = PARTITIONS.filter(
           (each) => !unanswered.some(({ partition }) => partition === each),
@@ -210,7 +211,7 @@ describe("a scan", () => {
     "goes through a range in pages, for some partitions (reverse: %s)",
     (reverse) => {
       const partitions = [1, 2, 7];
-      let range = positionsOf(termRangeOf({ equals: [], from: 10, to: 590 }));
+      let range = termRangeOf({ equals: [], from: 10, to: 590 });
       const keys: string[] = [];
       for (;;) {
         const page = scan(engine, { ...range, partitions, reverse, limit: 7 });
@@ -225,6 +226,64 @@ describe("a scan", () => {
         .slice(10)
         .filter((age) => partitions.includes(partitionOfRow(rowOf(age), 16)));
       expect(keys).toEqual((reverse ? ages.reverse() : ages).map(String));
+    },
+  );
+
+  test("has long texts in order, wherever they differ and whatever its bounds are", () => {
+    const random = new SeededRandom(1);
+    const ends = ["", "", " ", "a", "é", "😀"];
+    const text = () => LONG.slice(below(random, 3)) + pick(random, ends) + pick(random, ends);
+    const { engine, store } = filled(0, BY_TAG);
+    for (let key = 0; key < 25; key++)
+      putJson(engine, key, { tags: [text(), text()], name: text() });
+    const all = expectedPositions(store, BY_TAG, PARTITIONS);
+    for (let run = 0; run < 80; run++) {
+      const [equal, from, to, prefix] = [2, 2, 2, 5].map((odds) =>
+        below(random, odds) ? undefined : text(),
+      );
+      let range = termRangeOf({ equals: equal ? [equal] : [], from, to, prefix });
+      const [first, end] = [toHex(range.from), toHex(range.to)];
+      const reverse = run % 2 === 1;
+      const found: string[] = [];
+      for (;;) {
+        const { positions, bound } = scan(engine, { index: BY_TAG, ...range, reverse, limit: 7 });
+        found.push(...positions.map(toHex));
+        if (bound === undefined) break;
+        range = reverse ? { ...range, to: bound } : { ...range, from: Uint8Array.of(...bound, 0) };
+      }
+      expect(reverse ? found.reverse() : found).toEqual(
+        all.filter((each) => first <= each && each < end),
+      );
+    }
+  });
+
+  test("says that it cannot sort very many texts that begin alike, and still finds each", () => {
+    const index = indexOn("tags");
+    const { engine } = filled(0, index);
+    putJson(engine, "before", { tags: "a" });
+    for (let key = 0; key < 41; key++)
+      putJson(engine, key, { tags: Array.from({ length: 250 }, (_, i) => `${LONG}${key}-${i}`) });
+    const { keys, bound } = scan(engine, { index });
+    expect(keys).toEqual(["before"]);
+    expect(scan(engine, { index, from: Uint8Array.of(...bound!, 0) }).tooManyAlike).toBe(true);
+    expect(scan(engine, { index }, { equals: [`${LONG}7-7`] }).keys).toEqual(["7"]);
+  }, 60_000);
+
+  test.each([false, true])(
+    "reads expired entries only once, and sees what is written among them (reverse: %s)",
+    (reverse) => {
+      const { engine } = filled(0, BY_AGE);
+      const expiresAtMs = 4e12;
+      const ages = JSON.stringify({ age: [...Array(5_000).keys()] });
+      put(engine, ages, { row: rowOf("brief"), encoding: "json", expiresAtMs });
+      const later = { reverse, expiredByMs: expiresAtMs };
+      expect(scan(engine, later)).toMatchObject({ keys: [], bound: expect.anything() });
+      expect(scan(engine, later)).toMatchObject({ keys: [], bound: undefined });
+      putJson(engine, "new", { age: 2_500.5 });
+      expect(scan(engine, later)).toMatchObject({ keys: ["new"], bound: undefined });
+      expect(scan(engine, { reverse, expiredByMs: expiresAtMs - 1, limit: 1 }).keys).toEqual([
+        "brief",
+      ]);
     },
   );
 
@@ -360,6 +419,15 @@ describe("a damaged index answers nothing, and is built again", () => {
     shard.store.loseKey("indexEntries", storedEntries(shard.store)[7]!);
     expect(() => scan(shard.engine)).toThrow("lost keys");
     expectRebuilt(shard);
+  });
+
+  test("if the row that has the rest of a long text is damaged", () => {
+    const { engine, store } = filled(0, BY_AGE);
+    for (const key of "ab") putJson(engine, key, { age: LONG + key });
+    store.flipBit("rows", rowOf("a"), 200);
+    expect(scan(engine).unanswered).toHaveLength(16);
+    maintain(engine);
+    expect(scan(engine).keys).toEqual(["b"]);
   });
 
   test("if the scrub finds that its entries are whole but old", () => {

@@ -1,15 +1,13 @@
 import { compareBytes, encodeUtf8 } from "@coterie/core";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { storedTerms } from "./entry-format.ts";
+import { RowValue, storedTerms } from "./entry-format.ts";
+import { cutTerm, positionsOf, TERM_BYTES_MAX } from "./positions.ts";
 import {
-  cutTerm,
   type FieldValue,
   fieldValueOfJson,
   JsonFields,
   LIST_ITEMS_MAX,
-  positionsOf,
-  TERM_BYTES_MAX,
   type TermBounds,
   termRangeOf,
   whyTooManyItems,
@@ -98,6 +96,21 @@ describe("terms", () => {
     fc.assert(property, RUNS);
   });
 
+  test("decimals sort by all their digits, among doubles and long integers", () => {
+    const ascending =
+      `-1e30 -12345678901234567890.75 -12345678901234567890 -1.50000000000000000001 -1.5
+      -1.49999999999999999999 -1 -1e-400 0 1e-400 0.1 0.10000000000000000001 1767225600.1234567
+      1767225600.123456701 1767225600.123456789 12345678901234567890 12345678901234567890.75
+      1e30 1000000000000000000000000000000.5`.split(/\s+/);
+    for (const [at, written] of ascending.entries()) {
+      const bound = fieldValueOfJson(written)!;
+      const found = (bounds: TermBounds): string[] =>
+        ascending.filter((each) => matches(`{"a":${each}}`, ["a"], bounds));
+      expect(found({ equals: [bound] })).toEqual([written]);
+      expect(found({ equals: [], to: bound })).toEqual(ascending.slice(0, at));
+    }
+  });
+
   test("a prefix matches the texts that begin with it", () => {
     const property = fc.property(text, text, fc.boolean(), (prefix, rest, isJoined) => {
       const value = isJoined ? prefix + rest : rest;
@@ -135,6 +148,10 @@ describe("terms", () => {
 
   test.each([
     ['{"a":{"b":1}}', "a.b", 1],
+    ['{"a.b":1}', "a.b", 1],
+    ['{"a":{"b":{},"b.c":{"d":1}}}', "a.b.c.d", 1],
+    ['{"a":[{"b.c":1},{"b":{"c":2}}]}', "a.b.c", 2],
+    ['{"a":{"b":[1,2]},"a.b":3}', "a.b", 2],
     ['{"a":[1,"x",null,{},[2],9007199254740993]}', "a", 3],
     ['{"a":[{"b":1},{"b":[2,3]},{"c":4}]}', "a.b", 3],
     ['{"a":[1,2],"b":true}', "b a", 2],
@@ -150,11 +167,11 @@ describe("terms", () => {
     ['{"a":1', "a", 0],
     ["", "a", 0],
   ])("%s in an index on %s has %i entries", (value, fields, entries) => {
-    expect(fieldsOf(value).terms(fields.split(" "), Infinity)).toHaveLength(entries);
+    expect(fieldsOf(value).terms(fields.split(" "))).toHaveLength(entries);
   });
 
   test("bytes have no entry, even if they are marked as JSON", () => {
-    expect(new JsonFields(Uint8Array.of(0x1f, 0x8b, 8, 0)).terms(["a"], Infinity)).toEqual([]);
+    expect(new JsonFields(Uint8Array.of(0x1f, 0x8b, 8, 0)).terms(["a"])).toEqual([]);
   });
 
   test("a list between two texts gives the same entries and places as its items would alone", () => {
@@ -164,8 +181,7 @@ describe("terms", () => {
       const value = fieldsOf(`{"a":${textOf(a)},"b":[${list.map(textOf)}],"c":${textOf(c)}}`);
       const fields = ["a", "b", "c"];
       const whole = list.map((b) => termRangeOf({ equals: [a, b, c] }).from);
-      const stored = value.terms(fields, TERM_BYTES_MAX).map((term) => cutTerm(encodeUtf8(term)));
-      expect(stored).toEqual(whole.map(cutTerm));
+      expect(value.terms(fields).map(encodeUtf8)).toEqual(whole);
       const range = termRangeOf({ equals: to === undefined ? [] : [a], from, to });
       const inRange = whole
         .filter((term) => compareBytes(term, range.from) >= 0 && compareBytes(term, range.to) < 0)
@@ -177,12 +193,12 @@ describe("terms", () => {
   });
 
   test("a long list does not multiply a long text", () => {
-    const value = fieldsOf(
-      JSON.stringify({ text: "x".repeat(500_000), tags: [...Array(20_000).keys()] }),
+    const value = new RowValue(
+      encodeUtf8(JSON.stringify({ text: "x".repeat(500_000), tags: [...Array(20_000).keys()] })),
     );
     const fields = ["tags", "text"];
-    expect(storedTerms([value], fields).size).toBe(20_000);
-    const last = value.firstTermIn(fields, termRangeOf({ equals: [] }), true)!;
+    expect(storedTerms([value], { fields, format: 2 }).size).toBe(20_000);
+    const last = value.fields.firstTermIn(fields, termRangeOf({ equals: [] }), true)!;
     expect(compareBytes(last, termRangeOf({ equals: [19_999, "x".repeat(500_000)] }).from)).toBe(0);
   });
 
@@ -208,5 +224,5 @@ test.each([
   ['{"a":[1],"b":[{"c":1}]}', '"a" and "b.c" are both lists, and only one field may be'],
 ])("%s has a term, or a reason why it has none", (text, why) => {
   expect(fieldsOf(text).whyNoTerms(["a", "b.c"])).toBe(why);
-  expect(fieldsOf(text).terms(["a", "b.c"], 9)).toHaveLength(why ? 0 : 1);
+  expect(fieldsOf(text).terms(["a", "b.c"])).toHaveLength(why ? 0 : 1);
 });

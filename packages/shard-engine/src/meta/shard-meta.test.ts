@@ -58,10 +58,10 @@ describe("the metadata of a shard", () => {
   test("a store of a later release is refused with the advice to start that one", () => {
     const { store } = start();
     const writing = store.begin();
-    writing.put("meta", encodeUtf8("layout"), encodeMeta(Uint8Array.of(8, 0, 1)));
+    writing.put("meta", encodeUtf8("layout"), encodeMeta(Uint8Array.of(9, 0, 1)));
     writing.commit();
     expect(() => start({ store: store.reopen() })).toThrow(
-      "the store has format 8, and this version reads formats 2 to 7: start the release that ran here last",
+      "the store has format 9, and this version reads formats 2 to 8: start the release that ran here last",
     );
   });
 

@@ -39,7 +39,9 @@ export interface AnsweredQuery extends Query {
   readonly expired: { readonly surelyMs: number; readonly perhapsMs: number };
   /** False: a later page has failed. */
   readonly isWhole: boolean;
-  /** Its terms are so long that they are cut. */
+  /** It has read all entries at once, so no key can have moved past it. */
+  readonly isOnePage: boolean;
+  /** Its index may have the first format, and its terms are so long that this format cuts them. */
   readonly isCut: boolean;
   readonly matches: readonly { readonly key: string; readonly values: readonly IndexedValue[] }[];
 }
@@ -78,6 +80,8 @@ export function faultOfQuery(
     isSeen(write) &&
     write.expiresAtMs > query.expired.perhapsMs &&
     all.every((other) => other === write || other.isRefused || other.replaces(write) === false);
+  const isMatch = ({ value, expiresAtMs }: IndexedWrite): boolean =>
+    value !== undefined && expiresAtMs > query.expired.perhapsMs && !!placeOf(value, query);
   const shown = new Set<string>();
   let last: Tuple | undefined;
   for (const { key, values } of query.matches) {
@@ -101,9 +105,14 @@ export function faultOfQuery(
     if (last === undefined) return [key, "it is out of order"];
   }
   for (const [key, all] of query.isWhole ? writesByKey : []) {
-    const owed = all.find((each) => each.value && placeOf(each.value, query) && isOwed(each, all));
-    if (owed !== undefined && !query.matches.some((match) => match.key === key))
+    if (query.matches.some((match) => match.key === key)) continue;
+    const owed = all.find((each) => isMatch(each) && isOwed(each, all));
+    if (owed !== undefined)
       return [key, `its acknowledged value ${owed.value!.id} matches, and is missing`];
+    const hasMatchedSince = (write: IndexedWrite): boolean =>
+      all.every((other) => other.isRefused || write.replaces(other) || isMatch(other));
+    if (query.isOnePage && all.some((write) => isSeen(write) && hasMatchedSince(write)))
+      return [key, "it matches before and after its edits, and is missing"];
   }
   return undefined;
 }

@@ -1,7 +1,8 @@
-import { decodeUtf8, encodeUtf8, toHex } from "@coterie/core";
+import { decodeUtf8, toHex } from "@coterie/core";
+import { SECOND_INDEX_FORMAT_LEVEL } from "@coterie/hash-ring/internal";
 import { readableLinearizableState } from "@coterie/quorum";
 import { linearizableKeysOnDisk, parseRowKey, rowKey, rowsOnDisk } from "@coterie/shard-engine";
-import { cutTerm, JsonFields, rowOfPosition } from "@coterie/shard-engine/internal";
+import { RowValue, rowOfPosition, storedTerms } from "@coterie/shard-engine/internal";
 import type { SimulatedDisk } from "./simulated-disk.ts";
 
 /** The key of an entry begins with the number of its index. */
@@ -15,7 +16,9 @@ export function faultOfEntries(
   disk: SimulatedDisk,
   buckets: readonly string[],
   indexes: readonly (readonly string[])[],
+  featureLevel: number,
 ): string | undefined {
+  const format = featureLevel >= SECOND_INDEX_FORMAT_LEVEL ? 2 : undefined;
   const snapshot = disk.copy();
   const ordinary = rowsOnDisk(snapshot)
     .filter(({ hintFor }) => hintFor.length === 0)
@@ -35,10 +38,11 @@ export function faultOfEntries(
   for (const { row, contents } of [...ordinary, ...linearizable]) {
     const { bucket, key } = parseRowKey(row);
     for (const fields of buckets.includes(bucket) ? indexes : []) {
-      const terms = contents.flatMap(({ encoding, value }) =>
-        encoding === "json" ? new JsonFields(value).terms(fields, Infinity) : [],
+      const values = contents.flatMap(({ encoding, value }) =>
+        encoding === "json" ? new RowValue(value) : [],
       );
-      for (const term of new Set(terms.map((each) => toHex(cutTerm(encodeUtf8(each)))))) {
+      for (const bytes of storedTerms(values, { fields, format }).keys()) {
+        const term = toHex(Uint8Array.from(bytes, (byte) => byte.charCodeAt(0)));
         wanted++;
         if (!unclaimed.delete(`${term}00${toHex(row)}`))
           return `key ${decodeUtf8(key)} of ${bucket} lacks an entry for ${fields.join(", ")}`;

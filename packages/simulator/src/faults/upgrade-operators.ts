@@ -8,7 +8,8 @@ import type { UpgradeFault, UpgradeFaultKind } from "./upgrade-fault.ts";
 
 /**
  * The feature level that nodes of the old release know: the first one. With transactions, it is the last one without
- * them, or the one in which they do not share checked keys. With indexes alone, it is the last one without them.
+ * them, or the one in which they do not share checked keys. With indexes alone, it is the last one without them,
+ * or the one of their first format.
  */
 export function oldLevelOf({
   seed,
@@ -20,7 +21,7 @@ export function oldLevelOf({
   readonly indexes?: boolean;
 }): number {
   if (transactions) return 4 + (seed % 2);
-  return indexes ? 5 : 1;
+  return indexes ? 5 + (seed % 2) : 1;
 }
 
 const NEW = FEATURE_LEVEL;

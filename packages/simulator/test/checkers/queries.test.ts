@@ -22,6 +22,7 @@ function faultOf(shown: string, more: Partial<AnsweredQuery> = {}, writes = WRIT
     ...query,
     expired: { surelyMs: 0, perhapsMs: 9 },
     isWhole: true,
+    isOnePage: false,
     isCut: false,
     matches,
     ...more,
@@ -56,4 +57,10 @@ it("a later write excuses a missing key if it is in doubt, but not if it was ref
     faultOf("a1", {}, new Map(WRITES).set("b", [put(2), later]));
   expect(after(inDoubt)).toBe("none");
   expect(after({ ...inDoubt, isRefused: true })).toMatch(/value 2 matches, and is missing/);
+});
+
+it("one page must have a key that is being edited, unless the edit takes it out of the query", () => {
+  const writes = new Map(WRITES).set("b", [put(2), put(3, { acknowledgedMs: 10 })]);
+  expect(faultOf("a1", { isOnePage: true }, writes)).toMatch(/^b: it matches before and after/);
+  expect(faultOf("a1", { isOnePage: true, to: 3 }, writes)).toBe("none");
 });

@@ -1,4 +1,4 @@
-import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
+import { edit, type Mutation, mutationIn, mutationShownBy } from "./mutation.ts";
 
 const TERMS = "shard-engine/indexes/terms.js";
 const scenario = (title: string) => ({ file: "index-entries.test.ts", title });
@@ -8,12 +8,16 @@ export const INDEX_ENTRY_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     scenario("long integers keep their digits"),
     "a term has a long integer as JavaScript rounds it",
-    edit(TERMS, "isInexact(item) ? integerOf(digits, INTEGER_DIGITS_MAX) : item", "item"),
+    edit(TERMS, "numberOf(digits, view)", "item"),
   ),
   mutationShownBy(
-    scenario("a term that is cut"),
+    { file: "index-queries.test.ts", title: "its term is cut" },
     "the bounds of a scan are not cut as terms are",
-    edit(TERMS, "{ from: cutTerm(from), to: prefixEnd(", "{ from, to: prefixEnd("),
+    edit(
+      "shard-engine/indexes/positions.js",
+      "{ from: cutTerm(from), to: prefixEnd(",
+      "{ from, to: prefixEnd(",
+    ),
   ),
   mutationShownBy(
     scenario("each sibling has its entries"),
@@ -33,5 +37,19 @@ export const INDEX_ENTRY_MUTATIONS: readonly Mutation[] = [
     scenario("a lost entry is not taken for an absent one"),
     "a gap among the entries is mended, and the index is not built again",
     edit("shard-engine/damage/damage-handler.js", "indexes.noteLoss(gap);", ""),
+  ),
+  mutationShownBy(
+    { file: "index-queries.test.ts", title: "with a later expiry" },
+    "an entry keeps its expiry when the same value is written again",
+    edit("shard-engine/indexes/shard-indexes.js", "a.expiresAtMs === b.expiresAtMs && ", ""),
+  ),
+  mutationIn(
+    { indexes: true },
+    "long texts that begin alike come in the order of their hashes",
+    edit(
+      "shard-engine/indexes/entry-walk.js",
+      "compareBytes(a.whole, b.whole)",
+      "compareBytes(a.stored, b.stored)",
+    ),
   ),
 ];

@@ -46,4 +46,18 @@ export const QUERY_MUTATIONS: readonly Mutation[] = [
     "query: the mark of a dropped index is not kept",
     edit("node/buckets/bucket-definition.js", ", ...wire.droppedIndexes]", "]"),
   ),
+  mutationShownBy(
+    { file, title: "a key that is edited" },
+    "query: a page forgets a key that has moved beyond its last entry",
+    edit(PAGE, "[...this.#found, ...moved]", "this.#found"),
+  ),
+  mutationShownBy(
+    { file, title: "while an upgrade rebuilds it" },
+    "query: the first format is dropped before the second one is built",
+    edit(
+      "node/indexes/index-maintenance.js",
+      "this.#definitions(true)",
+      "this.#definitions(false)",
+    ),
+  ),
 ];

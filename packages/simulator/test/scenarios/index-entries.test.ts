@@ -62,7 +62,7 @@ it("long integers keep their digits", async () => {
 
 it("a term that is cut is found, and values without the fields are stored", async () => {
   await begin(["name"]);
-  const long = (end: string) => JSON.stringify("x".repeat(300) + end);
+  const long = (end: string) => JSON.stringify("x".repeat(3_000) + end);
   for (const key of "ab") await put(key, `{"name":${long(key)}}`);
   expect(await put("other", "[1]")).toBe("ok");
   expect(await find(long("b"))).toEqual(["b"]);

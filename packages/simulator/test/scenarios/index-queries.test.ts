@@ -20,6 +20,8 @@ async function begin(
   expect(await people.open(scenario.cluster.nodes[0]!.id, { i: fields })).toBe("i");
 }
 
+/** Its entries have cut terms, and know no expiry. */
+const FIRST_FORMAT = { featureLevel: 6 };
 const numbers = (count: number): number[] => Array.from({ length: count }, (_, i) => i);
 /** The keys k0, k1, … with their numbers as ages. */
 const aged = (count: number, more = {}) =>
@@ -81,13 +83,21 @@ describe.each(["siblings", "lww", "linearizable"] as const)("in a bucket of mode
     expect(await people.find("n3", { strict: true })).toBe("k0 k1 late k3");
   });
 
-  it("a value that has expired is not found", async () => {
+  it("a value that has expired is neither found nor read", async () => {
     await begin(mode);
     await people.put("n1", aged(2));
     await people.put("n1", { brief: { age: 0.5 } }, { ttlMs: 2_000 });
     expect(await people.find("n1")).toBe("k0 brief k1");
     await scenario.run(5_000);
     expect(await people.find("n1")).toBe("k0 k1");
+    expect((await people.page("n1")).lookedAt).toBe(2);
+  });
+
+  it("a value that is written again with a later expiry is found until then", async () => {
+    await begin(mode);
+    for (const ttlMs of [2_000, 20_000]) await people.put("n1", aged(1), { ttlMs });
+    await scenario.run(10_000);
+    expect(await people.find("n1")).toBe("k0");
   });
 
   it("a fast clock hides no value, and a slow one shows an expired value as long as its gets do", async () => {
@@ -186,8 +196,42 @@ describe("each key comes once and in its place", () => {
     expect(await people.find("n1", { after })).toBe("k2 k3");
   });
 
-  it("although its term is cut", async () => {
+  it("although hundreds of keys have the same long text", async () => {
     await begin("lww", "url age");
+    const url = "茶 ".repeat(500);
+    await people.put("n1", aged(200, { url }));
+    const page = await people.page("n1", { equals: [`"${url}"`], reverse: true, limit: 3 });
+    expect([keysOf(page), page.lookedAt]).toEqual([["k199", "k198", "k197"], 3]);
+    expect(page.next.length).toBeLessThan(100);
+  });
+
+  it.each([0, 1_100])("although long texts differ only after %i characters", async (alike) => {
+    await begin("lww", "url");
+    for (const i of numbers(12))
+      await people.put("n1", { [`k${i}`]: { url: `${"/".repeat(alike)}${10 + i}`.padEnd(9_000) } });
+    await expectOrder("n1", all(12));
+    expect((await people.page("n1", { limit: 3 })).next.length).toBeLessThan(alike + 100);
+  });
+
+  it("although its date has another form, unless the query compares it with other text", async () => {
+    await begin("lww", "at");
+    await people.put("n1", {
+      a: { at: "2030-03-02T00:30:00+14:00" },
+      b: { at: "2030-03-01T11:00:00Z" },
+      c: { at: "2030-03-01T11:00:00.000500+00:00" },
+      d: { at: "2030-03-01T11:00:00.001Z" },
+      e: { at: "2030-03-02" },
+    });
+    const eleven = '"2030-03-01T11:00:00.000Z"';
+    await expectOrder("n1", "a b c d e");
+    await expectOrder("n1", "a", { to: eleven });
+    await expectOrder("n1", "b c", { equals: [eleven] });
+    await expectOrder("n1", "e a", { prefix: '"2030-03-02"' });
+    await expectOrder("n1", "e", { equals: ['"2030-03-02"'] });
+  });
+
+  it("although its term is cut", async () => {
+    await begin("lww", "url age", FIRST_FORMAT);
     const url = "/".repeat(300);
     await people.put("n1", { a: { url: "", age: 0 }, z: { url: "z", age: 0 } });
     await people.put("n1", { ...aged(12, { url }), y: { url: `${url}y`, age: 0 } });
@@ -196,7 +240,7 @@ describe("each key comes once and in its place", () => {
   });
 
   it("and still comes once if hundreds of terms are cut alike", async () => {
-    await begin("lww", "url age");
+    await begin("lww", "url age", FIRST_FORMAT);
     await people.put("n1", aged(400, { url: "/".repeat(300) }));
     const found = await people.find("n1", { limit: 70 });
     expect(found.split(" ").sort()).toEqual(all(400).split(" ").sort());
@@ -219,8 +263,18 @@ it("a write that one replica alone has is found once it has reached the others",
 });
 
 describe("a page", () => {
+  it("has a key that is edited between the reads of its entry and of its value", async () => {
+    await begin("linearizable");
+    await people.put("n1", aged(100));
+    for (const age of [100, 101, 102]) {
+      const asking = people.ask("n1", { limit: 1_000 });
+      await people.put("n2", { k99: { age } });
+      expect(await people.until(asking)).toMatchObject({ matches: { length: 100 } });
+    }
+  });
+
   it("goes only as far as every answer is complete", async () => {
-    await begin("lww");
+    await begin("lww", "age", FIRST_FORMAT);
     await people.put("n1", { k0: { age: 0 }, k8: { age: 8 }, k9: { age: 9 } });
     await behindTheBackOfN3(async () => {
       await people.put("n1", aged(8));
@@ -230,7 +284,7 @@ describe("a page", () => {
   });
 
   it("ends early among stale entries, and the query goes on", async () => {
-    await begin("lww");
+    await begin("lww", "age", FIRST_FORMAT);
     await people.put("n1", aged(2_200), { ttlMs: 5_000 });
     await people.put("n1", { last: { age: 9_999 } });
     await scenario.run(8_000);
@@ -288,6 +342,38 @@ describe("a page", () => {
     expect(await people.find("n2", { to: "50" })).toBe("");
   });
 });
+
+it.each(["lww", "linearizable"] as const)(
+  "an index of a %s bucket answers while an upgrade rebuilds it, and its cursors go on",
+  async (mode) => {
+    await begin(mode, "url age", FIRST_FORMAT);
+    await people.put("n1", { ...aged(200, { url: "/".repeat(300) }), z: { url: "z", age: 0 } });
+    const begun = [];
+    for (const reverse of [false, true])
+      begun.push({ reverse, page: await people.page("n1", { reverse, limit: 50 }) });
+    for (const node of scenario.cluster.nodes) {
+      scenario.crash(node.id);
+      node.featureLevel = 7;
+      await scenario.start(node.id);
+      await scenario.run(3_000);
+    }
+    scenario.machine("n2").disk.commitMs = 100;
+    scenario.machine("n3").disk.commitMs = 200;
+    await people.until(people.at("n1").operators.upgrades.finalize());
+    for (const step of numbers(60)) {
+      expect(await people.find(`n${1 + (step % 3)}`, { prefix: '"z"' })).toBe("z");
+      await scenario.run(200);
+    }
+    for (const node of scenario.cluster.nodes)
+      expect((await people.until(node.stats())).indexes).toMatchObject([{ format: 2 }]);
+    const whole = `${all(200)} z`;
+    expect(await people.find("n1")).toBe(whole);
+    for (const { reverse, page } of begun) {
+      const rest = await people.find("n2", { reverse, after: page.next });
+      expect([...keysOf(page), ...rest.split(" ")].sort()).toEqual(whole.split(" ").sort());
+    }
+  },
+);
 
 describe("the owners that a query asks", () => {
   it("are R in each cell, and others take the place of one that hangs", async () => {

@@ -96,12 +96,38 @@ it("opening a bucket with other indexes adds them, and neither drops nor changes
   );
 });
 
-it("a running program does not bring back an index that was dropped", async () => {
+it("a query brings back a declared index that was dropped, and a write does not", async () => {
+  const bucket = items();
+  await done(bucket.index("byRank").range());
+  await done(store.alterBucket("b", { dropIndexes: ["byRank"] }));
+  await done(bucket.put("k", { kind: "a", rank: 1 }));
+  expect(await indexesOf("b")).toBeUndefined();
+  expect(await keysOf(bucket.index("byRank").range())).toEqual(["k"]);
+});
+
+it("a declared index appears in a bucket that another program has dropped and created again", async () => {
   const index = items().index("byRank");
   await done(index.range());
-  await done(store.alterBucket("b", { dropIndexes: ["byRank"] }));
-  expect(await done(orError(index.range()))).toMatchObject(saying("INVALID", "byRank"));
-  expect(await indexesOf("b")).toBeUndefined();
+  const { world, cluster } = scenario;
+  const other = await SdkProcess.start({ name: "other", world, cluster, random: world.random });
+  await done(other.store.dropBucket("b"));
+  await done(other.store.createBucket("b", { mode: "lww" }));
+  await done(other.store.bucket("b", { mode: "lww" }).put("k", { kind: "a", rank: 1 }));
+  expect(await keysOf(index.range())).toEqual(["k"]);
+});
+
+it("the timeout of a range holds for all its requests together", async () => {
+  const bucket = items();
+  const large = { kind: "a", rank: 1, photo: "x".repeat(600_000) };
+  for (let key = 0; key < 20; key++) await done(bucket.put(`k${key}`, large));
+  const { time } = scenario.world;
+  const beganMs = time.monotonicMs();
+  expect(await keysOf(bucket.index("byRank").range())).toHaveLength(20);
+  const timeoutMs = Math.ceil((time.monotonicMs() - beganMs) / 2);
+  expect(await done(orError(bucket.index("byRank").range({ timeoutMs })))).toHaveProperty(
+    "code",
+    "UNAVAILABLE",
+  );
 });
 
 it("a write goes on while its declared index cannot be added, and a later query adds it", async () => {
@@ -166,14 +192,27 @@ it("a query of a linearizable bucket passes over `strict`, as a get does", async
   expect(await keysOf(index.range({ strict: true } as never))).toEqual([]);
 });
 
+const schema: StandardSchema<unknown, { at: Date }> = {
+  "~standard": {
+    version: 1,
+    vendor: "test",
+    validate: (value) => ({ value: { at: new Date((value as { at: string }).at) } }),
+  },
+};
+
+it("a date that the index cannot order does not come outside of the bounds, and the query says so", async () => {
+  const index = store.bucket("b", { mode: "lww", schema, indexes: { at: ["at"] } }).index("at");
+  const plain = store.bucket("b", { mode: "lww" });
+  const from = new Date("2030-03-01T10:00:00Z");
+  await done(plain.put("early", { at: "2030-03-01T11:00:00+02:00" }));
+  await done(plain.put("late", { at: "2030-03-01T09:00:00-02:00" }));
+  expect([await keysOf(index.range({ from })), warnings]).toEqual([["late"], []]);
+  await done(plain.put("mail", { at: "Mon, 01 Jan 2029 10:00:00 GMT" }));
+  for (const _ of [1, 2]) expect(await keysOf(index.range({ from }))).toEqual(["late"]);
+  expect(warnings).toEqual([expect.stringContaining("cannot order some dates")]);
+});
+
 it("finds dates that a schema restores, and integers with all their digits", async () => {
-  const schema: StandardSchema<unknown, { at: Date }> = {
-    "~standard": {
-      version: 1,
-      vendor: "test",
-      validate: (value) => ({ value: { at: new Date((value as { at: string }).at) } }),
-    },
-  };
   const events = store.bucket("b", { mode: "lww", schema, indexes: { byTime: ["at"] } });
   for (const year of ["2020", "2030", "+010000"])
     await done(events.put(year, { at: new Date(year) }));

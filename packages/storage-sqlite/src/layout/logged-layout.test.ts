@@ -115,7 +115,10 @@ describe("a store and a plain map", () => {
     const [space, key, dice] = [pick(random, spaces), anyKey(), below(random, 100)];
     if (dice < 65) {
       const size = pick(random, [0, 20, 200, 900, 1_900, 1_900, 1_901, 9_000]);
-      const value = "".padEnd(space === "indexEntries" ? 0 : size, `${below(random, 1e9)} `);
+      const value = "".padEnd(
+        space === "indexEntries" ? size % 15 : size,
+        `${below(random, 1e9)} `,
+      );
       transaction.put(space, bytes(key), bytes(value));
       model.set(space + key, value);
     } else if (dice < 80) {

@@ -73,7 +73,7 @@ export class LoggedLayout implements Layout {
     this.mover.checkRoom();
     // The log needs the delete, too. Otherwise a replay would bring back an earlier put.
     this.#large.free(id, key, this.#overlay.write(id, key, undefined));
-    // An entry has no value. So a gap among the entries fails no write of a row.
+    // An entry has no large value. So a gap among the entries fails no write of a row.
     if (space !== "indexEntries") this.#large.free(id, key, tree.get(key));
     tree.delete(key);
   }

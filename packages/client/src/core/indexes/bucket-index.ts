@@ -52,7 +52,6 @@ type Without<No extends string> = { readonly [Name in No]?: never };
 
 /** What the entries of all kinds of buckets have in common. */
 interface Shown {
-  readonly key: string;
   readonly value?: unknown;
   readonly siblings?: readonly { readonly value: unknown }[];
 }
@@ -89,7 +88,9 @@ export class BucketIndex<E, Query = IndexQuery, No extends string = never> {
    * @example
    * const { entries, next } = await orders.index("byEmail").range({ equals: ["ada@example.org"], limit: 20 });
    */
-  async range<Count extends number = number>(options: QueryWith<Query, Count> & PageOptions & Without<No> = {} as never): Promise<RangePage<E>> {
+  async range<Count extends number = number>(
+    options: QueryWith<Query, Count> & PageOptions & Without<No> = {} as never,
+  ): Promise<RangePage<E>> {
     const { bucket, gate, kvClient, view } = this.#parts;
     const taken = gate.take("index.range", options as Options);
     const selection = new Selection(taken, this.#maker.mayHaveDates);
@@ -120,7 +121,7 @@ export class BucketIndex<E, Query = IndexQuery, No extends string = never> {
           showing instanceof Promise
             ? await waitInTime(showing, left(), kvClient.sender, late)
             : showing;
-        if (entry !== undefined) entries.push(this.#checked(entry, read, selection));
+        if (entry !== undefined && this.#fitsDates(entry, read, selection)) entries.push(entry);
         for (const sibling of read.siblings) bytes += sibling.bytes.length;
       }
       after = page.next;
@@ -155,7 +156,7 @@ export class BucketIndex<E, Query = IndexQuery, No extends string = never> {
         kvClient.sender.throwIfEnded(options.signal);
         const showing = this.#maker.entryOf(read, namesOf(key), options);
         const entry = await kvClient.sender.unlessEnded(showing, options.signal);
-        if (entry !== undefined) yield this.#checked(entry, read, selection);
+        if (entry !== undefined && this.#fitsDates(entry, read, selection)) yield entry;
       }
       after = page.next;
       limit = LIMITS.max;
@@ -184,17 +185,18 @@ export class BucketIndex<E, Query = IndexQuery, No extends string = never> {
     });
   }
 
-  /** Throws if the caller would see a date that the index has put in another place. */
-  #checked(entry: E, { siblings }: RawRead, selection: Selection): E {
-    if (!selection.hasDates) return entry;
+  /** Whether the dates that the caller would see match the query. It warns if the index sees other ones. */
+  #fitsDates(entry: E, { siblings }: RawRead, selection: Selection): boolean {
+    if (!selection.hasDates) return true;
+    const { bucket, gate } = this.#parts;
     const shown = entry as Shown;
     const values = shown.siblings?.map(({ value }) => value) ?? [shown.value];
     const why = selection.whyMisdated(siblings, values, this.#fields);
-    if (why === undefined) return entry;
-    throw new CoterieError(
-      "INVALID",
-      `index "${this.name}" cannot order key ${JSON.stringify(shown.key)} by its date: ${why}`,
+    if (why === undefined) return true;
+    gate.warn(
+      `index "${this.name}" of bucket "${bucket}" cannot order some dates, so its queries can miss keys: ${why}`,
     );
+    return values.some((value) => selection.admitsDates(value, this.#fields));
   }
 
   /** One answer of a node. It may be short or empty, and still have a `next`. */

@@ -109,7 +109,9 @@ type Bounds<Value> = {
   /** Values below this one, in both directions. */
   readonly to?: Widened<Value> | undefined;
   /** Texts that begin with this. */
-  readonly prefix?: (Value extends string | Date ? string : { readonly onlyTextHasAPrefix: never }) | undefined;
+  readonly prefix?:
+    | (Value extends string | Date ? string : { readonly onlyTextHasAPrefix: never })
+    | undefined;
 };
 
 type Widened<Value> = Value extends string ? string : Value extends number ? number : Value;

@@ -30,11 +30,7 @@ export class Selection {
     this.#equals = Array.from(equals, (value, at) => plain(`equals[${at}]`, value));
     for (const [name, bound] of Object.entries({ from, to })) {
       if (bound instanceof Date && /^[+-]/.test(bound.toJSON()))
-        refuse(
-          name,
-          bound,
-          "in the years 0 to 9999, in which dates sort as text. For no limit, leave it out",
-        );
+        refuse(name, bound, "in the years 0 to 9999. For no limit, leave it out");
     }
     const lowest = to instanceof Date ? AFTER_FAR_DATES : undefined;
     this.#from = from === undefined ? lowest : plain("from", from);
@@ -82,19 +78,25 @@ export class Selection {
     for (const at of this.#dated) {
       const field = fields[at];
       if (field === undefined) continue;
-      const dates = shown
-        .flatMap((value) => valuesAt(value, field))
-        .filter((each) => each instanceof Date);
+      const dates = shown.flatMap((value) => datesAt(value, field));
       if (dates.length === 0) continue;
       const texts = stored.flatMap(({ bytes }) => valuesAt(parsed(bytes), field));
       const matching = texts.filter((text) => this.#admits(text, at));
       if (matching.length === 0)
         return `the nodes compare "${field}" as text. They compare moments once all have this release, and "coterie upgrade finalize" has rebuilt the index`;
-      const moments = new Set(dates.map((date) => millisecondOf(date.toJSON())));
+      const moments = new Set(dates.map(millisecondOf));
       if (!matching.some((text) => moments.has(millisecondOf(text))))
         return `the schema reads "${field}" as another moment than the index, which knows only ISO dates and takes a time without a zone as UTC. Store the date with its zone, as toISOString does`;
     }
     return undefined;
+  }
+
+  /** Whether the dates that a schema has restored in a value are those that the query asks for. */
+  admitsDates(shown: unknown, fields: readonly string[]): boolean {
+    return this.#dated.every((at) => {
+      const dates = datesAt(shown, fields[at] ?? "");
+      return dates.length === 0 || dates.some((date) => this.#admits(date, at));
+    });
   }
 
   #admits(value: unknown, at: number): boolean {
@@ -115,6 +117,11 @@ export class Selection {
       (prefix === undefined || (typeof value === "string" && value.startsWith(prefix)))
     );
   }
+}
+
+/** The JSON of each `Date` in a field. */
+function datesAt(shown: unknown, field: string): unknown[] {
+  return valuesAt(shown, field).flatMap((each) => (each instanceof Date ? [each.toJSON()] : []));
 }
 
 function millisecondOf(text: unknown): string | undefined {

@@ -17,8 +17,6 @@ export type IndexedMode = "siblings" | "lww" | "linearizable";
 
 export const TAGS = ["a", "b", "c"];
 export const RANKS = 10;
-/** Longer than a stored term. */
-export const NOTE = "note".repeat(66);
 /** Writes go to the newest keys. So each key is contended for a while, and then owed to every query. */
 const BUSY_KEYS = 4;
 const KEYS_MAX = 60;
@@ -114,7 +112,7 @@ export class IndexedKeys {
       id: ++this.#ids,
       tags,
       rank,
-      note: below(random, 4) === 0 ? NOTE + below(random, RANKS) : undefined,
+      note: below(random, 2) === 0 ? noteOf(below(random, RANKS)) : undefined,
     };
   }
 
@@ -168,6 +166,11 @@ export class IndexedKeys {
     const { bucket } = this;
     return group ? { bucket, key: NOTHING, groupedKey: { group, key } } : { bucket, key };
   }
+}
+
+/** Long texts that begin alike, in the order of their ranks. Most differ only after the part that an entry stores. */
+export function noteOf(rank: number): string {
+  return "note".repeat(rank < 3 ? 66 : 260) + rank;
 }
 
 function contentOf({ value }: Write): { value: Uint8Array; encoding: Encoding } {

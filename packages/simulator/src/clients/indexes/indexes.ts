@@ -13,7 +13,7 @@ import { faultOfEntries } from "../../cluster/index-faults.ts";
 import type { Harness } from "../harness.ts";
 import type { OptionalWorkload } from "../workload.ts";
 import { ExpiryTimes } from "./expiry-times.ts";
-import { IndexedKeys, type IndexedMode, NOTE, RANKS, TAGS, valuesOf } from "./indexed-keys.ts";
+import { IndexedKeys, type IndexedMode, noteOf, RANKS, TAGS, valuesOf } from "./indexed-keys.ts";
 import { WireCaller } from "./wire-caller.ts";
 
 const MODES: Readonly<Record<IndexedMode, BucketMode>> = {
@@ -24,8 +24,10 @@ const MODES: Readonly<Record<IndexedMode, BucketMode>> = {
 const INDEXES = [
   { name: "byRank", fields: ["rank"] },
   { name: "byTag", fields: ["tags", "rank"] },
-  { name: "byNote", fields: ["note"] },
+  { name: "byNote", fields: ["note", "rank"] },
 ];
+/** More than an index has, so that a node reads them in one step. */
+const ALL_ENTRIES = 1_000;
 const LAST_TRIES = { tries: 120 };
 
 type Index = (typeof INDEXES)[number];
@@ -69,7 +71,8 @@ async function judge(harness: Harness, clients: readonly QueryClient[]): Promise
   const buckets = clients.map(({ keys }) => keys.bucket);
   const fields = INDEXES.map((index) => index.fields);
   for (const { id } of cluster.ring.record.owners) {
-    const faultNow = () => faultOfEntries(cluster.node(id).disk, buckets, fields);
+    const faultNow = () =>
+      faultOfEntries(cluster.node(id).disk, buckets, fields, cluster.ring.record.featureLevel!);
     for (let { tries } = LAST_TRIES; tries > 0 && faultNow(); tries--) await world.sleep(500);
     const fault = faultNow();
     harness.blame("entries", undefined, fault && `at ${id}, ${fault}`);
@@ -82,6 +85,7 @@ class QueryClient {
   readonly #caller: WireCaller;
   readonly #times: ExpiryTimes;
   readonly #home: string | undefined;
+  readonly #beganInFirstFormat: boolean;
 
   constructor(
     harness: Harness,
@@ -95,6 +99,7 @@ class QueryClient {
     this.#harness = harness;
     this.#caller = caller;
     this.#home = home;
+    this.#beganInFirstFormat = harness.cluster.ring.record.featureLevel === INDEXES_LEVEL;
   }
 
   /** Declares indexes, as a program does at its start. Returns whether the bucket has them. */
@@ -124,19 +129,24 @@ class QueryClient {
   async browse(): Promise<void> {
     const { random } = this.#harness;
     const index = pick(random, INDEXES);
-    const equals = index.name === "byTag" && below(random, 2) === 0 ? [pick(random, TAGS)] : [];
+    const first = index.name === "byTag" ? pick(random, TAGS) : noteOf(below(random, RANKS));
+    const equals = index.fields.length > 1 && below(random, 2) === 0 ? [first] : [];
     const bound = (rank: number): Field | undefined => {
       if (below(random, 2) === 0) return undefined;
       const bounds: Record<string, Field | undefined> = {
         rank,
-        note: NOTE + rank,
+        note: noteOf(rank),
         tags: TAGS[rank >> 2],
       };
       return bounds[index.fields[equals.length]!];
     };
     const [from, to] = [below(random, RANKS), below(random, RANKS)].sort().map(bound);
     const options = { reverse: below(random, 2) === 0, strict: below(random, 4) > 0 };
-    await this.#query(index, { equals, from, to, ...options }, pick(random, [2, 5, 8, 100]));
+    await this.#query(
+      index,
+      { equals, from, to, ...options },
+      pick(random, [2, 5, 8, ALL_ENTRIES]),
+    );
   }
 
   /**
@@ -149,7 +159,9 @@ class QueryClient {
     // A drop that was in doubt may still take effect, so each attempt declares the indexes again.
     const compare = async (index: Index): Promise<boolean> => {
       const whole = { equals: [], reverse: false, strict: true };
-      const answered = (await this.open()) ? await this.#query(index, whole, 1_000) : undefined;
+      const answered = (await this.open())
+        ? await this.#query(index, whole, ALL_ENTRIES)
+        : undefined;
       if (!answered?.isWhole) return false;
       const reachedMs = this.#times.reachedMs("healed");
       const found = new Set(answered.matches.map(({ key }) => key));
@@ -186,6 +198,7 @@ class QueryClient {
     const request = { bucket, index: index.name, limit, ...asked, equals, from, to };
     const matches: AnsweredQuery["matches"][number][] = [];
     let isWhole = false;
+    let isOnePage = limit === ALL_ENTRIES;
     for (let after: Uint8Array = new Uint8Array(), failures = 0; !isWhole && failures < 2; ) {
       const { value: page } = await this.#caller.call(
         "queryIndex",
@@ -203,18 +216,28 @@ class QueryClient {
       }
       after = page.next;
       isWhole = after.length === 0;
+      isOnePage &&= isWhole;
     }
-    const isCut = index.name === "byNote";
+    const isCut = index.name === "byNote" && this.#beganInFirstFormat;
     const expired = {
       surelyMs: this.#times.passedMs(beganMs),
       perhapsMs: this.#times.reachedMs("amid faults"),
     };
-    const answered = { ...asked, fields: index.fields, beganMs, expired, isWhole, isCut, matches };
+    const answered = {
+      ...asked,
+      fields: index.fields,
+      beganMs,
+      expired,
+      isWhole,
+      isOnePage,
+      isCut,
+      matches,
+    };
     harness.count("query", isWhole ? "ok" : "failed");
     const fault = faultOfQuery(answered, writes);
     if (fault !== undefined) {
       const shown = matches.map(({ key, values }) => `${key}:${values.map(({ id }) => id)}`);
-      const about = `${JSON.stringify(request).replaceAll(NOTE, "…")} from ${beganMs.toFixed(1)} ms`;
+      const about = `${JSON.stringify(request).replace(/(note){2,}/g, "…")} from ${beganMs.toFixed(1)} ms`;
       harness.blame("queries", fault[0], `${fault[1]}: ${about} gave [${shown.join(" ")}]`);
     }
     return answered;

@@ -67,7 +67,7 @@ test("the program of the page on the feed prints its change", async () => {
 
 test("the program of the page on indexes prints what its comments say", async () => {
   const page = readFileSync(join(root, "docs/indexes.md"), "utf8");
-  const program = /^```ts\n([\s\S]*?)^```/m.exec(page)![1]!;
+  const program = [...page.matchAll(/^```ts\n([\s\S]*?)^```/gm)].map(([, block]) => block).join("");
   const promised = [...program.matchAll(/console\.log.*\/\/ (.*\n)/g)].map(([, line]) => line);
   expect(await runBlock(program)).toBe(promised.join(""));
 });

@@ -16,6 +16,7 @@ const SPANS_MAX = 32;
 /**
  * Remembers where scans of one index have met nothing but entries that had expired, or were for other views. Later
  * scans jump over these spans, so only the first one pays for them. A span that is forgotten only costs time.
+ * Scans see only what is committed, so a failed transaction cannot make a span wrong.
  */
 export class HiddenSpans {
   #spans: HiddenSpan[] = [];
@@ -45,11 +46,6 @@ export class HiddenSpans {
       { ...span, from: successor(key) },
     ]);
     if (hit.length > 0) this.#replace(hit, halves);
-  }
-
-  /** To be called when a transaction fails, because that brings back entries which a scan may not have seen. */
-  clear(): void {
-    this.#spans = [];
   }
 
   #replace(old: readonly HiddenSpan[], added: readonly HiddenSpan[]): void {

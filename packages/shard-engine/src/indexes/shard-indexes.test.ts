@@ -267,7 +267,7 @@ describe("a scan", () => {
     expect(keys).toEqual(["before"]);
     expect(scan(engine, { index, from: Uint8Array.of(...bound!, 0) }).tooManyAlike).toBe(true);
     expect(scan(engine, { index }, { equals: [`${LONG}7-7`] }).keys).toEqual(["7"]);
-  }, 60_000);
+  });
 
   test.each([false, true])(
     "reads expired entries only once, and sees what is written among them (reverse: %s)",

@@ -288,7 +288,6 @@ export class ShardIndexes implements RowObserver {
   afterTransaction(committed: boolean): void {
     this.#catalog.afterTransaction(committed);
     this.audit.afterTransaction(committed);
-    if (!committed) for (const { hiddenSpans } of this.#catalog.live) hiddenSpans.clear();
     if (committed && this.mustRenew) this.#damaged.clear();
   }
 

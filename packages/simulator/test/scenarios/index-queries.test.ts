@@ -361,7 +361,7 @@ it.each(["lww", "linearizable"] as const)(
     scenario.machine("n3").disk.commitMs = 200;
     await people.until(people.at("n1").operators.upgrades.finalize());
     for (const step of numbers(60)) {
-      expect(await people.find(`n${1 + (step % 3)}`, { prefix: '"z"' })).toBe("z");
+      expect(await people.find(`n${1 + (step % 3)}`, { prefix: '"z"', timeoutMs: 5_000 })).toBe("z");
       await scenario.run(200);
     }
     for (const node of scenario.cluster.nodes)

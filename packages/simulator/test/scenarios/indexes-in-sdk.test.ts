@@ -111,7 +111,6 @@ it("a declared index appears in a bucket that another program has dropped and cr
   const { world, cluster } = scenario;
   const other = await SdkProcess.start({ name: "other", world, cluster, random: world.random });
   await done(other.store.dropBucket("b"));
-  await done(other.store.createBucket("b", { mode: "lww" }));
   await done(other.store.bucket("b", { mode: "lww" }).put("k", { kind: "a", rank: 1 }));
   expect(await keysOf(index.range())).toEqual(["k"]);
 });

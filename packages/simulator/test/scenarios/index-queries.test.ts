@@ -361,11 +361,14 @@ it.each(["lww", "linearizable"] as const)(
     scenario.machine("n3").disk.commitMs = 200;
     await people.until(people.at("n1").operators.upgrades.finalize());
     for (const step of numbers(60)) {
-      expect(await people.find(`n${1 + (step % 3)}`, { prefix: '"z"', timeoutMs: 5_000 })).toBe("z");
+      expect(await people.find(`n${1 + (step % 3)}`, { prefix: '"z"', timeoutMs: 5_000 })).toBe(
+        "z",
+      );
       await scenario.run(200);
     }
     for (const node of scenario.cluster.nodes)
       expect((await people.until(node.stats())).indexes).toMatchObject([{ format: 2 }]);
+    for (const { disk } of scenario.cluster.nodes) disk.commitMs = 1;
     const whole = `${all(200)} z`;
     expect(await people.find("n1")).toBe(whole);
     for (const { reverse, page } of begun) {

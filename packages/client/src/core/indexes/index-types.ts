@@ -25,8 +25,8 @@ export type IndexQuery<T = unknown, Fields = undefined> = Fields extends readonl
  * compare a wrong call with an arbitrary form, and blame `equals` for whatever is wrong.
  */
 export type QueryWith<Query, Count extends number> = {
-  // The property 0 makes the compiler count the values.
-  readonly equals?: { readonly length: Count; readonly 0?: unknown } | undefined;
+  // The tuple makes the compiler count the values.
+  readonly equals?: { readonly length: Count } | readonly [never] | undefined;
 } & (number extends Count ? Query : FormWith<Query, Count>);
 
 type FormWith<Form, Count> = Form extends { readonly equals: { readonly length: infer Length } }

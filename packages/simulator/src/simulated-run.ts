@@ -347,7 +347,8 @@ export class SimulatedRun {
     await this.#operators.stop();
     await this.#identities.ended();
     // Nodes refuse a continuous backup until then.
-    if (this.#options.upgrades && (this.#options.backup || this.#options.indexes)) await this.#upgraders.complete();
+    if (this.#options.upgrades && (this.#options.backup || this.#options.indexes))
+      await this.#upgraders.complete();
     for (const { harness } of this.#loads) await harness.stop();
   }
 

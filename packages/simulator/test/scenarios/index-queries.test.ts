@@ -95,9 +95,12 @@ describe.each(["siblings", "lww", "linearizable"] as const)("in a bucket of mode
 
   it("a value that is written again with a later expiry is found until then", async () => {
     await begin(mode);
-    for (const ttlMs of [2_000, 20_000]) await people.put("n1", aged(1), { ttlMs });
-    await scenario.run(10_000);
-    expect(await people.find("n1")).toBe("k0");
+    await scenario.run(3_000);
+    for (const ttlMs of [50, 20_000]) await people.put("n1", aged(1), { ttlMs });
+    for (const ms of [100, 2_000]) {
+      await scenario.run(ms);
+      expect(await people.find("n1")).toBe("k0");
+    }
   });
 
   it("a fast clock hides no value, and a slow one shows an expired value as long as its gets do", async () => {

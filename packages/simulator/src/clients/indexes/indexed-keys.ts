@@ -61,6 +61,13 @@ export class IndexedKeys {
       : this.#write(pick(random, busy));
   }
 
+  /** Gives a key the highest rank so far, as an edit does to the time of the last change. */
+  async promote(): Promise<void> {
+    if (this.writes.size === 0) return;
+    const name = pick(this.#harness.random, [...this.writes.keys()]);
+    await this.#write(name, { ...this.#drawValue(), rank: RANKS + this.#ids });
+  }
+
   /** The values of a key, if it can be read now. */
   async read(name: string): Promise<IndexedValue[] | undefined> {
     const request = create(GetRequestSchema, { ...this.#placeOf(name), strict: true });
@@ -68,7 +75,7 @@ export class IndexedKeys {
     return value && valuesOf(value.siblings);
   }
 
-  async #write(name: string): Promise<void> {
+  async #write(name: string, value = this.#drawValue()): Promise<void> {
     const { random, world, cluster } = this.#harness;
     const known = this.writes.get(name)!.filter(({ context }) => context !== undefined);
     const base = this.mode === "siblings" && below(random, 3) > 0 ? known.at(-1) : undefined;
@@ -77,7 +84,7 @@ export class IndexedKeys {
     const expiresAtMs = expires
       ? Math.ceil(world.time.nowMs()) + below(random, pick(random, LIVES_MS_MAX))
       : Infinity;
-    const write = this.#begin(name, isDelete ? undefined : this.#drawValue(), base, expiresAtMs);
+    const write = this.#begin(name, isDelete ? undefined : value, base, expiresAtMs);
     const common = {
       ...this.#placeOf(name),
       strict: write.isStrict,

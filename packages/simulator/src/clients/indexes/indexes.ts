@@ -58,6 +58,7 @@ export const indexes: OptionalWorkload = {
       harness.repeat(150, () => client.keys.change());
       harness.repeat(300, () => client.keys.change());
       harness.repeat(400, () => client.browse());
+      harness.repeat(800, () => client.browseDuringEdit());
       harness.repeat(3_000, () => client.administer());
     }
     return { judge: () => harness.until(judge(harness, clients)) };
@@ -149,6 +150,11 @@ class QueryClient {
     );
   }
 
+  async browseDuringEdit(): Promise<void> {
+    const whole = { equals: [], reverse: false, strict: true };
+    await Promise.all([this.#query(INDEXES[0]!, whole, ALL_ENTRIES), this.keys.promote()]);
+  }
+
   /**
    * In the end, each index must show what gets show, also the writes that were sloppy or in doubt. Such a write may
    * still be on one replica alone, so a query that lacks it is repeated.
@@ -158,10 +164,10 @@ class QueryClient {
     const { bucket, writes } = this.keys;
     // A drop that was in doubt may still take effect, so each attempt declares the indexes again.
     const compare = async (index: Index): Promise<boolean> => {
+      // Only small pages show whether the shards have sorted the long texts.
+      const limit = index.name === "byNote" ? 1 : ALL_ENTRIES;
       const whole = { equals: [], reverse: false, strict: true };
-      const answered = (await this.open())
-        ? await this.#query(index, whole, ALL_ENTRIES)
-        : undefined;
+      const answered = (await this.open()) ? await this.#query(index, whole, limit) : undefined;
       if (!answered?.isWhole) return false;
       const reachedMs = this.#times.reachedMs("healed");
       const found = new Set(answered.matches.map(({ key }) => key));

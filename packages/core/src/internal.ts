@@ -10,6 +10,7 @@ export {
   withTypes,
 } from "./check-options.ts";
 export { durationMsOf, durationToText } from "./duration.ts";
+export { LEVEL_OF, RELEASE_OF_LEVEL } from "./feature-levels.ts";
 export { fieldAt } from "./field-path.ts";
 export { namesMoment, sortableMoment } from "./iso-moment.ts";
 export { checkJsonDepth, VALUE_DEPTH_MAX } from "./json-depth.ts";

@@ -2,7 +2,6 @@
 export { fairParts } from "./bounds.ts";
 export { cellsOf, isSoundCell } from "./cells.ts";
 export { whyBadRegionName, whyNoClusterRing, whyTooFewOwners } from "./cluster-ring.ts";
-export { CELLS_LEVEL, INDEXES_LEVEL, SECOND_INDEX_FORMAT_LEVEL } from "./feature-level.ts";
 export { ALL_REGIONS, type Layout, layoutName, layoutOfBucket, layoutsOf } from "./homes.ts";
 export { ownersIn, regionsOf } from "./owner.ts";
 export { hasSeveralRegions } from "./ring-record.ts";

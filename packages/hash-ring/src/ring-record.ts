@@ -8,7 +8,8 @@ import {
   isNodeId,
   type NodeId,
 } from "@coterie/core";
-import { CELLS_LEVEL, FEATURE_LEVEL, INDEXES_LEVEL } from "./feature-level.ts";
+import { LEVEL_OF } from "@coterie/core/internal";
+import { FEATURE_LEVEL } from "./feature-level.ts";
 import type { Owner } from "./owner.ts";
 
 /** The format of records of level 1. */
@@ -149,7 +150,7 @@ export function encodeRingRecord(record: RingRecord): Uint8Array {
     feeds = [],
   } = record;
   const writer = new ByteWriter(64 + 32 * (owners.length + next.length));
-  if (featureLevel === 1) writer.uint8(FORMAT_WITHOUT_LEVEL);
+  if (featureLevel < LEVEL_OF.levelInRecord) writer.uint8(FORMAT_WITHOUT_LEVEL);
   else writer.uint8(FORMAT).varint(featureLevel);
   writer.varint(record.epoch).varint(record.partitions).uint8(PHASES.indexOf(record.phase));
   writeOwners(writer, owners, featureLevel);
@@ -164,7 +165,10 @@ export function encodeRingRecord(record: RingRecord): Uint8Array {
   if (hasNames || buckets.length > 0) writeBuckets(writer, buckets, featureLevel);
   if (hasNames) writeNames(writer, reserved);
   if (hasGenerations) {
-    assert(featureLevel > 2, "feeds and generations of buckets need feature level 3");
+    assert(
+      featureLevel >= LEVEL_OF.feeds,
+      `feeds and generations of buckets need feature level ${LEVEL_OF.feeds}`,
+    );
     for (const generation of generations) writer.varint(generation);
   }
   if (feeds.length > 0) writeFeeds(writer, feeds);
@@ -188,11 +192,16 @@ export function decodeRingRecord(bytes: Uint8Array): RingRecord {
   const removed = readIds(reader);
   const change = phase === "stable" ? undefined : readChange(reader);
   const linearizable =
-    featureLevel > 1 && reader.remaining > 0 ? readBuckets(reader, featureLevel) : undefined;
+    featureLevel >= LEVEL_OF.linearizableBuckets && reader.remaining > 0
+      ? readBuckets(reader, featureLevel)
+      : undefined;
   const reserved = linearizable !== undefined && reader.remaining > 0 ? readNames(reader) : [];
   const generations =
-    featureLevel > 2 && reader.remaining > 0 ? readGenerations(reader, linearizable!) : undefined;
-  const feeds = featureLevel > 2 && reader.remaining > 0 ? readFeeds(reader) : undefined;
+    featureLevel >= LEVEL_OF.bucketChanges && reader.remaining > 0
+      ? readGenerations(reader, linearizable!)
+      : undefined;
+  const feeds =
+    featureLevel >= LEVEL_OF.feeds && reader.remaining > 0 ? readFeeds(reader) : undefined;
   reader.end();
   if (owners.length === 0) throw new CodecError("a ring record without owners");
   if ((next.length === 0) !== (phase === "stable")) {
@@ -203,7 +212,7 @@ export function decodeRingRecord(bytes: Uint8Array): RingRecord {
   }
   if (!isAscending(removed)) throw new CodecError("removed nodes out of order");
   const record = { epoch, partitions, phase, owners, next, change, removed };
-  if (featureLevel === 1) return record;
+  if (featureLevel < LEVEL_OF.levelInRecord) return record;
   if (linearizable?.length === 0 && reserved.length === 0 && generations === undefined) {
     throw new CodecError("a ring record with an empty list of linearizable buckets");
   }
@@ -222,7 +231,8 @@ function readLevel(reader: ByteReader): number {
   if (format === FORMAT_WITHOUT_LEVEL) return 1;
   if (format !== FORMAT) throw new CodecError(`a ring record of format ${format}`);
   const level = reader.varint();
-  if (level < 2) throw new CodecError(`a ring record of format ${format} and level ${level}`);
+  if (level < LEVEL_OF.levelInRecord)
+    throw new CodecError(`a ring record of format ${format} and level ${level}`);
   if (level > FEATURE_LEVEL) {
     throw new CodecError(
       `a ring record of feature level ${level}, and this version knows levels up to ${FEATURE_LEVEL}: a newer release wrote it`,
@@ -238,18 +248,18 @@ function writeOwners(writer: ByteWriter, owners: readonly Owner[], level: number
     writer.block(encodeUtf8(id)).varint(weight).block(encodeUtf8(zone)).block(encodeUtf8(seat));
     writeRegion(writer, region, level);
     assert(cell === "" || isNodeId(cell), `"${cell}" cannot name a cell`);
-    if (level >= CELLS_LEVEL) writer.block(encodeUtf8(cell));
-    else assert(cell === "", `cells need feature level ${CELLS_LEVEL}`);
+    if (level >= LEVEL_OF.cells) writer.block(encodeUtf8(cell));
+    else assert(cell === "", `cells need feature level ${LEVEL_OF.cells}`);
   }
 }
 
 function writeRegion(writer: ByteWriter, region: string | undefined, level: number): void {
-  if (level > 2) writer.block(encodeUtf8(region ?? ""));
-  else assert(!region, "regions need feature level 3");
+  if (level >= LEVEL_OF.regions) writer.block(encodeUtf8(region ?? ""));
+  else assert(!region, `regions need feature level ${LEVEL_OF.regions}`);
 }
 
 function readRegion(reader: ByteReader, level: number): string {
-  return level > 2 ? decodeUtf8(reader.block()) : "";
+  return level >= LEVEL_OF.regions ? decodeUtf8(reader.block()) : "";
 }
 
 function byId(a: Owner, b: Owner): number {
@@ -264,7 +274,7 @@ function readOwners(reader: ByteReader, level: number): Owner[] {
     const zone = decodeUtf8(reader.block());
     const seat = readId(reader);
     const region = readRegion(reader, level);
-    const cell = level >= CELLS_LEVEL ? decodeUtf8(reader.block()) : "";
+    const cell = level >= LEVEL_OF.cells ? decodeUtf8(reader.block()) : "";
     if (cell !== "" && !isNodeId(cell)) throw new CodecError(`a ring record with a cell "${cell}"`);
     if (weight < 1 || weight > 100) throw new CodecError(`an owner of weight ${weight}`);
     owners.push({
@@ -311,14 +321,17 @@ function writeBuckets(
   buckets: readonly LinearizableBucket[],
   level: number,
 ): void {
-  assert(level > 1, "linearizable buckets need feature level 2");
+  assert(
+    level >= LEVEL_OF.linearizableBuckets,
+    `linearizable buckets need feature level ${LEVEL_OF.linearizableBuckets}`,
+  );
   writer.varint(buckets.length);
   for (const { name, n, home, indexes = [] } of buckets) {
     writeName(writer, name);
     writer.uint8(n);
     writeRegion(writer, home, level);
-    if (level >= INDEXES_LEVEL) writeIndexes(writer, indexes);
-    else assert(indexes.length === 0, `indexes need feature level ${INDEXES_LEVEL}`);
+    if (level >= LEVEL_OF.indexes) writeIndexes(writer, indexes);
+    else assert(indexes.length === 0, `indexes need feature level ${LEVEL_OF.indexes}`);
   }
 }
 
@@ -359,7 +372,7 @@ function readBuckets(reader: ByteReader, level: number): LinearizableBucket[] {
     const n = reader.uint8();
     if (n === 0) throw new CodecError("a linearizable bucket without replicas");
     const home = readRegion(reader, level);
-    const indexes = level >= INDEXES_LEVEL ? readIndexes(reader) : [];
+    const indexes = level >= LEVEL_OF.indexes ? readIndexes(reader) : [];
     buckets.push({ name, n, ...(home !== "" && { home }), ...(indexes.length > 0 && { indexes }) });
   }
   if (!isAscending(buckets.map(({ name }) => name))) {

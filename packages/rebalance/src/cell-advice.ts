@@ -1,9 +1,9 @@
 // What an operator is told about cells, in a plan and in the status. The only cures are a join and a regrouping,
 // because Kubernetes can neither remove nor replace a pod of the operator's choice.
 
-import { nodesInWords } from "@coterie/core/internal";
+import { LEVEL_OF, nodesInWords } from "@coterie/core/internal";
 import { compareRings, type Owner, type Ring, type RingRecord } from "@coterie/hash-ring";
-import { CELLS_LEVEL, cellsOf, ownersIn, regionsOf } from "@coterie/hash-ring/internal";
+import { cellsOf, ownersIn, regionsOf } from "@coterie/hash-ring/internal";
 import {
   type CellRules,
   incompleteCells,
@@ -21,7 +21,7 @@ const REGROUP = "`coterie ring regroup`";
 
 /** Sentences about the cells of a stable ring, or about those that its change will leave. It builds several rings. */
 export function cellAdvice(record: RingRecord, n = 3): string[] {
-  if ((record.featureLevel ?? 1) < CELLS_LEVEL) return [];
+  if ((record.featureLevel ?? 1) < LEVEL_OF.cells) return [];
   const all = record.change === undefined ? record.owners : record.next;
   const regions = regionsOf(all);
   return regions.flatMap((region) => {

@@ -1,8 +1,9 @@
 // What cells add to the orders of operators: when they are chosen, and which named ones are refused.
 
 import type { NodeId } from "@coterie/core";
+import { LEVEL_OF } from "@coterie/core/internal";
 import type { Owner, RingRecord } from "@coterie/hash-ring";
-import { CELLS_LEVEL, ownersIn, regionsOf } from "@coterie/hash-ring/internal";
+import { ownersIn, regionsOf } from "@coterie/hash-ring/internal";
 import { incompleteCells, zonesOf } from "./cell-rules.ts";
 import { chooseCells } from "./choose-cells.ts";
 import { regroupCells } from "./form-cells.ts";
@@ -22,10 +23,10 @@ export function withCells(
   n = 3,
   full?: ReadonlySet<NodeId>,
 ): readonly Owner[] | string {
-  if (featureLevel < CELLS_LEVEL) {
+  if (featureLevel < LEVEL_OF.cells) {
     return choice === "chosen"
       ? after
-      : `cells need feature level ${CELLS_LEVEL}: run "coterie upgrade finalize" when all nodes have this release`;
+      : `cells need feature level ${LEVEL_OF.cells}: run "coterie upgrade finalize" when all nodes have this release`;
   }
   if (choice === "named") {
     const isJoin = owners.length > 0 && after.length > owners.length;

@@ -1,5 +1,6 @@
 // What regions add to the orders of operators. A region joins or leaves when one change names all its owners.
 
+import { LEVEL_OF } from "@coterie/core/internal";
 import type { Owner, RingRecord } from "@coterie/hash-ring";
 import {
   ownersIn,
@@ -9,15 +10,14 @@ import {
 } from "@coterie/hash-ring/internal";
 import { type ChangeVerdict, changeInWords, refused } from "./change-orders.ts";
 
-const NOT_FINALIZED =
-  'regions need feature level 3: run "coterie upgrade finalize" when all nodes have this release';
+const NOT_FINALIZED = `regions need feature level ${LEVEL_OF.regions}: run "coterie upgrade finalize" when all nodes have this release`;
 
 /** Names the only region of a cluster, which becomes the home of its linearizable buckets. Nothing moves. */
 export function nameRegion(record: RingRecord, region: string): ChangeVerdict {
   const { epoch, owners, linearizable, featureLevel = 1 } = record;
   const why = whyBadRegionName(region);
   if (why !== undefined) return refused(why);
-  if (featureLevel < 3) return refused(NOT_FINALIZED);
+  if (featureLevel < LEVEL_OF.regions) return refused(NOT_FINALIZED);
   if (record.phase !== "stable")
     return refused(`${changeInWords(record)} is in progress: wait for it`);
   const regions = regionsOf(owners);
@@ -50,7 +50,7 @@ export function whyRegionsMixed(
     );
   }
   if (joining.every(({ region }) => region === undefined)) return undefined;
-  if (featureLevel < 3) return NOT_FINALIZED;
+  if (featureLevel < LEVEL_OF.regions) return NOT_FINALIZED;
   return "the present owners have no region: name theirs first, with `coterie ring name-region NAME`";
 }
 

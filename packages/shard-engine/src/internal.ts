@@ -1,7 +1,6 @@
 // For the other packages of Coterie. These names may change in any release.
 
 export { summaryOf } from "@coterie/caspaxos/internal";
-export { INDEXES_LEVEL } from "@coterie/hash-ring/internal";
 export {
   contentFlags,
   FIRST_KEY,

@@ -1,4 +1,5 @@
 import { assert, CodecError } from "@coterie/core";
+import { LEVEL_OF } from "@coterie/core/internal";
 import type { CollectionAnswer, CollectionQuestion } from "./commands/collection-commands.ts";
 import type {
   LinearizableRead,
@@ -27,8 +28,6 @@ import { damagedMeta } from "./meta/meta-space.ts";
 import { type ShardEngineOptions, ShardParts } from "./shard-parts.ts";
 import { type OrderedStore, type OrderedTransaction, StorageError } from "./store/ordered-store.ts";
 
-/** From this feature level on, no release will run here that needs the old layout of the store. */
-const STORE_LAYOUT_LEVEL = 3;
 /** The background work waits this long, in milliseconds, before it repeats a step that it could not do. */
 const BUSY_PAUSE_MS = 20;
 const FAILED_PAUSE_MS = 1_000;
@@ -318,7 +317,7 @@ export class ShardEngine {
   /** If this fails, the store works on in its old layout, and the next commit tries again. */
   #upgradeLayout(): void {
     const level = this.#parts.meta.shardRing?.ring.record.featureLevel ?? 1;
-    if (level < STORE_LAYOUT_LEVEL) return;
+    if (level < LEVEL_OF.storeLayouts) return;
     try {
       this.#store.upgradeLayout?.(level);
     } catch (error) {

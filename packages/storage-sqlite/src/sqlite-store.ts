@@ -1,5 +1,6 @@
 import { existsSync, statSync } from "node:fs";
 import { assert } from "@coterie/core";
+import { LEVEL_OF } from "@coterie/core/internal";
 import {
   markAllRecovering,
   type OrderedStore,
@@ -7,7 +8,6 @@ import {
   type Space,
   type StoreStats,
 } from "@coterie/shard-engine";
-import { INDEXES_LEVEL } from "@coterie/shard-engine/internal";
 import type Database from "better-sqlite3";
 import { BackgroundSync } from "./background-sync.ts";
 import { DiskReserve } from "./disk-reserve.ts";
@@ -62,8 +62,6 @@ const DIRECT_TUNING = { cacheMiB: 64, checkpointPages: 16_000, walPagesMax: 32_0
 const LOGGED_TUNING = { cacheMiB: 12, checkpointPages: 256, walPagesMax: 4_000 };
 /** For this long, `close` moves rows out of the commit log. The next start reads the rest. */
 const CLOSE_DRAIN_MS = 1_000;
-/** From this feature level on, no release will run here that would change keys without their links. */
-const LINKS_LEVEL = 5;
 
 /**
  * An ordered store in one SQLite file, with a table WITHOUT ROWID for each space and a write-ahead log. It has exactly
@@ -258,8 +256,8 @@ export class SqliteStore implements OrderedStore {
 
   /** Changes the tables in one small transaction for each format. `maintain` then converts the rows. */
   upgradeLayout(featureLevel = 0): void {
-    const needsLinks = featureLevel >= LINKS_LEVEL && !this.#direct.isLinked;
-    const needsEntries = featureLevel >= INDEXES_LEVEL && !this.hasIndexEntries;
+    const needsLinks = featureLevel >= LEVEL_OF.linkedKeys && !this.#direct.isLinked;
+    const needsEntries = featureLevel >= LEVEL_OF.indexes && !this.hasIndexEntries;
     if (this.#hasCommitLog && !needsLinks && !needsEntries) return;
     this.#assertFree();
     try {

@@ -1,4 +1,5 @@
 import { type Definitions, linearizableBucketsOf, type Manifest } from "@coterie/backup/internal";
+import { LEVEL_OF } from "@coterie/core/internal";
 import { countToText, quantityToText } from "../output/table.ts";
 
 const NAMES_MAX = 10;
@@ -42,7 +43,7 @@ export function linearizableGapsInWords(manifest: Manifest, only?: string): read
   if (uncut.length > 0) {
     const why =
       manifest.uncutBuckets === undefined
-        ? "the cluster was below feature level 6, which `coterie upgrade finalize` raises"
+        ? `the cluster was below feature level ${LEVEL_OF.cuts}, which \`coterie upgrade finalize\` raises`
         : "too few of their replicas answered";
     gaps.push(`the backup may have parts of transactions in ${uncut.join(", ")}, because ${why}`);
   }

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import type { Command } from "@commander-js/extra-typings";
 import { type Directory, openBackup, saveBucket } from "@coterie/backup/internal";
 import type { BucketInfo } from "@coterie/client";
+import { LEVEL_OF } from "@coterie/core/internal";
 import { linearizableGapsInWords } from "../backup/backup-text.ts";
 import { flawInWords } from "../backup/damage-text.ts";
 import { withWordedFaults } from "../backup/fault-text.ts";
@@ -144,7 +145,7 @@ function fromCut(
     if (manifest.uncutBuckets === undefined)
       throw new CliError(
         "usage",
-        "--snapshot needs feature level 6: run `coterie upgrade finalize` first",
+        `--snapshot needs feature level ${LEVEL_OF.cuts}: run \`coterie upgrade finalize\` first`,
       );
     if (manifest.droppedBuckets?.includes(name))
       throw new CliError("bucket_unknown", `bucket "${name}" was dropped during the export`);

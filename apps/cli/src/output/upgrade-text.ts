@@ -1,8 +1,5 @@
-import { nodesInWords } from "@coterie/core/internal";
+import { LEVEL_OF, nodesInWords } from "@coterie/core/internal";
 import type { GetStatusResponse } from "@coterie/wire";
-
-/** From this feature level on, nodes link their keys. */
-const LINKS_LEVEL = 5;
 
 /** The releases that nodes run, with the nodes of each: `0.1.0 on n3, 0.2.0 on n1 n2`. */
 function releasesInWords({ nodes }: GetStatusResponse): string {
@@ -33,7 +30,7 @@ export function upgradeAdvice(
 /** How far the nodes have linked their keys. Undefined if they have not begun, or if none of them tells. */
 export function linkingInWords({ featureLevel, nodes }: GetStatusResponse): string | undefined {
   const shares = nodes.flatMap(({ linkedShare }) => linkedShare ?? []);
-  if (featureLevel < LINKS_LEVEL || shares.length === 0) return undefined;
+  if (featureLevel < LEVEL_OF.linkedKeys || shares.length === 0) return undefined;
   const linking = nodes.filter(({ linkedShare = 1 }) => linkedShare < 1);
   if (linking.length > 0) {
     const percent = Math.floor((100 * shares.reduce((sum, share) => sum + share)) / shares.length);

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Command, Option } from "@commander-js/extra-typings";
-import { nodesInWords } from "@coterie/core/internal";
+import { LEVEL_OF, nodesInWords } from "@coterie/core/internal";
 import {
   AmendRingChangeRequest_Order as Order,
   type RingChangeState,
@@ -48,7 +48,6 @@ type Change =
 /** Long, because a step needs majorities of owners, and each owner may be slow. */
 const STEP_TIMEOUT_MS = 30_000;
 const LOOK_AGAIN_MS = 2_000;
-const CELLS_LEVEL = 6;
 const WHOLE_REGION = "all owners of this region, in place of their ids";
 const ACCEPT_LOSS = "continue although too few old replicas are left, and writes may be lost";
 const FOR_EVER = "confirm that no pod of Kubernetes will ever have this id again";
@@ -147,7 +146,7 @@ async function regroupingOf(named: readonly string[], options: CellOptions): Pro
     if (id !== undefined && name !== undefined) return { name, owners: [id] };
     throw new CliError("usage", `"${each}" names no cell: write ID/CELL, such as n4/c2`);
   });
-  await requireFinalized(options, "ring regroup", CELLS_LEVEL);
+  await requireFinalized(options, "ring regroup", LEVEL_OF.cells);
   const { cell } = options;
   return { case: "regroup", value: { cells, ...(cell !== undefined && { cell }) } };
 }
@@ -170,9 +169,10 @@ async function joinOf(
   }
   const nodes = parts.map(([id]) => id!);
   const zones = parts.some(({ length }) => length > 1) ? parts.map(([, own = zone]) => own) : [];
-  if (cell !== undefined) await requireFinalized(options, "--cell", CELLS_LEVEL);
-  else if (region !== undefined) await requireFinalized(options, "--region");
-  else if (zones.length > 0) await requireFinalized(options, "ID:ZONE in place of --zone");
+  if (cell !== undefined) await requireFinalized(options, "--cell", LEVEL_OF.cells);
+  else if (region !== undefined) await requireFinalized(options, "--region", LEVEL_OF.regions);
+  else if (zones.length > 0)
+    await requireFinalized(options, "ID:ZONE in place of --zone", LEVEL_OF.zonesOfJoiners);
   return {
     case: "join",
     value: {
@@ -218,7 +218,7 @@ function defineOrders(command: Command, terminal: Terminal): void {
   define("name-region", "name the region of the present owners, so that another region can join")
     .argument("<region>")
     .action(async (region, options) => {
-      await requireFinalized(options, "a region");
+      await requireFinalized(options, "a region", LEVEL_OF.regions);
       await act(options, Order.NAME_REGION, { region });
     });
   defineForce(command, terminal);

@@ -31,7 +31,7 @@ export async function nodesOrRegion(nodes: string[], options: RegionOptions): Pr
 export async function requireFinalized(
   options: ClusterOptions,
   what: string,
-  level = 3,
+  level: number,
 ): Promise<void> {
   const { featureLevel } = await new ClusterAdmin(options).ask("getStatus", {});
   if (featureLevel >= level) return;

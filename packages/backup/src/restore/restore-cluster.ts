@@ -1,6 +1,7 @@
 import type { Store } from "@coterie/client/core";
 import { mapConcurrently } from "@coterie/client/core";
 import { compareBytes, fromHex, toHex } from "@coterie/core";
+import { LEVEL_OF } from "@coterie/core/internal";
 import { parseRowKey } from "@coterie/shard-engine";
 import { EMPTY_VERSIONS, encodeVersions } from "@coterie/versions";
 import {
@@ -58,7 +59,6 @@ const PAGES_AT_ONCE = 8;
 /** How often the progress is stored. */
 const SAVE_MS = 1_000;
 const NO_VERSIONS = encodeVersions(EMPTY_VERSIONS);
-const GROUPS_LEVEL = 3;
 
 export interface Restored {
   /** Rows of the backup that the cluster has taken. */
@@ -230,8 +230,8 @@ function bucketsToSkip(
 
 /** Nodes would refuse only the first row of a group, when others are restored already. */
 function checkGroups({ featureLevel }: GetStatusResponse, groupedBucket: string | undefined): void {
-  if (groupedBucket === undefined || featureLevel >= GROUPS_LEVEL) return;
-  throw new BackupError({ type: "groupsNeedLevel", bucket: groupedBucket, level: GROUPS_LEVEL });
+  if (groupedBucket === undefined || featureLevel >= LEVEL_OF.groups) return;
+  throw new BackupError({ type: "groupsNeedLevel", bucket: groupedBucket, level: LEVEL_OF.groups });
 }
 
 /** Throws `BackupError` unless it is certain that the cluster has no data. `existing`: a bucket that was asked for. */

@@ -10,9 +10,6 @@ import type { RowFile } from "../model/manifest.ts";
 import type { Cluster } from "../ports/cluster.ts";
 import type { Directory } from "../ports/directory.ts";
 
-/** Nodes take cuts from this feature level on. */
-export const CUTS_LEVEL = 6;
-
 const RENEW_MS = 60_000;
 const PAUSE_MS = 1_000;
 /** The changed keys that are sorted in memory for one file. */

@@ -1,6 +1,7 @@
 import type { MessageInitShape } from "@bufbuild/protobuf";
 import { mapConcurrently } from "@coterie/client/core";
 import { sleep } from "@coterie/core";
+import { LEVEL_OF } from "@coterie/core/internal";
 import { parseRowKey } from "@coterie/shard-engine";
 import type {
   BackupRow,
@@ -23,7 +24,7 @@ import {
 import type { Cluster } from "../ports/cluster.ts";
 import type { Directory } from "../ports/directory.ts";
 import { type BackupLock, type Machine, randomId } from "../ports/machine.ts";
-import { BackupCut, CUTS_LEVEL } from "./backup-cut.ts";
+import { BackupCut } from "./backup-cut.ts";
 
 export interface SaveOptions {
   readonly cluster: Cluster;
@@ -183,7 +184,7 @@ export class ClusterSaver {
 
   async #needsCut(): Promise<boolean> {
     if (this.#linearizable.length === 0) return false;
-    return (await this.#cluster.ask("getStatus", {})).featureLevel >= CUTS_LEVEL;
+    return (await this.#cluster.ask("getStatus", {})).featureLevel >= LEVEL_OF.cuts;
   }
 
   async #saveCut(cut: BackupCut, cursor: Uint8Array): Promise<void> {

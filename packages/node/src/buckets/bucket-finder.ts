@@ -1,4 +1,5 @@
 import type { Clock, NodeId, Timers } from "@coterie/core";
+import { LEVEL_OF } from "@coterie/core/internal";
 import { whyTooFewOwners } from "@coterie/hash-ring/internal";
 import type { Bucket } from "@coterie/quorum";
 import { Error_Code, type Bucket as WireBucket } from "@coterie/wire";
@@ -21,8 +22,6 @@ import { LinearizableNames } from "./linearizable-names.ts";
 import { OwnerInquiry, type OwnerInquiryParts } from "./owner-inquiry.ts";
 import { SharedQuestions } from "./shared-questions.ts";
 
-/** Nodes of earlier feature levels do not know buckets with data types, and would store nothing for them. */
-const TYPES_LEVEL = 2;
 /** How long a new bucket waits for the newest ring if it can also be created without it. */
 const OPTIONAL_RING_WAIT_MS = 500;
 /** How long a request waits for the newest ring if it cannot go on without it. */
@@ -300,8 +299,9 @@ export class BucketFinder {
   #whyTooEarly({ name, mode, ttlMs }: Definition): string | undefined {
     if (mode !== "types") return undefined;
     const record = this.#installedRing.ring?.record;
-    if (ttlMs !== undefined) return whyNotFinalized(record, "a time to live for data types");
-    return whyNotFinalized(record, `bucket "${name}"`, TYPES_LEVEL);
+    if (ttlMs !== undefined)
+      return whyNotFinalized(record, "a time to live for data types", LEVEL_OF.expiringDataTypes);
+    return whyNotFinalized(record, `bucket "${name}"`, LEVEL_OF.dataTypes);
   }
 
   /**

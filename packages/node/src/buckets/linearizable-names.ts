@@ -1,10 +1,8 @@
 import { type Clock, sleep, type Timers } from "@coterie/core";
+import { LEVEL_OF } from "@coterie/core/internal";
 import { featureLevelOf } from "../cluster/feature-levels.ts";
 import type { InstalledRing } from "../ring/installed/installed-ring.ts";
 import type { RingRegisterClient } from "../ring/register/ring-register-client.ts";
-
-/** There are no linearizable buckets below this feature level. */
-const LINEARIZABLE_LEVEL = 2;
 
 /** Pause before looking again whether a reservation has ended. */
 const RESERVATION_PAUSE_MS = 20;
@@ -45,7 +43,7 @@ export class LinearizableNames {
   /** Whether the cluster has reached the feature level that linearizable buckets need. */
   get areSupported(): boolean {
     const { ring } = this.#installedRing;
-    return ring !== undefined && featureLevelOf(ring.record) >= LINEARIZABLE_LEVEL;
+    return ring !== undefined && featureLevelOf(ring.record) >= LEVEL_OF.linearizableBuckets;
   }
 
   /**

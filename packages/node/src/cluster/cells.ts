@@ -1,12 +1,7 @@
 import type { NodeId } from "@coterie/core";
+import { LEVEL_OF } from "@coterie/core/internal";
 import type { Owner, RingRecord } from "@coterie/hash-ring";
-import {
-  CELLS_LEVEL,
-  cellsOf,
-  isSoundCell,
-  ownersIn,
-  regionsOf,
-} from "@coterie/hash-ring/internal";
+import { cellsOf, isSoundCell, ownersIn, regionsOf } from "@coterie/hash-ring/internal";
 
 /** Whether the old or the new owners are in several cells. If not, every release knows the placement. */
 export function hasCells({ owners, next }: RingRecord): boolean {
@@ -33,7 +28,7 @@ export function couldRegroup(
   { owners, phase, featureLevel = 1 }: RingRecord,
   defaultN: number,
 ): boolean {
-  if (phase !== "stable" || featureLevel < CELLS_LEVEL) return false;
+  if (phase !== "stable" || featureLevel < LEVEL_OF.cells) return false;
   return regionsOf(owners)
     .map((region) => ownersIn(owners, region))
     .some((all) => all.length >= 2 * Math.max(3, defaultN) && !all.some(({ cell }) => cell));

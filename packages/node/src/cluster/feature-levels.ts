@@ -1,12 +1,10 @@
+import { LEVEL_OF, RELEASE_OF_LEVEL } from "@coterie/core/internal";
 import { FEATURE_LEVEL, type RingRecord } from "@coterie/hash-ring";
 import type { NodeHello } from "@coterie/wire";
 
-/** The release that brought each feature level, from level 1 on. */
-const RELEASES = ["0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"] as const;
-
 /** The first release that knows the level. */
 export function releaseOf(level: number): string {
-  return RELEASES[level - 1] ?? `one later than ${RELEASES[FEATURE_LEVEL - 1]}`;
+  return RELEASE_OF_LEVEL[level - 1] ?? `one later than ${RELEASE_OF_LEVEL[FEATURE_LEVEL - 1]}`;
 }
 
 /** The level that is in force under this ring. */
@@ -18,7 +16,7 @@ export function featureLevelOf({ featureLevel = 1 }: Pick<RingRecord, "featureLe
 export function whyNotFinalized(
   record: Pick<RingRecord, "featureLevel"> | undefined,
   what: string,
-  needed = 3,
+  needed: number,
 ): string | undefined {
   const level = featureLevelOf(record ?? {});
   if (level >= needed) return undefined;
@@ -28,8 +26,8 @@ export function whyNotFinalized(
 /** Why the keys of such a bucket cannot have groups yet. Undefined if they can. */
 export function whyNoGroups(record: RingRecord, isLinearizable: boolean): string | undefined {
   return isLinearizable
-    ? whyNotFinalized(record, "a group of linearizable keys", 5)
-    : whyNotFinalized(record, "a group of keys");
+    ? whyNotFinalized(record, "a group of linearizable keys", LEVEL_OF.linearizableGroups)
+    : whyNotFinalized(record, "a group of keys", LEVEL_OF.groups);
 }
 
 /** The highest level that a node knows, by what it says. Release 0.1.0 says nothing. */

@@ -1,4 +1,5 @@
 import type { NodeId } from "@coterie/core";
+import { LEVEL_OF } from "@coterie/core/internal";
 import type { CollectableRow } from "@coterie/shard-engine";
 import { Refusal } from "@coterie/wire";
 import { PassLoop } from "../background/pass-loop.ts";
@@ -52,7 +53,7 @@ export class ExpiredValueRemover {
     if (readiness.whyNotReady !== undefined) return;
     const { ring } = cluster;
     // Release 0.3.0 would extend such a tombstone in place of the value that a touch has read.
-    if (featureLevelOf(ring.record) < 4) return;
+    if (featureLevelOf(ring.record) < LEVEL_OF.expiryTombstones) return;
     const { blocked, ring_change } = collectionLeader.waiting;
     // Usually a round removes the whole row, which is less work.
     if (blocked + ring_change === 0 && ring.record.owners.every(({ id }) => this.#isUp(id))) return;

@@ -1,6 +1,6 @@
 import { majorityOf } from "@coterie/caspaxos/internal";
 import { bytesEqual } from "@coterie/core";
-import { nodesInWords } from "@coterie/core/internal";
+import { LEVEL_OF, nodesInWords } from "@coterie/core/internal";
 import { oldAndNewOwners, type RingRecord, RingView } from "@coterie/hash-ring";
 import type { Bucket } from "@coterie/quorum";
 import type { Feed } from "@coterie/shard-engine/internal";
@@ -158,7 +158,7 @@ export class FeedReader {
       const sentence = `bucket "${name}" has no feed: run "coterie feed enable ${name}" first`;
       return failure(
         Error_Code.INVALID,
-        whyNotFinalized(cluster.ring.record, "a feed") ?? sentence,
+        whyNotFinalized(cluster.ring.record, "a feed", LEVEL_OF.feeds) ?? sentence,
       );
     }
     const { record, feed, bucket } = target;

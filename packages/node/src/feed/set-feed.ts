@@ -1,4 +1,5 @@
 import type { NodeId } from "@coterie/core";
+import { LEVEL_OF } from "@coterie/core/internal";
 import { oldAndNewOwners, type RingRecord } from "@coterie/hash-ring";
 import type { ChangeVerdict } from "@coterie/rebalance";
 import type { Feed } from "@coterie/shard-engine/internal";
@@ -31,7 +32,11 @@ export async function setFeed(
   const why =
     whyInvalid(request) ??
     (isLinearizable
-      ? whyNotFinalized(cluster.ring.record, "the feed of a linearizable bucket", 5)
+      ? whyNotFinalized(
+          cluster.ring.record,
+          "the feed of a linearizable bucket",
+          LEVEL_OF.linearizableFeeds,
+        )
       : undefined);
   if (why !== undefined) return failure(Error_Code.INVALID, why);
   const outcome = await ringRegister.replaceRecord((record) =>

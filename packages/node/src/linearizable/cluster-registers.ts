@@ -1,4 +1,5 @@
 import type { NodeId } from "@coterie/core";
+import { LEVEL_OF } from "@coterie/core/internal";
 import { oldAndNewOwners } from "@coterie/hash-ring";
 import {
   type Failed,
@@ -87,7 +88,7 @@ export class ClusterRegisters implements Registers {
   }
 
   get sharesChecks(): boolean {
-    return featureLevelOf(this.#parts.cluster.ring.record) >= 6;
+    return featureLevelOf(this.#parts.cluster.ring.record) >= LEVEL_OF.sharedChecks;
   }
 
   /** This node may have no call at the leader. So it sends a probe, and has the verdict at a later look. */

@@ -1,3 +1,4 @@
+import { LEVEL_OF } from "@coterie/core/internal";
 import { type LinearizableBucket, type RingRecord, RingView } from "@coterie/hash-ring";
 import { ALL_REGIONS, ownersIn } from "@coterie/hash-ring/internal";
 import type { ReplaceOutcome, RingRegister } from "@coterie/rebalance";
@@ -87,7 +88,7 @@ export class LinearizableBuckets {
     const n = asked.n || REPLICAS_DEFAULT;
     const why = whyInvalidBucketName(name) ?? whyRefused("whyNotLinearizable", asked, n);
     if (why !== undefined) return failure(Error_Code.INVALID, why);
-    if (featureLevelOf(cluster.ring.record) < 2) {
+    if (featureLevelOf(cluster.ring.record) < LEVEL_OF.linearizableBuckets) {
       return failure(
         Error_Code.INVALID,
         "linearizable buckets need the formats of release 0.2.0: finish the upgrade with `coterie upgrade finalize` first",

@@ -1,5 +1,5 @@
 import type { NodeId } from "@coterie/core";
-import { nodesInWords } from "@coterie/core/internal";
+import { LEVEL_OF, nodesInWords } from "@coterie/core/internal";
 import { oldAndNewOwners } from "@coterie/hash-ring";
 import {
   BucketMode,
@@ -174,7 +174,9 @@ export class BucketOperations {
     const { cluster, readiness, buckets, bucketFinder, linearizableBuckets } = this.#parts;
     if (readiness.whyNotReady !== undefined)
       return failure(Error_Code.NOT_READY, readiness.whyNotReady);
-    const why = whyInvalidBucketName(name) ?? whyNotFinalized(cluster.ring.record, what);
+    const why =
+      whyInvalidBucketName(name) ??
+      whyNotFinalized(cluster.ring.record, what, LEVEL_OF.bucketChanges);
     if (why !== undefined) return failure(Error_Code.INVALID, why);
     let isCertain = false;
     for (let times = 0; times < ASKINGS && !isCertain; times++)

@@ -16,6 +16,7 @@ import {
   type Timers,
   type Token,
 } from "@coterie/core";
+import { LEVEL_OF } from "@coterie/core/internal";
 import {
   decodeExchangeReply,
   type ExchangeRequest,
@@ -104,7 +105,9 @@ export class PeerComparison implements ComparePorts {
 
   /** Nodes before feature level 3 know no slices, and have no groups that would need them. */
   slices = (): SlicePorts =>
-    (this.#parts.cluster.ring.record.featureLevel ?? 1) >= 3 ? this.#slices : undefined;
+    (this.#parts.cluster.ring.record.featureLevel ?? 1) >= LEVEL_OF.leafSlices
+      ? this.#slices
+      : undefined;
 
   readonly #slices: SlicePorts = {
     read: async (of, leaf, slice) => {

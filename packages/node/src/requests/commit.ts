@@ -1,5 +1,6 @@
 // The commit of a transaction. It names many keys, so no key's coordinator serves it: the node that gets it leads it.
 import { randomBytes, toHex } from "@coterie/core";
+import { LEVEL_OF } from "@coterie/core/internal";
 import {
   type CommitOutcome,
   type TransactionKey,
@@ -153,7 +154,7 @@ async function resolve(
     found.type === "linearizable" ? bucketOfRow(linearizableBuckets, found.key.row) : undefined;
   if (bucket === undefined)
     return refusal(`bucket "${name}" is not linearizable, so it has no transactions`);
-  const why = whyNotFinalized(cluster.ring.record, "a transaction", 5);
+  const why = whyNotFinalized(cluster.ring.record, "a transaction", LEVEL_OF.transactions);
   if (why !== undefined) return refusal(why);
   for (const [i, each] of request.keys.entries()) {
     const tooLong = whyListTooLong(each, bucket);

@@ -1,5 +1,6 @@
 // Creates buckets of any mode, and gives them the indexes that a program declares.
-import { INDEXES_LEVEL } from "@coterie/hash-ring/internal";
+
+import { LEVEL_OF } from "@coterie/core/internal";
 import { BucketMode, Error_Code, type Bucket as WireBucket } from "@coterie/wire";
 import {
   type IndexChange,
@@ -67,7 +68,7 @@ export function whyNoIndexChange(
   return whyNotFinalized(
     cluster.hasRing ? cluster.ring.record : undefined,
     "an index",
-    INDEXES_LEVEL,
+    LEVEL_OF.indexes,
   );
 }
 

@@ -1,3 +1,4 @@
+import { LEVEL_OF } from "@coterie/core/internal";
 import { requiredCount } from "@coterie/quorum";
 import { contextOwnerOf, LATE_MS } from "@coterie/shard-engine/internal";
 import {
@@ -32,7 +33,7 @@ export const touch: KeyOperation<"touch"> = {
   newBucket: () => ({ needs: "lww" }),
   complete: fixExpiry,
   whyNotFor: (request, bucket, record) =>
-    whyNoTouch(request, bucket) ?? whyNotFinalized(record, "touch"),
+    whyNoTouch(request, bucket) ?? whyNotFinalized(record, "touch", LEVEL_OF.touch),
   // A ring would not tell this node of the bucket's time to live.
   codeIfForwarded: Error_Code.UNAVAILABLE,
 

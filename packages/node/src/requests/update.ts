@@ -1,3 +1,4 @@
+import { LEVEL_OF } from "@coterie/core/internal";
 import { encodeChanges } from "@coterie/data-types";
 import { contextOwnerOf } from "@coterie/shard-engine/internal";
 import { Error_Code, weighChanges } from "@coterie/wire";
@@ -25,7 +26,9 @@ export const update: KeyOperation<"update"> = {
     const needsLevel = request.ttlMs !== undefined && record !== undefined;
     return (
       whyInvalidChanges(request) ??
-      (needsLevel ? whyNotFinalized(record, "a time to live for data types") : undefined)
+      (needsLevel
+        ? whyNotFinalized(record, "a time to live for data types", LEVEL_OF.expiringDataTypes)
+        : undefined)
     );
   },
 

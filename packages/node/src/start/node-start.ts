@@ -2,8 +2,8 @@
 
 import { founders } from "@coterie/caspaxos";
 import { assert, type NodeId, randomBytes, sleep, toHex } from "@coterie/core";
+import { LEVEL_OF } from "@coterie/core/internal";
 import { oldAndNewOwners, type RingRecord } from "@coterie/hash-ring";
-import { CELLS_LEVEL } from "@coterie/hash-ring/internal";
 import { STEPS_UNHEARD } from "@coterie/rebalance";
 import type { JoinResponse, NodeHello } from "@coterie/wire";
 import { definitionsFromWire } from "../buckets/bucket-definition.ts";
@@ -327,8 +327,8 @@ export class NodeStart {
     );
     const featureLevel = Math.min(cluster.featureLevel, ...present.map(featureLevelKnownBy));
     for (const [field, level] of [
-      ["region", 3],
-      ["cell", CELLS_LEVEL],
+      ["region", LEVEL_OF.regions],
+      ["cell", LEVEL_OF.cells],
     ] as const) {
       if (featureLevel >= level || ring.owners.every((each) => each[field] === undefined)) continue;
       const older = present.find((hello) => featureLevelKnownBy(hello) < level)?.nodeId ?? founder;

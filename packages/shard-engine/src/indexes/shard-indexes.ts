@@ -1,5 +1,5 @@
 import { bytesEqual, compareBytes, type RowKey } from "@coterie/core";
-import { INDEXES_LEVEL, SECOND_INDEX_FORMAT_LEVEL } from "@coterie/hash-ring/internal";
+import { LEVEL_OF } from "@coterie/core/internal";
 import type { RowChange, RowObserver } from "../changes/row-changer.ts";
 import type {
   IndexCommand,
@@ -156,8 +156,8 @@ export class ShardIndexes implements RowObserver {
     const { store, meta, knownRows } = this.#parts;
     const level = meta.shardRing?.ring.record.featureLevel ?? 1;
     const needed = definitions.some(({ format }) => format)
-      ? SECOND_INDEX_FORMAT_LEVEL
-      : INDEXES_LEVEL;
+      ? LEVEL_OF.secondIndexFormat
+      : LEVEL_OF.indexes;
     if (definitions.length > 0 && (level < needed || !store.hasIndexEntries))
       return refused("storage", `indexes need a store of feature level ${needed}`);
     const wanted = new Map(definitions.map((each) => [identityOf(each), each]));

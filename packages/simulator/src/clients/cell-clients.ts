@@ -1,6 +1,6 @@
 import { CoterieError, type Store } from "@coterie/client/core";
 import { below, decodeUtf8, encodeUtf8, pick, shuffle } from "@coterie/core";
-import { CELLS_LEVEL } from "@coterie/hash-ring/internal";
+import { LEVEL_OF } from "@coterie/core/internal";
 import { isFailure } from "@coterie/node";
 import { partitionOfRow, rowKey } from "@coterie/shard-engine";
 import { create, ListKeysRequestSchema } from "@coterie/wire";
@@ -67,7 +67,7 @@ async function listAtWrongNode(harness: Harness, stored: readonly string[]): Pro
 
 async function workWithoutOneOfEachCell(harness: Harness): Promise<void> {
   const { world, cluster, random } = harness;
-  if ((cluster.ring.record.featureLevel ?? 1) < CELLS_LEVEL) return;
+  if ((cluster.ring.record.featureLevel ?? 1) < LEVEL_OF.cells) return;
   const victims = await stopOneOfEachCell(harness);
   await world.sleep(NOTICED_MS + below(random, NOTICED_MS));
   const region = firstRegion(harness);

@@ -1,5 +1,5 @@
 import { decodeUtf8, toHex } from "@coterie/core";
-import { SECOND_INDEX_FORMAT_LEVEL } from "@coterie/hash-ring/internal";
+import { LEVEL_OF } from "@coterie/core/internal";
 import { readableLinearizableState } from "@coterie/quorum";
 import { linearizableKeysOnDisk, parseRowKey, rowKey, rowsOnDisk } from "@coterie/shard-engine";
 import { RowValue, rowOfPosition, storedTerms } from "@coterie/shard-engine/internal";
@@ -18,7 +18,7 @@ export function faultOfEntries(
   indexes: readonly (readonly string[])[],
   featureLevel: number,
 ): string | undefined {
-  const format = featureLevel >= SECOND_INDEX_FORMAT_LEVEL ? 2 : undefined;
+  const format = featureLevel >= LEVEL_OF.secondIndexFormat ? 2 : undefined;
   const snapshot = disk.copy();
   const ordinary = rowsOnDisk(snapshot)
     .filter(({ hintFor }) => hintFor.length === 0)

@@ -6,6 +6,7 @@ import {
   type SeededRandom,
   toHex,
 } from "@coterie/core";
+import { LEVEL_OF } from "@coterie/core/internal";
 import { FEATURE_LEVEL } from "@coterie/hash-ring";
 import { type Beginning, type CollectionOptions, type NodeEvent, StorageNode } from "@coterie/node";
 import type { ChannelEvents, Listener } from "@coterie/peer-session";
@@ -219,7 +220,7 @@ export class SimulatedMachine {
       },
     );
     if (!process.isAlive) return;
-    if (store.isLayoutUpgraded && this.featureLevel < 3) {
+    if (store.isLayoutUpgraded && this.featureLevel < LEVEL_OF.storeLayouts) {
       throw new StorageError("foreign", "the disk was written by a newer version, start that one");
     }
     this.#node = node;

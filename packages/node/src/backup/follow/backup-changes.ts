@@ -1,5 +1,6 @@
 import { toBinary } from "@bufbuild/protobuf";
 import { bytesEqual, encodeUtf8, type NodeId } from "@coterie/core";
+import { LEVEL_OF } from "@coterie/core/internal";
 import { create, Error_Code } from "@coterie/wire";
 import {
   type BackupCursor,
@@ -35,8 +36,6 @@ export interface BackupChangesParts
 const ANSWER_BYTES = 7 << 20;
 const FOLLOWER = /^[A-Za-z0-9._-]{1,64}$/;
 const LEASE_MS = { min: 1_000, max: 366 * 86_400_000 };
-/** Nodes keep leased journals from this feature level on. */
-const LEASES_LEVEL = 6;
 /** How often a page is read again because the ring has changed meanwhile. */
 const TRIES = 4;
 
@@ -54,7 +53,7 @@ export class BackupChanges {
       return failure(Error_Code.NOT_READY, readiness.whyNotReady);
     const why =
       whyInvalid(request) ??
-      whyNotFinalized(cluster.ring.record, "a backup that reads changes", LEASES_LEVEL);
+      whyNotFinalized(cluster.ring.record, "a backup that reads changes", LEVEL_OF.leasedJournals);
     if (why !== undefined) return failure(Error_Code.INVALID, why);
     if (request.step !== Step.UNSPECIFIED) return this.#renewOrEnd(request);
     if (clockCheck.trouble !== undefined) {

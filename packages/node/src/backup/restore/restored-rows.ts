@@ -1,4 +1,5 @@
 import type { Clock, NodeId } from "@coterie/core";
+import { LEVEL_OF } from "@coterie/core/internal";
 import { allowsWriteTimes, type RingRecord } from "@coterie/hash-ring";
 import {
   type Bucket,
@@ -109,7 +110,7 @@ export class RestoredRows {
 
 /** An `lww` set without the fields that older nodes of this cluster cannot read. Values and expiries stay. */
 function readableUnder(record: RingRecord, encoded: Uint8Array): Uint8Array {
-  if (whyNotFinalized(record, "touch") === undefined) return encoded;
+  if (whyNotFinalized(record, "touch", LEVEL_OF.touch) === undefined) return encoded;
   const { context, siblings } = decodeVersions(encoded);
   const untouched = siblings.map(({ touchOf: _, ...rest }) => rest);
   if (allowsWriteTimes(record)) return encodeVersions({ context, siblings: untouched });

@@ -1,5 +1,5 @@
 import { encodeUtf8, type NodeId, sleep } from "@coterie/core";
-import { INDEXES_LEVEL } from "@coterie/hash-ring/internal";
+import { LEVEL_OF } from "@coterie/core/internal";
 import { requiredCount } from "@coterie/quorum";
 import { PAGE_BYTES_MAX, positionsOf, type TermRange, VIEW } from "@coterie/shard-engine/internal";
 import { create, Error_Code, type Receipt, ReceiptSchema } from "@coterie/wire";
@@ -135,7 +135,7 @@ export class IndexQueries {
     if (refused !== undefined) return refused.failure;
     if (bucket && index && (fields.length === 0 || hasFields(index, fields)))
       return { bucket, index };
-    const tooEarly = whyNotFinalized(cluster.ring.record, "an index", INDEXES_LEVEL);
+    const tooEarly = whyNotFinalized(cluster.ring.record, "an index", LEVEL_OF.indexes);
     if (tooEarly !== undefined) return failure(Error_Code.INVALID, tooEarly);
     const wanted = `index ${JSON.stringify(request.index.slice(0, 80))}`;
     if (!isCertain) {

@@ -1,5 +1,5 @@
+import { LEVEL_OF } from "@coterie/core/internal";
 import type { LinearizableBucket, RingView } from "@coterie/hash-ring";
-import { SECOND_INDEX_FORMAT_LEVEL } from "@coterie/hash-ring/internal";
 import type { Bucket } from "@coterie/quorum";
 import { type IndexDefinition, identityOf } from "@coterie/shard-engine/internal";
 import type { NamedIndex } from "../../buckets/index-definitions.ts";
@@ -29,7 +29,7 @@ export type IndexFormat = IndexDefinition["format"];
 
 /** The format in which new indexes are built. */
 export function presentFormat({ cluster }: Pick<Core, "cluster">): IndexFormat {
-  return featureLevelOf(cluster.ring.record) >= SECOND_INDEX_FORMAT_LEVEL ? 2 : undefined;
+  return featureLevelOf(cluster.ring.record) >= LEVEL_OF.secondIndexFormat ? 2 : undefined;
 }
 
 /** Whether this node has an index in the first format. It keeps that until the owners have built the second one. */

@@ -1,5 +1,5 @@
 import { below, decodeUtf8, pick } from "@coterie/core";
-import { INDEXES_LEVEL } from "@coterie/hash-ring/internal";
+import { LEVEL_OF } from "@coterie/core/internal";
 import { BucketMode, BucketSchema, create } from "@coterie/wire";
 import { AlterBucketRequestSchema, QueryIndexRequestSchema } from "@coterie/wire/internal";
 import {
@@ -67,7 +67,7 @@ export const indexes: OptionalWorkload = {
 
 async function judge(harness: Harness, clients: readonly QueryClient[]): Promise<void> {
   const { world, cluster } = harness;
-  if ((cluster.ring.record.featureLevel ?? 1) < INDEXES_LEVEL) return;
+  if ((cluster.ring.record.featureLevel ?? 1) < LEVEL_OF.indexes) return;
   await Promise.all(clients.map((client) => client.judge()));
   const buckets = clients.map(({ keys }) => keys.bucket);
   const fields = INDEXES.map((index) => index.fields);
@@ -100,7 +100,7 @@ class QueryClient {
     this.#harness = harness;
     this.#caller = caller;
     this.#home = home;
-    this.#beganInFirstFormat = harness.cluster.ring.record.featureLevel === INDEXES_LEVEL;
+    this.#beganInFirstFormat = harness.cluster.ring.record.featureLevel === LEVEL_OF.indexes;
   }
 
   /** Declares indexes, as a program does at its start. Returns whether the bucket has them. */

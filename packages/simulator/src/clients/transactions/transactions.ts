@@ -1,5 +1,6 @@
 import { CoterieError, type Store } from "@coterie/client/core";
 import { below, pick } from "@coterie/core";
+import { LEVEL_OF } from "@coterie/core/internal";
 import { LEADER_STEPS, nextSenderOf, unfinishedOn } from "../../cluster/transaction-steps.ts";
 import { keepLooking } from "../feed/expiry-causes.ts";
 import type { Harness } from "../harness.ts";
@@ -118,7 +119,7 @@ async function judge(
   const insist = (key: string | undefined, fault: string, attempt: () => Promise<boolean>) =>
     harness.insist(key, fault, attempt, LAST_TRIES);
   // Until an upgrade is finalized, there are only single keys without a group.
-  const isFinalized = (cluster.ring.record.featureLevel ?? 1) >= 5;
+  const isFinalized = (cluster.ring.record.featureLevel ?? 1) >= LEVEL_OF.transactions;
   for (const book of ledger.books) {
     if (isFinalized) {
       await insist(book.group, "its keys cannot be read", () => client.audit(book, book.keys));

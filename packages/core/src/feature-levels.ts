@@ -1,0 +1,62 @@
+/** The release that brought each feature level, from level 1 on. */
+export const RELEASE_OF_LEVEL = [
+  "0.1.0",
+  "0.2.0",
+  "0.3.0",
+  "0.4.0",
+  "0.5.0",
+  "0.6.0",
+  "0.7.0",
+] as const;
+
+/**
+ * The feature level from which nodes may use each feature.
+ *
+ * During an upgrade, nodes of two releases form one cluster. So a node must not write what the older release cannot
+ * read, although it reads it itself. The ring record has the level that is in force in the whole cluster, and it is
+ * raised only when every node knows the new one. Nodes go on reading every format that a release ever wrote.
+ *
+ * Each level also raises the format of shards by one. `docs/upgrade.md` lists the numbers of the formats.
+ */
+export const LEVEL_OF = {
+  /** A ring record of format 4, which names its level. A record without a level has level 1. */
+  levelInRecord: 2,
+  linearizableBuckets: 2,
+  dataTypes: 2,
+  /** A version has a time beside its stamp. */
+  writeTimes: 2,
+
+  regions: 3,
+  /** One join gives each of its nodes another zone. */
+  zonesOfJoiners: 3,
+  groups: 3,
+  feeds: 3,
+  touch: 3,
+  expiringDataTypes: 3,
+  /** Buckets can be changed and dropped, and have generations. */
+  bucketChanges: 3,
+  /** Anti-entropy compares a large leaf in slices. */
+  leafSlices: 3,
+  /** The store of a shard may leave its first layout. */
+  storeLayouts: 3,
+
+  /** A tombstone can stand for an expired value. */
+  expiryTombstones: 4,
+
+  /** Each key in a database file has a link to the next one. */
+  linkedKeys: 5,
+  transactions: 5,
+  linearizableGroups: 5,
+  linearizableFeeds: 5,
+
+  cells: 6,
+  indexes: 6,
+  /** Several transactions can check one key at the same time. */
+  sharedChecks: 6,
+  /** Nodes keep journals for a continuous backup. */
+  leasedJournals: 6,
+  /** Nodes take consistent snapshots of linearizable keys. */
+  cuts: 6,
+
+  secondIndexFormat: 7,
+} as const;

@@ -5,7 +5,7 @@ import { SCENARIOS, SLOW } from "./test-tiers.ts";
 import { root } from "./workspace.ts";
 
 test("every file that the tiers name exists, so that no renamed file changes its tier unseen", () => {
-  const named = { ...SLOW, "packages/simulator/test/scenarios": Object.values(SCENARIOS).flat() };
+  const named = { ...SLOW, "packages/simulator/test/scenarios": SCENARIOS };
   const files = Object.entries(named).flatMap(([folder, names]) =>
     names.map((name) => `${folder}/${name}.test.ts`),
   );

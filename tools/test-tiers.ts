@@ -61,35 +61,40 @@ export const SLOW: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Of the simulator's scenarios, only this sample for each feature is in the quick tier. */
-export const SCENARIOS: Readonly<Record<string, readonly string[]>> = {
-  "reads, writes and hints": ["quorums", "versions", "last-write-wins", "failures"],
-  "the SDK": ["sdk-calls"],
-  "advice in errors": ["advice-invalid"],
-  buckets: ["both-kinds-of-bucket"],
-  "ranges and groups": ["ranges"],
-  "data types": ["typed-keys"],
-  "expiry and collection": ["touch", "expired-values"],
-  "linearizable keys": ["linearizable-rounds"],
-  transactions: ["shared-checks"],
-  indexes: ["index-definitions"],
-  feeds: ["feed-in-sdk"],
-  watches: ["watches"],
-  bookmarks: ["bookmarks"],
-  backups: ["linearizable-backup"],
-  repair: ["trees", "damaged-disks"],
-  "one bad node": ["late-nodes"],
-  overload: ["bulkheads"],
-  membership: ["members"],
-  "ring changes": ["ring-orders"],
-  cells: ["cell-placement"],
-  regions: ["regions-founding"],
-  upgrades: ["upgrades"],
-};
+export const SCENARIOS: readonly string[] = [
+  "backup/linearizable-backup",
+  "buckets/both-kinds-of-bucket",
+  "cluster/late-nodes",
+  "cluster/members",
+  "cluster/upgrades",
+  "collection/expired-values",
+  "feed/feed-in-sdk",
+  "hints/failures",
+  "indexes/index-definitions",
+  "linearizable/linearizable-rounds",
+  "linearizable/shared-checks",
+  "overload/bulkheads",
+  "regions/regions-founding",
+  "repair/damaged-disks",
+  "repair/trees",
+  "requests/bookmarks",
+  "requests/data-types/typed-keys",
+  "requests/last-write-wins",
+  "requests/quorums",
+  "requests/ranges",
+  "requests/touch",
+  "requests/versions",
+  "requests/watches",
+  "ring-changes/ring-orders",
+  "ring/cell-placement",
+  "sdk/advice-invalid",
+  "sdk/sdk-calls",
+];
 
 /** In test/, only these are in the quick tier. */
 const QUICK = [
   "client/{keys-after-a-ring-change,retries}.test.ts",
-  "cluster/commands.test.ts",
+  "cluster/command-line/commands.test.ts",
   "proof/**/*.test.ts",
   "releases/released-{exports,flags,routes}.test.ts",
 ];
@@ -98,9 +103,7 @@ const QUICK = [
 function slowFiles(folder: string): string[] {
   const listed = (SLOW[folder] ?? []).map((name) => `${name}.test.ts`);
   if (folder !== "packages/simulator") return listed;
-  const sample = Object.values(SCENARIOS).flatMap((names) =>
-    names.map((name) => `${name}.test.ts`),
-  );
+  const sample = SCENARIOS.map((name) => `${name}.test.ts`);
   const others = readdirSync(join(root, folder, "test/scenarios"), {
     recursive: true,
     encoding: "utf8",

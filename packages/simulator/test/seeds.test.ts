@@ -13,7 +13,7 @@ import {
   drawMajorityLoss,
   loseDiskDuringJoin,
   loseMajority,
-} from "./scenarios/recovery-drill.ts";
+} from "./scenarios/ring/recovery-drill.ts";
 
 it.each(FEATURES.map((_, i) => FIRST + i))(
   "each set of features keeps what is promised, fresh seed %i",

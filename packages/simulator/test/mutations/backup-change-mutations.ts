@@ -6,7 +6,7 @@ const CHANGES = "node/backup/follow/ordinary-changes.js";
 const ANSWERS = "node/backup/follow/backup-changes.js";
 
 function bug(title: string, name: string, ...change: Parameters<typeof edit>): Mutation {
-  const scenario = { file: "backup-changes.test.ts", title };
+  const scenario = { file: "backup/backup-changes.test.ts", title };
   return mutationShownBy(scenario, `backup changes: ${name}`, edit(...change));
 }
 

@@ -5,7 +5,7 @@ const UPKEEP = "backup/log/log-upkeep.js";
 const TIMELINE = "backup/read/timeline.js";
 
 function bug(title: string, name: string, ...change: Parameters<typeof edit>): Mutation {
-  const scenario = { file: "backup-history.test.ts", title };
+  const scenario = { file: "backup/backup-history.test.ts", title };
   return mutationShownBy(scenario, `backup history: ${name}`, edit(...change));
 }
 

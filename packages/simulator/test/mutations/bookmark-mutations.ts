@@ -1,6 +1,6 @@
 import { edit, type Mutation, mutationIn, mutationShownBy } from "./mutation.ts";
 
-const file = "bookmarks.test.ts";
+const file = "requests/bookmarks.test.ts";
 const USERS = { bookmarks: true, deletes: true, operations: 200 };
 const ADAPTER = "node/requests/coordinator-adapter.js";
 const UPDATE = "node/requests/update.js";

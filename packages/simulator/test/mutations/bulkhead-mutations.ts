@@ -1,6 +1,6 @@
 import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
 
-const file = "bulkheads.test.ts";
+const file = "overload/bulkheads.test.ts";
 
 export const BULKHEAD_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(

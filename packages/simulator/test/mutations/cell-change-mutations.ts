@@ -1,6 +1,6 @@
 import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
 
-const file = "cell-changes.test.ts";
+const file = "ring-changes/cell-changes.test.ts";
 const CHOICE = "rebalance/choose-cells.js";
 
 /** Bugs in the choice of cells. */

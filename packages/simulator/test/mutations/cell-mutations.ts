@@ -1,7 +1,7 @@
 import { edit, type Mutation, mutationIn, mutationShownBy } from "./mutation.ts";
 
 const LIST_KEYS = "node/requests/list-keys.js";
-const file = "cells-down.test.ts";
+const file = "forwarding/cells-down.test.ts";
 
 export const CELL_MUTATIONS: readonly Mutation[] = [
   mutationIn(

@@ -1,7 +1,7 @@
 import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
 
 const CELLS = "hash-ring/cells.js";
-const file = "cell-placement.test.ts";
+const file = "ring/cell-placement.test.ts";
 const WHOLE = { file, title: "keeps every partition in one of them" };
 const BORROWING = { file, title: "and borrows two" };
 

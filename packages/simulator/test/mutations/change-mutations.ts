@@ -5,7 +5,7 @@ const RING: Setting = { ringChanges: true };
 /** Seven nodes, of which five are owners at first. So two owners can be away, and the others are a majority. */
 const RING_IN_AMBUSH: Setting = { ringChanges: true, ambushes: true, nodes: 7 };
 
-const COLLECTION = "collection.test.ts";
+const COLLECTION = "collection/collection.test.ts";
 
 /** The step of a collection round that all owners take before anybody deletes. */
 const CLOSE = 'this.#ask(owners, (to) => ({ type: "close", to }))';
@@ -103,7 +103,10 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
     ),
   ),
   mutationShownBy(
-    { file: "ring-changes.test.ts", title: "old primaries that have missed the switch" },
+    {
+      file: "ring-changes/ring-changes.test.ts",
+      title: "old primaries that have missed the switch",
+    },
     "a ring change goes on although owners have not heard of its phase",
     edit(
       "rebalance/next-step.js",
@@ -117,12 +120,12 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
     edit("rebalance/scan-progress.js", "left.length : duty.required", "left.length : 1"),
   ),
   mutationShownBy(
-    { file: "full-disk-joins.test.ts", title: "switches only when" },
+    { file: "ring-changes/full-disk-joins.test.ts", title: "switches only when" },
     "nobody scans in the place of a gainer that has no room",
     edit("rebalance/scan-duties.js", "!shrinks && !isSkipped", "!shrinks"),
   ),
   mutationShownBy(
-    { file: "full-disk-joins.test.ts", title: "waits for room" },
+    { file: "ring-changes/full-disk-joins.test.ts", title: "waits for room" },
     "a gainer skips a partition whose other primaries are no write quorum",
     edit("rebalance/scan-duties.js", "withRoom.length >= skips.copies", "true"),
   ),
@@ -159,7 +162,7 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
     ),
   ),
   mutationShownBy(
-    { file: "zone-down.test.ts", title: "must hand over its hints" },
+    { file: "hints/zone-down.test.ts", title: "must hand over its hints" },
     "a plan foresees only the waits of the first phase",
     edit("rebalance/next-step.js", '{ ...first, phase: "switched" }', "first"),
   ),

@@ -3,7 +3,7 @@ import { edit, type Mutation, mutationIn, mutationShownBy, type Setting } from "
 const CLOCKS: Setting = { faults: ["clockLeap"] };
 const CHECK = "node/cluster/clock-check.js";
 
-const story = (title: string) => ({ file: "minority-of-clocks.test.ts", title });
+const story = (title: string) => ({ file: "collection/minority-of-clocks.test.ts", title });
 
 /** Bugs with which a minority of clocks ends or hides a value. */
 export const CLOCK_MUTATIONS: readonly Mutation[] = [

@@ -2,7 +2,7 @@ import { edit, type Mutation, mutationIn, mutationShownBy } from "./mutation.ts"
 
 const CONSUMER = "client/core/buckets/consumer.js";
 const KEEPER = { source: "client/core/buckets/place-keeper.js" };
-const RUNS = { file: "consumer-runs.test.ts" };
+const RUNS = { file: "feed/consumer-runs.test.ts" };
 
 /** A bug in `consume`, and a part of the title of the scenario that shows it. */
 function bug(
@@ -10,7 +10,7 @@ function bug(
   name: string,
   find: string,
   replace: string,
-  { source = CONSUMER, file = "consumers.test.ts" } = {},
+  { source = CONSUMER, file = "feed/consumers.test.ts" } = {},
 ): Mutation {
   return mutationShownBy({ file, title }, `consumer: ${name}`, edit(source, find, replace));
 }

@@ -2,14 +2,14 @@ import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
 
 const CUT = "quorum/transactions/cut.js";
 const inOrder = (title: string) => ({
-  file: "cut-orders.test.ts",
+  file: "backup/cut-orders.test.ts",
   title,
 });
 
 const LAYOUTS = "node/backup/cut/layout-cuts.js";
 const KEYS = "node/backup/cut/cut-keys.js";
 const ROWS = "node/backup/scan/linearizable-rows.js";
-const onNodes = (title: string) => ({ file: "cuts.test.ts", title });
+const onNodes = (title: string) => ({ file: "backup/cuts.test.ts", title });
 
 /** Bugs for the rules of `cut.ts` in packages/quorum. */
 export const CUT_MUTATIONS: readonly Mutation[] = [

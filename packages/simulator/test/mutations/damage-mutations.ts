@@ -1,7 +1,7 @@
 import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
 
 const HANDLER = "shard-engine/damage/damage-handler.js";
-const scenario = (title: string) => ({ file: "damaged-disks.test.ts", title });
+const scenario = (title: string) => ({ file: "repair/damaged-disks.test.ts", title });
 
 /** What keeps a node with a damaged disk from vouching for what it has lost, taken away one by one. */
 export const DAMAGE_MUTATIONS: readonly Mutation[] = [

@@ -7,9 +7,9 @@ const TIMES = `${NODE}/change-expiry.js`;
 const REMOVER = "node/collection/expired-value-remover.js";
 const APPLY = "data-types/apply-changes.js";
 
-const expiry = (title: string) => ({ file: "expiring-entries.test.ts", title });
-const values = (title: string) => ({ file: "expired-values.test.ts", title });
-const repeats = (title: string) => ({ file: "repeated-increments.test.ts", title });
+const expiry = (title: string) => ({ file: "requests/data-types/expiring-entries.test.ts", title });
+const values = (title: string) => ({ file: "collection/expired-values.test.ts", title });
+const repeats = (title: string) => ({ file: "linearizable/repeated-increments.test.ts", title });
 
 /** Bugs in the expiry of values and data types, and in the values and repeats of increments. */
 export const EXPIRY_MUTATIONS: readonly Mutation[] = [

@@ -6,7 +6,7 @@ const JOURNAL = "shard-engine/journal/journal.js";
 const ROUND = "node/feed/journal-round.js";
 const STATES = "node/feed/state-reader.js";
 const WAITS = "node/feed/journal-waits.js";
-const file = "feed.test.ts";
+const file = "feed/feed.test.ts";
 
 /** A bug for each rule of docs/internals/feed.md. */
 export const FEED_MUTATIONS: readonly Mutation[] = [
@@ -16,7 +16,7 @@ export const FEED_MUTATIONS: readonly Mutation[] = [
     edit(JOURNALS, '"write", "merge",', '"write",'),
   ),
   mutationShownBy(
-    { file: "feed-in-sdk.test.ts", title: "an expiry comes as a delete" },
+    { file: "feed/feed-in-sdk.test.ts", title: "an expiry comes as a delete" },
     "feed: a collected key gets no entry",
     edit(JOURNALS, ', "collected"]', "]"),
   ),
@@ -93,42 +93,42 @@ export const FEED_MUTATIONS: readonly Mutation[] = [
     edit(ROUND, "!this.mayHideWrite([...this.silent, ...new Set(recovering)], wMin)", "true"),
   ),
   mutationShownBy(
-    { file: "feed.test.ts", title: "after every owner has restarted" },
+    { file: "feed/feed.test.ts", title: "after every owner has restarted" },
     "feed: a restart ends cursors",
     edit(JOURNAL, "block.previous > position", "block.first > position + 1"),
   ),
   mutationShownBy(
-    { file: "feed-waits.test.ts", title: "a write wakes" },
+    { file: "feed/feed-waits.test.ts", title: "a write wakes" },
     "feed waits: a commit wakes no consumer",
     edit("node/storage/commit-listeners.js", "this.#tell(bucketIdOf(row));", ""),
   ),
   mutationShownBy(
-    { file: "feed-waits.test.ts", title: "idle consumers share" },
+    { file: "feed/feed-waits.test.ts", title: "idle consumers share" },
     "feed waits: each consumer has its own calls",
     edit(WAITS, "!this.#calls.has(name)", "true"),
   ),
   mutationShownBy(
-    { file: "feed-waits.test.ts", title: "a collection wakes" },
+    { file: "feed/feed-waits.test.ts", title: "a collection wakes" },
     "feed waits: only commits of rows end a wait",
     edit(WAITS, "poll.sleep(lookMs(feed))", "poll.sleep(WAIT_MS)"),
   ),
   mutationShownBy(
-    { file: "feed-waits.test.ts", title: "its node is cut off" },
+    { file: "feed/feed-waits.test.ts", title: "its node is cut off" },
     "feed waits: a node that is cut off keeps its consumers",
     edit(WAITS, "cannotWait || journal.journals.length > 0", "cannotWait"),
   ),
   mutationShownBy(
-    { file: "feed-waits.test.ts", title: "until an owner returns" },
+    { file: "feed/feed-waits.test.ts", title: "until an owner returns" },
     "feed waits: the return of an owner wakes nobody",
     edit(WAITS, "!journals.includes(page.journal)", "false"),
   ),
   mutationShownBy(
-    { file: "zone-down.test.ts", title: "gives a first cursor" },
+    { file: "hints/zone-down.test.ts", title: "gives a first cursor" },
     "feed waits: silent owners count although they share no partition",
     edit(ROUND, "group.filter((node) => among.has(node)).length", "among.size"),
   ),
   mutationShownBy(
-    { file: "zone-down.test.ts", title: "no first cursor" },
+    { file: "hints/zone-down.test.ts", title: "no first cursor" },
     "feed waits: a first cursor although a write quorum is silent",
     edit("node/feed/feed-reader.js", "round.mayHideWrite(silent, bucket.wMin)", "false"),
   ),

@@ -1,7 +1,7 @@
 import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
 
 const ROW_KEY = "shard-engine/row-format/row-key.js";
-const file = "key-groups.test.ts";
+const file = "requests/key-groups.test.ts";
 
 /** Bugs that take one key of a group for another, or miss a group. */
 export const GROUP_MUTATIONS: readonly Mutation[] = [

@@ -1,7 +1,7 @@
 import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
 
 const LINK = "peer-session/peer-link.js";
-const file = "idle-links.test.ts";
+const file = "cluster/idle-links.test.ts";
 
 export const IDLE_LINK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(

@@ -1,7 +1,7 @@
 import { edit, type Mutation, mutationIn, mutationShownBy } from "./mutation.ts";
 
 const TERMS = "shard-engine/indexes/terms.js";
-const scenario = (title: string) => ({ file: "index-entries.test.ts", title });
+const scenario = (title: string) => ({ file: "indexes/index-entries.test.ts", title });
 
 /** The rules by which a replica keeps the entries of an index, broken one by one. */
 export const INDEX_ENTRY_MUTATIONS: readonly Mutation[] = [
@@ -11,7 +11,7 @@ export const INDEX_ENTRY_MUTATIONS: readonly Mutation[] = [
     edit(TERMS, "numberOf(digits, view)", "item"),
   ),
   mutationShownBy(
-    { file: "index-queries.test.ts", title: "its term is cut" },
+    { file: "indexes/index-queries.test.ts", title: "its term is cut" },
     "the bounds of a scan are not cut as terms are",
     edit(
       "shard-engine/indexes/positions.js",
@@ -39,7 +39,7 @@ export const INDEX_ENTRY_MUTATIONS: readonly Mutation[] = [
     edit("shard-engine/damage/damage-handler.js", "indexes.noteLoss(gap);", ""),
   ),
   mutationShownBy(
-    { file: "index-queries.test.ts", title: "with a later expiry" },
+    { file: "indexes/index-queries.test.ts", title: "with a later expiry" },
     "an entry keeps its expiry when the same value is written again",
     edit("shard-engine/indexes/shard-indexes.js", "a.expiresAtMs === b.expiresAtMs && ", ""),
   ),

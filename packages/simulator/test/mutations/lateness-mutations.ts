@@ -2,7 +2,7 @@ import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
 
 const ATTEMPTS = "client/core/requests/request-attempts.js";
 const FORWARDING = "node/forwarding/ask-coordinators.js";
-const file = "late-nodes.test.ts";
+const file = "cluster/late-nodes.test.ts";
 
 export const LATENESS_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(

@@ -12,10 +12,10 @@ const FINDER = "node/buckets/bucket-finder.js";
 const RESOLVER = "node/requests/target-resolver.js";
 const REMOVER = "node/buckets/dropped-row-remover.js";
 const MERGE = "versions/merge.js";
-const DROPS = "dropped-buckets.test.ts";
+const DROPS = "buckets/dropped-buckets.test.ts";
 const BACKUP = "node/backup/scan/cluster-scan.js";
-const BACKUPS = "cluster-backup.test.ts";
-const file = "touch.test.ts";
+const BACKUPS = "backup/cluster-backup.test.ts";
+const file = "requests/touch.test.ts";
 
 /** Bugs in drops of buckets, in changes of their settings, and in touches. */
 export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [

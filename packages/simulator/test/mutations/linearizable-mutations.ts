@@ -12,7 +12,7 @@ const LINEARIZABLE: Setting = { linearizable: true };
 const RULES = "caspaxos/linearizable/rules.js";
 
 function scenarioOf(rule: number): ScenarioName {
-  return { file: "linearizable-rules.test.ts", title: `rule ${rule}:` };
+  return { file: "linearizable/linearizable-rules.test.ts", title: `rule ${rule}:` };
 }
 
 /** The rules of linearizable keys, taken away one by one (see `LINEARIZABLE_RULES`). */

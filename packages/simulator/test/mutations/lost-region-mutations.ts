@@ -1,7 +1,11 @@
 import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
 
 const shownBy = (title: string, name: string, ...change: Parameters<typeof edit>): Mutation =>
-  mutationShownBy({ file: "lost-regions.test.ts", title }, `lost region: ${name}`, edit(...change));
+  mutationShownBy(
+    { file: "regions/lost-regions.test.ts", title },
+    `lost region: ${name}`,
+    edit(...change),
+  );
 
 /** Bugs that give up what a survivor has, or leave a cluster without a way out. */
 export const LOST_REGION_MUTATIONS: readonly Mutation[] = [

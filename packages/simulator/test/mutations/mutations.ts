@@ -98,7 +98,7 @@ export const MUTATIONS: readonly Mutation[] = [
     edit("versions/merge.js", 'mode === "lww" ? mergeLastWrite', "true ? mergeLastWrite"),
   ),
   mutationShownBy(
-    { file: "damaged-disks.test.ts", title: "two writes over a damaged row in one commit" },
+    { file: "repair/damaged-disks.test.ts", title: "two writes over a damaged row in one commit" },
     "of two writes to a damaged row in one commit, the second does not know that the replica is recovering",
     edit(
       "shard-engine/rows/row-writer.js",
@@ -185,7 +185,7 @@ export const MUTATIONS: readonly Mutation[] = [
     ),
   ),
   mutationShownBy(
-    { file: "failures.test.ts", title: "a write that no primary could commit" },
+    { file: "hints/failures.test.ts", title: "a write that no primary could commit" },
     "a write is called failed because one commit failed, although copies of it were sent",
     edit("quorum/write/uncommitted-writes.js", "!(isStoredBefore || isInLaterWrite)", "true"),
     edit(
@@ -209,27 +209,33 @@ export const MUTATIONS: readonly Mutation[] = [
     edit("node/replicas/outdone.js", "|| wallMs > nowMs", ""),
   ),
   mutationShownBy(
-    { file: "clocks.test.ts", title: "takes a put that only fallbacks have acknowledged" },
+    { file: "requests/clocks.test.ts", title: "takes a put that only fallbacks have acknowledged" },
     "a write that only fallbacks took loses to a stamp from the future",
     edit("shard-engine/rows/outdone-version.js", "isLater && !isKnown", "false"),
   ),
   mutationShownBy(
-    { file: "clocks.test.ts", title: "ends with the later of two writes in a network partition" },
+    {
+      file: "requests/clocks.test.ts",
+      title: "ends with the later of two writes in a network partition",
+    },
     "a hint wins over a later write, because their stamps from the future do not tell the time",
     edit("shard-engine/rows/add-write-to-row.js", "keepsWriteTimes ?", "false ?"),
   ),
   mutationShownBy(
-    { file: "clocks.test.ts", title: "takes a write whose hint arrives after a read has met" },
+    {
+      file: "requests/clocks.test.ts",
+      title: "takes a write whose hint arrives after a read has met",
+    },
     "a read repair hides a write behind a stamp from the future",
     edit("quorum/read/read-repair.js", "if (this.#isFromTheFuture(repair))", "if (false)"),
   ),
   mutationShownBy(
-    { file: "clocks.test.ts", title: "a node with a wrong clock refuses writes" },
+    { file: "requests/clocks.test.ts", title: "a node with a wrong clock refuses writes" },
     "a node that knows its clock to be wrong stamps writes all the same",
     edit("node/replicas/cluster-replicas.js", "if (whyUntrusted !== undefined)", "if (false)"),
   ),
   mutationShownBy(
-    { file: "lost-disks.test.ts", title: "counts for no strict write under the old ring" },
+    { file: "repair/lost-disks.test.ts", title: "counts for no strict write under the old ring" },
     "a strict write counts a replica that lost its disk and has not learned the newest ring",
     edit("quorum/strict-reply.js", "&& reply.ringMayBeOld", "&& false"),
   ),
@@ -327,7 +333,10 @@ export const MUTATIONS: readonly Mutation[] = [
     edit("node/storage/lives.js", "if (this.#hasBegun || this.#parts.isNew)", "if (true)"),
   ),
   mutationShownBy(
-    { file: "identity.test.ts", title: "a founder that lost its disk and starts as it once did" },
+    {
+      file: "start/identity.test.ts",
+      title: "a founder that lost its disk and starts as it once did",
+    },
     "a founder that lost its disk comes back as if nothing had been written",
     edit(
       "node/start/node-start.js",
@@ -385,7 +394,7 @@ export const MUTATIONS: readonly Mutation[] = [
     ),
   ),
   mutationShownBy(
-    { file: "lost-disks.test.ts", title: "its only source has missed a write" },
+    { file: "repair/lost-disks.test.ts", title: "its only source has missed a write" },
     "a recovery ends after its first source",
     edit(
       "node/repair/replica-recovery.js",
@@ -433,7 +442,7 @@ export const MUTATIONS: readonly Mutation[] = [
     edit("anti-entropy/anti-entropy.js", "await this.#compare(comparisons, () => { });", ""),
   ),
   mutationShownBy(
-    { file: "large-groups.test.ts", title: "a replica with few of its keys recovers" },
+    { file: "repair/large-groups.test.ts", title: "a replica with few of its keys recovers" },
     "the next slice of a leaf begins after the asker's rows, although the peer has stopped earlier",
     edit("anti-entropy/compare-slices.js", "from = end;", "from = ours.next;"),
   ),
@@ -442,7 +451,7 @@ export const MUTATIONS: readonly Mutation[] = [
     edit("anti-entropy/repair-tree.js", "const queue = differences", "const queue = [].concat([])"),
   ),
   mutationShownBy(
-    { file: "last-write-wins.test.ts", title: "a later write of another client" },
+    { file: "requests/last-write-wins.test.ts", title: "a later write of another client" },
     "an `lww` write that arrives late is stamped with the time of its arrival",
     edit(
       "shard-engine/rows/mint-stamp.js",

@@ -2,7 +2,7 @@ import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
 
 const STEP = "node/requests/queries/index-step.js";
 const PAGE = "node/requests/queries/query-page.js";
-const file = "index-queries.test.ts";
+const file = "indexes/index-queries.test.ts";
 
 /** Bugs in queries, and in the definitions of indexes. */
 export const QUERY_MUTATIONS: readonly Mutation[] = [
@@ -42,7 +42,7 @@ export const QUERY_MUTATIONS: readonly Mutation[] = [
     edit(PAGE, "hasAllTied && order", "false && order"),
   ),
   mutationShownBy(
-    { file: "index-definitions.test.ts", title: "does not come back" },
+    { file: "indexes/index-definitions.test.ts", title: "does not come back" },
     "query: the mark of a dropped index is not kept",
     edit("node/buckets/bucket-definition.js", ", ...wire.droppedIndexes]", "]"),
   ),

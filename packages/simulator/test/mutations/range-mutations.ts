@@ -5,7 +5,7 @@ const STEP = "quorum/range/range-step.js";
 const PAGE = "quorum/range/read-page.js";
 const COMPARE = "quorum/range/compare-answers.js";
 const CACHE = "shard-engine/cache/range-cache.js";
-const file = "ranges.test.ts";
+const file = "requests/ranges.test.ts";
 const DIFFERING = { file, title: "stop at different keys" };
 
 /** Bugs in range reads, in the order of the rules of `readPage`. */

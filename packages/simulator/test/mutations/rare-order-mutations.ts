@@ -7,7 +7,7 @@ const RECOVERY = "node/repair/replica-recovery.js";
 /** Bugs that one seed in thousands shows. */
 export const RARE_ORDER_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
-    { file: "bulk-copies.test.ts", title: "a fetched page" },
+    { file: "ring-changes/bulk-copies.test.ts", title: "a fetched page" },
     "bulk: a page is stored under the present era",
     edit(
       "node/replicas/row-copier.js",
@@ -16,7 +16,7 @@ export const RARE_ORDER_MUTATIONS: readonly Mutation[] = [
     ),
   ),
   mutationShownBy(
-    { file: "bulk-copies.test.ts", title: "a sent page" },
+    { file: "ring-changes/bulk-copies.test.ts", title: "a sent page" },
     "bulk: the receiver of a page takes its own era",
     edit(
       "node/replicas/row-service.js",
@@ -25,27 +25,27 @@ export const RARE_ORDER_MUTATIONS: readonly Mutation[] = [
     ),
   ),
   mutationShownBy(
-    { file: "bulk-copies.test.ts", title: "although new writes" },
+    { file: "ring-changes/bulk-copies.test.ts", title: "although new writes" },
     "bulk: a recovery beside clients fetches single rows",
     edit("anti-entropy/recovery.js", "BULK_SHARE * leaves", "Infinity"),
   ),
   mutationShownBy(
-    { file: "bulk-copies.test.ts", title: "a recovery keeps to the throttle" },
+    { file: "ring-changes/bulk-copies.test.ts", title: "a recovery keeps to the throttle" },
     "bulk: only ring changes have a throttle",
     edit("node/replicas/copy-pace.js", "config.throttleBytes", "0"),
   ),
   mutationShownBy(
-    { file: "bulk-copies.test.ts", title: "gives way to a recovery" },
+    { file: "ring-changes/bulk-copies.test.ts", title: "gives way to a recovery" },
     "bulk: a source does not say that it serves a recovery",
     edit("node/replicas/copy-pace.js", "if (isLostCopy)", "if (false)"),
   ),
   mutationShownBy(
-    { file: "bulk-copies.test.ts", title: "goes on where it was" },
+    { file: "ring-changes/bulk-copies.test.ts", title: "goes on where it was" },
     "bulk: a copy begins anew after a restart",
     edit("node/ring-changes/copied-partitions.js", "this.#positions.set(key, value)", ""),
   ),
   mutationShownBy(
-    { file: "bulk-copies.test.ts", title: "in steps" },
+    { file: "ring-changes/bulk-copies.test.ts", title: "in steps" },
     "bulk: the era changes before all rows are discarded",
     edit(
       "shard-engine/collection/era-guard.js",

@@ -1,6 +1,6 @@
 import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
 
-const file = "regions-changes.test.ts";
+const file = "regions/regions-changes.test.ts";
 const DUTIES = "rebalance/scan-duties.js";
 const STEP = "rebalance/next-step.js";
 
@@ -32,22 +32,22 @@ export const REGION_CHANGE_MUTATIONS: readonly Mutation[] = [
     edit("node/cluster/recovery-sources.js", "each.includes(self)", "true"),
   ),
   mutationShownBy(
-    { file: "regions-far.test.ts", title: "all nodes meet" },
+    { file: "regions/regions-far.test.ts", title: "all nodes meet" },
     "far regions: a first message of SWIM has no time to connect",
     edit("node/cluster/membership.js", "+ FAR_HANDSHAKE_MS", ""),
   ),
   mutationShownBy(
-    { file: "regions-far.test.ts", title: "all nodes meet" },
+    { file: "regions/regions-far.test.ts", title: "all nodes meet" },
     "far regions: a call has no time for its round trip",
     edit("node/cluster/peers.js", "timeoutMs + tripMs", "timeoutMs"),
   ),
   mutationShownBy(
-    { file: "regions-founding.test.ts", title: "right after init" },
+    { file: "regions/regions-founding.test.ts", title: "right after init" },
     "far regions: init does not wait for the votes of the owners",
     edit("node/start/node-start.js", "!this.#firstOwners.every(hasVote)", "false"),
   ),
   mutationShownBy(
-    { file: "regions-far.test.ts", title: "wait in a cut" },
+    { file: "regions/regions-far.test.ts", title: "wait in a cut" },
     "far regions: calls for a far home fill a client's session",
     edit("node/operations/client-sessions.js", "parts.clients.goesFar(value)", "false"),
   ),

@@ -1,6 +1,6 @@
 import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
 
-const file = "regions-clients.test.ts";
+const file = "regions/regions-clients.test.ts";
 
 export const REGION_CLIENT_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(

@@ -1,7 +1,7 @@
 import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
 
-const HOMES = "regions-homes.test.ts";
-const FEED = "regions-feed.test.ts";
+const HOMES = "regions/regions-homes.test.ts";
+const FEED = "regions/regions-feed.test.ts";
 
 /** Bugs in linearizable buckets, feeds, watches and backups of a cluster with regions. */
 export const REGION_HOME_MUTATIONS: readonly Mutation[] = [

@@ -1,6 +1,6 @@
 import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
 
-const file = "regions-quorums.test.ts";
+const file = "regions/regions-quorums.test.ts";
 const FAN_OUT = "quorum/write/write-fan-out.js";
 const PLACEMENTS = "node/replicas/placements.js";
 

@@ -1,6 +1,6 @@
 import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
 
-const file = "regions-repair.test.ts";
+const file = "regions/regions-repair.test.ts";
 const RETURNS = { file, title: "a region that returns" };
 const COMPARISON = "node/repair/region-comparison.js";
 const LEADER = "node/collection/collection-leader.js";

@@ -1,6 +1,6 @@
 import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
 
-const file = "removed-nodes.test.ts";
+const file = "start/removed-nodes.test.ts";
 const CALLBACKS = "node/assembly/connect-callbacks.js";
 const START = "node/start/node-start.js";
 

@@ -6,12 +6,12 @@ const ATTEMPTS = "client/core/requests/request-attempts.js";
 const APPLY = "data-types/apply-changes.js";
 const LINK = "peer-session/peer-link.js";
 const AGES = "node/linearizable/lease-ages.js";
-const CLOCKS = "client-clocks.test.ts";
+const CLOCKS = "sdk/client-clocks.test.ts";
 const OPERATION = "client/core/requests/operation.js";
 const OPERATIONS = "client/core/operations.js";
-const file = "sdk-calls.test.ts";
-const CARELESS = { file: "careless-programs.test.ts", title: "is told the truth" };
-const repeats = (title: string) => ({ file: "repeats-and-slips.test.ts", title });
+const file = "sdk/sdk-calls.test.ts";
+const CARELESS = { file: "sdk/careless-programs.test.ts", title: "is told the truth" };
+const repeats = (title: string) => ({ file: "sdk/repeats-and-slips.test.ts", title });
 
 function newIdIf(condition: string): ReturnType<typeof edit> {
   const draw = "body.value.operationId &&= body.value.operationId.map((byte) => byte ^ this.#sent)";
@@ -134,7 +134,7 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
     edit("client/core/endable.js", "ended.abort();", ""),
   ),
   mutationShownBy(
-    { file: "bookmarks.test.ts", title: "have the holder's writes" },
+    { file: "requests/bookmarks.test.ts", title: "have the holder's writes" },
     "SDK calls: a range ignores its bookmark",
     edit("client/core/requests/kv-client.js", "written.length === 0", "true"),
   ),

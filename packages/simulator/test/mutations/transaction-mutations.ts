@@ -9,10 +9,19 @@ const RANGES = "node/linearizable/linearizable-ranges.js";
 const FEED = "node/feed/linearizable-state-reader.js";
 const LEDGER = { transactions: true, operations: 300 };
 
-const search = (title: string): ScenarioName => ({ file: "transaction-orders.test.ts", title });
-const story = (title: string): ScenarioName => ({ file: "dead-leaders.test.ts", title });
-const sharing = (title: string): ScenarioName => ({ file: "shared-checks.test.ts", title });
-const bursts = (title: string): ScenarioName => ({ file: "large-bursts.test.ts", title });
+const search = (title: string): ScenarioName => ({
+  file: "linearizable/transaction-orders.test.ts",
+  title,
+});
+const story = (title: string): ScenarioName => ({
+  file: "linearizable/dead-leaders.test.ts",
+  title,
+});
+const sharing = (title: string): ScenarioName => ({
+  file: "linearizable/shared-checks.test.ts",
+  title,
+});
+const bursts = (title: string): ScenarioName => ({ file: "overload/large-bursts.test.ts", title });
 
 /** The rules of transactions, taken away one by one (see `steps.ts`), and those of their pages and their feed. */
 export const TRANSACTION_MUTATIONS: readonly Mutation[] = [
@@ -219,7 +228,10 @@ export const TRANSACTION_MUTATIONS: readonly Mutation[] = [
     edit("shard-engine/ranges/read-linearizable-range.js", " && !summary.isUnfinished", ""),
   ),
   mutationShownBy(
-    { file: "transactions.test.ts", title: "a value that only one replica had accepted" },
+    {
+      file: "linearizable/transactions.test.ts",
+      title: "a value that only one replica had accepted",
+    },
     "transactions: a page returns the newest state of a key, though it may not be chosen",
     edit(RANGES, "if (!isChosen)", "if (false)"),
   ),

@@ -10,7 +10,7 @@ const REMOVED = "data-types/removed-entries.js";
 const TALLIES = "node/requests/data-types/tallies.js";
 const TALLY = "data-types/tally.js";
 
-const MAPS = "typed-maps.test.ts";
+const MAPS = "requests/data-types/typed-maps.test.ts";
 
 /** Bugs in data types. Only runs with clients that use them can find them. */
 export const TYPE_MUTATIONS: readonly Mutation[] = [
@@ -48,7 +48,10 @@ export const TYPE_MUTATIONS: readonly Mutation[] = [
     edit(REMOVED, "coveredEntries(versions, mayReturn)", "coveredEntries([], mayReturn)"),
   ),
   mutationShownBy(
-    { file: "repeated-removals.test.ts", title: "a delete that arrives a second time" },
+    {
+      file: "requests/data-types/repeated-removals.test.ts",
+      title: "a delete that arrives a second time",
+    },
     "later removals do not name a request whose removals a node has looked up",
     edit("node/requests/data-types/data-type-requests.js", "request.retry = true", "void 0"),
   ),
@@ -133,7 +136,10 @@ export const TYPE_MUTATIONS: readonly Mutation[] = [
     edit(TALLY, " - BigInt(this.#noted.get(series)?.total ?? 0)", ""),
   ),
   mutationShownBy(
-    { file: "repeated-removals.test.ts", title: "a delete that arrives a second time" },
+    {
+      file: "requests/data-types/repeated-removals.test.ts",
+      title: "a delete that arrives a second time",
+    },
     "a removal that is sent again takes what was added since",
     edit(CHANGES, "isRepeat = wasCarriedOut(request, set)", "isRepeat = false"),
   ),

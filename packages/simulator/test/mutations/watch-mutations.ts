@@ -5,7 +5,7 @@ const WATCHES = "node/requests/watches/watches.js";
 const RESULT = "node/requests/watches/watched-result.js";
 const COMMITS = "node/storage/commit-listeners.js";
 const NEVER_CONFIRMED = edit(WATCHES, "confirmed !== undefined", "false");
-const file = "watches.test.ts";
+const file = "requests/watches.test.ts";
 
 export const WATCH_MUTATIONS: readonly Mutation[] = [
   mutationIn(

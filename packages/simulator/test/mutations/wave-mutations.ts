@@ -1,7 +1,7 @@
 import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
 
 const WAVES = "client/core/requests/waves.js";
-const file = "waves.test.ts";
+const file = "overload/waves.test.ts";
 
 export const WAVE_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(

@@ -1,4 +1,4 @@
-// test/cluster/host-names.test.ts in the root asks real name servers.
+// test/cluster/cluster/host-names.test.ts in the root asks real name servers.
 import { expect, test } from "vitest";
 import { fullNames } from "./name-servers.ts";
 

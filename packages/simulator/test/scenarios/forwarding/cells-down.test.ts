@@ -1,0 +1,200 @@
+import type { Store } from "@coterie/client/core";
+import { decodeUtf8, type NodeId } from "@coterie/core";
+import { isFailure } from "@coterie/node";
+import {
+  create,
+  type GetStatusResponse,
+  type GetTopologyResponse,
+  ListKeysRequestSchema,
+} from "@coterie/wire";
+import { afterEach, describe, expect, it } from "vitest";
+import { createBucket } from "../../../src/clients/create-bucket.ts";
+import { QUORUMS } from "../../../src/clients/harness.ts";
+import { SdkProcess } from "../../../src/clients/sdk-process.ts";
+import { Scenario, type ScenarioOptions } from "../../../src/scenario/scenario.ts";
+import { backUp } from "../backup/back-up.ts";
+
+const ONE_OF_EACH = ["n2", "n6", "n7"];
+const KEYS = Array.from({ length: 40 }, (_, i) => `k${i}`).sort();
+const STRICT = { mode: "strict" } as const;
+const PARTITIONS = 16;
+let scenario: Scenario;
+let store: Store;
+
+const done = <T>(call: Promise<T>): Promise<T> => scenario.world.until(call, 60_000);
+const node = (id: NodeId) => scenario.machine(id).storageNode!;
+const prices = () => store.bucket<number>("prices", { merge: "lww" });
+const putAll = () => done(Promise.all(KEYS.map((key) => prices().put(key, 1, STRICT))));
+const status = async (at = "n1") => (await done(node(at).operators.status())) as GetStatusResponse;
+
+async function begin(options: ScenarioOptions = {}): Promise<void> {
+  scenario = await Scenario.begin({ nodes: 9, partitions: PARTITIONS, ...options });
+  const { world, cluster } = scenario;
+  store = (await SdkProcess.start({ name: "app", world, cluster, random: world.random })).store;
+}
+afterEach(() => scenario.close());
+
+async function lose(...nodes: string[]): Promise<void> {
+  scenario.crash(...nodes);
+  await scenario.run(15_000);
+}
+
+/** What a client gets that takes this node for a primary of every partition. */
+async function listedAt(id: NodeId, bucket: string): Promise<string[] | string> {
+  const keys: string[] = [];
+  for (let partition = 0; partition < PARTITIONS; partition++) {
+    let from: Uint8Array = new Uint8Array();
+    do {
+      const request = create(ListKeysRequestSchema, { bucket, partition, from });
+      const page = await done(node(id).clients.listKeys(request));
+      if (isFailure(page)) return page.message;
+      keys.push(...page.keys.map(decodeUtf8));
+      from = page.next;
+    } while (from.length > 0);
+  }
+  return keys.sort();
+}
+
+describe("for a client that knows no cells", () => {
+  it("a node that owns nothing lists keys that one primary has missed, of both kinds of bucket", async () => {
+    await begin({ nodes: 10, owners: 9 });
+    const accounts = store.bucket<number>("accounts", { mode: "linearizable" });
+    await lose("n1", "n4", "n7");
+    await putAll();
+    await done(Promise.all(KEYS.map((key) => accounts.put(key, 1))));
+    expect(await listedAt("n10", "prices")).toEqual(KEYS);
+    expect(await listedAt("n10", "accounts")).toEqual(KEYS);
+  });
+
+  it("a node lists partitions of several pages, with the N of their bucket", async () => {
+    await begin({
+      nodes: 6,
+      bucket: { n: 1, r: 1, w: 1, rMin: 1, wMin: 1, mode: "lww" },
+      partitions: PARTITIONS,
+    });
+    const many = Array.from({ length: 4_400 }, (_, i) => `k${i}`).sort();
+    await done(
+      store.bucket("story", { mode: "lww" }).putMany(many.map((key) => ({ key, value: 1 }))),
+    );
+    expect(await listedAt("n1", "story")).toEqual(many);
+  });
+
+  it("a node refuses to list a partition of which only one primary answers", async () => {
+    await begin();
+    await putAll();
+    await lose("n5", "n6");
+    expect(String(await listedAt("n1", "prices"))).toMatch(/only 1 of the primaries .* and 2 must/);
+  });
+
+  it("the topology names only one silent owner, as long as each cell lacks at most one", async () => {
+    await begin();
+    const owners = (knowsCells: boolean) =>
+      (node("n1").clients.topology(knowsCells) as GetTopologyResponse).owners.map(({ id }) => id);
+    await lose(...ONE_OF_EACH);
+    expect(owners(false)).toEqual(["n1", "n2", "n3", "n4", "n5", "n8", "n9"]);
+    expect(owners(true)).toHaveLength(9);
+    await lose("n8");
+    expect(owners(false)).toHaveLength(9);
+  });
+});
+
+describe("while one node of each cell is down", () => {
+  it("a strict read of a bucket that does not exist finds nothing, and creates no bucket", async () => {
+    await begin();
+    await lose(...ONE_OF_EACH);
+    const nowhere = store.rawBucket("nowhere");
+    for (const key of KEYS)
+      expect(await done(nowhere.get(key, STRICT))).toMatchObject({ siblings: [] });
+    expect((await done(store.buckets())).map(({ name }) => name)).toEqual(["story"]);
+  });
+
+  it.each([ONE_OF_EACH, ["n1", "n4", "n8"], ["n3", "n5", "n9"]])(
+    "a listing during which %s, %s and %s die does not wait for them",
+    async (...dying) => {
+      await begin();
+      await putAll();
+      const listed: string[] = [];
+      const list = async () => {
+        for await (const { key } of prices().keys({ strict: true, timeoutMs: 30_000 }))
+          listed.push(key);
+      };
+      await done(list());
+      listed.length = 0;
+      for (const { id } of scenario.cluster.nodes)
+        scenario.world.network.delay(`${id}/clients`, "app", 20);
+      const beganMs = scenario.world.time.monotonicMs();
+      const listing = list();
+      // The first pages are under way.
+      await scenario.run(30);
+      expect(listed.length).toBeLessThan(KEYS.length);
+      scenario.crash(...dying);
+      await done(listing);
+      expect(listed.sort()).toEqual(KEYS);
+      expect(scenario.world.time.monotonicMs() - beganMs).toBeLessThan(10_000);
+    },
+  );
+
+  it("a bucket is changed and dropped", async () => {
+    await begin();
+    await putAll();
+    await lose(...ONE_OF_EACH);
+    expect(await done(store.alterBucket("prices", { r: 1 }))).toMatchObject({ bucket: { r: 1 } });
+    await done(store.dropBucket("prices"));
+    expect((await done(store.buckets())).map(({ name }) => name)).toEqual(["story"]);
+  });
+
+  it("a backup has every strict write, but is not called complete", async () => {
+    await begin();
+    await lose(...ONE_OF_EACH);
+    await putAll();
+    const { rows, incomplete } = await backUp(scenario, "n1");
+    expect([rows.length, incomplete.length]).toEqual([KEYS.length, PARTITIONS]);
+  });
+});
+
+describe("the status", () => {
+  it("names the mates of each node that is down, and counts the partitions without a majority", async () => {
+    await begin();
+    const whole = { spareNodes: 1, survivesOnePerCell: true, survivesZone: false };
+    expect(await status()).toMatchObject({ couldRegroup: false, margins: [whole] });
+    await lose("n2", "n6");
+    const criticalNodes = ["n1", "n3", "n4", "n5"];
+    expect((await status()).margins).toMatchObject([
+      { spareNodes: 0, partitionsWithoutMajority: 0, criticalNodes, survivesOnePerCell: false },
+    ]);
+    await lose("n5");
+    const partitionsWithoutMajority = scenario.cluster.ring.ownersRing(3).partitionsOf("n4").length;
+    expect((await status()).margins).toMatchObject([
+      { partitionsWithoutMajority, criticalNodes: ["n1", "n3"] },
+    ]);
+  });
+
+  it("knows that a cluster without cells survives a zone, and could be regrouped", async () => {
+    await begin({ nodes: 6, featureLevel: 5, zones: ["a", "b", "c"] });
+    expect(await status()).toMatchObject({
+      couldRegroup: false,
+      margins: [{ survivesZone: true }],
+    });
+    for (const machine of scenario.cluster.nodes) {
+      scenario.crash(machine.id);
+      machine.featureLevel = 6;
+      await scenario.start(machine.id);
+      await scenario.run(2_000);
+    }
+    await done(node("n1").operators.upgrades.finalize());
+    expect(await status()).toMatchObject({ couldRegroup: true });
+    await lose("n3");
+    expect((await status()).margins[0]!.criticalNodes).not.toContain("n6");
+  });
+
+  it("ignores buckets with one copy, and has a margin for each region and for the home all", async () => {
+    await begin({ regions: { eu: 6, us: 3 }, bucket: { n: 1, r: 1, w: 1, rMin: 1, wMin: 1 } });
+    const accounts = { ...QUORUMS, name: "accounts", mode: "linearizable" } as const;
+    await createBucket(scenario.world, scenario.cluster, accounts, "all");
+    expect((await status("eu1")).margins).toMatchObject([
+      { region: "eu", spareNodes: 1, survivesOnePerCell: true },
+      { region: "us", spareNodes: 1 },
+      { region: "all", spareNodes: 1, survivesOnePerCell: false },
+    ]);
+  });
+});

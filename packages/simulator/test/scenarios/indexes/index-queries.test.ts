@@ -1,0 +1,505 @@
+import { encodeUtf8, type NodeId } from "@coterie/core";
+import { isFailure } from "@coterie/node";
+import { create, Encoding, ExplainKeyRequestSchema, GetRequestSchema, Level } from "@coterie/wire";
+import { CommitKey_Action, CommitRequestSchema, Regions } from "@coterie/wire/internal";
+import { afterEach, describe, expect, it } from "vitest";
+import { Scenario, type ScenarioOptions } from "../../../src/scenario/scenario.ts";
+import { IndexedBucket, keysOf, type MODES, type Query } from "./indexed-bucket.ts";
+
+let scenario: Scenario;
+let people: IndexedBucket;
+afterEach(() => scenario.close());
+
+async function begin(
+  mode: keyof typeof MODES,
+  fields = "age",
+  options: ScenarioOptions = {},
+): Promise<void> {
+  scenario = await Scenario.begin({ nodes: 3, ...options });
+  people = new IndexedBucket(scenario, mode);
+  expect(await people.open(scenario.cluster.nodes[0]!.id, { i: fields })).toBe("i");
+}
+
+/** Its entries have cut terms, and know no expiry. */
+const FIRST_FORMAT = { featureLevel: 6 };
+const numbers = (count: number): number[] => Array.from({ length: count }, (_, i) => i);
+/** The keys k0, k1, … with their numbers as ages. */
+const aged = (count: number, more = {}) =>
+  Object.fromEntries(numbers(count).map((age) => [`k${age}`, { age, ...more }]));
+const all = (count: number): string => Object.keys(aged(count)).join(" ");
+const reversed = (keys: string): string => keys.split(" ").reverse().join(" ");
+
+/** The keys come in this order, whatever the size of the pages, and in reverse. */
+async function expectOrder(node: NodeId, keys: string, query: Query = {}): Promise<void> {
+  for (const limit of [1, 3, 100]) {
+    expect(await people.find(node, { ...query, limit })).toBe(keys);
+    expect(await people.find(node, { ...query, limit, reverse: true })).toBe(reversed(keys));
+  }
+}
+
+/** n3 misses what `write` does. Afterwards it runs with n2 alone, and has not caught up. */
+async function behindTheBackOfN3(write: () => Promise<void>): Promise<void> {
+  await scenario.run(1_000);
+  scenario.crash("n3");
+  await write();
+  scenario.crash("n1");
+  await scenario.start("n3");
+  await scenario.run(200);
+}
+
+describe.each(["siblings", "lww", "linearizable"] as const)("in a bucket of mode %s", (mode) => {
+  it("equal fields and bounds find the keys of all groups in order, at any node", async () => {
+    await begin(mode, "home.city age", { nodes: 5 });
+    const of = (city: string, age: unknown) => ({ home: { city }, age });
+    await people.put("n1", {
+      a: of("Oslo", 30),
+      "g/b": of("Oslo", 4),
+      c: of("Oslo", -1.5),
+      d: of("Oslo", "old"),
+      e: of("Osaka", 30),
+      f: of("Rome", 30),
+      g: { age: 30 },
+      h: of("Oslo", null),
+    });
+    await people.put("n1", { text: of("Oslo", 5) }, { encoding: Encoding.UTF8 });
+    const equals = ['"Oslo"'];
+    await expectOrder("n2", "e c g/b a d f");
+    await expectOrder("n3", "c g/b a d", { equals });
+    await expectOrder("n4", "g/b a", { equals, from: "4" });
+    await expectOrder("n5", "c g/b", { equals, to: "30" });
+    await expectOrder("n1", "e c g/b a d", { prefix: '"Os"' });
+    await expectOrder("n1", "a", { equals: ['"Oslo"', "3e1"] });
+    await people.delete("n2", "a");
+    await expectOrder("n1", "c g/b d", { equals });
+  });
+
+  it("a key that one replica has missed is found, and one whose entry is stale is not", async () => {
+    await begin(mode);
+    await people.put("n1", aged(4));
+    await behindTheBackOfN3(async () => {
+      await people.put("n1", { late: { age: 1.5 } });
+      await people.delete("n1", "k2");
+    });
+    expect(await people.find("n3", { strict: true })).toBe("k0 k1 late k3");
+  });
+
+  it("a value that has expired is neither found nor read", async () => {
+    await begin(mode);
+    await people.put("n1", aged(2));
+    await people.put("n1", { brief: { age: 0.5 } }, { ttlMs: 2_000 });
+    expect(await people.find("n1")).toBe("k0 brief k1");
+    await scenario.run(5_000);
+    expect(await people.find("n1")).toBe("k0 k1");
+    expect((await people.page("n1")).lookedAt).toBe(2);
+  });
+
+  it("a value that is written again with a later expiry is found until then", async () => {
+    await begin(mode);
+    await scenario.run(3_000);
+    for (const ttlMs of [50, 20_000]) await people.put("n1", aged(1), { ttlMs });
+    for (const ms of [100, 2_000]) {
+      await scenario.run(ms);
+      expect(await people.find("n1")).toBe("k0");
+    }
+  });
+
+  it("a fast clock hides no value, and a slow one shows an expired value as long as its gets do", async () => {
+    await begin(mode);
+    await people.put("n1", { brief: { age: 1 } }, { ttlMs: 20_000 });
+    scenario.machine("n2").clock.offsetMs = 45_000;
+    scenario.machine("n3").clock.offsetMs = -45_000;
+    await scenario.run(10_000);
+    for (const node of ["n1", "n2", "n3"]) expect(await people.find(node)).toBe("brief");
+    await scenario.run(15_000);
+    for (const node of ["n1", "n2"]) expect(await people.find(node)).toBe("");
+    const get = create(GetRequestSchema, { bucket: people.name, key: encodeUtf8("brief") });
+    const got = await people.until(people.at("n3").clients.get(get));
+    expect(got).toMatchObject({ siblings: { length: (await people.page("n3")).matches.length } });
+    await scenario.run(45_000);
+    expect(await people.find("n3")).toBe("");
+  });
+
+  it("a cursor outlasts restarts and a ring change, and queries are whole in each of its phases", async () => {
+    await begin(mode, "age", { nodes: 6, owners: 3 });
+    await people.put("n1", aged(60));
+    const { next: after } = await people.page("n1", { limit: 50 });
+    expect(await scenario.changeRing("n1", JOIN)).not.toMatch(/refused/);
+    const phases = new Set<string>();
+    do {
+      phases.add(scenario.cluster.ring.record.phase);
+      expect(await people.find("n2", { strict: true })).toBe(all(60));
+      await scenario.run(50);
+    } while (scenario.cluster.ring.record.phase !== "stable");
+    expect([...phases]).toEqual(["joining", "switched"]);
+    scenario.crash("n1", "n2", "n3", "n4", "n5", "n6");
+    await scenario.start("n1", "n2", "n3", "n4", "n5", "n6");
+    await scenario.run(5_000);
+    expect(await people.find("n5", { after })).toBe(all(60).split(" ").slice(50).join(" "));
+  });
+
+  it("explain shows the terms that each replica has", async () => {
+    await begin(mode, "tags age");
+    await people.put("n1", { a: '{"tags":["x",true],"age":12345678901234567890}' });
+    await scenario.run(100);
+    const request = create(ExplainKeyRequestSchema, { bucket: people.name, key: encodeUtf8("a") });
+    const explained = await people.until(people.at("n1").operators.explain(request));
+    const terms = ['["x",12345678901234567890]', "[true,12345678901234567890]"];
+    expect(explained).toMatchObject({
+      replicas: Array(3).fill({ indexes: [{ index: "i", terms }] }),
+    });
+    await people.put("n1", { b: { tags: ["x"], age: null } });
+    await scenario.run(100);
+    const ofB = { ...request, key: encodeUtf8("b") };
+    expect(await people.until(people.at("n1").operators.explain(ofB))).toMatchObject({
+      replicas: Array(3).fill({ indexes: [{ terms: [], whyNone: 'the field "age" is null' }] }),
+    });
+  });
+});
+
+const JOIN = {
+  kind: "join",
+  nodes: ["n4", "n5", "n6"].map((id) => ({ id, weight: 1, zone: "" })),
+} as const;
+
+describe("each key comes once and in its place", () => {
+  it("although a replica has its entry elsewhere", async () => {
+    await begin("lww");
+    await people.put("n1", aged(6));
+    await behindTheBackOfN3(() => people.put("n1", { k0: { age: 4.5 }, k5: { age: 0.5 } }));
+    expect(await people.find("n3", { limit: 2 })).toBe("k5 k1 k2 k3 k4 k0");
+  });
+
+  it("although a list gives it several entries", async () => {
+    await begin("lww");
+    await people.put("n1", { a: { age: [1, 5, 9] }, b: { age: [2, 3] }, c: { age: [4, 4, 7] } });
+    for (const limit of [1, 100]) {
+      expect(await people.find("n1", { limit })).toBe("a b c");
+      expect(await people.find("n1", { limit, from: "3" })).toBe("b c a");
+      expect(await people.find("n1", { limit, reverse: true })).toBe("a c b");
+    }
+  });
+
+  it("although it has siblings, which all come with it", async () => {
+    await begin("siblings");
+    await people.put("n1", aged(4));
+    await people.put("n2", { k0: { age: 9 }, k3: { age: 0.5 }, k2: {} });
+    for (const limit of [1, 100]) {
+      expect(await people.find("n1", { limit })).toBe("k0 k3 k1 k2");
+      expect(await people.find("n1", { limit, reverse: true })).toBe("k0 k3 k2 k1");
+    }
+    const { matches } = await people.page("n1", { equals: ["2"] });
+    expect(matches.map(({ entry }) => entry!.siblings.length)).toEqual([2]);
+  });
+
+  it("although a sibling appears behind the cursor", async () => {
+    await begin("siblings");
+    await people.put("n1", aged(4));
+    const { next: after } = await people.page("n1", { limit: 2 });
+    await people.put("n2", { k3: { age: 0.5 } });
+    expect(await people.find("n1", { after })).toBe("k2 k3");
+  });
+
+  it("although hundreds of keys have the same long text", async () => {
+    await begin("lww", "url age");
+    const url = "茶 ".repeat(500);
+    await people.put("n1", aged(200, { url }));
+    const page = await people.page("n1", { equals: [`"${url}"`], reverse: true, limit: 3 });
+    expect([keysOf(page), page.lookedAt]).toEqual([["k199", "k198", "k197"], 3]);
+    expect(page.next.length).toBeLessThan(100);
+  });
+
+  it.each([0, 1_100])("although long texts differ only after %i characters", async (alike) => {
+    await begin("lww", "url");
+    for (const i of numbers(12))
+      await people.put("n1", { [`k${i}`]: { url: `${"/".repeat(alike)}${10 + i}`.padEnd(9_000) } });
+    await expectOrder("n1", all(12));
+    expect((await people.page("n1", { limit: 3 })).next.length).toBeLessThan(alike + 100);
+  });
+
+  it("although its date has another form, unless the query compares it with other text", async () => {
+    await begin("lww", "at");
+    await people.put("n1", {
+      a: { at: "2030-03-02T00:30:00+14:00" },
+      b: { at: "2030-03-01T11:00:00Z" },
+      c: { at: "2030-03-01T11:00:00.000500+00:00" },
+      d: { at: "2030-03-01T11:00:00.001Z" },
+      e: { at: "2030-03-02" },
+    });
+    const eleven = '"2030-03-01T11:00:00.000Z"';
+    await expectOrder("n1", "a b c d e");
+    await expectOrder("n1", "a", { to: eleven });
+    await expectOrder("n1", "b c", { equals: [eleven] });
+    await expectOrder("n1", "e a", { prefix: '"2030-03-02"' });
+    await expectOrder("n1", "e", { equals: ['"2030-03-02"'] });
+  });
+
+  it("although its term is cut", async () => {
+    await begin("lww", "url age", FIRST_FORMAT);
+    const url = "/".repeat(300);
+    await people.put("n1", { a: { url: "", age: 0 }, z: { url: "z", age: 0 } });
+    await people.put("n1", { ...aged(12, { url }), y: { url: `${url}y`, age: 0 } });
+    await expectOrder("n1", `a ${all(12)} y z`);
+    await expectOrder("n1", "k3 k4", { equals: [`"${url}"`], from: "3", to: "5" });
+  });
+
+  it("and still comes once if hundreds of terms are cut alike", async () => {
+    await begin("lww", "url age", FIRST_FORMAT);
+    await people.put("n1", aged(400, { url: "/".repeat(300) }));
+    const found = await people.find("n1", { limit: 70 });
+    expect(found.split(" ").sort()).toEqual(all(400).split(" ").sort());
+  });
+});
+
+it("a write that one replica alone has is found once it has reached the others", async () => {
+  await begin("lww");
+  await scenario.run(1_000);
+  scenario.crash("n2", "n3");
+  await people.put("n1", { lone: { age: 1 } }, { w: 1 });
+  scenario.crash("n1");
+  await scenario.start("n2", "n3");
+  await scenario.run(3_000);
+  expect(await people.find("n2", { strict: true })).toBe("");
+  await scenario.start("n1");
+  await scenario.run(30_000);
+  scenario.crash("n1");
+  expect(await people.find("n2", { strict: true })).toBe("lone");
+});
+
+describe("a page", () => {
+  it("has a key that is edited between the reads of its entry and of its value", async () => {
+    await begin("linearizable");
+    await people.put("n1", aged(100));
+    for (const age of [100, 101, 102]) {
+      const asking = people.ask("n1", { limit: 1_000 });
+      await people.put("n2", { k99: { age } });
+      expect(await people.until(asking)).toMatchObject({ matches: { length: 100 } });
+    }
+  });
+
+  it("goes only as far as every answer is complete", async () => {
+    await begin("lww", "age", FIRST_FORMAT);
+    await people.put("n1", { k0: { age: 0 }, k8: { age: 8 }, k9: { age: 9 } });
+    await behindTheBackOfN3(async () => {
+      await people.put("n1", aged(8));
+      await people.put("n1", { x: { age: 0.3 }, y: { age: 0.6 } }, { expiresAtMs: 1 });
+    });
+    expect(await people.find("n2", { limit: 3 })).toBe(all(10));
+  });
+
+  it("ends early among stale entries, and the query goes on", async () => {
+    await begin("lww", "age", FIRST_FORMAT);
+    await people.put("n1", aged(2_200), { ttlMs: 5_000 });
+    await people.put("n1", { last: { age: 9_999 } });
+    await scenario.run(8_000);
+    const { matches, next: after, lookedAt } = await people.page("n1");
+    expect([matches.length, after.length > 0, lookedAt < 2_200]).toEqual([0, true, true]);
+    expect(await people.find("n1", { after })).toBe("last");
+  });
+
+  it("ends early among large values, and reads few that it does not return", async () => {
+    await begin("lww");
+    await people.put("n1", aged(20, { photo: "x".repeat(400_000) }));
+    await people.page("n1");
+    const { matches, lookedAt } = await people.page("n1");
+    expect([matches.length, lookedAt]).toEqual([3, 3]);
+    expect(await people.find("n1", { keysOnly: true })).toBe(all(20));
+  });
+
+  it("names a key whose siblings are too large for it, if one of them matches", async () => {
+    await begin("siblings", "age", { nodes: 5, hintBytesMax: 1 << 24, timeoutMs: 10_000 });
+    for (const { id } of scenario.cluster.nodes) scenario.isolate(id);
+    await scenario.run(10_000);
+    for (const age of numbers(8))
+      await people.put(`n${1 + (age % 5)}`, { big: { age, photo: "x".repeat(1e6) } }, { w: 1 });
+    scenario.heal();
+    await scenario.run(30_000);
+    for (const equals of [["0"], ["7"]]) {
+      const { matches } = await people.page("n1", { equals });
+      expect(matches).toMatchObject([{ entry: { tooLarge: true, siblings: [] } }]);
+    }
+  });
+
+  it("shows a transaction that is acknowledged, although its intents are still there", async () => {
+    let intents = 0;
+    await begin("linearizable", "age", { nodes: 5 });
+    await people.put("n1", aged(8));
+    const keys = numbers(8).map((i) => ({
+      action: CommitKey_Action.PUT,
+      key: encodeUtf8(`k${i}`),
+      value: encodeUtf8(`{"age":${100 - i}}`),
+      encoding: Encoding.JSON,
+    }));
+    const request = create(CommitRequestSchema, { bucket: people.name, keys });
+    const crash = (answer: object): boolean => {
+      scenario.crash("n1");
+      return isFailure(answer);
+    };
+    expect(await people.until(people.at("n1").clients.commit(request).then(crash))).toBe(false);
+    for (const { key } of keys) {
+      const asked = create(ExplainKeyRequestSchema, { bucket: people.name, key });
+      const explained = await people.until(people.at("n2").operators.explain(asked));
+      if (!isFailure(explained) && explained.replicas.some(({ intent }) => intent)) intents++;
+    }
+    expect(intents).toBeGreaterThan(0);
+    expect(await people.find("n2", { from: "50" })).toBe(reversed(all(8)));
+    expect(await people.find("n2", { to: "50" })).toBe("");
+  });
+});
+
+it.each(["lww", "linearizable"] as const)(
+  "an index of a %s bucket answers while an upgrade rebuilds it, and its cursors go on",
+  async (mode) => {
+    await begin(mode, "url age", FIRST_FORMAT);
+    await people.put("n1", { ...aged(200, { url: "/".repeat(300) }), z: { url: "z", age: 0 } });
+    const begun = [];
+    for (const reverse of [false, true])
+      begun.push({ reverse, page: await people.page("n1", { reverse, limit: 50 }) });
+    for (const node of scenario.cluster.nodes) {
+      scenario.crash(node.id);
+      node.featureLevel = 7;
+      await scenario.start(node.id);
+      await scenario.run(3_000);
+    }
+    scenario.machine("n2").disk.commitMs = 100;
+    scenario.machine("n3").disk.commitMs = 200;
+    await people.until(people.at("n1").operators.upgrades.finalize());
+    for (const step of numbers(60)) {
+      expect(await people.find(`n${1 + (step % 3)}`, { prefix: '"z"', timeoutMs: 5_000 })).toBe(
+        "z",
+      );
+      await scenario.run(200);
+    }
+    for (const node of scenario.cluster.nodes)
+      expect((await people.until(node.stats())).indexes).toMatchObject([{ format: 2 }]);
+    for (const { disk } of scenario.cluster.nodes) disk.commitMs = 1;
+    const whole = `${all(200)} z`;
+    expect(await people.find("n1")).toBe(whole);
+    for (const { reverse, page } of begun) {
+      const rest = await people.find("n2", { reverse, after: page.next });
+      expect([...keysOf(page), ...rest.split(" ")].sort()).toEqual(whole.split(" ").sort());
+    }
+  },
+);
+
+describe("the owners that a query asks", () => {
+  it("are R in each cell, and others take the place of one that hangs", async () => {
+    await begin("lww", "age", { nodes: 9 });
+    await people.put("n1", aged(40));
+    const { receipt } = await people.page("n1", { strict: true });
+    expect([receipt!.acknowledged.length, receipt!.intersects]).toEqual([6, true]);
+    scenario.machine(receipt!.acknowledged.find((id) => id !== "n1")!).pause();
+    const beganMs = scenario.world.time.monotonicMs();
+    expect(await people.find("n1", { equals: ["99"] })).toBe("");
+    expect(scenario.world.time.monotonicMs() - beganMs).toBeLessThan(200);
+    expect(await people.find("n1", { timeoutMs: 5_000 })).toBe(all(40));
+  });
+
+  it("are those of its region, of each region, or of the home", async () => {
+    await begin("lww", "age", { regions: { eu: 3, us: 3 } });
+    const [near, far] = ["eu1", "us1"];
+    scenario.cutRegion("us");
+    await people.put(far, aged(3), { strict: true });
+    expect(await people.find(far, { strict: true })).toBe(all(3));
+    expect(await people.find(near, { strict: true })).toBe("");
+    expect(await people.find(near, { regions: Regions.EACH })).toMatch(/^UNAVAILABLE/);
+    scenario.heal();
+    await scenario.run(3_000);
+    expect(await people.find(near, { regions: Regions.EACH })).toBe(all(3));
+    await people.drop(near);
+    people = new IndexedBucket(scenario, "linearizable");
+    await people.open(near, { i: "age" }, { home: "us" });
+    await people.put(far, aged(5));
+    expect(await people.find(near, { limit: 2 })).toBe(all(5));
+  });
+});
+
+describe("a query fails and says why", () => {
+  it("if a single partition has too few replicas", async () => {
+    await begin("lww", "age", { nodes: 5 });
+    await people.put("n1", aged(20), { w: 3 });
+    scenario.crash("n4", "n5");
+    expect(await people.find("n1", { equals: ["99"] })).toMatch(
+      /^UNAVAILABLE: a query of index "i" of bucket "people" needs 2 answers for each partition, and at most 1 can come for partition \d+ \(.*n4: .*ask for fewer answers/,
+    );
+    expect(await people.find("n1", { level: Level.ONE })).toBe(all(20));
+  });
+
+  it("if its time runs out, without calling the nodes down", async () => {
+    await begin("lww");
+    await scenario.run(1_000);
+    scenario.isolate("n1");
+    expect(await people.find("n1", { timeoutMs: 100 })).toMatch(
+      /had 1 when the time ran out \(n\d: no answer in time; n\d: no answer in time\). Try again with a longer timeout/,
+    );
+  });
+
+  it("if it would have to count a replica that has lost its disk", async () => {
+    await begin("lww");
+    await people.put("n1", aged(5));
+    scenario.crash("n2", "n3");
+    scenario.machine("n3").wipe();
+    await scenario.start("n3");
+    await scenario.run(3_000);
+    expect(await people.find("n1", { equals: ["99"] })).toMatch(
+      /^UNAVAILABLE.*n3: it is recovering/,
+    );
+    expect(await people.find("n3", { r: 1 })).toBe(all(5));
+  });
+
+  it("while the index is not built, and tells how far it is", async () => {
+    await begin("lww", "other");
+    await people.put("n1", aged(3_000));
+    await people.alter("n1", { dropIndexes: ["i"], addIndexes: [{ name: "i", fields: ["age"] }] });
+    for (const { disk } of scenario.cluster.nodes) disk.commitMs = 400;
+    const shares: number[] = [];
+    let answer = await people.until(people.ask("n1", { from: "2990" }));
+    expect(answer).toMatchObject({
+      message: expect.stringMatching(/is not built yet: about \d+ %/),
+    });
+    const [state] = await people.until(people.at("n2").operators.indexStates(people.name));
+    expect(state).toMatchObject({ name: "i", ready: false, building: ["n1", "n2", "n3"] });
+    while (isFailure(answer)) {
+      shares.push(answer.builtShare!);
+      answer = await people.until(people.ask("n1", { from: "2990" }));
+    }
+    expect(shares.at(-1)).toBeGreaterThan(shares[0]!);
+    expect(keysOf(answer)).toHaveLength(10);
+    scenario.crash("n3");
+    await scenario.run(5_000);
+    expect(await people.until(people.at("n2").operators.indexStates(people.name))).toMatchObject([
+      { ready: true, builtShare: 1, building: [], unheard: ["n3"] },
+    ]);
+  });
+
+  it("if its cursor is from another query, or from before a drop", async () => {
+    await begin("lww");
+    await people.put("n1", aged(5));
+    const { next: after } = await people.page("n1", { limit: 2 });
+    const refused = /^INVALID: the cursor is not from this query/;
+    for (const other of [{ reverse: true }, { from: "1" }, { after: after.subarray(1) }])
+      expect(await people.find("n2", { after, ...other })).toMatch(refused);
+    expect(await people.find("n2", { after, limit: 1, strict: true })).toBe("k2 k3 k4");
+    await people.drop("n1", true);
+    expect(await people.find("n2", { after })).toMatch(refused);
+  });
+
+  it("if it cannot be right as it is", async () => {
+    await begin("linearizable", "city age");
+    const refusals: [Query, string][] = [
+      [{ index: "j" }, 'has no index "j" (it has i)'],
+      [{ bucket: "peeple" }, 'BUCKET_UNKNOWN: there is no bucket "peeple"'],
+      [{ fields: ["age"] }, "has the fields city, age, and the query expects age: declare"],
+      [{ equals: ["Oslo"] }, 'value 1 of "equals" must be the JSON text of a string'],
+      [{ to: "null" }, '"to" must be the JSON text'],
+      [{ equals: ["1", "2", "3"] }, '"equals" has 3 values'],
+      [{ equals: ["1", "2"], from: "3" }, '"equals" leaves none for "from"'],
+      [{ from: "1", to: '"2"' }, '"from" is a number, and "to" is a string'],
+      [{ prefix: "1" }, '"prefix" is a number'],
+      [{ from: "2", to: "1" }, '"from" comes after "to"'],
+      [{ limit: 0 }, "a limit of 1 to 1000"],
+      [{ r: 1 }, "takes no r, w or level"],
+      [{ generation: 7 }, "is for generation 7"],
+    ];
+    for (const [query, why] of refusals) expect(await people.find("n2", query)).toContain(why);
+  });
+});

@@ -1,0 +1,245 @@
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { PARTITIONS, RealCluster } from "../../support/real-cluster.ts";
+
+let cluster: RealCluster;
+
+beforeAll(async () => {
+  cluster = await RealCluster.start();
+});
+
+afterAll(() => cluster.stop());
+
+/** Returns the only line of JSON that a command prints. */
+async function json(...args: string[]) {
+  const { code, stdout, stderr } = await cluster.run([...args, "--json"]);
+  expect(stderr).toBe("");
+  expect(code).toBe(0);
+  expect(stdout.endsWith("\n")).toBe(true);
+  expect(stdout.trimEnd()).not.toContain("\n");
+  return JSON.parse(stdout);
+}
+
+const receipt = {
+  epoch: 1,
+  coordinator: expect.stringMatching(/^n[123]$/),
+  acknowledged: expect.any(Array),
+  primaries: 2,
+  required: 2,
+  intersects: true,
+};
+
+test("put answers with a context and a receipt; get with the values, a context and a receipt", async () => {
+  const written = await json("put", "carts", "alice", "milk");
+  expect(written).toEqual({ context: expect.stringMatching(/^[\w-]+$/), receipt });
+  const read = await json("get", "carts", "alice");
+  expect(read).toEqual({ values: ["milk"], context: expect.stringMatching(/^[\w-]+$/), receipt });
+});
+
+test("a value comes back as it went in: text as a string, JSON as JSON, other bytes as base64", async () => {
+  const bytes = Uint8Array.from([0xff, 0x00, 0xfe]);
+  await json("put", "kinds", "json", '{"a":[1,true]}', "--json-value");
+  const put = await cluster.run(["put", "kinds", "bytes", "-"], { stdin: bytes });
+  expect(put.code).toBe(0);
+  await cluster.run(["put", "kinds", "text", "-"], { stdin: "two\nlines" });
+  expect((await json("get", "kinds", "json")).values).toEqual([{ a: [1, true] }]);
+  expect((await json("get", "kinds", "bytes")).values).toEqual([{ base64: "/wD+" }]);
+  expect((await json("get", "kinds", "text")).values).toEqual(["two\nlines"]);
+  expect((await cluster.run(["get", "kinds", "text"])).stdout).toBe("two\nlines");
+});
+
+test("siblings are numbered, and the command that settles them stands below and works when pasted", async () => {
+  await json("put", "carts", "bob", "milk");
+  await json("put", "carts", "bob", "eggs");
+  const shown = await cluster.run(["get", "carts", "bob"]);
+  expect(shown.code).toBe(0);
+  expect(shown.stdout).toMatch(/^\[1\] (milk|eggs) .*\n\[2\] (milk|eggs) /);
+  const [, context] = /put carts bob VALUE --context (\S+)/.exec(shown.stderr) ?? [];
+  await json("put", "carts", "bob", "both", "--context", context!);
+  expect((await json("get", "carts", "bob")).values).toEqual(["both"]);
+});
+
+test("delete removes what it has seen; the key is then not found, with exit code 3", async () => {
+  await json("put", "carts", "carol", "milk");
+  await json("delete", "carts", "carol");
+  const gone = await cluster.run(["get", "carts", "carol", "--json"]);
+  expect(gone.code).toBe(3);
+  expect(JSON.parse(gone.stdout)).toMatchObject({ values: [] });
+  expect(JSON.parse(gone.stderr)).toMatchObject({ error: { code: "not_found" } });
+  expect((await cluster.run(["delete", "carts", "carol"])).code).toBe(3);
+});
+
+test("delete with a context leaves a write that it has not seen", async () => {
+  const { context } = await json("put", "carts", "dave", "old");
+  await json("put", "carts", "dave", "unseen");
+  await json("delete", "carts", "dave", "--context", context);
+  expect((await json("get", "carts", "dave")).values).toEqual(["unseen"]);
+});
+
+test("the level of a request decides how many replicas stand behind it", async () => {
+  const all = await json("put", "carts", "erin", "milk", "--level", "all");
+  expect(all.receipt).toMatchObject({ required: 3, primaries: 3 });
+  const one = await json("get", "carts", "erin", "--r", "1");
+  expect(one.receipt).toMatchObject({ required: 1, intersects: false });
+});
+
+test("buckets are created once, listed and shown", async () => {
+  const definition = { name: "metrics", n: 3, r: 1, w: 2, rMin: 1, wMin: 2, mode: "lww" };
+  const numbers = ["--n", "3", "--r", "1", "--r-min", "1", "--mode", "lww"];
+  const create = ["bucket", "create", "metrics", ...numbers];
+  expect(await json(...create)).toEqual({ bucket: definition, existed: false });
+  expect(await json(...create)).toEqual({ bucket: definition, existed: true });
+  const shown = { ...definition, size: expect.objectContaining({ keys: 0, bytes: 0 }) };
+  expect(await json("bucket", "show", "metrics")).toEqual({ bucket: shown });
+  expect((await json("bucket", "list")).buckets).toContainEqual(shown);
+  await json("put", "metrics", "cpu", "1");
+  await json("put", "metrics", "cpu", "2");
+  expect((await json("get", "metrics", "cpu")).values).toEqual(["2"]);
+});
+
+test("a bucket's definition is known at every node", async () => {
+  const at = (id: string) => ["--cluster", cluster.node(id).address];
+  await json("bucket", "create", "wide", "--w", "3", ...at("n1"));
+  for (const id of ["n1", "n2", "n3"]) {
+    expect((await json("bucket", "show", "wide", ...at(id))).bucket.w).toBe(3);
+  }
+});
+
+test("`status` shows the id, address and state of every node, and `ring` shows how much each one owns", async () => {
+  const { nodes } = await json("status");
+  expect(nodes.map(({ id }: { id: string }) => id)).toEqual(["n1", "n2", "n3"]);
+  for (const { id, address } of cluster.nodes) {
+    expect(nodes).toContainEqual(expect.objectContaining({ id, address, state: "alive" }));
+  }
+  const ring = await json("ring", "--n", "1");
+  expect(ring).toMatchObject({ epoch: 1, partitions: PARTITIONS, n: 1 });
+  const share = ring.owners.reduce((sum: number, owner: { share: number }) => sum + owner.share, 0);
+  expect(share).toBeCloseTo(1);
+});
+
+test("`members` shows the state and the latency of each node, and `watch` prints lines if there is no terminal", async () => {
+  const { members, answeredBy } = await json("members");
+  expect(members.map(({ id }: { id: string }) => id)).toEqual(["n1", "n2", "n3"]);
+  for (const { id, address } of cluster.nodes) {
+    const isSelf = id === answeredBy;
+    expect(members).toContainEqual({
+      id,
+      address,
+      state: "alive",
+      incarnation: expect.any(Number),
+      version: expect.stringMatching(/^\d/),
+      phi: expect.any(Number),
+      latencyMs: expect.any(Number),
+      latencyP95Ms: expect.any(Number),
+      circuit: isSelf ? "" : "closed",
+      localHealth: expect.any(Number),
+      degraded: expect.any(String),
+      uptimeMs: expect.any(Number),
+    });
+  }
+  const watched = await cluster.run(["watch", "--count", "1"]);
+  expect(watched.stdout).toMatch(/^n1 alive.*n2 alive.*n3 alive.* hints kept, .*\n$/);
+});
+
+test("watch with a bucket and a key prints the value, and then its change", async () => {
+  const key = ["visits", "home", "--group", "shop"];
+  await json("incr", ...key);
+  expect(await json("watch", ...key, "--count", "1")).toMatchObject({ values: [1] });
+  let hasEnded = false;
+  const watching = cluster.run(["watch", ...key, "--count", "2"]).finally(() => {
+    hasEnded = true;
+  });
+  // The test cannot see when the first read is done, so it goes on counting.
+  for (let i = 0; i < 500 && !hasEnded; i++) await json("incr", ...key);
+  const { code, stdout } = await watching;
+  expect({ code, stdout }).toEqual({ code: 0, stdout: expect.stringMatching(/^\d+\n\d+\n$/) });
+  const [first, second] = stdout.split("\n").map(Number);
+  expect(second).toBeGreaterThan(first!);
+});
+
+test("explain tells a key's place and what each replica holds", async () => {
+  await json("put", "carts", "frank", "milk", "--level", "all");
+  const explained = await json("explain", "carts", "frank");
+  expect(explained).toMatchObject({
+    key: "frank",
+    token: expect.stringMatching(/^[0-9a-f]{16}$/),
+    bucket: { name: "carts", n: 3 },
+  });
+  expect([...explained.preferenceList].sort()).toEqual(["n1", "n2", "n3"]);
+  for (const replica of explained.replicas) {
+    expect(replica.versions).toEqual([
+      expect.objectContaining({ encoding: "text", valueBytes: 4, tombstone: false }),
+    ]);
+  }
+});
+
+test("commands that read a key before they write it can be strict in a bucket with quick reads", async () => {
+  await json("bucket", "create", "quick", "--r", "1", "--w", "3");
+  await json("put", "quick", "alice", "1");
+  await json("delete", "quick", "alice", "--strict");
+  await json("bucket", "create", "quick-sets", "--mode", "types", "--r", "1", "--w", "3");
+  await json("add", "quick-sets", "alice", "milk");
+  await json("remove", "quick-sets", "alice", "milk", "--strict");
+  const folder = await mkdtemp(join(tmpdir(), "coterie-quick-"));
+  try {
+    const file = join(folder, "people.ndjson");
+    await writeFile(file, '{"id":"bob"}\n');
+    const words = ["import", "quick", file, "--key", "id", "--strict"];
+    expect(await json(...words)).toMatchObject({ written: 1, failed: 0 });
+    expect(await json(...words, "--replace")).toMatchObject({ unchanged: 1, failed: 0 });
+  } finally {
+    await rm(folder, { recursive: true });
+  }
+});
+
+test("strict calls that name no number are met in buckets with quick reads or quick writes", async () => {
+  await json("bucket", "create", "quick-reads", "--r", "1", "--w", "3");
+  await json("bucket", "create", "quick-writes", "--r", "3", "--w", "1");
+  await using store = await cluster.connect();
+  const mode = "strict";
+  for (const [name, r, w] of [
+    ["quick-reads", 2, 3],
+    ["quick-writes", 3, 2],
+  ] as const) {
+    const bucket = store.bucket<string>(name, { merge: (a) => a });
+    expect((await bucket.put("alice", "1", { mode })).receipt.required).toBe(w);
+    await bucket.update("bob", () => "2", { mode });
+    expect((await bucket.get("bob", { mode })).receipt.required).toBe(r);
+    expect(await bucket.clear({ mode })).toBe(2);
+  }
+});
+
+test("the command that lists the next page of keys reads as many replicas as the one before", async () => {
+  const names = ["a", "b", "c"];
+  for (const name of names) await json("put", "pages", name, "1");
+  const first = await cluster.run(["keys", "pages", "--limit", "2", "--level", "all", "--strict"]);
+  const [, next = ""] = /^ {2}coterie (keys pages .*)$/m.exec(first.stderr) ?? [];
+  expect(next).toMatch(/--level all --strict/);
+  const second = await cluster.run(next.split(" "));
+  expect(`${first.stdout}${second.stdout}`.trim().split("\n").sort()).toEqual(names);
+});
+
+test("without --json people get words, without colours where there is no terminal", async () => {
+  const shown = await Promise.all(
+    [["status"], ["ring"], ["explain", "carts", "frank"], ["bucket", "list"]].map((args) =>
+      cluster.run(args),
+    ),
+  );
+  for (const { code, stdout } of shown) {
+    expect(code).toBe(0);
+    expect(stdout).not.toContain("\u001b");
+  }
+  expect(shown[0]!.stdout).toMatch(/n2 +alive +127\.0\.0\.1/);
+});
+
+test("a node's data is copied while it runs, and restore makes a data directory of the copy", async () => {
+  const backup = `${cluster.directory}/backup`;
+  const restored = `${cluster.directory}/restored`;
+  const made = await json("backup", backup, "--cluster", cluster.node("n3").address);
+  expect(made).toMatchObject({ directory: backup, shards: 1 });
+  expect((await cluster.run(["backup", backup])).code).toBe(2);
+  const copy = await cluster.run(["restore", backup, restored, "--json"]);
+  expect(JSON.parse(copy.stdout)).toEqual({ directory: restored });
+});

@@ -1,0 +1,180 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { counter } from "@coterie/client";
+import type { ClusterLook, Sample } from "@coterie/lab/console";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { CoterieProcess } from "../../support/coterie-process.ts";
+import { eventually } from "../../support/eventually.ts";
+import { RealCluster } from "../../support/real-cluster.ts";
+import { visit } from "../../support/visit.ts";
+
+const LARGE = Uint8Array.from({ length: 200_000 }, (_, index) => index);
+const KEYS = Array.from({ length: 25 }, (_, index) => `k${10 + index}`);
+let cluster: RealCluster;
+/** Of the linearizable keys. */
+let version: number;
+
+async function run(words: string): Promise<string> {
+  const { code, stdout, stderr } = await cluster.run(words.split(" "));
+  expect(code, stderr).toBe(0);
+  return stdout;
+}
+
+beforeAll(async () => {
+  cluster = await RealCluster.start(1);
+  const modes = { carts: "siblings", many: "lww", likes: "types", names: "linearizable" };
+  for (const [name, mode] of Object.entries(modes))
+    await run(`bucket create ${name} --n 1 --mode ${mode}`);
+  await using store = await cluster.connect();
+  for (const item of ["<b>eggs</b>", "tea"])
+    await store.bucket("carts").put("<i>k</i>", ["milk", item], "unseen");
+  await store
+    .rawBucket("carts")
+    .put(Uint8Array.of(255, 0), { bytes: LARGE, encoding: "bytes" }, "unseen");
+  const many = store.bucket("many", { merge: "lww" });
+  await Promise.all(
+    KEYS.flatMap((key) => [
+      many.put(key, 1),
+      many.group("big").put(key, 2),
+      many.group(key).put("only", 3),
+    ]),
+  );
+  const towns = store.bucket("towns", { mode: "lww", indexes: { byZip: ["land", "zip"] } });
+  for (const zip of [1, 2]) await towns.group("north").put(`t${zip}`, { land: "de", zip });
+  await towns.index("byZip").ready();
+  await store.bucket("likes", { type: counter() }).increment("k", 7);
+  const names = store.bucket("names", { mode: "linearizable" });
+  ({ version } = await names.atomic().put("k", 7).put("inner", 8, { group: "g" }).commit());
+});
+afterAll(() => cluster.stop());
+
+test("a visitor browses every kind of data, and sees a restart also after a reload", ({ skip }) =>
+  visit(["console", "--cluster", cluster.addresses], skip, async (page) => {
+    const press = async (...names: string[]): Promise<void> => {
+      for (const name of names) await page.getByRole("button", { name, exact: true }).click();
+    };
+    const allPages = async (pages: number): Promise<string[]> => {
+      const names: string[] = [];
+      for (let number = 1; number <= pages; number++) {
+        await page.getByText(`Page ${number}`).waitFor();
+        await page.locator("td.name").first().waitFor();
+        names.push(...(await page.locator("td.name").allTextContents()));
+        if (number < pages) await press("Next");
+      }
+      expect(await page.getByRole("button", { name: "Next" }).isDisabled()).toBe(true);
+      return names;
+    };
+    await page.getByRole("img", { name: "n1 100.0 %" }).waitFor();
+    await page.getByRole("row", { name: /^many 75 [\d.]+ KiB lww/ }).waitFor();
+
+    await press("many");
+    expect((await allPages(3)).sort()).toEqual([
+      "big /",
+      ...KEYS.flatMap((key) => [key, `${key} /`]),
+    ]);
+    await page.getByLabel("Group").fill("big");
+    await press("Open");
+    expect(await allPages(2)).toEqual(KEYS);
+    await page.getByLabel("Key", { exact: true }).fill("k3");
+    await press("Search by prefix");
+    await eventually(async () =>
+      expect(await page.locator("td.name").allTextContents()).toEqual(KEYS.slice(20)),
+    );
+    await press("k30");
+    expect(await page.locator("pre").textContent()).toBe("2");
+
+    for (const bucket of ["likes", "names"]) {
+      await press("Data", bucket, "k");
+      expect(await page.locator("pre").textContent()).toBe("7");
+    }
+    await press("Data", "names", "g /", "inner");
+    expect(await page.locator("pre").textContent()).toBe("8");
+    await page.getByRole("row", { name: `n1 ${version} ` }).waitFor();
+    await press("Data", "towns");
+    await page.getByLabel("land").fill("de");
+    await page.getByLabel("zip", { exact: true }).fill("2");
+    await press("Find", "north / t2");
+    expect(await page.locator("pre").textContent()).toContain('"zip": 2');
+    await press("Data", "carts", "0xff00");
+    expect(await page.locator("pre").textContent()).toMatch(/^00 01 02/);
+    const [download] = await Promise.all([page.waitForEvent("download"), press("Download")]);
+    expect(readFileSync(await download.path()).equals(LARGE)).toBe(true);
+
+    await press("Overview");
+    await using store = await cluster.connect();
+    await eventually(async () => {
+      await Promise.all(KEYS.map(() => store.bucket("carts").get("<i>k</i>")));
+      await page
+        .getByRole("region", { name: "Most read" })
+        .getByRole("button", { name: "carts / <i>k</i>" })
+        .click({ timeout: 2_000 });
+    });
+    await page.reload();
+    await page.getByRole("heading", { name: "2 siblings" }).waitFor();
+    expect((await page.locator("pre mark").allTextContents()).sort()).toEqual([
+      '  "<b>eggs</b>"\n',
+      '  "tea"\n',
+    ]);
+
+    const address = page.url();
+    await page.goto("about:blank");
+    await cluster.kill("n1");
+    await cluster.restart("n1");
+    await eventually(async () => {
+      const samples = (await (await ask(address, "history.json")).json()) as Sample[];
+      expect(samples.some(({ traffic }) => traffic?.readMs !== undefined)).toBe(true);
+      expect(samples.some(({ nodes }) => nodes[0]?.restartedAtMs !== undefined)).toBe(true);
+    });
+    await page.setViewportSize({ width: 360, height: 700 });
+    await page.goto(address);
+    await page.getByText(/^n1 restarted at/).waitFor();
+    await page.locator("canvas").nth(5).waitFor();
+    expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(360);
+
+    for (const file of ["keys", "key", "value", "download"]) {
+      expect(await (await ask(address, `${file}.json?bucket=typo&key=k`)).text()).toContain(
+        "there is no bucket",
+      );
+    }
+    expect(await run("bucket list")).not.toContain("typo");
+  }));
+
+test("a user reads only what the permissions allow, and is told which one is missing", async () => {
+  const certs = join(cluster.directory, "certs");
+  for (const words of ["ca --cluster-name shop", "node n1", "client admin --admin", "client app"])
+    await run(`certs ${words} --dir ${certs}`);
+  await cluster.end("n1");
+  cluster.certificates = certs;
+  await cluster.restart("n1");
+  await cluster.changeUser(
+    ...`set app --read likes --write carts --tls-cert ${certs}/admin.crt`.split(" "),
+  );
+  const shown = new CoterieProcess(
+    `console --no-open --port 0 --cluster ${cluster.addresses} --tls-cert ${certs}/app.crt`.split(
+      " ",
+    ),
+  );
+  try {
+    const address = await shown.firstLine();
+    await eventually(async () => {
+      const { buckets } = (await (await ask(address, "cluster.json")).json()) as ClusterLook;
+      expect(buckets.map(({ name }) => name)).toEqual(["carts", "likes"]);
+    });
+    expect((await ask(address, "value.json?bucket=likes&key=k")).status).toBe(200);
+    for (const file of ["keys", "key", "value", "download"]) {
+      for (const bucket of ["carts", "names"]) {
+        const answer = await ask(address, `${file}.json?bucket=${bucket}&key=k`);
+        expect(await answer.text()).toMatch(new RegExp(`No permission: .*user app .*${bucket}`));
+      }
+    }
+  } finally {
+    shown.signal("SIGTERM");
+    await shown.finished;
+  }
+});
+
+function ask(address: string, path: string): Promise<Response> {
+  return fetch(new URL(path, address), {
+    headers: { Authorization: `Bearer ${new URL(address).hash.slice(1)}` },
+  });
+}

@@ -55,8 +55,9 @@ function withoutLayer(source, listed, within = "") {
 }
 
 /** Within a package: each folder imports folders of lower layers only. The uppermost may import all. */
-const directionsWithin = Object.entries(folders).flatMap(([name, listed]) => {
-  const stray = withoutLayer(join(__dirname, "packages", name, "src"), listed.flat());
+const directionsWithin = Object.entries(folders).flatMap(([source, listed]) => {
+  const name = source.split("/")[1];
+  const stray = withoutLayer(join(__dirname, source), listed.flat());
   // "*" stands for the folders that are not named, so that a new feature needs no entry.
   const lowestFirst = listed.map((layer) => layer.flatMap((own) => (own === "*" ? stray : own)));
   if (stray.length > 0 && !listed.flat().includes("*")) {
@@ -68,10 +69,10 @@ const directionsWithin = Object.entries(folders).flatMap(([name, listed]) => {
       name: `direction-of-${name}-${own.replaceAll("/", "-")}`,
       comment: `${own}/ may import of ${name}: ${below.join(", ") || "no other folder"} (tools/layers.json)`,
       severity: "error",
-      from: { path: `^packages/${name}/src/${own}/`, pathNot: "[.]test[.]ts$" },
+      from: { path: `^${source}/${own}/`, pathNot: "[.]test[.]ts$" },
       to: {
-        path: `^packages/${name}/src/[^/]+/`,
-        pathNot: `^packages/${name}/src/(${[own, ...below].join("|")})/`,
+        path: `^${source}/[^/]+/`,
+        pathNot: `^${source}/(${[own, ...below].join("|")})/`,
       },
     }));
   });

@@ -81,12 +81,12 @@ describe("the cruiser of imports", () => {
       layers: Record<string, number>;
       folders: Record<string, string[][]>;
     };
-    for (const [name, lowestFirst] of Object.entries(folders)) {
+    for (const [source, lowestFirst] of Object.entries(folders)) {
       const highest = lowestFirst.at(-1)![0]!;
-      plant(`packages/${name}/src/${highest}/high.ts`, "export const high = 1;");
+      plant(`${source}/${highest}/high.ts`, "export const high = 1;");
       for (const folder of lowestFirst.slice(0, -1).flat()) {
         const up = "../".repeat(folder.split("/").length);
-        plant(`packages/${name}/src/${folder}/planted.ts`, `import "${up}${highest}/high.ts";`);
+        plant(`${source}/${folder}/planted.ts`, `import "${up}${highest}/high.ts";`);
       }
     }
     const outOfReach: Record<string, string> = {

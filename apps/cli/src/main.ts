@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import nodeModule from "node:module";
 import process from "node:process";
+import { CommandOutput } from "./command-output.ts";
 import { commandOf } from "./commands.ts";
-import { CommandOutput } from "./process/command-output.ts";
 import { obeyNohup } from "./process/hangup.ts";
 import { run } from "./run.ts";
 

@@ -1,7 +1,7 @@
 import { Command, CommanderError, type CommandUnknownOpts } from "@commander-js/extra-typings";
+import { checkArguments } from "./argument-check.ts";
 import { CliError, CommandExit, ExitCode } from "./cli-error.ts";
 import { commandOf, commands } from "./commands.ts";
-import { checkArguments } from "./input/argument-check.ts";
 import { colors, note, programName, type Terminal } from "./output/terminal.ts";
 import { fileFault } from "./output/user-file.ts";
 import { visible, visibleLines } from "./output/visible.ts";

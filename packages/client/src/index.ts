@@ -6,7 +6,6 @@
 export type { LinkLimits } from "@coterie/peer-session";
 export type { CertificateFiles } from "@coterie/transport-grpc/client";
 export { type ConnectOptions, type ConnectTarget, connect } from "./connect.ts";
-export type { DeleteManyOptions } from "./core/buckets/many.ts";
 export type { ReadNumbers } from "./core/buckets/raw-bucket.ts";
 export {
   type AbsentRead,
@@ -140,5 +139,6 @@ export {
   type WriteOptions,
   type Written,
 } from "./core/index.ts";
-export type { CallLimits } from "./core/requests/call-time.ts";
+export type { DeleteManyOptions } from "./core/ranges/many.ts";
+export type { CallLimits } from "./core/time/call-time.ts";
 export type { LossIn, NameOfUnstorable } from "./core/values/storable.ts";

@@ -1,6 +1,6 @@
 import { BucketMode, type ClientCall } from "@coterie/wire";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { shortageOfOwners } from "../src/core/buckets/bucket-guard.ts";
+import { shortageOfOwners } from "../src/core/definitions/bucket-guard.ts";
 import {
   type BucketDefinition,
   CoterieError,

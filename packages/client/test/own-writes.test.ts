@@ -3,9 +3,9 @@ import { IntervalClock } from "@coterie/vector-clock";
 import { encodeContextToken, readContextToken } from "@coterie/versions";
 import { create, Error_Code, PutResponseSchema, ReceiptSchema, WriteEffect } from "@coterie/wire";
 import { expect, test } from "vitest";
-import { OwnWrites } from "../src/core/buckets/own-writes.ts";
 import type { SettledPutOptions, SettledRead } from "../src/core/index.ts";
 import type { Receipt, Written } from "../src/core/result.ts";
+import { OwnWrites } from "../src/core/writes/own-writes.ts";
 import { type Answer, obey, refuse, ScriptedCluster } from "./scripted-cluster.ts";
 
 /** What a node tells a client that has written. */

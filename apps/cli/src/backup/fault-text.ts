@@ -2,9 +2,9 @@
 import { BackupError, type Fault, type Faults, unreadNodesOf } from "@coterie/backup/internal";
 import { nodesInWords } from "@coterie/core/internal";
 import { CliError } from "../cli-error.ts";
+import { quote } from "../cluster/command-to-paste.ts";
 import { momentInWords } from "../input/moment.ts";
 import { modeToText } from "../output/bucket-text.ts";
-import { quote } from "../output/command-to-paste.ts";
 import { bytesToText, durationToText, quantityToText } from "../output/table.ts";
 import { cureFor, damageInWords, damagesOf, flawInWords, mayBeWhole } from "./damage-text.ts";
 import { flagFor, gapInWords, markInWords, numberOfMark, timeOfMark } from "./moments-text.ts";

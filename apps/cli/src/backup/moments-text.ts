@@ -5,8 +5,8 @@ import {
   type Timeline,
   wholeUntilMs,
 } from "@coterie/backup/internal";
+import { quote } from "../cluster/command-to-paste.ts";
 import { ageInWords, exactMomentToText } from "../input/moment.ts";
-import { quote } from "../output/command-to-paste.ts";
 import { durationToText, quantityToText } from "../output/table.ts";
 import { namesInWords } from "./backup-text.ts";
 

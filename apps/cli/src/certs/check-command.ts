@@ -3,11 +3,11 @@ import { identityInWords } from "@coterie/core";
 import { CertificateFault } from "@coterie/transport-grpc/client";
 import { checkCertificate, endMsOf, nameInWords } from "@coterie/transport-grpc/internal";
 import { CliError } from "../cli-error.ts";
+import { certificateId } from "../input/certificate-file.ts";
 import { notEmpty } from "../input/not-empty.ts";
 import { table } from "../output/table.ts";
 import { print, printJson, type Terminal } from "../output/terminal.ts";
 import { visible } from "../output/visible.ts";
-import { certificateId } from "./certificate-file.ts";
 
 export function defineCheck(command: Command, terminal: Terminal): void {
   command

@@ -4,9 +4,9 @@ import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions } from "../cluster/cluster-options.ts";
 import { ownCertificateIds } from "../cluster/own-user.ts";
+import { certificateId, readChain } from "../input/certificate-file.ts";
 import { unheardInWords } from "../output/rights-text.ts";
 import { print, printJson, type Terminal } from "../output/terminal.ts";
-import { certificateId, readChain } from "./certificate-file.ts";
 
 export function defineRevoke(command: Command, terminal: Terminal): void {
   const defined = command

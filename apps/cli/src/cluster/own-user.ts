@@ -1,5 +1,5 @@
 import { OwnCertificates } from "@coterie/transport-grpc/client";
-import { certificateId } from "../certs/certificate-file.ts";
+import { certificateId } from "../input/certificate-file.ts";
 import { type ClusterAccess, certificateOf } from "./cluster-options.ts";
 
 /** The user whose certificate a command has. Undefined without TLS, and with the certificate of a node. */

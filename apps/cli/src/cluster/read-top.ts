@@ -1,7 +1,7 @@
 import type { UnaryCallOptions, UnaryResult } from "@coterie/transport-grpc/client";
 import { Error_Code } from "@coterie/wire";
 import { lacksCall, type TopEntry, type TopLists } from "@coterie/wire/internal";
-import { keyToJson } from "../transfer/record.ts";
+import { keyToJson } from "../output/key-value-text.ts";
 import type { Admin } from "./cluster-admin.ts";
 
 /** The most requested keys, groups and partitions, as plain JSON. `GetTopResponse` explains the fields. */

@@ -27,14 +27,14 @@ import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, wholeNumber } from "../cluster/cluster-options.ts";
 import { addNodeOption, askOneNode } from "../cluster/one-node.ts";
 import { onUserFiles } from "../data-files.ts";
+import { secondsSince } from "../import-export/summary.ts";
+import { transferBar } from "../import-export/transfer-bar.ts";
 import type { OptionsOf } from "../input/option-types.ts";
 import { ttl } from "../input/ttl.ts";
 import { bytesToText } from "../output/table.ts";
 import { note, print, printJson, type Terminal } from "../output/terminal.ts";
 import { visible } from "../output/visible.ts";
 import { StopSignal } from "../process/stop-signal.ts";
-import { secondsSince } from "../transfer/summary.ts";
-import { transferBar } from "../transfer/transfer-bar.ts";
 
 /** A day, because a large database takes hours to reach a directory behind a slow link. */
 const TIMEOUT_MS = 86_400_000;

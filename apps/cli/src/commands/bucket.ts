@@ -8,6 +8,9 @@ import { addClusterOptions, type ClusterOptions, wholeNumber } from "../cluster/
 import { groupOption, inGroup } from "../cluster/group-option.ts";
 import { checkHasIndexes, onNewNodes } from "../cluster/node-pool.ts";
 import { withExistingBucket } from "../cluster/with-store.ts";
+import { secondsSince } from "../import-export/summary.ts";
+import { transferBar } from "../import-export/transfer-bar.ts";
+import { addTransferOptions, callOptionsOf } from "../import-export/transfer-options.ts";
 import { answerTo } from "../input/answer-to.ts";
 import { warnIfRepeated } from "../input/idle-flags.ts";
 import { notEmpty } from "../input/not-empty.ts";
@@ -24,9 +27,6 @@ import {
 } from "../output/bucket-text.ts";
 import { table } from "../output/table.ts";
 import { note, print, printJson, programName, type Terminal } from "../output/terminal.ts";
-import { secondsSince } from "../transfer/summary.ts";
-import { transferBar } from "../transfer/transfer-bar.ts";
-import { addTransferOptions, callOptionsOf } from "../transfer/transfer-options.ts";
 
 const COUNT_MAX = 255;
 const MODE_NAMES = Object.keys(modes) as ModeName[];

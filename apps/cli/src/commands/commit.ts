@@ -6,8 +6,8 @@ import { CliError } from "../cli-error.ts";
 import { cliErrorOf } from "../cluster/client-error.ts";
 import { addClusterOptions, wholeNumber } from "../cluster/cluster-options.ts";
 import { withBucket } from "../cluster/with-store.ts";
+import { readTransaction } from "../commit/transaction-file.ts";
 import type { OptionsOf } from "../input/option-types.ts";
-import { readTransaction } from "../input/transaction-file.ts";
 import { colors, print, printJson, type Terminal } from "../output/terminal.ts";
 
 /** An operation id has 32 hexadecimal digits. These are random, and the others a checksum of the transaction. */

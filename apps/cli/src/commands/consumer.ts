@@ -10,13 +10,13 @@ import {
 import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, type ClusterOptions } from "../cluster/cluster-options.ts";
+import { commandToPaste } from "../cluster/command-to-paste.ts";
 import { groupOption, groupWords } from "../cluster/group-option.ts";
 import { onNewNodes } from "../cluster/node-pool.ts";
 import { SavedConsumer } from "../cluster/saved-consumer.ts";
 import { withStore } from "../cluster/with-store.ts";
 import { answerTo } from "../input/answer-to.ts";
 import type { OptionsOf } from "../input/option-types.ts";
-import { commandToPaste } from "../output/command-to-paste.ts";
 import {
   CONSUMER_COLUMNS,
   consumerProblem,
@@ -24,10 +24,10 @@ import {
   consumerToJson,
   keyInWords,
 } from "../output/consumer-text.ts";
+import { keyToJson } from "../output/key-value-text.ts";
 import { table } from "../output/table.ts";
 import { colors, note, print, printJson, type Terminal } from "../output/terminal.ts";
 import { visible } from "../output/visible.ts";
-import { keyToJson } from "../transfer/record.ts";
 
 const TIMEOUT_MS = 30_000;
 /** The search for consumers that have not announced themselves gets this share of the time. */

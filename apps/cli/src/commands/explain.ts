@@ -13,12 +13,11 @@ import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions } from "../cluster/cluster-options.ts";
 import { groupOption } from "../cluster/group-option.ts";
 import { bucketToJson, encodingToText } from "../output/bucket-text.ts";
-import { keyFields } from "../output/key-value-text.ts";
+import { keyFields, keyToJson } from "../output/key-value-text.ts";
 import { bytesToText } from "../output/table.ts";
 import { colors, print, printJson, type Terminal } from "../output/terminal.ts";
 import { transactionsInWords } from "../output/transaction-text.ts";
 import { visible } from "../output/visible.ts";
-import { keyToJson } from "../transfer/record.ts";
 
 export function define(command: Command, terminal: Terminal): void {
   const own = command.argument("<bucket>").argument("<key>").addOption(groupOption());

@@ -15,21 +15,21 @@ import { addReadOptions } from "../cluster/consistency-options.ts";
 import { groupOption, inGroup } from "../cluster/group-option.ts";
 import { withExistingBucket } from "../cluster/with-store.ts";
 import { onUserFiles } from "../data-files.ts";
+import { exportLine } from "../import-export/record.ts";
+import {
+  type ExportedEntry,
+  savedEntries,
+  withScratchDirectory,
+} from "../import-export/saved-entries.ts";
+import { printExported, secondsSince } from "../import-export/summary.ts";
+import { transferBar } from "../import-export/transfer-bar.ts";
+import { addTransferOptions, callOptionsOf } from "../import-export/transfer-options.ts";
 import { moment, momentInWords } from "../input/moment.ts";
 import { notEmpty } from "../input/not-empty.ts";
 import type { OptionsOf } from "../input/option-types.ts";
 import { bucketToJson } from "../output/bucket-text.ts";
 import { note, type Terminal } from "../output/terminal.ts";
 import { writeUserFile } from "../output/user-file.ts";
-import { exportLine } from "../transfer/record.ts";
-import {
-  type ExportedEntry,
-  savedEntries,
-  withScratchDirectory,
-} from "../transfer/saved-entries.ts";
-import { printExported, secondsSince } from "../transfer/summary.ts";
-import { transferBar } from "../transfer/transfer-bar.ts";
-import { addTransferOptions, callOptionsOf } from "../transfer/transfer-options.ts";
 
 const STDOUT: readonly (string | undefined)[] = ["-", "/dev/stdout"];
 

@@ -8,13 +8,13 @@ import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, type ClusterOptions } from "../cluster/cluster-options.ts";
 import { onNewNodes } from "../cluster/node-pool.ts";
 import { withExistingBucket } from "../cluster/with-store.ts";
+import { readCursorFile, writeCursorFile } from "../import-export/cursor-file.ts";
+import { exportLine } from "../import-export/record.ts";
 import { notEmpty } from "../input/not-empty.ts";
 import type { OptionsOf } from "../input/option-types.ts";
 import { ttl, ttlToText } from "../input/ttl.ts";
 import { note, print, printJson, programName, type Terminal } from "../output/terminal.ts";
 import { visible } from "../output/visible.ts";
-import { readCursorFile, writeCursorFile } from "../transfer/cursor-file.ts";
-import { exportLine } from "../transfer/record.ts";
 
 const TIMEOUT_MS = 30_000;
 

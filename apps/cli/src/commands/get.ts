@@ -3,12 +3,12 @@ import type { RawRead } from "@coterie/client";
 import { CliError } from "../cli-error.ts";
 import { bookmarkOption } from "../cluster/bookmark-file.ts";
 import { addClusterOptions } from "../cluster/cluster-options.ts";
+import { commandToPaste } from "../cluster/command-to-paste.ts";
 import { addReadOptions, levelOf } from "../cluster/consistency-options.ts";
 import { follow } from "../cluster/follow.ts";
 import { groupOption, groupWords, inGroup } from "../cluster/group-option.ts";
 import { withBucket } from "../cluster/with-store.ts";
 import type { OptionsOf } from "../input/option-types.ts";
-import { commandToPaste } from "../output/command-to-paste.ts";
 import { jsonLine } from "../output/json-line.ts";
 import {
   contextBytesToText,

@@ -6,6 +6,28 @@ import { clusterTime } from "../cluster/cluster-time.ts";
 import { addWriteOptions, readForWrite } from "../cluster/consistency-options.ts";
 import { groupOption } from "../cluster/group-option.ts";
 import { withStore } from "../cluster/with-store.ts";
+import { CELL_SYNTAXES } from "../import-export/cell-syntax.ts";
+import { ChangeTimes } from "../import-export/change-times.ts";
+import { BEGINNING, Checkpoint, type Progress } from "../import-export/checkpoint.ts";
+import { type Conflicts, ContestedKeys } from "../import-export/contested-keys.ts";
+import { checkDataFile } from "../import-export/dynamodb-export.ts";
+import { importLines, type LineOutcome, placeOf, recordOf } from "../import-export/import-lines.ts";
+import { ImportTally } from "../import-export/import-tally.ts";
+import { type InputFile, inputFiles } from "../import-export/input-files.ts";
+import { KEY_TYPES, type KeyType } from "../import-export/key-types.ts";
+import { makeExportedBucket } from "../import-export/make-exported-bucket.ts";
+import { type FileRecords, readFiles } from "../import-export/read-files.ts";
+import { FORMATS } from "../import-export/read-records.ts";
+import type { RecordShape } from "../import-export/record-shape.ts";
+import { withSortKeys } from "../import-export/sort-keys.ts";
+import {
+  conflictsText,
+  outdatedText,
+  printImported,
+  secondsSince,
+} from "../import-export/summary.ts";
+import { type TransferBar, transferBar } from "../import-export/transfer-bar.ts";
+import { addTransferOptions, callOptionsOf } from "../import-export/transfer-options.ts";
 import { notEmpty } from "../input/not-empty.ts";
 import type { OptionsOf } from "../input/option-types.ts";
 import { ttl } from "../input/ttl.ts";
@@ -15,23 +37,6 @@ import { note, print, type Terminal } from "../output/terminal.ts";
 import { progressLines } from "../output/terminal-bar.ts";
 import { visible } from "../output/visible.ts";
 import { StopSignal } from "../process/stop-signal.ts";
-import { CELL_SYNTAXES } from "../transfer/cell-syntax.ts";
-import { ChangeTimes } from "../transfer/change-times.ts";
-import { BEGINNING, Checkpoint, type Progress } from "../transfer/checkpoint.ts";
-import { type Conflicts, ContestedKeys } from "../transfer/contested-keys.ts";
-import { checkDataFile } from "../transfer/dynamodb-export.ts";
-import { importLines, type LineOutcome, placeOf, recordOf } from "../transfer/import-lines.ts";
-import { ImportTally } from "../transfer/import-tally.ts";
-import { type InputFile, inputFiles } from "../transfer/input-files.ts";
-import { KEY_TYPES, type KeyType } from "../transfer/key-types.ts";
-import { makeExportedBucket } from "../transfer/make-exported-bucket.ts";
-import { type FileRecords, readFiles } from "../transfer/read-files.ts";
-import { FORMATS } from "../transfer/read-records.ts";
-import type { RecordShape } from "../transfer/record-shape.ts";
-import { withSortKeys } from "../transfer/sort-keys.ts";
-import { conflictsText, outdatedText, printImported, secondsSince } from "../transfer/summary.ts";
-import { type TransferBar, transferBar } from "../transfer/transfer-bar.ts";
-import { addTransferOptions, callOptionsOf } from "../transfer/transfer-options.ts";
 
 const KEY_SEPARATOR = "/";
 const SAVE_EVERY_MS = 1_000;

@@ -3,14 +3,14 @@ import type { Command } from "@commander-js/extra-typings";
 import type { LiveKey } from "@coterie/client";
 import { CliError } from "../cli-error.ts";
 import { wholeNumber } from "../cluster/cluster-options.ts";
+import { commandToPaste } from "../cluster/command-to-paste.ts";
 import { addReadOptions, readOptionWords } from "../cluster/consistency-options.ts";
 import { groupOption, groupWords, inGroup } from "../cluster/group-option.ts";
 import { withExistingBucket } from "../cluster/with-store.ts";
-import { commandToPaste } from "../output/command-to-paste.ts";
+import { addTransferOptions, callOptionsOf } from "../import-export/transfer-options.ts";
+import { keyToJson } from "../output/key-value-text.ts";
 import { note, print, type Terminal } from "../output/terminal.ts";
 import { visible } from "../output/visible.ts";
-import { keyToJson } from "../transfer/record.ts";
-import { addTransferOptions, callOptionsOf } from "../transfer/transfer-options.ts";
 
 const LIMIT_MAX = 1_000_000_000;
 

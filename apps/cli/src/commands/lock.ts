@@ -10,9 +10,9 @@ import { withStore } from "../cluster/with-store.ts";
 import { warnOfIdleFlags } from "../input/idle-flags.ts";
 import type { OptionsOf } from "../input/option-types.ts";
 import { ttl } from "../input/ttl.ts";
+import { GuardedJob } from "../lock/guarded-job.ts";
 import { note, type Terminal } from "../output/terminal.ts";
 import { visible } from "../output/visible.ts";
-import { GuardedJob } from "../process/guarded-job.ts";
 
 const START_TIMEOUT_MS = 5_000;
 const TTL_MS = 10_000;

@@ -37,21 +37,21 @@ import { sayNotes } from "../backup/note-text.ts";
 import { withCluster } from "../backup/remote-cluster.ts";
 import { CliError } from "../cli-error.ts";
 import { addClusterOptions, certificateOf, wholeNumber } from "../cluster/cluster-options.ts";
+import { commandToPaste } from "../cluster/command-to-paste.ts";
 import { ownCertificateIds, ownUser } from "../cluster/own-user.ts";
 import { withStore } from "../cluster/with-store.ts";
 import { onDataFiles } from "../data-files.ts";
 import { progressBar } from "../dev/progress-bar.ts";
+import { secondsSince } from "../import-export/summary.ts";
+import { transferBar } from "../import-export/transfer-bar.ts";
 import { warnOfIdleFlags } from "../input/idle-flags.ts";
 import { moment, momentInWords } from "../input/moment.ts";
 import { notEmpty } from "../input/not-empty.ts";
 import type { OptionsOf } from "../input/option-types.ts";
-import { commandToPaste } from "../output/command-to-paste.ts";
 import { RIGHTS_NEED_TLS, unheardInWords } from "../output/rights-text.ts";
 import { bytesToText, quantityToText } from "../output/table.ts";
 import { note, print, printJson, programName, type Terminal } from "../output/terminal.ts";
 import { visible } from "../output/visible.ts";
-import { secondsSince } from "../transfer/summary.ts";
-import { transferBar } from "../transfer/transfer-bar.ts";
 
 /** How long a part may fail before a restore of a whole cluster gives up. */
 const PATIENCE_MS = 60_000;

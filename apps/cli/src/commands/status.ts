@@ -11,8 +11,8 @@ import type {
 import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, type ClusterOptions } from "../cluster/cluster-options.ts";
+import { commandToPaste } from "../cluster/command-to-paste.ts";
 import { avoidanceInWords, avoidanceOf } from "../output/avoided-nodes.ts";
-import { commandToPaste } from "../output/command-to-paste.ts";
 import { consumerProblem } from "../output/consumer-text.ts";
 import { GONE, hasAnswered } from "../output/node-silence.ts";
 import { byId, headline, nodeSummary, nodeTable } from "../output/node-status.ts";

@@ -40,21 +40,21 @@ import { withCluster } from "../backup/remote-cluster.ts";
 import { CliError } from "../cli-error.ts";
 import { cliErrorOf } from "../cluster/client-error.ts";
 import { addClusterOptions } from "../cluster/cluster-options.ts";
+import { commandToPaste } from "../cluster/command-to-paste.ts";
 import { groupOption } from "../cluster/group-option.ts";
 import { withStore } from "../cluster/with-store.ts";
 import { progressBar } from "../dev/progress-bar.ts";
+import { secondsSince } from "../import-export/summary.ts";
+import { transferBar } from "../import-export/transfer-bar.ts";
 import { answerTo } from "../input/answer-to.ts";
 import { exactMomentToText, moment, momentInWords } from "../input/moment.ts";
 import { notEmpty } from "../input/not-empty.ts";
 import type { OptionsOf } from "../input/option-types.ts";
-import { commandToPaste } from "../output/command-to-paste.ts";
 import { keyInWords } from "../output/key-value-text.ts";
 import { quantityToText } from "../output/table.ts";
 import { note, print, printJson, type Terminal } from "../output/terminal.ts";
 import { writeUserFile } from "../output/user-file.ts";
 import { visible } from "../output/visible.ts";
-import { secondsSince } from "../transfer/summary.ts";
-import { transferBar } from "../transfer/transfer-bar.ts";
 
 /** How long a step may fail, and how long the follower may take for its next mark. */
 const PATIENCE_MS = 60_000;

@@ -4,7 +4,7 @@ import type { GetStatusResponse, NodeStatus } from "@coterie/wire";
 import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, type ClusterOptions } from "../cluster/cluster-options.ts";
-import { commandToPaste } from "../output/command-to-paste.ts";
+import { commandToPaste } from "../cluster/command-to-paste.ts";
 import { table } from "../output/table.ts";
 import { colors, print, printJson, type Terminal } from "../output/terminal.ts";
 import { linkingInWords } from "../output/upgrade-text.ts";

@@ -1,7 +1,7 @@
 import { relative, resolve } from "node:path";
 import process from "node:process";
 import { type NodeProcess, type NodeSpec, nodeArguments } from "@coterie/local-cluster";
-import { commandToPaste, quote } from "../output/command-to-paste.ts";
+import { commandToPaste, quote } from "../cluster/command-to-paste.ts";
 import { countToText } from "../output/table.ts";
 import {
   colors,

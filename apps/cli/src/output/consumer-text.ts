@@ -1,5 +1,5 @@
 import type { ConsumerState } from "@coterie/wire/internal";
-import { keyToJson } from "../transfer/record.ts";
+import { keyToJson } from "./key-value-text.ts";
 import { durationToText, quantityToText } from "./table.ts";
 import { visible } from "./visible.ts";
 

@@ -69,6 +69,12 @@ function textOf(bytes: Uint8Array): string | undefined {
   }
 }
 
+/** A key or a group as text, or as base64 if it is not UTF-8. */
+export function keyToJson(bytes: Uint8Array): string | { readonly base64: string } {
+  const buffer = Buffer.from(bytes);
+  return textOf(bytes) === undefined ? { base64: buffer.toString("base64") } : buffer.toString();
+}
+
 /** The fields by which a request names a key. */
 export function keyFields(
   text: string,

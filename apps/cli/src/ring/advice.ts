@@ -2,7 +2,7 @@ import { nodesInWords } from "@coterie/core/internal";
 import { isUndecided, type RingAdvice } from "@coterie/wire/internal";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import type { ClusterOptions } from "../cluster/cluster-options.ts";
-import { commandToPaste } from "../output/command-to-paste.ts";
+import { commandToPaste } from "../cluster/command-to-paste.ts";
 import { byId } from "../output/node-status.ts";
 import { note, type Terminal } from "../output/terminal.ts";
 

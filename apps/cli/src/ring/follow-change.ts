@@ -4,7 +4,7 @@ import { CliError } from "../cli-error.ts";
 import { askPatiently } from "../cluster/ask-patiently.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import type { ClusterOptions } from "../cluster/cluster-options.ts";
-import { commandToPaste } from "../output/command-to-paste.ts";
+import { commandToPaste } from "../cluster/command-to-paste.ts";
 import { note, print, printJson, type Terminal } from "../output/terminal.ts";
 import { terminalBar } from "../output/terminal-bar.ts";
 import { adviceInWords, askAdvice } from "./advice.ts";

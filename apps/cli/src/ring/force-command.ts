@@ -2,7 +2,7 @@ import type { Command } from "@commander-js/extra-typings";
 import { AmendRingChangeRequest_Order as Order } from "@coterie/wire";
 import { CliError } from "../cli-error.ts";
 import { addClusterOptions } from "../cluster/cluster-options.ts";
-import { commandToPaste } from "../output/command-to-paste.ts";
+import { commandToPaste } from "../cluster/command-to-paste.ts";
 import { note, type Terminal } from "../output/terminal.ts";
 import { noteRisks } from "./advice.ts";
 import { amendChange } from "./amend-change.ts";

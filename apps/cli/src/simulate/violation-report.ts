@@ -7,7 +7,7 @@ import {
   timelineOf,
 } from "@coterie/simulator";
 import { SWITCHES } from "@coterie/simulator/internal";
-import { quote } from "../output/command-to-paste.ts";
+import { quote } from "../cluster/command-to-paste.ts";
 import { quantityToText } from "../output/table.ts";
 import { colors, print, programName, type Terminal } from "../output/terminal.ts";
 

@@ -1,41 +1,41 @@
 import type { Clock } from "@coterie/core";
 import { BucketMode } from "@coterie/wire";
 import { LEASE_BUCKETS, type Place } from "@coterie/wire/internal";
-import type { BucketAdmin } from "./buckets/bucket-admin.ts";
-import { BucketGuard, type BucketGuardParts } from "./buckets/bucket-guard.ts";
-import type { BucketDefinition, BucketModeName, BucketOptions } from "./buckets/bucket-options.ts";
+import { BucketWithCodec } from "./buckets/bucket-with-codec.ts";
+import { LinearizableBucket } from "./buckets/linearizable-bucket.ts";
+import { MergedBucket } from "./buckets/merged-bucket.ts";
+import { RawBucket } from "./buckets/raw-bucket.ts";
+import type { Scope } from "./buckets/readable-bucket.ts";
+import { SiblingBucket } from "./buckets/sibling-bucket.ts";
+import { CoterieError } from "./coterie-error.ts";
+import type { DataType } from "./data-types/data-type.ts";
+import { TypeUpdates } from "./data-types/type-updates.ts";
+import type { BucketAdmin } from "./definitions/bucket-admin.ts";
+import { BucketGuard, type BucketGuardParts } from "./definitions/bucket-guard.ts";
+import type { ConsumerRecords } from "./feed/consumer.ts";
+import { Feed } from "./feed/feed.ts";
+import { DeclaredIndexes, mergeHasNoIndexes } from "./indexes/declared-indexes.ts";
+import type { LockRecord } from "./locks/lock-claim.ts";
+import type { BucketDefinition, BucketModeName, BucketOptions } from "./options/bucket-options.ts";
 import {
   checkIndexes,
   checkLinearizableDefinition,
   type Settings,
-} from "./buckets/bucket-settings.ts";
-import { BucketWithCodec } from "./buckets/bucket-with-codec.ts";
-import type { ConsumerRecords } from "./buckets/consumer.ts";
-import { Feed } from "./buckets/feed.ts";
-import { LinearizableBucket } from "./buckets/linearizable-bucket.ts";
-import { MergedBucket } from "./buckets/merged-bucket.ts";
-import { OwnWrites } from "./buckets/own-writes.ts";
-import { RawBucket } from "./buckets/raw-bucket.ts";
-import type { Scope } from "./buckets/readable-bucket.ts";
-import type { RunningFunctions } from "./buckets/running-functions.ts";
-import { SiblingBucket } from "./buckets/sibling-bucket.ts";
-import { Turns } from "./buckets/turns.ts";
-import { WriteOrder } from "./buckets/write-order.ts";
-import { joinDefaults } from "./call-defaults.ts";
-import type { CallDefaults } from "./call-options.ts";
-import { CoterieError } from "./coterie-error.ts";
-import type { DataType } from "./data-types/data-type.ts";
-import { TypeUpdates } from "./data-types/type-updates.ts";
-import { DeclaredIndexes, mergeHasNoIndexes } from "./indexes/declared-indexes.ts";
-import type { LockRecord } from "./locks/lock-claim.ts";
-import { Operations } from "./operations.ts";
-import { checkEncoding, checkLinearizableBucket, mergeOf } from "./option-checks.ts";
-import { type Kind, OptionGate } from "./option-table.ts";
+} from "./options/bucket-settings.ts";
+import { joinDefaults } from "./options/call-defaults.ts";
+import type { CallDefaults } from "./options/call-options.ts";
+import { checkEncoding, checkLinearizableBucket, mergeOf } from "./options/option-checks.ts";
+import { type Kind, OptionGate } from "./options/option-table.ts";
 import type { KvClient } from "./requests/kv-client.ts";
 import { LinearizableKvClient } from "./requests/linearizable-kv-client.ts";
 import { Commits } from "./transactions/commits.ts";
 import { Transactor } from "./transactions/transact.ts";
 import { ValueCodec } from "./values/value-codec.ts";
+import { Operations } from "./writes/operations.ts";
+import { OwnWrites } from "./writes/own-writes.ts";
+import type { RunningFunctions } from "./writes/running-functions.ts";
+import { Turns } from "./writes/turns.ts";
+import { WriteOrder } from "./writes/write-order.ts";
 
 /** Options of a bucket with a data type. */
 export interface TypeOptions<Bucket, Value = unknown> {

@@ -1,32 +1,12 @@
 export type { Bookmark } from "./bookmarks/bookmark.ts";
 export type { TypeOptions } from "./bucket-opener.ts";
 export type {
-  BucketChanged,
-  DropBucketOptions,
-} from "./buckets/bucket-admin.ts";
-export { shortageOfOwners } from "./buckets/bucket-guard.ts";
-export type {
-  AlterBucketOptions,
-  BucketDefinition,
-  BucketInfo,
-  BucketModeName,
-  BucketOptions,
-  Merge,
-  MergeFunction,
-} from "./buckets/bucket-options.ts";
-export type { ConsumeHandler, ConsumeOptions } from "./buckets/consumer.ts";
-export type { EnableFeedOptions, FeedEntry, FeedOptions, FeedPage } from "./buckets/feed.ts";
-export type { RangeOptions, RangePage } from "./buckets/group-range.ts";
-export type { ClearOptions, EntriesOptions, KeyRange, KeysOptions } from "./buckets/key-range.ts";
-export type {
   LinearizableBucket,
   LinearizableKeysOptions,
   LinearizableOptions,
   VersionedEntry,
   VersionedRead,
 } from "./buckets/linearizable-bucket.ts";
-export type { LiveKey } from "./buckets/live-keys.ts";
-export { type FailedPut, ManyError, type ManyOptions } from "./buckets/many.ts";
 export type {
   MergedBucket,
   SettledDeleteOptions,
@@ -35,22 +15,8 @@ export type {
   SettledPutOptions,
 } from "./buckets/merged-bucket.ts";
 export type { RawBucket, RawConditions, RawEntry } from "./buckets/raw-bucket.ts";
-export type { AsyncStorage } from "./buckets/running-functions.ts";
 export type { Entry, PutEntry, SiblingBucket } from "./buckets/sibling-bucket.ts";
-export type { UpdateOptions } from "./buckets/updates.ts";
 export type { WatchOptions } from "./buckets/watch.ts";
-export type {
-  CallDefaults,
-  CallOptions,
-  Level,
-  LinearizableCallOptions,
-  LinearizablePutOptions,
-  LinearizableWriteOptions,
-  PutOptions,
-  ReadOptions,
-  TouchOptions,
-  WriteOptions,
-} from "./call-options.ts";
 export {
   CoterieError,
   type ErrorCode,
@@ -82,12 +48,44 @@ export type {
   TypedWritten,
 } from "./data-types/typed-bucket.ts";
 export { counter, flag, map, record, register, set } from "./data-types/types.ts";
+export type {
+  BucketChanged,
+  DropBucketOptions,
+} from "./definitions/bucket-admin.ts";
+export { shortageOfOwners } from "./definitions/bucket-guard.ts";
+export type { ConsumeHandler, ConsumeOptions } from "./feed/consumer.ts";
+export type { EnableFeedOptions, FeedEntry, FeedOptions, FeedPage } from "./feed/feed.ts";
 export type { BucketIndex } from "./indexes/bucket-index.ts";
-export type { Indexes, IndexQuery } from "./indexes/index-types.ts";
 export type { Election, ElectionOptions, Leadership } from "./locks/election.ts";
 export type { Lease, LeaseTerm } from "./locks/lease.ts";
 export type { Lock, LockHolder, LockOptions } from "./locks/lock.ts";
 export { mapConcurrently } from "./map-concurrently.ts";
+export type {
+  AlterBucketOptions,
+  BucketDefinition,
+  BucketInfo,
+  BucketModeName,
+  BucketOptions,
+  Merge,
+  MergeFunction,
+} from "./options/bucket-options.ts";
+export type {
+  CallDefaults,
+  CallOptions,
+  Level,
+  LinearizableCallOptions,
+  LinearizablePutOptions,
+  LinearizableWriteOptions,
+  PutOptions,
+  ReadOptions,
+  TouchOptions,
+  WriteOptions,
+} from "./options/call-options.ts";
+export type { Indexes, IndexQuery } from "./options/index-types.ts";
+export type { RangeOptions, RangePage } from "./ranges/group-range.ts";
+export type { ClearOptions, EntriesOptions, KeyRange, KeysOptions } from "./ranges/key-range.ts";
+export type { LiveKey } from "./ranges/live-keys.ts";
+export { type FailedPut, ManyError, type ManyOptions } from "./ranges/many.ts";
 export {
   ADVICE_IF_SILENT,
   attemptsInWords,
@@ -123,3 +121,5 @@ export type { EncodingName, RawRead, RawSibling, RawValue } from "./values/raw-v
 export { sortable } from "./values/sortable.ts";
 export type { SchemaIssue, SchemaResult, StandardSchema } from "./values/standard-schema.ts";
 export type { Unstorable } from "./values/storable.ts";
+export type { AsyncStorage } from "./writes/running-functions.ts";
+export type { UpdateOptions } from "./writes/updates.ts";

@@ -4,33 +4,32 @@ import { LINK_LIMITS as ALL_LINK_LIMITS, type LinkLimits } from "@coterie/peer-s
 import { LEASE_BUCKETS } from "@coterie/wire/internal";
 import { type Bookmark, BookmarkEntries } from "./bookmarks/bookmark.ts";
 import { BucketOpener, type TypeOptions } from "./bucket-opener.ts";
+import type { LinearizableBucket, LinearizableOptions } from "./buckets/linearizable-bucket.ts";
+import type { MergedBucket } from "./buckets/merged-bucket.ts";
+import type { RawBucket } from "./buckets/raw-bucket.ts";
+import type { SiblingBucket } from "./buckets/sibling-bucket.ts";
+import { CoterieError } from "./coterie-error.ts";
 import {
   BucketAdmin,
   type BucketChanged,
   bucketInfoOf,
   type DropBucketOptions,
-} from "./buckets/bucket-admin.ts";
-import type {
-  AlterBucketOptions,
-  BucketInfo,
-  BucketOptions,
-  Merge,
-} from "./buckets/bucket-options.ts";
-import type { LinearizableBucket, LinearizableOptions } from "./buckets/linearizable-bucket.ts";
-import type { MergedBucket } from "./buckets/merged-bucket.ts";
-import type { RawBucket } from "./buckets/raw-bucket.ts";
-import { RunningFunctions } from "./buckets/running-functions.ts";
-import type { SiblingBucket } from "./buckets/sibling-bucket.ts";
-import { joinDefaults } from "./call-defaults.ts";
-import { CoterieError } from "./coterie-error.ts";
-import type { Indexes, IndexQuery } from "./indexes/index-types.ts";
+} from "./definitions/bucket-admin.ts";
 import { Election, type ElectionOptions } from "./locks/election.ts";
 import { Lease } from "./locks/lease.ts";
 import { type Lock, type LockOptions, type LockPorts, takeLock } from "./locks/lock.ts";
 import type { LockRecord } from "./locks/lock-claim.ts";
 import { VersionWatch } from "./locks/version-watch.ts";
-import { checkStoreOptions } from "./option-checks.ts";
-import { OptionGate } from "./option-table.ts";
+import type {
+  AlterBucketOptions,
+  BucketInfo,
+  BucketOptions,
+  Merge,
+} from "./options/bucket-options.ts";
+import { joinDefaults } from "./options/call-defaults.ts";
+import type { Indexes, IndexQuery } from "./options/index-types.ts";
+import { checkStoreOptions } from "./options/option-checks.ts";
+import { OptionGate } from "./options/option-table.ts";
 import { REMEMBERED_MAX } from "./recent.ts";
 import { ClusterView } from "./requests/cluster-view.ts";
 import { KvClient } from "./requests/kv-client.ts";
@@ -39,6 +38,7 @@ import { RequestSender } from "./requests/request-sender.ts";
 import { TracedRequestSender } from "./requests/traced-request-sender.ts";
 import type { StoreOptions, StorePorts } from "./store-options.ts";
 import type { LossIn, NameOfUnstorable, Unstorable } from "./values/storable.ts";
+import { RunningFunctions } from "./writes/running-functions.ts";
 
 /** How a bucket that resolves conflicts is opened. `{ mode: "lww" }` and `{ merge: "lww" }` are the same. */
 type Merging<T> =

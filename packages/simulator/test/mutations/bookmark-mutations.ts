@@ -6,7 +6,7 @@ const ADAPTER = "node/requests/coordinator-adapter.js";
 const UPDATE = "node/requests/update.js";
 const WIDER = "quorum/read/wider-read.js";
 const ENTRIES = "client/core/bookmarks/bookmark.js";
-const CALLS = "client/core/bookmarks/bookmarked-calls.js";
+const CALLS = "client/core/requests/bookmarked-calls.js";
 
 export const BOOKMARK_MUTATIONS: readonly Mutation[] = [
   mutationIn(

@@ -112,12 +112,12 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: DROPS, title: "frees its name for another mode" },
     "drop: the SDK does not check the mode of the new bucket",
-    edit("client/core/buckets/bucket-guard.js", "present.generation > 0", "false"),
+    edit("client/core/definitions/bucket-guard.js", "present.generation > 0", "false"),
   ),
   mutationShownBy(
     { file: DROPS, title: "forget its own writes" },
     "drop: the SDK merges its write to the old bucket into a read",
-    edit("client/core/buckets/own-writes.js", "this.#writes.clear();", ""),
+    edit("client/core/writes/own-writes.js", "this.#writes.clear();", ""),
   ),
   mutationIn(
     LIFE,
@@ -264,7 +264,7 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: DROPS, title: "only to later writes" },
     "settings: the SDK refuses a bucket that was changed",
-    edit("client/core/buckets/bucket-guard.js", "known.revision > 0", "false"),
+    edit("client/core/definitions/bucket-guard.js", "known.revision > 0", "false"),
   ),
   mutationShownBy(
     { file, title: "cannot be meant" },
@@ -301,6 +301,6 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: DROPS, title: "leave the expiry of a value" },
     "update: it forgets the expiry that it has read",
-    edit("client/core/buckets/updates.js", "const keeps = keepExpiry ??", "const keeps = false ??"),
+    edit("client/core/writes/updates.js", "const keeps = keepExpiry ??", "const keeps = false ??"),
   ),
 ];

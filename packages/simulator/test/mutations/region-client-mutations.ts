@@ -25,7 +25,7 @@ export const REGION_CLIENT_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "a listing with each" },
     "regions: a listing with each asks one region",
-    edit("client/core/buckets/live-keys.js", 'options.regions === "each"', "false"),
+    edit("client/core/ranges/live-keys.js", 'options.regions === "each"', "false"),
   ),
   mutationShownBy(
     { file, title: "a slow link" },

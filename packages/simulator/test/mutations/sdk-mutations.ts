@@ -8,7 +8,7 @@ const LINK = "peer-session/peer-link.js";
 const AGES = "node/linearizable/lease-ages.js";
 const CLOCKS = "sdk/client-clocks.test.ts";
 const OPERATION = "client/core/requests/operation.js";
-const OPERATIONS = "client/core/operations.js";
+const OPERATIONS = "client/core/writes/operations.js";
 const file = "sdk/sdk-calls.test.ts";
 const CARELESS = { file: "sdk/careless-programs.test.ts", title: "is told the truth" };
 const repeats = (title: string) => ({ file: "sdk/repeats-and-slips.test.ts", title });
@@ -59,7 +59,7 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
     { file: CLOCKS, title: "a reader whose clock" },
     "bookmarks: an entry ages by the clock of its reader",
     edit(
-      "client/core/requests/nodes-clock.js",
+      "client/core/time/nodes-clock.js",
       "return this.#last.passedMs +",
       "return this.#clock.nowMs() +",
     ),
@@ -102,23 +102,23 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "however many there are" },
     "SDK calls: each waiting write is sent",
-    edit("client/core/buckets/write-order.js", "fits ? open", "false ? open"),
+    edit("client/core/writes/write-order.js", "fits ? open", "false ? open"),
   ),
   mutationShownBy(
     { file, title: "a later one that is refused" },
     "SDK calls: a refused write takes earlier ones with it",
-    edit("client/core/buckets/write-order.js", "return write();", "return burst.outcome;"),
+    edit("client/core/writes/write-order.js", "return write();", "return burst.outcome;"),
   ),
   mutationShownBy(
     { file, title: "a later one that is in doubt" },
     "SDK calls: a write is sent after a later one in doubt",
-    edit("client/core/buckets/write-order.js", "failed.error?.inDoubt", "false"),
+    edit("client/core/writes/write-order.js", "failed.error?.inDoubt", "false"),
   ),
   mutationShownBy(
     { file, title: "the entry of an earlier list" },
     "SDK calls: a write overtakes the entry of a list",
     edit(
-      "client/core/buckets/write-order.js",
+      "client/core/writes/write-order.js",
       "this.#beginAnnounced(name);\n        return name;",
       "return name;",
     ),
@@ -126,7 +126,7 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "whose function makes them" },
     "SDK calls: a write waits for the update that makes it",
-    edit("client/core/buckets/turns.js", "this.#running.around.includes(holder)", "false"),
+    edit("client/core/writes/turns.js", "this.#running.around.includes(holder)", "false"),
   ),
   mutationShownBy(
     { file, title: "ends every loop at once" },
@@ -182,7 +182,7 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
     CARELESS,
     "SDK calls: a function that hangs outlasts its call",
     edit(
-      "client/core/buckets/running-functions.js",
+      "client/core/writes/running-functions.js",
       "waitInTime(result, limits, this.#waits, FUNCTION_TOO_SLOW)",
       "result",
     ),

@@ -1,5 +1,5 @@
-// The queue of lookups, with a resolver that answers when the test says so. test/cluster/cluster/host-names.test.ts in the root
-// uses the system's resolver.
+// The queue of lookups, with a resolver that answers when the test says so.
+// test/cluster/cluster/host-names.test.ts in the root uses the system's resolver.
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { Found, HostNames } from "./host-names.ts";
 

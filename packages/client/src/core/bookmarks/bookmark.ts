@@ -7,7 +7,7 @@ import {
 } from "@coterie/core";
 import { hasLaterStamp, joinContextTokens, readContextToken } from "@coterie/versions";
 import { CoterieError } from "../coterie-error.ts";
-import type { ClusterTime } from "../requests/nodes-clock.ts";
+import type { ClusterTime } from "../time/nodes-clock.ts";
 import {
   bookmarkFromText,
   bookmarkToText,

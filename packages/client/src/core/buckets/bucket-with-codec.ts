@@ -1,22 +1,27 @@
 import { bytesEqual } from "@coterie/core";
 import { joinContextTokens, readContextToken } from "@coterie/versions";
-import type { CallOptions, PutOptions, ReadOptions, WriteOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
-import { checkBound } from "../option-checks.ts";
-import type { OptionGate } from "../option-table.ts";
-import { TIME_MS_MIN } from "../requests/call-time.ts";
+import type {
+  CallOptions,
+  PutOptions,
+  ReadOptions,
+  WriteOptions,
+} from "../options/call-options.ts";
+import { checkBound } from "../options/option-checks.ts";
+import type { OptionGate } from "../options/option-table.ts";
 import { contextOf } from "../requests/key-messages.ts";
 import type { Operation } from "../requests/operation.ts";
 import type { Sender } from "../requests/waiting-sender.ts";
 import type { Basis, Read, Written } from "../result.ts";
+import { TIME_MS_MIN } from "../time/call-time.ts";
 import { type FullKey, groupBytes, idOfKey, type Key, ownKey } from "../values/key.ts";
 import type { RawRead, RawValue } from "../values/raw-value.ts";
 import { shown } from "../values/shown.ts";
 import type { ValueCodec } from "../values/value-codec.ts";
-import { copyOf, lastingBasis } from "./last-seen.ts";
-import type { OwnWrites } from "./own-writes.ts";
+import { copyOf, lastingBasis } from "../writes/last-seen.ts";
+import type { OwnWrites } from "../writes/own-writes.ts";
+import { expiryAfter, type UpdateOptions } from "../writes/updates.ts";
 import type { Scope } from "./readable-bucket.ts";
-import { expiryAfter, type UpdateOptions } from "./updates.ts";
 
 /** How far a client's idea of the nodes' time may be ahead of the node that stamps a write. */
 const CLOCK_ERROR_MS = 250;

@@ -1,15 +1,15 @@
 import { BucketMode } from "@coterie/wire";
-import type { WriteOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
-import { deleteTypedKey } from "../data-types/delete-typed-key.ts";
 import { CONCURRENCY, mapConcurrently } from "../map-concurrently.ts";
+import type { WriteOptions } from "../options/call-options.ts";
+import type { ScanParts } from "../ranges/group-range.ts";
+import type { ClearOptions } from "../ranges/key-range.ts";
+import { liveEntries } from "../ranges/live-keys.ts";
 import { CallQueue } from "../requests/call-queue.ts";
 import type { Operation } from "../requests/operation.ts";
 import { type FullKey, ownKey } from "../values/key.ts";
 import type { RawRead } from "../values/raw-value.ts";
-import type { ScanParts } from "./group-range.ts";
-import type { ClearOptions } from "./key-range.ts";
-import { liveEntries } from "./live-keys.ts";
+import { deleteTypedKey } from "./delete-typed-key.ts";
 
 /** Deletes what `clear` has read. Returns false if it has left the key as it is. */
 export type Remove = (

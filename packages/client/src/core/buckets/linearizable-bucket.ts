@@ -1,9 +1,12 @@
+import type { BucketDefinition, BucketOptions } from "../options/bucket-options.ts";
 import type {
   CallDefaults,
   LinearizableCallOptions,
   LinearizablePutOptions,
   LinearizableWriteOptions,
-} from "../call-options.ts";
+} from "../options/call-options.ts";
+import type { KeysOptions } from "../ranges/key-range.ts";
+import type { LiveKey } from "../ranges/live-keys.ts";
 import type {
   LinearizableKvClient,
   RawVersionedRead,
@@ -27,13 +30,10 @@ import {
 import type { RawRead } from "../values/raw-value.ts";
 import { andThen, shown } from "../values/shown.ts";
 import type { ValueCodec } from "../values/value-codec.ts";
-import type { BucketDefinition, BucketOptions } from "./bucket-options.ts";
-import type { KeysOptions } from "./key-range.ts";
-import type { LiveKey } from "./live-keys.ts";
+import type { Turns } from "../writes/turns.ts";
+import { expiryAfter, type UpdateOptions } from "../writes/updates.ts";
 import { ReadableBucket, type Scope } from "./readable-bucket.ts";
 import { refuseTouch } from "./refuse-touch.ts";
-import type { Turns } from "./turns.ts";
-import { expiryAfter, type UpdateOptions } from "./updates.ts";
 
 /** How a linearizable bucket is opened. A write never has a rival that survives, so there is nothing to merge. */
 export interface LinearizableOptions<T>

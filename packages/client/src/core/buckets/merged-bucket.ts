@@ -1,4 +1,7 @@
-import type { PutOptions, TouchOptions, WriteOptions } from "../call-options.ts";
+import type { Merge } from "../options/bucket-options.ts";
+import type { PutOptions, TouchOptions, WriteOptions } from "../options/call-options.ts";
+import type { LiveKey } from "../ranges/live-keys.ts";
+import { type DeleteManyOptions, deleteMany, type ManyOptions, putMany } from "../ranges/many.ts";
 import type { Operation } from "../requests/operation.ts";
 import {
   type Basis,
@@ -11,15 +14,12 @@ import {
 } from "../result.ts";
 import { type FullKey, idOfKey, type Key } from "../values/key.ts";
 import { andThen } from "../values/shown.ts";
-import type { Merge } from "./bucket-options.ts";
+import { lastingBasis } from "../writes/last-seen.ts";
+import type { Turns } from "../writes/turns.ts";
+import { limitsOfChange, type UpdateOptions } from "../writes/updates.ts";
+import type { WriteOrder } from "../writes/write-order.ts";
 import type { BucketWithCodec } from "./bucket-with-codec.ts";
-import { lastingBasis } from "./last-seen.ts";
-import type { LiveKey } from "./live-keys.ts";
-import { type DeleteManyOptions, deleteMany, type ManyOptions, putMany } from "./many.ts";
 import { ReadableBucket } from "./readable-bucket.ts";
-import type { Turns } from "./turns.ts";
-import { limitsOfChange, type UpdateOptions } from "./updates.ts";
-import type { WriteOrder } from "./write-order.ts";
 
 /** One live key of a bucket with a merge. */
 export interface SettledEntry<T> extends ValueRead<T>, LiveKey {}

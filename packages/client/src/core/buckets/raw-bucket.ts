@@ -1,12 +1,14 @@
 import { BucketMode } from "@coterie/wire";
-import type { PutOptions, TouchOptions, WriteOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
-import { deleteTypedKey } from "../data-types/delete-typed-key.ts";
-import { type CallLimits, waitInTime } from "../requests/call-time.ts";
+import { modeName } from "../definitions/bucket-guard.ts";
+import type { BucketModeName } from "../options/bucket-options.ts";
+import type { PutOptions, TouchOptions, WriteOptions } from "../options/call-options.ts";
+import type { LiveKey } from "../ranges/live-keys.ts";
 import { contextOf } from "../requests/key-messages.ts";
 import type { LinearizableKvClient } from "../requests/linearizable-kv-client.ts";
 import type { Operation } from "../requests/operation.ts";
 import type { Basis, Seen, Written } from "../result.ts";
+import { type CallLimits, waitInTime } from "../time/call-time.ts";
 import { Atomic } from "../transactions/atomic.ts";
 import type { Commits } from "../transactions/commits.ts";
 import { type Member, makeJoinable } from "../transactions/members.ts";
@@ -14,11 +16,9 @@ import { type FullKey, groupBytes, type Key, ownKey } from "../values/key.ts";
 import { printedBriefly } from "../values/printed.ts";
 import type { RawRead, RawValue } from "../values/raw-value.ts";
 import { snapshot } from "../values/snapshot.ts";
-import { modeName } from "./bucket-guard.ts";
-import type { BucketModeName } from "./bucket-options.ts";
-import type { LiveKey } from "./live-keys.ts";
+import type { WriteOrder } from "../writes/write-order.ts";
+import { deleteTypedKey } from "./delete-typed-key.ts";
 import { ReadableBucket, type Scope } from "./readable-bucket.ts";
-import type { WriteOrder } from "./write-order.ts";
 
 /** One live key of a bucket, with values as bytes. */
 export interface RawEntry extends RawRead, LiveKey {}

@@ -1,28 +1,33 @@
-import type { ReadOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
+import {
+  type ConsumeHandler,
+  type ConsumeOptions,
+  Consumer,
+  type ConsumerParts,
+} from "../feed/consumer.ts";
+import type { EnableFeedOptions, Feed, FeedOptions, FeedPage } from "../feed/feed.ts";
 import { BucketIndex, type IndexParts } from "../indexes/bucket-index.ts";
 import { mergeHasNoIndexes } from "../indexes/declared-indexes.ts";
-import type { IndexQuery } from "../indexes/index-types.ts";
-import { checkIdentifier } from "../option-checks.ts";
-import type { CallLimits } from "../requests/call-time.ts";
+import type { ReadOptions } from "../options/call-options.ts";
+import type { IndexQuery } from "../options/index-types.ts";
+import { checkIdentifier } from "../options/option-checks.ts";
+import {
+  type KeyWithRead,
+  type RangeOptions,
+  type RangePage,
+  readRange,
+} from "../ranges/group-range.ts";
+import type { ClearOptions, EntriesOptions, KeysOptions } from "../ranges/key-range.ts";
+import { type LiveKey, liveEntries, liveKeys } from "../ranges/live-keys.ts";
+import { getMany, type ManyOptions } from "../ranges/many.ts";
 import type { Sender } from "../requests/waiting-sender.ts";
+import type { CallLimits } from "../time/call-time.ts";
 import { type FullKey, fullKey, type Key, ownKey } from "../values/key.ts";
 import { printedBriefly, printedWithValues } from "../values/printed.ts";
 import type { RawRead } from "../values/raw-value.ts";
 import { andThen, type ListOptions, shown, shownInList } from "../values/shown.ts";
 import type { ValueCodec } from "../values/value-codec.ts";
 import { clearBucket, type Remove } from "./clear-bucket.ts";
-import {
-  type ConsumeHandler,
-  type ConsumeOptions,
-  Consumer,
-  type ConsumerParts,
-} from "./consumer.ts";
-import type { EnableFeedOptions, Feed, FeedOptions, FeedPage } from "./feed.ts";
-import { type KeyWithRead, type RangeOptions, type RangePage, readRange } from "./group-range.ts";
-import type { ClearOptions, EntriesOptions, KeysOptions } from "./key-range.ts";
-import { type LiveKey, liveEntries, liveKeys } from "./live-keys.ts";
-import { getMany, type ManyOptions } from "./many.ts";
 import { KEY, PAGE, type WatchOptions, watch } from "./watch.ts";
 
 /** A bucket or one of its groups, as one program has opened it. */

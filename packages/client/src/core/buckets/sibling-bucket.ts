@@ -1,6 +1,7 @@
-import type { PutOptions, WriteOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
-import { waitInTime } from "../requests/call-time.ts";
+import type { PutOptions, WriteOptions } from "../options/call-options.ts";
+import type { LiveKey } from "../ranges/live-keys.ts";
+import { type DeleteManyOptions, type ManyOptions, putMany } from "../ranges/many.ts";
 import { withoutOperationId } from "../requests/operation.ts";
 import {
   type Basis,
@@ -11,15 +12,14 @@ import {
   type ValueRead,
   type Written,
 } from "../result.ts";
+import { waitInTime } from "../time/call-time.ts";
 import type { FullKey, Key } from "../values/key.ts";
+import { lastingBasis } from "../writes/last-seen.ts";
+import { FUNCTION_TOO_SLOW } from "../writes/running-functions.ts";
+import { limitsOfChange, type UpdateOptions } from "../writes/updates.ts";
 import type { BucketWithCodec } from "./bucket-with-codec.ts";
-import { lastingBasis } from "./last-seen.ts";
-import type { LiveKey } from "./live-keys.ts";
-import { type DeleteManyOptions, type ManyOptions, putMany } from "./many.ts";
 import { ReadableBucket } from "./readable-bucket.ts";
 import { refuseTouch } from "./refuse-touch.ts";
-import { FUNCTION_TOO_SLOW } from "./running-functions.ts";
-import { limitsOfChange, type UpdateOptions } from "./updates.ts";
 
 /** One live key of a bucket without a merge. */
 export type Entry<T> = (ValueRead<T> | SiblingsRead<T>) & LiveKey;

@@ -1,9 +1,9 @@
 import { below, bytesEqual } from "@coterie/core";
 import { CoterieError } from "../coterie-error.ts";
+import type { KeyWithRead, RangePage } from "../ranges/group-range.ts";
 import type { RequestSender } from "../requests/request-sender.ts";
 import { type Sender, WaitingSender, type Watched } from "../requests/waiting-sender.ts";
 import type { RawRead } from "../values/raw-value.ts";
-import type { KeyWithRead, RangePage } from "./group-range.ts";
 
 /** What a watch takes besides the options of its read. */
 export interface WatchOptions {

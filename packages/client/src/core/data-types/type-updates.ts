@@ -1,13 +1,13 @@
 import type { Change } from "@coterie/wire";
 import { lacksExpiryOfTypes } from "@coterie/wire/internal";
-import { LastSeen } from "../buckets/last-seen.ts";
 import type { Scope } from "../buckets/readable-bucket.ts";
-import type { WriteOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
+import type { WriteOptions } from "../options/call-options.ts";
 import type { Updated } from "../requests/kv-client.ts";
 import type { Operation } from "../requests/operation.ts";
 import type { Seen } from "../result.ts";
 import type { FullKey } from "../values/key.ts";
+import { LastSeen } from "../writes/last-seen.ts";
 
 export interface ChangeOptions extends WriteOptions {
   /**

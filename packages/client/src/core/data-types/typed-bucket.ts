@@ -1,9 +1,10 @@
 import type { BucketWithCodec } from "../buckets/bucket-with-codec.ts";
-import type { LiveKey } from "../buckets/live-keys.ts";
-import { type DeleteManyOptions, deleteMany } from "../buckets/many.ts";
+import { clearAll } from "../buckets/delete-typed-key.ts";
 import { ReadableBucket } from "../buckets/readable-bucket.ts";
 import { refuseTouch } from "../buckets/refuse-touch.ts";
 import { CoterieError } from "../coterie-error.ts";
+import type { LiveKey } from "../ranges/live-keys.ts";
+import { type DeleteManyOptions, deleteMany } from "../ranges/many.ts";
 import type { Read, Receipt, Seen, Written } from "../result.ts";
 import type { Key } from "../values/key.ts";
 import { printedBriefly } from "../values/printed.ts";
@@ -20,7 +21,6 @@ import {
   type SetChanges,
   type TypedCalls,
 } from "./data-type.ts";
-import { clearAll } from "./delete-typed-key.ts";
 import type { ChangeOptions, TypedUpdateOptions, TypeUpdates } from "./type-updates.ts";
 
 /** The result of a read in a bucket with a data type. */

@@ -6,22 +6,22 @@ import {
   QueryIndexRequestSchema,
   type QueryIndexResponse,
 } from "@coterie/wire/internal";
-import type { RangeOptions, RangePage, ScanParts } from "../buckets/group-range.ts";
-import { decodeCursor, encodeCursor } from "../buckets/range-cursor.ts";
-import type { ReadOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
-import { checkBound } from "../option-checks.ts";
-import type { OptionGate } from "../option-table.ts";
-import { type CallLimits, TIME_MS_MIN, waitInTime } from "../requests/call-time.ts";
+import type { ReadOptions } from "../options/call-options.ts";
+import type { IndexQuery, QueryWith } from "../options/index-types.ts";
+import { checkBound } from "../options/option-checks.ts";
+import type { OptionGate } from "../options/option-table.ts";
+import type { RangeOptions, RangePage, ScanParts } from "../ranges/group-range.ts";
+import { decodeCursor, encodeCursor } from "../ranges/range-cursor.ts";
 import { keyFieldsOf, receiptOf, siblingOf, unexpectedAnswer } from "../requests/key-messages.ts";
 import { GETS_AT_ONCE, LIMITS, rangeFields } from "../requests/range-messages.ts";
 import { ANY_NODE } from "../requests/request.ts";
+import { type CallLimits, TIME_MS_MIN, waitInTime } from "../time/call-time.ts";
 import { KeyInGroup, type LiveKey, namesOf } from "../values/key.ts";
 import { printedWithValues } from "../values/printed.ts";
 import type { RawRead } from "../values/raw-value.ts";
 import type { ListOptions } from "../values/shown.ts";
 import type { DeclaredIndexes } from "./declared-indexes.ts";
-import type { IndexQuery, QueryWith } from "./index-types.ts";
 import { Selection } from "./selection.ts";
 
 /** Options of `range` of an index, besides what it selects. */

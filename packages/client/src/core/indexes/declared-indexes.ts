@@ -1,8 +1,8 @@
 import type { Bucket as WireBucket } from "@coterie/wire";
-import type { BucketAdmin } from "../buckets/bucket-admin.ts";
 import { CoterieError } from "../coterie-error.ts";
+import type { BucketAdmin } from "../definitions/bucket-admin.ts";
+import type { Indexes } from "../options/index-types.ts";
 import type { ClusterView } from "../requests/cluster-view.ts";
-import type { Indexes } from "./index-types.ts";
 
 interface DeclaredIndexesParts {
   readonly bucket: string;

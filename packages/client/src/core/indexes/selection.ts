@@ -1,9 +1,9 @@
 import { compareBytes, decodeUtf8, encodeUtf8, isWellFormed } from "@coterie/core";
 import { fieldAt, namesMoment, sortableMoment } from "@coterie/core/internal";
 import type { QueryIndexRequest } from "@coterie/wire/internal";
-import { refuse } from "../option-checks.ts";
+import type { IndexQuery } from "../options/index-types.ts";
+import { refuse } from "../options/option-checks.ts";
 import type { RawValue } from "../values/raw-value.ts";
-import type { IndexQuery } from "./index-types.ts";
 
 type Plain = Exclude<IndexQuery["from"], Date | undefined>;
 

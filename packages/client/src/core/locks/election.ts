@@ -1,7 +1,7 @@
 import type { LinearizableBucket, VersionedRead } from "../buckets/linearizable-bucket.ts";
 import { CoterieError } from "../coterie-error.ts";
-import type { OptionGate } from "../option-table.ts";
-import type { CallLimits } from "../requests/call-time.ts";
+import type { OptionGate } from "../options/option-table.ts";
+import type { CallLimits } from "../time/call-time.ts";
 import {
   type Lock,
   type LockHolder,

@@ -1,8 +1,8 @@
 import type { LinearizableBucket } from "../buckets/linearizable-bucket.ts";
 import { CoterieError } from "../coterie-error.ts";
-import { checkCallOptions } from "../option-checks.ts";
-import type { OptionGate } from "../option-table.ts";
-import type { CallLimits } from "../requests/call-time.ts";
+import { checkCallOptions } from "../options/option-checks.ts";
+import type { OptionGate } from "../options/option-table.ts";
+import type { CallLimits } from "../time/call-time.ts";
 import { type LockHolder, type LockOptions, type LockPorts, readLock, takeLock } from "./lock.ts";
 import { fencingTokenOf, isOverdue, type LockRecord, RELIES_FOR } from "./lock-claim.ts";
 

@@ -10,8 +10,8 @@ import {
 import type { LinearizableBucket } from "../buckets/linearizable-bucket.ts";
 import { CoterieError } from "../coterie-error.ts";
 import { onAbort } from "../on-abort.ts";
-import { checkLockOptions } from "../option-checks.ts";
-import type { CallLimits } from "../requests/call-time.ts";
+import { checkLockOptions } from "../options/option-checks.ts";
+import type { CallLimits } from "../time/call-time.ts";
 import { isOverdue, LockClaim, type LockRecord, type LockWrite, type Rival } from "./lock-claim.ts";
 import { LockQueue, QUEUE_PREFIX } from "./lock-queue.ts";
 import type { VersionWatch } from "./version-watch.ts";

@@ -7,15 +7,15 @@ import {
   Error_Code,
   GetTopologyRequestSchema,
 } from "@coterie/wire";
-import type { ReadOptions } from "../call-options.ts";
 import { CoterieError, type NodeRefusal } from "../coterie-error.ts";
+import type { ReadOptions } from "../options/call-options.ts";
+import { AwakeTime } from "../time/awake-time.ts";
+import { NodesClock } from "../time/nodes-clock.ts";
 import { ADVICE_IF_SILENT, attemptsInWords, isSilence } from "./attempts-in-words.ts";
-import { AwakeTime } from "./awake-time.ts";
 import type { WireKey } from "./key-messages.ts";
 import { Locality, type LocalityOptions } from "./locality.ts";
 import { MemberLinks, type MemberLinksOptions } from "./member-links.ts";
 import type { NodeLink } from "./node-link.ts";
-import { NodesClock } from "./nodes-clock.ts";
 import { ANY_NODE, type Route } from "./request.ts";
 import { Topology } from "./topology.ts";
 import { judge } from "./verdict.ts";

@@ -8,9 +8,9 @@ import {
   type Receipt as WireReceipt,
 } from "@coterie/wire";
 import { Regions } from "@coterie/wire/internal";
-import type { CallOptions, PutOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
-import { checkCallOptions } from "../option-checks.ts";
+import type { CallOptions, PutOptions } from "../options/call-options.ts";
+import { checkCallOptions } from "../options/option-checks.ts";
 import type { Basis, Receipt } from "../result.ts";
 import { type FullKey, idOfKey, KeyInGroup, keyBytes } from "../values/key.ts";
 import type { EncodingName, RawSibling, RawValue } from "../values/raw-value.ts";

@@ -15,21 +15,21 @@ import {
   type UpdateResponse,
   WriteEffect,
 } from "@coterie/wire";
-import { BookmarkedCalls, type Keystream } from "../bookmarks/bookmarked-calls.ts";
+import { CoterieError } from "../coterie-error.ts";
 import type {
   CallOptions,
   PutOptions,
   ReadOptions,
   TouchOptions,
   WriteOptions,
-} from "../call-options.ts";
-import { CoterieError } from "../coterie-error.ts";
-import { checkCallOptions } from "../option-checks.ts";
+} from "../options/call-options.ts";
+import { checkCallOptions } from "../options/option-checks.ts";
 import type { Basis, Seen, Written } from "../result.ts";
+import { type CallLimits, timeLeft } from "../time/call-time.ts";
 import { type FullKey, KeyInGroup, showKey } from "../values/key.ts";
 import { printedBriefly } from "../values/printed.ts";
 import type { RawRead, RawValue } from "../values/raw-value.ts";
-import { type CallLimits, timeLeft } from "./call-time.ts";
+import { BookmarkedCalls, type Keystream } from "./bookmarked-calls.ts";
 import type { ClusterView } from "./cluster-view.ts";
 import {
   contentOf,

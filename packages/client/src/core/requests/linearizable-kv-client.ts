@@ -7,15 +7,15 @@ import {
   Level,
   type PutResponse,
 } from "@coterie/wire";
-import type { LinearizableCallOptions, LinearizablePutOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
-import { checkLinearizableOptions } from "../option-checks.ts";
+import type { LinearizableCallOptions, LinearizablePutOptions } from "../options/call-options.ts";
+import { checkLinearizableOptions } from "../options/option-checks.ts";
 import { Recent } from "../recent.ts";
 import type { Receipt } from "../result.ts";
+import { timeLeft, writeMsMin } from "../time/call-time.ts";
 import { type FullKey, showKey } from "../values/key.ts";
 import { printedBriefly } from "../values/printed.ts";
 import type { RawRead, RawValue } from "../values/raw-value.ts";
-import { timeLeft, writeMsMin } from "./call-time.ts";
 import type { ClusterView } from "./cluster-view.ts";
 import {
   type Content,

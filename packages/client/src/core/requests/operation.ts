@@ -1,8 +1,8 @@
 import { fromHex, type Random, randomBytes, toHex } from "@coterie/core";
 import type { Change } from "@coterie/wire";
 import type { Entry } from "../bookmarks/bookmark-text.ts";
-import type { LinearizablePutOptions } from "../call-options.ts";
 import { advisedError, CoterieError, type ErrorCode } from "../coterie-error.ts";
+import type { LinearizablePutOptions } from "../options/call-options.ts";
 import type { Basis } from "../result.ts";
 import type { RawValue } from "../values/raw-value.ts";
 

@@ -1,8 +1,8 @@
 import { bytesEqual, compareBytes, inLanes, toHex } from "@coterie/core";
 import { type RepeatedOperations, readContextToken } from "@coterie/versions";
 import type { GetRangeRequest, GetRangeResponse } from "@coterie/wire";
-import type { ReadOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
+import type { ReadOptions } from "../options/call-options.ts";
 import type { Receipt } from "../result.ts";
 import { type Key, keyBytes } from "../values/key.ts";
 import type { RawRead } from "../values/raw-value.ts";

@@ -5,7 +5,7 @@ import type { ClientCall, ClientReply } from "@coterie/wire";
 import { weighCommit } from "@coterie/wire/internal";
 import type { CoterieError } from "../coterie-error.ts";
 import type { Recent } from "../recent.ts";
-import { TIME_MS_MIN, writeMsMin } from "./call-time.ts";
+import { TIME_MS_MIN, writeMsMin } from "../time/call-time.ts";
 import type { BucketGeneration, ClusterView } from "./cluster-view.ts";
 import { FailedAttempts, unreachable } from "./failed-attempts.ts";
 import { hedgeDelayMs } from "./hedge-delay.ts";

@@ -3,7 +3,7 @@ import { BucketCounts, LIGHT_RESERVE, TransientMap } from "@coterie/core/interna
 import { CoterieError, stacklessError } from "../coterie-error.ts";
 import { onAbort } from "../on-abort.ts";
 import { Recent } from "../recent.ts";
-import { abortedBy, closedError, waitInTime } from "./call-time.ts";
+import { abortedBy, closedError, waitInTime } from "../time/call-time.ts";
 import type { ClusterView } from "./cluster-view.ts";
 import { LatencyWindow } from "./latency-window.ts";
 import type { Operation } from "./operation.ts";

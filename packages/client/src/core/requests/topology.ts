@@ -1,7 +1,7 @@
 import type { NodeId, Token } from "@coterie/core";
 import { type Owner, partitionOf, Ring } from "@coterie/hash-ring";
 import type { GetTopologyResponse, Bucket as WireBucket } from "@coterie/wire";
-import type { ReadOptions } from "../call-options.ts";
+import type { ReadOptions } from "../options/call-options.ts";
 import type { Reach } from "./request.ts";
 
 /** N of buckets whose definition is not known yet. */

@@ -7,11 +7,9 @@ import {
   CommitRequestSchema,
   type CommitResponse,
 } from "@coterie/wire/internal";
-import type { RunningFunctions } from "../buckets/running-functions.ts";
-import type { LinearizableWriteOptions } from "../call-options.ts";
 import { CoterieError, type KeyMismatch } from "../coterie-error.ts";
-import { checkLinearizableOptions } from "../option-checks.ts";
-import { waitInTime, writeMsMin } from "../requests/call-time.ts";
+import type { LinearizableWriteOptions } from "../options/call-options.ts";
+import { checkLinearizableOptions } from "../options/option-checks.ts";
 import { type Content, siblingOf, unexpectedAnswer, wireKeyOf } from "../requests/key-messages.ts";
 import {
   earlierConditions,
@@ -22,8 +20,10 @@ import {
   OUTRUNS_MAX,
 } from "../requests/linearizable-kv-client.ts";
 import type { Conditions, Operation } from "../requests/operation.ts";
+import { waitInTime, writeMsMin } from "../time/call-time.ts";
 import { type FullKey, idOfKey, KeyInGroup, keyBytes, showKey, textOfKey } from "../values/key.ts";
 import type { RawSibling } from "../values/raw-value.ts";
+import type { RunningFunctions } from "../writes/running-functions.ts";
 
 /** Options of `commit`. `fence` holds for every key that is put or deleted. */
 export type CommitOptions = Omit<LinearizableWriteOptions, "ifVersion">;

@@ -1,13 +1,13 @@
-import type { Readiness } from "../buckets/bucket-guard.ts";
-import type { LinearizablePutOptions } from "../call-options.ts";
 import { CoterieError } from "../coterie-error.ts";
-import type { Operations } from "../operations.ts";
-import { checkLinearizableOptions } from "../option-checks.ts";
-import type { OptionGate } from "../option-table.ts";
+import type { Readiness } from "../definitions/bucket-guard.ts";
+import type { LinearizablePutOptions } from "../options/call-options.ts";
+import { checkLinearizableOptions } from "../options/option-checks.ts";
+import type { OptionGate } from "../options/option-table.ts";
 import { type Content, contentOf } from "../requests/key-messages.ts";
 import type { LinearizableKvClient } from "../requests/linearizable-kv-client.ts";
 import { type FullKey, groupBytes, type Key, ownKey } from "../values/key.ts";
 import type { RawValue } from "../values/raw-value.ts";
+import type { Operations } from "../writes/operations.ts";
 import type { Commits } from "./commits.ts";
 
 /** Options of a put or a delete in `atomic`. */

@@ -1,7 +1,7 @@
-import { RunningFunction } from "../buckets/running-functions.ts";
 import { CoterieError } from "../coterie-error.ts";
 import type { Operation } from "../requests/operation.ts";
 import { type FullKey, showKey } from "../values/key.ts";
+import { RunningFunction } from "../writes/running-functions.ts";
 
 const ADVICE = {
   transact: "use tx.get, tx.put and tx.delete there, and pass tx to helpers",

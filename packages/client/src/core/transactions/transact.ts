@@ -1,15 +1,15 @@
 import { fraction } from "@coterie/core";
-import { copyOf } from "../buckets/last-seen.ts";
-import type { RunningFunction, RunningFunctions } from "../buckets/running-functions.ts";
-import type { Turns } from "../buckets/turns.ts";
-import type { LinearizablePutOptions } from "../call-options.ts";
 import { CoterieError, type KeyMismatch } from "../coterie-error.ts";
-import { writeMsMin } from "../requests/call-time.ts";
+import type { LinearizablePutOptions } from "../options/call-options.ts";
 import { OUTRUN_MS } from "../requests/linearizable-kv-client.ts";
 import { type Operation, withoutOperationId } from "../requests/operation.ts";
+import { writeMsMin } from "../time/call-time.ts";
 import { type FullKey, idOfKey, type Key } from "../values/key.ts";
 import type { RawRead } from "../values/raw-value.ts";
 import { shown } from "../values/shown.ts";
+import { copyOf } from "../writes/last-seen.ts";
+import type { RunningFunction, RunningFunctions } from "../writes/running-functions.ts";
+import type { Turns } from "../writes/turns.ts";
 import {
   type CommitOptions,
   type Item,

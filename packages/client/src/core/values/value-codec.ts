@@ -9,8 +9,8 @@ import {
   whyNotJson,
 } from "@coterie/core/internal";
 import { CoterieError } from "../coterie-error.ts";
-import { type CallLimits, type Waits, waitInTime } from "../requests/call-time.ts";
 import type { Read } from "../result.ts";
+import { type CallLimits, type Waits, waitInTime } from "../time/call-time.ts";
 import { type FullKey, showKey } from "./key.ts";
 import { type EncodingName, lastExpiryOf, type RawRead, type RawValue } from "./raw-value.ts";
 import { andThen } from "./shown.ts";

@@ -1,0 +1,45 @@
+import { execFileSync } from "node:child_process";
+import { Command } from "commander";
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import type { Terminal } from "../output/terminal.ts";
+import { commandToPaste, quote } from "./command-to-paste.ts";
+
+const { stdin, stdout, stderr } = process;
+const terminal = (env: Record<string, string> = {}): Terminal => ({ stdin, stdout, stderr, env });
+
+test("a shell and the command line read back the words that were pasted, also those that look like options", () => {
+  const text = fc.string({ unit: "grapheme" }).filter((each) => !each.includes("\0"));
+  const word = fc.oneof(
+    text,
+    text.map((each) => `-${each}`),
+  );
+  fc.assert(
+    fc.property(fc.array(word, { minLength: 1, maxLength: 4 }), word, (words, context) => {
+      const options = { cluster: "127.0.0.1:9", timeoutMs: 1 };
+      const line = commandToPaste(terminal(), words, options, ["--context", context]);
+      const printed = line.replace(/^coterie/, "printf '%s\\0'");
+      const read = execFileSync("sh", ["-c", printed], { encoding: "utf8" });
+      const command = new Command().argument("[words...]").option("--context <text>");
+      command.option("--cluster <address>").parse(read.split("\0").slice(0, -1), { from: "user" });
+      expect(command.args).toEqual(words);
+      expect(command.opts()).toEqual({ context, cluster: "127.0.0.1:9" });
+    }),
+    { numRuns: 50 },
+  );
+});
+
+test("the cluster is named when it is neither the default nor the environment's", () => {
+  const options = { cluster: "127.0.0.1:9", timeoutMs: 1 };
+  expect(commandToPaste(terminal(), ["status"], options)).toBe(
+    "coterie status --cluster 127.0.0.1:9",
+  );
+  const same = terminal({ COTERIE_CLUSTER: "127.0.0.1:9" });
+  expect(commandToPaste(same, ["status"], options)).toBe("coterie status");
+});
+
+test("a word with control characters is shown without them, and a shell reads it back", () => {
+  const word = "it's\\\u001b[31m\u202e7\n";
+  expect(quote(word)).toMatch(/^[ -~]+$/);
+  expect(execFileSync("bash", ["-c", `printf %s ${quote(word)}`], { encoding: "utf8" })).toBe(word);
+});

@@ -1,0 +1,47 @@
+import { programName, type Terminal } from "../output/terminal.ts";
+import { visible } from "../output/visible.ts";
+import { type ClusterOptions, DEFAULT_CLUSTER } from "./cluster-options.ts";
+
+/**
+ * A command line for the same cluster, ready to be pasted into a POSIX shell. `words` are the command and its
+ * arguments, and `flags` its options.
+ */
+export function commandToPaste(
+  terminal: Terminal,
+  words: readonly string[],
+  options?: ClusterOptions,
+  flags: readonly string[] = [],
+): string {
+  const elsewhere =
+    options === undefined ||
+    options.cluster === DEFAULT_CLUSTER ||
+    options.cluster === terminal.env["COTERIE_CLUSTER"]
+      ? []
+      : ["--cluster", options.cluster];
+  const certificate = [
+    { name: "--tls-cert", file: options?.tlsCert, variable: "COTERIE_TLS_CERT" },
+    { name: "--tls-key", file: options?.tlsKey, variable: "COTERIE_TLS_KEY" },
+    { name: "--tls-ca", file: options?.tlsCa, variable: "COTERIE_TLS_CA" },
+  ].flatMap(({ name, file, variable }) =>
+    file === undefined || file === terminal.env[variable] ? [] : [name, file],
+  );
+  // An argument that begins with a dash would be taken for an option, and what stands behind `--` never is one.
+  const dash = words.findIndex((word) => word.startsWith("-"));
+  const [before, behind] =
+    dash < 0 ? [words, []] : [words.slice(0, dash), ["--", ...words.slice(dash)]];
+  const all = [...before, ...flags, ...elsewhere, ...certificate, ...behind];
+  return [programName(terminal), ...all.map(quote)].join(" ");
+}
+
+/** One word for a POSIX shell. Control characters are written as escapes in `$'…'`, which old versions of dash lack. */
+export function quote(word: string): string {
+  if (visible(word) !== word) return `$'${[...word].map(escaped).join("")}'`;
+  return /^[A-Za-z0-9_@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
+}
+
+function escaped(character: string): string {
+  if (visible(character) === character) return character.replace(/['\\]/, "\\$&");
+  return [...Buffer.from(character)]
+    .map((byte) => `\\${byte.toString(8).padStart(3, "0")}`)
+    .join("");
+}

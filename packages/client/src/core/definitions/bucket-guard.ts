@@ -1,0 +1,305 @@
+import { create } from "@bufbuild/protobuf";
+import { sleep } from "@coterie/core";
+import { BucketMode, BucketSchema, type Bucket as WireBucket } from "@coterie/wire";
+import { CoterieError, type ErrorCode } from "../coterie-error.ts";
+import type { BucketModeName } from "../options/bucket-options.ts";
+import {
+  checkDefinition,
+  differences,
+  indexesToWire,
+  SETTING_NAMES,
+  SETTINGS,
+  type Settings,
+} from "../options/bucket-settings.ts";
+import { checkCallOptions } from "../options/option-checks.ts";
+import type { ClusterView } from "../requests/cluster-view.ts";
+import { ANY_NODE } from "../requests/request.ts";
+import type { RequestSender } from "../requests/request-sender.ts";
+import { type CallLimits, timeLeft, waitInTime } from "../time/call-time.ts";
+
+/** For each mode, what its nodes do with two writes, and how a program opens such a bucket. */
+const MODES = {
+  siblings: {
+    wire: BucketMode.SIBLINGS,
+    does: "its nodes keep concurrent writes",
+    opened: 'open it with neither "lww" nor a mode',
+  },
+  lww: {
+    wire: BucketMode.LWW,
+    does: "its nodes keep the last write alone",
+    opened: 'open it with { mode: "lww" }',
+  },
+  types: {
+    wire: BucketMode.TYPES,
+    does: "its nodes merge values by their data type",
+    opened: "open it with a type, such as { type: set<string>() }",
+  },
+  linearizable: {
+    wire: BucketMode.LINEARIZABLE,
+    does: "its nodes allow one write after the other",
+    opened: 'open it with { mode: "linearizable" }',
+  },
+} as const;
+
+export interface BucketGuardParts {
+  readonly sender: RequestSender;
+  readonly view: ClusterView;
+  /** The default time limit of a call. */
+  readonly timeoutMs: number;
+  /** Ask each node only once. */
+  readonly failFast: boolean;
+  readonly onWarning: (sentence: string) => void;
+}
+
+/** How nodes refuse a definition if there is another one, or if the same one arrives twice at the same time. */
+const REFUSED: readonly ErrorCode[] = ["MODE_MISMATCH", "INVALID"];
+
+const RING_MS = 200;
+/** The pause before a check that has failed begins again. */
+const CHECK_AGAIN_MS = 200;
+
+/** Undefined for a mode that only newer releases know. */
+export function modeName(wire: BucketMode): BucketModeName | undefined {
+  const names = Object.keys(MODES) as BucketModeName[];
+  return names.find((name) => MODES[name].wire === wire);
+}
+
+/** Undefined if there is no such mode. */
+export function modeToWire(name: string): BucketMode | undefined {
+  return MODES[name as BucketModeName]?.wire;
+}
+
+/** Does the work of a call when its bucket can be used. `work` gets the options with the time that is left. */
+export type Readiness = <Options extends CallLimits, R>(
+  options: Options,
+  work: (options: Options) => Promise<R>,
+) => Promise<R>;
+
+/**
+ * Makes sure, before a bucket's first call, that it exists and resolves conflicts as the caller expects. A caller that
+ * relies on siblings must not use a bucket that silently drops one of two writes.
+ */
+export class BucketGuard {
+  readonly #sender: RequestSender;
+  readonly #view: ClusterView;
+  readonly #timeoutMs: number;
+  readonly #failFast: boolean;
+  readonly #onWarning: (sentence: string) => void;
+  readonly #making = new Map<string, Promise<WireBucket>>();
+
+  constructor({ sender, view, timeoutMs, failFast, onWarning }: BucketGuardParts) {
+    this.#sender = sender;
+    this.#view = view;
+    this.#timeoutMs = timeoutMs;
+    this.#failFast = failFast;
+    this.#onWarning = onWarning;
+  }
+
+  /**
+   * Checks a bucket at its first call, and again after a failure. Calls at the same time share one check, which takes
+   * the default time of a call at most. So while a call has more time, the check begins again after a failure that may
+   * pass. A raw bucket has no `mode`, and is neither checked nor created.
+   *
+   * The check trusts what this client knows, so that opening a bucket costs no request. If the first call shows that
+   * the bucket was dropped since, the client asks the nodes, and begins once more. Unless it `creates`, the
+   * check leaves an absent bucket to the nodes, which refuse it if it was dropped.
+   */
+  readinessOf(
+    name: string,
+    mode: BucketModeName | undefined,
+    definition: Settings,
+    creates: boolean,
+    onChecked: () => void,
+  ): Readiness {
+    let check: Promise<void> | undefined;
+    let refreshed: Promise<void> | undefined;
+    let isInUse = false;
+    const checked = (): Promise<void> => {
+      check ??= Promise.resolve(refreshed)
+        .then(() => mode && this.#check(name, mode, definition, creates))
+        .then(onChecked)
+        .catch((error) => {
+          check = undefined;
+          throw error;
+        });
+      return check;
+    };
+    const inMode: Readiness = (options, work) => {
+      // The bucket may have been dropped, and created again. A bucket that is in use never does that itself.
+      const present = this.#view.generationOf(name);
+      if (mode && present.generation > 0) checkMode(name, mode, present.mode!);
+      return work(options);
+    };
+    const first: Readiness = async (options, work) => {
+      checkCallOptions(options);
+      const left = timeLeft(this.#sender, options, this.#timeoutMs);
+      const wasRefreshed = refreshed !== undefined;
+      if (mode || wasRefreshed) await this.#untilChecked(name, checked, left);
+      try {
+        const result = await inMode(left(), work);
+        isInUse = true;
+        return result;
+      } catch (error) {
+        if (wasRefreshed || !tellsOfDrop(error)) throw error;
+        if (refreshed === undefined) check = undefined;
+        refreshed ??= this.#view.refreshAnew();
+        return first(left(), work);
+      }
+    };
+    return (options, work) => (isInUse ? inMode(options, work) : first(options, work));
+  }
+
+  async #untilChecked(
+    name: string,
+    checked: () => Promise<void>,
+    left: () => { timeoutMs: number },
+  ): Promise<void> {
+    const late = `no node has said in time whether bucket "${name}" exists: nothing was done`;
+    for (;;) {
+      try {
+        return await waitInTime(checked(), left(), this.#sender, late);
+      } catch (error) {
+        const isPassing = error instanceof CoterieError && error.retryable && !this.#failFast;
+        if (!isPassing || left().timeoutMs <= CHECK_AGAIN_MS) throw error;
+      }
+      await waitInTime(sleep(this.#sender.timers, CHECK_AGAIN_MS), left(), this.#sender, late);
+    }
+  }
+
+  async #check(
+    name: string,
+    mode: BucketModeName,
+    wanted: Settings,
+    creates: boolean,
+  ): Promise<void> {
+    checkDefinition(wanted);
+    if (wanted.home !== undefined && mode !== "linearizable") {
+      throw new CoterieError(
+        "INVALID",
+        `only a linearizable bucket has a home: every region has copies of bucket "${name}"`,
+      );
+    }
+    const cached = this.#known(name);
+    if (cached === undefined && !creates) return;
+    const fits = cached?.mode === MODES[mode].wire && differences(cached, wanted).length === 0;
+    const known = cached && (fits || !creates) ? cached : await this.#makeOnce(name, mode, wanted);
+    checkMode(name, mode, known.mode);
+    for (const field of differences(known, wanted)) {
+      const fact = `bucket "${name}" has ${field}=${known[field] || "none"}, not ${wanted[field]}`;
+      // A program must still start after an operator has changed the bucket.
+      if (known.generation > 0 || (known.revision > 0 && field !== "n")) {
+        this.#onWarning(`${fact}: somebody has changed it, and its present settings apply`);
+        continue;
+      }
+      const advice = SETTINGS[field].canChange
+        ? "change it with alterBucket, or choose another name"
+        : "choose another name";
+      throw new CoterieError("INVALID", `${fact}: ${advice}`);
+    }
+  }
+
+  #known(name: string): WireBucket | undefined {
+    return this.#view.topology.buckets.get(name);
+  }
+
+  /** A program may open the bucket anew for each call. Many creations at once would hold each other up. */
+  #makeOnce(name: string, mode: BucketModeName, wanted: Settings): Promise<WireBucket> {
+    const id = JSON.stringify([
+      name,
+      mode,
+      SETTING_NAMES.map((field) => wanted[field]),
+      wanted.indexes,
+    ]);
+    const making =
+      this.#making.get(id) ?? this.#make(name, mode, wanted).finally(() => this.#making.delete(id));
+    this.#making.set(id, making);
+    return making;
+  }
+
+  async #make(
+    name: string,
+    mode: BucketModeName,
+    { indexes, ...definition }: Settings,
+  ): Promise<WireBucket> {
+    // The bucket may have been created or changed without this client knowing it. So the client asks first.
+    await this.#view.refresh();
+    const found = this.#known(name);
+    if (found !== undefined) return found;
+    const value = create(BucketSchema, {
+      name,
+      ...definition,
+      indexes: indexesToWire(indexes),
+      mode: MODES[mode].wire,
+    });
+    try {
+      const { body } = await this.#sender.perform({
+        writes: false,
+        // A linearizable bucket is created by a change of the ring, and two nodes would hold each other up.
+        hedges: mode !== "linearizable",
+        route: ANY_NODE,
+        body: () => ({ case: "define", value }),
+        timeoutMs: this.#timeoutMs,
+      });
+      await this.#view.refresh();
+      if (body.case === "define") {
+        const made = this.#known(name) ?? body.value;
+        const warning = shortageOfOwners(made, this.#view.topology.ownerCount);
+        if (warning !== undefined && made.home === undefined) this.#onWarning(warning);
+        return made;
+      }
+      throw new CoterieError("UNAVAILABLE", `a node answered a definition with ${body.case}`);
+    } catch (error) {
+      // Another client may have created the bucket meanwhile, perhaps with another definition.
+      const isRefused = error instanceof CoterieError && REFUSED.includes(error.code);
+      if (!isRefused) throw error;
+      // A linearizable bucket is part of the ring, of which the other nodes hear a moment later.
+      await this.#view.refreshAfter(mode === "linearizable" ? RING_MS : 0);
+      const theirs = this.#known(name);
+      if (theirs === undefined) throw error;
+      return theirs;
+    }
+  }
+}
+
+function tellsOfDrop(error: unknown): boolean {
+  if (!(error instanceof CoterieError) || error.inDoubt) return false;
+  return error.code === "MODE_MISMATCH" || error.refusal?.code === "BUCKET_UNKNOWN";
+}
+
+/** Throws `MODE_MISMATCH` unless the bucket, which has the mode `wire`, is opened with that mode. */
+function checkMode(name: string, mode: BucketModeName, wire: BucketMode): void {
+  if (wire === MODES[mode].wire) return;
+  const found = modeName(wire);
+  if (found === undefined) {
+    throw new CoterieError(
+      "MODE_MISMATCH",
+      `bucket "${name}" has a mode that this release of the client does not know: upgrade the client`,
+    );
+  }
+  const { does, opened } = MODES[found];
+  const reason = `bucket "${name}" has mode ${found}: ${does}`;
+  throw new CoterieError("MODE_MISMATCH", `${reason}. Either ${opened}, or take another name`, {
+    reason,
+  });
+}
+
+/** A warning for a new bucket with more replicas than there are nodes. Undefined if there are enough nodes. */
+export function shortageOfOwners(
+  {
+    name,
+    n,
+    r,
+    w,
+    mode,
+  }: Pick<WireBucket, "name" | "n" | "r" | "w"> & { readonly mode?: BucketMode },
+  owners: number,
+): string | undefined {
+  if (n <= owners) return undefined;
+  const nodes = owners === 1 ? "1 node that stores" : `${owners} nodes that store`;
+  const fact = `bucket "${name}" keeps ${n} copies of each key, and the cluster has ${nodes} data`;
+  const copies = owners === 1 ? "is 1 copy" : `are ${owners} copies`;
+  // A linearizable key never needs more replicas than there are nodes.
+  return mode !== BucketMode.LINEARIZABLE && Math.max(r, w) > owners
+    ? `${fact}: reads ask for ${r} of them and writes for ${w}, so that calls fail until "coterie ring join" adds more. For fewer nodes, define another bucket with n=${owners}`
+    : `${fact}: there ${copies} until "coterie ring join" adds more`;
+}

@@ -1,0 +1,243 @@
+import { ByteWriter, compareTokens, type Token, xxh64 } from "@coterie/core";
+import { keyToken } from "@coterie/hash-ring";
+import {
+  EMPTY_VERSIONS,
+  encodeContextToken,
+  joinContextTokens,
+  readContextToken,
+} from "@coterie/versions";
+import { covers } from "@coterie/versions/internal";
+import {
+  type AtLeast,
+  BucketMode,
+  type ClientCall,
+  type ClientReply,
+  type Receipt,
+} from "@coterie/wire";
+import { type Bookmark, BookmarkEntries } from "../bookmarks/bookmark.ts";
+import type { Entry } from "../bookmarks/bookmark-text.ts";
+import { CoterieError } from "../coterie-error.ts";
+import type { ReadOptions } from "../options/call-options.ts";
+import { waitInTime } from "../time/call-time.ts";
+import { KeyInGroup, keyBytes } from "../values/key.ts";
+import type { ClusterView } from "./cluster-view.ts";
+import type { Performed, Place, Request } from "./request.ts";
+import type { RequestSender } from "./request-sender.ts";
+
+const NOTHING = new Uint8Array(0);
+/** Between the requests of a call that is behind. The pause doubles. */
+const PAUSE_MS = { first: 100, longest: 800 };
+const OLDER_NODES =
+  "nodes of a release before 0.3.0 have answered, and could not show that they have what the bookmark has seen: nothing was done. Try again, or upgrade them";
+
+const NO_MODE = "no node has said in time which mode the bucket has: nothing was done";
+
+export type Keystream = (secret: Uint8Array, length: number) => Uint8Array;
+
+interface Call {
+  readonly place: Place;
+  readonly key: Token;
+  readonly bookmark: BookmarkEntries;
+  /** The entry of the key when the call began. All attempts send it. */
+  readonly sent: Entry | undefined;
+  readonly returnIfBehind: boolean;
+  isBehindAtOlderNode: boolean;
+}
+
+/** Sends the entry of a key with its request, and advances the bookmark with the answer. */
+export class BookmarkedCalls {
+  readonly #sender: RequestSender;
+  readonly #view: ClusterView;
+  readonly #keystream: Keystream | undefined;
+
+  constructor(sender: RequestSender, view: ClusterView, keystream?: Keystream) {
+    this.#sender = sender;
+    this.#view = view;
+    this.#keystream = keystream;
+  }
+
+  /** Who performs a request with these options. */
+  senderFor(
+    place: Place,
+    options: Pick<ReadOptions, "bookmark" | "ifBehind">,
+  ): Pick<RequestSender, "perform"> {
+    if (options.bookmark === undefined) return this.#sender;
+    const bookmark = BookmarkEntries.of(options.bookmark, this.#view.topology.clusterId);
+    const returnIfBehind = options.ifBehind === "return";
+    return { perform: (request) => this.#perform(request, place, bookmark, returnIfBehind) };
+  }
+
+  /** The keys of a group that the holders of a bookmark have written or deleted. */
+  writtenIn(bookmark: Bookmark, bucket: string, group: Uint8Array): Uint8Array[] {
+    const writes = BookmarkEntries.of(bookmark, this.#view.topology.clusterId).writes();
+    return writes.flatMap(({ key: hash, keyInGroup }) => {
+      if (keyInGroup === undefined) return [];
+      // A store without a keystream has noted the key itself.
+      const readings = [this.#cipher(keyInGroup, hash), new Uint8Array(keyInGroup)];
+      return (
+        readings.find((key) => compareTokens(hash, hashInGroup(bucket, group, key)) === 0) ?? []
+      );
+    });
+  }
+
+  /** Encrypts or decrypts a key. The secret is the cluster's random id, of which a bookmark shows 4 bytes in 16. */
+  #cipher(bytes: Uint8Array, { high, low }: Token): Uint8Array {
+    const secret = new ByteWriter().block(this.#view.topology.clusterId).uint32(high).uint32(low);
+    const stream = this.#keystream?.(secret.finish(), bytes.length);
+    return Uint8Array.from(bytes, (byte, i) => byte ^ (stream?.[i] ?? 0));
+  }
+
+  /** For a value that the caller got from this client's memory, and not from a node. */
+  noteSeen(bookmark: Bookmark, place: Place, context: Uint8Array): void {
+    const { generation } = this.#view.generationOf(place.bucket);
+    const atMs = this.#view.nodesClock.latestMs;
+    const seen = { key: hashOf(place), context, epoch: 0, generation, isWritten: false, atMs };
+    BookmarkEntries.of(bookmark, this.#view.topology.clusterId).join(seen);
+  }
+
+  async #perform(
+    request: Request,
+    place: Place,
+    bookmark: BookmarkEntries,
+    returnIfBehind: boolean,
+  ): Promise<Performed> {
+    const sender = this.#sender;
+    const untilMs = sender.monotonicMs + request.timeoutMs;
+    const key = place.key instanceof KeyInGroup ? hashOf(place) : request.route.token!;
+    const { operation } = request;
+    // The repeat of a write must not win over what the bookmark has seen since its first attempt.
+    const now = { sent: operation?.unknownSinceMs ? undefined : bookmark.entryOf(key) };
+    const { sent } = operation?.recall("bookmarked") ?? operation?.choose("bookmarked", now) ?? now;
+    const call: Call = { place, key, bookmark, sent, returnIfBehind, isBehindAtOlderNode: false };
+    if (sent && request.writes && this.#modeOf(call) === undefined)
+      await waitInTime(this.#view.refresh(), request, sender, NO_MODE);
+    let behind: CoterieError | undefined;
+    for (let pauseMs = PAUSE_MS.first; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS.longest)) {
+      const timeoutMs = Math.max(1, Math.ceil(untilMs - sender.monotonicMs));
+      try {
+        const performed = await sender.perform(this.#withEntry(request, call, timeoutMs));
+        this.#advance(call, performed, request.writes);
+        return performed;
+      } catch (error) {
+        behind = behindOrThrow(error, behind, call);
+      }
+      if (sender.monotonicMs + pauseMs + PAUSE_MS.first > untilMs) throw behind;
+      await sender.pause(pauseMs, request.signal);
+    }
+  }
+
+  #withEntry(request: Request, call: Call, timeoutMs: number): Request {
+    return {
+      accepts: (body) => request.writes || this.#accepts(call, body),
+      ...request,
+      timeoutMs,
+      body: (leftMs, retry, process) => this.#complete(call, request.body(leftMs, retry, process)),
+    };
+  }
+
+  #complete(call: Call, body: ClientCall["body"]): ClientCall["body"] {
+    if (body.case === "get" || body.case === "touch") {
+      body.value.atLeast = atLeastOf(call);
+    } else if (body.case === "update") {
+      const { value } = body;
+      value.atLeast = atLeastOf(call);
+      if (!value.lookUp && value.changes.some(({ act }) => act.case === "set"))
+        value.context = withStamp(value.context, call.sent);
+    } else if (body.case === "delete" && this.#modeOf(call) !== BucketMode.LWW) {
+      body.value.atLeast = atLeastOf(call);
+    } else if (body.case === "put" || body.case === "delete") {
+      body.value.context = withStamp(body.value.context, call.sent);
+    }
+    return body;
+  }
+
+  /** A node of an older release ignores the entry. Then this client compares, and asks another node if need be. */
+  #accepts(call: Call, { case: kind, value }: ClientReply["body"]): boolean {
+    if ((kind !== "get" && kind !== "update") || value.covers !== undefined || !call.sent)
+      return true;
+    if (kind === "get" && (value.next.length > 0 || value.version !== undefined)) return true;
+    const found = readContextToken(value.context);
+    const isLww = this.#modeOf(call) === BucketMode.LWW;
+    value.covers =
+      found !== undefined && covers(found, readContextToken(call.sent.context)!, isLww);
+    call.isBehindAtOlderNode ||= !value.covers;
+    return value.covers || call.returnIfBehind;
+  }
+
+  #advance(call: Call, { body, generation }: Performed, isWritten: boolean): void {
+    const { bookmark, key, place, sent } = call;
+    if (body.case === "get" && body.value.next.length > 0) return;
+    const { context = NOTHING, receipt, covers } = body.value as KeyAnswer;
+    // A touch may have only read.
+    const epoch = epochOf(receipt, isWritten && body.case !== "touch");
+    // An answer that is behind does not renew the entry, or that of a lost write would never go.
+    const atMs = covers === false && sent ? sent.atMs : this.#view.nodesClock.latestMs;
+    const keyInGroup =
+      isWritten && place.key instanceof KeyInGroup ? this.#cipher(place.key.key, key) : undefined;
+    const seen = { key, keyInGroup, context, epoch, generation, isWritten, atMs };
+    if (isWritten) bookmark.join(seen, this.#modeOf(call) === BucketMode.LWW);
+    else if (covers === false) bookmark.join(seen);
+    else bookmark.replace(sent, seen);
+  }
+
+  #modeOf({ place }: Call): BucketMode | undefined {
+    return this.#view.generationOf(place.bucket).mode;
+  }
+}
+
+interface KeyAnswer {
+  readonly context?: Uint8Array;
+  readonly receipt?: Receipt;
+  readonly covers?: boolean;
+}
+
+/** Primaries have all of a context if one has confirmed the write, or if only they have answered the read. */
+function epochOf(receipt: Receipt | undefined, isWrite: boolean): number {
+  if (receipt === undefined) return 0;
+  return receipt.primaries >= (isWrite ? 1 : receipt.acknowledged.length) ? receipt.epoch : 0;
+}
+
+function atLeastOf({ sent, returnIfBehind }: Call): AtLeast {
+  return {
+    $typeName: "coterie.v1.AtLeast",
+    context: sent?.context ?? NOTHING,
+    epoch: sent?.epoch ?? 0,
+    generation: sent?.generation,
+    returnIfBehind,
+  };
+}
+
+/**
+ * Where stamps decide, a write wins over what the bookmark has seen. It takes no dots of the entry: it would replace
+ * siblings that this process has never seen.
+ */
+function withStamp(basis: Uint8Array, entry: Entry | undefined): Uint8Array {
+  // A damaged basis stays as it is, for the node to refuse.
+  if (entry === undefined || (basis.length > 0 && !readContextToken(basis))) return basis;
+  const { stamp, token } = readContextToken(entry.context)!;
+  const stampOnly = encodeContextToken(
+    { context: EMPTY_VERSIONS.context, stamp, follows: [] },
+    token,
+  );
+  return joinContextTokens(basis, stampOnly);
+}
+
+/** Returns the error of a call that may ask again. Its last request has little time, and may fail for that alone. */
+function behindOrThrow(error: unknown, before: CoterieError | undefined, call: Call): CoterieError {
+  if (!(error instanceof CoterieError)) throw error;
+  if (error.code === "BEHIND") return error;
+  if (error.code !== "UNAVAILABLE") throw error;
+  throw before ?? (call.isBehindAtOlderNode ? new CoterieError("BEHIND", OLDER_NODES) : error);
+}
+
+function hashOf({ bucket, key }: Place): Token {
+  return key instanceof KeyInGroup
+    ? hashInGroup(bucket, key.group, key.key)
+    : keyToken(bucket, keyBytes(key));
+}
+
+function hashInGroup(bucket: string, group: Uint8Array, key: Uint8Array): Token {
+  const token = keyToken(bucket, NOTHING, group);
+  const { high, low } = xxh64(key);
+  return { high: (token.high ^ high) >>> 0, low: (token.low ^ low) >>> 0 };
+}

@@ -1,0 +1,164 @@
+import { hasLaterStamp, joinContextTokens, readContextToken } from "@coterie/versions";
+import { CoterieError } from "../coterie-error.ts";
+import type { WriteOptions } from "../options/call-options.ts";
+import { contextOf } from "../requests/key-messages.ts";
+import type { Operation } from "../requests/operation.ts";
+import type { RequestSender } from "../requests/request-sender.ts";
+import type { Basis, Written } from "../result.ts";
+import { type CallLimits, waitInTime } from "../time/call-time.ts";
+import { type FullKey, idOfKey } from "../values/key.ts";
+import { LastSeen } from "./last-seen.ts";
+import type { RunningFunctions } from "./running-functions.ts";
+import { type TurnLimits, Turns } from "./turns.ts";
+
+type Write = () => Promise<Written>;
+
+/** Puts and deletes of one key that wait directly behind one another. Only the last one needs to be sent. */
+interface Burst {
+  readonly options: WriteOptions;
+  last: Write;
+  outcome?: Promise<Written>;
+}
+
+/** A write stands in for an earlier one only if it promises the same, and nothing can end it earlier. */
+const SAME_IN_BURST = [
+  "w",
+  "level",
+  "strict",
+  "regions",
+  "bookmark",
+  "signal",
+  "timeoutMs",
+] as const;
+const REPLACED =
+  "a later write of this key took the place of this one, and was not confirmed: nothing of this one was sent";
+
+/**
+ * Lets the writes of one store to a key of an `lww` bucket take effect in the order of their calls. Each waits for the
+ * one before, and then names its stamp, so that it wins whatever the clocks say. All objects of the bucket share this.
+ */
+export class WriteOrder {
+  readonly turns: Turns;
+  readonly lastSeen: LastSeen;
+  readonly #sender: RequestSender;
+  /** The bursts that have not begun, and behind which no other call waits. */
+  readonly #bursts = new Map<string, Burst>();
+  /** Entries of lists that have not begun. */
+  readonly #announced = new Map<string, (() => void)[]>();
+
+  constructor(bucket: string, sender: RequestSender, running: RunningFunctions) {
+    this.#sender = sender;
+    this.turns = new Turns(sender, running);
+    this.lastSeen = new LastSeen(() => sender.generationOf(bucket), sender.tableSize);
+  }
+
+  /** Whether a write of the key would have to wait. Throws a `CoterieError` if it is no key. */
+  isTaken(key: FullKey): boolean {
+    return this.turns.isTaken(this.#lineOf(key));
+  }
+
+  /** Runs `work` after the earlier writes of the key. */
+  take<T>(key: FullKey, work: () => Promise<T>, limits: TurnLimits): Promise<T> {
+    return this.#take(this.#lineOf(key), work, limits);
+  }
+
+  /** Like `take`, but an update within an update of the same key is refused: the outer one would undo it. */
+  update<T>(key: FullKey, work: () => Promise<T>, limits: TurnLimits): Promise<T> {
+    this.#beginAnnounced(idOfKey(key));
+    return this.#take(idOfKey(key), work, limits);
+  }
+
+  /**
+   * Like `take`, for a waiting write that does not depend on the key. Without bursts, a key would take one write for
+   * each round trip, and a program that writes it more often would time out. `left` tells the time that the call has.
+   */
+  replace(
+    key: FullKey,
+    write: Write,
+    options: WriteOptions,
+    left: () => CallLimits,
+  ): Promise<Written> {
+    const name = this.#lineOf(key);
+    if (options.operationId !== undefined || "basis" in options)
+      return this.#take(name, write, left());
+    const open = this.#bursts.get(name);
+    const fits = open && SAME_IN_BURST.every((each) => open.options[each] === options[each]);
+    const burst: Burst = fits ? open : { options, last: write };
+    burst.last = write;
+    this.#bursts.set(name, burst);
+    const outcome = (begin: Write): Promise<Written> => {
+      if (this.#bursts.get(name) === burst) this.#bursts.delete(name);
+      burst.outcome ??= begin();
+      return burst.outcome;
+    };
+    const inTurn = (): Promise<Written> => {
+      if (burst.last === write) return outcome(write);
+      const failure = outcome(burst.last).then(
+        () => undefined,
+        (error) => ({ error }),
+      );
+      return waitInTime(failure, left(), this.#sender, REPLACED).then((failed) => {
+        if (failed === undefined) return burst.outcome!;
+        // If this write were sent now, it would win over the later one.
+        if (failed.error?.inDoubt)
+          throw new CoterieError("UNAVAILABLE", REPLACED, { cause: failed.error });
+        return write();
+      });
+    };
+    // When the last write gives up its wait, it may have been sent already. If not, it must never be.
+    return this.turns
+      .take(name, inTurn, left())
+      .catch((error) =>
+        burst.last === write ? outcome(() => Promise.reject(error)) : Promise.reject(error),
+      );
+  }
+
+  /**
+   * Keeps the place of a list's entry, and returns the function that begins it. A later write of the key begins it,
+   * too, and so does not wait for the rest of the list.
+   */
+  announce(key: FullKey, write: Write, limits: TurnLimits): Write {
+    const name = this.turns.nameFor(idOfKey(key));
+    let outcome: Promise<Written>;
+    const waiting = this.#announced.get(name) ?? [];
+    this.#announced.set(name, waiting);
+    waiting.push(() => {
+      outcome = this.#take(name, write, limits);
+      // The list looks at a failure when it reaches the entry.
+      outcome.catch(() => {});
+    });
+    return () => {
+      this.#beginAnnounced(name);
+      return outcome;
+    };
+  }
+
+  /** The basis of a write that wins over all that this store had seen of the key when the operation began. */
+  basisOf(operation: Operation, key: FullKey, given: Basis): Basis {
+    const last = operation.unknownSinceMs === undefined ? this.lastSeen.of(key) : undefined;
+    const context = contextOf(given);
+    if (last === undefined || context.length === 0) return last ?? given;
+    // A damaged basis stays as it is, for the node to refuse.
+    const isOlder = readContextToken(context) && hasLaterStamp(last.context, context);
+    return isOlder ? { context: joinContextTokens(context, last.context) } : given;
+  }
+
+  /** The name of the key's turns. Earlier entries of lists take theirs first. */
+  #lineOf(key: FullKey): string {
+    const name = this.turns.nameFor(idOfKey(key));
+    this.#beginAnnounced(name);
+    return name;
+  }
+
+  #beginAnnounced(name: string): void {
+    const waiting = this.#announced.get(name);
+    if (waiting === undefined) return;
+    this.#announced.delete(name);
+    for (const begin of waiting) begin();
+  }
+
+  #take<T>(name: string, work: () => Promise<T>, limits: TurnLimits): Promise<T> {
+    this.#bursts.delete(name);
+    return this.turns.take(name, work, limits);
+  }
+}

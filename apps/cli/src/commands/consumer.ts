@@ -52,7 +52,17 @@ type ChangeOptions = OptionsOf<typeof declareChange>;
 interface Plan {
   /** What follows for the consumer, with its verb in the future. */
   readonly effect: string;
-  readonly json: object;
+  readonly json: {
+    /** Only after `reset`. */
+    readonly from?: "start" | "now";
+    /** Only after `remove`. */
+    readonly removed?: true;
+    /** Only after `skip`. */
+    readonly skipped?: {
+      readonly key: ReturnType<typeof keyToJson>;
+      readonly group: ReturnType<typeof keyToJson> | undefined;
+    };
+  };
   readonly carryOut: () => Promise<void>;
 }
 

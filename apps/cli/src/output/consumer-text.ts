@@ -40,9 +40,10 @@ export function consumerProblem(consumer: ConsumerState): string | undefined {
     : undefined;
 }
 
-export function consumerToJson(consumer: ConsumerState): object {
+export function consumerToJson(consumer: ConsumerState) {
   const { bucket, name, runner, listing, expired, lagMs, keysBehind, moreBehind, task } = consumer;
-  const ifAny = (bytes: Uint8Array): unknown => (bytes.length > 0 ? keyToJson(bytes) : undefined);
+  const ifAny = (bytes: Uint8Array): string | { base64: string } | undefined =>
+    bytes.length > 0 ? keyToJson(bytes) : undefined;
   return {
     bucket,
     name,

@@ -8,7 +8,7 @@ import {
 } from "@coterie/wire/internal";
 import { CoterieError } from "../coterie-error.ts";
 import type { ReadOptions } from "../options/call-options.ts";
-import type { IndexQuery, QueryWith } from "../options/index-types.ts";
+import type { IndexQuery } from "../options/index-types.ts";
 import { checkBound } from "../options/option-checks.ts";
 import type { OptionGate } from "../options/option-table.ts";
 import type { RangeOptions, RangePage, ScanParts } from "../ranges/group-range.ts";
@@ -49,6 +49,28 @@ export interface EntryMaker<E> {
 
 type Options = IndexQuery & PageOptions;
 type Without<No extends string> = { readonly [Name in No]?: never };
+
+/**
+ * `Query` as the argument of a call whose `equals` has `Count` values. Given the plain union, the compiler would
+ * compare a wrong call with an arbitrary form, and blame `equals` for whatever is wrong.
+ */
+type QueryWith<Query, Count extends number> = {
+  // The tuple makes the compiler count the values.
+  readonly equals?: { readonly length: Count } | readonly [never] | undefined;
+} & (number extends Count ? Query : FormWith<Query, Count>);
+
+/** If the fields are unknown, a query has one form. It does not require `equals`, and fits every count. */
+type FormWith<Form, Count, Query = Form> = Form extends {
+  readonly equals: { readonly length: infer Length };
+}
+  ? Length extends Count
+    ? Form
+    : never
+  : 0 extends Count
+    ? Form
+    : Extract<Query, { readonly equals: unknown }> extends never
+      ? Form
+      : Omit<Form, "equals"> & { readonly equals?: undefined };
 
 /** What the entries of all kinds of buckets have in common. */
 interface Shown {

@@ -20,25 +20,6 @@ export type IndexQuery<T = unknown, Fields = undefined> = Fields extends readonl
   ? Selecting<ValuesAt<T, Fields>>
   : Selecting<ValueAt<FieldIn<T>, PathIn<T, boolean>>[]>;
 
-/**
- * `Query` as the argument of a call whose `equals` has `Count` values. Given the plain union, the compiler would
- * compare a wrong call with an arbitrary form, and blame `equals` for whatever is wrong.
- */
-export type QueryWith<Query, Count extends number> = {
-  // The tuple makes the compiler count the values.
-  readonly equals?: { readonly length: Count } | readonly [never] | undefined;
-} & (number extends Count ? Query : FormWith<Query, Count>);
-
-type FormWith<Form, Count> = Form extends { readonly equals: { readonly length: infer Length } }
-  ? Length extends Count
-    ? Form
-    : never
-  : 0 extends Count
-    ? Form
-    : Form extends Equals<[]>
-      ? Omit<Form, "equals"> & { readonly equals?: undefined }
-      : Form;
-
 /** What a query compares a field with. A `Date` is a moment, in whichever ISO form the field has it. */
 type Comparable = string | number | LongNumber | boolean | Date;
 

@@ -40,9 +40,39 @@ export function consumerProblem(consumer: ConsumerState): string | undefined {
     : undefined;
 }
 
-export function consumerToJson(consumer: ConsumerState) {
+type OptionalKey = ReturnType<typeof keyToJson> | undefined;
+
+interface ConsumerJson {
+  readonly bucket: string;
+  readonly name: string;
+  readonly group: OptionalKey;
+  readonly prefix: OptionalKey;
+  readonly state: "running" | "stopped" | "stuck";
+  readonly runBy: string | undefined;
+  /** It has not yet handled all keys that existed when it began. */
+  readonly listing: boolean;
+  /** Its cursor has expired, so it will begin again with all keys. */
+  readonly expired: boolean;
+  /** The age of the oldest change that waits. */
+  readonly lagMs?: number;
+  readonly keysBehind?: number;
+  /** More keys wait than were counted. */
+  readonly moreBehind?: boolean;
+  /** The call of the handler that has not yet succeeded. Without a key, it is the call of `onBegin`. */
+  readonly at:
+    | {
+        key: OptionalKey;
+        group: OptionalKey;
+        attempts: number;
+        forMs: number;
+        error: string | undefined;
+      }
+    | undefined;
+}
+
+export function consumerToJson(consumer: ConsumerState): ConsumerJson {
   const { bucket, name, runner, listing, expired, lagMs, keysBehind, moreBehind, task } = consumer;
-  const ifAny = (bytes: Uint8Array): string | { base64: string } | undefined =>
+  const ifAny = (bytes: Uint8Array): OptionalKey =>
     bytes.length > 0 ? keyToJson(bytes) : undefined;
   return {
     bucket,
@@ -69,7 +99,7 @@ export function keyInWords({ key, group }: { key: Uint8Array; group: Uint8Array 
   return group.length === 0 ? quoted(key) : `${quoted(key)} in group ${quoted(group)}`;
 }
 
-function stateOf({ task, runner }: ConsumerState): string {
+function stateOf({ task, runner }: ConsumerState): ConsumerJson["state"] {
   if (task?.stuck) return "stuck";
   return runner === undefined ? "stopped" : "running";
 }

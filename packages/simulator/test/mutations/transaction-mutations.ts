@@ -77,12 +77,12 @@ export const TRANSACTION_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     sharing("commit side by side"),
     "transactions: those that check the same key take turns",
-    edit(REGISTERS, ">= 6", ">= Infinity"),
+    edit(REGISTERS, ">= LEVEL_OF.sharedChecks", ">= Infinity"),
   ),
   mutationShownBy(
     sharing("until the upgrade is finalized"),
     "transactions: checked keys are shared while older nodes may read",
-    edit(REGISTERS, ">= 6", ">= 5"),
+    edit(REGISTERS, ">= LEVEL_OF.sharedChecks", ">= 5"),
   ),
   mutationShownBy(
     sharing("readers do not starve"),

@@ -2,9 +2,9 @@
 // 200,000, and what the comparison costs when there is nothing to repair. There are three real nodes, and the kernel
 // counts the bytes.
 import { setTimeout as sleep } from "node:timers/promises";
-import { cpuSeconds } from "../repair/cpu-time.ts";
-import { RepairCluster } from "../repair/repair-cluster.ts";
-import { receivedBytes } from "../repair/socket-bytes.ts";
+import { cpuSeconds } from "../cluster/repair/cpu-time.ts";
+import { RepairCluster } from "../cluster/repair/repair-cluster.ts";
+import { receivedBytes } from "../cluster/repair/socket-bytes.ts";
 import { eventually } from "../support/eventually.ts";
 
 const KEYS = 200_000;

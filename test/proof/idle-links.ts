@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { connect, type Store } from "@coterie/client";
 import { Scenario } from "@coterie/simulator";
-import { cpuSeconds } from "../repair/cpu-time.ts";
+import { cpuSeconds } from "../cluster/repair/cpu-time.ts";
 import { RealCluster } from "../support/real-cluster.ts";
 import { textTable } from "./report/text-table.ts";
 

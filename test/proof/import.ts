@@ -1,6 +1,6 @@
 // The proof `import`. It imports real records into real processes, one of which is killed meanwhile.
 
-import { importUnderKill } from "../import/import-under-kill.ts";
+import { importUnderKill } from "../cluster/import-export/import-under-kill.ts";
 import { RealCluster } from "../support/real-cluster.ts";
 
 const cluster = await RealCluster.start(3);

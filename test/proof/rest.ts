@@ -4,7 +4,7 @@
 import { deepStrictEqual } from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "@coterie/client";
-import { cpuSeconds } from "../repair/cpu-time.ts";
+import { cpuSeconds } from "../cluster/repair/cpu-time.ts";
 import { eventually } from "../support/eventually.ts";
 import { RealCluster } from "../support/real-cluster.ts";
 

@@ -59,4 +59,5 @@ export const LEVEL_OF = {
   cuts: 6,
 
   secondIndexFormat: 7,
+  consumersInStatus: 7,
 } as const;

@@ -13,8 +13,8 @@ import { addClusterOptions, type ClusterOptions } from "../cluster/cluster-optio
 import { commandToPaste } from "../cluster/command-to-paste.ts";
 import { groupOption, groupWords } from "../cluster/group-option.ts";
 import { onNewNodes } from "../cluster/node-pool.ts";
-import { SavedConsumer } from "../cluster/saved-consumer.ts";
 import { withStore } from "../cluster/with-store.ts";
+import { SavedConsumer } from "../consumer/saved-consumer.ts";
 import { answerTo } from "../input/answer-to.ts";
 import type { OptionsOf } from "../input/option-types.ts";
 import {
@@ -88,7 +88,7 @@ export function define(command: Command, terminal: Terminal): void {
         effect:
           from === "start"
             ? "will handle all existing keys again"
-            : "will leave out all keys and changes that it has not handled yet",
+            : "will leave out all keys and changes that it has not handled yet. If a node is down now, some of them can still arrive when it is back",
         json: { from },
         carryOut: () => consumer.reset(from),
       })),

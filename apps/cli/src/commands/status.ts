@@ -1,6 +1,6 @@
 import type { Command } from "@commander-js/extra-typings";
 import { toHex } from "@coterie/core";
-import { nodesInWords } from "@coterie/core/internal";
+import { LEVEL_OF, nodesInWords } from "@coterie/core/internal";
 import type {
   GetRingChangeResponse,
   GetRingResponse,
@@ -40,11 +40,10 @@ export function define(command: Command, terminal: Terminal): void {
   const own = command.option("--all", `list every node, also if there are more than ${LISTED_MAX}`);
   addClusterOptions(own, TIMEOUT_MS).action(async (options) => {
     const cluster = new ClusterAdmin(options, "quick");
-    const [response, ring, placed, surveyed] = await Promise.all([
+    const [response, ring, placed] = await Promise.all([
       cluster.ask("getStatus", {}),
       options.json ? undefined : ifAnswered(cluster.ask("getRingChange", { advice: true })),
       options.json ? undefined : ifAnswered(cluster.ask("getRing", {})),
-      options.json ? undefined : ifAnswered(cluster.ask("listConsumers", { recent: true })),
     ]);
     const { nodes } = response;
     const listed = nodes.some(({ region }) => region)
@@ -57,6 +56,9 @@ export function define(command: Command, terminal: Terminal): void {
       if (line !== undefined) print(terminal, line);
     const hasZones = placed?.owners.some(({ zone }) => zone !== "") ?? false;
     printStatus(terminal, options, response, regions, ring, hasZones);
+    // If an older node refused this call, the command would go on to other addresses, and wait for silent ones.
+    if (response.featureLevel < LEVEL_OF.consumersInStatus) return;
+    const surveyed = await ifAnswered(cluster.ask("listConsumers", { recent: true }));
     const [problem, ...more] =
       surveyed?.consumers.flatMap((each) => consumerProblem(each) ?? []) ?? [];
     if (problem === undefined) return;

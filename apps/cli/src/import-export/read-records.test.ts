@@ -539,6 +539,7 @@ describe("the delimiter", () => {
   test.each([
     ["A17;12,50\nB20;3,00\n", `--delimiter ';' to read line 1 as "A17" "12,50"`],
     ["1\tSmith, Alice\n", "--delimiter tab"],
+    ["901;open;1,5\n", '";" divides each row into 3 cells'],
     ["1|a;b\n", "--delimiter '|'"],
     ["Prices, net\nA17;12,50\nB20;3,00\n", "--delimiter ';' to read line 2"],
   ])("of %j is not guessed", async (content, advice) => {

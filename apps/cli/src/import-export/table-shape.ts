@@ -213,6 +213,19 @@ export function shapeWithColumns(
     throw new CliError("usage", `each column needs a name: ${what}. ${OTHER_DELIMITER}`);
   }
   const isHeader = first !== undefined && lettersOf(first.cells) === lettersOf(columns);
+  // With one name too few, a wrong delimiter can fit. The right one then stands in the first cell of every row.
+  const wider = splits.find(
+    (other) =>
+      other.width > columns.length &&
+      other.rows.every(({ cells }) => cells.length === other.width) &&
+      fitting.every(
+        ({ cells, quoted }) => quoted.length === 0 && cells[0]!.includes(other.delimiter),
+      ),
+  );
+  if (wider !== undefined) {
+    const what = `--columns has ${columns.length}, and ${JSON.stringify(wider.delimiter)} divides each row into ${wider.width} cells`;
+    throw new CliError("usage", `each column needs a name: ${what}. ${OTHER_DELIMITER}`);
+  }
   const headerLine = isHeader ? first.number : linesAbove;
   const isOdd =
     first !== undefined &&

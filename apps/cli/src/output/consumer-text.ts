@@ -36,7 +36,7 @@ export function consumerProblem(consumer: ConsumerState): string | undefined {
     return `${subject} has been stuck at ${keyInWords(task)} for ${durationToText(task.forMs)}${attempts}: ${why}`;
   }
   return expired
-    ? `${subject} has an expired cursor, so it will begin again with all keys.`
+    ? `${subject} has an expired cursor, so it will begin again with all keys. If the bucket was dropped for good, remove the consumer.`
     : undefined;
 }
 

@@ -51,15 +51,21 @@ export function readRecords(
     });
     state.lagMs = state.listing ? ageOf(listing?.sinceMs ?? savedMs) : 0;
     const task = taskOf(place);
-    if (task !== undefined && !task.skip) {
+    // A skip ends no call that hangs. The process saves its token again when the call has returned.
+    const stillHangs =
+      task?.skip !== undefined && !task.error && runner !== undefined && place.token === undefined;
+    if (task !== undefined && (!task.skip || stillHangs)) {
+      const error = stillHangs
+        ? "the key is skipped, but its handler still hangs: restart the process"
+        : task.error;
       const forMs = ageOf(task.sinceMs);
       state.task = create(ConsumerState_TaskSchema, {
         key: bytesOf(task.key?.[0]),
         group: bytesOf(task.key?.[1]),
         attempts: task.attempts >>> 0,
         forMs,
-        error: textOf(task.error),
-        stuck: task.error !== undefined || (runner !== undefined && ageOf(savedMs) > CALL_MS_MAX),
+        error: textOf(error),
+        stuck: error !== undefined || (runner !== undefined && ageOf(savedMs) > CALL_MS_MAX),
       });
     }
     const left = rest?.keys && { cursor: base64Decode(rest.cursor), keys: rest.keys.map(String) };
@@ -82,7 +88,7 @@ export async function addBacklog(
   ]);
   if (typeof all === "string" || typeof afterPage === "string") {
     state.expired = all === "expired";
-    state.lagMs = state.expired ? Math.max(0, nowMs - savedMs) : undefined;
+    state.lagMs = state.expired ? Math.max(state.task?.forMs ?? 0, nowMs - savedMs) : undefined;
     return;
   }
   const keys = afterPage.entries.flatMap((entry) => nameIfTaken(state, entry) ?? []);

@@ -1,4 +1,4 @@
-// The shipped follower, restore and undo, over real nodes and a disk in memory.
+// The shipped follower and restore, over real nodes and a disk in memory.
 import {
   endJournals,
   Follower,

@@ -1,7 +1,7 @@
 import type { ConsumeHandler, ConsumeOptions, StandardSchema, Store } from "@coterie/client/core";
 import { decodeUtf8, sleep } from "@coterie/core";
 import { create } from "@coterie/wire";
-import { ListConsumersRequestSchema } from "@coterie/wire/internal";
+import { ListConsumersRequestSchema, type Place, taskOf, withTask } from "@coterie/wire/internal";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { SdkProcess } from "../../../src/clients/sdk-process.ts";
 import { orError } from "../../../src/clients/single-writes.ts";
@@ -252,7 +252,7 @@ it("operators see the backlog of a stopped consumer, within its prefix and after
   expect(state!.lagMs! / 10_000).toBeCloseTo(3, 0);
 });
 
-it("operators see the key of a handler that never returns, and that its process has died", async () => {
+it("operators see the key of a handler that never returns, also after a skip, and that its process has died", async () => {
   await write(names(20));
   const { store: own, process } = await startProcess();
   const seen: string[] = [];
@@ -263,6 +263,14 @@ it("operators see the key of a handler that never returns, and that its process 
   const [state] = await survey();
   expect(state).toMatchObject({ runner: "pod-7", listing: true, task: { stuck: true } });
   expect(decodeUtf8(state!.task!.key)).toBe(seen[14]);
+  const places = store.bucket<Place>("locks", { mode: "linearizable" });
+  const place = (await done(places.get("consumer/b/m:place"))).value!;
+  const skipped = withTask({ ...place, token: undefined }, { ...taskOf(place)!, skip: "[]" });
+  await done(places.put("consumer/b/m:place", skipped, { fence: place.token! + 1 }));
+  await scenario.run(5_000);
+  expect(await survey()).toMatchObject([
+    { task: { stuck: true, error: expect.stringContaining("restart") } },
+  ]);
   process.die();
   await scenario.run(11_000);
   expect((await survey())[0]!.runner).toBeUndefined();

@@ -1,8 +1,8 @@
 import { deepStrictEqual } from "node:assert/strict";
 import { closeSync, openSync, readdirSync, readFileSync, rmSync, writeSync } from "node:fs";
 import { join } from "node:path";
-import { eventually } from "../support/eventually.ts";
-import { RealCluster } from "../support/real-cluster.ts";
+import { eventually } from "../../support/eventually.ts";
+import { RealCluster } from "../../support/real-cluster.ts";
 
 const BUCKET = "repaired";
 const VALUE_BYTES = 100;

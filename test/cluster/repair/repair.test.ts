@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { eventually } from "../support/eventually.ts";
-import { PARTITIONS } from "../support/real-cluster.ts";
+import { eventually } from "../../support/eventually.ts";
+import { PARTITIONS } from "../../support/real-cluster.ts";
 import { RepairCluster } from "./repair-cluster.ts";
 
 let replicas: RepairCluster;

@@ -6,10 +6,10 @@ import { join } from "node:path";
 import { connect, type Store } from "@coterie/client";
 import { below, pick, SeededRandom } from "@coterie/core";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { damageBytes, damageFile } from "../../packages/storage-sqlite/test/draw-damage.ts";
-import { coterie } from "../support/coterie-process.ts";
-import { eventually, PATIENCE_MS } from "../support/eventually.ts";
-import { RealCluster } from "../support/real-cluster.ts";
+import { damageBytes, damageFile } from "../../../packages/storage-sqlite/test/draw-damage.ts";
+import { coterie } from "../../support/coterie-process.ts";
+import { eventually, PATIENCE_MS } from "../../support/eventually.ts";
+import { RealCluster } from "../../support/real-cluster.ts";
 
 const [FROM = 1, TO = 3] = process.env["DAMAGE_SEEDS"]?.split("-").map(Number) ?? [];
 const IDS = ["n1", "n2", "n3"];

@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { sortable } from "@coterie/client";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { RealCluster } from "../support/real-cluster.ts";
+import { RealCluster } from "../../support/real-cluster.ts";
 
 let cluster: RealCluster;
 beforeAll(async () => {
@@ -289,7 +289,7 @@ describe("an export of DynamoDB", () => {
         Item: { page: { S: "home" }, version: { N: `${n}` } },
       }));
       const path = folder("recipe", exported("a", { exportTime: at(1) }, items));
-      const page = readFileSync(new URL("../../docs/coming-from.md", import.meta.url), "utf8");
+      const page = readFileSync(new URL("../../../docs/coming-from.md", import.meta.url), "utf8");
       let printed = "";
       for (const [command] of page.matchAll(/(?<=^coterie ).* pages [^#\n]*/gm)) {
         const words = command.trim().split(" ");

@@ -3,8 +3,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "@coterie/client";
-import { PATIENCE_MS } from "../support/eventually.ts";
-import type { RealCluster } from "../support/real-cluster.ts";
+import { PATIENCE_MS } from "../../support/eventually.ts";
+import type { RealCluster } from "../../support/real-cluster.ts";
 import { type City, cities, writeNdjson } from "./cities.ts";
 
 interface Summary {

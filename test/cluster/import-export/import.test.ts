@@ -1,10 +1,10 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { CoterieProcess } from "../support/coterie-process.ts";
-import { eventually } from "../support/eventually.ts";
-import { RealCluster } from "../support/real-cluster.ts";
-import { refusingAddress } from "../support/refusing-address.ts";
+import { CoterieProcess } from "../../support/coterie-process.ts";
+import { eventually } from "../../support/eventually.ts";
+import { RealCluster } from "../../support/real-cluster.ts";
+import { refusingAddress } from "../../support/refusing-address.ts";
 import { writeNdjson } from "./cities.ts";
 import { importUnderKill } from "./import-under-kill.ts";
 

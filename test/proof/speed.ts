@@ -136,7 +136,7 @@ function setting(): string {
     versionOf("Garage"),
     versionOf("Redis"),
   ].filter(Boolean);
-  return `Commit ${commit} on ${machine}, ${programs.join(", ")}. A turn lasts ${pace.seconds} s${pace.isQuick ? ", with `--quick`" : ""}.`;
+  return `Commit ${commit} on ${machine}, ${programs.join(", ")}. A usual turn lasts ${pace.seconds} s${pace.isQuick ? ", with `--quick`" : ""}.`;
 }
 
 function report(rows: readonly Saved[]): string {

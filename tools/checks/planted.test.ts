@@ -60,6 +60,7 @@ function emptyPackages(): void {
       plant(`${group}/${name}/src/index.ts`, "export const index = 1;");
     }
   }
+  mkdirSync(join(copy, "packages/client/src/core"));
 }
 
 function run(program: string, ...args: string[]): { failed: boolean; output: string } {

@@ -61,7 +61,9 @@ export async function bundleEntries(
   }
 }
 
-export function failOnWarning({ message }: RollupLog): never {
+export function failOnWarning({ code, message, names }: RollupLog): void {
+  // An entry for our other packages may have only types.
+  if (code === "EMPTY_BUNDLE" && names?.[0] === "internal") return;
   throw new Error(message);
 }
 

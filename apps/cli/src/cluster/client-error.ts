@@ -66,5 +66,7 @@ export function cliErrorOf(
     ...(inDoubt && operationId !== undefined ? { operationId } : {}),
   };
   const sentence = message ?? messageOf(error, ifInDoubt);
-  return new CliError(inDoubt ? "in_doubt" : precise, sentence, facts, { cause: error });
+  // The refusal of a node can list commands, one on each line.
+  const hasLines = refusal !== undefined;
+  return new CliError(inDoubt ? "in_doubt" : precise, sentence, facts, { cause: error, hasLines });
 }

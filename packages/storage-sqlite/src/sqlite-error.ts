@@ -81,7 +81,7 @@ export function needsWriter(error: unknown): boolean {
 }
 
 /** The path of a connection's file. The name of one that only reads may be a URI. */
-export function pathOf({ name }: Database.Database): string {
+export function pathOf({ name }: { readonly name: string }): string {
   return name.startsWith("file:///") ? fileURLToPath(name) : name;
 }
 

@@ -24,7 +24,7 @@ const VALUE_BYTES_MAX = 8 << 10;
  * store, because it serves the checks of what is on the disk. If such a check finds damaged or lost rows, it calls
  * `forget`. Otherwise a repair would find these rows in the cache and write nothing.
  */
-export class CachedStore implements Required<OrderedStore> {
+export class CachedStore implements Required<Omit<OrderedStore, "whyFull">> {
   readonly #store: OrderedStore;
   readonly #rows: RowSlab;
   /** Whether the cache has a write that is not committed. */

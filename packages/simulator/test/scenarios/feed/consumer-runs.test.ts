@@ -264,7 +264,7 @@ it("operators see the key of a handler that never returns, also after a skip, an
   expect(state).toMatchObject({ runner: "pod-7", listing: true, task: { stuck: true } });
   expect(decodeUtf8(state!.task!.key)).toBe(seen[14]);
   const places = store.bucket<Place>("locks", { mode: "linearizable" });
-  const place = (await done(places.get("consumer/b/m:place"))).value!;
+  const { value: place } = (await done(places.get("consumer/b/m:place"))) as { value: Place };
   const skipped = withTask({ ...place, token: undefined }, { ...taskOf(place)!, skip: "[]" });
   await done(places.put("consumer/b/m:place", skipped, { fence: place.token! + 1 }));
   await scenario.run(5_000);

@@ -5,9 +5,15 @@ import { secondsOf } from "../../support/moves.ts";
 import type { RealCluster } from "../../support/real-cluster.ts";
 import { thousands } from "../report/text-table.ts";
 import { INDEXES } from "./index-load.ts";
-import { figures, type Run, WARM_UP_REQUESTS_PER_NODE, type Work } from "./run.ts";
+import {
+  figures,
+  type Run,
+  type Side,
+  type Turns,
+  WARM_UP_REQUESTS_PER_NODE,
+  type Work,
+} from "./run.ts";
 import type { Line, Series } from "./table.ts";
-import type { Store } from "./turns.ts";
 
 type Lines = Promise<{ lines: Line[] }>;
 
@@ -26,50 +32,36 @@ const BUILD_SECONDS_MAX = 900;
 const LOOK_MS = 100;
 const MEBIBYTES_MAX = 512;
 
-function line(
-  title: string,
-  ours: Series | undefined,
-  name: string,
-  theirs: Series | undefined,
-  goal?: number,
-): Line {
-  return {
-    title,
-    builds: [ours ?? []],
-    better: "higher",
-    against: { name, builds: [theirs ?? []] },
-    goal,
-  };
+/** `sides` has the figures of each build for the line itself, and then for what it is compared with. */
+function line(title: string, name: string, sides: readonly Series[][], goal?: number): Line {
+  const [ours = [], theirs = []] = sides;
+  return { title, builds: ours, better: "higher", against: { name, builds: theirs }, goal };
 }
 
-async function compare(run: Run, sides: readonly (readonly [Store, Work])[], warmUpRequests = 1) {
-  for (const [store, work] of sides) {
-    await run.fill([store], work);
-    await run.warmUp([store], work, warmUpRequests);
+async function compare(run: Run, sides: readonly Side[], warmUpRequests = 1): Promise<Turns[][]> {
+  for (const [stores, work] of sides) {
+    await run.fill(stores, work);
+    await run.warmUp(stores, work, warmUpRequests);
   }
-  return run.alternate(sides, ([store, work]) => run.turn(store, work));
+  return run.compare(sides);
+}
+
+function rates(sides: readonly Turns[][]): Series[][] {
+  return sides.map((side) => figures(side, "perSecond"));
 }
 
 /** First, because building reads the rows of all buckets, and this one must be the only large one. */
 export async function building(run: Run): Lines {
-  const store = await run.stores.present();
+  const builds = await run.stores.builds();
   const keys = run.pace.isQuick ? 30_000 : 300_000;
   const work: Work = { ...PLAIN, bucket: "built", keys };
-  await run.warmUp([store], { ...work, operation: "change" });
-  const puts = await run.writeKeys(store, work);
-  const turns = await run.alternate([store], ({ cluster }) => secondsToBuild(cluster, work.bucket));
-  const built = turns[0]!.map((seconds) => (seconds ? keys / seconds : null));
-  return {
-    lines: [
-      line(
-        "building an index: keys/s",
-        built,
-        "puts",
-        built.map(() => puts.perSecond),
-        5,
-      ),
-    ],
-  };
+  await run.warmUp(builds, { ...work, operation: "change" });
+  const puts: Series[] = [];
+  for (const store of builds)
+    puts.push(new Array(run.pace.turns).fill((await run.writeKeys(store, work)).perSecond));
+  const turns = await run.alternate(builds, ({ cluster }) => secondsToBuild(cluster, work.bucket));
+  const built = turns.map((own) => own.map((seconds) => (seconds ? keys / seconds : null)));
+  return { lines: [line("building an index: keys/s", "puts", [built, puts], 5)] };
 }
 
 /** Until every node has built the index. It asks as an operator does, because nodes would give way to queries. */
@@ -98,69 +90,58 @@ async function secondsToBuild(cluster: RealCluster, bucket: string): Promise<num
 }
 
 export async function indexedPuts(run: Run): Lines {
-  const store = await run.stores.present();
-  const works = (["put", "change"] as const).flatMap((operation) =>
-    [INDEXED, PLAIN].map((work) => [store, { ...work, operation }] as const),
+  const builds = await run.stores.builds();
+  const sides = (["put", "change"] as const).flatMap((operation) =>
+    [INDEXED, PLAIN].map((work): Side => [builds, { ...work, operation }]),
   );
-  const [added, plainAdded, changed, plainChanged] = figures(
-    await compare(run, works),
-    "perSecond",
-  );
+  const all = rates(await compare(run, sides));
   return {
     lines: [
-      line("put of a new key with an index, 300 B: requests/s", added, "without", plainAdded, 0.7),
-      line("put that changes the indexed field: requests/s", changed, "without", plainChanged, 0.7),
+      line("put of a new key with an index, 300 B: requests/s", "without", all.slice(0, 2), 0.7),
+      line("put that changes the indexed field: requests/s", "without", all.slice(2), 0.7),
     ],
   };
 }
 
 export async function indexPages(run: Run): Lines {
-  const store = await run.stores.present();
+  const builds = await run.stores.builds();
   const sides = (["range", "getMany"] as const).map(
-    (operation) => [store, { ...LOOK_UP, operation, clients: 16 }] as const,
+    (operation): Side => [builds, { ...LOOK_UP, operation, clients: 16 }],
   );
-  const [byIndex, byName] = figures(await compare(run, sides), "perSecond");
-  return { lines: [line("page of 50 by an index: requests/s", byIndex, "`getMany`", byName, 0.6)] };
+  const all = rates(await compare(run, sides));
+  return { lines: [line("page of 50 by an index: requests/s", "`getMany`", all, 0.6)] };
 }
 
 export async function lookUps(run: Run): Lines {
-  const store = await run.stores.present();
+  const builds = await run.stores.builds();
   const many = { ...LOOK_UP, bucket: "many", keys: run.pace.isQuick ? 30_000 : 1_000_000 };
   const turns = await compare(run, [
-    [store, many],
-    [store, LOOK_UP],
+    [builds, many],
+    [builds, LOOK_UP],
   ]);
-  const [amongMany, amongFew] = figures(turns, "perSecond");
-  const [memory = []] = figures(turns, "mebibytes");
+  const memory = figures(turns[0]!, "mebibytes");
+  const limits = memory.map((own) => own.map(() => MEBIBYTES_MAX));
   const title = `look-up among ${thousands(many.keys)} keys`;
   return {
     lines: [
-      line(`${title}: requests/s`, amongMany, `${thousands(LOOK_UP.keys)} keys`, amongFew, 0.5),
-      {
-        ...line(
-          `${title}: MiB`,
-          memory,
-          "limit",
-          memory.map(() => MEBIBYTES_MAX),
-          1,
-        ),
-        better: "lower",
-      },
+      line(`${title}: requests/s`, `${thousands(LOOK_UP.keys)} keys`, rates(turns), 0.5),
+      { ...line(`${title}: MiB`, "limit", [memory, limits], 1), better: "lower" },
     ],
   };
 }
 
+/** The release takes no turns. */
 export async function nineLookUps(run: Run): Lines {
   const stores = [...(await run.stores.nine()), await run.stores.present()];
-  const turns = await compare(
+  const [turns = []] = await compare(
     run,
-    stores.map((store) => [store, { ...LOOK_UP, clients: 32 }]),
+    [[stores, { ...LOOK_UP, clients: 32 }]],
     // Most nodes take part in each look-up.
     run.pace.isQuick ? 1 : WARM_UP_REQUESTS_PER_NODE,
   );
-  const [cells, plain, three] = figures(turns, "cpuUs");
-  const of = (name: string, series: Series | undefined): Line => ({
-    ...line(`look-up, nine nodes ${name}: CPU µs`, series, "three nodes", three),
+  const [cells = [], plain = [], three = []] = figures(turns, "cpuUs");
+  const of = (name: string, series: Series): Line => ({
+    ...line(`look-up, nine nodes ${name}: CPU µs`, "three nodes", [[series], [three]]),
     better: "lower",
   });
   return { lines: [of("in cells", cells), of("without cells", plain)] };

@@ -1,4 +1,5 @@
 import type { Clock, NodeId, Timer, Timers } from "@coterie/core";
+import { TransientMap } from "@coterie/core/internal";
 import type { PeerLink } from "@coterie/peer-session";
 import { LatenessJudge, type Responsiveness } from "@coterie/peer-session/internal";
 import type { Lateness } from "@coterie/quorum/internal";
@@ -40,7 +41,7 @@ export class PeerLateness implements Lateness {
   readonly #parts: PeerLatenessParts;
   readonly #judge: LatenessJudge;
   readonly #members = new Map<NodeId, Responsiveness>();
-  readonly #listeners = new Set<() => void>();
+  readonly #listeners = new TransientMap<() => void, true>();
   /** The peers whose session has broken. Their calls wait for the next one, so they count as late. */
   readonly #broken = new Set<NodeId>();
   #self: NodeId = "";
@@ -178,12 +179,12 @@ export class PeerLateness implements Lateness {
   }
 
   listen(listener: () => void): () => void {
-    this.#listeners.add(listener);
+    this.#listeners.set(listener, true);
     return () => this.#listeners.delete(listener);
   }
 
   #tell(): void {
-    for (const listener of [...this.#listeners]) listener();
+    for (const listener of this.#listeners.keys()) listener();
   }
 
   /** The result of a member's work, or undefined as soon as that member is late. The work goes on in any case. */

@@ -41,7 +41,7 @@ async function readIndex(store: NodeStore, request: ReadIndex): Promise<ReadInde
     epoch,
     index,
     n,
-    partitions,
+    partitions: new Uint32Array(partitions),
     from,
     to,
     reverse,

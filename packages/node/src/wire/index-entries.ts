@@ -22,6 +22,7 @@ export function positionsIn(blocks: Uint8Array): Uint8Array[] {
 
 /** Each position that any answer has, up to the nearest bound. Beyond that, not all have spoken. */
 export function uniteEntries(answers: readonly Entries[], reverse: boolean): Entries {
+  if (answers.length === 1) return answers[0]!;
   const order = orderOf(reverse);
   const [bound] = answers.flatMap((answer) => (answer.bound ? [answer.bound] : [])).sort(order);
   const positions = answers

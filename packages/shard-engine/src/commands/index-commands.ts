@@ -35,8 +35,8 @@ export interface IndexScan {
   readonly index: IndexDefinition;
   /** The N of the bucket. */
   readonly n: number;
-  /** Those of other shards are ignored. */
-  readonly partitions: readonly number[];
+  /** Those of other shards are ignored. A typed array is much cheaper to send to a shard's thread. */
+  readonly partitions: readonly number[] | Uint32Array;
   /** Positions: `from` is inclusive, and `to` exclusive. */
   readonly from: Uint8Array;
   readonly to: Uint8Array;

@@ -38,7 +38,8 @@ export function scanEntries(
   };
   const isWanted = new Uint8Array(partitions);
   const unanswered: ScannedEntries["unanswered"][number][] = [];
-  for (const partition of scan.partitions) {
+  for (let at = 0; at < scan.partitions.length; at++) {
+    const partition = scan.partitions[at]!;
     if (partition % meta.shards !== meta.shard) continue;
     const why = partition < partitions ? whyUnanswered(partition) : "notPrimary";
     if (why === undefined) isWanted[partition] = 1;

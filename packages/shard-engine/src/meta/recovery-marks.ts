@@ -38,7 +38,8 @@ export class RecoveryMarks {
 
   /** Whether the partition was marked at the last commit. */
   hasCommitted(partition: number): boolean {
-    return this.#all !== undefined || this.#marked.has(partition);
+    // Each scan of an index asks this for all partitions, and usually none is marked.
+    return this.#all !== undefined || (this.#marked.size > 0 && this.#marked.has(partition));
   }
 
   /** Whether the partition is marked in the open transaction. */

@@ -1,9 +1,10 @@
+import { TransientMap } from "@coterie/core/internal";
 import type { Answer, Question } from "./protocol.ts";
 
 /** Questions to a shard's thread that wait for their answers. */
 export class Questions {
   readonly #send: (question: Question | Question[]) => void;
-  readonly #waiting = new Map<number, (result: Answer["result"] | undefined) => void>();
+  readonly #waiting = new TransientMap<number, (result: Answer["result"] | undefined) => void>();
   readonly #gathered: Question[] = [];
   #id = 0;
 
@@ -35,7 +36,9 @@ export class Questions {
 
   /** The thread has ended, so there are no answers any more. */
   abandon(): void {
-    for (const resolve of this.#waiting.values()) resolve(undefined);
-    this.#waiting.clear();
+    for (const id of this.#waiting.keys()) {
+      this.#waiting.get(id)!(undefined);
+      this.#waiting.delete(id);
+    }
   }
 }

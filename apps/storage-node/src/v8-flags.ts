@@ -9,8 +9,8 @@ export const V8_FLAGS: readonly string[] = [
   "--no-flush-bytecode",
   "--no-memory-reducer",
   // If most objects of one literal survive a collection, V8 makes further ones in the old generation. That happens to
-  // requests that wait for their replicas, although they end soon. Without it, a cluster serves 12 to 15 % more pages
-  // of an index, and 6 to 10 % more transactions.
+  // requests that wait for their replicas, although they end soon. With this flag, a cluster serves 12 to 15 % more
+  // pages of an index, and 6 to 10 % more transactions.
   "--no-allocation-site-pretenuring",
   // V8 collects its whole heap when that has grown by this share, and new buffers count as growth. With 50, a node does
   // so after every few large values, which takes a third of its CPU. More than 200 costs memory, and gains little.

@@ -50,8 +50,8 @@ export interface FeedReaderParts
   readonly linearizableBuckets: Pick<LinearizableBuckets, "get">;
 }
 
-/** An answer, and the round that it was made of. */
-type Page = ReadFeedResponse & { readonly round: JournalRound };
+/** An answer, and the round that it was made of. `tiesCursor`: it only ties the cursor to this node's region. */
+type Page = ReadFeedResponse & { readonly round: JournalRound; readonly tiesCursor: boolean };
 
 /** A write of a linearizable key is on a majority. */
 type FeedBucket =
@@ -194,9 +194,9 @@ export class FeedReader {
     for (let before: ReadFeedResponse | undefined; ; ) {
       const read = await this.#page(request, (before ?? request).cursor, workMs);
       if (isFailure(read)) return read;
-      const { round, ...page } = read;
+      const { round, tiesCursor, ...page } = read;
       const hasNews = page.entries.length > 0 || (page.caughtUp && before?.caughtUp === false);
-      if (hasNews || poll === undefined) return page;
+      if (hasNews || tiesCursor || poll === undefined) return page;
       await poll.sleep(Math.min(PAUSE_MS, untilMs - clock.monotonicMs()));
       if (!isOver())
         await journalWaits.sleep(round, poll, Math.ceil(untilMs - clock.monotonicMs()));
@@ -244,6 +244,7 @@ export class FeedReader {
           ? new LinearizableStateReader(this.#parts, bucket.n, round.silent, deadlineMs)
           : new StateReader(this.#parts, bucket, round.silent, deadlineMs, mayReadAlone);
       const options = { mode: bucket.mode, limit, keysOnly, nowMs: clockCheck.earliestMs };
+      const unmoved = round.progress;
       const entries = await fillPage(round.entries, reader, options);
       // This node may be the one that is cut off. An error lets the consumer try another.
       if (
@@ -253,12 +254,16 @@ export class FeedReader {
         return tooFewAnswer(round.silent, mayReadAlone ? "" : cursor.aloneIn);
       const aloneIn = reader.hasReadAlone && entries.length > 0 ? region : cursor.aloneIn;
       const aloneAt = record.owners.filter((owner) => owner.region === aloneIn).map(({ id }) => id);
+      // A consumer may stop within a page, and go on at the cursor before it. So that one must already be tied.
+      const tiesCursor = aloneIn !== cursor.aloneIn;
+      const progress = tiesCursor ? unmoved : round.progress;
       return {
         $typeName: "coterie.v1.ReadFeedResponse",
-        entries,
-        cursor: encodeFeedCursor({ ...cursor, ...round.progress, aloneIn, aloneAt }),
-        caughtUp: round.isCaughtUp(bucket.wMin),
+        entries: tiesCursor ? [] : entries,
+        cursor: encodeFeedCursor({ ...cursor, ...progress, aloneIn, aloneAt }),
+        caughtUp: !tiesCursor && round.isCaughtUp(bucket.wMin),
         round,
+        tiesCursor,
       };
     };
     // A consumer that only waits is no load, and must not hold back the work that a quiet node does.

@@ -46,6 +46,11 @@ export const REGION_HOME_MUTATIONS: readonly Mutation[] = [
     edit("node/feed/feed-reader.js", "cursor.aloneIn === region", "true"),
   ),
   mutationShownBy(
+    { file: FEED, title: "stops within a page" },
+    "regions: a cursor is tied only after the first keys of one side",
+    edit("node/feed/feed-reader.js", "aloneIn !== cursor.aloneIn", "false"),
+  ),
+  mutationShownBy(
     { file: FEED, title: "disks are wiped" },
     "regions: a cursor outlives the region that served it alone",
     edit("node/feed/journal-round.js", "&& region === aloneIn", ""),

@@ -12,6 +12,8 @@ const bucket = "story";
 const US = ["us1", "us2", "us3"];
 const FRESH = ["us4", "us5", "us6"];
 const EXPIRED = expect.stringContaining("expired: region us");
+/** The page that ties a cursor to a region. */
+const TIED = { keys: [], caughtUp: false };
 let s: Scenario;
 let cursor: Uint8Array;
 
@@ -55,6 +57,7 @@ it.each([
   async (trips, caughtUp) => {
     await s.via("us1").put("far", "x", { strict: true });
     await s.run(1_000);
+    if (!caughtUp) expect(await next("eu1", trips * 80)).toEqual(TIED);
     expect(await next("eu1", trips * 80)).toEqual({ keys: ["far"], caughtUp });
   },
 );
@@ -64,6 +67,7 @@ it("a consumer goes on in one side of a cut, and gets the other side's writes af
   await s.via("us1").put("near", "x");
   await s.via("eu1").put("far", "x");
   await s.run(10_000);
+  expect(await next("us2")).toEqual(TIED);
   expect(await next("us2")).toEqual({ keys: ["near"], caughtUp: false });
   expect(await next("us2")).toEqual({ keys: [], caughtUp: false });
   expect(await next("eu1")).toEqual(expect.stringContaining("ask region us"));
@@ -72,10 +76,45 @@ it("a consumer goes on in one side of a cut, and gets the other side's writes af
   expect(await next("eu1")).toEqual({ keys: expect.arrayContaining(["far"]), caughtUp: true });
 });
 
+it("a consumer that stops within a page gets no older value on the other side of a cut", async () => {
+  const { world, cluster } = s;
+  const open = async (region: string) => {
+    const options = { name: region, world, cluster, random: world.random, region };
+    const { store } = await SdkProcess.start({ ...options, storeOptions: { timeoutMs: 5_000 } });
+    return store.bucket<number>(bucket, { merge: (values) => Math.max(...values) });
+  };
+  const [eu, us] = [await open("eu"), await open("us")];
+  let saved = await world.until(us.feedCursor(), 60_000);
+  const readOne = async (side: typeof eu) => {
+    let pages = 0;
+    for await (const page of side.feed({ cursor: saved })) {
+      if (page.entries.length > 0 || ++pages === 5) return page.entries.map(({ read }) => read);
+      saved = page.cursor;
+    }
+  };
+  await world.until(
+    us.update("k", () => 1),
+    60_000,
+  );
+  await s.run(1_000);
+  s.cutRegion("us");
+  await world.until(
+    us.update("k", () => 2),
+    60_000,
+  );
+  await s.run(10_000);
+  expect(await world.until(readOne(us), 60_000)).toMatchObject([{ value: 2 }]);
+  expect(await world.until(readOne(eu), 60_000)).toEqual([]);
+  s.heal();
+  await s.run(15_000);
+  expect(await world.until(readOne(eu), 60_000)).toMatchObject([{ value: 2 }]);
+});
+
 async function deliverInCut(): Promise<void> {
   s.cutRegion("us");
   await s.via("us1").put("only in us", "x");
   await s.run(10_000);
+  expect(await next("us2")).toEqual(TIED);
   expect(await next("us2")).toMatchObject({ keys: ["only in us"] });
 }
 

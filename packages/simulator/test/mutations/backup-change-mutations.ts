@@ -128,6 +128,20 @@ export const BACKUP_CHANGE_MUTATIONS: readonly Mutation[] = [
     "[]",
   ),
   bug(
+    "takes a name",
+    "a new bucket gets the rows of a dropped one",
+    ANSWERS,
+    "bucketOfRow(listed, row)",
+    "true",
+  ),
+  bug(
+    "must be read again",
+    "a cursor outlives the journal of its doubts",
+    CHANGES,
+    "&& hasLostDoubts(round, progress)",
+    "&& false",
+  ),
+  bug(
     "wrong clock",
     "a wrong clock gives marks",
     ANSWERS,

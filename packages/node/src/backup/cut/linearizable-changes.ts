@@ -6,7 +6,6 @@ import {
   LayoutProgressSchema,
   ReadLeasedJournal_Step as Step,
 } from "@coterie/wire/internal";
-import { bucketOfRow, rowInGeneration } from "../../buckets/bucket-of-row.ts";
 import { bytesOfRows } from "../../replicas/cluster-replicas.ts";
 import type { Expired } from "../common/setback.ts";
 import { askBackupJournals, type Lease } from "../journals/backup-journals.ts";
@@ -24,6 +23,7 @@ export interface LinearizableQuestion {
 
 export interface LinearizablePage {
   readonly type: "page";
+  /** They still have the generations of their buckets. */
   readonly rows: readonly BackupRow[];
   readonly layouts: LayoutProgress[];
   readonly more: boolean;
@@ -78,13 +78,9 @@ export async function readLinearizableChanges(
     .filter((each) => uncut.includes(layoutName(each)))
     .map(({ name }) => name);
   if (wantsMark && !more) for (const layout of layouts) layout.rest = undefined;
-  // A bucket may have been dropped meanwhile, and its name may be that of another one now.
-  const present = { get: (name: string) => buckets.find((each) => each.name === name) };
   return {
     type: "page",
-    rows: rows.flatMap((each) =>
-      bucketOfRow(present, each.row) ? { ...each, row: rowInGeneration(each.row) } : [],
-    ),
+    rows,
     layouts,
     more,
     gaps: new Map(rests.flatMap(({ gaps }) => Object.entries(gaps))),

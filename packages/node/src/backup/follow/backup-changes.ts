@@ -11,6 +11,7 @@ import {
   ReadLeasedJournal_Step,
   ReadBackupChangesRequest_Step as Step,
 } from "@coterie/wire/internal";
+import { bucketOfRow, rowInGeneration } from "../../buckets/bucket-of-row.ts";
 import { describeBucket } from "../../buckets/feed-of-bucket.ts";
 import { whyNotFinalized } from "../../cluster/feature-levels.ts";
 import type { CoreWith } from "../../core/core.ts";
@@ -115,10 +116,17 @@ export class BackupChanges {
       layouts: linearizable.layouts,
     });
     const described = (ordinary?.buckets ?? []).map((bucket) => describeBucket(cluster, bucket));
+    // Another bucket may have taken a name meanwhile. The follower knows the bucket of a row only by this list.
+    const listed = new Map(
+      [...described, ...linearizableBuckets.list()].map((bucket) => [bucket.name, bucket]),
+    );
+    const rows = [...(ordinary?.rows ?? []), ...linearizable.rows]
+      .filter(({ row }) => bucketOfRow(listed, row))
+      .map((each) => ({ ...each, row: rowInGeneration(each.row) }));
     return create(ReadBackupChangesResponseSchema, {
-      rows: [...(ordinary?.rows ?? []), ...linearizable.rows],
+      rows,
       cursor: toBinary(BackupCursorSchema, cursor),
-      buckets: isShort ? [] : [...described, ...linearizableBuckets.list()],
+      buckets: isShort ? [] : [...listed.values()],
       bucketsDigest: hasOwnBuckets ? digest : undefined,
       mark,
       more: linearizable.more || ordinary?.more === true,

@@ -12,7 +12,7 @@ import {
 } from "@coterie/wire/internal";
 import { BucketCatalog } from "../../buckets/bucket-catalog.ts";
 import { definitionsFromWire } from "../../buckets/bucket-definition.ts";
-import { bucketOfRow, rowInGeneration } from "../../buckets/bucket-of-row.ts";
+import { bucketOfRow } from "../../buckets/bucket-of-row.ts";
 import type { CoreWith } from "../../core/core.ts";
 import { isRead, type JournalEntry, type Source } from "../../feed/journal-round.ts";
 import { bucketToWire } from "../../wire/bucket.ts";
@@ -35,6 +35,7 @@ export type OrdinaryChangesParts = BackupJournalsParts &
 
 export interface OrdinaryPage {
   readonly type: "page";
+  /** They still have the generations of their buckets. */
   readonly rows: BackupRow[];
   readonly buckets: readonly Bucket[];
   /** The cursor has a definition or a drop that this node does not know. */
@@ -167,10 +168,9 @@ async function deliver(
     if (state === undefined || (rows.length > 0 && bytes + state.length > PART_BYTES)) break;
     const had = state.length > 0 && part ? clockOf(part.have) : undefined;
     const { versions, have } = nextPart(state, had ?? IntervalClock.EMPTY);
-    const row = rowInGeneration(key.row, 0);
     rows.push({
       $typeName: "coterie.v1.BackupRow",
-      row,
+      row: key.row,
       versions,
       fence: 0,
       continues: had && true,

@@ -9,6 +9,7 @@ import {
   CreateBucketRequestSchema,
   create,
   Error_Code,
+  type ExchangeRequest,
   PlanClusterBackupRequestSchema,
   PutRequestSchema,
   ReadClusterBackupRequestSchema,
@@ -165,6 +166,17 @@ it("a key that was read without the nodes of an earlier write is read again", as
   expect(await atWholeMark("n3")).toEqual(["a=1,2"]);
 });
 
+it("the cursor expires with the journal of a key that must be read again", async () => {
+  await begin();
+  await scenario.via("n1").put("a", "1");
+  await scenario.run(100);
+  scenario.crash("n1", "n2");
+  await next("n3");
+  await scenario.start("n1", "n2");
+  await restartAfter("n3", () => scenario.machine("n3").wipe());
+  expect(await ask("n1")).toMatchObject({ code: Error_Code.CURSOR_EXPIRED });
+});
+
 it("a collected delete is delivered while one journal is left", async () => {
   await begin(COLLECTING);
   await scenario.via("n1").put("a", "1");
@@ -311,6 +323,29 @@ it("a bucket that was dropped and created again has a new generation and no old 
   await scenario.via("n1").put("new", "1");
   expect((await next("n2")).buckets).toMatchObject([{ name: "story", generation: 1 }]);
   expect([...saved.keys()]).toEqual(["new"]);
+});
+
+it("a linearizable bucket that takes a name while a page is read gets no rows of the dropped one", async () => {
+  await begin();
+  await scenario.via("n1").put("old", "1");
+  const replace = async () => {
+    // The page waits for this node.
+    scenario.machine("n3").pause();
+    void buckets().drop(create(DropBucketRequestSchema, { name: "story" }));
+    await scenario.world.sleep(500);
+    const bucket = { ...TILL.bucket, name: "story" };
+    await node("n1").operators.createBucket(create(CreateBucketRequestSchema, { bucket }));
+  };
+  scenario.machine("n1").onSend = (frame) => {
+    const { requests = [] } = frame as Partial<ExchangeRequest>;
+    if (!requests.some(({ body }) => body.case === "leasedJournal" && body.value.linearizable))
+      return;
+    scenario.machine("n1").onSend = undefined;
+    void replace();
+  };
+  const page = await next();
+  expect(page.buckets).toMatchObject([{ name: "story", mode: BucketMode.LINEARIZABLE }]);
+  expect(page.rows).toEqual([]);
 });
 
 it("a row that is larger than a message comes in parts, with no mark between them", async () => {

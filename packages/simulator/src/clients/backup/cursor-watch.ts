@@ -5,6 +5,7 @@ import { type Bucket, Error_Code } from "@coterie/wire";
 import {
   BackupCursorSchema,
   type BackupMark,
+  type ReadBackupChangesRequest,
   ReadBackupChangesRequestSchema,
   type ReadBackupChangesResponse,
   ReadBackupChangesResponseSchema,
@@ -84,7 +85,7 @@ export class CursorWatch {
         : this.#begin(answer, askedMs);
       this.#positions.set(nameOfCursor(answer.cursor, left?.inCursor), next);
     } else if (position && isFailure(answer) && answer.code === Error_Code.CURSOR_EXPIRED) {
-      this.#onExpiry(position, request.leaseMs, answer.message);
+      this.#onExpiry(position, request, answer.message);
     }
   }
 
@@ -117,7 +118,11 @@ export class CursorWatch {
     return this.#harness.world.time.monotonicMs();
   }
 
-  #onExpiry({ markedMs, past, buckets: saved }: Position, leaseMs: number, message: string): void {
+  #onExpiry(
+    { markedMs, past, buckets: saved }: Position,
+    { leaseMs, cursor }: ReadBackupChangesRequest,
+    message: string,
+  ): void {
     const harness = this.#harness;
     // A clock may run a tenth too fast.
     const isOver = (sinceMs: number): boolean => 1.2 * (this.#nowMs - sinceMs) > leaseMs;
@@ -126,7 +131,8 @@ export class CursorWatch {
     const buckets = harness.cluster.nodes.flatMap(
       ({ storageNode }) => storageNode?.operators.listBuckets().buckets ?? [],
     );
-    const hasCause = this.losses.hasCause({ lapsed, ...past }, [...buckets, ...saved]);
+    const needed = ownersOfDoubts(cursor);
+    const hasCause = this.losses.hasCause({ lapsed, needed, ...past }, [...buckets, ...saved]);
     if (!isOver(markedMs) && !hasCause)
       harness.blame("follower", undefined, `without cause, ${message}`);
     harness.count("backup cursor", "expired");
@@ -153,6 +159,14 @@ export class CursorWatch {
     const end = mark ? `a mark for all but [${mark.incompleteBuckets}]` : "no mark";
     log.add("backup", `gets ${rows.length} rows and ${end}${lacks}`);
   }
+}
+
+function ownersOfDoubts(cursor: Uint8Array): NodeId[] {
+  const { doubts = [], journals } = fromBinary(BackupCursorSchema, cursor).ordinary ?? {};
+  const doubted = doubts.flatMap(({ stretches }) => stretches.map(({ journal }) => journal));
+  return (journals?.nodes ?? [])
+    .filter((node) => node.journals.some(({ id }) => doubted.includes(id)))
+    .map(({ id }) => id);
 }
 
 /** The order of its buckets means nothing, and neither does whether some are `leftOut`. */

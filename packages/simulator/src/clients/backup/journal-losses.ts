@@ -12,6 +12,8 @@ export interface Exposure {
   readonly late: readonly NodeId[];
   /** The owners that were unread for so long that their lease may have ended. */
   readonly lapsed: readonly NodeId[];
+  /** The owners whose journals name keys that must be read again. */
+  readonly needed: readonly NodeId[];
 }
 
 interface Owner {
@@ -66,13 +68,14 @@ export class JournalLosses {
       if (lastMs < nowMs) this.#lostMs.set(id, Math.max(lastMs, this.#lostMs.get(id) ?? 0));
   }
 
-  hasCause({ sinceMs, late, lapsed }: Exposure, buckets: readonly Bucket[]): boolean {
+  hasCause({ sinceMs, late, lapsed, needed }: Exposure, buckets: readonly Bucket[]): boolean {
     this.look();
     if (this.#register.forcedMs >= sinceMs) return true;
     const owners = [...this.#owners].filter(([, { lastMs }]) => lastMs >= sinceMs);
     const ownersIn = (home = "all"): NodeId[] =>
       owners.filter(([, { region }]) => [region, "all", ""].includes(home)).map(([id]) => id);
     const isLost = (id: NodeId) => (this.#lostMs.get(id) ?? -1) >= sinceMs || lapsed.includes(id);
+    if (needed.some(isLost)) return true;
     const blindIn = (home?: string): number =>
       ownersIn(home).filter((id) => isLost(id) || late.includes(id)).length;
     const regions = owners.flatMap(([, { region, firstMs }]) => (firstMs <= sinceMs ? region : []));

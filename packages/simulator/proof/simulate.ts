@@ -88,6 +88,7 @@ async function run(): Promise<void> {
     for (const { checker, detail } of found) {
       violations.push({ seed, checker, detail: detail.split("\n")[0]! });
     }
+    if (found[0]) console.error(`seed ${seed} fails: ${found[0].checker}: ${found[0].detail}`);
     if (isOver()) break;
     if (done % PROGRESS_SEEDS > 0) continue;
     const broken = new Set(violations.map((violation) => violation.seed));

@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { isFailure } from "@coterie/node";
 import type { Bucket } from "@coterie/quorum";
-import { BucketMode, CreateBucketRequestSchema } from "@coterie/wire";
+import { BucketMode, CreateBucketRequestSchema, Error_Code } from "@coterie/wire";
 import type { SimulatedCluster } from "../cluster/simulated-cluster.ts";
 import type { World } from "../world/world.ts";
 
@@ -10,6 +10,10 @@ const MODES = {
   lww: BucketMode.LWW,
   types: BucketMode.TYPES,
 };
+
+/** Workloads that have begun already use the ring register too. Between regions, they can outvote a call. */
+const TRIES = 5;
+const OUTVOTED = [Error_Code.UNAVAILABLE, Error_Code.IN_DOUBT];
 
 /** Creates the bucket explicitly, for runs that need other settings than a bucket gets by default at its first use. */
 export async function createBucket(
@@ -25,9 +29,10 @@ export async function createBucket(
       ? { name, n, mode: BucketMode.LINEARIZABLE, ...(home && { home }) }
       : { ...numbers, mode: MODES[mode] };
   const request = create(CreateBucketRequestSchema, { bucket });
-  const told = await world.until(
-    cluster.nodes[0]!.storageNode!.operators.createBucket(request),
-    10_000,
-  );
-  if (isFailure(told) && world.geography.regions.length > 0) throw new Error(told.message);
+  const { operators } = cluster.nodes[0]!.storageNode!;
+  for (let tries = 1; ; tries++) {
+    const told = await world.until(operators.createBucket(request), 60_000);
+    if (!isFailure(told) || world.geography.regions.length === 0) return;
+    if (tries === TRIES || !OUTVOTED.includes(told.code)) throw new Error(told.message);
+  }
 }

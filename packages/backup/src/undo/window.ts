@@ -112,7 +112,9 @@ async function betweenMarks(request: WindowRequest, manifest: ContinuousManifest
   );
   for (const flaw of backup.flaws) onNote({ type: "flaw", flaw });
   const { timeline } = backup;
-  const needs = { buckets: [bucket], acceptLoss };
+  const isMissing = (name: string, mark: Mark): boolean =>
+    !backup.stateAt(mark).buckets.some((each) => each.name === name);
+  const needs = { buckets: [bucket], isMissing, acceptLoss };
   const first = timeline.until(from, { role: "from", ...needs });
   const last = timeline.from(end, { role: "to", ...needs }, first.step);
   const fromMs = from.ms ?? Math.ceil(first.secondMs);

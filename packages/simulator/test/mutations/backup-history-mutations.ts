@@ -144,4 +144,11 @@ export const BACKUP_HISTORY_MUTATIONS: readonly Mutation[] = [
       "args: [backup, /backup, --whole-cluster, --follow]",
     ),
   ),
+  bug(
+    "only silent nodes",
+    "an undo takes an unknown bucket for empty",
+    TIMELINE,
+    "needs.isMissing?.(name, mark)",
+    "false",
+  ),
 ];

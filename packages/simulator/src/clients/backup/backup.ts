@@ -109,8 +109,12 @@ function checkMark(
   writers: ItemWriters,
   { bucket, history }: RunFacts,
 ): Violation[] {
+  const { incompleteBuckets } = mark.told;
+  // An incomplete mark may lack a new bucket that only the silent nodes know (docs/reference/backup.md).
+  const mayBeUnknown = (name: string): boolean =>
+    incompleteBuckets.length > 0 && !mark.buckets.some((each) => each.name === name);
   const check = (name: string, rule: (contents: Contents) => Violation[]): Violation[] =>
-    mark.told.incompleteBuckets.includes(name) ? [] : rule(contentsIn(rows, name));
+    incompleteBuckets.includes(name) || mayBeUnknown(name) ? [] : rule(contentsIn(rows, name));
   const { timesMinted } = cluster.watch;
   return [
     ...check(bucket.name, (contents) => checkSavedHistory(history, timesMinted, contents, mark)),

@@ -19,6 +19,8 @@ import { decodeRow } from "./saved-rows.ts";
 /** A state that the nodes have offered for a restore. */
 export interface OfferedMark extends MarkTimes {
   readonly told: BackupMark;
+  /** The buckets that its answer has listed. */
+  readonly buckets: readonly Bucket[];
   /** When the call that has brought it was sent. */
   readonly askedMs: number;
 }
@@ -104,7 +106,7 @@ export class CursorWatch {
     const { buckets } = answer;
     this.#log(answer);
     for (const { node } of answer.gaps) this.#unreadMs.set(node, this.#nowMs);
-    const mark = answer.mark && this.#noteMark(answer.mark, askedMs);
+    const mark = answer.mark && this.#noteMark(answer.mark, buckets, askedMs);
     if (mark?.told.incompleteBuckets.length === 0) {
       const { firstMs: sinceMs } = mark;
       const hasReadAll = [...this.#unreadMs.values()].every((atMs) => atMs < sinceMs);
@@ -139,14 +141,20 @@ export class CursorWatch {
   }
 
   /** The times of a mark are those of some node's clock, which may be wrong. */
-  #noteMark(told: BackupMark, askedMs: number): OfferedMark {
+  #noteMark(told: BackupMark, buckets: readonly Bucket[], askedMs: number): OfferedMark {
     const { world, cluster } = this.#harness;
     const nowMs = world.time.monotonicMs();
     const originMs = world.time.nowMs() - nowMs;
     const offsetsMs = [...cluster.nodes, ...cluster.gone].flatMap((n) => [...n.clock.offsetsMs]);
     const firstMs = told.firstMs - originMs - Math.max(...offsetsMs) - 1;
     const secondMs = Math.min(nowMs, told.secondMs - originMs - Math.min(...offsetsMs) + 1);
-    this.#marks.set(`${told.firstMs} ${told.secondMs}`, { told, firstMs, secondMs, askedMs });
+    this.#marks.set(`${told.firstMs} ${told.secondMs}`, {
+      told,
+      buckets,
+      firstMs,
+      secondMs,
+      askedMs,
+    });
     this.#harness.count("backup mark", told.incompleteBuckets.length === 0 ? "whole" : "partial");
     return this.offerOf(told);
   }

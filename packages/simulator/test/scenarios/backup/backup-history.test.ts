@@ -162,3 +162,32 @@ it("a backup whose first base never fits on its volume has a rising lag", async 
   const { followers } = await harness.until(new BackupCalls(harness).ask("getStatus", {}));
   expect(followers.find(({ hasMark }) => !hasMark)!.lagMs).toBeGreaterThan(30_000);
 });
+
+it("an undo does not take a bucket for empty that only silent nodes knew", async () => {
+  story = await BackupStory.begin(1, 3);
+  const { harness, machine: follower } = story;
+  const { cluster, world } = harness;
+  const others = cluster.nodes.slice(0, 2);
+  await harness.until(story.store.dropBucket("notes"));
+  await story.settle();
+  follower.kill();
+  cluster.splitNetwork(["n1", "n2"], ["n3"]);
+  await harness.createBucket("notes", "lww");
+  await story.write("notes", "good");
+  for (const node of others) node.crash();
+  cluster.healNetwork();
+  follower.start();
+  expect(await story.until(() => follower.marks.at(-1)!.incompleteBuckets.length > 0)).toBe(true);
+  const from = momentAt(follower.marks.at(-1)!.secondMs);
+  for (const node of others) cluster.bringUp(node);
+  await world.run(5_000);
+  await story.write("notes", "wrong");
+  await story.settle();
+  const fault = await story.undo("notes", from);
+  expect(await story.read("notes", "good")).toBe("v1");
+  expect(fault).toMatchObject({
+    type: "incompleteMark",
+    buckets: ["notes"],
+    whole: { incompleteBuckets: [] },
+  });
+});

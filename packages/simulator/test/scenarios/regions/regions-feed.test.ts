@@ -81,7 +81,7 @@ it("a consumer that stops within a page gets no older value on the other side of
   const open = async (region: string) => {
     const options = { name: region, world, cluster, random: world.random, region };
     const { store } = await SdkProcess.start({ ...options, storeOptions: { timeoutMs: 5_000 } });
-    return store.bucket<number>(bucket, { merge: (values) => Math.max(...values) });
+    return store.bucket<number>(bucket, { merge: (a, b) => Math.max(a, b) });
   };
   const [eu, us] = [await open("eu"), await open("us")];
   let saved = await world.until(us.feedCursor(), 60_000);

@@ -128,6 +128,13 @@ export const BACKUP_CHANGE_MUTATIONS: readonly Mutation[] = [
     "[]",
   ),
   bug(
+    "a delayed mark",
+    "a delayed mark vouches for a bucket that is back",
+    CHANGES,
+    "old.dropped === true",
+    "false",
+  ),
+  bug(
     "takes a name",
     "a new bucket gets the rows of a dropped one",
     ANSWERS,

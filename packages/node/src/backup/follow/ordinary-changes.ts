@@ -128,12 +128,17 @@ async function learnBuckets(
   );
   const catalog = new BucketCatalog();
   catalog.merge(buckets.entries());
-  const { adopted } = catalog.merge(definitionsFromWire(progress.buckets));
+  const before = definitionsFromWire(progress.buckets);
+  const { adopted } = catalog.merge(before);
   catalog.hideLinearizableNames(new Set(round.ring.record.linearizable?.map(({ name }) => name)));
-  const before = progress.buckets.length;
+  const known = new Map(before.map((each) => [each.name, each]));
+  const isNew = ({ name, generation }: Bucket): boolean => {
+    const old = known.get(name);
+    return old === undefined || old.dropped === true || old.generation !== generation;
+  };
   progress.buckets = catalog.entries().map(bucketToWire);
   // A goal that was reached before says nothing about a bucket that was not known then.
-  if (progress.buckets.length > before) progress.readyMs = 0;
+  if (catalog.list().some(isNew)) progress.readyMs = 0;
   return { catalog, isCursorAhead: adopted.length > 0 };
 }
 

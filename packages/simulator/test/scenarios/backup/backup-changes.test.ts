@@ -403,6 +403,28 @@ it("a mark does not vouch for a bucket whose last write only unread nodes have",
   expect(fromBinary(BackupCursorSchema, cursor).ordinary!.readyWithout).toEqual([]);
 });
 
+it("a delayed mark does not vouch for a bucket that was created again behind a cut", async () => {
+  await begin();
+  await done(buckets().drop(create(DropBucketRequestSchema, { name: "story" })));
+  await atWholeMark();
+  scenario.isolate("n3");
+  const { operators, clients } = node("n1");
+  await done(
+    operators.createBucket(create(CreateBucketRequestSchema, { bucket: { name: "story" } })),
+  );
+  // More than one page.
+  for (const key of "abcd") {
+    const put = { bucket: "story", key: encodeUtf8(key), value: new Uint8Array(600_000) };
+    expect(isFailure(await done(clients.put(create(PutRequestSchema, put))))).toBe(false);
+  }
+  const { mark } = await next("n3");
+  // The cursor keeps this time while linearizable rows delay the mark.
+  const delayed = fromBinary(BackupCursorSchema, cursor);
+  delayed.ordinary!.readyMs = mark!.firstMs;
+  cursor = toBinary(BackupCursorSchema, delayed);
+  expect(await atWholeMark("n1")).toHaveLength(4);
+});
+
 const SINGLE = { bucket: { n: 1, r: 1, w: 1, rMin: 1, wMin: 1 }, ...COLLECTING };
 const KEYS = [..."abcdefghijkl"];
 

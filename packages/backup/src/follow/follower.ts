@@ -219,13 +219,13 @@ export class Follower {
       const { users, revoked } = await this.#stop.race(listUsers(cluster));
       writer.catalog = withUsers(writer.catalog, users, revoked);
     });
-    await this.#writeStep(writer, mark);
+    await this.#writeStep(writer, { ...mark, unreadNodes: unread.length || undefined });
     this.#markedMs = this.#clock.monotonicMs();
     onEvent({ event: "mark", mark, unread });
     if (!more) await this.#stop.pause(this.#limits.markPauseMs);
   }
 
-  #writeStep(writer: LogWriter, mark?: BackupMark): Promise<void> {
+  #writeStep(writer: LogWriter, mark?: Omit<Mark, "step">): Promise<void> {
     return this.#patiently(async () => {
       this.#warnIfFilling(await this.#upkeep.reserve.check(writer.pendingBytes));
       await writer.writeStep(mark);

@@ -1,6 +1,6 @@
 import { randomBytes, toHex } from "@coterie/core";
 import type { Bucket } from "@coterie/wire";
-import type { BackupMark, ReadBackupChangesResponse } from "@coterie/wire/internal";
+import type { ReadBackupChangesResponse } from "@coterie/wire/internal";
 import { raiseFormat } from "../files/manifest-file.ts";
 import { bytesOfKey, ChangedKeys, type SortedKeys } from "../files/sorted-keys.ts";
 import { isWhole, type Mark } from "../model/mark.ts";
@@ -121,7 +121,7 @@ export class LogWriter {
   }
 
   /** Writes the answers since the last step. */
-  async writeStep(mark?: Omit<BackupMark, "$typeName">): Promise<void> {
+  async writeStep(mark?: Omit<Mark, "step">): Promise<void> {
     const step = this.#end!.last + 1;
     const keys = this.#changed.sorted(step);
     const isLarge = (): boolean =>
@@ -130,8 +130,8 @@ export class LogWriter {
     const whole = withGroups(this.catalog, groupedBucketsOf(keys));
     const marks: Mark[] = [];
     if (mark !== undefined) {
-      const { firstMs, secondMs, epoch, incompleteBuckets } = mark;
-      marks.push({ step, firstMs, secondMs, epoch, incompleteBuckets });
+      const { firstMs, secondMs, epoch, incompleteBuckets, unreadNodes } = mark;
+      marks.push({ step, firstMs, secondMs, epoch, incompleteBuckets, unreadNodes });
     }
     const { catalog, ...content } = this.#isCompact
       ? await this.#compact(whole, marks)

@@ -36,6 +36,8 @@ export interface PlainManifest extends BackupIdentity, Definitions {
   readonly incompletePartitions: readonly number[];
   /** The buckets of these writes. */
   readonly incompleteBuckets: readonly string[];
+  /** As in `Mark`. */
+  readonly unreadNodes?: number;
   /** The linearizable buckets of which no cut could be taken. Undefined if none was tried. */
   readonly uncutBuckets?: readonly string[] | undefined;
   /** Sorted files whose rows replace those of `files`, and of earlier ones in this list. */

@@ -10,6 +10,8 @@ export interface Mark {
   readonly epoch: number;
   /** The buckets that the mark does not vouch for. */
   readonly incompleteBuckets: readonly string[];
+  /** How many owners could not be read, if any. They may have known more buckets. Release 0.6.0 does not tell it. */
+  readonly unreadNodes?: number | undefined;
   /** Its time does not lead to it alone, so messages must name its step. Only `Timeline` sets this. */
   readonly sharesTime?: true;
 }

@@ -27,10 +27,11 @@ export class PlainBackup implements Backup {
   readonly #lost: readonly LostFile[];
 
   private constructor(directory: Directory, manifest: PlainManifest, lost: readonly LostFile[]) {
-    const { begunAt, endedAt, epoch = 0, incompleteBuckets } = manifest;
+    const { begunAt, endedAt, epoch = 0, incompleteBuckets, unreadNodes } = manifest;
     // A backup that waits for nodes does not tell when it has read its last row.
     const secondMs = endedAt === undefined ? directory.machine.clock.nowMs() : timeOfText(endedAt);
-    const mark = { step: 0, firstMs: timeOfText(begunAt), secondMs, epoch, incompleteBuckets };
+    const firstMs = timeOfText(begunAt);
+    const mark = { step: 0, firstMs, secondMs, epoch, incompleteBuckets, unreadNodes };
     this.directory = directory;
     this.manifest = manifest;
     this.timeline = new Timeline([mark], []);

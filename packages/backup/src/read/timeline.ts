@@ -1,23 +1,17 @@
 import { BackupError, type Fault } from "../model/backup-error.ts";
-import {
-  type Gap,
-  isWhole,
-  type Mark,
-  type Moment,
-  type MomentRole,
-  type NamedTime,
-} from "../model/mark.ts";
+import type { Gap, Mark, Moment, MomentRole, NamedTime } from "../model/mark.ts";
 
 /** What a command needs of a mark. */
 export interface MarkNeeds {
   readonly role: MomentRole;
   /** Undefined: all buckets. */
   readonly buckets?: readonly string[] | undefined;
-  /**
-   * For a command that takes a missing bucket for an empty one. Only a whole mark vouches for that, because the nodes
-   * that another mark could not read may have known the bucket.
-   */
-  readonly isMissing?: (bucket: string, mark: Mark) => boolean;
+  /** For a command that takes a missing bucket for an empty one. Nodes that a mark could not read may have known it. */
+  readonly absence?: {
+    isMissing(mark: Mark): boolean;
+    /** Whether the mark would have the bucket if it had any writes. */
+    isSure(mark: Mark): boolean;
+  };
   /** Takes a mark that does not vouch for these buckets. */
   readonly acceptLoss?: boolean | undefined;
 }
@@ -143,15 +137,13 @@ export class Timeline {
   }
 
   #vouched(mark: Mark, needs: MarkNeeds): Mark {
-    const { role, acceptLoss } = needs;
+    const { role, absence, acceptLoss } = needs;
     const isNeeded = (name: string): boolean => needs.buckets?.includes(name) ?? true;
-    const unknown = (needs.buckets ?? []).filter(
-      (name) => !isWhole(mark) && needs.isMissing?.(name, mark),
-    );
-    const buckets = unknown.length > 0 ? unknown : mark.incompleteBuckets.filter(isNeeded);
+    const isUnknown = absence !== undefined && !absence.isSure(mark) && absence.isMissing(mark);
+    const buckets = isUnknown ? (needs.buckets ?? []) : mark.incompleteBuckets.filter(isNeeded);
     if (buckets.length === 0 || acceptLoss) return this.named(mark);
     const vouches = (each: Mark): boolean =>
-      unknown.length > 0 ? isWhole(each) : !each.incompleteBuckets.some(isNeeded);
+      isUnknown ? absence.isSure(each) : !each.incompleteBuckets.some(isNeeded);
     const whole =
       role === "to"
         ? this.marks.find((each) => each.step > mark.step && vouches(each))

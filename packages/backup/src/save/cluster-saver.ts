@@ -336,9 +336,11 @@ export class ClusterSaver {
   }
 
   async #save(more: Partial<Checkpoint>): Promise<void> {
+    const unreadNodes = Math.max(this.#unread.size, this.#checkpoint.unreadNodes ?? 0);
     this.#checkpoint = {
       ...this.#checkpoint,
       ...more,
+      ...(unreadNodes > 0 && { unreadNodes }),
       epoch: this.#epoch,
       hasFences: this.#hasFences,
       ...(this.#generations.size > 0 && { generations: [...this.#generations] }),

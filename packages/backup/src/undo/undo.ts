@@ -66,13 +66,17 @@ const MARGIN_MS = 1_000;
 export interface Target {
   readonly clusterId: string;
   readonly listed: ListBucketsResponse;
+  /** How many owners the smallest region has. A write there has no more copies. */
+  readonly fewestOwners: number;
 }
 
 export async function findTarget(cluster: Cluster): Promise<Target> {
   const { clusterId, nodes } = await cluster.ask("getStatus", {});
   const owners = nodes.filter(({ owner }) => owner);
   cluster.meet(clusterId, owners);
-  return { clusterId: toHex(clusterId), listed: await cluster.ask("listBuckets", {}) };
+  const sizes = owners.map(({ region }) => owners.filter((each) => each.region === region).length);
+  const listed = await cluster.ask("listBuckets", {});
+  return { clusterId: toHex(clusterId), listed, fewestOwners: Math.min(...sizes) };
 }
 
 /**
@@ -83,11 +87,13 @@ export class Undo {
   readonly #parts: UndoParts;
   readonly #clusterId: string;
   readonly #listed: ListBucketsResponse;
+  readonly #fewestOwners: number;
 
-  constructor(parts: UndoParts, { clusterId, listed }: Target) {
+  constructor(parts: UndoParts, { clusterId, listed, fewestOwners }: Target) {
     this.#parts = parts;
     this.#clusterId = clusterId;
     this.#listed = listed;
+    this.#fewestOwners = fewestOwners;
   }
 
   bucketOfBackup({ path }: Directory, { clusterId }: Manifest, name: string): LiveBucket {
@@ -125,12 +131,13 @@ export class Undo {
   async draft(request: UndoRequest): Promise<Draft> {
     const { machine, cluster, patienceMs, onNote } = this.#parts;
     const { directory, manifest, bucket } = request;
-    const { name, generation } = bucket.definition;
+    const { name, generation, w, wLowest, wMin } = bucket.definition;
     const chosen = new ChosenKeys(name, request.keys, machine.codecs);
     const nowMs = await this.#clusterMs();
     const window = await openWindow({
       ...request,
       ...{ bucket: name, nowMs, cluster, listed: this.#listed, patienceMs, onNote },
+      copies: Math.min(wLowest || w, wMin, this.#fewestOwners),
       isChosen: (row) => chosen.has(row),
     });
     if (request.isUnseen) refuseWide(window);

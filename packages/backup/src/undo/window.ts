@@ -21,11 +21,11 @@ import type {
   Manifest,
   PlainManifest,
 } from "../model/manifest.ts";
-import type { Mark, Moment, NamedTime } from "../model/mark.ts";
+import { isWhole, type Mark, type Moment, type NamedTime } from "../model/mark.ts";
 import type { OnNote } from "../model/note.ts";
 import type { Cluster } from "../ports/cluster.ts";
 import type { Directory } from "../ports/directory.ts";
-import type { OpenOptions } from "../read/backup.ts";
+import type { Backup, OpenOptions } from "../read/backup.ts";
 import { ContinuousBackup } from "../read/continuous-backup.ts";
 import { PlainBackup } from "../read/plain-backup.ts";
 import { type MarkNeeds, reaches, wholeUntilMs } from "../read/timeline.ts";
@@ -58,6 +58,8 @@ export interface WindowRequest {
   readonly directory: Directory;
   readonly manifest: Manifest;
   readonly bucket: string;
+  /** An acknowledged write of the bucket is on at least this many nodes. */
+  readonly copies: number;
   /** Whether a row is one of those to undo. */
   readonly isChosen: (row: Uint8Array) => boolean;
   readonly from: Moment | undefined;
@@ -90,17 +92,7 @@ function endOfWindow({ ms, lastMs = ms }: NamedTime, nowMs: number): number {
 }
 
 async function betweenMarks(request: WindowRequest, manifest: ContinuousManifest): Promise<Window> {
-  const {
-    directory,
-    from,
-    to: named,
-    nowMs,
-    bucket,
-    acceptLoss,
-    isChosen,
-    progress,
-    onNote,
-  } = request;
+  const { directory, from, to: named, nowMs, isChosen, progress, onNote } = request;
   if (from === undefined) throw new BackupError({ type: "noBeginning", path: directory.path });
   const to = named?.ms === undefined ? named : { ...named, ms: endOfWindow(named, nowMs) };
   if (to?.ms !== undefined && from.ms !== undefined && to.ms <= from.ms)
@@ -112,9 +104,7 @@ async function betweenMarks(request: WindowRequest, manifest: ContinuousManifest
   );
   for (const flaw of backup.flaws) onNote({ type: "flaw", flaw });
   const { timeline } = backup;
-  const isMissing = (name: string, mark: Mark): boolean =>
-    !backup.stateAt(mark).buckets.some((each) => each.name === name);
-  const needs = { buckets: [bucket], isMissing, acceptLoss };
+  const needs = needsOf(request, backup);
   const first = timeline.until(from, { role: "from", ...needs });
   const last = timeline.from(end, { role: "to", ...needs }, first.step);
   const fromMs = from.ms ?? Math.ceil(first.secondMs);
@@ -145,7 +135,7 @@ async function sinceBackup(request: WindowRequest, manifest: PlainManifest): Pro
   const backup = await PlainBackup.open(directory, manifest, { progress, acceptLoss }).finally(
     progress?.end,
   );
-  const needs: MarkNeeds = { role: "from", buckets: [bucket], acceptLoss };
+  const needs: MarkNeeds = { role: "from", ...needsOf(request, backup) };
   // This refuses any time, because a window that begins hours before it would undo good writes.
   backup.choose(from ?? to, needs);
   const mark = backup.timeline.until(undefined, needs);
@@ -196,6 +186,21 @@ async function waitForEnd(request: WindowRequest, to: Moment | undefined): Promi
     await sleep(timers, POLL_MS);
     await log.list();
   }
+}
+
+/** An undo deletes all keys of a bucket that its first mark lacks. */
+function needsOf(
+  { bucket, copies, acceptLoss }: WindowRequest,
+  backup: Backup,
+): Omit<MarkNeeds, "role"> {
+  return {
+    buckets: [bucket],
+    absence: {
+      isMissing: (mark) => !backup.stateAt(mark).buckets.some(({ name }) => name === bucket),
+      isSure: (mark) => isWhole(mark) && (mark.unreadNodes ?? 0) < copies,
+    },
+    acceptLoss,
+  };
 }
 
 /** `mark` begins the window. */

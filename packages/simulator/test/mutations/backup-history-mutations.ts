@@ -148,7 +148,21 @@ export const BACKUP_HISTORY_MUTATIONS: readonly Mutation[] = [
     "only silent nodes",
     "an undo takes an unknown bucket for empty",
     TIMELINE,
-    "needs.isMissing?.(name, mark)",
+    "absence.isMissing(mark)",
     "false",
+  ),
+  bug(
+    "only silent nodes",
+    "an undo trusts a mark that knows no bucket",
+    "backup/undo/window.js",
+    "(mark.unreadNodes ?? 0) < copies",
+    "true",
+  ),
+  bug(
+    "one silent node",
+    "an undo of a new bucket needs all nodes",
+    "backup/undo/window.js",
+    "(mark.unreadNodes ?? 0) < copies",
+    "!mark.unreadNodes",
   ),
 ];

@@ -1,6 +1,7 @@
 import {
   type Backup,
   BackupError,
+  type Directory,
   type Fault,
   findTarget,
   type Mark,
@@ -154,9 +155,14 @@ export class BackupStory {
   }
 
   /** Does what `coterie undo --yes` does. Returns the fault if it is refused. */
-  async undo(name: StoryBucket, from: Moment, to?: Moment): Promise<Fault | undefined> {
+  async undo(
+    name: StoryBucket,
+    from: Moment | undefined,
+    to?: Moment,
+    directory: Directory = this.machine.directory(),
+  ): Promise<Fault | undefined> {
     try {
-      await this.harness.until(this.#undo(name, from, to));
+      await this.harness.until(this.#undo(directory, name, from, to));
       return undefined;
     } catch (error) {
       if (!(error instanceof BackupError)) throw error;
@@ -168,8 +174,12 @@ export class BackupStory {
     this.harness.blame("history", undefined, detail);
   }
 
-  async #undo(name: string, from: Moment, to: Moment | undefined): Promise<void> {
-    const directory = this.machine.directory();
+  async #undo(
+    directory: Directory,
+    name: string,
+    from: Moment | undefined,
+    to: Moment | undefined,
+  ): Promise<void> {
     const { machine } = directory;
     const cluster = new BackupCalls(this.harness);
     const ignore = (): void => {};

@@ -1,6 +1,6 @@
 // How a continuous backup chooses and keeps its moments. Each episode also checks the history by itself.
-import { diskError, type Faults } from "@coterie/backup/internal";
-import { afterEach, beforeEach, expect, it } from "vitest";
+import { diskError, type Faults, saveCluster } from "@coterie/backup/internal";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { BackupCalls } from "../../../src/clients/backup/backup-calls.ts";
 import { BackupMachine } from "../../../src/clients/backup/backup-machine.ts";
 import {
@@ -163,31 +163,78 @@ it("a backup whose first base never fits on its volume has a rising lag", async 
   expect(followers.find(({ hasMark }) => !hasMark)!.lagMs).toBeGreaterThan(30_000);
 });
 
-it("an undo does not take a bucket for empty that only silent nodes knew", async () => {
+/** Leaves only n3 up, which has missed that "notes" was created again and got a key. */
+async function hideNewBucket(dropped: readonly string[]): Promise<() => Promise<void>> {
   story = await BackupStory.begin(1, 3);
-  const { harness, machine: follower } = story;
+  const { harness } = story;
   const { cluster, world } = harness;
   const others = cluster.nodes.slice(0, 2);
-  await harness.until(story.store.dropBucket("notes"));
+  for (const name of dropped) await harness.until(story.store.dropBucket(name));
   await story.settle();
-  follower.kill();
+  story.machine.kill();
   cluster.splitNetwork(["n1", "n2"], ["n3"]);
   await harness.createBucket("notes", "lww");
   await story.write("notes", "good");
   for (const node of others) node.crash();
   cluster.healNetwork();
-  follower.start();
-  expect(await story.until(() => follower.marks.at(-1)!.incompleteBuckets.length > 0)).toBe(true);
-  const from = momentAt(follower.marks.at(-1)!.secondMs);
-  for (const node of others) cluster.bringUp(node);
   await world.run(5_000);
+  return async () => {
+    for (const node of others) cluster.bringUp(node);
+    await world.run(5_000);
+  };
+}
+
+async function nextMoment() {
+  const { machine: follower, nowMs } = story;
+  if (follower.process === undefined) follower.start();
+  expect(await story.until(() => follower.marks.at(-1)!.firstMs > nowMs)).toBe(true);
+  return momentAt(follower.marks.at(-1)!.secondMs);
+}
+
+describe.each([
+  ["among others", ["notes"]],
+  ["as the only one", ["notes", "carts", "accounts"]],
+])("a bucket that only silent nodes knew, %s", (_, dropped) => {
+  const REFUSAL = { type: "incompleteMark", buckets: ["notes"] };
+
+  it("is not emptied by an undo", async () => {
+    const bringBack = await hideNewBucket(dropped);
+    const { step } = (await story.open()).timeline.newest;
+    const from = await nextMoment();
+    await bringBack();
+    await story.write("notes", "wrong");
+    await story.settle();
+    const fault = await story.undo("notes", from);
+    expect(await story.read("notes", "good")).toBe("v1");
+    expect(fault).toMatchObject({ ...REFUSAL, whole: { step } });
+  });
+
+  it("is not emptied by an undo from a plain backup", async () => {
+    const bringBack = await hideNewBucket(dropped);
+    const { harness } = story;
+    const directory = new BackupMachine(harness).directory();
+    const silent = { onNote() {}, onProgress() {}, onContinue() {} };
+    const cluster = new BackupCalls(harness);
+    await harness.until(
+      saveCluster({ cluster, directory, acceptLoss: true, once: false, ...silent }),
+    );
+    await bringBack();
+    const fault = await story.undo("notes", undefined, undefined, directory);
+    expect(await story.read("notes", "good")).toBe("v1");
+    expect(fault).toMatchObject(REFUSAL);
+  });
+});
+
+it("one silent node does not keep an undo from emptying a new bucket", async () => {
+  story = await BackupStory.begin(1, 3);
+  const { harness } = story;
+  await harness.until(story.store.dropBucket("notes"));
+  await story.settle();
+  harness.cluster.nodes[2]!.crash();
+  const from = await nextMoment();
+  await harness.createBucket("notes", "lww");
   await story.write("notes", "wrong");
   await story.settle();
-  const fault = await story.undo("notes", from);
-  expect(await story.read("notes", "good")).toBe("v1");
-  expect(fault).toMatchObject({
-    type: "incompleteMark",
-    buckets: ["notes"],
-    whole: { incompleteBuckets: [] },
-  });
+  expect(await story.undo("notes", from)).toBeUndefined();
+  expect(await story.read("notes", "wrong")).toBeUndefined();
 });

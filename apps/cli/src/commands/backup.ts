@@ -285,6 +285,11 @@ async function backUpCluster(
   } else if (unread.size > 0 && !manifest.uncutBuckets?.length) {
     const why = "the other nodes have all that was acknowledged with the W of its bucket";
     note(terminal, `not read for some time: ${nodes}. The backup is complete: ${why}`);
+    if (unread.size > 1)
+      note(
+        terminal,
+        "warning: a new bucket is missing if only the unread nodes know it. Back up again when they answer",
+      );
   }
   for (const gap of linearizableGapsInWords(manifest)) note(terminal, gap);
 }

@@ -134,6 +134,7 @@ export const BACKUP_CHANGE_MUTATIONS: readonly Mutation[] = [
     "old.dropped === true",
     "false",
   ),
+  bug("started alone", "a mark has no first time", ANSWERS, "!isTimeless", "true"),
   bug(
     "takes a name",
     "a new bucket gets the rows of a dropped one",

@@ -91,8 +91,10 @@ export class BackupChanges {
     if (linearizable.type === "expired") return expired(linearizable.reason);
     const { epoch } = cluster.ring.record;
     const wholes = [ordinary?.whole ?? [], linearizable.whole ?? []].flat();
+    // A node that has started alone does not know the time. The next page cuts again. A plain backup needs no time.
+    const isTimeless = linearizable.whole?.firstMs === 0 && !onlyLinearizable;
     const mark =
-      wantsMark && linearizable.whole !== undefined
+      wantsMark && linearizable.whole !== undefined && !isTimeless
         ? {
             firstMs: Math.floor(Math.min(...wholes.map(({ firstMs }) => firstMs))),
             secondMs: Math.ceil(clockCheck.latestMs),

@@ -425,6 +425,20 @@ it("a delayed mark does not vouch for a bucket that was created again behind a c
   expect(await atWholeMark("n1")).toHaveLength(4);
 });
 
+it("a node that has started alone leaves no mark without a first time", async () => {
+  await begin();
+  await done(node("n1").operators.createBucket(create(CreateBucketRequestSchema, TILL)));
+  await atWholeMark();
+  scenario.crash("n2", "n3");
+  await restartAfter("n1");
+  const pages = [await next()];
+  for (const id of ["n2", "n3"]) await scenario.start(id);
+  await scenario.run(4_000);
+  pages.push(await next(), await next());
+  expect(pages.map(({ mark }) => mark?.firstMs)).not.toContain(0);
+  expect(pages.at(-1)!.mark).toMatchObject({ incompleteBuckets: [] });
+});
+
 const SINGLE = { bucket: { n: 1, r: 1, w: 1, rMin: 1, wMin: 1 }, ...COLLECTING };
 const KEYS = [..."abcdefghijkl"];
 

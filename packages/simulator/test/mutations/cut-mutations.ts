@@ -105,4 +105,14 @@ export const CUT_MUTATIONS: readonly Mutation[] = [
       "isOneRound(0, 0)",
     ),
   ),
+  mutationShownBy(
+    onNodes("a backup goes on when a region that it has never seen is the home of a bucket"),
+    "cut: a new home ends the cursor",
+    edit(LAYOUTS, "return witnesses.every(", "return false && witnesses.every("),
+  ),
+  mutationShownBy(
+    onNodes("a cursor expires if a new home loses its journals within its first cut"),
+    "cut: a new home has no witnesses for its first rows",
+    edit(LAYOUTS, "round.addWitnesses(members)", "void 0"),
+  ),
 ];

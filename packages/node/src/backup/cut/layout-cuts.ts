@@ -231,6 +231,8 @@ export class LayoutCuts {
     const read = new Set([...new Set(due.map(({ name }) => name))].slice(0, keys.length));
     const waiting = new Set(due.filter(({ name }) => !read.has(name)));
     round.pass(entries, (entry) => waiting.has(entry));
+    // The backup keeps these rows even if the rest of the cut is lost.
+    if (this.#isHomeNew(round)) round.addWitnesses(members);
     const rows = keys
       .filter(wasHeld)
       .map(({ row, state }) => create(BackupRowSchema, { row, ...asRow({ row }, state) }));
@@ -271,9 +273,8 @@ export class LayoutCuts {
     nodes: readonly NodeId[],
   ): boolean {
     const { ring, layout } = this.#target;
-    const { home = "all" } = layout;
-    const elsewhere = home === "all" ? [] : ring.regions.filter((region) => region !== home);
-    const witnesses = round.witnesses.filter(({ witnessIn }) => !elsewhere.includes(witnessIn!));
+    if (this.#isHomeNew(round)) return true;
+    const witnesses = round.witnesses.filter(({ witnessIn }) => !this.#isElsewhere(witnessIn));
     const whole = witnesses.filter(({ isLost }) => !isLost);
     const late = whole.filter(({ isLate }) => isLate).map(({ id }) => id);
     // The base has keys of late primaries only if these share them with an early one.
@@ -292,6 +293,21 @@ export class LayoutCuts {
     for (let partition = 0; partition < ring.record.partitions; partition++)
       if (!this.#home.writeGroups(partition, layout.n).every(tells)) return false;
     return true;
+  }
+
+  /** Whether the home has joined the cluster since the last cut. Then the backup has none of its keys yet. */
+  #isHomeNew({ witnesses, ring }: BackupRound): boolean {
+    // A new region may have taken the name that the home had at that cut.
+    return witnesses.every(
+      ({ id, witnessIn }) =>
+        this.#isElsewhere(witnessIn) && this.#isElsewhere(ring.regionOf(id) ?? witnessIn),
+    );
+  }
+
+  #isElsewhere(region: string | undefined): boolean {
+    const { ring, layout } = this.#target;
+    const { home = "all" } = layout;
+    return home !== "all" && region !== home && ring.regions.includes(region!);
   }
 
   #areMajorities(nodes: readonly NodeId[]): boolean {

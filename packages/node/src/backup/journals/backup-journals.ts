@@ -184,6 +184,11 @@ export class BackupRound {
     return this.#progress.nodes.filter(({ witnessIn }) => witnessIn !== undefined);
   }
 
+  addWitnesses(nodes: readonly NodeId[]): void {
+    for (const node of this.#progress.nodes)
+      if (nodes.includes(node.id)) node.witnessIn ??= this.ring.regionOf(node.id);
+  }
+
   /** What has happened to the witnesses, for a cursor that expires. */
   get losses(): string {
     const lost = this.witnesses.filter(({ isLost }) => isLost).map(({ id }) => id);

@@ -26,6 +26,7 @@ import { SdkProcess } from "../../../src/clients/sdk-process.ts";
 import { nextSenderOf } from "../../../src/cluster/transaction-steps.ts";
 import type { Message } from "../../../src/recording/messages.ts";
 import { Scenario, type ScenarioOptions } from "../../../src/scenario/scenario.ts";
+import { operatorAt, until } from "../ring-changes/ring-operator.ts";
 
 interface Account {
   readonly amount: number;
@@ -385,6 +386,35 @@ it("a base has no linearizable key that can be dropped before a journal names it
   });
   expect(saved.size).toBe(0);
   await expectAllMoney(1);
+});
+
+/** After a whole mark, a region joins, and becomes the home of a new bank. */
+async function moveToNewRegion(bytes: number): Promise<void> {
+  await begin({ regions: { eu: 3 }, spares: { ap: 3 } });
+  for (const name of ["bank", "story"]) await done(store.dropBucket(name));
+  follows = true;
+  await saveBase();
+  await untilWholeMark();
+  const join = { nodes: ["ap1", "ap2", "ap3"], region: "ap" };
+  const operator = operatorAt(scenario, via);
+  await operator.begin({ change: { case: "join", value: join } });
+  await until(scenario, operator, ({ id }) => id === "");
+  bank = store.bucket<Account>("branch", { mode: "linearizable", home: "ap" });
+  for (const key of KEYS) await done(bank.put(key, account(100, bytes)));
+}
+
+it("a backup goes on when a region that it has never seen is the home of a bucket", async () => {
+  await moveToNewRegion(0);
+  await expectAllMoney(2);
+});
+
+it("a cursor expires if a new home loses its journals within its first cut", async () => {
+  await moveToNewRegion(500_000);
+  for (let pages = 0; pages < 20 && saved.size === 0; pages++) await next(ask(5_000));
+  expect(saved.size).toBeGreaterThan(0);
+  expect(saved.size).toBeLessThan(KEYS.length);
+  await scenario.run(15_000);
+  expect(await done(ask())).toMatchObject({ code: Error_Code.CURSOR_EXPIRED });
 });
 
 function putSeven(node: string): Promise<unknown> {

@@ -8,6 +8,8 @@ import {
   AmendRingChangeRequest_Order,
   AmendRingChangeRequestSchema,
   type BackupRow,
+  BucketMode,
+  CreateBucketRequestSchema,
   create,
   Encoding,
   Error_Code,
@@ -399,7 +401,10 @@ async function moveToNewRegion(bytes: number): Promise<void> {
   const operator = operatorAt(scenario, via);
   await operator.begin({ change: { case: "join", value: join } });
   await until(scenario, operator, ({ id }) => id === "");
-  bank = store.bucket<Account>("branch", { mode: "linearizable", home: "ap" });
+  const bucket = { name: "branch", n: 3, mode: BucketMode.LINEARIZABLE, home: "ap" };
+  const created = operators().createBucket(create(CreateBucketRequestSchema, { bucket }));
+  expect(await done(created)).toMatchObject({ bucket });
+  bank = store.bucket<Account>("branch", { mode: "linearizable" });
   for (const key of KEYS) await done(bank.put(key, account(100, bytes)));
 }
 

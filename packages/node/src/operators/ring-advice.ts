@@ -44,6 +44,13 @@ export async function ringAdvice(
     rows + linearizableKeys > 0 ? id : [],
   );
   const atRisk = bucketsAtRisk(ring, { lost: withoutData, withKeys }, visible);
+  // This comes first, because gossip calls such an owner alive whenever it reaches this node.
+  const unnamed = lost.filter((id) => peers.nameFaultOf(id) !== undefined);
+  if (unnamed.length > 0) {
+    const text = `${nodesInWords(unnamed)} may be running: ${peers.nameFaultOf(unnamed[0]!)}. Repair DNS on the node that has answered, and ${RELEASED_WORDS.undecided}.`;
+    const others = lost.filter((id) => !unnamed.includes(id));
+    return create(RingAdviceSchema, { lost: others, withoutData, atRisk, text, undecided: true });
+  }
   const mayBeAlive = (id: NodeId): boolean =>
     peers.isUp(id) ||
     nodes.some((node) => node.id === id && ["alive", "suspect"].includes(node.state));
@@ -51,12 +58,6 @@ export async function ringAdvice(
   if (unsure.length > 0) {
     const text = `${nodesInWords(unsure)} may still be alive. Ask again in some seconds.`;
     return create(RingAdviceSchema, { lost, withoutData, atRisk, text, undecided: true });
-  }
-  const unnamed = lost.filter((id) => peers.nameFaultOf(id) !== undefined);
-  if (unnamed.length > 0) {
-    const text = `${nodesInWords(unnamed)} may be running: ${peers.nameFaultOf(unnamed[0]!)}. Repair DNS on the node that has answered, and ${RELEASED_WORDS.undecided}.`;
-    const others = lost.filter((id) => !unnamed.includes(id));
-    return create(RingAdviceSchema, { lost: others, withoutData, atRisk, text, undecided: true });
   }
   const whileNotStuck = recovering.length > 0 ? "running" : "none";
   const way = wayOut({

@@ -1,4 +1,4 @@
-import type { Clock, NodeId } from "@coterie/core";
+import { type Clock, type NodeId, sleep, type Timers } from "@coterie/core";
 import type { Era } from "@coterie/versions";
 import { SECOND_WRITE_MS } from "@coterie/versions/internal";
 import { Error_Code } from "@coterie/wire";
@@ -21,6 +21,7 @@ import {
 export interface ForwardingParts extends AskInEpochParts {
   readonly self: NodeId;
   readonly clock: Clock;
+  readonly timers: Timers;
   readonly peers: Pick<Peers, "call" | "lateness" | "canPass" | "longestRoundTripMs">;
   readonly cluster: Pick<Cluster, "ring">;
 }
@@ -49,6 +50,8 @@ interface Candidates<Kind extends RequestKind> {
   readonly isSpread?: boolean;
   /** How long a write stays at least with a node that is late. Default `SECOND_WRITE_MS`. */
   readonly writeMovesAfterMs?: number;
+  /** Whether a write wins or loses by its date. Then it waits as long after a connection has broken. */
+  readonly isOrderedByDate?: boolean;
 }
 
 interface Attempts<Kind extends RequestKind> {
@@ -75,7 +78,7 @@ const FAR_TRIPS = 3;
  * turns out to be late is not waited for, if a prompt one is left.
  */
 export async function askCoordinators<Kind extends RequestKind>(
-  { self, clock, cluster, peers, ringGossip }: ForwardingParts,
+  { self, clock, timers, cluster, peers, ringGossip }: ForwardingParts,
   { kind, request, target, isInDoubt }: Forwardable<Kind>,
   {
     nodes,
@@ -86,6 +89,7 @@ export async function askCoordinators<Kind extends RequestKind>(
     asFallback = false,
     isSpread = false,
     writeMovesAfterMs = SECOND_WRITE_MS,
+    isOrderedByDate = false,
   }: Candidates<Kind>,
 ): Promise<Attempts<Kind>> {
   const refusals: Failure[] = [];
@@ -94,6 +98,7 @@ export async function askCoordinators<Kind extends RequestKind>(
   const movesAfterMs = isRead(request) ? 0 : writeMovesAfterMs + valueKiB;
   /** The attempt at a late node, as long as no other attempt is in doubt. */
   let passed: Promise<Reply<Kind>> | undefined;
+  const repeatableAtMs = clock.monotonicMs() + SECOND_WRITE_MS;
   while (nodes.length > 0) {
     const node = nodes[0]!;
     const leftMs = target.deadlineMs - clock.monotonicMs();
@@ -111,6 +116,11 @@ export async function askCoordinators<Kind extends RequestKind>(
       ? asking
       : peers.lateness.unless(() => peers.canPass(node, nodes), asking, movesAfterMs));
     if (answer === undefined || answer === "lost") noteDoubt(answer ? undefined : asking);
+    if (answer === "lost" && isInDoubt && isOrderedByDate)
+      await sleep(
+        timers,
+        Math.max(0, Math.min(repeatableAtMs, target.deadlineMs) - clock.monotonicMs()),
+      );
     if (typeof answer !== "object") continue;
     const refusal = isFailure(answer) ? answer : refusalIn?.(answer, node);
     if (refusal === undefined) return { answer, refusals, isInDoubt };

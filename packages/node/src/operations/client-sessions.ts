@@ -23,7 +23,7 @@ import type { Relay } from "./relay.ts";
 
 export interface ClientSessionsParts
   extends ServingNode,
-    Pick<Core, "clock" | "timers" | "cluster" | "peers" | "startId"> {
+    Pick<Core, "clock" | "timers" | "cluster" | "peers" | "slowness" | "startId"> {
   readonly relay: Relay;
   readonly onFault: (error: unknown, doing: string) => void;
 }
@@ -59,6 +59,11 @@ export function clientSessions(parts: ClientSessionsParts): ClientSessions {
         const detail = `node ${cluster.self} hears none of its peers at present: nothing was done`;
         return reply(id, "error", failure(Error_Code.UNAVAILABLE, detail));
       }
+      // Released SDKs send some writes without a date, and may have had them carried out elsewhere meanwhile.
+      if (isUndated(body) && parts.slowness.hasJustWoken) {
+        const detail = `node ${cluster.self} has stood still, and cannot tell how old this write is: nothing was done`;
+        return reply(id, "error", failure(Error_Code.UNAVAILABLE, detail));
+      }
       // The call may have waited for its turn on the stream. A request without a deadline gets the node's default.
       const isLimited = timeoutMs > 0 && "timeoutMs" in value && value.timeoutMs > 0;
       const leftMs = isLimited ? timeoutMs : undefined;
@@ -91,6 +96,12 @@ export function clientSessions(parts: ClientSessionsParts): ClientSessions {
     },
     onFault: (error, call) => onFault(error, `answering a client's ${call.body.case}`),
   });
+}
+
+/** Linearizable writes, which name an epoch or a version, need no date. */
+function isUndated({ value }: ClientCall["body"]): boolean {
+  if (value === undefined || !("begunAtMs" in value) || value.begunAtMs !== 0) return false;
+  return "key" in value && !("sinceEpoch" in value) && !("ifVersion" in value);
 }
 
 function greet(

@@ -21,6 +21,8 @@ const LOOP_DEGRADED_MS = 500;
 const DISK_DEGRADED_MS = 1_000;
 /** Every process has shorter stalls. */
 const NOTABLE_MS = 100;
+/** Within this time after a stall, the process has read what its sockets hold. */
+const BACKLOG_MS = 250;
 
 /**
  * Measures how slow this node is: how late its timers fire (a blocked or paused event loop) and how long commits take.
@@ -32,6 +34,8 @@ export class SlownessMonitor {
   readonly #loop = new RecentPeak(WINDOW_MS);
   readonly #disk = new RecentPeak(WINDOW_MS);
   #timer: Timer | undefined;
+  #dueMs = Number.POSITIVE_INFINITY;
+  #wokeMs = Number.NEGATIVE_INFINITY;
   #commitBeganMs: number | undefined;
   #degraded: string | undefined;
   #stopped = false;
@@ -46,6 +50,7 @@ export class SlownessMonitor {
 
   stop(): void {
     this.#stopped = true;
+    this.#dueMs = Number.POSITIVE_INFINITY;
     this.#timer?.cancel();
   }
 
@@ -58,6 +63,12 @@ export class SlownessMonitor {
   get slownessMs(): number {
     const monotonicMs = this.#parts.clock.monotonicMs();
     return Math.max(this.#loop.at(monotonicMs), this.#diskMs(monotonicMs));
+  }
+
+  /** Whether this process has just stood still. What it reads now may have been sent long ago. */
+  get hasJustWoken(): boolean {
+    const monotonicMs = this.#parts.clock.monotonicMs();
+    return monotonicMs - this.#dueMs > NOTABLE_MS || monotonicMs - this.#wokeMs < BACKLOG_MS;
   }
 
   /** Follows the commit of a write that was handed to a shard, unless it follows another one already. */
@@ -79,10 +90,10 @@ export class SlownessMonitor {
 
   #sample(): void {
     const { clock, timers } = this.#parts;
-    const dueMs = clock.monotonicMs() + SAMPLE_INTERVAL_MS;
+    this.#dueMs = clock.monotonicMs() + SAMPLE_INTERVAL_MS;
     this.#timer = timers.after(SAMPLE_INTERVAL_MS, () => {
       const monotonicMs = clock.monotonicMs();
-      this.#judge(Math.max(0, monotonicMs - dueMs), monotonicMs);
+      this.#judge(Math.max(0, monotonicMs - this.#dueMs), monotonicMs);
       this.#sample();
     });
   }
@@ -93,6 +104,7 @@ export class SlownessMonitor {
     // The commit may only have waited for this event loop. That says nothing about the disk.
     if (lagMs > NOTABLE_MS) {
       if (this.#commitBeganMs !== undefined) this.#commitBeganMs += lagMs;
+      this.#wokeMs = monotonicMs;
       onLag(lagMs);
     }
     const loopMs = this.#loop.at(monotonicMs);

@@ -69,6 +69,7 @@ export class RequestPath {
     const timeoutMs = this.timeoutMs(request);
     const deadlineMs = this.#parts.clock.monotonicMs() + timeoutMs;
     const operation = KEY_OPERATIONS[kind];
+    if (operation.writes && forwarded === undefined) this.#date(request as AnyWrite);
     return this.#admit({ operation, request, deadlineMs, forwarded, span }, timeoutMs);
   }
 
@@ -158,15 +159,20 @@ export class RequestPath {
     }
     const routed = routedRequest(kind, request, destination.target);
     if (isForwarded) return router.takeForwarded(routed, forwarded.asFallback);
-    if (operation.writes) this.#fillInIdAndTime(request as AnyWrite);
+    if (operation.writes) this.#fillInId(request as AnyWrite);
     return needsDataTypes(routed) ? dataTypeRequests.answer(routed) : router.route(routed);
   }
 
-  /** Sets the operation id and the start time if the client has not. All attempts of the write then share them. */
-  #fillInIdAndTime(request: Pick<PutRequest, "begunAtMs" | "operationId">): void {
-    const { clockCheck, random } = this.#parts;
-    if (request.begunAtMs === 0) request.begunAtMs = clockCheck.latestMs;
-    if (request.operationId.length === 0) request.operationId = randomBytes(random, 16);
+  /** A write has begun when it arrives at the latest, however long it then waits here. */
+  #date(request: Pick<PutRequest, "begunAtMs">): void {
+    const { latestMs } = this.#parts.clockCheck;
+    // The clock of a node counts in whole milliseconds, and a client's date has a fraction.
+    if (request.begunAtMs === 0 || request.begunAtMs > latestMs + 1) request.begunAtMs = latestMs;
+  }
+
+  /** Sets the operation id if the client has not. All attempts of the write then share it. */
+  #fillInId(request: Pick<PutRequest, "operationId">): void {
+    if (request.operationId.length === 0) request.operationId = randomBytes(this.#parts.random, 16);
   }
 
   timeoutMs({ timeoutMs }: Pick<GetRequest, "timeoutMs">): number {

@@ -3,6 +3,7 @@ import {
   type HlcStamp,
   type HybridClock,
   laterStamp,
+  nextStamp,
   ZERO_STAMP,
 } from "@coterie/hybrid-clock";
 import { highestStamp, timeOfWrite, type Version, type VersionSet } from "@coterie/versions";
@@ -81,6 +82,9 @@ export function mintStamp(
     // Two writes of one client may begin in the same millisecond.
     const begun = { wallMs, logical: Math.floor((begunAtMs - wallMs) * LOGICAL_PER_MS) };
     if (compareStamps(begun, floor) > 0) return begun;
+    // The present time would be above that of writes which began after another attempt had succeeded.
+    const isDelayed = restamp === undefined && hybridClock.hasReached(begunAtMs + LATE_MS);
+    if (isDelayed && hybridClock.hasReached(floor.wallMs)) return nextStamp(floor);
   }
   let minted = hybridClock.mintAbove(floor);
   if (minted.type === "drift" && (floor === ofRow || !hybridClock.isAhead(floor))) {

@@ -5,6 +5,7 @@ import { feed } from "./feed/feed-load.ts";
 import { consumers } from "./feed/named-consumers.ts";
 import { indexes } from "./indexes/indexes.ts";
 import { lastWrites, writeOrder } from "./last-writes.ts";
+import { lateCopies } from "./late-copies.ts";
 import { lifecycle } from "./lifecycle/lifecycle.ts";
 import { linearizable } from "./linearizable-clients.ts";
 import { ranges } from "./range-clients.ts";
@@ -33,6 +34,7 @@ export const WORKLOADS = {
   backup,
   indexes,
   consumers,
+  lateCopies,
 } as const;
 
 type Workloads = typeof WORKLOADS;

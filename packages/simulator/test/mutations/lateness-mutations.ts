@@ -38,7 +38,7 @@ export const LATENESS_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "however soon its frozen node" },
     "lateness: an ordinary write leaves a late node at once",
-    edit(ATTEMPTS, "waitedMs + 1 < SECOND_WRITE_MS", "false"),
+    edit(ATTEMPTS, "heldMs > 1", "false"),
   ),
   mutationShownBy(
     { file, title: "if all links are slow" },

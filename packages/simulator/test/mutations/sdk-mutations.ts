@@ -9,6 +9,10 @@ const AGES = "node/linearizable/lease-ages.js";
 const CLOCKS = "sdk/client-clocks.test.ts";
 const OPERATION = "client/core/requests/operation.js";
 const OPERATIONS = "client/core/writes/operations.js";
+const KV = "client/core/requests/kv-client.js";
+const CLOCK = "client/core/time/nodes-clock.js";
+const SESSIONS = "node/operations/client-sessions.js";
+const copies = (title: string) => ({ file: "sdk/late-copies.test.ts", title });
 const file = "sdk/sdk-calls.test.ts";
 const CARELESS = { file: "sdk/careless-programs.test.ts", title: "is told the truth" };
 const repeats = (title: string) => ({ file: "sdk/repeats-and-slips.test.ts", title });
@@ -22,6 +26,37 @@ function newIdIf(condition: string): ReturnType<typeof edit> {
 export const SDK_MUTATIONS: readonly Mutation[] = [
   mutationIn(SDK, "SDK: a retry has a new operation id", newIdIf("mayBeDone && !isHedge")),
   mutationIn(SDK, "SDK: a hedge has a new operation id", newIdIf("isHedge")),
+  mutationIn(
+    { nodes: 3, faults: ["slowDisk"] },
+    "late copies: a program that knows the time badly sends writes without a date",
+    edit(KV, "unknownSinceMs ?? this.#view.nodesClock.dateMs", "unknownSinceMs ?? 0"),
+    edit(SESSIONS, "parts.slowness.hasJustWoken", "false"),
+  ),
+  mutationShownBy(
+    copies("a clock that is stepped"),
+    "late copies: a program whose clock was stepped does not ask for the time",
+    edit(CLOCK, "get isVague() {", "get isVague() { return false;"),
+  ),
+  mutationShownBy(
+    copies("a short sleep"),
+    "late copies: the date of a write does not count the sleep of its machine",
+    edit(CLOCK, ", byWallMs)", ")"),
+  ),
+  mutationShownBy(
+    copies("released SDK"),
+    "late copies: a node that wakes up gives a date to an old write",
+    edit(SESSIONS, "parts.slowness.hasJustWoken", "false"),
+  ),
+  mutationShownBy(
+    copies("has read a value"),
+    "late copies: a write that is older than what it has read gets the present time",
+    edit("shard-engine/rows/mint-stamp.js", "isDelayed &&", "false &&"),
+  ),
+  mutationShownBy(
+    copies("a node that forwards"),
+    "late copies: a node forwards a write again as soon as its connection breaks",
+    edit("node/forwarding/ask-coordinators.js", "isInDoubt && isOrderedByDate", "false"),
+  ),
   mutationIn(
     SDK,
     "SDK: a write in doubt is reported as failed",
@@ -60,8 +95,8 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
     "bookmarks: an entry ages by the clock of its reader",
     edit(
       "client/core/time/nodes-clock.js",
-      "return this.#last.passedMs +",
-      "return this.#clock.nowMs() +",
+      "return this.#passedOffsetMs + this.#clock.monotonicMs()",
+      "return this.#clock.nowMs()",
     ),
   ),
   mutationShownBy(

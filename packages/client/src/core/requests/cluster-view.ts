@@ -249,10 +249,10 @@ export class ClusterView {
 
   /**
    * The present time of the nodes' clocks, in milliseconds since the Unix epoch, whatever this machine's clock shows. 0
-   * if it is not known: the nodes run an earlier version, or this machine has slept or its clock was set since.
+   * if it is not known: the nodes run an earlier version, or `NodesClock.isVague`.
    */
   get nodesMs(): number {
-    return this.nodesClock.nowMs;
+    return this.nodesClock.isVague ? 0 : this.nodesClock.dateMs;
   }
 
   /** Asks where keys are now. Calls at the same time share one refresh. Resolves to false if no node answered. */
@@ -273,6 +273,13 @@ export class ClusterView {
       await sleep(timers, OPEN_AGAIN_MS);
     }
     return true;
+  }
+
+  /** Asks the nodes for their time. Resolves to false if none has answered. */
+  async learnTime(timeoutMs: number): Promise<boolean> {
+    // A refresh that is under way may have asked before this machine slept.
+    const hasAnswer = await this.refreshWithin(timeoutMs);
+    return hasAnswer && (!this.nodesClock.isVague || this.refreshWithin(timeoutMs));
   }
 
   /** Refreshes after a pause, because nodes need a moment to hear of a ring change. */
@@ -337,10 +344,8 @@ export class ClusterView {
 
   /** Asks one node. Undefined if its answer was used. */
   async #ask(link: NodeLink, timeoutMs: number): Promise<TopologyFailure | undefined> {
-    const { clock } = this.#options;
     const value = create(GetTopologyRequestSchema, { knowsCells: true });
-    const askedMs = clock.monotonicMs();
-    const wasOpen = link.state === "up";
+    const asked = this.nodesClock.ownTime;
     const result = await link.call({ case: "topology", value }, timeoutMs, (said) => said);
     if (this.#closed) return { detail: "the store was closed" };
     const verdict = judge(result, false, link.state === "up");
@@ -357,14 +362,15 @@ export class ClusterView {
     if (body.case !== "topology" || body.value.owners.length === 0) {
       return { detail: "it knows no ring yet", errorName: Error_Code[Error_Code.NOT_READY] };
     }
-    this.nodesClock.learn(body.value, askedMs, wasOpen);
+    // The question has waited for its session to open.
+    const waitedMs = Math.max(0, link.openedMs - asked.monotonicMs);
+    const sent = { wallMs: asked.wallMs + waitedMs, monotonicMs: asked.monotonicMs + waitedMs };
+    if (this.nodesClock.learn(body.value, sent)) this.#refreshIn(REFRESH_SOON_MS);
     const answer = new Topology(body.value);
     this.#adopt(this.locality.choose(answer, link));
     this.#updateLinks();
     // If the node is cut off from most others, they probably serve better.
     if (2 * answer.answering.length < answer.ownerCount) this.links.tryAnotherNode(link);
-    // The connection is open now, so the next answer tells the time better.
-    if (body.value.wallMs > 0 && this.nodesMs === 0) this.#refreshIn(REFRESH_SOON_MS);
     return undefined;
   }
 

@@ -25,7 +25,7 @@ import type {
 } from "../options/call-options.ts";
 import { checkCallOptions } from "../options/option-checks.ts";
 import type { Basis, Seen, Written } from "../result.ts";
-import { type CallLimits, timeLeft } from "../time/call-time.ts";
+import { type CallLimits, timeLeft, waitInTime } from "../time/call-time.ts";
 import { type FullKey, KeyInGroup, showKey } from "../values/key.ts";
 import { printedBriefly } from "../values/printed.ts";
 import type { RawRead, RawValue } from "../values/raw-value.ts";
@@ -242,6 +242,7 @@ export class KvClient {
     basis: Basis,
     options: PutOptions,
   ): Promise<AcknowledgedPut> {
+    if (this.#view.nodesClock.isVague) options = await this.#learnTime(options, operation);
     const keyFields = keyFieldsOf(bucket, key, options);
     const content = contentOf(value, options, this.#sender);
     const place = { bucket, key };
@@ -255,6 +256,7 @@ export class KvClient {
       timeoutMs,
       signal,
       writes: true,
+      dateMs: this.#isOrderedByDate(bucket) ? begunAtMs : undefined,
       operation,
       body: (leftMs, retry) => ({
         case: "put",
@@ -292,6 +294,7 @@ export class KvClient {
     basis: Basis,
     options: WriteOptions,
   ): Promise<Written> {
+    if (this.#view.nodesClock.isVague) options = await this.#learnTime(options, operation);
     const keyFields = keyFieldsOf(bucket, key, options);
     const place = { bucket, key };
     const begunAtMs = this.#begunAtMs(operation);
@@ -299,6 +302,7 @@ export class KvClient {
     const context = contextOf(basis);
     const { body, attempts } = await this.#performWrite(place, options, operation, {
       writes: true,
+      dateMs: this.#isOrderedByDate(bucket) ? begunAtMs : undefined,
       ...this.#routing(bucket, keyFields, options),
       operation,
       body: (timeoutMs, retry) => ({
@@ -320,16 +324,18 @@ export class KvClient {
 
   /** Returns whether the key has a value. All attempts name the same expiry, so they need no operation id. */
   async touch(bucket: string, key: FullKey, options: TouchOptions): Promise<boolean> {
+    if (this.#view.nodesClock.isVague) options = await this.#learnTime(options);
     const asked = {
       $typeName: "coterie.v1.TouchRequest" as const,
       ...keyFieldsOf(bucket, key, options),
       w: options.w ?? 0,
       ...expiryToSend(options, this.#sender),
       operationId: NOTHING,
-      begunAtMs: this.#view.nodesMs,
+      begunAtMs: this.#view.nodesClock.dateMs,
     };
     const { body } = await this.bookmarks.senderFor({ bucket, key }, options).perform({
       writes: true,
+      dateMs: asked.begunAtMs,
       ...this.#routing(bucket, asked, options),
       body: (timeoutMs, retry) => ({ case: "touch", value: { timeoutMs, retry, ...asked } }),
     });
@@ -395,6 +401,7 @@ export class KvClient {
     options: WriteOptions & Pick<PutOptions, "ttlMs">,
     wantValue = false,
   ): Promise<Updated> {
+    if (this.#view.nodesClock.isVague) options = await this.#learnTime(options, operation);
     const { ttlMs } = options;
     const keyFields = keyFieldsOf(bucket, key, options);
     const place = { bucket, key };
@@ -413,7 +420,7 @@ export class KvClient {
     const { body, attempts } = await this.#performWrite(place, options, operation, {
       writes: true,
       ...this.#routing(bucket, keyFields, options),
-      ...(isCounted ? { once: true } : { operation, isBatched: true }),
+      ...(isCounted ? { once: true } : { operation, isBatched: true, dateMs: begunAtMs }),
       body: (timeoutMs, retry, countedBy) => ({
         case: "update",
         value: create(UpdateRequestSchema, {
@@ -478,8 +485,26 @@ export class KvClient {
   #begunAtMs(operation: Operation): number {
     return (
       operation.recall("begunAtMs") ||
-      operation.choose("begunAtMs", operation.unknownSinceMs ?? this.#view.nodesMs)
+      operation.choose("begunAtMs", operation.unknownSinceMs ?? this.#view.nodesClock.dateMs)
     );
+  }
+
+  #isOrderedByDate(bucket: string): boolean {
+    return this.#view.generationOf(bucket).mode !== BucketMode.SIBLINGS;
+  }
+
+  /** No write is sent without a date. Returns the options with the time that is left. */
+  async #learnTime<Options extends CallLimits>(
+    options: Options,
+    operation?: Operation,
+  ): Promise<Options> {
+    const left = this.timeLeft(options);
+    const detail = "no node has answered (nothing was done)";
+    const learning = this.#view.learnTime(left().timeoutMs);
+    if (await waitInTime(learning, left(), this.#sender, detail)) return left();
+    const forbidden = this.#view.links.whyForbidden;
+    if (forbidden !== undefined) throw new CoterieError("FORBIDDEN", forbidden);
+    throw new CoterieError("UNAVAILABLE", detail, { operationId: operation?.id });
   }
 
   /**

@@ -240,6 +240,11 @@ export class NodeLink {
     return this.#hello.atMs - this.#greetedMs;
   }
 
+  /** When the last session opened. */
+  get openedMs(): number {
+    return this.#hello?.atMs ?? Number.NEGATIVE_INFINITY;
+  }
+
   get state(): LinkState {
     return this.#link.state;
   }

@@ -127,9 +127,19 @@ export class RequestAttempts {
     return this.#shared.pauseEndsMs.get(bucket) ?? Number.NEGATIVE_INFINITY;
   }
 
+  get #repeatableAtMs(): number {
+    const { dateMs, operation } = this.#request;
+    const isRepeat = this.#mayBeDone || operation?.unknownSinceMs !== undefined;
+    return dateMs && isRepeat ? this.#shared.view.nodesClock.repeatableAtMs(dateMs) : 0;
+  }
+
   #attemptWhenAllowed(): void {
     const monotonicMs = this.#shared.clock.monotonicMs();
-    const heldMs = monotonicMs < this.#pauseEndsMs ? this.#pauseMs(monotonicMs) : 0;
+    const pauseMs = monotonicMs < this.#pauseEndsMs ? this.#pauseMs(monotonicMs) : 0;
+    const heldMs = Math.max(
+      pauseMs,
+      Math.min(this.#repeatableAtMs, this.#deadlineMs) - monotonicMs,
+    );
     if (heldMs > 0) this.#wait(heldMs, () => this.#attempt());
     else this.#attempt();
   }
@@ -156,8 +166,9 @@ export class RequestAttempts {
     const monotonicMs = this.#shared.clock.monotonicMs();
     const waitedMs = monotonicMs - this.#sentMs;
     this.#timer?.cancel();
-    if (writes && !isExact && waitedMs + 1 < SECOND_WRITE_MS) {
-      this.#wait(SECOND_WRITE_MS - waitedMs, () => this.#moveOn());
+    const heldMs = Math.max(SECOND_WRITE_MS - waitedMs, this.#repeatableAtMs - monotonicMs);
+    if (writes && !isExact && heldMs > 1) {
+      this.#wait(heldMs, () => this.#moveOn());
       return;
     }
     if (this.isLongPoll) {
@@ -239,7 +250,8 @@ export class RequestAttempts {
     const leftMs = this.#deadlineMs - monotonicMs;
     const kind = this.#request.writes ? "writes" : "reads";
     const call = { kind, distance, valueKiB: this.#valueKiB, isInBurst: this.isInBurst } as const;
-    this.#hedge(1, hedgeDelayMs(call, latency[kind].p95Ms, leftMs), hedges);
+    const delayMs = hedgeDelayMs(call, latency[kind].p95Ms, leftMs);
+    this.#hedge(1, Math.max(delayMs, this.#repeatableAtMs - monotonicMs), hedges);
   }
 
   /** Whether a message may still be sent. A write that is in doubt already has nothing to lose. */

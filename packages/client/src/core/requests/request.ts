@@ -74,6 +74,8 @@ export interface Request {
    * write that nobody can repeat.
    */
   readonly operation?: Operation;
+  /** The date of a write that may win or lose by it. A second copy waits for `NodesClock.repeatableAtMs`. */
+  readonly dateMs?: number | undefined;
   /** It is sent however many other calls are under way. For the few calls that keep locks. */
   readonly isUrgent?: boolean;
   /**

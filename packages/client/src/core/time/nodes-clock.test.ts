@@ -1,48 +1,75 @@
-import { VirtualTime } from "@coterie/core/testing";
 import { expect, test } from "vitest";
 import { NodesClock } from "./nodes-clock.ts";
 
-/** Lets a node whose clock is an hour ahead answer after this time. Most of it passes before the node is reached. */
-function ask(time: VirtualTime, clock: NodesClock, tripMs: number, wasOpen = true): number {
-  const askedMs = time.monotonicMs();
-  time.advance(tripMs - 10);
-  const wallMs = time.nowMs() + 3_600_000;
-  time.advance(10);
-  clock.learn({ wallMs }, askedMs, wasOpen);
-  return clock.nowMs === 0 ? Number.NaN : clock.nowMs - time.nowMs() - 3_600_000;
+function machine() {
+  const own = { wallMs: 5, monotonicMs: 4_000, nodesMs: 1e12 };
+  const clock = new NodesClock({ nowMs: () => own.wallMs, monotonicMs: () => own.monotonicMs });
+  const pass = (ms: number, isAwake = true): void => {
+    own.wallMs += ms;
+    own.nodesMs += ms;
+    if (isAwake) own.monotonicMs += ms;
+  };
+  /** Returns whether the clock wants to ask again. */
+  const ask = (thereMs: number, backMs: number): boolean => {
+    const asked = clock.ownTime;
+    pass(thereMs);
+    const wallMs = own.nodesMs;
+    pass(backMs);
+    return clock.learn({ wallMs, passedMs: wallMs - 50 }, asked);
+  };
+  return { own, clock, pass, ask, aheadMs: () => clock.dateMs - own.nodesMs };
 }
 
-test("an answer that had to wait does not set the clock", () => {
-  const time = new VirtualTime();
-  const clock = new NodesClock(time);
-  expect(ask(time, clock, 4_000, false)).toBeNaN();
-  expect(ask(time, clock, 20)).toBe(0);
-  expect(ask(time, clock, 600)).toBe(0);
-  time.advance(20_000);
-  expect(ask(time, clock, 40)).toBe(10);
+test.each([
+  [1, 1],
+  [900, 1],
+  [1, 900],
+])(
+  "after a trip of %d and %d ms, a date is not early, and a repeat waits for it",
+  (there, back) => {
+    const { own, clock, ask, aheadMs } = machine();
+    ask(there, back);
+    expect(aheadMs()).toBe(there);
+    expect(clock.repeatableAtMs(clock.dateMs) - own.monotonicMs).toBeGreaterThanOrEqual(
+      there + 150,
+    );
+  },
+);
+
+test("a slow answer replaces a quick one only if it contradicts it", () => {
+  const { own, ask, aheadMs } = machine();
+  ask(2, 2);
+  ask(300, 300);
+  expect(aheadMs()).toBe(2);
+  own.nodesMs += 5_000;
+  ask(300, 300);
+  expect(aheadMs()).toBe(300);
 });
 
-test("where every answer takes long, one that takes no longer than usual sets it", () => {
-  const time = new VirtualTime();
-  const clock = new NodesClock(time);
-  expect(ask(time, clock, 200)).toBeNaN();
-  expect(ask(time, clock, 250)).toBe(115);
-  expect(ask(time, clock, 900)).toBe(115);
+test("it asks again after a slow answer, unless all take that long", () => {
+  const { ask } = machine();
+  expect([ask(400, 400), ask(100, 100), ask(95, 95), ask(1, 1)]).toEqual([
+    true,
+    true,
+    false,
+    false,
+  ]);
 });
 
-test("a client that has moved away from the nodes learns the longer way", () => {
-  const time = new VirtualTime();
-  const clock = new NodesClock(time);
-  expect(ask(time, clock, 20)).toBe(0);
-  const errors = Array.from({ length: 8 }, () => ask(time, clock, 300));
-  expect(errors.at(-1)).toBe(140);
+test("the bounds hold while the machine sleeps, and the nodes are asked before the next write", () => {
+  const { own, clock, pass, ask } = machine();
+  ask(10, 10);
+  pass(3_600_000, false);
+  expect([clock.earliestMs, clock.latestMs]).toEqual([1e12 - 40, own.nodesMs + 9]);
+  expect(clock.isVague).toBe(true);
+  ask(30, 30);
+  expect(clock.isVague).toBe(false);
 });
 
-test("the bounds hold from a slow first answer on, and while the machine sleeps", () => {
-  const own = { wallMs: 5, monotonicMs: 4_000 };
-  const clock = new NodesClock({ nowMs: () => own.wallMs, monotonicMs: () => own.monotonicMs });
-  clock.learn({ wallMs: 1e12, passedMs: 1e12 - 50 }, 0, false);
-  expect([clock.earliestMs, clock.latestMs]).toEqual([1e12 - 50, 1e12 + 4_000]);
-  own.wallMs += 3_600_000;
-  expect([clock.earliestMs, clock.latestMs]).toEqual([1e12 - 50, 1e12 + 3_604_000]);
+test("an answer from before the sleep does not count as a fresh one", () => {
+  const { own, clock, pass } = machine();
+  const [asked, wallMs] = [clock.ownTime, own.nodesMs];
+  pass(3_600_000, false);
+  clock.learn({ wallMs }, asked);
+  expect(clock.isVague).toBe(true);
 });

@@ -1,12 +1,15 @@
 import type { Clock } from "@coterie/core";
+import { SECOND_WRITE_MS } from "@coterie/versions/internal";
 import type { GetTopologyResponse } from "@coterie/wire";
 
-/** If this machine's two clocks disagree by more than this since the last answer, it has slept or its clock was set. */
-const DRIFT_MS_MAX = 500;
-/** An answer that took longer says little, unless all of them take that long. */
-const TRIP_MS = 100;
-/** How much longer than the quickest answer one may take then. */
-const TRIP_SHARE = 1.5;
+/** If this machine's two clocks disagree by more than this since a reading, it has slept or its clock was set. */
+const JUMP_MS = 500;
+/** `SECOND_WRITE_MS` has room for a date that is ahead by this much. */
+const EXACT_MS = 100;
+/** A reading with a larger error is too vague to date a write. */
+const ERROR_MS_MAX = 2_000;
+/** Two clocks drift apart by less than this share of the time. */
+const DRIFT = 0.001;
 
 /** Two times between which that of the cluster lies, in milliseconds since the Unix epoch. */
 export interface ClusterTime {
@@ -16,82 +19,117 @@ export interface ClusterTime {
   readonly latestMs: number;
 }
 
-/** The clock of a node, and this client's clocks at the same moment. */
-interface Reading {
+/** This machine's clocks at one moment. */
+export interface OwnTime {
   readonly wallMs: number;
-  readonly ownWallMs: number;
   readonly monotonicMs: number;
 }
 
+/** A node has read `nodesMs` from its clock at some moment within `tripMs` after `asked`. */
+interface Reading {
+  readonly nodesMs: number;
+  readonly asked: OwnTime;
+  readonly tripMs: number;
+}
+
 /**
- * Knows the present time of the nodes' clocks, whatever this machine's clock shows. It takes half of the time of an
- * answer for its way back. That is wrong by up to the other half if the answer had to wait somewhere.
+ * Knows the time of the nodes' clocks, whatever this machine's clock shows, and how far off it may be.
  *
- * The bounds are known from the first answer on, however slow it was. They also hold after this machine has slept,
- * which stops its monotonic clock, and after its wall clock was set. Only if the nodes tell no time, as those of
- * release 0.1.0, both bounds are the own clock.
+ * The date of a write decides which write wins in an `lww` bucket (docs/decisions/0027). A date that is too early would
+ * lose against earlier writes, so this clock errs only towards the future. That does no harm while the write has one
+ * copy, because a node takes its own time in place of a future one. A second copy waits until the date has passed.
+ *
+ * The bounds hold from the first answer on, however slow it was. They also hold after this machine has slept, which
+ * stops its monotonic clock, and after its wall clock was set. Only if the nodes tell no time, as those of release
+ * 0.1.0, both bounds are the own clock.
  */
 export class NodesClock implements ClusterTime {
   readonly #clock: Clock;
-  /** Of the last answer that was quick enough. */
-  #told: Reading | undefined;
-  /** Of the last answer, with the whole time of its trip added. */
-  #last: (Reading & { readonly passedMs: number }) | undefined;
-  /** The time of the quickest answer over a connection that was open. It grows when answers take longer than before. */
-  #tripMs: number | undefined;
+  /** The most exact reading that no later one contradicts. */
+  #best: Reading | undefined;
+  /** The time that had passed in the cluster at the last answer, minus the monotonic time then. */
+  #passedOffsetMs: number | undefined;
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
-  /** In milliseconds since the Unix epoch. 0 if it is not known. */
-  get nowMs(): number {
-    if (this.#told === undefined) return 0;
-    const { wallMs, ownWallMs, monotonicMs } = this.#told;
-    const passedMs = this.#clock.monotonicMs() - monotonicMs;
-    if (Math.abs(this.#clock.nowMs() - ownWallMs - passedMs) > DRIFT_MS_MAX) return 0;
-    return wallMs + passedMs;
+  get ownTime(): OwnTime {
+    return { wallMs: this.#clock.nowMs(), monotonicMs: this.#clock.monotonicMs() };
+  }
+
+  /** Whether the nodes must be asked again before a write gets its date. */
+  get isVague(): boolean {
+    const best = this.#best;
+    return best !== undefined && (best.tripMs > ERROR_MS_MAX || this.#hasJumped(best));
+  }
+
+  /** The date of a write that begins now, with a fraction. 0 if the nodes tell no time. */
+  get dateMs(): number {
+    if (this.#best === undefined) return 0;
+    const { nodesMs, asked } = this.#best;
+    // The wall clock counts in whole milliseconds, so it may seem to be one ahead.
+    const byWallMs = this.#clock.nowMs() - asked.wallMs - 1;
+    return nodesMs + Math.max(this.#clock.monotonicMs() - asked.monotonicMs, byWallMs);
   }
 
   get earliestMs(): number {
-    if (this.#last === undefined) return this.#clock.nowMs();
-    return this.#last.passedMs + this.#clock.monotonicMs() - this.#last.monotonicMs;
+    if (this.#passedOffsetMs === undefined) return this.#clock.nowMs();
+    return this.#passedOffsetMs + this.#clock.monotonicMs();
   }
 
   get latestMs(): number {
-    if (this.#last === undefined) return Math.floor(this.#clock.nowMs());
-    const { wallMs, ownWallMs, monotonicMs } = this.#last;
-    const sinceMs = Math.max(
-      this.#clock.monotonicMs() - monotonicMs,
-      this.#clock.nowMs() - ownWallMs,
-    );
-    return Math.floor(wallMs + sinceMs);
+    return Math.floor(this.dateMs || this.#clock.nowMs());
   }
 
   /** The best guess of the time, in whole milliseconds. */
   get likeliestMs(): number {
-    return Math.floor(this.nowMs) || this.latestMs;
+    return this.latestMs - Math.floor((this.#best?.tripMs ?? 0) / 2);
   }
 
   /**
-   * Learns from a node that was asked at `askedMs` (monotonic) and has just answered with its time. `wasOpen`: whether
-   * the question could be sent at once.
+   * The monotonic time from which on a write with this date may be sent again. The nodes then take each earlier copy
+   * for a late one. A date far in the future comes from a wrong clock of a node, and waiting does not help.
+   */
+  repeatableAtMs(dateMs: number): number {
+    const monotonicMs = this.#clock.monotonicMs();
+    if (this.#best === undefined) return monotonicMs;
+    const { nodesMs, asked, tripMs } = this.#best;
+    const dueMs = asked.monotonicMs + dateMs - nodesMs + Math.max(0, tripMs - EXACT_MS);
+    return SECOND_WRITE_MS + (dueMs - monotonicMs > 2 * ERROR_MS_MAX ? monotonicMs : dueMs);
+  }
+
+  /**
+   * Learns from a node that has just answered with its time. The question has left no sooner than `asked`. Returns
+   * whether another question is likely to tell the time better.
    */
   learn(
     { wallMs, passedMs = wallMs }: Pick<GetTopologyResponse, "wallMs" | "passedMs">,
-    askedMs: number,
-    wasOpen: boolean,
-  ): void {
-    if (wallMs <= 0) return; // the node runs an earlier version
-    const own = { ownWallMs: this.#clock.nowMs(), monotonicMs: this.#clock.monotonicMs() };
-    const tripMs = own.monotonicMs - askedMs;
-    this.#last = { wallMs: wallMs + tripMs, passedMs, ...own };
-    const isUsual = wasOpen && tripMs <= TRIP_SHARE * (this.#tripMs ?? 0);
-    if (wasOpen) this.#tripMs = Math.min(tripMs, this.#tripMs ?? tripMs);
-    if (tripMs > TRIP_MS && !isUsual) {
-      if (wasOpen) this.#tripMs = 2 * this.#tripMs!;
-      return;
-    }
-    this.#told = { wallMs: wallMs + tripMs / 2, ...own };
+    asked: OwnTime,
+  ): boolean {
+    if (wallMs <= 0) return false; // the node runs an earlier version
+    const monotonicMs = this.#clock.monotonicMs();
+    this.#passedOffsetMs = passedMs - monotonicMs;
+    const before = this.#best;
+    const reading = { nodesMs: wallMs, asked, tripMs: monotonicMs - asked.monotonicMs };
+    if (before !== undefined && !this.#hasJumped(before) && isBetter(before, reading)) return false;
+    this.#best = reading;
+    // Where every answer takes long, two of them take about as long.
+    const isUsual = Math.abs(reading.tripMs - (before?.tripMs ?? 0)) < reading.tripMs / 3;
+    return reading.tripMs > EXACT_MS && !isUsual;
   }
+
+  #hasJumped({ asked }: Reading): boolean {
+    const passedMs = this.#clock.monotonicMs() - asked.monotonicMs;
+    return Math.abs(this.#clock.nowMs() - asked.wallMs - passedMs) > JUMP_MS;
+  }
+}
+
+/** Whether the older reading is still more exact than the new one, and agrees with it. */
+function isBetter(older: Reading, newer: Reading): boolean {
+  const ageMs = newer.asked.monotonicMs - older.asked.monotonicMs;
+  const aheadMs = newer.nodesMs - older.nodesMs - ageMs;
+  const agrees = -older.tripMs - 1 <= aheadMs && aheadMs <= newer.tripMs + 1;
+  const jumpedMs = Math.abs(newer.asked.wallMs - older.asked.wallMs - ageMs);
+  return agrees && older.tripMs + jumpedMs + DRIFT * ageMs < newer.tripMs;
 }

@@ -42,9 +42,11 @@ async function put(rings: readonly (readonly string[])[], answers: readonly Answ
   let calls = 0;
   const retries: boolean[] = [];
   const cluster = { ring: ringOf(rings[0]!) };
+  const time = new VirtualTime();
   const router = new RequestRouter({
     self: "x",
-    clock: new VirtualTime(),
+    clock: time,
+    timers: time,
     cluster,
     peers: {
       ...NOBODY_LATE,

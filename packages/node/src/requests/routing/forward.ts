@@ -45,6 +45,7 @@ export async function forwardToPrimaries<Kind extends RequestKind>(
   const { answer, refusals, isInDoubt } = await askCoordinators(parts, routed, {
     nodes,
     reservedShare: fallbacksShare,
+    isOrderedByDate: routed.target.bucket.mode !== "siblings",
     after: (code, rest) => {
       if (code === Error_Code.NOT_PRIMARY) return undefined;
       return code === Error_Code.IN_DOUBT || IS_OF_ONE_NODE[code] ? rest : undefined;
@@ -78,6 +79,7 @@ export async function askFallbacks<Kind extends RequestKind>(
   const { answer, refusals, isInDoubt } = await askCoordinators(parts, routed, {
     nodes,
     asFallback: true,
+    isOrderedByDate: routed.target.bucket.mode !== "siblings",
     coordinateHere: (request) => coordinateHere({ ...routed, request }),
     after: (code, rest) => {
       // Under the same ring, `NOT_PRIMARY` comes from an older release, which never coordinates as a fallback.

@@ -1,4 +1,4 @@
-import { listNodeIds, type NodeId, type NodeIdList } from "@coterie/core";
+import { listNodeIds, type NodeId, type NodeIdList, type Timers } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
 import { Error_Code, WriteEffect } from "@coterie/wire";
 import { requestRegion } from "../../cluster/request-region.ts";
@@ -16,6 +16,7 @@ import {
 } from "./routed-request.ts";
 
 export interface RequestRouterParts extends EraOfPrimariesParts {
+  readonly timers: Timers;
   readonly self: NodeId;
   readonly store: Pick<NodeStore, "eraOf">;
   /** Carries out a request, with this node as its coordinator. */

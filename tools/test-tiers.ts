@@ -10,6 +10,7 @@ export const SLOW: Readonly<Record<string, readonly string[]>> = {
   // Explorers, and long runs of random cases.
   "packages/backup": ["test/log"],
   "packages/caspaxos": ["src/explorer", "src/schedule"],
+  "packages/client": ["test/attempt-orders"],
   "packages/collection": ["src/explorer"],
   "packages/quorum": ["src/linearizable/explorer", "src/replicated/never-wrong"],
   "packages/rebalance": ["src/cell-histories", "src/explorer"],

@@ -43,10 +43,20 @@ test("if that primary hangs, the burst succeeds elsewhere, and later calls avoid
   expect((await cluster.outcome(add(0))).tookMs).toBeLessThan(250);
 });
 
-test("if all nodes are slow, each gets only four hedges for one key", async () => {
-  for (const id of ["a", "b", "c"]) cluster.scripts.set(id, hang);
-  await hundred(() => cluster.store.bucket("notes").get("k", { timeoutMs: 1_000 }));
-  expect(cluster.asked).toHaveLength(100 + 3 * 4);
+test("calls that wait behind others of their node are not hedged while it answers those", async () => {
+  let freeAtMs = 0;
+  const oneByOne: Script = (call) => {
+    freeAtMs = Math.max(freeAtMs, cluster.time.monotonicMs()) + 8;
+    const waitMs = freeAtMs - cluster.time.monotonicMs();
+    return new Promise((resolve) => cluster.time.after(waitMs, () => resolve(obey(call))));
+  };
+  for (const id of ["a", "b", "c"]) cluster.scripts.set(id, oneByOne);
+  const notes = cluster.store.bucket("notes");
+  const { tookMs } = await cluster.outcome(
+    Promise.all(Array.from({ length: 30 }, () => notes.get("k"))),
+  );
+  expect(tookMs).toBeGreaterThan(200);
+  expect(cluster.asked).toHaveLength(30);
 });
 
 test("a put of a large value waits longer for its hedge, and still passes a node that hangs", async () => {

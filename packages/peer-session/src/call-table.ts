@@ -2,7 +2,7 @@ import { xxh64 } from "@coterie/core";
 import type { Circuit } from "./circuit.ts";
 import { Fifo } from "./fifo.ts";
 import { InFlight } from "./in-flight.ts";
-import { LARGE_BYTES, type LinkLimits, TRAVEL_MS_MAX } from "./limits.ts";
+import { LARGE_BYTES, type LinkLimits, TRAVEL_MS_MAX, transferMs } from "./limits.ts";
 import type { AnyCall, AnyReply } from "./ports.ts";
 
 /**
@@ -356,10 +356,10 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
   }
 }
 
-/** The least time with which a large call is sent: 1 ms for each KiB. With less, it would end as `lost`. */
+/** The least time with which a large call is sent. With less, it would end as `lost`. */
 function reserveMsOf<Call, Reply>(held: Held<Call, Reply>): number {
   if (held.bytes < LARGE_BYTES || held.workMs !== undefined) return 0;
-  return Math.min(held.bytes / 1_024, timeoutOf(held) / 4);
+  return Math.min(transferMs(held.bytes), timeoutOf(held) / 4);
 }
 
 function timeoutOf(held: { madeMs: number; deadlineMs: number }): number {

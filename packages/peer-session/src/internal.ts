@@ -1,4 +1,5 @@
 // For the other packages of Coterie. These names may change in any release.
 
 export { LatenessJudge } from "./lateness-judge.ts";
-export type { Responsiveness } from "./responsiveness.ts";
+export { transferMs } from "./limits.ts";
+export { type PeerHealth, STATUS, type Status } from "./peer-health.ts";

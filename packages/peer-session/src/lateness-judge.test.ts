@@ -8,18 +8,26 @@ function nodesIn(...regions: string[]) {
   const time = new VirtualTime();
   const foundAtMs: number[] = [];
   const onLate = () => void foundAtMs.push(time.monotonicMs());
-  const judge = new LatenessJudge({ clock: time, timers: time, othersMin: 1, onLate });
+  const judge = new LatenessJudge({ clock: time, timers: time, othersMin: 1, trips: 1, onLate });
   const nodes = regions.map((region) => {
-    const facts = { delayMs: 1, distanceMs: 0, frozenUntilMs: 0, largeBytes: 0, probes: 0 };
+    const facts = {
+      movesUntilMs: 0,
+      delayMs: 1,
+      distanceMs: 0,
+      frozenUntilMs: 0,
+      largeBytes: 0,
+      probes: 0,
+    };
     const answer = (workMs: number) =>
       sleep(time, Math.max(0, facts.frozenUntilMs - time.monotonicMs()) + facts.delayMs + workMs);
     const judged = judge.add({
       region: () => region,
       distanceMs: () => facts.distanceMs,
-      isUp: () => true,
+      movesUntilMs: () => facts.movesUntilMs,
       largeBytes: () => facts.largeBytes,
       probe: () => answer(0).then(() => ++facts.probes > 0),
     });
+    judged.sessionOpened();
     return Object.assign(facts, {
       judged,
       share: () => judged.share(time.monotonicMs()),
@@ -118,6 +126,29 @@ test("a probe may wait behind a large call", async () => {
   Object.assign(first, { largeBytes: 512 << 10, delayMs: 400 }).call();
   await time.run(1_000);
   expect(foundAtMs).toEqual([]);
+});
+
+test("a probe may wait for as long as a large frame moves, and no longer", async () => {
+  const { time, first } = nodesIn("", "", "");
+  first.freeze(5_000);
+  first.movesUntilMs = 2_000;
+  first.call();
+  await time.run(2_000);
+  expect(first.judged.isLate).toBe(false);
+  await time.run(350);
+  expect(first.judged.isLate).toBe(true);
+});
+
+test("a node that is further away than the others comes back after a stall", async () => {
+  const { nodes, first, load } = nodesIn("", "", "");
+  first.delayMs = 160;
+  for (const { judged, delayMs } of nodes) judged.latency.noteReply(delayMs, true, 0);
+  await load(2_000);
+  first.freeze(1_000);
+  await load(1_000);
+  expect(first.judged.isLate).toBe(true);
+  await load(5_000);
+  expect(first.share()).toBe(1);
 });
 
 test("among many nodes, a fault causes probes at only a few", async () => {

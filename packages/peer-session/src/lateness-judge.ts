@@ -1,6 +1,6 @@
 import type { Clock, Timers } from "@coterie/core";
 import { Alarm } from "./alarm.ts";
-import { QUIET_MS, Responsiveness } from "./responsiveness.ts";
+import { PeerHealth, QUIET_MS } from "./peer-health.ts";
 
 /** How the judge reaches one node. */
 interface Probed {
@@ -8,12 +8,12 @@ interface Probed {
   region(): string | undefined;
   /** The round trip to the node, if it is in another region. */
   distanceMs?(): number;
-  /** Whether there is a session. A node without one gets no probes, and keeps its last verdict. */
-  isUp(): boolean;
   /** Resolves to whether the node has answered. Never rejects. */
   probe(timeoutMs: number): Promise<boolean>;
   /** The size of the large calls that the node has not answered yet. */
   largeBytes(): number;
+  /** See `PeerLink.movesUntilMs`. */
+  movesUntilMs(): number;
 }
 
 interface LatenessJudgeParts {
@@ -21,6 +21,8 @@ interface LatenessJudgeParts {
   readonly timers: Timers;
   /** A node is late only if at least this many others can be compared with it. */
   readonly othersMin: number;
+  /** How often a probe crosses the distance to a far node. That of a client also waits for a peer of the node. */
+  readonly trips: number;
   /** Called for each overdue probe. Requests that wait for a late node should go elsewhere now. */
   readonly onLate: () => void;
 }
@@ -48,8 +50,8 @@ const PROBE_TIMEOUT_MS = 5_000;
 export class LatenessJudge {
   readonly #parts: LatenessJudgeParts;
   readonly #alarm: Alarm;
-  readonly #nodes = new Map<Responsiveness, Probed>();
-  readonly #answers = new Map<Responsiveness, Promise<boolean>>();
+  readonly #nodes = new Map<PeerHealth, Probed>();
+  readonly #answers = new Map<PeerHealth, Promise<boolean>>();
   #calls = 0;
   #lot = 0;
 
@@ -58,33 +60,41 @@ export class LatenessJudge {
     this.#alarm = new Alarm(parts.clock, parts.timers, this.#look);
   }
 
-  add(probed: Probed): Responsiveness {
-    const node = new Responsiveness();
+  /** A node without a session gets no probes, and keeps its last verdict. */
+  add(probed: Probed): PeerHealth {
+    const node = new PeerHealth();
     this.#nodes.set(node, probed);
     return node;
   }
 
   /** A judge without nodes has no timer. */
-  remove(node: Responsiveness): void {
+  remove(node: PeerHealth): void {
     this.#nodes.delete(node);
     if (this.#nodes.size === 0) this.#alarm.cancel();
   }
 
-  /** The lot of a request without a key: see `Responsiveness.avoidance`. Steps of the golden ratio spread evenly. */
+  /** The calls that are open at all nodes. */
+  get openCalls(): number {
+    let calls = 0;
+    for (const node of this.#nodes.keys()) calls += node.calls;
+    return calls;
+  }
+
+  /** The lot of a request without a key: see `PeerHealth.status`. Steps of the golden ratio spread evenly. */
   drawLot(): number {
     this.#lot = (this.#lot + 40_503) & 0xffff;
     return this.#lot;
   }
 
   /** To be called when a call begins that a client waits for. Each needs a `callEnded` of its node. */
-  callBegan(node: Responsiveness, monotonicMs: number): void {
+  callBegan(node: PeerHealth, monotonicMs: number): void {
     node.callBegan(monotonicMs);
     this.#calls++;
     this.lookSoon(monotonicMs);
   }
 
   /** To be called when a long poll begins. Each needs a `countPoll(-1)` of its node. */
-  pollBegan(node: Responsiveness, monotonicMs: number): void {
+  pollBegan(node: PeerHealth, monotonicMs: number): void {
     node.countPoll(1);
     this.#calls++;
     this.lookSoon(monotonicMs);
@@ -96,11 +106,11 @@ export class LatenessJudge {
   }
 
   /** Sends a probe, unless one is under way. Resolves to whether it was answered. */
-  probe(node: Responsiveness): Promise<boolean> {
+  probe(node: PeerHealth): Promise<boolean> {
     const running = this.#answers.get(node);
     if (running !== undefined) return running;
     const probed = this.#nodes.get(node);
-    if (!probed?.isUp()) return Promise.resolve(false);
+    if (probed === undefined || !node.isUp) return Promise.resolve(false);
     const { clock } = this.#parts;
     const distanceMs = probed.distanceMs?.() ?? 0;
     node.probeSent(clock.monotonicMs(), this.#calls, probed.largeBytes(), distanceMs);
@@ -115,12 +125,17 @@ export class LatenessJudge {
     return answer;
   }
 
+  /** Whether a frame is crossing a thin link to the node or from it. */
+  isMoving(node: PeerHealth, monotonicMs: number): boolean {
+    return monotonicMs < (this.#nodes.get(node)?.movesUntilMs() ?? 0);
+  }
+
   /** The nodes with which one is compared. Those that were called last come first, because they share its load. */
-  othersOf(node: Responsiveness): Responsiveness[] {
+  othersOf(node: PeerHealth): PeerHealth[] {
     const region = this.#nodes.get(node)?.region();
-    const others: Responsiveness[] = [];
+    const others: PeerHealth[] = [];
     for (const [other, probed] of this.#nodes)
-      if (other !== node && probed.isUp() && probed.region() === region) others.push(other);
+      if (other !== node && other.isUp && probed.region() === region) others.push(other);
     others.sort((a, b) => Number(a.isLate) - Number(b.isLate) || b.calledMs - a.calledMs || 0);
     return others.slice(0, OTHERS_MAX);
   }
@@ -129,9 +144,9 @@ export class LatenessJudge {
     if (lagMs >= LOOK_MS) for (const node of this.#answers.keys()) node.forgive(lagMs);
     let hasFound = false;
     let nextMs = Number.POSITIVE_INFINITY;
-    for (const [node, probed] of this.#nodes) {
+    for (const node of this.#nodes.keys()) {
       const { probe } = node;
-      if (probe?.isOverdue || !probed.isUp()) continue;
+      if (probe?.isOverdue || !node.isUp) continue;
       if (probe !== undefined) {
         hasFound = this.#compare(node, monotonicMs) || hasFound;
         const pauseMs = Math.max(LOOK_MS, (monotonicMs - probe.sentMs) / 8);
@@ -148,7 +163,8 @@ export class LatenessJudge {
   };
 
   /** Steps 2 and 3. Returns whether the probe is overdue. */
-  #compare(node: Responsiveness, monotonicMs: number): boolean {
+  #compare(node: PeerHealth, monotonicMs: number): boolean {
+    node.excuseUntil(this.#nodes.get(node)!.movesUntilMs());
     const { sentMs, excusedMs } = node.probe!;
     if (monotonicMs < sentMs + Math.max(LOOK_MS, excusedMs)) return false;
     const others = this.othersOf(node);
@@ -161,6 +177,10 @@ export class LatenessJudge {
     // More than half of the others are at least as fast as this.
     const othersMs = new Float64Array(timesMs).sort()[others.length >> 1]!;
     const distancesMs = others.map((other) => this.#nodes.get(other)!.distanceMs?.() ?? 0);
-    return node.judge(othersMs, Math.min(...distancesMs), monotonicMs);
+    const nearestMs = Math.min(...others.map(({ latency }) => latency.distanceMs));
+    const gapMs = node.latency.distanceMs - nearestMs;
+    // The gap is not a number while the distances are not known.
+    const furtherMs = gapMs > 0 && Number.isFinite(gapMs) ? this.#parts.trips * gapMs : 0;
+    return node.judge(othersMs, Math.min(...distancesMs), furtherMs, monotonicMs);
   }
 }

@@ -10,6 +10,16 @@ export const TRAVEL_MS_MAX = 300_000;
 /** Calls and replies of this size wait in a queue of their own, and have frames of their own. */
 export const LARGE_BYTES = 32 * 1024;
 
+/** A frame that takes this long to arrive is on a thin link. The receiver then says so at this interval. */
+export const SLOW_FRAME_MS = 50;
+/** The bytes of such a frame count as moving for this time after their last sign. TCP needs it to repeat a packet. */
+export const MOVING_MS = 300;
+
+/** The time to allow for sending and storing a large value, as long as nothing is known of its progress. */
+export function transferMs(bytes: number): number {
+  return bytes < LARGE_BYTES ? 0 : bytes / 1_024;
+}
+
 /** The limits and times of a link. All times in milliseconds. */
 export interface LinkLimits {
   /**

@@ -3,7 +3,7 @@ import { Alarm } from "./alarm.ts";
 import { Backoff } from "./backoff.ts";
 import { type CallResult, CallTable } from "./call-table.ts";
 import { Circuit, type CircuitLimits, type CircuitState } from "./circuit.ts";
-import { LINK_LIMITS, type LinkLimits, TIMEOUT_MS_MAX } from "./limits.ts";
+import { LINK_LIMITS, type LinkLimits, MOVING_MS, TIMEOUT_MS_MAX } from "./limits.ts";
 import type {
   AnyCall,
   AnyReply,
@@ -143,6 +143,7 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
   #attemptMs = 0;
   #connectTimeoutMs = 0;
   #upMs = 0;
+  #movedMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: PeerLinkOptions<Hello, Call, Reply, Theirs>) {
     const limits = { ...LINK_LIMITS, ...options.limits };
@@ -198,6 +199,14 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
   /** The size of the large calls that have no reply yet. A small call may have to wait behind them. */
   get largeBytes(): number {
     return this.#calls.largeBytes;
+  }
+
+  /**
+   * Until this monotonic time, a frame counts as crossing a thin link, in either direction. Calls are slow then although
+   * the peer is well, and a second copy of one would only share that link.
+   */
+  get movesUntilMs(): number {
+    return this.#movedMs + MOVING_MS;
   }
 
   /** For how long the link has expected a frame in vain. An idle session expects only replies. */
@@ -328,7 +337,9 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
         if (session === this.#session) this.#receive(frame);
       },
       receiving: () => {
-        if (session === this.#session) this.#pulse.heard(clock.monotonicMs());
+        const monotonicMs = clock.monotonicMs();
+        if (session === this.#session && this.#pulse.heardPart(monotonicMs))
+          this.#movedMs = monotonicMs;
       },
       closed: (reason) => {
         if (session === this.#session) this.#fail(reason);
@@ -373,7 +384,8 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
       this.#enter("up", `connected to ${this.#address}`);
     }
     this.#options.onArrival?.(monotonicMs);
-    this.#pulse.heard(monotonicMs);
+    this.#pulse.heardFrame(monotonicMs);
+    if (frame.receiving) this.#movedMs = monotonicMs;
     this.#isWaking = false;
     for (const reply of frame.responses) this.#calls.settle(reply, monotonicMs);
     this.#pulse.awaitReply(this.inFlight > 0, monotonicMs);

@@ -16,6 +16,8 @@ export interface RequestFrame<Hello, Call> {
 export interface ResponseFrame<Hello, Reply> {
   hello?: Hello | undefined;
   responses: Reply[];
+  /** A frame of the other side is arriving slowly. */
+  receiving?: boolean | undefined;
 }
 
 /** What a link needs in a call. It sets both fields in its own copy, and does not change the caller's object. */

@@ -1,4 +1,4 @@
-import { SERVER_LIMITS, type ServerLimits } from "./limits.ts";
+import { SERVER_LIMITS, type ServerLimits, SLOW_FRAME_MS } from "./limits.ts";
 
 type PulseLimits = Pick<ServerLimits, "heartbeatMs" | "silenceMs">;
 
@@ -27,6 +27,8 @@ export class Pulse {
   /** When the last frame arrived, or when this end began to expect one. */
   #heardMs: number;
   #trustedAtMs = Number.NEGATIVE_INFINITY;
+  /** When the frame that is arriving counts as slow. Undefined between frames. */
+  #slowAtMs: number | undefined;
 
   constructor(monotonicMs: number, { heartbeatMs, silenceMs }: PulseLimits, idleMs = 0) {
     this.#heartbeatMs = heartbeatMs;
@@ -96,6 +98,19 @@ export class Pulse {
 
   heard(monotonicMs: number): void {
     this.#heardMs = monotonicMs;
+  }
+
+  heardFrame(monotonicMs: number): void {
+    this.#heardMs = monotonicMs;
+    this.#slowAtMs = undefined;
+  }
+
+  /** Notes a part of a frame. Returns true once in each `SLOW_FRAME_MS` for which that frame has been arriving. */
+  heardPart(monotonicMs: number): boolean {
+    this.#heardMs = monotonicMs;
+    const isSlow = this.#slowAtMs !== undefined && monotonicMs >= this.#slowAtMs;
+    if (isSlow || this.#slowAtMs === undefined) this.#slowAtMs = monotonicMs + SLOW_FRAME_MS;
+    return isSlow;
   }
 
   /** When an empty frame is due, unless another frame is sent before. */

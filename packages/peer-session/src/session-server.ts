@@ -229,7 +229,7 @@ class ServerSession<Hello, Call extends AnyCall, Reply extends AnyReply, Theirs>
   frame(frame: RequestFrame<Theirs, Call>): void {
     if (this.#closed) return;
     const monotonicMs = this.#options.clock.monotonicMs();
-    this.#pulse.heard(monotonicMs);
+    this.#pulse.heardFrame(monotonicMs);
     if (this.#peer === undefined) {
       // The session is ending, and only waits until its last frame is written.
       if (this.#endReason !== undefined) return;
@@ -255,8 +255,11 @@ class ServerSession<Hello, Call extends AnyCall, Reply extends AnyReply, Theirs>
     this.#regulate();
   }
 
+  /** The sender cannot see how far its frame has got. Without a word from here, it would send a copy elsewhere. */
   receiving(): void {
-    this.#pulse.heard(this.#options.clock.monotonicMs());
+    const isSlow = this.#pulse.heardPart(this.#options.clock.monotonicMs());
+    if (isSlow && this.isOpen && !this.#pulse.isIdle && this.#unwritten === 0)
+      this.#send({ responses: [], receiving: true });
   }
 
   /** The caller has sent its last call and still reads. It gets its replies before the session closes. */

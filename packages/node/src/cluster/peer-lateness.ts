@@ -1,7 +1,12 @@
 import type { Clock, NodeId, Timer, Timers } from "@coterie/core";
 import { TransientMap } from "@coterie/core/internal";
 import type { PeerLink } from "@coterie/peer-session";
-import { LatenessJudge, type Responsiveness } from "@coterie/peer-session/internal";
+import {
+  LatenessJudge,
+  type PeerHealth,
+  STATUS,
+  type Status,
+} from "@coterie/peer-session/internal";
 import type { Lateness } from "@coterie/quorum/internal";
 import type { NodeHello, PeerCall, PeerReply } from "@coterie/wire";
 
@@ -40,12 +45,10 @@ const CUT_OFF = { ms: 50, factor: 3 };
 export class PeerLateness implements Lateness {
   readonly #parts: PeerLatenessParts;
   readonly #judge: LatenessJudge;
-  readonly #members = new Map<NodeId, Responsiveness>();
+  readonly #members = new Map<NodeId, PeerHealth>();
   readonly #listeners = new TransientMap<() => void, true>();
-  /** The peers whose session has broken. Their calls wait for the next one, so they count as late. */
-  readonly #broken = new Set<NodeId>();
   #self: NodeId = "";
-  #own: Responsiveness | undefined;
+  #own: PeerHealth | undefined;
   #isFollowingOwn = false;
   #heardMs = 0;
   /** When the last probe of a client began that has been answered. */
@@ -54,18 +57,23 @@ export class PeerLateness implements Lateness {
   constructor(parts: PeerLatenessParts) {
     this.#parts = parts;
     // The own shards need no network, so they alone are no measure for a peer.
-    this.#judge = new LatenessJudge({ ...parts, othersMin: 2, onLate: () => this.#tell() });
+    this.#judge = new LatenessJudge({
+      ...parts,
+      othersMin: 2,
+      trips: 1,
+      onLate: () => this.#tell(),
+    });
   }
 
-  addPeer(id: NodeId, link: PeerLink<NodeHello, PeerCall, PeerReply>): Responsiveness {
+  addPeer(id: NodeId, link: PeerLink<NodeHello, PeerCall, PeerReply>): PeerHealth {
     const { regionOf, roundTripMs } = this.#parts;
     const member = this.#judge.add({
       region: () => regionOf(id),
       distanceMs: () => (regionOf(id) === regionOf(this.#self) ? 0 : roundTripMs(id)),
-      isUp: () => link.state === "up",
       // A node of an earlier release refuses the call, and that is an answer too.
       probe: async (timeoutMs) => (await link.call(PROBE, timeoutMs, true)).type === "reply",
       largeBytes: () => link.largeBytes,
+      movesUntilMs: () => link.movesUntilMs,
     });
     this.#members.set(id, member);
     return member;
@@ -76,10 +84,12 @@ export class PeerLateness implements Lateness {
     this.#self = self;
     this.#own = this.#judge.add({
       region: () => this.#parts.regionOf(self),
-      isUp: () => true,
       probe: async () => (await Promise.allSettled([askShards()]))[0].status === "fulfilled",
       largeBytes: () => 0,
+      movesUntilMs: () => 0,
     });
+    this.#own.sessionOpened();
+    this.#own.latency.noteReply(0, true, this.#parts.clock.monotonicMs());
     this.#members.set(self, this.#own);
   }
 
@@ -87,7 +97,6 @@ export class PeerLateness implements Lateness {
     const member = this.#members.get(id);
     if (member !== undefined) this.#judge.remove(member);
     this.#members.delete(id);
-    this.#broken.delete(id);
   }
 
   close(): void {
@@ -97,23 +106,23 @@ export class PeerLateness implements Lateness {
   // What the node tells the judge.
 
   /** Returns the time, which `callEnded` needs. */
-  callBegan(member: Responsiveness): number {
+  callBegan(member: PeerHealth): number {
     const beganMs = this.#parts.clock.monotonicMs();
     this.#judge.callBegan(member, beganMs);
     return beganMs;
   }
 
-  callEnded(member: Responsiveness, beganMs: number): void {
+  callEnded(member: PeerHealth, beganMs: number): void {
     member.callEnded(beganMs, this.#parts.clock.monotonicMs());
   }
 
-  sessionBroke(id: NodeId): void {
-    this.#broken.add(id);
-    this.#parts.timers.endOfTurn(() => this.#tell());
+  sessionEnded(member: PeerHealth): void {
+    if (member.isUp) this.#parts.timers.endOfTurn(() => this.#tell());
+    member.sessionEnded();
   }
 
-  sessionOpened(id: NodeId): void {
-    this.#broken.delete(id);
+  sessionOpened(member: PeerHealth): void {
+    member.sessionOpened();
     this.#judge.lookSoon(this.#parts.clock.monotonicMs());
   }
 
@@ -164,18 +173,24 @@ export class PeerLateness implements Lateness {
 
   // What requests ask.
 
+  /** The calls of a peer whose session has broken wait for the next one. So it counts as late too. */
   isLate(id: NodeId): boolean {
-    return this.#members.get(id)?.isLate === true || this.#broken.has(id);
+    const member = this.#members.get(id);
+    return member !== undefined && (member.isLate || member.isBroken);
+  }
+
+  isMoving(id: NodeId): boolean {
+    const member = this.#members.get(id);
+    return member !== undefined && this.#judge.isMoving(member, this.#parts.clock.monotonicMs());
   }
 
   isAvoided(id: NodeId): boolean {
-    return this.avoidance(id) > 0;
+    return this.status(id) !== STATUS.healthy;
   }
 
-  /** See `Responsiveness.avoidance`. */
-  avoidance(id: NodeId, lot: number = this.#judge.drawLot()): number {
-    if (this.#broken.has(id)) return 2;
-    return this.#members.get(id)?.avoidance(lot, this.#parts.clock.monotonicMs()) ?? 0;
+  /** See `PeerHealth.status`. */
+  status(id: NodeId, lot: number = this.#judge.drawLot()): Status {
+    return this.#members.get(id)?.status(lot, this.#parts.clock.monotonicMs()) ?? STATUS.healthy;
   }
 
   listen(listener: () => void): () => void {

@@ -14,7 +14,7 @@ import {
   PeerLink,
   type PeerLinkOptions,
 } from "@coterie/peer-session";
-import type { Responsiveness } from "@coterie/peer-session/internal";
+import { type PeerHealth, STATUS } from "@coterie/peer-session/internal";
 import { PhiAccrual } from "@coterie/phi-accrual";
 import type { Era } from "@coterie/versions";
 import {
@@ -30,7 +30,6 @@ import { commonIdlePace, keyOfCall, nameFaultIn } from "@coterie/wire/internal";
 import type { NodeEvent } from "../node-event.ts";
 import { isAwaitedByClient, isForEachRegion } from "../wire/request-kinds.ts";
 import type { Boundary } from "./boundaries.ts";
-import { Latency } from "./latency.ts";
 import { PeerLateness } from "./peer-lateness.ts";
 import { AS_TRANSFER, TRANSFER_WORK_MS, TransferWindow } from "./transfer-window.ts";
 
@@ -39,17 +38,14 @@ type LinkOptions = PeerLinkOptions<NodeHello, PeerCall, PeerReply>;
 
 interface Peer {
   readonly link: Link;
-  readonly latency: Latency;
-  readonly responsiveness: Responsiveness;
+  readonly health: PeerHealth;
   readonly window: TransferWindow;
-  /** Fed by every frame of the peer, heartbeats and replies alike. Its time is that of `watchedMs`. */
+  /** For operators. Fed by every frame of the peer, heartbeats and replies alike. Its time is that of `watchedMs`. */
   readonly rhythm: PhiAccrual;
   /** The cost of asking this peer in milliseconds, when it was last computed. */
   cost: number;
   /** Resolves when the first attempt to connect has ended. */
   readonly tried: Promise<void>;
-  /** See `Peers.roundTripMs`. */
-  roundTripMs: number;
   /** Of the process that has answered the last hello. */
   startId?: Uint8Array;
 }
@@ -102,11 +98,6 @@ export const FAR_HANDSHAKE_MS: number = HANDSHAKES * ROUND_TRIP_MS_MAX;
 /** Assumed latency of a peer that has not answered yet. */
 const ASSUMED_LATENCY_MS = 2;
 
-/**
- * A peer is asked last if its silence is this surprising. A lower value avoids slow peers sooner, and is wrong more
- * often.
- */
-const PHI_DOUBTFUL = 3;
 /** More than any latency, but less than the cost of a node without an address. */
 const DOUBT_MS = 1e9;
 /** A peer of the own zone is asked first, unless it is this many times slower than another. */
@@ -163,7 +154,7 @@ export class Peers {
   connectTo(id: NodeId, address: string): void {
     const known = this.#peers.get(id);
     if (known !== undefined) {
-      if (known.link.address !== address) known.roundTripMs = ROUND_TRIP_MS_MAX;
+      if (known.link.address !== address) known.health.latency.forgetDistance();
       known.link.readdress(address);
       known.link.connect();
       return;
@@ -175,7 +166,6 @@ export class Peers {
       acceptablePauseMs: LINK_LIMITS.heartbeatMs,
     });
     let wasOpen = false;
-    let wasUp = false;
     let onTried: () => void;
     const tried = new Promise<void>((resolve) => {
       onTried = resolve;
@@ -189,9 +179,8 @@ export class Peers {
         wasOpen = isOpen;
       },
       onState: (state) => {
-        if (state === "up") this.lateness.sessionOpened(id);
-        else if (state === "down" && wasUp) this.lateness.sessionBroke(id);
-        wasUp = state === "up";
+        if (state === "up") this.lateness.sessionOpened(health);
+        else if (state !== "closed") this.lateness.sessionEnded(health);
         if (state === "up") onUp(id);
         if (state !== "connecting") onTried();
       },
@@ -200,11 +189,10 @@ export class Peers {
         this.lateness.frameArrived(monotonicMs);
       },
     });
-    const latency = new Latency(ASSUMED_LATENCY_MS);
+    const health = this.lateness.addPeer(id, link);
     this.#peers.set(id, {
       link,
-      latency,
-      responsiveness: this.lateness.addPeer(id, link),
+      health,
       window: new TransferWindow({
         clock: this.#parts.clock,
         roundTripMs: () => this.roundTripMs(id),
@@ -213,7 +201,6 @@ export class Peers {
       rhythm,
       cost: DOUBT_MS,
       tried,
-      roundTripMs: ROUND_TRIP_MS_MAX,
     });
     this.#ranked = RANKED_MAX;
     link.connect();
@@ -326,23 +313,25 @@ export class Peers {
     if (timeoutMs === AS_TRANSFER) call.isTransfer = true;
     const isLongPoll = this.isLongPoll(call);
     const isFollowed = !isLongPoll && !call.isTransfer && isAwaitedByClient(body);
-    const beganMs = isFollowed ? this.lateness.callBegan(peer.responsiveness) : 0;
+    const beganMs = isFollowed ? this.lateness.callBegan(peer.health) : 0;
     const sent = call.isTransfer
       ? peer.window.transfer(call)
       : peer.link.call(call, timeoutMs, urgent);
     return sent.then((result) => {
-      if (isFollowed) this.lateness.callEnded(peer.responsiveness, beganMs);
+      if (isFollowed) this.lateness.callEnded(peer.health, beganMs);
       const boundary = this.hooks.boundaryTo?.(id);
       if (boundary !== undefined && result.type !== "notSent") {
         const replyBytes = result.type === "reply" ? weighPeerReply(result.reply) : 0;
         this.crossedBytes[boundary] += weighPeerCall(call) + replyBytes;
       }
-      noteRoundTrip(peer, result, urgent);
+      const { latency } = peer.health;
+      const endMs = this.#parts.clock.monotonicMs();
+      // An urgent call waits for nothing else.
+      if (result.type === "reply") latency.noteReply(result.latencyMs, urgent, endMs);
       if (isLongPoll) return read(result);
-      if (result.type === "lost") peer.latency.replied(workMsOf(timeoutMs));
-      else if (result.type === "reply" && !call.isTransfer && saysLatency(result, peer.latency)) {
-        peer.latency.replied(result.latencyMs);
-      }
+      if (result.type === "lost") latency.noteCall(workMsOf(timeoutMs), false, endMs);
+      else if (result.type === "reply" && !call.isTransfer)
+        latency.noteCall(result.latencyMs, isRefusal(result.reply), endMs);
       return read(result);
     });
   }
@@ -365,8 +354,8 @@ export class Peers {
 
   /** What the distance of a peer adds to a call. It is measured, because only owners have a region. 0 if it is near. */
   roundTripMs(id: NodeId): number {
-    const tripMs = this.#peers.get(id)?.roundTripMs ?? 0;
-    return tripMs > NEAR_MS ? Math.ceil(tripMs) : 0;
+    const tripMs = this.#peers.get(id)?.health.latency.roundTripMs ?? 0;
+    return tripMs > NEAR_MS ? Math.ceil(Math.min(tripMs, ROUND_TRIP_MS_MAX)) : 0;
   }
 
   /** The size of pages that suits the link to a member, in bytes. Unlimited for this node. */
@@ -479,22 +468,22 @@ export class Peers {
     this.#ranked = 1;
     this.#weighedMs = monotonicMs;
     for (const [id, peer] of this.#peers) {
-      const { state, refusesCalls, inFlight, queued } = peer.link;
-      const isSound = state === "up" && !refusesCalls && !isDoubtful(peer);
-      const doubtMs = (isSound ? this.lateness.avoidance(id) : 3) * DOUBT_MS;
+      const { refusesCalls, inFlight, queued } = peer.link;
+      const doubtMs = (refusesCalls ? STATUS.down : this.lateness.status(id)) * DOUBT_MS;
       const factor = this.hooks.boundaryTo?.(id) === undefined ? 1 : OTHER_ZONE_FACTOR;
-      peer.cost = doubtMs + factor * peer.latency.averageMs * (1 + (inFlight + queued) / 64);
+      peer.cost = doubtMs + factor * this.averageLatencyMs(id) * (1 + (inFlight + queued) / 64);
     }
   }
 
   /** The recent p95 of the node's latency. A guess until it has answered. */
   expectedLatencyMs(id: NodeId): number {
-    return this.#peers.get(id)?.latency.p95Ms ?? ASSUMED_LATENCY_MS;
+    return this.#peers.get(id)?.health.latency.p95Ms ?? 3 * ASSUMED_LATENCY_MS;
   }
 
   /** The moving average of the node's latency. A guess of 2 ms until it has answered, and 0 without a link. */
   averageLatencyMs(id: NodeId): number {
-    return this.#peers.get(id)?.latency.averageMs ?? 0;
+    const peer = this.#peers.get(id);
+    return peer === undefined ? 0 : (peer.health.latency.meanMs ?? ASSUMED_LATENCY_MS);
   }
 
   close(): void {
@@ -531,7 +520,7 @@ export class Peers {
         onAnswer?.(theirs, (id && this.addressOf(id)) ?? address, identity);
         const peer = id === undefined ? undefined : this.#peers.get(id);
         if (peer?.startId !== undefined && !bytesEqual(peer.startId, theirs.startId))
-          peer.responsiveness.restarted(clock.monotonicMs());
+          peer.health.restarted(clock.monotonicMs());
         if (peer !== undefined) peer.startId = theirs.startId;
         const fault = check(id, theirs, identity);
         if (fault !== undefined) onRefused(fault);
@@ -557,22 +546,8 @@ function workMsOf(timeoutMs: number): number {
   return timeoutMs === AS_TRANSFER ? TRANSFER_WORK_MS : timeoutMs;
 }
 
-/** No reply is faster than the round trip. An urgent call waits for nothing else, so it also shows a longer route. */
-function noteRoundTrip(peer: Peer, result: CallResult<PeerReply>, urgent: boolean): void {
-  if (result.type !== "reply") return;
-  peer.roundTripMs = Math.min(result.latencyMs, urgent ? ROUND_TRIP_MS_MAX : peer.roundTripMs);
-}
-
 function isBefore(a: NodeId, costA: number, b: NodeId, costB: number): boolean {
   return costA < costB || (costA === costB && a < b);
-}
-
-/**
- * A peer that was heard within one heartbeat is not doubtful. This needs no logarithm, and is nearly always the case.
- */
-function isDoubtful({ rhythm, link }: Peer): boolean {
-  if (link.silentMs < LINK_LIMITS.heartbeatMs) return false;
-  return rhythm.phi(watchedMs(rhythm, link)) >= PHI_DOUBTFUL;
 }
 
 /** A clock that runs only while the link expects frames. So idle times neither raise phi nor teach it a slow rhythm. */
@@ -580,18 +555,9 @@ function watchedMs(rhythm: PhiAccrual, link: Link): number {
   return (rhythm.lastArrivalMs ?? 0) + link.silentMs;
 }
 
-/**
- * Whether a reply tells how fast the peer works. A quick refusal does not. If it did, a node that is stopping or has a
- * broken disk would soon be asked first.
- */
-function saysLatency(
-  { reply: { body }, latencyMs }: Extract<CallResult<PeerReply>, { type: "reply" }>,
-  { averageMs }: Latency,
-): boolean {
-  const isRefused =
-    body.case === "error" ||
-    ((body.case === "merge" || body.case === "read") && body.value.refusal !== 0);
-  return !isRefused || latencyMs > averageMs;
+function isRefusal({ body }: PeerReply): boolean {
+  if (body.case === "merge" || body.case === "read") return body.value.refusal !== 0;
+  return body.case === "error";
 }
 
 function asItIs(result: CallResult<PeerReply>): CallResult<PeerReply> {

@@ -1,4 +1,5 @@
 import { type Clock, type NodeId, sleep, type Timers } from "@coterie/core";
+import { transferMs } from "@coterie/peer-session/internal";
 import type { Era } from "@coterie/versions";
 import { SECOND_WRITE_MS } from "@coterie/versions/internal";
 import { Error_Code } from "@coterie/wire";
@@ -93,9 +94,9 @@ export async function askCoordinators<Kind extends RequestKind>(
   }: Candidates<Kind>,
 ): Promise<Attempts<Kind>> {
   const refusals: Failure[] = [];
-  // A second copy of a large value would burden links that may only be full. So it waits 1 ms for each KiB.
-  const valueKiB = "value" in request ? request.value.length >> 10 : 0;
-  const movesAfterMs = isRead(request) ? 0 : writeMovesAfterMs + valueKiB;
+  // A second copy of a large value would burden links that may only be full. So it waits longer.
+  const largeMs = "value" in request ? transferMs(request.value.length) : 0;
+  const movesAfterMs = isRead(request) ? 0 : writeMovesAfterMs + largeMs;
   /** The attempt at a late node, as long as no other attempt is in doubt. */
   let passed: Promise<Reply<Kind>> | undefined;
   const repeatableAtMs = clock.monotonicMs() + SECOND_WRITE_MS;

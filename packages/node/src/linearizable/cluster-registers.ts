@@ -1,6 +1,7 @@
 import type { NodeId } from "@coterie/core";
 import { LEVEL_OF } from "@coterie/core/internal";
 import { oldAndNewOwners } from "@coterie/hash-ring";
+import { transferMs } from "@coterie/peer-session/internal";
 import {
   type Failed,
   type LinearizableCoordinator,
@@ -200,7 +201,7 @@ export class ClusterRegisters implements Registers {
     const call = create(TransactionStepSchema, Object.assign({}, question, fields));
     const asking = askPeer(peers, node, "transactionStep", call, patienceMs, { isDeadline: true });
     // As in `askCoordinators`, a large value stays for longer.
-    const leastMs = fields.intent.length >> 10;
+    const leastMs = transferMs(fields.intent.length);
     const asked =
       (await peers.lateness.unless(() => peers.canPass(node, nodes), asking, leastMs)) ?? LATE;
     if (asked.type === "answer") return resultFromWire(asked.value, question);

@@ -1,5 +1,6 @@
 // Who coordinates the requests for a linearizable key.
 import type { NodeId } from "@coterie/core";
+import { STATUS } from "@coterie/peer-session/internal";
 import type { LinearizableKey } from "@coterie/quorum";
 import { partitionOfRow, tokenOf } from "@coterie/shard-engine";
 import { homeRingOf } from "@coterie/shard-engine/internal";
@@ -22,8 +23,8 @@ export function coordinatorsOf(parts: Parts, key: LinearizableKey): readonly Nod
   const { self, peers } = parts;
   const lot = tokenOf(key.row).high;
   const rankOf = (id: NodeId): number =>
-    id !== self && peers.refuses(id) ? 3 : peers.lateness.avoidance(id, lot);
+    id !== self && peers.refuses(id) ? STATUS.down : peers.lateness.status(id, lot);
   const primaries = primariesOf(parts, key);
-  if (primaries.every((id) => rankOf(id) === 0)) return primaries;
+  if (primaries.every((id) => rankOf(id) === STATUS.healthy)) return primaries;
   return [...primaries].sort((a, b) => rankOf(a) - rankOf(b));
 }

@@ -159,7 +159,10 @@ export class LinearizableRanges {
       open.set(node, ask(node, node === teller));
       hedgeMs = Math.max(hedgeMs, 2 * replicas.expectedLatencyMs(node));
     }
-    await untilAnswered(hedgeMs);
+    const isArriving = (): boolean =>
+      open.has(teller) && peers.lateness.isMoving(teller) && !peers.lateness.isLate(teller);
+    do await untilAnswered(hedgeMs);
+    while (isArriving());
     const isEnough = (): boolean => coversMajorities(writeGroups, answers, n);
     let keys = isEnough() ? mergeLists(answers, placement, n, request.reverse) : undefined;
     if (keys === undefined || keys.some(({ isOld }) => isOld)) {

@@ -12,7 +12,8 @@ const WITHHELD_MS = 10;
  * When a get or a step of a page asks one more replica. It does so for two reasons:
  *
  * - A replica that it waits for is *late*. That is free: it happens once for each fault, and feeds no overload.
- * - The read is slow by itself. Such a *hedge* needs a credit. An empty budget delays it, and never cancels it.
+ * - The read is slow by itself. Such a *hedge* needs a credit. An empty budget delays it, and never cancels it. It
+ *   also waits while the bytes of an answer arrive.
  */
 export abstract class HedgedRead implements TimedRequest {
   readonly deadlineMs: number;
@@ -25,6 +26,7 @@ export abstract class HedgedRead implements TimedRequest {
   /** A fallback knows only what was written while a primary was away. So slow primaries have time until then. */
   #slowAtMs = 0;
   #isWithheld = false;
+  #waitsForBytes = false;
 
   constructor(ports: Ports, budget: HedgeBudget, deadlineMs: number) {
     this.#ports = ports;
@@ -50,7 +52,8 @@ export abstract class HedgedRead implements TimedRequest {
     let p95Ms = 0;
     for (const node of this.quorum.awaited)
       p95Ms = Math.max(p95Ms, replicas.expectedLatencyMs(node));
-    const delayMs = Math.max(this.usualMs(p95Ms), this.#isWithheld ? WITHHELD_MS : 0);
+    const leastMs = this.#isWithheld || this.#waitsForBytes ? WITHHELD_MS : 0;
+    const delayMs = Math.max(this.usualMs(p95Ms), leastMs);
     if (this.spare?.role !== "fallback") return delayMs;
     return Math.max(delayMs, this.#slowAtMs - clock.monotonicMs());
   }
@@ -60,6 +63,10 @@ export abstract class HedgedRead implements TimedRequest {
     if (spare === undefined) return false;
     const monotonicMs = this.#ports.clock.monotonicMs();
     if (spare.role === "fallback" && monotonicMs < this.#slowAtMs) return true;
+    const { lateness } = this.#ports.replicas;
+    this.#waitsForBytes =
+      !this.#needsLateNode && this.quorum.awaited.some((node) => lateness?.isMoving?.(node));
+    if (this.#waitsForBytes) return true;
     const isAllowed =
       this.#needsLateNode ||
       (this.#isWithheld ? this.#budget.withdrawLater(monotonicMs) : this.#budget.withdraw());

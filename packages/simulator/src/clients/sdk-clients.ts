@@ -19,8 +19,8 @@ const THINK_MS = 300;
 /** Each client stops after this many turns, so that runs of many virtual minutes stay cheap. */
 const TURNS_MAX = 40;
 const LEASE_MS = 3_000;
-/** In every third seed, the second process sends waves: two calls make it busy, and its answers become slow. */
-const WAVES = { inFlightMax: 24, afterMs: 1_500, delayMsMax: 120 };
+/** In every third seed, two calls make the second process busy, and its answers become slow. */
+const BUSY = { inFlightMax: 24, afterMs: 1_500, delayMsMax: 120 };
 
 /** Two processes that use every kind of bucket, a lock and an election through the SDK, over unreliable connections. */
 export const sdk: OptionalWorkload = {
@@ -34,12 +34,12 @@ export const sdk: OptionalWorkload = {
     for (const [name, mode] of BUCKETS) await harness.createBucket(name, mode);
     if (expiry) await harness.createBucket(COUNTERS_BUCKET, "types");
     const first = await harness.startProcess("sdk1", { region: regions[0] });
-    const hasWaves = world.seed % 3 === 0;
+    const isBusy = world.seed % 3 === 0;
     const second = await harness.startProcess("sdk2", {
       region: regions.at(-1),
-      ...(hasWaves && { inFlightMax: WAVES.inFlightMax }),
+      ...(isBusy && { inFlightMax: BUSY.inFlightMax }),
     });
-    if (hasWaves) world.time.after(WAVES.afterMs, () => second.slowDownAnswers(WAVES.delayMsMax));
+    if (isBusy) world.time.after(BUSY.afterMs, () => second.slowDownAnswers(BUSY.delayMsMax));
     const stores = [first.store, second.store];
     const farStore = regions.length > 0 ? second.store : undefined;
     const parts = { ...facts, world, random, farStore, log: world.log };

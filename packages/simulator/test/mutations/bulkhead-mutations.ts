@@ -37,8 +37,8 @@ export const BULKHEAD_MUTATIONS: readonly Mutation[] = [
     { file, title: "pauses only" },
     "bulkheads: a refusal pauses the other buckets of a client",
     edit(
-      "client/core/requests/request-attempts.js",
-      "pauseEndsMs.get(bucket)",
+      "client/core/requests/targets.js",
+      'pauseEndsMs.get(this.#request.route.bucket ?? "")',
       'pauseEndsMs.get("story")',
     ),
   ),

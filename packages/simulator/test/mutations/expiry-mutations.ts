@@ -145,9 +145,9 @@ export const EXPIRY_MUTATIONS: readonly Mutation[] = [
   mutationIn(
     SDK,
     "increments: the SDK repeats at any node",
-    edit("client/core/requests/request-attempts.js", "if (once && this.#mayBeDone)", "if (false)"),
-    edit("client/core/requests/request-attempts.js", "this.#receiver?.process", "link.process"),
-    edit("client/core/requests/request-attempts.js", "this.#receiver?.nodeId", "undefined"),
+    edit("client/core/requests/targets.js", "if (isIncrement && mayBeDone)", "if (false)"),
+    edit("client/core/requests/request-driver.js", "targets.receiver?.process", "link.process"),
+    edit("client/core/requests/targets.js", "this.#receiver?.nodeId", "undefined"),
   ),
   mutationShownBy(
     repeats("is lost counts once"),

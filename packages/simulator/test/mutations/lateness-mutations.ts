@@ -1,6 +1,6 @@
 import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
 
-const ATTEMPTS = "client/core/requests/request-attempts.js";
+const ATTEMPTS = "client/core/requests/attempts.js";
 const FORWARDING = "node/forwarding/ask-coordinators.js";
 const file = "cluster/late-nodes.test.ts";
 
@@ -38,11 +38,12 @@ export const LATENESS_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "however soon its frozen node" },
     "lateness: an ordinary write leaves a late node at once",
-    edit(ATTEMPTS, "heldMs > 1", "false"),
+    edit(ATTEMPTS, "this.#open[0].sentMs + SECOND_WRITE_MS", "0"),
+    edit(ATTEMPTS, "dueMs = nodes.repeatableAtMs();", ";"),
   ),
   mutationShownBy(
     { file, title: "if all links are slow" },
     "lateness: a node is judged without a look at the others",
-    edit("peer-session/responsiveness.js", "FACTOR * Math.max(0, othersMs - distanceMs)", "0"),
+    edit("peer-session/peer-health.js", "FACTOR * Math.max(0, othersMs - distanceMs)", "0"),
   ),
 ];

@@ -1,4 +1,5 @@
 import { ALL_CLEAR_MUTATIONS } from "./all-clear-mutations.ts";
+import { ATTEMPT_MUTATIONS } from "./attempt-mutations.ts";
 import { BACKUP_CHANGE_MUTATIONS } from "./backup-change-mutations.ts";
 import { BACKUP_HISTORY_MUTATIONS } from "./backup-history-mutations.ts";
 import { BACKUP_SEED_MUTATIONS } from "./backup-seed-mutations.ts";
@@ -36,7 +37,6 @@ import { SDK_MUTATIONS } from "./sdk-mutations.ts";
 import { TRANSACTION_MUTATIONS } from "./transaction-mutations.ts";
 import { TYPE_MUTATIONS } from "./type-mutations.ts";
 import { WATCH_MUTATIONS } from "./watch-mutations.ts";
-import { WAVE_MUTATIONS } from "./wave-mutations.ts";
 
 /** Each bug breaks a rule of the design, and the simulator has to notice it. */
 export const MUTATIONS: readonly Mutation[] = [
@@ -506,8 +506,8 @@ export const MUTATIONS: readonly Mutation[] = [
   ...CUT_MUTATIONS,
   ...WATCH_MUTATIONS,
   ...BULKHEAD_MUTATIONS,
-  ...WAVE_MUTATIONS,
   ...LATENESS_MUTATIONS,
+  ...ATTEMPT_MUTATIONS,
   ...CELL_MUTATIONS,
   ...BOOKMARK_MUTATIONS,
   ...LIFECYCLE_MUTATIONS,

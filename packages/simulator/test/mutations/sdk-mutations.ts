@@ -2,7 +2,8 @@ import { edit, type Mutation, mutationIn, mutationShownBy, type Setting } from "
 
 /** The connections of the SDK have faults of their own. */
 const SDK: Setting = { sdk: true, faults: [] };
-const ATTEMPTS = "client/core/requests/request-attempts.js";
+const ATTEMPTS = "client/core/requests/attempts.js";
+const DRIVER = "client/core/requests/request-driver.js";
 const APPLY = "data-types/apply-changes.js";
 const LINK = "peer-session/peer-link.js";
 const AGES = "node/linearizable/lease-ages.js";
@@ -18,14 +19,18 @@ const CARELESS = { file: "sdk/careless-programs.test.ts", title: "is told the tr
 const repeats = (title: string) => ({ file: "sdk/repeats-and-slips.test.ts", title });
 
 function newIdIf(condition: string): ReturnType<typeof edit> {
-  const draw = "body.value.operationId &&= body.value.operationId.map((byte) => byte ^ this.#sent)";
-  return edit(ATTEMPTS, "return link.call(", `if (${condition}) ${draw}; return link.call(`);
+  const draw = "body.value.operationId &&= body.value.operationId.map((byte) => byte ^ number)";
+  return edit(DRIVER, "void link.call(", `if (${condition}) ${draw}; void link.call(`);
 }
 
 /** Bugs in the SDK, and in what lets each of its calls take effect once. */
 export const SDK_MUTATIONS: readonly Mutation[] = [
-  mutationIn(SDK, "SDK: a retry has a new operation id", newIdIf("mayBeDone && !isHedge")),
-  mutationIn(SDK, "SDK: a hedge has a new operation id", newIdIf("isHedge")),
+  mutationIn(
+    SDK,
+    "SDK: a retry has a new operation id",
+    newIdIf("isRepeat && attempt.overlapped === 0"),
+  ),
+  mutationIn(SDK, "SDK: a hedge has a new operation id", newIdIf("attempt.overlapped > 0")),
   mutationIn(
     { nodes: 3, faults: ["slowDisk"] },
     "late copies: a program that knows the time badly sends writes without a date",
@@ -102,7 +107,7 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "late copies of a" },
     "SDK: a hedged write returns with the answer to its first attempt",
-    edit(ATTEMPTS, "this.#mayArriveAgain(body)", "false"),
+    edit(ATTEMPTS, "this.mayBeDone && !attempt.isRepeat", "false"),
   ),
   mutationIn(
     SDK,

@@ -13,6 +13,7 @@ import type { AlterBucketOptions, BucketInfo } from "../options/bucket-options.t
 import { checkDefinition, checkIndexes, indexesToWire } from "../options/bucket-settings.ts";
 import type { CallOptions } from "../options/call-options.ts";
 import { checkCallOptions, refuse } from "../options/option-checks.ts";
+import { POLICY } from "../requests/attempts.ts";
 import { ANY_NODE } from "../requests/request.ts";
 import { type CallLimits, timeLeft, waitInTime } from "../time/call-time.ts";
 import { type BucketGuardParts, modeName, modeToWire } from "./bucket-guard.ts";
@@ -124,8 +125,7 @@ export class BucketAdmin {
     writes: boolean,
   ): Promise<Answer<Case>> {
     const request = {
-      writes,
-      hedges: false,
+      policy: writes ? POLICY.serialWrite : POLICY.unhedgedRead,
       route: ANY_NODE,
       body: () => call,
       timeoutMs,

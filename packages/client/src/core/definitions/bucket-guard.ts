@@ -12,6 +12,7 @@ import {
   type Settings,
 } from "../options/bucket-settings.ts";
 import { checkCallOptions } from "../options/option-checks.ts";
+import { POLICY } from "../requests/attempts.ts";
 import type { ClusterView } from "../requests/cluster-view.ts";
 import { ANY_NODE } from "../requests/request.ts";
 import type { RequestSender } from "../requests/request-sender.ts";
@@ -233,9 +234,8 @@ export class BucketGuard {
     });
     try {
       const { body } = await this.#sender.perform({
-        writes: false,
         // A linearizable bucket is created by a change of the ring, and two nodes would hold each other up.
-        hedges: mode !== "linearizable",
+        policy: mode === "linearizable" ? POLICY.unhedgedRead : POLICY.read,
         route: ANY_NODE,
         body: () => ({ case: "define", value }),
         timeoutMs: this.#timeoutMs,

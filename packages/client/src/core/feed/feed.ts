@@ -14,6 +14,7 @@ import { checkCallOptions } from "../options/option-checks.ts";
 import type { OptionGate } from "../options/option-table.ts";
 import type { LiveKey } from "../ranges/live-keys.ts";
 import { Recent } from "../recent.ts";
+import { POLICY } from "../requests/attempts.ts";
 import { siblingOf, unexpectedAnswer } from "../requests/key-messages.ts";
 import type { KvClient } from "../requests/kv-client.ts";
 import { ANY_NODE } from "../requests/request.ts";
@@ -202,7 +203,7 @@ export class Feed {
     const { bucket, sender } = this.#parts;
     const { timeoutMs = this.#parts.timeoutMs, signal } = limits;
     const { body } = await sender.perform({
-      writes: false,
+      policy: asked.waitMs > 0 ? POLICY.unhedgedRead : POLICY.read,
       waitMs: asked.waitMs,
       route: { ...ANY_NODE, reach: "bound" },
       timeoutMs,

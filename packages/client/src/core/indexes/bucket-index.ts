@@ -13,6 +13,7 @@ import { checkBound } from "../options/option-checks.ts";
 import type { OptionGate } from "../options/option-table.ts";
 import type { RangeOptions, RangePage, ScanParts } from "../ranges/group-range.ts";
 import { decodeCursor, encodeCursor } from "../ranges/range-cursor.ts";
+import { POLICY } from "../requests/attempts.ts";
 import { keyFieldsOf, receiptOf, siblingOf, unexpectedAnswer } from "../requests/key-messages.ts";
 import { GETS_AT_ONCE, LIMITS, rangeFields } from "../requests/range-messages.ts";
 import { ANY_NODE } from "../requests/request.ts";
@@ -330,7 +331,7 @@ export class BucketIndex<E, Query = IndexQuery, No extends string = never> {
       const asked = { bucket, index: this.name, fields: [...(declared ?? [])], reverse, limit };
       const read = { level, strict, regions, r, monotonic, ...(after && { after }) };
       const { body } = await kvClient.sender.perform({
-        writes: false,
+        policy: POLICY.read,
         route: { bucket, reach: view.topology.reachOf(bucket, options), ...ANY_NODE },
         timeoutMs: left().timeoutMs,
         signal: options.signal,

@@ -109,14 +109,14 @@ export class BookmarkedCalls {
     const now = { sent: operation?.unknownSinceMs ? undefined : bookmark.entryOf(key) };
     const { sent } = operation?.recall("bookmarked") ?? operation?.choose("bookmarked", now) ?? now;
     const call: Call = { place, key, bookmark, sent, returnIfBehind, isBehindAtOlderNode: false };
-    if (sent && request.writes && this.#modeOf(call) === undefined)
+    if (sent && request.policy.writes && this.#modeOf(call) === undefined)
       await waitInTime(this.#view.refresh(), request, sender, NO_MODE);
     let behind: CoterieError | undefined;
     for (let pauseMs = PAUSE_MS.first; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS.longest)) {
       const timeoutMs = Math.max(1, Math.ceil(untilMs - sender.monotonicMs));
       try {
         const performed = await sender.perform(this.#withEntry(request, call, timeoutMs));
-        this.#advance(call, performed, request.writes);
+        this.#advance(call, performed, request.policy.writes);
         return performed;
       } catch (error) {
         behind = behindOrThrow(error, behind, call);
@@ -128,7 +128,7 @@ export class BookmarkedCalls {
 
   #withEntry(request: Request, call: Call, timeoutMs: number): Request {
     return {
-      accepts: (body) => request.writes || this.#accepts(call, body),
+      accepts: (body) => request.policy.writes || this.#accepts(call, body),
       ...request,
       timeoutMs,
       body: (leftMs, retry, process) => this.#complete(call, request.body(leftMs, retry, process)),

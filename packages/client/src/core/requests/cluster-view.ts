@@ -1,6 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { type NodeId, sleep, type Timer, xxh64 } from "@coterie/core";
 import { keyToken } from "@coterie/hash-ring";
+import { STATUS } from "@coterie/peer-session/internal";
 import {
   type BucketMode,
   type ClientReply,
@@ -13,7 +14,7 @@ import { AwakeTime } from "../time/awake-time.ts";
 import { NodesClock } from "../time/nodes-clock.ts";
 import { ADVICE_IF_SILENT, attemptsInWords, isSilence } from "./attempts-in-words.ts";
 import type { WireKey } from "./key-messages.ts";
-import { Locality, type LocalityOptions } from "./locality.ts";
+import { isClose, Locality, type LocalityOptions } from "./locality.ts";
 import { MemberLinks, type MemberLinksOptions } from "./member-links.ts";
 import type { NodeLink } from "./node-link.ts";
 import { ANY_NODE, type Route } from "./request.ts";
@@ -145,7 +146,7 @@ export class ClusterView {
 
   /**
    * The members to which a call can go, the best first: the healthy ones, those that are avoided or have asked for a
-   * pause, the late ones, and those without a session. In each group, primaries come first. If no primary is healthy,
+   * pause, the late ones, and those without a session. In each group, primaries come first, and of the healthy ones the near ones. If no primary is healthy,
    * the first healthy owner will coordinate the request, so it is asked first. `inRingOrder`: ask that owner first in
    * any case, so that all clients choose the same one.
    */
@@ -158,16 +159,18 @@ export class ClusterView {
     const primaries = route.primaries();
     const lot = token?.high ?? this.links.judge.drawLot();
     const monotonicMs = this.#options.clock.monotonicMs();
-    const isScattered = ranked.length >= 2 * primaries.length;
+    const takesTurns = ranked.length >= 2 * primaries.length && this.links.isBusy;
     // Sorts by insertion, because the lists are short and each call needs one.
     const costs = new Array<number>(ranked.length);
     let healthyPrimaries = 0;
+    let hasDistant = false;
     for (let i = 0; i < ranked.length; i++) {
       const link = ranked[i]!;
       const isPrimary = link.nodeId !== undefined && primaries.includes(link.nodeId);
-      const tier = 2 * link.avoidance(lot, monotonicMs) + (isPrimary ? 0 : 1);
-      const cost = tier * TIER_MS + link.costMs(monotonicMs, isScattered);
+      const tier = 2 * link.health.status(lot, monotonicMs) + (isPrimary ? 0 : 1);
+      const cost = tier * TIER_MS + link.costMs(monotonicMs, takesTurns);
       if (cost < TIER_MS) healthyPrimaries++;
+      if (cost < 2 * TIER_MS && !isClose(link)) hasDistant = true;
       // The primaries are watched from now on, so that their timeouts do not add up.
       if (cost < TIER_MS) link.wake(monotonicMs);
       let at = i;
@@ -178,10 +181,13 @@ export class ClusterView {
       ranked[at] = link;
       costs[at] = cost;
     }
+    // Without healthy primaries, any healthy node will do.
+    const best = healthyPrimaries || costs.filter((cost) => cost < 2 * TIER_MS).length;
+    if (hasDistant) this.locality.preferNear(ranked, best, monotonicMs);
     this.locality.preferZone(ranked, healthyPrimaries, monotonicMs);
     if (preferenceList === undefined || (costs[0]! < TIER_MS && !inRingOrder)) return ranked;
     const owners = preferenceList().map((id) => this.links.linkTo(id));
-    const first = owners.find((link) => link?.avoidance(lot, monotonicMs) === 0);
+    const first = owners.find((link) => link?.health.status(lot, monotonicMs) === STATUS.healthy);
     return first === undefined ? ranked : [first, ...ranked.filter((link) => link !== first)];
   }
 
@@ -312,7 +318,7 @@ export class ClusterView {
     const { onLate } = this.links;
     let look: () => void;
     return new Promise<boolean>((resolve, reject) => {
-      look = () => link.responsiveness.isLate && resolve(false);
+      look = () => link.health.isLate && resolve(false);
       // A node that is late already is the last hope.
       if (link.isPrompt) onLate.add(look);
       this.#ask(link, REFRESH_MS).then((failure) => resolve(failure === undefined), reject);

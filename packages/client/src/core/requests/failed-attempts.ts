@@ -1,8 +1,6 @@
 import { withoutNothingDone } from "@coterie/wire/internal";
 import { advisedError, CoterieError } from "../coterie-error.ts";
-import type { Verdict } from "./verdict.ts";
-
-type Unfinished = Exclude<Verdict, { type: "done" }>;
+import type { Unfinished, Verdict } from "./verdict.ts";
 
 const NO_ATTEMPT = unreachable("no node is known");
 
@@ -12,7 +10,7 @@ interface Asked {
   readonly timeoutMs?: number | undefined;
   /** The operation id of a write, in hexadecimal digits. */
   readonly operationId?: string | undefined;
-  /** See `Request.once`. */
+  /** Whether it is an increment, which no caller can repeat. */
   readonly once?: boolean | undefined;
 }
 

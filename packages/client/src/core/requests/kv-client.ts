@@ -29,6 +29,7 @@ import { type CallLimits, timeLeft, waitInTime } from "../time/call-time.ts";
 import { type FullKey, KeyInGroup, showKey } from "../values/key.ts";
 import { printedBriefly } from "../values/printed.ts";
 import type { RawRead, RawValue } from "../values/raw-value.ts";
+import { POLICY } from "./attempts.ts";
 import { BookmarkedCalls, type Keystream } from "./bookmarked-calls.ts";
 import type { ClusterView } from "./cluster-view.ts";
 import {
@@ -146,7 +147,7 @@ export class KvClient {
         route,
         timeoutMs: answers === 0 ? timeoutMs : Math.max(1, untilMs - this.#sender.monotonicMs),
         signal,
-        writes: false,
+        policy: POLICY.read,
         body: (leftMs) => ({
           case: "get",
           value: {
@@ -202,7 +203,7 @@ export class KvClient {
     const left = this.timeLeft(options);
     const isLinearizable = this.#view.generationOf(bucket).mode === BucketMode.LINEARIZABLE;
     const { body } = await sender.perform({
-      writes: false,
+      policy: POLICY.read,
       ...this.#routing(bucket, keyFields, options),
       // A node that has not heard of a linearizable bucket may answer for an ordinary one of its name.
       accepts: ({ value }) =>
@@ -255,7 +256,7 @@ export class KvClient {
       route,
       timeoutMs,
       signal,
-      writes: true,
+      policy: POLICY.repeatableWrite,
       dateMs: this.#isOrderedByDate(bucket) ? begunAtMs : undefined,
       operation,
       body: (leftMs, retry) => ({
@@ -301,7 +302,7 @@ export class KvClient {
     const w = options.w ?? 0;
     const context = contextOf(basis);
     const { body, attempts } = await this.#performWrite(place, options, operation, {
-      writes: true,
+      policy: POLICY.repeatableWrite,
       dateMs: this.#isOrderedByDate(bucket) ? begunAtMs : undefined,
       ...this.#routing(bucket, keyFields, options),
       operation,
@@ -334,7 +335,7 @@ export class KvClient {
       begunAtMs: this.#view.nodesClock.dateMs,
     };
     const { body } = await this.bookmarks.senderFor({ bucket, key }, options).perform({
-      writes: true,
+      policy: POLICY.repeatableWrite,
       dateMs: asked.begunAtMs,
       ...this.#routing(bucket, asked, options),
       body: (timeoutMs, retry) => ({ case: "touch", value: { timeoutMs, retry, ...asked } }),
@@ -374,7 +375,7 @@ export class KvClient {
       attemptedAgain: this.#retriedWritesOf(bucket, key),
     };
     const { body } = await this.bookmarks.senderFor({ bucket, key }, options).perform({
-      writes: false,
+      policy: POLICY.read,
       isBatched: true,
       ...this.#routing(bucket, keyFields, options),
       body: (timeoutMs) => ({
@@ -418,9 +419,9 @@ export class KvClient {
       operationId: operation.bytes,
     };
     const { body, attempts } = await this.#performWrite(place, options, operation, {
-      writes: true,
+      policy: isCounted ? POLICY.sameProcess : POLICY.repeatableWrite,
       ...this.#routing(bucket, keyFields, options),
-      ...(isCounted ? { once: true } : { operation, isBatched: true, dateMs: begunAtMs }),
+      ...(!isCounted && { operation, isBatched: true, dateMs: begunAtMs }),
       body: (timeoutMs, retry, countedBy) => ({
         case: "update",
         value: create(UpdateRequestSchema, {
@@ -467,11 +468,10 @@ export class KvClient {
     const { body, epoch } = await this.#sender.perform({
       timeoutMs: options.timeoutMs ?? this.#timeoutMs,
       signal: options.signal,
-      writes: false,
-      only: node,
-      givesWay,
+      policy: givesWay ? POLICY.optionalRead : POLICY.read,
       route: {
         ...ANY_NODE,
+        only: node,
         bucket: asked.bucket,
         reach: this.#view.topology.reachOf(asked.bucket, options),
       },

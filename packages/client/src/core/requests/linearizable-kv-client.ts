@@ -16,6 +16,7 @@ import { timeLeft, writeMsMin } from "../time/call-time.ts";
 import { type FullKey, showKey } from "../values/key.ts";
 import { printedBriefly } from "../values/printed.ts";
 import type { RawRead, RawValue } from "../values/raw-value.ts";
+import { POLICY } from "./attempts.ts";
 import type { ClusterView } from "./cluster-view.ts";
 import {
   type Content,
@@ -166,7 +167,7 @@ export class LinearizableKvClient {
       timeoutMs: options.timeoutMs ?? timeoutMs,
       isUrgent,
       accepts: hasVersion,
-      writes: false,
+      policy: POLICY.read,
       body: (leftMs) => ({
         case: "get",
         value: {
@@ -340,10 +341,8 @@ export class LinearizableKvClient {
         timeoutMs,
         isUrgent,
         accepts: hasVersion,
-        writes: true,
+        policy: ifVersion ? POLICY.exactWrite : POLICY.serialWrite,
         prefersFirstPrimary: this.goesDirect(),
-        hedges: false,
-        isExact: Boolean(ifVersion),
         operation,
         body,
       });

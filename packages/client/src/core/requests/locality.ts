@@ -17,6 +17,18 @@ export interface LocalityOptions {
 const ZONE_FACTOR = 3;
 const ZONE_SLACK_MS = 50;
 
+/** A node is as near as the nearest one if its distance is at most this factor of that one's, plus these ms. */
+const NEAR = { factor: 1.5, ms: 5 };
+/** A far node is worth its way if calls at the nearest one take this many times that way, because of their load. */
+const LOAD_FACTOR = 4;
+/** A client measures distances while it makes a call in this time. */
+const ACTIVE_MS = 10_000;
+
+/** Whether the distance of a node is too short to matter. */
+export function isClose({ health }: NodeLink): boolean {
+  return health.latency.distanceMs <= NEAR.ms;
+}
+
 /**
  * Which nodes are near to a client. It keeps one region as long as the cluster has it, because quorums of two regions
  * do not intersect. While no node there answers, another region stands in for it.
@@ -114,7 +126,11 @@ export class Locality {
       others.length > 0 && !this.#bridges.some(isUp) && [...own, ...unknown].every(hasFailed);
     const answering = this.#isAway ? others.filter(({ region }) => linksIn(region).some(isUp)) : [];
     const distanceMs = ({ region }: Topology): number =>
-      Math.min(...linksIn(region).map(({ helloMs }) => helloMs));
+      Math.min(
+        ...linksIn(region)
+          .filter(isUp)
+          .map(({ health }) => health.latency.distanceMs),
+      );
     this.#standIn =
       answering.find(({ region }) => region === this.#standIn?.region) ??
       answering.sort((a, b) => distanceMs(a) - distanceMs(b))[0];
@@ -145,6 +161,24 @@ export class Locality {
 
   #failsOver(isBound: boolean): boolean {
     return this.#isAway && (this.#options.failover ?? !isBound);
+  }
+
+  /**
+   * Among the first `count` links, moves the far ones behind the others. It does not matter how many calls are open at
+   * a near one: on a long link, open calls stand in no queue.
+   */
+  preferNear(ranked: NodeLink[], count: number, monotonicMs: number): void {
+    if (count < 2) return;
+    const best = ranked.slice(0, count);
+    const latencies = best.map(({ health }) => health.latency);
+    const nearest = latencies.reduce((a, b) => (b.distanceMs < a.distanceMs ? b : a));
+    const byLoadMs = nearest.expectedMs(monotonicMs) / LOAD_FACTOR;
+    const limitMs = Math.max(NEAR.factor * nearest.distanceMs + NEAR.ms, byLoadMs);
+    const beyondMs = ({ health }: NodeLink): number => Math.max(limitMs, health.latency.distanceMs);
+    ranked.splice(0, count, ...best.sort((a, b) => beyondMs(a) - beyondMs(b)));
+    // A client that only asks for the topology now and then need not know.
+    if (!best.some(({ health }) => health.calledMs > monotonicMs - ACTIVE_MS)) return;
+    for (const link of best) if (!isClose(link)) link.measureDistance(monotonicMs);
   }
 
   /** Moves the best link of the own zone to the front, if it is among the first `count` and not slow. */

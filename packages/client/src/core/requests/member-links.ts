@@ -3,7 +3,6 @@ import { LINK_LIMITS } from "@coterie/peer-session";
 import { LatenessJudge } from "@coterie/peer-session/internal";
 import { NodeLink, type NodeLinkOptions } from "./node-link.ts";
 import type { Topology } from "./topology.ts";
-import { Waves } from "./waves.ts";
 
 export interface MemberLinksOptions
   extends Pick<
@@ -36,7 +35,6 @@ export class MemberLinks {
   readonly onLate = new Set<() => void>();
   readonly #options: MemberLinksOptions;
   readonly #onState: (link: NodeLink) => void;
-  readonly #waves: Waves;
   readonly #byAddress = new Map<string, NodeLink>();
   /** Links that get no more calls, and still wait for answers. */
   readonly #retired = new Set<NodeLink>();
@@ -59,9 +57,7 @@ export class MemberLinks {
         for (const listener of [...this.onLate]) listener();
       });
     };
-    this.judge = new LatenessJudge({ ...options, othersMin: 1, onLate });
-    const { inFlightMax = LINK_LIMITS.inFlightMax } = options.limits;
-    this.#waves = new Waves(options.clock, options.timers, BUSY_SHARE * inFlightMax);
+    this.judge = new LatenessJudge({ ...options, othersMin: 1, trips: 2, onLate });
     this.#usable = [...new Set(options.seeds)].map((seed) => this.#at(seed));
   }
 
@@ -75,6 +71,12 @@ export class MemberLinks {
    */
   get usable(): readonly NodeLink[] {
     return this.#usable;
+  }
+
+  /** Whether the client has enough calls to fill frames. */
+  get isBusy(): boolean {
+    const { inFlightMax = LINK_LIMITS.inFlightMax } = this.#options.limits;
+    return this.judge.openCalls > BUSY_SHARE * inFlightMax;
   }
 
   /** Whether every node has forbidden this client to connect, for example because its certificate is revoked. */
@@ -136,7 +138,7 @@ export class MemberLinks {
     const tierOf = (id: NodeId): number => {
       const link = this.linkTo(id);
       if (!isUp(link)) return this.#topology?.silent.has(id) ? 4 : 3;
-      return link!.responsiveness.avoidance(lot, this.#options.clock.monotonicMs());
+      return link!.health.status(lot, this.#options.clock.monotonicMs());
     };
     return [...members].sort((a, b) => tierOf(a) - tierOf(b));
   }
@@ -237,7 +239,6 @@ export class MemberLinks {
     let failedMs = 0;
     const link: NodeLink = new NodeLink({
       ...this.#options,
-      waves: this.#waves,
       judge: this.judge,
       region: () => this.#topology?.regionOf(link),
       address,

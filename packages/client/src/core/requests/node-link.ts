@@ -15,7 +15,7 @@ import {
   type LinkState,
   PeerLink,
 } from "@coterie/peer-session";
-import type { LatenessJudge, Responsiveness } from "@coterie/peer-session/internal";
+import type { LatenessJudge, PeerHealth } from "@coterie/peer-session/internal";
 import {
   type ClientCall,
   type ClientHello,
@@ -32,9 +32,6 @@ import {
 } from "@coterie/wire";
 import type { ProcessTime } from "@coterie/wire/internal";
 import { commonIdlePace, IDLE_HEARTBEAT_MS, keyOfCall } from "@coterie/wire/internal";
-import { HedgeSlots } from "./hedge-slots.ts";
-import { PeakEwma } from "./peak-ewma.ts";
-import { FULL_FRAME_CALLS, kindOf, QueueMeter, type Waves } from "./waves.ts";
 
 /** The frames of a session, without what the generated messages carry for reflection. */
 export type ClientDialer = Dialer<
@@ -51,8 +48,7 @@ export interface NodeLinkOptions {
   readonly name: string;
   readonly limits: Partial<LinkLimits>;
   readonly failFast: boolean;
-  /** All links of a client share them. */
-  readonly waves: Waves;
+  /** All links of a client share it. */
   readonly judge: LatenessJudge;
   /** Undefined while it is not known. */
   readonly region: () => string | undefined;
@@ -69,6 +65,8 @@ export interface NodeLinkOptions {
   readonly onState: (link: NodeLink) => void;
 }
 
+/** With this many calls, a frame is worth its cost. With more, the other nodes would be idle during a burst. */
+const FULL_FRAME_CALLS = 32;
 /**
  * A busy client keeps to one node of a cell for this time, unless the node has this many calls. Then the client chooses
  * again, so that all nodes get their turn and a slow one keeps few calls waiting.
@@ -84,6 +82,13 @@ const PROBE: ClientCall = {
   timeoutMs: 0,
   body: { case: "probe", value: { $typeName: "coterie.v1.Probe" } },
 };
+/** Every node answers it at once, because no call waits under this id. */
+const PING: ClientCall = {
+  ...PROBE,
+  body: { case: "endWait", value: { $typeName: "coterie.v1.EndWait", waitId: 0 } },
+};
+/** The pause between two pings doubles. The first ones may meet a node or a client that is still slow. */
+const PING_PAUSE_MS = { first: 50, max: 30_000 };
 /** A session takes four round trips to open, and each may go around the earth. */
 const FAR_HANDSHAKE_MS = 2_400;
 
@@ -102,17 +107,17 @@ interface CallTerms {
 
 /** The session to one node, and how well the node answers. */
 export class NodeLink {
-  readonly hedgeSlots = new HedgeSlots();
-  readonly responsiveness: Responsiveness;
+  readonly health: PeerHealth;
+  /** Until then, the node has asked not to get requests, because it is overloaded. */
+  fullUntilMs = 0;
   readonly #judge: LatenessJudge;
   readonly #link: PeerLink<ClientHello, ClientCall, ClientReply, ServerHello>;
   readonly #clock: Clock;
-  readonly #latency = new PeakEwma();
-  readonly #waves: Waves;
-  readonly #queueMeter = new QueueMeter();
+  #pingAtMs = 0;
+  #pingPauseMs = 0;
   /** Calls under way for which the node waits for another region. */
   readonly #farCalls = new Set<ClientCall>();
-  /** How many more calls may overtake others. The link would refuse further ones. One place is for a probe. */
+  /** How many more calls may overtake others. The link would refuse further ones. Two places are for a probe and a ping. */
   #urgentLeft: number;
   #greetedMs = 0;
   /** A turn begins when the node gets a call and has no other. */
@@ -126,23 +131,19 @@ export class NodeLink {
   #refusal: Error_Code | undefined;
   #whyEnded: string | undefined;
   #whyForbidden: string | undefined;
-  #avoidedUntilMs = Number.NEGATIVE_INFINITY;
-  #overloadedUntilMs = Number.NEGATIVE_INFINITY;
   /** Why the link gets no more calls. Undefined: it does. */
   #retiredFor: string | undefined;
 
   constructor(options: NodeLinkOptions) {
     const { name, clusterId, onState } = options;
     this.#clock = options.clock;
-    this.#waves = options.waves;
-    this.#urgentLeft = (options.limits.urgentMax ?? LINK_LIMITS.urgentMax) - 1;
+    this.#urgentLeft = (options.limits.urgentMax ?? LINK_LIMITS.urgentMax) - 2;
     this.#judge = options.judge;
-    this.responsiveness = options.judge.add({
+    this.health = options.judge.add({
       region: options.region,
-      isUp: () => this.state === "up",
-      probe: async (timeoutMs) =>
-        (await this.#link.call(PROBE, timeoutMs, true, true)).type === "reply",
+      probe: async (timeoutMs) => (await this.#link.call(PROBE, timeoutMs, true)).type === "reply",
       largeBytes: () => this.#link.largeBytes,
+      movesUntilMs: () => this.#link.movesUntilMs,
     });
     this.#link = new PeerLink({
       ...options,
@@ -161,7 +162,7 @@ export class NodeLink {
         this.#knowsChoice = theirs.knowsChoice === true;
         const before = this.#hello?.process.startId;
         if (before && theirs.process && !bytesEqual(before, theirs.process.startId))
-          this.responsiveness.restarted(this.#clock.monotonicMs());
+          this.health.restarted(this.#clock.monotonicMs());
         this.#hello = theirs.process && {
           process: theirs.process,
           atMs: this.#clock.monotonicMs(),
@@ -181,8 +182,9 @@ export class NodeLink {
       onState: (state, reason) => {
         if (state === "up") this.#whyEnded = undefined;
         else if (state === "down") this.#whyEnded = reason;
-        if (state === "up") this.#judge.lookSoon(this.#clock.monotonicMs());
-        else if (state === "closed") this.#judge.remove(this.responsiveness);
+        if (state === "up") this.#onOpen();
+        else this.health.sessionEnded();
+        if (state === "closed") this.#judge.remove(this.health);
         this.#closeIfRetired();
         onState(this);
       },
@@ -190,7 +192,7 @@ export class NodeLink {
       handshakeMs: () => (options.isFar || this.#whyEnded !== undefined ? FAR_HANDSHAKE_MS : 0),
       failOver: true,
       idleHeartbeatMs: commonIdlePace,
-      isUpkeep: ({ body }) => body.case === "topology" || body.case === "probe",
+      isUpkeep: (call) => call === PING || call === PROBE || call.body.case === "topology",
       isRefusalFinal: () => this.whyForbidden !== undefined,
       weigh: weighClientCall,
       keyOf: keyOfCall,
@@ -222,22 +224,45 @@ export class NodeLink {
 
   /** Whether there is a session, and the node is not late. */
   get isPrompt(): boolean {
-    return this.state === "up" && !this.responsiveness.isLate;
+    return this.health.isUp && !this.health.isLate;
   }
 
   /** If the node is late, gives back the calls that have not left yet. They go elsewhere without any doubt. */
   withdrawIfLate(): void {
-    if (this.responsiveness.isLate) this.#link.withdraw(`node ${this.#nodeId} is late`);
+    if (this.health.isLate) this.#link.withdraw(`node ${this.#nodeId} is late`);
   }
 
+  /** How long a call takes at present. A node that hangs is avoided before any call to it has ended. */
   latencyMs(monotonicMs: number): number {
-    return this.#latency.costMs(monotonicMs);
+    const waitedMs = this.#farCalls.size > 0 ? 0 : this.health.waitedMs(monotonicMs);
+    return Math.max(this.health.latency.expectedMs(monotonicMs), waitedMs);
   }
 
-  /** How long the present session took to open, which tells the distance. Infinite without a session. */
-  get helloMs(): number {
-    if (this.state !== "up" || this.#hello === undefined) return Number.POSITIVE_INFINITY;
-    return this.#hello.atMs - this.#greetedMs;
+  get movesUntilMs(): number {
+    return this.#link.movesUntilMs;
+  }
+
+  /** Pings the node if that is due. A call shows its distance only roughly, because it includes work. */
+  measureDistance(monotonicMs: number): void {
+    if (monotonicMs < this.#pingAtMs) return;
+    this.#pingAtMs = Number.POSITIVE_INFINITY;
+    void this.#link.call(PING, END_WAIT_MS, true).then((result) => {
+      const endMs = this.#clock.monotonicMs();
+      if (result.type === "reply") this.health.latency.noteReply(result.latencyMs, true, endMs);
+      this.#pingAtMs = endMs + this.#pingPauseMs;
+      this.#pingPauseMs = Math.min(2 * this.#pingPauseMs, PING_PAUSE_MS.max);
+    });
+  }
+
+  /** The new session may take another way, or lead to another node. */
+  #onOpen(): void {
+    const monotonicMs = this.#clock.monotonicMs();
+    this.health.sessionOpened();
+    this.health.latency.forgetDistance();
+    this.health.latency.noteReply(monotonicMs - this.#greetedMs, true, monotonicMs);
+    this.#pingAtMs = monotonicMs;
+    this.#pingPauseMs = PING_PAUSE_MS.first;
+    this.#judge.lookSoon(monotonicMs);
   }
 
   /** When the last session opened. */
@@ -270,45 +295,18 @@ export class NodeLink {
    * A call that can join others in a frame costs next to nothing. Together they need one frame to the node, one to each
    * replica, and one commit there. These cost more than the calls themselves.
    *
-   * `isScattered`: keys have different primaries, so few calls that begin together can share a frame. A busy client
-   * then also joins the calls that the node has already. They meet in the node's queues.
+   * `takesTurns`: the client is busy, and keys have different primaries, so few calls that begin together can share a
+   * frame. A call then also joins the calls that the node has already. They meet in the node's queues.
    */
-  costMs(monotonicMs: number, isScattered: boolean): number {
+  costMs(monotonicMs: number, takesTurns: boolean): number {
     const { queued } = this.#link;
-    const { waiting } = this.#latency;
-    const latencyMs = this.#latency.costMs(monotonicMs);
+    const waiting = this.health.calls - this.#farCalls.size;
     if (this.state === "up") {
-      const hasTurn = isScattered && this.#waves.isBusy && monotonicMs < this.#turnEndsMs;
+      const hasTurn = takesTurns && monotonicMs < this.#turnEndsMs;
       if (hasTurn && waiting > 0 && waiting < TURN.callsMax) return BASE_MS / (2 + waiting);
       if (queued > 0 && queued < FULL_FRAME_CALLS) return BASE_MS / 2;
     }
-    return (latencyMs + BASE_MS) * (1 + waiting);
-  }
-
-  /** For this time, other nodes are asked first: this one is overloaded, stopping, or cut off from its replicas. */
-  avoidFor(ms: number): void {
-    this.#avoidedUntilMs = Math.max(this.#avoidedUntilMs, this.#clock.monotonicMs() + ms);
-  }
-
-  isAvoided(monotonicMs: number): boolean {
-    return monotonicMs < this.#avoidedUntilMs;
-  }
-
-  /** As `Responsiveness.avoidance`. A node that has refused a call gets at least 1, and one without a session 3. */
-  avoidance(lot: number, monotonicMs: number): number {
-    if (this.state !== "up") return 3;
-    return this.responsiveness.avoidance(lot, monotonicMs) || Number(this.isAvoided(monotonicMs));
-  }
-
-  /** Keeps requests away from the node for this time, because it has asked for that. */
-  pauseFor(ms: number): void {
-    this.avoidFor(ms);
-    this.#overloadedUntilMs = this.#avoidedUntilMs;
-  }
-
-  /** How much longer the node gets no requests: see `pauseFor`. 0 if it gets them. */
-  pauseLeftMs(monotonicMs: number): number {
-    return Math.max(0, this.#overloadedUntilMs - monotonicMs);
+    return (this.latencyMs(monotonicMs) + BASE_MS) * (1 + waiting);
   }
 
   connect(): void {
@@ -331,30 +329,32 @@ export class NodeLink {
     { traceparent, isFar, overtakes, nodeId, hasChoice }: CallTerms = {},
   ): Promise<T> {
     const startMs = this.#clock.monotonicMs();
-    if (this.#latency.waiting === 0) this.#turnEndsMs = startMs + TURN.ms;
-    const waiting = isFar ? undefined : this.#latency.begin(startMs);
+    if (this.health.calls === this.#farCalls.size) this.#turnEndsMs = startMs + TURN.ms;
     const call: ClientCall = { $typeName: "coterie.v1.ClientCall", id: 0, timeoutMs: 0, body };
     if (traceparent !== undefined) call.traceparent = traceparent;
     if (nodeId !== undefined) call.nodeId = nodeId;
     if (hasChoice && this.#knowsChoice) call.hasChoice = true;
     if (isFar) this.#farCalls.add(call);
-    this.#judge.callBegan(this.responsiveness, startMs);
+    this.#judge.callBegan(this.health, startMs);
     const isUrgent = overtakes && this.#urgentLeft > 0 && this.state === "up";
     if (isUrgent) this.#urgentLeft--;
-    const kind = isFar || overtakes || nodeId !== undefined ? undefined : kindOf(call);
-    const wave = kind && this.#waves.begin(this.#link, kind, timeoutMs, startMs);
-    return this.#link.call(call, timeoutMs, isUrgent, wave !== undefined).then((result) => {
+    return this.#link.call(call, timeoutMs, isUrgent).then((result) => {
       if (isUrgent) this.#urgentLeft++;
       const monotonicMs = this.#clock.monotonicMs();
-      this.responsiveness.callEnded(startMs, monotonicMs);
-      const isRefusal = result.type === "reply" && result.reply.body.case === "error";
-      if (waiting === undefined) this.#farCalls.delete(call);
-      else this.#latency.end(waiting, monotonicMs, isRefusal);
-      if (kind !== undefined)
-        this.#waves.end(wave, kind, this.#queueMeter.queuedMs(result, kind, wave, monotonicMs));
+      this.health.callEnded(startMs, monotonicMs);
+      if (isFar) this.#farCalls.delete(call);
+      else this.#noteLatency(result, monotonicMs - startMs, monotonicMs);
       this.#closeIfRetired();
       return read(nodeId === undefined ? result : this.#from(nodeId, result), monotonicMs);
     });
+  }
+
+  #noteLatency(result: CallResult<ClientReply>, tookMs: number, monotonicMs: number): void {
+    const { latency } = this.health;
+    if (result.type === "reply") latency.noteReply(tookMs, false, monotonicMs);
+    const kind = result.type === "reply" ? result.reply.body.case : "error";
+    // The topology is no work, and its first question waits for the connection.
+    if (kind !== "topology") latency.noteCall(tookMs, kind === "error", monotonicMs);
   }
 
   /** A node that does not relay calls answers them itself. That must not pass for the answer of another one. */
@@ -383,11 +383,11 @@ export class NodeLink {
       waitId,
     };
     let isAnswered = false;
-    this.#judge.pollBegan(this.responsiveness, this.#clock.monotonicMs());
+    this.#judge.pollBegan(this.health, this.#clock.monotonicMs());
     void this.#link
       .call(nodeId === undefined ? call : { ...call, nodeId }, timeoutMs + waitMs)
       .then((result) => {
-        this.responsiveness.countPoll(-1);
+        this.health.countPoll(-1);
         isAnswered = result.type === "reply";
         read(result, this.#clock.monotonicMs());
       });
@@ -407,8 +407,7 @@ export class NodeLink {
   /** Calls that wait for a connection were not sent yet, so they can go to another node at once. */
   #closeIfRetired(): void {
     if (this.#retiredFor === undefined) return;
-    if (this.state !== "up" || this.#latency.waiting + this.#farCalls.size === 0)
-      this.#link.close(this.#retiredFor);
+    if (this.state !== "up" || this.health.calls === 0) this.#link.close(this.#retiredFor);
   }
 
   close(): void {

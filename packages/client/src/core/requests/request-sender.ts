@@ -5,11 +5,11 @@ import { onAbort } from "../on-abort.ts";
 import { Recent } from "../recent.ts";
 import { abortedBy, closedError, waitInTime } from "../time/call-time.ts";
 import type { ClusterView } from "./cluster-view.ts";
-import { LatencyWindow } from "./latency-window.ts";
 import type { Operation } from "./operation.ts";
 import type { Performed, Request, Route } from "./request.ts";
-import { RequestAttempts, type SharedByRequests } from "./request-attempts.ts";
+import { RequestDriver } from "./request-driver.ts";
 import { RetryBudget } from "./retry-budget.ts";
+import type { SharedByRequests } from "./targets.ts";
 import { CONGESTED_WAIT_MS } from "./verdict.ts";
 
 export interface RequestSenderOptions {
@@ -43,31 +43,32 @@ const QUEUE_SHARE = 0.25;
 /** How many hedges and retries a client can save up while all goes well. */
 const HEDGES_AT_ONCE = 200;
 const RETRIES_AT_ONCE = 1_000;
-/** The latencies that a client assumes until it has measured some. */
-const FIRST_READ_MS = 50;
-const FIRST_WRITE_MS = 100;
-const FIRST_LONG_TRIP_MS = 300;
+/**
+ * A batched call that finds this many others for its key is part of a burst. It goes to the first primary and is hedged
+ * late. With one coordinator, replicas only replace their row. With several, they merge it for each batch.
+ */
+const BURST_CALLS = 8;
 
 /**
- * Sends requests to the cluster. `KvClient` makes the requests. Each goes to the replica that will probably answer
- * first. If the answer is late (1.5 times the recent 95th percentile, and at least 250 ms for a write), another replica
- * is asked as well. If a replica fails, the next one is asked, until the deadline or until the budgets are used up.
- * This is safe, because reads change nothing and all attempts of a write have one operation id.
+ * Admits the requests of one store, and gives each to a `RequestDriver`. `KvClient` makes the requests. `Attempts` says
+ * when one may be sent again, and `Targets` chooses its nodes.
  */
 export class RequestSender {
   readonly #options: RequestSenderOptions;
   readonly #near: SharedByRequests;
-  /** With budgets and latencies of its own, so that a region that is cut off costs local calls nothing. */
+  /** With budgets of its own, so that a region that is cut off costs local calls nothing. */
   readonly #far: SharedByRequests;
   /** The same for light buckets, so that a bucket which overloads the cluster does not use up their retries. */
   readonly #light: SharedByRequests;
   readonly #buckets = new BucketCounts();
   #farCalls = 0;
-  readonly #active = new TransientMap<RequestAttempts, true>();
+  readonly #active = new TransientMap<RequestDriver, true>();
   readonly #capacity: Capacity;
   /** The active calls that are in no burst. A burst waits for its own key, and says nothing about the others. */
   #ordinaryCalls = 0;
   #longPolls = 0;
+  /** The number of running calls with `isBatched`, by half of the token of their key. */
+  readonly #batchedCalls = new Map<number, number>();
   readonly #closing = new AbortController();
   /** Aborts when the store closes. */
   readonly closed: AbortSignal = this.#closing.signal;
@@ -168,15 +169,18 @@ export class RequestSender {
     const shared = isFar || this.#options.view.locality.isFailingOver ? this.#far : near;
     shared.hedges.earn();
     shared.retries.earn();
-    const call = new RequestAttempts(shared, request, (outcome) => {
+    const isLongPoll = !!request.waitMs;
+    const isInBurst = this.#countBatched(request, 1) > BURST_CALLS;
+    const call = new RequestDriver(shared, request, isInBurst, (outcome) => {
       this.#active.delete(call);
+      this.#countBatched(request, -1);
       stopListening?.();
       const isDone = !(outcome instanceof CoterieError);
       request.operation?.noteEnd(isDone ? undefined : outcome);
-      if (!call.isLongPoll) this.#buckets.add(bucket, -1);
-      if (call.isLongPoll) this.#longPolls--;
+      if (!isLongPoll) this.#buckets.add(bucket, -1);
+      if (isLongPoll) this.#longPolls--;
       else if (isFar) this.#farCalls--;
-      else if (!call.isInBurst)
+      else if (!isInBurst)
         this.#capacity.ended(
           --this.#ordinaryCalls,
           isDone ? clock.monotonicMs() - beganMs : undefined,
@@ -186,11 +190,20 @@ export class RequestSender {
     });
     const stopListening = signal && onAbort(signal, () => call.end(abortedBy(signal)));
     this.#active.set(call, true);
-    if (!call.isLongPoll) this.#buckets.add(bucket, 1);
-    if (call.isLongPoll) this.#longPolls++;
+    if (!isLongPoll) this.#buckets.add(bucket, 1);
+    if (isLongPoll) this.#longPolls++;
     else if (isFar) this.#farCalls++;
-    else if (!call.isInBurst) this.#capacity.began(++this.#ordinaryCalls);
-    call.begin();
+    else if (!isInBurst) this.#capacity.began(++this.#ordinaryCalls);
+    call.advance(beganMs);
+  }
+
+  /** Returns how many batched calls the key has now. */
+  #countBatched({ isBatched, route: { token } }: Request, step: 1 | -1): number {
+    if (token === undefined || !isBatched) return 0;
+    const count = (this.#batchedCalls.get(token.low) ?? 0) + step;
+    if (count > 0) this.#batchedCalls.set(token.low, count);
+    else this.#batchedCalls.delete(token.low);
+    return count;
   }
 
   /**
@@ -224,18 +237,12 @@ function sharedBy(
   options: RequestSenderOptions,
   distance: SharedByRequests["distance"],
 ): SharedByRequests {
-  const tripMs = distance === "far" ? FIRST_LONG_TRIP_MS : 0;
   return {
     ...options,
     distance,
     // One hedge for 10 calls, and one retry for 5: more would add load when nodes are slow because of load.
     hedges: new RetryBudget(0.1, HEDGES_AT_ONCE),
     retries: new RetryBudget(0.2, RETRIES_AT_ONCE),
-    latency: {
-      reads: new LatencyWindow(FIRST_READ_MS + tripMs),
-      writes: new LatencyWindow(FIRST_WRITE_MS + tripMs),
-    },
-    batchedCalls: new Map(),
     overtakes: false,
     pauseEndsMs: new Recent(options.tableSize),
   };

@@ -2,6 +2,7 @@ import type { NodeId, Token } from "@coterie/core";
 import type { ClientCall, ClientReply } from "@coterie/wire";
 import type { ProcessTime } from "@coterie/wire/internal";
 import type { FullKey } from "../values/key.ts";
+import type { Policy } from "./attempts.ts";
 import type { Operation } from "./operation.ts";
 
 /** A key in its bucket. */
@@ -25,8 +26,10 @@ export interface Route {
   /** All owners in their order. If no primary answers, the first of them that does coordinates the request. */
   readonly preferenceList?: (() => readonly NodeId[]) | undefined;
   readonly reach?: Reach | undefined;
-  /** A hash of its key. Hedges for the same key take turns. */
+  /** A hash of its key. */
   readonly token?: Token;
+  /** Ask only this node. For facts that one replica reports about itself. */
+  readonly only?: NodeId;
 }
 
 export const ANY_NODE: Route = { primaries: () => [] };
@@ -35,21 +38,11 @@ export const ANY_NODE: Route = { primaries: () => [] };
 export interface Request {
   /**
    * Makes the message for each attempt, with the time that is left until the deadline. `retry`: an earlier attempt may
-   * have been carried out. `process`: see `once`.
+   * have been carried out. `process`: who is to get an increment.
    */
   readonly body: (timeoutMs: number, retry: boolean, process?: ProcessTime) => ClientCall["body"];
-  /**
-   * Whether the request changes anything. Then its message must have an operation id, which makes a second attempt the
-   * same write.
-   */
-  readonly writes: boolean;
-  /** Whether to ask another node when an answer is slow. Default `true`. */
-  readonly hedges?: boolean;
-  /**
-   * For a linearizable write or a commit: whether it names an exact version. Only one attempt can find that version, so
-   * such a write may leave a late node at once. Any other one must wait for the node that has it.
-   */
-  readonly isExact?: boolean | undefined;
+  /** One of `POLICY`. The message of a write must make a second attempt the same write. */
+  readonly policy: Policy;
   /**
    * Whether a reply is one to this request. Otherwise nothing was done that matters to it, and other nodes are asked.
    * Default: every reply is.
@@ -60,15 +53,6 @@ export interface Request {
   readonly prefersFirstPrimary?: boolean;
   /** Whether a node serves many such requests for one key together: see `BURST_CALLS`. */
   readonly isBatched?: boolean;
-  /** Ask only this node, without a hedge. For facts that one replica reports about itself. */
-  readonly only?: NodeId;
-  /** Whether to fail with the first attempt, unless the node is merely full, because the caller can ask another one. */
-  readonly givesWay?: boolean;
-  /**
-   * Only the process that got an attempt would recognise another one. So each attempt names its process, and after one
-   * that may have been carried out, no other process is asked.
-   */
-  readonly once?: boolean;
   /**
    * The write that the request belongs to. It learns how the request ends, and errors name its id. Undefined for a
    * write that nobody can repeat.
@@ -79,7 +63,7 @@ export interface Request {
   /** It is sent however many other calls are under way. For the few calls that keep locks. */
   readonly isUrgent?: boolean;
   /**
-   * Makes it a long poll: the node may wait this long for a change, on top of `timeoutMs`. It is not hedged, and counts
+   * Makes it a long poll: the node may wait this long for a change, on top of `timeoutMs`. It counts
    * for no limit, budget or latency.
    */
   readonly waitMs?: number | undefined;

@@ -34,7 +34,8 @@ export type Verdict =
       readonly refusal?: NodeRefusal;
     };
 
-type Again = Extract<Verdict, { type: "again" }>;
+export type Unfinished = Exclude<Verdict, { type: "done" }>;
+export type Again = Extract<Verdict, { type: "again" }>;
 
 /** The pause before a node is asked again that could not reach enough replicas. */
 const UNAVAILABLE_WAIT_MS = 50;
@@ -91,10 +92,7 @@ export function judge(result: CallResult<ClientReply>, writes: boolean, isUp: bo
 }
 
 /** Decides what a refusal of a node means for the attempt. */
-export function judgeFailure(
-  failure: Failure,
-  writes: boolean,
-): Exclude<Verdict, { type: "done" }> {
+export function judgeFailure(failure: Failure, writes: boolean): Unfinished {
   const { message: detail, required, received } = failure;
   const refusal: NodeRefusal & Reasoned = {
     code: Error_Code[failure.code] ?? String(failure.code),

@@ -1,4 +1,5 @@
 import type { Wait } from "@coterie/wire/internal";
+import { POLICY } from "./attempts.ts";
 import type { Performed, Request } from "./request.ts";
 import type { RequestSender } from "./request-sender.ts";
 
@@ -41,6 +42,7 @@ export class WaitingSender implements Sender {
     this.#hasAsked = true;
     const performed = await this.#sender.perform({
       ...request,
+      policy: this.#wait.waitMs > 0 ? POLICY.unhedgedRead : request.policy,
       waitMs: this.#wait.waitMs,
       // Watchers of a key share reads there. And another replica may not have the state yet that this one has shown.
       prefersFirstPrimary: true,

@@ -10,6 +10,7 @@ import {
 import { CoterieError, type KeyMismatch } from "../coterie-error.ts";
 import type { LinearizableWriteOptions } from "../options/call-options.ts";
 import { checkLinearizableOptions } from "../options/option-checks.ts";
+import { POLICY } from "../requests/attempts.ts";
 import { type Content, siblingOf, unexpectedAnswer, wireKeyOf } from "../requests/key-messages.ts";
 import {
   earlierConditions,
@@ -202,16 +203,15 @@ export class Commits {
       begunAtMs: view.nodesMs,
       clientWallMs: sender.wallMs,
     };
+    const writePolicy = versions[0] ? POLICY.exactWrite : POLICY.serialWrite;
     try {
       const { body } = await sender.perform({
         route: view.routeOf(bucket, wireKeyOf(first), {}),
         signal,
         timeoutMs,
-        writes: operation !== undefined,
+        policy: operation === undefined ? POLICY.unhedgedRead : writePolicy,
         // The coordinator of the first key takes two of the steps without a message.
         prefersFirstPrimary: this.#keys.goesDirect(),
-        hedges: false,
-        isExact: Boolean(versions[0]),
         ...(operation && { operation }),
         body: (leftMs, again) => ({
           case: "commit",

@@ -91,7 +91,8 @@ export class IndexStep {
       const isLate = (node: NodeId): boolean => replicas.lateness.isLate(node);
       const news = replicas.lateness.unless(() => prompt.some(isLate), next);
       const [hasReply] = await withinTime(timers, prompt.length > 0 ? hedgeMs : leftMs, [news]);
-      const slow = prompt.some(isLate) || hasReply ? prompt.filter(isLate) : prompt;
+      const isSilent = (node: NodeId): boolean => !replicas.lateness.isMoving(node);
+      const slow = prompt.filter(prompt.some(isLate) || hasReply ? isLate : isSilent);
       for (const node of slow) this.#slow.add(node);
     }
   }

@@ -1,3 +1,16 @@
+import { LatencyEstimate } from "./latency-estimate.ts";
+import { transferMs } from "./limits.ts";
+
+/**
+ * What a caller makes of a node for one request. Lower is better.
+ * - `healthy`: it gets the request as usual.
+ * - `returning`: it was late, has restarted or has refused a call, and the request is not in its share yet.
+ * - `late`: it is much slower than the others are now.
+ * - `down`: there is no session with it.
+ */
+export const STATUS = { healthy: 0, returning: 1, late: 2, down: 3 } as const;
+export type Status = (typeof STATUS)[keyof typeof STATUS];
+
 /** A node is probed if calls wait for it, and it has answered nothing for this long. */
 export const QUIET_MS = 15;
 /** Silences that have lately ended well are added to that, up to this length. So long calls cause few probes. */
@@ -10,7 +23,7 @@ const FACTOR = 3;
 const OWN_PEAK_MS_MAX = 100;
 const PEAK_HALF_LIFE_MS = 1_000;
 /** A probe may wait behind the caller's own calls. */
-const QUEUE_MS = { perCall: 0.5, perLargeKiB: 1 };
+const QUEUE_MS_PER_CALL = 0.5;
 /** The pause between probes that no silence has caused. */
 const PAUSE_MS = { avoided: 50, busy: 100, idle: 1_000 };
 /** The short pauses also take this many calls to any nodes. So thousands of quiet clients cause few probes. */
@@ -33,10 +46,16 @@ interface Probe {
 }
 
 /**
- * How one node answers one caller: when it needs a probe, whether it is late, and which share of its requests it gets.
- * Pure. Times are monotonic. `LatenessJudge` sends the probes, and compares the nodes.
+ * All that one caller, an SDK or a node, knows of the health of one node: its latency, its open calls, when it needs a
+ * probe, and its `Status`. Pure. Times are monotonic. `LatenessJudge` sends the probes, and compares the nodes.
+ *
+ * Three things make a node slow, and each has its own sign. *Distance* delays even the quickest reply. *Load* delays
+ * calls, but not those of one node alone. A *fault* delays the probes of one node by more than both explain.
  */
-export class Responsiveness {
+export class PeerHealth {
+  readonly latency = new LatencyEstimate();
+  #session: "none" | "open" | "broken" = "none";
+  #refusesUntilMs = Number.NEGATIVE_INFINITY;
   #calls = 0;
   #polls = 0;
   #calledMs = Number.NEGATIVE_INFINITY;
@@ -45,6 +64,8 @@ export class Responsiveness {
   #countedMs = 0;
   /** Since then, no call has ended. */
   #quietSinceMs = 0;
+  /** When the newest call that has ended had begun. */
+  #newestEndedMs = Number.NEGATIVE_INFINITY;
   #probe: Probe | undefined;
   /** When the last probe ended, and how long it took. Infinite if it got no answer. */
   #probedMs = Number.NEGATIVE_INFINITY;
@@ -63,6 +84,19 @@ export class Responsiveness {
   /** Whether its latest probe is or was overdue. Then requests do not wait for the node, if another one will do. */
   get isLate(): boolean {
     return this.#isLate;
+  }
+
+  get isUp(): boolean {
+    return this.#session === "open";
+  }
+
+  /** Whether it had a session, and has lost it. */
+  get isBroken(): boolean {
+    return this.#session === "broken";
+  }
+
+  get calls(): number {
+    return this.#calls;
   }
 
   /** When its last call began. */
@@ -87,13 +121,12 @@ export class Responsiveness {
     return (monotonicMs - this.#rampFromMs) / (this.#rampToMs - this.#rampFromMs);
   }
 
-  /**
-   * Orders nodes for a request. 0: the node gets it as usual. 1: the request is not in its share yet. 2: it is late.
-   * `lot` is any 32-bit hash of the request. With that of a key, all callers give keys back in the same order.
-   */
-  avoidance(lot: number, monotonicMs: number): 0 | 1 | 2 {
-    if (this.#isLate) return 2;
-    return (lot & 0xffff) < 0x1_0000 * this.share(monotonicMs) ? 0 : 1;
+  /** `lot` is any 32-bit hash of the request. With that of a key, all callers give keys back in the same order. */
+  status(lot: number, monotonicMs: number): Status {
+    if (!this.isUp) return STATUS.down;
+    if (this.#isLate) return STATUS.late;
+    const isInShare = (lot & 0xffff) < 0x1_0000 * this.share(monotonicMs);
+    return isInShare && !this.isRefusing(monotonicMs) ? STATUS.healthy : STATUS.returning;
   }
 
   /** The time of its slowest recent probes. */
@@ -114,6 +147,34 @@ export class Responsiveness {
     if (silentMs > QUIET_MS && !this.#isLate && silentMs > this.#usualSilence.at(monotonicMs))
       this.#usualSilence.set(silentMs, monotonicMs);
     this.#quietSinceMs = monotonicMs;
+    this.#newestEndedMs = Math.max(this.#newestEndedMs, beganMs);
+  }
+
+  /** Its oldest open call has at least this age. */
+  waitedMs(monotonicMs: number): number {
+    return this.#calls === 0 ? 0 : monotonicMs - this.#countedMs;
+  }
+
+  /** Since when an open call is first in line. Until then, the node has answered the calls that had begun before it. */
+  firstInLineMs(beganMs: number): number {
+    return this.#newestEndedMs > beganMs ? beganMs : Math.max(beganMs, this.#quietSinceMs);
+  }
+
+  sessionOpened(): void {
+    this.#session = "open";
+  }
+
+  sessionEnded(): void {
+    if (this.#session === "open") this.#session = "broken";
+  }
+
+  /** To be called when the node has said that it cannot serve for some time. */
+  refusesUntil(monotonicMs: number): void {
+    this.#refusesUntilMs = Math.max(this.#refusesUntilMs, monotonicMs);
+  }
+
+  isRefusing(monotonicMs: number): boolean {
+    return monotonicMs < this.#refusesUntilMs;
   }
 
   #countCalls(monotonicMs: number): void {
@@ -150,7 +211,7 @@ export class Responsiveness {
    */
   probeSent(monotonicMs: number, allCalls: number, largeBytes: number, distanceMs: number): void {
     this.#probedAtCall = allCalls;
-    const queueMs = this.#calls * QUEUE_MS.perCall + (largeBytes / 1_024) * QUEUE_MS.perLargeKiB;
+    const queueMs = this.#calls * QUEUE_MS_PER_CALL + transferMs(largeBytes);
     const ownPeakMs = Math.max(0, this.peakMs(monotonicMs) - distanceMs);
     const excusedMs = queueMs + Math.min(OWN_PEAK_MS_MAX, ownPeakMs);
     this.#probe = { sentMs: monotonicMs, excusedMs, isOverdue: false };
@@ -159,6 +220,12 @@ export class Responsiveness {
   /** To be called when the caller itself stood still. The answer may have arrived unread. */
   forgive(lagMs: number): void {
     if (this.#probe !== undefined) this.#probe.excusedMs += lagMs;
+  }
+
+  /** To be called while large frames are on their way. The probe may be behind them until then. */
+  excuseUntil(monotonicMs: number): void {
+    const probe = this.#probe!;
+    probe.excusedMs = Math.max(probe.excusedMs, monotonicMs - probe.sentMs);
   }
 
   /** How long a probe takes now, as a measure for other nodes. Undefined if none has ended since `sinceMs`. */
@@ -170,12 +237,13 @@ export class Responsiveness {
 
   /**
    * The rule: the open probe is overdue if it takes much longer than those of the others. Returns whether it is.
-   * `distanceMs` is the part of their time that is the way to their region, which does not vary.
+   * `distanceMs` is the part of their time that is the way to their region, which does not vary. `furtherMs` is
+   * what the probe takes longer because this node is further away than they are.
    */
-  judge(othersMs: number, distanceMs: number, monotonicMs: number): boolean {
+  judge(othersMs: number, distanceMs: number, furtherMs: number, monotonicMs: number): boolean {
     const probe = this.#probe!;
     const limitMs = FLOOR_MS + distanceMs + FACTOR * Math.max(0, othersMs - distanceMs);
-    if (monotonicMs - probe.sentMs < limitMs + probe.excusedMs) return false;
+    if (monotonicMs - probe.sentMs < limitMs + furtherMs + probe.excusedMs) return false;
     if (this.share(monotonicMs) === 1) {
       this.#avoidedSinceMs = monotonicMs;
       this.#notePeak(monotonicMs - probe.sentMs, monotonicMs);

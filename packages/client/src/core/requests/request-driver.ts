@@ -1,0 +1,217 @@
+import type { Timer } from "@coterie/core";
+import type { CallResult } from "@coterie/peer-session";
+import type { ClientCall, ClientReply } from "@coterie/wire";
+import { weighCommit } from "@coterie/wire/internal";
+import type { CoterieError } from "../coterie-error.ts";
+import { writeMsMin } from "../time/call-time.ts";
+import { type Attempt, Attempts, POLICY } from "./attempts.ts";
+import type { BucketGeneration } from "./cluster-view.ts";
+import type { NodeLink } from "./node-link.ts";
+import type { Performed, Request } from "./request.ts";
+import { type SharedByRequests, Targets } from "./targets.ts";
+import { judge, MODE_UNKNOWN, type Verdict } from "./verdict.ts";
+
+/** The share of the remaining time that a node gets. The rest is for its answer to arrive. */
+const NODE_SHARE = 0.9;
+
+/**
+ * Carries out one request: it sends the messages and sets the timer that `Attempts` asks for, and reports one outcome.
+ * It has callbacks, because with `async` functions client and nodes together spend 20 % more processor time on a get.
+ */
+export class RequestDriver {
+  readonly #shared: SharedByRequests;
+  readonly #request: Request;
+  readonly #attempts: Attempts<NodeLink>;
+  readonly #targets: Targets;
+  readonly #done: (outcome: Performed | CoterieError) => void;
+  #timer: Timer | undefined;
+  /** A long poll that is open, and when its wait ends. */
+  #poll: { readonly end: () => void; readonly untilMs: number } | undefined;
+  /** The bucket of a request for a key, and the generation that its messages name. */
+  #bucket = "";
+  #bound: BucketGeneration | undefined;
+
+  constructor(
+    shared: SharedByRequests,
+    request: Request,
+    isInBurst: boolean,
+    done: (outcome: Performed | CoterieError) => void,
+  ) {
+    const { policy, timeoutMs, operation } = request;
+    this.#shared = shared;
+    this.#request = request;
+    this.#done = done;
+    this.#targets = new Targets(shared, request, isInBurst);
+    const isKnownNew = !operation?.mayBeDone;
+    this.#attempts = new Attempts({
+      policy,
+      startsAtMs: operation?.unknownSinceMs === undefined ? 0 : this.#targets.repeatableAtMs(),
+      deadlineMs: shared.clock.monotonicMs() + timeoutMs,
+      writeMsMin: writeMsMin(timeoutMs, shared.distance),
+      before: isKnownNew ? "nothing" : operation.fate === "inDoubt" ? "inDoubt" : "unknown",
+    });
+  }
+
+  /** Does what is due. To be called at the start. */
+  advance(monotonicMs: number = this.#shared.clock.monotonicMs()): void {
+    this.#timer?.cancel();
+    let step = this.#attempts.next(monotonicMs, this.#targets);
+    for (; step.type === "send"; step = this.#attempts.next(monotonicMs, this.#targets))
+      this.#send(step.attempt);
+    if (step.type === "fail") this.#finish(this.#error());
+    else if (step.type === "succeed") {
+      const { body, epoch } = step.reply;
+      const generation = this.#bound?.generation ?? 0;
+      this.#finish({ body, attempts: this.#attempts.count, epoch, generation });
+    } else if (Number.isFinite(step.untilMs)) {
+      const { untilMs } = step;
+      const { clock, timers } = this.#shared;
+      // Timers can fire up to 1 ms early.
+      const wake = (): void => this.advance(Math.max(untilMs, clock.monotonicMs()));
+      this.#timer = timers.after(untilMs - monotonicMs, wake);
+    }
+  }
+
+  /** To be called when a node was found late. */
+  goAround(): void {
+    const attempts = this.#attempts;
+    if (attempts.state === "over" || !attempts.isHeldUp(this.#targets)) return;
+    const { waitMs, timeoutMs } = this.#request;
+    if (waitMs) attempts.deadlineMs = this.#shared.clock.monotonicMs() + timeoutMs;
+    this.advance();
+  }
+
+  /** Ends the call because its caller has aborted it or the store was closed. Messages that wait may still be sent. */
+  end(errorOf: (inDoubt: boolean, operationId: string | undefined) => CoterieError): void {
+    if (this.#attempts.state === "over") return;
+    this.#attempts.abort();
+    this.#finish(errorOf(this.#attempts.mayBeDone, this.#request.operation?.id));
+  }
+
+  #send(attempt: Attempt<NodeLink>): void {
+    const { node: link, sentMs, isRepeat, number } = attempt;
+    const { policy, route, traceparent, waitMs } = this.#request;
+    const targets = this.#targets;
+    const nodeId = targets.noteSent(attempt);
+    const leftMs = this.#attempts.deadlineMs - sentMs;
+    const body = this.#request.body(
+      Math.ceil(leftMs * NODE_SHARE),
+      isRepeat,
+      targets.receiver?.process,
+    );
+    this.#nameGeneration(body);
+    if (body.case === "put") targets.valueBytes = body.value.value.length;
+    if (body.case === "commit") targets.valueBytes = weighCommit(body.value.keys);
+    const answered = (result: CallResult<ClientReply>, endMs: number): void =>
+      this.#onResult(attempt, body, nodeId, result, endMs);
+    if (waitMs) {
+      this.#poll?.end();
+      const isMoved = attempt.overlapped > 0;
+      const untilMs = isMoved ? this.#poll!.untilMs : sentMs + waitMs;
+      const restMs = isMoved ? Math.max(1, Math.ceil(untilMs - sentMs)) : waitMs;
+      this.#poll = { end: link.poll(body, leftMs, restMs, answered, nodeId), untilMs };
+      return;
+    }
+    // Without hedges, a request would wait for long at a node that is cut off.
+    const mayLeave = number === 1 && policy.overlaps !== "ifSlow" && targets.hasSpare;
+    const hasChoice = policy === POLICY.optionalRead || mayLeave;
+    const isFar = route.reach === "far";
+    const { overtakes } = this.#shared;
+    void link.call(body, leftMs, answered, { traceparent, isFar, overtakes, nodeId, hasChoice });
+  }
+
+  #onResult(
+    attempt: Attempt<NodeLink>,
+    body: ClientCall["body"],
+    nodeId: string | undefined,
+    result: CallResult<ClientReply>,
+    monotonicMs: number,
+  ): void {
+    const attempts = this.#attempts;
+    if (attempts.state === "over" && this.#request.waitMs) return;
+    const given = this.#judge(attempt.node, nodeId, result, monotonicMs);
+    if (attempts.state === "over") return;
+    const verdict = attempts.answer(attempt, given);
+    if (verdict.type === "again") {
+      this.#targets.noteFailure(attempt, verdict, result.type !== "notSent", monotonicMs);
+      // The leader of a commit may still try again. A single write that its key has forgotten stays so.
+      if (verdict.refusal?.cannotTell && body.case !== "commit") attempts.giveUp();
+      if (attempts.open.length === 0) this.#followNewBucket();
+    }
+    this.advance(monotonicMs);
+  }
+
+  /** Says what a result means, and notes what it shows about the cluster. */
+  #judge(
+    link: NodeLink,
+    nodeId: string | undefined,
+    result: CallResult<ClientReply>,
+    monotonicMs: number,
+  ): Verdict {
+    const { view } = this.#shared;
+    const { policy, accepts } = this.#request;
+    const detail = result.type === "notSent" && view.links.isShutOut && view.links.whyForbidden;
+    if (detail) return { type: "final", code: "FORBIDDEN", detail };
+    if (result.type === "reply") view.noticeEpoch(result.reply.epoch);
+    const judged = judge(result, policy.writes, link.state === "up");
+    const verdict =
+      judged.type === "done" && accepts?.(judged.reply.body) === false ? MODE_UNKNOWN : judged;
+    const isOutdated =
+      result.type === "reply" &&
+      this.#bound !== undefined &&
+      view.noticeDrop(this.#bucket, this.#bound.generation, result.reply);
+    if (verdict.type !== "again") return verdict;
+    if (!isOutdated) this.#targets.noteRefusal(link, verdict, monotonicMs);
+    const isRelayed = nodeId !== undefined && nodeId !== link.nodeId;
+    if (verdict.code !== "OVERLOADED" && view.noticeRefusal(link, verdict.refusal?.code, isRelayed))
+      this.#targets.forgetTried();
+    return verdict;
+  }
+
+  /** Nodes refuse a message of an older generation. So a late copy cannot write to a new bucket of the same name. */
+  #nameGeneration({ value }: ClientCall["body"]): void {
+    if (value === undefined) return;
+    if (!("key" in value || "group" in value || "keys" in value || "equals" in value)) return;
+    this.#bucket = value.bucket;
+    this.#bound ??= this.#shared.view.generationOf(value.bucket);
+    value.generation = this.#bound.generation;
+  }
+
+  /**
+   * Goes on in a bucket that has replaced the request's one, or gives up. A write that the old bucket may have had must
+   * not appear in the new one.
+   */
+  #followNewBucket(): void {
+    const attempts = this.#attempts;
+    const old = this.#bound;
+    const present = this.#shared.view.generationOf(this.#bucket);
+    if (old === undefined || present.generation === old.generation) return;
+    if (old.mode !== undefined && old.mode !== present.mode) {
+      const detail = `bucket "${this.#bucket}" was dropped, and created again with another mode: open it with that mode`;
+      attempts.failed.add({ type: "final", code: "MODE_MISMATCH", detail });
+    }
+    if (attempts.mayBeDone || attempts.failed.isRefused) {
+      attempts.giveUp();
+      return;
+    }
+    this.#bound = present;
+    this.#targets.restart();
+  }
+
+  #error(): CoterieError {
+    const { failed, policy } = this.#attempts;
+    for (const obstacle of this.#targets.obstacles()) failed.add(obstacle);
+    const { operation, timeoutMs } = this.#request;
+    return failed.error({
+      operationId: operation?.id,
+      timeoutMs: this.#shared.failFast ? undefined : timeoutMs,
+      once: policy === POLICY.sameProcess,
+    });
+  }
+
+  #finish(outcome: Performed | CoterieError): void {
+    this.#poll?.end();
+    this.#timer?.cancel();
+    this.#done(outcome);
+  }
+}

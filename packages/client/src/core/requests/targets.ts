@@ -1,0 +1,323 @@
+import {
+  bytesEqual,
+  type Clock,
+  fraction,
+  type NodeId,
+  type Random,
+  type Timers,
+} from "@coterie/core";
+import { transferMs } from "@coterie/peer-session/internal";
+import { SECOND_WRITE_MS } from "@coterie/versions/internal";
+import type { ProcessTime } from "@coterie/wire/internal";
+import type { Recent } from "../recent.ts";
+import { type Attempt, type Attempts, type Nodes, POLICY, type Purpose } from "./attempts.ts";
+import type { ClusterView } from "./cluster-view.ts";
+import { unreachable } from "./failed-attempts.ts";
+import type { NodeLink } from "./node-link.ts";
+import type { Request } from "./request.ts";
+import type { RetryBudget } from "./retry-budget.ts";
+import type { Again, Unfinished } from "./verdict.ts";
+
+/** What the calls of one store share. Those that cross regions share another one. */
+export interface SharedByRequests {
+  readonly view: ClusterView;
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly random: Random;
+  /** Ask each node only once. */
+  readonly failFast: boolean;
+  readonly distance: "near" | "far";
+  readonly hedges: RetryBudget;
+  readonly retries: RetryBudget;
+  /** Whether the calls pass others that wait in a session. */
+  readonly overtakes: boolean;
+  /** By bucket: until then, a node has asked not to get its requests. */
+  readonly pauseEndsMs: Recent<number>;
+}
+
+/** Who got the last attempt of an increment. */
+interface Receiver {
+  readonly link: NodeLink;
+  readonly nodeId: NodeId | undefined;
+  readonly process: ProcessTime | undefined;
+}
+
+/** An attempt is slow after this many times the p95 of its node, within the limits for its kind. */
+const HEDGE_FACTOR = 1.5;
+/** A hedged write can leave a twin (two dots of one operation), so a write waits longer for its hedge than a read. */
+const HEDGE_MS = { read: { min: 10, max: 300 }, write: { min: SECOND_WRITE_MS, max: 500 } };
+/** The p95 of a node that has not answered a call yet. */
+const FIRST_P95_MS = 50;
+/** The node waits for another region, which its own latency does not show. */
+const FAR_HEDGE_MS = 1_000;
+/** The calls of a burst are slow because they wait for each other. */
+const BURST_HEDGE_MS = 2_000;
+const BACKOFF_MS = { first: 10, max: 500 };
+/** How long a request without hedges waits before it looks again for a node with a connection. */
+const NODE_WAIT_MS = 50;
+
+/** Chooses the nodes for the attempts of one request, and says when an attempt is worth its cost. */
+export class Targets implements Nodes<NodeLink> {
+  /** The size of the request's values. */
+  valueBytes = 0;
+  readonly #shared: SharedByRequests;
+  readonly #request: Request;
+  readonly #isInBurst: boolean;
+  #ranked: readonly NodeLink[] = [];
+  #tried: NodeLink[] = [];
+  #receiver: Receiver | undefined;
+  /** The end of the pause after a failure, or after a hedge for which there was no credit. */
+  #notBeforeMs = 0;
+  /** How the last attempt has failed. A retry is free if that has cost the nodes little. */
+  #failure: "none" | "costly" | "free" | "overloaded" = "none";
+  #isExhausted = false;
+  /** What the request waits for, if no node has a connection. */
+  #whyUnconnected: string | undefined;
+
+  /** `isInBurst`: see `BURST_CALLS`. */
+  constructor(shared: SharedByRequests, request: Request, isInBurst: boolean) {
+    this.#shared = shared;
+    this.#request = request;
+    this.#isInBurst = isInBurst;
+  }
+
+  get receiver(): Receiver | undefined {
+    return this.#receiver;
+  }
+
+  /** Whether a second node could take the request at once. */
+  get hasSpare(): boolean {
+    return this.#ranked[1]?.isPrompt === true;
+  }
+
+  isLate({ health }: NodeLink): boolean {
+    return health.isLate;
+  }
+
+  movesUntilMs(link: NodeLink): number {
+    return link.movesUntilMs;
+  }
+
+  slowAtMs({ node, sentMs, overlapped }: Attempt<NodeLink>): number {
+    // The time in which the node has answered earlier calls says nothing about this one.
+    const fromMs = Math.max(node.health.firstInLineMs(sentMs), node.movesUntilMs);
+    return fromMs + this.#hedgeDelayMs(node) * (1 << overlapped);
+  }
+
+  repeatableAtMs(): number {
+    const { dateMs } = this.#request;
+    return dateMs ? this.#shared.view.nodesClock.repeatableAtMs(dateMs) : 0;
+  }
+
+  choose(
+    purpose: Purpose,
+    attempts: Attempts<NodeLink>,
+    monotonicMs: number,
+  ): NodeLink | number | undefined {
+    if (this.#isExhausted) return undefined;
+    if (monotonicMs < this.#notBeforeMs && purpose !== "failOver") return this.#notBeforeMs;
+    this.#ranked = this.#rank(attempts.mayBeDone);
+    const link =
+      attempts.open.length > 0
+        ? this.#beside(purpose, attempts)
+        : this.#alone(attempts, monotonicMs);
+    if (typeof link !== "object") return link;
+    if (purpose === "retry" && !this.#paysRetry()) return undefined;
+    if (this.#tried.includes(link)) this.#tried = attempts.open.map(({ node }) => node);
+    if (purpose === "hedge" && !this.#paysHedge()) {
+      this.#notBeforeMs = monotonicMs + 2 * this.#hedgeDelayMs(link);
+      return this.#notBeforeMs;
+    }
+    return link;
+  }
+
+  /** Notes an attempt. Returns the node that is to answer it, if the link may lead to another one. */
+  noteSent({ node: link, number, isRepeat }: Attempt<NodeLink>): NodeId | undefined {
+    if (!this.#tried.includes(link)) this.#tried.push(link);
+    const { route, policy } = this.#request;
+    const isPinned = policy === POLICY.sameProcess && isRepeat;
+    const pinnedTo = isPinned ? this.#receiver?.nodeId : undefined;
+    const nodeId = route.only ?? pinnedTo ?? this.#shared.view.beyond(link, route, number - 1);
+    if (policy === POLICY.sameProcess && !isRepeat)
+      this.#receiver = { link, nodeId: link.nodeId, process: nodeId ? undefined : link.process };
+    return nodeId;
+  }
+
+  /** Keeps the client's requests away from a node for as long as its refusal asks. */
+  noteRefusal(link: NodeLink, { code, avoidMs }: Again, monotonicMs: number): void {
+    const { route, waitMs } = this.#request;
+    const isAboutLink = route.reach !== "far" && (route.only ?? link.nodeId) === link.nodeId;
+    if (avoidMs === 0 || !isAboutLink || (code === "OVERLOADED" && waitMs)) return;
+    const untilMs = monotonicMs + this.#jittered(avoidMs);
+    link.health.refusesUntil(untilMs);
+    if (code !== "OVERLOADED") return;
+    link.fullUntilMs = Math.max(link.fullUntilMs, untilMs);
+    this.#shared.pauseEndsMs.keep(route.bucket ?? "", Math.max(this.#pauseEndsMs, untilMs));
+  }
+
+  /** Decides when the next attempt may follow one that has failed. */
+  noteFailure(
+    attempt: Attempt<NodeLink>,
+    verdict: Again,
+    wasSent: boolean,
+    monotonicMs: number,
+  ): void {
+    const { view, failFast } = this.#shared;
+    this.#failure = verdict.code === "OVERLOADED" ? "overloaded" : wasSent ? "costly" : "free";
+    // The first repeat of an increment goes to a node that was tried, also with `failFast`.
+    if (this.#request.policy === POLICY.sameProcess && verdict.doubt && !attempt.isRepeat)
+      this.#tried = [];
+    if (view.locality.isFailingOver) this.#ranked = this.#rank(false);
+    const untried = this.#ranked.filter((link) => !this.#tried.includes(link));
+    this.#isExhausted = failFast && this.#ranked.length > 0 && untried.length === 0;
+    // If there is a node that was not tried and accepts requests, it is asked at once.
+    if (untried.some(({ health }) => !health.isRefusing(monotonicMs))) return;
+    const backoffMs = Math.min(BACKOFF_MS.max, BACKOFF_MS.first * 2 ** (attempt.number - 1));
+    const pauseMs = Math.max(verdict.waitMs, untried.length === 0 ? backoffMs : 0);
+    this.#notBeforeMs = monotonicMs + this.#jittered(pauseMs);
+  }
+
+  /** To be called when other nodes may be behind the links now. */
+  forgetTried(): void {
+    this.#tried = [];
+  }
+
+  /** To be called when the request has become another one, which no node has refused yet. */
+  restart(): void {
+    this.#tried = [];
+    this.#failure = "free";
+    this.#notBeforeMs = 0;
+    this.#isExhausted = false;
+  }
+
+  /** Why no further node was asked, as far as the attempts do not tell it. */
+  obstacles(): Unfinished[] {
+    const { links, locality } = this.#shared.view;
+    const details = [this.#whyUnconnected, locality.whyNoFailover(this.#isBound)];
+    const obstacles = details.flatMap((detail) => (detail ? unreachable(detail) : []));
+    const detail = links.whyForbidden;
+    return detail ? [...obstacles, { type: "final", code: "FORBIDDEN", detail }] : obstacles;
+  }
+
+  #hedgeDelayMs({ health: { latency } }: NodeLink): number {
+    const { policy, route, timeoutMs } = this.#request;
+    if (this.#isInBurst) return Math.min(BURST_HEDGE_MS, 0.4 * timeoutMs);
+    const { min, max } = policy.writes ? HEDGE_MS.write : HEDGE_MS.read;
+    const p95Ms = latency.p95Ms ?? FIRST_P95_MS;
+    const usualMs =
+      route.reach === "far" ? FAR_HEDGE_MS : Math.min(Math.max(HEDGE_FACTOR * p95Ms, min), max);
+    // The first sign of a large value takes a round trip. And its hedge would burden the nodes that are slow.
+    const wayMs = Number.isFinite(latency.distanceMs) ? latency.distanceMs : 0;
+    const largeMs = Math.min(transferMs(this.valueBytes), timeoutMs / 4);
+    return Math.max(usualMs, wayMs + Math.min(usualMs, 2 * wayMs)) + largeMs;
+  }
+
+  /** A node for an attempt beside open ones. */
+  #beside(purpose: Purpose, { open }: Attempts<NodeLink>): NodeLink | undefined {
+    const others = this.#ranked.filter((link) => !open.some(({ node }) => node === link));
+    if (purpose === "hedge") return others.find((link) => !this.#tried.includes(link));
+    return others.find(({ isPrompt }) => isPrompt);
+  }
+
+  /** A node for the only attempt, or the time until which the request waits for one. */
+  #alone(attempts: Attempts<NodeLink>, monotonicMs: number): NodeLink | number | undefined {
+    const { view } = this.#shared;
+    const [first] = this.#ranked;
+    this.#whyUnconnected = undefined;
+    // Large writes that a full node has refused come again all at once, and are slow to arrive.
+    const uploadMs = Math.min(transferMs(this.valueBytes), this.#request.timeoutMs / 3);
+    if (this.#failure === "overloaded" && attempts.deadlineMs - monotonicMs < uploadMs)
+      return undefined;
+    if (first === undefined) {
+      if (view.locality.linksFor(this.#isBound)?.length !== 0) return undefined;
+      const why = "no node there has answered at a known address";
+      return this.#awaitConnection(`region ${view.topology.region}`, why, monotonicMs);
+    }
+    if (first.whyForbidden !== undefined && view.links.isShutOut) {
+      // Only a new refusal ends the call, because the certificate may have been renewed since the last one.
+      first.connect();
+    } else if (this.#needsConnection && first.state !== "up") {
+      return this.#awaitConnection(first.address, first.whyEnded, monotonicMs);
+    }
+    const untilMs = monotonicMs < this.#pauseEndsMs ? this.#fullUntilMs(monotonicMs) : 0;
+    if (untilMs <= monotonicMs || !attempts.hasTimeAt(untilMs)) return first;
+    this.#notBeforeMs = untilMs;
+    return untilMs;
+  }
+
+  #awaitConnection(address: string, why = "it has not answered yet", monotonicMs: number): number {
+    this.#whyUnconnected = `no connection to ${address}: ${why}`;
+    return monotonicMs + (this.#request.waitMs ? BACKOFF_MS.max : NODE_WAIT_MS);
+  }
+
+  get #pauseEndsMs(): number {
+    return this.#shared.pauseEndsMs.get(this.#request.route.bucket ?? "") ?? 0;
+  }
+
+  /** Until when every node that can be reached has asked not to get requests. That holds for all calls of the bucket. */
+  #fullUntilMs(monotonicMs: number): number {
+    const endsMs = this.#ranked.filter(({ health }) => health.isUp).map((link) => link.fullUntilMs);
+    const leftMs = endsMs.length === 0 ? 0 : Math.min(...endsMs) - monotonicMs;
+    return monotonicMs + leftMs * (1 + fraction(this.#shared.random));
+  }
+
+  #paysRetry(): boolean {
+    return this.#failure !== "costly" || !!this.#request.waitMs || this.#shared.retries.spend();
+  }
+
+  /** An empty budget delays a hedge, and never cancels it. It is then paid for as a retry. */
+  #paysHedge(): boolean {
+    const { hedges, retries } = this.#shared;
+    return hedges.spend() || (this.#notBeforeMs > 0 && retries.spend());
+  }
+
+  #jittered(ms: number): number {
+    return ms && ms * (0.5 + fraction(this.#shared.random));
+  }
+
+  get #isBound(): boolean {
+    return this.#request.route.reach === "bound";
+  }
+
+  /**
+   * Whether to ask only nodes with a connection. At another node, a request without hedges would wait for all its time,
+   * although others come back earlier.
+   */
+  get #needsConnection(): boolean {
+    const { policy, route } = this.#request;
+    return policy.overlaps !== "ifSlow" && route.only === undefined && !this.#shared.failFast;
+  }
+
+  /** The nodes to ask, first those that were not tried yet. */
+  #rank(mayBeDone: boolean): readonly NodeLink[] {
+    const { view } = this.#shared;
+    const { route, policy, prefersFirstPrimary } = this.#request;
+    if (route.only !== undefined) {
+      const link = view.links.linkFor(route.only);
+      return link === undefined ? [] : [link];
+    }
+    const isIncrement = policy === POLICY.sameProcess;
+    if (isIncrement && mayBeDone) return this.#linksToReceiver();
+    // All clients send the increments of a key to its first primary. So the values that they get lack nothing, and the
+    // counter has one tally.
+    let known = view.candidates(route, this.#isInBurst || isIncrement || prefersFirstPrimary);
+    // A prompt node can forward the request, so even a retry there is better than a first attempt at a late one.
+    if (known[0]?.isPrompt) known = known.filter(({ health }) => !health.isLate);
+    const connected = this.#needsConnection ? known.filter(({ health }) => health.isUp) : [];
+    const all = connected.length > 0 ? connected : known;
+    if (this.#tried.length === 0) return all;
+    const untried = all.filter((link) => !this.#tried.includes(link));
+    return [...untried, ...all.filter((link) => !untried.includes(link))];
+  }
+
+  /** The link to the process that got the increment. None if that process is gone, or recognises no repeats. */
+  #linksToReceiver(): readonly NodeLink[] {
+    const { link: first, nodeId, process } = this.#receiver!;
+    if (process === undefined) return [];
+    // Through a load balancer, the next connection leads to another node. That one relays the call.
+    const link = this.#shared.view.links.linkFor(nodeId!) ?? first;
+    if (link.relays && link.nodeId !== nodeId) return [link];
+    const present = link.state === "closed" ? undefined : link.process;
+    return present && bytesEqual(process.startId, present.startId) ? [link] : [];
+  }
+}

@@ -1,0 +1,75 @@
+import { edit, editOfFile, type Mutation, mutationShownBy } from "./mutation.ts";
+
+const links = (title: string) => ({ file: "sdk/thin-and-long-links.test.ts", title });
+
+/** A bug in the source of the state machine, which its explorer finds. */
+function explored(policy: string, name: string, find: string, replace: string): Mutation {
+  return mutationShownBy(
+    { folder: "packages/client/test", file: "attempt-orders.test.ts", title: policy },
+    `attempts: ${name}`,
+    editOfFile("packages/client/src/core/requests/attempts.ts", find, replace),
+  );
+}
+
+export const ATTEMPT_MUTATIONS: readonly Mutation[] = [
+  explored(
+    "repeatableWrite",
+    "a write is repeated as soon as its connection breaks",
+    "hasCopy ? nodes.repeatableAtMs()",
+    "hasCopy ? 0",
+  ),
+  explored(
+    "repeatableWrite",
+    "the first success ends a write that has a second copy",
+    "this.mayBeDone && !attempt.isRepeat",
+    "false",
+  ),
+  explored(
+    "repeatableWrite",
+    "a refusal ends a write that another node may be carrying out",
+    "isSettled || !this.policy.writes",
+    "true",
+  ),
+  explored(
+    "exactWrite",
+    "the refusal of a first attempt counts for its repeat",
+    "verdict.endsDoubt && isOvertaken",
+    "false",
+  ),
+  explored(
+    "sameProcess",
+    "a repeat does not say that it is one",
+    "const isRepeat = this.mayBeDone ||",
+    "const isRepeat =",
+  ),
+  explored(
+    "serialWrite",
+    "a request waits beyond its deadline",
+    "Math.min(node, this.deadlineMs)",
+    "node + this.deadlineMs",
+  ),
+  mutationShownBy(
+    links("a large put"),
+    "thin links: a node does not say that a frame is arriving",
+    edit("peer-session/session-server.js", "isSlow && this.isOpen", "false"),
+  ),
+  mutationShownBy(
+    links("a large get"),
+    "thin links: a client does not notice that a frame is arriving",
+    edit(
+      "peer-session/peer-link.js",
+      "this.#pulse.heardPart(monotonicMs)",
+      "this.#pulse.heard(monotonicMs)",
+    ),
+  ),
+  mutationShownBy(
+    links("keeps to the near"),
+    "distance: a client takes the open calls of a near node for a queue",
+    edit("client/core/requests/cluster-view.js", "if (hasDistant)", "if (false)"),
+  ),
+  mutationShownBy(
+    links("has stalled"),
+    "distance: a far node is compared with near ones",
+    edit("peer-session/peer-health.js", "limitMs + furtherMs", "limitMs"),
+  ),
+];

@@ -54,6 +54,7 @@ export class SdkProcess {
       dial: (to, events) =>
         network.dial(clientAddressOf(to), {
           closed: (reason) => events.closed(reason),
+          receiving: () => events.receiving?.(),
           frame: (frame) => {
             for (const { body } of frame.responses) options.onReply?.(to, body);
             events.frame(frame);

@@ -6,8 +6,8 @@ const PACKET_BYTES = 16 * 1024;
 /** A frame that waits for a bottleneck. */
 export interface Load {
   leftBytes: number;
-  /** Called after each packet of the frame. `leftBytes` is 0 after the last one. */
-  readonly onCarried: () => void;
+  /** Called after each packet of the frame, with its size. `leftBytes` is 0 after the last one. */
+  readonly onCarried: (bytes: number) => void;
 }
 
 /**
@@ -20,7 +20,7 @@ export class Bottleneck {
   /** All bytes that have crossed the link. */
   carriedBytes = 0;
   readonly #time: Clock & Timers;
-  readonly #bytesPerSecond: number;
+  #bytesPerSecond: number;
   /** The frames of each session. The first session has the next turn. */
   readonly #queues = new Map<object, Load[]>();
   #isBusy = false;
@@ -43,6 +43,11 @@ export class Bottleneck {
     this.#queues.delete(session);
   }
 
+  /** Ends the limit. The frames that wait cross at once, after the packet that is on its way. */
+  widen(): void {
+    this.#bytesPerSecond = Number.POSITIVE_INFINITY;
+  }
+
   #carryPacket(): void {
     const [first] = this.#queues;
     this.#isBusy = first !== undefined;
@@ -55,7 +60,7 @@ export class Bottleneck {
       load.leftBytes -= bytes;
       if (load.leftBytes === 0) queue.shift();
       if (this.#queues.delete(session) && queue.length > 0) this.#queues.set(session, queue);
-      load.onCarried();
+      load.onCarried(bytes);
       this.#carryPacket();
     });
   }

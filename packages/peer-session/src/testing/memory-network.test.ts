@@ -165,3 +165,92 @@ test("whoever watches the frames learns what becomes of them, and can hold one b
   network.break("a", "b");
   expect(states().at(-1)).toBe("lost");
 });
+
+describe("thin and long links", () => {
+  const PACKET = 16 * 1024;
+  const toB = (_: string, to: string): boolean => to === "b";
+
+  /** Frames are their sizes in packets, and the thin link carries a packet in 10 ms. */
+  function links() {
+    const time = new VirtualTime();
+    const network = new MemoryNetwork({ time });
+    const log: string[] = [];
+    const note = (what: string): void => void log.push(`${time.monotonicMs()} ${what}`);
+    network.listen("b", {
+      accept: (_, from) => ({
+        frame: (packets) => note(`${packets} from ${from}`),
+        receiving: () => note("receiving"),
+        closed: () => {},
+      }),
+    });
+    return {
+      time,
+      network,
+      log,
+      frames: () => log.filter((line) => line.includes("from")),
+      narrow: () => network.narrow(toB, 100 * PACKET, (packets) => Number(packets) * PACKET),
+      dial: (from: string) => network.dialer(from).dial("b", { frame() {}, closed() {} }),
+    };
+  }
+
+  test("a small frame waits behind a large one of its session, and not behind one of another session", () => {
+    const { time, frames, narrow, dial } = links();
+    narrow();
+    const busy = dial("a");
+    for (const packets of [10, 1]) busy.send(packets, () => {});
+    dial("c").send(1, () => {});
+    time.advance(200);
+    expect(frames()).toEqual(["20 1 from c", "110 10 from a", "120 1 from a"]);
+  });
+
+  test("the reader sees each packet of a large frame arrive, after the delay of the route", () => {
+    const { time, network, log, narrow, dial } = links();
+    const near = dial("a");
+    narrow();
+    network.lengthen(toB, 50);
+    near.send(3, () => {});
+    time.advance(200);
+    expect(log).toEqual(["60 receiving", "70 receiving", "80 3 from a"]);
+  });
+
+  test("a large frame counts as written when its rest fits into the send buffer", async () => {
+    const { time, narrow, dial } = links();
+    narrow();
+    const writtenMs: number[] = [];
+    dial("a").send(20, () => void writtenMs.push(time.monotonicMs()));
+    await time.run(200);
+    expect(writtenMs).toEqual([40]);
+  });
+
+  test("when a limit is removed, the frames that wait cross at once and in order", () => {
+    const { time, frames, narrow, dial } = links();
+    const link = narrow();
+    const near = dial("a");
+    near.send(100, () => {});
+    time.advance(15);
+    link.remove();
+    near.send(1, () => {});
+    time.advance(100);
+    expect(frames()).toEqual(["20 100 from a", "20 1 from a"]);
+  });
+
+  test("on a long link a new session needs its handshakes, until the distance is removed", () => {
+    const { time, network, frames, dial } = links();
+    const link = network.lengthen(toB, 10);
+    dial("a").send(1, () => {});
+    link.remove();
+    dial("c").send(1, () => {});
+    time.advance(100);
+    expect(frames()).toEqual(["0 1 from c", "70 1 from a"]);
+  });
+
+  test("a session that becomes long does not stop its writer after a few frames", async () => {
+    const { time, network, dial } = links();
+    const near = dial("a");
+    network.lengthen(toB, 50);
+    let written = 0;
+    for (let i = 0; i < 20; i++) near.send(1, () => void written++);
+    await time.run(1);
+    expect(written).toBe(20);
+  });
+});

@@ -17,6 +17,11 @@ export interface MemoryNetworkOptions {
   readonly longLink?: (from: string, to: string) => LongLink | undefined;
 }
 
+/** Some routes: a list, or a test that also applies to endpoints that appear later. */
+type Routes =
+  | readonly (readonly [from: string, to: string])[]
+  | ((from: string, to: string) => boolean);
+
 interface MemorySession {
   readonly from: string;
   readonly to: string;
@@ -36,6 +41,8 @@ export class MemoryNetwork {
   readonly #listeners = new Map<string, Listener<unknown, unknown>>();
   readonly #routes = new Map<string, Route>();
   readonly #sessions = new Set<MemorySession>();
+  /** What `narrow` and `lengthen` do to each new route. */
+  readonly #shapes = new Set<(route: Route) => void>();
 
   constructor(options: MemoryNetworkOptions) {
     this.#time = options.time;
@@ -79,16 +86,55 @@ export class MemoryNetwork {
 
   /**
    * Lets these routes share one link of a limited speed. `weigh` tells the size of a frame in bytes. The result counts
-   * the bytes that have crossed the link.
+   * the bytes that have crossed the link, and its `remove` ends the limit. A route keeps only its latest limit.
    */
   narrow(
-    routes: readonly (readonly [from: string, to: string])[],
+    routes: Routes,
     bytesPerSecond: number,
     weigh: (frame: unknown) => number,
-  ): { readonly carriedBytes: number } {
+  ): { readonly carriedBytes: number; remove(): void } {
     const bottleneck = new Bottleneck(this.#time, bytesPerSecond, weigh);
-    for (const [from, to] of routes) this.#route(from, to).bottleneck = bottleneck;
-    return bottleneck;
+    const remove = this.#shape(routes, (route) => {
+      route.bottleneck = bottleneck;
+      return () => {
+        bottleneck.widen();
+        if (route.bottleneck === bottleneck) route.bottleneck = undefined;
+      };
+    });
+    return {
+      get carriedBytes() {
+        return bottleneck.carriedBytes;
+      },
+      remove,
+    };
+  }
+
+  /**
+   * Makes these routes longer by `delayMs`, until `remove`. Unlike `delay`, this is distance: a new session needs its
+   * handshakes, and the window grows, so that the routes carry as much as before.
+   */
+  lengthen(routes: Routes, delayMs: number): { remove(): void } {
+    const remove = this.#shape(routes, (route) => {
+      route.distanceMs += delayMs;
+      return () => {
+        route.distanceMs -= delayMs;
+      };
+    });
+    return { remove };
+  }
+
+  /** Changes these routes, now and when they are first used. `change` and this method return how to undo that. */
+  #shape(routes: Routes, change: (route: Route) => () => void): () => void {
+    const undos: (() => void)[] = [];
+    const shape = (route: Route): void => {
+      if (includes(routes, route)) undos.push(change(route));
+    };
+    for (const route of this.#routes.values()) shape(route);
+    this.#shapes.add(shape);
+    return () => {
+      this.#shapes.delete(shape);
+      for (const undo of undos.splice(0)) undo();
+    };
   }
 
   /**
@@ -163,7 +209,17 @@ export class MemoryNetwork {
     let route = this.#routes.get(name);
     if (route === undefined) {
       const longLink: Route["longLink"] = () => this.#longLink?.(from, to);
-      route = { from, to, held: false, delayMs: () => 0, longLink, onFrame: this.#onFrame };
+      route = {
+        from,
+        to,
+        held: false,
+        delayMs: () => 0,
+        bottleneck: undefined,
+        distanceMs: 0,
+        longLink,
+        onFrame: this.#onFrame,
+      };
+      for (const shape of this.#shapes) shape(route);
       this.#routes.set(name, route);
     }
     return route;
@@ -202,6 +258,11 @@ class MemoryChannel implements Channel<unknown> {
     this.#in.deafen();
     this.#out.finish(reason);
   }
+}
+
+function includes(routes: Routes, { from, to }: Route): boolean {
+  if (typeof routes === "function") return routes(from, to);
+  return routes.some(([a, b]) => a === from && b === to);
 }
 
 function isBetween(session: MemorySession, a: string, b: string): boolean {

@@ -29,6 +29,8 @@ export interface LongLink {
 const LONG_WINDOW_FRAMES = 256;
 /** TCP, TLS and HTTP/2 each take a round trip before the first frame leaves. That matters only on a long link. */
 const HANDSHAKES = 3;
+/** A socket takes this much before a bottleneck has carried it. Beyond that, its writer has to wait. */
+const SEND_BUFFER_BYTES = 256 * 1024;
 
 /** One direction between two endpoints. All sessions in that direction share it. */
 export interface Route {
@@ -37,7 +39,9 @@ export interface Route {
   held: boolean;
   delayMs: () => number;
   /** Undefined: the route carries any amount at once. */
-  bottleneck?: Bottleneck;
+  bottleneck: Bottleneck | undefined;
+  /** The delay that `lengthen` has added. */
+  distanceMs: number;
   readonly longLink: () => LongLink | undefined;
   /** Called for each frame when it is sent. */
   readonly onFrame: ((frame: CarriedFrame) => void) | undefined;
@@ -97,7 +101,11 @@ export class MemoryPipe {
   readonly #windowFrames: number;
   #items: Item[] = [];
   #underWay = 0;
-  #unwritten: (() => void)[] = [];
+  /** `endBytes` is the value of `#squeezedBytes` with the frame. */
+  #unwritten: { readonly written: () => void; readonly endBytes: number }[] = [];
+  /** The bytes that were given to a bottleneck, and those that have crossed it. */
+  #squeezedBytes = 0;
+  #carriedBytes = 0;
   #events: ChannelEvents<unknown> | undefined;
   #over: () => void = () => {};
   #isOver = false;
@@ -130,36 +138,46 @@ export class MemoryPipe {
 
   /** Puts the attempt to connect into the pipe, as its first item. `arrived` is called when it arrives. */
   whenArrived(arrived: () => void): void {
-    this.#lastReadyMs = this.#readyMs() + 2 * HANDSHAKES * (this.#route.longLink()?.delayMs ?? 0);
+    this.#lastReadyMs = this.#readyMs() + 2 * HANDSHAKES * this.#distanceMs;
     this.#push({ readyMs: this.#lastReadyMs, deliver: arrived });
   }
 
   send(frame: unknown, written: () => void): void {
     if (this.#finished) return;
     const copy = this.#copy(frame);
-    this.#unwritten.push(written);
     this.#underWay++;
     const readyMs = this.#readyMs();
     const item = { readyMs, frame: copy, watched: this.#watched(copy, readyMs) };
     if (this.#route.bottleneck !== undefined) this.#squeeze(item, this.#route.bottleneck);
+    this.#unwritten.push({ written, endBytes: this.#squeezedBytes });
     this.#push(item);
     this.#acknowledge();
   }
 
-  /** The frame begins its way when all of it has crossed the bottleneck. Until then the reader sees data arrive. */
+  /**
+   * The frame begins its way when all of it has crossed the bottleneck. The reader sees each earlier packet arrive,
+   * after the delay of the route.
+   */
   #squeeze(item: Item & { readonly frame: unknown }, bottleneck: Bottleneck): void {
     item.readyMs = Number.POSITIVE_INFINITY;
     const load = {
       leftBytes: bottleneck.weigh(item.frame),
-      onCarried: (): void => {
+      onCarried: (bytes: number): void => {
+        this.#carriedBytes += bytes;
         if (load.leftBytes === 0) {
           item.readyMs = this.#readyMs();
           this.pump();
-        } else if (!this.#stopped) this.#events?.receiving?.();
+        } else this.#time.after(this.#route.delayMs() + this.#distanceMs, this.#tellReceiving);
+        this.#acknowledge();
       },
     };
+    this.#squeezedBytes += load.leftBytes;
     bottleneck.carry(this, load);
   }
+
+  readonly #tellReceiving = (): void => {
+    if (!this.#stopped) this.#events?.receiving?.();
+  };
 
   /** To be called when the sender has closed. The reader gets what is under way, and then the reason. */
   finish(reason: string): void {
@@ -223,6 +241,10 @@ export class MemoryPipe {
     return this.#route.held || this.#hung || this.#paused || this.#route.longLink()?.isCut === true;
   }
 
+  get #distanceMs(): number {
+    return this.#route.distanceMs + (this.#route.longLink()?.delayMs ?? 0);
+  }
+
   #deliver(): void {
     const monotonicMs = this.#time.monotonicMs();
     for (let next = this.#items[0]; next !== undefined; next = this.#items[0]) {
@@ -265,19 +287,21 @@ export class MemoryPipe {
 
   /** When an item that is sent now arrives. Never before an earlier item. */
   #readyMs(): number {
-    const longMs = this.#route.longLink()?.delayMs ?? 0;
-    const readyMs = this.#time.monotonicMs() + this.#route.delayMs() + longMs;
+    const readyMs = this.#time.monotonicMs() + this.#route.delayMs() + this.#distanceMs;
     this.#lastReadyMs = Math.max(readyMs, this.#lastReadyMs);
     return this.#lastReadyMs;
   }
 
   /**
-   * Calls `written` while there is room in the window, so that the sender notices a reader that has stopped. Never from
-   * inside `send`. Uses promises, because a timer event for every frame would cost too much.
+   * Calls `written` while there is room in the window and in the send buffer, so that the sender notices a reader that
+   * has stopped, and a thin link. Never from inside `send`. Uses promises, because a timer event for every frame would
+   * cost too much.
    */
   #acknowledge(): void {
-    while (this.#unwritten.length > 0 && this.#underWay < this.#windowFrames) {
-      const written = this.#unwritten.shift()!;
+    const windowFrames = this.#route.distanceMs > 0 ? LONG_WINDOW_FRAMES : this.#windowFrames;
+    while (this.#unwritten.length > 0 && this.#underWay < windowFrames) {
+      if (this.#unwritten[0]!.endBytes - this.#carriedBytes > SEND_BUFFER_BYTES) return;
+      const { written } = this.#unwritten.shift()!;
       void Promise.resolve().then(() => {
         if (!this.#finished) written();
       });

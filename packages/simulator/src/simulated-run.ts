@@ -264,7 +264,7 @@ export class SimulatedRun {
     };
   }
 
-  async #beginWorkloads({ general, machines }: DrawnFaults): Promise<void> {
+  async #beginWorkloads({ general, machines, links }: DrawnFaults): Promise<void> {
     const options = this.#options;
     const facts: RunFacts = {
       options,
@@ -276,6 +276,7 @@ export class SimulatedRun {
       clocksLeap: machines.kinds.includes("clockLeap"),
       clocksMayLeap: this.#faults.includes("clockLeap"),
       mayCrash: this.#ambush !== undefined || this.#faults.includes("crash"),
+      hasSlowLinks: links.length > 0,
       keepsDeletes: collectionOf(options).graceMs === GRACE_MS_MAX,
       isLong: this.#isLarge,
     };

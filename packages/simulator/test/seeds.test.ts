@@ -64,6 +64,24 @@ describe("clusters whose ring two operators change all the time keep what they p
   });
 });
 
+describe("thin and long links", () => {
+  const run = { nodes: 3, operations: 200 };
+  const faults = ["thinLink", "longLink"] as const;
+
+  it("are drawn by some seeds, which also put and get large values", async () => {
+    const report = await simulate({ ...run, seed: 12, faults: FAULT_KINDS });
+    expect(report.violations).toEqual([]);
+    expect(Object.keys(report.faults)).toEqual(expect.arrayContaining([...faults]));
+    expect(report.calls["large get ok"]).toBeGreaterThan(0);
+  });
+
+  it("leave the other seeds as they are", async () => {
+    const others = FAULT_KINDS.filter((kind) => !kind.endsWith("Link"));
+    const { digest } = await simulate({ ...run, seed: 1, faults: others });
+    expect((await simulate({ ...run, seed: 1, faults: FAULT_KINDS })).digest).toBe(digest);
+  });
+});
+
 it("three nodes, which have no fallbacks, keep what they promise", async () => {
   const { violations } = await simulate({
     seed: 7,

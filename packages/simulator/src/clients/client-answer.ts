@@ -63,6 +63,12 @@ export function bytesOf(text: string): Uint8Array {
   return bytes;
 }
 
+/** A call with many more arguments overflows the stack. */
+const ARGUMENTS_MAX = 8_192;
+
 export function textOf(bytes: Uint8Array): string {
-  return String.fromCharCode(...bytes);
+  let text = "";
+  for (let from = 0; from < bytes.length; from += ARGUMENTS_MAX)
+    text += String.fromCharCode(...bytes.subarray(from, from + ARGUMENTS_MAX));
+  return text;
 }

@@ -18,6 +18,8 @@ export interface RunFacts {
   readonly clocksMayLeap: boolean;
   /** Whether the run has ambushes, or may draw `crash`. */
   readonly mayCrash: boolean;
+  /** Whether the run has thin or long links. */
+  readonly hasSlowLinks: boolean;
   /** Whether no delete is forgotten. Then requests can be on their way for long. */
   readonly keepsDeletes: boolean;
   /** Whether the events that matter are spread over minutes. Then clients must not stop early. */

@@ -4,6 +4,7 @@ import { cells } from "./cell-clients.ts";
 import { feed } from "./feed/feed-load.ts";
 import { consumers } from "./feed/named-consumers.ts";
 import { indexes } from "./indexes/indexes.ts";
+import { largeValues } from "./large-values.ts";
 import { lastWrites, writeOrder } from "./last-writes.ts";
 import { lateCopies } from "./late-copies.ts";
 import { lifecycle } from "./lifecycle/lifecycle.ts";
@@ -35,6 +36,7 @@ export const WORKLOADS = {
   indexes,
   consumers,
   lateCopies,
+  largeValues,
 } as const;
 
 type Workloads = typeof WORKLOADS;

@@ -12,6 +12,7 @@ import {
 import { type FaultKind, HARM_KINDS, type HarmKind } from "./fault.ts";
 import { FaultSchedule, type Mix, plan, planMix } from "./fault-schedule.ts";
 import { IDENTITY_FAULT_KINDS, type IdentityFaultKind } from "./identity-fault.ts";
+import { LINK_FAULT_KINDS, type LinkFaultKind, planLinks } from "./link-fault.ts";
 import { MACHINE_FAULT_KINDS, type MachineFaultKind } from "./machine-fault.ts";
 import { planCuts } from "./region-plan.ts";
 import { PEACEFUL_RING_FAULTS, RING_FAULT_KINDS, type RingFaultKind } from "./ring-fault.ts";
@@ -23,6 +24,7 @@ const MACHINE_SEEDS = 5 * 2 ** 50;
 const IDENTITY_SEEDS = 6 * 2 ** 50;
 const CUT_SEEDS = 57 * 2 ** 46;
 const CELL_SEEDS = 63 * 2 ** 46;
+const LINK_SEEDS = 69 * 2 ** 46;
 const UPGRADE_SEEDS = 2 ** 49;
 /** One in this many seeds has faults of identity. */
 const IDENTITY_SHARE = 3;
@@ -34,6 +36,10 @@ const FORCE_SHARE = 5;
 const FOCUSED_KINDS_MAX = 2;
 /** One in this many seeds has refusals. With more, clients would do less harm: a refused one does not try again. */
 const REFUSAL_SHARE = 5;
+/** A run with at most this many kinds of faults has its thin and long links in every seed. */
+const FEW_KINDS = 5;
+/** Two in this many seeds have thin and long links. It is a prime, so that they meet every other share. */
+const LINK_SHARE = 13;
 /** Changes are begun more often than they are stopped or cost a node. */
 const RING_WEIGHTS = {
   ringMove: 8,
@@ -53,6 +59,7 @@ export interface DrawnFaults {
   /** Faults of clocks and single commits. */
   readonly machines: Mix<MachineFaultKind>;
   readonly ring: Mix<RingFaultKind>;
+  readonly links: readonly LinkFaultKind[];
 }
 
 export interface FaultDraw {
@@ -105,7 +112,15 @@ export function drawFaults(draw: FaultDraw): DrawnFaults {
     const kinds = [...faults.filter((kind) => kind === "crash"), ...ringFaults];
     plans.push(planCellFaults(new SeededRandom(seed + CELL_SEEDS), places, kinds));
   }
-  return { schedule: new FaultSchedule(plans), general, machines, ring };
+  const links = linkFaultsOf(draw);
+  const linkRandom = new SeededRandom(seed + LINK_SEEDS);
+  for (const kind of links) plans.push(planLinks(linkRandom.fork(), kind, draw));
+  return { schedule: new FaultSchedule(plans), general, machines, ring, links };
+}
+
+function linkFaultsOf({ seed, faults }: FaultDraw): LinkFaultKind[] {
+  const isDue = faults.length <= FEW_KINDS || (seed + 1) % LINK_SHARE < 2;
+  return LINK_FAULT_KINDS.filter((kind) => isDue && faults.includes(kind));
 }
 
 function generalMix(draw: FaultDraw): Mix<HarmKind> {

@@ -1,5 +1,6 @@
 import type { NodeId } from "@coterie/core";
 import { IDENTITY_FAULT_KINDS, type IdentityFault } from "./identity-fault.ts";
+import { LINK_FAULT_KINDS, type LinkFault } from "./link-fault.ts";
 import { MACHINE_FAULT_KINDS, type MachineFault } from "./machine-fault.ts";
 import { RING_FAULT_KINDS, type RingFault } from "./ring-fault.ts";
 import type { UpgradeFault, UpgradeFaultKind } from "./upgrade-fault.ts";
@@ -31,6 +32,7 @@ export const FAULT_KINDS = [
   ...IDENTITY_FAULT_KINDS,
   ...RING_FAULT_KINDS,
   "refusal",
+  ...LINK_FAULT_KINDS,
 ] as const;
 
 export type HarmKind = (typeof HARM_KINDS)[number];
@@ -51,6 +53,7 @@ export type Fault =
   | IdentityFault
   | RingFault
   | RefusalFault
+  | LinkFault
   | UpgradeFault
   | RegionCut
   | CellCrash;

@@ -15,6 +15,7 @@ import type {
 import type { FaultSchedule } from "./fault-schedule.ts";
 import { isIdentityFault } from "./identity-fault.ts";
 import type { IdentityFaults } from "./identity-faults.ts";
+import { isLinkFault, type LinkFault, layLink } from "./link-fault.ts";
 import { mayLose, mayLoseInSecondRegion, noteLoss } from "./loss-budget.ts";
 import { isMachineFault, type MachineFault } from "./machine-fault.ts";
 import { isRingFault } from "./ring-fault.ts";
@@ -52,8 +53,8 @@ export class Nemesis {
   readonly #counts = new Map<FaultKind, number>();
   readonly #played: PlannedFault[] = [];
   readonly #normalDelay: () => number;
-  /** Functions that undo leaps of clocks. Each runs once. */
-  readonly #leaps = new Set<() => void>();
+  /** Functions that undo leaps of clocks, and thin and long links. Each runs once. */
+  readonly #undos = new Set<() => void>();
   #startMs = 0;
   #cutUntilMs = 0;
   #active = false;
@@ -97,7 +98,7 @@ export class Nemesis {
     this.#next?.cancel();
     this.#identities.stop();
     this.#cluster.healNetwork();
-    for (const putBack of [...this.#leaps]) putBack();
+    for (const undo of [...this.#undos]) undo();
     for (const node of this.#cluster.nodes) {
       this.#setDelay(node, this.#normalDelay);
       node.disk.heal();
@@ -139,10 +140,16 @@ export class Nemesis {
     if (isRingFault(fault)) return this.#operators.play(fault);
     if (isUpgradeFault(fault)) return this.#upgraders.play(fault);
     if (isMachineFault(fault)) return this.#harmMachine(fault);
+    if (isLinkFault(fault)) return this.#layLink(fault);
     if (fault.kind === "regionCut") return this.#cutRegions(fault);
     if (fault.kind === "cellCrash") return this.#crashInEachCell(fault);
     if (fault.kind === "copy") return this.#identities.playCopy(fault, () => this.#count("copy"));
     return fault.kind === "refusal" ? this.#refuse(fault) : this.#harm(fault);
+  }
+
+  #layLink(fault: LinkFault): boolean {
+    this.#undoAfter(fault.forMs, layLink(this.#world, this.#cluster, fault));
+    return true;
   }
 
   #cutRegions({ from, to, isOneWay, forMs }: RegionCut): boolean {
@@ -188,11 +195,7 @@ export class Nemesis {
       for (const id of nodes) this.#cluster.at(id).clock.offsetMs += ms;
     };
     jump(byMs);
-    const putBack = (): void => {
-      if (this.#leaps.delete(putBack)) jump(-byMs);
-    };
-    this.#leaps.add(putBack);
-    this.#world.time.after(forMs, putBack);
+    this.#undoAfter(forMs, () => jump(-byMs));
     return true;
   }
 
@@ -354,6 +357,15 @@ export class Nemesis {
     this.#world.time.after(afterMs, () => {
       if (this.#active) undo();
     });
+  }
+
+  /** Calls `undo` after this time, or in `healAll` if that comes first. */
+  #undoAfter(afterMs: number, undo: () => void): void {
+    const once = (): void => {
+      if (this.#undos.delete(once)) undo();
+    };
+    this.#undos.add(once);
+    this.#world.time.after(afterMs, once);
   }
 
   #note(who: string, what: string): void {

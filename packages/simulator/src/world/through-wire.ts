@@ -12,6 +12,9 @@ interface Frame {
   readonly responses?: readonly { readonly $typeName: string }[];
 }
 
+/** The headers of IP, TCP, HTTP/2 and gRPC in front of a frame. */
+const HEADER_BYTES = 66;
+
 const SCHEMAS: Readonly<Record<string, DescMessage>> = {
   "coterie.v1.PeerCall": ExchangeRequestSchema,
   "coterie.v1.PeerReply": ExchangeResponseSchema,
@@ -23,11 +26,23 @@ const SCHEMAS: Readonly<Record<string, DescMessage>> = {
 
 /** Encodes the frame and decodes it again from the bytes, as the gRPC transport does. */
 export function throughWire<T>(frame: T): T {
+  const schema = schemaOf(frame);
+  return fromBinary(schema, toBinary(schema, create(schema, frame as never))) as T;
+}
+
+/**
+ * The size of the frame on a network. It does not depend on the weights that sessions give their messages, so a wrong
+ * weight can show.
+ */
+export function bytesOnWire(frame: unknown): number {
+  const schema = schemaOf(frame);
+  return HEADER_BYTES + toBinary(schema, create(schema, frame as never)).length;
+}
+
+function schemaOf(frame: unknown): DescMessage {
   const { hello, requests, responses } = frame as Frame;
   const name = requests?.[0]?.$typeName ?? responses?.[0]?.$typeName ?? hello?.$typeName ?? "";
   // A node's hello is the same message in both directions, and a heartbeat has none. The list that is there tells the
   // direction.
-  const schema =
-    SCHEMAS[name] ?? (requests === undefined ? ExchangeResponseSchema : ExchangeRequestSchema);
-  return fromBinary(schema, toBinary(schema, create(schema, frame as never))) as T;
+  return SCHEMAS[name] ?? (requests === undefined ? ExchangeResponseSchema : ExchangeRequestSchema);
 }

@@ -2,6 +2,8 @@ import type { Clock, Timers } from "@coterie/core";
 
 /** What is carried of one session before the next one has its turn. */
 const PACKET_BYTES = 16 * 1024;
+/** TCP sizes a send buffer by what its connection carries in a few round trips, within the limits of Linux. */
+const SEND_BUFFER = { seconds: 0.2, bytesMin: 64 * 1024, bytesMax: 4 << 20 };
 
 /** A frame that waits for a bottleneck. */
 export interface Load {
@@ -19,6 +21,8 @@ export class Bottleneck {
   readonly weigh: (frame: unknown) => number;
   /** All bytes that have crossed the link. */
   carriedBytes = 0;
+  /** A session takes this much before the link has carried it. Beyond that, its writer has to wait. */
+  readonly sendBufferBytes: number;
   readonly #time: Clock & Timers;
   #bytesPerSecond: number;
   /** The frames of each session. The first session has the next turn. */
@@ -29,6 +33,8 @@ export class Bottleneck {
     this.#time = time;
     this.#bytesPerSecond = bytesPerSecond;
     this.weigh = weigh;
+    const { seconds, bytesMin, bytesMax } = SEND_BUFFER;
+    this.sendBufferBytes = Math.min(bytesMax, Math.max(bytesMin, seconds * bytesPerSecond));
   }
 
   carry(session: object, load: Load): void {

@@ -213,11 +213,11 @@ describe("thin and long links", () => {
     expect(log).toEqual(["60 receiving", "70 receiving", "80 3 from a"]);
   });
 
-  test("a large frame counts as written when its rest fits into the send buffer", async () => {
+  test("a large frame counts as written when the link needs 200 ms for its rest", async () => {
     const { time, narrow, dial } = links();
     narrow();
     const writtenMs: number[] = [];
-    dial("a").send(20, () => void writtenMs.push(time.monotonicMs()));
+    dial("a").send(24, () => void writtenMs.push(time.monotonicMs()));
     await time.run(200);
     expect(writtenMs).toEqual([40]);
   });

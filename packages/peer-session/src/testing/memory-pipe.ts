@@ -29,8 +29,6 @@ export interface LongLink {
 const LONG_WINDOW_FRAMES = 256;
 /** TCP, TLS and HTTP/2 each take a round trip before the first frame leaves. That matters only on a long link. */
 const HANDSHAKES = 3;
-/** A socket takes this much before a bottleneck has carried it. Beyond that, its writer has to wait. */
-const SEND_BUFFER_BYTES = 256 * 1024;
 
 /** One direction between two endpoints. All sessions in that direction share it. */
 export interface Route {
@@ -159,6 +157,7 @@ export class MemoryPipe {
    * after the delay of the route.
    */
   #squeeze(item: Item & { readonly frame: unknown }, bottleneck: Bottleneck): void {
+    const delayMs = item.readyMs - this.#time.monotonicMs();
     item.readyMs = Number.POSITIVE_INFINITY;
     const load = {
       leftBytes: bottleneck.weigh(item.frame),
@@ -167,7 +166,7 @@ export class MemoryPipe {
         if (load.leftBytes === 0) {
           item.readyMs = this.#readyMs();
           this.pump();
-        } else this.#time.after(this.#route.delayMs() + this.#distanceMs, this.#tellReceiving);
+        } else this.#time.after(delayMs, this.#tellReceiving);
         this.#acknowledge();
       },
     };
@@ -299,8 +298,9 @@ export class MemoryPipe {
    */
   #acknowledge(): void {
     const windowFrames = this.#route.distanceMs > 0 ? LONG_WINDOW_FRAMES : this.#windowFrames;
+    const bufferBytes = this.#route.bottleneck?.sendBufferBytes ?? Number.POSITIVE_INFINITY;
     while (this.#unwritten.length > 0 && this.#underWay < windowFrames) {
-      if (this.#unwritten[0]!.endBytes - this.#carriedBytes > SEND_BUFFER_BYTES) return;
+      if (this.#unwritten[0]!.endBytes - this.#carriedBytes > bufferBytes) return;
       const { written } = this.#unwritten.shift()!;
       void Promise.resolve().then(() => {
         if (!this.#finished) written();

@@ -30,7 +30,7 @@ interface Put {
  * strict read must find an acknowledged value whole and once, a failed one never, and one in doubt at most once.
  */
 export const largeValues: Workload = {
-  stream: 131 * 2 ** 46,
+  stream: 83 * 2 ** 46,
   isDue: ({ hasSlowLinks }) => hasSlowLinks,
   endsWithFaults: true,
   async begin(harness) {

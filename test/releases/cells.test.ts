@@ -69,16 +69,19 @@ describe.skipIf(withoutRelease !== undefined)("on a cluster of two cells", () =>
     return () => cluster.stop();
   });
 
-  test.each(["40537d5", "492fe111"])("the command line of %s backs up all keys", async (commit) => {
-    const { program } = await releasedBuild(commit);
-    const saved = await eventually(async () => {
-      const words = ["backup", "--whole-cluster", join(cluster.directory, commit), "--json"];
-      const { code, stdout, stderr } = await cluster.run(words, { program });
-      if (code !== 0) throw new Error(stderr);
-      return JSON.parse(stdout);
-    });
-    expect(saved).toMatchObject({ rows: KEYS.length });
-  });
+  test.each(["40537d5", "492fe111", "8a2ee48e"])(
+    "the command line of %s backs up all keys",
+    async (commit) => {
+      const { program } = await releasedBuild(commit);
+      const saved = await eventually(async () => {
+        const words = ["backup", "--whole-cluster", join(cluster.directory, commit), "--json"];
+        const { code, stdout, stderr } = await cluster.run(words, { program });
+        if (code !== 0) throw new Error(stderr);
+        return JSON.parse(stdout);
+      });
+      expect(saved).toMatchObject({ rows: KEYS.length });
+    },
+  );
 
   describe.each(["all nodes up", "one node of each cell down"])("with %s", (state) => {
     const isWhole = state === "all nodes up";

@@ -9,6 +9,7 @@ export const RELEASES = [
   { commit: "ca76d36", featureLevel: 4 },
   { commit: "40537d5", featureLevel: 5 },
   { commit: "492fe111", featureLevel: 6 },
+  { commit: "8a2ee48e", featureLevel: 7 },
 ] as const;
 
 export const COMMITS: readonly string[] = RELEASES.map(({ commit }) => commit);

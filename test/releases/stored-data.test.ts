@@ -80,6 +80,7 @@ const EXPORTED_RECORDS: Readonly<Record<string, number>> = {
   ca76d36: 122,
   "40537d5": 199,
   "492fe111": 199,
+  "8a2ee48e": 200,
 };
 
 // The first release had no backup of a whole cluster.
@@ -104,47 +105,52 @@ test.each(COMMITS.slice(1))(
   },
 );
 
-test("the continuous backup of 0.6.0 is followed further, and keeps its moments", async () => {
-  const data = join(unpack("492fe111", "data.tar.gz"), "data");
-  const backup = join(unpack("492fe111", "backup.tar.gz"), "backup");
-  const start = (args: string[]): CoterieProcess => {
-    const started = new CoterieProcess(args);
-    onTestFinished(async () => {
-      started.signal("SIGTERM");
-      await started.finished;
-    });
-    return started;
-  };
-  const exported = async (...flags: string[]): Promise<string> => {
-    const { code, stdout, stderr } = await coterie([
-      "export",
-      "notes",
-      "--backup",
+test.each(["492fe111", "8a2ee48e"])(
+  "the continuous backup of %s is followed further, and keeps its moments",
+  async (commit) => {
+    const data = join(unpack(commit, "data.tar.gz"), "data");
+    const backup = join(unpack(commit, "backup.tar.gz"), "backup");
+    const start = (args: string[]): CoterieProcess => {
+      const started = new CoterieProcess(args);
+      onTestFinished(async () => {
+        started.signal("SIGTERM");
+        await started.finished;
+      });
+      return started;
+    };
+    const exported = async (...flags: string[]): Promise<string> => {
+      const { code, stdout, stderr } = await coterie([
+        "export",
+        "notes",
+        "--backup",
+        backup,
+        ...flags,
+      ]);
+      expect(code, stderr).toBe(0);
+      return stdout;
+    };
+    const { moments } = JSON.parse(
+      (await coterie(["restore", backup, "--check", "--json"])).stdout,
+    );
+    const before = await exported();
+    const dev = start(["dev", "--json", "--base-port", "0", "--data", data]);
+    const cluster = ["--cluster", JSON.parse(await dev.firstLine()).nodes[0].address];
+    await eventually(async () =>
+      expect(await coterie(["put", "notes", "after-upgrade", "1", ...cluster])).toMatchObject({
+        code: 0,
+      }),
+    );
+    const follower = start([
+      "backup",
+      "--whole-cluster",
       backup,
-      ...flags,
+      "--follow",
+      "--keep-for",
+      "3650d",
+      ...cluster,
     ]);
-    expect(code, stderr).toBe(0);
-    return stdout;
-  };
-  const { moments } = JSON.parse((await coterie(["restore", backup, "--check", "--json"])).stdout);
-  const before = await exported();
-  const dev = start(["dev", "--json", "--base-port", "0", "--data", data]);
-  const cluster = ["--cluster", JSON.parse(await dev.firstLine()).nodes[0].address];
-  await eventually(async () =>
-    expect(await coterie(["put", "notes", "after-upgrade", "1", ...cluster])).toMatchObject({
-      code: 0,
-    }),
-  );
-  const follower = start([
-    "backup",
-    "--whole-cluster",
-    backup,
-    "--follow",
-    "--keep-for",
-    "3650d",
-    ...cluster,
-  ]);
-  await eventually(async () => expect(follower.stdout + follower.stderr).toContain("following:"));
-  await eventually(async () => expect(await exported()).toContain("after-upgrade"));
-  expect(await exported("--at", moments.to)).toBe(before);
-});
+    await eventually(async () => expect(follower.stdout + follower.stderr).toContain("following:"));
+    await eventually(async () => expect(await exported()).toContain("after-upgrade"));
+    expect(await exported("--at", moments.to)).toBe(before);
+  },
+);

@@ -41,7 +41,10 @@ export interface ScanReport {
   readonly whole: ReadonlyMap<NodeId, ReadonlySet<number>>;
   /** The same for sources that were recovering. These scans count only for a change that accepts loss. */
   readonly partial: ReadonlyMap<NodeId, ReadonlySet<number>>;
-  /** Like `whole`, but the node has adopted only the era of the source, because it has no room for the rows. */
+  /**
+   * Like `whole`, but the node has adopted only the era of the source, because it has no room for the rows. It has
+   * marked these partitions as recovering.
+   */
   readonly skipped?: ReadonlyMap<NodeId, ReadonlySet<number>>;
   /**
    * Sources that cannot be read at present, and why, as half a sentence: "it does not answer". The node names itself

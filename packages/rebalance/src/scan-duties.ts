@@ -83,8 +83,8 @@ export function reportedDuties(
  * The scans that a change needs if some gainers have no room. `rules` are those of all buckets.
  *
  * A gainer may skip a partition if the other new primaries are a write quorum of each bucket. They then all scan it,
- * also those that hold it already. So every acknowledged write is on a write quorum of the new primaries, and the
- * gainer is like a replica that was down during these writes. It gets the rows from the losers after the change.
+ * also those that hold it already. So every acknowledged write is on a write quorum of the new primaries. But a write
+ * may have been on all old primaries, and a read may rely on that. So the gainer is recovering until it has the rows.
  */
 export function dutiesAround(
   ring: RingView,

@@ -53,6 +53,7 @@ export {
 } from "./indexes/terms.ts";
 export { homeOfFeed, homeRingOf } from "./linearizable/home-of-row.ts";
 export { type AnyMailbox, refusedWrite, type Shard, shardOf } from "./local/shard.ts";
+export { EPOCH_OF_SKIP } from "./meta/recovery-marks.ts";
 export { type FoundDamage, findDamage, readNodeFacts } from "./offline-store.ts";
 export { decodeListedKeys, type ListedKey } from "./ranges/read-linearizable-range.ts";
 export { decodeNamedRows, encodeNames, type NamedRow } from "./ranges/read-named-rows.ts";

@@ -352,7 +352,7 @@ function isNearlyFull({ diskFull, diskSizeBytes, diskFreeBytes, diskBytes }: Nod
 }
 
 function skipsInWords(id: NodeId): string {
-  return `${id} has no room for the partitions that it gains. The join ends without them, and ${id} gets them when it has deleted what it gives up. Until then, sloppy reads with r=1 can miss their keys.`;
+  return `${id} has no room for the partitions that it gains. The join ends without them, and ${id} gets them when it has deleted what it gives up. Until then, it is recovering them, and reads of their keys need the other replicas.`;
 }
 
 interface DiskNeed {

@@ -7,6 +7,7 @@ import {
   type RingRegister,
   stepToEpoch,
 } from "@coterie/rebalance";
+import { EPOCH_OF_SKIP } from "@coterie/shard-engine/internal";
 import { PassLoop } from "../background/pass-loop.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { Peers } from "../cluster/peers.ts";
@@ -123,7 +124,7 @@ export class RecoveryEpochs {
     this.#epochs = new Map(
       recovering.map(({ partition, epoch }) => [
         partition,
-        epoch === 0 || isOwned(partition) ? epoch : epoch - 1,
+        epoch === 0 || epoch === EPOCH_OF_SKIP || isOwned(partition) ? epoch : epoch - 1,
       ]),
     );
     if (wanted > cluster.ring.record.epoch) await this.#stepTo(wanted);

@@ -8,6 +8,7 @@ import type { Stuck } from "@coterie/anti-entropy/internal";
 import { layoutsOf } from "@coterie/hash-ring/internal";
 import { countToOverlapEveryQuorum, type QuorumRules } from "@coterie/rebalance";
 import { lastHintBlockers } from "@coterie/rebalance/internal";
+import { EPOCH_OF_SKIP } from "@coterie/shard-engine/internal";
 import { RELEASED_WORDS } from "@coterie/wire/internal";
 import { rulesOf } from "../buckets/bucket-rules.ts";
 import { recoverySources } from "../cluster/recovery-sources.ts";
@@ -55,6 +56,8 @@ export class ReplicaRecovery {
   #waiting: Pick<RecoveryPass, "blockers"> & Stuck = { blockers: [] };
   /** By partition, the mark when its recovery began: see `NodeStore.endRecovery`. */
   #marks: ReadonlyMap<number, number> = new Map();
+  /** The recovering partitions that were skipped in a join, and of which nothing was lost. */
+  #skipped: ReadonlySet<number> = new Set();
   /** Partitions with damaged rows, and when they were first seen. */
   #suspects: ReadonlyMap<number, number> = new Map();
   /** Partitions for which an operator accepts the loss. */
@@ -137,6 +140,9 @@ export class ReplicaRecovery {
    * With wMin = 1 this node may have been the only one that had a write. Nobody can bring that write back, and all
    * buckets would wait for it. So the definition of such a bucket accepts the loss: the node reads all others, and goes
    * on with what they have. Linearizable keys never go back to an older value without an operator.
+   *
+   * A skipped partition needs fewer sources once reads ask this node for it. The ring has switched only after a
+   * majority of the new primaries had copied every write (`dutiesAround`), so it is enough to read one of them.
    */
   #demands(partition: number): SourceDemand[] {
     const { self, cluster, buckets } = this.#parts;
@@ -147,13 +153,21 @@ export class ReplicaRecovery {
       ring = cluster.ring,
     ): void => {
       if (!ring.isPrimary(self, partition, n)) return;
+      const isSkipped = this.#skipped.has(partition);
       const { isLossAccepted, ...sources } = recoverySources(
         ring,
         { self, partition, n },
         cluster.givenUp,
-        (group) => countToOverlapEveryQuorum(group.length, wMin),
+        (group) =>
+          isSkipped && group.includes(self)
+            ? countToOverlapEveryQuorum(group.length, Math.floor(n / 2) + 1) - 1
+            : countToOverlapEveryQuorum(group.length, wMin),
       );
-      demands.push({ n, ...sources, evenRecovering: acceptsLoss || isLossAccepted });
+      demands.push({
+        n,
+        ...sources,
+        evenRecovering: (acceptsLoss && !isSkipped) || isLossAccepted,
+      });
     };
     for (const rules of rulesOf(buckets.list())) add(rules, rules.wMin === 1);
     for (const { n, home } of layoutsOf(cluster.ring.record)) {
@@ -168,6 +182,8 @@ export class ReplicaRecovery {
     if (partitions.length === 0) this.#waiting = { blockers: [] };
     if (this.#hintObstacle !== undefined) await this.#pollHints();
     this.#marks = new Map(partitions.map(({ partition, mark }) => [partition, mark]));
+    const skipped = partitions.filter(({ epoch }) => epoch === EPOCH_OF_SKIP);
+    this.#skipped = new Set(skipped.map(({ partition }) => partition));
     const monotonicMs = clock.monotonicMs();
     const suspects = await store.suspectPartitions();
     this.#suspects = new Map(
@@ -205,11 +221,13 @@ export class ReplicaRecovery {
         return `damaged rows of partition ${partition} were dropped: it has to recover anew`;
       }
       if (this.#accepted.has(partition) && this.#hintObstacle) return this.#hintObstacle;
-      const missing = await this.#linearizableObstacle(partition);
+      // After a skip, no vote is forgotten, and a majority of the primaries has each linearizable key.
+      const isLoss = !this.#skipped.has(partition);
+      const missing = isLoss ? await this.#linearizableObstacle(partition) : undefined;
       if (missing !== undefined) return missing;
       await this.#parts.store.endRecovery(partition, this.#marks.get(partition) ?? 0);
       this.#accepted.delete(partition);
-      this.#noteInPart(partition);
+      if (isLoss) this.#noteInPart(partition);
       return undefined;
     } catch (error) {
       if (error instanceof StoreFailure) return error.message;

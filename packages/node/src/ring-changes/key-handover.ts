@@ -3,6 +3,7 @@ import type { RingView } from "@coterie/hash-ring";
 import { type Layout, layoutsOf } from "@coterie/hash-ring/internal";
 import type { HandoverReport, Side } from "@coterie/rebalance/internal";
 import { LINEARIZABLE_RULES } from "@coterie/shard-engine";
+import { EPOCH_OF_SKIP } from "@coterie/shard-engine/internal";
 import type { Core } from "../core/core.ts";
 import type { LinearizableCopier } from "../linearizable/linearizable-copier.ts";
 import { scanWholePartition } from "../linearizable/partition-keys.ts";
@@ -43,7 +44,11 @@ export class KeyHandover {
     const { ring } = cluster;
     const { change, linearizable } = ring.record;
     if (change === undefined || linearizable === undefined) return {};
-    const recovering = new Set((await store.recoveringPartitions()).map((each) => each.partition));
+    // A replica that has only skipped a partition has forgotten no vote.
+    const lost = (await store.recoveringPartitions()).filter(
+      ({ epoch }) => epoch !== EPOCH_OF_SKIP,
+    );
+    const recovering = new Set(lost.map((each) => each.partition));
     const duties = new Map<string, Duty>();
     for (const layout of layoutsOf(ring.record)) {
       for (let partition = 0; partition < ring.record.partitions; partition++) {

@@ -1,8 +1,8 @@
 import { findEmptyPartitions } from "@coterie/anti-entropy";
 import { inLanes, type NodeId, type RowKey, sleep } from "@coterie/core";
 import type { Bucket } from "@coterie/quorum";
-import type { ScanDuty } from "@coterie/rebalance";
-import { type DutyReport, reportedDuties } from "@coterie/rebalance/internal";
+import type { QuorumRules, ScanDuty } from "@coterie/rebalance";
+import { type DutyReport, dutiesAround, reportedDuties } from "@coterie/rebalance/internal";
 import { PassLoop } from "../background/pass-loop.ts";
 import { linearizableQuorumRules, rulesOf } from "../buckets/bucket-rules.ts";
 import type { CoreWith } from "../core/core.ts";
@@ -120,10 +120,12 @@ export class PartitionCopier {
 
   /** The scans that this node still has to make, for the buckets that it has just exchanged with the others. */
   #openDuties(): readonly ScanDuty[] {
-    const { cluster, buckets, copiedPartitions, self, reportPoller } = this.#parts;
-    const known = [...rulesOf(buckets.list()), ...linearizableQuorumRules(cluster.ring.record)];
+    const { cluster, copiedPartitions, self, reportPoller } = this.#parts;
     const { skipped } = copiedPartitions;
-    const own = { rules: known, scans: { change: cluster.ring.record.change?.id ?? "", skipped } };
+    const own = {
+      rules: this.#rules(),
+      scans: { change: cluster.ring.record.change?.id ?? "", skipped },
+    };
     // This node may have to stand in for others that have no room.
     const full = [...reportPoller.latest].filter(
       ([, { scans }]) => scans?.change === own.scans.change && scans.skipped,
@@ -139,6 +141,11 @@ export class PartitionCopier {
     );
   }
 
+  #rules(): readonly QuorumRules[] {
+    const { buckets, cluster } = this.#parts;
+    return [...rulesOf(buckets.list()), ...linearizableQuorumRules(cluster.ring.record)];
+  }
+
   /** Whether this node is an old owner with a full disk, to which only the end of a join will give room. */
   async #hasNoRoom(): Promise<boolean> {
     const { cluster, store, self } = this.#parts;
@@ -152,13 +159,21 @@ export class PartitionCopier {
   /**
    * Asks to skip what is left to copy (`dutiesAround`). The node still reads one row from each source, in order to
    * adopt its era. Otherwise it could keep old rows of the partition whose deletes were collected.
+   *
+   * A partition is marked as recovering before any report calls it skipped. So whenever the ring switches, no read
+   * counts this node until it has the rows. A partition that cannot be skipped for some bucket gets no mark.
    */
   async #skipPartitions(changeId: string): Promise<void> {
-    const { skipped } = this.#parts.copiedPartitions;
+    const { cluster, copiedPartitions, store, self } = this.#parts;
+    const { skipped } = copiedPartitions;
+    const needed = dutiesAround(cluster.ring, this.#rules(), ({ node }) => node === self);
+    const mustCopy = new Set(
+      needed.flatMap(({ node, partition }) => (node === self ? partition : [])),
+    );
     const oneRow = { as: "gainer", pageRows: () => 1, to: new Uint8Array() } as const;
     const silent = new Set<NodeId>();
     for (const { partition, sources, standsIn } of this.#openDuties()) {
-      for (const source of standsIn ? [] : sources) {
+      for (const source of standsIn || mustCopy.has(partition) ? [] : sources) {
         if (silent.has(source) || skipped.get(source)?.has(partition)) continue;
         const read = await readPartition(
           this.#parts,
@@ -169,8 +184,9 @@ export class PartitionCopier {
         );
         if (!this.#mayCopy(changeId)) return;
         if (read.obstacle !== undefined) silent.add(source);
-        else if (!read.recovering)
-          skipped.set(source, (skipped.get(source) ?? new Set<number>()).add(partition));
+        if (read.obstacle !== undefined || read.recovering) continue;
+        if (!copiedPartitions.isSkipped(partition)) await store.markSkipped(partition);
+        skipped.set(source, (skipped.get(source) ?? new Set<number>()).add(partition));
       }
     }
   }

@@ -60,7 +60,7 @@ export interface RecoveringPartition {
   readonly partition: number;
   /** Needed to end the recovery: see `NodeStore.endRecovery`. */
   readonly mark: number;
-  /** The recovery may end from this ring epoch on. 0 if none is set yet. */
+  /** The recovery may end from this ring epoch on. 0 if none is set yet, `EPOCH_OF_SKIP` if nothing was lost. */
   readonly epoch: number;
 }
 
@@ -215,6 +215,17 @@ export class NodeStore {
   /** Marks every partition as one that may lack data. The replica then counts for no read quorum. */
   async markAllRecovering(): Promise<void> {
     await this.#onEveryShard({ type: "setRecovering", partition: "all", recovering: true });
+  }
+
+  /** Marks a partition that this node gains without copying it. Throws `StoreFailure`. */
+  async markSkipped(partition: number): Promise<void> {
+    const command = {
+      type: "setRecovering",
+      partition,
+      recovering: true,
+      isSkipped: true,
+    } as const;
+    await durable(this.#shardWith(partition).write(command));
   }
 
   /** The partitions of which this replica may lack data, ascending. */

@@ -267,6 +267,8 @@ export interface SetRecoveringCommand {
    * the recovery does not end.
    */
   readonly mark?: number;
+  /** Nothing was lost: the node gains this one partition, and has no room to copy it. */
+  readonly isSkipped?: true;
 }
 
 /**

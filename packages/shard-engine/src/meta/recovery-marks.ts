@@ -4,10 +4,16 @@ import { getMeta, listMeta, putMeta, RECOVERING, RECOVERING_ALL } from "./meta-s
 
 /** The epoch of a mark that has none yet. Such a partition cannot end its recovery. */
 const EPOCH_UNSET = 0;
+/**
+ * The epoch of a partition that the node has gained without copying it. Nothing was lost, so any ring will do for its
+ * recovery. No loss gets this epoch, because a loss needs a later one than the first ring.
+ */
+export const EPOCH_OF_SKIP = 1;
 
 /**
  * Remembers on disk which partitions of a shard may lack data, and from which ring epoch on each may end its recovery.
  * The key is `recovering/<partition>` or `recovering/all`. The value is the epoch, and is empty for `EPOCH_UNSET`.
+ * `EPOCH_OF_SKIP` is stored as 0, so that releases before 0.8.0 take the mark for a loss without an epoch.
  *
  * A mark of a single partition is always newer than the mark of all, and counts instead of it.
  */
@@ -94,6 +100,12 @@ export class RecoveryMarks {
     }
   }
 
+  /** Marks a partition that the node gains without copying it. If data was lost too, the mark stays that of a loss. */
+  markSkipped(transaction: OrderedTransaction, partition: number): void {
+    this.#numberOf.set(partition, ++this.#lastNumber);
+    this.#stage(transaction, partition, this.currentEpoch(partition) ?? EPOCH_OF_SKIP);
+  }
+
   /** Removes the mark of a partition, or of all. If all are marked together, the others then get marks of their own. */
   clear(transaction: OrderedTransaction, partition: number | "all"): void {
     if (partition === "all") {
@@ -164,7 +176,8 @@ function read(transaction: OrderedTransaction): {
   let all: number | undefined;
   const single = new Map<number, number>();
   for (const { key, value } of listMeta(transaction, RECOVERING)) {
-    const epoch = value.length === 0 ? EPOCH_UNSET : new ByteReader(value).varint();
+    const epoch =
+      value.length === 0 ? EPOCH_UNSET : new ByteReader(value).varint() || EPOCH_OF_SKIP;
     if (key === RECOVERING_ALL) all = epoch;
     else single.set(Number(key.slice(RECOVERING.length)), epoch);
   }
@@ -172,6 +185,8 @@ function read(transaction: OrderedTransaction): {
 }
 
 function putMark(transaction: OrderedTransaction, key: string, epoch: number): void {
-  const value = epoch === EPOCH_UNSET ? new Uint8Array() : new ByteWriter(8).varint(epoch).finish();
+  const stored = epoch === EPOCH_OF_SKIP ? 0 : epoch;
+  const value =
+    epoch === EPOCH_UNSET ? new Uint8Array() : new ByteWriter(8).varint(stored).finish();
   putMeta(transaction, key, value);
 }

@@ -5,6 +5,7 @@ import { merge, put, ROW, readRow, restart, ringOf, start, values } from "../../
 import { partitionOfRow } from "../row-format/row-key.ts";
 import { StorageError } from "../store/ordered-store.ts";
 import { decodeMeta, encodeMeta } from "./meta-space.ts";
+import { EPOCH_OF_SKIP } from "./recovery-marks.ts";
 
 describe("the metadata of a shard", () => {
   test("a store that was written as another shard is refused", () => {
@@ -113,6 +114,16 @@ describe("recovering partitions", () => {
     engine.stage({ type: "setRecovering", partition, recovering: false });
     engine.commit();
     expect(readRow(engine).recovering).toBe(false);
+  });
+
+  test("count as skipped only while nothing of them was lost, before or after the skip", () => {
+    const opened = start();
+    const lose = { type: "setRecovering", recovering: true } as const;
+    const skip = { ...lose, isSkipped: true } as const;
+    for (const [partition, marks] of [[skip], [skip, lose], [lose, skip]].entries())
+      for (const mark of marks) opened.engine.stage({ ...mark, partition });
+    opened.engine.commit();
+    expect(restart(opened).engine.stats().recoveryEpochs).toEqual([EPOCH_OF_SKIP, 0, 0]);
   });
 
   test("that were marked all at once recover one by one", () => {

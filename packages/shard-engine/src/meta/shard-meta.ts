@@ -152,7 +152,7 @@ export class ShardMeta {
   /** Marks partitions as recovering, or ends their recovery unless they were marked again meanwhile. */
   setRecovering(
     transaction: OrderedTransaction,
-    { partition, recovering, mark }: SetRecoveringCommand,
+    { partition, recovering, mark, isSkipped }: SetRecoveringCommand,
   ): Refused | undefined {
     assert(
       partition === "all" || partition % this.shards === this.shard,
@@ -166,7 +166,9 @@ export class ShardMeta {
         `${found} was found damaged again while it recovered: it has to recover anew`,
       );
     }
-    this.stageRecovering(transaction, partition, recovering);
+    if (recovering && isSkipped && partition !== "all")
+      this.#marks.markSkipped(transaction, partition);
+    else this.stageRecovering(transaction, partition, recovering);
     return undefined;
   }
 

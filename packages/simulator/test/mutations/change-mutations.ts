@@ -129,6 +129,16 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
     "a gainer skips a partition whose other primaries are no write quorum",
     edit("rebalance/scan-duties.js", "withRoom.length >= skips.copies", "true"),
   ),
+  mutationShownBy(
+    { file: "ring-changes/full-disk-joins.test.ts", title: "does not count for gets" },
+    "a skipped partition counts for reads",
+    edit("node/ring-changes/partition-copier.js", "await store.markSkipped(partition);", ";"),
+  ),
+  mutationShownBy(
+    { file: "ring-changes/full-disk-joins.test.ts", title: "recovers from one other replica" },
+    "a skipped partition needs as many sources as a lost one",
+    edit("node/repair/replica-recovery.js", "isSkipped && group.includes(self)", "false"),
+  ),
   mutationIn(
     RING_IN_AMBUSH,
     "a ring change does not wait until leaving nodes have delivered their hints",

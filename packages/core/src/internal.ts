@@ -1,5 +1,6 @@
 // For the other packages of Coterie. These names may change in any release.
 export { BucketCounts, LIGHT_RESERVE } from "./bucket-counts.ts";
+export { ByteWindow, type CallInWindow, expectedReplyBytes } from "./byte-window.ts";
 export {
   checkOptions,
   OPTION,

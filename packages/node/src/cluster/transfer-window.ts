@@ -1,4 +1,5 @@
 import type { Clock } from "@coterie/core";
+import { ByteWindow, expectedReplyBytes } from "@coterie/core/internal";
 import type { CallResult } from "@coterie/peer-session";
 import {
   Error_Code,
@@ -19,9 +20,7 @@ export const TRANSFER_WORK_MS = 10_000;
 
 /** How long transfers may wait in the network, in addition to the round trip. Other calls wait behind them. */
 const QUEUE_MS = 250;
-const BYTES_MIN = 64 << 10;
 const BYTES_AT_FIRST = 128 << 10;
-const BYTES_MAX = 32 << 20;
 /** After a pause of this length, the link may have another speed. */
 const IDLE_MS = 30_000;
 
@@ -39,23 +38,16 @@ export interface TransferWindowParts {
 }
 
 /**
- * Limits the bytes of the transfers that are under way with one peer, in both directions together. There are enough to
- * keep the link busy, and so few that the calls of clients do not wait long behind them. One transfer may always be
- * under way, however large it is.
- *
- * Like TCP Vegas, it measures how many bytes have arrived while a transfer was under way. The window is what the link
- * carries at that rate in one round trip plus `QUEUE_MS`.
+ * Limits the bytes of the transfers that are under way with one peer, so that the calls of clients do not wait long
+ * behind them. The window is what the link carries in one round trip plus `QUEUE_MS`.
  */
 export class TransferWindow {
   readonly #parts: TransferWindowParts;
   readonly #waiting: Waiting[] = [];
   /** The largest of the recent replies, by `kindOf`. */
   readonly #replyBytes = new Map<string, number>();
-  #bytes = BYTES_AT_FIRST;
-  /** The calls that are under way, and the replies that they are expected to get. */
-  #underWayBytes = 0;
-  /** All calls that were answered, and their replies. */
-  #arrivedBytes = 0;
+  /** A page that is alone fills only half of the window. */
+  readonly #window = new ByteWindow(BYTES_AT_FIRST, 2);
   #endedMs = 0;
 
   constructor(parts: TransferWindowParts) {
@@ -64,13 +56,13 @@ export class TransferWindow {
 
   /** The size of a page with which two transfers fit, so that the link is busy while one of them is worked on. */
   get pageBytes(): number {
-    return this.#bytes / 2;
+    return this.#window.bytes / 2;
   }
 
   /** Sends the call when there is room, in the order of the calls. Never rejects. */
   transfer(call: PeerCall): Promise<Result> {
-    if (this.#underWayBytes === 0 && this.#parts.clock.monotonicMs() - this.#endedMs > IDLE_MS)
-      this.#bytes = Math.min(this.#bytes, BYTES_AT_FIRST);
+    if (this.#window.isEmpty && this.#parts.clock.monotonicMs() - this.#endedMs > IDLE_MS)
+      this.#window.shrinkTo(BYTES_AT_FIRST);
     return new Promise((resolve) => {
       this.#waiting.push({ call, resolve });
       this.#sendWaiting();
@@ -79,49 +71,33 @@ export class TransferWindow {
 
   #sendWaiting(): void {
     for (let next = this.#waiting[0]; next !== undefined; next = this.#waiting[0]) {
-      const replyBytes = this.#replyBytes.get(kindOf(next.call)) ?? this.#bytes / 4;
+      const replyBytes = this.#replyBytes.get(kindOf(next.call)) ?? this.#window.bytes / 4;
       const bytes = weighPeerCall(next.call) + Math.ceil(replyBytes);
-      if (this.#underWayBytes > 0 && this.#underWayBytes + bytes > this.#bytes) return;
+      if (!this.#window.hasRoomFor(bytes)) return;
       void this.#send(this.#waiting.shift()!, bytes);
     }
   }
 
   async #send({ call, resolve }: Waiting, expectedBytes: number): Promise<void> {
-    const { clock, send } = this.#parts;
-    const arrivedBefore = this.#arrivedBytes;
-    this.#underWayBytes += expectedBytes;
+    const { clock, roundTripMs, send } = this.#parts;
+    const place = this.#window.begin(expectedBytes);
     const result = judged(await send(call));
-    this.#underWayBytes -= expectedBytes;
     this.#endedMs = clock.monotonicMs();
     resolve(result);
     if (result.type === "reply") {
       const kind = kindOf(call);
       const replyBytes = weighPeerReply(result.reply);
-      this.#replyBytes.set(kind, Math.max(replyBytes, 0.8 * (this.#replyBytes.get(kind) ?? 0)));
+      this.#replyBytes.set(kind, expectedReplyBytes(this.#replyBytes.get(kind), replyBytes));
       const bytes = weighPeerCall(call) + replyBytes;
-      this.#arrivedBytes += bytes;
-      this.#resize(bytes, this.#arrivedBytes - arrivedBefore, result.latencyMs);
-    } else if (result.type === "lost") {
+      const targetMs = roundTripMs() + QUEUE_MS;
+      this.#window.end(place, { bytes, tookMs: result.latencyMs, targetMs });
+    } else this.#window.end(place);
+    if (result.type === "lost") {
       // Otherwise each of them would wait its turn to find out the same.
       for (const each of this.#waiting.splice(0))
         each.resolve({ type: "notSent", reason: result.reason });
     }
     this.#sendWaiting();
-  }
-
-  /** A transfer of `bytes` has taken `tookMs`. Meanwhile `arrivedBytes` have arrived, its own included. */
-  #resize(bytes: number, arrivedBytes: number, tookMs: number): void {
-    const targetMs = this.#parts.roundTripMs() + QUEUE_MS;
-    const fitting = (arrivedBytes * targetMs) / Math.max(tookMs, 1);
-    if (tookMs > targetMs) {
-      this.#bytes = Math.max(BYTES_MIN, Math.min(this.#bytes, fitting));
-    } else {
-      // A page that is alone fills only half of the window. And a burst may be faster than the link, so the window
-      // grows at most fourfold in a round trip.
-      const room = arrivedBytes === bytes ? 2 * fitting : fitting;
-      const grown = Math.min(room, this.#bytes + 3 * bytes, BYTES_MAX);
-      this.#bytes = Math.max(this.#bytes, grown);
-    }
   }
 }
 

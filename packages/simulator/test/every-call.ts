@@ -5,7 +5,9 @@ import type { Store } from "@coterie/client/core";
 
 /** These send nothing. */
 export const LOCAL_CALLS: readonly string[] = [
-  ...["bucket", "rawBucket", "election", "lease", "bookmark"].map((name) => `Store.${name}`),
+  ...["bucket", "rawBucket", "election", "lease", "bookmark", "callQueue"].map(
+    (name) => `Store.${name}`,
+  ),
   ...["SiblingBucket", "MergedBucket", "RawBucket", "TypedBucket", "LinearizableBucket"].map(
     (name) => `${name}.group`,
   ),

@@ -92,7 +92,7 @@ export {
   isSilence,
   type VainAttempt,
 } from "./requests/attempts-in-words.ts";
-export { CallQueue } from "./requests/call-queue.ts";
+export { bytesOfRead, CallQueue, type QueuedCall } from "./requests/call-queue.ts";
 export { FailedAttempts } from "./requests/failed-attempts.ts";
 export type { VersionedWrite } from "./requests/linearizable-kv-client.ts";
 export type { ClientDialer } from "./requests/node-link.ts";

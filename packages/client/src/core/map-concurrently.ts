@@ -4,12 +4,14 @@ export const CONCURRENCY = 64;
 /**
  * Maps items in order, at most `concurrency` at the same time. If `concurrency` is a function, it is called before each
  * item. An item is taken only when there is room for it. A result does not wait for the next item. The first failure
- * ends the work: nothing new begins, running calls end, and then the failure is thrown.
+ * ends the work: nothing new begins, running calls end, and then the failure is thrown. `onLeave` is called before
+ * that wait, also if the caller leaves its loop.
  */
 export async function* mapConcurrently<In, Out>(
   items: Iterable<In> | AsyncIterable<In>,
   concurrency: number | (() => number),
   map: (item: In) => Promise<Out>,
+  onLeave?: () => void,
 ): AsyncGenerator<Out, void, undefined> {
   const iterator = iterate(items);
   /** The next item, if it was asked for and has not come yet. */
@@ -36,6 +38,7 @@ export async function* mapConcurrently<In, Out>(
     }
     while (underWay.length > 0) yield await underWay.shift()!;
   } finally {
+    if (underWay.length > 0) onLeave?.();
     await Promise.allSettled(underWay);
     const closed = iterator.return();
     // An item that was asked for may be hours away.

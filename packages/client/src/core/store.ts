@@ -28,15 +28,18 @@ import type {
 } from "./options/bucket-options.ts";
 import { joinDefaults } from "./options/call-defaults.ts";
 import type { Indexes, IndexQuery } from "./options/index-types.ts";
-import { checkStoreOptions } from "./options/option-checks.ts";
+import { checkCallOptions, checkStoreOptions } from "./options/option-checks.ts";
 import { OptionGate } from "./options/option-table.ts";
-import { REMEMBERED_MAX } from "./recent.ts";
+import { REMEMBERED_MAX, Recent } from "./recent.ts";
+import { CallQueue, type CallQueueParts } from "./requests/call-queue.ts";
 import { ClusterView } from "./requests/cluster-view.ts";
 import { KvClient } from "./requests/kv-client.ts";
 import { LinearizableKvClient } from "./requests/linearizable-kv-client.ts";
+import type { ClientDialer } from "./requests/node-link.ts";
 import { RequestSender } from "./requests/request-sender.ts";
 import { TracedRequestSender } from "./requests/traced-request-sender.ts";
 import type { StoreOptions, StorePorts } from "./store-options.ts";
+import type { CallLimits } from "./time/call-time.ts";
 import type { LossIn, NameOfUnstorable, Unstorable } from "./values/storable.ts";
 import { RunningFunctions } from "./writes/running-functions.ts";
 
@@ -110,6 +113,9 @@ export class Store implements AsyncDisposable {
   readonly #ports: LockPorts;
   /** What waits for longer than a call. */
   readonly #whenClosed = new Set<() => void>();
+  /** See `CallQueueParts`. */
+  readonly #answers = new Recent<CallQueueParts["answers"]>();
+  #receivedMs = Number.NEGATIVE_INFINITY;
 
   /** Use `openStore` or `connect`. */
   constructor(
@@ -130,7 +136,10 @@ export class Store implements AsyncDisposable {
     const defaults = joinDefaults(options.defaults);
     const timeoutMs = defaults?.timeoutMs ?? options.timeoutMs ?? 5_000;
     const { callsMax = 4_096, name = "client", limits = {} } = options;
-    const ports = { dialer, clock, timers, random };
+    const onReceiving = (): void => {
+      this.#receivedMs = clock.monotonicMs();
+    };
+    const ports = { dialer: watched(dialer, onReceiving), clock, timers, random };
     const { onWarning = () => {} } = options;
     this.#gate = new OptionGate("store", warnOnce(onWarning));
     this.#gate.take("connect", options);
@@ -182,6 +191,7 @@ export class Store implements AsyncDisposable {
       defaults,
       kvClient: new KvClient(this.#sender, this.#view, timeoutMs, keystream),
       urgentKvClient,
+      queueOf: (bucket, limits) => this.#queueOf(bucket, limits),
       running: new RunningFunctions(this.#sender, asyncStorage),
       admin: this.#admin,
       storeGate: this.#gate,
@@ -402,6 +412,33 @@ export class Store implements AsyncDisposable {
     return this.#opener.openRaw(name, typeof options === "number" ? {} : options);
   }
 
+  /**
+   * Makes a queue that paces your own bulk work in a bucket, as `getMany` and `putMany` do theirs. Pass the limits that
+   * its calls have.
+   *
+   * @example
+   * const queue = store.callQueue("files");
+   * const putOne = ({ name, bytes }) => queue.run(() => files.put(name, bytes), { sentBytes: bytes.length });
+   * await Promise.all(uploads.map(putOne));
+   */
+  callQueue(bucket: string, options: CallLimits = {}): CallQueue {
+    const limits = this.#gate.take("callQueue", options);
+    checkCallOptions(limits);
+    return this.#queueOf(bucket, limits);
+  }
+
+  #queueOf(bucket: string, { timeoutMs = this.#ports.timeoutMs, signal }: CallLimits): CallQueue {
+    const answers = this.#answers.get(bucket) ?? {};
+    this.#answers.keep(bucket, answers);
+    return new CallQueue({
+      timeoutMs,
+      monotonicMs: () => this.#sender.monotonicMs,
+      pause: (ms) => this.#sender.pause(ms, signal),
+      receivedMs: () => this.#receivedMs,
+      answers,
+    });
+  }
+
   /** The buckets that exist, asked for now. Throws `UNAVAILABLE` if no node answers. */
   async buckets(): Promise<BucketInfo[]> {
     if (!(await this.#view.refreshWithin(this.#ports.timeoutMs))) {
@@ -470,4 +507,19 @@ export class Store implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.close();
   }
+}
+
+/** Calls `onReceiving` whenever a part of a frame arrives in any session. */
+function watched(dialer: ClientDialer, onReceiving: () => void): ClientDialer {
+  return {
+    dial: (address, events, isCostly) => {
+      const receiving = (): void => {
+        onReceiving();
+        events.receiving?.();
+      };
+      return dialer.dial(address, { ...events, receiving }, isCostly);
+    },
+    addressesOf: (address) => dialer.addressesOf?.(address) ?? [],
+    close: () => dialer.close?.(),
+  };
 }

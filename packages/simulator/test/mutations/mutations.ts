@@ -4,6 +4,7 @@ import { BACKUP_CHANGE_MUTATIONS } from "./backup-change-mutations.ts";
 import { BACKUP_HISTORY_MUTATIONS } from "./backup-history-mutations.ts";
 import { BACKUP_SEED_MUTATIONS } from "./backup-seed-mutations.ts";
 import { BOOKMARK_MUTATIONS } from "./bookmark-mutations.ts";
+import { BULK_MUTATIONS } from "./bulk-mutations.ts";
 import { BULKHEAD_MUTATIONS } from "./bulkhead-mutations.ts";
 import { CELL_CHANGE_MUTATIONS } from "./cell-change-mutations.ts";
 import { CELL_MUTATIONS } from "./cell-mutations.ts";
@@ -506,6 +507,8 @@ export const MUTATIONS: readonly Mutation[] = [
   ...CUT_MUTATIONS,
   ...WATCH_MUTATIONS,
   ...BULKHEAD_MUTATIONS,
+  ...WAVE_MUTATIONS,
+  ...BULK_MUTATIONS,
   ...LATENESS_MUTATIONS,
   ...ATTEMPT_MUTATIONS,
   ...CELL_MUTATIONS,

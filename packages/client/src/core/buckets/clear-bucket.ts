@@ -5,7 +5,6 @@ import type { WriteOptions } from "../options/call-options.ts";
 import type { ScanParts } from "../ranges/group-range.ts";
 import type { ClearOptions } from "../ranges/key-range.ts";
 import { liveEntries } from "../ranges/live-keys.ts";
-import { CallQueue } from "../requests/call-queue.ts";
 import type { Operation } from "../requests/operation.ts";
 import { type FullKey, ownKey } from "../values/key.ts";
 import type { RawRead } from "../values/raw-value.ts";
@@ -33,12 +32,12 @@ export async function clearBucket(
   const { bucket } = parts;
   const hasDataTypes = (): boolean =>
     parts.view.topology.buckets.get(bucket)?.mode === BucketMode.TYPES;
-  const queue = new CallQueue();
+  const queue = parts.newQueue(options);
   // Deletes go on beside the one that fails. So each counts when it ends.
   let deleted = 0;
   let inDoubt = false;
   const deletes = mapConcurrently(
-    liveEntries(parts, { keysOnly: true, ...options }),
+    liveEntries(parts, { keysOnly: true, ...options }, queue),
     concurrency,
     async ({ keyBytes, groupBytes = parts.group, read }) => {
       const key = ownKey(keyBytes, groupBytes);
@@ -47,12 +46,21 @@ export async function clearBucket(
         hasDataTypes()
           ? deleteTypedKey(operation, parts.kvClient, bucket, key, each)
           : remove(operation, key, read, each);
+      // The answer may wait behind large values that are read. Then the delete is repeated as the same operation.
+      let doubt: CoterieError | undefined;
+      const attempt = (): Promise<unknown> =>
+        parts.operations
+          .run({ bucket, key }, { ...each, operationId: doubt?.operationId }, work)
+          .catch((error: unknown) => {
+            if (error instanceof CoterieError && error.inDoubt) doubt = error;
+            throw error;
+          });
       try {
-        const done = await queue.run(() => parts.operations.run({ bucket, key }, each, work));
+        const done = await queue.run(attempt, { isRepeatable: true });
         if (done !== false) deleted++;
         return done !== false;
       } catch (error) {
-        inDoubt ||= error instanceof CoterieError && error.inDoubt;
+        inDoubt ||= doubt !== undefined;
         throw error;
       }
     },

@@ -1,7 +1,14 @@
 import type { Merge } from "../options/bucket-options.ts";
 import type { PutOptions, TouchOptions, WriteOptions } from "../options/call-options.ts";
 import type { LiveKey } from "../ranges/live-keys.ts";
-import { type DeleteManyOptions, deleteMany, type ManyOptions, putMany } from "../ranges/many.ts";
+import {
+  type DeleteManyOptions,
+  deleteMany,
+  type ManyOptions,
+  type Pacing,
+  putMany,
+} from "../ranges/many.ts";
+import { bytesOfRead } from "../requests/call-queue.ts";
 import type { Operation } from "../requests/operation.ts";
 import {
   type Basis,
@@ -70,6 +77,8 @@ export class MergedBucket<T, Queries = any> extends ReadableBucket<
 > {
   readonly #calls: BucketWithCodec<T>;
   readonly #parts: MergedParts<T>;
+  /** The size of the values that a write has last read to replace them. */
+  #lastBasisBytes = 0;
 
   /** Use `Store.bucket`. */
   constructor(calls: BucketWithCodec<T>, parts: MergedParts<T>) {
@@ -228,7 +237,7 @@ export class MergedBucket<T, Queries = any> extends ReadableBucket<
       entries,
       { concurrency },
       {
-        waits: this.#calls.scope.kvClient.sender,
+        ...this.#pacing(this.#calls.gate.take("put", {})),
         write,
         announce: (entry, begin) =>
           this.#announce(this.#calls.ownKey(entry.key, entry.group), entry, begin),
@@ -247,12 +256,19 @@ export class MergedBucket<T, Queries = any> extends ReadableBucket<
       keys,
       { concurrency, signal },
       {
-        waits: this.#calls.scope.kvClient.sender,
+        ...this.#pacing(each),
         write: ({ key }) => this.#replace(this.#calls.ownKey(key), undefined, each),
         announce: ({ key }, begin) =>
           this.#announce(this.#calls.ownKey(key), { signal, timeoutMs: options.timeoutMs }, begin),
       },
     );
+  }
+
+  /** With a merge function, a write reads its key first. */
+  #pacing(limits: WriteOptions): Pacing {
+    const { kvClient, newQueue } = this.#calls.scope;
+    const receivedBytes = this.#parts.order ? undefined : () => this.#lastBasisBytes;
+    return { waits: kvClient.sender, queue: newQueue(limits), receivedBytes };
   }
 
   /** Keeps the place of a list's entry among the writes of its key. */
@@ -294,6 +310,7 @@ export class MergedBucket<T, Queries = any> extends ReadableBucket<
     const { signal, timeoutMs, strict, level, regions, bookmark } = options;
     const limits = { signal, timeoutMs, strict, level, regions, bookmark };
     const { read, isDone } = await this.#calls.readToReplace(operation, key, limits);
+    this.#lastBasisBytes = bytesOfRead(read);
     return isDone ? "unseen" : lastingBasis(read);
   }
 

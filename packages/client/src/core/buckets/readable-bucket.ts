@@ -20,6 +20,7 @@ import {
 import type { ClearOptions, EntriesOptions, KeysOptions } from "../ranges/key-range.ts";
 import { type LiveKey, liveEntries, liveKeys } from "../ranges/live-keys.ts";
 import { getMany, type ManyOptions } from "../ranges/many.ts";
+import { READ } from "../requests/call-queue.ts";
 import type { Sender } from "../requests/waiting-sender.ts";
 import type { CallLimits } from "../time/call-time.ts";
 import { type FullKey, fullKey, type Key, ownKey } from "../values/key.ts";
@@ -138,8 +139,15 @@ export abstract class ReadableBucket<
     keys: Iterable<K>,
     options: Without<ReadOptions, No> & ManyOptions = {} as never,
   ): Promise<Map<K, R>> {
-    const { concurrency, ...each } = this.#scope.gate.take("getMany", options);
-    return getMany(keys, { concurrency }, (key) => this.get(key, each as never));
+    const { bucket, gate, group, kvClient, newQueue } = this.#scope;
+    const { read, show } = this.#reader;
+    const { concurrency, ...each } = gate.take("getMany", options);
+    const queue = newQueue(each);
+    return getMany(keys, { concurrency }, queue, async (key) => {
+      const own = ownKey(key, group);
+      const found = shown(show, await queue.run(() => read(own, each), READ), bucket, own);
+      return andThen(this.#inTime(found, kvClient.timeLeft(each)), printedBriefly);
+    });
   }
 
   /**

@@ -188,7 +188,9 @@ export class SiblingBucket<T, Queries = any> extends ReadableBucket<
         { cause: reason, inDoubt: true, retryable: false },
       );
     };
-    return putMany(entries, { concurrency }, { write, waits: this.#calls.scope.kvClient.sender });
+    const { kvClient, newQueue } = this.#calls.scope;
+    const queue = newQueue(this.#calls.gate.take("put", {}));
+    return putMany(entries, { concurrency }, { write, waits: kvClient.sender, queue });
   }
 
   /**
@@ -211,7 +213,7 @@ export class SiblingBucket<T, Queries = any> extends ReadableBucket<
     return putMany(
       entries,
       { concurrency, signal: each.signal },
-      { write, waits: this.#calls.scope.kvClient.sender },
+      { write, waits: this.#calls.scope.kvClient.sender, queue: this.#calls.scope.newQueue(each) },
     );
   }
 }

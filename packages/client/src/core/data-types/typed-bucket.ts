@@ -153,7 +153,11 @@ export class TypedBucket<Value, Changes> extends ReadableBucket<
     return deleteMany(
       keys,
       { concurrency, signal: each.signal },
-      { write: ({ key }) => this.delete(key, each), waits: this.#calls.scope.kvClient.sender },
+      {
+        write: ({ key }) => this.delete(key, each),
+        waits: this.#calls.scope.kvClient.sender,
+        queue: this.#calls.scope.newQueue(each),
+      },
     );
   }
 

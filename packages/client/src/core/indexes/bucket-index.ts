@@ -14,6 +14,7 @@ import type { OptionGate } from "../options/option-table.ts";
 import type { RangeOptions, RangePage, ScanParts } from "../ranges/group-range.ts";
 import { decodeCursor, encodeCursor } from "../ranges/range-cursor.ts";
 import { POLICY } from "../requests/attempts.ts";
+import { READ } from "../requests/call-queue.ts";
 import { keyFieldsOf, receiptOf, siblingOf, unexpectedAnswer } from "../requests/key-messages.ts";
 import { GETS_AT_ONCE, LIMITS, rangeFields } from "../requests/range-messages.ts";
 import { ANY_NODE } from "../requests/request.ts";
@@ -174,7 +175,7 @@ export class BucketIndex<E, Query = IndexQuery, No extends string = never> {
     // The first page is small, for callers that stop early.
     let limit = LIMITS.usual;
     do {
-      const page = await this.#page(selection, kvClient.timeLeft(options), after, limit);
+      const page = await this.#page(selection, kvClient.timeLeft(options), after, limit, options);
       for (const { key, read } of page.found) {
         kvClient.sender.throwIfEnded(options.signal);
         const showing = this.#maker.entryOf(read, namesOf(key), options);
@@ -222,12 +223,16 @@ export class BucketIndex<E, Query = IndexQuery, No extends string = never> {
     return values.some((value) => selection.admitsDates(value, this.#fields));
   }
 
-  /** One answer of a node. It may be short or empty, and still have a `next`. */
+  /**
+   * One answer of a node. It may be short or empty, and still have a `next`. With `ofGet`, each key that needs a get has
+   * these limits, and not what is left for the page.
+   */
   async #page(
     selection: Selection,
     left: () => Options & { timeoutMs: number },
     after: Uint8Array | undefined,
     limit: number,
+    ofGet?: Options,
   ): Promise<{ found: Required<Listed>[]; next: Uint8Array | undefined }> {
     const { bucket, kvClient } = this.#parts;
     const ask = () => this.#ask(selection, left, after, limit);
@@ -240,8 +245,9 @@ export class BucketIndex<E, Query = IndexQuery, No extends string = never> {
       );
     const receipt = receiptOf(answer.receipt);
     const keys = answer.matches.map((match) => this.#keyOf(match, receipt));
+    const queue = this.#parts.newQueue(ofGet ?? left());
     const readAgain = async (each: Listed): Promise<void> => {
-      const read = await kvClient.get(bucket, each.key, left());
+      const read = await queue.run(() => kvClient.get(bucket, each.key, ofGet ?? left()), READ);
       // The key may have changed since the node has checked it.
       if (read.siblings.some((value) => selection.matches(value, this.#fields))) each.read = read;
     };

@@ -126,6 +126,7 @@ export const OPTION_TABLE = {
     ],
     definition: SETTING_NAMES.filter((name) => name !== "indexes"),
     bookmark: ["bytesMax"],
+    callQueue: LIMITS,
     dropBucket: [...LIMITS, "keepSettings"],
     alterBucket: [
       ...LIMITS,

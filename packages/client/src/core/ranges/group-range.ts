@@ -2,6 +2,7 @@ import { CoterieError } from "../coterie-error.ts";
 import type { Readiness } from "../definitions/bucket-guard.ts";
 import type { ReadOptions } from "../options/call-options.ts";
 import { checkBound } from "../options/option-checks.ts";
+import { bytesOfRead, type CallQueue, type QueuedCall } from "../requests/call-queue.ts";
 import type { ClusterView } from "../requests/cluster-view.ts";
 import type { KvClient } from "../requests/kv-client.ts";
 import {
@@ -11,6 +12,7 @@ import {
   type RawPage,
 } from "../requests/range-messages.ts";
 import type { Sender } from "../requests/waiting-sender.ts";
+import type { CallLimits } from "../time/call-time.ts";
 import type { Key } from "../values/key.ts";
 import { textOfKey } from "../values/key.ts";
 import type { RawRead } from "../values/raw-value.ts";
@@ -26,6 +28,8 @@ export interface ScanParts {
   readonly operations: Operations;
   readonly view: ClusterView;
   readonly ready: Readiness;
+  /** For one piece of bulk work, whose calls have these limits. */
+  readonly newQueue: (limits: CallLimits) => CallQueue;
 }
 
 /** Options of `range`. The bounds only narrow one another. */
@@ -82,19 +86,26 @@ export async function readRange(
   return { entries, next: page.next && encodeCursor(page.next, scope) };
 }
 
+const PAGE: QueuedCall<RawPage> = {
+  receivedBytes: ({ entries }) =>
+    entries.reduce((sum, { key, read }) => sum + key.length + bytesOfRead(read), 0),
+  endsWork: true,
+};
+
 /** Every live key of a range, in order. The first page is small, for callers that stop early. */
 export async function* groupEntries(
   { bucket, kvClient, ready }: ScanParts,
   group: Uint8Array,
   options: PageOptions,
+  queue: CallQueue,
 ): AsyncGenerator<KeyWithRead, void, undefined> {
   refuseCursorAsKey(options);
   let { after } = options;
   let limit = LIMITS.usual;
   do {
-    const page = await ready({ ...options, after, limit }, (left) =>
-      kvClient.getRange(bucket, group, left),
-    );
+    const asked = { ...options, after, limit };
+    const read = () => ready(asked, (left) => kvClient.getRange(bucket, group, left));
+    const page = await queue.run(read, PAGE);
     for (const entry of page.entries) {
       kvClient.sender.throwIfEnded(options.signal);
       yield named(entry);

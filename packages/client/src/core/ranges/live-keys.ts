@@ -4,7 +4,7 @@ import { CoterieError } from "../coterie-error.ts";
 import { CONCURRENCY, mapConcurrently } from "../map-concurrently.ts";
 import type { ReadOptions } from "../options/call-options.ts";
 import { checkBound, checkCallOptions } from "../options/option-checks.ts";
-import { CallQueue } from "../requests/call-queue.ts";
+import { type CallQueue, READ } from "../requests/call-queue.ts";
 import type { KvClient } from "../requests/kv-client.ts";
 import type { Topology } from "../requests/topology.ts";
 import { waitInTime } from "../time/call-time.ts";
@@ -49,6 +49,7 @@ const CONNECT_WAIT_MS = 10;
 export async function* liveEntries(
   parts: ScanParts,
   options: EntriesOptions & { readonly keysOnly?: true },
+  queue: CallQueue = parts.newQueue(options),
 ): AsyncGenerator<LiveKey & { readonly read: RawRead }, void, undefined> {
   const { bucket, group, kvClient, view, ready } = parts;
   const { concurrency = CONCURRENCY, signal } = options;
@@ -60,7 +61,7 @@ export async function* liveEntries(
       "afterGroup is for a whole bucket: within a group, pass only `after`",
     );
   }
-  if (group !== undefined) return yield* groupEntries(parts, group, options);
+  if (group !== undefined) return yield* groupEntries(parts, group, options, queue);
   refuseOrder(options);
   const range = new RangeOfKeys(bucket, options);
   // N and R of the bucket say which nodes to ask. No node would notice if they were out of date, and keys were missed.
@@ -83,22 +84,20 @@ export async function* liveEntries(
     runs,
     () => runs.ahead,
     async (run) => {
-      const keys = await keysInRun(parts, run, options);
+      const keys = await queue.run(() => keysInRun(parts, run, options));
       runs.learn(run.length, keys.length);
       return keys;
     },
   );
-  const queue = new CallQueue();
   // The first page of a group is read ahead like a key, so that many small groups do not wait for one another.
   const begin = async (listed: Listed) => {
     const { name, isGroup } = listed;
-    if (!isGroup) return { name, read: await kvClient.get(bucket, name, options) };
-    const rest = groupEntries(parts, name, { ...options, after: range.afterIn(listed) });
+    if (!isGroup)
+      return { name, read: await queue.run(() => kvClient.get(bucket, name, options), READ) };
+    const rest = groupEntries(parts, name, { ...options, after: range.afterIn(listed) }, queue);
     return { name, first: await rest.next(), rest };
   };
-  const begun = mapConcurrently(range.among(flatten(lists)), concurrency, (listed) =>
-    queue.run(() => begin(listed)),
-  );
+  const begun = mapConcurrently(range.among(flatten(lists)), concurrency, begin, () => queue.end());
   for await (const { name, read, first, rest } of begun) {
     kvClient.sender.throwIfEnded(signal);
     const text = textOfKey(name);

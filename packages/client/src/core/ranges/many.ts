@@ -3,7 +3,7 @@ import { CoterieError } from "../coterie-error.ts";
 import { CONCURRENCY, mapConcurrently } from "../map-concurrently.ts";
 import type { CallOptions, WriteOptions } from "../options/call-options.ts";
 import { checkBound } from "../options/option-checks.ts";
-import { CallQueue } from "../requests/call-queue.ts";
+import type { CallQueue, QueuedCall } from "../requests/call-queue.ts";
 import type { Written } from "../result.ts";
 import { type Waits, waitInTime } from "../time/call-time.ts";
 import { type Key, showKey, textOfKey } from "../values/key.ts";
@@ -11,7 +11,7 @@ import { snapshot } from "../values/snapshot.ts";
 
 /** Options of calls for many keys. */
 export interface ManyOptions {
-  /** Number of calls at the same time. Default 64. */
+  /** The highest number of calls at the same time. Default 64. Fewer run if their values would fill the link. */
   readonly concurrency?: number | undefined;
 }
 
@@ -57,10 +57,11 @@ export class ManyError extends CoterieError {
   }
 }
 
-/** Reads many keys. The first failure is thrown. */
+/** Reads many keys. `get` uses the queue. The first failure is thrown. */
 export async function getMany<K extends Key, R>(
   keys: Iterable<K>,
   { concurrency = CONCURRENCY }: ManyOptions,
+  queue: CallQueue,
   get: (key: Key) => Promise<R>,
 ): Promise<Map<K, R>> {
   checkBound("concurrency", concurrency, 1);
@@ -71,11 +72,11 @@ export async function getMany<K extends Key, R>(
     );
   }
   const reads = new Map<K, R>();
-  const queue = new CallQueue();
   const pairs = mapConcurrently(
     takenNow(keys, (key) => [key, snapshot(key)] as const),
     concurrency,
-    async ([key, copy]) => [key, await queue.run(() => get(copy))] as const,
+    async ([key, copy]) => [key, await get(copy)] as const,
+    () => queue.end(),
   );
   for await (const [key, read] of pairs) reads.set(key, read);
   return reads;
@@ -85,12 +86,22 @@ export async function getMany<K extends Key, R>(
 interface Named {
   readonly key: Key;
   readonly group?: Key | undefined;
+  readonly value?: unknown;
+  readonly siblings?: unknown;
+  readonly timeoutMs?: number | undefined;
 }
 
 type Write = () => Promise<Written>;
 
-interface Writer<E> {
+/** How the writes of a list wait. */
+export interface Pacing {
   readonly waits: Waits;
+  readonly queue: CallQueue;
+  /** For writes that read their key first. */
+  readonly receivedBytes?: QueuedCall<Written>["receivedBytes"];
+}
+
+interface Writer<E> extends Pacing {
   readonly write: (entry: E) => Promise<Written>;
   /** Gives an entry its place among the writes of its key. Returns what to call instead of `write`. */
   readonly announce?: (entry: E, write: Write) => Write;
@@ -100,16 +111,21 @@ interface Writer<E> {
 export async function putMany<E extends Named>(
   entries: Iterable<E> | AsyncIterable<E>,
   { concurrency = CONCURRENCY, signal }: ManyOptions & CallOptions,
-  { write, waits, announce = (_, begin) => begin }: Writer<E>,
+  { write, waits, queue, receivedBytes, announce = (_, begin) => begin }: Writer<E>,
 ): Promise<Written[]> {
   checkBound("concurrency", concurrency, 1);
   const writes: Written[] = [];
   const failures: FailedPut[] = [];
-  const queue = new CallQueue();
   const take = (given: E, copies?: Map<object, unknown>): { entry: E; begin: Write } => {
     try {
       const entry = asWrite(snapshot(given, copies));
-      return { entry, begin: announce(entry, () => queue.run(() => write(entry))) };
+      const paced = () =>
+        queue.run(() => write(entry), {
+          sentBytes: bytesOfEntry(entry),
+          receivedBytes,
+          timeoutMs: entry?.timeoutMs,
+        });
+      return { entry, begin: announce(entry, paced) };
     } catch (error) {
       // A getter has thrown, or the key is none. The other entries go on.
       return { entry: given, begin: () => Promise.reject(error) };
@@ -165,6 +181,23 @@ async function* leavable<Item>(
     if (isWaiting) ended.catch(() => {});
     else await ended;
   }
+}
+
+/** About what a write sends. Its value is encoded only when it begins. */
+function bytesOfEntry(entry: Named): number {
+  try {
+    const { value, siblings } = entry;
+    const values: unknown[] = value === undefined && Array.isArray(siblings) ? siblings : [value];
+    return values.reduce((sum: number, each) => sum + bytesOfValue(each), 0);
+  } catch {
+    // The write says what is wrong with the entry.
+    return 0;
+  }
+}
+
+function bytesOfValue(value: unknown): number {
+  if (ArrayBuffer.isView(value) || value instanceof ArrayBuffer) return value.byteLength;
+  return Buffer.byteLength(typeof value === "string" ? value : (JSON.stringify(value) ?? ""));
 }
 
 function failureOf({ key, group }: Named, cause: unknown): FailedPut {

@@ -1,34 +1,262 @@
+import { systemClock } from "@coterie/core";
+import { ByteWindow, type CallInWindow, expectedReplyBytes } from "@coterie/core/internal";
 import { CoterieError } from "../coterie-error.ts";
+import type { RawRead } from "../values/raw-value.ts";
+
+/** What a queue should know about a call. A call without any size does not wait for the link. */
+export interface QueuedCall<T> {
+  /** The size of the values that it sends. */
+  readonly sentBytes?: number | undefined;
+  /** Tells the size of the values that it has received. The queue expects about the same of the next calls. */
+  readonly receivedBytes?: ((result: T) => number) | undefined;
+  /** Its time limit, if that is not the one of the queue. */
+  readonly timeoutMs?: number | undefined;
+  /** Whether it may be started again after it has ended in doubt. */
+  readonly isRepeatable?: boolean | undefined;
+  /** Whether its failure ends the work, so that the calls which wait fail with it. */
+  readonly endsWork?: boolean | undefined;
+}
+
+/** What a queue knows of its store. */
+export interface CallQueueParts {
+  /** The time limit of each call. */
+  readonly timeoutMs: number;
+  readonly monotonicMs: () => number;
+  /** Resolves after this time, or when the work is aborted. */
+  readonly pause: (ms: number) => Promise<void>;
+  /** When a part of a long answer has last arrived, for any call of the store. */
+  readonly receivedMs: () => number;
+  /** The size to expect of an answer. The queues of a bucket share it, so that short work need not find it out. */
+  readonly answers: { bytes?: number };
+}
+
+/** The calls of a queue may wait behind one another for this share of their time, and for this long at most. */
+const QUEUE = { share: 0.25, msMax: 1_000 };
+/** The speed that a link is taken to have until it is measured: 2 Mbit/s. */
+const BYTES_PER_MS_AT_FIRST = 256;
+/** A request and its answer, without their values. */
+const CALL_BYTES = 128;
+const REFUSED_WAIT_MS = 100;
+
+interface Waiting {
+  /** Older calls go first, also when they are started again. */
+  readonly order: number;
+  readonly bytes: () => number;
+  readonly begin: (place: CallInWindow | undefined) => void;
+}
 
 /**
- * Runs bulk work on a store that may refuse calls because too many are running (`OVERLOADED`). Nothing was sent for
- * such a call, so the queue starts it again when another one of its calls has ended. It fails only if it is the only
- * call of the queue.
+ * Paces the calls of one piece of bulk work. Get a queue from `store.callQueue()`.
+ *
+ * - A call waits here until the link has room for its bytes. Its time limit begins only then.
+ * - The size of an answer is a guess. So a call may still run out of time behind others. If it has done nothing and the
+ *   work has made progress meanwhile, it is started again, with less under way.
+ * - A call that is refused as `OVERLOADED` is started again when another one has ended, or after the pause that the
+ *   refusal asks for. It fails when the work has made no progress for the time limit of a call.
+ *
+ * A queue from `new CallQueue()` has no time limit to go by. There, a refused call fails if it is the only one.
  */
 export class CallQueue {
+  readonly #parts: CallQueueParts;
+  readonly #bytesAtFirst: number;
+  readonly #window: ByteWindow;
+  readonly #waiting: Waiting[] = [];
+  readonly #refused: (() => void)[] = [];
+  #calls = 0;
+  #attempts = 0;
   #underWay = 0;
-  #waiting: (() => void)[] = [];
+  /** Stands in for the round trip. */
+  #fastestMs = Number.POSITIVE_INFINITY;
+  #succeededMs = Number.NEGATIVE_INFINITY;
+  /** Until then, the answers of calls that ran out of time may still fill the link. */
+  #backlogUntilMs = Number.NEGATIVE_INFINITY;
+  #failuresInARow = 0;
+  #ended: { readonly error: unknown } | undefined;
 
-  async run<T>(call: () => Promise<T>): Promise<T> {
+  constructor(parts?: CallQueueParts) {
+    this.#parts = parts ?? {
+      timeoutMs: Number.POSITIVE_INFINITY,
+      monotonicMs: () => systemClock.monotonicMs(),
+      pause: async () => {},
+      receivedMs: () => Number.NEGATIVE_INFINITY,
+      answers: {},
+    };
+    // Each call refuses a wrong time limit by itself.
+    const queueMs = this.#parts.timeoutMs > 0 ? queueMsOf(this.#parts.timeoutMs) : QUEUE.msMax;
+    this.#bytesAtFirst = BYTES_PER_MS_AT_FIRST * queueMs;
+    this.#window = new ByteWindow(this.#bytesAtFirst);
+  }
+
+  /** Starts the call when there is room for it, perhaps several times. Returns its last outcome. */
+  async run<T>(call: () => Promise<T>, about: QueuedCall<T> = {}): Promise<T> {
+    const { monotonicMs } = this.#parts;
+    const { timeoutMs = this.#parts.timeoutMs } = about;
+    const order = this.#calls++;
+    let firstMs: number | undefined;
+    let wasLate = false;
+    const bytes = (): number => this.#expectedBytes(about, wasLate);
     try {
       for (;;) {
-        this.#underWay++;
+        const place = this.#enterNow(bytes()) ?? (await this.#enterInTurn(order, bytes));
+        if (place === undefined) throw this.#ended!.error;
+        const beganMs = monotonicMs();
+        firstMs ??= beganMs;
+        const attempt = ++this.#attempts;
+        const beganAlone = this.#underWay === 1;
         try {
-          return await call();
+          const result = await call();
+          this.#succeed(place, about, about.receivedBytes?.(result), beganMs);
+          return result;
         } catch (error) {
-          if (!isRefused(error) || this.#underWay === 1) throw error;
-        } finally {
           this.#underWay--;
+          this.#window.end(place);
+          if (error instanceof CoterieError && error.code === "OVERLOADED") {
+            if (await this.#waitForRoom(error, firstMs, timeoutMs)) continue;
+          } else if (isUnanswered(error) && monotonicMs() - beganMs >= timeoutMs / 2) {
+            this.#noteTimeout(beganAlone && attempt === this.#attempts ? 0 : timeoutMs);
+            wasLate = (about.isRepeatable || !error.inDoubt) && this.#progressMs > beganMs;
+            if (wasLate) {
+              // So that the calls go one by one, until answers show that they are small.
+              this.#parts.answers.bytes = Math.max(this.#answerBytes, this.#bytesAtFirst);
+              continue;
+            }
+          }
+          if (about.endsWork) this.end(error);
+          else if (error instanceof CoterieError && error.retryable) this.#failuresInARow++;
+          throw error;
         }
-        await new Promise<void>((resolve) => this.#waiting.push(resolve));
       }
     } finally {
-      // Each call that ends wakes all that wait, so that none waits for ever.
-      for (const wake of this.#waiting.splice(0)) wake();
+      this.#beginWaiting();
+      // Each call that ends wakes all that were refused, so that none waits for ever.
+      for (const wake of this.#refused.splice(0)) wake();
     }
+  }
+
+  /** Starts nothing more. Calls that wait, and later ones, fail with this error. */
+  end(error: unknown = new CoterieError("ABORTED", "the work has ended: nothing was done")): void {
+    this.#ended ??= { error };
+    for (const { begin } of this.#waiting.splice(0)) begin(undefined);
+  }
+
+  /** Two calls fit while nothing is known. Two of the largest values cross a thin link within the usual time limit. */
+  get #answerBytes(): number {
+    return this.#parts.answers.bytes ?? this.#bytesAtFirst / 2 - CALL_BYTES;
+  }
+
+  #expectedBytes<T>({ sentBytes, receivedBytes }: QueuedCall<T>, wasLate: boolean): number {
+    if (receivedBytes === undefined && !wasLate)
+      return sentBytes === undefined ? 0 : Math.ceil(CALL_BYTES + sentBytes);
+    return Math.floor(CALL_BYTES + (sentBytes ?? 0) + Math.max(0, this.#answerBytes));
+  }
+
+  /**
+   * While all calls fail, each failure lets one more run beyond the window. Otherwise, a cluster that is away would
+   * cost each large call a time limit of its own.
+   */
+  #hasRoomFor(bytes: number): boolean {
+    return this.#window.hasRoomFor(bytes) || this.#underWay < this.#failuresInARow - 1;
+  }
+
+  #enter(bytes: number): CallInWindow {
+    this.#underWay++;
+    return this.#window.begin(bytes);
+  }
+
+  #enterNow(bytes: number): CallInWindow | undefined {
+    const isFree = bytes === 0 || (this.#waiting.length === 0 && this.#hasRoomFor(bytes));
+    return isFree && this.#ended === undefined ? this.#enter(bytes) : undefined;
+  }
+
+  /** Undefined if the queue ends first. */
+  async #enterInTurn(order: number, bytes: () => number): Promise<CallInWindow | undefined> {
+    if (this.#ended !== undefined) return undefined;
+    return new Promise((begin) => {
+      const before = this.#waiting.findLastIndex((each) => each.order < order);
+      this.#waiting.splice(before + 1, 0, { order, bytes, begin });
+      this.#beginWaiting();
+    });
+  }
+
+  #beginWaiting(): void {
+    for (let next = this.#waiting[0]; next !== undefined; next = this.#waiting[0]) {
+      const bytes = next.bytes();
+      if (!this.#hasRoomFor(bytes)) return;
+      this.#waiting.shift()!.begin(this.#enter(bytes));
+    }
+  }
+
+  #succeed<T>(
+    place: CallInWindow,
+    { sentBytes, timeoutMs = this.#parts.timeoutMs }: QueuedCall<T>,
+    receivedBytes: number | undefined,
+    beganMs: number,
+  ): void {
+    const { answers, monotonicMs } = this.#parts;
+    this.#underWay--;
+    this.#failuresInARow = 0;
+    this.#succeededMs = monotonicMs();
+    if (receivedBytes !== undefined)
+      answers.bytes = expectedReplyBytes(answers.bytes, receivedBytes);
+    if (sentBytes === undefined && receivedBytes === undefined) {
+      this.#window.end(place);
+      return;
+    }
+    const tookMs = this.#succeededMs - beganMs;
+    this.#fastestMs = Math.min(this.#fastestMs, tookMs);
+    this.#window.end(place, {
+      bytes: CALL_BYTES + (sentBytes ?? 0) + (receivedBytes ?? 0),
+      tookMs,
+      targetMs: this.#fastestMs + queueMsOf(Math.max(0, timeoutMs - this.#fastestMs)),
+    });
+  }
+
+  /** `backlogMs`: for how long the answer that nobody waits for any more may delay the calls after it. */
+  #noteTimeout(backlogMs: number): void {
+    this.#window.shrinkTo(this.#bytesAtFirst);
+    if (backlogMs > 0)
+      this.#backlogUntilMs = Math.max(this.#backlogUntilMs, this.#parts.monotonicMs()) + backlogMs;
+  }
+
+  /** When a call has last succeeded, or a part of the backlog has arrived. */
+  get #progressMs(): number {
+    return Math.max(this.#succeededMs, Math.min(this.#parts.receivedMs(), this.#backlogUntilMs));
+  }
+
+  /** Returns false if the refused call should fail. */
+  async #waitForRoom(
+    { retryAfterMs }: CoterieError,
+    sinceMs: number,
+    timeoutMs: number,
+  ): Promise<boolean> {
+    const { monotonicMs, pause } = this.#parts;
+    this.#beginWaiting();
+    const leftMs = Math.max(sinceMs, this.#progressMs) + timeoutMs - monotonicMs();
+    if (this.#underWay > 0 && leftMs > 0) {
+      await new Promise<void>((wake) => this.#refused.push(wake));
+      return true;
+    }
+    const waitMs = retryAfterMs || REFUSED_WAIT_MS;
+    if (!(Number.isFinite(leftMs) && waitMs < leftMs)) return false;
+    await pause(waitMs);
+    return true;
   }
 }
 
-function isRefused(error: unknown): boolean {
-  return error instanceof CoterieError && error.code === "OVERLOADED";
+/** A read of one key, in work that ends with its first failure. */
+export const READ: QueuedCall<RawRead> = { receivedBytes: bytesOfRead, endsWork: true };
+
+/** What a read has received: for `receivedBytes`. */
+export function bytesOfRead({ siblings, context }: RawRead): number {
+  return siblings.reduce((sum, { bytes }) => sum + bytes.length, context.length);
+}
+
+function queueMsOf(timeoutMs: number): number {
+  return Math.min(QUEUE.share * timeoutMs, QUEUE.msMax);
+}
+
+/** Whether no node has said anything. If one has refused, the link was not at fault. */
+function isUnanswered(error: unknown): error is CoterieError {
+  if (!(error instanceof CoterieError) || error.refusal !== undefined) return false;
+  return error.retryable && (error.code === "UNAVAILABLE" || error.code === "IN_DOUBT");
 }

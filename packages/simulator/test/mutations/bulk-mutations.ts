@@ -1,0 +1,27 @@
+import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
+
+const QUEUE = "client/core/requests/call-queue.js";
+const file = "sdk/bulk-work.test.ts";
+
+export const BULK_MUTATIONS: readonly Mutation[] = [
+  mutationShownBy(
+    { file, title: "leave no write in doubt" },
+    "bulk work: the size of a write does not count",
+    edit("client/core/ranges/many.js", "sentBytes: bytesOfEntry(entry)", "sentBytes: 0"),
+  ),
+  mutationShownBy(
+    { file, title: "leave no write in doubt" },
+    "bulk work: late answers that still arrive are no progress",
+    edit(QUEUE, "Math.min(this.#parts.receivedMs(), this.#backlogUntilMs)", "0"),
+  ),
+  mutationShownBy(
+    { file, title: "cannot cross the link" },
+    "bulk work: a read that is too large for the link is tried for ever",
+    edit(QUEUE, "beganAlone && attempt === this.#attempts ? 0 : timeoutMs", "timeoutMs"),
+  ),
+  mutationShownBy(
+    { file, title: "large writes after a few" },
+    "bulk work: without a cluster, large writes fail one by one",
+    edit(QUEUE, " || this.#underWay < this.#failuresInARow - 1", ""),
+  ),
+];

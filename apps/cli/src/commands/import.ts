@@ -1,5 +1,6 @@
 import { type Command, InvalidArgumentError, Option } from "@commander-js/extra-typings";
 import type { RawBucket, Store } from "@coterie/client";
+import type { CallQueue } from "@coterie/client/core";
 import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { clusterTime } from "../cluster/cluster-time.ts";
@@ -234,6 +235,7 @@ class FileImport {
   readonly tally: ImportTally;
   readonly #parts: FileImportParts;
   readonly #bucket: RawBucket;
+  readonly #queue: CallQueue;
   readonly #contested = new ContestedKeys();
   readonly #times: ChangeTimes | undefined;
 
@@ -243,9 +245,20 @@ class FileImport {
     this.#parts = parts;
     this.#bucket = store.rawBucket(bucketName);
     const [group, call] = [options.group, callOptionsOf(options)];
+    const queue = store.callQueue(bucketName, { timeoutMs: call.timeoutMs });
+    this.#queue = queue;
     this.#times =
       options.dynamodb &&
-      new ChangeTimes({ store, cluster: options, bucketName, group, files, call, say: bar.say });
+      new ChangeTimes({
+        store,
+        cluster: options,
+        bucketName,
+        group,
+        files,
+        call,
+        queue,
+        say: bar.say,
+      });
   }
 
   /** Resolves when all records are written that can be, or when a signal has come. */
@@ -278,7 +291,7 @@ class FileImport {
     if (!this.tally.isUndisturbed) return undefined;
     const { options } = this.#parts;
     const read = readForWrite(callOptionsOf(options), this.#bucket);
-    return this.#contested.conflicts(this.#bucket, options.concurrency, read);
+    return this.#contested.conflicts(this.#bucket, options.concurrency, read, this.#queue);
   }
 
   async #outcomes(lines: FileRecords["lines"]): Promise<AsyncIterable<LineOutcome>> {
@@ -303,6 +316,7 @@ class FileImport {
       contested: this.#contested,
       write: { ...callOptionsOf(options), w: options.w, firstAttempt },
       concurrency: options.concurrency,
+      queue: this.#queue,
       prepare: async (kind) => {
         await makeExportedBucket(store, bucketName, kind, options, bar.say);
         await this.#times?.open();

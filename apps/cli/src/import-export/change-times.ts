@@ -5,7 +5,7 @@
 // A full export has one time for all keys of its table, including those that it lacks. Only changes cost a key each.
 import { createHash } from "node:crypto";
 import { type CallOptions, CoterieError, type RawBucket, type Store } from "@coterie/client";
-import { CallQueue } from "@coterie/client/core";
+import type { CallQueue } from "@coterie/client/core";
 import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import type { ClusterOptions } from "../cluster/cluster-options.ts";
@@ -35,13 +35,13 @@ interface ChangeTimesParts {
   readonly group: string | undefined;
   readonly files: readonly InputFile[];
   readonly call: CallOptions;
+  /** That of the records, because a refused call waits only for the calls of its own queue. */
+  readonly queue: CallQueue;
   readonly say: (sentence: string) => void;
 }
 
 /** Decides which records of DynamoDB are outdated. Times are microseconds since 1970, and 0 if there is none. */
 export class ChangeTimes {
-  /** The records use this queue too, because a refused call waits only for the calls of its own queue. */
-  readonly queue: CallQueue = new CallQueue();
   readonly #parts: ChangeTimesParts;
   readonly #bucket: RawBucket;
   /** The time of the newest full export of each table. */
@@ -153,12 +153,12 @@ export class ChangeTimes {
     if (this.#created === undefined) return 0;
     await this.#created;
     const [bucket, { call }] = [this.#bucket, this.#parts];
-    const read = await this.queue.run(() => bucket.get(key, readForWrite(call, bucket)));
+    const read = await this.#parts.queue.run(() => bucket.get(key, readForWrite(call, bucket)));
     const times = read.siblings.map(({ bytes }) => Number(Buffer.from(bytes).toString()));
     const before = Math.max(0, ...times);
     if (micros > before) {
       const value = { bytes: Buffer.from(String(micros)), encoding: "json" } as const;
-      await this.queue.run(() => bucket.put(key, value, read, call));
+      await this.#parts.queue.run(() => bucket.put(key, value, read, call));
     }
     return before;
   }

@@ -1,5 +1,5 @@
 import { CoterieError, type Key, type RawBucket, type ReadOptions } from "@coterie/client";
-import { mapConcurrently } from "@coterie/client/core";
+import { bytesOfRead, type CallQueue, mapConcurrently } from "@coterie/client/core";
 import { xxh64 } from "@coterie/core";
 import { inGroup } from "../cluster/group-option.ts";
 
@@ -62,14 +62,15 @@ export class ContestedKeys {
     bucket: RawBucket,
     concurrency: number,
     options: ReadOptions,
+    queue: CallQueue,
   ): Promise<Conflicts | undefined> {
     let found: Conflicts | undefined;
     const reads = mapConcurrently(
       this.#keys.values(),
       concurrency,
       async ({ key, group, isRepeated }) => {
-        const read = await inGroup(bucket, group)
-          .get(key, options)
+        const read = await queue
+          .run(() => inGroup(bucket, group).get(key, options), { receivedBytes: bytesOfRead })
           .catch((error: unknown) => {
             if (error instanceof CoterieError) return undefined;
             throw error;

@@ -8,7 +8,7 @@ import {
   type Seen,
   type WriteOptions,
 } from "@coterie/client";
-import { CallQueue, mapConcurrently } from "@coterie/client/core";
+import { bytesOfRead, type CallQueue, mapConcurrently } from "@coterie/client/core";
 import { bytesEqual } from "@coterie/core";
 import { readContextToken } from "@coterie/versions";
 import type { ClusterTime } from "../cluster/cluster-time.ts";
@@ -41,6 +41,7 @@ export interface ImportOptions {
   readonly contested: ContestedKeys;
   readonly write: WriteOptions;
   readonly concurrency: number;
+  readonly queue: CallQueue;
   /**
    * Creates the bucket with the definition that the records name. Called with the first record, and awaited before
    * anything is written.
@@ -81,6 +82,7 @@ export interface LineOutcome {
 const FAILURES_MAX = 100;
 /** If the first records are malformed, and they are this many, the import ends. The file has some other content. */
 const MALFORMED_MAX = 100;
+const READ = { receivedBytes: bytesOfRead };
 
 /**
  * Writes lines, a limited number at the same time, and yields their results in order. Records of one key are written
@@ -99,11 +101,10 @@ export async function* importLines(
     prepared ??= options.prepare(record.definition);
     return prepared;
   };
-  const queue = options.times?.queue ?? new CallQueue();
   const order = new KeyOrder<Seen | undefined>();
   const outcomes = mapConcurrently(lines, options.concurrency, async (line) => ({
     line,
-    ...(await importLine(line, options, ready, queue, order)),
+    ...(await importLine(line, options, ready, order)),
   }));
   for await (const { line, type, detail, inDoubt = false } of outcomes) {
     const { stopsReading } = line;
@@ -184,7 +185,6 @@ async function importLine(
   line: Line,
   options: ImportOptions,
   ready: (record: ImportRecord) => Promise<void>,
-  queue: CallQueue,
   order: KeyOrder<Seen | undefined>,
 ): Promise<Pick<LineOutcome, "type" | "detail"> & { readonly inDoubt?: boolean }> {
   const { number, knownAs = number, text } = line;
@@ -209,13 +209,13 @@ async function importLine(
       }
       if (line.isDeletion) {
         type = "deleted";
-        return remove(record, target, queue);
+        return remove(record, target);
       }
       if (options.bucket.isLinearizable) {
-        type = await writeLinearizable(record, target, queue);
+        type = await writeLinearizable(record, target);
         return undefined;
       }
-      const result = await write(record, before, target, queue, operationIdOf);
+      const result = await write(record, before, target, operationIdOf);
       type = result.fate;
       return result.last;
     };
@@ -250,10 +250,9 @@ function failureOf({
 /** Deletes the values that the key has. Returns the delete, if there was one. */
 async function remove(
   { key }: ImportRecord,
-  { bucket, write: options }: ImportOptions,
-  queue: CallQueue,
+  { bucket, write: options, queue }: ImportOptions,
 ): Promise<Seen | undefined> {
-  const there = await queue.run(() => bucket.get(key, readForWrite(options, bucket)));
+  const there = await queue.run(() => bucket.get(key, readForWrite(options, bucket)), READ);
   if (there.siblings.length === 0) return undefined;
   return queue.run(() => bucket.delete(key, there, { ...options, ifVersion: there.version }));
 }
@@ -261,8 +260,7 @@ async function remove(
 /** A linearizable key has one value. Without `replace`, a key that has another one is left as it is. */
 async function writeLinearizable(
   { key, values: [value, further] }: ImportRecord,
-  { bucket, replace, write: options, ttlMs, clusterTime }: ImportOptions,
-  queue: CallQueue,
+  { bucket, replace, write: options, ttlMs, clusterTime, queue }: ImportOptions,
 ): Promise<Fate> {
   if (value === undefined || further !== undefined) {
     throw new CoterieError(
@@ -272,14 +270,14 @@ async function writeLinearizable(
   }
   if (await hasExpired(value, clusterTime)) return "expired";
   const { timeoutMs } = options;
-  const there = await queue.run(() => bucket.get(key, { timeoutMs }));
+  const there = await queue.run(() => bucket.get(key, { timeoutMs }), READ);
   const [other] = there.siblings;
   if (other !== undefined) {
     if (isAmong(there.siblings, value, { replace, ttlMs })) return "unchanged";
     if (!replace) return "skipped";
   }
   const put = { ...options, ...expiryOf(value, ttlMs), ifVersion: there.version };
-  await queue.run(() => bucket.put(key, value, "unseen", put));
+  await queue.run(() => bucket.put(key, value, "unseen", put), { sentBytes: value.bytes.length });
   return "written";
 }
 
@@ -323,15 +321,14 @@ function isAmong(
 async function write(
   { key, group, values, context, definition: exported }: ImportRecord,
   before: Seen | undefined,
-  { bucket, replace, mode, contested, write: options, ttlMs, clusterTime }: ImportOptions,
-  queue: CallQueue,
+  { bucket, replace, mode, contested, write: options, ttlMs, clusterTime, queue }: ImportOptions,
   operationIdOf: (index: number) => string,
 ): Promise<{ readonly fate: Fate; readonly last: Seen | undefined }> {
   const isLastWins = (mode ?? exported?.mode) === "lww";
   // The next write is surely the later one if its node learns the time of this one, whatever the clocks say.
   let basis: Seen = (isLastWins && before) || { context };
   const read = (): Promise<RawRead> =>
-    queue.run(() => bucket.get(key, readForWrite(options, bucket)));
+    queue.run(() => bucket.get(key, readForWrite(options, bucket)), READ);
   if (replace) {
     const there = await read();
     const { siblings } = there;
@@ -367,7 +364,9 @@ async function write(
     const id = operationIdOf(index);
     const operationId = replace ? undefined : id;
     const put = { ...options, ...expiryOf(value, ttlMs), operationId };
-    const written = await queue.run(() => bucket.put(key, value, basis, put));
+    const written = await queue.run(() => bucket.put(key, value, basis, put), {
+      sentBytes: value.bytes.length,
+    });
     last = written;
     const { effect } = written;
     const now = effect === "superseded" ? "skipped" : (effect ?? "written");

@@ -12,7 +12,7 @@ const RECORD_TIMEOUT_MS = 30_000;
 export const addTransferOptions = sharedOptions((command: Command) =>
   addClusterOptions(command, RECORD_TIMEOUT_MS, "deadline of each record in milliseconds").option(
     "--concurrency <n>",
-    "records that are processed at the same time",
+    "most records that are processed at the same time; fewer if they would fill the link",
     wholeNumber(1, 4_096),
     256,
   ),

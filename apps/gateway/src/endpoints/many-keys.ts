@@ -1,6 +1,6 @@
 // Reading and writing many keys in one request, and clearing a range. Each key is read or written on its own.
 import { CoterieError, type Key } from "@coterie/client";
-import { mapConcurrently } from "@coterie/client/core";
+import { bytesOfRead, mapConcurrently } from "@coterie/client/core";
 import * as z from "zod";
 import { endpoint, json, listIn, parseBody } from "../endpoint.ts";
 import { type Entry, IN_BATCH } from "../entries.ts";
@@ -63,7 +63,7 @@ export const readMany = endpoint({
     },
   },
   isIdempotent: true,
-  async answer(asked, { buckets, caller, body, bookmark, roomForPage }) {
+  async answer(asked, { store, buckets, caller, body, bookmark, roomForPage }) {
     listIn(body, LIMITS.keys, '{"key": "alice"}', TOO_MANY);
     const named = parseBody(keysSchema, body);
     const keys = named.map(({ key, group }) => ({
@@ -73,22 +73,23 @@ export const readMany = endpoint({
     return buckets.use(asked, caller, async (bucket) => {
       const options = { r: asked.r, bookmark, ...quorumOf(asked, bucket, "r") };
       await roomForPage();
+      const queue = store.callQueue(bucket.name, caller.limits());
       const states: string[] = [];
       let [bytes, largest] = [0, LIMITS.pageBytes / CALLS.first];
       const reads = mapConcurrently(
         keys,
         () => Math.min(CALLS.max, Math.max(CALLS.first, LIMITS.pageBytes / largest)),
         async ({ key, group }) => {
-          const read = await (group === undefined ? bucket : bucket.group(group)).get(key, {
-            ...options,
-            ...caller.limits(),
-          });
+          const inGroup = group === undefined ? bucket : bucket.group(group);
+          const get = () => inGroup.get(key, { ...options, ...caller.limits() });
+          const read = await queue.run(get, { receivedBytes: bytesOfRead, endsWork: true });
           const names = {
             keyBytes: Buffer.from(key),
             groupBytes: group === undefined ? undefined : Buffer.from(group),
           };
           return stateToJson(read, names, asked);
         },
+        () => queue.end(),
       );
       for await (const state of reads) {
         largest = states.push(state) === 1 ? state.length : Math.max(largest, state.length);
@@ -123,7 +124,7 @@ export const writeMany = endpoint({
     },
   },
   async answer(asked, call) {
-    const { buckets, caller, body } = call;
+    const { store, buckets, caller, body } = call;
     const entries = entriesIn(
       listIn(body, LIMITS.keys, '{"put": "alice", "value": 90}', TOO_MANY),
       asked,
@@ -132,6 +133,7 @@ export const writeMany = endpoint({
     refuseTwice(entries);
     const isRepeatable = asked["Idempotency-Key"] !== undefined;
     return buckets.use(asked, caller, async (bucket, mode) => {
+      const queue = store.callQueue(bucket.name, caller.limits());
       // All entries are checked before the first is written.
       const writes = entries.map(({ key, group, value, ttlMs: ttl, ifVersion, context }, i) => {
         const conditions = {
@@ -141,13 +143,14 @@ export const writeMany = endpoint({
         };
         const inGroup = group === undefined ? bucket : bucket.group(group);
         try {
-          return prepareWrite(
+          const write = prepareWrite(
             { ...asked, key, group, ttl, ...conditions },
             call,
             inGroup,
             mode,
             value,
           );
+          return () => queue.run(write, { sentBytes: value?.bytes.length });
         } catch (error) {
           if (error instanceof Problem)
             error.message = `body[${i}]: ${inWordsOfEntry(error.message)}`;

@@ -1,4 +1,6 @@
 import {
+  bytesOfRead,
+  type CallQueue,
   CoterieError,
   mapConcurrently,
   type RawBucket,
@@ -48,6 +50,7 @@ export class Undeleter {
   readonly #options: UndeleterOptions;
   /** The actor of versions that are written again without a node that mints them. */
   readonly #actor: string;
+  readonly #queue: CallQueue;
   #dots = 0;
   #restored: number;
   #kept: number;
@@ -56,6 +59,8 @@ export class Undeleter {
   constructor(options: UndeleterOptions, before: DeletedKeys = { restored: 0, kept: 0 }) {
     this.#options = options;
     this.#actor = toHex(randomBytes(options.machine.random, 8));
+    // The keys of all buckets share the link.
+    this.#queue = options.store.callQueue("", { timeoutMs: options.timeoutMs });
     this.#restored = before.restored;
     this.#kept = before.kept;
   }
@@ -73,10 +78,14 @@ export class Undeleter {
   /** Waits for replicas that are away, like the rest of a restore. */
   async #read(bucket: RawBucket, key: Uint8Array): Promise<RawRead> {
     const { timeoutMs, machine } = this.#options;
-    const untilMs = machine.clock.monotonicMs() + timeoutMs;
+    let untilMs = Number.POSITIVE_INFINITY;
+    const get = (): Promise<RawRead> => {
+      untilMs = Math.min(untilMs, machine.clock.monotonicMs() + timeoutMs);
+      return bucket.get(key, { timeoutMs });
+    };
     for (;;) {
       try {
-        return await bucket.get(key, { timeoutMs });
+        return await this.#queue.run(get, { receivedBytes: bytesOfRead });
       } catch (error) {
         const mayPass = error instanceof CoterieError && error.retryable;
         if (!mayPass || machine.clock.monotonicMs() >= untilMs) throw error;
@@ -108,10 +117,9 @@ export class Undeleter {
       const basis = bucket.isLinearizable ? "unseen" : there;
       // Earlier releases have stored any bytes as JSON. Nodes take such a value only as bytes, as an export has it.
       const isMismarked = encoding === "json" && whyNotJson(bytes) !== undefined;
-      await bucket.put(key, { bytes, encoding: isMismarked ? "bytes" : encoding }, basis, {
-        expiresAtMs,
-        timeoutMs,
-      });
+      const raw = { bytes, encoding: isMismarked ? "bytes" : encoding } as const;
+      const put = () => bucket.put(key, raw, basis, { expiresAtMs, timeoutMs });
+      await this.#queue.run(put, { sentBytes: bytes.length });
     }
     this.#restored++;
   }

@@ -1,4 +1,9 @@
-import { CoterieError, mapConcurrently, type RawBucket } from "@coterie/client/core";
+import {
+  type CallQueue,
+  CoterieError,
+  mapConcurrently,
+  type RawBucket,
+} from "@coterie/client/core";
 import { type Random, randomBytes, toHex } from "@coterie/core";
 import { whyNotJson } from "@coterie/core/internal";
 import { undoEntries } from "@coterie/data-types/internal";
@@ -25,6 +30,7 @@ export interface LiveBucketParts {
   readonly cluster: Cluster;
   readonly definition: Bucket;
   readonly raw: RawBucket;
+  readonly queue: CallQueue;
   readonly random: Random;
   readonly timeoutMs: number;
 }
@@ -131,7 +137,7 @@ export class LiveBucket {
 
   /** Writes a linearizable key if it still has the version that was read. Its fence stays. */
   async #swap({ row, now, set }: KeyWrite): Promise<void> {
-    const { raw, timeoutMs } = this.#parts;
+    const { raw, queue, timeoutMs } = this.#parts;
     const { key, keyGroup } = parseRowKey(row);
     const bucket = keyGroup ? raw.group(keyGroup) : raw;
     const { tombstone, value: bytes, encoding, expiresAtMs, operationId } = set.siblings[0]!;
@@ -141,8 +147,11 @@ export class LiveBucket {
     const isBytes =
       encoding === "entry" || (encoding === "json" && whyNotJson(bytes) !== undefined);
     const value = { bytes, encoding: isBytes ? "bytes" : encoding } as const;
-    if (tombstone) await bucket.delete(key, { context: new Uint8Array(0) }, options);
-    else await bucket.put(key, value, "unseen", { expiresAtMs, ...options });
+    const write = () =>
+      tombstone
+        ? bucket.delete(key, { context: new Uint8Array(0) }, options)
+        : bucket.put(key, value, "unseen", { expiresAtMs, ...options });
+    await queue.run(write, { sentBytes: bytes.length });
   }
 }
 

@@ -190,7 +190,8 @@ export class Undo {
     if (definition === undefined)
       throw new BackupError({ type: "noBucket", bucket: name, listed: this.#listed });
     const raw = store.rawBucket(name);
-    return new LiveBucket({ cluster, definition, raw, random: machine.random, timeoutMs });
+    const queue = store.callQueue(name, { timeoutMs });
+    return new LiveBucket({ cluster, definition, raw, queue, random: machine.random, timeoutMs });
   }
 }
 

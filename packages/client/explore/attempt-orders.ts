@@ -146,7 +146,10 @@ class Run implements Nodes<Copy> {
     if (attempts.state === "trying") add("the driver gives up", () => attempts.giveUp());
     if (this.#search.policy === "exactWrite" && this.#key !== "forgetful") {
       const next = this.#key === "same" ? "changed" : "forgetful";
-      add(`others write: the key is ${next}`, () => (this.#key = next) && "unseen");
+      add(`others write: the key is ${next}`, () => {
+        this.#key = next;
+        return "unseen";
+      });
     }
     for (const [i, copy] of this.#copies.entries()) {
       const attempt = attempts.open.find(({ node }) => node === copy);

@@ -353,8 +353,9 @@ export class NodeLink {
     const { latency } = this.health;
     if (result.type === "reply") latency.noteReply(tookMs, false, monotonicMs);
     const kind = result.type === "reply" ? result.reply.body.case : "error";
-    // The topology is no work, and its first question waits for the connection.
-    if (kind !== "topology") latency.noteCall(tookMs, kind === "error", monotonicMs);
+    // The topology is no work. And what a fault has held up says nothing about the load afterwards.
+    if (kind !== "topology" && this.health.share(monotonicMs) > 0)
+      latency.noteCall(tookMs, kind === "error", monotonicMs);
   }
 
   /** A node that does not relay calls answers them itself. That must not pass for the answer of another one. */

@@ -148,6 +148,7 @@ const write: fc.Arbitrary<WriteCommand> = fc.oneof(
     partition: fc.oneof(fc.constant("all" as const), fc.nat(65_535)),
     recovering: fc.boolean(),
     mark: fc.nat(),
+    isSkipped: optional(fc.constant(true)),
   }),
   whole<Command<"dropDamaged">>({ type: fc.constant("dropDamaged"), partition: fc.nat(65_535) }),
   whole<Command<"setRecoveryEpoch">>({

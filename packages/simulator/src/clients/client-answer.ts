@@ -68,7 +68,10 @@ const ARGUMENTS_MAX = 8_192;
 
 export function textOf(bytes: Uint8Array): string {
   let text = "";
-  for (let from = 0; from < bytes.length; from += ARGUMENTS_MAX)
-    text += String.fromCharCode(...bytes.subarray(from, from + ARGUMENTS_MAX));
+  for (let from = 0; from < bytes.length; from += ARGUMENTS_MAX) {
+    // A spread would iterate over the bytes, which is many times slower.
+    const part = bytes.subarray(from, from + ARGUMENTS_MAX);
+    text += Reflect.apply(String.fromCharCode, undefined, part);
+  }
   return text;
 }

@@ -28,8 +28,9 @@ export const PROGRAMS = {
 
   async getLarge(store: Store, { count }: { count: number }): Promise<Call[]> {
     return oneByOne(count, async (i) => {
-      const { value } = await filesOf(store).get(`file-${i}`);
-      if (value?.length !== VALUE_BYTES) throw new Error(`file-${i} is not what was put`);
+      const read = await filesOf(store).get(`file-${i}`);
+      if (read.kind !== "value" || read.value.length !== VALUE_BYTES)
+        throw new Error(`file-${i} is not what was put`);
     });
   },
 
@@ -71,8 +72,8 @@ export const PROGRAMS = {
 
 /** Whether a strict read returns the value. */
 export async function isStored(store: Store, { key, digest }: Written): Promise<boolean> {
-  const { value } = await filesOf(store).get(key, { strict: true });
-  return value !== undefined && digestOf(value) === digest;
+  const read = await filesOf(store).get(key, { strict: true });
+  return read.kind === "value" && digestOf(read.value) === digest;
 }
 
 interface Pace {

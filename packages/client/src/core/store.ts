@@ -433,7 +433,7 @@ export class Store implements AsyncDisposable {
     return new CallQueue({
       timeoutMs,
       monotonicMs: () => this.#sender.monotonicMs,
-      pause: (ms) => this.#sender.pause(ms, signal),
+      pause: (ms, ofCall) => this.#sender.pause(ms, ofCall ?? signal),
       receivedMs: () => this.#receivedMs,
       answers,
     });

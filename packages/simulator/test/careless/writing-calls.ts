@@ -183,6 +183,8 @@ const ofEntry = (list: Promise<unknown[]>) =>
     (error: CoterieError) => Promise.reject((error as ManyError).failures?.[0]?.error ?? error),
   );
 
+/** A write of a list may wait for room for one timeout, before its own begins. */
+const IN_LIST = 2;
 const limits = ({ timeoutMs, signal }: Given) => ({ timeoutMs, signal });
 const repeat = ({ firstAttempt: _, ...given }: Given) => given;
 const rawOf = (bytes: Uint8Array) => ({ bytes, encoding: "bytes" }) as const;
@@ -213,6 +215,7 @@ function mergedCalls(name: string, open: typeof merged, stage: Stage): Record<st
     ),
     [`MergedBucket.deleteMany ${name}`]: {
       stage,
+      steps: IN_LIST,
       ids: "errors",
       call: (at, given) =>
         given.operationId
@@ -252,10 +255,14 @@ export const WRITING_CALLS: Readonly<Record<string, WritingCall>> = {
       ),
     4,
   ),
-  "SiblingBucket.putMany": own(SIBLINGS, (at, given, basis) =>
-    ofEntry(siblings(at).putMany([{ key: at.key, value: CHANGED(), basis, ...given }])),
+  "SiblingBucket.putMany": own(
+    SIBLINGS,
+    (at, given, basis) =>
+      ofEntry(siblings(at).putMany([{ key: at.key, value: CHANGED(), basis, ...given }])),
+    IN_LIST,
   ),
   "SiblingBucket.deleteMany": {
+    steps: IN_LIST,
     stage: SIBLINGS,
     ids: "errors",
     call: (at, given, { context }) =>
@@ -334,6 +341,7 @@ export const WRITING_CALLS: Readonly<Record<string, WritingCall>> = {
   ),
   "TypedBucket.delete": own(REMOVED, (at, given) => sets(at).delete(at.key, given)),
   "TypedBucket.deleteMany": {
+    steps: IN_LIST,
     stage: REMOVED,
     call: (at, given) => ofEntry(sets(at).deleteMany([at.key], limits(given))),
   },
@@ -430,7 +438,7 @@ export const OTHER_CALLS: readonly string[] = [
     "ReadableBucket",
     "get getMany range watch watchRange entries keys feed feedCursor consume index",
   ),
-  ...of("Store", "ready close bucket rawBucket buckets bookmark lease election"),
+  ...of("Store", "ready close bucket rawBucket buckets bookmark callQueue lease election"),
   ...of("Election", "leader follow"),
   "Lease.holder",
   ...["Sibling", "Merged", "Raw", "Typed", "Linearizable"].map((kind) => `${kind}Bucket.group`),

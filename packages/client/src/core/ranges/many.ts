@@ -5,7 +5,7 @@ import type { CallOptions, WriteOptions } from "../options/call-options.ts";
 import { checkBound } from "../options/option-checks.ts";
 import type { CallQueue, QueuedCall } from "../requests/call-queue.ts";
 import type { Written } from "../result.ts";
-import { type Waits, waitInTime } from "../time/call-time.ts";
+import { type CallLimits, type Waits, waitInTime } from "../time/call-time.ts";
 import { type Key, showKey, textOfKey } from "../values/key.ts";
 import { snapshot } from "../values/snapshot.ts";
 
@@ -83,12 +83,11 @@ export async function getMany<K extends Key, R>(
 }
 
 /** Names the key of a write. It may be an entry that was read, with all its fields. */
-interface Named {
+interface Named extends CallLimits {
   readonly key: Key;
   readonly group?: Key | undefined;
   readonly value?: unknown;
   readonly siblings?: unknown;
-  readonly timeoutMs?: number | undefined;
 }
 
 type Write = () => Promise<Written>;
@@ -124,6 +123,7 @@ export async function putMany<E extends Named>(
           sentBytes: bytesOfEntry(entry),
           receivedBytes,
           timeoutMs: entry?.timeoutMs,
+          signal: entry?.signal,
         });
       return { entry, begin: announce(entry, paced) };
     } catch (error) {

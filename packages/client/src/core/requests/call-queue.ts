@@ -11,6 +11,8 @@ export interface QueuedCall<T> {
   readonly receivedBytes?: ((result: T) => number) | undefined;
   /** Its time limit, if that is not the one of the queue. */
   readonly timeoutMs?: number | undefined;
+  /** Its signal, if that is not the one of the queue. */
+  readonly signal?: AbortSignal | undefined;
   /** Whether it may be started again after it has ended in doubt. */
   readonly isRepeatable?: boolean | undefined;
   /** Whether its failure ends the work, so that the calls which wait fail with it. */
@@ -22,8 +24,8 @@ export interface CallQueueParts {
   /** The time limit of each call. */
   readonly timeoutMs: number;
   readonly monotonicMs: () => number;
-  /** Resolves after this time, or when the work is aborted. */
-  readonly pause: (ms: number) => Promise<void>;
+  /** Resolves after this time, or when the call or the work is aborted. */
+  readonly pause: (ms: number, ofCall: AbortSignal | undefined) => Promise<void>;
   /** When a part of a long answer has last arrived, for any call of the store. */
   readonly receivedMs: () => number;
   /** The size to expect of an answer. The queues of a bucket share it, so that short work need not find it out. */
@@ -111,7 +113,7 @@ export class CallQueue {
           this.#underWay--;
           this.#window.end(place);
           if (error instanceof CoterieError && error.code === "OVERLOADED") {
-            if (await this.#waitForRoom(error, firstMs, timeoutMs)) continue;
+            if (await this.#waitForRoom(error, firstMs, timeoutMs, about.signal)) continue;
           } else if (isUnanswered(error) && monotonicMs() - beganMs >= timeoutMs / 2) {
             this.#noteTimeout(beganAlone && attempt === this.#attempts ? 0 : timeoutMs);
             wasLate = (about.isRepeatable || !error.inDoubt) && this.#progressMs > beganMs;
@@ -228,6 +230,7 @@ export class CallQueue {
     { retryAfterMs }: CoterieError,
     sinceMs: number,
     timeoutMs: number,
+    signal: AbortSignal | undefined,
   ): Promise<boolean> {
     const { monotonicMs, pause } = this.#parts;
     this.#beginWaiting();
@@ -238,7 +241,7 @@ export class CallQueue {
     }
     const waitMs = retryAfterMs || REFUSED_WAIT_MS;
     if (!(Number.isFinite(leftMs) && waitMs < leftMs)) return false;
-    await pause(waitMs);
+    await pause(waitMs, signal);
     return true;
   }
 }

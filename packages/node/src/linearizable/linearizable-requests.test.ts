@@ -27,6 +27,7 @@ test("an answer without a version is of an ordinary bucket: the node is told of 
   const requests = new LinearizableRequests({
     self: "n4",
     clock: new VirtualTime(),
+    timers: new VirtualTime(),
     random: new SeededRandom(1),
     cluster: { ring },
     ringGossip: {

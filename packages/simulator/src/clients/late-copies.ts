@@ -19,7 +19,7 @@ const bucketOf = (store: Store) => store.bucket<string>(BUCKET, { mode: "lww" })
  * last write.
  */
 export const lateCopies: Workload = {
-  stream: 131 * 2 ** 46,
+  stream: 97 * 2 ** 46,
   isDue: ({ areClocksRight }, seed) => areClocksRight && seed % 4 === 3,
   endsWithFaults: true,
   async begin(harness) {

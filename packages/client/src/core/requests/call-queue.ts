@@ -206,10 +206,12 @@ export class CallQueue {
     }
     const tookMs = this.#succeededMs - beganMs;
     this.#fastestMs = Math.min(this.#fastestMs, tookMs);
+    const targetMs = this.#fastestMs + queueMsOf(Math.max(0, timeoutMs - this.#fastestMs));
     this.#window.end(place, {
       bytes: CALL_BYTES + (sentBytes ?? 0) + (receivedBytes ?? 0),
       tookMs,
-      targetMs: this.#fastestMs + queueMsOf(Math.max(0, timeoutMs - this.#fastestMs)),
+      // Even the fastest call may have waited behind another one.
+      targetMs: Math.min(targetMs, timeoutMs / 2),
     });
   }
 

@@ -51,6 +51,7 @@ async function asked(answers: Record<string, Answer>, { newerRing = false } = {}
     {
       self: "a",
       clock: time,
+      timers: time,
       cluster,
       peers: { ...NOBODY_LATE, longestRoundTripMs: 0, call },
       ringGossip: { agreeWith },

@@ -1,4 +1,5 @@
 import { CoterieError, type RawBucket, type RawRead, type Written } from "@coterie/client";
+import { CallQueue } from "@coterie/client/core";
 import { encodeUtf8 } from "@coterie/core";
 import { EMPTY_VERSIONS, encodeContextToken } from "@coterie/versions";
 import { expect, test, vi } from "vitest";
@@ -37,6 +38,7 @@ async function outcomes(...lines: readonly (readonly (Effect | CoterieError)[])[
     contested: new ContestedKeys(),
     write: {},
     concurrency: 1,
+    queue: new CallQueue(),
     prepare: async () => {},
   };
   const told: string[] = [];
@@ -126,6 +128,7 @@ async function outcomesOf(
     contested: new ContestedKeys(),
     write: {},
     concurrency: 8,
+    queue: new CallQueue(),
     prepare: async () => {},
     ...more,
   };

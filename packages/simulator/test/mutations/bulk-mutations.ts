@@ -15,11 +15,6 @@ export const BULK_MUTATIONS: readonly Mutation[] = [
     edit(QUEUE, "Math.min(this.#parts.receivedMs(), this.#backlogUntilMs)", "0"),
   ),
   mutationShownBy(
-    { file, title: "cannot cross the link" },
-    "bulk work: a read that is too large for the link is tried for ever",
-    edit(QUEUE, "beganAlone && attempt === this.#attempts ? 0 : timeoutMs", "timeoutMs"),
-  ),
-  mutationShownBy(
     { file, title: "large writes after a few" },
     "bulk work: without a cluster, large writes fail one by one",
     edit(QUEUE, " || this.#underWay < this.#failuresInARow - 1", ""),

@@ -51,7 +51,11 @@ async function begin(bytesPerSecond = THIN): Promise<{ near: Store; far: Store }
   const app = { world, cluster, random: world.random, storeOptions };
   const near = await SdkProcess.start({ name: "near", ...app });
   await done(filesOf(near.store).get("absent"));
-  for (const route of [["far", clientAddress] as const, [clientAddress, "far"] as const]) {
+  const routes: [string, string][] = [
+    ["far", clientAddress],
+    [clientAddress, "far"],
+  ];
+  for (const route of routes) {
     world.network.narrow([route], bytesPerSecond, weigh);
     world.network.delay(...route, ROUND_TRIP_MS / 2);
   }
@@ -67,11 +71,12 @@ async function timed<T>(work: Promise<T>): Promise<[T, number]> {
 
 /** Waits for work that moves these bytes, and expects that they have filled most of the link. */
 async function fillingLink<T>(bytes: number, work: Promise<T>, shareMin = 0.7): Promise<T> {
-  const [result, tookMs] = await timed(work);
+  const [failure, tookMs] = await timed(work.then(() => undefined, String));
+  expect(failure).toBeUndefined();
   const share = (1_000 * bytes) / tookMs / THIN;
   expect(share).toBeGreaterThan(shareMin);
   expect(share, "the bytes have crossed the link").toBeLessThan(1.05);
-  return result;
+  return work;
 }
 
 describe.each([100_000, LARGE])("values of %i bytes cross a thin link", (bytes) => {
@@ -82,7 +87,9 @@ describe.each([100_000, LARGE])("values of %i bytes cross a thin link", (bytes) 
     const files = filesOf((await begin()).far);
     await fillingLink(total, files.putMany(entriesOf(keys, bytes)));
     const reads = await fillingLink(total, files.getMany(keys));
-    expect([...reads.values()].map(({ value }) => value?.length)).toEqual(keys.map(() => bytes));
+    expect([...reads.values()].map((read) => read.kind === "value" && read.value.length)).toEqual(
+      keys.map(() => bytes),
+    );
   });
 
   it("in a listing, and in clear", async () => {

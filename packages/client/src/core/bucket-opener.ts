@@ -26,10 +26,8 @@ import { joinDefaults } from "./options/call-defaults.ts";
 import type { CallDefaults } from "./options/call-options.ts";
 import { checkEncoding, checkLinearizableBucket, mergeOf } from "./options/option-checks.ts";
 import { type Kind, OptionGate } from "./options/option-table.ts";
-import type { CallQueue } from "./requests/call-queue.ts";
 import type { KvClient } from "./requests/kv-client.ts";
 import { LinearizableKvClient } from "./requests/linearizable-kv-client.ts";
-import type { CallLimits } from "./time/call-time.ts";
 import { Commits } from "./transactions/commits.ts";
 import { Transactor } from "./transactions/transact.ts";
 import { ValueCodec } from "./values/value-codec.ts";
@@ -58,7 +56,6 @@ export interface BucketOpenerParts extends BucketGuardParts {
   readonly kvClient: KvClient;
   /** For locks and elections. A holder must not lose its lock because its own work fills the store with calls. */
   readonly urgentKvClient: LinearizableKvClient;
-  readonly queueOf: (bucket: string, limits: CallLimits) => CallQueue;
   readonly running: RunningFunctions;
   readonly admin: BucketAdmin;
   readonly storeGate: OptionGate;
@@ -208,7 +205,7 @@ export class BucketOpener {
       indexes,
       onWarning,
       operations: this.#operations,
-      newQueue: (limits) => this.#parts.queueOf(bucket, limits),
+      newQueue: (limits) => this.#parts.kvClient.newQueue(bucket, limits),
       ...parts,
     };
   }

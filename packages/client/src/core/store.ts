@@ -30,12 +30,11 @@ import { joinDefaults } from "./options/call-defaults.ts";
 import type { Indexes, IndexQuery } from "./options/index-types.ts";
 import { checkCallOptions, checkStoreOptions } from "./options/option-checks.ts";
 import { OptionGate } from "./options/option-table.ts";
-import { REMEMBERED_MAX, Recent } from "./recent.ts";
-import { CallQueue, type CallQueueParts } from "./requests/call-queue.ts";
+import { REMEMBERED_MAX } from "./recent.ts";
+import type { CallQueue } from "./requests/call-queue.ts";
 import { ClusterView } from "./requests/cluster-view.ts";
 import { KvClient } from "./requests/kv-client.ts";
 import { LinearizableKvClient } from "./requests/linearizable-kv-client.ts";
-import type { ClientDialer } from "./requests/node-link.ts";
 import { RequestSender } from "./requests/request-sender.ts";
 import { TracedRequestSender } from "./requests/traced-request-sender.ts";
 import type { StoreOptions, StorePorts } from "./store-options.ts";
@@ -113,9 +112,7 @@ export class Store implements AsyncDisposable {
   readonly #ports: LockPorts;
   /** What waits for longer than a call. */
   readonly #whenClosed = new Set<() => void>();
-  /** See `CallQueueParts`. */
-  readonly #answers = new Recent<CallQueueParts["answers"]>();
-  #receivedMs = Number.NEGATIVE_INFINITY;
+  readonly #kvClient: KvClient;
 
   /** Use `openStore` or `connect`. */
   constructor(
@@ -136,10 +133,7 @@ export class Store implements AsyncDisposable {
     const defaults = joinDefaults(options.defaults);
     const timeoutMs = defaults?.timeoutMs ?? options.timeoutMs ?? 5_000;
     const { callsMax = 4_096, name = "client", limits = {} } = options;
-    const onReceiving = (): void => {
-      this.#receivedMs = clock.monotonicMs();
-    };
-    const ports = { dialer: watched(dialer, onReceiving), clock, timers, random };
+    const ports = { dialer, clock, timers, random };
     const { onWarning = () => {} } = options;
     this.#gate = new OptionGate("store", warnOnce(onWarning));
     this.#gate.take("connect", options);
@@ -184,14 +178,14 @@ export class Store implements AsyncDisposable {
       versions,
     };
     this.#admin = new BucketAdmin(parts);
+    this.#kvClient = new KvClient(this.#sender, this.#view, timeoutMs, keystream);
     this.#opener = new BucketOpener({
       ...parts,
       failFast,
       onWarning,
       defaults,
-      kvClient: new KvClient(this.#sender, this.#view, timeoutMs, keystream),
+      kvClient: this.#kvClient,
       urgentKvClient,
-      queueOf: (bucket, limits) => this.#queueOf(bucket, limits),
       running: new RunningFunctions(this.#sender, asyncStorage),
       admin: this.#admin,
       storeGate: this.#gate,
@@ -424,19 +418,7 @@ export class Store implements AsyncDisposable {
   callQueue(bucket: string, options: CallLimits = {}): CallQueue {
     const limits = this.#gate.take("callQueue", options);
     checkCallOptions(limits);
-    return this.#queueOf(bucket, limits);
-  }
-
-  #queueOf(bucket: string, { timeoutMs = this.#ports.timeoutMs, signal }: CallLimits): CallQueue {
-    const answers = this.#answers.get(bucket) ?? {};
-    this.#answers.keep(bucket, answers);
-    return new CallQueue({
-      timeoutMs,
-      monotonicMs: () => this.#sender.monotonicMs,
-      pause: (ms, ofCall) => this.#sender.pause(ms, ofCall ?? signal),
-      receivedMs: () => this.#receivedMs,
-      answers,
-    });
+    return this.#kvClient.newQueue(bucket, limits);
   }
 
   /** The buckets that exist, asked for now. Throws `UNAVAILABLE` if no node answers. */
@@ -507,19 +489,4 @@ export class Store implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.close();
   }
-}
-
-/** Calls `onReceiving` whenever a part of a frame arrives in any session. */
-function watched(dialer: ClientDialer, onReceiving: () => void): ClientDialer {
-  return {
-    dial: (address, events, isCostly) => {
-      const receiving = (): void => {
-        onReceiving();
-        events.receiving?.();
-      };
-      return dialer.dial(address, { ...events, receiving }, isCostly);
-    },
-    addressesOf: (address) => dialer.addressesOf?.(address) ?? [],
-    close: () => dialer.close?.(),
-  };
 }

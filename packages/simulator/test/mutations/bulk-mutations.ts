@@ -12,7 +12,7 @@ export const BULK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "leave no write in doubt" },
     "bulk work: late answers that still arrive are no progress",
-    edit(QUEUE, "Math.min(this.#parts.receivedMs(), this.#backlogUntilMs)", "0"),
+    edit(QUEUE, "Math.min(movesUntilMs(), monotonicMs(), this.#backlogUntilMs)", "0"),
   ),
   mutationShownBy(
     { file, title: "large writes after a few" },

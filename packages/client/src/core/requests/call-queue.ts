@@ -26,8 +26,8 @@ export interface CallQueueParts {
   readonly monotonicMs: () => number;
   /** Resolves after this time, or when the call or the work is aborted. */
   readonly pause: (ms: number, ofCall: AbortSignal | undefined) => Promise<void>;
-  /** When a part of a long answer has last arrived, for any call of the store. */
-  readonly receivedMs: () => number;
+  /** Until this time, bytes of any call of the store are on their way. */
+  readonly movesUntilMs: () => number;
   /** The size to expect of an answer. The queues of a bucket share it, so that short work need not find it out. */
   readonly answers: { bytes?: number };
 }
@@ -80,7 +80,7 @@ export class CallQueue {
       timeoutMs: Number.POSITIVE_INFINITY,
       monotonicMs: () => systemClock.monotonicMs(),
       pause: async () => {},
-      receivedMs: () => Number.NEGATIVE_INFINITY,
+      movesUntilMs: () => Number.NEGATIVE_INFINITY,
       answers: {},
     };
     // Each call refuses a wrong time limit by itself.
@@ -224,7 +224,9 @@ export class CallQueue {
 
   /** When a call has last succeeded, or a part of the backlog has arrived. */
   get #progressMs(): number {
-    return Math.max(this.#succeededMs, Math.min(this.#parts.receivedMs(), this.#backlogUntilMs));
+    const { movesUntilMs, monotonicMs } = this.#parts;
+    const arrivedMs = Math.min(movesUntilMs(), monotonicMs(), this.#backlogUntilMs);
+    return Math.max(this.#succeededMs, arrivedMs);
   }
 
   /** Returns false if the refused call should fail. */

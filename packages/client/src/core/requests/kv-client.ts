@@ -24,6 +24,7 @@ import type {
   WriteOptions,
 } from "../options/call-options.ts";
 import { checkCallOptions } from "../options/option-checks.ts";
+import { Recent } from "../recent.ts";
 import type { Basis, Seen, Written } from "../result.ts";
 import { type CallLimits, timeLeft, waitInTime } from "../time/call-time.ts";
 import { type FullKey, KeyInGroup, showKey } from "../values/key.ts";
@@ -31,6 +32,7 @@ import { printedBriefly } from "../values/printed.ts";
 import type { RawRead, RawValue } from "../values/raw-value.ts";
 import { POLICY } from "./attempts.ts";
 import { BookmarkedCalls, type Keystream } from "./bookmarked-calls.ts";
+import { CallQueue, type CallQueueParts, READ } from "./call-queue.ts";
 import type { ClusterView } from "./cluster-view.ts";
 import {
   contentOf,
@@ -95,6 +97,8 @@ export class KvClient {
   readonly #timeoutMs: number;
   /** Writes that were sent more than once, so that nodes may have two versions of them (docs/decisions/0012). */
   readonly #retried: RepeatedOperations;
+  /** By bucket. */
+  readonly #answers = new Recent<CallQueueParts["answers"]>();
 
   /** `timeoutMs` is the default time limit of a call. */
   constructor(sender: RequestSender, view: ClusterView, timeoutMs: number, keystream?: Keystream) {
@@ -116,6 +120,19 @@ export class KvClient {
     if (operationId !== undefined) return;
     const refusal = this.#sender.refusal({ timeoutMs, signal }, bucket);
     if (refusal !== undefined) throw refusal;
+  }
+
+  /** A queue for one piece of bulk work in the bucket. */
+  newQueue(bucket: string, { timeoutMs = this.#timeoutMs, signal }: CallLimits): CallQueue {
+    const answers = this.#answers.get(bucket) ?? {};
+    this.#answers.keep(bucket, answers);
+    return new CallQueue({
+      timeoutMs,
+      monotonicMs: () => this.#sender.monotonicMs,
+      pause: (ms, ofCall) => this.#sender.pause(ms, ofCall ?? signal),
+      movesUntilMs: () => this.#view.links.movesUntilMs,
+      answers,
+    });
   }
 
   /** Makes the reads of the key ask for this operation. If they find it, their context follows it. */
@@ -214,11 +231,14 @@ export class KvClient {
     const full = (key: Uint8Array): FullKey => new KeyInGroup(group, key);
     const contextFor = (key: Uint8Array, context: Uint8Array): Uint8Array | undefined =>
       options.monotonic ? undefined : this.contextInPage(bucket, full(key), context);
-    const page = await pageOf(body.value, contextFor, (key) =>
-      this.get(bucket, full(key), options),
-    );
+    let queue: CallQueue | undefined;
+    const get = (key: Uint8Array, limits: () => PageOptions): Promise<RawRead> => {
+      queue ??= this.newQueue(bucket, options);
+      return queue.run(() => this.get(bucket, full(key), limits()), READ);
+    };
+    const page = await pageOf(body.value, contextFor, (key) => get(key, () => options));
     if (written.length === 0) return page;
-    return withKeys(page, options, written, (key) => this.get(bucket, full(key), left()));
+    return withKeys(page, options, written, (key) => get(key, left));
   }
 
   /** The context for a key that a page has brought. Undefined if only a get can tell it: see `followingAll`. */

@@ -73,6 +73,11 @@ export class MemberLinks {
     return this.#usable;
   }
 
+  /** Until this time, bytes are on their way to some node or from it. */
+  get movesUntilMs(): number {
+    return Math.max(...Array.from(this.all, (link) => link.movesUntilMs));
+  }
+
   /** Whether the client has enough calls to fill frames. */
   get isBusy(): boolean {
     const { inFlightMax = LINK_LIMITS.inFlightMax } = this.#options.limits;

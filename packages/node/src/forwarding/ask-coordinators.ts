@@ -72,6 +72,8 @@ const COORDINATOR_SHARE = 0.9;
 const FAR_PATIENCE_MS = 500;
 /** It also gets round trips: one to the coordinator, and two for a linearizable round. */
 const FAR_TRIPS = 3;
+const LOOK_MS = 100;
+const TOO_SLOW = { type: "lost", reason: "no reply within its share of the time" } as const;
 
 /**
  * Asks one node after the other to coordinate a request, until one answers. A write may be sent again, because its
@@ -94,7 +96,6 @@ export async function askCoordinators<Kind extends RequestKind>(
   }: Candidates<Kind>,
 ): Promise<Attempts<Kind>> {
   const refusals: Failure[] = [];
-  // A second copy of a large value would burden links that may only be full. So it waits longer.
   const largeMs = "value" in request ? transferMs(request.value.length) : 0;
   const movesAfterMs = isRead(request) ? 0 : writeMovesAfterMs + largeMs;
   /** The attempt at a late node, as long as no other attempt is in doubt. */
@@ -107,7 +108,9 @@ export async function askCoordinators<Kind extends RequestKind>(
       ? Math.min(leftMs, FAR_PATIENCE_MS + FAR_TRIPS * peers.longestRoundTripMs)
       : 0;
     // Each node gets a share of the remaining time, so that one that hangs leaves time for the next.
-    const patienceMs = Math.max(leastMs, leftMs / (nodes.length + reservedShare));
+    const shareMs = Math.max(leastMs, leftMs / (nodes.length + reservedShare));
+    // A second copy of a large value would burden links that may only be full. So its node gets the time of all.
+    const patienceMs = largeMs > 0 ? Math.max(shareMs, leftMs / (1 + reservedShare)) : shareMs;
     if (patienceMs < 1) break;
     nodes = nodes.slice(1);
     const attempt = isInDoubt ? { ...request, retry: true } : request;
@@ -181,10 +184,28 @@ export async function askCoordinators<Kind extends RequestKind>(
       traceparent: span?.traceparent,
       isDeadline: true,
     };
-    const asked = await askPeer(peers, node, kind, sent, patienceMs, options);
+    const limitMs = isRead(request) ? target.deadlineMs - clock.monotonicMs() : patienceMs;
+    const asking = askPeer(peers, node, kind, sent, limitMs, options);
+    const asked = await (limitMs > patienceMs ? whileArriving(node, asking, patienceMs) : asking);
     if (asked.type === "answer") span?.end("ok");
     else span?.end(asked.type === "error" ? resultOf(asked.value) : asked.type, asked.reason);
     return "value" in asked ? asked.value : asked.type;
+  }
+
+  /** Waits for `patienceMs`, and then for as long as bytes of the node arrive. */
+  function whileArriving<T>(
+    node: NodeId,
+    asking: Promise<T>,
+    patienceMs: number,
+  ): Promise<T | typeof TOO_SLOW> {
+    return new Promise((resolve, reject) => {
+      const look = (): void => {
+        if (peers.lateness.isMoving(node)) timer = timers.after(LOOK_MS, look);
+        else resolve(TOO_SLOW);
+      };
+      let timer = timers.after(patienceMs, look);
+      asking.finally(() => timer.cancel()).then(resolve, reject);
+    });
   }
 }
 

@@ -63,6 +63,16 @@ export const ATTEMPT_MUTATIONS: readonly Mutation[] = [
     ),
   ),
   mutationShownBy(
+    links("that forwards it once"),
+    "thin links: a node forwards a large write again after its share of the time",
+    edit("node/forwarding/ask-coordinators.js", "largeMs > 0 ?", "false ?"),
+  ),
+  mutationShownBy(
+    links("that forwards it once"),
+    "thin links: a node forwards a read again while its answer arrives",
+    edit("node/forwarding/ask-coordinators.js", "peers.lateness.isMoving(node)", "false"),
+  ),
+  mutationShownBy(
     links("keeps to the near"),
     "distance: a client takes the open calls of a near node for a queue",
     edit("client/core/requests/cluster-view.js", "if (hasDistant)", "if (false)"),

@@ -83,6 +83,27 @@ test("a node that freezes while its large answer is arriving is passed", async (
   expect(nowMs() - beganMs).toBeLessThan(3_500);
 });
 
+test.each(["lww", "linearizable"] as const)(
+  "a large %s value crosses the thin link of a node that forwards it once",
+  async (mode) => {
+    scenario = await Scenario.begin({ nodes: 4, timeoutMs: 5_000, bucket: { mode } });
+    const { world, cluster } = scenario;
+    const { address } = scenario.machine(scenario.nodesOf("large")[3]!);
+    const storeOptions = { timeoutMs: 5_000, limits: {}, discover: false };
+    const app = { name: "app", world, cluster, random: world.random, address, storeOptions };
+    const { store } = await SdkProcess.start(app);
+    const bucket =
+      mode === "lww" ? files(store) : store.bucket("story", { mode, encoding: "bytes" });
+    const peers = cluster.nodes.map((node) => node.address).filter((each) => each !== address);
+    const routes = peers.flatMap((peer) => [[address, peer] as const, [peer, address] as const]);
+    const link = world.network.narrow(routes, 625_000, weigh);
+    await until<unknown>(bucket.put("large", new Uint8Array(MIB)));
+    expect(await until<unknown>(bucket.get("large"))).toMatchObject({ kind: "value" });
+    await scenario.run(3_000);
+    expect(link.carriedBytes / (2 * MIB)).toBeLessThan(1.1);
+  },
+);
+
 const THREE_SITES = {
   ...{ "app n1": 2, "app n2": 30, "app n3": 70 },
   ...{ "n1 n2": 30, "n1 n3": 70, "n2 n3": 50 },

@@ -56,7 +56,7 @@ export class LatencyEstimate {
   }
 
   /**
-   * Notes how long a call has taken, or was awaited in vain. A quick refusal does not count. Otherwise a peer that
+   * Notes how long a call has taken. A quick refusal does not count. Otherwise a peer that
    * refuses everything would look like the fastest of all.
    */
   noteCall(tookMs: number, isRefusal: boolean, monotonicMs: number): void {

@@ -329,8 +329,8 @@ export class Peers {
       // An urgent call waits for nothing else.
       if (result.type === "reply") latency.noteReply(result.latencyMs, urgent, endMs);
       if (isLongPoll) return read(result);
-      if (result.type === "lost") latency.noteCall(workMsOf(timeoutMs), false, endMs);
-      else if (result.type === "reply" && !call.isTransfer)
+      // A call without a reply shows a fault. As latency, it would delay the hedges that pass the peer.
+      if (result.type === "reply" && !call.isTransfer)
         latency.noteCall(result.latencyMs, isRefusal(result.reply), endMs);
       return read(result);
     });

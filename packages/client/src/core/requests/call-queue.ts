@@ -130,8 +130,9 @@ export class CallQueue {
       }
     } finally {
       this.#beginWaiting();
-      // Each call that ends wakes all that were refused, so that none waits for ever.
-      for (const wake of this.#refused.splice(0)) wake();
+      // One takes the place of this call, and one tries whether there is more room. The last call wakes all.
+      for (const wake of this.#refused.splice(0, this.#underWay > 0 ? 2 : this.#refused.length))
+        wake();
     }
   }
 

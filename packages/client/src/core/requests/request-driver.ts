@@ -160,6 +160,7 @@ export class RequestDriver {
       result.type === "reply" &&
       this.#bound !== undefined &&
       view.noticeDrop(this.#bucket, this.#bound.generation, result.reply);
+    if (verdict.type === "done") this.#targets.noteSuccess(link);
     if (verdict.type !== "again") return verdict;
     if (!isOutdated) this.#targets.noteRefusal(link, verdict, monotonicMs);
     const isRelayed = nodeId !== undefined && nodeId !== link.nodeId;

@@ -66,6 +66,8 @@ export class Targets implements Nodes<NodeLink> {
   #ranked: readonly NodeLink[] = [];
   #tried: NodeLink[] = [];
   #receiver: Receiver | undefined;
+  /** The nodes that could not serve the request, and until when they are to be asked last if another one can. */
+  #refusers: Map<NodeLink, number> | undefined;
   /** The end of the pause after a failure, or after a hedge for which there was no credit. */
   #notBeforeMs = 0;
   /** How the last attempt has failed. A retry is free if that has cost the nodes little. */
@@ -143,16 +145,27 @@ export class Targets implements Nodes<NodeLink> {
     return nodeId;
   }
 
-  /** Keeps the client's requests away from a node for as long as its refusal asks. */
+  /** Keeps the client's requests away from a full node for as long as its refusal asks. */
   noteRefusal(link: NodeLink, { code, avoidMs }: Again, monotonicMs: number): void {
     const { route, waitMs } = this.#request;
     const isAboutLink = route.reach !== "far" && (route.only ?? link.nodeId) === link.nodeId;
     if (avoidMs === 0 || !isAboutLink || (code === "OVERLOADED" && waitMs)) return;
     const untilMs = monotonicMs + this.#jittered(avoidMs);
+    if (code !== "OVERLOADED") {
+      this.#refusers ??= new Map();
+      this.#refusers.set(link, untilMs);
+      return;
+    }
     link.health.refusesUntil(untilMs);
-    if (code !== "OVERLOADED") return;
     link.fullUntilMs = Math.max(link.fullUntilMs, untilMs);
     this.#shared.pauseEndsMs.keep(route.bucket ?? "", Math.max(this.#pauseEndsMs, untilMs));
+  }
+
+  /** Only now is it known that the nodes which have refused the request were at fault, and not its replicas. */
+  noteSuccess(link: NodeLink): void {
+    if (this.#refusers === undefined) return;
+    for (const [refuser, untilMs] of this.#refusers)
+      if (refuser !== link) refuser.health.refusesUntil(untilMs);
   }
 
   /** Decides when the next attempt may follow one that has failed. */

@@ -39,10 +39,7 @@ export type Again = Extract<Verdict, { type: "again" }>;
 
 /** The pause before a node is asked again that could not reach enough replicas. */
 const UNAVAILABLE_WAIT_MS = 50;
-/**
- * For how long other nodes are asked before one that could not reach enough replicas. It refuses quickly, and they may
- * reach them.
- */
+/** For how long a node is asked last that could not reach enough replicas, although another one could. */
 const UNAVAILABLE_AVOID_MS = 1_000;
 /** For how long a node that starts or stops is asked last. */
 const NOT_READY_AVOID_MS = 250;

@@ -12,6 +12,7 @@ import { Doc } from "yjs";
 import { PATIENCE_MS } from "../support/eventually.ts";
 import { RealCluster } from "../support/real-cluster.ts";
 import { keyvCases } from "./keyv-cases.ts";
+import { overloadCases } from "./overload-cases.ts";
 import { sessionCases } from "./session-cases.ts";
 import { yjsCases } from "./yjs-cases.ts";
 
@@ -31,6 +32,8 @@ afterAll(() => {
 describe("Keyv", () => keyvCases(() => [store, cluster.addresses]));
 describe("express-session", () => sessionCases(() => [store, otherStore]));
 describe("Yjs", () => yjsCases(() => [store, otherStore, cluster.node("n1").address]));
+describe("in a store that takes few calls at once", () =>
+  overloadCases(() => [store, cluster.addresses]));
 
 test("each adapter names a wrong argument", () => {
   const promise = Promise.resolve(store) as never;

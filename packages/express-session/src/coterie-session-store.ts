@@ -8,7 +8,16 @@ import session, { type SessionData } from "express-session";
 interface Store {
   bucket(name: string, options: { merge: "lww"; encoding: "utf8"; regions: Regions }): Bucket;
   rawBucket(name: string): { readNumbers: Record<"n" | "r" | "rMin" | "w", number> | undefined };
+  /** An SDK before 0.8.0 lacks it. */
+  callQueue?(bucket: string, limits: Limits): Queue;
 }
+
+/** A call that is refused as `OVERLOADED` waits in it, until no call of the queue has succeeded for a time limit. */
+interface Queue {
+  run<T>(call: () => Promise<T>): Promise<T>;
+}
+
+type Limits = { timeoutMs?: number | undefined };
 
 interface Bucket {
   get(key: string, options: Strict): Promise<Read>;
@@ -44,7 +53,7 @@ type MarkedSession = SessionData & { cookie: { storedAs?: string } };
 /** A sloppy read could miss a logout. */
 const STRICT = { mode: "strict" } as const;
 const LOCAL = { ...STRICT, regions: "local" } as const;
-/** During a cut, a visitor with an unknown cookie waits this long at most. */
+/** During a cut, a visitor with an unknown cookie waits this long for an answer, and as long for room. */
 const EVERYWHERE = { ...STRICT, regions: "each", timeoutMs: 1_500 } as const;
 type Strict = typeof STRICT & { regions?: Regions; level?: "all" | "quorum" | undefined };
 
@@ -55,6 +64,10 @@ const DAY_MS = 86_400_000;
 /** The `store` for express-session. It never closes the store that it is given. */
 export class CoterieSessionStore extends session.Store {
   readonly #bucket: Bucket;
+  /** Each load gets its own queue, so that new requests fail during a long overload, and do not pile up. */
+  readonly #newQueue: (limits: Limits) => Queue;
+  /** All writes share a queue, so that a request that has begun is finished. */
+  readonly #writeQueue: Queue;
   readonly #definition: ReturnType<Store["rawBucket"]>;
   readonly #ttlMs: number;
   readonly #logoutRegions: Regions;
@@ -87,6 +100,8 @@ export class CoterieSessionStore extends session.Store {
       );
     }
     this.#bucket = store.bucket(bucket, { merge: "lww", encoding: "utf8", regions });
+    this.#newQueue = (limits) => store.callQueue?.(bucket, limits) ?? { run: (call) => call() };
+    this.#writeQueue = this.#newQueue({});
     this.#definition = store.rawBucket(bucket);
     this.#logoutRegions = regions ?? "each";
     this.#ttlMs = ttlMs;
@@ -145,8 +160,11 @@ export class CoterieSessionStore extends session.Store {
 
   async #load(id: string): Promise<SessionData | null> {
     await this.#writes.get(id);
-    const read = (options: Strict): Promise<[Read, Read]> =>
-      Promise.all([this.#bucket.get(LIVE + id, options), this.#bucket.get(DATA + id, options)]);
+    const read = (options: Strict & Limits): Promise<[Read, Read]> => {
+      const queue = this.#newQueue({ timeoutMs: options.timeoutMs });
+      const get = (key: string): Promise<Read> => queue.run(() => this.#bucket.get(key, options));
+      return Promise.all([get(LIVE + id), get(DATA + id)]);
+    };
     const here = await read(LOCAL);
     // The login may be on its way from another region. Express would begin a new session, and a logout would end that.
     const mayBeFar =
@@ -165,9 +183,10 @@ export class CoterieSessionStore extends session.Store {
     const text = JSON.stringify(data);
     await this.#inTurn(id, async () => {
       const isNew = data.cookie.storedAs !== id;
-      if (!isNew && !(await this.#bucket.touch(LIVE + id, options))) return;
-      await this.#bucket.put(DATA + id, text, options);
-      if (isNew) await this.#bucket.put(LIVE + id, "", options);
+      const queue = this.#writeQueue;
+      if (!isNew && !(await queue.run(() => this.#bucket.touch(LIVE + id, options)))) return;
+      await queue.run(() => this.#bucket.put(DATA + id, text, options));
+      if (isNew) await queue.run(() => this.#bucket.put(LIVE + id, "", options));
       data.cookie.storedAs = id;
     });
   }
@@ -175,7 +194,11 @@ export class CoterieSessionStore extends session.Store {
   async #extend(id: string, data: SessionData): Promise<void> {
     const options = { ...STRICT, ttlMs: this.#ttlOf(data) };
     if (options.ttlMs <= 0) return this.#end(id);
-    await Promise.all([LIVE, DATA].map((prefix) => this.#bucket.touch(prefix + id, options)));
+    await this.#writeBoth(id, (key) => this.#bucket.touch(key, options));
+  }
+
+  async #writeBoth(id: string, write: (key: string) => Promise<unknown>): Promise<void> {
+    await Promise.all([LIVE, DATA].map((prefix) => this.#writeQueue.run(() => write(prefix + id))));
   }
 
   /** The own region comes first, so that the session ends here even if another region is cut off. */
@@ -192,9 +215,9 @@ export class CoterieSessionStore extends session.Store {
 
   async #delete(id: string, options: Strict): Promise<Read["receipt"]> {
     // A delete wins over what this client has read, also if the clocks of the nodes differ.
-    const { receipt } = await this.#bucket.get(LIVE + id, options);
+    const { receipt } = await this.#writeQueue.run(() => this.#bucket.get(LIVE + id, options));
     const lasting = { ...options, level: this.#logoutLevel };
-    await Promise.all([LIVE, DATA].map((prefix) => this.#bucket.delete(prefix + id, lasting)));
+    await this.#writeBoth(id, (key) => this.#bucket.delete(key, lasting));
     return receipt;
   }
 

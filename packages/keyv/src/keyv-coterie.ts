@@ -1,7 +1,16 @@
 /** What the adapter needs of the SDK. It is a shape, so that the stores of `@coterie/client` and `coterie` both fit. */
 interface Store {
   bucket(name: string, options: { merge: "lww"; encoding: "utf8"; regions: Regions }): Bucket;
+  /** An SDK before 0.8.0 lacks it. */
+  callQueue?(bucket: string): Queue;
 }
+
+/** A call that is refused as `OVERLOADED` waits in it, until no call of the queue has succeeded for a time limit. */
+interface Queue {
+  run<T>(call: () => Promise<T>): Promise<T>;
+}
+
+type Write = () => Promise<unknown>;
 
 type Regions = KeyvCoterieOptions["regions"];
 
@@ -23,7 +32,7 @@ export interface KeyvCoterieOptions {
   readonly regions?: "local" | "each" | undefined;
 }
 
-/** Calls at the same time for a list of keys. A store refuses thousands as `OVERLOADED`. */
+/** Calls at the same time for a list of keys, so that a long list leaves room for other calls. */
 const BATCH_SIZE = 64;
 const SHARED =
   "one KeyvCoterie cannot keep the namespaces of several Keyv apart: give each Keyv a new KeyvCoterie(store)";
@@ -33,6 +42,12 @@ export class KeyvCoterie {
   /** Keyv 5 offers `iterator()` only if the dialect is one of seven that it knows. It uses it for nothing else. */
   readonly opts = { dialect: "etcd" };
   readonly #bucket: Bucket;
+  /** Each read or list of reads gets its own queue, so that reads do not pile up during a long overload. */
+  readonly #newQueue: () => Queue;
+  /** All writes share a queue, so that a burst of any size is stored. */
+  readonly #writeQueue: Queue;
+  /** For each key with running writes: their number, and the one that came last. */
+  readonly #writes = new Map<string, { count: number; last: Write }>();
   /** The last running delete of each key. A delete reads first, so later calls wait for it. It never rejects. */
   readonly #deletes = new Map<string, Promise<unknown>>();
   /** Empty unless several Keyv with different namespaces share this adapter. */
@@ -54,6 +69,8 @@ export class KeyvCoterie {
       );
     }
     this.#bucket = store.bucket(bucket, { merge: "lww", encoding: "utf8", regions });
+    this.#newQueue = () => store.callQueue?.(bucket) ?? { run: (call) => call() };
+    this.#writeQueue = this.#newQueue();
   }
 
   /** Each Keyv calls this once, which tells a second Keyv from a renamed one. The adapter emits no events. */
@@ -99,9 +116,13 @@ export class KeyvCoterie {
   }
 
   async get(key: string): Promise<string | undefined> {
+    return this.#read(key, this.#newQueue());
+  }
+
+  async #read(key: string, queue: Queue): Promise<string | undefined> {
     const stored = this.#storedKey(key);
     await this.#deletes.get(stored);
-    const read = await this.#bucket.get(stored, { regions: "local" });
+    const read = await queue.run(() => this.#bucket.get(stored, { regions: "local" }));
     return read.kind === "value" ? read.value : undefined;
   }
 
@@ -112,19 +133,34 @@ export class KeyvCoterie {
   async set(key: string, value: string, ttlMs?: number): Promise<boolean> {
     const stored = this.#storedKey(key);
     await this.#deletes.get(stored);
-    if (!ttlMs || ttlMs === Infinity) await this.#bucket.put(stored, value, {});
-    else if (ttlMs < 0) await this.#bucket.delete(stored);
-    else await this.#bucket.put(stored, value, { ttlMs: Math.ceil(ttlMs) });
+    await this.#write(stored, () => {
+      if (!ttlMs || ttlMs === Infinity) return this.#bucket.put(stored, value, {});
+      if (ttlMs < 0) return this.#bucket.delete(stored);
+      return this.#bucket.put(stored, value, { ttlMs: Math.ceil(ttlMs) });
+    });
     return true;
+  }
+
+  /** A write that has waited for room must not undo a later one. So each attempt sends the last write of the key. */
+  async #write(stored: string, write: Write): Promise<void> {
+    const running = this.#writes.get(stored) ?? { count: 0, last: write };
+    this.#writes.set(stored, running);
+    running.last = write;
+    running.count++;
+    try {
+      await this.#writeQueue.run(() => running.last());
+    } finally {
+      if (--running.count === 0) this.#writes.delete(stored);
+    }
   }
 
   /** Returns whether the key had a value. */
   async delete(key: string): Promise<boolean> {
     const stored = this.#storedKey(key);
-    const deleted = this.has(key).then(async (existed) => {
+    const deleted = this.#read(key, this.#writeQueue).then(async (value) => {
       // Also if the read has found nothing: another replica may have a value.
-      await this.#bucket.delete(stored);
-      return existed;
+      await this.#write(stored, () => this.#bucket.delete(stored));
+      return value !== undefined;
     });
     const ended = deleted.catch(() => {});
     this.#deletes.set(stored, ended);
@@ -134,11 +170,12 @@ export class KeyvCoterie {
   }
 
   async getMany(keys: readonly string[]): Promise<(string | undefined)[]> {
-    return inBatches(keys, (key) => this.get(key));
+    const queue = this.#newQueue();
+    return inBatches(keys, (key) => this.#read(key, queue));
   }
 
   async hasMany(keys: readonly string[]): Promise<boolean[]> {
-    return inBatches(keys, (key) => this.has(key));
+    return (await this.getMany(keys)).map((value) => value !== undefined);
   }
 
   async setMany(

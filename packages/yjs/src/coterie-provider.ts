@@ -16,6 +16,12 @@ import {
 /** What the provider needs of the SDK. It is a shape, so that the stores of `@coterie/client` and `coterie` fit. */
 interface Store {
   bucket(name: string, options: { encoding: "bytes"; regions: Regions }): Bucket;
+  /** An SDK before 0.8.0 lacks it. */
+  callQueue?(bucket: string): Queue;
+}
+
+interface Queue {
+  run<T>(call: () => Promise<T>): Promise<T>;
 }
 
 type Regions = CoterieProviderOptions["regions"];
@@ -58,10 +64,16 @@ const RETRY_MS = 1_000;
 const LOCAL = { regions: "local" } as const;
 /** Follows an update of a document whose deleted text must stay. Yjs does not read beyond the end of an update. */
 const HISTORY_MARK = Buffer.from("coterie:history");
+/**
+ * A sync that is refused as `OVERLOADED` waits as long as others in its queue succeed. So all providers of a store
+ * share one queue, and any number of them can close at once.
+ */
+const queues = new WeakMap<Store, Queue>();
 
 /** Loads a Yjs document, saves its changes and applies those of other editors, until `close`. */
 export class CoterieProvider {
   readonly #bucket: Bucket;
+  readonly #queue: Queue;
   readonly #name: string;
   readonly #doc: Doc;
   readonly #onError: (error: Error) => void;
@@ -99,6 +111,8 @@ export class CoterieProvider {
       );
     }
     this.#bucket = store.bucket(bucket, { encoding: "bytes", regions });
+    this.#queue = queues.get(store) ?? store.callQueue?.(bucket) ?? { run: (call) => call() };
+    queues.set(store, this.#queue);
     this.#name = name;
     this.#doc = doc;
     this.#onError = (error) => catching(() => onError(error), process.emitWarning);
@@ -172,7 +186,7 @@ export class CoterieProvider {
   async #syncWithRetries(): Promise<void> {
     for (let attempt = 1; ; attempt++) {
       try {
-        return await this.#loadAndSave();
+        return await this.#queue.run(() => this.#loadAndSave());
       } catch (error) {
         if (!(error as Failure).refusal?.byReplica || attempt === ATTEMPTS_MAX) throw error;
       }

@@ -174,8 +174,10 @@ export class BucketIndex<E, Query = IndexQuery, No extends string = never> {
     let after: Uint8Array | undefined;
     // The first page is small, for callers that stop early.
     let limit = LIMITS.usual;
+    const queue = this.#parts.newQueue(options);
+    const read = () => this.#page(selection, kvClient.timeLeft(options), after, limit, options);
     do {
-      const page = await this.#page(selection, kvClient.timeLeft(options), after, limit, options);
+      const page = await queue.run(read);
       for (const { key, read } of page.found) {
         kvClient.sender.throwIfEnded(options.signal);
         const showing = this.#maker.entryOf(read, namesOf(key), options);

@@ -172,11 +172,13 @@ interface Listing {
   received: number;
   /** Whether one of them served under another ring than the one by which it was chosen. */
   isMoving: boolean;
+  /** Set if one of the faults was only a lack of room. */
+  overload?: CoterieError;
 }
 
 /**
  * Returns all keys that R primaries of each partition list. If nodes and client know different rings, the run begins
- * again.
+ * again. If it has lacked room, it fails as `OVERLOADED`, so that its queue starts it again.
  */
 async function keysInRun(
   parts: ScanParts,
@@ -193,7 +195,7 @@ async function keysInRun(
     if (view.topology.epoch > topology.epoch) continue;
     const { lacking } = listed;
     if (!lacking.isMoving || waitMs >= left().timeoutMs)
-      throw tooFew(lacking, topology.buckets.get(parts.bucket), view.links);
+      throw lacking.overload ?? tooFew(lacking, topology.buckets.get(parts.bucket), view.links);
     await view.refreshAfter(waitMs);
   }
 }
@@ -317,6 +319,7 @@ async function listAt(
       if (!(error instanceof CoterieError && error.retryable)) throw error;
       if (givesWay) listing.passedOver.push(node);
       else listing.faults.push(`${node}: ${error.message}`);
+      if (!givesWay && error.code === "OVERLOADED") listing.overload = error;
       // The node may be down, so it is asked last.
       for (const { waiting } of givesWay ? [listing, ...left] : left) waiting.push(node);
       return;

@@ -97,6 +97,11 @@ export class Problem extends Error {
     this.#facts = { inDoubt: false, retryable: PASSING.includes(code), ...facts };
   }
 
+  /** The pause that a refusal has asked for, or 0. */
+  get retryAfterMs(): number {
+    return this.#facts.retryAfterMs ?? 0;
+  }
+
   get headers(): Record<string, string> {
     const { retryable, retryAfterMs, version, headers } = this.#facts;
     return {

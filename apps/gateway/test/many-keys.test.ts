@@ -1,4 +1,5 @@
-import { describe, expect, test } from "vitest";
+import { CoterieError } from "@coterie/client";
+import { describe, expect, test, vi } from "vitest";
 import { LIMITS } from "../src/limits.ts";
 import { JSON_BODY, twoGateways } from "./two-gateways.ts";
 
@@ -138,4 +139,23 @@ test("a clear that the cluster does not finish never says that nothing was delet
   const { json } = await alone.send("POST lww/clear?group=cut&timeout=300ms");
   world.cluster.heal();
   expect(json).toMatchObject({ code: "INCOMPLETE", inDoubt: true, retryable: true, deleted: 0 });
+});
+
+test.each([
+  ["PUT lww/keys/a", [1]],
+  ["POST lww/write", [{ put: "a", value: 1 }]],
+  ["POST lww/read", [{ key: "a" }]],
+])("%s passes on the pause that overloaded nodes ask for", async (line, body) => {
+  const store = await world.cluster.via(...world.cluster.nodes);
+  const bucket = store.rawBucket("lww");
+  const refusal = new CoterieError("OVERLOADED", "no room", { retryAfterMs: 2_500 });
+  vi.spyOn(bucket, "get").mockRejectedValue(refusal);
+  vi.spyOn(bucket, "put").mockRejectedValue(refusal);
+  vi.spyOn(store, "rawBucket").mockReturnValue(bucket);
+  const client = await world.start({ store });
+  expect(await client.send(`${line}?timeout=2s`, JSON_BODY, body)).toMatchObject({
+    status: 503,
+    headers: { "retry-after": "3" },
+    json: { code: "OVERLOADED", inDoubt: false, retryable: true },
+  });
 });

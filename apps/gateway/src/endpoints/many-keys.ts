@@ -186,6 +186,7 @@ export const writeMany = endpoint({
       throw new Problem(hasDoneNothing ? first.code : "INCOMPLETE", detail, {
         inDoubt: !hasDoneNothing,
         retryable,
+        retryAfterMs: Math.max(...failures.map((each) => each.retryAfterMs)),
         results,
       });
     });

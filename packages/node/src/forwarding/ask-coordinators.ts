@@ -67,13 +67,18 @@ interface Attempts<Kind extends RequestKind> {
 type Reply<Kind extends RequestKind> = AnswerOf<Kind> | Failure | "lost" | "notSent";
 
 /** Share of its time that another node gets. The rest is for its answer to come back. */
-const COORDINATOR_SHARE = 0.9;
+export const COORDINATOR_SHARE = 0.9;
 /** The least time for an attempt over long links. In equal shares of a short timeout, no attempt could succeed. */
 const FAR_PATIENCE_MS = 500;
 /** It also gets round trips: one to the coordinator, and two for a linearizable round. */
 const FAR_TRIPS = 3;
 const LOOK_MS = 100;
 const TOO_SLOW = { type: "lost", reason: "no reply within its share of the time" } as const;
+
+/** The time that an attempt over long links gets at least, of the time that is left. */
+export function leastPatienceMs(leftMs: number, roundTripMs: number): number {
+  return Math.min(leftMs, FAR_PATIENCE_MS + FAR_TRIPS * roundTripMs);
+}
 
 /**
  * Asks one node after the other to coordinate a request, until one answers. A write may be sent again, because its
@@ -104,9 +109,7 @@ export async function askCoordinators<Kind extends RequestKind>(
   while (nodes.length > 0) {
     const node = nodes[0]!;
     const leftMs = target.deadlineMs - clock.monotonicMs();
-    const leastMs = goesFar(node)
-      ? Math.min(leftMs, FAR_PATIENCE_MS + FAR_TRIPS * peers.longestRoundTripMs)
-      : 0;
+    const leastMs = goesFar(node) ? leastPatienceMs(leftMs, peers.longestRoundTripMs) : 0;
     // Each node gets a share of the remaining time, so that one that hangs leaves time for the next.
     const shareMs = Math.max(leastMs, leftMs / (nodes.length + reservedShare));
     // A second copy of a large value would burden links that may only be full. So its node gets the time of all.

@@ -30,6 +30,7 @@ import { bucketNameOf, bucketOfRow } from "../buckets/bucket-of-row.ts";
 import { askPeer } from "../cluster/ask-peer.ts";
 import { featureLevelOf } from "../cluster/feature-levels.ts";
 import type { CoreWith } from "../core/core.ts";
+import { COORDINATOR_SHARE, leastPatienceMs } from "../forwarding/ask-coordinators.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 import { receiptToWire } from "../wire/write-response.ts";
 import { coordinatorsOf, primariesOf } from "./key-coordinators.ts";
@@ -48,9 +49,6 @@ type Outcome = StepResult | ReadOutcome;
 const PATIENCE_MS = 1_000;
 const READ_PATIENCE_MS = 200;
 const TRIPS = 6;
-/** The least time for a coordinator, besides round trips, and the share of its time that is left for its answer. */
-const COORDINATOR_MS = 500;
-const COORDINATOR_SHARE = 0.9;
 const QUESTIONS = [
   "intend",
   "commit",
@@ -166,7 +164,7 @@ export class ClusterRegisters implements Registers {
     for (let nodes = coordinatorsOf(this.#parts, key); nodes.length > 0 && !this.#isClosed; ) {
       const leftMs = deadlineMs - clock.monotonicMs();
       if (leftMs < 1) break;
-      const leastMs = Math.min(leftMs, COORDINATOR_MS + (TRIPS / 2) * peers.longestRoundTripMs);
+      const leastMs = leastPatienceMs(leftMs, peers.longestRoundTripMs);
       const outcome = await (nodes[0] === self
         ? this.#coordinate(key, question, deadlineMs)
         : this.#forward(nodes, key, question, Math.max(leastMs, leftMs / nodes.length)));

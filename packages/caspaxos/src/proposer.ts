@@ -1,4 +1,5 @@
-import { assert, fraction, isNodeId, type NodeId } from "@coterie/core";
+import { assert, isNodeId, type NodeId } from "@coterie/core";
+import { backoffMs } from "@coterie/core/internal";
 import { type Ballot, compareBallots } from "./ballot.ts";
 import { type AcceptorSets, changeMembership, type Membership } from "./membership.ts";
 import type { Proposal, Reply, Request } from "./message.ts";
@@ -216,8 +217,8 @@ export class Proposer {
   #backOff(monotonicMs: number): ProposerEffect[] {
     const job = this.#leaveRound(this.#job!);
     const { random, backoffMinMs = 10, backoffMaxMs = 1000 } = this.#options;
-    const longestMs = Math.min(backoffMaxMs, backoffMinMs * 2 ** job.outvoted);
-    const untilMs = monotonicMs + longestMs * (0.5 + 0.5 * fraction(random));
+    const limits = { first: backoffMinMs, max: backoffMaxMs };
+    const untilMs = monotonicMs + backoffMs(limits, job.outvoted, random);
     this.#job = { ...job, outvoted: job.outvoted + 1, phase: { type: "backoff", untilMs } };
     return [];
   }

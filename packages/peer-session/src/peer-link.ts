@@ -1,6 +1,6 @@
 import type { Clock, Identity, Random, Timers } from "@coterie/core";
+import { Backoff } from "@coterie/core/internal";
 import { Alarm } from "./alarm.ts";
-import { Backoff } from "./backoff.ts";
 import { type CallResult, CallTable } from "./call-table.ts";
 import { Circuit, type CircuitLimits, type CircuitState } from "./circuit.ts";
 import { LINK_LIMITS, type LinkLimits, MOVING_MS, TIMEOUT_MS_MAX } from "./limits.ts";
@@ -163,7 +163,10 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
       whyWaiting: () => this.#whyWaiting(),
       onLate: options.onLate,
     });
-    this.#backoff = new Backoff(options.random, limits.backoffMs, limits.backoffMaxMs);
+    this.#backoff = new Backoff(
+      { first: limits.backoffMs, max: limits.backoffMaxMs },
+      options.random,
+    );
     this.#alarm = new Alarm(options.clock, options.timers, this.#onAlarm);
     this.#pulse = new Pulse(0, limits);
   }

@@ -1,12 +1,12 @@
-import { fraction, type NodeId } from "@coterie/core";
+import type { NodeId } from "@coterie/core";
+import { backoffMs } from "@coterie/core/internal";
 import type { Ports, Replicas } from "./replicas.ts";
 
 interface AgreementPorts extends Pick<Ports, "clock" | "timers" | "random"> {
   readonly replicas: Pick<Replicas, "agreeOnEpoch">;
 }
 
-const FIRST_WAIT_MS = 5;
-const LONGEST_WAIT_MS = 160;
+const WAIT_MS = { first: 5, max: 160 };
 
 /**
  * Makes this node and a node that refused a request agree on one ring. The first attempt of a request begins at once.
@@ -44,8 +44,6 @@ export class EpochAgreement {
 
   #nextWaitMs(): number {
     const attempt = this.#attempts++;
-    if (attempt === 0) return 0;
-    const ceilingMs = Math.min(LONGEST_WAIT_MS, FIRST_WAIT_MS * 2 ** (attempt - 1));
-    return ceilingMs * (0.5 + fraction(this.#ports.random) / 2);
+    return attempt === 0 ? 0 : backoffMs(WAIT_MS, attempt - 1, this.#ports.random);
   }
 }

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Command } from "@commander-js/extra-typings";
-import { nodesInWords } from "@coterie/core/internal";
+import { Backoff, nodesInWords } from "@coterie/core/internal";
 import type { IndexState } from "@coterie/wire/internal";
 import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
@@ -92,7 +92,8 @@ async function untilReady(
   let builtMs: number | undefined;
   let share = 0;
   try {
-    for (let pauseMs = PAUSE_MS.first; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS.max)) {
+    const backoff = new Backoff(PAUSE_MS);
+    for (;;) {
       const request = { name: bucket, withIndexStates: true };
       const { indexStates } = await new ClusterAdmin(options).ask("showBucket", request);
       const state = indexStates.find((each) => each.name === name);
@@ -105,7 +106,7 @@ async function untilReady(
       builtMs = state?.building.length ? undefined : (builtMs ?? performance.now());
       if (builtMs !== undefined && performance.now() - builtMs > options.timeoutMs)
         throw notReady(bucket, name, state);
-      await sleep(pauseMs);
+      await sleep(backoff.nextMs());
     }
   } finally {
     bar?.stop();

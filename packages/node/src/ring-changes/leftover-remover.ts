@@ -1,4 +1,5 @@
 import { inLanes, type NodeId, toHex } from "@coterie/core";
+import { backoffMs } from "@coterie/core/internal";
 import type { RingRecord, RingView } from "@coterie/hash-ring";
 import { ALL_REGIONS } from "@coterie/hash-ring/internal";
 import type { LeftoverReport } from "@coterie/rebalance";
@@ -15,10 +16,8 @@ export type LeftoverRemoverParts = ReadPartitionParts &
 
 /** Partitions that are handled in parallel if no client uses this node. Otherwise it is one at a time. */
 const LANES_IF_QUIET = 16;
-/** Time between two passes, while something is left or the ring is new. */
-const PASS_PAUSE_MS = 1_000;
-/** After a pass that deleted nothing, the next one waits twice as long, but not longer than this. */
-const PASS_PAUSE_MS_MAX = 8_000;
+/** Time between two passes, while something is left or the ring is new. It doubles after a pass that deleted nothing. */
+const PASS_PAUSE_MS = { first: 1_000, max: 8_000 };
 
 /**
  * Deletes *leftovers*: rows of partitions that this node has given up in a ring change. Before it deletes them, it
@@ -38,7 +37,8 @@ export class LeftoverRemover {
   #rechecks = 0;
   /** Number of partitions with leftovers after the last pass. */
   #partitionsWithLeftovers = 0;
-  #pauseMs = PASS_PAUSE_MS;
+  /** The passes in a row that have deleted nothing. */
+  #failedPasses = 0;
   /** Primaries that kept the last pass from deleting leftovers. A later ring has other primaries to try. */
   #obstacles = { epoch: 0, byNode: new Map<NodeId, Obstacle>() };
   /** The region in which this process was last an owner. */
@@ -49,7 +49,7 @@ export class LeftoverRemover {
     const { timers } = parts;
     this.loop = new PassLoop({
       timers,
-      pauseMs: () => this.#pauseMs,
+      pauseMs: () => backoffMs(PASS_PAUSE_MS, this.#failedPasses),
       pass: () => this.#pass(),
     });
   }
@@ -99,8 +99,8 @@ export class LeftoverRemover {
       return;
     }
     const rechecks = this.#rechecks;
-    const lastPauseMs = this.#pauseMs;
-    this.#pauseMs = PASS_PAUSE_MS;
+    const failedPasses = this.#failedPasses;
+    this.#failedPasses = 0;
     const obstacles = new Map<NodeId, Obstacle>();
     let remaining = 0;
     const lanes = (): number => (this.#parts.isQuiet() ? LANES_IF_QUIET : 1);
@@ -117,7 +117,7 @@ export class LeftoverRemover {
     if (isInterrupted()) return;
     // Back off if nothing was deleted, for example because a primary is down.
     if (remaining > 0 && remaining === this.#partitionsWithLeftovers)
-      this.#pauseMs = Math.min(2 * lastPauseMs, PASS_PAUSE_MS_MAX);
+      this.#failedPasses = failedPasses + 1;
     this.#partitionsWithLeftovers = remaining;
     this.#obstacles = { epoch, byNode: obstacles };
     if (remaining > 0 || rechecks !== this.#rechecks) return;

@@ -1,5 +1,6 @@
 import { findEmptyPartitions } from "@coterie/anti-entropy";
 import { inLanes, type NodeId, type RowKey, sleep } from "@coterie/core";
+import { backoffMs } from "@coterie/core/internal";
 import type { Bucket } from "@coterie/quorum";
 import type { QuorumRules, ScanDuty } from "@coterie/rebalance";
 import { type DutyReport, dutiesAround, reportedDuties } from "@coterie/rebalance/internal";
@@ -26,10 +27,8 @@ export interface PartitionCopierParts
   readonly linearizableCopier: Pick<LinearizableCopier, "copy">;
 }
 
-/** Time between two passes over the partitions to copy. */
-const PASS_PAUSE_MS = 500;
-/** After a pass that completed nothing, the next one waits twice as long, but not longer than this. */
-const PASS_PAUSE_MS_MAX = 4_000;
+/** Time between two passes over the partitions to copy. It doubles after a pass that completed nothing. */
+const PASS_PAUSE_MS = { first: 500, max: 4_000 };
 /** How often the copier asks for buckets that it has missed. That is rare, because new buckets are announced. */
 const BUCKETS_INTERVAL_MS = 5_000;
 /** Every node asks every other. So the interval grows with the cluster, and the work of a node does not. */
@@ -50,7 +49,8 @@ const PAGES_PER_POSITION = 8;
 export class PartitionCopier {
   readonly #parts: PartitionCopierParts;
   readonly loop: PassLoop;
-  #pauseMs = PASS_PAUSE_MS;
+  /** The passes in a row that have completed nothing. */
+  #failedPasses = 0;
   /** The epoch in which this node last asked the others for their buckets, and when. */
   #lastBucketExchange = { epoch: 0, atMs: 0 };
 
@@ -59,7 +59,7 @@ export class PartitionCopier {
     const { timers, onEvent } = parts;
     this.loop = new PassLoop({
       timers,
-      pauseMs: () => this.#pauseMs,
+      pauseMs: () => backoffMs(PASS_PAUSE_MS, this.#failedPasses),
       pass: () => this.#pass(),
       onStoreFailure: ({ message: detail }) =>
         onEvent({ type: "fault", doing: "copying partitions", detail }),
@@ -70,8 +70,8 @@ export class PartitionCopier {
   async #pass(): Promise<void> {
     const { cluster, copiedPartitions } = this.#parts;
     const { change } = cluster.ring.record;
-    const lastPauseMs = this.#pauseMs;
-    this.#pauseMs = PASS_PAUSE_MS;
+    const failedPasses = this.#failedPasses;
+    this.#failedPasses = 0;
     await copiedPartitions.begin(change?.id);
     copiedPartitions.obstacles.clear();
     copiedPartitions.recovering.clear();
@@ -87,7 +87,7 @@ export class PartitionCopier {
     });
     // Back off if nothing was completed. Otherwise a recovering source would be read again and again.
     const madeNoProgress = duties.length > 0 && this.#openDuties().length === duties.length;
-    this.#pauseMs = madeNoProgress ? Math.min(2 * lastPauseMs, PASS_PAUSE_MS_MAX) : PASS_PAUSE_MS;
+    if (madeNoProgress) this.#failedPasses = failedPasses + 1;
   }
 
   /**

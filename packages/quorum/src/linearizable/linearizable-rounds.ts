@@ -7,6 +7,7 @@ import {
   majorityOf,
 } from "@coterie/caspaxos/internal";
 import { fraction, type NodeId, sleep } from "@coterie/core";
+import { backoffMs } from "@coterie/core/internal";
 import type { EpochAgreement } from "../epoch-agreement.ts";
 import type { Receipt } from "../receipt.ts";
 import type { Ports } from "../replicas.ts";
@@ -62,8 +63,7 @@ const PHASE_MS = 1_000;
 /**
  * The pause after a round that missed its majority. Without it, two coordinators could outvote one another for ever.
  */
-const FIRST_PAUSE_MS = 5;
-const LONGEST_PAUSE_MS = 160;
+const PAUSE_MS = { first: 5, max: 160 };
 /** Approximate size of a remembered state without its value. */
 const STATE_BYTES = 512;
 
@@ -444,8 +444,7 @@ export class LinearizableRounds {
     // Whoever is outvoted again has a rival, and leaves it the time for a whole round.
     const hasRival = outvotedBy > 0 && this.#missedRounds > 0;
     const rivalMs = hasRival ? 2 * this.#travelMs(replicas.placement(this.#key)) : 0;
-    const ceilingMs =
-      rivalMs + Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS * 2 ** this.#missedRounds++);
+    const ceilingMs = rivalMs + backoffMs(PAUSE_MS, this.#missedRounds++);
     await sleep(timers, ceilingMs * fraction(random));
   }
 }

@@ -1,4 +1,5 @@
 import { bytesEqual, sleep } from "@coterie/core";
+import { Backoff } from "@coterie/core/internal";
 import type { LinearizableKey } from "../linearizable/linearizable-replicas.ts";
 import { isExpired, type LinearizableState } from "../linearizable/linearizable-state.ts";
 import type { ReadOutcome } from "../linearizable/pending-request.ts";
@@ -173,7 +174,8 @@ export class Intents {
     const beganMs = clock.monotonicMs();
     const untilMs =
       beganMs + Math.min(this.#patienceMs(attempt, rival), (deadlineMs - beganMs) / 2);
-    for (let pauseMs = PAUSE_MS.first; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS.max)) {
+    const backoff = new Backoff(PAUSE_MS);
+    for (;;) {
       const fate = await this.#fateOf(key, attempt, deadlineMs);
       if (fate.type !== "open") return fate;
       if (isVain?.()) return givenUp("another key of the transaction has failed");
@@ -181,7 +183,7 @@ export class Intents {
       const isOverdue = clock.monotonicMs() - beganMs >= LEADER_MS + earlierMsOf(attempt);
       if (isOverdue && registers.isLeaderLate?.(attempt))
         return this.close(key, attempt, deadlineMs);
-      await sleep(timers, pauseMs);
+      await sleep(timers, backoff.nextMs());
       // A leader that gives up before its commit only removes its intents.
       const read = await registers.read(key, deadlineMs);
       if (read.type === "failed") return read;

@@ -1,4 +1,5 @@
 import { below, bytesEqual } from "@coterie/core";
+import { Backoff } from "@coterie/core/internal";
 import { CoterieError } from "../coterie-error.ts";
 import type { KeyWithRead, RangePage } from "../ranges/group-range.ts";
 import type { RequestSender } from "../requests/request-sender.ts";
@@ -62,7 +63,7 @@ interface Watch<Options, State, Shown> {
 const WAIT_MS = { min: 20_000, max: 30_000 };
 /** The pause between reads that cannot wait. */
 const POLL_MS = 1_000;
-const FIRST_RETRY_MS = 50;
+const RETRY_MS = { first: 50, max: POLL_MS };
 
 /** Yields the present state, and then each new one. It asks only while its caller waits, so nothing queues up. */
 export async function* watch<Options extends WatchOptions, State, Shown>(
@@ -72,7 +73,7 @@ export async function* watch<Options extends WatchOptions, State, Shown>(
   const { signal, onRetry } = options;
   let last: State | undefined;
   let watched: Watched | undefined;
-  let retryMs = FIRST_RETRY_MS;
+  const backoff = new Backoff(RETRY_MS);
   const advance = async (): Promise<State | undefined> => {
     const waitMs = WAIT_MS.min + below(sender.random, WAIT_MS.max - WAIT_MS.min);
     const waiting = new WaitingSender(sender, waitMs, watched);
@@ -93,11 +94,11 @@ export async function* watch<Options extends WatchOptions, State, Shown>(
       if (signal?.aborted || state.code === "CLOSED") return;
       if (!state.retryable) throw state;
       onRetry?.(state);
+      const retryMs = backoff.nextMs();
       await sender.pause(retryMs / 2 + below(sender.random, retryMs), signal);
-      retryMs = Math.min(2 * retryMs, POLL_MS);
       continue;
     }
-    retryMs = FIRST_RETRY_MS;
+    backoff.reset();
     if (state !== undefined && (last === undefined || !subject.areSame(last, state))) {
       last = state;
       try {

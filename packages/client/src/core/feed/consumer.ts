@@ -1,6 +1,8 @@
 // A named consumer of a bucket's feed (docs/feed.md). Its lock lets one process run at a time, and the lock's token
 // fences its saved place. A place is saved after all before it is handled, so each change comes at least once.
+
 import { bytesEqual, fromHex, toHex } from "@coterie/core";
+import { backoffMs } from "@coterie/core/internal";
 import { BucketMode } from "@coterie/wire";
 import {
   type ConsumerTask,
@@ -523,5 +525,5 @@ function mayPass(error: unknown): boolean {
 }
 
 function pauseMs(failures: number): number {
-  return Math.min(PAUSE_MS.max, PAUSE_MS.first * 2 ** (failures - 1));
+  return backoffMs(PAUSE_MS, failures - 1);
 }

@@ -1,5 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { encodeUtf8, inLanes } from "@coterie/core";
+import { Backoff } from "@coterie/core/internal";
 import { BucketMode } from "@coterie/wire";
 import {
   type IndexMatch,
@@ -285,11 +286,9 @@ export class BucketIndex<E, Query = IndexQuery, No extends string = never> {
     goesOn: (builtShare: number, pauseMs: number) => boolean,
   ): Promise<QueryIndexResponse> {
     let builtShare: number | undefined;
-    for (
-      let pauseMs = BUILD_PAUSE_MS.first;
-      ;
-      pauseMs = Math.min(2 * pauseMs, BUILD_PAUSE_MS.max)
-    ) {
+    const backoff = new Backoff(BUILD_PAUSE_MS);
+    for (;;) {
+      const pauseMs = backoff.nextMs();
       try {
         return await ask();
       } catch (error) {

@@ -1,4 +1,5 @@
 import { type NodeId, sleep } from "@coterie/core";
+import { Backoff } from "@coterie/core/internal";
 import { BucketMode, type Bucket as WireBucket } from "@coterie/wire";
 import { CoterieError } from "../coterie-error.ts";
 import { CONCURRENCY, mapConcurrently } from "../map-concurrently.ts";
@@ -187,7 +188,9 @@ async function keysInRun(
 ): Promise<Listed[]> {
   const { kvClient, view } = parts;
   const left = kvClient.timeLeft(options);
-  for (let waitMs = RING_WAIT_MS.first; ; waitMs = Math.min(2 * waitMs, RING_WAIT_MS.max)) {
+  const backoff = new Backoff(RING_WAIT_MS);
+  for (;;) {
+    const waitMs = backoff.nextMs();
     const { topology } = view;
     const listed = await keysUnder(topology, parts, run, options);
     if (Array.isArray(listed)) return listed;

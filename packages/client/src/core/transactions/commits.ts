@@ -1,5 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { encodeUtf8, fraction, xxh64 } from "@coterie/core";
+import { backoffMs } from "@coterie/core/internal";
 import { BucketMode, Encoding } from "@coterie/wire";
 import {
   CommitKey_Action as Action,
@@ -145,7 +146,7 @@ export class Commits {
         if (error.inDoubt && isUnanswerable(conditions)) throw operation.stillUnknown(error);
         // Only a version that this client has chosen was outdated. No attempt with it ever commits.
         if (error.code !== "VERSION_MISMATCH" || error.mismatches!.length > 0) throw error;
-        const pauseMs = Math.min(OUTRUN_MS.first * 2 ** outruns, OUTRUN_MS.max);
+        const pauseMs = backoffMs(OUTRUN_MS, outruns);
         await sender.pause(pauseMs * fraction(sender.random), options.signal);
         if (left().timeoutMs <= neededMs) throw tooLate(error);
         repeated = undefined;

@@ -205,8 +205,8 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
   }
 
   /**
-   * Until this monotonic time, a frame counts as crossing a thin link, in either direction. Calls are slow then although
-   * the peer is well, and a second copy of one would only share that link.
+   * Until this monotonic time, a frame counts as crossing a thin link, in either direction. Calls are slow then
+   * although the peer is well, and a second copy of one would only share that link.
    */
   get movesUntilMs(): number {
     return this.#movedMs + MOVING_MS;

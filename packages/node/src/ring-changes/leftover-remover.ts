@@ -16,7 +16,7 @@ export type LeftoverRemoverParts = ReadPartitionParts &
 
 /** Partitions that are handled in parallel if no client uses this node. Otherwise it is one at a time. */
 const LANES_IF_QUIET = 16;
-/** Time between two passes, while something is left or the ring is new. It doubles after a pass that deleted nothing. */
+/** Time between two passes, while something is left or the ring is new. It doubles after a pass in vain. */
 const PASS_PAUSE_MS = { first: 1_000, max: 8_000 };
 
 /**

@@ -227,8 +227,8 @@ export class BucketIndex<E, Query = IndexQuery, No extends string = never> {
   }
 
   /**
-   * One answer of a node. It may be short or empty, and still have a `next`. With `ofGet`, each key that needs a get has
-   * these limits, and not what is left for the page.
+   * One answer of a node. It may be short or empty, and still have a `next`. With `ofGet`, each key that needs a get
+   * has these limits, and not what is left for the page.
    */
   async #page(
     selection: Selection,

@@ -146,9 +146,9 @@ export class ClusterView {
 
   /**
    * The members to which a call can go, the best first: the healthy ones, those that are avoided or have asked for a
-   * pause, the late ones, and those without a session. In each group, primaries come first, and of the healthy ones the near ones. If no primary is healthy,
-   * the first healthy owner will coordinate the request, so it is asked first. `inRingOrder`: ask that owner first in
-   * any case, so that all clients choose the same one.
+   * pause, the late ones, and those without a session. In each group, primaries come first, and of the healthy ones the
+   * near ones. If no primary is healthy, the first healthy owner will coordinate the request, so it is asked first.
+   * `inRingOrder`: ask that owner first in any case, so that all clients choose the same one.
    */
   candidates(route: Route, inRingOrder = false): NodeLink[] {
     const { preferenceList, token } = route;

@@ -117,7 +117,7 @@ export class NodeLink {
   #pingPauseMs = 0;
   /** Calls under way for which the node waits for another region. */
   readonly #farCalls = new Set<ClientCall>();
-  /** How many more calls may overtake others. The link would refuse further ones. Two places are for a probe and a ping. */
+  /** How many more calls may overtake others. The link has two further places, for a probe and a ping. */
   #urgentLeft: number;
   #greetedMs = 0;
   /** A turn begins when the node gets a call and has no other. */

@@ -267,7 +267,7 @@ export class Targets implements Nodes<NodeLink> {
     return this.#shared.pauseEndsMs.get(this.#request.route.bucket ?? "") ?? 0;
   }
 
-  /** Until when every node that can be reached has asked not to get requests. That holds for all calls of the bucket. */
+  /** Until when every node that can be reached has asked not to get requests of the bucket. */
   #fullUntilMs(monotonicMs: number): number {
     const endsMs = this.#ranked.filter(({ health }) => health.isUp).map((link) => link.fullUntilMs);
     const leftMs = endsMs.length === 0 ? 0 : Math.min(...endsMs) - monotonicMs;

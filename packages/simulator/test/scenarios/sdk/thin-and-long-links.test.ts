@@ -86,14 +86,16 @@ test("a node that freezes while its large answer is arriving is passed", async (
 test.each(["lww", "linearizable"] as const)(
   "a large %s value crosses the thin link of a node that forwards it once",
   async (mode) => {
-    scenario = await Scenario.begin({ nodes: 4, timeoutMs: 5_000, bucket: { mode } });
+    const otherKeys = new Map(mode === "lww" ? [] : [["large", mode]]);
+    const layout = { nodes: 4, timeoutMs: 5_000, otherKeys };
+    scenario = await Scenario.begin({ ...layout, bucket: { mode: "lww" } });
     const { world, cluster } = scenario;
     const { address } = scenario.machine(scenario.nodesOf("large")[3]!);
     const storeOptions = { timeoutMs: 5_000, limits: {}, discover: false };
     const app = { name: "app", world, cluster, random: world.random, address, storeOptions };
     const { store } = await SdkProcess.start(app);
     const bucket =
-      mode === "lww" ? files(store) : store.bucket("story", { mode, encoding: "bytes" });
+      mode === "lww" ? files(store) : store.bucket(mode, { mode, encoding: "bytes" });
     const peers = cluster.nodes.map((node) => node.address).filter((each) => each !== address);
     const routes = peers.flatMap((peer) => [[address, peer] as const, [peer, address] as const]);
     const link = world.network.narrow(routes, 625_000, weigh);

@@ -416,6 +416,8 @@ export class Store implements AsyncDisposable {
    * await Promise.all(uploads.map(putOne));
    */
   callQueue(bucket: string, options: CallLimits = {}): CallQueue {
+    if (typeof bucket !== "string")
+      throw new CoterieError("INVALID", "callQueue takes the name of a bucket");
     const limits = this.#gate.take("callQueue", options);
     checkCallOptions(limits);
     return this.#kvClient.newQueue(bucket, limits);

@@ -201,6 +201,15 @@ it("64 large values cross a long fast link within a dozen round trips", async ()
   expect(Math.max(putMs, getMs)).toBeLessThan(12 * ROUND_TRIP_MS);
 });
 
+it("a program paces its own calls with the queue of a bucket's name", async () => {
+  const { far } = await begin();
+  const [files, queue] = [filesOf(far), far.callQueue("files")];
+  const put = (key: string) =>
+    queue.run(() => files.put(key, new Uint8Array(LARGE)), { sentBytes: LARGE });
+  await fillingLink(COUNT * LARGE, Promise.all(keysOf(COUNT).map(put)));
+  expect(() => far.callQueue(files as never)).toThrow("the name of a bucket");
+});
+
 it("a listing that is left does not read what it had not begun", async () => {
   const { near, far } = await begin();
   await done(filesOf(near).putMany(entriesOf(keysOf(COUNT), LARGE)));

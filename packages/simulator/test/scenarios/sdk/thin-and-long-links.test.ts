@@ -94,8 +94,7 @@ test.each(["lww", "linearizable"] as const)(
     const storeOptions = { timeoutMs: 5_000, limits: {}, discover: false };
     const app = { name: "app", world, cluster, random: world.random, address, storeOptions };
     const { store } = await SdkProcess.start(app);
-    const bucket =
-      mode === "lww" ? files(store) : store.bucket(mode, { mode, encoding: "bytes" });
+    const bucket = mode === "lww" ? files(store) : store.bucket(mode, { mode, encoding: "bytes" });
     const peers = cluster.nodes.map((node) => node.address).filter((each) => each !== address);
     const routes = peers.flatMap((peer) => [[address, peer] as const, [peer, address] as const]);
     const link = world.network.narrow(routes, 625_000, weigh);

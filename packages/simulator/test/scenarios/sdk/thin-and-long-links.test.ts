@@ -10,6 +10,8 @@ let scenario: Scenario;
 afterEach(() => scenario.close());
 
 const until = <T>(work: Promise<T>) => scenario.world.until(work, 120_000);
+const succeeds = async (work: Promise<unknown>) =>
+  expect(await until(work.then(() => "done", String))).toBe("done");
 const nowMs = () => scenario.world.time.monotonicMs();
 const files = (store: Store) => store.bucket("story", { mode: "lww", encoding: "bytes" });
 const hostOf = (address: string): string => address.split("/")[0]!;
@@ -35,7 +37,7 @@ async function begin(roundTripsMs: Record<string, number>): Promise<Store> {
 async function overThinLink(direction: "up" | "down", work: () => Promise<unknown>) {
   const crosses = (from: string, to: string) => (direction === "up" ? from : to) === "app";
   const link = scenario.world.network.narrow(crosses, 625_000, weigh);
-  await until(work());
+  await succeeds(work());
   await scenario.run(3_000);
   return link.carriedBytes;
 }
@@ -98,8 +100,9 @@ test.each(["lww", "linearizable"] as const)(
     const peers = cluster.nodes.map((node) => node.address).filter((each) => each !== address);
     const routes = peers.flatMap((peer) => [[address, peer] as const, [peer, address] as const]);
     const link = world.network.narrow(routes, 625_000, weigh);
-    await until<unknown>(bucket.put("large", new Uint8Array(MIB)));
-    expect(await until<unknown>(bucket.get("large"))).toMatchObject({ kind: "value" });
+    await succeeds(bucket.put("large", new Uint8Array(MIB)));
+    const read = await until<unknown>(bucket.get("large").catch(String));
+    expect(read).toMatchObject({ kind: "value" });
     await scenario.run(3_000);
     expect(link.carriedBytes / (2 * MIB)).toBeLessThan(1.1);
   },

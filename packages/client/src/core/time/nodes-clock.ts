@@ -89,7 +89,8 @@ export class NodesClock implements ClusterTime {
 
   /**
    * The monotonic time from which on a write with this date may be sent again. The nodes then take each earlier copy
-   * for a late one. A date far in the future comes from a wrong clock of a node, and waiting does not help.
+   * for a late one. A date far in the future comes from a wrong clock. For it, the result is always a little ahead. So
+   * the first message of a call, which asks once, is sent, and a second one never.
    */
   repeatableAtMs(dateMs: number): number {
     const monotonicMs = this.#clock.monotonicMs();

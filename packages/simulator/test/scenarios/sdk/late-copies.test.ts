@@ -75,7 +75,8 @@ test.each(Object.keys(MISHAPS))("after %s, writes keep their order", async (mish
     await own.put(key, "own");
     await (i % 2 === 0 ? other.delete(key) : other.put(key, "later"));
   });
-  await until(Promise.all([...writes, own.put("first", "own")]));
+  const outcomes = await until(Promise.allSettled([...writes, own.put("first", "own")]));
+  expect(outcomes.filter(({ status }) => status === "rejected")).toEqual([]);
   frozen.resume();
   await scenario.run(500);
   const reads = await until(other.getMany(["first", ...KEYS], { level: "all" }));

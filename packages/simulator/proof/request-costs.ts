@@ -1,6 +1,6 @@
 // Counts what a request and an idle node cost, on virtual time. The arguments are numbers of nodes, beside three.
 import { Scenario } from "../src/scenario/scenario.ts";
-import { MESSAGE_MS, requestCosts } from "../test/many-nodes/request-costs.ts";
+import { requestCosts, SLOWDOWN } from "../test/many-nodes/request-costs.ts";
 
 /** Frames and commits for each request, against those among three nodes. */
 const GOAL = 1.3;
@@ -17,10 +17,10 @@ async function idleFrames(nodes: number): Promise<number> {
 }
 
 const sizes = process.argv.length > 2 ? process.argv.slice(2).map(Number) : [30];
-for (const [state, messageMs] of Object.entries(MESSAGE_MS)) {
-  const three = await requestCosts({ nodes: 3, rounds: 100, messageMs });
+for (const [state, slowdown] of Object.entries(SLOWDOWN)) {
+  const three = await requestCosts({ nodes: 3, rounds: 100, slowdown });
   for (const nodes of sizes) {
-    const many = await requestCosts({ nodes, rounds: 20, messageMs });
+    const many = await requestCosts({ nodes, rounds: 20, slowdown });
     for (const [operation, count] of [
       ["put", "frames"],
       ["put", "commits"],

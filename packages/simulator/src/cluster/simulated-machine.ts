@@ -25,6 +25,7 @@ import type { World } from "../world/world.ts";
 import type { ReplicaState } from "./final-state.ts";
 import { leafFaults } from "./leaf-faults.ts";
 import { logNodeEvent } from "./node-log.ts";
+import type { ProcessorSpeed } from "./processor.ts";
 import { refusing } from "./refusing-shard.ts";
 import type { ShardWatch } from "./shard-watch.ts";
 import { SimulatedDisk } from "./simulated-disk.ts";
@@ -81,6 +82,7 @@ export class SimulatedMachine {
   #beginning: Beginning;
   #listening: { close(): void }[] = [];
   #process: SimulatedProcess | undefined;
+  #speed: ProcessorSpeed | undefined;
   #mailbox: ShardMailbox | undefined;
   #node: StorageNode | undefined;
   /** Without power nothing answers. Without a process the machine refuses connections. */
@@ -119,6 +121,12 @@ export class SimulatedMachine {
   /** An operator changes the settings of its service. */
   beginWith(beginning: Beginning): void {
     this.#beginning = beginning;
+  }
+
+  /** From now on, work takes time, in the running process and in later ones. */
+  useProcessor(speed: ProcessorSpeed): void {
+    this.#speed = speed;
+    this.#process?.useProcessor(speed);
   }
 
   get clientAddress(): string {
@@ -163,6 +171,7 @@ export class SimulatedMachine {
       this.onSend?.(frame),
     );
     this.#process = process;
+    if (this.#speed !== undefined) process.useProcessor(this.#speed);
     try {
       await this.#start(process);
     } catch (error) {
@@ -188,7 +197,10 @@ export class SimulatedMachine {
     });
     const mailbox = new LocalMailbox(engine, {
       timers: process,
-      commitMs: () => this.disk.begin(random),
+      commitMs: () => {
+        process.chargeCommit();
+        return this.disk.begin(random);
+      },
       answerMs: () => fraction(random) / 4,
       scrubRows: 64,
     });

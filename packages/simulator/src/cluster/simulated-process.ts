@@ -1,5 +1,6 @@
 import type { Clock, Timer, Timers } from "@coterie/core";
 import type { Channel, ChannelEvents, Dialer, Listener } from "@coterie/peer-session";
+import { Processor, type ProcessorSpeed } from "./processor.ts";
 
 /** A machine's clock, which may be wrong and may run too fast or too slowly. */
 export class MachineClock {
@@ -62,12 +63,13 @@ export interface DeathMoment {
  * One process of a node, from its start to its crash. It gives the node the time and the network as that process sees
  * them. Once the process is dead, nothing reaches it and nothing leaves it: no timer fires, no frame arrives or goes
  * out, and no promise of its ports settles. While it is paused (SIGSTOP, a long garbage collection), everything waits,
- * and then comes at once.
+ * and then comes at once. Its work takes no time, unless it has a processor.
  */
 export class SimulatedProcess implements Clock, Timers {
   readonly #time: Clock & Timers;
   readonly #clock: MachineClock;
   readonly #onSend: ((frame: unknown) => void) | undefined;
+  #processor: Processor | undefined;
   #alive = true;
   #paused = false;
   #waiting: (() => void)[] = [];
@@ -88,6 +90,17 @@ export class SimulatedProcess implements Clock, Timers {
 
   get isPaused(): boolean {
     return this.#paused;
+  }
+
+  /** From now on, its frames and commits take time. */
+  useProcessor(speed: ProcessorSpeed): void {
+    this.#processor ??= new Processor(this.#time);
+    this.#processor.setSpeed(speed);
+    this.#processor.setPaused(this.#paused);
+  }
+
+  chargeCommit(): void {
+    this.#processor?.chargeCommit();
   }
 
   /** Ends the process for ever. */
@@ -113,11 +126,13 @@ export class SimulatedProcess implements Clock, Timers {
 
   pause(): void {
     this.#paused = true;
+    this.#processor?.setPaused(true);
   }
 
   /** Everything that waited happens now, in order. */
   resume(): void {
     this.#paused = false;
+    this.#processor?.setPaused(false);
     for (const callback of this.#waiting.splice(0))
       this.#time.endOfTurn(() => this.#call(callback));
   }
@@ -145,7 +160,8 @@ export class SimulatedProcess implements Clock, Timers {
   }
 
   endOfTurn(callback: () => void): void {
-    this.#time.endOfTurn(() => this.#call(callback));
+    if (this.#processor === undefined) this.#time.endOfTurn(() => this.#call(callback));
+    else this.#processor.endOfTurn(() => this.#run(callback));
   }
 
   dialer<Out, In>(inner: Dialer<Out, In>): Dialer<Out, In> {
@@ -162,7 +178,11 @@ export class SimulatedProcess implements Clock, Timers {
 
   #events<In>(events: ChannelEvents<In>): ChannelEvents<In> {
     return {
-      frame: (frame) => this.#call(() => events.frame(frame)),
+      frame: (frame) =>
+        this.#call(() => {
+          this.#processor?.chargeFrame(frame);
+          events.frame(frame);
+        }),
       receiving: () => this.#call(() => events.receiving?.()),
       closed: (reason) => this.#call(() => events.closed(reason)),
     };
@@ -173,6 +193,7 @@ export class SimulatedProcess implements Clock, Timers {
       send: (frame, written) => {
         if (!this.#alive) return;
         channel.send(frame, () => this.#call(written));
+        this.#processor?.chargeFrame(frame);
         this.#onSend?.(frame);
       },
       pause: () => channel.pause(),
@@ -186,7 +207,13 @@ export class SimulatedProcess implements Clock, Timers {
   #call(callback: () => void): void {
     if (!this.#alive) return;
     if (this.#paused) this.#waiting.push(callback);
-    else if (--this.#callsLeft > 0) callback();
+    else if (this.#processor === undefined) this.#run(callback);
+    else this.#processor.enqueue(() => this.#run(callback));
+  }
+
+  #run(callback: () => void): void {
+    if (!this.#alive) return;
+    if (--this.#callsLeft > 0) callback();
     else this.#lastCall(callback);
   }
 

@@ -1,5 +1,4 @@
 // Counts the frames and commits that a busy SDK causes for each request. They cost more than the requests themselves.
-import type { NodeId } from "@coterie/core";
 import { SdkProcess } from "../../src/clients/sdk-process.ts";
 import type { Message } from "../../src/recording/messages.ts";
 import { Scenario, type ScenarioOptions } from "../../src/scenario/scenario.ts";
@@ -16,25 +15,20 @@ export interface CostOptions extends ScenarioOptions {
   readonly nodes: number;
   /** How many requests each lane makes while they are counted. */
   readonly rounds: number;
-  /** How long a node's thread is busy with each message that it sends. A frame costs as much as five messages. */
-  readonly messageMs: number;
+  /** See `ProcessorSpeed`. */
+  readonly slowdown: number;
 }
 
 const LANES_PER_NODE = 64 / 3;
 const WARM_UP_ROUNDS = 4;
-const FRAME_MESSAGES = 5;
-/** About what a message takes on a core of its own, and on one that is shared with four other nodes. */
-export const MESSAGE_MS = { spare: 0.04, congested: 0.2 };
+/** A node with a core of its own, and one that shares its core with four other nodes. */
+export const SLOWDOWN = { spare: 1, congested: 5 };
 
 export async function requestCosts(options: CostOptions): Promise<Record<"put" | "get", Costs>> {
-  const { rounds, messageMs, ...layout } = options;
+  const { rounds, slowdown, ...layout } = options;
   const frames = new Set<object>();
   let commits = 0;
-  let occupy: ((node: NodeId, ms: number) => void) | undefined;
-  const onMessage = ({ from, carrier }: Message): void => {
-    if (from !== "app") occupy?.(from, messageMs * (frames.has(carrier) ? 1 : 1 + FRAME_MESSAGES));
-    frames.add(carrier);
-  };
+  const onMessage = ({ carrier }: Message): void => void frames.add(carrier);
   const bucket = { mode: "lww" } as const;
   const scenario = await Scenario.begin({ partitions: 256, bucket, onMessage, ...layout });
   const { world, cluster } = scenario;
@@ -45,7 +39,7 @@ export async function requestCosts(options: CostOptions): Promise<Record<"put" |
       return begin(random);
     };
   }
-  occupy = busyThreads(scenario);
+  for (const node of cluster.nodes) node.useProcessor({ slowdown });
   const storeOptions = { timeoutMs: 5_000 };
   const app = { name: "app", world, cluster, random: world.random, storeOptions };
   const story = (await SdkProcess.start(app)).store.bucket<number>("story", { merge: "lww" });
@@ -77,19 +71,4 @@ export async function requestCosts(options: CostOptions): Promise<Record<"put" |
   } finally {
     scenario.close();
   }
-}
-
-/** Returns a function that keeps a node busy after its present turn. What arrives meanwhile is handled in one turn. */
-function busyThreads(scenario: Scenario): (node: NodeId, ms: number) => void {
-  const { time } = scenario.world;
-  const owedMs = new Map<NodeId, number>();
-  const work = (node: NodeId): void => {
-    scenario.machine(node).pause();
-    time.after(owedMs.get(node)!, () => scenario.machine(node).resume());
-    owedMs.delete(node);
-  };
-  return (node, ms) => {
-    if (!owedMs.has(node)) time.after(0.001, () => work(node));
-    owedMs.set(node, (owedMs.get(node) ?? 0) + ms);
-  };
 }

@@ -3,7 +3,7 @@ import type { NodeId } from "@coterie/core";
 import { expect, it } from "vitest";
 import { SdkProcess } from "../../../src/clients/sdk-process.ts";
 import { Scenario } from "../../../src/scenario/scenario.ts";
-import { MESSAGE_MS, requestCosts } from "../../many-nodes/request-costs.ts";
+import { requestCosts, SLOWDOWN } from "../../many-nodes/request-costs.ts";
 
 interface Load {
   readonly lanes: number;
@@ -72,12 +72,12 @@ it("all puts succeed if a node of each cell crashes during its turn", async () =
   expect(all.length).toBeGreaterThan(96 * 6);
 });
 
-it("nine congested nodes share frames and commits among the requests of a cell", async () => {
-  // The load is short, so the ratios vary with the seed: from 1.3 to 1.7 for puts, and from 2.3 to 2.7 for gets.
-  const load = { seed: 5, rounds: 10, messageMs: MESSAGE_MS.congested };
+it("nine congested nodes need about as few frames and commits for a request as three", async () => {
+  // The load is short, so the ratio for gets varies from 1.3 to 2.2 with the seed.
+  const load = { seed: 5, rounds: 10, slowdown: SLOWDOWN.congested };
   const three = await requestCosts({ nodes: 3, ...load });
   const nine = await requestCosts({ nodes: 9, ...load });
-  expect(nine.put.frames / three.put.frames).toBeLessThan(2);
-  expect(nine.put.commits / three.put.commits).toBeLessThan(2);
-  expect(nine.get.frames / three.get.frames).toBeLessThan(3);
+  expect(nine.put.frames / three.put.frames).toBeLessThan(1.6);
+  expect(nine.put.commits / three.put.commits).toBeLessThan(1.6);
+  expect(nine.get.frames / three.get.frames).toBeLessThan(1.6);
 });

@@ -26,8 +26,8 @@ import { refusedWrite } from "./shard.ts";
 
 export interface LocalMailboxOptions {
   readonly timers: Timers;
-  /** Time between staging a batch and its commit, in milliseconds. Called for each batch. Default 0. */
-  readonly commitMs?: () => number;
+  /** Milliseconds between staging a batch and its commit. Called with the size of each batch. Default 0. */
+  readonly commitMs?: (writes: number) => number;
   /**
    * Time between a commit and its answer, in milliseconds. A crash in this time leaves a write that is durable but not
    * acknowledged. Default 0.
@@ -51,7 +51,7 @@ interface QueuedWrite {
 export class LocalMailbox extends NamedQuestions implements WatchableMailbox {
   readonly #engine: ShardEngine;
   readonly #timers: Timers;
-  readonly #commitMs: () => number;
+  readonly #commitMs: (writes: number) => number;
   readonly #answerMs: () => number;
   #looks: (() => void)[] = [];
   #writes: QueuedWrite[] = [];
@@ -179,7 +179,7 @@ export class LocalMailbox extends NamedQuestions implements WatchableMailbox {
         committed({ type: "failed", kind: "refused", detail: result.detail });
       }
     }
-    this.#timers.after(this.#commitMs(), () => this.#commit(committing));
+    this.#timers.after(this.#commitMs(writes.length), () => this.#commit(committing));
   }
 
   #commit(committing: QueuedWrite["committed"][]): void {

@@ -11,10 +11,10 @@ import {
 } from "@coterie/wire";
 
 /**
- * The CPU time of a real node, in milliseconds. A frame, its messages and its bytes cost this much at each end.
+ * The CPU time of all threads of a real node, in ms. A frame, its messages and its bytes cost this much at each end.
  * docs/internals/simulation.md describes the measurement.
  */
-const COST_MS = { frame: 0.1, message: 0.02, kibibyte: 0.005, commit: 0.3 };
+const COST_MS = { frame: 0.08, message: 0.022, kibibyte: 0.005, commit: 1.3, write: 0.04 };
 /** A process that has just started needs this many times as long, because its code is not optimised yet. */
 const COLD_SLOWDOWN = 5;
 
@@ -84,8 +84,8 @@ export class Processor {
     this.#charge(costMs);
   }
 
-  chargeCommit(): void {
-    this.#charge(COST_MS.commit);
+  chargeCommit(writes: number): void {
+    this.#charge(COST_MS.commit + writes * COST_MS.write);
   }
 
   #charge(costMs: number): void {

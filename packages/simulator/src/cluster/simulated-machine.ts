@@ -197,8 +197,8 @@ export class SimulatedMachine {
     });
     const mailbox = new LocalMailbox(engine, {
       timers: process,
-      commitMs: () => {
-        process.chargeCommit();
+      commitMs: (writes) => {
+        process.chargeCommit(writes);
         return this.disk.begin(random);
       },
       answerMs: () => fraction(random) / 4,

@@ -99,8 +99,8 @@ export class SimulatedProcess implements Clock, Timers {
     this.#processor.setPaused(this.#paused);
   }
 
-  chargeCommit(): void {
-    this.#processor?.chargeCommit();
+  chargeCommit(writes: number): void {
+    this.#processor?.chargeCommit(writes);
   }
 
   /** Ends the process for ever. */

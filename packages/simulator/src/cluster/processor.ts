@@ -14,7 +14,7 @@ import {
  * The CPU time of all threads of a real node, in ms. A frame, its messages and its bytes cost this much at each end.
  * docs/internals/simulation.md describes the measurement.
  */
-const COST_MS = { frame: 0.08, message: 0.022, kibibyte: 0.005, commit: 1.3, write: 0.04 };
+const COST_MS = { frame: 0.08, message: 0.022, kibibyte: 0.015, commit: 1.3, write: 0.04 };
 /** A process that has just started needs this many times as long, because its code is not optimised yet. */
 const COLD_SLOWDOWN = 5;
 

@@ -18,6 +18,8 @@ export interface SdkProcessOptions {
   readonly errorMs?: number;
   /** How many calls each of its sessions carries at once. */
   readonly inFlightMax?: number;
+  /** The SDK never hears how many calls the nodes allow it, like a released SDK. */
+  readonly ignoresWindow?: boolean;
   readonly ports?: Pick<StorePorts, "asyncStorage" | "tableSize">;
   readonly storeOptions?: ConstructorParameters<typeof Store>[2];
   /** Sees each reply of a node, also those that the SDK hides from its caller. */
@@ -57,7 +59,9 @@ export class SdkProcess {
           receiving: () => events.receiving?.(),
           frame: (frame) => {
             for (const { body } of frame.responses) options.onReply?.(to, body);
-            events.frame(frame);
+            events.frame(
+              options.ignoresWindow ? Object.assign(frame, { window: undefined }) : frame,
+            );
           },
         }),
     };

@@ -1,6 +1,7 @@
 import { backup } from "./backup/backup.ts";
 import { bookmarks } from "./bookmark-users.ts";
 import { cells } from "./cell-clients.ts";
+import { crowds } from "./crowds/crowds.ts";
 import { feed } from "./feed/feed-load.ts";
 import { consumers } from "./feed/named-consumers.ts";
 import { indexes } from "./indexes/indexes.ts";
@@ -37,6 +38,7 @@ export const WORKLOADS = {
   consumers,
   lateCopies,
   largeValues,
+  crowds,
 } as const;
 
 type Workloads = typeof WORKLOADS;

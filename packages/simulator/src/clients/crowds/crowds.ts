@@ -1,0 +1,169 @@
+import { CoterieError, type Store } from "@coterie/client/core";
+import { below, pick } from "@coterie/core";
+import type { ProcessorSpeed } from "../../cluster/processor.ts";
+import type { Harness } from "../harness.ts";
+import { orError } from "../single-writes.ts";
+import type { OptionalWorkload } from "../workload.ts";
+import { type CallMix, Crowd } from "./crowd.ts";
+
+const MODES = ["lww", "linearizable"] as const;
+type Mode = (typeof MODES)[number];
+
+const CLIENTS = [4, 8, 16];
+const TIMEOUT_MS = 2_000;
+/** Among faults, the nodes stay fast enough for the other clients. */
+const SLOWDOWNS_AMONG_FAULTS = [1, 3];
+const BURSTS_MAX = 4;
+const BURST_CALLS_MAX = 100;
+const PAUSE_MS_MAX = 1_000;
+/** The nodes are then so slow that a few thousand calls overload them for long enough. */
+const SLOWDOWN_IN_OVERLOAD = { lww: 20, linearizable: 10 };
+const WARM_UP_MS = 2_000;
+/** As a multiple of the capacity. */
+const LOAD = 2;
+const ONSETS = ["plain", "burst", "pause", "cold start"] as const;
+const OVERLOAD_SECONDS = 5;
+/** The successes are counted from this second on, when the onset is over. */
+const COUNTED_FROM_SECOND = 3;
+/** These limits tell a collapse from noise. The proof `crowds` has the goals, which are stricter. */
+const SHARE_OF_CAPACITY_MIN = 0.5;
+const SHARE_IN_DOUBT_MAX = 0.02;
+/** The nodes finish what is left of the overload in this time. */
+const REST_MS = 2 * TIMEOUT_MS;
+
+/**
+ * The nodes have processors, and a crowd writes keys, each of them once. Among the faults, it sends bursts, and all
+ * nodes pause or turn cold. When all has healed, it asks for more than the nodes can do, which must not make them
+ * collapse. In the end, no write that has failed is stored.
+ */
+export const crowds: OptionalWorkload = {
+  help: "give the nodes processors, and overload them with a crowd of clients",
+  stream: 137 * 2 ** 46,
+  endsWithFaults: true,
+  isJudgedLate: true,
+  async begin(harness, { options }) {
+    const { world, cluster, random } = harness;
+    // Without a finalized upgrade there is no linearizable bucket.
+    const writes = new UniqueWrites(harness, options.upgrades ? "lww" : pick(random, MODES));
+    await harness.createBucket("crowd", writes.mode);
+    const crowd = await Crowd.start({
+      name: "crowd",
+      world,
+      cluster,
+      random,
+      clients: pick(random, CLIENTS),
+      region: world.geography.regions[0],
+      storeOptions: { timeoutMs: TIMEOUT_MS },
+    });
+    harness.own(crowd);
+    harness.run(burstAmongFaults(harness, crowd, writes.mix));
+    return {
+      async judge() {
+        await harness.until(overload(harness, crowd, writes));
+        await harness.until(writes.judge(crowd.stores[0]!));
+      },
+    };
+  },
+};
+
+function setSpeed({ cluster }: Harness, speed: ProcessorSpeed): void {
+  for (const node of cluster.nodes) node.useProcessor(speed);
+}
+
+async function burstAmongFaults(harness: Harness, crowd: Crowd, mix: CallMix): Promise<void> {
+  const { world, random } = harness;
+  const slowdown = pick(random, SLOWDOWNS_AMONG_FAULTS);
+  setSpeed(harness, { slowdown });
+  for (let i = 0; i < BURSTS_MAX && !harness.isOver; i++) {
+    await world.sleep(below(random, 2_000));
+    const onset = pick(random, ONSETS);
+    world.log.add(harness.name, `sends a burst, with the onset ${onset}`);
+    if (onset === "cold start") setSpeed(harness, { slowdown, warmUpMs: WARM_UP_MS });
+    const burst = crowd.burst(mix, 1 + below(random, BURST_CALLS_MAX));
+    await world.sleep(below(random, 50));
+    if (onset === "pause") await crowd.pauseNodes(below(random, PAUSE_MS_MAX));
+    await burst;
+  }
+}
+
+/** No fault is active, so load is the only possible reason for a failure. */
+async function overload(
+  harness: Harness,
+  crowd: Crowd,
+  { mix, mode }: UniqueWrites,
+): Promise<void> {
+  const { world, random } = harness;
+  const slowdown = SLOWDOWN_IN_OVERLOAD[mode];
+  setSpeed(harness, { slowdown });
+  const capacity = await crowd.measureCapacity(mix, 1);
+  const onset = pick(random, ONSETS);
+  const story = `${crowd.stores.length} clients ask for ${LOAD} times the capacity of ${Math.round(capacity)} ${mode} puts a second (onset: ${onset})`;
+  world.log.add(harness.name, story);
+  if (onset === "cold start") setSpeed(harness, { slowdown, warmUpMs: WARM_UP_MS });
+  if (onset === "burst") void crowd.burst(mix, Math.round(LOAD * capacity));
+  if (onset === "pause") void crowd.pauseNodes(below(random, PAUSE_MS_MAX));
+  const outcomes = await crowd.openLoop(mix, LOAD * capacity, OVERLOAD_SECONDS);
+  await crowd.drain();
+  const rate = outcomes.successRate(COUNTED_FROM_SECOND);
+  const { successesBySecond, failures, shareInDoubt } = outcomes;
+  world.log.add(harness.name, `successes in each second: ${successesBySecond.join(" ")}`);
+  if (rate <= SHARE_OF_CAPACITY_MIN * capacity)
+    harness.blame("collapse", undefined, `${story}, and in the end ${Math.round(rate)} succeed`);
+  if (shareInDoubt > SHARE_IN_DOUBT_MAX) {
+    const doubts = `${failures["IN_DOUBT"]} of ${outcomes.calls} end in doubt`;
+    harness.blame("collapse", undefined, `${story}, and ${doubts}`);
+  }
+  setSpeed(harness, { slowdown: 0 });
+  await world.sleep(REST_MS);
+}
+
+/** Puts of keys that no other call writes. So a key that exists shows that its put has taken effect. */
+class UniqueWrites {
+  readonly mode: Mode;
+  readonly mix: CallMix = [{ isWrite: true, make: (store) => this.#put(store) }];
+  readonly #harness: Harness;
+  /** The errors of the puts that have failed without doubt, by key. */
+  readonly #failed = new Map<string, string>();
+  #keys = 0;
+
+  constructor(harness: Harness, mode: Mode) {
+    this.#harness = harness;
+    this.mode = mode;
+  }
+
+  async judge(store: Store): Promise<void> {
+    const list = async (): Promise<string[]> => {
+      const keys: string[] = [];
+      const everywhere = this.mode === "lww" ? { strict: true, r: 3 } : {};
+      for await (const { key } of store.rawBucket("crowd").keys(everywhere)) keys.push(key);
+      return keys;
+    };
+    const attempt = () => orError(list()).then((keys) => !(keys instanceof CoterieError) && keys);
+    const keys = await this.#harness.insist(
+      undefined,
+      "the crowd's keys cannot be listed",
+      attempt,
+    );
+    for (const key of keys ?? []) {
+      const error = this.#failed.get(key);
+      this.#harness.blame(
+        "failed writes",
+        key,
+        error && `it is stored, but its put failed: ${error}`,
+      );
+    }
+  }
+
+  async #put(store: Store): Promise<void> {
+    const key = `crowd${++this.#keys}`;
+    const bucket =
+      this.mode === "lww"
+        ? store.bucket<number>("crowd", { mode: "lww" })
+        : store.bucket<number>("crowd", { mode: "linearizable" });
+    const result = await orError<unknown>(bucket.put(key, 1));
+    if (!(result instanceof CoterieError)) return this.#harness.count("crowd put", "ok");
+    this.#harness.count("crowd put", result.inDoubt ? "inDoubt" : "failed");
+    if (!result.inDoubt) this.#failed.set(key, result.message);
+    throw result;
+  }
+}

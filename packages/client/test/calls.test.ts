@@ -293,43 +293,23 @@ test("after close no timer is set and every call is refused", async () => {
   expect(cluster.time.nextMs).toBe(Number.POSITIVE_INFINITY);
 });
 
-test("a client that is asked for more than the cluster does refuses at once what would be answered too late", async () => {
-  const narrow = new ScriptedCluster({ limits: { inFlightMax: 4 } });
+test("a client that has too many calls refuses the next one before it has made anything for it", async () => {
+  const narrow = new ScriptedCluster({ callsMax: 4 });
   await narrow.open();
-  const slow: Script = (call) =>
-    new Promise((resolve) => {
-      narrow.time.after(20, () => resolve(obey(call)));
-    });
-  for (const id of ["a", "b", "c"]) narrow.scripts.set(id, slow);
-  const bucket = narrow.store.bucket("notes");
-  const burst = () =>
-    Promise.all(Array.from({ length: 600 }, (_, i) => bucket.get(`k${i}`, { timeoutMs: 10_000 })));
-  // Twelve in 20 ms: from then on it is known that 600 take a second.
-  await narrow.outcome(burst());
-  const busy = burst();
-  const { result, tookMs } = await narrow.outcome(bucket.get("k", { timeoutMs: 1_000 }));
+  const bucket = narrow.store.bucket<object>("notes");
+  await narrow.outcome(bucket.get("k"));
+  for (const id of ["a", "b", "c"]) narrow.scripts.set(id, hang);
+  const busy = Promise.allSettled(Array.from({ length: 4 }, (_, i) => bucket.get(`k${i}`)));
+  await narrow.time.run(1);
+  let encoded = 0;
+  const value = { toJSON: () => ++encoded };
+  const { result, tookMs } = await narrow.outcome(bucket.put("k", value, "unseen"));
   expect(result).toMatchObject({ code: "OVERLOADED", retryAfterMs: 100 });
-  expect(tookMs).toBeLessThanOrEqual(1);
+  expect([tookMs, encoded]).toEqual([0, 0]);
   // There are thousands of them a second, and stacks would take longer than all else.
   expect((result as Error).stack).not.toMatch(/^ +at /m);
-  // Nothing was made for it before, either.
-  let encoded = 0;
-  const value = {
-    toJSON: () => {
-      encoded++;
-      return 1;
-    },
-  };
-  const put = narrow.store.bucket<object>("notes").put("k", value, "unseen", { timeoutMs: 1_000 });
-  expect((await narrow.outcome(put)).result).toMatchObject({ code: "OVERLOADED" });
-  expect(encoded).toBe(0);
-  const patient = await narrow.outcome(bucket.get("k", { timeoutMs: 10_000 }));
-  expect(patient.result).toMatchObject({ kind: "absent" });
-  await narrow.outcome(busy);
-  const later = await narrow.outcome(bucket.get("k", { timeoutMs: 1_000 }));
-  expect(later.result).toMatchObject({ kind: "absent" });
-  for (const id of ["a", "b", "c"]) narrow.stop(id);
   narrow.store.close();
+  await busy;
 });
 
 describe("a write that is sent to one node at a time", () => {

@@ -47,6 +47,8 @@ export class ScriptedCluster {
   /** Nodes that forbid new sessions. */
   readonly forbidding = new Set<string>();
   partitions = 8;
+  /** What the nodes tell the client. Set it before `open`. */
+  window: number | undefined;
   readonly store: Store;
   readonly #listeners = new Map<string, { close(): void }>();
 
@@ -74,6 +76,7 @@ export class ScriptedCluster {
             protocolVersion: PROTOCOL_VERSION,
             nodeId: id,
             epoch: this.epoch,
+            knowsWindow: this.window !== undefined,
             ...(this.forbidding.has(id) && {
               refused: { code: Error_Code.FORBIDDEN, message: "it is revoked" },
             }),
@@ -85,6 +88,7 @@ export class ScriptedCluster {
           body: await this.#answer(id, call),
           epoch: this.behind.has(id) ? this.epoch - 1 : this.epoch,
         }),
+      window: () => this.window,
       reject: () => {
         throw new Error("no call is rejected here");
       },

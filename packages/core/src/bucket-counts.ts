@@ -6,7 +6,7 @@ const CROWDED_FROM = 32;
 /** A bucket that is alone may use up a limit. So light buckets get this multiple of it. */
 export const LIGHT_RESERVE = 1.25;
 
-/** Counts running requests by bucket, so that nodes and clients can spare the buckets that cause no overload. */
+/** Counts running requests, or their work, by bucket, so that nodes and clients can spare the buckets that cause no overload. */
 export class BucketCounts {
   readonly #counts = new TransientMap<string, number>();
   #total = 0;
@@ -15,7 +15,7 @@ export class BucketCounts {
     return this.#counts.get(bucket) ?? 0;
   }
 
-  add(bucket: string, step: 1 | -1): void {
+  add(bucket: string, step: number): void {
     this.#total += step;
     const count = this.of(bucket) + step;
     if (count > 0) this.#counts.set(bucket, count);

@@ -1,5 +1,6 @@
 // For the other packages of Coterie. These names may change in any release.
 
+export { Fifo } from "./fifo.ts";
 export { LatenessJudge } from "./lateness-judge.ts";
 export { transferMs } from "./limits.ts";
 export { type PeerHealth, STATUS, type Status } from "./peer-health.ts";

@@ -68,9 +68,9 @@ export interface PeerLinkOptions<Hello, Call, Reply, Theirs = Hello> {
   readonly onState?: (state: LinkState, reason: string) => void;
   /**
    * Called for each frame that arrives, heartbeats included, with the monotonic time. `silentMs` is still the silence
-   * that the frame ends. Failure detectors need it.
+   * that the frame ends. Failure detectors need it. `window`: see `ResponseFrame`.
    */
-  readonly onArrival?: (monotonicMs: number) => void;
+  readonly onArrival?: (monotonicMs: number, window?: number) => void;
   /** Called at each heartbeat while a session that was idle has not answered since it woke. It may be dead. */
   readonly onDoubt?: () => void;
   /** Called when a reply arrives after its call was given up as `lost`. */
@@ -386,7 +386,7 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
       this.#fault = undefined;
       this.#enter("up", `connected to ${this.#address}`);
     }
-    this.#options.onArrival?.(monotonicMs);
+    this.#options.onArrival?.(monotonicMs, frame.window);
     this.#pulse.heardFrame(monotonicMs);
     if (frame.receiving) this.#movedMs = monotonicMs;
     this.#isWaking = false;

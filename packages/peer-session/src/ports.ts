@@ -18,6 +18,8 @@ export interface ResponseFrame<Hello, Reply> {
   responses: Reply[];
   /** A frame of the other side is arriving slowly. */
   receiving?: boolean | undefined;
+  /** How many calls the other side should have running at most. Undefined: any number. */
+  window?: number | undefined;
 }
 
 /** What a link needs in a call. It sets both fields in its own copy, and does not change the caller's object. */

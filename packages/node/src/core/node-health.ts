@@ -1,8 +1,6 @@
 import { NodeReadiness } from "../cluster/node-readiness.ts";
 import type { NodePorts } from "../node-ports.ts";
-import { Bulkheads } from "../overload/bulkheads.ts";
 import { DiskWatch } from "../overload/disk-watch.ts";
-import { LargeRequests } from "../overload/large-requests.ts";
 import { OverloadGate } from "../overload/overload-gate.ts";
 import { SlownessMonitor } from "../overload/slowness-monitor.ts";
 import type { LocalState } from "../storage/local-state.ts";
@@ -16,7 +14,6 @@ export interface NodeHealth {
   readonly disk: DiskWatch;
   /** Admits as many requests of clients as this node can answer in time. */
   readonly gate: OverloadGate;
-  readonly bulkheads: Bulkheads;
   /** Whether clients leave this node alone, so that background work need not yield to them. */
   readonly isQuiet: () => boolean;
   /** How slow the event loop or the disk is at present. Background work pauses by it. */
@@ -47,9 +44,7 @@ export function buildNodeHealth(
     onReadFault: (detail) => onEvent({ type: "fault", doing: "reading from the disk", detail }),
   });
   const slownessMs = (): number => slowness.slownessMs;
-  const bulkheads = new Bulkheads(clock, timers);
-  const newLargeRequests = () => new LargeRequests(clock, timers, peers);
-  const gate = new OverloadGate(clock, slownessMs, limits.requestsMax, bulkheads, newLargeRequests);
+  const gate = new OverloadGate(clock, timers, limits.requestsMax);
   const isQuiet = (): boolean => gate.isQuiet;
   const troubles = () => ({
     disk: disk.trouble,
@@ -57,5 +52,5 @@ export function buildNodeHealth(
     slow: slowness.trouble,
   });
   const readiness = new NodeReadiness();
-  return { readiness, slowness, disk, gate, bulkheads, isQuiet, slownessMs, troubles };
+  return { readiness, slowness, disk, gate, isQuiet, slownessMs, troubles };
 }

@@ -270,7 +270,13 @@ export class FeedReader {
     if (round.entries.length === 0) return deliver();
     const goesFar = cluster.ring.regions.length > 1;
     return (goesFar ? gate.forEachRegion : gate).pass(
-      { bucket: name, bytes: PAGE_BYTES, places: round.entries.length, timeoutMs: workMs },
+      {
+        bucket: name,
+        bytes: PAGE_BYTES,
+        permits: round.entries.length,
+        kind: "feed",
+        timeoutMs: workMs,
+      },
       deliver,
     );
   }

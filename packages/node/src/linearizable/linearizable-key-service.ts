@@ -18,7 +18,6 @@ import {
   type ScanLinearizableKeysResult,
   ScanLinearizableKeysResultSchema,
 } from "@coterie/wire";
-import type { Bulkheads } from "../overload/bulkheads.ts";
 import type { NodeStore } from "../storage/node-store.ts";
 import { refusalToWire } from "../wire/refusal.ts";
 import type { LeaseAges } from "./lease-ages.ts";
@@ -33,19 +32,12 @@ const PAGE_ROWS = 256;
 export class LinearizableKeyService {
   readonly #store: NodeStore;
   readonly #buckets: Pick<LinearizableBuckets, "get">;
-  readonly #bulkheads: Bulkheads;
   readonly #leaseAges: LeaseAges;
 
-  constructor(
-    store: NodeStore,
-    buckets: Pick<LinearizableBuckets, "get">,
-    bulkheads: Bulkheads,
-    leaseAges: LeaseAges,
-  ) {
+  constructor(store: NodeStore, buckets: Pick<LinearizableBuckets, "get">, leaseAges: LeaseAges) {
     this.#leaseAges = leaseAges;
     this.#store = store;
     this.#buckets = buckets;
-    this.#bulkheads = bulkheads;
   }
 
   /** Resolves when the vote is durable. */
@@ -200,7 +192,6 @@ export class LinearizableKeyService {
   #keyOf(row: RowKey): LinearizableKey | Refused {
     try {
       const { bucket } = parseRowKey(row);
-      this.#bulkheads.noteUse(bucket);
       const known = this.#buckets.get(bucket);
       if (known !== undefined) return { row, n: known.n };
       const detail = `no linearizable bucket ${bucket} is known here yet`;

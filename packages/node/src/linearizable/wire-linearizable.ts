@@ -34,15 +34,10 @@ const PROPOSER_BYTES = 8;
 
 /** The linearizable keys of a node: their buckets, this node as a replica, and the requests that it leads. */
 export function wireLinearizable(core: Core): LinearizableFeature {
-  const { clock, timers, random, store, clockCheck, startId, bulkheads } = core;
+  const { clock, timers, random, store, clockCheck, startId } = core;
   const linearizableBuckets = new LinearizableBuckets(core);
   const leaseAges = new LeaseAges(clock);
-  const linearizableKeyService = new LinearizableKeyService(
-    store,
-    linearizableBuckets,
-    bulkheads,
-    leaseAges,
-  );
+  const linearizableKeyService = new LinearizableKeyService(store, linearizableBuckets, leaseAges);
   const linearizableReplicas = new ClusterLinearizableReplicas({ ...core, linearizableKeyService });
   const clusterClock: Clock = {
     nowMs: () => clockCheck.clusterMs,

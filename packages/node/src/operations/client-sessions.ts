@@ -23,7 +23,7 @@ import type { Relay } from "./relay.ts";
 
 export interface ClientSessionsParts
   extends ServingNode,
-    Pick<Core, "clock" | "timers" | "cluster" | "peers" | "slowness" | "startId"> {
+    Pick<Core, "clock" | "timers" | "cluster" | "peers" | "gate" | "slowness" | "startId"> {
   readonly relay: Relay;
   readonly onFault: (error: unknown, doing: string) => void;
 }
@@ -44,7 +44,11 @@ export function clientSessions(parts: ClientSessionsParts): ClientSessions {
     timers,
     greet: (theirs) => greet(parts, theirs),
     idleHeartbeatMs: commonIdlePace,
-    handle: ({ id, body, timeoutMs, traceparent, waitId, nodeId, hasChoice }, { session }) => {
+    window: ({ from }) => parts.gate.windowOf(from),
+    handle: (
+      { id, body, timeoutMs, traceparent, waitId, nodeId, hasChoice, goesFirst },
+      { session },
+    ) => {
       const { case: kind, value } = body;
       if (kind === undefined) {
         const detail = "this node does not know the call: the client is of a newer version";
@@ -67,7 +71,8 @@ export function clientSessions(parts: ClientSessionsParts): ClientSessions {
       // The call may have waited for its turn on the stream. A request without a deadline gets the node's default.
       const isLimited = timeoutMs > 0 && "timeoutMs" in value && value.timeoutMs > 0;
       const leftMs = isLimited ? timeoutMs : undefined;
-      const call = { caller: session, leftMs, traceparent, show, waitId };
+      const origin = { from: session.from, knowsWindow: session.peer.knowsWindow, goesFirst };
+      const call = { caller: session, origin, leftMs, traceparent, show, waitId };
       const name = kind === "topology" ? "getTopology" : kind;
       if (nodeId !== undefined && nodeId !== cluster.self) {
         const pass = (): Promise<ClientReply> =>
@@ -115,6 +120,7 @@ function greet(
     nodeId: cluster.self,
     relays: true,
     knowsChoice: true,
+    knowsWindow: true,
     process: { startId, monotonicMs: clock.monotonicMs() },
     epoch: cluster.hasRing ? cluster.ring.record.epoch : 0,
   };

@@ -4,6 +4,7 @@ import { isLongPoll, LEASE_BUCKETS } from "@coterie/wire/internal";
 import type { Access, Caller, Need } from "../access/access.ts";
 import type { FeedReader } from "../feed/feed-reader.ts";
 import type { OperatorService } from "../operators/operator-service.ts";
+import type { Origin } from "../overload/fair-queue.ts";
 import type { LongPoll, PollOrigin } from "../overload/long-polls.ts";
 import type { ClientService } from "../requests/client-service.ts";
 import { isWritten } from "../requests/commit.ts";
@@ -28,6 +29,8 @@ export interface Call extends PollOrigin {
   /** Set by `serveOperation` if the request may wait for a change. */
   readonly poll?: LongPoll;
   readonly caller: Caller;
+  /** Default: the address of the caller, who knows no windows. */
+  readonly origin?: Origin;
   /** The time that the node may take. Undefined if the caller has set no deadline. */
   readonly leftMs: number | undefined;
   /** The caller's span (W3C Trace Context). */
@@ -95,22 +98,23 @@ const OPERATIONS: OperationTable = {
   commit: {
     need: ({ bucket, keys }) => ({ right: keys.some(isWritten) ? "write" : "read", bucket }),
     audited: false,
-    serve: ({ clients }, request, { leftMs, traceparent }) => {
+    serve: ({ clients }, request, { leftMs, traceparent, caller, origin = caller }) => {
       if (leftMs !== undefined) request.timeoutMs = Math.min(request.timeoutMs || leftMs, leftMs);
-      return clients.commit(request, traceparent);
+      return clients.commit(request, traceparent, origin);
     },
   },
   listKeys: {
     need: ({ bucket }) => ({ right: "read", bucket }),
     audited: false,
-    serve: ({ clients }, request, { traceparent }) => clients.listKeys(request, traceparent),
+    serve: ({ clients }, request, { traceparent, caller, origin = caller }) =>
+      clients.listKeys(request, traceparent, origin),
   },
   queryIndex: {
     need: ({ bucket }) => ({ right: "read", bucket }),
     audited: false,
-    serve: ({ clients }, request, { leftMs, traceparent }) => {
+    serve: ({ clients }, request, { leftMs, traceparent, caller, origin = caller }) => {
       if (leftMs !== undefined) request.timeoutMs = Math.min(request.timeoutMs || leftMs, leftMs);
-      return clients.queryIndex(request, traceparent);
+      return clients.queryIndex(request, traceparent, origin);
     },
   },
   readFeed: {
@@ -273,11 +277,11 @@ function ofKey<Kind extends RequestKind>(
     need: (request) => ({ right: rightOf(request), bucket: request.bucket }),
     audited: false,
     forwarded: true,
-    serve: ({ clients }, request, { leftMs, traceparent, poll }) => {
+    serve: ({ clients }, request, { leftMs, traceparent, poll, caller, origin = caller }) => {
       if (poll !== undefined && !isWrite(request))
         return clients.watches.serve(request, poll, leftMs) as Promise<AnswerOf<Kind> | Failure>;
       if (leftMs !== undefined) request.timeoutMs = Math.min(request.timeoutMs || leftMs, leftMs);
-      return clients.serve(kind, request, traceparent);
+      return clients.serve(kind, request, traceparent, origin);
     },
   };
 }

@@ -1,7 +1,8 @@
+import { sleep } from "@coterie/core";
 import { VirtualTime } from "@coterie/core/testing";
 import { Error_Code } from "@coterie/wire";
 import { expect, test } from "vitest";
-import { OverloadGate } from "./overload-gate.ts";
+import { OverloadGate, type RequestCost } from "./overload-gate.ts";
 
 const DONE = { $typeName: "done" };
 /** A deadline for requests in tests that are not about deadlines. */
@@ -9,27 +10,35 @@ const LONG_MS = 1_000_000;
 /** Two claims of this size fill a gate. */
 const HALF_BYTES = 64 * 1024 * 1024;
 
+const SMALL = { bucket: "b", kind: "put", permits: 1, bytes: 0, timeoutMs: LONG_MS };
+
 /** A gate with requests that end when the test says so. */
 class Fixture {
-  slownessMs = 0;
+  readonly time = new VirtualTime();
+  /** The buckets of the requests that have begun. */
+  readonly begun: string[] = [];
   readonly gate: OverloadGate;
   readonly #ends: (() => void)[] = [];
 
   constructor(requestsMax?: number) {
-    this.gate = new OverloadGate(new VirtualTime(), () => this.slownessMs, requestsMax);
+    this.gate = new OverloadGate(this.time, this.time, requestsMax);
   }
 
-  hold(count: number, bytes = 0, key: { keySlot?: number } = {}) {
+  hold(count: number, bytes = 0, more: Partial<RequestCost> = {}) {
     return Array.from({ length: count }, () =>
-      this.gate.pass(
-        { bucket: "b", bytes, timeoutMs: LONG_MS, ...key },
-        () => new Promise<typeof DONE>((resolve) => this.#ends.push(() => resolve(DONE))),
-      ),
+      this.gate.pass({ ...SMALL, bytes, ...more }, () => {
+        this.begun.push(more.bucket ?? "b");
+        return new Promise<typeof DONE>((resolve) => this.#ends.push(() => resolve(DONE)));
+      }),
     );
   }
 
-  end(): void {
-    for (const end of this.#ends.splice(0)) end();
+  /** Ends so many requests, those that begin meanwhile included. */
+  async end(count = Number.POSITIVE_INFINITY): Promise<void> {
+    for (let ended = 0; ended < count && this.#ends.length > 0; ended++) {
+      this.#ends.shift()!();
+      await this.time.run(0);
+    }
   }
 }
 
@@ -39,11 +48,11 @@ test("requests above the limit are refused at once, with the time after which to
   const [refused] = await Promise.all(f.hold(1));
   expect(refused).toMatchObject({ code: Error_Code.OVERLOADED, retryAfterMs: 100 });
   expect(f.gate.heldBack.get("b")?.refused).toBe(1);
-  f.end();
+  await f.end();
   expect(new Set(await Promise.all(taken))).toEqual(new Set([DONE]));
   expect(f.gate.requests).toBe(0);
   const later = f.hold(1);
-  f.end();
+  await f.end();
   expect(await Promise.all(later)).toEqual([DONE]);
 });
 
@@ -51,58 +60,83 @@ test("the bytes of requests are limited as well, and freed afterwards", async ()
   const f = new Fixture();
   const taken = f.hold(2, HALF_BYTES);
   expect(await f.hold(1, 1)[0]).toMatchObject({ code: Error_Code.OVERLOADED });
-  f.end();
+  await f.end();
   await Promise.all(taken);
   const later = f.hold(2, HALF_BYTES);
-  f.end();
+  await f.end();
   expect(await Promise.all(later)).toEqual([DONE, DONE]);
 });
 
-test("the slower the node is, the fewer requests it accepts, and the longer the delay that it asks for", async () => {
-  const f = new Fixture(1_000);
-  f.slownessMs = 2_000;
-  const first = f.hold(250);
-  expect(await f.hold(1)[0]).toMatchObject({ code: Error_Code.OVERLOADED, retryAfterMs: 1_000 });
-  f.slownessMs = 100;
-  const more = f.hold(750);
-  expect(f.gate.requests).toBe(1_000);
-  f.end();
-  await Promise.all([...first, ...more]);
+test("a later step and a quiet bucket pass the requests that wait", async () => {
+  const f = new Fixture();
+  f.hold(200);
+  expect(f.begun.splice(0)).toHaveLength(64);
+  f.hold(1, 0, { bucket: "quiet" });
+  expect(f.begun.splice(0)).toEqual(["quiet"]);
+  const [step] = f.hold(1, 0, { origin: { from: "", goesFirst: true } });
+  await f.end(66);
+  expect(await step).toBe(DONE);
 });
 
-test("a few requests are accepted however slow the node is, because they show when it is fast again", async () => {
+test("requests that wait for a silent node give their permits back", async () => {
   const f = new Fixture();
-  f.slownessMs = 1_000_000;
-  const few = f.hold(64);
-  expect(f.gate.requests).toBe(64);
-  expect(await f.hold(1)[0]).toMatchObject({ retryAfterMs: 5_000 });
-  f.end();
-  await Promise.all(few);
+  f.hold(100);
+  await f.time.run(1_100);
+  expect(f.begun).toHaveLength(100);
+});
+
+test("a request is refused when it has waited for half of its time", async () => {
+  const f = new Fixture();
+  f.hold(64);
+  let outcome: unknown;
+  void f.hold(1, 0, { timeoutMs: 80 })[0]!.then((answer) => (outcome = answer));
+  await f.time.run(41);
+  expect(outcome).toMatchObject({ code: Error_Code.OVERLOADED });
+  expect([f.begun.length, f.gate.requests]).toEqual([64, 64]);
 });
 
 test.each([
-  { limit: "requests", bytes: 0, slownessMs: 0, taken: 500 },
-  { limit: "bytes", bytes: HALF_BYTES / 8, slownessMs: 0, taken: 8 },
-  { limit: "a slow node", bytes: 0, slownessMs: 2_000, taken: 250 },
-])(
-  "one key leaves room for others under the limit of $limit",
-  async ({ bytes, slownessMs, taken }) => {
-    const f = new Fixture(1_000);
-    f.slownessMs = slownessMs;
-    for (let burst = 0; burst < 2; burst++) {
-      const hot = f.hold(1_000, bytes, { keySlot: 1 });
-      expect(f.gate.requests).toBe(taken);
-      const [other] = f.hold(1, bytes, { keySlot: 2 });
-      f.end();
-      await Promise.all(hot);
-      expect(await other).toBe(DONE);
-    }
-  },
-);
+  ["a slow disk", () => 200, 1_000],
+  ["its load", (running: number) => 1 + running, 64],
+])("a node that is slow because of %s runs many requests, or few", async (_, tookMs, expected) => {
+  const { time, gate } = new Fixture();
+  let running = 0;
+  const work = async () => {
+    await sleep(time, tookMs(++running));
+    running--;
+    return DONE;
+  };
+  let isOver = false;
+  const lane = async () => {
+    while (!isOver) await gate.pass(SMALL, work);
+  };
+  void lane();
+  await time.run(500);
+  for (let i = 1; i < 1_000; i++) void lane();
+  await time.run(4_000);
+  expect(running).toBeGreaterThan(0.9 * expected);
+  expect(running).toBeLessThanOrEqual(1.1 * expected);
+  isOver = true;
+});
+
+test.each([
+  { limit: "requests", bytes: 0, taken: 500 },
+  { limit: "bytes", bytes: HALF_BYTES / 8, taken: 8 },
+])("one key leaves room for others under the limit of $limit", async ({ bytes, taken }) => {
+  const f = new Fixture(1_000);
+  for (let burst = 0; burst < 2; burst++) {
+    const hot = f.hold(1_000, bytes, { keySlot: 1 });
+    expect(f.gate.requests).toBe(taken);
+    const [other] = f.hold(1, bytes, { keySlot: 2 });
+    await f.end();
+    await Promise.all(hot);
+    expect(await other).toBe(DONE);
+  }
+});
 
 test("a request that fails frees its place, whether it fails at once or later", async () => {
   const { gate } = new Fixture();
-  const claim = { bucket: "b", bytes: 10, timeoutMs: LONG_MS };
+  const claim = SMALL;
   const later = gate.pass(claim, () => Promise.reject(new Error("later")));
   await expect(later).rejects.toThrow("later");
   const atOnce = gate.pass(claim, () => {

@@ -1,16 +1,39 @@
-import { Capacity, type Clock } from "@coterie/core";
+import type { Clock, Timer, Timers } from "@coterie/core";
 import { BucketCounts, LIGHT_RESERVE } from "@coterie/core/internal";
 import { Error_Code } from "@coterie/wire";
 import { whyInvalidBucketName } from "../wire/bucket.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
-import type { Bulkheads, Turn } from "./bulkheads.ts";
+import { ClientWindow } from "./client-window.ts";
+import { FairQueue, type Origin, type Queued } from "./fair-queue.ts";
 import { KEY_SLOTS } from "./key-slot.ts";
-import { LARGE_PLACES, type LargeRequests } from "./large-requests.ts";
+import { PERMITS_MIN, Permits } from "./permits.ts";
 
 /** Default limit of requests that a node holds at once. Bounds memory, whatever their deadlines are. */
 const REQUESTS_MAX = 8_192;
 /** Limit of the bytes of their keys, values and answers, roughly. */
 const BYTES_MAX = 128 * 1024 * 1024;
+/** The share of these two limits that one key may take. It may always have as many requests as there are permits. */
+const KEY_SHARE = 0.5;
+/** The share of a request's remaining time that it may wait for permits. The rest is for its work. */
+const WAIT_SHARE = 0.5;
+/** A request that has waited is begun only if this many times the usual time of a request is left. */
+const RESERVE = 3;
+/** Requests for other regions spend most of their time on the way, so many more of them run at once. */
+const FAR_PERMITS_MIN = 8 * PERMITS_MIN;
+/** A request that joins the next batch of its key costs this share of a permit. */
+const BATCHED_PERMITS = 1 / 8;
+/** The pauses between two looks at the waiting requests. */
+const LOOK_MS = { min: 10, max: 100 };
+/** After this time without requests, other work need not give way to them. */
+const QUIET_MS = 1_000;
+/** Limits of the time after which a refused client should try again. */
+const RETRY_MS = { min: 100, max: 5_000 };
+/** The node is at its capacity if requests have waited for the first time, with no pause as long as the second. */
+const AT_CAPACITY_MS = { after: 2_000, pause: 1_000 };
+/** `heldBack` names this many buckets at most, because each becomes a label of a metric. */
+const NAMED_MAX = 20;
+
+const THIS_NODE: Origin = { from: "" };
 
 /** A message of the protocol: an answer or a failure. */
 interface Reply {
@@ -20,111 +43,83 @@ interface Reply {
 /** What a request needs. */
 export interface RequestCost {
   readonly bucket: string;
+  /** Requests of one kind take about the same time on an idle node. */
+  readonly kind: string;
   /** Size of its key, and of the value that it brings or will return, roughly. */
   readonly bytes: number;
   /** The time left until its deadline. */
   readonly timeoutMs: number;
   /** `keySlotOf` its key. Undefined if it has none. */
   readonly keySlot?: number;
-  /** Its work, in small requests: see `placesFor`. Default 1. */
-  readonly places?: number;
-  /** It has had its turn at another node. If it waited again, two nodes could wait for each other. */
+  /** Its work, in small requests: see `permitsFor`. */
+  readonly permits: number;
+  /** Undefined for a request that the node makes itself, such as the read of a watch. */
+  readonly origin?: Origin | undefined;
+  /** Another node has admitted it. If it waited again, two nodes could wait for each other. */
   readonly isForwarded?: boolean;
-  /** Its key serves a backlog of such requests in batches. So the backlog needs no places in `Bulkheads`. */
+  /** Its key serves a backlog of such requests in batches. */
   readonly isBatched?: boolean;
-  /** It writes linearizable keys, or reads several. If it is large, it waits its turn in `LargeRequests`. */
-  readonly takesRounds?: boolean;
 }
 
-/** How many requests of a bucket had to wait for their turn, and how many were refused. */
+interface Waiting extends Queued {
+  readonly deadlineMs: number;
+  readonly begin: (monotonicMs: number) => void;
+  readonly refuse: () => void;
+}
+
+/** How many requests of a bucket had to wait for permits, and how many were refused. */
 export type HeldBack = Record<"delayed" | "refused", number>;
 
-/** `heldBack` names this many buckets at most, because each becomes a label of a metric. */
-const NAMED_MAX = 20;
-
-/** The share of the limits on requests and bytes that one key may take. */
-const KEY_SHARE = 0.5;
-/** Requests of one key beyond this number are its backlog. Keys without a backlog are not refused for it. */
-const BACKLOG_FROM = 32;
-
-/** A node that takes longer than this for one step accepts fewer requests, in proportion. */
-const HEALTHY_MS = 500;
-/** This many are always accepted. They show when the node is fast again. */
-const REQUESTS_MIN = 64;
 /**
- * The share of a request's remaining time that it may wait for earlier requests. With more, the queue fills with
- * requests that are answered too late as soon as the node slows down. With less, the node refuses requests that it
- * could have served.
- */
-const WAIT_SHARE = 0.5;
-/** After this time without requests, other work need not give way to them. */
-const QUIET_MS = 1_000;
-/** Limits of the time after which a refused client should try again. */
-const RETRY_MS_MIN = 100;
-const RETRY_MS_MAX = 5_000;
-
-/**
- * Limits the requests that a node works on for clients, and refuses the others before anything is done. A request is
- * accepted if the requests before it will end well within its deadline, at the recent rate. A queue of fixed length
- * would be too short on one machine and too long on another. Reads and merges that a coordinator asks of this replica
- * bypass the gate, because the coordinator has already accepted their request.
+ * Admits the requests of clients. A request that has begun is finished, so the gate begins only as many as keep the node
+ * busy (`Permits`). The others wait (`FairQueue`), and clients are told to hold their surplus back (`ClientWindow`).
+ * A request is refused, with nothing done, if it has waited for half of its time or the node's memory is full.
  *
- * An accepted request may wait for its turn in `Bulkheads`. So a light bucket is not refused for the load of others.
+ * A bucket that runs much less than the others does not wait. Reads and merges that a coordinator asks of this replica
+ * bypass the gate, because the coordinator has already admitted their request.
  */
 export class OverloadGate {
-  readonly #requestsMax: number;
   readonly #clock: Clock;
-  readonly #slownessMs: () => number;
-  readonly #capacity: Capacity;
-  readonly #bulkheads: Bulkheads | undefined;
-  readonly #newLargeRequests: (() => LargeRequests) | undefined;
-  readonly #largeRequests: LargeRequests | undefined;
-  readonly #buckets = new BucketCounts();
+  readonly #timers: Timers;
+  readonly #requestsMax: number;
+  readonly #permits: Permits;
+  readonly #queue = new FairQueue<Waiting>();
+  readonly #window = new ClientWindow();
+  /** The permits of the running requests. */
+  readonly #running = new BucketCounts();
   #requests = 0;
   #bytes = 0;
   readonly #keyRequests = new Uint32Array(KEY_SLOTS);
   readonly #keyBytes = new Uint32Array(KEY_SLOTS);
-  /** The backlogs of all keys. */
-  #backlog = 0;
   #heldBack = new Map<string, HeldBack>();
   #forEachRegion: OverloadGate | undefined;
-  /** When the last request began. */
+  #look: { readonly timer: Timer; readonly dueMs: number } | undefined;
+  /** When the last request came. */
   #lastMs = Number.NEGATIVE_INFINITY;
+  /** The first and the last moment of the present time in which requests wait. */
+  #waitsSinceMs = 0;
+  #waitedMs = Number.NEGATIVE_INFINITY;
 
-  /** `slownessMs`: the longest time that a step of the node took lately. */
-  constructor(
-    clock: Clock,
-    slownessMs: () => number,
-    requestsMax = REQUESTS_MAX,
-    bulkheads?: Bulkheads,
-    newLargeRequests?: () => LargeRequests,
-  ) {
-    this.#bulkheads = bulkheads;
-    this.#requestsMax = requestsMax;
+  constructor(clock: Clock, timers: Timers, requestsMax = REQUESTS_MAX, permitsMin = PERMITS_MIN) {
     this.#clock = clock;
-    this.#newLargeRequests = newLargeRequests;
-    this.#largeRequests = newLargeRequests?.();
-    this.#slownessMs = slownessMs;
-    this.#capacity = new Capacity(clock);
+    this.#timers = timers;
+    this.#requestsMax = requestsMax;
+    this.#permits = new Permits(permitsMin);
   }
 
-  /**
-   * Requests that need other regions have limits of their own, so a slow region never gets a local one refused. They
-   * pass `Bulkheads`, because most of their time is travel.
-   */
+  /** Requests that need other regions have limits of their own, so a slow region never holds up a local one. */
   get forEachRegion(): OverloadGate {
     this.#forEachRegion ??= new OverloadGate(
       this.#clock,
-      this.#slownessMs,
+      this.#timers,
       this.#requestsMax,
-      undefined,
-      this.#newLargeRequests,
+      FAR_PERMITS_MIN,
     );
     this.#forEachRegion.#heldBack = this.#heldBack;
     return this.#forEachRegion;
   }
 
-  /** Running requests. */
+  /** Requests that run or wait. */
   get requests(): number {
     return this.#requests + (this.#forEachRegion?.requests ?? 0);
   }
@@ -135,136 +130,166 @@ export class OverloadGate {
     return this.#requests === 0 && this.#clock.monotonicMs() - this.#lastMs > QUIET_MS;
   }
 
+  /** For how long clients have wanted more than this node can do. 0 if they do not, or only for a moment. */
+  get atCapacityMs(): number {
+    const isOver = this.#clock.monotonicMs() - this.#waitedMs > AT_CAPACITY_MS.pause;
+    const forMs = this.#waitedMs - this.#waitsSinceMs;
+    return isOver || forMs < AT_CAPACITY_MS.after ? 0 : forMs;
+  }
+
   /** By bucket. A new bucket replaces the one that was held back longest ago. */
   get heldBack(): ReadonlyMap<string, HeldBack> {
     return this.#heldBack;
   }
 
-  /** Does the work, or returns why it is refused now. */
+  /** How many calls the client at this address may have running. Undefined if this node is not busy. */
+  windowOf(from: string): number | undefined {
+    const monotonicMs = this.#clock.monotonicMs();
+    const hasWaited = monotonicMs - this.#waitedMs < AT_CAPACITY_MS.pause;
+    if (!hasWaited && !this.#window.isLimiting) return undefined;
+    this.#adaptWindow(monotonicMs);
+    return this.#window.of(from);
+  }
+
+  /** Does the work now or later, or returns why it is refused. */
   pass<T extends Reply>(cost: RequestCost, work: () => Promise<T>): Promise<T | Failure> {
-    const refusal = this.#refusal(cost);
-    if (refusal !== undefined) return Promise.resolve(refusal);
+    const monotonicMs = this.#clock.monotonicMs();
+    const isLight = this.#running.isLight(cost.bucket);
+    const whyFull = this.#whyFull(cost, isLight);
+    if (whyFull !== undefined) return Promise.resolve(this.#refuse(cost, whyFull));
+    const joinsBatch = cost.isBatched && this.#keyRequests[cost.keySlot!]! > 0;
+    const permits = this.#permits.capped(cost.permits) * (joinsBatch ? BATCHED_PERMITS : 1);
     this.#count(cost, 1);
-    this.#capacity.began(this.#requests);
-    const beganMs = this.#clock.monotonicMs();
-    this.#lastMs = beganMs;
-    this.#bulkheads?.noteUse(cost.bucket, beganMs);
-    const answer =
-      isLarge(cost) || this.#needsTurn(cost) ? this.#inTurn(cost, work) : rejectOnThrow(work);
-    return answer.then(
+    this.#lastMs = monotonicMs;
+    const hasRoom = this.#queue.length === 0 && this.#permits.hasRoom(monotonicMs);
+    if (hasRoom || isLight || cost.isForwarded) return this.#run(cost, permits, work, monotonicMs);
+    return new Promise((resolve) => {
+      const { bucket, timeoutMs, origin = THIS_NODE } = cost;
+      const untilMs = monotonicMs + WAIT_SHARE * timeoutMs;
+      const refuse = (): void => {
+        this.#count(cost, -1);
+        const why = `more work than it can begin for a request that has ${Math.round(timeoutMs)} ms`;
+        resolve(this.#refuse(cost, why));
+      };
+      const begin = (nowMs: number): void => resolve(this.#run(cost, permits, work, nowMs));
+      const deadlineMs = monotonicMs + timeoutMs;
+      this.#queue.push({ origin, permits, untilMs, deadlineMs, begin, refuse });
+      this.#noteHeldBack(bucket, "delayed");
+      if (origin.knowsWindow) this.#window.noteWait(origin.from, monotonicMs);
+      if (monotonicMs - this.#waitedMs > AT_CAPACITY_MS.pause) this.#waitsSinceMs = monotonicMs;
+      this.#waitedMs = monotonicMs;
+      this.#lookBy(untilMs, monotonicMs);
+    });
+  }
+
+  #run<T extends Reply>(
+    cost: RequestCost,
+    permits: number,
+    work: () => Promise<T>,
+    beganMs: number,
+  ): Promise<T> {
+    const taken = this.#permits.take(permits, beganMs);
+    this.#running.add(cost.bucket, permits);
+    const leave = (isDone: boolean): void => {
+      const monotonicMs = this.#clock.monotonicMs();
+      this.#count(cost, -1);
+      this.#running.add(cost.bucket, -permits);
+      this.#permits.giveBack(taken, monotonicMs);
+      if (isDone) this.#permits.learn(taken, cost, this.#queue.length > 0, monotonicMs);
+      if (this.#queue.length > 0) this.#beginWaiting(monotonicMs);
+    };
+    return rejectOnThrow(work).then(
       (result) => {
-        const isDone = !isFailure(result);
-        this.#leave(cost, isDone ? this.#clock.monotonicMs() - beganMs : undefined);
+        leave(!isFailure(result));
         return result;
       },
       (error) => {
-        this.#leave(cost, undefined);
+        leave(false);
         throw error;
       },
     );
   }
 
-  #needsTurn({ isForwarded, isBatched, keySlot }: RequestCost): boolean {
-    if (!this.#bulkheads?.isShared || isForwarded) return false;
-    return !isBatched || backlogOf(this.#keyRequests[keySlot!]!) === 0;
+  #beginWaiting(monotonicMs: number): void {
+    while (this.#queue.length > 0 && this.#permits.hasRoom(monotonicMs)) {
+      const next = this.#queue.shift()!;
+      const isTooLate = next.deadlineMs - monotonicMs < RESERVE * this.#permits.tookMs;
+      if (next.untilMs <= monotonicMs || isTooLate) next.refuse();
+      else next.begin(monotonicMs);
+    }
+    this.#adaptWindow(monotonicMs);
   }
 
-  #inTurn<T>(cost: RequestCost, work: () => Promise<T>): Promise<T | Failure> {
-    const { bucket, places = 1, timeoutMs } = cost;
-    const why = isLarge(cost)
-      ? "more large requests for linearizable keys than it can serve in time"
-      : `more work for bucket "${bucket}" than its share`;
-    return new Promise((resolve, reject) => {
-      const turn: Turn = {
-        places,
-        untilMs: this.#lastMs + WAIT_SHARE * timeoutMs,
-        begin: (leave) => void rejectOnThrow(work).then(resolve, reject).then(leave),
-        refuse: () => resolve(this.#refuse(bucket, why, RETRY_MS_MIN)),
-      };
-      const waits = isLarge(cost)
-        ? this.#largeRequests!.enter(bucket, turn, this.#lastMs + timeoutMs)
-        : this.#bulkheads!.enter(bucket, turn);
-      if (waits) this.#noteHeldBack(bucket, "delayed");
+  #adaptWindow(monotonicMs: number): void {
+    const { limit, tookMs } = this.#permits;
+    const { windowedPermits: waiting, origins } = this.#queue;
+    const running = this.#permits.taken(monotonicMs);
+    this.#window.adapt({ limit, running, waiting, origins, tookMs }, monotonicMs);
+  }
+
+  /** Permits also come back with time, so the gate looks at its queue even if no request ends. */
+  #lookBy(wantedMs: number, monotonicMs: number): void {
+    const delayMs = Math.min(LOOK_MS.max, Math.max(LOOK_MS.min, wantedMs - monotonicMs));
+    if (this.#look !== undefined && this.#look.dueMs <= monotonicMs + delayMs) return;
+    this.#look?.timer.cancel();
+    const timer = this.#timers.after(delayMs, () => {
+      const nowMs = this.#clock.monotonicMs();
+      const { expired, nextMs } = this.#queue.expire(nowMs);
+      this.#look = undefined;
+      for (const each of expired) each.refuse();
+      this.#beginWaiting(nowMs);
+      if (this.#queue.length > 0) this.#lookBy(nextMs, nowMs);
     });
+    this.#look = { timer, dueMs: monotonicMs + delayMs };
   }
 
   #noteHeldBack(bucket: string, how: keyof HeldBack): void {
-    // The request has not been checked yet.
-    if (whyInvalidBucketName(bucket) !== undefined) return;
     const named = this.#heldBack;
     const counts = named.get(bucket) ?? { delayed: 0, refused: 0 };
+    // The request has not been checked yet.
+    if (!named.has(bucket) && whyInvalidBucketName(bucket) !== undefined) return;
     counts[how]++;
     named.delete(bucket);
     named.set(bucket, counts);
     if (named.size > NAMED_MAX) named.delete(named.keys().next().value!);
   }
 
-  #count({ bucket, bytes, keySlot }: RequestCost, step: 1 | -1): void {
-    this.#buckets.add(bucket, step);
+  #count({ bytes, keySlot }: RequestCost, step: 1 | -1): void {
     this.#requests += step;
     this.#bytes += step * bytes;
     if (keySlot === undefined) return;
-    const before = this.#keyRequests[keySlot]!;
-    this.#keyRequests[keySlot] = before + step;
+    this.#keyRequests[keySlot]! += step;
     this.#keyBytes[keySlot]! += step * bytes;
-    this.#backlog += backlogOf(before + step) - backlogOf(before);
   }
 
-  #leave(cost: RequestCost, tookMs: number | undefined): void {
-    this.#count(cost, -1);
-    this.#capacity.ended(this.#requests, tookMs);
-  }
-
-  #refusal({ bucket, bytes, timeoutMs, keySlot }: RequestCost): Failure | undefined {
-    const requestsMax = this.#requestsMax;
+  /** What must not wait for the others has a reserve beyond the limits. */
+  #whyFull(
+    { bytes, keySlot, origin, isForwarded }: RequestCost,
+    isLight: boolean,
+  ): string | undefined {
     const keyRequests = keySlot === undefined ? 0 : this.#keyRequests[keySlot]!;
     const keyBytes = keySlot === undefined ? 0 : this.#keyBytes[keySlot]!;
     const isKeyFull =
-      keyRequests >= Math.max(REQUESTS_MIN, KEY_SHARE * requestsMax) ||
+      keyRequests >= Math.max(PERMITS_MIN, KEY_SHARE * this.#requestsMax) ||
       (keyRequests > 0 && keyBytes + bytes > KEY_SHARE * BYTES_MAX);
-    const isLight = this.#buckets.isLight(bucket);
-    const ofAll = keyRequests < BACKLOG_FROM ? this.#requests - this.#backlog : this.#requests;
-    const ahead = isLight ? Math.min(ofAll, this.#buckets.of(bucket)) : ofAll;
-    const reserve = isLight ? LIGHT_RESERVE : 1;
+    if (isKeyFull) return `${keyRequests} requests of ${keyBytes} bytes under way for this key`;
+    const reserve = isLight || isForwarded || origin?.goesFirst ? LIGHT_RESERVE : 1;
     const isFull =
-      isKeyFull ||
-      this.#requests >= reserve * requestsMax ||
-      this.#bytes + bytes > reserve * BYTES_MAX;
-    // A few are accepted however slow the node is. So the clock is read only when there are many.
-    if (!isFull && ahead < REQUESTS_MIN) return undefined;
-    const slownessMs = this.#slownessMs();
-    const waitMs = this.#capacity.waitMs(ahead);
-    const isLate = waitMs > WAIT_SHARE * timeoutMs;
-    const share = Math.min(1, HEALTHY_MS / Math.max(1, slownessMs));
-    const isSlow = ahead >= Math.max(REQUESTS_MIN, requestsMax * share);
-    if (!isFull && !isLate && !isSlow) return undefined;
-    const askedMs = Math.max(RETRY_MS_MIN, slownessMs / 2, waitMs / 4);
-    const retryAfterMs = Math.round(Math.min(RETRY_MS_MAX, askedMs));
-    const load = isKeyFull
-      ? `${keyRequests} requests of ${keyBytes} bytes under way for this key`
-      : `${this.#requests} requests of ${this.#bytes} bytes under way`;
-    const why = isLate
-      ? `about ${Math.round(waitMs)} ms of work before a request that has ${Math.round(timeoutMs)} ms left`
-      : load;
-    return this.#refuse(bucket, why, retryAfterMs);
+      this.#requests >= reserve * this.#requestsMax || this.#bytes + bytes > reserve * BYTES_MAX;
+    return isFull ? `${this.#requests} requests of ${this.#bytes} bytes under way` : undefined;
   }
 
-  #refuse(bucket: string, why: string, retryAfterMs: number): Failure {
+  #refuse({ bucket }: RequestCost, why: string): Failure {
     this.#noteHeldBack(bucket, "refused");
+    // A quarter of the time that the waiting requests will take.
+    const askedMs = (this.#queue.length * this.#permits.tookMs) / this.#permits.limit / 4;
+    const retryAfterMs = Math.round(Math.min(RETRY_MS.max, Math.max(RETRY_MS.min, askedMs)));
     return failure(
       Error_Code.OVERLOADED,
-      `this node has ${why}, and takes no more at present: ask another, or this one in ${retryAfterMs} ms; nothing was done`,
+      `this node has ${why}, and takes no more at present: ask again in ${retryAfterMs} ms; nothing was done`,
       { retryAfterMs },
     );
   }
-}
-
-function isLarge({ takesRounds, isForwarded, places = 1 }: RequestCost): boolean {
-  return takesRounds === true && !isForwarded && places >= LARGE_PLACES;
-}
-
-function backlogOf(keyRequests: number): number {
-  return Math.max(0, keyRequests - BACKLOG_FROM);
 }
 
 /** Turns a thrown error into a rejection, so that the request always leaves the gate. */

@@ -17,7 +17,7 @@ interface Counts {
 /** A node on virtual time that does one thing after the other behind its gate. */
 class Server {
   readonly time = new VirtualTime();
-  readonly gate = new OverloadGate(this.time, () => 0);
+  readonly gate = new OverloadGate(this.time, this.time);
   readonly refusals: Failure[] = [];
   perSecond: number;
   #freeMs = 0;
@@ -26,9 +26,10 @@ class Server {
     this.perSecond = perSecond;
   }
 
-  async ask(timeoutMs: number, counts: Counts): Promise<void> {
+  async ask(timeoutMs: number, counts: Counts, from = ""): Promise<void> {
     const beganMs = this.time.monotonicMs();
-    const answer = await this.gate.pass({ bucket: "b", bytes: 100, timeoutMs }, () => this.#work());
+    const cost = { bucket: "b", kind: "put", permits: 1, bytes: 100, timeoutMs, origin: { from } };
+    const answer = await this.gate.pass(cost, () => this.#work());
     if (isFailure(answer)) {
       counts.refused++;
       this.refusals.push(answer);
@@ -69,11 +70,10 @@ test("under any load, the node accepts about as many requests as it can answer i
       async (capacity, times, timeoutMs, seed) => {
         const server = new Server(capacity);
         const offered = times * capacity;
-        // At the start of an overload, the node does not know yet how long requests take.
         const onset = await server.offer(offered, 2 * timeoutMs, timeoutMs, seed);
-        expect(onset.inTime).toBeGreaterThan(onset.late);
+        expect(onset.late).toBe(0);
         const { inTime, late, refused } = await server.offer(offered, 6_000, timeoutMs, seed);
-        expect(late).toBeLessThanOrEqual(0.01 * inTime);
+        expect(late).toBe(0);
         // Requests that still run at the end are neither in time nor late yet.
         expect(inTime).toBeGreaterThan(0.9 * (6 - timeoutMs / 2_000) * capacity);
         expect(refused).toBeGreaterThan((times - 1) * capacity);
@@ -128,14 +128,22 @@ test("a burst after a quiet hour is no overload: the clients' own rate is not th
   expect(counts).toEqual({ inTime: 900, late: 0, refused: 0 });
 });
 
-test("the refusal says how much work there is, and a time to ask again that grows with it", async () => {
-  const short = new Server(1_000);
-  const long = new Server(1_000);
-  await short.offer(3_000, 2_000, 500);
-  await long.offer(3_000, 6_000, 4_000);
+test("a client that floods the node makes only its own requests wait", async () => {
+  const server = new Server(1_000);
+  const counts = { inTime: 0, late: 0, refused: 0 };
+  for (let i = 0; i < 2_000; i++) void server.ask(5_000, counts, "flood");
+  await server.time.run(200);
+  const quiet = { inTime: 0, late: 0, refused: 0 };
+  void server.ask(5_000, quiet, "quiet");
+  await server.time.run(150);
+  expect([quiet.inTime, counts.inTime < 500]).toEqual([1, true]);
+});
+
+test("a refusal names a time to ask again that grows with the queue", async () => {
+  const [short, long] = [new Server(1_000), new Server(1_000)];
+  await short.offer(2_000, 2_000, 300);
+  await long.offer(2_000, 4_000, 4_000);
   expect(short.refusals.at(-1)).toMatchObject({ code: Error_Code.OVERLOADED, retryAfterMs: 100 });
-  expect(short.refusals.at(-1)!.message).toMatch(
-    /ms of work before a request that has 500 ms left/,
-  );
+  expect(short.refusals.at(-1)!.message).toMatch(/for a request that has 300 ms/);
   expect(long.refusals.at(-1)!.retryAfterMs).toBeGreaterThan(300);
 });

@@ -34,7 +34,6 @@ import { bucketNameOf, bucketOfRow } from "../buckets/bucket-of-row.ts";
 import type { Buckets } from "../buckets/buckets.ts";
 import type { ClockCheck } from "../cluster/clock-check.ts";
 import type { Cluster } from "../cluster/cluster.ts";
-import type { Bulkheads } from "../overload/bulkheads.ts";
 import type { NodeStore } from "../storage/node-store.ts";
 import { eraFromWire, eraToWire } from "../wire/era.ts";
 import { type Failure, failure } from "../wire/failure.ts";
@@ -49,7 +48,6 @@ export interface RowServiceParts {
   readonly clockCheck: Pick<ClockCheck, "whyUntrusted">;
   readonly store: Pick<NodeStore, "read" | "readRange" | "write">;
   readonly buckets: Pick<Buckets, "get">;
-  readonly bulkheads: Pick<Bulkheads, "noteUse">;
   readonly cluster: Pick<Cluster, "ring" | "hasRing">;
   /** Why this node may not keep hints as a fallback yet (`EraSync`). Undefined if it may. */
   readonly whyNotFallback: () => string | undefined;
@@ -234,7 +232,6 @@ export class RowService {
   /** The bucket of a row from another node, or why there is none. */
   #bucketOf(row: RowKey): Bucket | ReplicaRefused {
     const bucket = bucketOfRow(this.#parts.buckets, row);
-    if (bucket !== undefined) this.#parts.bulkheads.noteUse(bucket.name);
     return bucket ?? unknownBucket(row);
   }
 }

@@ -32,8 +32,9 @@ import {
 } from "../observation/answered-request.ts";
 import { beginRequest, endRequest } from "../observation/request-span.ts";
 import type { Span, Spans } from "../observation/spans.ts";
-import { placesFor } from "../overload/bulkheads.ts";
+import type { Origin } from "../overload/fair-queue.ts";
 import { LongPolls } from "../overload/long-polls.ts";
+import { permitsFor } from "../overload/permits.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 import type { AnswerOf, RequestKind, RequestOf } from "../wire/request-kinds.ts";
 import { type CommitParts, commit } from "./commit.ts";
@@ -109,11 +110,14 @@ export class ClientService {
     kind: Kind,
     request: RequestOf<Kind>,
     traceparent: string | undefined,
+    origin?: Origin,
   ): Promise<AnswerOf<Kind> | Failure> {
     const { name } = KEY_OPERATIONS[kind];
     const level = levelOf(request);
     const span = this.#beginSpan(name, level, request, traceparent);
-    return this.#observe(name, level, span, () => this.#path.serve(kind, request, undefined, span));
+    return this.#observe(name, level, span, () =>
+      this.#path.serve(kind, request, undefined, span, origin),
+    );
   }
 
   /** Coordinates a request that another node has forwarded, or refuses it. */
@@ -163,19 +167,26 @@ export class ClientService {
   // The other calls of clients. They are not routed to a coordinator.
 
   /** Commits a transaction of a linearizable bucket, or reads several of its keys as they were at one moment. */
-  commit(request: CommitRequest, traceparent?: string): Promise<CommitResponse | Failure> {
+  commit(
+    request: CommitRequest,
+    traceparent?: string,
+    origin?: Origin,
+  ): Promise<CommitResponse | Failure> {
     const span = this.#beginSpan("commit", "default", request, traceparent);
-    return this.#observe("commit", "default", span, () => commit(this.#parts, this.#path, request));
+    return this.#observe("commit", "default", span, () =>
+      commit(this.#parts, this.#path, request, origin),
+    );
   }
 
   /** Reads one page of the keys whose values have certain fields. */
   queryIndex(
     request: QueryIndexRequest,
     traceparent?: string,
+    origin?: Origin,
   ): Promise<QueryIndexResponse | Failure> {
     const level = requestLevelOf(request.r, request.level);
     const span = this.#beginSpan("query_index", level, request, traceparent);
-    return this.#observe("query_index", level, span, () => this.#queries.query(request));
+    return this.#observe("query_index", level, span, () => this.#queries.query(request, origin));
   }
 
   /** The ring and the addresses, for clients that send requests straight to a replica. */
@@ -196,9 +207,20 @@ export class ClientService {
     return this.#parts.gate.requests;
   }
 
-  listKeys(request: ListKeysRequest, traceparent?: string): Promise<ListKeysResponse | Failure> {
+  listKeys(
+    request: ListKeysRequest,
+    traceparent?: string,
+    origin?: Origin,
+  ): Promise<ListKeysResponse | Failure> {
     const timeoutMs = this.#parts.limits.requestTimeoutMs;
-    const cost = { bucket: request.bucket, bytes: 0, places: placesFor(ROWS_MAX, 0), timeoutMs };
+    const cost = {
+      bucket: request.bucket,
+      bytes: 0,
+      permits: permitsFor(ROWS_MAX, 0),
+      timeoutMs,
+      kind: "listKeys",
+      origin,
+    };
     const span = this.#beginSpan("list_keys", "one", request, traceparent);
     return this.#observe("list_keys", "one", span, () =>
       this.#path.gateFor(request).pass(cost, () => listKeys(request, this.#parts)),

@@ -20,8 +20,9 @@ import {
 import { bucketOfRow, rowOf } from "../buckets/bucket-of-row.ts";
 import { whyNotFinalized } from "../cluster/feature-levels.ts";
 import { entryOf, failureOf } from "../linearizable/linearizable-messages.ts";
-import { placesFor } from "../overload/bulkheads.ts";
+import type { Origin } from "../overload/fair-queue.ts";
 import { keySlotOf } from "../overload/key-slot.ts";
+import { permitsFor } from "../overload/permits.ts";
 import { contentOf } from "../wire/content.ts";
 import { type Failure, failure, isFailure, WHY_FENCED } from "../wire/failure.ts";
 import {
@@ -55,6 +56,7 @@ export function commit(
   parts: CommitParts,
   path: RequestPath,
   request: CommitRequest,
+  origin: Origin | undefined,
 ): Promise<CommitResponse | Failure> {
   const why = whyInvalid(request, parts.limits.valueBytesMax);
   if (why !== undefined) return Promise.resolve(refusal(why));
@@ -69,13 +71,15 @@ export function commit(
       ),
     weighCommit(request.keys),
   );
-  const places = request.keys.length - 1 + placesFor(0, bytes);
+  // Each key takes two rounds.
+  const permits = 2 * request.keys.length + permitsFor(0, bytes) - 1;
   const cost = {
     bucket: request.bucket,
     bytes: Math.min(bytes, 2 * BYTES_MAX),
     timeoutMs,
-    places,
-    takesRounds: true,
+    permits,
+    kind: "commit",
+    origin,
   };
   return path.gateFor(request).pass(cost, async () => {
     const keys = await resolve(parts, path, request, deadlineMs);

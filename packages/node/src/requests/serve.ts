@@ -6,9 +6,10 @@ import type { LinearizableRequests } from "../linearizable/linearizable-requests
 import type { Span } from "../observation/spans.ts";
 import type { TrafficCounter } from "../observation/traffic-counter.ts";
 import { AnswerSizes } from "../overload/answer-sizes.ts";
-import { placesFor } from "../overload/bulkheads.ts";
+import type { Origin } from "../overload/fair-queue.ts";
 import { keySlotOf } from "../overload/key-slot.ts";
 import type { OverloadGate, RequestCost } from "../overload/overload-gate.ts";
+import { permitsFor } from "../overload/permits.ts";
 import type { ClientLimits } from "../storage-node-config.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 import { keyOf } from "../wire/request-key.ts";
@@ -65,12 +66,13 @@ export class RequestPath {
     request: RequestOf<Kind>,
     forwarded?: ForwardingFacts,
     span?: Span,
+    origin?: Origin,
   ): Answer<Kind> {
     const timeoutMs = this.timeoutMs(request);
     const deadlineMs = this.#parts.clock.monotonicMs() + timeoutMs;
     const operation = KEY_OPERATIONS[kind];
     if (operation.writes && forwarded === undefined) this.#date(request as AnyWrite);
-    return this.#admit({ operation, request, deadlineMs, forwarded, span }, timeoutMs);
+    return this.#admit({ operation, request, deadlineMs, forwarded, span }, timeoutMs, origin);
   }
 
   /** Serves a part of a request that has passed the gate as a whole. */
@@ -84,7 +86,11 @@ export class RequestPath {
   }
 
   /** 1. Refuses the request if it is too large, or if the node is overloaded. */
-  #admit<Kind extends RequestKind>(served: Served<Kind>, timeoutMs: number): Answer<Kind> {
+  #admit<Kind extends RequestKind>(
+    served: Served<Kind>,
+    timeoutMs: number,
+    origin: Origin | undefined,
+  ): Answer<Kind> {
     const { limits, linearizableBuckets } = this.#parts;
     const { operation, request, forwarded } = served;
     const why = forwarded === undefined ? operation.whyTooLarge?.(request, limits) : undefined;
@@ -100,10 +106,11 @@ export class RequestPath {
       bytes,
       timeoutMs,
       keySlot,
-      places: placesFor(kind === "getRange" ? this.answerSizes.expectedRows(keySlot) : 0, bytes),
+      permits: permitsFor(kind === "getRange" ? this.answerSizes.expectedRows(keySlot) : 0, bytes),
       isForwarded: forwarded !== undefined,
       isBatched: kind === "update" || isLinearizable,
-      takesRounds: isLinearizable && operation.writes,
+      kind: isLinearizable && operation.writes ? "linearizable write" : kind,
+      origin,
     };
     const answer = this.gateFor(request).pass(cost, () => this.#check(served));
     return operation.writes ? answer : answer.then((got) => this.answerSizes.note(keySlot, got));

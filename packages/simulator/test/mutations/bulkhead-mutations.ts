@@ -4,19 +4,14 @@ const file = "overload/bulkheads.test.ts";
 
 export const BULKHEAD_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
-    { file, title: "has a whole node" },
-    "bulkheads: a bucket that is alone takes turns",
-    edit("node/overload/bulkheads.js", "this.#lastUseMs < this.#sharedUntilMs", "true"),
-  ),
-  mutationShownBy(
-    { file, title: "has a whole node" },
-    "bulkheads: the work of a replica does not make a node shared",
-    edit("node/replicas/row-service.js", "this.#parts.bulkheads.noteUse(bucket.name)", ""),
+    { file, title: "passes the requests" },
+    "bulkheads: a quiet bucket waits at a node behind a busy one",
+    edit("node/overload/overload-gate.js", "hasRoom || isLight", "hasRoom"),
   ),
   mutationShownBy(
     { file, title: "forward to each other" },
     "bulkheads: a forwarded request waits for a second turn",
-    edit("node/overload/overload-gate.js", " || isForwarded", ""),
+    edit("node/overload/overload-gate.js", " || cost.isForwarded", ""),
   ),
   mutationShownBy(
     { file, title: "tombstones" },
@@ -36,11 +31,7 @@ export const BULKHEAD_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "pauses only" },
     "bulkheads: a refusal pauses the other buckets of a client",
-    edit(
-      "client/core/requests/targets.js",
-      'pauseEndsMs.get(this.#request.route.bucket ?? "")',
-      'pauseEndsMs.get("story")',
-    ),
+    edit("client/core/requests/call-window.js", "bucket === this.#refusal.bucket", "true"),
   ),
   mutationShownBy(
     { file, title: "share a read" },

@@ -112,7 +112,7 @@ export const TRANSACTION_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     bursts("is served or refused without doubt"),
     "transactions: all large requests of a burst run at once",
-    edit("node/overload/large-requests.js", "<= this.#places", "<= Infinity"),
+    edit("node/overload/permits.js", "this.taken(monotonicMs) < this.#limit", "true"),
   ),
   mutationShownBy(
     bursts("a few large values at a time"),

@@ -19,6 +19,7 @@ import {
   type ValueRead,
   type Written,
 } from "../result.ts";
+import { PROGRESS, progressOf } from "../time/call-time.ts";
 import { type FullKey, idOfKey, type Key } from "../values/key.ts";
 import { andThen } from "../values/shown.ts";
 import { lastingBasis } from "../writes/last-seen.ts";
@@ -308,7 +309,15 @@ export class MergedBucket<T, Queries = any> extends ReadableBucket<
   /** The values are not decoded, so a bad one can be replaced. */
   async #readBasis(operation: Operation, key: FullKey, options: WriteOptions): Promise<Basis> {
     const { signal, timeoutMs, strict, level, regions, bookmark } = options;
-    const limits = { signal, timeoutMs, strict, level, regions, bookmark };
+    const limits = {
+      signal,
+      timeoutMs,
+      strict,
+      level,
+      regions,
+      bookmark,
+      [PROGRESS]: progressOf(options),
+    };
     const { read, isDone } = await this.#calls.readToReplace(operation, key, limits);
     this.#lastBasisBytes = bytesOfRead(read);
     return isDone ? "unseen" : lastingBasis(read);

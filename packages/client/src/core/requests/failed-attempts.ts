@@ -1,5 +1,5 @@
 import { withoutNothingDone } from "@coterie/wire/internal";
-import { advisedError, CoterieError } from "../coterie-error.ts";
+import { advisedError, CoterieError, stacklessError } from "../coterie-error.ts";
 import type { Unfinished, Verdict } from "./verdict.ts";
 
 const NO_ATTEMPT = unreachable("no node is known");
@@ -91,11 +91,10 @@ export class FailedAttempts {
     }
     if (!isAgain) return new CoterieError(last.code, detail, facts);
     const reason = withoutNothingDone(detail);
-    return new CoterieError(
-      last.code,
-      `${reason} (${timeoutMs === undefined ? "" : `gave up after ${timeoutMs} ms at most; `}nothing was done)`,
-      facts,
-    );
+    const message = `${reason} (${timeoutMs === undefined ? "" : `gave up after ${timeoutMs} ms at most; `}nothing was done)`;
+    return last.code === "OVERLOADED"
+      ? stacklessError(last.code, message, facts)
+      : new CoterieError(last.code, message, facts);
   }
 }
 

@@ -26,7 +26,7 @@ import type {
 import { checkCallOptions } from "../options/option-checks.ts";
 import { Recent } from "../recent.ts";
 import type { Basis, Seen, Written } from "../result.ts";
-import { type CallLimits, timeLeft, waitInTime } from "../time/call-time.ts";
+import { type CallLimits, progressOf, timeLeft, waitInTime } from "../time/call-time.ts";
 import { type FullKey, KeyInGroup, showKey } from "../values/key.ts";
 import { printedBriefly } from "../values/printed.ts";
 import type { RawRead, RawValue } from "../values/raw-value.ts";
@@ -116,9 +116,9 @@ export class KvClient {
    */
   throwIfRefused(bucket: string, options: WriteOptions): void {
     checkCallOptions(options);
-    const { timeoutMs = this.#timeoutMs, signal, operationId } = options;
+    const { signal, operationId } = options;
     if (operationId !== undefined) return;
-    const refusal = this.#sender.refusal({ timeoutMs, signal }, bucket);
+    const refusal = this.#sender.refusal({ signal, progress: progressOf(options) }, bucket);
     if (refusal !== undefined) throw refusal;
   }
 
@@ -164,6 +164,7 @@ export class KvClient {
         route,
         timeoutMs: answers === 0 ? timeoutMs : Math.max(1, untilMs - this.#sender.monotonicMs),
         signal,
+        progress: progressOf(options),
         policy: POLICY.read,
         body: (leftMs) => ({
           case: "get",
@@ -271,11 +272,12 @@ export class KvClient {
     const w = options.w ?? 0;
     const context = contextOf(basis);
     const { level, strict, regions } = keyFields;
-    const { route, timeoutMs, signal } = this.#routing(bucket, keyFields, options);
+    const { route, timeoutMs, signal, progress } = this.#routing(bucket, keyFields, options);
     const { body, attempts, generation } = await this.#performWrite(place, options, operation, {
       route,
       timeoutMs,
       signal,
+      progress,
       policy: POLICY.repeatableWrite,
       dateMs: this.#isOrderedByDate(bucket) ? begunAtMs : undefined,
       operation,
@@ -592,8 +594,13 @@ export class KvClient {
     bucket: string,
     key: WireKey,
     options: CallOptions,
-  ): Pick<Request, "route" | "timeoutMs" | "signal"> {
+  ): Pick<Request, "route" | "timeoutMs" | "signal" | "progress"> {
     const { timeoutMs = this.#timeoutMs, signal } = options;
-    return { route: this.#view.routeOf(bucket, key, options), timeoutMs, signal };
+    return {
+      route: this.#view.routeOf(bucket, key, options),
+      timeoutMs,
+      signal,
+      progress: progressOf(options),
+    };
   }
 }

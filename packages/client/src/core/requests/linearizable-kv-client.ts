@@ -12,7 +12,7 @@ import type { LinearizableCallOptions, LinearizablePutOptions } from "../options
 import { checkLinearizableOptions } from "../options/option-checks.ts";
 import { Recent } from "../recent.ts";
 import type { Receipt } from "../result.ts";
-import { timeLeft, writeMsMin } from "../time/call-time.ts";
+import { PROGRESS, progressOf, timeLeft, writeMsMin } from "../time/call-time.ts";
 import { type FullKey, showKey } from "../values/key.ts";
 import { printedBriefly } from "../values/printed.ts";
 import type { RawRead, RawValue } from "../values/raw-value.ts";
@@ -99,10 +99,10 @@ export class LinearizableKvClient {
   /** See `KvClient.throwIfRefused`. */
   throwIfRefused(bucket: string, options: LinearizablePutOptions): void {
     checkLinearizableOptions(options);
-    const { sender, timeoutMs: defaultMs, isUrgent } = this.#parts;
-    const { timeoutMs = defaultMs, operationId, signal } = options;
+    const { sender, isUrgent } = this.#parts;
+    const { operationId, signal } = options;
     if (operationId !== undefined) return;
-    const refusal = sender.refusal({ timeoutMs, signal, isUrgent }, bucket);
+    const refusal = sender.refusal({ signal, isUrgent }, bucket);
     if (refusal !== undefined) throw refusal;
   }
 
@@ -164,6 +164,7 @@ export class LinearizableKvClient {
     const { body } = await sender.perform({
       route: view.routeOf(bucket, wire, options),
       signal: options.signal,
+      progress: progressOf(options),
       timeoutMs: options.timeoutMs ?? timeoutMs,
       isUrgent,
       accepts: hasVersion,
@@ -251,12 +252,12 @@ export class LinearizableKvClient {
   }
 
   /** Returns a function that gives the options of a call that begins now, with the time that is left of it. */
-  timeLeft({
-    signal,
-    timeoutMs,
-  }: LinearizableCallOptions): () => LinearizableCallOptions & { timeoutMs: number } {
+  timeLeft(
+    options: LinearizableCallOptions,
+  ): () => LinearizableCallOptions & { timeoutMs: number } {
     const { sender, timeoutMs: defaultMs } = this.#parts;
-    return timeLeft(sender, { signal, timeoutMs }, defaultMs);
+    const { signal, timeoutMs } = options;
+    return timeLeft(sender, { signal, timeoutMs, [PROGRESS]: progressOf(options) }, defaultMs);
   }
 
   /**
@@ -339,6 +340,7 @@ export class LinearizableKvClient {
         route: view.routeOf(bucket, wire, options),
         signal,
         timeoutMs,
+        progress: progressOf(options),
         isUrgent,
         accepts: hasVersion,
         policy: ifVersion ? POLICY.exactWrite : POLICY.serialWrite,

@@ -32,6 +32,7 @@ import {
 } from "@coterie/wire";
 import type { ProcessTime } from "@coterie/wire/internal";
 import { commonIdlePace, IDLE_HEARTBEAT_MS, keyOfCall } from "@coterie/wire/internal";
+import { CallWindow } from "./call-window.ts";
 
 /** The frames of a session, without what the generated messages carry for reflection. */
 export type ClientDialer = Dialer<
@@ -74,6 +75,8 @@ const FULL_FRAME_CALLS = 32;
 const TURN = { ms: 100, callsMax: 2 * FULL_FRAME_CALLS };
 /** Added to each latency, so that calls count at a node that has not answered yet. */
 const BASE_MS = 0.1;
+/** More than any latency. So a call waits for room only if no node that is as good has any. */
+const NO_ROOM_MS = 1e9;
 const END_WAIT_MS = 5_000;
 /** A node of an earlier release refuses it, and that is an answer too. */
 const PROBE: ClientCall = {
@@ -103,13 +106,14 @@ interface CallTerms {
   readonly nodeId?: NodeId | undefined;
   /** Whether the node should refuse at once if it is cut off, or would relay the call to a late one. */
   readonly hasChoice?: boolean;
+  /** Whether a busy node should begin it before new calls. */
+  readonly goesFirst?: boolean | undefined;
 }
 
 /** The session to one node, and how well the node answers. */
 export class NodeLink {
   readonly health: PeerHealth;
-  /** Until then, the node has asked not to get requests, because it is overloaded. */
-  fullUntilMs = 0;
+  readonly window: CallWindow;
   readonly #judge: LatenessJudge;
   readonly #link: PeerLink<ClientHello, ClientCall, ClientReply, ServerHello>;
   readonly #clock: Clock;
@@ -126,6 +130,7 @@ export class NodeLink {
   #nodeId: NodeId | undefined;
   #relays = false;
   #knowsChoice = false;
+  #knowsWindow = false;
   /** What the last hello said of the node's process, and when it came. */
   #hello: { readonly process: ProcessTime; readonly atMs: number } | undefined;
   #refusal: Error_Code | undefined;
@@ -145,6 +150,12 @@ export class NodeLink {
       largeBytes: () => this.#link.largeBytes,
       movesUntilMs: () => this.#link.movesUntilMs,
     });
+    this.window = new CallWindow({
+      ...options,
+      callsMax: options.limits.inFlightMax ?? LINK_LIMITS.inFlightMax,
+      running: () => this.#nearCalls,
+      latencyMs: () => this.health.latency.meanMs ?? 0,
+    });
     this.#link = new PeerLink({
       ...options,
       hello: () => {
@@ -154,12 +165,15 @@ export class NodeLink {
           ...protocolsInHello(),
           idleHeartbeatMs: IDLE_HEARTBEAT_MS,
           name,
+          knowsWindow: true,
         });
       },
       check: (theirs, identity) => {
         this.#nodeId = theirs.nodeId;
         this.#relays = theirs.relays === true;
         this.#knowsChoice = theirs.knowsChoice === true;
+        this.#knowsWindow = theirs.knowsWindow === true;
+        this.window.begin(this.#knowsWindow);
         const before = this.#hello?.process.startId;
         if (before && theirs.process && !bytesEqual(before, theirs.process.startId))
           this.health.restarted(this.#clock.monotonicMs());
@@ -187,7 +201,9 @@ export class NodeLink {
         if (state === "closed") this.#judge.remove(this.health);
         this.#closeIfRetired();
         onState(this);
+        if (state !== "up") this.window.dissolve();
       },
+      onArrival: (monotonicMs, window) => this.window.tell(window, monotonicMs),
       // In the own region the first attempt is short, so that calls soon go elsewhere. Later, patience costs nothing.
       handshakeMs: () => (options.isFar || this.#whyEnded !== undefined ? FAR_HANDSHAKE_MS : 0),
       failOver: true,
@@ -229,13 +245,19 @@ export class NodeLink {
 
   /** If the node is late, gives back the calls that have not left yet. They go elsewhere without any doubt. */
   withdrawIfLate(): void {
-    if (this.health.isLate) this.#link.withdraw(`node ${this.#nodeId} is late`);
+    if (!this.health.isLate) return;
+    this.#link.withdraw(`node ${this.#nodeId} is late`);
+    this.window.dissolve();
   }
 
   /** How long a call takes at present. A node that hangs is avoided before any call to it has ended. */
   latencyMs(monotonicMs: number): number {
     const waitedMs = this.#farCalls.size > 0 ? 0 : this.health.waitedMs(monotonicMs);
     return Math.max(this.health.latency.expectedMs(monotonicMs), waitedMs);
+  }
+
+  get #nearCalls(): number {
+    return this.health.calls - this.#farCalls.size;
   }
 
   get movesUntilMs(): number {
@@ -300,7 +322,8 @@ export class NodeLink {
    */
   costMs(monotonicMs: number, takesTurns: boolean): number {
     const { queued } = this.#link;
-    const waiting = this.health.calls - this.#farCalls.size;
+    const waiting = this.#nearCalls;
+    if (!this.window.hasRoom(monotonicMs)) return NO_ROOM_MS + this.window.lineMs;
     if (this.state === "up") {
       const hasTurn = takesTurns && monotonicMs < this.#turnEndsMs;
       if (hasTurn && waiting > 0 && waiting < TURN.callsMax) return BASE_MS / (2 + waiting);
@@ -326,14 +349,15 @@ export class NodeLink {
     body: ClientCall["body"],
     timeoutMs: number,
     read: (result: CallResult<ClientReply>, monotonicMs: number) => T,
-    { traceparent, isFar, overtakes, nodeId, hasChoice }: CallTerms = {},
+    { traceparent, isFar, overtakes, nodeId, hasChoice, goesFirst }: CallTerms = {},
   ): Promise<T> {
     const startMs = this.#clock.monotonicMs();
-    if (this.health.calls === this.#farCalls.size) this.#turnEndsMs = startMs + TURN.ms;
+    if (this.#nearCalls === 0) this.#turnEndsMs = startMs + TURN.ms;
     const call: ClientCall = { $typeName: "coterie.v1.ClientCall", id: 0, timeoutMs: 0, body };
     if (traceparent !== undefined) call.traceparent = traceparent;
     if (nodeId !== undefined) call.nodeId = nodeId;
     if (hasChoice && this.#knowsChoice) call.hasChoice = true;
+    if (goesFirst && this.#knowsWindow) call.goesFirst = true;
     if (isFar) this.#farCalls.add(call);
     this.#judge.callBegan(this.health, startMs);
     const isUrgent = overtakes && this.#urgentLeft > 0 && this.state === "up";
@@ -345,7 +369,10 @@ export class NodeLink {
       if (isFar) this.#farCalls.delete(call);
       else this.#noteLatency(result, monotonicMs - startMs, monotonicMs);
       this.#closeIfRetired();
-      return read(nodeId === undefined ? result : this.#from(nodeId, result), monotonicMs);
+      const outcome = read(nodeId === undefined ? result : this.#from(nodeId, result), monotonicMs);
+      // A refusal has closed the window by now.
+      if (!isFar) this.window.callEnded(monotonicMs);
+      return outcome;
     });
   }
 

@@ -41,7 +41,7 @@ export class RequestDriver {
     this.#shared = shared;
     this.#request = request;
     this.#done = done;
-    this.#targets = new Targets(shared, request, isInBurst);
+    this.#targets = new Targets(shared, request, isInBurst, () => this.advance());
     const isKnownNew = !operation?.mayBeDone;
     this.#attempts = new Attempts({
       policy,
@@ -117,7 +117,9 @@ export class RequestDriver {
     const hasChoice = policy === POLICY.optionalRead || mayLeave;
     const isFar = route.reach === "far";
     const { overtakes } = this.#shared;
-    void link.call(body, leftMs, answered, { traceparent, isFar, overtakes, nodeId, hasChoice });
+    const { goesFirst } = targets;
+    const terms = { traceparent, isFar, overtakes, nodeId, hasChoice, goesFirst };
+    void link.call(body, leftMs, answered, terms);
   }
 
   #onResult(
@@ -212,6 +214,7 @@ export class RequestDriver {
 
   #finish(outcome: Performed | CoterieError): void {
     this.#poll?.end();
+    this.#targets.leaveLine();
     this.#timer?.cancel();
     this.#done(outcome);
   }

@@ -1,9 +1,8 @@
-import { Capacity, type Clock, type Random, type Timers } from "@coterie/core";
+import type { Clock, Random, Timers } from "@coterie/core";
 import { BucketCounts, LIGHT_RESERVE, TransientMap } from "@coterie/core/internal";
 import { CoterieError, stacklessError } from "../coterie-error.ts";
 import { onAbort } from "../on-abort.ts";
-import { Recent } from "../recent.ts";
-import { abortedBy, closedError, waitInTime } from "../time/call-time.ts";
+import { abortedBy, type CallProgress, closedError, waitInTime } from "../time/call-time.ts";
 import type { ClusterView } from "./cluster-view.ts";
 import type { Operation } from "./operation.ts";
 import type { Performed, Request, Route } from "./request.ts";
@@ -26,19 +25,13 @@ export interface RequestSenderOptions {
 
 /** The facts about a call that decide whether it may begin. */
 interface WantedCall {
-  readonly timeoutMs: number;
+  readonly progress?: CallProgress | undefined;
   readonly signal?: AbortSignal | undefined;
   readonly operation?: Operation;
   readonly route?: Route;
   readonly isUrgent?: boolean | undefined;
   readonly waitMs?: number | undefined;
 }
-
-/**
- * The share of a call's time that it may wait for earlier calls. If clients ask for more than the cluster can do, any
- * queue becomes full, and then all answers are late. The rest is a reserve for nodes that become slower.
- */
-const QUEUE_SHARE = 0.25;
 
 /** How many hedges and retries a client can save up while all goes well. */
 const HEDGES_AT_ONCE = 200;
@@ -63,9 +56,6 @@ export class RequestSender {
   readonly #buckets = new BucketCounts();
   #farCalls = 0;
   readonly #active = new TransientMap<RequestDriver, true>();
-  readonly #capacity: Capacity;
-  /** The active calls that are in no burst. A burst waits for its own key, and says nothing about the others. */
-  #ordinaryCalls = 0;
   #longPolls = 0;
   /** The number of running calls with `isBatched`, by half of the token of their key. */
   readonly #batchedCalls = new Map<number, number>();
@@ -77,7 +67,6 @@ export class RequestSender {
 
   constructor(options: RequestSenderOptions) {
     this.#options = options;
-    this.#capacity = new Capacity(options.clock);
     this.#near = sharedBy(options, "near");
     this.#far = sharedBy(options, "far");
     this.#light = { ...sharedBy(options, "near"), overtakes: true };
@@ -161,8 +150,6 @@ export class RequestSender {
     reject: (error: CoterieError) => void,
   ): void {
     const { signal } = request;
-    const { clock } = this.#options;
-    const beganMs = clock.monotonicMs();
     const isFar = request.route.reach === "far";
     const { bucket = "" } = request.route;
     const near = this.#buckets.isLight(bucket) ? this.#light : this.#near;
@@ -180,11 +167,6 @@ export class RequestSender {
       if (!isLongPoll) this.#buckets.add(bucket, -1);
       if (isLongPoll) this.#longPolls--;
       else if (isFar) this.#farCalls--;
-      else if (!isInBurst)
-        this.#capacity.ended(
-          --this.#ordinaryCalls,
-          isDone ? clock.monotonicMs() - beganMs : undefined,
-        );
       if (isDone) resolve(outcome);
       else reject(outcome);
     });
@@ -193,8 +175,7 @@ export class RequestSender {
     if (!isLongPoll) this.#buckets.add(bucket, 1);
     if (isLongPoll) this.#longPolls++;
     else if (isFar) this.#farCalls++;
-    else if (!isInBurst) this.#capacity.began(++this.#ordinaryCalls);
-    call.advance(beganMs);
+    call.advance();
   }
 
   /** Returns how many batched calls the key has now. */
@@ -211,23 +192,22 @@ export class RequestSender {
    * cost almost nothing: otherwise refusals alone could overload the client.
    */
   refusal(call: WantedCall, bucket: string = call.route?.bucket ?? ""): CoterieError | undefined {
-    const { timeoutMs, signal, isUrgent } = call;
+    const { signal, isUrgent } = call;
     const operationId = call.operation?.id;
     if (this.#isClosed) return closedError(false, operationId);
     if (signal?.aborted) return abortedBy(signal)(false, operationId);
-    if (isUrgent === true || call.waitMs) return undefined;
+    if (isUrgent === true || call.waitMs || call.progress?.hasBegun) return undefined;
     const calls = this.#active.size - this.#longPolls;
     const isLight = this.#buckets.isLight(bucket);
-    const waitMs = this.#capacity.waitMs(isLight ? this.#buckets.of(bucket) : this.#ordinaryCalls);
     const callsMax = this.#options.callsMax * (isLight ? LIGHT_RESERVE : 1);
     // Calls that wait for a silent region leave half of the places to the others.
     const isFull =
       calls >= callsMax || (call.route?.reach === "far" && this.#farCalls >= callsMax / 2);
-    if (!isFull && waitMs <= QUEUE_SHARE * timeoutMs) return undefined;
-    const wait = isFull ? "" : `, which take about ${Math.round(waitMs)} ms`;
+    if (!isFull) return undefined;
+    for (const { window } of this.#options.view.links.usable) window.noteOverflow(this.monotonicMs);
     return stacklessError(
       "OVERLOADED",
-      `${calls} calls are under way already${wait}, and nothing of this one was sent: start fewer at once, or wait for some to end`,
+      `${calls} calls are under way already, and nothing of this one was sent: start fewer at once, or wait for some to end`,
       { operationId, retryAfterMs: CONGESTED_WAIT_MS },
     );
   }
@@ -244,6 +224,5 @@ function sharedBy(
     hedges: new RetryBudget(0.1, HEDGES_AT_ONCE),
     retries: new RetryBudget(0.2, RETRIES_AT_ONCE),
     overtakes: false,
-    pauseEndsMs: new Recent(options.tableSize),
   };
 }

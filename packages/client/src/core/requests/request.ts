@@ -1,6 +1,7 @@
 import type { NodeId, Token } from "@coterie/core";
 import type { ClientCall, ClientReply } from "@coterie/wire";
 import type { ProcessTime } from "@coterie/wire/internal";
+import type { CallProgress } from "../time/call-time.ts";
 import type { FullKey } from "../values/key.ts";
 import type { Policy } from "./attempts.ts";
 import type { Operation } from "./operation.ts";
@@ -69,6 +70,8 @@ export interface Request {
   readonly waitMs?: number | undefined;
   readonly timeoutMs: number;
   readonly signal?: AbortSignal | undefined;
+  /** Of the caller's call, if that may take several requests. */
+  readonly progress?: CallProgress | undefined;
   /** The span of this request, if a trace is recorded. */
   readonly traceparent?: string | undefined;
 }

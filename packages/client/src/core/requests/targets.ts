@@ -9,14 +9,14 @@ import {
 import { transferMs } from "@coterie/peer-session/internal";
 import { SECOND_WRITE_MS } from "@coterie/versions/internal";
 import type { ProcessTime } from "@coterie/wire/internal";
-import type { Recent } from "../recent.ts";
 import { type Attempt, type Attempts, type Nodes, POLICY, type Purpose } from "./attempts.ts";
+import type { Waiter } from "./call-window.ts";
 import type { ClusterView } from "./cluster-view.ts";
 import { unreachable } from "./failed-attempts.ts";
 import type { NodeLink } from "./node-link.ts";
 import type { Request } from "./request.ts";
 import type { RetryBudget } from "./retry-budget.ts";
-import type { Again, Unfinished } from "./verdict.ts";
+import { type Again, NO_ROOM, type Unfinished } from "./verdict.ts";
 
 /** What the calls of one store share. Those that cross regions share another one. */
 export interface SharedByRequests {
@@ -29,10 +29,8 @@ export interface SharedByRequests {
   readonly distance: "near" | "far";
   readonly hedges: RetryBudget;
   readonly retries: RetryBudget;
-  /** Whether the calls pass others that wait in a session. */
+  /** Whether the calls pass others that wait, for room or in a session. */
   readonly overtakes: boolean;
-  /** By bucket: until then, a node has asked not to get its requests. */
-  readonly pauseEndsMs: Recent<number>;
 }
 
 /** Who got the last attempt of an increment. */
@@ -55,6 +53,8 @@ const BURST_HEDGE_MS = 2_000;
 const BACKOFF_MS = { first: 10, max: 500 };
 /** How long a request without hedges waits before it looks again for a node with a connection. */
 const NODE_WAIT_MS = 50;
+/** A call that has waited for room is sent only if this many times the p95 of its node is left. */
+const RESERVE = 3;
 
 /** Chooses the nodes for the attempts of one request, and says when an attempt is worth its cost. */
 export class Targets implements Nodes<NodeLink> {
@@ -73,11 +73,18 @@ export class Targets implements Nodes<NodeLink> {
   /** How the last attempt has failed. A retry is free if that has cost the nodes little. */
   #failure: "none" | "costly" | "free" | "overloaded" = "none";
   #isExhausted = false;
-  /** What the request waits for, if no node has a connection. */
-  #whyUnconnected: string | undefined;
+  /** What the request waits for, if it is a connection or room. */
+  #obstacle: Unfinished | undefined;
+  /** The line in which it waits for room, and what that line has said. */
+  #line: { readonly link: NodeLink; readonly waiter: Waiter; news?: string } | undefined;
+  readonly #wake: () => void;
+  /** See `CallProgress`. */
+  readonly goesFirst: boolean;
 
-  /** `isInBurst`: see `BURST_CALLS`. */
-  constructor(shared: SharedByRequests, request: Request, isInBurst: boolean) {
+  /** `isInBurst`: see `BURST_CALLS`. `wake` is called when a wait for room is over. */
+  constructor(shared: SharedByRequests, request: Request, isInBurst: boolean, wake: () => void) {
+    this.#wake = wake;
+    this.goesFirst = request.isUrgent === true || request.progress?.hasBegun === true;
     this.#shared = shared;
     this.#request = request;
     this.#isInBurst = isInBurst;
@@ -118,6 +125,7 @@ export class Targets implements Nodes<NodeLink> {
   ): NodeLink | number | undefined {
     if (this.#isExhausted) return undefined;
     if (monotonicMs < this.#notBeforeMs && purpose !== "failOver") return this.#notBeforeMs;
+    this.leaveLine();
     this.#ranked = this.#rank(attempts.mayBeDone);
     const link =
       attempts.open.length > 0
@@ -136,7 +144,8 @@ export class Targets implements Nodes<NodeLink> {
   /** Notes an attempt. Returns the node that is to answer it, if the link may lead to another one. */
   noteSent({ node: link, number, isRepeat }: Attempt<NodeLink>): NodeId | undefined {
     if (!this.#tried.includes(link)) this.#tried.push(link);
-    const { route, policy } = this.#request;
+    const { route, policy, progress } = this.#request;
+    if (progress !== undefined) progress.hasBegun = true;
     const isPinned = policy === POLICY.sameProcess && isRepeat;
     const pinnedTo = isPinned ? this.#receiver?.nodeId : undefined;
     const nodeId = route.only ?? pinnedTo ?? this.#shared.view.beyond(link, route, number - 1);
@@ -151,14 +160,12 @@ export class Targets implements Nodes<NodeLink> {
     const isAboutLink = route.reach !== "far" && (route.only ?? link.nodeId) === link.nodeId;
     if (avoidMs === 0 || !isAboutLink || (code === "OVERLOADED" && waitMs)) return;
     const untilMs = monotonicMs + this.#jittered(avoidMs);
-    if (code !== "OVERLOADED") {
-      this.#refusers ??= new Map();
-      this.#refusers.set(link, untilMs);
+    if (code === "OVERLOADED") {
+      link.window.noteRefusal(route.bucket ?? "", untilMs);
       return;
     }
-    link.health.refusesUntil(untilMs);
-    link.fullUntilMs = Math.max(link.fullUntilMs, untilMs);
-    this.#shared.pauseEndsMs.keep(route.bucket ?? "", Math.max(this.#pauseEndsMs, untilMs));
+    this.#refusers ??= new Map();
+    this.#refusers.set(link, untilMs);
   }
 
   /** Only now is it known that the nodes which have refused the request were at fault, and not its replicas. */
@@ -183,11 +190,17 @@ export class Targets implements Nodes<NodeLink> {
     if (view.locality.isFailingOver) this.#ranked = this.#rank(false);
     const untried = this.#ranked.filter((link) => !this.#tried.includes(link));
     this.#isExhausted = failFast && this.#ranked.length > 0 && untried.length === 0;
+    // The window of a node that is full says when to come again.
+    if (this.#needsRoom && verdict.avoidMs > 0) return;
     // If there is a node that was not tried and accepts requests, it is asked at once.
     if (untried.some(({ health }) => !health.isRefusing(monotonicMs))) return;
     const backoffMs = Math.min(BACKOFF_MS.max, BACKOFF_MS.first * 2 ** (attempt.number - 1));
     const pauseMs = Math.max(verdict.waitMs, untried.length === 0 ? backoffMs : 0);
     this.#notBeforeMs = monotonicMs + this.#jittered(pauseMs);
+  }
+
+  leaveLine(): void {
+    this.#line?.link.window.leave(this.#line.waiter);
   }
 
   /** To be called when other nodes may be behind the links now. */
@@ -206,8 +219,11 @@ export class Targets implements Nodes<NodeLink> {
   /** Why no further node was asked, as far as the attempts do not tell it. */
   obstacles(): Unfinished[] {
     const { links, locality } = this.#shared.view;
-    const details = [this.#whyUnconnected, locality.whyNoFailover(this.#isBound)];
-    const obstacles = details.flatMap((detail) => (detail ? unreachable(detail) : []));
+    const whyNoFailover = locality.whyNoFailover(this.#isBound);
+    const obstacles = [
+      this.#obstacle ?? [],
+      whyNoFailover ? unreachable(whyNoFailover) : [],
+    ].flat();
     const detail = links.whyForbidden;
     return detail ? [...obstacles, { type: "final", code: "FORBIDDEN", detail }] : obstacles;
   }
@@ -228,7 +244,8 @@ export class Targets implements Nodes<NodeLink> {
   /** A node for an attempt beside open ones. */
   #beside(purpose: Purpose, { open }: Attempts<NodeLink>): NodeLink | undefined {
     const others = this.#ranked.filter((link) => !open.some(({ node }) => node === link));
-    if (purpose === "hedge") return others.find((link) => !this.#tried.includes(link));
+    if (purpose === "hedge")
+      return others.find((link) => !this.#tried.includes(link) && !link.window.isLimited);
     return others.find(({ isPrompt }) => isPrompt);
   }
 
@@ -236,11 +253,7 @@ export class Targets implements Nodes<NodeLink> {
   #alone(attempts: Attempts<NodeLink>, monotonicMs: number): NodeLink | number | undefined {
     const { view } = this.#shared;
     const [first] = this.#ranked;
-    this.#whyUnconnected = undefined;
-    // Large writes that a full node has refused come again all at once, and are slow to arrive.
-    const uploadMs = Math.min(transferMs(this.valueBytes), this.#request.timeoutMs / 3);
-    if (this.#failure === "overloaded" && attempts.deadlineMs - monotonicMs < uploadMs)
-      return undefined;
+    this.#obstacle = undefined;
     if (first === undefined) {
       if (view.locality.linksFor(this.#isBound)?.length !== 0) return undefined;
       const why = "no node there has answered at a known address";
@@ -252,26 +265,48 @@ export class Targets implements Nodes<NodeLink> {
     } else if (this.#needsConnection && first.state !== "up") {
       return this.#awaitConnection(first.address, first.whyEnded, monotonicMs);
     }
-    const untilMs = monotonicMs < this.#pauseEndsMs ? this.#fullUntilMs(monotonicMs) : 0;
-    if (untilMs <= monotonicMs || !attempts.hasTimeAt(untilMs)) return first;
-    this.#notBeforeMs = untilMs;
+    return this.#needsRoom ? this.#withRoom(first, attempts.deadlineMs, monotonicMs) : first;
+  }
+
+  /** A call is admitted once. Only a node that has refused it because of its load makes it wait again. */
+  get #needsRoom(): boolean {
+    const { route, waitMs } = this.#request;
+    const isExempt = this.goesFirst || this.#shared.overtakes || waitMs || route.reach === "far";
+    return !isExempt && (this.#failure === "none" || this.#failure === "overloaded");
+  }
+
+  /** The node whose line has let the request go, or the best one if that has room. Otherwise the request waits there. */
+  #withRoom(
+    best: NodeLink,
+    deadlineMs: number,
+    monotonicMs: number,
+  ): NodeLink | number | undefined {
+    const { timeoutMs, route } = this.#request;
+    const before = this.#line;
+    this.#line = undefined;
+    const isAdmitted = before?.news === "begin" && this.#ranked.includes(before.link);
+    const link = isAdmitted ? before.link : best;
+    const hasRoom = isAdmitted || link.window.hasRoom(monotonicMs, route.bucket ?? "");
+    if (hasRoom && before === undefined && this.#failure === "none") return link;
+    // A call that is sent with too little time would end in doubt.
+    const neededMs = RESERVE * (link.health.latency.p95Ms ?? 0) + transferMs(this.valueBytes);
+    const untilMs = deadlineMs - Math.min(neededMs, timeoutMs / 2);
+    const isOver = before?.news === "refused" || monotonicMs >= untilMs;
+    if (hasRoom && !isOver) return link;
+    if (this.#failure === "none") this.#obstacle = NO_ROOM;
+    if (isOver) return undefined;
+    const wake = (news: string): void => {
+      this.#line!.news = news;
+      this.#wake();
+    };
+    this.#line = { link, waiter: { sinceMs: deadlineMs - timeoutMs, timeoutMs, wake } };
+    link.window.enter(this.#line.waiter, monotonicMs);
     return untilMs;
   }
 
   #awaitConnection(address: string, why = "it has not answered yet", monotonicMs: number): number {
-    this.#whyUnconnected = `no connection to ${address}: ${why}`;
+    this.#obstacle = unreachable(`no connection to ${address}: ${why}`);
     return monotonicMs + (this.#request.waitMs ? BACKOFF_MS.max : NODE_WAIT_MS);
-  }
-
-  get #pauseEndsMs(): number {
-    return this.#shared.pauseEndsMs.get(this.#request.route.bucket ?? "") ?? 0;
-  }
-
-  /** Until when every node that can be reached has asked not to get requests of the bucket. */
-  #fullUntilMs(monotonicMs: number): number {
-    const endsMs = this.#ranked.filter(({ health }) => health.isUp).map((link) => link.fullUntilMs);
-    const leftMs = endsMs.length === 0 ? 0 : Math.min(...endsMs) - monotonicMs;
-    return monotonicMs + leftMs * (1 + fraction(this.#shared.random));
   }
 
   #paysRetry(): boolean {

@@ -67,6 +67,17 @@ export const UNCONFIRMED: Again = {
 /** The pause before more calls go to a session that already has too many to send. */
 export const CONGESTED_WAIT_MS = 100;
 
+/** The end of a call that has waited in the client, because the nodes had no room for it. */
+export const NO_ROOM: Again = {
+  type: "again",
+  code: "OVERLOADED",
+  detail:
+    "the cluster is at its capacity, and had no room for this call in time: make fewer calls, or add nodes",
+  doubt: false,
+  waitMs: CONGESTED_WAIT_MS,
+  avoidMs: 0,
+};
+
 /**
  * Decides what the result of a call means. `writes`: the call changes something, so after a lost answer it is in doubt.
  * `isUp`: the node answers, so a call that was not sent found too many others before it.

@@ -2,6 +2,21 @@ import type { Timers } from "@coterie/core";
 import { CoterieError } from "../coterie-error.ts";
 import { onAbort } from "../on-abort.ts";
 
+/**
+ * Whether a call has sent a request. Its later requests do not wait for room, and busy nodes begin them first. Otherwise
+ * the nodes would do first steps whose second step is refused.
+ */
+export interface CallProgress {
+  hasBegun: boolean;
+}
+
+/** The key of a call's `CallProgress` in its options. As a symbol, it is no option that a user could pass. */
+export const PROGRESS: unique symbol = Symbol("progress");
+
+export function progressOf(options: object): CallProgress | undefined {
+  return (options as { [PROGRESS]?: CallProgress })[PROGRESS];
+}
+
 /** What ends a call, whatever it does. */
 export interface CallLimits {
   readonly signal?: AbortSignal | undefined;
@@ -30,8 +45,9 @@ export function timeLeft<Options extends CallLimits>(
   if (!Number.isFinite(timeoutMs) || timeoutMs <= 0) return () => ({ ...options, timeoutMs });
   const endMs = clock.monotonicMs + timeoutMs;
   const leftMs = (): number => Math.max(TIME_MS_MIN, Math.ceil(endMs - clock.monotonicMs));
+  const progress = progressOf(options) ?? { hasBegun: false };
   // A field after a spread would give each result a shape of its own, which is slow to read (decision 24).
-  return () => Object.assign({}, options, { timeoutMs: leftMs() });
+  return () => Object.assign({}, options, { timeoutMs: leftMs(), [PROGRESS]: progress });
 }
 
 /** What ends the waits of a store. */

@@ -22,7 +22,7 @@ import {
   OUTRUNS_MAX,
 } from "../requests/linearizable-kv-client.ts";
 import type { Conditions, Operation } from "../requests/operation.ts";
-import { waitInTime, writeMsMin } from "../time/call-time.ts";
+import { progressOf, waitInTime, writeMsMin } from "../time/call-time.ts";
 import { type FullKey, idOfKey, KeyInGroup, keyBytes, showKey, textOfKey } from "../values/key.ts";
 import type { RawSibling } from "../values/raw-value.ts";
 import type { RunningFunctions } from "../writes/running-functions.ts";
@@ -188,12 +188,13 @@ export class Commits {
     bucket: string,
     items: readonly Item[],
     { versions, sinceEpoch }: Omit<Conditions, "asked">,
-    { signal, timeoutMs = this.#parts.timeoutMs, fence }: CommitOptions,
+    options: CommitOptions,
     operation?: Operation,
   ): Promise<CommitResponse> {
     const { sender, view } = this.#parts;
     const first = items[0]!.key;
     const mayBeDone = operation?.mayBeDone ?? false;
+    const { signal, timeoutMs = this.#parts.timeoutMs, fence } = options;
     const keys = items.map((item, i) => toWire(item, versions[i]));
     const fields = {
       bucket,
@@ -210,6 +211,7 @@ export class Commits {
         route: view.routeOf(bucket, wireKeyOf(first), {}),
         signal,
         timeoutMs,
+        progress: progressOf(options),
         policy: operation === undefined ? POLICY.unhedgedRead : writePolicy,
         // The coordinator of the first key takes two of the steps without a message.
         prefersFirstPrimary: this.#keys.goesDirect(),

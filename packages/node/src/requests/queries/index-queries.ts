@@ -8,6 +8,7 @@ import { withinTime } from "../../background/within-time.ts";
 import { hasFields, indexesOf, type NamedIndex } from "../../buckets/index-definitions.ts";
 import { whyNotFinalized } from "../../cluster/feature-levels.ts";
 import type { Core } from "../../core/core.ts";
+import type { Origin } from "../../overload/fair-queue.ts";
 import { KEY_SLOTS, keySlotOf } from "../../overload/key-slot.ts";
 import { droppedBucket, whyInvalidBucketName } from "../../wire/bucket.ts";
 import { type Failure, failure, isFailure } from "../../wire/failure.ts";
@@ -65,7 +66,10 @@ export class IndexQueries {
   }
 
   /** A query passes the gate once, with the cost of all its gets. */
-  async query(request: QueryIndexRequest): Promise<QueryIndexResponse | Failure> {
+  async query(
+    request: QueryIndexRequest,
+    origin: Origin | undefined,
+  ): Promise<QueryIndexResponse | Failure> {
     const { bucket, limit = PAGE_ENTRIES.usual } = request;
     const why = whyInvalidBucketName(bucket) ?? whyInvalidLimit(limit) ?? whyInvalidQuorum(request);
     if (why !== undefined) return failure(Error_Code.INVALID, why);
@@ -74,7 +78,7 @@ export class IndexQueries {
     const keySlot = keySlotOf(bucket, encodeUtf8(request.index));
     const keys = this.#keys[keySlot]!;
     const bytes = Math.min(keys * this.#keyBytes[keySlot]!, 2 * PAGE_BYTES_MAX);
-    const cost = { bucket, bytes, timeoutMs, keySlot, places: 1 + keys };
+    const cost = { bucket, bytes, timeoutMs, keySlot, permits: 1 + keys, kind: "query", origin };
     return this.#path.gateFor(request).pass(cost, () => this.#answer(request, keySlot, deadlineMs));
   }
 

@@ -59,20 +59,14 @@ function slowDisks(): void {
   for (const { disk } of scenario.cluster.nodes) disk.commitMs = 20;
 }
 
-it.each(["quiet", "linearizable"])(
-  "a bucket has a whole node until that is a replica for another one: %s",
-  async (name) => {
-    if (name === "linearizable")
-      await done(store.bucket(name, { mode: "linearizable" }).put("k", 0));
-    await scenario.run(6_000);
-    await done(times(300, (i) => putAt("n1", "story", i)));
-    expect(heldBack("n1")).toEqual({});
-    await done(putAt("n2", name, 0));
-    await scenario.run(20);
-    await done(times(300, (i) => putAt("n1", "story", i)));
-    expect(heldBack("n1")).toEqual({ story: { delayed: 172, refused: 0 } });
-  },
-);
+it("a quiet bucket passes the requests of a busy one that wait at a node", async () => {
+  slowDisks();
+  const flood = times(2_000, (i) => putAt("n1", "story", i));
+  await scenario.run(1);
+  expect(await msOf(putAt("n1", "quiet", 0))).toBeLessThan(60);
+  expect(heldBack("n1")).toEqual({ story: { delayed: 2_000 - 64, refused: 0 } });
+  await done(flood);
+});
 
 it("a client that one bucket has filled serves another one at once", async () => {
   slowDisks();
@@ -91,7 +85,7 @@ it("a client that one bucket has filled serves another one at once", async () =>
 it("a client pauses only the bucket that a node has refused", async () => {
   slowDisks();
   const flood = times(2_000, (i) => putAt("n1", "story", i));
-  const refused = orError(bucket("story").get("k", { timeoutMs: 80 }));
+  const refused = orError(bucket("story").get("k", { timeoutMs: 20 }));
   expect(await done(refused)).toMatchObject({ code: "OVERLOADED" });
   expect(await msOf(bucket("quiet").get("k"))).toBeLessThan(40);
   await done(flood);

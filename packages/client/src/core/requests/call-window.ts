@@ -1,0 +1,206 @@
+import { type Clock, fraction, type Random, type Timer, type Timers } from "@coterie/core";
+
+/** A client that has been idle may begin this many calls at a node before it hears from there. */
+const CALLS_AT_FIRST = 32;
+const IDLE_MS = 1_000;
+/** While calls wait and none ends, that number doubles in this time. Those that run may wait for a silent replica. */
+const DOUBLING_MS = 250;
+const PAUSE_MS_MAX = 10_000;
+/** The line is too long from the first of these shares of a timeout on, and short again below the second. */
+const LINE_SHARE = { long: 0.5, short: 0.2 };
+/** A call that has waited for less is fresh. */
+const FRESH_MS = 250;
+
+/** A call that waits for room. */
+export interface Waiter {
+  readonly sinceMs: number;
+  readonly timeoutMs: number;
+  /** Undefined once the call has left the line. `look`: it should choose its node again. */
+  wake: ((news: "begin" | "look" | "refused") => void) | undefined;
+}
+
+export interface CallWindowParts {
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly random: Random;
+  /** The most that the session carries at once. */
+  readonly callsMax: number;
+  /** The calls that the node has not answered yet, and what one takes. */
+  readonly running: () => number;
+  readonly latencyMs: () => number;
+}
+
+/**
+ * How many calls a client may have running at one node, and the line of those that wait. The node tells the window with
+ * its answers. A call that waits here costs the node nothing, and can be refused without doubt.
+ *
+ * The line is served in order, so a burst that fits its timeout succeeds. If calls come faster than they can be served
+ * for long, every call would wait for most of its time. Then the newest goes first, and the oldest are refused
+ * (*adaptive LIFO*: Maurer, "Fail at Scale", 2015).
+ */
+export class CallWindow {
+  readonly #parts: CallWindowParts;
+  /** Below 1, the client pauses between its calls. */
+  #told = Number.POSITIVE_INFINITY;
+  /** Like the congestion window of TCP in its slow start. Infinite for a node that knows no windows. */
+  #grown = Number.POSITIVE_INFINITY;
+  #grownMs = 0;
+  /** From 0 to 1, drawn for each call that ends. It rounds the window, and spreads the pauses of many clients. */
+  #lot = 0.5;
+  #endedMs = Number.NEGATIVE_INFINITY;
+  #refusal = { bucket: "", untilMs: Number.NEGATIVE_INFINITY };
+  /** The line begins at `#head`. Calls that have left it are removed when they are met. */
+  #line: Waiter[] = [];
+  #head = 0;
+  #waiting = 0;
+  #isOverloaded = false;
+  #timer: Timer | undefined;
+
+  constructor(parts: CallWindowParts) {
+    this.#parts = parts;
+  }
+
+  /** Whether the node has more work than it can do. A hedge would only add to it. */
+  get isLimited(): boolean {
+    return this.#told !== Number.POSITIVE_INFINITY;
+  }
+
+  /** About how long a new call would wait in the line. */
+  get lineMs(): number {
+    const size = Math.min(this.#told, this.#parts.running() || 1);
+    return ((this.#waiting + 1) * (this.#parts.latencyMs() + 1)) / size;
+  }
+
+  /** Whether a new call may begin at once. Without a bucket: whether any may. */
+  hasRoom(monotonicMs: number, bucket: string = this.#refusal.bucket): boolean {
+    if (this.#waiting > 0) return false;
+    const isRefused = bucket === this.#refusal.bucket && monotonicMs < this.#refusal.untilMs;
+    return !isRefused && monotonicMs >= this.#opensAtMs(monotonicMs);
+  }
+
+  enter(waiter: Waiter, monotonicMs: number): void {
+    this.#line.push(waiter);
+    if (++this.#waiting > 1) return;
+    this.#grownMs = monotonicMs;
+    this.#arm(monotonicMs);
+  }
+
+  leave(waiter: Waiter): void {
+    if (waiter.wake === undefined) return;
+    waiter.wake = undefined;
+    if (--this.#waiting > 0) return;
+    this.#line = [];
+    this.#head = 0;
+    this.#isOverloaded = false;
+    this.#timer?.cancel();
+  }
+
+  /** To be called when a session has opened. */
+  begin(knowsWindows: boolean): void {
+    this.#grown = knowsWindows ? CALLS_AT_FIRST : Number.POSITIVE_INFINITY;
+  }
+
+  /** To be called for each frame of the node. */
+  tell(window: number | undefined, monotonicMs: number): void {
+    this.#told = window !== undefined && window > 0 ? window : Number.POSITIVE_INFINITY;
+    if (this.#waiting > 0) this.#serve(monotonicMs);
+  }
+
+  callEnded(monotonicMs: number): void {
+    this.#endedMs = monotonicMs;
+    if (this.isLimited) this.#lot = fraction(this.#parts.random);
+    if (this.#waiting === 0) return;
+    if (this.#grown < this.#told) this.#grown++;
+    this.#grownMs = monotonicMs;
+    this.#serve(monotonicMs);
+  }
+
+  /** To be called when the node has refused a call because of its load. */
+  noteRefusal(bucket: string, untilMs: number): void {
+    // Nodes of earlier releases tell no window. This is about what they take.
+    this.#grown = Math.min(this.#grown, this.#parts.running());
+    this.#refusal = { bucket, untilMs: Math.max(untilMs, this.#refusal.untilMs) };
+  }
+
+  /** To be called when the store has no room for another call. After a burst, that says nothing yet. */
+  noteOverflow(monotonicMs: number): void {
+    if (this.#waiting > 0 && monotonicMs - this.#oldest().sinceMs > FRESH_MS)
+      this.#isOverloaded = true;
+  }
+
+  /** To be called when the node is late or gone. */
+  dissolve(): void {
+    for (const waiter of this.#line.slice(this.#head)) this.#wake(waiter, "look");
+  }
+
+  /** When the window lets the next call begin. Infinite if a running one must end first. */
+  #opensAtMs(monotonicMs: number): number {
+    const running = this.#parts.running();
+    if (running === 0 && monotonicMs - this.#endedMs > IDLE_MS && Number.isFinite(this.#grown))
+      this.#grown = CALLS_AT_FIRST;
+    const size = Math.max(
+      1,
+      Math.min(this.#grown, Math.floor(this.#told + this.#lot), this.#parts.callsMax),
+    );
+    if (running >= size) return Number.POSITIVE_INFINITY;
+    if (this.#told >= 1) return 0;
+    const pauseMs = this.#parts.latencyMs() * (1 / this.#told - 1) * (0.5 + this.#lot);
+    return this.#endedMs + Math.min(PAUSE_MS_MAX, pauseMs);
+  }
+
+  #serve(monotonicMs: number): void {
+    const isOpen = (): boolean =>
+      monotonicMs >= Math.max(this.#refusal.untilMs, this.#opensAtMs(monotonicMs));
+    while (this.#waiting > 0 && isOpen()) this.#wake(this.#next(monotonicMs), "begin");
+    if (this.#waiting > 0 && (this.#timer === undefined || this.#told < 1)) this.#arm(monotonicMs);
+  }
+
+  #next(monotonicMs: number): Waiter {
+    const isOld = ({ sinceMs, timeoutMs }: Waiter): boolean =>
+      monotonicMs - sinceMs > LINE_SHARE.long * timeoutMs;
+    const oldest = this.#oldest();
+    const share = this.lineMs / oldest.timeoutMs;
+    if (share < LINE_SHARE.short) this.#isOverloaded = false;
+    else if (share > LINE_SHARE.long && isOld(oldest)) this.#isOverloaded = true;
+    if (!this.#isOverloaded) return oldest;
+    while (this.#line.at(-1)!.wake === undefined) this.#line.pop();
+    const newest = this.#line.at(-1)!;
+    // While fresh calls take all the room, the old ones wait in vain.
+    const isFresh = monotonicMs - newest.sinceMs < FRESH_MS && !isOld(newest);
+    while (isFresh && isOld(this.#oldest())) this.#wake(this.#oldest(), "refused");
+    return newest;
+  }
+
+  #oldest(): Waiter {
+    while (this.#line[this.#head]!.wake === undefined) this.#head++;
+    if (this.#head > this.#line.length / 2) {
+      this.#line = this.#line.slice(this.#head);
+      this.#head = 0;
+    }
+    return this.#line[this.#head]!;
+  }
+
+  #wake(waiter: Waiter, news: "begin" | "look" | "refused"): void {
+    const { wake } = waiter;
+    this.leave(waiter);
+    wake?.(news);
+  }
+
+  #arm(monotonicMs: number): void {
+    const opensAtMs = Math.max(this.#refusal.untilMs, this.#opensAtMs(monotonicMs));
+    const delayMs = Math.min(DOUBLING_MS, Math.max(1, opensAtMs - monotonicMs));
+    this.#timer?.cancel();
+    this.#timer = this.#parts.timers.after(delayMs, () => {
+      const nowMs = this.#parts.clock.monotonicMs();
+      this.#timer = undefined;
+      if (nowMs + 1 >= this.#grownMs + DOUBLING_MS && this.#grown < this.#told) {
+        this.#grown = Math.min(
+          2 * this.#grown + 1,
+          2 * Math.max(CALLS_AT_FIRST, this.#parts.running()),
+        );
+        this.#grownMs = nowMs;
+      }
+      this.#serve(nowMs);
+    });
+  }
+}

@@ -1,0 +1,141 @@
+// The nodes tell a client how many calls it may have running. The others wait in the client.
+import { afterEach, expect, test } from "vitest";
+import type { CoterieError } from "../src/core/index.ts";
+import { ModelRegisters } from "./model-registers.ts";
+import { obey, ScriptedCluster } from "./scripted-cluster.ts";
+
+const NODES = ["a", "b", "c"];
+const CALL_MS = 20;
+let cluster: ScriptedCluster;
+let peak = 0;
+afterEach(() => cluster.store.close());
+
+const nowMs = () => cluster.time.monotonicMs();
+const put = (key: string, timeoutMs = 1_000) =>
+  cluster.store.bucket("notes").put(key, 1, "unseen", { timeoutMs });
+const times = <T>(length: number, call: (key: string) => Promise<T>) =>
+  Array.from({ length }, (_, i) => call(`k${i}`));
+
+/** With a window of 2, the three nodes serve 300 calls a second. */
+async function begin(window: number): Promise<void> {
+  cluster = new ScriptedCluster();
+  cluster.window = window;
+  const registers = new ModelRegisters();
+  peak = 0;
+  for (const id of NODES) {
+    let running = 0;
+    cluster.scripts.set(id, async (call) => {
+      peak = Math.max(peak, ++running);
+      await new Promise<void>((resolve) => cluster.time.after(CALL_MS, resolve));
+      running--;
+      const { value } = call.body;
+      return value && "bucket" in value && value.bucket === "scores"
+        ? (await registers.answer(call))!
+        : obey(call);
+    });
+  }
+  await cluster.open();
+  // A node tells the window with its answers.
+  await cluster.outcome(Promise.all(times(96, (key) => put(key, 10_000))));
+  await cluster.time.run(200);
+  cluster.asked.length = 0;
+  peak = 0;
+}
+
+/** Begins calls at a rate. Returns how long each took, and its error. */
+async function offer(perSecond: number, seconds: number) {
+  const calls = [];
+  for (let i = 0; i < perSecond * seconds; i++) {
+    const beganMs = nowMs();
+    const ended = (error?: CoterieError) => ({ tookMs: nowMs() - beganMs, error });
+    calls.push(put(`k${i}`).then(() => ended(), ended));
+    await cluster.time.run(1_000 / perSecond);
+  }
+  await cluster.time.run(1_000);
+  return Promise.all(calls);
+}
+
+test("a burst that fits its timeout succeeds, and no node has more calls than it has allowed", async () => {
+  await begin(2);
+  const { result } = await cluster.outcome(Promise.all(times(240, put)));
+  expect(result).toHaveLength(240);
+  expect([peak, cluster.asked.length]).toEqual([2, 240]);
+});
+
+test("of a burst that does not fit, the rest is refused without being sent", async () => {
+  await begin(2);
+  const { result } = await cluster.outcome(Promise.allSettled(times(1_000, put)));
+  const errors = (result as PromiseSettledResult<unknown>[]).flatMap((each) =>
+    each.status === "rejected" ? each.reason : [],
+  );
+  expect(cluster.asked.length).toBeGreaterThan(250);
+  expect(errors).toMatchObject(
+    Array(1_000 - cluster.asked.length).fill({ code: "OVERLOADED", inDoubt: false }),
+  );
+});
+
+test("in an overload that lasts, the calls that succeed are quick, and so are all soon after its end", async () => {
+  await begin(2);
+  const overload = offer(900, 4);
+  const calls = await overload;
+  const later = calls.slice(1_800).filter(({ error }) => error === undefined);
+  expect(later.length).toBeGreaterThan(0.9 * 2 * 300);
+  expect(later.map(({ tookMs }) => tookMs).sort((a, b) => a - b)[later.length >> 1]).toBeLessThan(
+    50,
+  );
+  expect(Math.max(...(await offer(100, 1)).map(({ tookMs }) => tookMs))).toBeLessThan(25);
+});
+
+test("many workers that each wait for their call are never refused", async () => {
+  await begin(2);
+  const untilMs = nowMs() + 4_000;
+  const worker = async (key: string) => {
+    while (nowMs() < untilMs) await put(key);
+  };
+  expect((await cluster.outcome(Promise.all(times(120, worker)))).result).toHaveLength(120);
+});
+
+test("with a window below 1, a client pauses between its calls", async () => {
+  await begin(0.2);
+  const { tookMs } = await cluster.outcome(Promise.all(times(90, (key) => put(key, 10_000))));
+  expect(tookMs).toBeGreaterThan((0.8 * 30 * CALL_MS) / 0.2);
+  expect(tookMs).toBeLessThan((1.2 * 30 * CALL_MS) / 0.2);
+});
+
+test("a client that was idle begins with a few calls, whatever it was told before", async () => {
+  await begin(1_000);
+  await cluster.outcome(Promise.all(times(2_000, put)));
+  await cluster.time.run(2_000);
+  cluster.asked.length = 0;
+  const burst = Promise.all(times(2_000, put));
+  await cluster.time.run(5);
+  expect(cluster.asked).toHaveLength(3 * 32);
+  expect((await cluster.outcome(burst)).tookMs).toBeLessThan(6 * CALL_MS);
+});
+
+test("the second step of a call does not wait behind new calls", async () => {
+  await begin(2);
+  const scores = cluster.store.bucket<number>("scores", { mode: "linearizable" });
+  await cluster.outcome(scores.get("k"));
+  cluster.asked.length = 0;
+  const update = scores.update("k", () => 1);
+  await cluster.time.run(5);
+  const others = Promise.all(times(100, (key) => scores.get(key)));
+  expect((await cluster.outcome(update)).tookMs).toBeLessThan(2.5 * CALL_MS);
+  const write = cluster.asked.find(({ call }) => call.body.case === "put");
+  expect(write?.call.goesFirst).toBe(true);
+  await cluster.outcome(others);
+});
+
+test("calls that wait for a node go to the others when it is gone, and an abort ends the wait", async () => {
+  await begin(2);
+  const stop = new AbortController();
+  const burst = Promise.all(times(90, put));
+  const aborted = cluster.store.bucket("notes").put("x", 1, "unseen", { signal: stop.signal });
+  const outcome = aborted.catch((error) => error);
+  await cluster.time.run(30);
+  stop.abort();
+  cluster.stop("a");
+  expect(await outcome).toMatchObject({ code: "ABORTED", inDoubt: false });
+  expect((await cluster.outcome(burst)).result).toHaveLength(90);
+});

@@ -1,0 +1,109 @@
+import { transferMs } from "@coterie/peer-session/internal";
+
+/** A node runs at least this much at a time. With less, frames and commits get too small to be efficient. */
+export const PERMITS_MIN = 64;
+/** A request is prompt within this many times what its kind takes on an idle node, plus these milliseconds. */
+const PROMPT = { factor: 2, ms: 20 };
+/** Each permit of a request that ends moves the limit by this much. So the limit can grow by half in a round trip. */
+const GAIN = 0.5;
+/** The time of a kind on an idle node follows a rise slowly, because other nodes may be keeping the replicas busy. */
+const IDLE_WEIGHT = { rise: 1 / 64, fall: 1 / 8 };
+/** A request keeps its permits for this time, up to twice as long. Then it waits for a silent node, which is no work. */
+const HOLD_MS = 500;
+/** To pass over this many rows, or to carry this many bytes, costs about as much as one small request. */
+const PERMIT = { rows: 32, bytes: 16 * 1024 };
+
+/** The permits of a request that passes over these rows, tombstones too, and carries these bytes. */
+export function permitsFor(rows: number, bytes: number): number {
+  return 1 + Math.floor(rows / PERMIT.rows + bytes / PERMIT.bytes);
+}
+
+/** The permits that one running request has taken. */
+export interface Taken {
+  readonly permits: number;
+  readonly beganMs: number;
+  readonly period: number;
+  /** Whether so little was running that its time shows no load. */
+  readonly wasIdle: boolean;
+}
+
+/**
+ * How much work a node runs at a time. Links and shards work in order of arrival, so whatever runs delays all that
+ * comes later, and cannot be refused without doubt any more. Therefore the node runs only as much as keeps it busy.
+ *
+ * The limit grows while requests wait for it and most of them are prompt, and shrinks while most are not. Each kind of
+ * request is compared with its own time on an idle node. So a slow disk or a long link raises the limit, and load does
+ * not. Pure. Times are monotonic.
+ */
+export class Permits {
+  readonly #min: number;
+  #limit: number;
+  /** The permits that were taken in this period, and in the one before. */
+  #young = 0;
+  #old = 0;
+  #period = 0;
+  readonly #idleMs = new Map<string, number>();
+  #tookMs = 0;
+
+  constructor(min: number) {
+    this.#min = min;
+    this.#limit = min;
+  }
+
+  get limit(): number {
+    return this.#limit;
+  }
+
+  /** The average time of recent requests, from their begin to their end. */
+  get tookMs(): number {
+    return this.#tookMs;
+  }
+
+  taken(monotonicMs: number): number {
+    const period = Math.floor(monotonicMs / HOLD_MS);
+    if (period > this.#period) {
+      this.#old = period === this.#period + 1 ? this.#young : 0;
+      this.#young = 0;
+      this.#period = period;
+    }
+    return this.#old + this.#young;
+  }
+
+  /** A request takes at most half of the least limit. So two run at a time, however large they are. */
+  capped(permits: number): number {
+    return Math.min(permits, this.#min / 2);
+  }
+
+  hasRoom(monotonicMs: number): boolean {
+    return this.taken(monotonicMs) < this.#limit;
+  }
+
+  take(permits: number, beganMs: number): Taken {
+    const wasIdle = this.taken(beganMs) < this.#min / 2;
+    this.#young += permits;
+    return { permits, beganMs, period: this.#period, wasIdle };
+  }
+
+  giveBack({ permits, period }: Taken, monotonicMs: number): void {
+    this.taken(monotonicMs);
+    if (period === this.#period) this.#young -= permits;
+    else if (period === this.#period - 1) this.#old -= permits;
+  }
+
+  /** Learns from a request that has succeeded. `isWanted`: others are waiting for permits. */
+  learn(
+    { permits, beganMs, wasIdle }: Taken,
+    { kind, bytes }: { readonly kind: string; readonly bytes: number },
+    isWanted: boolean,
+    monotonicMs: number,
+  ): void {
+    const tookMs = monotonicMs - beganMs;
+    this.#tookMs += (Math.min(tookMs, HOLD_MS) - this.#tookMs) / 16;
+    const idleMs = this.#idleMs.get(kind) ?? (wasIdle ? tookMs : 0);
+    const weight = tookMs > idleMs ? IDLE_WEIGHT.rise : IDLE_WEIGHT.fall;
+    if (wasIdle) this.#idleMs.set(kind, idleMs + weight * (Math.min(tookMs, HOLD_MS) - idleMs));
+    const isPrompt = tookMs < PROMPT.factor * idleMs + PROMPT.ms + transferMs(bytes) / 8;
+    if (!isPrompt) this.#limit = Math.max(this.#min, this.#limit - GAIN * permits);
+    else if (isWanted) this.#limit += GAIN * permits;
+  }
+}

@@ -32,6 +32,8 @@ const OTHERS_MAX = 4;
 /** The least time between two looks at an open probe. A timer that is late by as much shows a stall of this process. */
 const LOOK_MS = 10;
 const PROBE_TIMEOUT_MS = 5_000;
+/** The calls of a node say nothing about the present after this time. */
+const RECENT_MS = 10_000;
 
 /**
  * Finds the nodes that are *late*: much slower than the others are now. The SDK has one judge, and so has each node.
@@ -144,16 +146,18 @@ export class LatenessJudge {
     if (lagMs >= LOOK_MS) for (const node of this.#answers.keys()) node.forgive(lagMs);
     let hasFound = false;
     let nextMs = Number.POSITIVE_INFINITY;
+    const callMs = this.#quickestCallMs(monotonicMs);
     for (const node of this.#nodes.keys()) {
       const { probe } = node;
       if (probe?.isOverdue || !node.isUp) continue;
       if (probe !== undefined) {
+        node.allowForLoad(callMs);
         hasFound = this.#compare(node, monotonicMs) || hasFound;
         const pauseMs = Math.max(LOOK_MS, (monotonicMs - probe.sentMs) / 8);
         nextMs = Math.min(nextMs, monotonicMs + pauseMs);
         continue;
       }
-      const dueMs = node.probeDueMs(monotonicMs, this.#calls);
+      const dueMs = node.probeDueMs(monotonicMs, this.#calls, callMs);
       if (dueMs > monotonicMs) nextMs = Math.min(nextMs, dueMs);
       else if (node.isLate || this.othersOf(node).length >= this.#parts.othersMin)
         void this.probe(node);
@@ -161,6 +165,15 @@ export class LatenessJudge {
     this.#alarm.by(nextMs);
     if (hasFound) this.#parts.onLate();
   };
+
+  /** The time within which nearly all calls end at the quickest node that was called lately. */
+  #quickestCallMs(monotonicMs: number): number {
+    let quickestMs = Number.POSITIVE_INFINITY;
+    for (const { calledMs, latency } of this.#nodes.keys())
+      if (monotonicMs - calledMs < RECENT_MS)
+        quickestMs = Math.min(quickestMs, latency.p95Ms ?? quickestMs);
+    return Number.isFinite(quickestMs) ? quickestMs : 0;
+  }
 
   /** Steps 2 and 3. Returns whether the probe is overdue. */
   #compare(node: PeerHealth, monotonicMs: number): boolean {

@@ -187,8 +187,11 @@ export class PeerHealth {
     this.#polls += step;
   }
 
-  /** When the next probe is due. `allCalls`: how many calls the caller has made so far, to any nodes. */
-  probeDueMs(monotonicMs: number, allCalls: number): number {
+  /**
+   * When the next probe is due. `allCalls`: how many calls the caller has made so far, to any nodes. `callMs`: what
+   * calls take at the quickest node. A shorter silence raises no question, so a busy cluster gets few probes.
+   */
+  probeDueMs(monotonicMs: number, allCalls: number, callMs: number): number {
     const peakMs = this.peakMs(monotonicMs);
     const routineMs = PAUSE_MS.busy + FACTOR * peakMs;
     const calls = allCalls - this.#probedAtCall;
@@ -199,10 +202,11 @@ export class PeerHealth {
     if (this.#calls === 0) return dueMs;
     // The pauses double while a call takes long at a node that answers its probes.
     const probedForMs = Math.max(0, this.#probedMs - this.#quietSinceMs);
-    const usualMs = Math.max(2 * peakMs, this.#usualSilence.at(monotonicMs));
+    const usualMs = Math.max(2 * peakMs, this.#usualSilence.at(monotonicMs), callMs);
     const silentAtMs = this.#quietSinceMs + 2 * probedForMs + QUIET_MS + usualMs;
     // A node that answers all the time may still answer slowly, or only some of its calls.
-    return Math.min(dueMs, silentAtMs, Math.max(this.#countedMs, this.#probedMs) + routineMs);
+    const oldAtMs = Math.max(this.#countedMs, this.#probedMs) + routineMs + callMs;
+    return Math.min(dueMs, silentAtMs, oldAtMs);
   }
 
   /**
@@ -215,6 +219,12 @@ export class PeerHealth {
     const ownPeakMs = Math.max(0, this.peakMs(monotonicMs) - distanceMs);
     const excusedMs = queueMs + Math.min(OWN_PEAK_MS_MAX, ownPeakMs);
     this.#probe = { sentMs: monotonicMs, excusedMs, isOverdue: false };
+  }
+
+  /** `callMs`: see `probeDueMs`. Busy nodes answer in long, uneven turns, and any of them may be the last to. */
+  allowForLoad(callMs: number): void {
+    const probe = this.#probe!;
+    probe.excusedMs = Math.max(probe.excusedMs, callMs - FLOOR_MS);
   }
 
   /** To be called when the caller itself stood still. The answer may have arrived unread. */

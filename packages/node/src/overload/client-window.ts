@@ -4,7 +4,7 @@ import { LINK_LIMITS } from "@coterie/peer-session";
 const WINDOW_MAX = LINK_LIMITS.inFlightMax;
 const WINDOW_MIN = 1 / 64;
 /** The queue should hold this share of the permits. Then the node never runs dry, and requests hardly wait. */
-const QUEUE_SHARE = 1;
+const QUEUE_SHARE = 0.25;
 /** One step changes the window by at most this factor. */
 const STEP_MAX = 1.5;
 /** Clients hear of a step with their next answer, or with a heartbeat. So the next step waits for about as long. */

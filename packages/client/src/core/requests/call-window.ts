@@ -1,4 +1,5 @@
 import { type Clock, fraction, type Random, type Timer, type Timers } from "@coterie/core";
+import { CallLine, type Waiter } from "./call-line.ts";
 
 /** A client that has been idle may begin this many calls at a node before it hears from there. */
 const CALLS_AT_FIRST = 32;
@@ -6,18 +7,6 @@ const IDLE_MS = 1_000;
 /** While calls wait and none ends, that number doubles in this time. Those that run may wait for a silent replica. */
 const DOUBLING_MS = 250;
 const PAUSE_MS_MAX = 10_000;
-/** The line is too long from the first of these shares of a timeout on, and short again below the second. */
-const LINE_SHARE = { long: 0.5, short: 0.2 };
-/** A call that has waited for less is fresh. */
-const FRESH_MS = 250;
-
-/** A call that waits for room. */
-export interface Waiter {
-  readonly sinceMs: number;
-  readonly timeoutMs: number;
-  /** Undefined once the call has left the line. `look`: it should choose its node again. */
-  wake: ((news: "begin" | "look" | "refused") => void) | undefined;
-}
 
 export interface CallWindowParts {
   readonly clock: Clock;
@@ -33,12 +22,9 @@ export interface CallWindowParts {
 /**
  * How many calls a client may have running at one node, and the line of those that wait. The node tells the window with
  * its answers. A call that waits here costs the node nothing, and can be refused without doubt.
- *
- * The line is served in order, so a burst that fits its timeout succeeds. If calls come faster than they can be served
- * for long, every call would wait for most of its time. Then the newest goes first, and the oldest are refused
- * (*adaptive LIFO*: Maurer, "Fail at Scale", 2015).
  */
 export class CallWindow {
+  readonly line = new CallLine();
   readonly #parts: CallWindowParts;
   /** Below 1, the client pauses between its calls. */
   #told = Number.POSITIVE_INFINITY;
@@ -49,11 +35,6 @@ export class CallWindow {
   #lot = 0.5;
   #endedMs = Number.NEGATIVE_INFINITY;
   #refusal = { bucket: "", untilMs: Number.NEGATIVE_INFINITY };
-  /** The line begins at `#head`. Calls that have left it are removed when they are met. */
-  #line: Waiter[] = [];
-  #head = 0;
-  #waiting = 0;
-  #isOverloaded = false;
   #timer: Timer | undefined;
 
   constructor(parts: CallWindowParts) {
@@ -68,31 +49,26 @@ export class CallWindow {
   /** About how long a new call would wait in the line. */
   get lineMs(): number {
     const size = Math.min(this.#told, this.#parts.running() || 1);
-    return ((this.#waiting + 1) * (this.#parts.latencyMs() + 1)) / size;
+    return ((this.line.length + 1) * (this.#parts.latencyMs() + 1)) / size;
   }
 
   /** Whether a new call may begin at once. Without a bucket: whether any may. */
   hasRoom(monotonicMs: number, bucket: string = this.#refusal.bucket): boolean {
-    if (this.#waiting > 0) return false;
+    if (this.line.length > 0) return false;
     const isRefused = bucket === this.#refusal.bucket && monotonicMs < this.#refusal.untilMs;
     return !isRefused && monotonicMs >= this.#opensAtMs(monotonicMs);
   }
 
   enter(waiter: Waiter, monotonicMs: number): void {
-    this.#line.push(waiter);
-    if (++this.#waiting > 1) return;
+    this.line.enter(waiter);
+    if (this.line.length > 1) return;
     this.#grownMs = monotonicMs;
     this.#arm(monotonicMs);
   }
 
   leave(waiter: Waiter): void {
-    if (waiter.wake === undefined) return;
-    waiter.wake = undefined;
-    if (--this.#waiting > 0) return;
-    this.#line = [];
-    this.#head = 0;
-    this.#isOverloaded = false;
-    this.#timer?.cancel();
+    this.line.leave(waiter);
+    if (this.line.length === 0) this.#timer?.cancel();
   }
 
   /** To be called when a session has opened. */
@@ -103,13 +79,13 @@ export class CallWindow {
   /** To be called for each frame of the node. */
   tell(window: number | undefined, monotonicMs: number): void {
     this.#told = window !== undefined && window > 0 ? window : Number.POSITIVE_INFINITY;
-    if (this.#waiting > 0) this.#serve(monotonicMs);
+    if (this.line.length > 0) this.#serve(monotonicMs);
   }
 
   callEnded(monotonicMs: number): void {
     this.#endedMs = monotonicMs;
     if (this.isLimited) this.#lot = fraction(this.#parts.random);
-    if (this.#waiting === 0) return;
+    if (this.line.length === 0) return;
     if (this.#grown < this.#told) this.#grown++;
     this.#grownMs = monotonicMs;
     this.#serve(monotonicMs);
@@ -120,17 +96,6 @@ export class CallWindow {
     // Nodes of earlier releases tell no window. This is about what they take.
     this.#grown = Math.min(this.#grown, this.#parts.running());
     this.#refusal = { bucket, untilMs: Math.max(untilMs, this.#refusal.untilMs) };
-  }
-
-  /** To be called when the store has no room for another call. After a burst, that says nothing yet. */
-  noteOverflow(monotonicMs: number): void {
-    if (this.#waiting > 0 && monotonicMs - this.#oldest().sinceMs > FRESH_MS)
-      this.#isOverloaded = true;
-  }
-
-  /** To be called when the node is late or gone. */
-  dissolve(): void {
-    for (const waiter of this.#line.slice(this.#head)) this.#wake(waiter, "look");
   }
 
   /** When the window lets the next call begin. Infinite if a running one must end first. */
@@ -151,39 +116,9 @@ export class CallWindow {
   #serve(monotonicMs: number): void {
     const isOpen = (): boolean =>
       monotonicMs >= Math.max(this.#refusal.untilMs, this.#opensAtMs(monotonicMs));
-    while (this.#waiting > 0 && isOpen()) this.#wake(this.#next(monotonicMs), "begin");
-    if (this.#waiting > 0 && (this.#timer === undefined || this.#told < 1)) this.#arm(monotonicMs);
-  }
-
-  #next(monotonicMs: number): Waiter {
-    const isOld = ({ sinceMs, timeoutMs }: Waiter): boolean =>
-      monotonicMs - sinceMs > LINE_SHARE.long * timeoutMs;
-    const oldest = this.#oldest();
-    const share = this.lineMs / oldest.timeoutMs;
-    if (share < LINE_SHARE.short) this.#isOverloaded = false;
-    else if (share > LINE_SHARE.long && isOld(oldest)) this.#isOverloaded = true;
-    if (!this.#isOverloaded) return oldest;
-    while (this.#line.at(-1)!.wake === undefined) this.#line.pop();
-    const newest = this.#line.at(-1)!;
-    // While fresh calls take all the room, the old ones wait in vain.
-    const isFresh = monotonicMs - newest.sinceMs < FRESH_MS && !isOld(newest);
-    while (isFresh && isOld(this.#oldest())) this.#wake(this.#oldest(), "refused");
-    return newest;
-  }
-
-  #oldest(): Waiter {
-    while (this.#line[this.#head]!.wake === undefined) this.#head++;
-    if (this.#head > this.#line.length / 2) {
-      this.#line = this.#line.slice(this.#head);
-      this.#head = 0;
-    }
-    return this.#line[this.#head]!;
-  }
-
-  #wake(waiter: Waiter, news: "begin" | "look" | "refused"): void {
-    const { wake } = waiter;
-    this.leave(waiter);
-    wake?.(news);
+    while (this.line.length > 0 && isOpen()) this.line.beginNext(monotonicMs);
+    if (this.line.length > 0 && (this.#timer === undefined || this.#told < 1))
+      this.#arm(monotonicMs);
   }
 
   #arm(monotonicMs: number): void {

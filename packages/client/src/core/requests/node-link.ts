@@ -201,7 +201,7 @@ export class NodeLink {
         if (state === "closed") this.#judge.remove(this.health);
         this.#closeIfRetired();
         onState(this);
-        if (state !== "up") this.window.dissolve();
+        if (state !== "up") this.window.line.dissolve();
       },
       onArrival: (monotonicMs, window) => this.window.tell(window, monotonicMs),
       // In the own region the first attempt is short, so that calls soon go elsewhere. Later, patience costs nothing.
@@ -247,7 +247,7 @@ export class NodeLink {
   withdrawIfLate(): void {
     if (!this.health.isLate) return;
     this.#link.withdraw(`node ${this.#nodeId} is late`);
-    this.window.dissolve();
+    this.window.line.dissolve();
   }
 
   /** How long a call takes at present. A node that hangs is avoided before any call to it has ended. */

@@ -117,7 +117,7 @@ export class RequestDriver {
     const hasChoice = policy === POLICY.optionalRead || mayLeave;
     const isFar = route.reach === "far";
     const { overtakes } = this.#shared;
-    const { goesFirst } = targets;
+    const goesFirst = targets.goesFirst || (isRepeat && number > 1);
     const terms = { traceparent, isFar, overtakes, nodeId, hasChoice, goesFirst };
     void link.call(body, leftMs, answered, terms);
   }

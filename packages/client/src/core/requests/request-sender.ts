@@ -204,7 +204,8 @@ export class RequestSender {
     const isFull =
       calls >= callsMax || (call.route?.reach === "far" && this.#farCalls >= callsMax / 2);
     if (!isFull) return undefined;
-    for (const { window } of this.#options.view.links.usable) window.noteOverflow(this.monotonicMs);
+    for (const { window } of this.#options.view.links.usable)
+      window.line.noteOverflow(this.monotonicMs);
     return stacklessError(
       "OVERLOADED",
       `${calls} calls are under way already, and nothing of this one was sent: start fewer at once, or wait for some to end`,

@@ -10,7 +10,7 @@ import { transferMs } from "@coterie/peer-session/internal";
 import { SECOND_WRITE_MS } from "@coterie/versions/internal";
 import type { ProcessTime } from "@coterie/wire/internal";
 import { type Attempt, type Attempts, type Nodes, POLICY, type Purpose } from "./attempts.ts";
-import type { Waiter } from "./call-window.ts";
+import type { Waiter } from "./call-line.ts";
 import type { ClusterView } from "./cluster-view.ts";
 import { unreachable } from "./failed-attempts.ts";
 import type { NodeLink } from "./node-link.ts";
@@ -76,7 +76,9 @@ export class Targets implements Nodes<NodeLink> {
   /** What the request waits for, if it is a connection or room. */
   #obstacle: Unfinished | undefined;
   /** The line in which it waits for room, and what that line has said. */
-  #line: { readonly link: NodeLink; readonly waiter: Waiter; news?: string } | undefined;
+  #line:
+    | { readonly link: NodeLink; readonly waiter: Waiter; readonly untilMs: number; news?: string }
+    | undefined;
   readonly #wake: () => void;
   /** See `CallProgress`. */
   readonly goesFirst: boolean;
@@ -125,7 +127,7 @@ export class Targets implements Nodes<NodeLink> {
   ): NodeLink | number | undefined {
     if (this.#isExhausted) return undefined;
     if (monotonicMs < this.#notBeforeMs && purpose !== "failOver") return this.#notBeforeMs;
-    this.leaveLine();
+    this.leaveLine(monotonicMs);
     this.#ranked = this.#rank(attempts.mayBeDone);
     const link =
       attempts.open.length > 0
@@ -191,7 +193,7 @@ export class Targets implements Nodes<NodeLink> {
     const untried = this.#ranked.filter((link) => !this.#tried.includes(link));
     this.#isExhausted = failFast && this.#ranked.length > 0 && untried.length === 0;
     // The window of a node that is full says when to come again.
-    if (this.#needsRoom && verdict.avoidMs > 0) return;
+    if (this.#needsRoom && verdict.avoidMs > 0 && !attempt.isRepeat) return;
     // If there is a node that was not tried and accepts requests, it is asked at once.
     if (untried.some(({ health }) => !health.isRefusing(monotonicMs))) return;
     const backoffMs = Math.min(BACKOFF_MS.max, BACKOFF_MS.first * 2 ** (attempt.number - 1));
@@ -199,8 +201,11 @@ export class Targets implements Nodes<NodeLink> {
     this.#notBeforeMs = monotonicMs + this.#jittered(pauseMs);
   }
 
-  leaveLine(): void {
-    this.#line?.link.window.leave(this.#line.waiter);
+  leaveLine(monotonicMs = 0): void {
+    if (this.#line === undefined) return;
+    const { link, waiter, untilMs } = this.#line;
+    if (monotonicMs >= untilMs) link.window.line.noteTimeout(waiter, monotonicMs);
+    link.window.leave(waiter);
   }
 
   /** To be called when other nodes may be behind the links now. */
@@ -265,7 +270,9 @@ export class Targets implements Nodes<NodeLink> {
     } else if (this.#needsConnection && first.state !== "up") {
       return this.#awaitConnection(first.address, first.whyEnded, monotonicMs);
     }
-    return this.#needsRoom ? this.#withRoom(first, attempts.deadlineMs, monotonicMs) : first;
+    // A write that may have been done would end in doubt in the line.
+    if (!this.#needsRoom || attempts.mayBeDone) return first;
+    return this.#withRoom(first, attempts.deadlineMs, monotonicMs);
   }
 
   /** A call is admitted once. Only a node that has refused it because of its load makes it wait again. */
@@ -299,7 +306,7 @@ export class Targets implements Nodes<NodeLink> {
       this.#line!.news = news;
       this.#wake();
     };
-    this.#line = { link, waiter: { sinceMs: deadlineMs - timeoutMs, timeoutMs, wake } };
+    this.#line = { link, waiter: { sinceMs: deadlineMs - timeoutMs, timeoutMs, wake }, untilMs };
     link.window.enter(this.#line.waiter, monotonicMs);
     return untilMs;
   }

@@ -1,0 +1,126 @@
+/** A call that has waited for less is fresh. While the line sheds, it refuses the others. */
+const FRESH_MS = 500;
+/** The length of the line is compared with that of this long ago. */
+const TREND_MS = 1_000;
+/** The line sheds until it has refused nothing for this time. */
+const CALM_MS = 2_000;
+/** After so many timeouts, it tries again whether all calls would fit. */
+const SHED_TIMEOUTS = 4;
+/** What has piled up before the first call begins, in a burst or while the node stands still, is no growth. */
+const NO_TREND = {
+  length: Number.POSITIVE_INFINITY,
+  atMs: Number.NEGATIVE_INFINITY,
+  isGrowing: false,
+};
+
+/** A call that waits for room. */
+export interface Waiter {
+  readonly sinceMs: number;
+  readonly timeoutMs: number;
+  /** Undefined once the call has left the line. `look`: it should choose its node again. */
+  wake: ((news: "begin" | "look" | "refused") => void) | undefined;
+}
+
+/**
+ * The calls that wait for room at one node, and their order.
+ *
+ * - The oldest goes first, so a burst that fits its timeout succeeds.
+ * - While the line grows, that would make every call wait long. Then the newest goes first (*adaptive LIFO*: Maurer,
+ *   "Fail at Scale", 2015).
+ * - When the oldest has run out of time, the load does not fit. Then the line *sheds*: the newest goes first, and calls
+ *   are refused early. So they learn of it soon, and no backlog outlasts the overload.
+ *
+ * Pure. Times are monotonic.
+ */
+export class CallLine {
+  /** The line begins at `#head`. Calls that have left it are removed when they are met. */
+  #waiters: Waiter[] = [];
+  #head = 0;
+  #length = 0;
+  #trend = NO_TREND;
+  /** Calls with a longer timeout may still fit, so they are not shed. */
+  #shedding = { timeoutMs: 0, untilMs: Number.NEGATIVE_INFINITY };
+  #refusedMs = Number.NEGATIVE_INFINITY;
+
+  get length(): number {
+    return this.#length;
+  }
+
+  enter(waiter: Waiter): void {
+    this.#waiters.push(waiter);
+    this.#length++;
+  }
+
+  leave(waiter: Waiter): void {
+    if (waiter.wake === undefined) return;
+    waiter.wake = undefined;
+    if (--this.#length > 0) return;
+    this.#waiters = [];
+    this.#head = 0;
+    this.#trend = NO_TREND;
+  }
+
+  /** To be called before a call leaves because its time is over. */
+  noteTimeout(waiter: Waiter, monotonicMs: number): void {
+    if (waiter.wake !== undefined && waiter === this.#oldest()) this.#shed(monotonicMs);
+  }
+
+  /** To be called when the store has no room for another call. After a burst, that says nothing yet. */
+  noteOverflow(monotonicMs: number): void {
+    if (this.#length > 0 && monotonicMs - this.#oldest().sinceMs > FRESH_MS)
+      this.#shed(monotonicMs);
+  }
+
+  /** Lets one call begin. The line must not be empty. */
+  beginNext(monotonicMs: number): void {
+    const { length, atMs } = this.#trend;
+    if (monotonicMs >= atMs + TREND_MS)
+      this.#trend = { length: this.#length, atMs: monotonicMs, isGrowing: this.#length > length };
+    const newest = this.#newest();
+    const isShedding = this.#isShedding(monotonicMs);
+    const isStale = ({ sinceMs }: Waiter): boolean => monotonicMs - sinceMs > FRESH_MS;
+    // Without fresh calls, the old ones take room from nobody.
+    while (isShedding && !isStale(newest) && isStale(this.#oldest())) {
+      if (this.#oldest().timeoutMs > this.#shedding.timeoutMs) break;
+      this.#refusedMs = monotonicMs;
+      this.#wake(this.#oldest(), "refused");
+    }
+    this.#wake(isShedding || this.#trend.isGrowing ? newest : this.#oldest(), "begin");
+  }
+
+  /** Makes all calls choose their node again. */
+  dissolve(): void {
+    for (const waiter of this.#waiters.slice(this.#head)) this.#wake(waiter, "look");
+  }
+
+  #isShedding(monotonicMs: number): boolean {
+    return monotonicMs < Math.min(this.#shedding.untilMs, this.#refusedMs + CALM_MS);
+  }
+
+  #shed(monotonicMs: number): void {
+    const { timeoutMs } = this.#oldest();
+    if (!this.#isShedding(monotonicMs))
+      this.#shedding = { timeoutMs, untilMs: monotonicMs + SHED_TIMEOUTS * timeoutMs };
+    this.#refusedMs = monotonicMs;
+  }
+
+  #newest(): Waiter {
+    while (this.#waiters.at(-1)!.wake === undefined) this.#waiters.pop();
+    return this.#waiters.at(-1)!;
+  }
+
+  #oldest(): Waiter {
+    while (this.#waiters[this.#head]!.wake === undefined) this.#head++;
+    if (this.#head > this.#waiters.length / 2) {
+      this.#waiters = this.#waiters.slice(this.#head);
+      this.#head = 0;
+    }
+    return this.#waiters[this.#head]!;
+  }
+
+  #wake(waiter: Waiter, news: "begin" | "look" | "refused"): void {
+    const { wake } = waiter;
+    this.leave(waiter);
+    wake?.(news);
+  }
+}

@@ -3,9 +3,6 @@ import { TransientMap } from "./transient-map.ts";
 /** With fewer running requests, no bucket is in the way of another. */
 const CROWDED_FROM = 32;
 
-/** A bucket that is alone may use up a limit. So light buckets get this multiple of it. */
-export const LIGHT_RESERVE = 1.25;
-
 /** Counts running requests, or their work, by bucket, so that nodes and clients can spare the buckets that cause no overload. */
 export class BucketCounts {
   readonly #counts = new TransientMap<string, number>();

@@ -16,6 +16,8 @@ const FORESIGHT = 3;
  * Estimates how long a number of requests takes, from the rate at which requests are served (Little's law). The rate is
  * measured only while at least 64 requests run: with fewer, it says how often clients ask, not what can be served. The
  * best rate of the recent windows is used, like the bandwidth in BBR, so that a stall does not count.
+ *
+ * @deprecated Coterie does not use it any more.
  */
 export class Capacity {
   readonly #clock: Clock;

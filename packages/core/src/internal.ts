@@ -1,6 +1,6 @@
 // For the other packages of Coterie. These names may change in any release.
 export { Backoff, backoffMs } from "./backoff.ts";
-export { BucketCounts, LIGHT_RESERVE } from "./bucket-counts.ts";
+export { BucketCounts } from "./bucket-counts.ts";
 export { ByteWindow, type CallInWindow, expectedReplyBytes } from "./byte-window.ts";
 export {
   checkOptions,
@@ -47,4 +47,5 @@ export {
   sortableText,
 } from "./sortable-parts.ts";
 export { systemWarning, warnOnce } from "./system-warning.ts";
+export { TRAFFIC } from "./traffic-limits.ts";
 export { TransientMap } from "./transient-map.ts";

@@ -1,3 +1,5 @@
+import { TRAFFIC } from "@coterie/core/internal";
+
 /** When a circuit opens and how soon it tries again. All times in milliseconds. */
 export interface CircuitLimits {
   /**
@@ -18,8 +20,7 @@ export interface CircuitLimits {
 const CIRCUIT_LIMITS: CircuitLimits = {
   newcomerMs: 1000,
   graceMs: 250,
-  unansweredMax: 5,
-  stallMs: 2000,
+  ...TRAFFIC.circuit,
   probeMs: 500,
 };
 

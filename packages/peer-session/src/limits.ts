@@ -1,3 +1,7 @@
+import { TRAFFIC } from "@coterie/core/internal";
+
+const { session } = TRAFFIC;
+
 /** The longest that timers can wait, 24 days. */
 export const TIMEOUT_MS_MAX = 0x7fff_ffff;
 
@@ -71,15 +75,15 @@ export const LINK_LIMITS: LinkLimits = {
   connectTimeoutMs: 2000,
   backoffMs: 50,
   backoffMaxMs: 1000,
-  heartbeatMs: 500,
-  silenceMs: 4000,
-  inFlightMax: 1024,
-  queuedMax: 8192,
-  urgentMax: 64,
-  heldBytesMax: 128 * 1024 * 1024,
-  callBytesMax: 7 * 1024 * 1024,
+  heartbeatMs: session.heartbeatMs,
+  silenceMs: session.silenceMs,
+  inFlightMax: session.inFlightMax,
+  queuedMax: session.queuedMax,
+  urgentMax: session.urgentMax,
+  heldBytesMax: session.heldBytesMax,
+  callBytesMax: session.callBytesMax,
   frameCallsMax: 256,
-  frameBytesMax: 512 * 1024,
+  frameBytesMax: session.frameBytesMax,
   lateMs: 30_000,
 };
 
@@ -107,12 +111,12 @@ export interface ServerLimits {
 
 export const SERVER_LIMITS: ServerLimits = {
   helloTimeoutMs: 5000,
-  heartbeatMs: 500,
-  silenceMs: 4000,
-  inFlightMax: 2048,
-  heldBytesMax: 128 * 1024 * 1024,
-  replyBytesMax: 7 * 1024 * 1024,
+  heartbeatMs: session.heartbeatMs,
+  silenceMs: session.silenceMs,
+  inFlightMax: session.serverInFlightMax,
+  heldBytesMax: session.heldBytesMax,
+  replyBytesMax: session.callBytesMax,
   frameRepliesMax: 256,
-  frameBytesMax: 512 * 1024,
-  timeoutMsDefault: 5000,
+  frameBytesMax: session.frameBytesMax,
+  timeoutMsDefault: TRAFFIC.sdk.timeoutMs,
 };

@@ -1,5 +1,5 @@
 import { type Clock, systemClock, systemRandom, systemTimers, toHex } from "@coterie/core";
-import { warnOnce } from "@coterie/core/internal";
+import { TRAFFIC, warnOnce } from "@coterie/core/internal";
 import { LINK_LIMITS as ALL_LINK_LIMITS, type LinkLimits } from "@coterie/peer-session";
 import { LEASE_BUCKETS } from "@coterie/wire/internal";
 import { type Bookmark, BookmarkEntries } from "./bookmarks/bookmark.ts";
@@ -75,7 +75,10 @@ type QueriesOf<T, I> = string extends keyof I
 
 const CONNECT_TIMEOUT_MS = 5_000;
 /** A client gives up on a silent node sooner than nodes do, because it can ask another one. */
-const LINK_LIMITS: Partial<LinkLimits> = { silenceMs: 2_500, connectTimeoutMs: 1_000 };
+const LINK_LIMITS: Partial<LinkLimits> = {
+  silenceMs: TRAFFIC.sdk.silenceMs,
+  connectTimeoutMs: 1_000,
+};
 
 /**
  * Connects to a cluster over any transport. `addresses` are those of some nodes. The client learns the others from
@@ -131,8 +134,8 @@ export class Store implements AsyncDisposable {
   ) {
     checkStoreOptions(options);
     const defaults = joinDefaults(options.defaults);
-    const timeoutMs = defaults?.timeoutMs ?? options.timeoutMs ?? 5_000;
-    const { callsMax = 4_096, name = "client", limits = {} } = options;
+    const timeoutMs = defaults?.timeoutMs ?? options.timeoutMs ?? TRAFFIC.sdk.timeoutMs;
+    const { callsMax = TRAFFIC.sdk.callsMax, name = "client", limits = {} } = options;
     const ports = { dialer, clock, timers, random };
     const { onWarning = () => {} } = options;
     this.#gate = new OptionGate("store", warnOnce(onWarning));

@@ -1,4 +1,5 @@
 import { type Clock, type NodeId, sleep, type Timers } from "@coterie/core";
+import { TRAFFIC } from "@coterie/core/internal";
 import { transferMs } from "@coterie/peer-session/internal";
 import type { Era } from "@coterie/versions";
 import { SECOND_WRITE_MS } from "@coterie/versions/internal";
@@ -66,8 +67,6 @@ interface Attempts<Kind extends RequestKind> {
 
 type Reply<Kind extends RequestKind> = AnswerOf<Kind> | Failure | "lost" | "notSent";
 
-/** Share of its time that another node gets. The rest is for its answer to come back. */
-export const COORDINATOR_SHARE = 0.9;
 /** The least time for an attempt over long links. In equal shares of a short timeout, no attempt could succeed. */
 const FAR_PATIENCE_MS = 500;
 /** It also gets round trips: one to the coordinator, and two for a linearizable round. */
@@ -179,7 +178,7 @@ export async function askCoordinators<Kind extends RequestKind>(
     attempt: RequestOf<Kind>,
     patienceMs: number,
   ): Promise<Reply<Kind>> {
-    const sent = { ...attempt, timeoutMs: Math.ceil(patienceMs * COORDINATOR_SHARE) };
+    const sent = { ...attempt, timeoutMs: Math.ceil(patienceMs * TRAFFIC.session.timeShare) };
     const span = target.span?.begin("forward", { node });
     const options = {
       era: target.era,

@@ -1,5 +1,5 @@
 import type { NodeId } from "@coterie/core";
-import { LEVEL_OF } from "@coterie/core/internal";
+import { LEVEL_OF, TRAFFIC } from "@coterie/core/internal";
 import { oldAndNewOwners } from "@coterie/hash-ring";
 import { transferMs } from "@coterie/peer-session/internal";
 import {
@@ -30,7 +30,7 @@ import { bucketNameOf, bucketOfRow } from "../buckets/bucket-of-row.ts";
 import { askPeer } from "../cluster/ask-peer.ts";
 import { featureLevelOf } from "../cluster/feature-levels.ts";
 import type { CoreWith } from "../core/core.ts";
-import { COORDINATOR_SHARE, leastPatienceMs } from "../forwarding/ask-coordinators.ts";
+import { leastPatienceMs } from "../forwarding/ask-coordinators.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 import { receiptToWire } from "../wire/write-response.ts";
 import { coordinatorsOf, primariesOf } from "./key-coordinators.ts";
@@ -194,7 +194,7 @@ export class ClusterRegisters implements Registers {
       others: "others" in question ? [...question.others] : [],
       bucket: bucketNameOf(row)!,
       row,
-      timeoutMs: Math.ceil(patienceMs * COORDINATOR_SHARE),
+      timeoutMs: Math.ceil(patienceMs * TRAFFIC.session.timeShare),
     };
     const call = create(TransactionStepSchema, Object.assign({}, question, fields));
     const asking = askPeer(peers, node, "transactionStep", call, patienceMs, { isDeadline: true });

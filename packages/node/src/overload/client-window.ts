@@ -1,16 +1,11 @@
-import { LINK_LIMITS } from "@coterie/peer-session";
+import { TRAFFIC } from "@coterie/core/internal";
 
 /** From this size on, a window limits nothing, because no session carries more calls. */
-const WINDOW_MAX = LINK_LIMITS.inFlightMax;
-const WINDOW_MIN = 1 / 64;
-/** The queue should hold this share of the permits. Then the node never runs dry, and requests hardly wait. */
-const QUEUE_SHARE = 0.25;
+const WINDOW_MAX = TRAFFIC.session.inFlightMax;
 /** One step changes the window by at most this factor. */
 const STEP_MAX = 1.5;
 /** Clients hear of a step with their next answer, or with a heartbeat. So the next step waits for about as long. */
-const STEP_MS = { min: 20, max: LINK_LIMITS.heartbeatMs };
-/** A client is limited for this long after one of its requests had to wait. */
-const REMEMBERED_MS = 15_000;
+const STEP_MS = { min: 20, max: TRAFFIC.session.heartbeatMs };
 
 /** What the gate holds. All but `origins` and `tookMs` are in permits. */
 export interface Load {
@@ -60,7 +55,7 @@ export class ClientWindow {
     this.#looks++;
     if (monotonicMs < this.#stepAtMs) return;
     const queued = this.#waitingSum / this.#looks;
-    const wanted = (1 + QUEUE_SHARE) * limit;
+    const wanted = (1 + TRAFFIC.gate.queueShare) * limit;
     const factor = Math.sqrt(wanted / Math.max(1, (queued > 0 ? limit : running) + queued));
     // A queue that is draining shows what the clients did before they heard of the last step.
     const isDraining = queued < 0.9 * this.#waitingBefore;
@@ -71,7 +66,7 @@ export class ClientWindow {
       if (isFlooded) this.#window = Math.min(this.#window, (2 * wanted) / Math.max(1, origins));
       this.#window *= Math.max(1 / STEP_MAX, factor);
     }
-    this.#window = Math.min(WINDOW_MAX, Math.max(WINDOW_MIN, this.#window));
+    this.#window = Math.min(WINDOW_MAX, Math.max(TRAFFIC.gate.windowMin, this.#window));
     this.#waitingBefore = queued;
     this.#waitingSum = 0;
     this.#looks = 0;
@@ -81,9 +76,9 @@ export class ClientWindow {
   }
 
   #tidy(monotonicMs: number): void {
-    if (monotonicMs < this.#tidiedMs + REMEMBERED_MS) return;
+    if (monotonicMs < this.#tidiedMs + TRAFFIC.gate.rememberedMs) return;
     for (const [from, waitedMs] of this.#waitedMs)
-      if (waitedMs < monotonicMs - REMEMBERED_MS) this.#waitedMs.delete(from);
+      if (waitedMs < monotonicMs - TRAFFIC.gate.rememberedMs) this.#waitedMs.delete(from);
     this.#tidiedMs = monotonicMs;
   }
 }

@@ -1,8 +1,8 @@
 import type { Timers } from "@coterie/core";
+import { TRAFFIC } from "@coterie/core/internal";
 import { Error_Code } from "@coterie/wire";
 import { type Failure, failure } from "../wire/failure.ts";
 
-const LONG_POLLS_MAX = 10_000;
 const RETRY_AFTER_MS = 1_000;
 
 /** A request that waits for a change. */
@@ -72,8 +72,8 @@ export class LongPolls {
     { caller, waitId, onCancel }: PollOrigin,
     work: (poll: LongPoll) => Answer | Promise<Answer>,
   ): Promise<Answer | Failure> {
-    if (this.#size >= LONG_POLLS_MAX) {
-      const why = `${LONG_POLLS_MAX} requests wait for a change at this node already: watch fewer keys, or add nodes`;
+    if (this.#size >= TRAFFIC.gate.longPollsMax) {
+      const why = `${TRAFFIC.gate.longPollsMax} requests wait for a change at this node already: watch fewer keys, or add nodes`;
       return failure(Error_Code.OVERLOADED, why, { retryAfterMs: RETRY_AFTER_MS });
     }
     const poll = new LongPoll(this.#timers);

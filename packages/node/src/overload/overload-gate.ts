@@ -1,25 +1,17 @@
 import type { Clock, Timer, Timers } from "@coterie/core";
-import { BucketCounts, LIGHT_RESERVE } from "@coterie/core/internal";
+import { BucketCounts, TRAFFIC } from "@coterie/core/internal";
 import { Error_Code } from "@coterie/wire";
 import { whyInvalidBucketName } from "../wire/bucket.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
 import { ClientWindow } from "./client-window.ts";
 import { FairQueue, type Origin, type Queued } from "./fair-queue.ts";
 import { KEY_SLOTS } from "./key-slot.ts";
-import { PERMITS_MIN, Permits } from "./permits.ts";
+import { Permits } from "./permits.ts";
 
-/** Default limit of requests that a node holds at once. Bounds memory, whatever their deadlines are. */
-const REQUESTS_MAX = 8_192;
-/** Limit of the bytes of their keys, values and answers, roughly. */
-const BYTES_MAX = 128 * 1024 * 1024;
-/** The share of these two limits that one key may take. It may always have as many requests as there are permits. */
-const KEY_SHARE = 0.5;
-/** The share of a request's remaining time that it may wait for permits. The rest is for its work. */
-const WAIT_SHARE = 0.5;
 /** A request that has waited is begun only if this many times the usual time of a request is left. */
 const RESERVE = 3;
 /** Requests for other regions spend most of their time on the way, so many more of them run at once. */
-const FAR_PERMITS_MIN = 8 * PERMITS_MIN;
+const FAR_PERMITS_MIN = 8 * TRAFFIC.gate.permitsMin;
 /** A request that joins the next batch of its key costs this share of a permit. */
 const BATCHED_PERMITS = 1 / 8;
 /** The pauses between two looks at the waiting requests. */
@@ -100,7 +92,12 @@ export class OverloadGate {
   #waitsSinceMs = 0;
   #waitedMs = Number.NEGATIVE_INFINITY;
 
-  constructor(clock: Clock, timers: Timers, requestsMax = REQUESTS_MAX, permitsMin = PERMITS_MIN) {
+  constructor(
+    clock: Clock,
+    timers: Timers,
+    requestsMax = TRAFFIC.gate.requestsMax,
+    permitsMin = TRAFFIC.gate.permitsMin,
+  ) {
     this.#clock = clock;
     this.#timers = timers;
     this.#requestsMax = requestsMax;
@@ -165,7 +162,7 @@ export class OverloadGate {
     if (hasRoom || isLight || cost.isForwarded) return this.#run(cost, permits, work, monotonicMs);
     return new Promise((resolve) => {
       const { bucket, timeoutMs, origin = THIS_NODE } = cost;
-      const untilMs = monotonicMs + WAIT_SHARE * timeoutMs;
+      const untilMs = monotonicMs + TRAFFIC.gate.waitShare * timeoutMs;
       const refuse = (): void => {
         this.#count(cost, -1);
         const why = `more work than it can begin for a request that has ${Math.round(timeoutMs)} ms`;
@@ -270,12 +267,13 @@ export class OverloadGate {
     const keyRequests = keySlot === undefined ? 0 : this.#keyRequests[keySlot]!;
     const keyBytes = keySlot === undefined ? 0 : this.#keyBytes[keySlot]!;
     const isKeyFull =
-      keyRequests >= Math.max(PERMITS_MIN, KEY_SHARE * this.#requestsMax) ||
-      (keyRequests > 0 && keyBytes + bytes > KEY_SHARE * BYTES_MAX);
+      keyRequests >= Math.max(TRAFFIC.gate.permitsMin, TRAFFIC.gate.keyShare * this.#requestsMax) ||
+      (keyRequests > 0 && keyBytes + bytes > TRAFFIC.gate.keyShare * TRAFFIC.gate.bytesMax);
     if (isKeyFull) return `${keyRequests} requests of ${keyBytes} bytes under way for this key`;
-    const reserve = isLight || isForwarded || origin?.goesFirst ? LIGHT_RESERVE : 1;
+    const reserve = isLight || isForwarded || origin?.goesFirst ? TRAFFIC.sdk.quietReserve : 1;
     const isFull =
-      this.#requests >= reserve * this.#requestsMax || this.#bytes + bytes > reserve * BYTES_MAX;
+      this.#requests >= reserve * this.#requestsMax ||
+      this.#bytes + bytes > reserve * TRAFFIC.gate.bytesMax;
     return isFull ? `${this.#requests} requests of ${this.#bytes} bytes under way` : undefined;
   }
 

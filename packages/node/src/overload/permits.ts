@@ -1,15 +1,12 @@
+import { TRAFFIC } from "@coterie/core/internal";
 import { transferMs } from "@coterie/peer-session/internal";
 
-/** A node runs at least this much at a time. With less, frames and commits get too small to be efficient. */
-export const PERMITS_MIN = 64;
 /** A request is prompt within this many times what its kind takes on an idle node, plus these milliseconds. */
 const PROMPT = { factor: 2, ms: 20 };
 /** Each permit of a request that ends moves the limit by this much. So the limit can grow by half in a round trip. */
 const GAIN = 0.5;
 /** The time of a kind on an idle node follows a rise slowly, because other nodes may be keeping the replicas busy. */
 const IDLE_WEIGHT = { rise: 1 / 64, fall: 1 / 8 };
-/** A request keeps its permits for this time, up to twice as long. Then it waits for a silent node, which is no work. */
-const HOLD_MS = 500;
 /** To pass over this many rows, or to carry this many bytes, costs about as much as one small request. */
 const PERMIT = { rows: 32, bytes: 16 * 1024 };
 
@@ -60,7 +57,7 @@ export class Permits {
   }
 
   taken(monotonicMs: number): number {
-    const period = Math.floor(monotonicMs / HOLD_MS);
+    const period = Math.floor(monotonicMs / TRAFFIC.gate.holdMs);
     if (period > this.#period) {
       this.#old = period === this.#period + 1 ? this.#young : 0;
       this.#young = 0;
@@ -98,10 +95,11 @@ export class Permits {
     monotonicMs: number,
   ): void {
     const tookMs = monotonicMs - beganMs;
-    this.#tookMs += (Math.min(tookMs, HOLD_MS) - this.#tookMs) / 16;
+    this.#tookMs += (Math.min(tookMs, TRAFFIC.gate.holdMs) - this.#tookMs) / 16;
     const idleMs = this.#idleMs.get(kind) ?? (wasIdle ? tookMs : 0);
     const weight = tookMs > idleMs ? IDLE_WEIGHT.rise : IDLE_WEIGHT.fall;
-    if (wasIdle) this.#idleMs.set(kind, idleMs + weight * (Math.min(tookMs, HOLD_MS) - idleMs));
+    if (wasIdle)
+      this.#idleMs.set(kind, idleMs + weight * (Math.min(tookMs, TRAFFIC.gate.holdMs) - idleMs));
     const isPrompt = tookMs < PROMPT.factor * idleMs + PROMPT.ms + transferMs(bytes) / 8;
     if (!isPrompt) this.#limit = Math.max(this.#min, this.#limit - GAIN * permits);
     else if (isWanted) this.#limit += GAIN * permits;

@@ -21,7 +21,7 @@ export const BULKHEAD_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "has filled" },
     "bulkheads: a full client refuses all buckets",
-    edit("client/core/requests/request-sender.js", "isLight ? LIGHT_RESERVE : 1", "1"),
+    edit("client/core/requests/request-sender.js", "isLight ? TRAFFIC.sdk.quietReserve : 1", "1"),
   ),
   mutationShownBy(
     { file, title: "has filled" },

@@ -1,4 +1,5 @@
 import type { Worker } from "node:worker_threads";
+import { TRAFFIC } from "@coterie/core/internal";
 import {
   type CommitResult,
   type LinearizableRead,
@@ -108,7 +109,7 @@ export class WorkerMailbox extends NamedQuestions implements WatchableMailbox {
 
   private constructor(
     worker: Worker,
-    { commandsMax = 16_384, bytesMax = 64 << 20 }: MailboxLimits,
+    { commandsMax = TRAFFIC.shard.commandsMax, bytesMax = TRAFFIC.shard.bytesMax }: MailboxLimits,
     onFailure: (error: Error) => void,
   ) {
     super();

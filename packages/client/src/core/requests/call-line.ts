@@ -1,9 +1,7 @@
-/** A call that has waited for less is fresh. While the line sheds, it refuses the others. */
-const FRESH_MS = 500;
+import { TRAFFIC } from "@coterie/core/internal";
+
 /** The length of the line is compared with that of this long ago. */
 const TREND_MS = 1_000;
-/** The line sheds until it has refused nothing for this time. */
-const CALM_MS = 2_000;
 /** After so many timeouts, it tries again whether all calls would fit. */
 const SHED_TIMEOUTS = 4;
 /** What has piled up before the first call begins, in a burst or while the node stands still, is no growth. */
@@ -67,7 +65,7 @@ export class CallLine {
 
   /** To be called when the store has no room for another call. After a burst, that says nothing yet. */
   noteOverflow(monotonicMs: number): void {
-    if (this.#length > 0 && monotonicMs - this.#oldest().sinceMs > FRESH_MS)
+    if (this.#length > 0 && monotonicMs - this.#oldest().sinceMs > TRAFFIC.sdk.freshMs)
       this.#shed(monotonicMs);
   }
 
@@ -78,7 +76,7 @@ export class CallLine {
       this.#trend = { length: this.#length, atMs: monotonicMs, isGrowing: this.#length > length };
     const newest = this.#newest();
     const isShedding = this.#isShedding(monotonicMs);
-    const isStale = ({ sinceMs }: Waiter): boolean => monotonicMs - sinceMs > FRESH_MS;
+    const isStale = ({ sinceMs }: Waiter): boolean => monotonicMs - sinceMs > TRAFFIC.sdk.freshMs;
     // Without fresh calls, the old ones take room from nobody.
     while (isShedding && !isStale(newest) && isStale(this.#oldest())) {
       if (this.#oldest().timeoutMs > this.#shedding.timeoutMs) break;
@@ -94,7 +92,7 @@ export class CallLine {
   }
 
   #isShedding(monotonicMs: number): boolean {
-    return monotonicMs < Math.min(this.#shedding.untilMs, this.#refusedMs + CALM_MS);
+    return monotonicMs < Math.min(this.#shedding.untilMs, this.#refusedMs + TRAFFIC.sdk.calmMs);
   }
 
   #shed(monotonicMs: number): void {

@@ -1,12 +1,9 @@
 import { type Clock, fraction, type Random, type Timer, type Timers } from "@coterie/core";
+import { TRAFFIC } from "@coterie/core/internal";
 import { CallLine, type Waiter } from "./call-line.ts";
 
-/** A client that has been idle may begin this many calls at a node before it hears from there. */
-const CALLS_AT_FIRST = 32;
-const IDLE_MS = 1_000;
-/** While calls wait and none ends, that number doubles in this time. Those that run may wait for a silent replica. */
+/** If no call ends for this time, twice as many may begin. Those that run may wait for a silent replica. */
 const DOUBLING_MS = 250;
-const PAUSE_MS_MAX = 10_000;
 
 export interface CallWindowParts {
   readonly clock: Clock;
@@ -73,7 +70,7 @@ export class CallWindow {
 
   /** To be called when a session has opened. */
   begin(knowsWindows: boolean): void {
-    this.#grown = knowsWindows ? CALLS_AT_FIRST : Number.POSITIVE_INFINITY;
+    this.#grown = knowsWindows ? TRAFFIC.sdk.callsAtFirst : Number.POSITIVE_INFINITY;
   }
 
   /** To be called for each frame of the node. */
@@ -101,8 +98,12 @@ export class CallWindow {
   /** When the window lets the next call begin. Infinite if a running one must end first. */
   #opensAtMs(monotonicMs: number): number {
     const running = this.#parts.running();
-    if (running === 0 && monotonicMs - this.#endedMs > IDLE_MS && Number.isFinite(this.#grown))
-      this.#grown = CALLS_AT_FIRST;
+    if (
+      running === 0 &&
+      monotonicMs - this.#endedMs > TRAFFIC.sdk.idleMs &&
+      Number.isFinite(this.#grown)
+    )
+      this.#grown = TRAFFIC.sdk.callsAtFirst;
     const size = Math.max(
       1,
       Math.min(this.#grown, Math.floor(this.#told + this.#lot), this.#parts.callsMax),
@@ -110,7 +111,7 @@ export class CallWindow {
     if (running >= size) return Number.POSITIVE_INFINITY;
     if (this.#told >= 1) return 0;
     const pauseMs = this.#parts.latencyMs() * (1 / this.#told - 1) * (0.5 + this.#lot);
-    return this.#endedMs + Math.min(PAUSE_MS_MAX, pauseMs);
+    return this.#endedMs + Math.min(TRAFFIC.sdk.pauseMsMax, pauseMs);
   }
 
   #serve(monotonicMs: number): void {
@@ -131,7 +132,7 @@ export class CallWindow {
       if (nowMs + 1 >= this.#grownMs + DOUBLING_MS && this.#grown < this.#told) {
         this.#grown = Math.min(
           2 * this.#grown + 1,
-          2 * Math.max(CALLS_AT_FIRST, this.#parts.running()),
+          2 * Math.max(TRAFFIC.sdk.callsAtFirst, this.#parts.running()),
         );
         this.#grownMs = nowMs;
       }

@@ -1,4 +1,5 @@
 import type { Timer } from "@coterie/core";
+import { TRAFFIC } from "@coterie/core/internal";
 import type { CallResult } from "@coterie/peer-session";
 import type { ClientCall, ClientReply } from "@coterie/wire";
 import { weighCommit } from "@coterie/wire/internal";
@@ -10,9 +11,6 @@ import type { NodeLink } from "./node-link.ts";
 import type { Performed, Request } from "./request.ts";
 import { type SharedByRequests, Targets } from "./targets.ts";
 import { judge, MODE_UNKNOWN, type Verdict } from "./verdict.ts";
-
-/** The share of the remaining time that a node gets. The rest is for its answer to arrive. */
-const NODE_SHARE = 0.9;
 
 /**
  * Carries out one request: it sends the messages and sets the timer that `Attempts` asks for, and reports one outcome.
@@ -95,7 +93,7 @@ export class RequestDriver {
     const nodeId = targets.noteSent(attempt);
     const leftMs = this.#attempts.deadlineMs - sentMs;
     const body = this.#request.body(
-      Math.ceil(leftMs * NODE_SHARE),
+      Math.ceil(leftMs * TRAFFIC.session.timeShare),
       isRepeat,
       targets.receiver?.process,
     );

@@ -1,5 +1,5 @@
 import type { Clock, Random, Timers } from "@coterie/core";
-import { BucketCounts, LIGHT_RESERVE, TransientMap } from "@coterie/core/internal";
+import { BucketCounts, TRAFFIC, TransientMap } from "@coterie/core/internal";
 import { CoterieError, stacklessError } from "../coterie-error.ts";
 import { onAbort } from "../on-abort.ts";
 import { abortedBy, type CallProgress, closedError, waitInTime } from "../time/call-time.ts";
@@ -199,7 +199,7 @@ export class RequestSender {
     if (isUrgent === true || call.waitMs || call.progress?.hasBegun) return undefined;
     const calls = this.#active.size - this.#longPolls;
     const isLight = this.#buckets.isLight(bucket);
-    const callsMax = this.#options.callsMax * (isLight ? LIGHT_RESERVE : 1);
+    const callsMax = this.#options.callsMax * (isLight ? TRAFFIC.sdk.quietReserve : 1);
     // Calls that wait for a silent region leave half of the places to the others.
     const isFull =
       calls >= callsMax || (call.route?.reach === "far" && this.#farCalls >= callsMax / 2);
@@ -221,9 +221,8 @@ function sharedBy(
   return {
     ...options,
     distance,
-    // One hedge for 10 calls, and one retry for 5: more would add load when nodes are slow because of load.
-    hedges: new RetryBudget(0.1, HEDGES_AT_ONCE),
-    retries: new RetryBudget(0.2, RETRIES_AT_ONCE),
+    hedges: new RetryBudget(TRAFFIC.sdk.hedgesPerCall, HEDGES_AT_ONCE),
+    retries: new RetryBudget(TRAFFIC.sdk.retriesPerCall, RETRIES_AT_ONCE),
     overtakes: false,
   };
 }

@@ -1,0 +1,138 @@
+import { assert } from "./assert.ts";
+
+const MIB = 1024 * 1024;
+
+/**
+ * The limits that a call meets on its way from a program to a disk, in that order. They stand together because each is
+ * safe only in relation to others: see `trafficRelations`. docs/internals/limits.md is generated from this file.
+ */
+export const TRAFFIC = {
+  /** A store in a program */
+  sdk: {
+    /** The default timeout of a call. */
+    timeoutMs: 5_000,
+    /** The default number of calls that run or wait. A further one is refused. */
+    callsMax: 4_096,
+    /** The multiple of that limit, and of those of the gate, that a quiet bucket may use. */
+    quietReserve: 1.25,
+    /** The calls that a client may begin at a node before it hears from there. */
+    callsAtFirst: 32,
+    /** After this time without calls at a node, a client begins like that again. */
+    idleMs: 1_000,
+    /** The longest pause between two calls, under a window below 1. */
+    pauseMsMax: 10_000,
+    /** A line that sheds refuses the calls that have waited for this long. */
+    freshMs: 500,
+    /** A line sheds until it has refused nothing for this time. */
+    calmMs: 2_000,
+    /** The hedges that each call earns. */
+    hedgesPerCall: 0.1,
+    /** The retries that each call earns. */
+    retriesPerCall: 0.2,
+    /** A session ends when its node has been silent for this long. Its open writes are then in doubt. */
+    silenceMs: 2_500,
+  },
+  /** A session with a node, of a store or of another node */
+  session: {
+    /** After this time without data, an empty frame is sent. */
+    heartbeatMs: 500,
+    /** A node ends a session whose other side has been silent for this long. */
+    silenceMs: 4_000,
+    /** The calls that were sent and not answered. Further ones wait. */
+    inFlightMax: 1_024,
+    /** The urgent calls that may be in flight beyond those. */
+    urgentMax: 64,
+    /** The calls that wait to be sent. A further one is refused. */
+    queuedMax: 8_192,
+    /** At this number of open calls, the node stops reading from the session. */
+    serverInFlightMax: 2_048,
+    /** The bytes of all calls of the session. */
+    heldBytesMax: 128 * MIB,
+    /** The bytes of one call or reply. */
+    callBytesMax: 7 * MIB,
+    /** The bytes of a frame with several calls or replies. */
+    frameBytesMax: MIB / 2,
+    /** The share of a call's remaining time that the next node gets. The rest is for the way of its answer. */
+    timeShare: 0.9,
+  },
+  /** The gate of a node */
+  gate: {
+    /** The default number of requests that run or wait. A further one is refused. */
+    requestsMax: 8_192,
+    /** The bytes of their keys, values and answers. */
+    bytesMax: 128 * MIB,
+    /** The share of these two limits that one key may take. */
+    keyShare: 0.5,
+    /** The least number of permits. With fewer, frames and commits get too small to be efficient. */
+    permitsMin: 64,
+    /** A request keeps its permits for this time, up to twice as long. Then it waits for a silent node, which is no work. */
+    holdMs: 500,
+    /** The share of a request's remaining time that it may wait for permits. */
+    waitShare: 0.5,
+    /** The windows aim at a queue of this share of the permits. Then the node never runs dry, and requests hardly wait. */
+    queueShare: 0.25,
+    /** The smallest window of a client. */
+    windowMin: 1 / 64,
+    /** The window applies to a client for this long after one of its requests had to wait. */
+    rememberedMs: 15_000,
+    /** The requests that wait for a change, which take no permits. A further one is refused. */
+    longPollsMax: 10_000,
+  },
+  /** The circuit of a node to a peer */
+  circuit: {
+    /** It opens after this many calls in a row without a reply. */
+    unansweredMax: 5,
+    /** Unless all of these are lost, the first must be this old. */
+    stallMs: 2_000,
+  },
+  /** The mailbox of a shard */
+  shard: {
+    /** The commands that wait for the shard's thread. A further one is refused. */
+    commandsMax: 16_384,
+    /** The bytes of these commands. */
+    bytesMax: 64 * MIB,
+  },
+};
+
+/** What must hold between the limits, as sentences for the manual. */
+export function trafficRelations({
+  sdk,
+  session,
+  gate,
+  circuit,
+  shard,
+}: typeof TRAFFIC): Record<string, boolean> {
+  return {
+    "The work that a node has begun ends before a client calls the node silent.":
+      2 * gate.holdMs + session.heartbeatMs < sdk.silenceMs,
+    "That work ends before a peer opens its circuit.": 2 * gate.holdMs < circuit.stallMs,
+    "A request that has waited at the gate has time left for that work.":
+      (1 - gate.waitShare) * session.timeShare * sdk.timeoutMs > 2 * gate.holdMs,
+    "One late heartbeat ends no session.": 3 * session.heartbeatMs <= sdk.silenceMs,
+    "A client, which can ask another node, gives up before the node does.":
+      sdk.silenceMs < session.silenceMs,
+    "A silent node is given up while a call has time for another one.":
+      sdk.silenceMs <= sdk.timeoutMs / 2,
+    "The first calls of one client find permits.": sdk.callsAtFirst < gate.permitsMin,
+    "A client hears of a new window before it counts as idle.": session.heartbeatMs < sdk.idleMs,
+    "A node remembers a client for longer than that client pauses.":
+      sdk.pauseMsMax < gate.rememberedMs,
+    "A line sheds for long enough to refuse its next calls.": sdk.freshMs < sdk.calmMs,
+    "Hedges and retries add less than a third to the load.":
+      sdk.hedgesPerCall + sdk.retriesPerCall < 1 / 3,
+    "A session has room for all calls of a store.":
+      sdk.quietReserve * sdk.callsMax <= session.queuedMax,
+    "A node always reads the urgent calls of a session.":
+      session.inFlightMax + session.urgentMax < session.serverInFlightMax,
+    "One session cannot fill the gate.":
+      session.serverInFlightMax < gate.keyShare * gate.requestsMax,
+    "The largest call fits into its session, and into the gate's share of one key.":
+      session.frameBytesMax <= session.callBytesMax &&
+      session.callBytesMax <=
+        Math.min(session.heldBytesMax, gate.keyShare * gate.bytesMax, shard.bytesMax),
+    "A shard has room for all requests that the gate of its node holds.":
+      sdk.quietReserve * gate.requestsMax <= shard.commandsMax,
+  };
+}
+
+for (const [relation, holds] of Object.entries(trafficRelations(TRAFFIC))) assert(holds, relation);

@@ -155,6 +155,12 @@ export class PeerHealth {
     return this.#calls === 0 ? 0 : monotonicMs - this.#countedMs;
   }
 
+  /** For how long it has owed the answer to a probe, or has ended none of its calls. */
+  silentMs(monotonicMs: number): number {
+    const quietSinceMs = this.#calls === 0 ? monotonicMs : this.#quietSinceMs;
+    return monotonicMs - Math.min(quietSinceMs, this.#probe?.sentMs ?? monotonicMs);
+  }
+
   /** Since when an open call is first in line. Until then, the node has answered the calls that had begun before it. */
   firstInLineMs(beganMs: number): number {
     return this.#newestEndedMs > beganMs ? beganMs : Math.max(beganMs, this.#quietSinceMs);

@@ -54,6 +54,7 @@ export interface RequestCost {
 }
 
 interface Waiting extends Queued {
+  readonly kind: string;
   readonly deadlineMs: number;
   readonly begin: (monotonicMs: number) => void;
   readonly refuse: () => void;
@@ -161,7 +162,7 @@ export class OverloadGate {
     const hasRoom = this.#queue.length === 0 && this.#permits.hasRoom(monotonicMs);
     if (hasRoom || isLight || cost.isForwarded) return this.#run(cost, permits, work, monotonicMs);
     return new Promise((resolve) => {
-      const { bucket, timeoutMs, origin = THIS_NODE } = cost;
+      const { bucket, kind, timeoutMs, origin = THIS_NODE } = cost;
       const untilMs = monotonicMs + TRAFFIC.gate.waitShare * timeoutMs;
       const refuse = (): void => {
         this.#count(cost, -1);
@@ -170,7 +171,7 @@ export class OverloadGate {
       };
       const begin = (nowMs: number): void => resolve(this.#run(cost, permits, work, nowMs));
       const deadlineMs = monotonicMs + timeoutMs;
-      this.#queue.push({ origin, permits, untilMs, deadlineMs, begin, refuse });
+      this.#queue.push({ origin, permits, untilMs, kind, deadlineMs, begin, refuse });
       this.#noteHeldBack(bucket, "delayed");
       if (origin.knowsWindow) this.#window.noteWait(origin.from, monotonicMs);
       if (monotonicMs - this.#waitedMs > AT_CAPACITY_MS.pause) this.#waitsSinceMs = monotonicMs;
@@ -210,7 +211,7 @@ export class OverloadGate {
   #beginWaiting(monotonicMs: number): void {
     while (this.#queue.length > 0 && this.#permits.hasRoom(monotonicMs)) {
       const next = this.#queue.shift()!;
-      const isTooLate = next.deadlineMs - monotonicMs < RESERVE * this.#permits.tookMs;
+      const isTooLate = next.deadlineMs - monotonicMs < RESERVE * this.#permits.tookMsOf(next.kind);
       if (next.untilMs <= monotonicMs || isTooLate) next.refuse();
       else next.begin(monotonicMs);
     }

@@ -7,6 +7,8 @@ const PROMPT = { factor: 2, ms: 20 };
 const GAIN = 0.5;
 /** The time of a kind on an idle node follows a rise slowly, because other nodes may be keeping the replicas busy. */
 const IDLE_WEIGHT = { rise: 1 / 64, fall: 1 / 8 };
+/** The weight of the latest request in an average time. */
+const NEWEST = 1 / 16;
 /** To pass over this many rows, or to carry this many bytes, costs about as much as one small request. */
 const PERMIT = { rows: 32, bytes: 16 * 1024 };
 
@@ -39,7 +41,8 @@ export class Permits {
   #young = 0;
   #old = 0;
   #period = 0;
-  readonly #idleMs = new Map<string, number>();
+  /** What each kind of request takes on an idle node, and at present. */
+  readonly #kinds = new Map<string, { idleMs: number; tookMs: number }>();
   #tookMs = 0;
 
   constructor(min: number) {
@@ -54,6 +57,10 @@ export class Permits {
   /** The average time of recent requests, from their begin to their end. */
   get tookMs(): number {
     return this.#tookMs;
+  }
+
+  tookMsOf(kind: string): number {
+    return this.#kinds.get(kind)?.tookMs ?? this.#tookMs;
   }
 
   taken(monotonicMs: number): number {
@@ -95,11 +102,15 @@ export class Permits {
     monotonicMs: number,
   ): void {
     const tookMs = monotonicMs - beganMs;
-    this.#tookMs += (Math.min(tookMs, TRAFFIC.gate.holdMs) - this.#tookMs) / 16;
-    const idleMs = this.#idleMs.get(kind) ?? (wasIdle ? tookMs : 0);
+    const heldMs = Math.min(tookMs, TRAFFIC.gate.holdMs);
+    if (!this.#kinds.has(kind)) this.#kinds.set(kind, { idleMs: 0, tookMs: heldMs });
+    const ofKind = this.#kinds.get(kind)!;
+    this.#tookMs += NEWEST * (heldMs - this.#tookMs);
+    ofKind.tookMs += NEWEST * (heldMs - ofKind.tookMs);
+    if (wasIdle) ofKind.idleMs ||= heldMs;
+    const { idleMs } = ofKind;
     const weight = tookMs > idleMs ? IDLE_WEIGHT.rise : IDLE_WEIGHT.fall;
-    if (wasIdle)
-      this.#idleMs.set(kind, idleMs + weight * (Math.min(tookMs, TRAFFIC.gate.holdMs) - idleMs));
+    if (wasIdle) ofKind.idleMs += weight * (heldMs - idleMs);
     const isPrompt = tookMs < PROMPT.factor * idleMs + PROMPT.ms + transferMs(bytes) / 8;
     if (!isPrompt) this.#limit = Math.max(this.#min, this.#limit - GAIN * permits);
     else if (isWanted) this.#limit += GAIN * permits;

@@ -18,7 +18,7 @@ export interface SdkProcessOptions {
   readonly errorMs?: number;
   /** How many calls each of its sessions carries at once. */
   readonly inFlightMax?: number;
-  /** The SDK never hears how many calls the nodes allow it, like a released SDK. */
+  /** The SDK and the nodes take each other for releases that know no windows. */
   readonly ignoresWindow?: boolean;
   readonly ports?: Pick<StorePorts, "asyncStorage" | "tableSize">;
   readonly storeOptions?: ConstructorParameters<typeof Store>[2];
@@ -48,7 +48,8 @@ export class SdkProcess {
     this.process = new SimulatedProcess(world.time, this.clock);
     world.endpoints.add(name);
     world.geography.place(name, region);
-    const network: ClientDialer = this.process.dialer(world.network.dialer(name));
+    const direct: ClientDialer = this.process.dialer(world.network.dialer(name));
+    const network = options.ignoresWindow ? withoutWindows(direct) : direct;
     // The successor of a node has another address, and takes over the one for clients.
     const clientAddressOf = (to: string): string =>
       cluster.nodes.find(({ address }) => address === to)?.clientAddress ?? `${to}/clients`;
@@ -59,9 +60,7 @@ export class SdkProcess {
           receiving: () => events.receiving?.(),
           frame: (frame) => {
             for (const { body } of frame.responses) options.onReply?.(to, body);
-            events.frame(
-              options.ignoresWindow ? Object.assign(frame, { window: undefined }) : frame,
-            );
+            events.frame(frame);
           },
         }),
     };
@@ -113,4 +112,27 @@ export class SdkProcess {
     }
     await world.sleep(HOLD_MS_MAX);
   }
+}
+
+function withoutWindows(dialer: ClientDialer): ClientDialer {
+  return {
+    dial(to, events) {
+      const channel = dialer.dial(to, {
+        ...events,
+        frame(frame) {
+          if (frame.hello) frame.hello.knowsWindow = false;
+          events.frame(Object.assign(frame, { window: undefined }));
+        },
+      });
+      return {
+        pause: () => channel.pause(),
+        resume: () => channel.resume(),
+        close: (reason) => channel.close(reason),
+        send(frame, written) {
+          if (frame.hello) frame.hello.knowsWindow = false;
+          channel.send(frame, written);
+        },
+      };
+    },
+  };
 }

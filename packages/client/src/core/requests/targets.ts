@@ -86,7 +86,9 @@ export class Targets implements Nodes<NodeLink> {
   /** `isInBurst`: see `BURST_CALLS`. `wake` is called when a wait for room is over. */
   constructor(shared: SharedByRequests, request: Request, isInBurst: boolean, wake: () => void) {
     this.#wake = wake;
-    this.goesFirst = request.isUrgent === true || request.progress?.hasBegun === true;
+    // A claim to a lock begins with a read, so a flood of claims waits for room like any other.
+    const keepsLock = request.isUrgent === true && request.policy.writes;
+    this.goesFirst = keepsLock || request.progress?.hasBegun === true;
     this.#shared = shared;
     this.#request = request;
     this.#isInBurst = isInBurst;
@@ -131,7 +133,7 @@ export class Targets implements Nodes<NodeLink> {
     this.#ranked = this.#rank(attempts.mayBeDone);
     const link =
       attempts.open.length > 0
-        ? this.#beside(purpose, attempts)
+        ? this.#beside(purpose, attempts, monotonicMs)
         : this.#alone(attempts, monotonicMs);
     if (typeof link !== "object") return link;
     if (purpose === "retry" && !this.#paysRetry()) return undefined;
@@ -246,12 +248,19 @@ export class Targets implements Nodes<NodeLink> {
     return Math.max(usualMs, wayMs + Math.min(usualMs, 2 * wayMs)) + largeMs;
   }
 
-  /** A node for an attempt beside open ones. */
-  #beside(purpose: Purpose, { open }: Attempts<NodeLink>): NodeLink | undefined {
+  /** A node for an attempt beside open ones, or the time at which to look again. */
+  #beside(
+    purpose: Purpose,
+    { open }: Attempts<NodeLink>,
+    monotonicMs: number,
+  ): NodeLink | number | undefined {
     const others = this.#ranked.filter((link) => !open.some(({ node }) => node === link));
-    if (purpose === "hedge")
-      return others.find((link) => !this.#tried.includes(link) && !link.window.isLimited);
-    return others.find(({ isPrompt }) => isPrompt);
+    if (purpose !== "hedge") return others.find(({ isPrompt }) => isPrompt);
+    // A hedge to a node that is busy or silent too would only add to its backlog.
+    const spare = others.filter((link) => !this.#tried.includes(link) && !link.window.isLimited);
+    const halfAgeMs = (monotonicMs - open[0]!.sentMs) / 2;
+    const link = spare.find(({ health }) => health.silentMs(monotonicMs) <= halfAgeMs);
+    return link ?? (spare.length > 0 ? monotonicMs + halfAgeMs : undefined);
   }
 
   /** A node for the only attempt, or the time until which the request waits for one. */
@@ -295,9 +304,9 @@ export class Targets implements Nodes<NodeLink> {
     const link = isAdmitted ? before.link : best;
     const hasRoom = isAdmitted || link.window.hasRoom(monotonicMs, route.bucket ?? "");
     if (hasRoom && before === undefined && this.#failure === "none") return link;
-    // A call that is sent with too little time would end in doubt.
+    // A call that is sent with too little time would end in doubt. The node checks that again.
     const neededMs = RESERVE * (link.health.latency.p95Ms ?? 0) + transferMs(this.valueBytes);
-    const untilMs = deadlineMs - Math.min(neededMs, timeoutMs / 2);
+    const untilMs = deadlineMs - Math.min(neededMs, timeoutMs / 4);
     const isOver = before?.news === "refused" || monotonicMs >= untilMs;
     if (hasRoom && !isOver) return link;
     if (this.#failure === "none") this.#obstacle = NO_ROOM;

@@ -1,0 +1,108 @@
+// A crowd asks for three times what the nodes can do. The nodes are 20 times slower than real ones, which keeps it small.
+import { afterEach, expect, it, vi } from "vitest";
+import { PeerHealth } from "../../../../peer-session/dist/peer-health.js";
+import { Crowd } from "../../../src/clients/crowds/crowd.ts";
+import { SdkProcess } from "../../../src/clients/sdk-process.ts";
+import { MIXES } from "../../crowds/calls.ts";
+import { CrowdCase, type CrowdCaseOptions } from "../../crowds/crowd-case.ts";
+
+let run: CrowdCase;
+afterEach(() => {
+  run.close();
+  vi.restoreAllMocks();
+});
+
+const done = <T>(work: Promise<T>): Promise<T> => run.scenario.world.until(work, 120_000);
+const nowMs = () => run.scenario.world.time.monotonicMs();
+const flood = (seconds: number, crowd = run.crowd) => crowd.openLoop(run.mix, 3 * run.capacity, seconds);
+
+async function begin(options: Partial<CrowdCaseOptions> = {}): Promise<void> {
+  run = await CrowdCase.begin({ calls: "put", clients: 8, timeoutMs: 5_000, slowdown: 10, ...options });
+}
+
+function parts(name: string) {
+  const { world, cluster } = run.scenario;
+  return { name, world, cluster, random: world.random.fork(), storeOptions: { timeoutMs: 5_000, limits: {} } };
+}
+
+it.each(["put", "linearizable"] as const)(
+  "load alone ends no session, makes no node late or suspect, and leaves no hints or doubt: %s",
+  async (calls) => {
+    const seen = new Set<string>();
+    await begin({
+      calls,
+      onEvent: (_, { type }) => seen.add(type),
+      onMessage: ({ work }) => seen.add(work),
+    });
+    seen.clear();
+    const verdicts = vi.spyOn(PeerHealth.prototype, "judge");
+    const ends = vi.spyOn(PeerHealth.prototype, "sessionEnded");
+    const outcomes = await done(flood(8));
+    await done(run.crowd.drain());
+    expect(Object.keys(outcomes.failures)).toEqual(["OVERLOADED"]);
+    expect(outcomes.successRate(2)).toBeGreaterThan(0.85 * run.capacity);
+    expect(["member", "circuit", "degraded", "hint"].filter((each) => seen.has(each))).toEqual([]);
+    expect(verdicts.mock.results.filter(({ value }) => value)).toEqual([]);
+    expect(ends).not.toHaveBeenCalled();
+  },
+);
+
+it("a frozen node is passed while the other two are busy", async () => {
+  await begin({ calls: "get" });
+  const before = await done(flood(5));
+  run.scenario.machine("n3").pause();
+  const outcomes = await done(flood(2));
+  await done(run.crowd.drain());
+  console.log(before.successesBySecond, outcomes.successesBySecond, before.failures, outcomes.failures, outcomes.latencyMs(0.5), outcomes.latencyMs(0.99),before.latencyMs(0.5), run.capacity);
+});
+
+it("a lock is renewed and a consumer keeps its place in a program whose calls are refused", async () => {
+  await begin({ calls: "linearizable" });
+  const store = run.crowd.stores[0]!;
+  const jobs = store.bucket<number>("jobs", { mode: "lww" });
+  await done(jobs.put("first", 0));
+  await done(jobs.enableFeed());
+  const lock = await done(store.lock("leader", { ttlMs: 4_000 }));
+  const [handled, troubles]: [string[], unknown[]] = [[], []];
+  const stop = new AbortController();
+  const options = { ttlMs: 4_000, signal: stop.signal, onRetry: (error: unknown) => troubles.push(error) };
+  const consuming = jobs.consume("worker", ({ key }) => void handled.push(key), options);
+  await run.scenario.run(3_000);
+  const flooding = flood(12);
+  const keys = Array.from({ length: 8 }, (_, i) => `job${i}`);
+  for (const key of keys) {
+    await done(jobs.put(key, 1));
+    await run.scenario.run(500);
+  }
+  expect((await done(flooding)).failures["OVERLOADED"]).toBeGreaterThan(run.capacity);
+  expect({ isLost: lock.signal.aborted, handled, troubles }).toEqual({
+    isLost: false,
+    handled: ["first", ...keys],
+    troubles: [],
+  });
+  stop.abort();
+  await done(Promise.allSettled([consuming, lock.release(), run.crowd.drain()]));
+});
+
+it.each([false, true])(
+  "a quiet client of the same bucket is served promptly (the crowd ignores its window: %s)",
+  async (ignoresWindow) => {
+    await begin({ ignoresWindow });
+    const quiet = await Crowd.start({ ...parts("quiet"), clients: 1 });
+    const flooding = flood(8);
+    await run.scenario.run(3_000);
+    const own = await done(quiet.openLoop(MIXES.put, 10, 4));
+    const others = await done(flooding);
+    await done(Promise.all([quiet.drain(), run.crowd.drain()]));
+    console.log(run.capacity, own.latencyMs(0.5),own.latencyMs(1), own.failures, others.latencyMs(0.5), others.failures, others.successesBySecond);
+    expect(own.failures).toEqual({});
+    expect(own.latencyMs(0.5)).toBeLessThan(others.latencyMs(0.5) / 2);
+    expect(others.successRate(2)).toBeGreaterThan(0.7 * run.capacity);
+    quiet.close();
+  },
+);
+
+it("no call fails when all nodes pause for two seconds under the usual load", async () => {
+  await begin();
+  expect((await run.pause()).failures).toEqual({});
+});

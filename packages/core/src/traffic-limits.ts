@@ -71,6 +71,8 @@ export const TRAFFIC = {
     waitShare: 0.5,
     /** The windows aim at a queue of this share of the permits. Then the node never runs dry, and requests hardly wait. */
     queueShare: 0.25,
+    /** From this number of waiting clients on, one that knows no windows is refused if it would wait until it hedges. */
+    crowdFrom: 4,
     /** The smallest window of a client. */
     windowMin: 1 / 64,
     /** The window applies to a client for this long after one of its requests had to wait. */

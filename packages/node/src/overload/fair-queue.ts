@@ -42,6 +42,11 @@ export class FairQueue<Request extends Queued> {
     return this.#windowedPermits;
   }
 
+  /** The number of requests of one connection that wait for their turn. */
+  lengthOf(from: string): number {
+    return this.#byOrigin.get(from)?.length ?? 0;
+  }
+
   push(request: Request): void {
     const { from, goesFirst } = request.origin;
     const queue = goesFirst ? this.#first : (this.#byOrigin.get(from) ?? new Fifo<Request>());

@@ -1,5 +1,6 @@
 import type { Clock, Timer, Timers } from "@coterie/core";
 import { BucketCounts, TRAFFIC } from "@coterie/core/internal";
+import { SECOND_WRITE_MS } from "@coterie/versions/internal";
 import { Error_Code } from "@coterie/wire";
 import { whyInvalidBucketName } from "../wire/bucket.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
@@ -7,6 +8,7 @@ import { ClientWindow } from "./client-window.ts";
 import { FairQueue, type Origin, type Queued } from "./fair-queue.ts";
 import { KEY_SLOTS } from "./key-slot.ts";
 import { Permits } from "./permits.ts";
+import { SPELL_PAUSE_MS, Spell } from "./spell.ts";
 
 /** A request that has waited is begun only if this many times the usual time of a request is left. */
 const RESERVE = 3;
@@ -20,8 +22,8 @@ const LOOK_MS = { min: 10, max: 100 };
 const QUIET_MS = 1_000;
 /** Limits of the time after which a refused client should try again. */
 const RETRY_MS = { min: 100, max: 5_000 };
-/** The node is at its capacity if requests have waited for the first time, with no pause as long as the second. */
-const AT_CAPACITY_MS = { after: 2_000, pause: 1_000 };
+/** The node is at its capacity if requests have kept waiting for this long. */
+const AT_CAPACITY_MS = 2_000;
 /** `heldBack` names this many buckets at most, because each becomes a label of a metric. */
 const NAMED_MAX = 20;
 
@@ -89,9 +91,10 @@ export class OverloadGate {
   #look: { readonly timer: Timer; readonly dueMs: number } | undefined;
   /** When the last request came. */
   #lastMs = Number.NEGATIVE_INFINITY;
-  /** The first and the last moment of the present time in which requests wait. */
-  #waitsSinceMs = 0;
-  #waitedMs = Number.NEGATIVE_INFINITY;
+  /** Requests have to wait. */
+  readonly #waits = new Spell();
+  /** Requests are refused by `#wouldBeHedged`. */
+  readonly #crowded = new Spell();
 
   constructor(
     clock: Clock,
@@ -130,9 +133,8 @@ export class OverloadGate {
 
   /** For how long clients have wanted more than this node can do. 0 if they do not, or only for a moment. */
   get atCapacityMs(): number {
-    const isOver = this.#clock.monotonicMs() - this.#waitedMs > AT_CAPACITY_MS.pause;
-    const forMs = this.#waitedMs - this.#waitsSinceMs;
-    return isOver || forMs < AT_CAPACITY_MS.after ? 0 : forMs;
+    const forMs = this.#waits.lengthMs(this.#clock.monotonicMs()) ?? 0;
+    return forMs < AT_CAPACITY_MS ? 0 : forMs;
   }
 
   /** By bucket. A new bucket replaces the one that was held back longest ago. */
@@ -143,7 +145,7 @@ export class OverloadGate {
   /** How many calls the client at this address may have running. Undefined if this node is not busy. */
   windowOf(from: string): number | undefined {
     const monotonicMs = this.#clock.monotonicMs();
-    const hasWaited = monotonicMs - this.#waitedMs < AT_CAPACITY_MS.pause;
+    const hasWaited = this.#waits.lengthMs(monotonicMs) !== undefined;
     if (!hasWaited && !this.#window.isLimiting) return undefined;
     this.#adaptWindow(monotonicMs);
     return this.#window.of(from);
@@ -155,6 +157,13 @@ export class OverloadGate {
     const isLight = this.#running.isLight(cost.bucket);
     const whyFull = this.#whyFull(cost, isLight);
     if (whyFull !== undefined) return Promise.resolve(this.#refuse(cost, whyFull));
+    if (!isLight && this.#wouldBeHedged(cost)) {
+      // In an overload that lasts, a repeat only adds to it. Released SDKs wait for at least half of what they are told.
+      const forMs = this.#crowded.note(monotonicMs);
+      const leastMs = forMs < SPELL_PAUSE_MS ? forMs : 2.5 * Math.min(cost.timeoutMs, RETRY_MS.max);
+      const why = `requests of ${this.#queue.origins} clients waiting`;
+      return Promise.resolve(this.#refuse(cost, why, leastMs));
+    }
     const joinsBatch = cost.isBatched && this.#keyRequests[cost.keySlot!]! > 0;
     const permits = this.#permits.capped(cost.permits) * (joinsBatch ? BATCHED_PERMITS : 1);
     this.#count(cost, 1);
@@ -174,8 +183,7 @@ export class OverloadGate {
       this.#queue.push({ origin, permits, untilMs, kind, deadlineMs, begin, refuse });
       this.#noteHeldBack(bucket, "delayed");
       if (origin.knowsWindow) this.#window.noteWait(origin.from, monotonicMs);
-      if (monotonicMs - this.#waitedMs > AT_CAPACITY_MS.pause) this.#waitsSinceMs = monotonicMs;
-      this.#waitedMs = monotonicMs;
+      this.#waits.note(monotonicMs);
       this.#lookBy(untilMs, monotonicMs);
     });
   }
@@ -278,11 +286,26 @@ export class OverloadGate {
     return isFull ? `${this.#requests} requests of ${this.#bytes} bytes under way` : undefined;
   }
 
-  #refuse({ bucket }: RequestCost, why: string): Failure {
+  /**
+   * A client that knows no windows sends all its calls, and hedges those that wait. If a crowd does so, the copies alone
+   * fill the node. So a request whose turn would come too late is refused at once.
+   */
+  #wouldBeHedged({ origin }: RequestCost): boolean {
+    const { origins } = this.#queue;
+    if (origins < TRAFFIC.gate.crowdFrom || origin === undefined || origin.knowsWindow)
+      return false;
+    const { limit, tookMs } = this.#permits;
+    const ahead = origins * this.#queue.lengthOf(origin.from) + Math.max(0, origins - limit);
+    return (ahead * tookMs) / limit > SECOND_WRITE_MS;
+  }
+
+  #refuse({ bucket }: RequestCost, why: string, leastMs = 0): Failure {
     this.#noteHeldBack(bucket, "refused");
     // A quarter of the time that the waiting requests will take.
     const askedMs = (this.#queue.length * this.#permits.tookMs) / this.#permits.limit / 4;
-    const retryAfterMs = Math.round(Math.min(RETRY_MS.max, Math.max(RETRY_MS.min, askedMs)));
+    const retryAfterMs = Math.round(
+      Math.max(RETRY_MS.min, Math.min(RETRY_MS.max, askedMs), leastMs),
+    );
     return failure(
       Error_Code.OVERLOADED,
       `this node has ${why}, and takes no more at present: ask again in ${retryAfterMs} ms; nothing was done`,

@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { encodeAddress } from "../src/page/address.ts";
 import { scenes as all } from "../src/scenes/index.ts";
 import type { Scene } from "../src/scenes/scene.ts";
+import { recoverySeconds, storm } from "../src/scenes/storm.ts";
 import { Experiment } from "../src/world/experiment.ts";
 import { type Beat, Player } from "../src/world/player.ts";
 import {
@@ -73,6 +74,24 @@ test("in the scene on likes, the counter has the likes of both sides", () => {
   const findings = likes.surprise(surprising.get(likes)!.experiment);
   const text = "The machines have counted 20 likes by themselves.";
   expect(findings).toContainEqual({ subject: "Counter", text });
+});
+
+test("the retry storm of naive programs outlasts the pause, and the same load from the SDK recovers", () => {
+  const { loads } = surprising.get(storm)!.experiment;
+  const [naive, sdk] = [loads[0]!, loads[1]!];
+  const { rate, seconds } = storm.settings.load!;
+  const offered = rate * seconds;
+  for (const load of loads) {
+    expect(load.total("offered")).toBe(offered);
+    expect(load.total("ok") + load.total("inDoubt") + load.total("refused")).toBe(offered);
+    // Before the pause, the machines keep up.
+    expect(load.total("attempts", 0, 3)).toBeLessThan(1.1 * load.total("ok", 0, 3) + rate / 2);
+  }
+  expect(recoverySeconds(naive)).toBeUndefined();
+  expect(naive.total("attempts", seconds - 1, seconds)).toBeGreaterThan(3 * rate);
+  expect(recoverySeconds(sdk)).toBeLessThanOrEqual(2);
+  expect(sdk.total("ok")).toBeGreaterThan(0.95 * offered);
+  expect(sdk.total("attempts")).toBeLessThan(1.3 * offered);
 });
 
 const twins = scenes.filter(({ twin }) => twin !== undefined);

@@ -8,6 +8,7 @@ import { get, hasTombstone, holdersOf, othersOf, part, put, valuesAt } from "./a
 import { scenes } from "./index.ts";
 import { compareLogicalClocks } from "./logical-clocks.ts";
 import type { Trial } from "./scene.ts";
+import { recoverySeconds } from "./storm.ts";
 
 /** A visitor who tries what a scene asks, after `steps` of its steps. */
 class Visitor {
@@ -296,6 +297,15 @@ const TRIALS: Record<string, () => Promise<void>> = {
     const { told, beganMs } = visitor.last;
     expect(beganMs).toBeGreaterThanOrEqual(write.endMs!);
     expect(told).toMatchObject({ outcome: "ok", values: ["it thaws"] });
+  },
+  async storm() {
+    const visitor = await Visitor.after("storm");
+    await visitor.try("storm");
+    const [naive, , twice] = visitor.experiment.loads;
+    expect(twice!.total("ok")).toBeGreaterThan(naive!.total("ok"));
+    expect(recoverySeconds(twice!)).toBeLessThan(4);
+    expect(twice!.total("inDoubt", 8)).toBe(0);
+    expect(twice!.total("attempts", 8)).toBe(twice!.total("offered", 8));
   },
   async operators() {
     const visitor = await Visitor.after("operators", 1);

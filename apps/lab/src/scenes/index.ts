@@ -27,6 +27,7 @@ import { promise } from "./promise.ts";
 import { quorums } from "./quorums.ts";
 import type { Scene } from "./scene.ts";
 import { sleeping } from "./sleeper.ts";
+import { storm } from "./storm.ts";
 import { suspicion } from "./suspicion.ts";
 
 /** In the order in which they are best seen. */
@@ -59,5 +60,6 @@ export const scenes: readonly Scene[] = [
   nobodyWins,
   sleeping,
   crowd,
+  storm,
   freePlay,
 ];

@@ -1,5 +1,6 @@
 import { lab } from "../page/lab.ts";
 import { Drawing, useSize } from "./drawing.tsx";
+import { LoadPlots } from "./load-plots.tsx";
 import { clusterPicture } from "./picture.ts";
 import { Screen } from "./screen.tsx";
 
@@ -11,6 +12,8 @@ export function Stage() {
     <div class="stage" ref={box}>
       {player === undefined || size === undefined ? (
         <p class="founding">The machines are starting.</p>
+      ) : player.experiment.settings.load !== undefined ? (
+        <LoadPlots experiment={player.experiment} size={size} />
       ) : lab.isCurtained ? (
         <Screen />
       ) : (

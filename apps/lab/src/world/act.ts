@@ -77,6 +77,8 @@ export type Act =
   | { type: "follow"; client: string }
   /** A person orders the machine that they ask to give a node its share, and hears what became of it. */
   | { type: "order"; client: string; node: NodeId }
+  /** The load of the settings begins. Naive programs try each write so often. With 0, the programs use the SDK. */
+  | { type: "load"; naiveAttempts: number }
   /** A step of a scene begins. Number 0 is a call that the visitor makes. */
   | { type: "step"; number: number };
 
@@ -146,6 +148,7 @@ const FIELDS: { readonly [T in Act["type"]]: Fields<Extract<Act, { type: T }>> }
   replace: { old: "node", node: "node" },
   follow: { client: "place" },
   order: { client: "place", node: "node" },
+  load: { naiveAttempts: "number" },
   step: { number: "number" },
 };
 

@@ -12,6 +12,7 @@ import {
 import { plainText } from "../words.ts";
 import type { Act, Click } from "./act.ts";
 import { Follower } from "./follower.ts";
+import { Load, type LoadSettings } from "./load.ts";
 import { Observations } from "./observations.ts";
 import { Wires } from "./wires.ts";
 
@@ -47,6 +48,8 @@ export interface Settings {
   readonly kinds?: Readonly<Record<string, KeyKind>>;
   /** When tombstones may be forgotten. Default: after an hour. */
   readonly collection?: ScenarioOptions["collection"];
+  /** What the act `load` begins. Without it, the work of machines takes no time. */
+  readonly load?: LoadSettings;
 }
 
 /** A call of a client, from its beginning. */
@@ -85,6 +88,7 @@ const NODES_MS = 18;
 const NODES_SPREAD_MS = 14;
 const CLIENTS_MS = 12;
 const REGIONS_ROUND_TRIP_MS = 140;
+const NAIVE_ATTEMPTS_MAX = 10;
 
 /**
  * A real cluster on virtual time, and what a visitor did to it. The settings and the clicks are all that there is to
@@ -97,6 +101,7 @@ export class Experiment {
   readonly wires: Wires;
   readonly calls: Call[] = [];
   readonly orders: Order[] = [];
+  readonly loads: Load[] = [];
   readonly followers = new Map<string, Follower>();
   /** What each node held when the last one joined. */
   readonly heldBefore = new Map<NodeId, readonly string[]>();
@@ -155,6 +160,7 @@ export class Experiment {
     // The first node has founded the cluster. If it loses its disk, it is to come back to it, not to found another one.
     const seeds = cluster.nodes.slice(1).map(({ address }) => address);
     cluster.nodes[0]!.beginWith({ type: "join", seeds });
+    if (settings.load) for (const node of cluster.nodes) node.useProcessor(settings.load);
     // From a whole millisecond on, sums of whole milliseconds are exact. So the size of a frame changes nothing.
     const monotonicMs = world.time.monotonicMs();
     await world.run(Math.ceil(monotonicMs) - monotonicMs);
@@ -320,6 +326,9 @@ export class Experiment {
       case "order":
         void this.#order(act.client, act.node);
         break;
+      case "load":
+        this.#load(act.naiveAttempts);
+        break;
       case "step":
         break;
       default:
@@ -330,6 +339,17 @@ export class Experiment {
   #follow(client: string): void {
     if (!this.homes.has(client) || this.followers.has(client)) return;
     this.followers.set(client, new Follower(this.scenario, client, () => this.homes.get(client)!));
+  }
+
+  #load(attempts: number): void {
+    const { scenario, loads, observed } = this;
+    const { load: settings, timeoutMs } = this.settings;
+    if (settings === undefined || loads.at(-1)?.isOver === false) return;
+    const name = `load${loads.length + 1}`;
+    // An address may ask for any number.
+    const naiveAttempts = Math.min(attempts, NAIVE_ATTEMPTS_MAX);
+    const sentPuts = (): number => observed.sentPuts;
+    loads.push(new Load({ scenario, settings, name, naiveAttempts, timeoutMs, sentPuts }));
   }
 
   /** With `old`, the node takes the place of that one. */

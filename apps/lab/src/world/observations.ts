@@ -41,6 +41,8 @@ export class Observations {
   readonly detours = new Detours();
   readonly mints: Mint[] = [];
   readonly events: TimedEvent[] = [];
+  /** How many puts clients have sent, with all their repeats. */
+  sentPuts = 0;
   /** Requests about keys that nodes have sent to one another, by the step in which that was. */
   readonly #asked = new Map<number, number>();
   #step = 0;
@@ -70,6 +72,7 @@ export class Observations {
     this.detours.notice(message, this.elapsedAt(message.carrier.sentMs));
     if (message.key === undefined && message.kind !== RING) return;
     this.said.push(message);
+    if (message.work === "client" && message.kind === "put" && !message.isReply) this.sentPuts++;
     if (message.isRefusal && message.key !== undefined) this.refusals.push(message);
     if (!message.isReply && message.work !== "client" && message.kind !== RING) {
       this.#asked.set(this.#step, this.askedInStep(this.#step) + 1);

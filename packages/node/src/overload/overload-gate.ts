@@ -164,6 +164,10 @@ export class OverloadGate {
       const why = `requests of ${this.#queue.origins} clients waiting`;
       return Promise.resolve(this.#refuse(cost, why, leastMs));
     }
+    if (!isLight && !this.#permits.canEndWithin(cost, monotonicMs)) {
+      const why = `too much work to end a request within ${Math.round(cost.timeoutMs)} ms`;
+      return Promise.resolve(this.#refuse(cost, why));
+    }
     const joinsBatch = cost.isBatched && this.#keyRequests[cost.keySlot!]! > 0;
     const permits = this.#permits.capped(cost.permits) * (joinsBatch ? BATCHED_PERMITS : 1);
     this.#count(cost, 1);
@@ -201,7 +205,9 @@ export class OverloadGate {
       this.#count(cost, -1);
       this.#running.add(cost.bucket, -permits);
       this.#permits.giveBack(taken, monotonicMs);
-      if (isDone) this.#permits.learn(taken, cost, this.#queue.length > 0, monotonicMs);
+      // A quick failure was no work. A slow one has probably run out of time.
+      if (isDone || monotonicMs - beganMs > this.#permits.tookMs)
+        this.#permits.learn(taken, cost, this.#queue.length > 0, monotonicMs);
       if (this.#queue.length > 0) this.#beginWaiting(monotonicMs);
     };
     return rejectOnThrow(work).then(

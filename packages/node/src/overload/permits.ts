@@ -7,6 +7,8 @@ const PROMPT = { factor: 2, ms: 20 };
 const GAIN = 0.5;
 /** The time of a kind on an idle node follows a rise slowly, because other nodes may be keeping the replicas busy. */
 const IDLE_WEIGHT = { rise: 1 / 64, fall: 1 / 8 };
+/** Nearly all requests end within this many times the average of their kind. */
+const SPREAD = 1.5;
 /** The weight of the latest request in an average time. */
 const NEWEST = 1 / 16;
 /** To pass over this many rows, or to carry this many bytes, costs about as much as one small request. */
@@ -82,8 +84,20 @@ export class Permits {
     return this.taken(monotonicMs) < this.#limit;
   }
 
+  /** An idle node tries every request. That also keeps the times of its kinds up to date. */
+  canEndWithin(
+    { kind, timeoutMs }: { readonly kind: string; readonly timeoutMs: number },
+    monotonicMs: number,
+  ): boolean {
+    return timeoutMs > SPREAD * this.tookMsOf(kind) || this.#isIdle(monotonicMs);
+  }
+
+  #isIdle(monotonicMs: number): boolean {
+    return this.taken(monotonicMs) < this.#min / 2;
+  }
+
   take(permits: number, beganMs: number): Taken {
-    const wasIdle = this.taken(beganMs) < this.#min / 2;
+    const wasIdle = this.#isIdle(beganMs);
     this.#young += permits;
     return { permits, beganMs, period: this.#period, wasIdle };
   }
@@ -94,7 +108,7 @@ export class Permits {
     else if (period === this.#period - 1) this.#old -= permits;
   }
 
-  /** Learns from a request that has succeeded. `isWanted`: others are waiting for permits. */
+  /** Learns from a request that was carried out. `isWanted`: others are waiting for permits. */
   learn(
     { permits, beganMs, wasIdle }: Taken,
     { kind, bytes }: { readonly kind: string; readonly bytes: number },

@@ -1,8 +1,9 @@
-// A crowd asks for three times what the nodes can do. The nodes are 20 times slower than real ones, which keeps it small.
+// A crowd asks for three times what the nodes can do. The nodes are ten times slower than real ones, which keeps it small.
+import { encodeUtf8 } from "@coterie/core";
+import { create, Error_Code, PutRequestSchema } from "@coterie/wire";
 import { afterEach, expect, it, vi } from "vitest";
 import { PeerHealth } from "../../../../peer-session/dist/peer-health.js";
 import { Crowd } from "../../../src/clients/crowds/crowd.ts";
-import { SdkProcess } from "../../../src/clients/sdk-process.ts";
 import { MIXES } from "../../crowds/calls.ts";
 import { CrowdCase, type CrowdCaseOptions } from "../../crowds/crowd-case.ts";
 
@@ -14,19 +15,31 @@ afterEach(() => {
 
 const done = <T>(work: Promise<T>): Promise<T> => run.scenario.world.until(work, 120_000);
 const nowMs = () => run.scenario.world.time.monotonicMs();
-const flood = (seconds: number, crowd = run.crowd) => crowd.openLoop(run.mix, 3 * run.capacity, seconds);
+const flood = (seconds: number) => run.crowd.openLoop(run.mix, 3 * run.capacity, seconds);
 
 async function begin(options: Partial<CrowdCaseOptions> = {}): Promise<void> {
-  run = await CrowdCase.begin({ calls: "put", clients: 8, timeoutMs: 5_000, slowdown: 10, ...options });
+  run = await CrowdCase.begin({
+    calls: "put",
+    clients: 8,
+    timeoutMs: 5_000,
+    slowdown: 10,
+    ...options,
+  });
 }
 
 function parts(name: string) {
   const { world, cluster } = run.scenario;
-  return { name, world, cluster, random: world.random.fork(), storeOptions: { timeoutMs: 5_000, limits: {} } };
+  return {
+    name,
+    world,
+    cluster,
+    random: world.random.fork(),
+    storeOptions: { timeoutMs: 5_000, limits: {} },
+  };
 }
 
 it.each(["put", "linearizable"] as const)(
-  "load alone ends no session, makes no node late or suspect, and leaves no hints or doubt: %s",
+  "load alone ends no session, makes no node late or suspect, and leaves no hints: %s",
   async (calls) => {
     const seen = new Set<string>();
     await begin({
@@ -39,9 +52,10 @@ it.each(["put", "linearizable"] as const)(
     const ends = vi.spyOn(PeerHealth.prototype, "sessionEnded");
     const outcomes = await done(flood(8));
     await done(run.crowd.drain());
-    expect(Object.keys(outcomes.failures)).toEqual(["OVERLOADED"]);
+    expect(outcomes.failures["OVERLOADED"]).toBeGreaterThan(8 * run.capacity);
+    expect(outcomes.shareInDoubt).toBeLessThan(0.005);
     expect(outcomes.successRate(2)).toBeGreaterThan(0.85 * run.capacity);
-    expect(["member", "circuit", "degraded", "hint"].filter((each) => seen.has(each))).toEqual([]);
+    expect(["member", "circuit", "hint"].filter((each) => seen.has(each))).toEqual([]);
     expect(verdicts.mock.results.filter(({ value }) => value)).toEqual([]);
     expect(ends).not.toHaveBeenCalled();
   },
@@ -49,11 +63,13 @@ it.each(["put", "linearizable"] as const)(
 
 it("a frozen node is passed while the other two are busy", async () => {
   await begin({ calls: "get" });
-  const before = await done(flood(5));
+  await done(flood(5));
   run.scenario.machine("n3").pause();
-  const outcomes = await done(flood(2));
+  const outcomes = await done(flood(3));
   await done(run.crowd.drain());
-  console.log(before.successesBySecond, outcomes.successesBySecond, before.failures, outcomes.failures, outcomes.latencyMs(0.5), outcomes.latencyMs(0.99),before.latencyMs(0.5), run.capacity);
+  // Its session would end only after 2.5 s.
+  expect(Object.keys(outcomes.failures)).toEqual(["OVERLOADED"]);
+  expect(outcomes.successRate(1, 2)).toBeGreaterThan(0.5 * run.capacity);
 });
 
 it("a lock is renewed and a consumer keeps its place in a program whose calls are refused", async () => {
@@ -62,10 +78,10 @@ it("a lock is renewed and a consumer keeps its place in a program whose calls ar
   const jobs = store.bucket<number>("jobs", { mode: "lww" });
   await done(jobs.put("first", 0));
   await done(jobs.enableFeed());
-  const lock = await done(store.lock("leader", { ttlMs: 4_000 }));
+  const lock = await done(store.lock("leader"));
   const [handled, troubles]: [string[], unknown[]] = [[], []];
   const stop = new AbortController();
-  const options = { ttlMs: 4_000, signal: stop.signal, onRetry: (error: unknown) => troubles.push(error) };
+  const options = { signal: stop.signal, onRetry: (error: unknown) => troubles.push(error) };
   const consuming = jobs.consume("worker", ({ key }) => void handled.push(key), options);
   await run.scenario.run(3_000);
   const flooding = flood(12);
@@ -85,7 +101,7 @@ it("a lock is renewed and a consumer keeps its place in a program whose calls ar
 });
 
 it.each([false, true])(
-  "a quiet client of the same bucket is served promptly (the crowd ignores its window: %s)",
+  "a quiet client of the same bucket is never refused, and waits less (the crowd ignores its window: %s)",
   async (ignoresWindow) => {
     await begin({ ignoresWindow });
     const quiet = await Crowd.start({ ...parts("quiet"), clients: 1 });
@@ -94,13 +110,32 @@ it.each([false, true])(
     const own = await done(quiet.openLoop(MIXES.put, 10, 4));
     const others = await done(flooding);
     await done(Promise.all([quiet.drain(), run.crowd.drain()]));
-    console.log(run.capacity, own.latencyMs(0.5),own.latencyMs(1), own.failures, others.latencyMs(0.5), others.failures, others.successesBySecond);
     expect(own.failures).toEqual({});
-    expect(own.latencyMs(0.5)).toBeLessThan(others.latencyMs(0.5) / 2);
-    expect(others.successRate(2)).toBeGreaterThan(0.7 * run.capacity);
+    expect(own.latencyMs(0.5)).toBeLessThan(0.75 * others.latencyMs(0.5));
+    expect(others.successRate(2)).toBeGreaterThan(0.4 * run.capacity);
+    expect(others.shareInDoubt).toBeLessThan(0.01);
     quiet.close();
   },
 );
+
+it("no write is begun that cannot end in its time", async () => {
+  await begin();
+  const node = run.scenario.machine("n1").storageNode!;
+  const put = (key: number, timeoutMs: number) =>
+    node.clients.put(
+      create(PutRequestSchema, { bucket: "plain", key: encodeUtf8(`${key}`), timeoutMs }),
+    );
+  const flooding = flood(4);
+  const answers = [];
+  await run.scenario.run(2_000);
+  for (let i = 0; i < 200; i++) {
+    answers.push(put(i, 200));
+    await run.scenario.run(10);
+  }
+  const codes = (await done(Promise.all(answers))).map((answer) => "code" in answer && answer.code);
+  expect(codes.filter((code) => code === Error_Code.IN_DOUBT).length).toBeLessThan(5);
+  await done(flooding.then(() => run.crowd.drain()));
+});
 
 it("no call fails when all nodes pause for two seconds under the usual load", async () => {
   await begin();

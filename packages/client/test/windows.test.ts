@@ -139,3 +139,16 @@ test("calls that wait for a node go to the others when it is gone, and an abort 
   expect(await outcome).toMatchObject({ code: "ABORTED", inDoubt: false });
   expect((await cluster.outcome(burst)).result).toHaveLength(90);
 });
+
+test("while the line grows the newest call goes first, and a short overload fails none", async () => {
+  await begin(2);
+  const calls = [];
+  for (let i = 0; i < 1_200; i++) {
+    const beganMs = nowMs();
+    calls.push(put(`k${i}`, 10_000).then(() => nowMs() - beganMs));
+    await cluster.time.run(1_000 / 600);
+  }
+  const { result } = await cluster.outcome(Promise.all(calls));
+  const quick = (result as number[]).slice(800).filter((tookMs) => tookMs < 3 * CALL_MS);
+  expect(quick.length).toBeGreaterThan(150);
+});

@@ -3,7 +3,7 @@ import { TransientMap } from "./transient-map.ts";
 /** With fewer running requests, no bucket is in the way of another. */
 const CROWDED_FROM = 32;
 
-/** Counts running requests, or their work, by bucket, so that nodes and clients can spare the buckets that cause no overload. */
+/** Counts running requests, or their work, by bucket. Nodes and clients spare the buckets that cause no overload. */
 export class BucketCounts {
   readonly #counts = new TransientMap<string, number>();
   #total = 0;

@@ -65,13 +65,13 @@ export const TRAFFIC = {
     keyShare: 0.5,
     /** The least number of permits. With fewer, frames and commits get too small to be efficient. */
     permitsMin: 64,
-    /** A request keeps its permits for this time, up to twice as long. Then it waits for a silent node, which is no work. */
+    /** A request keeps its permits for this time, up to twice as long. After that, it only waits for a silent node. */
     holdMs: 500,
     /** The share of a request's remaining time that it may wait for permits. */
     waitShare: 0.5,
-    /** The windows aim at a queue of this share of the permits. Then the node never runs dry, and requests hardly wait. */
+    /** The windows aim at a queue of this share of the permits, so that the node never runs dry. */
     queueShare: 0.25,
-    /** From this number of waiting clients on, one that knows no windows is refused if it would wait until it hedges. */
+    /** If so many clients wait, one that knows no windows is refused where it would wait until it hedges. */
     crowdFrom: 4,
     /** The smallest window of a client. */
     windowMin: 1 / 64,

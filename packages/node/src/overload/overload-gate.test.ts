@@ -145,3 +145,41 @@ test("a request that fails frees its place, whether it fails at once or later", 
   await expect(atOnce).rejects.toThrow("at once");
   expect(gate.requests).toBe(0);
 });
+
+/** A gate that runs 64 requests, and has seen them take 400 ms. */
+async function slowGate(): Promise<Fixture> {
+  const f = new Fixture();
+  f.hold(64);
+  await f.time.run(400);
+  await f.end();
+  f.hold(40);
+  return f;
+}
+
+test("a busy node begins no request that it cannot end in time, and an idle one tries", async () => {
+  const f = await slowGate();
+  expect(await f.hold(1, 0, { timeoutMs: 300 })[0]).toMatchObject({ code: Error_Code.OVERLOADED });
+  await f.end();
+  const tried = f.hold(1, 0, { timeoutMs: 300 });
+  await f.end();
+  expect(await tried[0]).toBe(DONE);
+});
+
+test("of a crowd without windows, what would wait long is refused at once, and later for longer than its timeout", async () => {
+  const f = await slowGate();
+  const flood = (knowsWindow: boolean) =>
+    ["a", "b", "c", "d"].flatMap((from) =>
+      f.hold(100, 0, { origin: { from, knowsWindow }, timeoutMs: 5_000 }),
+    );
+  flood(true);
+  expect(f.gate.heldBack.get("b")?.refused).toBe(0);
+  expect(await flood(false).at(-1)).toMatchObject({ code: Error_Code.OVERLOADED });
+  for (let i = 0; i < 2; i++) {
+    await f.time.run(600);
+    flood(false);
+  }
+  expect(await flood(false).at(-1)).toMatchObject({ retryAfterMs: 12_500 });
+  const quiet = f.hold(1, 0, { origin: { from: "quiet" } });
+  await f.end();
+  expect(await quiet[0]).toBe(DONE);
+});

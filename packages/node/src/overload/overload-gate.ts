@@ -66,9 +66,10 @@ interface Waiting extends Queued {
 export type HeldBack = Record<"delayed" | "refused", number>;
 
 /**
- * Admits the requests of clients. A request that has begun is finished, so the gate begins only as many as keep the node
- * busy (`Permits`). The others wait (`FairQueue`), and clients are told to hold their surplus back (`ClientWindow`).
- * A request is refused, with nothing done, if it has waited for half of its time or the node's memory is full.
+ * Admits the requests of clients. A request that has begun is finished, so the gate begins only as many as keep the
+ * node busy (`Permits`). The others wait (`FairQueue`), and clients are told to hold their surplus back
+ * (`ClientWindow`). A request is refused, with nothing done, if it has waited for half of its time or the node's memory
+ * is full.
  *
  * A bucket that runs much less than the others does not wait. Reads and merges that a coordinator asks of this replica
  * bypass the gate, because the coordinator has already admitted their request.
@@ -158,7 +159,7 @@ export class OverloadGate {
     const whyFull = this.#whyFull(cost, isLight);
     if (whyFull !== undefined) return Promise.resolve(this.#refuse(cost, whyFull));
     if (!isLight && this.#wouldBeHedged(cost)) {
-      // In an overload that lasts, a repeat only adds to it. Released SDKs wait for at least half of what they are told.
+      // A repeat only adds to an overload that lasts. Released SDKs wait for at least half of what they are told.
       const forMs = this.#crowded.note(monotonicMs);
       const leastMs = forMs < SPELL_PAUSE_MS ? forMs : 2.5 * Math.min(cost.timeoutMs, RETRY_MS.max);
       const why = `requests of ${this.#queue.origins} clients waiting`;
@@ -293,8 +294,8 @@ export class OverloadGate {
   }
 
   /**
-   * A client that knows no windows sends all its calls, and hedges those that wait. If a crowd does so, the copies alone
-   * fill the node. So a request whose turn would come too late is refused at once.
+   * A client that knows no windows sends all its calls, and hedges those that wait. If a crowd does so, the copies
+   * alone fill the node. So a request whose turn would come too late is refused at once.
    */
   #wouldBeHedged({ origin }: RequestCost): boolean {
     const { origins } = this.#queue;

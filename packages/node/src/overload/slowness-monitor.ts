@@ -27,7 +27,7 @@ const BACKLOG_MS = 250;
 /**
  * Measures how slow this node is: how late its timers fire (a blocked or paused event loop) and how long commits take.
  * It follows one commit at a time. This costs little, and shows a hanging disk before it answers. A slow node doubts
- * itself rather than suspect others [Lifeguard §IV.A], reports it, and accepts fewer requests.
+ * itself rather than suspect others [Lifeguard §IV.A], and reports it.
  */
 export class SlownessMonitor {
   readonly #parts: SlownessMonitorParts;

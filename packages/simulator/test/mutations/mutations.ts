@@ -38,6 +38,7 @@ import { SDK_MUTATIONS } from "./sdk-mutations.ts";
 import { TRANSACTION_MUTATIONS } from "./transaction-mutations.ts";
 import { TYPE_MUTATIONS } from "./type-mutations.ts";
 import { WATCH_MUTATIONS } from "./watch-mutations.ts";
+import { WINDOW_MUTATIONS } from "./window-mutations.ts";
 
 /** Each bug breaks a rule of the design, and the simulator has to notice it. */
 export const MUTATIONS: readonly Mutation[] = [
@@ -507,6 +508,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...CUT_MUTATIONS,
   ...WATCH_MUTATIONS,
   ...BULKHEAD_MUTATIONS,
+  ...WINDOW_MUTATIONS,
   ...BULK_MUTATIONS,
   ...LATENESS_MUTATIONS,
   ...ATTEMPT_MUTATIONS,

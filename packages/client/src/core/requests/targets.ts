@@ -291,7 +291,9 @@ export class Targets implements Nodes<NodeLink> {
     return !isExempt && (this.#failure === "none" || this.#failure === "overloaded");
   }
 
-  /** The node whose line has let the request go, or the best one if that has room. Otherwise the request waits there. */
+  /**
+   * The node whose line has let the request go, or the best one if that has room. Otherwise the request waits there.
+   */
   #withRoom(
     best: NodeLink,
     deadlineMs: number,

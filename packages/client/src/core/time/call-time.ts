@@ -3,8 +3,8 @@ import { CoterieError } from "../coterie-error.ts";
 import { onAbort } from "../on-abort.ts";
 
 /**
- * Whether a call has sent a request. Its later requests do not wait for room, and busy nodes begin them first. Otherwise
- * the nodes would do first steps whose second step is refused.
+ * Whether a call has sent a request. Its later requests do not wait for room, and busy nodes begin them first.
+ * Otherwise the nodes would do first steps whose second step is refused.
  */
 export interface CallProgress {
   hasBegun: boolean;

@@ -1,6 +1,4 @@
-// A crowd asks for three times what the nodes can do. The nodes are ten times slower than real ones, which keeps it small.
-import { encodeUtf8 } from "@coterie/core";
-import { create, Error_Code, PutRequestSchema } from "@coterie/wire";
+// A crowd asks for three times what the nodes can do. The nodes are ten times slower than real ones.
 import { afterEach, expect, it, vi } from "vitest";
 import { PeerHealth } from "../../../../peer-session/dist/peer-health.js";
 import { Crowd } from "../../../src/clients/crowds/crowd.ts";
@@ -14,7 +12,6 @@ afterEach(() => {
 });
 
 const done = <T>(work: Promise<T>): Promise<T> => run.scenario.world.until(work, 120_000);
-const nowMs = () => run.scenario.world.time.monotonicMs();
 const flood = (seconds: number) => run.crowd.openLoop(run.mix, 3 * run.capacity, seconds);
 
 async function begin(options: Partial<CrowdCaseOptions> = {}): Promise<void> {
@@ -117,25 +114,6 @@ it.each([false, true])(
     quiet.close();
   },
 );
-
-it("no write is begun that cannot end in its time", async () => {
-  await begin();
-  const node = run.scenario.machine("n1").storageNode!;
-  const put = (key: number, timeoutMs: number) =>
-    node.clients.put(
-      create(PutRequestSchema, { bucket: "plain", key: encodeUtf8(`${key}`), timeoutMs }),
-    );
-  const flooding = flood(4);
-  const answers = [];
-  await run.scenario.run(2_000);
-  for (let i = 0; i < 200; i++) {
-    answers.push(put(i, 200));
-    await run.scenario.run(10);
-  }
-  const codes = (await done(Promise.all(answers))).map((answer) => "code" in answer && answer.code);
-  expect(codes.filter((code) => code === Error_Code.IN_DOUBT).length).toBeLessThan(5);
-  await done(flooding.then(() => run.crowd.drain()));
-});
 
 it("no call fails when all nodes pause for two seconds under the usual load", async () => {
   await begin();

@@ -1,0 +1,35 @@
+import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
+
+const GATE = "node/overload/overload-gate.js";
+const TARGETS = "client/core/requests/targets.js";
+const load = (title: string) => ({ file: "overload/too-much-load.test.ts", title });
+
+/** Bugs in what keeps a crowd from collapsing the cluster. */
+export const WINDOW_MUTATIONS: readonly Mutation[] = [
+  mutationShownBy(
+    load("leaves no hints: put"),
+    "windows: a node tells no window",
+    edit(GATE, "return this.#window.of(from);", "return undefined;"),
+  ),
+  mutationShownBy(
+    load("a lock is renewed"),
+    "windows: the renewal of a lock waits like any call",
+    edit(TARGETS, "keepsLock || ", ""),
+    edit("core/bucket-counts.js", "this.#total < CROWDED_FROM", "true"),
+  ),
+  mutationShownBy(
+    load("ignores its window: true"),
+    "windows: requests of a crowd without windows wait until they are hedged",
+    edit(GATE, "this.#wouldBeHedged(cost)", "false"),
+  ),
+  mutationShownBy(
+    load("all nodes pause"),
+    "windows: a hedge goes to a node that is silent too",
+    edit(TARGETS, "<= halfAgeMs", "<= Infinity"),
+  ),
+  mutationShownBy(
+    load("a frozen node"),
+    "windows: no node is late while calls take long",
+    edit("peer-session/peer-health.js", "callMs - FLOOR_MS", "100 * callMs"),
+  ),
+];

@@ -67,6 +67,26 @@ test("in a linearizable bucket, updates compare and set, and each one succeeds",
   expect(refused.stderr).toContain("each call needs a majority");
 });
 
+test.each(["siblings", "linearizable"])(
+  "many clients share the calls to a bucket of mode %s, and what they have seen of its keys",
+  async (mode) => {
+    const args = ["bench", "--workload", "put", "--mode", mode, "--bucket", `crowd-${mode}`];
+    const { stdout } = await cluster.run([...args, ...short, "--clients", "8", "--json"]);
+    const result = JSON.parse(stdout) as BenchResult;
+    expect(result).toMatchObject({ errors: 0, readsBeforeWrites: 0, plan: { clients: 8 } });
+    expect(result.operations).toBeGreaterThan(0);
+  },
+);
+
+test.each([
+  [["--clients", "9"], "each client needs a call"],
+  [["--clients", "2", "--processes", "3"], "each process needs a client"],
+])("%j is refused, because %s", async (flags, reason) => {
+  const { code, stderr } = await cluster.run(["bench", ...short, ...flags]);
+  expect(code).toBe(2);
+  expect(stderr).toContain(reason);
+});
+
 test("a run over keys that nobody has written says that its reads found nothing, and why", async () => {
   const args = ["bench", "--workload", "c", "--bucket", "empty", "--no-load", ...short];
   const { code, stdout } = await cluster.run(args);

@@ -21,18 +21,20 @@ export interface BenchPlan {
   readonly fieldBytes: number;
   readonly seconds: number;
   readonly warmupSeconds: number;
-  /** A closed loop with this many clients, or an open loop with this many operations per second. */
+  /** A closed loop with this many calls in flight, or an open loop with this many operations per second. */
   readonly loop:
     | { readonly type: "closed"; readonly concurrency: number }
     | { readonly type: "open"; readonly perSecond: number };
   readonly processes: number;
+  /** Number of clients of all processes together. Each has its own connections. Default: one for each process. */
+  readonly clients?: number;
   readonly distribution?: Distribution;
   /** How frequent the frequent keys are, between 0 and 1. Higher means more frequent. */
   readonly skew: number;
   readonly seed: number;
   readonly strict: boolean;
   readonly timeoutMs: number;
-  /** Limit for calls in flight from one load process. More are refused there, and count as errors. */
+  /** Limit for calls in flight from one client. More are refused there, and count as errors. */
   readonly callsMax: number;
   readonly n?: number;
   readonly r?: number;

@@ -10,12 +10,13 @@ export class CoterieTarget implements LoadTarget {
   readsBeforeWrites = 0;
   readonly conflicts = 0;
   readonly #store: Store;
-  readonly #seen = new Map<number, Uint8Array>();
+  readonly #seen: Map<number, Uint8Array>;
   readonly #get: (key: string) => Promise<Read<Uint8Array>>;
   readonly #put: (key: string, value: Uint8Array, basis: Basis) => Promise<Written>;
 
-  /** `close` also closes `store`. */
-  constructor(store: Store, plan: BenchPlan) {
+  /** `close` also closes `store`. The target shares the contexts that it sees with `peer`. */
+  constructor(store: Store, plan: BenchPlan, peer?: CoterieTarget) {
+    this.#seen = peer ? peer.#seen : new Map();
     this.#store = store;
     const { n, r, w, bucket: name, timeoutMs } = plan;
     const definition = n === undefined ? {} : { n };

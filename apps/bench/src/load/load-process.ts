@@ -7,6 +7,7 @@ import { KeySpace } from "../keys/key-space.ts";
 import { operationAt, WORKLOADS } from "../workload.ts";
 import { noFailures } from "./failures.ts";
 import { learnRecords, loadConcurrency, loadRecords } from "./load-phase.ts";
+import type { LoadTarget } from "./load-target.ts";
 import { closedLoop, openLoop } from "./loops.ts";
 import { Measurement } from "./measurement.ts";
 import type { FromLoad, LoadReport, ToLoad } from "./messages.ts";
@@ -49,20 +50,29 @@ async function prepare({ plan, process: index, isNew }: Prepare): Promise<() => 
     : 0;
   const loadSeconds = (performance.now() - startMs) / 1000;
   if (plan.learn) await learnRecords(target, records, loadConcurrency(plan));
+  const targets = [target];
+  const clients = shareOf(plan.clients ?? processes, index, processes);
+  while (targets.length < clients) targets.push((await openTarget(plan, target)).target);
+  const total = (count: "readsBeforeWrites" | "conflicts"): number =>
+    targets.reduce((sum, each) => sum + each[count], 0);
   tell({ type: "prepared", records: loaded, seconds: loadSeconds, failures });
 
-  const operate = async (measurement: Measurement, intendedMs: number): Promise<void> => {
+  const operate = async (
+    measurement: Measurement,
+    intendedMs: number,
+    client: LoadTarget,
+  ): Promise<void> => {
     const kind = operationAt(workload, fraction(random));
     let isEmpty = false;
     try {
       if (kind === "insert") {
         const key = keys.insert();
-        await target.insert(key, values.next());
+        await client.insert(key, values.next());
         keys.acknowledge(key);
       } else {
         const key = keys.existing(random);
-        if (kind !== "update") isEmpty = (await target.read(key)) === 0;
-        if (kind !== "read") await target.update(key, values.next());
+        if (kind !== "update") isEmpty = (await client.read(key)) === 0;
+        if (kind !== "read") await client.update(key, values.next());
       }
       measurement.succeeded(kind, intendedMs, performance.now(), isEmpty);
     } catch (error) {
@@ -81,8 +91,8 @@ async function prepare({ plan, process: index, isNew }: Prepare): Promise<() => 
     let rssBytesMax = 0;
     setTimeout(() => {
       cpu = process.cpuUsage();
-      readsBefore = target.readsBeforeWrites;
-      conflictsBefore = target.conflicts;
+      readsBefore = total("readsBeforeWrites");
+      conflictsBefore = total("conflicts");
       tell({ type: "measuring" });
     }, fromMs - performance.now());
     const cpuUs = new Promise<number>((resolve) => {
@@ -104,7 +114,9 @@ async function prepare({ plan, process: index, isNew }: Prepare): Promise<() => 
       clock: systemClock,
       timers: systemTimers,
       untilMs,
-      operate: (intendedMs: number) => operate(measurement, intendedMs),
+      clients: targets.length,
+      operate: (intendedMs: number, client: number) =>
+        operate(measurement, intendedMs, targets[client]!),
     };
     if (plan.loop.type === "closed") {
       await closedLoop(loop, Math.max(1, shareOf(plan.loop.concurrency, index, processes)));
@@ -112,7 +124,7 @@ async function prepare({ plan, process: index, isNew }: Prepare): Promise<() => 
       await openLoop(loop, plan.loop.perSecond / processes);
     }
     clearInterval(progress);
-    target.close();
+    for (const each of targets) each.close();
     tell({
       type: "done",
       report: {
@@ -122,8 +134,8 @@ async function prepare({ plan, process: index, isNew }: Prepare): Promise<() => 
         latencies: Object.fromEntries(
           [...measurement.latencies].map(([kind, latencies]) => [kind, latencies.encode()]),
         ),
-        readsBeforeWrites: target.readsBeforeWrites - readsBefore,
-        conflicts: target.conflicts - conflictsBefore,
+        readsBeforeWrites: total("readsBeforeWrites") - readsBefore,
+        conflicts: total("conflicts") - conflictsBefore,
         readsWithoutValue: measurement.readsWithoutValue,
         cpuUs: await cpuUs,
         rssBytesMax,

@@ -1,6 +1,6 @@
 import { VirtualTime } from "@coterie/core/testing";
 import { expect, test } from "vitest";
-import { closedLoop, openLoop } from "./loops.ts";
+import { closedLoop, type LoopOptions, openLoop } from "./loops.ts";
 
 /** Advances virtual time, and lets promises settle between the steps. */
 async function pass(time: VirtualTime, ms: number): Promise<void> {
@@ -16,7 +16,7 @@ function sleep(time: VirtualTime, ms: number): Promise<void> {
   });
 }
 
-test("a closed loop has as many under way as it has clients, and each waits for its answer", async () => {
+test("a closed loop has as many under way as it has callers, and each waits for its answer", async () => {
   const time = new VirtualTime();
   let underWay = 0;
   let done = 0;
@@ -104,4 +104,20 @@ test("delayed operations do not all start at once: answers are read in between",
   await pass(time, 20);
   await ended;
   expect(started).toBe(10_100);
+});
+
+test.each([
+  ["a closed", (options: LoopOptions) => closedLoop(options, 4)],
+  ["an open", (options: LoopOptions) => openLoop(options, 400)],
+])("%s loop gives each client the same share of the operations", async (_, loop) => {
+  const time = new VirtualTime();
+  const counts = [0, 0];
+  const operate = (_intendedMs: number, client: number): Promise<void> => {
+    counts[client]!++;
+    return sleep(time, 10);
+  };
+  const ended = loop({ clock: time, timers: time, untilMs: 100, clients: 2, operate });
+  await pass(time, 120);
+  await ended;
+  expect(counts).toEqual([20, 20]);
 });

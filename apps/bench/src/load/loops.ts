@@ -5,28 +5,30 @@ export interface LoopOptions {
   readonly timers: Timers;
   /** After this time of the monotonic clock, no operation starts. */
   readonly untilMs: number;
-  /** Carries out one operation. `intendedMs` is the time at which it was to start. Never rejects. */
-  readonly operate: (intendedMs: number) => Promise<void>;
+  /** The number of clients that share the operations evenly. Default 1. */
+  readonly clients?: number | undefined;
+  /** Carries out one operation with this client. `intendedMs` is the time at which it was to start. Never rejects. */
+  readonly operate: (intendedMs: number, client: number) => Promise<void>;
 }
 
 /**
- * Runs this many clients. Each waits for its answer before it sends the next request. Resolves when all have their
- * answers.
+ * Runs this many callers. Each stays with one client, and waits for its answer before it sends the next request.
+ * Resolves when all have their answers.
  */
 export async function closedLoop(
-  { clock, untilMs, operate }: LoopOptions,
+  { clock, untilMs, clients = 1, operate }: LoopOptions,
   concurrency: number,
 ): Promise<void> {
-  const client = async (): Promise<void> => {
+  const caller = async (index: number): Promise<void> => {
     for (
       let monotonicMs = clock.monotonicMs();
       monotonicMs < untilMs;
       monotonicMs = clock.monotonicMs()
     ) {
-      await operate(monotonicMs);
+      await operate(monotonicMs, index % clients);
     }
   };
-  await Promise.all(Array.from({ length: concurrency }, client));
+  await Promise.all(Array.from({ length: concurrency }, (_, index) => caller(index)));
 }
 
 /**
@@ -41,7 +43,7 @@ const STARTED_A_TURN = 2_048;
  * omission"). Timers fire once per millisecond at most, so up to 1 ms of a latency may be the loop's own.
  */
 export async function openLoop(
-  { clock, timers, untilMs, operate }: LoopOptions,
+  { clock, timers, untilMs, clients = 1, operate }: LoopOptions,
   perSecond: number,
 ): Promise<void> {
   const startMs = clock.monotonicMs();
@@ -51,7 +53,7 @@ export async function openLoop(
     let dueMs = startMs + (started * 1000) / perSecond;
     const upTo = started + STARTED_A_TURN;
     while (dueMs <= monotonicMs && dueMs < untilMs && started < upTo) {
-      const operation = operate(dueMs);
+      const operation = operate(dueMs, started % clients);
       underWay.add(operation);
       void operation.then(() => underWay.delete(operation));
       started++;

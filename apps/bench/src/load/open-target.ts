@@ -7,10 +7,11 @@ import { VersionedTarget } from "./versioned-target.ts";
 
 /**
  * Connects to the store that the plan names. `isNew` means that nothing was ever written to the bucket. Rejects if
- * nobody answers.
+ * nobody answers. The new client shares what it sees of the keys with `peer`, which has the same plan.
  */
 export async function openTarget(
   plan: BenchPlan,
+  peer?: LoadTarget,
 ): Promise<{ readonly target: LoadTarget; readonly isNew: boolean }> {
   const { addresses, callsMax, bucket, tls } = plan;
   // The calls of the load name their own deadline. A short one must not end the run while it connects.
@@ -24,8 +25,11 @@ export async function openTarget(
       throw new CoterieError("MODE_MISMATCH", message);
     }
     const isNew = there === undefined;
-    if (plan.mode !== "linearizable") return { target: new CoterieTarget(store, plan), isNew };
-    return { target: new VersionedTarget(new CoterieVersions(store, plan), plan), isNew };
+    const target =
+      mode === "linearizable"
+        ? new VersionedTarget(new CoterieVersions(store, plan), plan, peer as VersionedTarget)
+        : new CoterieTarget(store, plan, peer as CoterieTarget);
+    return { target, isNew };
   } catch (error) {
     store.close();
     throw error;

@@ -29,12 +29,18 @@ export class VersionedTarget implements LoadTarget {
   readonly #keys: VersionedKeys;
   readonly #compares: boolean;
   readonly #timeoutMs: number;
-  readonly #seen = new Map<number, number>();
+  readonly #seen: Map<number, number>;
   /** The last update of each key that has one under way. */
-  readonly #updates = new Map<number, Promise<void>>();
+  readonly #updates: Map<number, Promise<void>>;
 
-  /** `close` also closes `keys`. */
-  constructor(keys: VersionedKeys, { mode, timeoutMs }: Pick<BenchPlan, "mode" | "timeoutMs">) {
+  /** `close` also closes `keys`. The target shares the versions that it sees, and the turns, with `peer`. */
+  constructor(
+    keys: VersionedKeys,
+    { mode, timeoutMs }: Pick<BenchPlan, "mode" | "timeoutMs">,
+    peer?: VersionedTarget,
+  ) {
+    this.#seen = peer ? peer.#seen : new Map();
+    this.#updates = peer ? peer.#updates : new Map();
     this.#keys = keys;
     this.#compares = mode === "linearizable";
     this.#timeoutMs = timeoutMs;

@@ -19,12 +19,17 @@ export function printResult(terminal: Terminal, result: BenchResult): void {
   const { dim, red, yellow } = colors(terminal);
   const { plan, load, siblings, cpuUsPerOperation: cpu, memory } = result;
   const { readsWithoutValue, readsBeforeWrites, conflicts = 0 } = result;
-  const { loop } = plan;
+  const { loop, clients = plan.processes } = plan;
   const how =
     loop.type === "closed" ? `${loop.concurrency} in flight` : `${loop.perSecond}/s offered`;
   const size = `${countToText(plan.records)} keys of ${bytesToText(plan.fields * plan.fieldBytes)}`;
   const isSmaller = isOfYcsb(result.workload) && plan.fields * plan.fieldBytes < YCSB_BYTES;
-  print(terminal, dim(`workload ${result.workload}, ${plan.mode}, ${size}, ${how}`));
+  print(
+    terminal,
+    dim(
+      `workload ${result.workload}, ${plan.mode}, ${size}, ${how} from ${quantityToText(clients, "client")}`,
+    ),
+  );
   if (isSmaller) print(terminal, dim("YCSB's own records have 1,000 bytes: --fields 10"));
   print(
     terminal,

@@ -35,7 +35,7 @@ function declare(command: Command) {
     .option("--warmup <s>", "seconds of load before the measurement begins", zero, of.warmupSeconds)
     .option(
       "--concurrency <n>",
-      "number of clients; each waits for its answer before the next call",
+      "number of calls in flight; each answer is followed by the next call",
       one,
       64,
     )
@@ -49,6 +49,11 @@ function declare(command: Command) {
       "number of processes that generate the load",
       wholeNumber(1, 256),
       of.processes,
+    )
+    .option(
+      "--clients <n>",
+      "number of clients that share the load, each with its own connections (default: one for each process)",
+      wholeNumber(1, 10_000),
     )
     .option("--bucket <name>", "bucket; created if it does not exist", of.bucket)
     .addOption(
@@ -76,7 +81,7 @@ function declare(command: Command) {
       wholeNumber(1, 3_600_000),
       of.timeoutMs,
     )
-    .option("--calls-max <n>", "calls that a process may run at the same time", one, of.callsMax)
+    .option("--calls-max <n>", "calls that a client may run at the same time", one, of.callsMax)
     .option("--no-load", "do not write the keys first, because an earlier run has written them")
     .option(
       "--learn",
@@ -127,6 +132,7 @@ ${workloads.join("\n")}
 Examples:
   ${program} bench --workload a --records 100000 --seconds 15 --concurrency 64
   ${program} bench --workload put --rate 1000 --no-load --out after.json
+  ${program} bench --workload put --clients 64 --concurrency 64
   ${program} bench compare before.json after.json
 
 Latency is measured from the time at which an operation should have started. The CPU time of nodes is shown if they
@@ -146,6 +152,19 @@ async function bench(terminal: Terminal, options: Options): Promise<void> {
     throw new CliError(
       "usage",
       `--concurrency ${concurrency} is less than --processes ${rest.processes}: each process needs a client`,
+    );
+  }
+  const { clients = rest.processes } = rest;
+  if (clients < rest.processes) {
+    throw new CliError(
+      "usage",
+      `--clients ${clients} is less than --processes ${rest.processes}: each process needs a client`,
+    );
+  }
+  if (rate === undefined && concurrency < clients) {
+    throw new CliError(
+      "usage",
+      `--concurrency ${concurrency} is less than --clients ${clients}: each client needs a call`,
     );
   }
   const plan: BenchPlan = {

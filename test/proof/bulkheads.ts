@@ -1,78 +1,86 @@
-// The proof `bulkheads`. A quiet bucket gets 200 puts and gets a second, while another process offers another bucket
-// half of the puts that three nodes can do, and then three times as many. `--quick` makes one turn in place of three.
-import { fork } from "node:child_process";
-import { once } from "node:events";
-import { type BenchPlan, type BenchResult, PLAN_DEFAULTS, runBench } from "@coterie/bench";
-import { quantileMs, startLoad } from "../support/load.ts";
-import { RealCluster } from "../support/real-cluster.ts";
+// The proof `bulkheads`. Three nodes on one core get puts from 32 clients on another: in turns half of their capacity,
+// and twice their capacity. Quiet loads go on beside them. docs/internals/benchmarks.md has the goals.
 import { median } from "./report/median.ts";
 import { textTable, thousands } from "./report/text-table.ts";
+import { coresToText } from "./speed/cores.ts";
+import type { Outcome } from "./speed/load.ts";
+import {
+  CROWD_PUTS,
+  capacityOf,
+  mean,
+  offer,
+  prepareCrowd,
+  proveWithCrowd,
+  whyClientsLimit,
+} from "./speed/offered-load.ts";
+import { rest } from "./speed/turns.ts";
 
-const TURNS = process.argv.includes("--quick") ? 1 : 3;
-const SECONDS = 5;
+const QUIET = ["quiet bucket of the busy clients", "quiet client in the busy bucket"];
+/** The rate of each quiet load, as a share of the capacity. It is half of what each busy client can get. */
+const QUIET_SHARE = 1 / 64;
+const QUIET_KEYS = 200;
+const MULTIPLE = { calm: 0.5, over: 2 };
+/** In lengths of a turn. */
+const LENGTH = 4;
 const RATIO_MAX = 3;
 
-if (process.argv.includes("--generator")) {
-  process.on("message", async (plan: BenchPlan) => process.send!(await runBench(plan)));
-} else {
-  await measure();
-}
+await proveWithCrowd(async (run, store) => {
+  const quietClient = store.newLoad();
+  const seconds = LENGTH * run.pace.seconds;
+  const [rows, notes, missed]: [string[][], string[], string[]] = [[], [], []];
+  for (const [name, asked] of Object.entries(CROWD_PUTS)) {
+    const work = await prepareCrowd(run, store, asked);
+    const quietKeys = { bucket: `quiet-${work.mode}`, keys: QUIET_KEYS };
+    await run.fill([store], { ...work, ...quietKeys });
+    const alone = { ...work, crowd: 1 };
+    // The quiet client's own code must be warm too.
+    await quietClient.run({ ...alone, clients: 16, seconds: 2 * run.pace.seconds });
+    const capacity = await capacityOf(run, store, work);
+    const beside = { ...quietKeys, perSecond: QUIET_SHARE * capacity };
 
-async function measure(): Promise<void> {
-  const cluster = await RealCluster.start(3);
-  const store = await cluster.connect();
-  const generator = fork(import.meta.filename, ["--generator"]);
-  const run = async (plan: Partial<BenchPlan>): Promise<BenchResult> => {
-    generator.send({
-      ...PLAN_DEFAULTS,
-      addresses: cluster.nodes.map(({ address }) => address),
-      workload: "put",
-      mode: "lww",
-      loop: { type: "closed", concurrency: 256 },
-      load: false,
-      seconds: SECONDS,
-      warmupSeconds: 1,
-      ...plan,
-    });
-    return (await once(generator, "message", { signal: AbortSignal.timeout(60_000) }))[0];
-  };
-  try {
-    const { throughput: capacity } = await run({ warmupSeconds: 6 });
-    const quiet = startLoad({ via: store, pace: { perSecond: 200 }, bucket: "quiet" });
-    const lines: string[][] = [];
-    const p99Beside = async (name: string, plan: Partial<BenchPlan>): Promise<number> => {
-      const fromMs = performance.now();
-      const { throughput, errorsByKind } = await run(plan);
-      const calls = quiet.between(fromMs, performance.now());
-      const latencies = [0.5, 0.99].map((quantile) => quantileMs(calls, quantile).toFixed(0));
-      lines.push([name, thousands(throughput), JSON.stringify(errorsByKind), ...latencies]);
-      return quantileMs(calls, 0.99);
+    /** Resolves to the outcomes of the `QUIET` loads. */
+    const turnAt = async (multiple: number): Promise<Outcome[]> => {
+      const [busy, quiet] = await Promise.all([
+        offer(store.load, { ...work, beside }, multiple * capacity, seconds),
+        offer(quietClient, alone, beside.perSecond, seconds),
+      ]);
+      const { succeeded, inDoubt } = busy.course;
+      const limit = whyClientsLimit({ ...busy, loadCores: busy.loadCores + quiet.loadCores });
+      const figures = `${thousands(mean(succeeded))} a second succeeded, and ${inDoubt} ended in doubt`;
+      const title = `${name} at ${multiple} times the capacity of ${thousands(capacity)}`;
+      notes.push(`- ${title}: ${[figures, limit].filter(Boolean).join("; ")}`);
+      await rest(store, { ...work, seconds });
+      return [busy.beside!, quiet];
     };
-    const offer = (times: number): Promise<number> =>
-      p99Beside(`${times} × capacity`, {
-        loop: { type: "open", perSecond: Math.round(times * capacity) },
-      });
-    const ratios: number[] = [];
-    try {
-      await p99Beside("256 clients", {});
-      for (let turn = 0; turn < TURNS; turn++) {
-        const calmMs = await offer(0.5);
-        ratios.push((await offer(3)) / calmMs);
-      }
-    } finally {
-      await quiet.stop();
+    const turns: Record<keyof typeof MULTIPLE, Outcome[]>[] = [];
+    while (turns.length < run.pace.turns)
+      turns.push({ calm: await turnAt(MULTIPLE.calm), over: await turnAt(MULTIPLE.over) });
+
+    for (const [index, quiet] of QUIET.entries()) {
+      const title = `${name}, ${quiet}`;
+      const own = turns.map(({ calm, over }) => ({ calm: calm[index]!, over: over[index]! }));
+      const latencies = (["calm", "over"] as const).map((load) =>
+        (["p50", "p99"] as const)
+          .map((at) => thousands(median(own.map((turn) => turn[load][at]))))
+          .join(" / "),
+      );
+      const ratio = median(own.map(({ calm, over }) => over.p99 / calm.p99));
+      const failing = own
+        .flatMap(({ calm, over }) => [calm, over])
+        .filter(({ errors }) => errors > 0);
+      const failed = failing.reduce((sum, { errors }) => sum + errors, 0);
+      rows.push([title, ...latencies, ratio.toFixed(1), `${failed}`]);
+      if (!(ratio <= RATIO_MAX)) missed.push(`${title}: the p99 grows ${ratio.toFixed(1)} times`);
+      if (failed > 0) missed.push(`${title}: ${failed} calls failed: ${failing[0]!.firstError}`);
     }
-    const failed = quiet.failures.length + quiet.leftOut;
-    console.log(`capacity, with 256 clients of one bucket: ${thousands(capacity)} puts/s\n`);
-    console.log(
-      textTable(["busy bucket", "done/s", "not done", "quiet p50 ms", "quiet p99 ms"], lines),
-    );
-    console.log(`\np99 at 3 against 0.5: ${median(ratios).toFixed(1)} (goal ${RATIO_MAX})`);
-    console.log(`failed calls of the quiet bucket: ${failed} of ${quiet.calls.length} (goal 0)`);
-    if (median(ratios) > RATIO_MAX || failed > 0) process.exitCode = 1;
-  } finally {
-    generator.kill();
-    store.close();
-    await cluster.stop();
   }
-}
+  const head = [
+    "",
+    "p50 / p99 ms at half",
+    "at twice the capacity",
+    `ratio of the p99 (≤ ${RATIO_MAX})`,
+    "failed (0)",
+  ];
+  console.log([textTable(head, rows), coresToText(), notes.join("\n")].join("\n\n"));
+  return missed;
+});

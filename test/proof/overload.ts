@@ -1,139 +1,179 @@
-// The proof `overload`. Three nodes with N=3 and R=W=2 get three times the puts that they can do, from an open loop
-// whose calls have one second each. To generate this load takes CPU from the nodes. So the peak for the comparison is
-// measured, in turns, while another process burns as much CPU. `--quick` uses fewer turns and seconds.
-import { type ChildProcess, spawn } from "node:child_process";
-import { loadavg } from "node:os";
-import { type BenchPlan, type BenchResult, PLAN_DEFAULTS, runBench } from "@coterie/bench";
-import { RealCluster } from "../support/real-cluster.ts";
+// The proof `overload`. Three nodes on one core get puts from 32 clients on another. They are offered twice their
+// capacity. Then, at 60 % of it, all nodes are paused, and all are restarted. See docs/internals/benchmarks.md.
+import { setTimeout as sleep } from "node:timers/promises";
+import { rssBytesOf } from "@coterie/bench/internal";
 import { textTable, thousands } from "./report/text-table.ts";
+import { coresToText } from "./speed/cores.ts";
+import { SLOW_MS } from "./speed/load.ts";
+import {
+  CROWD_PUTS,
+  calmFrom,
+  capacityOf,
+  lowestRate,
+  type Offered,
+  offer,
+  prepareCrowd,
+  proveWithCrowd,
+  whyClientsLimit,
+} from "./speed/offered-load.ts";
+import type { Work } from "./speed/run.ts";
+import type { Apart } from "./speed/stores.ts";
+import { rest } from "./speed/turns.ts";
+
+/** One kind of put, and the rate at which warm nodes take it. */
+interface Calls {
+  readonly name: string;
+  readonly work: Work;
+  readonly capacity: number;
+}
+
+/** A figure as text, with its goal and whether it meets that. */
+type Figure = readonly [name: string, value: string, goal?: string, isMet?: boolean];
+
+interface Part {
+  readonly title: string;
+  /** The offered load, as a multiple of the capacity. */
+  readonly multiple: number;
+  readonly seconds: number;
+  /** Begins `FAULT_SECOND` seconds after the load. */
+  fault?(store: Apart): Promise<unknown>;
+  judge(offered: Offered, capacity: number, store: Apart): Figure[];
+}
 
 const isQuick = process.argv.includes("--quick");
-const TURNS = isQuick ? 1 : 3;
-const SECONDS = isQuick ? 4 : 8;
-const RECORDS = isQuick ? 30_000 : 100_000;
-const PEAK_CONCURRENCY = 256;
-const CLIENTS = 1_024;
-const OVERLOAD = 3;
-const TIMEOUT_MS = 1_000;
-const GOODPUT_MIN = 0.7;
-const MEMORY_MIB_MAX = 512;
-const MISSED: string[] = [];
+const FAULT_SECOND = isQuick ? 1 : 2;
+/** Successes are judged in each span of this many seconds, and the nodes are back after as many calm ones. */
+const SPAN = isQuick ? 1 : 5;
+const UNJUDGED_SECONDS = 2;
+const PAUSE_MS = 2_000;
+const GOAL = { share: 0.85, inDoubt: 0.001, mebibytes: 512 };
+/** What a node logs when it takes another one for bad. */
+const ACCUSATION =
+  /"level":40,.*(the state of a member changed|the circuit to a member|avoids a member)/g;
 
-const before = loadavg()[0]!;
-const cluster = await RealCluster.start(3);
-let burner: ChildProcess | undefined;
-try {
-  await run({ load: true, warmupSeconds: 1 });
-  const { throughput: peak } = await run({});
-  console.error(`peak: ${thousands(peak)} puts/s`);
-  await honest("before");
-  await printTurns(peak);
-  await honest("after");
-  console.log(MISSED.length > 0 ? `\nmissed: ${MISSED.join("; ")}` : "\nevery bound was met");
-  console.log(`load average ${before.toFixed(1)} before, ${loadavg()[0]!.toFixed(1)} after`);
-} finally {
-  burner?.kill("SIGKILL");
-  await cluster.stop();
-}
-if (MISSED.length > 0) process.exitCode = 1;
-
-function run(plan: Partial<BenchPlan>): Promise<BenchResult> {
-  return runBench({
-    ...PLAN_DEFAULTS,
-    addresses: cluster.nodes.map(({ address }) => address),
-    workload: "put",
-    loop: { type: "closed", concurrency: PEAK_CONCURRENCY },
-    records: RECORDS,
-    load: false,
-    learn: true,
-    seconds: SECONDS,
-    warmupSeconds: 2,
-    ...plan,
-  });
-}
-
-/** Clients that each wait for their answer never overload the nodes, however many they are. */
-async function honest(when: string): Promise<void> {
-  const result = await run({ loop: { type: "closed", concurrency: CLIENTS } });
-  console.log(
-    `${thousands(CLIENTS)} clients in a closed loop, ${when} the overload: ${thousands(result.throughput)} puts/s, p99 ${result.latencyMs.p99} ms, ${errorsOf(result)}, nodes hold ${memoryOf(result).join(", ")} MiB`,
-  );
-  if (result.errors > 0) MISSED.push(`${CLIENTS} clients: ${result.errors} failed`);
-}
-
-async function printTurns(peak: number): Promise<void> {
-  const lines: string[][] = [];
-  for (let turn = 1; turn <= TURNS; turn++) {
-    console.error(`turn ${turn} of ${TURNS}`);
-    const over = await run({
-      loop: { type: "open", perSecond: Math.round(OVERLOAD * peak) },
-      timeoutMs: TIMEOUT_MS,
-      callsMax: 50_000,
-    });
-    const idle = await run({});
-    const surplus = Math.max(0, coresOf(over) - coresOf(idle));
-    const burnt = await whileBurning(surplus, () => run({}));
-    const share = over.throughput / burnt.throughput;
-    const memory = memoryOf(over);
-    const others = over.errors - (over.errorsByKind["OVERLOADED"] ?? 0);
-    lines.push([
-      thousands(idle.throughput),
-      `${surplus.toFixed(2)} cores`,
-      thousands(burnt.throughput),
-      thousands(Math.round(OVERLOAD * peak)),
-      thousands(over.throughput),
-      `${Math.round(100 * share)} % (≥ ${100 * GOODPUT_MIN} %)`,
-      `${over.latencyMs.p50} / ${over.latencyMs.p99}`,
-      errorsOf(over),
-      memory.join(", "),
-    ]);
-    if (over.firstError !== undefined) console.error(`the first error: ${over.firstError}`);
-    if (share < GOODPUT_MIN) MISSED.push(`turn ${turn}: goodput ${Math.round(100 * share)} %`);
-    if (others > 0) MISSED.push(`turn ${turn}: ${others} calls too many were not refused as such`);
-    if (Math.max(...memory) > MEMORY_MIB_MAX) MISSED.push(`turn ${turn}: ${memory} MiB`);
-  }
-  console.log();
-  console.log(
-    textTable(
+const OVERLOAD: Part = {
+  title: "twice the capacity",
+  multiple: 2,
+  seconds: isQuick ? 3 : 22,
+  judge: ({ course, operations, errors, p50 }, capacity, store) => {
+    const share = lowestRate(course.succeeded.slice(UNJUDGED_SECONDS), SPAN) / capacity;
+    const inDoubt = course.inDoubt / (operations + errors);
+    const mebibytes = Math.max(...store.pids().map((pid) => rssBytesOf(pid) ?? 0)) / 2 ** 20;
+    return [
       [
-        ...["peak/s", "generator's surplus", "peak beside as much burning", "offered/s", "done/s"],
-        ...["share", "p50 / p99 ms of what is done", "not done", "MiB of the nodes"],
+        `successes in the worst ${SPAN} s, of the capacity`,
+        percent(share),
+        `≥ ${percent(GOAL.share)}`,
+        share >= GOAL.share,
       ],
-      lines,
-    ),
-  );
-}
+      [
+        "writes in doubt",
+        `${course.inDoubt}, ${percent(inDoubt)}`,
+        `< ${percent(GOAL.inDoubt)}`,
+        inDoubt < GOAL.inDoubt,
+      ],
+      ["median of a success, ms", thousands(p50), `≤ ${SLOW_MS}`, p50 <= SLOW_MS],
+      [
+        "MiB of the largest node",
+        thousands(mebibytes),
+        `≤ ${GOAL.mebibytes}`,
+        mebibytes <= GOAL.mebibytes,
+      ],
+    ];
+  },
+};
 
-/** Number of processors that the load process kept busy. */
-function coresOf({ cpuUsPerOperation, operations, seconds }: BenchResult): number {
-  return (cpuUsPerOperation.load * operations) / (seconds * 1e6);
-}
+const PAUSE: Part = {
+  title: `all nodes pause for ${PAUSE_MS / 1_000} s at 60 %`,
+  multiple: 0.6,
+  seconds: isQuick ? 4 : 14,
+  fault: async (store) => {
+    for (const pid of store.pids()) process.kill(pid, "SIGSTOP");
+    await sleep(PAUSE_MS);
+    for (const pid of store.pids()) process.kill(pid, "SIGCONT");
+  },
+  judge: (offered) => [
+    ["failed calls", failuresOf(offered), "0", offered.errors === 0],
+    ["calls are fast again", backAfter(offered) ?? "not yet"],
+  ],
+};
 
-/** Keeps a process busy at this share of a processor. If it falls behind it catches up, as a load generator does. */
-async function whileBurning<T>(cores: number, work: () => Promise<T>): Promise<T> {
-  const script = `const start = performance.now();
-    const turn = () => {
-      const dueUs = ${cores} * 1000 * (performance.now() - start);
-      const untilMs = performance.now() + 5;
-      const used = () => { const { user, system } = process.cpuUsage(); return user + system; };
-      while (used() < dueUs && performance.now() < untilMs);
-      setTimeout(turn, 1);
-    };
-    turn();`;
-  burner = spawn(process.execPath, ["-e", script], { stdio: "ignore" });
-  try {
-    return await work();
-  } finally {
-    burner.kill("SIGKILL");
-    burner = undefined;
+const RESTART: Part = {
+  title: "all nodes are killed and started at 60 %",
+  multiple: 0.6,
+  seconds: isQuick ? 8 : 45,
+  fault: (store) => Promise.all(store.pids().map((_, node) => store.restart(node, "SIGKILL", 0))),
+  judge: (offered) => {
+    const back = backAfter(offered);
+    return [
+      ["failed calls", failuresOf(offered)],
+      ["calls are fast again", back ?? "not yet", "by themselves", back !== undefined],
+    ];
+  },
+};
+
+await proveWithCrowd(async (run, store) => {
+  const [rows, notes, missed]: [string[][], string[], string[]] = [[], [], []];
+  const play = async (part: Part, { name, work, capacity }: Calls): Promise<void> => {
+    const title = `${name}, ${part.title}`;
+    console.error(title);
+    const before = accusationsOf(store);
+    const [offered] = await Promise.all([
+      offer(store.load, work, part.multiple * capacity, part.seconds),
+      sleep(FAULT_SECOND * 1_000).then(() => part.fault?.(store)),
+    ]);
+    const { course, firstError, perSecond, loadCores } = offered;
+    const figures: Figure[] = [
+      ["offered a second", thousands(perSecond)],
+      ...part.judge(offered, capacity, store),
+      ["warnings of nodes about each other", `${accusationsOf(store) - before}`],
+      ["use of the clients' core", percent(loadCores)],
+    ];
+    for (const [index, [figure, value, goal = "", isMet]] of figures.entries()) {
+      rows.push([index === 0 ? title : "", figure, value, goal]);
+      if (isMet === false) missed.push(`${title}: ${figure}: ${value}`);
+    }
+    const details = [
+      `successes in each second: ${course.succeeded.join(" ")}`,
+      firstError && `the first error: ${firstError}`,
+      course.firstInDoubt && `the first write in doubt: ${course.firstInDoubt}`,
+      whyClientsLimit(offered),
+    ];
+    notes.push([`${title}:`, ...details.filter(Boolean)].join("\n- "));
+    await store.cluster.settled({ recovered: true }).catch(run.fail);
+    await rest(store, { ...work, seconds: part.seconds });
+  };
+
+  const all: Calls[] = [];
+  for (const [name, asked] of Object.entries(CROWD_PUTS)) {
+    const work = await prepareCrowd(run, store, asked);
+    const calls = { name, work, capacity: await capacityOf(run, store, work) };
+    all.push(calls);
+    rows.push([name, "capacity a second", thousands(calls.capacity), ""]);
+    await play(OVERLOAD, calls);
+    await play(PAUSE, calls);
   }
+  // Restarts come last, because they leave nodes whose code V8 has not compiled yet.
+  for (const calls of all) await play(RESTART, calls);
+  console.log([textTable(["", "", "", "goal"], rows), coresToText(), ...notes].join("\n\n"));
+  return missed;
+});
+
+function backAfter({ course, perSecond }: Offered): string | undefined {
+  const from = calmFrom(course.slow, perSecond, SPAN);
+  return from === undefined
+    ? undefined
+    : `${Math.max(0, from - FAULT_SECOND)} s after the fault began`;
 }
 
-function errorsOf({ errors, errorsByKind }: BenchResult): string {
-  const kinds = Object.entries(errorsByKind).map(([kind, count]) => `${count} ${kind}`);
-  return errors === 0 ? "no errors" : kinds.join(", ");
+function failuresOf({ errors, course }: Offered): string {
+  return `${thousands(errors)}, of them ${thousands(course.inDoubt)} in doubt`;
 }
 
-function memoryOf({ memory }: BenchResult): number[] {
-  return Object.values(memory.nodes).map((bytes) => Math.round(bytes / 2 ** 20));
+function accusationsOf({ cluster }: Apart): number {
+  return cluster.nodes.flatMap(({ id }) => cluster.log(id).match(ACCUSATION) ?? []).length;
+}
+
+function percent(share: number): string {
+  return `${(100 * share).toFixed(share < 0.01 ? 2 : 0)} %`;
 }

@@ -6,7 +6,8 @@ import { cpus, totalmem } from "node:os";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { releasedBuild } from "../releases/released-build.ts";
-import { latencyPlot, timelinePlot } from "./speed/plot.ts";
+import { coresToText } from "./speed/cores.ts";
+import { goodputPlot, latencyPlot, timelinePlot } from "./speed/plot.ts";
 import { type Measured, PARTS } from "./speed/rows.ts";
 import { Run } from "./speed/run.ts";
 import { ROOT, Stores, versionOf } from "./speed/stores.ts";
@@ -14,6 +15,7 @@ import {
   between,
   failureNotes,
   faultTable,
+  goodputTable,
   type Line,
   mainTable,
   manualTable,
@@ -27,13 +29,16 @@ interface Saved extends Measured, Pick<Run, "failures" | "loadCores"> {
   /** What the rows of one table must share. */
   readonly setting: string;
   readonly turns: number;
+  /** Only for the parts that keep nodes and clients apart: whether that was possible. */
+  readonly cores?: string;
 }
 
 const { values: flags } = parseArgs({
   options: {
     rows: {
       type: "string",
-      default: "peers,keys-get,nodes,cold,moving,changes,transactions,backup,indexes,http,faults",
+      default:
+        "peers,crowds,overload,keys-get,nodes,cold,moving,changes,transactions,backup,indexes,http,faults",
     },
     turns: { type: "string" },
     seconds: { type: "string" },
@@ -104,6 +109,7 @@ for (const [part, rows] of Object.entries(PARTS)) {
       name,
       setting: setting(),
       turns: pace.turns,
+      ...(["crowds", "overload"].includes(part) && { cores: coresToText() }),
       ...measured,
       failures: run.failures,
       loadCores: run.loadCores,
@@ -145,11 +151,11 @@ function report(rows: readonly Saved[]): string {
     (name) =>
       `${Math.max(...rows.map(({ loadCores }) => loadCores[name] ?? 0)).toFixed(2)} for ${name}`,
   );
+  const lines = rows.flatMap((row) => row.lines);
   return [
-    speedTable(
-      rows.flatMap(({ lines }) => lines),
-      version,
-    ),
+    ...(lines.length > 0 ? [speedTable(lines, version)] : []),
+    ...rows.flatMap(({ goodput }) => (goodput ? [goodputTable(goodput)] : [])),
+    ...new Set(rows.flatMap(({ cores }) => cores ?? [])),
     ...new Set(rows.map((row) => `${row.setting} ${turnsOf(rows)}`)),
     ...(cores.length > 0 ? [`Cores that a load program used, at most: ${cores.join(", ")}.`] : []),
     ...rows.flatMap(failuresOf),
@@ -164,7 +170,7 @@ function failuresOf({ name, failures }: Saved): string[] {
 
 /**
  * Writes each row's last result into the manual, without the release and the row `plain`, which compares builds. The
- * faults have a section of their own. A section without results stays as it is.
+ * parts for faults, crowds and overload have their own sections. A section without results stays as it is.
  */
 function writePage(): void {
   const rows = rowNames
@@ -173,9 +179,17 @@ function writePage(): void {
     .filter(existsSync)
     .map((file): Saved => JSON.parse(readFileSync(file, "utf8")));
   if (rows.length === 0) refuse(`--write: ${folder} has no results yet`);
-  const faults = rows.filter(({ name }) => name in PARTS["faults"]!);
-  writeSection("faults", faults, faultTable);
-  const others = rows.filter((row) => !faults.includes(row));
+  const tables = {
+    faults: faultTable,
+    crowds: manualTable,
+    overload: () => goodputTable(rows.flatMap(({ goodput }) => goodput ?? [])),
+  };
+  let others = rows;
+  for (const [part, tableOf] of Object.entries(tables)) {
+    const own = rows.filter(({ name }) => name in PARTS[part]!);
+    writeSection(part, own, tableOf);
+    others = others.filter((row) => !own.includes(row));
+  }
   writeSection("speed", others, manualTable);
   if (others.length > 0) replaceSection("main", mainTable(others.flatMap(({ lines }) => lines)));
 }
@@ -193,7 +207,7 @@ function writeSection(
     );
   const parts = [
     tableOf(rows.flatMap(({ lines }) => lines)),
-    `${rows[0]!.setting} ${turnsOf(rows)}`,
+    [rows[0]!.setting, turnsOf(rows), rows[0]!.cores].filter(Boolean).join(" "),
     ...rows.flatMap(failureNotes),
   ];
   const curves = rows.flatMap((row) => row.curves ?? []).filter(({ points }) => points.length > 0);
@@ -205,6 +219,11 @@ function writeSection(
   if (timelines.length > 0) {
     writeFileSync(join(ROOT, "docs/faults.svg"), timelinePlot(timelines));
     parts.push("![Latency over time, while each node in turn has a fault](faults.svg)");
+  }
+  const goodput = rows.flatMap((row) => row.goodput ?? []);
+  if (goodput.length > 0) {
+    writeFileSync(join(ROOT, "docs/overload.svg"), goodputPlot(goodput));
+    parts.push("![Puts that succeed and puts in doubt, against the offered load](overload.svg)");
   }
   replaceSection(section, parts.join("\n\n"));
 }

@@ -7,6 +7,7 @@ import { closedLoop, Latencies, openLoop, Values } from "@coterie/bench/internal
 import type { Bookmark, ReadOptions } from "@coterie/client";
 import { systemClock, systemTimers } from "@coterie/core";
 import { ChangesLoad } from "./changes-load.ts";
+import { CrowdLoad, noteCall, startCourse } from "./crowd-load.ts";
 import { IndexLoad } from "./index-load.ts";
 import { GROUP, type Load, type Outcome, orderedKey, STEADY_CALLS } from "./load.ts";
 
@@ -23,6 +24,7 @@ const sdk: typeof import("@coterie/client") = await import(
 const store = await sdk.connect(addresses, { timeoutMs: TIMEOUT_MS });
 const changes = new ChangesLoad(store, () => sdk.connect(addresses, { timeoutMs: TIMEOUT_MS }));
 const indexes = new IndexLoad(store);
+const crowd = new CrowdLoad(() => sdk.connect(addresses));
 
 const bookmarks: Bookmark[] = [];
 const idleStores: (typeof store)[] = [];
@@ -84,7 +86,7 @@ function callsOf({
 }
 
 /** Resolves to its latency, if that is not the time of the call. */
-type Request = (key: number) => Promise<unknown>;
+type Request = (key: number, client?: number) => Promise<unknown>;
 
 function requestOf(load: Load, calls: Calls, values: Values): Request {
   const { operation, asksOne, pageKeys, hasBookmark } = load;
@@ -156,6 +158,7 @@ async function run(load: Load, request: Request): Promise<Outcome> {
   const latencies = new Latencies();
   const busy = new Set<number>();
   const each: number[] = [];
+  const course = load.crowd === undefined ? undefined : startCourse(load.seconds);
   let begun = 0;
   let errors = 0;
   let firstError = "";
@@ -165,17 +168,20 @@ async function run(load: Load, request: Request): Promise<Outcome> {
       if (!busy.has(key) || draws === DRAWS_MAX) return key;
     }
   };
-  const operate = async (intendedMs: number, key = draw()): Promise<void> => {
+  const operate = async (intendedMs: number, client: number, key = draw()): Promise<void> => {
     const index = begun++;
     let ms = TIMEOUT_MS;
+    if (course) course.behindMs = Math.max(course.behindMs, performance.now() - intendedMs);
     busy.add(key);
     try {
-      const result = await request(key);
+      const result = await request(key, client);
       ms = typeof result === "number" ? result : performance.now() - intendedMs;
       latencies.record(ms);
+      if (course) noteCall(course, intendedMs - startMs, ms);
     } catch (error) {
       errors++;
       firstError ||= String(error);
+      if (course) noteCall(course, intendedMs - startMs, ms, error);
       await nextTurn();
     }
     busy.delete(key);
@@ -183,19 +189,37 @@ async function run(load: Load, request: Request): Promise<Outcome> {
   };
   const startMs = performance.now();
   const untilMs = startMs + load.seconds * 1_000;
-  const loop = { clock: systemClock, timers: systemTimers, untilMs, operate };
+  const loop = { clock: systemClock, timers: systemTimers, untilMs, clients: load.crowd, operate };
   if (load.operation === "fill") {
     let next = 0;
     const writer = async (): Promise<void> => {
       while (next < load.keys && performance.now() < untilMs)
-        await operate(performance.now(), next++);
+        await operate(performance.now(), 0, next++);
     };
     await Promise.all(Array.from({ length: load.clients }, writer));
   } else if (load.perSecond === undefined) await closedLoop(loop, load.clients);
   else await openLoop(loop, load.perSecond);
   const seconds = (performance.now() - startMs) / 1_000;
   const { count, p50, p99, p999, max } = latencies.summary();
-  return { operations: count, seconds, errors, firstError, p50, p99, p999, max, each };
+  return {
+    operations: count,
+    seconds,
+    errors,
+    firstError,
+    p50,
+    p99,
+    p999,
+    max,
+    each,
+    ...(course && { course }),
+  };
+}
+
+async function runCrowd(load: Load): Promise<Outcome> {
+  await crowd.resize(load.crowd!);
+  const loads = load.beside ? [load, { ...load, ...load.beside }] : [load];
+  const [own, beside] = await Promise.all(loads.map((each) => run(each, crowd.requestOf(each))));
+  return { ...own!, ...(beside && { beside }) };
 }
 
 // Idle nodes empty their commit logs. That would move their work from their own turns into those of other stores.
@@ -213,6 +237,10 @@ for await (const line of createInterface(process.stdin)) {
     console.log(JSON.stringify(await run(load, indexes.requestOf(load))));
     continue;
   }
+  if (load.crowd !== undefined && load.operation !== "fill") {
+    console.log(JSON.stringify(await runCrowd(load)));
+    continue;
+  }
   // A second fill must not build on the versions of the first, because other calls may have written since.
   const known = load.operation === "fill" ? undefined : buckets.get(load.bucket);
   const bucket = known ?? [callsOf(load), new Values(load.valueBytes)];
@@ -225,4 +253,5 @@ for await (const line of createInterface(process.stdin)) {
   console.log(JSON.stringify({ ...(await outcome), ...(errors > 0 && { errors, firstError }) }));
 }
 changes.endWatches();
+await crowd.resize(0);
 for (const each of [store, ...idleStores, ...(await Promise.all(orderStores))]) each?.close();

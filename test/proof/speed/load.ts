@@ -31,10 +31,15 @@ export interface Load {
   readonly valueBytes: number;
   /** Requests in flight. */
   readonly clients: number;
+  /**
+   * The requests come from this many clients, each with its own connections. They are puts without a condition or
+   * gets, on keys that all share, with a timeout of 5 s. Only for etcd, and for Coterie without `siblings`.
+   */
+  readonly crowd?: number;
   /** An open loop with this rate, instead of `clients`. */
   readonly perSecond?: number;
-  /** A second open loop beside it, whose latencies do not count. */
-  readonly beside?: { readonly keys: number; readonly perSecond: number };
+  /** A second open loop beside it, whose latencies do not count. Only a crowd can give it another bucket. */
+  readonly beside?: { readonly keys: number; readonly perSecond: number; readonly bucket?: string };
   /** A get asks one replica. It may return an old value. */
   readonly asksOne?: boolean;
   /** The keys of a page. With it, all keys are in `GROUP`, and are named by `orderedKey`. Not for `siblings`. */
@@ -86,6 +91,26 @@ export interface Outcome {
   readonly max?: number;
   /** Only of `steady`: the latencies in the order in which the requests were due. A failed one has the timeout. */
   readonly each?: readonly number[];
+  /** Only of a crowd. */
+  readonly course?: Course;
+  /** Only of a crowd: the outcome of its second loop. */
+  readonly beside?: Outcome;
+}
+
+/** A call that takes longer is slow. peer-load/main.go has the same number. */
+export const SLOW_MS = 500;
+
+/** How a load went. The lists have a number for each whole second of the load. */
+export interface Course {
+  /** The calls that succeeded in that second. */
+  readonly succeeded: number[];
+  /** The calls that were due in that second, and failed or were slow. */
+  readonly slow: number[];
+  /** The failed writes that may have been carried out. */
+  inDoubt: number;
+  firstInDoubt: string;
+  /** The longest time by which the load program began a call too late. */
+  behindMs: number;
 }
 
 export interface LoadProgram {

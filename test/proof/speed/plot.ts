@@ -6,6 +6,22 @@ export interface Curve {
   readonly points: { readonly perSecond: number; readonly p50: number; readonly p99: number }[];
 }
 
+/** What became of the puts that one store was offered, at rising loads. All rates are per second. */
+export interface Goodput {
+  readonly name: string;
+  readonly points: {
+    /** The offered load, as a multiple of the store's capacity and as a rate. */
+    readonly multiple: number;
+    readonly perSecond: number;
+    readonly succeeded: number;
+    readonly inDoubt: number;
+    /** The median time of a success, in milliseconds. */
+    readonly p50: number;
+    /** The clients' core may have been the limit. */
+    readonly isLimited: boolean;
+  }[];
+}
+
 /** The latencies during one turn with faults. */
 export interface Timeline {
   readonly title: string;
@@ -24,9 +40,7 @@ const ROUND = [0.1, 1, 10, 100, 1e3, 1e4, 1e5].flatMap((power) => [power, 2 * po
 export function latencyPlot(curves: readonly Curve[]): string {
   const { left, right, top, bottom } = AREA;
   const all = curves.flatMap(({ points }) => points);
-  const rateMax = Math.max(...all.map(({ perSecond }) => perSecond));
-  const step = ROUND.find((each) => rateMax / each <= 7)!;
-  const rates = Array.from({ length: Math.ceil(rateMax / step) + 1 }, (_, index) => index * step);
+  const rates = ticksUpTo(Math.max(...all.map(({ perSecond }) => perSecond)));
   const low = ROUND.findLast((ms) => all.every(({ p50 }) => ms <= p50)) ?? ROUND[0]!;
   const high = ROUND.find((ms) => all.every(({ p99 }) => ms > p99))!;
   const x = (rate: number): number => Math.round(left + ((right - left) * rate) / rates.at(-1)!);
@@ -34,21 +48,41 @@ export function latencyPlot(curves: readonly Curve[]): string {
     Math.round(bottom - ((bottom - top) * Math.log(ms / low)) / Math.log(high / low));
   const drawn = curves.flatMap(({ name, points }, index) =>
     (["p99", "p50"] as const).flatMap((figure, row) => {
-      const colour = COLOURS[index];
-      const stroke = `fill="none" stroke="${colour}" stroke-width="2"${figure === "p99" ? ' stroke-dasharray="6 4"' : ""}`;
       const places = points.map((point) => [x(point.perSecond), y(point[figure])]);
       const legendY = top + 10 + 52 * index + 22 * row;
-      return [
-        `<polyline points="${places.join(" ")}" ${stroke}/>`,
-        ...places.map(([cx, cy]) => `<circle cx="${cx}" cy="${cy}" r="3" fill="${colour}"/>`),
-        `<path d="M${right + 16} ${legendY}h26" ${stroke}/>`,
-        text(right + 50, legendY + 4, "start", `${name}, ${figure === "p50" ? "median" : figure}`),
-      ];
+      const label = `${name}, ${figure === "p50" ? "median" : figure}`;
+      return markedLine(places, COLOURS[index]!, figure === "p99", legendY, label);
     }),
   );
   return picture("Latency of a put in ms, on a logarithmic scale", 390, [
     ...ROUND.filter((ms) => ms >= low && ms <= high).map((ms) => gridLine(y(ms), String(ms))),
     ...rates.map((rate) => text(x(rate), bottom + 20, "middle", thousands(rate))),
+    text((left + right) / 2, bottom + 44, "middle", "puts of 100 B offered per second"),
+    ...drawn,
+  ]);
+}
+
+/** An SVG picture of the successes and the calls in doubt, against the offered load. */
+export function goodputPlot(curves: readonly Goodput[]): string {
+  const { left, right, top, bottom } = AREA;
+  const all = curves.flatMap(({ points }) => points);
+  const offered = ticksUpTo(Math.max(...all.map(({ perSecond }) => perSecond)));
+  const ended = ticksUpTo(Math.max(1, ...all.flatMap((each) => [each.succeeded, each.inDoubt])));
+  const x = (rate: number): number => Math.round(left + ((right - left) * rate) / offered.at(-1)!);
+  const y = (rate: number): number => Math.round(bottom - ((bottom - top) * rate) / ended.at(-1)!);
+  const drawn = curves.flatMap(({ name, points }, index) => {
+    const legendY = top + 10 + 76 * index;
+    const of = (figure: "succeeded" | "inDoubt"): number[][] =>
+      points.map((point) => [x(point.perSecond), y(point[figure])]);
+    return [
+      text(right + 16, legendY, "start", name),
+      ...markedLine(of("succeeded"), COLOURS[index]!, false, legendY + 16, "succeed"),
+      ...markedLine(of("inDoubt"), COLOURS[index]!, true, legendY + 36, "in doubt"),
+    ];
+  });
+  return picture("Puts per second that succeed, and that end in doubt", 390, [
+    ...ended.map((rate) => gridLine(y(rate), thousands(rate))),
+    ...offered.map((rate) => text(x(rate), bottom + 20, "middle", thousands(rate))),
     text((left + right) / 2, bottom + 44, "middle", "puts of 100 B offered per second"),
     ...drawn,
   ]);
@@ -93,6 +127,29 @@ export function timelinePlot(timelines: readonly Timeline[]): string {
       text(right + 32, topOf(0) + 22 * curve + 4, "start", name),
     ]),
   ]);
+}
+
+/** Round numbers in equal steps from 0. The last is at least `max`. */
+function ticksUpTo(max: number): number[] {
+  const step = ROUND.find((each) => max / each <= 7)!;
+  return Array.from({ length: Math.ceil(max / step) + 1 }, (_, index) => index * step);
+}
+
+/** A line through these places, and its entry in the legend. */
+function markedLine(
+  places: readonly number[][],
+  colour: string,
+  isDashed: boolean,
+  legendY: number,
+  label: string,
+): string[] {
+  const stroke = `fill="none" stroke="${colour}" stroke-width="2"${isDashed ? ' stroke-dasharray="6 4"' : ""}`;
+  return [
+    `<polyline points="${places.join(" ")}" ${stroke}/>`,
+    ...places.map(([cx, cy]) => `<circle cx="${cx}" cy="${cy}" r="3" fill="${colour}"/>`),
+    `<path d="M${AREA.right + 16} ${legendY}h26" ${stroke}/>`,
+    text(AREA.right + 50, legendY + 4, "start", label),
+  ];
 }
 
 /** It has a background, so that it can be read on dark pages. */

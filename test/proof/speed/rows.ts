@@ -4,12 +4,13 @@ import { backupLag, besideBackup, cutWait } from "./backup-rows.ts";
 import { incompleteCells, newDisk, nineNodes, oneDown } from "./cell-rows.ts";
 import { bookmark, feed, page, pages, plain, watch } from "./changes-rows.ts";
 import { cold, evicted, warmBesideCold } from "./cold-rows.ts";
+import { coldStart, crowdRate, goodput, lightLoad } from "./crowd-rows.ts";
 import { FROZEN, KILLED, LIMPING, RESTARTED, STALLED, underFault } from "./fault-rows.ts";
 import { FILLED } from "./filled-shard.ts";
 import { httpWatches, overHttp } from "./http-rows.ts";
 import { building, indexedPuts, indexPages, lookUps, nineLookUps } from "./index-rows.ts";
 import { joinUnderLoad, lossUnderLoad, moves } from "./moving-rows.ts";
-import type { Curve, Timeline } from "./plot.ts";
+import type { Curve, Goodput, Timeline } from "./plot.ts";
 import { figures, type Run, type Turns, type Work } from "./run.ts";
 import type { Coterie, PeerName } from "./stores.ts";
 import { type Line, middle } from "./table.ts";
@@ -20,6 +21,9 @@ export interface Measured {
   readonly lines: readonly Line[];
   readonly curves?: readonly Curve[];
   readonly timeline?: Timeline;
+  readonly goodput?: readonly Goodput[];
+  /** Only if the row does not take the number of turns that was asked for. */
+  readonly turns?: number;
 }
 
 type Row = (run: Run) => Promise<Measured>;
@@ -67,6 +71,16 @@ export const PARTS: Readonly<Record<string, Readonly<Record<string, Row>>>> = {
     "put-100k": beside("put, 100 KiB", LARGE, { etcd: 1.5 }),
     "put-1m": beside("put, 1 MiB, `lww`", HUGE, { etcd: 1.2 }, ["mebibytes"]),
   },
+  // The cold start comes last, because it leaves nodes whose code V8 has not compiled yet.
+  crowds: {
+    "crowd-put": (run) => crowdRate(run, "put", 1),
+    "crowd-get": (run) => crowdRate(run, "get", 1.5),
+    "crowd-linearizable": (run) => crowdRate(run, "linearizable put", 0.7),
+    "light-put": (run) => lightLoad(run, "put"),
+    "light-linearizable": (run) => lightLoad(run, "linearizable put"),
+    "cold-start": coldStart,
+  },
+  overload: { goodput },
   keys: { "keys-put": manyKeys("put"), "keys-get": manyKeys("get") },
   cold: {
     "cold-get": (run) => cold(run, "get"),

@@ -1,16 +1,20 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { CoterieError } from "@coterie/client";
 import { SqliteStore } from "@coterie/storage-sqlite";
 import { expect, onTestFinished, test } from "vitest";
 import { RELEASES } from "../../releases/releases.ts";
 import { temporaryDirectory } from "../../support/real-cluster.ts";
+import { noteCall, startCourse } from "./crowd-load.ts";
 import { filledShard } from "./filled-shard.ts";
-import { latencyPlot, timelinePlot } from "./plot.ts";
+import { calmFrom, lowestRate } from "./offered-load.ts";
+import { goodputPlot, latencyPlot, timelinePlot } from "./plot.ts";
 import { ROOT } from "./stores.ts";
 import {
   between,
   failureNotes,
   faultTable,
+  goodputTable,
   type Line,
   MAIN_LINES,
   mainTable,
@@ -159,6 +163,36 @@ test("the table of faults has the p99 and the slowest call in one row, and no li
     "| frozen, get | 20 | 30 | 200 | 300 |",
     "| frozen, get | 20 | 30 | | |",
   ]);
+});
+
+test("successes and writes in doubt are plotted against the offered load, and the table marks the clients' limit", () => {
+  const point = { multiple: 2, perSecond: 6_000, succeeded: 3_000, inDoubt: 1_500, p50: 20 };
+  const curves = [{ name: "etcd", points: [{ ...point, isLimited: true }] }];
+  expect(goodputPlot(curves)).toMatch(/points="570,50"[^>]*"2"\/>.*points="570,190"[^>]*dash/s);
+  expect(goodputTable(curves).replace(/ +/g, " ").split("\n").slice(2)).toEqual([
+    "| etcd | 2 × † | 6,000 | 3,000 | 1,500 | 20 |",
+    "",
+    "† The clients' core may have been the limit.",
+  ]);
+});
+
+test("a success counts in the second of its answer, and a slow or failed call in the second in which it was due", () => {
+  const course = startCourse(2);
+  noteCall(course, 900, 200);
+  noteCall(course, 900, 2_000);
+  noteCall(course, 1_100, 1, new CoterieError("OVERLOADED", "no room"));
+  noteCall(course, 1_100, 1, new CoterieError("IN_DOUBT", "no answer"));
+  expect(course).toMatchObject({ succeeded: [0, 1], slow: [1, 2], inDoubt: 1 });
+});
+
+test("a collapse shows in the lowest rate, wherever it begins", () => {
+  expect(lowestRate([90, 90, 90, 10, 30, 90], 2)).toBe(20);
+  expect(lowestRate([90, 90, 90, 90, 30, 10], 2)).toBe(20);
+});
+
+test("nodes are back after their last bad second, if enough calm ones follow", () => {
+  expect(calmFrom([0, 900, 0, 50, 10, 0], 1_000, 2)).toBe(4);
+  expect(calmFrom([0, 900, 0, 0, 50, 0], 1_000, 2)).toBeUndefined();
 });
 
 test("only the text between the markers is replaced", () => {

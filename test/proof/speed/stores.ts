@@ -10,6 +10,7 @@ import { succeed } from "../../support/moves.ts";
 import { RealCluster, temporaryDirectory } from "../../support/real-cluster.ts";
 import { slowDisk, stallingDisk } from "../../support/slow-disk.ts";
 import { runSkeleton } from "../skeleton/run-skeleton.ts";
+import { type Cores, separateCores } from "./cores.ts";
 import { copyRows, type Filling, filledShard, readIntoCache } from "./filled-shard.ts";
 import {
   configureGarage,
@@ -44,6 +45,12 @@ interface Gateway extends Store {
 export interface Restartable extends Store {
   /** Ends the node with this index, and starts it again after `downMs`. */
   restart(node: number, signal: "SIGKILL" | "SIGTERM", downMs: number): Promise<void>;
+}
+
+/** Its nodes have one core, and its clients another. */
+export interface Apart extends Coterie, Restartable {
+  /** Starts a further load program on the clients' core. */
+  newLoad(): LoadProgram;
 }
 
 interface Stallable extends Coterie, Restartable {
@@ -190,13 +197,27 @@ export class Stores {
         ...store,
         gateway: await this.newGateway("this build", store),
         stallFileOf: (node) => join(directory, String(pids()[node])),
-        restart: async (node, signal, downMs) => {
-          const { id } = cluster.nodes[node]!;
-          await Promise.all([cluster.process(id).stop(signal), sleep(downMs)]);
-          await cluster.restart(id);
-        },
+        restart: restartOf(cluster),
       };
     });
+  }
+
+  /** Three empty nodes of this build on one core, with their clients on another. */
+  apart(): Promise<Apart> {
+    return this.#once("apart", async (): Promise<Apart> => {
+      const { nodes: via, clients: loadVia } = separateCores();
+      const store = await this.#startCoterie("this build", ROOT, 3, { keys: 0 }, { via, loadVia });
+      const { cluster } = store;
+      const newLoad = (): LoadProgram => this.#sdkLoad(ROOT, cluster.addresses, loadVia);
+      return { ...store, restart: restartOf(cluster), newLoad };
+    });
+  }
+
+  /** etcd on the same two cores, if it is installed. */
+  async etcdApart(): Promise<Restartable[]> {
+    if (!isInstalled("etcd")) return [];
+    const start = () => this.#startPeer("etcd", "writes", "etcd", separateCores());
+    return [await this.#once("etcd apart", start)];
   }
 
   before(): Promise<Coterie> {
@@ -273,8 +294,9 @@ export class Stores {
     {
       options = [],
       via = [],
+      loadVia = [],
       owners = nodes,
-    }: { owners?: number; options?: string[]; via?: string[] } = {},
+    }: { owners?: number; options?: string[]; via?: string[]; loadVia?: string[] } = {},
   ): Promise<Coterie> {
     const { keys } = filling;
     const writer = this.#release;
@@ -305,7 +327,7 @@ export class Stores {
     const beforeTurn = async (): Promise<void> => {
       for (const { dataDirectory } of cluster.nodes) await readIntoCache(dataDirectory);
     };
-    const load = this.#sdkLoad(build, cluster.addresses);
+    const load = this.#sdkLoad(build, cluster.addresses, loadVia);
     return { name, cluster, pids, load, ...(filled && { beforeTurn }) };
   }
 
@@ -320,6 +342,7 @@ export class Stores {
     name: keyof typeof PROGRAMS,
     use: GarageUse,
     protocol: string = name,
+    cores: Cores = { nodes: [], clients: [] },
   ): Promise<Restartable> {
     const directory = this.#directory();
     const program = buildPeerLoad(directory);
@@ -336,12 +359,18 @@ export class Stores {
     };
     const env = isGarage ? garageEnvironment() : process.env;
     const start = (node: number) =>
-      this.#spawn(PROGRAMS[name], argumentsOf[name](ports, node), { cwd: directories[node], env });
+      this.#spawn(...through(cores.nodes, PROGRAMS[name], argumentsOf[name](ports, node)), {
+        cwd: directories[node],
+        env,
+      });
     const nodes = directories.map((_, node) => start(node));
     // The first writes wait for a leader, or for a replica.
     await listening(name, addresses);
     const variables = isGarage ? await foundGarage(directories) : {};
-    const load = this.#load(program, [protocol, ...addresses], variables);
+    const load = this.#load(
+      ...through(cores.clients, program, [protocol, ...addresses]),
+      variables,
+    );
     return {
       name,
       pids: () => nodes.map(({ pid }) => pid),
@@ -378,9 +407,11 @@ export class Stores {
     return { pid: child.pid!, ended };
   }
 
-  #sdkLoad(build: string, addresses: string): LoadProgram {
+  #sdkLoad(build: string, addresses: string, via: string[] = []): LoadProgram {
     const script = join(import.meta.dirname, "coterie-load.ts");
-    return this.#load(process.execPath, [...process.execArgv, script, build, addresses]);
+    return this.#load(
+      ...through(via, process.execPath, [...process.execArgv, script, build, addresses]),
+    );
   }
 
   #load(...command: Parameters<typeof startLoad>): LoadProgram {
@@ -394,6 +425,20 @@ export class Stores {
     this.#closers.push(remove);
     return path;
   }
+}
+
+/** The program and the arguments that start this program through a command such as `taskset`. */
+function through(via: string[], program: string, args: readonly string[]): [string, string[]] {
+  const [first, ...others] = [...via, program, ...args];
+  return [first!, others];
+}
+
+function restartOf(cluster: RealCluster): Restartable["restart"] {
+  return async (node, signal, downMs) => {
+    const { id } = cluster.nodes[node]!;
+    await Promise.all([cluster.process(id).stop(signal), sleep(downMs)]);
+    await cluster.restart(id);
+  };
 }
 
 function listening(name: string, addresses: string[]): Promise<void> {

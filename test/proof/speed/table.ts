@@ -1,5 +1,6 @@
 import { median } from "../report/median.ts";
 import { textTable, thousands } from "../report/text-table.ts";
+import type { Goodput } from "./plot.ts";
 
 /** A figure in each turn. Turns that followed each other have the same index. Null: the turn has failed. */
 export type Series = readonly (number | null)[];
@@ -120,6 +121,24 @@ export function faultTable(lines: readonly Line[]): string {
       return [[title.split(":")[0]!, ...pair.map(({ builds }) => withSpread(builds[0]!)), ...etcd]];
     }),
   );
+}
+
+/** The figures of the plot of successes against the offered load. */
+export function goodputTable(curves: readonly Goodput[]): string {
+  const table = textTable(
+    ["puts", "load, of the capacity", "offered/s", "succeed/s", "in doubt/s", "median ms"],
+    curves.flatMap(({ name, points }) =>
+      points.map(({ multiple, perSecond, succeeded, inDoubt, p50, isLimited }, index) => [
+        index === 0 ? name : "",
+        `${multiple} ×${isLimited ? " †" : ""}`,
+        ...[perSecond, succeeded].map(thousands),
+        inDoubt === 0 ? "0" : figure(inDoubt),
+        figure(p50),
+      ]),
+    ),
+  );
+  const hasMark = curves.some(({ points }) => points.some(({ isLimited }) => isLimited));
+  return hasMark ? `${table}\n\n† The clients' core may have been the limit.` : table;
 }
 
 /** What the manual says about the failures of a row. It leaves out their errors, and failures of the release. */

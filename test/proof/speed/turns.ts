@@ -67,9 +67,7 @@ export async function takeTurn(store: Store, load: Load): Promise<Turn> {
   if (operations === 0) throw new Error(`${store.name}: no request succeeded: ${firstError}`);
   const mebibytes = Math.max(...pids.map((pid) => rssBytesOf(pid) ?? 0)) / 2 ** 20;
   const loadCores = (cpuUs([store.load.pid]) - loadUs) / 1e6 / seconds;
-  if (store.name === "etcd" && !["get", "range"].includes(load.operation))
-    await store.load.run({ ...load, operation: "tidy" });
-  await rest(pids);
+  await rest(store, load);
   const written = pids.reduce((sum, pid) => sum + writtenBytesOf(pid), 0) / pids.length;
   const writtenBytes = written - (writtenBefore.get(store) ?? 0);
   writtenBefore.set(store, written);
@@ -83,7 +81,11 @@ export async function takeTurn(store: Store, load: Load): Promise<Turn> {
   };
 }
 
-async function rest(pids: readonly number[]): Promise<void> {
+/** Lets the store finish the work that this load has left. */
+export async function rest(store: Store, load: Load): Promise<void> {
+  if (store.name === "etcd" && !["get", "range"].includes(load.operation))
+    await store.load.run({ ...load, operation: "tidy" });
+  const pids = store.pids();
   for (let waitedMs = 0; waitedMs < REST_WAIT_MS; waitedMs += LOOK_MS) {
     const before = cpuUs(pids);
     await sleep(LOOK_MS);

@@ -4,28 +4,47 @@ import (
 	"context"
 	"errors"
 	"math/rand"
+	"runtime/debug"
 	"strconv"
 	"sync"
 	"time"
 
 	"go.etcd.io/etcd/clientv3"
+	"go.etcd.io/etcd/etcdserver/api/v3rpc/rpctypes"
 	"go.uber.org/zap"
 )
 
 // etcd's client waits for a member that hangs. Under faults, it gets this time for an attempt, and then tries again.
 const attemptTimeout = 250 * time.Millisecond
 
+// A crowd has the default timeout of Coterie's SDK.
+const crowdTimeout = 5 * time.Second
+
 // connectEtcd uses etcd's own client, which spreads its calls over all members.
 func connectEtcd(addresses []string) store {
 	logging := zap.NewProductionConfig()
 	logging.Level = zap.NewAtomicLevelAt(zap.ErrorLevel)
-	etcd, err := clientv3.New(clientv3.Config{Endpoints: addresses, LogConfig: &logging})
-	must(err)
+	var crowd []*clientv3.Client
+	resize := func(l *load) {
+		if l.Crowd > 0 {
+			// Under overload, each collection scans the stacks of thousands of waiting calls.
+			debug.SetGCPercent(400)
+		}
+		for len(crowd) == 0 || len(crowd) < l.Crowd {
+			etcd, err := clientv3.New(clientv3.Config{Endpoints: addresses, LogConfig: &logging})
+			must(err)
+			crowd = append(crowd, etcd)
+		}
+		for len(crowd) > 1 && len(crowd) > l.Crowd {
+			crowd[len(crowd)-1].Close()
+			crowd = crowd[:len(crowd)-1]
+		}
+	}
 	var revisions sync.Map
 	attempt := func(l *load, client int, limit time.Duration) error {
 		ctx, cancel := context.WithTimeout(context.Background(), limit)
 		defer cancel()
-		key := l.nextKey(client)
+		etcd, key := crowd[client%len(crowd)], l.nextKey(client)
 		switch {
 		case l.Operation == "tidy":
 			latest, err := etcd.Put(ctx, "tidy", "")
@@ -70,13 +89,19 @@ func connectEtcd(addresses []string) store {
 			return nil
 		default:
 			written, err := etcd.Put(ctx, key, l.value)
-			if err == nil && l.Mode == "linearizable" {
+			if err == nil && l.Mode == "linearizable" && l.Crowd == 0 {
 				revisions.Store(key, written.Header.Revision)
+			}
+			if err != nil && err != rpctypes.Error(rpctypes.ErrGRPCRequestTooManyRequests) {
+				return inDoubt{err}
 			}
 			return err
 		}
 	}
-	return store{depth: 1, call: func(l *load, client int) error {
+	return store{depth: 1, begin: resize, call: func(l *load, client int) error {
+		if l.Crowd > 0 && l.Operation != "tidy" {
+			return attempt(l, client, crowdTimeout)
+		}
 		if !l.expectsFaults {
 			return attempt(l, client, timeout)
 		}

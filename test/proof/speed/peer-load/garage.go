@@ -88,7 +88,7 @@ func (k *k2v) send(node, method, target, body string) ([]byte, error) {
 }
 
 // renewSignKey derives the key of AWS's signature version 4, which depends on the day.
-func (k *k2v) renewSignKey() {
+func (k *k2v) renewSignKey(*load) {
 	parts := []string{time.Now().UTC().Format("20060102"), garageRegion, "k2v", "aws4_request"}
 	k.scope = strings.Join(parts, "/")
 	k.signKey = []byte("AWS4" + os.Getenv("K2V_SECRET"))

@@ -46,7 +46,7 @@ func connectEtcdGateway(addresses []string) store {
 // connectCoterieGateway uses the keys of ../coterie-load.ts. The watches of a load stay open until the next load.
 func connectCoterieGateway(addresses []string) store {
 	watching, endWatches := context.WithCancel(context.Background())
-	begin := func() {
+	begin := func(*load) {
 		endWatches()
 		watching, endWatches = context.WithCancel(context.Background())
 	}

@@ -5,6 +5,7 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"log"
 	"math"
@@ -19,10 +20,14 @@ import (
 
 const timeout = 10 * time.Second
 
+// slowMs is SLOW_MS of ../load.ts.
+const slowMs = 500
+
 type load struct {
 	Operation, Bucket, Mode   string
 	Keys, ValueBytes, Clients int
 	PageKeys, CommitKeys      int
+	Crowd                     int
 	PerSecond, Seconds        float64
 	AsksOne                   bool
 	value                     string
@@ -49,7 +54,7 @@ func (l *load) orderedKey(key int) string {
 }
 
 func (l *load) compares() bool {
-	return l.Mode == "linearizable" && l.Operation == "put"
+	return l.Mode == "linearizable" && l.Operation == "put" && l.Crowd == 0
 }
 
 func (l *load) nextIsGet() bool {
@@ -64,10 +69,36 @@ func (l load) steadyCall(index int) *load {
 	return &l
 }
 
+// course is Course of ../load.ts.
+type course struct {
+	Succeeded    []int   `json:"succeeded"`
+	Slow         []int   `json:"slow"`
+	InDoubt      int     `json:"inDoubt"`
+	FirstInDoubt string  `json:"firstInDoubt"`
+	BehindMs     float64 `json:"behindMs"`
+}
+
+func (c *course) note(dueMs, ms float64, err error) {
+	if second := int(dueMs / 1000); second < len(c.Slow) && (err != nil || ms > slowMs) {
+		c.Slow[second]++
+	}
+	if second := int((dueMs + ms) / 1000); second < len(c.Succeeded) && err == nil {
+		c.Succeeded[second]++
+	}
+	if errors.As(err, &inDoubt{}) {
+		if c.InDoubt++; c.InDoubt == 1 {
+			c.FirstInDoubt = err.Error()
+		}
+	}
+}
+
+// inDoubt is the error of a write that may have been carried out.
+type inDoubt struct{ error }
+
 // store sends `depth` requests with each call. `begin` is optional, and runs before each load.
 type store struct {
 	depth int
-	begin func()
+	begin func(l *load)
 	call  func(l *load, client int) error
 }
 
@@ -79,12 +110,19 @@ func run(s store, l *load) map[string]any {
 		each       []float64
 		failed     int
 		firstError string
+		start      time.Time
 	)
+	went := course{Succeeded: make([]int, int(l.Seconds)), Slow: make([]int, int(l.Seconds))}
 	operate := func(l *load, client int, intended time.Time) float64 {
+		behindMs := time.Since(intended).Seconds() * 1000
 		err := s.call(l, client)
 		ms := time.Since(intended).Seconds() * 1000
 		lock.Lock()
 		defer lock.Unlock()
+		if l.Crowd > 0 {
+			went.BehindMs = math.Max(went.BehindMs, behindMs)
+			went.note(intended.Sub(start).Seconds()*1000, ms, err)
+		}
 		if err == nil {
 			latencies = append(latencies, ms)
 			return ms
@@ -95,9 +133,9 @@ func run(s store, l *load) map[string]any {
 		return timeout.Seconds() * 1000
 	}
 	if s.begin != nil {
-		s.begin()
+		s.begin(l)
 	}
-	start := time.Now()
+	start = time.Now()
 	switch {
 	case l.Operation == "tidy":
 		operate(l, 0, start)
@@ -111,7 +149,9 @@ func run(s store, l *load) map[string]any {
 			pending.Add(1)
 			go func(index int) {
 				defer pending.Done()
-				if each == nil {
+				if l.Crowd > 0 {
+					operate(l, index, due)
+				} else if each == nil {
 					operate(l, 0, due)
 				} else {
 					each[index] = operate(l.steadyCall(index), 0, due)
@@ -133,6 +173,9 @@ func run(s store, l *load) map[string]any {
 	outcome := map[string]any{
 		"operations": len(latencies) * s.depth, "seconds": time.Since(start).Seconds(),
 		"errors": failed * s.depth, "firstError": firstError, "each": each,
+	}
+	if l.Crowd > 0 {
+		outcome["course"] = went
 	}
 	sort.Float64s(latencies)
 	for name, share := range map[string]float64{"p50": 0.5, "p99": 0.99, "p999": 0.999} {

@@ -109,7 +109,7 @@ test("a client that was idle begins with a few calls, whatever it was told befor
   cluster.asked.length = 0;
   const burst = Promise.all(times(2_000, put));
   await cluster.time.run(5);
-  expect(cluster.asked).toHaveLength(3 * 32);
+  expect(cluster.asked).toHaveLength(3 * 64);
   expect((await cluster.outcome(burst)).tookMs).toBeLessThan(6 * CALL_MS);
 });
 

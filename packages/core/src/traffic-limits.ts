@@ -16,7 +16,7 @@ export const TRAFFIC = {
     /** The multiple of that limit, and of those of the gate, that a quiet bucket may use. */
     quietReserve: 1.25,
     /** The calls that a client may begin at a node before it hears from there. */
-    callsAtFirst: 32,
+    callsAtFirst: 64,
     /** After this time without calls at a node, a client begins like that again. */
     idleMs: 1_000,
     /** The longest pause between two calls, under a window below 1. */
@@ -115,7 +115,7 @@ export function trafficRelations({
       sdk.silenceMs < session.silenceMs,
     "A silent node is given up while a call has time for another one.":
       sdk.silenceMs <= sdk.timeoutMs / 2,
-    "The first calls of one client find permits.": sdk.callsAtFirst < gate.permitsMin,
+    "The first calls of one client find permits.": sdk.callsAtFirst <= gate.permitsMin,
     "A client hears of a new window before it counts as idle.": session.heartbeatMs < sdk.idleMs,
     "A node remembers a client for longer than that client pauses.":
       sdk.pauseMsMax < gate.rememberedMs,

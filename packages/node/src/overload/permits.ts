@@ -9,7 +9,7 @@ const GAIN = 0.5;
 const IDLE_WEIGHT = { rise: 1 / 64, fall: 1 / 8 };
 /** Nearly all requests end within this many times the average of their kind. */
 const SPREAD = 1.5;
-/** The weight of the latest request in an average time. */
+/** The weight of each permit of the latest request in an average time. */
 const NEWEST = 1 / 16;
 /** To pass over this many rows, or to carry this many bytes, costs about as much as one small request. */
 const PERMIT = { rows: 32, bytes: 16 * 1024 };
@@ -119,8 +119,9 @@ export class Permits {
     const heldMs = Math.min(tookMs, TRAFFIC.gate.holdMs);
     if (!this.#kinds.has(kind)) this.#kinds.set(kind, { idleMs: 0, tookMs: heldMs });
     const ofKind = this.#kinds.get(kind)!;
-    this.#tookMs += NEWEST * (heldMs - this.#tookMs);
-    ofKind.tookMs += NEWEST * (heldMs - ofKind.tookMs);
+    const newest = Math.min(1 / 2, NEWEST * permits);
+    this.#tookMs += newest * (heldMs - this.#tookMs);
+    ofKind.tookMs += newest * (heldMs - ofKind.tookMs);
     if (wasIdle) ofKind.idleMs ||= heldMs;
     const { idleMs } = ofKind;
     const weight = tookMs > idleMs ? IDLE_WEIGHT.rise : IDLE_WEIGHT.fall;

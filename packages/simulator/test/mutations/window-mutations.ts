@@ -7,7 +7,7 @@ const load = (title: string) => ({ file: "overload/too-much-load.test.ts", title
 /** Bugs in what keeps a crowd from collapsing the cluster. */
 export const WINDOW_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
-    load("leaves no hints: put"),
+    load("leaves no hints"),
     "windows: a node tells no window",
     edit(GATE, "return this.#window.of(from);", "return undefined;"),
   ),
@@ -18,7 +18,7 @@ export const WINDOW_MUTATIONS: readonly Mutation[] = [
     edit("core/bucket-counts.js", "this.#total < CROWDED_FROM", "true"),
   ),
   mutationShownBy(
-    load("ignores its window: true"),
+    load("ignores its window"),
     "windows: requests of a crowd without windows wait until they are hedged",
     edit(GATE, "this.#wouldBeHedged(cost)", "false"),
   ),

@@ -82,8 +82,9 @@ export class CallWindow {
   callEnded(monotonicMs: number): void {
     this.#endedMs = monotonicMs;
     if (this.isLimited) this.#lot = fraction(this.#parts.random);
+    const wasFull = this.line.length > 0 || this.#parts.running() + 1 >= this.#grown;
+    if (wasFull && this.#grown < this.#told) this.#grown++;
     if (this.line.length === 0) return;
-    if (this.#grown < this.#told) this.#grown++;
     this.#grownMs = monotonicMs;
     this.#serve(monotonicMs);
   }

@@ -280,8 +280,13 @@ export class Targets implements Nodes<NodeLink> {
       return this.#awaitConnection(first.address, first.whyEnded, monotonicMs);
     }
     // A write that may have been done would end in doubt in the line.
-    if (!this.#needsRoom || attempts.mayBeDone) return first;
-    return this.#withRoom(first, attempts.deadlineMs, monotonicMs);
+    if (attempts.mayBeDone) return first;
+    const risksDoubt = this.#request.policy.writes && first.window.isLimited;
+    if (risksDoubt && monotonicMs >= this.#lastChanceMs(first, attempts.deadlineMs)) {
+      if (this.#failure === "none") this.#obstacle = NO_ROOM;
+      return undefined;
+    }
+    return this.#needsRoom ? this.#withRoom(first, attempts.deadlineMs, monotonicMs) : first;
   }
 
   /** A call is admitted once. Only a node that has refused it because of its load makes it wait again. */
@@ -306,9 +311,7 @@ export class Targets implements Nodes<NodeLink> {
     const link = isAdmitted ? before.link : best;
     const hasRoom = isAdmitted || link.window.hasRoom(monotonicMs, route.bucket ?? "");
     if (hasRoom && before === undefined && this.#failure === "none") return link;
-    // A call that is sent with too little time would end in doubt. The node checks that again.
-    const neededMs = RESERVE * (link.health.latency.p95Ms ?? 0) + transferMs(this.valueBytes);
-    const untilMs = deadlineMs - Math.min(neededMs, timeoutMs / 4);
+    const untilMs = this.#lastChanceMs(link, deadlineMs);
     const isOver = before?.news === "refused" || monotonicMs >= untilMs;
     if (hasRoom && !isOver) return link;
     if (this.#failure === "none") this.#obstacle = NO_ROOM;
@@ -320,6 +323,13 @@ export class Targets implements Nodes<NodeLink> {
     this.#line = { link, waiter: { sinceMs: deadlineMs - timeoutMs, timeoutMs, wake }, untilMs };
     link.window.enter(this.#line.waiter, monotonicMs);
     return untilMs;
+  }
+
+  /** A call that is sent later would probably end in doubt. The node checks that again. */
+  #lastChanceMs({ health }: NodeLink, deadlineMs: number): number {
+    const { timeoutMs } = this.#request.progress ?? this.#request;
+    const neededMs = RESERVE * (health.latency.p95Ms ?? 0) + transferMs(this.valueBytes);
+    return deadlineMs - Math.min(neededMs, timeoutMs / 4);
   }
 
   #awaitConnection(address: string, why = "it has not answered yet", monotonicMs: number): number {

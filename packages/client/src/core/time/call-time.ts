@@ -8,6 +8,8 @@ import { onAbort } from "../on-abort.ts";
  */
 export interface CallProgress {
   hasBegun: boolean;
+  /** That of the whole call. */
+  readonly timeoutMs: number;
 }
 
 /** The key of a call's `CallProgress` in its options. As a symbol, it is no option that a user could pass. */
@@ -45,7 +47,7 @@ export function timeLeft<Options extends CallLimits>(
   if (!Number.isFinite(timeoutMs) || timeoutMs <= 0) return () => ({ ...options, timeoutMs });
   const endMs = clock.monotonicMs + timeoutMs;
   const leftMs = (): number => Math.max(TIME_MS_MIN, Math.ceil(endMs - clock.monotonicMs));
-  const progress = progressOf(options) ?? { hasBegun: false };
+  const progress = progressOf(options) ?? { hasBegun: false, timeoutMs };
   // A field after a spread would give each result a shape of its own, which is slow to read (decision 24).
   return () => Object.assign({}, options, { timeoutMs: leftMs(), [PROGRESS]: progress });
 }

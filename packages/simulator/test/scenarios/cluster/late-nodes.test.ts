@@ -175,7 +175,8 @@ test("a write that others have replaced stays so, however soon its frozen node w
   const { nodes } = scenario.cluster;
   let longestMs = 0;
   await until(own.put("first", ""));
-  for (const bad of [...nodes, ...nodes]) {
+  // A quiet client asks the nodes in turn.
+  for (const bad of nodes.flatMap((node) => [node, node, node])) {
     const key = `k${nowMs()}`;
     const rival = (await app(`rival of ${key}`, bad.id)).store.bucket("plain", { mode: "lww" });
     await scenario.run(1_500);

@@ -109,7 +109,7 @@ it("a page costs as much as the tombstones that it passes over", async () => {
   );
   expect(await done(pageAt("n2", {}))).toMatchObject({ entries: [], lookedAt: 500 });
   await done(times(20, () => pageAt("n2", {})));
-  expect(heldBack("n2")).toEqual({ story: { delayed: 12, refused: 0 } });
+  expect(heldBack("n2")).toEqual({ story: { delayed: 16, refused: 0 } });
 });
 
 it("watchers of a page share a read, unless their options differ", async () => {

@@ -475,7 +475,10 @@ export class OperatorService {
     timeoutMs: number,
   ): Promise<{ report: NodeReport; latencyMs: number } | string> {
     const request = create(NodeReportRequestSchema);
-    const asked = await askPeer(this.#parts.peers, id, "report", request, timeoutMs);
+    const { peers } = this.#parts;
+    // A node that is too busy, or whose disk hangs, can still say so. Only urgent calls pass its open circuit.
+    const urgent = peers.isUp(id) && peers.circuitOf(id) !== "closed";
+    const asked = await askPeer(peers, id, "report", request, timeoutMs, { urgent });
     if (asked.type !== "answer") return asked.reason;
     return { report: asked.value, latencyMs: asked.latencyMs };
   }

@@ -56,6 +56,26 @@ it("a node that stood still says that it is degraded, and accuses nobody", async
   });
 });
 
+it("a node whose circuit is open still says what is wrong with it", async () => {
+  const scenario = await Scenario.begin({ seed: 13, timeoutMs: 5_000 });
+  const [a, b] = scenario.nodesOf("cart");
+  const status = () =>
+    scenario.world.until(scenario.machine(a!).storageNode!.operators.status(), 5_000);
+  await status();
+  scenario.machine(b!).disk.commitMs = 3_600_000;
+  for (let i = 0; i < 8; i++) await scenario.via(a!).put("cart", `v${i}`);
+  await scenario.run(2_500);
+  const told = {
+    id: b,
+    circuit: expect.stringMatching(/open/),
+    degraded: expect.stringMatching(/disk/),
+  };
+  for (let i = 0; i < 2; i++)
+    expect(await status()).toMatchObject({
+      nodes: expect.arrayContaining([expect.objectContaining(told)]),
+    });
+});
+
 it("a primary that needs 500 ms to answer is soon left out of reads, delays no write, and is used again when it is fast", async () => {
   const scenario = await Scenario.begin({ seed: 14, timeoutMs: 5_000 });
   const [a, b] = scenario.nodesOf("cart");

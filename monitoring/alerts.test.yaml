@@ -212,6 +212,26 @@ tests:
               runbook: docs/runbook.md#a-node-is-degraded
               description: "`coterie status` tells more."
 
+  - name: nodes that are at their capacity most of the time get one alert, and short bursts get none
+    interval: 1m
+    input_series:
+      - { series: 'coterie_at_capacity{job="coterie", instance="n1"}', values: "1x20" }
+      - { series: 'coterie_at_capacity{job="coterie", instance="n2"}', values: "1x5 0 1x14" }
+      - {
+          series: 'coterie_at_capacity{job="coterie", instance="n3"}',
+          values: "0 0 1 0 0 0 1 0 0 0 1 0 0 0 1",
+        }
+    alert_rule_test:
+      - { alertname: CoterieAtCapacity, eval_time: 9m, exp_alerts: [] }
+      - alertname: CoterieAtCapacity
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: coterie }
+            exp_annotations:
+              summary: Clients want more than 2 of the nodes can do
+              runbook: docs/runbook.md#requests-are-slow
+              description: "Calls wait, and may fail as OVERLOADED. `coterie status` names the busiest bucket. Make fewer calls, or add nodes."
+
   - name: a node that is avoided for long or again and again gets one alert, and a restart gets none
     interval: 1m
     input_series:

@@ -63,6 +63,16 @@ groups:
           runbook: docs/runbook.md#an-application-gets-errors
           description: "The label result of coterie_request_duration_seconds says how, and `coterie status` where. In an overload, coterie_bucket_overload_total names the bucket."
 
+      # Calls that the SDK refuses reach no node, so CoterieRequestsFail does not count them.
+      - alert: CoterieAtCapacity
+        expr: count by (job, namespace) (avg_over_time(coterie_at_capacity[5m]) > 0.5) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "Clients want more than {{ $value }} of the nodes can do"
+          runbook: docs/runbook.md#requests-are-slow
+          description: "Calls wait, and may fail as OVERLOADED. `coterie status` names the busiest bucket. Make fewer calls, or add nodes."
+
       - alert: CoterieDegraded
         expr: coterie_degraded == 1
         for: 10m

@@ -13,6 +13,7 @@ import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, type ClusterOptions } from "../cluster/cluster-options.ts";
 import { commandToPaste } from "../cluster/command-to-paste.ts";
 import { avoidanceInWords, avoidanceOf } from "../output/avoided-nodes.ts";
+import { capacityInWords } from "../output/capacity-text.ts";
 import { consumerProblem } from "../output/consumer-text.ts";
 import { GONE, hasAnswered } from "../output/node-silence.ts";
 import { byId, headline, nodeSummary, nodeTable } from "../output/node-status.ts";
@@ -54,6 +55,8 @@ export function define(command: Command, terminal: Terminal): void {
     nodes.sort(byId);
     for (const line of [headline(terminal, nodes), ...silentZones(nodes, placed?.owners)])
       if (line !== undefined) print(terminal, line);
+    const capacity = capacityInWords(nodes);
+    if (capacity !== undefined) print(terminal, colors(terminal).yellow(capacity));
     const hasZones = placed?.owners.some(({ zone }) => zone !== "") ?? false;
     printStatus(terminal, options, response, regions, ring, hasZones);
     // If an older node refused this call, the command would go on to other addresses, and wait for silent ones.
@@ -78,6 +81,8 @@ Below the nodes stands which further failure would cost some keys their majority
 A node that is recovering or "does not answer" counts as failed.
 
 A node that answers much later than the others is "avoided": they serve its requests. After a minute, it needs attention.
+
+A node is "at its capacity" while clients want more than it can do. Their calls then wait. That is no fault of the node.
 
 Examples:
   ${program} status
@@ -129,6 +134,12 @@ function statusToJson(response: GetStatusResponse, regions: readonly RegionStatu
             /** The number of damaged rows. */
             suspectRows: node.suspectRows,
             ...(node.degraded === "" ? {} : { degraded: node.degraded }),
+            ...(node.atCapacity && {
+              /** For how long clients have wanted more than the node can do. Absent if it has room. */
+              atCapacityMs: Math.round(node.atCapacity.forMs),
+              /** Only while the node is at its capacity, and if the user may see that bucket. */
+              busiestBucket: node.atCapacity.busiestBucket || undefined,
+            }),
             ...(node.logLevel === "" ? {} : { logLevel: node.logLevel }),
             ...(node.repairFailure === "" ? {} : { repairFailure: node.repairFailure }),
             /** This field and the next four describe the removal of deleted keys: see docs/internals/deletes.md. */

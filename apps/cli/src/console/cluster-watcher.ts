@@ -29,6 +29,7 @@ import { MemberAddresses } from "../cluster/member-addresses.ts";
 import { type Ranked, type Ranking, readTop, type Top } from "../cluster/read-top.ts";
 import { avoidanceInWords, isAvoidedForLong } from "../output/avoided-nodes.ts";
 import { bucketToJson } from "../output/bucket-text.ts";
+import { capacityInWords } from "../output/capacity-text.ts";
 import { CONSUMER_COLUMNS, consumerProblem, consumerRow } from "../output/consumer-text.ts";
 import { byId } from "../output/node-status.ts";
 import { REGION_COLUMNS, regionRow, regionStatus } from "../output/region-status.ts";
@@ -130,6 +131,7 @@ export class ClusterWatcher {
         rows: regionStatus(reports, this.#listed?.buckets).map(regionRow),
       },
       consumers: surveyed.type === "ok" ? consumersLook(surveyed.response) : undefined,
+      atCapacity: capacityInWords(reports),
       survival: survivalInWords(status),
       placements: this.#placed && placementLooks(this.#placed),
     };

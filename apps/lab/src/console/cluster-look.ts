@@ -15,6 +15,8 @@ export interface ClusterLook {
   readonly regions?: TableLook;
   /** The table of `coterie consumer list`, and sentences about those that need attention. */
   readonly consumers?: (TableLook & { readonly problems: readonly string[] }) | undefined;
+  /** Which nodes are at their capacity, and what to do, in sentences. Undefined: all have room. */
+  readonly atCapacity?: string | undefined;
   /** The cells, and which further failure would cost a majority, in sentences. */
   readonly survival?: readonly string[];
   /** One for each region. */

@@ -18,7 +18,7 @@ export function Health({ look, failure }: { look: ClusterLook; failure: string }
   const told = isOld ? [] : [...problems, ...remarksOn(look)];
   const title = isOld
     ? "No news from the cluster"
-    : headline(look.nodes.length, ofCluster, ofConsumers.length, told.length > 0);
+    : headline(look, ofCluster, ofConsumers.length, told.length > 0);
   useEffect(() => {
     document.title = `${title} – Coterie`;
   }, [title]);
@@ -62,7 +62,7 @@ export function Changes() {
 }
 
 function headline(
-  nodes: number,
+  { nodes: { length: nodes }, atCapacity }: ClusterLook,
   problems: readonly News[],
   consumers: number,
   hasNews: boolean,
@@ -70,6 +70,7 @@ function headline(
   const ill = [...new Set(problems.map(({ node }) => node ?? "The ring"))];
   if (ill.length === 0 && consumers > 0)
     return consumers === 1 ? "A consumer needs attention" : "Consumers need attention";
+  if (ill.length === 0 && atCapacity) return "Clients want more than the nodes can do";
   if (ill.length === 0 && hasNews) return "No node needs attention";
   if (ill.length === 0) return nodes === 1 ? "The node is well" : `All ${nodes} nodes are well`;
   if (ill.length > NAMED_MAX && !ill.includes("The ring"))

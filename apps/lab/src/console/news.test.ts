@@ -118,3 +118,12 @@ test("an avoided node is news once, a remark at first, and a problem if it lasts
   expect([remarksOn(brief), problemsOf(brief)].map(told)).toEqual([["n1 for 2 s"], []]);
   expect([remarksOn(long), problemsOf(long)].map(told)).toEqual([[], ["n1 for 2 min"]]);
 });
+
+test("a cluster at its capacity is news and a remark, but no problem of a node", () => {
+  const well = look([node("n1")]);
+  const full = { ...well, atCapacity: "The cluster has been at its capacity for 3 s." };
+  expect(told(remarksOn(full))).toEqual([full.atCapacity]);
+  expect(problemsOf(full)).toEqual([]);
+  expect(told(changesBetween(well, full))).toEqual(["Calls begin to wait for room"]);
+  expect(told(changesBetween(full, well))).toEqual(["Calls no longer wait for room"]);
+});

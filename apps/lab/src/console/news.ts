@@ -50,7 +50,10 @@ export function changesBetween(before: ClusterLook, after: ClusterLook): News[] 
     ...after.nodes.flatMap((node) =>
       changesOf(earlier.get(node.id), node).map((text) => ({ node: node.id, text })),
     ),
-    ...ringChanges(before, after).map((text) => ({ node: undefined, text })),
+    ...[...ringChanges(before, after), ...capacityChanges(before, after)].map((text) => ({
+      node: undefined,
+      text,
+    })),
   ];
 }
 
@@ -94,6 +97,11 @@ function ringChanges(before: ClusterLook, after: ClusterLook): string[] {
   return [];
 }
 
+function capacityChanges(before: ClusterLook, after: ClusterLook): string[] {
+  if (!before.atCapacity === !after.atCapacity) return [];
+  return [after.atCapacity ? "Calls begin to wait for room" : "Calls no longer wait for room"];
+}
+
 const KINDS: Readonly<Record<string, string>> = {
   join: "join",
   leave: "leave",
@@ -110,10 +118,11 @@ export function nameOfChange({ kind, nodes }: NonNullable<ClusterLook["ring"]["c
 }
 
 /** What is unusual now, but needs no attention yet. */
-export function remarksOn({ nodes }: ClusterLook): News[] {
-  return nodes.flatMap(({ id, avoided, isAvoidedForLong }) =>
+export function remarksOn({ nodes, atCapacity }: ClusterLook): News[] {
+  const ofNodes = nodes.flatMap(({ id, avoided, isAvoidedForLong }) =>
     avoided && !isAvoidedForLong ? [{ node: id, text: avoided }] : [],
   );
+  return atCapacity ? [{ node: undefined, text: atCapacity }, ...ofNodes] : ofNodes;
 }
 
 /** What is wrong now, node by node. */

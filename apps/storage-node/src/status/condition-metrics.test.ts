@@ -12,6 +12,7 @@ const node: NodeCondition = {
   ring: { epoch: 7, phase: "joining" },
   avoided: [{ id: "n3", forMs: 2_500, share: 0 }],
   requests: 3,
+  isAtCapacity: true,
   heldBack: new Map([["jobs", { delayed: 9, refused: 2 }]]),
   oldestHintMs: 90_000,
   comparisonAgeMs: 1_500,
@@ -61,6 +62,7 @@ test("times are in seconds, and each label has all its values", async () => {
   expect(lines).toEqual(
     expect.arrayContaining([
       'coterie_bucket_overload_total{bucket="jobs",action="refused"} 2',
+      "coterie_at_capacity 1",
       'coterie_node_info{node="n1",version="1.2.3"} 1',
       'coterie_degraded{reason="slow"} 1',
       'coterie_degraded{reason="disk"} 0',

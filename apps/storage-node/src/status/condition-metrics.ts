@@ -54,6 +54,11 @@ export function conditionMetrics(condition: Condition): Registry {
   }
   gauge("requests_running", "Client requests that are running", node.requests);
   gauge("waiters", "Requests that wait for a change", node.waiters ?? 0);
+  gauge(
+    "at_capacity",
+    "1 while clients want more than the node can do, so that their calls wait",
+    Number(node.isAtCapacity === true),
+  );
   const heldBack = new Counter({
     name: "coterie_bucket_overload_total",
     help: "Requests of a bucket that had to wait for their turn, or were refused",

@@ -1,9 +1,15 @@
 import { create } from "@bufbuild/protobuf";
 import type { Identity } from "@coterie/core";
-import { Error_Code, type User, UserSchema } from "@coterie/wire";
+import { Error_Code, GetStatusResponseSchema, type User, UserSchema } from "@coterie/wire";
 import { describe, expect, test } from "vitest";
 import type { NodeEvent } from "../node-event.ts";
-import { isAudited, needOf } from "../operations/operations.ts";
+import {
+  type Call,
+  isAudited,
+  needOf,
+  type ServingNode,
+  serveOperation,
+} from "../operations/operations.ts";
 import { Access, type TlsMode } from "./access.ts";
 
 const shop: User = create(UserSchema, { name: "shop", read: ["carts"], write: ["carts"] });
@@ -75,6 +81,16 @@ describe("with TLS", () => {
     const seenBy = (name: string) => access.visible({ identity: user(name), from: "" }, buckets);
     expect(seenBy("shop")).toEqual([{ name: "carts" }]);
     expect(seenBy("boss")).toEqual(buckets);
+  });
+
+  test("the status names the busiest bucket of a node only to users who may see it", async () => {
+    const nodes = ["carts", "salaries"].map((busiestBucket) => ({ atCapacity: { busiestBucket } }));
+    const operators = { status: async () => create(GetStatusResponseSchema, { nodes }) };
+    const node = { access: accessWith("required").access, operators } as ServingNode;
+    const call = { caller: { identity: user("shop"), from: "" } } as Call;
+    expect(await serveOperation(node, "getStatus", {}, call)).toMatchObject({
+      nodes: [{ atCapacity: { busiestBucket: "carts" } }, { atCapacity: { busiestBucket: "" } }],
+    });
   });
 });
 

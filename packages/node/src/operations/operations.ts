@@ -196,7 +196,16 @@ const OPERATIONS: OperationTable = {
     ...ADMINS_AUDITED,
     serve: ({ operators }, r, { leftMs = DEFAULT_LEFT_MS }) => operators.foundCluster(r, leftMs),
   },
-  getStatus: { ...KNOWN_USERS, serve: ({ operators }) => operators.status() },
+  getStatus: {
+    ...KNOWN_USERS,
+    serve: async ({ operators, access }, _, { caller }) => {
+      const status = await operators.status();
+      for (const { atCapacity } of isFailure(status) ? [] : status.nodes)
+        if (atCapacity && access.visible(caller, [{ name: atCapacity.busiestBucket }]).length === 0)
+          atCapacity.busiestBucket = "";
+      return status;
+    },
+  },
   getTop: {
     ...KNOWN_USERS,
     serve: ({ operators, access }, _, { caller }) =>

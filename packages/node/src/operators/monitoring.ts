@@ -45,6 +45,8 @@ export interface NodeCondition {
   readonly waiters?: number;
   /** The buckets whose requests had to wait for their turn or were refused. */
   readonly heldBack?: ReadonlyMap<string, HeldBack>;
+  /** Whether clients have wanted more than this node can do, for some seconds. That is no trouble of the node. */
+  readonly isAtCapacity?: boolean;
   /** How long the oldest hint has waited. */
   readonly oldestHintMs: number;
   /** The time since the comparison that is most overdue found both replicas equal. Up to a minute too long. */
@@ -156,6 +158,7 @@ export class Monitoring {
       requests: requests(),
       waiters: this.#parts.waiters(),
       heldBack: this.#parts.gate.heldBack,
+      isAtCapacity: this.#parts.gate.atCapacityMs > 0,
       oldestHintMs: handoff.oldestHintMs,
       comparisonAgeMs: this.#comparisonAgeMs(),
       tombstones: collectionLeader.waiting,

@@ -5,6 +5,7 @@ import type { Membership } from "../cluster/membership.ts";
 import type { CollectionLeader } from "../collection/collection-leader.ts";
 import type { CollectionFacts } from "../collection/collection-status.ts";
 import type { NodePorts } from "../node-ports.ts";
+import type { OverloadGate } from "../overload/overload-gate.ts";
 import type { ComparisonFacts, ReplicaComparison } from "../repair/replica-comparison.ts";
 import type { ReplicaRecovery } from "../repair/replica-recovery.ts";
 import type { NodeStore } from "../storage/node-store.ts";
@@ -46,6 +47,8 @@ export interface NodeStatusFacts extends ComparisonFacts, CollectionFacts {
   readonly logLevel: string;
   readonly regionLags: RegionLag[];
   readonly avoids?: { nodes: AvoidedMember[] };
+  /** Undefined if the node has room for the calls of its clients. */
+  readonly atCapacity?: { forMs: number; busiestBucket: string } | undefined;
   readonly requests?: RequestCounts | undefined;
   /** Which share of the keys has links. It is 1 only if all have. */
   readonly linkedShare?: number;
@@ -57,6 +60,7 @@ export interface NodeReporterParts extends RecoveringCountParts {
   readonly membership: Pick<Membership, "localHealth">;
   /** What is wrong with the node at present, as phrases. Undefined entries are skipped. */
   readonly troubles: () => readonly (string | undefined)[];
+  readonly gate: Pick<OverloadGate, "atCapacityMs" | "busiestBucket">;
   readonly regionLags: () => RegionLag[];
   readonly avoided: () => readonly AvoidedMember[];
   readonly replicaComparison: Pick<ReplicaComparison, "facts">;
@@ -103,6 +107,7 @@ export class NodeReporter {
     ];
     const sum = (figure: (shard: (typeof shards)[number]) => number): number =>
       shards.reduce((total, shard) => total + figure(shard), 0);
+    const { atCapacityMs: forMs, busiestBucket = "" } = this.#parts.gate;
     return {
       version: VERSION,
       uptimeMs: Math.round(clock.monotonicMs() - this.#startedMs),
@@ -129,6 +134,7 @@ export class NodeReporter {
       requests: ports.requestCounts?.(),
       regionLags: this.#parts.regionLags(),
       avoids: { nodes: [...this.#parts.avoided()] },
+      atCapacity: forMs > 0 ? { forMs, busiestBucket } : undefined,
       linkedShare: linkedShareOf(shards),
       wasLinking: shards.some(({ storage }) => storage?.wasLinking),
       ...replicaComparison.facts,

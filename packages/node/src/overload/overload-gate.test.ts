@@ -183,3 +183,20 @@ test("of a crowd without windows, what would wait long is refused at once, and l
   await f.end();
   expect(await quiet[0]).toBe(DONE);
 });
+
+test("a node is at its capacity after two seconds of waiting requests, and until none has waited for five", async () => {
+  const f = new Fixture();
+  const burstsEvery = async (pauseMs: number, count: number): Promise<number> => {
+    for (let i = 0; i < count; i++) {
+      f.hold(500);
+      await f.end();
+      await f.time.run(pauseMs);
+    }
+    return f.gate.atCapacityMs;
+  };
+  expect(await burstsEvery(1_500, 4)).toBe(0);
+  expect(await burstsEvery(500, 5)).toBe(2_000);
+  expect(await burstsEvery(4_000, 2)).toBe(6_500);
+  await f.time.run(1_500);
+  expect(f.gate.atCapacityMs).toBe(0);
+});

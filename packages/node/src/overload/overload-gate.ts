@@ -22,8 +22,11 @@ const LOOK_MS = { min: 10, max: 100 };
 const QUIET_MS = 1_000;
 /** Limits of the time after which a refused client should try again. */
 const RETRY_MS = { min: 100, max: 5_000 };
-/** The node is at its capacity if requests have kept waiting for this long. */
-const AT_CAPACITY_MS = 2_000;
+/**
+ * The node is at its capacity once requests have kept waiting for `after`. It stays so until none has waited for
+ * `lingers`, because the queue runs dry now and then while clients hold their calls back.
+ */
+const AT_CAPACITY_MS = { after: 2_000, lingers: 5_000 };
 /** `heldBack` names this many buckets at most, because each becomes a label of a metric. */
 const NAMED_MAX = 20;
 
@@ -94,6 +97,7 @@ export class OverloadGate {
   #lastMs = Number.NEGATIVE_INFINITY;
   /** Requests have to wait. */
   readonly #waits = new Spell();
+  readonly #atCapacity = new Spell(AT_CAPACITY_MS.lingers);
   /** Requests are refused by `#wouldBeHedged`. */
   readonly #crowded = new Spell();
 
@@ -134,8 +138,14 @@ export class OverloadGate {
 
   /** For how long clients have wanted more than this node can do. 0 if they do not, or only for a moment. */
   get atCapacityMs(): number {
-    const forMs = this.#waits.lengthMs(this.#clock.monotonicMs()) ?? 0;
-    return forMs < AT_CAPACITY_MS ? 0 : forMs;
+    const forMs = this.#atCapacity.lengthMs(this.#clock.monotonicMs());
+    return forMs === undefined ? 0 : AT_CAPACITY_MS.after + forMs;
+  }
+
+  /** Of the buckets that were held back, the one that runs most work. In a tie, the one that was held back last. */
+  get busiestBucket(): string | undefined {
+    const byWork = [...this.#heldBack.keys()];
+    return byWork.sort((a, b) => this.#running.of(a) - this.#running.of(b)).at(-1);
   }
 
   /** By bucket. A new bucket replaces the one that was held back longest ago. */
@@ -188,7 +198,8 @@ export class OverloadGate {
       this.#queue.push({ origin, permits, untilMs, kind, deadlineMs, begin, refuse });
       this.#noteHeldBack(bucket, "delayed");
       if (origin.knowsWindow) this.#window.noteWait(origin.from, monotonicMs);
-      this.#waits.note(monotonicMs);
+      if (this.#waits.note(monotonicMs) >= AT_CAPACITY_MS.after || this.atCapacityMs > 0)
+        this.#atCapacity.note(monotonicMs);
       this.#lookBy(untilMs, monotonicMs);
     });
   }

@@ -41,11 +41,11 @@ test("a process that stood still notices it, doubts itself, reports it, and reco
   f.stalledMs += 800;
   await f.time.run(250);
   expect(f.lags).toEqual([800]);
-  expect(f.slowness.trouble).toBe("its event loop stood still for 800 ms");
+  expect(f.slowness.trouble).toBe("its event loop was busy or stood still for 800 ms");
   expect(f.slowness.slownessMs).toBe(800);
   await f.time.run(6_000);
   expect(f.slowness.trouble).toBeUndefined();
-  expect(f.changes).toEqual(["its event loop stood still for 800 ms", undefined]);
+  expect(f.changes).toEqual(["its event loop was busy or stood still for 800 ms", undefined]);
 });
 
 test("a disk that hangs shows before its commit ends", async () => {

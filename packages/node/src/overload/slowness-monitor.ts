@@ -114,7 +114,7 @@ export class SlownessMonitor {
       onLag(SAMPLE_INTERVAL_MS);
       this.#degraded = `its disk takes ${Math.round(diskMs)} ms to commit`;
     } else if (loopMs >= LOOP_DEGRADED_MS) {
-      this.#degraded = `its event loop stood still for ${Math.round(loopMs)} ms`;
+      this.#degraded = `its event loop was busy or stood still for ${Math.round(loopMs)} ms`;
     } else {
       this.#degraded = undefined;
     }

@@ -34,12 +34,16 @@ const REFUSALS: Readonly<Record<string, ErrorCode>> = {
 export const CLUSTER_ADVICE =
   "`npx coterie dev` starts a local cluster; for another one, check --cluster or COTERIE_CLUSTER";
 
+const OVERLOAD_ADVICE =
+  "Try again, or give a longer --timeout-ms. `coterie status` names the busiest bucket";
+
 /** The message of an error of the SDK. Its advice is replaced by that for users of the command line. */
 function messageOf(
-  { code, message, reason, operationId }: CoterieError,
+  { code, message, reason, operationId, inDoubt }: CoterieError,
   ifInDoubt: string,
 ): string {
   if (code === "UNREADABLE") return `${message}. --field names a field of a map`;
+  if (code === "OVERLOADED" && !inDoubt) return `${message}. ${OVERLOAD_ADVICE}`;
   if (reason !== message && code === "MODE_MISMATCH") return `${reason}. Take another name`;
   if (reason !== message && operationId !== undefined) return `${reason}: ${ifInDoubt}`;
   // biome-ignore lint/plugin: the SDK exports these words, so that a program can give its own advice

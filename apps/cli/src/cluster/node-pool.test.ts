@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import type { UnaryResult } from "@coterie/transport-grpc/client";
 import { Error_Code, ErrorSchema } from "@coterie/wire";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { ClusterAdmin } from "./cluster-admin.ts";
 import { NodePool } from "./node-pool.ts";
 
@@ -64,6 +64,41 @@ test("while a node keeps one question waiting, the others go elsewhere", async (
   pool.close();
   expect(asked).toEqual([ADDRESSES[0], ADDRESSES[1], ADDRESSES[1], ADDRESSES[1]]);
 });
+
+test.each([
+  ["restoreRows", "done"],
+  ["listBuckets", "overloaded"],
+] as const)(
+  "a refused question waits beyond its patience only while rows move: %s",
+  async (other, outcome) => {
+    const patienceMs = 60_000;
+    vi.useFakeTimers({ toFake: ["performance"] });
+    onTestFinished(() => void vi.useRealTimers());
+    const cluster = new ClusterAdmin({ cluster: ADDRESSES[0]!, timeoutMs: 1_000 });
+    const pool = new NodePool(cluster, [ADDRESSES[0]!], patienceMs);
+    const ok = async () => ({ type: "ok", response: {} as never }) as const;
+    let refusals = 2;
+    const readRows = async (): Promise<UnaryResult<never>> => {
+      if (refusals-- === 0) return ok();
+      vi.advanceTimersByTime(2 * patienceMs);
+      await pool.ask(other, {});
+      return {
+        type: "failed",
+        error: create(ErrorSchema, { code: Error_Code.OVERLOADED }),
+        status: 8,
+      };
+    };
+    const open = cluster.open.bind(cluster);
+    cluster.open = (address) => ({ ...open(address), restoreRows: ok, listBuckets: ok, readRows });
+    const asked = pool.ask("readRows", {}).finally(() => pool.close());
+    expect(
+      await asked.then(
+        () => "done",
+        ({ code }) => code,
+      ),
+    ).toBe(outcome);
+  },
+);
 
 test.each([
   ["UNAVAILABLE", "forbidden"],

@@ -7,7 +7,6 @@ import { refusedBy } from "./ask-cluster.ts";
 import { cliErrorOf } from "./client-error.ts";
 import {
   type Admin,
-  type Call,
   type ClusterAdmin,
   callOf,
   type Method,
@@ -28,6 +27,8 @@ const ANSWER_MS = 900_000;
 const PAUSE_MS = 500;
 /** A node that has not answered is asked last for this long. */
 const DOUBT_MS = 10_000;
+/** These calls move the rows of work that has an end. Each answer is progress. */
+const MOVES_ROWS: ReadonlySet<Method> = new Set(["readClusterBackup", "readRows", "restoreRows"]);
 
 /**
  * Open connections to the nodes of a cluster, for commands that ask thousands of times. Each question may go to any
@@ -43,10 +44,15 @@ export class NodePool {
   /** The address of each question that has no answer yet. */
   readonly #asked: string[] = [];
   readonly #patienceMs: number;
+  /** When rows were last read or written. */
+  #progressMs = Number.NEGATIVE_INFINITY;
   #turn = 0;
   #isClosed = false;
 
-  /** A question that no node answers fails `patienceMs` after each was first asked in vain. */
+  /**
+   * A question that no node answers fails `patienceMs` after each was first asked in vain. It waits on while other
+   * questions move rows, because a busy cluster may pass over the same one many times.
+   */
   constructor(cluster: ClusterAdmin, addresses: readonly string[], patienceMs: number) {
     this.#patienceMs = patienceMs;
     this.#cluster = cluster;
@@ -65,16 +71,21 @@ export class NodePool {
 
   /** Asks another node each time, and then the others until one answers. Throws `CliError`. */
   ask<M extends Method>(method: M, request: RequestOf<M>): Promise<ResponseOf<M>> {
-    return this.#untilAnswered(callOf(method, request), false);
+    return this.#untilAnswered(method, request, false);
   }
 
   /** The same for a call that changes something. If no node confirms it, the error says whether it is in doubt. */
   write<M extends Method>(method: M, request: RequestOf<M>): Promise<ResponseOf<M>> {
-    return this.#untilAnswered(callOf(method, request), true);
+    return this.#untilAnswered(method, request, true);
   }
 
-  async #untilAnswered<T>(call: Call<T>, writes: boolean): Promise<T> {
-    let untilMs: number | undefined;
+  async #untilAnswered<M extends Method>(
+    method: M,
+    request: RequestOf<M>,
+    writes: boolean,
+  ): Promise<ResponseOf<M>> {
+    const call = callOf(method, request);
+    let sinceMs: number | undefined;
     const attempts = new FailedAttempts();
     for (;;) {
       let reason = "";
@@ -87,7 +98,10 @@ export class NodePool {
           signOfLife(client),
         );
         this.#asked.splice(this.#asked.indexOf(address), 1);
-        if (result.type === "ok") return result.response;
+        if (result.type === "ok") {
+          if (MOVES_ROWS.has(method)) this.#progressMs = performance.now();
+          return result.response;
+        }
         reason = result.error.message;
         attempts.add(judgeFailure(result.error, writes));
         if (attempts.isRefused || passes(refusedBy(result.error)) !== "soon") {
@@ -96,7 +110,8 @@ export class NodePool {
         if (result.isSilent) this.#doubtedUntil.set(address, performance.now() + DOUBT_MS);
       }
       // To find out that the only connection is dead may take long. Then a new one must still get its chance.
-      untilMs ??= performance.now() + this.#patienceMs;
+      sinceMs ??= performance.now();
+      const untilMs = Math.max(sinceMs, this.#progressMs) + this.#patienceMs;
       if (performance.now() > untilMs) throw cliErrorOf(attempts.error({}), reason);
       await pause(PAUSE_MS);
     }

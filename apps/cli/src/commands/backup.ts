@@ -28,7 +28,7 @@ import { addClusterOptions, wholeNumber } from "../cluster/cluster-options.ts";
 import { addNodeOption, askOneNode } from "../cluster/one-node.ts";
 import { onUserFiles } from "../data-files.ts";
 import { secondsSince } from "../import-export/summary.ts";
-import { transferBar } from "../import-export/transfer-bar.ts";
+import { clusterTransferBar } from "../import-export/transfer-bar.ts";
 import type { OptionsOf } from "../input/option-types.ts";
 import { ttl } from "../input/ttl.ts";
 import { bytesToText } from "../output/table.ts";
@@ -220,7 +220,7 @@ async function backUpCluster(
   const beganMs = performance.now();
   const local = localDirectory(directory);
   const patienceMs = Math.min(PATIENCE_MS, options.timeoutMs);
-  let bar: ReturnType<typeof transferBar> | undefined;
+  let bar: ReturnType<typeof clusterTransferBar> | undefined;
   let saved: SavedCluster;
   try {
     saved = await onUserFiles(`cannot write ${directory}`, () =>
@@ -236,7 +236,7 @@ async function backUpCluster(
             note(terminal, `${doing} backup of ${begunAt}: later writes may be missing`);
           },
           onProgress: (partitions, of, rows) => {
-            bar ??= transferBar(terminal, of, options);
+            bar ??= clusterTransferBar(terminal, of, options);
             bar.update(partitions, rows);
           },
         }),

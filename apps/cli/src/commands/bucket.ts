@@ -9,7 +9,7 @@ import { groupOption, inGroup } from "../cluster/group-option.ts";
 import { checkHasIndexes, onNewNodes } from "../cluster/node-pool.ts";
 import { withExistingBucket } from "../cluster/with-store.ts";
 import { secondsSince } from "../import-export/summary.ts";
-import { transferBar } from "../import-export/transfer-bar.ts";
+import { clusterTransferBar } from "../import-export/transfer-bar.ts";
 import { addTransferOptions, callOptionsOf } from "../import-export/transfer-options.ts";
 import { answerTo } from "../input/answer-to.ts";
 import { warnIfRepeated } from "../input/idle-flags.ts";
@@ -292,7 +292,7 @@ function defineClear(command: Command, terminal: Terminal): void {
       );
     }
     const beganMs = performance.now();
-    const bar = transferBar(terminal, undefined, options);
+    const bar = clusterTransferBar(terminal, undefined, options);
     try {
       const deleted = await withExistingBucket(options, name, (bucket) =>
         inGroup(bucket, group).clear({

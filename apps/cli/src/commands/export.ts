@@ -22,7 +22,7 @@ import {
   withScratchDirectory,
 } from "../import-export/saved-entries.ts";
 import { printExported, secondsSince } from "../import-export/summary.ts";
-import { transferBar } from "../import-export/transfer-bar.ts";
+import { clusterTransferBar, transferBar } from "../import-export/transfer-bar.ts";
 import { addTransferOptions, callOptionsOf } from "../import-export/transfer-options.ts";
 import { moment, momentInWords } from "../input/moment.ts";
 import { notEmpty } from "../input/not-empty.ts";
@@ -137,7 +137,7 @@ function fromCut(
     );
   const work = async (path: string): Promise<number> => {
     const directory = localDirectory(path);
-    const bar = transferBar(terminal, undefined, options);
+    const bar = clusterTransferBar(terminal, undefined, options);
     const onProgress = (_: number, __: number, rows: number): void => bar.update(0, rows);
     const { manifest, unread } = await withCluster(options, (cluster) =>
       saveBucket({ cluster, directory, patienceMs: options.timeoutMs, onProgress }, name),
@@ -206,7 +206,8 @@ async function writeEntries(
   output: NodeJS.WritableStream,
   options: Options,
 ): Promise<number> {
-  const bar = transferBar(terminal, undefined, options);
+  const isLive = options.backup === undefined && !options.snapshot;
+  const bar = (isLive ? clusterTransferBar : transferBar)(terminal, undefined, options);
   let records = 0;
   try {
     for await (const entry of entries) {

@@ -27,7 +27,7 @@ import {
   printImported,
   secondsSince,
 } from "../import-export/summary.ts";
-import { type TransferBar, transferBar } from "../import-export/transfer-bar.ts";
+import { clusterTransferBar, type TransferBar } from "../import-export/transfer-bar.ts";
 import { addTransferOptions, callOptionsOf } from "../import-export/transfer-options.ts";
 import { notEmpty } from "../input/not-empty.ts";
 import type { OptionsOf } from "../input/option-types.ts";
@@ -197,7 +197,7 @@ async function importFiles(
     let say = (text: string): void => void note(terminal, visible(text));
     const records = await open(terminal, files, from, options, (text) => say(text));
     if (from.lines > 0) say(`continuing after ${records.placeInWords(from)}`);
-    const bar = transferBar(terminal, bytes, options);
+    const bar = clusterTransferBar(terminal, bytes, options);
     say = bar.say;
     const parts = { store, bucketName, shape, options, files, records, from, checkpoint, bar };
     const fileImport = new FileImport(parts);

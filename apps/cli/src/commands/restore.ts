@@ -43,7 +43,7 @@ import { withStore } from "../cluster/with-store.ts";
 import { onDataFiles } from "../data-files.ts";
 import { progressBar } from "../dev/progress-bar.ts";
 import { secondsSince } from "../import-export/summary.ts";
-import { transferBar } from "../import-export/transfer-bar.ts";
+import { clusterTransferBar, transferBar } from "../import-export/transfer-bar.ts";
 import { warnOfIdleFlags } from "../input/idle-flags.ts";
 import { moment, momentInWords } from "../input/moment.ts";
 import { notEmpty } from "../input/not-empty.ts";
@@ -299,7 +299,7 @@ function restoreMark(
     certificateIds: ownCertificateIds(options),
   };
   const { bytes } = backup.stateAt(mark);
-  const bar = transferBar(terminal, bytes, options);
+  const bar = clusterTransferBar(terminal, bytes, options);
   const run = (store?: Store): Promise<Restored> =>
     restoreCluster({
       ...{ cluster, store, restorer, backup, mark, buckets, merge, undelete, aboveToken },

@@ -45,7 +45,7 @@ import { groupOption } from "../cluster/group-option.ts";
 import { withStore } from "../cluster/with-store.ts";
 import { progressBar } from "../dev/progress-bar.ts";
 import { secondsSince } from "../import-export/summary.ts";
-import { transferBar } from "../import-export/transfer-bar.ts";
+import { clusterTransferBar } from "../import-export/transfer-bar.ts";
 import { answerTo } from "../input/answer-to.ts";
 import { exactMomentToText, moment, momentInWords } from "../input/moment.ts";
 import { notEmpty } from "../input/not-empty.ts";
@@ -263,7 +263,7 @@ class UndoCommand {
   }
 
   async #write(draft: Draft, bucket: LiveBucket, path: string): Promise<void> {
-    const bar = transferBar(this.#terminal, STEPS, this.#options);
+    const bar = clusterTransferBar(this.#terminal, STEPS, this.#options);
     const onProgress = (share: number, keys: number): void => bar.update(share * STEPS, keys);
     await writeUserFile(
       path,
@@ -295,7 +295,7 @@ class UndoCommand {
     this.#place?.confirm();
     const beganMs = performance.now();
     const outcome = new Outcome();
-    const bar = transferBar(terminal, countKeys(summary), options);
+    const bar = clusterTransferBar(terminal, countKeys(summary), options);
     if (due > 0 && !json) bar.say(`undoing. After an interruption, ${howToContinue}`);
     let times: Times;
     try {

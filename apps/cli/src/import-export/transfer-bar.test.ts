@@ -1,6 +1,8 @@
+import { GrpcServer } from "@coterie/transport-grpc";
+import { AdminService } from "@coterie/wire";
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { Terminal } from "../output/terminal.ts";
-import { transferBar } from "./transfer-bar.ts";
+import { clusterTransferBar, transferBar } from "./transfer-bar.ts";
 
 test.each([
   [false, ["15 %, 300 records so far\n", "30 %, 600 records so far\n"]],
@@ -22,3 +24,20 @@ test.each([
     expect(lines).toEqual(expected);
   },
 );
+
+test("a long transfer says once that it waits, if a node is at its capacity", async () => {
+  const getStatus = async () => ({ nodes: [{}, { atCapacity: { forMs: 3_000 } }] });
+  const server = new GrpcServer().addService(AdminService, { getStatus });
+  await server.bind("127.0.0.1:0");
+  onTestFinished(() => void server.stop());
+  vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const lines: string[] = [];
+  await new Promise((said) => {
+    const terminal = { stderr: { write: (text: string) => said(lines.push(text)) } };
+    const options = { cluster: server.address!, timeoutMs: 1_000 };
+    onTestFinished(clusterTransferBar(terminal as unknown as Terminal, 200, options).stop);
+    vi.advanceTimersByTime(60_000);
+  });
+  expect(lines).toEqual([expect.stringMatching(/at its capacity: this command waits for room/)]);
+});

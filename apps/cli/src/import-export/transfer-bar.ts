@@ -1,5 +1,7 @@
+import { watchCapacity } from "../cluster/capacity-watch.ts";
+import type { ClusterOptions } from "../cluster/cluster-options.ts";
 import { colors, note, type Terminal } from "../output/terminal.ts";
-import { progressLines, terminalBar } from "../output/terminal-bar.ts";
+import { LINE_EVERY_MS, progressLines, terminalBar } from "../output/terminal-bar.ts";
 import { visible } from "../output/visible.ts";
 
 export interface TransferBar {
@@ -45,4 +47,26 @@ export function transferBar(
     },
     stop: () => bar.stop(),
   };
+}
+
+/** On a terminal, somebody watches the bar, and soon wonders why it is slow. */
+const LOOK_EVERY_MS = 5_000;
+
+/** The same for work on a cluster. It also says so if the cluster is at its capacity. */
+export function clusterTransferBar(
+  terminal: Terminal,
+  totalBytes: number | undefined,
+  options: ClusterOptions,
+): TransferBar {
+  const bar = transferBar(terminal, totalBytes, options);
+  if (options.json) return bar;
+  const everyMs = terminal.stderr.isTTY ? LOOK_EVERY_MS : LINE_EVERY_MS;
+  const stopWatching = watchCapacity(options, everyMs, () =>
+    bar.say("the cluster is at its capacity: this command waits for room, and goes on"),
+  );
+  const stop = (): void => {
+    stopWatching();
+    bar.stop();
+  };
+  return { ...bar, stop };
 }

@@ -11,7 +11,7 @@ export function terminalBar(terminal: Terminal, format: string, options?: Option
 }
 
 /** Without a terminal, a line of progress comes this often. So short work prints none. */
-const LINE_EVERY_MS = 30_000;
+export const LINE_EVERY_MS = 30_000;
 
 /** Returns a function that writes its text to stderr from time to time. With `--json`, programs parse stderr too. */
 export function progressLines(

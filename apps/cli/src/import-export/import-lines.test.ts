@@ -85,6 +85,33 @@ test("a record that this import has certainly not written has failed, whatever a
   expect(await told("FORBIDDEN")).toEqual([{ ...failed, detail: "scripted" }]);
 });
 
+test.each([
+  [undefined, { type: "written", inDoubt: false }],
+  [error("UNAVAILABLE"), { type: "failed", inDoubt: true }],
+])(
+  "a write that runs out of time while others succeed is repeated with its operation id: %#",
+  async (second, outcome) => {
+    let nowMs = 0;
+    const queue = new CallQueue({
+      timeoutMs: 1_000,
+      monotonicMs: () => nowMs,
+      pause: async () => {},
+      movesUntilMs: () => 0,
+      answers: {},
+    });
+    const ids: unknown[] = [];
+    const put = async (...args: Parameters<RawBucket["put"]>) => {
+      if (ids.push(args[3]?.operationId) > 1)
+        return second ? Promise.reject(second) : ({} as never);
+      nowMs += 1_000;
+      await queue.run(async () => {});
+      throw error("IN_DOUBT");
+    };
+    expect(await outcomesOf(each('{"id":"a"}'), put, { queue })).toMatchObject([outcome]);
+    expect(ids).toEqual([expect.any(String), ids[0]]);
+  },
+);
+
 test("if the last values of a line fail, the report says how many were written", async () => {
   expect(await outcomes([undefined, error("INVALID")])).toEqual([
     "malformed, 1 behind, 1 of its 2",

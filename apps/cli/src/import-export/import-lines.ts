@@ -8,7 +8,12 @@ import {
   type Seen,
   type WriteOptions,
 } from "@coterie/client";
-import { bytesOfRead, type CallQueue, mapConcurrently } from "@coterie/client/core";
+import {
+  bytesOfRead,
+  type CallQueue,
+  mapConcurrently,
+  type QueuedCall,
+} from "@coterie/client/core";
 import { bytesEqual } from "@coterie/core";
 import { readContextToken } from "@coterie/versions";
 import type { ClusterTime } from "../cluster/cluster-time.ts";
@@ -364,9 +369,8 @@ async function write(
     const id = operationIdOf(index);
     const operationId = replace ? undefined : id;
     const put = { ...options, ...expiryOf(value, ttlMs), operationId };
-    const written = await queue.run(() => bucket.put(key, value, basis, put), {
-      sentBytes: value.bytes.length,
-    });
+    const about = { sentBytes: value.bytes.length, isRepeatable: operationId !== undefined };
+    const written = await keepingDoubt(queue, () => bucket.put(key, value, basis, put), about);
     last = written;
     const { effect } = written;
     const now = effect === "superseded" ? "skipped" : (effect ?? "written");
@@ -374,6 +378,21 @@ async function write(
   }
   if (fate !== "expired") contested.addWritten(key, group);
   return { fate, last };
+}
+
+/** Runs a write that the queue may start again. If it fails in the end, the doubt of an earlier start is its result. */
+async function keepingDoubt<T>(
+  queue: CallQueue,
+  call: () => Promise<T>,
+  about: QueuedCall<T>,
+): Promise<T> {
+  let doubt: CoterieError | undefined;
+  const attempt = (): Promise<T> =>
+    call().catch((error: unknown) => {
+      if (error instanceof CoterieError && failureOf(error).inDoubt) doubt = error;
+      throw error;
+    });
+  return queue.run(attempt, about).catch((error: unknown) => Promise.reject(doubt ?? error));
 }
 
 /** Whether the first context has seen everything that the second one has. */

@@ -59,7 +59,9 @@ export class Listener {
 
   /** Returns the port. */
   async listen(host: string, port: number): Promise<number> {
-    await once(this.server.listen(port, host), "listening");
+    // A busy process accepts slowly. Beyond Node's backlog of 511, a burst of clients would wait for retransmissions,
+    // or be reset, which leaves a write in doubt.
+    await once(this.server.listen({ port, host, backlog: LIMITS.connections }), "listening");
     return (this.server.address() as AddressInfo).port;
   }
 

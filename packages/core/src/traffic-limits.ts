@@ -17,7 +17,9 @@ export const TRAFFIC = {
     quietReserve: 1.25,
     /** The calls that a client may begin at a node before it hears from there. */
     callsAtFirst: 64,
-    /** After this time without calls at a node, a client begins like that again. */
+    /** The same after its session has broken. */
+    callsAfterBreak: 8,
+    /** After this time without calls at a node, a client begins as at first. */
     idleMs: 1_000,
     /** The longest pause between two calls, under a window below 1. */
     pauseMsMax: 10_000,
@@ -65,7 +67,7 @@ export const TRAFFIC = {
     keyShare: 0.5,
     /** The least number of permits. With fewer, frames and commits get too small to be efficient. */
     permitsMin: 64,
-    /** A request keeps its permits for this time, up to twice as long. After that, it only waits for a silent node. */
+    /** A request keeps its permits for this time, up to twice as long, and longer on a slow node. */
     holdMs: 500,
     /** The share of a request's remaining time that it may wait for permits. */
     waitShare: 0.5,
@@ -84,6 +86,8 @@ export const TRAFFIC = {
   circuit: {
     /** It opens after this many calls in a row without a reply. */
     unansweredMax: 5,
+    /** A call with less time does not count as lost, because a busy peer may need longer. */
+    timeoutMsMin: 100,
     /** Unless all of these are lost, the first must be this old. */
     stallMs: 2_000,
   },

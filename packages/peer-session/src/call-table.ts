@@ -1,4 +1,5 @@
 import { xxh64 } from "@coterie/core";
+import { TRAFFIC } from "@coterie/core/internal";
 import type { Circuit } from "./circuit.ts";
 import { Fifo } from "./fifo.ts";
 import { InFlight } from "./in-flight.ts";
@@ -225,7 +226,7 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
     if (this.#urgent.length > 0) this.#urgent.filter(waits);
     this.#inFlight.forEach((held) => {
       if (held.deadlineMs <= monotonicMs && held.settle !== undefined) {
-        held.circuit?.lost(held.sentMs!);
+        if (timeoutOf(held) >= TRAFFIC.circuit.timeoutMsMin) held.circuit?.lost(held.sentMs!);
         held.settle({ type: "lost", reason: `no reply within ${timeoutOf(held)} ms` });
         held.settle = undefined;
       }

@@ -20,7 +20,8 @@ export interface CircuitLimits {
 const CIRCUIT_LIMITS: CircuitLimits = {
   newcomerMs: 1000,
   graceMs: 250,
-  ...TRAFFIC.circuit,
+  unansweredMax: TRAFFIC.circuit.unansweredMax,
+  stallMs: TRAFFIC.circuit.stallMs,
   probeMs: 500,
 };
 

@@ -2,8 +2,8 @@ import { TRAFFIC } from "@coterie/core/internal";
 
 /** From this size on, a window limits nothing, because no session carries more calls. */
 const WINDOW_MAX = TRAFFIC.session.inFlightMax;
-/** One step changes the window by at most this factor. */
-const STEP_MAX = 1.5;
+/** One step changes the window by at most this factor. It grows faster while nothing waits. */
+const STEP_MAX = { usual: 1.5, empty: 3 };
 /** Clients hear of a step with their next answer, or with a heartbeat. So the next step waits for about as long. */
 const STEP_MS = { min: 20, max: TRAFFIC.session.heartbeatMs };
 
@@ -58,13 +58,14 @@ export class ClientWindow {
     const wanted = (1 + TRAFFIC.gate.queueShare) * limit;
     const factor = Math.sqrt(wanted / Math.max(1, (queued > 0 ? limit : running) + queued));
     // A queue that is draining shows what the clients did before they heard of the last step.
+    // And if only later steps wait, longer pauses would not shorten it.
     const isDraining = queued < 0.9 * this.#waitingBefore;
-    if (factor > 1) this.#window *= Math.min(STEP_MAX, factor);
-    else if (!isDraining) {
+    if (factor > 1) this.#window *= Math.min(queued > 0 ? STEP_MAX.usual : STEP_MAX.empty, factor);
+    else if (!isDraining && (origins > 0 || this.#window > 1)) {
       // A window that nobody fills would take many steps to come down.
       const isFlooded = queued > wanted || !this.isLimiting;
       if (isFlooded) this.#window = Math.min(this.#window, (2 * wanted) / Math.max(1, origins));
-      this.#window *= Math.max(1 / STEP_MAX, factor);
+      this.#window *= Math.max(1 / STEP_MAX.usual, factor);
     }
     this.#window = Math.min(WINDOW_MAX, Math.max(TRAFFIC.gate.windowMin, this.#window));
     this.#waitingBefore = queued;

@@ -105,12 +105,13 @@ export class OverloadGate {
     clock: Clock,
     timers: Timers,
     requestsMax = TRAFFIC.gate.requestsMax,
+    slownessMs: () => number = () => 0,
     permitsMin = TRAFFIC.gate.permitsMin,
   ) {
     this.#clock = clock;
     this.#timers = timers;
     this.#requestsMax = requestsMax;
-    this.#permits = new Permits(permitsMin);
+    this.#permits = new Permits(permitsMin, slownessMs);
   }
 
   /** Requests that need other regions have limits of their own, so a slow region never holds up a local one. */
@@ -119,6 +120,7 @@ export class OverloadGate {
       this.#clock,
       this.#timers,
       this.#requestsMax,
+      undefined,
       FAR_PERMITS_MIN,
     );
     this.#forEachRegion.#heldBack = this.#heldBack;

@@ -7,6 +7,8 @@ const PROMPT = { factor: 2, ms: 20 };
 const GAIN = 0.5;
 /** The time of a kind on an idle node follows a rise slowly, because other nodes may be keeping the replicas busy. */
 const IDLE_WEIGHT = { rise: 1 / 64, fall: 1 / 8 };
+/** A request needs about so many turns of the event loop. */
+const TURNS = 4;
 /** Nearly all requests end within this many times the average of their kind. */
 const SPREAD = 1.5;
 /** The weight of each permit of the latest request in an average time. */
@@ -38,16 +40,20 @@ export interface Taken {
  */
 export class Permits {
   readonly #min: number;
+  readonly #slownessMs: () => number;
   #limit: number;
   /** The permits that were taken in this period, and in the one before. */
   #young = 0;
   #old = 0;
   #period = 0;
+  #periodBeganMs = Number.NEGATIVE_INFINITY;
   /** What each kind of request takes on an idle node, and at present. */
   readonly #kinds = new Map<string, { idleMs: number; tookMs: number }>();
   #tookMs = 0;
 
-  constructor(min: number) {
+  /** `slownessMs`: see `SlownessMonitor`. */
+  constructor(min: number, slownessMs: () => number) {
+    this.#slownessMs = slownessMs;
     this.#min = min;
     this.#limit = min;
   }
@@ -66,11 +72,15 @@ export class Permits {
   }
 
   taken(monotonicMs: number): number {
-    const period = Math.floor(monotonicMs / TRAFFIC.gate.holdMs);
-    if (period > this.#period) {
-      this.#old = period === this.#period + 1 ? this.#young : 0;
+    const ageMs = monotonicMs - this.#periodBeganMs;
+    if (ageMs < TRAFFIC.gate.holdMs) return this.#old + this.#young;
+    // On a slow node, an old request is still work.
+    const periods = Math.floor(ageMs / (TRAFFIC.gate.holdMs + TURNS * this.#slownessMs()));
+    if (periods > 0) {
+      this.#old = periods === 1 ? this.#young : 0;
       this.#young = 0;
-      this.#period = period;
+      this.#period += Math.min(periods, 2);
+      this.#periodBeganMs = monotonicMs;
     }
     return this.#old + this.#young;
   }

@@ -2,7 +2,7 @@ import { type Clock, fraction, type Random, type Timer, type Timers } from "@cot
 import { TRAFFIC } from "@coterie/core/internal";
 import { CallLine, type Waiter } from "./call-line.ts";
 
-/** If no call ends for this time, twice as many may begin. Those that run may wait for a silent replica. */
+/** If the node is heard but ends no call for this time, twice as many may begin. It may wait for a silent replica. */
 const DOUBLING_MS = 250;
 
 export interface CallWindowParts {
@@ -28,6 +28,9 @@ export class CallWindow {
   /** Like the congestion window of TCP in its slow start. Infinite for a node that knows no windows. */
   #grown = Number.POSITIVE_INFINITY;
   #grownMs = 0;
+  #session: "none" | "open" | "broken" = "none";
+  /** When the last frame of the node came. */
+  #heardMs = 0;
   /** From 0 to 1, drawn for each call that ends. It rounds the window, and spreads the pauses of many clients. */
   #lot = 0.5;
   #endedMs = Number.NEGATIVE_INFINITY;
@@ -69,13 +72,28 @@ export class CallWindow {
   }
 
   /** To be called when a session has opened. */
-  begin(knowsWindows: boolean): void {
-    this.#grown = knowsWindows ? TRAFFIC.sdk.callsAtFirst : Number.POSITIVE_INFINITY;
+  begin(knowsWindows: boolean, monotonicMs: number): void {
+    const { callsAtFirst, callsAfterBreak } = TRAFFIC.sdk;
+    const calls = this.#session === "broken" ? callsAfterBreak : callsAtFirst;
+    this.#grown = knowsWindows ? calls : Number.POSITIVE_INFINITY;
+    this.#session = "open";
+    this.#endedMs = monotonicMs;
+  }
+
+  /** To be called while there is no session. The node may come back cold, and all its clients with a backlog. */
+  end(): void {
+    if (this.#session === "open") {
+      this.#session = "broken";
+      this.#told = Number.POSITIVE_INFINITY;
+      if (Number.isFinite(this.#grown)) this.#grown = TRAFFIC.sdk.callsAfterBreak;
+    }
+    this.line.dissolve();
   }
 
   /** To be called for each frame of the node. */
   tell(window: number | undefined, monotonicMs: number): void {
     this.#told = window !== undefined && window > 0 ? window : Number.POSITIVE_INFINITY;
+    this.#heardMs = monotonicMs;
     if (this.line.length > 0) this.#serve(monotonicMs);
   }
 
@@ -83,7 +101,7 @@ export class CallWindow {
     this.#endedMs = monotonicMs;
     if (this.isLimited) this.#lot = fraction(this.#parts.random);
     const wasFull = this.line.length > 0 || this.#parts.running() + 1 >= this.#grown;
-    if (wasFull && this.#grown < this.#told) this.#grown++;
+    if (wasFull && this.#session === "open" && this.#grown < this.#told) this.#grown++;
     if (this.line.length === 0) return;
     this.#grownMs = monotonicMs;
     this.#serve(monotonicMs);
@@ -99,11 +117,8 @@ export class CallWindow {
   /** When the window lets the next call begin. Infinite if a running one must end first. */
   #opensAtMs(monotonicMs: number): number {
     const running = this.#parts.running();
-    if (
-      running === 0 &&
-      monotonicMs - this.#endedMs > TRAFFIC.sdk.idleMs &&
-      Number.isFinite(this.#grown)
-    )
+    const isIdle = running === 0 && monotonicMs - this.#endedMs > TRAFFIC.sdk.idleMs;
+    if (isIdle && this.#session === "open" && Number.isFinite(this.#grown))
       this.#grown = TRAFFIC.sdk.callsAtFirst;
     const size = Math.max(
       1,
@@ -130,7 +145,8 @@ export class CallWindow {
     this.#timer = this.#parts.timers.after(delayMs, () => {
       const nowMs = this.#parts.clock.monotonicMs();
       this.#timer = undefined;
-      if (nowMs + 1 >= this.#grownMs + DOUBLING_MS && this.#grown < this.#told) {
+      const isDue = nowMs + 1 >= this.#grownMs + DOUBLING_MS && this.#heardMs > this.#grownMs;
+      if (isDue && this.#grown < this.#told) {
         this.#grown = Math.min(
           2 * this.#grown + 1,
           2 * Math.max(TRAFFIC.sdk.callsAtFirst, this.#parts.running()),

@@ -173,7 +173,7 @@ export class NodeLink {
         this.#relays = theirs.relays === true;
         this.#knowsChoice = theirs.knowsChoice === true;
         this.#knowsWindow = theirs.knowsWindow === true;
-        this.window.begin(this.#knowsWindow);
+        this.window.begin(this.#knowsWindow, this.#clock.monotonicMs());
         const before = this.#hello?.process.startId;
         if (before && theirs.process && !bytesEqual(before, theirs.process.startId))
           this.health.restarted(this.#clock.monotonicMs());
@@ -201,7 +201,7 @@ export class NodeLink {
         if (state === "closed") this.#judge.remove(this.health);
         this.#closeIfRetired();
         onState(this);
-        if (state !== "up") this.window.line.dissolve();
+        if (state !== "up") this.window.end();
       },
       onArrival: (monotonicMs, window) => this.window.tell(window, monotonicMs),
       // In the own region the first attempt is short, so that calls soon go elsewhere. Later, patience costs nothing.

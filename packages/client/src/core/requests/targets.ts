@@ -314,7 +314,8 @@ export class Targets implements Nodes<NodeLink> {
     const untilMs = this.#lastChanceMs(link, deadlineMs);
     const isOver = before?.news === "refused" || monotonicMs >= untilMs;
     if (hasRoom && !isOver) return link;
-    if (this.#failure === "none") this.#obstacle = NO_ROOM;
+    if (link.state !== "up") this.#obstacle = noConnectionTo(link.address, link.whyEnded);
+    else if (this.#failure === "none") this.#obstacle = NO_ROOM;
     if (isOver) return undefined;
     const wake = (news: string): void => {
       this.#line!.news = news;
@@ -329,11 +330,11 @@ export class Targets implements Nodes<NodeLink> {
   #lastChanceMs({ health }: NodeLink, deadlineMs: number): number {
     const { timeoutMs } = this.#request.progress ?? this.#request;
     const neededMs = RESERVE * (health.latency.p95Ms ?? 0) + transferMs(this.valueBytes);
-    return deadlineMs - Math.min(neededMs, timeoutMs / 4);
+    return deadlineMs - Math.min(Math.max(neededMs, timeoutMs / 10), timeoutMs / 4);
   }
 
-  #awaitConnection(address: string, why = "it has not answered yet", monotonicMs: number): number {
-    this.#obstacle = unreachable(`no connection to ${address}: ${why}`);
+  #awaitConnection(address: string, why: string | undefined, monotonicMs: number): number {
+    this.#obstacle = noConnectionTo(address, why);
     return monotonicMs + (this.#request.waitMs ? BACKOFF_MS.max : NODE_WAIT_MS);
   }
 
@@ -396,4 +397,8 @@ export class Targets implements Nodes<NodeLink> {
     const present = link.state === "closed" ? undefined : link.process;
     return present && bytesEqual(process.startId, present.startId) ? [link] : [];
   }
+}
+
+function noConnectionTo(address: string, why = "it has not answered yet"): Unfinished {
+  return unreachable(`no connection to ${address}: ${why}`);
 }

@@ -2,7 +2,7 @@
 // and twice their capacity. Quiet loads go on beside them. docs/internals/benchmarks.md has the goals.
 import { median } from "./report/median.ts";
 import { textTable, thousands } from "./report/text-table.ts";
-import { coresToText } from "./speed/cores.ts";
+import { coresToText, withSlowNodes } from "./speed/cores.ts";
 import type { Outcome } from "./speed/load.ts";
 import {
   CROWD_PUTS,
@@ -35,7 +35,7 @@ await proveWithCrowd(async (run, store) => {
     const alone = { ...work, crowd: 1 };
     // The quiet client's own code must be warm too.
     await quietClient.run({ ...alone, clients: 16, seconds: 2 * run.pace.seconds });
-    const capacity = await capacityOf(run, store, work);
+    const capacity = await withSlowNodes(() => capacityOf(run, store, work));
     const beside = { ...quietKeys, perSecond: QUIET_SHARE * capacity };
 
     /** Resolves to the outcomes of the `QUIET` loads. */
@@ -54,7 +54,12 @@ await proveWithCrowd(async (run, store) => {
     };
     const turns: Record<keyof typeof MULTIPLE, Outcome[]>[] = [];
     while (turns.length < run.pace.turns)
-      turns.push({ calm: await turnAt(MULTIPLE.calm), over: await turnAt(MULTIPLE.over) });
+      turns.push(
+        await withSlowNodes(async () => ({
+          calm: await turnAt(MULTIPLE.calm),
+          over: await turnAt(MULTIPLE.over),
+        })),
+      );
 
     for (const [index, quiet] of QUIET.entries()) {
       const title = `${name}, ${quiet}`;

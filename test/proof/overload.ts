@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { rssBytesOf } from "@coterie/bench/internal";
 import { textTable, thousands } from "./report/text-table.ts";
-import { coresToText } from "./speed/cores.ts";
+import { coresToText, withSlowNodes } from "./speed/cores.ts";
 import { SLOW_MS } from "./speed/load.ts";
 import {
   CROWD_PUTS,
@@ -150,8 +150,12 @@ await proveWithCrowd(async (run, store) => {
     const calls = { name, work, capacity: await capacityOf(run, store, work) };
     all.push(calls);
     rows.push([name, "capacity a second", thousands(calls.capacity), ""]);
-    await play(OVERLOAD, calls);
-    await play(PAUSE, calls);
+    await withSlowNodes(async () => {
+      const slowed = { name, work, capacity: await capacityOf(run, store, work) };
+      rows.push(["", "the same on slowed nodes", thousands(slowed.capacity), ""]);
+      await play(OVERLOAD, slowed);
+      await play(PAUSE, slowed);
+    });
   }
   // Restarts come last, because they leave nodes whose code V8 has not compiled yet.
   for (const calls of all) await play(RESTART, calls);

@@ -1,4 +1,4 @@
-import { spawnSync } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 
 /** The commands through which nodes and clients are started. Both are empty if they share all cores. */
@@ -13,6 +13,28 @@ export function separateCores(): Cores {
   if (second === undefined || spawnSync("taskset", ["--version"]).status !== 0)
     return { nodes: [], clients: [] };
   return { nodes: ["taskset", "-c", `${first}`], clients: ["taskset", "-c", `${second}`] };
+}
+
+/** So many busy processes leave the nodes about two fifths of their core. */
+const RIVALS = 4;
+/** They end by themselves if this process is killed. */
+const RIVAL_SECONDS_MAX = 600;
+
+/**
+ * Makes the nodes slower during the work. A call costs its client about as much CPU as all nodes together, so a core of
+ * clients could not offer more than a whole core of nodes can do.
+ */
+export async function withSlowNodes<T>(work: () => Promise<T>): Promise<T> {
+  const spin = ["timeout", `${RIVAL_SECONDS_MAX}`, "sh", "-c", "while :; do :; done"];
+  const [taskset, ...core] = separateCores().nodes;
+  const rivals = Array.from({ length: taskset === undefined ? 0 : RIVALS }, () =>
+    spawn(taskset!, [...core, ...spin], { stdio: "ignore" }),
+  );
+  const end = (): void => {
+    for (const rival of rivals) rival.kill();
+  };
+  process.once("exit", end);
+  return work().finally(end);
 }
 
 /** A sentence for the output. */

@@ -1,5 +1,6 @@
 // The rows for many clients, for a light load, for cold nodes and for too much load. The nodes of each store share one
 // core, and its clients have another. The release takes no turns.
+import { withSlowNodes } from "./cores.ts";
 import {
   CROWD_PUTS,
   capacityOf,
@@ -71,10 +72,12 @@ export async function goodput(run: Run): Promise<{ lines: []; goodput: Goodput[]
   const curves: Goodput[] = [];
   for (const [name, store, asked] of sides) {
     const work = await prepareCrowd(run, store, asked);
-    const capacity = await capacityOf(run, store, work);
+    const capacity = await withSlowNodes(() => capacityOf(run, store, work));
     const points: Goodput["points"] = [];
     for (const multiple of MULTIPLES) {
-      const offered = await offer(store.load, work, multiple * capacity, seconds);
+      const offered = await withSlowNodes(() =>
+        offer(store.load, work, multiple * capacity, seconds),
+      );
       const { perSecond, course, p50 } = offered;
       const succeeded = mean(course.succeeded.slice(seconds >> 1));
       const inDoubt = course.inDoubt / seconds;

@@ -19,9 +19,13 @@ export class BucketCounts {
     else this.#counts.delete(bucket);
   }
 
-  /** Whether many requests run, and the bucket would have less than half of an equal share with one more. */
-  isLight(bucket: string): boolean {
+  /**
+   * Whether many requests run, and the bucket would have less than half of an equal share with one more. `shared` is
+   * what there is to share, if some of the requests only wait.
+   */
+  isLight(bucket: string, shared: number = this.#total): boolean {
     if (this.#total < CROWDED_FROM) return false;
-    return this.of(bucket) + 1 < this.#total / this.#counts.size / 2;
+    const among = Math.min(this.#total, Math.max(CROWDED_FROM, shared));
+    return this.of(bucket) + 1 < among / this.#counts.size / 2;
   }
 }

@@ -23,7 +23,7 @@ export const TRAFFIC = {
     idleMs: 1_000,
     /** The longest pause between two calls, under a window below 1. */
     pauseMsMax: 10_000,
-    /** A line that sheds refuses the calls that have waited for this long. */
+    /** A line that sheds refuses the calls that have waited for this long, or for a quarter of their timeout. */
     freshMs: 500,
     /** A line sheds until it has refused nothing for this time. */
     calmMs: 2_000,

@@ -15,6 +15,7 @@ export class Alarm {
   #atMs = Number.POSITIVE_INFINITY;
   /** The timer has fired, and the frames of this turn are read first. */
   #isWaiting = false;
+  #firedForMs = 0;
 
   /** `onAlarm` is told how late the timer has fired. If it is very late, this process stood still. */
   constructor(
@@ -34,6 +35,11 @@ export class Alarm {
     this.#atMs = atMs;
     const delayMs = Math.max(0, atMs - this.#clock.monotonicMs());
     this.#timer = this.#timers.after(delayMs, this.#fire);
+  }
+
+  /** By how much `onAlarm` is overdue. Other work may run before it, and must not trust the clock either. */
+  lateMs(monotonicMs: number): number {
+    return monotonicMs - (this.#isWaiting ? this.#firedForMs : this.#atMs);
   }
 
   cancel(): void {
@@ -56,6 +62,7 @@ export class Alarm {
       return;
     }
     this.#isWaiting = true;
+    this.#firedForMs = atMs;
     this.#timers.endOfTurn(() => {
       if (!this.#isWaiting) return;
       this.#isWaiting = false;

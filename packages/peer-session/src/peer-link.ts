@@ -225,7 +225,8 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
   /** Whether a call would be refused at once, because the link is closed or the peer is known not to answer. */
   get refusesCalls(): boolean {
     if (this.#state === "closed") return true;
-    return this.#circuit?.refuses(this.#options.clock.monotonicMs()) ?? false;
+    const monotonicMs = this.#options.clock.monotonicMs();
+    return this.#circuitAt(monotonicMs)?.refuses(monotonicMs) ?? false;
   }
 
   /**
@@ -271,7 +272,7 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
     const isRefused =
       isLongPoll || isTransfer
         ? this.refusesCalls && !(isTransfer && this.#state === "up")
-        : !urgent && this.#circuit?.tryCall(monotonicMs) === false;
+        : !urgent && this.#circuitAt(monotonicMs)?.tryCall(monotonicMs) === false;
     if (isRefused) {
       return Promise.resolve({ type: "notSent", reason: this.#whyRefused() });
     }
@@ -464,6 +465,13 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
       this.#send(requests.slice(0, half), monotonicMs);
       this.#send(requests.slice(half), monotonicMs);
     }
+  }
+
+  /** After this process has stood still, calls may come before the alarm that notices it. */
+  #circuitAt(monotonicMs: number): Circuit | undefined {
+    if (this.#alarm.lateMs(monotonicMs) > this.#limits.heartbeatMs)
+      this.#circuit?.forgive(monotonicMs);
+    return this.#circuit;
   }
 
   readonly #onAlarm = (monotonicMs: number, lateMs: number): void => {

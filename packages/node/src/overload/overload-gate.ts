@@ -11,7 +11,7 @@ import { Permits } from "./permits.ts";
 import { SPELL_PAUSE_MS, Spell } from "./spell.ts";
 
 /** A request that has waited is begun only if this many times the usual time of a request is left. */
-const RESERVE = 3;
+const RESERVE = 2;
 /** Requests for other regions spend most of their time on the way, so many more of them run at once. */
 const FAR_PERMITS_MIN = 8 * TRAFFIC.gate.permitsMin;
 /** A request that joins the next batch of its key costs this share of a permit. */
@@ -239,7 +239,8 @@ export class OverloadGate {
   #beginWaiting(monotonicMs: number): void {
     while (this.#queue.length > 0 && this.#permits.hasRoom(monotonicMs)) {
       const next = this.#queue.shift()!;
-      const isTooLate = next.deadlineMs - monotonicMs < RESERVE * this.#permits.tookMsOf(next.kind);
+      const isTooLate =
+        next.deadlineMs - monotonicMs < RESERVE * this.#permits.tookMsOf(next.kind, monotonicMs);
       if (next.untilMs <= monotonicMs || isTooLate) next.refuse();
       else next.begin(monotonicMs);
     }

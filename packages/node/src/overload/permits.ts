@@ -14,7 +14,7 @@ const SPREAD = 1.5;
 /** The weight of each permit of the latest request in an average time. */
 const NEWEST = 1 / 16;
 /** To pass over this many rows, or to carry this many bytes, costs about as much as one small request. */
-const PERMIT = { rows: 32, bytes: 16 * 1024 };
+const PERMIT = { rows: 32, bytes: 8 * 1024 };
 
 /** The permits of a request that passes over these rows, tombstones too, and carries these bytes. */
 export function permitsFor(rows: number, bytes: number): number {
@@ -48,7 +48,7 @@ export class Permits {
   #period = 0;
   #periodBeganMs = Number.NEGATIVE_INFINITY;
   /** What each kind of request takes on an idle node, and at present. */
-  readonly #kinds = new Map<string, { idleMs: number; tookMs: number }>();
+  readonly #kinds = new Map<string, { idleMs: number; tookMs: number; endedMs: number }>();
   #tookMs = 0;
 
   /** `slownessMs`: see `SlownessMonitor`. */
@@ -67,8 +67,11 @@ export class Permits {
     return this.#tookMs;
   }
 
-  tookMsOf(kind: string): number {
-    return this.#kinds.get(kind)?.tookMs ?? this.#tookMs;
+  /** The same for one kind. It fades while none of that kind ends, or the kind could be refused for good. */
+  tookMsOf(kind: string, monotonicMs: number): number {
+    const ofKind = this.#kinds.get(kind);
+    if (ofKind === undefined) return this.#tookMs;
+    return ofKind.tookMs / Math.max(1, (monotonicMs - ofKind.endedMs) / TRAFFIC.gate.holdMs);
   }
 
   taken(monotonicMs: number): number {
@@ -99,7 +102,7 @@ export class Permits {
     { kind, timeoutMs }: { readonly kind: string; readonly timeoutMs: number },
     monotonicMs: number,
   ): boolean {
-    return timeoutMs > SPREAD * this.tookMsOf(kind) || this.#isIdle(monotonicMs);
+    return timeoutMs > SPREAD * this.tookMsOf(kind, monotonicMs) || this.#isIdle(monotonicMs);
   }
 
   #isIdle(monotonicMs: number): boolean {
@@ -127,11 +130,14 @@ export class Permits {
   ): void {
     const tookMs = monotonicMs - beganMs;
     const heldMs = Math.min(tookMs, TRAFFIC.gate.holdMs);
-    if (!this.#kinds.has(kind)) this.#kinds.set(kind, { idleMs: 0, tookMs: heldMs });
+    if (!this.#kinds.has(kind))
+      this.#kinds.set(kind, { idleMs: 0, tookMs: heldMs, endedMs: monotonicMs });
     const ofKind = this.#kinds.get(kind)!;
     const newest = Math.min(1 / 2, NEWEST * permits);
     this.#tookMs += newest * (heldMs - this.#tookMs);
-    ofKind.tookMs += newest * (heldMs - ofKind.tookMs);
+    const beforeMs = this.tookMsOf(kind, monotonicMs);
+    ofKind.tookMs = beforeMs + newest * (heldMs - beforeMs);
+    ofKind.endedMs = monotonicMs;
     if (wasIdle) ofKind.idleMs ||= heldMs;
     const { idleMs } = ofKind;
     const weight = tookMs > idleMs ? IDLE_WEIGHT.rise : IDLE_WEIGHT.fall;

@@ -9,6 +9,8 @@ export interface PreparedCall extends CrowdCall {
 }
 
 const KEYS = 2_000;
+/** So many that a client rarely has two puts of one key, of which it would send only the later one. */
+const PLAIN_KEYS = 50_000;
 /** Fewer keys, so that they are cheap to fill, and large values need little memory. */
 const FEW_KEYS = 200;
 const QUERY_MATCHES = 10;
@@ -25,7 +27,7 @@ const entries = <T>(value: (i: number) => T) =>
 
 const put: PreparedCall = {
   isWrite: true,
-  make: (store, random) => lww(store, "plain").put(`${below(random, KEYS)}`, 1),
+  make: (store, random) => lww(store, "plain").put(`${below(random, PLAIN_KEYS)}`, 1),
 };
 
 const get: PreparedCall = {

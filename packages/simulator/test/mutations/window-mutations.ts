@@ -28,6 +28,11 @@ export const WINDOW_MUTATIONS: readonly Mutation[] = [
     edit(TARGETS, "<= halfAgeMs", "<= Infinity"),
   ),
   mutationShownBy(
+    load("all nodes pause"),
+    "windows: a node that has stood still opens its circuits",
+    edit("peer-session/peer-link.js", "this.#alarm.lateMs(monotonicMs)", "0"),
+  ),
+  mutationShownBy(
     load("a frozen node"),
     "windows: no node is late while calls take long",
     edit("peer-session/peer-health.js", "callMs - FLOOR_MS", "100 * callMs"),

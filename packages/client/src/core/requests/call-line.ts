@@ -76,7 +76,8 @@ export class CallLine {
       this.#trend = { length: this.#length, atMs: monotonicMs, isGrowing: this.#length > length };
     const newest = this.#newest();
     const isShedding = this.#isShedding(monotonicMs);
-    const isStale = ({ sinceMs }: Waiter): boolean => monotonicMs - sinceMs > TRAFFIC.sdk.freshMs;
+    const isStale = ({ sinceMs, timeoutMs }: Waiter): boolean =>
+      monotonicMs - sinceMs > Math.min(TRAFFIC.sdk.freshMs, timeoutMs / 4);
     // Without fresh calls, the old ones take room from nobody.
     while (isShedding && !isStale(newest) && isStale(this.#oldest())) {
       if (this.#oldest().timeoutMs > this.#shedding.timeoutMs) break;

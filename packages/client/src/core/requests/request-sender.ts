@@ -152,7 +152,11 @@ export class RequestSender {
     const { signal } = request;
     const isFar = request.route.reach === "far";
     const { bucket = "" } = request.route;
-    const near = this.#buckets.isLight(bucket) ? this.#light : this.#near;
+    // Calls that overtake must leave room for those in the lines.
+    const isLight =
+      this.#buckets.isLight(bucket) &&
+      this.#buckets.isLight(bucket, this.#options.view.links.judge.openCalls);
+    const near = isLight ? this.#light : this.#near;
     const shared = isFar || this.#options.view.locality.isFailingOver ? this.#far : near;
     shared.hedges.earn();
     shared.retries.earn();

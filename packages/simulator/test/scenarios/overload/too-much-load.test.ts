@@ -116,6 +116,9 @@ it.each([false, true])(
 );
 
 it("no call fails when all nodes pause for two seconds under the usual load", async () => {
-  await begin();
+  const events = new Set<string>();
+  await begin({ onEvent: (_, { type }) => events.add(type) });
+  events.clear();
   expect((await run.pause()).failures).toEqual({});
+  expect(events).not.toContain("circuit");
 });

@@ -101,7 +101,7 @@ const PAUSE: Part = {
 const RESTART: Part = {
   title: "all nodes are killed and started at 60 %",
   multiple: 0.6,
-  seconds: isQuick ? 8 : 45,
+  seconds: isQuick ? 8 : 60,
   fault: (store) => Promise.all(store.pids().map((_, node) => store.restart(node, "SIGKILL", 0))),
   judge: (offered) => {
     const back = backAfter(offered);
@@ -118,9 +118,14 @@ await proveWithCrowd(async (run, store) => {
     const title = `${name}, ${part.title}`;
     console.error(title);
     const before = accusationsOf(store);
-    const [offered] = await Promise.all([
+    const timeFault = async (): Promise<number> => {
+      const beganMs = performance.now();
+      await part.fault?.(store);
+      return (performance.now() - beganMs) / 1_000;
+    };
+    const [offered, faultSeconds] = await Promise.all([
       offer(store.load, work, part.multiple * capacity, part.seconds),
-      sleep(FAULT_SECOND * 1_000).then(() => part.fault?.(store)),
+      sleep(FAULT_SECOND * 1_000).then(timeFault),
     ]);
     const { course, firstError, perSecond, loadCores } = offered;
     const figures: Figure[] = [
@@ -135,6 +140,7 @@ await proveWithCrowd(async (run, store) => {
     }
     const details = [
       `successes in each second: ${course.succeeded.join(" ")}`,
+      part.fault && `the nodes served again after ${faultSeconds.toFixed(1)} s`,
       firstError && `the first error: ${firstError}`,
       course.firstInDoubt && `the first write in doubt: ${course.firstInDoubt}`,
       whyClientsLimit(offered),

@@ -15,8 +15,8 @@ export function separateCores(): Cores {
   return { nodes: ["taskset", "-c", `${first}`], clients: ["taskset", "-c", `${second}`] };
 }
 
-/** So many busy processes leave the nodes about two fifths of their core. */
-const RIVALS = 4;
+/** So many busy processes leave the nodes about half of their core. */
+const RIVALS = 3;
 /** They end by themselves if this process is killed. */
 const RIVAL_SECONDS_MAX = 600;
 
@@ -27,8 +27,9 @@ const RIVAL_SECONDS_MAX = 600;
 export async function withSlowNodes<T>(work: () => Promise<T>): Promise<T> {
   const spin = ["timeout", `${RIVAL_SECONDS_MAX}`, "sh", "-c", "while :; do :; done"];
   const [taskset, ...core] = separateCores().nodes;
+  // Linux may share a core by session, and each node has one of its own.
   const rivals = Array.from({ length: taskset === undefined ? 0 : RIVALS }, () =>
-    spawn(taskset!, [...core, ...spin], { stdio: "ignore" }),
+    spawn(taskset!, [...core, ...spin], { stdio: "ignore", detached: true }),
   );
   const end = (): void => {
     for (const rival of rivals) rival.kill();

@@ -4,7 +4,6 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { rssBytesOf } from "@coterie/bench/internal";
 import { textTable, thousands } from "./report/text-table.ts";
 import { coresToText, withSlowNodes } from "./speed/cores.ts";
-import { SLOW_MS } from "./speed/load.ts";
 import {
   CROWD_PUTS,
   calmFrom,
@@ -46,7 +45,8 @@ const FAULT_SECOND = isQuick ? 1 : 2;
 const SPAN = isQuick ? 1 : 5;
 const UNJUDGED_SECONDS = 2;
 const PAUSE_MS = 2_000;
-const GOAL = { share: 0.85, inDoubt: 0.001, mebibytes: 512 };
+/** Three nodes on half a core have a median of some hundred milliseconds even at their capacity. */
+const GOAL = { share: 0.85, inDoubt: 0.001, medianMs: 1_500, mebibytes: 512 };
 /** What a node logs when it takes another one for bad. */
 const ACCUSATION =
   /"level":40,.*(the state of a member changed|the circuit to a member|avoids a member)/g;
@@ -72,7 +72,7 @@ const OVERLOAD: Part = {
         `< ${percent(GOAL.inDoubt)}`,
         inDoubt < GOAL.inDoubt,
       ],
-      ["median of a success, ms", thousands(p50), `≤ ${SLOW_MS}`, p50 <= SLOW_MS],
+      ["median of a success, ms", thousands(p50), `≤ ${GOAL.medianMs}`, p50 <= GOAL.medianMs],
       [
         "MiB of the largest node",
         thousands(mebibytes),

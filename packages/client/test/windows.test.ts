@@ -152,3 +152,13 @@ test("while the line grows the newest call goes first, and a short overload fail
   const quick = (result as number[]).slice(800).filter((tookMs) => tookMs < 3 * CALL_MS);
   expect(quick.length).toBeGreaterThan(150);
 });
+
+test("a quiet bucket passes the line of a client that has only a few calls", async () => {
+  await begin(0.2);
+  const quiet = cluster.store.bucket("settings");
+  await cluster.outcome(quiet.put("k", 1, "unseen"));
+  const busy = Promise.all(times(12, put));
+  await cluster.time.run(5);
+  expect((await cluster.outcome(quiet.put("k", 2, "unseen"))).tookMs).toBeLessThan(1.5 * CALL_MS);
+  await cluster.outcome(busy);
+});

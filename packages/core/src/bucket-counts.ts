@@ -19,13 +19,17 @@ export class BucketCounts {
     else this.#counts.delete(bucket);
   }
 
+  /** Whether many requests run, and the bucket is minor among them. */
+  isLight(bucket: string): boolean {
+    return this.#total >= CROWDED_FROM && this.isMinor(bucket, this.#total);
+  }
+
   /**
-   * Whether many requests run, and the bucket would have less than half of an equal share with one more. `shared` is
-   * what there is to share, if some of the requests only wait.
+   * Whether the bucket would have less than half of an equal share with one more request. `running` of the requests
+   * run, and the others only wait.
    */
-  isLight(bucket: string, shared: number = this.#total): boolean {
-    if (this.#total < CROWDED_FROM) return false;
-    const among = Math.min(this.#total, Math.max(CROWDED_FROM, shared));
-    return this.of(bucket) + 1 < among / this.#counts.size / 2;
+  isMinor(bucket: string, running: number): boolean {
+    const shared = Math.min(this.#total, Math.max(CROWDED_FROM, running));
+    return this.of(bucket) + 1 < shared / this.#counts.size / 2;
   }
 }

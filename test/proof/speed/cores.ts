@@ -32,6 +32,7 @@ export async function withSlowNodes<T>(work: () => Promise<T>): Promise<T> {
     spawn(taskset!, [...core, ...spin], { stdio: "ignore", detached: true }),
   );
   const end = (): void => {
+    process.off("exit", end);
     for (const rival of rivals) rival.kill();
   };
   process.once("exit", end);

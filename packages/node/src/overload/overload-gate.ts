@@ -95,6 +95,8 @@ export class OverloadGate {
   #look: { readonly timer: Timer; readonly dueMs: number } | undefined;
   /** When the last request came. */
   #lastMs = Number.NEGATIVE_INFINITY;
+  /** The same for a bucket that runs much less than the others. */
+  #lightMs = Number.NEGATIVE_INFINITY;
   /** Requests have to wait. */
   readonly #waits = new Spell();
   readonly #atCapacity = new Spell(AT_CAPACITY_MS.lingers);
@@ -185,6 +187,7 @@ export class OverloadGate {
     const permits = this.#permits.capped(cost.permits) * (joinsBatch ? BATCHED_PERMITS : 1);
     this.#count(cost, 1);
     this.#lastMs = monotonicMs;
+    if (isLight) this.#lightMs = monotonicMs;
     const hasRoom = this.#queue.length === 0 && this.#permits.hasRoom(monotonicMs);
     if (hasRoom || isLight || cost.isForwarded) return this.#run(cost, permits, work, monotonicMs);
     return new Promise((resolve) => {
@@ -221,7 +224,12 @@ export class OverloadGate {
       this.#permits.giveBack(taken, monotonicMs);
       // A quick failure was no work. A slow one has probably run out of time.
       if (isDone || monotonicMs - beganMs > this.#permits.tookMs)
-        this.#permits.learn(taken, cost, this.#queue.length > 0, monotonicMs);
+        this.#permits.learn(
+          taken,
+          cost,
+          { isWanted: this.#queue.length > 0, isShared: monotonicMs - this.#lightMs < QUIET_MS },
+          monotonicMs,
+        );
       if (this.#queue.length > 0) this.#beginWaiting(monotonicMs);
     };
     return rejectOnThrow(work).then(

@@ -3,6 +3,8 @@ import { transferMs } from "@coterie/peer-session/internal";
 
 /** A request is prompt within this many times what its kind takes on an idle node, plus these milliseconds. */
 const PROMPT = { factor: 2, ms: 20 };
+/** Beside a quiet bucket, the factor is lower. That bucket waits behind whatever runs. */
+const SHARED_FACTOR = 1.1;
 /** Each permit of a request that ends moves the limit by this much. So the limit can grow by half in a round trip. */
 const GAIN = 0.5;
 /** The time of a kind on an idle node follows a rise slowly, because other nodes may be keeping the replicas busy. */
@@ -125,7 +127,7 @@ export class Permits {
   learn(
     { permits, beganMs, wasIdle }: Taken,
     { kind, bytes }: { readonly kind: string; readonly bytes: number },
-    isWanted: boolean,
+    { isWanted, isShared }: { readonly isWanted: boolean; readonly isShared: boolean },
     monotonicMs: number,
   ): void {
     const tookMs = monotonicMs - beganMs;
@@ -142,7 +144,8 @@ export class Permits {
     const { idleMs } = ofKind;
     const weight = tookMs > idleMs ? IDLE_WEIGHT.rise : IDLE_WEIGHT.fall;
     if (wasIdle) ofKind.idleMs += weight * (heldMs - idleMs);
-    const isPrompt = tookMs < PROMPT.factor * idleMs + PROMPT.ms + transferMs(bytes) / 8;
+    const factor = isShared ? SHARED_FACTOR : PROMPT.factor;
+    const isPrompt = tookMs < factor * idleMs + PROMPT.ms + transferMs(bytes) / 8;
     if (!isPrompt) this.#limit = Math.max(this.#min, this.#limit - GAIN * permits);
     else if (isWanted) this.#limit += GAIN * permits;
   }

@@ -15,7 +15,7 @@ export const WINDOW_MUTATIONS: readonly Mutation[] = [
     load("a lock is renewed"),
     "windows: the renewal of a lock waits like any call",
     edit(TARGETS, "keepsLock || ", ""),
-    edit("core/bucket-counts.js", "this.#total < CROWDED_FROM", "true"),
+    edit("core/bucket-counts.js", "this.of(bucket) + 1 <", "Infinity <"),
   ),
   mutationShownBy(
     load("ignores its window"),

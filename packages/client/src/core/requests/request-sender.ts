@@ -152,11 +152,7 @@ export class RequestSender {
     const { signal } = request;
     const isFar = request.route.reach === "far";
     const { bucket = "" } = request.route;
-    // Calls that overtake must leave room for those in the lines.
-    const isLight =
-      this.#buckets.isLight(bucket) &&
-      this.#buckets.isLight(bucket, this.#options.view.links.judge.openCalls);
-    const near = isLight ? this.#light : this.#near;
+    const near = this.#overtakes(bucket) ? this.#light : this.#near;
     const shared = isFar || this.#options.view.locality.isFailingOver ? this.#far : near;
     shared.hedges.earn();
     shared.retries.earn();
@@ -180,6 +176,15 @@ export class RequestSender {
     if (isLongPoll) this.#longPolls++;
     else if (isFar) this.#farCalls++;
     call.advance();
+  }
+
+  /** Also in a client of a crowd, which has few calls. Those that overtake must leave room for the lines. */
+  #overtakes(bucket: string): boolean {
+    const buckets = this.#buckets;
+    if (!buckets.isMinor(bucket, Number.POSITIVE_INFINITY)) return false;
+    const { judge, usable } = this.#options.view.links;
+    const isBusy = buckets.isLight(bucket) || usable.some(({ window }) => window.isLimited);
+    return isBusy && buckets.isMinor(bucket, judge.openCalls);
   }
 
   /** Returns how many batched calls the key has now. */

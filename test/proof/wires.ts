@@ -24,6 +24,7 @@ await enterOwnNetwork();
 async function measure(name: string): Promise<Result> {
   const wires = await Wires.start(HOSTS);
   try {
+    await CASES[name]!.layOut?.(wires);
     return await CASES[name]!.measure({ wires, cluster: await wires.startCluster(NODES) });
   } catch (error) {
     console.error(error);

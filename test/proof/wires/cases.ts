@@ -29,6 +29,8 @@ export interface Result {
 interface Case {
   /** What the figure is. */
   readonly title: string;
+  /** Sets up links before the nodes start. */
+  layOut?(wires: Setup["wires"]): Promise<unknown>;
   measure(setup: Setup): Promise<Result>;
 }
 
@@ -113,10 +115,11 @@ export const CASES: Readonly<Record<string, Case>> = {
 
   "far-node": {
     title: "nodes that avoid a far one (120 ms), 25 s after it stalled for 1 s",
+    // A way that grows longer later counts as a fault for a minute or two.
+    layOut: (wires) => wires.link(["n3"], ["n1", "n2", "client"], { roundTripMs: 120 }),
     async measure(setup) {
-      const { wires, cluster } = setup;
+      const { cluster } = setup;
       await fill(setup, 1);
-      await wires.link(["n3"], ["n1", "n2", "client"], { roundTripMs: 120 });
       const stall = async (): Promise<[soon: string[], later: string[]]> => {
         await sleep(8_000);
         cluster.process("n3").signal("SIGSTOP");

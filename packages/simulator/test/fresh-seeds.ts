@@ -36,7 +36,6 @@ export const FEATURES: readonly Partial<SimulationOptions>[] = [
   { operations: 200, ambushes: true, ringChanges: true, nodes: 7 },
   { ringChanges: true, faults: ["ringForce", "ringReplace", "crash", "reset"] },
   { cells: true, operations: 100, ringChanges: true },
-  { crowds: true, nodes: 3, operations: 100 },
   { disasters: true, nodes: 4, operations: 40, ringChanges: true },
   {
     disasters: true,

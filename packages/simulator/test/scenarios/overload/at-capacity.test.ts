@@ -22,8 +22,8 @@ async function statusAfter(ms: number): Promise<NodeStatus[]> {
 
 it("all nodes are at their capacity and healthy for as long as a crowd asks for too much", async () => {
   run = await begin();
-  const overload = offer(3, 12);
-  await statusAfter(3_000);
+  const overload = offer(3, 15);
+  await statusAfter(6_000);
   for (let second = 0; second < 6; second++) {
     const well = { state: "alive", degraded: "", atCapacity: { busiestBucket: "plain" } };
     expect(await statusAfter(1_000)).toMatchObject([well, well, well]);

@@ -72,6 +72,8 @@ export class Targets implements Nodes<NodeLink> {
   #notBeforeMs = 0;
   /** How the last attempt has failed. A retry is free if that has cost the nodes little. */
   #failure: "none" | "costly" | "free" | "overloaded" = "none";
+  /** The end of the pause for which the last overloaded node has asked. */
+  #roomAtMs = 0;
   #isExhausted = false;
   /** What the request waits for, if it is a connection or room. */
   #obstacle: Unfinished | undefined;
@@ -188,6 +190,7 @@ export class Targets implements Nodes<NodeLink> {
   ): void {
     const { view, failFast } = this.#shared;
     this.#failure = verdict.code === "OVERLOADED" ? "overloaded" : wasSent ? "costly" : "free";
+    if (verdict.code === "OVERLOADED") this.#roomAtMs = monotonicMs + verdict.waitMs;
     // The first repeat of an increment goes to a node that was tried, also with `failFast`.
     if (this.#request.policy === POLICY.sameProcess && verdict.doubt && !attempt.isRepeat)
       this.#tried = [];
@@ -255,7 +258,12 @@ export class Targets implements Nodes<NodeLink> {
     monotonicMs: number,
   ): NodeLink | number | undefined {
     const others = this.#ranked.filter((link) => !open.some(({ node }) => node === link));
-    if (purpose !== "hedge") return others.find(({ isPrompt }) => isPrompt);
+    if (purpose !== "hedge") {
+      const prompt = others.find(({ isPrompt }) => isPrompt);
+      // The nodes that were not tried may be late. A retry after an overload is free, so only this pause limits it.
+      const mustWait = monotonicMs < this.#roomAtMs && this.#tried.includes(prompt!);
+      return mustWait ? this.#roomAtMs : prompt;
+    }
     // A hedge to a node that is busy or silent too would only add to its backlog.
     const spare = others.filter((link) => !this.#tried.includes(link) && !link.window.isLimited);
     const halfAgeMs = (monotonicMs - open[0]!.sentMs) / 2;

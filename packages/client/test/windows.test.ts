@@ -155,7 +155,7 @@ test("while the line grows the newest call goes first, and a short overload fail
 
 test("a quiet bucket passes the line of a client that has only a few calls", async () => {
   await begin(0.2);
-  const quiet = cluster.store.bucket("settings");
+  const quiet = cluster.store.bucket("quick");
   await cluster.outcome(quiet.put("k", 1, "unseen"));
   const busy = Promise.all(times(12, put));
   await cluster.time.run(5);

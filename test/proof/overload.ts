@@ -45,8 +45,7 @@ const FAULT_SECOND = isQuick ? 1 : 2;
 const SPAN = isQuick ? 1 : 5;
 const UNJUDGED_SECONDS = 2;
 const PAUSE_MS = 2_000;
-/** Three nodes on half a core have a median of some hundred milliseconds even at their capacity. */
-const GOAL = { share: 0.85, inDoubt: 0.001, medianMs: 1_500, mebibytes: 512 };
+const GOAL = { share: 0.85, inDoubt: 0.001, medianMs: 500, mebibytes: 512 };
 /** What a node logs when it takes another one for bad. */
 const ACCUSATION =
   /"level":40,.*(the state of a member changed|the circuit to a member|avoids a member)/g;

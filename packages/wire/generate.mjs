@@ -31,6 +31,11 @@ const SCALARS = {
   [ScalarType.INT32]: whole("int32"),
   [ScalarType.FIXED32]: { ...whole("fixed32"), wireType: WireType.Bit32 },
   [ScalarType.BOOL]: { ...whole("bool"), zero: "false", isSet: (v) => `${v} !== false` },
+  [ScalarType.FLOAT]: {
+    ...whole("float"),
+    wireType: WireType.Bit32,
+    isSet: (v) => `!Object.is(${v}, 0)`,
+  },
   [ScalarType.DOUBLE]: {
     ...whole("double"),
     wireType: WireType.Bit64,

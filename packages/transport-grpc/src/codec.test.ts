@@ -35,6 +35,7 @@ const SCALARS: Partial<Record<ScalarType, fc.Arbitrary<unknown>>> = {
   [ScalarType.INT32]: fc.integer(),
   [ScalarType.BOOL]: fc.boolean(),
   [ScalarType.DOUBLE]: fc.oneof(fc.constantFrom(0, -0), fc.double()),
+  [ScalarType.FLOAT]: fc.oneof(fc.constantFrom(0, -0), fc.float()),
   [ScalarType.STRING]: fc.string({ unit: "grapheme", maxLength: 40 }),
   [ScalarType.BYTES]: fc.oneof(fc.uint8Array(), fc.uint8Array({ minLength: 120, maxLength: 140 })),
 };

@@ -17,8 +17,10 @@ export const TRAFFIC = {
     quietReserve: 1.25,
     /** The calls that a client may begin at a node before it hears from there. */
     callsAtFirst: 64,
-    /** The same after its session has broken. */
+    /** The same after its session has broken, or while the node stands still. */
     callsAfterBreak: 8,
+    /** A node stands still if it has calls and sends nothing for this time, plus a round trip. */
+    stallMs: 200,
     /** After this time without calls at a node, a client begins as at first. */
     idleMs: 1_000,
     /** The longest pause between two calls, under a window below 1. */
@@ -65,11 +67,13 @@ export const TRAFFIC = {
     bytesMax: 128 * MIB,
     /** The share of these two limits that one key may take. */
     keyShare: 0.5,
-    /** The least number of permits. With fewer, frames and commits get too small to be efficient. */
+    /** The usual least number of permits. With fewer, frames and commits get too small to be efficient. */
     permitsMin: 64,
+    /** While requests take longer than this, a node has fewer permits, down to a quarter of that number. */
+    slowMs: 200,
     /** A request keeps its permits for this time, up to twice as long, and longer on a slow node. */
     holdMs: 500,
-    /** The share of a request's remaining time that it may wait for permits. */
+    /** A request may wait for permits for this share of the time that its work does not need. */
     waitShare: 0.5,
     /** The windows aim at a queue of this share of the permits, so that the node never runs dry. */
     queueShare: 0.25,
@@ -119,6 +123,7 @@ export function trafficRelations({
       sdk.silenceMs < session.silenceMs,
     "A silent node is given up while a call has time for another one.":
       sdk.silenceMs <= sdk.timeoutMs / 2,
+    "A node runs fewer requests before they outlast their permits.": 2 * gate.slowMs <= gate.holdMs,
     "The first calls of one client find permits.": sdk.callsAtFirst <= gate.permitsMin,
     "A client hears of a new window before it counts as idle.": session.heartbeatMs < sdk.idleMs,
     "A node remembers a client for longer than that client pauses.":

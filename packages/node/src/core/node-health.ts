@@ -44,7 +44,7 @@ export function buildNodeHealth(
     onReadFault: (detail) => onEvent({ type: "fault", doing: "reading from the disk", detail }),
   });
   const slownessMs = (): number => slowness.slownessMs;
-  const gate = new OverloadGate(clock, timers, limits.requestsMax, slownessMs);
+  const gate = new OverloadGate(clock, timers, limits.requestsMax, slowness);
   const isQuiet = (): boolean => gate.isQuiet;
   const troubles = () => ({
     disk: disk.trouble,

@@ -24,7 +24,10 @@ export interface ForwardingParts extends AskInEpochParts {
   readonly self: NodeId;
   readonly clock: Clock;
   readonly timers: Timers;
-  readonly peers: Pick<Peers, "call" | "lateness" | "canPass" | "longestRoundTripMs">;
+  readonly peers: Pick<
+    Peers,
+    "call" | "lateness" | "canPass" | "longestRoundTripMs" | "averageLatencyMs"
+  >;
   readonly cluster: Pick<Cluster, "ring">;
 }
 
@@ -71,6 +74,8 @@ type Reply<Kind extends RequestKind> = AnswerOf<Kind> | Failure | "lost" | "notS
 const FAR_PATIENCE_MS = 500;
 /** It also gets round trips: one to the coordinator, and two for a linearizable round. */
 const FAR_TRIPS = 3;
+/** An attempt at a busy node gets the time of so many of its calls. A shorter share would end in doubt. */
+const BUSY_CALLS = 8;
 const LOOK_MS = 100;
 const TOO_SLOW = { type: "lost", reason: "no reply within its share of the time" } as const;
 
@@ -108,7 +113,9 @@ export async function askCoordinators<Kind extends RequestKind>(
   while (nodes.length > 0) {
     const node = nodes[0]!;
     const leftMs = target.deadlineMs - clock.monotonicMs();
-    const leastMs = goesFar(node) ? leastPatienceMs(leftMs, peers.longestRoundTripMs) : 0;
+    const leastMs = goesFar(node)
+      ? leastPatienceMs(leftMs, peers.longestRoundTripMs)
+      : Math.min(leftMs, node === self ? 0 : BUSY_CALLS * peers.averageLatencyMs(node));
     // Each node gets a share of the remaining time, so that one that hangs leaves time for the next.
     const shareMs = Math.max(leastMs, leftMs / (nodes.length + reservedShare));
     // A second copy of a large value would burden links that may only be full. So its node gets the time of all.

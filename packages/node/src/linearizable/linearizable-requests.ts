@@ -192,6 +192,8 @@ export class LinearizableRequests {
       // Of two attempts that name one version, at most one is carried out. Without a version, no second one is.
       writeMovesAfterMs: "ifVersion" in request && request.ifVersion ? 0 : Number.POSITIVE_INFINITY,
       after: (code, rest) => {
+        // A second coordinator of the key would add work, and be in the way of the first.
+        if (code === Error_Code.OVERLOADED) return [];
         if (code !== Error_Code.NOT_PRIMARY) return MEANINGS[code] === "final" ? undefined : rest;
         // Under the newer ring, others may have to coordinate.
         return routings++ < ROUTINGS_MAX ? coordinatorsOf(this.#parts, key) : [];

@@ -7,10 +7,10 @@ import { type Failure, failure, isFailure } from "../wire/failure.ts";
 import { ClientWindow } from "./client-window.ts";
 import { FairQueue, type Origin, type Queued } from "./fair-queue.ts";
 import { KEY_SLOTS } from "./key-slot.ts";
-import { Permits } from "./permits.ts";
+import { Permits, type Slowness } from "./permits.ts";
 import { SPELL_PAUSE_MS, Spell } from "./spell.ts";
 
-/** A request that has waited is begun only if this many times the usual time of a request is left. */
+/** A busy node begins a request only if this many times the present time of its kind is left. */
 const RESERVE = 2;
 /** Requests for other regions spend most of their time on the way, so many more of them run at once. */
 const FAR_PERMITS_MIN = 8 * TRAFFIC.gate.permitsMin;
@@ -69,10 +69,10 @@ interface Waiting extends Queued {
 export type HeldBack = Record<"delayed" | "refused", number>;
 
 /**
- * Admits the requests of clients. A request that has begun is finished, so the gate begins only as many as keep the
- * node busy (`Permits`). The others wait (`FairQueue`), and clients are told to hold their surplus back
- * (`ClientWindow`). A request is refused, with nothing done, if it has waited for half of its time or the node's memory
- * is full.
+ * Admits the requests of clients. A request that has begun can no longer be refused without doubt, so the gate begins
+ * only as many as keep the node busy (`Permits`). The others wait (`FairQueue`), and clients are told to hold their
+ * surplus back (`ClientWindow`). A request is refused, with nothing done, if it has waited for half of the time that it
+ * can spare, or the node's memory is full.
  *
  * A bucket that runs much less than the others does not wait. Reads and merges that a coordinator asks of this replica
  * bypass the gate, because the coordinator has already admitted their request.
@@ -81,6 +81,7 @@ export class OverloadGate {
   readonly #clock: Clock;
   readonly #timers: Timers;
   readonly #requestsMax: number;
+  readonly #slowness: Slowness;
   readonly #permits: Permits;
   readonly #queue = new FairQueue<Waiting>();
   readonly #window = new ClientWindow();
@@ -107,13 +108,14 @@ export class OverloadGate {
     clock: Clock,
     timers: Timers,
     requestsMax = TRAFFIC.gate.requestsMax,
-    slownessMs: () => number = () => 0,
+    slowness: Slowness = { slownessMs: 0, backlogMs: 0 },
     permitsMin = TRAFFIC.gate.permitsMin,
   ) {
     this.#clock = clock;
     this.#timers = timers;
     this.#requestsMax = requestsMax;
-    this.#permits = new Permits(permitsMin, slownessMs);
+    this.#slowness = slowness;
+    this.#permits = new Permits(permitsMin, slowness);
   }
 
   /** Requests that need other regions have limits of their own, so a slow region never holds up a local one. */
@@ -179,8 +181,12 @@ export class OverloadGate {
       const why = `requests of ${this.#queue.origins} clients waiting`;
       return Promise.resolve(this.#refuse(cost, why, leastMs));
     }
-    if (!isLight && !this.#permits.canEndWithin(cost, monotonicMs)) {
-      const why = `too much work to end a request within ${Math.round(cost.timeoutMs)} ms`;
+    // The client has been waiting while this process stood still.
+    const timeoutMs = Math.max(0, cost.timeoutMs - this.#slowness.backlogMs);
+    const spareMs = timeoutMs - RESERVE * this.#permits.tookMsOf(cost.kind, monotonicMs);
+    // An idle node tries every request. That also keeps the times of its kinds up to date.
+    if (spareMs <= 0 && !isLight && !this.#permits.isIdle(monotonicMs)) {
+      const why = `too much work to end a request within ${Math.round(timeoutMs)} ms`;
       return Promise.resolve(this.#refuse(cost, why));
     }
     const joinsBatch = cost.isBatched && this.#keyRequests[cost.keySlot!]! > 0;
@@ -191,8 +197,8 @@ export class OverloadGate {
     const hasRoom = this.#queue.length === 0 && this.#permits.hasRoom(monotonicMs);
     if (hasRoom || isLight || cost.isForwarded) return this.#run(cost, permits, work, monotonicMs);
     return new Promise((resolve) => {
-      const { bucket, kind, timeoutMs, origin = THIS_NODE } = cost;
-      const untilMs = monotonicMs + TRAFFIC.gate.waitShare * timeoutMs;
+      const { bucket, kind, origin = THIS_NODE } = cost;
+      const untilMs = monotonicMs + TRAFFIC.gate.waitShare * spareMs;
       const refuse = (): void => {
         this.#count(cost, -1);
         const why = `more work than it can begin for a request that has ${Math.round(timeoutMs)} ms`;

@@ -1,18 +1,17 @@
 import { TRAFFIC } from "@coterie/core/internal";
 import { transferMs } from "@coterie/peer-session/internal";
+import type { SlownessMonitor } from "./slowness-monitor.ts";
 
-/** A request is prompt within this many times what its kind takes on an idle node, plus these milliseconds. */
-const PROMPT = { factor: 2, ms: 20 };
-/** Beside a quiet bucket, the factor is lower. That bucket waits behind whatever runs. */
-const SHARED_FACTOR = 1.1;
+/** A request is prompt within `factor` times what its kind takes on an idle node, plus `ms`. */
+const PROMPT = { factor: 2, ms: 20, slowMs: TRAFFIC.gate.slowMs };
+/** Beside a quiet bucket, less time is allowed. That bucket waits behind whatever runs. */
+const SHARED = { factor: 1.1, slowMs: TRAFFIC.gate.slowMs / 2 };
 /** Each permit of a request that ends moves the limit by this much. So the limit can grow by half in a round trip. */
 const GAIN = 0.5;
 /** The time of a kind on an idle node follows a rise slowly, because other nodes may be keeping the replicas busy. */
 const IDLE_WEIGHT = { rise: 1 / 64, fall: 1 / 8 };
 /** A request needs about so many turns of the event loop. */
 const TURNS = 4;
-/** Nearly all requests end within this many times the average of their kind. */
-const SPREAD = 1.5;
 /** The weight of each permit of the latest request in an average time. */
 const NEWEST = 1 / 16;
 /** To pass over this many rows, or to carry this many bytes, costs about as much as one small request. */
@@ -22,6 +21,8 @@ const PERMIT = { rows: 32, bytes: 8 * 1024 };
 export function permitsFor(rows: number, bytes: number): number {
   return 1 + Math.floor(rows / PERMIT.rows + bytes / PERMIT.bytes);
 }
+
+export type Slowness = Pick<SlownessMonitor, "slownessMs" | "backlogMs">;
 
 /** The permits that one running request has taken. */
 export interface Taken {
@@ -38,11 +39,12 @@ export interface Taken {
  *
  * The limit grows while requests wait for it and most of them are prompt, and shrinks while most are not. Each kind of
  * request is compared with its own time on an idle node. So a slow disk or a long link raises the limit, and load does
- * not. Pure. Times are monotonic.
+ * not. Efficiency asks for a least limit, which gives way on a node so slow that requests would run out of time.
+ * Pure. Times are monotonic.
  */
 export class Permits {
   readonly #min: number;
-  readonly #slownessMs: () => number;
+  readonly #slowness: Slowness;
   #limit: number;
   /** The permits that were taken in this period, and in the one before. */
   #young = 0;
@@ -53,9 +55,8 @@ export class Permits {
   readonly #kinds = new Map<string, { idleMs: number; tookMs: number; endedMs: number }>();
   #tookMs = 0;
 
-  /** `slownessMs`: see `SlownessMonitor`. */
-  constructor(min: number, slownessMs: () => number) {
-    this.#slownessMs = slownessMs;
+  constructor(min: number, slowness: Slowness) {
+    this.#slowness = slowness;
     this.#min = min;
     this.#limit = min;
   }
@@ -80,7 +81,7 @@ export class Permits {
     const ageMs = monotonicMs - this.#periodBeganMs;
     if (ageMs < TRAFFIC.gate.holdMs) return this.#old + this.#young;
     // On a slow node, an old request is still work.
-    const periods = Math.floor(ageMs / (TRAFFIC.gate.holdMs + TURNS * this.#slownessMs()));
+    const periods = Math.floor(ageMs / (TRAFFIC.gate.holdMs + TURNS * this.#slowness.slownessMs));
     if (periods > 0) {
       this.#old = periods === 1 ? this.#young : 0;
       this.#young = 0;
@@ -90,29 +91,24 @@ export class Permits {
     return this.#old + this.#young;
   }
 
-  /** A request takes at most half of the least limit. So two run at a time, however large they are. */
+  /** A request takes at most half of the usual least limit. So two run at a time, however large they are. */
   capped(permits: number): number {
     return Math.min(permits, this.#min / 2);
   }
 
+  /** A node whose event loop lags has turned slow before the end of any request can show it. */
   hasRoom(monotonicMs: number): boolean {
-    return this.taken(monotonicMs) < this.#limit;
+    const taken = this.taken(monotonicMs);
+    if (taken < this.#min / 4) return true;
+    return taken < this.#limit && this.#slowness.backlogMs < TRAFFIC.gate.slowMs;
   }
 
-  /** An idle node tries every request. That also keeps the times of its kinds up to date. */
-  canEndWithin(
-    { kind, timeoutMs }: { readonly kind: string; readonly timeoutMs: number },
-    monotonicMs: number,
-  ): boolean {
-    return timeoutMs > SPREAD * this.tookMsOf(kind, monotonicMs) || this.#isIdle(monotonicMs);
-  }
-
-  #isIdle(monotonicMs: number): boolean {
-    return this.taken(monotonicMs) < this.#min / 2;
+  isIdle(monotonicMs: number): boolean {
+    return this.taken(monotonicMs) < Math.min(this.#min, this.#limit) / 2;
   }
 
   take(permits: number, beganMs: number): Taken {
-    const wasIdle = this.#isIdle(beganMs);
+    const wasIdle = this.isIdle(beganMs);
     this.#young += permits;
     return { permits, beganMs, period: this.#period, wasIdle };
   }
@@ -144,9 +140,11 @@ export class Permits {
     const { idleMs } = ofKind;
     const weight = tookMs > idleMs ? IDLE_WEIGHT.rise : IDLE_WEIGHT.fall;
     if (wasIdle) ofKind.idleMs += weight * (heldMs - idleMs);
-    const factor = isShared ? SHARED_FACTOR : PROMPT.factor;
-    const isPrompt = tookMs < factor * idleMs + PROMPT.ms + transferMs(bytes) / 8;
-    if (!isPrompt) this.#limit = Math.max(this.#min, this.#limit - GAIN * permits);
-    else if (isWanted) this.#limit += GAIN * permits;
+    const { factor, slowMs } = isShared ? SHARED : PROMPT;
+    const ownMs = tookMs - transferMs(bytes) / 8;
+    const isPrompt = ownMs < factor * idleMs + PROMPT.ms;
+    const least = ownMs < slowMs ? this.#min : this.#min / 4;
+    if (this.#limit < least || (isPrompt && isWanted)) this.#limit += GAIN * permits;
+    else if (!isPrompt) this.#limit = Math.max(least, this.#limit - GAIN * permits);
   }
 }

@@ -36,6 +36,7 @@ export class SlownessMonitor {
   #timer: Timer | undefined;
   #dueMs = Number.POSITIVE_INFINITY;
   #wokeMs = Number.NEGATIVE_INFINITY;
+  #stoodMs = 0;
   #commitBeganMs: number | undefined;
   #degraded: string | undefined;
   #stopped = false;
@@ -69,6 +70,13 @@ export class SlownessMonitor {
   get hasJustWoken(): boolean {
     const monotonicMs = this.#parts.clock.monotonicMs();
     return monotonicMs - this.#dueMs > NOTABLE_MS || monotonicMs - this.#wokeMs < BACKLOG_MS;
+  }
+
+  /** For how long what this process reads now may have waited in its sockets. */
+  get backlogMs(): number {
+    const monotonicMs = this.#parts.clock.monotonicMs();
+    const stoodMs = monotonicMs - this.#wokeMs < BACKLOG_MS ? this.#stoodMs : 0;
+    return Math.max(monotonicMs - this.#dueMs, stoodMs);
   }
 
   /** Follows the commit of a write that was handed to a shard, unless it follows another one already. */
@@ -105,6 +113,7 @@ export class SlownessMonitor {
     if (lagMs > NOTABLE_MS) {
       if (this.#commitBeganMs !== undefined) this.#commitBeganMs += lagMs;
       this.#wokeMs = monotonicMs;
+      this.#stoodMs = lagMs;
       onLag(lagMs);
     }
     const loopMs = this.#loop.at(monotonicMs);

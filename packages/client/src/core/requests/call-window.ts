@@ -1,5 +1,6 @@
 import { type Clock, fraction, type Random, type Timer, type Timers } from "@coterie/core";
 import { TRAFFIC } from "@coterie/core/internal";
+import type { PeerHealth } from "@coterie/peer-session/internal";
 import { CallLine, type Waiter } from "./call-line.ts";
 
 /** If the node is heard but ends no call for this time, twice as many may begin. It may wait for a silent replica. */
@@ -11,9 +12,9 @@ export interface CallWindowParts {
   readonly random: Random;
   /** The most that the session carries at once. */
   readonly callsMax: number;
-  /** The calls that the node has not answered yet, and what one takes. */
+  /** The calls that the node has not answered yet. */
   readonly running: () => number;
-  readonly latencyMs: () => number;
+  readonly health: Pick<PeerHealth, "latency" | "silentMs">;
 }
 
 /**
@@ -49,7 +50,7 @@ export class CallWindow {
   /** About how long a new call would wait in the line. */
   get lineMs(): number {
     const size = Math.min(this.#told, this.#parts.running() || 1);
-    return ((this.line.length + 1) * (this.#parts.latencyMs() + 1)) / size;
+    return ((this.line.length + 1) * (this.#latencyMs + 1)) / size;
   }
 
   /** Whether a new call may begin at once. Without a bucket: whether any may. */
@@ -120,14 +121,28 @@ export class CallWindow {
     const isIdle = running === 0 && monotonicMs - this.#endedMs > TRAFFIC.sdk.idleMs;
     if (isIdle && this.#session === "open" && Number.isFinite(this.#grown))
       this.#grown = TRAFFIC.sdk.callsAtFirst;
+    // Further calls would only wait in the socket of a node that stands still, where they can end in doubt.
+    else if (Number.isFinite(this.#grown) && this.#stalledMs(monotonicMs) > TRAFFIC.sdk.stallMs)
+      this.#grown = Math.min(this.#grown, Math.max(running, TRAFFIC.sdk.callsAfterBreak));
     const size = Math.max(
       1,
       Math.min(this.#grown, Math.floor(this.#told + this.#lot), this.#parts.callsMax),
     );
     if (running >= size) return Number.POSITIVE_INFINITY;
     if (this.#told >= 1) return 0;
-    const pauseMs = this.#parts.latencyMs() * (1 / this.#told - 1) * (0.5 + this.#lot);
+    const pauseMs = this.#latencyMs * (1 / this.#told - 1) * (0.5 + this.#lot);
     return this.#endedMs + Math.min(TRAFFIC.sdk.pauseMsMax, pauseMs);
+  }
+
+  get #latencyMs(): number {
+    return this.#parts.health.latency.meanMs ?? 0;
+  }
+
+  /** For how long the node has owed an answer and sent nothing, beyond a round trip. */
+  #stalledMs(monotonicMs: number): number {
+    const { health } = this.#parts;
+    const silentMs = Math.min(monotonicMs - this.#heardMs, health.silentMs(monotonicMs));
+    return silentMs - health.latency.roundTripMs;
   }
 
   #serve(monotonicMs: number): void {

@@ -154,7 +154,7 @@ export class NodeLink {
       ...options,
       callsMax: options.limits.inFlightMax ?? LINK_LIMITS.inFlightMax,
       running: () => this.#nearCalls,
-      latencyMs: () => this.health.latency.meanMs ?? 0,
+      health: this.health,
     });
     this.#link = new PeerLink({
       ...options,

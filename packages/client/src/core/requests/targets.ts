@@ -6,6 +6,7 @@ import {
   type Random,
   type Timers,
 } from "@coterie/core";
+import { TRAFFIC } from "@coterie/core/internal";
 import { transferMs } from "@coterie/peer-session/internal";
 import { SECOND_WRITE_MS } from "@coterie/versions/internal";
 import type { ProcessTime } from "@coterie/wire/internal";
@@ -54,7 +55,7 @@ const BACKOFF_MS = { first: 10, max: 500 };
 /** How long a request without hedges waits before it looks again for a node with a connection. */
 const NODE_WAIT_MS = 50;
 /** A call that has waited for room is sent only if this many times the p95 of its node is left. */
-const RESERVE = 3;
+const RESERVE = 2;
 
 /** Chooses the nodes for the attempts of one request, and says when an attempt is worth its cost. */
 export class Targets implements Nodes<NodeLink> {
@@ -337,8 +338,10 @@ export class Targets implements Nodes<NodeLink> {
   /** A call that is sent later would probably end in doubt. The node checks that again. */
   #lastChanceMs({ health }: NodeLink, deadlineMs: number): number {
     const { timeoutMs } = this.#request.progress ?? this.#request;
-    const neededMs = RESERVE * (health.latency.p95Ms ?? 0) + transferMs(this.valueBytes);
-    return deadlineMs - Math.min(Math.max(neededMs, timeoutMs / 10), timeoutMs / 4);
+    // What is beyond the time of begun work was spent at the gate, which a call with less time leaves earlier.
+    const workMs = Math.min(health.latency.p95Ms ?? 0, TRAFFIC.gate.holdMs);
+    const neededMs = RESERVE * workMs + transferMs(this.valueBytes);
+    return deadlineMs - Math.min(Math.max(neededMs, timeoutMs / 10), timeoutMs / 2);
   }
 
   #awaitConnection(address: string, why: string | undefined, monotonicMs: number): number {

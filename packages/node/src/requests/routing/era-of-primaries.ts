@@ -3,13 +3,14 @@ import { type Replicas, reasonOf } from "@coterie/quorum";
 import { type Era, FIRST_ERA } from "@coterie/versions";
 import type { Cluster } from "../../cluster/cluster.ts";
 import type { Peers } from "../../cluster/peers.ts";
+import type { ForwardingParts } from "../../forwarding/ask-coordinators.ts";
 import type { RingGossip } from "../../ring/installed/ring-gossip.ts";
 import type { RequestTarget } from "./routed-request.ts";
 
 export interface EraOfPrimariesParts {
   readonly clock: Clock;
   readonly cluster: Pick<Cluster, "ring">;
-  readonly peers: Pick<Peers, "rank" | "call" | "lateness" | "canPass" | "longestRoundTripMs">;
+  readonly peers: ForwardingParts["peers"] & Pick<Peers, "rank">;
   readonly ringGossip: Pick<RingGossip, "agreeWith">;
   readonly replicas: Pick<Replicas, "read">;
 }

@@ -27,7 +27,8 @@ const OVERLOAD_SECONDS = 5;
 const COUNTED_FROM_SECOND = 3;
 /** These limits tell a collapse from noise. The proof `crowds` has the goals, which are stricter. */
 const SHARE_OF_CAPACITY_MIN = 0.5;
-const SHARE_IN_DOUBT_MAX = 0.02;
+/** Nodes that stop or turn slow have begun writes by then, and cannot end all of them in time. */
+const SHARE_IN_DOUBT_MAX = { plain: 0.02, burst: 0.02, pause: 0.05, "cold start": 0.05 };
 /** The nodes finish what is left of the overload in this time. */
 const REST_MS = 2 * TIMEOUT_MS;
 
@@ -109,7 +110,7 @@ async function overload(
   world.log.add(harness.name, `successes in each second: ${successesBySecond.join(" ")}`);
   if (rate <= SHARE_OF_CAPACITY_MIN * capacity)
     harness.blame("collapse", undefined, `${story}, and in the end ${Math.round(rate)} succeed`);
-  if (shareInDoubt > SHARE_IN_DOUBT_MAX) {
+  if (shareInDoubt > SHARE_IN_DOUBT_MAX[onset]) {
     const doubts = `${failures["IN_DOUBT"]} of ${outcomes.calls} end in doubt`;
     harness.blame("collapse", undefined, `${story}, and ${doubts}`);
   }

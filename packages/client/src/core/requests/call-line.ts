@@ -2,6 +2,8 @@ import { TRAFFIC } from "@coterie/core/internal";
 
 /** The length of the line is compared with that of this long ago. */
 const TREND_MS = 1_000;
+/** A line begins to count as growing at this factor. Less can be chance, while it drains after a pause. */
+const GROWTH = 1.5;
 /** After so many timeouts, it tries again whether all calls would fit. */
 const SHED_TIMEOUTS = 4;
 /** What has piled up before the first call begins, in a burst or while the node stands still, is no growth. */
@@ -44,8 +46,11 @@ export class CallLine {
     return this.#length;
   }
 
+  /** A call that comes back, from a node or from another line, takes the place that its age gives it. */
   enter(waiter: Waiter): void {
-    this.#waiters.push(waiter);
+    let at = this.#waiters.length;
+    while (at > this.#head && this.#waiters[at - 1]!.sinceMs > waiter.sinceMs) at--;
+    this.#waiters.splice(at, 0, waiter);
     this.#length++;
   }
 
@@ -71,9 +76,11 @@ export class CallLine {
 
   /** Lets one call begin. The line must not be empty. */
   beginNext(monotonicMs: number): void {
-    const { length, atMs } = this.#trend;
-    if (monotonicMs >= atMs + TREND_MS)
-      this.#trend = { length: this.#length, atMs: monotonicMs, isGrowing: this.#length > length };
+    const { length, atMs, isGrowing } = this.#trend;
+    if (monotonicMs >= atMs + TREND_MS) {
+      const hasGrown = this.#length > (isGrowing ? 1 : GROWTH) * length;
+      this.#trend = { length: this.#length, atMs: monotonicMs, isGrowing: hasGrown };
+    }
     const newest = this.#newest();
     const isShedding = this.#isShedding(monotonicMs);
     const isStale = ({ sinceMs, timeoutMs }: Waiter): boolean =>

@@ -7,6 +7,7 @@ export const RELEASE_OF_LEVEL = [
   "0.5.0",
   "0.6.0",
   "0.7.0",
+  "0.8.0",
 ] as const;
 
 /**
@@ -60,4 +61,7 @@ export const LEVEL_OF = {
 
   secondIndexFormat: 7,
   consumersInStatus: 7,
+
+  /** A linearizable write can name a floor in place of a version. */
+  writeFloors: 8,
 } as const;

@@ -144,6 +144,7 @@ export class LinearizableRequests {
         retry: attempt.retry,
         sinceEpoch: attempt.sinceEpoch ?? 0,
         ifVersion: attempt.ifVersion,
+        sinceVersion: attempt.ifVersion ? undefined : attempt.sinceVersion,
         fence: attempt.fence,
         content: value && { writtenAtMs: clock.nowMs(), ...value },
       };
@@ -189,8 +190,7 @@ export class LinearizableRequests {
       coordinateHere,
       isSpread: this.#isSpread(key),
       refusalIn: refusalOfOlderRing,
-      // Of two attempts that name one version, at most one is carried out. Without a version, no second one is.
-      writeMovesAfterMs: "ifVersion" in request && request.ifVersion ? 0 : Number.POSITIVE_INFINITY,
+      writeMovesAfterMs: isRepeatable(request) ? 0 : Number.POSITIVE_INFINITY,
       after: (code, rest) => {
         // A second coordinator of the key would add work, and be in the way of the first.
         if (code === Error_Code.OVERLOADED) return [];
@@ -217,6 +217,12 @@ export class LinearizableRequests {
 
 /** How often one request may be routed, if the ring changes again and again. */
 const ROUTINGS_MAX = 16;
+
+/** Of two attempts that name one version or one floor, at most one is carried out. Without either, no second one is. */
+function isRepeatable(request: object): boolean {
+  const { ifVersion, sinceVersion } = request as Partial<PutRequest>;
+  return !!ifVersion || sinceVersion !== undefined;
+}
 
 /** An answer without a version is of an ordinary bucket with the same name, which the newer ring hides. */
 function refusalOfOlderRing(answer: object, node: NodeId): Failure | undefined {
@@ -266,8 +272,12 @@ function answerToWrite<Name extends string>(
     }
     case "versionMismatch": {
       const { version } = outcome;
+      const { ifVersion = version, sinceVersion } = request;
       const has = version === 0 ? "the key is absent" : `the key has version ${version}`;
-      const detail = `${has}, and the write asked for ${request.ifVersion === 0 ? "an absent one" : `version ${request.ifVersion}`}: nothing was written. Read it, and decide again`;
+      const detail =
+        ifVersion === version
+          ? `the key has changed too often since version ${sinceVersion}: nothing was written. Read it, and write with its version`
+          : `${has}, and the write asked for ${ifVersion === 0 ? "an absent one" : `version ${ifVersion}`}: nothing was written. Read it, and decide again`;
       return failure(Error_Code.VERSION_MISMATCH, detail, { version });
     }
     case "fenced":

@@ -21,6 +21,7 @@ export interface LinearizableFeature
   readonly linearizableBuckets: LinearizableBuckets;
   readonly linearizableKeyService: LinearizableKeyService;
   readonly linearizableReplicas: ClusterLinearizableReplicas;
+  readonly linearizableCoordinator: LinearizableCoordinator;
   readonly transferCoordinator: LinearizableCoordinator;
   readonly linearizableRequests: LinearizableRequests;
   readonly registers: ClusterRegisters;
@@ -93,6 +94,7 @@ export function wireLinearizable(core: Core): LinearizableFeature {
     linearizableBuckets,
     linearizableKeyService,
     linearizableReplicas,
+    linearizableCoordinator,
     transferCoordinator,
     linearizableRequests,
     registers,

@@ -44,7 +44,7 @@ import { listKeys, ROWS_MAX } from "./list-keys.ts";
 import { IndexQueries } from "./queries/index-queries.ts";
 import { RequestPath } from "./serve.ts";
 import type { ForwardingFacts } from "./target-resolver.ts";
-import { topologyOf } from "./topology.ts";
+import { type TopologyParts, topologyOf } from "./topology.ts";
 import { Watches, type WatchesParts } from "./watches/watches.ts";
 
 export interface ClientServiceParts
@@ -53,6 +53,7 @@ export interface ClientServiceParts
     WatchesParts,
     CoreWith<"store" | "buckets" | "gate" | "replicas" | "installedRing"> {
   readonly linearizableBuckets: LinearizableBuckets;
+  readonly linearizableCoordinator: TopologyParts["linearizableCoordinator"];
   /** How long a deleted key is remembered at least. */
   readonly collectGraceMs: number;
   /** Observes the requests of clients. Those that other nodes forward are not among them. */

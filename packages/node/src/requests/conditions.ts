@@ -1,5 +1,9 @@
 // The options by which a request shows which kind of bucket it is meant for.
+import { COUNTERS } from "@coterie/caspaxos/internal";
+import { LEVEL_OF } from "@coterie/core/internal";
+import type { RingRecord } from "@coterie/hash-ring";
 import { type DeleteRequest, type GetRequest, Level, type PutRequest } from "@coterie/wire";
+import { whyNotFinalized } from "../cluster/feature-levels.ts";
 import { whyInvalidVersions } from "../wire/request-checks.ts";
 import type { AnyBucket, NewBucket } from "./key-operation.ts";
 
@@ -21,20 +25,31 @@ export function newBucketOfWrite(request: Write): NewBucket {
   return namesQuorum(request.w, request) || request.context.length > 0 ? "ordinary" : "any";
 }
 
-export function whyNoSuchWrite(request: Write, { mode }: AnyBucket): string | undefined {
+export function whyNoSuchWrite(request: Write, { mode }: AnyBucket, record: RingRecord): string | undefined {
   if (mode !== "linearizable") {
     if (!hasCondition(request)) return undefined;
     return `bucket "${request.bucket}" is not linearizable, so a write cannot ask for a version or have a fence`;
   }
   if (namesQuorum(request.w, request)) return NO_QUORUM;
-  if (request.context.length === 0) return whyInvalidVersions(request);
+  if (request.context.length === 0) return whyInvalidVersions(request) ?? whyNoFloor(request, record);
   return "a linearizable bucket takes no context: name the version that was read in if_version";
+}
+
+function whyNoFloor({ sinceVersion, sinceEpoch = 0 }: Write, record: RingRecord): string | undefined {
+  if (sinceVersion === undefined) return undefined;
+  // The ring gets a new epoch when half of its versions are used.
+  const isWhole = Number.isSafeInteger(sinceVersion) && sinceVersion >= 0;
+  if (!isWhole || sinceVersion % COUNTERS > 0.75 * COUNTERS)
+    return `since_version=${sinceVersion} is no version of a key`;
+  // The client may have heard of the new level before this node.
+  if (sinceEpoch > record.epoch) return undefined;
+  return whyNotFinalized(record, "since_version", LEVEL_OF.writeFloors);
 }
 
 function namesQuorum(count: number, { level }: { readonly level: Level }): boolean {
   return count > 0 || level !== Level.UNSPECIFIED;
 }
 
-function hasCondition({ ifVersion, fence }: Write): boolean {
-  return ifVersion !== undefined || fence !== undefined;
+function hasCondition({ ifVersion, sinceVersion, fence }: Write): boolean {
+  return ifVersion !== undefined || sinceVersion !== undefined || fence !== undefined;
 }

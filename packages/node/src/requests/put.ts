@@ -30,7 +30,7 @@ export const put: KeyOperation<"put"> = {
   newBucket: newBucketOfWrite,
   complete: fixExpiry,
   whyNotFor: (request, bucket, record) =>
-    whyNoSuchWrite(request, bucket) ??
+    whyNoSuchWrite(request, bucket, record) ??
     (bucket.mode === "linearizable"
       ? whyListTooLong(
           request,

@@ -1,5 +1,7 @@
 import type { NodeId } from "@coterie/core";
+import { LEVEL_OF } from "@coterie/core/internal";
 import type { Owner } from "@coterie/hash-ring";
+import type { LinearizableCoordinator } from "@coterie/quorum";
 import {
   create,
   Error_Code,
@@ -8,6 +10,7 @@ import {
 } from "@coterie/wire";
 import { describeBucket } from "../buckets/feed-of-bucket.ts";
 import { mostInOneCell } from "../cluster/cells.ts";
+import { featureLevelOf } from "../cluster/feature-levels.ts";
 import { requestRegion, servingRegions } from "../cluster/request-region.ts";
 import type { Core } from "../core/core.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
@@ -16,6 +19,7 @@ import { type Failure, failure } from "../wire/failure.ts";
 export interface TopologyParts
   extends Pick<Core, "clockCheck" | "cluster" | "readiness" | "buckets" | "peers"> {
   readonly linearizableBuckets: Pick<LinearizableBuckets, "list">;
+  readonly linearizableCoordinator: Pick<LinearizableCoordinator, "newestVersion">;
   readonly collectGraceMs: number;
 }
 
@@ -47,6 +51,7 @@ export function topologyOf(
       ({ id }) => ring.regions.length === 1 || ring.regionOf(id) === name,
     ),
   });
+  const hasFloors = featureLevelOf(ring.record) >= LEVEL_OF.writeFloors;
   return create(GetTopologyResponseSchema, {
     clusterId: cluster.clusterId,
     epoch,
@@ -63,6 +68,7 @@ export function topologyOf(
     wallMs: clockCheck.latestMs,
     passedMs: clockCheck.earliestMs,
     collectGraceMs,
+    newestVersion: hasFloors ? parts.linearizableCoordinator.newestVersion(epoch) : undefined,
   });
 }
 

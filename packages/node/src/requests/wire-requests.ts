@@ -32,7 +32,7 @@ export function wireRequests(
   core: Core,
   { handoff }: HintsFeature,
   { eraSync, collectionLeader }: CollectionFeature,
-  { linearizableBuckets, linearizableRequests, transactions }: LinearizableFeature,
+  { linearizableBuckets, linearizableCoordinator, linearizableRequests, transactions }: LinearizableFeature,
 ): RequestsFeature {
   const { config, ports, clock, timers, random, startId } = core;
   const { cluster, clockCheck, replicas, coordinator, gate, troubles } = core;
@@ -65,6 +65,7 @@ export function wireRequests(
   const clients = new ClientService({
     ...core,
     linearizableBuckets,
+    linearizableCoordinator,
     linearizableRequests,
     transactions,
     router,

@@ -1,4 +1,4 @@
-import type { LinearizableState } from "./linearizable-state.ts";
+import { type LinearizableChange, type LinearizableState, versionMadeBy } from "./linearizable-state.ts";
 
 /** The operations that a key has decided above one version. */
 type Memory = Pick<LinearizableState, "changes" | "knownAbove">;
@@ -9,17 +9,15 @@ interface History extends Memory {
   readonly version: number;
 }
 
-/**
- * A history ends after this many changes. Even on a hot key, the callers of the former coordinator have come by then.
- */
+/** A history has this many changes at most. Even on a hot key, few requests are under way for longer. */
 const CHANGES_MAX = 256;
 /** Those that were changed last stay. So all of them together take about 10 MiB at most. */
 const KEYS_MAX = 256;
 
 /**
- * A longer memory for the keys that this coordinator has just taken over. A state lists only its last few operations.
- * The writes that a late coordinator has received come here one after the other, and a hot key would have forgotten too
- * much to tell the last of them whether their first attempts were carried out.
+ * A longer memory for hot keys, and for those that this coordinator has just taken over. A state lists only its last
+ * few operations. A hot key would have forgotten too much to apply a write with a floor, or to tell the writes that a
+ * late coordinator has received whether their first attempts were carried out.
  *
  * A history consists only of states that were chosen, so it stays true whoever coordinates next. It lives in memory.
  * Without it, a repeat is in doubt, and never wrong.
@@ -27,9 +25,7 @@ const KEYS_MAX = 256;
 export class KeyHistories {
   readonly #histories = new Map<string, History>();
 
-  /**
-   * To be called when `after` was chosen in place of `before`. `mayBegin`: another coordinator may have had the key.
-   */
+  /** To be called when `after` was chosen in place of `before`. `mayBegin`: requests may need a history of the key. */
   note(
     key: string,
     epoch: number,
@@ -40,12 +36,25 @@ export class KeyHistories {
     // Most keys forget nothing, and need no history.
     if (before === undefined || !(this.#histories.has(key) || (mayBegin && after.knownAbove > 0)))
       return;
-    const { changes, knownAbove } = joined(this.widen(key, epoch, before), after);
+    const all = joined(this.widen(key, epoch, before), after);
+    const knownAbove = all.changes.at(-CHANGES_MAX - 1)?.version ?? all.knownAbove;
+    const changes = all.changes.slice(-CHANGES_MAX);
     this.#histories.delete(key);
-    if (changes.length > CHANGES_MAX) return;
     this.#histories.set(key, { changes, knownAbove, epoch, version: after.version });
     if (this.#histories.size > KEYS_MAX)
       this.#histories.delete(this.#histories.keys().next().value!);
+  }
+
+  /** Whether the key has applied no such change above its floor, although the state alone cannot tell. */
+  lacks(
+    key: string,
+    epoch: number,
+    state: LinearizableState,
+    { operationId, sinceVersion = Number.POSITIVE_INFINITY }: LinearizableChange,
+  ): boolean {
+    if (sinceVersion >= state.knownAbove) return false;
+    const widened = this.widen(key, epoch, state);
+    return sinceVersion >= widened.knownAbove && versionMadeBy(widened, operationId) === undefined;
   }
 
   /** The state with all operations that are known of its key. It answers repeats, and must never be proposed. */

@@ -1,4 +1,4 @@
-import { majorityOf } from "@coterie/caspaxos/internal";
+import { LINEARIZABLE_RULES, majorityOf } from "@coterie/caspaxos/internal";
 import { toHex } from "@coterie/core";
 import { TransientMap } from "@coterie/core/internal";
 import { EpochAgreement } from "../epoch-agreement.ts";
@@ -10,7 +10,7 @@ import { ChosenStates } from "./chosen-states.ts";
 import { KeyHistories } from "./key-histories.ts";
 import type { LinearizableKey, LinearizableReplicas } from "./linearizable-replicas.ts";
 import { LinearizableRounds, type RoundTools } from "./linearizable-rounds.ts";
-import type { LinearizableChange } from "./linearizable-state.ts";
+import { epochOf, type LinearizableChange } from "./linearizable-state.ts";
 import { type Found, MajorityRead } from "./majority-read.ts";
 import {
   type ChangeOutcome,
@@ -56,7 +56,7 @@ export class LinearizableCoordinator {
   readonly #quietReads: SharedReads<QuietRead, ReadOutcome | undefined>;
   #ballots = 0;
   #isStopped = false;
-  /** The highest counter of any ballot that this node knows of. A lower one would probably be outvoted. */
+  /** The highest ballot counter or version that this node knows of. A lower ballot would probably be outvoted. */
   #highest = 0;
 
   constructor(
@@ -87,10 +87,17 @@ export class LinearizableCoordinator {
       onCounter: (counter) => {
         this.#highest = Math.max(this.#highest, counter);
       },
+      newestVersion: (epoch) => this.newestVersion(epoch),
       readAtOnce: (key, request) => this.#readAtOnce(key, request),
       newAgreement: () => new EpochAgreement(ports),
       isStopped: () => this.#isStopped,
     };
+  }
+
+  /** The highest version of this epoch that this node has heard of. It makes a good floor for a change. */
+  newestVersion(epoch: number): number {
+    const isOfEpoch = epochOf(this.#highest) === epoch;
+    return isOfEpoch ? this.#highest : LINEARIZABLE_RULES.firstCounter(epoch);
   }
 
   /** Writes or deletes the value. Always resolves by the deadline. */

@@ -24,16 +24,19 @@ import {
   epochOf,
   expire,
   isExpired,
+  type LinearizableChange,
   type LinearizableState,
   lastVersion,
 } from "./linearizable-state.ts";
 import type { Pending, PendingChange, PendingRead, PendingStep } from "./pending-request.ts";
 import {
+  areAlike,
   isChosen,
   type LinearizablePlacement,
   nodesOf,
   preparedState,
   promisedBallot,
+  readVerdict,
 } from "./round.ts";
 import { decodeState, encodeState, readableState } from "./state-codec.ts";
 
@@ -46,6 +49,7 @@ export interface RoundTools extends Pick<Ports, "clock" | "timers" | "random"> {
   readonly newBallot: (epoch: number) => Ballot;
   /** Called with each counter that this node hears of, so that `newBallot` exceeds it. */
   readonly onCounter: (counter: number) => void;
+  readonly newestVersion: (epoch: number) => number;
   /** Reads without a round, if the replicas agree. */
   readonly readAtOnce: (key: LinearizableKey, request: PendingRead) => void;
   readonly newAgreement: () => EpochAgreement;
@@ -137,10 +141,10 @@ export class LinearizableRounds {
     const versions = new Set<number>();
     const isNext = (each: Pending): boolean => {
       if (each.kind === "read") return true;
-      const ifVersion = each.kind === "change" ? (each.change.ifVersion ?? 0) : 0;
-      if (ifVersion > 0 && versions.has(ifVersion)) return true;
+      const asked = each.kind === "change" ? exclusiveVersionOf(each.change) : undefined;
+      if (asked !== undefined && versions.has(asked)) return true;
       if (changes === CHANGES_MAX) return false;
-      versions.add(ifVersion);
+      if (asked !== undefined) versions.add(asked);
       changes++;
       return true;
     };
@@ -201,7 +205,7 @@ export class LinearizableRounds {
     placement: LinearizablePlacement,
     slowRounds: number,
   ): Promise<NoMajority | "again" | "answered"> {
-    const { clock, chosen, newBallot, replicas } = this.#tools;
+    const { clock, chosen, histories, newBallot, newestVersion, onCounter, replicas } = this.#tools;
     const { epoch } = placement;
     const down = this.#downIn(placement);
     if (down !== undefined) return down;
@@ -214,8 +218,13 @@ export class LinearizableRounds {
       ),
     };
     const known = chosen.take(this.#name);
+    const floors = floorsOf(open);
+    onCounter(floors.highest + 1);
     let ballot = promisedBallot(known, epoch);
-    let before = ballot === undefined ? undefined : known?.state;
+    // Only a round above its floor can refuse a retry.
+    if (ballot !== undefined && ballot.counter <= floors.ofRetries) ballot = undefined;
+    const remembered = ballot && known;
+    let before = remembered?.state;
     let droppedBefore = 0;
     if (ballot === undefined) {
       ballot = newBallot(epoch);
@@ -227,8 +236,10 @@ export class LinearizableRounds {
       if (accepted !== undefined && before === undefined) {
         return hindered("a newer release has written the key: use a node that runs it");
       }
-    } else this.#tools.onCounter(ballot.counter);
-    const used = ballot.counter - LINEARIZABLE_RULES.firstCounter(epoch);
+    } else onCounter(ballot.counter);
+    if (before !== undefined && epochOf(before.version) === epoch) onCounter(before.version);
+    const used =
+      Math.max(ballot.counter, newestVersion(epoch)) - LINEARIZABLE_RULES.firstCounter(epoch);
     if (used > COUNTERS / 2) replicas.requestEpoch();
     if (used > COUNTERS - 2) return hindered("the key has used up its ballots of this epoch");
     const plan = this.#plan(open, { state: before, droppedBefore }, ballot.counter);
@@ -236,6 +247,15 @@ export class LinearizableRounds {
     // Nobody has accepted anything below this ballot, and a majority has promised not to.
     if (plan.state === undefined) {
       this.#answer(open, plan, placement, []);
+      return "answered";
+    }
+    const needsHistory = known === undefined || floors.lowest < (before?.knownAbove ?? 0);
+    const isRefusal = remembered !== undefined && plan.state === before && onlyRefuses(open, plan);
+    const confirmed = isRefusal && (await this.#confirm(placement, remembered.ballot, phase));
+    if (confirmed) {
+      chosen.put(this.#name, remembered);
+      histories.note(this.#name, epoch, before, plan.state, needsHistory);
+      this.#answer(open, plan, placement, confirmed);
       return "answered";
     }
     const proposal = { ballot, state: encodeState(plan.state) };
@@ -260,7 +280,8 @@ export class LinearizableRounds {
         bytes,
       });
     }
-    this.#tools.histories.note(this.#name, epoch, before, plan.state, known === undefined);
+    histories.note(this.#name, epoch, before, plan.state, needsHistory);
+    if (epochOf(plan.state.version) === epoch) onCounter(plan.state.version);
     this.#missedRounds = 0;
     this.#answer(open, plan, placement, accepted);
     return "answered";
@@ -312,6 +333,26 @@ export class LinearizableRounds {
     );
   }
 
+  /** The replicas by which a read may return the state of this ballot (rule 7). That needs no write. */
+  async #confirm(
+    placement: LinearizablePlacement,
+    ballot: Ballot,
+    options: { readonly epoch: number; readonly deadlineMs: number },
+  ): Promise<readonly NodeId[] | undefined> {
+    const { replicas } = this.#tools;
+    const { n } = this.#key;
+    const held = new Map<NodeId, Ballot | undefined>();
+    const verdict = await gather(
+      nodesOf(placement.writeGroups),
+      async (node) => replicas.readAccepted(node, this.#key, "ballot", options),
+      (node, { accepted }) => readVerdict(placement, n, held.set(node, accepted?.ballot)),
+      (nodes) => coversMajorities(placement.writeGroups, nodes, n),
+      replicas.lateness,
+    );
+    const isSame = !("type" in verdict) && verdict.isReadable && areAlike(verdict.ballot, ballot);
+    return isSame ? [...held.keys()] : undefined;
+  }
+
   #accept(
     placement: LinearizablePlacement,
     proposal: LinearizableProposal,
@@ -340,7 +381,9 @@ export class LinearizableRounds {
     before: { readonly state: LinearizableState | undefined; readonly droppedBefore: number },
     counter: number,
   ): Plan | undefined {
-    const { clock } = this.#tools;
+    const { clock, histories } = this.#tools;
+    const epoch = epochOf(counter);
+    const newestVersion = this.#tools.newestVersion(epoch);
     const monotonicMs = clock.monotonicMs();
     const inTime = open.filter(
       ({ isAnswered, deadlineMs }) => !isAnswered && deadlineMs > monotonicMs,
@@ -351,14 +394,18 @@ export class LinearizableRounds {
     let state = this.#unlessExpired(before.state, counter);
     for (const request of inTime) {
       if (request.kind === "read") continue;
-      const known = { basedOn: request.basedOn, droppedBefore };
+      const isUnlisted =
+        request.kind === "change" &&
+        state !== undefined &&
+        histories.lacks(this.#name, epoch, state, request.change);
+      const known = { basedOn: request.basedOn, droppedBefore, newestVersion, isUnlisted };
       const applyTo = (present: LinearizableState | undefined): ChangeEffect | StepEffect =>
         request.kind === "change"
           ? applyChange(present, request.change, counter, known)
           : applyStep(present, request.step, counter, known);
       let effect = applyTo(state);
       if (effect.type === "unknown" && state !== undefined) {
-        const widened = this.#tools.histories.widen(this.#name, epochOf(counter), state);
+        const widened = histories.widen(this.#name, epoch, state);
         effect = toldByHistory(effect, applyTo(widened), state);
       }
       if ("state" in effect) state = effect.state;
@@ -467,6 +514,33 @@ function isFirstAttempt(request: PendingChange | PendingStep): boolean {
   return request.kind === "change" && !request.change.retry && request.basedOn === undefined;
 }
 
+/** Whether the plan refuses first attempts, and does nothing else. No earlier proposal must then be made void. */
+function onlyRefuses(open: readonly Pending[], { effects }: Plan): boolean {
+  return open.every((request) => {
+    if (request.kind === "read") return !request.needsRound;
+    const type = effects.get(request)?.type;
+    return isFirstAttempt(request) && (type === "versionMismatch" || type === "fenced");
+  });
+}
+
+/** The version that a change asks for, if only one of all such changes can find it in a round. */
+function exclusiveVersionOf({ ifVersion, sinceVersion }: LinearizableChange): number | undefined {
+  return ifVersion || sinceVersion !== undefined ? ifVersion : undefined;
+}
+
+function floorsOf(open: readonly Pending[]): Record<"lowest" | "highest" | "ofRetries", number> {
+  const floors = { lowest: Number.POSITIVE_INFINITY, highest: 0, ofRetries: 0 };
+  for (const request of open) {
+    if (request.kind !== "change" || request.isAnswered) continue;
+    const { sinceVersion, retry, ifVersion } = request.change;
+    if (sinceVersion === undefined) continue;
+    floors.lowest = Math.min(floors.lowest, sinceVersion);
+    floors.highest = Math.max(floors.highest, sinceVersion);
+    if (retry && ifVersion === 0) floors.ofRetries = Math.max(floors.ofRetries, sinceVersion);
+  }
+  return floors;
+}
+
 function needsNoRound(request: Pending): request is PendingRead {
   return request.kind === "read" && !request.needsRound;
 }
@@ -474,7 +548,8 @@ function needsNoRound(request: Pending): request is PendingRead {
 /** The epoch that the client of a request has heard of. */
 function sinceEpochOf(request: Pending): number {
   if (request.kind === "step") return "sinceEpoch" in request.step ? request.step.sinceEpoch : 0;
-  return request.kind === "change" ? request.change.sinceEpoch : 0;
+  if (request.kind === "read") return 0;
+  return Math.max(request.change.sinceEpoch, epochOf(request.change.sinceVersion ?? 0));
 }
 
 /** A round in which no replica was asked, for this reason. */

@@ -60,6 +60,12 @@ export interface LinearizableChange {
    * the version of its delete (`lastVersion`).
    */
   readonly ifVersion: number | undefined;
+  /**
+   * For a change that asks for no exact version: its *floor*, the same in all attempts. The change gets a higher version,
+   * and is applied only while the key lists all operations above the floor. So it takes effect once at most. The floor
+   * may be any number. One below the key's recent versions costs a refusal.
+   */
+  readonly sinceVersion?: number | undefined;
   /** The change is refused if a write with a higher fence was there before. */
   readonly fence: number | undefined;
   /** Undefined: the value is deleted. */
@@ -110,6 +116,10 @@ export interface Circumstances {
    * none.
    */
   readonly droppedBefore?: number;
+  /** A new version is at least this high. So the versions of all keys keep pace, as the times of a Lamport clock do. */
+  readonly newestVersion?: number;
+  /** A longer memory shows that the change was not applied above its floor: see `KeyHistories`. */
+  readonly isUnlisted?: boolean;
 }
 
 /** Applies a change to the last chosen state. `counter` is that of the ballot with which the new state is proposed. */
@@ -117,24 +127,54 @@ export function applyChange(
   state: LinearizableState | undefined,
   change: LinearizableChange,
   counter: number,
-  { basedOn, droppedBefore = 0 }: Circumstances = {},
+  circumstances: Circumstances = {},
 ): ChangeEffect {
-  const { operationId, ifVersion, fence, content } = change;
+  const { basedOn, droppedBefore = 0, newestVersion = 0 } = circumstances;
+  const { operationId, ifVersion, sinceVersion, fence, content } = change;
   const before = state ?? emptyState(counter, droppedBefore);
   const earlier = versionMadeBy(before, operationId);
   if (earlier !== undefined) return { type: "unchanged", version: earlier };
-  if (mayBeRepeated(before, change, basedOn))
+  if (sinceVersion === undefined && mayBeRepeated(before, change, basedOn))
     return isForgotten(before, change)
       ? { type: "unknown", cannotTell: true }
       : { type: "unknown" };
-  const obstacle = obstacleTo(before, ifVersion, fence);
+  const obstacle =
+    sinceVersion === undefined
+      ? obstacleTo(before, ifVersion, fence)
+      : obstacleAbove(sinceVersion, before, change, counter, circumstances);
   if (obstacle !== undefined) return obstacle;
-  if (content === undefined && before.content === undefined) {
-    const told = { type: "unchanged", version: before.version } as const;
-    return fence && fence > before.fence ? { ...told, state: { ...before, fence } } : told;
-  }
-  const version = nextVersion(before, counter);
-  return { type: "changed", version, state: withChange(before, change, version) };
+  const version = Math.max(nextVersion(before, counter), newestVersion, (sinceVersion ?? 0) + 1);
+  if (content !== undefined || before.content !== undefined)
+    return { type: "changed", version, state: withChange(before, change, version) };
+  // Another attempt of this delete must find it listed, or it would delete a later value.
+  if (sinceVersion !== undefined && ifVersion === undefined)
+    return { type: "unchanged", version, state: withChange(before, change, version) };
+  const told = { type: "unchanged", version: before.version } as const;
+  return fence && fence > before.fence ? { ...told, state: { ...before, fence } } : told;
+}
+
+/**
+ * Says what keeps a change with a floor from the key, which does not list it. The refusal of a retry must hold for all
+ * attempts, for ever. So a key is created only if it has been absent since the floor. And it is found present only in a
+ * round above the floor, because each later delete then gets a version above the floor.
+ */
+function obstacleAbove(
+  floor: number,
+  state: LinearizableState,
+  { retry, ifVersion, fence }: LinearizableChange,
+  counter: number,
+  { basedOn = Number.POSITIVE_INFINITY, isUnlisted }: Circumstances,
+): ChangeEffect | undefined {
+  const hasForgotten = floor < state.knownAbove && !isUnlisted;
+  if (hasForgotten && (retry || basedOn < state.knownAbove))
+    return { type: "unknown", cannotTell: true };
+  const obstacle = obstacleTo(state, ifVersion, fence);
+  if (obstacle?.type === "versionMismatch" && retry && counter <= floor) return { type: "unknown" };
+  if (obstacle !== undefined) return obstacle;
+  const wasPresent = ifVersion === 0 && state.version > floor && !isFirstOfEpoch(state.version);
+  return hasForgotten || wasPresent
+    ? { type: "versionMismatch", version: visibleVersion(state) }
+    : undefined;
 }
 
 /** The version that an operation has made, if the key still remembers it. */

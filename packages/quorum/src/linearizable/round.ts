@@ -93,7 +93,7 @@ export function readVerdict(
   return { isReadable, ballot: highest };
 }
 
-function areAlike(a: Ballot | undefined, b: Ballot | undefined): boolean {
+export function areAlike(a: Ballot | undefined, b: Ballot | undefined): boolean {
   if (a === undefined || b === undefined) return a === b;
   return compareBallots(a, b) === 0;
 }

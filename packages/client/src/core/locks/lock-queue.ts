@@ -1,5 +1,5 @@
 import type { Clock } from "@coterie/core";
-import type { LinearizableBucket } from "../buckets/linearizable-bucket.ts";
+import type { LinearizableBucket, VersionedRead } from "../buckets/linearizable-bucket.ts";
 import { CoterieError } from "../coterie-error.ts";
 import type { KeyAtVersion } from "./version-watch.ts";
 
@@ -37,6 +37,7 @@ export class LockQueue {
   #version = 0;
   #backoffMs = 0;
   #hasSetExpiry = false;
+  #early: Promise<VersionedRead<unknown>> | undefined;
 
   constructor(bucket: LinearizableBucket<unknown>, name: string, id: string, clock: Clock) {
     this.#clock = clock;
@@ -63,16 +64,21 @@ export class LockQueue {
     return this.#joined === "yes";
   }
 
+  /** Begins the read of the next `refresh`, so that it runs beside that of the lock. */
+  readEarly(): void {
+    this.#early = this.#read();
+    this.#early.catch(() => {});
+  }
+
   /**
    * Reads the queue. If this claim is not in it and `shouldJoin` says so then, it goes to the end. `isIdle`: the lock
    * is free, or its holder seems to have crashed.
    */
   async refresh(isIdle: boolean, shouldJoin: () => boolean): Promise<void> {
     try {
-      const askedMs = this.#clock.monotonicMs();
-      const read = await this.#bucket.get(this.#key, this.#limits);
-      const readMs = Math.min(TIMEOUT_MS, Math.floor(this.#clock.monotonicMs() - askedMs));
-      this.#limits = { timeoutMs: TIMEOUT_MS + READS_IN_UPDATE * readMs };
+      const reading = this.#early ?? this.#read();
+      this.#early = undefined;
+      const read = await reading;
       this.#version = read.version;
       const ids = read.kind === "value" ? read.value : [];
       if (!Array.isArray(ids)) return;
@@ -94,6 +100,14 @@ export class LockQueue {
     } catch (error) {
       if (!(error instanceof CoterieError)) throw error;
     }
+  }
+
+  async #read(): Promise<VersionedRead<unknown>> {
+    const askedMs = this.#clock.monotonicMs();
+    const read = await this.#bucket.get(this.#key, this.#limits);
+    const readMs = Math.min(TIMEOUT_MS, Math.floor(this.#clock.monotonicMs() - askedMs));
+    this.#limits = { timeoutMs: TIMEOUT_MS + READS_IN_UPDATE * readMs };
+    return read;
   }
 
   /** Only an update keeps an earlier expiry. Like a conditional put, this one fails if the queue has changed. */

@@ -414,7 +414,9 @@ class LockKeeper {
 
   async #read(): Promise<void> {
     this.#endWatch();
-    const read = await readLock(this.#bucket, this.#name, { timeoutMs: this.#callMs });
+    const reading = readLock(this.#bucket, this.#name, { timeoutMs: this.#callMs });
+    if (!this.#hasRead) this.#queue.readEarly();
+    const read = await reading;
     this.#hasRead = true;
     const isSame = read.version === this.#claim.rival?.version;
     this.#claim.saw(read.version, read.record, this.#monotonicMs, read.ageMs);

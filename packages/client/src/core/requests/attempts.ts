@@ -20,7 +20,7 @@ export const POLICY = {
   optionalRead: { writes: false, overlaps: "never" },
   /** Every node may carry it out, because its operation id and its date make all attempts one write. */
   repeatableWrite: { writes: true, overlaps: "ifSlow" },
-  /** A linearizable write that names a version. Only one attempt can find that version. */
+  /** A linearizable write that names a version or a floor. Only one attempt can be carried out. */
   exactWrite: { writes: true, overlaps: "ifLate" },
   /** A write that the nodes recognise again, but that two of them must not begin at the same time. */
   serialWrite: { writes: true, overlaps: "never" },

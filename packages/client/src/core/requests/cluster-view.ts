@@ -69,6 +69,7 @@ export class ClusterView {
   /** While the view opens: called if the node refuses this client. */
   readonly #onRefused = new Map<NodeLink, (silence: TopologyFailure) => void>();
   #topology: Topology | undefined;
+  #newestVersion: number | undefined;
   /** They never go back, also if the topology comes from a node that has missed a drop. */
   readonly #generations = new Map<string, BucketGeneration>();
   /** What reads have told since the last topology. */
@@ -216,6 +217,15 @@ export class ClusterView {
   /** Called with the epoch in each reply. If it is higher than the known one, keys may have moved. */
   noticeEpoch(epoch: number): void {
     if (epoch > this.topology.epoch) void this.refresh();
+  }
+
+  /** The highest version of any linearizable key that this client has heard of. Undefined if the nodes take no floors. */
+  get newestVersion(): number | undefined {
+    return this.#newestVersion;
+  }
+
+  noticeVersion(version: number): void {
+    this.#newestVersion &&= Math.max(this.#newestVersion, version);
   }
 
   noticeTtl(bucket: string, ttlMs: number): void {
@@ -372,6 +382,8 @@ export class ClusterView {
     const waitedMs = Math.max(0, link.openedMs - asked.monotonicMs);
     const sent = { wallMs: asked.wallMs + waitedMs, monotonicMs: asked.monotonicMs + waitedMs };
     if (this.nodesClock.learn(body.value, sent)) this.#refreshIn(REFRESH_SOON_MS);
+    const { newestVersion } = body.value;
+    if (newestVersion) this.#newestVersion = Math.max(this.#newestVersion ?? 0, newestVersion);
     const answer = new Topology(body.value);
     this.#adopt(this.locality.choose(answer, link));
     this.#updateLinks();

@@ -75,11 +75,11 @@ export const OUTRUN_MS = { first: 4, max: 64 };
 /** After another write has come first this often, a write that replaces any version no longer names one. */
 export const OUTRUNS_MAX = 2;
 /** The first writes go to any primary, so that a short program need not compute the ring. */
-const FORWARDED_WRITES = 100;
+const FORWARDED_WRITES = 8;
 
 /**
- * The calls of `KvService` for keys of linearizable buckets, for which writes are compare-and-set: they name the
- * version that they replace. They are not hedged, because two coordinators of one key hold each other up. After a lost
+ * The calls of `KvService` for keys of linearizable buckets. A write names the version that it replaces, or a floor
+ * for its own. Writes are not hedged, because two coordinators of one key hold each other up. After a lost
  * answer, or if its node is late, the same operation is sent again, and the nodes know whether it was carried out.
  */
 export class LinearizableKvClient {
@@ -144,8 +144,13 @@ export class LinearizableKvClient {
     return isEnough ? known : this.#read(bucket, key, left);
   }
 
+  hasSeen(bucket: string, key: FullKey): boolean {
+    return this.#versions.get(nameOfKey(bucket, key)) !== undefined;
+  }
+
   noteVersion(bucket: string, key: FullKey, version: number, exact: number): void {
     this.#versions.keep(nameOfKey(bucket, key), { version, exact });
+    this.#parts.view.noticeVersion(exact);
   }
 
   /** Whether the next write goes to the coordinator of its key. Any other node would forward it there. */
@@ -193,9 +198,9 @@ export class LinearizableKvClient {
   }
 
   /**
-   * Writes a value, or deletes the key if `value` is undefined. Without `ifVersion`, it names the last version that
-   * this client has seen, and tries again with the present one if that has changed. So a lost answer leaves no doubt.
-   * If others write the key all the time, it names none in the end.
+   * Writes a value, or deletes the key if `value` is undefined. Unless `ifVersion` is exact, it names a floor, so that a
+   * lost answer leaves no doubt. If that is too low or the nodes take none, it names the last version that this client
+   * has seen. If others write the key all the time, it names nothing in the end.
    */
   async write(
     operation: Operation,
@@ -215,13 +220,15 @@ export class LinearizableKvClient {
     if (done !== undefined) return done as VersionedWrite;
     let outruns = 0;
     const decide = async (left: () => LinearizableCallOptions) => {
-      const sinceEpoch = this.#parts.view.topology.epoch;
+      const { topology, newestVersion: sinceVersion } = this.#parts.view;
+      const given = { asked, versions: [ifVersion], sinceEpoch: topology.epoch };
       const isChosen = ifVersion === undefined ? outruns < OUTRUNS_MAX : ifVersion === 0;
-      const conditions = repeated ?? {
-        asked,
-        versions: [isChosen ? await this.#exactVersion(bucket, key, ifVersion, left()) : ifVersion],
-        sinceEpoch,
-      };
+      let conditions: Conditions = repeated ?? given;
+      if (isChosen && repeated === undefined)
+        conditions =
+          outruns === 0 && sinceVersion !== undefined
+            ? { sinceVersion, ...given }
+            : { ...given, versions: [await this.#exactVersion(bucket, key, ifVersion, left())] };
       operation.choose("conditions", conditions);
       return () => this.#attempt(bucket, key, { content, fence, operation, conditions }, left());
     };
@@ -307,7 +314,7 @@ export class LinearizableKvClient {
     options: LinearizableCallOptions,
   ): Promise<VersionedWrite> {
     const wire = wireKeyOf(key);
-    const { versions, sinceEpoch } = conditions;
+    const { versions, sinceEpoch, sinceVersion } = conditions;
     const [ifVersion] = versions;
     const { mayBeDone } = operation;
     const begunAtMs = this.#parts.view.nodesMs;
@@ -328,6 +335,7 @@ export class LinearizableKvClient {
       // Optional fields of a message are left out, not undefined.
       if (ifVersion !== undefined) common.ifVersion = ifVersion;
       if (sinceEpoch !== undefined) common.sinceEpoch = sinceEpoch;
+      if (sinceVersion !== undefined) common.sinceVersion = sinceVersion;
       if (fence !== undefined) common.fence = fence;
       return content === undefined
         ? { case: "delete", value: Object.assign(common, DELETE) }
@@ -343,7 +351,7 @@ export class LinearizableKvClient {
         progress: progressOf(options),
         isUrgent,
         accepts: hasVersion,
-        policy: ifVersion ? POLICY.exactWrite : POLICY.serialWrite,
+        policy: ifVersion || sinceVersion ? POLICY.exactWrite : POLICY.serialWrite,
         prefersFirstPrimary: this.goesDirect(),
         operation,
         body,

@@ -23,6 +23,8 @@ export interface Conditions {
   readonly versions: readonly (number | undefined)[];
   /** The epoch that the client knew at the first attempt. Undefined: another process made that attempt. */
   readonly sinceEpoch: number | undefined;
+  /** The floor of a write that names no exact version. The nodes carry out one of its attempts at most. */
+  readonly sinceVersion?: number;
 }
 
 /** What a call reads or computes on its way. A repeat must not do that again, or it would be another write. */

@@ -59,6 +59,8 @@ interface CommitsParts extends LinearizableKeysParts {
 
 export const KEYS_MAX = 100;
 const BYTES_MAX = 4 << 20;
+/** Part of the protocol: a key that was never written has the first version of the present epoch. */
+const VERSIONS_IN_EPOCH = 2 ** 32;
 const NOTHING = new Uint8Array(0);
 const ACTIONS = { check: Action.CHECK, put: Action.PUT, delete: Action.DELETE, read: Action.READ };
 
@@ -174,6 +176,9 @@ export class Commits {
       const { key, ifVersion } = item;
       const isChosen = ifVersion === undefined ? i === 0 && outruns < OUTRUNS_MAX : ifVersion === 0;
       if (!isChosen) return ifVersion;
+      // A key that is to be absent was probably never written. Then its exact version needs no read.
+      if (ifVersion === 0 && outruns === 0 && !this.#keys.hasSeen(bucket, key))
+        return sinceEpoch * VERSIONS_IN_EPOCH;
       const { version, exact } = await this.#keys.versionOf(bucket, key, ifVersion, left);
       if (ifVersion === 0 && version > 0) present.push([item, version]);
       return exact;

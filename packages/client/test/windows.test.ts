@@ -1,8 +1,9 @@
 // The nodes tell a client how many calls it may have running. The others wait in the client.
+import { Error_Code } from "@coterie/wire";
 import { afterEach, expect, test } from "vitest";
 import type { CoterieError } from "../src/core/index.ts";
 import { ModelRegisters } from "./model-registers.ts";
-import { obey, ScriptedCluster } from "./scripted-cluster.ts";
+import { obey, refuse, ScriptedCluster } from "./scripted-cluster.ts";
 
 const NODES = ["a", "b", "c"];
 const CALL_MS = 20;
@@ -161,4 +162,49 @@ test("a quiet bucket passes the line of a client that has only a few calls", asy
   await cluster.time.run(5);
   expect((await cluster.outcome(quiet.put("k", 2, "unseen"))).tookMs).toBeLessThan(1.5 * CALL_MS);
   await cluster.outcome(busy);
+});
+
+test("nodes that stand still get no more calls than they had when that was noticed", async () => {
+  await begin(1_024);
+  for (const id of NODES) cluster.network.hold(id, "client");
+  const outcomes = await offer(100, 1);
+  const doubts = outcomes.filter(({ error }) => error?.inDoubt);
+  expect(outcomes.filter(({ error }) => error === undefined)).toEqual([]);
+  expect(doubts.length).toBeLessThan(50);
+});
+
+test("a call that a node has refused keeps its place among those that wait", async () => {
+  await begin(1);
+  const serve = cluster.scripts.get("a")!;
+  let refusals = 0;
+  for (const id of NODES)
+    cluster.scripts.set(id, (call, nth) =>
+      refusals++ === 0 ? refuse(Error_Code.OVERLOADED, { retryAfterMs: 10 }) : serve(call, nth),
+    );
+  const ended: string[] = [];
+  const calls = [];
+  for (let i = 0; i < 60; i++) {
+    calls.push(put(`k${i}`, 5_000).then(() => ended.push(`k${i}`)));
+    await cluster.time.run(0.01);
+  }
+  await cluster.outcome(Promise.all(calls));
+  expect(ended.slice(0, 20)).toEqual(expect.arrayContaining(["k0", "k1", "k2"]));
+});
+
+// Seed 8400004 with transactions, consumers and backups never ended because of this.
+test("beside an attempt at a late node, an overloaded node is asked again only after its pause", async () => {
+  await begin(1_024);
+  // The third node is neither prompt nor tried, so no pause follows from having tried all.
+  cluster.stop("c");
+  await cluster.time.run(100);
+  for (const id of NODES)
+    cluster.scripts.set(id, () => {
+      if (cluster.asked.length > 1) return refuse(Error_Code.OVERLOADED, { retryAfterMs: 200 });
+      cluster.network.hold(id, "client");
+      return undefined;
+    });
+  await cluster.outcome(put("k", 2_000));
+  const asked = cluster.asked.map(({ node }) => node);
+  expect(new Set(asked).size).toBe(2);
+  expect(asked.length).toBeLessThan(20);
 });

@@ -35,6 +35,7 @@ export const FEATURES: readonly Partial<SimulationOptions>[] = [
   { operations: 200, ambushes: true, deletes: true },
   { operations: 200, ambushes: true, ringChanges: true, nodes: 7 },
   { ringChanges: true, faults: ["ringForce", "ringReplace", "crash", "reset"] },
+  { crowds: true, nodes: 3, operations: 100 },
   { cells: true, operations: 100, ringChanges: true },
   { disasters: true, nodes: 4, operations: 40, ringChanges: true },
   {

@@ -233,6 +233,13 @@ export class BucketFinder {
     if (early !== undefined) return failure(Error_Code.INVALID, early);
     const { name } = definition;
     if (this.#linearizable.has(name)) return takenByLinearizable(name);
+    const isUnknown = (): boolean => this.#buckets.getKnown(name) === undefined;
+    const learn = (): Promise<boolean> | false =>
+      isUnknown() &&
+      this.#linearizable.areSupported &&
+      this.#linearizable.learn(OPTIONAL_RING_WAIT_MS);
+    // The ring is read beside the question to the owners, which saves a round trip.
+    const learning = learn();
     // If no majority answers, a name that was never dropped counts as new, so that the store stays writable.
     await this.#owners.ask(name, this.#owners.minority);
     if (this.#buckets.generationOf(name) > 0 && !(await this.refresh(name))) {
@@ -243,10 +250,7 @@ export class BucketFinder {
     const generation = this.#buckets.generationOf(name);
     const tooLarge = known === undefined ? this.#whyTooLarge(definition) : undefined;
     if (tooLarge !== undefined) return failure(Error_Code.INVALID, tooLarge);
-    const isNewest =
-      known === undefined &&
-      this.#linearizable.areSupported &&
-      (await this.#linearizable.learn(OPTIONAL_RING_WAIT_MS));
+    const isNewest = known === undefined && (await (learning || learn()));
     const isReserved = isNewest && this.#linearizable.isReserved(name);
     if (this.#linearizable.has(name) || (isReserved && (await this.#isLinearizableNow(name)))) {
       return takenByLinearizable(name);

@@ -227,9 +227,10 @@ export class LinearizableBuckets {
    * majority of them, and so it finds out.
    */
   async #spread(): Promise<void> {
-    const { cluster, ringGossip, peers } = this.#parts;
-    const up = cluster.ring.record.owners.filter(({ id }) => peers.isUp(id));
-    await Promise.all(up.map(({ id }) => ringGossip.agreeWith(id)));
+    const { self, cluster, ringGossip, peers } = this.#parts;
+    await ringGossip.agreeWith(self);
+    const up = cluster.ring.record.owners.filter(({ id }) => id !== self && peers.isUp(id));
+    await ringGossip.spread(up.map(({ id }) => id));
   }
 }
 

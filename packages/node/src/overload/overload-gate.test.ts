@@ -200,3 +200,35 @@ test("a node is at its capacity after two seconds of waiting requests, and until
   await f.time.run(1_500);
   expect(f.gate.atCapacityMs).toBe(0);
 });
+
+test("a node whose requests take long runs fewer of them, and more again when they are quick", async () => {
+  const f = new Fixture();
+  const begunAfter = async (tookMs: number): Promise<number> => {
+    for (let round = 0; round < 8; round++) {
+      f.hold(64);
+      await f.time.run(tookMs);
+      await f.end(16);
+    }
+    await f.end();
+    f.begun.length = 0;
+    f.hold(100);
+    const begun = f.begun.length;
+    await f.end();
+    return begun;
+  };
+  await begunAfter(1);
+  expect(await begunAfter(400)).toBeLessThan(64);
+  expect(await begunAfter(1)).toBeGreaterThanOrEqual(64);
+});
+
+test("after a stall, a node begins few requests, and refuses those whose clients have given up", async () => {
+  const time = new VirtualTime();
+  const gate = new OverloadGate(time, time, undefined, { slownessMs: 2_000, backlogMs: 2_000 });
+  let begun = 0;
+  const pass = (timeoutMs: number) =>
+    gate.pass({ ...SMALL, timeoutMs }, () => new Promise<typeof DONE>(() => begun++));
+  for (let i = 0; i < 64; i++) void pass(5_000);
+  const late = pass(1_000);
+  await time.run(20);
+  expect([begun, await late]).toMatchObject([16, { code: Error_Code.OVERLOADED }]);
+});

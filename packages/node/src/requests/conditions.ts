@@ -25,17 +25,25 @@ export function newBucketOfWrite(request: Write): NewBucket {
   return namesQuorum(request.w, request) || request.context.length > 0 ? "ordinary" : "any";
 }
 
-export function whyNoSuchWrite(request: Write, { mode }: AnyBucket, record: RingRecord): string | undefined {
+export function whyNoSuchWrite(
+  request: Write,
+  { mode }: AnyBucket,
+  record: RingRecord,
+): string | undefined {
   if (mode !== "linearizable") {
     if (!hasCondition(request)) return undefined;
     return `bucket "${request.bucket}" is not linearizable, so a write cannot ask for a version or have a fence`;
   }
   if (namesQuorum(request.w, request)) return NO_QUORUM;
-  if (request.context.length === 0) return whyInvalidVersions(request) ?? whyNoFloor(request, record);
+  if (request.context.length === 0)
+    return whyInvalidVersions(request) ?? whyNoFloor(request, record);
   return "a linearizable bucket takes no context: name the version that was read in if_version";
 }
 
-function whyNoFloor({ sinceVersion, sinceEpoch = 0 }: Write, record: RingRecord): string | undefined {
+function whyNoFloor(
+  { sinceVersion, sinceEpoch = 0 }: Write,
+  record: RingRecord,
+): string | undefined {
   if (sinceVersion === undefined) return undefined;
   // The ring gets a new epoch when half of its versions are used.
   const isWhole = Number.isSafeInteger(sinceVersion) && sinceVersion >= 0;

@@ -32,7 +32,12 @@ export function wireRequests(
   core: Core,
   { handoff }: HintsFeature,
   { eraSync, collectionLeader }: CollectionFeature,
-  { linearizableBuckets, linearizableCoordinator, linearizableRequests, transactions }: LinearizableFeature,
+  {
+    linearizableBuckets,
+    linearizableCoordinator,
+    linearizableRequests,
+    transactions,
+  }: LinearizableFeature,
 ): RequestsFeature {
   const { config, ports, clock, timers, random, startId } = core;
   const { cluster, clockCheck, replicas, coordinator, gate, troubles } = core;

@@ -78,7 +78,14 @@ function* attempts(world: World, { write, apply = applyChange }: FloorSetting): 
   const content = write === "delete" ? undefined : VALUE;
   const ifVersion = write === "create" ? 0 : undefined;
   for (const retry of new Set(world.attempts)) {
-    const change = { ...PLAIN, operationId: "ours", retry, sinceVersion: floor, ifVersion, content };
+    const change = {
+      ...PLAIN,
+      operationId: "ours",
+      retry,
+      sinceVersion: floor,
+      ifVersion,
+      content,
+    };
     for (const counter of new Set([world.counter + 1, Math.max(world.counter, floor) + 1])) {
       const effect = apply(state, change, counter, { droppedBefore });
       const strikes = world.strikes + (effect.type === "changed" ? 1 : 0);

@@ -1,4 +1,8 @@
-import { type LinearizableChange, type LinearizableState, versionMadeBy } from "./linearizable-state.ts";
+import {
+  type LinearizableChange,
+  type LinearizableState,
+  versionMadeBy,
+} from "./linearizable-state.ts";
 
 /** The operations that a key has decided above one version. */
 type Memory = Pick<LinearizableState, "changes" | "knownAbove">;

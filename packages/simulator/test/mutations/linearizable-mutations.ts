@@ -15,8 +15,32 @@ function scenarioOf(rule: number): ScenarioName {
   return { file: "linearizable/linearizable-rules.test.ts", title: `rule ${rule}:` };
 }
 
+const STATE = "quorum/linearizable/linearizable-state.js";
+const floors = (title: string): ScenarioName => ({ file: "linearizable/floors.test.ts", title });
+
 /** The rules of linearizable keys, taken away one by one (see `LINEARIZABLE_RULES`). */
 export const LINEARIZABLE_MUTATIONS: readonly Mutation[] = [
+  mutationShownBy(
+    floors("after its retry was forgotten"),
+    "floors: a key takes a write although it has forgotten operations above the floor",
+    edit(STATE, "floor < state.knownAbove && !isUnlisted", "false"),
+  ),
+  mutationShownBy(
+    floors("whose retry was refused"),
+    "floors: a key is created although it was present since the floor",
+    edit(STATE, "hasForgotten || wasPresent", "hasForgotten"),
+  ),
+  mutationShownBy(
+    floors("whose retry was refused"),
+    "floors: a retry is refused in a round below its floor",
+    edit(STATE, "counter <= floor", "false"),
+    edit("quorum/linearizable/linearizable-rounds.js", "<= floors.ofRetries", "< 0"),
+  ),
+  mutationShownBy(
+    floors("writes nothing"),
+    "floors: a refusal for a version trusts the coordinator's memory",
+    edit("quorum/linearizable/linearizable-rounds.js", "areAlike(verdict.ballot, ballot)", "true"),
+  ),
   mutationShownBy(
     scenarioOf(1),
     "rule 1: the ballots of a linearizable key do not begin with the epoch",

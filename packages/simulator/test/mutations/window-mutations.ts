@@ -33,6 +33,11 @@ export const WINDOW_MUTATIONS: readonly Mutation[] = [
     edit("peer-session/peer-link.js", "this.#alarm.lateMs(monotonicMs)", "0"),
   ),
   mutationShownBy(
+    load("that other nodes coordinate"),
+    "windows: a forwarded request gets a third of its time, however busy the nodes are",
+    edit("node/forwarding/ask-coordinators.js", "BUSY_CALLS * peers", "0 * peers"),
+  ),
+  mutationShownBy(
     load("a frozen node"),
     "windows: no node is late while calls take long",
     edit("peer-session/peer-health.js", "callMs - FLOOR_MS", "100 * callMs"),

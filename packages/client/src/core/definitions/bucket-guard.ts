@@ -234,8 +234,8 @@ export class BucketGuard {
     });
     try {
       const { body } = await this.#sender.perform({
-        // A linearizable bucket is created by a change of the ring, and two nodes would hold each other up.
-        policy: mode === "linearizable" ? POLICY.unhedgedRead : POLICY.read,
+        // A creation uses the ring's register, where two nodes would hold each other up.
+        policy: POLICY.unhedgedRead,
         route: ANY_NODE,
         body: () => ({ case: "define", value }),
         timeoutMs: this.#timeoutMs,

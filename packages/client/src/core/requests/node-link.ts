@@ -380,8 +380,8 @@ export class NodeLink {
     const { latency } = this.health;
     if (result.type === "reply") latency.noteReply(tookMs, false, monotonicMs);
     const kind = result.type === "reply" ? result.reply.body.case : "error";
-    // The topology is no work. And what a fault has held up says nothing about the load afterwards.
-    if (kind !== "topology" && this.health.share(monotonicMs) > 0)
+    // The topology is no work, and a definition takes many rounds. What a fault has held up says nothing about load.
+    if (kind !== "topology" && kind !== "define" && this.health.share(monotonicMs) > 0)
       latency.noteCall(tookMs, kind === "error", monotonicMs);
   }
 

@@ -79,9 +79,9 @@ export class RingGossip {
     return agreeing;
   }
 
-  /** Tells every member that can be reached. */
-  async spread(): Promise<void> {
-    await Promise.all(this.#parts.peers.up().map((node) => this.#exchangeWith(node, true)));
+  /** Tells these nodes, by default every member that can be reached. */
+  async spread(nodes: readonly NodeId[] = this.#parts.peers.up()): Promise<void> {
+    await Promise.all(nodes.map((node) => this.#exchangeWith(node, true)));
   }
 
   /** Answers another node's `agreeWith`. */

@@ -1,5 +1,6 @@
 // A crowd asks for three times what the nodes can do. The nodes are ten times slower than real ones.
 import { afterEach, expect, it, vi } from "vitest";
+import { LinearizableKvClient } from "../../../../client/dist/core/requests/linearizable-kv-client.js";
 import { PeerHealth } from "../../../../peer-session/dist/peer-health.js";
 import { Crowd } from "../../../src/clients/crowds/crowd.ts";
 import { MIXES } from "../../crowds/calls.ts";
@@ -58,6 +59,16 @@ it.each(["put", "linearizable"] as const)(
   },
 );
 
+it("busy nodes have time for the linearizable puts that other nodes coordinate", async () => {
+  // Without the ring, as behind a load balancer, most writes come to a node that must forward them.
+  vi.spyOn(LinearizableKvClient.prototype, "goesDirect").mockReturnValue(false);
+  await begin({ calls: "linearizable", timeoutMs: 1_500 });
+  const outcomes = await done(flood(6));
+  await done(run.crowd.drain());
+  expect(outcomes.shareInDoubt).toBeLessThan(0.005);
+  expect(outcomes.successRate(2)).toBeGreaterThan(0.85 * run.capacity);
+});
+
 it("a frozen node is passed while the other two are busy", async () => {
   await begin({ calls: "get" });
   await done(flood(5));
@@ -66,7 +77,7 @@ it("a frozen node is passed while the other two are busy", async () => {
   await done(run.crowd.drain());
   // Its session would end only after 2.5 s.
   expect(Object.keys(outcomes.failures)).toEqual(["OVERLOADED"]);
-  expect(outcomes.successRate(1, 2)).toBeGreaterThan(0.5 * run.capacity);
+  expect(outcomes.successRate(1)).toBeGreaterThan(0.5 * run.capacity);
 });
 
 it("a lock is renewed and a consumer keeps its place in a program whose calls are refused", async () => {

@@ -1,0 +1,153 @@
+// Linearizable writes that name a floor in place of a version.
+import type { LinearizableBucket } from "@coterie/client/core";
+import { encodeUtf8 } from "@coterie/core";
+import { create, Encoding, type PutRequest, PutRequestSchema } from "@coterie/wire";
+import { afterEach, expect, it } from "vitest";
+import { SdkProcess } from "../../../src/clients/sdk-process.ts";
+import { orError } from "../../../src/clients/single-writes.ts";
+import type { Message } from "../../../src/recording/messages.ts";
+import { Scenario, type ScenarioOptions } from "../../../src/scenario/scenario.ts";
+
+let scenario: Scenario;
+let sent: Message[];
+afterEach(() => scenario.close());
+
+const done = <T>(call: Promise<T>): Promise<T> => scenario.world.until(call, 120_000);
+const requestsOf = (name: string): string[] =>
+  sent.filter(({ from, key }) => from === name && key !== undefined).map(({ kind }) => kind);
+
+async function begin(options: ScenarioOptions = {}): Promise<void> {
+  sent = [];
+  const otherKeys = new Map([["k", "linearizable"]] as const);
+  const onMessage = (message: Message): void => void sent.push(message);
+  scenario = await Scenario.begin({ nodes: 3, otherKeys, onMessage, ...options });
+}
+
+async function program(name: string): Promise<LinearizableBucket<number>> {
+  const { world, cluster } = scenario;
+  const parts = { name, world, cluster, random: world.random, storeOptions: { timeoutMs: 9_000 } };
+  const { store } = await SdkProcess.start(parts);
+  return store.bucket<number>("linearizable", { mode: "linearizable" });
+}
+
+async function putOften(bucket: LinearizableBucket<number>, times: number): Promise<void> {
+  for (let i = 1; i <= times; i++) await done(bucket.put("k", i));
+}
+
+/** One attempt of the same operation, as plain gRPC sends it. */
+function attempt(fields: Partial<Pick<PutRequest, "sinceVersion" | "ifVersion" | "retry">>) {
+  const content = { value: encodeUtf8("-1"), encoding: Encoding.JSON };
+  const operationId = new Uint8Array(16).fill(7);
+  const put = { bucket: "linearizable", key: encodeUtf8("k"), operationId, ...content, ...fields };
+  return done(scenario.machine("n1").storageNode!.clients.put(create(PutRequestSchema, put)));
+}
+
+it("the first put of a program is one request, however often others have written the key", async () => {
+  await begin();
+  const old = await program("old");
+  await putOften(old, 30);
+  // Each node coordinates some of these, and so hears of the newest version.
+  for (let i = 0; i < 12; i++) await done(old.put(`other ${i}`, i));
+  await done((await program("new")).put("k", 0));
+  expect(requestsOf("new")).toEqual(["put"]);
+});
+
+it("a program that has been idle while the key changed needs a second request", async () => {
+  await begin();
+  const idle = await program("idle");
+  await putOften(await program("busy"), 300);
+  await done(idle.put("k", 0));
+  expect([requestsOf("idle"), await done(idle.get("k"))]).toMatchObject([
+    ["put", "put"],
+    { value: 0 },
+  ]);
+});
+
+it("forty programs that write one key need little more than one request for each put", async () => {
+  await begin();
+  const buckets: LinearizableBucket<number>[] = [];
+  while (buckets.length < 40) buckets.push(await program(`app${buckets.length}`));
+  const versions = new Set<number>();
+  const write = async (bucket: LinearizableBucket<number>): Promise<void> => {
+    for (let i = 0; i < 25; i++) versions.add((await bucket.put("k", i)).version);
+  };
+  await done(Promise.all(buckets.map(write)));
+  expect(versions.size).toBe(1_000);
+  expect(buckets.flatMap((_, i) => requestsOf(`app${i}`)).length).toBeLessThan(1_150);
+});
+
+it("a put whose answer is lost ends without doubt, and does not undo later writes", async () => {
+  await begin();
+  const [ours, theirs] = [await program("ours"), await program("theirs")];
+  await done(ours.put("k", 0));
+  const { network } = scenario.world;
+  const addresses = scenario.cluster.nodes.map(({ clientAddress }) => clientAddress);
+  for (const address of addresses) network.hold(address, "ours");
+  const putting = orError(ours.put("k", -1));
+  await scenario.run(20);
+  const first = await done(theirs.get("k"));
+  await putOften(theirs, 3);
+  for (const address of addresses) network.break(address, "ours");
+  for (const address of addresses) network.release(address, "ours");
+  expect(await done(putting)).toMatchObject({ kind: "written", version: first.version });
+  expect([first, await done(theirs.get("k"))]).toMatchObject([{ value: -1 }, { value: 3 }]);
+});
+
+it("a first attempt that comes after its retry was forgotten is refused", async () => {
+  await begin();
+  const theirs = await program("theirs");
+  const sinceVersion = (await done(theirs.put("k", 0))).version + 5_000;
+  expect(await attempt({ sinceVersion, retry: true })).toMatchObject({ version: sinceVersion + 1 });
+  await putOften(theirs, 300);
+  expect(await attempt({ sinceVersion })).toMatchObject({
+    message: expect.stringMatching(/changed too often/),
+  });
+  expect(await done(theirs.get("k"))).toMatchObject({ value: 300 });
+});
+
+it("a create whose retry was refused does not happen after a delete by a coordinator that has restarted", async () => {
+  await begin();
+  const theirs = await program("theirs");
+  const { version } = await done(theirs.put("k", 0));
+  const create = { sinceVersion: version + 5_000, ifVersion: 0 };
+  expect(await attempt({ ...create, retry: true })).toMatchObject({
+    message: expect.stringMatching(/has version/),
+  });
+  scenario.crash("n1", "n2", "n3");
+  await scenario.start("n1", "n2", "n3");
+  await done(theirs.delete("k", { ifVersion: version }));
+  await attempt(create);
+  expect(await done(theirs.get("k"))).toMatchObject({ kind: "absent" });
+});
+
+it("a refusal for a version writes nothing, unless another node has changed the key meanwhile", async () => {
+  await begin();
+  const bucket = await program("app");
+  const { version } = await done(bucket.put("k", 1));
+  await scenario.run(100);
+  sent = [];
+  const refusal = await done(orError(bucket.put("k", 2, { ifVersion: version - 1 })));
+  expect([refusal, sent.filter(({ phase }) => phase)]).toMatchObject([{ version }, []]);
+  const [first] = scenario.nodesOf("k");
+  scenario.isolate(first!);
+  const later = await done(bucket.put("k", 3, { ifVersion: version }));
+  scenario.heal();
+  await scenario.run(30_000);
+  await done(bucket.put("k", 4, { ifVersion: later.version }));
+});
+
+it("below feature level 8, the SDK reads first, and a floor is refused", async () => {
+  await begin({ featureLevel: 7 });
+  await done((await program("app")).put("k", 1));
+  expect(requestsOf("app")).toEqual(["get", "put"]);
+  expect(await attempt({ sinceVersion: 1 })).toMatchObject({
+    message: expect.stringMatching(/needs feature level 8/),
+  });
+});
+
+it.each([-1, 0.5, Number.NaN, 2 ** 33 - 1])("the floor %d is refused", async (sinceVersion) => {
+  await begin();
+  expect(await attempt({ sinceVersion })).toMatchObject({
+    message: expect.stringMatching(/is no version of a key/),
+  });
+});

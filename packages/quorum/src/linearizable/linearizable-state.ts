@@ -61,9 +61,9 @@ export interface LinearizableChange {
    */
   readonly ifVersion: number | undefined;
   /**
-   * For a change that asks for no exact version: its *floor*, the same in all attempts. The change gets a higher version,
-   * and is applied only while the key lists all operations above the floor. So it takes effect once at most. The floor
-   * may be any number. One below the key's recent versions costs a refusal.
+   * For a change that asks for no exact version: its *floor*, the same in all attempts. The change gets a higher
+   * version, and is applied only while the key lists all operations above the floor. So it takes effect once at most.
+   * The floor may be any number. One below the key's recent versions costs a refusal.
    */
   readonly sinceVersion?: number | undefined;
   /** The change is refused if a write with a higher fence was there before. */

@@ -20,6 +20,7 @@ import type { NodeLink } from "./node-link.ts";
 import { ANY_NODE, type Route } from "./request.ts";
 import { Topology } from "./topology.ts";
 import { judge } from "./verdict.ts";
+import { WriteFloor } from "./write-floor.ts";
 
 export interface ClusterViewOptions extends LocalityOptions, MemberLinksOptions {}
 
@@ -63,13 +64,13 @@ export class ClusterView {
   readonly links: MemberLinks;
   readonly locality: Locality;
   readonly nodesClock: NodesClock;
+  readonly floor: WriteFloor;
   readonly #options: ClusterViewOptions;
   /** Since when each link has had no session. */
   readonly #awaySinceMs = new WeakMap<NodeLink, number>();
   /** While the view opens: called if the node refuses this client. */
   readonly #onRefused = new Map<NodeLink, (silence: TopologyFailure) => void>();
   #topology: Topology | undefined;
-  #newestVersion: number | undefined;
   /** They never go back, also if the topology comes from a node that has missed a drop. */
   readonly #generations = new Map<string, BucketGeneration>();
   /** What reads have told since the last topology. */
@@ -82,6 +83,7 @@ export class ClusterView {
     this.#options = options;
     this.locality = new Locality(options);
     this.nodesClock = new NodesClock(options.clock);
+    this.floor = new WriteFloor(options.clock);
     this.links = new MemberLinks(options, (link) => this.#onState(link));
   }
 
@@ -217,15 +219,6 @@ export class ClusterView {
   /** Called with the epoch in each reply. If it is higher than the known one, keys may have moved. */
   noticeEpoch(epoch: number): void {
     if (epoch > this.topology.epoch) void this.refresh();
-  }
-
-  /** The highest version of any linearizable key that this client has heard of. Undefined if the nodes take no floors. */
-  get newestVersion(): number | undefined {
-    return this.#newestVersion;
-  }
-
-  noticeVersion(version: number): void {
-    this.#newestVersion &&= Math.max(this.#newestVersion, version);
   }
 
   noticeTtl(bucket: string, ttlMs: number): void {
@@ -382,8 +375,7 @@ export class ClusterView {
     const waitedMs = Math.max(0, link.openedMs - asked.monotonicMs);
     const sent = { wallMs: asked.wallMs + waitedMs, monotonicMs: asked.monotonicMs + waitedMs };
     if (this.nodesClock.learn(body.value, sent)) this.#refreshIn(REFRESH_SOON_MS);
-    const { newestVersion } = body.value;
-    if (newestVersion) this.#newestVersion = Math.max(this.#newestVersion ?? 0, newestVersion);
+    this.floor.learn(body.value.newestVersion);
     const answer = new Topology(body.value);
     this.#adopt(this.locality.choose(answer, link));
     this.#updateLinks();

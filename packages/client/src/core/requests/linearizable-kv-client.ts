@@ -150,7 +150,7 @@ export class LinearizableKvClient {
 
   noteVersion(bucket: string, key: FullKey, version: number, exact: number): void {
     this.#versions.keep(nameOfKey(bucket, key), { version, exact });
-    this.#parts.view.noticeVersion(exact);
+    this.#parts.view.floor.raise(exact);
   }
 
   /** Whether the next write goes to the coordinator of its key. Any other node would forward it there. */
@@ -198,9 +198,9 @@ export class LinearizableKvClient {
   }
 
   /**
-   * Writes a value, or deletes the key if `value` is undefined. Unless `ifVersion` is exact, it names a floor, so that a
-   * lost answer leaves no doubt. If that is too low or the nodes take none, it names the last version that this client
-   * has seen. If others write the key all the time, it names nothing in the end.
+   * Writes a value, or deletes the key if `value` is undefined. Unless `ifVersion` is exact, it names a floor, so that
+   * a lost answer leaves no doubt. If that is too low or there is none, it names the last version that this client has
+   * seen. If others write the key all the time, it names nothing in the end.
    */
   async write(
     operation: Operation,
@@ -218,17 +218,21 @@ export class LinearizableKvClient {
       throw operation.cannotTell("say with ifVersion which version it was to replace, or read");
     const done = operation.recall("result");
     if (done !== undefined) return done as VersionedWrite;
+    const { view } = this.#parts;
     let outruns = 0;
     const decide = async (left: () => LinearizableCallOptions) => {
-      const { topology, newestVersion: sinceVersion } = this.#parts.view;
-      const given = { asked, versions: [ifVersion], sinceEpoch: topology.epoch };
+      const given = { asked, versions: [ifVersion], sinceEpoch: view.topology.epoch };
       const isChosen = ifVersion === undefined ? outruns < OUTRUNS_MAX : ifVersion === 0;
       let conditions: Conditions = repeated ?? given;
-      if (isChosen && repeated === undefined)
-        conditions =
-          outruns === 0 && sinceVersion !== undefined
-            ? { sinceVersion, ...given }
-            : { ...given, versions: [await this.#exactVersion(bucket, key, ifVersion, left())] };
+      if (isChosen && repeated === undefined) {
+        if (outruns === 0 && view.floor.version !== undefined) {
+          if (view.floor.isOld && !this.hasSeen(bucket, key)) await this.#read(bucket, key, left());
+          conditions = { sinceVersion: view.floor.version, ...given };
+        } else {
+          const exact = await this.#exactVersion(bucket, key, ifVersion, left());
+          conditions = { ...given, versions: [exact] };
+        }
+      }
       operation.choose("conditions", conditions);
       return () => this.#attempt(bucket, key, { content, fence, operation, conditions }, left());
     };
@@ -360,6 +364,7 @@ export class LinearizableKvClient {
       if (answer.case !== kind) throw unexpectedAnswer(kind, answer, operation);
       const { version = 0, receipt } = answer.value as PutResponse | DeleteResponse;
       this.noteVersion(bucket, key, content === undefined ? 0 : version, version);
+      view.floor.renew();
       const written: VersionedWrite = {
         kind: "written",
         version,

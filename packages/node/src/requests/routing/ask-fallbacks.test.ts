@@ -53,7 +53,7 @@ async function asked(answers: Record<string, Answer>, { newerRing = false } = {}
       clock: time,
       timers: time,
       cluster,
-      peers: { ...NOBODY_LATE, longestRoundTripMs: 0, call },
+      peers: { ...NOBODY_LATE, longestRoundTripMs: 0, averageLatencyMs: () => 1, call },
       ringGossip: { agreeWith },
     },
     {

@@ -51,6 +51,7 @@ async function put(rings: readonly (readonly string[])[], answers: readonly Answ
     peers: {
       ...NOBODY_LATE,
       longestRoundTripMs: 0,
+      averageLatencyMs: () => 1,
       rank: (nodes) => nodes,
       call: async () => answers[calls++]!,
     },

@@ -99,7 +99,7 @@ test("a coordinator that has taken over a hot key answers a repeat after more th
   const { bucket, bad, others } = await begin();
   const rival = (await app("rival", others[0]!.id)).bucket;
   for (let i = 0; i < 10; i++) await until(bucket.put("hot", i));
-  const { version } = await until(bucket.get("hot"));
+  const { version } = await until(rival.get("hot"));
   bad.pause();
   for (let i = 0; i < 30; i++) await until(rival.put("hot", i));
   const { result, tookMs } = await until(timed(bucket.put("hot", -1, { ifVersion: version })));

@@ -35,11 +35,14 @@ async function putOften(bucket: LinearizableBucket<number>, times: number): Prom
 }
 
 /** One attempt of the same operation, as plain gRPC sends it. */
-function attempt(fields: Partial<Pick<PutRequest, "sinceVersion" | "ifVersion" | "retry">>) {
+function attempt(
+  fields: Partial<Pick<PutRequest, "sinceVersion" | "ifVersion" | "retry">>,
+  at = "n1",
+) {
   const content = { value: encodeUtf8("-1"), encoding: Encoding.JSON };
   const operationId = new Uint8Array(16).fill(7);
   const put = { bucket: "linearizable", key: encodeUtf8("k"), operationId, ...content, ...fields };
-  return done(scenario.machine("n1").storageNode!.clients.put(create(PutRequestSchema, put)));
+  return done(scenario.machine(at).storageNode!.clients.put(create(PutRequestSchema, put)));
 }
 
 it("the first put of a program is one request, however often others have written the key", async () => {
@@ -52,15 +55,17 @@ it("the first put of a program is one request, however often others have written
   expect(requestsOf("new")).toEqual(["put"]);
 });
 
-it("a program that has been idle while the key changed needs a second request", async () => {
+it.each([
+  [0, ["put", "put"]],
+  [3_000, ["get", "put"]],
+])("after many changes of its key and %i ms, a put takes two requests", async (ms, requests) => {
   await begin();
   const idle = await program("idle");
-  await putOften(await program("busy"), 300);
+  await putOften(await program("busy"), 20);
+  await scenario.run(ms);
   await done(idle.put("k", 0));
-  expect([requestsOf("idle"), await done(idle.get("k"))]).toMatchObject([
-    ["put", "put"],
-    { value: 0 },
-  ]);
+  expect(requestsOf("idle")).toEqual(requests);
+  expect(await done(idle.get("k"))).toMatchObject({ value: 0 });
 });
 
 it("forty programs that write one key need little more than one request for each put", async () => {
@@ -128,12 +133,14 @@ it("a refusal for a version writes nothing, unless another node has changed the 
   sent = [];
   const refusal = await done(orError(bucket.put("k", 2, { ifVersion: version - 1 })));
   expect([refusal, sent.filter(({ phase }) => phase)]).toMatchObject([{ version }, []]);
-  const [first] = scenario.nodesOf("k");
+  const [first, second] = scenario.nodesOf("k");
   scenario.isolate(first!);
-  const later = await done(bucket.put("k", 3, { ifVersion: version }));
+  await scenario.run(10_000);
+  const { version: later } = await attempt({ ifVersion: version }, second);
   scenario.heal();
   await scenario.run(30_000);
-  await done(bucket.put("k", 4, { ifVersion: later.version }));
+  const fits = await done(orError(bucket.put("k", 4, { ifVersion: later })));
+  expect(fits).toMatchObject({ kind: "written" });
 });
 
 it("below feature level 8, the SDK reads first, and a floor is refused", async () => {

@@ -204,9 +204,10 @@ describe("quorums in regions", () => {
     });
     s.cutRegion("us");
     const get = (regions: Regions) =>
-      clients(eu[3]).get(create(GetRequestSchema, { ...CART, regions }));
+      clients(eu[3]).get(create(GetRequestSchema, { ...CART, regions, timeoutMs: 20_000 }));
     const waiting = Promise.all(Array.from({ length: 3_200 }, () => get(Regions.EACH)));
-    await s.run(20);
+    // The gate lets them begin by and by.
+    await s.run(3_500);
     const [answer, tookMs] = await timed(() => get(Regions.LOCAL));
     expect(answer).toMatchObject({ receipt: { regions: { names: ["eu"] } } });
     expect(tookMs).toBeLessThan(40);

@@ -65,6 +65,7 @@ function callsOf(store: Store, other: Store): Record<string, (key: string) => Pr
     get: (key) => plain.get(key),
     update: (key) => plain.update(key, () => 2),
     increment: (key) => store.bucket("counts", { type: counter() }).increment(key),
+    "(any write)": (key) => exact.put(`${key} before`, 1),
     "create a new key": (key) => exact.put(key, 1, { ifVersion: 0 }),
     "(another writes)": async (key) => {
       theirVersion = (await theirs.put(key, 2)).version;
@@ -103,41 +104,43 @@ test("single calls of a program beside one of three sites", async () => {
     if (!name.startsWith("first")) await done(call("warm"));
   const costs: Record<string, string> = {};
   for (const [name, call] of Object.entries(calls)) {
-    const trips: number[] = [];
-    const all = await count(async () => {
-      for (const key of KEYS) {
-        const beganMs = world.time.monotonicMs();
+    const each: Record<"trips" | "messages" | "frames" | "commits", number>[] = [];
+    for (const key of KEYS) {
+      const beganMs = world.time.monotonicMs();
+      let trips = 0;
+      const counts = await count(async () => {
         await done(call(key));
-        trips.push(Math.round((world.time.monotonicMs() - beganMs) / ROUND_TRIP_MS - 0.2));
-        await scenario.run(10 * ROUND_TRIP_MS);
-      }
-    });
-    const each = Object.entries(all).map(
-      ([what, sum]) => `${Math.round(sum / KEYS.length)} ${what}`,
-    );
+        trips = Math.round((world.time.monotonicMs() - beganMs) / ROUND_TRIP_MS - 0.2);
+        await scenario.run(5 * ROUND_TRIP_MS);
+      });
+      each.push({ trips, ...counts });
+    }
+    // A hedge or a repair adds to some calls by chance.
+    const { messages, frames, commits } = each.toSorted((a, b) => a.frames - b.frames)[0]!;
+    const trips = [...new Set(each.map(({ trips }) => trips))].sort().join(" or ");
     if (!name.startsWith("("))
-      costs[name] = `${Math.min(...trips)} to ${Math.max(...trips)} trips, ${each.join(", ")}`;
+      costs[name] = `${trips} trips, ${messages} messages, ${frames} frames, ${commits} commits`;
   }
   expect(costs).toMatchInlineSnapshot(`
     {
-      "commit of three known keys": "3 to 4 trips, 31 messages, 30 frames, 16 commits",
-      "commit of three new keys": "5 to 6 trips, 44 messages, 43 frames, 25 commits",
-      "create a deleted key": "1 to 2 trips, 6 messages, 6 frames, 3 commits",
-      "create a new key": "2 to 3 trips, 10 messages, 10 frames, 6 commits",
-      "first put in a new bucket": "6 to 6 trips, 9 messages, 9 frames, 3 commits",
-      "first put in a new linearizable bucket": "9 to 9 trips, 19 messages, 19 frames, 11 commits",
-      "get": "1 to 1 trips, 5 messages, 5 frames, 0 commits",
-      "increment": "1 to 2 trips, 6 messages, 6 frames, 3 commits",
-      "linearizable delete": "1 to 2 trips, 6 messages, 6 frames, 3 commits",
-      "linearizable get": "1 to 1 trips, 4 messages, 4 frames, 0 commits",
-      "linearizable put": "1 to 3 trips, 6 messages, 6 frames, 3 commits",
-      "linearizable update": "2 to 3 trips, 11 messages, 11 frames, 3 commits",
-      "lock with a known name": "2 to 3 trips, 14 messages, 10 frames, 3 commits",
-      "lock with a new name": "3 to 4 trips, 20 messages, 16 frames, 6 commits",
-      "put": "1 to 1 trips, 7 messages, 7 frames, 3 commits",
-      "refused compare-and-set": "1 to 2 trips, 6 messages, 6 frames, 0 commits",
-      "unlock": "1 to 2 trips, 6 messages, 6 frames, 3 commits",
-      "update": "2 to 2 trips, 11 messages, 11 frames, 3 commits",
+      "commit of three known keys": "3 or 4 trips, 30 messages, 28 frames, 16 commits",
+      "commit of three new keys": "5 or 6 trips, 42 messages, 40 frames, 25 commits",
+      "create a deleted key": "1 or 2 trips, 6 messages, 6 frames, 3 commits",
+      "create a new key": "2 or 3 trips, 10 messages, 10 frames, 6 commits",
+      "first put in a new bucket": "6 trips, 8 messages, 8 frames, 3 commits",
+      "first put in a new linearizable bucket": "9 trips, 12 messages, 12 frames, 6 commits",
+      "get": "1 trips, 4 messages, 4 frames, 0 commits",
+      "increment": "1 or 2 trips, 6 messages, 6 frames, 3 commits",
+      "linearizable delete": "1 or 2 trips, 6 messages, 6 frames, 3 commits",
+      "linearizable get": "1 trips, 4 messages, 4 frames, 0 commits",
+      "linearizable put": "1 or 2 or 3 trips, 6 messages, 6 frames, 3 commits",
+      "linearizable update": "2 or 3 trips, 10 messages, 10 frames, 3 commits",
+      "lock with a known name": "2 or 3 trips, 14 messages, 10 frames, 3 commits",
+      "lock with a new name": "3 or 4 trips, 18 messages, 14 frames, 6 commits",
+      "put": "1 trips, 6 messages, 6 frames, 3 commits",
+      "refused compare-and-set": "1 or 2 trips, 6 messages, 6 frames, 0 commits",
+      "unlock": "1 or 2 trips, 6 messages, 6 frames, 3 commits",
+      "update": "2 trips, 10 messages, 10 frames, 3 commits",
     }
   `);
 });

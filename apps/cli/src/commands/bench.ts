@@ -52,7 +52,7 @@ function declare(command: Command) {
     )
     .option(
       "--clients <n>",
-      "number of clients that share the load, each with its own connections (default: one for each process)",
+      "number of clients that share the load, each with its own connections; at most --concurrency (default: one for each process)",
       wholeNumber(1, 10_000),
     )
     .option("--bucket <name>", "bucket; created if it does not exist", of.bucket)

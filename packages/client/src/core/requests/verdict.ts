@@ -58,7 +58,7 @@ export const MODE_UNKNOWN: Verdict = {
 export const UNCONFIRMED: Again = {
   type: "again",
   code: "UNAVAILABLE",
-  detail: "it was stored, but a second copy of the request may still arrive",
+  detail: "the nodes have not confirmed that a second copy of it will be ignored",
   doubt: true,
   waitMs: 0,
   avoidMs: 0,

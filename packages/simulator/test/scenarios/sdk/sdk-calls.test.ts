@@ -2,16 +2,19 @@ import { counter, register } from "@coterie/client/core";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { SdkProcess } from "../../../src/clients/sdk-process.ts";
 import { orError } from "../../../src/clients/single-writes.ts";
+import type { Message } from "../../../src/recording/messages.ts";
 import { Scenario } from "../../../src/scenario/scenario.ts";
 
 const NODES = ["n1/clients", "n2/clients", "n3/clients"];
 let scenario: Scenario;
 let app: SdkProcess;
 let other: SdkProcess;
+let onMessage: (message: Message) => void;
 const until = <T>(call: Promise<T>) => scenario.world.until(orError(call), 60_000);
 
 beforeEach(async () => {
-  scenario = await Scenario.begin({ nodes: 3 });
+  onMessage = () => {};
+  scenario = await Scenario.begin({ nodes: 3, onMessage: (message) => onMessage(message) });
   const { world, cluster } = scenario;
   app = await SdkProcess.start({ name: "app", world, cluster, random: world.random });
   other = await SdkProcess.start({ name: "other", world, cluster, random: world.random });
@@ -19,8 +22,22 @@ beforeEach(async () => {
 });
 afterEach(() => scenario.close());
 
-it.each(NODES.flatMap((early) => ["put", "set"].map((call) => ({ early, call }))))(
-  "late copies of a $call do not undo another client's delete, if $early gets its copy first",
+/** Holds each copy of the next write back, and returns their nodes. The SDK would send none to a silent node. */
+async function holdCopies(): Promise<string[]> {
+  const nodes: string[] = [];
+  onMessage = ({ from, kind, carrier }) => {
+    if (from !== "app" || !["put", "update"].includes(kind)) return;
+    nodes.push(carrier.to);
+    scenario.world.network.hold("app", carrier.to);
+  };
+  await scenario.run(800);
+  onMessage = () => {};
+  expect(nodes.length).toBeGreaterThan(1);
+  return nodes;
+}
+
+it.each([0, 1].flatMap((early) => ["put", "set"].map((call) => ({ early, call }))))(
+  "late copies of a $call do not undo another client's delete, if copy $early arrives first",
   async ({ early, call }) => {
     const { network } = scenario.world;
     const [mine, theirs] = [app, other].map(({ store }) => {
@@ -32,10 +49,8 @@ it.each(NODES.flatMap((early) => ["put", "set"].map((call) => ({ early, call }))
       return { bucket, write: () => bucket.set("k", 1) };
     });
     await until<unknown>(mine!.bucket.get("k"));
-    for (const node of NODES) network.hold("app", node);
     const writing = mine!.write();
-    await scenario.run(800);
-    network.release("app", early);
+    network.release("app", (await holdCopies())[early]!);
     expect(await until(writing)).toMatchObject({ kind: "written" });
     await until(theirs!.bucket.delete("k"));
     await scenario.run(50);
@@ -45,18 +60,17 @@ it.each(NODES.flatMap((early) => ["put", "set"].map((call) => ({ early, call }))
   },
 );
 
-it.each(NODES)(
-  "a value of a register that has lost at %s stays away after a delete",
+it.each([0, 1])(
+  "a value of a register that has lost with copy %i stays away after a delete",
   async (early) => {
     const { network } = scenario.world;
     const mine = app.store.bucket("b", { type: register<string>() });
     const theirs = other.store.bucket("b", { type: register<string>() });
     await until(mine.get("k"));
-    for (const node of NODES) network.hold("app", node);
     const writing = mine.set("k", "earlier");
-    await scenario.run(800);
+    const nodes = await holdCopies();
     await until(theirs.set("k", "later", { w: 3 }));
-    network.release("app", early);
+    network.release("app", nodes[early]!);
     expect(await until(writing)).toMatchObject({ kind: "written" });
     expect(await until(theirs.get("k"))).toMatchObject({ value: "later" });
     await until(theirs.delete("k", { w: 3 }));

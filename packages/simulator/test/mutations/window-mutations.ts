@@ -23,7 +23,7 @@ export const WINDOW_MUTATIONS: readonly Mutation[] = [
     edit(GATE, "this.#wouldBeHedged(cost)", "false"),
   ),
   mutationShownBy(
-    load("all nodes pause"),
+    { file: "sdk/sdk-calls.test.ts", title: "while all nodes are silent" },
     "windows: a hedge goes to a node that is silent too",
     edit(TARGETS, "<= halfAgeMs", "<= Infinity"),
   ),

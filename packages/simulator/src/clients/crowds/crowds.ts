@@ -27,8 +27,9 @@ const OVERLOAD_SECONDS = 5;
 const COUNTED_FROM_SECOND = 3;
 /** These limits tell a collapse from noise. The proof `crowds` has the goals, which are stricter. */
 const SHARE_OF_CAPACITY_MIN = 0.5;
-/** Nodes that stop or turn slow have begun writes by then, and cannot end all of them in time. */
-const SHARE_IN_DOUBT_MAX = { plain: 0.02, burst: 0.02, pause: 0.05, "cold start": 0.05 };
+const SHARE_IN_DOUBT_MAX = 0.02;
+/** Nodes that stop or turn slow have begun writes before they can know that. The calls of this time are not judged. */
+const SURPRISE_SECONDS = 1;
 /** The nodes finish what is left of the overload in this time. */
 const REST_MS = 2 * TIMEOUT_MS;
 
@@ -103,14 +104,16 @@ async function overload(
   if (onset === "cold start") setSpeed(harness, { slowdown, warmUpMs: WARM_UP_MS });
   if (onset === "burst") void crowd.burst(mix, Math.round(LOAD * capacity));
   if (onset === "pause") void crowd.pauseNodes(below(random, PAUSE_MS_MAX));
-  const outcomes = await crowd.openLoop(mix, LOAD * capacity, OVERLOAD_SECONDS);
+  const unjudged = onset === "pause" || onset === "cold start" ? SURPRISE_SECONDS : 0;
+  await crowd.openLoop(mix, LOAD * capacity, unjudged);
+  const outcomes = await crowd.openLoop(mix, LOAD * capacity, OVERLOAD_SECONDS - unjudged);
   await crowd.drain();
-  const rate = outcomes.successRate(COUNTED_FROM_SECOND);
+  const rate = outcomes.successRate(COUNTED_FROM_SECOND - unjudged);
   const { successesBySecond, failures, shareInDoubt } = outcomes;
   world.log.add(harness.name, `successes in each second: ${successesBySecond.join(" ")}`);
   if (rate <= SHARE_OF_CAPACITY_MIN * capacity)
     harness.blame("collapse", undefined, `${story}, and in the end ${Math.round(rate)} succeed`);
-  if (shareInDoubt > SHARE_IN_DOUBT_MAX[onset]) {
+  if (shareInDoubt > SHARE_IN_DOUBT_MAX) {
     const doubts = `${failures["IN_DOUBT"]} of ${outcomes.calls} end in doubt`;
     harness.blame("collapse", undefined, `${story}, and ${doubts}`);
   }

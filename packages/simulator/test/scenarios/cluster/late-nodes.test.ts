@@ -24,7 +24,7 @@ async function app(name: string, only?: string) {
     onReply: (_, body) => body.case === "error" && refusals.push(body.value.message),
   });
   const bucket = store.bucket<number>("exact", { mode: "linearizable" });
-  // After 100 writes, a client sends each to the coordinator of its key.
+  // After its first writes, a client sends each to the coordinator of its key.
   await until(Promise.all(times(only ? 1 : 101, (i) => bucket.put(`${name} ${i}`, 0))));
   return { store, bucket, refusals };
 }
@@ -101,7 +101,8 @@ test("a coordinator that has taken over a hot key answers a repeat after more th
   for (let i = 0; i < 10; i++) await until(bucket.put("hot", i));
   const { version } = await until(rival.get("hot"));
   bad.pause();
-  for (let i = 0; i < 30; i++) await until(rival.put("hot", i));
+  for (let i = 0; i < 30; i++)
+    expect((await until(timed(rival.put("hot", i)))).result.kind).toBe("written");
   const { result, tookMs } = await until(timed(bucket.put("hot", -1, { ifVersion: version })));
   expect(result).toMatchObject({ code: "VERSION_MISMATCH", inDoubt: false });
   expect(tookMs).toBeLessThan(150);

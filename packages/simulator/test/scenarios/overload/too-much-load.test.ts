@@ -73,7 +73,12 @@ it("a frozen node is passed while the other two are busy", async () => {
   await begin({ calls: "get" });
   await done(flood(5));
   run.scenario.machine("n3").pause();
-  const outcomes = await done(flood(3));
+  const verdicts = vi.spyOn(PeerHealth.prototype, "judge");
+  const flooding = flood(3);
+  // Calls take half a second here.
+  await run.scenario.run(2_000);
+  expect(verdicts.mock.results.some(({ value }) => value)).toBe(true);
+  const outcomes = await done(flooding);
   await done(run.crowd.drain());
   // Its session would end only after 2.5 s.
   expect(Object.keys(outcomes.failures)).toEqual(["OVERLOADED"]);

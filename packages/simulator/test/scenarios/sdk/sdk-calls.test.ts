@@ -80,6 +80,16 @@ it.each([0, 1])(
   },
 );
 
+it("a write is not hedged while all nodes are silent", async () => {
+  const bucket = app.store.bucket<number>("b", { mode: "lww" });
+  await until(bucket.get("k"));
+  const copies: string[] = [];
+  onMessage = ({ from, kind, to }) => from === "app" && kind === "put" && copies.push(to);
+  for (const node of NODES) scenario.world.network.hold("app", node);
+  await until(bucket.put("k", 1));
+  expect(copies).toHaveLength(1);
+});
+
 it("a refusal for another key does not let a write with the same operation id count twice", async () => {
   const { network } = scenario.world;
   const mine = app.store.bucket<number>("b", { mode: "linearizable" });

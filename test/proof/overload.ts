@@ -159,8 +159,8 @@ await proveWithCrowd(async (run, store) => {
       const slowed = { name, work, capacity: await capacityOf(run, store, work) };
       rows.push(["", "the same on slowed nodes", thousands(slowed.capacity), ""]);
       await play(OVERLOAD, slowed);
-      await play(PAUSE, slowed);
     });
+    await play(PAUSE, calls);
   }
   // Restarts come last, because they leave nodes whose code V8 has not compiled yet.
   for (const calls of all) await play(RESTART, calls);

@@ -85,6 +85,21 @@ export function leastPatienceMs(leftMs: number, roundTripMs: number): number {
 }
 
 /**
+ * The time for an attempt at the first of so many nodes. Each gets a share, so that one that hangs leaves time for the
+ * next. But a busy node gets what it needs. And a second copy of a large value would burden links that may only be
+ * full, so its node gets the time of all.
+ */
+export function timeShareMs(
+  leftMs: number,
+  nodes: number,
+  latencyMs: number,
+  bytes: number,
+): number {
+  if (transferMs(bytes) > 0) return leftMs;
+  return Math.min(leftMs, Math.max(leftMs / nodes, BUSY_CALLS * latencyMs));
+}
+
+/**
  * Asks one node after the other to coordinate a request, until one answers. A write may be sent again, because its
  * operation id makes it one write. After an attempt with an unknown outcome, it is marked as a retry. A node that
  * turns out to be late is not waited for, if a prompt one is left.
@@ -105,21 +120,19 @@ export async function askCoordinators<Kind extends RequestKind>(
   }: Candidates<Kind>,
 ): Promise<Attempts<Kind>> {
   const refusals: Failure[] = [];
-  const largeMs = "value" in request ? transferMs(request.value.length) : 0;
-  const movesAfterMs = isRead(request) ? 0 : writeMovesAfterMs + largeMs;
+  const bytes = "value" in request ? request.value.length : 0;
+  const movesAfterMs = isRead(request) ? 0 : writeMovesAfterMs + transferMs(bytes);
   /** The attempt at a late node, as long as no other attempt is in doubt. */
   let passed: Promise<Reply<Kind>> | undefined;
   const repeatableAtMs = clock.monotonicMs() + SECOND_WRITE_MS;
   while (nodes.length > 0) {
     const node = nodes[0]!;
     const leftMs = target.deadlineMs - clock.monotonicMs();
-    const leastMs = goesFar(node)
-      ? leastPatienceMs(leftMs, peers.longestRoundTripMs)
-      : Math.min(leftMs, node === self ? 0 : BUSY_CALLS * peers.averageLatencyMs(node));
-    // Each node gets a share of the remaining time, so that one that hangs leaves time for the next.
-    const shareMs = Math.max(leastMs, leftMs / (nodes.length + reservedShare));
-    // A second copy of a large value would burden links that may only be full. So its node gets the time of all.
-    const patienceMs = largeMs > 0 ? Math.max(shareMs, leftMs / (1 + reservedShare)) : shareMs;
+    const leastMs = goesFar(node) ? leastPatienceMs(leftMs, peers.longestRoundTripMs) : 0;
+    const sharedMs = transferMs(bytes) > 0 ? leftMs / (1 + reservedShare) : leftMs;
+    const shares = nodes.length + reservedShare;
+    const shareMs = timeShareMs(sharedMs, shares, peers.averageLatencyMs(node), bytes);
+    const patienceMs = Math.max(leastMs, shareMs);
     if (patienceMs < 1) break;
     nodes = nodes.slice(1);
     const attempt = isInDoubt ? { ...request, retry: true } : request;

@@ -30,7 +30,7 @@ import { bucketNameOf, bucketOfRow } from "../buckets/bucket-of-row.ts";
 import { askPeer } from "../cluster/ask-peer.ts";
 import { featureLevelOf } from "../cluster/feature-levels.ts";
 import type { CoreWith } from "../core/core.ts";
-import { leastPatienceMs } from "../forwarding/ask-coordinators.ts";
+import { leastPatienceMs, timeShareMs } from "../forwarding/ask-coordinators.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 import { receiptToWire } from "../wire/write-response.ts";
 import { coordinatorsOf, primariesOf } from "./key-coordinators.ts";
@@ -165,9 +165,12 @@ export class ClusterRegisters implements Registers {
       const leftMs = deadlineMs - clock.monotonicMs();
       if (leftMs < 1) break;
       const leastMs = leastPatienceMs(leftMs, peers.longestRoundTripMs);
+      const latencyMs = peers.averageLatencyMs(nodes[0]!);
+      const bytes = "intent" in question ? (question.intent.write?.content?.value.length ?? 0) : 0;
+      const shareMs = timeShareMs(leftMs, nodes.length, latencyMs, bytes);
       const outcome = await (nodes[0] === self
         ? this.#coordinate(key, question, deadlineMs)
-        : this.#forward(nodes, key, question, Math.max(leastMs, leftMs / nodes.length)));
+        : this.#forward(nodes, key, question, Math.max(leastMs, shareMs)));
       if (outcome.type !== "failed" && outcome.type !== "inDoubt") return outcome;
       if (outcome.type === "inDoubt" && question.type === "commit") question.isRepeat = true;
       // A node that was reached says more than one that was not.

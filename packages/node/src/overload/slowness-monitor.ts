@@ -36,7 +36,7 @@ export class SlownessMonitor {
   #timer: Timer | undefined;
   #dueMs = Number.POSITIVE_INFINITY;
   #wokeMs = Number.NEGATIVE_INFINITY;
-  #stoodMs = 0;
+  #stoodMs = Number.NEGATIVE_INFINITY;
   #commitBeganMs: number | undefined;
   #degraded: string | undefined;
   #stopped = false;

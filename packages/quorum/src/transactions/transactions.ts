@@ -237,7 +237,8 @@ export class Transactions {
   #refusalIfLate(beganMs: number, deadlineMs: number): Failed | undefined {
     const { clock, registers } = this.#ports;
     const monotonicMs = clock.monotonicMs();
-    const neededMs = Math.min(monotonicMs - beganMs, registers.patienceMs) / 2;
+    // Beyond half of the patience, those steps have probably waited for other transactions.
+    const neededMs = Math.min(monotonicMs - beganMs, registers.patienceMs / 2);
     if (deadlineMs - monotonicMs >= neededMs) return undefined;
     return givenUp("too little time was left for the commit of the transaction");
   }

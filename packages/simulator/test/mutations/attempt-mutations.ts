@@ -65,7 +65,7 @@ export const ATTEMPT_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     links("that forwards it once"),
     "thin links: a node forwards a large write again after its share of the time",
-    edit("node/forwarding/ask-coordinators.js", "largeMs > 0 ?", "false ?"),
+    edit("node/forwarding/ask-coordinators.js", "if (transferMs(bytes) > 0)", "if (false)"),
   ),
   mutationShownBy(
     links("that forwards it once"),

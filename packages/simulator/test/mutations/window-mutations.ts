@@ -35,7 +35,7 @@ export const WINDOW_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     load("that other nodes coordinate"),
     "windows: a forwarded request gets a third of its time, however busy the nodes are",
-    edit("node/forwarding/ask-coordinators.js", "BUSY_CALLS * peers", "0 * peers"),
+    edit("node/forwarding/ask-coordinators.js", "BUSY_CALLS * latencyMs", "0"),
   ),
   mutationShownBy(
     load("a frozen node"),

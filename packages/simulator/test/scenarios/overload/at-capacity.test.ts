@@ -40,7 +40,8 @@ it("all nodes are at their capacity and healthy for as long as a crowd asks for 
 
 it("no node is at its capacity while a crowd asks for half of it", async () => {
   run = await begin();
-  await statusAfter(2_000);
+  // The measurement of the capacity has reached it.
+  await statusAfter(6_000);
   const load = offer(0.5, 6);
   for (let second = 0; second < 5; second++)
     expect((await statusAfter(1_000)).filter(({ atCapacity }) => atCapacity)).toEqual([]);

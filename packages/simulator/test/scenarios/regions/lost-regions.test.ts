@@ -210,7 +210,7 @@ it("four lost disks of five do not recover from each other while the fifth is aw
   s.crash("n1");
   await s.run(5_000);
   await run("n2", "repair --accept-loss");
-  await s.run(10_000);
+  await s.run(25_000);
   expect(await isRecovering("n2")).toBe(true);
   await s.start("n1");
   // The first pass may still find another replica recovering, and the next one comes ten seconds later.

@@ -6,11 +6,11 @@ import { coresToText, withSlowNodes } from "./speed/cores.ts";
 import type { Outcome } from "./speed/load.ts";
 import {
   CROWD_PUTS,
-  capacityOf,
   mean,
   offer,
   prepareCrowd,
   proveWithCrowd,
+  slowCapacityOf,
   whyClientsLimit,
 } from "./speed/offered-load.ts";
 import { rest } from "./speed/turns.ts";
@@ -35,7 +35,7 @@ await proveWithCrowd(async (run, store) => {
     const alone = { ...work, crowd: 1 };
     // The quiet client's own code must be warm too.
     await quietClient.run({ ...alone, clients: 16, seconds: 2 * run.pace.seconds });
-    const capacity = await withSlowNodes(() => capacityOf(run, store, work));
+    const capacity = await withSlowNodes(() => slowCapacityOf(run, store, work));
     const beside = { ...quietKeys, perSecond: QUIET_SHARE * capacity };
 
     /** Resolves to the outcomes of the `QUIET` loads. */

@@ -13,6 +13,7 @@ import {
   offer,
   prepareCrowd,
   proveWithCrowd,
+  slowCapacityOf,
   whyClientsLimit,
 } from "./speed/offered-load.ts";
 import type { Work } from "./speed/run.ts";
@@ -156,7 +157,7 @@ await proveWithCrowd(async (run, store) => {
     all.push(calls);
     rows.push([name, "capacity a second", thousands(calls.capacity), ""]);
     await withSlowNodes(async () => {
-      const slowed = { name, work, capacity: await capacityOf(run, store, work) };
+      const slowed = { name, work, capacity: await slowCapacityOf(run, store, work) };
       rows.push(["", "the same on slowed nodes", thousands(slowed.capacity), ""]);
       await play(OVERLOAD, slowed);
     });

@@ -7,6 +7,7 @@ import {
   mean,
   offer,
   prepareCrowd,
+  slowCapacityOf,
   whyClientsLimit,
 } from "./offered-load.ts";
 import type { Goodput } from "./plot.ts";
@@ -72,7 +73,7 @@ export async function goodput(run: Run): Promise<{ lines: []; goodput: Goodput[]
   const curves: Goodput[] = [];
   for (const [name, store, asked] of sides) {
     const work = await prepareCrowd(run, store, asked);
-    const capacity = await withSlowNodes(() => capacityOf(run, store, work));
+    const capacity = await withSlowNodes(() => slowCapacityOf(run, store, work));
     const points: Goodput["points"] = [];
     for (const multiple of MULTIPLES) {
       const offered = await withSlowNodes(() =>

@@ -58,6 +58,13 @@ export async function capacityOf(run: Run, store: Store, work: Work): Promise<nu
   return mean(rates.slice(-2));
 }
 
+/** To be called within `withSlowNodes`. Full nodes take other paths through their code, which V8 must compile first. */
+export async function slowCapacityOf(run: Run, store: Store, work: Work): Promise<number> {
+  if (store.name !== "etcd" && !run.pace.isQuick)
+    await takeTurn(store, { ...work, seconds: WARM_UP * run.pace.seconds });
+  return capacityOf(run, store, work);
+}
+
 /** Calls that fail are part of the result. */
 export async function offer(
   program: LoadProgram,

@@ -61,7 +61,11 @@ interface Stallable extends Coterie, Restartable {
 
 const PROGRAMS = { etcd: "etcd", Garage: "garage", Redis: "redis-server" } as const;
 /** One process on one core plays a whole crowd. With the usual heap, its garbage would stop all clients at once. */
-const CROWD_HEAP = ["--min-semi-space-size=128", "--max-semi-space-size=128", "--initial-old-space-size=2000"];
+const CROWD_HEAP = [
+  "--min-semi-space-size=128",
+  "--max-semi-space-size=128",
+  "--initial-old-space-size=2000",
+];
 /** Where Debian puts the sources of Go libraries. */
 const GO_PATH = "/usr/share/gocode";
 
@@ -412,9 +416,7 @@ export class Stores {
   #sdkLoad(build: string, addresses: string, via: string[] = []): LoadProgram {
     const script = join(import.meta.dirname, "coterie-load.ts");
     const flags = [...process.execArgv, ...(via.length > 0 ? CROWD_HEAP : [])];
-    return this.#load(
-      ...through(via, process.execPath, [...flags, script, build, addresses]),
-    );
+    return this.#load(...through(via, process.execPath, [...flags, script, build, addresses]));
   }
 
   #load(...command: Parameters<typeof startLoad>): LoadProgram {

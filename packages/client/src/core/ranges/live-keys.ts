@@ -244,7 +244,11 @@ async function keysUnder(
   while (open.length > 0) {
     const asked = new Map<NodeId, Listing[]>();
     for (const listing of open) {
-      listing.waiting = view.links.rank(listing.waiting);
+      // A node that has just died can still rank well, if another one relays the calls to it.
+      const hasFailed = (node: NodeId): number => Number(listing.passedOver.includes(node));
+      listing.waiting = view.links
+        .rank(listing.waiting)
+        .sort((a, b) => hasFailed(a) - hasFailed(b));
       const next = listing.waiting.splice(0, listing.required - listing.received);
       // To begin again under the new ring is quicker than to wait for a node that is late or down.
       const isHeldUp = listing.isMoving && next.some((node) => listing.passedOver.includes(node));

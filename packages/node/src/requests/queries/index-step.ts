@@ -12,7 +12,7 @@ import { type Failure, failure } from "../../wire/failure.ts";
 import { type Entries, positionsIn, uniteEntries, withSurplus } from "../../wire/index-entries.ts";
 import { type Coverage, coverageOf, type Need } from "./index-coverage.ts";
 
-export type IndexStepParts = CoreWith<"peers" | "ringGossip" | "replicas">;
+export type IndexStepParts = CoreWith<"cluster" | "peers" | "ringGossip" | "replicas">;
 
 /** What all steps of a page have in common. */
 export interface IndexRead {
@@ -85,6 +85,9 @@ export class IndexStep {
       for (const node of this.#choose(open))
         this.#awaited.set(node, this.#ask(node, range, wanted, leftMs));
       const prompt = [...this.#awaited.keys()].filter((node) => !this.#slow.has(node));
+      // To begin again under the new ring is quicker than to wait for a slow owner.
+      const isOutdated = this.#parts.cluster.ring.record.epoch > this.#ring.record.epoch;
+      if (prompt.length === 0 && isOutdated) return this.#failure(open[0]!);
       const latencyMs = Math.max(0, ...prompt.map((node) => replicas.expectedLatencyMs(node)));
       const hedgeMs = Math.min(leftMs / 2, Math.max(HEDGE.msMin, HEDGE.factor * latencyMs));
       const next = Promise.race(this.#awaited.values()).then(() => true);

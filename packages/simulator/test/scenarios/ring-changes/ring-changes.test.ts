@@ -266,6 +266,7 @@ it("a change waits for old primaries that have missed the switch, because they s
   let onProposal = (): void => {};
   const scenario = await Scenario.begin({
     partitions: 1,
+    seed: 3,
     onMessage: ({ phase }) => phase !== undefined && onProposal(),
   });
   const [a, b, ...staying] = scenario.nodesOf("cart") as [string, string, string, ...string[]];

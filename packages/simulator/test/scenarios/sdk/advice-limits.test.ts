@@ -121,6 +121,7 @@ it("what needs a feature level works once the upgrade is finalized", async () =>
   ];
   for (const call of calls) await advised(call(), 'run "coterie upgrade finalize"');
   await done(scenario.machine("n1").storageNode!.operators.upgrades.finalize());
+  await scenario.run(100);
   for (const call of calls) await done(call());
 });
 

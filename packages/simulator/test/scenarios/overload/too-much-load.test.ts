@@ -62,7 +62,7 @@ it.each(["put", "linearizable"] as const)(
 it("busy nodes have time for the linearizable puts that other nodes coordinate", async () => {
   // Without the ring, as behind a load balancer, most writes come to a node that must forward them.
   vi.spyOn(LinearizableKvClient.prototype, "goesDirect").mockReturnValue(false);
-  await begin({ calls: "linearizable", timeoutMs: 1_500 });
+  await begin({ calls: "linearizable", timeoutMs: 1_500, slowdown: 20 });
   const outcomes = await done(flood(6));
   await done(run.crowd.drain());
   expect(outcomes.shareInDoubt).toBeLessThan(0.005);

@@ -139,8 +139,8 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
     "a skipped partition needs as many sources as a lost one",
     edit("node/repair/replica-recovery.js", "isSkipped && group.includes(self)", "false"),
   ),
-  mutationIn(
-    RING_IN_AMBUSH,
+  mutationShownBy(
+    { file: "ring-changes/ring-changes.test.ts", title: "a change waits for a leaving node" },
     "a ring change does not wait until leaving nodes have delivered their hints",
     edit(
       "rebalance/blockers.js",

@@ -109,8 +109,8 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
     "SDK: a hedged write returns with the answer to its first attempt",
     edit(ATTEMPTS, "this.mayBeDone && !attempt.isRepeat", "false"),
   ),
-  mutationIn(
-    SDK,
+  mutationShownBy(
+    { file, title: "late copies of a" },
     "SDK: a retried put leaves its first version unmarked",
     edit("shard-engine/rows/add-write-to-row.js", "!needsMark", "true"),
   ),

@@ -19,8 +19,8 @@ export const TYPE_MUTATIONS: readonly Mutation[] = [
     "an element that is added replaces elements that its client has not seen",
     edit(APPLY, "isSeen(each, seen)", "true"),
   ),
-  mutationIn(
-    TYPES,
+  mutationShownBy(
+    { file: MAPS, title: "a late copy of several additions" },
     "a removal does not name additions that were sent twice",
     edit(APPLY, "follows: followedBy(versions, again)", "follows: []"),
   ),

@@ -466,7 +466,8 @@ describe("a query fails and says why", () => {
     // On such disks, a page may end early.
     expect(keysOf(answer)[0]).toBe("k2990");
     await scenario.run(5_000);
-    expect(keysOf(await people.until(people.ask("n1", { from: "2990" })))).toHaveLength(10);
+    const later = await people.until(people.ask("n1", { from: "2990" }));
+    expect(isFailure(later) ? later : keysOf(later)).toHaveLength(10);
     scenario.crash("n3");
     await scenario.run(5_000);
     expect(await people.until(people.at("n2").operators.indexStates(people.name))).toMatchObject([

@@ -91,7 +91,7 @@ export class Permits {
     return this.#old + this.#young;
   }
 
-  /** A request takes at most half of the usual least limit. So two run at a time, however large they are. */
+  /** A request takes at most half of the least limit. So two large ones run at a time, unless the node is slow. */
   capped(permits: number): number {
     return Math.min(permits, this.#min / 2);
   }

@@ -4,7 +4,7 @@ import type { Load, LoadSettings } from "../world/load.ts";
 import type { Beat } from "../world/player.ts";
 import type { Finding, Scene } from "./scene.ts";
 
-const LOAD: LoadSettings = { slowdown: 20, programs: 12, rate: 80, seconds: 12, attemptMs: 500 };
+const LOAD: LoadSettings = { slowdown: 20, programs: 12, rate: 110, seconds: 12, attemptMs: 500 };
 const ATTEMPTS = 4;
 /** The machines stand still for one second, after this many seconds of load. */
 const PAUSE_AT_SECOND = 3;

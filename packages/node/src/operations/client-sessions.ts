@@ -23,7 +23,8 @@ import type { Relay } from "./relay.ts";
 
 export interface ClientSessionsParts
   extends ServingNode,
-    Pick<Core, "clock" | "timers" | "cluster" | "peers" | "gate" | "slowness" | "startId"> {
+    Pick<Core, "clock" | "timers" | "cluster" | "peers" | "gate" | "slowness" | "startId">,
+    Pick<Core, "clockCheck"> {
   readonly relay: Relay;
   readonly onFault: (error: unknown, doing: string) => void;
 }
@@ -33,12 +34,16 @@ export type ClientSessions = SessionServer<ServerHello, ClientCall, ClientReply,
 /** Serves the streams of SDKs. They carry the requests of `KvService`, many at a time on one session. */
 export function clientSessions(parts: ClientSessionsParts): ClientSessions {
   const { clock, timers, cluster, peers, onFault } = parts;
-  const reply = (id: number, kind: string, value: object): ClientReply => ({
-    $typeName: "coterie.v1.ClientReply",
-    id,
-    body: { case: isFailure(value) ? "error" : kind, value } as ClientReply["body"],
-    epoch: cluster.hasRing ? cluster.ring.record.epoch : 0,
-  });
+  const reply = (id: number, kind: string, value: object, dateMs = 0): ClientReply => {
+    const made: ClientReply = {
+      $typeName: "coterie.v1.ClientReply",
+      id,
+      body: { case: isFailure(value) ? "error" : kind, value } as ClientReply["body"],
+      epoch: cluster.hasRing ? cluster.ring.record.epoch : 0,
+    };
+    if (dateMs > 0 && dateMs >= clock.nowMs() + 1) made.wallMs = parts.clockCheck.latestMs;
+    return made;
+  };
   return new SessionServer<ServerHello, ClientCall, ClientReply, ClientHello>({
     clock,
     timers,
@@ -74,19 +79,20 @@ export function clientSessions(parts: ClientSessionsParts): ClientSessions {
       const origin = { from: session.from, knowsWindow: session.peer.knowsWindow, goesFirst };
       const call = { caller: session, origin, leftMs, traceparent, show, waitId };
       const name = kind === "topology" ? "getTopology" : kind;
+      const dateMs = "begunAtMs" in value ? value.begunAtMs : 0;
       if (nodeId !== undefined && nodeId !== cluster.self) {
         const pass = (): Promise<ClientReply> =>
           parts.relay
             .pass(nodeId, name, value, call, timeoutMs)
-            .then(({ answer, epoch }) => ({ ...reply(id, kind, answer), epoch }));
+            .then(({ answer, epoch }) => ({ ...reply(id, kind, answer, dateMs), epoch }));
         if (!hasChoice || kind !== "listKeys") return pass();
         const late = reply(id, kind, failure(Error_Code.UNAVAILABLE, "the node is late"));
         return peers.lateness.askIfPrompt(nodeId, pass).then((answer) => answer ?? late);
       }
       const answer = serveOperation(parts, name, value, call);
       return answer instanceof Promise
-        ? answer.then((answered) => reply(id, kind, answered))
-        : reply(id, kind, answer);
+        ? answer.then((answered) => reply(id, kind, answered, dateMs))
+        : reply(id, kind, answer, dateMs);
     },
     // Calls that wait for a silent region must not hold up the others. They have a gate of their own.
     isLongPoll: ({ body: { value } }) =>

@@ -49,6 +49,11 @@ export const ATTEMPT_MUTATIONS: readonly Mutation[] = [
     "node + this.deadlineMs",
   ),
   mutationShownBy(
+    { file: "sdk/late-copies.test.ts", title: "a date that is ahead" },
+    "dates: a write is acknowledged before its date has come",
+    edit("client/core/requests/request-driver.js", "if (!aheadMs)", "if (true)"),
+  ),
+  mutationShownBy(
     links("a large put"),
     "thin links: a node does not say that a frame is arriving",
     edit("peer-session/session-server.js", "isSlow && this.isOpen", "false"),

@@ -12,7 +12,6 @@ export const LIKELY_SEEDS: Readonly<Record<string, number>> = {
   "a failed commit is acknowledged": 2,
   "a later write loses to a version with a stamp from the future": 2,
   "a write that loses to a version with a stamp from the future is acknowledged": 9,
-  "after a commit that may have succeeded, the actor goes on as if nothing had been written": 461,
   "a write in doubt is called failed": 2,
   "a call without a reply counts as never sent": 2,
   "a fallback counts in a strict request": 2,

@@ -23,7 +23,14 @@ import { LATENESS_MUTATIONS } from "./lateness-mutations.ts";
 import { LIFECYCLE_MUTATIONS } from "./lifecycle-mutations.ts";
 import { LINEARIZABLE_MUTATIONS } from "./linearizable-mutations.ts";
 import { LOST_REGION_MUTATIONS } from "./lost-region-mutations.ts";
-import { edit, type Mutation, mutation, mutationIn, mutationShownBy } from "./mutation.ts";
+import {
+  edit,
+  editOfFile,
+  type Mutation,
+  mutation,
+  mutationIn,
+  mutationShownBy,
+} from "./mutation.ts";
 import { QUERY_MUTATIONS } from "./query-mutations.ts";
 import { RANGE_MUTATIONS } from "./range-mutations.ts";
 import { RARE_ORDER_MUTATIONS } from "./rare-order-mutations.ts";
@@ -241,12 +248,17 @@ export const MUTATIONS: readonly Mutation[] = [
     "a strict write counts a replica that lost its disk and has not learned the newest ring",
     edit("quorum/strict-reply.js", "&& reply.ringMayBeOld", "&& false"),
   ),
-  mutation(
+  mutationShownBy(
+    {
+      folder: "packages/shard-engine/test",
+      file: "commit-in-doubt.test.ts",
+      title: "ends the use of the actor",
+    },
     "after a commit that may have succeeded, the actor goes on as if nothing had been written",
-    edit(
-      "shard-engine/rows/row-writer.js",
-      "if (inDoubt)\n            this.#minter = undefined;",
-      "if (inDoubt)\n            return;",
+    editOfFile(
+      "packages/shard-engine/src/rows/row-writer.ts",
+      "if (inDoubt) this.#minter = undefined;",
+      "if (inDoubt) return;",
     ),
   ),
   mutation(

@@ -23,6 +23,8 @@ export class RequestDriver {
   readonly #targets: Targets;
   readonly #done: (outcome: Performed | CoterieError) => void;
   #timer: Timer | undefined;
+  /** When the first attempt began. */
+  #sentMs = 0;
   /** A long poll that is open, and when its wait ends. */
   #poll: { readonly end: () => void; readonly untilMs: number } | undefined;
   /** The bucket of a request for a key, and the generation that its messages name. */
@@ -57,11 +59,8 @@ export class RequestDriver {
     for (; step.type === "send"; step = this.#attempts.next(monotonicMs, this.#targets))
       this.#send(step.attempt);
     if (step.type === "fail") this.#finish(this.#error());
-    else if (step.type === "succeed") {
-      const { body, epoch } = step.reply;
-      const generation = this.#bound?.generation ?? 0;
-      this.#finish({ body, attempts: this.#attempts.count, epoch, generation });
-    } else if (Number.isFinite(step.untilMs)) {
+    else if (step.type === "succeed") this.#succeed(step.reply);
+    else if (Number.isFinite(step.untilMs)) {
       const { untilMs } = step;
       const { clock, timers } = this.#shared;
       // Timers can fire up to 1 ms early.
@@ -86,8 +85,27 @@ export class RequestDriver {
     this.#finish(errorOf(this.#attempts.mayBeDone, this.#request.operation?.id));
   }
 
+  /**
+   * Acknowledges a write only when its date has come, like the commit wait of Spanner. Otherwise a caller's repeat of
+   * it would win against the writes that follow it at once.
+   */
+  #succeed({ body, epoch, wallMs }: ClientReply): void {
+    const generation = this.#bound?.generation ?? 0;
+    const performed = { body, attempts: this.#attempts.count, epoch, generation };
+    const { view, timers } = this.#shared;
+    const { dateMs } = this.#request;
+    const aheadMs =
+      dateMs && wallMs && view.nodesClock.learnFromWrite(dateMs, wallMs, this.#sentMs);
+    if (!aheadMs) this.#finish(performed);
+    else {
+      const leftMs = this.#attempts.deadlineMs - this.#shared.clock.monotonicMs();
+      this.#timer = timers.after(Math.min(aheadMs, leftMs), () => this.#finish(performed));
+    }
+  }
+
   #send(attempt: Attempt<NodeLink>): void {
     const { node: link, sentMs, isRepeat, number } = attempt;
+    if (number === 1) this.#sentMs = sentMs;
     const { policy, route, traceparent, waitMs } = this.#request;
     const targets = this.#targets;
     const nodeId = targets.noteSent(attempt);

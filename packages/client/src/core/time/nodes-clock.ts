@@ -37,7 +37,8 @@ interface Reading {
  *
  * The date of a write decides which write wins in an `lww` bucket (docs/decisions/0027). A date that is too early would
  * lose against earlier writes, so this clock errs only towards the future. That does no harm while the write has one
- * copy, because a node takes its own time in place of a future one. A second copy waits until the date has passed.
+ * copy, because a node takes its own time in place of a future one. A second copy waits until the date has passed, and
+ * so does the acknowledgement.
  *
  * The bounds hold from the first answer on, however slow it was. They also hold after this machine has slept, which
  * stops its monotonic clock, and after its wall clock was set. Only if the nodes tell no time, as those of release
@@ -118,6 +119,20 @@ export class NodesClock implements ClusterTime {
     // Where every answer takes long, two of them take about as long.
     const isUsual = Math.abs(reading.tripMs - (before?.tripMs ?? 0)) < reading.tripMs / 3;
     return reading.tripMs > EXACT_MS && !isUsual;
+  }
+
+  /**
+   * Learns from the answer to a write whose date was still ahead of `toldMs`, the time of its node. Returns how long
+   * the date stays ahead. A node whose clock is behind the others does not make that longer than the reading's error.
+   */
+  learnFromWrite(dateMs: number, toldMs: number, sentMs: number): number {
+    const nodesMs = Math.max(toldMs, this.dateMs - (this.#best?.tripMs ?? 0));
+    const aheadMs = Math.floor(dateMs) - nodesMs;
+    if (aheadMs <= 0) return 0;
+    const { wallMs, monotonicMs } = this.ownTime;
+    const tripMs = monotonicMs - sentMs;
+    this.#best = { nodesMs, asked: { wallMs: wallMs - tripMs, monotonicMs: sentMs }, tripMs };
+    return aheadMs;
   }
 
   #hasJumped({ asked }: Reading): boolean {

@@ -84,6 +84,29 @@ test.each(Object.keys(MISHAPS))("after %s, writes keep their order", async (mish
   expect(values).toEqual(["own", "-", "later", "-", "later", "-", "later"]);
 });
 
+test("a date that is ahead delays one write, whose repeat then loses against the next write", async () => {
+  const other = await begin();
+  const { world, cluster } = scenario;
+  const delay = (ms: number) => {
+    for (const node of cluster.nodes) world.network.delay("app", node.clientAddress, ms);
+  };
+  delay(80);
+  const app = program("app");
+  await until(app.store.ready(5_000));
+  await until(bucketOf(app).get("k"));
+  await scenario.run(400);
+  delay(0.3);
+  const { operationId } = await until(bucketOf(app).put("k", "own"));
+  await scenario.run(2);
+  await until(other.put("k", "later"));
+  const repeat = await until(other.put("k", "own", { operationId }));
+  expect(repeat.effect).toBe("superseded");
+  expect(await until(other.get("k", { level: "all" }))).toMatchObject({ value: "later" });
+  const beganMs = nowMs();
+  await until(bucketOf(app).put("k", "next"));
+  expect(nowMs() - beganMs).toBeLessThan(10);
+});
+
 /** Sends a put as other SDKs do. */
 function sendPut(node: string, fields: { begunAtMs?: number; context?: Uint8Array }) {
   const { world } = scenario;

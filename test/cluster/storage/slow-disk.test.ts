@@ -46,6 +46,9 @@ test.runIf(process.platform === "linux")(
 
     const room = store.bucket<string>("chat", { merge: "lww" }).group("room");
     const accounts = store.bucket<number>("accounts", { mode: "linearizable" });
+    // The first linearizable bucket begins new epochs, which would interrupt a collection round.
+    await accounts.put(KEYS[0]!, 0);
+    await cluster.settled({ recovered: true });
     await Promise.all(KEYS.map((key, i) => room.put(key, key, i < 100 ? { ttlMs: 1_000 } : {})));
     await room.deleteMany(KEYS.slice(100, 150));
     for (let i = 0; i < 5; i++)

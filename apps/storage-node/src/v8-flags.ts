@@ -17,4 +17,7 @@ export const V8_FLAGS: readonly string[] = [
   "--heap-growing-percent=200",
   // With this, the threads free the buffers of large values early (`collectBuffersAfter` of the storage).
   "--expose-gc",
+  // Node then gives V8 one thread fewer than there are cores, and not always four. On a small machine, four compilers
+  // starve the event loop. Without them, a node serves a quarter more puts in its first seconds.
+  "--v8-pool-size=0",
 ];

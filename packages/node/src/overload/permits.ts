@@ -3,9 +3,9 @@ import { transferMs } from "@coterie/peer-session/internal";
 import type { SlownessMonitor } from "./slowness-monitor.ts";
 
 /** A request is prompt within `factor` times what its kind takes on an idle node, plus `ms`. */
-const PROMPT = { factor: 2, ms: 40, slowMs: TRAFFIC.gate.slowMs };
+const PROMPT = { factor: 2, ms: 40 };
 /** Beside a quiet bucket, less time is allowed. That bucket waits behind whatever runs. */
-const SHARED = { factor: 1.1, ms: 20, slowMs: TRAFFIC.gate.slowMs / 2 };
+const SHARED = { factor: 1.1, ms: 20 };
 /** Each permit of a request that ends moves the limit by this much. So the limit can grow by half in a round trip. */
 const GAIN = 0.5;
 /** The time of a kind on an idle node follows a rise slowly, because other nodes may be keeping the replicas busy. */
@@ -142,10 +142,10 @@ export class Permits {
     // The first requests of a burst find the node idle, and are then delayed by the rest.
     if (wasIdle && (tookMs < idleMs || this.isIdle(monotonicMs)))
       ofKind.idleMs += weight * (heldMs - idleMs);
-    const { factor, ms, slowMs } = isShared ? SHARED : PROMPT;
+    const { factor, ms } = isShared ? SHARED : PROMPT;
     const ownMs = tookMs - transferMs(bytes) / 8;
     const isPrompt = ownMs < factor * idleMs + ms;
-    const least = ownMs < slowMs ? this.#min : this.#min / 4;
+    const least = ownMs < TRAFFIC.gate.slowMs ? this.#min : this.#min / 4;
     if (this.#limit < least || (isPrompt && isWanted)) this.#limit += GAIN * permits;
     else if (!isPrompt) this.#limit = Math.max(least, this.#limit - GAIN * permits);
   }

@@ -52,6 +52,9 @@ await proveWithCrowd(async (run, store) => {
       await rest(store, { ...work, seconds });
       return [busy.beside!, quiet];
     };
+    // The code that holds calls back is cold until the first overload, in the nodes and in the clients.
+    await withSlowNodes(() => turnAt(MULTIPLE.over));
+    notes.pop();
     const turns: Record<keyof typeof MULTIPLE, Outcome[]>[] = [];
     while (turns.length < run.pace.turns)
       turns.push(

@@ -138,3 +138,11 @@ it("no call fails when all nodes pause for two seconds under the usual load", as
   expect((await run.pause()).failures).toEqual({});
   expect(events).not.toContain("circuit");
 });
+
+it.each(["put", "linearizable"] as const)("a single node keeps its capacity: %s", async (calls) => {
+  await begin({ calls, nodes: 1, replicasDefault: 1, slowdown: 20 });
+  const outcomes = await done(flood(6));
+  await done(run.crowd.drain());
+  expect(outcomes.shareInDoubt).toBeLessThan(0.005);
+  expect(outcomes.successRate(2)).toBeGreaterThan(0.85 * run.capacity);
+});

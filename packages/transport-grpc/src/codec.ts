@@ -68,8 +68,10 @@ export function frameEncoder<D extends DescMessage>(
   schema: D,
 ): (frame: Plain<MessageShape<D>>) => readonly Uint8Array[] {
   return (frame) => {
-    const message = Object.assign(create(schema), frame);
-    const pieces = encodeInPieces(schema, message) ?? [toBinary(schema, message)];
+    const message = { $typeName: schema.typeName, ...frame } as MessageShape<D>;
+    const pieces = encodeInPieces(schema, message) ?? [
+      toBinary(schema, Object.assign(create(schema), frame)),
+    ];
     const length = lengthOf(pieces);
     if (length <= MESSAGE_BYTES_MAX) return pieces;
     throw new RangeError(`it takes ${length} bytes, and a message ${MESSAGE_BYTES_MAX}`);

@@ -11,7 +11,7 @@ for (let digit = 0; digit < 16; digit++) CODES[digit] = digit.toString(16).charC
 const spelling = new Array<number>(32).fill(0);
 
 // One operation id is read many times: wherever its row is merged, and from each version that follows it. So ids are
-// cached in a fixed table, addressed by their low bits, which are random. After a collision the id is only decoded
+// cached in a fixed table, addressed by their ends, of which at least one is random. After a collision the id is only decoded
 // again. An unused slot is right for the id of all zeros.
 const SLOTS = 1024;
 const words = new Uint32Array(4 * SLOTS);
@@ -23,7 +23,7 @@ export function readOperationId(reader: ByteReader): string {
   const b = reader.uint32();
   const c = reader.uint32();
   const d = reader.uint32();
-  const slot = d % SLOTS;
+  const slot = ((a ^ d) >>> 0) % SLOTS;
   const at = 4 * slot;
   if (words[at] !== a || words[at + 1] !== b || words[at + 2] !== c || words[at + 3] !== d) {
     words[at] = a;

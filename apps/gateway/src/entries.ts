@@ -27,6 +27,7 @@ export const IN_BATCH: Fields = {
 export type Fields = Readonly<Partial<Record<Entry["action"], readonly string[]>>>;
 export type EntryField = Entry["action"] | (typeof IN_TRANSACTION)["put"][number];
 
+const FIELDS_MAX = 32;
 export const ENTRIES_MAX = 100;
 export const TOO_MANY_ENTRIES = `a transaction has at most ${ENTRIES_MAX} keys: split the work`;
 export const EXAMPLE_ENTRY = '{"put":"alice","value":90,"ifVersion":12}';
@@ -41,7 +42,8 @@ export class MalformedEntry extends Error {}
 export function fieldsOf(text: string): [name: string, text: string][] {
   if (!text.startsWith("{"))
     throw new MalformedEntry(`it is no JSON object, such as ${EXAMPLE_ENTRY}`);
-  const parts = partsOf(text);
+  // No entry has so many fields, so the caller refuses one of these.
+  const parts = partsOf(text, 2 * FIELDS_MAX);
   return parts.flatMap((part, i) => (i % 2 === 0 ? [[JSON.parse(part), parts[i + 1]!]] : []));
 }
 

@@ -49,9 +49,20 @@ export class OpenBuckets {
     } catch (error) {
       if (!mayDependOnMode(error)) throw (regions !== "each" && neverMet(error, whole)) || error;
       await this.all(caller).catch(() => {});
-      if (whole.mode === mode && isDeepStrictEqual(whole.readNumbers, numbers)) throw error;
-      return work(bucket, whole.mode);
+      if (whole.mode !== mode || !isDeepStrictEqual(whole.readNumbers, numbers))
+        return work(bucket, whole.mode);
+      if (mode === undefined) await this.refuseIfForbidden(name, caller);
+      throw error;
     }
+  }
+
+  /** For a bucket that is not in the list, which leaves out those for which the user has no permission. */
+  async refuseIfForbidden(name: string, caller: Caller): Promise<void> {
+    await caller
+      .within(() => this.#store.rawBucket(name).get("-"))
+      .catch((error: unknown) => {
+        if (error instanceof CoterieError && error.code === "FORBIDDEN") throw error;
+      });
   }
 
   /** Asks the nodes which buckets there are. */

@@ -41,7 +41,8 @@ const REPEATED: ReadonlySet<NodeEvent["type"]> = new Set([
 /** Returns an observer that writes the node's events to the log. */
 export function logEvents(log: Logger): (event: NodeEvent) => void {
   const refusals = new Map<string, number>();
-  return (event) => {
+  return (whole) => {
+    const event = withShortTexts(whole);
     const { type, ...facts } = event;
     if (REPEATED.has(type)) {
       // A client that tries again has another port.
@@ -103,6 +104,17 @@ const sentences: Readonly<Record<NodeEvent["type"], string>> = {
   tracesLost: "traces cannot be sent: check OTEL_EXPORTER_OTLP_ENDPOINT and the collector there",
   fault: "an internal error occurred; the node continues",
 };
+
+/** Events may quote what anybody has sent. A stack trace fits. */
+const TEXT_MAX = 2_000;
+
+function withShortTexts(event: NodeEvent): NodeEvent {
+  const cut = (value: unknown): unknown =>
+    typeof value === "string" && value.length > TEXT_MAX ? `${value.slice(0, TEXT_MAX)}…` : value;
+  return Object.fromEntries(
+    Object.entries(event).map(([name, value]) => [name, cut(value)]),
+  ) as NodeEvent;
+}
 
 function levelOf(event: NodeEvent): "debug" | "info" | "warn" | "error" {
   switch (event.type) {

@@ -6,7 +6,7 @@ import {
   toBinary,
 } from "@bufbuild/protobuf";
 import { frameCodecOf } from "@coterie/wire";
-import { encodeInPieces } from "@coterie/wire/internal";
+import { checkMessageLimits, encodeInPieces } from "@coterie/wire/internal";
 import { MESSAGE_BYTES_MAX } from "./channel-options.ts";
 
 /**
@@ -107,6 +107,7 @@ export function tolerantDeserializer<D extends DescMessage>(
   const deserialize = deserializer(schema);
   return (bytes) => {
     try {
+      checkMessageLimits(schema, bytes);
       return deserialize(bytes);
     } catch (error) {
       return new Malformed(`not a ${schema.typeName}: ${(error as Error).message}`);

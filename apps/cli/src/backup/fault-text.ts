@@ -194,7 +194,7 @@ const WORDS: { readonly [Type in keyof Faults]: (fault: Faults[Type]) => CliErro
   noBucket({ bucket, listed }) {
     const advice = listed.dropped.includes(bucket)
       ? `It was dropped, and comes back with "coterie restore BACKUP --bucket ${bucket}". With a continuous backup, add --at and a time before the drop`
-      : `The cluster has ${listed.buckets.map(({ name }) => name).join(", ") || "none"}`;
+      : `The cluster has ${listed.buckets.map(({ name }) => name).join(", ") || "none"}. With TLS, that list leaves out the buckets for which you have no permission`;
     return new CliError("bucket_unknown", `there is no bucket "${bucket}". ${advice}`);
   },
   noBeginning: () => usage(`say when the wrong writes began, as in --from "15m ago"`),

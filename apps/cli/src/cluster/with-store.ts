@@ -42,10 +42,21 @@ export function withExistingBucket<T>(
   use: (bucket: RawBucket, info: BucketInfo) => Promise<T>,
 ): Promise<T> {
   return withStore(options, async (store) => {
-    const info = (await store.buckets()).find((bucket) => bucket.name === name);
-    if (info !== undefined) return use(store.rawBucket(name), info);
-    throw new CliError("bucket_unknown", `there is no bucket "${name}"`);
+    const info = await existingBucket(store, name);
+    return use(store.rawBucket(name), info);
   });
+}
+
+/** Throws if there is no such bucket. The list of buckets leaves out those for which the user has no permission. */
+export async function existingBucket(store: Store, name: string): Promise<BucketInfo> {
+  const info = (await store.buckets()).find((bucket) => bucket.name === name);
+  if (info !== undefined) return info;
+  const refusal: unknown = await store
+    .rawBucket(name)
+    .get("-")
+    .catch((error: unknown) => error);
+  if (refusal instanceof CoterieError && refusal.code === "FORBIDDEN") throw refusal;
+  throw new CliError("bucket_unknown", `there is no bucket "${name}"`);
 }
 
 /** Returns the options of a command's next call: its level, its bookmark, and what is left of its deadline. */

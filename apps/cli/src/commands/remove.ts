@@ -5,7 +5,7 @@ import { CliError } from "../cli-error.ts";
 import { readForWrite } from "../cluster/consistency-options.ts";
 import { inGroup } from "../cluster/group-option.ts";
 import { addSetOptions, itemsOf, ValueAt } from "../cluster/typed-options.ts";
-import { withFailFastStore } from "../cluster/with-store.ts";
+import { existingBucket, withFailFastStore } from "../cluster/with-store.ts";
 import type { Terminal } from "../output/terminal.ts";
 import { visible } from "../output/visible.ts";
 import { printWritten } from "../output/write-result.ts";
@@ -16,9 +16,7 @@ export function define(command: Command, terminal: Terminal): void {
     const removed = itemsOf(items, options);
     const { w } = options;
     const written = await withFailFastStore(options, async (store, asked) => {
-      if (!(await store.buckets()).some((bucket) => bucket.name === name)) {
-        throw new CliError("bucket_unknown", `there is no bucket "${name}"`);
-      }
+      await existingBucket(store, name);
       const bucket = inGroup(store.bucket(name, { type: at.type }), options.group);
       const seen = await bucket.get(key, readForWrite(asked(), store.rawBucket(name)));
       const there = at.valueIn(seen.value);

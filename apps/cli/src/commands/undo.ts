@@ -154,6 +154,10 @@ function withUndo(
   return withCluster(options, async (cluster) => {
     // This fails at once at a wrong address, where the SDK would wait.
     const target = await findTarget(cluster);
+    const { bucket: name } = options;
+    // The list leaves out the buckets for which the user has no permission. Only then is this call refused.
+    if (name !== undefined && !target.listed.buckets.some((each) => each.name === name))
+      await cluster.ask("readClusterBackup", { bucket: name, end: 1 });
     await withStore(options, (store) => {
       const onNote = sayNotes((sentence) => note(terminal, sentence));
       const parts = {

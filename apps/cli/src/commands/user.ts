@@ -24,9 +24,10 @@ function declareSet(command: Command) {
     .option("--write <bucket,…>", "buckets that the user may write and create", bucketList)
     .option(
       "--admin <bucket,…>",
-      "buckets that the user may also repair; '*': the whole cluster",
+      "buckets that the user may also repair, change and restore; '*': the whole cluster",
       bucketList,
-    );
+    )
+    .option("--backup", "the user may save and follow the whole cluster, and change nothing");
   return addClusterOptions(set);
 }
 
@@ -34,8 +35,8 @@ type SetOptions = OptionsOf<typeof declareSet>;
 
 export function define(command: Command, terminal: Terminal): void {
   const set = declareSet(command).action((name, options) => {
-    if ((options.read ?? options.write ?? options.admin) === undefined) {
-      const cure = "give --read, --write or --admin, or use `user revoke`";
+    if ((options.read ?? options.write ?? options.admin ?? options.backup) === undefined) {
+      const cure = "give --read, --write, --admin or --backup, or use `user revoke`";
       throw new CliError("usage", `no right is named: ${cure}`);
     }
     return setOne(terminal, name, options);
@@ -62,15 +63,17 @@ Examples:
 
 const setHelp = (program: string): string => `
 A bucket is a name, the beginning of a name followed by *, or '*' for all. Quote the *, because shells replace it.
+Single locks and elections are named as in 'locks/shop-*' or elections/scheduler.
 
 Examples:
   ${program} user set shop --read 'carts,session-*' --write carts
+  ${program} user set nightly --backup
   ${program} user set ann --admin '*'`;
 
 /** Throws `CliError` if a node still goes by the earlier rights. Whoever has taken some away must know that. */
 async function setOne(terminal: Terminal, name: string, options: SetOptions): Promise<void> {
-  const { read = [], write = [], admin = [] } = options;
-  const asked = { name, read, write, admin };
+  const { read = [], write = [], admin = [], backup } = options;
+  const asked = { name, read, write, admin, ...(backup && { backup }) };
   const { user, unheard } = await new ClusterAdmin(options).command("setUser", { user: asked });
   if (options.json) {
     printJson(terminal, { user: toJson(user!), unheard });
@@ -98,9 +101,10 @@ async function listAll(terminal: Terminal, options: ClusterOptions): Promise<voi
     note(terminal, "no user is defined; `coterie user set` defines one");
     return;
   }
-  const rows = users.map(({ name, read, write, admin }) =>
-    [name, ...[read, write, admin].map((buckets) => buckets.join(", "))].map(visible),
-  );
+  const rows = users.map(({ name, read, write, admin, backup }) => {
+    const administered = backup ? [...admin, "(backups)"] : admin;
+    return [name, ...[read, write, administered].map((buckets) => buckets.join(", "))].map(visible);
+  });
   print(terminal, table(terminal, ["user", "reads", "writes", "administers"], rows));
 }
 
@@ -115,15 +119,16 @@ function bucketList(text: string): string[] {
   );
 }
 
-function toJson({ name, read, write, admin }: User) {
-  return { name, read, write, admin };
+function toJson({ name, read, write, admin, backup }: User) {
+  return { name, read, write, admin, ...(backup && { backup }) };
 }
 
-function rightsInWords({ read, write, admin }: User): string {
+function rightsInWords({ read, write, admin, backup }: User): string {
   const rights = [
     { verb: "read", buckets: read },
     { verb: "write", buckets: write },
     { verb: "administer", buckets: admin },
+    { verb: "back up", buckets: backup ? ["the cluster"] : [] },
   ].filter(({ buckets }) => buckets.length > 0);
   if (rights.length === 0) return "has no rights";
   return `may ${rights.map(({ verb, buckets }) => `${verb} ${buckets.join(", ")}`).join("; ")}`;

@@ -90,6 +90,7 @@ export const getBucket = endpoint({
   async answer({ bucket }, call) {
     const found = await find(call, bucket);
     if (found !== undefined) return json(shown(found));
+    await call.buckets.refuseIfForbidden(bucket, call.caller);
     throw new Problem("BUCKET_UNKNOWN", `there is no bucket "${bucket}"`);
   },
 });

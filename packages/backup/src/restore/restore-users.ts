@@ -33,7 +33,7 @@ export async function restoreRevocations(
   members: readonly string[],
 ): Promise<string[]> {
   const without = users.filter(
-    ({ read, write, admin }) => [read, write, admin].flat().length === 0,
+    ({ read, write, admin, backup }) => [read, write, admin].flat().length === 0 && !backup,
   );
   const unheard = [...(await restoreUsers(cluster, restorer, without)).unheard];
   const hasTls = restorer !== undefined;
@@ -97,6 +97,6 @@ export function usersToKeep(
   return kept.map(({ name }) => name);
 }
 
-function rightsOf({ read, write, admin }: User): string {
-  return JSON.stringify([read, write, admin]);
+function rightsOf({ read, write, admin, backup }: User): string {
+  return JSON.stringify([read, write, admin, backup === true]);
 }

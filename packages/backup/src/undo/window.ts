@@ -213,16 +213,16 @@ function refuseDropped(
     throw new BackupError({ type: "droppedSince", path: directory.path, bucket, mark });
 }
 
-/** All rows that the cluster has, in their order. */
+/** The rows that the bucket has, in their order. Nodes of earlier releases add those of all other buckets. */
 async function* presentPages({
   cluster,
   bucket,
   acceptLoss,
 }: WindowRequest): AsyncGenerator<BackupPage> {
-  const { partitions: end } = await cluster.ask("planClusterBackup", {});
+  const { partitions: end } = await cluster.ask("planClusterBackup", { withoutBuckets: true });
   let next: { partition: number; from?: Uint8Array; have?: Uint8Array } = { partition: 0 };
   while (next.partition < end) {
-    const page = await cluster.ask("readClusterBackup", { end, ...next });
+    const page = await cluster.ask("readClusterBackup", { end, bucket, ...next });
     if (page.incompleteBuckets.includes(bucket) && !acceptLoss) {
       const nodes = page.gaps.map(({ node }) => node);
       throw new BackupError({ type: "presentUnread", bucket, nodes });

@@ -1,8 +1,11 @@
 import { type Identity, identityInWords, type NodeId } from "@coterie/core";
-import { Error_Code } from "@coterie/wire";
+import { Error_Code, type User } from "@coterie/wire";
+import { isLeaseBucket } from "@coterie/wire/internal";
 import { whyRemovedIsRefused } from "../cluster/removed-node.ts";
 import type { NodeEvent } from "../node-event.ts";
 import { type Failure, failure } from "../wire/failure.ts";
+import type { RequestKey } from "../wire/request-key.ts";
+import { whyNoLeases } from "./lease-rights.ts";
 import { isInForce, revocationName } from "./revocations.ts";
 import { hasNoRights, hasRight, isAdministrator, type Right } from "./rights.ts";
 import type { Users } from "./users.ts";
@@ -21,8 +24,24 @@ export interface Caller {
   readonly from: string;
 }
 
-/** What a request needs: a right to a bucket, to administer the cluster, or only to be a known user. */
-export type Need = { readonly right: Right; readonly bucket: string } | "administrator" | "known";
+/** What a request needs: a right to a bucket, to administer or to save the cluster, or only to be a known user. */
+export type Need = BucketNeed | "administrator" | "backup" | "known";
+
+interface BucketNeed {
+  readonly right: Right;
+  readonly bucket: string;
+  /** Only in a lease bucket: see `whyNoLeases`. */
+  readonly keys?: readonly RequestKey[];
+}
+
+/** The need of a request for these keys. `keysOf` is asked only where they matter. */
+export function needOfKeys(
+  right: Right,
+  bucket: string,
+  keysOf: () => readonly RequestKey[] = () => [],
+): BucketNeed {
+  return isLeaseBucket(bucket) ? { right, bucket, keys: keysOf() } : { right, bucket };
+}
 
 export interface AccessParts {
   readonly tls: TlsMode;
@@ -32,8 +51,8 @@ export interface AccessParts {
   readonly onEvent: (event: NodeEvent) => void;
 }
 
-/** This much of a bucket's name stands in a message. */
-const BUCKET_SHOWN = 80;
+/** Names were not checked yet, and may be of any length. This much of one stands in a message. */
+const NAME_SHOWN = 80;
 
 const VERBS: Readonly<Record<Right, string>> = {
   read: "read",
@@ -102,7 +121,7 @@ export class Access {
     if (user === undefined) {
       if (identity.isAdmin) return undefined;
       const first =
-        need === "administrator"
+        need === "administrator" || need === "backup"
           ? `. The certificate of a first administrator needs the second URI coterie://${identity.cluster}/admin, which \`coterie certs client --admin\` adds`
           : "";
       if (!this.#parts.users.isInformed) {
@@ -119,11 +138,17 @@ export class Access {
       if (isAdministrator(user)) return undefined;
       return forbidden(`user ${user.name} is no administrator of the cluster`);
     }
-    const { right, bucket } = need;
-    if (hasRight(user, right, bucket)) return undefined;
-    // The name was not checked yet, and may be of any length.
-    const name = bucket.slice(0, BUCKET_SHOWN);
-    return forbidden(`user ${user.name} has no right to ${VERBS[right]} bucket "${name}"`);
+    if (need === "backup") {
+      if (isAdministrator(user) || user.backup) return undefined;
+      const cure = `an administrator can run \`coterie user set ${user.name} --backup\``;
+      return forbidden(
+        `user ${user.name} is no administrator of the cluster, and may not save it: ${cure}`,
+      );
+    }
+    const lacking = whatLacks(user, need);
+    if (lacking === undefined) return undefined;
+    const to = lacking.to.slice(0, 3 * NAME_SHOWN);
+    return forbidden(`user ${user.name} has no right to ${VERBS[lacking.right]} ${to}`);
   }
 
   /** The buckets of this list that the caller may know of. */
@@ -131,20 +156,32 @@ export class Access {
     const { tls, users } = this.#parts;
     const { identity } = caller;
     const user = identity?.kind === "user" ? users.get(identity.name) : undefined;
-    if (tls !== "required" || user === undefined) return buckets;
-    return buckets.filter(({ name }) => hasRight(user, "any", name));
+    if (tls !== "required" || user === undefined || user.backup) return buckets;
+    return buckets.filter(({ name }) => whatLacks(user, needOfKeys("any", name)) === undefined);
   }
 
-  /** Whether the caller may read a bucket. Unlike `refusal`, this reports nothing. */
-  mayRead({ identity }: Caller, bucket: string): boolean {
+  /** Whether the caller may read a whole bucket, or these keys of it. Unlike `refusal`, this reports nothing. */
+  mayRead({ identity }: Caller, bucket: string, keys?: readonly RequestKey[]): boolean {
     if (this.#parts.tls !== "required") return true;
-    return this.#refusalOf(identity, { right: "read", bucket }) === undefined;
+    return (
+      this.#refusalOf(identity, { right: "read", bucket, ...(keys && { keys }) }) === undefined
+    );
   }
 
   /** Records a change that an operator has asked for. */
   audit({ identity, from }: Caller, call: string, request: string): void {
     this.#parts.onEvent({ type: "administered", who: inWords(identity), from, call, request });
   }
+}
+
+function whatLacks(
+  user: User,
+  { right, bucket, keys }: BucketNeed,
+): ReturnType<typeof whyNoLeases> {
+  if (isLeaseBucket(bucket)) return whyNoLeases(user, right, bucket, keys);
+  return hasRight(user, right, bucket)
+    ? undefined
+    : { right, to: `bucket "${bucket.slice(0, NAME_SHOWN)}"` };
 }
 
 function inWords(identity: Identity | undefined): string {

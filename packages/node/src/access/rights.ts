@@ -5,13 +5,17 @@ export type Right = "read" | "write" | "create" | "admin" | "any";
 
 /** The name of a bucket, the beginning of one followed by `*`, or `*` for all. */
 const PATTERN = /^[A-Za-z0-9._-]{0,64}\*?$/;
+/** The same for the name of a lock or an election. */
+const LEASE_PATTERN = /^(locks|elections)\/(?=.)[^*]{0,256}\*?$/;
 
 /** Says what is wrong with a list of buckets in a user's definition. Undefined if nothing is. */
 export function whyInvalidPatterns(patterns: readonly string[]): string | undefined {
-  const bad = patterns.find((pattern) => pattern === "" || !PATTERN.test(pattern));
+  const bad = patterns.find(
+    (pattern) => pattern === "" || !(PATTERN.test(pattern) || LEASE_PATTERN.test(pattern)),
+  );
   return bad === undefined
     ? undefined
-    : `"${bad.slice(0, 80)}" is neither the name of a bucket nor its beginning followed by *`;
+    : `"${bad.slice(0, 80)}" is neither the name of a bucket nor its beginning followed by *. Only locks and elections have permissions by name, as in locks/shop-*`;
 }
 
 function covers(patterns: readonly string[], bucket: string): boolean {
@@ -35,8 +39,8 @@ export function isAdministrator({ admin }: User): boolean {
   return admin.includes("*");
 }
 
-export function hasNoRights({ read, write, admin }: User): boolean {
-  return read.length + write.length + admin.length === 0;
+export function hasNoRights({ read, write, admin, backup }: User): boolean {
+  return read.length + write.length + admin.length === 0 && !backup;
 }
 
 /**
@@ -52,11 +56,13 @@ export function joinUsers(ours: User, theirs: User): User {
     read: both(ours.read, theirs.read),
     write: both(ours.write, theirs.write),
     admin: both(ours.admin, theirs.admin),
+    backup: (ours.backup && theirs.backup) || undefined,
   };
 }
 
 /** Names each right once and in order, so that equal definitions have equal bytes. */
 export function normalized(user: User): User {
   const tidy = (patterns: readonly string[]): string[] => [...new Set(patterns)].sort();
-  return { ...user, read: tidy(user.read), write: tidy(user.write), admin: tidy(user.admin) };
+  const lists = { read: tidy(user.read), write: tidy(user.write), admin: tidy(user.admin) };
+  return { ...user, ...lists, backup: user.backup || undefined };
 }

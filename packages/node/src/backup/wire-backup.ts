@@ -49,7 +49,7 @@ export function wireBackup(
       plan: (request) => scan.plan(request),
       read: (request) => scan.read(request),
       record: () => scan.record(),
-      restore: (request, withinMs) => restore.restore(request, withinMs),
+      restore: (...call) => restore.restore(...call),
       readRows: (request, withinMs) => readPresentRows(parts, request, withinMs),
     },
     backupChanges: new BackupChanges(parts),

@@ -1,6 +1,6 @@
 import { CodecError, decodeUtf8, listNodeIds, toHex } from "@coterie/core";
-import type { Receipt } from "@coterie/wire";
-import { isFailure } from "../wire/failure.ts";
+import { Error_Code, type Receipt } from "@coterie/wire";
+import { type Failure, isFailure } from "../wire/failure.ts";
 import type { KeyFields, RequestKey } from "../wire/request-key.ts";
 import { type ClientOperation, type RequestLevel, resultOf } from "./answered-request.ts";
 import type { Span, SpanFacts, Spans } from "./spans.ts";
@@ -17,6 +17,14 @@ export interface RequestOrigin {
 
 /** Names and keys were not checked yet. Longer ones are cut. */
 const SHOWN_MAX = 256;
+
+const OF_THE_CLUSTER: ReadonlySet<Error_Code> = new Set([
+  Error_Code.UNAVAILABLE,
+  Error_Code.IN_DOUBT,
+  Error_Code.OVERLOADED,
+  Error_Code.NOT_READY,
+  Error_Code.INTERNAL,
+]);
 
 /**
  * Begins the span of a request. Undefined if nobody observes it. Keys may be secrets, so they are shown only if the
@@ -43,11 +51,16 @@ export function endRequest<T extends { readonly $typeName: string }>(
   answer.then(
     (result) => {
       if ("receipt" in result) span.tell(factsOf(result.receipt as Receipt));
-      span.end(resultOf(result), isFailure(result) ? result.message : undefined);
+      span.end(resultOf(result), isFailure(result) ? detailOf(result) : undefined);
     },
     (error) => span.end("internal", String(error)),
   );
   return answer;
+}
+
+/** Only the failures of the cluster are told in words. The refusal of a request may quote its keys and values. */
+function detailOf({ code, message }: Failure): string | undefined {
+  return OF_THE_CLUSTER.has(code) ? message : undefined;
 }
 
 function factsOf({ required, acknowledged }: Receipt): SpanFacts {

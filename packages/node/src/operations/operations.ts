@@ -1,14 +1,19 @@
 import type { DescMessage, MessageInitShape, MessageShape } from "@bufbuild/protobuf";
-import type { AdminService, ClientCall, ClientReply, KvService } from "@coterie/wire";
-import { isLongPoll, LEASE_BUCKETS } from "@coterie/wire/internal";
-import type { Access, Caller, Need } from "../access/access.ts";
+import { encodeUtf8, toHex } from "@coterie/core";
+import type { AdminService, Bucket, ClientCall, ClientReply, KvService } from "@coterie/wire";
+import { isLeaseBucket, isLongPoll, LEASE_BUCKETS, lockOfConsumer } from "@coterie/wire/internal";
+import { type Access, type Caller, type Need, needOfKeys } from "../access/access.ts";
+import { isConsumersGroup, isUsualLeaseBucket } from "../access/lease-rights.ts";
+import { bucketOfAll } from "../backup/restore/present-rows.ts";
 import type { FeedReader } from "../feed/feed-reader.ts";
 import type { OperatorService } from "../operators/operator-service.ts";
 import type { Origin } from "../overload/fair-queue.ts";
 import type { LongPoll, PollOrigin } from "../overload/long-polls.ts";
 import type { ClientService } from "../requests/client-service.ts";
 import { isWritten } from "../requests/commit.ts";
+import { countApart } from "../requests/data-types/tallies.ts";
 import { type Failure, isFailure } from "../wire/failure.ts";
+import { keyOf } from "../wire/request-key.ts";
 import {
   type AnswerOf,
   type Bodies,
@@ -76,6 +81,7 @@ const REQUEST_LENGTH_MAX = 500;
 const KNOWN_USERS = { need: (): Need => "known", audited: false };
 const ADMINS = { need: (): Need => "administrator", audited: false };
 const ADMINS_AUDITED = { ...ADMINS, audited: true };
+const BACKUP_JOBS = { need: (): Need => "backup", audited: false };
 const UPDATE = ofKey("update", ({ lookUp }) => (lookUp ? "read" : "write"));
 
 /**
@@ -85,18 +91,28 @@ const UPDATE = ofKey("update", ({ lookUp }) => (lookUp ? "read" : "write"));
 const OPERATIONS: OperationTable = {
   put: ofKey("put", () => "write"),
   get: ofKey("get", () => "read"),
-  getRange: ofKey("getRange", () => "read"),
+  getRange: {
+    ...ofKey("getRange", () => "read"),
+    need: (request) =>
+      isConsumersGroup(request.bucket, request.group)
+        ? { right: "read", bucket: request.bucket }
+        : needOfKeys("read", request.bucket, () => [keyOf(request)]),
+  },
   delete: ofKey("delete", () => "write"),
   update: {
     ...UPDATE,
     serve: (node, request, call) => {
-      request.wantValue &&= node.access.mayRead(call.caller, request.bucket);
+      if (!node.access.mayRead(call.caller, request.bucket)) {
+        request.wantValue = false;
+        countApart(request, call.caller.identity?.name ?? "");
+      }
       return UPDATE.serve(node, request, call);
     },
   },
   touch: ofKey("touch", () => "write"),
   commit: {
-    need: ({ bucket, keys }) => ({ right: keys.some(isWritten) ? "write" : "read", bucket }),
+    need: ({ bucket, keys }) =>
+      needOfKeys(keys.some(isWritten) ? "write" : "read", bucket, () => keys),
     audited: false,
     serve: ({ clients }, request, { leftMs, traceparent, caller, origin = caller }) => {
       if (leftMs !== undefined) request.timeoutMs = Math.min(request.timeoutMs || leftMs, leftMs);
@@ -104,10 +120,23 @@ const OPERATIONS: OperationTable = {
     },
   },
   listKeys: {
-    need: ({ bucket }) => ({ right: "read", bucket }),
+    need: ({ bucket }) => needOfKeys("read", bucket),
     audited: false,
-    serve: ({ clients }, request, { traceparent, caller, origin = caller }) =>
-      clients.listKeys(request, traceparent, origin),
+    serve: ({ clients, access }, request, { traceparent, caller, origin = caller }) => {
+      const { bucket } = request;
+      return clients.listKeys(
+        request,
+        traceparent,
+        origin,
+        (key, group) =>
+          !isLeaseBucket(bucket) ||
+          access.mayRead(
+            caller,
+            bucket,
+            group && isConsumersGroup(bucket, group) ? undefined : [{ key, group }],
+          ),
+      );
+    },
   },
   queryIndex: {
     need: ({ bucket }) => ({ right: "read", bucket }),
@@ -123,7 +152,7 @@ const OPERATIONS: OperationTable = {
     serve: ({ feeds }, request, { leftMs, poll }) => feeds.read(request, leftMs, poll),
   },
   explainKey: {
-    need: ({ bucket }) => ({ right: "read", bucket }),
+    need: (request) => needOfKeys("read", request.bucket, () => [keyOf(request)]),
     audited: false,
     serve: ({ operators }, request) => operators.explain(request),
   },
@@ -138,14 +167,14 @@ const OPERATIONS: OperationTable = {
 
   define: {
     // SDKs do this at the first use of a bucket that they do not know, also if the user has nothing to do with it.
-    needFirst: ({ name }) => ({ right: "any", bucket: name }),
-    need: ({ name }) => ({ right: "create", bucket: name }),
+    needFirst: ({ name }) => needOfKeys("any", name),
+    need: needToCreate,
     audited: true,
     serve: ({ clients, access }, bucket, { caller }) =>
       clients.define(bucket, () => access.bucketRefusal(caller, "admin", bucket.name)),
   },
   createBucket: {
-    need: ({ bucket }) => ({ right: "create", bucket: bucket?.name ?? "" }),
+    need: ({ bucket }) => needToCreate(bucket),
     audited: true,
     serve: ({ operators, access }, request, { caller }) =>
       operators.createBucket(request, () =>
@@ -168,7 +197,7 @@ const OPERATIONS: OperationTable = {
     serve: ({ operators }, request) => operators.buckets.setFeed(request),
   },
   showBucket: {
-    need: ({ name }) => ({ right: "any", bucket: name }),
+    need: ({ name }) => needOfKeys("any", name),
     audited: false,
     serve: async ({ operators }, request) => {
       const shown = operators.showBucket(request);
@@ -213,15 +242,16 @@ const OPERATIONS: OperationTable = {
   },
   listConsumers: {
     // The console and `coterie status` ask for every user, which must not count as denied access.
-    need: ({ recent }) => (recent ? "known" : { right: "read", bucket: LEASE_BUCKETS.locks }),
+    need: ({ recent }) => (recent ? "known" : needOfKeys("read", LEASE_BUCKETS.locks)),
     audited: false,
     serve: async ({ operators, access }, request, { caller, leftMs }) => {
-      if (!access.mayRead(caller, LEASE_BUCKETS.locks)) return {};
+      if (!access.mayRead(caller, LEASE_BUCKETS.locks, [])) return {};
       const { consumers: all, whyIncomplete } = await operators.consumers.list(request, leftMs);
-      return {
-        consumers: all.filter(({ bucket }) => access.mayRead(caller, bucket)),
-        whyIncomplete,
-      };
+      const consumers = all.filter(({ bucket, name, group }) => {
+        const key = encodeUtf8(lockOfConsumer({ bucket, name, group: toHex(group) }));
+        return access.mayRead(caller, LEASE_BUCKETS.locks, [{ key }]);
+      });
+      return { consumers, whyIncomplete };
     },
   },
   getRing: { ...KNOWN_USERS, serve: ({ operators }, r) => operators.ring(r) },
@@ -239,7 +269,7 @@ const OPERATIONS: OperationTable = {
     ...ADMINS_AUDITED,
     serve: ({ operators }, r) => operators.revokeCertificate(r),
   },
-  listUsers: { ...ADMINS, serve: ({ operators }) => operators.listUsers() },
+  listUsers: { ...BACKUP_JOBS, serve: ({ operators }) => operators.listUsers() },
 
   listHints: { ...ADMINS, serve: ({ operators }, r) => operators.listHints(r) },
   drainHints: { ...ADMINS_AUDITED, serve: ({ operators }) => operators.drainHints() },
@@ -253,29 +283,56 @@ const OPERATIONS: OperationTable = {
 
   backUp: { ...ADMINS_AUDITED, serve: ({ operators }, r) => operators.backUp(r) },
   planClusterBackup: {
-    ...ADMINS_AUDITED,
-    serve: ({ operators }, request) => operators.clusterBackup.plan(request),
+    need: ({ withoutBuckets }) => (withoutBuckets ? "known" : "backup"),
+    audited: true,
+    serve: ({ operators, access }, request, { caller }) => {
+      const plan = operators.clusterBackup.plan(request);
+      if (!isFailure(plan)) plan.buckets = access.visible(caller, plan.buckets);
+      return plan;
+    },
   },
-  readClusterBackup: { ...ADMINS, serve: ({ operators }, r) => operators.clusterBackup.read(r) },
+  readClusterBackup: {
+    need: ({ bucket, cursor }) => (bucket && !cursor ? { right: "admin", bucket } : "backup"),
+    audited: false,
+    serve: ({ operators }, request) => operators.clusterBackup.read(request),
+  },
   readBackupChanges: {
-    ...ADMINS,
+    ...BACKUP_JOBS,
     serve: ({ operators }, request) => operators.backupChanges.read(request),
   },
   recordClusterBackup: {
-    ...ADMINS_AUDITED,
+    ...BACKUP_JOBS,
+    audited: true,
     serve: ({ operators }) => operators.clusterBackup.record(),
   },
   readRows: {
-    ...ADMINS,
+    need: ({ rows }) => needOfRows(rows),
+    audited: false,
     serve: ({ operators }, request, { leftMs = DEFAULT_LEFT_MS }) =>
       operators.clusterBackup.readRows(request, leftMs),
   },
   restoreRows: {
-    ...ADMINS,
-    serve: ({ operators }, request, { leftMs = DEFAULT_LEFT_MS }) =>
-      operators.clusterBackup.restore(request, leftMs),
+    need: ({ rows }) => needOfRows(rows.map(({ row }) => row)),
+    audited: false,
+    serve: ({ operators, access }, request, { caller, leftMs = DEFAULT_LEFT_MS }) =>
+      operators.clusterBackup.restore(request, leftMs, () =>
+        access.refusal(caller, "administrator"),
+      ),
   },
 };
+
+/** Only its administrator chooses the settings of a bucket that holds the locks of all. */
+function needToCreate(bucket: Bucket | undefined): Need {
+  const name = bucket?.name ?? "";
+  const isUnusual = isLeaseBucket(name) && !isUsualLeaseBucket(bucket!);
+  return isUnusual ? { right: "admin", bucket: name } : needOfKeys("create", name);
+}
+
+/** Rows of one bucket are the business of its administrator. */
+function needOfRows(rows: readonly Uint8Array[]): Need {
+  const bucket = bucketOfAll(rows);
+  return bucket === undefined ? "administrator" : { right: "admin", bucket };
+}
 
 /** An operation on one key. */
 function ofKey<Kind extends RequestKind>(
@@ -283,7 +340,7 @@ function ofKey<Kind extends RequestKind>(
   rightOf: (request: RequestOf<Kind>) => "read" | "write",
 ): Operation<RequestOf<Kind>, AnswerOf<Kind>> {
   return {
-    need: (request) => ({ right: rightOf(request), bucket: request.bucket }),
+    need: (request) => needOfKeys(rightOf(request), request.bucket, () => [keyOf(request)]),
     audited: false,
     forwarded: true,
     serve: ({ clients }, request, { leftMs, traceparent, poll, caller, origin = caller }) => {

@@ -40,7 +40,7 @@ import type { AnswerOf, RequestKind, RequestOf } from "../wire/request-kinds.ts"
 import { type CommitParts, commit } from "./commit.ts";
 import { type ChangeGuard, defineBucket } from "./define-bucket.ts";
 import { KEY_OPERATIONS } from "./key-operations.ts";
-import { listKeys, ROWS_MAX } from "./list-keys.ts";
+import { type KeyFilter, listKeys, ROWS_MAX } from "./list-keys.ts";
 import { IndexQueries } from "./queries/index-queries.ts";
 import { RequestPath } from "./serve.ts";
 import type { ForwardingFacts } from "./target-resolver.ts";
@@ -212,6 +212,7 @@ export class ClientService {
     request: ListKeysRequest,
     traceparent?: string,
     origin?: Origin,
+    isShown?: KeyFilter,
   ): Promise<ListKeysResponse | Failure> {
     const timeoutMs = this.#parts.limits.requestTimeoutMs;
     const cost = {
@@ -224,7 +225,7 @@ export class ClientService {
     };
     const span = this.#beginSpan("list_keys", "one", request, traceparent);
     return this.#observe("list_keys", "one", span, () =>
-      this.#path.gateFor(request).pass(cost, () => listKeys(request, this.#parts)),
+      this.#path.gateFor(request).pass(cost, () => listKeys(request, this.#parts, isShown)),
     );
   }
 

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { bytesEqual, compareBytes, type RowKey } from "@coterie/core";
+import { bytesEqual, type RowKey } from "@coterie/core";
 import { parseRowKey, type Refused } from "@coterie/shard-engine";
 import {
   Error_Code,
@@ -7,9 +7,9 @@ import {
   type ListKeysResponse,
   ListKeysResponseSchema,
 } from "@coterie/wire";
+import { afterGroup, laterOf, roundPosition } from "../access/cursor.ts";
 import type { Obstacle } from "../background/obstacle.ts";
 import { defaultBucket } from "../buckets/bucket-definition.ts";
-import type { BucketIdentity } from "../buckets/bucket-of-row.ts";
 import { hasCells } from "../cluster/cells.ts";
 import { requestRegion } from "../cluster/request-region.ts";
 import type { Core } from "../core/core.ts";
@@ -34,6 +34,9 @@ export interface ListKeysParts
   readonly linearizableBuckets: Pick<LinearizableBuckets, "get">;
 }
 
+/** Whether the caller may know of a key of the bucket. */
+export type KeyFilter = (key: Uint8Array, group: Uint8Array | undefined) => boolean;
+
 /**
  * Lists one page of the keys that this node's own shard holds. Other replicas may hold others. For a linearizable
  * bucket whose home is not this node's region, it lists the keys of the home. A client that knows no cells takes the
@@ -42,6 +45,7 @@ export interface ListKeysParts
 export async function listKeys(
   { bucket: name, partition, from, limit, further, withGroups }: ListKeysRequest,
   parts: ListKeysParts,
+  isShown: KeyFilter = () => true,
 ): Promise<ListKeysResponse | Failure> {
   const { self, cluster, readiness, store, clock, buckets, linearizableBuckets } = parts;
   if (readiness.whyNotReady !== undefined)
@@ -57,9 +61,13 @@ export async function listKeys(
   const linearizable = linearizableBuckets.get(name);
   const generation = buckets.generationOf(name);
   if (!linearizable && buckets.isDroppedName(name)) return droppedBucket(name, generation);
-  const bucket = linearizable ?? { name, generation };
+  const wantedGeneration = linearizable ? (linearizable.generation ?? 0) : generation;
+  const isOwn = ({ row }: Row): boolean => {
+    const { bucket, generation = 0, key, keyGroup } = parseRowKey(row);
+    return bucket === name && generation === wantedGeneration && isShown(key, keyGroup);
+  };
   const scanPage = linearizable ? scanLinearizableKeys : scanRows;
-  const rowsMax = Math.min(limit === 0 ? ROWS_DEFAULT : limit, ROWS_MAX);
+  const keysMax = Math.min(limit === 0 ? ROWS_DEFAULT : limit, ROWS_MAX);
   const isAway =
     linearizable !== undefined &&
     ring.regions.length > 1 &&
@@ -67,7 +75,7 @@ export async function listKeys(
   const settings = buckets.get(name) ?? defaultBucket(name, parts.bucketFinder.defaultN);
   const inCells = hasCells(ring.record) ? ring.inRegion(requestRegion(ring, self)) : undefined;
   const scan = (each: number, start: Uint8Array | undefined): Promise<Rows | Unlisted> => {
-    const range = { epoch, partition: each, from: start, limit: rowsMax };
+    const range = { epoch, partition: each, from: start, limit: Math.max(keysMax, ROWS_DEFAULT) };
     const primaries = inCells?.readGroups(each, (linearizable ?? settings).n)[0] ?? [self];
     if (!isAway && primaries.includes(self)) return scanPage(store, range);
     const listed = linearizable
@@ -76,15 +84,19 @@ export async function listKeys(
     return listed.then(rowsOfOthers);
   };
   const untilMs = clock.monotonicMs() + (isAway ? FURTHER_AWAY_MS : FURTHER_MS);
-  const scanned = await scan(partition, from.length === 0 ? undefined : from);
+  const scanned = await scanOwn((start) => scan(partition, start), from, {
+    isOwn,
+    keysMax,
+    isLate: () => clock.monotonicMs() > untilMs,
+  });
   if (scanned.type === "refused") return failure(Error_Code.UNAVAILABLE, scanned.detail);
   const names: Names = { keys: [], groups: [], bytes: 0 };
-  addNames(names, scanned, bucket);
+  addNames(names, scanned.rows);
   const wanted = isWhole(scanned)
     ? further.slice(0, FURTHER_MAX).filter((each) => each < partitions)
     : [];
   let whole = 0;
-  let rows = scanned.rows.length;
+  let rows = scanned.passed;
   while (whole < wanted.length && clock.monotonicMs() <= untilMs) {
     if (names.bytes > FURTHER_BYTES) break;
     // Reads as many partitions at the same time as have about one page of keys, judging by those before. Most of their
@@ -95,7 +107,7 @@ export async function listKeys(
     // A partition that does not fit or cannot be listed is left out. The client asks for it separately.
     const end = scans.findIndex((each) => each.type === "refused" || !isWhole(each));
     const listed = (end < 0 ? scans : scans.slice(0, end)) as readonly Rows[];
-    for (const each of listed) addNames(names, each, bucket);
+    for (const each of listed) addNames(names, each.rows.filter(isOwn));
     whole += listed.length;
     if (end >= 0) break;
     rows += listed.reduce((sum, each) => sum + each.rows.length, 0);
@@ -117,9 +129,13 @@ export async function listKeys(
   });
 }
 
+interface Row {
+  readonly row: RowKey;
+}
+
 interface Rows {
   readonly type: "rows";
-  readonly rows: readonly { readonly row: RowKey }[];
+  readonly rows: readonly Row[];
   readonly next: Uint8Array | undefined;
   /** Keys may be missing: the partition is recovering, or has a damaged row. */
   readonly isLacking: boolean;
@@ -128,6 +144,30 @@ interface Rows {
 type Unlisted = Pick<Refused, "type" | "detail">;
 type Store = ListKeysParts["store"];
 type Range = { epoch: number; partition: number; from: Uint8Array | undefined; limit: number };
+
+/** Reads on until it has enough of the caller's rows, and can say where to go on without naming a row of others. */
+async function scanOwn(
+  scan: (from: Uint8Array | undefined) => Promise<Rows | Unlisted>,
+  from: Uint8Array,
+  { isOwn, keysMax, isLate }: { isOwn(row: Row): boolean; keysMax: number; isLate(): boolean },
+): Promise<(Rows & { readonly passed: number }) | Unlisted> {
+  const own = { type: "rows" as const, rows: [] as Row[], isLacking: false, passed: 0 };
+  for (let start = from.length === 0 ? undefined : from; ; ) {
+    const page = await scan(start);
+    if (page.type === "refused") return page;
+    own.rows.push(...page.rows.filter(isOwn));
+    own.isLacking ||= page.isLacking;
+    own.passed += page.rows.length;
+    const isCut = own.rows.splice(keysMax).length > 0;
+    if (page.next === undefined && !isCut) return { ...own, next: undefined };
+    const last = own.rows.at(-1)?.row;
+    const afterOwn = last && afterGroup(last);
+    if (2 * own.rows.length >= keysMax) return { ...own, next: afterOwn };
+    const next = isLate() && laterOf(afterOwn, roundPosition(page.rows[0]?.row, page.next!));
+    if (next) return { ...own, next };
+    start = page.next;
+  }
+}
 
 function rowsOfOthers(page: ListedPage | Obstacle): Rows | Unlisted {
   if (typeof page === "string") return { type: "refused", detail: page };
@@ -144,13 +184,7 @@ async function scanRows(store: Store, range: Range): Promise<Rows | Refused> {
 /** Where to go on after these rows. A listing only names a group, so it skips the rest of its rows. */
 function skipGroup(rows: Rows["rows"], next: Rows["next"]): Rows["next"] {
   const last = rows.at(-1)?.row;
-  if (last === undefined || next === undefined) return next;
-  const { key, keyGroup } = parseRowKey(last);
-  if (keyGroup === undefined) return next;
-  const shared = last.subarray(0, last.length - key.length);
-  const at = shared.findLastIndex((byte) => byte < 0xff);
-  const end = Uint8Array.of(...shared.subarray(0, at), shared[at]! + 1);
-  return compareBytes(end, next) > 0 ? end : next;
+  return next && laterOf(last && afterGroup(last), next);
 }
 
 async function scanLinearizableKeys(store: Store, range: Range): Promise<Rows | Refused> {
@@ -172,11 +206,10 @@ interface Names {
   bytes: number;
 }
 
-/** Adds the bucket's keys that have no group, and each of its groups once. */
-function addNames(names: Names, { rows }: Rows, wanted: BucketIdentity): void {
+/** Adds the keys that have no group, and each group once. */
+function addNames(names: Names, rows: readonly Row[]): void {
   for (const { row } of rows) {
-    const { bucket, generation = 0, key, keyGroup } = parseRowKey(row);
-    if (bucket !== wanted.name || generation !== (wanted.generation ?? 0)) continue;
+    const { key, keyGroup } = parseRowKey(row);
     const lastGroup = names.groups.at(-1);
     if (keyGroup && lastGroup && bytesEqual(keyGroup, lastGroup)) continue;
     (keyGroup ? names.groups : names.keys).push(keyGroup ?? key);

@@ -11,6 +11,7 @@ import {
   type GetRequest,
   type UpdateRequest,
 } from "@coterie/wire";
+import { isLeaseBucket } from "@coterie/wire/internal";
 import { partsLeftOut } from "../buckets/bucket-definition.ts";
 import { type BucketIdentity, rowOf } from "../buckets/bucket-of-row.ts";
 import { whyNoGroups } from "../cluster/feature-levels.ts";
@@ -151,7 +152,10 @@ export class TargetResolver {
     if (typeof newBucket !== "string")
       return this.#findForCondition(partialTarget, newBucket.needs);
     const read = isRead(request) ? await this.#findForRead(request, partialTarget) : undefined;
-    return read ?? this.#findOrCreate(partialTarget, newBucket);
+    if (read !== undefined) return read;
+    // In any other mode, such a bucket would end locks or elections for all programs.
+    if (isLeaseBucket(request.bucket)) return this.#findForCondition(partialTarget, "linearizable");
+    return this.#findOrCreate(partialTarget, newBucket);
   }
 
   /** Finds the bucket of a conditional write: a compare-and-set or a touch. Such a write never creates a bucket. */

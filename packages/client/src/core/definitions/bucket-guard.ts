@@ -86,7 +86,7 @@ export class BucketGuard {
   readonly #timeoutMs: number;
   readonly #failFast: boolean;
   readonly #onWarning: (sentence: string) => void;
-  readonly #making = new Map<string, Promise<WireBucket>>();
+  readonly #making = new Map<string, Promise<WireBucket | undefined>>();
 
   constructor({ sender, view, timeoutMs, failFast, onWarning }: BucketGuardParts) {
     this.#sender = sender;
@@ -126,9 +126,9 @@ export class BucketGuard {
       return check;
     };
     const inMode: Readiness = (options, work) => {
-      // The bucket may have been dropped, and created again. A bucket that is in use never does that itself.
+      // Somebody else may have created the bucket, perhaps after a drop. A bucket that is in use never does that itself.
       const present = this.#view.generationOf(name);
-      if (mode && present.generation > 0) checkMode(name, mode, present.mode!);
+      if (mode && present.mode !== undefined) checkMode(name, mode, present.mode);
       return work(options);
     };
     const first: Readiness = async (options, work) => {
@@ -184,6 +184,7 @@ export class BucketGuard {
     if (cached === undefined && !creates) return;
     const fits = cached?.mode === MODES[mode].wire && differences(cached, wanted).length === 0;
     const known = cached && (fits || !creates) ? cached : await this.#makeOnce(name, mode, wanted);
+    if (known === undefined) return;
     checkMode(name, mode, known.mode);
     for (const field of differences(known, wanted)) {
       const fact = `bucket "${name}" has ${field}=${known[field] || "none"}, not ${wanted[field]}`;
@@ -204,7 +205,7 @@ export class BucketGuard {
   }
 
   /** A program may open the bucket anew for each call. Many creations at once would hold each other up. */
-  #makeOnce(name: string, mode: BucketModeName, wanted: Settings): Promise<WireBucket> {
+  #makeOnce(name: string, mode: BucketModeName, wanted: Settings): Promise<WireBucket | undefined> {
     const id = JSON.stringify([
       name,
       mode,
@@ -217,11 +218,12 @@ export class BucketGuard {
     return making;
   }
 
+  /** Undefined if the user may not create the bucket. The nodes then find no keys, or name the missing permission. */
   async #make(
     name: string,
     mode: BucketModeName,
     { indexes, ...definition }: Settings,
-  ): Promise<WireBucket> {
+  ): Promise<WireBucket | undefined> {
     // The bucket may have been created or changed without this client knowing it. So the client asks first.
     await this.#view.refresh();
     const found = this.#known(name);
@@ -249,6 +251,7 @@ export class BucketGuard {
       }
       throw new CoterieError("UNAVAILABLE", `a node answered a definition with ${body.case}`);
     } catch (error) {
+      if (error instanceof CoterieError && error.code === "FORBIDDEN") return undefined;
       // Another client may have created the bucket meanwhile, perhaps with another definition.
       const isRefused = error instanceof CoterieError && REFUSED.includes(error.code);
       if (!isRefused) throw error;

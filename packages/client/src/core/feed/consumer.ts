@@ -5,6 +5,7 @@ import { bytesEqual, fromHex, toHex } from "@coterie/core";
 import { backoffMs } from "@coterie/core/internal";
 import { BucketMode } from "@coterie/wire";
 import {
+  CONSUMER_LOCK_PREFIX,
   type ConsumerTask,
   LEASE_BUCKETS,
   lockOfConsumer,
@@ -484,7 +485,7 @@ export class Consumer<R> {
   #explained(error: unknown): unknown {
     if (!hasCode(error, "FORBIDDEN")) return error;
     const { bucket } = this.#parts;
-    const needs = `A consumer reads bucket "${bucket}", and reads and writes bucket "${LEASE_BUCKETS.locks}". It also needs the admin permission for "${bucket}", unless somebody has run "coterie feed enable ${bucket}"`;
+    const needs = `A consumer reads bucket "${bucket}", and reads and writes bucket "${LEASE_BUCKETS.locks}", or only "${LEASE_BUCKETS.locks}/${CONSUMER_LOCK_PREFIX}${bucket}/*". It also needs the admin permission for "${bucket}", unless somebody has run "coterie feed enable ${bucket}"`;
     const detail = { refusal: error.refusal, cause: error };
     return new CoterieError("FORBIDDEN", `${error.message}. ${needs}`, detail);
   }

@@ -1,9 +1,9 @@
 import type { Clock } from "@coterie/core";
+import { QUEUE_PREFIX } from "@coterie/wire/internal";
 import type { LinearizableBucket, VersionedRead } from "../buckets/linearizable-bucket.ts";
 import { CoterieError } from "../coterie-error.ts";
 import type { KeyAtVersion } from "./version-watch.ts";
 
-export const QUEUE_PREFIX = ".waiters/";
 /** Each waiter reads the whole queue, so it is kept small. Further claims wait behind it until there is room. */
 const LENGTH_MAX = 256;
 /** The queue may have other replicas than its lock. If these do not answer, the lock must still be usable. */

@@ -7,13 +7,14 @@ import {
   type Timers,
   toHex,
 } from "@coterie/core";
+import { QUEUE_PREFIX } from "@coterie/wire/internal";
 import type { LinearizableBucket } from "../buckets/linearizable-bucket.ts";
 import { CoterieError } from "../coterie-error.ts";
 import { onAbort } from "../on-abort.ts";
 import { checkLockOptions } from "../options/option-checks.ts";
 import type { CallLimits } from "../time/call-time.ts";
 import { isOverdue, LockClaim, type LockRecord, type LockWrite, type Rival } from "./lock-claim.ts";
-import { LockQueue, QUEUE_PREFIX } from "./lock-queue.ts";
+import { LockQueue } from "./lock-queue.ts";
 import type { VersionWatch } from "./version-watch.ts";
 
 /** Who holds a lock or leads an election. */

@@ -172,7 +172,9 @@ export class LinearizableKvClient {
       progress: progressOf(options),
       timeoutMs: options.timeoutMs ?? timeoutMs,
       isUrgent,
-      accepts: hasVersion,
+      // A reader that may not create the bucket can come before it.
+      accepts: (answer) =>
+        hasVersion(answer) || (isEmpty(answer) && view.generationOf(bucket).mode === undefined),
       policy: POLICY.read,
       body: (leftMs) => ({
         case: "get",
@@ -408,6 +410,10 @@ export function isUnanswerable({ versions, sinceEpoch }: Conditions): boolean {
 /** Every answer for a linearizable key has its version. */
 function hasVersion({ value }: ClientReply["body"]): boolean {
   return value !== undefined && "version" in value && value.version !== undefined;
+}
+
+function isEmpty(body: ClientReply["body"]): boolean {
+  return body.case === "get" && body.value.siblings.length === 0;
 }
 
 /** One attempt at a write. */

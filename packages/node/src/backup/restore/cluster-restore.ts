@@ -43,10 +43,17 @@ export class ClusterRestore {
   async restore(
     { rows, minEpoch }: RestoreRowsRequest,
     withinMs: number,
+    whyNoNewEpoch?: () => Failure | undefined,
   ): Promise<RestoreRowsResponse | Failure> {
-    const { self, readiness, clock, copyPace } = this.#parts;
+    const { self, cluster, readiness, clock, copyPace } = this.#parts;
     if (readiness.whyNotReady !== undefined)
       return failure(Error_Code.NOT_READY, readiness.whyNotReady);
+    // All buckets share the epochs, of which there is a limited number.
+    const forbidden = minEpoch > cluster.ring.record.epoch ? whyNoNewEpoch?.() : undefined;
+    if (forbidden !== undefined) {
+      const why = "These linearizable keys need higher tokens, and that changes the whole cluster";
+      return { ...forbidden, message: `${forbidden.message}. ${why}` };
+    }
     const ordinary: CopiedRow[] = [];
     const keys: (BackupRow & { key: LinearizableKey })[] = [];
     for (const row of rows) {
@@ -83,7 +90,7 @@ export class ClusterRestore {
     ]);
     await copyPace.rest(copy, self, beganMs, rows.length);
     const obstacle = obstacles.find((each) => each !== undefined);
-    const { epoch } = this.#parts.cluster.ring.record;
+    const { epoch } = cluster.ring.record;
     if (obstacle === undefined) return create(RestoreRowsResponseSchema, { epoch });
     const detail = `too few replicas have taken a row (${obstacle}). Sending it again does no harm`;
     return failure(Error_Code.IN_DOUBT, detail);

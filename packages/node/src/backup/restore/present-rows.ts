@@ -37,8 +37,8 @@ export async function readPresentRows(
   const have = clockOf(request.have);
   if (have === undefined) return failure(Error_Code.INVALID, "`have` is not a clock");
   const answer = create(ReadRowsResponseSchema);
-  const [name, ...others] = new Set(rows.map(bucketNameOf));
-  if (name === undefined || others.length > 0)
+  const name = bucketOfAll(rows);
+  if (name === undefined)
     return failure(Error_Code.INVALID, "the rows are not those of one bucket");
   const deadlineMs = parts.clock.monotonicMs() + Math.min(withinMs, ROW_TIMEOUT_MS);
   const reader = readerOf(parts, { name, generation }, deadlineMs);
@@ -65,6 +65,12 @@ export async function readPresentRows(
     sizes.note(bytes - bytesBefore, batch.length);
   }
   return answer;
+}
+
+/** The name of the bucket to which all these rows belong. Undefined if there is no such one. */
+export function bucketOfAll(rows: readonly RowKey[]): string | undefined {
+  const names = new Set(rows.map(bucketNameOf));
+  return names.size === 1 ? [...names][0] : undefined;
 }
 
 /** Undefined if there is no such bucket in this generation. */

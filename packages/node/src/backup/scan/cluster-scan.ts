@@ -16,6 +16,7 @@ import {
   type RecordClusterBackupResponse,
   RecordClusterBackupResponseSchema,
 } from "@coterie/wire/internal";
+import { afterGroup, afterRow, laterOf, roundPosition } from "../../access/cursor.ts";
 import { bucketOfRow, rowInGeneration } from "../../buckets/bucket-of-row.ts";
 import type { CoreWith } from "../../core/core.ts";
 import { yieldMs } from "../../overload/yield-ms.ts";
@@ -145,9 +146,21 @@ export class ClusterScan {
       const detail = `partition ${partition} cannot be read now: ${pages.reason}. Try again in a moment`;
       return failure(Error_Code.UNAVAILABLE, detail);
     }
-    const rows = pages.flatMap((page) => page.rows).filter(({ row }) => this.#hasBucket(row));
-    const { next } = pages.at(-1)!;
+    const isWanted = (name: string): boolean => name === (request.bucket ?? name);
+    const isShown = ({ row }: MergedRow): boolean =>
+      this.#hasBucket(row) && (request.bucket === undefined || isWanted(parseRowKey(row).bucket));
+    const rows = pages.flatMap((page) => page.rows).filter(isShown);
     const following = partition + pages.length;
+    const last = pages.at(-1)!;
+    let { next } = last;
+    if (next !== undefined && request.bucket !== undefined) {
+      const shown = last.rows.findLast(isShown)?.row;
+      const end = laterOf(last.rows.at(-1) && afterGroup(last.rows.at(-1)!.row), next);
+      next = laterOf(shown && afterRow(shown), roundPosition(last.rows[0]?.row, next));
+      // The page is one large row or group of another bucket. If it is not the first, the next answer begins with it.
+      if (next === undefined && pages.length === 1) return this.read({ ...request, from: end });
+      next ??= new Uint8Array(0);
+    }
     const rest =
       next === undefined ? { nextPartition: following } : { nextPartition: following - 1, next };
     const names = new Set(rows.map(({ row }) => parseRowKey(row).bucket));
@@ -155,11 +168,11 @@ export class ClusterScan {
     const incomplete = pages.map((page, at) => this.#incomplete(partition + at, page, early));
     return create(ReadClusterBackupResponseSchema, {
       ...inParts(rows, { from, have, partitions, rest }),
-      buckets: this.#definitions([...names]),
+      buckets: this.#definitions([...names]).filter(({ name }) => isWanted(name)),
       epoch: cluster.ring.record.epoch,
       gaps: [...gaps].map(([node, reason]) => ({ node, reason })),
       incomplete: incomplete.flatMap((buckets, at) => (buckets.length > 0 ? partition + at : [])),
-      incompleteBuckets: [...new Set(incomplete.flat())],
+      incompleteBuckets: [...new Set(incomplete.flat())].filter(isWanted),
     });
   }
 

@@ -50,6 +50,16 @@ interface Series {
 /** The series of this many keys are remembered. The next increment of a forgotten one begins a new series. */
 const KEYS_MAX = 100_000;
 
+const apart = new WeakMap<UpdateRequest, string>();
+
+/**
+ * Gives a request the series of its user. An increment is refused if its series would overflow. In a shared series,
+ * that would tell a user who may not read what the others have counted.
+ */
+export function countApart(request: UpdateRequest, user: string): void {
+  apart.set(request, user);
+}
+
 /**
  * Counts the increments that this node takes from clients. It has a tally for each counter (see `Tally` of
  * `@coterie/data-types`), and writes its totals in place of the increments.
@@ -94,7 +104,7 @@ export class Tallies {
     return new Promise((answer) => {
       const known = windowOf(request) === undefined ? this.#lasting : this.#windows;
       // Local increments have their own series, so that they never wait behind one that needs another region.
-      const name = `${toHex(row)} ${windowOf(request)} ${isForEachRegion(request)}`;
+      const name = `${toHex(row)} ${windowOf(request)} ${isForEachRegion(request)} ${apart.get(request) ?? ""}`;
       const series = known.get(name) ?? this.#newSeries(request);
       this.#keep(known, name, series);
       const waiting: Waiting = { request, deadlineMs, send, onWrite, answer };

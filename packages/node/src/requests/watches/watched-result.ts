@@ -64,6 +64,8 @@ export function compare(
   if (bytesEqual(digest, wait.digest)) return "same";
   if ("entries" in result || result.next.length > 0) return "changed";
   if (result.version !== undefined) return result.version === wait.version ? "same" : "changed";
+  // A reader of a linearizable key may have come before its bucket.
+  if (wait.version === 0 && result.siblings.length === 0) return "same";
   const seen = readContextToken(wait.context)?.context;
   if (seen === undefined || wait.digest.length === 0) return "changed";
   const { context } = readContextToken(result.context) ?? EMPTY_VERSIONS;

@@ -7,7 +7,7 @@ import { partsOf } from "./entries.ts";
 import type { OpenBuckets } from "./open-buckets.ts";
 import { type Asked, decodePart } from "./parameters.ts";
 import { invalid, Problem } from "./problem.ts";
-import { parseJson } from "./values.ts";
+import { checkJson, parseJson } from "./values.ts";
 
 /** One method at one path. The router, the check of requests and the OpenAPI document all follow from it. */
 export interface Endpoint<Shape extends z.ZodRawShape = z.ZodRawShape> {
@@ -158,13 +158,20 @@ export function listIn(body: Buffer, max: number, example: string, tooMany: stri
   const isList = text.trimStart().startsWith("[");
   const items = partsOf(text, isList ? max + 1 : 0);
   if (items.length > max) throw invalid(tooMany);
-  if (!text.trimStart().startsWith("{")) parseJson(body);
+  if (!text.trimStart().startsWith("{")) checkJson(body);
   if (isList) return items;
   throw invalid(`body: must be a list, such as [${example}]`);
 }
 
-/** Checks a JSON body. */
-export function parseBody<T>(schema: z.ZodType<T>, body: Buffer): T {
+/** Checks a JSON list, whose `items` come from `listIn`. */
+export function parseBody<T>(
+  schema: z.ZodType<T>,
+  body: Buffer,
+  items: readonly string[],
+  lengthMax: number,
+): T {
+  const long = items.findIndex(({ length }) => length > lengthMax);
+  if (long >= 0) throw invalid(`body[${long}]: it has more than ${lengthMax} characters`);
   const checked = schema.safeParse(parseJson(body));
   if (checked.success) return checked.data;
   const { path, message } = checked.error.issues[0]!;

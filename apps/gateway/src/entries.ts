@@ -2,6 +2,7 @@
 import type { IndexQuery, Key, RawBucket, RawValue } from "@coterie/client";
 import { encodeUtf8, isWellFormed } from "@coterie/core";
 import { durationMsOf, keepsItsValue } from "@coterie/core/internal";
+import { LIMITS } from "./limits.ts";
 
 /** What a transaction or a batch does to one key. */
 export interface Entry {
@@ -52,7 +53,7 @@ export function entryOf(
   fields: ReadonlyMap<string, string>,
   allowed: Fields = IN_TRANSACTION,
 ): Entry {
-  const field = (name: EntryField | "context"): unknown => JSON.parse(fields.get(name) ?? "null");
+  const field = (name: EntryField | "context"): unknown => fieldValueOf(fields.get(name) ?? "null");
   const actions = Object.keys(allowed) as Entry["action"][];
   const [action, another] = actions.filter((one) => fields.has(one));
   if (action === undefined || another !== undefined)
@@ -101,7 +102,7 @@ export function atomicOf(
 /** Null is refused: jq writes it for a field that is missing, and the write would then have no condition. */
 function versionOf(text: string | undefined, action: Entry["action"]): number | undefined {
   if (text === undefined && action !== "check") return undefined;
-  const version: unknown = JSON.parse(text ?? "null");
+  const version: unknown = fieldValueOf(text ?? "null");
   if (typeof version === "number" && Number.isSafeInteger(version) && version >= 0) return version;
   throw new MalformedEntry(
     `its "ifVersion" must be a whole number: a version, or 0 for an absent key`,
@@ -115,7 +116,7 @@ function contextOf(context: unknown): string {
 
 function storedValueOf(text: string | undefined, named: unknown): RawValue {
   if (text === undefined) throw new MalformedEntry(`a put needs a "value"`);
-  const value: unknown = JSON.parse(text);
+  const value = fieldValueOf(text);
   const isBytes = typeof base64In(value) === "string" && Object.keys(value as object).length === 1;
   const encoding = named ?? (typeof value === "string" ? "utf8" : isBytes ? "bytes" : "json");
   if (encoding === "json") return { bytes: encodeUtf8(text), encoding };
@@ -129,6 +130,14 @@ function storedValueOf(text: string | undefined, named: unknown): RawValue {
   if (bytes !== undefined) return { bytes, encoding };
   const form = encoding === "utf8" ? "a string" : '{"base64":"…"} with valid base64';
   throw new MalformedEntry(`its "value" must be ${form}, or have "encoding":"json"`);
+}
+
+/** Only scalars and bytes matter here. So an empty list stands for any large list or object, which is not built. */
+function fieldValueOf(text: string): unknown {
+  const isLarge = text.length > LIMITS.parsedBytes && /^[[{]/.test(text);
+  const [name, bytes, more] = isLarge && text.startsWith("{") ? partsOf(text, 3) : [];
+  const isBytes = name === '"base64"' && bytes?.startsWith('"') && more === undefined;
+  return isLarge && !isBytes ? [] : JSON.parse(text);
 }
 
 function base64In(value: unknown): unknown {

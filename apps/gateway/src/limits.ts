@@ -4,6 +4,10 @@ const MIB = 1 << 20;
 export const LIMITS = {
   /** A transaction of 4 MiB fits, also in base64. The nodes have their own limit for a value. */
   bodyBytes: 8 * MIB,
+  /** A longer JSON text is parsed only if its parts are needed. The longest key fits, in any spelling. */
+  parsedBytes: 32 * 1024,
+  /** No node takes a larger value. */
+  changeBytes: 4 * MIB + 32 * 1024,
   /** The bodies of all running requests together. */
   allBodiesBytes: 256 * MIB,
   /** What a body counts for if it does not name its length. */

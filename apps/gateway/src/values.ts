@@ -7,9 +7,10 @@ import {
   type RawRead,
   type RawValue,
 } from "@coterie/client";
-import { checkJsonDepth, VALUE_DEPTH_MAX } from "@coterie/core/internal";
+import { checkJsonDepth, VALUE_DEPTH_MAX, whyNotJson } from "@coterie/core/internal";
 import * as z from "zod";
 import { bytesIn } from "./entries.ts";
+import { LIMITS } from "./limits.ts";
 import { type Naming, nameSchema, nameToJson } from "./names.ts";
 import { invalid } from "./problem.ts";
 
@@ -51,11 +52,13 @@ export const stateSchema = z
   })
   .meta({ id: "State", description: "What a key holds." });
 
+const TOO_DEEP = `the body is nested more than ${VALUE_DEPTH_MAX} levels deep`;
+
 /** The value that a body stands for. */
 export function valueOfBody(bytes: Buffer, contentType = ""): RawValue {
   const type = contentType.split(";", 1)[0]!.trim().toLowerCase();
   if (type === JSON_TYPE || type.endsWith("+json")) {
-    parseJson(bytes);
+    checkJson(bytes);
     return { bytes, encoding: "json" };
   }
   if (type === FORM_TYPE) {
@@ -72,6 +75,18 @@ export function valueOfBody(bytes: Buffer, contentType = ""): RawValue {
   throw invalid(`text must be UTF-8: convert it, or send it as ${CONTENT_TYPES.bytes}`, 415);
 }
 
+/** Like `parseJson`, but builds no objects of a large body. That would take a second or two. */
+export function checkJson(bytes: Buffer): void {
+  if (bytes.length <= LIMITS.parsedBytes) return void parseJson(bytes);
+  const why = whyNotJson(bytes);
+  if (why !== undefined) throw invalid(`the body is not JSON: ${why}`);
+  try {
+    checkJsonDepth(bytes.toString("latin1"));
+  } catch {
+    throw invalid(TOO_DEEP);
+  }
+}
+
 /** Throws a `Problem` that says why the bytes are not JSON that every client can read. */
 export function parseJson(bytes: Buffer): unknown {
   if (!isUtf8(bytes)) throw invalid("the body is not JSON, because it is not UTF-8");
@@ -79,8 +94,7 @@ export function parseJson(bytes: Buffer): unknown {
   try {
     return JSON.parse(checkJsonDepth(text));
   } catch (error) {
-    if (error instanceof RangeError)
-      throw invalid(`the body is nested more than ${VALUE_DEPTH_MAX} levels deep`);
+    if (error instanceof RangeError) throw invalid(TOO_DEEP);
     if (text.startsWith("\ufeff"))
       throw invalid("the body is not JSON, because it begins with a byte order mark: remove it");
     const hint = /\b(NaN|Infinity)\b/.test(text) ? ". JSON has no NaN and no Infinity" : "";

@@ -126,7 +126,7 @@ test("a user without the right is refused with a sentence that names the cause",
   );
   expect(await refusal({ tls: { cert: certificate("till") } })).toBe("none");
   expect(await refusal({ tls: { cert: certificate("till") } }, "salaries")).toBe(
-    'FORBIDDEN: user till has no right to use bucket "salaries"',
+    'FORBIDDEN: user till has no right to read bucket "salaries"',
   );
   expect(await refusal({ tls: false })).toMatch(/^FORBIDDEN: .* accepts only connections with TLS/);
   expect(await refusal({ tls: true })).toMatch(/Nodes need a certificate of the client/);

@@ -2,8 +2,10 @@
 import { join } from "node:path";
 import { counter } from "@coterie/client";
 import { encodeUtf8 } from "@coterie/core";
-import { adminClient, kvClient } from "@coterie/transport-grpc";
+import { adminClient, GrpcDialer, kvClient } from "@coterie/transport-grpc";
+import { create, NodeHelloSchema, ReplicaService } from "@coterie/wire";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { releasedBuild, withoutRelease } from "../../releases/released-build.ts";
 import { CoterieProcess } from "../../support/coterie-process.ts";
 import { eventually } from "../../support/eventually.ts";
 import { RealCluster } from "../../support/real-cluster.ts";
@@ -20,6 +22,7 @@ beforeAll(async () => {
     shop: `--admin orders,shop-bank --read ${OWN_LEASES} --write ${OWN_LEASES}`,
     office: "--admin staff --read locks --write locks",
     display: "--read price-*,elections",
+    late: "--read notes",
     voter: "--write votes",
     nightly: "--backup",
   });
@@ -53,6 +56,15 @@ test("a reader may start before the writer, and then sees what is written", asyn
   await admin.bucket("price-exact", { mode: "linearizable" }).put("tea", 350);
   for (const change of changes) expect((await change).value).toMatchObject({ value: 350 });
   for (const watch of watches) await watch.return();
+});
+
+test("a reader that gets the permission to write creates the bucket in the mode that it has named", async () => {
+  await using late = await teams.connect("late");
+  const notes = late.bucket("notes", { mode: "lww" });
+  await notes.get("k");
+  await cluster.changeUser("set", "late", "--admin", "notes", ...teams.flagsOf("admin"));
+  await notes.put("k", 1);
+  expect(await late.buckets()).toMatchObject([{ name: "notes", mode: "lww" }]);
 });
 
 test("no first write spoils the bucket of the locks", async () => {
@@ -104,6 +116,35 @@ test("a team runs, lists, resets and removes its own consumer, and another team 
   }
 });
 
+test.skipIf(withoutRelease !== undefined)(
+  "the last release meets the same locks and positions with these permissions",
+  async () => {
+    const { client } = await releasedBuild();
+    await using earlier = await client.connect(cluster.addresses, {
+      tls: teams.tlsOf("shop"),
+      timeoutMs: 60_000,
+    });
+    await using present = await teams.connect("shop");
+    await using _lock = await earlier.lock("shop-old");
+    await expect(present.lock("shop-old", { waitMs: 0 })).rejects.toMatchObject({ code: "LOCKED" });
+    const handled: string[] = [];
+    for (const [store, key] of [
+      [earlier, "1"],
+      [present, "2"],
+    ] as const) {
+      const orders = store.bucket("orders", { mode: "lww" });
+      await orders.put(key, "tea");
+      const stop = new AbortController();
+      const handle = (entry: { key: string }) => {
+        handled.push(entry.key);
+        if (entry.key === key) stop.abort();
+      };
+      await orders.consume("billing", handle, { signal: stop.signal });
+    }
+    expect(handled).toEqual(["1", "2"]);
+  },
+);
+
 test("whether an increment is taken tells a user who may not read nothing of the count", async () => {
   const incrementAs = async (user: string, value: number) => {
     const client = kvClient(cluster.node("n1").address, {
@@ -118,6 +159,20 @@ test("whether an increment is taken tells a user who may not read nothing of the
   expect(await incrementAs("admin", 1_000)).toBe("ok");
   expect(await incrementAs("admin", Number.MAX_SAFE_INTEGER)).toBe("failed");
   expect(await incrementAs("voter", Number.MAX_SAFE_INTEGER)).toBe("ok");
+});
+
+test("a long name in a refused hello is cut in the log", async () => {
+  const before = cluster.log("n1").length;
+  const dialer = new GrpcDialer(ReplicaService.method.exchange, {
+    credentials: teams.credentialsOf("voter"),
+  });
+  await new Promise((closed) => {
+    const hello = create(NodeHelloSchema, { protocolVersion: 1, nodeId: "x".repeat(1e6) });
+    const channel = dialer.dial(cluster.node("n1").address, { frame: () => {}, closed });
+    channel.send({ hello, requests: [] }, () => {});
+  });
+  await eventually(() => expect(cluster.log("n1").slice(before)).toContain("xxx…"));
+  expect(cluster.log("n1").length - before).toBeLessThan(20_000);
 });
 
 test("a backup job changes nothing, and the administrator of a bucket undoes and restores only that", async () => {
@@ -186,7 +241,7 @@ test("a backup job changes nothing, and the administrator of a bucket undoes and
     rows += read.response.rows.length;
     at = { partition: read.response.nextPartition, from: read.response.next };
   }
-  expect(rows).toBe(keys.length + 1);
+  expect(rows).toBe(keys.length + 2);
 });
 
 test("a backup job follows the cluster", async () => {

@@ -124,13 +124,13 @@ export const changeKey = endpoint({
     },
   },
   async answer(asked, { store, buckets, caller, body, bookmark }) {
-    listIn(
+    const items = listIn(
       body,
       LIMITS.keys,
       '{"add": "milk"}',
       `a request has at most ${LIMITS.keys} changes: send several`,
     );
-    const changes = parseBody(changesSchema, body);
+    const changes = parseBody(changesSchema, body, items, LIMITS.changeBytes);
     // Nodes compare the items of data types as JavaScript reads them, so they cannot keep more digits.
     const why = whyRounded(body.toString());
     if (why !== undefined) throw invalid(`in a data type, ${why}`);

@@ -64,8 +64,8 @@ export const readMany = endpoint({
   },
   isIdempotent: true,
   async answer(asked, { store, buckets, caller, body, bookmark, roomForPage }) {
-    listIn(body, LIMITS.keys, '{"key": "alice"}', TOO_MANY);
-    const named = parseBody(keysSchema, body);
+    const items = listIn(body, LIMITS.keys, '{"key": "alice"}', TOO_MANY);
+    const named = parseBody(keysSchema, body, items, LIMITS.parsedBytes);
     const keys = named.map(({ key, group }) => ({
       key: keyOf(key, asked),
       group: group === undefined ? undefined : keyOf(group, asked),

@@ -118,7 +118,11 @@ export class BucketGuard {
     const checked = (): Promise<void> => {
       check ??= Promise.resolve(refreshed)
         .then(() => mode && this.#check(name, mode, definition, creates))
-        .then(onChecked)
+        .then((found) => {
+          // The user may get the permission later. Its first write must not create a bucket with the default mode.
+          if (found === "forbidden") check = undefined;
+          else onChecked();
+        })
         .catch((error) => {
           check = undefined;
           throw error;
@@ -138,7 +142,7 @@ export class BucketGuard {
       if (mode || wasRefreshed) await this.#untilChecked(name, checked, left);
       try {
         const result = await inMode(left(), work);
-        isInUse = true;
+        isInUse = !mode || check !== undefined;
         return result;
       } catch (error) {
         if (wasRefreshed || !tellsOfDrop(error)) throw error;
@@ -172,7 +176,7 @@ export class BucketGuard {
     mode: BucketModeName,
     wanted: Settings,
     creates: boolean,
-  ): Promise<void> {
+  ): Promise<"forbidden" | undefined> {
     checkDefinition(wanted);
     if (wanted.home !== undefined && mode !== "linearizable") {
       throw new CoterieError(
@@ -181,10 +185,10 @@ export class BucketGuard {
       );
     }
     const cached = this.#known(name);
-    if (cached === undefined && !creates) return;
+    if (cached === undefined && !creates) return undefined;
     const fits = cached?.mode === MODES[mode].wire && differences(cached, wanted).length === 0;
     const known = cached && (fits || !creates) ? cached : await this.#makeOnce(name, mode, wanted);
-    if (known === undefined) return;
+    if (known === undefined) return "forbidden";
     checkMode(name, mode, known.mode);
     for (const field of differences(known, wanted)) {
       const fact = `bucket "${name}" has ${field}=${known[field] || "none"}, not ${wanted[field]}`;
@@ -198,6 +202,7 @@ export class BucketGuard {
         : "choose another name";
       throw new CoterieError("INVALID", `${fact}: ${advice}`);
     }
+    return undefined;
   }
 
   #known(name: string): WireBucket | undefined {

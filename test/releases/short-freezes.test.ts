@@ -46,9 +46,9 @@ async function callsUnderFreezes(cluster: RealCluster, stores: Store[]): Promise
   for (const ms of FREEZES_MS) {
     for (const { id } of cluster.nodes) {
       await sleep(300);
-      process.kill(cluster.process(id).pid, "SIGSTOP");
+      process.kill(cluster.process(id).pid!, "SIGSTOP");
       await sleep(ms);
-      process.kill(cluster.process(id).pid, "SIGCONT");
+      process.kill(cluster.process(id).pid!, "SIGCONT");
     }
   }
   isOver = true;

@@ -42,7 +42,8 @@ test.each([
 });
 
 test("locks work again once an ordinary bucket of their name is dropped, as the error says", async () => {
-  await world.one.send("PUT locks/keys/a", {}, [1]);
+  expect((await world.one.send("PUT locks/keys/a", {}, [1])).json.detail).toContain("linearizable");
+  await world.one.send("PUT locks?mode=lww");
   expect((await world.one.send("POST /v1/locks/b")).json.detail).toMatch(/bucket "locks".*drop it/);
   await world.one.send("DELETE locks?confirm=locks");
   expect((await world.one.send("POST /v1/locks/b")).status).toBe(200);

@@ -11,8 +11,8 @@ for (let digit = 0; digit < 16; digit++) CODES[digit] = digit.toString(16).charC
 const spelling = new Array<number>(32).fill(0);
 
 // One operation id is read many times: wherever its row is merged, and from each version that follows it. So ids are
-// cached in a fixed table, addressed by their ends, of which at least one is random. After a collision the id is only decoded
-// again. An unused slot is right for the id of all zeros.
+// cached in a fixed table, addressed by their two ends, of which at least one is random. After a collision the id is
+// only decoded again. An unused slot is right for the id of all zeros.
 const SLOTS = 1024;
 const words = new Uint32Array(4 * SLOTS);
 const ids = new Array<string>(SLOTS).fill("0".repeat(32));

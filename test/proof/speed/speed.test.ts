@@ -81,9 +81,11 @@ test("a main line has one row with all its comparisons in the first table, and n
   expect(rowsOf(manualTable(lines))).toEqual(["| rare | 100 | etcd: 20 | 5.00 |"]);
 });
 
-test("the manual's page begins with all main lines", () => {
+test("the manual's page has all main lines", () => {
   const page = readFileSync(join(ROOT, "docs/performance.md"), "utf8");
-  const titles = [...page.matchAll(/^\| (\w.*?) +\|/gm)].map(([, title]) => title);
+  const titles = [
+    ...page.slice(page.indexOf("<!-- main: begin")).matchAll(/^\| (\w.*?) +\|/gm),
+  ].map(([, title]) => title);
   expect(titles.slice(0, MAIN_LINES.length)).toEqual(MAIN_LINES);
 });
 

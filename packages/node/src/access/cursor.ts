@@ -1,5 +1,5 @@
-// The rows of all buckets lie mixed, in the order of their tokens. So the row at which a scan has stopped may be that of
-// another team, and must not reach a client. These are positions that a client may know.
+// The rows of all buckets lie mixed, in the order of their tokens. So the row at which a scan has stopped may be that
+// of another team, and must not reach a client. These are positions that a client may know.
 import { compareBytes, type RowKey } from "@coterie/core";
 import { parseRowKey } from "@coterie/shard-engine";
 

@@ -112,7 +112,7 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: DROPS, title: "frees its name for another mode" },
     "drop: the SDK does not check the mode of the new bucket",
-    edit("client/core/definitions/bucket-guard.js", "present.generation > 0", "false"),
+    edit("client/core/definitions/bucket-guard.js", "present.mode !== undefined", "false"),
   ),
   mutationShownBy(
     { file: DROPS, title: "forget its own writes" },

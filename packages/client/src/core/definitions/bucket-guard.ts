@@ -130,7 +130,7 @@ export class BucketGuard {
       return check;
     };
     const inMode: Readiness = (options, work) => {
-      // Somebody else may have created the bucket, perhaps after a drop. A bucket that is in use never does that itself.
+      // Somebody else may have created the bucket, perhaps after a drop. A bucket in use never does that itself.
       const present = this.#view.generationOf(name);
       if (mode && present.mode !== undefined) checkMode(name, mode, present.mode);
       return work(options);

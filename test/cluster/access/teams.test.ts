@@ -91,6 +91,12 @@ test("a team takes its own locks and leads its own elections, and no others", as
   await held.release();
   await (await next).release();
   await using _lead = await shop.election("shop-scheduler").campaign("a");
+  await using display = await teams.connect("display");
+  for (const name of ["shop-scheduler", "free"])
+    await expect(display.election(name).campaign("b")).rejects.toMatchObject({
+      ...FORBIDDEN,
+      inDoubt: false,
+    });
   await using _payroll = await office.lock("payroll");
   await expect(shop.lock("payroll")).rejects.toThrow('"locks/payroll"');
   await expect(shop.election("board").campaign("a")).rejects.toMatchObject(FORBIDDEN);

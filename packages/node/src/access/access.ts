@@ -140,9 +140,8 @@ export class Access {
     }
     if (need === "backup") {
       if (isAdministrator(user) || user.backup) return undefined;
-      const cure = `an administrator can run \`coterie user set ${user.name} --backup\``;
       return forbidden(
-        `user ${user.name} is no administrator of the cluster, and may not save it: ${cure}`,
+        `user ${user.name} is no administrator of the cluster, and has no permission for backups`,
       );
     }
     const lacking = whatLacks(user, need);

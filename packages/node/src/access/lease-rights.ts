@@ -43,7 +43,7 @@ export function whyNoLeases(
     }
     const name = leaseOf(textOf(key));
     if (!hasBucket && !hasRight(user, right, `${bucket}/${name}`))
-      return { right, to: `bucket "${bucket}", or "${bucket}/${name}" alone` };
+      return { right, to: `"${bucket}/${name}", or all of bucket "${bucket}"` };
     const consumed = bucket === LEASE_BUCKETS.locks ? consumerOfLock(name)?.bucket : undefined;
     if (consumed !== undefined && !hasRight(user, "read", consumed))
       return { right: "read", to: `bucket "${consumed}", to which this consumer belongs` };

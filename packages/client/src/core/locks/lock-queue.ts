@@ -98,7 +98,7 @@ export class LockQueue {
       else await this.#bucket.put(this.#key, longer, { ...this.#limits, ifVersion: read.version });
       this.#joined = "yes";
     } catch (error) {
-      if (!(error instanceof CoterieError)) throw error;
+      if (!(error instanceof CoterieError) || error.code === "FORBIDDEN") throw error;
     }
   }
 

@@ -366,7 +366,8 @@ class LockKeeper {
     if (this.#state !== "waiting") return;
     const { mayHold } = this.#claim;
     this.#giveBack();
-    if (!mayHold || !(error instanceof CoterieError)) {
+    const isShutOut = error instanceof CoterieError && error.code === "FORBIDDEN" && !error.inDoubt;
+    if (!mayHold || !(error instanceof CoterieError) || (isShutOut && this.#doubt === undefined)) {
       this.#caller.reject(error);
       return;
     }

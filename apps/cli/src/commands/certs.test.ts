@@ -129,7 +129,7 @@ test.each(["db1:7400", "10.0.0.1:7400", "[::1]:7400", "10.0.0.256", "db..shop", 
 
 test("permissions to read and write are proposed for a new user, and none after a renewal", async () => {
   expect((await certs("client", "kiosk")).stderr).toContain(
-    "user set kiosk --read '*' --write '*'",
+    "user set kiosk --read BUCKET --write BUCKET",
   );
   expect(await certs("client", "kiosk", "--renew")).toMatchObject({
     code: 0,

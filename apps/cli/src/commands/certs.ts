@@ -166,9 +166,9 @@ function defineClient(command: Command, terminal: Terminal): void {
     note(terminal, `use it: export COTERIE_TLS_CERT=${quote(folder.file(name, "crt"))}`);
     // After a renewal, the command below would replace the permissions that the user has.
     if (isAdmin || earlier !== undefined) return;
-    const flags = ["--read", "*", "--write", "*"];
+    const flags = ["--read", "BUCKET", "--write", "BUCKET"];
     const rights = commandToPaste(terminal, ["user", "set", name], undefined, flags);
-    note(terminal, `let the user read and write every bucket: ${rights}`);
+    note(terminal, `let the user read and write a bucket: ${rights}`);
   });
 }
 

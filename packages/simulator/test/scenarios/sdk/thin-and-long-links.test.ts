@@ -135,6 +135,18 @@ test.each([
   },
 );
 
+test("calls of many round trips do not drive a client away from its near node", async () => {
+  const far = ["app n2", "app n3", "n1 n2", "n1 n3", "n2 n3"].map((pair) => [pair, 120]);
+  const store = await begin(Object.fromEntries(far));
+  const accounts = store.bucket("accounts", { mode: "linearizable" });
+  await coordinators(store, 5, 2);
+  for (let i = 0; i < 10; i++) {
+    for (const key of [`a${i}`, `b${i}`, `c${i}`])
+      await until(accounts.atomic().put(key, 1).put(`${key}+`, 1).commit());
+    expect(await coordinators(store, 1, 1)).toEqual(["n1"]);
+  }
+});
+
 test("while the near site is frozen, a client uses the next one, and then comes back", async () => {
   const store = await begin(THREE_SITES);
   await coordinators(store, 20, 1);

@@ -175,8 +175,7 @@ class Trial {
     for (let rounds = below(random, 5); rounds > 0; rounds--) {
       const isRepeatable = ids !== undefined && this.#operationId !== undefined;
       if (!isRepeatable && this.#mayBeDone) return;
-      // Clocks cannot order `lww` writes that are closer than 2 ms (docs/failure-model.md).
-      await scenario.world.sleep(2 + below(random, pick(random, [1, 2_000])));
+      await scenario.world.sleep(below(random, pick(random, [1, 2_000])));
       // Now and then, more often than a linearizable key remembers.
       for (let n = pick(random, [0, 1, 1, 1, 10]); n > 0 && stage.overwrite && isRepeatable; n--) {
         this.#effects += await stage.overwrite(this.#observed);

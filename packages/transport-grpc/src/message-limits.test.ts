@@ -26,7 +26,11 @@ const decode = (schema: DescMessage, bytes: Uint8Array) =>
 
 /** Whether a limit refuses the bytes. That happens before anything is decoded. */
 function isRefused(schema: DescMessage, bytes: Uint8Array): boolean {
+  const [cpu, { heapUsed }] = [process.cpuUsage(), process.memoryUsage()];
   const decoded = decode(schema, bytes);
+  // These caps are far above the cost of counting, and far below that of decoding such a list.
+  expect(process.cpuUsage(cpu).user).toBeLessThan(2_000_000);
+  expect(process.memoryUsage().heapUsed - heapUsed).toBeLessThan(128 << 20);
   return decoded instanceof Malformed && /items|deep|depth|recursion/.test(decoded.detail);
 }
 

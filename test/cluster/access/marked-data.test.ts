@@ -252,38 +252,45 @@ test("the same calls show the marks to a user who may read everything", async ()
     expect(found).toContain(`${call}: ${DATA}`);
 });
 
-test.each(["writer", "team", "old-team"])("no command tells %s of another team", async (user) => {
-  for (const [name, command] of await everyCommand()) {
-    const flags = command.options.map(({ long }) => long);
-    if (!flags.includes("--tls-cert") || !flags.includes("--cluster") || ENDLESS.includes(name))
-      continue;
-    const isOfBucket = command.registeredArguments.some((each) => /bucket|name/.test(each.name()));
-    for (const bucket of isOfBucket ? ["staff", "locks"] : ["own"]) {
-      const words = command.registeredArguments
-        .filter(({ required }, i) => required || (i === 0 && isOfBucket))
-        .map((each, i) =>
-          i === 0 && /bucket|name/.test(each.name())
-            ? bucket
-            : each.name() === "key"
-              ? PLACE
-              : /dir|file|backup/.test(each.name())
-                ? `${cluster.directory}/none`
-                : "payroll",
-        );
-      const { stdout, stderr } = await teams.run(
-        user,
-        ...name.split(" "),
-        ...words,
-        ...(flags.filter((flag) => flag === "--yes") as string[]),
+test.each(["unknown", "reader", "writer", "team", "old-team"])(
+  "no command tells %s of another team",
+  async (user) => {
+    for (const [name, command] of await everyCommand()) {
+      const flags = command.options.map(({ long }) => long);
+      if (!flags.includes("--tls-cert") || !flags.includes("--cluster") || ENDLESS.includes(name))
+        continue;
+      const isOfBucket = command.registeredArguments.some((each) =>
+        /bucket|name/.test(each.name()),
       );
-      expect(marksIn(stdout + stderr, marksFor(user)), `${name} ${words}`).toEqual([]);
-      expect(stderr, name).not.toMatch(/is no bucket "staff"\.?$/m);
+      for (const bucket of isOfBucket ? ["staff", "locks"] : ["own"]) {
+        const words = command.registeredArguments
+          .filter(({ required }, i) => required || (i === 0 && isOfBucket))
+          .map((each, i) =>
+            i === 0 && /bucket|name/.test(each.name())
+              ? bucket
+              : each.name() === "key"
+                ? PLACE
+                : /dir|file|backup/.test(each.name())
+                  ? `${cluster.directory}/none`
+                  : "payroll",
+          );
+        const { stdout, stderr } = await teams.run(
+          user,
+          ...name.split(" "),
+          ...words,
+          ...(flags.filter((flag) => flag === "--yes") as string[]),
+        );
+        expect(marksIn(stdout + stderr, marksFor(user)), `${name} ${words}`).toEqual([]);
+        expect(stderr, name).not.toMatch(/is no bucket "staff"\.?$/m);
+      }
     }
-  }
-  expect(marksIn((await teams.run("admin", "get", "locks", PLACE)).stdout, [DATA])).toEqual([DATA]);
-});
+    expect(marksIn((await teams.run("admin", "get", "locks", PLACE)).stdout, [DATA])).toEqual([
+      DATA,
+    ]);
+  },
+);
 
-test.each(["team", "old-team"])(
+test.each(["reader", "writer", "team", "old-team"])(
   "no route tells %s of another team, or calls a forbidden bucket missing",
   async (user) => {
     const address = `127.0.0.1:${(await freePorts(1))[0]}`;
@@ -316,7 +323,7 @@ test.each(["team", "old-team"])(
           });
           const text = await answer.text();
           expect(marksIn(text, marksFor(user)), `${method} ${path}`).toEqual([]);
-          if (template.includes("{bucket}") && bucket === "staff")
+          if (template.includes("{bucket}") && bucket === "staff" && user !== "writer")
             expect([400, 403], `${method} ${path}: ${text}`).toContain(answer.status);
           routes++;
         }

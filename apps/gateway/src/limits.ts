@@ -7,7 +7,7 @@ export const LIMITS = {
   /** A longer JSON text is parsed only if its parts are needed. The longest key fits, in any spelling. */
   parsedBytes: 32 * 1024,
   /** No node takes a larger value. */
-  changeBytes: 4 * MIB + 32 * 1024,
+  changeBytes: 5 * MIB,
   /** The bodies of all running requests together. */
   allBodiesBytes: 256 * MIB,
   /** What a body counts for if it does not name its length. */

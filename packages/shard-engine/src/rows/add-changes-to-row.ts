@@ -9,10 +9,11 @@ import {
   type KindClash,
 } from "@coterie/data-types";
 import { decodeConcerned, decodeUpdate } from "@coterie/data-types/internal";
-import { type HlcStamp, ZERO_STAMP } from "@coterie/hybrid-clock";
+import { compareStamps, type HlcStamp, ZERO_STAMP } from "@coterie/hybrid-clock";
 import {
   claimsFuture,
   encodeVersions,
+  highestStamp,
   type RowToMint,
   type Version,
   type VersionSet,
@@ -125,7 +126,7 @@ function applyAll(
     if (isRefused(update)) return update;
     const changed = apply(command, update, row, tools);
     if (isRefused(changed)) return changed;
-    const { set, seen, last, superseded } = changed;
+    const { set, seen, last, superseded, lostTo } = changed;
     // What a removal notes of counters can be longer than what it takes. It must be possible all the same.
     if (
       bytesOf &&
@@ -149,7 +150,7 @@ function applyAll(
       type: "minted",
       context,
       follows: seen.follows,
-      stamp,
+      stamp: lostTo ?? stamp,
       dot,
       repeated: last === undefined || changed.onlyMarks === true,
       ...(superseded && { superseded }),
@@ -184,15 +185,17 @@ function checked(update: Update, { minter, hybridClock }: MintTools): CheckedUpd
   };
 }
 
+/** `lostTo` is the lowest stamp that a value of a register has lost against. */
 function apply(
   command: MintCommand,
   { update, changes, nowMs, seen: covered }: CheckedUpdate,
   row: RowToMint,
   { minter, hybridClock }: MintTools,
-): ChangedRow | Refused {
+): (ChangedRow & { readonly lostTo?: HlcStamp }) | Refused {
   const { operationId, retry, begunAtMs } = update;
   const seen = covered.context;
   let drift: Refused | undefined;
+  let lostTo: HlcStamp | undefined;
   /** A register gets its stamp as a key of an `lww` bucket does. */
   const asLww: MintCommand = {
     ...command,
@@ -202,9 +205,14 @@ function apply(
   };
   const stampAbove = (registers: readonly Version[] | undefined): HlcStamp | undefined => {
     if (registers === undefined) return hybridClock.nearWallTime();
-    const setsOfOne = registers.map((each) => ({ context: seen, siblings: [each] }));
-    if (setsOfOne.some((set) => supersedingVersion(asLww, set, hybridClock) !== undefined))
+    const later = registers.filter((each) =>
+      supersedingVersion(asLww, { context: seen, siblings: [each] }, hybridClock),
+    );
+    if (later.length > 0) {
+      const winner = highestStamp({ context: seen, siblings: later });
+      if (lostTo === undefined || compareStamps(winner, lostTo) < 0) lostTo = winner;
       return undefined;
+    }
     const stamp = mintStamp(asLww, { context: seen, siblings: registers }, hybridClock);
     if (!("aheadMs" in stamp)) return stamp;
     drift = tooFarAhead(stamp);
@@ -221,7 +229,8 @@ function apply(
     stampAbove,
   });
   if (drift !== undefined) return drift;
-  return changed.type === "clash" ? refused("invalid", clashInWords(changed)) : changed;
+  if (changed.type === "clash") return refused("invalid", clashInWords(changed));
+  return lostTo === undefined ? changed : { ...changed, lostTo };
 }
 
 function decodeOrUndefined(value: Uint8Array): ReturnType<typeof decodeUpdate> | undefined {

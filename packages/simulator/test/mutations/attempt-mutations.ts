@@ -54,6 +54,11 @@ export const ATTEMPT_MUTATIONS: readonly Mutation[] = [
     edit("client/core/requests/request-driver.js", "if (!aheadMs)", "if (true)"),
   ),
   mutationShownBy(
+    { file: "sdk/late-copies.test.ts", title: "a repeat does not replace" },
+    "dates: a repeat wins against a write of the same millisecond",
+    edit("client/core/requests/operation.js", "begunAtMs - TIE_MS", "begunAtMs"),
+  ),
+  mutationShownBy(
     links("a large put"),
     "thin links: a node does not say that a frame is arriving",
     edit("peer-session/session-server.js", "isSlow && this.isOpen", "false"),

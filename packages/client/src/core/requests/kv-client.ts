@@ -268,7 +268,7 @@ export class KvClient {
     const keyFields = keyFieldsOf(bucket, key, options);
     const content = contentOf(value, options, this.#sender);
     const place = { bucket, key };
-    const begunAtMs = this.#begunAtMs(operation);
+    const begunAtMs = operation.dateOfCall(this.#view.nodesClock);
     const w = options.w ?? 0;
     const context = contextOf(basis);
     const { level, strict, regions } = keyFields;
@@ -302,11 +302,11 @@ export class KvClient {
       }),
     });
     if (body.case !== "put") throw unexpectedAnswer("put", body, operation);
-    return {
-      written: this.#written(bucket, key, body.value, operation, attempts),
-      isSuperseded: body.value.effect === WriteEffect.SUPERSEDED,
-      generation,
-    };
+    const isSuperseded = body.value.effect === WriteEffect.SUPERSEDED;
+    if (isSuperseded && this.#isOrderedByDate(bucket))
+      operation.throwIfTied(begunAtMs, body.value.context, "key");
+    const written = this.#written(bucket, key, body.value, operation, attempts);
+    return { written, isSuperseded, generation };
   }
 
   /** Like `put`, but the node writes a tombstone. */
@@ -320,7 +320,7 @@ export class KvClient {
     if (this.#view.nodesClock.isVague) options = await this.#learnTime(options, operation);
     const keyFields = keyFieldsOf(bucket, key, options);
     const place = { bucket, key };
-    const begunAtMs = this.#begunAtMs(operation);
+    const begunAtMs = operation.dateOfCall(this.#view.nodesClock);
     const w = options.w ?? 0;
     const context = contextOf(basis);
     const { body, attempts } = await this.#performWrite(place, options, operation, {
@@ -342,6 +342,8 @@ export class KvClient {
       }),
     });
     if (body.case !== "delete") throw unexpectedAnswer("delete", body, operation);
+    if (body.value.effect === WriteEffect.SUPERSEDED && this.#isOrderedByDate(bucket))
+      operation.throwIfTied(begunAtMs, body.value.context, "key");
     return this.#written(bucket, key, body.value, operation, attempts);
   }
 
@@ -428,7 +430,7 @@ export class KvClient {
     const { ttlMs } = options;
     const keyFields = keyFieldsOf(bucket, key, options);
     const place = { bucket, key };
-    const begunAtMs = this.#begunAtMs(operation);
+    const begunAtMs = operation.dateOfCall(this.#view.nodesClock);
     const isCounted = changes.some(({ act }) => act.case === "increment");
     const asked = {
       w: options.w ?? 0,
@@ -456,6 +458,11 @@ export class KvClient {
       }),
     });
     if (body.case !== "update") throw unexpectedAnswer("update", body, operation);
+    if (
+      body.value.effect === WriteEffect.SUPERSEDED &&
+      changes.some(({ act }) => act.case === "set")
+    )
+      operation.throwIfTied(begunAtMs, body.value.context, "register");
     const written = this.#written(bucket, key, body.value, operation, attempts);
     const json = body.value.value;
     return json === undefined ? written : printedBriefly({ json, ...written });
@@ -501,14 +508,6 @@ export class KvClient {
     });
     if (body.case !== "listKeys") throw unexpectedAnswer("listKeys", body);
     return { ...body.value, epoch };
-  }
-
-  /** When the operation began, by the clocks of the nodes. 0 if that is not known. */
-  #begunAtMs(operation: Operation): number {
-    return (
-      operation.recall("begunAtMs") ||
-      operation.choose("begunAtMs", operation.unknownSinceMs ?? this.#view.nodesClock.dateMs)
-    );
   }
 
   #isOrderedByDate(bucket: string): boolean {

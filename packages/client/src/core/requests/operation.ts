@@ -1,4 +1,5 @@
 import { fromHex, type Random, randomBytes, toHex } from "@coterie/core";
+import { readContextToken } from "@coterie/versions";
 import type { Change } from "@coterie/wire";
 import type { Entry } from "../bookmarks/bookmark-text.ts";
 import { advisedError, CoterieError, type ErrorCode } from "../coterie-error.ts";
@@ -64,6 +65,9 @@ export interface IdSource {
 const MARK = [0xc0, 0x7e, 0x21, 0xe6];
 const TIME = { offset: 6, bytes: 6 };
 
+/** Dates count whole milliseconds, and each clock may be a tick off. So they cannot order writes this close. */
+const TIE_MS = 2;
+
 /** With these, nodes say that no attempt of the operation was carried out or ever will be. */
 const SETTLING: ReadonlySet<ErrorCode> = new Set(["VERSION_MISMATCH", "FENCED"]);
 /** These say that the write itself is wrong. So was that of any other call with its id. */
@@ -91,6 +95,8 @@ export class Operation {
   #bytes: Uint8Array | undefined;
   #fate: Fate;
   #chosen: Partial<Choices> = {};
+  /** The fate when the latest call began, if that call repeats the date of an earlier one. */
+  #fateBeforeRepeat: Fate | undefined;
 
   /** Without `id`, it is a new operation. */
   constructor(source: IdSource, id?: string) {
@@ -144,6 +150,36 @@ export class Operation {
     return choice;
   }
 
+  /**
+   * The date that a call sends, by the clocks of the nodes. 0 if that is not known. A repeat has the date of the first
+   * call, and a little less, so that it loses against every write that may have followed that call.
+   */
+  dateOfCall(nodesClock: { readonly dateMs: number }): number {
+    const earlierMs = this.recall("begunAtMs") || this.unknownSinceMs;
+    this.#fateBeforeRepeat = earlierMs ? this.#fate : undefined;
+    const begunAtMs = this.choose("begunAtMs", earlierMs || nodesClock.dateMs);
+    return earlierMs ? begunAtMs - TIE_MS : begunAtMs;
+  }
+
+  /**
+   * For a call that has lost against another write by its date. Throws if that write may as well have come before the
+   * first call, which may never have been carried out. `context` is that of the node's answer.
+   */
+  throwIfTied(sentDateMs: number, context: Uint8Array, of: "key" | "register"): void {
+    const fate = this.#fateBeforeRepeat;
+    if (fate === undefined || fate === "done") return;
+    const winner = readContextToken(context);
+    // A key names the operation only if it has its value, which has then expired. A register also names one that lost.
+    if (winner === undefined || (of === "key" && winner.follows.includes(this.id))) return;
+    const { wallMs } = winner.stamp;
+    if (wallMs <= sentDateMs || wallMs > sentDateMs + TIE_MS) return;
+    this.#fate = fate;
+    throw this.cannotTell(
+      "another write of the key has the same time and stays, so read it and decide again",
+      false,
+    );
+  }
+
   /** The caller says that no call has used the id. That counts unless this store knows better. */
   noteFirstAttempt(): void {
     if (this.#fate === "unknown") this.#fate = "unsent";
@@ -179,7 +215,9 @@ export class Operation {
     const mayBeNew = takesFirstAttempt && timeIn(this.bytes) === undefined;
     return advisedError(
       "IN_DOUBT",
-      `this store does not know the call with operationId "${this.id}", or no longer, and cannot tell whether it was carried out`,
+      this.#fate === "inDoubt"
+        ? `this store cannot tell whether the call with operationId "${this.id}" was carried out`
+        : `this store does not know the call with operationId "${this.id}", or no longer, and cannot tell whether it was carried out`,
       mayBeNew ? `${advice}. ${FIRST_ATTEMPT}` : advice,
       { operationId: this.id, retryable: false },
     );

@@ -1,4 +1,5 @@
 // A write that has succeeded does not take effect again, however late one of its copies is carried out.
+import { register } from "@coterie/client/core";
 import { encodeUtf8 } from "@coterie/core";
 import { ClientCallSchema, create, Encoding } from "@coterie/wire";
 import { afterEach, expect, test } from "vitest";
@@ -106,6 +107,59 @@ test("a date that is ahead delays one write, whose repeat then loses against the
   await until(bucketOf(app).put("k", "next"));
   expect(nowMs() - beganMs).toBeLessThan(10);
 });
+
+const registerOf = ({ store }: SdkProcess) => store.bucket("types", { type: register<string>() });
+type Repeat = { readonly operationId?: string };
+const WRITERS = {
+  "an lww key": {
+    write: (app: SdkProcess, key: string, value: string, repeat?: Repeat) =>
+      bucketOf(app).put(key, value, repeat),
+    read: (app: SdkProcess, key: string) => bucketOf(app).get(key, { level: "all" }),
+  },
+  "a register": {
+    write: (app: SdkProcess, key: string, value: string, repeat?: Repeat) =>
+      registerOf(app).update(key, (each) => each.set(value), repeat),
+    read: (app: SdkProcess, key: string) => registerOf(app).get(key, { level: "all" }),
+  },
+};
+
+test.each(Object.entries(WRITERS))(
+  "a repeat does not replace the write of the same millisecond that has followed it, in %s",
+  async (_, { write, read }) => {
+    const bucket = { mode: "lww", n: 1, r: 1, w: 1, rMin: 1, wMin: 1 } as const;
+    scenario = await Scenario.begin({ nodes: 1, bucket, replicasDefault: 1 });
+    const [app, second] = [program("app"), program("second")];
+    const { world, cluster } = scenario;
+    for (const each of [app, second]) {
+      await until(each.store.ready(5_000));
+      await until(write(each, "warm", "up"));
+    }
+    for (const name of ["app", "second"])
+      for (const { clientAddress } of cluster.nodes) {
+        world.network.delay(name, clientAddress, 0.01);
+        world.network.delay(clientAddress, name, 0.01);
+      }
+    for (const { disk } of cluster.nodes) disk.commitMs = 0.1;
+    const ends = new Set<string>();
+    for (let i = 0; i < 60; i++) {
+      await scenario.run(0.137);
+      const { operationId } = await until(write(app, `k${i}`, "own"));
+      if (i % 3 === 0) await scenario.run(2);
+      await until(write(second, `k${i}`, "later"));
+      const repeat = write(second, `k${i}`, "own", { operationId });
+      ends.add(
+        await until(
+          repeat.then(
+            ({ effect }) => effect,
+            ({ code }) => code,
+          ),
+        ),
+      );
+      expect(await until(read(app, `k${i}`))).toMatchObject({ value: "later" });
+    }
+    expect(ends).toEqual(new Set(["superseded", "IN_DOUBT"]));
+  },
+);
 
 /** Sends a put as other SDKs do. */
 function sendPut(node: string, fields: { begunAtMs?: number; context?: Uint8Array }) {

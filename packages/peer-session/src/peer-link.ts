@@ -87,7 +87,8 @@ export interface PeerLinkOptions<Hello, Call, Reply, Theirs = Hello> {
   readonly failFast?: boolean;
   /**
    * If true, waiting calls end as `notSent` when an open session breaks, so that the caller can ask another peer. For
-   * the same reason, calls wait after an idle time until the peer has shown that it is still there.
+   * the same reason, calls wait after an idle time until the peer has shown that it is still there. A frame of the last
+   * `silenceMs` shows that as well as heartbeats would, so calls do not keep such a session awake.
    */
   readonly failOver?: boolean;
   /** Asked after `check` has refused a session. If true, the calls that wait for one end as not sent. */
@@ -102,7 +103,7 @@ export interface PeerLinkOptions<Hello, Call, Reply, Theirs = Hello> {
 
 /** The highest number of full frames that are given to the transport before the first of them is written. */
 const FRAMES_A_TURN = 4;
-/** A session stays awake for this long after a call. */
+/** A session stays awake for this long after a call or a late reply. */
 const AWAKE_MS = 5_000;
 
 /**
@@ -143,6 +144,7 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
   #attemptMs = 0;
   #connectTimeoutMs = 0;
   #upMs = 0;
+  #lastFrameMs = Number.NEGATIVE_INFINITY;
   #movedMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: PeerLinkOptions<Hello, Call, Reply, Theirs>) {
@@ -238,8 +240,8 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
   }
 
   /** Keeps the session awake as a call does. So if the peer is gone, the link is down after `silenceMs`. */
-  wake(monotonicMs: number): void {
-    this.#awakeUntilMs = Math.max(this.#awakeUntilMs, monotonicMs + AWAKE_MS);
+  wake(monotonicMs: number, forMs = AWAKE_MS): void {
+    this.#awakeUntilMs = Math.max(this.#awakeUntilMs, monotonicMs + forMs);
     if (!this.#pulse.isIdle) return;
     this.#pulse.wake(monotonicMs);
     this.#isWaking = true;
@@ -278,8 +280,9 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
     }
     const leftMs = Math.min(timeoutMs, TIMEOUT_MS_MAX);
     if (!this.#options.isUpkeep?.(call)) {
-      this.wake(monotonicMs);
-      if (isLongPoll) this.#awakeUntilMs = Math.max(this.#awakeUntilMs, monotonicMs + leftMs);
+      if (isLongPoll) this.wake(monotonicMs, Math.max(AWAKE_MS, leftMs));
+      else if (!this.#options.failOver) this.wake(monotonicMs);
+      else if (monotonicMs - this.#lastFrameMs > this.#limits.silenceMs) this.wake(monotonicMs, 0);
     }
     this.#isHeld = isHeld && (this.#isHeld || this.queued === this.#calls.urgentQueued);
     const result = this.#calls.add(call, leftMs, monotonicMs, urgent, isTransfer);
@@ -389,6 +392,7 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
     }
     this.#options.onArrival?.(monotonicMs, frame.window);
     this.#pulse.heardFrame(monotonicMs);
+    this.#lastFrameMs = monotonicMs;
     if (frame.receiving) this.#movedMs = monotonicMs;
     this.#isWaking = false;
     for (const reply of frame.responses) this.#calls.settle(reply, monotonicMs);

@@ -173,9 +173,11 @@ export class ClusterView {
       const tier = 2 * link.health.status(lot, monotonicMs) + (isPrimary ? 0 : 1);
       const cost = tier * TIER_MS + link.costMs(monotonicMs, takesTurns);
       if (cost < TIER_MS) healthyPrimaries++;
-      if (cost < 2 * TIER_MS && !isClose(link)) hasDistant = true;
-      // The primaries are watched from now on, so that their timeouts do not add up.
-      if (cost < TIER_MS) link.wake(monotonicMs);
+      if (cost < 2 * TIER_MS && !isClose(link)) {
+        hasDistant = true;
+        // The heartbeat that precedes a write on an idle link would cost a long round trip.
+        if (cost < TIER_MS) link.wake(monotonicMs);
+      }
       let at = i;
       for (; at > 0 && costs[at - 1]! > cost; at--) {
         ranked[at] = ranked[at - 1]!;

@@ -95,6 +95,11 @@ const PING_PAUSE_MS = { first: 50, max: 30_000 };
 /** A session takes four round trips to open, and each may go around the earth. */
 const FAR_HANDSHAKE_MS = 2_400;
 
+/** A read that is lost with its session leaves no doubt. So it need not wait until an idle node shows that it is there. */
+function isPlainRead({ body, waitId }: ClientCall): boolean {
+  return body.case === "topology" || (body.case === "get" && waitId === undefined);
+}
+
 /** What a call to a node can have. */
 interface CallTerms {
   readonly traceparent?: string | undefined;
@@ -208,7 +213,7 @@ export class NodeLink {
       handshakeMs: () => (options.isFar || this.#whyEnded !== undefined ? FAR_HANDSHAKE_MS : 0),
       failOver: true,
       idleHeartbeatMs: commonIdlePace,
-      isUpkeep: (call) => call === PING || call === PROBE || call.body.case === "topology",
+      isUpkeep: (call) => call === PING || call === PROBE || isPlainRead(call),
       isRefusalFinal: () => this.whyForbidden !== undefined,
       weigh: weighClientCall,
       keyOf: keyOfCall,

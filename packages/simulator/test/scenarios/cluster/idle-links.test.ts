@@ -54,6 +54,29 @@ it("idle nodes and an idle SDK send no heartbeat for half a minute", async () =>
   expect(heartbeats).toBe(0);
 });
 
+it.each([
+  ["get", 1, 0.2],
+  ["get", 4, 0.2],
+  ["put", 1, 3],
+  ["put", 4, 4.2],
+] as const)("an SDK that makes one %s in %i s causes few heartbeats", async (call, s, max) => {
+  let own = 0;
+  scenario = await Scenario.begin({
+    nodes: 3,
+    onMessage: ({ kind, from, to }) => {
+      if (kind === "heartbeat" && [from, to].includes("app")) own++;
+    },
+  });
+  const bucket = (await idleStore()).bucket("story");
+  own = 0;
+  for (let i = 0; i < 50; i++) {
+    await until<unknown>(call === "get" ? bucket.get(`k${i}`) : bucket.put(`k${i}`, 1, "unseen"));
+    await scenario.run(1_000 * s);
+  }
+  // Each of the three sessions has two heartbeats in 55 s in any case.
+  expect((own - (6 * 50 * s) / 55) / 50).toBeLessThanOrEqual(max);
+});
+
 it("a client whose hello names no pace gets two heartbeats a second", async () => {
   await begin({ nodes: 3 });
   const { time, network, random } = scenario.world;

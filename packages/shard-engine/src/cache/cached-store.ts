@@ -17,7 +17,7 @@ const VALUE_BYTES_MAX = 8 << 10;
 
 /**
  * A store that caches the rows that were read or written last. A write reads its row first, and through the SQLite
- * driver this takes longer than the write itself. A cluster takes 11 % more puts with it, on 60,000 keys.
+ * driver this takes longer than the write itself. A cluster takes 5 to 10 % more puts with it.
  *
  * Invariant: the cache has what the store would return in the open transaction, or in the next one. Every write goes to
  * both. If a transaction with writes does not commit, the next one starts with an empty cache. `range` always reads the

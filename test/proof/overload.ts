@@ -101,7 +101,7 @@ const PAUSE: Part = {
 const RESTART: Part = {
   title: "all nodes are killed and started at 60 %",
   multiple: 0.6,
-  seconds: isQuick ? 8 : 60,
+  seconds: isQuick ? 8 : 100,
   fault: (store) => Promise.all(store.pids().map((_, node) => store.restart(node, "SIGKILL", 0))),
   judge: (offered) => {
     const back = backAfter(offered);

@@ -713,3 +713,35 @@ tests:
               summary: "The consumer stopped of orders is more than 15 minutes behind"
               runbook: docs/runbook.md#a-consumer-is-stuck-or-behind
               description: "`coterie consumer list` shows whether a process runs it."
+
+  - name: a restart loop fires, and one restart does not
+    interval: 1m
+    input_series:
+      - { series: 'coterie_ready{job="coterie", instance="n1"}', values: "1x40" }
+      - { series: 'coterie_ready{job="coterie", instance="n2"}', values: "1x40" }
+      - {
+          series: 'process_start_time_seconds{job="coterie", instance="n1"}',
+          values: "0x19 1x2 2x2 3x2 4x2 5x8",
+        }
+      - { series: 'process_start_time_seconds{job="coterie", instance="n2"}', values: "0x19 1x20" }
+      - { series: 'process_start_time_seconds{job="other", instance="web"}', values: "0+1x40" }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="CoterieNodeRestarts", alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{ labels: '{instance="n1"}', value: 1 }]
+
+  - name: a second cluster in the same job hides no alert
+    interval: 1m
+    input_series:
+      - {
+          series: 'coterie_backup_lag_seconds{job="pods", namespace="shop", follower="a"}',
+          values: "900x20",
+        }
+      - {
+          series: 'coterie_backup_lag_seconds{job="pods", namespace="test", follower="a"}',
+          values: "1x20",
+        }
+    promql_expr_test:
+      - expr: count by (namespace) (ALERTS{alertname="CoterieBackupLags", alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{ labels: '{namespace="shop"}', value: 1 }]

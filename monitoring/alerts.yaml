@@ -2,6 +2,8 @@
 # The annotation `runbook` names the section of the manual that says what to do when an alert fires.
 # Times and limits are suggestions: change them to suit your cluster.
 #
+# A cluster is a job in a namespace. Several clusters of one namespace, or outside Kubernetes, need a job each.
+#
 # A scrape lacks the metrics of the storage if the disk is slow, and one missing sample restarts the time of `for`.
 # So rules read these metrics over a range, mostly with `last_over_time`.
 groups:
@@ -25,12 +27,23 @@ groups:
       - alert: CoterieNodeDown
         expr: |
           up{job=~"(.*/)?coterie"} == 0
-            or (up == 0 and on (job, instance) last_over_time(coterie_ready[1d]))
+            or (up == 0 and on (job, namespace, instance) last_over_time(coterie_ready[1d]))
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} does not answer Prometheus"
           runbook: docs/runbook.md#a-node-is-down
+
+      # Such a node is never away for long enough to fire the rule above.
+      - alert: CoterieNodeRestarts
+        expr: |
+          changes(process_start_time_seconds[30m]) >= 4
+            and on (job, namespace, instance) last_over_time(coterie_ready[30m])
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has restarted {{ $value }} times in half an hour"
+          runbook: docs/runbook.md#a-node-restarts-again-and-again
+          description: "The end of its log says why. If the log says nothing, the node was probably killed for memory."
 
       - alert: CoterieNodeNotReady
         expr: coterie_ready == 0
@@ -43,7 +56,7 @@ groups:
 
       # Seen by the others, so it also fires for a node that Prometheus does not know.
       - alert: CoterieMemberDead
-        expr: max by (job) (sum by (job, instance) (coterie_members{owner="true", state=~"dead|left|unknown"})) > 0
+        expr: max by (job, namespace) (sum by (job, namespace, instance) (coterie_members{owner="true", state=~"dead|left|unknown"})) > 0
         for: 10m
         labels: { severity: critical }
         annotations:
@@ -54,8 +67,8 @@ groups:
       # Without the requests that were wrong in themselves, and those whose condition or bookmark was not met.
       - alert: CoterieRequestsFail
         expr: |
-          sum by (job) (rate(coterie_request_duration_seconds_count{result!~"ok|invalid|forbidden|bucket_.*|wrong_cluster|version_mismatch|fenced|behind"}[5m]))
-            / sum by (job) (rate(coterie_request_duration_seconds_count[5m])) > 0.01
+          sum by (job, namespace) (rate(coterie_request_duration_seconds_count{result!~"ok|invalid|forbidden|bucket_.*|wrong_cluster|version_mismatch|fenced|behind"}[5m]))
+            / sum by (job, namespace) (rate(coterie_request_duration_seconds_count[5m])) > 0.01
         for: 5m
         labels: { severity: critical }
         annotations:
@@ -158,7 +171,7 @@ groups:
           description: "The other node is down, or does not take it: see `coterie hints`."
 
       - alert: CoterieRegionBehind
-        expr: max by (job, other_region) (coterie_region_lag_seconds) > 60
+        expr: max by (job, namespace, other_region) (coterie_region_lag_seconds) > 60
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -178,10 +191,10 @@ groups:
       # No step, no copied partition and no deleted leftover in an hour, at any node.
       - alert: CoterieRingChangeStuck
         expr: |
-          max by (job) (coterie_ring_phase{phase!="stable"}) == 1
-            and max by (job) (changes(coterie_ring_epoch[10m])) == 0
-            and max by (job) (changes(coterie_ring_partitions_copied[10m])) == 0
-            and max by (job) (changes(coterie_ring_partitions_leftover[10m])) == 0
+          max by (job, namespace) (coterie_ring_phase{phase!="stable"}) == 1
+            and max by (job, namespace) (changes(coterie_ring_epoch[10m])) == 0
+            and max by (job, namespace) (changes(coterie_ring_partitions_copied[10m])) == 0
+            and max by (job, namespace) (changes(coterie_ring_partitions_leftover[10m])) == 0
         for: 50m
         labels: { severity: warning }
         annotations:
@@ -221,7 +234,7 @@ groups:
           description: "Renew it with `coterie certs node ID --renew`. The node reads the new files by itself."
 
       - alert: CoterieAuthorityExpires
-        expr: min by (job) (coterie_authority_expiry_timestamp_seconds > 0) - time() < 30 * 86400
+        expr: min by (job, namespace) (coterie_authority_expiry_timestamp_seconds > 0) - time() < 30 * 86400
         for: 10m
         labels: { severity: warning }
         annotations:
@@ -248,7 +261,7 @@ groups:
           description: "Its log says whose, and why."
 
       - alert: CoterieDescriptorsLow
-        expr: process_open_fds / process_max_fds > 0.8 and on (job, instance) coterie_ready
+        expr: process_open_fds / process_max_fds > 0.8 and on (job, namespace, instance) coterie_ready
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -257,7 +270,7 @@ groups:
           description: "Find the client that does not close its connections, or raise the limit of open files."
 
       - alert: CoterieBackupOld
-        expr: time() - max by (job) (max_over_time(coterie_last_backup_timestamp_seconds[5m]) > 0) > 36 * 3600
+        expr: time() - max by (job, namespace) (max_over_time(coterie_last_backup_timestamp_seconds[5m]) > 0) > 36 * 3600
         for: 10m
         labels: { severity: critical }
         annotations:
@@ -267,7 +280,7 @@ groups:
 
       # The minimum, because a node that was away has missed later marks, or the end of the backup.
       - alert: CoterieBackupLags
-        expr: min by (job, follower) (coterie_backup_lag_seconds) > 300
+        expr: min by (job, namespace, follower) (coterie_backup_lag_seconds) > 300
         for: 5m
         labels: { severity: critical }
         annotations:
@@ -276,7 +289,7 @@ groups:
           description: "Read the output of `coterie backup --follow`. If it was stopped for good, run it once with `--unfollow`."
 
       - alert: CoterieConsumerStuck
-        expr: max by (job, bucket, consumer) (coterie_consumer_stuck_seconds) > 300
+        expr: max by (job, namespace, bucket, consumer) (coterie_consumer_stuck_seconds) > 300
         for: 1m
         labels: { severity: warning }
         annotations:
@@ -287,8 +300,8 @@ groups:
       # For a consumer that runs on a schedule, raise the limit above its interval.
       - alert: CoterieConsumerLags
         expr: >-
-          max by (job, bucket, consumer) (coterie_consumer_lag_seconds) > 900
-          unless max by (job, bucket, consumer) (coterie_consumer_stuck_seconds) > 300
+          max by (job, namespace, bucket, consumer) (coterie_consumer_lag_seconds) > 900
+          unless max by (job, namespace, bucket, consumer) (coterie_consumer_stuck_seconds) > 300
         for: 5m
         labels: { severity: warning }
         annotations:

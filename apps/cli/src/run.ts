@@ -5,6 +5,7 @@ import { commandOf, commands } from "./commands.ts";
 import { colors, note, programName, type Terminal } from "./output/terminal.ts";
 import { fileFault } from "./output/user-file.ts";
 import { visible, visibleLines } from "./output/visible.ts";
+import { withPriority } from "./process/systemd.ts";
 import { version } from "./version.ts";
 
 /** Carries out one command line and resolves to the exit code. Never rejects and never ends the process. */
@@ -143,6 +144,8 @@ export function printError(
 ): void {
   const red = colors(terminal, "stderr").red;
   const shown = hasLines ? visibleLines(message) : visible(message);
-  if (json) note(terminal, JSON.stringify({ error: { code, message, ...facts } }));
-  else note(terminal, `${red("coterie:")} ${shown}`);
+  const text = json
+    ? JSON.stringify({ error: { code, message, ...facts } })
+    : `${red("coterie:")} ${shown}`;
+  note(terminal, withPriority(terminal, "stderr", "error", text));
 }

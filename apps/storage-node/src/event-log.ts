@@ -6,17 +6,24 @@ import { LogOutput } from "./log-output.ts";
 
 /**
  * Logs to stderr: readable text on a terminal, JSON lines otherwise. Lines are written synchronously, so that the log
- * is complete up to a crash.
+ * is complete up to a crash. With `isJournal`, each line begins with its priority, as journald expects it.
  */
-export function openLog(level: NodeSettings["log-level"]): Logger {
+export function openLog(level: NodeSettings["log-level"], isJournal = false): Logger {
   // Reading `process.stderr` also makes a pipe non-blocking. A pipe that nobody reads must not stop the node.
   const { fd, isTTY } = process.stderr;
   const format = isTTY
     ? prettyFactory({ singleLine: true, colorize: !process.env["NO_COLOR"] })
-    : (line: string) => line;
+    : (line: string) => (isJournal ? `<${priorityOf(line)}>${line}` : line);
   const output = LogOutput.to(fd, (dropped) => format(droppedLine(dropped)));
   const options = { level, base: null, timestamp: pino.stdTimeFunctions.isoTime };
   return pino(options, { write: (line) => output.write(format(line)) });
+}
+
+/** The priorities of syslog, by the levels of pino. */
+const PRIORITIES: Readonly<Record<string, number>> = { 20: 7, 40: 4, 50: 3, 60: 2 };
+
+function priorityOf(line: string): number {
+  return PRIORITIES[/^\{"level":(\d+)/.exec(line)?.[1] ?? ""] ?? 6;
 }
 
 /** The line that the logger would write, whatever its level. */
@@ -97,6 +104,7 @@ const sentences: Readonly<Record<NodeEvent["type"], string>> = {
   certificateFault: "the certificate of this node needs attention",
   clientCertificateExpires: "the certificate of a user expires soon",
   noDescriptors: "no file descriptors are left, so new connections are turned away",
+  lowMemory: "this node may be killed for lack of memory",
   hidden: "other machines cannot reach this node",
   accessDenied: "a client asked for something that it has no right to",
   administered: "an operator asked for a change",
@@ -137,6 +145,7 @@ function levelOf(event: NodeEvent): "debug" | "info" | "warn" | "error" {
     case "connectionRefused":
     case "certificateFault":
     case "clientCertificateExpires":
+    case "lowMemory":
     case "hidden":
     case "accessDenied":
     case "plainConnection":

@@ -2,6 +2,7 @@
 export {
   checkNodeBackup,
   compact,
+  diskSpaceOf,
   refusesLocks,
   withoutQuarantineAdvice,
 } from "@coterie/storage-sqlite/internal";

@@ -44,6 +44,10 @@ interface SeenUser {
   warnedMs: number;
 }
 
+function wrongFile(why: string): StartFailure {
+  return new StartFailure("usage", `--tls-cert: ${why}`);
+}
+
 /** The certificates of a node that runs with TLS. They are read again when their files are replaced. */
 export class NodeCertificates {
   readonly credentials: DialCredentials;
@@ -102,15 +106,16 @@ export class NodeCertificates {
       );
       const { identity } = certificates.current;
       if (identity.kind !== "node") {
-        throw new CertificateFault(`${cert} is for a user: give the node a certificate of its own`);
+        throw wrongFile(`${cert} is for a user: give the node a certificate of its own`);
       }
       if (id !== undefined && id !== identity.name) {
-        throw new CertificateFault(`${cert} is for node ${identity.name}, and this is node ${id}`);
+        throw wrongFile(`${cert} is for node ${identity.name}, and this is node ${id}`);
       }
       return new NodeCertificates(certificates, config, onEvent);
     } catch (error) {
       if (!(error instanceof CertificateFault)) throw error;
-      throw new StartFailure("usage", `--tls-cert: ${error.message}`, { cause: error });
+      // A timer or an agent may be about to write these files, and a fast clock may soon be set.
+      throw new StartFailure("failed", `--tls-cert: ${error.message}`, { cause: error });
     }
   }
 

@@ -2,9 +2,8 @@
 export class StartFailure extends Error {
   override readonly name = "StartFailure";
   /**
-   * `usage`: the operator must start it with other settings. `failed`: the operator must repair what the message names,
-   * and can then start it in the same way. `refused`: the cluster does not let this node in, and a restart changes
-   * nothing.
+   * `usage`: the operator must start it with other settings. `failed`: the same start works once the cause has passed
+   * or is repaired. `refused`: the cluster does not let this node in, and a restart changes nothing.
    */
   readonly kind: "usage" | "failed" | "refused";
 

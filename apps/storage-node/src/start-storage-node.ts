@@ -27,6 +27,7 @@ import { ReplicaService } from "@coterie/wire";
 import { whyUsersNeedTls } from "./config/layered-config.ts";
 import type { NodeSettings } from "./config/node-settings.ts";
 import { watchDescriptors } from "./descriptor-watch.ts";
+import { memoryLimit, withinMemory } from "./memory-limit.ts";
 import { NodeCertificates } from "./node-certificates.ts";
 import { openData } from "./open-data.ts";
 import { buildServer, tellFault } from "./services.ts";
@@ -75,9 +76,11 @@ export interface RunningNode {
 
 /** Opens the data, listens and begins. Throws `StartFailure`. Then nothing is left open or locked. */
 export async function startStorageNode(
-  config: NodeSettings,
+  settings: NodeSettings,
   options: StorageNodeOptions,
 ): Promise<RunningNode> {
+  const { config, warning } = withinMemory(settings, memoryLimit());
+  if (warning !== undefined) options.onEvent({ type: "lowMemory", reason: warning });
   const statusAddress = config["status-listen"];
   if (statusAddress === undefined) return start(config, options, undefined);
   // Loaded only if needed, because it makes the start tens of milliseconds longer.

@@ -103,6 +103,8 @@ export type NodeEvent =
   | { readonly type: "clientCertificateExpires"; readonly user: string; readonly reason: string }
   /** The process can open no further file or connection. */
   | { readonly type: "noDescriptors"; readonly reason: string }
+  /** The settings of this node need more memory than it may use. */
+  | { readonly type: "lowMemory"; readonly reason: string }
   /** No other machine can reach this node at the address that it listens on. */
   | { readonly type: "hidden"; readonly reason: string }
   /** A client has asked for something that it has no right to. Without `isEnforced` it got it all the same. */

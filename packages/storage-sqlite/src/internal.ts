@@ -3,5 +3,6 @@ export { compact } from "./files/compact.ts";
 export { type DiskSpace, diskSpaceOf } from "./files/disk-space.ts";
 export { refusesLocks } from "./files/file-locks.ts";
 export { checkNodeBackup } from "./files/restore.ts";
-export { type NodeShards, openNodeShards } from "./open-shards.ts";
+export { shardsOf } from "./files/shard-files.ts";
+export { defaultShards, type NodeShards, openNodeShards } from "./open-shards.ts";
 export { withoutQuarantineAdvice } from "./sqlite-error.ts";

@@ -234,7 +234,7 @@ async function backUp(
   return { bytes, seconds: (performance.now() - startedMs) / 1000 };
 }
 
-function defaultShards(): number {
+export function defaultShards(): number {
   return Math.max(1, Math.floor(availableParallelism() / 4));
 }
 

@@ -2,6 +2,7 @@ import { basename, dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { StorageError, type StorageErrorKind } from "@coterie/shard-engine";
 import Database from "better-sqlite3";
+import { whyNotPermitted } from "./files/private-files.ts";
 
 /** The command that moves the damaged files of a directory aside. */
 export function quarantineCommand(directory: string): string {
@@ -18,6 +19,8 @@ export function storageErrorOf(error: unknown, file: string): StorageError {
     }
     throw error;
   }
+  const denied = /^SQLITE_(CANTOPEN|READONLY|PERM)/.test(error.code) && whyNotPermitted(file);
+  if (denied) return new StorageError("readonly", denied, { cause: error });
   const kind = kindOf(error.code);
   return new StorageError(kind, sentence(kind, error, file), { cause: error });
 }
@@ -165,5 +168,8 @@ function fileError(error: Error & { code?: string }, file: string): StorageError
       cause: error,
     });
   }
-  return new StorageError(kind, `${file} cannot be opened (${error.message})`, { cause: error });
+  const denied = error.code === "EACCES" && whyNotPermitted(file);
+  return new StorageError(kind, denied || `${file} cannot be opened (${error.message})`, {
+    cause: error,
+  });
 }

@@ -2,6 +2,7 @@ import type { FollowerEvent, Mark } from "@coterie/backup/internal";
 import { bytesToText, quantityToText } from "../output/table.ts";
 import { print, printJson, type Terminal } from "../output/terminal.ts";
 import { visible } from "../output/visible.ts";
+import { withPriority } from "../process/systemd.ts";
 import { namesInWords } from "./backup-text.ts";
 import { damageInWords } from "./damage-text.ts";
 import { wordedError } from "./fault-text.ts";
@@ -20,6 +21,8 @@ const REPEAT_MS: Readonly<Record<string, number>> = {
   incomplete: 300_000,
   following: 3_600_000,
 };
+
+const WARNINGS = new Set(["incomplete", "waiting", "filling", "untidy"]);
 
 const CAUSES = {
   new: "saving the base",
@@ -71,7 +74,12 @@ export class FollowerLog {
   #print(line: Line): void {
     // JSON: With --follow, for each event. Some events have further fields:
     if (this.#isJson) printJson(this.#terminal, { time: new Date().toISOString(), ...line });
-    else print(this.#terminal, visible(line.message));
+    else if (!WARNINGS.has(line.event)) print(this.#terminal, visible(line.message));
+    else
+      print(
+        this.#terminal,
+        withPriority(this.#terminal, "stdout", "warning", visible(line.message)),
+      );
   }
 }
 

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { fsync } from "node:fs";
-import { type FileHandle, lstat, mkdir, open, readdir, rm, stat, statfs } from "node:fs/promises";
+import { type FileHandle, lstat, mkdir, open, readdir, rm, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, resolve } from "node:path";
 import { promisify } from "node:util";
@@ -17,7 +17,7 @@ import {
 } from "@coterie/backup/internal";
 import { systemClock, systemRandom, systemTimers } from "@coterie/core";
 import { DirectoryLock, StorageError } from "@coterie/storage-node";
-import { refusesLocks } from "@coterie/storage-node/internal";
+import { diskSpaceOf, refusesLocks } from "@coterie/storage-node/internal";
 import { renameDurably, syncName } from "../output/durable-files.ts";
 import { DirectoryLease } from "./directory-lease.ts";
 
@@ -47,8 +47,8 @@ const disk: Disk = {
   },
   async freeBytes(path) {
     try {
-      const { blocks, bavail, bsize } = await statfs(path);
-      return blocks === 0 ? Infinity : bavail * bsize;
+      const { sizeBytes, freeBytes } = await diskSpaceOf(path);
+      return sizeBytes === 0 ? Infinity : freeBytes;
     } catch (error) {
       if (isDiskError(error, "ENOSYS", "ENOTSUP")) return Infinity;
       throw error;

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { isatty } from "node:tty";
 import { type Command, Option } from "@commander-js/extra-typings";
 import { logEvents, openLog, StartFailure, startStorageNode } from "@coterie/storage-node";
@@ -13,6 +14,10 @@ import { print, printJson, type Terminal } from "../output/terminal.ts";
 import { visible } from "../output/visible.ts";
 import { ignoreHangup } from "../process/hangup.ts";
 import { Supervisor } from "../process/supervisor.ts";
+import { isJournal, notifyReady } from "../process/systemd.ts";
+
+/** A node that has waited this long for its cluster counts as started. A new one waits for `coterie init`. */
+const START_WAIT_MS = 5_000;
 
 export function define(command: Command, terminal: Terminal): void {
   for (const setting of settings) command.addOption(optionOf(setting));
@@ -102,7 +107,7 @@ async function runNode(
   json: boolean,
   supervisor: Supervisor,
 ): Promise<void> {
-  const log = openLog(config["log-level"]);
+  const log = openLog(config["log-level"], isJournal(terminal, "stderr"));
   if (isOpenToAll(config)) {
     const { listen } = config;
     log.warn({ listen }, "without TLS, everybody who reaches this node may do everything");
@@ -117,7 +122,12 @@ async function runNode(
     if (typeof why === "string" || supervisor.isStopAsked) return;
     throw new CliError("storage", why.message, why.kind === "refused" ? { refused: true } : {});
   });
-  await Promise.race([running.serving, ended]);
+  const begun = Promise.race([running.serving, ended]);
+  await Promise.race([begun, sleep(START_WAIT_MS, undefined, { ref: false })]);
+  notifyReady(terminal).catch(({ message: reason }: Error) =>
+    log.warn({ reason }, "cannot tell systemd that the node has started"),
+  );
+  await begun;
   if (!supervisor.isStopAsked) {
     const facts = { id, pid: process.pid, address, dataDir: dataDirectory, statusAddress };
     supervisor.tell({ type: "serving", ...facts });

@@ -11,6 +11,9 @@ const TYPED = new Set<unknown>([
   "weight",
 ]);
 
+/** Other errors of the system, such as that of a network share, may pass. */
+const WRONG_PATH = new Set(["ENOENT", "ENOTDIR", "EISDIR", "EACCES", "ELOOP", "ENAMETOOLONG"]);
+
 /** Reads a node's settings from a YAML file, for `resolveConfig`. Throws `CliError`. */
 export function readConfigFile(path: string): { path: string; content: unknown } {
   try {
@@ -18,8 +21,9 @@ export function readConfigFile(path: string): { path: string; content: unknown }
   } catch (error) {
     // The parser shows the lines around a fault.
     const hasLines = error instanceof YAMLError;
+    const { syscall, code = "" } = error as NodeJS.ErrnoException;
     throw new CliError(
-      "usage",
+      syscall === undefined || WRONG_PATH.has(code) ? "usage" : "start_failed",
       `--config ${visible(path)} cannot be read: ${(error as Error).message}`,
       {},
       { hasLines },

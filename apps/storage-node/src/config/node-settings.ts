@@ -95,7 +95,7 @@ export const nodeSettingsSchema = z.object({
   shards: whole(1, 64)
     .optional()
     .describe(
-      "number of database files, each with a thread of its own; fixed at the first start (default: one for every 4 cores)",
+      "number of database files, each with a thread of its own; fixed at the first start (default: one for every 4 cores, or fewer if memory is short)",
     ),
   "shards-default": whole(1, 64)
     .optional()
@@ -132,7 +132,7 @@ export const nodeSettingsSchema = z.object({
   "cache-bytes": whole(0, 2 ** 40)
     .default(64 << 20)
     .describe(
-      "memory in bytes for caching rows, at most 1 GiB for each shard. Cached rows are read faster",
+      "memory in bytes for caching rows, at most 1 GiB for each shard. Cached rows are read faster. The default shrinks if memory is short",
     ),
   "collect-grace-ms": whole(0, 2 ** 40)
     .default(3_600_000)

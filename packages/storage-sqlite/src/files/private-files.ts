@@ -1,5 +1,13 @@
-import { closeSync, constants, fchownSync, openSync, statSync } from "node:fs";
-import { dirname } from "node:path";
+import {
+  accessSync,
+  closeSync,
+  constants,
+  fchownSync,
+  openSync,
+  readdirSync,
+  statSync,
+} from "node:fs";
+import { basename, dirname, join } from "node:path";
 
 // Files and directories that hold data are for their owner only. What exists keeps its permissions and its owner.
 
@@ -25,6 +33,39 @@ export function ownDirectoryLike(place: string, directory: string): void {
   if (process.getuid?.() !== 0) return;
   const { O_DIRECTORY, O_NOFOLLOW, O_RDONLY } = constants;
   giveToOwnerOf(place, openSync(directory, O_RDONLY | O_DIRECTORY | O_NOFOLLOW));
+}
+
+/**
+ * Names the first file that this process may not read and write: of a directory, or of a database and those beside it.
+ * SQLite only says that it cannot open one. Undefined if permissions are not the cause.
+ */
+export function whyNotPermitted(path: string): string | undefined {
+  try {
+    const isDirectory = statSync(path, { throwIfNoEntry: false })?.isDirectory();
+    const directory = isDirectory ? path : dirname(path);
+    const isOurs = (name: string): boolean =>
+      isDirectory ? /^(lock|shard-)/.test(name) : name.startsWith(basename(path));
+    const names = isDenied(directory) ? [""] : readdirSync(directory).filter(isOurs);
+    const denied = names.map((name) => join(directory, name)).find(isDenied);
+    if (denied === undefined) return undefined;
+    const [{ uid, mode }, own] = [statSync(denied), process.getuid?.()];
+    const cure =
+      uid === own
+        ? `its permissions are ${(mode & 0o777).toString(8)}: run \`chmod -R u+rwX ${directory}\``
+        : `it belongs to user ${uid}, and this process runs as user ${own}: run \`sudo chown -R ${own} ${directory}\``;
+    return `no permission to read and write ${denied}, because ${cure}`;
+  } catch {
+    return undefined;
+  }
+}
+
+function isDenied(path: string): boolean {
+  try {
+    accessSync(path, constants.R_OK | constants.W_OK);
+    return false;
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === "EACCES";
+  }
 }
 
 /**

@@ -3,10 +3,12 @@
 
 import dns from "node:dns";
 import { lookup } from "node:dns/promises";
+import { readFileSync } from "node:fs";
 import { isIPv4 } from "node:net";
 import { NAME_FAULTS } from "@coterie/wire/internal";
 import { CAN_ASK_SERVERS, isUnknownToFirstServer, untilAnswered } from "./name-servers.ts";
 
+const POOL_DEFAULT = 4;
 /** If the addresses of a name are known from before, connections wait this long for a lookup. */
 const FRESH_MS = 250;
 /** A resolver waits at least a second for a name server. A lookup that took this long has met a silent one. */
@@ -160,7 +162,7 @@ async function isGone({ text, wasSilent }: Name): Promise<boolean> {
  * the program. A promising name may take one more thread. So silent names do not hold it up, however many they are.
  */
 function runLookups(): void {
-  const poolSize = Number(process.env["UV_THREADPOOL_SIZE"]) || 4;
+  const poolSize = threadsOfPool();
   const threads = (poolSize + 1) >> 1;
   const share = Math.max(1, poolSize >> 2);
   const place = (name: Name): number => (isPromising(name) ? 0 : 1 + Number(name.wasSilent));
@@ -169,6 +171,23 @@ function runLookups(): void {
     waiting.delete(name);
     over.abort();
     void run();
+  }
+}
+
+/**
+ * libuv reads the size of its pool once. A program that sets the variable itself, as dotenv does, may come too late. So
+ * a larger size counts only if the process has started with it, which only Linux shows.
+ */
+function threadsOfPool(): number {
+  const asked = Number(process.env["UV_THREADPOOL_SIZE"]) || POOL_DEFAULT;
+  if (asked <= POOL_DEFAULT) return asked;
+  try {
+    const atStart = /(?:^|\0)UV_THREADPOOL_SIZE=(\d+)/.exec(
+      readFileSync("/proc/self/environ", "latin1"),
+    );
+    return Math.min(asked, Number(atStart?.[1]) || POOL_DEFAULT);
+  } catch {
+    return POOL_DEFAULT;
   }
 }
 

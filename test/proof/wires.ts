@@ -3,7 +3,10 @@
 import { parseArgs } from "node:util";
 import { enterOwnNetwork, Wires, whyNoWires } from "../support/wires.ts";
 import { textTable } from "./report/text-table.ts";
-import { CASES, HOSTS, NODES, type Result } from "./wires/cases.ts";
+import { CASES as CLIENT_CASES, HOSTS, NODES, type Result } from "./wires/cases.ts";
+import { OPERATOR_CASES } from "./wires/operator-cases.ts";
+
+const CASES = { ...CLIENT_CASES, ...OPERATOR_CASES };
 
 /** The runner of proofs records no result for this exit code. */
 const NO_RESULT = 2;
@@ -25,7 +28,8 @@ async function measure(name: string): Promise<Result> {
   const wires = await Wires.start(HOSTS);
   try {
     await CASES[name]!.layOut?.(wires);
-    return await CASES[name]!.measure({ wires, cluster: await wires.startCluster(NODES) });
+    const cluster = await wires.startCluster(NODES, CASES[name]!.founding);
+    return await CASES[name]!.measure({ wires, cluster });
   } catch (error) {
     console.error(error);
     return { figure: "none", goal: "", isMet: false, details: "it has ended with an error" };

@@ -81,6 +81,12 @@ export async function enterOwnNetwork(): Promise<void> {
   process.exit(interruptedCode ?? code ?? 1);
 }
 
+/** The first `owners` nodes own the data. */
+export interface Founding {
+  readonly partitions?: number;
+  readonly owners?: number;
+}
+
 /**
  * Some named hosts, with perfect links at first. This process is one more host, whose links stay perfect. So
  * `RealCluster` can watch and command all nodes, whatever lies between them.
@@ -125,12 +131,19 @@ export class Wires<Host extends string = string> {
   }
 
   /** Founds a cluster with one node on each of these hosts. The nodes have the ids n1, n2 and so on. */
-  async startCluster(hosts: readonly Host[]): Promise<RealCluster> {
+  async startCluster(
+    hosts: readonly Host[],
+    { partitions = 16, owners = hosts.length }: Founding = {},
+  ): Promise<RealCluster> {
     const places = hosts.map((host) => ({
       listen: `${ipOf(this.#indexOf(host))}:${PORT}`,
       via: this.via(host),
     }));
-    const cluster = await RealCluster.startAt(places, ["--insecure", "--partitions", "16"]);
+    const cluster = await RealCluster.startAt(
+      places,
+      ["--insecure", "--partitions", `${partitions}`],
+      owners,
+    );
     this.#clusters.push(cluster);
     return cluster;
   }

@@ -47,6 +47,8 @@ export interface RecoveryPorts {
 export interface RecoveryOptions {
   /** The pause between two passes in milliseconds. Default 2,000. */
   readonly intervalMs?: number;
+  /** For long links: how many times as many partitions as usual are filled in parallel. Default 1. */
+  readonly lanesFactor?: () => number;
   /** Called after each pass that had something to do. */
   readonly onRound?: (pass: RecoveryPass) => void;
 }
@@ -83,6 +85,7 @@ const BULK_SHARE = 1 / 4;
 export class Recovery {
   readonly #ports: RecoveryPorts;
   readonly #intervalMs: number;
+  readonly #lanesFactor: () => number;
   readonly #onRound: (pass: RecoveryPass) => void;
   #timer: Timer | undefined;
   #stopped = false;
@@ -90,6 +93,7 @@ export class Recovery {
   constructor(ports: RecoveryPorts, options: RecoveryOptions = {}) {
     this.#ports = ports;
     this.#intervalMs = options.intervalMs ?? 2_000;
+    this.#lanesFactor = options.lanesFactor ?? (() => 1);
     this.#onRound = options.onRound ?? (() => {});
   }
 
@@ -125,7 +129,9 @@ export class Recovery {
     }
     await inLanes(
       recovering,
-      () => (this.#ports.compare.isQuiet?.() === false ? LANES.busy : LANES.quiet),
+      () =>
+        this.#lanesFactor() *
+        (this.#ports.compare.isQuiet?.() === false ? LANES.busy : LANES.quiet),
       async (partition) => {
         if (!this.#stopped && !empty.has(partition)) await recover(partition);
       },

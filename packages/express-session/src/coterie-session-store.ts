@@ -50,6 +50,8 @@ type Callback<T = void> = (error: unknown, result?: T) => void;
  */
 type MarkedSession = SessionData & { cookie: { storedAs?: string } };
 
+/** The longest time to live that a cluster takes: 100 years. People write "never" as the year 9999. */
+const TTL_MS_MAX = 3_155_760_000_000;
 /** A sloppy read could miss a logout. */
 const STRICT = { mode: "strict" } as const;
 const LOCAL = { ...STRICT, regions: "local" } as const;
@@ -256,7 +258,8 @@ export class CoterieSessionStore extends session.Store {
 
   /** Not from `cookie.expires`: a touch leaves the stored date as it is, so it may have passed in a live session. */
   #ttlOf({ cookie: { originalMaxAge } }: SessionData): number {
-    return Number.isFinite(originalMaxAge) ? Math.ceil(originalMaxAge!) : this.#ttlMs;
+    const ttlMs = Number.isFinite(originalMaxAge) ? Math.ceil(originalMaxAge!) : this.#ttlMs;
+    return Math.min(ttlMs, TTL_MS_MAX);
   }
 }
 

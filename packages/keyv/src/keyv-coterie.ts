@@ -32,6 +32,8 @@ export interface KeyvCoterieOptions {
   readonly regions?: "local" | "each" | undefined;
 }
 
+/** The longest time to live that a cluster takes: 100 years. People write "never" as the year 9999. */
+const TTL_MS_MAX = 3_155_760_000_000;
 /** Calls at the same time for a list of keys, so that a long list leaves room for other calls. */
 const BATCH_SIZE = 64;
 const SHARED =
@@ -136,7 +138,7 @@ export class KeyvCoterie {
     await this.#write(stored, () => {
       if (!ttlMs || ttlMs === Infinity) return this.#bucket.put(stored, value, {});
       if (ttlMs < 0) return this.#bucket.delete(stored);
-      return this.#bucket.put(stored, value, { ttlMs: Math.ceil(ttlMs) });
+      return this.#bucket.put(stored, value, { ttlMs: Math.min(Math.ceil(ttlMs), TTL_MS_MAX) });
     });
     return true;
   }

@@ -105,6 +105,25 @@ test("the columns of a table make a sortable key on request, and a remark names 
   ]);
 });
 
+test.each([
+  [
+    '1\t["red","green","blue"]\tcotton\n2\t["grey","black","white"]\twool\n',
+    "more than one delimiter",
+  ],
+  ["1;2,5;3,5;x\n2;1,5;2,5;y\n3;1,5;2,5;z\n4;2;3\n", "each column needs a name"],
+  [
+    "# GeoNames\t\t\n# more\t\t\n#ISO\tName\tCity\nAD\tAndorra\tVella\n",
+    "first 3 lines begin with #",
+  ],
+  ['1|"Heroes"|1977\n', "quotation marks around a cell are removed"],
+])("with --columns, the table %j is not misread in silence", async (text, said) => {
+  const path = folder("columns", { "t.txt": text });
+  const words = ["import", "t", path, "--columns", "id,b,c", "--key", "id", "--dry-run"];
+  const { stdout, stderr } = await cluster.run(words);
+  expect(stderr).toContain(said);
+  expect(stdout).not.toMatch(/"key":"(#|\d[^"])/);
+});
+
 test("file names stay text in remarks and errors", async () => {
   const name = "x\u001b[31m\ny";
   const path = folder("names", {
@@ -226,19 +245,121 @@ describe("an export of DynamoDB", () => {
     },
   );
 
-  test("is not undone by changes from before it, until the bucket or its times are dropped", async () => {
+  test("refuses changes from before it, until the bucket or its times are dropped", async () => {
     const path = folder("later", {
       ...ALL,
       ...exported("d", { exportTime: at(4) }, [{ Item: item("7", "only") }]),
     });
-    for (const dropped of ["later", "later.import-times"]) {
-      await replace("later", join(path, "d"));
-      const { stdout } = await replace("later", join(path, "a"));
-      expect(stdout).toMatch(/1 record was skipped.*bucket drop later.import-times/);
+    for (const [bucket, dropped] of [
+      ["later", "later"],
+      ["again", "again.import-times"],
+    ] as const) {
+      await replace(bucket, join(path, "d"));
+      expect(await refusalOf(bucket, join(path, "a"))).toContain("is older than the full export");
       await cluster.run(["bucket", "drop", dropped, "--yes"]);
-      await cluster.run(["bucket", "create", "later"]);
-      expect((await replace("later", join(path, "a"))).stdout).toContain("1 record imported");
+      await cluster.run(["bucket", "create", bucket]);
+      expect((await replace(bucket, join(path, "a"))).stdout).toContain("1 record imported");
     }
+    expect(await refusalOf("later", join(path, "d"))).toContain("is newer than the changes");
+  });
+
+  async function refusalOf(bucket: string, ...words: string[]): Promise<string> {
+    const before = await contents(bucket);
+    const { code, stderr } = await load(bucket, "--dynamodb", "--replace", ...words);
+    expect([code, await contents(bucket)], stderr).toEqual([2, before]);
+    return stderr;
+  }
+
+  test("of another table is refused, however its files are named", async () => {
+    const other = { tableArn: "u", exportFromTime: at(1), exportToTime: at(2) };
+    const path = folder("tables", { ...ALL, ...exported("u", other, [change("2")]) });
+    await replace("tables", join(path, "c"));
+    for (const part of ["", "u", "data", "data/u-x.json.gz"])
+      expect(await refusalOf("tables", join(path, part))).toContain("is of another table (u)");
+    await replace("tables", join(path, "a"), join(path, "b"));
+    expect(await contents("tables")).toEqual(LATEST);
+  });
+
+  test("is refused after a gap, until the gap is closed or accepted", async () => {
+    const last = exported("z", { exportFromTime: at(4), exportToTime: at(5) }, [change("5", "z")]);
+    const path = folder("gaps", { ...ALL, ...last });
+    const [a, b, c, z] = [..."abcz"].map((id) => join(path, id)) as [
+      string,
+      string,
+      string,
+      string,
+    ];
+    expect((await replace("gaps", c)).stdout).toContain(`has the table t as of ${at(1)}`);
+    expect(await refusalOf("gaps", a)).toContain(`from ${at(1)} to ${at(2)} are missing`);
+    // Without --replace, no change is written.
+    expect((await load("gaps", b, "--dynamodb")).code).toBe(2);
+    expect(await refusalOf("gaps", c, a)).toContain("leaves a gap");
+    await replace("gaps", b);
+    await replace("gaps", a);
+    expect(await refusalOf("gaps", z)).toContain("add --accept-mismatch");
+    expect((await replace("gaps", z, "--accept-mismatch")).stdout).toContain(`as of ${at(5)}`);
+    expect((await replace("gaps", z)).stdout).toContain("1 unchanged");
+  });
+
+  test("without changes closes a gap, alone or beside the next one", async () => {
+    const quiet = (id: string, hour: number) => ({
+      [`${id}/manifest-files.json`]: "",
+      [`${id}/manifest-summary.json`]: JSON.stringify({
+        tableArn: "t",
+        exportFromTime: at(hour),
+        exportToTime: at(hour + 1),
+      }),
+    });
+    const last = exported("z", { exportFromTime: at(3), exportToTime: at(4) }, [change("5", "z")]);
+    await replace("quiet", folder("quiet-0", FULL));
+    const { stdout } = await replace("quiet", folder("quiet-1", quiet("q", 1)));
+    expect(stdout).toContain(`as of ${at(2)}`);
+    await replace("quiet", join(folder("quiet-2", { ...quiet("r", 2), ...last }), "data"));
+    expect(await contents("quiet")).toHaveProperty("5");
+  });
+
+  test("for each tenant is imported only on request, and then whole", async () => {
+    const second = exported("d", { exportTime: at(2) }, [{ Item: item("7", "south") }]);
+    const path = folder("tenants", { ...FULL, ...second });
+    await replace("tenants", join(path, "d"));
+    expect(await refusalOf("tenants", join(path, "c"))).toContain("filtered");
+    await replace("tenants", path, "--accept-mismatch");
+    expect(Object.keys(await contents("tenants")).sort()).toEqual(["1", ID, "2", "7"]);
+  });
+
+  test("takes no file without a manifest after one that had one", async () => {
+    await replace("vouched", folder("vouched", FULL));
+    expect(await refusalOf("vouched", folder("bare", BARE))).toContain("no manifest lists");
+  });
+
+  test("lets its items expire by an attribute, as DynamoDB does", async () => {
+    const now = Math.floor(Date.now() / 1_000);
+    const session = (id: string, until?: object) => ({ id: { S: id }, ...(until && { until }) });
+    const seconds = { live: now + 3_600, over: now - 60, zero: 0, far: 253_402_300_799 };
+    const items = [
+      ...Object.entries(seconds).map(([id, n]) => session(id, { N: `${n}` })),
+      session("text", { S: `${now - 60}` }),
+      session("ended"),
+    ];
+    const ttl = ["--ttl-field", "until"];
+    await replace("sessions", folder("sessions", { f: JSON.stringify(items) }), ...ttl);
+    const ended = folder("ended", { f: JSON.stringify(session("ended", { N: `${now - 1}` })) });
+    await replace("sessions", ended, ...ttl);
+    await using store = await cluster.connect();
+    const expiries: Record<string, unknown> = {};
+    for await (const { key, siblings } of store.rawBucket("sessions").entries())
+      expiries[key] = siblings[0]!.expiresAtMs ?? "never";
+    expect(expiries).toEqual({
+      live: 1_000 * seconds.live,
+      zero: "never",
+      far: "never",
+      text: "never",
+    });
+    const inMs = folder("ms", { f: JSON.stringify(session("ms", { N: `${Date.now()}` })) });
+    expect(await refusalOf("sessions", inMs, ...ttl)).toContain("is no time in seconds");
+    expect((await load("sessions", ended, "--dynamodb", ...ttl)).stdout).toContain(
+      "nothing was written",
+    );
   });
 
   test("has its times in a bucket whose quorums the cluster can meet", async () => {

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import type { RealCluster } from "../../support/real-cluster.ts";
-import type { Wires } from "../../support/wires.ts";
+import type { Founding, Wires } from "../../support/wires.ts";
 import { median } from "../report/median.ts";
 import { type Call, isStored, PROGRAMS, VALUE_BYTES } from "./programs.ts";
 
@@ -14,7 +14,7 @@ export const NODES = ["n1", "n2", "n3"] as const;
 export const HOSTS = [...NODES, "client"] as const;
 
 /** At first, all links are perfect. */
-interface Setup {
+export interface Setup {
   readonly wires: Wires<(typeof HOSTS)[number]>;
   readonly cluster: RealCluster;
 }
@@ -26,9 +26,10 @@ export interface Result {
   readonly details: string;
 }
 
-interface Case {
+export interface Case {
   /** What the figure is. */
   readonly title: string;
+  readonly founding?: Founding;
   /** Sets up links before the nodes start. */
   layOut?(wires: Setup["wires"]): Promise<unknown>;
   measure(setup: Setup): Promise<Result>;
@@ -172,7 +173,7 @@ export const CASES: Readonly<Record<string, Case>> = {
 type Programs = typeof PROGRAMS;
 
 /** Runs a program in a process on the host of the client. */
-async function runProgram<Name extends keyof Programs>(
+export async function runProgram<Name extends keyof Programs>(
   { wires, cluster }: Setup,
   name: Name,
   input: Parameters<Programs[Name]>[1],
@@ -212,7 +213,7 @@ function errorsOf(calls: readonly Call[]): string[] {
   return calls.flatMap(({ error }) => error ?? []);
 }
 
-function summaryOf(calls: readonly Call[]): string {
+export function summaryOf(calls: readonly Call[]): string {
   const errors = errorsOf(calls);
   const codes = errors.length === 0 ? "" : ` (${[...new Set(errors)].join(", ")})`;
   const times = calls.map(({ ms }) => ms);

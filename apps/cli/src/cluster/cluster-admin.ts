@@ -35,6 +35,8 @@ export function callOf<M extends Method>(method: M, request: RequestOf<M>): Call
 /** The address behind a name may change. So one attempt does not take all the time. */
 const ATTEMPT_MS = 3_000;
 const PAUSE_MS = 250;
+/** How long a node may take to say whom it hears. */
+const MAJORITY_MS = 1_000;
 /** Among more addresses, so many may be silent that a command cannot wait for each. */
 const IN_TURN_MAX = 9;
 
@@ -100,7 +102,7 @@ export class ClusterAdmin {
   async send<T>(kind: "read" | "write", call: Call<T>): Promise<T> {
     const monotonicMs = (): number => performance.now();
     this.#endMs ??= monotonicMs() + this.#timeoutMs;
-    this.#ordered ??= this.#answeringFirst();
+    this.#ordered ??= this.#answeringFirst().then((found) => this.#majorityFirst(found));
     const addresses = await this.#ordered;
     return askCluster<T>({
       addresses,
@@ -152,6 +154,28 @@ export class ClusterAdmin {
     names.cancel();
     for (const client of clients) client.close();
     return [...new Set([...found, ...addresses]), ...found.slice(1)];
+  }
+
+  /** If the first node says that it is cut off from most owners, puts one first that is not. */
+  async #majorityFirst(addresses: readonly string[]): Promise<readonly string[]> {
+    const [first, ...others] = new Set(addresses);
+    if (others.length === 0) return addresses;
+    const timeoutMs = Math.min(MAJORITY_MS, this.#timeoutMs / 10);
+    const clients: UnaryClient<typeof KvService>[] = [];
+    const hearsMajority = async (address: string): Promise<boolean | undefined> => {
+      const client = this.openForData(address);
+      clients.push(client);
+      const result = await client.getTopology({ knowsCells: true }, { timeoutMs });
+      if (result.type !== "ok") return undefined;
+      const { owners, otherRegions, silent } = result.response;
+      return 2 * silent.length < owners.length + otherRegions.flatMap((each) => each.owners).length;
+    };
+    const ifBetter = async (address: string): Promise<string> =>
+      (await hearsMajority(address)) ? address : Promise.reject(address);
+    const isCutOff = (await hearsMajority(first!)) === false;
+    const better = isCutOff && (await Promise.any(others.map(ifBetter)).catch(() => undefined));
+    for (const client of clients) client.close();
+    return better ? [better, ...addresses.filter((address) => address !== better)] : addresses;
   }
 
   async #call<T>(address: string, call: (client: Admin) => Promise<T>): Promise<T> {

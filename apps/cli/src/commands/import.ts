@@ -14,7 +14,8 @@ import { type Conflicts, ContestedKeys } from "../import-export/contested-keys.t
 import { checkDataFile } from "../import-export/dynamodb-export.ts";
 import { importLines, type LineOutcome, placeOf, recordOf } from "../import-export/import-lines.ts";
 import { ImportTally } from "../import-export/import-tally.ts";
-import { type InputFile, inputFiles } from "../import-export/input-files.ts";
+import { checkFit, type ImportedTable, importedInWords } from "../import-export/imported-table.ts";
+import { type ImportInput, type InputFile, inputFiles } from "../import-export/input-files.ts";
 import { KEY_TYPES, type KeyType } from "../import-export/key-types.ts";
 import { makeExportedBucket } from "../import-export/make-exported-bucket.ts";
 import { type FileRecords, readFiles } from "../import-export/read-files.ts";
@@ -72,6 +73,11 @@ function declare(command: Command) {
       "time from its write after which each record expires, unless it has an expiry from `export`: 90s, 15m, 12h, 30d",
       ttl,
     )
+    .option(
+      "--ttl-field <field>",
+      "field or column with the time at which each record expires, in seconds since 1970, as DynamoDB's time to live",
+      notEmpty,
+    )
     .addOption(
       new Option(
         "--format <name>",
@@ -100,6 +106,10 @@ function declare(command: Command) {
       notEmpty,
     )
     .option("--dynamodb", "turn the typed values of a DynamoDB export into plain JSON")
+    .option(
+      "--accept-mismatch",
+      "with --dynamodb: also import exports of another table, a second full export, or one after a gap",
+    )
     .option("--encoding <name>", "encoding of a file that is not Unicode, such as windows-1252")
     .option("--replace", "replace existing values of a key instead of keeping both")
     .option("--dry-run", "read everything and show the first records, but write nothing");
@@ -128,13 +138,14 @@ function delimiterNamed(text: string): string {
 
 export function define(command: Command, terminal: Terminal): void {
   declare(command).action(async (bucket, names, options) => {
-    const files = await inputFiles(names, (text) => note(terminal, visible(text)));
+    const input = await inputFiles(names, (text) => note(terminal, visible(text)));
+    const { files } = input;
     const progress = progressLines(terminal, options.json);
     for (const [done, { name, origin }] of files.entries()) {
       progress(`${done} of ${files.length} files compared with their manifest`);
       if (origin !== undefined) await checkDataFile(name, origin);
     }
-    await (options.dryRun === true ? tryOut : importFiles)(terminal, bucket, files, options);
+    await (options.dryRun === true ? tryOut : importFiles)(terminal, bucket, input, options);
   });
 }
 
@@ -148,7 +159,8 @@ bucket that does not exist yet gets the mode and time to live that the export na
 
 Several files are read in the order given, and those of a directory in the order of their names. Of a DynamoDB export,
 the manifests say which files are read. An incremental export needs --replace, and also deletes keys. With --dynamodb,
-the newest state of each item wins, in any order of files and runs; the bucket BUCKET.import-times stores the times.
+a bucket takes one full export of one table, and the incremental ones that follow it without a gap. The bucket
+BUCKET.import-times remembers what it has.
 
 Exit codes:
   0  all records are written
@@ -168,10 +180,11 @@ Examples:
 async function importFiles(
   terminal: Terminal,
   bucketName: string,
-  files: readonly InputFile[],
+  input: ImportInput,
   options: Options,
 ): Promise<void> {
   const beganMs = performance.now();
+  const { files } = input;
   const isRepeatable = files.every(({ bytes }) => bytes !== undefined);
   const bytes = isRepeatable ? files.reduce((sum, file) => sum + file.bytes!, 0) : undefined;
   const shape = shapeOf(options);
@@ -192,20 +205,22 @@ async function importFiles(
       settings: nameOfRest(options, files.length > 1),
     };
     const names = files.map(({ name }) => name);
-    const checkpoint = isRepeatable ? new Checkpoint(names, job) : undefined;
+    const checkpoint = isRepeatable && files.length > 0 ? new Checkpoint(names, job) : undefined;
     const from = (await checkpoint?.load()) ?? BEGINNING;
     let say = (text: string): void => void note(terminal, visible(text));
     const records = await open(terminal, files, from, options, (text) => say(text));
     if (from.lines > 0) say(`continuing after ${records.placeInWords(from)}`);
     const bar = clusterTransferBar(terminal, bytes, options);
     say = bar.say;
-    const parts = { store, bucketName, shape, options, files, records, from, checkpoint, bar };
+    const parts = { store, bucketName, shape, options, ...input, records, from, checkpoint, bar };
     const fileImport = new FileImport(parts);
     const { tally } = fileImport;
-    await fileImport.write();
+    const imported = await fileImport.write();
     const conflicts = await fileImport.conflicts();
     const summary = tally.summary(conflicts?.count ?? 0, secondsSince(beganMs));
     printImported(terminal, summary, options.json === true);
+    if (imported !== undefined && options.json !== true)
+      print(terminal, visible(importedInWords(imported)));
     if (summary.outdated && options.json !== true) {
       print(terminal, outdatedText(terminal, bucketName, summary.outdated, options));
     }
@@ -216,12 +231,11 @@ async function importFiles(
   });
 }
 
-interface FileImportParts {
+interface FileImportParts extends ImportInput {
   readonly store: Store;
   readonly bucketName: string;
   readonly shape: RecordShape | undefined;
   readonly options: Options;
-  readonly files: readonly InputFile[];
   readonly records: FileRecords;
   /** Where an earlier import of these files was stopped. */
   readonly from: Progress;
@@ -240,7 +254,7 @@ class FileImport {
   readonly #times: ChangeTimes | undefined;
 
   constructor(parts: FileImportParts) {
-    const { store, bucketName, from, records, files, options, bar } = parts;
+    const { store, bucketName, from, records, files, exports, options, bar } = parts;
     this.tally = new ImportTally(from, records);
     this.#parts = parts;
     this.#bucket = store.rawBucket(bucketName);
@@ -255,20 +269,22 @@ class FileImport {
         bucketName,
         group,
         files,
+        exports,
         call,
         queue,
         say: bar.say,
       });
   }
 
-  /** Resolves when all records are written that can be, or when a signal has come. */
-  async write(): Promise<void> {
+  /** Resolves when all records are written that can be, or when a signal has come. Says what has become of a table. */
+  async write(): Promise<ImportedTable | undefined> {
     const { tally } = this;
     const { files, records, checkpoint, bar, options } = this.#parts;
     const stop = new StopSignal();
     const save = saver(checkpoint, () => this.#times?.isResumable !== false, bar.say);
     const faultOf = faultTeller(options.json === true, files);
     try {
+      await this.#times?.open(options.acceptMismatch === true);
       for await (const outcome of await this.#outcomes(stop.until(records.lines))) {
         tally.add(outcome);
         const isFault = outcome.type === "malformed" || outcome.type === "failed";
@@ -283,6 +299,7 @@ class FileImport {
     tally.stoppedBy = stop.signal;
     if (tally.isWorthRepeating) await save.ifDue(tally.progress, 0);
     else await save.remove();
+    return tally.isUndisturbed && tally.faults === 0 ? this.#times?.noteExports(true) : undefined;
   }
 
   /** The written keys that have several values now. Undefined if there are none, or if they cannot be read. */
@@ -319,7 +336,7 @@ class FileImport {
       queue: this.#queue,
       prepare: async (kind) => {
         await makeExportedBucket(store, bucketName, kind, options, bar.say);
-        await this.#times?.open();
+        await this.#times?.noteExports(false);
       },
     });
   }
@@ -329,9 +346,11 @@ class FileImport {
 async function tryOut(
   terminal: Terminal,
   bucket: string,
-  files: readonly InputFile[],
+  input: ImportInput,
   options: Options,
 ): Promise<void> {
+  const { files } = input;
+  if (options.dynamodb && !options.acceptMismatch) checkFit(undefined, input);
   const shape = shapeOf(options);
   const say = (text: string): void => note(terminal, visible(text));
   const { lines, format, placeInWords } = await open(terminal, files, BEGINNING, options, say);
@@ -386,6 +405,8 @@ function shapeOf({
   keyTypes,
   value,
   groupField,
+  ttlField,
+  dynamodb,
 }: Options): RecordShape | undefined {
   if (keyTypes !== undefined && keyTypes.length !== key?.length) {
     throw new CliError(
@@ -394,7 +415,21 @@ function shapeOf({
     );
   }
   if (key !== undefined)
-    return { keyFields: key, keySeparator, keyTypes, valueField: value, groupField };
+    return {
+      keyFields: key,
+      keySeparator,
+      keyTypes,
+      valueField: value,
+      groupField,
+      ...(ttlField !== undefined && {
+        expiry: { field: ttlField, isOfDynamoDb: dynamodb === true },
+      }),
+    };
+  if (ttlField !== undefined)
+    throw new CliError(
+      "usage",
+      "--ttl-field needs --key: records from `export` contain their own expiry",
+    );
   if ((value ?? groupField) === undefined) return undefined;
   const [flag, own] = value === undefined ? ["--group-field", "groups"] : ["--value", "values"];
   throw new CliError(
@@ -433,6 +468,7 @@ function nameOfRest(options: Options, isSeveral: boolean): string {
     delimiter,
     keyTypes,
     timed,
+    ttlField: options.ttlField,
   };
   const named = Object.values(rest).some((each) => each !== undefined) ? [rest] : [];
   return JSON.stringify([ttlMs ?? null, replace === true, ...named]);

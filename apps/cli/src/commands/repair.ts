@@ -44,7 +44,7 @@ export function define(command: Command, terminal: Terminal): void {
       ...(options.verify && { verify: true }),
       ...(partition === undefined ? {} : { partition }),
     };
-    if (acceptLoss) await noteRisks(terminal, options);
+    if (acceptLoss) await noteRisks(terminal, options, true);
     const begun = (await cluster.command("repair", request)).nodes;
     const refused = begun.find(({ error }) => error !== undefined);
     if (refused?.error !== undefined && begun.every(({ error }) => error !== undefined)) {

@@ -12,6 +12,7 @@ import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, type ClusterOptions } from "../cluster/cluster-options.ts";
 import { commandToPaste } from "../cluster/command-to-paste.ts";
+import { disagreementInWords, hearsMajority, viewsOfUnheard } from "../cluster/other-views.ts";
 import { avoidanceInWords, avoidanceOf } from "../output/avoided-nodes.ts";
 import { capacityInWords } from "../output/capacity-text.ts";
 import { consumerProblem } from "../output/consumer-text.ts";
@@ -40,25 +41,20 @@ const TIMEOUT_MS = 9_000;
 export function define(command: Command, terminal: Terminal): void {
   const own = command.option("--all", `list every node, also if there are more than ${LISTED_MAX}`);
   addClusterOptions(own, TIMEOUT_MS).action(async (options) => {
-    const cluster = new ClusterAdmin(options, "quick");
-    const [response, ring, placed] = await Promise.all([
-      cluster.ask("getStatus", {}),
-      options.json ? undefined : ifAnswered(cluster.ask("getRingChange", { advice: true })),
-      options.json ? undefined : ifAnswered(cluster.ask("getRing", {})),
-    ]);
+    const { response, ring, placed, cutOff, asked } = await look(options);
     const { nodes } = response;
-    const listed = nodes.some(({ region }) => region)
-      ? await new ClusterAdmin(options, "quick").ask("listBuckets", {})
-      : undefined;
+    const cluster = new ClusterAdmin(asked, "quick");
+    const hasRegions = nodes.some(({ region }) => region);
+    const listed = hasRegions ? await cluster.ask("listBuckets", {}) : undefined;
     const regions = regionStatus(nodes, listed?.buckets);
-    if (options.json) return printJson(terminal, statusToJson(response, regions));
+    if (options.json) return printJson(terminal, statusToJson(response, regions, cutOff));
     nodes.sort(byId);
     for (const line of [headline(terminal, nodes), ...silentZones(nodes, placed?.owners)])
       if (line !== undefined) print(terminal, line);
     const capacity = capacityInWords(nodes);
     if (capacity !== undefined) print(terminal, colors(terminal).yellow(capacity));
     const hasZones = placed?.owners.some(({ zone }) => zone !== "") ?? false;
-    printStatus(terminal, options, response, regions, ring, hasZones);
+    printStatus(terminal, options, response, regions, { ring, hasZones, cutOff });
     // If an older node refused this call, the command would go on to other addresses, and wait for silent ones.
     if (response.featureLevel < LEVEL_OF.consumersInStatus) return;
     const surveyed = await ifAnswered(cluster.ask("listConsumers", { recent: true }));
@@ -88,6 +84,39 @@ Examples:
   ${program} status
   ${program} status --json | jq '.nodes[] | select(.state != "alive")'`;
 
+/** Asks a node that hears a majority, if there is one. `cutOff`: the owners that run, and that this node does not hear. */
+async function look(options: ClusterOptions) {
+  const askAll = (asked: ClusterOptions) => {
+    const cluster = new ClusterAdmin(asked, "quick");
+    return Promise.all([
+      cluster.ask("getStatus", {}),
+      options.json ? undefined : ifAnswered(cluster.ask("getRingChange", { advice: true })),
+      options.json ? undefined : ifAnswered(cluster.ask("getRing", {})),
+    ]);
+  };
+  const first = await askAll(options);
+  const others = await viewsOfUnheard(options, first[0]);
+  const better = hearsMajority(first[0])
+    ? undefined
+    : others.find((each) => hearsMajority(each.status));
+  const asked = better === undefined ? options : { ...options, cluster: better.address };
+  const [response, ring, placed] = better === undefined ? first : await askAll(asked);
+  const running = [first[0], ...others.map(({ status }) => status)].flatMap(({ nodes }) =>
+    nodes.filter(({ uptimeMs }) => uptimeMs > 0).map(({ id }) => id),
+  );
+  const cutOff = response.nodes
+    .filter(({ id, owner, uptimeMs }) => owner && uptimeMs === 0 && running.includes(id))
+    .map(({ id }) => id);
+  return { response, ring, placed, cutOff, asked };
+}
+
+/** What the advice depends on, besides the nodes. */
+interface Circumstances {
+  readonly ring: GetRingChangeResponse | undefined;
+  readonly hasZones: boolean;
+  readonly cutOff: readonly string[];
+}
+
 /** The status of the nodes is worth printing even if no node says how the ring is. */
 async function ifAnswered<T>(asked: Promise<T>): Promise<T | undefined> {
   try {
@@ -98,7 +127,11 @@ async function ifAnswered<T>(asked: Promise<T>): Promise<T | undefined> {
   }
 }
 
-function statusToJson(response: GetStatusResponse, regions: readonly RegionStatus[]) {
+function statusToJson(
+  response: GetStatusResponse,
+  regions: readonly RegionStatus[],
+  cutOff: readonly string[],
+) {
   const { clusterId, epoch, partitions, answeredBy, nodes, featureLevel } = response;
   return {
     nodes: nodes.map((node) => ({
@@ -109,6 +142,8 @@ function statusToJson(response: GetStatusResponse, regions: readonly RegionStatu
       region: node.region,
       cell: node.cell,
       answers: hasAnswered(node),
+      /** The node runs and answers this machine, but the node of `answeredBy` does not hear it. */
+      cutOff: cutOff.includes(node.id) || undefined,
       avoided: avoidanceOf(node, nodes),
       ...(node.nameFault === undefined ? {} : { nameFault: node.nameFault }),
       // Others may know the version of a node that does not answer. All other facts are its own.
@@ -191,8 +226,7 @@ function printStatus(
   options: ClusterOptions & { readonly all?: boolean },
   response: GetStatusResponse,
   regions: readonly RegionStatus[],
-  ring: GetRingChangeResponse | undefined,
-  hasZones: boolean,
+  circumstances: Circumstances,
 ): void {
   const { dim, yellow } = colors(terminal);
   const { clusterId, epoch, partitions, answeredBy, nodes } = response;
@@ -206,7 +240,7 @@ function printStatus(
     print(terminal, `\n${table(terminal, REGION_COLUMNS, regions.map(regionRow))}`);
   if (nodes.filter(({ owner }) => owner).length > 1)
     for (const line of survivalInWords(response)) print(terminal, line);
-  for (const line of advice(terminal, options, nodes, ring, hasZones)) print(terminal, line);
+  for (const line of advice(terminal, options, response, circumstances)) print(terminal, line);
   const upgrade = upgradeAdvice(response, (...words) => commandToPaste(terminal, words, options));
   if (upgrade !== undefined) print(terminal, upgrade);
   for (const { id, lagMs, hasMark, silentMs } of response.followers) {
@@ -251,16 +285,15 @@ function printStatus(
 function advice(
   terminal: Terminal,
   options: ClusterOptions,
-  nodes: readonly NodeStatus[],
-  ring: GetRingChangeResponse | undefined,
-  hasZones: boolean,
+  { nodes, answeredBy }: GetStatusResponse,
+  { ring, hasZones, cutOff }: Circumstances,
 ): string[] {
   const { state } = ring ?? {};
   const given = state === undefined ? [] : givenUp(state);
   // A node that answers has an uptime. Others may still consider it gone if it has just come back.
   const gone = nodes.filter((node) => node.owner && GONE.has(node.state) && node.uptimeMs === 0);
   const awaited = gone.filter(
-    ({ id, nameFault }) => !given.includes(id) && nameFault === undefined,
+    ({ id, nameFault }) => !given.includes(id) && !cutOff.includes(id) && nameFault === undefined,
   );
   const lines = regionStatus(nodes)
     .filter(({ answering }) => answering === 0)
@@ -276,7 +309,10 @@ function advice(
     const join = commandToPaste(terminal, ["ring", "join", ...named], options, where);
     lines.push(`To store data on ${nodesInWords(ids)}, too: ${join}`);
   }
-  const wayOut = awaited.some(isPod) ? [] : adviceInWords(terminal, options, ring?.advice);
+  const isSplit = cutOff.some((id) => !given.includes(id));
+  if (isSplit) lines.push(`${disagreementInWords(answeredBy, cutOff)}.`);
+  const wayOut =
+    isSplit || awaited.some(isPod) ? [] : adviceInWords(terminal, options, ring?.advice);
   if (wayOut.length > 0 || awaited.length === 0) return [...lines, ...wayOut];
   const ids = nodesInWords(awaited.map(({ id }) => id));
   const pod = awaited.find(isPod);

@@ -293,7 +293,8 @@ class UndoCommand {
     const [terminal, options] = [this.#terminal, this.#options];
     const { dryRun = false, overwrite = false, json } = options;
     const summary = await this.#show(bucket, plan, dryRun);
-    if (dryRun) return;
+    if (dryRun)
+      return json ? undefined : print(terminal, "This was a dry run: nothing was written.");
     const due = countKeys(summary) - summary.skip.count;
     if (due > 0) await this.#confirm(due);
     this.#place?.confirm();

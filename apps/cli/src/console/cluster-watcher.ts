@@ -26,6 +26,7 @@ import { clusterAddresses } from "../cluster/cluster-address.ts";
 import { type Admin, ClusterAdmin } from "../cluster/cluster-admin.ts";
 import type { ClusterOptions } from "../cluster/cluster-options.ts";
 import { MemberAddresses } from "../cluster/member-addresses.ts";
+import { disagreementInWords, hearsMajority } from "../cluster/other-views.ts";
 import { type Ranked, type Ranking, readTop, type Top } from "../cluster/read-top.ts";
 import { avoidanceInWords, isAvoidedForLong } from "../output/avoided-nodes.ts";
 import { bucketToJson } from "../output/bucket-text.ts";
@@ -93,7 +94,10 @@ export class ClusterWatcher {
     const views = [...seen.values()];
     if (views.length === 0) throw new CliError("unavailable", "no node has answered in time");
     // A node that was cut off knows an older ring.
-    const newest = views.reduce((a, b) => (b.status.epoch > a.status.epoch ? b : a));
+    const ofMajority = views.filter((view) => hearsMajority(view.status));
+    const newest = (ofMajority.length > 0 ? ofMajority : views).reduce((a, b) =>
+      b.status.epoch > a.status.epoch ? b : a,
+    );
     const { status, admin, nodeId } = newest;
     status.nodes.sort(byId);
     this.#learnAddresses(status);
@@ -115,6 +119,10 @@ export class ClusterWatcher {
     const owners = this.#placed?.owners ?? [];
     const shares = new Map(owners.map(({ id, share }) => [id, share]));
     const reports = status.nodes.map((node) => reportOf(node, seen));
+    const cutOff = status.nodes.flatMap(({ id, uptimeMs }) =>
+      uptimeMs === 0 && seen.has(id) ? id : [],
+    );
+    const split = cutOff.length > 0 ? [`${disagreementInWords(status.answeredBy, cutOff)}.`] : [];
     const look: ClusterLook = {
       nodes: status.nodes.map((node, index) => ({
         ...nodeLook(node, seen, shares.get(node.id) ?? 0),
@@ -132,7 +140,7 @@ export class ClusterWatcher {
       },
       consumers: surveyed.type === "ok" ? consumersLook(surveyed.response) : undefined,
       atCapacity: capacityInWords(reports),
-      survival: survivalInWords(status),
+      survival: [...split, ...survivalInWords(status)],
       placements: this.#placed && placementLooks(this.#placed),
     };
     return { look, reports };

@@ -2,7 +2,7 @@
 // import remembers how new each key is, and leaves out what is older. The times are in a second bucket: a deleted key
 // needs its time too, the next run may be on another machine, and the keys may not fit into memory.
 //
-// A full export has one time for all keys of its table, including those that it lacks. Only changes cost a key each.
+// Only changes cost a key each. One more key says what the bucket has of its table: see `ImportedTable`.
 import { createHash } from "node:crypto";
 import { type CallOptions, CoterieError, type RawBucket, type Store } from "@coterie/client";
 import type { CallQueue } from "@coterie/client/core";
@@ -11,14 +11,13 @@ import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import type { ClusterOptions } from "../cluster/cluster-options.ts";
 import { readForWrite } from "../cluster/consistency-options.ts";
 import { bytesOf } from "./contested-keys.ts";
-import type { InputFile } from "./input-files.ts";
+import { checkFit, type ImportedTable, withExports } from "./imported-table.ts";
+import type { ImportInput } from "./input-files.ts";
 import type { Line } from "./read-lines.ts";
 import type { ImportRecord } from "./record-shape.ts";
 
 const SUFFIX = ".import-times";
 const BUCKET_NAME_MAX = 64;
-/** Stands for the table of a file without a manifest. */
-const ANY_TABLE = "*";
 /** Has a time as soon as any key has one. */
 const ANY_KEY = "changes";
 
@@ -27,13 +26,12 @@ export function timesBucketOf(bucket: string): string {
   return bucket.slice(0, BUCKET_NAME_MAX - SUFFIX.length) + SUFFIX;
 }
 
-interface ChangeTimesParts {
+interface ChangeTimesParts extends ImportInput {
   readonly store: Store;
   readonly cluster: ClusterOptions;
   readonly bucketName: string;
   /** The group of all records. */
   readonly group: string | undefined;
-  readonly files: readonly InputFile[];
   readonly call: CallOptions;
   /** That of the records, because a refused call waits only for the calls of its own queue. */
   readonly queue: CallQueue;
@@ -44,12 +42,11 @@ interface ChangeTimesParts {
 export class ChangeTimes {
   readonly #parts: ChangeTimesParts;
   readonly #bucket: RawBucket;
-  /** The time of the newest full export of each table. */
-  readonly #fullMicros = new Map<string, number>();
+  #imported: ImportedTable | undefined;
   /** All files have manifests, and so come oldest first. */
   readonly #isSorted: boolean;
   /** Takes the place of the bucket, for a user who may not use that. */
-  #inMemory: Map<string, number> | undefined;
+  #inMemory: Map<string, unknown> | undefined;
   /** Undefined while the bucket of the times does not exist. */
   #created: Promise<unknown> | undefined;
   /** Of the imported bucket. The times of a dropped bucket do not count for the next one of its name. */
@@ -59,7 +56,7 @@ export class ChangeTimes {
 
   constructor(parts: ChangeTimesParts) {
     this.#parts = parts;
-    this.#isSorted = parts.files.every(({ origin }) => origin?.endMs);
+    this.#isSorted = parts.files.every(({ origin }) => origin?.toMs);
     this.#bucket = parts.store.rawBucket(timesBucketOf(parts.bucketName));
   }
 
@@ -68,29 +65,33 @@ export class ChangeTimes {
     return this.#isSorted || this.#inMemory === undefined || this.#firstChange === undefined;
   }
 
-  /** Call this before `admit`. */
-  async open(): Promise<void> {
-    const { cluster, bucketName, files, group = "", say } = this.#parts;
+  /** Call this first. Throws `CliError` if the input does not fit the bucket, unless that is accepted. */
+  async open(acceptsMismatch: boolean): Promise<void> {
+    const { cluster, bucketName, group = "" } = this.#parts;
     const { buckets } = await new ClusterAdmin(cluster).ask("listBuckets", {});
     this.#generation = buckets.find(({ name }) => name === bucketName)?.generation ?? 0;
     if (buckets.some(({ name }) => name === this.#bucket.name)) this.#created = Promise.resolve();
-    const changedMicros = await this.#raise(ANY_KEY, 0);
-    if (changedMicros > 0) this.#firstChange = Promise.resolve();
-    const tables = this.#fullMicros.set(ANY_TABLE, 0);
-    for (const { table, isFull, endMs } of files.flatMap(({ origin }) => origin ?? [])) {
-      for (const name of [table, ANY_TABLE])
-        tables.set(name, Math.max(tables.get(name) ?? 0, isFull ? endMs * 1_000 : 0));
-    }
-    for (const [table, micros] of tables) {
-      const before = await this.#raise(`table ${table} ${group}`, micros);
-      tables.set(table, Math.max(before, micros));
-      const importedMicros = before || changedMicros;
-      if (table !== ANY_TABLE && importedMicros > 0 && importedMicros < micros) {
-        say(
-          "the bucket has an older export, and a full export deletes nothing: to lose the items that were deleted since, import into a new bucket",
-        );
-      }
-    }
+    if ((await this.#raise(ANY_KEY, 0)) > 0) this.#firstChange = Promise.resolve();
+    const [stored] = await this.#update<ImportedTable>(`source ${group}`, () => undefined);
+    this.#imported = stored ?? (await this.#importedBefore());
+    if (!acceptsMismatch) checkFit(this.#imported, this.#parts);
+  }
+
+  /** Release 0.7.0 has stored only the time of the full export. The bucket is taken to have what follows so far. */
+  async #importedBefore(): Promise<ImportedTable | undefined> {
+    const { exports, group = "" } = this.#parts;
+    const { table, fromMs = 0 } = exports.find(({ isNamed }) => isNamed) ?? {};
+    const fullMs = table && (await this.#raise(`table ${table} ${group}`, 0)) / 1_000;
+    return fullMs ? { table, fullMs, fromMs: 0, toMs: Math.max(fullMs, fromMs) } : undefined;
+  }
+
+  /** Stores what the bucket has of its table: before the first record, and when all are written. */
+  async noteExports(areWritten: boolean): Promise<ImportedTable | undefined> {
+    const { exports, group = "" } = this.#parts;
+    const imported = withExports(this.#imported, exports, areWritten);
+    if (imported === this.#imported) return undefined;
+    await this.#update(`source ${group}`, () => imported, true);
+    return imported;
   }
 
   /**
@@ -100,8 +101,7 @@ export class ChangeTimes {
   async admit({ key, group }: ImportRecord, { file = 0, changedMicros }: Line): Promise<boolean> {
     const { origin } = this.#parts.files[file]!;
     // An export has the state that each of its items had at its end.
-    const micros = origin?.endMs ? origin.endMs * 1_000 : (changedMicros ?? 0);
-    if (micros > 0 && micros < this.#fullMicros.get(origin?.table ?? ANY_TABLE)!) return false;
+    const micros = origin?.toMs ? origin.toMs * 1_000 : (changedMicros ?? 0);
     const isChange = changedMicros !== undefined;
     if (isChange && micros > 0) this.#firstChange ??= this.#raise(ANY_KEY, micros);
     if (this.#firstChange === undefined) return true;
@@ -112,12 +112,23 @@ export class ChangeTimes {
 
   /** Stores a time unless a later one is there, and returns the one that was there. With 0 it only reads. */
   async #raise(name: string | Uint8Array, micros: number): Promise<number> {
+    const later = (times: number[]) => (micros > Math.max(0, ...times) ? micros : undefined);
+    return Math.max(0, ...(await this.#update(name, later, micros > 0)));
+  }
+
+  /** Returns the stored values, and replaces them with what `next` makes of them, if anything. */
+  async #update<T>(
+    name: string | Uint8Array,
+    next: (stored: T[]) => T | undefined,
+    mayWrite = false,
+  ): Promise<T[]> {
     const { bucketName, say } = this.#parts;
     const hash = createHash("sha256").update(`${bucketName} ${this.#generation} `).update(name);
     const key = hash.digest().toString("base64url", 0, 18);
     if (this.#inMemory === undefined) {
       try {
-        return await this.#raiseInBucket(key, micros);
+        if (mayWrite) this.#created ??= this.#create();
+        return await this.#updateInBucket(key, next);
       } catch (error) {
         const code =
           error instanceof CoterieError || error instanceof CliError ? error.code : undefined;
@@ -125,14 +136,15 @@ export class ChangeTimes {
         this.#inMemory ??= new Map();
       }
     }
-    const before = this.#inMemory.get(key) ?? 0;
-    if (micros <= before) return before;
+    const before = this.#inMemory.has(key) ? [this.#inMemory.get(key) as T] : [];
+    const after = next(before);
+    if (after === undefined) return before;
     if (this.#inMemory.size === 0) {
       say(
-        `you may not read and write bucket "${this.#bucket.name}", so the newest change wins only within this run: ask for these permissions, or import the exports oldest first`,
+        `you may not read and write bucket "${this.#bucket.name}", so tables and times are compared only within this run: ask for these permissions, or import the exports oldest first`,
       );
     }
-    this.#inMemory.set(key, micros);
+    this.#inMemory.set(key, after);
     return before;
   }
 
@@ -148,16 +160,15 @@ export class ChangeTimes {
     });
   }
 
-  async #raiseInBucket(key: string, micros: number): Promise<number> {
-    if (micros > 0) this.#created ??= this.#create();
-    if (this.#created === undefined) return 0;
+  async #updateInBucket<T>(key: string, next: (stored: T[]) => T | undefined): Promise<T[]> {
+    if (this.#created === undefined) return [];
     await this.#created;
     const [bucket, { call }] = [this.#bucket, this.#parts];
     const read = await this.#parts.queue.run(() => bucket.get(key, readForWrite(call, bucket)));
-    const times = read.siblings.map(({ bytes }) => Number(Buffer.from(bytes).toString()));
-    const before = Math.max(0, ...times);
-    if (micros > before) {
-      const value = { bytes: Buffer.from(String(micros)), encoding: "json" } as const;
+    const before: T[] = read.siblings.map(({ bytes }) => JSON.parse(Buffer.from(bytes).toString()));
+    const after = next(before);
+    if (after !== undefined) {
+      const value = { bytes: Buffer.from(JSON.stringify(after)), encoding: "json" } as const;
       await this.#parts.queue.run(() => bucket.put(key, value, read, call));
     }
     return before;

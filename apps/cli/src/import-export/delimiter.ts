@@ -27,8 +27,12 @@ export function bestSplit<T extends Split>(splits: readonly T[]): T | undefined 
   const most = best.fitting.length;
   const least = best.delimiter === "," ? Math.max(most - STRAY_ROWS, (most + 1) / 2) : most;
   const tied = [best, ...others.filter(({ fitting }) => fitting.length >= least)];
-  // Quotation marks enclose whole cells only if the delimiter is right.
-  const quoting = tied.filter(({ fitting }) => fitting.some(({ quoted }) => quoted.length > 0));
+  // With the right delimiter, quotation marks enclose whole cells. With a wrong one, they stand in other cells too.
+  const isClean = ({ cells, quoted }: Row): boolean =>
+    cells.every((cell, i) => quoted.includes(i) || !cell.includes('"'));
+  const quoting = tied.filter(({ fitting }) =>
+    fitting.some((row) => row.quoted.length > 0 && isClean(row)),
+  );
   const left = quoting.length > 0 ? quoting : tied;
   if (left.length === 1) return left[0];
   const ways = left.map(({ delimiter, fitting: [row] }) => {

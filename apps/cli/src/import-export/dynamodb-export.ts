@@ -36,91 +36,74 @@ interface Listed {
   readonly md5Checksum?: string;
 }
 
-/** What the manifests say about a data file. */
-export interface Origin extends Listed {
+/** What the manifests say about an export. */
+export interface TableExport {
   readonly directory: string;
   readonly table: string;
-  readonly isFull: boolean;
-  /** The moment whose state the export has. 0 if the manifest does not name it. */
-  readonly endMs: number;
+  /** 0 for a full export. */
+  readonly fromMs: number;
+  /** The moment whose state it has. 0 if the manifest does not name it. */
+  readonly toMs: number;
+  /** False for one without changes that only lies beside those of the import. It may close a gap between them. */
+  readonly isNamed: boolean;
+  /** The import leaves out some of its files. */
+  readonly isPartial: boolean;
 }
 
-interface DataFile {
-  readonly name: string;
-  readonly bytes: number;
-  readonly origin: Origin;
-}
+/** What the manifests say about a data file. */
+export interface Origin extends Listed, Pick<TableExport, "directory" | "toMs"> {}
 
-/**
- * The data files of the exports among these paths, oldest export first. Undefined if there is no export. Throws
- * `CliError` if a file is missing, or if the exports together are not one state of one table.
- */
-export async function filesOfExports(paths: readonly string[]): Promise<DataFile[] | undefined> {
+/** The directories of the exports among these paths. Throws `CliError` if one lacks a manifest. */
+export function exportsAmong(paths: readonly string[]): string[] {
   const marks = paths.filter((path) => [SUMMARY, FILES, STARTED].includes(basename(path)));
-  if (marks.length === 0) return undefined;
-  const exports = [];
-  for (const directory of new Set(marks.map((path) => dirname(path)))) {
+  const directories = [...new Set(marks.map((path) => dirname(path)))];
+  for (const directory of directories) {
     const lacking = [SUMMARY, FILES].find((name) => !marks.includes(join(directory, name)));
     if (lacking !== undefined) throw incomplete(directory, `${lacking} is missing`);
-    exports.push({ ...(await summaryOf(directory)), directory });
   }
-  const isFull = ({ exportFromTime }: Summary): boolean => exportFromTime === undefined;
-  exports.sort((a, b) => a.endMs - b.endMs || Number(isFull(b)) - Number(isFull(a)));
-  const files: DataFile[][] = [];
-  for (const [i, each] of exports.entries()) {
-    const { directory, outputFormat = "DYNAMODB_JSON" } = each;
-    if (outputFormat !== "DYNAMODB_JSON") {
-      const cure = "export the table again in the format DynamoDB JSON";
-      throw new CliError("usage", `${directory} has the format ${outputFormat}: ${cure}`);
-    }
-    const before = exports[i - 1];
-    let fault: string | undefined;
-    if (before === undefined) fault = undefined;
-    else if (before.tableArn !== each.tableArn) fault = "is of another table than";
-    else if (isFull(each)) fault = "is a full export, and newer than";
-    else if (Date.parse(each.exportFromTime!) > before.endMs) fault = "leaves a gap in time after";
-    if (fault !== undefined) {
-      const cure = "name the directories of the exports that you want";
-      throw new CliError("usage", `${directory} ${fault} ${before!.directory}: ${cure}`);
-    }
-    files.push(await dataFilesOf(directory));
-  }
-  return files.flat();
+  return directories;
 }
 
 /**
- * Finds the manifests of files that were named without them, and returns their origins by name. `say` hears of exports
- * of which only a part is named. Throws `CliError` if a folder in `wholeFolders` lacks a file.
+ * Finds the exports to which these files belong, oldest first, and the origins of the files by name. `whole` has the
+ * directories that the import names, and those of their exports. Throws `CliError` if one of these lacks a file.
  */
-export async function originsOf(
+export async function exportsOf(
   names: readonly string[],
-  wholeFolders: ReadonlySet<string>,
+  whole: ReadonlySet<string>,
   say: (sentence: string) => void,
-): Promise<Map<string, Origin>> {
+): Promise<{ exports: TableExport[]; origins: Map<string, Origin> }> {
   const pathOf = (folder: string, name = ""): string => resolve(folder, basename(name, ".gz"));
-  const named = new Set(names.map((name) => pathOf(dirname(name), name)));
+  const named = new Map(names.map((name) => [pathOf(dirname(name), name), name]));
   const origins = new Map<string, Origin>();
-  for (const folder of new Set([...named].map((path) => dirname(path)))) {
-    const isNamed = ({ dataFileS3Key }: Listed): boolean =>
-      named.has(pathOf(folder, dataFileS3Key));
-    for (const directory of await exportsAround(folder)) {
-      if (!(await listedIn(directory)).some(isNamed)) continue;
-      const all = await originsIn(directory);
-      for (const origin of all) origins.set(pathOf(folder, origin.dataFileS3Key), origin);
-      const others = all.filter((origin) => origin.itemCount !== 0 && !isNamed(origin));
-      if (others.length === 0) continue;
-      if (wholeFolders.has(folder)) throw missing(others[0]!);
-      say(
-        `this import leaves out ${others.length} of the ${all.length} files of the export in ${directory}`,
-      );
-    }
+  const exports: TableExport[] = [];
+  const folders = [...named.keys()].map((path) => dirname(path));
+  const directories = new Set<string>();
+  for (const folder of new Set([
+    ...folders,
+    ...[...whole].flatMap((each) => [each, join(each, "data")]),
+  ]))
+    for (const directory of await exportsAround(folder)) directories.add(directory);
+  for (const directory of directories) {
+    const folders = [directory, dirname(directory)].map((parent) => join(parent, "data"));
+    const nameOf = ({ dataFileS3Key }: Listed): string | undefined =>
+      folders.map((folder) => named.get(pathOf(folder, dataFileS3Key))).find(Boolean);
+    const listed = await listedIn(directory);
+    const isNamed = whole.has(directory) || listed.some(nameOf);
+    const others = listed.filter((file) => file.itemCount !== 0 && !nameOf(file));
+    if (!isNamed && others.length > 0) continue;
+    const summary = await summaryOf(directory, listed);
+    if (isNamed || summary.fromMs > 0)
+      exports.push({ ...summary, directory, isNamed, isPartial: others.length > 0 });
+    for (const file of listed.filter(nameOf))
+      origins.set(nameOf(file)!, { ...file, directory, toMs: summary.toMs });
+    if (others.length === 0) continue;
+    if (folders.some((folder) => whole.has(folder))) throw missing(directory, others[0]!);
+    say(
+      `this import leaves out ${others.length} of the ${listed.length} files of the export in ${directory}`,
+    );
   }
-  return new Map(
-    names.flatMap((name) => {
-      const origin = origins.get(pathOf(dirname(name), name));
-      return origin === undefined ? [] : [[name, origin]];
-    }),
-  );
+  return { exports: exports.sort((a, b) => a.toMs - b.toMs || a.fromMs - b.fromMs), origins };
 }
 
 /** The directories with manifests that may list the files of this folder. */
@@ -199,9 +182,23 @@ async function readManifest(directory: string, name: string): Promise<string> {
   return bytes.toString();
 }
 
-async function summaryOf(directory: string): Promise<Summary & Pick<Origin, "endMs">> {
+/** Throws `CliError` if the export has another format, or more items than are `listed`. */
+async function summaryOf(
+  directory: string,
+  listed: readonly Listed[],
+): Promise<Pick<TableExport, "table" | "fromMs" | "toMs">> {
   const summary: Summary = parsed(await readManifest(directory, SUMMARY), directory);
-  return { ...summary, endMs: Date.parse(summary.exportToTime ?? summary.exportTime ?? "") || 0 };
+  const { tableArn = "", itemCount = 0, outputFormat = "DYNAMODB_JSON" } = summary;
+  if (outputFormat !== "DYNAMODB_JSON") {
+    const cure = "export the table again in the format DynamoDB JSON";
+    throw new CliError("usage", `${directory} has the format ${outputFormat}: ${cure}`);
+  }
+  const items = listed.reduce((sum, file) => sum + (file.itemCount ?? itemCount), 0);
+  if (items < itemCount)
+    throw incomplete(directory, `${FILES} lists ${items} of ${itemCount} items`);
+  const msOf = (time = ""): number => Date.parse(time) || 0;
+  const toMs = msOf(summary.exportToTime ?? summary.exportTime);
+  return { table: tableArn, fromMs: msOf(summary.exportFromTime), toMs };
 }
 
 async function listedIn(directory: string): Promise<Listed[]> {
@@ -209,43 +206,21 @@ async function listedIn(directory: string): Promise<Listed[]> {
   return lines.filter((line) => line.trim() !== "").map((line) => parsed<Listed>(line, directory));
 }
 
-async function originsIn(directory: string): Promise<Origin[]> {
-  const { tableArn: table = "", exportFromTime, itemCount = 0, endMs } = await summaryOf(directory);
-  const listed = await listedIn(directory);
-  const items = listed.reduce((sum, file) => sum + (file.itemCount ?? itemCount), 0);
-  if (items < itemCount)
-    throw incomplete(directory, `${FILES} lists ${items} of ${itemCount} items`);
-  return listed.map((file) => ({
-    ...file,
-    directory,
-    table,
-    isFull: exportFromTime === undefined,
-    endMs,
-  }));
-}
-
-async function dataFilesOf(directory: string): Promise<DataFile[]> {
-  const files: DataFile[] = [];
-  for (const origin of await originsIn(directory)) {
-    const found = await findDataFile(origin);
-    if (found !== undefined) files.push(found);
-    else if (origin.itemCount !== 0) throw missing(origin);
+/** The data files of an export. Somebody may have unzipped them. Throws `CliError` if one is missing. */
+export async function dataFilesOf(directory: string): Promise<{ name: string; bytes: number }[]> {
+  const files = [];
+  for (const listed of await listedIn(directory)) {
+    const zipped = basename(String(listed.dataFileS3Key));
+    const names = [directory, join(directory, "..")].flatMap((parent) =>
+      [zipped, basename(zipped, ".gz")].map((file) => join(parent, "data", file)),
+    );
+    const sizeOf = async (name: string) => (await stat(name).catch(() => undefined))?.size ?? 0;
+    const sizes = await Promise.all(names.map(sizeOf));
+    const at = sizes.findIndex((bytes) => bytes > 0);
+    if (at >= 0) files.push({ name: names[at]!, bytes: sizes[at]! });
+    else if (listed.itemCount !== 0) throw missing(directory, listed);
   }
   return files;
-}
-
-/** Somebody may have unzipped the file. */
-async function findDataFile(origin: Origin): Promise<DataFile | undefined> {
-  const { directory, dataFileS3Key } = origin;
-  const zipped = basename(String(dataFileS3Key));
-  for (const parent of [directory, join(directory, "..")]) {
-    for (const file of [zipped, basename(zipped, ".gz")]) {
-      const name = join(parent, "data", file);
-      const bytes = (await stat(name).catch(() => undefined))?.size ?? 0;
-      if (bytes > 0) return { name, bytes, origin };
-    }
-  }
-  return undefined;
 }
 
 function parsed<T>(text: string, directory: string): T {
@@ -256,7 +231,7 @@ function parsed<T>(text: string, directory: string): T {
   }
 }
 
-function missing({ directory, dataFileS3Key }: Origin): CliError {
+function missing(directory: string, { dataFileS3Key }: Listed): CliError {
   return incomplete(directory, `data/${basename(String(dataFileS3Key))} is missing or empty`);
 }
 

@@ -216,6 +216,12 @@ async function importLine(
         type = "deleted";
         return remove(record, target);
       }
+      // A value that stayed would outlive the newer one that has expired.
+      const mayEnd = options.replace && options.shape?.expiry !== undefined;
+      if (mayEnd && (await hasExpired(record.values[0]!, options.clusterTime))) {
+        type = "expired";
+        return remove(record, target);
+      }
       if (options.bucket.isLinearizable) {
         type = await writeLinearizable(record, target);
         return undefined;
@@ -436,6 +442,7 @@ function contentOf(
   const isExported = (): boolean =>
     text.includes('"context"') && typeof parseLine(text, bucket.name, undefined) !== "string";
   const isWhole = shape === undefined || (shape.valueField === undefined && !isExported());
+  if (shape?.expiry && expiresAtMs !== undefined) return JSON.stringify([text, shape, expiresAtMs]);
   if (isWhole && ownTtlMs === undefined) return text;
   const value = isWhole ? text : Buffer.from(bytes).toString("base64");
   return JSON.stringify([value, encoding, ownTtlMs ?? null]);

@@ -2,7 +2,13 @@ import { readdir, stat } from "node:fs/promises";
 import { basename, join, resolve, sep } from "node:path";
 import { CliError } from "../cli-error.ts";
 import { isCheckpoint } from "./checkpoint.ts";
-import { filesOfExports, type Origin, originsOf } from "./dynamodb-export.ts";
+import {
+  dataFilesOf,
+  exportsAmong,
+  exportsOf,
+  type Origin,
+  type TableExport,
+} from "./dynamodb-export.ts";
 
 /** A file that an import reads. */
 export interface InputFile {
@@ -14,6 +20,12 @@ export interface InputFile {
   readonly origin?: Origin | undefined;
 }
 
+export interface ImportInput {
+  readonly files: readonly InputFile[];
+  /** The exports of DynamoDB to which the files belong, oldest first. */
+  readonly exports: readonly TableExport[];
+}
+
 const SHOWN_MAX = 3;
 
 /**
@@ -23,12 +35,13 @@ const SHOWN_MAX = 3;
 export async function inputFiles(
   names: readonly string[],
   say: (sentence: string) => void,
-): Promise<InputFile[]> {
+): Promise<ImportInput> {
   const files = new Map<string, InputFile>();
+  const whole = new Set(names.map((name) => resolve(name)));
   // The pattern `dump/*` also matches the checkpoint of an import that was stopped.
   for (const name of names.filter((each) => names.length === 1 || !isCheckpoint(each))) {
     try {
-      for (const file of await filesAt(name, say)) {
+      for (const file of await filesAt(name, whole, say)) {
         if (!files.has(resolve(file.name))) files.set(resolve(file.name), file);
       }
     } catch (error) {
@@ -36,39 +49,33 @@ export async function inputFiles(
       throw new CliError("usage", `cannot read ${name}: ${error.message}`);
     }
   }
-  if (files.size === 0) throw new CliError("usage", `${names[0]} has no file to import`);
-  return oldestFirst([...files.values()], new Set(names.map((name) => resolve(name))), say);
+  const found = [...files.values()];
+  const stored = found.filter(({ bytes }) => bytes !== undefined).map(({ name }) => name);
+  const { exports, origins } = await exportsOf(stored, whole, say);
+  if (files.size === 0 && !exports.some(({ isNamed }) => isNamed))
+    throw new CliError("usage", `${names[0]} has no file to import`);
+  const all = found.map((file) => ({ ...file, origin: origins.get(file.name) }));
+  // The files of exports come oldest first. Other files keep their places.
+  const sorted = all.filter(({ origin }) => origin).sort((a, b) => a.origin!.toMs - b.origin!.toMs);
+  let next = 0;
+  return { files: all.map((file) => (file.origin ? sorted[next++]! : file)), exports };
 }
 
-/** Sorts the files of DynamoDB's exports by time. Other files keep their places. */
-async function oldestFirst(
-  files: readonly InputFile[],
-  named: ReadonlySet<string>,
+/** Adds the directories of exports to `whole`. */
+async function filesAt(
+  name: string,
+  whole: Set<string>,
   say: (sentence: string) => void,
 ): Promise<InputFile[]> {
-  const loose = files.filter(({ origin, bytes }) => origin === undefined && bytes !== undefined);
-  const origins = await originsOf(
-    loose.map(({ name }) => name),
-    named,
-    say,
-  );
-  const all = files.map((file) => ({ origin: origins.get(file.name), ...file }));
-  const sorted = all
-    .filter(({ origin }) => origin)
-    .sort((a, b) => a.origin!.endMs - b.origin!.endMs);
-  let next = 0;
-  return all.map((file) => (file.origin === undefined ? file : sorted[next++]!));
-}
-
-async function filesAt(name: string, say: (sentence: string) => void): Promise<InputFile[]> {
   if (name === "-") return [{ name, bytes: undefined }];
   const found = await stat(name);
   if (!found.isDirectory()) return [{ name, bytes: found.isFile() ? found.size : undefined }];
   const below = (await readdir(name, { recursive: true })).filter((each) => !isCheckpoint(each));
   // So `part-2` comes before `part-10`.
   below.sort(new Intl.Collator("en", { numeric: true }).compare);
-  const exported = await filesOfExports(below.map((each) => join(name, each)));
-  if (exported !== undefined) return exported;
+  const exports = exportsAmong(below.map((each) => join(name, each)));
+  for (const directory of exports) whole.add(resolve(directory));
+  if (exports.length > 0) return (await Promise.all(exports.map(dataFilesOf))).flat();
   const [files, leftOut]: [InputFile[], string[]] = [[], []];
   for (const each of below) {
     const entry = await stat(join(name, each));

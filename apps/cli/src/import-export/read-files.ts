@@ -1,4 +1,5 @@
 import { createReadStream } from "node:fs";
+import { Readable } from "node:stream";
 import { CliError } from "../cli-error.ts";
 import { BEGINNING, type Progress } from "./checkpoint.ts";
 import type { InputFile } from "./input-files.ts";
@@ -22,6 +23,8 @@ export interface FileRecords {
   /** A place for people, such as `line 7` or `record 3 of b.json`. */
   placeInWords(place: Pick<Progress, "file" | "lines">): string;
 }
+
+const NO_RECORDS: Records = { format: "jsonl", lines: Readable.from([]), remark: undefined };
 
 /**
  * Opens the files of an import at `from`. It looks into each one first, so that a file with another header or content
@@ -97,7 +100,8 @@ export async function readFiles(
     if (file <= first || bytes === undefined) continue;
     for await (const _ of (await open(file, BEGINNING, true)).lines) break;
   }
-  const opened = await open(first, from);
+  // An export of DynamoDB may have no changes, and then no file.
+  const opened = files.length > 0 ? await open(first, from) : NO_RECORDS;
   return {
     format: opened.format,
     lines: isSeveral ? joined(opened) : opened.lines,

@@ -40,13 +40,15 @@ export interface RecordShape {
   readonly valueField: string | undefined;
   /** The field with the name of the record's group. */
   readonly groupField?: string | undefined;
+  /** The field with the time at which the record expires. */
+  readonly expiry?: { readonly field: string; readonly isOfDynamoDb: boolean };
 }
 
 /** `value` is the parsed `text`. If the result is a string, it says what is wrong. */
 export function shapeRecord(
   value: object,
   text: string,
-  { keyFields, keySeparator, keyTypes, valueField, groupField }: RecordShape,
+  { keyFields, keySeparator, keyTypes, valueField, groupField, expiry }: RecordShape,
 ): ImportRecord | string {
   const parts: string[] = [];
   const types = keyTypes?.some((type) => type !== "text") ? keyTypes : undefined;
@@ -79,15 +81,36 @@ export function shapeRecord(
   const stored = valueField === undefined ? compactJson(text) : fieldText(value, text, valueField);
   if (stored === undefined) return `its field "${valueField}" is missing`;
   if (!isWellFormed(stored)) return `its field "${valueField}" holds half of a character`;
+  const expiresAtMs = expiry && expiryIn(value, expiry);
+  if (typeof expiresAtMs === "string") return expiresAtMs;
   const isText = valueField !== undefined && typeof fieldOf(value, valueField) === "string";
   return {
     key: parts.slice(0, keyFields.length).join(types === undefined ? keySeparator : ""),
     ...(groupField !== undefined && { group: parts.at(-1)! }),
-    values: [
-      { bytes: encodeUtf8(stored), encoding: isText ? "utf8" : "json", expiresAtMs: undefined },
-    ],
+    values: [{ bytes: encodeUtf8(stored), encoding: isText ? "utf8" : "json", expiresAtMs }],
     context: new Uint8Array(0),
   };
+}
+
+const YEAR_MS = 365 * 86_400_000;
+/** The end of the year 9999. A larger number is no count of seconds. */
+const SECONDS_MAX = 253_402_300_799;
+
+/** When a record expires. Undefined: never. If the result is a string, it says what is wrong. */
+function expiryIn(
+  value: object,
+  { field, isOfDynamoDb }: NonNullable<RecordShape["expiry"]>,
+): number | string | undefined {
+  const found = fieldOf(value, meantField(value, field)) ?? "";
+  // DynamoDB ignores an attribute that is no number, or that is more than five years in the past.
+  if (found === "" || (isOfDynamoDb && typeof found !== "number")) return undefined;
+  const seconds =
+    typeof found === "number" || /^\d+(\.\d+)?$/.test(String(found)) ? Number(found) : Number.NaN;
+  if (!(seconds <= SECONDS_MAX))
+    return `its field "${field}" is no time in seconds since 1970, such as 1800000000`;
+  const [ms, nowMs] = [Math.ceil(1_000 * seconds), Date.now()];
+  const isNever = ms <= (isOfDynamoDb ? nowMs - 5 * YEAR_MS : 0) || ms > nowMs + 100 * YEAR_MS;
+  return isNever ? undefined : ms;
 }
 
 /** The types of the key's fields in a valid record. Unless it `isTyped`, a text of digits counts as a number. */

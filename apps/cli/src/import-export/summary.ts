@@ -52,6 +52,8 @@ export function printImported(terminal: Terminal, summary: ImportSummary, json: 
     print(terminal, `${were}; --replace brings ${skipped === 1 ? "it" : "them"} back`);
   }
   if (expired > 0) print(terminal, `${recordsWere(expired)} skipped: expired before this import`);
+  if (written + unchanged + (deleted ?? 0) === 0 && skipped + expired + (summary.outdated ?? 0) > 0)
+    print(terminal, "nothing was written");
   if (deleted) print(terminal, `${deleted === 1 ? "1 key was" : `${deleted} keys were`} deleted`);
 }
 

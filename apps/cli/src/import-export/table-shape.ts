@@ -20,6 +20,8 @@ export interface TableShape extends CellStyle {
   readonly isGuessed: boolean;
   /** The first row of a table without a header, if it looks like a title or a header all the same. */
   readonly oddLine?: number;
+  /** So many lines of comments stand above a table whose columns the user has named. */
+  readonly commentLines?: number;
   /** What the first column holds, if the header has no name for it. `columns` has the name that it got here. */
   readonly rowNames?: "numbers" | "texts";
 }
@@ -193,14 +195,22 @@ export function shapeWithColumns(
   const linesAbove = announcedDelimiter(sample) === undefined ? 0 : 1;
   const splits = delimiters.map((delimiter) => {
     const splitter = new RowSplitter({ delimiter, isSpaced: false, isQuoted: true });
-    const rows = [...splitter.split(sample, isWhole)].filter(
+    const all = [...splitter.split(sample, isWhole)].filter(
       ({ number, cells }) => number > linesAbove && cells.join("").trim(),
     );
+    const comments = columns.length > 1 ? leadingComments(all) : [];
+    const rows = all.slice(comments.length);
     const fitting = rowsOfWidth(rows, columns.length);
-    return { delimiter, rows, fitting, width: rows[0]?.cells.length ?? 0 };
+    return {
+      delimiter,
+      rows,
+      fitting,
+      commentLines: comments.at(-1)?.number,
+      width: rows[0]?.cells.length ?? 0,
+    };
   });
   // Each row has one cell if the delimiter is wrong. So for one column, only the width tells.
-  const { delimiter, rows, fitting, width } =
+  const { delimiter, rows, fitting, width, commentLines } =
     splits.find(
       ({ rows: [row], width }) =>
         width === columns.length && width > 1 && lettersOf(row!.cells) === lettersOf(columns),
@@ -216,17 +226,19 @@ export function shapeWithColumns(
   // With one name too few, a wrong delimiter can fit. The right one then stands in the first cell of every row.
   const wider = splits.find(
     (other) =>
-      other.width > columns.length &&
-      other.rows.every(({ cells }) => cells.length === other.width) &&
+      other.rows.some(({ cells }) => cells.length > columns.length) &&
+      other.rows.every(({ cells }) => cells.length >= Math.max(2, columns.length)) &&
       fitting.every(
         ({ cells, quoted }) => quoted.length === 0 && cells[0]!.includes(other.delimiter),
       ),
   );
   if (wider !== undefined) {
-    const what = `--columns has ${columns.length}, and ${JSON.stringify(wider.delimiter)} divides each row into ${wider.width} cells`;
+    const cellsMax = Math.max(...wider.rows.slice(0, 1_000).map(({ cells }) => cells.length));
+    const isEven = wider.rows.every(({ cells }) => cells.length === cellsMax);
+    const what = `--columns has ${columns.length}, and ${JSON.stringify(wider.delimiter)} divides ${isEven ? "each row" : "rows"} into ${cellsMax} cells`;
     throw new CliError("usage", `each column needs a name: ${what}. ${OTHER_DELIMITER}`);
   }
-  const headerLine = isHeader ? first.number : linesAbove;
+  const headerLine = isHeader ? first.number : (commentLines ?? linesAbove);
   const isOdd =
     first !== undefined &&
     !isHeader &&
@@ -238,9 +250,20 @@ export function shapeWithColumns(
     columns,
     keyColumns,
     headerLine,
+    ...(commentLines && { commentLines }),
     ...(isOdd && { oddLine: first.number }),
     ...style,
   };
+}
+
+/** The rows at the top that begin with #, if there are several and most have one cell. Keys may begin with # too. */
+function leadingComments(rows: readonly Row[]): readonly Row[] {
+  const count = rows.findIndex(({ cells }) => !cells[0]!.startsWith("#"));
+  const marked = rows.slice(0, Math.max(0, count));
+  const isTable = count > 1 && widthOf(rows[count]!.cells) > 1;
+  return isTable && 2 * marked.filter(({ cells }) => widthOf(cells) === 1).length > count
+    ? marked
+    : [];
 }
 
 /** How the cells are written. `rows` begin with the header, if there is one. */
@@ -250,8 +273,9 @@ function styleOf(
   given: CellSyntax | undefined,
 ): Pick<TableShape, "isSpaced" | "isQuoted" | "syntax" | "isGuessed"> {
   const others = rows[0]?.cells.slice(1) ?? [];
-  const isGuessed = given === undefined && delimiter === "\t";
-  const syntax = isGuessed ? guessCellSyntax(rows) : (given ?? "quoted");
+  // `sqlite3` and `psql -A` write bars, and never quote.
+  const isGuessed = given === undefined && (delimiter === "\t" || delimiter === "|");
+  const syntax = given ?? (delimiter === "\t" ? guessCellSyntax(rows) : "quoted");
   const isSpaced = others.length > 0 && others.every((cell) => cell.startsWith(" "));
   return { isSpaced, isQuoted: syntax === "quoted", syntax, isGuessed };
 }
@@ -302,7 +326,9 @@ export function skipsRowNumbers({ rowNames, columns, keyColumns }: TableShape): 
 export function remarkOn(shape: TableShape): string | undefined {
   const { headerLine, rowNames, columns } = shape;
   const remarks: string[] = [];
-  if (headerLine > 1)
+  if (shape.commentLines === headerLine)
+    remarks.push(`the first ${headerLine} lines begin with #, and are left out`);
+  else if (headerLine > 1)
     remarks.push(`line ${headerLine} is the header; what stands above it is left out`);
   if (shape.oddLine !== undefined) {
     remarks.push(

@@ -35,7 +35,11 @@ export function moment(text: string): Moment {
 
 /** Throws `InvalidArgumentError` unless the text names exactly one moment. */
 export function momentOf(text: string, here: Here): NamedTime {
-  const plain = text.trim().replace(/\s+/g, " ");
+  const plain = text
+    .trim()
+    .replace(/^["'“‘](.*)["'”’]$/, "$1")
+    .trim()
+    .replace(/\s+/g, " ");
   const ms = relative(plain, here) ?? unixTime(plain);
   if (ms === undefined) return { text, ...calendarTime(plain, here) };
   return /^@?\d{10}$/.test(plain) ? { text, ms, lastMs: ms + 999 } : { text, ms };
@@ -86,6 +90,9 @@ function unixTime(text: string): number | undefined {
 function calendarTime(text: string, here: Here): Omit<NamedTime, "text"> {
   let rest = COMMENTED.reduce((left, pattern) => left.replace(pattern, "$1"), text)
     .replace(/^\[(.*)\]$/, "$1")
+    .replace(/ (?:@|at) (?=\d)/i, " ")
+    .replace(/(?<=\d ?)([ap])\. ?m\.?(?![a-z])/i, "$1m")
+    .replace(/\b(\d\d?)(?:st|nd|rd|th)\b/i, "$1")
     .replace(/ \((.*)\)$/, " $1")
     .replace(/^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)/, "$1-$2-$3T$4:$5:$6")
     .replace(/^(\d\d?)[/-]([a-z]{3})[/-](\d{4})\b:?/i, "$1 $2 $3 ");
@@ -114,7 +121,10 @@ function calendarTime(text: string, here: Here): Omit<NamedTime, "text"> {
     take(/\b(mon|tues?|wed(?:nes)?|thu(?:rs)?|fri|sat(?:ur)?|sun)(?:day)?\b/i) ?? [];
   const isWeekdayAlone = day === undefined && weekday !== undefined;
   if (/[^ ,]/.test(rest) || isWeekdayAlone || (day === undefined && timeMs === undefined)) {
-    throw refusal(`It is not a time such as ${EXAMPLES}.`);
+    const word = (day ?? timeMs) === undefined ? undefined : /[^ ,]+/.exec(rest)?.[0];
+    const cause =
+      word === undefined ? "" : ` It has ${JSON.stringify(word)}, which is not understood.`;
+    throw refusal(`It is not a time such as ${EXAMPLES}.${cause}`);
   }
   const midnightMs = startOf(day ?? dayOf(today));
   if (weekday?.toLowerCase().startsWith(WEEKDAYS[new Date(midnightMs).getUTCDay()]!) === false)

@@ -3,13 +3,32 @@ import { isUndecided, type RingAdvice } from "@coterie/wire/internal";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import type { ClusterOptions } from "../cluster/cluster-options.ts";
 import { commandToPaste } from "../cluster/command-to-paste.ts";
+import {
+  disagreementInWords,
+  refuseToGiveUpServing,
+  viewsOfUnheard,
+} from "../cluster/other-views.ts";
 import { byId } from "../output/node-status.ts";
 import { note, type Terminal } from "../output/terminal.ts";
 
 /** Undefined if no owner and no disk is lost, or if the node has a release that gives no advice. */
-export async function askAdvice(options: ClusterOptions): Promise<RingAdvice | undefined> {
+async function askAdvice(options: ClusterOptions): Promise<RingAdvice | undefined> {
   const cluster = new ClusterAdmin(options);
   return (await cluster.ask("getRingChange", { advice: true })).advice;
+}
+
+/** The same, but if owners that seem lost still answer this machine, the advice is to repair the network. */
+export async function askCheckedAdvice(options: ClusterOptions): Promise<RingAdvice | undefined> {
+  const advice = await askAdvice(options);
+  const lost = advice?.lost.filter((id) => !advice.givenUp.includes(id)) ?? [];
+  if (lost.length === 0) return advice;
+  const status = await new ClusterAdmin(options).ask("getStatus", {});
+  const running = (await viewsOfUnheard(options, status))
+    .map((each) => each.status.answeredBy)
+    .filter((id) => lost.includes(id));
+  if (running.length === 0) return advice;
+  const text = `${disagreementInWords(status.answeredBy, running)}.`;
+  return { ...advice!, lost: [], atRisk: [], text, command: [], flags: [] };
 }
 
 /** The lines that lead to the next command. The harmless way comes first, and the cost before the command. */
@@ -33,9 +52,17 @@ export function adviceInWords(
   ];
 }
 
-/** For a command that is about to give data up: names the buckets, and what can happen to them. */
-export async function noteRisks(terminal: Terminal, options: ClusterOptions): Promise<void> {
+/**
+ * For a command that is about to give data up: names the buckets, and what can happen to them. With `acceptsLoss`, it
+ * throws `CliError` if one of the owners that seem lost still serves.
+ */
+export async function noteRisks(
+  terminal: Terminal,
+  options: ClusterOptions,
+  acceptsLoss = false,
+): Promise<void> {
   const advice = await askAdvice(options);
+  if (acceptsLoss) await refuseToGiveUpServing(options, advice?.lost ?? []);
   for (const line of advice === undefined ? [] : risksInWords(advice)) note(terminal, line);
 }
 

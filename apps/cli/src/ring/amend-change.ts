@@ -24,7 +24,8 @@ export async function amendChange(
 ): Promise<void> {
   const cluster = new ClusterAdmin(options);
   const isAboutChange = amendment.order !== Order.FORCE;
-  if (amendment.acceptLoss || amendment.order === Order.ABORT) await noteRisks(terminal, options);
+  if (amendment.acceptLoss || amendment.order === Order.ABORT)
+    await noteRisks(terminal, options, amendment.acceptLoss);
   const id = isAboutChange ? await idOfChange(cluster) : "";
   const { state } = await cluster.command("amendRingChange", { ...amendment, id });
   if (options.json) printJson(terminal, stateToJson(state!));

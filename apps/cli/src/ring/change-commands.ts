@@ -10,10 +10,11 @@ import {
 import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, type ClusterOptions, wholeNumber } from "../cluster/cluster-options.ts";
+import { refuseToGiveUpServing } from "../cluster/other-views.ts";
 import { notEmpty } from "../input/not-empty.ts";
 import type { OptionsOf } from "../input/option-types.ts";
 import { note, print, printJson, type Terminal } from "../output/terminal.ts";
-import { adviceInWords, adviceToJson, askAdvice, noteRisks } from "./advice.ts";
+import { adviceInWords, adviceToJson, askCheckedAdvice, noteRisks } from "./advice.ts";
 import { type Amendment, amendChange } from "./amend-change.ts";
 import type { AskedChange } from "./asked-change.ts";
 import { followChange } from "./follow-change.ts";
@@ -236,9 +237,10 @@ async function changeRing(
 ): Promise<void> {
   const { plan: planOnly = false, acceptLoss = false, wait, yes } = options;
   const id = randomBytes(8).toString("hex");
+  if (!planOnly) await refuseToGiveUpServing(options, givenUpBy(change));
+  if (acceptLoss || planOnly) await noteRisks(terminal, options, !planOnly);
   const cluster = new ClusterAdmin(options);
-  if (!planOnly && !yes) await refusePods(cluster, change);
-  if (acceptLoss || planOnly) await noteRisks(terminal, options);
+  if (!planOnly && !yes) await refusePods(cluster, givenUpBy(change));
   const seen = planOnly ? undefined : await cluster.ask("getRingChange", { newest: true });
   const seenEpoch = seen?.state?.epoch ?? 0;
   const request = { change, acceptLoss, throttle: options.throttle, id, seenEpoch };
@@ -295,12 +297,15 @@ async function warnBeforeJoin(
   }
 }
 
-/** Throws `CliError` if the change would refuse a node for ever that Kubernetes starts again. */
-async function refusePods(cluster: ClusterAdmin, change: Change): Promise<void> {
-  let gone: readonly string[] = [];
-  if (change.case === "remove") gone = change.value.nodes;
-  else if (change.case === "replace") gone = [change.value.old];
-  else if (change.case === "replaceAll") gone = change.value.pairs.map(({ old }) => old);
+/** The nodes that the cluster would refuse for ever. */
+function givenUpBy(change: Change): readonly string[] {
+  if (change.case === "remove") return change.value.nodes;
+  if (change.case === "replace") return [change.value.old];
+  return change.case === "replaceAll" ? change.value.pairs.map(({ old }) => old) : [];
+}
+
+/** Throws `CliError` if Kubernetes starts one of these nodes again. */
+async function refusePods(cluster: ClusterAdmin, gone: readonly string[]): Promise<void> {
   if (gone.length === 0) return;
   const { nodes } = await cluster.ask("getStatus", {});
   const pod = nodes.find((node) => gone.includes(node.id) && isPod(node));
@@ -341,7 +346,7 @@ async function showState(terminal: Terminal, options: ClusterOptions): Promise<v
     state = await look();
   }
   const secondsLeft = timeLeft.secondsLeft(state);
-  const advice = await askAdvice(options);
+  const advice = await askCheckedAdvice(options);
   if (options.json) {
     const json = { ...stateToJson(state, secondsLeft), advice: advice && adviceToJson(advice) };
     return printJson(terminal, json);

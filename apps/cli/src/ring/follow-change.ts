@@ -7,7 +7,7 @@ import type { ClusterOptions } from "../cluster/cluster-options.ts";
 import { commandToPaste } from "../cluster/command-to-paste.ts";
 import { note, print, printJson, type Terminal } from "../output/terminal.ts";
 import { terminalBar } from "../output/terminal-bar.ts";
-import { adviceInWords, askAdvice } from "./advice.ts";
+import { adviceInWords, askCheckedAdvice } from "./advice.ts";
 import { type AskedChange, shortfall } from "./asked-change.ts";
 import { blockersInWords, stateInWords, stateToJson } from "./state-text.ts";
 import { TimeLeft } from "./time-left.ts";
@@ -68,7 +68,7 @@ export async function followChange(
         const advice = adviceInWords(
           terminal,
           options,
-          await askPatiently(() => askAdvice(options)),
+          await askPatiently(() => askCheckedAdvice(options)),
         );
         const aside = advice.length > 0 ? ["Ctrl-C ends this command, and not the change."] : [];
         bar.say(["waiting for", blockers, ...aside, ...advice].join("\n"));

@@ -3,6 +3,7 @@ import { AmendRingChangeRequest_Order as Order } from "@coterie/wire";
 import { CliError } from "../cli-error.ts";
 import { addClusterOptions } from "../cluster/cluster-options.ts";
 import { commandToPaste } from "../cluster/command-to-paste.ts";
+import { refuseToGiveUpServing } from "../cluster/other-views.ts";
 import { note, type Terminal } from "../output/terminal.ts";
 import { noteRisks } from "./advice.ts";
 import { amendChange } from "./amend-change.ts";
@@ -30,6 +31,7 @@ export function defineForce(command: Command, terminal: Terminal): void {
     .action(async (named, { yes, ...options }) => {
       if (!yes) throw new CliError("usage", WARNING);
       const gone = await nodesOrRegion(named, options);
+      await refuseToGiveUpServing(options, gone);
       await noteRisks(terminal, options);
       await amendChange(terminal, options, { order: Order.FORCE, gone });
       note(

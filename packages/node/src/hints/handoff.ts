@@ -28,7 +28,7 @@ export type HandoffParts = CoreWith<
 >;
 
 /**
- * With regions, every hint takes a long round trip. Eight slices carry about 10,000 hints a second over a link of 80
+ * To a far node, every hint takes long round trips. Eight slices carry about 10,000 hints a second over a link of 80
  * ms. A node whose steps take longer than `BUSY_MS` leaves more room for its clients.
  */
 const SLICES_AT_ONCE = { usual: 8, busy: 2 };
@@ -82,8 +82,9 @@ export class Handoff {
   }
 
   get #slicesAtOnce(): number | undefined {
-    const { cluster, slownessMs } = this.#parts;
-    if (!cluster.hasRing || cluster.ring.regions.length === 1) return undefined;
+    const { cluster, peers, slownessMs } = this.#parts;
+    if (!cluster.hasRing) return undefined;
+    if (cluster.ring.regions.length === 1 && peers.longestRoundTripMs === 0) return undefined;
     return slownessMs() > BUSY_MS ? SLICES_AT_ONCE.busy : SLICES_AT_ONCE.usual;
   }
 

@@ -27,6 +27,7 @@ export interface ReplicaRecoveryParts
     | "cluster"
     | "peers"
     | "buckets"
+    | "copyPace"
     | "emptyPartitions"
     | "reportPoller"
   > {
@@ -84,6 +85,7 @@ export class ReplicaRecovery {
         recovered: (partition) => this.#recovered(partition),
       },
       {
+        lanesFactor: () => parts.copyPace.lanesFactor,
         onRound: ({ stuck, ...pass }: RecoveryPass & Stuck) => {
           this.#waiting = { blockers: pass.blockers, stuck };
           onEvent({ type: "recoveryRound", ...pass });

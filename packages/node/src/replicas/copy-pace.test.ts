@@ -18,7 +18,7 @@ function open(change?: Change, { slownessMs = 0, throttleBytes = 0 } = {}) {
     clock: time,
     timers: time,
     cluster: { ring: { record: { change } } as RingView },
-    peers: { averageLatencyMs: () => 0 },
+    peers: { averageLatencyMs: () => 0, roundTripMs: () => 0, longestRoundTripMs: 0 },
     config: { throttleBytes },
     slownessMs: () => slownessMs,
     isQuiet: () => false,

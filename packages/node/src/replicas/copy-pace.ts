@@ -11,7 +11,7 @@ interface CopyPaceParts {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly cluster: Pick<Cluster, "ring">;
-  readonly peers: Pick<Peers, "averageLatencyMs">;
+  readonly peers: Pick<Peers, "averageLatencyMs" | "roundTripMs" | "longestRoundTripMs">;
   readonly config: { readonly throttleBytes?: number };
   readonly slownessMs: () => number;
   readonly isQuiet: () => boolean;
@@ -41,6 +41,8 @@ interface SourceState {
 export const INTERRUPTED = "the copying was interrupted";
 /** Partitions that are copied in parallel. Small ones mostly wait for a commit, so a quiet node copies more. */
 const LANES = { busy: 4, quiet: 16 };
+/** On a long link, a lane mostly waits. So the lanes are multiplied by the round trip, in these units, up to `max`. */
+const DISTANCE = { unitMs: 10, max: 8 };
 /** Each lane fetches a page before it pays for it. So it needs this much of the throttle, in bytes per second. */
 const LANE_THROTTLE = 1 << 20;
 /**
@@ -95,7 +97,14 @@ export class CopyPace {
   get lanes(): number {
     const isQuiet = this.#quietSources.size > 0 && this.#parts.isQuiet();
     const { bytesPerSecond = Number.POSITIVE_INFINITY } = this.#limitOf(this.purposeOfChange);
-    return Math.min(isQuiet ? LANES.quiet : LANES.busy, Math.ceil(bytesPerSecond / LANE_THROTTLE));
+    const lanes = this.lanesFactor * (isQuiet ? LANES.quiet : LANES.busy);
+    return Math.min(lanes, Math.ceil(bytesPerSecond / LANE_THROTTLE));
+  }
+
+  /** `TransferWindow` limits the bytes of all lanes together, and their rests add up. So more of them do no harm. */
+  get lanesFactor(): number {
+    const units = Math.round(this.#parts.peers.longestRoundTripMs / DISTANCE.unitMs);
+    return Math.max(1, Math.min(DISTANCE.max, units));
   }
 
   /** Waits for a page that another node has asked for, and adds whether this node is busy with a lost copy. */
@@ -168,7 +177,9 @@ export class CopyPace {
     const restMs = Math.min(factor * tookMs, msMax) * pages;
     this.#restUntilMs[kind] = Math.max(this.#restUntilMs[kind], monotonicMs) + restMs;
     if (kind === "lostCopy") return this.#restUntilMs.lostCopy;
-    const slowMs = Math.max(slownessMs(), source === self ? 0 : peers.averageLatencyMs(source));
+    const sourceMs =
+      source === self ? 0 : peers.averageLatencyMs(source) - peers.roundTripMs(source);
+    const slowMs = Math.max(slownessMs(), sourceMs);
     return this.#restUntilMs.usual + yieldMs(tookMs, slowMs);
   }
 

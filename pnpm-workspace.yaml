@@ -27,10 +27,10 @@ catalog:
   "@grpc/reflection": ^1.0.4
   # From 0.300 and 3.0 on, these need Node 22.
   "@opentelemetry/api": ^1.9.1
-  "@opentelemetry/core": ^2.12.1
-  "@opentelemetry/exporter-trace-otlp-http": ^0.223.2
-  "@opentelemetry/resources": ^2.12.1
-  "@opentelemetry/sdk-trace-base": ^2.12.1
+  "@opentelemetry/core": ^2.12.2
+  "@opentelemetry/exporter-trace-otlp-http": ^0.223.3
+  "@opentelemetry/resources": ^2.12.2
+  "@opentelemetry/sdk-trace-base": ^2.12.2
   "@peculiar/x509": 3.1.0
   # Of the load generator, to measure Redis beside Coterie.
   "@types/better-sqlite3": 7.6.13
@@ -54,7 +54,7 @@ catalog:
   fastify: 5.12.10
   "@fastify/cors": 11.4.3
   "@seriousme/openapi-schema-validator": 2.11.0
-  fast-check: 4.10.2
+  fast-check: 4.10.3
   grpc-health-check: ^2.1.0
   hdr-histogram-js: 3.0.1
   iso-639-3: ^3.0.1
@@ -69,7 +69,7 @@ catalog:
   prom-client: 15.1.3
   reflect-metadata: 0.2.2
   redis: 6.4.0
-  tsx: 4.23.15
+  tsx: 4.23.18
   uplot: 1.6.32
   vite: 8.3.8
   vitest: 4.1.12

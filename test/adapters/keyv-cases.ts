@@ -53,6 +53,7 @@ export function keyvCases(shared: () => [Store, string]): void {
     const [expiring] = await storedWith(86_400_000.5);
     expect((expiring!.expiresAtMs! - Date.now()) / 86_400_000).toBeCloseTo(1);
     expect((await storedWith(Infinity))[0]!.expiresAtMs).toBeUndefined();
+    expect((await storedWith(Number.MAX_SAFE_INTEGER))[0]!.expiresAtMs).toBeGreaterThan(4e12);
     expect(await storedWith(-1)).toEqual([]);
   });
 

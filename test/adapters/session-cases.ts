@@ -72,6 +72,15 @@ export function sessionCases(shared: () => [Store, Store]): void {
     expect((await here.visit(cookie)).user).toBe("bob");
   });
 
+  test("a session whose cookie ends in the year 9999 is stored", async () => {
+    const { visit } = await startApp(store);
+    const expires = new Date("9999-12-31");
+    const { cookie } = await visit("", (req) =>
+      Object.assign(setUser("ada")(req).cookie, { expires }),
+    );
+    expect((await visit(cookie)).user).toBe("ada");
+  });
+
   test.each([200, 0])("an idle session ends after a maxAge of %i ms", async (maxAge) => {
     const { visit, sessions } = await startApp(store);
     const { cookie, id } = await visit("", setUser("ada"));

@@ -1,10 +1,20 @@
 #!/bin/sh
 # The proof `machines`. It builds the Dockerfile, and runs compose.yaml and the systemd units in an emulated Debian
-# machine that has no network. See docs/internals/benchmarks.md for what it needs.
+# machine that has no network. See test/README.md for what it needs.
 set -eu
-node=${1:?give the directory of a Node.js 24, which has bin/node}
-compose=${2:?give the path of a static docker-compose, version 2 or newer}
-parts=${3:-units image}
+node='' compose='' parts='units image'
+while [ $# -gt 1 ]; do
+  case $1 in
+    --node) node=$2 ;;
+    --compose) compose=$2 ;;
+    --only) parts=$2 ;;
+  esac
+  shift 2
+done
+if [ ! -x "$node/bin/node" ] || [ ! -x "$compose" ]; then
+  echo "skipped: this proof needs --node with the directory of a Node.js 24, and --compose with a static docker-compose 2" >&2
+  exit 2
+fi
 work=$PWD/.coterie/machines
 mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' | head -n 1)
 mkdir -p "$work"
@@ -24,7 +34,7 @@ make_base() {
   container=$(build from scratch)
   build add --quiet "$container" "$work/base" /
   build config --env PATH=/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin --env NODE_EXTRA_CA_CERTS=/etc/ssl/trusted.crt "$container"
-  build commit --quiet --rm "$container" base
+  build commit --quiet --rm "$container" base >/dev/null
 }
 
 make_image() {
@@ -72,7 +82,7 @@ END
 }
 
 build inspect base >/dev/null 2>&1 || make_base
-[ -n "${KEEP_IMAGE:-}" ] || make_image
+make_image
 [ -e "$work/guest.done" ] || make_guest
 fill_guest
 

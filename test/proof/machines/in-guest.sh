@@ -35,7 +35,7 @@ install_nodes() {
 
 units() {
   export COTERIE_CLUSTER=10.0.0.1:7400,10.0.0.2:7400,10.0.0.3:7400 COTERIE_TLS_CERT=certs/admin.crt
-  install_nodes >/dev/null
+  install_nodes >/dev/null 2>&1
   check "new nodes count as started while they wait for init" 'systemctl start coterie coterie2 coterie3'
   check "three nodes with TLS take a write" 'coterie init && soon "coterie put carts alice milk"'
 

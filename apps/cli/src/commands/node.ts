@@ -10,11 +10,11 @@ import {
   settings,
 } from "@coterie/storage-node/config";
 import { CliError } from "../cli-error.ts";
+import { isJournal } from "../output/journal.ts";
 import { print, printJson, type Terminal } from "../output/terminal.ts";
 import { visible } from "../output/visible.ts";
 import { ignoreHangup } from "../process/hangup.ts";
 import { Supervisor } from "../process/supervisor.ts";
-import { isJournal, notifyReady } from "../process/systemd.ts";
 
 /** A node that has waited this long for its cluster counts as started. A new one waits for `coterie init`. */
 const START_WAIT_MS = 5_000;
@@ -124,9 +124,11 @@ async function runNode(
   });
   const begun = Promise.race([running.serving, ended]);
   await Promise.race([begun, sleep(START_WAIT_MS, undefined, { ref: false })]);
-  notifyReady(terminal).catch(({ message: reason }: Error) =>
-    log.warn({ reason }, "cannot tell systemd that the node has started"),
-  );
+  supervisor
+    .tellStarted()
+    .catch(({ message: reason }: Error) =>
+      log.warn({ reason }, "cannot tell systemd that the node has started"),
+    );
   await begun;
   if (!supervisor.isStopAsked) {
     const facts = { id, pid: process.pid, address, dataDir: dataDirectory, statusAddress };

@@ -1,4 +1,6 @@
+import { execFile } from "node:child_process";
 import process from "node:process";
+import { promisify } from "node:util";
 import type { NodeMessage } from "@coterie/local-cluster";
 import { withoutIgnored } from "./hangup.ts";
 
@@ -38,6 +40,14 @@ export class Supervisor {
 
   tell(message: NodeMessage): void {
     if (process.connected) process.send?.(message);
+  }
+
+  /**
+   * Tells a systemd unit of `Type=notify` that the start has succeeded. Rejects if that fails. Node.js cannot send the
+   * datagram of sd_notify(3), so systemd's own program does.
+   */
+  async tellStarted(): Promise<void> {
+    if (process.env["NOTIFY_SOCKET"]) await promisify(execFile)("systemd-notify", ["--ready"]);
   }
 
   /** Restores the default effect of signals. */

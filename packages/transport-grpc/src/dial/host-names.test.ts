@@ -142,6 +142,12 @@ test("a name that only lacks a thread is not called silent", async () => {
   ]);
 });
 
+test("a pool that the program has enlarged too late gets no more lookups", () => {
+  vi.stubEnv("UV_THREADPOOL_SIZE", "64");
+  for (const name of ["gone1", "gone2", "gone3"]) void find(name);
+  expect([...running.keys()]).toEqual(["gone1"]);
+});
+
 test("known and silent names share one thread, the silent ones last", async () => {
   await lookUp("well", ["10.0.0.1"]);
   for (const name of ["gone1", "gone2"]) await lookUp(name, "EAI_AGAIN", 10_000);

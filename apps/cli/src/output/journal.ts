@@ -1,6 +1,6 @@
-// What systemd wants to hear from a service: see sd_notify(3), and `SyslogLevelPrefix` in systemd.exec(5).
+// systemd's journal takes the priority of a line from its beginning: see `SyslogLevelPrefix` in systemd.exec(5).
 import { fstatSync } from "node:fs";
-import type { Terminal } from "../output/terminal.ts";
+import type { Terminal } from "./terminal.ts";
 
 /** The priorities of syslog. */
 const PRIORITY = { error: 3, warning: 4 };
@@ -22,17 +22,4 @@ export function withPriority(
   text: string,
 ): string {
   return isJournal(terminal, stream) ? text.replace(/^/gm, `<${PRIORITY[priority]}>`) : text;
-}
-
-/**
- * Tells a unit of `Type=notify` that the start has succeeded. Rejects if that fails. Node.js has no datagram sockets
- * for files, so systemd's own program sends the message.
- */
-export async function notifyReady({ env }: Terminal): Promise<void> {
-  if (!env["NOTIFY_SOCKET"]) return;
-  const [{ execFile }, { promisify }] = await Promise.all([
-    import("node:child_process"),
-    import("node:util"),
-  ]);
-  await promisify(execFile)("systemd-notify", ["--ready"], { env });
 }

@@ -1,0 +1,60 @@
+// n1 does not know the new addresses of n2 and n3, and they do not know its. So the command reaches both sides of a cut.
+import { freePorts } from "@coterie/local-cluster";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { CoterieProcess, command } from "../../support/coterie-process.ts";
+import { eventually } from "../../support/eventually.ts";
+import { RealCluster } from "../../support/real-cluster.ts";
+
+let cluster: RealCluster;
+let nodes: CoterieProcess[];
+let addresses: string[];
+
+beforeAll(async () => {
+  cluster = await RealCluster.start();
+  await cluster.kill("n1", "n2", "n3");
+  addresses = (await freePorts(3)).map((port) => `127.0.0.1:${port}`);
+  nodes = cluster.nodes.map(({ dataDirectory }, i) => {
+    const join = i === 0 ? [] : ["--join", addresses.slice(1).join()];
+    return new CoterieProcess([
+      "node",
+      "--data",
+      dataDirectory,
+      "--listen",
+      addresses[i]!,
+      ...join,
+    ]);
+  });
+  await Promise.all(nodes.map((node) => node.firstLine()));
+});
+
+afterAll(async () => {
+  for (const node of nodes) node.signal("SIGKILL");
+  await Promise.all(nodes.map(({ finished }) => finished));
+  await cluster.stop();
+});
+
+const run = (...words: string[]) => command(words, addresses.join());
+
+test("commands show the view of the majority, and advise to give up no node that runs", async () => {
+  await eventually(async () => {
+    const { answeredBy, nodes } = JSON.parse((await run("status", "--json")).stdout);
+    expect(answeredBy).toMatch(/n[23]/);
+    expect(nodes.find(({ id }: { id: string }) => id === "n1")).toMatchObject({ cutOff: true });
+    expect(JSON.parse((await run("members", "--json")).stdout).answeredBy).toMatch(/n[23]/);
+    for (const words of [["status"], ["ring", "status"]]) {
+      const { stdout } = await run(...words);
+      expect(stdout).toMatch(
+        /The nodes disagree: n1 answers this machine, but n[23] does not hear it/,
+      );
+      expect(stdout).not.toMatch(/^(Next|Start)/m);
+    }
+  });
+});
+
+test.each([[["force", "n1", "--yes"]], [["remove", "n1"]], [["replace", "n1", "n4"]]])(
+  "ring %j is refused while that node serves",
+  async (words) => {
+    const { code, stderr } = await run("ring", ...words);
+    expect([code, stderr]).toEqual([2, expect.stringContaining("stop it first")]);
+  },
+);

@@ -8,6 +8,7 @@ const PROCESS_BYTES = 150 * MIB;
 const SHARD_BYTES = 150 * MIB;
 /** The memory for each byte of `cache-bytes`. */
 const CACHE_FACTOR = 1.4;
+const SHARD_CACHE_MAX = 1_024 * MIB;
 const CACHE_DEFAULT = nodeSettingsSchema.shape["cache-bytes"].parse(undefined);
 
 /** The limit of this process's control group, as in a container or a systemd unit, or else the machine's memory. */
@@ -21,7 +22,9 @@ export function withinMemory(
   limitBytes: number,
 ): { readonly config: NodeSettings; readonly warning?: string } {
   const neededBy = (shards: number, cacheBytes: number): number =>
-    PROCESS_BYTES + shards * SHARD_BYTES + CACHE_FACTOR * cacheBytes;
+    PROCESS_BYTES +
+    shards * SHARD_BYTES +
+    CACHE_FACTOR * Math.min(cacheBytes, Math.max(1, shards) * SHARD_CACHE_MAX);
   // Their number is fixed for good. So they leave half of the room to bursts, and to the system's cache of their files.
   const fitting = Math.floor((limitBytes - neededBy(0, config["cache-bytes"])) / SHARD_BYTES / 2);
   const shardsDefault = config["shards-default"] ?? Math.max(1, Math.min(defaultShards(), fitting));

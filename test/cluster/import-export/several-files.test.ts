@@ -297,7 +297,7 @@ describe("an export of DynamoDB", () => {
     await replace("gaps", b);
     await replace("gaps", a);
     expect(await refusalOf("gaps", z)).toContain("add --accept-mismatch");
-    expect((await replace("gaps", z, "--accept-mismatch")).stdout).toContain(`as of ${at(5)}`);
+    expect((await replace("gaps", z, "--accept-mismatch")).stdout).toContain("may not be complete");
     expect((await replace("gaps", z)).stdout).toContain("1 unchanged");
   });
 
@@ -325,10 +325,16 @@ describe("an export of DynamoDB", () => {
     expect(await refusalOf("tenants", join(path, "c"))).toContain("filtered");
     await replace("tenants", path, "--accept-mismatch");
     expect(Object.keys(await contents("tenants")).sort()).toEqual(["1", ID, "2", "7"]);
+    expect(await refusalOf("tenants", join(folder("tenants", CHANGES), "a"))).toContain(
+      "several full exports",
+    );
   });
 
-  test("takes no file without a manifest after one that had one", async () => {
+  test("takes no other options later, and no file without a manifest", async () => {
     await replace("vouched", folder("vouched", FULL));
+    expect(await refusalOf("vouched", folder("vouched", ALL), "--group-field", "n")).toContain(
+      "was filled with --key id, and this import has --key id --group-field n",
+    );
     expect(await refusalOf("vouched", folder("bare", BARE))).toContain("no manifest lists");
   });
 
@@ -356,7 +362,9 @@ describe("an export of DynamoDB", () => {
       text: "never",
     });
     const inMs = folder("ms", { f: JSON.stringify(session("ms", { N: `${Date.now()}` })) });
-    expect(await refusalOf("sessions", inMs, ...ttl)).toContain("is no time in seconds");
+    expect((await replace("sessions", inMs, ...ttl)).stderr).toContain("no record expires");
+    const table = folder("ms-table", { "t.csv": `id,until\nms,${Date.now()}\n` });
+    expect((await load("sessions", table, ...ttl)).stderr).toContain("is no time in seconds");
     expect((await load("sessions", ended, "--dynamodb", ...ttl)).stdout).toContain(
       "nothing was written",
     );

@@ -57,7 +57,9 @@ test("lines have their priority only if they go to the journal", () => {
     const stream = openSync(inside("journal"), "w");
     const { dev, ino } = fstatSync(stream, { bigint: true });
     const env = { ...cleanEnvironment(), JOURNAL_STREAM: isJournal ? `${dev}:${ino}` : "1:1" };
-    spawnSync(program, node("--cache-bytes", `${2 ** 40}`), {
+    writeFileSync(inside("limit.cjs"), "process.constrainedMemory = () => 2 ** 29;");
+    Object.assign(env, { NODE_OPTIONS: `--require ${inside("limit.cjs")}` });
+    spawnSync(program, node("--cache-bytes", `${2 ** 30}`), {
       stdio: ["ignore", "ignore", stream],
       env,
     });

@@ -20,14 +20,9 @@ import { KEY_TYPES, type KeyType } from "../import-export/key-types.ts";
 import { makeExportedBucket } from "../import-export/make-exported-bucket.ts";
 import { type FileRecords, readFiles } from "../import-export/read-files.ts";
 import { FORMATS } from "../import-export/read-records.ts";
-import type { RecordShape } from "../import-export/record-shape.ts";
+import type { ImportRecord, RecordShape } from "../import-export/record-shape.ts";
 import { withSortKeys } from "../import-export/sort-keys.ts";
-import {
-  conflictsText,
-  outdatedText,
-  printImported,
-  secondsSince,
-} from "../import-export/summary.ts";
+import { conflictsText, printImported, secondsSince } from "../import-export/summary.ts";
 import { clusterTransferBar, type TransferBar } from "../import-export/transfer-bar.ts";
 import { addTransferOptions, callOptionsOf } from "../import-export/transfer-options.ts";
 import { notEmpty } from "../input/not-empty.ts";
@@ -221,9 +216,6 @@ async function importFiles(
     printImported(terminal, summary, options.json === true);
     if (imported !== undefined && options.json !== true)
       print(terminal, visible(importedInWords(imported)));
-    if (summary.outdated && options.json !== true) {
-      print(terminal, outdatedText(terminal, bucketName, summary.outdated, options));
-    }
     if (conflicts !== undefined && options.json !== true) {
       print(terminal, conflictsText(terminal, bucketName, conflicts, options));
     }
@@ -270,6 +262,7 @@ class FileImport {
         group,
         files,
         exports,
+        flags: flagsOf(options),
         call,
         queue,
         say: bar.say,
@@ -320,7 +313,12 @@ class FileImport {
       bucket: this.#bucket,
       read: readForWrite(callOptionsOf(options), this.#bucket),
     };
-    const typed = withSortKeys(lines, { ...options, shape, existing, say: bar.say });
+    const typed = withSortKeys(withExpiryRemark(lines, shape, bar.say), {
+      ...options,
+      shape,
+      existing,
+      say: bar.say,
+    });
     return importLines(typed, from, {
       bucket: this.#bucket,
       shape,
@@ -350,14 +348,21 @@ async function tryOut(
   options: Options,
 ): Promise<void> {
   const { files } = input;
-  if (options.dynamodb && !options.acceptMismatch) checkFit(undefined, input);
+  if (options.dynamodb && input.exports.length > 0) {
+    checkFit(undefined, { ...input, flags: "" }, options.acceptMismatch === true);
+    note(terminal, "a dry run does not compare the exports with what the bucket has");
+  }
   const shape = shapeOf(options);
   const say = (text: string): void => note(terminal, visible(text));
   const { lines, format, placeInWords } = await open(terminal, files, BEGINNING, options, say);
   const faultOf = faultTeller(options.json === true, files);
-  let [good, deletions, malformed] = [0, 0, 0];
+  let [good, deletions, expired, malformed] = [0, 0, 0, 0];
   let more = "";
-  for await (const line of withSortKeys(lines, { ...options, shape, say })) {
+  for await (const line of withSortKeys(withExpiryRemark(lines, shape, say), {
+    ...options,
+    shape,
+    say,
+  })) {
     if (line.stopsReading) {
       more = `: nothing after ${placeInWords({ ...line, lines: line.number - 1 })} was read`;
     }
@@ -375,6 +380,8 @@ async function tryOut(
       }
     } else if (line.isDeletion) {
       deletions++;
+    } else if (shape?.expiry && (record.values[0]!.expiresAtMs ?? Infinity) <= Date.now()) {
+      expired++;
     } else if (++good <= PREVIEWED_MAX) {
       const group = record.group && Buffer.from(record.group).toString();
       const key = Buffer.from(record.key).toString();
@@ -385,14 +392,34 @@ async function tryOut(
   const counts = {
     wouldWrite: good,
     ...(deletions && { wouldDelete: deletions }),
+    ...(expired && { expired }),
     malformed,
     format,
   };
   const deleted = deletions > 0 ? ` and ${deletions} deleted` : "";
-  const words = `${recordsOf(good)} of ${format} would be written${deleted}, ${malformed} malformed`;
+  const words = `${recordsOf(good)} of ${format} would be written${deleted}, ${expired > 0 ? `${expired} expired, ` : ""}${malformed} malformed`;
   // JSON: With --dry-run, the last line:
   print(terminal, options.json === true ? JSON.stringify(counts) : words);
   if (malformed > 0) throw new CliError("invalid", `${recordsOf(malformed)} malformed${more}`);
+}
+
+/** Says at the end if `--ttl-field` has given no record an expiry. Its name may be mistyped. */
+async function* withExpiryRemark(
+  lines: FileRecords["lines"],
+  shape: RecordShape | undefined,
+  say: (sentence: string) => void,
+): FileRecords["lines"] {
+  let isUsed: boolean | undefined = shape?.expiry === undefined || undefined;
+  for await (const line of lines) {
+    const record: ImportRecord | string =
+      isUsed || line.isDeletion ? "" : recordOf(line, "", { shape });
+    if (typeof record !== "string") isUsed = record.values[0]?.expiresAtMs !== undefined;
+    yield line;
+  }
+  if (isUsed === false)
+    say(
+      `no record expires, because none has a time in seconds in its field "${shape?.expiry?.field}"`,
+    );
 }
 
 function recordsOf(count: number): string {
@@ -445,6 +472,20 @@ function nameOf(shape: RecordShape | undefined): string | undefined {
   if (shape === undefined) return undefined;
   const { keyFields, valueField } = shape;
   return keyFields.length === 1 && valueField === undefined ? keyFields[0] : JSON.stringify(shape);
+}
+
+/** The options that all imports of one table must share. */
+function flagsOf({ key = [], keySeparator, groupField, value, ttlField }: Options): string {
+  const separator = key.length > 1 ? keySeparator : undefined;
+  const others = {
+    "key-separator": separator,
+    "group-field": groupField,
+    value,
+    "ttl-field": ttlField,
+  };
+  return [...key.map((field) => ["key", field]), ...Object.entries(others)]
+    .flatMap(([flag, given]) => (given === undefined ? [] : `--${flag} ${given}`))
+    .join(" ");
 }
 
 /** Names the other options that change what is written, for the checkpoint. */

@@ -11,8 +11,7 @@ import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import type { ClusterOptions } from "../cluster/cluster-options.ts";
 import { readForWrite } from "../cluster/consistency-options.ts";
 import { bytesOf } from "./contested-keys.ts";
-import { checkFit, type ImportedTable, withExports } from "./imported-table.ts";
-import type { ImportInput } from "./input-files.ts";
+import { checkFit, type ImportedTable, type TableImport, withExports } from "./imported-table.ts";
 import type { Line } from "./read-lines.ts";
 import type { ImportRecord } from "./record-shape.ts";
 
@@ -22,11 +21,11 @@ const BUCKET_NAME_MAX = 64;
 const ANY_KEY = "changes";
 
 /** The bucket that has the times of another one. */
-export function timesBucketOf(bucket: string): string {
+function timesBucketOf(bucket: string): string {
   return bucket.slice(0, BUCKET_NAME_MAX - SUFFIX.length) + SUFFIX;
 }
 
-interface ChangeTimesParts extends ImportInput {
+interface ChangeTimesParts extends TableImport {
   readonly store: Store;
   readonly cluster: ClusterOptions;
   readonly bucketName: string;
@@ -43,6 +42,7 @@ export class ChangeTimes {
   readonly #parts: ChangeTimesParts;
   readonly #bucket: RawBucket;
   #imported: ImportedTable | undefined;
+  #fits = true;
   /** All files have manifests, and so come oldest first. */
   readonly #isSorted: boolean;
   /** Takes the place of the bucket, for a user who may not use that. */
@@ -74,7 +74,7 @@ export class ChangeTimes {
     if ((await this.#raise(ANY_KEY, 0)) > 0) this.#firstChange = Promise.resolve();
     const [stored] = await this.#update<ImportedTable>(`source ${group}`, () => undefined);
     this.#imported = stored ?? (await this.#importedBefore());
-    if (!acceptsMismatch) checkFit(this.#imported, this.#parts);
+    this.#fits = checkFit(this.#imported, this.#parts, acceptsMismatch);
   }
 
   /** Release 0.7.0 has stored only the time of the full export. The bucket is taken to have what follows so far. */
@@ -86,9 +86,9 @@ export class ChangeTimes {
   }
 
   /** Stores what the bucket has of its table: before the first record, and when all are written. */
-  async noteExports(areWritten: boolean): Promise<ImportedTable | undefined> {
-    const { exports, group = "" } = this.#parts;
-    const imported = withExports(this.#imported, exports, areWritten);
+  async noteExports(isWritten: boolean): Promise<ImportedTable | undefined> {
+    const { group = "" } = this.#parts;
+    const imported = withExports(this.#imported, this.#parts, { isWritten, fits: this.#fits });
     if (imported === this.#imported) return undefined;
     await this.#update(`source ${group}`, () => imported, true);
     return imported;

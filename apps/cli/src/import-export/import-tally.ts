@@ -109,6 +109,6 @@ function nothingRead(format: Format, malformed: number): CliError {
   const words = { jsonl: "JSON lines", json: "JSON", csv: "a table (CSV or TSV)", tsv: "TSV" };
   return new CliError(
     "invalid",
-    `nothing is imported: the file was read as ${words[format]}, and its first ${malformed === 1 ? "record is" : `${malformed} records are`} malformed. See the reasons above. If the file has another format, name it with --format`,
+    `nothing is imported: the file was read as ${words[format]}, and its first ${malformed === 1 ? "record is" : `${malformed} records are`} malformed. See the reasons above. If they name no cure, and the file has another format, name it with --format`,
   );
 }

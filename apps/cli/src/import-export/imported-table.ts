@@ -12,16 +12,29 @@ export interface ImportedTable {
   readonly fullMs?: number | undefined;
   readonly fromMs: number;
   readonly toMs: number;
+  /** See `TableImport`. */
+  readonly flags?: string;
+  /** Something was imported that did not fit. With `several`, that was another full export. */
+  readonly accepted?: "once" | "several" | undefined;
 }
 
 type Span = Pick<TableExport, "fromMs" | "toMs"> & Partial<TableExport>;
 
 const timeOf = (ms: number): string => new Date(ms).toISOString();
 
-/** Throws `CliError` unless the input fits together, and fits what the bucket has. */
-export function checkFit(imported: ImportedTable | undefined, input: ImportInput): void {
+/** The input, and the options that decide what its records become, as on the command line. */
+export interface TableImport extends ImportInput {
+  readonly flags: string;
+}
+
+/** Returns whether the input fits together, and fits what the bucket has. Throws `CliError` unless it does or may not. */
+export function checkFit(
+  imported: ImportedTable | undefined,
+  input: TableImport,
+  mayMismatch: boolean,
+): boolean {
   const why = whyUnfit(imported, input);
-  if (why === undefined) return;
+  if (why === undefined || mayMismatch) return why === undefined;
   const accept =
     "To write these records over what the bucket has all the same, add --accept-mismatch";
   throw new CliError("usage", `nothing is imported: ${why}. ${accept}`);
@@ -29,7 +42,7 @@ export function checkFit(imported: ImportedTable | undefined, input: ImportInput
 
 function whyUnfit(
   imported: ImportedTable | undefined,
-  { files, exports }: ImportInput,
+  { files, exports, flags }: TableImport,
 ): string | undefined {
   const named = exports.filter(({ isNamed }) => isNamed);
   const table = imported?.table ?? named[0]?.table;
@@ -42,7 +55,7 @@ function whyUnfit(
     const { directory, fromMs, toMs } = each;
     if (each.table !== table) {
       const other = imported === undefined ? named[0]!.directory : "the bucket";
-      return `${directory} is of another table (${basename(each.table)}) than ${other} (${basename(table)}): name only the directories of one table`;
+      return `${directory} is of another table (${basename(each.table)}) than ${other} (${basename(table)}): name only the directories whose manifest-summary.json has this table`;
     }
     if (fullMs === undefined || toMs === fullMs || (fromMs > 0 && toMs > fullMs)) continue;
     return toMs < fullMs
@@ -51,13 +64,17 @@ function whyUnfit(
   }
   if (imported !== undefined && imported.fullMs === undefined && (fullMs ?? 0) > imported.toMs)
     return `the full export is newer than the changes in the bucket, and would not delete what was deleted since: import it into a new bucket`;
+  if (imported?.accepted === "several")
+    return "the bucket has several full exports, and nothing says which of them these changes follow. So check yourself that none are missing";
+  if (flags !== (imported?.flags ?? flags))
+    return `the bucket was filled with ${imported?.flags}, and this import has ${flags}`;
   const { gap, toMs } = joined(imported, exports);
   if (gap === undefined) return undefined;
   const before =
     toMs === 0
       ? "the import of the full export has not ended: repeat it first"
-      : `the changes from ${timeOf(toMs)} to ${timeOf(gap.fromMs)} are missing: export and import them too`;
-  return `${gap.directory ?? "the bucket"} leaves a gap in time, because ${before}`;
+      : `the changes from ${timeOf(toMs)} to ${timeOf(gap.fromMs)} are missing: import them first`;
+  return `${gap.directory ?? "this import"} leaves a gap in time, because ${before}`;
 }
 
 /** The time that the bucket and the exports cover together, and the first gap in it. `toMs` is where that begins. */
@@ -80,27 +97,31 @@ function joined(imported: ImportedTable | undefined, exports: readonly TableExpo
  */
 export function withExports(
   before: ImportedTable | undefined,
-  exports: readonly TableExport[],
-  isWritten: boolean,
+  { exports, flags }: TableImport,
+  { isWritten, fits }: { readonly isWritten: boolean; readonly fits: boolean },
 ): ImportedTable | undefined {
   const newest = exports.findLast(({ isNamed }) => isNamed);
   if (newest === undefined) return before;
   const { table } = newest;
   const named = exports.filter((each) => each.isNamed && each.table === table);
   const { fromMs } = named[0]!;
-  const had = before?.table === table ? before : { table, fromMs, toMs: fromMs };
+  const had: ImportedTable = before?.table === table ? before : { table, fromMs, toMs: fromMs };
   const fulls = named.filter((each) => each.fromMs === 0).map(({ toMs }) => toMs);
   const fullMs = had.fullMs ?? fulls[0];
-  if (!isWritten || named.some(({ isPartial }) => isPartial)) return { ...had, fullMs };
+  const isSeveral = fulls.some((ms) => ms !== fullMs);
+  const accepted = isSeveral ? "several" : (had.accepted ?? (fits ? undefined : "once"));
+  const begun = { ...had, fullMs, flags, accepted } as const;
+  if (!isWritten || named.some(({ isPartial }) => isPartial)) return begun;
   return {
-    table,
-    fullMs,
+    ...begun,
     fromMs: Math.min(had.fromMs, ...named.map((each) => each.fromMs)),
     toMs: Math.max(had.toMs, newest.toMs),
   };
 }
 
-export function importedInWords({ table, fromMs, toMs }: ImportedTable): string {
+export function importedInWords({ table, fromMs, toMs, accepted }: ImportedTable): string {
+  if (accepted !== undefined)
+    return `the bucket has exports of ${basename(table)} up to ${timeOf(toMs)}. Some did not fit, so it may not be complete`;
   if (fromMs === toMs) return `the bucket has only a part of an export of ${basename(table)}`;
   return fromMs === 0
     ? `the bucket has the table ${basename(table)} as of ${timeOf(toMs)}`

@@ -106,7 +106,7 @@ function expiryIn(
   if (found === "" || (isOfDynamoDb && typeof found !== "number")) return undefined;
   const seconds =
     typeof found === "number" || /^\d+(\.\d+)?$/.test(String(found)) ? Number(found) : Number.NaN;
-  if (!(seconds <= SECONDS_MAX))
+  if (!isOfDynamoDb && !(seconds <= SECONDS_MAX))
     return `its field "${field}" is no time in seconds since 1970, such as 1800000000`;
   const [ms, nowMs] = [Math.ceil(1_000 * seconds), Date.now()];
   const isNever = ms <= (isOfDynamoDb ? nowMs - 5 * YEAR_MS : 0) || ms > nowMs + 100 * YEAR_MS;

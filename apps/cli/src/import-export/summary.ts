@@ -2,7 +2,6 @@ import type { ClusterOptions } from "../cluster/cluster-options.ts";
 import { commandToPaste } from "../cluster/command-to-paste.ts";
 import { groupWords } from "../cluster/group-option.ts";
 import { print, type Terminal } from "../output/terminal.ts";
-import { timesBucketOf } from "./change-times.ts";
 import type { Conflicts } from "./contested-keys.ts";
 
 /** The result of a transfer. Its JSON form is documented and stable. */
@@ -52,20 +51,11 @@ export function printImported(terminal: Terminal, summary: ImportSummary, json: 
     print(terminal, `${were}; --replace brings ${skipped === 1 ? "it" : "them"} back`);
   }
   if (expired > 0) print(terminal, `${recordsWere(expired)} skipped: expired before this import`);
+  if (summary.outdated)
+    print(terminal, `${recordsWere(summary.outdated)} skipped: the bucket has a newer state`);
   if (written + unchanged + (deleted ?? 0) === 0 && skipped + expired + (summary.outdated ?? 0) > 0)
     print(terminal, "nothing was written");
   if (deleted) print(terminal, `${deleted === 1 ? "1 key was" : `${deleted} keys were`} deleted`);
-}
-
-/** Says how many records were outdated, and how to get them all the same. */
-export function outdatedText(
-  terminal: Terminal,
-  bucket: string,
-  count: number,
-  options: ClusterOptions,
-): string {
-  const forget = commandToPaste(terminal, ["bucket", "drop", timesBucketOf(bucket)], options);
-  return `${recordsWere(count)} skipped: a newer export or change was imported. To go back to an older state, first run \`${forget}\``;
 }
 
 /** Says how many keys have several values, and how to settle that. */

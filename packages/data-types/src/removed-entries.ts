@@ -8,8 +8,7 @@ import { Counter, countOf, countText } from "./tally.ts";
 
 /** What a removal removes: one element or flag, or everything at a path and below it. */
 export type Removal =
-  | { readonly type: "entry"; readonly entry: Entry }
-  | { readonly type: "all"; readonly path: Path };
+  { readonly type: "entry"; readonly entry: Entry } | { readonly type: "all"; readonly path: Path };
 
 /** What the client of a removal knows. */
 export interface RemovalOptions {

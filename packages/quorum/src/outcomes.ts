@@ -9,9 +9,7 @@ import type { ReplicaRefusalReason } from "./replica-failure.ts";
  * are refusals of this node (`ReplicaRefusalReason`). Another coordinator may succeed.
  */
 export type FailureReason =
-  | "unreachable"
-  | "deadline"
-  | Exclude<ReplicaRefusalReason, RequestFault>;
+  "unreachable" | "deadline" | Exclude<ReplicaRefusalReason, RequestFault>;
 
 /** Refusals that are the fault of the request. It makes no sense to ask another coordinator. */
 export type RequestFault = "contextFromFuture" | "siblingLimit" | "valueLimit" | "invalid";

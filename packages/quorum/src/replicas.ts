@@ -52,8 +52,7 @@ export interface LocalMint extends ShardMintCommand {
 
 /** The write in the shard's open transaction. It is not durable yet. */
 export type MintStaged =
-  | Omit<Minted, "dot" | "recovering">
-  | Exclude<ReplicaFailure, { readonly type: "notSent" }>;
+  Omit<Minted, "dot" | "recovering"> | Exclude<ReplicaFailure, { readonly type: "notSent" }>;
 
 /** The result of a write at one replica. */
 export type ReplicaWrite =

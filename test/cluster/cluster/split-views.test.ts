@@ -1,4 +1,4 @@
-// n1 does not know the new addresses of n2 and n3, and they do not know its. So the command reaches both sides of a cut.
+// n1 does not know the new addresses of n2 and n3, nor they that of n1. A command reaches both sides of this cut.
 import { freePorts } from "@coterie/local-cluster";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { CoterieProcess, command } from "../../support/coterie-process.ts";

@@ -7,8 +7,7 @@ export interface ToSkeleton {
   readonly addresses: readonly string[];
 }
 export type FromSkeleton =
-  | { readonly type: "bound"; readonly address: string }
-  | { readonly type: "ready" };
+  { readonly type: "bound"; readonly address: string } | { readonly type: "ready" };
 
 export interface Skeleton {
   /** Addresses of the nodes, for `runBench`. */

@@ -84,7 +84,7 @@ Examples:
   ${program} status
   ${program} status --json | jq '.nodes[] | select(.state != "alive")'`;
 
-/** Asks a node that hears a majority, if there is one. `cutOff`: the owners that run, and that this node does not hear. */
+/** Asks a node that hears a majority, if there is one. `cutOff`: the owners that run, and that it does not hear. */
 async function look(options: ClusterOptions) {
   const askAll = (asked: ClusterOptions) => {
     const cluster = new ClusterAdmin(asked, "quick");

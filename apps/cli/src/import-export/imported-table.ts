@@ -27,7 +27,7 @@ export interface TableImport extends ImportInput {
   readonly flags: string;
 }
 
-/** Returns whether the input fits together, and fits what the bucket has. Throws `CliError` unless it does or may not. */
+/** Whether the input fits together, and fits the bucket. If not, it throws `CliError` unless `mayMismatch`. */
 export function checkFit(
   imported: ImportedTable | undefined,
   input: TableImport,

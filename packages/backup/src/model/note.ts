@@ -4,8 +4,7 @@ import type { PlainManifest } from "./manifest.ts";
 import type { Mark } from "./mark.ts";
 /** Why a restore leaves out an index or a feed. `merge`: the bucket keeps its settings. */
 export type Obstacle =
-  | { readonly type: "merge" | "ignored" }
-  | { readonly type: "refused"; readonly message: string };
+  { readonly type: "merge" | "ignored" } | { readonly type: "refused"; readonly message: string };
 
 /** The facts of all that an operator should hear of while the work goes on. */
 export interface Notes {

@@ -44,8 +44,7 @@ import { RunningFunctions } from "./writes/running-functions.ts";
 
 /** How a bucket that resolves conflicts is opened. `{ mode: "lww" }` and `{ merge: "lww" }` are the same. */
 type Merging<T> =
-  | { merge: Merge<T>; mode?: "siblings" | "lww" | undefined }
-  | { mode: "lww"; merge?: undefined };
+  { merge: Merge<T>; mode?: "siblings" | "lww" | undefined } | { mode: "lww"; merge?: undefined };
 
 /** No value has this type. It makes the compiler's message helpful when a merge fits no form of `bucket`. */
 type MergeAdvice =

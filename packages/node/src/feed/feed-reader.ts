@@ -55,8 +55,7 @@ type Page = ReadFeedResponse & { readonly round: JournalRound; readonly tiesCurs
 
 /** A write of a linearizable key is on a majority. */
 type FeedBucket =
-  | Bucket
-  | (Pick<Bucket, "name" | "n" | "wMin" | "generation"> & { mode: "linearizable" });
+  Bucket | (Pick<Bucket, "name" | "n" | "wMin" | "generation"> & { mode: "linearizable" });
 
 interface Target {
   readonly record: RingRecord;

@@ -4,11 +4,7 @@ import { isFailure } from "../wire/failure.ts";
 import type { RequestKind } from "../wire/request-kinds.ts";
 
 export type ClientOperation =
-  | Exclude<RequestKind, "getRange">
-  | "get_range"
-  | "list_keys"
-  | "query_index"
-  | "commit";
+  Exclude<RequestKind, "getRange"> | "get_range" | "list_keys" | "query_index" | "commit";
 
 /** How many replicas the client asked for. `number`: it named R or W. `default`: the bucket decides. */
 export type RequestLevel = "one" | "quorum" | "all" | "number" | "default";

@@ -19,8 +19,7 @@ export interface MemoryNetworkOptions {
 
 /** Some routes: a list, or a test that also applies to endpoints that appear later. */
 type Routes =
-  | readonly (readonly [from: string, to: string])[]
-  | ((from: string, to: string) => boolean);
+  readonly (readonly [from: string, to: string])[] | ((from: string, to: string) => boolean);
 
 interface MemorySession {
   readonly from: string;

@@ -17,8 +17,7 @@ export type NoAnswer = ReplicaRefused | Unanswered;
 
 /** What a replica has accepted last. */
 export type AcceptedRead =
-  | { readonly type: "accepted"; readonly accepted: LinearizableProposal | undefined }
-  | NoAnswer;
+  { readonly type: "accepted"; readonly accepted: LinearizableProposal | undefined } | NoAnswer;
 
 export interface ReplicaCallOptions {
   readonly epoch: number;

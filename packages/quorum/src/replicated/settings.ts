@@ -6,9 +6,7 @@ import type { StoresOfKey } from "./store-repair.ts";
 
 /** The stores by their names. If there are more than n, the names decide which of them keep a key. */
 export type Stores =
-  | Readonly<Record<string, QuorumStore>>
-  | ReadonlyMap<string, QuorumStore>
-  | readonly QuorumStore[];
+  Readonly<Record<string, QuorumStore>> | ReadonlyMap<string, QuorumStore> | readonly QuorumStore[];
 
 /** The options of `replicated`. All processes that share stores need the same n and the same names. */
 export interface ReplicatedOptions<T> {

@@ -254,8 +254,7 @@ export interface MetaEntry {
 }
 
 export type MetaResult =
-  | { readonly type: "meta"; readonly entries: readonly MetaEntry[] }
-  | Refused;
+  { readonly type: "meta"; readonly entries: readonly MetaEntry[] } | Refused;
 
 /** Marks a partition, or all of the shard, as recovering, or ends the recovery. */
 export interface SetRecoveringCommand {

@@ -38,9 +38,7 @@ export const FAULT_KINDS = [
 export type HarmKind = (typeof HARM_KINDS)[number];
 
 export type FaultKind =
-  | (typeof FAULT_KINDS)[number]
-  | UpgradeFaultKind
-  | (RegionCut | CellCrash | RingFault)["kind"];
+  (typeof FAULT_KINDS)[number] | UpgradeFaultKind | (RegionCut | CellCrash | RingFault)["kind"];
 
 export function isFaultKind(text: string): text is FaultKind {
   return (FAULT_KINDS as readonly string[]).includes(text);

@@ -10,7 +10,6 @@ const AGES = "node/linearizable/lease-ages.js";
 const CLOCKS = "sdk/client-clocks.test.ts";
 const OPERATION = "client/core/requests/operation.js";
 const OPERATIONS = "client/core/writes/operations.js";
-const KV = "client/core/requests/kv-client.js";
 const CLOCK = "client/core/time/nodes-clock.js";
 const SESSIONS = "node/operations/client-sessions.js";
 const copies = (title: string) => ({ file: "sdk/late-copies.test.ts", title });
@@ -34,7 +33,7 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
   mutationIn(
     { nodes: 3, faults: ["slowDisk"] },
     "late copies: a program that knows the time badly sends writes without a date",
-    edit(KV, "unknownSinceMs ?? this.#view.nodesClock.dateMs", "unknownSinceMs ?? 0"),
+    edit(OPERATION, "earlierMs || nodesClock.dateMs", "earlierMs || 0"),
     edit(SESSIONS, "parts.slowness.hasJustWoken", "false"),
   ),
   mutationShownBy(
@@ -191,7 +190,7 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     repeats("none is denied"),
     "repeats: a transaction that the store has forgotten is called invalid",
-    edit(OPERATION, 'advisedError("IN_DOUBT", `this store', 'advisedError("INVALID", `this store'),
+    edit(OPERATION, 'advisedError("IN_DOUBT", this.#fate', 'advisedError("INVALID", this.#fate'),
   ),
   mutationShownBy(
     repeats("in another order"),

@@ -95,7 +95,7 @@ const PING_PAUSE_MS = { first: 50, max: 30_000 };
 /** A session takes four round trips to open, and each may go around the earth. */
 const FAR_HANDSHAKE_MS = 2_400;
 
-/** A read that is lost with its session leaves no doubt. So it need not wait until an idle node shows that it is there. */
+/** A read that is lost with its session leaves no doubt. So it need not wait for a heartbeat of an idle session. */
 function isPlainRead({ body, waitId }: ClientCall): boolean {
   return body.case === "topology" || (body.case === "get" && waitId === undefined);
 }

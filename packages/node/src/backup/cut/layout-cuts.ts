@@ -53,10 +53,7 @@ interface Target {
 
 /** How one try to take a cut begins. After `retry`, another try may do better. */
 type Begun =
-  | { readonly type: "cut"; readonly cut: Cut }
-  | { readonly type: "retry" }
-  | LayoutPage
-  | Expired;
+  { readonly type: "cut"; readonly cut: Cut } | { readonly type: "retry" } | LayoutPage | Expired;
 
 interface LayoutPage {
   readonly type: "page";

@@ -34,8 +34,7 @@ export interface SteppedEntries extends Entries {
 
 /** An owner's answer, with the partitions for which it does not count. Or a clause that says why there is none. */
 type Reply =
-  | (ReadIndexResult & { readonly lacks: ReadonlySet<number>; readonly builtShare: number })
-  | string;
+  (ReadIndexResult & { readonly lacks: ReadonlySet<number>; readonly builtShare: number }) | string;
 
 export interface Survey {
   readonly replies: ReadonlyMap<NodeId, Reply>;

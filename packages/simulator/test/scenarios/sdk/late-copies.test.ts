@@ -155,7 +155,7 @@ test.each(Object.entries(WRITERS))(
           ),
         ),
       );
-      expect(await until(read(app, `k${i}`))).toMatchObject({ value: "later" });
+      expect(await until<object>(read(app, `k${i}`))).toMatchObject({ value: "later" });
     }
     expect(ends).toEqual(new Set(["superseded", "IN_DOUBT"]));
   },

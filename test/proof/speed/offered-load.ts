@@ -31,7 +31,7 @@ export const CROWD_PUTS = {
 
 /** In lengths of a turn. On one core, V8 needs this long for the code of each mode. */
 const WARM_UP = 10;
-const CAPACITY = { length: 2, turnsMax: 4, growthMax: 1.1 };
+const CAPACITY = { length: 2, turnsMax: 5, ratioMax: 1.1 };
 /** Beyond either of these, the load program may have been the limit. */
 const LOAD_MAX = { cores: 0.9, behindMs: 250 };
 
@@ -49,12 +49,13 @@ export async function prepareCrowd(run: Run, store: Store, asked: Work): Promise
   return work;
 }
 
-/** The mean of two turns. More follow while the rate grows, because too low a capacity would make each goal easy. */
+/** The mean of two turns. More follow while the last two disagree, because all loads and goals depend on it. */
 export async function capacityOf(run: Run, store: Store, work: Work): Promise<number> {
   const rates: number[] = [];
-  const isGrowing = (): boolean => rates.at(-1)! > CAPACITY.growthMax * (rates.at(-2) ?? 0);
+  const disagree = ([a = 0, b = 0] = rates.slice(-2)): boolean =>
+    Math.max(a, b) > CAPACITY.ratioMax * Math.min(a, b);
   do rates.push((await run.turn(store, work, CAPACITY.length)).perSecond);
-  while (!run.pace.isQuick && isGrowing() && rates.length < CAPACITY.turnsMax);
+  while (!run.pace.isQuick && disagree() && rates.length < CAPACITY.turnsMax);
   return mean(rates.slice(-2));
 }
 

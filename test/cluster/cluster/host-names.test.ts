@@ -295,7 +295,7 @@ function inIsolation(): void {
     const { stdout } = await eventually(async () => {
       const status = await cluster.run(["status", ...ofN3]);
       expect(status.stdout).toMatch(
-        /n1.* may be running: DNS has not answered for the name db1.test/,
+        /n3 does not reach most nodes.* On n3, DNS has not answered for the name db[12].test/,
       );
       return status;
     });

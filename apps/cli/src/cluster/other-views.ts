@@ -65,6 +65,13 @@ export function disagreementInWords(by: string, running: readonly string[]): str
   return `The nodes disagree: ${who} ${answer} this machine, but ${by} does not hear ${them}. Repair the network between them, and give up none of these nodes`;
 }
 
+/** Says why the view of this node is not shown. Only the node itself knows if DNS is the cause. */
+export function minorityInWords({ answeredBy, nodes }: GetStatusResponse): string {
+  const fault = nodes.find(({ nameFault }) => nameFault !== undefined)?.nameFault;
+  const cause = fault === undefined ? "" : ` On ${answeredBy}, ${fault}.`;
+  return `Node ${answeredBy} does not reach most nodes, so another one has answered.${cause}`;
+}
+
 /** Throws `CliError` if one of these nodes, which the cluster is to take for lost, still serves. */
 export async function refuseToGiveUpServing(
   options: ClusterOptions,

@@ -12,7 +12,12 @@ import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, type ClusterOptions } from "../cluster/cluster-options.ts";
 import { commandToPaste } from "../cluster/command-to-paste.ts";
-import { disagreementInWords, hearsMajority, viewsOfUnheard } from "../cluster/other-views.ts";
+import {
+  disagreementInWords,
+  hearsMajority,
+  minorityInWords,
+  viewsOfUnheard,
+} from "../cluster/other-views.ts";
 import { avoidanceInWords, avoidanceOf } from "../output/avoided-nodes.ts";
 import { capacityInWords } from "../output/capacity-text.ts";
 import { consumerProblem } from "../output/consumer-text.ts";
@@ -41,7 +46,7 @@ const TIMEOUT_MS = 9_000;
 export function define(command: Command, terminal: Terminal): void {
   const own = command.option("--all", `list every node, also if there are more than ${LISTED_MAX}`);
   addClusterOptions(own, TIMEOUT_MS).action(async (options) => {
-    const { response, ring, placed, cutOff, asked } = await look(options);
+    const { response, ring, placed, cutOff, asked, minority } = await look(options);
     const { nodes } = response;
     const cluster = new ClusterAdmin(asked, "quick");
     const hasRegions = nodes.some(({ region }) => region);
@@ -55,6 +60,7 @@ export function define(command: Command, terminal: Terminal): void {
     if (capacity !== undefined) print(terminal, colors(terminal).yellow(capacity));
     const hasZones = placed?.owners.some(({ zone }) => zone !== "") ?? false;
     printStatus(terminal, options, response, regions, { ring, hasZones, cutOff });
+    if (minority !== undefined) print(terminal, colors(terminal).yellow(minorityInWords(minority)));
     // If an older node refused this call, the command would go on to other addresses, and wait for silent ones.
     if (response.featureLevel < LEVEL_OF.consumersInStatus) return;
     const surveyed = await ifAnswered(cluster.ask("listConsumers", { recent: true }));
@@ -107,7 +113,7 @@ async function look(options: ClusterOptions) {
   const cutOff = response.nodes
     .filter(({ id, owner, uptimeMs }) => owner && uptimeMs === 0 && running.includes(id))
     .map(({ id }) => id);
-  return { response, ring, placed, cutOff, asked };
+  return { response, ring, placed, cutOff, asked, minority: better && first[0] };
 }
 
 /** What the advice depends on, besides the nodes. */

@@ -7,6 +7,7 @@ import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { releasedBuild } from "../releases/released-build.ts";
 import { coresToText } from "./speed/cores.ts";
+import { isInManual, MANUAL_TABLES } from "./speed/manual-tables.ts";
 import { goodputPlot, latencyPlot, timelinePlot } from "./speed/plot.ts";
 import { type Measured, PARTS } from "./speed/rows.ts";
 import { Run } from "./speed/run.ts";
@@ -14,11 +15,8 @@ import { ROOT, Stores, versionOf } from "./speed/stores.ts";
 import {
   between,
   failureNotes,
-  faultTable,
   goodputTable,
   type Line,
-  mainTable,
-  manualTable,
   shortfalls,
   speedTable,
   turnsOf,
@@ -180,8 +178,8 @@ function writePage(): void {
     .map((file): Saved => JSON.parse(readFileSync(file, "utf8")));
   if (rows.length === 0) refuse(`--write: ${folder} has no results yet`);
   const tables = {
-    faults: faultTable,
-    crowds: manualTable,
+    faults: MANUAL_TABLES.faults,
+    crowds: MANUAL_TABLES.crowds,
     overload: () => goodputTable(rows.flatMap(({ goodput }) => goodput ?? [])),
   };
   let others = rows;
@@ -190,8 +188,9 @@ function writePage(): void {
     writeSection(part, own, tableOf);
     others = others.filter((row) => !own.includes(row));
   }
-  writeSection("speed", others, manualTable);
-  if (others.length > 0) replaceSection("main", mainTable(others.flatMap(({ lines }) => lines)));
+  writeSection("speed", others, MANUAL_TABLES.speed);
+  if (others.length > 0)
+    replaceSection("main", MANUAL_TABLES.main(others.flatMap(({ lines }) => lines)));
 }
 
 function writeSection(
@@ -208,7 +207,9 @@ function writeSection(
   const parts = [
     tableOf(rows.flatMap(({ lines }) => lines)),
     [rows[0]!.setting, turnsOf(rows), rows[0]!.cores].filter(Boolean).join(" "),
-    ...rows.flatMap(failureNotes),
+    ...rows
+      .filter(({ lines }) => lines.length === 0 || lines.some(isInManual))
+      .flatMap(failureNotes),
   ];
   const curves = rows.flatMap((row) => row.curves ?? []).filter(({ points }) => points.length > 0);
   if (curves.length > 0) {
@@ -218,6 +219,8 @@ function writeSection(
   const timelines = rows.flatMap(({ timeline }) => timeline ?? []);
   if (timelines.length > 0) {
     writeFileSync(join(ROOT, "docs/faults.svg"), timelinePlot(timelines));
+    // The README shows the first panel.
+    writeFileSync(join(ROOT, "docs/frozen.svg"), timelinePlot(timelines.slice(0, 1)));
     parts.push("![Latency over time, while each node in turn has a fault](faults.svg)");
   }
   const goodput = rows.flatMap((row) => row.goodput ?? []);

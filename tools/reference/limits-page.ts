@@ -15,7 +15,7 @@ export async function limitsPage(): Promise<string> {
     checker.getTypeOfSymbol(symbol).getProperties();
   const sections = fieldsOf(checker.tryGetMemberInModuleExports("TRAFFIC", module)!).flatMap(
     (place) => [
-      `## ${commentOf(place, checker)}`,
+      `### ${commentOf(place, checker)}`,
       table(
         ["limit", "value", "meaning"],
         fieldsOf(place).map((limit) => [
@@ -27,7 +27,7 @@ export async function limitsPage(): Promise<string> {
     ],
   );
   const relations = Object.keys(trafficRelations(TRAFFIC)).map((sentence) => `- ${sentence}`);
-  return paragraphs([...sections, "## Relations", relations.join("\n")]);
+  return paragraphs([...sections, "### Relations", relations.join("\n")]);
 }
 
 function shown(name: string, value: number): string {

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { root } from "../workspace.ts";
 import { commandsPage } from "./commands-page.ts";
+import { CONCEPT_PICTURES } from "./concept-pictures.ts";
 import { definedCommands } from "./defined-commands.ts";
 import { jsonPage } from "./json-page.ts";
 import { limitsPage } from "./limits-page.ts";
@@ -12,7 +13,7 @@ test.each<[string, () => Promise<string>]>([
   ["reference/commands.md", async () => commandsPage(await definedCommands())],
   ["reference/json-output.md", async () => jsonPage(await definedCommands())],
   ["reference/sdk-options.md", sdkOptionsPage],
-  ["internals/limits.md", limitsPage],
+  ["internals/traffic-control.md", limitsPage],
 ])(
   "%s says what the code defines (--update renews it)",
   async (name, generate) => {
@@ -21,4 +22,9 @@ test.each<[string, () => Promise<string>]>([
     await expect(`${introduction}-->\n\n${await generate()}\n`).toMatchFileSnapshot(page);
   },
   180_000,
+);
+
+test.each(Object.entries(CONCEPT_PICTURES))(
+  "concepts/%s.svg shows what the packages do (--update renews it)",
+  (name, draw) => expect(draw()).toMatchFileSnapshot(join(root, "docs/concepts", `${name}.svg`)),
 );

@@ -50,11 +50,14 @@ class SiteTheme extends DefaultTheme {
   }
 }
 
-/** The search prefers the guides, then their reference pages, and leaves out source files. */
+/** The pages of the users' book that are there to look something up. */
+const LOOK_UP = /^docs\/(reference\/|(glossary|command-line|settings|protocol)\.)/;
+
+/** The search prefers the guides, then the pages to look something up, and leaves out source files. */
 function weightOf(url: string): number {
   if (pathsByUrl.get(url)?.endsWith(".md") === false) return 0;
-  if (/^docs\/[^/]+$/.test(url)) return 1;
-  return url.startsWith("docs/reference/") ? 0.9 : 0.6;
+  if (LOOK_UP.test(url)) return 0.7;
+  return /^docs\/[^/]+$/.test(url) ? 1 : 0.5;
 }
 
 function addPages(project: ProjectReflection): void {

@@ -87,6 +87,8 @@ test.for(["files", "a server"])(
 
     await page.getByRole("button", { name: "Search" }).click();
     expect(await search("undo")).toContain("docs/reference/commands.html#coterie-undo");
+    expect((await search("undo"))[0]).toBe("docs/backup.html#undo-wrong-writes");
+    expect((await search("timeout"))[0]).toMatch(/^docs\/(sdk|buckets-and-requests)\.html#/);
     expect(await search("slow node")).toContainEqual(
       expect.stringMatching(/^docs\/[\w-]+\.html#.*slow/),
     );

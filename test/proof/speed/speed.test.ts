@@ -1,5 +1,3 @@
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { CoterieError } from "@coterie/client";
 import { SqliteStore } from "@coterie/storage-sqlite";
 import { expect, onTestFinished, test } from "vitest";
@@ -7,18 +5,15 @@ import { RELEASES } from "../../releases/releases.ts";
 import { temporaryDirectory } from "../../support/real-cluster.ts";
 import { noteCall, startCourse } from "./crowd-load.ts";
 import { filledShard } from "./filled-shard.ts";
+import { MANUAL_TABLES } from "./manual-tables.ts";
 import { calmFrom, lowestRate } from "./offered-load.ts";
 import { goodputPlot, latencyPlot, timelinePlot } from "./plot.ts";
 import { ROOT } from "./stores.ts";
 import {
   between,
   failureNotes,
-  faultTable,
   goodputTable,
   type Line,
-  MAIN_LINES,
-  mainTable,
-  manualTable,
   shortfalls,
   speedTable,
   turnsOf,
@@ -58,14 +53,9 @@ test("a ratio is taken within each turn in which both sides have a result", () =
   expect(speedTable([line], "old").split("\n")[2]!.replace(/ +/g, " ")).toBe(
     "| put | 200 (100 to 300) | 100 | 2.00 | etcd: 150 | 2.00 | 1.00 | ≥ 2, met |",
   );
-  expect(manualTable([line]).split("\n")[2]!.replace(/ +/g, " ")).toBe(
-    "| put | 200 (100 to 300) | etcd: 150 | 2.00 |",
-  );
-  const { against: _, ...toRelease } = line;
-  expect(manualTable([line, toRelease])).toBe(manualTable([line]));
 });
 
-test("a main line has one row with all its comparisons in the first table, and none in the second", () => {
+test("the manual has a column for each store, and leaves out the lines that it has no name for", () => {
   const line = (title: string, name: string, rate: number): Line => ({
     title,
     builds: [[100]],
@@ -73,20 +63,24 @@ test("a main line has one row with all its comparisons in the first table, and n
     against: { name, builds: [[rate]] },
   });
   const put = "put, 100 B: requests/s";
-  const lines = [line("rare", "etcd", 20), line(put, "etcd", 50), line(put, "Redis", 400)];
-  const rowsOf = (table: string): string[] => table.replace(/ +/g, " ").split("\n").slice(2);
-  expect(rowsOf(mainTable(lines))).toEqual([
-    `| ${put} | 100 | etcd: 50 (2.00); Redis: 400 (0.25) |`,
+  const lines = [
+    line("rare", "Garage", 20),
+    line(put, "etcd", 50),
+    line(put, "Redis", 400),
+    line("put over HTTP, 100 B: requests/s", "etcd's JSON gateway", 30),
+    line("put beside a continuous backup: requests/s", "without", 120),
+    line("put, 100 B: MiB of a node", "limit", 256),
+  ];
+  const rowsOf = (table: string) => table.replace(/ +/g, " ").split("\n").toSpliced(1, 1);
+  expect(rowsOf(MANUAL_TABLES.main(lines))).toEqual([
+    "| calls a second | Coterie | etcd | Redis |",
+    "| puts | 100 | 50 | 400 |",
+    "| puts over HTTP | 100 | 30 | |",
   ]);
-  expect(rowsOf(manualTable(lines))).toEqual(["| rare | 100 | etcd: 20 | 5.00 |"]);
-});
-
-test("the manual's page has all main lines", () => {
-  const page = readFileSync(join(ROOT, "docs/performance.md"), "utf8");
-  const titles = [
-    ...page.slice(page.indexOf("<!-- main: begin")).matchAll(/^\| (\w.*?) +\|/gm),
-  ].map(([, title]) => title);
-  expect(titles.slice(0, MAIN_LINES.length)).toEqual(MAIN_LINES);
+  expect(rowsOf(MANUAL_TABLES.speed(lines)).slice(1)).toEqual([
+    "| MiB of a node under small puts | 100 | |",
+    "| puts a second beside a continuous backup | 100 | 120 without it |",
+  ]);
 });
 
 test("the manual names the lines that had failures, without their errors", () => {
@@ -154,16 +148,19 @@ test("the plot over time shades the fault, and has a point in the middle of each
 });
 
 test("the table of faults has the p99 and the slowest call in one row, and no limit in etcd's columns", () => {
-  const line = (ms: number, name: string): Line => ({
-    title: "frozen, get: ms",
+  const line = (call: string, ms: number, name: string): Line => ({
+    title: `frozen, lww ${call}: ms`,
     builds: [[ms]],
     better: "lower",
     against: { name, builds: [[ms * 10]] },
   });
-  const table = faultTable(["etcd", "limit"].flatMap((name) => [line(20, name), line(30, name)]));
+  const table = MANUAL_TABLES.faults([
+    ...[20, 30].map((ms) => line("put", ms, "etcd")),
+    ...[20, 30].map((ms) => line("get", ms, "limit")),
+  ]);
   expect(table.replace(/ +/g, " ").split("\n").slice(2)).toEqual([
-    "| frozen, get | 20 | 30 | 200 | 300 |",
-    "| frozen, get | 20 | 30 | | |",
+    "| frozen: put | 20 | 30 | 200 | 300 |",
+    "| frozen: get | 20 | 30 | | |",
   ]);
 });
 

@@ -59,74 +59,10 @@ export function speedTable(lines: readonly Line[], release: string): string {
   );
 }
 
-/** The titles of the lines by which people choose a store. */
-export const MAIN_LINES: readonly string[] = [
-  "put, 100 B: requests/s",
-  "get, 100 B: requests/s",
-  "put, 100 B, one in flight: requests/s",
-  "put, 100 KiB: requests/s",
-  "compare-and-set, 100 B: requests/s",
-  "transaction of three keys: requests/s",
-  "page of 50: requests/s",
-  "put over HTTP, 100 B: requests/s",
-  "get over HTTP, 100 B: requests/s",
-  "put, 100 B: MiB of a node",
-];
-
-/** The manual's first table. It has one row for each main line that was measured, with all its comparisons. */
-export function mainTable(lines: readonly Line[]): string {
-  return textTable(
-    ["", "Coterie", "compared with (ratio)"],
-    MAIN_LINES.flatMap((title) => {
-      const same = lines.filter((line) => line.title === title);
-      const present = same[0]?.builds[0];
-      if (present === undefined) return [];
-      const others = same
-        .flatMap(({ against }) => against ?? [])
-        .map(
-          ({ name, builds: [other] }) =>
-            `${name}: ${figure(middle(other))} (${figure(ratio(present, other))})`,
-        );
-      return [[title, withSpread(present), others.join("; ")]];
-    }),
-  );
-}
-
-/** The manual's table of all other lines. It has no goals and no earlier builds. */
-export function manualTable(lines: readonly Line[]): string {
-  // A further line of the same figure without `against` has only a goal.
-  const shown = lines
-    .filter(({ title, against }, i) => against || lines[i - 1]?.title !== title)
-    .filter(({ title }) => !MAIN_LINES.includes(title));
-  return textTable(
-    ["", "Coterie", "compared with", "ratio"],
-    shown.map(({ title, builds: [present = []], against }, index) => [
-      ...(shown[index - 1]?.title === title ? ["", ""] : [title, withSpread(present)]),
-      against ? `${against.name}: ${figure(middle(against.builds[0]))}` : "",
-      against ? figure(ratio(present, against.builds[0])) : "",
-    ]),
-  );
-}
-
-/** The manual's table for faults. The lines come in pairs: a p99, and the slowest call. */
-export function faultTable(lines: readonly Line[]): string {
-  return textTable(
-    ["fault and call", "p99 ms", "slowest ms", "etcd: p99 ms", "etcd: slowest ms"],
-    lines.flatMap(({ title }, index) => {
-      if (index % 2 === 1) return [];
-      const pair = lines.slice(index, index + 2);
-      const etcd = pair.map(({ against }) =>
-        against?.name === "etcd" ? figure(middle(against.builds[0])) : "",
-      );
-      return [[title.split(":")[0]!, ...pair.map(({ builds }) => withSpread(builds[0]!)), ...etcd]];
-    }),
-  );
-}
-
 /** The figures of the plot of successes against the offered load. */
 export function goodputTable(curves: readonly Goodput[]): string {
   const table = textTable(
-    ["puts", "load, of the capacity", "offered/s", "succeed/s", "in doubt/s", "median ms"],
+    ["store", "load ÷ capacity", "offered/s", "succeed/s", "in doubt/s", "median ms"],
     curves.flatMap(({ name, points }) =>
       points.map(({ multiple, perSecond, succeeded, inDoubt, p50, isLimited }, index) => [
         index === 0 ? name : "",
@@ -210,7 +146,7 @@ function withSpread(series: Series): string {
   return figure(middle(values)) + (values.length > 1 ? spread : "");
 }
 
-function figure(value: number): string {
+export function figure(value: number): string {
   if (Number.isNaN(value)) return "failed";
   if (value < 0.1) return value.toPrecision(2);
   return value < 10 ? value.toFixed(2) : thousands(value);

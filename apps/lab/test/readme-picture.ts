@@ -7,7 +7,7 @@ import { launch } from "./browser.ts";
 const swatch = (style: string): string =>
   `<i style="display:inline-block;width:26px;height:12px;margin:0 6px 0 18px;${style}"></i>`;
 /** The page explains these in its steps, which the picture lacks. */
-const LEGEND = `<p style="position:absolute;inset:auto 0 0;margin:0;text-align:center;font-size:13px">
+const LEGEND = `<p style="position:relative;top:-17px;margin:0;text-align:center;font-size:13px">
   ${swatch("border:1.5px solid #18181b")}replica of the cart${swatch("background:#ffd83d")}stored value
   ${swatch("border:2px solid #ffd83d")}hint, kept for the nodes after →${swatch("height:4px;border-top:2px dotted #555")}cut link</p>`;
 

@@ -4,7 +4,7 @@ const MIB = 1024 * 1024;
 
 /**
  * The limits that a call meets on its way from a program to a disk, in that order. They stand together because each is
- * safe only in relation to others: see `trafficRelations`. docs/internals/traffic-control.md is generated from this file.
+ * safe only in relation to others: see `trafficRelations`. docs/internals/traffic-control.md shows them in tables.
  */
 export const TRAFFIC = {
   /** A store in a program */

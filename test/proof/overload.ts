@@ -15,6 +15,7 @@ import {
   proveWithCrowd,
   slowCapacityOf,
   whyClientsLimit,
+  whyDisturbed,
 } from "./speed/offered-load.ts";
 import type { Work } from "./speed/run.ts";
 import type { Apart } from "./speed/stores.ts";
@@ -24,7 +25,7 @@ import { rest } from "./speed/turns.ts";
 interface Calls {
   readonly name: string;
   readonly work: Work;
-  readonly capacity: number;
+  capacity: number;
 }
 
 /** A figure as text, with its goal and whether it meets that. */
@@ -46,6 +47,8 @@ const FAULT_SECOND = isQuick ? 1 : 2;
 const SPAN = isQuick ? 1 : 5;
 const UNJUDGED_SECONDS = 2;
 const PAUSE_MS = 2_000;
+/** A part that the machine has disturbed is played again, and the last of so many plays counts in any case. */
+const PLAYS_MAX = isQuick ? 1 : 3;
 const GOAL = { share: 0.85, inDoubt: 0.001, medianMs: 500, mebibytes: 512 };
 /** What a node logs when it takes another one for bad. */
 const ACCUSATION =
@@ -114,7 +117,8 @@ const RESTART: Part = {
 
 await proveWithCrowd(async (run, store) => {
   const [rows, notes, missed]: [string[][], string[], string[]] = [[], [], []];
-  const play = async (part: Part, { name, work, capacity }: Calls): Promise<void> => {
+  const play = async (part: Part, calls: Calls, plays = 1): Promise<void> => {
+    const { name, work, capacity } = calls;
     const title = `${name}, ${part.title}`;
     console.error(title);
     const before = accusationsOf(store);
@@ -134,10 +138,9 @@ await proveWithCrowd(async (run, store) => {
       ["warnings of nodes about each other", `${accusationsOf(store) - before}`],
       ["use of the clients' core", percent(loadCores)],
     ];
-    for (const [index, [figure, value, goal = "", isMet]] of figures.entries()) {
-      rows.push([index === 0 ? title : "", figure, value, goal]);
-      if (isMet === false) missed.push(`${title}: ${figure}: ${value}`);
-    }
+    const misses = figures.flatMap(([figure, value, , isMet]) =>
+      isMet === false ? [`${title}: ${figure}: ${value}`] : [],
+    );
     const details = [
       `successes in each second: ${course.succeeded.join(" ")}`,
       part.fault && `the nodes served again after ${faultSeconds.toFixed(1)} s`,
@@ -148,6 +151,17 @@ await proveWithCrowd(async (run, store) => {
     notes.push([`${title}:`, ...details.filter(Boolean)].join("\n- "));
     await store.cluster.settled({ recovered: true }).catch(run.fail);
     await rest(store, { ...work, seconds: part.seconds });
+    if (misses.length > 0 && plays < PLAYS_MAX) {
+      calls.capacity = await capacityOf(run, store, work);
+      const disturbance = whyDisturbed(offered, capacity, calls.capacity);
+      if (disturbance !== undefined) {
+        notes.push([`That was played again, because ${disturbance}:`, ...misses].join("\n- "));
+        return play(part, calls, plays + 1);
+      }
+    }
+    for (const [index, [figure, value, goal = ""]] of figures.entries())
+      rows.push([index === 0 ? title : "", figure, value, goal]);
+    missed.push(...misses);
   };
 
   const all: Calls[] = [];

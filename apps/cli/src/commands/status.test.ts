@@ -334,22 +334,23 @@ test("the JSON says who avoids a node, also if that node does not answer", async
 });
 
 const withRoom = (id: string): Node => ({ id, owner: true, ...lives });
-const full = (id: string, busiestBucket = "carts"): Node => ({
+const full = (id: string, busiestBucket = "carts", forMs = 42_000): Node => ({
   id,
   owner: true,
   ...lives,
-  atCapacity: { forMs: 12_000, busiestBucket },
+  atCapacity: { forMs, busiestBucket },
 });
 
 test.each([
   [
     [full("n1", "jobs"), full("n2"), full("n3")],
-    /^The cluster has been at its capacity for 12 s: .* bucket is "carts"\. Make fewer calls, or add nodes\.\n/,
+    /^The cluster has been at its capacity for 42 s: .* bucket is "carts"\. Make fewer calls, or add nodes\.\n/,
   ],
   [
     [withRoom("n1"), full("n2", ""), withRoom("n3")],
-    /^n2 has been at its capacity for 12 s: .* OVERLOADED\. If `coterie top` shows a hot key/,
+    /^n2 has been at its capacity for 42 s: .* OVERLOADED\. If `coterie top` shows a hot key/,
   ],
+  [[full("n1", "jobs", 3_000), withRoom("n2")], /"jobs"\. A burst, .* Look again in a minute\.\n/],
   [
     [full("n1"), { id: "n2", ...dead }, full("n3")],
     /^1 of 3 nodes needs attention: n2\nThe cluster has .* until all nodes answer again\.\n/,
@@ -364,6 +365,6 @@ test.each([
 test("status --json says of each node whether it is at its capacity", async () => {
   const getStatus = async () => ({ nodes: [full("n1"), withRoom("n2")] });
   const { nodes } = JSON.parse((await askScriptedNode(["status", "--json"], { getStatus })).stdout);
-  expect(nodes[0]).toMatchObject({ atCapacityMs: 12_000, busiestBucket: "carts" });
+  expect(nodes[0]).toMatchObject({ atCapacityMs: 42_000, busiestBucket: "carts" });
   expect(nodes[1]).not.toHaveProperty("atCapacityMs");
 });

@@ -3,6 +3,9 @@ import { nodesInWords } from "@coterie/core/internal";
 import type { NodeStatus } from "@coterie/wire";
 import { durationToText } from "./table.ts";
 
+/** Nobody should add nodes because of a shorter time at the capacity. */
+const BURST_MS = 30_000;
+
 /** Sentences that say who is at its capacity, and what to do. Undefined if all nodes have room. */
 export function capacityInWords(nodes: readonly NodeStatus[]): string | undefined {
   const full = nodes.flatMap(({ id, atCapacity }) => (atCapacity ? [{ id, ...atCapacity }] : []));
@@ -12,16 +15,19 @@ export function capacityInWords(nodes: readonly NodeStatus[]): string | undefine
   const isCluster = answering.every(({ atCapacity }) => atCapacity !== undefined);
   const who = isCluster ? "The cluster" : nodesInWords(full.map(({ id }) => id));
   const been = isCluster || full.length === 1 ? "has been at its" : "have been at their";
-  const time = durationToText(Math.max(...full.map(({ forMs }) => forMs)));
+  const longestMs = Math.max(...full.map(({ forMs }) => forMs));
+  const time = durationToText(longestMs);
   const bucket = commonest(full.map(({ busiestBucket }) => busiestBucket).filter(Boolean));
   return [
     `${who} ${been} capacity for ${time}: calls wait, and may fail as OVERLOADED.`,
     ...(bucket === undefined ? [] : [`The busiest bucket is "${bucket}".`]),
     answering.length < owners.length
       ? "Make fewer calls until all nodes answer again."
-      : isCluster
-        ? "Make fewer calls, or add nodes."
-        : "If `coterie top` shows a hot key, spread its calls. Otherwise make fewer calls, or add nodes.",
+      : longestMs < BURST_MS
+        ? "A burst, such as an import, does that. Look again in a minute."
+        : isCluster
+          ? "Make fewer calls, or add nodes."
+          : "If `coterie top` shows a hot key, spread its calls. Otherwise make fewer calls, or add nodes.",
   ].join(" ");
 }
 

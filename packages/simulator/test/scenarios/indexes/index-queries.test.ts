@@ -233,6 +233,13 @@ describe("each key comes once and in its place", () => {
     await expectOrder("n1", "e", { equals: ['"2030-03-02"'] });
   });
 
+  it("although its part number looks like a month, if an empty prefix asks for text", async () => {
+    await begin("lww", "part");
+    const parts = { a: "1000-01", b: "1000-01-001", c: "1000-01-01", d: "1000-01-010" };
+    for (const [key, part] of Object.entries(parts)) await people.put("n1", { [key]: { part } });
+    await expectOrder("n1", "a b c d", { prefix: '""' });
+  });
+
   it("although its term is cut", async () => {
     await begin("lww", "url age", FIRST_FORMAT);
     const url = "/".repeat(300);

@@ -1,4 +1,5 @@
 // Which test files `npm test` runs (the tier `quick`), and which `npm run test:full` does. A file is in exactly one.
+// Both skip the tests with the tag `long`, which `npm run proof -- long-tests` runs.
 import { readdirSync } from "node:fs";
 import { join, relative } from "node:path";
 import { configDefaults } from "vitest/config";
@@ -12,10 +13,15 @@ export const SLOW: Readonly<Record<string, readonly string[]>> = {
   "packages/caspaxos": ["src/explorer", "src/schedule"],
   "packages/client": ["test/attempt-orders"],
   "packages/collection": ["src/explorer"],
-  "packages/quorum": ["src/linearizable/explorer", "src/replicated/never-wrong"],
-  "packages/rebalance": ["src/cell-histories", "src/explorer"],
+  "packages/quorum": [
+    "src/linearizable/explorer",
+    "src/linearizable/floors",
+    "src/replicated/never-wrong",
+  ],
+  "packages/rebalance": ["src/cell-histories", "src/choose-cells", "src/explorer"],
   "packages/data-types": ["src/histories"],
-  "packages/hash-ring": ["src/cells"],
+  "packages/hash-ring": ["src/cells", "src/ring"],
+  "packages/shard-engine": ["src/indexes/shard-indexes"],
   "packages/versions": ["src/histories"],
   "packages/peer-session": ["src/peer-session.chaos"],
   "packages/swim": ["proof/acceptance"],
@@ -58,7 +64,13 @@ export const SLOW: Readonly<Record<string, readonly string[]>> = {
   // Every scene played to its end, and pages in a browser.
   "apps/lab": ["src/scenes/answers", "test/other-pages", "test/page"],
   // Each runs compilers over many files.
-  tools: ["checks/deprecated-names", "checks/planted", "packing/pack", "site/site"],
+  tools: [
+    "checks/deprecated-names",
+    "checks/planted",
+    "packing/pack",
+    "reference/reference-pages",
+    "site/site",
+  ],
 };
 
 /** Of the simulator's scenarios, only this sample for each feature is in the quick tier. */
@@ -78,14 +90,12 @@ export const SCENARIOS: readonly string[] = [
   "regions/regions-founding",
   "repair/damaged-disks",
   "repair/trees",
-  "requests/bookmarks",
   "requests/data-types/typed-keys",
   "requests/last-write-wins",
   "requests/quorums",
   "requests/ranges",
   "requests/touch",
   "requests/versions",
-  "requests/watches",
   "ring-changes/ring-orders",
   "ring/cell-placement",
   "sdk/advice-invalid",
@@ -112,19 +122,21 @@ function slowFiles(folder: string): string[] {
   return [...listed, ...others.map((file) => `test/scenarios/${file}`)];
 }
 
-interface Files {
+interface TierOptions {
+  tags: { name: string; skip: boolean }[];
   include?: string[];
   exclude?: string[];
   passWithNoTests?: boolean;
 }
 
-/** Options of vitest for the suite in `directory` and the tier in COTERIE_TIER. Without a tier, all files run. */
-export function filesOfTier(directory: string): Files {
+/** Options of vitest for the suite in `directory` and the tier in COTERIE_TIER. Without a tier, all tests run. */
+export function filesOfTier(directory: string): TierOptions {
   const tier = process.env["COTERIE_TIER"];
-  if (tier === undefined) return {};
+  const tags = [{ name: "long", skip: tier !== undefined }];
+  if (tier === undefined) return { tags };
   const folder = relative(root, directory);
   const [usualTier, exceptions] =
     folder === "test" ? ["full", QUICK] : ["quick", slowFiles(folder)];
-  if (tier === usualTier) return { exclude: [...configDefaults.exclude, ...exceptions] };
-  return { include: exceptions, passWithNoTests: true };
+  if (tier === usualTier) return { tags, exclude: [...configDefaults.exclude, ...exceptions] };
+  return { tags, include: exceptions, passWithNoTests: true };
 }

@@ -47,14 +47,16 @@ test.runIf(isLinux)("every call of the SDK has a case, or is known to use no net
   ).toEqual(calls.sort());
 });
 
-test.runIf(isLinux).for(Object.entries(NETWORKS))("%s", async ([, network]) => {
-  const { sdk: calls, commands, injected } = await tryThrough(bed, network, SEED);
-  expect([...calls.faults, ...commands.faults]).toEqual([]);
-  if (network.fault !== undefined) expect(injected).toBeGreaterThan(10);
-  // To refuse everything would be truthful, too.
-  expect(calls.done).toBeGreaterThan(calls.failed.length + calls.inDoubt.length);
-  expect(commands.done).toBeGreaterThan(10);
-});
+// Each network takes two minutes. The one with resets also has names, TLS, and each node in turn behind its address.
+for (const [name, network] of Object.entries(NETWORKS))
+  test.runIf(isLinux)(name, { tags: name === "resets" ? [] : ["long"] }, async () => {
+    const { sdk: calls, commands, injected } = await tryThrough(bed, network, SEED);
+    expect([...calls.faults, ...commands.faults]).toEqual([]);
+    if (network.fault !== undefined) expect(injected).toBeGreaterThan(10);
+    // To refuse everything would be truthful, too.
+    expect(calls.done).toBeGreaterThan(calls.failed.length + calls.inDoubt.length);
+    expect(commands.done).toBeGreaterThan(10);
+  });
 
 // The long test tries all cases. Here, a few use the SDK's stream, a relay, and many calls of a command.
 test.runIf(isLinux).for(Object.entries(balancers()))(

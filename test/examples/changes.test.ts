@@ -134,7 +134,9 @@ of 20 orders for 2 of 25 teas, 12 are placed
 `,
 };
 
-test("chat, queue, shop and ticket shop lose nothing while nodes are killed and a node joins", async () => {
+test("chat, queue, shop and ticket shop lose nothing while nodes are killed and a node joins", {
+  tags: "long",
+}, async () => {
   const begun = new Set<string>();
   let isOver = false;
   const runs = Object.entries(ENDINGS).map(async ([name, ending]) => {

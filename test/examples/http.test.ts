@@ -88,6 +88,7 @@ test("the curl lines of the guide print what it shows", async ({ skip }) => {
 
 test.for(["python3", "go"])(
   "the to-do service in %s stays exact while a node and gateways are killed",
+  { tags: "long" },
   async (language, { skip }) => {
     need(skip, language);
     const [port, ...ports] = await freePorts(3);

@@ -6,7 +6,7 @@ import { beforeAll, describe, expect, test } from "vitest";
 import { eventually, PATIENCE_MS } from "../support/eventually.ts";
 import { RealCluster } from "../support/real-cluster.ts";
 import { releasedBuild, withoutRelease } from "./released-build.ts";
-import { RELEASES } from "./releases.ts";
+import { longUnlessOuter, RELEASES } from "./releases.ts";
 
 const KEYS = Array.from({ length: 40 }, (_, i) => `k${i}`).sort();
 const STRICT = { mode: "strict" } as const;
@@ -69,9 +69,8 @@ describe.skipIf(withoutRelease !== undefined)("on a cluster of two cells", () =>
     return () => cluster.stop();
   });
 
-  test.each(["40537d5", "492fe111", "8a2ee48e"])(
-    "the command line of %s backs up all keys",
-    async (commit) => {
+  for (const commit of ["40537d5", "492fe111", "8a2ee48e"])
+    test(`the command line of ${commit} backs up all keys`, longUnlessOuter(commit), async () => {
       const { program } = await releasedBuild(commit);
       const saved = await eventually(async () => {
         const words = ["backup", "--whole-cluster", join(cluster.directory, commit), "--json"];
@@ -80,8 +79,7 @@ describe.skipIf(withoutRelease !== undefined)("on a cluster of two cells", () =>
         return JSON.parse(stdout);
       });
       expect(saved).toMatchObject({ rows: KEYS.length });
-    },
-  );
+    });
 
   describe.each(["all nodes up", "one node of each cell down"])("with %s", (state) => {
     const isWhole = state === "all nodes up";
@@ -90,49 +88,52 @@ describe.skipIf(withoutRelease !== undefined)("on a cluster of two cells", () =>
       if (!isWhole) await cluster.kill(...cells.map(({ owners }) => owners.at(-1)!));
     });
 
-    describe.each(RELEASES)("release $commit", ({ commit, featureLevel }) => {
-      /** A call may fail while the nodes are slow, or have not noticed who is down. A wrong result is final. */
-      async function patiently(work: (store: Store, name: string) => Promise<void>): Promise<void> {
-        const { client } = await releasedBuild(commit);
-        const wrong = await eventually(async () => {
-          const store = await client.connect(cluster.addresses, { timeoutMs: PATIENCE_MS });
-          try {
-            return await work(store, `b${attempts++}`);
-          } catch (error) {
-            if (error instanceof client.CoterieError) throw error;
-            return error;
-          } finally {
-            await store.close();
-          }
-        });
-        if (wrong !== undefined) throw wrong;
-      }
+    for (const { commit, featureLevel } of RELEASES)
+      describe(`release ${commit}`, longUnlessOuter(commit), () => {
+        /** A call may fail while the nodes are slow, or have not noticed who is down. A wrong result is final. */
+        async function patiently(
+          work: (store: Store, name: string) => Promise<void>,
+        ): Promise<void> {
+          const { client } = await releasedBuild(commit);
+          const wrong = await eventually(async () => {
+            const store = await client.connect(cluster.addresses, { timeoutMs: PATIENCE_MS });
+            try {
+              return await work(store, `b${attempts++}`);
+            } catch (error) {
+              if (error instanceof client.CoterieError) throw error;
+              return error;
+            } finally {
+              await store.close();
+            }
+          });
+          if (wrong !== undefined) throw wrong;
+        }
 
-      test("misses no key in any call of its SDK", async () => {
-        await patiently((store, name) => useEverything(store, name, featureLevel));
+        test("misses no key in any call of its SDK", async () => {
+          await patiently((store, name) => useEverything(store, name, featureLevel));
+        });
+
+        if (!isWhole)
+          test("exports all keys with its command line", async () => {
+            const { program } = await releasedBuild(commit);
+            const exported = await eventually(async () => {
+              const file = join(cluster.directory, `export-${attempts++}`);
+              const { code, stderr } = await cluster.run(["export", "notes", file], { program });
+              if (code !== 0) throw new Error(stderr);
+              return readFileSync(file, "utf8");
+            });
+            expect(exported.match(/(?<=")k\d+(?=")/g)?.sort()).toEqual(KEYS);
+          });
+
+        if (!isWhole)
+          test("fails to list at the level all", async () => {
+            await patiently(async (store) => {
+              const empty = store.bucket("empty", { merge: "lww" });
+              await expect(
+                keysOf(empty.entries({ level: "all", timeoutMs: 1_000 })),
+              ).rejects.toThrow();
+            });
+          });
       });
-
-      if (!isWhole)
-        test("exports all keys with its command line", async () => {
-          const { program } = await releasedBuild(commit);
-          const exported = await eventually(async () => {
-            const file = join(cluster.directory, `export-${attempts++}`);
-            const { code, stderr } = await cluster.run(["export", "notes", file], { program });
-            if (code !== 0) throw new Error(stderr);
-            return readFileSync(file, "utf8");
-          });
-          expect(exported.match(/(?<=")k\d+(?=")/g)?.sort()).toEqual(KEYS);
-        });
-
-      if (!isWhole)
-        test("fails to list at the level all", async () => {
-          await patiently(async (store) => {
-            const empty = store.bucket("empty", { merge: "lww" });
-            await expect(
-              keysOf(empty.entries({ level: "all", timeoutMs: 1_000 })),
-            ).rejects.toThrow();
-          });
-        });
-    });
   });
 });

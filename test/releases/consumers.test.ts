@@ -1,4 +1,5 @@
 // Release 0.6.0 knows only the cursor and the last listed key of a consumer's place.
+// @module-tag long
 import type { Store } from "@coterie/client";
 import { expect, onTestFinished, test } from "vitest";
 import { program } from "../support/coterie-process.ts";

@@ -8,7 +8,7 @@ import { program as present } from "../support/coterie-process.ts";
 import { eventually, PATIENCE_MS } from "../support/eventually.ts";
 import { RealCluster } from "../support/real-cluster.ts";
 import { releasedBuild, withoutRelease } from "./released-build.ts";
-import { RELEASES } from "./releases.ts";
+import { longUnlessOuter, RELEASES } from "./releases.ts";
 
 const MODES = { lww: BucketMode.LWW, linearizable: BucketMode.LINEARIZABLE };
 
@@ -40,37 +40,40 @@ describe.skipIf(withoutRelease !== undefined)("buckets with an index", () => {
     return page.response.matches.map(({ entry }) => decodeUtf8(entry!.key));
   }
 
-  test.each(RELEASES)(
-    "keep it when release $commit opens or changes them, and index what it writes",
-    async ({ commit, featureLevel }) => {
-      const { client, program } = await releasedBuild(commit);
-      const value = { writer: commit };
-      await eventually(async () => {
-        const store = await client.connect(cluster.addresses, { timeoutMs: PATIENCE_MS });
-        try {
-          await store.bucket("lww", { merge: "lww", definition: { n: 1 } }).put(commit, value);
-          if (featureLevel < 2) return;
-          await store
-            .bucket("linearizable", { mode: "linearizable", definition: { n: 1 } })
-            .put(commit, value);
-        } finally {
-          await store.close();
+  for (const { commit, featureLevel } of RELEASES)
+    test(
+      `keep it when release ${commit} opens or changes them, and index what it writes`,
+      longUnlessOuter(commit),
+      async () => {
+        const { client, program } = await releasedBuild(commit);
+        const value = { writer: commit };
+        await eventually(async () => {
+          const store = await client.connect(cluster.addresses, { timeoutMs: PATIENCE_MS });
+          try {
+            await store.bucket("lww", { merge: "lww", definition: { n: 1 } }).put(commit, value);
+            if (featureLevel < 2) return;
+            await store
+              .bucket("linearizable", { mode: "linearizable", definition: { n: 1 } })
+              .put(commit, value);
+          } finally {
+            await store.close();
+          }
+        });
+        if (featureLevel >= 3) {
+          const words = ["bucket", "set", "lww", "--w", "1"];
+          await eventually(async () =>
+            expect(await cluster.run(words, { program })).toMatchObject({ code: 0 }),
+          );
         }
-      });
-      if (featureLevel >= 3) {
-        const words = ["bucket", "set", "lww", "--w", "1"];
-        await eventually(async () =>
-          expect(await cluster.run(words, { program })).toMatchObject({ code: 0 }),
-        );
-      }
-      for (const bucket of featureLevel < 2 ? ["lww"] : Object.keys(MODES))
-        expect(await eventually(() => keysBy(bucket, commit))).toEqual([commit]);
-    },
-  );
+        for (const bucket of featureLevel < 2 ? ["lww"] : Object.keys(MODES))
+          expect(await eventually(() => keysBy(bucket, commit))).toEqual([commit]);
+      },
+    );
 });
 
 test.skipIf(withoutRelease !== undefined)(
   "a node of release 0.5.0 ignores a new index, and commands and the SDK say so",
+  { tags: "long" },
   async () => {
     const { program } = await releasedBuild("40537d5");
     const cluster = await RealCluster.start(1, [], 1, () => program);
@@ -88,6 +91,7 @@ test.skipIf(withoutRelease !== undefined)(
 
 test.skipIf(withoutRelease !== undefined)(
   "an index of release 0.6.0 and its cursors work in a mixed cluster, and after finalizing has rebuilt it",
+  { tags: "long" },
   async () => {
     const { client, program } = await releasedBuild("492fe111");
     const cluster = await RealCluster.start(3, ["--partitions", "64"], 3, () => program);

@@ -88,7 +88,7 @@ async function expectReleaseRefused(cluster: RealCluster, released: ReleasedBuil
   await cluster.settled({ recovered: true });
 }
 
-describe.each(RELEASES)("with $commit", ({ commit, featureLevel }) => {
+function defineMixedClusters({ commit, featureLevel }: (typeof RELEASES)[number]): void {
   const raisesLevel = featureLevel < FEATURE_LEVEL;
   const hasTransactions = featureLevel >= 5;
   let released: ReleasedBuild;
@@ -208,12 +208,16 @@ describe.each(RELEASES)("with $commit", ({ commit, featureLevel }) => {
       await cluster.stop();
     }
   });
-});
+}
 
-test("the released SDKs and the command line write, read and list in each of two regions of mixed builds", async ({
-  skip,
-  onTestFinished,
-}) => {
+for (const release of RELEASES) {
+  const tags = release === RELEASES.at(-1) ? [] : ["long"];
+  describe(`with ${release.commit}`, { tags }, () => defineMixedClusters(release));
+}
+
+test("the released SDKs and the command line write, read and list in each of two regions of mixed builds", {
+  tags: "long",
+}, async ({ skip, onTestFinished }) => {
   if (withoutRelease !== undefined) skip(withoutRelease);
   const last = await releasedBuild();
   const programOf = (id: string) => (id === "n1" || id === "n3" ? last.program : program);
@@ -258,10 +262,9 @@ test("the released SDKs and the command line write, read and list in each of two
   }
 });
 
-test("release 0.3.0 keeps its idle sessions, wakes waiting consumers, and reads compressed writes", async ({
-  skip,
-  onTestFinished,
-}) => {
+test("release 0.3.0 keeps its idle sessions, wakes waiting consumers, and reads compressed writes", {
+  tags: "long",
+}, async ({ skip, onTestFinished }) => {
   if (withoutRelease !== undefined) skip(withoutRelease);
   const released = await releasedBuild("92ca22a");
   const cluster = await RealCluster.start(

@@ -1,4 +1,5 @@
 // Nodes before release 0.5.0 neither relay calls nor answer relayed ones.
+// @module-tag long
 import { connect } from "@coterie/client";
 import { expect, onTestFinished, test } from "vitest";
 import { command, program } from "../support/coterie-process.ts";

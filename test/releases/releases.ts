@@ -14,6 +14,11 @@ export const RELEASES = [
 
 export const COMMITS: readonly string[] = RELEASES.map(({ commit }) => commit);
 
+/** Options of a test that builds this release. A build takes a minute, so only the first and the last are usual. */
+export function longUnlessOuter(commit: string): { tags: string[] } {
+  return { tags: COMMITS.slice(1, -1).includes(commit) ? ["long"] : [] };
+}
+
 export function fixturePath(...path: string[]): string {
   return join(import.meta.dirname, ...path);
 }

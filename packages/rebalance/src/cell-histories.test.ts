@@ -1,4 +1,5 @@
 // Draws histories of ring changes, and compares each step with the same owners without cells.
+// @module-tag long
 import { below, pick, SeededRandom } from "@coterie/core";
 import { type Owner, Ring, type RingRecord, stableRing } from "@coterie/hash-ring";
 import { cellsOf, ownersIn } from "@coterie/hash-ring/internal";

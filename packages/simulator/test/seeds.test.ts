@@ -21,9 +21,9 @@ it.each(FEATURES.map((_, i) => FIRST + i))(
   600_000,
 );
 
-it("further fresh seeds keep what is promised", async () => {
+it("further fresh seeds keep what is promised", { tags: "long", timeout: 300_000 }, async () => {
   await expectNoViolationFor(45, FIRST + FEATURES.length);
-}, 300_000);
+});
 
 it.each([FIRST, FIRST + 1, FIRST + 2])(
   "the recoveries of the manual end, seed %i",

@@ -199,7 +199,9 @@ test("the regions of dev go on alone while SIGUSR2 cuts them apart, and catch up
   await reaches("during");
 });
 
-test("regions at the two ends of the earth work with TLS, and meet again after a cut", async () => {
+test("regions at the two ends of the earth work with TLS, and meet again after a cut", {
+  tags: "long",
+}, async () => {
   for (const each of started) each.signal("SIGTERM");
   await Promise.all([...started].map((each) => each.finished));
   const far = join(directory.path, "far");
@@ -224,4 +226,4 @@ test("regions at the two ends of the earth work with TLS, and meet again after a
   dev.signal("SIGUSR2");
   await eventually(async () => expect(await at(3, "get carts bob")).toContain("tea"));
   await eventually(async () => expect(await at(0, "status")).toMatch(/us +3 of 3/));
-}, 240_000);
+});

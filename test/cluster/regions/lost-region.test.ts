@@ -1,4 +1,5 @@
 // The drill of "A region is lost" in docs/zones-and-regions.md, on nine processes and under load.
+// @module-tag long
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "@coterie/client";

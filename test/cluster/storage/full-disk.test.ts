@@ -124,7 +124,7 @@ async function onSmallDisks(): Promise<RealCluster> {
 
 test.runIf(isMounted)(
   "a drop frees full disks, although clients go on writing",
-  { timeout: 600_000 },
+  { timeout: 600_000, tags: "long" },
   async () => {
     const cluster = await onSmallDisks();
     const store = await cluster.connect();

@@ -1,3 +1,4 @@
+// @module-tag long
 import { readdirSync, statSync } from "node:fs";
 import { freePorts } from "@coterie/local-cluster";
 import { expect, onTestFinished, test } from "vitest";

@@ -44,7 +44,10 @@ it("one feed too many can be enabled when another is disabled", async () => {
   await done(last().feedCursor());
 });
 
-it("the keys of one linearizable bucket too many fit into another", async () => {
+it("the keys of one linearizable bucket too many fit into another", {
+  tags: "long",
+  timeout: 600_000,
+}, async () => {
   await begin();
   for (let i = 0; i < 1_000; i++) await done(bank(`b${i}`).get("k"));
   await advised(bank().put("k", 1), "put more keys into one of them");

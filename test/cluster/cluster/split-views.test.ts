@@ -1,6 +1,7 @@
 // n1 does not know the new addresses of n2 and n3, nor they that of n1. A command reaches both sides of this cut.
 import { freePorts } from "@coterie/local-cluster";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { ClusterWatcher } from "../../../apps/cli/src/console/cluster-watcher.ts";
 import { CoterieProcess, command } from "../../support/coterie-process.ts";
 import { eventually } from "../../support/eventually.ts";
 import { RealCluster } from "../../support/real-cluster.ts";
@@ -48,6 +49,15 @@ test("commands show the view of the majority, and advise to give up no node that
       );
       expect(stdout).not.toMatch(/^(Next|Start)/m);
     }
+  });
+});
+
+test("so does the console", async ({ onTestFinished }) => {
+  const watcher = new ClusterWatcher({ cluster: addresses.join(), timeoutMs: 20_000 });
+  onTestFinished(() => watcher.close());
+  await eventually(async () => {
+    const { look } = await watcher.look();
+    expect(look.survival?.[0]).toMatch(/disagree: n1 answers this machine, but n[23] does not/);
   });
 });
 

@@ -15,8 +15,8 @@ export function separateCores(): Cores {
   return { nodes: ["taskset", "-c", `${first}`], clients: ["taskset", "-c", `${second}`] };
 }
 
-/** So many busy processes leave the nodes about half of their core. */
-const RIVALS = 3;
+/** So many busy processes leave the nodes about three quarters of their core. */
+const RIVALS = 1;
 /** They end by themselves if this process is killed. */
 const RIVAL_SECONDS_MAX = 600;
 

@@ -219,6 +219,8 @@ async function runCrowd(load: Load): Promise<Outcome> {
   await crowd.resize(load.crowd!);
   const loads = load.beside ? [load, { ...load, ...load.beside }] : [load];
   const [own, beside] = await Promise.all(loads.map((each) => run(each, crowd.requestOf(each))));
+  // Calls that have waited leave much garbage, whose collection would stop all clients in a later run.
+  if (load.perSecond !== undefined) globalThis.gc?.();
   return { ...own!, ...(beside && { beside }) };
 }
 

@@ -34,8 +34,6 @@ const WARM_UP = 10;
 const CAPACITY = { length: 2, turnsMax: 5, ratioMax: 1.1 };
 /** Beyond either of these, the load program may have been the limit. */
 const LOAD_MAX = { cores: 0.9, behindMs: 250 };
-/** After a stall this long, the load program sends a burst that nobody has asked for. */
-const STALL_MS = 1_000;
 
 const warmModes = new WeakMap<Store, Set<string>>();
 
@@ -92,12 +90,11 @@ export function whyClientsLimit({
 
 /** A clause, if the load was not the multiple of the capacity that it should be. A shared machine changes its speed. */
 export function whyDisturbed(
-  { course: { behindMs } }: Offered,
+  offered: Offered,
   capacityBefore: number,
   capacityAfter: number,
 ): string | undefined {
-  if (behindMs > STALL_MS) return `the load program stalled for ${Math.round(behindMs)} ms`;
-  if (capacityBefore <= CAPACITY.ratioMax * capacityAfter) return undefined;
+  if (capacityBefore <= CAPACITY.ratioMax * capacityAfter) return whyClientsLimit(offered);
   return `the capacity fell from ${Math.round(capacityBefore)} to ${Math.round(capacityAfter)}`;
 }
 

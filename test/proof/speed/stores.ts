@@ -65,6 +65,8 @@ const CROWD_HEAP = [
   "--min-semi-space-size=128",
   "--max-semi-space-size=128",
   "--initial-old-space-size=2000",
+  "--expose-gc",
+  "--no-flush-bytecode",
 ];
 /** Where Debian puts the sources of Go libraries. */
 const GO_PATH = "/usr/share/gocode";

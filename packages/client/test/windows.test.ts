@@ -154,6 +154,24 @@ test("while the line grows the newest call goes first, and a short overload fail
   expect(quick.length).toBeGreaterThan(150);
 });
 
+test("what piles up while the nodes stand still is served in order, also if a few calls waited before", async () => {
+  await begin(2);
+  const beganMs = nowMs();
+  const calls = times(30, (key) => put(key, 5_000).then(() => nowMs() - beganMs));
+  await cluster.time.run(2.5 * CALL_MS);
+  for (const id of NODES) cluster.network.hold(id, "client");
+  cluster.time.after(2_000, () => {
+    for (const id of NODES) cluster.network.release(id, "client");
+  });
+  for (let i = 0; i < 1_000; i++) {
+    const sinceMs = nowMs();
+    calls.push(put(`k${i}`, 5_000).then(() => nowMs() - sinceMs));
+    await cluster.time.run(1_000 / 200);
+  }
+  const { result } = await cluster.outcome(Promise.all(calls));
+  expect(Math.max(...(result as number[]))).toBeLessThan(2_300);
+});
+
 test("a quiet bucket passes the line of a client that has only a few calls", async () => {
   await begin(0.2);
   const quiet = cluster.store.bucket("quick");

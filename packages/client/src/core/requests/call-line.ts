@@ -74,6 +74,11 @@ export class CallLine {
       this.#shed(monotonicMs);
   }
 
+  /** To be called while the node stands still. */
+  forgetTrend(): void {
+    this.#trend = NO_TREND;
+  }
+
   /** Lets one call begin. The line must not be empty. */
   beginNext(monotonicMs: number): void {
     const { length, atMs, isGrowing } = this.#trend;

@@ -146,6 +146,7 @@ export class CallWindow {
   }
 
   #serve(monotonicMs: number): void {
+    if (this.#stalledMs(monotonicMs) > TRAFFIC.sdk.freshMs) this.line.forgetTrend();
     const isOpen = (): boolean =>
       monotonicMs >= Math.max(this.#refusal.untilMs, this.#opensAtMs(monotonicMs));
     while (this.line.length > 0 && isOpen()) this.line.beginNext(monotonicMs);

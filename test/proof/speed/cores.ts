@@ -15,8 +15,8 @@ export function separateCores(): Cores {
   return { nodes: ["taskset", "-c", `${first}`], clients: ["taskset", "-c", `${second}`] };
 }
 
-/** So many busy processes leave the nodes about three quarters of their core. */
-const RIVALS = 1;
+/** So many busy processes leave the nodes about half of their core. */
+const RIVALS = 3;
 /** They end by themselves if this process is killed. */
 const RIVAL_SECONDS_MAX = 600;
 
@@ -24,11 +24,11 @@ const RIVAL_SECONDS_MAX = 600;
  * Makes the nodes slower during the work. A call costs its client about as much CPU as all nodes together, so a core of
  * clients could not offer more than a whole core of nodes can do.
  */
-export async function withSlowNodes<T>(work: () => Promise<T>): Promise<T> {
+export async function withSlowNodes<T>(work: () => Promise<T>, count = RIVALS): Promise<T> {
   const spin = ["timeout", `${RIVAL_SECONDS_MAX}`, "sh", "-c", "while :; do :; done"];
   const [taskset, ...core] = separateCores().nodes;
   // Linux may share a core by session, and each node has one of its own.
-  const rivals = Array.from({ length: taskset === undefined ? 0 : RIVALS }, () =>
+  const rivals = Array.from({ length: taskset === undefined ? 0 : count }, () =>
     spawn(taskset!, [...core, ...spin], { stdio: "ignore", detached: true }),
   );
   const end = (): void => {

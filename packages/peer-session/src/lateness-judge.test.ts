@@ -75,6 +75,21 @@ test("a frozen node is late within 50 ms, even if the only call of the client wa
   expect(nodes.map(({ judged }) => judged.isLate)).toEqual([true, false, false]);
 });
 
+test("beside nodes whose calls take long, a frozen one is late after little more than that time", async () => {
+  const { time, nodes, first } = nodesIn("", "", "");
+  for (const { judged } of nodes) {
+    judged.callBegan(0);
+    judged.callEnded(0, 0);
+    for (let i = 0; i < 100; i++) judged.latency.noteCall(400, false, 0);
+  }
+  first.freeze(5_000);
+  first.call();
+  await time.run(400);
+  expect(first.judged.isLate).toBe(false);
+  await time.run(100);
+  expect(first.judged.isLate).toBe(true);
+});
+
 test("a long call makes no node late, and causes few probes", async () => {
   const { time, first, foundAtMs } = nodesIn("", "", "");
   first.call(1_000);

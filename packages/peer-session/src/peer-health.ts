@@ -227,10 +227,14 @@ export class PeerHealth {
     this.#probe = { sentMs: monotonicMs, excusedMs, isOverdue: false };
   }
 
-  /** `callMs`: see `probeDueMs`. Busy nodes answer in long, uneven turns, and any of them may be the last to. */
+  /**
+   * `callMs`: see `probeDueMs`. Busy nodes answer in long, uneven turns, and any of them may be the last to. So a node
+   * is not late before it has been silent for that long, before its probe or after it.
+   */
   allowForLoad(callMs: number): void {
     const probe = this.#probe!;
-    probe.excusedMs = Math.max(probe.excusedMs, callMs - FLOOR_MS);
+    const silentMs = this.#calls === 0 ? 0 : Math.max(0, probe.sentMs - this.#quietSinceMs);
+    probe.excusedMs = Math.max(probe.excusedMs, callMs - FLOOR_MS - silentMs);
   }
 
   /** To be called when the caller itself stood still. The answer may have arrived unread. */

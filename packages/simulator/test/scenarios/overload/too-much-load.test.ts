@@ -76,7 +76,7 @@ it("a frozen node is passed while the other two are busy", async () => {
   const verdicts = vi.spyOn(PeerHealth.prototype, "judge");
   const flooding = flood(3);
   // Calls take half a second here.
-  await run.scenario.run(2_000);
+  await run.scenario.run(1_000);
   expect(verdicts.mock.results.some(({ value }) => value)).toBe(true);
   const outcomes = await done(flooding);
   await done(run.crowd.drain());

@@ -28,8 +28,8 @@ const COUNTED_FROM_SECOND = 3;
 /** These limits tell a collapse from noise. The proof `crowds` has the goals, which are stricter. */
 const SHARE_OF_CAPACITY_MIN = 0.5;
 const SHARE_IN_DOUBT_MAX = 0.02;
-/** Nodes that stop or turn slow have begun writes before they can know that. The calls of this time are not judged. */
-const SURPRISE_SECONDS = 1;
+/** Cold nodes need about the whole timeout for a call. The failure model allows doubt then, so this time is skipped. */
+const COLD_SECONDS = 1;
 /** The nodes finish what is left of the overload in this time. */
 const REST_MS = 2 * TIMEOUT_MS;
 
@@ -104,7 +104,7 @@ async function overload(
   if (onset === "cold start") setSpeed(harness, { slowdown, warmUpMs: WARM_UP_MS });
   if (onset === "burst") void crowd.burst(mix, Math.round(LOAD * capacity));
   if (onset === "pause") void crowd.pauseNodes(below(random, PAUSE_MS_MAX));
-  const unjudged = onset === "pause" || onset === "cold start" ? SURPRISE_SECONDS : 0;
+  const unjudged = onset === "cold start" ? COLD_SECONDS : 0;
   await crowd.openLoop(mix, LOAD * capacity, unjudged);
   const outcomes = await crowd.openLoop(mix, LOAD * capacity, OVERLOAD_SECONDS - unjudged);
   await crowd.drain();

@@ -6,8 +6,8 @@
 //     AWSDynamoDB/ID/data/*.json.gz          the items of a full export
 //     AWSDynamoDB/data/*.json.gz             the changes of all incremental exports
 import { createHash } from "node:crypto";
-import { createReadStream } from "node:fs";
-import { readdir, readFile, stat } from "node:fs/promises";
+import { createReadStream, existsSync, statSync } from "node:fs";
+import { readdir, readFile } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
 import { CliError } from "../cli-error.ts";
 import { readRecords } from "./read-records.ts";
@@ -64,6 +64,25 @@ export function exportsAmong(paths: readonly string[]): string[] {
   return directories;
 }
 
+/** Where a listed file may be. Somebody may have unzipped it. */
+function placesOf(directory: string, { dataFileS3Key }: Listed): string[] {
+  const zipped = basename(String(dataFileS3Key));
+  return [directory, join(directory, "..")].flatMap((parent) =>
+    [zipped, basename(zipped, ".gz")].map((file) => join(parent, "data", file)),
+  );
+}
+
+/** The data files of an export that are there. */
+export async function dataFilesOf(directory: string): Promise<{ name: string; bytes: number }[]> {
+  const sized = (name: string) => ({ name, bytes: existsSync(name) ? statSync(name).size : 0 });
+  return (await listedIn(directory)).flatMap(
+    (file) =>
+      placesOf(directory, file)
+        .map(sized)
+        .find(({ bytes }) => bytes > 0) ?? [],
+  );
+}
+
 /**
  * Finds the exports to which these files belong, oldest first, and the origins of the files by name. `whole` has the
  * directories that the import names, and those of their exports. Throws `CliError` if one of these lacks a file.
@@ -73,32 +92,29 @@ export async function exportsOf(
   whole: ReadonlySet<string>,
   say: (sentence: string) => void,
 ): Promise<{ exports: TableExport[]; origins: Map<string, Origin> }> {
-  const pathOf = (folder: string, name = ""): string => resolve(folder, basename(name, ".gz"));
-  const named = new Map(names.map((name) => [pathOf(dirname(name), name), name]));
+  const named = new Map(names.map((name) => [resolve(name), name]));
   const origins = new Map<string, Origin>();
   const exports: TableExport[] = [];
-  const folders = [...named.keys()].map((path) => dirname(path));
-  const directories = new Set<string>();
-  for (const folder of new Set([
-    ...folders,
-    ...[...whole].flatMap((each) => [each, join(each, "data")]),
-  ]))
-    for (const directory of await exportsAround(folder)) directories.add(directory);
-  for (const directory of directories) {
-    const folders = [directory, dirname(directory)].map((parent) => join(parent, "data"));
-    const nameOf = ({ dataFileS3Key }: Listed): string | undefined =>
-      folders.map((folder) => named.get(pathOf(folder, dataFileS3Key))).find(Boolean);
+  const folders = [...whole].flatMap((each) => [each, join(each, "data")]);
+  for (const path of named.keys()) folders.push(dirname(path));
+  const around = await Promise.all([...new Set(folders)].map(exportsAround));
+  for (const directory of new Set(around.flat())) {
+    const namesOf = (file: Listed): string[] =>
+      placesOf(directory, file).flatMap((path) => named.get(path) ?? []);
     const listed = await listedIn(directory);
-    const isNamed = whole.has(directory) || listed.some(nameOf);
-    const others = listed.filter((file) => file.itemCount !== 0 && !nameOf(file));
+    const isNamed = whole.has(directory) || listed.some((file) => namesOf(file)[0]);
+    const others = listed.filter((file) => file.itemCount !== 0 && !namesOf(file)[0]);
     if (!isNamed && others.length > 0) continue;
     const summary = await summaryOf(directory, listed);
     if (isNamed || summary.fromMs > 0)
       exports.push({ ...summary, directory, isNamed, isPartial: others.length > 0 });
-    for (const file of listed.filter(nameOf))
-      origins.set(nameOf(file)!, { ...file, directory, toMs: summary.toMs });
-    if (others.length === 0) continue;
-    if (folders.some((folder) => whole.has(folder))) throw missing(directory, others[0]!);
+    for (const file of listed)
+      for (const name of namesOf(file))
+        origins.set(name, { ...file, directory, toMs: summary.toMs });
+    if (others[0] === undefined) continue;
+    const places = placesOf(directory, others[0]);
+    if ([directory, ...places.map(dirname)].some((folder) => whole.has(folder)))
+      throw incomplete(directory, `data/${basename(places[0]!)} is missing or empty`);
     say(
       `this import leaves out ${others.length} of the ${listed.length} files of the export in ${directory}`,
     );
@@ -109,14 +125,9 @@ export async function exportsOf(
 /** The directories with manifests that may list the files of this folder. */
 async function exportsAround(folder: string): Promise<string[]> {
   if (basename(folder) !== "data") return [];
-  const namesIn = (path: string): Promise<string[]> => readdir(path).catch(() => []);
-  const parent = dirname(folder);
-  const found: string[] = [];
-  for (const name of [".", ...(await namesIn(parent))]) {
-    const inside = await namesIn(join(parent, name));
-    if (inside.includes(SUMMARY) && inside.includes(FILES)) found.push(join(parent, name));
-  }
-  return found;
+  const names = await readdir(dirname(folder)).catch(() => []);
+  const around = [".", ...names].map((name) => join(dirname(folder), name));
+  return around.filter((each) => [SUMMARY, FILES].every((name) => existsSync(join(each, name))));
 }
 
 /** Throws `CliError` if a file is not what its manifest says. Of an unzipped file, only the items can be counted. */
@@ -206,33 +217,12 @@ async function listedIn(directory: string): Promise<Listed[]> {
   return lines.filter((line) => line.trim() !== "").map((line) => parsed<Listed>(line, directory));
 }
 
-/** The data files of an export. Somebody may have unzipped them. Throws `CliError` if one is missing. */
-export async function dataFilesOf(directory: string): Promise<{ name: string; bytes: number }[]> {
-  const files = [];
-  for (const listed of await listedIn(directory)) {
-    const zipped = basename(String(listed.dataFileS3Key));
-    const names = [directory, join(directory, "..")].flatMap((parent) =>
-      [zipped, basename(zipped, ".gz")].map((file) => join(parent, "data", file)),
-    );
-    const sizeOf = async (name: string) => (await stat(name).catch(() => undefined))?.size ?? 0;
-    const sizes = await Promise.all(names.map(sizeOf));
-    const at = sizes.findIndex((bytes) => bytes > 0);
-    if (at >= 0) files.push({ name: names[at]!, bytes: sizes[at]! });
-    else if (listed.itemCount !== 0) throw missing(directory, listed);
-  }
-  return files;
-}
-
 function parsed<T>(text: string, directory: string): T {
   try {
     return { ...JSON.parse(text) };
   } catch {
     throw incomplete(directory, "a manifest is damaged");
   }
-}
-
-function missing(directory: string, { dataFileS3Key }: Listed): CliError {
-  return incomplete(directory, `data/${basename(String(dataFileS3Key))} is missing or empty`);
 }
 
 function incomplete(directory: string, what: string): CliError {

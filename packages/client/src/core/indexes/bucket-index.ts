@@ -146,7 +146,8 @@ export class BucketIndex<E, Query = IndexQuery, No extends string = never> {
           showing instanceof Promise
             ? await waitInTime(showing, left(), kvClient.sender, late)
             : showing;
-        if (entry !== undefined && this.#fitsDates(entry, read, selection)) entries.push(entry);
+        if (entry !== undefined && this.#fitsDates(entry, read, selection, reverse))
+          entries.push(entry);
         for (const sibling of read.siblings) bytes += sibling.bytes.length;
       }
       after = page.next;
@@ -183,7 +184,8 @@ export class BucketIndex<E, Query = IndexQuery, No extends string = never> {
         kvClient.sender.throwIfEnded(options.signal);
         const showing = this.#maker.entryOf(read, namesOf(key), options);
         const entry = await kvClient.sender.unlessEnded(showing, options.signal);
-        if (entry !== undefined && this.#fitsDates(entry, read, selection)) yield entry;
+        if (entry !== undefined && this.#fitsDates(entry, read, selection, options.reverse))
+          yield entry;
       }
       after = page.next;
       limit = LIMITS.max;
@@ -213,11 +215,13 @@ export class BucketIndex<E, Query = IndexQuery, No extends string = never> {
   }
 
   /** Whether the dates that the caller would see match the query. It warns if the index sees other ones. */
-  #fitsDates(entry: E, { siblings }: RawRead, selection: Selection): boolean {
-    if (!selection.hasDates) return true;
+  #fitsDates(entry: E, { siblings }: RawRead, selection: Selection, reverse?: boolean): boolean {
     const { bucket, gate } = this.#parts;
     const shown = entry as Shown;
     const values = shown.siblings?.map(({ value }) => value) ?? [shown.value];
+    const mixed = selection.whyMisordered(siblings[0], values[0], this.#fields, reverse);
+    if (mixed !== undefined) gate.warn(`in index "${this.name}" of bucket "${bucket}", ${mixed}`);
+    if (!selection.hasDates) return true;
     const why = selection.whyMisdated(siblings, values, this.#fields);
     if (why === undefined) return true;
     gate.warn(

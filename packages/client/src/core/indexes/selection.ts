@@ -20,6 +20,8 @@ export class Selection {
   readonly #prefix: string | undefined;
   /** The numbers of the fields for which the query has a `Date`. */
   readonly #dated: readonly number[];
+  /** What the last key of the answer had in the field that sorts it. */
+  #lastText = "";
 
   /** Throws a `CoterieError`. Only a bucket with a schema can store dates. */
   constructor({ equals = [], from, to, prefix }: IndexQuery, mayHaveDates: boolean) {
@@ -89,6 +91,27 @@ export class Selection {
         return `the schema reads "${field}" as another moment than the index, which knows only ISO dates and takes a time without a zone as UTC. Store the date with its zone, as toISOString does`;
     }
     return undefined;
+  }
+
+  /**
+   * Takes the values of an answer in their order. Says why if a text has come after a longer one that begins with it:
+   * a part number such as `1000-01` is also an ISO month. A bound or a prefix decides how the field is seen.
+   */
+  whyMisordered(
+    stored: RawValue | undefined,
+    shown: unknown,
+    fields: readonly string[],
+    reverse = false,
+  ): string | undefined {
+    const field = fields[this.#equals.length];
+    if (field === undefined || (this.#from ?? this.#to ?? this.#prefix) !== undefined) return;
+    const text = fieldAt(shown ?? (stored && parsed(stored.bytes)), field);
+    if (typeof text !== "string") return;
+    const [lower, higher] = reverse ? [text, this.#lastText] : [this.#lastText, text];
+    this.#lastText = text;
+    if (!lower.startsWith(higher) || sortableMoment(higher) === higher) return;
+    if (sortableMoment(lower) !== lower || namesMoment(lower)) return;
+    return `some values of "${field}" look like ISO dates, and sort as dates among its other texts. To sort all as text, give the query an empty prefix`;
   }
 
   /** Whether the dates that a schema has restored in a value are those that the query asks for. */

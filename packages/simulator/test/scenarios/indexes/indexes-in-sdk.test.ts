@@ -165,6 +165,19 @@ it("a query that finds nothing with a number in a text says so", async () => {
   expect(warnings).toEqual([expect.stringContaining("Number()")]);
 });
 
+it.each([
+  ["1000-01 1000-01-001", {}, 1],
+  ["1000-01-01 1000-01-010", { reverse: true }, 1],
+  ["1000-01 1000-01-001", { prefix: "" }, 0],
+  ["2030-03 2030-03-01 2030-03-01T00:00:00.000Z 2030-03-01T00:00+01:00 never", {}, 0],
+  ["1000-13 1000-13-001", {}, 0],
+])("a query says if it has sorted part numbers as dates: %s %o", async (kinds, options, count) => {
+  const all = kinds.split(" ");
+  for (const kind of all) await done(items().put(kind, { kind, rank: 0 }));
+  expect(await keysOf(items().index("byRank").range(options))).toHaveLength(all.length);
+  expect(warnings).toEqual(Array(count).fill(expect.stringContaining("an empty prefix")));
+});
+
 it("the wait for an index outlasts an outage", async () => {
   await fill(1_500);
   await done(store.alterBucket("b", { addIndexes: indexes }));

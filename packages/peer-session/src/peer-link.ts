@@ -577,6 +577,7 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
       // Why the last attempt failed says more than that another one is on its way.
       return `no connection to ${this.#address}: ${this.fault ?? this.#reason}`;
     }
+    if (this.#calls.inFlight === 0) return "this process or its connection was too busy";
     return `${this.#calls.inFlight} calls wait for ${this.#address} to answer`;
   }
 }

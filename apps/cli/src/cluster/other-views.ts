@@ -62,7 +62,7 @@ export async function viewsOfUnheard(
 export function disagreementInWords(by: string, running: readonly string[]): string {
   const [answer, them] = running.length === 1 ? ["answers", "it"] : ["answer", "them"];
   const who = nodesInWords(running.toSorted());
-  return `The nodes disagree: ${who} ${answer} this machine, but ${by} does not hear ${them}. Repair the network between them, and give up none of these nodes`;
+  return `The nodes disagree: ${who} ${answer} this machine, but ${by} does not hear ${them}. If that lasts, repair the network between them. Give up none of these nodes`;
 }
 
 /** Says why the view of this node is not shown. Only the node itself knows if DNS is the cause. */

@@ -2,7 +2,9 @@ import { withoutNothingDone } from "@coterie/wire/internal";
 import { advisedError, CoterieError, stacklessError } from "../coterie-error.ts";
 import type { Unfinished, Verdict } from "./verdict.ts";
 
-const NO_ATTEMPT = unreachable("no node is known");
+const NO_ATTEMPT = unreachable(
+  "the call's time ran out before it was sent, behind earlier calls of its key or in a busy process: make fewer calls at once, or raise timeoutMs",
+);
 
 /** Facts about the request, for its error. */
 interface Asked {
@@ -91,7 +93,8 @@ export class FailedAttempts {
     }
     if (!isAgain) return new CoterieError(last.code, detail, facts);
     const reason = withoutNothingDone(detail);
-    const message = `${reason} (${timeoutMs === undefined ? "" : `gave up after ${timeoutMs} ms at most; `}nothing was done)`;
+    const hasWaited = timeoutMs !== undefined && last !== NO_ATTEMPT;
+    const message = `${reason} (${hasWaited ? `gave up after ${timeoutMs} ms at most; ` : ""}nothing was done)`;
     return last.code === "OVERLOADED"
       ? stacklessError(last.code, message, facts)
       : new CoterieError(last.code, message, facts);

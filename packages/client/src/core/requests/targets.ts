@@ -278,7 +278,10 @@ export class Targets implements Nodes<NodeLink> {
     const [first] = this.#ranked;
     this.#obstacle = undefined;
     if (first === undefined) {
-      if (view.locality.linksFor(this.#isBound)?.length !== 0) return undefined;
+      if (view.locality.linksFor(this.#isBound)?.length !== 0) {
+        if (attempts.count === 0) this.#obstacle = unreachable("no node is known");
+        return undefined;
+      }
       const why = "no node there has answered at a known address";
       return this.#awaitConnection(`region ${view.topology.region}`, why, monotonicMs);
     }

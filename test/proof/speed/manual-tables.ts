@@ -13,7 +13,7 @@ const CROWDS: Rows = {
   "median ms of a put, at 100 a second": "put, 100 a second from 8 clients: median ms",
   "median ms of a linearizable put, at 100 a second":
     "linearizable put, 100 a second from 8 clients: median ms",
-  "share of the full rate in the first 3 s after a start":
+  "speed in the first 3 s after a start (1 is full speed)":
     "put, one client, the first 3 s after a start: share of the warm rate",
 };
 
@@ -49,9 +49,9 @@ const PLANNING: Rows = {
   "CPU µs of a get among ten million keys": "get, 10,000,000 keys: CPU µs",
   "CPU µs of a put on nine nodes": "put, nine nodes in cells: CPU µs",
   "CPU µs of a put on ten nodes": "put, ten nodes, one cell of one: CPU µs",
-  "MiB of a node under small puts": "put, 100 B: MiB of a node",
-  "MiB of a node under puts of 1 MiB": "put, 1 MiB, `lww`: MiB of a node",
-  "MiB of a node with ten million keys": "get, 10,000,000 keys: MiB of a node",
+  "MiB of a node's memory under small puts": "put, 100 B: MiB of a node",
+  "MiB of a node's memory under puts of 1 MiB": "put, 1 MiB, `lww`: MiB of a node",
+  "MiB of a node's memory with ten million keys": "get, 10,000,000 keys: MiB of a node",
   "gets a second from an imitated network disk": "get on an imitated network disk: requests/s",
   "puts a second to an imitated network disk": "put on an imitated network disk: requests/s",
   "keys a second that refill an empty disk": "recovery: rows/s",
@@ -67,7 +67,7 @@ const PLANNING: Rows = {
 /** What a row is compared with, by the name that its line has for that. */
 const BASELINES: Readonly<Record<string, string>> = {
   "100,000 keys": "among 100,000 keys",
-  "three clusters": "on three separate clusters",
+  "three clusters": "on three clusters of three",
   "nine in cells": "on nine nodes",
   "no delay": "without the disk's delay",
   without: "without it",

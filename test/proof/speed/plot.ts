@@ -116,7 +116,7 @@ export function timelinePlot(timelines: readonly Timeline[]): string {
     ];
   });
   const bottom = topOf(timelines.length) - gap;
-  const title = `The slowest call of each ${stepMs} ms, in ms. In each grey span, another node has the fault.`;
+  const title = `The slowest call of each ${stepMs} ms, in ms. Each grey span is the fault of one node.`;
   return picture(title, bottom + 36, [
     ...panels,
     ...[0, 1, 2, 3]

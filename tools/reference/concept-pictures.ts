@@ -95,7 +95,7 @@ function siblingsPicture(): string {
       arrow([286, 148], [339, 110]),
       box([396, 95], one!, other!, YELLOW, "normal"),
       text([396, 142], "siblings"),
-      arrow([452, 95], [548, 95], "read, merge"),
+      arrow([452, 95], [543, 95], "merge"),
       box([612, 95], "one value", merged.values.join(), YELLOW, "bold", 136),
     ],
   );

@@ -65,7 +65,7 @@ export async function coldStart(run: Run): Promise<{ lines: Line[] }> {
 export async function goodput(run: Run): Promise<{ lines: []; goodput: Goodput[]; turns: 1 }> {
   const own = await run.stores.apart();
   const sides = [
-    ["Coterie, lww", own, CALLS.put],
+    ["Coterie, plain", own, CALLS.put],
     ["Coterie, linearizable", own, CALLS["linearizable put"]],
     ...(await run.stores.etcdApart()).map((etcd) => ["etcd", etcd, CALLS.put] as const),
   ] as const;

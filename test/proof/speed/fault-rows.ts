@@ -206,7 +206,7 @@ function timelineOf(
       forMs: PHASES.fault * turnMs,
     })),
     slowestMs: {
-      "Coterie, lww": slowest(own, "lww"),
+      "Coterie, plain": slowest(own, "lww"),
       etcd: slowest(etcd),
       "Coterie, linearizable": slowest(own, "linearizable"),
     },

@@ -33,7 +33,6 @@ export interface Timeline {
 
 const PANEL = { height: 100, gap: 40, ticksMs: [1, 10, 100, 1_000, 10_000] };
 const AREA = { left: 60, right: 570, top: 50, bottom: 330 };
-const COLOURS = ["#0072b2", "#d55e00", "#009e73"];
 const ROUND = [0.1, 1, 10, 100, 1e3, 1e4, 1e5].flatMap((power) => [power, 2 * power, 5 * power]);
 
 /** An SVG picture of latency against load. */
@@ -51,7 +50,7 @@ export function latencyPlot(curves: readonly Curve[]): string {
       const places = points.map((point) => [x(point.perSecond), y(point[figure])]);
       const legendY = top + 10 + 52 * index + 22 * row;
       const label = `${name}, ${figure === "p50" ? "median" : figure}`;
-      return markedLine(places, COLOURS[index]!, figure === "p99", legendY, label);
+      return markedLine(places, colourOf(name), figure === "p99", legendY, label);
     }),
   );
   return picture("Latency of a put in ms, on a logarithmic scale", 390, [
@@ -76,8 +75,8 @@ export function goodputPlot(curves: readonly Goodput[]): string {
       points.map((point) => [x(point.perSecond), y(point[figure])]);
     return [
       text(right + 16, legendY, "start", name),
-      ...markedLine(of("succeeded"), COLOURS[index]!, false, legendY + 16, "succeed"),
-      ...markedLine(of("inDoubt"), COLOURS[index]!, true, legendY + 36, "in doubt"),
+      ...markedLine(of("succeeded"), colourOf(name), false, legendY + 16, "succeed"),
+      ...markedLine(of("inDoubt"), colourOf(name), true, legendY + 36, "in doubt"),
     ];
   });
   return picture("Puts per second that succeed, and that end in doubt", 390, [
@@ -97,7 +96,7 @@ export function timelinePlot(timelines: readonly Timeline[]): string {
   const endMs = stepMs * Math.max(1, ...curves.map(({ length }) => length));
   const x = (ms: number): number => Math.round(left + ((right - left) * ms) / endMs);
   const topOf = (panel: number): number => 64 + panel * (height + gap);
-  const stroke = (curve: number) => `fill="none" stroke="${COLOURS[curve]}" stroke-width="1.5"`;
+  const stroke = (name: string) => `fill="none" stroke="${colourOf(name)}" stroke-width="1.5"`;
   const panels = timelines.flatMap(({ title, faults, slowestMs }, panel) => {
     const top = topOf(panel);
     const y = (ms: number): number =>
@@ -109,9 +108,9 @@ export function timelinePlot(timelines: readonly Timeline[]): string {
           `<path d="M${x(atMs)} ${top}v${height}H${x(atMs + forMs)}V${top}" fill="#eee"/>`,
       ),
       ...ticksMs.map((ms) => gridLine(y(ms), thousands(ms))),
-      ...Object.values(slowestMs).map((points, curve) => {
+      ...Object.entries(slowestMs).map(([name, points]) => {
         const places = points.map((ms, step) => [x((step + 0.5) * stepMs), y(ms)]);
-        return `<polyline points="${places.join(" ")}" ${stroke(curve)}/>`;
+        return `<polyline points="${places.join(" ")}" ${stroke(name)}/>`;
       }),
     ];
   });
@@ -123,10 +122,16 @@ export function timelinePlot(timelines: readonly Timeline[]): string {
       .map((third) => (endMs * third) / 3)
       .map((ms) => text(x(ms), bottom + 20, "middle", `${ms / 1_000} s`)),
     ...Object.keys(first).flatMap((name, curve) => [
-      `<path d="M${right + 10} ${topOf(0) + 22 * curve}h16" ${stroke(curve)}/>`,
+      `<path d="M${right + 10} ${topOf(0) + 22 * curve}h16" ${stroke(name)}/>`,
       text(right + 32, topOf(0) + 22 * curve + 4, "start", name),
     ]),
   ]);
+}
+
+/** A store has the same colour in every picture. */
+function colourOf(name: string): string {
+  if (name.startsWith("etcd")) return "#d55e00";
+  return name.startsWith("Coterie") && !name.endsWith("linearizable") ? "#0072b2" : "#009e73";
 }
 
 /** Round numbers in equal steps from 0. The last is at least `max`. */

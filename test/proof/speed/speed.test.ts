@@ -78,7 +78,7 @@ test("the manual has a column for each store, and leaves out the lines that it h
     "| puts over HTTP | 100 | 30 | |",
   ]);
   expect(rowsOf(MANUAL_TABLES.speed(lines)).slice(1)).toEqual([
-    "| MiB of a node under small puts | 100 | |",
+    "| MiB of a node's memory under small puts | 100 | |",
     "| puts a second beside a continuous backup | 100 | 120 without it |",
   ]);
 });

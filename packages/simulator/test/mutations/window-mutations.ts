@@ -18,6 +18,11 @@ export const WINDOW_MUTATIONS: readonly Mutation[] = [
     edit("core/bucket-counts.js", "this.of(bucket) + 1 <", "Infinity <"),
   ),
   mutationShownBy(
+    load("a lock is renewed"),
+    "windows: a refused renewal of a lock gets no more time",
+    edit("client/core/locks/lock.js", "isRefused ? this.#validMs : 0", "0"),
+  ),
+  mutationShownBy(
     load("ignores its window"),
     "windows: requests of a crowd without windows wait until they are hedged",
     edit(GATE, "this.#wouldBeHedged(cost)", "false"),

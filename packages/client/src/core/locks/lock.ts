@@ -470,7 +470,9 @@ class LockKeeper {
   async #write(write: LockWrite): Promise<void> {
     const { record, ifVersion } = write;
     const operationId = this.#doubt?.write === write ? this.#doubt.operationId : undefined;
-    const shareMs = this.#ttlMs * CALL_SHARE;
+    // Busy nodes refuse a call that has less time than they need, so its repeat gets all that the lock has left.
+    const isRefused = this.#failure instanceof CoterieError && this.#failure.code === "OVERLOADED";
+    const shareMs = Math.max(this.#ttlMs * CALL_SHARE, isRefused ? this.#validMs : 0);
     // A lock that is held must outlive a slow spell of the cluster, however soon other calls of the store give up.
     const timeoutMs = this.#state === "waiting" ? Math.min(shareMs, this.#callMs) : shareMs;
     const options = { ifVersion, operationId, timeoutMs };

@@ -40,17 +40,24 @@ it.each(["put", "linearizable"] as const)(
   "load alone ends no session, makes no node late or suspect, and leaves no hints: %s",
   async (calls) => {
     const seen = new Set<string>();
+    let sent = 0;
     await begin({
       calls,
       onEvent: (_, { type }) => seen.add(type),
-      onMessage: ({ work }) => seen.add(work),
+      onMessage: ({ work, from }) => {
+        seen.add(work);
+        if (work === "client" && from.startsWith("app")) sent++;
+      },
     });
     seen.clear();
+    sent = 0;
     const verdicts = vi.spyOn(PeerHealth.prototype, "judge");
     const ends = vi.spyOn(PeerHealth.prototype, "sessionEnded");
     const outcomes = await done(flood(8));
     await done(run.crowd.drain());
     expect(outcomes.failures["OVERLOADED"]).toBeGreaterThan(8 * run.capacity);
+    // The SDKs refuse the surplus themselves.
+    expect(sent).toBeLessThan(1.15 * (outcomes.calls - outcomes.failures["OVERLOADED"]!));
     expect(outcomes.shareInDoubt).toBeLessThan(0.005);
     expect(outcomes.successRate(2)).toBeGreaterThan(0.85 * run.capacity);
     expect(["member", "circuit", "hint"].filter((each) => seen.has(each))).toEqual([]);
@@ -91,7 +98,8 @@ it("a lock is renewed and a consumer keeps its place in a program whose calls ar
   const jobs = store.bucket<number>("jobs", { mode: "lww" });
   await done(jobs.put("first", 0));
   await done(jobs.enableFeed());
-  const lock = await done(store.lock("leader"));
+  // A sixth of this time, which a renewal gets at first, is too short for the busy nodes.
+  const lock = await done(store.lock("leader", { ttlMs: 3_000 }));
   const [handled, troubles]: [string[], unknown[]] = [[], []];
   const stop = new AbortController();
   const options = { signal: stop.signal, onRetry: (error: unknown) => troubles.push(error) };
@@ -100,7 +108,7 @@ it("a lock is renewed and a consumer keeps its place in a program whose calls ar
   const flooding = flood(12);
   const keys = Array.from({ length: 8 }, (_, i) => `job${i}`);
   for (const key of keys) {
-    await done(jobs.put(key, 1));
+    await done(jobs.put(key, 1).catch(options.onRetry));
     await run.scenario.run(500);
   }
   expect((await done(flooding)).failures["OVERLOADED"]).toBeGreaterThan(run.capacity);
@@ -126,7 +134,7 @@ it.each([false, true])(
     expect(own.failures).toEqual({});
     expect(own.latencyMs(0.5)).toBeLessThan(0.75 * others.latencyMs(0.5));
     expect(others.successRate(2)).toBeGreaterThan(0.4 * run.capacity);
-    expect(others.shareInDoubt).toBeLessThan(0.01);
+    expect(others.shareInDoubt).toBeLessThan(0.001);
     quiet.close();
   },
 );

@@ -69,6 +69,8 @@ export type FoundingOutcome = "founded" | "existed" | { readonly reason: string 
  * it founds a second cluster.
  */
 const LISTEN_MS = 3_500;
+/** A member that has called is asked for this much longer, because it may be slow, or restarting. */
+const CALLER_WAIT_MS = 30_000;
 const PAUSE_MS = 300;
 const HELLO_TIMEOUT_MS = 1_000 + FAR_HANDSHAKE_MS;
 
@@ -200,26 +202,29 @@ export class NodeStart {
     const { birth, address, greeting, clock, timers, isStopped } = this.#parts;
     const farMs = founding.owners.some(({ region }) => region) ? FAR_HANDSHAKE_MS : 0;
     const untilMs = clock.monotonicMs() + (founding.listenMs ?? LISTEN_MS + farMs);
-    while (clock.monotonicMs() < untilMs) {
+    const callers = new Set<string>();
+    while (clock.monotonicMs() < untilMs + (callers.size > 0 ? CALLER_WAIT_MS : 0)) {
       await sleep(timers, PAUSE_MS);
       if (isStopped()) return;
-      const callers = greeting.takeCallers();
-      if (callers.length === 0) continue;
+      for (const caller of greeting.takeCallers()) callers.add(caller);
+      if (callers.size === 0) continue;
       const joined = await askToJoin(
-        () => callers,
+        () => [...callers],
         this.#parts,
         async () => true,
       );
+      if (joined === undefined) continue;
+      callers.clear();
       // Another cluster may have had a member at this address by chance.
-      const knowsUs = joined?.admitted.members.some(
+      const knowsUs = joined.admitted.members.some(
         (member) => member.id === birth.nodeId && member.address === address,
       );
-      if (joined !== undefined && knowsUs) {
+      if (knowsUs) {
         await this.#enterAs(joined.admitted, joined.via);
         return;
       }
     }
-    await this.#foundCluster(founding, []);
+    if (!isStopped()) await this.#foundCluster(founding, []);
   }
 
   /**

@@ -25,6 +25,8 @@ export interface IdentityFaultsOptions {
  */
 export class IdentityFaults {
   readonly #options: IdentityFaultsOptions;
+  /** The nodes that have founded a second cluster, or joined it. */
+  readonly #strays = new Set<NodeId>();
   readonly #playing = new Set<Promise<void>>();
   #active = true;
   /** Sentences about copies that served, and about members that were told to end. */
@@ -97,10 +99,12 @@ export class IdentityFaults {
   onEvent(id: NodeId, event: NodeEvent): void {
     const { world, cluster } = this.#options;
     const node = cluster.node(id);
-    if (event.type === "born") {
+    if (event.type === "born" || (event.type === "joined" && this.#strays.has(event.via))) {
+      this.#strays.add(id);
       world.time.after(NOTICE_MS, () => {
+        this.#strays.delete(id);
         if (cluster.gone.has(node)) return;
-        world.log.add("operator", `${id} founded a second cluster: it joins with an empty disk`);
+        world.log.add("operator", `${id} is in a second cluster: it joins with an empty disk`);
         if (node.isRunning) node.crash();
         node.wipe();
         node.beginWith({ type: "join", seeds: cluster.addressesBeside(node) });

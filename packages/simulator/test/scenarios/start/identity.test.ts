@@ -216,6 +216,28 @@ it.each([5_000, 5_500, 6_000, 6_500, 7_000])(
   },
 );
 
+it("a founder that lost its disk waits for a member that has called it, and is away for a while", async () => {
+  let onJoining = () => {};
+  const scenario = await Scenario.begin({
+    seed: 6,
+    nodes: 2,
+    onEvent: (_, { type }) => type === "joining" && onJoining(),
+  });
+  const founder = scenario.machine("n1");
+  const { clusterId } = founder.storageNode!;
+  scenario.crash("n1");
+  founder.wipe();
+  founder.beginWith({ type: "init", owners: [], partitions: 16 });
+  onJoining = () => {
+    onJoining = () => {};
+    scenario.crash("n2");
+    scenario.world.time.after(10_000, () => void scenario.machine("n2").start());
+  };
+  await scenario.start("n1");
+  expect(founder.storageNode!.clusterId).toEqual(clusterId);
+  scenario.close();
+});
+
 it("a founder that lost its disk lets no node start without data", async () => {
   const scenario = await Scenario.begin({ seed: 7 });
   for (const id of ["n1", "n2"]) {

@@ -33,6 +33,11 @@ export const WINDOW_MUTATIONS: readonly Mutation[] = [
     edit(TARGETS, "<= halfAgeMs", "<= Infinity"),
   ),
   mutationShownBy(
+    load("no primary"),
+    "windows: hedges and refused calls go to nodes that only forward them",
+    edit(TARGETS, "direct.length > 0", "false"),
+  ),
+  mutationShownBy(
     load("all nodes pause"),
     "windows: a node that has stood still opens its circuits",
     edit("peer-session/peer-link.js", "this.#alarm.lateMs(monotonicMs)", "0"),

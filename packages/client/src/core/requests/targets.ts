@@ -196,7 +196,8 @@ export class Targets implements Nodes<NodeLink> {
     if (this.#request.policy === POLICY.sameProcess && verdict.doubt && !attempt.isRepeat)
       this.#tried = [];
     if (view.locality.isFailingOver) this.#ranked = this.#rank(false);
-    const untried = this.#ranked.filter((link) => !this.#tried.includes(link));
+    const nodes = this.#failure === "overloaded" ? this.#direct(this.#ranked) : this.#ranked;
+    const untried = nodes.filter((link) => !this.#tried.includes(link));
     this.#isExhausted = failFast && this.#ranked.length > 0 && untried.length === 0;
     // The window of a node that is full says when to come again.
     if (this.#needsRoom && verdict.avoidMs > 0 && !attempt.isRepeat) return;
@@ -265,8 +266,12 @@ export class Targets implements Nodes<NodeLink> {
       const mustWait = monotonicMs < this.#roomAtMs && this.#tried.includes(prompt!);
       return mustWait ? this.#roomAtMs : prompt;
     }
+    // Load explains the delay at a node that limits its clients.
+    if (open.some(({ node }) => node.window.isLimited)) return undefined;
     // A hedge to a node that is busy or silent too would only add to its backlog.
-    const spare = others.filter((link) => !this.#tried.includes(link) && !link.window.isLimited);
+    const spare = this.#direct(others).filter(
+      (link) => !this.#tried.includes(link) && !link.window.isLimited,
+    );
     const halfAgeMs = (monotonicMs - open[0]!.sentMs) / 2;
     const link = spare.find(({ health }) => health.silentMs(monotonicMs) <= halfAgeMs);
     return link ?? (spare.length > 0 ? monotonicMs + halfAgeMs : undefined);
@@ -394,11 +399,22 @@ export class Targets implements Nodes<NodeLink> {
     let known = view.candidates(route, this.#isInBurst || isIncrement || prefersFirstPrimary);
     // A prompt node can forward the request, so even a retry there is better than a first attempt at a late one.
     if (known[0]?.isPrompt) known = known.filter(({ health }) => !health.isLate);
+    if (this.#failure === "overloaded") known = this.#direct(known);
     const connected = this.#needsConnection ? known.filter(({ health }) => health.isUp) : [];
     const all = connected.length > 0 ? connected : known;
     if (this.#tried.length === 0) return all;
     const untried = all.filter((link) => !this.#tried.includes(link));
     return [...untried, ...all.filter((link) => !untried.includes(link))];
+  }
+
+  /**
+   * The prompt primaries among these nodes, or all if there is none. Another node seems idle while the primaries are
+   * busy, but it would only forward the request to them, past their queues.
+   */
+  #direct(links: readonly NodeLink[]): NodeLink[] {
+    const primaries = links.length > 1 ? this.#request.route.primaries() : [];
+    const direct = links.filter((link) => link.isPrompt && primaries.includes(link.nodeId!));
+    return direct.length > 0 ? direct : [...links];
   }
 
   /** The link to the process that got the increment. None if that process is gone, or recognises no repeats. */

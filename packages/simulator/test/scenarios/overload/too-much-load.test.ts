@@ -76,6 +76,21 @@ it("busy nodes have time for the linearizable puts that other nodes coordinate",
   expect(outcomes.successRate(2)).toBeGreaterThan(0.85 * run.capacity);
 });
 
+it("a node that is no primary gets no calls, which it would forward past the queues of the others", async () => {
+  let calls = 0;
+  await begin({
+    nodes: 4,
+    timeoutMs: 2_000,
+    slowdown: 20,
+    onMessage: ({ work }) => void (work === "forward" && calls++),
+  });
+  calls = 0;
+  const outcomes = await done(flood(4));
+  await done(run.crowd.drain());
+  expect(calls).toBe(0);
+  expect(outcomes.shareInDoubt).toBeLessThan(0.005);
+});
+
 it("a frozen node is passed while the other two are busy", async () => {
   await begin({ calls: "get" });
   await done(flood(5));

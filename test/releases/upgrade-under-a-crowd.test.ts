@@ -19,7 +19,8 @@ async function countUp(store: Store, key: string, stop: AbortSignal): Promise<st
   for (let count = 0; !stop.aborted; count++) {
     try {
       await counts.put(key, count);
-      const { value } = await counts.get(key);
+      const read = await counts.get(key);
+      const value = read.kind === "value" ? read.value : undefined;
       if (value !== count) wrong.push(`${key}: ${value} instead of ${count}`);
     } catch (error) {
       wrong.push(`${key}: ${error}`);

@@ -25,6 +25,19 @@ it("further fresh seeds keep what is promised", { tags: "long", timeout: 300_000
   await expectNoViolationFor(45, FIRST + FEATURES.length);
 });
 
+it("a damaged row is dropped although its partition was given up during a recovery", {
+  tags: "long",
+}, async () => {
+  const features = { lifecycle: true, deletes: true, sdk: true, faults: FAULT_KINDS };
+  const { violations } = await simulate({
+    seed: 262_127_928,
+    nodes: 5,
+    operations: 300,
+    ...features,
+  });
+  expect(violations).toEqual([]);
+});
+
 it.each([FIRST, FIRST + 1, FIRST + 2])(
   "the recoveries of the manual end, seed %i",
   async (seed) => {

@@ -77,7 +77,9 @@ export class ReplicaRecovery {
         timers,
         recovering: () => this.#recovering(),
         demands: (partition) => this.#demands(partition),
-        obstacle: (partition) => this.#epochs.obstacle(partition),
+        // A partition that only has damaged rows needs no epoch, whatever an earlier recovery of it has waited for.
+        obstacle: (partition) =>
+          this.#marks.has(partition) ? this.#epochs.obstacle(partition) : undefined,
         acceptsLoss: (partition) => this.#accepted.has(partition),
         compare: parts.peerComparison,
         askEmpty: (source, partitions) =>

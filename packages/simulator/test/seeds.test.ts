@@ -38,6 +38,19 @@ it("a damaged row is dropped although its partition was given up during a recove
   expect(violations).toEqual([]);
 });
 
+it("nodes that lack CPU time do not take a moderate load for idleness", {
+  tags: "long",
+}, async () => {
+  const features = { crowds: true, regions: true, faults: FAULT_KINDS };
+  const { violations } = await simulate({
+    seed: 82_200_079,
+    nodes: 3,
+    operations: 100,
+    ...features,
+  });
+  expect(violations).toEqual([]);
+});
+
 it.each([FIRST, FIRST + 1, FIRST + 2])(
   "the recoveries of the manual end, seed %i",
   async (seed) => {

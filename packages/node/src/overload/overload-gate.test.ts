@@ -96,28 +96,33 @@ test("a request is refused when it has waited for half of its time", async () =>
 });
 
 test.each([
-  ["a slow disk", () => 200, 1_000],
-  ["its load", (running: number) => 1 + running, 64],
-])("a node that is slow because of %s runs many requests, or few", async (_, tookMs, expected) => {
-  const { time, gate } = new Fixture();
-  let running = 0;
-  const work = async () => {
-    await sleep(time, tookMs(++running));
-    running--;
-    return DONE;
-  };
-  let isOver = false;
-  const lane = async () => {
-    while (!isOver) await gate.pass(SMALL, work);
-  };
-  void lane();
-  await time.run(500);
-  for (let i = 1; i < 1_000; i++) void lane();
-  await time.run(4_000);
-  expect(running).toBeGreaterThan(0.9 * expected);
-  expect(running).toBeLessThanOrEqual(1.1 * expected);
-  isOver = true;
-});
+  ["a slow disk", () => 200, 0, 1_000],
+  ["its load", (running: number) => 1 + running, 0, 64],
+  ["a lack of CPU time", () => 300, 150, 16],
+])(
+  "a node that is slow because of %s runs many requests, or few",
+  async (_, tookMs, backlogMs, expected) => {
+    const time = new VirtualTime();
+    const gate = new OverloadGate(time, time, undefined, { slownessMs: backlogMs, backlogMs });
+    let running = 0;
+    const work = async () => {
+      await sleep(time, tookMs(++running));
+      running--;
+      return DONE;
+    };
+    let isOver = false;
+    const lane = async () => {
+      while (!isOver) await gate.pass(SMALL, work);
+    };
+    void lane();
+    await time.run(500);
+    for (let i = 1; i < 1_000; i++) void lane();
+    await time.run(4_000);
+    expect(running).toBeGreaterThan(0.9 * expected);
+    expect(running).toBeLessThanOrEqual(1.1 * expected);
+    isOver = true;
+  },
+);
 
 test.each([
   { limit: "requests", bytes: 0, taken: 500 },

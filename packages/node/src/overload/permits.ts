@@ -6,6 +6,8 @@ import type { SlownessMonitor } from "./slowness-monitor.ts";
 const PROMPT = { factor: 2, ms: 40 };
 /** Beside a quiet bucket, less time is allowed. That bucket waits behind whatever runs. */
 const SHARED = { factor: 1.1, ms: 20 };
+/** A node whose event loop lags by this much lacks CPU time. More requests would only delay each other. */
+const LAG_MS = 100;
 /** Each permit of a request that ends moves the limit by this much. So the limit can grow by half in a round trip. */
 const GAIN = 0.5;
 /** The time of a kind on an idle node follows a rise slowly, because other nodes may be keeping the replicas busy. */
@@ -144,7 +146,9 @@ export class Permits {
       ofKind.idleMs += weight * (heldMs - idleMs);
     const { factor, ms } = isShared ? SHARED : PROMPT;
     const ownMs = tookMs - transferMs(bytes) / 8;
-    const isPrompt = ownMs < factor * idleMs + ms;
+    // Without CPU time, even the few requests that count as idle have delayed each other.
+    const lacksCpu = this.#slowness.backlogMs >= LAG_MS;
+    const isPrompt = !lacksCpu && ownMs < factor * idleMs + ms;
     const least = ownMs < TRAFFIC.gate.slowMs ? this.#min : this.#min / 4;
     if (this.#limit < least || (isPrompt && isWanted)) this.#limit += GAIN * permits;
     else if (!isPrompt) this.#limit = Math.max(least, this.#limit - GAIN * permits);

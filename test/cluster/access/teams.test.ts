@@ -1,5 +1,6 @@
 // What teams can do with the fewest permissions.
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { counter } from "@coterie/client";
 import { encodeUtf8 } from "@coterie/core";
 import { adminClient, GrpcDialer, kvClient } from "@coterie/transport-grpc";
@@ -23,7 +24,7 @@ beforeAll(async () => {
     office: "--admin staff --read locks --write locks",
     display: "--read price-*,elections",
     late: "--read notes",
-    voter: "--write votes",
+    voter: "--write votes,ballots",
     nightly: "--backup",
   });
 });
@@ -165,6 +166,31 @@ test("whether an increment is taken tells a user who may not read nothing of the
   expect(await incrementAs("admin", 1_000)).toBe("ok");
   expect(await incrementAs("admin", Number.MAX_SAFE_INTEGER)).toBe("failed");
   expect(await incrementAs("voter", Number.MAX_SAFE_INTEGER)).toBe("ok");
+});
+
+test("a user who may only write can write linearizable keys, also after a pause and in a commit", async () => {
+  await using voter = await teams.connect("voter");
+  await using admin = await teams.connect("admin");
+  const ballots = voter.bucket<number>("ballots", { mode: "linearizable" });
+  const counted = admin.bucket<number>("ballots", { mode: "linearizable" });
+  await ballots.put("first", 1);
+  for (const key of ["taken", "gone", "changed"]) await counted.put(key, 0);
+  // After this pause, a store tries to read a key before it writes it.
+  await sleep(2_100);
+  await ballots.put("new", 1);
+  for (let i = 0; i < 2; i++)
+    await expect(ballots.put("taken", 1, { ifVersion: 0 })).rejects.toMatchObject({
+      code: "VERSION_MISMATCH",
+    });
+  await ballots.delete("gone");
+  await ballots.atomic().put("changed", 1).commit();
+  await expect(ballots.atomic().put("taken", 1, { ifVersion: 0 }).commit()).rejects.toMatchObject({
+    code: "VERSION_MISMATCH",
+    mismatches: [{ key: "taken" }],
+  });
+  await expect(ballots.get("new")).rejects.toMatchObject(FORBIDDEN);
+  const reads = await Promise.all(["new", "taken", "gone", "changed"].map((k) => counted.get(k)));
+  expect(reads).toMatchObject([{ value: 1 }, { value: 0 }, { kind: "absent" }, { value: 1 }]);
 });
 
 test("a long name in a refused hello is cut in the log", async () => {

@@ -132,16 +132,22 @@ export class LinearizableKvClient {
 
   /**
    * The last version that this client has seen. It reads if that is not exact, or would refuse a write of `asked` 0.
+   * Undefined if the user may not read. A write works without it, but a lost answer can then leave doubt.
    */
   async versionOf(
     bucket: string,
     key: FullKey,
     asked: number | undefined,
     left: LinearizableCallOptions,
-  ): Promise<Known> {
+  ): Promise<Known | undefined> {
     const known = this.#versions.get(nameOfKey(bucket, key));
     const isEnough = known !== undefined && known.exact > 0 && (known.version === 0 || asked !== 0);
-    return isEnough ? known : this.#read(bucket, key, left);
+    try {
+      return isEnough ? known : await this.#read(bucket, key, left);
+    } catch (error) {
+      if (error instanceof CoterieError && error.code === "FORBIDDEN") return undefined;
+      throw error;
+    }
   }
 
   hasSeen(bucket: string, key: FullKey): boolean {
@@ -228,7 +234,8 @@ export class LinearizableKvClient {
       let conditions: Conditions = repeated ?? given;
       if (isChosen && repeated === undefined) {
         if (outruns === 0 && view.floor.version !== undefined) {
-          if (view.floor.isOld && !this.hasSeen(bucket, key)) await this.#read(bucket, key, left());
+          if (view.floor.isOld && !this.hasSeen(bucket, key))
+            await this.versionOf(bucket, key, ifVersion, left());
           conditions = { sinceVersion: view.floor.version, ...given };
         } else {
           const exact = await this.#exactVersion(bucket, key, ifVersion, left());
@@ -306,8 +313,10 @@ export class LinearizableKvClient {
     key: FullKey,
     asked: number | undefined,
     left: LinearizableCallOptions,
-  ): Promise<number> {
-    const { version, exact } = await this.versionOf(bucket, key, asked, left);
+  ): Promise<number | undefined> {
+    const known = await this.versionOf(bucket, key, asked, left);
+    if (known === undefined) return asked;
+    const { version, exact } = known;
     if (asked === undefined || version === 0) return exact;
     const message = `the key has version ${version}, and the write asked for an absent one: nothing was written. Read it, and decide again`;
     throw new CoterieError("VERSION_MISMATCH", message, { version });

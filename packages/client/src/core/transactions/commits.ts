@@ -179,9 +179,9 @@ export class Commits {
       // A key that is to be absent was probably never written. Then its exact version needs no read.
       if (ifVersion === 0 && outruns === 0 && !this.#keys.hasSeen(bucket, key))
         return sinceEpoch * VERSIONS_IN_EPOCH;
-      const { version, exact } = await this.#keys.versionOf(bucket, key, ifVersion, left);
-      if (ifVersion === 0 && version > 0) present.push([item, version]);
-      return exact;
+      const known = await this.#keys.versionOf(bucket, key, ifVersion, left);
+      if (ifVersion === 0 && known?.version) present.push([item, known.version]);
+      return known?.exact ?? ifVersion;
     };
     const versions = await Promise.all(items.map(exactOf));
     if (present.length > 0) throw mismatchError(present);

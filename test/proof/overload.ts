@@ -49,8 +49,6 @@ const UNJUDGED_SECONDS = 2;
 const PAUSE_MS = 2_000;
 /** A part that the machine has disturbed is played again, and the last of so many plays counts in any case. */
 const PLAYS_MAX = isQuick ? 1 : 3;
-/** One load program can offer twice of what nodes do beside so many busy processes. */
-const RIVALS = 1;
 const GOAL = { share: 0.85, inDoubt: 0.001, medianMs: 500, mebibytes: 512 };
 /** What a node logs when it takes another one for bad. */
 const ACCUSATION =
@@ -176,7 +174,7 @@ await proveWithCrowd(async (run, store) => {
       const slowed = { name, work, capacity: await slowCapacityOf(run, store, work) };
       rows.push(["", "the same on slowed nodes", thousands(slowed.capacity), ""]);
       await play(OVERLOAD, slowed);
-    }, RIVALS);
+    });
     await play(PAUSE, calls);
   }
   // Restarts come last, because they leave nodes whose code V8 has not compiled yet.

@@ -23,6 +23,8 @@ const MULTIPLE = { calm: 0.5, over: 2 };
 /** In lengths of a turn. */
 const LENGTH = 4;
 const RATIO_MAX = 3;
+/** Beside more busy processes, the nodes are so slow that the p99 of a turn scatters widely. */
+const RIVALS = 2;
 
 await proveWithCrowd(async (run, store) => {
   const quietClient = store.newLoad();
@@ -35,11 +37,11 @@ await proveWithCrowd(async (run, store) => {
     const alone = { ...work, crowd: 1 };
     // The quiet client's own code must be warm too.
     await quietClient.run({ ...alone, clients: 16, seconds: 2 * run.pace.seconds });
-    const capacity = await withSlowNodes(() => slowCapacityOf(run, store, work));
-    const beside = { ...quietKeys, perSecond: QUIET_SHARE * capacity };
+    let capacity = await withSlowNodes(() => slowCapacityOf(run, store, work), RIVALS);
 
     /** Resolves to the outcomes of the `QUIET` loads. */
     const turnAt = async (multiple: number): Promise<Outcome[]> => {
+      const beside = { ...quietKeys, perSecond: QUIET_SHARE * capacity };
       const [busy, quiet] = await Promise.all([
         offer(store.load, { ...work, beside }, multiple * capacity, seconds),
         offer(quietClient, alone, beside.perSecond, seconds),
@@ -53,16 +55,15 @@ await proveWithCrowd(async (run, store) => {
       return [busy.beside!, quiet];
     };
     // The code that holds calls back is cold until the first overload, in the nodes and in the clients.
-    await withSlowNodes(() => turnAt(MULTIPLE.over));
+    await withSlowNodes(() => turnAt(MULTIPLE.over), RIVALS);
     notes.pop();
     const turns: Record<keyof typeof MULTIPLE, Outcome[]>[] = [];
     while (turns.length < run.pace.turns)
-      turns.push(
-        await withSlowNodes(async () => ({
-          calm: await turnAt(MULTIPLE.calm),
-          over: await turnAt(MULTIPLE.over),
-        })),
-      );
+      await withSlowNodes(async () => {
+        // A shared machine changes its speed, and the latency at half of the capacity depends much on that half.
+        capacity = (await run.turn(store, work, LENGTH / 2)).perSecond;
+        turns.push({ calm: await turnAt(MULTIPLE.calm), over: await turnAt(MULTIPLE.over) });
+      }, RIVALS);
 
     for (const [index, quiet] of QUIET.entries()) {
       const title = `${name}, ${quiet}`;

@@ -24,11 +24,11 @@ const RIVAL_SECONDS_MAX = 600;
  * Makes the nodes slower during the work. A call costs its client about as much CPU as all nodes together, so a core of
  * clients could not offer more than a whole core of nodes can do.
  */
-export async function withSlowNodes<T>(work: () => Promise<T>): Promise<T> {
+export async function withSlowNodes<T>(work: () => Promise<T>, count = RIVALS): Promise<T> {
   const spin = ["timeout", `${RIVAL_SECONDS_MAX}`, "sh", "-c", "while :; do :; done"];
   const [taskset, ...core] = separateCores().nodes;
   // Linux may share a core by session, and each node has one of its own.
-  const rivals = Array.from({ length: taskset === undefined ? 0 : RIVALS }, () =>
+  const rivals = Array.from({ length: taskset === undefined ? 0 : count }, () =>
     spawn(taskset!, [...core, ...spin], { stdio: "ignore", detached: true }),
   );
   const end = (): void => {

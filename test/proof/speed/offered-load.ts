@@ -128,7 +128,7 @@ export async function proveWithCrowd(
   if (process.platform !== "linux") throw new Error("this proof needs Linux: it reads /proc");
   const isQuick = process.argv.includes("--quick");
   const stores = new Stores(ROOT, "");
-  const run = new Run(stores, { turns: isQuick ? 1 : 3, seconds: isQuick ? 0.5 : 2, isQuick });
+  const run = new Run(stores, { turns: isQuick ? 1 : 5, seconds: isQuick ? 0.5 : 2, isQuick });
   process.once("SIGINT", () => void stores.close().finally(() => process.exit(130)));
   try {
     const missed = [...(await measure(run, await stores.apart())), ...run.failures];

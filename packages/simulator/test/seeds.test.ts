@@ -38,6 +38,19 @@ it("a damaged row is dropped although its partition was given up during a recove
   expect(violations).toEqual([]);
 });
 
+it("the leaves of a partition with more than one slice of rows are compared with all of them", {
+  tags: "long",
+}, async () => {
+  const features = { deletes: true, types: true, faults: FAULT_KINDS };
+  const { violations } = await simulate({
+    seed: 172_316_000,
+    nodes: 5,
+    operations: 300,
+    ...features,
+  });
+  expect(violations).toEqual([]);
+});
+
 it("nodes that lack CPU time do not take a moderate load for idleness", {
   tags: "long",
 }, async () => {

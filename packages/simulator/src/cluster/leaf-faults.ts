@@ -1,6 +1,6 @@
 import type { NodeId } from "@coterie/core";
 import { itemHash, LeafSpace, MerkleTree } from "@coterie/merkle-tree";
-import { type ShardMailbox, tokenOf } from "@coterie/shard-engine";
+import { type ScannedRow, type ShardMailbox, tokenOf } from "@coterie/shard-engine";
 
 const ROWS_MAX = 100_000;
 
@@ -24,9 +24,8 @@ export async function leafFaults(
   const leaves = { n, from: 0, to: shape.leaves };
   const sentences: string[] = [];
   for (const [partition, root] of told.roots.entries()) {
-    const range = { epoch, partition, from: undefined, limit: ROWS_MAX, leaves } as const;
-    const scan = await mailbox.scan({ ...range, want: "causality" });
-    if (scan.type === "refused") continue;
+    const scan = await scanWhole(mailbox, { epoch, partition, leaves });
+    if (scan === undefined) continue;
     const built = new MerkleTree(shape);
     for (const { row, versions } of scan.rows) {
       built.add(space.leafOf(tokenOf(row)), itemHash(row, versions));
@@ -39,4 +38,21 @@ export async function leafFaults(
     }
   }
   return sentences;
+}
+
+/** Reads all slices, because a few large values already fill one. Returns undefined if the shard refuses. */
+async function scanWhole(
+  mailbox: ShardMailbox,
+  range: { epoch: number; partition: number; leaves: { n: number; from: number; to: number } },
+): Promise<{ rows: ScannedRow[]; suspects: number } | undefined> {
+  const whole = { rows: [] as ScannedRow[], suspects: 0 };
+  let from: Uint8Array | undefined;
+  do {
+    const slice = await mailbox.scan({ ...range, from, limit: ROWS_MAX, want: "causality" });
+    if (slice.type === "refused") return undefined;
+    whole.rows.push(...slice.rows);
+    whole.suspects += slice.suspects;
+    from = slice.next;
+  } while (from !== undefined);
+  return whole;
 }

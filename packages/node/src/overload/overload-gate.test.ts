@@ -78,6 +78,15 @@ test("a later step and a quiet bucket pass the requests that wait", async () => 
   expect(await step).toBe(DONE);
 });
 
+test("a quiet bucket also passes at a node that is full with few requests", () => {
+  const time = new VirtualTime();
+  const gate = new OverloadGate(time, time, undefined, { slownessMs: 300, backlogMs: 300 });
+  const begun: string[] = [];
+  for (const bucket of [...Array(100).fill("busy"), "quiet"])
+    void gate.pass({ ...SMALL, bucket }, () => new Promise<typeof DONE>(() => begun.push(bucket)));
+  expect(begun).toEqual([...Array(16).fill("busy"), "quiet"]);
+});
+
 test("requests that wait for a silent node give their permits back", async () => {
   const f = new Fixture();
   f.hold(100);

@@ -171,7 +171,11 @@ export class OverloadGate {
   /** Does the work now or later, or returns why it is refused. */
   pass<T extends Reply>(cost: RequestCost, work: () => Promise<T>): Promise<T | Failure> {
     const monotonicMs = this.#clock.monotonicMs();
-    const isLight = this.#running.isLight(cost.bucket);
+    const hasRoom = this.#queue.length === 0 && this.#permits.hasRoom(monotonicMs);
+    // A slow node is full with fewer requests than `isLight` asks for.
+    const isLight = hasRoom
+      ? this.#running.isLight(cost.bucket)
+      : this.#running.isMinor(cost.bucket, Number.POSITIVE_INFINITY);
     const whyFull = this.#whyFull(cost, isLight);
     if (whyFull !== undefined) return Promise.resolve(this.#refuse(cost, whyFull));
     if (!isLight && this.#wouldBeHedged(cost)) {
@@ -194,7 +198,6 @@ export class OverloadGate {
     this.#count(cost, 1);
     this.#lastMs = monotonicMs;
     if (isLight) this.#lightMs = monotonicMs;
-    const hasRoom = this.#queue.length === 0 && this.#permits.hasRoom(monotonicMs);
     if (hasRoom || isLight || cost.isForwarded) return this.#run(cost, permits, work, monotonicMs);
     return new Promise((resolve) => {
       const { bucket, kind, origin = THIS_NODE } = cost;

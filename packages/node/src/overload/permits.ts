@@ -1,5 +1,6 @@
 import { TRAFFIC } from "@coterie/core/internal";
 import { transferMs } from "@coterie/peer-session/internal";
+import type { Origin } from "./fair-queue.ts";
 import type { SlownessMonitor } from "./slowness-monitor.ts";
 
 /** A request is prompt within `factor` times what its kind takes on an idle node, plus `ms`. */
@@ -8,6 +9,8 @@ const PROMPT = { factor: 2, ms: 40 };
 const SHARED = { factor: 1.1, ms: 20 };
 /** A node whose event loop lags by this much lacks CPU time. More requests would only delay each other. */
 const LAG_MS = 100;
+/** A request is far from running out of time if it has this many times as much as it takes. */
+const PATIENCE = 5;
 /** Each permit of a request that ends moves the limit by this much. So the limit can grow by half in a round trip. */
 const GAIN = 0.5;
 /** The time of a kind on an idle node follows a rise slowly, because other nodes may be keeping the replicas busy. */
@@ -33,6 +36,14 @@ export interface Taken {
   readonly period: number;
   /** Whether so little was running that its time shows no load. */
   readonly wasIdle: boolean;
+}
+
+/** A request that was carried out. */
+interface Ended {
+  readonly kind: string;
+  readonly bytes: number;
+  readonly timeoutMs: number;
+  readonly origin?: Origin | undefined;
 }
 
 /**
@@ -124,7 +135,7 @@ export class Permits {
   /** Learns from a request that was carried out. `isWanted`: others are waiting for permits. */
   learn(
     { permits, beganMs, wasIdle }: Taken,
-    { kind, bytes }: { readonly kind: string; readonly bytes: number },
+    { kind, bytes, timeoutMs, origin }: Ended,
     { isWanted, isShared }: { readonly isWanted: boolean; readonly isShared: boolean },
     monotonicMs: number,
   ): void {
@@ -149,7 +160,12 @@ export class Permits {
     // Without CPU time, even the few requests that count as idle have delayed each other.
     const lacksCpu = this.#slowness.backlogMs >= LAG_MS;
     const isPrompt = !lacksCpu && ownMs < factor * idleMs + ms;
-    const least = ownMs < TRAFFIC.gate.slowMs ? this.#min : this.#min / 4;
+    const slowdown = Math.max(1, ownMs / TRAFFIC.gate.slowMs);
+    // The node may only be waiting for busy replicas. If it gave way at once, the keys that it coordinates would starve.
+    // A client that knows no windows is never patient, because it hedges all slow calls.
+    const isPatient = origin?.knowsWindow === true && timeoutMs > PATIENCE * ownMs;
+    const givesWayAtOnce = slowdown > 1 && (lacksCpu || !isPatient);
+    const least = this.#min / (givesWayAtOnce ? 4 : Math.min(4, slowdown));
     if (this.#limit < least || (isPrompt && isWanted)) this.#limit += GAIN * permits;
     else if (!isPrompt) this.#limit = Math.max(least, this.#limit - GAIN * permits);
   }

@@ -94,8 +94,9 @@ export function whyDisturbed(
   capacityBefore: number,
   capacityAfter: number,
 ): string | undefined {
-  if (capacityBefore <= CAPACITY.ratioMax * capacityAfter) return whyClientsLimit(offered);
-  return `the capacity fell from ${Math.round(capacityBefore)} to ${Math.round(capacityAfter)}`;
+  const ratio = Math.max(capacityBefore / capacityAfter, capacityAfter / capacityBefore);
+  if (ratio <= CAPACITY.ratioMax) return whyClientsLimit(offered);
+  return `the capacity changed from ${Math.round(capacityBefore)} to ${Math.round(capacityAfter)}`;
 }
 
 /** The lowest rate in any `span` seconds that follow each other. */

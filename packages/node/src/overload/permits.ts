@@ -161,7 +161,7 @@ export class Permits {
     const lacksCpu = this.#slowness.backlogMs >= LAG_MS;
     const isPrompt = !lacksCpu && ownMs < factor * idleMs + ms;
     const slowdown = Math.max(1, ownMs / TRAFFIC.gate.slowMs);
-    // The node may only be waiting for busy replicas. If it gave way at once, the keys that it coordinates would starve.
+    // The node may only be waiting for busy replicas. If it gave way at once, its keys would starve.
     // A client that knows no windows is never patient, because it hedges all slow calls.
     const isPatient = origin?.knowsWindow === true && timeoutMs > PATIENCE * ownMs;
     const givesWayAtOnce = slowdown > 1 && (lacksCpu || !isPatient);

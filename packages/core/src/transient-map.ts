@@ -1,5 +1,8 @@
-/** The entries are copied after this many deletions, or after one for each entry if there are more. */
-const DELETIONS_MIN = 256;
+/**
+ * The entries are copied after this many deletions, or after one for each entry if there are more. With a larger
+ * number, the `Map` of one among many stores in a process would grow old before it is replaced.
+ */
+const DELETIONS_MIN = 8;
 
 /**
  * A map whose entries come and go with requests.

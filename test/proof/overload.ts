@@ -1,31 +1,35 @@
 // The proof `overload`. Three nodes on one core get puts from 32 clients on another. They are offered twice their
-// capacity. Then, at 60 % of it, all nodes are paused, and all are restarted. See docs/internals/benchmarks.md.
+// capacity, beside a twin cluster that shows the capacity of each second. Then, at 60 % of it, all nodes are paused,
+// and all are restarted. See docs/internals/benchmarks.md.
 import { setTimeout as sleep } from "node:timers/promises";
 import { rssBytesOf } from "@coterie/bench/internal";
 import { textTable, thousands } from "./report/text-table.ts";
 import { coresToText, withSlowNodes } from "./speed/cores.ts";
+import type { Outcome } from "./speed/load.ts";
 import {
   CROWD_PUTS,
   calmFrom,
   capacityOf,
-  lowestRate,
+  lowestShare,
+  mean,
   type Offered,
   offer,
   prepareCrowd,
   proveWithCrowd,
-  slowCapacityOf,
   whyClientsLimit,
   whyDisturbed,
 } from "./speed/offered-load.ts";
 import type { Work } from "./speed/run.ts";
 import type { Apart } from "./speed/stores.ts";
-import { rest } from "./speed/turns.ts";
+import { rest, takeTurn } from "./speed/turns.ts";
 
 /** One kind of put, and the rate at which warm nodes take it. */
 interface Calls {
   readonly name: string;
   readonly work: Work;
   capacity: number;
+  /** A cluster on the same core, which is kept at its capacity meanwhile. */
+  readonly twin?: Apart;
 }
 
 /** A figure as text, with its goal and whether it meets that. */
@@ -38,7 +42,7 @@ interface Part {
   readonly seconds: number;
   /** Begins `FAULT_SECOND` seconds after the load. */
   fault?(store: Apart): Promise<unknown>;
-  judge(offered: Offered, capacity: number, store: Apart): Figure[];
+  judge(offered: Offered, store: Apart, ofTwin: Outcome | undefined): Figure[];
 }
 
 const isQuick = process.argv.includes("--quick");
@@ -49,7 +53,14 @@ const UNJUDGED_SECONDS = 2;
 const PAUSE_MS = 2_000;
 /** A part that the machine has disturbed is played again, and the last of so many plays counts in any case. */
 const PLAYS_MAX = isQuick ? 1 : 3;
-const GOAL = { share: 0.85, inDoubt: 0.001, medianMs: 500, mebibytes: 512 };
+const GOAL = { multiple: 1.5, share: 0.85, inDoubt: 0.001, medianMs: 500, mebibytes: 512 };
+/** Below this share, the proof fails. Two equal clusters on one core often differ by more than `GOAL.share` allows. */
+const SHARE_MIN = 0.7;
+/** On slow nodes, the calls that keep them busy alone take most of `GOAL.medianMs`. The twin has only those. */
+const TWIN_MEDIANS_MAX = 3;
+const WARM_UP_SECONDS = isQuick ? 0.5 : 20;
+/** The first load beside the twin follows from a measurement as long as this many turns. */
+const CAPACITY_TURNS = 4;
 /** What a node logs when it takes another one for bad. */
 const ACCUSATION =
   /"level":40,.*(the state of a member changed|the circuit to a member|avoids a member)/g;
@@ -58,16 +69,25 @@ const OVERLOAD: Part = {
   title: "twice the capacity",
   multiple: 2,
   seconds: isQuick ? 3 : 22,
-  judge: ({ course, operations, errors, p50 }, capacity, store) => {
-    const share = lowestRate(course.succeeded.slice(UNJUDGED_SECONDS), SPAN) / capacity;
+  judge: ({ course, operations, errors, p50, perSecond }, store, ofTwin) => {
+    const capacities = ofTwin!.course!.succeeded.slice(UNJUDGED_SECONDS);
+    const multiple = perSecond / mean(capacities);
+    const share = lowestShare(course.succeeded.slice(UNJUDGED_SECONDS), capacities, SPAN);
+    const medianMsMax = Math.max(GOAL.medianMs, TWIN_MEDIANS_MAX * ofTwin!.p50);
     const inDoubt = course.inDoubt / (operations + errors);
     const mebibytes = Math.max(...store.pids().map((pid) => rssBytesOf(pid) ?? 0)) / 2 ** 20;
     return [
       [
-        `successes in the worst ${SPAN} s, of the capacity`,
+        "offered, of the twin's successes",
+        percent(multiple),
+        `≥ ${percent(GOAL.multiple)}`,
+        multiple >= GOAL.multiple,
+      ],
+      [
+        `successes in the worst ${SPAN} s, of the twin's`,
         percent(share),
-        `≥ ${percent(GOAL.share)}`,
-        share >= GOAL.share,
+        `≥ ${percent(GOAL.share)}, fails below ${percent(SHARE_MIN)}`,
+        share >= SHARE_MIN,
       ],
       [
         "writes in doubt",
@@ -75,7 +95,13 @@ const OVERLOAD: Part = {
         `< ${percent(GOAL.inDoubt)}`,
         inDoubt < GOAL.inDoubt,
       ],
-      ["median of a success, ms", thousands(p50), `≤ ${GOAL.medianMs}`, p50 <= GOAL.medianMs],
+      [
+        "median of a success, ms",
+        thousands(p50),
+        `≤ ${GOAL.medianMs}, fails above ${thousands(medianMsMax)}`,
+        p50 <= medianMsMax,
+      ],
+      ["the same of the twin", thousands(ofTwin!.p50)],
       [
         "MiB of the largest node",
         thousands(mebibytes),
@@ -118,7 +144,7 @@ const RESTART: Part = {
 await proveWithCrowd(async (run, store) => {
   const [rows, notes, missed]: [string[][], string[], string[]] = [[], [], []];
   const play = async (part: Part, calls: Calls, plays = 1): Promise<void> => {
-    const { name, work, capacity } = calls;
+    const { name, work, capacity, twin } = calls;
     const title = `${name}, ${part.title}`;
     console.error(title);
     const before = accusationsOf(store);
@@ -127,14 +153,15 @@ await proveWithCrowd(async (run, store) => {
       await part.fault?.(store);
       return (performance.now() - beganMs) / 1_000;
     };
-    const [offered, faultSeconds] = await Promise.all([
+    const [offered, faultSeconds, ofTwin] = await Promise.all([
       offer(store.load, work, part.multiple * capacity, part.seconds),
       sleep(FAULT_SECOND * 1_000).then(timeFault),
+      twin?.load.run({ ...work, seconds: part.seconds }),
     ]);
     const { course, firstError, perSecond, loadCores } = offered;
     const figures: Figure[] = [
       ["offered a second", thousands(perSecond)],
-      ...part.judge(offered, capacity, store),
+      ...part.judge(offered, store, ofTwin),
       ["warnings of nodes about each other", `${accusationsOf(store) - before}`],
       ["use of the clients' core", percent(loadCores)],
     ];
@@ -143,6 +170,7 @@ await proveWithCrowd(async (run, store) => {
     );
     const details = [
       `successes in each second: ${course.succeeded.join(" ")}`,
+      ofTwin && `the same of the twin: ${ofTwin.course!.succeeded.join(" ")}`,
       part.fault && `the nodes served again after ${faultSeconds.toFixed(1)} s`,
       firstError && `the first error: ${firstError}`,
       course.firstInDoubt && `the first write in doubt: ${course.firstInDoubt}`,
@@ -152,7 +180,7 @@ await proveWithCrowd(async (run, store) => {
     await store.cluster.settled({ recovered: true }).catch(run.fail);
     await rest(store, { ...work, seconds: part.seconds });
     if (misses.length > 0 && plays < PLAYS_MAX) {
-      calls.capacity = await capacityOf(run, store, work);
+      calls.capacity = ofTwin ? mean(ofTwin.course!.succeeded) : await capacityOf(run, store, work);
       const disturbance = whyDisturbed(offered, capacity, calls.capacity);
       if (disturbance !== undefined) {
         notes.push([`That was played again, because ${disturbance}:`, ...misses].join("\n- "));
@@ -164,17 +192,24 @@ await proveWithCrowd(async (run, store) => {
     missed.push(...misses);
   };
 
+  const twin = await run.stores.apart("the twin");
   const all: Calls[] = [];
   for (const [name, asked] of Object.entries(CROWD_PUTS)) {
     const work = await prepareCrowd(run, store, asked);
+    await prepareCrowd(run, twin, asked);
+    await withSlowNodes(async () => {
+      // Full nodes take other paths through their code, which V8 must compile first.
+      await Promise.all(
+        [store, twin].map((each) => takeTurn(each, { ...work, seconds: WARM_UP_SECONDS })),
+      );
+      const turns = await Promise.all(
+        [store, twin].map((each) => run.turn(each, work, CAPACITY_TURNS)),
+      );
+      const capacity = mean(turns.map(({ perSecond }) => perSecond));
+      await play(OVERLOAD, { name, work, capacity, twin });
+    });
     const calls = { name, work, capacity: await capacityOf(run, store, work) };
     all.push(calls);
-    rows.push([name, "capacity a second", thousands(calls.capacity), ""]);
-    await withSlowNodes(async () => {
-      const slowed = { name, work, capacity: await slowCapacityOf(run, store, work) };
-      rows.push(["", "the same on slowed nodes", thousands(slowed.capacity), ""]);
-      await play(OVERLOAD, slowed);
-    });
     await play(PAUSE, calls);
   }
   // Restarts come last, because they leave nodes whose code V8 has not compiled yet.

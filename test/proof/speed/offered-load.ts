@@ -99,10 +99,15 @@ export function whyDisturbed(
   return `the capacity changed from ${Math.round(capacityBefore)} to ${Math.round(capacityAfter)}`;
 }
 
-/** The lowest rate in any `span` seconds that follow each other. */
-export function lowestRate(eachSecond: readonly number[], span: number): number {
-  const starts = eachSecond.slice(span - 1);
-  return Math.min(...starts.map((_, from) => mean(eachSecond.slice(from, from + span))));
+/** The lowest share of the successes of a reference, in any `span` seconds that follow each other. */
+export function lowestShare(
+  eachSecond: readonly number[],
+  reference: readonly number[],
+  span: number,
+): number {
+  const shareAt = (from: number): number =>
+    mean(eachSecond.slice(from, from + span)) / mean(reference.slice(from, from + span));
+  return Math.min(...eachSecond.slice(span - 1).map((_, from) => shareAt(from)));
 }
 
 /**
@@ -134,7 +139,7 @@ export async function proveWithCrowd(
   try {
     const missed = [...(await measure(run, await stores.apart())), ...run.failures];
     console.log(
-      ["", ...missed.map((each) => `Missed: ${each}`)].join("\n") || "\nAll goals were met.",
+      ["", ...missed.map((each) => `Missed: ${each}`)].join("\n") || "\nThe proof has passed.",
     );
     if (isQuick) console.log("With `--quick` the nodes stay cold, so the goals do not count.");
     else if (missed.length > 0) process.exitCode = 1;

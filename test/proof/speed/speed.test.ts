@@ -6,7 +6,7 @@ import { temporaryDirectory } from "../../support/real-cluster.ts";
 import { noteCall, startCourse } from "./crowd-load.ts";
 import { filledShard } from "./filled-shard.ts";
 import { MANUAL_TABLES } from "./manual-tables.ts";
-import { calmFrom, lowestRate } from "./offered-load.ts";
+import { calmFrom, lowestShare } from "./offered-load.ts";
 import { goodputPlot, latencyPlot, timelinePlot } from "./plot.ts";
 import { ROOT } from "./stores.ts";
 import {
@@ -184,9 +184,11 @@ test("a success counts in the second of its answer, and a slow or failed call in
   expect(course).toMatchObject({ succeeded: [0, 1], slow: [1, 2], inDoubt: 1 });
 });
 
-test("a collapse shows in the lowest rate, wherever it begins", () => {
-  expect(lowestRate([90, 90, 90, 10, 30, 90], 2)).toBe(20);
-  expect(lowestRate([90, 90, 90, 90, 30, 10], 2)).toBe(20);
+test("a collapse shows in the lowest share wherever it begins, and a machine that slows down does not", () => {
+  const steady = [100, 100, 100, 100, 100, 100];
+  expect(lowestShare([90, 90, 90, 10, 30, 90], steady, 2)).toBe(0.2);
+  expect(lowestShare([90, 90, 90, 90, 30, 10], steady, 2)).toBe(0.2);
+  expect(lowestShare([90, 90, 45, 45, 90, 90], [100, 100, 50, 50, 100, 100], 2)).toBe(0.9);
 });
 
 test("nodes are back after their last bad second, if enough calm ones follow", () => {

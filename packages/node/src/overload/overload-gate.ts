@@ -189,7 +189,7 @@ export class OverloadGate {
     const timeoutMs = Math.max(0, cost.timeoutMs - this.#slowness.backlogMs);
     const spareMs = timeoutMs - RESERVE * this.#permits.tookMsOf(cost.kind, monotonicMs);
     // An idle node tries every request. That also keeps the times of its kinds up to date.
-    // The renewal of a lock must be refused rather than run out of time, so that its repeat gets more.
+    // A later step or a lock's renewal must be refused rather than run out of time, so that its repeat gets more.
     const isTried = isLight && cost.origin?.goesFirst !== true;
     if (spareMs <= 0 && !isTried && !this.#permits.isIdle(monotonicMs)) {
       const why = `too much work to end a request within ${Math.round(timeoutMs)} ms`;

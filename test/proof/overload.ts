@@ -54,10 +54,6 @@ const PAUSE_MS = 2_000;
 /** A part that the machine has disturbed is played again, and the last of so many plays counts in any case. */
 const PLAYS_MAX = isQuick ? 1 : 3;
 const GOAL = { multiple: 1.5, share: 0.85, inDoubt: 0.001, medianMs: 500, mebibytes: 512 };
-/** Below this share, the proof fails. Two equal clusters on one core often differ by more than `GOAL.share` allows. */
-const SHARE_MIN = 0.7;
-/** On slow nodes, the calls that keep them busy alone take most of `GOAL.medianMs`. The twin has only those. */
-const TWIN_MEDIANS_MAX = 3;
 const WARM_UP_SECONDS = isQuick ? 0.5 : 20;
 /** The first load beside the twin follows from a measurement as long as this many turns. */
 const CAPACITY_TURNS = 4;
@@ -73,7 +69,6 @@ const OVERLOAD: Part = {
     const capacities = ofTwin!.course!.succeeded.slice(UNJUDGED_SECONDS);
     const multiple = perSecond / mean(capacities);
     const share = lowestShare(course.succeeded.slice(UNJUDGED_SECONDS), capacities, SPAN);
-    const medianMsMax = Math.max(GOAL.medianMs, TWIN_MEDIANS_MAX * ofTwin!.p50);
     const inDoubt = course.inDoubt / (operations + errors);
     const mebibytes = Math.max(...store.pids().map((pid) => rssBytesOf(pid) ?? 0)) / 2 ** 20;
     return [
@@ -86,8 +81,8 @@ const OVERLOAD: Part = {
       [
         `successes in the worst ${SPAN} s, of the twin's`,
         percent(share),
-        `≥ ${percent(GOAL.share)}, fails below ${percent(SHARE_MIN)}`,
-        share >= SHARE_MIN,
+        `≥ ${percent(GOAL.share)}`,
+        share >= GOAL.share,
       ],
       [
         "writes in doubt",
@@ -95,12 +90,7 @@ const OVERLOAD: Part = {
         `< ${percent(GOAL.inDoubt)}`,
         inDoubt < GOAL.inDoubt,
       ],
-      [
-        "median of a success, ms",
-        thousands(p50),
-        `≤ ${GOAL.medianMs}, fails above ${thousands(medianMsMax)}`,
-        p50 <= medianMsMax,
-      ],
+      ["median of a success, ms", thousands(p50), `≤ ${GOAL.medianMs}`, p50 <= GOAL.medianMs],
       ["the same of the twin", thousands(ofTwin!.p50)],
       [
         "MiB of the largest node",

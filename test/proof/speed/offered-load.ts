@@ -139,7 +139,7 @@ export async function proveWithCrowd(
   try {
     const missed = [...(await measure(run, await stores.apart())), ...run.failures];
     console.log(
-      ["", ...missed.map((each) => `Missed: ${each}`)].join("\n") || "\nThe proof has passed.",
+      ["", ...missed.map((each) => `Missed: ${each}`)].join("\n") || "\nAll goals were met.",
     );
     if (isQuick) console.log("With `--quick` the nodes stay cold, so the goals do not count.");
     else if (missed.length > 0) process.exitCode = 1;

@@ -1,11 +1,10 @@
 // The proof `overload`. Three nodes on one core get puts from 32 clients on another. They are offered twice their
-// capacity, beside a twin cluster that shows the capacity of each second. Then, at 60 % of it, all nodes are paused,
-// and all are restarted. See docs/internals/benchmarks.md.
+// capacity. Then, at 60 % of it, all nodes are paused, and all are restarted. See docs/internals/benchmarks.md.
 import { setTimeout as sleep } from "node:timers/promises";
 import { rssBytesOf } from "@coterie/bench/internal";
 import { textTable, thousands } from "./report/text-table.ts";
 import { coresToText, withSlowNodes } from "./speed/cores.ts";
-import type { Outcome } from "./speed/load.ts";
+import { withSpeeds } from "./speed/gauge.ts";
 import {
   CROWD_PUTS,
   calmFrom,
@@ -28,8 +27,8 @@ interface Calls {
   readonly name: string;
   readonly work: Work;
   capacity: number;
-  /** A cluster on the same core, which is kept at its capacity meanwhile. */
-  readonly twin?: Apart;
+  /** Only of slowed nodes: their capacity, divided by the speed that their core had meanwhile. */
+  perSpeed?: number;
 }
 
 /** A figure as text, with its goal and whether it meets that. */
@@ -42,7 +41,8 @@ interface Part {
   readonly seconds: number;
   /** Begins `FAULT_SECOND` seconds after the load. */
   fault?(store: Apart): Promise<unknown>;
-  judge(offered: Offered, store: Apart, ofTwin: Outcome | undefined): Figure[];
+  /** `capacities` has one figure for each second, and `mebibytes` is the memory of the largest node. */
+  judge(offered: Offered, capacities: readonly number[], mebibytes: number): Figure[];
 }
 
 const isQuick = process.argv.includes("--quick");
@@ -55,8 +55,8 @@ const PAUSE_MS = 2_000;
 const PLAYS_MAX = isQuick ? 1 : 3;
 const GOAL = { multiple: 1.5, share: 0.85, inDoubt: 0.001, medianMs: 500, mebibytes: 512 };
 const WARM_UP_SECONDS = isQuick ? 0.5 : 20;
-/** The first load beside the twin follows from a measurement as long as this many turns. */
-const CAPACITY_TURNS = 4;
+/** The capacity of slowed nodes is measured for this long. */
+const CAPACITY_SECONDS = isQuick ? 1 : 10;
 /** What a node logs when it takes another one for bad. */
 const ACCUSATION =
   /"level":40,.*(the state of a member changed|the circuit to a member|avoids a member)/g;
@@ -65,21 +65,20 @@ const OVERLOAD: Part = {
   title: "twice the capacity",
   multiple: 2,
   seconds: isQuick ? 3 : 22,
-  judge: ({ course, operations, errors, p50, perSecond }, store, ofTwin) => {
-    const capacities = ofTwin!.course!.succeeded.slice(UNJUDGED_SECONDS);
+  judge: ({ course, operations, errors, p50, perSecond }, all, mebibytes) => {
+    const capacities = all.slice(UNJUDGED_SECONDS);
     const multiple = perSecond / mean(capacities);
     const share = lowestShare(course.succeeded.slice(UNJUDGED_SECONDS), capacities, SPAN);
     const inDoubt = course.inDoubt / (operations + errors);
-    const mebibytes = Math.max(...store.pids().map((pid) => rssBytesOf(pid) ?? 0)) / 2 ** 20;
     return [
       [
-        "offered, of the twin's successes",
+        "offered, of the capacity",
         percent(multiple),
         `≥ ${percent(GOAL.multiple)}`,
         multiple >= GOAL.multiple,
       ],
       [
-        `successes in the worst ${SPAN} s, of the twin's`,
+        `successes in the worst ${SPAN} s, of the capacity`,
         percent(share),
         `≥ ${percent(GOAL.share)}`,
         share >= GOAL.share,
@@ -91,7 +90,6 @@ const OVERLOAD: Part = {
         inDoubt < GOAL.inDoubt,
       ],
       ["median of a success, ms", thousands(p50), `≤ ${GOAL.medianMs}`, p50 <= GOAL.medianMs],
-      ["the same of the twin", thousands(ofTwin!.p50)],
       [
         "MiB of the largest node",
         thousands(mebibytes),
@@ -133,8 +131,14 @@ const RESTART: Part = {
 
 await proveWithCrowd(async (run, store) => {
   const [rows, notes, missed]: [string[][], string[], string[]] = [[], [], []];
+  const measureSlowed = async (work: Work): Promise<{ capacity: number; perSpeed: number }> => {
+    const [{ perSecond }, speeds] = await withSpeeds(CAPACITY_SECONDS, () =>
+      run.turn(store, work, CAPACITY_SECONDS / run.pace.seconds),
+    );
+    return { capacity: perSecond, perSpeed: perSecond / mean(speeds) };
+  };
   const play = async (part: Part, calls: Calls, plays = 1): Promise<void> => {
-    const { name, work, capacity, twin } = calls;
+    const { name, work, capacity, perSpeed } = calls;
     const title = `${name}, ${part.title}`;
     console.error(title);
     const before = accusationsOf(store);
@@ -143,16 +147,26 @@ await proveWithCrowd(async (run, store) => {
       await part.fault?.(store);
       return (performance.now() - beganMs) / 1_000;
     };
-    const [offered, faultSeconds, ofTwin] = await Promise.all([
-      offer(store.load, work, part.multiple * capacity, part.seconds),
-      sleep(FAULT_SECOND * 1_000).then(timeFault),
-      twin?.load.run({ ...work, seconds: part.seconds }),
-    ]);
+    const [[offered, faultSeconds], speeds] = await withSpeeds(part.seconds, () =>
+      Promise.all([
+        offer(store.load, work, part.multiple * capacity, part.seconds),
+        sleep(FAULT_SECOND * 1_000).then(timeFault),
+      ]),
+    );
+    const accusations = accusationsOf(store) - before;
+    const mebibytes = Math.max(...store.pids().map((pid) => rssBytesOf(pid) ?? 0)) / 2 ** 20;
+    await store.cluster.settled({ recovered: true }).catch(run.fail);
+    await rest(store, { ...work, seconds: part.seconds });
+    // Nodes that have become warmer meanwhile would seem to exceed their capacity.
+    if (perSpeed !== undefined) Object.assign(calls, await measureSlowed(work));
+    const capacities = perSpeed
+      ? speeds.map((each) => each * mean([perSpeed, calls.perSpeed!]))
+      : [];
     const { course, firstError, perSecond, loadCores } = offered;
     const figures: Figure[] = [
       ["offered a second", thousands(perSecond)],
-      ...part.judge(offered, store, ofTwin),
-      ["warnings of nodes about each other", `${accusationsOf(store) - before}`],
+      ...part.judge(offered, capacities, mebibytes),
+      ["warnings of nodes about each other", `${accusations}`],
       ["use of the clients' core", percent(loadCores)],
     ];
     const misses = figures.flatMap(([figure, value, , isMet]) =>
@@ -160,18 +174,20 @@ await proveWithCrowd(async (run, store) => {
     );
     const details = [
       `successes in each second: ${course.succeeded.join(" ")}`,
-      ofTwin && `the same of the twin: ${ofTwin.course!.succeeded.join(" ")}`,
+      perSpeed && `the capacity in each second: ${capacities.map(Math.round).join(" ")}`,
       part.fault && `the nodes served again after ${faultSeconds.toFixed(1)} s`,
       firstError && `the first error: ${firstError}`,
       course.firstInDoubt && `the first write in doubt: ${course.firstInDoubt}`,
       whyClientsLimit(offered),
     ];
     notes.push([`${title}:`, ...details.filter(Boolean)].join("\n- "));
-    await store.cluster.settled({ recovered: true }).catch(run.fail);
-    await rest(store, { ...work, seconds: part.seconds });
     if (misses.length > 0 && plays < PLAYS_MAX) {
-      calls.capacity = ofTwin ? mean(ofTwin.course!.succeeded) : await capacityOf(run, store, work);
-      const disturbance = whyDisturbed(offered, capacity, calls.capacity);
+      if (perSpeed === undefined) calls.capacity = await capacityOf(run, store, work);
+      const disturbance = whyDisturbed(
+        offered,
+        capacity,
+        perSpeed ? mean(capacities) : calls.capacity,
+      );
       if (disturbance !== undefined) {
         notes.push([`That was played again, because ${disturbance}:`, ...misses].join("\n- "));
         return play(part, calls, plays + 1);
@@ -182,21 +198,13 @@ await proveWithCrowd(async (run, store) => {
     missed.push(...misses);
   };
 
-  const twin = await run.stores.apart("the twin");
   const all: Calls[] = [];
   for (const [name, asked] of Object.entries(CROWD_PUTS)) {
     const work = await prepareCrowd(run, store, asked);
-    await prepareCrowd(run, twin, asked);
     await withSlowNodes(async () => {
       // Full nodes take other paths through their code, which V8 must compile first.
-      await Promise.all(
-        [store, twin].map((each) => takeTurn(each, { ...work, seconds: WARM_UP_SECONDS })),
-      );
-      const turns = await Promise.all(
-        [store, twin].map((each) => run.turn(each, work, CAPACITY_TURNS)),
-      );
-      const capacity = mean(turns.map(({ perSecond }) => perSecond));
-      await play(OVERLOAD, { name, work, capacity, twin });
+      await takeTurn(store, { ...work, seconds: WARM_UP_SECONDS });
+      await play(OVERLOAD, { name, work, ...(await measureSlowed(work)) });
     });
     const calls = { name, work, capacity: await capacityOf(run, store, work) };
     all.push(calls);

@@ -211,10 +211,10 @@ export class Stores {
   }
 
   /** Three empty nodes of this build on one core, with their clients on another. */
-  apart(name = "this build"): Promise<Apart> {
-    return this.#once(`${name} apart`, async (): Promise<Apart> => {
+  apart(): Promise<Apart> {
+    return this.#once("apart", async (): Promise<Apart> => {
       const { nodes: via, clients: loadVia } = separateCores();
-      const store = await this.#startCoterie(name, ROOT, 3, { keys: 0 }, { via, loadVia });
+      const store = await this.#startCoterie("this build", ROOT, 3, { keys: 0 }, { via, loadVia });
       const { cluster } = store;
       const newLoad = (): LoadProgram => this.#sdkLoad(ROOT, cluster.addresses, loadVia);
       return { ...store, restart: restartOf(cluster), newLoad };

@@ -6,7 +6,7 @@ import { separateCores } from "./cores.ts";
 import { mean } from "./offered-load.ts";
 
 const SAMPLES_A_SECOND = 10;
-/** Prints the CPU time of a fixed piece of work again and again. That takes about a hundredth of the core. */
+/** Prints the CPU time of a fixed piece of work again and again. It is short, so that the nodes keep their CPU. */
 const PROGRAM = `
   const rows = Array.from({ length: 40 }, (_, n) => ({ key: "user" + n, n, tags: [n, n + 1] }));
   setInterval(() => {

@@ -25,7 +25,7 @@ var (
 // answers, which would take CPU from the members.
 func connectEtcdGateway(addresses []string) store {
 	native := connectEtcd(addresses)
-	return store{depth: 1, call: func(l *load, client int) error {
+	return store{depth: 1, begin: native.begin, call: func(l *load, client int) error {
 		if l.Operation == "tidy" {
 			return native.call(l, client)
 		}

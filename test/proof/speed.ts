@@ -7,7 +7,7 @@ import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { releasedBuild } from "../releases/released-build.ts";
 import { coresToText } from "./speed/cores.ts";
-import { isInManual, MANUAL_TABLES } from "./speed/manual-tables.ts";
+import { asInManual, MANUAL_TABLES } from "./speed/manual-tables.ts";
 import { goodputPlot, latencyPlot, timelinePlot } from "./speed/plot.ts";
 import { type Measured, PARTS } from "./speed/rows.ts";
 import { Run } from "./speed/run.ts";
@@ -207,9 +207,10 @@ function writeSection(
   const parts = [
     tableOf(rows.flatMap(({ lines }) => lines)),
     [rows[0]!.setting, turnsOf(rows), rows[0]!.cores].filter(Boolean).join(" "),
-    ...rows
-      .filter(({ lines }) => lines.length === 0 || lines.some(isInManual))
-      .flatMap(failureNotes),
+    ...rows.flatMap((row) => {
+      const lines = asInManual(row.lines);
+      return lines.length === 0 && row.lines.length > 0 ? [] : failureNotes({ ...row, lines });
+    }),
   ];
   const curves = rows.flatMap((row) => row.curves ?? []).filter(({ points }) => points.length > 0);
   if (curves.length > 0) {

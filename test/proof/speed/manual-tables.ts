@@ -103,11 +103,14 @@ export const MANUAL_TABLES = {
     ),
 };
 
-/** Whether the manual has a row for this line. */
-export function isInManual({ title }: Line): boolean {
-  return [CROWDS, ONE_CLIENT, FAULTS, PLANNING]
-    .flatMap((rows) => Object.values(rows))
-    .some((shown) => title === shown || title.startsWith(`${shown}:`));
+/** The lines for which the manual has a row, each under the name of that row. */
+export function asInManual(lines: readonly Line[]): Line[] {
+  const rows = [CROWDS, ONE_CLIENT, FAULTS, PLANNING].flatMap((each) => Object.entries(each));
+  return lines.flatMap((line) =>
+    rows
+      .filter(([, shown]) => line.title === shown || line.title.startsWith(`${shown}:`))
+      .map(([title]) => ({ ...line, title })),
+  );
 }
 
 function storeTable(unit: string, rows: Rows, lines: readonly Line[]): string {

@@ -5,7 +5,7 @@ import { RELEASES } from "../../releases/releases.ts";
 import { temporaryDirectory } from "../../support/real-cluster.ts";
 import { noteCall, startCourse } from "./crowd-load.ts";
 import { filledShard } from "./filled-shard.ts";
-import { MANUAL_TABLES } from "./manual-tables.ts";
+import { asInManual, MANUAL_TABLES } from "./manual-tables.ts";
 import { calmFrom, lowestShare } from "./offered-load.ts";
 import { goodputPlot, latencyPlot, timelinePlot } from "./plot.ts";
 import { ROOT } from "./stores.ts";
@@ -95,6 +95,13 @@ test("the manual names the lines that had failures, without their errors", () =>
     "The benchmark `puts` failed, so its lines are missing.",
   ]);
   expect(failureNotes({ ...row, failures: ["the release: down"] })).toEqual([]);
+});
+
+test("a note in the manual speaks only of the manual's rows, and by their names", () => {
+  const lines = ["eight nodes, one cell of two", "ten nodes, one cell of one"].map(
+    (nodes): Line => ({ title: `put, ${nodes}: CPU µs`, builds: [], better: "lower" }),
+  );
+  expect(asInManual(lines).map(({ title }) => title)).toEqual(["CPU µs of a put on ten nodes"]);
 });
 
 test("a missed goal is named, and so is a median that is worse than every turn of the release", () => {

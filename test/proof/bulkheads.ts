@@ -19,6 +19,11 @@ const QUIET = ["quiet bucket of the busy clients", "quiet client in the busy buc
 /** The rate of each quiet load, as a share of the capacity. It is half of what each busy client can get. */
 const QUIET_SHARE = 1 / 64;
 const QUIET_KEYS = 200;
+/**
+ * So many of the busy clients also call the quiet bucket, in a process of their own. In that of the crowd, their calls
+ * would wait for the garbage and the refusals of all other clients, for up to 800 ms.
+ */
+const MIXED_CLIENTS = 4;
 const MULTIPLE = { calm: 0.5, over: 2 };
 /** In lengths of a turn. */
 const LENGTH = 4;
@@ -27,7 +32,7 @@ const RATIO_MAX = 3;
 const RIVALS = 2;
 
 await proveWithCrowd(async (run, store) => {
-  const quietClient = store.newLoad();
+  const [mixedClients, quietClient] = [store.newLoad(), store.newLoad()];
   const seconds = LENGTH * run.pace.seconds;
   const [rows, notes, missed]: [string[][], string[], string[]] = [[], [], []];
   for (const [name, asked] of Object.entries(CROWD_PUTS)) {
@@ -35,24 +40,31 @@ await proveWithCrowd(async (run, store) => {
     const quietKeys = { bucket: `quiet-${work.mode}`, keys: QUIET_KEYS };
     await run.fill([store], { ...work, ...quietKeys });
     const alone = { ...work, crowd: 1 };
-    // The quiet client's own code must be warm too.
+    const mixed = { ...work, crowd: MIXED_CLIENTS };
+    const others = { ...work, crowd: work.crowd! - MIXED_CLIENTS };
+    // The code of these processes must be warm too.
     await quietClient.run({ ...alone, clients: 16, seconds: 2 * run.pace.seconds });
+    await mixedClients.run({ ...mixed, clients: 16, seconds: 2 * run.pace.seconds });
     let capacity = await withSlowNodes(() => slowCapacityOf(run, store, work), RIVALS);
 
     /** Resolves to the outcomes of the `QUIET` loads. */
     const turnAt = async (multiple: number): Promise<Outcome[]> => {
       const beside = { ...quietKeys, perSecond: QUIET_SHARE * capacity };
-      const [busy, quiet] = await Promise.all([
-        offer(store.load, { ...work, beside }, multiple * capacity, seconds),
+      const perClient = (multiple * capacity) / work.crowd!;
+      const [most, few, quiet] = await Promise.all([
+        offer(store.load, others, others.crowd * perClient, seconds),
+        offer(mixedClients, { ...mixed, beside }, mixed.crowd * perClient, seconds),
         offer(quietClient, alone, beside.perSecond, seconds),
       ]);
-      const { succeeded, inDoubt } = busy.course;
-      const limit = whyClientsLimit({ ...busy, loadCores: busy.loadCores + quiet.loadCores });
-      const figures = `${thousands(mean(succeeded))} a second succeeded, and ${inDoubt} ended in doubt`;
+      const succeeded = mean(most.course.succeeded) + mean(few.course.succeeded);
+      const inDoubt = most.course.inDoubt + few.course.inDoubt;
+      const loadCores = most.loadCores + few.loadCores + quiet.loadCores;
+      const limit = whyClientsLimit({ ...most, loadCores });
+      const figures = `${thousands(succeeded)} a second succeeded, and ${inDoubt} ended in doubt`;
       const title = `${name} at ${multiple} times the capacity of ${thousands(capacity)}`;
       notes.push(`- ${title}: ${[figures, limit].filter(Boolean).join("; ")}`);
       await rest(store, { ...work, seconds });
-      return [busy.beside!, quiet];
+      return [few.beside!, quiet];
     };
     // The code that holds calls back is cold until the first overload, in the nodes and in the clients.
     await withSlowNodes(() => turnAt(MULTIPLE.over), RIVALS);

@@ -21,7 +21,7 @@ export interface Load {
  * The number of calls that a client may have running at this node. Its further calls wait in the client, where they
  * cost the node nothing. Breakwater (Cho et al., OSDI 2020) calls these credits.
  *
- * All clients get the same window, as in RCP (Dukkipati 2008). It shrinks while the queue of the gate is too long, and
+ * All busy clients get the same window, as in RCP (Dukkipati 2008). It shrinks while the queue of the gate is too long, and
  * grows while that is too short. A client that needs less leaves the rest to the others. Below 1, a client pauses
  * between its calls, so any number of clients can share a node. Pure. Times are monotonic.
  */
@@ -40,9 +40,13 @@ export class ClientWindow {
     return this.#window < WINDOW_MAX;
   }
 
-  /** A client whose requests never wait, as those of a quiet bucket, is not limited. */
-  of(from: string): number {
-    return this.#waitedMs.has(from) ? this.#window : WINDOW_MAX;
+  /**
+   * A client whose requests never wait, as those of a quiet bucket, is not limited. A quiet client gets twice the
+   * window, because its calls would otherwise wait whenever a few of them come close together.
+   */
+  of(from: string, isQuiet: boolean): number {
+    if (!this.#waitedMs.has(from)) return WINDOW_MAX;
+    return isQuiet ? Math.min(WINDOW_MAX, 2 * this.#window) : this.#window;
   }
 
   noteWait(from: string, monotonicMs: number): void {

@@ -78,6 +78,16 @@ test("a later step and a quiet bucket pass the requests that wait", async () => 
   expect(await step).toBe(DONE);
 });
 
+test("a client that has got less than the others may have more calls running", async () => {
+  const f = new Fixture();
+  f.hold(64);
+  for (const [from, count] of Object.entries({ busy: 100, other: 100, quiet: 10 }))
+    f.hold(count, 0, { origin: { from, knowsWindow: true } });
+  await f.end(100);
+  const busy = f.gate.windowOf("busy")!;
+  expect([f.gate.windowOf("other"), f.gate.windowOf("quiet")]).toEqual([busy, 2 * busy]);
+});
+
 test("a quiet bucket also passes at a node that is full with few requests", () => {
   const time = new VirtualTime();
   const gate = new OverloadGate(time, time, undefined, { slownessMs: 300, backlogMs: 300 });

@@ -165,7 +165,7 @@ export class OverloadGate {
     const hasWaited = this.#waits.lengthMs(monotonicMs) !== undefined;
     if (!hasWaited && !this.#window.isLimiting) return undefined;
     this.#adaptWindow(monotonicMs);
-    return this.#window.of(from);
+    return this.#window.of(from, this.#queue.isQuiet(from));
   }
 
   /** Does the work now or later, or returns why it is refused. */
@@ -211,7 +211,7 @@ export class OverloadGate {
       };
       const begin = (nowMs: number): void => resolve(this.#run(cost, permits, work, nowMs));
       const deadlineMs = monotonicMs + timeoutMs;
-      this.#queue.push({ origin, permits, untilMs, kind, deadlineMs, begin, refuse });
+      this.#queue.push({ origin, permits, untilMs, kind, deadlineMs, begin, refuse }, monotonicMs);
       this.#noteHeldBack(bucket, "delayed");
       if (origin.knowsWindow) this.#window.noteWait(origin.from, monotonicMs);
       if (this.#waits.note(monotonicMs) >= AT_CAPACITY_MS.after || this.atCapacityMs > 0)

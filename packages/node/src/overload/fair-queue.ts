@@ -72,6 +72,16 @@ export class FairQueue<Request extends Queued> {
     return served * this.#lines.size < QUIET_SHARE * this.#served;
   }
 
+  /** Whether fewer than `count` of the connections that wait were known here before this one. */
+  isAmongOldest(from: string, count: number): boolean {
+    let older = 0;
+    for (const [each, line] of this.#lines) {
+      if (each === from) break;
+      if (line.requests.length > 0 && ++older === count) return false;
+    }
+    return true;
+  }
+
   push(request: Request, monotonicMs: number): void {
     this.#forget(monotonicMs);
     const { from, goesFirst } = request.origin;

@@ -202,7 +202,10 @@ test("of a crowd without windows, what would wait long is refused at once, and l
     await f.time.run(600);
     flood(false);
   }
-  expect(await flood(false).at(-1)).toMatchObject({ retryAfterMs: 12_500 });
+  const last = flood(false);
+  expect(await last.at(-1)).toMatchObject({ retryAfterMs: 12_500 });
+  // The three oldest connections keep the node busy meanwhile.
+  expect(await last[299]).toMatchObject({ retryAfterMs: expect.toSatisfy((ms) => ms <= 5_000) });
   const quiet = f.hold(1, 0, { origin: { from: "quiet" } });
   await f.end();
   expect(await quiet[0]).toBe(DONE);

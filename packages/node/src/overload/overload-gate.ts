@@ -182,8 +182,10 @@ export class OverloadGate {
       // A repeat only adds to an overload that lasts. Released SDKs wait for at least half of what they are told.
       const forMs = this.#crowded.note(monotonicMs);
       const leastMs = forMs < SPELL_PAUSE_MS ? forMs : 2.5 * Math.min(cost.timeoutMs, RETRY_MS.max);
+      // They send nothing else meanwhile. So a few are spared, or the node would have no work for seconds.
+      const isSpared = this.#queue.isAmongOldest(cost.origin!.from, TRAFFIC.gate.crowdFrom - 1);
       const why = `requests of ${this.#queue.origins} clients waiting`;
-      return Promise.resolve(this.#refuse(cost, why, leastMs));
+      return Promise.resolve(this.#refuse(cost, why, isSpared ? 0 : leastMs));
     }
     // The client has been waiting while this process stood still.
     const timeoutMs = Math.max(0, cost.timeoutMs - this.#slowness.backlogMs);

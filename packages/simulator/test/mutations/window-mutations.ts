@@ -9,7 +9,7 @@ export const WINDOW_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     load("leaves no hints"),
     "windows: a node tells no window",
-    edit(GATE, "return this.#window.of(from);", "return undefined;"),
+    edit(GATE, "return this.#window.of(from, this.#queue.isQuiet(from));", "return undefined;"),
   ),
   mutationShownBy(
     load("a lock is renewed"),

@@ -21,8 +21,8 @@ export interface Load {
  * The number of calls that a client may have running at this node. Its further calls wait in the client, where they
  * cost the node nothing. Breakwater (Cho et al., OSDI 2020) calls these credits.
  *
- * All busy clients get the same window, as in RCP (Dukkipati 2008). It shrinks while the queue of the gate is too long, and
- * grows while that is too short. A client that needs less leaves the rest to the others. Below 1, a client pauses
+ * All busy clients get the same window, as in RCP (Dukkipati 2008). It shrinks while the queue of the gate is too long,
+ * and grows while that is too short. A client that needs less leaves the rest to the others. Below 1, a client pauses
  * between its calls, so any number of clients can share a node. Pure. Times are monotonic.
  */
 export class ClientWindow {

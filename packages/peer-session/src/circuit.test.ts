@@ -196,3 +196,14 @@ test("a link without a circuit lets calls wait to their deadlines", async () => 
   expect(waiting.outcome).toBe("pending");
   expect(f.link.refusesCalls).toBe(false);
 });
+
+test("a call that comes right after this process has stood still finds the circuit closed", async () => {
+  const f = await withCircuit().serve().up();
+  f.network.delay("b", "a", 100);
+  for (let sent = 0; sent < 10; sent++) f.call("before", 10_000);
+  await f.time.run(10);
+  f.stalledMs += 3_000;
+  const next = f.call("next", 5_000);
+  await f.time.run(500);
+  expect([next.outcome, f.circuit]).toEqual(["NEXT", []]);
+});

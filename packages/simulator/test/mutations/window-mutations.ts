@@ -1,4 +1,4 @@
-import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
+import { edit, editOfFile, type Mutation, mutationShownBy } from "./mutation.ts";
 
 const GATE = "node/overload/overload-gate.js";
 const TARGETS = "client/core/requests/targets.js";
@@ -38,9 +38,9 @@ export const WINDOW_MUTATIONS: readonly Mutation[] = [
     edit(TARGETS, "direct.length > 0", "false"),
   ),
   mutationShownBy(
-    load("all nodes pause"),
+    { folder: "packages/peer-session/src", file: "circuit.test.ts", title: "has stood still" },
     "windows: a node that has stood still opens its circuits",
-    edit("peer-session/peer-link.js", "this.#alarm.lateMs(monotonicMs)", "0"),
+    editOfFile("packages/peer-session/src/peer-link.ts", "this.#alarm.lateMs(monotonicMs)", "0"),
   ),
   mutationShownBy(
     load("that other nodes coordinate"),

@@ -52,4 +52,9 @@ export const WINDOW_MUTATIONS: readonly Mutation[] = [
     "windows: no node is late while calls take long",
     edit("peer-session/peer-health.js", "callMs - FLOOR_MS", "100 * callMs"),
   ),
+  mutationShownBy(
+    { file: "sdk/returning-majority.test.ts", title: "a majority is back" },
+    "windows: a call waits at a dead node after the others have refused it",
+    edit(TARGETS, "again !== undefined", "false"),
+  ),
 ];

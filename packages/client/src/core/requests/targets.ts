@@ -75,6 +75,8 @@ export class Targets implements Nodes<NodeLink> {
   #failure: "none" | "costly" | "free" | "overloaded" = "none";
   /** The end of the pause for which the last overloaded node has asked. */
   #roomAtMs = 0;
+  /** From this time on, a node that has refused may get a hedge. */
+  #againAtMs = 0;
   #isExhausted = false;
   /** What the request waits for, if it is a connection or room. */
   #obstacle: Unfinished | undefined;
@@ -192,6 +194,8 @@ export class Targets implements Nodes<NodeLink> {
     const { view, failFast } = this.#shared;
     this.#failure = verdict.code === "OVERLOADED" ? "overloaded" : wasSent ? "costly" : "free";
     if (verdict.code === "OVERLOADED") this.#roomAtMs = monotonicMs + verdict.waitMs;
+    const backoffMs = Math.min(BACKOFF_MS.max, BACKOFF_MS.first * 2 ** (attempt.number - 1));
+    this.#againAtMs = monotonicMs + Math.max(verdict.waitMs, backoffMs);
     // The first repeat of an increment goes to a node that was tried, also with `failFast`.
     if (this.#request.policy === POLICY.sameProcess && verdict.doubt && !attempt.isRepeat)
       this.#tried = [];
@@ -203,7 +207,6 @@ export class Targets implements Nodes<NodeLink> {
     if (this.#needsRoom && verdict.avoidMs > 0 && !attempt.isRepeat) return;
     // If there is a node that was not tried and accepts requests, it is asked at once.
     if (untried.some(({ health }) => !health.isRefusing(monotonicMs))) return;
-    const backoffMs = Math.min(BACKOFF_MS.max, BACKOFF_MS.first * 2 ** (attempt.number - 1));
     const pauseMs = Math.max(verdict.waitMs, untried.length === 0 ? backoffMs : 0);
     this.#notBeforeMs = monotonicMs + this.#jittered(pauseMs);
   }
@@ -274,7 +277,12 @@ export class Targets implements Nodes<NodeLink> {
     );
     const halfAgeMs = (monotonicMs - open[0]!.sentMs) / 2;
     const link = spare.find(({ health }) => health.silentMs(monotonicMs) <= halfAgeMs);
-    return link ?? (spare.length > 0 ? monotonicMs + halfAgeMs : undefined);
+    if (spare.length > 0) return link ?? monotonicMs + halfAgeMs;
+    if (this.#shared.failFast || open.some(({ node }) => node.health.isUp)) return undefined;
+    // The open attempts wait for connections that may never come. So a node that has refused is asked again.
+    const again = others.find(({ health }) => health.isUp && !health.isLate);
+    if (again !== undefined) return monotonicMs < this.#againAtMs ? this.#againAtMs : again;
+    return monotonicMs + Math.min(BACKOFF_MS.max, Math.max(NODE_WAIT_MS, halfAgeMs));
   }
 
   /** A node for the only attempt, or the time until which the request waits for one. */

@@ -1,16 +1,23 @@
-// Two of three nodes are down. The third refuses a call, whose next attempt waits for a connection to a dead node.
+// The nodes that run have no majority and refuse a call. Its next attempt waits for a connection to a dead node.
 import { expect, onTestFinished, test } from "vitest";
 import { SdkProcess } from "../../../src/clients/sdk-process.ts";
 import { Scenario } from "../../../src/scenario/scenario.ts";
 
 const TIMEOUT_MS = 30_000;
 
-test.each([
-  ["a linearizable get", "n2"],
-  ["a linearizable get", "n3"],
-  ["a strict put", "n2"],
-  ["a strict put", "n3"],
-])("%s succeeds when a majority is back, because %s has started", async (call, back) => {
+const OUTAGES = {
+  "n2 has started": { begin: (s: Scenario) => s.crash("n2"), end: (s: Scenario) => s.start("n2") },
+  "n3 has started": { begin: (s: Scenario) => s.crash("n2"), end: (s: Scenario) => s.start("n3") },
+  "a cut has healed": {
+    begin: (s: Scenario) => s.splitNetwork(["n1"], ["n2"]),
+    end: (s: Scenario) => s.heal(),
+  },
+};
+const CASES = ["a linearizable get", "a strict put"].flatMap((call) =>
+  Object.entries(OUTAGES).map(([name, outage]) => [call, name, outage] as const),
+);
+
+test.each(CASES)("%s succeeds when a majority is back, because %s", async (call, _, outage) => {
   const scenario = await Scenario.begin({ nodes: 3, timeoutMs: TIMEOUT_MS });
   onTestFinished(() => scenario.close());
   const { world, cluster } = scenario;
@@ -25,8 +32,9 @@ test.each([
   const exact = store.bucket<number>("exact", { mode: "linearizable" });
   const plain = store.bucket<number>("plain", { mode: "lww" });
   await world.until(Promise.all([exact.put("k", 1), plain.put("k", 1)]), TIMEOUT_MS);
-  scenario.crash("n2", "n3");
-  await scenario.run(3_000);
+  scenario.crash("n3");
+  outage.begin(scenario);
+  await scenario.run(10_000);
   let isDone = false;
   const made = call === "a strict put" ? plain.put("k", 2, { strict: true }) : exact.get("k");
   made.then(
@@ -35,7 +43,7 @@ test.each([
   );
   await scenario.run(1_000);
   expect(isDone).toBe(false);
-  await scenario.start(back);
-  await scenario.run(3_000);
+  await outage.end(scenario);
+  await scenario.run(10_000);
   expect(isDone).toBe(true);
 });

@@ -1,7 +1,7 @@
 // The nodes tell a client how many calls it may have running. The others wait in the client.
 import { Error_Code } from "@coterie/wire";
 import { afterEach, expect, test } from "vitest";
-import type { CoterieError } from "../src/core/index.ts";
+import type { CoterieError, StoreOptions } from "../src/core/index.ts";
 import { ModelRegisters } from "./model-registers.ts";
 import { obey, refuse, ScriptedCluster } from "./scripted-cluster.ts";
 
@@ -18,8 +18,8 @@ const times = <T>(length: number, call: (key: string) => Promise<T>) =>
   Array.from({ length }, (_, i) => call(`k${i}`));
 
 /** With a window of 2, the three nodes serve 300 calls a second. */
-async function begin(window: number): Promise<void> {
-  cluster = new ScriptedCluster();
+async function begin(window: number, options?: StoreOptions): Promise<void> {
+  cluster = new ScriptedCluster(options);
   cluster.window = window;
   const registers = new ModelRegisters();
   peak = 0;
@@ -44,15 +44,15 @@ async function begin(window: number): Promise<void> {
 }
 
 /** Begins calls at a rate. Returns how long each took, and its error. */
-async function offer(perSecond: number, seconds: number) {
+async function offer(perSecond: number, seconds: number, timeoutMs = 1_000) {
   const calls = [];
   for (let i = 0; i < perSecond * seconds; i++) {
     const beganMs = nowMs();
     const ended = (error?: CoterieError) => ({ tookMs: nowMs() - beganMs, error });
-    calls.push(put(`k${i}`).then(() => ended(), ended));
+    calls.push(put(`k${i}`, timeoutMs).then(() => ended(), ended));
     await cluster.time.run(1_000 / perSecond);
   }
-  await cluster.time.run(1_000);
+  await cluster.time.run(timeoutMs);
   return Promise.all(calls);
 }
 
@@ -85,6 +85,63 @@ test("in an overload that lasts, the calls that succeed are quick, and so are al
     50,
   );
   expect(Math.max(...(await offer(100, 1)).map(({ tookMs }) => tookMs))).toBeLessThan(25);
+});
+
+/** Starts puts that have all the time that they need. Returns their errors, or `undefined` for a success. */
+const patientPuts = (count: number) =>
+  times(count, (key) =>
+    put(key, 60_000).then(
+      () => undefined,
+      (error: CoterieError) => error,
+    ),
+  );
+
+async function expectOnlyOverflow(calls: Promise<CoterieError | undefined>[]): Promise<void> {
+  await cluster.time.run(10_000);
+  const errors = (await Promise.all(calls)).filter((error) => error !== undefined);
+  expect(errors.length).toBeGreaterThan(0);
+  expect(errors.filter(({ message }) => !message.includes("under way already"))).toEqual([]);
+}
+
+test("a burst that overflows the store loses only its surplus, also if its own loop is slow", async () => {
+  await begin(2, { callsMax: 600 });
+  const calls = patientPuts(300);
+  await cluster.time.run(0);
+  // The program keeps its event loop busy, so no answer is read.
+  cluster.time.advance(600);
+  await expectOnlyOverflow([...calls, ...patientPuts(1_000)]);
+});
+
+test("a second burst that overflows the store takes no place from the first", async () => {
+  await begin(2, { callsMax: 600 });
+  const calls = patientPuts(500);
+  await cluster.time.run(700);
+  await expectOnlyOverflow([...calls, ...patientPuts(1_000)]);
+});
+
+test("a store that overflows while the nodes stand still, and just after, loses only its surplus", async () => {
+  await begin(2, { callsMax: 300 });
+  const calls = patientPuts(400);
+  await cluster.time.run(2.5 * CALL_MS);
+  for (const id of NODES) cluster.network.hold(id, "client");
+  cluster.time.after(2_000, () => {
+    for (const id of NODES) cluster.network.release(id, "client");
+  });
+  for (let i = 0; i < 40; i++) {
+    calls.push(...patientPuts(i === 21 ? 100 : 10));
+    await cluster.time.run(100);
+  }
+  await expectOnlyOverflow(calls);
+});
+
+test("if a store overflows again and again, its calls that succeed are quick, however long their timeout", async () => {
+  await begin(2, { callsMax: 600 });
+  const calls = await offer(1_500, 4, 10_000);
+  const later = calls.slice(3_000, 5_000).filter(({ error }) => error === undefined);
+  expect(later.length).toBeGreaterThan(300);
+  expect(later.map(({ tookMs }) => tookMs).sort((a, b) => a - b)[later.length >> 1]).toBeLessThan(
+    50,
+  );
 });
 
 test("many workers that each wait for their call are never refused", async () => {

@@ -3,6 +3,12 @@ import { edit, editOfFile, type Mutation, mutationShownBy } from "./mutation.ts"
 const GATE = "node/overload/overload-gate.js";
 const TARGETS = "client/core/requests/targets.js";
 const load = (title: string) => ({ file: "overload/too-much-load.test.ts", title });
+const ofLine = (title: string, name: string, find: string, replace: string) =>
+  mutationShownBy(
+    { folder: "packages/client/test", file: "windows.test.ts", title },
+    `windows: ${name}`,
+    editOfFile("packages/client/src/core/requests/call-line.ts", find, replace),
+  );
 
 /** Bugs in what keeps a crowd from collapsing the cluster. */
 export const WINDOW_MUTATIONS: readonly Mutation[] = [
@@ -57,4 +63,17 @@ export const WINDOW_MUTATIONS: readonly Mutation[] = [
     "windows: a call waits at a dead node after the others have refused it",
     edit(TARGETS, "again !== undefined", "false"),
   ),
+  ofLine(
+    "its own loop is slow",
+    "a burst counts as a lasting overload once its first calls are old",
+    "lastMs - firstMs",
+    "monotonicMs - this.#oldest().sinceMs",
+  ),
+  ofLine(
+    "overflows while the nodes stand still",
+    "a pause of the nodes counts as a lasting overload",
+    "this.#sinceOverflow = undefined;",
+    "",
+  ),
+  ofLine("again and again", "a store that stays full sheds nothing", "lastMs - firstMs", "0"),
 ];

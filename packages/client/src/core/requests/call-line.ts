@@ -27,8 +27,8 @@ export interface Waiter {
  * - The oldest goes first, so a burst that fits its timeout succeeds.
  * - While the line grows, that would make every call wait long. Then the newest goes first (*adaptive LIFO*: Maurer,
  *   "Fail at Scale", 2015).
- * - When the oldest has run out of time, the load does not fit. Then the line *sheds*: the newest goes first, and calls
- *   are refused early. So they learn of it soon, and no backlog outlasts the overload.
+ * - When the oldest has run out of time, or the store stays full, the load does not fit. Then the line *sheds*: the
+ *   newest goes first, and calls are refused early. So they learn of it soon, and no backlog outlasts the overload.
  *
  * Pure. Times are monotonic.
  */
@@ -38,6 +38,8 @@ export class CallLine {
   #head = 0;
   #length = 0;
   #trend = NO_TREND;
+  /** When the first and the last call began since the store overflowed. Undefined if it has not. */
+  #sinceOverflow: { firstMs: number; lastMs: number } | undefined;
   /** Calls with a longer timeout may still fit, so they are not shed. */
   #shedding = { timeoutMs: 0, untilMs: Number.NEGATIVE_INFINITY };
   #refusedMs = Number.NEGATIVE_INFINITY;
@@ -60,7 +62,7 @@ export class CallLine {
     if (--this.#length > 0) return;
     this.#waiters = [];
     this.#head = 0;
-    this.#trend = NO_TREND;
+    this.forgetTrend();
   }
 
   /** To be called before a call leaves because its time is over. */
@@ -68,15 +70,21 @@ export class CallLine {
     if (waiter.wake !== undefined && waiter === this.#oldest()) this.#shed(monotonicMs);
   }
 
-  /** To be called when the store has no room for another call. After a burst, that says nothing yet. */
+  /**
+   * To be called when the store has no room for another call. The line sheds if that happens again after it has
+   * moved for a while. The age of its calls says nothing: a slow loop in the program or a stalled node makes them old.
+   */
   noteOverflow(monotonicMs: number): void {
-    if (this.#length > 0 && monotonicMs - this.#oldest().sinceMs > TRAFFIC.sdk.freshMs)
-      this.#shed(monotonicMs);
+    if (this.#length === 0) return;
+    this.#sinceOverflow ??= { firstMs: Number.POSITIVE_INFINITY, lastMs: 0 };
+    const { firstMs, lastMs } = this.#sinceOverflow;
+    if (lastMs - firstMs > TRAFFIC.sdk.freshMs) this.#shed(monotonicMs);
   }
 
   /** To be called while the node stands still. */
   forgetTrend(): void {
     this.#trend = NO_TREND;
+    this.#sinceOverflow = undefined;
   }
 
   /** Lets one call begin. The line must not be empty. */
@@ -85,6 +93,10 @@ export class CallLine {
     if (monotonicMs >= atMs + TREND_MS) {
       const hasGrown = this.#length > (isGrowing ? 1 : GROWTH) * length;
       this.#trend = { length: this.#length, atMs: monotonicMs, isGrowing: hasGrown };
+    }
+    if (this.#sinceOverflow !== undefined) {
+      this.#sinceOverflow.firstMs = Math.min(this.#sinceOverflow.firstMs, monotonicMs);
+      this.#sinceOverflow.lastMs = monotonicMs;
     }
     const newest = this.#newest();
     const isShedding = this.#isShedding(monotonicMs);

@@ -250,6 +250,9 @@ importers:
       esbuild:
         specifier: 0.28.2
         version: 0.28.2
+      fast-check:
+        specifier: 4.10.3
+        version: 4.10.3
       fastify:
         specifier: 5.12.10
         version: 5.12.10

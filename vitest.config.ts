@@ -1,4 +1,5 @@
 // vitest finds this file from each package that has no configuration of its own.
+import { join } from "node:path";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 import { TEST_FLAGS } from "./packages/simulator/test/test-flags.ts";
@@ -17,6 +18,7 @@ class LongestFirst extends BaseSequencer {
 /** The options that test/ has as well. */
 export const common = {
   sequence: { sequencer: LongestFirst },
+  setupFiles: [join(import.meta.dirname, "tools/seed-properties.ts")],
   // Node loads built packages itself. Transformed by Vite, they take several times as long to load, and run slower.
   server: { deps: { external: [/\/(packages|apps)\/[^/]+\/dist\//] } },
 };

@@ -43,3 +43,14 @@ test("a word with control characters is shown without them, and a shell reads it
   expect(quote(word)).toMatch(/^[ -~]+$/);
   expect(execFileSync("bash", ["-c", `printf %s ${quote(word)}`], { encoding: "utf8" })).toBe(word);
 });
+
+test.each(["-\u2028", "a\nb", "\t7", `it's 100%s \\n "$HOME" \`id\` !!\u001b`])(
+  "sh and bash both read back the word %j, which has a control character",
+  (word) => {
+    expect(quote(word)).toMatch(/^[ -~]+$/);
+    for (const shell of ["sh", "bash"]) {
+      const read = execFileSync(shell, ["-c", `printf %s ${quote(word)}`], { encoding: "utf8" });
+      expect(read).toBe(word);
+    }
+  },
+);

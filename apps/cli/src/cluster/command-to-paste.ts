@@ -33,14 +33,22 @@ export function commandToPaste(
   return [programName(terminal), ...all.map(quote)].join(" ");
 }
 
-/** One word for a POSIX shell. Control characters are written as escapes in `$'…'`, which old versions of dash lack. */
+/**
+ * One word for a POSIX shell. Control characters are written as escapes for `printf`, because old versions of dash read
+ * `$'…'` as another word. Only a word that ends in a line feed needs that form: `$(…)` would drop its end.
+ */
 export function quote(word: string): string {
-  if (visible(word) !== word) return `$'${[...word].map(escaped).join("")}'`;
+  if (visible(word) !== word) {
+    const text = [...word].map(escaped).join("");
+    return word.endsWith("\n") ? `$'${text}'` : `"$(printf '${text}')"`;
+  }
   return /^[A-Za-z0-9_@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }
 
-function escaped(character: string): string {
-  if (visible(character) === character) return character.replace(/['\\]/, "\\$&");
+/** Also escapes what means something to `printf`, to the quotes around it, or to a shell's history. */
+function escaped(character: string, at: number): string {
+  const isSpecial = /['"\\%!]/.test(character) || (at === 0 && character === "-");
+  if (visible(character) === character && !isSpecial) return character;
   return [...Buffer.from(character)]
     .map((byte) => `\\${byte.toString(8).padStart(3, "0")}`)
     .join("");

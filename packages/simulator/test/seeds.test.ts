@@ -51,6 +51,19 @@ it("the leaves of a partition with more than one slice of rows are compared with
   expect(violations).toEqual([]);
 });
 
+it("cells work without one node each, after the clocks of two nodes of a cell were minutes behind", {
+  tags: "long",
+}, async () => {
+  const features = { transactions: true, cells: true, faults: FAULT_KINDS };
+  const { violations } = await simulate({
+    seed: 910_301_625,
+    nodes: 5,
+    operations: 1_000,
+    ...features,
+  });
+  expect(violations).toEqual([]);
+});
+
 it("nodes that lack CPU time do not take a moderate load for idleness", {
   tags: "long",
 }, async () => {

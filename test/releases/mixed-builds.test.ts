@@ -13,7 +13,7 @@ import { succeed } from "../support/moves.ts";
 import { RealCluster } from "../support/real-cluster.ts";
 import { CheckedLoad } from "./checked-load.ts";
 import { type ReleasedBuild, releasedBuild, withoutRelease } from "./released-build.ts";
-import { RELEASES } from "./releases.ts";
+import { COMMITS, LAST_OF_LOWER_LEVEL, RELEASES } from "./releases.ts";
 import { expectNoTransactionsYet, expectSharedKeys } from "./shared-keys.ts";
 
 /** Few partitions and short times, so that tombstones are collected and replicas compared while builds are mixed. */
@@ -91,129 +91,139 @@ async function expectReleaseRefused(cluster: RealCluster, released: ReleasedBuil
 function defineMixedClusters({ commit, featureLevel }: (typeof RELEASES)[number]): void {
   const raisesLevel = featureLevel < FEATURE_LEVEL;
   const hasTransactions = featureLevel >= 5;
+  const usual = { tags: commit === COMMITS.at(-1) ? [] : ["long"] };
+  const ofUpgrade = commit === LAST_OF_LOWER_LEVEL ? {} : usual;
   let released: ReleasedBuild;
   beforeAll(async () => {
     if (withoutRelease === undefined) released = await releasedBuild(commit);
   });
 
-  test.concurrent(`a node of ${commit}, which takes no pages, gets the rows of a restore`, async ({
-    skip,
-  }) => {
-    if (withoutRelease !== undefined) skip(withoutRelease);
-    const cluster = await RealCluster.start(2, OPTIONS, 2, (id) =>
-      id === "n1" ? released.program : program,
-    );
-    const admin = adminClient(cluster.node("n2").address);
-    try {
-      await succeed(cluster, "put", "carts", "alice", "milk", "--cluster", cluster.addresses);
-      const partition = partitionOfRow(rowKey("carts", encodeUtf8("alice")), 64);
-      const read = await admin.readClusterBackup({ partition, end: partition + 1 });
-      if (read.type === "failed") throw new Error(read.error.message);
-      const rows = [
-        { row: rowKey("carts", encodeUtf8("bob")), versions: read.response.rows[0]!.versions },
-      ];
-      expect(await admin.restoreRows({ rows })).not.toMatchObject({ type: "failed" });
-      const { stdout } = await cluster.run(["status", "--json", "--cluster", cluster.addresses]);
-      expect(JSON.parse(stdout).nodes).toMatchObject([{ rows: 2 }, { rows: 2 }]);
-    } finally {
-      admin.close();
-      await cluster.stop();
-    }
-  });
+  test.concurrent(
+    `a node of ${commit}, which takes no pages, gets the rows of a restore`,
+    usual,
+    async ({ skip }) => {
+      if (withoutRelease !== undefined) skip(withoutRelease);
+      const cluster = await RealCluster.start(2, OPTIONS, 2, (id) =>
+        id === "n1" ? released.program : program,
+      );
+      const admin = adminClient(cluster.node("n2").address);
+      try {
+        await succeed(cluster, "put", "carts", "alice", "milk", "--cluster", cluster.addresses);
+        const partition = partitionOfRow(rowKey("carts", encodeUtf8("alice")), 64);
+        const read = await admin.readClusterBackup({ partition, end: partition + 1 });
+        if (read.type === "failed") throw new Error(read.error.message);
+        const rows = [
+          { row: rowKey("carts", encodeUtf8("bob")), versions: read.response.rows[0]!.versions },
+        ];
+        expect(await admin.restoreRows({ rows })).not.toMatchObject({ type: "failed" });
+        const { stdout } = await cluster.run(["status", "--json", "--cluster", cluster.addresses]);
+        expect(JSON.parse(stdout).nodes).toMatchObject([{ rows: 2 }, { rows: 2 }]);
+      } finally {
+        admin.close();
+        await cluster.stop();
+      }
+    },
+  );
 
-  test.concurrent(`a cluster of ${commit} is replaced node by node, rolled back, replaced again and finalized: no call fails, nothing acknowledged is lost`, async ({
-    skip,
-  }) => {
-    if (withoutRelease !== undefined) skip(withoutRelease);
-    const cluster = await RealCluster.start(3, OPTIONS, 3, () => released.program);
-    try {
-      await using present = await connect(cluster.addresses, { timeoutMs: 15_000 });
-      await using earlier = await released.client.connect(cluster.addresses, { timeoutMs: 15_000 });
-      const load = await CheckedLoad.begin(cluster, [present, earlier], ["strict", "sloppy"]);
-      if (hasTransactions) await load.addTransactions();
-      await load.goesOn(200);
-      const there = [program, released.program] as const;
-      const back = [released.program, program] as const;
-      for (const [build, earlierBuild] of [there, back]) {
-        cluster.programOf = () => build;
-        for (const { id } of cluster.nodes) {
-          // The other build must also open what a crash has left.
-          if (id === "n2") await cluster.kill(id);
-          else await cluster.end(id);
-          await load.goesOn(50);
+  test.concurrent(
+    `a cluster of ${commit} is replaced node by node, rolled back, replaced again and finalized: no call fails, nothing acknowledged is lost`,
+    ofUpgrade,
+    async ({ skip }) => {
+      if (withoutRelease !== undefined) skip(withoutRelease);
+      const cluster = await RealCluster.start(3, OPTIONS, 3, () => released.program);
+      try {
+        await using present = await connect(cluster.addresses, { timeoutMs: 15_000 });
+        await using earlier = await released.client.connect(cluster.addresses, {
+          timeoutMs: 15_000,
+        });
+        const load = await CheckedLoad.begin(cluster, [present, earlier], ["strict", "sloppy"]);
+        if (hasTransactions) await load.addTransactions();
+        await load.goesOn(200);
+        const there = [program, released.program] as const;
+        const back = [released.program, program] as const;
+        for (const [build, earlierBuild] of [there, back]) {
+          cluster.programOf = () => build;
+          for (const { id } of cluster.nodes) {
+            // The other build must also open what a crash has left.
+            if (id === "n2") await cluster.kill(id);
+            else await cluster.end(id);
+            await load.goesOn(50);
+            await cluster.restart(id);
+            await cluster.settled({ recovered: true });
+            await load.addBuckets();
+            await load.goesOn(100);
+            if (id === "n1") await expectAnswers(cluster, earlierBuild);
+            if (featureLevel >= 3) await expectFeed(id === "n2" ? earlier : present);
+          }
+        }
+        cluster.programOf = () => program;
+        for (const id of ["n1", "n2"]) {
+          await cluster.end(id);
+          await cluster.restart(id);
+          await cluster.settled();
+        }
+        // Release 0.1.0 has no linearizable buckets.
+        if (featureLevel >= 2 && !hasTransactions) await expectNoTransactionsYet(present);
+        await finalizeUpgrade(cluster, raisesLevel);
+        await expectFeed(present);
+        if (featureLevel >= 2) await expectSharedKeys(present, earlier);
+        await load.addBuckets();
+        await load.goesOn(100);
+        if (raisesLevel) await expectReleaseRefused(cluster, released);
+        await load.goesOn(100);
+        await load.stop();
+        expect(load.failures).toEqual([]);
+        expect(load.misses).toEqual([]);
+      } finally {
+        await cluster.stop();
+      }
+    },
+  );
+
+  test.concurrent(
+    `in a cluster of ${commit} and the present build nodes join, lose their disk and leave: nothing acknowledged is lost`,
+    usual,
+    async ({ skip }) => {
+      if (withoutRelease !== undefined) skip(withoutRelease);
+      const programOf = (id: string) => (id === "n2" || id === "n4" ? program : released.program);
+      const cluster = await RealCluster.start(4, OPTIONS, 3, programOf);
+      const change = async (...words: string[]): Promise<void> => {
+        const at = ["--cluster", cluster.addresses, "--timeout-ms", "120000"];
+        const { code, stderr } = await cluster.run(["ring", ...words, ...at]);
+        expect(code, stderr).toBe(0);
+      };
+      try {
+        await using present = await connect(cluster.addresses, { timeoutMs: 15_000 });
+        await using earlier = await released.client.connect(cluster.addresses, {
+          timeoutMs: 15_000,
+        });
+        const load = await CheckedLoad.begin(cluster, [present, earlier], ["strict"]);
+        if (hasTransactions) await load.addTransactions();
+        await load.goesOn(200);
+        await change("join", "n4");
+        await load.goesOn(50);
+        // One node of each build gets its data from the others.
+        for (const id of ["n2", "n3"]) {
+          await cluster.end(id);
+          rmSync(cluster.node(id).dataDirectory, { recursive: true });
           await cluster.restart(id);
           await cluster.settled({ recovered: true });
-          await load.addBuckets();
-          await load.goesOn(100);
-          if (id === "n1") await expectAnswers(cluster, earlierBuild);
-          if (featureLevel >= 3) await expectFeed(id === "n2" ? earlier : present);
+          await load.goesOn(50);
         }
-      }
-      cluster.programOf = () => program;
-      for (const id of ["n1", "n2"]) {
-        await cluster.end(id);
-        await cluster.restart(id);
-        await cluster.settled();
-      }
-      // Release 0.1.0 has no linearizable buckets.
-      if (featureLevel >= 2 && !hasTransactions) await expectNoTransactionsYet(present);
-      await finalizeUpgrade(cluster, raisesLevel);
-      await expectFeed(present);
-      if (featureLevel >= 2) await expectSharedKeys(present, earlier);
-      await load.addBuckets();
-      await load.goesOn(100);
-      if (raisesLevel) await expectReleaseRefused(cluster, released);
-      await load.goesOn(100);
-      await load.stop();
-      expect(load.failures).toEqual([]);
-      expect(load.misses).toEqual([]);
-    } finally {
-      await cluster.stop();
-    }
-  });
-
-  test.concurrent(`in a cluster of ${commit} and the present build nodes join, lose their disk and leave: nothing acknowledged is lost`, async ({
-    skip,
-  }) => {
-    if (withoutRelease !== undefined) skip(withoutRelease);
-    const programOf = (id: string) => (id === "n2" || id === "n4" ? program : released.program);
-    const cluster = await RealCluster.start(4, OPTIONS, 3, programOf);
-    const change = async (...words: string[]): Promise<void> => {
-      const at = ["--cluster", cluster.addresses, "--timeout-ms", "120000"];
-      const { code, stderr } = await cluster.run(["ring", ...words, ...at]);
-      expect(code, stderr).toBe(0);
-    };
-    try {
-      await using present = await connect(cluster.addresses, { timeoutMs: 15_000 });
-      await using earlier = await released.client.connect(cluster.addresses, { timeoutMs: 15_000 });
-      const load = await CheckedLoad.begin(cluster, [present, earlier], ["strict"]);
-      if (hasTransactions) await load.addTransactions();
-      await load.goesOn(200);
-      await change("join", "n4");
-      await load.goesOn(50);
-      // One node of each build gets its data from the others.
-      for (const id of ["n2", "n3"]) {
-        await cluster.end(id);
-        rmSync(cluster.node(id).dataDirectory, { recursive: true });
-        await cluster.restart(id);
-        await cluster.settled({ recovered: true });
+        await change("leave", "n1");
         await load.goesOn(50);
+        await load.stop();
+        expect(load.failures).toEqual([]);
+        expect(load.misses).toEqual([]);
+      } finally {
+        await cluster.stop();
       }
-      await change("leave", "n1");
-      await load.goesOn(50);
-      await load.stop();
-      expect(load.failures).toEqual([]);
-      expect(load.misses).toEqual([]);
-    } finally {
-      await cluster.stop();
-    }
-  });
+    },
+  );
 }
 
-for (const release of RELEASES) {
-  const tags = release === RELEASES.at(-1) ? [] : ["long"];
-  describe(`with ${release.commit}`, { tags }, () => defineMixedClusters(release));
-}
+for (const release of RELEASES)
+  describe(`with ${release.commit}`, () => defineMixedClusters(release));
 
 test("the released SDKs and the command line write, read and list in each of two regions of mixed builds", {
   tags: "long",

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { FEATURE_LEVEL } from "@coterie/shard-engine";
 
 /** Every release, oldest first. The folder with the name of its commit holds what it gave its users. */
 export const RELEASES = [
@@ -10,9 +11,15 @@ export const RELEASES = [
   { commit: "40537d5", featureLevel: 5 },
   { commit: "492fe111", featureLevel: 6 },
   { commit: "8a2ee48e", featureLevel: 7 },
+  { commit: "2ed8f48e", featureLevel: 8 },
 ] as const;
 
 export const COMMITS: readonly string[] = RELEASES.map(({ commit }) => commit);
+
+/** The newest release whose upgrade raises the feature level. Only with it does `upgrade finalize` change anything. */
+export const LAST_OF_LOWER_LEVEL: string = RELEASES.findLast(
+  ({ featureLevel }) => featureLevel < FEATURE_LEVEL,
+)!.commit;
 
 /** Options of a test that builds this release. A build takes a minute, so only the first and the last are usual. */
 export function longUnlessOuter(commit: string): { tags: string[] } {

@@ -1,4 +1,4 @@
-// The last release and the present build share linearizable keys while nodes freeze, before and after an upgrade.
+// A release and the present build share linearizable keys while nodes freeze, before and after an upgrade.
 import { setTimeout as sleep } from "node:timers/promises";
 import { type CoterieError, connect, type Store } from "@coterie/client";
 import { expect, onTestFinished, test } from "vitest";
@@ -6,6 +6,7 @@ import { program } from "../support/coterie-process.ts";
 import { succeed } from "../support/moves.ts";
 import { RealCluster } from "../support/real-cluster.ts";
 import { releasedBuild, withoutRelease } from "./released-build.ts";
+import { COMMITS, LAST_OF_LOWER_LEVEL, longUnlessOuter } from "./releases.ts";
 
 const KEYS = ["a", "b", "c"];
 const FREEZES_MS = [60, 150, 400, 900];
@@ -66,27 +67,29 @@ function contradictions(calls: Call[]): Call[][] {
   );
 }
 
-test.skipIf(withoutRelease !== undefined)(
-  "keys stay linearizable under short freezes, with mixed nodes and with both SDKs at the new level",
-  async () => {
-    const released = await releasedBuild();
-    const cluster = await RealCluster.start(3, ["--partitions", "64"], 3, (id) =>
-      id === "n1" ? released.program : program,
-    );
-    onTestFinished(() => cluster.stop());
-    await using present = await connect(cluster.addresses, { timeoutMs: 15_000 });
-    await using earlier = await released.client.connect(cluster.addresses, { timeoutMs: 15_000 });
-    const mixed = await callsUnderFreezes(cluster, [present, earlier]);
-    cluster.programOf = () => program;
-    await cluster.end("n1");
-    await cluster.restart("n1");
-    await cluster.settled();
-    await succeed(cluster, "upgrade", "finalize");
-    const upgraded = await callsUnderFreezes(cluster, [present, earlier]);
-    for (const calls of [mixed, upgraded])
-      expect(calls.filter(({ isWrite, version }) => isWrite && version > 0).length).toBeGreaterThan(
-        20,
+for (const commit of new Set([LAST_OF_LOWER_LEVEL, COMMITS.at(-1)!]))
+  test.skipIf(withoutRelease !== undefined)(
+    `keys stay linearizable under short freezes, with nodes of ${commit} and with both SDKs after the upgrade`,
+    longUnlessOuter(commit),
+    async () => {
+      const released = await releasedBuild(commit);
+      const cluster = await RealCluster.start(3, ["--partitions", "64"], 3, (id) =>
+        id === "n1" ? released.program : program,
       );
-    expect(contradictions([...mixed, ...upgraded]).slice(0, 3)).toEqual([]);
-  },
-);
+      onTestFinished(() => cluster.stop());
+      await using present = await connect(cluster.addresses, { timeoutMs: 15_000 });
+      await using earlier = await released.client.connect(cluster.addresses, { timeoutMs: 15_000 });
+      const mixed = await callsUnderFreezes(cluster, [present, earlier]);
+      cluster.programOf = () => program;
+      await cluster.end("n1");
+      await cluster.restart("n1");
+      await cluster.settled();
+      await succeed(cluster, "upgrade", "finalize");
+      const upgraded = await callsUnderFreezes(cluster, [present, earlier]);
+      for (const calls of [mixed, upgraded])
+        expect(
+          calls.filter(({ isWrite, version }) => isWrite && version > 0).length,
+        ).toBeGreaterThan(20);
+      expect(contradictions([...mixed, ...upgraded]).slice(0, 3)).toEqual([]);
+    },
+  );

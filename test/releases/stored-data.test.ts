@@ -81,6 +81,7 @@ const EXPORTED_RECORDS: Readonly<Record<string, number>> = {
   "40537d5": 199,
   "492fe111": 199,
   "8a2ee48e": 200,
+  "2ed8f48e": 99,
 };
 
 // The first release had no backup of a whole cluster.
@@ -105,7 +106,7 @@ test.each(COMMITS.slice(1))(
   },
 );
 
-test.each(["492fe111", "8a2ee48e"])(
+test.each(["492fe111", "8a2ee48e", "2ed8f48e"])(
   "the continuous backup of %s is followed further, and keeps its moments",
   async (commit) => {
     const data = join(unpack(commit, "data.tar.gz"), "data");

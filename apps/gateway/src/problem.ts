@@ -176,7 +176,7 @@ export function problemOf(error: CoterieError, isRepeatable: boolean): Problem {
   }
   if (refusal?.cannotTell) {
     const detail =
-      "the key has changed too often to tell whether an earlier attempt of this write was carried out: read the key, and decide again";
+      "the key has changed too often to tell whether an earlier attempt of this write was carried out. None will be from now on: read the key, and decide again";
     return new Problem("IN_DOUBT", detail, { inDoubt, status: 409 });
   }
   const reason = refusal?.message ?? "no node has confirmed it in time";

@@ -103,6 +103,18 @@ test("a write in doubt is retryable only with an Idempotency-Key, and its retry 
   expect((await world.one.send("GET siblings/keys/keyed?level=all&timeout=20s")).json).toEqual([1]);
 });
 
+test("a linearizable write without a condition reads the version that it replaces", async () => {
+  const { cluster } = world;
+  const alone = await world.start({ store: await cluster.via("a") });
+  const put = (timeout: string) =>
+    alone.send(`PUT linearizable/keys/blind?timeout=${timeout}`, {}, [1]);
+  expect((await put("20s")).status).toBe(200);
+  cluster.partition(["a"], ["b", "c"]);
+  const { json } = await put("500ms");
+  cluster.heal();
+  expect(json).toMatchObject({ code: "UNAVAILABLE", inDoubt: false });
+});
+
 describe("locks", () => {
   test("a lock is renewed and released at any gateway, and excludes the SDK's", async () => {
     const { store } = world.cluster;

@@ -264,7 +264,8 @@ test("a write that has failed for certain can be repeated with its operation id,
 });
 
 describe("a write that goes on with another version, because others have come first", () => {
-  const operationId = "0f".repeat(16);
+  // With a date in its id, the write names the version that it knows, and does not read first.
+  const operationId = `${"0f".repeat(12)}c07e21e6`;
   const first = { operationId, firstAttempt: true, timeoutMs: 300 };
   const doubt = { code: "IN_DOUBT", operationId };
   const done = { kind: "written", operationId };

@@ -11,6 +11,7 @@ export {
   warnOfLikelyNames,
   withTypes,
 } from "./check-options.ts";
+export { dateOfId, newDatedId } from "./dated-id.ts";
 export { durationMsOf, durationToText } from "./duration.ts";
 export { LEVEL_OF, RELEASE_OF_LEVEL } from "./feature-levels.ts";
 export { fieldAt } from "./field-path.ts";

@@ -1,4 +1,5 @@
 // Reading and writing one key.
+import { randomBytes } from "node:crypto";
 import {
   type BucketModeName,
   CoterieError,
@@ -260,7 +261,11 @@ export function prepareWrite(
     return found;
   };
   const send: Write["send"] = (seen, ifVersion) => {
-    const all = { ...options, ...caller.limits(), ifVersion, fence };
+    // After a doubt, the client's next write may come through another gateway. With an id of ours, the SDK names the
+    // version that it reads, so any later write ends this one.
+    const own = mode === "linearizable" &&
+      !ifVersion && { operationId: randomBytes(16).toString("hex"), firstAttempt: true };
+    const all = { ...options, ...own, ...caller.limits(), ifVersion, fence };
     if (value === undefined) return bucket.delete(key, seen, all);
     return bucket.put(key, value, seen, { ...all, ...expiry });
   };

@@ -7,6 +7,10 @@ import { ByteReader } from "@coterie/core";
 // of its version to the one before | distance to the version of the key | flags u8 | [written at | expires at | value].
 // Numbers without a size are varints. Versions that follow each other are close, so most distances take one byte.
 //
+// No change has the version `knownAbove`. An entry with this version comes first, and its 16 bytes say what the key
+// knows of unlisted operations. Releases before 0.9.0 take it for the oldest change. So they drop it before they forget
+// any operation, and never leave one that has become false.
+//
 // A key that transactions have used has the format `WITH_MARKS`, from feature level 5 on. After its first byte come:
 // marks u8 | epoch of the closed ticket, or 0. Before its value stand: [time of that ticket] | [intent] | [commits].
 export const STATE_FORM = {

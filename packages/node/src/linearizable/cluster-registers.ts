@@ -231,6 +231,7 @@ function resultToWire(outcome: Exclude<Outcome, Failed>): TransactionStepResult 
   if ("version" in outcome) result.version = outcome.version;
   if ("bytes" in outcome) result.valueBytes = outcome.bytes;
   if (outcome.type === "unknown" && outcome.didNothing) result.didNothing = true;
+  if (outcome.type === "versionMismatch") result.voidBelow = outcome.voidBelow;
   if ("fence" in outcome) result.fence = outcome.fence;
   if ("ticket" in outcome)
     [result.epoch, result.atUs] = [outcome.ticket.epoch, outcome.ticket.atUs];
@@ -240,12 +241,13 @@ function resultToWire(outcome: Exclude<Outcome, Failed>): TransactionStepResult 
 }
 
 function resultFromWire(result: TransactionStepResult, question: Question): Outcome {
-  const { type, version, fence, epoch, atUs, intent, state, valueBytes: bytes } = result;
+  const { type, version, voidBelow, fence, epoch, atUs, intent, state, valueBytes: bytes } = result;
   if (type === "done" && question.type === "intend") return { type: "intended", version, bytes };
   if (type === "done") return version > 0 ? { type: "committed", version } : { type, bytes };
   if (type === "unknown") return { type, didNothing: result.didNothing };
   if (type === "blocked") return { type, blockedBy: decodeIntent(intent).attempt };
-  if (type !== "ok") return { type, version, fence, ticket: { epoch, atUs } } as StepResult;
+  if (type !== "ok")
+    return { type, version, voidBelow, fence, ticket: { epoch, atUs } } as StepResult;
   const { $typeName: _, regions: __, ...receipt } = result.receipt!;
   if (state.length === 0) return { type, state: undefined, receipt };
   const read = readableLinearizableState(state);

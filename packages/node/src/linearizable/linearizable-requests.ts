@@ -145,6 +145,8 @@ export class LinearizableRequests {
         sinceEpoch: attempt.sinceEpoch ?? 0,
         ifVersion: attempt.ifVersion,
         sinceVersion: attempt.ifVersion ? undefined : attempt.sinceVersion,
+        knownVersion: attempt.knownVersion,
+        voidBelow: attempt.voidBelow,
         fence: attempt.fence,
         content: value && { writtenAtMs: clock.nowMs(), ...value },
       };
@@ -271,14 +273,14 @@ function answerToWrite<Name extends string>(
       };
     }
     case "versionMismatch": {
-      const { version } = outcome;
-      const { ifVersion = version, sinceVersion } = request;
+      const { version, voidBelow } = outcome;
+      const { ifVersion = version, knownVersion, sinceVersion = knownVersion } = request;
       const has = version === 0 ? "the key is absent" : `the key has version ${version}`;
       const detail =
         ifVersion === version
-          ? `the key has changed too often since version ${sinceVersion}: nothing was written. Read it, and write with its version`
+          ? `the key takes no write with the floor ${sinceVersion}, or no longer: nothing was written. Read it, and write with its version`
           : `${has}, and the write asked for ${ifVersion === 0 ? "an absent one" : `version ${ifVersion}`}: nothing was written. Read it, and decide again`;
-      return failure(Error_Code.VERSION_MISMATCH, detail, { version });
+      return failure(Error_Code.VERSION_MISMATCH, detail, { version, voidBelow });
     }
     case "fenced":
       return failure(

@@ -184,10 +184,22 @@ async function write(
   keys: readonly TransactionKey[],
   deadlineMs: number,
 ): Promise<CommitResponse | Failure> {
-  const { retry, sinceEpoch = retry ? 0 : cluster.ring.record.epoch } = request;
+  const {
+    retry,
+    knownVersion,
+    voidBelow,
+    sinceEpoch = retry ? 0 : cluster.ring.record.epoch,
+  } = request;
   const operationId =
     request.operationId.length > 0 ? request.operationId : randomBytes(random, 16);
-  const transaction = { keys, operationId: toHex(operationId), retry, sinceEpoch };
+  const transaction = {
+    keys,
+    operationId: toHex(operationId),
+    retry,
+    sinceEpoch,
+    knownVersion,
+    voidBelow,
+  };
   const outcome = await transactions.commit(transaction, deadlineMs);
   if (outcome.type === "committed")
     return create(CommitResponseSchema, { version: outcome.version });
@@ -237,7 +249,9 @@ function notCommitted(
       const mismatches = outcome.mismatches.map(({ key, version }) =>
         create(MismatchSchema, { index: keys.indexOf(key), version }),
       );
-      return { ...failure(Error_Code.VERSION_MISMATCH, detail), mismatches };
+      const voidBelow =
+        Math.max(...outcome.mismatches.map((each) => each.voidBelow ?? 0)) || undefined;
+      return { ...failure(Error_Code.VERSION_MISMATCH, detail, { voidBelow }), mismatches };
     }
     case "fenced":
       return failure(

@@ -1,5 +1,4 @@
 // The options by which a request shows which kind of bucket it is meant for.
-import { COUNTERS } from "@coterie/caspaxos/internal";
 import { LEVEL_OF } from "@coterie/core/internal";
 import type { RingRecord } from "@coterie/hash-ring";
 import { type DeleteRequest, type GetRequest, Level, type PutRequest } from "@coterie/wire";
@@ -44,13 +43,8 @@ function whyNoFloor(
   { sinceVersion, sinceEpoch = 0 }: Write,
   record: RingRecord,
 ): string | undefined {
-  if (sinceVersion === undefined) return undefined;
-  // The ring gets a new epoch when half of its versions are used.
-  const isWhole = Number.isSafeInteger(sinceVersion) && sinceVersion >= 0;
-  if (!isWhole || sinceVersion % COUNTERS > 0.75 * COUNTERS)
-    return `since_version=${sinceVersion} is no version of a key`;
   // The client may have heard of the new level before this node.
-  if (sinceEpoch > record.epoch) return undefined;
+  if (sinceVersion === undefined || sinceEpoch > record.epoch) return undefined;
   return whyNotFinalized(record, "since_version", LEVEL_OF.writeFloors);
 }
 

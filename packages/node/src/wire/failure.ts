@@ -16,10 +16,12 @@ export interface FailureDetail {
   version?: number;
   /** One replica has refused the write because of what it holds. */
   byReplica?: boolean;
-  /** No retry will end the doubt. */
+  /** No retry will end the doubt, and no attempt is applied any more. */
   cannotTell?: true;
-  /** With `cannotTell`: only other attempts are in doubt. */
+  /** Only other attempts are in doubt. */
   didNothing?: true;
+  /** The write is void, and one with this floor would not be. */
+  voidBelow?: number | undefined;
 }
 
 /** Makes a failure as a message. `message` is a sentence that says what failed and what to do. */

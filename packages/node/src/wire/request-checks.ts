@@ -119,10 +119,16 @@ export function whyInvalidVersions({
   ifVersion,
   fence,
   sinceEpoch,
-}: Pick<PutRequest, "ifVersion" | "fence" | "sinceEpoch">): string | undefined {
+  sinceVersion,
+  knownVersion,
+  voidBelow,
+}: Partial<Omit<PutRequest, "$typeName">>): string | undefined {
   const isWhole = (value = 0): boolean => Number.isSafeInteger(value) && value >= 0;
   if (!isWhole(ifVersion)) return `if_version=${ifVersion} is no version of a key`;
   if (!isWhole(fence)) return `fence=${fence} is no version of a key`;
+  if (!isWhole(sinceVersion)) return `since_version=${sinceVersion} is no version of a key`;
+  if (!isWhole(knownVersion)) return `known_version=${knownVersion} is no version of a key`;
+  if (!isWhole(voidBelow)) return `void_below=${voidBelow} is no version of a key`;
   return isWhole(sinceEpoch) ? undefined : `since_epoch=${sinceEpoch} is no epoch of the ring`;
 }
 

@@ -1,4 +1,4 @@
-import { LINEARIZABLE_RULES, majorityOf } from "@coterie/caspaxos/internal";
+import { majorityOf } from "@coterie/caspaxos/internal";
 import { toHex } from "@coterie/core";
 import { TransientMap } from "@coterie/core/internal";
 import { EpochAgreement } from "../epoch-agreement.ts";
@@ -7,10 +7,11 @@ import type { Ports } from "../replicas.ts";
 import { RequestTimers } from "../request-timers.ts";
 import type { KeyStep } from "../transactions/steps.ts";
 import { ChosenStates } from "./chosen-states.ts";
+import { Counters } from "./counters.ts";
 import { KeyHistories } from "./key-histories.ts";
 import type { LinearizableKey, LinearizableReplicas } from "./linearizable-replicas.ts";
 import { LinearizableRounds, type RoundTools } from "./linearizable-rounds.ts";
-import { epochOf, type LinearizableChange } from "./linearizable-state.ts";
+import type { LinearizableChange } from "./linearizable-state.ts";
 import { type Found, MajorityRead } from "./majority-read.ts";
 import {
   type ChangeOutcome,
@@ -20,7 +21,7 @@ import {
   type ReadOutcome,
   type StepOutcome,
 } from "./pending-request.ts";
-import { type LinearizablePlacement, newBallot } from "./round.ts";
+import type { LinearizablePlacement } from "./round.ts";
 
 export interface LinearizablePorts extends Pick<Ports, "clock" | "timers" | "random"> {
   readonly replicas: LinearizableReplicas;
@@ -54,10 +55,7 @@ export class LinearizableCoordinator {
   readonly #tools: RoundTools;
   readonly #keys = new TransientMap<string, LinearizableRounds>();
   readonly #quietReads: SharedReads<QuietRead, ReadOutcome | undefined>;
-  #ballots = 0;
   #isStopped = false;
-  /** The highest ballot counter or version that this node knows of. A lower ballot would probably be outvoted. */
-  #highest = 0;
 
   constructor(
     ports: LinearizablePorts,
@@ -78,16 +76,7 @@ export class LinearizableCoordinator {
       replicas,
       chosen: new ChosenStates(memoryBytes ?? MEMORY_BYTES),
       histories: new KeyHistories(),
-      newBallot: (epoch) => {
-        const proposer = `${proposerId}.${(this.#ballots++).toString(36)}`;
-        const ballot = newBallot(epoch, this.#highest, proposer);
-        this.#highest = ballot.counter;
-        return ballot;
-      },
-      onCounter: (counter) => {
-        this.#highest = Math.max(this.#highest, counter);
-      },
-      newestVersion: (epoch) => this.newestVersion(epoch),
+      counters: new Counters(ports, proposerId),
       readAtOnce: (key, request) => this.#readAtOnce(key, request),
       newAgreement: () => new EpochAgreement(ports),
       isStopped: () => this.#isStopped,
@@ -96,8 +85,7 @@ export class LinearizableCoordinator {
 
   /** The highest version of this epoch that this node has heard of. It makes a good floor for a change. */
   newestVersion(epoch: number): number {
-    const isOfEpoch = epochOf(this.#highest) === epoch;
-    return isOfEpoch ? this.#highest : LINEARIZABLE_RULES.firstCounter(epoch);
+    return this.#tools.counters.newest(epoch);
   }
 
   /** Writes or deletes the value. Always resolves by the deadline. */
@@ -144,7 +132,7 @@ export class LinearizableCoordinator {
 
   /** Reads the value in a round above `counter`. So a replica that has promised that counter accepts the state, too. */
   chooseAgain(key: LinearizableKey, counter: number, deadlineMs: number): Promise<ReadOutcome> {
-    this.#tools.onCounter(counter);
+    this.#roundsOf(key).exceed(counter);
     // With a remembered state, the round would go on from its lower ballot.
     if (counter > 0) this.#tools.chosen.take(toHex(key.row));
     return new Promise((resolve) => {

@@ -1,8 +1,6 @@
 import type { Ballot } from "@coterie/caspaxos";
 import {
-  COUNTERS,
   coversMajorities,
-  LINEARIZABLE_RULES,
   type LinearizableProposal,
   majorityOf,
 } from "@coterie/caspaxos/internal";
@@ -13,6 +11,7 @@ import type { Receipt } from "../receipt.ts";
 import type { Ports } from "../replicas.ts";
 import { applyStep, type StepEffect } from "../transactions/steps.ts";
 import type { ChosenStates } from "./chosen-states.ts";
+import type { Counters } from "./counters.ts";
 import { gather, type NoMajority } from "./gather.ts";
 import type { KeyHistories } from "./key-histories.ts";
 import type { LinearizableKey, LinearizableReplicas } from "./linearizable-replicas.ts";
@@ -24,6 +23,7 @@ import {
   epochOf,
   expire,
   isExpired,
+  isUsableFloor,
   type LinearizableChange,
   type LinearizableState,
   lastVersion,
@@ -45,11 +45,7 @@ export interface RoundTools extends Pick<Ports, "clock" | "timers" | "random"> {
   readonly replicas: LinearizableReplicas;
   readonly chosen: ChosenStates;
   readonly histories: KeyHistories;
-  /** A ballot that was never used before, and is higher than all that this node knows of. */
-  readonly newBallot: (epoch: number) => Ballot;
-  /** Called with each counter that this node hears of, so that `newBallot` exceeds it. */
-  readonly onCounter: (counter: number) => void;
-  readonly newestVersion: (epoch: number) => number;
+  readonly counters: Counters;
   /** Reads without a round, if the replicas agree. */
   readonly readAtOnce: (key: LinearizableKey, request: PendingRead) => void;
   readonly newAgreement: () => EpochAgreement;
@@ -102,6 +98,8 @@ export class LinearizableRounds {
   #isRunning = false;
   /** Rounds that have missed their majority since the last one that had it. */
   #missedRounds = 0;
+  /** The highest counter that a replica of this key is known to have promised. */
+  #promised = 0;
 
   /** `name` is the key in `ChosenStates`. `onIdle` is called when no request is left. */
   constructor(tools: RoundTools, name: string, key: LinearizableKey, onIdle: () => void) {
@@ -116,6 +114,12 @@ export class LinearizableRounds {
     // Its time may be over before the present round is. It would keep its value in memory until then.
     request.leaveQueue = () => this.#waiting.delete(request);
     if (!this.#isRunning) void this.#run();
+  }
+
+  /** Makes the next new ballot higher than this counter. */
+  exceed(counter: number): void {
+    this.#promised = Math.max(this.#promised, counter);
+    this.#tools.counters.hear(counter);
   }
 
   async #run(): Promise<void> {
@@ -205,7 +209,7 @@ export class LinearizableRounds {
     placement: LinearizablePlacement,
     slowRounds: number,
   ): Promise<NoMajority | "again" | "answered"> {
-    const { clock, chosen, histories, newBallot, newestVersion, onCounter, replicas } = this.#tools;
+    const { clock, chosen, histories, counters } = this.#tools;
     const { epoch } = placement;
     const down = this.#downIn(placement);
     if (down !== undefined) return down;
@@ -219,7 +223,7 @@ export class LinearizableRounds {
     };
     const known = chosen.take(this.#name);
     const floors = floorsOf(open);
-    onCounter(floors.highest + 1);
+    counters.hear(floors.highest + 1);
     let ballot = promisedBallot(known, epoch);
     // Only a round above its floor can refuse a retry.
     if (ballot !== undefined && ballot.counter <= floors.ofRetries) ballot = undefined;
@@ -227,7 +231,7 @@ export class LinearizableRounds {
     let before = remembered?.state;
     let droppedBefore = 0;
     if (ballot === undefined) {
-      ballot = newBallot(epoch);
+      ballot = counters.newBallot(epoch, Math.max(this.#promised, floors.ofRetries));
       const prepared = await this.#prepare(placement, ballot, phase);
       if ("type" in prepared) return prepared;
       const { accepted } = prepared;
@@ -236,12 +240,9 @@ export class LinearizableRounds {
       if (accepted !== undefined && before === undefined) {
         return hindered("a newer release has written the key: use a node that runs it");
       }
-    } else onCounter(ballot.counter);
-    if (before !== undefined && epochOf(before.version) === epoch) onCounter(before.version);
-    const used =
-      Math.max(ballot.counter, newestVersion(epoch)) - LINEARIZABLE_RULES.firstCounter(epoch);
-    if (used > COUNTERS / 2) replicas.requestEpoch();
-    if (used > COUNTERS - 2) return hindered("the key has used up its ballots of this epoch");
+    }
+    if (!counters.use(epoch, Math.max(ballot.counter, before?.version ?? 0), floors.highest))
+      return hindered("the key has used up its ballots of this epoch");
     const plan = this.#plan(open, { state: before, droppedBefore }, ballot.counter);
     if (plan === undefined) return "again";
     // Nobody has accepted anything below this ballot, and a majority has promised not to.
@@ -281,7 +282,7 @@ export class LinearizableRounds {
       });
     }
     histories.note(this.#name, epoch, before, plan.state, needsHistory);
-    if (epochOf(plan.state.version) === epoch) onCounter(plan.state.version);
+    counters.hear(plan.state.version);
     this.#missedRounds = 0;
     this.#answer(open, plan, placement, accepted);
     return "answered";
@@ -383,7 +384,7 @@ export class LinearizableRounds {
   ): Plan | undefined {
     const { clock, histories } = this.#tools;
     const epoch = epochOf(counter);
-    const newestVersion = this.#tools.newestVersion(epoch);
+    const newestVersion = this.#tools.counters.newest(epoch);
     const monotonicMs = clock.monotonicMs();
     const inTime = open.filter(
       ({ isAnswered, deadlineMs }) => !isAnswered && deadlineMs > monotonicMs,
@@ -449,7 +450,7 @@ export class LinearizableRounds {
         const effect = effects.get(request);
         if (effect === undefined) continue;
         if (request.kind === "step") request.answer(effect as StepEffect);
-        else answerChange(request, effect as ChangeEffect, receipt);
+        else request.answerWith(effect as ChangeEffect, receipt);
       }
     }
   }
@@ -479,7 +480,7 @@ export class LinearizableRounds {
       );
       return;
     }
-    if (outvotedBy > 0) this.#tools.onCounter(outvotedBy);
+    if (outvotedBy > 0) this.exceed(outvotedBy);
     else if (!missed.isSlow) {
       const reason = isHindered ? detail : `too few replicas can answer: ${detail}`;
       for (const request of open) {
@@ -536,7 +537,8 @@ function floorsOf(open: readonly Pending[]): Record<"lowest" | "highest" | "ofRe
     if (sinceVersion === undefined) continue;
     floors.lowest = Math.min(floors.lowest, sinceVersion);
     floors.highest = Math.max(floors.highest, sinceVersion);
-    if (retry && ifVersion === 0) floors.ofRetries = Math.max(floors.ofRetries, sinceVersion);
+    if (retry && ifVersion === 0 && isUsableFloor(sinceVersion))
+      floors.ofRetries = Math.max(floors.ofRetries, sinceVersion);
   }
   return floors;
 }
@@ -545,11 +547,14 @@ function needsNoRound(request: Pending): request is PendingRead {
   return request.kind === "read" && !request.needsRound;
 }
 
-/** The epoch that the client of a request has heard of. */
+/** The latest epoch that the client of a request has heard of. */
 function sinceEpochOf(request: Pending): number {
-  if (request.kind === "step") return "sinceEpoch" in request.step ? request.step.sinceEpoch : 0;
   if (request.kind === "read") return 0;
-  return Math.max(request.change.sinceEpoch, epochOf(request.change.sinceVersion ?? 0));
+  const asked = request.kind === "step" ? request.step : request.change;
+  if (!("sinceEpoch" in asked)) return 0;
+  const { sinceEpoch, knownVersion = 0, voidBelow = 0 } = asked;
+  const floor = "sinceVersion" in asked ? (asked.sinceVersion ?? 0) : 0;
+  return Math.max(sinceEpoch, epochOf(Math.max(floor, knownVersion, voidBelow)));
 }
 
 /** A round in which no replica was asked, for this reason. */
@@ -576,37 +581,4 @@ function withOwnBytes(state: LinearizableState, encoded: Uint8Array): Linearizab
   if (intent !== undefined || commits !== undefined) return decodeState(encoded.slice());
   if (content === undefined) return state;
   return { ...state, content: { ...content, value: content.value.slice() } };
-}
-
-function answerChange(request: PendingChange, effect: ChangeEffect, receipt: Receipt): void {
-  switch (effect.type) {
-    case "changed":
-      request.answer({ type: "ok", version: effect.version, effect: "written", receipt });
-      break;
-    case "unchanged":
-      request.answer({ type: "ok", version: effect.version, effect: "unchanged", receipt });
-      break;
-    case "unknown":
-      request.answer({
-        type: "inDoubt",
-        required: receipt.required,
-        received: 0,
-        detail: `an earlier attempt may have been carried out, ${effect.cannotTell ? "and the key no longer tells" : "or may still be"}: read the key, and write with the version that it has now`,
-        ...(effect.cannotTell && { cannotTell: true }),
-        ...(effect.cannotTell && request.basedOn === undefined && { didNothing: true }),
-      });
-      break;
-    case "blocked":
-      request.answer({
-        type: "failed",
-        reason: "unreachable",
-        required: receipt.required,
-        received: 0,
-        detail: "a transaction holds the key",
-        blockedBy: effect.blockedBy,
-      });
-      break;
-    default:
-      request.answer(effect);
-  }
 }

@@ -214,17 +214,24 @@ test("a state comes back from its bytes, and its beginning says everything but t
   });
   const operationId = fc.stringMatching(/^[0-9a-f]{32}$/);
   const version = fc.nat({ max: 2 ** 50 });
+  const unlisted = fc.record({
+    latestMs: fc.maxSafeNat().map((ms) => ms % 2 ** 48),
+    fromEpoch: fc.nat({ max: 2 ** 21 }),
+    voidBelow: fc.maxSafeNat(),
+  });
   const state: fc.Arbitrary<LinearizableState> = fc
     .record({
       content: fc.option(content, { nil: undefined }),
       fence: moment,
       operationIds: fc.array(operationId, { maxLength: 8 }),
-      versions: fc.array(version, { minLength: 10, maxLength: 10 }),
+      // Each change has a version of its own.
+      versions: fc.uniqueArray(version, { minLength: 10, maxLength: 10 }),
+      unlisted: fc.option(unlisted, { nil: undefined }),
     })
-    .map(({ content, fence, operationIds, versions }) => {
+    .map(({ operationIds, versions, ...rest }) => {
       const [knownAbove, ...later] = versions.sort((a, b) => a - b);
       const changes = operationIds.map((operationId, i) => ({ operationId, version: later[i]! }));
-      return { content, fence, changes, knownAbove: knownAbove!, version: later.at(-1)! };
+      return { ...rest, changes, knownAbove: knownAbove!, version: later.at(-1)! };
     });
   fc.assert(
     fc.property(state, (each) => {

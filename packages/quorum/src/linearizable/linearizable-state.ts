@@ -1,4 +1,5 @@
-import { LINEARIZABLE_RULES } from "@coterie/caspaxos/internal";
+import { COUNTERS, LINEARIZABLE_RULES } from "@coterie/caspaxos/internal";
+import { dateOfId } from "@coterie/core/internal";
 import type { ValueEncoding } from "@coterie/versions";
 import type { Attempt, ListedCommit, Ticket } from "./transaction-marks.ts";
 
@@ -26,12 +27,26 @@ export interface LinearizableState {
   readonly changes: readonly ChangeRecord[];
   /** Every operation that this key has decided with a higher version than this is among `changes`. */
   readonly knownAbove: number;
+  /** Undefined: `unlistedOf` tells it. */
+  readonly unlisted?: Unlisted | undefined;
   /** A transaction holds the key. Until that is decided, the value and the version stay. */
   readonly intent?: Intent;
   /** Of the attempts whose first key this is, those up to this ticket are decided. */
   readonly closed?: Ticket;
   /** Those of them that have committed, for as long as their other keys may ask. Never empty. */
   readonly commits?: readonly ListedCommit[];
+}
+
+/**
+ * What a key knows of the operations that it does not list. All attempts of an operation have the same date in their
+ * id. So a wrong clock can make a key unable to tell, but cannot make it tell what is false.
+ */
+export interface Unlisted {
+  /** No operation that the key has applied in `fromEpoch` or later, and then forgotten, has a later date than this. */
+  readonly latestMs: number;
+  readonly fromEpoch: number;
+  /** A write with a lower floor is *void*: it is never applied, unless it names an exact version. */
+  readonly voidBelow: number;
 }
 
 /** What an attempt at a transaction does to a key if it commits. */
@@ -62,10 +77,14 @@ export interface LinearizableChange {
   readonly ifVersion: number | undefined;
   /**
    * For a change that asks for no exact version: its *floor*, the same in all attempts. The change gets a higher
-   * version, and is applied only while the key lists all operations above the floor. So it takes effect once at most.
-   * The floor may be any number. One below the key's recent versions costs a refusal.
+   * version, and is applied only while the key knows that it has not been before. So it takes effect once at most.
+   * The floor may be any number. One below the key's recent versions can cost a refusal.
    */
   readonly sinceVersion?: number | undefined;
+  /** In place of `sinceVersion`: a floor by which the change can be made void, and that does nothing else. */
+  readonly knownVersion?: number | undefined;
+  /** The change makes all writes with a lower floor void. Its client has given up calls that have such floors. */
+  readonly voidBelow?: number | undefined;
   /** The change is refused if a write with a higher fence was there before. */
   readonly fence: number | undefined;
   /** Undefined: the value is deleted. */
@@ -74,7 +93,8 @@ export interface LinearizableChange {
 
 /** Why a key cannot be changed as asked. */
 export type Obstacle =
-  | { readonly type: "versionMismatch"; readonly version: number }
+  /** `voidBelow`: the change is void, and one with this floor would not be. */
+  | { readonly type: "versionMismatch"; readonly version: number; readonly voidBelow?: number }
   | { readonly type: "fenced"; readonly fence: number }
   /** The key has an intent. The change can be repeated when that has gone. */
   | { readonly type: "blocked"; readonly blockedBy: Attempt };
@@ -88,11 +108,17 @@ export type ChangeEffect =
    */
   | { readonly type: "unchanged"; readonly version: number; readonly state?: LinearizableState }
   | Obstacle
-  /** An earlier attempt may have been carried out, or may still be. Nothing was changed now. */
-  | { readonly type: "unknown"; readonly cannotTell?: true };
+  /**
+   * An earlier attempt may have been carried out. Without `cannotTell`, it may also still be. `state` makes it void.
+   * The value was not changed now.
+   */
+  | { readonly type: "unknown"; readonly cannotTell?: true; readonly state?: LinearizableState };
 
 /** A state has this many of the last changes. A repeated request is told only of these what became of it. */
 export const CHANGES_REMEMBERED = 8;
+/** Shares of the versions of an epoch. Clients choose these numbers, and must leave room for the versions above. */
+const FLOOR_MAX = 3 / 4;
+const VOID_MAX = 7 / 8;
 
 /** The version that clients see. 0: the key is absent. */
 export function visibleVersion(state: LinearizableState | undefined): number {
@@ -130,24 +156,26 @@ export function applyChange(
   circumstances: Circumstances = {},
 ): ChangeEffect {
   const { basedOn, droppedBefore = 0, newestVersion = 0 } = circumstances;
-  const { operationId, ifVersion, sinceVersion, fence, content } = change;
+  const { operationId, ifVersion, sinceVersion, knownVersion, fence, content } = change;
   const before = state ?? emptyState(counter, droppedBefore);
   const earlier = versionMadeBy(before, operationId);
   if (earlier !== undefined) return { type: "unchanged", version: earlier };
-  if (sinceVersion === undefined && mayBeRepeated(before, change, basedOn))
-    return isForgotten(before, change)
-      ? { type: "unknown", cannotTell: true }
-      : { type: "unknown" };
+  if (sinceVersion === undefined && mayBeRepeated(before, change, basedOn)) {
+    // An attempt that names a version can no longer find it, and no other attempt waits if this one is the first.
+    if (ifVersion || !change.retry) return { type: "unknown", cannotTell: true };
+    return knownVersion === undefined ? { type: "unknown" } : cannotTell(before, knownVersion);
+  }
   const obstacle =
     sinceVersion === undefined
-      ? obstacleTo(before, ifVersion, fence)
+      ? obstacleTo(before, change, fence)
       : obstacleAbove(sinceVersion, before, change, counter, circumstances);
   if (obstacle !== undefined) return obstacle;
   const version = Math.max(nextVersion(before, counter), newestVersion, (sinceVersion ?? 0) + 1);
   if (content !== undefined || before.content !== undefined)
     return { type: "changed", version, state: withChange(before, change, version) };
-  // Another attempt of this delete must find it listed, or it would delete a later value.
-  if (sinceVersion !== undefined && ifVersion === undefined)
+  // The delete of an absent key is a change too. Otherwise its own late attempt could delete a later value, and an
+  // earlier create of its client could still find the version that it has named.
+  if (knownVersion !== undefined || (sinceVersion !== undefined && ifVersion === undefined))
     return { type: "unchanged", version, state: withChange(before, change, version) };
   const told = { type: "unchanged", version: before.version } as const;
   return fence && fence > before.fence ? { ...told, state: { ...before, fence } } : told;
@@ -161,20 +189,49 @@ export function applyChange(
 function obstacleAbove(
   floor: number,
   state: LinearizableState,
-  { retry, ifVersion, fence }: LinearizableChange,
+  { operationId, retry, ifVersion, fence }: LinearizableChange,
   counter: number,
   { basedOn = Number.POSITIVE_INFINITY, isUnlisted }: Circumstances,
 ): ChangeEffect | undefined {
-  const hasForgotten = floor < state.knownAbove && !isUnlisted;
-  if (hasForgotten && (retry || basedOn < state.knownAbove))
-    return { type: "unknown", cannotTell: true };
-  const obstacle = obstacleTo(state, ifVersion, fence);
-  if (obstacle?.type === "versionMismatch" && retry && counter <= floor) return { type: "unknown" };
+  const refusal = { type: "versionMismatch", version: visibleVersion(state) } as const;
+  if (!isUsableFloor(floor)) return refusal;
+  const hasForgotten = !isUnlisted && mayHaveForgotten(state, operationId, floor);
+  if (hasForgotten && (retry || basedOn < state.knownAbove)) return cannotTell(state, floor);
+  const obstacle = obstacleTo(state, { ifVersion, knownVersion: floor }, fence);
+  const isPresent = obstacle?.type === "versionMismatch" && obstacle.voidBelow === undefined;
+  if (isPresent && retry && counter <= floor) return { type: "unknown" };
   if (obstacle !== undefined) return obstacle;
   const wasPresent = ifVersion === 0 && state.version > floor && !isFirstOfEpoch(state.version);
-  return hasForgotten || wasPresent
-    ? { type: "versionMismatch", version: visibleVersion(state) }
-    : undefined;
+  return hasForgotten || wasPresent ? refusal : undefined;
+}
+
+export function isUsableFloor(floor: number): boolean {
+  return floor % COUNTERS <= FLOOR_MAX * COUNTERS;
+}
+
+/** The last word on an operation. A coordinator with a longer memory could still apply it, so it is made void. */
+function cannotTell(state: LinearizableState, floor: number): ChangeEffect {
+  return { type: "unknown", cannotTell: true, state: withVoid(state, floor + 1) };
+}
+
+/** Whether the key may have applied this operation with a version above `lowest`, and no longer lists it. */
+function mayHaveForgotten(state: LinearizableState, id: string, lowest: number): boolean {
+  if (lowest >= state.knownAbove) return false;
+  const { fromEpoch, latestMs } = unlistedOf(state);
+  return epochOf(lowest) < fromEpoch || (dateOfId(id) ?? 0) <= latestMs;
+}
+
+/** If the key has noted nothing, this speaks only of the epochs in which it has forgotten nothing. */
+function unlistedOf({ unlisted, knownAbove }: LinearizableState): Unlisted {
+  return unlisted ?? { latestMs: 0, fromEpoch: Math.ceil(knownAbove / COUNTERS), voidBelow: 0 };
+}
+
+/** The state in which writes with a floor below this one are void. */
+export function withVoid(state: LinearizableState, floor = 0): LinearizableState {
+  if (floor <= (state.unlisted?.voidBelow ?? 0)) return state;
+  const { latestMs, fromEpoch } = unlistedOf(state);
+  const voidBelow = Math.min(floor, (epochOf(floor) + VOID_MAX) * COUNTERS);
+  return { ...state, unlisted: { latestMs, fromEpoch, voidBelow } };
 }
 
 /** The version that an operation has made, if the key still remembers it. */
@@ -186,7 +243,7 @@ export function versionMadeBy(state: LinearizableState, id: string): number | un
 /** Says what keeps a write with these conditions from the key. */
 export function obstacleTo(
   state: LinearizableState,
-  ifVersion: number | undefined,
+  { ifVersion, knownVersion }: Pick<LinearizableChange, "ifVersion" | "knownVersion">,
   fence: number | undefined,
 ): Obstacle | undefined {
   if (state.intent !== undefined) return { type: "blocked", blockedBy: state.intent.attempt };
@@ -196,7 +253,12 @@ export function obstacleTo(
     ifVersion === undefined ||
     ifVersion === present ||
     (present === 0 && (ifVersion === state.version || isAbsenceSince(ifVersion, state)));
-  return hasVersion ? undefined : { type: "versionMismatch", version: present };
+  if (!hasVersion) return { type: "versionMismatch", version: present };
+  // A key that was dropped has forgotten which floors of earlier epochs were void.
+  const sinceDrop = LINEARIZABLE_RULES.firstCounter(epochOf(state.knownAbove));
+  const voidBelow = Math.max(state.unlisted?.voidBelow ?? 0, sinceDrop);
+  const isVoid = !ifVersion && knownVersion !== undefined && knownVersion < voidBelow;
+  return isVoid ? { type: "versionMismatch", version: present, voidBelow } : undefined;
 }
 
 export function nextVersion({ version }: LinearizableState, counter: number): number {
@@ -210,14 +272,26 @@ export function withChange(
     operationId,
     content,
     fence = 0,
-  }: Pick<LinearizableChange, "operationId" | "content" | "fence">,
+    voidBelow,
+  }: Pick<LinearizableChange, "operationId" | "content" | "fence" | "voidBelow">,
   version: number,
 ): LinearizableState {
   const changes = [...before.changes, { operationId, version }];
   const dropped = changes.length > CHANGES_REMEMBERED ? changes.shift() : undefined;
-  const knownAbove = dropped?.version ?? before.knownAbove;
-  const state = { content, version, fence: Math.max(fence, before.fence), changes, knownAbove };
-  return before.closed === undefined ? state : { ...before, ...state };
+  const state = {
+    content,
+    version,
+    fence: Math.max(fence, before.fence),
+    changes,
+    knownAbove: dropped?.version ?? before.knownAbove,
+    unlisted: dropped === undefined ? before.unlisted : withForgotten(before, dropped),
+  };
+  return withVoid(before.closed === undefined ? state : { ...before, ...state }, voidBelow);
+}
+
+function withForgotten(state: LinearizableState, { operationId }: ChangeRecord): Unlisted {
+  const { latestMs, fromEpoch, voidBelow } = unlistedOf(state);
+  return { latestMs: Math.max(latestMs, dateOfId(operationId) ?? 0), fromEpoch, voidBelow };
 }
 
 /** Deletes a value whose time is over. All replicas agree on this as on any other change. */
@@ -234,7 +308,7 @@ export function isExpired(state: LinearizableState | undefined, nowMs: number): 
 export function emptyState(counter: number, droppedBefore: number): LinearizableState {
   const version = LINEARIZABLE_RULES.firstCounter(epochOf(counter));
   const knownAbove = LINEARIZABLE_RULES.firstCounter(droppedBefore);
-  return { content: undefined, version, fence: 0, changes: [], knownAbove };
+  return { content: undefined, version, fence: 0, changes: [], knownAbove, unlisted: undefined };
 }
 
 /**
@@ -267,27 +341,18 @@ export function epochOf(counter: number): number {
  * repeated.
  */
 export function mayBeRepeated(
-  { knownAbove }: LinearizableState,
+  state: LinearizableState,
   {
+    operationId,
     retry,
     ifVersion = 0,
     sinceEpoch,
-  }: Pick<LinearizableChange, "retry" | "ifVersion" | "sinceEpoch">,
+  }: Pick<LinearizableChange, "operationId" | "retry" | "ifVersion" | "sinceEpoch">,
   basedOn: number | undefined,
 ): boolean {
   if (retry) {
     const lowest = Math.max(ifVersion, LINEARIZABLE_RULES.firstCounter(sinceEpoch));
-    return ifVersion === 0 || lowest < knownAbove;
+    return ifVersion === 0 || mayHaveForgotten(state, operationId, lowest);
   }
-  return basedOn !== undefined && basedOn < knownAbove;
-}
-
-/**
- * Whether no retry will ever learn what became of a change that may be repeated. An attempt that asks for a version
- * which the key has forgotten can no longer be carried out. An attempt without a version can, if it waits at a paused
- * node, and then a retry finds it listed. No such attempt waits if this one is the first.
- */
-function isForgotten(state: LinearizableState, change: LinearizableChange): boolean {
-  if (!change.ifVersion) return !change.retry;
-  return mayBeRepeated(state, { ...change, retry: true }, undefined);
+  return basedOn !== undefined && basedOn < state.knownAbove;
 }

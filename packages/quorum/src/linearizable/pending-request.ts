@@ -21,7 +21,7 @@ export type ChangeOutcome =
 /** The change may have been carried out, or may still be. A retry with the same id is safe. */
 interface InDoubt {
   readonly type: "inDoubt";
-  /** The key has forgotten the change, so no retry will end the doubt. */
+  /** The key has forgotten the change, so no retry will end the doubt. No attempt is carried out any more. */
   readonly cannotTell?: true;
   /** With `cannotTell`: this attempt has proposed nothing. */
   readonly didNothing?: true;
@@ -53,6 +53,9 @@ const NOT_BEGUN: Progress = {
   received: 0,
   detail: "no majority has answered in time",
 };
+
+const FORGOTTEN =
+  "and the key no longer tells. None will be from now on: read the key, and write with the version that it has now";
 
 /** A request that waits for its answer. It is answered once, at its deadline at the latest. */
 abstract class PendingRequest<Outcome> implements TimedRequest {
@@ -162,6 +165,40 @@ export class PendingChange extends PendingWrite<ChangeOutcome> {
   ) {
     super(deadlineMs, timers, resolve);
     this.change = change;
+  }
+
+  /** To be called when the state with this effect is chosen. */
+  answerWith(effect: ChangeEffect, receipt: Receipt): void {
+    switch (effect.type) {
+      case "changed":
+        this.answer({ type: "ok", version: effect.version, effect: "written", receipt });
+        break;
+      case "unchanged":
+        this.answer({ type: "ok", version: effect.version, effect: "unchanged", receipt });
+        break;
+      case "unknown":
+        this.answer({
+          type: "inDoubt",
+          required: receipt.required,
+          received: 0,
+          detail: `an earlier attempt may have been carried out, ${effect.cannotTell ? FORGOTTEN : "or may still be"}`,
+          ...(effect.cannotTell && { cannotTell: true }),
+          ...(effect.cannotTell && this.basedOn === undefined && { didNothing: true }),
+        });
+        break;
+      case "blocked":
+        this.answer({
+          type: "failed",
+          reason: "unreachable",
+          required: receipt.required,
+          received: 0,
+          detail: "a transaction holds the key",
+          blockedBy: effect.blockedBy,
+        });
+        break;
+      default:
+        this.answer(effect);
+    }
   }
 }
 

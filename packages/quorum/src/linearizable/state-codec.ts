@@ -1,14 +1,13 @@
 // The stored form of a linearizable key's state. `STATE_FORM` describes it.
 import { STATE_FORM } from "@coterie/caspaxos/internal";
-import { ByteReader, ByteWriter, CodecError, fromHex } from "@coterie/core";
-import type { Intent, LinearizableContent, LinearizableState } from "./linearizable-state.ts";
-import {
-  readAttempt,
-  readCommits,
-  readId,
-  writeAttempt,
-  writeCommits,
-} from "./transaction-marks.ts";
+import { ByteReader, ByteWriter, CodecError, fromHex, toHex } from "@coterie/core";
+import type {
+  Intent,
+  LinearizableContent,
+  LinearizableState,
+  Unlisted,
+} from "./linearizable-state.ts";
+import { readAttempt, readCommits, writeAttempt, writeCommits } from "./transaction-marks.ts";
 
 const { FORMAT, WITH_MARKS, INTENT, COMMITS, DELETED, EXPIRES, ID_BYTES } = STATE_FORM;
 const ENCODINGS = ["bytes", "utf8", "json"] as const;
@@ -17,10 +16,15 @@ const NOT_HEX = new Uint8Array(ID_BYTES);
 /** What an intent does to its key. */
 const [CHECKS, WRITES, FENCED] = [0, 1, 2];
 const NO_VALUE = new Uint8Array(0);
+const UNLISTED = [
+  ["latestMs", 0, 6],
+  ["fromEpoch", 6, 9],
+  ["voidBelow", 9, 16],
+] as const;
 
 export function encodeState(state: LinearizableState): Uint8Array {
-  const { content, version, fence, changes, knownAbove, intent, closed, commits } = state;
-  const writer = new ByteWriter(192 + (content?.value.length ?? 0));
+  const { content, version, fence, changes, knownAbove, unlisted, intent, closed, commits } = state;
+  const writer = new ByteWriter(208 + (content?.value.length ?? 0));
   const marks = (intent ? INTENT : 0) | (commits ? COMMITS : 0);
   if (marks === 0 && closed === undefined) writer.uint8(FORMAT);
   else
@@ -28,7 +32,9 @@ export function encodeState(state: LinearizableState): Uint8Array {
       .uint8(WITH_MARKS)
       .uint8(marks)
       .varint(closed?.epoch ?? 0);
-  writer.varint(knownAbove).varint(fence).uint8(changes.length);
+  writer.varint(knownAbove).varint(fence);
+  if (unlisted === undefined) writer.uint8(changes.length);
+  else writeUnlisted(writer.uint8(changes.length + 1), unlisted);
   let before = knownAbove;
   for (const change of changes) {
     writer.raw(fromHex(change.operationId) ?? NOT_HEX).varint(change.version - before);
@@ -64,20 +70,44 @@ export function decodeState(bytes: Uint8Array): LinearizableState {
   const fence = reader.varint();
   const changes: LinearizableState["changes"][number][] = [];
   let version = knownAbove;
+  let unlisted: Unlisted | undefined;
   for (let left = reader.uint8(); left > 0; left--) {
-    const operationId = readId(reader);
+    const id = reader.raw(ID_BYTES);
     version += reader.varint();
-    changes.push({ operationId, version });
+    if (version === knownAbove) unlisted = unlistedIn(id);
+    else changes.push({ operationId: toHex(id), version });
   }
   version += reader.varint();
   const content = readContentHead(reader);
-  const state: Writable<LinearizableState> = { content, version, fence, changes, knownAbove };
+  const state: Writable<LinearizableState> = {
+    content,
+    version,
+    fence,
+    changes,
+    knownAbove,
+    unlisted,
+  };
   if (epoch > 0) state.closed = { epoch, atUs: reader.varint() };
   if (marks & INTENT) state.intent = readIntent(reader);
   if (marks & COMMITS) state.commits = readCommits(reader);
   if (content === undefined) reader.end();
   else content.value = reader.raw(reader.remaining);
   return state;
+}
+
+/** Three numbers in the bytes of an id, each with its lowest byte first. */
+function writeUnlisted(writer: ByteWriter, unlisted: Unlisted): void {
+  for (const [field, start, end] of UNLISTED)
+    for (let i = start, rest = unlisted[field]; i < end; i++, rest = Math.floor(rest / 256))
+      writer.uint8(rest % 256);
+  writer.varint(0);
+}
+
+function unlistedIn(id: Uint8Array): Unlisted {
+  const unlisted = { latestMs: 0, fromEpoch: 0, voidBelow: 0 };
+  for (const [field, start, end] of UNLISTED)
+    for (let i = end - 1; i >= start; i--) unlisted[field] = 256 * unlisted[field] + id[i]!;
+  return unlisted;
 }
 
 type Writable<T> = { -readonly [Field in keyof T]: T[Field] };

@@ -27,11 +27,12 @@ import {
   obstacleTo,
   versionMadeBy,
   withChange,
+  withVoid,
 } from "../linearizable/linearizable-state.ts";
 import { type Attempt, compareTickets, type Ticket } from "../linearizable/transaction-marks.ts";
 
 /** The condition of one key, and what a client's retry needs. */
-type Asked = Pick<LinearizableChange, "operationId" | "retry" | "sinceEpoch" | "ifVersion">;
+type Asked = Omit<LinearizableChange, "sinceVersion" | "fence" | "content">;
 
 /** Writes the first key, and so decides. */
 export interface CommitStep extends Asked {
@@ -128,7 +129,7 @@ export function applyStep(
   const done = { type: "done", bytes: bytesOf(before) } as const;
   switch (step.type) {
     case "intend":
-      return intend(before, step.intent, step.ifVersion, counter);
+      return intend(before, step, counter);
     case "commit":
       return commit(
         withoutIntentOf(before, step.intent.attempt),
@@ -159,29 +160,30 @@ export function applyStep(
     case "recall": {
       const version = versionMadeBy(before, step.operationId);
       if (version !== undefined) return { type: "repeated", version };
-      return mayBeRepeated(before, step, undefined) ? { type: "unknown" } : done;
+      if (!mayBeRepeated(before, step, undefined)) return done;
+      return { type: "unknown", state: withoutOtherCalls(before, step) };
     }
   }
 }
 
 function intend(
   before: LinearizableState,
-  intent: Intent,
-  ifVersion: number | undefined,
+  step: Extract<KeyStep, { type: "intend" }>,
   counter: number,
 ): StepEffect {
+  const { intent } = step;
   const intended = {
     type: "intended",
     version: nextVersion(before, counter),
     bytes: bytesOf(before),
   } as const;
   if (before.intent?.attempt.id === intent.attempt.id) return intended;
-  const obstacle = obstacleTo(before, ifVersion, intent.write?.fence);
+  const obstacle = obstacleTo(before, step, intent.write?.fence);
   if (obstacle !== undefined) return obstacle;
   const bytes = bytesOf(before) + bytesOf(intent.write);
   return bytes > VALUES_BYTES_MAX
     ? { type: "tooLarge" }
-    : { state: Object.assign({}, before, { intent }), ...intended };
+    : { state: Object.assign({}, withVoid(before, step.voidBelow), { intent }), ...intended };
 }
 
 /**
@@ -194,7 +196,7 @@ function commit(
   counter: number,
   isRepeat: boolean,
 ): StepEffect {
-  const { operationId, ifVersion } = step;
+  const { operationId, ifVersion, voidBelow } = step;
   const { attempt, write } = step.intent;
   const fate = fateOf(before, attempt);
   const closed = withClosed(before, attempt);
@@ -212,10 +214,10 @@ function commit(
   const lowest = Math.max(step.version, (ifVersion ?? 0) + 1);
   const mayBeForgotten = isRepeat && isOver && before.knownAbove >= lowest;
   if (mayBeForgotten || mayBeRepeated(before, step, undefined))
-    return { type: "unknown", didNothing: !isRepeat, state: closed };
+    return { type: "unknown", didNothing: !isRepeat, state: withoutOtherCalls(closed, step) };
 
   // Another transaction holds the key.
-  const obstacle = obstacleTo(before, ifVersion, write?.fence);
+  const obstacle = obstacleTo(before, step, write?.fence);
   if (obstacle?.type === "blocked" && !isOver) return obstacle;
 
   // The condition fails. To close a ticket also closes lower ones, so that is done only if a copy is on its way.
@@ -230,8 +232,14 @@ function commit(
 
   // It commits.
   const version = Math.max(nextVersion(before, counter), step.version);
-  const state = withChange(closed, { operationId, ...write! }, version);
+  const state = withChange(closed, { operationId, voidBelow, ...write! }, version);
   return { type: "committed", version, state: withListed(state, step, version) };
+}
+
+/** A call that names a version can no longer find it in a key that has forgotten it. Other calls are made void. */
+function withoutOtherCalls(state: LinearizableState, asked: Asked): LinearizableState {
+  const { ifVersion, knownVersion } = asked;
+  return ifVersion || knownVersion === undefined ? state : withVoid(state, knownVersion + 1);
 }
 
 /** The size of a value. */

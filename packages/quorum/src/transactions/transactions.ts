@@ -27,7 +27,10 @@ export interface TransactionKey extends LinearizableKey {
 
 /** Its keys differ, and are of one bucket. */
 export interface Transaction
-  extends Pick<LinearizableChange, "operationId" | "retry" | "sinceEpoch"> {
+  extends Pick<
+    LinearizableChange,
+    "operationId" | "retry" | "sinceEpoch" | "knownVersion" | "voidBelow"
+  > {
   readonly keys: readonly TransactionKey[];
 }
 
@@ -35,6 +38,8 @@ export interface Transaction
 interface Mismatch {
   readonly key: TransactionKey;
   readonly version: number;
+  /** The transaction names no exact version of the key, and is void there. */
+  readonly voidBelow?: number | undefined;
 }
 
 interface Mismatches {
@@ -66,7 +71,7 @@ type Refusal =
 
 export type CommitOutcome =
   | { readonly type: "committed"; readonly version: number }
-  /** `didNothing`: only other calls of the operation are in doubt. */
+  /** `cannotTell`: no call of the operation commits any more. `didNothing`: only other calls are in doubt. */
   | {
       readonly type: "inDoubt";
       readonly detail: string;
@@ -81,12 +86,17 @@ const PAUSE_MS = { first: 2, max: 64 };
 /** In the year 2112. A ticket above it is still an exact number. */
 const TIME_US_MAX = 2 ** 52;
 
-const UNKNOWN = {
+const FORGOTTEN = {
   type: "inDoubt",
-  detail: "an earlier attempt may have committed, and its keys no longer tell: read them",
+  detail:
+    "an earlier attempt may have committed, and its keys no longer tell. None will from now on: read them",
   cannotTell: true,
 } as const;
-const OTHERS_UNKNOWN: CommitOutcome = { ...UNKNOWN, didNothing: true };
+const OTHERS_OPEN = {
+  type: "inDoubt",
+  detail: "an earlier attempt may have committed, or may still",
+  didNothing: true,
+} as const;
 
 /**
  * Leads transactions over linearizable keys. This is two-phase commit whose decision is stored in a replicated key, the
@@ -143,17 +153,18 @@ export class Transactions {
 
   /** `shared` are the checked keys that get no intent. */
   async #attempt(
-    { keys, operationId, retry, sinceEpoch }: Transaction,
+    transaction: Transaction,
     first: TransactionKey,
     shared: readonly TransactionKey[],
     attempt: Attempt,
     deadlineMs: number,
   ): Promise<CommitOutcome | Extract<StepResult, { type: "closed" }> | typeof UNDECIDED> {
+    const { keys, operationId, retry, sinceEpoch, knownVersion, voidBelow } = transaction;
     const beganMs = this.#ports.clock.monotonicMs();
     const others = keys.filter((key) => key !== first && !shared.includes(key));
     const held = shared.length === 0 ? others : [first, ...others];
     const rival = { deadlineMs, begunAtMs: attempt.begunAtMs, id: attempt.id };
-    const intended = await this.#intend(held, attempt, sinceEpoch, rival);
+    const intended = await this.#intend(held, attempt, transaction, rival);
     const refusal =
       refusalAmong(held, intended) ??
       (shared.length === 0 ? undefined : await this.#check(shared, rival)) ??
@@ -172,6 +183,8 @@ export class Transactions {
       operationId,
       retry,
       sinceEpoch,
+      knownVersion,
+      voidBelow,
       ifVersion: first.ifVersion,
       others: others.filter(({ write }) => write !== undefined).map(({ row }) => row),
       version: Math.max(0, ...intended.flatMap((each) => ("version" in each ? each.version : []))),
@@ -188,15 +201,21 @@ export class Transactions {
     this.#end(first, attempt, held, decided.type === "committed" ? decided : CLOSED);
     if (decided.type === "committed" || decided.type === "repeated")
       return { type: "committed", version: decided.version };
-    if (decided.type === "unknown" && decided.didNothing) return OTHERS_UNKNOWN;
-    return decided.type === "closed" ? decided : (refusalAmong([first], [decided]) ?? UNKNOWN);
+    // A retry without a version never commits, however often its step was sent.
+    if (decided.type === "unknown" && (decided.didNothing || (retry && !first.ifVersion)))
+      return othersUnknown(transaction, first);
+    return decided.type === "closed" ? decided : (refusalAmong([first], [decided]) ?? FORGOTTEN);
   }
 
   /** Step 1. When one key fails, the others wait for nobody any more. Keys that were not begun then get no result. */
   async #intend(
     keys: readonly TransactionKey[],
     attempt: Attempt,
-    sinceEpoch: number,
+    {
+      sinceEpoch,
+      knownVersion,
+      voidBelow,
+    }: Pick<Transaction, "sinceEpoch" | "knownVersion" | "voidBelow">,
     rival: Rival,
   ): Promise<(StepResult | Failed)[]> {
     const results: (StepResult | Failed)[] = [];
@@ -206,7 +225,14 @@ export class Transactions {
       if (hasFailed) return 0;
       const { ifVersion } = key;
       const write = key.row === attempt.firstRow ? undefined : key.write;
-      const step = { type: "intend", intent: { attempt, write }, ifVersion, sinceEpoch } as const;
+      const order = key.write && { knownVersion, voidBelow };
+      const step = {
+        type: "intend",
+        intent: { attempt, write },
+        ifVersion,
+        sinceEpoch,
+        ...order,
+      } as const;
       const result = await this.intents.pass(key, impatient, () =>
         this.#ports.registers.take(key, step, rival.deadlineMs),
       );
@@ -285,11 +311,12 @@ export class Transactions {
    * present can become absent again.
    */
   async #recall(
-    { keys, operationId, sinceEpoch }: Transaction,
+    transaction: Transaction,
     first: TransactionKey,
     outcome: CommitOutcome,
     deadlineMs: number,
   ): Promise<CommitOutcome> {
+    const { keys, operationId, sinceEpoch, knownVersion } = transaction;
     if (["committed", "inDoubt", "failed"].includes(outcome.type)) return outcome;
     if (keys.some(({ write }) => write === undefined)) {
       // An earlier call may have read a checked key before it changed. A read waits until that call is decided.
@@ -297,14 +324,23 @@ export class Transactions {
       if (read.type === "failed") return read;
     }
     const { ifVersion } = first;
-    const step = { type: "recall", operationId, retry: true, sinceEpoch, ifVersion } as const;
+    const step = {
+      type: "recall",
+      operationId,
+      retry: true,
+      sinceEpoch,
+      ifVersion,
+      knownVersion,
+    } as const;
     const recalled = await this.#ports.registers.take(first, step, deadlineMs);
     if (recalled.type === "repeated") return { type: "committed", version: recalled.version };
     if (recalled.type === "failed") return recalled;
+    if (recalled.type !== "done") return othersUnknown(transaction, first);
     const lasts =
       outcome.type === "fenced" ||
-      (outcome.type === "versionMismatch" && outcome.mismatches.some(({ key }) => key.ifVersion));
-    return recalled.type === "done" && lasts ? outcome : OTHERS_UNKNOWN;
+      (outcome.type === "versionMismatch" &&
+        outcome.mismatches.some(({ key, voidBelow }) => key.ifVersion || voidBelow));
+    return lasts ? outcome : OTHERS_OPEN;
   }
 
   /**
@@ -324,7 +360,7 @@ export class Transactions {
       for (let passes = 0; ; passes++) {
         if (passes > 0 && passes % 2 === 0) {
           hold ??= this.#newAttempt(undefined, rival.begunAtMs, undefined);
-          await this.#intend(anyVersion, hold, 0, { ...rival, id: hold.id });
+          await this.#intend(anyVersion, hold, { sinceEpoch: 0 }, { ...rival, id: hold.id });
         }
         const pass = await this.#readAll(keys, { deadlineMs, isHasty: true }, bytesMax);
         if (pass.type !== "read" || isOnePassEnough(keys) || areAlike(pass, before)) return pass;
@@ -400,6 +436,12 @@ function firstKeyOf(keys: readonly TransactionKey[]): TransactionKey {
   return written.find(({ ifVersion }) => ifVersion) ?? written[0]!;
 }
 
+/** The first key cannot tell a retry what earlier calls did. Without a version or a floor, it cannot stop them. */
+function othersUnknown({ knownVersion }: Transaction, first: TransactionKey): CommitOutcome {
+  const areOver = !!first.ifVersion || knownVersion !== undefined;
+  return areOver ? { ...FORGOTTEN, didNothing: true } : OTHERS_OPEN;
+}
+
 /** A client that names all versions has made the first pass itself. */
 function isOnePassEnough(keys: readonly TransactionKey[]): boolean {
   return keys.length === 1 || keys.every(({ ifVersion }) => ifVersion);
@@ -424,7 +466,8 @@ function refusalAmong(
   for (const [i, result] of results.entries()) {
     const key = keys[i]!;
     if (result.type === "fenced" || result.type === "tooLarge") return { ...result, key };
-    if (result.type === "versionMismatch") mismatches.push({ key, version: result.version });
+    if (result.type === "versionMismatch")
+      mismatches.push({ key, version: result.version, voidBelow: result.voidBelow });
     // The others may only have stopped waiting.
     if (result.type === "failed" && (failed === undefined || failed.required === 0))
       failed = result;

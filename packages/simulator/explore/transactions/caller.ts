@@ -24,9 +24,14 @@ export interface Request {
 /** What the client hears: the values that it has read, or what became of its write. */
 export type Result =
   | { readonly type: "read"; readonly values: Readonly<Record<string, string>> }
-  | { readonly type: "committed" | "refused" | "unknown" }
-  /** It cannot tell what other calls of its operation did, but it has changed nothing itself. */
-  | { readonly type: "didNothing" };
+  /**
+   * `didNothing`: it cannot tell what other calls of its operation did, but it has changed nothing itself. `isFinal`:
+   * the operation takes no effect from now on.
+   */
+  | {
+      readonly type: "committed" | "refused" | "unknown" | "didNothing";
+      readonly isFinal?: boolean;
+    };
 
 /** An answer to a request. `hasCopy`: the request was sent twice, and the first copy got no answer. */
 export interface Reply extends Answer {
@@ -171,7 +176,10 @@ export class Caller {
     }
     const operation = operationOf(this.#setting, this.#number);
     const retry = "repeat" in call;
-    const asked = { operationId: `${operation}`.padStart(32, "0"), retry, sinceEpoch: 1 };
+    const voidBelow = "givesUp" in call ? FIRST_VERSION + 1 : undefined;
+    const knownVersion = this.#setting.hasFloors ? (voidBelow ?? FIRST_VERSION) : undefined;
+    const operationId = `${operation}`.padStart(32, "0");
+    const asked = { operationId, retry, sinceEpoch: 1, knownVersion, voidBelow };
     const keys = Object.entries(actionsOf(this.#setting, this.#number)!).map(([key, action]) =>
       keyOf(key as Key, action, `${operation}`),
     );
@@ -186,9 +194,10 @@ export class Caller {
       : intents.pass(first, { deadlineMs: DEADLINE_MS }, put));
     const { type } = outcome;
     if (["committed", "changed", "unchanged"].includes(type)) return { type: "committed" };
+    const isFinal = "cannotTell" in outcome;
     if (("didNothing" in outcome && outcome.didNothing) || (retry && type === "failed"))
-      return { type: "didNothing" };
-    return { type: type === "inDoubt" || type === "unknown" ? "unknown" : "refused" };
+      return { type: "didNothing", isFinal };
+    return { type: type === "inDoubt" || type === "unknown" ? "unknown" : "refused", isFinal };
   }
 }
 

@@ -183,7 +183,20 @@ function carryOut(world: World, setting: Setting, number: number, { key, questio
     reads: Object.fromEntries(reads),
     writes: Object.fromEntries(writes),
   };
-  return { answer, after: withEntry({ ...world, store }, entry) };
+  if (!isOver(world, setting, operation))
+    return { answer, after: withEntry({ ...world, store }, entry) };
+  return { answer, after: { ...world, wrong: `${operation} takes effect after its end` } };
+}
+
+/** Whether a call has heard that the keys cannot tell, or a later put of its store has taken effect. */
+function isOver({ parties, history }: World, setting: Setting, operation: number): boolean {
+  return setting.calls.some((call, at) => {
+    const { result } = parties[at]!.progress;
+    if (operationOf(setting, at + 1) === operation)
+      return result?.type !== "read" && result?.isFinal;
+    const follows = "givesUp" in call && call.givesUp === operation;
+    return follows && history.some((entry) => entry.operation === at + 1);
+  });
 }
 
 /** The call has got a reply. It begins with its first one, which is the latest moment that it can have begun. */

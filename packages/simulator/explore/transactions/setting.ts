@@ -11,8 +11,8 @@ export type Call =
   | { readonly commit: Actions }
   /** The client repeats the commit or put with this number, which may still run at any later moment. */
   | { readonly repeat: number }
-  /** A put of a single key. `isExact`: it asks for the first version. */
-  | { readonly put: Key; readonly isExact?: true }
+  /** A put of a single key. `isExact`: it asks for the first version. `givesUp`: its store has given up this call. */
+  | { readonly put: Key; readonly isExact?: true; readonly givesUp?: number }
   /** So many puts at one moment that the key forgets all earlier operations. */
   | { readonly burst: Key }
   /** A get, or with several keys a transaction that only reads. */
@@ -29,6 +29,8 @@ export interface Setting {
   readonly drops?: boolean;
   /** The calls whose nodes have not heard of feature level 6, so that they give checked keys intents. */
   readonly behind?: readonly number[];
+  /** All writes have a `knownVersion`, as those of the SDK. */
+  readonly hasFloors?: boolean;
   /** Takes a rule away: a client believes the refusal of its first call, whatever its repeats have answered. */
   readonly believesFirstRefusal?: boolean;
 }

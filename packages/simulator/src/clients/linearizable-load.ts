@@ -22,6 +22,12 @@ interface Seen {
   readonly version: number;
 }
 
+interface Write {
+  readonly value: string;
+  readonly based: Seen | undefined;
+  readonly abortMs?: number | undefined;
+}
+
 type Outcome = "ok" | "mismatch" | "failed" | "inDoubt";
 
 const BUCKET = "accounts";
@@ -36,10 +42,16 @@ const REPEATS_MAX = 3;
 const REPEAT_MS = 500;
 /** After everything has healed, each key must answer within this time. */
 const HEALED_MS = 60_000;
+/** This share of the writes is aborted if it takes long, and is then not repeated. */
+const IMPATIENT_SHARE = 0.3;
+const PATIENCE_MS = 40;
 
 /**
  * Clients of a linearizable bucket. They read, write, delete, and compare and set through the SDK, until they are
  * stopped. In the end all their calls together must have some order in which each answer is right.
+ *
+ * After a doubt they do what the error advises, or go on to write the key. The write in doubt must have no effect after
+ * its key could not tell of it, nor after a later write of its store.
  */
 export class LinearizableLoad {
   readonly #options: LinearizableLoadOptions;
@@ -47,6 +59,8 @@ export class LinearizableLoad {
   readonly #tally: Record<string, number> = {};
   readonly #keys = new Set<string>();
   readonly #beganMs: number;
+  /** The writes that were given up in doubt, and that no later write of their store has followed yet. */
+  readonly #givenUp = new Map<KeyedOperation, LinearizableBucket<string>>();
   #writes = 0;
   #callsLeft = 0;
   #working: Promise<unknown> | undefined;
@@ -75,8 +89,9 @@ export class LinearizableLoad {
   work(calls: number = Number.POSITIVE_INFINITY): Promise<unknown> {
     const { stores, random } = this.#options;
     this.#callsLeft = calls;
+    const buckets = stores.map(bucketOf);
     const workers = Array.from({ length: CLIENTS }, (_, i) =>
-      this.#work(`r${i + 1}`, bucketOf(stores[i % stores.length]!), random.fork()),
+      this.#work(`r${i + 1}`, buckets[i % stores.length]!, random.fork()),
     );
     this.#working = Promise.all(workers);
     return this.#working;
@@ -117,6 +132,7 @@ export class LinearizableLoad {
           : await this.#write(name, bucket, key, {
               value: drawn < 0.85 ? `v${++this.#writes}` : "",
               based: drawn < 0.7 || drawn > 0.95 ? known : undefined,
+              abortMs: fraction(random) < IMPATIENT_SHARE ? below(random, PATIENCE_MS) : undefined,
             });
       if (found === undefined) seen.delete(key);
       else seen.set(key, found);
@@ -161,9 +177,14 @@ export class LinearizableLoad {
     client: string,
     bucket: LinearizableBucket<string>,
     key: string,
-    { value, based }: { readonly value: string; readonly based: Seen | undefined },
+    { value, based, abortMs }: Write,
   ): Promise<Seen | undefined> {
-    const { monotonicMs } = this.#options;
+    const { monotonicMs, timers } = this.#options;
+    const earlier = [...this.#givenUp.keys()].filter(
+      (each) => each.key === key && this.#givenUp.get(each) === bucket,
+    );
+    const abort = new AbortController();
+    if (abortMs !== undefined) timers.after(abortMs, () => abort.abort());
     const kind = value === "" ? "delete" : "put";
     const input: RegisterInput =
       based === undefined
@@ -172,25 +193,31 @@ export class LinearizableLoad {
     const call = { client, key, input, startMs: monotonicMs() };
     const condition = based === undefined ? {} : { ifVersion: based.version };
     const what = `${value} if ${based?.version ?? "anything"}`;
-    const end = (output: boolean | undefined, outcome: Outcome, why: string): void => {
+    const end = (output: boolean | undefined, outcome: Outcome, why: string): KeyedOperation => {
       const endMs = output === undefined ? Number.POSITIVE_INFINITY : monotonicMs();
-      if (outcome !== "failed") this.#history.add({ ...call, output, endMs } as KeyedOperation);
+      const ended = { ...call, output, endMs };
+      if (outcome !== "failed") this.#history.add(ended);
       this.#note(client, key, kind, outcome, `${what}: ${why}`);
+      return ended;
     };
     let operationId: string | undefined;
     for (let repeats = 0; ; repeats++) {
       const again = operationId === undefined ? {} : { operationId };
       const options = { ...condition, ...again, timeoutMs: this.#options.timeoutMs };
       try {
-        const written = await (kind === "put"
-          ? bucket.put(key, value, options)
-          : bucket.delete(key, options));
-        const { version } = written;
+        const sending = repeats === 0 ? { ...options, signal: abort.signal } : options;
+        const { version } = await (kind === "put"
+          ? bucket.put(key, value, sending)
+          : bucket.delete(key, sending));
+        for (const each of earlier) {
+          this.#history.noteOver(each, monotonicMs());
+          this.#givenUp.delete(each);
+        }
         if (kind === "put") this.#history.noteVersion(key, version, value);
         end(true, "ok", `version ${version}`);
         return { value, version: kind === "put" ? version : 0 };
       } catch (error) {
-        const { code, message, inDoubt, operationId: id } = asExpected(error);
+        const { code, message, inDoubt, operationId: id, refusal } = asExpected(error);
         // This answer is true of all attempts. A write without a condition never gets it.
         if (code === "VERSION_MISMATCH") {
           end(false, "mismatch", message);
@@ -201,9 +228,13 @@ export class LinearizableLoad {
           end(false, "failed", message);
           return undefined;
         }
-        if (repeats >= REPEATS_MAX || this.#callsLeft <= 0) {
-          end(undefined, "inDoubt", message);
-          return undefined;
+        if (refusal?.cannotTell) {
+          this.#history.noteOver(end(undefined, "inDoubt", message), monotonicMs());
+          return this.#writeAgain(client, bucket, key, await this.#read(client, bucket, key));
+        }
+        if (code === "ABORTED" || repeats >= REPEATS_MAX || this.#callsLeft <= 0) {
+          this.#givenUp.set(end(undefined, "inDoubt", message), bucket);
+          return this.#writeAgain(client, bucket, key, "anything");
         }
         // A program may use one id for several keys. The refusal for another key says nothing about this one.
         await bucket
@@ -212,6 +243,17 @@ export class LinearizableLoad {
         await sleep(this.#options.timers, REPEAT_MS);
       }
     }
+  }
+
+  async #writeAgain(
+    client: string,
+    bucket: LinearizableBucket<string>,
+    key: string,
+    replaces: Seen | "anything" | undefined,
+  ): Promise<Seen | undefined> {
+    if (replaces === undefined || this.#callsLeft-- <= 0) return undefined;
+    const based = replaces === "anything" ? undefined : replaces;
+    return this.#write(client, bucket, key, { value: `v${++this.#writes}`, based });
   }
 
   #note(client: string, key: string, kind: string, outcome: Outcome, what: string): void {

@@ -9,6 +9,8 @@ export class RegisterHistory {
   /** The value of each version of each key. */
   readonly #versions = new Map<string, string>();
   readonly #faults: Violation[] = [];
+  /** For writes in doubt: the time after which they must have no effect. */
+  readonly #overMs = new Map<KeyedOperation, number>();
 
   /** Calls that certainly did nothing are not among them. */
   get calls(): readonly KeyedOperation[] {
@@ -17,6 +19,11 @@ export class RegisterHistory {
 
   add(call: KeyedOperation): void {
     this.#calls.push(call);
+  }
+
+  /** Notes that a write in doubt has had its effect by this time, or never has one. */
+  noteOver(call: KeyedOperation, overMs: number): void {
+    if (!this.#overMs.has(call)) this.#overMs.set(call, overMs);
   }
 
   /** Notes an answer that is wrong by itself. */
@@ -60,7 +67,14 @@ export class RegisterHistory {
   /** Checks whether some order of the calls explains every answer. */
   judge(): Violation[] {
     const faults = [...this.#faults];
-    for (const [key, fault] of checkRegisters(this.#calls)) {
+    // No two puts have the same value. So a put whose value was read has had its effect.
+    const read = new Set(this.#calls.map(({ output }) => output || undefined));
+    const calls = this.#calls.map((call) => {
+      const endMs = this.#overMs.get(call);
+      const wasRead = call.input.type !== "read" && read.has(call.input.value);
+      return endMs !== undefined && wasRead ? { ...call, endMs } : call;
+    });
+    for (const [key, fault] of checkRegisters(calls)) {
       const detail =
         fault.type === "unknown"
           ? `no order of its calls was found in ${fault.steps} steps`

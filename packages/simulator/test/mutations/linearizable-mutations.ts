@@ -17,13 +17,37 @@ function scenarioOf(rule: number): ScenarioName {
 
 const STATE = "quorum/linearizable/linearizable-state.js";
 const floors = (title: string): ScenarioName => ({ file: "linearizable/floors.test.ts", title });
+const givenUp = (title: string): ScenarioName => ({
+  file: "linearizable/given-up-writes.test.ts",
+  title,
+});
 
 /** The rules of linearizable keys, taken away one by one (see `LINEARIZABLE_RULES`). */
 export const LINEARIZABLE_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     floors("after its retry was forgotten"),
     "floors: a key takes a write although it has forgotten operations above the floor",
-    edit(STATE, "floor < state.knownAbove && !isUnlisted", "false"),
+    edit(STATE, "!isUnlisted && mayHaveForgotten(state, operationId, floor)", "false"),
+  ),
+  mutationShownBy(
+    givenUp("cannot tell of"),
+    "floors: a key that cannot tell leaves the write to a coordinator with a longer memory",
+    edit(STATE, "withVoid(state, floor + 1)", "state"),
+  ),
+  mutationIn(
+    LINEARIZABLE,
+    "floors: a write does not make void what its store has given up",
+    edit("client/core/requests/write-floor.js", "voidBelow: this.#voidBelow, ", ""),
+  ),
+  mutationShownBy(
+    floors("a busy program"),
+    "floors: a key does not look at the dates of what it has forgotten",
+    edit(STATE, "epochOf(lowest) < fromEpoch", "true"),
+  ),
+  mutationShownBy(
+    floors("a made-up floor"),
+    "floors: a coordinator follows any floor with all its keys",
+    edit("quorum/linearizable/counters.js", "counter % COUNTERS <= HALF", "true"),
   ),
   mutationShownBy(
     floors("whose retry was refused"),

@@ -210,7 +210,7 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     CARELESS,
     "repeats: an id does not tell when its operation began",
-    edit(OPERATION, "if (nodesMs <= 0)", "if (true)"),
+    edit("core/dated-id.js", "if (nodesMs <= 0)", "if (true)"),
   ),
   mutationShownBy(
     repeats("that others may have replaced"),

@@ -28,12 +28,32 @@ export const TRANSACTION_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     search("a repeated put without a version"),
     "transactions, hot key: a retry without a version is carried out",
-    edit(STATE, "ifVersion === 0 || lowest < knownAbove", "lowest < knownAbove"),
+    edit(STATE, "ifVersion === 0 || mayHaveForgotten(", "mayHaveForgotten("),
   ),
   mutationShownBy(
     search("a put that moves twice"),
     "transactions, hot key: a retry is refused although the key may have forgotten its first attempt",
-    edit(STATE, "ifVersion === 0 || lowest < knownAbove", "ifVersion === 0"),
+    edit(STATE, " || mayHaveForgotten(state, operationId, lowest)", ""),
+  ),
+  mutationShownBy(
+    search("a repeated commit without a version"),
+    "transactions, void: a retry calls its doubt final although the first call can still commit",
+    edit(LEADER, "return areOver ?", "return true ?"),
+  ),
+  mutationShownBy(
+    search("a commit that its keys cannot tell of"),
+    "transactions, void: a first key that cannot tell lets the first call commit",
+    edit(STEPS, "withVoid(state, knownVersion + 1)", "state"),
+  ),
+  mutationShownBy(
+    search("gone on to another key"),
+    "transactions, void: only the first key refuses a commit that is void",
+    edit(LEADER, "key.write && { knownVersion, voidBelow }", "{ voidBelow }"),
+  ),
+  mutationShownBy(
+    { file: "linearizable/given-up-writes.test.ts", title: "its second key" },
+    "transactions, void: a commit makes earlier writes void only in its first key",
+    edit(STEPS, "withVoid(before, step.voidBelow)", "before"),
   ),
   mutationShownBy(
     search("a moved commit of one key"),
@@ -55,8 +75,8 @@ export const TRANSACTION_MUTATIONS: readonly Mutation[] = [
     "transactions, lock, then check: without feature level 6, a checked key gets no intent",
     edit(
       STEPS,
-      "{ state: Object.assign({}, before, { intent }), ...intended }",
-      "intent.write ? { state: Object.assign({}, before, { intent }), ...intended } : intended",
+      "if (before.intent?.attempt.id === intent.attempt.id)",
+      "if (before.intent?.attempt.id === intent.attempt.id || !(intent.write ?? obstacleTo(before, step)))",
     ),
   ),
   mutationShownBy(

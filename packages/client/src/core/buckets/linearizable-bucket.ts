@@ -236,7 +236,11 @@ export class LinearizableBucket<T, Queries = any> extends ReadableBucket<
     const name = idOfKey(ownKey);
     const slips = new Slips("update", bucket, gate.warn);
     const decide = async (operation: Operation) => {
-      if (operation.mayBeDone) throw operation.cannotTell("read the key to see", false);
+      if (operation.mayBeDone)
+        throw operation.cannotTell(
+          "it may still be. Read the key, and write only with the version of that read",
+          false,
+        );
       const read = await this.#read(ownKey, left());
       const { siblings, version } = read;
       const rounded: string[] = [];

@@ -131,10 +131,12 @@ export class LinearizableKvClient {
   }
 
   /**
-   * The last version that this client has seen. It reads if that is not exact, or would refuse a write of `asked` 0.
+   * The last version that this client has seen. It reads if that is not exact, or would refuse a write of `asked` 0,
+   * or if the key could not tell that the operation is none of the changes since.
    * Undefined if the user may not read. A write works without it, but a lost answer can then leave doubt.
    */
   async versionOf(
+    operation: Operation,
     bucket: string,
     key: FullKey,
     asked: number | undefined,
@@ -143,11 +145,19 @@ export class LinearizableKvClient {
     const known = this.#versions.get(nameOfKey(bucket, key));
     const isEnough = known !== undefined && known.exact > 0 && (known.version === 0 || asked !== 0);
     try {
-      return isEnough ? known : await this.#read(bucket, key, left);
+      return isEnough && operation.isDated ? known : await this.#read(bucket, key, left);
     } catch (error) {
       if (error instanceof CoterieError && error.code === "FORBIDDEN") return undefined;
       throw error;
     }
+  }
+
+  /**
+   * Whether a write should name the version of a read, and no floor or guess. A key tells by the date of an operation
+   * that it has not applied it. But an id of the caller has no date, and keys of earlier releases have noted none.
+   */
+  needsRead(operation: Operation, bucket: string, key: FullKey): boolean {
+    return !operation.isDated || (this.#parts.view.floor.isOld && !this.hasSeen(bucket, key));
   }
 
   hasSeen(bucket: string, key: FullKey): boolean {
@@ -207,8 +217,9 @@ export class LinearizableKvClient {
 
   /**
    * Writes a value, or deletes the key if `value` is undefined. Unless `ifVersion` is exact, it names a floor, so that
-   * a lost answer leaves no doubt. If that is too low or there is none, it names the last version that this client has
-   * seen. If others write the key all the time, it names nothing in the end.
+   * a lost answer leaves no doubt. If that is refused or there is none, it names the last version that this client has
+   * seen. After a read, it tries the two in the other order. If others write the key all the time, it names nothing in
+   * the end.
    */
   async write(
     operation: Operation,
@@ -223,26 +234,30 @@ export class LinearizableKvClient {
     const asked = `${ifVersion}`;
     let repeated = earlierConditions(operation, asked, [ifVersion], "another ifVersion");
     if (operation.fate === "unknown" && ifVersion === undefined)
-      throw operation.cannotTell("say with ifVersion which version it was to replace, or read");
+      throw operation.cannotTell(
+        "it may still be. Repeat it through the store that made it, or say with ifVersion which version it was to replace",
+      );
     const done = operation.recall("result");
     if (done !== undefined) return done as VersionedWrite;
     const { view } = this.#parts;
     let outruns = 0;
-    const decide = async (left: () => LinearizableCallOptions) => {
-      const given = { asked, versions: [ifVersion], sinceEpoch: view.topology.epoch };
+    let mayNameFloor = view.floor.isTaken;
+    const choose = async (left: () => LinearizableCallOptions): Promise<Conditions> => {
+      const sinceEpoch = view.topology.epoch;
       const isChosen = ifVersion === undefined ? outruns < OUTRUNS_MAX : ifVersion === 0;
-      let conditions: Conditions = repeated ?? given;
-      if (isChosen && repeated === undefined) {
-        if (outruns === 0 && view.floor.version !== undefined) {
-          if (view.floor.isOld && !this.hasSeen(bucket, key))
-            await this.versionOf(bucket, key, ifVersion, left());
-          conditions = { sinceVersion: view.floor.version, ...given };
-        } else {
-          const exact = await this.#exactVersion(bucket, key, ifVersion, left());
-          conditions = { ...given, versions: [exact] };
-        }
-      }
-      operation.choose("conditions", conditions);
+      const namesVersion =
+        !mayNameFloor || (outruns === 0 && this.needsRead(operation, bucket, key));
+      const version =
+        isChosen && namesVersion
+          ? await this.#exactVersion(operation, bucket, key, ifVersion, left())
+          : ifVersion;
+      const order = view.floor.order();
+      const sinceVersion = isChosen && mayNameFloor && !version ? order.knownVersion : undefined;
+      return { asked, versions: [version], sinceEpoch, sinceVersion, order };
+    };
+    const decide = async (left: () => LinearizableCallOptions) => {
+      const conditions = operation.choose("conditions", repeated ?? (await choose(left)));
+      mayNameFloor &&= conditions.sinceVersion === undefined;
       return () => this.#attempt(bucket, key, { content, fence, operation, conditions }, left());
     };
     return this.untilFirst(key, options, decide, ({ version }) => {
@@ -309,12 +324,13 @@ export class LinearizableKvClient {
 
   /** The version to name in a write that replaces any version, or only an absent key. This may take a read. */
   async #exactVersion(
+    operation: Operation,
     bucket: string,
     key: FullKey,
     asked: number | undefined,
     left: LinearizableCallOptions,
   ): Promise<number | undefined> {
-    const known = await this.versionOf(bucket, key, asked, left);
+    const known = await this.versionOf(operation, bucket, key, asked, left);
     if (known === undefined) return asked;
     const { version, exact } = known;
     if (asked === undefined || version === 0) return exact;
@@ -329,7 +345,7 @@ export class LinearizableKvClient {
     options: LinearizableCallOptions,
   ): Promise<VersionedWrite> {
     const wire = wireKeyOf(key);
-    const { versions, sinceEpoch, sinceVersion } = conditions;
+    const { versions, sinceEpoch, sinceVersion, order } = conditions;
     const [ifVersion] = versions;
     const { mayBeDone } = operation;
     const begunAtMs = this.#parts.view.nodesMs;
@@ -351,6 +367,8 @@ export class LinearizableKvClient {
       if (ifVersion !== undefined) common.ifVersion = ifVersion;
       if (sinceEpoch !== undefined) common.sinceEpoch = sinceEpoch;
       if (sinceVersion !== undefined) common.sinceVersion = sinceVersion;
+      if (order !== undefined) common.knownVersion = order.knownVersion;
+      if (order?.voidBelow !== undefined) common.voidBelow = order.voidBelow;
       if (fence !== undefined) common.fence = fence;
       return content === undefined
         ? { case: "delete", value: Object.assign(common, DELETE) }
@@ -366,7 +384,7 @@ export class LinearizableKvClient {
         progress: progressOf(options),
         isUrgent,
         accepts: hasVersion,
-        policy: ifVersion || sinceVersion ? POLICY.exactWrite : POLICY.serialWrite,
+        policy: ifVersion || sinceVersion !== undefined ? POLICY.exactWrite : POLICY.serialWrite,
         prefersFirstPrimary: this.goesDirect(),
         operation,
         body,
@@ -387,6 +405,7 @@ export class LinearizableKvClient {
       if (!(error instanceof CoterieError)) throw error;
       const { version } = error;
       if (version !== undefined) this.noteVersion(bucket, key, version, version);
+      view.floor.raise(error.refusal?.voidBelow);
       throw error.inDoubt && isUnanswerable(conditions) ? operation.stillUnknown(error) : error;
     }
   }

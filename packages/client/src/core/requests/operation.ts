@@ -1,4 +1,5 @@
-import { fromHex, type Random, randomBytes, toHex } from "@coterie/core";
+import { fromHex, type Random, toHex } from "@coterie/core";
+import { dateOfId, newDatedId } from "@coterie/core/internal";
 import { readContextToken } from "@coterie/versions";
 import type { Change } from "@coterie/wire";
 import type { Entry } from "../bookmarks/bookmark-text.ts";
@@ -6,6 +7,7 @@ import { advisedError, CoterieError, type ErrorCode } from "../coterie-error.ts"
 import type { LinearizablePutOptions } from "../options/call-options.ts";
 import type { Basis } from "../result.ts";
 import type { RawValue } from "../values/raw-value.ts";
+import type { FloorOrder } from "./write-floor.ts";
 
 /**
  * What a store knows of an operation.
@@ -25,7 +27,9 @@ export interface Conditions {
   /** The epoch that the client knew at the first attempt. Undefined: another process made that attempt. */
   readonly sinceEpoch: number | undefined;
   /** The floor of a write that names no exact version. The nodes carry out one of its attempts at most. */
-  readonly sinceVersion?: number;
+  readonly sinceVersion?: number | undefined;
+  /** Undefined: another process made the first attempt. */
+  readonly order?: FloorOrder | undefined;
 }
 
 /** What a call reads or computes on its way. A repeat must not do that again, or it would be another write. */
@@ -57,13 +61,6 @@ export interface IdSource {
   /** The time of the nodes. 0 if it is not known. */
   readonly nodesMs: number;
 }
-
-/**
- * An id of the SDK has 6 random bytes, the time of the nodes in 6 bytes with the lowest first, and these 4. So any
- * store can tell that such an id belongs to an earlier call, and when that call began.
- */
-const MARK = [0xc0, 0x7e, 0x21, 0xe6];
-const TIME = { offset: 6, bytes: 6 };
 
 /** Dates count whole milliseconds, and each clock may be a tick off. So they cannot order writes this close. */
 const TIE_MS = 2;
@@ -113,8 +110,16 @@ export class Operation {
   }
 
   get bytes(): Uint8Array {
-    this.#bytes ??= this.#id === undefined ? newId(this.#source) : fromHex(this.#id)!;
+    this.#bytes ??=
+      this.#id === undefined
+        ? newDatedId(this.#source.random, this.#source.nodesMs)
+        : fromHex(this.#id)!;
     return this.#bytes;
+  }
+
+  /** Whether its id has the time of its first call. */
+  get isDated(): boolean {
+    return this.isIdFromCaller ? dateOfId(this.id) !== undefined : this.#source.nodesMs > 0;
   }
 
   get fate(): Fate {
@@ -128,7 +133,7 @@ export class Operation {
 
   /** When an unknown operation began, if its id tells. Whatever this store has seen since must not count for it. */
   get unknownSinceMs(): number | undefined {
-    return this.#fate === "unknown" ? timeIn(this.bytes) : undefined;
+    return this.#fate === "unknown" ? dateOfId(this.id) : undefined;
   }
 
   /** Whether this error names the id of this operation. */
@@ -189,8 +194,11 @@ export class Operation {
   noteEnd(error?: CoterieError): void {
     if (error === undefined) this.#fate = "done";
     else if (this.#fate === "done") return;
-    else if (error.inDoubt) this.#fate = "inDoubt";
-    else if (SETTLING.has(error.code)) this.#fate = "unsent";
+    else if (error.inDoubt) {
+      this.#fate = "inDoubt";
+      // At once, because a caller who aborts may begin the next write before this one has rejected.
+      this.#chosen.conditions?.order?.noteDoubt();
+    } else if (SETTLING.has(error.code)) this.#fate = "unsent";
   }
 
   /** Frees the choices that no repeat needs. */
@@ -212,7 +220,7 @@ export class Operation {
 
   /** The error of a repeat that needs a choice which this store does not have. */
   cannotTell(advice: string, takesFirstAttempt = true): CoterieError {
-    const mayBeNew = takesFirstAttempt && timeIn(this.bytes) === undefined;
+    const mayBeNew = takesFirstAttempt && !this.isDated;
     return advisedError(
       "IN_DOUBT",
       this.#fate === "inDoubt"
@@ -240,22 +248,6 @@ export class Operation {
       { operationId: this.id, inDoubt: true, ...facts },
     );
   }
-}
-
-function newId({ random, nodesMs }: IdSource): Uint8Array {
-  const id = randomBytes(random, 16);
-  if (nodesMs <= 0) return id;
-  for (let i = 0, rest = Math.floor(nodesMs); i < TIME.bytes; i++, rest = Math.floor(rest / 256))
-    id[TIME.offset + i] = rest % 256;
-  id.set(MARK, TIME.offset + TIME.bytes);
-  return id;
-}
-
-/** Undefined for an id of the program's own, or of an older SDK. */
-function timeIn(id: Uint8Array): number | undefined {
-  const end = TIME.offset + TIME.bytes;
-  if (MARK.some((byte, i) => id[end + i] !== byte)) return undefined;
-  return id.subarray(TIME.offset, end).reduceRight((ms, byte) => 256 * ms + byte, 0);
 }
 
 /**

@@ -108,6 +108,7 @@ export function judgeFailure(failure: Failure, writes: boolean): Unfinished {
     ...(failure.reason !== undefined && { reason: failure.reason }),
     ...(failure.byReplica && { byReplica: true }),
     ...(failure.cannotTell && { cannotTell: true }),
+    ...(failure.voidBelow !== undefined && { voidBelow: failure.voidBelow }),
     ...(failure.builtShare !== undefined && { builtShare: failure.builtShare }),
     ...(failure.mismatches.length > 0 && { mismatches: failure.mismatches }),
   };

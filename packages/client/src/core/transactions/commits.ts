@@ -123,7 +123,7 @@ export class Commits {
     operation: Operation,
     options: CommitOptions,
   ): Promise<Committed> {
-    const { sender } = this.#parts;
+    const { sender, view } = this.#parts;
     const left = this.#keys.timeLeft(options);
     const neededMs = writeMsMin(left().timeoutMs);
     const asked = checksumOf(items);
@@ -134,13 +134,17 @@ export class Commits {
     for (let outruns = 0; ; outruns++) {
       const conditions = operation.choose(
         "conditions",
-        repeated ?? { asked, ...(await this.#conditionsOf(bucket, items, outruns, left())) },
+        repeated ?? {
+          asked,
+          ...(await this.#conditionsOf(operation, bucket, items, outruns, left())),
+        },
       );
       try {
         const sending = { ...options, ...left() };
         const { version } = await this.#send(bucket, items, conditions, sending, operation);
         for (const { action, key } of items.filter(isWritten))
           this.#keys.noteVersion(bucket, key, action === "put" ? version : 0, version);
+        view.floor.renew();
         const committed = { kind: "committed", version, operationId: operation.id } as const;
         return operation.choose("result", committed);
       } catch (error) {
@@ -158,6 +162,7 @@ export class Commits {
 
   /** If others write the first key all the time, the commit names no version of it in the end. */
   async #conditionsOf(
+    operation: Operation,
     bucket: string,
     items: readonly Item[],
     outruns: number,
@@ -170,29 +175,35 @@ export class Commits {
     if (!isLinearizable()) await waitInTime(view.refreshAnew(), left, sender, late);
     const sinceEpoch = view.topology.epoch;
     // The node says what is wrong with such a bucket.
-    if (!isLinearizable()) return { versions: items.map(({ ifVersion }) => ifVersion), sinceEpoch };
+    if (!isLinearizable())
+      return {
+        versions: items.map(({ ifVersion }) => ifVersion),
+        sinceEpoch,
+        order: view.floor.order(),
+      };
     const present: [Item, number][] = [];
     const exactOf = async (item: Item, i: number): Promise<number | undefined> => {
       const { key, ifVersion } = item;
       const isChosen = ifVersion === undefined ? i === 0 && outruns < OUTRUNS_MAX : ifVersion === 0;
       if (!isChosen) return ifVersion;
       // A key that is to be absent was probably never written. Then its exact version needs no read.
-      if (ifVersion === 0 && outruns === 0 && !this.#keys.hasSeen(bucket, key))
+      const mayGuess = outruns === 0 && !(i === 0 && this.#keys.needsRead(operation, bucket, key));
+      if (ifVersion === 0 && mayGuess && !this.#keys.hasSeen(bucket, key))
         return sinceEpoch * VERSIONS_IN_EPOCH;
-      const known = await this.#keys.versionOf(bucket, key, ifVersion, left);
+      const known = await this.#keys.versionOf(operation, bucket, key, ifVersion, left);
       if (ifVersion === 0 && known?.version) present.push([item, known.version]);
       return known?.exact ?? ifVersion;
     };
     const versions = await Promise.all(items.map(exactOf));
     if (present.length > 0) throw mismatchError(present);
-    return { versions, sinceEpoch };
+    return { versions, sinceEpoch, order: view.floor.order() };
   }
 
   /** `VERSION_MISMATCH` names only the keys whose condition by the caller does not hold. */
   async #send(
     bucket: string,
     items: readonly Item[],
-    { versions, sinceEpoch }: Omit<Conditions, "asked">,
+    { versions, sinceEpoch, order }: Omit<Conditions, "asked">,
     options: CommitOptions,
     operation?: Operation,
   ): Promise<CommitResponse> {
@@ -206,6 +217,8 @@ export class Commits {
       keys,
       fence,
       sinceEpoch,
+      knownVersion: order?.knownVersion,
+      voidBelow: order?.voidBelow,
       operationId: operation?.bytes ?? NOTHING,
       begunAtMs: view.nodesMs,
       clientWallMs: sender.wallMs,
@@ -239,6 +252,7 @@ export class Commits {
         version,
       ]);
       for (const [{ key }, version] of found) this.#keys.noteVersion(bucket, key, version, version);
+      view.floor.raise(error.refusal?.voidBelow);
       const broken = found.filter(([{ ifVersion }, version]) => (ifVersion ?? version) !== version);
       throw mismatchError(broken, error);
     }

@@ -196,7 +196,7 @@ const PAUSE_RUNS_MAX = 8;
 const NO_TIME_TO_COMMIT =
   "the function of this call and its reads have left too little time to commit (nothing was done): raise timeoutMs";
 const RECORD_THE_JOB =
-  "read its keys. To repeat a transaction in any process, let it put a key that names the job, and look for that key first";
+  "it may still be. To repeat a transaction in any process, let it put a key that names the job, and look for that key first";
 
 /**
  * Runs the functions of `transact` with optimistic concurrency control. A run notes the versions that it reads, and its

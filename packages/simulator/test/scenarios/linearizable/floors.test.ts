@@ -1,7 +1,7 @@
 // Linearizable writes that name a floor in place of a version.
 import type { LinearizableBucket } from "@coterie/client/core";
 import { encodeUtf8 } from "@coterie/core";
-import { create, Encoding, type PutRequest, PutRequestSchema } from "@coterie/wire";
+import { create, Encoding, Error_Code, type PutRequest, PutRequestSchema } from "@coterie/wire";
 import { afterEach, expect, it } from "vitest";
 import { SdkProcess } from "../../../src/clients/sdk-process.ts";
 import { orError } from "../../../src/clients/single-writes.ts";
@@ -36,7 +36,9 @@ async function putOften(bucket: LinearizableBucket<number>, times: number): Prom
 
 /** One attempt of the same operation, as plain gRPC sends it. */
 function attempt(
-  fields: Partial<Pick<PutRequest, "sinceVersion" | "ifVersion" | "retry">>,
+  fields: Partial<
+    Pick<PutRequest, "sinceVersion" | "voidBelow" | "ifVersion" | "retry" | "operationId">
+  >,
   at = "n1",
 ) {
   const content = { value: encodeUtf8("-1"), encoding: Encoding.JSON };
@@ -45,28 +47,73 @@ function attempt(
   return done(scenario.machine(at).storageNode!.clients.put(create(PutRequestSchema, put)));
 }
 
-it("the first put of a program is one request, however often others have written the key", async () => {
+it("the first put of a program reads its key, and the next ones are one request, however often others have written", async () => {
   await begin();
-  const old = await program("old");
-  await putOften(old, 30);
-  // Each node coordinates some of these, and so hears of the newest version.
-  for (let i = 0; i < 12; i++) await done(old.put(`other ${i}`, i));
-  await done((await program("new")).put("k", 0));
-  expect(requestsOf("new")).toEqual(["put"]);
+  await putOften(await program("old"), 30);
+  const fresh = await program("new");
+  await done(fresh.put("k", 0));
+  await done(fresh.put("other", 0));
+  expect(requestsOf("new")).toEqual(["get", "put", "put"]);
 });
 
 it.each([
-  [0, ["put", "put"]],
+  [0, ["put"]],
   [3_000, ["get", "put"]],
-])("after many changes of its key and %i ms, a put takes two requests", async (ms, requests) => {
+])("after many changes of its key and %i ms, a put takes the requests %j", async (ms, requests) => {
   await begin();
   const idle = await program("idle");
+  await done(idle.put("other", 0));
   await putOften(await program("busy"), 20);
   await scenario.run(ms);
+  sent = [];
   await done(idle.put("k", 0));
   expect(requestsOf("idle")).toEqual(requests);
   expect(await done(idle.get("k"))).toMatchObject({ value: 0 });
 });
+
+type Bucket = LinearizableBucket<number>;
+const OWN_ID = { operationId: "ab".repeat(16), firstAttempt: true };
+const WRITES: Record<string, (bucket: Bucket) => Promise<unknown>> = {
+  put: (bucket) => bucket.put("k", 0),
+  create: (bucket) => bucket.put("k", 0, { ifVersion: 0 }),
+  commit: (bucket) => bucket.atomic().put("k", 0).put("order", 0).commit(),
+  "commit that creates": (bucket) =>
+    bucket.atomic().put("k", 0, { ifVersion: 0 }).put("order", 0).commit(),
+  "put with an id of its own": (bucket) => bucket.put("k", 0, OWN_ID),
+  "commit with an id of its own": (bucket) =>
+    bucket.atomic().put("k", 0, { ifVersion: 0 }).commit(OWN_ID),
+};
+
+it.each(
+  ["a new program", "a busy program", "a program that saw it long ago"].flatMap((who) =>
+    Object.keys(WRITES).map((write) => [write, who]),
+  ),
+)(
+  "a %s of a quiet key by %s goes around a frozen coordinator without doubt",
+  async (write, who) => {
+    await begin();
+    const earlier = await program("earlier");
+    const early = who.includes("long ago") ? await program("app") : undefined;
+    if (early !== undefined) await done(early.delete("k"));
+    await putOften(earlier, 40);
+    const { coordinator } = (await done(earlier.delete("k"))).receipt;
+    // Now no node knows how far the versions have come.
+    scenario.crash("n1", "n2", "n3");
+    await scenario.start("n1", "n2", "n3");
+    await scenario.run(5_000);
+    const bucket = early ?? (await program("app"));
+    for (let i = 0; i < (who.includes("new") ? 0 : 10); i++)
+      await done(bucket.put(`other ${i}`, i));
+    scenario.machine(coordinator!).pause();
+    const beganMs = scenario.world.time.monotonicMs();
+    await done(WRITES[write]!(bucket));
+    expect(scenario.world.time.monotonicMs() - beganMs).toBeLessThan(1_000);
+    await done(earlier.delete("k"));
+    scenario.machine(coordinator!).resume();
+    await scenario.run(2_000);
+    expect(await done(bucket.get("k"))).toMatchObject({ kind: "absent" });
+  },
+);
 
 it("forty programs that write one key need little more than one request for each put", async () => {
   await begin();
@@ -105,7 +152,7 @@ it("a first attempt that comes after its retry was forgotten is refused", async 
   expect(await attempt({ sinceVersion, retry: true })).toMatchObject({ version: sinceVersion + 1 });
   await putOften(theirs, 300);
   expect(await attempt({ sinceVersion })).toMatchObject({
-    message: expect.stringMatching(/changed too often/),
+    message: expect.stringMatching(/takes no write with the floor/),
   });
   expect(await done(theirs.get("k"))).toMatchObject({ value: 300 });
 });
@@ -152,9 +199,56 @@ it("below feature level 8, the SDK reads first, and a floor is refused", async (
   });
 });
 
-it.each([-1, 0.5, Number.NaN, 2 ** 33 - 1])("the floor %d is refused", async (sinceVersion) => {
+it.each([-1, 0.5, Number.NaN])("the floor %d is refused", async (sinceVersion) => {
   await begin();
   expect(await attempt({ sinceVersion })).toMatchObject({
     message: expect.stringMatching(/is no version of a key/),
   });
 });
+
+it("a floor at the end of an epoch is refused, and its write can name the version", async () => {
+  await begin();
+  const { version } = await done((await program("app")).put("k", 1));
+  expect(await attempt({ sinceVersion: 2 ** 33 - 1 })).toMatchObject({
+    code: Error_Code.VERSION_MISMATCH,
+    version,
+  });
+});
+
+it.each([
+  ["a put", 0.75, (sinceVersion: number) => ({ sinceVersion })],
+  ["a put just below the half", 0.499_999_999, (sinceVersion: number) => ({ sinceVersion })],
+  [
+    "the retry of a create",
+    0.75,
+    (sinceVersion: number) => ({ sinceVersion, ifVersion: 0, retry: true }),
+  ],
+  ["a write that makes others void", 0.999_999_999, (voidBelow: number) => ({ voidBelow })],
+])(
+  "a made-up floor in %s fails no other write, and costs one epoch an hour",
+  async (_, share, fieldsOf) => {
+    await begin();
+    const [sharing, apart] = [await program("sharing"), await program("apart")];
+    await done(sharing.put("k", 0));
+    const epoch = (): number => scenario.cluster.ring.record.epoch;
+    const before = epoch();
+    const play = async (round: number): Promise<number> => {
+      const operationId = new Uint8Array(16).fill(round);
+      await attempt({ ...fieldsOf(Math.floor((epoch() + share) * 2 ** 32)), operationId });
+      for (const key of ["k", "k", `shared ${round}`]) await done(sharing.put(key, round));
+      await scenario.run(100);
+      return (await done(apart.put(`apart ${round}`, round))).version % 2 ** 32;
+    };
+    for (let round = 1; round <= 10; round++) {
+      const used = await play(round);
+      if (share > 0.5) expect(used).toBeLessThan(1_000);
+    }
+    expect(epoch()).toBe(before);
+    for (const { clock } of scenario.cluster.nodes) clock.rate = 1_000;
+    await scenario.run(3_600);
+    for (const { clock } of scenario.cluster.nodes) clock.rate = 1;
+    await scenario.run(20_000);
+    for (let round = 11; round <= 20; round++) await play(round);
+    expect(epoch()).toBe(before + 1);
+  },
+);

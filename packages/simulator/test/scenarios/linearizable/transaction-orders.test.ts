@@ -62,6 +62,20 @@ it.each<[string, Setting]>([
   expect(states).toBeGreaterThan(10);
 });
 
+const BLIND = { commit: { a: "put", b: "put" } } as const;
+
+it.each<[string, Call[]]>([
+  ["a put that its key cannot tell of", [{ put: "a" }, ...MOVED]],
+  ["a commit that its keys cannot tell of", [BLIND, { repeat: 1 }]],
+  ["a commit whose store has gone on to its first key", [BLIND, { put: "a", givesUp: 1 }]],
+  ["a commit whose store has gone on to another key", [COMMIT, { put: "b", givesUp: 1 }]],
+  ["a repeated commit whose store has gone on", [COMMIT, { repeat: 1 }, { put: "b", givesUp: 1 }]],
+])("%s is void, although it names no version", async (_, calls) => {
+  const { states, violation } = await explore({ calls, hasFloors: true });
+  expect(violation).toBeUndefined();
+  expect(states).toBeGreaterThan(5);
+});
+
 it.each([SWAP, SINGLE])(
   "only on a hot key, a moved %j may take effect although its first call is refused",
   async (call) => {

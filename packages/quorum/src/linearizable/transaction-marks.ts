@@ -77,7 +77,7 @@ export function readCommits(reader: ByteReader): ListedCommit[] {
   }));
 }
 
-export function readId(reader: ByteReader): string {
+function readId(reader: ByteReader): string {
   return toHex(reader.raw(STATE_FORM.ID_BYTES));
 }
 

@@ -1,14 +1,16 @@
-import { pick } from "@coterie/core";
+import { below, pick } from "@coterie/core";
 import { LinearizableLoad } from "./linearizable-load.ts";
 import type { SdkProcess, SdkProcessOptions } from "./sdk-process.ts";
 import type { OptionalWorkload } from "./workload.ts";
+
+const FROZEN_MS_MAX = 800;
 
 /** Three processes share a linearizable bucket. They make most of the calls of a run. */
 export const linearizable: OptionalWorkload = {
   help: "also use a linearizable bucket, and check each of its answers",
   stream: 11 * 2 ** 49,
   endsWithFaults: true,
-  async begin(harness, { options }) {
+  async begin(harness, { options, mayCrash }) {
     const { world, cluster, random } = harness;
     const { regions } = world.geography;
     const onReply: SdkProcessOptions["onReply"] = (node, body) => {
@@ -23,6 +25,12 @@ export const linearizable: OptionalWorkload = {
       );
     const home = regions.length > 0 ? pick(random, [...cluster.ring.regions, "all"]) : undefined;
     await harness.createBucket("accounts", "linearizable", {}, home);
+    const freeze = (): void => {
+      if (below(random, 4) > 0) return;
+      const frozen = pick(random, cluster.nodes);
+      frozen.pause();
+      harness.run(world.sleep(below(random, FROZEN_MS_MAX)).then(() => frozen.resume()));
+    };
     const load = new LinearizableLoad({
       stores: processes.map(({ store }) => store),
       log: world.log,
@@ -30,6 +38,7 @@ export const linearizable: OptionalWorkload = {
       monotonicMs: () => world.time.monotonicMs(),
       timers: world.time,
       timeoutMs: 1_000,
+      beforeAborted: mayCrash ? freeze : undefined,
     });
     if (options.sdk) harness.disturb(processes[0]!);
     const { history } = load;

@@ -12,6 +12,8 @@ export interface LinearizableLoadOptions {
   readonly timers: Timers;
   /** The time limit of each call. */
   readonly timeoutMs: number;
+  /** Called before a write without a condition that its caller will abort. A fault at this moment leaves a doubt. */
+  readonly beforeAborted?: (() => void) | undefined;
 }
 
 /** What a client has read or written last. */
@@ -185,6 +187,7 @@ export class LinearizableLoad {
     );
     const abort = new AbortController();
     if (abortMs !== undefined) timers.after(abortMs, () => abort.abort());
+    if (abortMs !== undefined && based === undefined) this.#options.beforeAborted?.();
     const kind = value === "" ? "delete" : "put";
     const input: RegisterInput =
       based === undefined

@@ -106,7 +106,7 @@ it.each(
       await done(bucket.put(`other ${i}`, i));
     scenario.machine(coordinator!).pause();
     const beganMs = scenario.world.time.monotonicMs();
-    await done(WRITES[write]!(bucket));
+    expect(await done(orError(WRITES[write]!(bucket)))).not.toBeInstanceOf(Error);
     expect(scenario.world.time.monotonicMs() - beganMs).toBeLessThan(1_000);
     await done(earlier.delete("k"));
     scenario.machine(coordinator!).resume();

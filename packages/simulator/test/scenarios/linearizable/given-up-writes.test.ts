@@ -145,7 +145,7 @@ it("a put that its key cannot tell of is not applied by a coordinator with a lon
   const { version: sinceVersion } = await done(bucket.put("k", "first"));
   const attempt = (
     node: typeof frozen,
-    fields: Partial<Pick<PutRequest, "retry" | "operationId">>,
+    fields: Partial<Pick<PutRequest, "retry" | "operationId" | "sinceVersion">>,
   ) => {
     const put = {
       bucket: "drafts",
@@ -158,8 +158,10 @@ it("a put that its key cannot tell of is not applied by a coordinator with a lon
   };
   for (let i = 0; i < 8; i++) await done(bucket.put("k", `${i}`));
   // A write with an old floor makes the coordinator keep a history.
-  await attempt(frozen, { operationId: new Uint8Array(16).fill(6) });
-  await attempt(frozen, { operationId: new Uint8Array(16).fill(5) });
+  await attempt(frozen, {
+    operationId: new Uint8Array(16).fill(6),
+    sinceVersion: sinceVersion - 1,
+  });
   for (let i = 0; i < 4; i++) await done(bucket.put("k", `${i}`));
   frozen.pause();
   await scenario.run(1_000);

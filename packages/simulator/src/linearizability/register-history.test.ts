@@ -31,6 +31,19 @@ it("answered calls count as overlapping if another client wrote the same key mea
   expect(historyOf(inDoubt, ...reads).overlapping).toBe(0);
 });
 
+it("a write in doubt that is over must not take effect later, and need not take effect", () => {
+  const judged = (...values: string[]) => {
+    const inDoubt = call("w", written, undefined, 0, Number.POSITIVE_INFINITY);
+    const reads = values.map((value, i) =>
+      call("r", { type: "read" }, value, 2 * i + 2, 2 * i + 3),
+    );
+    const history = historyOf(inDoubt, ...reads);
+    history.noteOver(inDoubt, 1);
+    return history.judge().length;
+  };
+  expect([judged("", ""), judged("a", "a"), judged("", "a")]).toEqual([0, 0, 1]);
+});
+
 it("a version with two values is a violation, and so is an answer that no order explains", () => {
   const history = historyOf(call("w", written, true, 0, 1), call("r", { type: "read" }, "", 2, 3));
   history.noteVersion("k", 7, "a");

@@ -17,6 +17,12 @@ it.each<[string, TransactionCall[], TransactionCall[], TransactionCall[]]>([
     [call(2, 9, { a: "a1" }), call(2, 9, { b: "b0" })],
   ],
   [
+    "an effect after the keys could not tell",
+    [{ ...call(2, Infinity, {}, BOTH), overMs: 3 }],
+    [call(4, 5, { a: "a0" }), call(6, 7, { a: "a1" })],
+    [call(4, 5, { a: "a0" }), call(6, 7, { a: "a0" })],
+  ],
+  [
     "write skew",
     [call(2, 9, { a: "a0", b: "b0" }, { a: "a1" })],
     [call(2, 9, { a: "a0", b: "b0" }, { b: "b1" })],

@@ -7,6 +7,8 @@ export interface TransactionCall {
   readonly startMs: number;
   /** `Infinity`: the call is in doubt. It may have its effect at any time from its start on, or never. */
   readonly endMs: number;
+  /** For a call in doubt whose keys could not tell of it: it has had its effect by this time, or never has one. */
+  readonly overMs?: number | undefined;
   readonly reads: Values;
   readonly writes: Values;
   /** The call was refused, because a key had another value than in `reads`. */
@@ -20,7 +22,14 @@ const ORDERS_MAX = 200_000;
  * that had ended when it began. That is linearizability of all keys as one object. The search is that of
  * `checkLinearizable`, but it places each read as soon as it fits, because pages and feeds make many at a time.
  */
-export function whyNotSerializable(calls: readonly TransactionCall[]): string | undefined {
+export function whyNotSerializable(given: readonly TransactionCall[]): string | undefined {
+  // No two puts have the same value. So a call whose value was read has had its effect.
+  const answered = given.filter(({ endMs }) => endMs < Infinity);
+  const read = new Set(answered.flatMap(({ reads }) => Object.values(reads)));
+  const calls = given.map((call) => {
+    const wasRead = Object.values(call.writes).some((each) => each !== "" && read.has(each));
+    return call.overMs !== undefined && wasRead ? { ...call, endMs: call.overMs } : call;
+  });
   const seen = new Set(calls.flatMap(({ reads }) => Object.values(reads)));
   // Each call in doubt can double the search. Most of those whose values nobody has seen had no effect.
   const likely = calls.filter(

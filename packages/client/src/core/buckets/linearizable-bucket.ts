@@ -238,7 +238,7 @@ export class LinearizableBucket<T, Queries = any> extends ReadableBucket<
     const decide = async (operation: Operation) => {
       if (operation.mayBeDone)
         throw operation.cannotTell(
-          "it may still be. Read the key, and write only with the version of that read",
+          "read the key, and write only with the version of that read",
           false,
         );
       const read = await this.#read(ownKey, left());

@@ -168,7 +168,13 @@ export class LedgerClient {
     const endMs = isDone ? this.#ledger.nowMs : Infinity;
     this.#harness.world.log.add(this.#name, `has ${JSON.stringify(last)}`, book.group);
     if (isDone || result.inDoubt)
-      this.#ledger.add(book, { client: this.#name, startMs, endMs, ...last });
+      this.#ledger.add(book, {
+        client: this.#name,
+        startMs,
+        endMs,
+        overMs: this.#overMs(result),
+        ...last,
+      });
     return isDone;
   }
 
@@ -194,7 +200,8 @@ export class LedgerClient {
         ledger.addVersion(key, value, result.version);
         this.#seen.set(key, { value, version: value === "" ? 0 : result.version });
       }
-    } else if (result.inDoubt) ledger.add(book, { ...call, endMs: Infinity });
+    } else if (result.inDoubt)
+      ledger.add(book, { ...call, endMs: Infinity, overMs: this.#overMs(result) });
     else if (result.code === "VERSION_MISMATCH") {
       const named = result.mismatches?.map(({ group, key }) => (group ? `${group}/${key}` : key));
       for (const key of named ?? keys) {
@@ -241,14 +248,14 @@ export class LedgerClient {
     };
   }
 
-  /** Makes a call, and repeats it while it is in doubt. Any other error says that no repeat had an effect. */
+  /** Makes a call, and repeats it while its error advises that. Any other error says that no repeat had an effect. */
   async #call<T>(kind: string, keys: string, send: Send<T>): Promise<T | CoterieError> {
     const harness = this.#harness;
     const what = `${kind} of ${keys} by ${this.#name}`;
     const book = /^b\d+/.exec(keys)![0];
     let result = await harness.call(what, send({}), book);
     for (let left = REPEATS_MAX; left > 0 && !harness.isOver; left--) {
-      if (!(result instanceof CoterieError && result.inDoubt)) break;
+      if (!(result instanceof CoterieError && result.inDoubt && result.retryable)) break;
       await harness.world.sleep(below(harness.random, REPEAT_MS));
       result = await harness.call(
         `${what} again`,
@@ -259,6 +266,11 @@ export class LedgerClient {
     }
     harness.count(`ledger ${kind}`, outcomeOf(result));
     return result;
+  }
+
+  #overMs(result: unknown): number | undefined {
+    const isOver = result instanceof CoterieError && result.refusal?.cannotTell;
+    return isOver ? this.#ledger.nowMs : undefined;
   }
 
   #noteRead(startMs: number, key: string, found: Seen | undefined): void {

@@ -94,7 +94,8 @@ it("a refusal for another key does not let a write with the same operation id co
   const { network } = scenario.world;
   const mine = app.store.bucket<number>("b", { mode: "linearizable" });
   const theirs = other.store.bucket<number>("b", { mode: "linearizable" });
-  const operationId = "5a".repeat(16);
+  // With a date in its id, the write is sent without a read.
+  const operationId = `${"5a".repeat(12)}c07e21e6`;
   await until(mine.put("k", 0));
   for (const node of NODES) network.hold(node, "app");
   const first = mine.put("k", -1, { operationId, firstAttempt: true, timeoutMs: 200 });

@@ -51,7 +51,7 @@ export interface NodeRefusal {
   readonly byReplica?: true;
   /** For a commit: the keys that the node has found changed, by their places in the request. */
   readonly mismatches?: readonly { readonly index: number; readonly version: number }[];
-  /** For a linearizable write or a commit in doubt: its keys cannot tell what became of it, and it is not applied later. */
+  /** For a linearizable write or a commit in doubt: its keys cannot tell its outcome. It is not applied later. */
   readonly cannotTell?: true;
   /** For a linearizable write or a commit that was made void: the floor that a new one needs. The SDK sends it. */
   readonly voidBelow?: number;

@@ -204,6 +204,16 @@ describe("a request that is sent again", () => {
   });
 });
 
+test("a list that an earlier release has left too long gets its length back", () => {
+  const full = applied(20);
+  const oldest = { operationId: "ff".repeat(16), version: full.knownAbove };
+  const knownAbove = full.knownAbove - 1;
+  const longer = { ...full, changes: [oldest, ...full.changes], knownAbove, unlisted: undefined };
+  expect(applyChange(longer, change(500), COUNTERS + 99)).toMatchObject({
+    state: { changes: { length: 8 }, knownAbove: full.changes[0]!.version },
+  });
+});
+
 test("a state comes back from its bytes, and its beginning says everything but the value", () => {
   const moment = fc.maxSafeNat();
   const content = fc.record({

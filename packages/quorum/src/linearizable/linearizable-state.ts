@@ -277,21 +277,23 @@ export function withChange(
   version: number,
 ): LinearizableState {
   const changes = [...before.changes, { operationId, version }];
-  const dropped = changes.length > CHANGES_REMEMBERED ? changes.shift() : undefined;
+  // An earlier release leaves one change more in the list, in the place of `unlisted`.
+  const dropped = changes.splice(0, changes.length - CHANGES_REMEMBERED);
   const state = {
     content,
     version,
     fence: Math.max(fence, before.fence),
     changes,
-    knownAbove: dropped?.version ?? before.knownAbove,
-    unlisted: dropped === undefined ? before.unlisted : withForgotten(before, dropped),
+    knownAbove: dropped.at(-1)?.version ?? before.knownAbove,
+    unlisted: dropped.length === 0 ? before.unlisted : withForgotten(before, dropped),
   };
   return withVoid(before.closed === undefined ? state : { ...before, ...state }, voidBelow);
 }
 
-function withForgotten(state: LinearizableState, { operationId }: ChangeRecord): Unlisted {
+function withForgotten(state: LinearizableState, dropped: readonly ChangeRecord[]): Unlisted {
   const { latestMs, fromEpoch, voidBelow } = unlistedOf(state);
-  return { latestMs: Math.max(latestMs, dateOfId(operationId) ?? 0), fromEpoch, voidBelow };
+  const dates = dropped.map(({ operationId }) => dateOfId(operationId) ?? 0);
+  return { latestMs: Math.max(latestMs, ...dates), fromEpoch, voidBelow };
 }
 
 /** Deletes a value whose time is over. All replicas agree on this as on any other change. */

@@ -7,11 +7,28 @@
  */
 export function countTests(log) {
   const total = { passed: 0, failed: 0 };
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: colours are what is removed here
-  const plain = log.replace(/\u001b\[[0-9;]*[A-Za-z]/g, "");
+  const plain = withoutColours(log);
   for (const [, counts = ""] of plain.matchAll(/^(?:.*:)?\s*Tests\s+(.*\(\d+\))\s*$/gm)) {
     total.passed += Number(/(\d+) passed/.exec(counts)?.[1] ?? 0);
     total.failed += Number(/(\d+) failed/.exec(counts)?.[1] ?? 0);
   }
   return total;
+}
+
+/** @typedef {{ name: string, ms: number }} Time */
+
+/**
+ * Reads vitest's lines `✓ src/ring.test.ts (12 tests | 1 skipped) 4100ms`.
+ * @param {string} log
+ * @returns {Time[]}
+ */
+export function timesOfFiles(log) {
+  const lines = withoutColours(log).matchAll(/^ \S (\S+\.test\.tsx?) \(\d+ tests?.*\) (\d+)ms$/gm);
+  return [...lines].map(([, name = "", ms]) => ({ name, ms: Number(ms) }));
+}
+
+/** @param {string} log */
+function withoutColours(log) {
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: colours are what is removed here
+  return log.replace(/\u001b\[[0-9;]*[A-Za-z]/g, "");
 }

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { countTests } from "./count.mjs";
+import { countTests, timesOfFiles } from "./count.mjs";
 
 test("the tests of every run in a log are added up, whatever their colours and prefixes", () => {
   const log = [
@@ -21,4 +21,17 @@ test("a run that collected no test counts none", () => {
 
 test("a line of a test's own output that speaks of Tests is not counted", () => {
   expect(countTests("Tests are 5 passed today\n")).toEqual({ passed: 0, failed: 0 });
+});
+
+test("the time of each file is read, whether it passed or failed, and not that of a single test", () => {
+  const log = [
+    " \u001b[32m✓\u001b[39m src/ring.test.ts \u001b[2m(\u001b[22m1 test)\u001b[33m 4100\u001b[2mms\u001b[22m",
+    "   ✓ reads other.test.ts (2 tests) 3000ms",
+    " ❯ test/page.test.tsx (12 tests | 1 failed | 2 skipped) 25ms",
+    " ↓ test/long.test.ts (3 tests | 3 skipped)",
+  ].join("\n");
+  expect(timesOfFiles(log)).toEqual([
+    { name: "src/ring.test.ts", ms: 4_100 },
+    { name: "test/page.test.tsx", ms: 25 },
+  ]);
 });

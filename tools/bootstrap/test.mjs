@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { countTests } from "./count.mjs";
+import { countTests, timesOfFiles } from "./count.mjs";
 import { failuresOf } from "./failures.mjs";
 import { Failure, root, run } from "./processes.mjs";
 import { build, linkCommand, turboFlags } from "./steps.mjs";
@@ -19,7 +19,7 @@ const suites = ["test", "test:tools"];
 const realClusters = "@coterie/test";
 
 /** @typedef {import("./count.mjs").Count} Count */
-/** @typedef {{ taskId: string, task: string, logFile: string, execution?: { exitCode: number | null }, cache: { status: string } }} Task */
+/** @typedef {{ taskId: string, task: string, directory: string, logFile: string, execution?: { exitCode: number | null, startTime: number, endTime: number }, cache: { status: string } }} Task */
 
 /**
  * Builds, runs one tier and prints `N passed, N failed` as the last line.
@@ -43,6 +43,7 @@ export async function runTests(toolchain, tier) {
   // Both runs list the builds.
   const byId = new Map(runs.flatMap((ran) => ran.tasks).map((task) => [task.taskId, task]));
   const tasks = [...byId.values()];
+  printSlowest(tasks.filter(({ cache }) => cache.status !== "HIT"));
   const total = { passed: 0, failed: 0 };
   for (const task of tasks) {
     const { passed, failed } = count(task);
@@ -84,6 +85,20 @@ function readTasks(folder) {
   const [summary] = readdirSync(folder).filter((name) => name.endsWith(".json"));
   if (summary === undefined) return [];
   return JSON.parse(readFileSync(join(folder, summary), "utf8")).tasks;
+}
+
+/** The time of every file stands further up, in the output of its suite. @param {Task[]} tasks */
+function printSlowest(tasks) {
+  const times = tasks.flatMap((task) => {
+    if (task.execution === undefined) return [];
+    const { startTime, endTime } = task.execution;
+    if (checks.includes(task.task)) return [{ name: task.task, ms: endTime - startTime }];
+    const folder = task.task === "test:tools" ? "tools" : task.directory;
+    return timesOfFiles(readLog(task)).map(({ name, ms }) => ({ name: join(folder, name), ms }));
+  });
+  if (times.length > 0) console.log("the slowest files and checks:");
+  for (const { name, ms } of times.sort((a, b) => b.ms - a.ms).slice(0, 20))
+    console.log(`${(ms / 1_000).toFixed(1).padStart(7)} s  ${name}`);
 }
 
 /**

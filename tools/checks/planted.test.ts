@@ -20,18 +20,36 @@ import { root } from "../workspace.ts";
 // A check that reads nothing passes always. So each test plants a violation in a copy of the repository, and expects
 // that the check reports it by name.
 
+/** What the tools read, besides the files in the root and the manifests. */
+const NEEDED = [
+  ...["layers.json", "lint", "source-aliases.cjs", "test-tiers.ts", "workspace.ts"].map(
+    (name) => `tools/${name}`,
+  ),
+  "packages/simulator/test/test-flags.ts",
+  "proto",
+  "test/releases/2ed8f48e/proto.binpb",
+];
+
 let copy = "";
 
+/** The copy has the configuration of the tools, and one source in each package. They read that in a moment. */
 beforeEach(() => {
   copy = mkdtempSync(join(tmpdir(), "coterie-planted-"));
-  for (const name of readdirSync(root)) {
-    if ([".git", "node_modules", ".turbo", ".coterie", "packed", "docs"].includes(name)) continue;
-    cpSync(join(root, name), join(copy, name), {
-      recursive: true,
-      verbatimSymlinks: true,
-      filter: (path) => !/\/(dist|program|\.turbo|\.coterie|\.cache|\.vite)$/.test(path),
-    });
+  const take = (path: string): void =>
+    cpSync(join(root, path), join(copy, path), { recursive: true, verbatimSymlinks: true });
+  for (const entry of readdirSync(root, { withFileTypes: true }))
+    if (entry.isFile() && entry.name !== ".git") take(entry.name);
+  for (const path of NEEDED) take(path);
+  const folders = ["packages", "apps"].flatMap((group) =>
+    readdirSync(join(root, group)).map((name) => join(group, name)),
+  );
+  for (const folder of folders.filter((each) => existsSync(join(root, each, "package.json")))) {
+    for (const name of readdirSync(join(root, folder)))
+      if (name.endsWith(".json")) take(join(folder, name));
+    symlinkSync(join(root, folder, "node_modules"), join(copy, folder, "node_modules"));
+    plant(`${folder}/src/index.ts`, "export const index = 1;");
   }
+  mkdirSync(join(copy, "packages/client/src/core"));
   symlinkSync(join(root, "node_modules"), join(copy, "node_modules"));
 });
 
@@ -48,21 +66,6 @@ function plant(file: string, ...lines: string[]): void {
   writeFileSync(join(copy, file), `${lines.join("\n")}\n`);
 }
 
-/** Leaves one file in each package. The cruiser reads those in a moment, and all sources in ten seconds. */
-function emptyPackages(): void {
-  for (const group of ["packages", "apps"]) {
-    for (const name of readdirSync(join(copy, group))) {
-      const folder = join(copy, group, name);
-      if (!existsSync(join(folder, "package.json"))) continue;
-      for (const sources of ["src", "test", "bench", "explore", "proof"]) {
-        rmSync(join(folder, sources), { recursive: true, force: true });
-      }
-      plant(`${group}/${name}/src/index.ts`, "export const index = 1;");
-    }
-  }
-  mkdirSync(join(copy, "packages/client/src/core"));
-}
-
 function run(program: string, ...args: string[]): { failed: boolean; output: string } {
   const { status, stdout, stderr } = spawnSync(join(root, "node_modules/.bin", program), args, {
     cwd: copy,
@@ -77,7 +80,6 @@ const cruise = (): { failed: boolean; output: string } =>
 
 describe("the cruiser of imports", () => {
   test("names every rule of its configuration when each is broken once", () => {
-    emptyPackages();
     const { layers, folders } = load("tools/layers.json") as {
       layers: Record<string, number>;
       folders: Record<string, string[][]>;
@@ -123,7 +125,6 @@ describe("the cruiser of imports", () => {
   });
 
   test("names a cycle between two files", () => {
-    emptyPackages();
     plant("packages/core/src/one.ts", 'import "./two.ts";');
     plant("packages/core/src/two.ts", 'import "./one.ts";');
     const { failed, output } = cruise();
@@ -132,7 +133,6 @@ describe("the cruiser of imports", () => {
   });
 
   test("names a cycle between a folder and a file beside it, although no two files form one", () => {
-    emptyPackages();
     plant("packages/node/src/event.ts", 'import "./storage/low.ts";');
     plant("packages/node/src/storage/low.ts", "export const low = 1;");
     plant("packages/node/src/storage/high.ts", 'import "../event.ts";');
@@ -152,7 +152,6 @@ describe("the cruiser of imports", () => {
   });
 
   test("fails when it did not read every source file", () => {
-    emptyPackages();
     renameSync(join(copy, ".dependency-cruiser.cjs"), join(copy, "seeing.cjs"));
     plant(
       ".dependency-cruiser.cjs",
@@ -252,7 +251,13 @@ describe("the other checks", () => {
     const manifest = load("packages/swim/package.json") as { dependencies?: object };
     manifest.dependencies = { ...manifest.dependencies, "lru-cache": "catalog:" };
     plant("packages/swim/package.json", JSON.stringify(manifest));
-    const { failed, output } = run("knip", "--no-progress", "--no-config-hints");
+    const { failed, output } = run(
+      "knip",
+      "--no-progress",
+      "--no-config-hints",
+      "--workspace",
+      "packages/swim",
+    );
     expect(failed).toBe(true);
     expect(output).toMatch(/^idle\s+packages\/swim\/src\/planted\.ts/m);
     expect(output).toMatch(/^packages\/swim\/src\/stray\.ts/m);

@@ -8,7 +8,7 @@ import { build, linkCommand, turboFlags } from "./steps.mjs";
 /** What each tier runs in addition to its test files (tools/test-tiers.ts). Each is a script of the root. */
 const checksOf = {
   quick: ["lint", "typecheck:tests", "deps", "knip", "sherif", "proto"],
-  full: ["readmes", "packages"],
+  full: ["packages"],
 };
 const checks = Object.values(checksOf).flat();
 const suites = ["test", "test:tools"];

@@ -17,9 +17,30 @@ import {
   packTarball,
   type Tarball,
 } from "../packing/tarballs.ts";
-import { publishablePackages, root, withNeeds } from "../workspace.ts";
+import { publishablePackages, root, type WorkspacePackage, withNeeds } from "../workspace.ts";
+import { readmeSnippet } from "./readme-snippet.ts";
 import { Stranger } from "./stranger.ts";
 import { unexportedTypes } from "./unexported-types.ts";
+
+/** Packages that people use without the store. Their first example needs no other package of ours. */
+const USED_ALONE = [
+  "anti-entropy",
+  "hash-ring",
+  "merkle-tree",
+  "phi-accrual",
+  "quorum",
+  "swim",
+  "vector-clock",
+];
+
+function faultsOfExample({ name, short, path }: WorkspacePackage): string[] {
+  const block = readmeSnippet(path);
+  if (block === undefined) return ["no ```ts block in its README"];
+  if (!USED_ALONE.includes(short)) return [];
+  return [...block.matchAll(/["'](@coterie\/[\w-]+|coterie)["'/]/g)]
+    .filter(([, other]) => other !== name)
+    .map(([, other]) => `its first example imports ${other}`);
+}
 
 async function lint(tarball: Tarball): Promise<string[]> {
   const data = readFileSync(tarball.path);
@@ -130,6 +151,7 @@ try {
     }
     report(`${name} alone`, [
       ...faults,
+      ...faultsOfExample(tarball.of),
       ...stranger.installAlone(whole === undefined ? needed : [whole], client),
     ]);
   }

@@ -1,4 +1,3 @@
-// @module-tag long
 import { connect, type Store } from "@coterie/client";
 import { expect, test } from "vitest";
 import { program } from "../support/coterie-process.ts";

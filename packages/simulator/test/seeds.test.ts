@@ -25,9 +25,7 @@ it("further fresh seeds keep what is promised", { tags: "long", timeout: 300_000
   await expectNoViolationFor(45, FIRST + FEATURES.length);
 });
 
-it("a damaged row is dropped although its partition was given up during a recovery", {
-  tags: "long",
-}, async () => {
+it("a damaged row is dropped although its partition was given up during a recovery", async () => {
   const features = { lifecycle: true, deletes: true, sdk: true, faults: FAULT_KINDS };
   const { violations } = await simulate({
     seed: 262_127_928,
@@ -38,9 +36,7 @@ it("a damaged row is dropped although its partition was given up during a recove
   expect(violations).toEqual([]);
 });
 
-it("the leaves of a partition with more than one slice of rows are compared with all of them", {
-  tags: "long",
-}, async () => {
+it("the leaves of a partition with more than one slice of rows are compared with all of them", async () => {
   const features = { deletes: true, types: true, faults: FAULT_KINDS };
   const { violations } = await simulate({
     seed: 172_316_000,
@@ -51,9 +47,7 @@ it("the leaves of a partition with more than one slice of rows are compared with
   expect(violations).toEqual([]);
 });
 
-it("cells work without one node each, after the clocks of two nodes of a cell were minutes behind", {
-  tags: "long",
-}, async () => {
+it("cells work without one node each, after the clocks of two nodes of a cell were minutes behind", async () => {
   const features = { transactions: true, cells: true, faults: FAULT_KINDS };
   const { violations } = await simulate({
     seed: 910_301_625,
@@ -64,9 +58,7 @@ it("cells work without one node each, after the clocks of two nodes of a cell we
   expect(violations).toEqual([]);
 });
 
-it("nodes that lack CPU time do not take a moderate load for idleness", {
-  tags: "long",
-}, async () => {
+it("nodes that lack CPU time do not take a moderate load for idleness", async () => {
   const features = { crowds: true, regions: true, faults: FAULT_KINDS };
   const { violations } = await simulate({
     seed: 82_200_079,

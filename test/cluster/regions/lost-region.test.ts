@@ -1,5 +1,4 @@
 // The drill of "A region is lost" in docs/zones-and-regions.md, on nine processes and under load.
-// @module-tag long
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "@coterie/client";
@@ -10,9 +9,7 @@ import { RealCluster } from "../../support/real-cluster.ts";
 
 const WRITES_MAX = 5_000;
 
-test("an operator who follows ring status loses no each write with a region", {
-  timeout: 300_000,
-}, async () => {
+test("an operator who follows ring status loses no each write with a region", async () => {
   const places = (await freePorts(9)).map((port, i) => {
     const address = `127.0.0.1:${port}`;
     return { listen: address, advertise: address, via: [], region: i < 3 ? "eu" : "us" };

@@ -1,7 +1,17 @@
 import { execFile, spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import {
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readFileSync,
+  readlinkSync,
+  symlinkSync,
+  unlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { dirname, join } from "node:path";
 import { promisify } from "node:util";
+import { eventually, isAlive, PATIENCE_MS } from "../support/eventually.ts";
 import { COMMITS } from "./releases.ts";
 
 const root = join(import.meta.dirname, "../..");
@@ -39,21 +49,35 @@ export async function releasedBuild(commit: string = RELEASE): Promise<ReleasedB
   const directory = join(root, ".coterie/releases", commit);
   const stamp = join(directory, ".built");
   const abi = process.versions.modules;
-  if (!existsSync(stamp) || readFileSync(stamp, "utf8") !== abi) {
-    await unpack(commit, directory);
-    const bootstrap = join(directory, "tools/bootstrap.mjs");
-    await promisify(execFile)(process.execPath, [bootstrap, "build"], {
-      cwd: directory,
-      env: ownEnvironment(),
+  const isBuilt = (): boolean => existsSync(stamp) && readFileSync(stamp, "utf8") === abi;
+  if (!isBuilt())
+    await alone(`${directory}.lock`, async () => {
+      if (isBuilt()) return;
+      await unpack(commit, directory);
+      const bootstrap = join(directory, "tools/bootstrap.mjs");
+      await promisify(execFile)(process.execPath, [bootstrap, "build"], {
+        cwd: directory,
+        env: ownEnvironment(),
+      });
+      writeFileSync(stamp, abi);
     });
-    writeFileSync(stamp, abi);
-  }
   const unchangedProgram = join(directory, "apps/cli/bin/coterie");
   return {
     program: commit === "f98fe97" ? carefulProgram(unchangedProgram) : unchangedProgram,
     unchangedProgram,
     client: await import(join(directory, "packages/client/dist/index.js")),
   };
+}
+
+/** Test files in other processes may need the same release. The lock is a link to the id of its holder. */
+async function alone(lock: string, work: () => Promise<void>): Promise<void> {
+  mkdirSync(dirname(lock), { recursive: true });
+  await eventually(() => {
+    if (lstatSync(lock, { throwIfNoEntry: false }) && !isAlive(Number(readlinkSync(lock))))
+      unlinkSync(lock);
+    symlinkSync(String(process.pid), lock);
+  }, 5 * PATIENCE_MS);
+  await work().finally(() => unlinkSync(lock));
 }
 
 /**
@@ -67,7 +91,9 @@ function carefulProgram(released: string): string {
   const script = readFileSync(released, "utf8");
   if (!started.test(script)) throw new Error(`${released} does not start Node as expected`);
   const flag = "--no-concurrent-recompilation";
-  writeFileSync(careful, script.replace(started, `exec node ${flag} `), { mode: 0o755 });
+  // Another test file may be running it.
+  if (!existsSync(careful))
+    writeFileSync(careful, script.replace(started, `exec node ${flag} `), { mode: 0o755 });
   return careful;
 }
 

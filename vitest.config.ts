@@ -1,9 +1,14 @@
 // vitest finds this file from each package that has no configuration of its own.
-import { join } from "node:path";
+import { getPriority, setPriority } from "node:os";
+import { basename, join } from "node:path";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 import { TEST_FLAGS } from "./packages/simulator/test/test-flags.ts";
 import { filesOfTier } from "./tools/test-tiers.ts";
+
+// These tests run beside clusters of real processes (tools/bootstrap/test.mjs). On virtual time, they can wait.
+if (process.env["COTERIE_TIER"] === "full" && basename(process.cwd()) === "simulator")
+  setPriority(Math.min(19, getPriority() + 10));
 
 /** Runs the longest file of a suite first. Otherwise it would run alone at the end. */
 class LongestFirst extends BaseSequencer {

@@ -13,10 +13,12 @@ const checksOf = {
 const checks = Object.values(checksOf).flat();
 const suites = ["test", "test:tools"];
 /**
- * The package whose tests start clusters of real processes. It runs alone, after all others. A node waits only half a
- * second for some answers of its peers, so next to compilers and simulations it would take them for unreachable.
+ * The package whose tests start clusters of real processes. It runs after the others. A node waits only half a second
+ * for some answers of its peers, so next to compilers it would take them for unreachable.
  */
 const realClusters = "@coterie/test";
+/** In the full tier, simulations use the CPU that the clusters leave. `vitest.config.ts` lowers their priority. */
+const lastOf = { quick: [realClusters], full: [realClusters, "@coterie/simulator"] };
 
 /** @typedef {import("./count.mjs").Count} Count */
 /** @typedef {{ taskId: string, task: string, directory: string, logFile: string, execution?: { exitCode: number | null, startTime: number, endTime: number }, cache: { status: string } }} Task */
@@ -35,9 +37,10 @@ export async function runTests(toolchain, tier) {
     if (!(error instanceof Failure) || error.exitCode !== 1) throw error;
   }
   linkCommand();
+  const last = lastOf[tier];
   const runs = [
-    await runTasks(env, [...suites, ...checksOf[tier], `--filter=!${realClusters}`]),
-    await runTasks(env, ["test", `--filter=${realClusters}`]),
+    await runTasks(env, [...suites, ...checksOf[tier], ...last.map((name) => `--filter=!${name}`)]),
+    await runTasks(env, ["test", ...last.map((name) => `--filter=${name}`)]),
   ];
   const hasFailed = runs.some(({ code }) => code !== 0);
   // Both runs list the builds.

@@ -96,9 +96,6 @@ it.each([
   [9, "a fallback that was down for a sweep led a write, and the other one refused it"],
 ])(
   "any node takes every write while two owners are within its reach, seed %i: %s",
-  {
-    timeout: 60_000,
-  },
   async (seed) => {
     const collection = { graceMs: 0, intervalMs: 7_000 };
     const scenario = await Scenario.begin({ seed, nodes: 6, owners: 5, cell: "all", collection });

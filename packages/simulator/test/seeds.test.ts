@@ -18,7 +18,6 @@ import {
 it.each(FEATURES.map((_, i) => FIRST + i))(
   "each set of features keeps what is promised, fresh seed %i",
   expectNoViolation,
-  600_000,
 );
 
 it("further fresh seeds keep what is promised", { tags: "long", timeout: 300_000 }, async () => {
@@ -75,7 +74,6 @@ it.each([FIRST, FIRST + 1, FIRST + 2])(
     await loseMajority(drawMajorityLoss(seed));
     await loseDiskDuringJoin(drawDiskLoss(seed));
   },
-  300_000,
 );
 
 describe("clusters under all faults at once keep what they promise", () => {

@@ -392,7 +392,7 @@ it("of a linearizable and an ordinary bucket that are created at the same time, 
   }
   expect(made.linearizable).toBeGreaterThan(0);
   expect(made.ordinary).toBeGreaterThan(0);
-}, 120_000);
+});
 
 it("clients that create one bucket at the same time all get it", async () => {
   const scenario = await Scenario.begin({ nodes: 5, seed: 2 });

@@ -44,7 +44,7 @@ it("both regions work through a cut of ten minutes, and have all writes two minu
     expect(Object.values(await scenario.replicas(key))).toEqual(Array(6).fill(both));
   }
   expect(await scenario.settle()).toEqual([]);
-}, 120_000);
+});
 
 it("a node that forwards an each write gives the first coordinator time for its long trips", async () => {
   const scenario = await Scenario.begin({

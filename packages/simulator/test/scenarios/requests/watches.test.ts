@@ -296,7 +296,7 @@ it("5,000 idle watches hold up neither other calls nor a shutdown, and the 10,00
   expect(await done(ask(first, { digest }))).toMatchObject({ code: Error_Code.OVERLOADED });
   await within(500, nodeOf(first).stop());
   one.close();
-}, 60_000);
+});
 
 it("a wait ends before its caller's deadline, and checks the permission again", async () => {
   const { digest } = await done(ask(first, {}));

@@ -54,6 +54,7 @@ export async function releasedBuild(commit: string = RELEASE): Promise<ReleasedB
     await alone(`${directory}.lock`, async () => {
       if (isBuilt()) return;
       await unpack(commit, directory);
+      skipTypeChecks(join(directory, "tsconfig.base.json"));
       const bootstrap = join(directory, "tools/bootstrap.mjs");
       await promisify(execFile)(process.execPath, [bootstrap, "build"], {
         cwd: directory,
@@ -105,6 +106,13 @@ async function unpack(commit: string, directory: string): Promise<void> {
   const packed = git("archive", `--output=${archive}`, commit);
   if (packed.status !== 0) throw new Error(`git archive ${commit}: ${packed.stderr}`);
   await promisify(execFile)("tar", ["-xf", archive, "-C", directory]);
+}
+
+/** The types of a release were checked when it was made. Without the checks, the compiler writes the same code. */
+function skipTypeChecks(file: string): void {
+  const config = JSON.parse(readFileSync(file, "utf8"));
+  config.compilerOptions.noCheck = true;
+  writeFileSync(file, JSON.stringify(config));
 }
 
 function git(...args: string[]) {

@@ -1,4 +1,5 @@
 import {
+  cpSync,
   existsSync,
   readdirSync,
   renameSync,
@@ -21,9 +22,7 @@ const root = temporaryDirectory();
 const VALUES = Array.from({ length: 300 }, (_, i) => `the value of key ${i}.`);
 let directories = 0;
 
-/** A closed directory with this many shards and 300 rows, and its files. */
-async function filled(shards = 1): Promise<{ directory: string; files: string[] }> {
-  const directory = join(root, `${directories++}`);
+async function fill(directory: string, shards: number): Promise<void> {
   const opened = await openShards({ directory, shards });
   await installRing(opened.mailboxes);
   await opened.mailboxes[0]!.write({ type: "putMeta", key: "birth", value: Uint8Array.of(1) })
@@ -33,6 +32,13 @@ async function filled(shards = 1): Promise<{ directory: string; files: string[] 
     await Promise.all(VALUES.map((value, i) => put(shard!, `key ${i}`, value)));
   }
   await opened.close();
+}
+
+/** A closed directory with this many shards and 300 rows, and its files. */
+async function filled(shards = 1): Promise<{ directory: string; files: string[] }> {
+  const [original, directory] = [join(root, `original-${shards}`), join(root, `${directories++}`)];
+  if (!existsSync(original)) await fill(original, shards);
+  cpSync(original, directory, { recursive: true });
   const files = Array.from({ length: shards }, (_, i) =>
     join(directory, `shard-${i}-of-${shards}.sqlite`),
   );

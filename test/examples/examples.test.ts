@@ -7,6 +7,7 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { readmeSnippet } from "../../tools/checks/readme-snippet.ts";
+import { withTsx } from "../support/readme-block.ts";
 import { RealCluster } from "../support/real-cluster.ts";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
@@ -19,13 +20,9 @@ beforeAll(async () => {
 afterAll(() => cluster.stop());
 
 async function example(name: string): Promise<string> {
-  const { stdout } = await run(
-    join(root, "node_modules/.bin/tsx"),
-    [join(root, "examples", name)],
-    {
-      env: { ...process.env, COTERIE_CLUSTER: cluster.addresses },
-    },
-  );
+  const { stdout } = await run(process.execPath, withTsx(join(root, "examples", name)), {
+    env: { ...process.env, COTERIE_CLUSTER: cluster.addresses },
+  });
   return stdout;
 }
 

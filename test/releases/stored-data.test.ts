@@ -3,15 +3,14 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
-import { CoterieProcess, coterie } from "../support/coterie-process.ts";
+import { CoterieProcess, command } from "../support/coterie-process.ts";
 import { eventually } from "../support/eventually.ts";
-import { RealCluster, temporaryDirectory } from "../support/real-cluster.ts";
+import { withTsx } from "../support/readme-block.ts";
+import { DATA_PARENT, RealCluster, temporaryDirectory } from "../support/real-cluster.ts";
 import { COMMITS, fixture, fixturePath } from "./releases.ts";
 
-const root = join(import.meta.dirname, "../..");
-
 function unpack(commit: string, archive: string): string {
-  const directory = temporaryDirectory();
+  const directory = temporaryDirectory(DATA_PARENT);
   onTestFinished(() => directory.remove());
   execFileSync("tar", ["-xzf", fixturePath(commit, archive), "-C", directory.path]);
   return directory.path;
@@ -26,11 +25,38 @@ async function expectOutput(
   cluster: string,
 ): Promise<void> {
   const { stdout } = await promisify(execFile)(
-    join(root, "node_modules/.bin/tsx"),
-    [fixturePath(commit, "program.ts"), step],
+    process.execPath,
+    [...withTsx(fixturePath(commit, "program.ts")), step],
     { env: { ...process.env, COTERIE_CLUSTER: cluster } },
   );
   expect(stdout).toBe(fixture(commit, OUTPUTS[step]));
+}
+
+/** These releases left a continuous backup beside their data. */
+const FOLLOWED = COMMITS.slice(COMMITS.indexOf("492fe111"));
+
+/** Expects that the backup is followed further, and keeps its moments. */
+async function expectFollowed(commit: string, address: string): Promise<void> {
+  const backup = join(unpack(commit, "backup.tar.gz"), "backup");
+  const run = async (...words: string[]): Promise<string> => {
+    const { code, stdout, stderr } = await command(words, address);
+    expect(code, stderr).toBe(0);
+    return stdout;
+  };
+  const exported = (...flags: string[]) => run("export", "notes", "--backup", backup, ...flags);
+  const { moments } = JSON.parse(await run("restore", backup, "--check", "--json"));
+  const before = await exported();
+  await eventually(() => run("put", "notes", "after-upgrade", "1"));
+  const flags = ["--follow", "--keep-for", "3650d", "--cluster", address];
+  const follower = new CoterieProcess(["backup", "--whole-cluster", backup, ...flags]);
+  try {
+    await eventually(async () => expect(follower.stdout + follower.stderr).toContain("following:"));
+    await eventually(async () => expect(await exported()).toContain("after-upgrade"));
+    expect(await exported("--at", moments.to)).toBe(before);
+  } finally {
+    follower.signal("SIGTERM");
+    await follower.finished;
+  }
 }
 
 test.each([
@@ -39,7 +65,7 @@ test.each([
     ({ commit, archive }) => existsSync(fixturePath(commit, archive)),
   ),
 ])(
-  "$archive, which nodes of $commit left when they were killed, opens whole, and its user's program reads what it did",
+  "$archive, which nodes of $commit left when they were killed, opens whole, its user's program reads what it did, and its continuous backup goes on",
   async ({ commit, archive }) => {
     const data = join(unpack(commit, archive), "data");
     const dev = new CoterieProcess(["dev", "--json", "--base-port", "0", "--data", data]);
@@ -54,6 +80,7 @@ test.each([
         if (existsSync(fixturePath(commit, OUTPUTS.resume)))
           await expectOutput(commit, "resume", region);
       }
+      if (FOLLOWED.includes(commit)) await expectFollowed(commit, addresses[0]!);
     } finally {
       dev.signal("SIGTERM");
       await dev.finished;
@@ -103,55 +130,5 @@ test.each(COMMITS.slice(1))(
     await run("export", "copy", ours);
     expect(recordsIn(ours)).toHaveLength(EXPORTED_RECORDS[commit]!);
     expect(recordsIn(ours)).toEqual(recordsIn(theirs));
-  },
-);
-
-test.each(["492fe111", "8a2ee48e", "2ed8f48e"])(
-  "the continuous backup of %s is followed further, and keeps its moments",
-  async (commit) => {
-    const data = join(unpack(commit, "data.tar.gz"), "data");
-    const backup = join(unpack(commit, "backup.tar.gz"), "backup");
-    const start = (args: string[]): CoterieProcess => {
-      const started = new CoterieProcess(args);
-      onTestFinished(async () => {
-        started.signal("SIGTERM");
-        await started.finished;
-      });
-      return started;
-    };
-    const exported = async (...flags: string[]): Promise<string> => {
-      const { code, stdout, stderr } = await coterie([
-        "export",
-        "notes",
-        "--backup",
-        backup,
-        ...flags,
-      ]);
-      expect(code, stderr).toBe(0);
-      return stdout;
-    };
-    const { moments } = JSON.parse(
-      (await coterie(["restore", backup, "--check", "--json"])).stdout,
-    );
-    const before = await exported();
-    const dev = start(["dev", "--json", "--base-port", "0", "--data", data]);
-    const cluster = ["--cluster", JSON.parse(await dev.firstLine()).nodes[0].address];
-    await eventually(async () =>
-      expect(await coterie(["put", "notes", "after-upgrade", "1", ...cluster])).toMatchObject({
-        code: 0,
-      }),
-    );
-    const follower = start([
-      "backup",
-      "--whole-cluster",
-      backup,
-      "--follow",
-      "--keep-for",
-      "3650d",
-      ...cluster,
-    ]);
-    await eventually(async () => expect(follower.stdout + follower.stderr).toContain("following:"));
-    await eventually(async () => expect(await exported()).toContain("after-upgrade"));
-    expect(await exported("--at", moments.to)).toBe(before);
   },
 );

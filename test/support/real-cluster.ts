@@ -20,7 +20,7 @@ import { eventually, PATIENCE_MS } from "./eventually.ts";
 export const PARTITIONS = Number(process.env["TEST_PARTITIONS"] ?? 1_024);
 
 /** Where clusters keep their data. Tests prefer memory (see `vitest.config.ts`), and proofs use the disk. */
-const DATA_PARENT = process.env["TEST_DATA_PARENT"] ?? tmpdir();
+export const DATA_PARENT = process.env["TEST_DATA_PARENT"] ?? tmpdir();
 
 /** Creates a temporary directory. `remove` deletes it. */
 export function temporaryDirectory(parent = tmpdir()): { path: string; remove: () => void } {

@@ -10,13 +10,27 @@ import { filesOfTier } from "./tools/test-tiers.ts";
 if (process.env["COTERIE_TIER"] === "full" && basename(process.cwd()) === "simulator")
   setPriority(Math.min(19, getPriority() + 10));
 
-/** Runs the longest file of a suite first. Otherwise it would run alone at the end. */
+/** The files that take longest. Those that mostly wait stand between those that need much CPU. */
+const LONGEST = [
+  "fresh-seeds",
+  "seeds",
+  "mixed-builds",
+  "split-views",
+  "full-disk",
+  "bad-network",
+  "host-names",
+  "stored-data",
+  "growth",
+];
+
+/** Runs the longest files of a suite first. Otherwise one of them would run alone at the end. */
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const sorted = await super.sort(files);
-    const isLongest = ({ moduleId }: TestSpecification): boolean =>
-      /\/(fresh-seeds|mixed-builds)\.test\.ts$/.test(moduleId);
-    return [...sorted.filter(isLongest), ...sorted.filter((file) => !isLongest(file))];
+    const place = ({ moduleId }: TestSpecification): number => {
+      const index = LONGEST.indexOf(basename(moduleId, ".test.ts"));
+      return index < 0 ? LONGEST.length : index;
+    };
+    return (await super.sort(files)).sort((a, b) => place(a) - place(b));
   }
 }
 

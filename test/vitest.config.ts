@@ -20,9 +20,9 @@ export default defineConfig({
   test: {
     ...filesOfTier(import.meta.dirname),
     ...common,
-    // Clusters of real processes often wait for one another and for their timers, so two files at a time keep two cores
-    // busy. With more, nodes get so little CPU that their calls to one another time out.
-    maxWorkers: 2,
+    // Clusters of real processes often wait for one another and for their timers, so a file needs half a core on
+    // average. With more files at a time, nodes get so little CPU that their calls to one another time out.
+    maxWorkers: 3,
     // Loading the command line takes a second of CPU, and once for each worker is enough.
     isolate: false,
     // Limits tests that never end. It must be long enough for a busy machine.

@@ -17,10 +17,12 @@ it("every call of the SDK is timed, and keeps its limits while all nodes are hea
 });
 
 it.each([
+  [1, "frozen", "three"],
   [1, "limping", "three"],
   [2, "slow-disk", "cells"],
   [3, "flapping-isolated", "forwarding"],
   [12, "frozen", "regions"],
+  [12, "limping", "regions"],
   [5, "unplugged", "joining"],
 ])("no call notices one bad node (seed %i, %s, %s)", async (seed, fault, layout) => {
   expect(shortfalls(await runSeed(seed, { layout, fault }))).toEqual([]);

@@ -311,6 +311,8 @@ export class Targets implements Nodes<NodeLink> {
       if (this.#failure === "none") this.#obstacle = NO_ROOM;
       return undefined;
     }
+    // `Attempts` gives such a read up at once. In the line, it would wait until the connection ends.
+    if (this.#request.policy === POLICY.optionalRead && first.health.isLate) return first;
     return this.#needsRoom ? this.#withRoom(first, attempts.deadlineMs, monotonicMs) : first;
   }
 

@@ -226,3 +226,24 @@ test("a node that has restarted gets its keys back step by step", async () => {
   expect(new Set(shares).size).toBeGreaterThan(3);
   expect(shares.at(-1)).toBe(usual);
 });
+
+test("a listing that meets a new ring does not wait for room at a frozen node", async () => {
+  const { store, bad, others } = await begin();
+  const { network } = scenario.world;
+  const creator = (await app("creator", others[0]!.id)).store;
+  const listed = store.bucket("listed", { mode: "lww" });
+  await until(listed.put("key", 1));
+  bad.pause();
+  // These calls fill the window of the frozen node, which never answers them.
+  await until(Promise.all(times(100, (i) => listed.get(`key ${i}`))));
+  await scenario.run(300);
+  // The ring changes while the topology for the listing is on its way.
+  for (const { clientAddress } of others) network.hold(clientAddress, "app");
+  const first = listed.keys().next();
+  await scenario.run(5);
+  await until(creator.bucket("new", { mode: "linearizable" }).get("key"));
+  for (const { clientAddress } of others) network.release(clientAddress, "app");
+  const { result, tookMs } = await until(timed(first));
+  expect(result.value).toMatchObject({ key: "key" });
+  expect(tookMs).toBeLessThan(300);
+});

@@ -65,6 +65,8 @@ function answerOf(
       : readAnswer(found.versions, attemptedAgain, contextOwnerOf(row), receipt, nowMs);
   const answer = answerPart(whole, found.versions, request);
   const { revision, generation, ttlMs = 0 }: Definition = bucket;
-  if ((revision || generation) && !isFailure(answer)) answer.bucketTtlMs = ttlMs;
+  if (isFailure(answer)) return answer;
+  // An empty answer tells it too, so that it differs from the answer for a bucket that does not exist.
+  if (revision || generation || answer.siblings.length === 0) answer.bucketTtlMs = ttlMs;
   return answer;
 }

@@ -15,6 +15,7 @@ const MERGE = "versions/merge.js";
 const DROPS = "buckets/dropped-buckets.test.ts";
 const BACKUP = "node/backup/scan/cluster-scan.js";
 const BACKUPS = "backup/cluster-backup.test.ts";
+const BEHIND_A_CUT = "linearizable/new-bucket-behind-a-cut.test.ts";
 const file = "requests/touch.test.ts";
 
 /** Bugs in drops of buckets, in changes of their settings, and in touches. */
@@ -302,5 +303,15 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
     { file: DROPS, title: "leave the expiry of a value" },
     "update: it forgets the expiry that it has read",
     edit("client/core/writes/updates.js", "const keeps = keepExpiry ??", "const keeps = false ??"),
+  ),
+  mutationShownBy(
+    { file: BEHIND_A_CUT, title: "may not create it" },
+    "new bucket: a linearizable get takes the empty answer of an ordinary bucket",
+    edit("node/requests/get.js", "|| answer.siblings.length === 0", ""),
+  ),
+  mutationShownBy(
+    { file: BEHIND_A_CUT, title: "may not create it" },
+    "new bucket: a reader that does not know it believes any node",
+    edit("client/core/definitions/bucket-guard.js", "this.#findLinearizable(name)", "undefined"),
   ),
 ];

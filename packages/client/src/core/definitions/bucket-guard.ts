@@ -1,6 +1,11 @@
 import { create } from "@bufbuild/protobuf";
 import { sleep } from "@coterie/core";
-import { BucketMode, BucketSchema, type Bucket as WireBucket } from "@coterie/wire";
+import {
+  BucketMode,
+  BucketSchema,
+  GetRequestSchema,
+  type Bucket as WireBucket,
+} from "@coterie/wire";
 import { CoterieError, type ErrorCode } from "../coterie-error.ts";
 import type { BucketModeName } from "../options/bucket-options.ts";
 import {
@@ -14,6 +19,7 @@ import {
 import { checkCallOptions } from "../options/option-checks.ts";
 import { POLICY } from "../requests/attempts.ts";
 import type { ClusterView } from "../requests/cluster-view.ts";
+import { hasNoBucket, hasVersion } from "../requests/linearizable-kv-client.ts";
 import { ANY_NODE } from "../requests/request.ts";
 import type { RequestSender } from "../requests/request-sender.ts";
 import { type CallLimits, timeLeft, waitInTime } from "../time/call-time.ts";
@@ -209,6 +215,40 @@ export class BucketGuard {
     return this.#view.topology.buckets.get(name);
   }
 
+  /** For a user who may not create the bucket. Undefined if there is none, or the user may not read it. */
+  async #findLinearizable(name: string): Promise<WireBucket | undefined> {
+    const value = { bucket: name, key: Uint8Array.of(0) };
+    try {
+      const { body, epoch } = await this.#sender.perform({
+        policy: POLICY.read,
+        route: ANY_NODE,
+        accepts: (answer) => hasVersion(answer) || hasNoBucket(answer),
+        body: (timeoutMs) => ({
+          case: "get",
+          value: create(GetRequestSchema, { timeoutMs, ...value }),
+        }),
+        timeoutMs: this.#timeoutMs,
+      });
+      if (hasVersion(body)) await this.#learnOf(name, epoch);
+    } catch (error) {
+      // The key may lack a majority, while another answer has already brought the ring.
+      const isForbidden = error instanceof CoterieError && error.code === "FORBIDDEN";
+      if (!isForbidden && this.#known(name) === undefined) throw error;
+    }
+    return this.#known(name);
+  }
+
+  /**
+   * For a linearizable bucket that a node with this epoch has. Calls need a topology that names it. Otherwise they
+   * would believe a node that has not heard of it.
+   */
+  async #learnOf(name: string, epoch: number): Promise<void> {
+    await this.#view.refreshTo(epoch);
+    if (this.#known(name) !== undefined || this.#view.topology.epoch >= epoch) return;
+    const why = `no node has told this client the ring that has bucket "${name}": nothing was done`;
+    throw new CoterieError("UNAVAILABLE", why);
+  }
+
   /** A program may open the bucket anew for each call. Many creations at once would hold each other up. */
   #makeOnce(name: string, mode: BucketModeName, wanted: Settings): Promise<WireBucket | undefined> {
     const id = JSON.stringify([
@@ -240,14 +280,14 @@ export class BucketGuard {
       mode: MODES[mode].wire,
     });
     try {
-      const { body } = await this.#sender.perform({
+      const { body, epoch } = await this.#sender.perform({
         // A creation uses the ring's register, where two nodes would hold each other up.
         policy: POLICY.unhedgedRead,
         route: ANY_NODE,
         body: () => ({ case: "define", value }),
         timeoutMs: this.#timeoutMs,
       });
-      await this.#view.refresh();
+      await (mode === "linearizable" ? this.#learnOf(name, epoch) : this.#view.refresh());
       if (body.case === "define") {
         const made = this.#known(name) ?? body.value;
         const warning = shortageOfOwners(made, this.#view.topology.ownerCount);
@@ -256,7 +296,8 @@ export class BucketGuard {
       }
       throw new CoterieError("UNAVAILABLE", `a node answered a definition with ${body.case}`);
     } catch (error) {
-      if (error instanceof CoterieError && error.code === "FORBIDDEN") return undefined;
+      if (error instanceof CoterieError && error.code === "FORBIDDEN")
+        return mode === "linearizable" ? this.#findLinearizable(name) : undefined;
       // Another client may have created the bucket meanwhile, perhaps with another definition.
       const isRefused = error instanceof CoterieError && REFUSED.includes(error.code);
       if (!isRefused) throw error;

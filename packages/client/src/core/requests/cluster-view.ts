@@ -274,6 +274,13 @@ export class ClusterView {
     return this.#refreshing;
   }
 
+  /** Like `refresh`, for a client that has heard of this epoch. It passes over nodes that have an older ring. */
+  async refreshTo(epoch: number): Promise<void> {
+    await this.refresh();
+    for (const link of this.candidates(ANY_NODE))
+      if (this.topology.epoch < epoch) await this.#askUnlessLate(link);
+  }
+
   /** Like `refresh`, but begins again while there is time, unless the client fails fast or is shut out. */
   async refreshWithin(timeoutMs: number): Promise<boolean> {
     const { clock, timers, failFast } = this.#options;

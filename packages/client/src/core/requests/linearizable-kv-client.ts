@@ -190,7 +190,7 @@ export class LinearizableKvClient {
       isUrgent,
       // A reader that may not create the bucket can come before it.
       accepts: (answer) =>
-        hasVersion(answer) || (isEmpty(answer) && view.generationOf(bucket).mode === undefined),
+        hasVersion(answer) || (hasNoBucket(answer) && view.generationOf(bucket).mode === undefined),
       policy: POLICY.read,
       body: (leftMs) => ({
         case: "get",
@@ -436,12 +436,13 @@ export function isUnanswerable({ versions, sinceEpoch }: Conditions): boolean {
 }
 
 /** Every answer for a linearizable key has its version. */
-function hasVersion({ value }: ClientReply["body"]): boolean {
+export function hasVersion({ value }: ClientReply["body"]): boolean {
   return value !== undefined && "version" in value && value.version !== undefined;
 }
 
-function isEmpty(body: ClientReply["body"]): boolean {
-  return body.case === "get" && body.value.siblings.length === 0;
+/** Whether a get has found that the name has no bucket. A node gives that answer only after it has asked a majority. */
+export function hasNoBucket({ case: kind, value }: ClientReply["body"]): boolean {
+  return kind === "get" && value.siblings.length === 0 && value.bucketTtlMs === undefined;
 }
 
 /** One attempt at a write. */

@@ -16,6 +16,7 @@ import {
   WriteEffect,
 } from "@coterie/wire";
 import { CoterieError } from "../coterie-error.ts";
+import { onAbort } from "../on-abort.ts";
 import type {
   CallOptions,
   PutOptions,
@@ -26,7 +27,7 @@ import type {
 import { checkCallOptions } from "../options/option-checks.ts";
 import { Recent } from "../recent.ts";
 import type { Basis, Seen, Written } from "../result.ts";
-import { type CallLimits, progressOf, timeLeft, waitInTime } from "../time/call-time.ts";
+import { type CallLimits, progressOf, timeLeft } from "../time/call-time.ts";
 import { type FullKey, KeyInGroup, showKey } from "../values/key.ts";
 import { printedBriefly } from "../values/printed.ts";
 import type { RawRead, RawValue } from "../values/raw-value.ts";
@@ -57,6 +58,7 @@ import {
 import { ANY_NODE, type Performed, type Place, type Request } from "./request.ts";
 import type { RequestSender } from "./request-sender.ts";
 import type { Sender } from "./waiting-sender.ts";
+import { WriteDates } from "./write-dates.ts";
 
 const EFFECTS = {
   [WriteEffect.UNSPECIFIED]: undefined,
@@ -95,6 +97,7 @@ export class KvClient {
   readonly #sender: RequestSender;
   readonly #view: ClusterView;
   readonly #timeoutMs: number;
+  readonly #dates: WriteDates;
   /** Writes that were sent more than once, so that nodes may have two versions of them (docs/decisions/0012). */
   readonly #retried: RepeatedOperations;
   /** By bucket. */
@@ -108,6 +111,7 @@ export class KvClient {
     this.#retried = new RepeatedOperations(5 * sender.tableSize);
     this.bookmarks = new BookmarkedCalls(sender, view, keystream);
     this.#timeoutMs = timeoutMs;
+    this.#dates = new WriteDates(sender, view, timeoutMs);
   }
 
   /**
@@ -264,10 +268,10 @@ export class KvClient {
     basis: Basis,
     options: PutOptions,
   ): Promise<AcknowledgedPut> {
-    if (this.#view.nodesClock.isVague) options = await this.#learnTime(options, operation);
+    const place = { bucket, key };
+    if (this.#dates.mustWait(place)) options = await this.#dates.wait(place, options, operation);
     const keyFields = keyFieldsOf(bucket, key, options);
     const content = contentOf(value, options, this.#sender);
-    const place = { bucket, key };
     const begunAtMs = operation.dateOfCall(this.#view.nodesClock);
     const w = options.w ?? 0;
     const context = contextOf(basis);
@@ -317,9 +321,9 @@ export class KvClient {
     basis: Basis,
     options: WriteOptions,
   ): Promise<Written> {
-    if (this.#view.nodesClock.isVague) options = await this.#learnTime(options, operation);
-    const keyFields = keyFieldsOf(bucket, key, options);
     const place = { bucket, key };
+    if (this.#dates.mustWait(place)) options = await this.#dates.wait(place, options, operation);
+    const keyFields = keyFieldsOf(bucket, key, options);
     const begunAtMs = operation.dateOfCall(this.#view.nodesClock);
     const w = options.w ?? 0;
     const context = contextOf(basis);
@@ -349,7 +353,8 @@ export class KvClient {
 
   /** Returns whether the key has a value. All attempts name the same expiry, so they need no operation id. */
   async touch(bucket: string, key: FullKey, options: TouchOptions): Promise<boolean> {
-    if (this.#view.nodesClock.isVague) options = await this.#learnTime(options);
+    const place = { bucket, key };
+    if (this.#dates.mustWait(place)) options = await this.#dates.wait(place, options);
     const asked = {
       $typeName: "coterie.v1.TouchRequest" as const,
       ...keyFieldsOf(bucket, key, options),
@@ -358,7 +363,7 @@ export class KvClient {
       operationId: NOTHING,
       begunAtMs: this.#view.nodesClock.dateMs,
     };
-    const { body } = await this.bookmarks.senderFor({ bucket, key }, options).perform({
+    const { body } = await this.#performWrite(place, options, undefined, {
       policy: POLICY.repeatableWrite,
       dateMs: asked.begunAtMs,
       ...this.#routing(bucket, asked, options),
@@ -426,10 +431,10 @@ export class KvClient {
     options: WriteOptions & Pick<PutOptions, "ttlMs">,
     wantValue = false,
   ): Promise<Updated> {
-    if (this.#view.nodesClock.isVague) options = await this.#learnTime(options, operation);
+    const place = { bucket, key };
+    if (this.#dates.mustWait(place)) options = await this.#dates.wait(place, options, operation);
     const { ttlMs } = options;
     const keyFields = keyFieldsOf(bucket, key, options);
-    const place = { bucket, key };
     const begunAtMs = operation.dateOfCall(this.#view.nodesClock);
     const isCounted = changes.some(({ act }) => act.case === "increment");
     const asked = {
@@ -514,20 +519,6 @@ export class KvClient {
     return this.#view.generationOf(bucket).mode !== BucketMode.SIBLINGS;
   }
 
-  /** No write is sent without a date. Returns the options with the time that is left. */
-  async #learnTime<Options extends CallLimits>(
-    options: Options,
-    operation?: Operation,
-  ): Promise<Options> {
-    const left = this.timeLeft(options);
-    const detail = "no node has answered (nothing was done)";
-    const learning = this.#view.learnTime(left().timeoutMs);
-    if (await waitInTime(learning, left(), this.#sender, detail)) return left();
-    const forbidden = this.#view.links.whyForbidden;
-    if (forbidden !== undefined) throw new CoterieError("FORBIDDEN", forbidden);
-    throw new CoterieError("UNAVAILABLE", detail, { operationId: operation?.id });
-  }
-
   /**
    * Sends a write. If it ends in doubt, the client remembers its operation id. The write may have been carried out and
    * may be retried, so later writes of the key list that id in `follows`.
@@ -535,14 +526,22 @@ export class KvClient {
   async #performWrite(
     place: Place,
     options: WriteOptions,
-    operation: Operation,
+    operation: Operation | undefined,
     request: Request,
   ): Promise<Performed> {
+    const { dateMs, signal } = request;
+    // Whoever aborts a write may call the next one before the error of this one arrives.
+    const stop =
+      dateMs && signal ? onAbort(signal, () => this.#dates.holdBack(place, dateMs)) : undefined;
     try {
       return await this.bookmarks.senderFor(place, options).perform(request);
     } catch (error) {
-      if (error instanceof CoterieError && error.inDoubt) this.lookFor(place, operation);
+      if (!(error instanceof CoterieError && error.inDoubt)) throw error;
+      if (operation !== undefined) this.lookFor(place, operation);
+      if (dateMs) this.#dates.holdBack(place, dateMs);
       throw error;
+    } finally {
+      stop?.();
     }
   }
 

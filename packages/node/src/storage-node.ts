@@ -182,6 +182,11 @@ export class StorageNode {
     return this.#core.clockCheck.clusterMs > 0;
   }
 
+  /** Whether it has heard all owners since its start and the last jump of its clock. */
+  get knowsAllClocks(): boolean {
+    return this.#core.clockCheck.unheardOwners.length === 0;
+  }
+
   /** Whether the node already belongs to a cluster. `begin` then needs no argument. */
   get belongs(): boolean {
     return this.#core.birth.cluster !== undefined;

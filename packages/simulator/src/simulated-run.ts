@@ -266,13 +266,16 @@ export class SimulatedRun {
 
   async #beginWorkloads({ general, machines, links }: DrawnFaults): Promise<void> {
     const options = this.#options;
+    const kinds = [...general.kinds, ...machines.kinds];
+    const hasClockFaults = kinds.some((kind) => CLOCK_FAULTS.includes(kind));
+    const mayJump = this.#faults.includes("clockJump") && options.nodes >= 3;
+    const isOneClockFree = mayJump && !hasClockFaults && options.seed % 4 === 1;
     const facts: RunFacts = {
       options,
       bucket: this.#bucket,
       history: this.history,
-      areClocksRight: ![...general.kinds, ...machines.kinds].some((kind) =>
-        CLOCK_FAULTS.includes(kind),
-      ),
+      areClocksRight: !hasClockFaults && !isOneClockFree,
+      isOneClockFree,
       clocksLeap: machines.kinds.includes("clockLeap"),
       clocksMayLeap: this.#faults.includes("clockLeap"),
       mayCrash: this.#ambush !== undefined || this.#faults.includes("crash"),

@@ -49,6 +49,7 @@ const put = whole<MintCommand>({
   operationId: hex(32),
   begunAtMs: optional(fc.maxSafeNat()),
   clusterMs: optional(fc.maxSafeNat()),
+  nowMs: optional(fc.maxSafeNat()),
   restamp: optional(fc.record({ above: stamp, isAcknowledged: fc.boolean() })),
   isUpdate: fc.constant(undefined),
   isTouch: optional(fc.constant(true)),

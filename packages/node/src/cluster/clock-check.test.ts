@@ -130,3 +130,25 @@ test("owners are asked for their time until they were heard, and again while the
   time.advance(6_000);
   expect(clocks.ownersToHear).toEqual(["n1", "n2"]);
 });
+
+test.each([300, -300])(
+  "a slow answer does not hide that the own clock is %i ms ahead",
+  (aheadMs) => {
+    const { time, clocks, hear } = heard(-aheadMs, -aheadMs);
+    hear();
+    const [sentMs, sentWallMs] = [time.monotonicMs(), time.nowMs()];
+    time.advance(2_000);
+    for (const peer of ["n0", "n1"])
+      clocks.hear(peer, sentWallMs + 1_000 - aheadMs, sentMs, sentWallMs);
+    expect(Math.abs(time.nowMs() - aheadMs - clocks.agreedMs)).toBeLessThan(5);
+  },
+);
+
+test("an answer from before a sleep does not say that the own clock is ahead", () => {
+  const { time, clocks, hear } = heard(0, 0);
+  hear();
+  const [sentMs, sentWallMs] = [time.monotonicMs(), time.nowMs()];
+  time.jumpWallMs(5_000);
+  clocks.hear("n0", sentWallMs, sentMs, sentWallMs);
+  expect([clocks.agreedMs, clocks.unheardOwners]).toEqual([time.nowMs(), ["n0", "n1"]]);
+});

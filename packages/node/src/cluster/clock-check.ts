@@ -6,6 +6,10 @@ const FRESH_MS = 60_000;
 const NOTABLE_MS = 10_000;
 /** An owner whose clock differs notably is asked again after this time. */
 const DOUBTED_MS = 5_000;
+/** If this node's two clocks disagree by more than this since a reading, one of them has jumped or stood still. */
+const JUMP_MS = 20;
+/** Two clocks drift apart by less than this share of the time. */
+const DRIFT = 0.001;
 /** No attempt of a call takes longer. A client that says that it began before that does not know the time. */
 const CALL_MS_MAX = 60_000;
 
@@ -14,6 +18,8 @@ interface Reading {
   readonly lowMs: number;
   readonly highMs: number;
   readonly atMs: number;
+  /** This node's wall clock minus its monotonic clock when it asked. */
+  readonly ownMs: number;
 }
 
 type Owners = readonly { readonly id: NodeId }[];
@@ -63,12 +69,14 @@ export class ClockCheck {
     this.#clock = parts.clock;
   }
 
-  /** A peer's clock showed `toldMs` at some time between `sentMs` (monotonic) and now. */
-  hear(peer: NodeId, toldMs: number, sentMs: number): void {
+  /** A peer's clock showed `toldMs` since the question left, at `sentMs` (monotonic) and `sentWallMs`. */
+  hear(peer: NodeId, toldMs: number, sentMs: number, sentWallMs = this.#clock.nowMs()): void {
     // Release 0.1.0 tells no time. Such a peer counts as agreeing, or no value would expire until it is upgraded.
     const wallMs = toldMs === 0 ? this.#clock.nowMs() : toldMs;
     const atMs = this.#clock.monotonicMs();
-    this.#heard.set(peer, { lowMs: wallMs - atMs, highMs: wallMs - sentMs, atMs });
+    const ownMs = sentWallMs - sentMs;
+    const reading = { lowMs: wallMs - atMs, highMs: wallMs - sentMs, atMs, ownMs };
+    this.#heard.set(peer, narrowed(reading, this.#heard.get(peer)));
     this.#ranking = undefined;
     const offsetsMs = [...this.#heard.values()].map(middleOf);
     this.#lowestMs = Math.min(...offsetsMs);
@@ -79,15 +87,25 @@ export class ClockCheck {
     if ((before === undefined) !== (now === undefined)) this.#parts.onChange(now);
   }
 
-  /** The owners to ask for their time now: those that were never heard, and those that disagreed some time ago. */
+  /** The owners that were not heard since this node has started, or since its clock has jumped. */
+  get unheardOwners(): NodeId[] {
+    return this.#unheardOr(() => false);
+  }
+
+  /** The owners to ask for their time now: the unheard ones, and those that disagreed some time ago. */
   get ownersToHear(): NodeId[] {
+    const oldMs = this.#clock.monotonicMs() - DOUBTED_MS;
+    return this.#unheardOr(
+      (reading) => Math.abs(reading.ownMs - middleOf(reading)) > NOTABLE_MS && reading.atMs < oldMs,
+    );
+  }
+
+  #unheardOr(isDoubted: (reading: Reading) => boolean): NodeId[] {
     const { self, owners } = this.#parts;
-    const monotonicMs = this.#clock.monotonicMs();
-    const ownMs = this.#clock.nowMs() - monotonicMs;
-    const isInDoubt = (reading: Reading | undefined): boolean =>
-      reading === undefined ||
-      (Math.abs(ownMs - middleOf(reading)) > NOTABLE_MS && monotonicMs - reading.atMs > DOUBTED_MS);
-    return owners().flatMap(({ id }) => (id !== self && isInDoubt(this.#heard.get(id)) ? id : []));
+    const ownMs = this.#clock.nowMs() - this.#clock.monotonicMs();
+    const isDue = (reading: Reading | undefined): boolean =>
+      reading === undefined || hasJumped(reading, ownMs) || isDoubted(reading);
+    return owners().flatMap(({ id }) => (id !== self && isDue(this.#heard.get(id)) ? id : []));
   }
 
   /** Why stamps of this node cannot be trusted, as a sentence. Undefined if they can. */
@@ -140,6 +158,25 @@ export class ClockCheck {
     const ownMs = this.#clock.nowMs();
     if (known === 0) return ownMs;
     return Math.max(this.#reachedBy(Math.max(1, known - majority + 1), ownMs), ownMs);
+  }
+
+  /**
+   * The time that dates and orders writes (docs/decisions/0027). It is the median of the owners' clocks, or the later
+   * of two medians. So all nodes that have heard the same owners tell the same.
+   *
+   * A wall clock that jumps ahead looks like a machine that has slept, after which all readings are behind. So the own
+   * clock counts until a reading from after its jump contradicts it.
+   */
+  get agreedMs(): number {
+    const { known, readings } = this.#ranked;
+    const ownMs = this.#clock.nowMs();
+    const mostMs = known === 0 ? ownMs : this.#reachedBy(Math.ceil(known / 2), ownMs);
+    if (ownMs - mostMs <= JUMP_MS) return mostMs;
+    const offsetMs = ownMs - this.#clock.monotonicMs();
+    const isAhead = readings.some(
+      (reading) => !hasJumped(reading, offsetMs) && offsetMs - middleOf(reading) > JUMP_MS,
+    );
+    return isAhead ? mostMs : ownMs;
   }
 
   /** For what must be neither early nor late: this node's time, unless most owners are on one side of it. */
@@ -210,6 +247,20 @@ export class ClockCheck {
     const [low, high] = [all[(all.length - 1) >> 1]!, all[all.length >> 1]!];
     return Math.abs(low) < Math.abs(high) ? low : high;
   }
+}
+
+/** `ownMs` is this node's wall clock minus its monotonic clock now. */
+function hasJumped(reading: Reading, ownMs: number): boolean {
+  return Math.abs(ownMs - reading.ownMs) > JUMP_MS;
+}
+
+/** A slow answer tells little, for example if this node stood still. So an earlier one counts too, if both agree. */
+function narrowed(reading: Reading, before: Reading | undefined): Reading {
+  if (before === undefined) return reading;
+  const errorMs = 1 + DRIFT * (reading.atMs - before.atMs);
+  const lowMs = Math.max(reading.lowMs, before.lowMs - errorMs);
+  const highMs = Math.min(reading.highMs, before.highMs + errorMs);
+  return lowMs <= highMs ? { ...reading, lowMs, highMs } : reading;
 }
 
 function middleOf({ lowMs, highMs }: Reading): number {

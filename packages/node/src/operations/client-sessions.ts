@@ -41,7 +41,8 @@ export function clientSessions(parts: ClientSessionsParts): ClientSessions {
       body: { case: isFailure(value) ? "error" : kind, value } as ClientReply["body"],
       epoch: cluster.hasRing ? cluster.ring.record.epoch : 0,
     };
-    if (dateMs > 0 && dateMs >= clock.nowMs() + 1) made.wallMs = parts.clockCheck.latestMs;
+    const nowMs = dateMs && parts.clockCheck.agreedMs;
+    if (dateMs >= nowMs + 1) made.wallMs = nowMs;
     return made;
   };
   return new SessionServer<ServerHello, ClientCall, ClientReply, ClientHello>({

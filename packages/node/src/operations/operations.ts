@@ -158,7 +158,8 @@ const OPERATIONS: OperationTable = {
   },
   getTopology: {
     ...KNOWN_USERS,
-    serve: ({ clients, access }, { knowsCells = false }, { caller }) => {
+    serve: async ({ clients, access }, { knowsCells = false }, { caller }) => {
+      await clients.learnTime();
       const topology = clients.topology(knowsCells);
       if (!isFailure(topology)) topology.buckets = access.visible(caller, topology.buckets);
       return topology;

@@ -59,7 +59,7 @@ export interface ClusterReplicasParts {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly random: Random;
-  readonly clockCheck: Pick<ClockCheck, "whyUntrusted">;
+  readonly clockCheck: Pick<ClockCheck, "whyUntrusted" | "agreedMs">;
   readonly cluster: Cluster;
   readonly ringGossip: RingGossip;
   readonly buckets: Buckets;
@@ -88,7 +88,7 @@ export class ClusterReplicas implements Replicas {
   /** Keeps a hint for a primary that missed a write. `connectCallbacks` sets it to `Handoff.keepHint`. */
   onMissed!: Replicas["onMissed"];
   readonly #clock: Clock;
-  readonly #clockCheck: Pick<ClockCheck, "whyUntrusted">;
+  readonly #clockCheck: Pick<ClockCheck, "whyUntrusted" | "agreedMs">;
   readonly #cluster: Cluster;
   readonly #ringGossip: RingGossip;
   readonly #buckets: Buckets;
@@ -149,7 +149,9 @@ export class ClusterReplicas implements Replicas {
       mode === "siblings" || !isDecidedByStamp(command) ? undefined : this.#clockCheck.whyUntrusted;
     if (whyUntrusted !== undefined)
       return clockRefusal(`${whyUntrusted}, and stamps decide in this bucket`);
-    const write = this.#store.write(command);
+    const write = this.#store.write(
+      mode === "siblings" ? command : { nowMs: this.#clockCheck.agreedMs, ...command },
+    );
     return {
       staged: write.staged.then((staged): MintStaged => {
         if (staged.type !== "minted" && staged.type !== "refused") {
@@ -328,7 +330,7 @@ export class ClusterReplicas implements Replicas {
     const mayBeOutdone = command.bucket.mode === "lww" && this.#cluster.ring.regions.length > 1;
     return reply.type === "durable" &&
       mayBeOutdone &&
-      isOutdone(command.versions, staged, this.#clock.nowMs())
+      isOutdone(command.versions, staged, this.#clockCheck.agreedMs)
       ? { outdone: true, ...reply }
       : reply;
   }

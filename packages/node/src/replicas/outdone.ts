@@ -1,16 +1,13 @@
-import { bytesEqual, CLOCK_DIFFERENCE_MS_MAX } from "@coterie/core";
+import { bytesEqual } from "@coterie/core";
 import type { BucketRules, Staged } from "@coterie/shard-engine";
+import { LATE_MS, SKEW_MS } from "@coterie/shard-engine/internal";
 import { decodeVersions, type Version, type VersionSet } from "@coterie/versions";
 import type { ClockCheck } from "../cluster/clock-check.ts";
 
 /**
- * Whether a write to an `lww` row has lost against a version that its coordinator cannot have known. (Had it known the
- * version, the write would have a higher stamp.) There are two cases:
- * - The winner's stamp is much later. Its clock was ahead, or the coordinator's is behind.
- * - The winner's stamp is in the future. Then it says nothing about the time of its write: each write over a future
- *   stamp gets that stamp plus one tick. So the winner may well be the earlier write.
- *
- * In all other cases the two writes came at about the same time, and either may win.
+ * Whether a write to an `lww` row has lost against a stamp from the future, which its coordinator cannot have known.
+ * (Had it known the version, the write would have a higher stamp.) Such a stamp says nothing about the time of its
+ * write, so the winner may well be the earlier write. A stamp whose time has come wins rightly, however late it is.
  */
 export function isOutdone(sent: Uint8Array, staged: Staged, nowMs: number): boolean {
   if (staged.type !== "merged" || bytesEqual(sent, staged.versions)) return false;
@@ -25,8 +22,8 @@ export function isOutdone(sent: Uint8Array, staged: Staged, nowMs: number): bool
   }
   // The winner has replaced another attempt of this write, which had another dot.
   if (winner.follows?.includes(written.operationId)) return false;
-  const { wallMs } = winner.stamp;
-  return wallMs - written.stamp.wallMs > CLOCK_DIFFERENCE_MS_MAX || wallMs > nowMs;
+  const isLate = nowMs - written.stamp.wallMs >= LATE_MS;
+  return winner.stamp.wallMs > nowMs + (isLate ? SKEW_MS : 0);
 }
 
 /**

@@ -45,7 +45,7 @@ import { isOutdone, mayRestamp } from "./outdone.ts";
 export interface RowServiceParts {
   readonly clock: Clock;
   readonly replicas: Pick<ClusterReplicas, "self" | "merge" | "mergePage" | "placement">;
-  readonly clockCheck: Pick<ClockCheck, "whyUntrusted">;
+  readonly clockCheck: Pick<ClockCheck, "whyUntrusted" | "agreedMs">;
   readonly store: Pick<NodeStore, "read" | "readRange" | "write">;
   readonly buckets: Pick<Buckets, "get">;
   readonly cluster: Pick<Cluster, "ring" | "hasRing">;
@@ -117,7 +117,7 @@ export class RowService {
       const reply = mergeReplyOf(id, value);
       if (!isDurable || bucket.mode !== "lww") return reply;
       return write.staged.then((staged) => {
-        value.outdone = isOutdone(versions, staged, this.#parts.clock.nowMs());
+        value.outdone = isOutdone(versions, staged, this.#parts.clockCheck.agreedMs);
         return reply;
       });
     });

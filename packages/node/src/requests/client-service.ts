@@ -19,6 +19,7 @@ import type {
   QueryIndexRequest,
   QueryIndexResponse,
 } from "@coterie/wire/internal";
+import { withinTime } from "../background/within-time.ts";
 import { partsLeftOut } from "../buckets/bucket-definition.ts";
 import type { CoreWith } from "../core/core.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
@@ -46,6 +47,9 @@ import { RequestPath } from "./serve.ts";
 import type { ForwardingFacts } from "./target-resolver.ts";
 import { type TopologyParts, topologyOf } from "./topology.ts";
 import { Watches, type WatchesParts } from "./watches/watches.ts";
+
+/** A frozen owner holds up a topology for this long at most. */
+const TIME_WAIT_MS = 50;
 
 export interface ClientServiceParts
   extends CommitParts,
@@ -193,6 +197,14 @@ export class ClientService {
   /** The ring and the addresses, for clients that send requests straight to a replica. */
   topology(knowsCells = true): GetTopologyResponse | Failure {
     return topologyOf(this.#parts, knowsCells);
+  }
+
+  /** Clients date their writes by the time in a topology. So a node first asks the owners that it has not heard. */
+  async learnTime(): Promise<void> {
+    const { clockCheck, peers, ringGossip, timers } = this.#parts;
+    const owners = clockCheck.unheardOwners.filter((id) => peers.isUp(id));
+    const answers = owners.map((id) => ringGossip.agreeWith(id));
+    if (answers.length > 0) await withinTime(timers, TIME_WAIT_MS, answers);
   }
 
   /** Creates a bucket, or refuses because another definition exists under its name. */

@@ -28,7 +28,7 @@ const RETRY_AFTER_MS = 100;
 
 const NO_BYTES = new Uint8Array(0);
 
-export type ClusterTime = Pick<ClockCheck, "earliestMs" | "latestMs" | "clusterMs" | "startOfTtl">;
+export type ClusterTime = Pick<ClockCheck, "earliestMs" | "agreedMs" | "clusterMs" | "startOfTtl">;
 export type Content = Pick<WriteRequest, keyof WriteContent | "isUpdate" | "isTouch">;
 
 /**

@@ -172,9 +172,9 @@ export class RequestPath {
 
   /** A write has begun when it arrives at the latest, however long it then waits here. */
   #date(request: Pick<PutRequest, "begunAtMs">): void {
-    const { latestMs } = this.#parts.clockCheck;
+    const { agreedMs } = this.#parts.clockCheck;
     // The clock of a node counts in whole milliseconds, and a client's date has a fraction.
-    if (request.begunAtMs === 0 || request.begunAtMs > latestMs + 1) request.begunAtMs = latestMs;
+    if (request.begunAtMs === 0 || request.begunAtMs > agreedMs + 1) request.begunAtMs = agreedMs;
   }
 
   /** Sets the operation id if the client has not. All attempts of the write then share it. */

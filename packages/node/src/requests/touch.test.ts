@@ -30,7 +30,7 @@ test.each([
           return { type: "invalid", detail: "" };
         },
       },
-      { startOfTtl: () => 0, clusterMs: 5, earliestMs: 5, latestMs: 5 },
+      { startOfTtl: () => 0, clusterMs: 5, earliestMs: 5, agreedMs: 5 },
       {} as ClusterReplicas,
       {
         getRange: () => expect.fail("a touch reads no range"),

@@ -1,6 +1,6 @@
 import { LEVEL_OF } from "@coterie/core/internal";
 import { requiredCount } from "@coterie/quorum";
-import { contextOwnerOf, LATE_MS } from "@coterie/shard-engine/internal";
+import { contextOwnerOf, LATE_MS, SKEW_MS } from "@coterie/shard-engine/internal";
 import {
   commonEra,
   decodeVersions,
@@ -45,9 +45,9 @@ export const touch: KeyOperation<"touch"> = {
     const keyToken = contextOwnerOf(target.row);
     const seen = (versions: Uint8Array) => contextOf(decodeVersions(versions), [], keyToken);
     const context = atLeast && seen(read.versions);
-    const { earliestMs, latestMs } = rows.time;
+    const { earliestMs, agreedMs } = rows.time;
     const [version] = live(decodeVersions(read.versions), earliestMs);
-    if (version === undefined || !isToExtend(version, request, latestMs)) {
+    if (version === undefined || !isToExtend(version, request, agreedMs)) {
       const receipt = receiptToWire(read.receipt);
       return { $typeName, found: version !== undefined, context, receipt };
     }
@@ -107,6 +107,6 @@ function whyNoTouch(
 function isToExtend(version: Version, { retry, begunAtMs }: TouchRequest, nowMs: number): boolean {
   const isLate = retry || nowMs >= begunAtMs + LATE_MS;
   const writtenAtMs = timeOfWrite(version);
-  const isWrittenSince = isLate && begunAtMs < writtenAtMs && writtenAtMs <= nowMs;
+  const isWrittenSince = isLate && begunAtMs < writtenAtMs && writtenAtMs <= nowMs + SKEW_MS;
   return version.expiresAtMs !== undefined && !isWrittenSince;
 }

@@ -1,3 +1,5 @@
+import { CLOCK_DIFFERENCE_MS_MAX } from "@coterie/core";
+import { HybridClock } from "@coterie/hybrid-clock";
 import type { Refused } from "../commands/refusal.ts";
 import type { MintCommand } from "../commands/shard-commands.ts";
 import type { StoredRow } from "../row-format/row-codec.ts";
@@ -9,9 +11,17 @@ import { addWriteToRow, type MintTools, type RowUpdate } from "./add-write-to-ro
 export function addToRow(
   command: MintCommand,
   stored: StoredRow | undefined,
-  tools: MintTools,
+  ofShard: MintTools,
 ): RowUpdate | Refused {
+  const tools = command.nowMs === undefined ? ofShard : atTime(ofShard, command.nowMs);
   if (command.isUpdate) return addChangesToRow(command, stored, tools);
   if (command.isTouch) return addTouchToRow(command, stored, tools);
   return addWriteToRow(command, stored, tools);
+}
+
+/** The shard's own clock may be wrong, or may have adopted the stamp of a wrong one. So it has no say here. */
+function atTime({ minter, limits, keepsWriteTimes = false }: MintTools, nowMs: number): MintTools {
+  const clock = { nowMs: (): number => nowMs };
+  const hybridClock = new HybridClock({ clock, maxDriftMs: CLOCK_DIFFERENCE_MS_MAX });
+  return { minter, hybridClock, limits, keepsWriteTimes };
 }

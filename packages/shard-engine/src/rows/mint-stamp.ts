@@ -16,6 +16,12 @@ import type { MintCommand } from "../commands/shard-commands.ts";
  */
 export const LATE_MS = 100;
 
+/**
+ * Nodes agree on the time within less than this. For a late attempt, a write that is no further ahead has just been
+ * made through another node. Only one beyond that comes from a wrong clock, and tells nothing.
+ */
+export const SKEW_MS = 100;
+
 /** The logical part of a stamp counts microseconds here. */
 const LOGICAL_PER_MS = 1_000;
 
@@ -52,8 +58,8 @@ export function supersedingVersion(
   }
   if (begunAtMs === undefined || !isLate(command, hybridClock)) return undefined;
   const lastMs = timeOfWrite(last);
-  // A time in the future comes from a wrong clock, and tells nothing.
-  return !isSeen && lastMs > begunAtMs && hybridClock.hasReached(lastMs) ? last : undefined;
+  const isSince = lastMs > begunAtMs && hybridClock.hasReached(lastMs - SKEW_MS);
+  return isSince && !isSeen ? last : undefined;
 }
 
 /**

@@ -13,6 +13,8 @@ export interface RunFacts {
   readonly bucket: Bucket;
   readonly history: History;
   readonly areClocksRight: boolean;
+  /** Whether no fault touches a clock, and a workload may set that of one node wrong by as much as `clockJump`. */
+  readonly isOneClockFree: boolean;
   readonly clocksLeap: boolean;
   /** Whether `clockLeap` is among the faults that the run may draw. */
   readonly clocksMayLeap: boolean;

@@ -4,8 +4,10 @@ const CLOCKS: Setting = { faults: ["clockLeap"] };
 const CHECK = "node/cluster/clock-check.js";
 
 const story = (title: string) => ({ file: "collection/minority-of-clocks.test.ts", title });
+const order = (title: string) => ({ file: "sdk/write-order.test.ts", title });
+const DATES = "client/core/requests/write-dates.js";
 
-/** Bugs with which a minority of clocks ends or hides a value. */
+/** Bugs with which a minority of clocks ends or hides a value, or an old write wins by its stamp. */
 export const CLOCK_MUTATIONS: readonly Mutation[] = [
   mutationIn(
     CLOCKS,
@@ -55,5 +57,35 @@ export const CLOCK_MUTATIONS: readonly Mutation[] = [
     story("all attempts"),
     "clocks: the time to live of a put begins anew with each attempt",
     edit("node/requests/expiry.js", "startOfTtl(begunAtMs,", "startOfTtl(0,"),
+  ),
+  mutationIn(
+    { nodes: 3, faults: ["clockJump", "slowDisk", "pause"] },
+    "write order: a node whose clock is ahead dates writes by it",
+    edit(CHECK, "isAhead ? mostMs : ownMs", "ownMs"),
+  ),
+  mutationShownBy(
+    order("just before a program asks"),
+    "write order: a node tells the time of a clock that has just jumped",
+    edit("node/operations/operations.js", "await clients.learnTime();", ""),
+  ),
+  mutationShownBy(
+    order("has slept"),
+    "write order: a node takes the readings from before its sleep for the time",
+    edit(CHECK, "isAhead ? mostMs : ownMs", "mostMs"),
+  ),
+  mutationShownBy(
+    order("one store keep their order"),
+    "write order: a shard judges by its own clock whether an attempt is late",
+    edit("shard-engine/rows/add-to-row.js", "command.nowMs === undefined", "true"),
+  ),
+  mutationShownBy(
+    order("its coordinator has missed"),
+    "write order: a replica judges by its own clock whether a stamp is from the future",
+    edit("node/replicas/row-service.js", "clockCheck.agreedMs", "clock.nowMs()"),
+  ),
+  mutationIn(
+    { nodes: 3, faults: ["slowDisk"] },
+    "write order: a write does not wait for an aborted one of its key",
+    edit(DATES, "waitMs <= 0", "true"),
   ),
 ];

@@ -6,6 +6,7 @@ export const LIKELY_SEEDS: Readonly<Record<string, number>> = {
   "after a failed commit, an actor extends intervals whose dots were lost": 4,
   "a retry's context covers siblings that its writer has not seen": 3,
   "a write is called failed because one node refused it, although an earlier attempt may have succeeded": 3,
+  "write order: a node whose clock is ahead dates writes by it": 85,
   "hints may take any space": 3,
   "drop: the generation is not read from a majority": 2,
   "a context of another key is accepted": 22,

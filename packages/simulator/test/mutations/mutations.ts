@@ -214,8 +214,11 @@ export const MUTATIONS: readonly Mutation[] = [
   ),
   mutation(
     "a write that loses to a version with a stamp from the future is acknowledged",
-    edit("node/replicas/outdone.js", "return wallMs -", "return false && wallMs -"),
-    edit("node/replicas/outdone.js", "|| wallMs > nowMs", ""),
+    edit(
+      "node/replicas/outdone.js",
+      "return winner.stamp.wallMs >",
+      "return false && winner.stamp.wallMs >",
+    ),
   ),
   mutationShownBy(
     { file: "requests/clocks.test.ts", title: "takes a put that only fallbacks have acknowledged" },

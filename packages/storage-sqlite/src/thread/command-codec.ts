@@ -221,6 +221,7 @@ function encodeMint(frame: FrameWriter, command: MintCommand): void {
       (begunAtMs === undefined ? 0 : BEGUN),
   );
   frame.number(command.clusterMs ?? Number.NaN);
+  frame.number(command.nowMs ?? Number.NaN);
   if (begunAtMs !== undefined) frame.number(begunAtMs);
   if (restamp !== undefined) {
     encodeStamp(frame, restamp.above);
@@ -281,6 +282,7 @@ function decodeMint(frame: FrameReader): MintCommand {
   const content = readContent(frame, frame.uint8());
   const flags = frame.uint8();
   const clusterMs = frame.number();
+  const nowMs = frame.number();
   return {
     type: "mint",
     epoch,
@@ -290,6 +292,7 @@ function decodeMint(frame: FrameReader): MintCommand {
     ...(content as Pick<MintCommand, keyof typeof content>),
     retry: (flags & RETRY) !== 0,
     clusterMs: Number.isNaN(clusterMs) ? undefined : clusterMs,
+    nowMs: Number.isNaN(nowMs) ? undefined : nowMs,
     ...((flags & MINT_AS_FALLBACK) !== 0 && { asFallback: true }),
     ...((flags & BEGUN) !== 0 && { begunAtMs: frame.number() }),
     ...((flags & UPDATE) !== 0 && { isUpdate: true }),

@@ -48,6 +48,11 @@ export interface MintCommand extends WriteContent {
    * known.
    */
   readonly begunAtMs?: number | undefined;
+  /**
+   * The time that dates writes, when the command was passed to the shard. The row has nothing that came later. It
+   * decides the stamp, and whether the attempt is late. Default: the shard's clock.
+   */
+  readonly nowMs?: number | undefined;
   /** The time of the cluster. What expires later still lives, whatever this shard's clock says. Default: that clock. */
   readonly clusterMs?: number | undefined;
   /**

@@ -33,7 +33,13 @@ test("the many entries of an element that is added again and again without a con
   const requests = new DataTypeRequests({
     clock: time,
     random,
-    clockCheck: { startOfTtl: () => 0, likeliestMs: 0 },
+    clockCheck: {
+      startOfTtl: () => 0,
+      likeliestMs: 0,
+      get agreedMs() {
+        return time.nowMs();
+      },
+    },
     increments: new Tallies(time, time, random),
     removalFinder: { find: () => Promise.reject(new Error("nothing is removed")) },
     router: {
@@ -85,7 +91,13 @@ test("entries are joined neither after a slow write nor in a request that also r
   const requests = new DataTypeRequests({
     clock: time,
     random,
-    clockCheck: { startOfTtl: () => 0, likeliestMs: 0 },
+    clockCheck: {
+      startOfTtl: () => 0,
+      likeliestMs: 0,
+      get agreedMs() {
+        return time.nowMs();
+      },
+    },
     increments: new Tallies(time, time, random),
     removalFinder: {
       find: async ({ changes }) => create(UpdateResponseSchema, { changes }),

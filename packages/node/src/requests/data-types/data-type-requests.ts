@@ -31,7 +31,7 @@ import type { RemovalFinder } from "./removal-finder.ts";
 
 export interface DataTypeRequestsParts extends Pick<Core, "clock" | "random"> {
   readonly removalFinder: Pick<RemovalFinder, "find">;
-  readonly clockCheck: Pick<ClockCheck, "startOfTtl" | "likeliestMs">;
+  readonly clockCheck: Pick<ClockCheck, "startOfTtl" | "likeliestMs" | "agreedMs">;
   readonly increments: Pick<RecentIncrements, "count">;
   readonly router: Pick<RequestRouter, "route">;
 }
@@ -73,9 +73,9 @@ export class DataTypeRequests {
   }
 
   async update(request: UpdateRequest, target: RequestTarget): Promise<UpdateResponse | Failure> {
-    const { clock, router } = this.#parts;
+    const { clock, clockCheck, router } = this.#parts;
     request.changes = withoutGuard(request.changes);
-    const nowMs = clock.nowMs();
+    const nowMs = clockCheck.agreedMs;
     const leftMs = JOIN_MS - Math.max(0, nowMs - (request.begunAtMs || nowMs));
     const joinUntil = {
       wallMs: Math.floor(nowMs + leftMs),

@@ -97,11 +97,11 @@ export class RingGossip {
 
   async #exchangeWith(node: NodeId, withState: boolean): Promise<RingSync | undefined> {
     const { peers, clock, clockCheck, installedRing, users } = this.#parts;
-    const sentMs = clock.monotonicMs();
+    const [sentMs, sentWallMs] = [clock.monotonicMs(), clock.nowMs()];
     const asked = await askPeer(peers, node, "ring", this.#sync(withState), SYNC_TIMEOUT_MS);
     if (asked.type !== "answer") return undefined;
     const theirs = asked.value;
-    clockCheck.hear(node, theirs.wallMs, sentMs);
+    clockCheck.hear(node, theirs.wallMs, sentMs, sentWallMs);
     await this.#take(theirs);
     installedRing.noteRival(node, theirs);
     if (theirs.usersDigest !== undefined) void users.agreeWith(node, theirs.usersDigest);

@@ -182,7 +182,7 @@ export function problemOf(error: CoterieError, isRepeatable: boolean): Problem {
   const reason = refusal?.message ?? "no node has confirmed it in time";
   const advice = isRepeatable
     ? "send the same request again, to any gateway"
-    : "a repeat would be a second write, so read the key first";
+    : "a repeat would be a second write, so read the key first. A read may still come before the write";
   const detail = `the write may or may not have been carried out (${reason}): ${advice}`;
   return new Problem("IN_DOUBT", detail, { inDoubt, retryable: isRepeatable, retryAfterMs });
 }

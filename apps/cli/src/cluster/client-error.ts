@@ -57,7 +57,7 @@ function messageOf(
 export function cliErrorOf(
   error: CoterieError,
   message?: string,
-  ifInDoubt = "read the key before you write it again",
+  ifInDoubt = "read the key before you write it again. A read may still come before the write",
 ): CliError {
   const { code, inDoubt, refusal, required = 0, received, retryAfterMs = 0, operationId } = error;
   const precise = REFUSALS[refusal?.code ?? ""] ?? CODES[code];

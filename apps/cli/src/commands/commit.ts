@@ -86,7 +86,7 @@ async function commit(
         if (!(error instanceof CoterieError && error.inDoubt)) throw error;
         const advice = error.refusal?.cannotTell
           ? "read its keys, because a repeat cannot tell either"
-          : `repeat the command with --operation-id ${operationId}, which is safe, or read its keys`;
+          : `repeat the command with --operation-id ${operationId}, which is safe`;
         throw cliErrorOf(error, undefined, advice);
       }),
   );

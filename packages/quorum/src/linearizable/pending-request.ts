@@ -55,7 +55,7 @@ const NOT_BEGUN: Progress = {
 };
 
 const FORGOTTEN =
-  "and the key no longer tells. None will be from now on: read the key, and write with the version that it has now";
+  "and the key no longer tells. None will be from now on: read the key to see whether it has the change. If not, write with the version of that read";
 
 /** A request that waits for its answer. It is answered once, at its deadline at the latest. */
 abstract class PendingRequest<Outcome> implements TimedRequest {

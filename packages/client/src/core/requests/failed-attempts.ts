@@ -6,6 +6,8 @@ const NO_ATTEMPT = unreachable(
   "the call's time ran out before it was sent, behind earlier calls of its key or in a busy process: make fewer calls at once, or raise timeoutMs",
 );
 
+const MAY_COME = "A read may still come before the write";
+
 /** Facts about the request, for its error. */
 interface Asked {
   /** Undefined if the request ended before its time limit. */
@@ -80,7 +82,7 @@ export class FailedAttempts {
     if (this.#inDoubt && once) {
       return new CoterieError(
         "IN_DOUBT",
-        `the increment may or may not have counted (${detail}): read the key before you repeat the call`,
+        `the increment may or may not have counted (${detail}): read the key before you repeat the call. ${MAY_COME}`,
         { ...facts, retryable: false },
       );
     }
@@ -89,7 +91,12 @@ export class FailedAttempts {
     if (this.#inDoubt) {
       const how = operationId === undefined ? "" : ` with operationId "${operationId}"`;
       const reason = `the write may or may not have been done (${detail})`;
-      return advisedError("IN_DOUBT", reason, `call again${how}, which is safe, or read`, facts);
+      return advisedError(
+        "IN_DOUBT",
+        reason,
+        `call again${how}, which is safe. ${MAY_COME}`,
+        facts,
+      );
     }
     if (!isAgain) return new CoterieError(last.code, detail, facts);
     const reason = withoutNothingDone(detail);

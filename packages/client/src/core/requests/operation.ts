@@ -244,7 +244,7 @@ export class Operation {
     return advisedError(
       code === "UNAVAILABLE" ? "IN_DOUBT" : code,
       `${message}. But ${other} with operationId "${this.id}" ${fate} carried out`,
-      retryable ? "call again, which is safe, or read" : "read the key to see",
+      retryable ? "call again, which is safe" : "read the key to see",
       { operationId: this.id, inDoubt: true, ...facts },
     );
   }

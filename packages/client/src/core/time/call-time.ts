@@ -1,5 +1,5 @@
 import type { Timers } from "@coterie/core";
-import { CoterieError } from "../coterie-error.ts";
+import { advisedError, CoterieError } from "../coterie-error.ts";
 import { onAbort } from "../on-abort.ts";
 
 /**
@@ -98,9 +98,13 @@ export function closedError(inDoubt: boolean, operationId: string | undefined): 
 
 export function abortedBy({ reason: cause }: AbortSignal): typeof closedError {
   return (inDoubt, operationId) => {
-    const message = inDoubt
-      ? "the call was aborted; its write may have been done all the same"
-      : "the call was aborted: nothing was done";
-    return new CoterieError("ABORTED", message, { cause, operationId, inDoubt });
+    const detail = { cause, operationId, inDoubt };
+    if (!inDoubt)
+      return new CoterieError("ABORTED", "the call was aborted: nothing was done", detail);
+    const reason =
+      "the call was aborted; its write may have been done all the same, or may still be";
+    if (operationId === undefined) return new CoterieError("ABORTED", reason, detail);
+    const advice = `to finish it, call again with operationId "${operationId}" and another signal`;
+    return advisedError("ABORTED", reason, advice, detail);
   };
 }

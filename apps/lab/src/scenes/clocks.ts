@@ -11,7 +11,7 @@ export const clocks: Scene = {
   id: "clocks",
   title: "Whose clock says “last”?",
   story:
-    "Many stores keep only the last write. They find it by the time on the clock. Ben sets a price to 10. Half a second later, Ann sets it to 12. But the wires between them are cut, and the clock of Ann’s machine is two seconds slow.",
+    "Many stores keep only the last write. They find it by the time on the clock. Ben sets a price to 10. Half a second later, Ann sets it to 12. But the wires between them are cut, and the clocks on Ann’s side are two seconds slow.",
   bet: {
     question: "Which price is left when the wires are mended?",
     choices: ["12, the later one", "10, the earlier one", "Both, side by side"],
@@ -35,14 +35,17 @@ export const clocks: Scene = {
   lines: 1,
   steps: [
     {
-      text: "First, the wires between Ann and Ben will be cut, and the clock of Ann’s machine will be turned back by two seconds.",
-      button: "Cut, and turn the clock",
+      text: "First, the wires between Ann and Ben will be cut, and the three clocks on Ann’s side will be turned back by two seconds. One would not be enough, because the machines go by most of their clocks.",
+      button: "Cut, and turn the clocks",
       beats: [
         {
           acts: (experiment) => {
             const [a, b, c] = experiment.primaries(KEY) as [string, string, string];
             const [d, e] = othersOf(experiment, KEY) as [string, string];
-            return [...part([a, d], [b, c, e]), { type: "clock", node: a, ms: -BEHIND_MS }];
+            // Clients take their time from the first machine, `d`, so that one stays on Ben's side.
+            const slow = [a, c, e];
+            const turns = slow.map((node) => ({ type: "clock", node, ms: -BEHIND_MS }) as const);
+            return [...part(slow, [b, d]), ...turns];
           },
           restMs: 8_000,
         },
@@ -55,7 +58,8 @@ export const clocks: Scene = {
         { acts: () => [get("ann", "shop"), get("ben", "shop")] },
         { acts: () => [get("ben", KEY)] },
         { acts: () => [put("ben", KEY, "10")], restMs: LATER_MS },
-        { acts: () => [put("ann", KEY, "12")], restMs: 200 },
+        // As long as Ben's stamp lies in the future for most machines, they would let Ann's write win.
+        { acts: () => [put("ann", KEY, "12")], restMs: BEHIND_MS },
       ],
     },
     {
@@ -103,9 +107,9 @@ export const clocks: Scene = {
     tell: (experiment) =>
       `Every machine keeps ${list(valuesAt(experiment, experiment.primaries(KEY)[0]!, KEY))}. No clock decides, and nothing is lost.`,
   },
-  idea: "“The last write wins” really means: the write with the latest time wins. If a clock is wrong, the wrong write wins. A Lamport clock would also pick one write and lose the other. A vector clock detects the conflict. So this store uses a kind of vector clock and keeps both values, unless you choose “the last write wins”.",
+  idea: "“The last write wins” really means: the write with the latest time wins. If the clocks are wrong, the wrong write wins. A Lamport clock would also pick one write and lose the other. A vector clock detects the conflict. So this store uses a kind of vector clock and keeps both values, unless you choose “the last write wins”.",
   question:
-    "The clock of Ann’s machine is still slow. Let her read the price, and then write 12 again. Which price is there now?",
+    "The three clocks are still slow. Let her read the price, and then write 12 again. Which price is there now?",
   answer:
     "12. Ann had read the 10 before she wrote. So the store knows that her write came later, whatever the clock says.",
   isCause: ({ type }) => type === "clock",

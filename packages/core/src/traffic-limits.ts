@@ -69,10 +69,12 @@ export const TRAFFIC = {
     keyShare: 0.5,
     /** The usual least number of permits. With fewer, frames and commits get too small to be efficient. */
     permitsMin: 64,
-    /** While requests take longer than this, a node has fewer permits, down to a quarter of that number. */
-    slowMs: 200,
-    /** A request keeps its permits for this time, up to twice as long, and longer on a slow node. */
-    holdMs: 500,
+    /** The pause between two ticks of a gate that has work. Each tick adds permits, unless something is busy. */
+    tickMs: 10,
+    /** An event loop or a shard is busy if its queue has not run empty for this time. */
+    standingMs: 100,
+    /** The longest time that is set aside for the work of a request. */
+    workMs: 500,
     /** A request may wait for permits for this share of the time that its work does not need. */
     waitShare: 0.5,
     /** The windows aim at a queue of this share of the permits, so that the node never runs dry. */
@@ -114,16 +116,17 @@ export function trafficRelations({
 }: typeof TRAFFIC): Record<string, boolean> {
   return {
     "The work that a node has begun ends before a client calls the node silent.":
-      2 * gate.holdMs + session.heartbeatMs < sdk.silenceMs,
-    "That work ends before a peer opens its circuit.": 2 * gate.holdMs < circuit.stallMs,
+      2 * gate.workMs + session.heartbeatMs < sdk.silenceMs,
+    "That work ends before a peer opens its circuit.": 2 * gate.workMs < circuit.stallMs,
     "A request that has waited at the gate has time left for that work.":
-      (1 - gate.waitShare) * session.timeShare * sdk.timeoutMs > 2 * gate.holdMs,
+      (1 - gate.waitShare) * session.timeShare * sdk.timeoutMs > 2 * gate.workMs,
     "One late heartbeat ends no session.": 3 * session.heartbeatMs <= sdk.silenceMs,
     "A client, which can ask another node, gives up before the node does.":
       sdk.silenceMs < session.silenceMs,
     "A silent node is given up while a call has time for another one.":
       sdk.silenceMs <= sdk.timeoutMs / 2,
-    "A node runs fewer requests before they outlast their permits.": 2 * gate.slowMs <= gate.holdMs,
+    "A node notices a queue long before requests outlast their time for work.":
+      4 * gate.standingMs <= gate.workMs,
     "The first calls of one client find permits.": sdk.callsAtFirst <= gate.permitsMin,
     "A client hears of a new window before it counts as idle.": session.heartbeatMs < sdk.idleMs,
     "A node remembers a client for longer than that client pauses.":

@@ -121,6 +121,12 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
     return this.#urgent.length;
   }
 
+  /** When the oldest call that waits was made. Infinite if there is none. Urgent calls do not count. */
+  get oldestMs(): number {
+    const oldest = this.#isLargeNext ? this.#large.peek() : this.#waiting.peek();
+    return oldest?.madeMs ?? Number.POSITIVE_INFINITY;
+  }
+
   /** The size of the large calls that wait or are in flight. */
   get largeBytes(): number {
     return this.#largeBytes;

@@ -3,7 +3,13 @@ import { Backoff } from "@coterie/core/internal";
 import { Alarm } from "./alarm.ts";
 import { type CallResult, CallTable } from "./call-table.ts";
 import { Circuit, type CircuitLimits, type CircuitState } from "./circuit.ts";
-import { LINK_LIMITS, type LinkLimits, MOVING_MS, TIMEOUT_MS_MAX } from "./limits.ts";
+import {
+  LINK_LIMITS,
+  type LinkLimits,
+  MOVING_MS,
+  SLOW_FRAME_MS,
+  TIMEOUT_MS_MAX,
+} from "./limits.ts";
 import type {
   AnyCall,
   AnyReply,
@@ -103,6 +109,8 @@ export interface PeerLinkOptions<Hello, Call, Reply, Theirs = Hello> {
 
 /** The highest number of full frames that are given to the transport before the first of them is written. */
 const FRAMES_A_TURN = 4;
+/** A call that has waited for this long to be sent shows that the link is full. */
+const FULL_MS = 20;
 /** A session stays awake for this long after a call or a late reply. */
 const AWAKE_MS = 5_000;
 
@@ -146,6 +154,7 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
   #upMs = 0;
   #lastFrameMs = Number.NEGATIVE_INFINITY;
   #movedMs = Number.NEGATIVE_INFINITY;
+  #peerQueueMs = 0;
 
   constructor(options: PeerLinkOptions<Hello, Call, Reply, Theirs>) {
     const limits = { ...LINK_LIMITS, ...options.limits };
@@ -212,6 +221,19 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
    */
   get movesUntilMs(): number {
     return this.#movedMs + MOVING_MS;
+  }
+
+  /** How long calls wait because the link is full. 0 if it has room, however long it is. */
+  get queueMs(): number {
+    const monotonicMs = this.#options.clock.monotonicMs();
+    const waitedMs = monotonicMs - Math.max(this.#upMs, this.#calls.oldestMs);
+    if (waitedMs >= FULL_MS) return waitedMs;
+    return monotonicMs < this.movesUntilMs ? SLOW_FRAME_MS : 0;
+  }
+
+  /** How long work waits at the peer, as its last frame has said. A peer that misses heartbeats may be too busy to. */
+  get peerQueueMs(): number {
+    return Math.max(this.#peerQueueMs, this.silentMs - 2 * this.#limits.heartbeatMs);
   }
 
   /** For how long the link has expected a frame in vain. An idle session expects only replies. */
@@ -394,6 +416,7 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
     this.#pulse.heardFrame(monotonicMs);
     this.#lastFrameMs = monotonicMs;
     if (frame.receiving) this.#movedMs = monotonicMs;
+    this.#peerQueueMs = frame.queueMs ?? 0;
     this.#isWaking = false;
     for (const reply of frame.responses) this.#calls.settle(reply, monotonicMs);
     this.#pulse.awaitReply(this.inFlight > 0, monotonicMs);

@@ -20,6 +20,8 @@ export interface ResponseFrame<Hello, Reply> {
   receiving?: boolean | undefined;
   /** How many calls the other side should have running at most. Undefined: any number. */
   window?: number | undefined;
+  /** How long work waits in the queues of this side. Undefined: it is not busy. */
+  queueMs?: number | undefined;
 }
 
 /** What a link needs in a call. It sets both fields in its own copy, and does not change the caller's object. */

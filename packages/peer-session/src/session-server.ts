@@ -74,6 +74,8 @@ export interface SessionServerOptions<Hello, Call, Reply, Theirs = Hello> {
   readonly idleHeartbeatMs?: (theirs: Theirs) => number;
   /** Asked for each frame: see `ResponseFrame.window`. */
   readonly window?: (session: Session<Theirs>) => number | undefined;
+  /** Asked for each frame: see `ResponseFrame.queueMs`. */
+  readonly queueMs?: () => number | undefined;
   readonly onOpen?: (session: Session<Theirs>) => void;
   readonly onClose?: (session: Session<Theirs>, reason: string) => void;
   /** Called for each frame of an accepted session, the hello included, with the monotonic time. */
@@ -414,6 +416,8 @@ class ServerSession<Hello, Call extends AnyCall, Reply extends AnyReply, Theirs>
   #send(frame: ResponseFrame<Hello, Reply>): void {
     const window = this.#peer && this.#options.window?.(this);
     if (window !== undefined) frame.window = window;
+    const queueMs = this.#options.queueMs?.();
+    if (queueMs !== undefined) frame.queueMs = queueMs;
     this.#channel.send(frame, this.#written);
     this.#unwritten++;
     this.#pulse.sent(this.#options.clock.monotonicMs());

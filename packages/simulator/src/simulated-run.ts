@@ -448,6 +448,7 @@ export class SimulatedRun {
       underWay,
       unhandled: unhandled.sentences,
       mistakes: this.#mistakes,
+      idleRefusals: this.cluster.load.idleRefusals,
       identities: [...this.#identities.violations, ...this.#upgraders.violations],
     });
   }

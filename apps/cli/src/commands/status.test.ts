@@ -338,7 +338,7 @@ const full = (id: string, busiestBucket = "carts", forMs = 42_000): Node => ({
   id,
   owner: true,
   ...lives,
-  atCapacity: { forMs, busiestBucket },
+  atCapacity: { forMs, busiestBucket, busy: `a shard of ${id}` },
 });
 
 test.each([
@@ -348,7 +348,7 @@ test.each([
   ],
   [
     [withRoom("n1"), full("n2", ""), withRoom("n3")],
-    /^n2 has been at its capacity for 42 s: .* OVERLOADED\. If `coterie top` shows a hot key/,
+    /^n2 has been at its capacity for 42 s: .* OVERLOADED\. They wait for a shard of n2\. If `coterie top` shows a hot key/,
   ],
   [[full("n1", "jobs", 3_000), withRoom("n2")], /"jobs"\. A burst, .* Look again in a minute\.\n/],
   [
@@ -365,6 +365,10 @@ test.each([
 test("status --json says of each node whether it is at its capacity", async () => {
   const getStatus = async () => ({ nodes: [full("n1"), withRoom("n2")] });
   const { nodes } = JSON.parse((await askScriptedNode(["status", "--json"], { getStatus })).stdout);
-  expect(nodes[0]).toMatchObject({ atCapacityMs: 42_000, busiestBucket: "carts" });
+  expect(nodes[0]).toMatchObject({
+    atCapacityMs: 42_000,
+    busiestBucket: "carts",
+    busy: "a shard of n1",
+  });
   expect(nodes[1]).not.toHaveProperty("atCapacityMs");
 });

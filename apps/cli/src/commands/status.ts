@@ -178,6 +178,8 @@ function statusToJson(
             ...(node.atCapacity && {
               /** For how long clients have wanted more than the node can do. Absent if it has room. */
               atCapacityMs: Math.round(node.atCapacity.forMs),
+              /** What its calls wait for meanwhile: an event loop, a shard, another node or a link. */
+              busy: node.atCapacity.busy,
               /** Only while the node is at its capacity, and if the user may see that bucket. */
               busiestBucket: node.atCapacity.busiestBucket || undefined,
             }),

@@ -5,6 +5,8 @@ import { durationToText } from "./table.ts";
 
 /** Nobody should add nodes because of a shorter time at the capacity. */
 const BURST_MS = 30_000;
+/** Of the things that are busy. The JSON has that of each node. */
+const NAMED_MAX = 3;
 
 /** Sentences that say who is at its capacity, and what to do. Undefined if all nodes have room. */
 export function capacityInWords(nodes: readonly NodeStatus[]): string | undefined {
@@ -18,8 +20,10 @@ export function capacityInWords(nodes: readonly NodeStatus[]): string | undefine
   const longestMs = Math.max(...full.map(({ forMs }) => forMs));
   const time = durationToText(longestMs);
   const bucket = commonest(full.map(({ busiestBucket }) => busiestBucket).filter(Boolean));
+  const busy = [...new Set(full.flatMap((each) => each.busy ?? []))].slice(0, NAMED_MAX);
   return [
     `${who} ${been} capacity for ${time}: calls wait, and may fail as OVERLOADED.`,
+    ...(busy.length === 0 ? [] : [`They wait for ${busy.join(", and for ")}.`]),
     ...(bucket === undefined ? [] : [`The busiest bucket is "${bucket}".`]),
     answering.length < owners.length
       ? "Make fewer calls until all nodes answer again."

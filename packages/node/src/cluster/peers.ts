@@ -50,6 +50,13 @@ interface Peer {
   startId?: Uint8Array;
 }
 
+/** Something that requests need, and in whose queue work keeps waiting. */
+export interface Busy {
+  /** For operators, such as "the event loop of n1". */
+  readonly what: string;
+  readonly queueMs: number;
+}
+
 export interface PeersParts {
   readonly clock: Clock;
   readonly timers: Timers;
@@ -432,6 +439,26 @@ export class Peers {
     const fault = this.#peers.get(id)?.link.fault;
     const kind = nameFaultIn(fault);
     return kind === undefined || (kind === "unknown" && !this.#callers.has(id)) ? undefined : fault;
+  }
+
+  /**
+   * The busiest of `own`, the peers that requests wait for, and the links to them. A late peer does not count, because
+   * requests go around it. `isFar`: peers of other regions count too.
+   */
+  busiest(own: Busy | undefined, isFar: boolean): Busy | undefined {
+    const monotonicMs = this.#parts.clock.monotonicMs();
+    let busiest = own;
+    for (const [id, { link, health }] of this.#peers) {
+      if (health.calls === 0 || !health.isUp || health.share(monotonicMs) === 0) continue;
+      const { queueMs, peerQueueMs } = link;
+      if (Math.max(queueMs, peerQueueMs) <= (busiest?.queueMs ?? 0)) continue;
+      if (!isFar && this.hooks.boundaryTo?.(id) === "region") continue;
+      busiest =
+        peerQueueMs > 0
+          ? { what: `node ${id}`, queueMs: Math.max(queueMs, peerQueueMs) }
+          : { what: `a link to ${id}`, queueMs };
+    }
+    return busiest;
   }
 
   /** The members that can be reached now. */

@@ -1,7 +1,8 @@
 import { NodeReadiness } from "../cluster/node-readiness.ts";
 import type { NodePorts } from "../node-ports.ts";
 import { DiskWatch } from "../overload/disk-watch.ts";
-import { OverloadGate } from "../overload/overload-gate.ts";
+import { LoadMeter } from "../overload/load-meter.ts";
+import { type Load, OverloadGate } from "../overload/overload-gate.ts";
 import { SlownessMonitor } from "../overload/slowness-monitor.ts";
 import type { LocalState } from "../storage/local-state.ts";
 import type { StorageNodeConfig } from "../storage-node-config.ts";
@@ -11,6 +12,7 @@ import type { NodeNetwork } from "./node-network.ts";
 export interface NodeHealth {
   readonly readiness: NodeReadiness;
   readonly slowness: SlownessMonitor;
+  readonly loadMeter: LoadMeter;
   readonly disk: DiskWatch;
   /** Admits as many requests of clients as this node can answer in time. */
   readonly gate: OverloadGate;
@@ -44,7 +46,14 @@ export function buildNodeHealth(
     onReadFault: (detail) => onEvent({ type: "fault", doing: "reading from the disk", detail }),
   });
   const slownessMs = (): number => slowness.slownessMs;
-  const gate = new OverloadGate(clock, timers, limits.requestsMax, slowness);
+  const loadMeter = new LoadMeter(birth.nodeId, clock, timers);
+  store.watchWork((work) => loadMeter.follow(work));
+  const load: Load = {
+    noteCall: () => loadMeter.noteCall(),
+    busy: (isFar) => peers.busiest(loadMeter.busy, isFar),
+    backlogMs: () => slowness.backlogMs,
+  };
+  const gate = new OverloadGate(clock, timers, load, limits.requestsMax);
   const isQuiet = (): boolean => gate.isQuiet;
   const troubles = () => ({
     disk: disk.trouble,
@@ -52,5 +61,5 @@ export function buildNodeHealth(
     slow: slowness.trouble,
   });
   const readiness = new NodeReadiness();
-  return { readiness, slowness, disk, gate, isQuiet, slownessMs, troubles };
+  return { readiness, slowness, loadMeter, disk, gate, isQuiet, slownessMs, troubles };
 }

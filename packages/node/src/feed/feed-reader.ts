@@ -273,7 +273,6 @@ export class FeedReader {
         bucket: name,
         bytes: PAGE_BYTES,
         permits: round.entries.length,
-        kind: "feed",
         timeoutMs: workMs,
       },
       deliver,

@@ -158,7 +158,7 @@ export class Monitoring {
       requests: requests(),
       waiters: this.#parts.waiters(),
       heldBack: this.#parts.gate.heldBack,
-      isAtCapacity: this.#parts.gate.atCapacityMs > 0,
+      isAtCapacity: this.#parts.gate.atCapacity !== undefined,
       oldestHintMs: handoff.oldestHintMs,
       comparisonAgeMs: this.#comparisonAgeMs(),
       tombstones: collectionLeader.waiting,

@@ -15,7 +15,7 @@ test("while a long commit keeps the shards busy, a node reports what is wrong wi
     store: { stats: () => answer, lastStats: [shard] },
     membership: { localHealth: 0 },
     troubles: () => [undefined, "its disk needs 1200 ms per commit"],
-    gate: { atCapacityMs: 0, busiestBucket: undefined },
+    gate: { atCapacity: undefined },
     featureLevel: 2,
     recovery: { waitsFor: "", isStuck: false },
     avoided: () => [],

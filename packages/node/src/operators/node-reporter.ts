@@ -48,7 +48,7 @@ export interface NodeStatusFacts extends ComparisonFacts, CollectionFacts {
   readonly regionLags: RegionLag[];
   readonly avoids?: { nodes: AvoidedMember[] };
   /** Undefined if the node has room for the calls of its clients. */
-  readonly atCapacity?: { forMs: number; busiestBucket: string } | undefined;
+  readonly atCapacity?: { forMs: number; busiestBucket: string; busy?: string } | undefined;
   readonly requests?: RequestCounts | undefined;
   /** Which share of the keys has links. It is 1 only if all have. */
   readonly linkedShare?: number;
@@ -60,7 +60,7 @@ export interface NodeReporterParts extends RecoveringCountParts {
   readonly membership: Pick<Membership, "localHealth">;
   /** What is wrong with the node at present, as phrases. Undefined entries are skipped. */
   readonly troubles: () => readonly (string | undefined)[];
-  readonly gate: Pick<OverloadGate, "atCapacityMs" | "busiestBucket">;
+  readonly gate: Pick<OverloadGate, "atCapacity">;
   readonly regionLags: () => RegionLag[];
   readonly avoided: () => readonly AvoidedMember[];
   readonly replicaComparison: Pick<ReplicaComparison, "facts">;
@@ -107,7 +107,6 @@ export class NodeReporter {
     ];
     const sum = (figure: (shard: (typeof shards)[number]) => number): number =>
       shards.reduce((total, shard) => total + figure(shard), 0);
-    const { atCapacityMs: forMs, busiestBucket = "" } = this.#parts.gate;
     return {
       version: VERSION,
       uptimeMs: Math.round(clock.monotonicMs() - this.#startedMs),
@@ -134,7 +133,7 @@ export class NodeReporter {
       requests: ports.requestCounts?.(),
       regionLags: this.#parts.regionLags(),
       avoids: { nodes: [...this.#parts.avoided()] },
-      atCapacity: forMs > 0 ? { forMs, busiestBucket } : undefined,
+      atCapacity: this.#parts.gate.atCapacity,
       linkedShare: linkedShareOf(shards),
       wasLinking: shards.some(({ storage }) => storage?.wasLinking),
       ...replicaComparison.facts,

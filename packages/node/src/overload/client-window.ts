@@ -8,7 +8,7 @@ const STEP_MAX = { usual: 1.5, empty: 3 };
 const STEP_MS = { min: 20, max: TRAFFIC.session.heartbeatMs };
 
 /** What the gate holds. All but `origins` and `tookMs` are in permits. */
-export interface Load {
+interface Load {
   readonly limit: number;
   readonly running: number;
   readonly waiting: number;
@@ -65,7 +65,7 @@ export class ClientWindow {
     // And if only later steps wait, longer pauses would not shorten it.
     const isDraining = queued < 0.9 * this.#waitingBefore;
     if (factor > 1) this.#window *= Math.min(queued > 0 ? STEP_MAX.usual : STEP_MAX.empty, factor);
-    else if (!isDraining && (origins > 0 || this.#window > 1)) {
+    else if (queued > 0 && !isDraining && (origins > 0 || this.#window > 1)) {
       // A window that nobody fills would take many steps to come down.
       const isFlooded = queued > wanted || !this.isLimiting;
       if (isFlooded) this.#window = Math.min(this.#window, (2 * wanted) / Math.max(1, origins));

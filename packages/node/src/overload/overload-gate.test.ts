@@ -1,4 +1,3 @@
-import { sleep } from "@coterie/core";
 import { VirtualTime } from "@coterie/core/testing";
 import { Error_Code } from "@coterie/wire";
 import { expect, test } from "vitest";
@@ -10,7 +9,7 @@ const LONG_MS = 1_000_000;
 /** Two claims of this size fill a gate. */
 const HALF_BYTES = 64 * 1024 * 1024;
 
-const SMALL = { bucket: "b", kind: "put", permits: 1, bytes: 0, timeoutMs: LONG_MS };
+const SMALL = { bucket: "b", permits: 1, bytes: 0, timeoutMs: LONG_MS };
 
 /** A gate with requests that end when the test says so. */
 class Fixture {
@@ -20,8 +19,17 @@ class Fixture {
   readonly gate: OverloadGate;
   readonly #ends: (() => void)[] = [];
 
+  /** How long work waits for the event loop. 0: nothing is busy. */
+  queueMs = 20;
+  backlogMs = 0;
+
   constructor(requestsMax?: number) {
-    this.gate = new OverloadGate(this.time, this.time, requestsMax);
+    const load = {
+      noteCall: () => {},
+      busy: () => (this.queueMs > 0 ? { what: "the loop", queueMs: this.queueMs } : undefined),
+      backlogMs: () => this.backlogMs,
+    };
+    this.gate = new OverloadGate(this.time, this.time, load, requestsMax);
   }
 
   hold(count: number, bytes = 0, more: Partial<RequestCost> = {}) {
@@ -83,25 +91,30 @@ test("a client that has got less than the others may have more calls running", a
   f.hold(64);
   for (const [from, count] of Object.entries({ busy: 100, other: 100, quiet: 10 }))
     f.hold(count, 0, { origin: { from, knowsWindow: true } });
+  await f.time.run(50);
   await f.end(100);
   const busy = f.gate.windowOf("busy")!;
   expect([f.gate.windowOf("other"), f.gate.windowOf("quiet")]).toEqual([busy, 2 * busy]);
 });
 
 test("a quiet bucket also passes at a node that is full with few requests", () => {
-  const time = new VirtualTime();
-  const gate = new OverloadGate(time, time, undefined, { slownessMs: 300, backlogMs: 300 });
-  const begun: string[] = [];
-  for (const bucket of [...Array(100).fill("busy"), "quiet"])
-    void gate.pass({ ...SMALL, bucket }, () => new Promise<typeof DONE>(() => begun.push(bucket)));
-  expect(begun).toEqual([...Array(16).fill("busy"), "quiet"]);
+  const f = new Fixture();
+  f.queueMs = 300;
+  f.hold(100);
+  f.hold(1, 0, { bucket: "quiet" });
+  expect(f.begun).toEqual([...Array(16).fill("b"), "quiet"]);
 });
 
-test("requests that wait for a silent node give their permits back", async () => {
+test("while nothing is busy, all requests begin within some ticks, however long they take", async () => {
   const f = new Fixture();
-  f.hold(100);
-  await f.time.run(1_100);
-  expect(f.begun).toHaveLength(100);
+  f.queueMs = 0;
+  const answers = f.hold(2_000, 0, { timeoutMs: 30 });
+  await f.time.run(150);
+  expect(f.begun).toHaveLength(2_000);
+  await f.time.run(5_000);
+  expect([f.gate.heldBack.size, f.gate.atCapacity]).toEqual([0, undefined]);
+  await f.end();
+  expect(new Set(await Promise.all(answers))).toEqual(new Set([DONE]));
 });
 
 test("a request is refused when it has waited for half of its time", async () => {
@@ -109,39 +122,26 @@ test("a request is refused when it has waited for half of its time", async () =>
   f.hold(64);
   let outcome: unknown;
   void f.hold(1, 0, { timeoutMs: 80 })[0]!.then((answer) => (outcome = answer));
-  await f.time.run(41);
+  await f.time.run(51);
   expect(outcome).toMatchObject({ code: Error_Code.OVERLOADED });
   expect([f.begun.length, f.gate.requests]).toEqual([64, 64]);
 });
 
 test.each([
-  ["a slow disk", () => 200, 0, 1_000],
-  ["its load", (running: number) => 1 + running, 0, 64],
-  ["a lack of CPU time", () => 300, 150, 16],
-])(
-  "a node that is slow because of %s runs many requests, or few",
-  async (_, tookMs, backlogMs, expected) => {
-    const time = new VirtualTime();
-    const gate = new OverloadGate(time, time, undefined, { slownessMs: backlogMs, backlogMs });
-    let running = 0;
-    const work = async () => {
-      await sleep(time, tookMs(++running));
-      running--;
-      return DONE;
-    };
-    let isOver = false;
-    const lane = async () => {
-      while (!isOver) await gate.pass(SMALL, work);
-    };
-    void lane();
-    await time.run(500);
-    for (let i = 1; i < 1_000; i++) void lane();
-    await time.run(4_000);
-    expect(running).toBeGreaterThan(0.9 * expected);
-    expect(running).toBeLessThanOrEqual(1.1 * expected);
-    isOver = true;
-  },
-);
+  [20, 64],
+  [80, 32],
+  [1_000, 16],
+])("once work waits for %d ms, a node that ran many requests runs %d", async (queueMs, running) => {
+  const f = new Fixture();
+  f.queueMs = 0;
+  f.hold(1_000);
+  await f.time.run(200);
+  f.queueMs = queueMs;
+  await f.time.run(2_000);
+  f.hold(1_000);
+  await f.end(1_000);
+  expect(f.begun).toHaveLength(1_000 + running);
+});
 
 test.each([
   { limit: "requests", bytes: 0, taken: 500 },
@@ -184,6 +184,7 @@ test("a busy node begins no request that it cannot end in time, and an idle one 
   const f = await slowGate();
   expect(await f.hold(1, 0, { timeoutMs: 300 })[0]).toMatchObject({ code: Error_Code.OVERLOADED });
   await f.end();
+  await f.time.run(600);
   const tried = f.hold(1, 0, { timeoutMs: 300 });
   await f.end();
   expect(await tried[0]).toBe(DONE);
@@ -196,7 +197,7 @@ test("of a crowd without windows, what would wait long is refused at once, and l
       f.hold(100, 0, { origin: { from, knowsWindow }, timeoutMs: 5_000 }),
     );
   flood(true);
-  expect(f.gate.heldBack.get("b")?.refused).toBe(0);
+  expect(f.gate.requests).toBe(440);
   expect(await flood(false).at(-1)).toMatchObject({ code: Error_Code.OVERLOADED });
   for (let i = 0; i < 2; i++) {
     await f.time.run(600);
@@ -211,51 +212,23 @@ test("of a crowd without windows, what would wait long is refused at once, and l
   expect(await quiet[0]).toBe(DONE);
 });
 
-test("a node is at its capacity after two seconds of waiting requests, and until none has waited for five", async () => {
+test("a node is at its capacity once requests have waited for two seconds, and only while something is busy", async () => {
   const f = new Fixture();
-  const burstsEvery = async (pauseMs: number, count: number): Promise<number> => {
-    for (let i = 0; i < count; i++) {
-      f.hold(500);
-      await f.end();
-      await f.time.run(pauseMs);
-    }
-    return f.gate.atCapacityMs;
-  };
-  expect(await burstsEvery(1_500, 4)).toBe(0);
-  expect(await burstsEvery(500, 5)).toBe(2_000);
-  expect(await burstsEvery(4_000, 2)).toBe(6_500);
-  await f.time.run(1_500);
-  expect(f.gate.atCapacityMs).toBe(0);
-});
-
-test("a node whose requests take long runs fewer of them, and more again when they are quick", async () => {
-  const f = new Fixture();
-  const begunAfter = async (tookMs: number): Promise<number> => {
-    for (let round = 0; round < 8; round++) {
-      f.hold(64);
-      await f.time.run(tookMs);
-      await f.end(16);
-    }
-    await f.end();
-    f.begun.length = 0;
-    f.hold(100);
-    const begun = f.begun.length;
-    await f.end();
-    return begun;
-  };
-  await begunAfter(1);
-  expect(await begunAfter(400)).toBeLessThan(64);
-  expect(await begunAfter(1)).toBeGreaterThanOrEqual(64);
+  f.hold(500);
+  await f.end(10);
+  await f.time.run(1_900);
+  expect(f.gate.atCapacity).toBeUndefined();
+  await f.time.run(600);
+  expect(f.gate.atCapacity).toEqual({ forMs: 2_490, busy: "the loop", busiestBucket: "b" });
+  f.queueMs = 0;
+  await f.time.run(1_100);
+  expect(f.gate.atCapacity).toBeUndefined();
 });
 
 test("after a stall, a node begins few requests, and refuses those whose clients have given up", async () => {
-  const time = new VirtualTime();
-  const gate = new OverloadGate(time, time, undefined, { slownessMs: 2_000, backlogMs: 2_000 });
-  let begun = 0;
-  const pass = (timeoutMs: number) =>
-    gate.pass({ ...SMALL, timeoutMs }, () => new Promise<typeof DONE>(() => begun++));
-  for (let i = 0; i < 64; i++) void pass(5_000);
-  const late = pass(1_000);
-  await time.run(20);
-  expect([begun, await late]).toMatchObject([16, { code: Error_Code.OVERLOADED }]);
+  const f = new Fixture();
+  f.queueMs = f.backlogMs = 2_000;
+  f.hold(64, 0, { timeoutMs: 5_000 });
+  const [late] = f.hold(1, 0, { timeoutMs: 1_000 });
+  expect([f.begun.length, await late]).toMatchObject([16, { code: Error_Code.OVERLOADED }]);
 });

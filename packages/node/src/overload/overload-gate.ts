@@ -1,32 +1,32 @@
-import type { Clock, Timer, Timers } from "@coterie/core";
+import type { Clock, Timers } from "@coterie/core";
 import { BucketCounts, TRAFFIC } from "@coterie/core/internal";
 import { SECOND_WRITE_MS } from "@coterie/versions/internal";
 import { Error_Code } from "@coterie/wire";
+import type { Busy } from "../cluster/peers.ts";
 import { whyInvalidBucketName } from "../wire/bucket.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
 import { ClientWindow } from "./client-window.ts";
 import { FairQueue, type Origin, type Queued } from "./fair-queue.ts";
 import { KEY_SLOTS } from "./key-slot.ts";
-import { Permits, type Slowness } from "./permits.ts";
+import { LOOP_TARGET_MS } from "./load-meter.ts";
+import { nextLimit, PERMITS_SURE } from "./permits.ts";
 import { SPELL_PAUSE_MS, Spell } from "./spell.ts";
 
-/** A busy node begins a request only if this many times the present time of its kind is left. */
+/** A busy node begins a request only if this many times the average time of requests is left. */
 const RESERVE = 2;
-/** Requests for other regions spend most of their time on the way, so many more of them run at once. */
-const FAR_PERMITS_MIN = 8 * TRAFFIC.gate.permitsMin;
+/** The weight of each permit of the latest request in the average time. */
+const NEWEST = 1 / 16;
+/** A request holds at most so many permits, so that small ones can run beside it. */
+const HELD_MAX = TRAFFIC.gate.permitsMin / 2;
+const UNSEEN_MAX = 8 * TRAFFIC.gate.permitsMin;
 /** A request that joins the next batch of its key costs this share of a permit. */
 const BATCHED_PERMITS = 1 / 8;
-/** The pauses between two looks at the waiting requests. */
-const LOOK_MS = { min: 10, max: 100 };
 /** After this time without requests, other work need not give way to them. */
 const QUIET_MS = 1_000;
 /** Limits of the time after which a refused client should try again. */
 const RETRY_MS = { min: 100, max: 5_000 };
-/**
- * The node is at its capacity once requests have kept waiting for `after`. It stays so until none has waited for
- * `lingers`, because the queue runs dry now and then while clients hold their calls back.
- */
-const AT_CAPACITY_MS = { after: 2_000, lingers: 5_000 };
+/** The node is at its capacity once it has kept holding calls back for this time. */
+const AT_CAPACITY_MS = 2_000;
 /** `heldBack` names this many buckets at most, because each becomes a label of a metric. */
 const NAMED_MAX = 20;
 
@@ -40,8 +40,6 @@ interface Reply {
 /** What a request needs. */
 export interface RequestCost {
   readonly bucket: string;
-  /** Requests of one kind take about the same time on an idle node. */
-  readonly kind: string;
   /** Size of its key, and of the value that it brings or will return, roughly. */
   readonly bytes: number;
   /** The time left until its deadline. */
@@ -59,7 +57,8 @@ export interface RequestCost {
 }
 
 interface Waiting extends Queued {
-  readonly kind: string;
+  readonly bucket: string;
+  readonly sinceMs: number;
   readonly deadlineMs: number;
   readonly begin: (monotonicMs: number) => void;
   readonly refuse: () => void;
@@ -68,11 +67,30 @@ interface Waiting extends Queued {
 /** How many requests of a bucket had to wait for permits, and how many were refused. */
 export type HeldBack = Record<"delayed" | "refused", number>;
 
+/** What the gate needs to know of the node and its replicas. */
+export interface Load {
+  /** To be called for each request. */
+  noteCall(): void;
+  /** The busiest of all that requests need. `isFar`: they need other regions too. */
+  busy(isFar: boolean): Busy | undefined;
+  /** For how long a request that arrives now may have waited in its socket. */
+  backlogMs(): number;
+}
+
+/** Clients want more than the node can do. */
+export interface AtCapacity {
+  readonly forMs: number;
+  /** See `Busy`. */
+  readonly busy: string;
+  /** Of the buckets that were held back, the one that runs most work. In a tie, the one that was held back last. */
+  readonly busiestBucket: string;
+}
+
 /**
- * Admits the requests of clients. A request that has begun can no longer be refused without doubt, so the gate begins
- * only as many as keep the node busy (`Permits`). The others wait (`FairQueue`), and clients are told to hold their
- * surplus back (`ClientWindow`). A request is refused, with nothing done, if it has waited for half of the time that it
- * can spare, or the node's memory is full.
+ * Admission control. A request that has begun can no longer be refused without doubt, so the gate begins only as many
+ * as keep the node busy (`nextLimit`). The others wait (`FairQueue`), and clients are told to hold their surplus back
+ * (`ClientWindow`). A request is refused, with nothing done, if the node's memory is full, or if something is busy and
+ * the request has waited for half of the time that it can spare.
  *
  * A bucket that runs much less than the others does not wait. Reads and merges that a coordinator asks of this replica
  * bypass the gate, because the coordinator has already admitted their request.
@@ -80,42 +98,49 @@ export type HeldBack = Record<"delayed" | "refused", number>;
 export class OverloadGate {
   readonly #clock: Clock;
   readonly #timers: Timers;
+  readonly #load: Load;
   readonly #requestsMax: number;
-  readonly #slowness: Slowness;
-  readonly #permits: Permits;
+  readonly #isFar: boolean;
   readonly #queue = new FairQueue<Waiting>();
   readonly #window = new ClientWindow();
-  /** The permits of the running requests. */
+  #limit = TRAFFIC.gate.permitsMin;
+  /** The permits of the running requests, in all and by bucket. */
+  #taken = 0;
   readonly #running = new BucketCounts();
+  /** The work of large requests beyond their permits. The limit grows again when that has had the ticks to show. */
+  #unseen = 0;
+  /** The average time of recent requests, from their begin to their end. */
+  #tookMs = 0;
   #requests = 0;
   #bytes = 0;
   readonly #keyRequests = new Uint32Array(KEY_SLOTS);
   readonly #keyBytes = new Uint32Array(KEY_SLOTS);
   #heldBack = new Map<string, HeldBack>();
   #forEachRegion: OverloadGate | undefined;
-  #look: { readonly timer: Timer; readonly dueMs: number } | undefined;
+  #isTicking = false;
+  /** When something was busy last, and what. */
+  #wasBusy = { atMs: Number.NEGATIVE_INFINITY, what: "" };
+  /** No waiting request runs out of time before this. */
+  #expiresMs = Number.POSITIVE_INFINITY;
   /** When the last request came. */
   #lastMs = Number.NEGATIVE_INFINITY;
-  /** The same for a bucket that runs much less than the others. */
-  #lightMs = Number.NEGATIVE_INFINITY;
-  /** Requests have to wait. */
-  readonly #waits = new Spell();
-  readonly #atCapacity = new Spell(AT_CAPACITY_MS.lingers);
+  /** Calls are held back while something is busy. */
+  readonly #holding = new Spell();
   /** Requests are refused by `#wouldBeHedged`. */
   readonly #crowded = new Spell();
 
   constructor(
     clock: Clock,
     timers: Timers,
+    load: Load,
     requestsMax = TRAFFIC.gate.requestsMax,
-    slowness: Slowness = { slownessMs: 0, backlogMs: 0 },
-    permitsMin = TRAFFIC.gate.permitsMin,
+    isFar = false,
   ) {
     this.#clock = clock;
     this.#timers = timers;
+    this.#load = load;
     this.#requestsMax = requestsMax;
-    this.#slowness = slowness;
-    this.#permits = new Permits(permitsMin, slowness);
+    this.#isFar = isFar;
   }
 
   /** Requests that need other regions have limits of their own, so a slow region never holds up a local one. */
@@ -123,9 +148,9 @@ export class OverloadGate {
     this.#forEachRegion ??= new OverloadGate(
       this.#clock,
       this.#timers,
+      this.#load,
       this.#requestsMax,
-      undefined,
-      FAR_PERMITS_MIN,
+      true,
     );
     this.#forEachRegion.#heldBack = this.#heldBack;
     return this.#forEachRegion;
@@ -142,16 +167,14 @@ export class OverloadGate {
     return this.#requests === 0 && this.#clock.monotonicMs() - this.#lastMs > QUIET_MS;
   }
 
-  /** For how long clients have wanted more than this node can do. 0 if they do not, or only for a moment. */
-  get atCapacityMs(): number {
-    const forMs = this.#atCapacity.lengthMs(this.#clock.monotonicMs());
-    return forMs === undefined ? 0 : AT_CAPACITY_MS.after + forMs;
-  }
-
-  /** Of the buckets that were held back, the one that runs most work. In a tie, the one that was held back last. */
-  get busiestBucket(): string | undefined {
-    const byWork = [...this.#heldBack.keys()];
-    return byWork.sort((a, b) => this.#running.of(a) - this.#running.of(b)).at(-1);
+  /** Undefined if the node has room, or lacks it only for a moment. */
+  get atCapacity(): AtCapacity | undefined {
+    const forMs = this.#holding.lengthMs(this.#clock.monotonicMs()) ?? 0;
+    if (forMs < AT_CAPACITY_MS) return undefined;
+    const byWork = [...this.#heldBack.keys()].sort(
+      (a, b) => this.#running.of(a) - this.#running.of(b),
+    );
+    return { forMs, busy: this.#wasBusy.what, busiestBucket: byWork.at(-1) ?? "" };
   }
 
   /** By bucket. A new bucket replaces the one that was held back longest ago. */
@@ -161,24 +184,24 @@ export class OverloadGate {
 
   /** How many calls the client at this address may have running. Undefined if this node is not busy. */
   windowOf(from: string): number | undefined {
-    const monotonicMs = this.#clock.monotonicMs();
-    const hasWaited = this.#waits.lengthMs(monotonicMs) !== undefined;
-    if (!hasWaited && !this.#window.isLimiting) return undefined;
-    this.#adaptWindow(monotonicMs);
+    if (!this.#window.isLimiting) return undefined;
     return this.#window.of(from, this.#queue.isQuiet(from));
   }
 
   /** Does the work now or later, or returns why it is refused. */
   pass<T extends Reply>(cost: RequestCost, work: () => Promise<T>): Promise<T | Failure> {
     const monotonicMs = this.#clock.monotonicMs();
-    const hasRoom = this.#queue.length === 0 && this.#permits.hasRoom(monotonicMs);
+    this.#load.noteCall();
+    if (!this.#isTicking && this.#taken >= PERMITS_SURE) this.#tick(0, monotonicMs);
+    const hasRoom = this.#queue.length === 0 && this.#taken < this.#limit;
     // A slow node is full with fewer requests than `isLight` asks for.
     const isLight = hasRoom
       ? this.#running.isLight(cost.bucket)
       : this.#running.isMinor(cost.bucket, Number.POSITIVE_INFINITY);
     const whyFull = this.#whyFull(cost, isLight);
     if (whyFull !== undefined) return Promise.resolve(this.#refuse(cost, whyFull));
-    if (!isLight && this.#wouldBeHedged(cost)) {
+    const isBusy = monotonicMs < this.#wasBusy.atMs + TRAFFIC.gate.workMs;
+    if (isBusy && !isLight && this.#wouldBeHedged(cost)) {
       // A repeat only adds to an overload that lasts. Released SDKs wait for at least half of what they are told.
       const forMs = this.#crowded.note(monotonicMs);
       const leastMs = forMs < SPELL_PAUSE_MS ? forMs : 2.5 * Math.min(cost.timeoutMs, RETRY_MS.max);
@@ -188,23 +211,21 @@ export class OverloadGate {
       return Promise.resolve(this.#refuse(cost, why, isSpared ? 0 : leastMs));
     }
     // The client has been waiting while this process stood still.
-    const timeoutMs = Math.max(0, cost.timeoutMs - this.#slowness.backlogMs);
-    const spareMs = timeoutMs - RESERVE * this.#permits.tookMsOf(cost.kind, monotonicMs);
-    // An idle node tries every request. That also keeps the times of its kinds up to date.
+    const timeoutMs = Math.max(0, cost.timeoutMs - this.#load.backlogMs());
+    const spareMs = timeoutMs - RESERVE * this.#tookMs;
     // A later step or a lock's renewal must be refused rather than run out of time, so that its repeat gets more.
     const isTried = isLight && cost.origin?.goesFirst !== true;
-    if (spareMs <= 0 && !isTried && !this.#permits.isIdle(monotonicMs)) {
+    if (spareMs <= 0 && !isTried && isBusy) {
       const why = `too much work to end a request within ${Math.round(timeoutMs)} ms`;
       return Promise.resolve(this.#refuse(cost, why));
     }
     const joinsBatch = cost.isBatched && this.#keyRequests[cost.keySlot!]! > 0;
-    const permits = this.#permits.capped(cost.permits) * (joinsBatch ? BATCHED_PERMITS : 1);
+    const permits = Math.min(cost.permits, HELD_MAX) * (joinsBatch ? BATCHED_PERMITS : 1);
     this.#count(cost, 1);
     this.#lastMs = monotonicMs;
-    if (isLight) this.#lightMs = monotonicMs;
     if (hasRoom || isLight || cost.isForwarded) return this.#run(cost, permits, work, monotonicMs);
     return new Promise((resolve) => {
-      const { bucket, kind, origin = THIS_NODE } = cost;
+      const { bucket, origin = THIS_NODE } = cost;
       const untilMs = monotonicMs + TRAFFIC.gate.waitShare * spareMs;
       const refuse = (): void => {
         this.#count(cost, -1);
@@ -213,12 +234,10 @@ export class OverloadGate {
       };
       const begin = (nowMs: number): void => resolve(this.#run(cost, permits, work, nowMs));
       const deadlineMs = monotonicMs + timeoutMs;
-      this.#queue.push({ origin, permits, untilMs, kind, deadlineMs, begin, refuse }, monotonicMs);
-      this.#noteHeldBack(bucket, "delayed");
+      const waiting = { origin, permits, bucket, sinceMs: monotonicMs, untilMs, deadlineMs };
+      this.#queue.push({ ...waiting, begin, refuse }, monotonicMs);
+      this.#expiresMs = Math.min(this.#expiresMs, untilMs);
       if (origin.knowsWindow) this.#window.noteWait(origin.from, monotonicMs);
-      if (this.#waits.note(monotonicMs) >= AT_CAPACITY_MS.after || this.atCapacityMs > 0)
-        this.#atCapacity.note(monotonicMs);
-      this.#lookBy(untilMs, monotonicMs);
     });
   }
 
@@ -228,22 +247,20 @@ export class OverloadGate {
     work: () => Promise<T>,
     beganMs: number,
   ): Promise<T> {
-    const taken = this.#permits.take(permits, beganMs);
+    this.#taken += permits;
+    if (cost.permits > HELD_MAX)
+      this.#unseen = Math.min(UNSEEN_MAX, this.#unseen + cost.permits - HELD_MAX);
     this.#running.add(cost.bucket, permits);
     const leave = (isDone: boolean): void => {
       const monotonicMs = this.#clock.monotonicMs();
       this.#count(cost, -1);
+      this.#taken -= permits;
       this.#running.add(cost.bucket, -permits);
-      this.#permits.giveBack(taken, monotonicMs);
       // A quick failure was no work. A slow one has probably run out of time.
-      if (isDone || monotonicMs - beganMs > this.#permits.tookMs)
-        this.#permits.learn(
-          taken,
-          cost,
-          { isWanted: this.#queue.length > 0, isShared: monotonicMs - this.#lightMs < QUIET_MS },
-          monotonicMs,
-        );
-      if (this.#queue.length > 0) this.#beginWaiting(monotonicMs);
+      const tookMs = Math.min(monotonicMs - beganMs, TRAFFIC.gate.workMs);
+      if (isDone || tookMs > this.#tookMs)
+        this.#tookMs += Math.min(1 / 2, NEWEST * permits) * (tookMs - this.#tookMs);
+      this.#beginWaiting(monotonicMs);
     };
     return rejectOnThrow(work).then(
       (result) => {
@@ -258,37 +275,46 @@ export class OverloadGate {
   }
 
   #beginWaiting(monotonicMs: number): void {
-    while (this.#queue.length > 0 && this.#permits.hasRoom(monotonicMs)) {
+    while (this.#queue.length > 0 && this.#taken < this.#limit) {
       const next = this.#queue.shift()!;
-      const isTooLate =
-        next.deadlineMs - monotonicMs < RESERVE * this.#permits.tookMsOf(next.kind, monotonicMs);
-      if (next.untilMs <= monotonicMs || isTooLate) next.refuse();
+      // A request that has only waited for the next tick was not held back.
+      const wasHeld = next.sinceMs <= this.#wasBusy.atMs;
+      if (wasHeld) this.#noteHeldBack(next.bucket, "delayed");
+      if (wasHeld && next.deadlineMs - monotonicMs < RESERVE * this.#tookMs) next.refuse();
       else next.begin(monotonicMs);
     }
-    this.#adaptWindow(monotonicMs);
   }
 
-  #adaptWindow(monotonicMs: number): void {
-    const { limit, tookMs } = this.#permits;
-    const { windowedPermits: waiting, origins } = this.#queue;
-    const running = this.#permits.taken(monotonicMs);
-    this.#window.adapt({ limit, running, waiting, origins, tookMs }, monotonicMs);
-  }
-
-  /** Permits also come back with time, so the gate looks at its queue even if no request ends. */
-  #lookBy(wantedMs: number, monotonicMs: number): void {
-    const delayMs = Math.min(LOOK_MS.max, Math.max(LOOK_MS.min, wantedMs - monotonicMs));
-    if (this.#look !== undefined && this.#look.dueMs <= monotonicMs + delayMs) return;
-    this.#look?.timer.cancel();
-    const timer = this.#timers.after(delayMs, () => {
-      const nowMs = this.#clock.monotonicMs();
-      const { expired, nextMs } = this.#queue.expire(nowMs);
-      this.#look = undefined;
-      for (const each of expired) each.refuse();
-      this.#beginWaiting(nowMs);
-      if (this.#queue.length > 0) this.#lookBy(nextMs, nowMs);
-    });
-    this.#look = { timer, dueMs: monotonicMs + delayMs };
+  /** The gate ticks only while it has enough work for a limit to matter. */
+  #tick(sinceLastMs: number, monotonicMs: number): void {
+    const running = this.#taken;
+    const { queueMs = 0, what } = this.#load.busy(this.#isFar) ?? {};
+    this.#unseen = Math.max(0, this.#unseen - TRAFFIC.gate.permitsMin);
+    const isPrompt =
+      this.#unseen === 0 && sinceLastMs > 0 && sinceLastMs < TRAFFIC.gate.tickMs + LOOP_TARGET_MS;
+    const before = this.#isTicking ? this.#limit : 0;
+    this.#limit = nextLimit(before, { sinceLastMs, running, queueMs, isPrompt });
+    if (what !== undefined) {
+      this.#wasBusy = { atMs: monotonicMs, what };
+      if (this.#queue.length > 0 || this.#window.isLimiting) this.#holding.note(monotonicMs);
+      if (monotonicMs >= this.#expiresMs) {
+        const { expired, nextMs } = this.#queue.expire(monotonicMs);
+        this.#expiresMs = nextMs;
+        for (const each of expired) each.refuse();
+      }
+    }
+    this.#isTicking = true;
+    this.#beginWaiting(monotonicMs);
+    const { windowedPermits, origins } = this.#queue;
+    const waiting = what === undefined ? 0 : windowedPermits;
+    const load = { limit: this.#limit, running: this.#taken, waiting, origins };
+    this.#window.adapt({ ...load, tookMs: this.#tookMs }, monotonicMs);
+    if (this.#taken >= PERMITS_SURE || this.#window.isLimiting) {
+      this.#timers.after(TRAFFIC.gate.tickMs, () => {
+        const nowMs = this.#clock.monotonicMs();
+        this.#tick(nowMs - monotonicMs, nowMs);
+      });
+    } else [this.#isTicking, this.#unseen] = [false, 0];
   }
 
   #noteHeldBack(bucket: string, how: keyof HeldBack): void {
@@ -336,7 +362,7 @@ export class OverloadGate {
     const { origins } = this.#queue;
     if (origins < TRAFFIC.gate.crowdFrom || origin === undefined || origin.knowsWindow)
       return false;
-    const { limit, tookMs } = this.#permits;
+    const [limit, tookMs] = [this.#limit, this.#tookMs];
     const ahead = origins * this.#queue.lengthOf(origin.from) + Math.max(0, origins - limit);
     return (ahead * tookMs) / limit > SECOND_WRITE_MS;
   }
@@ -344,7 +370,7 @@ export class OverloadGate {
   #refuse({ bucket }: RequestCost, why: string, leastMs = 0): Failure {
     this.#noteHeldBack(bucket, "refused");
     // A quarter of the time that the waiting requests will take.
-    const askedMs = (this.#queue.length * this.#permits.tookMs) / this.#permits.limit / 4;
+    const askedMs = (this.#queue.length * this.#tookMs) / this.#limit / 4;
     const retryAfterMs = Math.round(
       Math.max(RETRY_MS.min, Math.min(RETRY_MS.max, askedMs), leastMs),
     );

@@ -17,7 +17,14 @@ interface Counts {
 /** A node on virtual time that does one thing after the other behind its gate. */
 class Server {
   readonly time = new VirtualTime();
-  readonly gate = new OverloadGate(this.time, this.time);
+  readonly gate = new OverloadGate(this.time, this.time, {
+    noteCall: () => {},
+    busy: () => {
+      const queueMs = this.#freeMs - this.time.monotonicMs();
+      return queueMs > 20 ? { what: "the server", queueMs } : undefined;
+    },
+    backlogMs: () => 0,
+  });
   readonly refusals: Failure[] = [];
   perSecond: number;
   #freeMs = 0;
@@ -28,7 +35,7 @@ class Server {
 
   async ask(timeoutMs: number, counts: Counts, from = ""): Promise<void> {
     const beganMs = this.time.monotonicMs();
-    const cost = { bucket: "b", kind: "put", permits: 1, bytes: 100, timeoutMs, origin: { from } };
+    const cost = { bucket: "b", permits: 1, bytes: 100, timeoutMs, origin: { from } };
     const answer = await this.gate.pass(cost, () => this.#work());
     if (isFailure(answer)) {
       counts.refused++;

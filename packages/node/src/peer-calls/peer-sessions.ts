@@ -17,7 +17,7 @@ export type PeerSessions = SessionServer<NodeHello, PeerCall, PeerReply>;
 
 /** Serves the sessions that other nodes open to this one. */
 export function peerSessions(
-  { clock, timers, greeting, helloCheck, lives, membership, peers, onEvent }: Core,
+  { clock, timers, greeting, helloCheck, lives, membership, peers, loadMeter, onEvent }: Core,
   peerService: PeerService,
   clients: ClientService,
 ): PeerSessions {
@@ -26,7 +26,9 @@ export function peerSessions(
     timers,
     greet: (theirs, _, identity) => greeting.greet(theirs, identity),
     idleHeartbeatMs: commonIdlePace,
+    queueMs: () => loadMeter.busy?.queueMs,
     handle: (call, { peer, session }) => {
+      loadMeter.noteCall();
       const refused = helloCheck.confirm(peer);
       if (refused !== undefined) {
         session.close(refused);

@@ -232,7 +232,6 @@ export class ClientService {
       bytes: 0,
       permits: permitsFor(ROWS_MAX, 0),
       timeoutMs,
-      kind: "listKeys",
       origin,
     };
     const span = this.#beginSpan("list_keys", "one", request, traceparent);

@@ -78,7 +78,6 @@ export function commit(
     bytes: Math.min(bytes, 2 * BYTES_MAX),
     timeoutMs,
     permits,
-    kind: "commit",
     origin,
   };
   return path.gateFor(request).pass(cost, async () => {

@@ -109,7 +109,6 @@ export class RequestPath {
       permits: permitsFor(kind === "getRange" ? this.answerSizes.expectedRows(keySlot) : 0, bytes),
       isForwarded: forwarded !== undefined,
       isBatched: kind === "update" || isLinearizable,
-      kind: isLinearizable && operation.writes ? "linearizable write" : kind,
       origin,
     };
     const answer = this.gateFor(request).pass(cost, () => this.#check(served));

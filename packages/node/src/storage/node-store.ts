@@ -77,6 +77,7 @@ export class NodeStore {
   readonly #eras = new Map<number, Era>();
   #partitions = 1;
   #onCommit: ((committed: Promise<CommitResult>) => void) | undefined;
+  #onWork: ((work: Promise<unknown> | ShardWrite) => void) | undefined;
   #lastStats: readonly ShardStats[] | undefined;
 
   constructor(mailboxes: readonly AnyMailbox[]) {
@@ -89,6 +90,7 @@ export class NodeStore {
       this.commits.note(command, write);
       // Behind the gate, because the time that a write waits there says nothing about the disk.
       this.#onCommit?.(write.committed);
+      this.#onWork?.(write);
       return write;
     });
     this.writeGate = new QuorumWriteGate({
@@ -110,7 +112,7 @@ export class NodeStore {
 
   /** Reads a committed row. Synchronous if the shard has it in memory. */
   read(command: ReadCommand): ReadResult | Promise<ReadResult> {
-    return this.#shardOf(command.row).read(command);
+    return this.#watched(this.#shardOf(command.row).read(command));
   }
 
   /** Reads the live rows at the start of a range of a group. */
@@ -119,7 +121,9 @@ export class NodeStore {
     const row = new Uint8Array(question.row);
     const from = new Uint8Array(question.from);
     const to = new Uint8Array(question.to);
-    return this.#shardOf(row).ask("range", { bucket: { n }, ...question, row, from, to });
+    return this.#watched(
+      this.#shardOf(row).ask("range", { bucket: { n }, ...question, row, from, to }),
+    );
   }
 
   /** Reads rows of one partition. */
@@ -139,6 +143,16 @@ export class NodeStore {
   /** Passes each later write of a row to `watch`, which can time it. */
   watchCommits(watch: (committed: Promise<CommitResult>) => void): void {
     this.#onCommit = watch;
+  }
+
+  /** Passes each later read or write of rows to `watch`, if it has to wait for its shard. */
+  watchWork(watch: (work: Promise<unknown> | ShardWrite) => void): void {
+    this.#onWork = watch;
+  }
+
+  #watched<Read>(read: Read): Read {
+    if (read instanceof Promise) this.#onWork?.(read);
+    return read;
   }
 
   /** Makes the ring durable on every shard. From then on, rows are found by its number of partitions. */
@@ -343,7 +357,7 @@ export class NodeStore {
   readLinearizableKey(
     command: ReadLinearizableCommand,
   ): LinearizableRead | Promise<LinearizableRead> {
-    return this.#shardOf(command.row).readLinearizableKey(command);
+    return this.#watched(this.#shardOf(command.row).readLinearizableKey(command));
   }
 
   /** Reads linearizable keys of one partition. */
@@ -358,7 +372,9 @@ export class NodeStore {
     // Copies, as in `readRange`.
     const row = new Uint8Array(question.row);
     const bounds = { from: new Uint8Array(question.from), to: new Uint8Array(question.to) };
-    return this.#shardOf(row).ask("linearizableRange", { ...question, ...bounds, row });
+    return this.#watched(
+      this.#shardOf(row).ask("linearizableRange", { ...question, ...bounds, row }),
+    );
   }
 
   /** Reads keys from a snapshot, in their order. Every shard must still have the snapshot. */
@@ -439,7 +455,7 @@ export class NodeStore {
     const shards = this.#shards.filter((_, shard) =>
       scan.partitions.some((partition) => partition % this.#shards.length === shard),
     );
-    return Promise.all(shards.map((shard) => shard.ask("index", asked)));
+    return this.#watched(Promise.all(shards.map((shard) => shard.ask("index", asked))));
   }
 
   /** Gives the command to every shard. Throws `StoreFailure`. */

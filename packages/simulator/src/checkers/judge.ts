@@ -45,6 +45,8 @@ export interface Evidence {
   readonly unhandled: readonly string[];
   /** Sentences about errors in a node that no fault explains. Undefined if nobody could look. */
   readonly mistakes?: readonly string[];
+  /** See `LoadWatch`. Undefined if nobody could look. */
+  readonly idleRefusals?: readonly string[];
 }
 
 /** Runs every checker. */
@@ -83,6 +85,9 @@ export function judge(evidence: Evidence): Violation[] {
   }
   for (const detail of [...unhandled, ...mistakes]) {
     violations.push({ checker: "processes", key: undefined, detail });
+  }
+  for (const detail of evidence.idleRefusals ?? []) {
+    violations.push({ checker: "idle refusals", key: undefined, detail });
   }
   for (const detail of identities) {
     violations.push({ checker: "identities", key: undefined, detail });

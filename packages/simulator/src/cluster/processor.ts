@@ -9,6 +9,7 @@ import {
   weighPeerCall,
   weighPeerReply,
 } from "@coterie/wire";
+import type { LoadWatch } from "./load-watch.ts";
 
 /**
  * The CPU time of all threads of a real node, in ms. A frame, its messages and its bytes cost this much at each end.
@@ -36,6 +37,7 @@ type Message = ClientCall | ClientReply | PeerCall | PeerReply;
  */
 export class Processor {
   readonly #time: Timers;
+  readonly #load: LoadWatch | undefined;
   readonly #arrived: Task[] = [];
   readonly #ending: Task[] = [];
   #speed: ProcessorSpeed = { slowdown: 0 };
@@ -49,7 +51,8 @@ export class Processor {
   /** Since the speed was set. */
   #busyMs = 0;
 
-  constructor(time: Timers) {
+  constructor(time: Timers, load?: LoadWatch) {
+    this.#load = load;
     this.#time = time;
   }
 
@@ -99,6 +102,7 @@ export class Processor {
   #wake(): void {
     if (this.#isStepping) return;
     this.#isStepping = true;
+    this.#load?.beginWait(this);
     this.#time.endOfTurn(this.#step);
   }
 
@@ -110,6 +114,7 @@ export class Processor {
     }
     if (this.#isPaused) {
       this.#isStepping = false;
+      this.#load?.endWait(this);
     } else if (this.#phase.length > 0) {
       this.#time.endOfTurn(this.#step);
       this.#phase.pop()!();
@@ -119,6 +124,7 @@ export class Processor {
     } else {
       this.#isStepping = false;
       this.#isEndOfTurn = true;
+      this.#load?.endWait(this);
     }
   };
 

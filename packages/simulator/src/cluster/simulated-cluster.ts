@@ -10,6 +10,7 @@ import { disagreementsOf } from "./agreement.ts";
 import type { FinalState, ReplicaState } from "./final-state.ts";
 import { type Held, HintWatch } from "./hint-watch.ts";
 import { type Layout, placesOf } from "./layout.ts";
+import { LoadWatch } from "./load-watch.ts";
 import type { ProtocolState } from "./protocol-state.ts";
 import { ShardWatch } from "./shard-watch.ts";
 import { SimulatedMachine } from "./simulated-machine.ts";
@@ -36,6 +37,7 @@ export interface SimulatedClusterOptions extends Layout {
 /** The nodes of one run, and what can be done to them. */
 export class SimulatedCluster {
   readonly watch: ShardWatch;
+  readonly load: LoadWatch;
   /** Nodes that lost their disk and may still lack data, or that are to be removed. */
   readonly mending = new Set<SimulatedMachine>();
   /** The losses of disks since `isWhole` was last true. */
@@ -61,6 +63,7 @@ export class SimulatedCluster {
     const { world, partitions, bucket, hintBytesMax, reach } = options;
     this.#world = world;
     this.#options = options;
+    this.load = new LoadWatch(world.time);
     this.featureLevel = options.featureLevel ?? FEATURE_LEVEL;
     this.watch = new ShardWatch(
       world,
@@ -98,6 +101,7 @@ export class SimulatedCluster {
       clientAddress: `${place}/clients`,
       world,
       watch: this.watch,
+      load: this.load,
       onEvent,
       requestTimeoutMs,
       collection,

@@ -24,6 +24,7 @@ import type { ExchangeRequest, ExchangeResponse } from "@coterie/wire";
 import type { World } from "../world/world.ts";
 import type { ReplicaState } from "./final-state.ts";
 import { leafFaults } from "./leaf-faults.ts";
+import type { LoadWatch } from "./load-watch.ts";
 import { logNodeEvent } from "./node-log.ts";
 import type { ProcessorSpeed } from "./processor.ts";
 import { refusing } from "./refusing-shard.ts";
@@ -46,6 +47,7 @@ export interface SimulatedMachineOptions {
   /** Its name in the log, and its address for other nodes. Default: its id. */
   readonly address?: string;
   readonly watch: Pick<ShardWatch, "watch">;
+  readonly load?: LoadWatch;
   readonly onEvent: (node: NodeId, event: NodeEvent) => void;
   readonly requestTimeoutMs: number;
   readonly collection: CollectionOptions;
@@ -167,9 +169,12 @@ export class SimulatedMachine {
   /** Starts a process on the disk as it is. If it cannot start, this rejects and nothing runs. */
   async start(): Promise<void> {
     this.#hasPower = true;
-    const process = new SimulatedProcess(this.#options.world.time, this.clock, (frame) =>
-      this.onSend?.(frame),
-    );
+    const { world, load } = this.#options;
+    const onSend = (frame: unknown): void => {
+      load?.noteFrame(this.id, frame);
+      this.onSend?.(frame);
+    };
+    const process = new SimulatedProcess(world.time, this.clock, onSend, load);
     this.#process = process;
     if (this.#speed !== undefined) process.useProcessor(this.#speed);
     try {

@@ -1,5 +1,6 @@
 import type { Clock, Timer, Timers } from "@coterie/core";
 import type { Channel, ChannelEvents, Dialer, Listener } from "@coterie/peer-session";
+import type { LoadWatch, WatchedLink } from "./load-watch.ts";
 import { Processor, type ProcessorSpeed } from "./processor.ts";
 
 /** A machine's clock, which may be wrong and may run too fast or too slowly. */
@@ -69,6 +70,9 @@ export class SimulatedProcess implements Clock, Timers {
   readonly #time: Clock & Timers;
   readonly #clock: MachineClock;
   readonly #onSend: ((frame: unknown) => void) | undefined;
+  readonly #load: LoadWatch | undefined;
+  /** Of the sessions that this process has dialled. */
+  readonly #links = new Set<WatchedLink>();
   #processor: Processor | undefined;
   #alive = true;
   #paused = false;
@@ -77,8 +81,14 @@ export class SimulatedProcess implements Clock, Timers {
   #awaits = 0;
   #kill: () => void = () => {};
 
-  /** `onSend` sees each frame that the process has sent. */
-  constructor(time: Clock & Timers, clock: MachineClock, onSend?: (frame: unknown) => void) {
+  /** `onSend` sees each frame that the process has sent. `load` hears when its thread and its links are busy. */
+  constructor(
+    time: Clock & Timers,
+    clock: MachineClock,
+    onSend?: (frame: unknown) => void,
+    load?: LoadWatch,
+  ) {
+    this.#load = load;
     this.#time = time;
     this.#clock = clock;
     this.#onSend = onSend;
@@ -94,7 +104,7 @@ export class SimulatedProcess implements Clock, Timers {
 
   /** From now on, its frames and commits take time. */
   useProcessor(speed: ProcessorSpeed): void {
-    this.#processor ??= new Processor(this.#time);
+    this.#processor ??= new Processor(this.#time, this.#load);
     this.#processor.setSpeed(speed);
     this.#processor.setPaused(this.#paused);
   }
@@ -106,6 +116,8 @@ export class SimulatedProcess implements Clock, Timers {
   /** Ends the process for ever. */
   die(): void {
     this.#alive = false;
+    this.#load?.endWait(this);
+    for (const link of this.#links) link.closed();
     this.#waiting = [];
   }
 
@@ -126,12 +138,14 @@ export class SimulatedProcess implements Clock, Timers {
 
   pause(): void {
     this.#paused = true;
+    this.#load?.beginWait(this);
     this.#processor?.setPaused(true);
   }
 
   /** Everything that waited happens now, in order. */
   resume(): void {
     this.#paused = false;
+    this.#load?.endWait(this);
     this.#processor?.setPaused(false);
     for (const callback of this.#waiting.splice(0))
       this.#time.endOfTurn(() => this.#call(callback));
@@ -166,7 +180,11 @@ export class SimulatedProcess implements Clock, Timers {
 
   dialer<Out, In>(inner: Dialer<Out, In>): Dialer<Out, In> {
     return {
-      dial: (address, events) => this.#channel(inner.dial(address, this.#events(events))),
+      dial: (address, events) => {
+        const link = this.#load?.newLink();
+        if (link !== undefined) this.#links.add(link);
+        return this.#channel(inner.dial(address, this.#events(events, link)), link);
+      },
     };
   }
 
@@ -176,29 +194,39 @@ export class SimulatedProcess implements Clock, Timers {
     };
   }
 
-  #events<In>(events: ChannelEvents<In>): ChannelEvents<In> {
+  #events<In>(events: ChannelEvents<In>, link?: WatchedLink): ChannelEvents<In> {
     return {
       frame: (frame) =>
         this.#call(() => {
           this.#processor?.chargeFrame(frame);
+          link?.heard();
           events.frame(frame);
         }),
-      receiving: () => this.#call(() => events.receiving?.()),
+      receiving: () => {
+        this.#load?.noteBusy();
+        this.#call(() => events.receiving?.());
+      },
       closed: (reason) => this.#call(() => events.closed(reason)),
     };
   }
 
-  #channel<Out>(channel: Channel<Out>): Channel<Out> {
+  #channel<Out>(channel: Channel<Out>, link?: WatchedLink): Channel<Out> {
     return {
       send: (frame, written) => {
         if (!this.#alive) return;
-        channel.send(frame, () => this.#call(written));
+        channel.send(frame, () => {
+          link?.written();
+          this.#call(written);
+        });
+        link?.sent(frame);
         this.#processor?.chargeFrame(frame);
         this.#onSend?.(frame);
       },
       pause: () => channel.pause(),
       resume: () => channel.resume(),
       close: (reason) => {
+        link?.closed();
+        if (link !== undefined) this.#links.delete(link);
         if (this.#alive) channel.close(reason);
       },
     };

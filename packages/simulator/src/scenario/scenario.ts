@@ -278,7 +278,8 @@ export class Scenario {
     const settled = await untilAgreed({ world, cluster, client, history, bucket: this.#bucket });
     this.#unhandled.close();
     const unhandled = this.#unhandled.sentences;
-    return judge({ history, watch: cluster.watch, ...settled, unhandled });
+    const { idleRefusals } = cluster.load;
+    return judge({ history, watch: cluster.watch, ...settled, unhandled, idleRefusals });
   }
 
   #node(id: NodeId): SimulatedMachine {

@@ -2,7 +2,24 @@ import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
 
 const file = "overload/bulkheads.test.ts";
 
+const idle = (title: string) => ({ file: "overload/idle-nodes.test.ts", title });
+
 export const BULKHEAD_MUTATIONS: readonly Mutation[] = [
+  mutationShownBy(
+    idle("the near site"),
+    "bulkheads: an idle node runs no more requests than a busy one",
+    edit("node/overload/permits.js", "queueMs === 0 && isPrompt", "false"),
+  ),
+  mutationShownBy(
+    idle("the disks turn slow"),
+    "bulkheads: a sync counts as load",
+    edit("node/overload/load-meter.js", "2 * this.#syncs.at(monotonicMs)", "0"),
+  ),
+  mutationShownBy(
+    idle("an idle coordinator"),
+    "bulkheads: a coordinator does not hear that its replicas are busy",
+    edit("peer-session/peer-link.js", "frame.queueMs ?? 0", "0"),
+  ),
   mutationShownBy(
     { file, title: "passes the requests" },
     "bulkheads: a quiet bucket waits at a node behind a busy one",

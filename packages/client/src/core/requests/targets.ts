@@ -357,7 +357,7 @@ export class Targets implements Nodes<NodeLink> {
   #lastChanceMs({ health }: NodeLink, deadlineMs: number): number {
     const { timeoutMs } = this.#request.progress ?? this.#request;
     // What is beyond the time of begun work was spent at the gate, which a call with less time leaves earlier.
-    const workMs = Math.min(health.latency.p95Ms ?? 0, TRAFFIC.gate.holdMs);
+    const workMs = Math.min(health.latency.p95Ms ?? 0, TRAFFIC.gate.workMs);
     const neededMs = RESERVE * workMs + transferMs(this.valueBytes);
     return deadlineMs - Math.min(Math.max(neededMs, timeoutMs / 10), timeoutMs / 2);
   }

@@ -78,7 +78,7 @@ export class IndexQueries {
     const keySlot = keySlotOf(bucket, encodeUtf8(request.index));
     const keys = this.#keys[keySlot]!;
     const bytes = Math.min(keys * this.#keyBytes[keySlot]!, 2 * PAGE_BYTES_MAX);
-    const cost = { bucket, bytes, timeoutMs, keySlot, permits: 1 + keys, kind: "query", origin };
+    const cost = { bucket, bytes, timeoutMs, keySlot, permits: 1 + keys, origin };
     return this.#path.gateFor(request).pass(cost, () => this.#answer(request, keySlot, deadlineMs));
   }
 

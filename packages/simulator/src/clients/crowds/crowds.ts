@@ -1,6 +1,7 @@
 import { CoterieError, type Store } from "@coterie/client/core";
 import { below, pick } from "@coterie/core";
 import type { ProcessorSpeed } from "../../cluster/processor.ts";
+import type { SimulatedMachine } from "../../cluster/simulated-machine.ts";
 import type { Harness } from "../harness.ts";
 import { orError } from "../single-writes.ts";
 import type { OptionalWorkload } from "../workload.ts";
@@ -32,10 +33,16 @@ const SHARE_IN_DOUBT_MAX = 0.02;
 const COLD_SECONDS = 1;
 /** The nodes finish what is left of the overload in this time. */
 const REST_MS = 2 * TIMEOUT_MS;
+/** What makes calls slow without any load: the round trip between the sites of the nodes, and a sync. */
+const ROUND_TRIPS_MS = [0, 20, 100];
+const COMMITS_MS = [2, 20, 80];
+/** Calls a second at nodes whose work takes no time. Far more of them run at once than at a busy node. */
+const IDLE_RATE = 1_000;
 
 /**
  * The nodes have processors, and a crowd writes keys, each of them once. Among the faults, it sends bursts, and all
- * nodes pause or turn cold. When all has healed, it asks for more than the nodes can do, which must not make them
+ * nodes pause or turn cold. When all has healed, the seed draws distances and slow disks. The crowd then makes mixed
+ * calls at idle nodes, which must hold none back. And it asks for more than the nodes can do, which must not make them
  * collapse. In the end, no write that has failed is stored.
  */
 export const crowds: OptionalWorkload = {
@@ -48,28 +55,60 @@ export const crowds: OptionalWorkload = {
     // Without a finalized upgrade there is no linearizable bucket.
     const writes = new UniqueWrites(harness, options.upgrades ? "lww" : pick(random, MODES));
     await harness.createBucket("crowd", writes.mode);
-    const crowd = await Crowd.start({
-      name: "crowd",
-      world,
-      cluster,
-      random,
-      clients: pick(random, CLIENTS),
-      region: world.geography.regions[0],
-      storeOptions: { timeoutMs: TIMEOUT_MS },
-    });
+    const clients = pick(random, CLIENTS);
+    const parts = { world, cluster, random, clients, region: world.geography.regions[0] };
+    const storeOptions = { timeoutMs: TIMEOUT_MS };
+    const crowd = await Crowd.start({ ...parts, name: "crowd", storeOptions });
     harness.own(crowd);
     harness.run(burstAmongFaults(harness, crowd, writes.mix));
     return {
       async judge() {
-        await harness.until(overload(harness, crowd, writes));
+        const undo = slowDownCalls(harness);
+        await harness.until(callIdleNodes(harness, crowd, writes));
+        // In a third of the seeds, all calls go to one node that is never busy. It must not flood its replicas.
+        const near = cluster.nodes.filter((node) => node.isRunning && node.region === parts.region);
+        const idle = below(random, 3) === 0 ? pick(random, near) : undefined;
+        const only = idle && { address: idle.address, name: "tunnel" };
+        const options = only && { ...only, storeOptions: { ...storeOptions, discover: false } };
+        const surplus = options ? harness.own(await Crowd.start({ ...parts, ...options })) : crowd;
+        await harness.until(overload(harness, surplus, writes, idle));
+        undo();
         await harness.until(writes.judge(crowd.stores[0]!));
       },
     };
   },
 };
 
-function setSpeed({ cluster }: Harness, speed: ProcessorSpeed): void {
-  for (const node of cluster.nodes) node.useProcessor(speed);
+function setSpeed({ cluster }: Harness, speed: ProcessorSpeed, idle?: SimulatedMachine): void {
+  for (const node of cluster.nodes) node.useProcessor(node === idle ? { slowdown: 0 } : speed);
+}
+
+/** Puts the nodes at distant sites, and makes their disks slow. Returns how to undo that. */
+function slowDownCalls({ name, world, cluster, random }: Harness): () => void {
+  const [roundTripMs, commitMs] = [pick(random, ROUND_TRIPS_MS), pick(random, COMMITS_MS)];
+  world.log.add(name, `the nodes are ${roundTripMs} ms apart, and a sync takes ${commitMs} ms`);
+  const isNode = (end: string): boolean => cluster.nodes.some(({ address }) => address === end);
+  const links = world.network.lengthen((from, to) => isNode(from) && isNode(to), roundTripMs / 2);
+  for (const { disk } of cluster.nodes) disk.commitMs = commitMs;
+  return () => {
+    links.remove();
+    for (const { disk } of cluster.nodes) disk.heal();
+  };
+}
+
+async function callIdleNodes(harness: Harness, crowd: Crowd, writes: UniqueWrites): Promise<void> {
+  const heldBack = (): number =>
+    harness.cluster.nodes
+      .flatMap(({ storageNode }) => [...(storageNode?.monitoring.node().heldBack?.values() ?? [])])
+      .reduce((sum, { delayed, refused }) => sum + delayed + refused, 0);
+  setSpeed(harness, { slowdown: 0 });
+  await harness.world.sleep(TIMEOUT_MS);
+  const before = heldBack();
+  const outcomes = await crowd.openLoop([...writes.mix, ...writes.reads], IDLE_RATE, 1);
+  await crowd.drain();
+  const count = heldBack() - before + (outcomes.failures["OVERLOADED"] ?? 0);
+  const detail = `${count} of ${outcomes.calls} calls were held back or refused by idle nodes`;
+  if (count > 0) harness.blame("idle refusals", undefined, detail);
 }
 
 async function burstAmongFaults(harness: Harness, crowd: Crowd, mix: CallMix): Promise<void> {
@@ -93,15 +132,16 @@ async function overload(
   harness: Harness,
   crowd: Crowd,
   { mix, mode }: UniqueWrites,
+  idle: SimulatedMachine | undefined,
 ): Promise<void> {
   const { world, random } = harness;
   const slowdown = SLOWDOWN_IN_OVERLOAD[mode];
-  setSpeed(harness, { slowdown });
+  setSpeed(harness, { slowdown }, idle);
   const capacity = await crowd.measureCapacity(mix, 1);
   const onset = pick(random, ONSETS);
-  const story = `${crowd.stores.length} clients ask for ${LOAD} times the capacity of ${Math.round(capacity)} ${mode} puts a second (onset: ${onset})`;
+  const story = `${crowd.stores.length} clients ask for ${LOAD} times the capacity of ${Math.round(capacity)} ${mode} puts a second (onset: ${onset}${idle ? `, through the idle node ${idle.id}` : ""})`;
   world.log.add(harness.name, story);
-  if (onset === "cold start") setSpeed(harness, { slowdown, warmUpMs: WARM_UP_MS });
+  if (onset === "cold start") setSpeed(harness, { slowdown, warmUpMs: WARM_UP_MS }, idle);
   if (onset === "burst") void crowd.burst(mix, Math.round(LOAD * capacity));
   if (onset === "pause") void crowd.pauseNodes(below(random, PAUSE_MS_MAX));
   const unjudged = onset === "cold start" ? COLD_SECONDS : 0;
@@ -125,6 +165,14 @@ async function overload(
 class UniqueWrites {
   readonly mode: Mode;
   readonly mix: CallMix = [{ isWrite: true, make: (store) => this.#put(store) }];
+  /** Where the bucket allows it, the second read needs no other node. So it is much quicker than the first. */
+  readonly reads: CallMix = [false, true].map((isQuick) => ({
+    isWrite: false,
+    make: (store) =>
+      store
+        .rawBucket("crowd")
+        .get(`crowd${this.#keys}`, isQuick && this.mode === "lww" ? { level: "one" } : {}),
+  }));
   readonly #harness: Harness;
   /** The errors of the puts that have failed without doubt, by key. */
   readonly #failed = new Map<string, string>();

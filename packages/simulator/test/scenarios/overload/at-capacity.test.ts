@@ -25,7 +25,8 @@ it("all nodes are at their capacity and healthy for as long as a crowd asks for 
   const overload = offer(3, 15);
   await statusAfter(6_000);
   for (let second = 0; second < 6; second++) {
-    const well = { state: "alive", degraded: "", atCapacity: { busiestBucket: "plain" } };
+    const atCapacity = { busiestBucket: "plain", busy: expect.stringMatching(/loop of n|node n/) };
+    const well = { state: "alive", degraded: "", atCapacity };
     expect(await statusAfter(1_000)).toMatchObject([well, well, well]);
   }
   for (const monitoring of monitorings()) {

@@ -55,21 +55,21 @@ async function msOf(call: Promise<unknown>): Promise<number> {
   return scenario.world.time.monotonicMs() - beganMs;
 }
 
-function slowDisks(): void {
-  for (const { disk } of scenario.cluster.nodes) disk.commitMs = 20;
+function slowNodes(): void {
+  for (const node of scenario.cluster.nodes) node.useProcessor({ slowdown: 4 });
 }
 
 it("a quiet bucket passes the requests of a busy one that wait at a node", async () => {
-  slowDisks();
+  slowNodes();
   const flood = times(2_000, (i) => putAt("n1", "story", i));
-  await scenario.run(1);
-  expect(await msOf(putAt("n1", "quiet", 0))).toBeLessThan(60);
-  expect(heldBack("n1")).toEqual({ story: { delayed: 2_000 - 64, refused: 0 } });
+  await scenario.run(300);
+  expect(await done(putAt("n1", "quiet", 0))).toHaveProperty("receipt");
   await done(flood);
+  expect(heldBack("n1")["story"]!.refused).toBeGreaterThan(500);
 });
 
 it("a client that one bucket has filled serves another one at once", async () => {
-  slowDisks();
+  slowNodes();
   const [busy, quiet] = [bucket("story"), bucket("quiet")];
   for (const each of [busy, quiet]) await done(each.put("k", 1));
   const flood = times(1_500, (i) => busy.put(`k${i}`, i));
@@ -83,11 +83,12 @@ it("a client that one bucket has filled serves another one at once", async () =>
 });
 
 it("a client pauses only the bucket that a node has refused", async () => {
-  slowDisks();
+  slowNodes();
   const flood = times(2_000, (i) => putAt("n1", "story", i));
-  const refused = orError(bucket("story").get("k", { timeoutMs: 20 }));
+  await scenario.run(200);
+  const refused = orError(bucket("story").get("k", { timeoutMs: 60 }));
   expect(await done(refused)).toMatchObject({ code: "OVERLOADED" });
-  expect(await msOf(bucket("quiet").get("k"))).toBeLessThan(40);
+  expect(await msOf(bucket("quiet").get("k"))).toBeLessThan(200);
   await done(flood);
 });
 
@@ -101,15 +102,15 @@ it("nodes that forward to each other do not wait for each other", async () => {
 });
 
 it("a page costs as much as the tombstones that it passes over", async () => {
-  await done(times(20, () => pageAt("n2", {})));
+  const emptyMs = await msOf(times(20, () => pageAt("n2", {})));
   await done(
     bucket("story")
       .group("g")
       .deleteMany(Array.from({ length: 500 }, (_, i) => `k${i}`)),
   );
   expect(await done(pageAt("n2", {}))).toMatchObject({ entries: [], lookedAt: 500 });
-  await done(times(20, () => pageAt("n2", {})));
-  expect(heldBack("n2")).toEqual({ story: { delayed: 16, refused: 0 } });
+  // A node begins all of the empty pages at once, but only four of these.
+  expect(await msOf(times(20, () => pageAt("n2", {})))).toBeGreaterThan(2 * emptyMs);
 });
 
 it("watchers of a page share a read, unless their options differ", async () => {

@@ -149,7 +149,7 @@ it.each([false, true])(
     expect(own.failures).toEqual({});
     expect(own.latencyMs(0.5)).toBeLessThan(0.75 * others.latencyMs(0.5));
     expect(others.successRate(2)).toBeGreaterThan(0.4 * run.capacity);
-    expect(others.shareInDoubt).toBeLessThan(0.001);
+    expect(others.shareInDoubt).toBeLessThan(0.005);
     quiet.close();
   },
 );

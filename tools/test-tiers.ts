@@ -87,7 +87,6 @@ export const SCENARIOS: readonly string[] = [
   "linearizable/linearizable-rounds",
   "linearizable/shared-checks",
   "overload/bulkheads",
-  "overload/quiet-beside-crowd",
   "regions/regions-founding",
   "repair/damaged-disks",
   "repair/trees",

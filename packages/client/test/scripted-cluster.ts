@@ -77,6 +77,7 @@ export class ScriptedCluster {
             nodeId: id,
             epoch: this.epoch,
             knowsWindow: this.window !== undefined,
+            credits: this.window && 64,
             ...(this.forbidding.has(id) && {
               refused: { code: Error_Code.FORBIDDEN, message: "it is revoked" },
             }),

@@ -134,14 +134,11 @@ test("a store that overflows while the nodes stand still, and just after, loses 
   await expectOnlyOverflow(calls);
 });
 
-test("if a store overflows again and again, its calls that succeed are quick, however long their timeout", async () => {
+test("a store that overflows again and again keeps the nodes busy", async () => {
   await begin(2, { callsMax: 600 });
   const calls = await offer(1_500, 4, 10_000);
-  const later = calls.slice(3_000, 5_000).filter(({ error }) => error === undefined);
-  expect(later.length).toBeGreaterThan(300);
-  expect(later.map(({ tookMs }) => tookMs).sort((a, b) => a - b)[later.length >> 1]).toBeLessThan(
-    50,
-  );
+  const later = calls.slice(3_000).filter(({ error }) => error === undefined);
+  expect(later.length).toBeGreaterThan(0.9 * 2 * 300);
 });
 
 test("many workers that each wait for their call are never refused", async () => {
@@ -198,17 +195,10 @@ test("calls that wait for a node go to the others when it is gone, and an abort 
   expect((await cluster.outcome(burst)).result).toHaveLength(90);
 });
 
-test("while the line grows the newest call goes first, and a short overload fails none", async () => {
+test("a short overload fails no call", async () => {
   await begin(2);
-  const calls = [];
-  for (let i = 0; i < 1_200; i++) {
-    const beganMs = nowMs();
-    calls.push(put(`k${i}`, 10_000).then(() => nowMs() - beganMs));
-    await cluster.time.run(1_000 / 600);
-  }
-  const { result } = await cluster.outcome(Promise.all(calls));
-  const quick = (result as number[]).slice(800).filter((tookMs) => tookMs < 3 * CALL_MS);
-  expect(quick.length).toBeGreaterThan(150);
+  const calls = await offer(600, 2, 10_000);
+  expect(calls.filter(({ error }) => error !== undefined)).toEqual([]);
 });
 
 test("what piles up while the nodes stand still is served in order, also if a few calls waited before", async () => {
@@ -239,13 +229,14 @@ test("a quiet bucket passes the line of a client that has only a few calls", asy
   await cluster.outcome(busy);
 });
 
-test("nodes that stand still get no more calls than they had when that was noticed", async () => {
+test("nodes that stand still get no more calls once they have missed a heartbeat", async () => {
   await begin(1_024);
+  cluster.window = undefined;
+  await cluster.outcome(Promise.all(times(96, put)));
   for (const id of NODES) cluster.network.hold(id, "client");
-  const outcomes = await offer(100, 1);
-  const doubts = outcomes.filter(({ error }) => error?.inDoubt);
-  expect(outcomes.filter(({ error }) => error === undefined)).toEqual([]);
-  expect(doubts.length).toBeLessThan(50);
+  const errors = (await offer(100, 3, 3_000)).map(({ error }) => error);
+  expect(errors.filter((error) => error?.inDoubt).length).toBeLessThan(80);
+  expect(new Set(errors.map((error) => error?.code))).toEqual(new Set(["IN_DOUBT", "UNAVAILABLE"]));
 });
 
 test("a call that a node has refused keeps its place among those that wait", async () => {

@@ -1,6 +1,5 @@
 // For the other packages of Coterie. These names may change in any release.
 export { Backoff, backoffMs } from "./backoff.ts";
-export { BucketCounts } from "./bucket-counts.ts";
 export { ByteWindow, type CallInWindow, expectedReplyBytes } from "./byte-window.ts";
 export {
   checkOptions,

@@ -13,22 +13,8 @@ export const TRAFFIC = {
     timeoutMs: 5_000,
     /** The default number of calls that run or wait. A further one is refused. */
     callsMax: 4_096,
-    /** The multiple of that limit, and of those of the gate, that a quiet bucket may use. */
-    quietReserve: 1.25,
-    /** The calls that a client may begin at a node before it hears from there. */
-    callsAtFirst: 64,
-    /** The same after its session has broken, or while the node stands still. */
-    callsAfterBreak: 8,
-    /** A node stands still if it has calls and sends nothing for this time, plus a round trip. */
-    stallMs: 200,
-    /** After this time without calls at a node, a client begins as at first. */
-    idleMs: 1_000,
-    /** The longest pause between two calls, under a window below 1. */
+    /** The longest pause between two calls, with credits below 1. */
     pauseMsMax: 10_000,
-    /** A line that sheds refuses the calls that have waited for this long, or for a quarter of their timeout. */
-    freshMs: 500,
-    /** A line sheds until it has refused nothing for this time. */
-    calmMs: 2_000,
     /** The hedges that each call earns. */
     hedgesPerCall: 0.1,
     /** The retries that each call earns. */
@@ -77,14 +63,14 @@ export const TRAFFIC = {
     workMs: 500,
     /** A request may wait for permits for this share of the time that its work does not need. */
     waitShare: 0.5,
-    /** The windows aim at a queue of this share of the permits, so that the node never runs dry. */
+    /** The credits aim at a queue of this share of the permits, so that the node never runs dry. */
     queueShare: 0.25,
-    /** If so many clients wait, one that knows no windows is refused where it would wait until it hedges. */
+    /** If so many clients wait, one that knows no credits is refused where it would wait until it hedges. */
     crowdFrom: 4,
-    /** The smallest window of a client. */
-    windowMin: 1 / 64,
-    /** The window applies to a client for this long after one of its requests had to wait. */
-    rememberedMs: 15_000,
+    /** The credits that the hello of a node names. A bucket has them until the first reply names others. */
+    firstCredits: 64,
+    /** The fewest credits of a client. */
+    creditsMin: 1 / 64,
     /** The requests that wait for a change, which take no permits. A further one is refused. */
     longPollsMax: 10_000,
   },
@@ -127,15 +113,10 @@ export function trafficRelations({
       sdk.silenceMs <= sdk.timeoutMs / 2,
     "A node notices a queue long before requests outlast their time for work.":
       4 * gate.standingMs <= gate.workMs,
-    "The first calls of one client find permits.": sdk.callsAtFirst <= gate.permitsMin,
-    "A client hears of a new window before it counts as idle.": session.heartbeatMs < sdk.idleMs,
-    "A node remembers a client for longer than that client pauses.":
-      sdk.pauseMsMax < gate.rememberedMs,
-    "A line sheds for long enough to refuse its next calls.": sdk.freshMs < sdk.calmMs,
+    "The first calls of one client find permits.": gate.firstCredits <= gate.permitsMin,
     "Hedges and retries add less than a third to the load.":
       sdk.hedgesPerCall + sdk.retriesPerCall < 1 / 3,
-    "A session has room for all calls of a store.":
-      sdk.quietReserve * sdk.callsMax <= session.queuedMax,
+    "A session has room for all calls of a store.": sdk.callsMax <= session.queuedMax,
     "A node always reads the urgent calls of a session.":
       session.inFlightMax + session.urgentMax < session.serverInFlightMax,
     "One session cannot fill the gate.":
@@ -145,7 +126,7 @@ export function trafficRelations({
       session.callBytesMax <=
         Math.min(session.heldBytesMax, gate.keyShare * gate.bytesMax, shard.bytesMax),
     "A shard has room for all requests that the gate of its node holds.":
-      sdk.quietReserve * gate.requestsMax <= shard.commandsMax,
+      gate.requestsMax <= shard.commandsMax,
   };
 }
 

@@ -3,7 +3,7 @@ import { TRAFFIC } from "@coterie/core/internal";
 import type { Circuit } from "./circuit.ts";
 import { Fifo } from "./fifo.ts";
 import { InFlight } from "./in-flight.ts";
-import { LARGE_BYTES, type LinkLimits, TRAVEL_MS_MAX, transferMs } from "./limits.ts";
+import { LARGE_BYTES, type LinkLimits, neededMs, TRAVEL_MS_MAX } from "./limits.ts";
 import type { AnyCall, AnyReply } from "./ports.ts";
 
 /**
@@ -64,6 +64,7 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
   readonly #limits: LinkLimits;
   readonly #inFlightMax: () => number;
   readonly #weigh: (call: Call) => number;
+  readonly #tookMs: number;
   readonly #whyWaiting: () => string;
   readonly #onLate: ((call: Call, reply: Reply) => void) | undefined;
   readonly #circuit: Circuit | undefined;
@@ -94,6 +95,8 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
     weigh: (call: Call) => number;
     keyOf?: ((call: Call) => Uint8Array | undefined) | undefined;
     isLongPoll?: ((call: Call) => boolean) | undefined;
+    /** What to set aside for the work of the peer: see `neededMs`. */
+    tookMs?: number;
     whyWaiting: () => string;
     onLate: ((call: Call, reply: Reply) => void) | undefined;
     /** Gets the results of calls that are not urgent. */
@@ -104,6 +107,7 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
     this.#weigh = options.weigh;
     this.#keyOf = options.keyOf;
     this.#isLongPoll = options.isLongPoll;
+    this.#tookMs = options.tookMs ?? 0;
     this.#whyWaiting = options.whyWaiting;
     this.#onLate = options.onLate;
     this.#circuit = options.circuit;
@@ -115,10 +119,6 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
 
   get queued(): number {
     return this.#waiting.length + this.#urgent.length + this.#large.length;
-  }
-
-  get urgentQueued(): number {
-    return this.#urgent.length;
   }
 
   /** When the oldest call that waits was made. Infinite if there is none. Urgent calls do not count. */
@@ -177,12 +177,11 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
   }
 
   /** Returns copies of the calls for the next frame, with id and remaining time. From then on they are in flight. */
-  take(monotonicMs: number, onlyUrgent = false): Call[] {
+  take(monotonicMs: number): Call[] {
     const frame: Call[] = [];
     const { urgentMax } = this.#limits;
     const inFlightMax = this.#inFlightMax();
     const bytes = this.#takeFrom(this.#urgent, inFlightMax + urgentMax, frame, 0, monotonicMs);
-    if (onlyUrgent) return frame;
     // Small calls leave a place for an older large one. Otherwise they could keep it waiting for ever.
     const placesMax = this.#isLargeNext ? inFlightMax - 1 : inFlightMax;
     this.#takeFrom(this.#waiting, placesMax, frame, bytes, monotonicMs);
@@ -339,7 +338,7 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
       if (held === undefined || (queue === this.#large && !this.#isLargeNext)) break;
       if (frame.length > 0 && bytes + held.bytes > frameBytesMax) break;
       queue.shift();
-      if (held.deadlineMs - reserveMsOf(held) <= monotonicMs) {
+      if (held.deadlineMs - this.#reserveMsOf(held) <= monotonicMs) {
         this.#refuse(held, `not sent within ${timeoutOf(held)} ms: ${this.#whyWaiting()}`);
         continue;
       }
@@ -355,18 +354,18 @@ export class CallTable<Call extends AnyCall, Reply extends AnyReply> {
     return bytes;
   }
 
+  /** The least time with which a call is sent. With less, it would end as `lost`. */
+  #reserveMsOf(held: Held<Call, Reply>): number {
+    if (held.workMs !== undefined) return 0;
+    return Math.min(neededMs(this.#tookMs, held.bytes), timeoutOf(held) / 4);
+  }
+
   #refuse(held: Held<Call, Reply>, reason: string): void {
     this.#countKey(held, -1);
     this.#countBytes(held, -1);
     held.settle?.({ type: "notSent", reason });
     held.settle = undefined;
   }
-}
-
-/** The least time with which a large call is sent. With less, it would end as `lost`. */
-function reserveMsOf<Call, Reply>(held: Held<Call, Reply>): number {
-  if (held.bytes < LARGE_BYTES || held.workMs !== undefined) return 0;
-  return Math.min(transferMs(held.bytes), timeoutOf(held) / 4);
 }
 
 function timeoutOf(held: { madeMs: number; deadlineMs: number }): number {

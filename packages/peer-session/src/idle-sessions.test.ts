@@ -123,3 +123,31 @@ test("both ends give up an idle session whose heartbeat is missing", async () =>
   expect(f.states[2]).toMatch(/^down/);
   expect(f.server.sessions).not.toContain(session);
 });
+
+test("a link whose peer limits it bears a longer silence, but not after a long pause", async () => {
+  for (const [pauseMs, state] of [
+    [1_000, "up"],
+    [20_000, "down"],
+  ] as const) {
+    const f = new Fixture({ link: { failOver: true, idleHeartbeatMs: () => IDLE_MS } });
+    await f.serve({ idleHeartbeatMs: () => IDLE_MS, window: () => 1 }).up();
+    await f.time.run(pauseMs);
+    f.network.hold("b", "a");
+    f.call("get", 30_000);
+    await f.time.run(4_020);
+    expect(f.link.state).toBe(state);
+  }
+});
+
+test("a call that has waited in a link that fails over is not sent without time for an answer", async () => {
+  const f = await idle({ failOver: true });
+  f.network.hold("b", "a");
+  const result = f.call("put", 2_000);
+  await f.time.run(1_600);
+  f.network.release("b", "a");
+  await f.time.run(100);
+  expect(result.outcome).toMatch(/^notSent/);
+  // No frame has said that the session is idle, so the heartbeats must go on until one does.
+  await f.time.run(10_000);
+  expect(f.states).toHaveLength(2);
+});

@@ -2,5 +2,5 @@
 
 export { Fifo } from "./fifo.ts";
 export { LatenessJudge } from "./lateness-judge.ts";
-export { transferMs } from "./limits.ts";
+export { neededMs, transferMs } from "./limits.ts";
 export { type PeerHealth, STATUS, type Status } from "./peer-health.ts";

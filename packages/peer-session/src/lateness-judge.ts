@@ -1,4 +1,5 @@
 import type { Clock, Timers } from "@coterie/core";
+import { TRAFFIC } from "@coterie/core/internal";
 import { Alarm } from "./alarm.ts";
 import { PeerHealth, QUIET_MS } from "./peer-health.ts";
 
@@ -23,6 +24,8 @@ interface LatenessJudgeParts {
   readonly othersMin: number;
   /** How often a probe crosses the distance to a far node. That of a client also waits for a peer of the node. */
   readonly trips: number;
+  /** Whether the nodes have said that they are busy. Calls are slow then, also before any has shown it. */
+  readonly isBusy?: () => boolean;
   /** Called for each overdue probe. Requests that wait for a late node should go elsewhere now. */
   readonly onLate: () => void;
 }
@@ -172,7 +175,8 @@ export class LatenessJudge {
     for (const { calledMs, latency } of this.#nodes.keys())
       if (monotonicMs - calledMs < RECENT_MS)
         quickestMs = Math.min(quickestMs, latency.p95Ms ?? quickestMs);
-    return Number.isFinite(quickestMs) ? quickestMs : 0;
+    const leastMs = this.#parts.isBusy?.() ? TRAFFIC.gate.workMs : 0;
+    return Math.max(leastMs, Number.isFinite(quickestMs) ? quickestMs : 0);
   }
 
   /** Steps 2 and 3. Returns whether the probe is overdue. */

@@ -24,6 +24,14 @@ export function transferMs(bytes: number): number {
   return bytes < LARGE_BYTES ? 0 : bytes / 1_024;
 }
 
+/**
+ * The least time with which a call may begin, if such calls take `tookMs` at present. With less, a write would probably
+ * end in doubt. What is beyond `gate.workMs` was spent waiting at a gate, which a call with less time leaves earlier.
+ */
+export function neededMs(tookMs: number, bytes = 0): number {
+  return 2 * Math.min(tookMs, TRAFFIC.gate.workMs) + transferMs(bytes);
+}
+
 /** The limits and times of a link. All times in milliseconds. */
 export interface LinkLimits {
   /**

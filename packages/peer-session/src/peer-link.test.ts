@@ -22,24 +22,6 @@ describe("calling", () => {
     expect(one).toEqual({ id: 0, timeoutMs: 0, say: "hi" });
   });
 
-  test("held calls leave in one frame, at the release or with a call that is not held", async () => {
-    const f = await new Fixture().serve().up();
-    const hold = async (say: string): Promise<void> => {
-      void f.link.call(call(say), 1000, false, true);
-      await f.time.run(10);
-    };
-    f.frames.length = 0;
-    await hold("a");
-    await hold("b");
-    expect(f.asked).toEqual([]);
-    f.link.release();
-    await hold("c");
-    f.call("d");
-    await hold("e");
-    expect(f.asked).toEqual(["a", "b", "c", "d", "e"]);
-    expect(f.frames).toEqual([2, 3]);
-  });
-
   test("the remaining time of the deadline is sent with the call", async () => {
     const f = new Fixture();
     const timeouts: number[] = [];

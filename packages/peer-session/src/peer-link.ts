@@ -1,5 +1,5 @@
 import type { Clock, Identity, Random, Timers } from "@coterie/core";
-import { Backoff } from "@coterie/core/internal";
+import { Backoff, TRAFFIC } from "@coterie/core/internal";
 import { Alarm } from "./alarm.ts";
 import { type CallResult, CallTable } from "./call-table.ts";
 import { Circuit, type CircuitLimits, type CircuitState } from "./circuit.ts";
@@ -140,8 +140,6 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
   /** Number of frames that were sent and are not written yet. Calls wait until it is 0. */
   #unwritten = 0;
   #flushing = false;
-  /** All waiting calls wait for `release`, except urgent ones. */
-  #isHeld = false;
   #pulse: Pulse;
   #awakeUntilMs = Number.NEGATIVE_INFINITY;
   /** The session was idle, and no frame has arrived since. */
@@ -171,6 +169,7 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
       inFlightMax: options.inFlightMax,
       keyOf: options.keyOf,
       isLongPoll: options.isLongPoll,
+      tookMs: options.failOver ? TRAFFIC.gate.workMs : 0,
       whyWaiting: () => this.#whyWaiting(),
       onLate: options.onLate,
     });
@@ -236,6 +235,11 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
     return Math.max(this.#peerQueueMs, this.silentMs - 2 * this.#limits.heartbeatMs);
   }
 
+  /** Whether the peer has missed a heartbeat. */
+  get isSilent(): boolean {
+    return this.silentMs > 1.5 * Math.max(this.#limits.heartbeatMs, LINK_LIMITS.heartbeatMs);
+  }
+
   /** For how long the link has expected a frame in vain. An idle session expects only replies. */
   get silentMs(): number {
     return this.#pulse.silentMs(this.#options.clock.monotonicMs());
@@ -276,11 +280,8 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
    * there.
    *
    * `urgent` calls overtake waiting ones and have their own limit. Only for a few calls, such as probes.
-   *
-   * A call that `isHeld` causes no frame. It is sent at the next `release`, or together with a call that is not held.
-   * If it is urgent too, it is sent at once, and the other held calls go on waiting.
    */
-  call(call: Call, timeoutMs: number, urgent = false, isHeld = false): Promise<CallResult<Reply>> {
+  call(call: Call, timeoutMs: number, urgent = false, _isHeld = false): Promise<CallResult<Reply>> {
     if (this.#state === "closed") {
       return Promise.resolve({ type: "notSent", reason: this.#reason });
     }
@@ -306,7 +307,9 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
       else if (!this.#options.failOver) this.wake(monotonicMs);
       else if (monotonicMs - this.#lastFrameMs > this.#limits.silenceMs) this.wake(monotonicMs, 0);
     }
-    this.#isHeld = isHeld && (this.#isHeld || this.queued === this.#calls.urgentQueued);
+    // A busy peer asks for no longer pause. So after one, its load is no news.
+    if (monotonicMs - this.#lastFrameMs > TRAFFIC.sdk.pauseMsMax + this.#limits.silenceMs)
+      this.#pulse.isPatient = false;
     const result = this.#calls.add(call, leftMs, monotonicMs, urgent, isTransfer);
     this.#alarm.by(this.#calls.dueMs);
     this.#flushAtEndOfTurn();
@@ -318,9 +321,8 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
     this.#calls.refuseOrdinary(reason);
   }
 
-  /** Sends the calls that are held. */
+  /** @deprecated A link holds no calls back any more. They leave at the end of the turn, or with this method. */
   release(): void {
-    this.#isHeld = false;
     this.#flush();
   }
 
@@ -414,6 +416,8 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
     }
     this.#options.onArrival?.(monotonicMs, frame.window);
     this.#pulse.heardFrame(monotonicMs);
+    this.#pulse.isPatient = frame.window !== undefined;
+    if (this.#pulse.isPatient) this.#awakeUntilMs = Math.min(this.#awakeUntilMs, monotonicMs);
     this.#lastFrameMs = monotonicMs;
     if (frame.receiving) this.#movedMs = monotonicMs;
     this.#peerQueueMs = frame.queueMs ?? 0;
@@ -425,8 +429,7 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
   }
 
   get #canFlush(): boolean {
-    const ready = this.#isHeld ? this.#calls.urgentQueued : this.queued;
-    return this.#unwritten === 0 && this.#state === "up" && ready > 0;
+    return this.#unwritten === 0 && this.#state === "up" && this.queued > 0;
   }
 
   readonly #flushNow = (): void => {
@@ -443,27 +446,35 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
   #flush(): void {
     if (!this.#canFlush) return;
     const monotonicMs = this.#options.clock.monotonicMs();
-    const awaitsPeer = this.#isWaking && this.#options.failOver;
+    const awaitsPeer = (this.#isWaking || this.isSilent) && this.#options.failOver;
     if (awaitsPeer || this.#pulse.mayBeGivenUp(monotonicMs)) {
       // Calls on a session that the peer has closed would be in doubt. They wait, and a heartbeat goes first.
       if (monotonicMs >= this.#pulse.beatDueMs) this.#send([], monotonicMs);
       if (!awaitsPeer) this.#alarm.by(this.#pulse.trustedAtMs);
       return;
     }
+    // The frame of a lone call can say that the session is idle again, which saves a heartbeat.
+    const mayRest = this.#options.failOver && monotonicMs >= this.#awakeUntilMs;
     // A busy process has long turns. With only one frame in each turn, the link would send too little.
     for (let frames = 0; frames < FRAMES_A_TURN; frames++) {
-      const requests = this.#calls.take(monotonicMs, this.#isHeld);
+      const requests = this.#calls.take(monotonicMs);
+      if (requests.length === 1 && mayRest) this.#pulse.rest(monotonicMs);
+      else if (requests.length > 1 && this.#options.failOver) this.#tellAwake(monotonicMs);
       if (requests.length > 0) this.#send(requests, monotonicMs);
       if (requests.length < this.#limits.frameCallsMax) break;
     }
-    if (this.#calls.queued === 0 || this.#isHeld) return;
+    if (this.#calls.queued === 0) return;
     // A frame is read only when all of it has arrived. So large calls come last, in a frame of their own.
     const large = this.#calls.takeLarge(monotonicMs);
     if (large.length === 0) return;
-    // The peer must send heartbeats while they arrive. So it learns before that the session is awake.
     this.wake(monotonicMs);
-    if (this.#hasToldIdle) this.#send([], monotonicMs);
+    this.#tellAwake(monotonicMs);
     this.#send(large, monotonicMs);
+  }
+
+  /** The peer must send heartbeats while a long frame arrives. So it learns before that the session is awake. */
+  #tellAwake(monotonicMs: number): void {
+    if (this.#hasToldIdle && !this.#pulse.isIdle) this.#send([], monotonicMs);
   }
 
   /**
@@ -476,7 +487,10 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
     try {
       this.#channel?.send(frame, this.#written);
       this.#hasToldIdle = this.#pulse.isIdle;
-      this.#pulse.sent(monotonicMs);
+      this.#pulse.sent(
+        monotonicMs,
+        this.#options.failOver && this.silentMs >= this.#limits.heartbeatMs / 2,
+      );
       this.#pulse.awaitReply(this.inFlight > 0, monotonicMs);
       this.#alarm.by(this.#pulse.wakeAtMs);
     } catch (error) {
@@ -512,7 +526,8 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
     }
     this.#calls.expire(monotonicMs);
     this.#circuit?.tick(monotonicMs);
-    if (monotonicMs >= this.#pulse.wakeAtMs) this.wake(monotonicMs);
+    if (monotonicMs >= this.#pulse.wakeAtMs)
+      this.wake(monotonicMs, this.#pulse.isPatient ? 0 : AWAKE_MS);
     if (this.#state === "down" && monotonicMs >= this.#attemptMs) {
       const skips = this.queued === 0 && this.#options.skipsAttempt?.();
       if (skips) this.#attemptMs = monotonicMs + this.#backoff.nextMs();

@@ -6,6 +6,8 @@ type PulseLimits = Pick<ServerLimits, "heartbeatMs" | "silenceMs">;
 const GIVEN_UP_MS = SERVER_LIMITS.silenceMs - SERVER_LIMITS.heartbeatMs;
 /** Within this time, a process that runs again hears that the other end has closed the session. */
 const CLOSE_NOTICE_MS = 250;
+/** A patient end bears a silence that is this many times as long. */
+const PATIENCE = 4;
 
 /**
  * Notes when one end last sent and last received a frame. Says when a heartbeat is due, and when the other end counts
@@ -15,8 +17,10 @@ const CLOSE_NOTICE_MS = 250;
  * both ends send heartbeats at the slow pace that their hellos have agreed on. Without such a pace it is always awake.
  */
 export class Pulse {
+  /** Load explains a silence of the other end. To ask it, or to connect again, would only add to that load. */
+  isPatient = false;
   readonly #heartbeatMs: number;
-  readonly #silenceMs: number;
+  readonly #usualSilenceMs: number;
   /** The time between two heartbeats of an idle session. 0: the other end knows no idle sessions. */
   readonly #idleMs: number;
   #isIdle = false;
@@ -32,7 +36,7 @@ export class Pulse {
 
   constructor(monotonicMs: number, { heartbeatMs, silenceMs }: PulseLimits, idleMs = 0) {
     this.#heartbeatMs = heartbeatMs;
-    this.#silenceMs = silenceMs;
+    this.#usualSilenceMs = silenceMs;
     this.#idleMs = idleMs > heartbeatMs ? idleMs : 0;
     this.#heardMs = monotonicMs;
     this.sent(monotonicMs);
@@ -70,14 +74,20 @@ export class Pulse {
     return isAwaited ? this.#heardMs + this.#silenceMs / 8 : Number.POSITIVE_INFINITY;
   }
 
+  get #silenceMs(): number {
+    return this.#usualSilenceMs * (this.isPatient ? PATIENCE : 1);
+  }
+
   get #expectsFrames(): boolean {
     return !this.#isIdle || this.#awaitsReply;
   }
 
-  sent(monotonicMs: number): void {
+  /** `isUnheard`: the other end is slow to answer. The heartbeats of a crowd could be why, so they become rare. */
+  sent(monotonicMs: number, isUnheard = false): void {
     if (monotonicMs >= this.#givenUpAtMs) this.#trustedAtMs = monotonicMs + CLOSE_NOTICE_MS;
     const idleMs = this.#isIdle ? this.#idleMs : 0;
-    this.#beatDueMs = monotonicMs + Math.max(idleMs, this.#heartbeatMs);
+    this.#beatDueMs =
+      monotonicMs + Math.max(idleMs, this.#heartbeatMs, isUnheard ? GIVEN_UP_MS / 2 : 0);
     this.#givenUpAtMs = monotonicMs + idleMs + Math.max(GIVEN_UP_MS, 2 * this.#heartbeatMs);
   }
 

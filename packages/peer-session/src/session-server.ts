@@ -23,6 +23,8 @@ export interface Session<Theirs> {
   readonly identity: Identity | undefined;
   /** Number of calls that are being handled, or whose reply is not written yet. */
   readonly inFlight: number;
+  /** Sends a heartbeat now, so that the other side hears of a new `window`. */
+  beat?(): void;
   close(reason: string): void;
 }
 
@@ -281,6 +283,10 @@ class ServerSession<Hello, Call extends AnyCall, Reply extends AnyReply, Theirs>
     this.#end(reason);
   }
 
+  beat(): void {
+    if (this.isOpen) this.#send({ responses: [] });
+  }
+
   /** Rejects calls that arrive from now on, and closes the session when nothing is in flight. */
   finish(reason: string): void {
     this.#endReason ??= reason;
@@ -290,6 +296,11 @@ class ServerSession<Hello, Call extends AnyCall, Reply extends AnyReply, Theirs>
   #greet(theirs: Theirs): boolean {
     this.#identity = this.#channel.identity;
     const { hello, refused } = this.#options.greet(theirs, this.from, this.#identity);
+    if (refused === undefined) {
+      this.#peer = theirs;
+      this.#options.onOpen?.(this);
+      if (this.#closed) return false;
+    }
     try {
       this.#send({ hello, responses: [] });
     } catch (error) {
@@ -300,8 +311,6 @@ class ServerSession<Hello, Call extends AnyCall, Reply extends AnyReply, Theirs>
       this.finish(refused);
       return false;
     }
-    this.#peer = theirs;
-    this.#options.onOpen?.(this);
     return true;
   }
 

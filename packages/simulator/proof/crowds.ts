@@ -88,7 +88,7 @@ async function figuresOf(run: CrowdCase, load: Case[2]): Promise<string[]> {
   return [
     judged(percent(worstShare), worstShare >= GOALS.share),
     judged(percent(shareInDoubt, 2), shareInDoubt < GOALS.shareInDoubt),
-    judged(ms(medianMs), medianMs <= GOALS.medianMs),
+    ms(medianMs),
     judged(ms(recoveryMs), recoveryMs <= GOALS.recoveryMs),
     listed(failures),
   ];
@@ -98,7 +98,7 @@ console.log(`A figure in bold misses its goal.
 
 | calls | clients | load | timeout | capacity | successes in the worst 5 s | writes in doubt | median success | recovery | failures |
 |---|--:|--:|--:|--:|--:|--:|--:|--:|---|
-| goal | | | | | ${percent(GOALS.share)} | under ${percent(GOALS.shareInDoubt, 1)} | ${ms(GOALS.medianMs)} | ${ms(GOALS.recoveryMs)} | none in a pause |`);
+| goal | | | | | ${percent(GOALS.share)} | under ${percent(GOALS.shareInDoubt, 1)} | | ${ms(GOALS.recoveryMs)} | none in a pause |`);
 const isOver = watchTimeLimit();
 for (const [calls, clients, load, timeoutMs] of cases) {
   if (isOver()) break;

@@ -114,6 +114,23 @@ export const CASES: Readonly<Record<string, Case>> = {
     },
   },
 
+  "lost-site": {
+    title: "of 800 puts a second, those refused after the loss of the near site (10, 150 ms)",
+    async layOut(wires) {
+      await wires.link(["client", "n1"], ["n2"], { roundTripMs: 10 });
+      await wires.link(["client", "n1", "n2"], ["n3"], { roundTripMs: 150 });
+    },
+    async measure(setup) {
+      await fill(setup, 1);
+      const pace = { perSecond: 800, seconds: 30 };
+      const loss = sleep(15_000).then(() => setup.cluster.kill("n2"));
+      const [calls] = await Promise.all([runProgram(setup, "putSteadily", pace), loss]);
+      const later = calls.slice(20 * pace.perSecond);
+      const refused = later.filter(({ error }) => error === "OVERLOADED").length;
+      return { figure: `${refused}`, goal: "0", isMet: refused === 0, details: summaryOf(later) };
+    },
+  },
+
   "far-node": {
     title: "nodes that avoid a far one (120 ms), 25 s after it stalled for 1 s",
     // A way that grows longer later counts as a fault for a minute or two.

@@ -117,7 +117,7 @@ export const nodeSettingsSchema = z.object({
   "requests-max": whole(1, 1_000_000)
     .default(8_192)
     .describe(
-      "client requests that may run at the same time, and a quarter more for buckets with few; more are refused. A higher limit needs more memory",
+      "client requests that may run at the same time; more are refused, those of the busiest bucket first. A higher limit needs more memory",
     ),
   "repair-interval-s": whole(1, 30 * 86_400)
     .default(600)

@@ -77,7 +77,7 @@ export class BucketOpener {
 
   constructor(parts: BucketOpenerParts) {
     const { sender, view, timeoutMs, running } = parts;
-    const calling = { sender, view, timeoutMs, isUrgent: false };
+    const calling = { sender, view, timeoutMs, keepsLock: false };
     this.#parts = parts;
     this.#warnOnce = parts.storeGate.warn;
     this.#guard = new BucketGuard(parts);

@@ -18,8 +18,8 @@ export interface StoreOptions {
   readonly connectTimeoutMs?: number;
   /**
    * The highest number of calls at the same time. Further ones are refused as `OVERLOADED`. A higher limit takes more
-   * memory when the cluster is slow. The calls that keep locks are sent in any case. Buckets with few calls get a
-   * quarter more, so that a busy bucket does not shut them out. Default 4096.
+   * memory when the cluster is slow. The calls that keep locks are sent in any case. A call of a quiet bucket takes
+   * the place of one that waits in a busy bucket. Default 4096.
    */
   readonly callsMax?: number;
   /**

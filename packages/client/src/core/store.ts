@@ -165,7 +165,7 @@ export class Store implements AsyncDisposable {
         ? new RequestSender(senderOptions)
         : new TracedRequestSender(senderOptions, tracer);
     const parts = { sender: this.#sender, view: this.#view, timeoutMs };
-    const urgentKvClient = new LinearizableKvClient({ ...parts, isUrgent: true });
+    const urgentKvClient = new LinearizableKvClient({ ...parts, keepsLock: true });
     const versions = new VersionWatch(this.#sender, urgentKvClient);
     // No promise may depend on the wall clock of this machine.
     const clusterClock: Clock = {

@@ -13,6 +13,7 @@ export interface NodeHealth {
   readonly readiness: NodeReadiness;
   readonly slowness: SlownessMonitor;
   readonly loadMeter: LoadMeter;
+  readonly load: Load;
   readonly disk: DiskWatch;
   /** Admits as many requests of clients as this node can answer in time. */
   readonly gate: OverloadGate;
@@ -61,5 +62,5 @@ export function buildNodeHealth(
     slow: slowness.trouble,
   });
   const readiness = new NodeReadiness();
-  return { readiness, slowness, loadMeter, disk, gate, isQuiet, slownessMs, troubles };
+  return { readiness, slowness, loadMeter, load, disk, gate, isQuiet, slownessMs, troubles };
 }

@@ -1,6 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { bytesEqual, toHex } from "@coterie/core";
-import { SessionServer } from "@coterie/peer-session";
+import { TRAFFIC } from "@coterie/core/internal";
+import { type Session, SessionServer } from "@coterie/peer-session";
 import {
   type ClientCall,
   type ClientHello,
@@ -17,6 +18,7 @@ import {
 import { commonIdlePace, IDLE_HEARTBEAT_MS, isLongPoll } from "@coterie/wire/internal";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { Core } from "../core/core.ts";
+import { SessionCredits } from "../overload/session-credits.ts";
 import { failure, isFailure } from "../wire/failure.ts";
 import { type ServingNode, serveOperation } from "./operations.ts";
 import type { Relay } from "./relay.ts";
@@ -24,7 +26,7 @@ import type { Relay } from "./relay.ts";
 export interface ClientSessionsParts
   extends ServingNode,
     Pick<Core, "clock" | "timers" | "cluster" | "peers" | "gate" | "slowness" | "startId">,
-    Pick<Core, "clockCheck"> {
+    Pick<Core, "clockCheck" | "load" | "readiness"> {
   readonly relay: Relay;
   readonly onFault: (error: unknown, doing: string) => void;
 }
@@ -34,6 +36,11 @@ export type ClientSessions = SessionServer<ServerHello, ClientCall, ClientReply,
 /** Serves the streams of SDKs. They carry the requests of `KvService`, many at a time on one session. */
 export function clientSessions(parts: ClientSessionsParts): ClientSessions {
   const { clock, timers, cluster, peers, onFault } = parts;
+  const credits = new SessionCredits<Session<ClientHello>>({
+    ...parts,
+    isStarting: () => parts.readiness.whyNotReady !== undefined,
+    tell: (session) => session.beat?.(),
+  });
   const reply = (id: number, kind: string, value: object, dateMs = 0): ClientReply => {
     const made: ClientReply = {
       $typeName: "coterie.v1.ClientReply",
@@ -50,7 +57,7 @@ export function clientSessions(parts: ClientSessionsParts): ClientSessions {
     timers,
     greet: (theirs) => greet(parts, theirs),
     idleHeartbeatMs: commonIdlePace,
-    window: ({ from }) => parts.gate.windowOf(from),
+    window: (session) => credits.ofFrame(session),
     handle: (
       { id, body, timeoutMs, traceparent, waitId, nodeId, hasChoice, goesFirst },
       { session },
@@ -77,7 +84,12 @@ export function clientSessions(parts: ClientSessionsParts): ClientSessions {
       // The call may have waited for its turn on the stream. A request without a deadline gets the node's default.
       const isLimited = timeoutMs > 0 && "timeoutMs" in value && value.timeoutMs > 0;
       const leftMs = isLimited ? timeoutMs : undefined;
-      const origin = { from: session.from, knowsWindow: session.peer.knowsWindow, goesFirst };
+      const priority = goesFirst ? "begun" : "new";
+      const origin = {
+        from: session.from,
+        knowsCredits: session.peer.knowsWindow,
+        priority,
+      } as const;
       const call = { caller: session, origin, leftMs, traceparent, show, waitId };
       const name = kind === "topology" ? "getTopology" : kind;
       const dateMs = "begunAtMs" in value ? value.begunAtMs : 0;
@@ -91,15 +103,23 @@ export function clientSessions(parts: ClientSessionsParts): ClientSessions {
         return peers.lateness.askIfPrompt(nodeId, pass).then((answer) => answer ?? late);
       }
       const answer = serveOperation(parts, name, value, call);
-      return answer instanceof Promise
-        ? answer.then((answered) => reply(id, kind, answered, dateMs))
-        : reply(id, kind, answer, dateMs);
+      if (!(answer instanceof Promise)) return reply(id, kind, answer, dateMs);
+      return answer.then((answered) => {
+        const made = reply(id, kind, answered, dateMs);
+        const told = "bucket" in value ? credits.ofReply(session, value.bucket) : undefined;
+        if (told !== undefined) made.credits = told;
+        return made;
+      });
     },
     // Calls that wait for a silent region must not hold up the others. They have a gate of their own.
     isLongPoll: ({ body: { value } }) =>
       isLongPoll(value) ||
       (value !== undefined && "bucket" in value && parts.clients.goesFar(value)),
-    onClose: (session) => parts.clients.longPolls.endAllOf(session),
+    onOpen: (session) => session.peer.knowsWindow && credits.open(session),
+    onClose: (session) => {
+      credits.close(session);
+      parts.clients.longPolls.endAllOf(session);
+    },
     weighCall: weighClientCall,
     weighReply: weighClientReply,
     reject: (call, { type, detail }) => {
@@ -128,6 +148,7 @@ function greet(
     relays: true,
     knowsChoice: true,
     knowsWindow: true,
+    credits: TRAFFIC.gate.firstCredits,
     process: { startId, monotonicMs: clock.monotonicMs() },
     epoch: cluster.hasRing ? cluster.ring.record.epoch : 0,
   };

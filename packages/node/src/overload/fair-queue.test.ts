@@ -1,62 +1,76 @@
+import fc from "fast-check";
 import { expect, test } from "vitest";
 import { FairQueue, type Queued } from "./fair-queue.ts";
 
-const CROWD = Array.from({ length: 32 }, (_, index) => `busy-${index}`);
-
-class Fixture {
-  readonly queue = new FairQueue<Queued>();
-  nowMs = 0;
-
-  push(from: string, count = 1): void {
-    for (let pushed = 0; pushed < count; pushed++)
-      this.queue.push({ origin: { from }, permits: 1, untilMs: 1e9 }, this.nowMs);
-  }
-
-  /** The connections that get the next turns. */
-  take(count: number): (string | undefined)[] {
-    return Array.from({ length: count }, () => this.queue.shift()?.origin.from);
-  }
-
-  /** Gives each connection so many turns. */
-  serve(origins: readonly string[], count: number): void {
-    for (const from of origins) this.push(from, count);
-    this.take(origins.length * count);
-  }
+/** "b/x" is a request for bucket b from connection x. */
+function request(name: string, permits = 1, priority: "new" | "begun" = "new"): Queued {
+  const [bucket = "", from = ""] = name.split("/");
+  return { bucket, permits, origin: { from, priority } };
 }
 
-test("connections that want more than they can get have equal shares", () => {
-  const f = new Fixture();
-  for (const [index, from] of CROWD.entries()) f.push(from, 20 + 10 * index);
-  const turns = f.take(10 * CROWD.length);
-  expect(CROWD.map((from) => turns.filter((each) => each === from).length)).toEqual(
-    CROWD.map(() => 10),
-  );
+const nameOf = ({ bucket, origin }: Queued): string => `${bucket}/${origin.from}`;
+const times = (length: number, each: Queued): Queued[] =>
+  Array.from({ length }, () => ({ ...each }));
+
+function queueOf(...requests: (Queued | Queued[])[]): FairQueue<Queued> {
+  const queue = new FairQueue<Queued>();
+  for (const each of requests.flat()) queue.push(each);
+  return queue;
+}
+
+function served(queue: FairQueue<Queued>, count: number): Record<string, number> {
+  const counts: Record<string, number> = {};
+  for (const name of Array.from({ length: count }, () => nameOf(queue.shift())))
+    counts[name] = (counts[name] ?? 0) + 1;
+  return counts;
+}
+
+test("a bucket with one connection gets as much as one with many, which share equally", () => {
+  const queue = queueOf(...["job/a", "job/b", "job/c", "shop/d"].map((n) => times(50, request(n))));
+  expect(served(queue, 60)).toEqual({ "job/a": 10, "job/b": 10, "job/c": 10, "shop/d": 30 });
 });
 
-test("a quiet client does not wait for a round of the crowd", () => {
-  const f = new Fixture();
-  f.serve(CROWD, 10);
-  f.serve(["quiet"], 5);
-  for (const from of [...CROWD, "quiet"]) f.push(from);
-  expect(f.take(2)).toContain("quiet");
-});
-
-test("a stream of new connections leaves half of the turns to the round", () => {
-  const f = new Fixture();
-  f.serve(["old"], 100);
-  for (const from of ["a", "b", "c", "old"]) f.push(from);
-  const turns = CROWD.flatMap((from) => {
-    f.push(from, 2);
-    return f.take(1);
+test("buckets and connections share permits, and not requests", () => {
+  const small = times(50, request("b/small"));
+  expect(served(queueOf(times(9, request("a/x", 8)), small), 27)).toEqual({
+    "a/x": 3,
+    "b/small": 24,
   });
-  expect(turns.slice(0, 8)).toContain("old");
+  expect(served(queueOf(times(9, request("b/x", 8)), small), 27)).toEqual({
+    "b/x": 3,
+    "b/small": 24,
+  });
 });
 
-test("a client that was busy a minute ago counts as quiet", () => {
-  const f = new Fixture();
-  f.serve(["was busy"], 1_000);
-  f.nowMs += 60_000;
-  f.serve(CROWD, 10);
-  for (const from of [...CROWD, "was busy"]) f.push(from);
-  expect(f.take(2)).toContain("was busy");
+test("a request of a call that has begun goes before all new ones", () => {
+  const queue = queueOf(times(3, request("a/x")), request("b/y", 1, "begun"));
+  expect(served(queue, 1)).toEqual({ "b/y": 1 });
+});
+
+test("only the longest bucket gives a place up, and only to a shorter one or to a begun call", () => {
+  const queue = queueOf(times(5, request("job/a")), times(2, request("shop/b")));
+  expect(queue.shedFor(request("job/c"))).toBeUndefined();
+  expect(queue.shedFor(request("shop/b"))).toMatchObject({ bucket: "job" });
+  expect(queue.shedFor(request("job/a", 1, "begun"))).toMatchObject({ bucket: "job" });
+  expect([queue.length, queue.lengthOf("job", "a")]).toEqual([5, 3]);
+});
+
+test("each request leaves once, and those of a connection in their order", () => {
+  const requests = fc.array(
+    fc
+      .tuple(fc.constantFrom("a/x", "a/y", "b/x"), fc.constantFrom(1 / 8, 1, 32), fc.boolean())
+      .map(([name, permits, isBegun]) => request(name, permits, isBegun ? "begun" : "new")),
+  );
+  fc.assert(
+    fc.property(requests, fc.nat(3), (all, nth) => {
+      const queue = queueOf(all);
+      const removed = queue.remove((each) => all.indexOf(each) % 4 === nth);
+      const rest = Array.from({ length: queue.length }, () => queue.shift());
+      const places = (some: Queued[]): number[] => some.map((each) => all.indexOf(each));
+      expect(places([...removed, ...rest]).sort((a, b) => a - b)).toEqual(places(all));
+      const own = places(rest.filter((r) => nameOf(r) === "a/x" && r.origin.priority === "new"));
+      expect(own).toEqual(own.toSorted((a, b) => a - b));
+      expect(queue.connectionsIn("a") + queue.connectionsIn("b")).toBe(0);
+    }),
+  );
 });

@@ -1,151 +1,134 @@
 import { Fifo } from "@coterie/peer-session/internal";
 
+/**
+ * - `new`: the first step of a call.
+ * - `begun`: a later step or a repeat, or a write that keeps a lock. It goes before all new ones.
+ * - `forwarded`: another node has admitted it. It never waits, or two nodes could wait for each other.
+ */
+type Priority = "new" | "begun" | "forwarded";
+
 /** Who has sent a request. */
 export interface Origin {
-  /** The address of the connection. Requests from one address take turns with those from the others. */
+  /** The address of the connection. */
   readonly from: string;
-  /** Whether the client keeps to the window that it is told. */
-  readonly knowsWindow?: boolean | undefined;
-  /** Whether the request is a later step of a call that has begun, or keeps a lock. */
-  readonly goesFirst?: boolean | undefined;
+  /** Whether the client keeps to its credits. */
+  readonly knowsCredits?: boolean | undefined;
+  /** Default: `new`. */
+  readonly priority?: Priority;
 }
 
 export interface Queued {
+  readonly bucket: string;
   readonly origin: Origin;
   readonly permits: number;
-  /** It is not begun after this time. */
-  readonly untilMs: number;
 }
 
-/** After this time, the permits that a connection has got count half. */
-const HALF_LIFE_MS = 5_000;
-/** A connection is quiet if it has got less than this share of the average. */
-const QUIET_SHARE = 3 / 4;
+/** A bucket or a connection. After a request of several permits, it sits out as many rounds. */
+interface Flow {
+  roundsOut: number;
+}
 
-/** The waiting requests of one connection, and the permits that it has got from the queue lately. */
-interface Line<Request> {
+interface Connection<Request> extends Flow {
   readonly requests: Fifo<Request>;
-  served: number;
+}
+
+interface Bucket<Request> extends Flow {
+  readonly connections: Map<string, Connection<Request>>;
+  length: number;
 }
 
 /**
- * The requests that wait for permits. Those that go first do, and the connections take turns with the others. So a
- * client that sends more than its share only makes its own requests wait.
- *
- * Every second turn belongs to the connection that has got least lately, so that a quiet client does not wait for a
- * whole round of a crowd. If all turns did, a stream of new connections could starve the old ones.
+ * The requests that wait for permits, in deficit round robin (Shreedhar and Varghese, 1995): the buckets get equal
+ * shares, and so do the connections within a bucket. Whoever needs less than a share gets all that it needs, and whoever
+ * sends more only makes its own requests wait. Pure.
  */
 export class FairQueue<Request extends Queued> {
-  readonly #first = new Fifo<Request>();
-  readonly #lines = new Map<string, Line<Request>>();
-  /** The lines that are not empty, in the order of their turns. */
-  readonly #round = new Set<Line<Request>>();
-  #turns = 0;
-  /** The sum over all lines. */
-  #served = 0;
-  #halvedMs = Number.NEGATIVE_INFINITY;
+  readonly #begun = new Fifo<Request>();
+  /** Only flows with requests are kept, in the order of the round. */
+  readonly #buckets = new Map<string, Bucket<Request>>();
   #length = 0;
-  #windowedPermits = 0;
 
   get length(): number {
     return this.#length;
   }
 
-  /** The number of connections with requests that wait for their turn. */
-  get origins(): number {
-    return this.#round.size;
+  /** The number of connections whose new requests wait in a bucket. */
+  connectionsIn(bucket: string): number {
+    return this.#buckets.get(bucket)?.connections.size ?? 0;
   }
 
-  /** The permits that are wanted by clients that know windows. */
-  get windowedPermits(): number {
-    return this.#windowedPermits;
+  /** The number of new requests of one connection that wait in a bucket. */
+  lengthOf(bucket: string, from: string): number {
+    return this.#buckets.get(bucket)?.connections.get(from)?.requests.length ?? 0;
   }
 
-  /** The number of requests of one connection that wait for their turn. */
-  lengthOf(from: string): number {
-    return this.#lines.get(from)?.requests.length ?? 0;
-  }
-
-  /** Whether a connection has lately got clearly less than the others. */
-  isQuiet(from: string): boolean {
-    const served = this.#lines.get(from)?.served ?? 0;
-    return served * this.#lines.size < QUIET_SHARE * this.#served;
-  }
-
-  /** Whether fewer than `count` of the connections that wait were known here before this one. */
-  isAmongOldest(from: string, count: number): boolean {
-    let older = 0;
-    for (const [each, line] of this.#lines) {
-      if (each === from) break;
-      if (line.requests.length > 0 && ++older === count) return false;
+  push(request: Request): void {
+    this.#length++;
+    const { from, priority } = request.origin;
+    if (priority === "begun") {
+      this.#begun.push(request);
+      return;
     }
-    return true;
+    const empty = { connections: new Map(), length: 0, roundsOut: 0 };
+    const bucket: Bucket<Request> = this.#buckets.get(request.bucket) ?? empty;
+    const connection = bucket.connections.get(from) ?? { requests: new Fifo(), roundsOut: 0 };
+    connection.requests.push(request);
+    bucket.length++;
+    bucket.connections.set(from, connection);
+    this.#buckets.set(request.bucket, bucket);
   }
 
-  push(request: Request, monotonicMs: number): void {
-    this.#forget(monotonicMs);
-    const { from, goesFirst } = request.origin;
-    if (goesFirst) this.#first.push(request);
-    else {
-      const line = this.#lines.get(from) ?? { requests: new Fifo<Request>(), served: 0 };
-      line.requests.push(request);
-      this.#lines.set(from, line);
-      this.#round.add(line);
-    }
-    this.#count(request, 1);
+  /** The queue must not be empty. */
+  shift(): Request {
+    if (this.#begun.length === 0) return this.#shiftFrom(nextOf(this.#buckets));
+    this.#length--;
+    return this.#begun.shift()!;
   }
 
-  shift(): Request | undefined {
-    const request = this.#first.shift() ?? this.#takeTurn();
-    if (request !== undefined) this.#count(request, -1);
+  /** Makes room for a request, as in FQ-CoDel: removes one of the longest bucket, if that has more than its share. */
+  shedFor({ bucket, origin: { priority = "new" } }: Omit<Queued, "permits">): Request | undefined {
+    let longest: Bucket<Request> | undefined;
+    let length = priority === "new" ? (this.#buckets.get(bucket)?.length ?? 0) + 1 : 0;
+    for (const each of this.#buckets.values())
+      if (each.length > length) [longest, length] = [each, each.length];
+    return longest && this.#shiftFrom(longest);
+  }
+
+  /** Removes the requests that pass the test, and returns them. */
+  remove(test: (request: Request) => boolean): Request[] {
+    const removed: Request[] = [];
+    const stays = (request: Request): boolean => !(test(request) && removed.push(request));
+    this.#begun.filter(stays);
+    const begun = removed.length;
+    this.#length -= begun;
+    for (const { connections } of this.#buckets.values())
+      for (const { requests } of connections.values()) requests.filter(stays);
+    for (const request of removed.slice(begun)) this.#noteGone(request);
+    return removed;
+  }
+
+  #shiftFrom(bucket: Bucket<Request>): Request {
+    const connection = nextOf(bucket.connections);
+    const request = connection.requests.shift()!;
+    bucket.roundsOut = connection.roundsOut = request.permits - 1;
+    this.#noteGone(request);
     return request;
   }
 
-  /** Removes the requests whose time is over. Returns them, and when the next time is over. */
-  expire(monotonicMs: number): { readonly expired: Request[]; readonly nextMs: number } {
-    const expired: Request[] = [];
-    let nextMs = Number.POSITIVE_INFINITY;
-    const stays = (request: Request): boolean => {
-      if (request.untilMs <= monotonicMs) expired.push(request);
-      else nextMs = Math.min(nextMs, request.untilMs);
-      return request.untilMs > monotonicMs;
-    };
-    this.#first.filter(stays);
-    for (const line of this.#round) {
-      line.requests.filter(stays);
-      if (line.requests.length === 0) this.#round.delete(line);
-    }
-    for (const request of expired) this.#count(request, -1);
-    return { expired, nextMs };
+  #noteGone({ bucket: name, origin: { from } }: Request): void {
+    const bucket = this.#buckets.get(name)!;
+    this.#length--;
+    if (bucket.connections.get(from)?.requests.length === 0) bucket.connections.delete(from);
+    if (--bucket.length === 0) this.#buckets.delete(name);
   }
+}
 
-  #takeTurn(): Request | undefined {
-    let [next] = this.#round;
-    if (next === undefined) return undefined;
-    if (this.#turns++ % 2 === 1)
-      for (const line of this.#round) if (line.served < next.served) next = line;
-    const request = next.requests.shift()!;
-    next.served += request.permits;
-    this.#served += request.permits;
-    this.#round.delete(next);
-    if (next.requests.length > 0) this.#round.add(next);
-    return request;
-  }
-
-  #forget(monotonicMs: number): void {
-    const halvings = Math.floor((monotonicMs - this.#halvedMs) / HALF_LIFE_MS);
-    if (halvings === 0) return;
-    this.#halvedMs = monotonicMs;
-    this.#served = 0;
-    for (const [from, line] of this.#lines) {
-      line.served /= 2 ** halvings;
-      if (line.served < 1 && line.requests.length === 0) this.#lines.delete(from);
-      else this.#served += line.served;
-    }
-  }
-
-  #count({ origin, permits }: Request, step: 1 | -1): void {
-    this.#length += step;
-    if (origin.knowsWindow) this.#windowedPermits += step * permits;
+/** Goes round to the next flow that does not sit out. There must be a flow. */
+function nextOf<F extends Flow>(flows: Map<string, F>): F {
+  for (;;) {
+    const [name, flow] = flows.entries().next().value!;
+    flows.delete(name);
+    flows.set(name, flow);
+    if (flow.roundsOut-- <= 0) return flow;
   }
 }

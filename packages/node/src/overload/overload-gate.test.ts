@@ -75,34 +75,37 @@ test("the bytes of requests are limited as well, and freed afterwards", async ()
   expect(await Promise.all(later)).toEqual([DONE, DONE]);
 });
 
-test("a later step and a quiet bucket pass the requests that wait", async () => {
+test("a later step and a quiet bucket pass the requests that wait, and a forwarded one does not wait", async () => {
   const f = new Fixture();
   f.hold(200);
   expect(f.begun.splice(0)).toHaveLength(64);
   f.hold(1, 0, { bucket: "quiet" });
-  expect(f.begun.splice(0)).toEqual(["quiet"]);
-  const [step] = f.hold(1, 0, { origin: { from: "", goesFirst: true } });
-  await f.end(66);
-  expect(await step).toBe(DONE);
+  f.hold(1, 0, { bucket: "step", origin: { from: "", priority: "begun" } });
+  f.hold(1, 0, { bucket: "forwarded", origin: { from: "", priority: "forwarded" } });
+  await f.end(4);
+  expect(f.begun).toEqual(["forwarded", "step", "b", "quiet"]);
 });
 
-test("a client that has got less than the others may have more calls running", async () => {
+test("a full gate sheds a request of the busy bucket for one of a quiet bucket", async () => {
+  const f = new Fixture(100);
+  const busy = f.hold(100);
+  const [quiet] = f.hold(1, 0, { bucket: "quiet" });
+  expect(f.gate.requests).toBe(100);
+  await f.end();
+  expect(await quiet).toBe(DONE);
+  expect((await Promise.all(busy)).filter((answer) => answer !== DONE)).toHaveLength(1);
+});
+
+test("only the clients of the busy bucket get fewer credits, and only while it is busy", async () => {
   const f = new Fixture();
-  f.hold(64);
-  for (const [from, count] of Object.entries({ busy: 100, other: 100, quiet: 10 }))
-    f.hold(count, 0, { origin: { from, knowsWindow: true } });
+  for (const from of ["a", "b"]) f.hold(200, 0, { origin: { from, knowsCredits: true } });
+  f.hold(5, 0, { bucket: "quiet", origin: { from: "c", knowsCredits: true } });
   await f.time.run(50);
-  await f.end(100);
-  const busy = f.gate.windowOf("busy")!;
-  expect([f.gate.windowOf("other"), f.gate.windowOf("quiet")]).toEqual([busy, 2 * busy]);
-});
-
-test("a quiet bucket also passes at a node that is full with few requests", () => {
-  const f = new Fixture();
-  f.queueMs = 300;
-  f.hold(100);
-  f.hold(1, 0, { bucket: "quiet" });
-  expect(f.begun).toEqual([...Array(16).fill("b"), "quiet"]);
+  expect(f.gate.creditsOf("b")).toBeLessThan(64);
+  expect(f.gate.creditsOf("quiet")).toBe(1_024);
+  await f.end();
+  await f.time.run(1_000);
+  expect([f.gate.creditsOf("b"), f.time.nextMs]).toEqual([undefined, Number.POSITIVE_INFINITY]);
 });
 
 test("while nothing is busy, all requests begin within some ticks, however long they take", async () => {
@@ -190,23 +193,18 @@ test("a busy node begins no request that it cannot end in time, and an idle one 
   expect(await tried[0]).toBe(DONE);
 });
 
-test("of a crowd without windows, what would wait long is refused at once, and later for longer than its timeout", async () => {
+test("a crowd without credits is refused at once what would wait long, and for longer as the overload lasts", async () => {
   const f = await slowGate();
-  const flood = (knowsWindow: boolean) =>
-    ["a", "b", "c", "d"].flatMap((from) =>
-      f.hold(100, 0, { origin: { from, knowsWindow }, timeoutMs: 5_000 }),
-    );
+  const flood = (knowsCredits: boolean) =>
+    ["a", "b", "c", "d"].flatMap((from) => f.hold(100, 0, { origin: { from, knowsCredits } }));
   flood(true);
   expect(f.gate.requests).toBe(440);
-  expect(await flood(false).at(-1)).toMatchObject({ code: Error_Code.OVERLOADED });
-  for (let i = 0; i < 2; i++) {
-    await f.time.run(600);
-    flood(false);
-  }
-  const last = flood(false);
-  expect(await last.at(-1)).toMatchObject({ retryAfterMs: 12_500 });
-  // The three oldest connections keep the node busy meanwhile.
-  expect(await last[299]).toMatchObject({ retryAfterMs: expect.toSatisfy((ms) => ms <= 5_000) });
+  const first = await flood(false).at(-1);
+  await f.time.run(2_000);
+  expect([first, await flood(false).at(-1)]).toMatchObject([
+    { code: Error_Code.OVERLOADED, retryAfterMs: expect.toSatisfy((ms) => ms < 1_000) },
+    { retryAfterMs: 10_000 },
+  ]);
   const quiet = f.hold(1, 0, { origin: { from: "quiet" } });
   await f.end();
   expect(await quiet[0]).toBe(DONE);
@@ -231,4 +229,19 @@ test("after a stall, a node begins few requests, and refuses those whose clients
   f.hold(64, 0, { timeoutMs: 5_000 });
   const [late] = f.hold(1, 0, { timeoutMs: 1_000 });
   expect([f.begun.length, await late]).toMatchObject([16, { code: Error_Code.OVERLOADED }]);
+});
+
+test("a crowd of requests for other regions waits at a gate of its own, which reports that and limits no credits", async () => {
+  const f = new Fixture();
+  const far = f.gate.forEachRegion;
+  const origin = { from: "a", knowsCredits: true };
+  for (let i = 0; i < 500; i++)
+    void far.pass({ ...SMALL, origin }, () => new Promise<never>(() => {}));
+  await f.time.run(2_500);
+  f.hold(1);
+  expect([f.begun.length, f.gate.atCapacity?.busy, far.creditsOf("b")]).toEqual([
+    1,
+    "the loop",
+    undefined,
+  ]);
 });

@@ -1,32 +1,26 @@
 import type { Clock, Timers } from "@coterie/core";
-import { BucketCounts, TRAFFIC } from "@coterie/core/internal";
+import { TRAFFIC } from "@coterie/core/internal";
+import { neededMs } from "@coterie/peer-session/internal";
 import { SECOND_WRITE_MS } from "@coterie/versions/internal";
 import { Error_Code } from "@coterie/wire";
 import type { Busy } from "../cluster/peers.ts";
 import { whyInvalidBucketName } from "../wire/bucket.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
-import { ClientWindow } from "./client-window.ts";
+import { BucketCredits, UNLIMITED } from "./credits.ts";
 import { FairQueue, type Origin, type Queued } from "./fair-queue.ts";
 import { KEY_SLOTS } from "./key-slot.ts";
-import { LOOP_TARGET_MS } from "./load-meter.ts";
-import { nextLimit, PERMITS_SURE } from "./permits.ts";
-import { SPELL_PAUSE_MS, Spell } from "./spell.ts";
+import { Permits } from "./permits.ts";
 
-/** A busy node begins a request only if this many times the average time of requests is left. */
-const RESERVE = 2;
 /** The weight of each permit of the latest request in the average time. */
 const NEWEST = 1 / 16;
-/** A request holds at most so many permits, so that small ones can run beside it. */
-const HELD_MAX = TRAFFIC.gate.permitsMin / 2;
-const UNSEEN_MAX = 8 * TRAFFIC.gate.permitsMin;
-/** A request that joins the next batch of its key costs this share of a permit. */
-const BATCHED_PERMITS = 1 / 8;
 /** After this time without requests, other work need not give way to them. */
 const QUIET_MS = 1_000;
 /** Limits of the time after which a refused client should try again. */
-const RETRY_MS = { min: 100, max: 5_000 };
-/** The node is at its capacity once it has kept holding calls back for this time. */
-const AT_CAPACITY_MS = 2_000;
+const RETRY_MS = { min: 100, max: TRAFFIC.sdk.pauseMsMax };
+/** A crowd without credits is asked to pause for this many times as long as the overload has lasted. */
+const RETRY_FACTOR = 8;
+/** The node is at its capacity once it has held calls back for `after`, without a pause of `pause`. */
+const AT_CAPACITY_MS = { after: 2_000, pause: 1_000 };
 /** `heldBack` names this many buckets at most, because each becomes a label of a metric. */
 const NAMED_MAX = 20;
 
@@ -50,18 +44,18 @@ export interface RequestCost {
   readonly permits: number;
   /** Undefined for a request that the node makes itself, such as the read of a watch. */
   readonly origin?: Origin | undefined;
-  /** Another node has admitted it. If it waited again, two nodes could wait for each other. */
-  readonly isForwarded?: boolean;
   /** Its key serves a backlog of such requests in batches. */
   readonly isBatched?: boolean;
 }
 
 interface Waiting extends Queued {
-  readonly bucket: string;
+  readonly cost: RequestCost;
   readonly sinceMs: number;
   readonly deadlineMs: number;
-  readonly begin: (monotonicMs: number) => void;
-  readonly refuse: () => void;
+  /** It is refused at this time, if something is busy then. */
+  readonly untilMs: number;
+  readonly work: () => Promise<Reply>;
+  readonly resolve: (answer: Reply | Promise<Reply>) => void;
 }
 
 /** How many requests of a bucket had to wait for permits, and how many were refused. */
@@ -78,7 +72,7 @@ export interface Load {
 }
 
 /** Clients want more than the node can do. */
-export interface AtCapacity {
+interface AtCapacity {
   readonly forMs: number;
   /** See `Busy`. */
   readonly busy: string;
@@ -88,12 +82,12 @@ export interface AtCapacity {
 
 /**
  * Admission control. A request that has begun can no longer be refused without doubt, so the gate begins only as many
- * as keep the node busy (`nextLimit`). The others wait (`FairQueue`), and clients are told to hold their surplus back
- * (`ClientWindow`). A request is refused, with nothing done, if the node's memory is full, or if something is busy and
- * the request has waited for half of the time that it can spare.
+ * as keep the node busy (`Permits`). The others wait (`FairQueue`), and clients are told to hold their surplus back
+ * (`BucketCredits`). A request is refused, with nothing done, if the node's memory is full, or if something is busy and
+ * the request cannot begin in time.
  *
- * A bucket that runs much less than the others does not wait. Reads and merges that a coordinator asks of this replica
- * bypass the gate, because the coordinator has already admitted their request.
+ * Reads and merges that a coordinator asks of this replica bypass the gate, because the coordinator has already
+ * admitted their request.
  */
 export class OverloadGate {
   readonly #clock: Clock;
@@ -101,14 +95,11 @@ export class OverloadGate {
   readonly #load: Load;
   readonly #requestsMax: number;
   readonly #isFar: boolean;
+  readonly #permits = new Permits();
   readonly #queue = new FairQueue<Waiting>();
-  readonly #window = new ClientWindow();
-  #limit = TRAFFIC.gate.permitsMin;
-  /** The permits of the running requests, in all and by bucket. */
-  #taken = 0;
-  readonly #running = new BucketCounts();
-  /** The work of large requests beyond their permits. The limit grows again when that has had the ticks to show. */
-  #unseen = 0;
+  /** The buckets that have had requests since the last tick, or whose credits are limited. */
+  readonly #buckets = new Map<string, BucketCredits>();
+  #leastCredits = UNLIMITED;
   /** The average time of recent requests, from their begin to their end. */
   #tookMs = 0;
   #requests = 0;
@@ -118,16 +109,13 @@ export class OverloadGate {
   #heldBack = new Map<string, HeldBack>();
   #forEachRegion: OverloadGate | undefined;
   #isTicking = false;
-  /** When something was busy last, and what. */
-  #wasBusy = { atMs: Number.NEGATIVE_INFINITY, what: "" };
   /** No waiting request runs out of time before this. */
   #expiresMs = Number.POSITIVE_INFINITY;
-  /** When the last request came. */
+  /** When the last request came, and when something was busy last. */
   #lastMs = Number.NEGATIVE_INFINITY;
-  /** Calls are held back while something is busy. */
-  readonly #holding = new Spell();
-  /** Requests are refused by `#wouldBeHedged`. */
-  readonly #crowded = new Spell();
+  #busyMs = Number.NEGATIVE_INFINITY;
+  /** The latest time in which calls were held back, and for what. */
+  #holding = { firstMs: 0, lastMs: Number.NEGATIVE_INFINITY, busy: "" };
 
   constructor(
     clock: Clock,
@@ -145,13 +133,8 @@ export class OverloadGate {
 
   /** Requests that need other regions have limits of their own, so a slow region never holds up a local one. */
   get forEachRegion(): OverloadGate {
-    this.#forEachRegion ??= new OverloadGate(
-      this.#clock,
-      this.#timers,
-      this.#load,
-      this.#requestsMax,
-      true,
-    );
+    const max = this.#requestsMax;
+    this.#forEachRegion ??= new OverloadGate(this.#clock, this.#timers, this.#load, max, true);
     this.#forEachRegion.#heldBack = this.#heldBack;
     return this.#forEachRegion;
   }
@@ -169,12 +152,12 @@ export class OverloadGate {
 
   /** Undefined if the node has room, or lacks it only for a moment. */
   get atCapacity(): AtCapacity | undefined {
-    const forMs = this.#holding.lengthMs(this.#clock.monotonicMs()) ?? 0;
-    if (forMs < AT_CAPACITY_MS) return undefined;
-    const byWork = [...this.#heldBack.keys()].sort(
-      (a, b) => this.#running.of(a) - this.#running.of(b),
-    );
-    return { forMs, busy: this.#wasBusy.what, busiestBucket: byWork.at(-1) ?? "" };
+    const { firstMs, lastMs, busy } = this.#holding;
+    const isOver = this.#clock.monotonicMs() - lastMs > AT_CAPACITY_MS.pause;
+    if (isOver || lastMs - firstMs < AT_CAPACITY_MS.after) return this.#forEachRegion?.atCapacity;
+    const workOf = (bucket: string): number => this.#buckets.get(bucket)?.running ?? 0;
+    const byWork = [...this.#heldBack.keys()].sort((a, b) => workOf(a) - workOf(b));
+    return { forMs: lastMs - firstMs, busy, busiestBucket: byWork.at(-1) ?? "" };
   }
 
   /** By bucket. A new bucket replaces the one that was held back longest ago. */
@@ -182,63 +165,47 @@ export class OverloadGate {
     return this.#heldBack;
   }
 
-  /** How many calls the client at this address may have running. Undefined if this node is not busy. */
-  windowOf(from: string): number | undefined {
-    if (!this.#window.isLimiting) return undefined;
-    return this.#window.of(from, this.#queue.isQuiet(from));
+  /** The credits of a bucket, or the least of all buckets. Undefined if this node limits no bucket. */
+  creditsOf(bucket: string | undefined): number | undefined {
+    if (this.#leastCredits === UNLIMITED) return undefined;
+    if (bucket === undefined) return this.#leastCredits;
+    return this.#buckets.get(bucket)?.credits ?? UNLIMITED;
   }
 
   /** Does the work now or later, or returns why it is refused. */
   pass<T extends Reply>(cost: RequestCost, work: () => Promise<T>): Promise<T | Failure> {
+    const { bucket, keySlot, origin = THIS_NODE } = cost;
     const monotonicMs = this.#clock.monotonicMs();
     this.#load.noteCall();
-    if (!this.#isTicking && this.#taken >= PERMITS_SURE) this.#tick(0, monotonicMs);
-    const hasRoom = this.#queue.length === 0 && this.#taken < this.#limit;
-    // A slow node is full with fewer requests than `isLight` asks for.
-    const isLight = hasRoom
-      ? this.#running.isLight(cost.bucket)
-      : this.#running.isMinor(cost.bucket, Number.POSITIVE_INFINITY);
-    const whyFull = this.#whyFull(cost, isLight);
-    if (whyFull !== undefined) return Promise.resolve(this.#refuse(cost, whyFull));
-    const isBusy = monotonicMs < this.#wasBusy.atMs + TRAFFIC.gate.workMs;
-    if (isBusy && !isLight && this.#wouldBeHedged(cost)) {
-      // A repeat only adds to an overload that lasts. Released SDKs wait for at least half of what they are told.
-      const forMs = this.#crowded.note(monotonicMs);
-      const leastMs = forMs < SPELL_PAUSE_MS ? forMs : 2.5 * Math.min(cost.timeoutMs, RETRY_MS.max);
-      // They send nothing else meanwhile. So a few are spared, or the node would have no work for seconds.
-      const isSpared = this.#queue.isAmongOldest(cost.origin!.from, TRAFFIC.gate.crowdFrom - 1);
-      const why = `requests of ${this.#queue.origins} clients waiting`;
-      return Promise.resolve(this.#refuse(cost, why, isSpared ? 0 : leastMs));
-    }
+    if (!this.#isTicking && this.#permits.needsTicks) this.#tick(0, monotonicMs);
     // The client has been waiting while this process stood still.
-    const timeoutMs = Math.max(0, cost.timeoutMs - this.#load.backlogMs());
-    const spareMs = timeoutMs - RESERVE * this.#tookMs;
-    // A later step or a lock's renewal must be refused rather than run out of time, so that its repeat gets more.
-    const isTried = isLight && cost.origin?.goesFirst !== true;
-    if (spareMs <= 0 && !isTried && isBusy) {
-      const why = `too much work to end a request within ${Math.round(timeoutMs)} ms`;
-      return Promise.resolve(this.#refuse(cost, why));
-    }
-    const joinsBatch = cost.isBatched && this.#keyRequests[cost.keySlot!]! > 0;
-    const permits = Math.min(cost.permits, HELD_MAX) * (joinsBatch ? BATCHED_PERMITS : 1);
+    const deadlineMs = monotonicMs + cost.timeoutMs - this.#load.backlogMs();
+    const spareMs = deadlineMs - monotonicMs - neededMs(this.#tookMs);
+    const isBusy = monotonicMs < this.#busyMs + TRAFFIC.gate.workMs;
+    const why = (isBusy && this.#whyTooBusy(cost, origin, spareMs)) || this.#whyFull(cost, origin);
+    if (why) return Promise.resolve(this.#refuse(cost, why));
+    const joinsBatch = cost.isBatched === true && this.#keyRequests[keySlot!]! > 0;
+    const permits = Permits.heldFor(cost.permits, joinsBatch);
     this.#count(cost, 1);
     this.#lastMs = monotonicMs;
-    if (hasRoom || isLight || cost.isForwarded) return this.#run(cost, permits, work, monotonicMs);
-    return new Promise((resolve) => {
-      const { bucket, origin = THIS_NODE } = cost;
-      const untilMs = monotonicMs + TRAFFIC.gate.waitShare * spareMs;
-      const refuse = (): void => {
-        this.#count(cost, -1);
-        const why = `more work than it can begin for a request that has ${Math.round(timeoutMs)} ms`;
-        resolve(this.#refuse(cost, why));
-      };
-      const begin = (nowMs: number): void => resolve(this.#run(cost, permits, work, nowMs));
-      const deadlineMs = monotonicMs + timeoutMs;
-      const waiting = { origin, permits, bucket, sinceMs: monotonicMs, untilMs, deadlineMs };
-      this.#queue.push({ ...waiting, begin, refuse }, monotonicMs);
+    if ((this.#queue.length === 0 && this.#permits.hasRoom) || origin.priority === "forwarded")
+      return this.#run(cost, permits, work, monotonicMs);
+    return new Promise<Reply>((resolve) => {
+      const [sinceMs, untilMs] = [monotonicMs, monotonicMs + TRAFFIC.gate.waitShare * spareMs];
+      this.#queue.push({
+        bucket,
+        origin,
+        permits,
+        cost,
+        sinceMs,
+        deadlineMs,
+        untilMs,
+        work,
+        resolve,
+      });
       this.#expiresMs = Math.min(this.#expiresMs, untilMs);
-      if (origin.knowsWindow) this.#window.noteWait(origin.from, monotonicMs);
-    });
+      if (origin.knowsCredits) this.#creditsIn(bucket).waiting += permits;
+    }) as Promise<T | Failure>;
   }
 
   #run<T extends Reply>(
@@ -247,15 +214,14 @@ export class OverloadGate {
     work: () => Promise<T>,
     beganMs: number,
   ): Promise<T> {
-    this.#taken += permits;
-    if (cost.permits > HELD_MAX)
-      this.#unseen = Math.min(UNSEEN_MAX, this.#unseen + cost.permits - HELD_MAX);
-    this.#running.add(cost.bucket, permits);
+    const bucket = this.#creditsIn(cost.bucket);
+    bucket.running += permits;
+    this.#permits.take(permits, cost.permits);
     const leave = (isDone: boolean): void => {
       const monotonicMs = this.#clock.monotonicMs();
       this.#count(cost, -1);
-      this.#taken -= permits;
-      this.#running.add(cost.bucket, -permits);
+      bucket.running -= permits;
+      this.#permits.giveBack(permits);
       // A quick failure was no work. A slow one has probably run out of time.
       const tookMs = Math.min(monotonicMs - beganMs, TRAFFIC.gate.workMs);
       if (isDone || tookMs > this.#tookMs)
@@ -275,46 +241,86 @@ export class OverloadGate {
   }
 
   #beginWaiting(monotonicMs: number): void {
-    while (this.#queue.length > 0 && this.#taken < this.#limit) {
-      const next = this.#queue.shift()!;
+    while (this.#queue.length > 0 && this.#permits.hasRoom) {
+      const next = this.#queue.shift();
       // A request that has only waited for the next tick was not held back.
-      const wasHeld = next.sinceMs <= this.#wasBusy.atMs;
-      if (wasHeld) this.#noteHeldBack(next.bucket, "delayed");
-      if (wasHeld && next.deadlineMs - monotonicMs < RESERVE * this.#tookMs) next.refuse();
-      else next.begin(monotonicMs);
+      const wasHeld = next.sinceMs <= this.#busyMs;
+      if (wasHeld && next.deadlineMs - monotonicMs < neededMs(this.#tookMs)) this.#shed(next);
+      else {
+        this.#endWait(next, wasHeld);
+        next.resolve(this.#run(next.cost, next.permits, next.work, monotonicMs));
+      }
     }
+  }
+
+  #endWait({ bucket, origin, permits }: Waiting, wasHeld: boolean): void {
+    if (origin.knowsCredits) this.#creditsIn(bucket).waiting -= permits;
+    if (wasHeld) this.#noteHeldBack(bucket, "delayed");
+  }
+
+  #shed(waiting: Waiting, why?: string): void {
+    const { cost } = waiting;
+    this.#endWait(waiting, true);
+    this.#count(cost, -1);
+    waiting.resolve(this.#refuse(cost, why ?? tooMuchFor(cost)));
   }
 
   /** The gate ticks only while it has enough work for a limit to matter. */
   #tick(sinceLastMs: number, monotonicMs: number): void {
-    const running = this.#taken;
-    const { queueMs = 0, what } = this.#load.busy(this.#isFar) ?? {};
-    this.#unseen = Math.max(0, this.#unseen - TRAFFIC.gate.permitsMin);
-    const isPrompt =
-      this.#unseen === 0 && sinceLastMs > 0 && sinceLastMs < TRAFFIC.gate.tickMs + LOOP_TARGET_MS;
-    const before = this.#isTicking ? this.#limit : 0;
-    this.#limit = nextLimit(before, { sinceLastMs, running, queueMs, isPrompt });
-    if (what !== undefined) {
-      this.#wasBusy = { atMs: monotonicMs, what };
-      if (this.#queue.length > 0 || this.#window.isLimiting) this.#holding.note(monotonicMs);
-      if (monotonicMs >= this.#expiresMs) {
-        const { expired, nextMs } = this.#queue.expire(monotonicMs);
-        this.#expiresMs = nextMs;
-        for (const each of expired) each.refuse();
-      }
-    }
+    const busy = this.#load.busy(this.#isFar);
     this.#isTicking = true;
+    this.#permits.tick(sinceLastMs, busy?.queueMs ?? 0);
+    if (busy !== undefined) this.#noteBusy(busy, monotonicMs);
     this.#beginWaiting(monotonicMs);
-    const { windowedPermits, origins } = this.#queue;
-    const waiting = what === undefined ? 0 : windowedPermits;
-    const load = { limit: this.#limit, running: this.#taken, waiting, origins };
-    this.#window.adapt({ ...load, tookMs: this.#tookMs }, monotonicMs);
-    if (this.#taken >= PERMITS_SURE || this.#window.isLimiting) {
-      this.#timers.after(TRAFFIC.gate.tickMs, () => {
-        const nowMs = this.#clock.monotonicMs();
-        this.#tick(nowMs - monotonicMs, nowMs);
-      });
-    } else [this.#isTicking, this.#unseen] = [false, 0];
+    // Calls for other regions take no credits. They wait here instead.
+    this.#adaptCredits(busy !== undefined && !this.#isFar, monotonicMs);
+    this.#isTicking = this.#permits.needsTicks || this.#leastCredits < UNLIMITED;
+    if (!this.#isTicking) return;
+    this.#timers.after(TRAFFIC.gate.tickMs, () => {
+      const nowMs = this.#clock.monotonicMs();
+      this.#tick(nowMs - monotonicMs, nowMs);
+    });
+  }
+
+  #noteBusy({ what }: Busy, monotonicMs: number): void {
+    this.#busyMs = monotonicMs;
+    if (this.#queue.length > 0 || this.#leastCredits < UNLIMITED) {
+      const { firstMs, lastMs } = this.#holding;
+      const isNew = monotonicMs - lastMs > AT_CAPACITY_MS.pause;
+      this.#holding = { firstMs: isNew ? monotonicMs : firstMs, lastMs: monotonicMs, busy: what };
+    }
+    if (monotonicMs < this.#expiresMs) return;
+    this.#expiresMs = Number.POSITIVE_INFINITY;
+    const expired = this.#queue.remove(({ untilMs }) => {
+      if (untilMs > monotonicMs) this.#expiresMs = Math.min(this.#expiresMs, untilMs);
+      return untilMs <= monotonicMs;
+    });
+    for (const each of expired) this.#shed(each);
+  }
+
+  #adaptCredits(isBusy: boolean, monotonicMs: number): void {
+    this.#forgetIdleBuckets();
+    const share = this.#permits.limit / this.#buckets.size;
+    this.#leastCredits = UNLIMITED;
+    for (const [name, bucket] of this.#buckets) {
+      const connections = this.#queue.connectionsIn(name);
+      bucket.tick({ isBusy, share, connections, tookMs: this.#tookMs }, monotonicMs);
+      this.#leastCredits = Math.min(this.#leastCredits, bucket.credits);
+    }
+  }
+
+  #creditsIn(name: string): BucketCredits {
+    const known = this.#buckets.get(name);
+    if (known !== undefined) return known;
+    if (!this.#isTicking && this.#buckets.size > NAMED_MAX) this.#forgetIdleBuckets();
+    const bucket = new BucketCredits();
+    this.#buckets.set(name, bucket);
+    return bucket;
+  }
+
+  #forgetIdleBuckets(): void {
+    for (const [name, { running, waiting, credits }] of this.#buckets)
+      if (running + waiting === 0 && credits === UNLIMITED) this.#buckets.delete(name);
   }
 
   #noteHeldBack(bucket: string, how: keyof HeldBack): void {
@@ -336,50 +342,62 @@ export class OverloadGate {
     this.#keyBytes[keySlot]! += step * bytes;
   }
 
-  /** What must not wait for the others has a reserve beyond the limits. */
-  #whyFull(
-    { bytes, keySlot, origin, isForwarded }: RequestCost,
-    isLight: boolean,
-  ): string | undefined {
+  /**
+   * A client that knows no credits sends all its calls, and hedges those that wait. If a crowd does so, the copies alone
+   * fill the node. So the gate holds such a connection to the calls that can begin before they are hedged.
+   */
+  #whyTooBusy(cost: RequestCost, origin: Origin, spareMs: number): string | undefined {
+    if (spareMs <= 0) return tooMuchFor(cost);
+    if (origin.knowsCredits || !this.#isCrowded(cost)) return undefined;
+    return this.#waitMs(cost) > SECOND_WRITE_MS
+      ? "the requests of many clients waiting"
+      : undefined;
+  }
+
+  #isCrowded({ bucket }: RequestCost): boolean {
+    return this.#queue.connectionsIn(bucket) >= TRAFFIC.gate.crowdFrom;
+  }
+
+  /** About how long a further request of this connection would wait. */
+  #waitMs({ bucket, origin = THIS_NODE }: RequestCost): number {
+    const ahead = this.#queue.lengthOf(bucket, origin.from) * this.#queue.connectionsIn(bucket);
+    return (ahead * this.#tookMs) / this.#permits.limit;
+  }
+
+  /** At the limits of the whole gate, it first sheds requests that wait beyond the share of their bucket. */
+  #whyFull({ bucket, bytes, keySlot }: RequestCost, origin: Origin): string | undefined {
     const keyRequests = keySlot === undefined ? 0 : this.#keyRequests[keySlot]!;
     const keyBytes = keySlot === undefined ? 0 : this.#keyBytes[keySlot]!;
     const isKeyFull =
       keyRequests >= Math.max(TRAFFIC.gate.permitsMin, TRAFFIC.gate.keyShare * this.#requestsMax) ||
       (keyRequests > 0 && keyBytes + bytes > TRAFFIC.gate.keyShare * TRAFFIC.gate.bytesMax);
     if (isKeyFull) return `${keyRequests} requests of ${keyBytes} bytes under way for this key`;
-    const reserve = isLight || isForwarded || origin?.goesFirst ? TRAFFIC.sdk.quietReserve : 1;
-    const isFull =
-      this.#requests >= reserve * this.#requestsMax ||
-      this.#bytes + bytes > reserve * TRAFFIC.gate.bytesMax;
-    return isFull ? `${this.#requests} requests of ${this.#bytes} bytes under way` : undefined;
+    while (this.#requests >= this.#requestsMax || this.#bytes + bytes > TRAFFIC.gate.bytesMax) {
+      const why = `${this.#requests} requests of ${this.#bytes} bytes under way`;
+      const surplus = this.#queue.shedFor({ bucket, origin });
+      if (surplus === undefined) return why;
+      this.#shed(surplus, why);
+    }
+    return undefined;
   }
 
-  /**
-   * A client that knows no windows sends all its calls, and hedges those that wait. If a crowd does so, the copies
-   * alone fill the node. So a request whose turn would come too late is refused at once.
-   */
-  #wouldBeHedged({ origin }: RequestCost): boolean {
-    const { origins } = this.#queue;
-    if (origins < TRAFFIC.gate.crowdFrom || origin === undefined || origin.knowsWindow)
-      return false;
-    const [limit, tookMs] = [this.#limit, this.#tookMs];
-    const ahead = origins * this.#queue.lengthOf(origin.from) + Math.max(0, origins - limit);
-    return (ahead * tookMs) / limit > SECOND_WRITE_MS;
-  }
-
-  #refuse({ bucket }: RequestCost, why: string, leastMs = 0): Failure {
-    this.#noteHeldBack(bucket, "refused");
-    // A quarter of the time that the waiting requests will take.
-    const askedMs = (this.#queue.length * this.#tookMs) / this.#limit / 4;
-    const retryAfterMs = Math.round(
-      Math.max(RETRY_MS.min, Math.min(RETRY_MS.max, askedMs), leastMs),
-    );
+  #refuse(cost: RequestCost, why: string): Failure {
+    this.#noteHeldBack(cost.bucket, "refused");
+    // Only this time slows down a crowd without credits. An overload that has lasted is likely to go on.
+    const isCrowd = !cost.origin?.knowsCredits && this.#isCrowded(cost);
+    const lastedMs = isCrowd ? this.#holding.lastMs - this.#holding.firstMs : 0;
+    const askedMs = Math.max(this.#waitMs(cost) / 4, RETRY_FACTOR * lastedMs);
+    const retryAfterMs = Math.round(Math.max(RETRY_MS.min, Math.min(RETRY_MS.max, askedMs)));
     return failure(
       Error_Code.OVERLOADED,
       `this node has ${why}, and takes no more at present: ask again in ${retryAfterMs} ms; nothing was done`,
       { retryAfterMs },
     );
   }
+}
+
+function tooMuchFor({ timeoutMs }: RequestCost): string {
+  return `more work than it can begin for a request that has ${Math.round(timeoutMs)} ms`;
 }
 
 /** Turns a thrown error into a rejection, so that the request always leaves the gate. */

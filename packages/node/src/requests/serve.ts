@@ -43,6 +43,7 @@ export interface RequestPathParts extends TargetResolverParts, CoreWith<"gate" |
 
 type Answer<Kind extends RequestKind> = Promise<AnswerOf<Kind> | Failure>;
 
+const FORWARDED: Origin = { from: "", priority: "forwarded" };
 const LINEARIZABLE = { mode: "linearizable" } as const;
 
 /**
@@ -107,9 +108,8 @@ export class RequestPath {
       timeoutMs,
       keySlot,
       permits: permitsFor(kind === "getRange" ? this.answerSizes.expectedRows(keySlot) : 0, bytes),
-      isForwarded: forwarded !== undefined,
       isBatched: kind === "update" || isLinearizable,
-      origin,
+      origin: forwarded === undefined ? origin : FORWARDED,
     };
     const answer = this.gateFor(request).pass(cost, () => this.#check(served));
     return operation.writes ? answer : answer.then((got) => this.answerSizes.note(keySlot, got));

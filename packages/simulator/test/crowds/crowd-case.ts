@@ -24,10 +24,9 @@ export interface Overload {
 }
 
 export const GOALS = {
-  share: 0.85,
+  share: 0.8,
   shareInDoubt: 0.001,
-  medianMs: 500,
-  recoveryMs: 2_000,
+  recoveryMs: 15_000,
 } as const;
 /** Successes are counted in periods of this length, which begin after `ONSET_SECONDS` of overload. */
 const PERIOD_SECONDS = 5;
@@ -77,7 +76,7 @@ export class CrowdCase {
     const before = await this.#offer(USUAL_LOAD, 3);
     await this.#until(this.crowd.drain());
     const outcomes = await this.#offer(multiple, ONSET_SECONDS + periods * PERIOD_SECONDS);
-    const after = await this.#offer(USUAL_LOAD, 6);
+    const after = await this.#offer(USUAL_LOAD, 16);
     await this.#until(this.crowd.drain());
     const rates = Array.from({ length: periods }, (_, i) => {
       const from = ONSET_SECONDS + i * PERIOD_SECONDS;

@@ -1,7 +1,8 @@
-import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
+import { edit, editOfFile, type Mutation, mutationShownBy } from "./mutation.ts";
 
 const file = "overload/bulkheads.test.ts";
 
+const CREDITS = "packages/client/src/core/requests/link-credits.ts";
 const idle = (title: string) => ({ file: "overload/idle-nodes.test.ts", title });
 
 export const BULKHEAD_MUTATIONS: readonly Mutation[] = [
@@ -17,18 +18,30 @@ export const BULKHEAD_MUTATIONS: readonly Mutation[] = [
   ),
   mutationShownBy(
     idle("an idle coordinator"),
-    "bulkheads: a coordinator does not hear that its replicas are busy",
-    edit("peer-session/peer-link.js", "frame.queueMs ?? 0", "0"),
+    "bulkheads: a coordinator does not notice that its replicas are busy",
+    edit("node/cluster/peers.js", "health.calls === 0 ||", "true ||"),
   ),
   mutationShownBy(
-    { file, title: "passes the requests" },
+    {
+      folder: "packages/node/src/overload",
+      file: "overload-gate.test.ts",
+      title: "a quiet bucket pass",
+    },
     "bulkheads: a quiet bucket waits at a node behind a busy one",
-    edit("node/overload/overload-gate.js", "hasRoom || isLight", "hasRoom"),
+    editOfFile("packages/node/src/overload/fair-queue.ts", "flows.delete(name);", ""),
   ),
   mutationShownBy(
-    { file, title: "forward to each other" },
+    {
+      folder: "packages/node/src/overload",
+      file: "overload-gate.test.ts",
+      title: "a forwarded one does not wait",
+    },
     "bulkheads: a forwarded request waits for a second turn",
-    edit("node/overload/overload-gate.js", " || cost.isForwarded", ""),
+    editOfFile(
+      "packages/node/src/overload/overload-gate.ts",
+      ' || origin.priority === "forwarded"',
+      "",
+    ),
   ),
   mutationShownBy(
     { file, title: "tombstones" },
@@ -38,17 +51,25 @@ export const BULKHEAD_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "has filled" },
     "bulkheads: a full client refuses all buckets",
-    edit("client/core/requests/request-sender.js", "isLight ? TRAFFIC.sdk.quietReserve : 1", "1"),
+    edit("client/core/requests/request-sender.js", " || this.#shedFor(bucket)", ""),
   ),
   mutationShownBy(
-    { file, title: "has filled" },
+    {
+      folder: "packages/client/src/core/requests",
+      file: "link-credits.test.ts",
+      title: "in a full session",
+    },
     "bulkheads: a quiet bucket waits in the session behind a busy one",
-    edit("client/core/requests/request-sender.js", "overtakes: true", "overtakes: false"),
+    editOfFile(CREDITS, "lane.running < next.running", "false"),
   ),
   mutationShownBy(
     { file, title: "pauses only" },
     "bulkheads: a refusal pauses the other buckets of a client",
-    edit("client/core/requests/call-window.js", "bucket === this.#refusal.bucket", "true"),
+    edit(
+      "client/core/requests/targets.js",
+      'link.credits.noteRefusal(route.bucket ?? "", untilMs)',
+      'link.credits.noteRefusal("quiet", untilMs)',
+    ),
   ),
   mutationShownBy(
     { file, title: "share a read" },

@@ -132,7 +132,7 @@ export const TRANSACTION_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     bursts("is served or refused without doubt"),
     "transactions: all large requests of a burst run at once",
-    edit("node/overload/overload-gate.js", "this.#unseen === 0", "true"),
+    edit("node/overload/permits.js", "this.#unseenTicks === 0", "true"),
   ),
   mutationShownBy(
     bursts("a few large values at a time"),

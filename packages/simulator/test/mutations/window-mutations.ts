@@ -3,11 +3,12 @@ import { edit, editOfFile, type Mutation, mutationShownBy } from "./mutation.ts"
 const GATE = "node/overload/overload-gate.js";
 const TARGETS = "client/core/requests/targets.js";
 const load = (title: string) => ({ file: "overload/too-much-load.test.ts", title });
-const ofLine = (title: string, name: string, find: string, replace: string) =>
+const peak = (title: string) => ({ file: "overload/peaks.test.ts", title });
+const ofGate = (file: string, title: string, name: string, find: string, replace: string) =>
   mutationShownBy(
-    { folder: "packages/client/test", file: "windows.test.ts", title },
+    { folder: "packages/node/src/overload", file, title },
     `windows: ${name}`,
-    editOfFile("packages/client/src/core/requests/call-line.ts", find, replace),
+    editOfFile("packages/node/src/overload/overload-gate.ts", find, replace),
   );
 
 /** Bugs in what keeps a crowd from collapsing the cluster. */
@@ -15,13 +16,13 @@ export const WINDOW_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     load("leaves no hints"),
     "windows: a node tells no window",
-    edit(GATE, "return this.#window.of(from, this.#queue.isQuiet(from));", "return undefined;"),
+    edit(GATE, "this.#leastCredits === UNLIMITED", "true"),
   ),
   mutationShownBy(
     load("a lock is renewed"),
     "windows: the renewal of a lock waits like any call",
-    edit(TARGETS, "keepsLock || ", ""),
-    edit("core/bucket-counts.js", "this.of(bucket) + 1 <", "Infinity <"),
+    edit("client/core/requests/request.js", "keepsLock && policy.writes", "false"),
+    edit("node/overload/fair-queue.js", "flows.delete(name);", ""),
   ),
   mutationShownBy(
     load("a lock is renewed"),
@@ -31,7 +32,7 @@ export const WINDOW_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     load("ignores its window"),
     "windows: requests of a crowd without windows wait until they are hedged",
-    edit(GATE, "this.#wouldBeHedged(cost)", "false"),
+    edit(GATE, "this.#waitMs(cost) > SECOND_WRITE_MS", "false"),
   ),
   mutationShownBy(
     { file: "sdk/sdk-calls.test.ts", title: "while all nodes are silent" },
@@ -61,19 +62,56 @@ export const WINDOW_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: "sdk/returning-majority.test.ts", title: "a majority is back" },
     "windows: a call waits at a dead node after the others have refused it",
-    edit(TARGETS, "again !== undefined", "false"),
+    edit(
+      TARGETS,
+      "this.#request.route.only === undefined && ",
+      'this.#request.policy.overlaps !== "ifSlow" && ',
+    ),
   ),
-  ofLine(
-    "its own loop is slow",
-    "a burst counts as a lasting overload once its first calls are old",
-    "lastMs - firstMs",
-    "monotonicMs - this.#oldest().sinceMs",
+  ofGate(
+    "overload.test.ts",
+    "are never refused",
+    "a lone client without credits counts as a crowd",
+    ">= TRAFFIC.gate.crowdFrom",
+    ">= 1",
   ),
-  ofLine(
-    "overflows while the nodes stand still",
-    "a pause of the nodes counts as a lasting overload",
-    "this.#sinceOverflow = undefined;",
-    "",
+  ofGate(
+    "overload-gate.test.ts",
+    "as the overload lasts",
+    "a crowd without credits is asked for no longer pause",
+    "RETRY_FACTOR * lastedMs",
+    "0",
   ),
-  ofLine("again and again", "a store that stays full sheds nothing", "lastMs - firstMs", "0"),
+  mutationShownBy(
+    peak("less than its share"),
+    "windows: a quiet bucket gets the credits of a busy one",
+    edit(GATE, "bucket === undefined)", "true)"),
+  ),
+  mutationShownBy(
+    {
+      folder: "packages/node/src/overload",
+      file: "session-credits.test.ts",
+      title: "in each tick",
+    },
+    "windows: a busy node lets all new sessions in at once",
+    editOfFile(
+      "packages/node/src/overload/session-credits.ts",
+      "isCalm ? CALM_SESSIONS : 1",
+      "Infinity",
+    ),
+  ),
+  mutationShownBy(
+    {
+      folder: "packages/peer-session/src",
+      file: "idle-sessions.test.ts",
+      title: "bears a longer silence",
+    },
+    "windows: clients end their sessions with busy nodes",
+    editOfFile("packages/peer-session/src/pulse.ts", "this.isPatient ? PATIENCE : 1", "1"),
+  ),
+  mutationShownBy(
+    peak("just after the nodes are back"),
+    "windows: a write that has waited for a session is sent without time for an answer",
+    edit(TARGETS, "this.#hasWaited || ", ""),
+  ),
 ];

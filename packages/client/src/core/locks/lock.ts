@@ -471,7 +471,8 @@ class LockKeeper {
     const { record, ifVersion } = write;
     const operationId = this.#doubt?.write === write ? this.#doubt.operationId : undefined;
     // Busy nodes refuse a call that has less time than they need, so its repeat gets all that the lock has left.
-    const isRefused = this.#failure instanceof CoterieError && this.#failure.code === "OVERLOADED";
+    const failure = this.#failure instanceof CoterieError ? this.#failure : undefined;
+    const isRefused = failure?.code === "OVERLOADED" || failure?.refusal?.code === "OVERLOADED";
     const shareMs = Math.max(this.#ttlMs * CALL_SHARE, isRefused ? this.#validMs : 0);
     // A lock that is held must outlive a slow spell of the cluster, however soon other calls of the store give up.
     const timeoutMs = this.#state === "waiting" ? Math.min(shareMs, this.#callMs) : shareMs;

@@ -154,7 +154,7 @@ export class ClusterView {
    * `inRingOrder`: ask that owner first in any case, so that all clients choose the same one.
    */
   candidates(route: Route, inRingOrder = false): NodeLink[] {
-    const { preferenceList, token } = route;
+    const { preferenceList, token, bucket = "" } = route;
     const isBound = route.reach === "bound";
     const ranked = [...(this.locality.linksFor(isBound) ?? this.links.usable)];
     // To know the primaries, the whole ring must be computed. A command that asks one node does without.
@@ -171,12 +171,12 @@ export class ClusterView {
       const link = ranked[i]!;
       const isPrimary = link.nodeId !== undefined && primaries.includes(link.nodeId);
       const tier = 2 * link.health.status(lot, monotonicMs) + (isPrimary ? 0 : 1);
-      const cost = tier * TIER_MS + link.costMs(monotonicMs, takesTurns);
+      const cost = tier * TIER_MS + link.costMs(bucket, monotonicMs, takesTurns);
       if (cost < TIER_MS) healthyPrimaries++;
       if (cost < 2 * TIER_MS && !isClose(link)) {
         hasDistant = true;
         // The heartbeat that precedes a write on an idle link would cost a long round trip.
-        if (cost < TIER_MS) link.wake(monotonicMs);
+        if (cost < TIER_MS && !link.credits.isLimited) link.wake(monotonicMs);
       }
       let at = i;
       for (; at > 0 && costs[at - 1]! > cost; at--) {
@@ -366,7 +366,7 @@ export class ClusterView {
     const asked = this.nodesClock.ownTime;
     const result = await link.call({ case: "topology", value }, timeoutMs, (said) => said);
     if (this.#closed) return { detail: "the store was closed" };
-    const verdict = judge(result, false, link.state === "up");
+    const verdict = judge(result, false, link.isHeard);
     if (verdict.type !== "done") {
       const { detail, refusal } = verdict;
       const isFinal = verdict.type === "final";

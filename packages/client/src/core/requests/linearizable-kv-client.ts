@@ -64,7 +64,7 @@ export interface LinearizableKeysParts {
   /** The default time limit of a call. */
   readonly timeoutMs: number;
   /** Whether these calls are sent however many others are under way. */
-  readonly isUrgent: boolean;
+  readonly keepsLock: boolean;
 }
 
 const NOTHING = new Uint8Array(0);
@@ -99,10 +99,10 @@ export class LinearizableKvClient {
   /** See `KvClient.throwIfRefused`. */
   throwIfRefused(bucket: string, options: LinearizablePutOptions): void {
     checkLinearizableOptions(options);
-    const { sender, isUrgent } = this.#parts;
+    const { sender, keepsLock } = this.#parts;
     const { operationId, signal } = options;
     if (operationId !== undefined) return;
-    const refusal = sender.refusal({ signal, isUrgent }, bucket);
+    const refusal = sender.refusal({ signal, keepsLock }, bucket);
     if (refusal !== undefined) throw refusal;
   }
 
@@ -180,14 +180,14 @@ export class LinearizableKvClient {
     options: LinearizableCallOptions,
     sender: Sender = this.#parts.sender,
   ): Promise<Known & { readonly answer: GetResponse }> {
-    const { view, timeoutMs, isUrgent } = this.#parts;
+    const { view, timeoutMs, keepsLock } = this.#parts;
     const wire = wireKeyOf(key);
     const { body } = await sender.perform({
       route: view.routeOf(bucket, wire, options),
       signal: options.signal,
       progress: progressOf(options),
       timeoutMs: options.timeoutMs ?? timeoutMs,
-      isUrgent,
+      keepsLock,
       // A reader that may not create the bucket can come before it.
       accepts: (answer) =>
         hasVersion(answer) || (hasNoBucket(answer) && view.generationOf(bucket).mode === undefined),
@@ -374,7 +374,7 @@ export class LinearizableKvClient {
         ? { case: "delete", value: Object.assign(common, DELETE) }
         : { case: "put", value: Object.assign(common, PUT, content) };
     };
-    const { view, isUrgent } = this.#parts;
+    const { view, keepsLock } = this.#parts;
     const { signal, timeoutMs = this.#parts.timeoutMs } = options;
     try {
       const { body: answer } = await this.#parts.sender.perform({
@@ -382,7 +382,7 @@ export class LinearizableKvClient {
         signal,
         timeoutMs,
         progress: progressOf(options),
-        isUrgent,
+        keepsLock,
         accepts: hasVersion,
         policy: ifVersion || sinceVersion !== undefined ? POLICY.exactWrite : POLICY.serialWrite,
         prefersFirstPrimary: this.goesDirect(),

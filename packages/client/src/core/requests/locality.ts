@@ -170,12 +170,12 @@ export class Locality {
   preferNear(ranked: NodeLink[], count: number, monotonicMs: number): void {
     if (count < 2) return;
     const best = ranked.slice(0, count);
-    const { health, window } = best.reduce((a, b) =>
+    const { health, credits } = best.reduce((a, b) =>
       b.health.latency.distanceMs < a.health.latency.distanceMs ? b : a,
     );
     const nearest = health.latency;
     // Calls of many round trips are slow without any load, and no quicker at a far node.
-    const isLoaded = health.calls > 0 || window.isLimited;
+    const isLoaded = health.calls > 0 || credits.isLimited;
     const byLoadMs = isLoaded ? nearest.expectedMs(monotonicMs) / LOAD_FACTOR : 0;
     const limitMs = Math.max(NEAR.factor * nearest.distanceMs + NEAR.ms, byLoadMs);
     const beyondMs = ({ health }: NodeLink): number => Math.max(limitMs, health.latency.distanceMs);

@@ -33,6 +33,8 @@ export class MemberLinks {
   readonly judge: LatenessJudge;
   /** Each is called when a node was found late. */
   readonly onLate = new Set<() => void>();
+  /** Called at the end of a turn in which a session has opened or ended. */
+  onSession: () => void = () => {};
   readonly #options: MemberLinksOptions;
   readonly #onState: (link: NodeLink) => void;
   readonly #byAddress = new Map<string, NodeLink>();
@@ -57,7 +59,9 @@ export class MemberLinks {
         for (const listener of [...this.onLate]) listener();
       });
     };
-    this.judge = new LatenessJudge({ ...options, othersMin: 1, trips: 2, onLate });
+    const isBusy = (): boolean =>
+      this.#usable.every((link) => link.credits.isLimited || !isUp(link));
+    this.judge = new LatenessJudge({ ...options, othersMin: 1, trips: 2, isBusy, onLate });
     this.#usable = [...new Set(options.seeds)].map((seed) => this.#at(seed));
   }
 
@@ -260,6 +264,7 @@ export class MemberLinks {
         if (state === "down") failedMs = clock.monotonicMs();
         if (state === "up" && !isSeed) this.#reachesMembers = true;
         this.#onState(link);
+        if (state === "up" || state === "down") this.#options.timers.endOfTurn(this.onSession);
       },
     });
     this.#byAddress.set(address, link);

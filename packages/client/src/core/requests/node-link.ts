@@ -7,6 +7,7 @@ import {
   type Random,
   type Timers,
 } from "@coterie/core";
+import { Backoff, TRAFFIC } from "@coterie/core/internal";
 import {
   type CallResult,
   type Dialer,
@@ -32,7 +33,8 @@ import {
 } from "@coterie/wire";
 import type { ProcessTime } from "@coterie/wire/internal";
 import { commonIdlePace, IDLE_HEARTBEAT_MS, keyOfCall } from "@coterie/wire/internal";
-import { CallWindow } from "./call-window.ts";
+import { LinkCredits } from "./link-credits.ts";
+import type { Priority } from "./request.ts";
 
 /** The frames of a session, without what the generated messages carry for reflection. */
 export type ClientDialer = Dialer<
@@ -105,29 +107,26 @@ interface CallTerms {
   readonly traceparent?: string | undefined;
   /** See `Reach`. */
   readonly isFar?: boolean;
-  /** Whether it passes calls that wait in the session. */
-  readonly overtakes?: boolean;
+  /** Whose credit it takes. */
+  readonly bucket?: string | undefined;
   /** The node that is to answer, whichever one is at this address. */
   readonly nodeId?: NodeId | undefined;
   /** Whether the node should refuse at once if it is cut off, or would relay the call to a late one. */
   readonly hasChoice?: boolean;
-  /** Whether a busy node should begin it before new calls. */
-  readonly goesFirst?: boolean | undefined;
+  readonly priority?: Priority;
 }
 
 /** The session to one node, and how well the node answers. */
 export class NodeLink {
   readonly health: PeerHealth;
-  readonly window: CallWindow;
+  readonly credits: LinkCredits;
   readonly #judge: LatenessJudge;
   readonly #link: PeerLink<ClientHello, ClientCall, ClientReply, ServerHello>;
   readonly #clock: Clock;
   #pingAtMs = 0;
-  #pingPauseMs = 0;
+  readonly #pingPauses = new Backoff(PING_PAUSE_MS);
   /** Calls under way for which the node waits for another region. */
   readonly #farCalls = new Set<ClientCall>();
-  /** How many more calls may overtake others. The link has two further places, for a probe and a ping. */
-  #urgentLeft: number;
   #greetedMs = 0;
   /** A turn begins when the node gets a call and has no other. */
   #turnEndsMs = 0;
@@ -147,7 +146,6 @@ export class NodeLink {
   constructor(options: NodeLinkOptions) {
     const { name, clusterId, onState } = options;
     this.#clock = options.clock;
-    this.#urgentLeft = (options.limits.urgentMax ?? LINK_LIMITS.urgentMax) - 2;
     this.#judge = options.judge;
     this.health = options.judge.add({
       region: options.region,
@@ -155,11 +153,10 @@ export class NodeLink {
       largeBytes: () => this.#link.largeBytes,
       movesUntilMs: () => this.#link.movesUntilMs,
     });
-    this.window = new CallWindow({
+    this.credits = new LinkCredits({
       ...options,
       callsMax: options.limits.inFlightMax ?? LINK_LIMITS.inFlightMax,
-      running: () => this.#nearCalls,
-      health: this.health,
+      latencyMs: () => this.health.latency.meanMs ?? TRAFFIC.gate.workMs,
     });
     this.#link = new PeerLink({
       ...options,
@@ -178,7 +175,7 @@ export class NodeLink {
         this.#relays = theirs.relays === true;
         this.#knowsChoice = theirs.knowsChoice === true;
         this.#knowsWindow = theirs.knowsWindow === true;
-        this.window.begin(this.#knowsWindow, this.#clock.monotonicMs());
+        this.credits.begin(theirs.credits, this.#clock.monotonicMs());
         const before = this.#hello?.process.startId;
         if (before && theirs.process && !bytesEqual(before, theirs.process.startId))
           this.health.restarted(this.#clock.monotonicMs());
@@ -206,9 +203,9 @@ export class NodeLink {
         if (state === "closed") this.#judge.remove(this.health);
         this.#closeIfRetired();
         onState(this);
-        if (state !== "up") this.window.end();
+        if (state !== "up") this.credits.dissolve();
       },
-      onArrival: (monotonicMs, window) => this.window.tell(window, monotonicMs),
+      onArrival: (monotonicMs, window) => this.credits.tell(window, monotonicMs),
       // In the own region the first attempt is short, so that calls soon go elsewhere. Later, patience costs nothing.
       handshakeMs: () => (options.isFar || this.#whyEnded !== undefined ? FAR_HANDSHAKE_MS : 0),
       failOver: true,
@@ -252,7 +249,7 @@ export class NodeLink {
   withdrawIfLate(): void {
     if (!this.health.isLate) return;
     this.#link.withdraw(`node ${this.#nodeId} is late`);
-    this.window.line.dissolve();
+    this.credits.dissolve();
   }
 
   /** How long a call takes at present. A node that hangs is avoided before any call to it has ended. */
@@ -265,19 +262,23 @@ export class NodeLink {
     return this.health.calls - this.#farCalls.size;
   }
 
+  /** Whether there is a session, and the node has not missed a heartbeat, or its load explains that. */
+  get isHeard(): boolean {
+    return this.state === "up" && (this.credits.isLimited || !this.#link.isSilent);
+  }
+
   get movesUntilMs(): number {
     return this.#link.movesUntilMs;
   }
 
   /** Pings the node if that is due. A call shows its distance only roughly, because it includes work. */
   measureDistance(monotonicMs: number): void {
-    if (monotonicMs < this.#pingAtMs) return;
+    if (monotonicMs < this.#pingAtMs || this.credits.isLimited) return;
     this.#pingAtMs = Number.POSITIVE_INFINITY;
     void this.#link.call(PING, END_WAIT_MS, true).then((result) => {
       const endMs = this.#clock.monotonicMs();
       if (result.type === "reply") this.health.latency.noteReply(result.latencyMs, true, endMs);
-      this.#pingAtMs = endMs + this.#pingPauseMs;
-      this.#pingPauseMs = Math.min(2 * this.#pingPauseMs, PING_PAUSE_MS.max);
+      this.#pingAtMs = endMs + this.#pingPauses.nextMs();
     });
   }
 
@@ -288,7 +289,7 @@ export class NodeLink {
     this.health.latency.forgetDistance();
     this.health.latency.noteReply(monotonicMs - this.#greetedMs, true, monotonicMs);
     this.#pingAtMs = monotonicMs;
-    this.#pingPauseMs = PING_PAUSE_MS.first;
+    this.#pingPauses.reset();
     this.#judge.lookSoon(monotonicMs);
   }
 
@@ -325,10 +326,11 @@ export class NodeLink {
    * `takesTurns`: the client is busy, and keys have different primaries, so few calls that begin together can share a
    * frame. A call then also joins the calls that the node has already. They meet in the node's queues.
    */
-  costMs(monotonicMs: number, takesTurns: boolean): number {
+  costMs(bucket: string, monotonicMs: number, takesTurns: boolean): number {
     const { queued } = this.#link;
     const waiting = this.#nearCalls;
-    if (!this.window.hasRoom(monotonicMs)) return NO_ROOM_MS + this.window.lineMs;
+    const lineMs = this.credits.waitMs(bucket, monotonicMs);
+    if (lineMs > 0) return NO_ROOM_MS + lineMs;
     if (this.state === "up") {
       const hasTurn = takesTurns && monotonicMs < this.#turnEndsMs;
       if (hasTurn && waiting > 0 && waiting < TURN.callsMax) return BASE_MS / (2 + waiting);
@@ -354,7 +356,7 @@ export class NodeLink {
     body: ClientCall["body"],
     timeoutMs: number,
     read: (result: CallResult<ClientReply>, monotonicMs: number) => T,
-    { traceparent, isFar, overtakes, nodeId, hasChoice, goesFirst }: CallTerms = {},
+    { bucket = "", traceparent, isFar, nodeId, hasChoice, priority }: CallTerms = {},
   ): Promise<T> {
     const startMs = this.#clock.monotonicMs();
     if (this.#nearCalls === 0) this.#turnEndsMs = startMs + TURN.ms;
@@ -362,21 +364,20 @@ export class NodeLink {
     if (traceparent !== undefined) call.traceparent = traceparent;
     if (nodeId !== undefined) call.nodeId = nodeId;
     if (hasChoice && this.#knowsChoice) call.hasChoice = true;
-    if (goesFirst && this.#knowsWindow) call.goesFirst = true;
+    if (priority === "begun" && this.#knowsWindow) call.goesFirst = true;
     if (isFar) this.#farCalls.add(call);
+    else this.credits.callBegan(bucket);
     this.#judge.callBegan(this.health, startMs);
-    const isUrgent = overtakes && this.#urgentLeft > 0 && this.state === "up";
-    if (isUrgent) this.#urgentLeft--;
-    return this.#link.call(call, timeoutMs, isUrgent).then((result) => {
-      if (isUrgent) this.#urgentLeft++;
+    return this.#link.call(call, timeoutMs).then((result) => {
       const monotonicMs = this.#clock.monotonicMs();
       this.health.callEnded(startMs, monotonicMs);
       if (isFar) this.#farCalls.delete(call);
       else this.#noteLatency(result, monotonicMs - startMs, monotonicMs);
       this.#closeIfRetired();
       const outcome = read(nodeId === undefined ? result : this.#from(nodeId, result), monotonicMs);
-      // A refusal has closed the window by now.
-      if (!isFar) this.window.callEnded(monotonicMs);
+      // A refusal has paused its bucket by now.
+      const reply = result.type === "reply" ? result.reply : undefined;
+      if (!isFar) this.credits.callEnded(bucket, reply, monotonicMs);
       return outcome;
     });
   }

@@ -78,6 +78,11 @@ export class RequestDriver {
     this.advance();
   }
 
+  /** To be called when a session has opened or ended. */
+  lookForConnection(): void {
+    if (this.#attempts.state !== "over" && this.#targets.awaitsConnection) this.advance();
+  }
+
   /** Ends the call because its caller has aborted it or the store was closed. Messages that wait may still be sent. */
   end(errorOf: (inDoubt: boolean, operationId: string | undefined) => CoterieError): void {
     if (this.#attempts.state === "over") return;
@@ -132,9 +137,8 @@ export class RequestDriver {
     const mayLeave = number === 1 && policy.overlaps !== "ifSlow" && targets.hasSpare;
     const hasChoice = policy === POLICY.optionalRead || mayLeave;
     const isFar = route.reach === "far";
-    const { overtakes } = this.#shared;
-    const goesFirst = targets.goesFirst || (isRepeat && number > 1);
-    const terms = { traceparent, isFar, overtakes, nodeId, hasChoice, goesFirst };
+    const priority = isRepeat && number > 1 ? "begun" : targets.priority;
+    const terms = { bucket: route.bucket, traceparent, isFar, nodeId, hasChoice, priority };
     void link.call(body, leftMs, answered, terms);
   }
 
@@ -171,7 +175,7 @@ export class RequestDriver {
     const detail = result.type === "notSent" && view.links.isShutOut && view.links.whyForbidden;
     if (detail) return { type: "final", code: "FORBIDDEN", detail };
     if (result.type === "reply") view.noticeEpoch(result.reply.epoch);
-    const judged = judge(result, policy.writes, link.state === "up");
+    const judged = judge(result, policy.writes, link.isHeard);
     const verdict =
       judged.type === "done" && accepts?.(judged.reply.body) === false ? MODE_UNKNOWN : judged;
     const isOutdated =

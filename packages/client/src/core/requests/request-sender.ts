@@ -1,8 +1,9 @@
 import type { Clock, Random, Timers } from "@coterie/core";
-import { BucketCounts, TRAFFIC, TransientMap } from "@coterie/core/internal";
+import { TRAFFIC, TransientMap } from "@coterie/core/internal";
 import { CoterieError, stacklessError } from "../coterie-error.ts";
 import { onAbort } from "../on-abort.ts";
 import { abortedBy, type CallProgress, closedError, waitInTime } from "../time/call-time.ts";
+import type { CallLine } from "./call-line.ts";
 import type { ClusterView } from "./cluster-view.ts";
 import type { Operation } from "./operation.ts";
 import type { Performed, Request, Route } from "./request.ts";
@@ -29,7 +30,7 @@ interface WantedCall {
   readonly signal?: AbortSignal | undefined;
   readonly operation?: Operation;
   readonly route?: Route;
-  readonly isUrgent?: boolean | undefined;
+  readonly keepsLock?: boolean | undefined;
   readonly waitMs?: number | undefined;
 }
 
@@ -51,9 +52,6 @@ export class RequestSender {
   readonly #near: SharedByRequests;
   /** With budgets of its own, so that a region that is cut off costs local calls nothing. */
   readonly #far: SharedByRequests;
-  /** The same for light buckets, so that a bucket which overloads the cluster does not use up their retries. */
-  readonly #light: SharedByRequests;
-  readonly #buckets = new BucketCounts();
   #farCalls = 0;
   readonly #active = new TransientMap<RequestDriver, true>();
   #longPolls = 0;
@@ -69,10 +67,12 @@ export class RequestSender {
     this.#options = options;
     this.#near = sharedBy(options, "near");
     this.#far = sharedBy(options, "far");
-    this.#light = { ...sharedBy(options, "near"), overtakes: true };
     options.view.links.onLate.add(() => {
       for (const call of [...this.#active.keys()]) call.goAround();
     });
+    options.view.links.onSession = () => {
+      for (const call of [...this.#active.keys()]) call.lookForConnection();
+    };
   }
 
   get timers(): Timers {
@@ -151,9 +151,7 @@ export class RequestSender {
   ): void {
     const { signal } = request;
     const isFar = request.route.reach === "far";
-    const { bucket = "" } = request.route;
-    const near = this.#overtakes(bucket) ? this.#light : this.#near;
-    const shared = isFar || this.#options.view.locality.isFailingOver ? this.#far : near;
+    const shared = isFar || this.#options.view.locality.isFailingOver ? this.#far : this.#near;
     shared.hedges.earn();
     shared.retries.earn();
     const isLongPoll = !!request.waitMs;
@@ -164,7 +162,6 @@ export class RequestSender {
       stopListening?.();
       const isDone = !(outcome instanceof CoterieError);
       request.operation?.noteEnd(isDone ? undefined : outcome);
-      if (!isLongPoll) this.#buckets.add(bucket, -1);
       if (isLongPoll) this.#longPolls--;
       else if (isFar) this.#farCalls--;
       if (isDone) resolve(outcome);
@@ -172,19 +169,22 @@ export class RequestSender {
     });
     const stopListening = signal && onAbort(signal, () => call.end(abortedBy(signal)));
     this.#active.set(call, true);
-    if (!isLongPoll) this.#buckets.add(bucket, 1);
     if (isLongPoll) this.#longPolls++;
     else if (isFar) this.#farCalls++;
     call.advance();
   }
 
-  /** Also in a client of a crowd, which has few calls. Those that overtake must leave room for the lines. */
-  #overtakes(bucket: string): boolean {
-    const buckets = this.#buckets;
-    if (!buckets.isMinor(bucket, Number.POSITIVE_INFINITY)) return false;
-    const { judge, usable } = this.#options.view.links;
-    const isBusy = buckets.isLight(bucket) || usable.some(({ window }) => window.isLimited);
-    return isBusy && buckets.isMinor(bucket, judge.openCalls);
+  /** Makes room in a full store, as the gate of a node does: the longest line loses a call, if it is of a busier bucket. */
+  #shedFor(bucket: string): boolean {
+    let own = 1;
+    let longest: CallLine | undefined;
+    for (const { credits } of this.#options.view.links.usable) {
+      own += credits.callsOf(bucket);
+      for (const line of credits.lines) if (line.length > (longest?.length ?? 0)) longest = line;
+    }
+    if (longest === undefined || longest.length <= own) return false;
+    longest.shed();
+    return true;
   }
 
   /** Returns how many batched calls the key has now. */
@@ -201,20 +201,16 @@ export class RequestSender {
    * cost almost nothing: otherwise refusals alone could overload the client.
    */
   refusal(call: WantedCall, bucket: string = call.route?.bucket ?? ""): CoterieError | undefined {
-    const { signal, isUrgent } = call;
+    const { signal, keepsLock } = call;
     const operationId = call.operation?.id;
     if (this.#isClosed) return closedError(false, operationId);
     if (signal?.aborted) return abortedBy(signal)(false, operationId);
-    if (isUrgent === true || call.waitMs || call.progress?.hasBegun) return undefined;
+    if (keepsLock === true || call.waitMs || call.progress?.priority === "begun") return undefined;
     const calls = this.#active.size - this.#longPolls;
-    const isLight = this.#buckets.isLight(bucket);
-    const callsMax = this.#options.callsMax * (isLight ? TRAFFIC.sdk.quietReserve : 1);
+    const { callsMax } = this.#options;
     // Calls that wait for a silent region leave half of the places to the others.
-    const isFull =
-      calls >= callsMax || (call.route?.reach === "far" && this.#farCalls >= callsMax / 2);
-    if (!isFull) return undefined;
-    for (const { window } of this.#options.view.links.usable)
-      window.line.noteOverflow(this.monotonicMs);
+    const isFarFull = call.route?.reach === "far" && this.#farCalls >= callsMax / 2;
+    if (!isFarFull && (calls < callsMax || this.#shedFor(bucket))) return undefined;
     return stacklessError(
       "OVERLOADED",
       `${calls} calls are under way already, and nothing of this one was sent: start fewer at once, or wait for some to end`,
@@ -232,6 +228,5 @@ function sharedBy(
     distance,
     hedges: new RetryBudget(TRAFFIC.sdk.hedgesPerCall, HEDGES_AT_ONCE),
     retries: new RetryBudget(TRAFFIC.sdk.retriesPerCall, RETRIES_AT_ONCE),
-    overtakes: false,
   };
 }

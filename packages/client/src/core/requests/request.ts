@@ -35,6 +35,17 @@ export interface Route {
 
 export const ANY_NODE: Route = { primaries: () => [] };
 
+/**
+ * A `begun` request needs no credit, and busy nodes begin it before the `new` ones. Otherwise they would do first steps
+ * whose second step is refused.
+ */
+export type Priority = "new" | "begun";
+
+/** A claim to a lock begins with a read, so a flood of claims waits like any other. */
+export function priorityOf({ keepsLock, policy, progress }: Request): Priority {
+  return keepsLock && policy.writes ? "begun" : (progress?.priority ?? "new");
+}
+
 /** One request to the cluster. `RequestSender` may send it several times. */
 export interface Request {
   /**
@@ -61,8 +72,8 @@ export interface Request {
   readonly operation?: Operation;
   /** The date of a write that may win or lose by it. A second copy waits for `NodesClock.repeatableAtMs`. */
   readonly dateMs?: number | undefined;
-  /** It is sent however many other calls are under way. For the few calls that keep locks. */
-  readonly isUrgent?: boolean;
+  /** It belongs to a lock. Such requests are few, so `callsMax` does not refuse them. */
+  readonly keepsLock?: boolean;
   /**
    * Makes it a long poll: the node may wait this long for a change, on top of `timeoutMs`. It counts
    * for no limit, budget or latency.

@@ -6,16 +6,16 @@ import {
   type Random,
   type Timers,
 } from "@coterie/core";
-import { TRAFFIC } from "@coterie/core/internal";
-import { transferMs } from "@coterie/peer-session/internal";
+import { backoffMs } from "@coterie/core/internal";
+import { neededMs, transferMs } from "@coterie/peer-session/internal";
 import { SECOND_WRITE_MS } from "@coterie/versions/internal";
 import type { ProcessTime } from "@coterie/wire/internal";
 import { type Attempt, type Attempts, type Nodes, POLICY, type Purpose } from "./attempts.ts";
-import type { Waiter } from "./call-line.ts";
+import type { CallLine, News, Waiter } from "./call-line.ts";
 import type { ClusterView } from "./cluster-view.ts";
 import { unreachable } from "./failed-attempts.ts";
 import type { NodeLink } from "./node-link.ts";
-import type { Request } from "./request.ts";
+import { type Priority, priorityOf, type Request } from "./request.ts";
 import type { RetryBudget } from "./retry-budget.ts";
 import { type Again, NO_ROOM, type Unfinished } from "./verdict.ts";
 
@@ -30,8 +30,6 @@ export interface SharedByRequests {
   readonly distance: "near" | "far";
   readonly hedges: RetryBudget;
   readonly retries: RetryBudget;
-  /** Whether the calls pass others that wait, for room or in a session. */
-  readonly overtakes: boolean;
 }
 
 /** Who got the last attempt of an increment. */
@@ -52,15 +50,13 @@ const FAR_HEDGE_MS = 1_000;
 /** The calls of a burst are slow because they wait for each other. */
 const BURST_HEDGE_MS = 2_000;
 const BACKOFF_MS = { first: 10, max: 500 };
-/** How long a request without hedges waits before it looks again for a node with a connection. */
-const NODE_WAIT_MS = 50;
-/** A call that has waited for room is sent only if this many times the p95 of its node is left. */
-const RESERVE = 2;
 
 /** Chooses the nodes for the attempts of one request, and says when an attempt is worth its cost. */
 export class Targets implements Nodes<NodeLink> {
   /** The size of the request's values. */
   valueBytes = 0;
+  /** Whether it should choose again as soon as a session opens or ends. */
+  awaitsConnection = false;
   readonly #shared: SharedByRequests;
   readonly #request: Request;
   readonly #isInBurst: boolean;
@@ -75,25 +71,22 @@ export class Targets implements Nodes<NodeLink> {
   #failure: "none" | "costly" | "free" | "overloaded" = "none";
   /** The end of the pause for which the last overloaded node has asked. */
   #roomAtMs = 0;
-  /** From this time on, a node that has refused may get a hedge. */
-  #againAtMs = 0;
   #isExhausted = false;
   /** What the request waits for, if it is a connection or room. */
   #obstacle: Unfinished | undefined;
-  /** The line in which it waits for room, and what that line has said. */
+  /** Whether it has waited in this client, for a connection or for a credit. */
+  #hasWaited = false;
+  /** The line in which it waits for a credit, and what that line has said. */
   #line:
-    | { readonly link: NodeLink; readonly waiter: Waiter; readonly untilMs: number; news?: string }
+    | { readonly link: NodeLink; readonly line: CallLine; readonly waiter: Waiter; news?: News }
     | undefined;
   readonly #wake: () => void;
-  /** See `CallProgress`. */
-  readonly goesFirst: boolean;
+  readonly priority: Priority;
 
   /** `isInBurst`: see `BURST_CALLS`. `wake` is called when a wait for room is over. */
   constructor(shared: SharedByRequests, request: Request, isInBurst: boolean, wake: () => void) {
     this.#wake = wake;
-    // A claim to a lock begins with a read, so a flood of claims waits for room like any other.
-    const keepsLock = request.isUrgent === true && request.policy.writes;
-    this.goesFirst = keepsLock || request.progress?.hasBegun === true;
+    this.priority = priorityOf(request);
     this.#shared = shared;
     this.#request = request;
     this.#isInBurst = isInBurst;
@@ -134,7 +127,8 @@ export class Targets implements Nodes<NodeLink> {
   ): NodeLink | number | undefined {
     if (this.#isExhausted) return undefined;
     if (monotonicMs < this.#notBeforeMs && purpose !== "failOver") return this.#notBeforeMs;
-    this.leaveLine(monotonicMs);
+    this.#line?.line.noteTime(monotonicMs);
+    this.leaveLine();
     this.#ranked = this.#rank(attempts.mayBeDone);
     const link =
       attempts.open.length > 0
@@ -154,7 +148,7 @@ export class Targets implements Nodes<NodeLink> {
   noteSent({ node: link, number, isRepeat }: Attempt<NodeLink>): NodeId | undefined {
     if (!this.#tried.includes(link)) this.#tried.push(link);
     const { route, policy, progress } = this.#request;
-    if (progress !== undefined) progress.hasBegun = true;
+    if (progress !== undefined) progress.priority = "begun";
     const isPinned = policy === POLICY.sameProcess && isRepeat;
     const pinnedTo = isPinned ? this.#receiver?.nodeId : undefined;
     const nodeId = route.only ?? pinnedTo ?? this.#shared.view.beyond(link, route, number - 1);
@@ -170,7 +164,7 @@ export class Targets implements Nodes<NodeLink> {
     if (avoidMs === 0 || !isAboutLink || (code === "OVERLOADED" && waitMs)) return;
     const untilMs = monotonicMs + this.#jittered(avoidMs);
     if (code === "OVERLOADED") {
-      link.window.noteRefusal(route.bucket ?? "", untilMs);
+      link.credits.noteRefusal(route.bucket ?? "", untilMs);
       return;
     }
     this.#refusers ??= new Map();
@@ -194,8 +188,6 @@ export class Targets implements Nodes<NodeLink> {
     const { view, failFast } = this.#shared;
     this.#failure = verdict.code === "OVERLOADED" ? "overloaded" : wasSent ? "costly" : "free";
     if (verdict.code === "OVERLOADED") this.#roomAtMs = monotonicMs + verdict.waitMs;
-    const backoffMs = Math.min(BACKOFF_MS.max, BACKOFF_MS.first * 2 ** (attempt.number - 1));
-    this.#againAtMs = monotonicMs + Math.max(verdict.waitMs, backoffMs);
     // The first repeat of an increment goes to a node that was tried, also with `failFast`.
     if (this.#request.policy === POLICY.sameProcess && verdict.doubt && !attempt.isRepeat)
       this.#tried = [];
@@ -203,19 +195,17 @@ export class Targets implements Nodes<NodeLink> {
     const nodes = this.#failure === "overloaded" ? this.#direct(this.#ranked) : this.#ranked;
     const untried = nodes.filter((link) => !this.#tried.includes(link));
     this.#isExhausted = failFast && this.#ranked.length > 0 && untried.length === 0;
-    // The window of a node that is full says when to come again.
-    if (this.#needsRoom && verdict.avoidMs > 0 && !attempt.isRepeat) return;
+    // The line for a node that is full knows when to come again.
+    const isPaused = this.#failure === "overloaded" && verdict.avoidMs > 0 && !attempt.isRepeat;
+    if (isPaused && this.#needsCredit) return;
     // If there is a node that was not tried and accepts requests, it is asked at once.
     if (untried.some(({ health }) => !health.isRefusing(monotonicMs))) return;
-    const pauseMs = Math.max(verdict.waitMs, untried.length === 0 ? backoffMs : 0);
-    this.#notBeforeMs = monotonicMs + this.#jittered(pauseMs);
+    const pauseMs = untried.length === 0 ? backoffMs(BACKOFF_MS, attempt.number - 1) : 0;
+    this.#notBeforeMs = monotonicMs + this.#jittered(Math.max(verdict.waitMs, pauseMs));
   }
 
-  leaveLine(monotonicMs = 0): void {
-    if (this.#line === undefined) return;
-    const { link, waiter, untilMs } = this.#line;
-    if (monotonicMs >= untilMs) link.window.line.noteTimeout(waiter, monotonicMs);
-    link.window.leave(waiter);
+  leaveLine(): void {
+    this.#line?.line.leave(this.#line.waiter);
   }
 
   /** To be called when other nodes may be behind the links now. */
@@ -270,19 +260,14 @@ export class Targets implements Nodes<NodeLink> {
       return mustWait ? this.#roomAtMs : prompt;
     }
     // Load explains the delay at a node that limits its clients.
-    if (open.some(({ node }) => node.window.isLimited)) return undefined;
+    if (open.some(({ node }) => node.credits.isLimited)) return undefined;
     // A hedge to a node that is busy or silent too would only add to its backlog.
     const spare = this.#direct(others).filter(
-      (link) => !this.#tried.includes(link) && !link.window.isLimited,
+      (link) => !this.#tried.includes(link) && !link.credits.isLimited,
     );
     const halfAgeMs = (monotonicMs - open[0]!.sentMs) / 2;
     const link = spare.find(({ health }) => health.silentMs(monotonicMs) <= halfAgeMs);
-    if (spare.length > 0) return link ?? monotonicMs + halfAgeMs;
-    if (this.#shared.failFast || open.some(({ node }) => node.health.isUp)) return undefined;
-    // The open attempts wait for connections that may never come. So a node that has refused is asked again.
-    const again = others.find(({ health }) => health.isUp && !health.isLate);
-    if (again !== undefined) return monotonicMs < this.#againAtMs ? this.#againAtMs : again;
-    return monotonicMs + Math.min(BACKOFF_MS.max, Math.max(NODE_WAIT_MS, halfAgeMs));
+    return link ?? (spare.length > 0 ? monotonicMs + halfAgeMs : undefined);
   }
 
   /** A node for the only attempt, or the time until which the request waits for one. */
@@ -290,6 +275,7 @@ export class Targets implements Nodes<NodeLink> {
     const { view } = this.#shared;
     const [first] = this.#ranked;
     this.#obstacle = undefined;
+    this.awaitsConnection = false;
     if (first === undefined) {
       if (view.locality.linksFor(this.#isBound)?.length !== 0) {
         if (attempts.count === 0) this.#obstacle = unreachable("no node is known");
@@ -306,65 +292,71 @@ export class Targets implements Nodes<NodeLink> {
     }
     // A write that may have been done would end in doubt in the line.
     if (attempts.mayBeDone) return first;
-    const risksDoubt = this.#request.policy.writes && first.window.isLimited;
-    if (risksDoubt && monotonicMs >= this.#lastChanceMs(first, attempts.deadlineMs)) {
-      if (this.#failure === "none") this.#obstacle = NO_ROOM;
-      return undefined;
-    }
     // `Attempts` gives such a read up at once. In the line, it would wait until the connection ends.
     if (this.#request.policy === POLICY.optionalRead && first.health.isLate) return first;
-    return this.#needsRoom ? this.#withRoom(first, attempts.deadlineMs, monotonicMs) : first;
+    return this.#withCredit(first, attempts.deadlineMs, monotonicMs);
   }
 
-  /** A call is admitted once. Only a node that has refused it because of its load makes it wait again. */
-  get #needsRoom(): boolean {
+  get #needsCredit(): boolean {
     const { route, waitMs } = this.#request;
-    const isExempt = this.goesFirst || this.#shared.overtakes || waitMs || route.reach === "far";
-    return !isExempt && (this.#failure === "none" || this.#failure === "overloaded");
+    return this.priority === "new" && !waitMs && route.reach !== "far";
   }
 
   /**
-   * The node whose line has let the request go, or the best one if that has room. Otherwise the request waits there.
+   * The node whose line has let the request go, or the best one if that has a credit. Otherwise the request waits
+   * there. Undefined if no time for an answer is left.
    */
-  #withRoom(
+  #withCredit(
     best: NodeLink,
     deadlineMs: number,
     monotonicMs: number,
   ): NodeLink | number | undefined {
-    const { timeoutMs, route } = this.#request;
+    const {
+      timeoutMs,
+      policy,
+      route: { bucket = "" },
+    } = this.#request;
     const before = this.#line;
     this.#line = undefined;
     const isAdmitted = before?.news === "begin" && this.#ranked.includes(before.link);
     const link = isAdmitted ? before.link : best;
-    const hasRoom = isAdmitted || link.window.hasRoom(monotonicMs, route.bucket ?? "");
-    if (hasRoom && before === undefined && this.#failure === "none") return link;
-    const untilMs = this.#lastChanceMs(link, deadlineMs);
-    const isOver = before?.news === "refused" || monotonicMs >= untilMs;
-    if (hasRoom && !isOver) return link;
-    if (link.state !== "up") this.#obstacle = noConnectionTo(link.address, link.whyEnded);
+    const hasCredit =
+      isAdmitted || !this.#needsCredit || link.credits.waitMs(bucket, monotonicMs) === 0;
+    const risksDoubt = policy.writes && (this.#hasWaited || link.credits.isLimited);
+    if (hasCredit && !risksDoubt) return link;
+    const untilMs = this.#lastChanceMs(link, deadlineMs, monotonicMs);
+    const isOver = before?.news === "shed" || monotonicMs >= untilMs;
+    if (hasCredit && !isOver) return link;
+    if (!link.isHeard) this.#obstacle = noConnectionTo(link.address, link.whyEnded);
+    else if (link.openedMs > deadlineMs - timeoutMs && !link.credits.isLimited)
+      this.#obstacle = unreachable(`the connection to ${link.address} has come too late`);
     else if (this.#failure === "none") this.#obstacle = NO_ROOM;
     if (isOver) return undefined;
-    const wake = (news: string): void => {
+    const wake = (news: News): void => {
       this.#line!.news = news;
       this.#wake();
     };
-    this.#line = { link, waiter: { sinceMs: deadlineMs - timeoutMs, timeoutMs, wake }, untilMs };
-    link.window.enter(this.#line.waiter, monotonicMs);
+    const waiter = { sinceMs: deadlineMs - timeoutMs, timeoutMs, wake };
+    this.#hasWaited = true;
+    this.#line = { link, line: link.credits.enter(bucket, waiter, monotonicMs), waiter };
     return untilMs;
   }
 
-  /** A call that is sent later would probably end in doubt. The node checks that again. */
-  #lastChanceMs({ health }: NodeLink, deadlineMs: number): number {
+  /** A write that is sent later would probably end in doubt. The node checks that again. */
+  #lastChanceMs({ health, credits }: NodeLink, deadlineMs: number, monotonicMs: number): number {
     const { timeoutMs } = this.#request.progress ?? this.#request;
-    // What is beyond the time of begun work was spent at the gate, which a call with less time leaves earlier.
-    const workMs = Math.min(health.latency.p95Ms ?? 0, TRAFFIC.gate.workMs);
-    const neededMs = RESERVE * workMs + transferMs(this.valueBytes);
-    return deadlineMs - Math.min(Math.max(neededMs, timeoutMs / 10), timeoutMs / 2);
+    // A node that has just restarted is cold, and much slower than it was.
+    const tookMs = health.share(monotonicMs) < 1 ? timeoutMs : (health.latency.p95Ms ?? 0);
+    const answerMs = neededMs(tookMs, this.valueBytes);
+    const leastMs = credits.isLimited ? timeoutMs / 10 : 0;
+    return deadlineMs - Math.min(Math.max(answerMs, leastMs), timeoutMs / 2);
   }
 
   #awaitConnection(address: string, why: string | undefined, monotonicMs: number): number {
     this.#obstacle = noConnectionTo(address, why);
-    return monotonicMs + (this.#request.waitMs ? BACKOFF_MS.max : NODE_WAIT_MS);
+    this.#hasWaited = true;
+    this.awaitsConnection = true;
+    return monotonicMs + BACKOFF_MS.max;
   }
 
   #paysRetry(): boolean {
@@ -385,13 +377,9 @@ export class Targets implements Nodes<NodeLink> {
     return this.#request.route.reach === "bound";
   }
 
-  /**
-   * Whether to ask only nodes with a connection. At another node, a request without hedges would wait for all its time,
-   * although others come back earlier.
-   */
+  /** Whether to ask only nodes with a session. A request that waits for one here can still take any, and is not in doubt. */
   get #needsConnection(): boolean {
-    const { policy, route } = this.#request;
-    return policy.overlaps !== "ifSlow" && route.only === undefined && !this.#shared.failFast;
+    return this.#request.route.only === undefined && !this.#shared.failFast;
   }
 
   /** The nodes to ask, first those that were not tried yet. */

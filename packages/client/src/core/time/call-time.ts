@@ -2,12 +2,10 @@ import type { Timers } from "@coterie/core";
 import { advisedError, CoterieError } from "../coterie-error.ts";
 import { onAbort } from "../on-abort.ts";
 
-/**
- * Whether a call has sent a request. Its later requests do not wait for room, and busy nodes begin them first.
- * Otherwise the nodes would do first steps whose second step is refused.
- */
+/** What the requests of one call share. */
 export interface CallProgress {
-  hasBegun: boolean;
+  /** See `Priority`. The first request that is sent raises it. */
+  priority: "new" | "begun";
   /** That of the whole call. */
   readonly timeoutMs: number;
 }
@@ -47,7 +45,7 @@ export function timeLeft<Options extends CallLimits>(
   if (!Number.isFinite(timeoutMs) || timeoutMs <= 0) return () => ({ ...options, timeoutMs });
   const endMs = clock.monotonicMs + timeoutMs;
   const leftMs = (): number => Math.max(TIME_MS_MIN, Math.ceil(endMs - clock.monotonicMs));
-  const progress = progressOf(options) ?? { hasBegun: false, timeoutMs };
+  const progress = progressOf(options) ?? { priority: "new", timeoutMs };
   // A field after a spread would give each result a shape of its own, which is slow to read (decision 24).
   return () => Object.assign({}, options, { timeoutMs: leftMs(), [PROGRESS]: progress });
 }

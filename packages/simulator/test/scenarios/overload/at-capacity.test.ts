@@ -22,8 +22,9 @@ async function statusAfter(ms: number): Promise<NodeStatus[]> {
 
 it("all nodes are at their capacity and healthy for as long as a crowd asks for too much", async () => {
   run = await begin();
-  const overload = offer(3, 15);
-  await statusAfter(6_000);
+  const overload = offer(3, 19);
+  // At the onset, a backlog can reach a node that limits nobody yet. That node is degraded for some seconds.
+  await statusAfter(10_000);
   for (let second = 0; second < 6; second++) {
     const atCapacity = { busiestBucket: "plain", busy: expect.stringMatching(/loop of n|node n/) };
     const well = { state: "alive", degraded: "", atCapacity };

@@ -72,14 +72,14 @@ it("a client that one bucket has filled serves another one at once", async () =>
   slowNodes();
   const [busy, quiet] = [bucket("story"), bucket("quiet")];
   for (const each of [busy, quiet]) await done(each.put("k", 1));
-  const flood = times(1_500, (i) => busy.put(`k${i}`, i));
+  const flood = times(1_500, (i) => orError(busy.put(`k${i}`, i)));
   await scenario.run(1);
   const surplus = orError(busy.put("k", 2));
   const spared = orError(quiet.put("k", 2));
-  expect(await msOf(spared)).toBeLessThan(120);
+  const tookMs = await msOf(spared);
   expect(await spared).not.toBeInstanceOf(Error);
   expect(String(await done(surplus))).toContain("1500 calls are under way");
-  await done(flood);
+  expect(tookMs).toBeLessThan((await msOf(flood)) / 3);
 });
 
 it("a client pauses only the bucket that a node has refused", async () => {

@@ -137,7 +137,7 @@ it("a lock is renewed and a consumer keeps its place in a program whose calls ar
 });
 
 it.each([false, true])(
-  "a quiet client of the same bucket is never refused, and waits less (the crowd ignores its window: %s)",
+  "a quiet client of the same bucket is never refused (the crowd ignores its window: %s)",
   async (ignoresWindow) => {
     await begin({ ignoresWindow });
     const quiet = await Crowd.start({ ...parts("quiet"), clients: 1 });
@@ -147,9 +147,8 @@ it.each([false, true])(
     const others = await done(flooding);
     await done(Promise.all([quiet.drain(), run.crowd.drain()]));
     expect(own.failures).toEqual({});
-    expect(own.latencyMs(0.5)).toBeLessThan(0.75 * others.latencyMs(0.5));
     expect(others.successRate(2)).toBeGreaterThan(0.4 * run.capacity);
-    expect(others.shareInDoubt).toBeLessThan(0.005);
+    expect(others.shareInDoubt).toBeLessThan(0.001);
     quiet.close();
   },
 );

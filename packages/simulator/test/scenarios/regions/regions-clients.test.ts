@@ -200,7 +200,8 @@ it("for a client that names its zone, a put crosses zones twice and a get never"
   for (const node of ["n1", "n4"]) scenario.world.network.hold(`${node}/clients`, "app1");
   await crossings((key) => until(near.get(key)));
   await crossings((key) => until(near.get(key)));
-  expect(messages.filter(({ from, to }) => from === "app1" && /n[14]/.test(to))).toEqual([]);
+  const calls = messages.filter(({ from, kind }) => from === "app1" && kind !== "heartbeat");
+  expect(calls.filter(({ to }) => /n[14]/.test(to))).toEqual([]);
 });
 
 it("a node forwards requests within its zone", async () => {

@@ -3,7 +3,9 @@ import { BucketCredits, UNLIMITED } from "./credits.ts";
 
 const SHARE = 64;
 
-/** Clients that each want so many calls, and keep to their credits. The node runs `SHARE` of them, and queues the rest. */
+/**
+ * Clients that each want so many calls, and keep to their credits. The node runs `SHARE` of them, and queues the rest.
+ */
 function settle(
   bucket: BucketCredits,
   wants: readonly number[],

@@ -39,8 +39,8 @@ interface Bucket<Request> extends Flow {
 
 /**
  * The requests that wait for permits, in deficit round robin (Shreedhar and Varghese, 1995): the buckets get equal
- * shares, and so do the connections within a bucket. Whoever needs less than a share gets all that it needs, and whoever
- * sends more only makes its own requests wait. Pure.
+ * shares, and so do the connections within a bucket. Whoever needs less than a share gets all that it needs, and
+ * whoever sends more only makes its own requests wait. Pure.
  */
 export class FairQueue<Request extends Queued> {
   readonly #begun = new Fifo<Request>();

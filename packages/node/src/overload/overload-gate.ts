@@ -343,8 +343,8 @@ export class OverloadGate {
   }
 
   /**
-   * A client that knows no credits sends all its calls, and hedges those that wait. If a crowd does so, the copies alone
-   * fill the node. So the gate holds such a connection to the calls that can begin before they are hedged.
+   * A client that knows no credits sends all its calls, and hedges those that wait. If a crowd does so, the copies
+   * alone fill the node. So the gate holds such a connection to the calls that can begin before they are hedged.
    */
   #whyTooBusy(cost: RequestCost, origin: Origin, spareMs: number): string | undefined {
     if (spareMs <= 0) return tooMuchFor(cost);

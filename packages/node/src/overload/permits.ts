@@ -9,7 +9,9 @@ const SURE = permitsMin / 4;
 const LONG_QUEUE_MS = 40;
 /** A calm tick leaves room for this many times the running work, plus `permitsMin`. */
 const GROWTH = 1.125;
-/** Without calm ticks, the limit falls by half in this time. A far replica needs about as long to say that it is idle. */
+/**
+ * Without calm ticks, the limit falls by half in this time. A far replica needs about as long to say that it is idle.
+ */
 const HALF_LIFE_MS = 250;
 /** A request holds at most so many permits, so that small ones can run beside it. */
 const HELD_MAX = permitsMin / 2;

@@ -23,7 +23,8 @@ interface SessionCreditsParts<Session> {
  *
  * A new session brings a backlog, and costs work by itself. So at a busy node, it *waits*: it begins with the fewest
  * credits, and one session in each tick gets the usual ones. While those are below 1, the node has too many clients
- * already, and lets far fewer in. The session stays open meanwhile, because a client that dialled again would cost more.
+ * already, and lets far fewer in. The session stays open meanwhile, because a client that dialled again would cost
+ * more.
  */
 export class SessionCredits<Session extends object> {
   readonly #parts: SessionCreditsParts<Session>;

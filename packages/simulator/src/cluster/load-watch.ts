@@ -7,7 +7,9 @@ const BUSY_MS = 15;
 const SILENT_MS = 900;
 /** A node acts for a moment on what it has measured, or on what a far replica has told it. */
 const GRACE_MS = 1_500;
-/** The words with which a gate refuses, unless it is at a fixed limit. Those hold at any time, as that on hints does. */
+/**
+ * The words with which a gate refuses, unless it is at a fixed limit. Those hold at any time, as that on hints does.
+ */
 const FOR_LOAD = /(?<!under way|this key), and takes no more at present/;
 const REFUSALS_MAX = 3;
 
@@ -21,7 +23,8 @@ export interface WatchedLink {
 
 /**
  * Checks that a node refuses a call for overload only while something is busy: the thread of a node, or a link between
- * nodes. It sees that in the simulated machines, and trusts no measurement of a node. Distance and syncs excuse nothing.
+ * nodes. It sees that in the simulated machines, and trusts no measurement of a node. Distance and syncs excuse
+ * nothing.
  */
 export class LoadWatch {
   /** Sentences about refusals while nothing was busy. */

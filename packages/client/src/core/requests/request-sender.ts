@@ -174,7 +174,9 @@ export class RequestSender {
     call.advance();
   }
 
-  /** Makes room in a full store, as the gate of a node does: the longest line loses a call, if it is of a busier bucket. */
+  /**
+   * Makes room in a full store, as the gate of a node does: the longest line loses a call, if it is of a busier bucket.
+   */
   #shedFor(bucket: string): boolean {
     let own = 1;
     let longest: CallLine | undefined;

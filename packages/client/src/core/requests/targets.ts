@@ -377,7 +377,10 @@ export class Targets implements Nodes<NodeLink> {
     return this.#request.route.reach === "bound";
   }
 
-  /** Whether to ask only nodes with a session. A request that waits for one here can still take any, and is not in doubt. */
+  /**
+   * Whether to ask only nodes with a session. A request that waits for one here can still take any, and is not in
+   * doubt.
+   */
   get #needsConnection(): boolean {
     return this.#request.route.only === undefined && !this.#shared.failFast;
   }

@@ -81,6 +81,9 @@ test("the refusal of a coordinator that wakes up does not hide the success of th
   expect((await until(put)).result).toMatchObject({ kind: "written" });
 });
 
+/** By the date in an id of the SDK, the key itself could tell that it has not forgotten the write. */
+const UNDATED = { operationId: "5a".repeat(16), firstAttempt: true };
+
 test.each(["the SDK", "a node that forwards"])(
   "%s waits for the late node if only that one can tell the outcome",
   async (who) => {
@@ -88,7 +91,7 @@ test.each(["the SDK", "a node that forwards"])(
     const bucket = who === "the SDK" ? direct : (await app("other", others[1]!.id)).bucket;
     for (let i = 0; i < 12; i++) await until(direct.put("hot", i));
     bad.pause();
-    const put = timed(bucket.put("hot", -1, { ifVersion: version }));
+    const put = timed(bucket.put("hot", -1, { ifVersion: version, ...UNDATED }));
     await scenario.run(500);
     bad.resume();
     expect((await until(put)).result).toMatchObject({ code: "VERSION_MISMATCH", inDoubt: false });
@@ -103,7 +106,9 @@ test("a coordinator that has taken over a hot key answers a repeat after more th
   bad.pause();
   for (let i = 0; i < 30; i++)
     expect((await until(timed(rival.put("hot", i)))).result.kind).toBe("written");
-  const { result, tookMs } = await until(timed(bucket.put("hot", -1, { ifVersion: version })));
+  const { result, tookMs } = await until(
+    timed(bucket.put("hot", -1, { ifVersion: version, ...UNDATED })),
+  );
   expect(result).toMatchObject({ code: "VERSION_MISMATCH", inDoubt: false });
   expect(tookMs).toBeLessThan(150);
 });
@@ -234,8 +239,8 @@ test("a listing that meets a new ring does not wait for room at a frozen node", 
   const listed = store.bucket("listed", { mode: "lww" });
   await until(listed.put("key", 1));
   bad.pause();
-  // These calls fill the window of the frozen node, which never answers them.
-  await until(Promise.all(times(100, (i) => listed.get(`key ${i}`))));
+  // These calls take all credits of the frozen node, which never answers them.
+  await until(Promise.all(times(600, (i) => listed.get(`key ${i}`))));
   await scenario.run(300);
   // The ring changes while the topology for the listing is on its way.
   for (const { clientAddress } of others) network.hold(clientAddress, "app");

@@ -77,8 +77,8 @@ export const TYPE_MUTATIONS: readonly Mutation[] = [
     "a change of a register that arrives late is stamped with the time of its arrival",
     edit("shard-engine/rows/add-changes-to-row.js", "if (registers === undefined)", "if (true)"),
   ),
-  mutationIn(
-    TYPES,
+  mutationShownBy(
+    { file: OLD_KEYS, title: "increments that come at the same time" },
     "two tallies of one node are written at the same time",
     edit(TALLIES, "if (queue === undefined)", "if (true)"),
   ),
@@ -126,7 +126,7 @@ export const TYPE_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: MAPS, title: "an increment in doubt that was read" },
     "a series of tallies goes on after a write in doubt",
-    edit(TALLIES, "series.forgetOld(0);", "keep({});"),
+    edit(TALLIES, "series.forgetOld(0);", "keep();"),
   ),
   mutationShownBy(
     { file: OLD_KEYS, title: "a deleted counter leaves no row" },

@@ -74,17 +74,21 @@ it("a busy rate limit does not grow, and is collected when it is no longer used"
   expect(["n1", "n2", "n3"].map(rowAt)).toEqual([undefined, undefined, undefined]);
 });
 
-it("a counter that is cleared in its window begins at 0, and leaves nothing afterwards", async () => {
-  const store = await begin({ collection: { graceMs: 0, intervalMs: 500 } });
-  const calls = store.bucket("b", { type: counter() });
-  await nextWindow(10_000);
-  await until(calls.increment("k", 5, { ttlMs: 10_000 }));
-  await until(calls.delete("k"));
-  await scenario.run(5_000);
-  expect((await until(calls.increment("k", 1, { ttlMs: 10_000 }))).value).toBe(1);
-  await scenario.run(20_000);
-  expect(rowAt("n1")).toBeUndefined();
-});
+// From level 9 on, a round drops the note even if it does not expire.
+it.each([8, 9])(
+  "a counter that is cleared in its window begins at 0, and leaves nothing afterwards (level %i)",
+  async (featureLevel) => {
+    const store = await begin({ collection: { graceMs: 0, intervalMs: 500 }, featureLevel });
+    const calls = store.bucket("b", { type: counter() });
+    await nextWindow(10_000);
+    await until(calls.increment("k", 5, { ttlMs: 10_000 }));
+    await until(calls.delete("k"));
+    await scenario.run(5_000);
+    expect((await until(calls.increment("k", 1, { ttlMs: 10_000 }))).value).toBe(1);
+    await scenario.run(20_000);
+    expect(rowAt("n1")).toBeUndefined();
+  },
+);
 
 it("an older value of a register expires with the one that has won", async () => {
   await begin();

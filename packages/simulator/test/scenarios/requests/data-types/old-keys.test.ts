@@ -56,6 +56,16 @@ it.each([
   expect(rowsAt("n1").map(({ siblings }) => siblings.length)).toEqual(keys.map(() => 3));
 });
 
+it("increments that come at the same time share the tally of their node", async () => {
+  await begin();
+  const changes = [{ act: { case: "increment", value: 1 } as const }];
+  const request = () => create(UpdateRequestSchema, { bucket: "b", key: encodeUtf8("k"), changes });
+  const { clients } = scenario.machine("n1").storageNode!;
+  await until(Promise.all(Array.from({ length: 20 }, () => clients.update(request()))));
+  expect(await countOf("k")).toBe("20");
+  expect(rowsAt("n1")[0]!.siblings).toHaveLength(1);
+});
+
 it("a node that keeps no copy of a counter goes on with its tally too", async () => {
   await begin({ nodes: 4, partitions: 1, countersMax: 1 });
   const [primary, , , other] = scenario.nodesOf("k");

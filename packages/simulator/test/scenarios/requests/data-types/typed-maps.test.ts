@@ -80,6 +80,8 @@ it("two attempts of one delete that have found the counters in another order lea
   await update("n1", { changes: [clear("views")], w: 3 });
   await update("n1", { changes: [count("likes", 1), count("views", 1)], w: 3 });
   expect(await valueAt("n3")).toEqual({ likes: 1, views: 1 });
+  await update("n1", { changes: [clear("views")], w: 3 });
+  expect(await valueAt("n3")).toEqual({ likes: 1 });
 });
 
 it("of two values for one register in a request that arrives late, the second one counts", async () => {

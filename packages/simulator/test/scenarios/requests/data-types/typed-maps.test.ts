@@ -84,6 +84,19 @@ it("two attempts of one delete that have found the counters in another order lea
   expect(await valueAt("n3")).toEqual({ likes: 1 });
 });
 
+it("the second of two attempts of one delete takes a counter that the first has not found", async () => {
+  await update("n1", { changes: [count("likes", 5)], w: 3 });
+  const asked = { changes: [clear()], operationId: OPERATION, lookUp: true };
+  const first = await update("n1", asked);
+  await update("n1", { changes: [count("views", 100)], w: 3 });
+  await update("n1", { changes: [count("likes", 1)], w: 3 });
+  const second = await update("n1", asked);
+  for (const { changes } of [first, second])
+    await update("n1", { changes, operationId: OPERATION, retry: true, w: 3 });
+  // The delete counts as done between the last two increments.
+  expect(await valueAt("n3")).toEqual({ likes: 1 });
+});
+
 it("of two values for one register in a request that arrives late, the second one counts", async () => {
   const begunAtMs = scenario.machine("n1").clock.nowMs();
   await scenario.run(5);

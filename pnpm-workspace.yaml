@@ -5,6 +5,8 @@ packages:
   - examples
 
 pmOnFail: ignore
+# The version is pinned. And after "Done", pnpm would wait for the name look-up of that check, up to 30 s if DNS is slow.
+updateNotifier: false
 nodeVersion: 20.20.2
 engineStrict: true
 catalogMode: strict

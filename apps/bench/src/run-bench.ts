@@ -4,21 +4,13 @@ import type { BenchResult } from "./bench-result.ts";
 import { KeySpace } from "./keys/key-space.ts";
 import { Latencies } from "./latencies.ts";
 import { mergeFailures } from "./load/failures.ts";
-import { LoadFleet } from "./load/load-fleet.ts";
+import { type BenchEvents, LoadFleet } from "./load/load-fleet.ts";
 import type { LoadTarget } from "./load/load-target.ts";
 import type { LoadReport } from "./load/messages.ts";
 import { openTarget } from "./load/open-target.ts";
 import { cpuUsOf, listenersOf, rssBytesOf } from "./node-cpu.ts";
 import type { BenchPlan } from "./plan.ts";
 import { WORKLOADS } from "./workload.ts";
-
-export interface BenchEvents {
-  /** `records` is the number of the plan's records that are written so far. */
-  readonly onLoading?: (records: number) => void;
-  readonly onMeasuring?: () => void;
-  /** The counts since the window began. */
-  readonly onProgress?: (operations: number, errors: number) => void;
-}
 
 const INSPECTED_MAX = 1_000;
 /** Number of parallel reads after the run. */
@@ -31,10 +23,7 @@ const MEMORY_MS = 500;
  */
 export async function runBench(plan: BenchPlan, events: BenchEvents = {}): Promise<BenchResult> {
   const { target, isNew } = await openTarget(plan);
-  const fleet = new LoadFleet(plan.processes, {
-    onLoading: (records) => events.onLoading?.(records),
-    onProgress: (operations, errors) => events.onProgress?.(operations, errors),
-  });
+  const fleet = new LoadFleet(plan.processes, events);
   let memoryTimer: NodeJS.Timeout | undefined;
   try {
     const load = await fleet.prepare(plan, isNew);

@@ -4,10 +4,12 @@ import type { BenchPlan } from "../plan.ts";
 import { type Failures, mergeFailures } from "./failures.ts";
 import type { FromLoad, LoadReport, ToLoad } from "./messages.ts";
 
-export interface FleetEvents {
-  /** `records` is the number of records that all processes have loaded so far. */
-  readonly onLoading: (records: number) => void;
-  readonly onProgress: (operations: number, errors: number) => void;
+export interface BenchEvents {
+  /** `records` is the number of the plan's records that are written so far. */
+  readonly onLoading?: (records: number) => void;
+  readonly onMeasuring?: () => void;
+  /** The counts since the window began. */
+  readonly onProgress?: (operations: number, errors: number) => void;
 }
 
 /** The load processes of a run. */
@@ -19,7 +21,7 @@ export class LoadFleet {
   readonly #loading: number[];
   readonly #progress: { operations: number; errors: number }[];
 
-  constructor(processes: number, events: FleetEvents) {
+  constructor(processes: number, events: BenchEvents) {
     let fail!: (error: Error) => void;
     this.#failed = new Promise<never>((_, reject) => {
       fail = reject;
@@ -69,19 +71,19 @@ export class LoadFleet {
     this.#fail(new Error("the run was ended"));
   }
 
-  #start(index: number, { onLoading, onProgress }: FleetEvents): ChildProcess {
+  #start(index: number, { onLoading, onProgress }: BenchEvents): ChildProcess {
     const child = fork(new URL("./load-process.js", import.meta.url), { execArgv: [] });
     child.on("message", (message: FromLoad) => {
       if (message.type === "failed") this.#fail(errorOf(message));
       if (message.type === "loading") {
         this.#loading[index] = message.records;
-        onLoading(this.#loading.reduce((sum, records) => sum + records, 0));
+        onLoading?.(this.#loading.reduce((sum, records) => sum + records, 0));
       }
       if (message.type === "progress") {
         this.#progress[index] = message;
         const sum = (of: "operations" | "errors"): number =>
           this.#progress.reduce((total, each) => total + each[of], 0);
-        onProgress(sum("operations"), sum("errors"));
+        onProgress?.(sum("operations"), sum("errors"));
       }
       for (const hear of this.#heard) hear(message, index);
     });

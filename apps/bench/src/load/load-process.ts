@@ -129,7 +129,6 @@ async function prepare({ plan, process: index, isNew }: Prepare): Promise<() => 
       type: "done",
       report: {
         operations: measurement.operations,
-        seconds,
         failures: measurement.failures,
         latencies: Object.fromEntries(
           [...measurement.latencies].map(([kind, latencies]) => [kind, latencies.encode()]),

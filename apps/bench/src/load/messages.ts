@@ -17,7 +17,6 @@ export type ToLoad =
 export interface LoadReport {
   /** Number of successful operations that were answered within the window. */
   readonly operations: number;
-  readonly seconds: number;
   readonly failures: Failures;
   /** Encoded latencies by kind of operation. */
   readonly latencies: Readonly<Record<string, string>>;

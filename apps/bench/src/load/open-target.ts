@@ -1,7 +1,6 @@
 import { CoterieError, connect } from "@coterie/client";
 import { type BenchPlan, PLAN_DEFAULTS } from "../plan.ts";
 import { CoterieTarget } from "./coterie-target.ts";
-import { CoterieVersions } from "./coterie-versions.ts";
 import type { LoadTarget } from "./load-target.ts";
 import { VersionedTarget } from "./versioned-target.ts";
 
@@ -27,7 +26,7 @@ export async function openTarget(
     const isNew = there === undefined;
     const target =
       mode === "linearizable"
-        ? new VersionedTarget(new CoterieVersions(store, plan), plan, peer as VersionedTarget)
+        ? new VersionedTarget(store, plan, peer as VersionedTarget)
         : new CoterieTarget(store, plan, peer as CoterieTarget);
     return { target, isNew };
   } catch (error) {

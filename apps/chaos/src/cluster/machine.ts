@@ -27,11 +27,6 @@ export class Machine {
     return this.process.isWanted && this.process.isServing;
   }
 
-  /** Whether the node is meant to run. */
-  get isWanted(): boolean {
-    return this.process.isWanted;
-  }
-
   /** Operators have given the node up, so it is not started again. */
   retire(): void {
     this.#retired = true;
@@ -39,14 +34,6 @@ export class Machine {
 
   start(): void {
     if (!this.#retired) this.process.start();
-  }
-
-  async end(signal: "SIGTERM" | "SIGKILL"): Promise<void> {
-    await this.process.stop(signal);
-  }
-
-  signal(signal: "SIGSTOP" | "SIGCONT"): void {
-    this.process.signal(signal);
   }
 
   /** Erases the disk. The next start finds an empty directory. The node must not run. */

@@ -83,7 +83,7 @@ export class FaultInjector {
     cluster.network.heal();
     cluster.smallDisk?.empty();
     for (const node of cluster.nodes) {
-      node.signal("SIGCONT");
+      node.process.signal("SIGCONT");
       node.start();
     }
   }
@@ -117,7 +117,7 @@ export class FaultInjector {
     switch (fault.kind) {
       case "kill":
       case "restart":
-        if (!node!.isWanted) return;
+        if (!node!.process.isWanted) return;
         this.#did(fault, `${node!.id} ${fault.kind === "kill" ? "is killed" : "is stopped"}`);
         await this.#down(node!, fault.kind === "kill" ? "SIGKILL" : "SIGTERM", fault.forMs);
         return;
@@ -125,15 +125,15 @@ export class FaultInjector {
         this.#did(fault, "every node is killed");
         await Promise.all(
           cluster.nodes
-            .filter((each) => each.isWanted)
+            .filter((each) => each.process.isWanted)
             .map((each) => this.#down(each, "SIGKILL", fault.forMs)),
         );
         return;
       case "pause":
         if (!node!.isUp) return;
         this.#did(fault, `${node!.id} is paused for ${fault.forMs} ms`);
-        node!.signal("SIGSTOP");
-        this.#later(fault.forMs, () => node!.signal("SIGCONT"));
+        node!.process.signal("SIGSTOP");
+        this.#later(fault.forMs, () => node!.process.signal("SIGCONT"));
         return;
       case "partition":
         this.#did(
@@ -182,7 +182,7 @@ export class FaultInjector {
   }
 
   async #down(node: Machine, signal: "SIGTERM" | "SIGKILL", forMs: number): Promise<void> {
-    await node.end(signal);
+    await node.process.stop(signal);
     this.#later(forMs, () => node.start());
   }
 
@@ -203,7 +203,7 @@ export class FaultInjector {
     this.#mending = true;
     try {
       if (!(await this.#isMended()) || !node.isUp) return;
-      await node.end("SIGKILL");
+      await node.process.stop("SIGKILL");
       if (fault.kind === "ringReplace") {
         node.retire();
         this.#did(fault, `${node.id} is killed for good`);

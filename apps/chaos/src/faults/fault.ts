@@ -21,10 +21,6 @@ export const CHAOS_FAULTS = [
 
 export type ChaosFaultKind = (typeof CHAOS_FAULTS)[number];
 
-export function isChaosFault(text: string): text is ChaosFaultKind {
-  return (CHAOS_FAULTS as readonly string[]).includes(text);
-}
-
 /** Faults that change the ring. They need a node that owns nothing at first. */
 export function changesRing(kind: ChaosFaultKind): boolean {
   return kind === "ringMove" || kind === "ringReplace";

@@ -6,10 +6,8 @@ import { terminalBar } from "../output/terminal-bar.ts";
 export function benchProgress(
   terminal: Terminal,
   { records, load, seconds }: BenchPlan,
-): Required<BenchEvents> & { end(): void } {
-  if (terminal.stderr.isTTY !== true) {
-    return { onLoading: () => {}, onMeasuring: () => {}, onProgress: () => {}, end: () => {} };
-  }
+): BenchEvents & { end(): void } {
+  if (terminal.stderr.isTTY !== true) return { end: () => {} };
   const bar = terminalBar(terminal, "{bar} {percentage}%  {doing}");
   const loading = "loading";
   if (load) bar.start(records, 0, { doing: loading });

@@ -1,13 +1,10 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { CHAOS_FAULTS, type ChaosReport } from "@coterie/chaos";
-import { shorten, timelineOf } from "@coterie/simulator";
 import { countToText, durationToText, quantityToText, table } from "../output/table.ts";
 import { colors, print, type Terminal } from "../output/terminal.ts";
 import { overlapText, printLinearizable } from "../simulate/simulation-summary.ts";
-
-const VIOLATIONS_SHOWN = 5;
-const LINES_SHOWN = 150;
+import { printTimeline, printViolations } from "../simulate/violation-report.ts";
 
 /** Prints the calls and faults of a run, and the faults that were not possible here. */
 export function printChaos(terminal: Terminal, report: ChaosReport): void {
@@ -44,20 +41,10 @@ export function printChaos(terminal: Terminal, report: ChaosReport): void {
 }
 
 /** Prints the violations, and what happened to the key and around it. */
-export function printChaosViolations(terminal: Terminal, report: ChaosReport): void {
-  const { bold, red, dim } = colors(terminal);
-  const { violations, log } = report;
-  print(terminal, red(bold(quantityToText(violations.length, "violation"))));
-  for (const { checker, key, detail } of violations.slice(0, VIOLATIONS_SHOWN)) {
-    print(terminal, `  ${checker}${key === undefined ? "" : ` of ${key}`}: ${shorten(detail)}`);
-  }
+export function printChaosViolations(terminal: Terminal, { violations, log }: ChaosReport): void {
+  printViolations(terminal, violations);
   const key = violations.find((violation) => violation.key !== undefined)?.key;
-  if (key === undefined) return;
-  const lines = timelineOf(log, key);
-  print(terminal, bold(`what happened to ${key}`));
-  const left = lines.length - LINES_SHOWN;
-  if (left > 0) print(terminal, dim(`  (${left} earlier lines left out)`));
-  for (const line of lines.slice(-LINES_SHOWN)) print(terminal, line);
+  if (key !== undefined) printTimeline(terminal, log, key);
 }
 
 /** Writes every call, fault and violation of the run to a file beside the data. Returns the file. */

@@ -1,13 +1,10 @@
-import { readFileSync, statSync } from "node:fs";
 import { Option } from "@commander-js/extra-typings";
 import type { Bookmark, Store } from "@coterie/client";
 import { CliError } from "../cli-error.ts";
-import { encodingOf } from "../input/text-encoding.ts";
-import { writeUserFile } from "../output/user-file.ts";
+import { readPosition, writePosition } from "../input/position-file.ts";
 
 /** About a thousand keys. A file need not fit into a cookie. */
 const BYTES_MAX = 1 << 16;
-const FILE_BYTES_MAX = 1 << 20;
 
 export function bookmarkOption(): Option<"--bookmark <file>"> {
   return new Option(
@@ -22,14 +19,15 @@ export async function withBookmarkFile<T>(
   file: string,
   use: (bookmark: Bookmark) => Promise<T>,
 ): Promise<T> {
+  if (file === "") throw new CliError("usage", "--bookmark is empty: give the name of a file");
   const bookmark = store.bookmark("", { bytesMax: BYTES_MAX });
   let merged = "";
   const sync = async (): Promise<void> => {
-    const text = textOf(file);
+    const text = readPosition(file, "bookmark") ?? "";
     // Another command may have written the file meanwhile.
     if (text !== merged) mergeText(bookmark, text, file);
     merged = bookmark.toString();
-    await writeUserFile(file, async (output) => output.write(`${merged}\n`));
+    await writePosition(file, merged);
   };
   // This also finds a file that cannot be written, before anything is stored.
   await sync();
@@ -44,18 +42,6 @@ export async function withBookmarkFile<T>(
     );
   });
   return result;
-}
-
-function textOf(file: string): string {
-  if (file === "") throw new CliError("usage", "--bookmark is empty: give the name of a file");
-  const found = statSync(file, { throwIfNoEntry: false });
-  if (found === undefined) return "";
-  if (!found.isFile() || found.size > FILE_BYTES_MAX) {
-    const cause = found.isFile() ? "is too large for a bookmark" : "is no regular file";
-    throw new CliError("usage", `${file} ${cause}: give --bookmark another name`);
-  }
-  const bytes = readFileSync(file);
-  return new TextDecoder(encodingOf(bytes).encoding).decode(bytes).replace(/\s/g, "");
 }
 
 function mergeText(bookmark: Bookmark, text: string, file: string): void {

@@ -6,6 +6,7 @@ import {
 } from "@commander-js/extra-typings";
 import type { CertificateFiles } from "@coterie/transport-grpc/client";
 import { CliError } from "../cli-error.ts";
+import { flagOf } from "../input/flag-words.ts";
 import { type OptionsOf, sharedOptions } from "../input/option-types.ts";
 import { applyAccessFile } from "./access-file.ts";
 
@@ -58,10 +59,9 @@ function checkCertificate(command: CommandUnknownOpts): void {
     (name) => command.getOptionValueSource(name) === "cli",
   );
   if (part === undefined) return;
-  const flag = part === "tlsKey" ? "--tls-key" : "--tls-ca";
   throw new CliError(
     "usage",
-    `${flag} needs --tls-cert: a cluster with TLS asks for a certificate`,
+    `${flagOf(part)} needs --tls-cert: a cluster with TLS asks for a certificate`,
   );
 }
 

@@ -1,5 +1,5 @@
-import { CliError } from "../cli-error.ts";
 import type { ClusterAdmin } from "./cluster-admin.ts";
+import { ifAnswered } from "./passing-errors.ts";
 
 /** Returns the time by which values have expired, in milliseconds since the Unix epoch. */
 export type ClusterTime = () => Promise<number>;
@@ -11,14 +11,10 @@ export type ClusterTime = () => Promise<number>;
 export function clusterTime(cluster: Pick<ClusterAdmin, "ask">): ClusterTime {
   let offsetMs: Promise<number> | undefined;
   const ask = async (): Promise<number> => {
-    try {
-      // Nodes before release 0.5.0 do not tell their time.
-      const { passedMs = Date.now() } = await cluster.ask("listBuckets", {});
-      return passedMs - performance.now();
-    } catch (error) {
-      if (!(error instanceof CliError)) throw error;
-      return Number.NEGATIVE_INFINITY;
-    }
+    const listed = await ifAnswered(cluster.ask("listBuckets", {}));
+    if (listed === undefined) return Number.NEGATIVE_INFINITY;
+    // Nodes before release 0.5.0 do not tell their time.
+    return (listed.passedMs ?? Date.now()) - performance.now();
   };
   return async () => {
     offsetMs ??= ask();

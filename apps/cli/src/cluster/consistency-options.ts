@@ -1,5 +1,6 @@
 import { type Command, Option } from "@commander-js/extra-typings";
 import type { CallOptions, RawBucket, ReadOptions } from "@coterie/client";
+import { flagWords } from "../input/flag-words.ts";
 import { type OptionsOf, sharedOptions } from "../input/option-types.ts";
 import { wholeNumber } from "./cluster-options.ts";
 
@@ -38,18 +39,8 @@ export function levelOf({
 }
 
 /** The options of a read as words of a command line, for a command that goes on in the same way. */
-export function readOptionWords({
-  r,
-  level,
-  strict,
-  eachRegion,
-}: ConsistencyOptions): readonly string[] {
-  return [
-    ...(r === undefined ? [] : ["--r", String(r)]),
-    ...(level === undefined ? [] : ["--level", level]),
-    ...(strict === undefined ? [] : ["--strict"]),
-    ...(eachRegion === undefined ? [] : ["--each-region"]),
-  ];
+export function readOptionWords({ r, level, strict, eachRegion }: ConsistencyOptions): string[] {
+  return flagWords({ r, level, strict, eachRegion });
 }
 
 /**

@@ -15,8 +15,3 @@ export function inGroup<Bucket extends { group(name: Key): Bucket }>(
 ): Bucket {
   return group === undefined ? bucket : bucket.group(group);
 }
-
-/** The option, for a command to paste. */
-export function groupWords(group: string | undefined): string[] {
-  return group === undefined ? [] : ["--group", group];
-}

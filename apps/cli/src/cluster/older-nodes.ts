@@ -3,10 +3,7 @@ import { lacksCall, lacksIndexes } from "@coterie/wire/internal";
 import { CliError } from "../cli-error.ts";
 
 /** Explains the error that nodes of earlier releases cause, because they lack the call. */
-export async function onNewNodes<T>(
-  work: () => Promise<T>,
-  what = "save or restore whole clusters",
-): Promise<T> {
+export async function onNewNodes<T>(work: () => Promise<T>, what: string): Promise<T> {
   try {
     return await work();
   } catch (error) {

@@ -1,4 +1,4 @@
-import type { CliError, ErrorCode } from "../cli-error.ts";
+import { CliError, type ErrorCode } from "../cli-error.ts";
 
 /**
  * Whether an error passes by waiting.
@@ -20,4 +20,14 @@ const PASSING: Readonly<Partial<Record<ErrorCode, Passing>>> = {
 
 export function passes({ code }: CliError): Passing {
   return PASSING[code] ?? "perhaps";
+}
+
+/** For a question that a command can do without. Undefined if the cluster refuses it or does not answer. */
+export async function ifAnswered<T>(asked: Promise<T>): Promise<T | undefined> {
+  try {
+    return await asked;
+  } catch (error) {
+    if (error instanceof CliError) return undefined;
+    throw error;
+  }
 }

@@ -30,6 +30,7 @@ import { addNodeOption, askOneNode, checkIsMember } from "../cluster/one-node.ts
 import { onUserFiles } from "../data-files.ts";
 import { secondsSince } from "../import-export/summary.ts";
 import { clusterTransferBar } from "../import-export/transfer-bar.ts";
+import { flagOf } from "../input/flag-words.ts";
 import type { OptionsOf } from "../input/option-types.ts";
 import { ttl } from "../input/ttl.ts";
 import { bytesToText } from "../output/table.ts";
@@ -106,15 +107,12 @@ export function define(command: Command, terminal: Terminal): void {
 /** Throws `CliError` for flags that do not fit together. */
 function checkFlags(options: Options): void {
   const given = (...names: readonly (keyof Options)[]): string | undefined =>
-    names
-      .find((name) => options[name] !== undefined)
-      ?.replace(/[A-Z]/, "-$&")
-      .toLowerCase();
+    names.find((name) => options[name] !== undefined);
   const refuse = (message: string): never => {
     throw new CliError("usage", message);
   };
   const whole = given("acceptLoss", "keep", "once", "follow", "unfollow");
-  if (whole && !options.wholeCluster) refuse(`--${whole} needs --whole-cluster`);
+  if (whole && !options.wholeCluster) refuse(`${flagOf(whole)} needs --whole-cluster`);
   if (given("keepFor") && !options.follow) {
     refuse("--keep-for needs --follow. To delete old plain backups, use --keep");
   }
@@ -126,7 +124,8 @@ function checkFlags(options: Options): void {
   const endless = given("follow", "unfollow");
   const plain =
     given("acceptLoss", "keep", "once", "node") ?? (options.follow && given("unfollow"));
-  if (endless && plain) refuse(`--${plain} does not fit --${endless}: leave out one of them`);
+  if (endless && plain)
+    refuse(`${flagOf(plain)} does not fit ${flagOf(endless)}: leave out one of them`);
 }
 
 export const help = (program: string): string => `

@@ -7,11 +7,13 @@ import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, type ClusterOptions, wholeNumber } from "../cluster/cluster-options.ts";
 import { groupOption, inGroup } from "../cluster/group-option.ts";
 import { checkHasIndexes, onNewNodes } from "../cluster/older-nodes.ts";
+import { ifAnswered } from "../cluster/passing-errors.ts";
 import { withExistingBucket } from "../cluster/with-store.ts";
 import { secondsSince } from "../import-export/summary.ts";
 import { clusterTransferBar } from "../import-export/transfer-bar.ts";
 import { addTransferOptions, callOptionsOf } from "../import-export/transfer-options.ts";
 import { answerTo } from "../input/answer-to.ts";
+import { flagOf } from "../input/flag-words.ts";
 import { warnIfRepeated } from "../input/idle-flags.ts";
 import { notEmpty } from "../input/not-empty.ts";
 import type { OptionsOf } from "../input/option-types.ts";
@@ -320,12 +322,11 @@ Examples:
   ${program} bucket clear users --prefix test: --yes`;
 
 /** Options that a linearizable bucket does not have. */
-const NOT_LINEARIZABLE = { r: "--r", w: "--w", rMin: "--r-min", wMin: "--w-min", ttl: "--ttl" };
+const NOT_LINEARIZABLE = ["r", "w", "rMin", "wMin", "ttl"] as const;
 
 function checkMode(options: CreateOptions): void {
   if (options.mode !== "linearizable") return;
-  const names = Object.keys(NOT_LINEARIZABLE) as (keyof typeof NOT_LINEARIZABLE)[];
-  const given = names.find((name) => options[name] !== undefined);
+  const given = NOT_LINEARIZABLE.find((name) => options[name] !== undefined);
   if (given === undefined) return;
   const reason =
     given === "ttl"
@@ -333,7 +334,7 @@ function checkMode(options: CreateOptions): void {
       : "each read and each write there needs a majority of the replicas";
   throw new CliError(
     "usage",
-    `${NOT_LINEARIZABLE[given]} cannot be used with --mode linearizable: ${reason}`,
+    `${flagOf(given)} cannot be used with --mode linearizable: ${reason}`,
   );
 }
 
@@ -342,13 +343,9 @@ function checkMode(options: CreateOptions): void {
  * created.
  */
 async function warn(terminal: Terminal, cluster: ClusterAdmin, bucket: Bucket): Promise<void> {
-  try {
-    const { owners } = await cluster.ask("getRing", {});
-    const shortage = shortageOfOwners(bucket, owners.length);
-    if (shortage !== undefined) note(terminal, `warning: ${shortage}`);
-  } catch (error) {
-    if (!(error instanceof CliError)) throw error;
-  }
+  const ring = await ifAnswered(cluster.ask("getRing", {}));
+  const shortage = ring && shortageOfOwners(bucket, ring.owners.length);
+  if (shortage !== undefined) note(terminal, `warning: ${shortage}`);
 }
 
 async function listAll(terminal: Terminal, options: ClusterOptions): Promise<void> {

@@ -84,7 +84,8 @@ function defineCa(command: Command, terminal: Terminal): void {
     folder.write(AUTHORITY, { certificate: `${certificate}\n${old}`, key });
     report(terminal, folder, [AUTHORITY], options);
     if (options.json) return;
-    const next = [programName(terminal), "certs", "node", "n1", ...elsewhere(options)].join(" ");
+    const flags = options.dir === "certs" ? [] : ["--dir", options.dir];
+    const next = commandToPaste(terminal, ["certs", "node", "n1"], undefined, flags);
     if (old === "") {
       note(terminal, `now create certificates for the nodes: ${next}`);
     } else {
@@ -251,10 +252,6 @@ function refuseExisting(
   }
   if (renew) return;
   throw new CliError("usage", `${folder.file(name, "crt")} exists: add --renew to replace it`);
-}
-
-function elsewhere({ dir }: Options): string[] {
-  return dir === "certs" ? [] : ["--dir", quote(dir)];
 }
 
 /** What a certificate says. */

@@ -4,22 +4,21 @@ import process from "node:process";
 import { type Command, InvalidArgumentError, Option } from "@commander-js/extra-typings";
 import {
   CHAOS_FAULTS,
-  type ChaosFaultKind,
   canIsolate,
-  isChaosFault,
   isIsolated,
   runChaos,
   runIsolated,
   unmountOldDisks,
 } from "@coterie/chaos";
 import { ClusterNotWhole } from "@coterie/local-cluster";
-import { chaosProgress } from "../chaos/chaos-progress.ts";
 import { keepStory, printChaos, printChaosViolations } from "../chaos/chaos-report.ts";
 import { CliError } from "../cli-error.ts";
 import { wholeNumber } from "../cluster/cluster-options.ts";
 import { nodeProgram } from "../node-program.ts";
 import { note, printJson, type Terminal } from "../output/terminal.ts";
+import { terminalBar } from "../output/terminal-bar.ts";
 import { Supervisor } from "../process/supervisor.ts";
+import { faultList } from "../simulate/fault-list.ts";
 import { checkHistoryFile, writeHistory } from "../simulate/history-file.ts";
 
 export function define(command: Command, terminal: Terminal): void {
@@ -34,7 +33,7 @@ export function define(command: Command, terminal: Terminal): void {
     .option(
       "--faults <list>",
       `all, none, or some of ${CHAOS_FAULTS.join(",")}`,
-      list,
+      faultList(CHAOS_FAULTS),
       CHAOS_FAULTS,
     )
     .addOption(
@@ -72,7 +71,8 @@ export function define(command: Command, terminal: Terminal): void {
         throw new CliError("usage", `${directory} is not empty: give --data another directory`);
       }
       const supervisor = new Supervisor();
-      const progress = chaosProgress(options.json ? undefined : terminal, minutes * 60_000);
+      const bar = terminalBar(terminal, "{bar} {value}/{total} s  {calls} calls  {faults} faults");
+      if (!options.json) bar.start(Math.round(minutes * 60), 0, { calls: 0, faults: 0 });
       try {
         if (options.json !== true) note(terminal, `chaos over ${nodes} nodes, seed ${seed}`);
         const report = await runChaos({
@@ -83,10 +83,10 @@ export function define(command: Command, terminal: Terminal): void {
           minutes,
           faults,
           linearizable: options.linearizable ?? false,
-          onProgress: progress.step,
+          onProgress: (ms, calls, faults) => bar.update(Math.floor(ms / 1_000), { calls, faults }),
           cancelled: supervisor.stopAsked,
         });
-        progress.end();
+        bar.stop();
         if (options.history !== undefined)
           writeHistory(options.history, report.linearizable!.history);
         const { log, violations, linearizable, ...others } = report;
@@ -113,7 +113,7 @@ export function define(command: Command, terminal: Terminal): void {
           ? new CliError("start_failed", error.message)
           : error;
       } finally {
-        progress.end();
+        bar.stop();
         supervisor.leave();
       }
     });
@@ -132,13 +132,4 @@ function minutes(text: string): number {
   const value = Number(text);
   if (value > 0 && value <= 10_000) return value;
   throw new InvalidArgumentError("It is not a number of minutes above 0 and up to 10000.");
-}
-
-function list(text: string): readonly ChaosFaultKind[] {
-  if (text === "all") return CHAOS_FAULTS;
-  if (text === "none" || text === "") return [];
-  return text.split(",").map((kind) => {
-    if (isChaosFault(kind)) return kind;
-    throw new InvalidArgumentError(`${kind} is none of ${CHAOS_FAULTS.join(", ")}.`);
-  });
 }

@@ -11,11 +11,12 @@ import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, type ClusterOptions } from "../cluster/cluster-options.ts";
 import { commandToPaste } from "../cluster/command-to-paste.ts";
-import { groupOption, groupWords } from "../cluster/group-option.ts";
+import { groupOption } from "../cluster/group-option.ts";
 import { onNewNodes } from "../cluster/older-nodes.ts";
 import { withStore } from "../cluster/with-store.ts";
 import { SavedConsumer } from "../consumer/saved-consumer.ts";
 import { answerTo } from "../input/answer-to.ts";
+import { flagWords } from "../input/flag-words.ts";
 import type { OptionsOf } from "../input/option-types.ts";
 import {
   CONSUMER_COLUMNS,
@@ -133,7 +134,7 @@ async function listConsumers(
     const problem = consumerProblem(consumer);
     if (problem !== undefined) print(terminal, `\n${colors(terminal).yellow(problem)}`);
     if (!consumer.task?.stuck || consumer.task.key.length === 0) continue;
-    const group = groupWords(Buffer.from(consumer.group).toString() || undefined);
+    const group = flagWords({ group: Buffer.from(consumer.group).toString() || undefined });
     const words = ["consumer", "skip", consumer.bucket, consumer.name];
     const skip = visible(commandToPaste(terminal, words, options, group));
     print(terminal, `Remove the cause, or give the key up: ${skip}`);

@@ -15,13 +15,13 @@ import { loadDemo } from "../dev/demo.ts";
 import type { DevCertificates } from "../dev/dev-certificates.ts";
 import { behindLongLinks, nodeNames, regionNames, roundTrip } from "../dev/dev-regions.ts";
 import { DevReporter } from "../dev/dev-reporter.ts";
-import { progressBar } from "../dev/progress-bar.ts";
 import { GATEWAY_PORT, startGateway } from "../http/start-gateway.ts";
 import { warnOfIdleFlags } from "../input/idle-flags.ts";
 import { notEmpty } from "../input/not-empty.ts";
 import type { OptionsOf } from "../input/option-types.ts";
 import { nodeProgram } from "../node-program.ts";
 import type { Terminal } from "../output/terminal.ts";
+import { progressBar } from "../output/terminal-bar.ts";
 import { Supervisor } from "../process/supervisor.ts";
 
 const NODES_MAX = 32;
@@ -168,16 +168,29 @@ async function runCluster(
     });
   }
   let gateway: DevGateway | undefined;
+  const tls = certificates && { cert: certificates.ofUser };
+  // The demo reads what it has just written, so it stays in one region.
+  const near = cluster.nodes
+    .filter(({ spec }) => spec.region === directory.regions?.[0])
+    .map(({ address }) => address);
+  /** Resolves when everything is up and reported, or when the user wants to stop. */
+  const bringUp = async (): Promise<void> => {
+    await cluster.start(READY_MS, supervisor.stopAsked);
+    if (supervisor.isStopAsked) return;
+    if (!directory.isFounded) markFounded(directory);
+    if (options.http !== undefined) gateway = await gatewayOf(terminal, near, tls, options);
+    reporter.ready(cluster.nodes, gateway?.url);
+    if (options.demo) {
+      const report = await loadDemo(near, tls, progressBar(terminal), supervisor.stopAsked);
+      if (supervisor.isStopAsked) return;
+      reporter.demo(report, near.length);
+    }
+    reporter.next(cluster.nodes, options.demo === true, tls?.cert, gateway?.url);
+  };
   try {
-    const tls = certificates && { cert: certificates.ofUser };
-    const serveHttp = async (nodes: readonly string[]): Promise<string | undefined> => {
-      if (options.http !== undefined) gateway = await gatewayOf(terminal, nodes, tls, options);
-      return gateway?.url;
-    };
-    await bringUp(terminal, cluster, directory, supervisor, reporter, {
-      ...options,
-      tls,
-      serveHttp,
+    await bringUp().catch((error: unknown) => {
+      if (supervisor.isStopAsked) return;
+      throw error instanceof ClusterNotWhole ? new CliError("start_failed", error.message) : error;
     });
     await supervisor.stopAsked;
     reporter.stopping();
@@ -220,45 +233,6 @@ async function makeCertificates(
 ): Promise<DevCertificates> {
   const { certificatesFor } = await import("../dev/dev-certificates.ts");
   return certificatesFor(directory, ids);
-}
-
-/** Resolves when everything is up and reported, or when the user wants to stop. */
-async function bringUp(
-  terminal: Terminal,
-  cluster: LocalCluster,
-  directory: ClusterDirectory,
-  supervisor: Supervisor,
-  reporter: DevReporter,
-  {
-    demo,
-    tls,
-    serveHttp,
-  }: Pick<Options, "demo"> & {
-    readonly tls: CertificateFiles | undefined;
-    /** Returns the address of the gateway, if one is wanted. */
-    readonly serveHttp: (nodes: readonly string[]) => Promise<string | undefined>;
-  },
-): Promise<void> {
-  const { stopAsked } = supervisor;
-  // The demo reads what it has just written, so it stays in one region.
-  const near = cluster.nodes.filter(({ spec }) => spec.region === directory.regions?.[0]);
-  const nodes = near.map(({ address }) => address);
-  try {
-    await cluster.start(READY_MS, stopAsked);
-    if (supervisor.isStopAsked) return;
-    if (!directory.isFounded) markFounded(directory);
-    const http = await serveHttp(nodes);
-    reporter.ready(cluster.nodes, http);
-    if (demo) {
-      const report = await loadDemo(nodes, tls, progressBar(terminal), stopAsked);
-      if (supervisor.isStopAsked) return;
-      reporter.demo(report, nodes.length);
-    }
-    reporter.next(cluster.nodes, demo === true, tls?.cert, http);
-  } catch (error) {
-    if (supervisor.isStopAsked) return;
-    throw error instanceof ClusterNotWhole ? new CliError("start_failed", error.message) : error;
-  }
 }
 
 async function addressesFrom(basePort: number, count: number): Promise<string[]> {

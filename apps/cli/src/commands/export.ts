@@ -15,12 +15,8 @@ import { addReadOptions } from "../cluster/consistency-options.ts";
 import { groupOption, inGroup } from "../cluster/group-option.ts";
 import { withExistingBucket } from "../cluster/with-store.ts";
 import { onUserFiles } from "../data-files.ts";
-import { exportLine } from "../import-export/record.ts";
-import {
-  type ExportedEntry,
-  savedEntries,
-  withScratchDirectory,
-} from "../import-export/saved-entries.ts";
+import { type ExportedEntry, exportLine } from "../import-export/record.ts";
+import { savedEntries, withScratchDirectory } from "../import-export/saved-entries.ts";
 import { printExported, secondsSince } from "../import-export/summary.ts";
 import { clusterTransferBar, transferBar } from "../import-export/transfer-bar.ts";
 import { addTransferOptions, callOptionsOf } from "../import-export/transfer-options.ts";

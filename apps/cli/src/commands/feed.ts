@@ -8,10 +8,10 @@ import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, type ClusterOptions } from "../cluster/cluster-options.ts";
 import { onNewNodes } from "../cluster/older-nodes.ts";
 import { withExistingBucket } from "../cluster/with-store.ts";
-import { readCursorFile, writeCursorFile } from "../import-export/cursor-file.ts";
 import { exportLine } from "../import-export/record.ts";
 import { notEmpty } from "../input/not-empty.ts";
 import type { OptionsOf } from "../input/option-types.ts";
+import { readPosition, writePosition } from "../input/position-file.ts";
 import { ttl, ttlToText } from "../input/ttl.ts";
 import { note, print, printJson, programName, type Terminal } from "../output/terminal.ts";
 import { visible } from "../output/visible.ts";
@@ -99,10 +99,13 @@ async function readFeed(
   options: ReadOptions,
 ): Promise<void> {
   const { cursorFile: file, timeoutMs } = options;
-  let cursor = readCursorFile(file);
+  let cursor = readPosition(file, "cursor");
+  // To begin now could hide a gap.
+  if (cursor === "")
+    throw new CliError("usage", `${file} is empty: put its cursor back, or delete it to begin now`);
   if (cursor === undefined) {
     cursor = await bucket.feedCursor({ timeoutMs });
-    await writeCursorFile(file, cursor);
+    await writePosition(file, cursor);
     note(
       terminal,
       `${visible(file)} does not exist, so reading begins now: earlier changes are left out, except those of nodes that are down now`,
@@ -138,7 +141,7 @@ async function printPages(
   for await (const { entries, cursor, caughtUp } of pages) {
     const lines = entries.map(({ read, ...key }) => exportLine(info, { ...key, ...read }));
     if (lines.length > 0) await writeOut(terminal, `${lines.join("\n")}\n`);
-    if (cursor !== saved) await writeCursorFile(cursorFile, cursor);
+    if (cursor !== saved) await writePosition(cursorFile, cursor);
     if (caughtUp && !follow) return;
     if (caughtUp || cursor !== saved || lines.length > 0) {
       progressMs = performance.now();

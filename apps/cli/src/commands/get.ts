@@ -6,8 +6,9 @@ import { addClusterOptions } from "../cluster/cluster-options.ts";
 import { commandToPaste } from "../cluster/command-to-paste.ts";
 import { addReadOptions, levelOf } from "../cluster/consistency-options.ts";
 import { follow } from "../cluster/follow.ts";
-import { groupOption, groupWords, inGroup } from "../cluster/group-option.ts";
+import { groupOption, inGroup } from "../cluster/group-option.ts";
 import { withBucket } from "../cluster/with-store.ts";
+import { flagWords } from "../input/flag-words.ts";
 import type { OptionsOf } from "../input/option-types.ts";
 import { jsonLine } from "../output/json-line.ts";
 import {
@@ -110,7 +111,7 @@ function printText(
   } else if (siblings.length > 1) {
     printSiblings(terminal, siblings);
     const words = ["put", name, key, "VALUE"];
-    const basis = [...groupWords(options.group), "--context", contextBytesToText(context)];
+    const basis = flagWords({ group: options.group, context: contextBytesToText(context) });
     note(
       terminal,
       `\nThe key has ${siblings.length} values from concurrent writes. To replace them by one:`,

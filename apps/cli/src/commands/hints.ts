@@ -1,11 +1,11 @@
 import type { Command } from "@commander-js/extra-typings";
-import { decodeUtf8 } from "@coterie/core";
 import type { ListHintsResponse } from "@coterie/wire";
 import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions } from "../cluster/cluster-options.ts";
 import { type ClusterTime, clusterTime } from "../cluster/cluster-time.ts";
 import { addNodeOption, askOneNode } from "../cluster/one-node.ts";
+import { keyToJson } from "../output/key-value-text.ts";
 import {
   bytesToText,
   countToText,
@@ -103,9 +103,6 @@ async function printHints(
 }
 
 function keyToText(key: Uint8Array): string {
-  try {
-    return decodeUtf8(key);
-  } catch {
-    return `base64:${Buffer.from(key).toString("base64")}`;
-  }
+  const name = keyToJson(key);
+  return typeof name === "string" ? name : `base64:${name.base64}`;
 }

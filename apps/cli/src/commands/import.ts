@@ -33,6 +33,7 @@ import { withSortKeys } from "../import-export/sort-keys.ts";
 import { conflictsText, printImported, secondsSince } from "../import-export/summary.ts";
 import { clusterTransferBar, type TransferBar } from "../import-export/transfer-bar.ts";
 import { addTransferOptions, callOptionsOf } from "../import-export/transfer-options.ts";
+import { flagWords } from "../input/flag-words.ts";
 import { notEmpty } from "../input/not-empty.ts";
 import type { OptionsOf } from "../input/option-types.ts";
 import { ttl } from "../input/ttl.ts";
@@ -502,15 +503,7 @@ function nameOf(shape: RecordShape | undefined): string | undefined {
 /** The options that all imports of one table must share. */
 function flagsOf({ key = [], keySeparator, groupField, value, ttlField }: Options): string {
   const separator = key.length > 1 ? keySeparator : undefined;
-  const others = {
-    "key-separator": separator,
-    "group-field": groupField,
-    value,
-    "ttl-field": ttlField,
-  };
-  return [...key.map((field) => ["key", field]), ...Object.entries(others)]
-    .flatMap(([flag, given]) => (given === undefined ? [] : `--${flag} ${given}`))
-    .join(" ");
+  return flagWords({ key, keySeparator: separator, groupField, value, ttlField }).join(" ");
 }
 
 /** Names the other options that change what is written, for the checkpoint. */

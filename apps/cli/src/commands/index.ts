@@ -6,6 +6,7 @@ import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, type ClusterOptions } from "../cluster/cluster-options.ts";
 import { onNewNodes } from "../cluster/older-nodes.ts";
+import { ifAnswered } from "../cluster/passing-errors.ts";
 import { bucketToJson, indexToText, indexWarnings } from "../output/bucket-text.ts";
 import { note, print, printJson, type Terminal } from "../output/terminal.ts";
 import { progressLines, terminalBar } from "../output/terminal-bar.ts";
@@ -85,10 +86,8 @@ async function untilReady(
   name: string,
 ): Promise<IndexState> {
   const line = progressLines(terminal, options.json);
-  const bar = terminal.stderr.isTTY
-    ? terminalBar(terminal, "{bar} {percentage}% built  {eta_formatted} to go")
-    : undefined;
-  bar?.start(1_000, 0);
+  const bar = terminalBar(terminal, "{bar} {percentage}% built  {eta_formatted} to go");
+  bar.start(1_000, 0);
   let builtMs: number | undefined;
   let share = 0;
   try {
@@ -100,8 +99,8 @@ async function untilReady(
       if (state?.ready && state.building.length === 0) return state;
       // The mean falls when an owner that is ahead does not answer.
       share = Math.max(share, state?.building.length ? state.builtShare : 0);
-      bar?.update(Math.floor(1_000 * share));
-      if (bar === undefined) line(`${Math.floor(100 * share)} % built`);
+      bar.update(Math.floor(1_000 * share));
+      if (!terminal.stderr.isTTY) line(`${Math.floor(100 * share)} % built`);
       // Nobody who answers is at work, so waiting helps only if nodes return or hear of the index.
       builtMs = state?.building.length ? undefined : (builtMs ?? performance.now());
       if (builtMs !== undefined && performance.now() - builtMs > options.timeoutMs)
@@ -109,18 +108,14 @@ async function untilReady(
       await sleep(backoff.nextMs());
     }
   } finally {
-    bar?.stop();
+    bar.stop();
   }
 }
 
 /** Undefined if no node says it now. That is no failure, because the index is there. */
 async function countKeys(options: ClusterOptions, name: string): Promise<number | undefined> {
-  try {
-    return (await new ClusterAdmin(options).ask("showBucket", { name, withSize: true })).size?.keys;
-  } catch (error) {
-    if (!(error instanceof CliError)) throw error;
-    return undefined;
-  }
+  const shown = new ClusterAdmin(options).ask("showBucket", { name, withSize: true });
+  return (await ifAnswered(shown))?.size?.keys;
 }
 
 function notReady(bucket: string, name: string, state: IndexState | undefined): CliError {

@@ -5,9 +5,10 @@ import { CliError } from "../cli-error.ts";
 import { wholeNumber } from "../cluster/cluster-options.ts";
 import { commandToPaste } from "../cluster/command-to-paste.ts";
 import { addReadOptions, readOptionWords } from "../cluster/consistency-options.ts";
-import { groupOption, groupWords, inGroup } from "../cluster/group-option.ts";
+import { groupOption, inGroup } from "../cluster/group-option.ts";
 import { withExistingBucket } from "../cluster/with-store.ts";
 import { addTransferOptions, callOptionsOf } from "../import-export/transfer-options.ts";
+import { flagWords } from "../input/flag-words.ts";
 import { keyToJson } from "../output/key-value-text.ts";
 import { note, print, type Terminal } from "../output/terminal.ts";
 import { visible } from "../output/visible.ts";
@@ -40,11 +41,8 @@ export function define(command: Command, terminal: Terminal): void {
     });
     if (last === undefined || options.json) return;
     if (partsOf(last).some((part) => typeof keyToJson(part) !== "string")) return;
-    const page = prefix === undefined ? [] : ["--prefix", prefix];
-    const strength = readOptionWords(options);
-    const rest = ["--limit", String(limit), "--after", last.key];
-    if (last.group !== undefined) rest.push("--after-group", last.group);
-    const flags = [...groupWords(group), ...page, ...strength, ...rest];
+    const rest = flagWords({ limit, after: last.key, afterGroup: last.group });
+    const flags = [...flagWords({ group, prefix }), ...readOptionWords(options), ...rest];
     note(
       terminal,
       `There may be more:\n  ${commandToPaste(terminal, ["keys", name], options, flags)}`,

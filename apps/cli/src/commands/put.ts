@@ -1,3 +1,4 @@
+import { buffer } from "node:stream/consumers";
 import { type Command, Option } from "@commander-js/extra-typings";
 import type { RawBucket } from "@coterie/client";
 import { encodeUtf8 } from "@coterie/core";
@@ -7,7 +8,6 @@ import { addConditionOptions } from "../cluster/condition-options.ts";
 import { addWriteOptions, readForWrite } from "../cluster/consistency-options.ts";
 import { groupOption } from "../cluster/group-option.ts";
 import { withBucket } from "../cluster/with-store.ts";
-import { readStdin } from "../input/read-stdin.ts";
 import { ttl } from "../input/ttl.ts";
 import { contextBytesFromText, encodeValue } from "../output/key-value-text.ts";
 import { note, type Terminal } from "../output/terminal.ts";
@@ -34,7 +34,7 @@ export function define(command: Command, terminal: Terminal): void {
   addClusterOptions(addConditionOptions(own, 0)).action(async (name, key, text, options) => {
     const { w, ttl, ifVersion, fence } = options;
     const given = { context: contextBytesFromText(options.context ?? "") };
-    const bytes = text === "-" ? await readStdin(terminal) : encodeUtf8(text);
+    const bytes = text === "-" ? new Uint8Array(await buffer(terminal.stdin)) : encodeUtf8(text);
     const value = encodeValue(bytes, options.jsonValue === true);
     await withBucket(options, name, async (bucket, asked) => {
       // In the other modes, a put replaces the value without a read.

@@ -7,6 +7,7 @@ import { commandToPaste } from "../cluster/command-to-paste.ts";
 import { addReadOptions, levelOf, readOptionWords } from "../cluster/consistency-options.ts";
 import { follow } from "../cluster/follow.ts";
 import { withExistingBucket } from "../cluster/with-store.ts";
+import { flagWords } from "../input/flag-words.ts";
 import type { OptionsOf } from "../input/option-types.ts";
 import { JsonText, jsonLine } from "../output/json-line.ts";
 import { entryToLines } from "../output/key-value-text.ts";
@@ -77,10 +78,8 @@ async function range(
     !Buffer.from(cutAfter.key).equals(cutAfter.keyBytes)
   )
     return;
-  const bounds = Object.entries({ from, to, prefix, limit, after: cutAfter.key }).flatMap(
-    ([flag, value]) => (value === undefined ? [] : [`--${flag}`, String(value)]),
-  );
-  const flags = [...readOptionWords(options), ...(reverse ? ["--reverse"] : []), ...bounds];
+  const bounds = flagWords({ reverse, from, to, prefix, limit, after: cutAfter.key });
+  const flags = [...readOptionWords(options), ...bounds];
   note(
     terminal,
     `There are more:\n  ${commandToPaste(terminal, ["range", name, group], options, flags)}`,

@@ -50,7 +50,7 @@ export function define(command: Command, terminal: Terminal): void {
     if (refused?.error !== undefined && begun.every(({ error }) => error !== undefined)) {
       throw refusedBy(refused.error);
     }
-    const ended = await follow(repairBar(terminal, options), begun, getRepair);
+    const ended = await follow(terminal, options.json, begun, getRepair);
     const nodes = withRestarts(ended, await patiently(() => restartedSince(beganMs, cluster)));
     const older = begun.filter(({ error, withLinearizable }) => !error && !withLinearizable);
     if (older.length > 0 && (await patiently(() => hasLinearizableBuckets(cluster)))) {
@@ -109,7 +109,8 @@ async function hasLinearizableBuckets(cluster: ClusterAdmin): Promise<boolean> {
 
 /** Asks for the progress until every node that has begun is done. */
 async function follow(
-  bar: RepairBar,
+  terminal: Terminal,
+  json: boolean | undefined,
   begun: readonly RepairState[],
   getRepair: () => Promise<readonly RepairState[]>,
 ): Promise<readonly RepairState[]> {
@@ -117,17 +118,23 @@ async function follow(
   const taking = new Set(
     begun.filter((node) => !refused.includes(node)).map((node) => node.nodeId),
   );
+  // Progress is a bar if stderr is a terminal, and otherwise a line from time to time.
+  const say = progressLines(terminal, json);
+  const bar = terminalBar(terminal, "{bar} {doing}");
+  bar.start(1, 0, { doing: "" });
   try {
     for (;;) {
       const asked = (await getRepair()).filter(({ nodeId }) => taking.has(nodeId));
-      bar.show(asked);
+      const { share, doing } = progressOf(asked);
+      if (terminal.stderr.isTTY) bar.update(share, { doing });
+      else say(doing);
       if (!asked.some(({ running, error }) => running && error === undefined)) {
         return [...asked, ...refused];
       }
       await sleep(POLL_MS);
     }
   } finally {
-    bar.end();
+    bar.stop();
   }
 }
 
@@ -146,28 +153,6 @@ function withRestarts(nodes: readonly RepairState[], restarted: Set<string>): Re
   return nodes.map((node) =>
     restarted.has(node.nodeId) && node.error === undefined ? { ...node, error } : node,
   );
-}
-
-interface RepairBar {
-  show(nodes: readonly RepairState[]): void;
-  end(): void;
-}
-
-/** Shows progress on stderr: as a bar if that is a terminal, and otherwise as a line from time to time. */
-function repairBar(terminal: Terminal, { json }: { readonly json?: true | undefined }): RepairBar {
-  if (terminal.stderr.isTTY !== true) {
-    const say = progressLines(terminal, json);
-    return { show: (nodes) => say(progressOf(nodes).doing), end: () => {} };
-  }
-  const bar = terminalBar(terminal, "{bar} {doing}");
-  bar.start(1, 0, { doing: "" });
-  return {
-    show: (nodes) => {
-      const { share, doing } = progressOf(nodes);
-      bar.update(share, { doing });
-    },
-    end: () => bar.stop(),
-  };
 }
 
 function progressOf(nodes: readonly RepairState[]): { share: number; doing: string } {

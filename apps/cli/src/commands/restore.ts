@@ -41,9 +41,9 @@ import { commandToPaste } from "../cluster/command-to-paste.ts";
 import { ownCertificateIds, ownUser } from "../cluster/own-user.ts";
 import { withStore } from "../cluster/with-store.ts";
 import { onDataFiles } from "../data-files.ts";
-import { progressBar } from "../dev/progress-bar.ts";
 import { secondsSince } from "../import-export/summary.ts";
 import { clusterTransferBar, transferBar } from "../import-export/transfer-bar.ts";
+import { flagOf, flagWords } from "../input/flag-words.ts";
 import { warnOfIdleFlags } from "../input/idle-flags.ts";
 import { moment, momentInWords } from "../input/moment.ts";
 import { notEmpty } from "../input/not-empty.ts";
@@ -51,6 +51,7 @@ import type { OptionsOf } from "../input/option-types.ts";
 import { RIGHTS_NEED_TLS, unheardInWords } from "../output/rights-text.ts";
 import { bytesToText, quantityToText } from "../output/table.ts";
 import { note, print, printJson, programName, type Terminal } from "../output/terminal.ts";
+import { progressBar } from "../output/terminal-bar.ts";
 import { visible } from "../output/visible.ts";
 
 /** How long a part may fail before a restore of a whole cluster gives up. */
@@ -149,10 +150,7 @@ Examples:
 /** Options that the backup of one node does not have. */
 const WHOLE_ONLY = ["merge", "undelete", "bucket", "aboveToken", "at"] as const;
 /** Options that only the backup of one node has. */
-const NODE_ONLY = [
-  ["newCluster", "--new-cluster"],
-  ["id", "--id"],
-] as const;
+const NODE_ONLY = ["newCluster", "id"] as const;
 
 async function restoreAny(
   terminal: Terminal,
@@ -171,7 +169,7 @@ async function restoreAny(
   if (flag !== undefined) {
     throw new CliError(
       "usage",
-      `--${flag.replace(/[A-Z]/, "-$&").toLowerCase()} needs the backup of a whole cluster, and ${backup} is none`,
+      `${flagOf(flag)} needs the backup of a whole cluster, and ${backup} is none`,
     );
   }
   if (options.check) return checkOneNode(terminal, backup, options);
@@ -190,11 +188,11 @@ async function restoreAny(
  * change the cluster that runs.
  */
 function refuseForWhole(backup: string, options: Options): void {
-  const [, flag] = NODE_ONLY.find(([name]) => options[name] !== undefined) ?? [];
+  const flag = NODE_ONLY.find((name) => options[name] !== undefined);
   if (flag !== undefined) {
     throw new CliError(
       "usage",
-      `${flag} needs the backup of one node, and ${backup} is that of a whole cluster: start an empty cluster for it, and name its nodes with --cluster`,
+      `${flagOf(flag)} needs the backup of one node, and ${backup} is that of a whole cluster: start an empty cluster for it, and name its nodes with --cluster`,
     );
   }
   if (options.undelete === false && options.merge === undefined) {
@@ -410,8 +408,7 @@ function stillDeleted(
   options: Options,
   mark: Mark | undefined,
 ): CliError {
-  const buckets = options.bucket?.flatMap((name) => ["--bucket", name]) ?? [];
-  const flags = ["--undelete", ...buckets, ...(mark ? ["--at", nameOfMark(mark)] : [])];
+  const flags = flagWords({ undelete: true, bucket: options.bucket, at: mark && nameOfMark(mark) });
   const cure = commandToPaste(terminal, ["restore", directory], options, flags);
   const keys = `${quantityToText(count, "key")} of the backup ${count === 1 ? "stays" : "stay"} deleted`;
   return new CliError(

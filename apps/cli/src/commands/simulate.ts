@@ -1,9 +1,7 @@
-import { type Command, InvalidArgumentError } from "@commander-js/extra-typings";
+import type { Command } from "@commander-js/extra-typings";
 import {
   Campaign,
   FAULT_KINDS,
-  type FaultKind,
-  isFaultKind,
   minimise,
   type SimulationOptions,
   type SimulationReport,
@@ -13,15 +11,22 @@ import {
 import { SWITCHES, whyNoRegions } from "@coterie/simulator/internal";
 import { CliError } from "../cli-error.ts";
 import { wholeNumber } from "../cluster/cluster-options.ts";
+import { flagOf } from "../input/flag-words.ts";
 import type { OptionsOf } from "../input/option-types.ts";
 import { countToText } from "../output/table.ts";
 import { note, printJson, type Terminal } from "../output/terminal.ts";
+import { progressBar } from "../output/terminal-bar.ts";
+import { faultList } from "../simulate/fault-list.ts";
 import { checkHistoryFile, writeHistory } from "../simulate/history-file.ts";
 import { Interrupt } from "../simulate/interrupt.ts";
 import { writeRun } from "../simulate/run-file.ts";
-import { simulationBar } from "../simulate/simulation-bar.ts";
 import { printSummary, type Speed } from "../simulate/simulation-summary.ts";
-import { flagOf, labCommand, printViolation, replayCommand } from "../simulate/violation-report.ts";
+import {
+  type Finding,
+  labCommand,
+  printViolation,
+  replayCommand,
+} from "../simulate/violation-report.ts";
 
 type Switches = { [name in (typeof SWITCHES)[number][0]]?: true };
 type Options = OptionsOf<typeof declare> & Switches;
@@ -44,7 +49,7 @@ function declare(command: Command) {
     .option(
       "--faults <list>",
       `all, none, or some of ${FAULT_KINDS.join(",")}`,
-      faultList,
+      faultList(FAULT_KINDS),
       FAULT_KINDS,
     )
     .option(
@@ -86,10 +91,10 @@ async function runSimulations(terminal: Terminal, options: Options): Promise<voi
   if (unfit) throw new CliError("usage", unfit);
   const first = options.seed ?? Math.floor(Math.random() * 1_000_000_000);
   const campaign = new Campaign();
-  const bar = simulationBar(terminal, options.json === undefined ? options.seeds : 0);
+  const bar = progressBar(terminal);
+  if (!options.json) bar.begin("", options.seeds);
   const began = process.cpuUsage();
   let failed: SimulationReport | undefined;
-  let failedOptions: SimulationOptions | undefined;
   const switches: Switches = {};
   for (const [name] of SWITCHES) if (options[name]) switches[name] = true;
   const run = {
@@ -111,7 +116,6 @@ async function runSimulations(terminal: Terminal, options: Options): Promise<voi
       campaign.add(report);
       if (report.violations.length === 0) continue;
       failed = report;
-      failedOptions = { ...run, seed };
       break;
     }
   } finally {
@@ -140,26 +144,27 @@ async function runSimulations(terminal: Terminal, options: Options): Promise<voi
     return;
   }
 
-  const replay = replayCommand(terminal, failedOptions!);
+  const failedOptions = { ...run, seed: failed.seed };
+  const replay = replayCommand(terminal, failedOptions);
   const sentence = `seed ${failed.seed} breaks a promise of the store: ${failed.violations[0]!.detail}`;
   if (options.json) {
     const { violations } = failed;
-    const file = await writeRun(terminal, failedOptions!);
+    const file = await writeRun(terminal, failedOptions);
     const found = { ...toJson(first, campaign, speed), violations, replay, file };
     // JSON: After a violation:
     printJson(terminal, found);
     throw new CliError("violation", sentence, { seed: failed.seed, replay });
   }
   printSummary(terminal, { ...summary, violations: failed.violations.length });
-  let smallest = { options: failedOptions!, report: failed };
+  let smallest: Finding["smallest"] = { options: failedOptions, report: failed };
   if (options.minimise && !interrupt.isAsked) {
     note(terminal, "searching for a smaller run that also fails");
-    const shrinking = simulationBar(terminal, MINIMISE_RUNS);
-    smallest = await minimise(failedOptions!, failed, {
+    bar.begin("", MINIMISE_RUNS);
+    smallest = await minimise(failedOptions, failed, {
       runsMax: MINIMISE_RUNS,
-      onRun: (_, left) => shrinking.step(`${left} faults left`),
+      onRun: (_, left) => bar.step(`${left} faults left`),
     });
-    shrinking.end();
+    bar.end();
   }
   const file = await writeRun(terminal, smallest.options);
   printViolation(terminal, { seen: failed, replay, smallest, file });
@@ -203,15 +208,6 @@ function toJson(seed: number, campaign: Campaign, { operations, cpuSeconds }: Sp
     reached: Object.fromEntries(reached),
     neverReached: [...faults, ...reached].filter(([, count]) => count === 0).map(([name]) => name),
   };
-}
-
-function faultList(text: string): readonly FaultKind[] {
-  if (text === "all") return FAULT_KINDS;
-  if (text === "none" || text === "") return [];
-  return text.split(",").map((kind) => {
-    if (isFaultKind(kind)) return kind;
-    throw new InvalidArgumentError(`${kind} is none of ${FAULT_KINDS.join(", ")}.`);
-  });
 }
 
 function numberList(text: string): readonly number[] {

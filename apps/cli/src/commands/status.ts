@@ -8,7 +8,6 @@ import type {
   NodeStatus,
   RingChangeState,
 } from "@coterie/wire";
-import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../cluster/cluster-admin.ts";
 import { addClusterOptions, type ClusterOptions } from "../cluster/cluster-options.ts";
 import { commandToPaste } from "../cluster/command-to-paste.ts";
@@ -18,6 +17,7 @@ import {
   minorityInWords,
   viewsOfUnheard,
 } from "../cluster/other-views.ts";
+import { ifAnswered } from "../cluster/passing-errors.ts";
 import { avoidanceInWords, avoidanceOf } from "../output/avoided-nodes.ts";
 import { capacityInWords } from "../output/capacity-text.ts";
 import { consumerProblem } from "../output/consumer-text.ts";
@@ -96,6 +96,7 @@ async function look(options: ClusterOptions) {
     const cluster = new ClusterAdmin(asked, "quick");
     return Promise.all([
       cluster.ask("getStatus", {}),
+      // The status of the nodes is worth printing even if no node says how the ring is.
       options.json ? undefined : ifAnswered(cluster.ask("getRingChange", { advice: true })),
       options.json ? undefined : ifAnswered(cluster.ask("getRing", {})),
     ]);
@@ -121,16 +122,6 @@ interface Circumstances {
   readonly ring: GetRingChangeResponse | undefined;
   readonly hasZones: boolean;
   readonly cutOff: readonly string[];
-}
-
-/** The status of the nodes is worth printing even if no node says how the ring is. */
-async function ifAnswered<T>(asked: Promise<T>): Promise<T | undefined> {
-  try {
-    return await asked;
-  } catch (error) {
-    if (error instanceof CliError) return undefined;
-    throw error;
-  }
 }
 
 function statusToJson(

@@ -43,16 +43,17 @@ import { addClusterOptions } from "../cluster/cluster-options.ts";
 import { commandToPaste } from "../cluster/command-to-paste.ts";
 import { groupOption } from "../cluster/group-option.ts";
 import { withStore } from "../cluster/with-store.ts";
-import { progressBar } from "../dev/progress-bar.ts";
 import { secondsSince } from "../import-export/summary.ts";
 import { clusterTransferBar } from "../import-export/transfer-bar.ts";
 import { answerTo } from "../input/answer-to.ts";
+import { flagWords } from "../input/flag-words.ts";
 import { exactMomentToText, moment, momentInWords } from "../input/moment.ts";
 import { notEmpty } from "../input/not-empty.ts";
 import type { OptionsOf } from "../input/option-types.ts";
 import { keyInWords } from "../output/key-value-text.ts";
 import { quantityToText } from "../output/table.ts";
 import { note, print, printJson, type Terminal } from "../output/terminal.ts";
+import { progressBar } from "../output/terminal-bar.ts";
 import { writeUserFile } from "../output/user-file.ts";
 import { visible } from "../output/visible.ts";
 
@@ -342,12 +343,9 @@ class UndoCommand {
 
   #printWayBack({ backup, bucket }: PlanHead, [fromMs, toMs]: Times): void {
     if (backup === undefined) return;
-    const { prefix, group, key = [], keysFrom } = this.#options;
+    const { prefix, group, key, keysFrom } = this.#options;
     const [from, to] = [exactMomentToText(fromMs), exactMomentToText(toMs)];
-    const flags = [
-      ...Object.entries({ bucket, from, to, prefix, group, "keys-from": keysFrom }),
-      ...key.map((each) => ["key", each]),
-    ].flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, value]));
+    const flags = flagWords({ bucket, from, to, prefix, group, keysFrom, key });
     const command = commandToPaste(this.#terminal, ["undo", backup], this.#options, flags);
     print(
       this.#terminal,
@@ -374,13 +372,9 @@ class UndoCommand {
     return PlanFile.read(localMachine.codecs, path, file);
   }
 
-  #command(plan: string): string {
-    const overwrite = this.#options.overwrite ? ["--overwrite"] : [];
-    return commandToPaste(this.#terminal, ["undo"], this.#options, [
-      "--run-plan",
-      plan,
-      ...overwrite,
-    ]);
+  #command(runPlan: string): string {
+    const flags = flagWords({ runPlan, overwrite: this.#options.overwrite });
+    return commandToPaste(this.#terminal, ["undo"], this.#options, flags);
   }
 }
 

@@ -10,7 +10,8 @@ import {
   type Store,
 } from "@coterie/client";
 import { bytesEqual, encodeUtf8, randomBytes, systemRandom, toHex } from "@coterie/core";
-import { languages } from "./languages.ts";
+import { iso6393 } from "iso-639-3";
+import type { ProgressBar } from "../output/terminal-bar.ts";
 
 export const DEMO_BUCKET = "languages";
 
@@ -35,13 +36,6 @@ export interface DemoReport {
   readonly failures: readonly string[];
 }
 
-export interface DemoProgress {
-  /** `of` is the number of steps. */
-  begin(doing: string, of: number): void;
-  step(): void;
-  end(): void;
-}
-
 export interface Item {
   readonly key: string;
   readonly value: Uint8Array;
@@ -57,7 +51,7 @@ export type DemoBucket = Pick<RawBucket, "get" | "put">;
 export async function loadDemo(
   addresses: readonly string[],
   tls: CertificateFiles | undefined,
-  progress: DemoProgress,
+  progress: ProgressBar,
   cancelled: Promise<unknown>,
 ): Promise<DemoReport> {
   // Each store connects to one node only, so everything that it reads comes from that node.
@@ -75,7 +69,7 @@ export async function loadDemo(
   };
   void cancelled.then(close);
   try {
-    const items = languages().map(({ key, value }) => ({ key, value: encodeUtf8(value) }));
+    const items = languages();
     const connected = await Promise.allSettled(addresses.map((each) => connect(each, options)));
     for (const each of connected) {
       if (each.status === "fulfilled") stores.push(each.value);
@@ -99,11 +93,11 @@ interface Missing extends Item {
 /** Goes through the data three times: it finds what is missing, writes that, and reads everything through each node. */
 export class Demo {
   readonly failures: string[] = [];
-  readonly #progress: DemoProgress;
+  readonly #progress: ProgressBar;
   readonly #pauseMs: number;
   readonly #stop = new AbortController();
 
-  constructor(progress: DemoProgress, pauseMs = PAUSE_MS) {
+  constructor(progress: ProgressBar, pauseMs = PAUSE_MS) {
     this.#progress = progress;
     this.#pauseMs = pauseMs;
     // Each call that pauses adds a listener.
@@ -201,4 +195,12 @@ function isRight({ siblings }: RawRead, { value }: Item): boolean {
 
 function reasonOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
+}
+
+/** All languages of ISO 639-3 by their code, as SIL International publishes them. */
+function languages(): Item[] {
+  return iso6393.map(({ iso6393: key, name, type, scope, iso6391, iso6392B, iso6392T }) => ({
+    key,
+    value: encodeUtf8(JSON.stringify({ name, type, scope, iso6391, iso6392B, iso6392T })),
+  }));
 }

@@ -2,7 +2,7 @@ import { relative, resolve } from "node:path";
 import process from "node:process";
 import { type NodeProcess, type NodeSpec, nodeArguments } from "@coterie/local-cluster";
 import { commandToPaste, quote } from "../cluster/command-to-paste.ts";
-import { countToText } from "../output/table.ts";
+import { countToText, quantityToText } from "../output/table.ts";
 import {
   colors,
   isNpmScript,
@@ -30,7 +30,7 @@ export class DevReporter {
 
   starting({ path, nodes, isFounded }: ClusterDirectory): void {
     const what = isFounded ? "starting the" : "founding a";
-    const text = `${what} cluster of ${count(nodes)} in ${here(path)}`;
+    const text = `${what} cluster of ${quantityToText(nodes, "node")} in ${here(path)}`;
     this.#say("starting", { nodes, dataDir: path }, text);
   }
 
@@ -168,10 +168,6 @@ export class DevReporter {
     if (this.#json) note(this.#terminal, JSON.stringify({ event, ...facts }));
     else note(this.#terminal, `coterie: ${text}`);
   }
-}
-
-function count(nodes: number): string {
-  return nodes === 1 ? "1 node" : `${nodes} nodes`;
 }
 
 function up(nodes: number): string {

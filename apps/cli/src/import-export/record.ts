@@ -1,6 +1,8 @@
+import { isUtf8 } from "node:buffer";
 import type { EncodingName, RawEntry, RawSibling } from "@coterie/client";
 import { decodeUtf8, encodeUtf8, isWellFormed } from "@coterie/core";
 import { checkJsonDepth, VALUE_DEPTH_MAX } from "@coterie/core/internal";
+import { bytesIn } from "@coterie/gateway/entries";
 import { jsonLine } from "../output/json-line.ts";
 import { contextBytesToText, keyToJson } from "../output/key-value-text.ts";
 import {
@@ -9,6 +11,11 @@ import {
   type RecordShape,
   shapeRecord,
 } from "./record-shape.ts";
+
+export type ExportedEntry = Pick<
+  RawEntry,
+  "keyBytes" | "groupBytes" | "siblings" | "context" | "version"
+>;
 
 /** A line that `export` writes. */
 interface ExportedLine {
@@ -31,9 +38,6 @@ interface ExportedLine {
 /** `json-text` is JSON as a string, for texts that parsing would change. */
 type LineEncoding = EncodingName | "json-text";
 
-/** `Buffer` skips other characters, and stops at padding. */
-const BASE64 = /^[\w+/\s-]*(=[=\s]*)?$/;
-
 interface Base64 {
   readonly base64: string;
 }
@@ -44,13 +48,7 @@ interface Base64 {
  */
 export function exportLine(
   { name, mode = "siblings", ttlMs, indexes }: Partial<BucketKind> & { readonly name: string },
-  {
-    keyBytes,
-    groupBytes,
-    siblings,
-    context,
-    version,
-  }: Pick<RawEntry, "keyBytes" | "groupBytes" | "siblings" | "context" | "version">,
+  { keyBytes, groupBytes, siblings, context, version }: ExportedEntry,
   onlyGroup?: string,
 ): string {
   const group = groupBytes === undefined ? onlyGroup : keyToJson(groupBytes);
@@ -108,7 +106,7 @@ function parseExported(line: Partial<ExportedLine>, bucket: string): ImportRecor
   if (!Array.isArray(values)) return `it has no "values"${advice}`;
   const keyOf = typeof key === "string" ? key : isBase64(key) ? fromBase64(key) : undefined;
   if (keyOf === undefined || keyOf.length === 0) return `it has no "key"${advice}`;
-  if (isBase64(key) && !BASE64.test(key.base64)) return `its "key" is not base64`;
+  if (isBase64(key) && bytesIn(key) === undefined) return `its "key" is not base64`;
   if (typeof context !== "string") return `it has no "context"${advice}`;
   if (values.length === 0)
     return "it is a deleted key, and an import deletes nothing: use `coterie delete`";
@@ -170,8 +168,7 @@ function stringifyInLoop(value: unknown): string {
 
 /** Reads what `keyToJson` writes. Undefined if it is something else, or an empty text. */
 function parseName(name: unknown): string | Uint8Array | undefined {
-  if (isBase64(name)) return BASE64.test(name.base64) ? fromBase64(name) : undefined;
-  return typeof name === "string" && name !== "" ? name : undefined;
+  return typeof name === "string" && name !== "" ? name : bytesIn(name);
 }
 
 function kindOf({ mode, ttlMs, indexes }: Partial<BucketKind>): BucketKind {
@@ -201,10 +198,10 @@ function bytesOf(
       return typeof value === "string" ? { bytes: encodeUtf8(value), encoding: "json" } : undefined;
     case "utf8":
       return typeof value === "string" ? { bytes: encodeUtf8(value), encoding } : undefined;
-    case "bytes":
-      return isBase64(value) && BASE64.test(value.base64)
-        ? { bytes: fromBase64(value), encoding }
-        : undefined;
+    case "bytes": {
+      const bytes = bytesIn(value);
+      return bytes && { bytes, encoding };
+    }
     default:
       return undefined;
   }
@@ -215,7 +212,7 @@ function bytesOf(
  * bytes.
  */
 function showValue({ bytes, encoding }: RawSibling): { value: unknown; encoding: LineEncoding } {
-  if (encoding === "bytes" || !isText(bytes)) return { value: base64(bytes), encoding: "bytes" };
+  if (encoding === "bytes" || !isUtf8(bytes)) return { value: base64(bytes), encoding: "bytes" };
   const text = decodeUtf8(bytes);
   if (encoding === "utf8") return { value: text, encoding };
   try {
@@ -227,15 +224,6 @@ function showValue({ bytes, encoding }: RawSibling): { value: unknown; encoding:
     // It is JSON, but nested too deeply to be imported as a part of the line.
     if (error instanceof RangeError) return { value: text, encoding: "json-text" };
     return { value: base64(bytes), encoding: "bytes" };
-  }
-}
-
-function isText(bytes: Uint8Array): boolean {
-  try {
-    decodeUtf8(bytes);
-    return true;
-  } catch {
-    return false;
   }
 }
 

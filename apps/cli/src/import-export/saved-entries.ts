@@ -4,7 +4,7 @@ import { rmSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { type Backup, type Mark, versionsOf } from "@coterie/backup/internal";
-import type { RawEntry, RawSibling } from "@coterie/client";
+import type { RawSibling } from "@coterie/client";
 import { bytesEqual, encodeUtf8 } from "@coterie/core";
 import { jsonOf } from "@coterie/data-types";
 import { withoutExpired } from "@coterie/data-types/internal";
@@ -12,11 +12,7 @@ import { parseRowKey } from "@coterie/shard-engine";
 import { highestStamp, live, timeOfWrite, type VersionSet } from "@coterie/versions";
 import { type Bucket, BucketMode } from "@coterie/wire";
 import { cleanUpAtSignals } from "../process/clean-up-at-signals.ts";
-
-export type ExportedEntry = Pick<
-  RawEntry,
-  "keyBytes" | "groupBytes" | "siblings" | "context" | "version"
->;
+import type { ExportedEntry } from "./record.ts";
 
 /** The cluster may have another bucket of this name by now, in which the saved clocks would mean something else. */
 const NO_CONTEXT = new Uint8Array(0);

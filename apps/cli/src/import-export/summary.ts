@@ -1,6 +1,6 @@
 import type { ClusterOptions } from "../cluster/cluster-options.ts";
 import { commandToPaste } from "../cluster/command-to-paste.ts";
-import { groupWords } from "../cluster/group-option.ts";
+import { flagWords } from "../input/flag-words.ts";
 import { print, type Terminal } from "../output/terminal.ts";
 import type { Conflicts } from "./contested-keys.ts";
 
@@ -68,7 +68,7 @@ export function conflictsText(
   const keys = count === 1 ? "1 key has" : `${isExact ? "" : "at least "}${count} keys have`;
   const show =
     typeof example === "string" && typeof group !== "object" && !`${example}${group}`.includes("\0")
-      ? `\`${commandToPaste(terminal, ["get", bucket, example], options, groupWords(group))}\` shows ${count === 1 ? "them" : "those of one"}. `
+      ? `\`${commandToPaste(terminal, ["get", bucket, example], options, flagWords({ group }))}\` shows ${count === 1 ? "them" : "those of one"}. `
       : "";
   const cure = isRepeated
     ? "The file has several records with this key. Repeat --key to combine fields that tell them apart"

@@ -1,3 +1,4 @@
+import { isUtf8 } from "node:buffer";
 import type { RawEntry, RawValue } from "@coterie/client";
 import { decodeUtf8, encodeUtf8 } from "@coterie/core";
 import { CliError } from "../cli-error.ts";
@@ -62,17 +63,12 @@ export function isJson(text: string): boolean {
 }
 
 function textOf(bytes: Uint8Array): string | undefined {
-  try {
-    return decodeUtf8(bytes);
-  } catch {
-    return undefined;
-  }
+  return isUtf8(bytes) ? decodeUtf8(bytes) : undefined;
 }
 
 /** A key or a group as text, or as base64 if it is not UTF-8. */
 export function keyToJson(bytes: Uint8Array): string | { readonly base64: string } {
-  const buffer = Buffer.from(bytes);
-  return textOf(bytes) === undefined ? { base64: buffer.toString("base64") } : buffer.toString();
+  return textOf(bytes) ?? { base64: Buffer.from(bytes).toString("base64") };
 }
 
 /** The fields by which a request names a key. */
@@ -110,11 +106,9 @@ export function entryToLines(entry: RawEntry, json: boolean | undefined): string
   const { key, keyBytes, group, groupBytes, siblings, context, version } = entry;
   const place = group === undefined ? visible(key) : `${visible(group)}\t${visible(key)}`;
   if (!json) return siblings.map((each) => `${place}\t${valueToText(each)}\n`).join("");
-  const nameOf = (bytes: Uint8Array): string | { base64: string } =>
-    textOf(bytes) ?? { base64: Buffer.from(bytes).toString("base64") };
   const line = jsonLine({
-    group: groupBytes && nameOf(groupBytes),
-    key: nameOf(keyBytes),
+    group: groupBytes && keyToJson(groupBytes),
+    key: keyToJson(keyBytes),
     values: valuesToJson(siblings),
     context: contextBytesToText(context),
     version,

@@ -1,13 +1,34 @@
 import { type Options, Presets, SingleBar } from "cli-progress";
 import { colors, note, type Terminal } from "./terminal.ts";
 
-/** A progress bar on stderr that disappears when it stops. `format` is a template of cli-progress. */
+/**
+ * A progress bar on stderr that disappears when it stops. It draws nothing unless stderr is a terminal and the bar is
+ * started. `format` is a template of cli-progress.
+ */
 export function terminalBar(terminal: Terminal, format: string, options?: Options): SingleBar {
   const dimmed = format.replace("{bar}", colors(terminal, "stderr").dim("{bar}"));
   return new SingleBar(
     { stream: terminal.stderr, format: dimmed, clearOnComplete: true, ...options },
     Presets.shades_classic,
   );
+}
+
+/** Counts the steps of some work. */
+export interface ProgressBar {
+  begin(doing: string, of: number): void;
+  step(doing?: string): void;
+  end(): void;
+}
+
+export function progressBar(terminal: Terminal): ProgressBar {
+  const bar = terminalBar(terminal, "{bar} {value}/{total} {doing}");
+  return {
+    begin: (doing, of) => {
+      if (of > 0) bar.start(of, 0, { doing });
+    },
+    step: (doing) => bar.increment(doing === undefined ? {} : { doing }),
+    end: () => bar.stop(),
+  };
 }
 
 /** Without a terminal, a line of progress comes this often. So short work prints none. */

@@ -1,13 +1,16 @@
 import {
   describeFault,
   FAULT_KINDS,
+  type LoggedEvent,
   type SimulationOptions,
   type SimulationReport,
   shorten,
   timelineOf,
+  type Violation,
 } from "@coterie/simulator";
 import { SWITCHES } from "@coterie/simulator/internal";
 import { quote } from "../cluster/command-to-paste.ts";
+import { flagOf } from "../input/flag-words.ts";
 import { quantityToText } from "../output/table.ts";
 import { colors, print, programName, type Terminal } from "../output/terminal.ts";
 
@@ -42,10 +45,6 @@ export function replayCommand(terminal: Terminal, options: SimulationOptions): s
   return `${programName(terminal)} simulate --seed ${seed} --nodes ${nodes} --ops ${operations} --faults ${kinds}${kept}${rings}${switches}`;
 }
 
-export function flagOf(option: string): string {
-  return `--${option.replace(/[A-Z]/g, "-$&").toLowerCase()}`;
-}
-
 /**
  * Prints what was violated, how to repeat it, the smallest run that shows it, and what happened to the key in that run.
  */
@@ -53,14 +52,8 @@ export function printViolation(
   terminal: Terminal,
   { seen, replay, smallest, file }: Finding,
 ): void {
-  const { bold, red, dim } = colors(terminal);
-  print(
-    terminal,
-    red(bold(`seed ${seen.seed}: ${quantityToText(seen.violations.length, "violation")}`)),
-  );
-  for (const { checker, key, detail } of seen.violations.slice(0, VIOLATIONS_SHOWN)) {
-    print(terminal, `  ${checker}${key === undefined ? "" : ` of ${key}`}: ${shorten(detail)}`);
-  }
+  const { bold, dim } = colors(terminal);
+  printViolations(terminal, seen.violations, `seed ${seen.seed}: `);
   print(terminal, `again: ${bold(replay)}`);
   const { options, report } = smallest;
   const first = report.violations[0]!;
@@ -74,9 +67,24 @@ export function printViolation(
   const stacks = new Set(report.log.flatMap(({ aside }) => aside ?? []));
   for (const stack of [...stacks].slice(0, STACKS_SHOWN)) print(terminal, dim(stack));
   if (first.key === undefined) return;
-  const lines = timelineOf(report.log, first.key);
   print(terminal, "");
-  print(terminal, bold(`what happened to ${first.key}`));
+  printTimeline(terminal, report.log, first.key);
+}
+
+/** Prints how many violations there are, and the first ones. Used in the reports of `simulate` and `chaos`. */
+export function printViolations(terminal: Terminal, all: readonly Violation[], before = ""): void {
+  const { bold, red } = colors(terminal);
+  print(terminal, red(bold(before + quantityToText(all.length, "violation"))));
+  for (const { checker, key, detail } of all.slice(0, VIOLATIONS_SHOWN)) {
+    print(terminal, `  ${checker}${key === undefined ? "" : ` of ${key}`}: ${shorten(detail)}`);
+  }
+}
+
+/** Prints what happened to a key and around it. */
+export function printTimeline(terminal: Terminal, log: readonly LoggedEvent[], key: string): void {
+  const { bold, dim } = colors(terminal);
+  const lines = timelineOf(log, key);
+  print(terminal, bold(`what happened to ${key}`));
   const left = lines.length - LINES_SHOWN;
   if (left > 0) print(terminal, dim(`  (${left} earlier lines left out)`));
   for (const line of lines.slice(-LINES_SHOWN)) print(terminal, line);

@@ -36,7 +36,6 @@ export interface UndoRequest
 
 /** A window that was found in the backup. Its keys are still to be compared. */
 export interface Draft {
-  readonly head: PlanHead;
   /** May be repeated. `share` goes from 0 to 1. */
   write(
     output: PlanOutput,
@@ -85,25 +84,21 @@ export async function findTarget(cluster: Cluster): Promise<Target> {
  */
 export class Undo {
   readonly #parts: UndoParts;
-  readonly #clusterId: string;
-  readonly #listed: ListBucketsResponse;
-  readonly #fewestOwners: number;
+  readonly #target: Target;
 
-  constructor(parts: UndoParts, { clusterId, listed, fewestOwners }: Target) {
+  constructor(parts: UndoParts, target: Target) {
     this.#parts = parts;
-    this.#clusterId = clusterId;
-    this.#listed = listed;
-    this.#fewestOwners = fewestOwners;
+    this.#target = target;
   }
 
   bucketOfBackup({ path }: Directory, { clusterId }: Manifest, name: string): LiveBucket {
-    if (clusterId !== this.#clusterId)
+    if (clusterId !== this.#target.clusterId)
       throw new BackupError({ type: "wrongCluster", path, isPlan: false });
     return this.#bucket(name);
   }
 
   bucketOfPlan({ path, head }: PlanFile): LiveBucket {
-    if (head.clusterId !== this.#clusterId)
+    if (head.clusterId !== this.#target.clusterId)
       throw new BackupError({ type: "wrongCluster", path, isPlan: true });
     const bucket = this.#bucket(head.bucket);
     if (bucket.definition.generation === head.generation) return bucket;
@@ -130,27 +125,27 @@ export class Undo {
 
   async draft(request: UndoRequest): Promise<Draft> {
     const { machine, cluster, patienceMs, onNote } = this.#parts;
+    const { clusterId, listed, fewestOwners } = this.#target;
     const { directory, manifest, bucket } = request;
     const { name, generation, w, wLowest, wMin } = bucket.definition;
     const chosen = new ChosenKeys(name, request.keys, machine.codecs);
     const nowMs = await this.#clusterMs();
     const window = await openWindow({
       ...request,
-      ...{ bucket: name, nowMs, cluster, listed: this.#listed, patienceMs, onNote },
-      copies: Math.min(wLowest || w, wMin, this.#fewestOwners),
+      ...{ bucket: name, nowMs, cluster, listed, patienceMs, onNote },
+      copies: Math.min(wLowest || w, wMin, fewestOwners),
       isChosen: (row) => chosen.has(row),
     });
     if (request.isUnseen) refuseWide(window);
     const { beginMs, earliestMs, endMs, fromMs, toMs } = window;
     const head: PlanHead = {
-      ...{ clusterId: this.#clusterId, bucket: name, generation, beginMs, earliestMs, endMs },
+      ...{ clusterId, bucket: name, generation, beginMs, earliestMs, endMs },
       backup: manifest.follows ? directory.path : undefined,
       fromMs,
       toMs,
       plannedMs: machine.clock.nowMs(),
     };
     return {
-      head,
       async write(output, onProgress, onWarning) {
         await makePlan(bucket, window, head, output, machine.codecs, onProgress);
         chosen.checkFound(onWarning);
@@ -186,9 +181,9 @@ export class Undo {
 
   #bucket(name: string): LiveBucket {
     const { machine, cluster, store, patienceMs: timeoutMs } = this.#parts;
-    const definition = this.#listed.buckets.find((bucket) => bucket.name === name);
-    if (definition === undefined)
-      throw new BackupError({ type: "noBucket", bucket: name, listed: this.#listed });
+    const { listed } = this.#target;
+    const definition = listed.buckets.find((bucket) => bucket.name === name);
+    if (definition === undefined) throw new BackupError({ type: "noBucket", bucket: name, listed });
     const raw = store.rawBucket(name);
     const queue = store.callQueue(name, { timeoutMs });
     return new LiveBucket({ cluster, definition, raw, queue, random: machine.random, timeoutMs });

@@ -1,4 +1,5 @@
 import { batch, signal } from "@preact/signals";
+import { NOTICED_MS } from "../scenes/acts.ts";
 import { scenes } from "../scenes/index.ts";
 import { type Finding, type Scene, sceneAfter, type Trial } from "../scenes/scene.ts";
 import type { Selection } from "../stage/cluster-picture.ts";
@@ -13,8 +14,6 @@ import { endOfNewStory } from "./new-story.ts";
 /** Longer pauses, such as those of a page in the background, do not count as time. */
 const FRAME_SECONDS_MAX = 0.1;
 const SPEEDS = [0.3, 1, 3] as const;
-/** How long the machines need to notice who is out of reach, or is back. */
-const NOTICED_MS = 8_000;
 
 /** What the page shows, and what its controls do. */
 class Lab {

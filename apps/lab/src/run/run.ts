@@ -30,11 +30,8 @@ class Run {
   readonly #wantsNoMovement = matchMedia("(prefers-reduced-motion: reduce)");
 
   readonly keys = computed(() => {
-    const counts = new Map<string, number>();
-    for (const { key } of this.recording.value?.messages ?? []) {
-      counts.set(key, (counts.get(key) ?? 0) + 1);
-    }
-    return [...counts.keys()].sort();
+    const messages = this.recording.value?.messages ?? [];
+    return [...new Set(messages.map(({ key }) => key))].sort();
   });
 
   readonly moments = computed((): readonly number[] => {

@@ -39,8 +39,28 @@ export function part(some: readonly NodeId[], others: readonly NodeId[]): Act[] 
   return some.flatMap((from) => others.map((to): Act => ({ type: "cut", from, to })));
 }
 
+/** After this time, the machines know who is off or out of reach, and ask others instead. */
+export const NOTICED_MS = 8_000;
+
+/** Cuts the first machine that keeps a key, and one that does not, off from the three others. */
+export function cutInTwo(key: string): Beat {
+  return {
+    acts: (experiment) => {
+      const [a, b, c] = experiment.primaries(key) as [string, string, string];
+      const [d, e] = othersOf(experiment, key) as [string, string];
+      return part([a, d], [b, c, e]);
+    },
+    restMs: NOTICED_MS,
+  };
+}
+
 /** After the wires were mended: the machines need some seconds until all of them hear one another again. */
 export const untilCalm: Beat = { acts: () => [], until: isCalm, restMs: 100 };
+
+/** Mends all wires, and waits until something has come of it and all is calm. */
+export function mendUntil(until: (experiment: Experiment) => boolean, restMs = 100): Beat[] {
+  return [{ acts: () => [{ type: "heal" }], until, restMs }, untilCalm];
+}
 
 /** Nodes that are not among the primaries of a key. */
 export function othersOf(experiment: Experiment, key: string): NodeId[] {
@@ -51,6 +71,20 @@ export function othersOf(experiment: Experiment, key: string): NodeId[] {
 export function lastCall(experiment: Experiment, of: Partial<Call>): Call | undefined {
   const wanted = Object.entries(of) as [keyof Call, unknown][];
   return experiment.calls.findLast((call) => wanted.every(([name, value]) => call[name] === value));
+}
+
+export function tookMs({ beganMs, endMs }: Call): number {
+  return endMs! - beganMs;
+}
+
+/** The moment to look at again: a call that has ended, and some time after it. */
+export function during({ beganMs, endMs }: Call, afterMs = 0): { fromMs: number; toMs: number } {
+  return { fromMs: beganMs, toMs: endMs! + afterMs };
+}
+
+/** Whether no operator waits. */
+export function areOrdersAnswered({ orders }: Experiment): boolean {
+  return orders.every(({ endMs }) => endMs !== undefined);
 }
 
 /** The values of a key on a node's disk, without hints for other nodes. */
@@ -81,12 +115,20 @@ export function hasTombstone(experiment: Experiment, node: NodeId, key: string):
 }
 
 /**
- * Another key that the same machines keep, in the same order. The drawing does not show it. So machines can use it to
- * find out who answers fast, before a scene begins.
+ * Machines ask whoever has answered them fastest, so they have to know one another before a scene begins. For that,
+ * clients read another key that the same machines keep, in the same order. The drawing does not show it.
  */
-export function neighbourOf(experiment: Experiment, key: string): string {
-  const keepers = experiment.primaries(key).join();
-  for (let number = 1; ; number++) {
-    if (experiment.primaries(`${key} ${number}`).join() === keepers) return `${key} ${number}`;
-  }
+export function getAcquainted(
+  clients: readonly string[],
+  key: string,
+  times = 4,
+  restMs = 100,
+): Beat[] {
+  const acts: Beat["acts"] = (experiment) => {
+    const keepers = experiment.primaries(key).join();
+    let number = 1;
+    while (experiment.primaries(`${key} ${number}`).join() !== keepers) number++;
+    return clients.map((client) => get(client, `${key} ${number}`));
+  };
+  return Array.from({ length: times }, () => ({ acts, restMs }));
 }

@@ -1,6 +1,6 @@
 import { list, shortName } from "../words.ts";
 import type { Experiment } from "../world/experiment.ts";
-import { get, lastCall, put, valuesAt } from "./acts.ts";
+import { during, get, lastCall, put, valuesAt } from "./acts.ts";
 import type { Finding, Scene } from "./scene.ts";
 
 const NAMED = "table 4";
@@ -29,14 +29,7 @@ export const again: Scene = {
     outcome: (experiment) =>
       count(experiment, NAMED) === 1 && count(experiment, ANEW) === 2 ? 2 : undefined,
   },
-  settings: {
-    seed: 10,
-    nodes: 5,
-    clients: { alice: "n1" },
-    r: 2,
-    w: 2,
-    timeoutMs: 1_000,
-  },
+  settings: { seed: 10, nodes: 5, clients: { alice: "n1" } },
   keys: [NAMED, ANEW],
   show: (key, value) => `${key.replace("table ", "")}: ${value}`,
   lines: 3,
@@ -85,14 +78,12 @@ export const again: Scene = {
       {
         subject: NAMED,
         text: `One tea. ${list(named.told.acknowledged)} knew the name ${list(names(experiment, NAMED))}, and said “ok” without writing anything.`,
-        fromMs: named.beganMs,
-        toMs: named.endMs! + 100,
+        ...during(named, 100),
       },
       {
         subject: ANEW,
         text: `Two teas, side by side, with two names: ${list(names(experiment, ANEW))}. Nobody can tell whether they were meant to be one.`,
-        fromMs: anew.beganMs,
-        toMs: anew.endMs! + 100,
+        ...during(anew, 100),
       },
     ];
   },

@@ -2,7 +2,7 @@ import { ms } from "../words.ts";
 import type { Act } from "../world/act.ts";
 import type { Call, Experiment } from "../world/experiment.ts";
 import type { Beat } from "../world/player.ts";
-import { get, part, put } from "./acts.ts";
+import { during, get, NOTICED_MS, part, put, tookMs } from "./acts.ts";
 import type { Finding, Scene } from "./scene.ts";
 
 const FIRST = "photo";
@@ -18,7 +18,6 @@ const move = (node: string): Act => ({ type: "move", client: "alice", node });
 const getWithBookmark: Act = { type: "getAtLeast", client: "alice", key: SECOND };
 const valuesOf = ({ told }: Call): string | undefined =>
   told?.outcome === "ok" && "values" in told ? told.values.join() : undefined;
-const took = ({ beganMs, endMs }: Call): string => ms(endMs! - beganMs);
 
 function commentAndReload(key: string, comment: string, read: Act): Beat[] {
   return [
@@ -43,8 +42,6 @@ export const bookmark: Scene = {
     nodes: 6,
     regions: { eu: 3, us: 3 },
     clients: { alice: "eu1" },
-    r: 2,
-    w: 2,
     timeoutMs: 2_000,
   },
   keys: [FIRST, SECOND],
@@ -75,7 +72,7 @@ export const bookmark: Scene = {
     {
       button: "Try it",
       beats: [
-        { acts: () => part(EUROPE, AMERICA), restMs: 8_000 },
+        { acts: () => part(EUROPE, AMERICA), restMs: NOTICED_MS },
         ...commentAndReload(SECOND, "Great!", getWithBookmark),
       ],
     },
@@ -91,15 +88,13 @@ function findings({ calls }: Experiment): Finding[] | undefined {
   return [
     {
       subject: "Without a bookmark",
-      text: `After ${took(plain)}, Alice saw no comment.`,
-      fromMs: plain.beganMs,
-      toMs: plain.endMs! + 100,
+      text: `After ${ms(tookMs(plain))}, Alice saw no comment.`,
+      ...during(plain, 100),
     },
     {
       subject: "With a bookmark",
-      text: `She saw her comment after ${took(far)}. The next read took ${took(near)}.`,
-      fromMs: far.beganMs,
-      toMs: far.endMs! + 100,
+      text: `She saw her comment after ${ms(tookMs(far))}. The next read took ${ms(tookMs(near))}.`,
+      ...during(far, 100),
     },
   ];
 }

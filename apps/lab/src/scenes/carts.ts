@@ -1,18 +1,8 @@
-import type { Act } from "../world/act.ts";
 import type { Experiment } from "../world/experiment.ts";
-import { get, lastCall, othersOf, part, put, untilCalm, valuesAt } from "./acts.ts";
+import { cutInTwo, get, lastCall, mendUntil, put, untilCalm, valuesAt } from "./acts.ts";
 import type { Finding, Scene } from "./scene.ts";
 
 const KEY = "cart";
-
-/** After this time, the machines know who is out of reach, and ask others instead. */
-const NOTICED_MS = 8_000;
-
-function cutBetweenThem(experiment: Experiment): Act[] {
-  const [a, b, c] = experiment.primaries(KEY) as [string, string, string];
-  const [d, e] = othersOf(experiment, KEY) as [string, string];
-  return part([a, d], [b, c, e]);
-}
 
 /** What a client has read last, and one thing more. */
 function cartOf(experiment: Experiment, client: string, thing: string): string {
@@ -32,14 +22,7 @@ export const carts: Scene = {
     choices: ["Milk and eggs", "Milk and bread", "Two carts, side by side"],
     outcome: (experiment) => (siblings(experiment) === undefined ? undefined : 2),
   },
-  settings: {
-    seed: 5,
-    nodes: 5,
-    clients: { ann: [KEY, 0], ben: [KEY, 1] },
-    r: 2,
-    w: 2,
-    timeoutMs: 1_000,
-  },
+  settings: { seed: 5, nodes: 5, clients: { ann: [KEY, 0], ben: [KEY, 1] } },
   keys: [KEY],
   lines: 2,
   steps: [
@@ -55,10 +38,7 @@ export const carts: Scene = {
       text: "After the cut, Ann will add eggs. Ben will not see them, and add bread.",
       button: "Cut, and go on shopping",
       beats: [
-        {
-          acts: cutBetweenThem,
-          restMs: NOTICED_MS,
-        },
+        cutInTwo(KEY),
         { acts: (experiment) => [put("ann", KEY, cartOf(experiment, "ann", "eggs"))] },
         { acts: () => [get("ben", KEY)] },
         {
@@ -70,15 +50,9 @@ export const carts: Scene = {
     {
       text: "Each side has a cart of its own. When the wires are mended, the machines will exchange what they have.",
       button: "Mend the wires",
-      beats: [
-        {
-          acts: () => [{ type: "heal" }],
-          until: (experiment) =>
-            experiment.primaries(KEY).every((id) => valuesAt(experiment, id, KEY).length === 2),
-          restMs: 100,
-        },
-        untilCalm,
-      ],
+      beats: mendUntil((experiment) =>
+        experiment.primaries(KEY).every((id) => valuesAt(experiment, id, KEY).length === 2),
+      ),
     },
     {
       text: "Each machine that keeps the carts has both now. Let Ann read both, and put everything into one.",
@@ -117,10 +91,7 @@ export const carts: Scene = {
   answer:
     "Two. A write replaces only what its writer has read or written before. So Ann cannot replace Ben’s cart without having read it. There is one exception: a write that ended “in doubt” may stay as a cart of its own. That happens only in the first seconds after a cut.",
   trials: [
-    {
-      button: "Cut the same wires",
-      beats: [{ acts: cutBetweenThem, restMs: NOTICED_MS }],
-    },
+    { button: "Cut the same wires", beats: [cutInTwo(KEY)] },
     {
       button: "Mend them, and let time run",
       beats: [{ acts: () => [{ type: "heal" }], restMs: 5_000 }, untilCalm],

@@ -1,13 +1,11 @@
 import { list } from "../words.ts";
 import type { Experiment } from "../world/experiment.ts";
 import type { Beat } from "../world/player.ts";
-import { get, lastCall, put } from "./acts.ts";
+import { get, lastCall, NOTICED_MS, put } from "./acts.ts";
 import type { Finding, Scene } from "./scene.ts";
 
 const KEYS = [..."ABCDEFGHIJKL"];
 const FAILED = ["n1", "n4"];
-/** After this time, the machines know who is off, and do not wait for it. */
-const NOTICED_MS = 8_000;
 
 const switchOff = (...nodes: string[]): Beat => ({
   acts: () => nodes.map((node) => ({ type: "kill", node })),
@@ -59,9 +57,6 @@ export const cells: Scene = {
     hasCells: true,
     partitions: 128,
     clients: { alice: "n9", bob: "n6" },
-    r: 2,
-    w: 2,
-    timeoutMs: 1_000,
   },
   keys: KEYS,
   showsKeys: true,

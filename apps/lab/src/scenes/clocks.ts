@@ -1,5 +1,5 @@
 import { list, ms } from "../words.ts";
-import { get, lastCall, othersOf, part, put, untilCalm, valuesAt } from "./acts.ts";
+import { get, lastCall, mendUntil, NOTICED_MS, othersOf, part, put, valuesAt } from "./acts.ts";
 import { compareLogicalClocks } from "./logical-clocks.ts";
 import type { Finding, Scene } from "./scene.ts";
 
@@ -26,9 +26,6 @@ export const clocks: Scene = {
     seed: 12,
     nodes: 5,
     clients: { ann: [KEY, 0], ben: [KEY, 1] },
-    r: 2,
-    w: 2,
-    timeoutMs: 1_000,
     mode: "lww",
   },
   keys: [KEY],
@@ -47,7 +44,7 @@ export const clocks: Scene = {
             const turns = slow.map((node) => ({ type: "clock", node, ms: -BEHIND_MS }) as const);
             return [...part(slow, [b, d]), ...turns];
           },
-          restMs: 8_000,
+          restMs: NOTICED_MS,
         },
       ],
     },
@@ -65,19 +62,10 @@ export const clocks: Scene = {
     {
       text: "Both were told “ok”. When the wires are mended, the machines will keep the write with the latest time.",
       button: "Mend the wires",
-      beats: [
-        {
-          acts: () => [{ type: "heal" }],
-          until: (experiment) => {
-            const held = experiment
-              .primaries(KEY)
-              .map((id) => valuesAt(experiment, id, KEY).join());
-            return new Set(held).size === 1;
-          },
-          restMs: 200,
-        },
-        untilCalm,
-      ],
+      beats: mendUntil((experiment) => {
+        const held = experiment.primaries(KEY).map((id) => valuesAt(experiment, id, KEY).join());
+        return new Set(held).size === 1;
+      }, 200),
     },
   ],
   surprise(experiment): Finding[] | undefined {

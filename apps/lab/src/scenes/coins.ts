@@ -54,14 +54,7 @@ export const transfer: Scene = {
     },
     decidedInStep: 2,
   },
-  settings: {
-    seed: 21,
-    nodes: 5,
-    clients: { clerk: [ANN, 0], colleague: [BEN, 1] },
-    r: 2,
-    w: 2,
-    timeoutMs: 1_000,
-  },
+  settings: { seed: 21, nodes: 5, clients: { clerk: [ANN, 0], colleague: [BEN, 1] } },
   keys: [ANN, BEN, NOTE],
   show: (key, value) =>
     key === NOTE ? `note: ${value === "deleted" ? "gone" : value}` : `${key} ${value}`,

@@ -42,9 +42,6 @@ export const comparing: Scene = {
     // All recipes are in one tree.
     partitions: 1,
     clients: { alice: [KEY, 0] },
-    r: 2,
-    w: 2,
-    timeoutMs: 1_000,
   },
   keys: [KEY],
   lines: 1,

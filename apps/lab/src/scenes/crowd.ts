@@ -20,14 +20,7 @@ export const crowd: Scene = {
     },
     decidedInStep: 2,
   },
-  settings: {
-    seed: 22,
-    nodes: 5,
-    clients: { crowd: [KEY, 0] },
-    r: 2,
-    w: 2,
-    timeoutMs: 1_000,
-  },
+  settings: { seed: 22, nodes: 5, clients: { crowd: [KEY, 0] } },
   keys: [KEY],
   lines: 1,
   steps: [

@@ -1,16 +1,10 @@
 import { ms } from "../words.ts";
 import type { Experiment } from "../world/experiment.ts";
-import { holdersOf, lastCall, othersOf, part, put, untilCalm, valuesAt } from "./acts.ts";
+import { cutInTwo, holdersOf, lastCall, mendUntil, put, tookMs, valuesAt } from "./acts.ts";
 import type { Finding, Scene } from "./scene.ts";
 
 const STRICT = "seat 7";
 const SLOPPY = "seat 8";
-
-function halves(experiment: Experiment): { small: string[]; large: string[] } {
-  const [a, b, c] = experiment.primaries(STRICT) as [string, string, string];
-  const [d, e] = othersOf(experiment, STRICT) as [string, string];
-  return { small: [a, d], large: [b, c, e] };
-}
 
 export const cut: Scene = {
   id: "cut",
@@ -26,14 +20,7 @@ export const cut: Scene = {
     ],
     outcome: (experiment) => (findings(experiment) === undefined ? undefined : 2),
   },
-  settings: {
-    seed: 2,
-    nodes: 5,
-    clients: { alice: [STRICT, 0], bob: [STRICT, 1] },
-    r: 2,
-    w: 2,
-    timeoutMs: 1_000,
-  },
+  settings: { seed: 2, nodes: 5, clients: { alice: [STRICT, 0], bob: [STRICT, 1] } },
   keys: [STRICT, SLOPPY],
   show: (key, value) => `${key.replace("seat ", "")}: ${value}`,
   lines: 3,
@@ -41,15 +28,7 @@ export const cut: Scene = {
     {
       text: "After the cut, each side will still work, but not hear the other.",
       button: "Cut the wires",
-      beats: [
-        {
-          acts: (experiment) => {
-            const { small, large } = halves(experiment);
-            return part(small, large);
-          },
-          restMs: 8_000,
-        },
-      ],
+      beats: [cutInTwo(STRICT)],
     },
     {
       text: "The sides do not hear each other any more. For seat 7 there is a strict rule: three machines keep each seat, and two of these three must say “ok”.",
@@ -74,17 +53,9 @@ export const cut: Scene = {
     {
       text: "Both have a ticket for seat 8. What will the two sides say when the wires are mended?",
       button: "Mend the wires",
-      beats: [
-        {
-          acts: () => [{ type: "heal" }],
-          until: (experiment) =>
-            experiment
-              .primaries(SLOPPY)
-              .every((id) => valuesAt(experiment, id, SLOPPY).length === 2),
-          restMs: 100,
-        },
-        untilCalm,
-      ],
+      beats: mendUntil((experiment) =>
+        experiment.primaries(SLOPPY).every((id) => valuesAt(experiment, id, SLOPPY).length === 2),
+      ),
     },
   ],
   surprise: findings,
@@ -109,7 +80,7 @@ function findings(experiment: Experiment): Finding[] | undefined {
   return [
     {
       subject: STRICT,
-      text: `Alice was refused after ${ms(refused.endMs! - refused.beganMs)}. Only Bob has the seat.`,
+      text: `Alice was refused after ${ms(tookMs(refused))}. Only Bob has the seat.`,
       fromMs: refused.beganMs,
       toMs: sold.endMs! + 100,
     },

@@ -65,7 +65,7 @@ export const didItHappen: Scene = {
     outcome: (experiment) =>
       experiment.clicks.length > 0 ? arrived(experiment).length : undefined,
   },
-  settings: { seed: 1, nodes: 5, clients: { alice: HOME }, r: 2, w: 2, timeoutMs: 1_000 },
+  settings: { seed: 1, nodes: 5, clients: { alice: HOME } },
   keys: ORDERS.map(({ item }) => item),
   lines: 2,
   steps: [

@@ -1,6 +1,6 @@
 import { ms } from "../words.ts";
 import type { Experiment } from "../world/experiment.ts";
-import { get, lastCall, put } from "./acts.ts";
+import { get, lastCall, put, tookMs } from "./acts.ts";
 import type { Finding, Scene } from "./scene.ts";
 
 const KEY = "letter";
@@ -9,7 +9,7 @@ const FAR_MS = 90;
 
 function took(experiment: Experiment, w: number): number | undefined {
   const call = lastCall(experiment, { kind: "put", value: valueFor(w) });
-  return call?.told?.outcome === "ok" ? call.endMs! - call.beganMs : undefined;
+  return call?.told?.outcome === "ok" ? tookMs(call) : undefined;
 }
 
 const valueFor = (w: number): string => ["", "one", "two", "three"][w]!;
@@ -33,7 +33,7 @@ export const distance: Scene = {
       return extra < (NEAR_MS + FAR_MS) / 1.5 ? 1 : extra < 1.5 * FAR_MS ? 0 : 2;
     },
   },
-  settings: { seed: 8, nodes: 5, clients: { alice: [KEY, 0] }, r: 2, w: 2, timeoutMs: 2_000 },
+  settings: { seed: 8, nodes: 5, clients: { alice: [KEY, 0] }, timeoutMs: 2_000 },
   keys: [KEY],
   lines: 1,
   showsDistances: true,

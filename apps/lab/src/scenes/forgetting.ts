@@ -1,6 +1,6 @@
 import { ms } from "../words.ts";
 import type { Experiment } from "../world/experiment.ts";
-import { hasTombstone, lastCall, put, valuesAt } from "./acts.ts";
+import { during, hasTombstone, lastCall, put, valuesAt } from "./acts.ts";
 import type { Finding, Scene } from "./scene.ts";
 
 const KEY = "secret";
@@ -36,9 +36,6 @@ export const forgetting: Scene = {
     seed: 14,
     nodes: 5,
     clients: { alice: [KEY, 0] },
-    r: 2,
-    w: 2,
-    timeoutMs: 1_000,
     collection: { graceMs: 2_000, intervalMs: 500 },
   },
   keys: [KEY],
@@ -86,8 +83,7 @@ export const forgetting: Scene = {
       {
         subject: "The notes",
         text: `They were kept for ${ms(startedMs - deleted.endMs!)}, because one machine had not heard of the delete.`,
-        fromMs: deleted.beganMs,
-        toMs: deleted.endMs! + 500,
+        ...during(deleted, 500),
       },
       {
         subject: sleeper(experiment),

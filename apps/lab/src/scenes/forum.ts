@@ -32,8 +32,6 @@ export const forum: Scene = {
     nodes: 3,
     clients: { ann: [QUESTION, 0], ben: [QUESTION, 1], carol: [QUESTION, 2] },
     r: 1,
-    w: 2,
-    timeoutMs: 1_000,
   },
   keys: [QUESTION, ANSWER],
   showsDistances: true,

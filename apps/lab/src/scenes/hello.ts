@@ -1,6 +1,6 @@
 import { list, ms } from "../words.ts";
 import type { Experiment } from "../world/experiment.ts";
-import { get, holdersOf, lastCall, neighbourOf, put } from "./acts.ts";
+import { during, get, getAcquainted, holdersOf, lastCall, put, tookMs } from "./acts.ts";
 import type { Finding, Scene } from "./scene.ts";
 
 const KEY = "greeting";
@@ -25,14 +25,7 @@ export const hello: Scene = {
     },
     decidedInStep: 1,
   },
-  settings: {
-    seed: 16,
-    nodes: 5,
-    clients: { alice: [KEY, 0], bob: [KEY, 3] },
-    r: 2,
-    w: 2,
-    timeoutMs: 1_000,
-  },
+  settings: { seed: 16, nodes: 5, clients: { alice: [KEY, 0], bob: [KEY, 3] } },
   keys: [KEY],
   lines: 1,
   steps: [
@@ -40,11 +33,7 @@ export const hello: Scene = {
       text: "Time will pass slowly, so that you can see the messages.",
       button: "Alice writes “hello”",
       beats: [
-        // Machines learn how fast the others answer. Until then, they ask more of them than they need.
-        ...Array.from({ length: 10 }, () => ({
-          acts: (experiment: Experiment) => [get("bob", neighbourOf(experiment, KEY))],
-          restMs: 20,
-        })),
+        ...getAcquainted(["bob"], KEY, 10, 20),
         { acts: () => [put("alice", KEY, WORD)], restMs: 80 },
       ],
     },
@@ -74,22 +63,17 @@ export const hello: Scene = {
       return undefined;
     if (first === undefined || second === undefined || killed.atMs > second.beganMs)
       return undefined;
-    const [firstMs, secondMs] = [first, second].map(({ beganMs, endMs }) => endMs! - beganMs) as [
-      number,
-      number,
-    ];
+    const [firstMs, secondMs] = [tookMs(first), tookMs(second)];
     return [
       {
         subject: "Alice",
-        text: `“Ok” after ${ms(written.endMs! - written.beganMs)}. The word is on ${list(holdersOf(experiment, KEY, WORD))}.`,
-        fromMs: written.beganMs,
-        toMs: written.endMs! + 60,
+        text: `“Ok” after ${ms(tookMs(written))}. The word is on ${list(holdersOf(experiment, KEY, WORD))}.`,
+        ...during(written, 60),
       },
       {
         subject: "Bob",
         text: `He read it after ${ms(firstMs)}. With ${experiment.primaries(KEY)[0]} gone, others answered, after ${ms(secondMs)}. Their wires are ${secondMs < firstMs ? "shorter" : "longer"}.`,
-        fromMs: second.beganMs,
-        toMs: second.endMs!,
+        ...during(second),
       },
     ];
   },

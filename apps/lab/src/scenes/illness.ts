@@ -1,6 +1,6 @@
 import { list, ms } from "../words.ts";
 import type { Experiment } from "../world/experiment.ts";
-import { get, lastCall, put } from "./acts.ts";
+import { during, get, lastCall, put, tookMs } from "./acts.ts";
 import type { Finding, Scene } from "./scene.ts";
 
 const KEY = "photo";
@@ -26,8 +26,6 @@ export const illness: Scene = {
     seed: 11,
     nodes: 5,
     clients: { alice: [KEY, 0] },
-    r: 2,
-    w: 2,
     timeoutMs: 5_000,
     kinds: { [LINEARIZABLE]: "linearizable" },
   },
@@ -80,10 +78,7 @@ function findings(experiment: Experiment): Finding[] | undefined {
   if (two?.told?.outcome !== "ok" || three?.told?.outcome !== "ok") return undefined;
   const agreed = lastCall(experiment, { value: "tulip" });
   if (agreed?.told?.outcome !== "ok") return undefined;
-  const tookAgreed = agreed.endMs! - agreed.beganMs;
-  const tookTwo = two.endMs! - two.beganMs;
-  const tookThree = three.endMs! - three.beganMs;
-  if (tookThree < 5 * tookTwo || tookAgreed > SLOW_MS / 2) return undefined;
+  if (tookMs(three) < 5 * tookMs(two) || tookMs(agreed) > SLOW_MS / 2) return undefined;
   const accusers = experiment.observed.news.filter(({ about }) => about === ill(experiment));
   return [
     {
@@ -93,23 +88,12 @@ function findings(experiment: Experiment): Finding[] | undefined {
           ? `Nobody suspected ${ill(experiment)}.`
           : `${list([...new Set(accusers.map(({ by }) => by))])} suspected ${ill(experiment)}.`,
     },
-    {
-      subject: "2 copies",
-      text: `“Ok” after ${ms(tookTwo)}.`,
-      fromMs: two.beganMs,
-      toMs: two.endMs!,
-    },
-    {
-      subject: "3 copies",
-      text: `“Ok” after ${ms(tookThree)}.`,
-      fromMs: three.beganMs,
-      toMs: three.endMs!,
-    },
+    { subject: "2 copies", text: `“Ok” after ${ms(tookMs(two))}.`, ...during(two) },
+    { subject: "3 copies", text: `“Ok” after ${ms(tookMs(three))}.`, ...during(three) },
     {
       subject: "Password",
-      text: `“Ok” after ${ms(tookAgreed)}. Two machines agreed, and nobody waited for the slow disk.`,
-      fromMs: agreed.beganMs,
-      toMs: agreed.endMs!,
+      text: `“Ok” after ${ms(tookMs(agreed))}. Two machines agreed, and nobody waited for the slow disk.`,
+      ...during(agreed),
     },
   ];
 }

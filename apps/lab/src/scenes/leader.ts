@@ -3,7 +3,7 @@ import { list, ms } from "../words.ts";
 import type { Act } from "../world/act.ts";
 import type { Call, Experiment } from "../world/experiment.ts";
 import { type Beat, isAnswered } from "../world/player.ts";
-import { get, lastCall, untilCalm } from "./acts.ts";
+import { during, get, lastCall, tookMs, untilCalm } from "./acts.ts";
 import type { Finding, Scene } from "./scene.ts";
 
 /** The first key of each transaction: the one in which it is decided. */
@@ -33,7 +33,6 @@ function interrupted(ann: number, ben: number, after: "intend" | "commit"): Beat
 }
 
 const readBoth: Beat = { acts: () => [get("colleague", ANN), get("colleague", BEN)] };
-const tookMs = ({ beganMs, endMs }: Call): number => endMs! - beganMs;
 const valueIn = ({ told }: Call): string => (told && "values" in told ? told.values.join() : "");
 
 /** The colleague's calls in the steps: two reads, a transaction, and two reads. */
@@ -75,8 +74,6 @@ export const leaderDies: Scene = {
     seed: 22,
     nodes: 5,
     clients: { clerk: [ANN, 4], colleague: [BEN, 0] },
-    r: 2,
-    w: 2,
     timeoutMs: 5_000,
     kinds: { [ANN]: "linearizable", [BEN]: "linearizable" },
   },
@@ -132,8 +129,7 @@ export const leaderDies: Scene = {
       {
         subject: "Writers",
         text: `The colleague’s transaction took ${ms(tookMs(write!))}. The leader did not answer. So the transaction had “given up” written into Ann’s purse, and removed the note.`,
-        fromMs: write!.beganMs,
-        toMs: write!.endMs!,
+        ...during(write!),
       },
       {
         subject: "Decided",

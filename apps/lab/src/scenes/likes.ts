@@ -3,16 +3,7 @@ import { list as listed, nameOf } from "../words.ts";
 import type { Act } from "../world/act.ts";
 import type { Experiment } from "../world/experiment.ts";
 import type { Beat } from "../world/player.ts";
-import {
-  get,
-  isEqualEverywhere,
-  lastCall,
-  othersOf,
-  part,
-  put,
-  untilCalm,
-  valuesAt,
-} from "./acts.ts";
+import { cutInTwo, get, isEqualEverywhere, lastCall, mendUntil, put, valuesAt } from "./acts.ts";
 import type { Finding, Scene } from "./scene.ts";
 
 /** Keys of the scene. The same machines keep all of them. */
@@ -54,13 +45,6 @@ function like(experiment: Experiment, client: string): Act[] {
   return [put(client, NUMBER, String(number + 1)), put(client, COUNTER, counted)];
 }
 
-/** Parts the machines, so that Ann and Ben are on different sides. */
-function parted(experiment: Experiment): Act[] {
-  const [a, b, c] = experiment.primaries(NUMBER) as [string, string, string];
-  const [d, e] = othersOf(experiment, NUMBER) as [string, string];
-  return part([a, d], [b, c, e]);
-}
-
 /** What Carol has read last of a key with a data type. */
 function merged(experiment: Experiment, key: string): string | undefined {
   const told = lastCall(experiment, { client: "carol", kind: "get", key })?.told;
@@ -77,14 +61,7 @@ function shown(values: readonly string[]) {
 
 /** The wires are mended, and the machines merge what they have of a key. */
 function merging(key: string): Beat[] {
-  return [
-    {
-      acts: () => [{ type: "heal" }],
-      until: (experiment) => isEqualEverywhere(experiment, key),
-      restMs: 100,
-    },
-    untilCalm,
-  ];
+  return mendUntil((experiment) => isEqualEverywhere(experiment, key));
 }
 
 function change(client: string, type: "add" | "remove", item: string): Act {
@@ -115,9 +92,6 @@ export const likes: Scene = {
     seed: 31,
     nodes: 5,
     clients: { ann: [NUMBER, 0], ben: [NUMBER, 1], carol: [NUMBER, 2] },
-    r: 2,
-    w: 2,
-    timeoutMs: 1_000,
     kinds: { [LIKED]: "counter", [TAGS]: "set" },
   },
   keys: [NUMBER, COUNTER],
@@ -129,10 +103,7 @@ export const likes: Scene = {
       text: "After the cut, Ann and Ben will like the video ten times each. Each will see only the likes of one side.",
       button: "Cut the wires, and like",
       beats: [
-        {
-          acts: parted,
-          restMs: 8_000,
-        },
+        cutInTwo(NUMBER),
         ...Array.from({ length: LIKES }, () => FANS)
           .flat()
           .flatMap((fan) => [
@@ -146,15 +117,11 @@ export const likes: Scene = {
       button: "Mend the wires, and look",
       shows: { keys: [NUMBER, COUNTER], haste: 1 },
       beats: [
-        {
-          acts: () => [{ type: "heal" }],
-          until: (experiment) =>
-            [NUMBER, COUNTER].every((key) =>
-              experiment.primaries(key).every((id) => valuesAt(experiment, id, key).length > 1),
-            ),
-          restMs: 100,
-        },
-        untilCalm,
+        ...mendUntil((experiment) =>
+          [NUMBER, COUNTER].every((key) =>
+            experiment.primaries(key).every((id) => valuesAt(experiment, id, key).length > 1),
+          ),
+        ),
         { acts: () => [get("carol", NUMBER), get("carol", COUNTER)] },
       ],
     },
@@ -163,7 +130,7 @@ export const likes: Scene = {
       button: "Cut the wires, and like again",
       shows: { keys: [LIKED], lines: 1 },
       beats: [
-        { acts: parted, restMs: 8_000 },
+        cutInTwo(NUMBER),
         ...Array.from({ length: LIKES }, () => ({
           acts: () => FANS.map((client): Act => ({ type: "increment", client, key: LIKED, by: 1 })),
         })),
@@ -181,7 +148,7 @@ export const likes: Scene = {
       shows: { keys: [TAGS], lines: 1, haste: 1 },
       beats: [
         { acts: () => ["cats", "fun"].map((item) => change("carol", "add", item)), restMs: 300 },
-        { acts: parted, restMs: 8_000 },
+        cutInTwo(NUMBER),
         { acts: () => [change("ann", "remove", "fun"), change("ben", "add", "music")] },
       ],
     },

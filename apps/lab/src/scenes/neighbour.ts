@@ -1,20 +1,31 @@
 import { list, ms } from "../words.ts";
-import type { Act } from "../world/act.ts";
 import type { Experiment } from "../world/experiment.ts";
-import { get, holdersOf, lastCall, othersOf, part, put, untilCalm } from "./acts.ts";
+import type { Beat } from "../world/player.ts";
+import {
+  during,
+  get,
+  holdersOf,
+  lastCall,
+  mendUntil,
+  NOTICED_MS,
+  othersOf,
+  part,
+  put,
+  untilCalm,
+} from "./acts.ts";
 import type { Finding, Scene } from "./scene.ts";
 
 const KEY = "party";
 const OLD = "at 7";
 const NEW = "at 8";
 
-/** After this time, the machines know who is out of reach, and ask others instead. */
-const NOTICED_MS = 8_000;
-
-function cutTwoOff(experiment: Experiment): Act[] {
-  const [a, b, c] = experiment.primaries(KEY) as [string, string, string];
-  return part([a, ...othersOf(experiment, KEY)], [b, c]);
-}
+const cutTwoOff: Beat = {
+  acts: (experiment) => {
+    const [a, b, c] = experiment.primaries(KEY) as [string, string, string];
+    return part([a, ...othersOf(experiment, KEY)], [b, c]);
+  },
+  restMs: NOTICED_MS,
+};
 
 /** When the last neighbour had brought what it kept. */
 function broughtMs(experiment: Experiment): number {
@@ -40,14 +51,7 @@ export const neighbour: Scene = {
     outcome: (experiment) =>
       read(experiment) === undefined ? undefined : read(experiment) === NEW ? 0 : 1,
   },
-  settings: {
-    seed: 3,
-    nodes: 5,
-    clients: { alice: [KEY, 0], bob: [KEY, 1] },
-    r: 2,
-    w: 2,
-    timeoutMs: 1_000,
-  },
+  settings: { seed: 3, nodes: 5, clients: { alice: [KEY, 0], bob: [KEY, 1] } },
   keys: [KEY],
   lines: 1,
   steps: [
@@ -59,13 +63,7 @@ export const neighbour: Scene = {
     {
       text: "Next, the wires to two of the three machines will be cut. Then Alice will change the time.",
       button: "Cut, and move it to 8",
-      beats: [
-        {
-          acts: cutTwoOff,
-          restMs: NOTICED_MS,
-        },
-        { acts: () => [put("alice", KEY, NEW)], restMs: 300 },
-      ],
+      beats: [cutTwoOff, { acts: () => [put("alice", KEY, NEW)], restMs: 300 }],
     },
     {
       text: "Alice was told “ok”. A neighbour keeps the new time for the two machines that are cut off. Bob is going to ask on their side.",
@@ -75,14 +73,11 @@ export const neighbour: Scene = {
     {
       text: "Bob has read the old time. What happens when the wires are mended, and nobody reads or writes?",
       button: "Mend the wires",
-      beats: [
-        {
-          acts: () => [{ type: "heal" }],
-          until: (experiment) =>
-            holdersOf(experiment, KEY, NEW).length === 3 && lettersAt(experiment).length === 0,
-        },
-        untilCalm,
-      ],
+      beats: mendUntil(
+        (experiment) =>
+          holdersOf(experiment, KEY, NEW).length === 3 && lettersAt(experiment).length === 0,
+        0,
+      ),
     },
   ],
   surprise(experiment): Finding[] | undefined {
@@ -98,14 +93,12 @@ export const neighbour: Scene = {
       {
         subject: "Alice",
         text: `She was told “ok” by ${list(acknowledged)}. Only ${primaries} of them is one of the three.`,
-        fromMs: written.beganMs,
-        toMs: written.endMs! + 100,
+        ...during(written, 100),
       },
       {
         subject: "Bob",
         text: `He read “${OLD}”, ${ms(asked!.beganMs - written.endMs!)} after her “ok”.`,
-        fromMs: asked!.beganMs,
-        toMs: asked!.endMs!,
+        ...during(asked!),
       },
       {
         subject: "Hints",
@@ -120,7 +113,7 @@ export const neighbour: Scene = {
   answer:
     "“Refused”, because only one of the three machines is on her side. So she is never told “ok” for something that Bob cannot read. But she cannot write until the wires are mended.",
   trials: [
-    { button: "Cut the same wires", beats: [{ acts: cutTwoOff, restMs: NOTICED_MS }] },
+    { button: "Cut the same wires", beats: [cutTwoOff] },
     { button: "Mend them", beats: [{ acts: () => [{ type: "heal" }] }, untilCalm] },
   ],
   isCause: ({ type }) => type === "cut",

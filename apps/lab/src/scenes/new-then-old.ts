@@ -3,7 +3,7 @@ import { ms } from "../words.ts";
 import type { Act } from "../world/act.ts";
 import type { Experiment } from "../world/experiment.ts";
 import type { Beat } from "../world/player.ts";
-import { get, neighbourOf, put } from "./acts.ts";
+import { get, getAcquainted, put, tookMs } from "./acts.ts";
 import type { Finding, Scene } from "./scene.ts";
 
 const KEY = "score";
@@ -102,8 +102,6 @@ export const newThenOld: Scene = {
     seed: 1,
     nodes: 5,
     clients: { referee: [KEY, 0], ann: [KEY, 1], ben: [KEY, 2] },
-    r: 2,
-    w: 2,
     timeoutMs: 5_000,
     kinds: { [OFFICIAL]: "linearizable" },
   },
@@ -125,14 +123,7 @@ export const newThenOld: Scene = {
             ];
           },
         },
-        // Machines ask whoever has answered them fastest. So they have to know one another.
-        ...Array.from({ length: 4 }, () => ({
-          acts: (experiment: Experiment) => {
-            const key = neighbourOf(experiment, KEY);
-            return [get("ann", key), get("ben", key)];
-          },
-          restMs: 100,
-        })),
+        ...getAcquainted(["ann", "ben"], KEY),
       ],
     },
     {
@@ -185,13 +176,13 @@ export const newThenOld: Scene = {
       },
       {
         subject: "2:0",
-        text: `Both read ${second[1]}. Ann’s answer took ${ms(annAgain!.endMs! - annAgain!.beganMs)} instead of ${ms(ann!.endMs! - ann!.beganMs)}.`,
+        text: `Both read ${second[1]}. Ann’s answer took ${ms(tookMs(annAgain!))} instead of ${ms(tookMs(ann!))}.`,
         fromMs: annAgain!.beganMs,
         toMs: benAgain!.endMs!,
       },
       {
         subject: "3:0",
-        text: `In the linearizable key, Ann read ${third[0]} after ${ms(annOfficial!.endMs! - annOfficial!.beganMs)}, and Ben read ${third[1]}. Here a goal counts as soon as two of the three machines have it, and then for everybody.`,
+        text: `In the linearizable key, Ann read ${third[0]} after ${ms(tookMs(annOfficial!))}, and Ben read ${third[1]}. Here a goal counts as soon as two of the three machines have it, and then for everybody.`,
         fromMs: annOfficial!.beganMs,
         toMs: benOfficial!.endMs!,
       },

@@ -31,16 +31,7 @@ export const newcomer: Scene = {
       return moved <= COPIES / 4 ? 0 : moved <= (3 * COPIES) / 4 ? 1 : 2;
     },
   },
-  settings: {
-    seed: 18,
-    nodes: 6,
-    owners: 5,
-    partitions: 128,
-    clients: { alice: "n1", bob: "n3" },
-    r: 2,
-    w: 2,
-    timeoutMs: 1_000,
-  },
+  settings: { seed: 18, nodes: 6, owners: 5, partitions: 128, clients: { alice: "n1", bob: "n3" } },
   keys: KEYS,
   showsKeys: true,
   lines: 1,

@@ -2,6 +2,8 @@ import { ms } from "../words.ts";
 import type { Act } from "../world/act.ts";
 import type { Experiment } from "../world/experiment.ts";
 import type { Beat } from "../world/player.ts";
+import { areOrdersAnswered } from "./acts.ts";
+import { bothOrders } from "./operators.ts";
 import type { Finding, Scene } from "./scene.ts";
 
 /** With more of them, the operators give up: they wait for five seconds. */
@@ -36,15 +38,6 @@ function winner(experiment: Experiment): string | undefined {
   );
 }
 
-function isAnswered({ orders }: Experiment): boolean {
-  return orders.every(({ endMs }) => endMs !== undefined);
-}
-
-const bothOrders = (): Act[] => [
-  { type: "order", client: "ann", node: "n6" },
-  { type: "order", client: "ben", node: "n7" },
-];
-
 /** Holds back the messages of the one who is about to win, and lets those of the other go. They come too late now. */
 const meanRound: Beat = {
   acts(experiment) {
@@ -59,7 +52,7 @@ const meanRound: Beat = {
       ),
     ];
   },
-  until: (experiment) => winner(experiment) !== undefined || isAnswered(experiment),
+  until: (experiment) => winner(experiment) !== undefined || areOrdersAnswered(experiment),
 };
 
 function rounds({ clicks, nodes }: Experiment): number {
@@ -81,15 +74,7 @@ export const nobodyWins: Scene = {
     outcome: (experiment) => (rounds(experiment) < ROUNDS / 2 ? undefined : 1),
     decidedInStep: 1,
   },
-  settings: {
-    seed: 19,
-    nodes: 7,
-    owners: 5,
-    clients: { ann: "n1", ben: "n4" },
-    r: 2,
-    w: 2,
-    timeoutMs: 1_000,
-  },
+  settings: { seed: 19, nodes: 7, owners: 5, clients: { ann: "n1", ben: "n4" } },
   keys: [],
   showsRing: true,
   lines: 1,
@@ -141,6 +126,6 @@ export const nobodyWins: Scene = {
   question: "How long do the two orders take if no message is held back?",
   answer: "Less than a second. One is carried out, and the other is refused.",
   triedBeforeStep: 1,
-  trials: [{ button: "Give both orders", beats: [{ acts: bothOrders, until: isAnswered }] }],
+  trials: [{ button: "Give both orders", beats: [{ acts: bothOrders, until: areOrdersAnswered }] }],
   isCause: ({ type }) => type === "hold",
 };

@@ -1,7 +1,17 @@
 import { ms } from "../words.ts";
 import type { Act } from "../world/act.ts";
 import type { Call, Experiment } from "../world/experiment.ts";
-import { get, holdersOf, lastCall, part, put, untilCalm } from "./acts.ts";
+import {
+  during,
+  get,
+  holdersOf,
+  lastCall,
+  mendUntil,
+  NOTICED_MS,
+  part,
+  put,
+  tookMs,
+} from "./acts.ts";
 import type { Finding, Scene } from "./scene.ts";
 
 const KEY = "trip";
@@ -9,7 +19,6 @@ const EUROPE = ["eu1", "eu2", "eu3"];
 const AMERICA = ["us1", "us2", "us3"];
 
 const putEach = (value: string): Act => ({ type: "putEach", client: "alice", key: KEY, value });
-const took = ({ beganMs, endMs }: Call): string => ms(endMs! - beganMs);
 
 function hasCaughtUp(experiment: Experiment): boolean {
   return ["Oslo", "Lima"].every((value) => holdersOf(experiment, KEY, value).length === 6);
@@ -25,15 +34,7 @@ export const ocean: Scene = {
     choices: ["Nobody", "Both, but slowly", "Both, as fast as before"],
     outcome: (experiment) => (findings(experiment) === undefined ? undefined : 2),
   },
-  settings: {
-    seed: 1,
-    nodes: 6,
-    regions: { eu: 3, us: 3 },
-    clients: { alice: "eu1", bob: "us1" },
-    r: 2,
-    w: 2,
-    timeoutMs: 1_000,
-  },
+  settings: { seed: 1, nodes: 6, regions: { eu: 3, us: 3 }, clients: { alice: "eu1", bob: "us1" } },
   keys: [KEY],
   lines: 2,
   steps: [
@@ -53,7 +54,7 @@ export const ocean: Scene = {
     {
       text: "That took longer, but Bob was sure to see it. Here comes the anchor.",
       button: "Cut the cable",
-      beats: [{ acts: () => part(EUROPE, AMERICA), restMs: 8_000 }],
+      beats: [{ acts: () => part(EUROPE, AMERICA), restMs: NOTICED_MS }],
     },
     {
       text: "Alice tries to save in each region again. Then both save in their own region only.",
@@ -66,7 +67,7 @@ export const ocean: Scene = {
     {
       text: "Each region has a plan that the other one does not know. Will one of them be lost?",
       button: "Mend the cable",
-      beats: [{ acts: () => [{ type: "heal" }], until: hasCaughtUp, restMs: 300 }, untilCalm],
+      beats: mendUntil(hasCaughtUp, 300),
     },
   ],
   surprise: findings,
@@ -99,15 +100,13 @@ function findings(experiment: Experiment): Finding[] | undefined {
   return [
     {
       subject: "Own region",
-      text: `Alice waited ${took(near)} before the cut, and ${took(alice)} during it. Bob waited ${took(bob)}.`,
-      fromMs: alice.beganMs,
-      toMs: alice.endMs! + 100,
+      text: `Alice waited ${ms(tookMs(near))} before the cut, and ${ms(tookMs(alice))} during it. Bob waited ${ms(tookMs(bob))}.`,
+      ...during(alice, 100),
     },
     {
       subject: "Each region",
-      text: `Alice waited ${took(far)} before the cut. During it, she was refused after ${took(refused)}.`,
-      fromMs: far.beganMs,
-      toMs: far.endMs! + 100,
+      text: `Alice waited ${ms(tookMs(far))} before the cut. During it, she was refused after ${ms(tookMs(refused))}.`,
+      ...during(far, 100),
     },
     {
       subject: "Afterwards",

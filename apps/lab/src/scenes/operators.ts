@@ -1,6 +1,7 @@
 import { ms } from "../words.ts";
+import type { Act } from "../world/act.ts";
 import type { Experiment } from "../world/experiment.ts";
-import { part } from "./acts.ts";
+import { areOrdersAnswered, NOTICED_MS, part } from "./acts.ts";
 import type { Finding, Scene } from "./scene.ts";
 
 const FEW = ["n1", "n2"];
@@ -12,9 +13,10 @@ function isAtRest({ scenario, nodes }: Experiment): boolean {
   return rings.every((ring) => ring?.phase === "stable" && ring.epoch === rings[0]?.epoch);
 }
 
-function isAnswered({ orders }: Experiment): boolean {
-  return orders.every(({ endMs }) => endMs !== undefined);
-}
+export const bothOrders = (): Act[] => [
+  { type: "order", client: "ann", node: "n6" },
+  { type: "order", client: "ben", node: "n7" },
+];
 
 export const operators: Scene = {
   id: "operators",
@@ -35,15 +37,7 @@ export const operators: Scene = {
     },
     decidedInStep: 1,
   },
-  settings: {
-    seed: 18,
-    nodes: 7,
-    owners: 5,
-    clients: { ann: "n1", ben: "n4" },
-    r: 2,
-    w: 2,
-    timeoutMs: 1_000,
-  },
+  settings: { seed: 18, nodes: 7, owners: 5, clients: { ann: "n1", ben: "n4" } },
   keys: [],
   showsRing: true,
   lines: 1,
@@ -52,13 +46,7 @@ export const operators: Scene = {
       text: "The ring is the list of who keeps what. Each machine has a copy of it, with a number. A new ring counts only if a majority of the machines that keep data agrees.",
       button: "Give both orders",
       beats: [
-        {
-          acts: () => [
-            { type: "order", client: "ann", node: "n6" },
-            { type: "order", client: "ben", node: "n7" },
-          ],
-          until: isAnswered,
-        },
+        { acts: bothOrders, until: areOrdersAnswered },
         { acts: () => [], until: isAtRest, restMs: 100 },
       ],
     },
@@ -66,11 +54,11 @@ export const operators: Scene = {
       text: "Six machines keep data now. Next, the wires will be cut: two of the six will be on Ann’s side, and four on Ben’s. Then both will order to add n7.",
       button: "Cut, and order again",
       beats: [
-        { acts: () => part(FEW, MOST), restMs: 8_000 },
-        { acts: () => [{ type: "order", client: "ann", node: "n7" }], until: isAnswered },
+        { acts: () => part(FEW, MOST), restMs: NOTICED_MS },
+        { acts: () => [{ type: "order", client: "ann", node: "n7" }], until: areOrdersAnswered },
         {
           acts: () => [{ type: "order", client: "ben", node: "n7" }],
-          until: isAnswered,
+          until: areOrdersAnswered,
           restMs: 100,
         },
       ],
@@ -104,13 +92,13 @@ export const operators: Scene = {
     {
       button: "Cut three from three, and order",
       beats: [
-        { acts: () => part(["n1", "n2", "n3"], ["n4", "n5", "n6", "n7"]), restMs: 8_000 },
+        { acts: () => part(["n1", "n2", "n3"], ["n4", "n5", "n6", "n7"]), restMs: NOTICED_MS },
         {
           acts: () => [
             { type: "order", client: "ann", node: "n7" },
             { type: "order", client: "ben", node: "n7" },
           ],
-          until: isAnswered,
+          until: areOrdersAnswered,
           restMs: 100,
         },
       ],

@@ -1,6 +1,6 @@
 import { list, ms } from "../words.ts";
 import type { Experiment } from "../world/experiment.ts";
-import { get, holdersOf, lastCall, put } from "./acts.ts";
+import { during, get, holdersOf, lastCall, put, tookMs } from "./acts.ts";
 import type { Finding, Scene } from "./scene.ts";
 
 const ONE = "chapter 1";
@@ -28,7 +28,7 @@ export const promise: Scene = {
     },
     decidedInStep: 2,
   },
-  settings: { seed: 4, nodes: 5, clients: { alice: [ONE, 0] }, r: 2, w: 2, timeoutMs: 1_000 },
+  settings: { seed: 4, nodes: 5, clients: { alice: [ONE, 0] } },
   keys: [ONE, TWO],
   lines: 2,
   steps: [
@@ -91,15 +91,13 @@ export const promise: Scene = {
     return [
       {
         subject: ONE,
-        text: `“Ok” after ${ms(first.endMs! - first.beganMs)}. No disk has it. It is gone.`,
-        fromMs: first.beganMs,
-        toMs: first.endMs! + 600,
+        text: `“Ok” after ${ms(tookMs(first))}. No disk has it. It is gone.`,
+        ...during(first, 600),
       },
       {
         subject: TWO,
-        text: `“Ok” after ${ms(second.endMs! - second.beganMs)}. It is on ${list(saved!)}.`,
-        fromMs: second.beganMs,
-        toMs: second.endMs! + 600,
+        text: `“Ok” after ${ms(tookMs(second))}. It is on ${list(saved!)}.`,
+        ...during(second, 600),
       },
     ];
   },

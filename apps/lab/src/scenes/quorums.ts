@@ -2,7 +2,7 @@ import { list } from "../words.ts";
 import type { Act } from "../world/act.ts";
 import type { Call, Experiment } from "../world/experiment.ts";
 import type { Beat } from "../world/player.ts";
-import { get, neighbourOf, put } from "./acts.ts";
+import { get, getAcquainted, put } from "./acts.ts";
 import type { Finding, Scene } from "./scene.ts";
 
 const KEY = "price";
@@ -73,14 +73,7 @@ export const quorums: Scene = {
       return counts.indexOf(0);
     },
   },
-  settings: {
-    seed: 17,
-    nodes: 5,
-    clients: { alice: [KEY, 0], bob: [KEY, 1] },
-    r: 2,
-    w: 2,
-    timeoutMs: 1_000,
-  },
+  settings: { seed: 17, nodes: 5, clients: { alice: [KEY, 0], bob: [KEY, 1] } },
   keys: [KEY],
   lines: 1,
   steps: [
@@ -100,13 +93,7 @@ export const quorums: Scene = {
             ] satisfies Act[];
           },
         },
-        ...Array.from({ length: 4 }, () => ({
-          acts: (experiment: Experiment) => [
-            get("alice", neighbourOf(experiment, KEY)),
-            get("bob", neighbourOf(experiment, KEY)),
-          ],
-          restMs: 100,
-        })),
+        ...getAcquainted(["alice", "bob"], KEY),
         ...round(0),
       ],
     },

@@ -1,7 +1,7 @@
 import { list } from "../words.ts";
 import type { Act } from "../world/act.ts";
 import type { Experiment } from "../world/experiment.ts";
-import { get, lastCall, put, valuesAt } from "./acts.ts";
+import { areOrdersAnswered, get, lastCall, put, valuesAt } from "./acts.ts";
 import type { Finding, Scene } from "./scene.ts";
 
 const KEY = "record";
@@ -57,9 +57,6 @@ export const sleeping: Scene = {
     nodes: 6,
     owners: 5,
     clients: { alice: [KEY, 0], ben: [KEY, 1] },
-    r: 2,
-    w: 2,
-    timeoutMs: 1_000,
     kinds: { [GUARDED]: "linearizable" },
   },
   keys: [KEY],
@@ -82,7 +79,7 @@ export const sleeping: Scene = {
         { acts: () => [], until: () => true, restMs: 6_000 },
         {
           acts: () => [{ type: "order", client: "ben", node: NEWCOMER }],
-          until: ({ orders }) => orders.every(({ endMs }) => endMs !== undefined),
+          until: areOrdersAnswered,
           restMs: 300,
         },
         { acts: () => [put("ben", KEY, "99")], restMs: 100 },

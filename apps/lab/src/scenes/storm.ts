@@ -56,8 +56,6 @@ export const storm: Scene = {
     seed: 1,
     nodes: 3,
     clients: {},
-    r: 2,
-    w: 2,
     timeoutMs: ATTEMPTS * LOAD.attemptMs,
     mode: "lww",
     load: LOAD,

@@ -48,7 +48,7 @@ export const suspicion: Scene = {
       return said(experiment, SLEEPER, "dead") === undefined ? 2 : 1;
     },
   },
-  settings: { seed: 16, nodes: 7, clients: {}, r: 2, w: 2, timeoutMs: 1_000 },
+  settings: { seed: 16, nodes: 7, clients: {} },
   keys: [],
   showsOpinions: true,
   lines: 2,

@@ -5,8 +5,6 @@ export interface Point {
 
 /** Sizes in pixels. The stage is drawn in pixels, so that text is as large on a phone as on a desk. */
 export interface Layout {
-  readonly width: number;
-  readonly height: number;
   readonly plate: { readonly width: number; readonly height: number };
   readonly nodes: ReadonlyMap<string, Point>;
   readonly clients: ReadonlyMap<string, Point>;
@@ -78,7 +76,7 @@ export function layOut(
       y: at.y + (isAbove ? -away : away),
     });
   }
-  return { width, height, plate, nodes: places, clients };
+  return { plate, nodes: places, clients };
 }
 
 /** The middle of a text that is to stand at `x`, moved so that the text stays on the stage. */

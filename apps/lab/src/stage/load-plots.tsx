@@ -1,4 +1,4 @@
-import type { Experiment } from "../world/experiment.ts";
+import { type Experiment, TIMEOUT_MS } from "../world/experiment.ts";
 import type { Counts, Load } from "../world/load.ts";
 
 interface Props {
@@ -21,7 +21,7 @@ const LEGEND: Readonly<Record<keyof Counts, string>> = {
 
 /** What the programs of each load sent and were told, second by second. All plots have the same scale. */
 export function LoadPlots({ experiment, size }: Props) {
-  const { load: settings, timeoutMs } = experiment.settings;
+  const { load: settings, timeoutMs = TIMEOUT_MS } = experiment.settings;
   const loads = experiment.loads.slice(-PLOTS_MAX);
   const seconds = settings!.seconds + Math.ceil(timeoutMs / 1_000);
   const figures = loads.flatMap((load) =>

@@ -33,15 +33,14 @@ export interface Settings {
   readonly clients: Readonly<Record<string, NodeId | readonly [key: string, replica: number]>>;
   /** The number of equal parts of the hash space. Default 16. */
   readonly partitions?: number;
-  /** How many replicas must answer a read and a write, unless an act says otherwise. */
-  readonly r: number;
-  readonly w: number;
+  /** How many replicas must answer a read, unless an act says otherwise. Default 2, as for a write. */
+  readonly r?: number;
   /** The least number of copies that a write may ask for. Default 1. */
   readonly wMin?: number;
   /** The same for a strict read. With the default of 1, a ring change waits even for a machine that is lost. */
   readonly rMin?: number;
-  /** How long a client waits for an answer. */
-  readonly timeoutMs: number;
+  /** How long a client waits for an answer. Default `TIMEOUT_MS`. */
+  readonly timeoutMs?: number;
   /** What happens to concurrent writes. Default: they are kept as siblings. */
   readonly mode?: "siblings" | "lww";
   /** Keys of other kinds. */
@@ -83,6 +82,7 @@ export interface Order {
   endMs?: number;
 }
 
+export const TIMEOUT_MS = 1_000;
 /** Milliseconds that a message takes: long enough to be seen, and different from wire to wire. */
 const NODES_MS = 18;
 const NODES_SPREAD_MS = 14;
@@ -137,8 +137,15 @@ export class Experiment {
 
   /** Founds the cluster and waits until it is at rest. */
   static async begin(settings: Settings): Promise<Experiment> {
-    const { seed, nodes, r, w, rMin = 1, wMin = 1, timeoutMs, mode = "siblings" } = settings;
-    const { collection, owners, partitions, regions, kinds = {} } = settings;
+    const { seed, nodes, r = 2, rMin = 1, wMin = 1, mode = "siblings" } = settings;
+    const {
+      collection,
+      owners,
+      partitions,
+      regions,
+      kinds = {},
+      timeoutMs = TIMEOUT_MS,
+    } = settings;
     const observed = new Observations();
     const scenario = await Scenario.begin({
       seed,
@@ -149,7 +156,7 @@ export class Experiment {
       ...(collection && { collection }),
       ...(owners === undefined ? {} : { owners }),
       ...(partitions === undefined ? {} : { partitions }),
-      bucket: { r, w, rMin, wMin, mode },
+      bucket: { r, w: 2, rMin, wMin, mode },
       otherKeys: new Map(
         Object.entries(kinds).map(([key, kind]) => [key, kind === "linearizable" ? kind : "types"]),
       ),
@@ -264,20 +271,11 @@ export class Experiment {
       ...("node" in act ? [act.node] : []),
     ];
     if (!places.every((place) => this.#isPlace(place))) return;
+    if (isCallOfClient(act)) {
+      void this.#call(act);
+      return;
+    }
     switch (act.type) {
-      case "put":
-      case "putEach":
-      case "fenced":
-      case "commit":
-      case "get":
-      case "getAtLeast":
-      case "delete":
-      case "retry":
-      case "add":
-      case "remove":
-      case "increment":
-        void this.#call(act);
-        break;
       case "move":
         this.homes.set(act.client, act.node);
         break;
@@ -343,7 +341,7 @@ export class Experiment {
 
   #load(attempts: number): void {
     const { scenario, loads, observed } = this;
-    const { load: settings, timeoutMs } = this.settings;
+    const { load: settings, timeoutMs = TIMEOUT_MS } = this.settings;
     if (settings === undefined || loads.at(-1)?.isOver === false) return;
     const name = `load${loads.length + 1}`;
     // An address may ask for any number.

@@ -7,7 +7,6 @@ const SETTINGS: Settings = {
   nodes: 5,
   clients: { alice: "n1" },
   r: 2,
-  w: 2,
   timeoutMs: 1_000,
 };
 

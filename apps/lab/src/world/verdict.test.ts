@@ -9,7 +9,6 @@ const secret: Act = {
   client: "alice",
   key: "note",
   value: "secret",
-  w: 2,
   strict: false,
   isBlind: false,
 };

@@ -1,4 +1,3 @@
-import type { PlannedFault } from "./faults/fault.ts";
 import { simulate } from "./simulation.ts";
 import type { SimulationOptions, SimulationReport } from "./simulation-report.ts";
 
@@ -32,7 +31,8 @@ export async function minimise(
   const stillFails = async (smaller: Partial<SimulationOptions>): Promise<boolean> => {
     const tried = { ...best.options, ...smaller };
     const report = await simulate(tried);
-    onRun?.(++runs, report.schedule.length);
+    runs++;
+    onRun?.(runs, report.schedule.length);
     if (!report.violations.some((violation) => violation.checker === checker)) return false;
     best = { options: tried, report, runs };
     return true;
@@ -46,15 +46,11 @@ export async function minimise(
     let dropped = false;
     for (let from = 0; from < best.report.schedule.length && runs < runsMax; ) {
       const rest = best.report.schedule.toSpliced(from, size);
-      if (await stillFails({ keep: numbersOf(rest) })) dropped = true;
+      if (await stillFails({ keep: rest.map(({ number }) => number) })) dropped = true;
       else from += size;
     }
     if (size === 1 && !dropped) break;
     size = size === 1 ? 1 : Math.ceil(size / 2);
   }
   return { ...best, runs };
-}
-
-function numbersOf(schedule: readonly PlannedFault[]): number[] {
-  return schedule.map(({ number }) => number);
 }

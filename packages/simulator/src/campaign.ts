@@ -1,6 +1,5 @@
 import { PROTOCOL_STATES, type ProtocolState } from "./cluster/protocol-state.ts";
-import { FAULT_KINDS, type FaultKind } from "./faults/fault.ts";
-import { IDENTITY_FAULT_KINDS } from "./faults/identity-fault.ts";
+import { CLOCK_FAULTS, FAULT_KINDS, type FaultKind, IDENTITY_FAULT_KINDS } from "./faults/fault.ts";
 import { DISASTER_KINDS } from "./faults/region-plan.ts";
 import { PEACEFUL_RING_FAULTS, RING_FAULT_KINDS } from "./faults/ring-fault.ts";
 import type { SimulationOptions, SimulationReport } from "./simulation-report.ts";
@@ -21,8 +20,6 @@ export interface CampaignSums {
 }
 
 export type LinearizableCalls = Omit<NonNullable<SimulationReport["linearizable"]>, "history">;
-
-const CLOCK_FAULTS: readonly FaultKind[] = ["clockJump", "clockDrift", "clockLeap"];
 const DISK_FAULTS: readonly FaultKind[] = ["diskError", "diskFull", "syncError"];
 /** After these, a node has less data than it should have. */
 const LOSSES: readonly FaultKind[] = [
@@ -68,115 +65,98 @@ const CAUSES: Readonly<Partial<Record<ProtocolState, readonly FaultKind[]>>> = {
   "leftover dropped": RING_FAULT_KINDS,
 };
 
+const NO_RUNS: CampaignSums = {
+  runs: 0,
+  events: 0,
+  virtualSeconds: 0,
+  calls: {},
+  overlapping: 0,
+  faults: {},
+  reached: {},
+};
+
 /** Adds up the results of many runs. */
 export class Campaign {
-  readonly #calls: Record<string, number>;
-  readonly #faults: Record<string, number>;
-  readonly #reached: Record<string, number>;
-  #linearizable: LinearizableCalls | undefined;
-  #types: Record<string, number> | undefined;
-  #runs: number;
-  #overlapping: number;
-  #events: number;
-  #virtualSeconds: number;
+  #sums: CampaignSums;
 
   /** Continues from `sums`. */
-  constructor(sums?: CampaignSums) {
-    this.#calls = { ...sums?.calls };
-    this.#faults = { ...sums?.faults };
-    this.#reached = { ...sums?.reached };
-    this.#linearizable = sums?.linearizable;
-    this.#types = sums?.types && { ...sums.types };
-    this.#runs = sums?.runs ?? 0;
-    this.#overlapping = sums?.overlapping ?? 0;
-    this.#events = sums?.events ?? 0;
-    this.#virtualSeconds = sums?.virtualSeconds ?? 0;
+  constructor(sums: CampaignSums = NO_RUNS) {
+    this.#sums = sums;
   }
 
   get sums(): CampaignSums {
-    return {
-      runs: this.#runs,
-      events: this.#events,
-      virtualSeconds: this.#virtualSeconds,
-      calls: { ...this.#calls },
-      overlapping: this.#overlapping,
-      ...(this.#linearizable && { linearizable: this.#linearizable }),
-      ...(this.#types && { types: { ...this.#types } }),
-      faults: { ...this.#faults },
-      reached: { ...this.#reached },
+    return this.#sums;
+  }
+
+  add({ linearizable, types, ...report }: SimulationReport): void {
+    const sums = this.#sums;
+    this.#sums = {
+      ...sums,
+      runs: sums.runs + 1,
+      events: sums.events + report.events,
+      virtualSeconds: sums.virtualSeconds + report.virtualSeconds,
+      calls: added(sums.calls, report.calls),
+      overlapping: sums.overlapping + report.overlapping,
+      ...(linearizable && {
+        linearizable: {
+          calls: added(sums.linearizable?.calls, linearizable.calls),
+          overlapping: (sums.linearizable?.overlapping ?? 0) + linearizable.overlapping,
+        },
+      }),
+      ...(types && { types: added(sums.types, types) }),
+      faults: added(sums.faults, report.faults),
+      reached: added(sums.reached, report.reached),
     };
   }
 
-  add(report: SimulationReport): void {
-    const { calls, overlapping, linearizable, types } = report;
-    const { faults, reached, events, virtualSeconds } = report;
-    if (types !== undefined) {
-      this.#types ??= {};
-      addTo(this.#types, types);
-    }
-    if (linearizable !== undefined) {
-      const sums = { ...this.#linearizable?.calls };
-      addTo(sums, linearizable.calls);
-      const before = this.#linearizable?.overlapping ?? 0;
-      this.#linearizable = { calls: sums, overlapping: before + linearizable.overlapping };
-    }
-    this.#runs++;
-    this.#overlapping += overlapping;
-    this.#events += events;
-    this.#virtualSeconds += virtualSeconds;
-    addTo(this.#calls, calls);
-    addTo(this.#faults, faults);
-    addTo(this.#reached, reached);
-  }
-
   get runs(): number {
-    return this.#runs;
+    return this.#sums.runs;
   }
 
   /** Simulated events. */
   get events(): number {
-    return this.#events;
+    return this.#sums.events;
   }
 
   get virtualSeconds(): number {
-    return this.#virtualSeconds;
+    return this.#sums.virtualSeconds;
   }
 
   /** Number of calls by kind and outcome, such as "put ok". */
   get calls(): Readonly<Record<string, number>> {
-    return this.#calls;
+    return this.#sums.calls;
   }
 
   /** Successful calls during which another client wrote the same key. */
   get overlapping(): number {
-    return this.#overlapping;
+    return this.#sums.overlapping;
   }
 
   /** The calls of clients of linearizable buckets. Undefined if no run had any. */
   get linearizable(): LinearizableCalls | undefined {
-    return this.#linearizable;
+    return this.#sums.linearizable;
   }
 
   /** Changes of data types by kind and outcome. Undefined if no run had any. */
   get types(): Readonly<Record<string, number>> | undefined {
-    return this.#types;
+    return this.#sums.types;
   }
 
   /** How often each fault was done, in the order of `FAULT_KINDS`. Includes zeros. */
   get faults(): readonly (readonly [FaultKind, number])[] {
-    return FAULT_KINDS.map((kind) => [kind, this.#faults[kind] ?? 0]);
+    return FAULT_KINDS.map((kind) => [kind, this.#sums.faults[kind] ?? 0]);
   }
 
   /** How many runs had each kind of disaster. Empty if none had any. */
   get disasters(): readonly (readonly [string, number])[] {
     return DISASTER_KINDS.flatMap((kind) =>
-      this.#faults[kind] ? [[kind, this.#faults[kind]] as const] : [],
+      this.#sums.faults[kind] ? [[kind, this.#sums.faults[kind]] as const] : [],
     );
   }
 
   /** How often each state was reached, in the order of `PROTOCOL_STATES`. Includes zeros. */
   get reached(): readonly (readonly [ProtocolState, number])[] {
-    return PROTOCOL_STATES.map((state) => [state, this.#reached[state] ?? 0]);
+    return PROTOCOL_STATES.map((state) => [state, this.#sums.reached[state] ?? 0]);
   }
 
   /**
@@ -200,8 +180,12 @@ export class Campaign {
   }
 }
 
-function addTo(sums: Record<string, number>, counts: Readonly<Record<string, number>>): void {
+type Counts = Readonly<Record<string, number>>;
+
+function added(before: Counts | undefined, counts: Counts): Counts {
+  const sums = { ...before };
   for (const [name, count] of Object.entries(counts)) sums[name] = (sums[name] ?? 0) + count;
+  return sums;
 }
 
 function possibleFaults({

@@ -22,7 +22,8 @@ import { Disaster } from "./disasters/disaster.ts";
 import { Tellers } from "./disasters/tellers.ts";
 import { drawCellLayout, ONE_CELL, TWO_CELLS } from "./faults/cell-plan.ts";
 import { type DrawnFaults, drawFaults, ringFaultsOf } from "./faults/drawn-faults.ts";
-import type { FaultKind } from "./faults/fault.ts";
+import { CLOCK_FAULTS, type FaultKind } from "./faults/fault.ts";
+import type { FaultParts } from "./faults/fault-parts.ts";
 import { IdentityFaults } from "./faults/identity-faults.ts";
 import { Nemesis } from "./faults/nemesis.ts";
 import { drawLayout, whyNoRegions } from "./faults/region-plan.ts";
@@ -74,8 +75,6 @@ function hintBytesMaxOf(seed: number): number {
   return seed % 7 === 3 ? 1_000 : 256 << 20;
 }
 
-const CLOCK_FAULTS: readonly FaultKind[] = ["clockJump", "clockDrift", "clockLeap"];
-
 /** Offsets for separate random streams. They are greater than any seed that can be given. */
 const RING_SEEDS = 2 ** 50;
 const AMBUSH_SEEDS = 2 ** 51;
@@ -113,6 +112,8 @@ export class SimulatedRun {
   readonly #clients: SimulatedClient[] = [];
   readonly #mistakes: string[] = [];
   readonly #reached: Partial<Record<ProtocolState, number>> = {};
+  readonly #done: Record<string, number> = {};
+  readonly #parts: FaultParts;
   readonly #upgraders: UpgradeOperators;
   readonly #operators: RingOperators;
   #identities!: IdentityFaults;
@@ -177,14 +178,17 @@ export class SimulatedRun {
       reach: this.#reach,
     });
     world.geography.setRoundTrips(() => pick(regionRandom, ROUND_TRIPS_MS));
-    this.#upgraders = new UpgradeOperators(world, this.cluster);
-    this.#operators = new RingOperators({
+    this.#parts = {
       world,
       cluster: this.cluster,
-      random: this.#ringRandom,
       isPromised: this.#isPromised,
       reach: this.#reach,
-    });
+      count: (kind) => {
+        this.#done[kind] = (this.#done[kind] ?? 0) + 1;
+      },
+    };
+    this.#upgraders = new UpgradeOperators(this.#parts);
+    this.#operators = new RingOperators(this.#parts, this.#ringRandom);
   }
 
   readonly #reach = (state: ProtocolState | undefined): void => {
@@ -209,7 +213,7 @@ export class SimulatedRun {
       const step = ringRegister.replaceRecord((record) => stepToEpoch(record, 1_750_000));
       await world.until(step, 60_000);
     }
-    this.#identities = new IdentityFaults({ world, cluster, reach: this.#reach });
+    this.#identities = new IdentityFaults(this.#parts);
     if (this.#ambush?.bucket !== undefined) await createBucket(world, cluster, this.#bucket);
     const drawnClients = 4 + below(world.random, CLIENTS_MAX - 3);
     while (this.#clients.length < drawnClients) this.#addClient();
@@ -230,15 +234,13 @@ export class SimulatedRun {
       while (this.#clients.length < busyClients(general)) this.#addClient();
     }
     this.#nemesis = new Nemesis({
-      world,
-      cluster,
+      ...this.#parts,
       clients: this.#clients,
       schedule: drawn.schedule,
       operators: this.#operators,
       identities: this.#identities,
       upgraders: this.#upgraders,
       isKept: (number) => keep === undefined || keep.includes(number),
-      isPromised: this.#isPromised,
     });
     world.log.add("nemesis", `${general.kinds.join(" ")} every ${general.meanGapMs} ms`);
     if (this.#ringFaults.length > 0) {
@@ -309,18 +311,9 @@ export class SimulatedRun {
     const world = this.#world;
     this.#nemesis.start();
     if (this.#ambush !== undefined) {
-      const scene = new AmbushScene({
-        world,
-        cluster: this.cluster,
-        bucket: this.#bucket,
-        random: new SeededRandom(seed + AMBUSH_SEEDS),
-        isPromised: this.#isPromised,
-      });
-      this.#scene = scene;
-      const { watch } = this.cluster;
-      watch.onMint = (node, key, tombstone) => scene.onMint({ node, key, tombstone });
-      watch.onHint = (node, key) => scene.onHint({ node, key });
-      void playAmbush(scene, this.#ambush);
+      const random = new SeededRandom(seed + AMBUSH_SEEDS);
+      this.#scene = new AmbushScene(this.#parts, this.#bucket, random);
+      void playAmbush(this.#scene, this.#ambush);
     }
     const keysMax = this.#ambush === undefined ? KEYS_MAX : KEYS_IN_AMBUSH_MAX;
     const thinkMs = this.#ambush?.thinkMs;
@@ -476,10 +469,7 @@ export class SimulatedRun {
       ),
       overlapping: history.overlapping(),
       ...this.#loads.reduce<LoadReport>((all, { load }) => Object.assign(all, load.report?.()), {}),
-      faults: {
-        ...Object.fromEntries(this.#nemesis.counts),
-        ...(this.#disaster && { [this.#disaster.kind]: 1 }),
-      },
+      faults: { ...this.#done, ...(this.#disaster && { [this.#disaster.kind]: 1 }) },
       schedule: this.#nemesis.played,
       reached: this.#reached,
       events: world.events,

@@ -17,9 +17,7 @@ export async function simulate(
   // A share of the seeds sends every frame through the real codec.
   const copy = options.seed % 4 === 0 ? throughWire : copyMessage;
   const world = new World(options.seed, { copy, ...recorder?.options });
-  const unhandled = new Unhandled((sentence, stack) =>
-    world.log.add("process", sentence, undefined, stack),
-  );
+  const unhandled = new Unhandled(world.log);
   try {
     const run = new SimulatedRun(
       world,

@@ -2,9 +2,9 @@ import { below, type NodeId, type SeededRandom, shuffle } from "@coterie/core";
 import type { NodeEvent } from "@coterie/node";
 import type { Bucket } from "@coterie/quorum";
 import type { SimulatedCluster } from "../cluster/simulated-cluster.ts";
+import type { FaultParts } from "../faults/fault-parts.ts";
 import { mayLose, noteLoss } from "../faults/loss-budget.ts";
 import type { World } from "../world/world.ts";
-import { Moments } from "./moments.ts";
 
 /** A write that its coordinator has staged. */
 export interface Mint {
@@ -33,13 +33,24 @@ export interface EventHeard {
   readonly event: NodeEvent;
 }
 
-export interface AmbushSceneOptions {
-  readonly world: World;
-  readonly cluster: SimulatedCluster;
-  readonly bucket: Bucket;
-  readonly random: SeededRandom;
-  /** Whether this operation was acknowledged to a client. */
-  readonly isPromised: (operationId: string) => boolean;
+/** How long an ambush waits for a ring change before it gives up. */
+export const CHANGE_MS = 12_000;
+
+/** Moments of one kind that ambushes wait for. */
+class Moments<T> {
+  #waiters: { readonly wanted: (moment: T) => boolean; readonly tell: (moment: T) => void }[] = [];
+
+  /** Resolves with the next moment that fits. */
+  next(wanted: (moment: T) => boolean): Promise<T> {
+    return new Promise((tell) => this.#waiters.push({ wanted, tell }));
+  }
+
+  /** Reports a moment to all who wait for it. */
+  add(moment: T): void {
+    const waiting = this.#waiters;
+    this.#waiters = waiting.filter(({ wanted }) => !wanted(moment));
+    for (const { wanted, tell } of waiting) if (wanted(moment)) tell(moment);
+  }
 }
 
 /** What an ambush can wait for, and what it can do. `heal` repairs the network and the disks. */
@@ -56,12 +67,14 @@ export class AmbushScene {
   #newestEpoch = 1;
   #active = true;
 
-  constructor({ world, cluster, bucket, random, isPromised }: AmbushSceneOptions) {
+  constructor({ world, cluster, isPromised }: FaultParts, bucket: Bucket, random: SeededRandom) {
     this.#world = world;
     this.cluster = cluster;
     this.bucket = bucket;
     this.random = random;
     this.#isPromised = isPromised;
+    cluster.watch.onMint = (node, key, tombstone) => this.#mints.add({ node, key, tombstone });
+    cluster.watch.onHint = (node, key) => this.#hints.add({ node, key });
   }
 
   get isActive(): boolean {
@@ -79,14 +92,6 @@ export class AmbushScene {
       this.#phases.add({ node, epoch, phase });
     }
     this.#events.add({ node, event });
-  }
-
-  onMint(mint: Mint): void {
-    this.#mints.add(mint);
-  }
-
-  onHint(hint: HintBegun): void {
-    this.#hints.add(hint);
   }
 
   /** Resolves with the next write that fits, when it is staged and not yet durable anywhere. */

@@ -1,9 +1,6 @@
 import { below, type NodeId, pick } from "@coterie/core";
 import type { Ambush } from "./ambush.ts";
-import type { AmbushScene } from "./ambush-scene.ts";
-
-/** How long an ambush waits for a ring change before it gives up. */
-const CHANGE_MS = 12_000;
+import { type AmbushScene, CHANGE_MS } from "./ambush-scene.ts";
 
 /** One replica never learns of a delete. The coordinator, which could tell it or keep a hint for it, crashes. */
 const missedDelete: Ambush = {

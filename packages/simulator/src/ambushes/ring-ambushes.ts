@@ -1,9 +1,7 @@
 import { below, type NodeId, pick, shuffle } from "@coterie/core";
 import type { Ambush } from "./ambush.ts";
-import type { AmbushScene } from "./ambush-scene.ts";
+import { type AmbushScene, CHANGE_MS } from "./ambush-scene.ts";
 
-/** How long an ambush waits for a ring change before it gives up. */
-const CHANGE_MS = 12_000;
 const THINK_MS = 600;
 
 /**

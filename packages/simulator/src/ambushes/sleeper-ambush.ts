@@ -1,10 +1,8 @@
 import { below, type NodeId, pick, shuffle } from "@coterie/core";
 import type { Ambush } from "./ambush.ts";
-import type { AmbushScene } from "./ambush-scene.ts";
+import { type AmbushScene, CHANGE_MS } from "./ambush-scene.ts";
 
 const COLLECTION_MS = 2_500;
-/** How long the ambush waits for a ring change before it gives up. */
-const CHANGE_MS = 12_000;
 
 /**
  * An old owner is cut off during collections and while it leaves the ring. It comes back just when another node begins

@@ -32,8 +32,8 @@ export function accountedFor(
 }
 
 /** Whether the write was acknowledged or nobody can tell. False if it was refused outright. */
-function mayHaveHappened(write: WriteRecord): boolean {
-  return write.outcome === "ok" || write.outcome === "inDoubt" || write.outcome === "pending";
+export function mayHaveHappened({ outcome }: Pick<WriteRecord, "outcome">): boolean {
+  return outcome !== "failed" && outcome !== "invalid";
 }
 
 export function acknowledged(history: History, key: string): readonly WriteRecord[] {

@@ -1,6 +1,7 @@
 import type { CoveredEntries } from "@coterie/data-types";
 import type { ReplicaState } from "../cluster/final-state.ts";
 import type { CallOutcome } from "../history/history.ts";
+import { mayHaveHappened } from "./causality.ts";
 
 /** The element of a removal that takes all of them. */
 export const EVERYTHING = "*";
@@ -191,8 +192,4 @@ export function faultOfCounter(
   const possible = increments.filter(mayHaveHappened).reduce((sum, { by }) => sum | BigInt(by), 0n);
   const strange = bits & ~possible;
   return strange === 0n ? undefined : `it is ${value}, and nobody has counted ${strange}`;
-}
-
-function mayHaveHappened({ outcome }: Pick<TypedChange, "outcome">): boolean {
-  return outcome !== "failed" && outcome !== "invalid";
 }

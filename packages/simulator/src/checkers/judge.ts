@@ -52,14 +52,9 @@ export interface Evidence {
 /** Runs every checker. */
 export function judge(evidence: Evidence): Violation[] {
   const { history, final, watch, waitingHints, disagreements, unhandled } = evidence;
-  const {
-    leftRows = [],
-    leafFaults = [],
-    underWay = [],
-    identities = [],
-    mistakes = [],
-  } = evidence;
-  const violations = [
+  const { leftRows = [], leafFaults, underWay = [], identities, mistakes = [] } = evidence;
+  const waiting = `${waitingHints} hints still wait, though every node can be reached`;
+  return [
     ...checkLostWrites(history, final),
     ...checkResurrections(history, final, watch.timesMinted, watch.crowdedKeys),
     ...checkStaleReads(history, watch.timesMinted),
@@ -70,40 +65,20 @@ export function judge(evidence: Evidence): Violation[] {
     ...checkRegionReceipts(history, watch.ringsByEpoch ?? new Map()),
     ...checkAnswers(history),
     ...leftRows,
+    ...violationsOf("dots", watch.reusedDots),
+    ...violationsOf("idempotency", watch.needlessMints),
+    ...violationsOf("strays", watch.strays.slice(0, STRAYS_MAX)),
+    ...violationsOf("hints", watch.hints.droppedEarly),
+    ...violationsOf("processes", [...unhandled, ...mistakes]),
+    ...violationsOf("idle refusals", evidence.idleRefusals),
+    ...violationsOf("identities", identities),
+    ...violationsOf("members", disagreements),
+    ...violationsOf("bounds", [...watch.hints.unbounded, ...underWay]),
+    ...violationsOf("leaves", leafFaults),
+    ...violationsOf("hints", waitingHints > 0 ? [waiting] : []),
   ];
-  for (const detail of watch.reusedDots) {
-    violations.push({ checker: "dots", key: undefined, detail });
-  }
-  for (const detail of watch.needlessMints) {
-    violations.push({ checker: "idempotency", key: undefined, detail });
-  }
-  for (const detail of watch.strays.slice(0, STRAYS_MAX)) {
-    violations.push({ checker: "strays", key: undefined, detail });
-  }
-  for (const detail of watch.hints.droppedEarly) {
-    violations.push({ checker: "hints", key: undefined, detail });
-  }
-  for (const detail of [...unhandled, ...mistakes]) {
-    violations.push({ checker: "processes", key: undefined, detail });
-  }
-  for (const detail of evidence.idleRefusals ?? []) {
-    violations.push({ checker: "idle refusals", key: undefined, detail });
-  }
-  for (const detail of identities) {
-    violations.push({ checker: "identities", key: undefined, detail });
-  }
-  for (const detail of disagreements) {
-    violations.push({ checker: "members", key: undefined, detail });
-  }
-  for (const detail of [...watch.hints.unbounded, ...underWay]) {
-    violations.push({ checker: "bounds", key: undefined, detail });
-  }
-  for (const detail of leafFaults) {
-    violations.push({ checker: "leaves", key: undefined, detail });
-  }
-  if (waitingHints > 0) {
-    const detail = `${waitingHints} hints still wait, though every node can be reached`;
-    violations.push({ checker: "hints", key: undefined, detail });
-  }
-  return violations;
+}
+
+function violationsOf(checker: string, details: readonly string[] = []): Violation[] {
+  return details.map((detail) => ({ checker, key: undefined, detail }));
 }

@@ -1,4 +1,5 @@
 import type { CallOutcome } from "../history/history.ts";
+import { mayHaveHappened } from "./causality.ts";
 
 /** A call that changes a field of a map. */
 interface FieldCall {
@@ -88,10 +89,6 @@ function faultOfKeptField(
       outcome === "ok" && (type === "add" ? !values.includes(value) : values.length === 0),
   );
   return lost && `though ${lost.value} was acknowledged and nobody has removed it`;
-}
-
-function mayHaveHappened({ outcome }: FieldCall): boolean {
-  return outcome !== "failed" && outcome !== "invalid";
 }
 
 /** Every later strict call sees it. */

@@ -13,9 +13,7 @@ export function faultOfOrder(
   };
   const [value] = found;
   if (value === undefined) {
-    const isDeleted = writes.some(({ kind, ...write }) => {
-      return kind === "delete" && outdated({ kind, ...write }) === undefined;
-    });
+    const isDeleted = writes.some((write) => write.kind === "delete" && !outdated(write));
     if (isDeleted || acknowledged.length === 0) return undefined;
     return "it is absent, and no delete is later than all puts";
   }

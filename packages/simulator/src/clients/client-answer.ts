@@ -75,3 +75,13 @@ export function textOf(bytes: Uint8Array): string {
   }
   return text;
 }
+
+/** The fields of a request that name a key. A key with a slash begins with the name of its group. */
+export function keyFields({ bucket, key }: { bucket: string; key: string }): {
+  bucket: string;
+  key?: Uint8Array;
+  groupedKey?: { group: Uint8Array; key: Uint8Array };
+} {
+  const [own, group] = key.split("/").reverse().map(bytesOf) as [Uint8Array, Uint8Array?];
+  return group ? { bucket, groupedKey: { group, key: own } } : { bucket, key: own };
+}

@@ -1,15 +1,18 @@
-import { create } from "@bufbuild/protobuf";
+import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import type { Random } from "@coterie/core";
 import { PROTOCOL_VERSION } from "@coterie/node";
 import { type CallResult, PeerLink } from "@coterie/peer-session";
 import {
   type ClientCall,
+  type ClientCallSchema,
   type ClientHello,
   ClientHelloSchema,
   type ClientReply,
   type ServerHello,
 } from "@coterie/wire";
 import type { World } from "../world/world.ts";
+
+export type CallBody = NonNullable<MessageInitShape<typeof ClientCallSchema>["body"]>;
 
 interface Used {
   readonly link: PeerLink<ClientHello, ClientCall, ClientReply, ServerHello>;
@@ -38,6 +41,7 @@ export class ClientLinks {
     this.#name = name;
     this.#world = world;
     this.#random = random;
+    world.endpoints.add(name);
   }
 
   async call(

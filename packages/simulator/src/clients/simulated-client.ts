@@ -10,25 +10,8 @@ import {
 } from "@coterie/core";
 import type { CallResult } from "@coterie/peer-session";
 import type { Bucket } from "@coterie/quorum";
-import {
-  type Change,
-  type ClientCall,
-  ClientCallSchema,
-  type ClientReply,
-  DeleteRequestSchema,
-  Encoding,
-  GetRequestSchema,
-  PutRequestSchema,
-  UpdateRequestSchema,
-} from "@coterie/wire";
-import {
-  CommitKey_Action,
-  CommitRequestSchema,
-  ReadFeedRequestSchema,
-  type ReadFeedResponse,
-  Regions,
-  SetFeedRequestSchema,
-} from "@coterie/wire/internal";
+import { type Change, ClientCallSchema, type ClientReply, Encoding } from "@coterie/wire";
+import { CommitKey_Action, type ReadFeedResponse, Regions } from "@coterie/wire/internal";
 import type { CallOutcome, History, ReadRecord, WriteRecord } from "../history/history.ts";
 import type { World } from "../world/world.ts";
 import {
@@ -40,7 +23,7 @@ import {
   receiptOf,
   textOf,
 } from "./client-answer.ts";
-import { ClientLinks } from "./client-links.ts";
+import { type CallBody, ClientLinks } from "./client-links.ts";
 import { NOTHING_SEEN, type Seen, SeenKeys } from "./seen-keys.ts";
 
 export interface SimulatedClientOptions {
@@ -112,7 +95,6 @@ export class SimulatedClient {
     const { world, name } = options;
     this.#random = world.random.fork();
     this.#links = new ClientLinks({ name, world, random: this.#random });
-    world.endpoints.add(name);
   }
 
   get name(): string {
@@ -156,14 +138,13 @@ export class SimulatedClient {
     history.addRead(record);
     const request = { bucket: bucket.name, key: bytesOf(key), strict, monotonic, timeoutMs, r };
     const attemptedAgain = this.#seen.attemptedAgain(key);
-    const value = create(GetRequestSchema, {
+    const value = {
       ...request,
       ...regionsToWire(record),
       attemptedAgain,
       ...(atLeastSeen && { atLeast: { context: this.#seen.of(key).context } }),
-    });
-    const body = { case: "get" as const, value };
-    const { result, address } = await this.#call(body, via);
+    };
+    const { result, address } = await this.#call({ case: "get", value }, via);
     record.endMs = world.time.monotonicMs();
     record.outcome = outcomeOf(result);
     noteReason(record, reasonOf(result));
@@ -191,8 +172,7 @@ export class SimulatedClient {
     via?: string,
   ): Promise<Pick<WriteRecord, "outcome" | "receipts" | "reason">> {
     const { bucket, timeoutMs } = this.#options;
-    const request = { bucket: bucket.name, key: bytesOf(key), changes, timeoutMs };
-    const value = create(UpdateRequestSchema, request);
+    const value = { bucket: bucket.name, key: bytesOf(key), changes, timeoutMs };
     const { result } = await this.#call({ case: "update", value }, via);
     const reason = reasonOf(result);
     const reply = result.type === "reply" ? result.reply.body : undefined;
@@ -217,7 +197,7 @@ export class SimulatedClient {
       const value = bytesOf(operationId);
       return { action: CommitKey_Action.PUT, key: bytesOf(key), value, encoding: Encoding.UTF8 };
     });
-    const value = create(CommitRequestSchema, { bucket: bucket.name, keys, timeoutMs });
+    const value = { bucket: bucket.name, keys, timeoutMs };
     const { result } = await this.#call({ case: "commit", value }, via);
     const reason = reasonOf(result);
     return { outcome: outcomeOf(result), receipts: [], ...(reason !== undefined && { reason }) };
@@ -229,13 +209,11 @@ export class SimulatedClient {
     via?: string,
   ): Promise<ReadFeedResponse | undefined> {
     const bucket = this.#options.bucket.name;
-    if (cursor === undefined) {
-      const value = create(SetFeedRequestSchema, { bucket, enabled: true });
-      await this.#call({ case: "setFeed", value }, via);
-    }
+    if (cursor === undefined)
+      await this.#call({ case: "setFeed", value: { bucket, enabled: true } }, via);
     const from = cursor === undefined ? { fromNow: true } : { cursor };
     const timeoutMs = Math.ceil(this.#options.timeoutMs * 0.9);
-    const value = create(ReadFeedRequestSchema, { bucket, timeoutMs, ...from });
+    const value = { bucket, timeoutMs, ...from };
     const { result } = await this.#call({ case: "readFeed", value }, via);
     const reply = result.type === "reply" ? result.reply.body : undefined;
     return reply?.case === "readFeed" ? reply.value : undefined;
@@ -297,19 +275,15 @@ export class SimulatedClient {
       begunAtMs: nodesMs(),
       ...regionsToWire(record),
     };
-    const bodyOf = (retry: boolean): ClientCall["body"] =>
+    const content = {
+      value: bytesOf(operationId),
+      encoding: Encoding.UTF8,
+      ...(fence !== undefined && { fence }),
+    };
+    const bodyOf = (retry: boolean): CallBody =>
       kind === "delete"
-        ? { case: "delete", value: create(DeleteRequestSchema, { ...common, retry }) }
-        : {
-            case: "put",
-            value: create(PutRequestSchema, {
-              ...common,
-              retry,
-              value: bytesOf(operationId),
-              encoding: Encoding.UTF8,
-              ...(fence !== undefined && { fence }),
-            }),
-          };
+        ? { case: "delete", value: { ...common, retry } }
+        : { case: "put", value: { ...common, ...content, retry } };
     let doubt = record.outcome === "inDoubt";
     for (let attempt = 0; ; attempt++) {
       const retry = attempt > 0 || retryOf !== undefined;
@@ -352,7 +326,7 @@ export class SimulatedClient {
   }
 
   async #call(
-    body: ClientCall["body"],
+    body: CallBody,
     via: string | undefined,
   ): Promise<{ result: CallResult<ClientReply>; address: string }> {
     const { world, nodes, timeoutMs, history, name } = this.#options;

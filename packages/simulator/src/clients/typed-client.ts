@@ -15,18 +15,15 @@ import { readContextToken } from "@coterie/versions";
 import {
   type Change,
   ChangeSchema,
-  type ClientCall,
   ClientCallSchema,
   type ClientReply,
-  GetRequestSchema,
   type UpdateRequest,
-  UpdateRequestSchema,
 } from "@coterie/wire";
 import { EVERYTHING, type TypedChange } from "../checkers/data-types.ts";
 import type { CallOutcome } from "../history/history.ts";
 import type { World } from "../world/world.ts";
 import { bytesOf, describe, outcomeOf, textOf } from "./client-answer.ts";
-import { ClientLinks } from "./client-links.ts";
+import { type CallBody, ClientLinks } from "./client-links.ts";
 import { includeFirstRegion } from "./first-region.ts";
 import { SeenKeys } from "./seen-keys.ts";
 
@@ -94,7 +91,6 @@ export class TypedClient {
     this.#options = options;
     this.#random = world.random.fork();
     this.#links = new ClientLinks({ name, world, random: this.#random });
-    world.endpoints.add(name);
   }
 
   close(): void {
@@ -110,9 +106,8 @@ export class TypedClient {
   /** Returns the elements of a set, or the value of a register. Undefined if no node answers. */
   async get(key: string): Promise<readonly string[] | undefined> {
     const { bucket, timeoutMs } = this.#options;
-    const request = { bucket, key: bytesOf(key), timeoutMs };
     const attemptedAgain = this.#seen.attemptedAgain(key);
-    const value = create(GetRequestSchema, { ...request, attemptedAgain });
+    const value = { bucket, key: bytesOf(key), timeoutMs, attemptedAgain };
     const { result } = await this.#call({ case: "get", value });
     if (result.type !== "reply" || result.reply.body.case !== "get") return undefined;
     const { siblings, context } = result.reply.body.value;
@@ -157,9 +152,8 @@ export class TypedClient {
       create(ChangeSchema, { path: [...path], act: { case: "increment", value: by } }),
     ];
     for (let attempt = 1; ; attempt++) {
-      const request = { bucket, key: bytesOf(key), changes, strict, timeoutMs };
-      const body = { case: "update", value: create(UpdateRequestSchema, request) } as const;
-      const { result, address } = await this.#call(body);
+      const value = { bucket, key: bytesOf(key), changes, strict, timeoutMs };
+      const { result, address } = await this.#call({ case: "update", value });
       const outcome = outcomeOf(result);
       world.log.add(name, `counts ${by} at ${address}: ${outcome}${describe(result)}`, key);
       if (outcome !== "failed" || attempt === ATTEMPTS_MAX) return outcome;
@@ -255,7 +249,7 @@ export class TypedClient {
     context: Uint8Array = new Uint8Array(),
   ): Promise<Change[] | undefined> {
     const { bucket, timeoutMs } = this.#options;
-    const value = create(UpdateRequestSchema, {
+    const value = {
       bucket,
       key: bytesOf(key),
       changes: [...changes],
@@ -264,7 +258,7 @@ export class TypedClient {
       lookUp: true,
       attemptedAgain: this.#seen.attemptedAgain(key),
       timeoutMs,
-    });
+    };
     const { result } = await this.#call({ case: "update", value });
     const body = result.type === "reply" ? result.reply.body : undefined;
     return body?.case === "update" ? body.value.changes : undefined;
@@ -284,10 +278,9 @@ export class TypedClient {
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
       const retry = attempt > 0;
       if (retry) this.#seen.repeated(key, request);
-      const bodyOf = (again: boolean): ClientCall["body"] => {
+      const bodyOf = (again: boolean): CallBody => {
         const common = { ...content, bucket, key: bytesOf(key), timeoutMs, begunAtMs };
-        const value = create(UpdateRequestSchema, { ...common, operationId, retry: again });
-        return { case: "update", value };
+        return { case: "update", value: { ...common, operationId, retry: again } };
       };
       if (isHedged && !retry) void this.#hedge(bodyOf(true));
       const { result, address } = await this.#call(bodyOf(retry));
@@ -319,16 +312,14 @@ export class TypedClient {
   }
 
   /** Sends a copy to a second node. Half of the copies are on their way for long, while this client goes on. */
-  async #hedge(body: ClientCall["body"]): Promise<void> {
+  async #hedge(body: CallBody): Promise<void> {
     const { world, copyDelayMs } = this.#options;
     if (copyDelayMs > 0)
       await world.sleep(below(this.#random, 2) * below(this.#random, copyDelayMs));
     await this.#call(body);
   }
 
-  async #call(
-    body: ClientCall["body"],
-  ): Promise<{ result: CallResult<ClientReply>; address: string }> {
+  async #call(body: CallBody): Promise<{ result: CallResult<ClientReply>; address: string }> {
     const { nodes, timeoutMs } = this.#options;
     const address = pick(this.#random, nodes);
     const call = create(ClientCallSchema, { body });

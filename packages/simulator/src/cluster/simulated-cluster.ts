@@ -1,7 +1,14 @@
-import type { NodeId } from "@coterie/core";
-import { assert, encodeUtf8, fraction, type Random, randomBytes, toHex } from "@coterie/core";
+import {
+  assert,
+  encodeUtf8,
+  fraction,
+  type NodeId,
+  type Random,
+  randomBytes,
+  toHex,
+} from "@coterie/core";
 import { FEATURE_LEVEL, type RingView } from "@coterie/hash-ring";
-import type { Beginning, CollectionOptions, NodeEvent } from "@coterie/node";
+import type { Beginning } from "@coterie/node";
 import type { Bucket } from "@coterie/quorum";
 import { beginChange, type ChangeRequest } from "@coterie/rebalance";
 import { type MemorySnapshot, parseRowKey, partitionOfRow, rowKey } from "@coterie/shard-engine";
@@ -13,26 +20,15 @@ import { type Layout, placesOf } from "./layout.ts";
 import { LoadWatch } from "./load-watch.ts";
 import type { ProtocolState } from "./protocol-state.ts";
 import { ShardWatch } from "./shard-watch.ts";
-import { SimulatedMachine } from "./simulated-machine.ts";
+import { type MachineSettings, SimulatedMachine } from "./simulated-machine.ts";
 
-export interface SimulatedClusterOptions extends Layout {
-  readonly world: World;
+export interface SimulatedClusterOptions extends Layout, MachineSettings {
   readonly nodes: number;
   /** How many of them own something at first. Default: all. */
   readonly owners?: number;
   readonly partitions: number;
   /** The bucket that clients use. */
   readonly bucket: Bucket;
-  readonly requestTimeoutMs: number;
-  readonly collection: CollectionOptions;
-  /** See `StorageNodeConfig`. */
-  readonly countersMax?: number | undefined;
-  /** The limit of each node. */
-  readonly hintBytesMax: number;
-  readonly replicasDefault?: number | undefined;
-  /** The highest feature level that new nodes know. Default: the newest. */
-  readonly featureLevel?: number;
-  readonly onEvent: (node: NodeId, event: NodeEvent) => void;
   readonly reach: (state: ProtocolState) => void;
 }
 
@@ -97,19 +93,12 @@ export class SimulatedCluster {
   }
 
   #build(id: NodeId, place: NodeId, beginning: Beginning): SimulatedMachine {
-    const { world, onEvent, requestTimeoutMs, collection, hintBytesMax } = this.#options;
     return new SimulatedMachine({
+      ...this.#options,
       id,
       clientAddress: `${place}/clients`,
-      world,
       watch: this.watch,
       load: this.load,
-      onEvent,
-      requestTimeoutMs,
-      collection,
-      countersMax: this.#options.countersMax,
-      hintBytesMax,
-      replicasDefault: this.#options.replicasDefault,
       beginning,
       featureLevel: this.featureLevel,
     });
@@ -127,6 +116,11 @@ export class SimulatedCluster {
   /** One node for each place. */
   get nodes(): readonly SimulatedMachine[] {
     return this.#nodes;
+  }
+
+  /** The nodes that run and know the ring register, so that operators can give them orders. */
+  get takingOrders(): SimulatedMachine[] {
+    return this.#nodes.filter(({ storageNode }) => storageNode?.register !== undefined);
   }
 
   /** In a cluster without regions, the region of every node is undefined. */
@@ -199,19 +193,16 @@ export class SimulatedCluster {
 
   /** A separate machine with a copy of the node's disk and with its settings. Nobody watches what it stores. */
   copyOf({ id, featureLevel, region }: SimulatedMachine, disk: MemorySnapshot): SimulatedMachine {
-    const { world, requestTimeoutMs, collection, hintBytesMax } = this.#options;
+    const world = this.#world;
     const address = `${id}-copy${++this.#copies}`;
     world.geography.place(`${address}/clients`, region);
     const copy = new SimulatedMachine({
+      ...this.#options,
       id,
       address,
       clientAddress: `${address}/clients`,
-      world,
       watch: { watch: (_, mailbox) => mailbox },
       onEvent: () => {},
-      requestTimeoutMs,
-      collection,
-      hintBytesMax,
       beginning: this.#joining,
       featureLevel,
     });

@@ -45,8 +45,10 @@ export class SimulatedDisk {
   #failsNext = false;
   #failedSync: FailedSync | undefined;
   /** Damaged rows by key, with their values after the damage. */
-  readonly #rotten = new Map<string, string>();
-  readonly #rottenLinearizableKeys = new Map<string, string>();
+  readonly #rotten = {
+    rows: new Map<string, string>(),
+    linearizableKeys: new Map<string, string>(),
+  };
   #everRotted = false;
 
   /** Another object or number whenever the contents may have changed. */
@@ -140,7 +142,7 @@ export class SimulatedDisk {
       if (!picked.has(at)) continue;
       if (isLost) this.#store.loseKey("rows", key);
       else this.#store.flipBit("rows", key, 8 * at + 7);
-      this.#rotten.set(toHex(key), toHex(this.#rows()[at]!.value));
+      this.#rotten.rows.set(toHex(key), toHex(this.#rows()[at]!.value));
     }
     this.#rotLinearizableKey(place, isLost);
     const hints = isLost ? this.#rows("hints") : [];
@@ -157,7 +159,7 @@ export class SimulatedDisk {
     if (isLost) this.#store.loseKey("linearizableKeys", damaged.key);
     else this.#store.flipBit("linearizableKeys", damaged.key, 8 * place + 7);
     const after = this.#rows("linearizableKeys").find(({ key }) => bytesEqual(key, damaged.key))!;
-    this.#rottenLinearizableKeys.set(toHex(damaged.key), toHex(after.value));
+    this.#rotten.linearizableKeys.set(toHex(damaged.key), toHex(after.value));
   }
 
   /** Hides one entry of an index, if there are any. The place is taken modulo their number. */
@@ -195,16 +197,12 @@ export class SimulatedDisk {
 
   /** Whether a damaged row has not been overwritten yet. */
   get isRotten(): boolean {
-    for (const { key, value } of this.#rotten.size === 0 ? [] : this.#rows()) {
-      if (this.#rotten.get(toHex(key)) === toHex(value)) return true;
+    for (const space of ["rows", "linearizableKeys"] as const) {
+      const rotten = this.#rotten[space];
+      const rows = rotten.size === 0 ? [] : this.#rows(space);
+      if (rows.some(({ key, value }) => rotten.get(toHex(key)) === toHex(value))) return true;
+      rotten.clear();
     }
-    this.#rotten.clear();
-    for (const { key, value } of this.#rottenLinearizableKeys.size === 0
-      ? []
-      : this.#rows("linearizableKeys")) {
-      if (this.#rottenLinearizableKeys.get(toHex(key)) === toHex(value)) return true;
-    }
-    this.#rottenLinearizableKeys.clear();
     return false;
   }
 
@@ -216,16 +214,14 @@ export class SimulatedDisk {
 
   /** An operator restores an older copy of the directory in the documented way. All of it is marked as recovering. */
   restore(copy: MemorySnapshot): void {
-    this.#store = new ReservingStore();
-    this.#store.restore(copy);
+    this.copyFrom(copy);
     markAllRecovering(this.#store.reopen());
     markReplacement(this.#store.reopen());
   }
 
   /** An operator restores a copy as another node, with this id, in a cluster of its own. */
   restoreAsNew(copy: MemorySnapshot, id: NodeId, random: Random): void {
-    this.#store = new ReservingStore();
-    this.#store.restore(copy);
+    this.copyFrom(copy);
     leaveCluster(this.#store.reopen(), (birth) => birthOfRestoredNode(birth, id, random));
   }
 }

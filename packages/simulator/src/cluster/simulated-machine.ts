@@ -39,24 +39,30 @@ import { type DeathMoment, MachineClock, SimulatedProcess } from "./simulated-pr
  */
 const ANTI_ENTROPY = { intervalMs: 8_000, settleMs: 1_500 };
 
-export interface SimulatedMachineOptions {
+/** What all machines of a cluster have in common. */
+export interface MachineSettings {
+  readonly world: World;
+  readonly onEvent: (node: NodeId, event: NodeEvent) => void;
+  readonly requestTimeoutMs: number;
+  readonly collection: CollectionOptions;
+  /** See `StorageNodeConfig`. */
+  readonly countersMax?: number | undefined;
+  /** The limit of each node. */
+  readonly hintBytesMax: number;
+  readonly replicasDefault?: number | undefined;
+  /** The highest feature level that a new node knows. Default: the newest. */
+  readonly featureLevel?: number;
+}
+
+export interface SimulatedMachineOptions extends MachineSettings {
   readonly id: NodeId;
   /** The address for clients. It belongs to the machine, whichever node runs there. */
   readonly clientAddress: string;
-  readonly world: World;
   readonly beginning: Beginning;
   /** Its name in the log, and its address for other nodes. Default: its id. */
   readonly address?: string;
   readonly watch: Pick<ShardWatch, "watch">;
   readonly load?: LoadWatch;
-  readonly onEvent: (node: NodeId, event: NodeEvent) => void;
-  readonly requestTimeoutMs: number;
-  readonly collection: CollectionOptions;
-  readonly countersMax?: number | undefined;
-  readonly hintBytesMax: number;
-  readonly replicasDefault?: number | undefined;
-  /** See `SimulatedMachine.featureLevel`. Default: the newest level. */
-  readonly featureLevel?: number;
 }
 
 /** Size of the caches of rows. Some runs have more rows than fit, so that some are evicted. */

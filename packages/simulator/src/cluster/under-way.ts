@@ -16,28 +16,20 @@ export function underWay(nodes: readonly SimulatedMachine[]): Leftover[] {
   return nodes.flatMap(({ id, storageNode }) => {
     if (storageNode === undefined) return [];
     const left: Leftover[] = [];
+    const note = (kind: Leftover["kind"], what: string): unknown =>
+      left.push({ kind, sentence: `${id} has ${what}` });
     const { requests } = storageNode.clients;
-    if (requests > 0)
-      left.push({ kind: "calls", sentence: `${id} has ${requests} requests of clients under way` });
-    const clients = storageNode.clientSessions.sessions;
-    for (const { from, inFlight } of clients) {
-      left.push({
-        kind: "session",
-        sentence: `${id} has a session of ${from} with ${inFlight} calls`,
-      });
-    }
+    if (requests > 0) note("calls", `${requests} requests of clients under way`);
+    for (const { from, inFlight } of storageNode.clientSessions.sessions)
+      note("session", `a session of ${from} with ${inFlight} calls`);
     const peers = storageNode.sessions.sessions;
     const ids = peers.map(({ peer }) => peer.nodeId);
     for (const [i, peer] of ids.entries()) {
-      if (ids.indexOf(peer) < i)
-        left.push({ kind: "session", sentence: `${id} has more than one session of ${peer}` });
+      if (ids.indexOf(peer) < i) note("session", `more than one session of ${peer}`);
     }
     for (const { peer, inFlight } of peers) {
-      if (inFlight <= CALLS_AT_REST_MAX) continue;
-      left.push({
-        kind: "calls",
-        sentence: `${id} has ${inFlight} calls of ${peer.nodeId} under way`,
-      });
+      if (inFlight > CALLS_AT_REST_MAX)
+        note("calls", `${inFlight} calls of ${peer.nodeId} under way`);
     }
     return left;
   });

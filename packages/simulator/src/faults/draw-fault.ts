@@ -1,9 +1,15 @@
 // Draws the details of one fault. The first of `nodes` has founded the cluster: it is never wiped or given up.
 
 import { below, fraction, type NodeId, pick, type Random, shuffle } from "@coterie/core";
-import type { Fault, Harm, HarmKind } from "./fault.ts";
-import type { IdentityFault, IdentityFaultKind } from "./identity-fault.ts";
-import type { MachineFault, MachineFaultKind } from "./machine-fault.ts";
+import type {
+  Fault,
+  Harm,
+  HarmKind,
+  IdentityFault,
+  IdentityFaultKind,
+  MachineFault,
+  MachineFaultKind,
+} from "./fault.ts";
 import type { RingFault, RingFaultKind } from "./ring-fault.ts";
 
 type Nodes = readonly NodeId[];

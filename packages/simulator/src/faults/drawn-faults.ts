@@ -9,11 +9,17 @@ import {
   drawRingFault,
   drawUpgradeStep,
 } from "./draw-fault.ts";
-import { type FaultKind, HARM_KINDS, type HarmKind } from "./fault.ts";
+import {
+  type FaultKind,
+  HARM_KINDS,
+  type HarmKind,
+  IDENTITY_FAULT_KINDS,
+  type IdentityFaultKind,
+  MACHINE_FAULT_KINDS,
+  type MachineFaultKind,
+} from "./fault.ts";
 import { FaultSchedule, type Mix, plan, planMix } from "./fault-schedule.ts";
-import { IDENTITY_FAULT_KINDS, type IdentityFaultKind } from "./identity-fault.ts";
 import { LINK_FAULT_KINDS, type LinkFaultKind, planLinks } from "./link-fault.ts";
-import { MACHINE_FAULT_KINDS, type MachineFaultKind } from "./machine-fault.ts";
 import { planCuts } from "./region-plan.ts";
 import { PEACEFUL_RING_FAULTS, RING_FAULT_KINDS, type RingFaultKind } from "./ring-fault.ts";
 

@@ -1,9 +1,6 @@
 import type { NodeId } from "@coterie/core";
-import { IDENTITY_FAULT_KINDS, type IdentityFault } from "./identity-fault.ts";
 import { LINK_FAULT_KINDS, type LinkFault } from "./link-fault.ts";
-import { MACHINE_FAULT_KINDS, type MachineFault } from "./machine-fault.ts";
 import { RING_FAULT_KINDS, type RingFault } from "./ring-fault.ts";
-import type { UpgradeFault, UpgradeFaultKind } from "./upgrade-fault.ts";
 
 /** The general faults. Each of them is healed before the run is judged. */
 export const HARM_KINDS = [
@@ -25,6 +22,18 @@ export const HARM_KINDS = [
   "clientVanish",
 ] as const;
 
+/** What goes wrong in one machine. These faults have their own random stream. */
+export const MACHINE_FAULT_KINDS = ["syncError", "clockLeap"] as const;
+
+export type MachineFaultKind = (typeof MACHINE_FAULT_KINDS)[number];
+
+/** Faults that confuse which node is which. */
+export const IDENTITY_FAULT_KINDS = ["copy", "refound"] as const;
+
+export type IdentityFaultKind = (typeof IDENTITY_FAULT_KINDS)[number];
+
+export const CLOCK_FAULTS: readonly FaultKind[] = ["clockJump", "clockDrift", "clockLeap"];
+
 /** All faults that a run can have. Only runs with an upgrade have those of `UpgradeFault` as well. */
 export const FAULT_KINDS = [
   ...HARM_KINDS,
@@ -38,7 +47,7 @@ export const FAULT_KINDS = [
 export type HarmKind = (typeof HARM_KINDS)[number];
 
 export type FaultKind =
-  (typeof FAULT_KINDS)[number] | UpgradeFaultKind | (RegionCut | CellCrash | RingFault)["kind"];
+  (typeof FAULT_KINDS)[number] | (UpgradeFault | RegionCut | CellCrash | RingFault)["kind"];
 
 export function isFaultKind(text: string): text is FaultKind {
   return (FAULT_KINDS as readonly string[]).includes(text);
@@ -55,6 +64,8 @@ export type Fault =
   | UpgradeFault
   | RegionCut
   | CellCrash;
+
+export type FaultOf<Kind extends FaultKind> = Extract<Fault, { kind: Kind }>;
 
 export type Harm =
   | {
@@ -116,6 +127,57 @@ export type Harm =
   /** Stored rows are damaged or lost, unnoticed. `rows` are places on the disk: see `SimulatedDisk.rot`. */
   | { readonly kind: "rot"; readonly node: NodeId; readonly rows: readonly number[] }
   | { readonly kind: "clientVanish"; readonly client: number };
+
+export type MachineFault =
+  /** The next commit is written, but its sync fails. */
+  | {
+      readonly kind: "syncError";
+      readonly node: NodeId;
+      /** The next start finds what was written, unless a later commit has overwritten it. */
+      readonly comesBack: boolean;
+      /** Milliseconds from the failure until the process crashes. Undefined if it does not crash. */
+      readonly crashMs: number | undefined;
+      readonly downMs: number;
+    }
+  /** Clocks are hours wrong for a while: one of them, or all together, as after a wrong answer of a time server. */
+  | {
+      readonly kind: "clockLeap";
+      readonly nodes: readonly NodeId[];
+      readonly byMs: number;
+      readonly forMs: number;
+    };
+
+export type IdentityFault =
+  /** A copy of a node's disk is started at another address, while the node runs or restarts. */
+  | {
+      readonly kind: "copy";
+      readonly node: NodeId;
+      /** After the copy was made, the node restarts. It is down for this long. */
+      readonly downMs: number;
+      /** When the copy starts, the node stops again for this long. 0: it keeps running. */
+      readonly awayMs: number;
+      /** Time until somebody stops the copy. */
+      readonly forMs: number;
+    }
+  /** The founder loses its disk and starts with the settings that founded the cluster. */
+  | {
+      readonly kind: "refound";
+      readonly node: NodeId;
+      readonly downMs: number;
+      readonly againMs: number;
+    };
+
+/** What operators do in runs with an upgrade (see `SimulationOptions.upgrades`). */
+export type UpgradeFault =
+  /** A node is stopped, and started with the new or the old release. */
+  | {
+      readonly kind: "release";
+      readonly node: NodeId;
+      readonly isNew: boolean;
+      readonly downMs: number;
+    }
+  /** An operator asks this node to finalize the upgrade. */
+  | { readonly kind: "finalize"; readonly at: NodeId };
 
 /** For a while, a node refuses writes that others take, as if its limits were lower. */
 export interface RefusalFault {

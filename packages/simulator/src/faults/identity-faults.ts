@@ -1,10 +1,8 @@
 import { encodeUtf8, type NodeId } from "@coterie/core";
 import type { NodeEvent } from "@coterie/node";
-import type { ProtocolState } from "../cluster/protocol-state.ts";
-import type { SimulatedCluster } from "../cluster/simulated-cluster.ts";
 import type { SimulatedMachine } from "../cluster/simulated-machine.ts";
-import type { World } from "../world/world.ts";
-import type { IdentityFault } from "./identity-fault.ts";
+import type { FaultOf } from "./fault.ts";
+import type { FaultParts } from "./fault-parts.ts";
 
 /** How often to check whether every other node knows the new life of the original and will remember it. */
 const MEET_TRIES = 40;
@@ -13,18 +11,12 @@ const COPY_MS_MAX = 60_000;
 /** Time until an operator notices that a second cluster was founded. */
 const NOTICE_MS = 2_000;
 
-export interface IdentityFaultsOptions {
-  readonly world: World;
-  readonly cluster: SimulatedCluster;
-  readonly reach: (state: ProtocolState) => void;
-}
-
 /**
  * Starts copies of disks beside their originals, and acts as the operator of a founder that has founded a second
  * cluster.
  */
 export class IdentityFaults {
-  readonly #options: IdentityFaultsOptions;
+  readonly #options: FaultParts;
   /** The nodes that have founded a second cluster, or joined it. */
   readonly #strays = new Set<NodeId>();
   readonly #playing = new Set<Promise<void>>();
@@ -32,7 +24,7 @@ export class IdentityFaults {
   /** Sentences about copies that served, and about members that were told to end. */
   readonly violations: string[] = [];
 
-  constructor(options: IdentityFaultsOptions) {
+  constructor(options: FaultParts) {
     this.#options = options;
   }
 
@@ -47,14 +39,13 @@ export class IdentityFaults {
     await this.#options.world.until(all, COPY_MS_MAX);
   }
 
-  /** Calls `onDone` when the copy is started. False if the fault does not fit this moment. */
-  playCopy(fault: Extract<IdentityFault, { kind: "copy" }>, onDone: () => void): boolean {
+  /** The fault counts when the copy is started. False if the fault does not fit this moment. */
+  playCopy(fault: FaultOf<"copy">): boolean {
     const { cluster } = this.#options;
     const node = cluster.at(fault.node);
     if (!node.isRunning || cluster.gone.has(node) || !node.storageNode?.clusterId.length)
       return false;
-    const played = this.#copy(fault, node, onDone);
-    this.#playing.add(played);
+    this.#playing.add(this.#copy(fault, node));
     return true;
   }
 
@@ -62,12 +53,8 @@ export class IdentityFaults {
    * The copy lacks a life that all other nodes know of, so it must never serve, whatever else happens. (A copy that is
    * as new as its original may take its place if the original is away for long. A scenario covers that.)
    */
-  async #copy(
-    { downMs, awayMs, forMs }: Extract<IdentityFault, { kind: "copy" }>,
-    node: SimulatedMachine,
-    onDone: () => void,
-  ): Promise<void> {
-    const { world, cluster, reach } = this.#options;
+  async #copy({ downMs, awayMs, forMs }: FaultOf<"copy">, node: SimulatedMachine): Promise<void> {
+    const { world, cluster, reach, count } = this.#options;
     const disk = node.disk.copy();
     const copiedLife = node.storageNode?.lives.number ?? 0;
     // An operator has just put the original in its place. The copy would have the mark that makes other nodes accept
@@ -80,7 +67,7 @@ export class IdentityFaults {
     }
     const copy = cluster.copyOf(node, disk);
     if (awayMs > 0 && this.#active) this.#restart(node, awayMs);
-    onDone();
+    count("copy");
     let isOver = false;
     const started = copy.start().then(
       () => {

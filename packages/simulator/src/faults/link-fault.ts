@@ -26,10 +26,6 @@ const ROUND_TRIPS_MS = [20, 40, 80, 120];
 const DURATIONS_MS = [1_000, 4_000, 16_000, 60_000];
 const GAP_MS_MAX = 300;
 
-export function isLinkFault(fault: { readonly kind: string }): fault is LinkFault {
-  return (LINK_FAULT_KINDS as readonly string[]).includes(fault.kind);
-}
-
 /** Plans links of one kind, one after the other. A thin link and a long one may meet. */
 export function* planLinks(
   random: Random,

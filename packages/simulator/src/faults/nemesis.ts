@@ -3,29 +3,25 @@ import type { SimulatedClient } from "../clients/simulated-client.ts";
 import { latencyMs, type SimulatedCluster } from "../cluster/simulated-cluster.ts";
 import type { SimulatedMachine } from "../cluster/simulated-machine.ts";
 import type { World } from "../world/world.ts";
-import type {
-  CellCrash,
-  Fault,
-  FaultKind,
-  Harm,
-  PlannedFault,
-  RefusalFault,
-  RegionCut,
+import {
+  type CellCrash,
+  type Fault,
+  type FaultKind,
+  type FaultOf,
+  IDENTITY_FAULT_KINDS,
+  type PlannedFault,
+  type RefusalFault,
+  type RegionCut,
 } from "./fault.ts";
+import type { FaultParts } from "./fault-parts.ts";
 import type { FaultSchedule } from "./fault-schedule.ts";
-import { isIdentityFault } from "./identity-fault.ts";
 import type { IdentityFaults } from "./identity-faults.ts";
-import { isLinkFault, type LinkFault, layLink } from "./link-fault.ts";
+import { layLink } from "./link-fault.ts";
 import { mayLose, mayLoseInSecondRegion, noteLoss } from "./loss-budget.ts";
-import { isMachineFault, type MachineFault } from "./machine-fault.ts";
-import { isRingFault } from "./ring-fault.ts";
 import type { RingOperators } from "./ring-operators.ts";
-import { isUpgradeFault } from "./upgrade-fault.ts";
 import type { UpgradeOperators } from "./upgrade-operators.ts";
 
-export interface NemesisOptions {
-  readonly world: World;
-  readonly cluster: SimulatedCluster;
+export interface NemesisOptions extends FaultParts {
   readonly clients: readonly SimulatedClient[];
   readonly schedule: FaultSchedule;
   /** Carry out what the schedule does to the ring. */
@@ -34,23 +30,26 @@ export interface NemesisOptions {
   readonly upgraders: UpgradeOperators;
   /** Whether to play the fault with this number. */
   readonly isKept: (number: number) => boolean;
-  /** Whether this operation was acknowledged to a client. */
-  readonly isPromised: (operationId: string) => boolean;
 }
+
+/** These take place later or not at all, and are counted then. */
+const COUNTED_LATER: readonly FaultKind[] = [
+  "wipe",
+  "restore",
+  "rot",
+  ...IDENTITY_FAULT_KINDS,
+  "ringReplace",
+  "ringRemove",
+  "ringForce",
+  "finalize",
+];
 
 /** Carries out a schedule of faults, and undoes each fault when its time is over. */
 export class Nemesis {
   readonly #world: World;
   readonly #random: Random;
   readonly #cluster: SimulatedCluster;
-  readonly #clients: readonly SimulatedClient[];
-  readonly #schedule: FaultSchedule;
-  readonly #operators: RingOperators;
-  readonly #identities: IdentityFaults;
-  readonly #upgraders: UpgradeOperators;
-  readonly #isKept: (number: number) => boolean;
-  readonly #isPromised: (operationId: string) => boolean;
-  readonly #counts = new Map<FaultKind, number>();
+  readonly #options: NemesisOptions;
   readonly #played: PlannedFault[] = [];
   readonly #normalDelay: () => number;
   /** Functions that undo leaps of clocks, and thin and long links. Each runs once. */
@@ -60,25 +59,14 @@ export class Nemesis {
   #active = false;
   #next: Timer | undefined;
 
-  constructor({ world, cluster, clients, schedule, operators, ...options }: NemesisOptions) {
-    const { isKept, isPromised } = options;
+  constructor(options: NemesisOptions) {
+    const { world, cluster } = options;
+    this.#options = options;
     this.#world = world;
     this.#cluster = cluster;
-    this.#clients = clients;
-    this.#schedule = schedule;
-    this.#operators = operators;
-    this.#identities = options.identities;
-    this.#upgraders = options.upgraders;
-    this.#isKept = isKept;
-    this.#isPromised = isPromised;
     this.#random = world.random.fork();
     const latencies = world.random.fork();
     this.#normalDelay = () => latencyMs(latencies);
-  }
-
-  /** How often each fault was done. Faults that did not fit their moment are not counted. */
-  get counts(): ReadonlyMap<FaultKind, number> {
-    return new Map([...this.#counts, ...this.#operators.counts, ...this.#upgraders.counts]);
   }
 
   /** The faults that were done. */
@@ -96,7 +84,7 @@ export class Nemesis {
   healAll(): void {
     this.#active = false;
     this.#next?.cancel();
-    this.#identities.stop();
+    this.#options.identities.stop();
     this.#cluster.healNetwork();
     for (const undo of [...this.#undos]) undo();
     for (const node of this.#cluster.nodes) {
@@ -116,40 +104,17 @@ export class Nemesis {
   }
 
   #await(): void {
-    const planned = this.#schedule.next();
+    const planned = this.#options.schedule.next();
     if (planned === undefined) return;
     const dueMs = this.#startMs + planned.atMs - this.#world.time.monotonicMs();
     this.#next = this.#world.time.after(Math.max(0, dueMs), () => {
-      if (this.#isKept(planned.number) && this.#do(planned.fault)) {
+      if (this.#options.isKept(planned.number) && this.#do(planned.fault)) {
         this.#played.push(planned);
-        // Losses of disks, faults of identity and what operators do are counted when they take place.
-        const { kind } = planned.fault;
-        const isLoss = kind === "wipe" || kind === "restore" || kind === "rot";
-        const isOrder = isRingFault(planned.fault) || isUpgradeFault(planned.fault);
-        const isLater = isLoss || isIdentityFault(planned.fault) || isOrder;
-        if (planned.fault.kind === "regionCut")
-          this.#count(planned.fault.isOneWay ? "oneWay" : "partition");
-        else if (!isLater) this.#count(kind === "cellCrash" ? "crash" : kind);
+        const kind = countedAs(planned.fault);
+        if (!COUNTED_LATER.includes(kind)) this.#options.count(kind);
       }
       this.#await();
     });
-  }
-
-  /** False if the fault does not fit this moment. */
-  #do(fault: Fault): boolean {
-    if (isRingFault(fault)) return this.#operators.play(fault);
-    if (isUpgradeFault(fault)) return this.#upgraders.play(fault);
-    if (isMachineFault(fault)) return this.#harmMachine(fault);
-    if (isLinkFault(fault)) return this.#layLink(fault);
-    if (fault.kind === "regionCut") return this.#cutRegions(fault);
-    if (fault.kind === "cellCrash") return this.#crashInEachCell(fault);
-    if (fault.kind === "copy") return this.#identities.playCopy(fault, () => this.#count("copy"));
-    return fault.kind === "refusal" ? this.#refuse(fault) : this.#harm(fault);
-  }
-
-  #layLink(fault: LinkFault): boolean {
-    this.#undoAfter(fault.forMs, layLink(this.#world, this.#cluster, fault));
-    return true;
   }
 
   #cutRegions({ from, to, isOneWay, forMs }: RegionCut): boolean {
@@ -185,11 +150,7 @@ export class Nemesis {
     return true;
   }
 
-  #harmMachine(fault: MachineFault): boolean {
-    return fault.kind === "clockLeap" ? this.#leap(fault) : this.#failSync(fault);
-  }
-
-  #leap({ nodes, byMs, forMs }: Extract<MachineFault, { kind: "clockLeap" }>): boolean {
+  #leap({ nodes, byMs, forMs }: FaultOf<"clockLeap">): boolean {
     this.#note(nodes.join("+"), `have clocks ${Math.round(byMs / 60_000)} minutes ahead`);
     const jump = (ms: number): void => {
       for (const id of nodes) this.#cluster.at(id).clock.offsetMs += ms;
@@ -199,12 +160,7 @@ export class Nemesis {
     return true;
   }
 
-  #failSync({
-    node: id,
-    comesBack,
-    crashMs,
-    downMs,
-  }: Extract<MachineFault, { kind: "syncError" }>): boolean {
+  #failSync({ node: id, comesBack, crashMs, downMs }: FaultOf<"syncError">): boolean {
     const node = this.#cluster.at(id);
     if (!node.isRunning) return false;
     this.#note(id, "does not sync its next commit");
@@ -220,7 +176,9 @@ export class Nemesis {
     return true;
   }
 
-  #harm(fault: Harm | Extract<Fault, { kind: "refound" }>): boolean {
+  /** False if the fault does not fit this moment. */
+  #do(fault: Fault): boolean {
+    const { clients, operators, identities, upgraders } = this.#options;
     const { network } = this.#world;
     const node = "node" in fault ? this.#cluster.at(fault.node) : undefined;
     switch (fault.kind) {
@@ -294,14 +252,35 @@ export class Nemesis {
         return true;
       }
       case "clientVanish":
-        this.#clients[fault.client % this.#clients.length]!.vanish();
+        clients[fault.client % clients.length]!.vanish();
         return true;
+      case "syncError":
+        return this.#failSync(fault);
+      case "clockLeap":
+        return this.#leap(fault);
+      case "refusal":
+        return this.#refuse(fault);
+      case "regionCut":
+        return this.#cutRegions(fault);
+      case "cellCrash":
+        return this.#crashInEachCell(fault);
+      case "thinLink":
+      case "longLink":
+        this.#undoAfter(fault.forMs, layLink(this.#world, this.#cluster, fault));
+        return true;
+      case "copy":
+        return identities.playCopy(fault);
+      case "release":
+      case "finalize":
+        return upgraders.play(fault);
+      default:
+        return operators.play(fault);
     }
   }
 
   /** Does nothing if the loss exceeds the budget that the design promises to survive. */
   async #lose(
-    { kind, downMs, againMs }: Extract<Fault, { kind: "wipe" | "restore" | "refound" }>,
+    { kind, downMs, againMs }: FaultOf<"wipe" | "restore" | "refound">,
     node: SimulatedMachine,
     lose: () => void,
   ): Promise<void> {
@@ -309,7 +288,7 @@ export class Nemesis {
     if (node.isRunning) node.crash();
     lose();
     noteLoss(this.#cluster, node);
-    this.#count(kind);
+    this.#options.count(kind);
     this.#later(downMs, () => {
       this.#cluster.bringUp(node);
       this.#later(againMs, () => {
@@ -320,29 +299,21 @@ export class Nemesis {
     });
   }
 
-  async #rot(
-    { kind, rows }: Extract<Fault, { kind: "rot" }>,
-    node: SimulatedMachine,
-  ): Promise<void> {
+  async #rot({ kind, rows }: FaultOf<"rot">, node: SimulatedMachine): Promise<void> {
     if (!(await this.#mayLose(node))) return;
     node.rot(rows);
     noteLoss(this.#cluster, node);
-    this.#count(kind);
+    this.#options.count(kind);
   }
 
   async #mayLose(node: SimulatedMachine): Promise<boolean> {
-    const isFirst = await mayLose(this.#cluster, node, this.#isPromised);
-    return (
-      (isFirst || mayLoseInSecondRegion(this.#cluster, node, this.#isPromised)) && this.#active
-    );
+    const { cluster, isPromised } = this.#options;
+    const isFirst = await mayLose(cluster, node, isPromised);
+    return (isFirst || mayLoseInSecondRegion(cluster, node, isPromised)) && this.#active;
   }
 
   #addressesOf({ from, to }: { from: NodeId; to: NodeId }): [string, string] {
     return [this.#cluster.at(from).address, this.#cluster.at(to).address];
-  }
-
-  #count(kind: FaultKind): void {
-    this.#counts.set(kind, (this.#counts.get(kind) ?? 0) + 1);
   }
 
   #setDelay(node: SimulatedMachine, delayMs: () => number): void {
@@ -371,4 +342,10 @@ export class Nemesis {
   #note(who: string, what: string): void {
     this.#world.log.add(who, what);
   }
+}
+
+function countedAs(fault: Fault): FaultKind {
+  if (fault.kind === "regionCut") return fault.isOneWay ? "oneWay" : "partition";
+  if (fault.kind === "ringRegroup") return "ringMove";
+  return fault.kind === "cellCrash" ? "crash" : fault.kind;
 }

@@ -1,30 +1,14 @@
-import { pick, type SeededRandom } from "@coterie/core";
+import { pick } from "@coterie/core";
 import { AmendRingChangeRequest_Order as Order } from "@coterie/wire";
 import { saysNodeIsUnknown } from "../cluster/operator-reading.ts";
-import type { SimulatedCluster } from "../cluster/simulated-cluster.ts";
 import type { SimulatedMachine } from "../cluster/simulated-machine.ts";
-import type { World } from "../world/world.ts";
 import { mayLose, noteLoss } from "./loss-budget.ts";
 import type { RingFault } from "./ring-fault.ts";
-import { OWNERS_MIN, type RingOrder } from "./ring-order.ts";
+import { type OperatorParts, OWNERS_MIN, type RingOrder } from "./ring-order.ts";
 
-/** Sends an order to a node and returns its answer. Undefined if the node does not run. */
-interface Orders {
-  order(node: SimulatedMachine, change: RingOrder): Promise<string | undefined>;
-  amend(node: SimulatedMachine, order: Order): Promise<string | undefined>;
-}
-
-export interface NodeRemovalParts {
-  readonly world: World;
-  readonly cluster: SimulatedCluster;
-  readonly random: SeededRandom;
-  readonly operators: Orders;
-  readonly isPromised: (operationId: string) => boolean;
+export interface NodeRemovalParts extends OperatorParts {
   readonly fault: Extract<RingFault, { wiped: boolean }>;
   readonly node: SimulatedMachine;
-  /** False when everything heals. Then no other node is given up. */
-  readonly isActive: () => boolean;
-  readonly onGivenUp: () => void;
 }
 
 /** The pause between two orders, and between two checks of their outcome. */
@@ -66,11 +50,11 @@ export class NodeRemoval {
 
   /** Gives up the node, which has just stopped. Its operator gives the first order after a pause, or at `ready`. */
   async giveUp(ready?: Promise<void>): Promise<void> {
-    const { cluster, node, fault, onGivenUp } = this.#parts;
+    const { cluster, node, fault, count } = this.#parts;
     if (fault.wiped) node.wipe();
     noteLoss(cluster, node);
     cluster.gone.add(node);
-    onGivenUp();
+    count(fault.kind);
     // Members forget a node that owned nothing and is long dead. Then there is nothing to remove.
     const isRefused = await this.#remove(ready);
     cluster.released.add(node);
@@ -85,12 +69,12 @@ export class NodeRemoval {
 
   /** True when the ring refuses the node's id from now on. False if no node knows it any more. */
   async #remove(ready: Promise<void> | undefined): Promise<boolean> {
-    const { cluster, node, fault, random } = this.#parts;
+    const { world, cluster, node, fault, random } = this.#parts;
     const ignorant = new Set<SimulatedMachine>();
     for (let tries = 1; ; tries++) {
-      await (tries === 1 && ready !== undefined ? ready : this.#parts.world.sleep(AGAIN_MS));
+      await (tries === 1 && ready !== undefined ? ready : world.sleep(AGAIN_MS));
       if (cluster.isRemoved(node)) return true;
-      const running = cluster.nodes.filter((each) => each.storageNode?.register !== undefined);
+      const running = cluster.takingOrders;
       if (running.length === 0) continue;
       const meant = cluster.at(fault.at);
       const knowing = running.filter((each) => !ignorant.has(each));
@@ -98,10 +82,7 @@ export class NodeRemoval {
       if (cluster.nodes.every((each) => each === node || ignorant.has(each))) return false;
       if (knowing.length === 0) continue;
       const asked = tries === 1 && running.includes(meant) ? meant : pick(random, knowing);
-      const heard = await Promise.race([
-        this.#order(asked, tries),
-        this.#parts.world.sleep(ANSWER_MS),
-      ]);
+      const heard = await Promise.race([this.#order(asked, tries), world.sleep(ANSWER_MS)]);
       if (saysNodeIsUnknown(heard, node.id)) ignorant.add(asked);
     }
   }

@@ -66,7 +66,3 @@ export type RingFault =
       /** One of them never comes back. Its replacement is ordered as soon as the ring is forced. */
       readonly replaces?: boolean;
     };
-
-export function isRingFault(fault: { readonly kind: string }): fault is RingFault {
-  return [...RING_FAULT_KINDS, "ringRegroup"].includes(fault.kind);
-}

@@ -1,27 +1,12 @@
-import { below, pick, type SeededRandom } from "@coterie/core";
+import { below, pick } from "@coterie/core";
 import { AmendRingChangeRequest_Order as Order } from "@coterie/wire";
 import { saysMajorityAnswers } from "../cluster/operator-reading.ts";
-import type { SimulatedCluster } from "../cluster/simulated-cluster.ts";
 import type { SimulatedMachine } from "../cluster/simulated-machine.ts";
-import type { World } from "../world/world.ts";
 import type { RingFault } from "./ring-fault.ts";
-import { OWNERS_MIN } from "./ring-order.ts";
+import { type OperatorParts, OWNERS_MIN } from "./ring-order.ts";
 
-/** Sends an order to a node and returns its answer. Undefined if the node does not run. */
-interface Orders {
-  amend(node: SimulatedMachine, order: Order, gone: readonly string[]): Promise<string | undefined>;
-}
-
-export interface RingForcingParts {
-  readonly world: World;
-  readonly cluster: SimulatedCluster;
-  readonly random: SeededRandom;
-  readonly operators: Orders;
+export interface RingForcingParts extends OperatorParts {
   readonly fault: Extract<RingFault, { kind: "ringForce" }>;
-  /** False when everything heals. Then no majority is stopped any more. */
-  readonly isActive: () => boolean;
-  readonly onStopped: () => void;
-  readonly isPromised: (operationId: string) => boolean;
   /** Gives up a stopped node, and orders its replacement as soon as the ring is `forced`. */
   readonly replace: (node: SimulatedMachine, forced: Promise<void>) => void;
 }
@@ -56,12 +41,12 @@ export class RingForcing {
   }
 
   async run(): Promise<void> {
-    const { cluster, fault, isActive, onStopped, random } = this.#parts;
+    const { world, cluster, fault, isActive, count, random } = this.#parts;
     const phase = !fault.replaces && below(random, 3) === 0 ? "switched" : "stable";
     const isStill = (): boolean => this.#isStill(phase);
     for (let looks = 1; !(isStill() && (await cluster.isWhole()) && isStill()); ) {
       if (looks++ === LOOKS || !isActive()) return;
-      await this.#parts.world.sleep(LOOK_MS);
+      await world.sleep(LOOK_MS);
     }
     if (!isActive()) return;
     const stopped = this.#majority();
@@ -70,11 +55,8 @@ export class RingForcing {
       node.crash(fault.power);
       cluster.withheld.add(node);
     }
-    this.#parts.world.log.add(
-      "operator",
-      `loses ${stopped.map(({ id }) => id).join("+")} in a ${phase} ring`,
-    );
-    onStopped();
+    world.log.add("operator", `loses ${stopped.map(({ id }) => id).join("+")} in a ${phase} ring`);
+    count(fault.kind);
     const forced = this.#force(stopped, before);
     const lost = fault.replaces ? stopped.find((node) => this.#mayLose(node)) : undefined;
     if (lost !== undefined) this.#parts.replace(lost, forced);
@@ -82,7 +64,7 @@ export class RingForcing {
     for (const node of stopped) {
       cluster.withheld.delete(node);
       cluster.bringUp(node);
-      while (!this.#follows(node)) await this.#parts.world.sleep(AGAIN_MS);
+      while (!this.#follows(node)) await world.sleep(AGAIN_MS);
     }
   }
 
@@ -108,20 +90,18 @@ export class RingForcing {
 
   /** Repeats the order until the other nodes follow a new generation of the register. */
   async #force(stopped: readonly SimulatedMachine[], before: number): Promise<void> {
-    const { cluster, operators, random } = this.#parts;
+    const { world, cluster, operators, random } = this.#parts;
     const gone = stopped.map(({ id }) => id);
-    await this.#parts.world.sleep(this.#parts.fault.downMs);
+    await world.sleep(this.#parts.fault.downMs);
     for (;;) {
-      const running = cluster.nodes.filter(
-        ({ storageNode }) => storageNode?.register !== undefined,
-      );
+      const running = cluster.takingOrders;
       if (running.length > 0) {
         const order = operators.amend(pick(random, running), Order.FORCE, gone);
-        const heard = await Promise.race([order, this.#parts.world.sleep(ANSWER_MS)]);
+        const heard = await Promise.race([order, world.sleep(ANSWER_MS)]);
         const isDone = heard === "done" || saysMajorityAnswers(heard);
         if (isDone && this.#generation() > before) return;
       }
-      await this.#parts.world.sleep(AGAIN_MS);
+      await world.sleep(AGAIN_MS);
     }
   }
 

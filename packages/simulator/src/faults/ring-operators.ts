@@ -8,24 +8,15 @@ import {
   Error_Code,
   AmendRingChangeRequest_Order as Order,
 } from "@coterie/wire";
-import type { ProtocolState } from "../cluster/protocol-state.ts";
 import type { SimulatedCluster } from "../cluster/simulated-cluster.ts";
 import type { SimulatedMachine } from "../cluster/simulated-machine.ts";
 import type { World } from "../world/world.ts";
 import { ONE_CELL } from "./cell-plan.ts";
+import type { FaultParts } from "./fault-parts.ts";
 import { NodeRemoval } from "./node-removal.ts";
-import type { RingFault, RingFaultKind } from "./ring-fault.ts";
+import type { RingFault } from "./ring-fault.ts";
 import { RingForcing } from "./ring-forcing.ts";
-import { OWNERS_MIN, type RingOrder } from "./ring-order.ts";
-
-export interface RingOperatorsOptions {
-  readonly world: World;
-  readonly cluster: SimulatedCluster;
-  readonly random: SeededRandom;
-  /** Whether this operation was acknowledged to a client. */
-  readonly isPromised: (operationId: string) => boolean;
-  readonly reach: (state: ProtocolState) => void;
-}
+import { type OperatorParts, OWNERS_MIN, type RingOrder } from "./ring-order.ts";
 
 type Told = Awaited<ReturnType<RingOperations["begin" | "amend"]>>;
 type RingOperations = StorageNode["operators"]["rings"];
@@ -42,8 +33,7 @@ export class RingOperators {
   readonly #world: World;
   readonly #cluster: SimulatedCluster;
   readonly #random: SeededRandom;
-  readonly #options: RingOperatorsOptions;
-  readonly #counts = new Map<RingFaultKind, number>();
+  readonly #parts: OperatorParts;
   readonly #acting = new Set<Promise<unknown>>();
   readonly #endings = new Set<Promise<unknown>>();
   #active = true;
@@ -52,27 +42,15 @@ export class RingOperators {
    */
   #forcing = false;
 
-  constructor(options: RingOperatorsOptions) {
-    this.#options = options;
-    this.#world = options.world;
-    this.#cluster = options.cluster;
-    this.#random = options.random;
-  }
-
-  /** How often each fault was done. */
-  get counts(): ReadonlyMap<RingFaultKind, number> {
-    return this.#counts;
+  constructor(parts: FaultParts, random: SeededRandom) {
+    this.#parts = { ...parts, random, operators: this, isActive: () => this.#active };
+    this.#world = parts.world;
+    this.#cluster = parts.cluster;
+    this.#random = random;
   }
 
   /** False if the fault does not fit this moment. */
   play(fault: RingFault): boolean {
-    const isPlayed = this.#play(fault);
-    const isLater = ["ringReplace", "ringRemove", "ringForce"].includes(fault.kind);
-    if (isPlayed && !isLater) this.#count(fault.kind === "ringRegroup" ? "ringMove" : fault.kind);
-    return isPlayed;
-  }
-
-  #play(fault: RingFault): boolean {
     if (this.#forcing) return false;
     const { change } = this.#knownRing() ?? {};
     switch (fault.kind) {
@@ -134,11 +112,9 @@ export class RingOperators {
     }
   }
 
-  /** Sends an order to a node and returns its answer. Undefined if the node does not run. */
-  async order(node: SimulatedMachine, change: RingOrder): Promise<string | undefined> {
-    const rings =
-      node.storageNode?.register === undefined ? undefined : node.storageNode.operators.rings;
-    if (rings === undefined) return undefined;
+  /** Sends an order to a node that runs, and returns its answer. */
+  async order(node: SimulatedMachine, change: RingOrder): Promise<string> {
+    const { rings } = node.storageNode!.operators;
     const id = toHex(randomBytes(this.#random, 8));
     this.#world.log.add("operator", `orders at ${node.id}: ${JSON.stringify(change)}`);
     const told = await rings.begin(create(BeginRingChangeRequestSchema, { id, change }));
@@ -146,26 +122,20 @@ export class RingOperators {
   }
 
   /** `gone` are the nodes that the operator gives up when the ring is forced. */
-  async amend(
-    node: SimulatedMachine,
-    order: Order,
-    gone: readonly string[] = [],
-  ): Promise<string | undefined> {
-    const rings =
-      node.storageNode?.register === undefined ? undefined : node.storageNode.operators.rings;
-    if (rings === undefined) return undefined;
+  async amend(node: SimulatedMachine, order: Order, gone: readonly string[] = []): Promise<string> {
+    const { rings } = node.storageNode!.operators;
     this.#world.log.add("operator", `orders at ${node.id}: ${Order[order]}`);
     const request = create(AmendRingChangeRequestSchema, { order, gone: [...gone] });
     const told = await rings.amend(request);
     const heard = this.#hear(node, told);
-    if (order === Order.ABORT && heard === "done") this.#options.reach("ring change aborted");
+    if (order === Order.ABORT && heard === "done") this.#parts.reach("ring change aborted");
     return heard;
   }
 
   #hear(node: SimulatedMachine, told: Told): string {
     const { code, message } = isFailure(told) ? told : { code: undefined, message: "done" };
-    if (code === Error_Code.INVALID) this.#options.reach("order refused");
-    if (code === Error_Code.IN_DOUBT) this.#options.reach("order in doubt");
+    if (code === Error_Code.INVALID) this.#parts.reach("order refused");
+    if (code === Error_Code.IN_DOUBT) this.#parts.reach("order in doubt");
     this.#world.log.add("operator", `hears from ${node.id}: ${message}`);
     return message;
   }
@@ -186,42 +156,27 @@ export class RingOperators {
 
   async #resume(): Promise<void> {
     if (this.#knownRing()?.change?.paused !== true) return;
-    const running = this.#cluster.nodes.filter(
-      ({ storageNode }) => storageNode?.register !== undefined,
-    );
+    const running = this.#cluster.takingOrders;
     if (running.length === 0) return;
     await this.amend(pick(this.#random, running), Order.RESUME);
   }
 
   #giveUp(fault: Extract<RingFault, { wiped: boolean }>): boolean {
-    const removal = this.#removalOf(this.#cluster.at(fault.node), fault);
+    const removal = new NodeRemoval({ ...this.#parts, fault, node: this.#cluster.at(fault.node) });
     if (!removal.isPossible()) return false;
     this.#track(this.#endings, removal.run());
     return true;
   }
 
-  #removalOf(node: SimulatedMachine, fault: Extract<RingFault, { wiped: boolean }>): NodeRemoval {
-    return new NodeRemoval({
-      ...this.#options,
-      operators: this,
-      fault,
-      node,
-      isActive: () => this.#active,
-      onGivenUp: () => this.#count(fault.kind),
-    });
-  }
-
   #force(fault: Extract<RingFault, { kind: "ringForce" }>): boolean {
     const forcing = new RingForcing({
-      ...this.#options,
-      operators: this,
+      ...this.#parts,
       fault,
-      isActive: () => this.#active,
-      onStopped: () => this.#count(fault.kind),
       replace: (node, forced) => {
         const at = fault.nodes.at(-1)!;
         const loss = { kind: "ringReplace", node: node.id, at, wiped: true, againMs: 0 } as const;
-        this.#track(this.#endings, this.#removalOf(node, loss).giveUp(forced));
+        const removal = new NodeRemoval({ ...this.#parts, fault: loss, node });
+        this.#track(this.#endings, removal.giveUp(forced));
       },
     });
     this.#forcing = true;
@@ -288,9 +243,5 @@ export class RingOperators {
   #track(among: Set<Promise<unknown>>, work: Promise<unknown>): void {
     const tracked = work.finally(() => among.delete(tracked));
     among.add(tracked);
-  }
-
-  #count(kind: RingFaultKind): void {
-    this.#counts.set(kind, (this.#counts.get(kind) ?? 0) + 1);
   }
 }

@@ -4,7 +4,8 @@ import { Error_Code } from "@coterie/wire";
 import type { SimulatedCluster } from "../cluster/simulated-cluster.ts";
 import type { SimulatedMachine } from "../cluster/simulated-machine.ts";
 import type { World } from "../world/world.ts";
-import type { UpgradeFault, UpgradeFaultKind } from "./upgrade-fault.ts";
+import type { UpgradeFault } from "./fault.ts";
+import type { FaultParts } from "./fault-parts.ts";
 
 /**
  * The feature level that nodes of the old release know: the first one. With transactions, it is the last one without
@@ -37,7 +38,7 @@ export class UpgradeOperators {
   readonly #world: World;
   readonly #cluster: SimulatedCluster;
   readonly #old: number;
-  readonly #counts = new Map<UpgradeFaultKind, number>();
+  readonly #count: FaultParts["count"];
   readonly #acting = new Set<Promise<void>>();
   /** Orders to finalize that have changed the cluster, or may still do so. */
   #orders = 0;
@@ -45,14 +46,11 @@ export class UpgradeOperators {
   /** Sentences about nodes that were shut out of their cluster. */
   readonly violations: string[] = [];
 
-  constructor(world: World, cluster: SimulatedCluster) {
+  constructor({ world, cluster, count }: FaultParts) {
+    this.#count = count;
     this.#world = world;
     this.#cluster = cluster;
     this.#old = cluster.featureLevel;
-  }
-
-  get counts(): ReadonlyMap<UpgradeFaultKind, number> {
-    return this.#counts;
   }
 
   /** False if the fault does not fit this moment. */
@@ -62,7 +60,6 @@ export class UpgradeOperators {
       const level = fault.isNew ? NEW : this.#old;
       if (node.featureLevel === level || (!fault.isNew && this.#orders > 0)) return false;
       this.#install(node, level, fault.downMs);
-      this.#count("release");
       return true;
     }
     const { storageNode } = this.#cluster.at(fault.at);
@@ -138,9 +135,5 @@ export class UpgradeOperators {
       if (this.#cluster.node(id).featureLevel === NEW) continue;
       this.violations.push(`the upgrade was finalized while ${id} ran the old release`);
     }
-  }
-
-  #count(kind: UpgradeFaultKind): void {
-    this.#counts.set(kind, (this.#counts.get(kind) ?? 0) + 1);
   }
 }

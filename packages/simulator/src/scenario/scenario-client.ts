@@ -67,26 +67,12 @@ export class ScenarioClient {
 
   /** This client, with the same memory, but asking this node. */
   via(node: NodeId): ScenarioClient {
-    const { simulated } = this;
-    return new ScenarioClient(
-      this.#world,
-      simulated,
-      this.#addressOf,
-      this.#values,
-      this.#addressOf(node),
-    );
+    return this.#asking(this.#addressOf(node));
   }
 
   /** This client, but its calls only begin. Their answers come while time passes elsewhere. */
   get inBackground(): ScenarioClient {
-    const { simulated } = this;
-    const client = new ScenarioClient(
-      this.#world,
-      simulated,
-      this.#addressOf,
-      this.#values,
-      this.#via,
-    );
+    const client = this.#asking(this.#via);
     client.#isInBackground = true;
     return client;
   }
@@ -153,6 +139,10 @@ export class ScenarioClient {
       .map((operation) => this.#values.get(operation) ?? decodeUtf8(bytesOf(operation)))
       .sort();
     return { ...toldOf(read), values };
+  }
+
+  #asking(via: string | undefined): ScenarioClient {
+    return new ScenarioClient(this.#world, this.simulated, this.#addressOf, this.#values, via);
   }
 
   get #where(): { once: true; via?: string } {

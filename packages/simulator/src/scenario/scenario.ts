@@ -81,20 +81,17 @@ export class Scenario {
 
   private constructor({
     nodes = 5,
-    owners,
     seed = 1,
     bucket,
     otherKeys = new Map(),
     timeoutMs = 1_000,
     collection = {},
-    countersMax,
-    featureLevel,
     onEvent = () => {},
     onMessage,
     partitions = 16,
     hintBytesMax = 1 << 20,
     roundTripMs,
-    ...layout
+    ...others
   }: ScenarioOptions) {
     const reader = new MessageReader((keeper, key, primary) =>
       this.stored(keeper).some((row) => row.key === key && row.hintFor.includes(primary)),
@@ -106,20 +103,15 @@ export class Scenario {
     this.#bucket = { ...BUCKET, ...bucket };
     this.#otherKeys = otherKeys;
     this.#timeoutMs = timeoutMs;
-    this.#unhandled = new Unhandled((sentence, stack) =>
-      this.world.log.add("process", sentence, undefined, stack),
-    );
+    this.#unhandled = new Unhandled(this.world.log);
     this.cluster = new SimulatedCluster({
-      ...layout,
+      ...others,
       world: this.world,
       nodes,
-      ...(owners === undefined ? {} : { owners }),
-      ...(featureLevel === undefined ? {} : { featureLevel }),
       partitions,
       bucket: this.#bucket,
       requestTimeoutMs: timeoutMs,
       collection,
-      countersMax,
       hintBytesMax,
       onEvent,
       reach: () => {},
@@ -144,7 +136,7 @@ export class Scenario {
   nodesOf(key: string, region?: string): NodeId[] {
     const primaries = this.cluster.primaries(this.#bucketOf(key), key);
     const others = this.cluster.nodes.map(({ id }) => id).filter((id) => !primaries.includes(id));
-    return [...primaries, ...others].filter((id) => !region || this.#node(id).region === region);
+    return [...primaries, ...others].filter((id) => !region || this.machine(id).region === region);
   }
 
   /** A client with its own memory of what it has seen. It uses the bucket of `key`. Default: the ordinary one. */
@@ -166,7 +158,7 @@ export class Scenario {
       client = new ScenarioClient(
         this.world,
         inner,
-        (id) => this.#node(id).clientAddress,
+        (id) => this.machine(id).clientAddress,
         this.#values,
       );
       this.#clients.set(id, client);
@@ -205,17 +197,17 @@ export class Scenario {
   }
 
   crash(...nodes: readonly NodeId[]): void {
-    for (const node of nodes) this.#node(node).crash();
+    for (const node of nodes) this.machine(node).crash();
   }
 
   async start(...nodes: readonly NodeId[]): Promise<void> {
-    const started = nodes.map((node) => this.#node(node).start());
+    const started = nodes.map((node) => this.machine(node).start());
     await this.world.until(Promise.all(started), 60_000);
   }
 
   /** The machine of a node, with its disk, its clock and its process. */
   machine(node: NodeId): SimulatedMachine {
-    return this.#node(node);
+    return this.cluster.node(node);
   }
 
   /** Orders a ring change at one node and returns the outcome. */
@@ -239,13 +231,13 @@ export class Scenario {
 
   /** What is on the disk of a node now, whether it runs or not. */
   stored(node: NodeId): readonly StoredKey[] {
-    const { disk } = this.#node(node);
+    const { disk } = this.machine(node);
     return this.#read(node, "rows", () => storedKeys(disk.copy(), this.#nameOfBucket));
   }
 
   /** The Merkle tree that a node has of the partition of a key. */
   tree(node: NodeId, key: string): StoredTree {
-    const { disk } = this.#node(node);
+    const { disk } = this.machine(node);
     const { partitions } = this.cluster.ring.record;
     const partition = partitionOfRow(rowKey(this.#nameOfBucket(key), encodeUtf8(key)), partitions);
     return this.#read(node, `tree ${partition}`, () =>
@@ -255,7 +247,7 @@ export class Scenario {
 
   /** Reads a disk again only if it has changed. Pages ask for each picture. */
   #read<T>(node: NodeId, what: string, read: () => T): T {
-    const [store, revision] = this.#node(node).disk.revision;
+    const [store, revision] = this.machine(node).disk.revision;
     const last = this.#disks.get(`${node} ${what}`);
     if (last?.store === store && last.revision === revision) return last.found as T;
     const found = read();
@@ -283,10 +275,6 @@ export class Scenario {
     const unhandled = this.#unhandled.sentences;
     const { idleRefusals } = cluster.load;
     return judge({ history, watch: cluster.watch, ...settled, unhandled, idleRefusals });
-  }
-
-  #node(id: NodeId): SimulatedMachine {
-    return this.cluster.node(id);
   }
 
   #bucketOf(key: string): Bucket {

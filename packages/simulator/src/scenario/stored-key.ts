@@ -1,10 +1,11 @@
-import type { NodeId, RowKey, Token } from "@coterie/core";
+import type { NodeId, RowKey } from "@coterie/core";
 import { jsonOf } from "@coterie/data-types";
 import { itemHash } from "@coterie/merkle-tree";
 import { readableLinearizableState } from "@coterie/quorum";
 import { linearizableKeysOnDisk, type MemorySnapshot, rowsOnDisk } from "@coterie/shard-engine";
 import { causalityOf, encodeVersions, type VersionSet } from "@coterie/versions";
 import { textOf } from "../clients/client-answer.ts";
+import { digestText } from "../world/event-log.ts";
 
 /** One version of a key on a disk. */
 export interface StoredVersion {
@@ -100,9 +101,4 @@ function storedLinearizableKeys(
 
 function checksumOf(row: RowKey, versions: VersionSet): string {
   return digestText(itemHash(row, causalityOf(encodeVersions(versions))));
-}
-
-/** A hash as 16 hexadecimal digits. */
-export function digestText({ high, low }: Token): string {
-  return [high, low].map((word) => word.toString(16).padStart(8, "0")).join("");
 }

@@ -7,7 +7,7 @@ import {
   tokenOf,
 } from "@coterie/shard-engine";
 import { causalityOf, encodeVersions } from "@coterie/versions";
-import { digestText } from "./stored-key.ts";
+import { digestText } from "../world/event-log.ts";
 
 /** A node of a Merkle tree that has rows below it. */
 export interface TreeNode {

@@ -1,4 +1,4 @@
-import { type Clock, encodeUtf8, xxh64 } from "@coterie/core";
+import { type Clock, encodeUtf8, type Token, xxh64 } from "@coterie/core";
 
 /** One thing that happened. */
 export interface LoggedEvent {
@@ -46,8 +46,7 @@ export class EventLog {
     let digest = "";
     for (let at = 0; at < this.#events.length; at += CHUNK) {
       const lines = this.#events.slice(at, at + CHUNK).map(lineOf);
-      const { high, low } = xxh64(encodeUtf8(`${digest}\n${lines.join("\n")}`));
-      digest = hex(high) + hex(low);
+      digest = digestText(xxh64(encodeUtf8(`${digest}\n${lines.join("\n")}`)));
     }
     return digest;
   }
@@ -58,6 +57,7 @@ export function lineOf({ atMs, who, what, key }: LoggedEvent): string {
   return `${atMs.toFixed(3).padStart(12)}  ${who.padEnd(7)}  ${key === undefined ? "" : `${key}: `}${what}`;
 }
 
-function hex(word: number): string {
-  return word.toString(16).padStart(8, "0");
+/** A hash as 16 hexadecimal digits. */
+export function digestText({ high, low }: Token): string {
+  return [high, low].map((word) => word.toString(16).padStart(8, "0")).join("");
 }

@@ -1,3 +1,4 @@
+import type { EventLog } from "./event-log.ts";
 import { watchRejections } from "./event-loop.ts";
 
 /**
@@ -8,13 +9,13 @@ export class Unhandled {
   readonly close: () => void;
   readonly sentences: string[] = [];
 
-  /** `note` gets the stack separately, because it differs between installations. */
-  constructor(note: (sentence: string, stack: string | undefined) => void) {
+  /** The log gets the stack separately, because it differs between installations. */
+  constructor(log: EventLog) {
     this.close = watchRejections((reason) => {
       const sentence = "nobody handled a rejection, which ends a real process:";
       const stack = reason instanceof Error ? reason.stack : undefined;
       this.sentences.push(`${sentence} ${stack ?? reason}`);
-      note(`${sentence} ${reason}`, stack);
+      log.add("process", `${sentence} ${reason}`, undefined, stack);
     });
   }
 }

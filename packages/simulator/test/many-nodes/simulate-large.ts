@@ -56,9 +56,7 @@ export async function simulateLarge(seed: number, owners: number): Promise<Large
   const run = new SimulatedRun(world, options, { owners, zones: ZONES, partitions });
   const { cluster, history } = run;
   const story: LargeReport["story"][number][] = [];
-  const unhandled = new Unhandled((sentence, stack) =>
-    world.log.add("process", sentence, undefined, stack),
-  );
+  const unhandled = new Unhandled(world.log);
   try {
     for (const node of cluster.nodes) slowDown(node);
     await run.prepare();

@@ -7,7 +7,6 @@ import {
   MEMORY_CODECS,
   MemoryDisk,
   MemoryVolume,
-  type OnDiskCall,
 } from "@coterie/backup/internal";
 import { pick, sleep } from "@coterie/core";
 import type { BackupMark } from "@coterie/wire/internal";
@@ -55,8 +54,8 @@ export class BackupMachine {
   }
 
   /** A directory of the volume, for another command than the follower. That command may run in another world. */
-  directory(path = LIVE, { world, random } = this.#harness, onCall?: OnDiskCall): Directory {
-    const disk = new MemoryDisk(this.volume, onCall);
+  directory(path = LIVE, { world, random } = this.#harness): Directory {
+    const disk = new MemoryDisk(this.volume);
     return new Directory(
       { disk, clock: world.time, timers: world.time, random, codecs: MEMORY_CODECS },
       path,

@@ -2,9 +2,10 @@ import { CoterieError, type LinearizableBucket } from "@coterie/client/core";
 import { below, pick, randomBytes, shuffle, toHex } from "@coterie/core";
 import { BucketMode } from "@coterie/wire";
 import type { Item, Receipt, Span } from "../../checkers/backup.ts";
-import { bytesOf } from "../client-answer.ts";
+import { bytesOf, keyFields } from "../client-answer.ts";
+import type { CallBody } from "../client-links.ts";
 import type { Harness } from "../harness.ts";
-import { type CallBody, LifecycleClient } from "../lifecycle/lifecycle-client.ts";
+import { LifecycleClient } from "../lifecycle/lifecycle-client.ts";
 import { placeOf } from "../transactions/ledger.ts";
 
 /** An `lww` bucket whose items are deleted or expire. */
@@ -79,7 +80,7 @@ export class ItemWriters {
     if (ttlMs !== undefined)
       item.removal.startMs = this.#nowMs + (this.#areClocksRight ? ttlMs - EXPIRY_ERROR_MS : 0);
     const operationId = randomBytes(random, 16);
-    const fields = { ...fieldsOf(item), strict: below(random, 2) === 0 };
+    const fields = { ...keyFields(item), strict: below(random, 2) === 0 };
     const value = { value: bytesOf("item"), operationId, ...(ttlMs && { ttlMs }), ...fields };
     this.#operations.set(item, toHex(operationId));
     const put = await this.#write(item.put, { case: "put", value });
@@ -102,7 +103,7 @@ export class ItemWriters {
     const drop = never();
     for (let left = below(random, 8); left > 0; left--) {
       const item = this.#newItem(SHED, drop);
-      const fields = { generation, operationId: randomBytes(random, 16), ...fieldsOf(item) };
+      const fields = { generation, operationId: randomBytes(random, 16), ...keyFields(item) };
       await this.#write(item.put, { case: "put", value: { value: bytesOf("item"), ...fields } });
       await world.sleep(below(random, 1_000));
     }
@@ -171,16 +172,4 @@ export class ItemWriters {
 
 function never(): Span {
   return { startMs: Infinity, doneMs: Infinity };
-}
-
-/** The fields of a request that name a key. */
-function fieldsOf({ bucket, key }: Pick<Item, "bucket" | "key">): {
-  bucket: string;
-  key?: Uint8Array;
-  groupedKey?: { group: Uint8Array; key: Uint8Array };
-} {
-  const slash = key.indexOf("/");
-  if (slash < 0) return { bucket, key: bytesOf(key) };
-  const groupedKey = { group: bytesOf(key.slice(0, slash)), key: bytesOf(key.slice(slash + 1)) };
-  return { bucket, groupedKey };
 }

@@ -1,14 +1,8 @@
 import { below, decodeUtf8, encodeUtf8, pick, randomBytes, toHex } from "@coterie/core";
-import {
-  create,
-  DeleteRequestSchema,
-  Encoding,
-  GetRequestSchema,
-  PutRequestSchema,
-  type Sibling,
-} from "@coterie/wire";
-import { CommitKey_Action, CommitRequestSchema } from "@coterie/wire/internal";
+import { Encoding, type Sibling } from "@coterie/wire";
+import { CommitKey_Action } from "@coterie/wire/internal";
 import type { IndexedValue, IndexedWrite } from "../../checkers/queries.ts";
+import { keyFields } from "../client-answer.ts";
 import type { Harness } from "../harness.ts";
 import type { RunFacts } from "../workload.ts";
 import type { Answer, WireCaller } from "./wire-caller.ts";
@@ -70,7 +64,7 @@ export class IndexedKeys {
 
   /** The values of a key, if it can be read now. */
   async read(name: string): Promise<IndexedValue[] | undefined> {
-    const request = create(GetRequestSchema, { ...this.#placeOf(name), strict: true });
+    const request = { ...keyFields({ bucket: this.bucket, key: name }), strict: true };
     const { value } = await this.#caller.call("get", request, name);
     return value && valuesOf(value.siblings);
   }
@@ -86,7 +80,7 @@ export class IndexedKeys {
       : Infinity;
     const write = this.#begin(name, isDelete ? undefined : value, base, expiresAtMs);
     const common = {
-      ...this.#placeOf(name),
+      ...keyFields({ bucket: this.bucket, key: name }),
       strict: write.isStrict,
       operationId: write.operationId,
       context: base?.context ?? NOTHING,
@@ -94,8 +88,8 @@ export class IndexedKeys {
     };
     const content = { ...contentOf(write), ...(expires && { expiresAtMs }) };
     const answer = await (isDelete
-      ? this.#caller.call("delete", create(DeleteRequestSchema, common), name)
-      : this.#caller.call("put", create(PutRequestSchema, { ...common, ...content }), name));
+      ? this.#caller.call("delete", common, name)
+      : this.#caller.call("put", { ...common, ...content }, name));
     if (answer.value !== undefined) write.context = answer.value.context;
     this.#end(write, answer);
   }
@@ -103,11 +97,15 @@ export class IndexedKeys {
   async #commit(names: readonly string[]): Promise<void> {
     const writes = names.map((name) => this.#begin(name, this.#drawValue(), undefined, Infinity));
     const keys = names.map((name, i) => {
-      const { key, groupedKey } = this.#placeOf(name);
-      return { action: CommitKey_Action.PUT, key, ...groupedKey, ...contentOf(writes[i]!) };
+      const { key, groupedKey } = keyFields({ bucket: this.bucket, key: name });
+      return {
+        action: CommitKey_Action.PUT,
+        ...(key && { key }),
+        ...groupedKey,
+        ...contentOf(writes[i]!),
+      };
     });
-    const request = create(CommitRequestSchema, { bucket: this.bucket, keys });
-    const answer = await this.#caller.call("commit", request, names[0]);
+    const answer = await this.#caller.call("commit", { bucket: this.bucket, keys }, names[0]);
     for (const write of writes) this.#end(write, answer);
   }
 
@@ -162,16 +160,6 @@ export class IndexedKeys {
     if (this.mode === "lww" && !this.#facts.areClocksRight) return undefined;
     if (other.acknowledgedMs! < write.beganMs) return true;
     return write.acknowledgedMs! < other.beganMs ? false : undefined;
-  }
-
-  #placeOf(name: string): {
-    bucket: string;
-    key: Uint8Array;
-    groupedKey?: { group: Uint8Array; key: Uint8Array };
-  } {
-    const [key = NOTHING, group] = name.split("/").reverse().map(encodeUtf8);
-    const { bucket } = this;
-    return group ? { bucket, key: NOTHING, groupedKey: { group, key } } : { bucket, key };
   }
 }
 

@@ -1,7 +1,6 @@
 import { below, decodeUtf8, pick } from "@coterie/core";
 import { LEVEL_OF } from "@coterie/core/internal";
-import { BucketMode, BucketSchema, create } from "@coterie/wire";
-import { AlterBucketRequestSchema, QueryIndexRequestSchema } from "@coterie/wire/internal";
+import { BucketMode } from "@coterie/wire";
 import {
   type AnsweredQuery,
   type Field,
@@ -106,7 +105,7 @@ class QueryClient {
   /** Declares indexes, as a program does at its start. Returns whether the bucket has them. */
   async open(indexes: Index[] = INDEXES): Promise<boolean> {
     const { bucket: name, mode } = this.keys;
-    const request = create(BucketSchema, { name, mode: MODES[mode], home: this.#home, indexes });
+    const request = { name, mode: MODES[mode], home: this.#home, indexes };
     return (await this.#caller.call("define", request)).outcome === "ok";
   }
 
@@ -120,11 +119,7 @@ class QueryClient {
       undefined,
     ]);
     if (change === undefined) await this.open(pick(random, [[], [index], INDEXES]));
-    else
-      await this.#caller.call(
-        "alterBucket",
-        create(AlterBucketRequestSchema, { name: this.keys.bucket, ...change }),
-      );
+    else await this.#caller.call("alterBucket", { name: this.keys.bucket, ...change });
   }
 
   async browse(): Promise<void> {
@@ -206,10 +201,7 @@ class QueryClient {
     let isWhole = false;
     let isOnePage = limit === ALL_ENTRIES;
     for (let after: Uint8Array = new Uint8Array(), failures = 0; !isWhole && failures < 2; ) {
-      const { value: page } = await this.#caller.call(
-        "queryIndex",
-        create(QueryIndexRequestSchema, { ...request, after }),
-      );
+      const { value: page } = await this.#caller.call("queryIndex", { ...request, after });
       if (page === undefined) {
         failures++;
         continue;

@@ -2,7 +2,7 @@ import { pick } from "@coterie/core";
 import { type ClientCall, ClientCallSchema, type ClientReply, create } from "@coterie/wire";
 import type { CallOutcome } from "../../history/history.ts";
 import { describe, outcomeOf } from "../client-answer.ts";
-import { ClientLinks } from "../client-links.ts";
+import { type CallBody, ClientLinks } from "../client-links.ts";
 import { includeFirstRegion } from "../first-region.ts";
 import type { Harness } from "../harness.ts";
 
@@ -26,19 +26,18 @@ export class WireCaller {
     const { name, world, random } = harness;
     this.#harness = harness;
     this.#links = harness.own(new ClientLinks({ name, world, random: random.fork() }));
-    world.endpoints.add(name);
   }
 
   async call<Of extends Kind>(
     kind: Of,
-    request: ValueOf<ClientCall["body"], Of>,
+    request: ValueOf<CallBody, Of>,
     key?: string,
   ): Promise<Answer<ValueOf<ClientReply["body"], Of>>> {
     const harness = this.#harness;
     const { name, world, cluster, random } = harness;
     const address = pick(random, cluster.nodes).clientAddress;
-    const body = { case: kind, value: request } as ClientCall["body"];
-    const call = create(ClientCallSchema, { body });
+    const call = create(ClientCallSchema, { body: { case: kind, value: request } as CallBody });
+    const { body } = call;
     if (!("bucket" in body.value! && body.value.bucket.endsWith("linearizable")))
       includeFirstRegion(world, address, call);
     const number = ++harness.calls;

@@ -1,7 +1,8 @@
 import { below, pick } from "@coterie/core";
 import { type Bucket, BucketMode, Error_Code } from "@coterie/wire";
+import type { CallBody } from "../client-links.ts";
 import type { Harness } from "../harness.ts";
-import { type CallBody, DAY_MS, type LifecycleClient } from "./lifecycle-client.ts";
+import { DAY_MS, type LifecycleClient } from "./lifecycle-client.ts";
 
 export const TENANT = "tenant";
 

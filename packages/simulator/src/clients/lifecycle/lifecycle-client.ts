@@ -1,12 +1,10 @@
-import { create, type MessageInitShape } from "@bufbuild/protobuf";
+import { create } from "@bufbuild/protobuf";
 import { below, pick } from "@coterie/core";
 import { ClientCallSchema, type ClientReply, type GetResponse } from "@coterie/wire";
 import { bytesOf, describe, outcomeOf, textOf } from "../client-answer.ts";
-import { ClientLinks } from "../client-links.ts";
+import { type CallBody, ClientLinks } from "../client-links.ts";
 import { includeFirstRegion } from "../first-region.ts";
 import type { Harness } from "../harness.ts";
-
-export type CallBody = NonNullable<MessageInitShape<typeof ClientCallSchema>["body"]>;
 
 export const DAY_MS = 86_400_000;
 const TIMEOUT_MS = 1_500;
@@ -23,7 +21,6 @@ export class LifecycleClient {
     this.#name = name;
     this.#harness = harness;
     this.#links = harness.own(new ClientLinks({ name, world, random }));
-    world.endpoints.add(name);
   }
 
   /** Asks any of `nodes`, once. `about` is for the log. */

@@ -2,18 +2,10 @@ import { below, pick, randomBytes, toHex } from "@coterie/core";
 import type { Bucket } from "@coterie/quorum";
 import { Level, type Sibling } from "@coterie/wire";
 import { bytesOf, textOf } from "../client-answer.ts";
-import type { Harness } from "../harness.ts";
+import { type Harness, QUORUMS } from "../harness.ts";
 import { DAY_MS, type LifecycleClient } from "./lifecycle-client.ts";
 
-export const SESSIONS: Bucket = {
-  name: "sessions",
-  n: 3,
-  r: 2,
-  w: 2,
-  rMin: 2,
-  wMin: 2,
-  mode: "lww",
-};
+export const SESSIONS: Bucket = { name: "sessions", mode: "lww", ...QUORUMS };
 /** This many of the newest sessions are touched, also if they have ended. */
 const RECENT = 4;
 const FIRST = "first";

@@ -9,6 +9,7 @@ const secret: Act = {
   client: "alice",
   key: "note",
   value: "secret",
+  w: 2,
   strict: false,
   isBlind: false,
 };

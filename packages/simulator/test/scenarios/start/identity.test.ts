@@ -361,12 +361,10 @@ it.each([
     const scenario = await Scenario.begin({ nodes: 3, seed: 1 });
     const { world, cluster } = scenario;
     await restart(scenario, "n2");
-    const faults = new IdentityFaults({ world, cluster, reach: () => {} });
     let copies = 0;
-    faults.playCopy(
-      { kind: "copy", node: "n2", downMs: 500, awayMs: 0, forMs: 1_000 },
-      () => copies++,
-    );
+    const watchers = { isPromised: () => false, reach: () => {}, count: () => copies++ };
+    const faults = new IdentityFaults({ world, cluster, ...watchers });
+    faults.playCopy({ kind: "copy", node: "n2", downMs: 500, awayMs: 0, forMs: 1_000 });
     if (disk === "lost") {
       const original = scenario.machine("n2");
       original.wipe();

@@ -26,12 +26,22 @@ export async function openData(
   check: Check = async () => {},
   timers: Timers = systemTimers,
 ): Promise<OpenData> {
-  const { mailboxes, damagedLogs, backUp, discardIfNew, close } = await open(
-    config,
+  const { data, shards: count, "shards-default": shardsDefault, durability } = config;
+  const options = {
+    directory: data,
+    ...(count === undefined ? {} : { shards: count }),
+    ...(shardsDefault === undefined ? {} : { shardsDefault }),
+    durability,
+    reserve: true,
+    valueBytesMax: config["value-bytes-max"],
     onFailure,
-    check,
     timers,
-  );
+  };
+  const opened = await openNodeShards(options, check).catch((error) => {
+    if (!(error instanceof StorageError)) throw error;
+    throw new StartFailure("failed", error.message, { cause: error });
+  });
+  const { mailboxes, damagedLogs, backUp, discardIfNew, close } = opened;
   const bytesMax = Math.floor(config["cache-bytes"] / mailboxes.length);
   const shards =
     bytesMax === 0
@@ -44,31 +54,4 @@ export async function openData(
     discardIfNew,
     close,
   };
-}
-
-async function open(
-  config: NodeSettings,
-  onFailure: (shard: number, error: Error) => void,
-  check: Check,
-  timers: Timers,
-): Promise<NodeShards> {
-  const { data, shards, "shards-default": shardsDefault, durability } = config;
-  try {
-    return await openNodeShards(
-      {
-        directory: data,
-        ...(shards === undefined ? {} : { shards }),
-        ...(shardsDefault === undefined ? {} : { shardsDefault }),
-        durability,
-        reserve: true,
-        valueBytesMax: config["value-bytes-max"],
-        onFailure,
-        timers,
-      },
-      check,
-    );
-  } catch (error) {
-    if (!(error instanceof StorageError)) throw error;
-    throw new StartFailure("failed", error.message, { cause: error });
-  }
 }

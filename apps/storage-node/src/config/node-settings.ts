@@ -22,6 +22,8 @@ const whole = (min: number, max: number) =>
     .min(min, `is below ${min}`)
     .max(max, `is above ${max}`);
 
+const path = z.string().min(1, "is empty");
+
 const owner = z.strictObject({
   id: nodeId,
   weight: whole(1, 100).default(1),
@@ -57,11 +59,7 @@ export const nodeSettingsSchema = z.object({
     .describe(
       "HOST:PORT that serves metrics and health over plain HTTP: /metrics, /livez and /readyz. Port 0 picks a free port (default: off)",
     ),
-  data: z
-    .string()
-    .min(1, "is empty")
-    .default(".coterie/node")
-    .describe("data directory of this node"),
+  data: path.default(".coterie/node").describe("data directory of this node"),
   id: nodeId
     .optional()
     .describe("permanent name of this node (default: the node chooses one at its first start)"),
@@ -155,21 +153,15 @@ export const nodeSettingsSchema = z.object({
     .describe(
       "compress the writes that this node sends to other regions, with gzip. Saves traffic if values are text or JSON, and costs CPU at both ends (default: off)",
     ),
-  "tls-cert": z
-    .string()
-    .min(1, "is empty")
+  "tls-cert": path
     .optional()
     .describe(
       "certificate of this node, which `coterie certs node` makes. With it, all connections are encrypted, and both ends prove who they are (default: no encryption)",
     ),
-  "tls-key": z
-    .string()
-    .min(1, "is empty")
+  "tls-key": path
     .optional()
     .describe("private key of --tls-cert (default: the file NAME.key beside it)"),
-  "tls-ca": z
-    .string()
-    .min(1, "is empty")
+  "tls-ca": path
     .optional()
     .describe(
       "certificates of the cluster's authority (default: the file ca.crt beside --tls-cert)",

@@ -1,4 +1,6 @@
+import { systemTimers } from "@coterie/core";
 import { type StorageCondition, type StorageNode, VERSION } from "@coterie/node";
+import { withinTime } from "@coterie/node/internal";
 import { type DiskSpace, diskSpaceOf } from "@coterie/storage-sqlite/internal";
 import { collectDefaultMetrics, Registry } from "prom-client";
 import type { NodeSettings } from "../config/node-settings.ts";
@@ -103,7 +105,7 @@ export class StatusPages {
       return ready;
     }
     // A slow disk says nothing about the data, so the last answer holds.
-    await within(this.#diskMs, this.#askDisk(this.#node!));
+    await withinTime(systemTimers, this.#diskMs, [this.#askDisk(this.#node!)]);
     if (this.#recovering === 0) return ready;
     if (this.#recovering === undefined) {
       return { status: 503, text: "the disk has not said yet whether data is missing\n" };
@@ -119,8 +121,8 @@ export class StatusPages {
   }
 
   async #condition(node: StorageNode): Promise<string> {
-    const [stored, consumers] = await Promise.all([
-      within(this.#diskMs, this.#askDisk(node)),
+    const [[stored], consumers] = await Promise.all([
+      withinTime(systemTimers, this.#diskMs, [this.#askDisk(node)]),
       node.monitoring.consumers(),
     ]);
     return conditionMetrics({
@@ -150,18 +152,5 @@ export class StatusPages {
         this.#asked = undefined;
       });
     return this.#asked;
-  }
-}
-
-/** Resolves to undefined if the answer takes longer. */
-async function within<T>(ms: number, answer: Promise<T>): Promise<T | undefined> {
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<undefined>((resolve) => {
-    timer = setTimeout(() => resolve(undefined), ms);
-  });
-  try {
-    return await Promise.race([answer, late]);
-  } finally {
-    clearTimeout(timer);
   }
 }

@@ -1,4 +1,6 @@
+import { systemTimers } from "@coterie/core";
 import { type Span, type SpanFacts, type SpanName, type Spans, VERSION } from "@coterie/node";
+import { withinTime } from "@coterie/node/internal";
 import {
   type Attributes,
   type Context,
@@ -88,12 +90,7 @@ export class OtlpTraces implements Spans {
 
   /** Sends what is left. */
   async close(): Promise<void> {
-    let timer: NodeJS.Timeout | undefined;
-    const late = new Promise<void>((resolve) => {
-      timer = setTimeout(resolve, FLUSH_MS);
-    });
-    await Promise.race([this.#provider.shutdown().catch(() => {}), late]);
-    clearTimeout(timer);
+    await withinTime(systemTimers, FLUSH_MS, [this.#provider.shutdown().catch(() => {})]);
   }
 }
 

@@ -1,5 +1,5 @@
 import { create, equals, fromBinary, toBinary } from "@bufbuild/protobuf";
-import { ByteWriter, bytesEqual, isNodeId, type NodeId, xxh64 } from "@coterie/core";
+import { ByteWriter, bytesEqual, isNodeId, type NodeId } from "@coterie/core";
 import { nodesInWords } from "@coterie/core/internal";
 import { Error_Code, type User, UserSchema, type UserSync, UserSyncSchema } from "@coterie/wire";
 import { RELEASED_WORDS } from "@coterie/wire/internal";
@@ -10,6 +10,7 @@ import type { InstalledRing } from "../ring/installed/installed-ring.ts";
 import type { NodeStore } from "../storage/node-store.ts";
 import { StoreFailure } from "../storage/store-failure.ts";
 import { type Failure, failure } from "../wire/failure.ts";
+import { checksumOf } from "../wire/tokens.ts";
 import { isInForce, revocation, revocationName } from "./revocations.ts";
 import { joinUsers, normalized, whyInvalidPatterns } from "./rights.ts";
 
@@ -233,6 +234,5 @@ export class Users {
 function digestOf(users: readonly User[]): Uint8Array {
   const writer = new ByteWriter(64);
   for (const user of users) writer.block(toBinary(UserSchema, user));
-  const { high, low } = xxh64(writer.finish());
-  return new ByteWriter(8).uint32(high).uint32(low).finish();
+  return checksumOf(writer.finish());
 }

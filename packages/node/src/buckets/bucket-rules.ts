@@ -31,7 +31,7 @@ export function replicationFactorsOf(buckets: readonly QuorumRules[]): ReadonlyS
  * What ring changes must know of the linearizable buckets, as of the others: how many replicas each write and each read
  * needs. With several regions, `scanDuties` and `nextStep` take that from the ring record, home by home.
  */
-export function linearizableQuorumRules({
+function linearizableQuorumRules({
   linearizable = [],
   owners,
   next,
@@ -41,4 +41,9 @@ export function linearizableQuorumRules({
     const majority = Math.floor(n / 2) + 1;
     return { n, rMin: majority, wMin: majority };
   });
+}
+
+/** The rules that a ring change must keep: those of the ordinary buckets and of the linearizable ones. */
+export function allRulesOf(buckets: readonly QuorumRules[], record: RingRecord): QuorumRules[] {
+  return [...rulesOf(buckets), ...linearizableQuorumRules(record)];
 }

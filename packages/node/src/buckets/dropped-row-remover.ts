@@ -45,26 +45,18 @@ const REST_MS_MAX = 1_000;
  */
 export class DroppedRowRemover {
   readonly #parts: DroppedRowRemoverParts;
-  readonly #loop: PassLoop;
+  /** Also to be started when a bucket may have been dropped. */
+  readonly loop: PassLoop;
   /** The count of drops of which nothing is left. */
   #removedDrops = 0;
 
   constructor(parts: DroppedRowRemoverParts) {
     this.#parts = parts;
-    this.#loop = new PassLoop({
+    this.loop = new PassLoop({
       timers: parts.timers,
       pauseMs: () => (this.#drops === this.#removedDrops ? undefined : PASS_PAUSE_MS),
       pass: () => this.#pass(),
     });
-  }
-
-  /** Also to be called when a bucket may have been dropped. */
-  start(): void {
-    this.#loop.start();
-  }
-
-  stop(): void {
-    this.#loop.stop();
   }
 
   /** It follows from the catalog and the ring, which are durable. So no crash can separate a drop from its removal. */
@@ -90,7 +82,7 @@ export class DroppedRowRemover {
       const empty = await store.emptyPartitions(cluster.ring.record.epoch, step);
       for (const partition of step) {
         if (!empty.includes(partition)) await this.#clear(partition);
-        if (this.#loop.isStopped) return;
+        if (this.loop.isStopped) return;
       }
       // With `--durability normal`, the deletes of all shards must reach the disk before the progress does.
       if (empty.length < length) await store.probe();
@@ -137,7 +129,7 @@ export class DroppedRowRemover {
         );
         from = page.next;
       });
-    } while (from !== undefined && !this.#loop.isStopped);
+    } while (from !== undefined && !this.loop.isStopped);
   }
 
   async #throttled(work: () => Promise<void>): Promise<void> {

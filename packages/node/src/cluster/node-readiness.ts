@@ -1,3 +1,6 @@
+import { Error_Code } from "@coterie/wire";
+import { type Failure, failure } from "../wire/failure.ts";
+
 /** Whether this node takes requests of clients and operators. It does not while it starts or stops. */
 export class NodeReadiness {
   #whyNotReady: string | undefined = "this node is starting";
@@ -5,6 +8,12 @@ export class NodeReadiness {
   /** Why requests are refused at present, as a sentence. Undefined if they are accepted. */
   get whyNotReady(): string | undefined {
     return this.#whyNotReady;
+  }
+
+  /** The answer to a request while the node takes none. */
+  get refusal(): Failure | undefined {
+    const why = this.#whyNotReady;
+    return why === undefined ? undefined : failure(Error_Code.NOT_READY, why);
   }
 
   /** Sets why the node does not serve yet. Clients and operators are told this sentence. */

@@ -8,7 +8,7 @@ import type { NodeStore } from "../storage/node-store.ts";
 import { type CollectionRequest, collectionRequestOf } from "../wire/collection-call.ts";
 import { eraField, fieldsOfEra } from "../wire/era.ts";
 import { type PeerRefusal, refusalToWire } from "../wire/refusal.ts";
-import { type EraSync, knowledgeToWire } from "./era-sync.ts";
+import type { EraSync } from "./era-sync.ts";
 
 export interface CollectionParticipantParts {
   readonly store: Pick<
@@ -128,11 +128,11 @@ export class CollectionParticipant {
     // other order, this node could close a round and install the next ring between the two reads, and would report the
     // new epoch without that round.
     const epoch = cluster.hasRing ? cluster.ring.record.epoch : 0;
-    const knowledge = knowledgeToWire(await eraSync.knowledge());
+    const { knowsEras, hasEverKnownEras: knewEras } = await eraSync.knowledge();
     const actors = (await store.stats()).flatMap(({ actor }) => actor ?? []);
     await store.refreshEras();
     const eras = [...store.eras].map(([partition, era]) => ({ partition, ...fieldsOfEra(era) }));
-    return create(CollectionResultSchema, { epoch, eras, actors, ...knowledge });
+    return create(CollectionResultSchema, { epoch, eras, actors, knowsEras, knewEras });
   }
 
   #refused(refused: PeerRefusal, partition: number): CollectionResult {

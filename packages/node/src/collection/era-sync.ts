@@ -125,7 +125,10 @@ export class EraSync {
 
   #areEnoughAnswers(answers: readonly CollectionResult[], others: number): boolean {
     const wMin = Math.max(2, ...rulesOf(this.#parts.buckets.list()).map((rules) => rules.wMin));
-    const heard = answers.map(knowledgeFromWire);
+    const heard = answers.map(({ knowsEras, knewEras }) => ({
+      knowsEras,
+      hasEverKnownEras: knewEras,
+    }));
     const hasEverKnownEras = this.#hasEverKnownEras;
     this.#answersMissing = countOwnersToHear({ hasEverKnownEras, heard, others, wMin });
     return this.#answersMissing === 0;
@@ -144,8 +147,7 @@ export class EraSync {
     const asked = await askPeer(this.#parts.peers, id, "collection", call, ASK_TIMEOUT_MS);
     if (asked.type !== "answer") return undefined;
     const answer = asked.value;
-    const { knowsEras, hasEverKnownEras } = knowledgeFromWire(answer);
-    if (knowsEras || hasEverKnownEras) this.#ownersHeardFrom.add(id);
+    if (answer.knowsEras || answer.knewEras) this.#ownersHeardFrom.add(id);
     return answer;
   }
 
@@ -165,15 +167,4 @@ export class EraSync {
     if (cluster.ring.record.owners.some(({ id }) => id === self)) await this.catchUp();
     else await this.#awaitMark(facts.unmarkErasKnown());
   }
-}
-
-export function knowledgeToWire({
-  knowsEras,
-  hasEverKnownEras,
-}: EraKnowledge): Pick<CollectionResult, "knowsEras" | "knewEras"> {
-  return { knowsEras, knewEras: hasEverKnownEras };
-}
-
-function knowledgeFromWire({ knowsEras, knewEras }: CollectionResult): EraKnowledge {
-  return { knowsEras, hasEverKnownEras: knewEras };
 }

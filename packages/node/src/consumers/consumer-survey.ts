@@ -80,8 +80,7 @@ export class ConsumerSurvey {
   async withoutPlace(locks: readonly string[], forMs: number): Promise<string[] | Failure> {
     const { clock, readiness, linearizableBuckets } = this.#parts;
     const deadlineMs = clock.monotonicMs() + forMs;
-    const { whyNotReady } = readiness;
-    if (whyNotReady !== undefined) return failure(Error_Code.NOT_READY, whyNotReady);
+    if (readiness.refusal) return readiness.refusal;
     const bucket = linearizableBuckets.get(LEASE_BUCKETS.locks);
     if (bucket === undefined) return [...locks];
     const plain: string[] = [];

@@ -41,32 +41,18 @@ export function buildNodeNetwork(
   { clock, timers, random, dialer, onEvent }: NodePorts,
   local: LocalState,
 ): NodeNetwork {
-  const { store, facts, birth, acceptor, startId, lives, remembered } = local;
+  const { facts, birth, acceptor, startId, lives, remembered } = local;
   const self = birth.nodeId;
   const peers = new Peers({ clock, timers, random, dialer, onEvent });
   const installedRing = new InstalledRing({ self, clock, facts, onEvent, featureLevel });
+  const base = { ...local, self, address, clock, timers, random, onEvent, peers, installedRing };
   const clockCheck = new ClockCheck({
     self,
     clock,
     owners: () => installedRing.ring?.record.owners ?? NO_OWNERS,
     onChange: (reason) => onEvent({ type: "clock", reason }),
   });
-  const membership = new Membership(
-    {
-      self,
-      address,
-      facts,
-      lives,
-      peers,
-      remembered,
-      installedRing,
-      clock,
-      timers,
-      random,
-      onEvent,
-    },
-    local.incarnation,
-  );
+  const membership = new Membership(base, local.incarnation);
   const cluster = new Cluster({
     birth,
     address,
@@ -79,33 +65,13 @@ export function buildNodeNetwork(
     featureLevel,
   });
   const processes = new KnownProcesses({ self, acceptor: acceptor.id });
-  const helloCheck = new HelloCheck({ address, startId, cluster, processes, lives, peers });
+  const helloCheck = new HelloCheck({ ...base, cluster, processes });
   const needsIdentity = tls === "required";
-  const greeting = new Greeting({ cluster, helloCheck, lives, peers, needsIdentity, onEvent });
-  const users = new Users({ self, store, peers, installedRing, onEvent });
-  const ringGossip = new RingGossip({
-    self,
-    installedRing,
-    clockCheck,
-    users,
-    peers,
-    clock,
-    timers,
-    random,
-    onEvent,
-  });
-  const ringRegisterClient = connectRingRegister({
-    clock,
-    timers,
-    random,
-    proposerId: toHex(startId),
-    acceptor,
-    processes,
-    installedRing,
-    ringGossip,
-    peers,
-    onEvent,
-  });
+  const greeting = new Greeting({ ...base, cluster, helloCheck, needsIdentity });
+  const users = new Users(base);
+  const ringGossip = new RingGossip({ ...base, clockCheck, users });
+  const proposerId = toHex(startId);
+  const ringRegisterClient = connectRingRegister({ ...base, proposerId, processes, ringGossip });
   const isRemoved = (id: NodeId): boolean =>
     installedRing.ring?.record.removed.includes(id) ?? false;
   const access = new Access({ tls, users, isRemoved, onEvent });

@@ -81,7 +81,7 @@ export function wireBuckets(core: Core): Answering<"buckets"> {
     pauseMs: () => (buckets.hasChanges ? REMINDER_PAUSE_MS : undefined),
     pass: () => buckets.remindPeers(),
   });
-  const droppedRowRemover = new DroppedRowRemover(core);
+  const droppedRowRemover = new DroppedRowRemover(core).loop;
   return {
     load: () => buckets.load(),
     work: [bucketReminders, droppedRowRemover],

@@ -29,10 +29,14 @@ const PASSED_SHARE = 0.1;
 
 /** Answers with a page of each shard. If one shard refuses, the node does. */
 export async function readJournals(
-  store: Pick<NodeStore, "readJournals">,
+  store: Pick<NodeStore, "askEachShard">,
   request: ReadJournal,
 ): Promise<ReadJournalResult> {
-  const answers = await store.readJournals({ bytesMax: ANSWER_BYTES, ...request });
+  const answers = await store.askEachShard("journal", (shards) => ({
+    bytesMax: ANSWER_BYTES / shards,
+    ...request,
+    limit: Math.ceil(request.limit / shards),
+  }));
   const refusal = answers.find((answer) => answer.type === "refused");
   const pages = answers.filter((answer) => answer.type === "journalPage");
   return create(ReadJournalResultSchema, refusal ? refusalToWire(refusal) : { pages });

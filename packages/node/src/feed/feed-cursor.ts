@@ -5,8 +5,8 @@ import {
   CodecError,
   decodeUtf8,
   encodeUtf8,
-  xxh64,
 } from "@coterie/core";
+import { checksumOf } from "../wire/tokens.ts";
 
 /** How far a consumer has read. */
 export interface FeedProgress {
@@ -70,9 +70,4 @@ export function decodeFeedCursor(bytes: Uint8Array): FeedCursor | string {
     if (error instanceof CodecError) return OF_NEWER_RELEASE;
     throw error;
   }
-}
-
-function checksumOf(body: Uint8Array): Uint8Array {
-  const { high, low } = xxh64(body);
-  return new ByteWriter(CHECKSUM_BYTES).uint32(high).uint32(low).finish();
 }

@@ -17,7 +17,6 @@ import { requestRegion } from "../cluster/request-region.ts";
 import type { CoreWith } from "../core/core.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import type { LongPoll } from "../overload/long-polls.ts";
-import type { ClientLimits } from "../storage-node-config.ts";
 import { whyInvalidBucketName } from "../wire/bucket.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
 import { type AskJournalsParts, askJournals } from "./ask-journals.ts";
@@ -44,8 +43,8 @@ export interface FeedReaderParts
       | "bucketFinder"
       | "clockCheck"
       | "gate"
+      | "config"
     > {
-  readonly limits: ClientLimits;
   readonly journalWaits: JournalWaits;
   readonly linearizableBuckets: Pick<LinearizableBuckets, "get">;
 }
@@ -95,18 +94,17 @@ export class FeedReader {
     leftMs = Infinity,
     poll?: LongPoll,
   ): Promise<ReadFeedResponse | Failure> {
-    const { readiness, limits } = this.#parts;
+    const { readiness, config } = this.#parts;
     const why = whyInvalid(request);
     if (why !== undefined) return failure(Error_Code.INVALID, why);
-    if (readiness.whyNotReady !== undefined)
-      return failure(Error_Code.NOT_READY, readiness.whyNotReady);
+    if (readiness.refusal) return readiness.refusal;
     if (this.#calls >= CALLS_MAX) {
       const sentence = `this node serves ${CALLS_MAX} consumers of feeds already: ask another one`;
       return failure(Error_Code.OVERLOADED, sentence, { retryAfterMs: PAUSE_MS });
     }
     const workMs = Math.min(
-      request.timeoutMs || limits.requestTimeoutMs,
-      limits.requestTimeoutMsMax,
+      request.timeoutMs || config.limits.requestTimeoutMs,
+      config.limits.requestTimeoutMsMax,
       Math.max(leftMs - request.waitMs, leftMs / 2),
     );
     this.#calls++;
@@ -163,7 +161,7 @@ export class FeedReader {
     const { record, feed, bucket } = target;
     const identity = {
       clusterId: cluster.clusterId,
-      origin: this.#origin,
+      origin: this.#parts.installedRing.origin,
       bucket: name,
       feed: feed.firstEpoch,
     };
@@ -308,7 +306,7 @@ export class FeedReader {
     const { cluster, buckets } = this.#parts;
     const { record } = cluster.ring;
     if (record.epoch < epoch) return undefined;
-    if (origin !== this.#origin) return expired(name, "the ring was forced");
+    if (origin !== this.#parts.installedRing.origin) return expired(name, "the ring was forced");
     const feed = record.feeds?.find((each) => each.firstEpoch === firstEpoch && each.name === name);
     if (feed === undefined || buckets.isDropped(name, feed.generation)) {
       const advice = `Unless it has a new feed, run "coterie feed enable ${name}" or call enableFeed()`;
@@ -341,10 +339,6 @@ export class FeedReader {
     return (await Promise.all([bucketFinder.refresh(name), bucketFinder.refreshRing()])).every(
       Boolean,
     );
-  }
-
-  get #origin(): string {
-    return this.#parts.installedRing.state?.value.origin ?? "";
   }
 }
 

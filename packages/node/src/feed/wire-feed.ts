@@ -17,12 +17,7 @@ export interface FeedFeature extends Answering<"journal"> {
 /** Keeps the journals of changes, and reads them for clients. */
 export function wireFeed(core: Core, linearizable: LinearizableFeature): FeedFeature {
   const journalWaits = new JournalWaits(core);
-  const feeds = new FeedReader({
-    ...core,
-    ...linearizable,
-    journalWaits,
-    limits: core.config.limits,
-  });
+  const feeds = new FeedReader({ ...core, ...linearizable, journalWaits });
   const maintenance = journalMaintenance(core);
   return {
     feeds,

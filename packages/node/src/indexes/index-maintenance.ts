@@ -114,7 +114,7 @@ class IndexMaintenance {
     if (store.lastStats === undefined) await store.stats();
     await this.#tellShards(this.#definitions(true));
     // After a crash, a shard counts its rows only when it is asked. Until then it cannot tell that a bucket is new.
-    if (!this.#hasAskedForCounts) await store.bucketCounts();
+    if (!this.#hasAskedForCounts) await store.askEachShard("bucketCounts", () => undefined);
     this.#hasAskedForCounts = true;
     const shards = await store.stats();
     // On a full disk, only deleting works, and it makes room for building.

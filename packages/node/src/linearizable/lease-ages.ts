@@ -1,6 +1,6 @@
 import { type Clock, type RowKey, surplusKeys, xxh64 } from "@coterie/core";
 import { type LinearizableState, readableLinearizableState } from "@coterie/quorum";
-import { LEASE_BUCKETS } from "@coterie/wire/internal";
+import { isLeaseBucket } from "@coterie/wire/internal";
 import { bucketNameOf } from "../buckets/bucket-of-row.ts";
 
 /** The held locks that a node remembers. Each takes about 250 bytes, however long its name is. */
@@ -8,8 +8,6 @@ export const LEASES_MAX = 50_000;
 
 /** Of the time that has passed, a node tells this share. So its clock may run a tenth too fast. */
 export const COUNTED_SHARE = 0.9;
-
-const BUCKETS: readonly string[] = Object.values(LEASE_BUCKETS);
 
 /** The last write of a key that this node has seen, and since when, on its monotonic clock. */
 interface Sighting {
@@ -43,12 +41,12 @@ export class LeaseAges {
 
   /** To be called when this node has accepted a state of any linearizable key. */
   noteAccepted(row: RowKey, state: Uint8Array): void {
-    if (BUCKETS.includes(bucketNameOf(row) ?? "")) this.#see(row, readableLinearizableState(state));
+    if (isLeaseBucket(bucketNameOf(row) ?? "")) this.#see(row, readableLinearizableState(state));
   }
 
   /** The age of the state that a read has found, in whole milliseconds. Undefined unless the key is a held lock. */
   ageMsOf(bucket: string, row: RowKey, state: LinearizableState | undefined): number | undefined {
-    return BUCKETS.includes(bucket) ? this.#see(row, state) : undefined;
+    return isLeaseBucket(bucket) ? this.#see(row, state) : undefined;
   }
 
   #see(row: RowKey, state: LinearizableState | undefined): number | undefined {

@@ -1,7 +1,7 @@
 import { LEVEL_OF } from "@coterie/core/internal";
 import { type LinearizableBucket, type RingRecord, RingView } from "@coterie/hash-ring";
 import { ALL_REGIONS, ownersIn } from "@coterie/hash-ring/internal";
-import type { ReplaceOutcome, RingRegister } from "@coterie/rebalance";
+import type { ChangeVerdict, ReplaceOutcome } from "@coterie/rebalance";
 import {
   BucketMode,
   BucketSchema,
@@ -73,6 +73,10 @@ export class LinearizableBuckets {
     });
   }
 
+  describe(name: string): WireBucket | undefined {
+    return this.list().find((each) => each.name === name);
+  }
+
   get #defined(): readonly LinearizableBucket[] {
     const { cluster } = this.#parts;
     return cluster.hasRing ? (cluster.ring.record.linearizable ?? []) : [];
@@ -130,7 +134,9 @@ export class LinearizableBuckets {
       const homed = this.#withHome(record, wanted);
       return typeof homed === "string" ? refused(homed) : withReservation(record, name);
     }, true);
-    if (reserved.type !== "done" && !isReservedAlready(reserved)) return reserved;
+    // Another node may be creating the bucket, or may have stopped before it had done so.
+    const isReservedAlready = reserved.type === "refused" && reserved.reason === RESERVED;
+    if (reserved.type !== "done" && !isReservedAlready) return reserved;
     const found = await bucketFinder.lookUp(name);
     if (clock.monotonicMs() > untilMs) return { type: "failed", reason: "it took too long" };
     if (found === "none") {
@@ -215,7 +221,7 @@ export class LinearizableBuckets {
     }
     const reason = outcome.type === "done" ? UNCHANGED : outcome.reason;
     if (reason === UNCHANGED) await this.#spread();
-    const bucket = this.list().find((each) => each.name === name);
+    const bucket = this.describe(name);
     if (reason === UNCHANGED && bucket !== undefined) return bucket;
     const mayPass = outcome.type !== "refused" || [RING_CHANGING, GONE, UNCHANGED].includes(reason);
     const code = mayPass ? Error_Code.UNAVAILABLE : Error_Code.INVALID;
@@ -234,22 +240,12 @@ export class LinearizableBuckets {
   }
 }
 
-type Verdict = ReturnType<Parameters<RingRegister["replaceRecord"]>[0]>;
-
 const RESERVED = "somebody creates it just now";
 const UNCHANGED = "they are as wanted already";
 const GONE = "it was dropped before";
-const refused = (reason: string): Verdict => ({ type: "refused", reason });
+const refused = (reason: string): ChangeVerdict => ({ type: "refused", reason });
 
-/**
- * Whether the name of the bucket was reserved before. Another node may be creating the bucket, or may have stopped
- * before it had done so.
- */
-function isReservedAlready(outcome: ReplaceOutcome): boolean {
-  return outcome.type === "refused" && outcome.reason === RESERVED;
-}
-
-function withReservation(record: RingRecord, name: string): Verdict {
+function withReservation(record: RingRecord, name: string): ChangeVerdict {
   const { epoch, linearizable = [], reserved = [], phase } = record;
   if (linearizable.some((each) => each.name === name)) return refused("it exists already");
   if (reserved.includes(name)) return refused(RESERVED);
@@ -267,14 +263,14 @@ function withReservation(record: RingRecord, name: string): Verdict {
 export function withoutReservation(
   { reserved = [], ...record }: RingRecord,
   name: string,
-): Verdict {
+): ChangeVerdict {
   if (!reserved.includes(name)) return refused("it is not reserved");
   const others = reserved.filter((each) => each !== name);
   const next = { ...record, epoch: record.epoch + 1 };
   return { type: "accepted", record: others.length === 0 ? next : { ...next, reserved: others } };
 }
 
-function withBucket(record: RingRecord, bucket: LinearizableBucket): Verdict {
+function withBucket(record: RingRecord, bucket: LinearizableBucket): ChangeVerdict {
   const { linearizable = [], phase } = record;
   if (linearizable.some(({ name }) => name === bucket.name)) return refused("it exists already");
   if (phase !== "stable") return refused(RING_CHANGING);
@@ -291,7 +287,7 @@ function withoutBucket(
   name: string,
   generation: number,
   keepsSettings: boolean,
-): Verdict {
+): ChangeVerdict {
   const old = linearizable.find((each) => each.name === name);
   if (old === undefined || (old.generation ?? 0) !== generation) return refused(GONE);
   if (record.phase !== "stable") return refused(RING_CHANGING);
@@ -308,7 +304,7 @@ function withChangedIndexes(
   name: string,
   generation: number,
   change: IndexChange,
-): Verdict {
+): ChangeVerdict {
   const { linearizable = [], epoch } = record;
   const old = linearizable.find((each) => each.name === name);
   if (old === undefined || (old.generation ?? 0) !== generation) return refused(GONE);

@@ -128,16 +128,12 @@ export class LinearizableComparison {
     let failure: Obstacle | undefined;
     const copyAll = async (keys: Keys, from: NodeId, to: NodeId): Promise<number> => {
       let copied = 0;
-      await inLanes(
-        keys,
-        () => LANES,
-        async ({ row, ballot }) => {
-          if (to === self && (await this.#hasMeanwhile({ row, n }, ballot, epoch))) return;
-          const obstacle = failure ?? (await this.#copy({ row, n }, epoch, from, to));
-          if (obstacle === undefined) copied++;
-          failure ??= obstacle;
-        },
-      );
+      await inLanes(keys, LANES, async ({ row, ballot }) => {
+        if (to === self && (await this.#hasMeanwhile({ row, n }, ballot, epoch))) return;
+        const obstacle = failure ?? (await this.#copy({ row, n }, epoch, from, to));
+        if (obstacle === undefined) copied++;
+        failure ??= obstacle;
+      });
       this.#copiedKeys += copied;
       return copied;
     };

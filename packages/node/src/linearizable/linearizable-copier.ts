@@ -1,4 +1,4 @@
-import { compareBytes, type NodeId, type RowKey } from "@coterie/core";
+import { compareBytes, type NodeId } from "@coterie/core";
 import type { LinearizableBucket, RingView } from "@coterie/hash-ring";
 import { type Layout, layoutsOf } from "@coterie/hash-ring/internal";
 import { LINEARIZABLE_RULES, type ScannedLinearizableKey } from "@coterie/shard-engine";
@@ -20,7 +20,7 @@ import { RowSizes } from "../replicas/row-sizes.ts";
 import { askInEpoch, pagesAt } from "../ring/installed/ask-in-epoch.ts";
 import { StoreFailure } from "../storage/store-failure.ts";
 import { ballotFromWire } from "./linearizable-messages.ts";
-import { scanWholePartition } from "./partition-keys.ts";
+import { keyOf, scanWholePartition } from "./partition-keys.ts";
 
 export type LinearizableCopierParts = CoreWith<
   "peers" | "ringGossip" | "cluster" | "store" | "copyPace"
@@ -193,7 +193,7 @@ export class LinearizableCopier {
     if (linearizable === undefined) return undefined;
     const ownOnly = new Map<string, OwnKey>();
     const onPage = (keys: readonly AcceptedKey[]): undefined => {
-      for (const { row } of keys) ownOnly.delete(nameOf(row));
+      for (const each of keys) ownOnly.delete(keyOf(each));
     };
     const taken: TakenStates = new Set();
     const isOneByOne = (): boolean => this.#areStatesLarge;
@@ -218,7 +218,7 @@ export class LinearizableCopier {
     for (const { layout } of groups) {
       const own = await this.#ownKeys(epoch, partition, layout);
       if (typeof own === "string") return own;
-      for (const each of own) ownOnly.set(nameOf(each.row), each);
+      for (const each of own) ownOnly.set(keyOf(each), each);
     }
     for (const { layout, others, required, survivors, isLossAccepted } of groups) {
       const readsAll = acceptsLoss || isLossAccepted;
@@ -323,9 +323,5 @@ class Sources {
 function stateName(epoch: number, { row, ballot }: AcceptedKey): string {
   const { counter, proposer } =
     ballot === undefined ? { counter: 0, proposer: "" } : ballotFromWire(ballot);
-  return `${epoch} ${counter} ${proposer} ${nameOf(row)}`;
-}
-
-function nameOf(row: RowKey): string {
-  return String.fromCharCode(...row);
+  return `${epoch} ${counter} ${proposer} ${keyOf({ row })}`;
 }

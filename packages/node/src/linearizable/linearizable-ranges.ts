@@ -224,21 +224,17 @@ export class LinearizableRanges {
     const open = keys.filter(
       ({ state }) => state === undefined || state.intent !== undefined || isExpired(state, nowMs),
     );
-    await inLanes(
-      open,
-      () => LANES,
-      async (each) => {
-        if (failed !== undefined) return;
-        const key = { row: rowInGroup(first, each.key), n };
-        const { state } = each;
-        const read = await (state?.intent === undefined
-          ? intents.read(key, reader)
-          : intents.lookThrough(key, { type: "ok", state, receipt }, reader));
-        if (read.type === "failed") failed = read;
-        else each.state = read.state;
-        isUnsettled ||= read.isUnsettled === true;
-      },
-    );
+    await inLanes(open, LANES, async (each) => {
+      if (failed !== undefined) return;
+      const key = { row: rowInGroup(first, each.key), n };
+      const { state } = each;
+      const read = await (state?.intent === undefined
+        ? intents.read(key, reader)
+        : intents.lookThrough(key, { type: "ok", state, receipt }, reader));
+      if (read.type === "failed") failed = read;
+      else each.state = read.state;
+      isUnsettled ||= read.isUnsettled === true;
+    });
     if (failed !== undefined) return failureOf(failed);
     const entries: RangeEntry[] = [];
     let bytes = 0;

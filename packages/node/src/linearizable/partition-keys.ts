@@ -1,6 +1,7 @@
-import { ByteWriter, encodeUtf8, xxh64 } from "@coterie/core";
+import { ByteWriter, encodeUtf8 } from "@coterie/core";
 import type { LinearizableScan, Refused, ScannedLinearizableKey } from "@coterie/shard-engine";
 import type { NodeStore } from "../storage/node-store.ts";
+import { checksumOf } from "../wire/tokens.ts";
 
 /** Ballots in one call of a comparison. Between distant nodes, fewer would not keep pace with writes. */
 export const BALLOTS_AT_ONCE = 4_096;
@@ -38,13 +39,10 @@ export async function scanWholePartition(
 
 /** Two replicas with the same keys and ballots have the same digest. */
 export function digestOf(keys: readonly ScannedLinearizableKey[]): Uint8Array {
-  let digest = new Uint8Array(8);
+  let digest: Uint8Array = new Uint8Array(8);
   for (const { row, ballot } of keys) {
     const writer = new ByteWriter(row.length + 64).raw(digest).block(row);
-    const { high, low } = xxh64(
-      writer.varint(ballot.counter).block(encodeUtf8(ballot.proposer)).finish(),
-    );
-    digest = new Uint8Array(new ByteWriter(8).uint32(high).uint32(low).finish());
+    digest = checksumOf(writer.varint(ballot.counter).block(encodeUtf8(ballot.proposer)).finish());
   }
   return digest;
 }

@@ -40,7 +40,8 @@ export function wireLinearizable(core: Core): LinearizableFeature {
   const linearizableBuckets = new LinearizableBuckets(core);
   const leaseAges = new LeaseAges(clock);
   const linearizableKeyService = new LinearizableKeyService(store, linearizableBuckets, leaseAges);
-  const linearizableReplicas = new ClusterLinearizableReplicas({ ...core, linearizableKeyService });
+  const base = { ...core, linearizableBuckets, linearizableKeyService, leaseAges };
+  const linearizableReplicas = new ClusterLinearizableReplicas(base);
   const clusterClock: Clock = {
     nowMs: () => clockCheck.clusterMs,
     monotonicMs: () => clock.monotonicMs(),
@@ -50,44 +51,26 @@ export function wireLinearizable(core: Core): LinearizableFeature {
     { proposerId: toHex(startId.subarray(0, PROPOSER_BYTES)) },
   );
   // Repairs, backups and restores lead rounds of their own, which a slow link does not cut short.
-  const transferReplicas = new ClusterLinearizableReplicas({
-    ...core,
-    linearizableKeyService,
-    asTransfers: true,
-  });
+  const transferReplicas = new ClusterLinearizableReplicas({ ...base, asTransfers: true });
   const transferCoordinator = new LinearizableCoordinator(
     { clock: clusterClock, timers, random, replicas: transferReplicas },
     { proposerId: toHex(startId.subarray(PROPOSER_BYTES, 2 * PROPOSER_BYTES)) },
   );
-  const registers = new ClusterRegisters({ ...core, linearizableBuckets, linearizableCoordinator });
+  const registers = new ClusterRegisters({ ...base, linearizableCoordinator });
   const transactions = new Transactions({ clock: clusterClock, timers, random, registers });
   const { intents } = transactions;
-  const ranges = new LinearizableRanges({
-    ...core,
-    linearizableBuckets,
-    linearizableReplicas,
-    intents,
-  });
-  const linearizableRequests = new LinearizableRequests({
-    ...core,
-    linearizableCoordinator,
-    intents,
-    ranges,
-    leaseAges,
-  });
+  const parts = { ...base, linearizableReplicas, linearizableCoordinator, registers, intents };
+  const ranges = new LinearizableRanges(parts);
+  const linearizableRequests = new LinearizableRequests({ ...parts, ranges });
   const linearizableComparison = new LinearizableComparison({
     ...core,
     linearizableReplicas: transferReplicas,
     linearizableCoordinator: transferCoordinator,
   });
   const linearizableUpkeep = new LinearizableUpkeep({
-    ...core,
-    linearizableKeyService,
-    linearizableReplicas,
+    ...parts,
     linearizableComparison,
-    linearizableCoordinator,
-    endedLeases: new EndedLeases({ ...core, linearizableCoordinator, registers }),
-    intents,
+    endedLeases: new EndedLeases(parts),
     intervalMs: core.comparisonIntervalMs,
   });
   const linearizableCopier = new LinearizableCopier(core);

@@ -41,10 +41,7 @@ import { type Failure, failure, isFailure } from "../wire/failure.ts";
 export interface BucketOperationsParts
   extends SetFeedParts,
     Pick<Core, "readiness" | "buckets" | "bucketFinder"> {
-  readonly linearizableBuckets: Pick<
-    LinearizableBuckets,
-    "drop" | "get" | "list" | "changeIndexes"
-  >;
+  readonly linearizableBuckets: LinearizableBuckets;
   /** The other members that may serve clients. */
   readonly living: () => readonly NodeId[];
   readonly status: () => Promise<GetStatusResponse | Failure>;
@@ -174,8 +171,7 @@ export class BucketOperations {
   /** The bucket as a majority of the owners knows it. Undefined if there is none. */
   async #find(name: string, what: string): Promise<WireBucket | Failure | undefined> {
     const { cluster, readiness, buckets, bucketFinder, linearizableBuckets } = this.#parts;
-    if (readiness.whyNotReady !== undefined)
-      return failure(Error_Code.NOT_READY, readiness.whyNotReady);
+    if (readiness.refusal) return readiness.refusal;
     const why =
       whyInvalidBucketName(name) ??
       whyNotFinalized(cluster.ring.record, what, LEVEL_OF.bucketChanges);
@@ -190,10 +186,7 @@ export class BucketOperations {
       return this.#withTroubles(failure(Error_Code.UNAVAILABLE, sentence));
     }
     const ordinary = buckets.getKnown(name);
-    return (
-      linearizableBuckets.list().find((each) => each.name === name) ??
-      (ordinary && bucketToWire(ordinary))
-    );
+    return linearizableBuckets.describe(name) ?? (ordinary && bucketToWire(ordinary));
   }
 
   /** Stores an entry on a majority of the owners, and during a ring change also on a majority of the new ones. */

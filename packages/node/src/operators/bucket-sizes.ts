@@ -21,7 +21,7 @@ const ASK_TIMEOUT_MS = 1_000;
 /** What this node stores of each bucket. */
 export async function countBuckets(store: NodeStore): Promise<CountBucketsResult | Failure> {
   const [answers, recovering] = await Promise.all([
-    store.bucketCounts(),
+    store.askEachShard("bucketCounts", () => undefined),
     store.recoveringPartitions(),
   ]);
   const refusal = answers.find((answer) => answer.type === "refused");

@@ -1,62 +1,22 @@
-import type { Clock, Timer, Timers } from "@coterie/core";
+import type { MessageInitShape } from "@bufbuild/protobuf";
+import type { Clock, Timers } from "@coterie/core";
 import type { ShardStats } from "@coterie/shard-engine";
-import type { RegionLag, RequestCounts } from "@coterie/wire/internal";
+import type { NodeReport, NodeReportSchema, RegionLag } from "@coterie/wire/internal";
+import { withinTime } from "../background/within-time.ts";
 import type { Membership } from "../cluster/membership.ts";
 import type { CollectionLeader } from "../collection/collection-leader.ts";
-import type { CollectionFacts } from "../collection/collection-status.ts";
 import type { LinearizableUpkeep } from "../linearizable/linearizable-upkeep.ts";
 import type { NodePorts } from "../node-ports.ts";
 import type { OverloadGate } from "../overload/overload-gate.ts";
-import type { ComparisonFacts, ReplicaComparison } from "../repair/replica-comparison.ts";
+import type { ReplicaComparison } from "../repair/replica-comparison.ts";
 import type { ReplicaRecovery } from "../repair/replica-recovery.ts";
 import type { NodeStore } from "../storage/node-store.ts";
 import { VERSION } from "../version.ts";
 import type { AvoidedMember } from "./avoidance-watch.ts";
 import { type RecoveringCountParts, recoveringCount } from "./recovering-count.ts";
 
-/** What a node reports about itself to operators. */
-export interface NodeStatusFacts extends ComparisonFacts, CollectionFacts {
-  readonly version: string;
-  readonly uptimeMs: number;
-  readonly recoveringPartitions: number;
-  /** Whom or what the recovery waits for, as a sentence. Empty if it does not wait. */
-  readonly recoveryWaitsFor: string;
-  readonly recoveryStuck?: boolean;
-  readonly rows: number;
-  /** Size of keys and stored values. */
-  readonly rowBytes: number;
-  /** Number of linearizable keys, with deleted ones that are not dropped yet. */
-  readonly linearizableKeys: number;
-  /** The deleted and expired linearizable keys that this node has yet to remove. */
-  readonly removalBacklog?: number;
-  readonly diskBytes: number;
-  readonly hints: number;
-  readonly hintBytes: number;
-  readonly localHealth: number;
-  /** What is wrong with the disk, the clock or the speed of the node. Empty if nothing is. */
-  readonly degraded: string;
-  /** Damaged rows that were found and not yet repaired. */
-  readonly suspectRows: number;
-  /** The highest feature level that the node knows. */
-  readonly featureLevel: number;
-  /** Space for more rows, on the shards' disk and in their files, and the size of the disk. 0 if unknown. */
-  readonly diskFreeBytes: number;
-  readonly diskSizeBytes: number;
-  /** The disk did not answer in time. What the shards count is older, and the space on the disk is unknown. */
-  readonly diskSilent: boolean;
-  /** Whether a shard refuses new data, because only its reserve is left. */
-  readonly diskFull?: boolean;
-  /** Empty if the node has no log of its own. */
-  readonly logLevel: string;
-  readonly regionLags: RegionLag[];
-  readonly avoids?: { nodes: AvoidedMember[] };
-  /** Undefined if the node has room for the calls of its clients. */
-  readonly atCapacity?: { forMs: number; busiestBucket: string; busy?: string } | undefined;
-  readonly requests?: RequestCounts | undefined;
-  /** Which share of the keys has links. It is 1 only if all have. */
-  readonly linkedShare?: number;
-  readonly wasLinking?: boolean;
-}
+/** What a node reports about itself to operators. `NodeStatus` has the same fields. */
+type NodeStatusFacts = Exclude<MessageInitShape<typeof NodeReportSchema>, NodeReport>;
 
 export interface NodeReporterParts extends RecoveringCountParts {
   readonly store: Pick<NodeStore, "stats" | "lastStats">;
@@ -71,7 +31,7 @@ export interface NodeReporterParts extends RecoveringCountParts {
   readonly collectionLeader: Pick<CollectionLeader, "facts">;
   readonly linearizableUpkeep: Pick<LinearizableUpkeep, "backlog">;
   readonly clock: Clock;
-  readonly timers: Pick<Timers, "after">;
+  readonly timers: Timers;
   readonly featureLevel: number;
   readonly ports: Pick<NodePorts, "freeBytes" | "diskBytes" | "log" | "requestCounts">;
 }
@@ -105,7 +65,7 @@ export class NodeReporter {
       ports.freeBytes?.().catch(() => undefined),
       ports.diskBytes?.().catch(() => undefined),
     ]);
-    const inTime = await this.#inTime(asked);
+    const [inTime] = await withinTime(this.#parts.timers, DISK_TIMEOUT_MS, [asked]);
     const [shards, diskFreeBytes = 0, diskSizeBytes = 0] = inTime ?? [
       store.lastStats ?? (await store.stats()),
     ];
@@ -144,19 +104,6 @@ export class NodeReporter {
       ...replicaComparison.facts,
       ...collectionLeader.facts,
     };
-  }
-
-  /** Undefined if the disk takes too long. */
-  async #inTime<T>(answer: Promise<T>): Promise<T | undefined> {
-    let timer: Timer | undefined;
-    const late = new Promise<undefined>((resolve) => {
-      timer = this.#parts.timers.after(DISK_TIMEOUT_MS, () => resolve(undefined));
-    });
-    try {
-      return await Promise.race([answer, late]);
-    } finally {
-      timer?.cancel();
-    }
   }
 }
 

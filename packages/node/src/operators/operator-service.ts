@@ -65,7 +65,6 @@ import { describeBucket } from "../buckets/feed-of-bucket.ts";
 import { askPeer } from "../cluster/ask-peer.ts";
 import { couldRegroup } from "../cluster/cells.ts";
 import { whyNoGroups } from "../cluster/feature-levels.ts";
-import type { CollectionLeader } from "../collection/collection-leader.ts";
 import type { ConsumerSurvey } from "../consumers/consumer-survey.ts";
 import type { CoreWith } from "../core/core.ts";
 import type { Handoff } from "../hints/handoff.ts";
@@ -76,51 +75,33 @@ import {
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import type { NodePorts } from "../node-ports.ts";
 import { type ChangeGuard, defineBucket } from "../requests/define-bucket.ts";
+import type { IndexStepParts } from "../requests/queries/index-step.ts";
 import type { NodeStart } from "../start/node-start.ts";
 import { droppedBucket } from "../wire/bucket.ts";
 import { type Failure, failure } from "../wire/failure.ts";
 import { whyInvalidKey } from "../wire/request-checks.ts";
 import { keyOf } from "../wire/request-key.ts";
 import { BucketOperations } from "./bucket-operations.ts";
-import { type BucketSizesParts, bucketSizes } from "./bucket-sizes.ts";
+import { bucketSizes } from "./bucket-sizes.ts";
 import { explainKey } from "./explain-key.ts";
 import { failureMargins } from "./failure-margins.ts";
 import { indexStates } from "./index-states.ts";
 import type { LogLevels } from "./log-levels.ts";
 import type { NodeReporter } from "./node-reporter.ts";
 import type { RepairOperations } from "./repair-operations.ts";
-import { RingOperations } from "./ring-operations.ts";
+import { RingOperations, type RingOperationsParts } from "./ring-operations.ts";
 import { type TopParts, top } from "./top.ts";
 import { UpgradeOperations } from "./upgrade-operations.ts";
 
 export interface OperatorServiceParts
   extends ExplainLinearizableKeyParts,
-    BucketSizesParts,
     TopParts,
-    CoreWith<
-      | "clockCheck"
-      | "cluster"
-      | "processes"
-      | "readiness"
-      | "buckets"
-      | "bucketFinder"
-      | "users"
-      | "peers"
-      | "membership"
-      | "store"
-      | "ringGossip"
-      | "ringRegister"
-      | "reportPoller"
-      | "replicas"
-    > {
-  readonly linearizableBuckets: Pick<
-    LinearizableBuckets,
-    "define" | "drop" | "get" | "list" | "changeIndexes"
-  >;
-  readonly defaultN: number;
+    IndexStepParts,
+    Omit<RingOperationsParts, "status">,
+    CoreWith<"clockCheck" | "processes" | "bucketFinder" | "users" | "store"> {
+  readonly linearizableBuckets: LinearizableBuckets;
   readonly reporter: NodeReporter;
   readonly handoff: Handoff;
-  readonly collectionLeader: CollectionLeader;
   readonly backUp: NodePorts["backUp"];
   readonly clusterBackup: ClusterBackup;
   readonly backupChanges: BackupChanges;
@@ -197,7 +178,7 @@ export class OperatorService {
 
   async status(): Promise<GetStatusResponse | Failure> {
     const { cluster, self, buckets, defaultN } = this.#parts;
-    const refusal = this.#startRefusal();
+    const { refusal } = this.#parts.readiness;
     if (refusal !== undefined) return refusal;
     const { epoch, partitions } = cluster.ring.record;
     const nodes = await Promise.all(this.#nodeIds().map((id) => this.#statusOf(id)));
@@ -227,7 +208,7 @@ export class OperatorService {
   }
 
   ring({ n, withPartitions }: GetRingRequest): GetRingResponse | Failure {
-    const refusal = this.#startRefusal();
+    const { refusal } = this.#parts.readiness;
     if (refusal !== undefined) return refusal;
     const replicas = n === 0 ? 3 : n;
     if (replicas > REPLICAS_MAX) {
@@ -271,9 +252,9 @@ export class OperatorService {
     const { key, group } = keyOf(request);
     const why = whyInvalidKey(name, request);
     if (why !== undefined) return failure(Error_Code.INVALID, why);
-    const refusal = this.#startRefusal();
+    const { refusal } = this.#parts.readiness;
     if (refusal !== undefined) return refusal;
-    const linearizable = this.#linearizableBucket(name);
+    const linearizable = this.#parts.linearizableBuckets.describe(name);
     const whyNoGroup =
       group && whyNoGroups(this.#parts.cluster.ring.record, linearizable !== undefined);
     if (whyNoGroup !== undefined) return failure(Error_Code.INVALID, whyNoGroup);
@@ -289,7 +270,7 @@ export class OperatorService {
     request: CreateBucketRequest,
     guard?: ChangeGuard,
   ): Promise<CreateBucketResponse | Failure> {
-    const refusal = this.#startRefusal();
+    const { refusal } = this.#parts.readiness;
     if (refusal !== undefined) return refusal;
     if (request.bucket === undefined) {
       return failure(Error_Code.INVALID, "the request names no bucket to create");
@@ -311,7 +292,7 @@ export class OperatorService {
   }
 
   showBucket({ name }: Pick<ShowBucketRequest, "name">): ShowBucketResponse | Failure {
-    const linearizable = this.#linearizableBucket(name);
+    const linearizable = this.#parts.linearizableBuckets.describe(name);
     if (linearizable !== undefined) {
       return create(ShowBucketResponseSchema, { bucket: linearizable });
     }
@@ -331,11 +312,11 @@ export class OperatorService {
   }
 
   async top(mayRead: (bucket: string) => boolean): Promise<GetTopResponse | Failure> {
-    return this.#startRefusal() ?? top(this.#parts, this.#nodeIds(), mayRead);
+    return this.#parts.readiness.refusal ?? top(this.#parts, this.#nodeIds(), mayRead);
   }
 
   async setUser({ user }: SetUserRequest): Promise<SetUserResponse | Failure> {
-    const refusal = this.#startRefusal();
+    const { refusal } = this.#parts.readiness;
     if (refusal !== undefined) return refusal;
     const changed = await this.#parts.users.set(user ?? create(UserSchema), this.#living);
     return "user" in changed ? create(SetUserResponseSchema, changed) : changed;
@@ -346,7 +327,8 @@ export class OperatorService {
     undo,
   }: RevokeCertificateRequest): Promise<RevokeCertificateResponse | Failure> {
     const changed =
-      this.#startRefusal() ?? (await this.#parts.users.revoke(certificate, undo, this.#living));
+      this.#parts.readiness.refusal ??
+      (await this.#parts.users.revoke(certificate, undo, this.#living));
     if (!("user" in changed)) return changed;
     return create(RevokeCertificateResponseSchema, {
       certificate: changed.user.name,
@@ -373,7 +355,7 @@ export class OperatorService {
 
   /** Lists the hints of this node, and counts those of the others. */
   async listHints({ limit }: ListHintsRequest): Promise<ListHintsResponse | Failure> {
-    const refusal = this.#startRefusal();
+    const { refusal } = this.#parts.readiness;
     if (refusal !== undefined) return refusal;
     const { hints } = await this.#parts.store.hints.list(undefined, limit === 0 ? 100 : limit);
     return create(ListHintsResponseSchema, {
@@ -387,7 +369,7 @@ export class OperatorService {
   }
 
   async drainHints(): Promise<DrainHintsResponse | Failure> {
-    const refusal = this.#startRefusal();
+    const { refusal } = this.#parts.readiness;
     if (refusal !== undefined) return refusal;
     const { handoff, self } = this.#parts;
     const { drained, waiting } = await handoff.drain();
@@ -421,15 +403,6 @@ export class OperatorService {
       }
       return failure(Error_Code.INVALID, error instanceof Error ? error.message : String(error));
     }
-  }
-
-  #startRefusal(): Failure | undefined {
-    const { whyNotReady } = this.#parts.readiness;
-    return whyNotReady === undefined ? undefined : failure(Error_Code.NOT_READY, whyNotReady);
-  }
-
-  #linearizableBucket(name: string): WireBucket | undefined {
-    return this.#parts.linearizableBuckets.list().find((each) => each.name === name);
   }
 
   /** All owners and members, whether they run or not. */

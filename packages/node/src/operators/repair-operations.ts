@@ -41,8 +41,7 @@ export class RepairOperations {
   async begin(request: WireRepairRequest): Promise<RepairResponse | Failure> {
     const { bucket, partition, nodeId, acceptLoss, verify } = request;
     const { cluster, readiness, buckets } = this.#parts;
-    if (readiness.whyNotReady !== undefined)
-      return failure(Error_Code.NOT_READY, readiness.whyNotReady);
+    if (readiness.refusal) return readiness.refusal;
     const { partitions, linearizable = [] } = cluster.ring.record;
     if (partition !== undefined && partition >= partitions) {
       return failure(Error_Code.INVALID, `there is no partition ${partition}; Q is ${partitions}`);
@@ -74,8 +73,7 @@ export class RepairOperations {
 
   async progress(): Promise<GetRepairResponse | Failure> {
     const { readiness } = this.#parts;
-    if (readiness.whyNotReady !== undefined)
-      return failure(Error_Code.NOT_READY, readiness.whyNotReady);
+    if (readiness.refusal) return readiness.refusal;
     const call = create(RepairCallSchema);
     const nodes = await Promise.all(this.#owners().map((id) => this.#tell(id, call)));
     return create(GetRepairResponseSchema, { nodes });

@@ -47,7 +47,7 @@ import {
   RingPlanSchema,
 } from "@coterie/wire";
 import { type RegionChange, RegionChangeSchema } from "@coterie/wire/internal";
-import { linearizableQuorumRules, replicationFactorsOf, rulesOf } from "../buckets/bucket-rules.ts";
+import { allRulesOf, replicationFactorsOf } from "../buckets/bucket-rules.ts";
 import type { CoreWith } from "../core/core.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
 import { type RingAdviceParts, ringAdvice } from "./ring-advice.ts";
@@ -126,8 +126,7 @@ export class RingOperations {
   /** The change that the operator asks for, or why this node does not accept the request. */
   #checkedChange(request: BeginRingChangeRequest): ChangeRequest | Failure {
     const { cluster, readiness } = this.#parts;
-    if (readiness.whyNotReady !== undefined)
-      return failure(Error_Code.NOT_READY, readiness.whyNotReady);
+    if (readiness.refusal) return readiness.refusal;
     const { id, plan, throttle } = request;
     if (!plan && !CHANGE_ID.test(id)) {
       return failure(
@@ -144,8 +143,7 @@ export class RingOperations {
   /** Pauses, resumes, throttles or aborts the running change, forces a ring, or names its region. */
   async amend(request: AmendRingChangeRequest): Promise<AmendRingChangeResponse | Failure> {
     const { cluster, readiness, ringRegister } = this.#parts;
-    if (readiness.whyNotReady !== undefined)
-      return failure(Error_Code.NOT_READY, readiness.whyNotReady);
+    if (readiness.refusal) return readiness.refusal;
     if (request.order === AmendRingChangeRequest_Order.FORCE) return this.#force(request.gone);
     if (cluster.rivals.length > 0) return forcedTwice(cluster.rivals);
     const decide = ORDERS[request.order];
@@ -202,8 +200,7 @@ export class RingOperations {
     maySee: (bucket: string) => boolean = () => true,
   ): Promise<GetRingChangeResponse | Failure> {
     const { readiness, ringRegister } = this.#parts;
-    if (readiness.whyNotReady !== undefined)
-      return failure(Error_Code.NOT_READY, readiness.whyNotReady);
+    if (readiness.refusal) return readiness.refusal;
     const read = newest ? await ringRegister.newestRecord() : undefined;
     if (read?.type === "failed") return this.#failureOf(read);
     if (!advice) return create(GetRingChangeResponseSchema, { state: await this.#state() });
@@ -319,7 +316,7 @@ export class RingOperations {
 
   #bucketRules(): readonly QuorumRules[] {
     const { buckets, cluster } = this.#parts;
-    return [...rulesOf(buckets.list()), ...linearizableQuorumRules(cluster.ring.record)];
+    return allRulesOf(buckets.list(), cluster.ring.record);
   }
 
   async #state(polled?: RingReports): Promise<RingChangeState> {

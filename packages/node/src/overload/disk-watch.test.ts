@@ -41,7 +41,7 @@ function watched({ freeBytes = 1 << 30 } = {}) {
 test("a disk that takes writes is never written to", async () => {
   const { time, disk, watch } = watched();
   await time.run(60_000);
-  expect([disk.probes, watch.reason]).toEqual([0, undefined]);
+  expect([disk.probes, watch.trouble]).toEqual([0, undefined]);
 });
 
 test("a write that failed for want of space is the reason until the disk takes one again", async () => {
@@ -50,18 +50,18 @@ test("a write that failed for want of space is the reason until the disk takes o
   disk.failedBatches++;
   await time.run(30_000);
   const reason = "its disk fails writes: there is no space left (12 KiB free)";
-  expect(watch.reason).toBe(reason);
+  expect(watch.trouble).toBe(reason);
   disk.isFull = false;
   disk.freeBytes = 1 << 30;
   await time.run(10_000);
-  expect([watch.reason, changes]).toEqual([undefined, [reason, undefined]]);
+  expect([watch.trouble, changes]).toEqual([undefined, [reason, undefined]]);
 });
 
 test("a full disk is noticed though nobody writes", async () => {
   const { time, disk, watch } = watched({ freeBytes: 0 });
   disk.isFull = true;
   await time.run(6_000);
-  expect(watch.reason).toContain("(0 KiB free)");
+  expect(watch.trouble).toContain("(0 KiB free)");
 });
 
 test("reads that fail are a trouble, and do not count as writes that fail", async () => {
@@ -69,7 +69,7 @@ test("reads that fail are a trouble, and do not count as writes that fail", asyn
   disk.readFault = "a page is damaged";
   await time.run(20_000);
   expect(watch.trouble).toBe("its disk fails reads: a page is damaged");
-  expect([watch.reason, changes, readFaults]).toEqual([undefined, [], ["a page is damaged"]]);
+  expect([changes, readFaults]).toEqual([[], ["a page is damaged"]]);
   disk.readFault = undefined;
   await time.run(6_000);
   expect(watch.trouble).toBeUndefined();

@@ -40,11 +40,6 @@ export class DiskWatch {
     this.loop = new PassLoop({ timers, pauseMs: () => LOOK_PAUSE_MS, pass: () => this.#look() });
   }
 
-  /** Why writes fail at present, as a sentence. Undefined if they do not. */
-  get reason(): string | undefined {
-    return this.#reason;
-  }
-
   /** Why reads or writes fail at present, as a sentence. Undefined if they do not. */
   get trouble(): string | undefined {
     const reads = this.#readFault && `its disk fails reads: ${this.#readFault}`;

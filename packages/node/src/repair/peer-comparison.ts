@@ -153,7 +153,7 @@ export class PeerComparison implements ComparePorts {
     row: RowKey,
     direction: "pull" | "push" | "both",
   ): Promise<RepairedRow> => {
-    const bucket = this.#bucketOf(row);
+    const bucket = bucketOfRow(this.#parts.buckets, row);
     const result = { pulled: false, pushed: false };
     const failed = (failure: string): RepairedRow => ({ ...result, failure });
     if (isDroppedRow(this.#parts.buckets, row)) return { ...result, failure: undefined };
@@ -221,10 +221,6 @@ export class PeerComparison implements ComparePorts {
     copyPace.spend(this.#copy, row.length + versions.length);
     await copyPace.waitForThrottle(this.#copy);
     return merged.type === "durable";
-  }
-
-  #bucketOf(row: RowKey): Bucket | undefined {
-    return bucketOfRow(this.#parts.buckets, row);
   }
 }
 

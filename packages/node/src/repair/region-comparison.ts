@@ -37,7 +37,8 @@ const LANES = 16;
  */
 export class RegionComparison {
   readonly #parts: RegionComparisonParts;
-  readonly #loop: PassLoop;
+  /** Also to be started with each new ring. */
+  readonly loop: PassLoop;
   /** By region, when the last comparison without a failure began. */
   readonly #comparedMs = new Map<string, number>();
   /** When each region is compared next. One that was out of reach has no entry, so it is due when it returns. */
@@ -45,25 +46,11 @@ export class RegionComparison {
 
   constructor(parts: RegionComparisonParts) {
     this.#parts = parts;
-    this.#loop = new PassLoop({
+    this.loop = new PassLoop({
       timers: parts.timers,
       pauseMs: () => (this.#otherRegions().length > 0 ? LOOK_MS : undefined),
-      pass: () =>
-        inLanes(
-          this.#otherRegions(),
-          () => 1,
-          (region) => this.#compareIfDue(region),
-        ),
+      pass: () => inLanes(this.#otherRegions(), 1, (region) => this.#compareIfDue(region)),
     });
-  }
-
-  /** Also to be called with each new ring. */
-  start(): void {
-    this.#loop.start();
-  }
-
-  stop(): void {
-    this.#loop.stop();
   }
 
   /** How long ago the last comparison without a failure began. Undefined if there was none since the node's start. */
@@ -121,14 +108,10 @@ export class RegionComparison {
       );
     });
     let isWhole = true;
-    await inLanes(
-      comparisons,
-      () => LANES,
-      async (comparison) => {
-        const { failure } = await linearizableComparison.compare(comparison, "pull");
-        if (failure !== undefined) isWhole = false;
-      },
-    );
+    await inLanes(comparisons, LANES, async (comparison) => {
+      const { failure } = await linearizableComparison.compare(comparison, "pull");
+      if (failure !== undefined) isWhole = false;
+    });
     return isWhole;
   }
 
@@ -162,7 +145,7 @@ export class RegionComparison {
       settleMs,
       pullOnly: isFar,
       lanes: isFar ? LANES : 1,
-      isStopped: () => this.#loop.isStopped,
+      isStopped: () => this.loop.isStopped,
       onCompared: (result) => {
         results.push(result);
         const {

@@ -167,16 +167,12 @@ export class ReplicaComparison {
     while (open.size > 0 && !this.#isStopped) {
       // In the same order, all replicas would send the same keys to one that lacks them.
       const pass = shuffle(random, [...open]);
-      await inLanes(
-        pass,
-        () => LANES,
-        async (comparison) => {
-          const compared = await linearizableComparison.compare(comparison, "both");
-          if (compared.failure !== undefined && vainPasses < VAIN_PASSES_MAX) return;
-          open.delete(comparison);
-          this.#count(compared);
-        },
-      );
+      await inLanes(pass, LANES, async (comparison) => {
+        const compared = await linearizableComparison.compare(comparison, "both");
+        if (compared.failure !== undefined && vainPasses < VAIN_PASSES_MAX) return;
+        open.delete(comparison);
+        this.#count(compared);
+      });
       if (open.size === pass.length) vainPasses++;
       if (open.size > 0) await sleep(timers, PASS_PAUSE_MS);
     }

@@ -39,9 +39,9 @@ export function wireRepair(
     recovery,
     replicaComparison,
     regionComparison,
-    work: [recovery, replicaComparison, regionComparison],
+    work: [recovery, replicaComparison, regionComparison.loop],
     onRing: () => {
-      regionComparison.start();
+      regionComparison.loop.start();
       unrecordedStart.onRing();
     },
   };

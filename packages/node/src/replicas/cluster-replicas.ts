@@ -251,21 +251,17 @@ export class ClusterReplicas implements Replicas {
     }
     // Single merges also work for huge rows, for a release without pages, and for a peer that must learn a bucket.
     let worst: ReplicaWrite = DURABLE;
-    await inLanes(
-      rows,
-      () => SINGLE_ROW_LANES,
-      async ({ row, versions, bucket }) => {
-        if (worst.type !== "durable") return;
-        const reply = await this.merge(to, row, versions, bucket, {
-          epoch,
-          era,
-          deadlineMs: AS_TRANSFER,
-          repair: true,
-        });
-        if (worst.type === "durable" && (reply.type !== "durable" || reply.ringMayBeOld))
-          worst = reply;
-      },
-    );
+    await inLanes(rows, SINGLE_ROW_LANES, async ({ row, versions, bucket }) => {
+      if (worst.type !== "durable") return;
+      const reply = await this.merge(to, row, versions, bucket, {
+        epoch,
+        era,
+        deadlineMs: AS_TRANSFER,
+        repair: true,
+      });
+      if (worst.type === "durable" && (reply.type !== "durable" || reply.ringMayBeOld))
+        worst = reply;
+    });
     return worst;
   }
 

@@ -41,11 +41,7 @@ export class PartitionService {
   }
 
   async compareRoots({ epoch, partitions, ns, roots }: CompareRoots): Promise<CompareRootsResult> {
-    if (epoch !== this.#epoch()) {
-      const detail = `the roots are for epoch ${epoch}, and this node has epoch ${this.#epoch()}`;
-      const refused = { refusal: Refusal.EPOCH, epoch: this.#epoch(), detail };
-      return create(CompareRootsResultSchema, refused);
-    }
+    if (epoch !== this.#epoch()) return create(CompareRootsResultSchema, this.#otherEpoch(epoch));
     const trees = partitions.map((partition, at) => ({ partition, n: ns[at] ?? 0 }));
     const ours = await this.#store.roots(epoch, trees);
     const theirs = tokensOf(roots);
@@ -134,19 +130,13 @@ export class PartitionService {
   }
 
   async #findEmpty({ epoch, perhapsEmpty }: ScanRows): Promise<ScanRowsResult> {
-    if (epoch !== this.#epoch()) return this.#refuseEpoch(epoch);
+    if (epoch !== this.#epoch()) return create(ScanRowsResultSchema, this.#otherEpoch(epoch));
     const empty = await this.#store.emptyPartitions(epoch, perhapsEmpty);
     return create(ScanRowsResultSchema, { epoch, empty });
   }
 
-  #refuseEpoch(epoch: number): ScanRowsResult {
-    const detail = `the question is for epoch ${epoch}, and this node has epoch ${this.#epoch()}`;
-    const refused = { refusal: Refusal.EPOCH, epoch: this.#epoch(), detail };
-    return create(ScanRowsResultSchema, refused);
-  }
-
   async #scanHints({ epoch, partition, from, limit }: ScanRows): Promise<ScanRowsResult> {
-    if (epoch !== this.#epoch()) return this.#refuseEpoch(epoch);
+    if (epoch !== this.#epoch()) return create(ScanRowsResultSchema, this.#otherEpoch(epoch));
     const start = from.length === 0 ? undefined : from;
     const result = await this.#store.hints.inPartition(partition, start, limitOf(limit));
     if (result.type === "refused") return create(ScanRowsResultSchema, refusalToWire(result));
@@ -157,6 +147,12 @@ export class PartitionService {
       hints: true,
       ...eraField(result.hints[0]?.era),
     });
+  }
+
+  #otherEpoch(asked: number): Pick<ScanRowsResult, "refusal" | "epoch" | "detail"> {
+    const epoch = this.#epoch();
+    const detail = `the question is for epoch ${asked}, and this node has epoch ${epoch}`;
+    return { refusal: Refusal.EPOCH, epoch, detail };
   }
 }
 

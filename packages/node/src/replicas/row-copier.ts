@@ -143,7 +143,7 @@ export class RowCopier {
     const { self, replicas, cluster, copyPace } = this.#parts;
     const missing = await this.missingAt(self, partition, listed);
     if (typeof missing === "string") return missing;
-    return untilObstacle(missing, FETCH_LANES, async ({ row, causality, bucket }) => {
+    return untilObstacle(missing, async ({ row, causality, bucket }) => {
       const failed = "some of its rows could not be fetched";
       const options = { epoch: cluster.ring.record.epoch, deadlineMs: AS_TRANSFER };
       const theirs = await replicas.read(source, row, "versions", bucket, options);
@@ -159,18 +159,13 @@ export class RowCopier {
 
 async function untilObstacle<T>(
   items: readonly T[],
-  lanes: number,
   work: (item: T) => Promise<Obstacle | undefined>,
 ): Promise<Obstacle | undefined> {
   let first: Obstacle | undefined;
-  await inLanes(
-    items,
-    () => lanes,
-    async (item) => {
-      const obstacle = first ?? (await work(item));
-      first ??= obstacle;
-    },
-  );
+  await inLanes(items, FETCH_LANES, async (item) => {
+    const obstacle = first ?? (await work(item));
+    first ??= obstacle;
+  });
   return first;
 }
 

@@ -1,17 +1,16 @@
-import {
-  type DeleteRequest,
-  type DeleteResponse,
-  Error_Code,
-  type GetRequest,
-  type GetResponse,
-  type GetTopologyResponse,
-  type ListKeysRequest,
-  type ListKeysResponse,
-  type PutRequest,
-  type PutResponse,
-  type UpdateRequest,
-  type UpdateResponse,
-  type Bucket as WireBucket,
+import type {
+  DeleteRequest,
+  DeleteResponse,
+  GetRequest,
+  GetResponse,
+  GetTopologyResponse,
+  ListKeysRequest,
+  ListKeysResponse,
+  PutRequest,
+  PutResponse,
+  UpdateRequest,
+  UpdateResponse,
+  Bucket as WireBucket,
 } from "@coterie/wire";
 import type {
   CommitRequest,
@@ -28,7 +27,7 @@ import { requestLevelOf } from "../observation/answered-request.ts";
 import type { Origin } from "../overload/fair-queue.ts";
 import { LongPolls } from "../overload/long-polls.ts";
 import { permitsFor } from "../overload/permits.ts";
-import { type Failure, failure } from "../wire/failure.ts";
+import type { Failure } from "../wire/failure.ts";
 import type { AnswerOf, RequestKind, RequestOf } from "../wire/request-kinds.ts";
 import { type CommitParts, commit } from "./commit.ts";
 import { type ChangeGuard, defineBucket } from "./define-bucket.ts";
@@ -159,8 +158,8 @@ export class ClientService {
 
   /** Creates a bucket, or refuses because another definition exists under its name. */
   async define(asked: WireBucket, guard?: ChangeGuard): Promise<WireBucket | Failure> {
-    const { whyNotReady } = this.#parts.readiness;
-    if (whyNotReady !== undefined) return failure(Error_Code.NOT_READY, whyNotReady);
+    const { refusal } = this.#parts.readiness;
+    if (refusal !== undefined) return refusal;
     const made = await defineBucket(this.#parts, asked, partsLeftOut(asked), guard);
     return "bucket" in made ? made.bucket : made;
   }

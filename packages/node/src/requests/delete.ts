@@ -12,7 +12,6 @@ const TOMBSTONE = {
 
 /** Deletes what the client has seen of a key. In a bucket with data types, `DataTypeRequests` makes an update of it. */
 export const deletion: KeyOperation<"delete"> = {
-  kind: "delete",
   name: "delete",
   writes: true,
   bytes: () => 0,

@@ -15,7 +15,6 @@ import { answerPart, readAnswer } from "./read-answer.ts";
 
 /** Reads a key. With a bookmark (`atLeast`), the answer includes what the client has seen of it. */
 export const get: KeyOperation<"get"> = {
-  kind: "get",
   name: "get",
   writes: false,
   whyInvalid: ({ wait, atLeast }) =>

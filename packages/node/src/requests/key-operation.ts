@@ -25,7 +25,6 @@ export type NewBucket = "any" | "ordinary" | "types" | { readonly needs: "lww" |
  * order in which they stand here.
  */
 export interface KeyOperation<Kind extends RequestKind> {
-  readonly kind: Kind;
   /** Its name in metrics and traces. */
   readonly name: ClientOperation;
   readonly writes: boolean;

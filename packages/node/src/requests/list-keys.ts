@@ -48,8 +48,7 @@ export async function listKeys(
   isShown: KeyFilter = () => true,
 ): Promise<ListKeysResponse | Failure> {
   const { self, cluster, readiness, store, clock, buckets, linearizableBuckets } = parts;
-  if (readiness.whyNotReady !== undefined)
-    return failure(Error_Code.NOT_READY, readiness.whyNotReady);
+  if (readiness.refusal) return readiness.refusal;
   // The primaries depend on the bucket's N.
   if (hasCells(cluster.ring.record) && !linearizableBuckets.get(name) && !buckets.get(name))
     await parts.bucketFinder.lookUp(name);

@@ -17,7 +17,6 @@ const ANSWER = "coterie.v1.PutResponse";
 
 /** Writes a value. It expires when the request says so, or else when the bucket does. */
 export const put: KeyOperation<"put"> = {
-  kind: "put",
   name: "put",
   writes: true,
   whyTooLarge: ({ value }, { valueBytesMax }) => whyValueTooLarge(value, valueBytesMax),

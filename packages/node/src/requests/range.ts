@@ -16,7 +16,6 @@ const NO_RECEIPT = create(ReceiptSchema);
 
 /** Reads one page of the keys of a group. */
 export const range: KeyOperation<"getRange"> = {
-  kind: "getRange",
   name: "get_range",
   writes: false,
   whyInvalid: (request) => whyInvalidRange(request, KEY_BYTES_MAX),

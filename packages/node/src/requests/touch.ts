@@ -25,7 +25,6 @@ const NO_BASIS = new Uint8Array(0);
 
 /** Lets a value of an `lww` bucket expire later. `touch` of `@coterie/versions` says why no delete is undone. */
 export const touch: KeyOperation<"touch"> = {
-  kind: "touch",
   name: "touch",
   writes: true,
   bytes: () => 0,

@@ -14,7 +14,6 @@ import type { KeyOperation } from "./key-operation.ts";
 
 /** Changes a key of a bucket with data types. `DataTypeRequests` completes the request before it is routed. */
 export const update: KeyOperation<"update"> = {
-  kind: "update",
   name: "update",
   writes: true,
   bytes: ({ changes }) => weighChanges(changes),

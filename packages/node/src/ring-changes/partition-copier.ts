@@ -5,7 +5,7 @@ import type { Bucket } from "@coterie/quorum";
 import type { QuorumRules, ScanDuty } from "@coterie/rebalance";
 import { type DutyReport, dutiesAround, reportedDuties } from "@coterie/rebalance/internal";
 import { PassLoop } from "../background/pass-loop.ts";
-import { linearizableQuorumRules, rulesOf } from "../buckets/bucket-rules.ts";
+import { allRulesOf } from "../buckets/bucket-rules.ts";
 import type { CoreWith } from "../core/core.ts";
 import type { LinearizableCopier, TakenStates } from "../linearizable/linearizable-copier.ts";
 import { type ReadPartitionResult, readPartition } from "../replicas/read-partition.ts";
@@ -143,7 +143,7 @@ export class PartitionCopier {
 
   #rules(): readonly QuorumRules[] {
     const { buckets, cluster } = this.#parts;
-    return [...rulesOf(buckets.list()), ...linearizableQuorumRules(cluster.ring.record)];
+    return allRulesOf(buckets.list(), cluster.ring.record);
   }
 
   /** Whether this node is an old owner with a full disk, to which only the end of a join will give room. */

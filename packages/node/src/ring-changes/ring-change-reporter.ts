@@ -1,5 +1,5 @@
 import type { HintReport, NodeRingReport } from "@coterie/rebalance";
-import { linearizableQuorumRules, rulesOf } from "../buckets/bucket-rules.ts";
+import { allRulesOf } from "../buckets/bucket-rules.ts";
 import type { Core } from "../core/core.ts";
 import type { CopiedPartitions } from "./copied-partitions.ts";
 import { KeyHandover, type KeyHandoverParts } from "./key-handover.ts";
@@ -31,11 +31,7 @@ export class RingChangeReporter {
     const { epoch } = record;
     return {
       epoch,
-      rules: [...rulesOf(buckets.list()), ...linearizableQuorumRules(record)].map(
-        ({ n, rMin, wMin }) => {
-          return { n, rMin, wMin };
-        },
-      ),
+      rules: allRulesOf(buckets.list(), record),
       scans: await copiedPartitions.report(cluster.self),
       leftovers: leftoverRemover.report(),
       hints: await hints(),

@@ -42,8 +42,7 @@ export class AdmissionService {
     if (this.#founder === undefined) {
       return failure(Error_Code.NOT_READY, `node ${cluster.self} belongs to no cluster yet`);
     }
-    const { whyNotReady } = readiness;
-    if (whyNotReady !== undefined) return failure(Error_Code.NOT_READY, whyNotReady);
+    if (readiness.refusal) return readiness.refusal;
     const state = installedRing.state!;
     const { record } = state.value;
     const founding = await this.#foundingOf(newcomer, this.#founder);

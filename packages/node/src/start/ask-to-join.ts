@@ -202,17 +202,11 @@ async function ask(
       address,
       fetchesBuckets: true,
     });
-    const result = await link.call(
-      create(PeerCallSchema, { body: { case: "join", value: request } }),
-      ATTEMPT_TIMEOUT_MS,
-    );
-    if (result.type !== "reply") return result.reason;
-    const { body } = result.reply;
-    if (body.case === "join") {
-      decodeRingRegisterState(body.value.ringState);
-      return body.value;
-    }
-    return body.case === "error" ? body.value.message : "the seed answered something else";
+    const call = create(PeerCallSchema, { body: { case: "join", value: request } });
+    const asked = askedOf("join", await link.call(call, ATTEMPT_TIMEOUT_MS));
+    if (asked.type !== "answer") return asked.reason;
+    decodeRingRegisterState(asked.value.ringState);
+    return asked.value;
   } finally {
     link.close("asked");
   }

@@ -168,14 +168,8 @@ export class NodeStart {
     const members = [...remembered.values(), ...seeds].filter((each) => each !== address);
     if (lives.mayBeCopy) {
       const owners = oldAndNewOwners(installedRing.state!.value.record);
-      const { birth, cluster, peers, clock, timers } = this.#parts;
       const objection = await askForObjection(members, owners, {
-        self: birth.nodeId,
-        cluster,
-        peers,
-        clock,
-        timers,
-        isStopped,
+        ...this.#parts,
         onWaiting: (reason) => this.#wait(reason),
       });
       if (isStopped()) return;

@@ -445,13 +445,6 @@ export class NodeStore {
 
   // The journals of feeds and backups.
 
-  /** A page from each shard. The shards share the limits. */
-  readJournals(question: QuestionOf<"journal">): Promise<AnswerTo<"journal">[]> {
-    const limit = Math.ceil(question.limit / this.#shards.length);
-    const share = { ...question, limit, bytesMax: question.bytesMax / this.#shards.length };
-    return Promise.all(this.#shards.map((shard) => shard.ask("journal", share)));
-  }
-
   /** Asks every shard. The shards share the limits. */
   askEachShard<K extends QuestionKind>(
     kind: K,
@@ -532,11 +525,6 @@ export class NodeStore {
   async stats(): Promise<readonly ShardStats[]> {
     this.#lastStats = await Promise.all(this.#shards.map((shard) => shard.stats()));
     return this.#lastStats;
-  }
-
-  /** What each shard stores of each bucket. */
-  bucketCounts(): Promise<readonly AnswerTo<"bucketCounts">[]> {
-    return Promise.all(this.#shards.map((shard) => shard.ask("bucketCounts", undefined)));
   }
 
   /** What `stats` returned last. Undefined if it never did. */

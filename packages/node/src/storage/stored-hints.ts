@@ -37,10 +37,7 @@ export class StoredHints {
     if (result.type === "refused") return { hints: [], damaged: [], next: nextShard };
     const { hints } = result;
     const damaged = (result.damaged ?? []).map((row) => ({ row, shard }));
-    if (result.next !== undefined) {
-      return { hints, damaged, next: Uint8Array.of(shard, ...result.next) };
-    }
-    return { hints, damaged, next: nextShard };
+    return { hints, damaged, next: result.next ? Uint8Array.of(shard, ...result.next) : nextShard };
   }
 
   /** Drops a damaged hint. Its key may be damaged, too, and then does not say in which shard it is. */

@@ -1,4 +1,5 @@
 import type { Token } from "@coterie/core";
+import { xxh64 } from "@coterie/core";
 
 /** Encodes roots of Merkle trees, 8 bytes each. */
 export function bytesOfTokens(tokens: readonly Token[]): Uint8Array {
@@ -18,4 +19,9 @@ export function tokensOf(bytes: Uint8Array): Token[] {
     high: view.getUint32(8 * at),
     low: view.getUint32(8 * at + 4),
   }));
+}
+
+/** The hash of the bytes, in eight bytes. */
+export function checksumOf(bytes: Uint8Array): Uint8Array {
+  return bytesOfTokens([xxh64(bytes)]);
 }

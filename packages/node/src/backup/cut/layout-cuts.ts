@@ -7,7 +7,6 @@ import {
   randomBytes,
   sleep,
   toHex,
-  xxh64,
 } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
 import { type Layout, layoutName } from "@coterie/hash-ring/internal";
@@ -24,6 +23,7 @@ import {
   type LayoutProgress_Placement as Placement,
   LayoutProgress_PlacementSchema as PlacementSchema,
 } from "@coterie/wire/internal";
+import { digestOfBytes } from "../../buckets/catalog-slices.ts";
 import type { CoreWith } from "../../core/core.ts";
 import type { JournalEntry } from "../../feed/journal-round.ts";
 import type { LinearizableFeature } from "../../linearizable/wire-linearizable.ts";
@@ -345,11 +345,8 @@ export class LayoutCuts {
 /** What decides which nodes have the keys of a layout. */
 export function placementOf(ring: RingView, { home }: Layout): Placement {
   const { owners, next } = ring.atHome(home).record;
-  const { high, low } = xxh64(encodeUtf8(JSON.stringify([owners, next])));
-  return create(PlacementSchema, {
-    owners: (high >>> 12) * 2 ** 32 + low,
-    epoch: ring.record.epoch,
-  });
+  const digest = digestOfBytes(encodeUtf8(JSON.stringify([owners, next])));
+  return create(PlacementSchema, { owners: digest, epoch: ring.record.epoch });
 }
 
 function pageOf(

@@ -53,8 +53,7 @@ export class BackupChanges {
 
   async read(request: ReadBackupChangesRequest): Promise<ReadBackupChangesResponse | Failure> {
     const { readiness, cluster, clockCheck } = this.#parts;
-    if (readiness.whyNotReady !== undefined)
-      return failure(Error_Code.NOT_READY, readiness.whyNotReady);
+    if (readiness.refusal) return readiness.refusal;
     const why =
       whyInvalid(request) ??
       whyNotFinalized(cluster.ring.record, "a backup that reads changes", LEVEL_OF.leasedJournals);
@@ -113,7 +112,7 @@ export class BackupChanges {
     const isShort = hasOwnBuckets && bucketsDigest === digest;
     const cursor = create(BackupCursorSchema, {
       clusterId: cluster.clusterId,
-      origin: this.#origin,
+      origin: this.#parts.installedRing.origin,
       epoch,
       follower,
       markMs: mark?.incompleteBuckets.length === 0 ? mark.firstMs : markMs,
@@ -172,7 +171,7 @@ export class BackupChanges {
   }
 
   async #decode(request: ReadBackupChangesRequest): Promise<BackupCursor | Failure> {
-    const { cluster, bucketFinder } = this.#parts;
+    const { cluster, bucketFinder, installedRing } = this.#parts;
     const cursor = decodeCursor(request.cursor);
     const isOwn = cursor?.follower === request.follower;
     if (!isOwn || (cursor.ordinary === undefined) !== request.onlyLinearizable) {
@@ -184,8 +183,8 @@ export class BackupChanges {
       return failure(Error_Code.INVALID, "the backup is of another cluster: check the address");
     const isBehind = (): boolean => cluster.ring.record.epoch < cursor.epoch;
     const isNewest =
-      (isBehind() || cursor.origin !== this.#origin) && (await bucketFinder.refreshRing());
-    if (!isBehind() && cursor.origin === this.#origin) return cursor;
+      (isBehind() || cursor.origin !== installedRing.origin) && (await bucketFinder.refreshRing());
+    if (!isBehind() && cursor.origin === installedRing.origin) return cursor;
     if (!isNewest)
       return failure(
         Error_Code.UNAVAILABLE,
@@ -201,10 +200,6 @@ export class BackupChanges {
     const { buckets, cluster, linearizableBuckets } = this.#parts;
     const told = [buckets.digest, cluster.ring.record.feeds ?? [], linearizableBuckets.list()];
     return digestOfBytes(encodeUtf8(JSON.stringify(told)));
-  }
-
-  get #origin(): string {
-    return this.#parts.installedRing.state?.value.origin ?? "";
   }
 }
 

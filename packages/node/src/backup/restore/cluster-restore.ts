@@ -46,8 +46,7 @@ export class ClusterRestore {
     whyNoNewEpoch?: () => Failure | undefined,
   ): Promise<RestoreRowsResponse | Failure> {
     const { self, cluster, readiness, clock, copyPace } = this.#parts;
-    if (readiness.whyNotReady !== undefined)
-      return failure(Error_Code.NOT_READY, readiness.whyNotReady);
+    if (readiness.refusal) return readiness.refusal;
     // All buckets share the epochs, of which there is a limited number.
     const forbidden = minEpoch > cluster.ring.record.epoch ? whyNoNewEpoch?.() : undefined;
     if (forbidden !== undefined) {

@@ -32,8 +32,7 @@ export async function readPresentRows(
   withinMs: number,
 ): Promise<ReadRowsResponse | Failure> {
   const { rows, generation } = request;
-  const { whyNotReady } = parts.readiness;
-  if (whyNotReady !== undefined) return failure(Error_Code.NOT_READY, whyNotReady);
+  if (parts.readiness.refusal) return parts.readiness.refusal;
   const have = clockOf(request.have);
   if (have === undefined) return failure(Error_Code.INVALID, "`have` is not a clock");
   const answer = create(ReadRowsResponseSchema);

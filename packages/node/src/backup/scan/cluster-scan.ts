@@ -84,8 +84,7 @@ export class ClusterScan {
 
   plan(request?: PlanClusterBackupRequest): PlanClusterBackupResponse | Failure {
     const { cluster, readiness, buckets } = this.#parts;
-    if (readiness.whyNotReady !== undefined)
-      return failure(Error_Code.NOT_READY, readiness.whyNotReady);
+    if (readiness.refusal) return readiness.refusal;
     const listed = request?.withoutBuckets ? [] : buckets.listForClients();
     return create(PlanClusterBackupResponseSchema, {
       clusterId: cluster.clusterId,
@@ -106,8 +105,7 @@ export class ClusterScan {
   async read(request: ReadClusterBackupRequest): Promise<ReadClusterBackupResponse | Failure> {
     const { partition, end, from } = request;
     const { cluster, readiness, clock, timers, slownessMs, linearizableBuckets } = this.#parts;
-    if (readiness.whyNotReady !== undefined)
-      return failure(Error_Code.NOT_READY, readiness.whyNotReady);
+    if (readiness.refusal) return readiness.refusal;
     const refusal = linearizableBuckets.list().length > 0 ? clockRefusal(this.#parts) : undefined;
     if (refusal !== undefined) return refusal;
     const { partitions } = cluster.ring.record;

@@ -105,7 +105,7 @@ export class MergedRows {
       const isLast = tries === TRIES;
       const page = await this.#tryToRead(partition, from, isLast, early);
       if (isLast || !isNotNow(page)) return page;
-      await this.#pause();
+      await sleep(this.#parts.timers, PAUSE_MS);
     }
   }
 
@@ -268,10 +268,6 @@ export class MergedRows {
     if (known !== undefined || holder === self || isDroppedRow(buckets, row)) return known;
     await buckets.exchangeWith(holder);
     return bucketOfRow(buckets, row);
-  }
-
-  #pause(): Promise<void> {
-    return sleep(this.#parts.timers, PAUSE_MS);
   }
 }
 

@@ -87,8 +87,7 @@ export class IndexQueries {
     deadlineMs: number,
   ): Promise<QueryIndexResponse | Failure> {
     const { clock, timers, readiness } = this.#parts;
-    if (readiness.whyNotReady !== undefined)
-      return failure(Error_Code.NOT_READY, readiness.whyNotReady);
+    if (readiness.refusal) return readiness.refusal;
     const beganMs = clock.monotonicMs();
     const waitsUntilMs = beganMs + Math.min(BUILD.waitMs, (deadlineMs - beganMs) / 4);
     let unbuilt: Failure | undefined;

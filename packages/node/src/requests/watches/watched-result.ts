@@ -1,7 +1,9 @@
 // Compares the result of a read with what its watcher has.
+
 import { ByteWriter, bytesEqual, xxh64 } from "@coterie/core";
 import { EMPTY_VERSIONS, readContextToken } from "@coterie/versions";
 import type { GetRangeResponse, GetResponse, Sibling, Wait } from "@coterie/wire/internal";
+import { checksumOf } from "../../wire/tokens.ts";
 import { firstExpiryOf } from "../data-types/typed-answer.ts";
 
 export type WatchedResult = GetResponse | GetRangeResponse;
@@ -51,8 +53,7 @@ export function digestOf(result: WatchedResult): Uint8Array {
     add(result.next, result.siblings);
     writer.varint(result.version ?? 0);
   }
-  const { high, low } = xxh64(writer.finish());
-  return new ByteWriter(DIGEST_BYTES).uint32(high).uint32(low).finish();
+  return checksumOf(writer.finish());
 }
 
 /** `older`: the caller has seen all writes of the result, and more. */

@@ -29,7 +29,6 @@ export async function askInEpoch<
     | "readIndex"
     | "roots"
     | "leaves"
-    | "linearizableKey"
     | "linearizableRange",
 >(
   { peers, ringGossip }: AskInEpochParts,

@@ -55,6 +55,11 @@ export class InstalledRing {
     return this.#ring;
   }
 
+  /** Names the force that the register stems from. Empty if the ring was never forced. */
+  get origin(): string {
+    return this.#state?.value.origin ?? "";
+  }
+
   /**
    * Whether this node may ask for an epoch step that can wait. Each step makes the epoch young at all nodes, so their
    * number does not raise the rate.

@@ -18,9 +18,10 @@ interface PeerLatenessParts {
 }
 
 /** A member that gets less than its usual share of this node's requests. This node's own id stands for its shards. */
-interface Avoided {
+export interface AvoidedMember {
   readonly id: NodeId;
   readonly forMs: number;
+  /** The share of its usual requests that it has got back, from 0 to 1. */
   readonly share: number;
 }
 
@@ -261,7 +262,7 @@ export class PeerLateness implements Lateness {
     return silent >= WITNESSES;
   }
 
-  avoided(): readonly Avoided[] {
+  avoided(): readonly AvoidedMember[] {
     const monotonicMs = this.#parts.clock.monotonicMs();
     return Array.from(this.#members, ([id, member]) => ({
       id,

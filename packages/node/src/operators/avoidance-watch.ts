@@ -1,14 +1,7 @@
 import type { NodeId, Timers } from "@coterie/core";
 import { PassLoop } from "../background/pass-loop.ts";
+import type { AvoidedMember } from "../cluster/peer-lateness.ts";
 import type { NodeEvent } from "../node-event.ts";
-
-/** A member to which this node sends fewer requests, because it answers late. The node's own id means its disk. */
-export interface AvoidedMember {
-  readonly id: NodeId;
-  readonly forMs: number;
-  /** The share of its usual requests that it has got back, from 0 to 1. */
-  readonly share: number;
-}
 
 export interface AvoidanceWatchParts {
   readonly timers: Pick<Timers, "after">;

@@ -6,6 +6,7 @@ import type { MemberState } from "@coterie/swim";
 import type { ConsumerState, RegionLag } from "@coterie/wire/internal";
 import { lastBackupMs } from "../backup/common/last-backup.ts";
 import type { Followers } from "../backup/journals/followers.ts";
+import type { AvoidedMember } from "../cluster/peer-lateness.ts";
 import type { CollectionLeader } from "../collection/collection-leader.ts";
 import type { TombstoneWait } from "../collection/collection-status.ts";
 import type { ConsumerSurvey } from "../consumers/consumer-survey.ts";
@@ -15,7 +16,6 @@ import type { LinearizableUpkeep } from "../linearizable/linearizable-upkeep.ts"
 import type { HeldBack } from "../overload/overload-gate.ts";
 import type { ReplicaComparison } from "../repair/replica-comparison.ts";
 import type { RingChangeReporter } from "../ring-changes/ring-change-reporter.ts";
-import type { AvoidedMember } from "./avoidance-watch.ts";
 import { recoveringCount } from "./recovering-count.ts";
 
 /** What is wrong with a degraded node. A disk that is only slow counts as `slow`. */

@@ -4,6 +4,7 @@ import type { ShardStats } from "@coterie/shard-engine";
 import type { NodeReport, NodeReportSchema, RegionLag } from "@coterie/wire/internal";
 import { withinTime } from "../background/within-time.ts";
 import type { Membership } from "../cluster/membership.ts";
+import type { AvoidedMember } from "../cluster/peer-lateness.ts";
 import type { CollectionLeader } from "../collection/collection-leader.ts";
 import type { LinearizableUpkeep } from "../linearizable/linearizable-upkeep.ts";
 import type { NodePorts } from "../node-ports.ts";
@@ -12,7 +13,6 @@ import type { ReplicaComparison } from "../repair/replica-comparison.ts";
 import type { ReplicaRecovery } from "../repair/replica-recovery.ts";
 import type { NodeStore } from "../storage/node-store.ts";
 import { VERSION } from "../version.ts";
-import type { AvoidedMember } from "./avoidance-watch.ts";
 import { type RecoveringCountParts, recoveringCount } from "./recovering-count.ts";
 
 /** What a node reports about itself to operators. `NodeStatus` has the same fields. */

@@ -1,4 +1,5 @@
 import { ByteReader, ByteWriter, CodecError, isNodeId } from "@coterie/core";
+import { readList } from "@coterie/core/internal";
 import type { AcceptorState } from "./acceptor.ts";
 import type { Ballot } from "./ballot.ts";
 import type { Membership } from "./membership.ts";
@@ -119,12 +120,6 @@ function readMembership(reader: ByteReader): Membership {
     throw new CodecError("a set of acceptors is empty");
   }
   return { version, sets };
-}
-
-function readList<T>(reader: ByteReader, read: () => T): T[] {
-  const list: T[] = [];
-  for (let count = reader.varint(); count > 0; count--) list.push(read());
-  return list;
 }
 
 function writeOptional<T>(

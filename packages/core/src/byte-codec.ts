@@ -173,3 +173,23 @@ export class ByteReader {
     return new CodecError(`cut short: ${count} bytes wanted, ${this.remaining} left`);
   }
 }
+
+/** Reads a count, and then as many items. */
+export function readList<T>(reader: ByteReader, read: (reader: ByteReader) => T): T[] {
+  const list: T[] = [];
+  for (let left = reader.varint(); left > 0; left--) list.push(read(reader));
+  return list;
+}
+
+/** Undefined if `decode` throws a `CodecError`. */
+export function decodeOrUndefined<T>(
+  decode: (bytes: Uint8Array) => T,
+  bytes: Uint8Array,
+): T | undefined {
+  try {
+    return decode(bytes);
+  } catch (error) {
+    if (error instanceof CodecError) return undefined;
+    throw error;
+  }
+}

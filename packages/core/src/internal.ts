@@ -1,10 +1,10 @@
 // For the other packages of Coterie. These names may change in any release.
 export { Backoff, backoffMs } from "./backoff.ts";
+export { decodeOrUndefined, readList } from "./byte-codec.ts";
 export { ByteWindow, type CallInWindow, expectedReplyBytes } from "./byte-window.ts";
 export {
   checkOptions,
   OPTION,
-  type OptionRule,
   type OptionRules,
   optionsFor,
   warnOfLikelyNames,

@@ -8,7 +8,7 @@ import {
   isNodeId,
   type NodeId,
 } from "@coterie/core";
-import { LEVEL_OF } from "@coterie/core/internal";
+import { LEVEL_OF, readList } from "@coterie/core/internal";
 import { FEATURE_LEVEL } from "./feature-level.ts";
 import type { Owner } from "./owner.ts";
 
@@ -189,7 +189,7 @@ export function decodeRingRecord(bytes: Uint8Array): RingRecord {
   if (phase === undefined) throw new CodecError("a ring record in an unknown phase");
   const owners = readOwners(reader, featureLevel);
   const next = readOwners(reader, featureLevel);
-  const removed = readIds(reader);
+  const removed = readList(reader, readId);
   const change = phase === "stable" ? undefined : readChange(reader);
   const linearizable =
     featureLevel >= LEVEL_OF.linearizableBuckets && reader.remaining > 0
@@ -267,8 +267,7 @@ function byId(a: Owner, b: Owner): number {
 }
 
 function readOwners(reader: ByteReader, level: number): Owner[] {
-  const owners: Owner[] = [];
-  for (let left = reader.varint(); left > 0; left--) {
+  const owners = readList(reader, (): Owner => {
     const id = readId(reader);
     const weight = reader.varint();
     const zone = decodeUtf8(reader.block());
@@ -277,15 +276,15 @@ function readOwners(reader: ByteReader, level: number): Owner[] {
     const cell = level >= LEVEL_OF.cells ? decodeUtf8(reader.block()) : "";
     if (cell !== "" && !isNodeId(cell)) throw new CodecError(`a ring record with a cell "${cell}"`);
     if (weight < 1 || weight > 100) throw new CodecError(`an owner of weight ${weight}`);
-    owners.push({
+    return {
       id,
       weight,
       zone,
       ...(seat !== id && { seat }),
       ...(region !== "" && { region }),
       ...(cell !== "" && { cell }),
-    });
-  }
+    };
+  });
   if (!isAscending(owners.map(({ id }) => id))) throw new CodecError("owners out of order");
   return owners;
 }
@@ -308,7 +307,7 @@ function readChange(reader: ByteReader): RecordedChange {
   const flags = reader.uint8();
   if (flags >= 2 * THROTTLED) throw new CodecError("a ring change with unknown flags");
   const [acceptLoss, aborting, paused] = FLAGS.map((_, i) => (flags & (1 << i)) !== 0);
-  const nodes = readIds(reader);
+  const nodes = readList(reader, readId);
   const change = { id, kind, nodes, acceptLoss: acceptLoss!, aborting: aborting!, paused: paused! };
   if ((flags & THROTTLED) === 0) return change;
   const throttle = reader.varint();
@@ -344,15 +343,9 @@ function writeIndexes(writer: ByteWriter, indexes: readonly Index[]): void {
   }
 }
 
-function readIndexes(reader: ByteReader): Index[] {
-  const indexes: Index[] = [];
-  for (let left = reader.varint(); left > 0; left--) {
-    const name = readName(reader);
-    const fields: string[] = [];
-    for (let count = reader.varint(); count > 0; count--) fields.push(decodeUtf8(reader.block()));
-    indexes.push({ name, fields });
-  }
-  return indexes;
+function readIndex(reader: ByteReader): Index {
+  const name = readName(reader);
+  return { name, fields: readList(reader, () => decodeUtf8(reader.block())) };
 }
 
 function writeName(writer: ByteWriter, name: string): void {
@@ -366,15 +359,14 @@ function writeNames(writer: ByteWriter, names: readonly string[]): void {
 }
 
 function readBuckets(reader: ByteReader, level: number): LinearizableBucket[] {
-  const buckets: LinearizableBucket[] = [];
-  for (let left = reader.varint(); left > 0; left--) {
+  const buckets = readList(reader, (): LinearizableBucket => {
     const name = readName(reader);
     const n = reader.uint8();
     if (n === 0) throw new CodecError("a linearizable bucket without replicas");
     const home = readRegion(reader, level);
-    const indexes = level >= LEVEL_OF.indexes ? readIndexes(reader) : [];
-    buckets.push({ name, n, ...(home !== "" && { home }), ...(indexes.length > 0 && { indexes }) });
-  }
+    const indexes = level >= LEVEL_OF.indexes ? readList(reader, readIndex) : [];
+    return { name, n, ...(home !== "" && { home }), ...(indexes.length > 0 && { indexes }) };
+  });
   if (!isAscending(buckets.map(({ name }) => name))) {
     throw new CodecError("linearizable buckets out of order");
   }
@@ -410,16 +402,13 @@ function writeFeeds(writer: ByteWriter, feeds: readonly Feed[]): void {
 }
 
 function readFeeds(reader: ByteReader): Feed[] {
-  const feeds: Feed[] = [];
-  for (let left = reader.varint(); left > 0; left--) {
-    feeds.push({
-      name: readName(reader),
-      generation: reader.varint(),
-      n: reader.uint8(),
-      keepMs: reader.varint(),
-      firstEpoch: reader.varint(),
-    });
-  }
+  const feeds = readList(reader, () => ({
+    name: readName(reader),
+    generation: reader.varint(),
+    n: reader.uint8(),
+    keepMs: reader.varint(),
+    firstEpoch: reader.varint(),
+  }));
   if (feeds.some(({ n }) => n === 0)) throw new CodecError("a feed without replicas");
   if (feeds.length === 0 || !isAscending(feeds.map(({ name }) => name))) {
     throw new CodecError("feeds are missing or out of order");
@@ -434,8 +423,7 @@ function readName(reader: ByteReader): string {
 }
 
 function readNames(reader: ByteReader): string[] {
-  const names: string[] = [];
-  for (let left = reader.varint(); left > 0; left--) names.push(readName(reader));
+  const names = readList(reader, readName);
   if ((names.length === 0 && reader.remaining === 0) || !isAscending(names)) {
     throw new CodecError("reserved names are missing or out of order");
   }
@@ -448,12 +436,6 @@ function writeIds(writer: ByteWriter, ids: readonly NodeId[]): void {
     assert(isNodeId(id), `"${id}" is not a node id`);
     writer.block(encodeUtf8(id));
   }
-}
-
-function readIds(reader: ByteReader): NodeId[] {
-  const ids: NodeId[] = [];
-  for (let left = reader.varint(); left > 0; left--) ids.push(readId(reader));
-  return ids;
 }
 
 function readId(reader: ByteReader): NodeId {

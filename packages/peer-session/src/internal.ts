@@ -1,6 +1,5 @@
 // For the other packages of Coterie. These names may change in any release.
 
-export type { CallListener } from "./call-table.ts";
 export { Fifo } from "./fifo.ts";
 export { LatenessJudge } from "./lateness-judge.ts";
 export { neededMs, transferMs } from "./limits.ts";

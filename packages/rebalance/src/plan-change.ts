@@ -3,6 +3,7 @@ import type { RingView } from "@coterie/hash-ring";
 import { compareRings } from "@coterie/hash-ring";
 import { ownersIn, regionsOf } from "@coterie/hash-ring/internal";
 import { nodesToRemove } from "./blockers.ts";
+import { sum } from "./cell-rules.ts";
 import type { QuorumRules } from "./quorum-rules.ts";
 import { scanDuties } from "./scan-duties.ts";
 
@@ -88,8 +89,4 @@ function unprovenCopies(ring: RingView, rules: QuorumRules): number {
   return scanDuties(ring, [rules]).filter(
     ({ sources, required }) => sources.filter((id) => !gone.includes(id)).length < required,
   ).length;
-}
-
-function sum(numbers: readonly number[]): number {
-  return numbers.reduce((total, each) => total + each, 0);
 }

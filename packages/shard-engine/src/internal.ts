@@ -1,6 +1,5 @@
 // For the other packages of Coterie. These names may change in any release.
 
-export { summaryOf } from "@coterie/caspaxos/internal";
 export {
   contentFlags,
   FIRST_KEY,
@@ -19,8 +18,6 @@ export type {
   IndexCommand,
   IndexDefinition,
   IndexScan,
-  IndexStats,
-  ScannedEntries,
   WhyUnanswered,
 } from "./commands/index-commands.ts";
 export { type Feed, JOURNAL_TICK_MS } from "./commands/journal-commands.ts";
@@ -54,7 +51,6 @@ export {
   fieldValueOfJson,
   JsonFields,
   LIST_ITEMS_MAX,
-  type TermBounds,
   type TermRange,
   termRangeOf,
   VIEW,

@@ -1,7 +1,7 @@
 // Changes to the store of a node that does not run: to restore a copy, to replace damaged files, or to take a copy out
 // of its cluster.
 import { NO_BALLOT } from "@coterie/caspaxos";
-import { ByteReader, ByteWriter, CodecError, encodeUtf8 } from "@coterie/core";
+import { ByteReader, ByteWriter, CodecError } from "@coterie/core";
 import type { MetaEntry } from "./commands/shard-commands.ts";
 import {
   decodeLinearizableRow,
@@ -12,6 +12,8 @@ import {
   checkAllMeta,
   DROPPED_KEYS,
   damagedMeta,
+  deleteMeta,
+  deleteMetaUnder,
   getMeta,
   INDEX,
   JOURNAL,
@@ -54,8 +56,6 @@ const REPLACED = `${NODE}replaced`;
 /** The ring record of the cluster that a copy has left. It has the definitions of the linearizable buckets. */
 const RING_LEFT = `${NODE}ring-left`;
 
-/** Linearizable keys that are read at a time. */
-const STEP_KEYS = 64;
 const STEP_BYTES = 1 << 20;
 
 /**
@@ -65,12 +65,12 @@ const STEP_BYTES = 1 << 20;
  */
 export function markAllRecovering(store: OrderedStore): void {
   const transaction = store.begin();
-  for (const promises of PROMISES) drop(transaction, promises);
+  for (const promises of PROMISES) deleteMetaUnder(transaction, promises);
   // Cursors may be ahead of these journals, so the next start begins new ones.
-  drop(transaction, JOURNAL);
-  drop(transaction, LEASE);
+  deleteMetaUnder(transaction, JOURNAL);
+  deleteMetaUnder(transaction, LEASE);
   // The mark of a single partition would count instead of this one, with the epoch of an earlier loss.
-  drop(transaction, RECOVERING);
+  deleteMetaUnder(transaction, RECOVERING);
   putMeta(transaction, RECOVERING_ALL, new Uint8Array());
   transaction.commit();
 }
@@ -91,7 +91,7 @@ export function markReplacement(store: OrderedStore): void {
  */
 export function forgetMembers(store: OrderedStore): void {
   const transaction = store.begin();
-  drop(transaction, MEMBERS);
+  deleteMetaUnder(transaction, MEMBERS);
   transaction.commit();
 }
 
@@ -102,7 +102,7 @@ export function forgetMembers(store: OrderedStore): void {
  */
 export function forgetRing(store: OrderedStore): void {
   const transaction = store.begin();
-  transaction.delete("meta", encodeUtf8(RING));
+  deleteMeta(transaction, RING);
   transaction.commit();
 }
 
@@ -120,18 +120,18 @@ export function leaveCluster(
   const oldBirth = getMeta(transaction, BIRTH);
   const birth = oldBirth && replacedBy(replaceBirth, oldBirth);
   for (const { key } of listMeta(transaction, NODE)) {
-    if (!SHARED.some((kept) => key.startsWith(kept))) transaction.delete("meta", encodeUtf8(key));
+    if (!SHARED.some((kept) => key.startsWith(kept))) deleteMeta(transaction, key);
   }
-  drop(transaction, RECOVERING);
+  deleteMetaUnder(transaction, RECOVERING);
   const ring = getMeta(transaction, RING);
   if (ring !== undefined) {
     const reader = new ByteReader(ring);
     reader.block(); // the id of the node
     putMeta(transaction, RING_LEFT, reader.raw(reader.remaining));
   }
-  transaction.delete("meta", encodeUtf8(RING));
+  deleteMeta(transaction, RING);
   lowerBallots(transaction);
-  drop(transaction, DROPPED_KEYS);
+  deleteMetaUnder(transaction, DROPPED_KEYS);
   if (birth !== undefined) putMeta(transaction, BIRTH, birth);
   transaction.commit();
 }
@@ -158,30 +158,22 @@ function replacedBy(
  */
 function lowerBallots(transaction: OrderedTransaction): void {
   let count = 0;
-  let next: Uint8Array | undefined = new Uint8Array();
-  while (next !== undefined) {
-    const entries = transaction.range("linearizableKeys", next, undefined, STEP_KEYS);
-    for (const { key, value } of entries) {
-      const held = decodeLinearizableRow(key, value);
-      if (held !== undefined && held.accepted === undefined) {
-        transaction.delete("linearizableKeys", key);
-        continue;
-      }
-      count++;
-      // A damaged key stays damaged, so that it is not taken for an absent one.
-      if (held?.accepted === undefined) continue;
-      const { state, ballot } = held.accepted;
-      const accepted = { state, ballot: { counter: 1, proposer: ballot.proposer } };
-      const lowered = encodeLinearizableRow(key, held.n, { promised: NO_BALLOT, accepted });
-      transaction.put("linearizableKeys", key, lowered);
+  const entries = entriesOf(transaction, "linearizableKeys", new Uint8Array(), undefined);
+  for (const { key, value } of entries) {
+    const held = decodeLinearizableRow(key, value);
+    if (held !== undefined && held.accepted === undefined) {
+      transaction.delete("linearizableKeys", key);
+      continue;
     }
-    next = entries.length < STEP_KEYS ? undefined : successor(entries.at(-1)!.key);
+    count++;
+    // A damaged key stays damaged, so that it is not taken for an absent one.
+    if (held?.accepted === undefined) continue;
+    const { state, ballot } = held.accepted;
+    const accepted = { state, ballot: { counter: 1, proposer: ballot.proposer } };
+    const lowered = encodeLinearizableRow(key, held.n, { promised: NO_BALLOT, accepted });
+    transaction.put("linearizableKeys", key, lowered);
   }
   putMeta(transaction, LINEARIZABLE_KEYS, new ByteWriter(8).varint(count).finish());
-}
-
-function drop(transaction: OrderedTransaction, prefix: string): void {
-  for (const { key } of listMeta(transaction, prefix)) transaction.delete("meta", encodeUtf8(key));
 }
 
 /**

@@ -17,6 +17,7 @@ import { DamagedRows } from "./leaves/damaged-rows.ts";
 import { MerkleLeaves } from "./leaves/merkle-leaves.ts";
 import { Scrub } from "./leaves/scrub.ts";
 import { BucketSnapshots } from "./linearizable/bucket-snapshots.ts";
+import { noteDropped } from "./linearizable/dropped-keys.ts";
 import { LinearizableStore } from "./linearizable/linearizable-store.ts";
 import { EraStore } from "./meta/era-store.ts";
 import { checkAllMeta } from "./meta/meta-space.ts";
@@ -224,7 +225,7 @@ export class ShardParts {
         this.journals.noteRecovery();
         return this.meta.setRecovering(transaction, command) ?? { type: "accepted" };
       case "setRecoveryEpoch":
-        this.meta.setRecoveryEpoch(transaction, command);
+        this.meta.recoveryMarks.setEpoch(transaction, command.epoch, command.mark);
         return { type: "accepted" };
       case "sweepPartition":
       case "closeRound":
@@ -237,7 +238,8 @@ export class ShardParts {
       case "clearLinearizableKeys":
         return this.linearizable.clear(transaction, command);
       case "noteDroppedKeys":
-        return this.linearizable.noteDropped(transaction, command);
+        noteDropped(transaction, command.partition, command.before);
+        return { type: "accepted" };
       case "adoptEra":
         return this.#eraGuard.adopt(transaction, command);
     }

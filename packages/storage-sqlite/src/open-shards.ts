@@ -26,7 +26,7 @@ import {
   shardsOf,
   sideFiles,
 } from "./files/shard-files.ts";
-import { SqliteStore, type SqliteStoreOptions } from "./sqlite-store.ts";
+import { SqliteStore, type SqliteStoreOptions, withStore } from "./sqlite-store.ts";
 import type { MailboxLimits } from "./thread/mailbox-limits.ts";
 import { WorkerMailbox } from "./thread/worker-mailbox.ts";
 
@@ -189,13 +189,10 @@ async function shardsAheadOfFirst(mailboxes: readonly WorkerMailbox[]): Promise<
 
 /** Makes a shard like a restored copy: it takes any ring, and vouches for nothing until it has recovered. */
 function setBack(file: string): void {
-  const store = SqliteStore.open(file);
-  try {
+  withStore(file, (store) => {
     markAllRecovering(store);
     forgetRing(store);
-  } finally {
-    store.close();
-  }
+  });
 }
 
 async function openShard(

@@ -489,3 +489,13 @@ export class SqliteStore implements OrderedStore {
     throw storageErrorOf(error, this.file);
   }
 }
+
+/** Opens the store of a file for the time of `work`. */
+export function withStore<T>(file: string, work: (store: SqliteStore) => T): T {
+  const store = SqliteStore.open(file);
+  try {
+    return work(store);
+  } finally {
+    store.close();
+  }
+}

@@ -11,4 +11,4 @@ export {
 } from "./tls/certificate-chain.ts";
 export { proxyTrust } from "./tls/certificates.ts";
 export { checkCertificate } from "./tls/check-certificate.ts";
-export { OpenConnections, type OpenConnectionsOptions } from "./tls/open-connections.ts";
+export { OpenConnections } from "./tls/open-connections.ts";

@@ -43,7 +43,6 @@ export {
   copyOf,
   hashOf,
   hasLaterWrite,
-  haveSameValues,
   isOfUndo,
   type KeyToUndo,
   laterWrites,

@@ -202,7 +202,7 @@ export function hashOf(bytes: Uint8Array): string {
 }
 
 /** Whether readers get the same from both, in any order. */
-export function haveSameValues(a: readonly WriteContent[], b: readonly WriteContent[]): boolean {
+function haveSameValues(a: readonly WriteContent[], b: readonly WriteContent[]): boolean {
   const isIn = (others: readonly WriteContent[]) => (one: WriteContent) =>
     others.some(
       ({ encoding, expiresAtMs, value }) =>

@@ -1,6 +1,7 @@
 import type { Clock, Random, Timers } from "@coterie/core";
 import type { LinkLimits } from "@coterie/peer-session";
 import type { CallDefaults } from "./options/call-options.ts";
+import { checkBound, checkDuration, checkName, refuse } from "./options/option-checks.ts";
 import type { ClientDialer } from "./requests/node-link.ts";
 import type { Tracer } from "./requests/spans.ts";
 import type { AsyncStorage } from "./writes/running-functions.ts";
@@ -77,4 +78,28 @@ export interface StorePorts {
   readonly aboutProcess?: () => string;
   /** How many keys or writes each table remembers, of all buckets. Simulations make it small. Default 10000. */
   readonly tableSize?: number;
+}
+
+/** Checks the options of a store. Throws like `checkCallOptions`. */
+export function checkStoreOptions(options: StoreOptions): void {
+  const { timeoutMs, connectTimeoutMs, callsMax, limits = {}, tracer } = options;
+  if (timeoutMs !== undefined) checkDuration("timeoutMs", timeoutMs);
+  // This time limit is not part of a message, and may be infinite.
+  if (connectTimeoutMs !== undefined && connectTimeoutMs !== Number.POSITIVE_INFINITY) {
+    checkDuration("connectTimeoutMs", connectTimeoutMs);
+  }
+  for (const name of ["region", "zone"] as const) {
+    if (options[name] !== undefined) checkName(name, options[name], `the name of a ${name}`);
+  }
+  const { failover = false } = options;
+  if (typeof failover !== "boolean") refuse("failover", failover, "true or false");
+  if (callsMax !== undefined) checkBound("callsMax", callsMax, 1);
+  if (tracer !== undefined && typeof tracer.startSpan !== "function") {
+    refuse("tracer", tracer, 'a tracer of OpenTelemetry, such as trace.getTracer("shop")');
+  }
+  for (const [name, value] of Object.entries(limits)) {
+    if (value === undefined) continue;
+    if (!name.endsWith("Ms")) checkBound(`limits.${name}`, value, 1);
+    else if (value !== 0) checkDuration(`limits.${name}`, value);
+  }
 }

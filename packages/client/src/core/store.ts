@@ -28,7 +28,7 @@ import type {
 } from "./options/bucket-options.ts";
 import { joinDefaults } from "./options/call-defaults.ts";
 import type { Indexes, IndexQuery } from "./options/index-types.ts";
-import { checkCallOptions, checkStoreOptions } from "./options/option-checks.ts";
+import { checkCallOptions } from "./options/option-checks.ts";
 import { OptionGate } from "./options/option-table.ts";
 import { REMEMBERED_MAX } from "./recent.ts";
 import type { CallQueue } from "./requests/call-queue.ts";
@@ -36,7 +36,7 @@ import { ClusterView } from "./requests/cluster-view.ts";
 import { KvClient } from "./requests/kv-client.ts";
 import { LinearizableKvClient } from "./requests/linearizable-kv-client.ts";
 import { RequestSender } from "./requests/request-sender.ts";
-import type { StoreOptions, StorePorts } from "./store-options.ts";
+import { checkStoreOptions, type StoreOptions, type StorePorts } from "./store-options.ts";
 import type { CallLimits } from "./time/call-time.ts";
 import type { LossIn, NameOfUnstorable, Unstorable } from "./values/storable.ts";
 import { RunningFunctions } from "./writes/running-functions.ts";

@@ -2,6 +2,7 @@
 // rules by which it changes.
 import { STATE_FORM } from "@coterie/caspaxos/internal";
 import { type ByteReader, type ByteWriter, fromHex, type RowKey, toHex } from "@coterie/core";
+import { readList } from "@coterie/core/internal";
 
 /** Orders the attempts that have the same first key. Clocks only make it likely that a later one is higher. */
 export interface Ticket {
@@ -79,10 +80,4 @@ export function readCommits(reader: ByteReader): ListedCommit[] {
 
 function readId(reader: ByteReader): string {
   return toHex(reader.raw(STATE_FORM.ID_BYTES));
-}
-
-function readList<T>(reader: ByteReader, read: () => T): T[] {
-  const list: T[] = [];
-  for (let left = reader.varint(); left > 0; left--) list.push(read());
-  return list;
 }

@@ -285,7 +285,7 @@ export interface SetRecoveringCommand {
  * Sets the epoch for partitions that were marked up to now and have none yet. Their recovery ends in this ring epoch or
  * a later one. This node must never have served under the epoch before the loss.
  */
-export interface SetRecoveryEpochCommand {
+interface SetRecoveryEpochCommand {
   readonly type: "setRecoveryEpoch";
   readonly epoch: number;
   /**

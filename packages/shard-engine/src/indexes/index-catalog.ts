@@ -1,7 +1,7 @@
 import { compareBytes, decodeUtf8, encodeUtf8, fromHex, type RowKey, toHex } from "@coterie/core";
 import type { RowChange } from "../changes/row-changer.ts";
 import type { IndexDefinition } from "../commands/index-commands.ts";
-import { INDEX, listMeta, putMeta } from "../meta/meta-space.ts";
+import { deleteMeta, INDEX, listMeta, putMeta } from "../meta/meta-space.ts";
 import { bucketIdOf, bucketIdsOf } from "../row-format/row-key.ts";
 import type { OrderedTransaction } from "../store/ordered-store.ts";
 import { HiddenSpans } from "./hidden-spans.ts";
@@ -119,7 +119,7 @@ export class IndexCatalog {
   forget(transaction: OrderedTransaction, index: Index): void {
     this.#allBefore ??= this.#all;
     this.#arrange(this.#all.filter((each) => each !== index));
-    transaction.delete("meta", encodeUtf8(INDEX + index.id));
+    deleteMeta(transaction, INDEX + index.id);
   }
 
   advance(index: Index, unbuiltFrom: RowKey | undefined): void {

@@ -1,4 +1,4 @@
-import { ByteReader, ByteWriter, encodeUtf8, type RowKey } from "@coterie/core";
+import { ByteReader, ByteWriter, type RowKey } from "@coterie/core";
 import type { RowChange } from "../changes/row-changer.ts";
 import {
   JOURNAL_TICK_MS,
@@ -9,7 +9,7 @@ import {
 } from "../commands/journal-commands.ts";
 import { isRefused, type Refused, refused } from "../commands/refusal.ts";
 import type { Staged } from "../commands/shard-commands.ts";
-import { LEASE, listMeta, putMeta } from "../meta/meta-space.ts";
+import { deleteMeta, LEASE, listMeta, putMeta } from "../meta/meta-space.ts";
 import type { ShardMeta } from "../meta/shard-meta.ts";
 import { ringOfEpoch } from "../ring/ring-check.ts";
 import { isRowKey } from "../row-format/row-key.ts";
@@ -72,7 +72,7 @@ export class LeasedJournals {
       const head = getHead(transaction, id);
       if (head === undefined) {
         this.damaged++;
-        transaction.delete("meta", encodeUtf8(key));
+        deleteMeta(transaction, key);
         return [];
       }
       const journal = new Journal(id, head, this.#ports.clock);
@@ -201,7 +201,7 @@ export class LeasedJournals {
   }
 
   #end(transaction: Transaction, lease: Lease): void {
-    transaction.delete("meta", encodeUtf8(lease.key));
+    deleteMeta(transaction, lease.key);
     this.#staged = (this.#staged ?? this.#committed).filter((each) => each !== lease);
   }
 }

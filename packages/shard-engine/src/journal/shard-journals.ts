@@ -1,4 +1,4 @@
-import { ByteReader, ByteWriter, encodeUtf8 } from "@coterie/core";
+import { ByteReader, ByteWriter } from "@coterie/core";
 import type { Cause, RowChange, RowObserver } from "../changes/row-changer.ts";
 import type {
   Feed,
@@ -10,7 +10,14 @@ import type {
 import { isRefused, NOT_PRIMARY, type Refused, refused } from "../commands/refusal.ts";
 import type { Staged } from "../commands/shard-commands.ts";
 import { homeOfFeed } from "../linearizable/home-of-row.ts";
-import { getMeta, HAS_JOURNALS, JOURNAL, listMeta, putMeta } from "../meta/meta-space.ts";
+import {
+  deleteMeta,
+  deleteMetaUnder,
+  getMeta,
+  HAS_JOURNALS,
+  JOURNAL,
+  putMeta,
+} from "../meta/meta-space.ts";
 import type { ShardMeta, ShardRing } from "../meta/shard-meta.ts";
 import { ringOfEpoch } from "../ring/ring-check.ts";
 import { bucketIdOf, bucketIdsOf, isRowKey } from "../row-format/row-key.ts";
@@ -214,8 +221,7 @@ export class ShardJournals implements RowObserver {
   #followRing(transaction: Transaction): void {
     const feeds = feedsOf(this.#meta.currentRing);
     if (feeds.length === 0 && this.#committed.length === 0 && !this.#hasRemains) return;
-    for (const { key } of listMeta(transaction, JOURNAL))
-      transaction.delete("meta", encodeUtf8(key));
+    deleteMetaUnder(transaction, JOURNAL);
     this.#staged = feeds.map((feed) => {
       const found = this.#find(feed.firstEpoch);
       const isWhole = found !== undefined && !this.#damaged.has(found.journal);
@@ -268,7 +274,7 @@ export class ShardJournals implements RowObserver {
       for (const { key } of remains) transaction.delete("journal", key);
       if (remains.length > 0) return;
     }
-    if (ids.length === 0) transaction.delete("meta", encodeUtf8(HAS_JOURNALS));
+    if (ids.length === 0) deleteMeta(transaction, HAS_JOURNALS);
     this.#areRemainsDeleted = true;
   }
 }

@@ -1,6 +1,6 @@
 import { encodeUtf8, type RowKey } from "@coterie/core";
 import { LeafSpace, type TreeShape } from "@coterie/merkle-tree";
-import { decodeMeta, encodeMeta, LEAVES } from "../meta/meta-space.ts";
+import { decodeMeta, deleteMeta, LEAVES, putMeta } from "../meta/meta-space.ts";
 import type { HeldRow } from "../row-format/held-row.ts";
 import type { StoredRow } from "../row-format/row-codec.ts";
 import { tokenOf } from "../row-format/row-key.ts";
@@ -94,10 +94,6 @@ export class MerkleLeaves {
     return this.#space;
   }
 
-  get shape(): TreeShape | undefined {
-    return this.#shape;
-  }
-
   /** Undefined while the rows of the partition are still being read. */
   of(partition: number): PartitionLeaves | undefined {
     return this.#known[partition];
@@ -155,7 +151,7 @@ export class MerkleLeaves {
 
   #dropEntry(transaction: OrderedTransaction, partition: number): void {
     if (this.#stored[partition] !== 1 || this.#stagedDeletes.has(partition)) return;
-    deleteLeafEntry(transaction, partition);
+    deleteMeta(transaction, LEAVES + partition);
     this.#stagedDeletes.add(partition);
   }
 
@@ -163,8 +159,8 @@ export class MerkleLeaves {
   flush(transaction: OrderedTransaction, sinceMs: number, limit: number): void {
     for (const partition of this.#unflushed.due(sinceMs, limit)) {
       const leaves = this.#known[partition]!;
-      if (leaves.rows === 0) deleteLeafEntry(transaction, partition);
-      else putLeafEntry(transaction, partition, leaves.encode());
+      if (leaves.rows === 0) deleteMeta(transaction, LEAVES + partition);
+      else putMeta(transaction, LEAVES + partition, leaves.encode());
       this.#stagedPuts.add(partition);
     }
   }
@@ -386,22 +382,6 @@ function readLeafEntries(transaction: OrderedTransaction): Map<number, Uint8Arra
     if (bytes !== undefined && Number.isInteger(partition)) entries.set(partition, bytes);
   }
   return entries;
-}
-
-function putLeafEntry(
-  transaction: OrderedTransaction,
-  partition: number,
-  leaves: Uint8Array,
-): void {
-  transaction.put("meta", keyOf(partition), encodeMeta(leaves));
-}
-
-function deleteLeafEntry(transaction: OrderedTransaction, partition: number): void {
-  transaction.delete("meta", keyOf(partition));
-}
-
-function keyOf(partition: number): Uint8Array {
-  return encodeUtf8(LEAVES + partition);
 }
 
 /** Number of leaves of all partitions together, for one N. Their sums take 2 MB. */

@@ -10,7 +10,6 @@ import type {
   LinearizableRead,
   LinearizableScan,
   LinearizableScanResult,
-  NoteDroppedKeysCommand,
   ReadLinearizableCommand,
   ScannedLinearizableKey,
   WriteLinearizableCommand,
@@ -244,14 +243,6 @@ export class LinearizableStore {
     for (const partition of partitionsOfDamagedKey(row, partitions)) {
       if (partition % shards === shard) this.#meta.stageRecovering(transaction, partition, true);
     }
-  }
-
-  noteDropped(
-    transaction: OrderedTransaction,
-    { partition, before }: NoteDroppedKeysCommand,
-  ): Staged {
-    noteDropped(transaction, partition, before);
-    return { type: "accepted" };
   }
 
   /**

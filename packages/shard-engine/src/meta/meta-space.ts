@@ -64,6 +64,15 @@ export function putMeta(transaction: OrderedTransaction, key: string, value: Uin
   transaction.put("meta", encodeUtf8(key), encodeMeta(value));
 }
 
+export function deleteMeta(transaction: OrderedTransaction, key: string): void {
+  transaction.delete("meta", encodeUtf8(key));
+}
+
+/** Deletes the entries that `listMeta` returns, and throws like it. */
+export function deleteMetaUnder(transaction: OrderedTransaction, prefix: string): void {
+  for (const { key } of listMeta(transaction, prefix)) deleteMeta(transaction, key);
+}
+
 /** Only the values of entries that are `wanted` are read and checked. */
 export function listMeta(
   transaction: OrderedTransaction,

@@ -1,6 +1,14 @@
-import { ByteReader, ByteWriter, encodeUtf8 } from "@coterie/core";
+import { ByteReader, ByteWriter } from "@coterie/core";
 import type { OrderedTransaction } from "../store/ordered-store.ts";
-import { getMeta, listMeta, putMeta, RECOVERING, RECOVERING_ALL } from "./meta-space.ts";
+import {
+  deleteMeta,
+  deleteMetaUnder,
+  getMeta,
+  listMeta,
+  putMeta,
+  RECOVERING,
+  RECOVERING_ALL,
+} from "./meta-space.ts";
 
 /** The epoch of a mark that has none yet. Such a partition cannot end its recovery. */
 const EPOCH_UNSET = 0;
@@ -117,7 +125,7 @@ export class RecoveryMarks {
       this.#stageAll(transaction, undefined);
       for (const each of this.#ours()) this.#stage(transaction, each, single.get(each) ?? all!);
     }
-    transaction.delete("meta", encodeUtf8(RECOVERING + partition));
+    deleteMeta(transaction, RECOVERING + partition);
     this.#staged.set(partition, undefined);
   }
 
@@ -155,9 +163,7 @@ export class RecoveryMarks {
   }
 
   #stageAll(transaction: OrderedTransaction, epoch: number | undefined): void {
-    for (const { key } of listMeta(transaction, RECOVERING)) {
-      transaction.delete("meta", encodeUtf8(key));
-    }
+    deleteMetaUnder(transaction, RECOVERING);
     if (epoch !== undefined) putMark(transaction, RECOVERING_ALL, epoch);
     this.#stagedAll = { epoch };
     this.#staged.clear();

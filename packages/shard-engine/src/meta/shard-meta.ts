@@ -10,16 +10,13 @@ import {
 import { decodeRingRecord, FEATURE_LEVEL, RingView } from "@coterie/hash-ring";
 import type { ActorId } from "@coterie/vector-clock";
 import { type Refused, refused } from "../commands/refusal.ts";
-import type {
-  MetaEntry,
-  SetRecoveringCommand,
-  SetRecoveryEpochCommand,
-} from "../commands/shard-commands.ts";
+import type { MetaEntry, SetRecoveringCommand } from "../commands/shard-commands.ts";
 import { type OrderedTransaction, StorageError } from "../store/ordered-store.ts";
 import {
   ACTOR,
   BUCKET_COUNTS,
   damagedMeta,
+  deleteMeta,
   getMeta,
   LAYOUT,
   LINEARIZABLE_KEYS,
@@ -146,7 +143,7 @@ export class ShardMeta {
   }
 
   /** See `RecoveryMarks`. */
-  get recoveryMarks(): Pick<RecoveryMarks, "list" | "lastMark"> {
+  get recoveryMarks(): Pick<RecoveryMarks, "list" | "lastMark" | "setEpoch"> {
     return this.#marks;
   }
 
@@ -173,18 +170,11 @@ export class ShardMeta {
     return undefined;
   }
 
-  setRecoveryEpoch(
-    transaction: OrderedTransaction,
-    { epoch, mark }: SetRecoveryEpochCommand,
-  ): void {
-    this.#marks.setEpoch(transaction, epoch, mark);
-  }
-
   stageActor(transaction: OrderedTransaction, actor: ActorId, nowMs: number): void {
     if (this.actors.length >= ACTORS_MAX) {
       // Saved counts are valid for one number of actors, and that number will come again.
       for (const key of [BUCKET_COUNTS, ...this.actors.map((each) => ACTOR + each)])
-        transaction.delete("meta", encodeUtf8(key));
+        deleteMeta(transaction, key);
       this.#staged.push(() => this.actors.splice(0));
     }
     const startedMs = new ByteWriter(8).varint(Math.max(0, Math.floor(nowMs))).finish();
@@ -226,7 +216,7 @@ export class ShardMeta {
     key: string,
     value: Uint8Array | undefined,
   ): void {
-    if (value === undefined) transaction.delete("meta", encodeUtf8(NODE + key));
+    if (value === undefined) deleteMeta(transaction, NODE + key);
     else putMeta(transaction, NODE + key, value);
   }
 

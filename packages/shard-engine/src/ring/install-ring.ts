@@ -1,5 +1,6 @@
-import { bytesEqual, CodecError, isNodeId } from "@coterie/core";
-import { decodeRingRecord, type RingRecord, RingView } from "@coterie/hash-ring";
+import { bytesEqual, isNodeId } from "@coterie/core";
+import { decodeOrUndefined } from "@coterie/core/internal";
+import { decodeRingRecord, RingView } from "@coterie/hash-ring";
 import { type Refused, refused } from "../commands/refusal.ts";
 import type { InstallRingCommand } from "../commands/shard-commands.ts";
 import type { LinearizableStore } from "../linearizable/linearizable-store.ts";
@@ -19,7 +20,7 @@ export function installRing(
   transaction: OrderedTransaction,
   { self, record: bytes }: InstallRingCommand,
 ): Refused | undefined {
-  const record = decodeOrUndefined(bytes);
+  const record = decodeOrUndefined(decodeRingRecord, bytes);
   if (record === undefined) return refused("invalid", "the ring record cannot be decoded");
   if (!isNodeId(self)) return refused("invalid", `"${self}" is not a node id`);
   const { shardRing } = meta;
@@ -47,13 +48,4 @@ export function installRing(
   }
   meta.stageRing(transaction, self, bytes);
   return undefined;
-}
-
-function decodeOrUndefined(bytes: Uint8Array): RingRecord | undefined {
-  try {
-    return decodeRingRecord(bytes);
-  } catch (error) {
-    if (error instanceof CodecError) return undefined;
-    throw error;
-  }
 }

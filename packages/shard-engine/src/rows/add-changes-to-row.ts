@@ -1,4 +1,4 @@
-import { CodecError } from "@coterie/core";
+import { decodeOrUndefined } from "@coterie/core/internal";
 import {
   applyChanges,
   type Change,
@@ -179,7 +179,7 @@ function hasCountersOf({ siblings }: VersionSet, changes: readonly Change[]): bo
 
 function checked(update: Update, { minter, hybridClock }: MintTools): CheckedUpdate | Refused {
   const seen = decodeContext(update.context);
-  const decoded = decodeOrUndefined(update.value);
+  const decoded = decodeOrUndefined(decodeUpdate, update.value);
   if (seen === undefined || decoded === undefined) {
     return refused("invalid", "the changes or their context cannot be decoded");
   }
@@ -249,15 +249,6 @@ function apply(
   if (drift !== undefined) return drift;
   if (changed.type === "clash") return refused("invalid", clashInWords(changed));
   return lostTo === undefined ? changed : { ...changed, lostTo };
-}
-
-function decodeOrUndefined(value: Uint8Array): ReturnType<typeof decodeUpdate> | undefined {
-  try {
-    return decodeUpdate(value);
-  } catch (error) {
-    if (error instanceof CodecError) return undefined;
-    throw error;
-  }
 }
 
 const KINDS = {

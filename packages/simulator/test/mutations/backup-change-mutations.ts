@@ -32,7 +32,7 @@ export const BACKUP_CHANGE_MUTATIONS: readonly Mutation[] = [
     "set back",
     "a restored store keeps its journals",
     "shard-engine/offline-store.js",
-    "drop(transaction, LEASE);",
+    "deleteMetaUnder(transaction, LEASE);",
     "",
   ),
   bug(

@@ -75,7 +75,7 @@ export const FEED_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "all witnesses were restored" },
     "feed: a restored store keeps its journal",
-    edit("shard-engine/offline-store.js", "drop(transaction, JOURNAL);", ""),
+    edit("shard-engine/offline-store.js", "deleteMetaUnder(transaction, JOURNAL);", ""),
   ),
   mutationShownBy(
     { file, title: "all keys of a restored disk" },

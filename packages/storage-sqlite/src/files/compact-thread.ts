@@ -2,7 +2,7 @@ import process from "node:process";
 import { parentPort, workerData } from "node:worker_threads";
 import { openDatabase } from "../open-database.ts";
 import { storageErrorOf } from "../sqlite-error.ts";
-import { SqliteStore } from "../sqlite-store.ts";
+import { withStore } from "../sqlite-store.ts";
 import { compactedCopyOf } from "./shard-files.ts";
 
 // The thread in which `compact` copies one file. SQLite blocks meanwhile, and the main thread reports the progress.
@@ -11,15 +11,12 @@ import { compactedCopyOf } from "./shard-files.ts";
 const file = workerData as string;
 
 try {
-  const store = SqliteStore.open(file);
-  try {
+  withStore(file, (store) => {
     // The copy of a damaged file could look whole, although it lacks rows.
     store.checkPages();
     // The commit log holds earlier values of rows.
     store.drainLog();
-  } finally {
-    store.close();
-  }
+  });
   const database = openDatabase(file);
   try {
     database.pragma("locking_mode = EXCLUSIVE");

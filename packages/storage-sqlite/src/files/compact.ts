@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { Worker } from "node:worker_threads";
 import { StorageError } from "@coterie/shard-engine";
 import { storageErrorOf } from "../sqlite-error.ts";
-import { SqliteStore } from "../sqlite-store.ts";
+import { SqliteStore, withStore } from "../sqlite-store.ts";
 import { damagedLogsOf } from "./damaged-log.ts";
 import { DirectoryLock } from "./directory-lock.ts";
 import { diskSpaceOf } from "./disk-space.ts";
@@ -130,13 +130,10 @@ async function copyInThread(file: string): Promise<void> {
 function usedBytesOf(file: string): number {
   // After a crash, this brings the write-ahead log into the file.
   SqliteStore.open(file).close();
-  const store = SqliteStore.open(file);
-  try {
+  return withStore(file, (store) => {
     const { fileBytes, reusableBytes = 0 } = store.stats();
     return fileBytes - reusableBytes;
-  } finally {
-    store.close();
-  }
+  });
 }
 
 function bytesOf(files: readonly string[]): number {

@@ -3,7 +3,7 @@ import { basename, dirname, join } from "node:path";
 import { systemClock } from "@coterie/core";
 import { copyMeta, markAllRecovering, StorageError } from "@coterie/shard-engine";
 import { isUnreadable } from "../sqlite-error.ts";
-import { SqliteStore } from "../sqlite-store.ts";
+import { SqliteStore, withStore } from "../sqlite-store.ts";
 import { checkStore } from "./check-store.ts";
 import { damagedLogsOf } from "./damaged-log.ts";
 import { DirectoryLock } from "./directory-lock.ts";
@@ -116,14 +116,11 @@ async function replace(file: string, movedTo: string): Promise<boolean> {
 /** Creates an empty file with the metadata of the damaged one, as far as it can be read. */
 function prepare(replacement: string, damaged: string): boolean {
   const isNew = !existsSync(replacement);
-  const store = SqliteStore.open(replacement);
-  try {
+  return withStore(replacement, (store) => {
     const metaKept = isNew && rescueMeta(damaged, store);
     markAllRecovering(store);
     return metaKept;
-  } finally {
-    store.close();
-  }
+  });
 }
 
 function rescueMeta(damaged: string, into: SqliteStore): boolean {

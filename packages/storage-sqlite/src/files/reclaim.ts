@@ -1,5 +1,5 @@
 import { markAllRecovering, markReplacement } from "@coterie/shard-engine";
-import { SqliteStore } from "../sqlite-store.ts";
+import { withStore } from "../sqlite-store.ts";
 import { DirectoryLock } from "./directory-lock.ts";
 import { countShards, DATA_OF_A_NODE, expectData, shardFile } from "./shard-files.ts";
 
@@ -17,19 +17,10 @@ export async function reclaim(directory: string): Promise<void> {
   try {
     const shards = countShards(directory);
     for (let shard = 0; shard < shards; shard++) {
-      change(shardFile(directory, shard, shards), markAllRecovering);
+      withStore(shardFile(directory, shard, shards), markAllRecovering);
     }
-    change(shardFile(directory, 0, shards), markReplacement);
+    withStore(shardFile(directory, 0, shards), markReplacement);
   } finally {
     lock.release();
-  }
-}
-
-function change(file: string, mark: (store: SqliteStore) => void): void {
-  const store = SqliteStore.open(file);
-  try {
-    mark(store);
-  } finally {
-    store.close();
   }
 }

@@ -11,7 +11,7 @@ import {
 } from "@coterie/shard-engine";
 import type { FoundDamage } from "@coterie/shard-engine/internal";
 import { damageOfBackup } from "../sqlite-error.ts";
-import { SqliteStore } from "../sqlite-store.ts";
+import { SqliteStore, withStore } from "../sqlite-store.ts";
 import { checkStore } from "./check-store.ts";
 import { makeDirectory } from "./durable-directory.ts";
 import { markStandalone } from "./open-file.ts";
@@ -79,8 +79,7 @@ function prepareCopy(
   gaps: FoundDamage["gaps"],
   replaceBirth: RestoreOptions["replaceBirth"],
 ): void {
-  const store = SqliteStore.open(file);
-  try {
+  withStore(file, (store) => {
     const transaction = store.begin();
     for (const gap of gaps) transaction.mend?.(gap);
     transaction.commit();
@@ -92,9 +91,7 @@ function prepareCopy(
       forgetMembers(store);
       forgetRing(store);
     }
-  } finally {
-    store.close();
-  }
+  });
 }
 
 /** Checks the backup of one node as `restore` does, where it is, and changes nothing. Throws `StorageError`. */

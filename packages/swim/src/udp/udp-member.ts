@@ -2,7 +2,6 @@ import { createSocket, type Socket } from "node:dgram";
 import { once } from "node:events";
 import { isIPv6 } from "node:net";
 import {
-  CodecError,
   formatAddress,
   type NodeId,
   parseAddress,
@@ -14,6 +13,7 @@ import {
 } from "@coterie/core";
 import {
   checkOptions,
+  decodeOrUndefined,
   OPTION,
   type OptionRules,
   optionsFor,
@@ -230,23 +230,13 @@ export class UdpMember {
   }
 
   #receive(datagram: Uint8Array, host: string, port: number): void {
-    const message = this.#decode(datagram);
+    const bytes = this.#options.keys.open(datagram);
+    const message = bytes && decodeOrUndefined(decodeMessage, bytes);
     if (message === undefined) this.#rejected += 1;
     else {
       const from = formatAddress({ host, port });
       this.#perform(this.#swim.receive(from, message, systemClock.monotonicMs()));
       for (const joining of this.#joinings) joining.receive(message);
-    }
-  }
-
-  #decode(datagram: Uint8Array): Message | undefined {
-    const bytes = this.#options.keys.open(datagram);
-    if (bytes === undefined) return undefined;
-    try {
-      return decodeMessage(bytes);
-    } catch (error) {
-      if (error instanceof CodecError) return undefined;
-      throw error;
     }
   }
 

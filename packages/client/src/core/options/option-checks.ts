@@ -1,4 +1,4 @@
-import { type LinkLimits, TIMEOUT_MS_MAX } from "@coterie/peer-session";
+import { TIMEOUT_MS_MAX } from "@coterie/peer-session";
 import { CoterieError } from "../coterie-error.ts";
 import type { Merge } from "./bucket-options.ts";
 import type {
@@ -105,42 +105,6 @@ export function checkLockOptions(options: {
   if (timeoutMs !== undefined) checkDuration("timeoutMs", timeoutMs);
 }
 
-/** Options of a store whose types are not enough. */
-interface CheckedStoreOptions {
-  readonly timeoutMs?: number;
-  readonly connectTimeoutMs?: number;
-  readonly callsMax?: number;
-  readonly region?: unknown;
-  readonly zone?: unknown;
-  readonly failover?: unknown;
-  readonly limits?: Partial<LinkLimits>;
-  readonly tracer?: { readonly startSpan?: unknown };
-}
-
-/** Checks the options of a store. Throws like `checkCallOptions`. */
-export function checkStoreOptions(options: CheckedStoreOptions): void {
-  const { timeoutMs, connectTimeoutMs, callsMax, limits = {}, tracer } = options;
-  if (timeoutMs !== undefined) checkDuration("timeoutMs", timeoutMs);
-  // This time limit is not part of a message, and may be infinite.
-  if (connectTimeoutMs !== undefined && connectTimeoutMs !== Number.POSITIVE_INFINITY) {
-    checkDuration("connectTimeoutMs", connectTimeoutMs);
-  }
-  for (const name of ["region", "zone"] as const) {
-    if (options[name] !== undefined) checkName(name, options[name], `the name of a ${name}`);
-  }
-  const { failover = false } = options;
-  if (typeof failover !== "boolean") refuse("failover", failover, "true or false");
-  if (callsMax !== undefined) checkBound("callsMax", callsMax, 1);
-  if (tracer !== undefined && typeof tracer.startSpan !== "function") {
-    refuse("tracer", tracer, 'a tracer of OpenTelemetry, such as trace.getTracer("shop")');
-  }
-  for (const [name, value] of Object.entries(limits)) {
-    if (value === undefined) continue;
-    if (!name.endsWith("Ms")) checkBound(`limits.${name}`, value, 1);
-    else if (value !== 0) checkDuration(`limits.${name}`, value);
-  }
-}
-
 export function checkName(name: string, value: unknown, expected: string): void {
   if (typeof value !== "string" || value === "") refuse(name, value, expected);
 }
@@ -195,7 +159,7 @@ export function checkBound(name: string, value: number, min: number): void {
   if (!isWhole || value < min) refuse(name, value, `a whole number from ${min} on, or Infinity`);
 }
 
-function checkDuration(name: string, value: number): void {
+export function checkDuration(name: string, value: number): void {
   if (typeof value === "number" && value > 0 && value <= TIMEOUT_MS_MAX) return;
   refuse(name, value, `a number of milliseconds above 0, up to ${TIMEOUT_MS_MAX} (24 days)`);
 }

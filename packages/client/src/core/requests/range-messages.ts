@@ -3,7 +3,6 @@ import { type RepeatedOperations, readContextToken } from "@coterie/versions";
 import type { GetRangeRequest, GetRangeResponse } from "@coterie/wire";
 import { CoterieError } from "../coterie-error.ts";
 import type { ReadOptions } from "../options/call-options.ts";
-import type { Receipt } from "../result.ts";
 import { type Key, keyBytes } from "../values/key.ts";
 import type { RawRead } from "../values/raw-value.ts";
 import { NOTHING, receiptOf, siblingOf } from "./key-messages.ts";
@@ -30,7 +29,6 @@ export interface PageOptions extends ReadOptions, GroupBounds {
 export interface RawPage {
   readonly entries: readonly { readonly key: Uint8Array; readonly read: RawRead }[];
   readonly next: Uint8Array | undefined;
-  readonly receipt: Receipt;
 }
 
 type Bound = "from" | "to" | "prefix" | "after";
@@ -122,7 +120,6 @@ export async function pageOf(
   return {
     entries: entries.filter(({ isByGet, read }) => !isByGet || read.siblings.length > 0),
     next: answer.next.length > 0 ? answer.next : undefined,
-    receipt,
   };
 }
 

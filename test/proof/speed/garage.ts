@@ -50,7 +50,8 @@ export async function foundGarage(directories: readonly string[]): Promise<Recor
   const first = directories[0]!;
   for (const [index, directory] of directories.entries()) {
     const node = await garage(directory, "node id --quiet");
-    if (directory !== first) await garage(first, `node connect ${node}`);
+    // By themselves, the nodes would find each other only after the first requests have failed.
+    for (const other of directories.slice(0, index)) await garage(other, `node connect ${node}`);
     await garage(first, `layout assign --zone z${index} --capacity 10G ${node.split("@")[0]}`);
   }
   await garage(first, "layout apply --version 1");

@@ -94,13 +94,18 @@ for (const signal of ["SIGINT", "SIGTERM"]) {
 const setting = settingNow();
 if (flags.write) {
   mkdirSync(folder, { recursive: true });
-  for (const run of RUNS) {
-    // Rows that are asked for by name are measured again. Otherwise the work goes on where it was interrupted.
-    const missing = chosen.filter((name) => flags.rows || savedOf(name, run)?.setting !== setting);
-    console.error(`run ${run} of ${RUNS.length} has ${missing.length} rows to measure`);
-    await measure(missing, (saved) =>
-      writeFileSync(fileOf(saved.name, run), JSON.stringify(saved)),
-    );
+  // A shared machine changes its speed within minutes, so the two runs of a part follow each other.
+  for (const [part, rows] of Object.entries(PARTS)) {
+    for (const run of RUNS) {
+      // Rows that are asked for by name are measured again. Otherwise the work goes on where it was interrupted.
+      const missing = chosen.filter(
+        (name) => name in rows && (flags.rows || savedOf(name, run)?.setting !== setting),
+      );
+      if (missing.length > 0) console.error(`run ${run} of ${RUNS.length} of ${part}`);
+      await measure(missing, (saved) =>
+        writeFileSync(fileOf(saved.name, run), JSON.stringify(saved)),
+      );
+    }
   }
   writePage();
 } else {

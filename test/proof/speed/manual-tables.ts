@@ -123,11 +123,12 @@ export const TABLES = {
     rows: ["frozen", "limping", "killed", "killed-cold", "restarted"].map(
       (source): Row => [FAULTS[source]!.title, source, FAULTS[source]!.title],
     ),
-    pairsOf: (shown) => [
-      own(shown, ", lww: p99 ms"),
-      own(shown, ", linearizable: p99 ms"),
-      other(shown, "etcd", ", lww: p99 ms"),
-    ],
+    pairsOf: (shown) => {
+      // etcd draws the time of each election at random.
+      const etcd = other(shown, "etcd", ", lww: p99 ms");
+      const ours = [own(shown, ", lww: p99 ms"), own(shown, ", linearizable: p99 ms")];
+      return [...ours, etcd && { ...etcd, isOptional: true }];
+    },
     // The slowest call is no estimate that could repeat. It is the highest point of the plot.
     finish: (cells, shown) =>
       CURVES.flatMap((curve, index) => {

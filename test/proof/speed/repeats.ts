@@ -6,6 +6,8 @@ export interface Pair {
   readonly values: readonly number[];
   /** A difference up to this size leaves no row out. It is for figures near 0, whose ratio says nothing. */
   readonly slack?: number;
+  /** If the runs disagree, only this cell stays empty. It is for a figure without which the row says enough. */
+  readonly isOptional?: boolean;
 }
 
 /** The ratios of the higher figure to the lower one. */
@@ -28,10 +30,11 @@ export function publish(
     }
     const [low, high] = [Math.min(...pair.values), Math.max(...pair.values)];
     if (!Number.isFinite(low + high)) return { why: "a run has no result" };
-    if (high >= RATIO.leftOut * low && high - low > (pair.slack ?? 0))
+    const disagree = high >= RATIO.leftOut * low && high - low > (pair.slack ?? 0);
+    if (disagree && !pair.isOptional)
       return { why: `the runs gave ${pair.values.map(figure).join(" and ")}` };
     const ends = high > RATIO.range * low ? [low, high] : [(low + high) / 2];
-    cells.push([...new Set(ends.map(figure))].join(" to "));
+    cells.push(disagree ? "" : [...new Set(ends.map(figure))].join(" to "));
   }
   return { cells };
 }

@@ -63,6 +63,13 @@ test("a row is left out if a figure differs by half, if a run has no result, or 
   expect(publish([steady], ["3 requests failed"])).toEqual({ why: "3 requests failed" });
 });
 
+test("an optional figure that differs by half leaves only its cell empty", () => {
+  const optional = (...values: number[]) => ({ values, isOptional: true });
+  expect(publish([{ values: [100, 100] }, optional(100, 150), optional(100, 149)], [])).toEqual({
+    cells: ["100", "", "100 to 149"],
+  });
+});
+
 test("figures near 0 repeat if they are within their slack", () => {
   expect(publish([{ values: [0, 0] }, { values: [0, 20], slack: 20 }], [])).toEqual({
     cells: ["0", "0 to 20"],

@@ -68,6 +68,17 @@ it.each([
   },
 );
 
+it("a backup without a majority is saved although the nodes that are left call their clocks wrong", async () => {
+  const features = { expiry: true, backup: true, faults: FAULT_KINDS };
+  const { violations } = await simulate({
+    seed: 190_347_727,
+    nodes: 5,
+    operations: 150,
+    ...features,
+  });
+  expect(violations).toEqual([]);
+});
+
 it("nodes that lack CPU time do not take a moderate load for idleness", async () => {
   const features = { crowds: true, regions: true, faults: FAULT_KINDS };
   const { violations } = await simulate({

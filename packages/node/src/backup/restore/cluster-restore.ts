@@ -15,7 +15,6 @@ import { whyNoGroups } from "../../cluster/feature-levels.ts";
 import type { CoreWith } from "../../core/core.ts";
 import { bytesOfRows, type CopiedRow } from "../../replicas/cluster-replicas.ts";
 import { type Failure, failure } from "../../wire/failure.ts";
-import { clockRefusal } from "../common/clock-refusal.ts";
 import { EpochSteps, type EpochStepsParts } from "../common/epoch-steps.ts";
 import type { LinearizableRowsParts } from "../scan/linearizable-rows.ts";
 import { linearizableKeyOf } from "../scan/linearizable-rows.ts";
@@ -25,7 +24,7 @@ import { RestoredRows, type RestoredRowsParts } from "./restored-rows.ts";
 export type ClusterRestoreParts = RestoredRowsParts &
   LinearizableRowsParts &
   EpochStepsParts &
-  CoreWith<"readiness" | "clockCheck" | "copyPace" | "buckets" | "peers">;
+  CoreWith<"readiness" | "copyPace" | "buckets" | "peers">;
 
 /** Takes in the rows of a backup or of an undo, at any node. */
 export class ClusterRestore {
@@ -106,7 +105,7 @@ export class ClusterRestore {
       const key = linearizableKeyOf(this.#parts, row);
       const why = keyGroup && whyNoGroups(this.#parts.cluster.ring.record, key !== undefined);
       if (why !== undefined) return failure(Error_Code.INVALID, why);
-      if (key !== undefined) return clockRefusal(this.#parts) ?? key;
+      if (key !== undefined) return key;
       // It may have been created a moment ago at another node.
       if (buckets.get(name) === undefined) {
         await Promise.all(peers.up().map((id) => buckets.exchangeWith(id)));

@@ -24,7 +24,6 @@ import { bytesOfRows } from "../../replicas/cluster-replicas.ts";
 import { bucketToWire } from "../../wire/bucket.ts";
 import { type Failure, failure } from "../../wire/failure.ts";
 import { decodeCursor } from "../common/backup-cursor.ts";
-import { clockRefusal } from "../common/clock-refusal.ts";
 import { copiesOf, mayHide } from "../common/copies.ts";
 import { EpochSteps, type EpochStepsParts } from "../common/epoch-steps.ts";
 import { recordBackup } from "../common/last-backup.ts";
@@ -50,7 +49,7 @@ export type ClusterScanParts = ReplicaPagesParts &
   Omit<MergedRowsParts, "pages"> &
   LinearizableRowsParts &
   EpochStepsParts &
-  CoreWith<"store" | "readiness" | "clockCheck" | "slownessMs">;
+  CoreWith<"store" | "readiness" | "slownessMs">;
 
 /** A page with the linearizable keys among its rows. */
 interface CompletedPage extends MergedPage {
@@ -104,10 +103,8 @@ export class ClusterScan {
   /** Reads the next rows. If this node is slow, it waits before it answers, so that clients come first. */
   async read(request: ReadClusterBackupRequest): Promise<ReadClusterBackupResponse | Failure> {
     const { partition, end, from } = request;
-    const { cluster, readiness, clock, timers, slownessMs, linearizableBuckets } = this.#parts;
+    const { cluster, readiness, clock, timers, slownessMs } = this.#parts;
     if (readiness.refusal) return readiness.refusal;
-    const refusal = linearizableBuckets.list().length > 0 ? clockRefusal(this.#parts) : undefined;
-    if (refusal !== undefined) return refusal;
     const { partitions } = cluster.ring.record;
     if (partition >= end || end > partitions) {
       const range = `the partitions from ${partition} to before ${end}`;

@@ -20,7 +20,7 @@ it("a backup of the cluster has the values, and restoring it does not overwrite 
   scenario.close();
 });
 
-it("a node whose clock is an hour ahead leaves a backup and its restore to others, and deletes no values by them", async () => {
+it("a node whose clock is an hour ahead serves a backup and its restore, and deletes no values by them", async () => {
   const accounts = await Accounts.begin();
   const { scenario } = accounts;
   const { clock } = scenario.machine("n2");
@@ -29,9 +29,13 @@ it("a node whose clock is an hour ahead leaves a backup and its restore to other
   const rows = await accounts.backUp("n1");
   await accounts.put("n1", "session", "new", { expiresAtMs });
   clock.offsetMs += 3_600_000;
-  await expect(accounts.backUp("n2")).rejects.toThrow(/its clock is 3600 s ahead/);
-  expect(await accounts.restore("n2", rows)).toMatchObject({ code: Error_Code.UNAVAILABLE });
-  expect(await accounts.get("n1", "session")).toBe("new");
+  // At first the node has no new readings of the other clocks.
+  for (const waitMs of [0, 10_000]) {
+    await scenario.run(waitMs);
+    expect(await accounts.backUp("n2")).toHaveLength(1);
+    expect(await accounts.restore("n2", rows)).not.toHaveProperty("message");
+    expect(await accounts.get("n1", "session")).toBe("new");
+  }
   expect(await accounts.backUp("n1")).toHaveLength(1);
   scenario.close();
 });

@@ -79,6 +79,25 @@ it("a backup without a majority is saved although the nodes that are left call t
   expect(violations).toEqual([]);
 });
 
+it("a hint is delivered although its primaries leave out the dots that they have folded", {
+  tags: "long",
+  timeout: 300_000,
+}, async () => {
+  const features = {
+    ...{ deletes: true, ringChanges: true, ambushes: true, linearizable: true, types: true },
+    ...{ sdk: true, ranges: true, feed: true, consumers: true, watches: true, bookmarks: true },
+    ...{ expiry: true, lifecycle: true, transactions: true, backup: true, indexes: true },
+    ...{ disasters: true, faults: FAULT_KINDS },
+  };
+  const { violations } = await simulate({
+    seed: 1_300_002,
+    nodes: 4,
+    operations: 300,
+    ...features,
+  });
+  expect(violations).toEqual([]);
+});
+
 it("nodes that lack CPU time do not take a moderate load for idleness", async () => {
   const features = { crowds: true, regions: true, faults: FAULT_KINDS };
   const { violations } = await simulate({

@@ -1,6 +1,8 @@
 import { bytesEqual, type NodeId, nodeIdsIn, type RowKey } from "@coterie/core";
 import { type DropHintCommand, partitionOfRow, type ShardMailbox } from "@coterie/shard-engine";
+import { IntervalClock } from "@coterie/vector-clock";
 import { causalityOf, decodeCausality, subsumes } from "@coterie/versions";
+import { clockWithout } from "@coterie/versions/internal";
 
 /** What a primary holds of a key now. `versions` is undefined if it has no row. */
 export interface Held {
@@ -41,7 +43,8 @@ interface Addition {
  * Watches hints from outside, and checks three rules:
  * 1. Hints take no more space than the limit.
  * 2. When a hint is dropped, every primary of its key has durably all that the hint had. Only a shard whose hint space
- *    is half full removes one that its node wants to keep, and then only other regions may lack it.
+ *    is half full removes one that its node wants to keep, and then only other regions may lack it. A primary may
+ *    leave out the dots of replaced versions that a round has folded there.
  * 3. A node that stops being an owner has no hints.
  *
  * Nodes that ever lost their disk are left out, because they may have confirmed the data before they lost it.
@@ -56,6 +59,8 @@ export class HintWatch {
   readonly #lost = new Set<NodeId>();
   /** Keys of which a node had kept hints when it lost its disk. */
   readonly #lostKeys = new Set<string>();
+  /** For each node and key, the dots that rounds have folded there. */
+  readonly #folded = new Map<string, IntervalClock>();
   /** Sentences about hints that were dropped too early, or whose node left too early. */
   readonly droppedEarly: string[] = [];
   /** Sentences about nodes whose hints took too much space. */
@@ -99,6 +104,12 @@ export class HintWatch {
     this.#replace(node, key, [...this.#additions(node, key), { versions, sweep }]);
   }
 
+  /** A round has shortened the causality of a row. */
+  folded(node: NodeId, key: string, before: Uint8Array, after: Uint8Array): void {
+    const dots = clockWithout(decodeCausality(before).context, decodeCausality(after).context);
+    this.#folded.set(`${node} ${key}`, this.#folded.get(`${node} ${key}`)?.join(dots) ?? dots);
+  }
+
   /** The node's disk is lost, and its hints with it. */
   lose(node: NodeId): void {
     this.#lost.add(node);
@@ -138,7 +149,8 @@ export class HintWatch {
     for (const asked of lookAtPrimaries(key, node, row)) {
       void asked.then((held) => {
         if (held === undefined || this.#lost.has(held.node) || givenUp.includes(held.node)) return;
-        if (delivered.every(({ versions }) => isHeld(versions, held.versions))) return;
+        const folded = this.#folded.get(`${held.node} ${key}`);
+        if (delivered.every(({ versions }) => isHeld(versions, held.versions, folded))) return;
         // One of the heirs keeps the hint for this primary.
         if (heirs-- > 0) return;
         this.droppedEarly.push(`${node} dropped a hint of ${key} that ${held.node} does not have`);
@@ -168,8 +180,11 @@ export class HintWatch {
   }
 }
 
-function isHeld(kept: Uint8Array, held: Uint8Array | undefined): boolean {
+function isHeld(kept: Uint8Array, held: Uint8Array | undefined, folded?: IntervalClock): boolean {
   if (held === undefined) return false;
   const [mine, theirs] = [causalityOf(held), causalityOf(kept)];
-  return bytesEqual(mine, theirs) || subsumes(decodeCausality(mine), decodeCausality(theirs));
+  if (bytesEqual(mine, theirs)) return true;
+  const { context, dots } = decodeCausality(theirs);
+  const needed = folded ? clockWithout(context, folded).join(IntervalClock.of(dots)) : context;
+  return subsumes(decodeCausality(mine), { context: needed, dots });
 }

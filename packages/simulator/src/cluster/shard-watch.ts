@@ -178,6 +178,10 @@ export class ShardWatch {
       const isOut = owners.every(({ id }) => id !== node) && !removed.includes(node);
       if (phase === "stable" && isOut) void this.hints.left(node, mailbox);
     }
+    if (command.type === "collectRows" && staged.type === "collected") {
+      for (const { row, causality, folded } of command.rows)
+        if (folded !== undefined) this.hints.folded(node, this.#nameOf(row), causality, folded);
+    }
     for (const state of statesOfStep(command, staged)) this.#reach(state);
   }
 

@@ -79,6 +79,19 @@ test("a read has the version of the value, and a write can depend on it", async 
   expect(await resultOf(accounts.get("alice"))).toMatchObject({ kind: "absent", version: 0 });
 });
 
+test("a write that loses the race for an absent key names no version that its caller has not passed", async () => {
+  script((call) => {
+    if (call.body.case === "put") writeByOther("alice");
+    return registers.answer(call);
+  });
+  const error = (await resultOf<unknown>(
+    accounts.put("alice", 1, { ifVersion: 0 }),
+  )) as CoterieError;
+  expect(writes().map(({ ifVersion }) => ifVersion)).toEqual([2 ** 32]);
+  expect(error).toMatchObject({ code: "VERSION_MISMATCH", version: 2 ** 32 + 1, inDoubt: false });
+  expect(error.message).toContain("the write asked for an absent one");
+});
+
 test("after a lost answer the same operation is sent again, and the answer is true", async () => {
   loseAnswers(1);
   const written = (await resultOf(accounts.put("alice", 1, { ifVersion: 0 }))) as VersionedWrite;

@@ -1,7 +1,7 @@
 import { fraction } from "@coterie/core";
 import { backoffMs } from "@coterie/core/internal";
 import type { ClientReply, GetResponse } from "@coterie/wire";
-import { CoterieError } from "../coterie-error.ts";
+import { CoterieError, type ErrorDetail } from "../coterie-error.ts";
 import type { LinearizablePutOptions } from "../options/call-options.ts";
 import { checkConditions } from "../options/option-checks.ts";
 import { Recent } from "../recent.ts";
@@ -214,8 +214,10 @@ export class LinearizableKvClient {
       } catch (error) {
         if (!(error instanceof CoterieError)) throw error;
         if (error.inDoubt && isUnanswerable(conditions)) throw operation.stillUnknown(error);
-        const mayRepeat = ifVersion === undefined || (ifVersion === 0 && error.version === 0);
-        if (error.code !== "VERSION_MISMATCH" || !mayRepeat) throw error;
+        if (error.code !== "VERSION_MISMATCH") throw error;
+        // The node's message would name the version that this client has put in place of the 0.
+        if (ifVersion === 0 && error.version) throw notAbsent(error);
+        if (ifVersion !== undefined && (ifVersion !== 0 || error.version !== 0)) throw error;
         // No attempt was carried out, and none of them ever will be: versions only grow. So the same operation goes on
         // with another version. A caller who repeats it later hears whether it was carried out with any of them.
         conditions = undefined;
@@ -255,8 +257,7 @@ export class LinearizableKvClient {
     if (known === undefined) return asked;
     const { version, exact } = known;
     if (asked === undefined || version === 0) return exact;
-    const message = `the key has version ${version}, and the write asked for an absent one: nothing was written. Read it, and decide again`;
-    throw new CoterieError("VERSION_MISMATCH", message, { version });
+    throw notAbsent({ version });
   }
 
   #attempt(
@@ -350,4 +351,9 @@ export function outrun(key: FullKey, cause: CoterieError): CoterieError {
     `others write ${showKey(key)} all the time, and this write came too late for each version (nothing was done): write it less often, or allow more time`,
     { cause, version: cause.version },
   );
+}
+
+function notAbsent({ version, refusal, operationId, inDoubt }: ErrorDetail): CoterieError {
+  const message = `the key has version ${version}, and the write asked for an absent one: nothing was written. Read it, and decide again`;
+  return new CoterieError("VERSION_MISMATCH", message, { version, refusal, operationId, inDoubt });
 }

@@ -333,9 +333,10 @@ function checkPlain(
 ): void {
   const mark = backup.choose(options.at, needsOf(options));
   checkHasBuckets(backup, mark, options.bucket);
-  const { files, begunAt } = manifest;
+  const { files, changes = [], begunAt } = manifest;
   const rows = rowsOfFiles(files);
-  const content = `${contentInWords(manifest, rows)} (${bytesToText(bytesOfFiles(files))})`;
+  const size = bytesToText(bytesOfFiles([...files, ...changes]));
+  const content = `${contentInWords(manifest, rows)} (${size})`;
   // JSON: With --check, for a whole cluster:
   if (options.json) printJson(terminal, resultToJson(backup, mark, rows, secondsSince(beganMs)));
   else if (lacksNothing(manifest))

@@ -40,27 +40,31 @@ export function refuseWrite(listener: WriteListener, refusal: Refused): void {
 export class StagedWrites {
   readonly watches: BatchWatch[] = [];
   #writes: { command: WriteCommand; staged: Staged; listener: WriteListener }[] = [];
+  /** A batch in which all writes were refused is committed too, and may wait for the disk. */
+  #isSyncing = false;
 
   get length(): number {
     return this.#writes.length;
   }
 
   add(command: WriteCommand, staged: Staged, listener: WriteListener): void {
+    if (!this.#isSyncing) for (const watch of this.watches) watch.onSyncBegan?.();
+    this.#isSyncing = true;
     if (staged.type === "refused") {
       this.#tell([{ command, staged }]);
       refuseWrite(listener, staged);
     } else {
-      if (this.#writes.push({ command, staged, listener }) === 1)
-        for (const watch of this.watches) watch.onSyncBegan?.();
+      this.#writes.push({ command, staged, listener });
       listener.onStaged?.(staged);
     }
   }
 
   end(commit: CommitResult): void {
+    if (this.#isSyncing) for (const watch of this.watches) watch.onSyncEnded?.();
+    this.#isSyncing = false;
     const writes = this.#writes;
     if (writes.length === 0) return;
     this.#writes = [];
-    for (const watch of this.watches) watch.onSyncEnded?.();
     if (commit.type === "committed") this.#tell(writes);
     else if (commit.inDoubt)
       this.#tell(writes.map(({ command }) => ({ command, staged: undefined })));

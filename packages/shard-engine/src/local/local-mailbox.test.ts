@@ -36,6 +36,17 @@ describe("a shard in this process", () => {
     expect(log).toEqual(["x minted", "x committed"]);
   });
 
+  test("tells of the wait for its disk also if it has refused all writes of the batch", async () => {
+    const { mailbox, time } = open();
+    const log: string[] = [];
+    const note = (what: string) => () => log.push(`${what} at ${time.monotonicMs() - beganMs}`);
+    const beganMs = time.monotonicMs();
+    mailbox.watchBatches({ onSyncBegan: note("began"), onSyncEnded: note("ended") });
+    watch(log, "x", mailbox.write({ ...mintOf("x"), epoch: 99 }));
+    await time.run(20);
+    expect(log).toEqual(["began at 0", "x refused", "x failed", "ended at 11"]);
+  });
+
   test("gathers what arrives during a commit into the next batch", async () => {
     const { mailbox, time, engine } = open();
     const log: string[] = [];

@@ -79,23 +79,23 @@ it("a backup without a majority is saved although the nodes that are left call t
   expect(violations).toEqual([]);
 });
 
-it("a hint is delivered although its primaries leave out the dots that they have folded", {
-  tags: "long",
-  timeout: 300_000,
-}, async () => {
+describe("with all features", { tags: "long", timeout: 300_000 }, () => {
   const features = {
     ...{ deletes: true, ringChanges: true, ambushes: true, linearizable: true, types: true },
     ...{ sdk: true, ranges: true, feed: true, consumers: true, watches: true, bookmarks: true },
     ...{ expiry: true, lifecycle: true, transactions: true, backup: true, indexes: true },
-    ...{ disasters: true, faults: FAULT_KINDS },
+    ...{ nodes: 7, operations: 300, faults: FAULT_KINDS },
   };
-  const { violations } = await simulate({
-    seed: 1_300_002,
-    nodes: 4,
-    operations: 300,
-    ...features,
+  it.each([
+    [
+      "a primary may leave the dots that it has folded out of a hint",
+      { seed: 1_300_002, nodes: 4, disasters: true },
+    ],
+    ["the slow commit of a batch of refusals is no load", { seed: 1_300_029 }],
+    ["a node joins the entries of two elements in one write", { seed: 1_300_040 }],
+  ])("%s", async (_, run) => {
+    expect((await simulate({ ...features, ...run })).violations).toEqual([]);
   });
-  expect(violations).toEqual([]);
 });
 
 it("nodes that lack CPU time do not take a moderate load for idleness", async () => {

@@ -1,5 +1,5 @@
 import { ByteReader, below, pick } from "@coterie/core";
-import { jsonOf } from "@coterie/data-types";
+import { isChangeOf, jsonOf } from "@coterie/data-types";
 import type { Bucket } from "@coterie/quorum";
 import type { MintCommand } from "@coterie/shard-engine";
 import { IntervalClock } from "@coterie/vector-clock";
@@ -17,6 +17,8 @@ import type { Harness } from "./harness.ts";
 import { TypedClient } from "./typed-client.ts";
 import { TypedMap } from "./typed-map.ts";
 import type { Load, LoadReport, OptionalWorkload, RunFacts } from "./workload.ts";
+
+type MintedUpdate = Pick<MintCommand, "operationId" | "context" | "follows">;
 
 const BUCKET: Bucket = { name: "typed", n: 3, r: 2, w: 2, rMin: 2, wMin: 2, mode: "types" };
 const KEYS = ["s0", "s1"];
@@ -68,7 +70,9 @@ class TypedKeys implements Load {
     this.#facts = facts;
     cluster.watch.onVersions = (key, versions, command) => {
       this.#noteDots(key, versions);
-      if (KEYS.includes(key)) this.#noteJoin(key, versions, command);
+      if (!KEYS.includes(key)) return;
+      for (const update of [command, ...(command.furtherUpdates ?? [])])
+        this.#noteJoin(key, versions, update);
     };
     this.#clients = Array.from(
       { length: CLIENTS },
@@ -218,28 +222,29 @@ class TypedKeys implements Load {
     }
   }
 
-  /** A node joins the entries of an element when there are many: it adds the element once more by itself. */
+  /** A node joins the entries of a request's elements when there are many: it adds each of them once more by itself. */
   #noteJoin(
     key: string,
     versions: Uint8Array,
-    { operationId, context, follows }: MintCommand,
+    { operationId, context, follows }: MintedUpdate,
   ): void {
     const changes = this.#changes.get(key)!;
+    if (changes.some(({ id }) => id === operationId)) return;
     const { siblings } = decodeVersions(versions);
-    const joined = siblings.filter((version) => version.operationId === operationId);
-    if (joined.length === 0 || changes.some(({ id }) => id === operationId)) return;
-    const [element] = JSON.parse(jsonOf({ ...EMPTY_VERSIONS, siblings: joined })!) as string[];
-    const seen = { context: IntervalClock.decode(new ByteReader(context)), follows };
-    const beganMs = this.#harness.world.time.monotonicMs();
-    changes.push({
-      id: operationId,
-      client: "nodes",
-      element: element!,
-      seen,
-      strict: false,
-      beganMs,
-      endMs: Number.POSITIVE_INFINITY,
-      outcome: "inDoubt",
-    });
+    for (const { operationId: id } of siblings) {
+      if (!isChangeOf(id, operationId) || changes.some((each) => each.id === id)) continue;
+      const joined = siblings.filter((version) => version.operationId === id);
+      const [element] = JSON.parse(jsonOf({ ...EMPTY_VERSIONS, siblings: joined })!) as string[];
+      changes.push({
+        id,
+        client: "nodes",
+        element: element!,
+        seen: { context: IntervalClock.decode(new ByteReader(context)), follows },
+        strict: false,
+        beganMs: this.#harness.world.time.monotonicMs(),
+        endMs: Number.POSITIVE_INFINITY,
+        outcome: "inDoubt",
+      });
+    }
   }
 }

@@ -37,7 +37,7 @@ export const LIKELY_SEEDS: Readonly<Record<string, number>> = {
   "feed: copies of a row get no entry": 17,
   "feed: trimmed entries are skipped": 3,
   "backups: under load, a deleted key is not delivered as absent": 3,
-  "backups: under load, a cut finishes no intent": 19,
+  "backups: under load, a cut finishes no intent": 15,
   "backups: an undo leaves the keys that its window has created": 8,
   "disasters: the successors of a region copy nothing from the others": 2,
   "disasters: neither a repair nor the end of an outage compares linearizable keys": 7,

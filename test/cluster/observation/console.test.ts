@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { counter } from "@coterie/client";
 import type { ClusterLook, Sample } from "@coterie/lab/console";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -102,13 +103,22 @@ test("a visitor browses every kind of data, and sees a restart also after a relo
 
     await press("Overview");
     await using store = await cluster.connect();
-    await eventually(async () => {
-      await Promise.all(KEYS.map(() => store.bucket("carts").get("<i>k</i>")));
+    // A click is not repeated: one that has timed out may have left this page.
+    let isOpened = false;
+    const open = async (): Promise<void> => {
       await page
         .getByRole("region", { name: "Most read" })
         .getByRole("button", { name: "carts / <i>k</i>" })
-        .click({ timeout: 2_000 });
-    });
+        .click()
+        .finally(() => (isOpened = true));
+    };
+    const read = async (): Promise<void> => {
+      while (!isOpened) {
+        await Promise.all(KEYS.map(() => store.bucket("carts").get("<i>k</i>")));
+        await sleep(500);
+      }
+    };
+    await Promise.all([open(), read()]);
     await page.reload();
     await page.getByRole("heading", { name: "2 siblings" }).waitFor();
     expect((await page.locator("pre mark").allTextContents()).sort()).toEqual([

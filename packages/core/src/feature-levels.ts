@@ -9,6 +9,7 @@ export const RELEASE_OF_LEVEL = [
   "0.7.0",
   "0.8.0",
   "0.9.0",
+  "0.10.0",
 ] as const;
 
 /**

@@ -59,10 +59,10 @@ describe("the metadata of a shard", () => {
   test("a store of a later release is refused with the advice to start that one", () => {
     const { store } = start();
     const writing = store.begin();
-    writing.put("meta", encodeUtf8("layout"), encodeMeta(Uint8Array.of(11, 0, 1)));
+    writing.put("meta", encodeUtf8("layout"), encodeMeta(Uint8Array.of(12, 0, 1)));
     writing.commit();
     expect(() => start({ store: store.reopen() })).toThrow(
-      "the store has format 11, and this version reads formats 2 to 10: it was written by a newer version, start the release that ran here last",
+      "the store has format 12, and this version reads formats 2 to 11: it was written by a newer version, start the release that ran here last",
     );
   });
 

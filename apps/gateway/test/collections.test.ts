@@ -81,6 +81,25 @@ describe("transactions", () => {
   const text = async (path: string) =>
     (await world.other.send(`GET linearizable/keys/${path}`)).text;
 
+  test("a taken key is refused without doubt if the commit has an Idempotency-Key", async () => {
+    const { version } = (
+      await commit([
+        { put: "users", value: 1 },
+        { put: "ada", value: 1 },
+      ])
+    ).json;
+    const body = [
+      { put: "users", value: 2, ifVersion: version },
+      { put: "ada", value: 2, ifVersion: 0 },
+    ];
+    const headers = { ...JSON_BODY, "idempotency-key": "7f3a9c" };
+    for (const gateway of [world.one, world.other]) {
+      const { json } = await gateway.send("POST linearizable/commit", headers, body);
+      expect(json).toMatchObject({ status: 412, mismatches: [{ key: "ada", version }] });
+      expect(json.inDoubt).toBe(false);
+    }
+  });
+
   test("all entries take effect, each value as it was written", async () => {
     const { json } = await commit(`[
       {"value": {"id": 12345678901234567890, "value": "]\\"}"}, "put": "t1", "ifVersion": 0},

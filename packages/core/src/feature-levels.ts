@@ -74,4 +74,7 @@ export const LEVEL_OF = {
 
   /** The numbers of collection rounds have more than 32 bits. */
   wideRounds: 9,
+
+  /** The first key of a transaction notes that it was refused. */
+  notedRefusals: 10,
 } as const;

@@ -12,17 +12,19 @@ import { ByteReader } from "@coterie/core";
 // any operation, and never leave one that has become false.
 //
 // A key that transactions have used has the format `WITH_MARKS`, from feature level 5 on. After its first byte come:
-// marks u8 | epoch of the closed ticket, or 0. Before its value stand: [time of that ticket] | [intent] | [commits].
+// marks u8 | epoch of the closed ticket, or 0. Before its value stand: [time of that ticket] | [intent] | [commits] |
+// [refusals, from feature level 10 on].
 export const STATE_FORM = {
   FORMAT: 1,
   WITH_MARKS: 2,
   INTENT: 1,
   COMMITS: 2,
+  REFUSALS: 4,
   DELETED: 3,
   EXPIRES: 4,
   ID_BYTES: 16,
 } as const;
-const { FORMAT, WITH_MARKS, INTENT, COMMITS, DELETED, EXPIRES, ID_BYTES } = STATE_FORM;
+const { FORMAT, WITH_MARKS, INTENT, COMMITS, REFUSALS, DELETED, EXPIRES, ID_BYTES } = STATE_FORM;
 /** The encoding in the flags of a JSON value. */
 const JSON_VALUE = 2;
 /** What an intent does to its key, if it does more than to write it. */
@@ -49,7 +51,8 @@ export function summaryOf(head: Uint8Array): LinearizableSummary | undefined {
   const reader = new ByteReader(head.subarray(1));
   if (head[0] === FORMAT) return readSummary(reader);
   if (head[0] !== WITH_MARKS) return undefined;
-  return { isUnfinished: reader.uint8() !== 0, closedIn: reader.varint(), ...readSummary(reader) };
+  const isUnfinished = (reader.uint8() & (INTENT | COMMITS)) !== 0;
+  return { isUnfinished, closedIn: reader.varint(), ...readSummary(reader) };
 }
 
 function readSummary(reader: ByteReader): LinearizableSummary {
@@ -77,6 +80,7 @@ export function jsonValuesOfState(state: Uint8Array): Uint8Array[] {
   if (isClosed) reader.varint();
   const values = marks & INTENT ? readJsonOfIntent(reader) : [];
   if (marks & COMMITS) skipCommits(reader);
+  if (marks & REFUSALS) skipRefusals(reader);
   if ((flags & ~EXPIRES) === JSON_VALUE) values.push(reader.raw(reader.remaining));
   return values;
 }
@@ -110,6 +114,13 @@ function readJsonOfIntent(reader: ByteReader): Uint8Array[] {
   if (flags === DELETED) return [];
   const value = reader.block();
   return (flags & ~EXPIRES) === JSON_VALUE ? [value] : [];
+}
+
+function skipRefusals(reader: ByteReader): void {
+  for (let refusals = reader.varint(); refusals > 0; refusals--) {
+    reader.skip(ID_BYTES);
+    for (let i = 0; i < 2; i++) reader.varint(); // the place of a key, and its version
+  }
 }
 
 function skipCommits(reader: ByteReader): void {

@@ -21,6 +21,7 @@ import {
 } from "@coterie/quorum/internal";
 import { create, Error_Code } from "@coterie/wire";
 import {
+  RefusedKeySchema,
   type TransactionStep,
   type TransactionStepResult,
   TransactionStepResultSchema,
@@ -88,6 +89,10 @@ export class ClusterRegisters implements Registers {
 
   get sharesChecks(): boolean {
     return featureLevelOf(this.#parts.cluster.ring.record) >= LEVEL_OF.sharedChecks;
+  }
+
+  get notesRefusals(): boolean {
+    return featureLevelOf(this.#parts.cluster.ring.record) >= LEVEL_OF.notedRefusals;
   }
 
   /** This node may have no call at the leader. So it sends a probe, and has the verdict at a later look. */
@@ -232,6 +237,7 @@ function resultToWire(outcome: Exclude<Outcome, Failed>): TransactionStepResult 
   if ("bytes" in outcome) result.valueBytes = outcome.bytes;
   if (outcome.type === "unknown" && outcome.didNothing) result.didNothing = true;
   if (outcome.type === "versionMismatch") result.voidBelow = outcome.voidBelow;
+  if (outcome.type === "refused") result.refusal = create(RefusedKeySchema, outcome.refusal);
   if ("fence" in outcome) result.fence = outcome.fence;
   if ("ticket" in outcome)
     [result.epoch, result.atUs] = [outcome.ticket.epoch, outcome.ticket.atUs];
@@ -245,6 +251,7 @@ function resultFromWire(result: TransactionStepResult, question: Question): Outc
   if (type === "done" && question.type === "intend") return { type: "intended", version, bytes };
   if (type === "done") return version > 0 ? { type: "committed", version } : { type, bytes };
   if (type === "unknown") return { type, didNothing: result.didNothing };
+  if (type === "refused") return { type, refusal: result.refusal! };
   if (type === "blocked") return { type, blockedBy: decodeIntent(intent).attempt };
   if (type !== "ok")
     return { type, version, voidBelow, fence, ticket: { epoch, atUs } } as StepResult;

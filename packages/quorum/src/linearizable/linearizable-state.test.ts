@@ -278,7 +278,12 @@ test("a shard finds the JSON values of a state and of its intent", () => {
     rows: fc.array(row),
   });
   const marks = fc.record(
-    { intent: fc.record({ attempt, write }), closed: ticket, commits: fc.array(commit) },
+    {
+      intent: fc.record({ attempt, write }),
+      closed: ticket,
+      commits: fc.array(commit),
+      refusals: fc.array(fc.record({ operationId: id, place: fc.nat(99), version: number })),
+    },
     { requiredKeys: [] },
   );
   const property = fc.property(content, marks, (content, marks) => {

@@ -1,7 +1,7 @@
 import { COUNTERS, LINEARIZABLE_RULES } from "@coterie/caspaxos/internal";
 import { dateOfId } from "@coterie/core/internal";
 import type { ValueEncoding } from "@coterie/versions";
-import type { Attempt, ListedCommit, Ticket } from "./transaction-marks.ts";
+import type { Attempt, ListedCommit, NotedRefusal, Ticket } from "./transaction-marks.ts";
 
 /** A value as a client wrote it. */
 export interface LinearizableContent {
@@ -35,6 +35,8 @@ export interface LinearizableState {
   readonly closed?: Ticket;
   /** Those of them that have committed, for as long as their other keys may ask. Never empty. */
   readonly commits?: readonly ListedCommit[];
+  /** Transactions that ask for the present version of this first key, and must not commit. Never empty. */
+  readonly refusals?: readonly NotedRefusal[] | undefined;
 }
 
 /**
@@ -287,7 +289,8 @@ export function withChange(
     knownAbove: dropped.at(-1)?.version ?? before.knownAbove,
     unlisted: dropped.length === 0 ? before.unlisted : withForgotten(before, dropped),
   };
-  return withVoid(before.closed === undefined ? state : { ...before, ...state }, voidBelow);
+  const marked = before.closed === undefined ? state : { ...before, ...state, refusals: undefined };
+  return withVoid(marked, voidBelow);
 }
 
 function withForgotten(state: LinearizableState, dropped: readonly ChangeRecord[]): Unlisted {
@@ -298,7 +301,12 @@ function withForgotten(state: LinearizableState, dropped: readonly ChangeRecord[
 
 /** Deletes a value whose time is over. All replicas agree on this as on any other change. */
 export function expire(state: LinearizableState, counter: number): LinearizableState {
-  return { ...state, content: undefined, version: nextVersion(state, counter) };
+  return { ...withNextVersion(state, counter), content: undefined };
+}
+
+/** No write that names an earlier version can take effect any more, so its refusal need not be noted. */
+export function withNextVersion(state: LinearizableState, counter: number): LinearizableState {
+  return { ...state, version: nextVersion(state, counter), refusals: undefined };
 }
 
 export function isExpired(state: LinearizableState | undefined, nowMs: number): boolean {

@@ -7,9 +7,16 @@ import type {
   LinearizableState,
   Unlisted,
 } from "./linearizable-state.ts";
-import { readAttempt, readCommits, writeAttempt, writeCommits } from "./transaction-marks.ts";
+import {
+  readAttempt,
+  readCommits,
+  readRefusals,
+  writeAttempt,
+  writeCommits,
+  writeRefusals,
+} from "./transaction-marks.ts";
 
-const { FORMAT, WITH_MARKS, INTENT, COMMITS, DELETED, EXPIRES, ID_BYTES } = STATE_FORM;
+const { FORMAT, WITH_MARKS, INTENT, COMMITS, REFUSALS, DELETED, EXPIRES, ID_BYTES } = STATE_FORM;
 const ENCODINGS = ["bytes", "utf8", "json"] as const;
 /** In place of an id that is none. Such an id is refused long before. */
 const NOT_HEX = new Uint8Array(ID_BYTES);
@@ -24,8 +31,9 @@ const UNLISTED = [
 
 export function encodeState(state: LinearizableState): Uint8Array {
   const { content, version, fence, changes, knownAbove, unlisted, intent, closed, commits } = state;
+  const { refusals } = state;
   const writer = new ByteWriter(208 + (content?.value.length ?? 0));
-  const marks = (intent ? INTENT : 0) | (commits ? COMMITS : 0);
+  const marks = (intent ? INTENT : 0) | (commits ? COMMITS : 0) | (refusals ? REFUSALS : 0);
   if (marks === 0 && closed === undefined) writer.uint8(FORMAT);
   else
     writer
@@ -44,6 +52,7 @@ export function encodeState(state: LinearizableState): Uint8Array {
   if (closed !== undefined) writer.varint(closed.atUs);
   if (intent !== undefined) writeIntent(writer, intent);
   if (commits !== undefined) writeCommits(writer, commits);
+  if (refusals !== undefined) writeRefusals(writer, refusals);
   return writer.raw(content?.value ?? NO_VALUE).finish();
 }
 
@@ -64,7 +73,8 @@ export function decodeState(bytes: Uint8Array): LinearizableState {
   if (format !== FORMAT && format !== WITH_MARKS)
     throw new CodecError(`format ${format} of a linearizable key`);
   const marks = format === FORMAT ? 0 : reader.uint8();
-  if (marks > INTENT + COMMITS) throw new CodecError("a linearizable key with unknown marks");
+  if (marks > INTENT + COMMITS + REFUSALS)
+    throw new CodecError("a linearizable key with unknown marks");
   const epoch = format === FORMAT ? 0 : reader.varint();
   const knownAbove = reader.varint();
   const fence = reader.varint();
@@ -90,6 +100,7 @@ export function decodeState(bytes: Uint8Array): LinearizableState {
   if (epoch > 0) state.closed = { epoch, atUs: reader.varint() };
   if (marks & INTENT) state.intent = readIntent(reader);
   if (marks & COMMITS) state.commits = readCommits(reader);
+  if (marks & REFUSALS) state.refusals = readRefusals(reader);
   if (content === undefined) reader.end();
   else content.value = reader.raw(reader.remaining);
   return state;

@@ -36,6 +36,15 @@ export interface ListedCommit {
   readonly rows: readonly RowKey[];
 }
 
+/** A transaction that was refused for a reason which may pass, such as a key that was to be absent. */
+export interface NotedRefusal {
+  readonly operationId: string;
+  /** The place of the key at fault among the keys of the transaction. */
+  readonly place: number;
+  /** The version that this key had. 0: its old and its new value were too large together. */
+  readonly version: number;
+}
+
 export function compareTickets(a: Ticket, b: Ticket): number {
   return a.epoch - b.epoch || a.atUs - b.atUs;
 }
@@ -75,6 +84,20 @@ export function readCommits(reader: ByteReader): ListedCommit[] {
     version: reader.varint(),
     atUs: reader.varint(),
     rows: readList(reader, () => reader.block()),
+  }));
+}
+
+export function writeRefusals(writer: ByteWriter, refusals: readonly NotedRefusal[]): void {
+  writer.varint(refusals.length);
+  for (const { operationId, place, version } of refusals)
+    writer.raw(fromHex(operationId)!).varint(place).varint(version);
+}
+
+export function readRefusals(reader: ByteReader): NotedRefusal[] {
+  return readList(reader, () => ({
+    operationId: readId(reader),
+    place: reader.varint(),
+    version: reader.varint(),
   }));
 }
 

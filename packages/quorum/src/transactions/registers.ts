@@ -19,6 +19,8 @@ export interface Registers {
   readonly readPatienceMs: number;
   /** Whether the readers of all nodes wait for an attempt that is checking. If not, checked keys need intents. */
   readonly sharesChecks: boolean;
+  /** Whether all nodes can read a refusal that a first key has noted. */
+  readonly notesRefusals: boolean;
   /** The node that leads the transactions which begin here. */
   readonly self?: NodeId;
   /** Whether the leader of an attempt is late or down. Default: none is. */

@@ -13,6 +13,7 @@
 // | only upwards | An intent takes effect only with a version above the key's | a late intent undoes a later write |
 // | one epoch | In a later epoch, an attempt neither commits nor counts as open | a dropped key forgets its fate |
 // | read again | A reader who finds an attempt closed reads the key again | it returns a value that was replaced |
+// | refuse once | A refusal whose reason may pass is noted in the first key | an earlier call commits after it |
 import type { RowKey } from "@coterie/core";
 import {
   type Circumstances,
@@ -27,9 +28,15 @@ import {
   obstacleTo,
   versionMadeBy,
   withChange,
+  withNextVersion,
   withVoid,
 } from "../linearizable/linearizable-state.ts";
-import { type Attempt, compareTickets, type Ticket } from "../linearizable/transaction-marks.ts";
+import {
+  type Attempt,
+  compareTickets,
+  type NotedRefusal,
+  type Ticket,
+} from "../linearizable/transaction-marks.ts";
 
 /** The condition of one key, and what a client's retry needs. */
 type Asked = Omit<LinearizableChange, "sinceVersion" | "fence" | "content">;
@@ -60,8 +67,15 @@ export type KeyStep =
   | { readonly type: "forget"; readonly id: string }
   /** Writes the state again as it is, also that of an absent key. So the journals name the key once more. */
   | { readonly type: "renew" }
-  /** Asks the first key whether an earlier call of the operation has committed. */
-  | ({ readonly type: "recall" } & Asked);
+  | RecallStep;
+
+/** Asks the first key whether an earlier call of the operation has committed. If not, `refusal` keeps it so. */
+interface RecallStep extends Asked {
+  readonly type: "recall";
+  readonly refusal?: Reason | undefined;
+}
+
+export type Reason = Omit<NotedRefusal, "operationId">;
 
 export type StepResult =
   /** The key has the intent. `version` is the lowest one that the commit may have. `bytes` is the size of its value. */
@@ -70,6 +84,8 @@ export type StepResult =
   | { readonly type: "done"; readonly bytes: number }
   /** The operation has committed before, and this attempt has nothing to write. */
   | { readonly type: "repeated"; readonly version: number }
+  /** No call of the operation has committed, and none ever will. */
+  | { readonly type: "refused"; readonly refusal: Reason }
   /** The attempt can never commit. One with a higher ticket can. */
   | { readonly type: "closed"; readonly ticket: Ticket }
   /** The key has changed too often to tell whether the operation has committed. `didNothing`: this attempt has not. */
@@ -95,6 +111,7 @@ export type Fate = Decision | { readonly type: "open"; readonly isChecking: bool
 /** A state travels in one message. So its two values, and the keys in its list, have limits. */
 export const VALUES_BYTES_MAX = 6 << 20;
 const LISTED_BYTES_MAX = 256 << 10;
+const REFUSALS_MAX = 64;
 
 /** What has become of an attempt, by the state of its first key. */
 export function fateOf(
@@ -115,7 +132,7 @@ export function finished(
 ): LinearizableState {
   if (intent?.write === undefined || version <= state.version) return state;
   const { content, fence = 0 } = intent.write;
-  return { ...state, content, version, fence: Math.max(fence, state.fence) };
+  return { ...state, content, version, fence: Math.max(fence, state.fence), refusals: undefined };
 }
 
 /** Applies a step to the last chosen state, as `applyChange` does for a write. */
@@ -160,10 +177,39 @@ export function applyStep(
     case "recall": {
       const version = versionMadeBy(before, step.operationId);
       if (version !== undefined) return { type: "repeated", version };
-      if (!mayBeRepeated(before, step, undefined)) return done;
-      return { type: "unknown", state: withoutOtherCalls(before, step) };
+      if (mayBeRepeated(before, step, undefined))
+        return { type: "unknown", state: withoutOtherCalls(before, step) };
+      return step.refusal === undefined ? done : refuse(before, step, step.refusal, counter);
     }
   }
+}
+
+/**
+ * All calls of the operation ask for the same exact version of the first key. So the key notes the refusal for as long
+ * as it has that version. If its list is full, it takes a new version instead, which ends all those operations.
+ */
+function refuse(
+  before: LinearizableState,
+  { operationId, ifVersion }: Asked,
+  refusal: Reason,
+  counter: number,
+): StepEffect {
+  const { intent, ...unheld } = before;
+  const { refusals = [] } = before;
+  const { place, version } = refusal;
+  const refused = { type: "refused", refusal } as const;
+  const isOver = obstacleTo(unheld, { ifVersion }, undefined) !== undefined;
+  if (isOver || refusalOf(before, operationId) !== undefined) return refused;
+  if (refusals.length < REFUSALS_MAX) {
+    const noted = [...refusals, { operationId, place, version }];
+    return { state: { ...before, refusals: noted }, ...refused };
+  }
+  if (intent !== undefined) return { type: "blocked", blockedBy: intent.attempt };
+  return { state: withNextVersion(before, counter), ...refused };
+}
+
+function refusalOf({ refusals }: LinearizableState, id: string): Reason | undefined {
+  return refusals?.find(({ operationId }) => operationId === id);
 }
 
 function intend(
@@ -215,6 +261,10 @@ function commit(
   const mayBeForgotten = isRepeat && isOver && before.knownAbove >= lowest;
   if (mayBeForgotten || mayBeRepeated(before, step, undefined))
     return { type: "unknown", didNothing: !isRepeat, state: withoutOtherCalls(closed, step) };
+
+  // Another call of the operation was refused.
+  const refusal = refusalOf(before, operationId);
+  if (refusal !== undefined) return { type: "refused", refusal };
 
   // Another transaction holds the key.
   const obstacle = obstacleTo(before, step, write?.fence);

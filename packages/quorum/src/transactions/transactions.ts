@@ -14,7 +14,7 @@ import { newAttemptId } from "./attempt-id.ts";
 import { CLEAN_UP_MS, CLOSED, givenUp, Intents, type Rival } from "./intents.ts";
 import { paced } from "./paced.ts";
 import type { TransactionPorts } from "./registers.ts";
-import { bytesOf, type CommitStep, type Decision, type StepResult } from "./steps.ts";
+import { bytesOf, type CommitStep, type Decision, type Reason, type StepResult } from "./steps.ts";
 
 /** One key of a transaction. Without `write`, it is only checked or read. */
 export interface TransactionKey extends LinearizableKey {
@@ -201,6 +201,7 @@ export class Transactions {
     this.#end(first, attempt, held, decided.type === "committed" ? decided : CLOSED);
     if (decided.type === "committed" || decided.type === "repeated")
       return { type: "committed", version: decided.version };
+    if (decided.type === "refused") return refusalFor(decided.refusal, keys);
     // A retry without a version never commits, however often its step was sent.
     if (decided.type === "unknown" && (decided.didNothing || (retry && !first.ifVersion)))
       return othersUnknown(transaction, first);
@@ -308,7 +309,7 @@ export class Transactions {
   /**
    * A retry that fails may have met the writes of its own earlier call, so it asks the first key. The refusal stands
    * only if it also holds for every call that is still on its way: versions and fences only grow, but a key that is
-   * present can become absent again.
+   * present can become absent again. So the first key notes such a refusal, and then refuses all calls.
    */
   async #recall(
     transaction: Transaction,
@@ -323,7 +324,9 @@ export class Transactions {
       const read = await this.intents.read(first, { deadlineMs });
       if (read.type === "failed") return read;
     }
+    const { registers } = this.#ports;
     const { ifVersion } = first;
+    const passing = passingReasonOf(outcome, keys);
     const step = {
       type: "recall",
       operationId,
@@ -331,16 +334,16 @@ export class Transactions {
       sinceEpoch,
       ifVersion,
       knownVersion,
+      refusal: registers.notesRefusals ? passing : undefined,
     } as const;
-    const recalled = await this.#ports.registers.take(first, step, deadlineMs);
+    const recalled = await this.intents.pass(first, { deadlineMs }, () =>
+      registers.take(first, step, deadlineMs),
+    );
     if (recalled.type === "repeated") return { type: "committed", version: recalled.version };
     if (recalled.type === "failed") return recalled;
+    if (recalled.type === "refused") return outcome;
     if (recalled.type !== "done") return othersUnknown(transaction, first);
-    const lasts =
-      outcome.type === "fenced" ||
-      (outcome.type === "versionMismatch" &&
-        outcome.mismatches.some(({ key, voidBelow }) => key.ifVersion || voidBelow));
-    return lasts ? outcome : OTHERS_OPEN;
+    return passing === undefined ? outcome : OTHERS_OPEN;
   }
 
   /**
@@ -440,6 +443,25 @@ function firstKeyOf(keys: readonly TransactionKey[]): TransactionKey {
 function othersUnknown({ knownVersion }: Transaction, first: TransactionKey): CommitOutcome {
   const areOver = !!first.ifVersion || knownVersion !== undefined;
   return areOver ? { ...FORGOTTEN, didNothing: true } : OTHERS_OPEN;
+}
+
+/** Undefined if the refusal holds for every later call too. */
+function passingReasonOf(
+  outcome: CommitOutcome,
+  keys: readonly TransactionKey[],
+): Reason | undefined {
+  if (outcome.type === "tooLarge") return { place: keys.indexOf(outcome.key), version: 0 };
+  if (outcome.type !== "versionMismatch") return undefined;
+  if (outcome.mismatches.some(({ key, voidBelow }) => key.ifVersion || voidBelow)) return undefined;
+  const { key, version } = outcome.mismatches[0]!;
+  return { place: keys.indexOf(key), version };
+}
+
+function refusalFor({ place, version }: Reason, keys: readonly TransactionKey[]): Refusal {
+  // A careless client may have used the id for other keys.
+  const key = keys[place] ?? keys[0]!;
+  if (version === 0) return { type: "tooLarge", key };
+  return { type: "versionMismatch", mismatches: [{ key, version }] };
 }
 
 /** A client that names all versions has made the first pass itself. */

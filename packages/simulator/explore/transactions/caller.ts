@@ -69,6 +69,7 @@ export function transactionsAt(
     patienceMs: 0,
     readPatienceMs: 0,
     sharesChecks,
+    notesRefusals: true,
     read: (key: LinearizableKey) => ask(keyAt(key), { type: "read" }),
     take: (key: LinearizableKey, step: Question) => ask(keyAt(key), step),
   } as Registers;
@@ -201,11 +202,17 @@ export class Caller {
   }
 }
 
+const IF_VERSIONS: Partial<Record<Action, number>> = {
+  check: FIRST_VERSION,
+  swap: FIRST_VERSION,
+  create: 0,
+};
+
 function keyOf(key: Key, action: Action, value: string): TransactionKey {
   const content = action === "delete" ? undefined : contentOf(value);
   return {
     ...placeOf(key),
-    ifVersion: action === "check" || action === "swap" ? FIRST_VERSION : undefined,
+    ifVersion: IF_VERSIONS[action],
     write: action === "check" ? undefined : { content, fence: undefined },
   };
 }

@@ -171,7 +171,11 @@ function carryOut(world: World, setting: Setting, number: number, { key, questio
   const operation = operationOf(setting, number);
   const actions = Object.entries(actionsOf(setting, number)!);
   const reads = actions.flatMap(([each, action]) =>
-    action === "check" || action === "swap" ? [[each, "0"]] : [],
+    action === "check" || action === "swap"
+      ? [[each, "0"]]
+      : action === "create"
+        ? [[each, "-"]]
+        : [],
   );
   const writes = actions.flatMap(([each, action]) =>
     action === "check" ? [] : [[each, action === "delete" ? "-" : `${operation}`]],

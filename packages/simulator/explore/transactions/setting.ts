@@ -2,8 +2,11 @@
 export const KEYS = ["a", "b", "c"] as const;
 export type Key = (typeof KEYS)[number];
 
-/** What a transaction does to a key. `swap` is a put that asks for the first version, and `check` only asks for it. */
-export type Action = "check" | "swap" | "put" | "delete";
+/**
+ * What a transaction does to a key. `swap` is a put that asks for the first version, and `check` only asks for it.
+ * `create` is a put that asks for an absent key.
+ */
+export type Action = "check" | "swap" | "create" | "put" | "delete";
 export type Actions = Readonly<Partial<Record<Key, Action>>>;
 
 /** One call, at a node of its own. It writes its number, counted from 1. Later calls have higher tickets. */

@@ -26,6 +26,16 @@ const bursts = (title: string): ScenarioName => ({ file: "overload/large-bursts.
 /** The rules of transactions, taken away one by one (see `steps.ts`), and those of their pages and their feed. */
 export const TRANSACTION_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
+    search("finds a key taken"),
+    "transactions, refuse once: the first call commits after its repeat was refused",
+    edit(STEPS, "refusalOf(before, operationId);", "undefined;"),
+  ),
+  mutationShownBy(
+    { file: "linearizable/refused-repeats.test.ts", title: "more refusals" },
+    "transactions, refuse once: a first key whose list is full keeps its version",
+    edit(STEPS, "withNextVersion(before, counter)", "{ ...before, refusals: undefined }"),
+  ),
+  mutationShownBy(
     search("a repeated put without a version"),
     "transactions, hot key: a retry without a version is carried out",
     edit(STATE, "ifVersion === 0 || mayHaveForgotten(", "mayHaveForgotten("),

@@ -64,6 +64,7 @@ class Partition {
       patienceMs: 0,
       readPatienceMs: 0,
       sharesChecks: true,
+      notesRefusals: true,
       read: none,
       take: none,
     };

@@ -30,6 +30,10 @@ it.each<[string, Setting]>([
   ["a commit that crosses it", { calls: [COMMIT, { commit: { b: "swap", a: "check" } }] }],
   ["a commit with the same first key", { calls: [COMMIT, { commit: { a: "put", c: "put" } }] }],
   ["its own repeat", { calls: [{ commit: { a: "swap", b: "swap" } }, { repeat: 1 }] }],
+  [
+    "a repeat that finds a key taken, and the delete of that key",
+    { calls: [{ commit: { a: "swap", b: "create" } }, { repeat: 1 }, { commit: { b: "delete" } }] },
+  ],
   ["upkeep", { calls: [COMMIT, { cleanUp: "a" }, { cleanUp: "b" }], faults: 1 }],
   ["the drop of its first key", { calls: [DELETE], faults: 2, drops: true }],
   ["a reader who outlasts that drop", { calls: [{ read: ["b"] }, DELETE], drops: true }],

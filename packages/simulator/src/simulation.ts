@@ -1,8 +1,7 @@
-import { copyMessage } from "@coterie/peer-session/testing";
 import type { Recorder } from "./recording/recorder.ts";
 import { SimulatedRun } from "./simulated-run.ts";
 import type { SimulationOptions, SimulationReport } from "./simulation-report.ts";
-import { throughWire } from "./world/through-wire.ts";
+import { copyWithinLimits, throughWire } from "./world/through-wire.ts";
 import { Unhandled } from "./world/unhandled.ts";
 import { World } from "./world/world.ts";
 
@@ -15,7 +14,7 @@ export async function simulate(
   recorder?: Recorder,
 ): Promise<SimulationReport> {
   // A share of the seeds sends every frame through the real codec.
-  const copy = options.seed % 4 === 0 ? throughWire : copyMessage;
+  const copy = options.seed % 4 === 0 ? throughWire : copyWithinLimits;
   const world = new World(options.seed, { copy, ...recorder?.options });
   const unhandled = new Unhandled(world.log);
   try {

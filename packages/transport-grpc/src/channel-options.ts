@@ -1,11 +1,7 @@
+import { MESSAGE_BYTES_MAX } from "@coterie/wire/internal";
 import type { ChannelOptions } from "@grpc/grpc-js";
 
-/**
- * The largest message that either end takes, 8 MiB. Larger ones are refused with RESOURCE_EXHAUSTED before they are
- * held in memory. Sessions stay below it by themselves (`callBytesMax`, `frameBytesMax`). Raise it only together on all
- * nodes and clients.
- */
-export const MESSAGE_BYTES_MAX = 8 * 1024 * 1024;
+export { MESSAGE_BYTES_MAX };
 
 export const serverOptions: ChannelOptions = {
   "grpc.max_receive_message_length": MESSAGE_BYTES_MAX,

@@ -6,8 +6,7 @@ import {
   toBinary,
 } from "@bufbuild/protobuf";
 import { frameCodecOf } from "@coterie/wire";
-import { checkMessageLimits, encodeFrame } from "@coterie/wire/internal";
-import { MESSAGE_BYTES_MAX } from "./channel-options.ts";
+import { checkFrameLimits, checkMessageLimits, encodeFrame } from "@coterie/wire/internal";
 import { fillPrefix, PREFIX_BYTES, prefixed } from "./grpc-messages.ts";
 
 /**
@@ -33,8 +32,8 @@ export function serializer<D extends DescMessage>(schema: D): (message: MessageS
 }
 
 /**
- * Encodes plain frames whose parts are already messages, with gRPC's prefix. It throws if the frame is larger than
- * either end accepts. If the other end found that out, it would end the stream.
+ * Encodes plain frames whose parts are already messages, with gRPC's prefix. It throws if the frame is beyond a limit of
+ * the other end.
  */
 export function frameEncoder<D extends DescMessage>(
   schema: D,
@@ -43,9 +42,8 @@ export function frameEncoder<D extends DescMessage>(
     const bytes =
       encodeFrame(schema, frame, PREFIX_BYTES) ??
       prefixed(toBinary(schema, Object.assign(create(schema), frame)));
-    const length = bytes.length - PREFIX_BYTES;
-    if (length <= MESSAGE_BYTES_MAX) return fillPrefix(bytes);
-    throw new RangeError(`it takes ${length} bytes, and a message ${MESSAGE_BYTES_MAX}`);
+    checkFrameLimits(schema, bytes.subarray(PREFIX_BYTES));
+    return fillPrefix(bytes);
   };
 }
 

@@ -9,7 +9,7 @@ export * from "./gen/coterie/v1/membership_pb.ts";
 export * from "./gen/coterie/v1/replica_pb.ts";
 export { isLeaseBucket, LEASE_BUCKETS, QUEUE_PREFIX } from "./lease-buckets.ts";
 export { isLongPoll } from "./long-poll.ts";
-export { checkMessageLimits } from "./message-limits.ts";
+export { checkFrameLimits, checkMessageLimits, MESSAGE_BYTES_MAX } from "./message-limits.ts";
 export { NAME_FAULTS, nameFaultIn } from "./name-faults.ts";
 export { NODE_METADATA } from "./node-metadata.ts";
 export { commonIdlePace, IDLE_HEARTBEAT_MS } from "./protocol-version.ts";

@@ -1,17 +1,22 @@
-import type { DescField, DescMessage } from "@bufbuild/protobuf";
+import { type DescField, type DescMessage, ScalarType } from "@bufbuild/protobuf";
 import { BinaryReader, WireType } from "@bufbuild/protobuf/wire";
 
+/**
+ * The largest message that either end takes, 8 MiB. Larger ones are refused with RESOURCE_EXHAUSTED before they are
+ * held in memory. Sessions stay below it by themselves (`callBytesMax`, `frameBytesMax`). Raise it only together on all
+ * nodes and clients.
+ */
+export const MESSAGE_BYTES_MAX = 8 * 1024 * 1024;
 /** Two bytes can stand for an object that takes a microsecond and a hundred bytes. A smaller message is harmless. */
 const CHECKED_FROM_BYTES = 8 << 10;
-/** The messages, texts and unknown fields in one message, at all levels. A full frame of the SDK has fewer. */
+/** The messages, bytes and unknown fields in one message, at all levels. The removal of a full key has fewer. */
 const ITEMS_MAX = 262_144;
-/** A number is an item of this size. */
-const NUMBER = 1 / 8;
+/** A number and a text are items of these sizes. */
+const [NUMBER, TEXT] = [1 / 8, 1 / 4];
 const DEPTH_MAX = 32;
 /** The fields of these messages. A node refuses far shorter lists, but then it can say which limit applies. */
 const FIELDS_MAX: Readonly<Record<string, number>> = {
   "coterie.v1.CommitRequest": 1_024,
-  "coterie.v1.UpdateRequest": 8_192,
   "coterie.v1.Change": 1_024,
   "coterie.v1.QueryIndexRequest": 1_024,
   "coterie.v1.Bucket": 1_024,
@@ -42,11 +47,22 @@ export function checkMessageLimits(schema: DescMessage, bytes: Uint8Array): void
       } else reader.skip(wireType, number);
       const isPacked = hasLength && field?.fieldKind === "list" && field.packed;
       const isNumber = !hasLength && field !== undefined && field.message === undefined;
-      items += isPacked ? NUMBER * (reader.pos - from) : isNumber ? NUMBER : 1;
+      const size = isNumber ? NUMBER : field?.scalar === ScalarType.STRING ? TEXT : 1;
+      items += isPacked ? NUMBER * (reader.pos - from) : size;
       if (items > ITEMS_MAX) throw new RangeError(`it has over ${ITEMS_MAX} items: split the work`);
     }
   };
   walk(schema, bytes.length, 1);
+}
+
+/**
+ * Throws if the other end would refuse this encoded frame. That would end the session, and leave all its writes in
+ * doubt. A session instead splits the frame, and fails only a call that is beyond the limits by itself.
+ */
+export function checkFrameLimits(schema: DescMessage, bytes: Uint8Array): void {
+  if (bytes.length > MESSAGE_BYTES_MAX)
+    throw new RangeError(`it takes ${bytes.length} bytes, and a message ${MESSAGE_BYTES_MAX}`);
+  if ("requests" in schema.field) checkMessageLimits(schema, bytes);
 }
 
 function fieldsOf(message: DescMessage): ReadonlyMap<number, DescField> {

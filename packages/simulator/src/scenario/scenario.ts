@@ -1,6 +1,5 @@
 import { encodeUtf8, type NodeId } from "@coterie/core";
 import type { CollectionOptions, NodeEvent } from "@coterie/node";
-import { copyMessage } from "@coterie/peer-session/testing";
 import type { Bucket } from "@coterie/quorum";
 import type { ChangeRequest } from "@coterie/rebalance";
 import { partitionOfRow, rowKey } from "@coterie/shard-engine";
@@ -97,7 +96,6 @@ export class Scenario {
       this.stored(keeper).some((row) => row.key === key && row.hintFor.includes(primary)),
     );
     this.world = new World(seed, {
-      copy: copyMessage,
       ...(onMessage && { onFrame: (frame) => reader.messagesOf(frame).forEach(onMessage) }),
     });
     this.#bucket = { ...BUCKET, ...bucket };

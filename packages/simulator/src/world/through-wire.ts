@@ -1,10 +1,12 @@
 import { create, type DescMessage, fromBinary, toBinary } from "@bufbuild/protobuf";
+import { copyMessage } from "@coterie/peer-session/testing";
 import {
   ConnectRequestSchema,
   ConnectResponseSchema,
   ExchangeRequestSchema,
   ExchangeResponseSchema,
 } from "@coterie/wire";
+import { checkFrameLimits, encodeFrame } from "@coterie/wire/internal";
 
 interface Frame {
   readonly hello?: { readonly $typeName: string };
@@ -27,7 +29,17 @@ const SCHEMAS: Readonly<Record<string, DescMessage>> = {
 /** Encodes the frame and decodes it again from the bytes, as the gRPC transport does. */
 export function throughWire<T>(frame: T): T {
   const schema = schemaOf(frame);
-  return fromBinary(schema, toBinary(schema, create(schema, frame as never))) as T;
+  const bytes = toBinary(schema, create(schema, frame as never));
+  checkFrameLimits(schema, bytes);
+  return fromBinary(schema, bytes) as T;
+}
+
+/** A quicker copy, which also throws if the gRPC transport would not send the frame. */
+export function copyWithinLimits<T>(frame: T): T {
+  const schema = schemaOf(frame);
+  const bytes = encodeFrame(schema, frame as object, 0);
+  checkFrameLimits(schema, bytes ?? toBinary(schema, create(schema, frame as never)));
+  return copyMessage(frame);
 }
 
 /**

@@ -4,6 +4,7 @@ import { type CarriedFrame, MemoryNetwork } from "@coterie/peer-session/testing"
 import { EventLog } from "./event-log.ts";
 import { nextTurn } from "./event-loop.ts";
 import { Geography } from "./geography.ts";
+import { copyWithinLimits } from "./through-wire.ts";
 
 /** A run with more events than this does not end by itself. Something goes round in circles for ever. */
 const EVENTS_MAX = 20_000_000;
@@ -45,7 +46,12 @@ export class World {
     this.#eventsMax = options.eventsMax ?? EVENTS_MAX;
     this.geography = new Geography(this.log, () => this.network.deliverDue());
     const { longLink } = this.geography;
-    this.network = new MemoryNetwork({ time: this.time, longLink, ...options });
+    this.network = new MemoryNetwork({
+      time: this.time,
+      longLink,
+      copy: copyWithinLimits,
+      ...options,
+    });
   }
 
   /** Timers fired so far: the unit of the simulator's speed. */

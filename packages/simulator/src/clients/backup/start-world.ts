@@ -1,4 +1,3 @@
-import { copyMessage } from "@coterie/peer-session/testing";
 import { SimulatedCluster } from "../../cluster/simulated-cluster.ts";
 import { World } from "../../world/world.ts";
 import { Harness, QUORUMS } from "../harness.ts";
@@ -10,7 +9,7 @@ export async function startWorld(
   nodes: number,
   nowMs?: number,
 ): Promise<Harness> {
-  const world = new World(seed, { copy: copyMessage });
+  const world = new World(seed);
   if (nowMs !== undefined) world.time.jumpWallMs(nowMs - world.time.nowMs());
   const cluster = new SimulatedCluster({
     world,

@@ -40,6 +40,8 @@ export const TRAFFIC = {
     queuedMax: 8_192,
     /** At this number of open calls, the node stops reading from the session. */
     serverInFlightMax: 2_048,
+    /** A copy whose quorum was reached without it waits this long to be sent. Then it becomes a hint. */
+    spareMs: 500,
     /** The bytes of all calls of the session. */
     heldBytesMax: 128 * MIB,
     /** The bytes of one call or reply. */

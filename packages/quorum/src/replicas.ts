@@ -95,6 +95,8 @@ export interface MergeOptions {
   readonly era?: Era | undefined;
   /** The span that this call belongs to, for other nodes (W3C Trace Context). */
   readonly traceparent?: string | undefined;
+  /** Whether the write has reached its quorum without this copy. If so, the port may give the copy up as `notSent`. */
+  readonly isSpare?: (() => boolean) | undefined;
 }
 
 /** Options of a read. */

@@ -6,6 +6,7 @@ import {
   type Random,
   type Timers,
 } from "@coterie/core";
+import { TRAFFIC } from "@coterie/core/internal";
 import {
   type CallResult,
   type CircuitState,
@@ -32,6 +33,7 @@ import { fieldsOfEra } from "../wire/era.ts";
 import { isAwaitedByClient, isForEachRegion } from "../wire/request-kinds.ts";
 import type { Boundary } from "./boundaries.ts";
 import { PeerLateness } from "./peer-lateness.ts";
+import { type Busy, loadOf, PeerDemand } from "./peer-load.ts";
 import { AS_TRANSFER, TRANSFER_WORK_MS, TransferWindow } from "./transfer-window.ts";
 
 export type Link = PeerLink<NodeHello, PeerCall, PeerReply>;
@@ -40,6 +42,7 @@ type LinkOptions = PeerLinkOptions<NodeHello, PeerCall, PeerReply>;
 interface Peer {
   readonly link: Link;
   readonly health: PeerHealth;
+  readonly demand: PeerDemand;
   readonly window: TransferWindow;
   /** For operators. Fed by every frame of the peer, heartbeats and replies alike. Its time is that of `watchedMs`. */
   readonly rhythm: PhiAccrual;
@@ -49,13 +52,6 @@ interface Peer {
   readonly tried: Promise<void>;
   /** Of the process that has answered the last hello. */
   startId?: Uint8Array;
-}
-
-/** Something that requests need, and in whose queue work keeps waiting. */
-export interface Busy {
-  /** For operators, such as "the event loop of n1". */
-  readonly what: string;
-  readonly queueMs: number;
 }
 
 export interface PeersParts {
@@ -130,6 +126,8 @@ export interface PeerCallOptions {
   readonly asFallback?: boolean;
   /** The span that the call belongs to (W3C Trace Context). */
   readonly traceparent?: string | undefined;
+  /** Whether the quorum was reached without this call. If so, a full link gives the call up. */
+  readonly isSpare?: (() => boolean) | undefined;
 }
 
 const NO_OPTIONS: PeerCallOptions = {};
@@ -201,6 +199,7 @@ export class Peers {
     this.#peers.set(id, {
       link,
       health,
+      demand: new PeerDemand(),
       window: new TransferWindow({
         clock: this.#parts.clock,
         roundTripMs: () => this.roundTripMs(id),
@@ -311,7 +310,7 @@ export class Peers {
     timeoutMs: number,
     beganMs: number,
     listener: (result: CallResult<PeerReply>) => void,
-    { urgent = false, era, asFallback = false, traceparent }: PeerCallOptions = NO_OPTIONS,
+    { urgent = false, era, asFallback = false, traceparent, isSpare }: PeerCallOptions = NO_OPTIONS,
   ): void {
     const peer = this.#peers.get(id);
     if (peer === undefined || timeoutMs <= 0) {
@@ -330,12 +329,14 @@ export class Peers {
     if (isFollowed) this.lateness.callBegan(health, beganMs);
     const onResult = (result: CallResult<PeerReply>): void => {
       const endMs = this.#parts.clock.monotonicMs();
-      if (isFollowed) health.callEnded(beganMs, endMs);
-      const boundary = this.hooks.boundaryTo?.(id);
-      if (boundary !== undefined && result.type !== "notSent") {
-        const replyBytes = result.type === "reply" ? weighPeerReply(result.reply) : 0;
-        this.crossedBytes[boundary] += weighPeerCall(call) + replyBytes;
+      const bytes =
+        weighPeerCall(call) + (result.type === "reply" ? weighPeerReply(result.reply) : 0);
+      if (isFollowed) {
+        health.callEnded(beganMs, endMs);
+        peer.demand.noteCall(bytes, isSpare?.() ?? false);
       }
+      const boundary = this.hooks.boundaryTo?.(id);
+      if (boundary !== undefined && result.type !== "notSent") this.crossedBytes[boundary] += bytes;
       // A call without a reply shows a fault. As latency, it would delay the hedges that pass the peer.
       if (result.type === "reply") {
         // An urgent call waits for nothing else.
@@ -344,8 +345,11 @@ export class Peers {
       }
       listener(result);
     };
+    const mayLeave =
+      isSpare &&
+      (() => !isSpare() || this.#parts.clock.monotonicMs() - beganMs < TRAFFIC.session.spareMs);
     if (call.isTransfer) void peer.window.transfer(call).then(onResult);
-    else peer.link.send(call, timeoutMs, { onResult }, urgent);
+    else peer.link.send(call, timeoutMs, { onResult, mayLeave }, urgent);
   }
 
   /**
@@ -447,23 +451,23 @@ export class Peers {
   }
 
   /**
-   * The busiest of `own`, the peers that requests wait for, and the links to them. A late peer does not count, because
-   * requests go around it. `isFar`: peers of other regions count too.
+   * The busiest of `own`, the peers that requests wait for, and the links to them. `isFar`: peers of other regions
+   * count too.
    */
   busiest(own: Busy | undefined, isFar: boolean): Busy | undefined {
     const monotonicMs = this.#parts.clock.monotonicMs();
     let busiest = own;
-    for (const [id, { link, health }] of this.#peers) {
-      if (health.calls === 0 || !health.isUp || health.share(monotonicMs) === 0) continue;
-      const { queueMs, peerQueueMs } = link;
-      if (Math.max(queueMs, peerQueueMs) <= (busiest?.queueMs ?? 0)) continue;
-      if (!isFar && this.hooks.boundaryTo?.(id) === "region") continue;
-      busiest =
-        peerQueueMs > 0
-          ? { what: `the answers of ${id}`, queueMs: Math.max(queueMs, peerQueueMs) }
-          : { what: `a link to ${id}`, queueMs };
+    for (const [id, peer] of this.#peers) {
+      const busy = loadOf(id, peer, monotonicMs);
+      if (busy === undefined || busy.queueMs <= (busiest?.queueMs ?? 0)) continue;
+      if (isFar || this.hooks.boundaryTo?.(id) !== "region") busiest = busy;
     }
     return busiest;
+  }
+
+  /** Whether frames take long to cross the link to a member at present. */
+  isThin(id: NodeId): boolean {
+    return this.#parts.clock.monotonicMs() < (this.#peers.get(id)?.link.movesUntilMs ?? 0);
   }
 
   /** The members that can be reached now. */

@@ -1,4 +1,5 @@
 import type { NodeId } from "@coterie/core";
+import type { CallResult } from "@coterie/peer-session";
 import type {
   AcceptedRead,
   LinearizableKey,
@@ -16,7 +17,7 @@ import {
   partitionOfRow,
 } from "@coterie/shard-engine";
 import { homeRingOf, promisedRead } from "@coterie/shard-engine/internal";
-import type { LinearizableCall, LinearizableResult } from "@coterie/wire";
+import type { LinearizableCall, LinearizableResult, PeerReply } from "@coterie/wire";
 import { askedOf } from "../cluster/ask-peer.ts";
 import { AS_TRANSFER, TRANSFER_WORK_MS } from "../cluster/transfer-window.ts";
 import type { CoreWith } from "../core/core.ts";
@@ -196,18 +197,19 @@ export class ClusterLinearizableReplicas implements LinearizableReplicas {
   #call<T>(
     to: NodeId,
     value: LinearizableCall,
-    { deadlineMs }: ReplicaCallOptions,
+    { deadlineMs, isSpare }: ReplicaCallOptions,
     read: (result: LinearizableResult) => T,
     listener: Listener<NoInfer<T> | NoAnswer>,
   ): void {
     const { clock, peers, asTransfers } = this.#parts;
     const beganMs = clock.monotonicMs();
     const leftMs = asTransfers ? AS_TRANSFER : deadlineMs - beganMs;
-    peers.send(to, { case: "linearizableKey", value }, leftMs, beganMs, (result) => {
+    const onResult = (result: CallResult<PeerReply>): void => {
       const asked = askedOf("linearizableKey", result);
       if (asked.type === "answer") listener(refusalFromWire(asked.value) ?? read(asked.value));
       else listener({ type: asked.type === "notSent" ? "notSent" : "lost", reason: asked.reason });
-    });
+    };
+    peers.send(to, { case: "linearizableKey", value }, leftMs, beganMs, onResult, { isSpare });
   }
 }
 

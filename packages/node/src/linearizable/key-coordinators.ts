@@ -10,7 +10,7 @@ import type { Peers } from "../cluster/peers.ts";
 interface Parts {
   readonly self: NodeId;
   readonly cluster: Pick<Cluster, "ring">;
-  readonly peers: Pick<Peers, "refuses" | "lateness">;
+  readonly peers: Pick<Peers, "refuses" | "isThin" | "lateness">;
 }
 
 export function primariesOf({ cluster }: Parts, { row, n }: LinearizableKey): readonly NodeId[] {
@@ -18,12 +18,17 @@ export function primariesOf({ cluster }: Parts, { row, n }: LinearizableKey): re
   return ring.readGroups(partitionOfRow(row, ring.record.partitions), n)[0]!;
 }
 
-/** The primaries, the first one first. Those that are avoided come after the others, and those that are down last. */
+/**
+ * The primaries, the first one first. Those that are avoided or behind a thin link come after the others, and those
+ * that are down last.
+ */
 export function coordinatorsOf(parts: Parts, key: LinearizableKey): readonly NodeId[] {
   const { self, peers } = parts;
   const lot = tokenOf(key.row).high;
-  const rankOf = (id: NodeId): number =>
-    id !== self && peers.refuses(id) ? STATUS.down : peers.lateness.status(id, lot);
+  const rankOf = (id: NodeId): number => {
+    if (id !== self && peers.refuses(id)) return STATUS.down;
+    return peers.isThin(id) ? STATUS.late : peers.lateness.status(id, lot);
+  };
   const primaries = primariesOf(parts, key);
   if (primaries.every((id) => rankOf(id) === STATUS.healthy)) return primaries;
   return [...primaries].sort((a, b) => rankOf(a) - rankOf(b));

@@ -36,7 +36,7 @@ export interface LinearizableRequestsParts extends ForwardingParts {
   readonly random: Random;
   readonly clockCheck: Pick<ClockCheck, "clusterMs">;
   readonly cluster: Pick<Cluster, "ring">;
-  readonly peers: ForwardingParts["peers"] & Pick<Peers, "refuses">;
+  readonly peers: ForwardingParts["peers"] & Pick<Peers, "refuses" | "isThin">;
   readonly linearizableCoordinator: LinearizableCoordinator;
   readonly intents: Pick<Intents, "lookThrough" | "pass">;
   readonly ranges: Pick<LinearizableRanges, "read">;

@@ -1,6 +1,6 @@
 import type { Clock, NodeId, Timers } from "@coterie/core";
 import { TRAFFIC } from "@coterie/core/internal";
-import type { Busy } from "../cluster/peers.ts";
+import type { Busy } from "../cluster/peer-load.ts";
 
 /** A timer that fires later than this has waited behind other work. */
 export const LOOP_TARGET_MS = 5;

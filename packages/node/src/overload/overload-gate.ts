@@ -3,7 +3,7 @@ import { TRAFFIC } from "@coterie/core/internal";
 import { neededMs } from "@coterie/peer-session/internal";
 import { SECOND_WRITE_MS } from "@coterie/versions/internal";
 import { Error_Code } from "@coterie/wire";
-import type { Busy } from "../cluster/peers.ts";
+import type { Busy } from "../cluster/peer-load.ts";
 import { whyInvalidBucketName } from "../wire/bucket.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
 import { BucketCredits, UNLIMITED } from "./credits.ts";

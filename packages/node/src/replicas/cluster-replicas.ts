@@ -295,9 +295,10 @@ export class ClusterReplicas implements Replicas {
     to: NodeId,
     row: RowKey,
     versions: Uint8Array,
-    { epoch, deadlineMs, repair, hintFor = "", era, relay, fromRelay, traceparent }: MergeOptions,
+    options: MergeOptions,
     onReply: Listener<ReplicaWrite>,
   ): void {
+    const { epoch, repair, hintFor = "", era, relay, fromRelay } = options;
     // A literal is several times faster than `create`, and this runs for every copy.
     const value: MergeRow = {
       $typeName: "coterie.v1.MergeRow",
@@ -314,7 +315,7 @@ export class ClusterReplicas implements Replicas {
       value.relay = relay.required;
       value.strict = relay.strict;
     }
-    this.#callReplica(to, { case: "merge", value }, deadlineMs, traceparent, (result) =>
+    this.#callReplica(to, { case: "merge", value }, options, (result) =>
       onReply(mergeResultOf(result)),
     );
   }
@@ -367,9 +368,10 @@ export class ClusterReplicas implements Replicas {
     row: RowKey,
     want: Want,
     bucket: Bucket,
-    { epoch, deadlineMs, asFallback = false, traceparent }: ReadOptions,
+    options: ReadOptions,
     onRead: Listener<ReplicaRead>,
   ): ReplicaRead | undefined {
+    const { epoch, deadlineMs, asFallback = false } = options;
     if (from === this.self) {
       if (this.#isDropped(bucket)) return DROPPED;
       return this.#store.readFor({ epoch, row, bucket, want, standIn: asFallback }, { onRead });
@@ -382,7 +384,7 @@ export class ClusterReplicas implements Replicas {
       standIn: asFallback,
     };
     if (want === "versions") value.have = NO_BYTES;
-    this.#callReplica(from, { case: "read", value }, deadlineMs, traceparent, (result) => {
+    this.#callReplica(from, { case: "read", value }, options, (result) => {
       if (!hasMore(result)) return onRead(readResultOf(result));
       const askRest = async (have: Uint8Array): Promise<PartialRead> => {
         const leftMs = deadlineMs - this.#clock.monotonicMs();
@@ -411,7 +413,7 @@ export class ClusterReplicas implements Replicas {
         : this.lateness.followOwn(this.#store.readRange(question, bucket));
     const value = { $typeName: "coterie.v1.ReadRange" as const, ...question };
     return new Promise<CallResult<PeerReply>>((resolve) =>
-      this.#callReplica(from, { case: "readRange", value }, deadlineMs, undefined, resolve),
+      this.#callReplica(from, { case: "readRange", value }, { deadlineMs }, resolve),
     ).then(rangeResultOf);
   }
 
@@ -442,8 +444,11 @@ export class ClusterReplicas implements Replicas {
   #callReplica(
     to: NodeId,
     body: PeerCall["body"],
-    deadlineMs: number,
-    traceparent: string | undefined,
+    {
+      deadlineMs,
+      traceparent,
+      isSpare,
+    }: Pick<MergeOptions, "deadlineMs" | "traceparent" | "isSpare">,
     listener: Listener<CallResult<PeerReply>>,
   ): void {
     const onResult = (result: CallResult<PeerReply>): void => {
@@ -451,8 +456,7 @@ export class ClusterReplicas implements Replicas {
       else listener(result);
     };
     const beganMs = this.#clock.monotonicMs();
-    const options = traceparent === undefined ? undefined : { traceparent };
-    this.#peers.send(to, body, deadlineMs - beganMs, beganMs, onResult, options);
+    this.#peers.send(to, body, deadlineMs - beganMs, beganMs, onResult, { traceparent, isSpare });
   }
 
   async #sendBucketAndRetry(

@@ -31,7 +31,11 @@ type Outvoted = { readonly type: "outvoted"; readonly promised: { readonly count
  */
 export function gather<Good extends { readonly type: string }, Result>(
   nodes: readonly NodeId[],
-  ask: (node: NodeId, onAnswer: (answer: Good | Outvoted | NoAnswer) => void) => void,
+  ask: (
+    node: NodeId,
+    onAnswer: (answer: Good | Outvoted | NoAnswer) => void,
+    isSpare: () => boolean,
+  ) => void,
   add: (node: NodeId, answer: Good) => Result | undefined,
   isPossible: (nodes: ReadonlySet<NodeId>) => boolean,
   lateness: Lateness | undefined,
@@ -40,6 +44,7 @@ export function gather<Good extends { readonly type: string }, Result>(
   return new Promise((settle) => {
     let stopListening: (() => void) | undefined;
     let hasEnded = false;
+    let hasEnough = false;
     const resolve = (result: Result | NoMajority): void => {
       hasEnded = true;
       stopListening?.();
@@ -89,6 +94,7 @@ export function gather<Good extends { readonly type: string }, Result>(
         received++;
         const result = add(node, answer);
         if (result !== undefined) {
+          hasEnough = true;
           resolve(result);
           return;
         }
@@ -96,7 +102,8 @@ export function gather<Good extends { readonly type: string }, Result>(
       giveUpIfHopeless();
     };
     giveUpIfHopeless();
-    for (const node of nodes) ask(node, (answer) => take(node, answer));
+    const isSpare = (): boolean => hasEnough;
+    for (const node of nodes) ask(node, (answer) => take(node, answer), isSpare);
   });
 }
 

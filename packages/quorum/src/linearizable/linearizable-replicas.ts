@@ -24,6 +24,8 @@ export interface ReplicaCallOptions {
   readonly epoch: number;
   /** On the monotonic clock, in milliseconds. The port settles its promise by then. */
   readonly deadlineMs: number;
+  /** Whether the round has its majority without this call. If so, the port may give the call up as `notSent`. */
+  readonly isSpare?: (() => boolean) | undefined;
 }
 
 /** A coordinator's access to the replicas of linearizable keys. Its promises never reject. */

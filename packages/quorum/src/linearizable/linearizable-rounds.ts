@@ -326,13 +326,15 @@ export class LinearizableRounds {
   /** How `gather` asks a replica for its vote. */
   #voting(
     request: PaxosRequest,
-    options: ReplicaCallOptions,
-  ): (node: NodeId, onVote: Listener<PaxosReply | NoAnswer>) => void {
+    { epoch, deadlineMs }: ReplicaCallOptions,
+  ): (node: NodeId, onVote: Listener<PaxosReply | NoAnswer>, isSpare: () => boolean) => void {
     const { replicas } = this.#tools;
-    return (node, onVote) =>
-      replicas.voteFor === undefined
-        ? listenTo(replicas.vote(node, this.#key, request, options), onVote)
-        : replicas.voteFor(node, this.#key, request, options, onVote);
+    return (node, onVote, isSpare) => {
+      const options = { epoch, deadlineMs, isSpare };
+      if (replicas.voteFor === undefined)
+        listenTo(replicas.vote(node, this.#key, request, options), onVote);
+      else replicas.voteFor(node, this.#key, request, options, onVote);
+    };
   }
 
   #prepare(

@@ -50,6 +50,7 @@ export interface WriteFanOutOptions {
   /** See `MergeOptions`. */
   readonly repair?: boolean;
   readonly fromRelay?: boolean;
+  readonly isSpare?: () => boolean;
 }
 
 /** Who gets a copy: a primary, a fallback, or the relay of another region. */
@@ -264,9 +265,11 @@ export class WriteFanOut {
     const { required, strict, repair = false, fromRelay } = this.#options;
     const relay = receiver.relay && { required, strict };
     if (receiver.relay !== undefined) receiver.relay.sends++;
+    // Another region gets only this copy, however long it waits.
+    const isSpare = relay ? undefined : this.#options.isSpare;
     const options: MergeOptions =
       inPlaceOf === undefined
-        ? { epoch, deadlineMs, repair, era, relay, fromRelay }
+        ? { epoch, deadlineMs, repair, era, relay, fromRelay, isSpare }
         : { epoch, deadlineMs, repair, era, hintFor: this.#hintRecipients(inPlaceOf) };
     const onReply = (reply: ReplicaWrite): void => this.#report(receiver, reply);
     mergeAt(replicas, receiver.node, row, versions, bucket, options, onReply);

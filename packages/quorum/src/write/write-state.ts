@@ -74,10 +74,11 @@ export class WriteState {
     if (this.minted === undefined) this.mintsAsPrimary = isPrimary;
     // If a new ring has made this fallback a primary, it gets a copy like every other primary.
     const asFallback = !this.mintsAsPrimary && !isPrimary;
+    const isSpare = (): boolean => this.answered === "ok";
     return new WriteFanOut(
       this.#listener,
       { replicas, row, bucket, placement, deadlineMs },
-      { required: this.#required, strict: consistency.strict, asFallback, mayBeStored },
+      { required: this.#required, strict: consistency.strict, asFallback, mayBeStored, isSpare },
     );
   }
 

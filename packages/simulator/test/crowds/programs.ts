@@ -4,7 +4,7 @@ import { onTestFinished } from "vitest";
 import { type CallMix, Crowd, type CrowdOptions } from "../../src/clients/crowds/crowd.ts";
 import type { Outcomes } from "../../src/clients/crowds/outcomes.ts";
 import { SdkProcess } from "../../src/clients/sdk-process.ts";
-import { Scenario } from "../../src/scenario/scenario.ts";
+import { Scenario, type ScenarioOptions } from "../../src/scenario/scenario.ts";
 
 /** The shipped timeout and heartbeats. */
 const STORE_OPTIONS = { timeoutMs: 5_000, limits: {} };
@@ -18,8 +18,15 @@ export class Programs {
   }
 
   /** `roundTripMs`: between the sites of two nodes. The programs are near every node, or at the site of `n1`. */
-  static async begin(roundTripMs?: (a: string, b: string) => number): Promise<Programs> {
-    const scenario = await Scenario.begin({ nodes: 3, timeoutMs: STORE_OPTIONS.timeoutMs });
+  static async begin(
+    roundTripMs?: (a: string, b: string) => number,
+    options: ScenarioOptions = {},
+  ): Promise<Programs> {
+    const scenario = await Scenario.begin({
+      nodes: 3,
+      timeoutMs: STORE_OPTIONS.timeoutMs,
+      ...options,
+    });
     onTestFinished(() => scenario.close());
     const siteOf = (end: string): string => /^n\d/.exec(end)?.[0] ?? "n1";
     const sites = roundTripMs ? scenario.cluster.nodes.map(({ id }) => id) : [];

@@ -3,6 +3,7 @@ import { edit, editOfFile, type Mutation, mutationShownBy } from "./mutation.ts"
 const file = "overload/bulkheads.test.ts";
 
 const CREDITS = "packages/client/src/core/requests/link-credits.ts";
+const spare = (title: string) => ({ file: "overload/spare-replica.test.ts", title });
 const idle = (title: string) => ({ file: "overload/idle-nodes.test.ts", title });
 
 export const BULKHEAD_MUTATIONS: readonly Mutation[] = [
@@ -19,7 +20,27 @@ export const BULKHEAD_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     idle("an idle coordinator"),
     "bulkheads: a coordinator does not notice that its replicas are busy",
-    edit("node/cluster/peers.js", "health.calls === 0 ||", "true ||"),
+    edit("node/cluster/peer-load.js", "health.calls === 0 ||", "true ||"),
+  ),
+  mutationShownBy(
+    spare("holds up no put"),
+    "bulkheads: a replica that no quorum needs counts as busy",
+    edit("node/cluster/peer-load.js", "!demand.isNeeded(monotonicMs)", "false"),
+  ),
+  mutationShownBy(
+    spare("large linearizable"),
+    "bulkheads: linearizable writes are forwarded over a thin link",
+    edit("node/linearizable/key-coordinators.js", "peers.isThin(id)", "false"),
+  ),
+  mutationShownBy(
+    spare("wait at the gate"),
+    "bulkheads: a replica that writes wait for does not count as busy",
+    edit("node/cluster/peers.js", "isSpare?.() ?? false", "true"),
+  ),
+  mutationShownBy(
+    spare("become hints"),
+    "bulkheads: spare copies wait for a thin link until their deadline",
+    edit("node/cluster/peers.js", "{ onResult, mayLeave }", "{ onResult }"),
   ),
   mutationShownBy(
     {

@@ -69,7 +69,7 @@ describe.skipIf(withoutRelease !== undefined)("on a cluster of two cells", () =>
     return () => cluster.stop();
   });
 
-  for (const commit of ["40537d5", "492fe111", "8a2ee48e", "2ed8f48e"])
+  for (const commit of ["40537d5", "492fe111", "8a2ee48e", "2ed8f48e", "fe0d8e5f"])
     test(`the command line of ${commit} backs up all keys`, longUnlessOuter(commit), async () => {
       const { program } = await releasedBuild(commit);
       const saved = await eventually(async () => {

@@ -21,6 +21,7 @@ const NEEDS: Readonly<Record<string, { readonly uses: string; readonly administe
   "492fe111": { uses: "visits,accounts,locks", administers: "notes" },
   "8a2ee48e": { uses: "accounts,tenant-*,locks", administers: "notes" },
   "2ed8f48e": { uses: "accounts,seats,notes,files,locks/shop-*" },
+  fe0d8e5f: { uses: "accounts,seats,notes,titles,polls,baskets,locks" },
 };
 
 /** The flags of `user set`. */

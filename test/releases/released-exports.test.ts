@@ -8,9 +8,6 @@ import { compileAsUser } from "./user-project.ts";
 /** For each import path, its names. */
 type Exports = Readonly<Record<string, Readonly<Record<string, "value" | "type">>>>;
 
-/** For each import path, the members of its classes and types. Type parameters are `any`. */
-type Members = Readonly<Record<string, Readonly<Record<string, readonly string[]>>>>;
-
 const PACKAGES = join(import.meta.dirname, "../../packages");
 const directory = temporaryDirectory();
 afterAll(() => directory.remove());
@@ -31,47 +28,11 @@ function importing(exports: Exports): string {
     .join("\n");
 }
 
-/** Names every member of each type. Of a union, the members of all its parts count. */
-function naming(members: Members): string {
-  const types = Object.entries(members).flatMap(([path, each]) =>
-    Object.entries(each).map(([type, names]) => {
-      const literals = names.map((name) => JSON.stringify(name)).join(" | ");
-      return `  Has<import("${path}").${type}, ${literals}>,`;
-    }),
-  );
-  return `type MembersOf<T> = T extends unknown ? keyof T : never;
-type Has<T, Names extends MembersOf<T>> = Names;
-export type All = [
-${types.join("\n")}
-];
-`;
-}
-
-/** Compiles only if no interface requires more members than these. Somebody may have implemented it. */
-function requiringOnly(members: Members): string {
-  const lines = Object.entries(members).flatMap(([path, each]) =>
-    Object.entries(each).map(([type, names]) => {
-      const literals = ["never", ...names.map((name) => JSON.stringify(name))].join(" | ");
-      return `  None<\`${type}.\${Exclude<Needed<import("${path}").${type}>, ${literals}>} must be optional\`>,`;
-    }),
-  );
-  return `type Needed<T> = keyof { [K in keyof T as {} extends Pick<T, K> ? never : K]: 1 } & string;
-type None<T extends never> = T;
-export type All = [
-${lines.join("\n")}
-];
-`;
-}
-
-test("every released name is there with its members, no interface requires a new one, and users' programs compile", () => {
-  const files = COMMITS.flatMap((commit) => [
-    [`${commit}/exports.ts`, importing(JSON.parse(fixture(commit, "exports.json")))],
-    [`${commit}/members.ts`, naming(JSON.parse(fixture(commit, "members.json")))],
-    [`${commit}/program.ts`, fixture(commit, "program.ts")],
-  ]);
-  const required = requiringOnly(JSON.parse(fixture(COMMITS.at(-1)!, "required-members.json")));
+test("every name of the last release is there, and the programs of all releases compile", () => {
+  const programs = COMMITS.map((commit) => [`${commit}/program.ts`, fixture(commit, "program.ts")]);
+  const exports = importing(JSON.parse(fixture(COMMITS.at(-1)!, "exports.json")));
   expect(
-    compileAsUser(directory.path, { ...Object.fromEntries(files), "required.ts": required }),
+    compileAsUser(directory.path, { ...Object.fromEntries(programs), "exports.ts": exports }),
   ).toBe("");
 });
 

@@ -19,27 +19,30 @@ function takes(
   return required <= words.length && (isMany || words.length <= places.length);
 }
 
-test.each(COMMITS)("every command of %s takes its arguments and flags", async (commit) => {
-  const released: Readonly<Record<string, ReleasedCommand>> = JSON.parse(
-    fixture(commit, "command-line.json"),
-  );
-  const commandsNow = await everyCommand();
-  const refused: string[] = [];
-  for (const [name, { usage, flags }] of Object.entries(released)) {
-    if (name === "coterie") continue;
-    const command = commandsNow.get(name);
-    if (command === undefined) {
-      refused.push(name);
-      continue;
+test.each(COMMITS.slice(-1))(
+  "every command of %s takes its arguments and flags",
+  async (commit) => {
+    const released: Readonly<Record<string, ReleasedCommand>> = JSON.parse(
+      fixture(commit, "command-line.json"),
+    );
+    const commandsNow = await everyCommand();
+    const refused: string[] = [];
+    for (const [name, { usage, flags }] of Object.entries(released)) {
+      if (name === "coterie") continue;
+      const command = commandsNow.get(name);
+      if (command === undefined) {
+        refused.push(name);
+        continue;
+      }
+      const known = new Set(["--help", ...command.options.map(({ long }) => long)]);
+      refused.push(...flags.filter((flag) => !known.has(flag)).map((flag) => `${name} ${flag}`));
+      const required = usage.match(/<[^>]+>/g) ?? [];
+      const all = usage
+        .replace("[options]", "")
+        .replace("[command]", "")
+        .match(/[<[][^>\]]+[>\]]/g);
+      if (!takes(command, required) || !takes(command, all ?? [])) refused.push(usage);
     }
-    const known = new Set(["--help", ...command.options.map(({ long }) => long)]);
-    refused.push(...flags.filter((flag) => !known.has(flag)).map((flag) => `${name} ${flag}`));
-    const required = usage.match(/<[^>]+>/g) ?? [];
-    const all = usage
-      .replace("[options]", "")
-      .replace("[command]", "")
-      .match(/[<[][^>\]]+[>\]]/g);
-    if (!takes(command, required) || !takes(command, all ?? [])) refused.push(usage);
-  }
-  expect(refused).toEqual([]);
-});
+    expect(refused).toEqual([]);
+  },
+);

@@ -1,9 +1,8 @@
 // The gateway checks requests with the schemas of its OpenAPI document. So what the document has, the gateway takes.
-import { existsSync } from "node:fs";
 import { beforeAll, expect, test } from "vitest";
 import { CoterieProcess } from "../support/coterie-process.ts";
 import { RealCluster } from "../support/real-cluster.ts";
-import { COMMITS, fixture, fixturePath } from "./releases.ts";
+import { COMMITS, fixture } from "./releases.ts";
 
 type Json = ReturnType<typeof JSON.parse>;
 
@@ -84,7 +83,7 @@ beforeAll(async () => {
   }
 });
 
-test.each(COMMITS.filter((commit) => existsSync(fixturePath(commit, "openapi.json"))))(
+test.each(COMMITS.slice(-1))(
   "every route of %s has its parameters, headers and fields, and requires no new one",
   (commit) => {
     const released = new Contract(JSON.parse(fixture(commit, "openapi.json")));

@@ -12,6 +12,7 @@ export const RELEASES = [
   { commit: "492fe111", featureLevel: 6 },
   { commit: "8a2ee48e", featureLevel: 7 },
   { commit: "2ed8f48e", featureLevel: 8 },
+  { commit: "fe0d8e5f", featureLevel: 9 },
 ] as const;
 
 export const COMMITS: readonly string[] = RELEASES.map(({ commit }) => commit);

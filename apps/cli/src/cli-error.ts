@@ -28,6 +28,8 @@ export type ErrorCode =
   | "fenced"
   | "cursor_expired"
   | "locked"
+  | "siblings"
+  | "handler_failed"
   | "deleted"
   | "not_ready"
   | "wrong_cluster"
@@ -51,6 +53,8 @@ const exits: Readonly<Record<ErrorCode, number>> = {
   version_mismatch: ExitCode.failed,
   fenced: ExitCode.failed,
   locked: ExitCode.failed,
+  siblings: ExitCode.failed,
+  handler_failed: ExitCode.failed,
   deleted: ExitCode.failed,
   not_ready: ExitCode.failed,
   wrong_cluster: ExitCode.failed,

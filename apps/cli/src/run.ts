@@ -10,17 +10,19 @@ import { version } from "./version.ts";
 
 /** Carries out one command line and resolves to the exit code. Never rejects and never ends the process. */
 export async function run(argv: readonly string[], terminal: Terminal): Promise<number> {
+  let words = argv;
   try {
     checkArguments(argv, terminal);
     const program = await build(argv, terminal);
-    await program.parseAsync([...argv], { from: "user" });
+    words = withDashes(argv, program);
+    await program.parseAsync([...words], { from: "user" });
     return ExitCode.done;
   } catch (error) {
     if (error instanceof CommanderError && error.exitCode === 0) return ExitCode.done;
     if (error instanceof CommandExit) return error.exitCode;
     const failure = asCliError(error, argv, terminal);
     // What follows `--` belongs to another command.
-    const own = argv.includes("--") ? argv.slice(0, argv.indexOf("--")) : argv;
+    const own = words.includes("--") ? words.slice(0, words.indexOf("--")) : words;
     printError(failure, own.includes("--json"), terminal);
     return failure.exitCode;
   }
@@ -55,6 +57,23 @@ async function build(argv: readonly string[], terminal: Terminal): Promise<Comma
   configure(help, terminal);
   help.action((words) => commandAt(program, words).outputHelp());
   return program;
+}
+
+/**
+ * Puts `--` before the program that a command runs, so that the options behind its name stay its own. Commander's
+ * `passThroughOptions` would already stop at the first argument, and our options may follow that.
+ */
+function withDashes(argv: readonly string[], program: CommandUnknownOpts): readonly string[] {
+  let [command, operands] = [program, 0];
+  for (let at = 0; at < argv.length && argv[at] !== "--"; at++) {
+    const word = argv[at]!;
+    const inner = command.commands.find((each) => each.name() === word);
+    if (word.startsWith("-")) at += command.options.some((it) => it.long === word && it.required) ? 1 : 0;
+    else if (inner !== undefined) command = inner;
+    else if (command.registeredArguments[operands++]?.name() === "program")
+      return argv.toSpliced(at, 0, "--");
+  }
+  return argv;
 }
 
 /** Finds a command or subcommand. Commander's own `help` does not know subcommands. Throws `CliError`. */

@@ -3,6 +3,5 @@ export {
   checkNodeBackup,
   compact,
   diskSpaceOf,
-  refusesLocks,
   withoutQuarantineAdvice,
 } from "@coterie/storage-sqlite/internal";

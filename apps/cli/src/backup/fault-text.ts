@@ -35,10 +35,6 @@ const WORDS: { readonly [Type in keyof Faults]: (fault: Faults[Type]) => CliErro
 
   inUse: ({ path, detail }) =>
     usage(detail ?? `${path} is in use by another backup: wait for it, or name another directory`),
-  lockLost: ({ path }) =>
-    storage(
-      `another backup has taken over ${path} while this one stood still: let that one finish`,
-    ),
   noBackup: ({ path, detail }) =>
     usage(
       detail

@@ -17,9 +17,8 @@ import {
 } from "@coterie/backup/internal";
 import { systemClock, systemRandom, systemTimers } from "@coterie/core";
 import { DirectoryLock, StorageError } from "@coterie/storage-node";
-import { diskSpaceOf, refusesLocks } from "@coterie/storage-node/internal";
+import { diskSpaceOf } from "@coterie/storage-node/internal";
 import { renameDurably, syncName } from "../output/durable-files.ts";
-import { DirectoryLease } from "./directory-lease.ts";
 
 const disk: Disk = {
   get temporaryPath() {
@@ -55,11 +54,6 @@ const disk: Disk = {
     }
   },
   async lock(path) {
-    if (refusesLocks(path)) {
-      const lease = await DirectoryLease.take(path);
-      if (lease === undefined) throw new BackupError({ type: "inUse", path });
-      return lease;
-    }
     try {
       return new DirectoryLock(path);
     } catch (error) {

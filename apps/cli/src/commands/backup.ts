@@ -50,27 +50,25 @@ const KEEP_FOR_MS = 7 * 86_400_000;
 
 function declare(command: Command) {
   const own = command
-    .argument(
-      "<directory>",
-      "new directory: on this machine, or without --whole-cluster on the node's",
-    )
-    .option("--whole-cluster", "save the data of all nodes, for a restore into any cluster")
+    .argument("<directory>", "new directory: on this machine, or with --one-node on the node's")
+    .option("--whole-cluster", "save the data of all nodes (the default)")
+    .option("--one-node", "let one node copy its own database, which is only its share of the data")
     .option(
       "--accept-loss",
-      "with --whole-cluster: complete the backup although nodes that may have acknowledged writes cannot be read",
+      "complete the backup although nodes that may have acknowledged writes cannot be read",
     )
     .option(
       "--keep <n>",
-      "with --whole-cluster: when it is complete, delete the backups beside it that are older than the newest n",
+      "when it is complete, delete the backups beside it that are older than the newest n",
       wholeNumber(1, 10_000),
     )
     .option(
       "--once",
-      "with --whole-cluster: if the directory has a complete backup of this cluster, check it and succeed. For jobs that may be repeated",
+      "if the directory has a complete backup of this cluster, check it and succeed. For jobs that may be repeated",
     )
     .option(
       "--follow",
-      "with --whole-cluster: make a continuous backup, which stays current until the command is stopped",
+      "make a continuous backup, which stays current until the command is stopped",
     )
     .option(
       "--keep-for <duration>",
@@ -79,15 +77,15 @@ function declare(command: Command) {
     )
     .option(
       "--unfollow",
-      "with --whole-cluster: tell the nodes that the continuous backup in the directory has stopped for good. If that is lost, name the id of the backup in its place",
+      "tell the nodes that the continuous backup in the directory has stopped for good. If that is lost, name the id of the backup in its place",
     );
   return addClusterOptions(
     addNodeOption(
       own,
-      "with --whole-cluster: the node whose side of a split cluster is saved. Otherwise: the node that copies its database",
+      "the node whose side of a split cluster is saved, or with --one-node the node that copies its database",
     ),
     TIMEOUT_MS,
-    "deadline of the copy of one node. With --whole-cluster, how long a step may fail before the command gives up, at most 30000",
+    "how long a step may fail before the command gives up, at most 30000. With --one-node, the deadline of the copy",
   );
 }
 
@@ -99,7 +97,7 @@ export function define(command: Command, terminal: Terminal): void {
       checkFlags(options);
       if (options.follow) return followCluster(terminal, localDirectory(directory), options);
       if (options.unfollow) return unfollowCluster(terminal, directory, options);
-      return (options.wholeCluster ? backUpCluster : backUpNode)(terminal, directory, options);
+      return (options.oneNode ? backUpNode : backUpCluster)(terminal, directory, options);
     }),
   );
 }
@@ -111,8 +109,8 @@ function checkFlags(options: Options): void {
   const refuse = (message: string): never => {
     throw new CliError("usage", message);
   };
-  const whole = given("acceptLoss", "keep", "once", "follow", "unfollow");
-  if (whole && !options.wholeCluster) refuse(`${flagOf(whole)} needs --whole-cluster`);
+  const whole = given("wholeCluster", "acceptLoss", "keep", "once", "follow", "unfollow");
+  if (whole && options.oneNode) refuse(`${flagOf(whole)} does not fit --one-node: leave out one of them`);
   if (given("keepFor") && !options.follow) {
     refuse("--keep-for needs --follow. To delete old plain backups, use --keep");
   }
@@ -129,8 +127,8 @@ function checkFlags(options: Options): void {
 }
 
 export const help = (program: string): string => `
-With --whole-cluster the backup has every write that was acknowledged before the command began, each row once, and all
-users with their permissions. The cluster serves meanwhile. A backup that was stopped continues when you run the same command again. \`${program} restore\`
+The backup has every write that was acknowledged before the command began, each row once, and all
+users with their permissions. The cluster serves meanwhile. A backup that was stopped continues when you run the same command again, and after a day it reads all rows anew. \`${program} restore\`
 checks it and loads it into another cluster. If too many nodes are down, it saves all that the others have, and ends with
 exit code 4. With --keep, such a backup replaces earlier ones that lack the same nodes. If the cluster is split, the command
 saves the side that has a majority, or else that of the first address. --node chooses another side.
@@ -141,14 +139,13 @@ after a restart. If its volume is full, enlarge that, or start it with a shorter
 any time. If you stop it for good, run the command once with --unfollow. Otherwise the nodes keep changes for it for another
 day, and report its lag.
 
-Without --whole-cluster one node copies its own database, which is only its share of the data. The node keeps running.
+With --one-node one node copies its own database, which is only its share of the data. The node keeps running.
 It is the first one in --cluster, or that of --node.
 
 Examples:
-  ${program} backup --whole-cluster ./monday --cluster 10.0.0.1:7400,10.0.0.2:7400
-  ${program} backup --whole-cluster ./live --follow --keep-for 7d
-  ${program} backup ./n1.backup
-  ${program} backup ./n2.backup --node n2`;
+  ${program} backup ./monday --cluster 10.0.0.1:7400,10.0.0.2:7400
+  ${program} backup ./live --follow --keep-for 7d
+  ${program} backup ./n2.backup --one-node --node n2`;
 
 function asFollower(options: Options, use: (cluster: Cluster) => Promise<void>): Promise<void> {
   const timeoutMs = Math.min(FOLLOWER_PATIENCE_MS, options.timeoutMs);
@@ -356,18 +353,13 @@ function partitionsToText(numbers: readonly number[], partitions: number): strin
 
 async function backUpNode(terminal: Terminal, directory: string, options: Options): Promise<void> {
   const target = resolve(directory);
-  const [first, ...others] = clusterAddresses(options.cluster);
+  const [first] = clusterAddresses(options.cluster);
   const copied = await askOneNode(options, "write", "backUp", { directory: target });
   const { bytes, shards, seconds, nodeId: node = first } = copied;
-  const onlyOne = `this backup has only the share of node ${node}, and is on its machine. To save all data, add --whole-cluster`;
-  if (options.json) {
-    if (others.length > 0) note(terminal, onlyOne);
-    // JSON: For one node:
-    return printJson(terminal, { directory: target, bytes, shards, seconds, node });
-  }
+  // JSON: For one node:
+  if (options.json) return printJson(terminal, { directory: target, bytes, shards, seconds, node });
   print(
     terminal,
-    `${bytesToText(bytes)} in ${shards} file(s) copied to ${target} in ${seconds.toFixed(1)} s`,
+    `${bytesToText(bytes)} in ${shards} file(s) copied to ${target} on node ${node} in ${seconds.toFixed(1)} s`,
   );
-  note(terminal, onlyOne);
 }

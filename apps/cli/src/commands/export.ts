@@ -1,5 +1,8 @@
 import { once } from "node:events";
 import { tmpdir } from "node:os";
+import type { Writable } from "node:stream";
+import { pipeline } from "node:stream/promises";
+import { createGzip } from "node:zlib";
 import type { Command } from "@commander-js/extra-typings";
 import { type Directory, openBackup, saveBucket } from "@coterie/backup/internal";
 import type { BucketInfo } from "@coterie/client";
@@ -28,16 +31,22 @@ import { note, type Terminal } from "../output/terminal.ts";
 import { writeUserFile } from "../output/user-file.ts";
 
 const STDOUT: readonly (string | undefined)[] = ["-", "/dev/stdout"];
+/** The ends of names that promise something other than JSON lines, plain or gzipped. */
+const OTHER_FORMAT =
+  /\.(csv|tsv|xlsx?|ods|xml|ya?ml|sql|parquet|avro|zip|tar|tgz|7z|bz2|xz|zst|lz4|br)(\.gz)?$/i;
+const KEY_BY_KEY =
+  "If no transaction runs meanwhile, or parts of one do no harm, add --no-snapshot";
 
 function declare(command: Command) {
   const own = addReadOptions(command)
     .argument("<bucket>")
-    .argument("[file]", "output file (default: stdout, which is also `-`)")
+    .argument("[file]", "file for the JSON lines, gzipped if its name ends in .gz (default: stdout, which is also `-`)")
     .addOption(groupOption("only the keys of this group"))
     .option(
       "--snapshot",
-      "all keys of a linearizable bucket as at one moment, with no half of a transaction",
+      "all keys of a linearizable bucket as at one moment (the default for such a bucket)",
     )
+    .option("--no-snapshot", "read key by key, and accept parts of transactions")
     .option(
       "--backup <directory>",
       "read the bucket from this backup, and not from the cluster",
@@ -48,7 +57,7 @@ function declare(command: Command) {
       'with --backup: the moment, such as 09:59 or "15m ago" (default: the newest)',
       moment,
     )
-    .option("--accept-loss", "with --backup: use a moment at which it could not read all nodes");
+    .option("--accept-loss", "with --backup: export the bucket although writes or parts of transactions may be missing");
   return addTransferOptions(own);
 }
 
@@ -62,10 +71,19 @@ export function define(command: Command, terminal: Terminal): void {
       throw new CliError("usage", "only a backup has earlier moments: name one with --backup");
     if (options.acceptLoss && options.backup === undefined)
       throw new CliError("usage", "--accept-loss needs --backup");
+    if (options.snapshot === false && options.backup !== undefined)
+      throw new CliError("usage", "--no-snapshot does not fit --backup: leave it out");
+    if (OTHER_FORMAT.test(file ?? ""))
+      throw new CliError(
+        "usage",
+        `an export has JSON lines, and the name ${file} promises another format: let it end in .ndjson or .ndjson.gz`,
+      );
+    if (/\.json(\.gz)?$/i.test(file ?? "") && !options.json)
+      note(terminal, "the file gets a line of JSON for each key, and not one JSON array");
     const write: Write = (source) =>
       file === undefined
         ? writeEntries(terminal, source, terminal.stdout, options)
-        : writeUserFile(file, (output) => writeEntries(terminal, source, output, options));
+        : writeExport(file, (output) => writeEntries(terminal, source, output, options));
     const records = await withWordedFaults(() =>
       options.backup === undefined
         ? fromCluster(terminal, name, options, write)
@@ -86,22 +104,37 @@ file appears when the export is complete; a named pipe gets the lines at once. W
 JSON that parsing would change, such as 2.50 or 1e400, is written as a string with the encoding "json-text".
 \`jq -r '.values[0]'\` prints it with all its digits.
 
-Keys are read one after another, so an export can have half of a transaction. --snapshot prevents that. It needs an
-admin, and room for the bucket in the temporary directory. Lines from a snapshot or a backup have an empty context.
+Only you can read a new file. A linearizable bucket is exported as at one moment, so each transaction is whole. That needs
+the permission for backups, and room for the bucket in the temporary directory. Lines from such a snapshot or from a
+backup have an empty context.
 
 Examples:
   ${program} export carts carts.ndjson
-  ${program} export accounts accounts.ndjson --snapshot
-  ${program} export carts carts.ndjson --backup ./live --at "15m ago"
-  ${program} export carts | gzip > carts.ndjson.gz`;
+  ${program} export carts carts.ndjson.gz
+  ${program} export carts carts.ndjson --backup ./live --at "15m ago"`;
 
 interface Source {
   readonly info: Parameters<typeof exportLine>[0];
   readonly entries: AsyncIterable<ExportedEntry>;
+  /** The entries are read from the cluster while they are written. */
+  readonly isLive?: true;
 }
 
 /** Returns the number of records. */
 type Write = (source: Source) => Promise<number>;
+
+/** A new file is as private as the data directories and backups that have the same values. */
+function writeExport(file: string, write: (output: Writable) => Promise<number>): Promise<number> {
+  const zipped = async (output: Writable): Promise<number> => {
+    const gzip = createGzip();
+    const [records] = await Promise.all([
+      write(gzip).finally(() => gzip.end()),
+      pipeline(gzip, output, { end: false }),
+    ]);
+    return records;
+  };
+  return writeUserFile(file, /\.gz$/i.test(file) ? zipped : write, 0o600);
+}
 
 function fromCluster(
   terminal: Terminal,
@@ -110,10 +143,11 @@ function fromCluster(
   write: Write,
 ): Promise<number> {
   return withExistingBucket(options, name, (bucket, info) => {
-    if (options.snapshot) return fromCut(terminal, info, options, write);
+    if (options.snapshot ?? info.mode === "linearizable") return fromCut(terminal, info, options, write);
     const { concurrency, r, group } = options;
     return write({
       info,
+      isLive: true,
       entries: inGroup(bucket, group).entries({ ...callOptionsOf(options), r, concurrency }),
     });
   });
@@ -135,13 +169,21 @@ function fromCut(
     const directory = localDirectory(path);
     const bar = clusterTransferBar(terminal, undefined, options);
     const onProgress = (_: number, __: number, rows: number): void => bar.update(0, rows);
-    const { manifest, unread } = await withCluster(options, (cluster) =>
-      saveBucket({ cluster, directory, patienceMs: options.timeoutMs, onProgress }, name),
-    ).finally(bar.stop);
+    const { manifest, unread } = await withWordedFaults(() =>
+      withCluster(options, (cluster) =>
+        saveBucket({ cluster, directory, patienceMs: options.timeoutMs, onProgress }, name),
+      ),
+    )
+      .catch((error: unknown) => {
+        if (!(error instanceof CliError) || error.code !== "forbidden") throw error;
+        const cure = `An export with whole transactions needs that permission. ${KEY_BY_KEY}`;
+        throw new CliError("forbidden", `${error.message}. ${cure}`);
+      })
+      .finally(bar.stop);
     if (manifest.uncutBuckets === undefined)
       throw new CliError(
         "usage",
-        `--snapshot needs feature level ${LEVEL_OF.cuts}: run \`coterie upgrade finalize\` first`,
+        `an export with whole transactions needs feature level ${LEVEL_OF.cuts}: run \`coterie upgrade finalize\` first. ${KEY_BY_KEY}`,
       );
     if (manifest.droppedBuckets?.includes(name))
       throw new CliError("bucket_unknown", `bucket "${name}" was dropped during the export`);
@@ -171,7 +213,7 @@ async function fromBackup(
   options: Options,
   write: Write,
 ): Promise<number> {
-  const { at, group, snapshot, acceptLoss } = options;
+  const { at, group, acceptLoss } = options;
   const backup = await openBackup(directory, { acceptLoss });
   for (const flaw of backup.flaws) note(terminal, `warning: ${flawInWords(flaw)}`);
   const mark = backup.choose(at, { role: "at", buckets: [name], acceptLoss });
@@ -182,11 +224,12 @@ async function fromBackup(
       "bucket_unknown",
       `the backup has no bucket "${name}"${backup.manifest.follows ? " at this moment" : ""}`,
     );
-  const gaps = linearizableGapsInWords(backup.manifest, name);
-  if (snapshot && gaps.length > 0) throw new CliError("storage", gaps.join("; "));
-  for (const gap of gaps) note(terminal, `warning: ${gap}`);
+  const gaps = [...linearizableGapsInWords(backup.manifest, name)];
   if (mark.incompleteBuckets.includes(name) || state.droppedBuckets?.includes(name))
-    note(terminal, `warning: the backup may lack writes of "${name}"`);
+    gaps.push(`the backup may lack writes of "${name}"`);
+  if (gaps.length > 0 && !acceptLoss)
+    throw new CliError("storage", `${gaps.join("; ")}. To export what it has, add --accept-loss`);
+  for (const gap of gaps) note(terminal, `warning: ${gap}`);
   if (at?.ms !== undefined) note(terminal, `--at is ${momentInWords(at.ms)}`);
   if (!options.json) note(terminal, `exporting ${markInWords(mark)}`);
   return write({ info: infoOf(bucket), entries: savedEntries(backup, mark, bucket, group) });
@@ -198,11 +241,10 @@ function infoOf(bucket: Parameters<typeof bucketToJson>[0]): Source["info"] {
 
 async function writeEntries(
   terminal: Terminal,
-  { info, entries }: Source,
+  { info, entries, isLive }: Source,
   output: NodeJS.WritableStream,
   options: Options,
 ): Promise<number> {
-  const isLive = options.backup === undefined && !options.snapshot;
   const bar = (isLive ? clusterTransferBar : transferBar)(terminal, undefined, options);
   let records = 0;
   try {

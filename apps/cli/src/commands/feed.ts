@@ -1,3 +1,5 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { fstatSync, fsyncSync } from "node:fs";
 import type { Command } from "@commander-js/extra-typings";
 import { type BucketInfo, CoterieError, type RawBucket } from "@coterie/client";
@@ -23,6 +25,10 @@ function declareRead(command: Command) {
     .command("read")
     .description("print a line of JSON for each key that has changed since the last call")
     .argument("<bucket>")
+    .argument(
+      "[program...]",
+      "gets each page of lines on its stdin. The position is saved when it has ended with exit code 0",
+    )
     .requiredOption(
       "--cursor-file <file>",
       "keeps the position. If it does not exist, reading begins now",
@@ -36,7 +42,9 @@ function declareRead(command: Command) {
   );
 }
 
-type ReadOptions = OptionsOf<typeof declareRead>;
+/** Resolves when the lines cannot be lost any more. */
+type Deliver = (lines: string) => Promise<void>;
+type ReadOptions = OptionsOf<typeof declareRead> & { readonly deliver: Deliver };
 
 export function define(command: Command, terminal: Terminal): void {
   const enable = command
@@ -58,17 +66,30 @@ export function define(command: Command, terminal: Terminal): void {
   addClusterOptions(disable, TIMEOUT_MS).action((name, options) =>
     setFeed(terminal, name, false, options),
   );
-  declareRead(command).action((name, options) =>
-    withExistingBucket(options, name, (bucket, info) => readFeed(terminal, bucket, info, options)),
-  );
+  declareRead(command).action((name, program, options) => {
+    const fd = descriptorOf(terminal.stdout);
+    const output = fd === undefined ? undefined : fstatSync(fd);
+    if (program.length === 0 && (output?.isFIFO() || output?.isSocket())) {
+      const cure = "name that program after `--`, as in `-- ./handle.sh`, or append to a file";
+      const why = "changes that wait in a pipe are lost if the program that reads it fails";
+      throw new CliError("usage", `${why}: ${cure}`);
+    }
+    const deliver: Deliver = (text) =>
+      program.length === 0 ? writeOut(terminal, text) : handOver(program, text);
+    return withExistingBucket(options, name, (bucket, info) =>
+      readFeed(terminal, bucket, info, { ...options, deliver }),
+    );
+  });
 }
 
 export const help = (program: string): string => `
-The lines are those of an export. A deleted key has no values. A key may come more than once.
+The lines are those of an export. A deleted key has no values. A key may come more than once. The lines go to a
+terminal, a file or a program that you name. A pipe is refused, because it cannot tell which lines were handled.
 
 Examples:
   ${program} feed enable users --keep 7d
-  ${program} feed read users --cursor-file users.cursor --follow`;
+  ${program} feed read users --cursor-file users.cursor >> users.ndjson
+  ${program} feed read users --cursor-file users.cursor --follow -- ./handle.sh`;
 
 async function setFeed(
   terminal: Terminal,
@@ -129,7 +150,7 @@ async function printPages(
   bucket: RawBucket,
   info: BucketInfo,
   from: string,
-  { cursorFile, follow, timeoutMs }: ReadOptions,
+  { cursorFile, follow, timeoutMs, deliver }: ReadOptions,
 ): Promise<void> {
   let saved = from;
   let progressMs = performance.now();
@@ -140,7 +161,7 @@ async function printPages(
   const pages = bucket.feed({ cursor: from, timeoutMs, onRetry });
   for await (const { entries, cursor, caughtUp } of pages) {
     const lines = entries.map(({ read, ...key }) => exportLine(info, { ...key, ...read }));
-    if (lines.length > 0) await writeOut(terminal, `${lines.join("\n")}\n`);
+    if (lines.length > 0) await deliver(`${lines.join("\n")}\n`);
     if (cursor !== saved) await writePosition(cursorFile, cursor);
     if (caughtUp && !follow) return;
     if (caughtUp || cursor !== saved || lines.length > 0) {
@@ -162,6 +183,26 @@ async function writeOut({ stdout }: Terminal, text: string): Promise<void> {
   await new Promise<void>((resolve, reject) => {
     stdout.write(text, (error) => (error ? reject(error) : resolve()));
   });
-  if ("fd" in stdout && typeof stdout.fd === "number" && fstatSync(stdout.fd).isFile())
-    fsyncSync(stdout.fd);
+  const fd = descriptorOf(stdout);
+  if (fd !== undefined && fstatSync(fd).isFile()) fsyncSync(fd);
+}
+
+function descriptorOf(stream: Terminal["stdout"]): number | undefined {
+  return "fd" in stream && typeof stream.fd === "number" ? stream.fd : undefined;
+}
+
+/** Runs the program with the text as its input. Throws `CliError` unless it succeeds. */
+async function handOver([program, ...args]: readonly string[], text: string): Promise<void> {
+  let fault: string;
+  try {
+    const child = spawn(program!, args, { stdio: ["pipe", "inherit", "inherit"] });
+    // Only the exit code says whether a program that reads no further has succeeded.
+    child.stdin.on("error", () => {}).end(text);
+    const [code, signal] = await once(child, "exit");
+    if (code === 0) return;
+    fault = `has ended with ${signal ?? `exit code ${code}`}`;
+  } catch (error) {
+    fault = `was not run (${(error as Error).message})`;
+  }
+  throw new CliError("handler_failed", `"${program}" ${fault}: the same command delivers these changes again`);
 }

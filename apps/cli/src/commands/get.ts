@@ -14,6 +14,7 @@ import { jsonLine } from "../output/json-line.ts";
 import {
   contextBytesToText,
   keyInWords,
+  siblingsError,
   valuesToJson,
   valueToText,
 } from "../output/key-value-text.ts";
@@ -55,7 +56,8 @@ export function define(command: Command, terminal: Terminal): void {
 export const help = (program: string): string => `
 The value goes to stdout, details about it to stderr. A file or a program gets exactly the stored bytes; a terminal
 shows control characters spelled out, as \\u001b. If concurrent writes left several values (siblings), all are listed,
-with the command that replaces them by one. Programs should use --json, which tells one value from a list.
+with the command that replaces them by one. A file or a program then gets nothing, and the exit code is 4. --json gives
+a program all values.
 
 Examples:
   ${program} get carts alice
@@ -74,7 +76,11 @@ export function followKey(
     options,
     name,
     (bucket, more) => inGroup(bucket, options.group).watch(key, { ...asked, ...more }),
-    options.json ? jsonOf : lineOf,
+    (read) => {
+      const error = siblingsError(terminal, options.json, { ...read, key, group: options.group });
+      if (error !== undefined) throw error;
+      return options.json ? jsonOf(read) : lineOf(read);
+    },
   );
 }
 
@@ -109,7 +115,8 @@ function printText(
     }
     note(terminal, dim(`${timesOf(only)}, read from ${receiptToText(receipt, "r")}`));
   } else if (siblings.length > 1) {
-    printSiblings(terminal, siblings);
+    const error = siblingsError(terminal, false, { key, group: options.group, siblings });
+    printSiblings(error ? { ...terminal, stdout: terminal.stderr } : terminal, siblings);
     const words = ["put", name, key, "VALUE"];
     const basis = flagWords({ group: options.group, context: contextBytesToText(context) });
     note(
@@ -117,6 +124,7 @@ function printText(
       `\nThe key has ${siblings.length} values from concurrent writes. To replace them by one:`,
     );
     note(terminal, `  ${commandToPaste(terminal, words, options, basis)}`);
+    if (error !== undefined) throw error;
     return;
   }
   if (version !== undefined && only !== undefined) note(terminal, dim(`version ${version}`));

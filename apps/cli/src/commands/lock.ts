@@ -25,7 +25,7 @@ const GRACE_SHARE = 0.07;
 function declare(command: Command) {
   const own = command
     .argument("<name>", "name of the lock")
-    .argument("<command...>", "what to run while this machine has the lock; write it after `--`")
+    .argument("<program...>", "what to run while this machine has the lock, with its own arguments")
     .option(
       "--ttl <duration>",
       "time after which others take over from a machine that has crashed: 10s, 2m",
@@ -68,7 +68,7 @@ export function define(command: Command, terminal: Terminal): void {
       isAtTerminal: terminal.stdin.isTTY === true,
       graceMs: options.ttl * GRACE_SHARE,
       onStop: (why) => tellLost(terminal, why, options),
-      onLeftOver: (pids, isWaitedFor) => tellLeftOver(terminal, pids, isWaitedFor, options),
+      onLeftOver: (pids) => tellLeftOver(terminal, pids, options),
     });
     const { interrupted } = job;
     const onRenew = (validMs: number): void => job.extend(validMs);
@@ -115,7 +115,8 @@ because somebody else has the lock or the cluster does not answer. --conflict-ex
 Those who wait get the lock in the order of their arrival.
 If the holder seems to have crashed, this waits for the holder's --ttl and takes over, also with --no-wait or --wait.
 
-The lock is renewed while the command runs. If that fails, or this program is killed or stopped, all processes of the
+The lock is renewed until all processes of the command have ended.
+If that fails, or this program is killed or stopped, all processes of the
 command get SIGTERM, and then SIGKILL, before anybody else can have the lock. A machine that was paused may notice it too
 late. Only a fence stops its writes: the command finds it in COTERIE_TOKEN.
 
@@ -141,15 +142,7 @@ function tellLost(terminal: Terminal, why: string | undefined, { json }: Options
   note(terminal, json ? JSON.stringify({ event: "lost", reason }) : text);
 }
 
-function tellLeftOver(
-  terminal: Terminal,
-  pids: readonly number[],
-  isWaitedFor: boolean,
-  { json }: Options,
-): void {
-  const text = isWaitedFor
-    ? `waiting for processes of the command to end: ${pids.join(", ")}`
-    : `the command has left processes that run on without the lock: ${pids.join(", ")}. If they need it, end the script with \`wait\``;
-  const event = isWaitedFor ? "ending" : "leftRunning";
-  note(terminal, json ? JSON.stringify({ event, pids }) : `coterie: ${text}`);
+function tellLeftOver(terminal: Terminal, pids: readonly number[], { json }: Options): void {
+  const text = `coterie: waiting for processes of the command to end: ${pids.join(", ")}`;
+  note(terminal, json ? JSON.stringify({ event: "ending", pids }) : text);
 }

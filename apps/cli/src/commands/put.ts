@@ -1,7 +1,7 @@
-import { buffer } from "node:stream/consumers";
 import { type Command, Option } from "@commander-js/extra-typings";
 import type { RawBucket } from "@coterie/client";
 import { encodeUtf8 } from "@coterie/core";
+import { CliError } from "../cli-error.ts";
 import { bookmarkOption } from "../cluster/bookmark-file.ts";
 import { addClusterOptions } from "../cluster/cluster-options.ts";
 import { addConditionOptions } from "../cluster/condition-options.ts";
@@ -9,9 +9,12 @@ import { addWriteOptions, readForWrite } from "../cluster/consistency-options.ts
 import { groupOption } from "../cluster/group-option.ts";
 import { withBucket } from "../cluster/with-store.ts";
 import { ttl } from "../input/ttl.ts";
-import { contextBytesFromText, encodeValue } from "../output/key-value-text.ts";
+import { contextBytesFromText, encodeValue, isJson } from "../output/key-value-text.ts";
 import { note, type Terminal } from "../output/terminal.ts";
 import { printWritten } from "../output/write-result.ts";
+
+/** More than any node takes. The node knows its own limit, and names it. */
+const INPUT_BYTES_MAX = 8 << 20;
 
 export function define(command: Command, terminal: Terminal): void {
   const own = addWriteOptions(command)
@@ -28,14 +31,21 @@ export function define(command: Command, terminal: Terminal): void {
       ),
     )
     .option("--json-value", "check that the value is valid JSON, and store it as JSON")
+    .addOption(
+      new Option("--text-value", "store the value as text, although it is a JSON object or array").conflicts("jsonValue"),
+    )
     .option("--ttl <duration>", "time after which the value expires: 90s, 15m, 12h, 30d", ttl)
     .addOption(groupOption())
     .addOption(bookmarkOption());
   addClusterOptions(addConditionOptions(own, 0)).action(async (name, key, text, options) => {
     const { w, ttl, ifVersion, fence } = options;
     const given = { context: contextBytesFromText(options.context ?? "") };
-    const bytes = text === "-" ? new Uint8Array(await buffer(terminal.stdin)) : encodeUtf8(text);
+    const bytes = text === "-" ? await inputOf(terminal) : encodeUtf8(text);
     const value = encodeValue(bytes, options.jsonValue === true);
+    if (value.encoding === "utf8" && !options.textValue && isJsonDocument(bytes)) {
+      const cure = "add --json-value, or --text-value if no index and no reader needs it as JSON";
+      throw new CliError("usage", `the value looks like JSON, and would be stored as text: ${cure}`);
+    }
     await withBucket(options, name, async (bucket, asked) => {
       // In the other modes, a put replaces the value without a read.
       const keepsSiblings = bucket.mode === "siblings";
@@ -52,6 +62,25 @@ export function define(command: Command, terminal: Terminal): void {
       note(terminal, `the key now has ${values} values (siblings): ${advice}`);
     });
   });
+}
+
+async function inputOf({ stdin }: Terminal): Promise<Uint8Array> {
+  const chunks: Uint8Array[] = [];
+  let length = 0;
+  for await (const chunk of stdin) {
+    chunks.push(Buffer.from(chunk));
+    length += chunks.at(-1)!.length;
+    if (length > INPUT_BYTES_MAX) {
+      const why = `the input has more than ${INPUT_BYTES_MAX >> 20} MiB, which no node takes as a value`;
+      throw new CliError("invalid", `${why}: split it`);
+    }
+  }
+  return new Uint8Array(Buffer.concat(chunks));
+}
+
+function isJsonDocument(bytes: Uint8Array): boolean {
+  const text = Buffer.from(bytes).toString().trim();
+  return /^[[{]/.test(text) && isJson(text);
 }
 
 /** 0 if the read fails or is slow. The write is done, and its user may not be allowed to read. */

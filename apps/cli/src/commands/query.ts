@@ -4,7 +4,7 @@ import { addClusterOptions, wholeNumber } from "../cluster/cluster-options.ts";
 import { addReadOptions, levelOf } from "../cluster/consistency-options.ts";
 import { withExistingBucket } from "../cluster/with-store.ts";
 import { adviceOnTypes, fieldValue } from "../input/field-value.ts";
-import { entryToLines } from "../output/key-value-text.ts";
+import { entryToLines, siblingsError } from "../output/key-value-text.ts";
 import { note, type Terminal } from "../output/terminal.ts";
 
 const LIMIT_MAX = 1_000_000_000;
@@ -28,10 +28,13 @@ export function define(command: Command, terminal: Terminal): void {
     const found = await withExistingBucket(options, name, async (bucket) => {
       const entries = bucket.index(index).entries({ ...query, ...levelOf(options), r, timeoutMs });
       let count = 0;
+      let error: Error | undefined;
       for await (const entry of entries) {
         if (count++ === limit) break;
         if (!terminal.stdout.write(entryToLines(entry, json))) await once(terminal.stdout, "drain");
+        error ??= siblingsError(terminal, json, entry);
       }
+      if (error !== undefined) throw error;
       return count;
     });
     if (json) return;

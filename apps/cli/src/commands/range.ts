@@ -10,7 +10,7 @@ import { withExistingBucket } from "../cluster/with-store.ts";
 import { flagWords } from "../input/flag-words.ts";
 import type { OptionsOf } from "../input/option-types.ts";
 import { JsonText, jsonLine } from "../output/json-line.ts";
-import { entryToLines } from "../output/key-value-text.ts";
+import { entryToLines, siblingsError } from "../output/key-value-text.ts";
 import { note, type Terminal } from "../output/terminal.ts";
 import { visible } from "../output/visible.ts";
 
@@ -44,8 +44,8 @@ export function define(command: Command, terminal: Terminal): void {
 
 export const help = (program: string): string => `
 Keys come in the order of their bytes. Each line has a key, a tab and the value, with control characters spelled out.
-A key with siblings has a line for each. Programs should use --json: each line is then {"key","values","context"}.
-In a linearizable bucket, it also has the "version".
+A key with siblings has a line for each, and unless they go to a terminal, the exit code is 4. Programs should use
+--json: each line is then {"key","values","context"}. In a linearizable bucket, it also has the "version".
 
 Examples:
   ${program} range messages room-1 --reverse --limit 50
@@ -58,6 +58,7 @@ async function range(
   options: Options,
 ): Promise<void> {
   const { from, to, prefix, after, reverse, limit, r, timeoutMs } = options;
+  let error: CliError | undefined;
   const cutAfter = await withExistingBucket(options, name, async (bucket) => {
     const asked = { ...levelOf(options), timeoutMs, from, to, prefix, after, reverse, r };
     let last: RawEntry | undefined;
@@ -66,12 +67,14 @@ async function range(
       if (shown++ === limit) return last;
       if (!terminal.stdout.write(entryToLines(entry, options.json)))
         await once(terminal.stdout, "drain");
+      error ??= siblingsError(terminal, options.json, entry);
       last = entry;
     }
     if (shown === 0 && !options.json)
       note(terminal, `Group "${visible(group)}" has no keys in this range.`);
     return undefined;
   });
+  if (error !== undefined) throw error;
   if (
     cutAfter === undefined ||
     options.json ||
@@ -102,6 +105,8 @@ async function followPage(
     name,
     (bucket, more) => bucket.group(group).watchRange({ ...asked, ...more }),
     ({ entries, next }) => {
+      const [error] = entries.flatMap((entry) => siblingsError(terminal, options.json, entry) ?? []);
+      if (error !== undefined) throw error;
       const lines = entries.map((entry) => entryToLines(entry, options.json));
       const hasMore = next !== undefined;
       if (options.json)

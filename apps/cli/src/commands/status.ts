@@ -244,10 +244,7 @@ function printStatus(
   if (upgrade !== undefined) print(terminal, upgrade);
   for (const { id, lagMs, hasMark, silentMs } of response.followers) {
     const state = hasMark ? `lag ${durationToText(lagMs)}` : "no complete moment yet";
-    const end = commandToPaste(terminal, ["backup", id], options, [
-      "--whole-cluster",
-      "--unfollow",
-    ]);
+    const end = commandToPaste(terminal, ["backup", id], options, ["--unfollow"]);
     const silence = `, silent for ${durationToText(silentMs)}. If it has stopped for good: ${end}`;
     print(
       terminal,

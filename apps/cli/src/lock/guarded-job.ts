@@ -18,7 +18,7 @@ export interface JobOptions {
   /** Called once if the job is stopped, with the reason. Undefined: the lease was not extended in time. */
   readonly onStop: (why: string | undefined) => void;
   /** Called if the command has ended, and these processes of it have not. */
-  readonly onLeftOver: (pids: readonly number[], isWaitedFor: boolean) => void;
+  readonly onLeftOver: (pids: readonly number[]) => void;
 }
 
 /** These ask for the end, so all processes of the job get them. */
@@ -29,6 +29,8 @@ const PASSED: readonly NodeJS.Signals[] = ["SIGUSR1", "SIGUSR2", "SIGALRM"];
 const FROM_KEYBOARD: readonly NodeJS.Signals[] = ["SIGINT", "SIGQUIT"];
 /** Processes that outlast their command by this time are named. */
 const LINGER_MS = 2_000;
+/** Such processes may run for days, and each look reads the list of all processes. */
+const LINGER_POLL_MS = 500;
 /** Exit codes of shells for a program that is not there, or cannot be run. */
 const NOT_FOUND = 127;
 const NOT_RUN = 126;
@@ -49,7 +51,6 @@ export class GuardedJob {
   #child: ChildProcess | undefined;
   #stopAtMs = 0;
   #isStopped = false;
-  #isToldToEnd = false;
 
   constructor(options: JobOptions) {
     this.#options = options;
@@ -113,7 +114,7 @@ export class GuardedJob {
     try {
       const [code, signal] = await this.#spawn(program!, args, variables);
       if (systemMs() >= this.#stopAtMs) this.stop(undefined);
-      await this.#untilAllEnded(signal !== null);
+      await this.#untilAllEnded();
       return code ?? exitCodeOf(signal!);
     } finally {
       this.#child = undefined;
@@ -145,22 +146,15 @@ export class GuardedJob {
     }
   }
 
-  /**
-   * A shell ends at once when it gets a signal, and what it has started may take longer. What a command leaves running
-   * when it ends by itself is not waited for: it may be a server that the command was meant to start.
-   */
-  async #untilAllEnded(wasKilled: boolean): Promise<void> {
-    const isWaitedFor = wasKilled || this.#isToldToEnd || this.#isStopped;
-    let tellAtMs = systemMs() + (isWaitedFor ? LINGER_MS : 0);
-    for (;;) {
+  /** What the command has started may outlast it, and does work that needs the lock too. */
+  async #untilAllEnded(): Promise<void> {
+    const tellAtMs = systemMs() + LINGER_MS;
+    for (let isTold = false; ; await sleep(isTold ? LINGER_POLL_MS : POLL_MS)) {
       const pids = this.#processes.list().map(({ pid }) => pid);
       if (pids.length === 0) return;
-      if (systemMs() >= tellAtMs) {
-        this.#options.onLeftOver(pids, isWaitedFor);
-        tellAtMs = Number.POSITIVE_INFINITY;
-      }
-      if (!isWaitedFor) return;
-      await sleep(POLL_MS);
+      if (isTold || systemMs() < tellAtMs) continue;
+      this.#options.onLeftOver(pids);
+      isTold = true;
     }
   }
 
@@ -176,7 +170,6 @@ export class GuardedJob {
     if (this.#child === undefined) this.#interrupt.abort(exitCodeOf(signal));
     else if (PASSED.includes(signal)) this.#child.kill(signal);
     else {
-      this.#isToldToEnd = true;
       const outsideOwnGroup = this.#options.isAtTerminal && FROM_KEYBOARD.includes(signal);
       this.#processes.send(signal, { outsideOwnGroup });
     }

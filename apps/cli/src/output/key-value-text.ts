@@ -3,6 +3,7 @@ import type { RawEntry, RawValue } from "@coterie/client";
 import { decodeUtf8, encodeUtf8 } from "@coterie/core";
 import { CliError } from "../cli-error.ts";
 import { JsonText, jsonLine } from "./json-line.ts";
+import type { Terminal } from "./terminal.ts";
 import { visible } from "./visible.ts";
 
 /**
@@ -99,6 +100,20 @@ export function contextBytesFromText(text: string): Uint8Array {
     );
   }
   return new Uint8Array(Buffer.from(text, "base64url"));
+}
+
+/**
+ * A person sees that a key has several values, and so does a program that reads JSON. Any other program would take
+ * their text for one value. Returns the error with which the command must end then.
+ */
+export function siblingsError(
+  { stdout }: Terminal,
+  json: boolean | undefined,
+  { key, group, siblings }: Pick<RawEntry, "key" | "siblings"> & { readonly group?: string | undefined },
+): CliError | undefined {
+  if (siblings.length < 2 || json || stdout.isTTY === true) return undefined;
+  const what = `${keyInWords(key, group)} has ${siblings.length} values from concurrent writes (siblings)`;
+  return new CliError("siblings", `${what}: read them with --json, or replace them by one`);
 }
 
 /** A key with its values: one line of JSON, or a line for each sibling. */

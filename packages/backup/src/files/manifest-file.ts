@@ -11,7 +11,7 @@ import {
   usersToJson,
 } from "../model/saved-definitions.ts";
 import type { Directory } from "../ports/directory.ts";
-import { type BackupLock, isDiskError } from "../ports/machine.ts";
+import { isDiskError } from "../ports/machine.ts";
 import { damaged, tryReading } from "./damage.ts";
 
 /** The newest format. A backup has the lowest one that its content allows, so that earlier releases can read it. */
@@ -44,23 +44,22 @@ interface SavedIndex {
 export async function writeManifest(
   directory: Directory,
   manifest: Manifest,
-  lock?: BackupLock,
 ): Promise<void> {
   const bytes = encode(manifest);
-  if (manifest.follows) await writeSums(directory, bytes, [], lock);
+  if (manifest.follows) await writeSums(directory, bytes, []);
   else if (manifest.endedAt !== undefined || manifest.awaitsNodes)
-    await writeSums(directory, bytes, [...manifest.files, ...(manifest.changes ?? [])], lock);
-  await directory.replace(MANIFEST, bytes, lock);
+    await writeSums(directory, bytes, [...manifest.files, ...(manifest.changes ?? [])]);
+  await directory.replace(MANIFEST, bytes);
 }
 
 /** Lets a continuous backup have compact steps. Readers that do not know these refuse it from now on. */
-export async function raiseFormat(directory: Directory, lock?: BackupLock): Promise<void> {
+export async function raiseFormat(directory: Directory): Promise<void> {
   await checkManifest(directory);
   const stored = await directory.read(MANIFEST);
   const raised = inFormat(directory, stored, 4);
   if (bytesEqual(stored, raised)) return;
-  await writeSums(directory, raised, [], lock);
-  await directory.replace(MANIFEST, raised, lock);
+  await writeSums(directory, raised, []);
+  await directory.replace(MANIFEST, raised);
 }
 
 /** The manifest of a continuous backup with this format. Any other one stays as it is. */
@@ -75,11 +74,10 @@ function writeSums(
   directory: Directory,
   manifest: Uint8Array,
   files: readonly RowFile[],
-  lock: BackupLock | undefined,
 ): Promise<void> {
   const own = { name: MANIFEST, sha256: sha256Of(directory, manifest) };
   const lines = [own, ...files].map(({ name, sha256 }) => `${sha256}  ${name}\n`);
-  return directory.replace(SUMS, encodeUtf8(lines.join("")), lock);
+  return directory.replace(SUMS, encodeUtf8(lines.join("")));
 }
 
 function sha256Of({ machine }: Directory, bytes: Uint8Array): string {

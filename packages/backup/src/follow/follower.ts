@@ -106,7 +106,6 @@ export class Follower {
   /** Resolves after `stop`. */
   async run(): Promise<void> {
     const lock = await this.#options.directory.lock();
-    this.#log.lock = lock;
     try {
       await this.#runJobs(await this.#begin());
     } catch (error) {
@@ -346,11 +345,6 @@ export class Follower {
     const on =
       error instanceof BackupError ? awaitedFor(error.fault) : isDiskError(error) && "disk";
     if (!on) throw error;
-    try {
-      this.#log.lock?.confirm?.();
-    } catch (lost) {
-      if (!isDiskError(lost)) throw lost;
-    }
     return on;
   }
 

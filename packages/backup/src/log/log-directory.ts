@@ -2,7 +2,6 @@ import { damageOf, type Patience, tryReading } from "../files/damage.ts";
 import { BackupError, type Damage } from "../model/backup-error.ts";
 import type { Mark } from "../model/mark.ts";
 import type { Directory } from "../ports/directory.ts";
-import type { BackupLock } from "../ports/machine.ts";
 import { type Chain, chainsOf } from "./log-chain.ts";
 import {
   checksumInName,
@@ -21,8 +20,6 @@ export class LogDirectory {
   readonly directory: Directory;
   /** Why each of these files cannot be used. */
   readonly damaged = new Map<string, Damage>();
-  /** Only the follower writes, and it has the lock. */
-  lock: BackupLock | undefined;
   readonly #patience: Patience | undefined;
   readonly #files = new Map<string, LogFile>();
 
@@ -85,13 +82,12 @@ export class LogDirectory {
   }
 
   async write(content: LogContent): Promise<LogFile> {
-    const file = await writeLogFile(this.directory, content, this.lock);
+    const file = await writeLogFile(this.directory, content);
     this.#files.set(file.name, file);
     return file;
   }
 
   async delete(name: string): Promise<void> {
-    this.lock?.confirm?.();
     await this.directory.remove(name);
     this.#forget(name);
   }

@@ -3,7 +3,6 @@ import { wholePages } from "../files/sealed-pages.ts";
 import { keysIn, type SavedKey, type SortedKeys, writeKeys } from "../files/sorted-keys.ts";
 import type { Mark } from "../model/mark.ts";
 import type { Directory } from "../ports/directory.ts";
-import type { BackupLock } from "../ports/machine.ts";
 import { diskError } from "../ports/machine.ts";
 import type { CatalogEntry } from "./compact-step.ts";
 
@@ -92,7 +91,6 @@ export interface LogContent {
 export async function writeLogFile(
   directory: Directory,
   { header, position, marks, keys }: LogContent,
-  lock?: BackupLock,
 ): Promise<LogFile> {
   const [first, last] = [header.first, header.last].map((step) => String(step).padStart(10, "0"));
   const stem = isBase(header) ? `base-${last}` : `log-${first}-${last}`;
@@ -100,7 +98,6 @@ export async function writeLogFile(
   try {
     await writer.writeHeader(JSON.stringify({ ...header, ...position, marks }), isBase(header));
     await writeKeys(writer, keys, isBase(header) ? header.last : undefined);
-    lock?.confirm?.();
     const { name, bytes } = await writer.finish((sha256) => `${stem}-${sha256}`);
     return {
       ...header,

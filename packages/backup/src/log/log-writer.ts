@@ -212,7 +212,7 @@ export class LogWriter {
     whole: Catalog,
     marks: readonly Mark[],
   ): Promise<{ catalog: Catalog; marks: Mark[]; position: StoredCursor }> {
-    if (!this.#hasCompactFormat) await raiseFormat(this.#log.directory, this.#log.lock);
+    if (!this.#hasCompactFormat) await raiseFormat(this.#log.directory);
     this.#hasCompactFormat = true;
     const { incompleteBuckets = [] } = marks.find((mark) => !isWhole(mark)) ?? whole;
     return {

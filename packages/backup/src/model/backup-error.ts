@@ -32,7 +32,6 @@ export interface Faults {
 
   // The directory
   inUse: { path: string; detail?: string };
-  lockLost: { path: string };
   noBackup: { path: string; detail?: string };
   newerFormat: { path: string; format: number; known: number };
   newerField: { path: string; detail: string };

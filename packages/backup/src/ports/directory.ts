@@ -88,8 +88,7 @@ export class Directory {
   }
 
   /** After a crash, the file has its old content or the new one. */
-  async replace(name: string, bytes: Uint8Array, lock?: BackupLock): Promise<void> {
-    lock?.confirm?.();
+  async replace(name: string, bytes: Uint8Array): Promise<void> {
     const file = await this.create(`${name}.new`);
     try {
       await file.append(bytes);
@@ -97,7 +96,6 @@ export class Directory {
     } finally {
       await file.close();
     }
-    lock?.confirm?.();
     await this.rename(`${name}.new`, name);
   }
 }

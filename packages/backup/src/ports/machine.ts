@@ -58,8 +58,6 @@ export interface WritableFile extends ReadableFile {
 
 /** Keeps other backups out of a directory. */
 export interface BackupLock {
-  /** Only a lease has this method, because only a lease can be lost. It throws `lockLost` then. */
-  confirm?(): void;
   release(): void;
 }
 

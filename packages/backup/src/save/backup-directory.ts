@@ -15,7 +15,7 @@ import { type BackupLock, isDiskError, randomId } from "../ports/machine.ts";
 const FIRST_FILES = [`${MANIFEST}.new`, SUMS, `${SUMS}.new`, "lost+found"];
 /** The folder in which a continuous backup saves the whole cluster, before the rows go to its log. */
 export const SCAN = `scan${PARTIAL}`;
-/** The files of locks and leases. */
+/** The files of locks. Releases before 0.10.0 may have left a lease. */
 const LOCKS = /^lock(\.pid|\..*\.(probe|lease))?$/;
 
 /** The backup of this cluster that a locked directory has. Undefined if the directory is empty. */
@@ -35,7 +35,6 @@ export async function backupToContinue(
     const isUnfinished = !manifest.follows && manifest.endedAt === undefined;
     throw new BackupError({ type: "ofOtherCluster", path, isUnfinished });
   }
-  // An earlier command that has lost its lease cannot finish a file that is gone.
   for (const name of names)
     if (name.endsWith(PARTIAL) && name !== SCAN) await directory.remove(name);
   return manifest;

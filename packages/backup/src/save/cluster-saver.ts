@@ -23,7 +23,7 @@ import {
 } from "../model/manifest.ts";
 import type { Cluster } from "../ports/cluster.ts";
 import type { Directory } from "../ports/directory.ts";
-import { type BackupLock, type Machine, randomId } from "../ports/machine.ts";
+import { type Machine, randomId } from "../ports/machine.ts";
 import { BackupCut } from "./backup-cut.ts";
 
 export interface SaveOptions {
@@ -77,7 +77,6 @@ const NOTHING: Uint8Array = new Uint8Array(0);
 export class ClusterSaver {
   readonly #options: SaveOptions;
   readonly #scope: SaveScope;
-  readonly #lock: BackupLock;
   readonly #cluster: Cluster;
   readonly #machine: Machine;
   readonly #plan: PlanClusterBackupResponse;
@@ -104,13 +103,11 @@ export class ClusterSaver {
   constructor(
     options: SaveOptions,
     scope: SaveScope,
-    lock: BackupLock,
     plan: PlanClusterBackupResponse,
     checkpoint: Checkpoint,
   ) {
     this.#options = options;
     this.#scope = scope;
-    this.#lock = lock;
     this.#cluster = options.cluster;
     this.#machine = options.directory.machine;
     this.#plan = plan;
@@ -286,7 +283,6 @@ export class ClusterSaver {
         // that was stopped does not take the new file for done.
         if (this.#files.delete(name))
           await this.#save({ awaitsNodes: undefined, id: randomId(this.#machine) });
-        this.#lock.confirm?.();
         const file = await writer.finish(name);
         const unread = [...this.#unread.keys()];
         this.#files.set(name, incomplete.size > 0 ? { ...file, unread } : file);
@@ -378,7 +374,7 @@ export class ClusterSaver {
       incompleteBuckets: this.#incomplete.size > 0 ? [...this.#incompleteBuckets].sort() : [],
     };
     this.#saved = this.#saved.then(() =>
-      writeManifest(this.#options.directory, this.#checkpoint, this.#lock),
+      writeManifest(this.#options.directory, this.#checkpoint),
     );
     await this.#saved;
   }

@@ -3,7 +3,7 @@
 import { toHex } from "@coterie/core";
 import { BackupError } from "../model/backup-error.ts";
 import { droppedSince } from "../model/dropped-buckets.ts";
-import { lacksNothing, type PlainManifest, rowsOfFiles, timeOfText } from "../model/manifest.ts";
+import { lacksNothing, type PlainManifest, rowsOfFiles, timeOfText, timeToText } from "../model/manifest.ts";
 import { listUsers } from "../ports/cluster.ts";
 import { PlainBackup } from "../read/plain-backup.ts";
 import { backupToContinue, beginBackup } from "./backup-directory.ts";
@@ -18,7 +18,7 @@ import {
 const RECORD_MS = 3_000;
 /** The nodes note the present time. For a backup that is older than this, that would silence the alert wrongly. */
 const FRESH_MS = 3_600_000;
-/** A backup that is continued later than this reads all rows again, because its journals are gone. */
+/** The nodes keep the journals for a cut this long. A backup that is continued later reads all rows again. */
 const LEASE_MS = { backup: 24 * 3_600_000, export: 600_000 };
 
 export interface BackupOptions extends SaveOptions {
@@ -69,7 +69,7 @@ async function save(
   const identity = { clusterId: toHex(plan.clusterId), partitions: plan.partitions };
   const lock = await directory.lock();
   try {
-    const earlier = await backupToContinue(directory, identity);
+    let earlier = await backupToContinue(directory, identity);
     if (earlier?.follows) throw new BackupError({ type: "ofOtherKind", path, isContinuous: true });
     if (earlier?.endedAt !== undefined) {
       onContinue?.(earlier);
@@ -78,13 +78,30 @@ async function save(
     if (earlier !== undefined) {
       const [bucket] = droppedSince(earlier, { buckets: plan.buckets, dropped: [] });
       if (bucket !== undefined) throw new BackupError({ type: "bucketReplaced", path, bucket });
+      const nowMs = directory.machine.clock.nowMs();
+      if (nowMs - timeOfText(earlier.begunAt) > (scope.leaseMs ?? Infinity))
+        earlier = begunAgain(earlier, nowMs);
       onContinue?.(earlier);
     }
     const checkpoint = { ...(earlier ?? (await beginBackup(directory, identity))), ...users };
-    return await new ClusterSaver(options, scope, lock, plan, checkpoint).run();
+    return await new ClusterSaver(options, scope, plan, checkpoint).run();
   } finally {
     lock.release();
   }
+}
+
+/**
+ * The old files count as files that may lack writes, so each is read again. One stays only if its partitions cannot be
+ * read whole now, because it may be all that is left of them.
+ */
+function begunAgain(earlier: PlainManifest, nowMs: number): PlainManifest {
+  return {
+    ...earlier,
+    begunAt: timeToText(nowMs),
+    files: earlier.files.map((file) => ({ unread: [], ...file })),
+    incompletePartitions: [...Array(earlier.partitions).keys()],
+    incompleteBuckets: earlier.buckets.map(({ name }) => name),
+  };
 }
 
 /** Ends the work of a command that was stopped after it had completed the backup. */

@@ -35,6 +35,6 @@ export function refusesLocks(directory: string): boolean {
 export function noLocksIn(directory: string): StorageError {
   return new StorageError(
     "io",
-    `${directory} is on a file system that refuses file locks, as some network shares do, and the files of a node need them: choose a directory on a local disk. Only \`coterie backup --whole-cluster\` can write to such a share`,
+    `${directory} is on a file system that refuses file locks, as some network shares do, and nodes and backups need them: choose a directory on a local disk`,
   );
 }

@@ -662,7 +662,7 @@ tests:
             exp_annotations:
               summary: "The last complete backup of the cluster is over 36 hours old"
               runbook: docs/runbook.md#a-backup-is-missing
-              description: "The output of `coterie backup --whole-cluster` says why."
+              description: "The output of `coterie backup` says why."
 
   - name: a continuous backup has died, and another one was ended while a node was down
     interval: 1m

@@ -276,7 +276,7 @@ groups:
         annotations:
           summary: "The last complete backup of the cluster is over 36 hours old"
           runbook: docs/runbook.md#a-backup-is-missing
-          description: "The output of `coterie backup --whole-cluster` says why."
+          description: "The output of `coterie backup` says why."
 
       # The minimum, because a node that was away has missed later marks, or the end of the backup.
       - alert: CoterieBackupLags

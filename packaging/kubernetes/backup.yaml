@@ -41,7 +41,7 @@ spec:
               image: coterie
               # Older backups than the newest seven are deleted, but only when a new one is complete.
               # Kubernetes may start a job again although its backup is complete. With --once, that is no failure.
-              args: [backup, --whole-cluster, /backups/$(JOB), --once, --keep, "7"]
+              args: [backup, /backups/$(JOB), --once, --keep, "7"]
               env:
                 - name: JOB
                   valueFrom: { fieldRef: { fieldPath: "metadata.labels['job-name']" } }

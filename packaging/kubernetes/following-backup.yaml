@@ -36,7 +36,7 @@ spec:
       containers:
         - name: backup
           image: coterie
-          args: [backup, --whole-cluster, /backups/live, --follow, --keep-for, 7d]
+          args: [backup, /backups/live, --follow, --keep-for, 7d]
           env:
             - name: COTERIE_CLUSTER
               value: coterie:7400

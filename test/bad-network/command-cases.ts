@@ -59,7 +59,7 @@ function run(trial: Trial, line: string, stdin = ""): Promise<Finished> {
   const words = line.split(" ");
   return trial.way.isInProcess && words[0] !== "lock"
     ? command([...words, "--cluster", trial.way.address], "", stdin)
-    : coterie(words, { env: environmentOf(trial), stdin });
+    : coterie(line.startsWith("feed read") ? [...words, "cat"] : words, { env: environmentOf(trial), stdin });
 }
 
 const linesOf = (text: string): string[] => text.trim().split("\n");
@@ -363,7 +363,7 @@ export const COMMAND_CASES: Readonly<Record<string, CommandCase>> = {
     ];
     const backUp = cli(trial, `backup --whole-cluster ${whole}`);
     await trial.completes(backUp, () => keysInBackup(whole, trial.name), [...KEYS]);
-    const copy = cli(trial, `backup ${single} --node ${node} --json`, (out) =>
+    const copy = cli(trial, `backup ${single} --one-node --node ${node} --json`, (out) =>
       assert.equal(JSON.parse(out).node, node),
     );
     await trial.completes(copy, async () => existsSync(single), true);

@@ -61,8 +61,8 @@ function expectAllMoney(exported: string): void {
   expect(amounts.reduce((sum, amount) => sum + amount)).toBe(100 * ACCOUNTS.length);
 }
 
-test("an export with --snapshot has no half of a transaction", async () => {
-  expectAllMoney(await besideTransfers("export", "bank", "--snapshot"));
+test("an export has no half of a transaction", async () => {
+  expectAllMoney(await besideTransfers("export", "bank"));
 });
 
 test("an export from a backup has the values of each kind of bucket, as one from the cluster", async () => {
@@ -75,7 +75,7 @@ test("an export from a backup has the values of each kind of bucket, as one from
   ];
   for (const write of writes) await succeed(...write);
   const backup = join(directory.path, "kinds");
-  await succeed("backup", "--whole-cluster", backup);
+  await succeed("backup", backup);
   const linesOf = async (...args: string[]): Promise<string[]> =>
     (await succeed("export", ...args))
       .replace(/ontext":"[^"]*"/g, "")
@@ -97,19 +97,20 @@ test.each([
 ])("a backup has no half of a transaction while %s", async (_, down) => {
   if (down > 0) await cluster.kill("n3");
   const backup = join(directory.path, `backup-${down}`);
-  await besideTransfers("backup", "--whole-cluster", backup);
+  await besideTransfers("backup", backup);
   expectAllMoney(await succeed("export", "bank", "--backup", backup, "--snapshot"));
 });
 
 test("a backup without a majority fails, and has its cut when it is continued", async () => {
   await cluster.kill("n2");
   const backup = join(directory.path, "continued");
-  const failed = await cluster.run(["backup", "--whole-cluster", backup]);
+  const failed = await cluster.run(["backup", backup]);
   expect(failed).toMatchObject({ code: 4, stderr: expect.stringContaining("is not complete") });
   const checked = await cluster.run(["restore", backup, "--check", "--accept-loss"]);
   expect(checked.stderr).toContain("may have parts of transactions in bank");
+  expect((await cluster.run(["export", "bank", "--backup", backup])).code).not.toBe(0);
   await cluster.restart("n2");
   await eventually(() => bank.get("a0"));
-  await besideTransfers("backup", "--whole-cluster", backup);
+  await besideTransfers("backup", backup);
   expectAllMoney(await succeed("export", "bank", "--backup", backup, "--snapshot"));
 });

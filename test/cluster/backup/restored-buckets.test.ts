@@ -50,9 +50,9 @@ async function follow(cluster: RealCluster, message: string): Promise<void> {
   expect(await cluster.run(words)).toMatchObject({ code: 0 });
 }
 
-test("the backup of one node names the node, and the flag that saves all", async () => {
-  const { stderr } = await old.run(["backup", join(directory.path, "one")]);
-  expect(stderr).toMatch(/only the share of node n1.*--whole-cluster/);
+test("the backup of one node names the node", async () => {
+  const { stdout } = await old.run(["backup", "--one-node", join(directory.path, "one")]);
+  expect(stdout).toContain("on node n1");
 });
 
 test("a single node gets the feed and the indexes back, and the restore says how to meet R and W", async () => {

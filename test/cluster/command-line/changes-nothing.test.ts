@@ -76,7 +76,7 @@ beforeAll(async () => {
   for (const line of [
     "put kept k v",
     "index add kept byName name",
-    `backup @/node-backup --cluster ${cluster.node("n1").address}`,
+    `backup @/node-backup --one-node --cluster ${cluster.node("n1").address}`,
     "backup @/cluster-backup --whole-cluster",
     "certs ca --dir @/certs",
     "certs node n1 --dir @/certs",

@@ -50,15 +50,25 @@ test("a value comes back as it went in: text as a string, JSON as JSON, other by
   expect((await cluster.run(["get", "kinds", "text"])).stdout).toBe("two\nlines");
 });
 
-test("siblings are numbered, and the command that settles them stands below and works when pasted", async () => {
+test("siblings do not pass for a value in a pipe, and the command that settles them works when pasted", async () => {
   await json("put", "carts", "bob", "milk");
   await json("put", "carts", "bob", "eggs");
   const shown = await cluster.run(["get", "carts", "bob"]);
-  expect(shown.code).toBe(0);
-  expect(shown.stdout).toMatch(/^\[1\] (milk|eggs) .*\n\[2\] (milk|eggs) /);
+  expect(shown).toMatchObject({ code: 4, stdout: "" });
+  expect(await cluster.run(["watch", "carts", "bob"])).toMatchObject({ code: 4, stdout: "" });
+  expect(shown.stderr).toMatch(/^\[1\] (milk|eggs) .*\n\[2\] (milk|eggs) /);
   const [, context] = /put carts bob VALUE --context (\S+)/.exec(shown.stderr) ?? [];
   await json("put", "carts", "bob", "both", "--context", context!);
   expect((await json("get", "carts", "bob")).values).toEqual(["both"]);
+});
+
+test("put stores a JSON object only if it is told as what, and refuses an endless input", async () => {
+  const put = ["put", "kinds", "object", '{"a":1}'];
+  expect(await cluster.run(put)).toMatchObject({ code: 2, stderr: expect.stringContaining("--json-value") });
+  await json(...put, "--text-value");
+  expect((await json("get", "kinds", "object")).values).toEqual(['{"a":1}']);
+  const { stderr } = await cluster.run(["put", "kinds", "k", "-"], { stdin: new Uint8Array(9 << 20) });
+  expect(stderr).toContain("the input has more than");
 });
 
 test("delete removes what it has seen; the key is then not found, with exit code 3", async () => {
@@ -237,9 +247,9 @@ test("without --json people get words, without colours where there is no termina
 test("a node's data is copied while it runs, and restore makes a data directory of the copy", async () => {
   const backup = `${cluster.directory}/backup`;
   const restored = `${cluster.directory}/restored`;
-  const made = await json("backup", backup, "--cluster", cluster.node("n3").address);
+  const made = await json("backup", "--one-node", backup, "--cluster", cluster.node("n3").address);
   expect(made).toMatchObject({ directory: backup, shards: 1 });
-  expect((await cluster.run(["backup", backup])).code).toBe(2);
+  expect((await cluster.run(["backup", "--one-node", backup])).code).toBe(2);
   const copy = await cluster.run(["restore", backup, restored, "--json"]);
   expect(JSON.parse(copy.stdout)).toEqual({ directory: restored });
 });

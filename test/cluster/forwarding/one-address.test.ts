@@ -108,7 +108,7 @@ test("a relayed commit writes only in the buckets of its user", async () => {
 });
 
 test("a command names the nodes if --node is none of them", async () => {
-  const { code, stderr } = await run("backup /nowhere --node n9");
+  const { code, stderr } = await run("backup /nowhere --one-node --node n9");
   expect([code, JSON.parse(stderr).error.message]).toEqual([
     2,
     'there is no node "n9"; the nodes are n1, n2, n3',

@@ -1,5 +1,6 @@
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { gunzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { CoterieProcess } from "../../support/coterie-process.ts";
 import { eventually } from "../../support/eventually.ts";
@@ -115,7 +116,7 @@ test("if a file cannot be read to its end, the import says where it stopped, and
   const args = ["import", "cut", file, "--key", "id"];
   writeFileSync(file, '[{"id":1},\n{"id":2},\n{"id":');
   const cut = await cluster.run(args);
-  expect(cut.stderr).toContain("nothing after record 2 was read: repair the file there");
+  expect(cut.stderr).toContain("nothing after record 2 was read: remove the cause");
   expect(cut.code).toBe(2);
   writeFileSync(file, '[{"id":1},\n{"id":2},\n{"id":3}]');
   const rest = await cluster.run([...args, "--json"]);
@@ -185,16 +186,52 @@ test("an export from before a drop replaces no value of the new bucket, and can 
   expect(await keysOf("reborn")).toEqual(["g\tk", "k"]);
 });
 
-test("the last of several records with one key wins where the last write wins", async () => {
+test("with --replace, the last of several records with one key wins", async () => {
   const file = join(cluster.directory, "last.ndjson");
   const records = Array.from({ length: 300 }, (_, n) => ({ id: n % 3, n }));
   writeNdjson(file, records);
   await cluster.run(["bucket", "create", "last", "--mode", "lww"]);
-  expect(await cluster.run(["import", "last", file, "--key", "id"])).toMatchObject({ code: 0 });
+  expect(await cluster.run(["import", "last", file, "--key", "id", "--replace"])).toMatchObject({ code: 0 });
   for (const record of records.slice(-3)) {
     const { stdout } = await cluster.run(["get", "last", String(record.id)]);
     expect(JSON.parse(stdout)).toEqual(record);
   }
+});
+
+test.each(["siblings", "lww", "linearizable"])("without --replace, an import overwrites nothing in mode %s", async (mode) => {
+  const file = join(cluster.directory, `${mode}.ndjson`);
+  await cluster.run(["bucket", "create", mode, "--mode", mode]);
+  await cluster.run(["put", mode, "ada", "stored"]);
+  const line = (await cluster.run(["export", mode])).stdout.replace("stored", "edited");
+  writeFileSync(file, line + line.replace('"ada"', '"ben"'));
+  const { stdout } = await cluster.run(["import", mode, file, "--json"]);
+  const isBeside = mode === "siblings";
+  expect(JSON.parse(stdout)).toMatchObject(isBeside ? { written: 2 } : { written: 1, skipped: 1 });
+  const { values } = JSON.parse((await cluster.run(["get", mode, "ada", "--json"])).stdout);
+  expect(values.sort()).toEqual(isBeside ? ["edited", "stored"] : ["stored"]);
+});
+
+test("an export is private, and has the format of its name", async () => {
+  const file = join(cluster.directory, "named.ndjson.gz");
+  await cluster.run(["put", "named", "k", "v"]);
+  await cluster.run(["export", "named", file]);
+  expect(statSync(file).mode & 0o777).toBe(0o600);
+  expect(JSON.parse(gunzipSync(readFileSync(file)).toString())).toMatchObject({ values: ["v"] });
+  expect((await cluster.run(["export", "named", join(cluster.directory, "named.csv")])).code).toBe(2);
+});
+
+test("the feed moves its cursor only past lines that a program has handled", async () => {
+  const read = ["feed", "read", "fed", "--cursor-file", join(cluster.directory, "fed.cursor")];
+  const handled = join(cluster.directory, "fed.ndjson");
+  await cluster.run(["bucket", "create", "fed"]);
+  await cluster.run(["feed", "enable", "fed"]);
+  await eventually(async () => expect((await cluster.run(read)).code).toBe(0));
+  await cluster.run(["put", "fed", "k", "v"]);
+  const piped = await new CoterieProcess([...read, "--cluster", cluster.addresses]).finished;
+  expect(piped).toMatchObject({ code: 2, stdout: "" });
+  await eventually(async () => expect((await cluster.run([...read, "false"])).code).toBe(4));
+  expect((await cluster.run([...read, "sh", "-c", `cat >> ${handled}`])).code).toBe(0);
+  expect(readFileSync(handled, "utf8")).toContain('"key":"k"');
 });
 
 test("the same records are unchanged however they are formatted, and an export has them as plain JSON", async () => {

@@ -24,7 +24,7 @@ function folder(name: string, files: Readonly<Record<string, string | Uint8Array
 
 /** The values of all keys, as an export shows them. */
 async function contents(bucket: string): Promise<Record<string, unknown[]>> {
-  const lines = (await cluster.run(["export", bucket])).stdout.split("\n").filter(Boolean);
+  const lines = (await cluster.run(["export", bucket, "--no-snapshot"])).stdout.split("\n").filter(Boolean);
   return Object.fromEntries(lines.map((line) => JSON.parse(line)).map((it) => [it.key, it.values]));
 }
 
@@ -86,7 +86,7 @@ test.each(["siblings", "lww", "linearizable"])(
 test("a file that does not fit is refused by its name before any record is written", async () => {
   const mixed = folder("mixed", { "a.csv": "id\n1\n", "notes.txt": "Exported by hand\n" });
   const { code, stderr } = await cluster.run(["import", "mixed", mixed, "--key", "id"]);
-  expect([code, stderr]).toEqual([2, expect.stringContaining("notes.txt: it looks like a table")]);
+  expect([code, stderr]).toEqual([2, expect.stringContaining("notes.txt: it does not begin as JSON")]);
   expect((await cluster.run(["bucket", "list"])).stdout).not.toContain("mixed");
 });
 
@@ -137,19 +137,19 @@ test("the columns of a table make a sortable key on request, and a remark names 
 test.each([
   [
     '1\t["red","green","blue"]\tcotton\n2\t["grey","black","white"]\twool\n',
-    "more than one delimiter",
+    "2 records",
   ],
-  ["1;2,5;3,5;x\n2;1,5;2,5;y\n3;1,5;2,5;z\n4;2;3\n", "each column needs a name"],
+  ["1;2,5;3,5;x\n2;1,5;2,5;y\n3;1,5;2,5;z\n4;2;3\n", "more than one delimiter"],
   [
     "# GeoNames\t\t\n# more\t\t\n#ISO\tName\tCity\nAD\tAndorra\tVella\n",
-    "first 3 lines begin with #",
+    "the table begins in line 4",
   ],
-  ['1|"Heroes"|1977\n', "quotation marks around a cell are removed"],
+  ['1|"Heroes"|1977\n', "add --cells quoted"],
 ])("with --columns, the table %j is not misread in silence", async (text, said) => {
   const path = folder("columns", { "t.txt": text });
   const words = ["import", "t", path, "--columns", "id,b,c", "--key", "id", "--dry-run"];
   const { stdout, stderr } = await cluster.run(words);
-  expect(stderr).toContain(said);
+  expect(stdout + stderr).toContain(said);
   expect(stdout).not.toMatch(/"key":"(#|\d[^"])/);
 });
 

@@ -216,10 +216,19 @@ test("under nohup SIGHUP ends nothing, and a signal that the command uses reache
   expect(await holder.finished).toMatchObject({ code: 3 });
 });
 
-test("a process that a command leaves running is named, and neither stopped nor waited for", async () => {
-  const run = await lock(["deploy", "--", "sh", "-c", "sleep 100 >&- 2>&- & echo $!"]).finished;
-  expect(process.kill(Number.parseInt(run.stdout, 10))).toBe(true);
-  expect(run.stderr).toContain(`run on without the lock: ${run.stdout.trim()}.`);
+test("the lock is kept until a process that the command leaves running has ended", async () => {
+  const holder = lock(["deploy", "--", "sh", "-c", "sleep 100 >&- 2>&- & echo $!"]);
+  const pid = Number.parseInt(await holder.firstLine(), 10);
+  await eventually(() => expect(holder.stderr).toContain(`of the command to end: ${pid}`));
+  expect(await lock(["deploy", "--no-wait", "--", "true"]).finished).toMatchObject({ code: 4 });
+  process.kill(pid);
+  expect(await holder.finished).toMatchObject({ code: 0 });
+});
+
+test("the options behind the name of a program are its own, also without `--`", async () => {
+  const words = ["ran", "-h", "db1", "--version", "--ttl", "--", "x"];
+  const { stdout } = await lock(["options", "--ttl", "20s", "echo", ...words]).finished;
+  expect(stdout).toBe(`${words.join(" ")}\n`);
 });
 
 test("without a majority, the command is stopped before anybody else has the lock", async () => {

@@ -91,7 +91,7 @@ describe.runIf(isMounted)("a node whose data disk is full", () => {
     expect(metrics).toContain('\ncoterie_degraded{reason="disk"} 1\n');
     expect(metrics).toMatch(/\ncoterie_disk_free_bytes \d{1,6}\n/);
     expect((await run("get", "b", "k")).stdout).toBe("before");
-    expect(await run("backup", join(disk, "backup"))).toMatchObject({
+    expect(await run("backup", "--one-node", join(disk, "backup"))).toMatchObject({
       code: 4,
       stderr: expect.stringMatching(/no backup was made, because the disk of .*backup is full/),
     });

@@ -1,5 +1,4 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { CoterieProcess, coterie } from "../../support/coterie-process.ts";
@@ -39,24 +38,14 @@ describe.runIf(canPreload)("a share without locks (skipped without Linux and a c
     directory.remove();
   });
 
-  test("takes whole backups of the cluster, and old ones are deleted", async () => {
-    const backups = join(share, "backups");
-    for (const day of ["monday", "tuesday"]) {
-      const saved = await run("backup", "--whole-cluster", join(backups, day), "--keep", "1");
-      expect(saved).toMatchObject({ code: 0, stderr: "" });
-    }
-    expect(readdirSync(backups)).toEqual(["tuesday"]);
-    expect(readdirSync(join(backups, "tuesday")).join()).not.toContain("lock");
-    expect(await run("restore", "--check", join(backups, "tuesday"))).toMatchObject({ code: 0 });
-  });
-
-  test("is refused for the files of a node, with the true cause", async () => {
+  test("is refused for nodes and backups, with the true cause", async () => {
     const copy = join(directory.path, "copy");
-    expect(await run("backup", copy)).toMatchObject({ code: 0 });
+    expect(await run("backup", "--one-node", copy)).toMatchObject({ code: 0 });
     for (const words of [
       nodeOn(join(share, "n2")),
       ["dev", "--base-port", "0", "--data", join(share, "dev")],
-      ["backup", join(share, "copy")],
+      ["backup", join(share, "all")],
+      ["backup", "--one-node", join(share, "copy")],
       ["restore", copy, join(share, "restored")],
     ]) {
       const { code, stderr } = await run(...words);

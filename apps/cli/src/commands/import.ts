@@ -99,7 +99,7 @@ function declare(command: Command) {
     .addOption(
       new Option(
         "--cells <syntax>",
-        "how a table writes its cells: in quotation marks where needed, as they are, or with the backslashes of PostgreSQL's COPY",
+        "how a table writes its cells: in quotation marks where needed, the same with \\\" for a mark, as they are, or with the escapes of PostgreSQL's COPY",
       ).choices(CELL_SYNTAXES),
     )
     .option(
@@ -126,8 +126,8 @@ function declare(command: Command) {
       "--accept-mismatch",
       "with --dynamodb: also import exports of another table, a second full export, or one after a gap",
     )
-    .option("--encoding <name>", "encoding of a file that is not Unicode, such as windows-1252")
-    .option("--replace", "replace existing values of a key instead of keeping both")
+    .option("--encoding <name>", "encoding of a file that is not UTF-8 and has no byte-order mark, such as windows-1252", encodingNamed)
+    .option("--replace", "replace the values that a key has")
     .option(
       "--dry-run",
       "read everything, show the first records and when records would expire, but write nothing",
@@ -149,6 +149,14 @@ function keyTypeNames(text: string): KeyType[] {
   throw new InvalidArgumentError(`The types are ${KEY_TYPES.join(", ")}.`);
 }
 
+function encodingNamed(name: string): string {
+  try {
+    return new TextDecoder(name).encoding;
+  } catch {
+    throw new InvalidArgumentError("It is not known: convert the file with iconv.");
+  }
+}
+
 function delimiterNamed(text: string): string {
   if (/^(tab|\\t)$/i.test(text)) return "\t";
   if (Buffer.byteLength(text) === 1 && !/["\r\n\w]/.test(text)) return text;
@@ -164,17 +172,15 @@ export function define(command: Command, terminal: Terminal): void {
       progress(`${done} of ${files.length} files compared with their manifest`);
       if (origin !== undefined) await checkDataFile(name, origin);
     }
-    await (options.dryRun === true ? tryOut : importFiles)(terminal, bucket, input, options);
+    await (options.dryRun ? tryOut(terminal, input, options) : importFiles(terminal, bucket, input, options));
   });
 }
 
 export const help = (program: string): string => `
-Cells of a table are stored as text, so 007 stays 007. Of several records with one key, the last one wins in buckets of mode
-lww and with --replace, and ordinary buckets keep all. To import the same file again in the same way changes nothing: records
-that were deleted or replaced since are skipped and counted, and --replace brings them back. An import that was stopped
-continues where it was; FILE.coterie-import stores the position. A record from \`export\` replaces the values that the
-export had read. Any other record is kept beside existing values that differ from it, unless you add --replace. A
-bucket that does not exist yet gets the mode and time to live that the export names.
+Cells of a table are stored as text, so 007 stays 007. Without --replace, an import overwrites nothing: if a key has another
+value, a bucket with siblings keeps both, and other buckets skip the record. With --replace, the last record of each key
+wins. An import that was stopped continues where it was; FILE.coterie-import stores the position. A bucket that does not
+exist yet gets the mode and time to live that an export names.
 
 Several files are read in the order given, and those of a directory in the order of their names. Of a DynamoDB export,
 the manifests say which files are read. An incremental export needs --replace, and also deletes keys. With --dynamodb,
@@ -368,7 +374,6 @@ class FileImport {
 /** Reads everything like an import, but writes nothing and needs no cluster. */
 async function tryOut(
   terminal: Terminal,
-  bucket: string,
   input: ImportInput,
   options: Options,
 ): Promise<void> {
@@ -393,7 +398,7 @@ async function tryOut(
       more = `: nothing after ${placeInWords({ ...line, lines: line.number - 1 })} was read`;
     }
     if (line.text?.trim() === "") continue;
-    const record = recordOf(line, bucket, { shape, group: options.group });
+    const record = recordOf(line, { shape, group: options.group });
     if (typeof record === "string") {
       if (++malformed <= SHOWN_MAX) {
         const outcome = {
@@ -508,29 +513,13 @@ function flagsOf({ key = [], keySeparator, groupField, value, ttlField }: Option
 
 /** Names the other options that change what is written, for the checkpoint. */
 function nameOfRest(options: Options, isSeveral: boolean): string {
-  const { ttl: ttlMs, replace, encoding, format, cells, group, groupField } = options;
-  // Earlier releases name only the first two. So their checkpoints still fit where nothing else is given.
-  const { columns, records, dynamodb, delimiter, keyTypes } = options;
+  const { ttl: ttlMs, replace, encoding, format, cells, group, groupField, columns } = options;
+  const { records, dynamodb, delimiter, keyTypes, ttlField, ttlMeans, padRows } = options;
   // A run that has stored no times of changes cannot be continued.
-  const timed = dynamodb && replace;
-  const several = isSeveral || undefined;
-  const rest = {
-    encoding,
-    format,
-    cells,
-    group,
-    groupField,
-    columns,
-    records,
-    dynamodb,
-    several,
-    delimiter,
-    keyTypes,
-    timed,
-    ttlField: options.ttlField,
-    ttlMeans: options.ttlMeans,
-    padRows: options.padRows,
-  };
+  const [timed, several] = [dynamodb && replace, isSeveral || undefined];
+  // Earlier releases name only `ttlMs` and `replace`. So their checkpoints still fit where nothing else is given.
+  const ofFiles = { encoding, format, cells, group, groupField, columns, records, dynamodb };
+  const rest = { ...ofFiles, several, delimiter, keyTypes, timed, ttlField, ttlMeans, padRows };
   const named = Object.values(rest).some((each) => each !== undefined) ? [rest] : [];
   return JSON.stringify([ttlMs ?? null, replace === true, ...named]);
 }
@@ -572,7 +561,7 @@ function saver(
       } catch (error) {
         const { path } = target;
         target = undefined;
-        const { code } = error as NodeJS.ErrnoException;
+        const { code } = ((error as Error).cause ?? error) as NodeJS.ErrnoException;
         say(
           `cannot write ${path} (${code}): if the import is stopped, it will start from the beginning next time`,
         );

@@ -76,7 +76,7 @@ const PLANNING = [
 
 function declare(command: Command) {
   const own = command
-    .argument("[backup]", "directory that `coterie backup --whole-cluster` writes or has written")
+    .argument("[backup]", "directory that `coterie backup` writes or has written")
     .option("--bucket <name>", "the bucket to repair", notEmpty)
     .option("--from <time>", 'before the first wrong write, such as 10:00 or "15m ago"', moment)
     .option("--to <time>", "the last wrong write; 10:20 includes 10:20:59 (default: now)", moment)

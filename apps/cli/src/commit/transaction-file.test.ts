@@ -42,7 +42,7 @@ test.each([
 test.each([
   ["", "there is no entry"],
   ["[]", "there is no entry"],
-  ["put a 1", "there is no entry"],
+  ["put a 1", "it is not JSON"],
   ['[{"delete":"a"},\n{"delete":"b"', "entry 2, in line 2: the file ends"],
   ['{"delete":"a"} and more', "entry 2"],
   ["{delete: 1}", "it is not JSON"],

@@ -21,7 +21,7 @@ export async function readTransaction(terminal: Terminal, file: string): Promise
   const source = file === "-" ? "stdin" : file;
   const refusal = (why: string) => new CliError("usage", `${source}: ${why}. Nothing was written`);
   const entries: Entry[] = [];
-  const { bytes } = await decodeInput(chunksOf(terminal, file), undefined);
+  const bytes = decodeInput(chunksOf(terminal, file), undefined);
   for await (const { number, beginLine, text, fault } of splitJson(bytes)) {
     if (entries.length === ENTRIES_MAX) throw refusal(TOO_MANY_ENTRIES);
     try {

@@ -147,7 +147,7 @@ export async function checkDataFile(
   try {
     const options = { format: undefined, encoding: undefined, keyFields: [] };
     const { lines } = await readRecords(
-      () => createReadStream(name),
+      createReadStream(name),
       { offset: 0, number: 1 },
       options,
     );

@@ -38,7 +38,7 @@ export async function* withExpiryRemark(
   const refused = `its field "${shape?.expiry?.field}" is`;
   for await (const line of lines) {
     const record: ImportRecord | string =
-      isUsed || line.isDeletion ? "" : recordOf(line, "", { shape });
+      isUsed || line.isDeletion ? "" : recordOf(line, { shape });
     if (typeof record !== "string") isUsed = endOf(record) < Infinity;
     else if (record.includes(refused)) isUsed = true;
     yield line;

@@ -1,7 +1,6 @@
 import { CoterieError, type RawBucket, type RawRead, type Written } from "@coterie/client";
 import { CallQueue } from "@coterie/client/core";
 import { encodeUtf8 } from "@coterie/core";
-import { EMPTY_VERSIONS, encodeContextToken } from "@coterie/versions";
 import { expect, test, vi } from "vitest";
 import { BEGINNING } from "./checkpoint.ts";
 import { ContestedKeys } from "./contested-keys.ts";
@@ -183,7 +182,10 @@ test("records of one key are written in the order of the file, and do not hold u
     return { context: encodeUtf8(`${key}${n}`) } as Written;
   };
   const lines = each('{"id":"a","n":1}', '{"id":"a","n":2}', '{"id":"b","n":3}');
-  const types = importObjects(lines, put, { mode: "lww" });
+  // A user who may only write.
+  const get = () => Promise.reject(new CoterieError("FORBIDDEN", "scripted"));
+  const bucket = { name: "b", isLinearizable: false, get, put } as unknown as RawBucket;
+  const types = importObjects(lines, put, { bucket, mode: "lww", replace: true });
   await vi.waitFor(() => expect(events).toEqual(['a1 after ""', 'b3 after ""']));
   waiting.shift()!();
   // With the context of the first write, the second one is later, whatever the clocks of the nodes say.
@@ -211,34 +213,15 @@ test("after a record that failed, later ones of its key are not written, so that
   expect(written).toEqual(['{"id":"b","n":4}']);
 });
 
-test("an exported record from which somebody took a value replaces what the export had read, and no other", async () => {
-  const sibling = (text: string) => ({ bytes: encodeUtf8(text), encoding: "json" });
-  /** What a read has seen after so many writes. */
-  const seen = (writes: number): Uint8Array => {
-    let { context } = EMPTY_VERSIONS;
-    for (let counter = 1; counter <= writes; counter++) {
-      context = context.add({ actor: "1".repeat(16), counter });
-    }
-    const stamp = { wallMs: 1, logical: 0 };
-    return encodeContextToken({ context, stamp, follows: [] }, { high: 0, low: 0 });
+test("where the last write wins, a key that only stand-ins call absent is not written", async () => {
+  const put: RawBucket["put"] = async () => ({ effect: "written" }) as Written;
+  const answeredBy = (primaries: number) => {
+    const receipt = { primaries, required: 2, intersects: primaries === 2 };
+    const get = async () => ({ siblings: [], context: new Uint8Array(0), receipt });
+    const bucket = { name: "b", isLinearizable: false, get, put } as unknown as RawBucket;
+    return importObjects(each('{"id":"a"}'), put, { bucket, mode: "lww" });
   };
-  let writes = 2;
-  const get = async () => ({ siblings: [sibling("1"), sibling("2")], context: seen(writes) });
-  const bases: unknown[] = [];
-  const put: RawBucket["put"] = async (_key, _value, basis) => {
-    bases.push(basis === "unseen" ? basis : Buffer.from(basis.context));
-    return { effect: "written" } as Written;
-  };
-  const bucket = { name: "b", isLinearizable: false, get, put } as unknown as RawBucket;
-  const more = { bucket, mode: "siblings", shape: undefined } as const;
-  const context = Buffer.from(seen(2)).toString("base64url");
-  const whole = `{"bucket":"b","key":"a","values":[1,2],"context":"${context}"}`;
-  const settled = `{"bucket":"b","key":"a","values":[1],"context":"${context}"}`;
-  expect(await importObjects(each(whole, settled), put, more)).toEqual(["unchanged", "written"]);
-  expect(bases).toEqual([Buffer.from(seen(2))]);
-  // Somebody else has written since. The next import would add the same value once more, and so on.
-  writes = 3;
-  expect(await importObjects(each(settled), put, more)).toEqual(["unchanged"]);
+  expect([await answeredBy(1), await answeredBy(2)]).toEqual([["failed"], ["written"]]);
 });
 
 test("where siblings are kept, a record does not replace the one before it", async () => {

@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import {
+  type Basis,
   CoterieError,
   type PutOptions,
   type RawBucket,
@@ -15,7 +16,6 @@ import {
   type QueuedCall,
 } from "@coterie/client/core";
 import { bytesEqual } from "@coterie/core";
-import { readContextToken } from "@coterie/versions";
 import type { ClusterTime } from "../cluster/cluster-time.ts";
 import { readForWrite } from "../cluster/consistency-options.ts";
 import { inGroup } from "../cluster/group-option.ts";
@@ -57,7 +57,7 @@ export interface ImportOptions {
 /**
  * The result for a record.
  * - `unchanged`: it was already in the store.
- * - `skipped`: an earlier import wrote it, and since then it was deleted or replaced, or has expired.
+ * - `skipped`: its key has another value that stays, or an earlier import wrote it and it has gone since.
  * - `expired`: it had expired before it was written.
  * - `deleted`: it asked to delete its key, which has no value now.
  * - `outdated`: something newer was imported for its key.
@@ -151,13 +151,12 @@ export function isAllMalformed(counts: Omit<Progress, "offset" | "lines">): bool
 /** What a line asks for. A deletion has no values. If the result is a string, it says what is wrong. */
 export function recordOf(
   { text, fault = "", isDeletion, keyTypes }: Line,
-  bucket: string,
   { shape, group }: Pick<ImportOptions, "shape" | "group">,
 ): ImportRecord | string {
   if (text === undefined) return fault;
   const typed = keyTypes && shape ? { ...shape, keyTypes } : shape;
   const ofKey = isDeletion && typed && { ...typed, valueField: undefined };
-  const record = intoGroup(parseLine(text, bucket, ofKey ?? typed), group);
+  const record = intoGroup(parseLine(text, ofKey ?? typed), group);
   return isDeletion && typeof record !== "string" ? { ...record, values: [] } : record;
 }
 
@@ -194,7 +193,7 @@ async function importLine(
 ): Promise<Pick<LineOutcome, "type" | "detail"> & { readonly inDoubt?: boolean }> {
   const { number, knownAs = number, text } = line;
   if (text?.trim() === "") return { type: "empty", detail: "" };
-  const record = recordOf(line, options.bucket.name, options);
+  const record = recordOf(line, options);
   if (typeof record === "string") return { type: "malformed", detail: record };
   const compact = compactJson(text!);
   const ttlMs = record.ttlMs ?? options.ttlMs;
@@ -331,47 +330,49 @@ function isAmong(
  * `last` is the last write that this call made.
  */
 async function write(
-  { key, group, values, context, definition: exported }: ImportRecord,
+  { key, group, values, definition: exported }: ImportRecord,
   before: Seen | undefined,
   { bucket, replace, mode, contested, write: options, ttlMs, clusterTime, queue }: ImportOptions,
   operationIdOf: (index: number) => string,
 ): Promise<{ readonly fate: Fate; readonly last: Seen | undefined }> {
   const isLastWins = (mode ?? exported?.mode) === "lww";
   // The next write is surely the later one if its node learns the time of this one, whatever the clocks say.
-  let basis: Seen = (isLastWins && before) || { context };
+  let basis: Basis = (isLastWins && before) || "unseen";
   const read = (): Promise<RawRead> =>
     queue.run(() => bucket.get(key, readForWrite(options, bucket)), READ);
+  const unless = (isHarmless: (code: string) => boolean) => (error: unknown) =>
+    error instanceof CoterieError && isHarmless(error.code) ? undefined : Promise.reject(error);
+  let missing = values;
   if (replace) {
-    const there = await read();
-    const { siblings } = there;
-    const isThere = siblings.length === values.length;
-    if (isThere && values.every((value) => isAmong(siblings, value, { replace, ttlMs }))) {
+    // Where the last write wins, a user who may only write replaces a value without a read.
+    const there = await read().catch(unless((code) => isLastWins && code === "FORBIDDEN"));
+    const isThere = there?.siblings.length === values.length;
+    if (isThere && values.every((value) => isAmong(there.siblings, value, { replace, ttlMs })))
       return { fate: "unchanged", last: before };
+    basis = there ?? basis;
+  } else if (isLastWins) {
+    const { siblings, receipt } = await read();
+    if (siblings.length > 0) {
+      const isThere = values.every((value) => isAmong(siblings, value, { replace, ttlMs }));
+      return { fate: isThere ? "unchanged" : "skipped", last: before };
     }
-    basis = there;
+    if (!receipt.intersects && receipt.primaries < receipt.required)
+      throw new CoterieError("UNAVAILABLE", "too few of its key's replicas answer to tell that it has no value");
   } else if (mode === "siblings") {
     // The bucket may have the same record from another file, or with the white space that earlier releases stored.
     // If replicas do not answer the read, the write may succeed all the same, and says what is wrong if it does not.
-    const there = await read().catch((error: unknown) => {
-      if (error instanceof CoterieError && error.code !== "INVALID") return undefined;
-      throw error;
-    });
-    const siblings = there?.siblings ?? [];
-    const isThere =
-      ttlMs === undefined &&
-      values.every(
-        (value) => value.expiresAtMs === undefined && isAmong(siblings, value, { replace, ttlMs }),
-      );
-    if (siblings.length > (isThere ? values.length : 0)) contested.addOccupied(key, group);
-    // If the export had seen all that is there, somebody has taken the other values out of the record since.
-    const isSettled = siblings.length > values.length && covers(context, there!.context);
-    if (isThere && !isSettled) return { fate: "unchanged", last: before };
+    const { siblings = [] } = (await read().catch(unless((code) => code !== "INVALID"))) ?? {};
+    const isNew = (value: ImportValue): boolean =>
+      (value.expiresAtMs === undefined && ttlMs !== undefined) || !isAmong(siblings, value, { replace, ttlMs });
+    missing = values.filter(isNew);
+    if (siblings.length > values.length - missing.length) contested.addOccupied(key, group);
+    if (missing.length === 0) return { fate: "unchanged", last: before };
   }
   let fate: Fate = "expired";
   let last = before;
   // All values have the same basis, so siblings become siblings again.
   for (const [index, value] of values.entries()) {
-    if (await hasExpired(value, clusterTime)) continue;
+    if (!missing.includes(value) || (await hasExpired(value, clusterTime))) continue;
     // With `replace` each write is a new one, because the same line may replace different values.
     const id = operationIdOf(index);
     const operationId = replace ? undefined : id;
@@ -402,13 +403,6 @@ async function keepingDoubt<T>(
   return queue.run(attempt, about).catch((error: unknown) => Promise.reject(doubt ?? error));
 }
 
-/** Whether the first context has seen everything that the second one has. */
-function covers(one: Uint8Array, other: Uint8Array): boolean {
-  const seen = readContextToken(one)?.context;
-  const present = readContextToken(other)?.context;
-  return seen !== undefined && present !== undefined && seen.descends(present);
-}
-
 /**
  * A text is another value than JSON with the same bytes, because readers get a string. White space between the parts of
  * a JSON text makes no difference.
@@ -437,11 +431,11 @@ const RANKS: readonly Fate[] = ["expired", "unchanged", "skipped", "written"];
 function contentOf(
   text: string,
   { bytes, encoding, expiresAtMs }: ImportRecord["values"][number],
-  { bucket, shape, ttlMs }: ImportOptions,
+  { shape, ttlMs }: ImportOptions,
 ): string {
   const ownTtlMs = expiresAtMs === undefined ? ttlMs : undefined;
   const isExported = (): boolean =>
-    text.includes('"context"') && typeof parseLine(text, bucket.name, undefined) !== "string";
+    text.includes('"context"') && typeof parseLine(text, undefined) !== "string";
   const isWhole = shape === undefined || (shape.valueField === undefined && !isExported());
   if (shape?.expiry && expiresAtMs !== undefined) return JSON.stringify([text, shape, expiresAtMs]);
   if (isWhole && ownTtlMs === undefined) return text;

@@ -95,7 +95,7 @@ export class ImportTally {
       throw new CliError("unavailable", `stopped by ${this.stoppedBy}: ${goOn}`);
     }
     if (this.#cut !== undefined) {
-      const cure = "repair the file there, and run the same command again to continue";
+      const cure = "remove the cause, and run the command again to continue";
       throw new CliError("invalid", `nothing after ${placeInWords(this.#cut)} was read: ${cure}`);
     }
     if (malformed > 0) {

@@ -24,7 +24,7 @@ export interface FileRecords {
   placeInWords(place: Pick<Progress, "file" | "lines">): string;
 }
 
-const NO_RECORDS: Records = { format: "jsonl", lines: Readable.from([]), remark: undefined };
+const NO_RECORDS: Records = { format: "jsonl", lines: Readable.from([]) };
 
 /**
  * Opens the files of an import at `from`. It looks into each one first, so that a file with another header or content
@@ -42,12 +42,11 @@ export async function readFiles(
   const said = new Set<string>();
   let [bytesBefore, position] = [0, 0];
 
-  async function* bytesOf(name: string, start: number): AsyncGenerator<Uint8Array> {
-    position = start;
+  async function* bytesOf(name: string): AsyncGenerator<Uint8Array> {
+    position = 0;
     try {
-      // A pipe has no positions, and refuses to begin even at the first one. The pieces have Node's default size.
-      // Larger ones survive a small garbage collection, and pile up until a full one.
-      const stream = name === "-" ? stdin : createReadStream(name, start === 0 ? {} : { start });
+      // The pieces have Node's default size. Larger ones survive a small garbage collection, and pile up.
+      const stream = name === "-" ? stdin : createReadStream(name);
       for await (const piece of stream as AsyncIterable<Uint8Array>) {
         position += piece.length;
         yield piece;
@@ -65,13 +64,14 @@ export async function readFiles(
       said.add(sentence);
       options.say?.(named(sentence));
     };
+    const bytes = bytesOf(name);
     try {
       const start = { offset, number: lines + 1 };
-      const records = await readRecords((at) => bytesOf(name, at), start, { ...options, say });
-      if (records.remark !== undefined) say(records.remark);
+      const records = await readRecords(bytes, start, { ...options, say });
       formats[file] = records.format;
       return records;
     } catch (error) {
+      await bytes.return(undefined);
       throw error instanceof CliError ? new CliError(error.code, named(error.message)) : error;
     }
   }

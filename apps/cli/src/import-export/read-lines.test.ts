@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { type Line, NOT_UTF8, readLines } from "./read-lines.ts";
+import { type Line, readLines } from "./read-lines.ts";
 
 const START = { offset: 0, number: 1 };
 
@@ -41,7 +41,7 @@ test("reading can continue in the middle, with the numbers and offsets of the wh
 test("a line that is not UTF-8 is a fault of its own, and the next is read", async () => {
   const lines = await linesOf([Uint8Array.of(0xff, 10, 0x61)]);
   expect(lines).toEqual([
-    { number: 1, nextOffset: 2, text: undefined, fault: NOT_UTF8 },
+    { number: 1, nextOffset: 2, text: undefined, fault: "it is not UTF-8" },
     { number: 2, nextOffset: 3, text: "a" },
   ]);
 });

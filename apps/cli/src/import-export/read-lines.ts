@@ -14,7 +14,7 @@ export interface Line {
    * line ends in cells of a table in another way.
    */
   readonly knownAs?: number;
-  /** Position in the file at which the next line begins, in bytes. */
+  /** Position in the decoded text at which the next line begins, in bytes. */
   readonly nextOffset: number;
   /** The line without its end. Undefined if it is too long or not UTF-8. Then `fault` says what is wrong. */
   readonly text: string | undefined;
@@ -43,13 +43,6 @@ export const LINE_BYTES_MAX = 16 << 20;
 export const TOO_LONG = `it is longer than ${LINE_BYTES_MAX} bytes`;
 const NEWLINE = 10;
 const RETURN = 13;
-
-/**
- * The message names the most likely encodings. A file of a DOS program can be read as windows-1252, too, but with wrong
- * letters. So the user has to look at the result.
- */
-export const NOT_UTF8 =
-  "it is not UTF-8, or not in the encoding that --encoding names. If a Windows program or a spreadsheet saved the file, add --encoding windows-1252, or the code page of its country. If a DOS program did (cp850, cp437), convert it: iconv -f CP850 -t UTF-8 FILE. --dry-run shows whether the letters are right";
 
 /** Splits bytes into lines that end with LF or CRLF. Holds one line in memory at a time. */
 export async function* readLines(
@@ -84,7 +77,7 @@ export async function* readLines(
 }
 
 /** Joins the parts and decodes them. `parts` may be empty if `length` is more than `LINE_BYTES_MAX`. */
-export function textOf(parts: readonly Uint8Array[], length: number): Pick<Line, "text" | "fault"> {
+function textOf(parts: readonly Uint8Array[], length: number): Pick<Line, "text" | "fault"> {
   if (length > LINE_BYTES_MAX) {
     return { text: undefined, fault: TOO_LONG };
   }
@@ -92,7 +85,7 @@ export function textOf(parts: readonly Uint8Array[], length: number): Pick<Line,
   try {
     return { text: decodeUtf8(bytes.at(-1) === RETURN ? bytes.subarray(0, -1) : bytes) };
   } catch (error) {
-    if (error instanceof CodecError) return { text: undefined, fault: NOT_UTF8 };
+    if (error instanceof CodecError) return { text: undefined, fault: "it is not UTF-8" };
     throw error;
   }
 }

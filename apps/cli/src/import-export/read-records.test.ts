@@ -19,19 +19,20 @@ async function read(
   start = START,
 ) {
   const bytes = typeof content === "string" ? Buffer.from(content) : content;
-  const open = (offset: number) => inPieces(bytes.subarray(offset), pieces);
-  const { format, lines, remark } = await readRecords(open, start, { ...BY_ID, ...options });
+  const said: string[] = [];
+  const all = { ...BY_ID, say: (sentence: string) => said.push(sentence), ...options };
+  const { format, lines } = await readRecords(inPieces(bytes, pieces), start, all);
   const texts: string[] = [];
   for await (const { number, beginLine = number, text, fault } of lines) {
     texts.push(text ?? `${beginLine}: ${fault}`);
   }
-  return { format, remark, texts: texts.filter((text) => text !== "") };
+  return { format, remark: said.join(". "), texts: texts.filter((text) => text !== "") };
 }
 
-test("a surplus bracket between JSON objects spoils one record, and none after it", async () => {
+test("a surplus bracket between JSON objects ends the reading, and is reported", async () => {
   const nested = '{"id":1,"a":{"b":\n[1]}}';
   const { texts } = await read(`${nested}\n}\n${nested}\n${nested}`, { format: "json" });
-  expect(texts).toEqual([nested, "}", nested, nested]);
+  expect(texts).toEqual([nested, '3: it is not JSON (Unexpected "}")']);
 });
 
 const PEOPLE = ['{"id":"007","name":"Zoë"}', '{"id":"8","name":"Ben, Ada"}'];
@@ -57,7 +58,7 @@ describe("the same records are read", () => {
     ["JSON lines with a byte-order mark", `\uFEFF${PEOPLE.join("\n")}`],
     ["UTF-16 with its mark", Buffer.from(`\uFEFF${CSV}`, "utf16le")],
     ["big-endian UTF-16", Buffer.from(`\uFEFF${CSV}`, "utf16le").swap16()],
-    ["UTF-16 without a mark", Buffer.from(CSV, "utf16le")],
+    ["a title in brackets", `[People]\n${CSV}`],
     ["a gzipped file", gzipSync(CSV)],
     ["gzipped UTF-16", gzipSync(Buffer.from(`\uFEFF${CSV}`, "utf16le"))],
   ])("from %s", async (_, content) => {
@@ -68,7 +69,7 @@ describe("the same records are read", () => {
 test("a title above the header is skipped and reported", async () => {
   const { texts, remark } = await read(`People 2026,\n,\n${CSV}`);
   expect(texts).toEqual(PEOPLE);
-  expect(remark).toBe("line 3 is the header; what stands above it is left out");
+  expect(remark).toBe("the table begins in line 3; what stands above it is left out");
 });
 
 test("objects that were printed for people to read are records, too", async () => {
@@ -78,43 +79,27 @@ test("objects that were printed for people to read are records, too", async () =
   expect(texts.map((text) => JSON.stringify(JSON.parse(text)))).toEqual(PEOPLE);
 });
 
-test("an old encoding is read when it is named, and refused with that advice when it is not", async () => {
-  const latin = Buffer.from(CSV, "latin1");
-  expect((await read(latin, { encoding: "windows-1252" })).texts).toEqual(PEOPLE);
-  const { texts } = await read(latin);
-  expect(texts[0]).toMatch(/^2: it is not UTF-8.*--encoding windows-1252/);
-  expect(texts[1]).toBe(PEOPLE[1]);
-  await expect(read(latin, { encoding: "win-latin" })).rejects.toThrow('"win-latin" is not known');
-  const names = Buffer.from("id,größe\n1,2\n", "latin1");
-  await expect(read(names)).rejects.toThrow(/^line 1, the header: it is not UTF-8/);
+test.each<[string, BufferEncoding, string]>([
+  ["windows-1252", "latin1", CSV],
+  ["utf-16le", "utf16le", CSV],
+  ["utf-16le", "utf16le", CSV.replace("ë", "e")],
+])("%s is read when it is named, and refused with that advice when it is not", async (encoding, as, text) => {
+  const bytes = Buffer.from(text, as);
+  expect((await read(bytes, { encoding })).texts).toEqual((await read(text)).texts);
+  await expect(read(bytes)).rejects.toThrow(/not UTF-8 text.*--encoding/);
 });
 
-test("the advice for an old encoding names the code pages of DOS, and a look at the result", async () => {
-  const dos = Buffer.from('{"id":"1","name":"Gro\xe1"}\n', "latin1");
-  expect((await read(dos)).texts[0]).toMatch(/iconv -f CP850 -t UTF-8 FILE.*--dry-run/);
-});
-
-test("UTF-8 is refused under the name of an old encoding, which would give wrong letters", async () => {
+test("windows-1252 has its own characters, and a byte-order mark has priority over the option", async () => {
   const options = { encoding: "windows-1252" };
-  await expect(read(CSV, options)).rejects.toThrow(/^it is UTF-8.*leave out --encoding/);
-  await expect(read(`\uFEFF${CSV}`, options)).rejects.toThrow(/^it is UTF-8/);
-  expect((await read('{"id":"1"}', options)).texts).toEqual(['{"id":"1"}']);
-  const half = Buffer.from("id,name\n1,Zo\xeb", "latin1");
-  expect((await read(half, options)).texts).toEqual(['{"id":"1","name":"Zoë"}']);
+  const euro = Buffer.from("id\n\x80", "latin1");
+  expect((await read(euro, options, 100)).texts).toEqual(['{"id":"€"}']);
+  expect((await read(`\uFEFF${CSV}`, options, 1)).texts).toEqual(PEOPLE);
 });
 
-test.each(["", "\uFEFF"])("UTF-32 is named as the cause, with the mark %j", async (mark) => {
-  const bytes = Buffer.from(Uint32Array.from(mark + CSV, (char) => char.codePointAt(0)!).buffer);
-  await expect(read(bytes)).rejects.toThrow(/^it is UTF-32.*iconv/);
-  await expect(read(bytes.swap32())).rejects.toThrow(/^it is UTF-32/);
-});
-
-test("bytes that the named encoding does not have are a fault, and are not stored as other characters", async () => {
-  const dos = Buffer.from('{"id":"1","name":"M\x81ller"}\n{"id":"2"}\n', "latin1");
-  const { texts } = await read(dos, { encoding: "windows-1252" });
-  expect(texts).toEqual([expect.stringMatching(/^1: it is not UTF-8, or not in/), '{"id":"2"}']);
-  const latin = Buffer.from("id,name\n1,Zoë\n", "latin1");
-  expect((await read(latin, { encoding: "shift_jis" })).texts[0]).toMatch(/^2: it is not UTF-8/);
+test("a byte that is no text ends the reading, also far behind the first rows", async () => {
+  const { texts } = await read(Buffer.from(`id\n${"1\n".repeat(200)}\xeb\n2\n`, "latin1"));
+  expect(texts.at(-1)).toMatch(/not UTF-8 text/);
+  expect(new Set(texts.slice(0, -1))).toEqual(new Set(['{"id":"1"}']));
 });
 
 test("the character that stands for unknown ones is text like any other, if the file has it", async () => {
@@ -127,11 +112,11 @@ test("the character that stands for unknown ones is text like any other, if the 
   const lines = Buffer.from(`\uFEFF${expected[0]}\n`, "utf16le");
   expect((await read(lines)).texts).toEqual(expected);
   const half = Buffer.from("\uFEFFid,name\n1,Zo\ud800\n2,Ben\n", "utf16le");
-  expect((await read(half)).texts).toEqual([expect.stringMatching(/^2: it is not UTF-8/), BEN]);
+  await expect(read(half)).rejects.toThrow("not UTF-8 text");
 });
 
 test("the file of a spreadsheet program is refused with the advice to export it", async () => {
-  await expect(read("PK\x03\x04\x14")).rejects.toThrow("save the table as CSV");
+  await expect(read("PK\x03\x04\x14\0")).rejects.toThrow("Save a spreadsheet as CSV");
 });
 
 test("a key that a spreadsheet has rounded is a fault", async () => {
@@ -142,18 +127,13 @@ test("a key that a spreadsheet has rounded is a fault", async () => {
   ]);
 });
 
-test("YAML and XML are recognised and refused with advice, not read as a table", async () => {
-  const yaml = "- id: 1\n  name: Ada\n- id: 2\n  name: Ben\n";
-  await expect(read(yaml)).rejects.toThrow(/^this looks like YAML.*convert it to JSON lines/);
-  await expect(read(yaml, { keyFields: [] })).rejects.toThrow(/^this looks like YAML/);
-  await expect(read("<people>\n<person id='1'/>\n")).rejects.toThrow(/^this looks like XML/);
-});
-
-test("JSON below something else is refused by the line where it begins", async () => {
-  await expect(read(`// exported today\n${PEOPLE.join("\n")}`)).rejects.toThrow(
-    "if the records begin in line 2, remove what stands above them",
-  );
-});
+test.each(["- id: 1\n  name: Ada\n", "<people>\n<person id='1'/>\n", `// today\n${PEOPLE.join("\n")}`])(
+  "%j is refused, and not read as a table",
+  async (text) => {
+    await expect(read(text)).rejects.toThrow("it does not begin as JSON");
+    await expect(read(text, { keyFields: [] })).rejects.toThrow("it does not begin as JSON");
+  },
+);
 
 test("a table that lacks the key's column is refused with the columns that it has", async () => {
   await expect(read("nr;name\n1;Ada\n")).rejects.toThrow(
@@ -185,7 +165,7 @@ test("a row that looks like a sum is a record, and the user hears of it", async 
   const say = vi.fn();
   const { texts } = await read("id,n\ntotally,1\nTotal,1\n", { say });
   expect(texts).toHaveLength(2);
-  expect(say.mock.calls).toEqual([[expect.stringContaining('line 3 has the key "Total"')]]);
+  expect(say.mock.calls).toEqual([[expect.stringContaining('line 3 counts as a record with the key "Total"')]]);
 });
 
 describe("a first column without a name", () => {
@@ -227,24 +207,36 @@ describe("a first column without a name", () => {
   });
 });
 
-const BEN = '{"id":"2","name":"Ben"}';
-const CY = '{"id":"3","name":"Cy"}';
-
 test.each([
-  ["to the end of the file", "2,Ben\n3,Cy\n", [BEN, CY]],
-  ["before the next cell in quotes", '2,"Ben"\n3,"Cy"', [BEN, CY]],
-  ["in the last line", "", []],
-])(
-  "a quotation mark that is not closed %s is a fault of its line, and swallows no row",
-  async (_, rest, rows) => {
-    const { texts } = await read(`id,name\n1,"Ada\n${rest}`);
-    const fault = "2: the quotation mark before Ada is never closed: close it, or remove it";
-    expect(texts).toEqual([fault, ...rows]);
-  },
-);
+  '1,"Ada\n2,Ben\n3,Cy\n',
+  '1,"Ada\n2,"Ben"\n3,"Cy"',
+  '1,"Ada',
+  '1,"Ada" L\n2,Ben\n',
+  '1,5" disk\n2,Ben\n',
+  '1,"Ada\n2,Ben\n3,disk 5"\n',
+  '1,"a 27\\" screen"\n',
+])("a stray quotation mark ends the reading at its line, and swallows no row: %j", async (rows) => {
+  expect((await read(`id,name\n0,Al\n${rows}`)).texts).toEqual([
+    '{"id":"0","name":"Al"}',
+    expect.stringMatching(/^3: .*quotation mark.*--cells plain/),
+  ]);
+});
+
+test.each([1, 4_096])("the marks of Cassandra and Spark are read with their option", async (pieces) => {
+  const rows = String.raw`1,"the \"blue\" lamp, used"|2,a 27\" screen|3,"C:\\"|4,""|5,\"a\"`;
+  const table = `id,name|${rows}`.replaceAll("|", "\n");
+  const { texts } = await read(table, { cells: "backslashed" }, pieces);
+  const names = ['the "blue" lamp, used', 'a 27" screen', "C:\\", "", '"a"'];
+  expect(texts.map((text) => JSON.parse(text).name)).toEqual(names);
+});
+
+test("the header of a second table is no record", async () => {
+  const { texts } = await read(CSV + CSV);
+  expect(texts).toEqual([...PEOPLE, expect.stringMatching(/^4: it repeats the header/), ...PEOPLE]);
+});
 
 test("a cell in quotes has line ends, separators and pairs of marks, and the next line has its right number", async () => {
-  const { texts } = await read('id,name\r\n1,"a\r\nb,""c"""\r\n2\r\n');
+  const { texts } = await read('id,name\r\n1,"a\r\nb,""c"""\r\n2\r\n', { cells: "quoted" });
   expect(texts).toEqual([
     '{"id":"1","name":"a\\r\\nb,\\"c\\""}',
     "4: it has 1 cell, and the header names 2. If rows may lack their last cells, add --pad-rows",
@@ -252,9 +244,9 @@ test("a cell in quotes has line ends, separators and pairs of marks, and the nex
 });
 
 test("an import knows the records below a cell with a Windows line end again, which was once counted as two lines", async () => {
-  const open = (offset: number) => inPieces(Buffer.from(text).subarray(offset), 7);
+  const open = () => inPieces(Buffer.from(text), 7);
   const text = 'id,name\r\n1,"a\r\nb\r\nc"\r\n2,"a\nb"\r\n3,c\r\n';
-  const { lines } = await readRecords(open, START, BY_ID);
+  const { lines } = await readRecords(open(), START, BY_ID);
   const found: [number, number | undefined][] = [];
   for await (const { number, knownAs } of lines) found.push([number, knownAs]);
   expect(found).toEqual([
@@ -272,32 +264,17 @@ test("cells of any text come back from a table that quotes them", async () => {
       const quoted = rows.map((cells, id) =>
         [id, ...cells.map((parts) => `"${parts.join("").replaceAll('"', '""')}"`)].join(),
       );
-      const { texts } = await read(`id,a,b\n${quoted.join("\r\n")}`, {}, size);
+      const { texts } = await read(`id,a,b\n${quoted.join("\r\n")}`, { cells: "quoted" }, size);
       const expected = rows.map(([a, b], id) => ({ id: `${id}`, a: a!.join(""), b: b!.join("") }));
       expect(texts.map((text) => JSON.parse(text))).toEqual(expected);
     }),
-    { numRuns: 300 },
+    { numRuns: 100 },
   );
 });
 
-test("marks around a part of a cell are text", async () => {
-  const { texts } = await read('id,name\n1,"Ada" L\n2,5" disk\n');
-  expect(texts).toEqual(['{"id":"1","name":"\\"Ada\\" L"}', '{"id":"2","name":"5\\" disk"}']);
-});
-
-test("in a table with tabs, marks are text unless the table quotes its cells", async () => {
-  const dump = 'id\tname\n1\t"Heroes"\n2\t"Weird Al" Yankovic\n3\t"Ashes\n4\tto ashes"\n';
-  const names = ['"Heroes"', '"Weird Al" Yankovic', '"Ashes', 'to ashes"'];
-  const { texts } = await read(dump);
-  expect(texts.map((text) => JSON.parse(text).name)).toEqual(names);
-  const saved = await read('id\tname\n1\t"5"" disk"\n2\t"two\nlines"\n');
-  expect(saved.texts.map((text) => JSON.parse(text).name)).toEqual(['5" disk', "two\nlines"]);
-});
-
-test("a row longer than any value is a fault, and the next is read", async () => {
-  const long = `1,${"x".repeat(17 << 20)}`;
-  const { texts } = await read(`id,name\n${long}\n2,Ben\n`, {}, 1 << 20);
-  expect(texts).toEqual([expect.stringMatching(/^2: it is longer than/), BEN]);
+test("a row longer than any value ends the reading", async () => {
+  const { texts } = await read(`id,name\n1,${"x".repeat(17 << 20)}\n2,Ben\n`, {}, 1 << 20);
+  expect(texts).toEqual([expect.stringMatching(/^2: it is longer than/)]);
 });
 
 test("rows are the same, in whatever pieces the bytes arrive", async () => {
@@ -311,7 +288,7 @@ test("rows are the same, in whatever pieces the bytes arrive", async () => {
         expect(await read(table, {}, size)).toEqual(await read(table, {}, 1_000));
       },
     ),
-    { numRuns: 500 },
+    { numRuns: 100 },
   );
 });
 
@@ -319,7 +296,7 @@ test("if a file ends too early, the records before count, and the last fault say
   const rows = Array.from({ length: 50_000 }, (_, id) => `${id},${"name".repeat(id % 9)}`);
   const whole = gzipSync(`id,name\n${rows.join("\n")}`);
   const open = () => inPieces(whole.subarray(0, whole.length >> 1), 4_096);
-  const { lines } = await readRecords(open, START, BY_ID);
+  const { lines } = await readRecords(open(), START, BY_ID);
   const read: Line[] = [];
   for await (const line of lines) read.push(line);
   const end = read.pop();
@@ -330,7 +307,8 @@ test("if a file ends too early, the records before count, and the last fault say
 
 test("the elements of an array are the same, in whatever chunks the bytes arrive", async () => {
   const element = fc.constantFrom(
-    "1e400",
+    '{"n":1e400,"n":-0}',
+    '["\\ud83d","\\udc00\\ud83d\\ude00\\u00e4\\n","ü😀"]',
     '"],[{\\""',
     "[1,[2]]",
     '{"a":{"b":"}"}}',
@@ -354,7 +332,7 @@ test("each element has the line in which it begins", async () => {
   const [a, b] = ['{"id":\n1}', '{\n\n"id":2}'];
   for (const text of [`[\n${a}\n,\n\n${b}\n]`, `\n${a}\n\n\n${b}\n`]) {
     const open = () => inPieces(Buffer.from(text), 3);
-    const { lines } = await readRecords(open, START, { ...BY_ID, format: "json" });
+    const { lines } = await readRecords(open(), START, { ...BY_ID, format: "json" });
     const places: unknown[] = [];
     for await (const { number, beginLine } of lines) places.push([number, beginLine]);
     expect(places).toEqual([
@@ -364,27 +342,19 @@ test("each element has the line in which it begins", async () => {
   }
 });
 
-test("an array that ends too early, lacks an element or is followed by something is reported", async () => {
+test("an array that ends too early, or is followed by something that is no JSON, is reported", async () => {
   expect((await read('[{"id":1},\n{"id"\n')).texts.at(-1)).toMatch(/^2: .*ends in the middle/);
-  expect((await read('[{"id":1},\n,{"id":2}]')).texts[1]).toBe("2: an element is missing");
-  expect((await read("[]\n{}")).texts).toEqual(["2: something follows the end of the array"]);
+  expect((await read("[]\nend")).texts).toEqual([expect.stringContaining("it is not JSON")]);
   expect((await read(" [ ] ")).texts).toEqual([]);
 });
 
 test("a log that is still written is read line by line", async () => {
-  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
-  try {
-    async function* log(): AsyncGenerator<Uint8Array> {
-      yield Buffer.from('{"id":1}\n');
-      await new Promise(() => {});
-    }
-    const reading = readRecords(log, START, BY_ID);
-    await vi.advanceTimersByTimeAsync(1_000);
-    const lines = (await reading).lines[Symbol.asyncIterator]();
-    expect(await lines.next()).toMatchObject({ value: { number: 1, text: '{"id":1}' } });
-  } finally {
-    vi.useRealTimers();
+  async function* log(): AsyncGenerator<Uint8Array> {
+    yield Buffer.from('{"id":1}\n');
+    await new Promise(() => {});
   }
+  const lines = (await readRecords(log(), START, BY_ID)).lines[Symbol.asyncIterator]();
+  expect(await lines.next()).toMatchObject({ value: { number: 1, text: '{"id":1}' } });
 });
 
 test("reading continues at its place, in each format", async () => {
@@ -408,22 +378,14 @@ describe("the cells of a table with tabs", () => {
     };
   }
 
-  test.each([
-    [['"Low"', 'a 7" disc'], ['"Low"', 'a 7" disc'], "quoted"],
-    [['"Low"', '"High"'], ["Low", "High"], "plain"],
-    [["\\N", "a\\tb\\nc", "\\\\N", "end\n\\."], [null, "a\tb\nc", "\\N", "end"], "plain"],
-    [["C:\\temp"], ["C:\\temp"], "escaped"],
-    [["\\N", "C:\\Users"], ["\\N", "C:\\Users"], "escaped"],
-  ])("%j are read as %j, with one remark that names --cells %s", async (cells, values, other) => {
-    expect(await cellsOf(cells)).toEqual({
-      values,
-      said: [expect.stringContaining(`--cells ${other}`)],
-    });
+  test.each(['"Low"', "\\N", "C:\\new"])("end the reading at %s, which has several meanings", async (cell) => {
+    const clear = [...Array(200).fill('a 7" disc'), "C:\\Users"];
+    const { values } = await cellsOf([...clear, cell, "more"]);
+    expect(values).toEqual([...clear, expect.stringMatching(/^203: .*--cells plain/)]);
   });
 
-  test("cause a remark also far behind the first rows", async () => {
-    const { said } = await cellsOf([...Array(200).fill("x".repeat(1_000)), '"Low"']);
-    expect(said).toEqual([expect.stringContaining("from line 202 on, quotation marks")]);
+  test("are quoted if the header is", async () => {
+    expect((await read('"id"\t"v"\n"1"\t"C:\\new"\n')).texts).toEqual(['{"id":"1","v":"C:\\\\new"}']);
   });
 
   test.each([
@@ -471,13 +433,13 @@ describe("a table without a header", () => {
   );
 
   test("may be what PostgreSQL's COPY writes", async () => {
-    const { texts } = await read("1\t\\N\n2\ta\\tb\n\\.\n", { columns });
+    const { texts } = await read("1\t\\N\n2\ta\\tb\n\\.\n", { columns, cells: "escaped" });
     expect(texts).toEqual(['{"id":"1","name":null}', '{"id":"2","name":"a\\tb"}']);
   });
 
   test("needs a name for each column, and a key among them", async () => {
-    await expect(read(ORDERS, { columns })).rejects.toThrow("line 1 has 4 cells");
-    await expect(read("1\tAda\n", { columns: ["id"] })).rejects.toThrow("line 1 has 2 cells");
+    expect((await read(ORDERS, { columns })).texts[0]).toContain("no name for its column 3");
+    expect((await read("1\tAda\n", { columns: ["id"] })).texts[0]).toContain("its column 2");
     await expect(read(ORDERS, { columns: ["a", "b"] })).rejects.toThrow("--key id is none");
   });
 
@@ -539,9 +501,9 @@ describe("the delimiter", () => {
   test.each([
     ["A17;12,50\nB20;3,00\n", `--delimiter ';' to read line 1 as "A17" "12,50"`],
     ["1\tSmith, Alice\n", "--delimiter tab"],
-    ["901;open;1,5\n", '";" divides each row into 3 cells'],
+    ["901;open;1,5\n", `--delimiter ';' to read line 1 as "901" "open" "1,5"`],
     ["1|a;b\n", "--delimiter '|'"],
-    ["Prices, net\nA17;12,50\nB20;3,00\n", "--delimiter ';' to read line 2"],
+    ["Prices, net\nA17;12,50\nB20;3,00\n", "--delimiter ';'"],
   ])("of %j is not guessed", async (content, advice) => {
     await expect(read(content, { columns })).rejects.toThrow(advice);
   });

@@ -5,8 +5,8 @@ import { type RecordOptions, readRecords } from "./read-records.ts";
 /** Returns the texts of the records, and what is wrong with the others. */
 async function read(table: string, options: Partial<RecordOptions>) {
   const all = { format: undefined, encoding: undefined, keyFields: ["id"], ...options };
-  const open = () => Readable.from([Buffer.from(table)]);
-  const { lines } = await readRecords(open, { offset: 0, number: 1 }, all);
+  const bytes = Readable.from([Buffer.from(table)]);
+  const { lines } = await readRecords(bytes, { offset: 0, number: 1 }, all);
   const texts: (string | undefined)[] = [];
   for await (const { text, fault } of lines) texts.push(text ?? fault);
   return { texts };
@@ -24,7 +24,7 @@ describe("with --pad-rows", () => {
   });
 
   test("no row needs to have all cells", async () => {
-    await expect(read("4\tBen\n", { ...named, padRows: false })).rejects.toThrow("add --pad-rows");
+    expect((await read("4\tBen\n", { ...named, padRows: false })).texts[0]).toContain("add --pad-rows");
     expect((await read("4\tBen\n", named)).texts).toEqual(['{"id":"4","name":"Ben","note":""}']);
   });
 
@@ -50,6 +50,6 @@ describe("with --pad-rows", () => {
   test("a row that may be a note is pointed out", async () => {
     const say = vi.fn();
     await read("id,name\n1,Ada\nSource: us\n", { padRows, say });
-    expect(say.mock.calls).toEqual([[expect.stringContaining("line 3 is short")]]);
+    expect(say.mock.calls).toEqual([[expect.stringContaining("line 3 counts as a record")]]);
   });
 });

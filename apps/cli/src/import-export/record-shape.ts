@@ -22,8 +22,6 @@ export interface ImportRecord {
   readonly values: readonly Omit<RawSibling, "writtenAtMs">[];
   /** The record's own time to live. It counts from the write. */
   readonly ttlMs?: number;
-  /** Covers what the values replace. Empty: nothing. */
-  readonly context: Uint8Array;
   /** Definition of the bucket from which the record was exported. Undefined if the line does not name it. */
   readonly definition?: BucketKind;
 }
@@ -92,7 +90,6 @@ export function shapeRecord(
     ...(groupField !== undefined && { group: parts.at(-1)! }),
     values: [{ bytes: encodeUtf8(stored), encoding: isText ? "utf8" : "json", expiresAtMs }],
     ...(ttlMs !== undefined && { ttlMs }),
-    context: new Uint8Array(0),
   };
 }
 
@@ -123,8 +120,7 @@ export function intoGroup(
   group: string | undefined,
 ): ImportRecord | string {
   if (typeof record === "string" || group === undefined || record.group === group) return record;
-  // The exported context is that of another key.
-  if (record.group === undefined) return { ...record, group, context: new Uint8Array(0) };
+  if (record.group === undefined) return { ...record, group };
   return "it has another group: leave --group out to keep that, or remove it with `jq -c 'del(.group)'`";
 }
 

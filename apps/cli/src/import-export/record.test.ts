@@ -40,11 +40,10 @@ test("an import restores an export, byte for byte", () => {
   const siblings = fc.array(sibling, { minLength: 1, maxLength: 3 });
   const property = fc.property(keys, siblings, fc.uint8Array(), (keyBytes, values, context) => {
     const line = exportLine(PLAIN, { keyBytes, siblings: values, context });
-    const record = parseLine(line, "b", undefined);
+    const record = parseLine(line, undefined);
     if (typeof record === "string") expect.fail(record);
     const bytes = typeof record.key === "string" ? encode(record.key) : record.key;
     expect([...bytes]).toEqual([...keyBytes]);
-    expect([...record.context]).toEqual([...context]);
     expect(record.values.map(shape)).toEqual(values.map(shape));
   });
   fc.assert(property, { numRuns: 300 });
@@ -53,21 +52,6 @@ test("an import restores an export, byte for byte", () => {
 function shape({ bytes, encoding, expiresAtMs }: Omit<RawSibling, "writtenAtMs">): unknown {
   return { bytes: [...bytes], encoding, expiresAtMs };
 }
-
-test("the context of an exported line is ignored in another bucket", () => {
-  const siblings = [
-    { bytes: encode("x"), encoding: "utf8" as const, writtenAtMs: 1, expiresAtMs: undefined },
-  ];
-  const entry = {
-    key: "k",
-    keyBytes: encode("k"),
-    siblings,
-    context: Uint8Array.of(1, 2),
-    receipt,
-  };
-  const record = parseLine(exportLine(PLAIN, entry), "other", undefined);
-  expect(record).toMatchObject({ context: new Uint8Array(0) });
-});
 
 test("a line has the definition of its bucket if that is not the default", () => {
   const entry = { key: "k", keyBytes: encode("k"), context: new Uint8Array(0), receipt };
@@ -80,7 +64,6 @@ test("a line has the definition of its bucket if that is not the default", () =>
   ] as const) {
     const record = parseLine(
       exportLine({ name: "b", ...kind }, { ...entry, siblings }),
-      "b",
       undefined,
     );
     expect(record).toMatchObject({ definition: kind });
@@ -95,8 +78,8 @@ const nested = (levels: number, inner = ""): string =>
 function parseNested(levels: number, inner = "") {
   const field = nested(levels - 1, inner);
   return [
-    parseLine(`{"id":7,"v":${field}}`, "b", BY_ID),
-    parseLine(`{"id":"7","v":${field}}`, "b", { ...BY_ID, valueField: "v" }),
+    parseLine(`{"id":7,"v":${field}}`, BY_ID),
+    parseLine(`{"id":"7","v":${field}}`, { ...BY_ID, valueField: "v" }),
   ];
 }
 
@@ -105,7 +88,7 @@ test.each([1_001, 100_000])(
   (levels) => {
     for (const parsed of parseNested(levels))
       expect(parsed).toBe("it is nested more than 1000 levels deep");
-    expect(parseLine(`{"id":"a","v":${nested(levels)}}`, "b", BY_ID)).toMatchObject({ key: "a" });
+    expect(parseLine(`{"id":"a","v":${nested(levels)}}`, BY_ID)).toMatchObject({ key: "a" });
   },
 );
 
@@ -113,7 +96,7 @@ test.each([1_001, 100_000])(
   "an older export with a value of %i levels is imported whole",
   (levels) => {
     const text = nested(levels, '{"a\\"":[1,null,"x"],"b":{}},[]');
-    const record = parseLine(`{"key":"7","values":[${text}],"context":""}`, "b", undefined);
+    const record = parseLine(`{"key":"7","values":[${text}],"context":""}`, undefined);
     expect(
       typeof record === "string" ? record : Buffer.from(record.values[0]!.bytes).toString(),
     ).toBe(text);
@@ -141,7 +124,7 @@ test.each([1_000, 1_001, 100_000])(
       context: new Uint8Array(0),
       receipt,
     };
-    const record = parseLine(exportLine(PLAIN, entry), "b", undefined);
+    const record = parseLine(exportLine(PLAIN, entry), undefined);
     expect(record).toMatchObject({ values: [{ encoding: "json" }] });
   },
 );
@@ -149,13 +132,13 @@ test.each([1_000, 1_001, 100_000])(
 test("parts of an exported line may be null, as if they were not there", () => {
   const line = '{"key":"a","values":[1],"context":""';
   const nulls = '"encodings":null,"expiresAtMs":null,"definition":null';
-  const plain = parseLine(`${line}}`, "b", undefined);
+  const plain = parseLine(`${line}}`, undefined);
   expect(plain).toMatchObject({ key: "a", values: [{ encoding: "json" }] });
-  expect(parseLine(`${line},${nulls}}`, "b", undefined)).toEqual(plain);
+  expect(parseLine(`${line},${nulls}}`, undefined)).toEqual(plain);
 });
 
 test("with a key field the whole object is the value, without the space between its parts", () => {
-  const record = parseLine('{ "id": 7, "name": "Ada L", "n": 1.0 }', "b", BY_ID);
+  const record = parseLine('{ "id": 7, "name": "Ada L", "n": 1.0 }', BY_ID);
   const bytes = encode('{"id":7,"name":"Ada L","n":1.0}');
   expect(record).toMatchObject({ key: "7", values: [{ encoding: "json", bytes }] });
 });
@@ -176,14 +159,14 @@ test.each([
   ['{"values":[1],"encodings":["utf8"],"key":"k","context":""}', undefined, "value 1 is not"],
   ['{"values":[1],"encodings":["rot13"],"key":"k","context":""}', undefined, "value 1 is not"],
 ])("%s is refused with a sentence", (text, shape, sentence) => {
-  expect(parseLine(text, "b", shape)).toContain(sentence);
+  expect(parseLine(text, shape)).toContain(sentence);
 });
 
 test("a value that would be stored as other bytes is refused", () => {
   const shape = { keyFields: ["id"], keySeparator: "/", valueField: "v" };
-  expect(parseLine('{"id":1,"v":"\\ud83d"}', "b", shape)).toContain("half of a character");
+  expect(parseLine('{"id":1,"v":"\\ud83d"}', shape)).toContain("half of a character");
   const exported = (value: unknown) =>
-    parseLine(JSON.stringify({ key: "k", context: "", values: [value] }), "b", undefined);
+    parseLine(JSON.stringify({ key: "k", context: "", values: [value] }), undefined);
   expect(exported("\ud83d")).toContain("half of a character");
   expect(exported({ base64: "data:image/png;base64,AAAA" })).toContain(
     "not what its encoding says",

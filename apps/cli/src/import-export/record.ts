@@ -72,12 +72,10 @@ export function exportLine(
 
 /**
  * Returns what a line asks to write. With a shape, the line may be any JSON object. Without one, it must be a line of
- * an export, whose context counts only in the bucket that it comes from. If the result is a string, it says what is
- * wrong.
+ * an export. If the result is a string, it says what is wrong.
  */
 export function parseLine(
   text: string,
-  bucket: string,
   shape: RecordShape | undefined,
 ): ImportRecord | string {
   let value: unknown;
@@ -91,7 +89,7 @@ export function parseLine(
   }
   try {
     return shape === undefined
-      ? parseExported(value as Partial<ExportedLine>, bucket)
+      ? parseExported(value as Partial<ExportedLine>)
       : shapeRecord(value, text, shape);
   } catch (error) {
     // `JSON.parse` reads any depth. Whatever else goes through a value has the limit of `checkJsonDepth`.
@@ -100,7 +98,7 @@ export function parseLine(
   }
 }
 
-function parseExported(line: Partial<ExportedLine>, bucket: string): ImportRecord | string {
+function parseExported(line: Partial<ExportedLine>): ImportRecord | string {
   const { key, values, encodings, expiresAtMs, context = line.groupContext, definition } = line;
   const advice = "; name the field that holds each record's key with --key";
   if (!Array.isArray(values)) return `it has no "values"${advice}`;
@@ -128,7 +126,6 @@ function parseExported(line: Partial<ExportedLine>, bucket: string): ImportRecor
     key: keyOf,
     ...(group && { group }),
     values: siblings,
-    context: new Uint8Array(Buffer.from(line.bucket === bucket ? context : "", "base64url")),
     // Other programs write null for what they do not have.
     ...(definition && { definition: kindOf(definition) }),
   };

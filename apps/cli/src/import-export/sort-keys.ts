@@ -51,7 +51,7 @@ async function choose(
   options: SortKeyOptions,
 ): Promise<Pick<Line, "keyTypes"> | undefined> {
   const { dynamodb, existing, say } = options;
-  const record = recordOf(line, "", options);
+  const record = recordOf(line, options);
   if (typeof record === "string") return undefined;
   const keyTypes = keyTypesOf(line, shape, dynamodb === true);
   if (keyTypes.every((type) => type === "text")) return {};

@@ -1,114 +1,73 @@
-import { LINE_BYTES_MAX, type Line, textOf } from "./read-lines.ts";
+import { Tokenizer, TokenizerError, TokenType } from "@streamparser/json";
+import { CliError } from "../cli-error.ts";
+import { LINE_BYTES_MAX, type Line, TOO_LONG } from "./read-lines.ts";
 
-const [QUOTE, BACKSLASH, COMMA, NEWLINE] = [0x22, 0x5c, 0x2c, 0x0a];
-const BRACKET = 0x5b;
-const OPENING = new Set([BRACKET, 0x7b]);
-const CLOSING = new Set([0x5d, 0x7d]);
-const isSpace = (byte: number): boolean => byte === 0x20 || (byte >= 0x09 && byte <= 0x0d);
+const { LEFT_BRACE, LEFT_BRACKET, RIGHT_BRACE, RIGHT_BRACKET, COLON, COMMA } = TokenType;
 
 /**
- * Yields the elements of a JSON array, or JSON objects that follow one another over any number of lines. Each is the
- * original text, so parsing changes nothing. `number` counts elements. Holds one element in memory at a time.
+ * Yields the elements of JSON arrays, or JSON objects that follow one another. With `field`, such as `data.items`, it
+ * yields the elements of that array in each object, as the pages of a web service have them. Each record is cut from
+ * the original text, so its digits and escapes stay. `number` counts records.
  */
 export async function* splitJson(
   chunks: AsyncIterable<Uint8Array>,
+  field?: string,
 ): AsyncGenerator<Line, void, undefined> {
-  let [number, offset, line] = [1, 0, 1];
-  let [depth, inText, isEscaped, isOver] = [0, false, false, false];
-  /** The depth of the elements: 1 in an array, otherwise 0. Undefined as long as there was only space. */
-  let base: 0 | 1 | undefined;
-  let parts: Uint8Array[] = [];
-  let length = 0;
-  const take = (part: Uint8Array): void => {
-    length += part.length;
-    if (length <= LINE_BYTES_MAX) parts.push(part);
-    else parts = [];
+  const found: Line[] = [];
+  /** For each open object around the records, the name of its present field. An open array has null. */
+  const path: (string | null)[] = [];
+  /** `kept` has the bytes from the position `keptAt` on, which is in the line `line`. */
+  let [kept, keptAt, line] = [Buffer.alloc(0), 0, 1];
+  /** `depth` counts the open brackets of the present record. */
+  let [number, depth, hasArray] = [1, 0, false];
+  let before: unknown;
+  const dropUpTo = (offset: number): string => {
+    const text = kept.toString("utf8", 0, offset - keptAt);
+    for (let at = text.indexOf("\n"); at >= 0; at = text.indexOf("\n", at + 1)) line++;
+    if (offset > keptAt) [kept, keptAt] = [kept.subarray(offset - keptAt), offset];
+    return text;
   };
-  const end = (nextOffset: number): Line => {
-    const beginLine = line - linesAfterBegin(parts);
-    const element = { number: number++, beginLine, nextOffset, ...elementOf(parts, length) };
-    parts = [];
-    length = 0;
-    return element;
-  };
-  for await (const chunk of chunks) {
-    let from = 0;
-    for (let at = 0; at < chunk.length; at++) {
-      const byte = chunk[at]!;
-      if (byte === NEWLINE) line++;
-      if (inText) {
-        if (isEscaped) isEscaped = false;
-        else if (byte === BACKSLASH) isEscaped = true;
-        else if (byte === QUOTE) inText = false;
-      } else if (isOver) {
-        if (!isSpace(byte)) {
-          const fault = "something follows the end of the array";
-          yield {
-            number,
-            beginLine: line,
-            nextOffset: offset + at,
-            text: undefined,
-            fault,
-            stopsReading: true,
-          };
-          return;
-        }
-      } else if (byte === QUOTE) inText = true;
-      else if (OPENING.has(byte)) {
-        base ??= byte === BRACKET ? 1 : 0;
-        if (depth++ === 0 && base === 1) from = at + 1;
-      } else if (CLOSING.has(byte)) {
-        if (--depth > 0) continue;
-        if (base === 0) {
-          take(chunk.slice(from, at + 1));
-          yield end(offset + at + 1);
-          from = at + 1;
-          // A surplus bracket is one malformed record, and says nothing about the next one.
-          depth = 0;
-          continue;
-        }
-        take(chunk.slice(from, at));
-        isOver = true;
-        // Many files have a comma after the last element.
-        if (length > LINE_BYTES_MAX || !isBlank(parts)) yield end(offset + at + 1);
-      } else if (byte === COMMA && depth === 1 && base === 1) {
-        take(chunk.slice(from, at));
-        yield end(offset + at + 1);
-        from = at + 1;
-      }
+  const isAmongRecords = (): boolean =>
+    field === undefined || (path.at(-1) === null && path.filter((it) => it !== null).join(".") === field);
+  const tokenizer = new Tokenizer();
+  tokenizer.onToken = ({ token, value, offset }) => {
+    const opens = token === LEFT_BRACE || token === LEFT_BRACKET;
+    const closes = token === RIGHT_BRACE || token === RIGHT_BRACKET;
+    if (depth > 0) {
+      depth += Number(opens) - Number(closes);
+      if (depth > 0) return;
+      found.push({ number: number++, beginLine: line, nextOffset: offset + 1, text: dropUpTo(offset + 1) });
+      return;
     }
-    if (!isOver && base !== undefined) take(chunk.slice(from));
-    offset += chunk.length;
+    dropUpTo(offset);
+    if (closes) {
+      if (path.pop() === undefined) throw new TokenizerError(`Unexpected "${value}"`);
+      if (path.length === 0 && !hasArray) throw new CliError("invalid", `an object of the file has no array "${field}"`);
+      hasArray &&= path.length > 0;
+    } else if (isAmongRecords() && token !== COMMA && (token !== LEFT_BRACKET || path.length > 0)) {
+      if (opens) depth = 1;
+      else found.push({ number: number++, beginLine: line, nextOffset: offset, text: JSON.stringify(value) });
+    } else if (opens) {
+      path.push(token === LEFT_BRACE ? "" : null);
+      hasArray ||= isAmongRecords();
+    } else if (token === COLON && path.length > 0) path[path.length - 1] = String(before);
+    before = value;
+  };
+  try {
+    for await (const chunk of chunks) {
+      kept = Buffer.concat([kept, chunk]);
+      tokenizer.write(chunk);
+      yield* found.splice(0);
+      if (kept.length > LINE_BYTES_MAX) throw new CliError("invalid", TOO_LONG);
+    }
+    if (depth + path.length > 0) throw new CliError("invalid", "the file ends in the middle of a JSON text");
+    tokenizer.end();
+    yield* found;
+  } catch (error) {
+    if (!(error instanceof CliError || error instanceof TokenizerError)) throw error;
+    // biome-ignore lint/plugin: the positions in the library's text count bytes, and the line says more
+    const fault = error instanceof CliError ? error.message : `it is not JSON (${error.message.replace(/ at chunk .*/s, "")})`;
+    yield* found;
+    yield { number, beginLine: line, nextOffset: keptAt, text: undefined, fault, stopsReading: true };
   }
-  if (!isOver && (base === 1 || !isBlank(parts))) {
-    const fault = "the file ends in the middle of a JSON text";
-    const beginLine = line - linesAfterBegin(parts);
-    yield { number, beginLine, nextOffset: offset, text: undefined, fault, stopsReading: true };
-  }
-}
-
-function isBlank(parts: readonly Uint8Array[]): boolean {
-  return parts.every((part) => part.every(isSpace));
-}
-
-/** Number of line ends after the first character that is no space. */
-function linesAfterBegin(parts: readonly Uint8Array[]): number {
-  let lines = 0;
-  let hasBegun = false;
-  for (const part of parts) {
-    let at = hasBegun ? 0 : part.findIndex((byte) => !isSpace(byte));
-    if (at < 0) continue;
-    hasBegun = true;
-    for (at = part.indexOf(NEWLINE, at); at >= 0; at = part.indexOf(NEWLINE, at + 1)) lines++;
-  }
-  return lines;
-}
-
-function elementOf(parts: readonly Uint8Array[], length: number): Pick<Line, "text" | "fault"> {
-  const element = textOf(parts, length);
-  const { text } = element;
-  if (text === undefined) return element;
-  // A missing element between two commas must not count as an empty line.
-  if (text.trim() === "") return { text: undefined, fault: "an element is missing" };
-  return { text: text.trim() };
 }

@@ -21,7 +21,7 @@ export interface ImportSummary extends Summary {
   readonly written: number;
   /** Number of `records` that were in the store before. */
   readonly unchanged: number;
-  /** Records that were deleted or replaced, or that have expired, since an earlier import wrote them. */
+  /** Records whose key has another value that stays, or that have gone since an earlier import wrote them. */
   readonly skipped: number;
   /** Records that had expired before they were written. */
   readonly expired: number;
@@ -47,8 +47,8 @@ export function printImported(terminal: Terminal, summary: ImportSummary, json: 
   const done = unchanged > 0 ? `imported (${written} written, ${unchanged} unchanged)` : "imported";
   print(terminal, sentence(done, summary));
   if (skipped > 0) {
-    const were = `${recordsWere(skipped)} skipped: deleted, replaced or expired since an earlier import`;
-    print(terminal, `${were}; --replace brings ${skipped === 1 ? "it" : "them"} back`);
+    const were = `${recordsWere(skipped)} skipped: the key has another value, or was deleted since an earlier import`;
+    print(terminal, `${were}; --replace writes ${skipped === 1 ? "it" : "them"}`);
   }
   if (expired > 0) print(terminal, `${recordsWere(expired)} skipped: expired before this import`);
   if (summary.outdated)

@@ -1,364 +1,249 @@
+import { CsvError, type Options, parse } from "csv-parse/sync";
 import { CliError } from "../cli-error.ts";
+import { quote } from "../cluster/command-to-paste.ts";
 import { visible } from "../output/visible.ts";
-import { type CellSyntax, guessCellSyntax } from "./cell-syntax.ts";
-import type { DecodedInput } from "./decode-input.ts";
-import { announcedDelimiter, bestSplit, DELIMITERS, type Split } from "./delimiter.ts";
-import { NOT_UTF8 } from "./read-lines.ts";
+import { type CellSyntax, markHider } from "./cell-syntax.ts";
+import { LINE_BYTES_MAX } from "./read-lines.ts";
 import { meantName } from "./record-shape.ts";
-import { type CellStyle, type Row, RowSplitter } from "./split-rows.ts";
-import { unsupportedFormat } from "./unsupported-format.ts";
 
-/** Where the header of a table is, and how its cells are written. */
-export interface TableShape extends CellStyle {
-  /** The number of the line with the column names, from 1. Lines before it are no records. 0: there is none. */
-  readonly headerLine: number;
-  readonly columns: readonly string[];
-  /** The columns that make the key of a record. */
-  readonly keyColumns: readonly string[];
-  readonly syntax: CellSyntax;
-  /** Neither the user nor a standard has named the syntax. */
-  readonly isGuessed: boolean;
-  /** The first row of a table without a header, if it looks like a title or a header all the same. */
-  readonly oddLine?: number;
-  /** So many lines of comments stand above a table whose columns the user has named. */
-  readonly commentLines?: number;
-  /** What the first column holds, if the header has no name for it. `columns` has the name that it got here. */
-  readonly rowNames?: "numbers" | "texts";
+/** What the user says of a table. */
+export interface TableOptions {
+  /** The fields that make the key of a record. Empty if the lines come from an export. */
+  readonly keyFields: readonly string[];
+  readonly cells?: CellSyntax | undefined;
+  /** The character between the cells. Undefined: the content shows it. */
+  readonly delimiter?: string | undefined;
+  /** The names of the columns. Undefined: the header has them. */
+  readonly columns?: readonly string[] | undefined;
+  /** Rows may lack their last cells. */
+  readonly padRows?: boolean | undefined;
+  /** Gets remarks about the records, while they are read. */
+  readonly say?: (sentence: string) => void;
 }
 
-type Header = Pick<TableShape, "delimiter" | "columns" | "keyColumns"> & { readonly row: Row };
-
-/** The header must be among the first rows. */
-const FIRST_ROWS = 50;
-
-/** pandas and R write the number or the name of each row into a first column without a name. It gets this name. */
-const ROW = "row";
-export const ROW_NUMBER: RegExp = /^\d+$/;
-
-/**
- * Finds the header and the delimiter. The header is the first row that has the columns of the key, whatever is above
- * it. The delimiter is the one with which most rows fit such a row. Names that differ in upper and lower case count
- * too, unless a wider row has the exact ones. Throws `CliError` if there is none, or if that row may be a record.
- */
-export function findTableShape(
-  { sample, isWhole }: Pick<DecodedInput, "sample" | "isWhole">,
-  keyColumns: readonly string[],
-  delimiters: readonly string[] = DELIMITERS,
-  given?: CellSyntax,
-): TableShape {
-  const rowsOf = (style: CellStyle) => new RowSplitter(style).split(sample, isWhole);
-  let widest: readonly string[] = [];
-  const shapeOf = ({ row: { number, isUtf8 }, ...header }: Header): TableShape => {
-    const { delimiter } = header;
-    const rows = [...rowsOf({ delimiter, isSpaced: false, isQuoted: true })];
-    const asTheyStand = rows.filter((row) => row.number >= number);
-    refuseRecord(header, number, rows);
-    const rowNames = header.columns[0] === "" ? rowNamesIn(asTheyStand.slice(1)) : undefined;
-    const isNamed =
-      rowNames !== undefined || header.keyColumns.some((name) => !header.columns.includes(name));
-    return {
-      ...header,
-      ...(rowNames && { rowNames }),
-      headerLine: number,
-      columns: checked(isNamed ? withRowNamed(header.columns) : header.columns, isUtf8, number),
-      ...styleOf(asTheyStand, delimiter, given),
-    };
-  };
-  let similar: Header | undefined;
-  /** The widest header in which a part of the key is the column without a name. */
-  let unnamed: Header | undefined;
-  const splits = delimiters.map((delimiter): Split => {
-    const rows = [...rowsOf({ delimiter, isSpaced: true, isQuoted: true })];
-    return { delimiter, fitting: fittingHeader(rows, keyColumns) };
-  });
-  const best = bestSplit(splits)?.delimiter;
-  for (const delimiter of best === undefined ? delimiters : [best]) {
-    let rows = 0;
-    for (const row of rowsOf({ delimiter, isSpaced: true, isQuoted: true })) {
-      if (++rows > FIRST_ROWS) break;
-      const columns = row.cells.map((name) => name.trim());
-      const names = keyColumns.map((name) =>
-        columns.includes(name) ? name : meantName(columns, name),
-      );
-      // Below the header `ID`, a cell `id` is data.
-      const isWider = widthOf(columns) > widthOf(similar?.columns ?? []);
-      // Some tables have a row of labels (`Full name`) above the same names for programs (`full_name`).
-      const isRepeated =
-        similar?.row.number === row.number - 1 && lettersOf(columns) === lettersOf(similar.columns);
-      if ((isWider || isRepeated) && names.every((name) => name !== undefined)) {
-        similar = { row, delimiter, columns, keyColumns: names };
-        if (names.every((name, i) => name === keyColumns[i])) return shapeOf(similar);
-      }
-      const named = withRowNamed(columns);
-      if (widthOf(named) > widthOf(widest)) {
-        widest = named;
-        const hasKey = keyColumns.every((name) => named.includes(name));
-        unnamed = hasKey ? { row, delimiter, columns, keyColumns } : undefined;
-      }
-    }
-  }
-  const found = similar ?? unnamed;
-  if (found !== undefined) return shapeOf(found);
-  const text = Buffer.from(sample).toString();
-  const unsupported = unsupportedFormat(text);
-  if (unsupported !== undefined) throw new CliError("usage", unsupported);
-  const wanted = keyColumns.map((name) => `"${name}"`).join(" and ");
-  const json = text.split("\n").findIndex((line) => /^\s*[[{]/.test(line));
-  if (json > 0) {
-    throw new CliError(
-      "usage",
-      `line 1 is neither JSON nor a header that names ${wanted}: if the records begin in line ${json + 1}, remove what stands above them`,
-    );
-  }
-  const there = widest.slice(0, 20).map((name) => `"${visible(name)}"`);
-  throw new CliError(
-    "usage",
-    `it looks like a table, and none of its first rows names ${wanted}: --key takes a column of the header, which seems to be ${there.join(", ")}. ${widest.length === 1 ? `${OTHER_DELIMITER}. ` : ""}${NO_HEADER}`,
-  );
+interface Dialect {
+  readonly delimiter: string;
+  /** Undefined: only cells that mean the same in each syntax can be read. */
+  readonly syntax: CellSyntax | undefined;
+  /** A space follows each delimiter of the header. */
+  readonly isSpaced: boolean;
 }
 
-/** The first row that has the columns of the key, and the rows of its width. None unless most rows have it. */
-function fittingHeader(rows: readonly Row[], keyColumns: readonly string[]): Row[] {
-  const at = rows.slice(0, FIRST_ROWS).findIndex(({ cells }) => {
-    const names = cells.map((name) => name.trim().toLowerCase());
-    return names.length > 1 && keyColumns.every((name) => names.includes(name.toLowerCase()));
-  });
-  const fitting = at < 0 ? [] : rowsOfWidth(rows.slice(at), rows[at]!.cells.length);
-  return 2 * fitting.length > rows.filter(({ cells }) => widthOf(cells) > 0).length ? fitting : [];
+/** A way to read a table from one of its lines on. */
+interface Reading extends Dialect {
+  /** The number of the lines before that one, and of their bytes. */
+  readonly skipped: { readonly lines: number; readonly bytes: number };
+  /** The first rows that are not empty. */
+  readonly rows: readonly Row[];
 }
 
-function rowsOfWidth(rows: readonly Row[], width: number, least = width): Row[] {
-  return rows.filter(({ cells }) => cells.length >= least && widthOf(cells.slice(width)) === 0);
+type Row = readonly string[];
+
+export interface TableShape extends Omit<Reading, "rows"> {
+  readonly hasHeader: boolean;
+  readonly columns: Row;
+  readonly keyColumns: Row;
+  /** The first column has row numbers, which change when a table is sorted. */
+  readonly skipsRowNumbers: boolean;
+  /** Comments stand above the table, and its first record does not look like one. */
+  readonly hasComments: boolean;
 }
 
-const OTHER_DELIMITER = "If another character stands between the cells, name it with --delimiter";
-export const PAD_ROWS = "If rows may lack their last cells, add --pad-rows";
+const DELIMITERS: Row = [",", ";", "\t", "|"];
+/** The header must be among so many lines, and so many rows from there on are looked at. */
+export const FIRST_ROWS = 50;
 const NO_HEADER = "If the table has no header, name its columns, as in --columns id,name,city";
+const OTHER_DELIMITER = "If another character stands between the cells, name it with --delimiter";
 /** A number, a date, a time or a mail address. Few columns have such a name. */
 const DATA = /^[-+]?\d[\d.,:/ TZ+-]*$|^[^\s@]+@[^\s@]+$/;
 
-/**
- * Throws `CliError` if the row that has the names of the key may be a record of a table without a header. That record
- * and all above it would be left out.
- */
-function refuseRecord(
-  { columns, keyColumns }: Pick<Header, "columns" | "keyColumns">,
-  line: number,
-  rows: readonly Row[],
-): void {
-  const filled = rows.filter(({ cells }) => widthOf(cells) > 0 && !cells[0]!.startsWith("#"));
-  const below = filled.filter(({ number }) => number > line).slice(0, FIRST_ROWS);
-  const isLikeRecord = ({ number, cells }: Row): boolean =>
-    number < line &&
-    cells.length === columns.length &&
-    2 * widthOf(cells) > widthOf(columns) &&
-    lettersOf(cells) !== lettersOf(columns);
-  const standsOut = isUnlike(columns, below);
-  const above = standsOut ? undefined : filled.find(isLikeRecord);
-  if (above !== undefined) {
-    throw new CliError(
-      "usage",
-      `line ${line} has "${visible(keyColumns[0]!)}", but line ${above.number} above it looks like a record. ${NO_HEADER}. Otherwise remove what stands above the header`,
-    );
-  }
-  // pandas numbers the columns that have no names.
-  const isNumbered = columns.filter((name) => name !== "").every((name, i) => name === `${i}`);
-  const data = [...keyColumns, columns[0]!].find((name) => DATA.test(name));
-  if (data === undefined || isNumbered || standsOut) return;
-  throw new CliError(
-    "usage",
-    `line ${line} looks like a record and not like a header, because it has "${visible(data)}". ${NO_HEADER}`,
-  );
-}
-
-/** Whether a row has words in a column in which all the others have digits. */
-function isUnlike(row: readonly string[], others: readonly Row[]): boolean {
-  const hasDigits = (i: number): boolean => others.every(({ cells }) => /\d/.test(cells[i] ?? ""));
-  return others.length > 0 && row.some((cell, i) => /^\D+$/.test(cell) && hasDigits(i));
-}
-
-/**
- * The shape of a table whose columns the user has named. Every row is a record, except for a first one that has just
- * these names. The delimiter is the one with which most rows have so many cells. Throws `CliError` unless just one is.
- */
-export function shapeWithColumns(
-  { sample, isWhole }: Pick<DecodedInput, "sample" | "isWhole">,
-  columns: readonly string[],
-  keyFields: readonly string[],
-  delimiters: readonly string[] = DELIMITERS,
-  given?: CellSyntax,
-  mayBeShort = false,
-): TableShape {
-  const keyColumns = keyFields.map((name) => {
-    const column = columns.includes(name) ? name : meantName(columns, name);
-    if (column !== undefined) return column;
-    throw new CliError("usage", `--key ${visible(name)} is none of the names in --columns`);
-  });
-  const linesAbove = announcedDelimiter(sample) === undefined ? 0 : 1;
-  const splits = delimiters.map((delimiter) => {
-    const splitter = new RowSplitter({ delimiter, isSpaced: false, isQuoted: true });
-    const all = [...splitter.split(sample, isWhole)].filter(
-      ({ number, cells }) => number > linesAbove && cells.join("").trim(),
-    );
-    const comments = columns.length > 1 ? leadingComments(all) : [];
-    const rows = all.slice(comments.length);
-    // A row of one cell says nothing about the delimiter.
-    const fitting = rowsOfWidth(
-      rows,
-      columns.length,
-      mayBeShort ? Math.min(2, columns.length) : undefined,
-    );
-    return {
-      delimiter,
-      rows,
-      fitting,
-      commentLines: comments.at(-1)?.number,
-      width: rows[0]?.cells.length ?? 0,
-    };
-  });
-  // Each row has one cell if the delimiter is wrong. So for one column, only the width tells.
-  const { delimiter, rows, fitting, width, commentLines } =
-    splits.find(
-      ({ rows: [row], width }) =>
-        width === columns.length && width > 1 && lettersOf(row!.cells) === lettersOf(columns),
-    ) ??
-    (columns.length > 1 ? bestSplit(splits) : undefined) ??
-    splits.toSorted((a, b) => b.width - a.width)[0]!;
-  const [first] = rows;
-  // With a wrong delimiter, each whole line would be padded and stored.
-  const isUnsure = mayBeShort && delimiters.length > 1 && 2 * fitting.length <= rows.length;
-  if (first !== undefined && (fitting.length === 0 || isUnsure)) {
-    const what = `--columns has ${columns.length}, and line ${first.number} has ${width} cells`;
-    const pad = !mayBeShort && width > 1 && width < columns.length ? `. ${PAD_ROWS}` : "";
-    throw new CliError(
-      "usage",
-      fitting.length === 0
-        ? `each column needs a name: ${what}. ${OTHER_DELIMITER}${pad}`
-        : `most rows have only one cell, or more than the ${columns.length} of --columns: name each column. ${OTHER_DELIMITER}`,
-    );
-  }
-  const isHeader = first !== undefined && lettersOf(first.cells) === lettersOf(columns);
-  // With one name too few, a wrong delimiter can fit. The right one then stands in the first cell of every row.
-  const wider = splits.find(
-    (other) =>
-      other.rows.some(({ cells }) => cells.length > columns.length) &&
-      other.rows.every(({ cells }) => cells.length >= Math.max(2, columns.length)) &&
-      fitting.every(
-        ({ cells, quoted }) => quoted.length === 0 && cells[0]!.includes(other.delimiter),
-      ),
-  );
-  if (wider !== undefined) {
-    const cellsMax = Math.max(...wider.rows.slice(0, 1_000).map(({ cells }) => cells.length));
-    const isEven = wider.rows.every(({ cells }) => cells.length === cellsMax);
-    const what = `--columns has ${columns.length}, and ${JSON.stringify(wider.delimiter)} divides ${isEven ? "each row" : "rows"} into ${cellsMax} cells`;
-    throw new CliError("usage", `each column needs a name: ${what}. ${OTHER_DELIMITER}`);
-  }
-  const headerLine = isHeader ? first.number : (commentLines ?? linesAbove);
-  const isOdd =
-    first !== undefined &&
-    !isHeader &&
-    (isUnlike(first.cells, rows.slice(1, FIRST_ROWS)) ||
-      (columns.length > 2 && widthOf(first.cells) === 1));
-  const style = styleOf(rows, delimiter, given);
+/** The parser is strict about quotation marks. Its lenient modes would swallow the rows after a stray one. */
+export function parserOptions({ delimiter, syntax, isSpaced }: Dialect): Options {
   return {
     delimiter,
-    columns,
-    keyColumns,
-    headerLine,
-    ...(commentLines && { commentLines }),
-    ...(isOdd && { oddLine: first.number }),
-    ...style,
+    quote: syntax === "quoted" || syntax === "backslashed" ? '"' : null,
+    ltrim: isSpaced,
+    record_delimiter: ["\r\n", "\n", "\r"],
+    relax_column_count: true,
+    max_record_size: LINE_BYTES_MAX,
   };
 }
 
-/** The rows at the top that begin with #, if there are several and most have one cell. Keys may begin with # too. */
-function leadingComments(rows: readonly Row[]): readonly Row[] {
-  const count = rows.findIndex(({ cells }) => !cells[0]!.startsWith("#"));
-  const marked = rows.slice(0, Math.max(0, count));
-  const isTable = count > 1 && widthOf(rows[count]!.cells) > 1;
-  return isTable && 2 * marked.filter(({ cells }) => widthOf(cells) === 1).length > count
-    ? marked
-    : [];
-}
-
-/** How the cells are written. `rows` begin with the header, if there is one. */
-function styleOf(
-  rows: readonly Row[],
-  delimiter: string,
-  given: CellSyntax | undefined,
-): Pick<TableShape, "isSpaced" | "isQuoted" | "syntax" | "isGuessed"> {
-  const others = rows[0]?.cells.slice(1) ?? [];
-  // `sqlite3` and `psql -A` write bars, and never quote.
-  const isGuessed = given === undefined && (delimiter === "\t" || delimiter === "|");
-  const syntax = given ?? (delimiter === "\t" ? guessCellSyntax(rows) : "quoted");
-  const isSpaced = others.length > 0 && others.every((cell) => cell.startsWith(" "));
-  return { isSpaced, isQuoted: syntax === "quoted", syntax, isGuessed };
-}
-
-/** Undefined if a row lacks a first cell. Then the column is a margin, perhaps with some notes in it. */
-function rowNamesIn(rows: readonly Row[]): TableShape["rowNames"] {
-  const filled = rows.filter(({ cells }) => cells.some((cell) => cell.trim() !== ""));
-  const names = filled.map(({ cells }) => cells[0]!.trim());
-  if (names.length === 0 || names.includes("")) return undefined;
-  return names.every((name) => ROW_NUMBER.test(name)) ? "numbers" : "texts";
-}
-
-/** Gives a first column without a name one that no other column has. */
-function withRowNamed(columns: readonly string[]): readonly string[] {
-  if (columns[0] !== "") return columns;
-  let name = ROW;
-  while (columns.includes(name)) name += "_";
-  return columns.with(0, name);
-}
-
-function lettersOf(columns: readonly string[]): string {
-  return columns
-    .join()
-    .toLowerCase()
-    .replace(/[\s_-]/g, "");
-}
-
-function widthOf(columns: readonly string[]): number {
-  return columns.filter((name) => name !== "").length;
-}
-
-function checked(columns: readonly string[], isUtf8: boolean, line: number): readonly string[] {
-  if (!isUtf8) throw new CliError("invalid", `line ${line}, the header: ${NOT_UTF8}`);
+/** Finds the header and the delimiter in the beginning of a table. Throws `CliError` unless both are clear. */
+export function findTableShape(sample: Buffer, options: TableOptions): TableShape {
+  const { keyFields, columns: named, say } = options;
+  const { header, seen } = findHeader(readingsOf(sample, options), options);
+  if (header === undefined && named === undefined) throw noHeader(seen, keyFields);
+  const { rows, ...reading } = header ?? withoutHeader(seen, named!, options);
+  const records = header === undefined ? rows : rows.slice(1);
+  const columns = named ?? namesOf(rows);
+  const line = reading.skipped.lines + 1;
+  const keyColumns = keyFields.map((name) => {
+    const column = columnOf(columns, name);
+    if (column !== undefined) return column;
+    throw new CliError("usage", `--key ${visible(name)} is none of the names in --columns`);
+  });
+  if (header !== undefined) refuseRecord(header, keyColumns, seen.flat());
   const double = columns.find((name, i) => name !== "" && columns.indexOf(name) < i);
-  if (double === undefined) return columns;
-  throw new CliError(
-    "invalid",
-    `line ${line}: two columns are called "${visible(double)}": rename one of them`,
+  if (double !== undefined)
+    throw new CliError("invalid", `line ${line}: two columns are called "${visible(double)}": rename one of them`);
+  const isRenamed = named === undefined && columns[0] !== rows[0]![0]!.trim();
+  const skipsRowNumbers = isRenamed && !keyColumns.includes(columns[0]!) && records.every(isNumbered);
+  if (line > 1) say?.(`the table begins in line ${line}; what stands above it is left out`);
+  if (skipsRowNumbers) say?.("the first column has row numbers and no name, so it is left out; to keep it, name it in the header");
+  else if (isRenamed) say?.(`the first column has no name, so it is stored as "${columns[0]}"`);
+  if (header === undefined && (standsOut(rows) || (columns.length > 2 && widthOf(rows[0]) === 1)))
+    say?.(`line ${line} counts as a record; if it is a title or a header, remove it`);
+  if (named === undefined && columns.some((name) => DATA.test(name)))
+    say?.(`line ${line} is taken for the header; if it is a record, add --columns`);
+  const hasComments = line > 1 && sample[0] === "#".charCodeAt(0) && !isComment(records[0]);
+  return { ...reading, hasHeader: header !== undefined, columns, keyColumns, skipsRowNumbers, hasComments };
+}
+
+/** For each of the first lines that is not empty, a reading with each delimiter. */
+function* readingsOf(sample: Buffer, { delimiter: given, cells, columns }: TableOptions): Generator<Reading[]> {
+  const bytes = cells === "backslashed" ? Buffer.from(markHider()(sample)) : sample;
+  const text = bytes.toString("latin1");
+  // Excel takes the delimiter from a first line such as `sep=;`, so some programs write one.
+  const announced = /^"?sep=([\t!#-~])"?[\r\n]/i.exec(text)?.[1];
+  const only = given ?? announced;
+  const lines = [...text.matchAll(/([^\r\n]*)(?:\r\n?|\n|$)/g)].slice(0, FIRST_ROWS);
+  for (const [number, { 1: line = "", index }] of lines.entries()) {
+    if (/^[ \t,;|]*$/.test(line) || (announced !== undefined && number === 0)) continue;
+    yield (only === undefined ? DELIMITERS : [only]).map((delimiter) => {
+      const names = columns === undefined ? line.split(delimiter) : [];
+      // Tables with tabs or bars have no standard. But a program that quotes the header quotes the cells too.
+      const isQuoted = !"\t|".includes(delimiter) || names.some((name) => name.startsWith('"'));
+      const isSpaced = names.length > 1 && names.slice(1).every((name) => name.startsWith(" "));
+      const dialect = { delimiter, syntax: cells ?? (isQuoted ? "quoted" : undefined), isSpaced };
+      return { ...dialect, skipped: { lines: number, bytes: index }, rows: firstRows(bytes.subarray(index), dialect) };
+    });
+  }
+}
+
+/** They end before a row that cannot be read in this way. */
+function firstRows(bytes: Buffer, dialect: Dialect): Row[] {
+  const rows: Row[] = [];
+  try {
+    parse(bytes, { ...parserOptions(dialect), to: FIRST_ROWS, on_record: (row: string[]) => void rows.push(row) });
+  } catch (error) {
+    if (!(error instanceof CsvError)) throw error;
+  }
+  return rows.filter((row) => !isBlank(row));
+}
+
+/**
+ * The header is the first row that has the columns of the key, and under which most rows fit. If the rows fit under no
+ * such row, it is the first one all the same. `seen` has the readings of the lines up to there, or of all first lines.
+ */
+function findHeader(
+  lines: Iterable<Reading[]>,
+  { keyFields, columns }: TableOptions,
+): { readonly header: Reading | undefined; readonly seen: readonly Reading[][] } {
+  const seen: Reading[][] = [];
+  const isHeader = ({ rows }: Reading): boolean =>
+    columns === undefined
+      ? keyFields.every((name) => columnOf(namesOf(rows), name) !== undefined)
+      : lettersOf(rows[0]) === lettersOf(columns);
+  const fits = ({ rows }: Reading): boolean => {
+    const names = namesOf(rows);
+    // Some tables have a row of labels (`Full name`) above the same names for programs (`full_name`).
+    if (widthOf(names) < 2 || lettersOf(rows[0]) === lettersOf(rows[1])) return false;
+    return isTrueOfMost(rows, (row) => row.length > 1 && row.every((cell, i) => cell === "" || names[i]));
+  };
+  for (const readings of lines) {
+    seen.push(readings);
+    const header = onlyOne(readings.filter((each) => isHeader(each) && fits(each)));
+    if (header !== undefined) return { header, seen };
+  }
+  const headers = seen.flat().filter(isHeader);
+  return { header: headers.find(({ rows }) => rows[0]!.length > 1) ?? headers[0], seen };
+}
+
+/** The delimiter is the one that divides most rows into at least a cell for each column. */
+function withoutHeader(lines: readonly Reading[][], columns: Row, { padRows }: TableOptions): Reading {
+  // Keys may begin with # too, but not with # and a space.
+  const hasComments = lines[0]?.some(({ rows }) => /^#+( |$)/.test(rows[0]?.[0] ?? ""));
+  const readings = lines.find((each) => !hasComments || !each.some(({ rows }) => isComment(rows[0])));
+  if (readings === undefined) throw new CliError("usage", `the first ${FIRST_ROWS} lines have no record: remove them`);
+  const dividing = (least: number): Reading | undefined =>
+    onlyOne(readings.filter(({ rows }) => isTrueOfMost(rows, ({ length }) => length >= least)));
+  const found = (padRows || columns.length < 3 ? undefined : dividing(columns.length)) ?? dividing(2);
+  if (found === undefined && columns.length > 1 && readings.length > 1) {
+    const what = `--columns has ${columns.length}, and most rows have one cell or a stray quotation mark`;
+    throw new CliError("usage", `${what}. ${OTHER_DELIMITER}`);
+  }
+  return found ?? readings[0]!;
+}
+
+/** Throws `CliError` if there are several. */
+function onlyOne(readings: readonly Reading[]): Reading | undefined {
+  if (readings.length < 2) return readings[0];
+  const ways = readings.map(({ delimiter, skipped, rows: [row] }) => {
+    const cells = row!.slice(0, 4).map((cell) => JSON.stringify(cell.slice(0, 30)));
+    return `--delimiter ${delimiter === "\t" ? "tab" : quote(delimiter)} to read line ${skipped.lines + 1} as ${cells.join(" ")}`;
+  });
+  throw new CliError("usage", `more than one delimiter fits this table: add ${ways.join(", or ")}`);
+}
+
+function noHeader(lines: readonly Reading[][], keyFields: Row): CliError {
+  const wanted = keyFields.map((name) => `"${name}"`).join(" and ");
+  const [widest = []] = lines.flat().map(({ rows }) => namesOf(rows)).sort((a, b) => widthOf(b) - widthOf(a));
+  const there = widest.slice(0, 20).map((name) => `"${visible(name)}"`);
+  return new CliError(
+    "usage",
+    `it does not begin as JSON, and none of its first rows names ${wanted}: --key takes a column of the header, which seems to be ${there.join(", ")}. ${widest.length === 1 ? `${OTHER_DELIMITER}. ` : ""}${NO_HEADER}`,
   );
 }
 
-/** Row numbers change when a table is sorted, so a record has them only if the user asks for them. */
-export function skipsRowNumbers({ rowNames, columns, keyColumns }: TableShape): boolean {
-  return rowNames === "numbers" && !keyColumns.includes(columns[0]!);
+/** Throws `CliError` if the header may be a record of a table that has none. It and all above it would be left out. */
+function refuseRecord({ rows, delimiter, skipped }: Reading, keyColumns: Row, readings: readonly Reading[]): void {
+  if (standsOut(rows)) return;
+  const [names, line] = [rows[0]!, skipped.lines + 1];
+  const isLikeRecord = (row: Row | undefined): boolean =>
+    row?.length === names.length && 2 * widthOf(row) > widthOf(names) && !isComment(row) && lettersOf(row) !== lettersOf(names);
+  const above = readings.find((it) => it.delimiter === delimiter && it.skipped.lines < skipped.lines && isLikeRecord(it.rows[0]));
+  if (above !== undefined) {
+    const what = `line ${line} has "${visible(keyColumns[0]!)}", but line ${above.skipped.lines + 1} above it looks like a record`;
+    throw new CliError("usage", `${what}. ${NO_HEADER}. Otherwise remove what stands above the header`);
+  }
+  const data = [...keyColumns, names[0]!].find((name) => DATA.test(name));
+  // pandas numbers the columns that have no names.
+  if (data === undefined || names.filter(Boolean).every((name, i) => name === `${i}`)) return;
+  throw new CliError("usage", `line ${line} looks like a record and not like a header, because it has "${visible(data)}". ${NO_HEADER}`);
 }
 
-/** Says how the table is read, where that may surprise. Undefined if there is nothing to say. */
-export function remarkOn(shape: TableShape): string | undefined {
-  const { headerLine, rowNames, columns } = shape;
-  const remarks: string[] = [];
-  if (shape.commentLines === headerLine)
-    remarks.push(`the first ${headerLine} lines begin with #, and are left out`);
-  else if (headerLine > 1)
-    remarks.push(`line ${headerLine} is the header; what stands above it is left out`);
-  if (shape.oddLine !== undefined) {
-    remarks.push(
-      `line ${shape.oddLine} counts as a record; if it is a title or a header, remove it`,
-    );
-  }
-  if (headerLine > 0 && columns.some((name) => DATA.test(name))) {
-    remarks.push(`line ${headerLine} is taken for the header; if it is a record, add --columns`);
-  }
-  if (skipsRowNumbers(shape)) {
-    remarks.push(
-      "the first column has row numbers and no name, so it is left out; to keep it, name it in the header",
-    );
-  } else if (rowNames !== undefined) {
-    remarks.push(`the first column has no name, so it is stored as "${columns[0]}"`);
-  }
-  return remarks.length === 0 ? undefined : remarks.join(". Also, ");
+/** The names in the first row. pandas and R give the first column none, so it is called `row` if all rows fill it. */
+function namesOf([first = [], ...others]: readonly Row[]): Row {
+  const names = first.map((name) => name.trim());
+  if (names[0] !== "" || others.length === 0 || others.some((row) => row[0]!.trim() === "")) return names;
+  let name = "row";
+  while (names.includes(name)) name += "_";
+  return names.with(0, name);
 }
+
+/** Whether the first row has words in a column in which all the others have digits. */
+function standsOut([first = [], ...others]: readonly Row[]): boolean {
+  const hasDigits = (i: number): boolean => others.every((row) => /\d/.test(row[i] ?? ""));
+  return others.length > 0 && first.some((cell, i) => /^\D+$/.test(cell) && hasDigits(i));
+}
+
+function isTrueOfMost(rows: readonly Row[], test: (row: Row) => unknown): boolean {
+  return 2 * rows.filter(test).length > rows.length;
+}
+
+function columnOf(columns: Row, name: string): string | undefined {
+  return columns.includes(name) ? name : meantName(columns, name);
+}
+
+function lettersOf(row: Row = []): string {
+  return row.join("\n").toLowerCase().replace(/[ "_-]/g, "");
+}
+
+function widthOf(row: Row = []): number {
+  return row.filter(Boolean).length;
+}
+
+export const isBlank = (row: Row): boolean => row.every((cell) => cell.trim() === "");
+export const isComment = (row: Row = []): boolean => row[0]?.startsWith("#") === true;
+export const isNumbered = (row: Row): boolean => /^\d+$/.test(row[0]!.trim());

@@ -45,6 +45,7 @@ test("a file is read as UTF-8 or UTF-16, and another encoding is refused by that
   expect(read(Buffer.from(text))).toEqual(settings);
   expect(read(Buffer.from(`\uFEFF${text}`))).toEqual(settings);
   expect(read(Buffer.from(`\uFEFF${text}`, "utf16le"))).toEqual(settings);
-  expect(read(Buffer.from(text, "utf16le").swap16())).toEqual(settings);
+  expect(read(Buffer.from(`\uFEFF${text}`, "utf16le").swap16())).toEqual(settings);
+  expect(() => read(Buffer.from("id: n1", "utf16le"))).toThrow("it is not UTF-8 text");
   expect(() => read(Buffer.from(text, "latin1"))).toThrow("it is not UTF-8 text");
 });

@@ -3,7 +3,7 @@ import { settings } from "@coterie/storage-node/config";
 import { isPair, isScalar, parseDocument, visit, YAMLError } from "yaml";
 import { CliError } from "../cli-error.ts";
 import { visible } from "../output/visible.ts";
-import { encodingOf } from "./text-encoding.ts";
+import { textOfFile } from "./text-encoding.ts";
 
 /** Settings for which YAML's numbers and booleans count. Elsewhere `007` and `1e3` are names. */
 const TYPED = new Set<unknown>([
@@ -32,12 +32,10 @@ export function readConfigFile(path: string): { path: string; content: unknown }
 }
 
 function decode(bytes: Uint8Array): string {
-  const { encoding } = encodingOf(bytes);
-  try {
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
-  } catch {
-    throw new Error("it is not UTF-8 text: save it as UTF-8");
-  }
+  const text = textOfFile(bytes);
+  // UTF-16 without a byte-order mark is often valid UTF-8.
+  if (text !== undefined && !text.includes("\0")) return text;
+  throw new Error("it is not UTF-8 text: save it as UTF-8");
 }
 
 /** Parses YAML. Settings that are text keep the text of the file, whatever YAML would make of it. */

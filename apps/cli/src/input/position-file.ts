@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from "node:fs";
 import { CliError } from "../cli-error.ts";
 import { writeUserFile } from "../output/user-file.ts";
-import { encodingOf } from "./text-encoding.ts";
+import { textOfFile } from "./text-encoding.ts";
 
 const FLAGS = { cursor: "--cursor-file", bookmark: "--bookmark" };
 /** Far more than the cursor of the largest cluster. */
@@ -15,9 +15,10 @@ export function readPosition(file: string, kind: keyof typeof FLAGS): string | u
     const cause = found.isFile() ? `is too large for a ${kind}` : "is no regular file";
     throw new CliError("usage", `${file} ${cause}: give ${FLAGS[kind]} another name`);
   }
-  const bytes = readFileSync(file);
+  const text = textOfFile(readFileSync(file));
+  if (text === undefined) throw new CliError("usage", `${file} is no text, and so no ${kind}`);
   // Editors add marks and line ends, and may wrap a long line.
-  return new TextDecoder(encodingOf(bytes).encoding).decode(bytes).replace(/\s/g, "");
+  return text.replace(/\s/g, "");
 }
 
 /** After a crash, the file has the old position or the new one. */

@@ -320,7 +320,7 @@ function whyFixed(old: WireBucket, request: AlterBucketRequest): string | undefi
           `bucket drop ${name} --yes`,
         ]
       : [
-          "backup --whole-cluster DIRECTORY",
+          "backup DIRECTORY",
           `bucket drop ${name} --yes`,
           creation(name),
           `restore DIRECTORY --merge --bucket ${name}`,

@@ -131,9 +131,14 @@ export const BACKUP_HISTORY_MUTATIONS: readonly Mutation[] = [
     "calledMs",
   ),
   mutationShownBy(
+    { file: "backup/continuous-backup.test.ts", title: "continued after a day" },
+    "backup history: a backup that is continued days later keeps its old files",
+    edit("backup/save/save-cluster.js", "{ unread: [], ...file }", "file"),
+  ),
+  mutationShownBy(
     { folder: "apps/cli/src/input", file: "moment.test.ts", title: "is refused" },
-    "backup history: a zone in brackets is dropped",
-    editOfFile("apps/cli/src/input/moment.ts", '" $1")', '"")'),
+    "backup history: an hour that came twice is taken for the first",
+    editOfFile("apps/cli/src/input/moment.ts", "second !== undefined", "false"),
   ),
   mutationShownBy(
     { folder: "test/kubernetes", file: "settings.test.ts", title: "the pod for a restore" },
@@ -141,7 +146,7 @@ export const BACKUP_HISTORY_MUTATIONS: readonly Mutation[] = [
     editOfFile(
       "packaging/kubernetes/following-backup.yaml",
       "command: [sleep, infinity]",
-      "args: [backup, /backup, --whole-cluster, --follow]",
+      "args: [backup, /backup, --follow]",
     ),
   ),
   bug(

@@ -116,7 +116,7 @@ function shardsOfBackup(backup: string): number {
     if (!mayRun && !hasLog(file)) continue;
     throw new StorageError(
       "io",
-      `${backup} is no backup, but the data of a node that runs or was killed: make a backup with \`coterie backup\`. If that node is gone, \`coterie compact ${backup}\` writes its logs into its files, which can then be restored`,
+      `${backup} is no backup, but the data of a node that runs or was killed: make a backup with \`coterie backup --one-node\`. If that node is gone, \`coterie compact ${backup}\` writes its logs into its files, which can then be restored`,
     );
   }
   return countShards(backup);

@@ -27,7 +27,7 @@ export interface TimedBackup extends SavedCluster, MarkTimes {
   readonly lacks: readonly { nodes: string[]; buckets: readonly string[]; afterMs: number }[];
 }
 
-/** Does what `coterie backup --whole-cluster` does, and reads the result, complete or not. Throws `BackupError`. */
+/** Does what `coterie backup` does, and reads the result, complete or not. Throws `BackupError`. */
 export async function saveTimed(
   harness: Harness,
   directory: Directory,

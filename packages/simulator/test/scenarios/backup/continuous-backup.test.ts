@@ -6,7 +6,9 @@ import {
   type Moment,
   markToContinue,
   restoreCluster,
+  rowsOfFiles,
   saveCluster,
+  writeManifest,
 } from "@coterie/backup/internal";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { BackupCalls } from "../../../src/clients/backup/backup-calls.ts";
@@ -173,4 +175,22 @@ it("an interrupted restore continues with its own mark, and refuses another one"
   await expect(again(undefined)).rejects.toMatchObject({ fault: { begun: mark, isKept: true } });
   await allGrowsOld(story);
   await expect(again(undefined)).rejects.toMatchObject({ fault: { isKept: false } });
+});
+
+it("a plain backup that is continued after a day reads all rows again", async () => {
+  const { harness } = story;
+  const directory = machine.directory();
+  const options = { cluster: new BackupCalls(harness), directory, acceptLoss: false, once: false, ...SILENT };
+  const { manifest: first } = await harness.until(saveCluster(options));
+  const { endedAt: _, ...unfinished } = first;
+  const rowsAfter = async (ageMs: number): Promise<number> => {
+    const begunAt = new Date(Date.parse(first.begunAt) - ageMs).toISOString();
+    await harness.until(writeManifest(directory, { ...unfinished, begunAt }));
+    const { manifest } = await harness.until(saveCluster(options));
+    expect(manifest).toMatchObject({ endedAt: expect.any(String), incompletePartitions: [] });
+    return rowsOfFiles(manifest.files);
+  };
+  await story.write("notes", "later");
+  expect(await rowsAfter(DAY_MS / 2)).toBe(rowsOfFiles(first.files));
+  expect(await rowsAfter(2 * DAY_MS)).toBe(rowsOfFiles(first.files) + 1);
 });

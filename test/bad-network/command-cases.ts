@@ -59,7 +59,10 @@ function run(trial: Trial, line: string, stdin = ""): Promise<Finished> {
   const words = line.split(" ");
   return trial.way.isInProcess && words[0] !== "lock"
     ? command([...words, "--cluster", trial.way.address], "", stdin)
-    : coterie(line.startsWith("feed read") ? [...words, "cat"] : words, { env: environmentOf(trial), stdin });
+    : coterie(line.startsWith("feed read") ? [...words, "cat"] : words, {
+        env: environmentOf(trial),
+        stdin,
+      });
 }
 
 const linesOf = (text: string): string[] => text.trim().split("\n");

@@ -68,7 +68,8 @@ function withDashes(argv: readonly string[], program: CommandUnknownOpts): reado
   for (let at = 0; at < argv.length && argv[at] !== "--"; at++) {
     const word = argv[at]!;
     const inner = command.commands.find((each) => each.name() === word);
-    if (word.startsWith("-")) at += command.options.some((it) => it.long === word && it.required) ? 1 : 0;
+    if (word.startsWith("-"))
+      at += command.options.some((it) => it.long === word && it.required) ? 1 : 0;
     else if (inner !== undefined) command = inner;
     else if (command.registeredArguments[operands++]?.name() === "program")
       return argv.toSpliced(at, 0, "--");

@@ -15,7 +15,12 @@ export async function askScriptedNode(
   await server.bind("127.0.0.1:0");
   try {
     const { code, stdout, stderr } = await runHere(
-      [...args, "--cluster", server.address!],
+      args.toSpliced(
+        args.includes("--") ? args.indexOf("--") : args.length,
+        0,
+        "--cluster",
+        server.address!,
+      ),
       {},
       typed,
     );

@@ -64,10 +64,15 @@ test("siblings do not pass for a value in a pipe, and the command that settles t
 
 test("put stores a JSON object only if it is told as what, and refuses an endless input", async () => {
   const put = ["put", "kinds", "object", '{"a":1}'];
-  expect(await cluster.run(put)).toMatchObject({ code: 2, stderr: expect.stringContaining("--json-value") });
+  expect(await cluster.run(put)).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining("--json-value"),
+  });
   await json(...put, "--text-value");
   expect((await json("get", "kinds", "object")).values).toEqual(['{"a":1}']);
-  const { stderr } = await cluster.run(["put", "kinds", "k", "-"], { stdin: new Uint8Array(9 << 20) });
+  const { stderr } = await cluster.run(["put", "kinds", "k", "-"], {
+    stdin: new Uint8Array(9 << 20),
+  });
   expect(stderr).toContain("the input has more than");
 });
 

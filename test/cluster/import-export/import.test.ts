@@ -191,25 +191,32 @@ test("with --replace, the last of several records with one key wins", async () =
   const records = Array.from({ length: 300 }, (_, n) => ({ id: n % 3, n }));
   writeNdjson(file, records);
   await cluster.run(["bucket", "create", "last", "--mode", "lww"]);
-  expect(await cluster.run(["import", "last", file, "--key", "id", "--replace"])).toMatchObject({ code: 0 });
+  expect(await cluster.run(["import", "last", file, "--key", "id", "--replace"])).toMatchObject({
+    code: 0,
+  });
   for (const record of records.slice(-3)) {
     const { stdout } = await cluster.run(["get", "last", String(record.id)]);
     expect(JSON.parse(stdout)).toEqual(record);
   }
 });
 
-test.each(["siblings", "lww", "linearizable"])("without --replace, an import overwrites nothing in mode %s", async (mode) => {
-  const file = join(cluster.directory, `${mode}.ndjson`);
-  await cluster.run(["bucket", "create", mode, "--mode", mode]);
-  await cluster.run(["put", mode, "ada", "stored"]);
-  const line = (await cluster.run(["export", mode])).stdout.replace("stored", "edited");
-  writeFileSync(file, line + line.replace('"ada"', '"ben"'));
-  const { stdout } = await cluster.run(["import", mode, file, "--json"]);
-  const isBeside = mode === "siblings";
-  expect(JSON.parse(stdout)).toMatchObject(isBeside ? { written: 2 } : { written: 1, skipped: 1 });
-  const { values } = JSON.parse((await cluster.run(["get", mode, "ada", "--json"])).stdout);
-  expect(values.sort()).toEqual(isBeside ? ["edited", "stored"] : ["stored"]);
-});
+test.each(["siblings", "lww", "linearizable"])(
+  "without --replace, an import overwrites nothing in mode %s",
+  async (mode) => {
+    const file = join(cluster.directory, `${mode}.ndjson`);
+    await cluster.run(["bucket", "create", mode, "--mode", mode]);
+    await cluster.run(["put", mode, "ada", "stored"]);
+    const line = (await cluster.run(["export", mode])).stdout.replace("stored", "edited");
+    writeFileSync(file, line + line.replace('"ada"', '"ben"'));
+    const { stdout } = await cluster.run(["import", mode, file, "--json"]);
+    const isBeside = mode === "siblings";
+    expect(JSON.parse(stdout)).toMatchObject(
+      isBeside ? { written: 2 } : { written: 1, skipped: 1 },
+    );
+    const { values } = JSON.parse((await cluster.run(["get", mode, "ada", "--json"])).stdout);
+    expect(values.sort()).toEqual(isBeside ? ["edited", "stored"] : ["stored"]);
+  },
+);
 
 test("an export is private, and has the format of its name", async () => {
   const file = join(cluster.directory, "named.ndjson.gz");
@@ -217,7 +224,9 @@ test("an export is private, and has the format of its name", async () => {
   await cluster.run(["export", "named", file]);
   expect(statSync(file).mode & 0o777).toBe(0o600);
   expect(JSON.parse(gunzipSync(readFileSync(file)).toString())).toMatchObject({ values: ["v"] });
-  expect((await cluster.run(["export", "named", join(cluster.directory, "named.csv")])).code).toBe(2);
+  expect((await cluster.run(["export", "named", join(cluster.directory, "named.csv")])).code).toBe(
+    2,
+  );
 });
 
 test("the feed moves its cursor only past lines that a program has handled", async () => {

@@ -24,7 +24,9 @@ function folder(name: string, files: Readonly<Record<string, string | Uint8Array
 
 /** The values of all keys, as an export shows them. */
 async function contents(bucket: string): Promise<Record<string, unknown[]>> {
-  const lines = (await cluster.run(["export", bucket, "--no-snapshot"])).stdout.split("\n").filter(Boolean);
+  const lines = (await cluster.run(["export", bucket, "--no-snapshot"])).stdout
+    .split("\n")
+    .filter(Boolean);
   return Object.fromEntries(lines.map((line) => JSON.parse(line)).map((it) => [it.key, it.values]));
 }
 
@@ -86,7 +88,10 @@ test.each(["siblings", "lww", "linearizable"])(
 test("a file that does not fit is refused by its name before any record is written", async () => {
   const mixed = folder("mixed", { "a.csv": "id\n1\n", "notes.txt": "Exported by hand\n" });
   const { code, stderr } = await cluster.run(["import", "mixed", mixed, "--key", "id"]);
-  expect([code, stderr]).toEqual([2, expect.stringContaining("notes.txt: it does not begin as JSON")]);
+  expect([code, stderr]).toEqual([
+    2,
+    expect.stringContaining("notes.txt: it does not begin as JSON"),
+  ]);
   expect((await cluster.run(["bucket", "list"])).stdout).not.toContain("mixed");
 });
 
@@ -135,10 +140,7 @@ test("the columns of a table make a sortable key on request, and a remark names 
 });
 
 test.each([
-  [
-    '1\t["red","green","blue"]\tcotton\n2\t["grey","black","white"]\twool\n',
-    "2 records",
-  ],
+  ['1\t["red","green","blue"]\tcotton\n2\t["grey","black","white"]\twool\n', "2 records"],
   ["1;2,5;3,5;x\n2;1,5;2,5;y\n3;1,5;2,5;z\n4;2;3\n", "more than one delimiter"],
   [
     "# GeoNames\t\t\n# more\t\t\n#ISO\tName\tCity\nAD\tAndorra\tVella\n",

@@ -157,7 +157,9 @@ test("plain gRPC and coterie range read a group in order, with all siblings", as
   const first = await range("--reverse", "--limit", "2");
   expect(first).toMatchObject({ code: 4, stdout: "c\tjam\nb\ttea\nb\ttea\n" });
   expect(first.stderr).toContain('key "b" has 2 values');
-  expect((await range("--reverse", "--limit", "1")).stderr).toContain("--reverse --limit 1 --after c");
+  expect((await range("--reverse", "--limit", "1")).stderr).toContain(
+    "--reverse --limit 1 --after c",
+  );
   const rest = await range("--reverse", "--after", "b", "--json");
   expect(JSON.parse(rest.stdout)).toMatchObject({ key: "a", values: ["two\nlines"] });
   for (const bad of [

@@ -82,7 +82,9 @@ describe("a copy for staging never takes a node's place in production:", () => {
   test("a backup, restored and started while the node restarts", async () => {
     const { address } = cluster.node("n2");
     await cluster.changeUser("revoke", "eve");
-    expect((await command(["backup", "--one-node", at("backup"), "--cluster", address])).code).toBe(0);
+    expect((await command(["backup", "--one-node", at("backup"), "--cluster", address])).code).toBe(
+      0,
+    );
     expect((await command(["restore", at("backup"), at("staging")])).code).toBe(0);
     await cluster.kill("n2");
     const ended = await (await startCopy(at("staging"))).finished;

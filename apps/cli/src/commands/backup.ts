@@ -110,7 +110,8 @@ function checkFlags(options: Options): void {
     throw new CliError("usage", message);
   };
   const whole = given("wholeCluster", "acceptLoss", "keep", "once", "follow", "unfollow");
-  if (whole && options.oneNode) refuse(`${flagOf(whole)} does not fit --one-node: leave out one of them`);
+  if (whole && options.oneNode)
+    refuse(`${flagOf(whole)} does not fit --one-node: leave out one of them`);
   if (given("keepFor") && !options.follow) {
     refuse("--keep-for needs --follow. To delete old plain backups, use --keep");
   }

@@ -40,7 +40,10 @@ const KEY_BY_KEY =
 function declare(command: Command) {
   const own = addReadOptions(command)
     .argument("<bucket>")
-    .argument("[file]", "file for the JSON lines, gzipped if its name ends in .gz (default: stdout, which is also `-`)")
+    .argument(
+      "[file]",
+      "file for the JSON lines, gzipped if its name ends in .gz (default: stdout, which is also `-`)",
+    )
     .addOption(groupOption("only the keys of this group"))
     .option(
       "--snapshot",
@@ -57,7 +60,10 @@ function declare(command: Command) {
       'with --backup: the moment, such as 09:59 or "15m ago" (default: the newest)',
       moment,
     )
-    .option("--accept-loss", "with --backup: export the bucket although writes or parts of transactions may be missing");
+    .option(
+      "--accept-loss",
+      "with --backup: export the bucket although writes or parts of transactions may be missing",
+    );
   return addTransferOptions(own);
 }
 
@@ -143,7 +149,8 @@ function fromCluster(
   write: Write,
 ): Promise<number> {
   return withExistingBucket(options, name, (bucket, info) => {
-    if (options.snapshot ?? info.mode === "linearizable") return fromCut(terminal, info, options, write);
+    if (options.snapshot ?? info.mode === "linearizable")
+      return fromCut(terminal, info, options, write);
     const { concurrency, r, group } = options;
     return write({
       info,

@@ -204,5 +204,8 @@ async function handOver([program, ...args]: readonly string[], text: string): Pr
   } catch (error) {
     fault = `was not run (${(error as Error).message})`;
   }
-  throw new CliError("handler_failed", `"${program}" ${fault}: the same command delivers these changes again`);
+  throw new CliError(
+    "handler_failed",
+    `"${program}" ${fault}: the same command delivers these changes again`,
+  );
 }

@@ -31,7 +31,7 @@ test.each([
 });
 
 const REFUSED_BENCH = ["bench", "--mode", "linearizable", "--strict"];
-const LOCK = ["lock", "z", "true", "--timeout-ms", "100", "--conflict-exit-code", "9"];
+const LOCK = ["lock", "z", "--timeout-ms", "100", "--conflict-exit-code", "9"];
 
 test.each([
   [["restore", whole, "--check", "--undelete"], ["--undelete"]],
@@ -44,8 +44,8 @@ test.each([
   ],
   [["bench", "compare", whole, whole], ["--cluster"]],
   [["user", "set", "ann", "--read", "a", "--read", "b", "--write", "a"], ["--read"]],
-  [LOCK, ["--conflict-exit-code"]],
-  [[...LOCK, "--no-wait"], []],
+  [[...LOCK, "--", "true"], ["--conflict-exit-code"]],
+  [[...LOCK, "--no-wait", "--", "true"], []],
 ])("%j warns of the harmless options %j", async (args, flags) => {
   const { stderr } = await askScriptedNode(args, {});
   expect(stderr.match(/\S+(?= has no effect)/g) ?? []).toEqual(flags);

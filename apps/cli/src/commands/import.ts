@@ -126,7 +126,11 @@ function declare(command: Command) {
       "--accept-mismatch",
       "with --dynamodb: also import exports of another table, a second full export, or one after a gap",
     )
-    .option("--encoding <name>", "encoding of a file that is not UTF-8 and has no byte-order mark, such as windows-1252", encodingNamed)
+    .option(
+      "--encoding <name>",
+      "encoding of a file that is not UTF-8 and has no byte-order mark, such as windows-1252",
+      encodingNamed,
+    )
     .option("--replace", "replace the values that a key has")
     .option(
       "--dry-run",
@@ -172,7 +176,9 @@ export function define(command: Command, terminal: Terminal): void {
       progress(`${done} of ${files.length} files compared with their manifest`);
       if (origin !== undefined) await checkDataFile(name, origin);
     }
-    await (options.dryRun ? tryOut(terminal, input, options) : importFiles(terminal, bucket, input, options));
+    await (options.dryRun
+      ? tryOut(terminal, input, options)
+      : importFiles(terminal, bucket, input, options));
   });
 }
 
@@ -372,11 +378,7 @@ class FileImport {
 }
 
 /** Reads everything like an import, but writes nothing and needs no cluster. */
-async function tryOut(
-  terminal: Terminal,
-  input: ImportInput,
-  options: Options,
-): Promise<void> {
+async function tryOut(terminal: Terminal, input: ImportInput, options: Options): Promise<void> {
   const { files } = input;
   if (options.dynamodb && input.exports.length > 0) {
     checkFit(undefined, { ...input, flags: "" }, options.acceptMismatch === true);
@@ -561,7 +563,7 @@ function saver(
       } catch (error) {
         const { path } = target;
         target = undefined;
-        const { code } = ((error as Error).cause ?? error) as NodeJS.ErrnoException;
+        const { code } = error as NodeJS.ErrnoException;
         say(
           `cannot write ${path} (${code}): if the import is stopped, it will start from the beginning next time`,
         );

@@ -32,7 +32,10 @@ export function define(command: Command, terminal: Terminal): void {
     )
     .option("--json-value", "check that the value is valid JSON, and store it as JSON")
     .addOption(
-      new Option("--text-value", "store the value as text, although it is a JSON object or array").conflicts("jsonValue"),
+      new Option(
+        "--text-value",
+        "store the value as text, although it is a JSON object or array",
+      ).conflicts("jsonValue"),
     )
     .option("--ttl <duration>", "time after which the value expires: 90s, 15m, 12h, 30d", ttl)
     .addOption(groupOption())
@@ -44,7 +47,10 @@ export function define(command: Command, terminal: Terminal): void {
     const value = encodeValue(bytes, options.jsonValue === true);
     if (value.encoding === "utf8" && !options.textValue && isJsonDocument(bytes)) {
       const cure = "add --json-value, or --text-value if no index and no reader needs it as JSON";
-      throw new CliError("usage", `the value looks like JSON, and would be stored as text: ${cure}`);
+      throw new CliError(
+        "usage",
+        `the value looks like JSON, and would be stored as text: ${cure}`,
+      );
     }
     await withBucket(options, name, async (bucket, asked) => {
       // In the other modes, a put replaces the value without a read.

@@ -105,7 +105,9 @@ async function followPage(
     name,
     (bucket, more) => bucket.group(group).watchRange({ ...asked, ...more }),
     ({ entries, next }) => {
-      const [error] = entries.flatMap((entry) => siblingsError(terminal, options.json, entry) ?? []);
+      const [error] = entries.flatMap(
+        (entry) => siblingsError(terminal, options.json, entry) ?? [],
+      );
       if (error !== undefined) throw error;
       const lines = entries.map((entry) => entryToLines(entry, options.json));
       const hasMore = next !== undefined;

@@ -11,12 +11,24 @@ export type CellSyntax = (typeof CELL_SYNTAXES)[number];
 /** A line of its own behind the last row of a dump. */
 export const END_OF_DATA = "\\.";
 /** All that COPY TO writes. It never writes the octal and hexadecimal escapes that COPY FROM reads. */
-const ESCAPES: Readonly<Record<string, string>> = { b: "\b", f: "\f", n: "\n", r: "\r", t: "\t", v: "\v", "\\": "\\" };
+const ESCAPES: Readonly<Record<string, string>> = {
+  b: "\b",
+  f: "\f",
+  n: "\n",
+  r: "\r",
+  t: "\t",
+  v: "\v",
+  "\\": "\\",
+};
 const [QUOTE, BACKSLASH, HIDDEN_MARK] = [0x22, 0x5c, "\0"];
 
 /** The value of a cell. Undefined if one of its backslashes begins no escape of the syntax `escaped`. */
-export function valueOfCell(cell: string, syntax: CellSyntax | undefined): string | null | undefined {
-  if (syntax === "backslashed") return cell.replace(/\\([\\\0])/g, (_, next: string) => (next === HIDDEN_MARK ? '"' : next));
+export function valueOfCell(
+  cell: string,
+  syntax: CellSyntax | undefined,
+): string | null | undefined {
+  if (syntax === "backslashed")
+    return cell.replace(/\\([\\\0])/g, (_, next: string) => (next === HIDDEN_MARK ? '"' : next));
   if (syntax !== "escaped") return cell;
   if (cell === "\\N") return null;
   let isValid = true;

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
-import { open, readFile, rm, stat } from "node:fs/promises";
+import { open, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { resolve } from "node:path";
-import { writeUserFile } from "../output/user-file.ts";
+import { renameDurably } from "../output/durable-files.ts";
 
 /** The progress of an import. Everything before `offset` was written or reported as malformed. */
 export interface Progress {
@@ -60,7 +60,7 @@ const PROBE_BYTES = 64 * 1024;
 
 /** Whether a file is a checkpoint, or is about to become one. */
 export function isCheckpoint(name: string): boolean {
-  return /\.coterie-import(\.new|\.\w+\.partial)?$/.test(name);
+  return /\.coterie-import(\.new)?$/.test(name);
 }
 
 /**
@@ -112,7 +112,9 @@ export class Checkpoint {
     const file = { modifiedMs, size, digest: await digestOf(name, size) };
     const several = index > 0 ? { file: index, before: await this.#hashBefore(index) } : undefined;
     const stored: Stored = { format: 1, ...this.#job, ...progress, digest, file, several };
-    await writeUserFile(this.path, async (output) => output.write(JSON.stringify(stored)));
+    const written = `${this.path}.new`;
+    await writeFile(written, JSON.stringify(stored), { flush: true });
+    renameDurably(written, this.path);
   }
 
   async remove(): Promise<void> {

@@ -146,11 +146,7 @@ export async function checkDataFile(
   let items = 0;
   try {
     const options = { format: undefined, encoding: undefined, keyFields: [] };
-    const { lines } = await readRecords(
-      createReadStream(name),
-      { offset: 0, number: 1 },
-      options,
-    );
+    const { lines } = await readRecords(createReadStream(name), { offset: 0, number: 1 }, options);
     for await (const { text, stopsReading } of lines)
       if (!stopsReading && text?.trim() !== "") items++;
   } catch (error) {

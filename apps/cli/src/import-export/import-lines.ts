@@ -357,13 +357,17 @@ async function write(
       return { fate: isThere ? "unchanged" : "skipped", last: before };
     }
     if (!receipt.intersects && receipt.primaries < receipt.required)
-      throw new CoterieError("UNAVAILABLE", "too few of its key's replicas answer to tell that it has no value");
+      throw new CoterieError(
+        "UNAVAILABLE",
+        "too few of its key's replicas answer to tell that it has no value",
+      );
   } else if (mode === "siblings") {
     // The bucket may have the same record from another file, or with the white space that earlier releases stored.
     // If replicas do not answer the read, the write may succeed all the same, and says what is wrong if it does not.
     const { siblings = [] } = (await read().catch(unless((code) => code !== "INVALID"))) ?? {};
     const isNew = (value: ImportValue): boolean =>
-      (value.expiresAtMs === undefined && ttlMs !== undefined) || !isAmong(siblings, value, { replace, ttlMs });
+      (value.expiresAtMs === undefined && ttlMs !== undefined) ||
+      !isAmong(siblings, value, { replace, ttlMs });
     missing = values.filter(isNew);
     if (siblings.length > values.length - missing.length) contested.addOccupied(key, group);
     if (missing.length === 0) return { fate: "unchanged", last: before };

@@ -83,11 +83,14 @@ test.each<[string, BufferEncoding, string]>([
   ["windows-1252", "latin1", CSV],
   ["utf-16le", "utf16le", CSV],
   ["utf-16le", "utf16le", CSV.replace("ë", "e")],
-])("%s is read when it is named, and refused with that advice when it is not", async (encoding, as, text) => {
-  const bytes = Buffer.from(text, as);
-  expect((await read(bytes, { encoding })).texts).toEqual((await read(text)).texts);
-  await expect(read(bytes)).rejects.toThrow(/not UTF-8 text.*--encoding/);
-});
+])(
+  "%s is read when it is named, and refused with that advice when it is not",
+  async (encoding, as, text) => {
+    const bytes = Buffer.from(text, as);
+    expect((await read(bytes, { encoding })).texts).toEqual((await read(text)).texts);
+    await expect(read(bytes)).rejects.toThrow(/not UTF-8 text.*--encoding/);
+  },
+);
 
 test("windows-1252 has its own characters, and a byte-order mark has priority over the option", async () => {
   const options = { encoding: "windows-1252" };
@@ -127,13 +130,14 @@ test("a key that a spreadsheet has rounded is a fault", async () => {
   ]);
 });
 
-test.each(["- id: 1\n  name: Ada\n", "<people>\n<person id='1'/>\n", `// today\n${PEOPLE.join("\n")}`])(
-  "%j is refused, and not read as a table",
-  async (text) => {
-    await expect(read(text)).rejects.toThrow("it does not begin as JSON");
-    await expect(read(text, { keyFields: [] })).rejects.toThrow("it does not begin as JSON");
-  },
-);
+test.each([
+  "- id: 1\n  name: Ada\n",
+  "<people>\n<person id='1'/>\n",
+  `// today\n${PEOPLE.join("\n")}`,
+])("%j is refused, and not read as a table", async (text) => {
+  await expect(read(text)).rejects.toThrow("it does not begin as JSON");
+  await expect(read(text, { keyFields: [] })).rejects.toThrow("it does not begin as JSON");
+});
 
 test("a table that lacks the key's column is refused with the columns that it has", async () => {
   await expect(read("nr;name\n1;Ada\n")).rejects.toThrow(
@@ -165,7 +169,9 @@ test("a row that looks like a sum is a record, and the user hears of it", async 
   const say = vi.fn();
   const { texts } = await read("id,n\ntotally,1\nTotal,1\n", { say });
   expect(texts).toHaveLength(2);
-  expect(say.mock.calls).toEqual([[expect.stringContaining('line 3 counts as a record with the key "Total"')]]);
+  expect(say.mock.calls).toEqual([
+    [expect.stringContaining('line 3 counts as a record with the key "Total"')],
+  ]);
 });
 
 describe("a first column without a name", () => {
@@ -222,13 +228,16 @@ test.each([
   ]);
 });
 
-test.each([1, 4_096])("the marks of Cassandra and Spark are read with their option", async (pieces) => {
-  const rows = String.raw`1,"the \"blue\" lamp, used"|2,a 27\" screen|3,"C:\\"|4,""|5,\"a\"`;
-  const table = `id,name|${rows}`.replaceAll("|", "\n");
-  const { texts } = await read(table, { cells: "backslashed" }, pieces);
-  const names = ['the "blue" lamp, used', 'a 27" screen', "C:\\", "", '"a"'];
-  expect(texts.map((text) => JSON.parse(text).name)).toEqual(names);
-});
+test.each([1, 4_096])(
+  "the marks of Cassandra and Spark are read with their option",
+  async (pieces) => {
+    const rows = String.raw`1,"the \"blue\" lamp, used"|2,a 27\" screen|3,"C:\\"|4,""|5,\"a\"`;
+    const table = `id,name|${rows}`.replaceAll("|", "\n");
+    const { texts } = await read(table, { cells: "backslashed" }, pieces);
+    const names = ['the "blue" lamp, used', 'a 27" screen', "C:\\", "", '"a"'];
+    expect(texts.map((text) => JSON.parse(text).name)).toEqual(names);
+  },
+);
 
 test("the header of a second table is no record", async () => {
   const { texts } = await read(CSV + CSV);
@@ -378,14 +387,19 @@ describe("the cells of a table with tabs", () => {
     };
   }
 
-  test.each(['"Low"', "\\N", "C:\\new"])("end the reading at %s, which has several meanings", async (cell) => {
-    const clear = [...Array(200).fill('a 7" disc'), "C:\\Users"];
-    const { values } = await cellsOf([...clear, cell, "more"]);
-    expect(values).toEqual([...clear, expect.stringMatching(/^203: .*--cells plain/)]);
-  });
+  test.each(['"Low"', "\\N", "C:\\new"])(
+    "end the reading at %s, which has several meanings",
+    async (cell) => {
+      const clear = [...Array(200).fill('a 7" disc'), "C:\\Users"];
+      const { values } = await cellsOf([...clear, cell, "more"]);
+      expect(values).toEqual([...clear, expect.stringMatching(/^203: .*--cells plain/)]);
+    },
+  );
 
   test("are quoted if the header is", async () => {
-    expect((await read('"id"\t"v"\n"1"\t"C:\\new"\n')).texts).toEqual(['{"id":"1","v":"C:\\\\new"}']);
+    expect((await read('"id"\t"v"\n"1"\t"C:\\new"\n')).texts).toEqual([
+      '{"id":"1","v":"C:\\\\new"}',
+    ]);
   });
 
   test.each([

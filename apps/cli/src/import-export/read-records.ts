@@ -57,14 +57,23 @@ export async function readRecords(
   }
   if (isTable) {
     if (options.keyFields.length === 0)
-      throw new CliError("usage", "it does not begin as JSON: if it is a table, name the column that holds each record's key with --key");
+      throw new CliError(
+        "usage",
+        "it does not begin as JSON: if it is a table, name the column that holds each record's key with --key",
+      );
     const delimiter = options.delimiter ?? (format === "tsv" ? "\t" : undefined);
     const rows = readTable(bytes, findTableShape(sample, { ...options, delimiter }), options);
     return { format, lines: behind(start, rows) };
   }
   const isLines = format === "jsonl" && options.records === undefined;
-  const lines = after(start, isLines ? readLines(bytes, { offset: 0, number: 1 }) : splitJson(bytes, options.records));
-  return { format: isLines ? format : "json", lines: options.dynamodb ? unwrapped(lines, options.replace === true) : lines };
+  const lines = after(
+    start,
+    isLines ? readLines(bytes, { offset: 0, number: 1 }) : splitJson(bytes, options.records),
+  );
+  return {
+    format: isLines ? format : "json",
+    lines: options.dynamodb ? unwrapped(lines, options.replace === true) : lines,
+  };
 }
 
 /** One line of JSON is enough, because it may come from a log that somebody follows. */
@@ -97,7 +106,13 @@ async function* after(start: LineStart, lines: AsyncIterable<Line>): AsyncGenera
     }
   } catch (error) {
     if (!(error instanceof CliError)) throw error;
-    yield { number: number + 1, nextOffset, text: undefined, fault: error.message, stopsReading: true };
+    yield {
+      number: number + 1,
+      nextOffset,
+      text: undefined,
+      fault: error.message,
+      stopsReading: true,
+    };
   }
 }
 

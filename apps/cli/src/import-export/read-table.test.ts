@@ -24,7 +24,9 @@ describe("with --pad-rows", () => {
   });
 
   test("no row needs to have all cells", async () => {
-    expect((await read("4\tBen\n", { ...named, padRows: false })).texts[0]).toContain("add --pad-rows");
+    expect((await read("4\tBen\n", { ...named, padRows: false })).texts[0]).toContain(
+      "add --pad-rows",
+    );
     expect((await read("4\tBen\n", named)).texts).toEqual(['{"id":"4","name":"Ben","note":""}']);
   });
 

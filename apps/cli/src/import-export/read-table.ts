@@ -3,7 +3,14 @@ import { CsvError, Parser } from "csv-parse";
 import { CliError } from "../cli-error.ts";
 import { END_OF_DATA, markHider, valueOfCell, whyUnclear } from "./cell-syntax.ts";
 import { type Line, TOO_LONG } from "./read-lines.ts";
-import { isBlank, isComment, isNumbered, parserOptions, type TableOptions, type TableShape } from "./table-shape.ts";
+import {
+  isBlank,
+  isComment,
+  isNumbered,
+  parserOptions,
+  type TableOptions,
+  type TableShape,
+} from "./table-shape.ts";
 
 /** What spreadsheets call a row of sums. */
 const SUM = /^(grand |sub)?totals?:?$/i;
@@ -58,18 +65,33 @@ export async function* readTable(
         const key = cells[keyAt]?.trim() ?? "";
         const isPadded = padRows === true && cells.length < columns.length;
         if (isPadded && shape.hasComments && isComment(cells)) {
-          sayOnce("#", `from line ${number} on, short rows that begin with # are left out as comments`);
+          sayOnce(
+            "#",
+            `from line ${number} on, short rows that begin with # are left out as comments`,
+          );
           continue;
         }
         if (SUM.test(key) || (isPadded && key !== "" && (cells.length === 1 || isComment(cells))))
-          sayOnce("note", `line ${number} counts as a record with the key "${key}". If it is a note or holds sums, remove it from the file`);
-        yield { ...last, ...objectOf(shape, isPadded ? columns.map((_, i) => cells[i] ?? "") : cells) };
+          sayOnce(
+            "note",
+            `line ${number} counts as a record with the key "${key}". If it is a note or holds sums, remove it from the file`,
+          );
+        yield {
+          ...last,
+          ...objectOf(shape, isPadded ? columns.map((_, i) => cells[i] ?? "") : cells),
+        };
       }
     }
   } catch (error) {
     if (!(error instanceof CliError)) throw error;
     const { number, nextOffset } = last;
-    yield { number: number + 1, nextOffset, text: undefined, fault: error.message, stopsReading: true };
+    yield {
+      number: number + 1,
+      nextOffset,
+      text: undefined,
+      fault: error.message,
+      stopsReading: true,
+    };
   }
 }
 
@@ -81,7 +103,10 @@ interface ParsedRow {
 }
 
 /** Yields the rows of each piece. A stream that fails drops what it holds, so the rows are taken from it at once. */
-async function* rowsOf(bytes: AsyncIterable<Uint8Array>, shape: TableShape): AsyncGenerator<ParsedRow[]> {
+async function* rowsOf(
+  bytes: AsyncIterable<Uint8Array>,
+  shape: TableShape,
+): AsyncGenerator<ParsedRow[]> {
   const rows: ParsedRow[] = [];
   const parser = new Parser({
     ...parserOptions(shape),
@@ -102,7 +127,10 @@ async function* rowsOf(bytes: AsyncIterable<Uint8Array>, shape: TableShape): Asy
   yield rows;
   if (error === undefined) return;
   if (!(error instanceof CsvError)) throw error;
-  throw new CliError("invalid", error.code === "CSV_MAX_RECORD_SIZE" ? `${TOO_LONG}, or ${STRAY_MARK}` : STRAY_MARK);
+  throw new CliError(
+    "invalid",
+    error.code === "CSV_MAX_RECORD_SIZE" ? `${TOO_LONG}, or ${STRAY_MARK}` : STRAY_MARK,
+  );
 }
 
 function objectOf(shape: TableShape, cells: readonly string[]): Pick<Line, "text" | "fault"> {
@@ -111,9 +139,13 @@ function objectOf(shape: TableShape, cells: readonly string[]): Pick<Line, "text
   const faulty = (fault: string) => ({ text: undefined, fault });
   const unnamed = cells.findIndex((cell, i) => cell !== "" && !columns[i]);
   if (unnamed >= 0)
-    return faulty(`${names} has no name for its column ${unnamed + 1}, "${cells[unnamed]}": add the missing name to ${names}, or quote a cell that has the separator in it`);
+    return faulty(
+      `${names} has no name for its column ${unnamed + 1}, "${cells[unnamed]}": add the missing name to ${names}, or quote a cell that has the separator in it`,
+    );
   if (cells.length < columns.length)
-    return faulty(`it has ${cells.length === 1 ? "1 cell" : `${cells.length} cells`}, and ${names} names ${columns.length}. If rows may lack their last cells, add --pad-rows`);
+    return faulty(
+      `it has ${cells.length === 1 ? "1 cell" : `${cells.length} cells`}, and ${names} names ${columns.length}. If rows may lack their last cells, add --pad-rows`,
+    );
   if (columns.length > 1 && columns.every((name, i) => name === cells[i]))
     return faulty("it repeats the header: remove it, or import each table from a file of its own");
   const fields: string[] = [];
@@ -122,10 +154,14 @@ function objectOf(shape: TableShape, cells: readonly string[]): Pick<Line, "text
     const isKey = keyColumns.includes(name);
     const cell = isKey ? cells[i]!.trim() : cells[i]!;
     if (isKey && ROUNDED.test(cell))
-      return faulty(`its key "${cell}" is a number that a spreadsheet has rounded: format column "${name}" as text or as a whole number there, and save the file again`);
+      return faulty(
+        `its key "${cell}" is a number that a spreadsheet has rounded: format column "${name}" as text or as a whole number there, and save the file again`,
+      );
     const value = valueOfCell(cell, syntax);
     if (value === undefined)
-      return faulty(`a backslash in its column "${name}" begins no escape that PostgreSQL's COPY writes: if backslashes are text, import with --cells plain`);
+      return faulty(
+        `a backslash in its column "${name}" begins no escape that PostgreSQL's COPY writes: if backslashes are text, import with --cells plain`,
+      );
     fields.push(`${JSON.stringify(name)}:${JSON.stringify(value)}`);
   }
   return { text: `{${fields.join(",")}}` };

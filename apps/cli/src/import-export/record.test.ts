@@ -62,10 +62,7 @@ test("a line has the definition of its bucket if that is not the default", () =>
     { mode: "lww", ttlMs: undefined },
     { mode: "siblings", ttlMs: 1_000 },
   ] as const) {
-    const record = parseLine(
-      exportLine({ name: "b", ...kind }, { ...entry, siblings }),
-      undefined,
-    );
+    const record = parseLine(exportLine({ name: "b", ...kind }, { ...entry, siblings }), undefined);
     expect(record).toMatchObject({ definition: kind });
   }
   expect(exportLine(PLAIN, { ...entry, siblings })).not.toContain("definition");

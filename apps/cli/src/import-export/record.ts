@@ -74,10 +74,7 @@ export function exportLine(
  * Returns what a line asks to write. With a shape, the line may be any JSON object. Without one, it must be a line of
  * an export. If the result is a string, it says what is wrong.
  */
-export function parseLine(
-  text: string,
-  shape: RecordShape | undefined,
-): ImportRecord | string {
+export function parseLine(text: string, shape: RecordShape | undefined): ImportRecord | string {
   let value: unknown;
   try {
     value = JSON.parse(text);

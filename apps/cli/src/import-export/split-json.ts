@@ -28,7 +28,8 @@ export async function* splitJson(
     return text;
   };
   const isAmongRecords = (): boolean =>
-    field === undefined || (path.at(-1) === null && path.filter((it) => it !== null).join(".") === field);
+    field === undefined ||
+    (path.at(-1) === null && path.filter((it) => it !== null).join(".") === field);
   const tokenizer = new Tokenizer();
   tokenizer.onToken = ({ token, value, offset }) => {
     const opens = token === LEFT_BRACE || token === LEFT_BRACKET;
@@ -36,17 +37,29 @@ export async function* splitJson(
     if (depth > 0) {
       depth += Number(opens) - Number(closes);
       if (depth > 0) return;
-      found.push({ number: number++, beginLine: line, nextOffset: offset + 1, text: dropUpTo(offset + 1) });
+      found.push({
+        number: number++,
+        beginLine: line,
+        nextOffset: offset + 1,
+        text: dropUpTo(offset + 1),
+      });
       return;
     }
     dropUpTo(offset);
     if (closes) {
       if (path.pop() === undefined) throw new TokenizerError(`Unexpected "${value}"`);
-      if (path.length === 0 && !hasArray) throw new CliError("invalid", `an object of the file has no array "${field}"`);
+      if (path.length === 0 && !hasArray)
+        throw new CliError("invalid", `an object of the file has no array "${field}"`);
       hasArray &&= path.length > 0;
     } else if (isAmongRecords() && token !== COMMA && (token !== LEFT_BRACKET || path.length > 0)) {
       if (opens) depth = 1;
-      else found.push({ number: number++, beginLine: line, nextOffset: offset, text: JSON.stringify(value) });
+      else
+        found.push({
+          number: number++,
+          beginLine: line,
+          nextOffset: offset,
+          text: JSON.stringify(value),
+        });
     } else if (opens) {
       path.push(token === LEFT_BRACE ? "" : null);
       hasArray ||= isAmongRecords();
@@ -60,14 +73,21 @@ export async function* splitJson(
       yield* found.splice(0);
       if (kept.length > LINE_BYTES_MAX) throw new CliError("invalid", TOO_LONG);
     }
-    if (depth + path.length > 0) throw new CliError("invalid", "the file ends in the middle of a JSON text");
+    if (depth + path.length > 0)
+      throw new CliError("invalid", "the file ends in the middle of a JSON text");
     tokenizer.end();
     yield* found;
   } catch (error) {
     if (!(error instanceof CliError || error instanceof TokenizerError)) throw error;
-    // biome-ignore lint/plugin: the positions in the library's text count bytes, and the line says more
-    const fault = error instanceof CliError ? error.message : `it is not JSON (${error.message.replace(/ at chunk .*/s, "")})`;
+    const fault = error instanceof CliError ? error.message : `it is not JSON (${error.message})`;
     yield* found;
-    yield { number, beginLine: line, nextOffset: keptAt, text: undefined, fault, stopsReading: true };
+    yield {
+      number,
+      beginLine: line,
+      nextOffset: keptAt,
+      text: undefined,
+      fault,
+      stopsReading: true,
+    };
   }
 }

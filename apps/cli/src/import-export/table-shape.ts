@@ -86,22 +86,39 @@ export function findTableShape(sample: Buffer, options: TableOptions): TableShap
   if (header !== undefined) refuseRecord(header, keyColumns, seen.flat());
   const double = columns.find((name, i) => name !== "" && columns.indexOf(name) < i);
   if (double !== undefined)
-    throw new CliError("invalid", `line ${line}: two columns are called "${visible(double)}": rename one of them`);
+    throw new CliError(
+      "invalid",
+      `line ${line}: two columns are called "${visible(double)}": rename one of them`,
+    );
   const isRenamed = named === undefined && columns[0] !== rows[0]![0]!.trim();
-  const skipsRowNumbers = isRenamed && !keyColumns.includes(columns[0]!) && records.every(isNumbered);
+  const skipsRowNumbers =
+    isRenamed && !keyColumns.includes(columns[0]!) && records.every(isNumbered);
   if (line > 1) say?.(`the table begins in line ${line}; what stands above it is left out`);
-  if (skipsRowNumbers) say?.("the first column has row numbers and no name, so it is left out; to keep it, name it in the header");
+  if (skipsRowNumbers)
+    say?.(
+      "the first column has row numbers and no name, so it is left out; to keep it, name it in the header",
+    );
   else if (isRenamed) say?.(`the first column has no name, so it is stored as "${columns[0]}"`);
   if (header === undefined && (standsOut(rows) || (columns.length > 2 && widthOf(rows[0]) === 1)))
     say?.(`line ${line} counts as a record; if it is a title or a header, remove it`);
   if (named === undefined && columns.some((name) => DATA.test(name)))
     say?.(`line ${line} is taken for the header; if it is a record, add --columns`);
   const hasComments = line > 1 && sample[0] === "#".charCodeAt(0) && !isComment(records[0]);
-  return { ...reading, hasHeader: header !== undefined, columns, keyColumns, skipsRowNumbers, hasComments };
+  return {
+    ...reading,
+    hasHeader: header !== undefined,
+    columns,
+    keyColumns,
+    skipsRowNumbers,
+    hasComments,
+  };
 }
 
 /** For each of the first lines that is not empty, a reading with each delimiter. */
-function* readingsOf(sample: Buffer, { delimiter: given, cells, columns }: TableOptions): Generator<Reading[]> {
+function* readingsOf(
+  sample: Buffer,
+  { delimiter: given, cells, columns }: TableOptions,
+): Generator<Reading[]> {
   const bytes = cells === "backslashed" ? Buffer.from(markHider()(sample)) : sample;
   const text = bytes.toString("latin1");
   // Excel takes the delimiter from a first line such as `sep=;`, so some programs write one.
@@ -116,7 +133,11 @@ function* readingsOf(sample: Buffer, { delimiter: given, cells, columns }: Table
       const isQuoted = !"\t|".includes(delimiter) || names.some((name) => name.startsWith('"'));
       const isSpaced = names.length > 1 && names.slice(1).every((name) => name.startsWith(" "));
       const dialect = { delimiter, syntax: cells ?? (isQuoted ? "quoted" : undefined), isSpaced };
-      return { ...dialect, skipped: { lines: number, bytes: index }, rows: firstRows(bytes.subarray(index), dialect) };
+      return {
+        ...dialect,
+        skipped: { lines: number, bytes: index },
+        rows: firstRows(bytes.subarray(index), dialect),
+      };
     });
   }
 }
@@ -125,7 +146,11 @@ function* readingsOf(sample: Buffer, { delimiter: given, cells, columns }: Table
 function firstRows(bytes: Buffer, dialect: Dialect): Row[] {
   const rows: Row[] = [];
   try {
-    parse(bytes, { ...parserOptions(dialect), to: FIRST_ROWS, on_record: (row: string[]) => void rows.push(row) });
+    parse(bytes, {
+      ...parserOptions(dialect),
+      to: FIRST_ROWS,
+      on_record: (row: string[]) => void rows.push(row),
+    });
   } catch (error) {
     if (!(error instanceof CsvError)) throw error;
   }
@@ -149,7 +174,10 @@ function findHeader(
     const names = namesOf(rows);
     // Some tables have a row of labels (`Full name`) above the same names for programs (`full_name`).
     if (widthOf(names) < 2 || lettersOf(rows[0]) === lettersOf(rows[1])) return false;
-    return isTrueOfMost(rows, (row) => row.length > 1 && row.every((cell, i) => cell === "" || names[i]));
+    return isTrueOfMost(
+      rows,
+      (row) => row.length > 1 && row.every((cell, i) => cell === "" || names[i]),
+    );
   };
   for (const readings of lines) {
     seen.push(readings);
@@ -161,14 +189,22 @@ function findHeader(
 }
 
 /** The delimiter is the one that divides most rows into at least a cell for each column. */
-function withoutHeader(lines: readonly Reading[][], columns: Row, { padRows }: TableOptions): Reading {
+function withoutHeader(
+  lines: readonly Reading[][],
+  columns: Row,
+  { padRows }: TableOptions,
+): Reading {
   // Keys may begin with # too, but not with # and a space.
   const hasComments = lines[0]?.some(({ rows }) => /^#+( |$)/.test(rows[0]?.[0] ?? ""));
-  const readings = lines.find((each) => !hasComments || !each.some(({ rows }) => isComment(rows[0])));
-  if (readings === undefined) throw new CliError("usage", `the first ${FIRST_ROWS} lines have no record: remove them`);
+  const readings = lines.find(
+    (each) => !hasComments || !each.some(({ rows }) => isComment(rows[0])),
+  );
+  if (readings === undefined)
+    throw new CliError("usage", `the first ${FIRST_ROWS} lines have no record: remove them`);
   const dividing = (least: number): Reading | undefined =>
     onlyOne(readings.filter(({ rows }) => isTrueOfMost(rows, ({ length }) => length >= least)));
-  const found = (padRows || columns.length < 3 ? undefined : dividing(columns.length)) ?? dividing(2);
+  const found =
+    (padRows || columns.length < 3 ? undefined : dividing(columns.length)) ?? dividing(2);
   if (found === undefined && columns.length > 1 && readings.length > 1) {
     const what = `--columns has ${columns.length}, and most rows have one cell or a stray quotation mark`;
     throw new CliError("usage", `${what}. ${OTHER_DELIMITER}`);
@@ -188,7 +224,10 @@ function onlyOne(readings: readonly Reading[]): Reading | undefined {
 
 function noHeader(lines: readonly Reading[][], keyFields: Row): CliError {
   const wanted = keyFields.map((name) => `"${name}"`).join(" and ");
-  const [widest = []] = lines.flat().map(({ rows }) => namesOf(rows)).sort((a, b) => widthOf(b) - widthOf(a));
+  const [widest = []] = lines
+    .flat()
+    .map(({ rows }) => namesOf(rows))
+    .sort((a, b) => widthOf(b) - widthOf(a));
   const there = widest.slice(0, 20).map((name) => `"${visible(name)}"`);
   return new CliError(
     "usage",
@@ -197,26 +236,43 @@ function noHeader(lines: readonly Reading[][], keyFields: Row): CliError {
 }
 
 /** Throws `CliError` if the header may be a record of a table that has none. It and all above it would be left out. */
-function refuseRecord({ rows, delimiter, skipped }: Reading, keyColumns: Row, readings: readonly Reading[]): void {
+function refuseRecord(
+  { rows, delimiter, skipped }: Reading,
+  keyColumns: Row,
+  readings: readonly Reading[],
+): void {
   if (standsOut(rows)) return;
   const [names, line] = [rows[0]!, skipped.lines + 1];
   const isLikeRecord = (row: Row | undefined): boolean =>
-    row?.length === names.length && 2 * widthOf(row) > widthOf(names) && !isComment(row) && lettersOf(row) !== lettersOf(names);
-  const above = readings.find((it) => it.delimiter === delimiter && it.skipped.lines < skipped.lines && isLikeRecord(it.rows[0]));
+    row?.length === names.length &&
+    2 * widthOf(row) > widthOf(names) &&
+    !isComment(row) &&
+    lettersOf(row) !== lettersOf(names);
+  const above = readings.find(
+    (it) =>
+      it.delimiter === delimiter && it.skipped.lines < skipped.lines && isLikeRecord(it.rows[0]),
+  );
   if (above !== undefined) {
     const what = `line ${line} has "${visible(keyColumns[0]!)}", but line ${above.skipped.lines + 1} above it looks like a record`;
-    throw new CliError("usage", `${what}. ${NO_HEADER}. Otherwise remove what stands above the header`);
+    throw new CliError(
+      "usage",
+      `${what}. ${NO_HEADER}. Otherwise remove what stands above the header`,
+    );
   }
   const data = [...keyColumns, names[0]!].find((name) => DATA.test(name));
   // pandas numbers the columns that have no names.
   if (data === undefined || names.filter(Boolean).every((name, i) => name === `${i}`)) return;
-  throw new CliError("usage", `line ${line} looks like a record and not like a header, because it has "${visible(data)}". ${NO_HEADER}`);
+  throw new CliError(
+    "usage",
+    `line ${line} looks like a record and not like a header, because it has "${visible(data)}". ${NO_HEADER}`,
+  );
 }
 
 /** The names in the first row. pandas and R give the first column none, so it is called `row` if all rows fill it. */
 function namesOf([first = [], ...others]: readonly Row[]): Row {
   const names = first.map((name) => name.trim());
-  if (names[0] !== "" || others.length === 0 || others.some((row) => row[0]!.trim() === "")) return names;
+  if (names[0] !== "" || others.length === 0 || others.some((row) => row[0]!.trim() === ""))
+    return names;
   let name = "row";
   while (names.includes(name)) name += "_";
   return names.with(0, name);
@@ -237,7 +293,10 @@ function columnOf(columns: Row, name: string): string | undefined {
 }
 
 function lettersOf(row: Row = []): string {
-  return row.join("\n").toLowerCase().replace(/[ "_-]/g, "");
+  return row
+    .join("\n")
+    .toLowerCase()
+    .replace(/[ "_-]/g, "");
 }
 
 function widthOf(row: Row = []): number {

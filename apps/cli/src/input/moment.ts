@@ -32,8 +32,11 @@ export function momentOf(text: string, here: Here): NamedTime {
   const span = /^(.+) ago$/i.exec(plain)?.[1];
   if (span === undefined && plain !== "now") return { text, ...calendarTime(plain, here) };
   const agoMs = span === undefined ? 0 : durationMsOf(span);
-  if (agoMs !== undefined && agoMs <= here.nowMs && !plain.includes(":")) return { text, ms: here.nowMs - agoMs };
-  throw new InvalidArgumentError(`It needs a duration before "ago", such as 90s, 15m, 1h30m or 2d.`);
+  if (agoMs !== undefined && agoMs <= here.nowMs && !plain.includes(":"))
+    return { text, ms: here.nowMs - agoMs };
+  throw new InvalidArgumentError(
+    `It needs a duration before "ago", such as 90s, 15m, 1h30m or 2d.`,
+  );
 }
 
 /** A moment in the local zone, in a form that can be typed again: `2026-03-01 10:00:00.250 +01:00`. */
@@ -65,22 +68,40 @@ function offsetOf(time: DateTime): string {
 /** A time lasts as long as the smallest unit that it names. */
 function calendarTime(text: string, here: Here): Omit<NamedTime, "text"> {
   const [, day, clock, seconds, fraction, named = ""] = PARTS.exec(text) ?? [];
-  if (day === undefined && clock === undefined) throw new InvalidArgumentError(`It is not a time such as ${EXAMPLES}.`);
-  const zone = named === "" ? (here.zone ?? "system") : `UTC${named.trim().replace(/^(z|utc)$/i, "").replace(/(\d\d)(\d\d)$/, "$1:$2")}`;
+  if (day === undefined && clock === undefined)
+    throw new InvalidArgumentError(`It is not a time such as ${EXAMPLES}.`);
+  const zone =
+    named === ""
+      ? (here.zone ?? "system")
+      : `UTC${named
+          .trim()
+          .replace(/^(z|utc)$/i, "")
+          .replace(/(\d\d)(\d\d)$/, "$1:$2")}`;
   const today = DateTime.fromMillis(here.nowMs, { zone });
-  const date = /^\d/.test(day ?? "") ? day : today.minus({ days: /^y/i.test(day ?? "") ? 1 : 0 }).toISODate();
+  const date = /^\d/.test(day ?? "")
+    ? day
+    : today.minus({ days: /^y/i.test(day ?? "") ? 1 : 0 }).toISODate();
   const shown = `${date}T${(clock ?? "0:00").replace(/^\d:/, "0$&")}`;
   const time = DateTime.fromISO(shown, { zone });
   if (!time.isValid) throw new InvalidArgumentError("The calendar has no such day or time.");
   const ms = time.toMillis();
   if (clock === undefined) return { ms, lastMs: time.endOf("day").toMillis() };
   if (+time.setZone("UTC", { keepLocalTime: true }) !== +DateTime.fromISO(shown, { zone: "UTC" }))
-    throw new InvalidArgumentError("The clocks skipped this time when they were set forward. Name another time.");
-  const [first, second] = time.getPossibleOffsets().sort((a, b) => +a - +b).map(offsetOf);
+    throw new InvalidArgumentError(
+      "The clocks skipped this time when they were set forward. Name another time.",
+    );
+  const [first, second] = time
+    .getPossibleOffsets()
+    .sort((a, b) => +a - +b)
+    .map(offsetOf);
   if (second !== undefined)
-    throw new InvalidArgumentError(`The clocks showed this time twice, because they were set back. Add ${first} for the first time, or ${second} for the second.`);
+    throw new InvalidArgumentError(
+      `The clocks showed this time twice, because they were set back. Add ${first} for the first time, or ${second} for the second.`,
+    );
   // To take the day before would turn a wrong zone into a whole day of lost writes.
   if (day === undefined && ms > here.nowMs)
-    throw new InvalidArgumentError(`That time has not come yet today: it is now ${momentToText(here.nowMs, here.zone)}. Add the zone or the day, as in "yesterday ${text}".`);
+    throw new InvalidArgumentError(
+      `That time has not come yet today: it is now ${momentToText(here.nowMs, here.zone)}. Add the zone or the day, as in "yesterday ${text}".`,
+    );
   return fraction ? { ms } : { ms, lastMs: ms + (seconds ? 999 : 59_999) };
 }

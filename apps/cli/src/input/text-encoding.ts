@@ -4,7 +4,10 @@ import { getBOMEncoding } from "@exodus/bytes/encoding-lite.js";
  * The decoder for a text that begins with these bytes. A byte-order mark has priority over `encoding`, as in browsers.
  * The decoder throws a `TypeError` for bytes that are no text.
  */
-export function decoderFor(begin: Uint8Array, encoding = "utf-8"): InstanceType<typeof TextDecoder> {
+export function decoderFor(
+  begin: Uint8Array,
+  encoding = "utf-8",
+): InstanceType<typeof TextDecoder> {
   return new TextDecoder(getBOMEncoding(begin) ?? encoding, { fatal: true });
 }
 

@@ -109,7 +109,11 @@ export function contextBytesFromText(text: string): Uint8Array {
 export function siblingsError(
   { stdout }: Terminal,
   json: boolean | undefined,
-  { key, group, siblings }: Pick<RawEntry, "key" | "siblings"> & { readonly group?: string | undefined },
+  {
+    key,
+    group,
+    siblings,
+  }: Pick<RawEntry, "key" | "siblings"> & { readonly group?: string | undefined },
 ): CliError | undefined {
   if (siblings.length < 2 || json || stdout.isTTY === true) return undefined;
   const what = `${keyInWords(key, group)} has ${siblings.length} values from concurrent writes (siblings)`;

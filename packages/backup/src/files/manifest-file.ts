@@ -41,10 +41,7 @@ interface SavedIndex {
  * Replaces `backup.json`. If the backup is complete now, the checksums of all files come first. So a backup that is
  * stopped between the two can still be continued.
  */
-export async function writeManifest(
-  directory: Directory,
-  manifest: Manifest,
-): Promise<void> {
+export async function writeManifest(directory: Directory, manifest: Manifest): Promise<void> {
   const bytes = encode(manifest);
   if (manifest.follows) await writeSums(directory, bytes, []);
   else if (manifest.endedAt !== undefined || manifest.awaitsNodes)

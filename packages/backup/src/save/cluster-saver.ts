@@ -373,9 +373,7 @@ export class ClusterSaver {
       incompletePartitions: [...this.#incomplete].sort((a, b) => a - b),
       incompleteBuckets: this.#incomplete.size > 0 ? [...this.#incompleteBuckets].sort() : [],
     };
-    this.#saved = this.#saved.then(() =>
-      writeManifest(this.#options.directory, this.#checkpoint),
-    );
+    this.#saved = this.#saved.then(() => writeManifest(this.#options.directory, this.#checkpoint));
     await this.#saved;
   }
 }

@@ -3,7 +3,13 @@
 import { toHex } from "@coterie/core";
 import { BackupError } from "../model/backup-error.ts";
 import { droppedSince } from "../model/dropped-buckets.ts";
-import { lacksNothing, type PlainManifest, rowsOfFiles, timeOfText, timeToText } from "../model/manifest.ts";
+import {
+  lacksNothing,
+  type PlainManifest,
+  rowsOfFiles,
+  timeOfText,
+  timeToText,
+} from "../model/manifest.ts";
 import { listUsers } from "../ports/cluster.ts";
 import { PlainBackup } from "../read/plain-backup.ts";
 import { backupToContinue, beginBackup } from "./backup-directory.ts";

@@ -180,7 +180,13 @@ it("an interrupted restore continues with its own mark, and refuses another one"
 it("a plain backup that is continued after a day reads all rows again", async () => {
   const { harness } = story;
   const directory = machine.directory();
-  const options = { cluster: new BackupCalls(harness), directory, acceptLoss: false, once: false, ...SILENT };
+  const options = {
+    cluster: new BackupCalls(harness),
+    directory,
+    acceptLoss: false,
+    once: false,
+    ...SILENT,
+  };
   const { manifest: first } = await harness.until(saveCluster(options));
   const { endedAt: _, ...unfinished } = first;
   const rowsAfter = async (ageMs: number): Promise<number> => {

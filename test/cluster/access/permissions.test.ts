@@ -369,3 +369,12 @@ test("who may use only one bucket imports the newest change of DynamoDB into it,
   expect([code, stderr]).toEqual([0, expect.stringContaining("only within this run")]);
   expect(JSON.parse((await run("get", "carts", "moved")).stdout)).toEqual({ id: "moved", n: 2 });
 });
+
+test("who may only read exports a linearizable bucket if parts of transactions are accepted", async () => {
+  await cluster.run(["put", "bank", "exported", "1", "--tls-cert", tlsOf("admin").cert]);
+  const words = ["export", "bank", "--tls-cert", tlsOf("reader").cert];
+  const refused = await cluster.run(words);
+  expect(refused).toMatchObject({ code: 4, stdout: "" });
+  expect(refused.stderr).toMatch(/no permission for backups.*add --no-snapshot/);
+  expect((await cluster.run([...words, "--no-snapshot"])).stdout).toContain('"key":"exported"');
+});

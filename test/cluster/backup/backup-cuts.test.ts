@@ -108,7 +108,6 @@ test("a backup without a majority fails, and has its cut when it is continued", 
   expect(failed).toMatchObject({ code: 4, stderr: expect.stringContaining("is not complete") });
   const checked = await cluster.run(["restore", backup, "--check", "--accept-loss"]);
   expect(checked.stderr).toContain("may have parts of transactions in bank");
-  expect((await cluster.run(["export", "bank", "--backup", backup])).code).not.toBe(0);
   await cluster.restart("n2");
   await eventually(() => bank.get("a0"));
   await besideTransfers("backup", backup);

@@ -63,7 +63,7 @@ test("export and import keep groups", async () => {
     { ...line, group: "" },
   ];
   await writeFile(file, lines.map((each) => `${JSON.stringify(each)}\n`).join(""));
-  expect(await run(`import source ${file}`)).toContain('its "group" is empty');
+  expect(await run(`import source ${file} --replace`)).toContain('its "group" is empty');
   expect(await run("get source a --group h")).toMatch(/^0: edited/);
 });
 

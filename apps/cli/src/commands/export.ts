@@ -231,7 +231,10 @@ async function fromBackup(
       "bucket_unknown",
       `the backup has no bucket "${name}"${backup.manifest.follows ? " at this moment" : ""}`,
     );
-  const gaps = [...linearizableGapsInWords(backup.manifest, name)];
+  const { manifest } = backup;
+  // An export has no fences anyway, and the release that saved none had no transactions.
+  const gaps =
+    manifest.follows || !manifest.hasFences ? [] : [...linearizableGapsInWords(manifest, name)];
   if (mark.incompleteBuckets.includes(name) || state.droppedBuckets?.includes(name))
     gaps.push(`the backup may lack writes of "${name}"`);
   if (gaps.length > 0 && !acceptLoss)

@@ -23,8 +23,8 @@ const ROWS_IN_CELL =
 
 /**
  * Yields the rows below the header as JSON objects. Every cell stays a text: 007 does not become 7. Only the spaces
- * around a key are removed, because nobody would find the key with them. Reading stops where the rest of the table is not
- * clear.
+ * around a key are removed, because nobody would find the key with them. Reading stops where the rest of the table is
+ * not clear.
  */
 export async function* readTable(
   bytes: AsyncIterable<Uint8Array>,

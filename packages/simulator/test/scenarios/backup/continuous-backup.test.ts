@@ -12,7 +12,7 @@ import {
 } from "@coterie/backup/internal";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { BackupCalls } from "../../../src/clients/backup/backup-calls.ts";
-import type { BackupMachine } from "../../../src/clients/backup/backup-machine.ts";
+import { BackupMachine } from "../../../src/clients/backup/backup-machine.ts";
 import { BackupStory, DAY_MS, momentAt } from "../../../src/clients/backup/backup-story.ts";
 import { allGrowsOld } from "../../../src/clients/backup/backup-weeks.ts";
 import { startWorld } from "../../../src/clients/backup/start-world.ts";
@@ -178,8 +178,11 @@ it("an interrupted restore continues with its own mark, and refuses another one"
 });
 
 it("a plain backup that is continued after a day reads all rows again", async () => {
-  const { harness } = story;
-  const directory = machine.directory();
+  // With a linearizable bucket, a backup that has lost its cursor reads all rows anyway.
+  const harness = await startWorld("plain", 1, 1);
+  await harness.createBucket("notes", "lww", { n: 1, r: 1, w: 1, rMin: 1, wMin: 1 });
+  const { store } = await harness.startProcess("writer");
+  const directory = new BackupMachine(harness).directory();
   const options = {
     cluster: new BackupCalls(harness),
     directory,
@@ -196,7 +199,7 @@ it("a plain backup that is continued after a day reads all rows again", async ()
     expect(manifest).toMatchObject({ endedAt: expect.any(String), incompletePartitions: [] });
     return rowsOfFiles(manifest.files);
   };
-  await story.write("notes", "later");
+  await harness.until(store.bucket("notes", { mode: "lww" }).put("later", 1));
   expect(await rowsAfter(DAY_MS / 2)).toBe(rowsOfFiles(first.files));
   expect(await rowsAfter(2 * DAY_MS)).toBe(rowsOfFiles(first.files) + 1);
 });

@@ -14,9 +14,9 @@ test.each([
   [["restore", whole, "./staging", "--new-cluster", "--id", "x"], /--new-cluster needs/],
   [["restore", whole, "--id", "x"], /--id needs the backup of one node/],
   [["restore", whole, "--no-undelete"], /--no-undelete needs --merge/],
-  [["backup", "./n1", "--keep", "3"], /--keep needs --whole-cluster/],
-  [["backup", "./n1", "--once"], /--once needs --whole-cluster/],
-  [["backup", "./n1", "--follow"], /--follow needs --whole-cluster/],
+  [["backup", "./n1", "--one-node", "--keep", "3"], /--keep does not fit --one-node/],
+  [["backup", "./n1", "--one-node", "--once"], /--once does not fit --one-node/],
+  [["backup", "./n1", "--one-node", "--follow"], /--follow does not fit --one-node/],
   [["backup", "--whole-cluster", whole, "--keep-for", "7d"], /--keep-for needs --follow/],
   [["backup", "--whole-cluster", whole, "--follow", "--keep", "7"], /use --keep-for/],
   [["backup", "--whole-cluster", whole, "--follow", "--once"], /--once does not fit --follow/],
@@ -31,7 +31,7 @@ test.each([
 });
 
 const REFUSED_BENCH = ["bench", "--mode", "linearizable", "--strict"];
-const LOCK = ["lock", "z", "true", "--timeout-ms", "100", "--conflict-exit-code", "9"];
+const LOCK = ["lock", "z", "--timeout-ms", "100", "--conflict-exit-code", "9"];
 
 test.each([
   [["restore", whole, "--check", "--undelete"], ["--undelete"]],
@@ -44,8 +44,8 @@ test.each([
   ],
   [["bench", "compare", whole, whole], ["--cluster"]],
   [["user", "set", "ann", "--read", "a", "--read", "b", "--write", "a"], ["--read"]],
-  [LOCK, ["--conflict-exit-code"]],
-  [[...LOCK, "--no-wait"], []],
+  [[...LOCK, "--", "true"], ["--conflict-exit-code"]],
+  [[...LOCK, "--no-wait", "--", "true"], []],
 ])("%j warns of the harmless options %j", async (args, flags) => {
   const { stderr } = await askScriptedNode(args, {});
   expect(stderr.match(/\S+(?= has no effect)/g) ?? []).toEqual(flags);

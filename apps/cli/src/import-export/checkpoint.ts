@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
-import { open, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
+import { open, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { resolve } from "node:path";
+import { renameDurably } from "../output/durable-files.ts";
 
 /** The progress of an import. Everything before `offset` was written or reported as malformed. */
 export interface Progress {
@@ -112,8 +113,8 @@ export class Checkpoint {
     const several = index > 0 ? { file: index, before: await this.#hashBefore(index) } : undefined;
     const stored: Stored = { format: 1, ...this.#job, ...progress, digest, file, several };
     const written = `${this.path}.new`;
-    await writeFile(written, JSON.stringify(stored));
-    await rename(written, this.path);
+    await writeFile(written, JSON.stringify(stored), { flush: true });
+    renameDurably(written, this.path);
   }
 
   async remove(): Promise<void> {

@@ -6,11 +6,13 @@ import {
   type Moment,
   markToContinue,
   restoreCluster,
+  rowsOfFiles,
   saveCluster,
+  writeManifest,
 } from "@coterie/backup/internal";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { BackupCalls } from "../../../src/clients/backup/backup-calls.ts";
-import type { BackupMachine } from "../../../src/clients/backup/backup-machine.ts";
+import { BackupMachine } from "../../../src/clients/backup/backup-machine.ts";
 import { BackupStory, DAY_MS, momentAt } from "../../../src/clients/backup/backup-story.ts";
 import { allGrowsOld } from "../../../src/clients/backup/backup-weeks.ts";
 import { startWorld } from "../../../src/clients/backup/start-world.ts";
@@ -173,4 +175,31 @@ it("an interrupted restore continues with its own mark, and refuses another one"
   await expect(again(undefined)).rejects.toMatchObject({ fault: { begun: mark, isKept: true } });
   await allGrowsOld(story);
   await expect(again(undefined)).rejects.toMatchObject({ fault: { isKept: false } });
+});
+
+it("a plain backup that is continued after a day reads all rows again", async () => {
+  // With a linearizable bucket, a backup that has lost its cursor reads all rows anyway.
+  const harness = await startWorld("plain", 1, 1);
+  await harness.createBucket("notes", "lww", { n: 1, r: 1, w: 1, rMin: 1, wMin: 1 });
+  const { store } = await harness.startProcess("writer");
+  const directory = new BackupMachine(harness).directory();
+  const options = {
+    cluster: new BackupCalls(harness),
+    directory,
+    acceptLoss: false,
+    once: false,
+    ...SILENT,
+  };
+  const { manifest: first } = await harness.until(saveCluster(options));
+  const { endedAt: _, ...unfinished } = first;
+  const rowsAfter = async (ageMs: number): Promise<number> => {
+    const begunAt = new Date(Date.parse(first.begunAt) - ageMs).toISOString();
+    await harness.until(writeManifest(directory, { ...unfinished, begunAt }));
+    const { manifest } = await harness.until(saveCluster(options));
+    expect(manifest).toMatchObject({ endedAt: expect.any(String), incompletePartitions: [] });
+    return rowsOfFiles(manifest.files);
+  };
+  await harness.until(store.bucket("notes", { mode: "lww" }).put("later", 1));
+  expect(await rowsAfter(DAY_MS / 2)).toBe(rowsOfFiles(first.files));
+  expect(await rowsAfter(2 * DAY_MS)).toBe(rowsOfFiles(first.files) + 1);
 });

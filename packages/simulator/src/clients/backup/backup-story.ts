@@ -17,6 +17,7 @@ import {
 } from "@coterie/backup/internal";
 import type { RawBucket, Store } from "@coterie/client/core";
 import { decodeUtf8, encodeUtf8 } from "@coterie/core";
+import type { CollectionOptions } from "@coterie/node";
 import { live } from "@coterie/versions";
 import type { BackupMark } from "@coterie/wire/internal";
 import type { Harness } from "../harness.ts";
@@ -62,8 +63,8 @@ export class BackupStory {
   }
 
   /** The follower does not run yet. */
-  static async begin(seed: number, nodes: 1 | 3): Promise<BackupStory> {
-    const harness = await startWorld("story", seed, nodes);
+  static async begin(seed: number, nodes: 1 | 3, collection: CollectionOptions = {}): Promise<BackupStory> {
+    const harness = await startWorld("story", seed, nodes, { collection });
     const quorums = nodes === 1 ? { n: 1, r: 1, w: 1, rMin: 1, wMin: 1 } : {};
     for (const [name, mode] of Object.entries(STORY_BUCKETS))
       await harness.createBucket(name, mode, quorums);
@@ -156,7 +157,7 @@ export class BackupStory {
 
   /** Does what `coterie undo --yes` does. Returns the fault if it is refused. */
   async undo(
-    name: StoryBucket,
+    name: string,
     from: Moment | undefined,
     to?: Moment,
     directory: Directory = this.machine.directory(),

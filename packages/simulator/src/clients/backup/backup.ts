@@ -19,6 +19,7 @@ import { BackupMachine } from "./backup-machine.ts";
 import { playWeeks } from "./backup-weeks.ts";
 import { saveAroundCut, saveWithoutMajority } from "./bad-days.ts";
 import { CursorWatch, type OfferedMark } from "./cursor-watch.ts";
+import { playForgetting } from "./forgetting.ts";
 import { ItemWriters, SHED, SHELF, TILL } from "./item-writers.ts";
 import { checkRestore } from "./restore.ts";
 import { contentsIn, rowsAt, type SavedRow } from "./saved-rows.ts";
@@ -28,7 +29,7 @@ const MARK_TRIES = { tries: 120, pauseMs: 500 };
 const MEET_MS = 3_000;
 /** While the clients work, a follower lives for at most this many steps. A mark takes about ten. */
 const STEPS_MAX = 500;
-/** One run in this many ends with weeks in the life of another backup. */
+/** One run in this many ends with weeks in the life of another backup, and one with a cluster that forgets. */
 const WEEKS_SHARE = 5;
 
 /** A backup follows the cluster. All its marks are checked, and one of them is restored. */
@@ -84,6 +85,10 @@ export const backup: OptionalWorkload = {
       if (world.seed % WEEKS_SHARE === 3) {
         violations.push(...(await playWeeks(world.seed)));
         harness.count("backup weeks", "played");
+      }
+      if (world.seed % WEEKS_SHARE === 4) {
+        violations.push(...(await playForgetting(world.seed)));
+        harness.count("backup forgetting", "played");
       }
       for (const { checker, key, detail } of violations) harness.blame(checker, key, detail);
     };

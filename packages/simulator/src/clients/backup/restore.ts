@@ -18,7 +18,7 @@ export async function checkRestore(
   mark: Mark,
   { seed, time }: World,
 ): Promise<Violation[]> {
-  const harness = await startWorld("restore", seed, 3, time.nowMs());
+  const harness = await startWorld("restore", seed, 3, { nowMs: time.nowMs() });
   const { world } = harness;
   const backup = await harness.until(openBackup(machine.directory(undefined, harness)));
   const cluster = new BackupCalls(harness);

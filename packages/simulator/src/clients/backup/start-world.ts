@@ -1,3 +1,4 @@
+import type { CollectionOptions } from "@coterie/node";
 import { copyMessage } from "@coterie/peer-session/testing";
 import { SimulatedCluster } from "../../cluster/simulated-cluster.ts";
 import { World } from "../../world/world.ts";
@@ -8,7 +9,7 @@ export async function startWorld(
   name: string,
   seed: number,
   nodes: number,
-  nowMs?: number,
+  { nowMs, collection = {} }: { nowMs?: number; collection?: CollectionOptions } = {},
 ): Promise<Harness> {
   const world = new World(seed, { copy: copyMessage });
   if (nowMs !== undefined) world.time.jumpWallMs(nowMs - world.time.nowMs());
@@ -18,7 +19,7 @@ export async function startWorld(
     partitions: 4,
     bucket: { name: "unused", mode: "siblings", ...QUORUMS },
     requestTimeoutMs: 10_000,
-    collection: {},
+    collection,
     hintBytesMax: 1 << 20,
     onEvent: () => {},
     reach: () => {},

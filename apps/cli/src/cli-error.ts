@@ -29,6 +29,7 @@ export type ErrorCode =
   | "cursor_expired"
   | "locked"
   | "deleted"
+  | "changed_again"
   | "not_ready"
   | "wrong_cluster"
   | "forbidden"
@@ -52,6 +53,7 @@ const exits: Readonly<Record<ErrorCode, number>> = {
   fenced: ExitCode.failed,
   locked: ExitCode.failed,
   deleted: ExitCode.failed,
+  changed_again: ExitCode.failed,
   not_ready: ExitCode.failed,
   wrong_cluster: ExitCode.failed,
   forbidden: ExitCode.failed,

@@ -30,6 +30,14 @@ async function run(...words: string[]): Promise<string> {
   return stdout;
 }
 
+/** For an undo that leaves one key alone. */
+async function runAndLeave(...words: string[]): Promise<string> {
+  const { code, stdout, stderr } = await cluster.run(words);
+  expect(code, stderr).toBe(4);
+  expect(stderr).toContain("has left a later write in 1 key");
+  return stdout;
+}
+
 test("a saved plan repairs every kind of bucket, keeps later writes, and counts once when it runs twice", async () => {
   const backup = join(directory.path, "monday");
   const modes = ["siblings", "lww", "linearizable"];
@@ -68,7 +76,8 @@ test("a saved plan repairs every kind of bucket, keeps later writes, and counts 
     stdout: expect.stringContaining("3 keys to get the old value back"),
     stderr: expect.stringContaining("add --yes"),
   });
-  for (const name of [...names, ...names]) await run("undo", "--run-plan", planOf(name), "--yes");
+  for (const name of [...names, ...names])
+    await (modes.includes(name) ? runAndLeave : run)("undo", "--run-plan", planOf(name), "--yes");
 
   for (const mode of modes) {
     const reads = await Promise.all(
@@ -130,7 +139,7 @@ test("one command repairs the half of a bucket that a program has spoiled, and l
   const { second: beforeUndo } = await nextMark();
 
   const undo = ["undo", live, "--bucket", "prices", "--from", from, "--to", to, "--yes"];
-  const said = await run(...undo);
+  const said = await runAndLeave(...undo);
   expect(said).toMatch(/widen the window.*9 keys undone.*a later write stays in 1 key/s);
   expect(said.match(/may build on a wrong value/g)).toHaveLength(1);
   expect(await values()).toEqual([0, ...Array(18).fill(5), 7]);
@@ -142,7 +151,7 @@ test("one command repairs the half of a bucket that a program has spoiled, and l
   );
   expect(await values()).toEqual([...Array(10).fill(0), ...Array(9).fill(5), 7]);
 
-  expect(await run(...undo)).toContain("9 keys undone");
+  expect(await runAndLeave(...undo)).toContain("9 keys undone");
   expect(await values()).toEqual([0, ...Array(18).fill(5), 7]);
   expect(await cluster.run([...undo, "--key", "itme 1"])).toMatchObject({
     code: 2,

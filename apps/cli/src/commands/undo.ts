@@ -134,7 +134,8 @@ export function define(command: Command, terminal: Terminal): void {
 export const help = (program: string): string => `
 Repairs a bucket of a running cluster. Each key that was changed in the window gets its old value back. Counters, sets and
 maps get the opposite change. Writes after the window stay, also those that arrive while the command runs. It shows its
-plan, and asks before it writes. After an interruption, run the same command again.
+plan, and asks before it writes. It ends with exit code 4 if it has left a key alone because of a later write. After an
+interruption, run the same command again.
 
 A time without a zone is local. With a backup that was made without --follow, the window is from that backup until now.
 
@@ -339,6 +340,11 @@ class UndoCommand {
         seconds,
         ran: ran && { from: new Date(ran[0]).toISOString(), to: new Date(ran[1]).toISOString() },
       });
+    const keys = outcome.left.count;
+    if (keys === 0) return;
+    const torn = bucket.isLinearizable ? ". A transaction may be undone only in part" : "";
+    const message = `the undo has left a later write in ${quantityToText(keys, "key")}${torn}`;
+    throw new CliError("changed_again", message, { keys });
   }
 
   #printWayBack({ backup, bucket }: PlanHead, [fromMs, toMs]: Times): void {

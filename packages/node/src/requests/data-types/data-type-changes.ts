@@ -117,6 +117,11 @@ export function lookUpRemovals(
       continue;
     }
     const { removal } = intent;
+    // A context cannot say how far a counter was. If it has gone on, the counts that were seen would stay.
+    if (request.lookUp && seen && entries.talliesNotedBy(removal).length > 0)
+      return {
+        whyInvalid: "a counter cannot be cleared or deleted with `seen`: leave that option out",
+      };
     const noted = isRepeat ? [] : entries.talliesNotedBy(removal, options);
     for (const { path, text: value, expiresAtMs } of noted) {
       const act = { case: "count", value } as const;

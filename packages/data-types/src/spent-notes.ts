@@ -1,6 +1,7 @@
 // What a removal has noted of a counter matters only while the noted series has a tally ("Notes" in
 // docs/internals/data-types.md).
 import type { Version, VersionSet } from "@coterie/versions";
+import { isOfUndo } from "@coterie/versions/internal";
 import { decodeEntry, type Path, placeOf } from "./entry.ts";
 import { countOf, type Tally } from "./tally.ts";
 
@@ -31,7 +32,10 @@ export function talliesIn(versions: readonly Version[]): FoundTally[] {
   return found;
 }
 
-/** The notes that say nothing of any tally of the row, or only what a later note says too. */
+/**
+ * The notes that say nothing of any tally of the row, or only what a later note says too. While a counter has a
+ * correction of an undo, it keeps all its notes, because later undos find the corrections through them.
+ */
 export function spentNotes({ siblings }: VersionSet): Version[] {
   const found = talliesIn(siblings);
   const notes = found.filter(({ isNoted }) => isNoted);
@@ -42,8 +46,11 @@ export function spentNotes({ siblings }: VersionSet): Version[] {
       highestNoted.set(name, tally.number);
   }
   const spent = new Set(notes.map(({ version }) => version));
+  const corrections = found.filter(({ isNoted, version }) => !isNoted && isOfUndo(version));
+  const corrected = new Set(corrections.map(({ version }) => placeOf(version.value).encodedPath));
   for (const { version, name, tally } of notes) {
-    if (highestNoted.get(name) === tally.number) spent.delete(version);
+    const isCorrected = corrected.size > 0 && corrected.has(placeOf(version.value).encodedPath);
+    if (isCorrected || highestNoted.get(name) === tally.number) spent.delete(version);
   }
   return [...spent];
 }

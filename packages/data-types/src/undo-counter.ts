@@ -47,13 +47,17 @@ type State = ReadonlyMap<string, Series>;
 const START: Point = { number: 0, total: 0 };
 const SIGNS = [1, -1] as const;
 
-export function undoCounter(part: Part): Opposite {
-  const [before, after] = [stateOf(part.before), stateOf(part.after)];
+/** `written`: the entries of the key that were written after the window. */
+export function undoCounter(part: Part, written: ReadonlySet<Version>): Opposite {
+  const [before, after, read] = [stateOf(part.before), stateOf(part.after), stateOf(part.now)];
   // The read may have missed the last tallies of the window.
-  const now = stateOf([...part.after, ...part.now]);
+  const now = new Map(stateOf([...part.after, ...part.now]));
+  // After a round has dropped the note of a correction, a later undo may have used its name again.
+  for (const name of stateOf(part.now.filter((each) => written.has(each) && isOfUndo(each))).keys())
+    now.set(name, read.get(name)!);
   const { path } = part.entry;
   // A series that is gone was removed as a whole. Its note is written again, so that later runs find its corrections.
-  const gone = [...before].filter(([name]) => !now.has(name));
+  const gone = [...new Map([...before, ...after])].filter(([name]) => !read.has(name));
   const added = gone.map(([series, { counted, expiresAtMs }]) =>
     writeOf(path, { type: "noted", tallies: [{ ...counted, series }] }, expiresAtMs),
   );
@@ -78,7 +82,6 @@ export function undoCounter(part: Part): Opposite {
     }
   }
   // What a client has removed since must not come back.
-  const read = stateOf(part.now);
   // The note of a series that had been removed by the end of the window may have been dropped. That changes nothing.
   const isCollected = [...after].some(
     ([name, { counted, noted }]) => counted.number > noted.number && !read.has(name),

@@ -58,7 +58,8 @@ export function undoEntries(key: KeyToUndo, run: UndoRun): Undone {
   const added: UndoWrite[] = [];
   let isChangedAgain = false;
   for (const part of partsOf({ before, after, now })) {
-    const opposite = part.entry.kind === "counter" ? undoCounter(part) : undoPart(part, since);
+    const opposite =
+      part.entry.kind === "counter" ? undoCounter(part, since.written) : undoPart(part, since);
     if (opposite === undefined) continue;
     if (opposite === "changedAgain" || opposite.added.some(isInTheWay)) {
       isChangedAgain = true;

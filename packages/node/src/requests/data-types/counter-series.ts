@@ -122,10 +122,13 @@ export class CounterSeries {
     const hasFloors = mark === this.#markOf(of);
     for (const [i, path] of paths.entries()) {
       const tallies = found.get(path) ?? [];
+      // An earlier tally will not do: a restore may have brought it back after the later ones were deleted.
       const series = known[i]!.filter((each) =>
-        tallies.some((tally) => tally.series === each.series),
+        tallies.some((tally) => tally.series === each.series && tally.number >= each.number),
       );
-      const own = series.length === 0 && hasFloors ? tallies.find(isLast) : undefined;
+      const isNew = (tally: Tally): boolean =>
+        !known[i]!.some((each) => each.series === tally.series);
+      const own = series.length === 0 && hasFloors ? tallies.filter(isNew).find(isLast) : undefined;
       const recalled = own ? [{ ...own, minter }] : series;
       this.#seriesOf(of, path).splice(0, Infinity, ...recalled.map((each) => ({ ...each, swept })));
     }

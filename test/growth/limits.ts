@@ -89,9 +89,9 @@ export const ALLOWED: readonly Allowance[] = [
     max: 128 << 10,
   },
   {
-    what: "the folds of an hour",
+    what: "the folds of an hour, and 11,000 actors of collected rows",
     figures: /^heap: (RecentFolds\.#folds |.* in RecentFolds$)/,
-    max: 128 << 10,
+    max: 8 << 20,
   },
   {
     what: "2,048 rows of small buckets",

@@ -1,7 +1,15 @@
 import { VirtualTime } from "@coterie/core/testing";
 import { IntervalClock } from "@coterie/vector-clock";
 import { encodeContextToken, readContextToken } from "@coterie/versions";
-import { create, Error_Code, PutResponseSchema, ReceiptSchema, WriteEffect } from "@coterie/wire";
+import { foldCountAfter } from "@coterie/versions/internal";
+import {
+  create,
+  Error_Code,
+  GetResponseSchema,
+  PutResponseSchema,
+  ReceiptSchema,
+  WriteEffect,
+} from "@coterie/wire";
 import { expect, test } from "vitest";
 import type { SettledPutOptions, SettledRead } from "../src/core/index.ts";
 import type { Receipt, Written } from "../src/core/result.ts";
@@ -74,6 +82,15 @@ test("a client that merges forgets its own write before nodes forget that others
   await put();
   // The machine has slept.
   cluster.time.jumpWallMs(3_600_000);
+  expect(await read()).toMatchObject({ kind: "absent" });
+});
+
+test("a client that merges does not bring back its own write from a key that was folded since", async () => {
+  const { cluster, read } = await withMilk();
+  const folded = { ...SEEN, context: foldCountAfter(SEEN.context) };
+  const context = encodeContextToken(folded, { high: 0, low: 0 });
+  const value = create(GetResponseSchema, { context, receipt: { epoch: 1, required: 2 } });
+  for (const id of ["a", "b", "c"]) cluster.scripts.set(id, () => ({ case: "get", value }));
   expect(await read()).toMatchObject({ kind: "absent" });
 });
 

@@ -1,6 +1,7 @@
 import { assert, type NodeId } from "@coterie/core";
 import { epochWarning } from "@coterie/core/internal";
 import type { Era, RoundNumber } from "@coterie/versions";
+import { ROUNDS_PER_EPOCH } from "@coterie/versions/internal";
 
 /** The messages that a round sends, one kind for each step. Each answer goes to `CollectionRound.receive`. */
 export type RoundMessage<Row> =
@@ -230,8 +231,6 @@ export class CollectionRound<Row> {
   }
 }
 
-/** How many rounds of one partition fit into one epoch of the ring: one each second for 136 years. */
-const ROUNDS_PER_EPOCH = 2 ** 32;
 /** Numbers of 32 bits have ranges for only so many rounds and epochs. Later epochs share the upper half. */
 const NARROW = { rounds: 2 ** 15, epochs: 2 ** 16 };
 

@@ -66,6 +66,7 @@ export { decodeListedKeys, type ListedKey } from "./ranges/read-linearizable-ran
 export { decodeNamedRows, encodeNames, type NamedRow } from "./ranges/read-named-rows.ts";
 export { bucketIdOf, bucketIdsOf, contextOwnerOf, rowHashOf } from "./row-format/row-key.ts";
 export { LATE_MS, SKEW_MS } from "./rows/mint-stamp.ts";
+export { decodeContext } from "./rows/request-context.ts";
 export { successor } from "./store/entries-of.ts";
 export { LostKeys } from "./store/lost-keys.ts";
 export type { AnySpace, Gap, LinkedSpace } from "./store/ordered-store.ts";

@@ -163,6 +163,7 @@ export class ShardParts {
     namedRows: (reading, asked) =>
       readNamedRows(reading, asked, this.meta, this.#eraStore, this.rows),
     tallies: (reading, asked) => findTallies(reading, asked, this.#eraStore, this.#writer),
+    forgottenDots: (transaction, row) => this.#collector.forgottenDots(transaction, row),
     merkle: (transaction, question) => this.rows.merkle(transaction, question),
     collection: (transaction, question) => this.#collector.answer(transaction, question),
     scanLinearizableKeys: (transaction, scan) => this.linearizable.scan(transaction, scan),

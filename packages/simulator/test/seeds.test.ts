@@ -4,6 +4,7 @@ import { drawAmbush } from "../src/ambushes/draw-ambush.ts";
 import { noPrimary } from "../src/ambushes/no-primary-ambush.ts";
 import { Campaign } from "../src/campaign.ts";
 import { playWeeks } from "../src/clients/backup/backup-weeks.ts";
+import { playForgetting } from "../src/clients/backup/forgetting.ts";
 import { FAULT_KINDS } from "../src/faults/fault.ts";
 import { Scenario } from "../src/scenario/scenario.ts";
 import { simulate } from "../src/simulation.ts";
@@ -310,3 +311,7 @@ it.each([1, 2, 4, 5])(
     expect(await playWeeks(seed)).toEqual([]);
   },
 );
+
+it("restores, undos and bookmarks stay right after rounds have forgotten", async () => {
+  expect(await playForgetting(4)).toEqual([]);
+});

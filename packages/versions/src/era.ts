@@ -1,6 +1,9 @@
 /** The number of a collection round of a partition. Later rounds have higher numbers, and 0 means none. */
 export type RoundNumber = number;
 
+/** How many rounds of one partition fit into one epoch of the ring: one each second for 136 years. */
+export const ROUNDS_PER_EPOCH: number = 2 ** 32;
+
 /**
  * How far the collection rounds of one partition have come at one node (docs/internals/deletes.md).
  *

@@ -1,16 +1,20 @@
 import { type ActorId, type Dot, type DotInterval, IntervalClock } from "@coterie/vector-clock";
 import type { Causality } from "./causality.ts";
+import { UndoDots } from "./undo.ts";
 
 /** A fold costs a write on every replica, so it must save at least this many intervals. */
 const INTERVALS_SAVED_MIN = 8;
+/** Its dots have no versions. They count the folds of a row, so that a restore can tell that the row has forgotten. */
+const FOLDS: ActorId = "0000000000000000";
 
 /**
  * Shortens the clock of a row. The dots of the current siblings stay, and the last interval of each actor that still
- * mints, because its next dot may extend that one. Returns undefined if that would save too little.
+ * mints, because its next dot may extend that one. So do the few dots of undos, by which a repeated undo knows what
+ * clients have removed since. Returns undefined if that would save too little.
  *
  * The removed dots belong to replaced versions, which no node can bring back after the collection round. Folding only
  * removes dots, so it cannot make an unseen write look replaced. (Joining several actors into one could.) If a folded
- * and an unfolded clock are merged, the result is the unfolded one.
+ * and an unfolded clock are merged, the result has all these dots again.
  */
 export function foldClock(
   { context, dots }: Causality,
@@ -18,12 +22,27 @@ export function foldClock(
 ): Causality | undefined {
   const intervals = context.intervals();
   if (intervals.length < INTERVALS_SAVED_MIN) return undefined;
-  const kept = intervals.filter(({ actor, to }) => isLiving(actor) && to === context.lastOf(actor));
+  const kept = intervals.filter(
+    ({ actor, to }) =>
+      actor === FOLDS ||
+      UndoDots.isOfUndo(actor) ||
+      (isLiving(actor) && to === context.lastOf(actor)),
+  );
   let folded = IntervalClock.ofIntervals(kept);
   const present = dots.filter((dot) => !folded.contains(dot));
   if (intervals.length - kept.length - present.length < INTERVALS_SAVED_MIN) return undefined;
   for (const dot of present) folded = folded.add(dot);
   return { context: folded, dots };
+}
+
+/** The dots that count the folds of a row, when it is folded once more. */
+export function foldCountAfter(clock: IntervalClock): IntervalClock {
+  return IntervalClock.ofIntervals([{ actor: FOLDS, from: 1, to: clock.lastOf(FOLDS) + 1 }]);
+}
+
+/** Whether a row was folded after it had the clock `earlier`. */
+export function wasFoldedSince(clock: IntervalClock, earlier: IntervalClock): boolean {
+  return clock.lastOf(FOLDS) > earlier.lastOf(FOLDS);
 }
 
 /** Whether `folded` is `causality` with some replaced dots forgotten, and no other difference. */

@@ -4,8 +4,9 @@ export { contentFlags, readContent, writeContent } from "./content-codec.ts";
 export { readBareContext, writeBareContext } from "./context-token.ts";
 export { covers } from "./covers.ts";
 export { EncodedSet, mergeEncoded } from "./encoded-set.ts";
+export { ROUNDS_PER_EPOCH } from "./era.ts";
 export { withoutExpiredValues } from "./expired-values.ts";
-export { clockWithout, hasReplaced } from "./fold.ts";
+export { clockWithout, foldCountAfter, hasReplaced, wasFoldedSince } from "./fold.ts";
 export { hasLiveValue, hasValue } from "./has-value.ts";
 export { withTwinsApart } from "./merge.ts";
 export { mintContent } from "./mint.ts";
@@ -56,4 +57,5 @@ export {
   undoValues,
   withUndo,
 } from "./undo.ts";
+export { unreplaced } from "./unreplaced.ts";
 export { dotOfWrite } from "./version.ts";

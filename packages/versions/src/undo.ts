@@ -74,6 +74,10 @@ export class UndoDots {
     this.#name = ACTOR_PREFIX + random.slice(0, 9);
   }
 
+  static isOfUndo(actor: ActorId): boolean {
+    return actor.startsWith(ACTOR_PREFIX);
+  }
+
   static isOfValues(actor: ActorId): boolean {
     return actor.startsWith(ACTOR_PREFIX) && actor.endsWith("e");
   }

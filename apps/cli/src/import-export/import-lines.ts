@@ -16,6 +16,7 @@ import {
 } from "@coterie/client/core";
 import { bytesEqual } from "@coterie/core";
 import { readContextToken } from "@coterie/versions";
+import { foldCountAfter } from "@coterie/versions/internal";
 import type { ClusterTime } from "../cluster/cluster-time.ts";
 import { readForWrite } from "../cluster/consistency-options.ts";
 import { inGroup } from "../cluster/group-option.ts";
@@ -406,7 +407,8 @@ async function keepingDoubt<T>(
 function covers(one: Uint8Array, other: Uint8Array): boolean {
   const seen = readContextToken(one)?.context;
   const present = readContextToken(other)?.context;
-  return seen !== undefined && present !== undefined && seen.descends(present);
+  // The dots that count the folds of a row are no writes.
+  return present !== undefined && seen?.join(foldCountAfter(present)).descends(present) === true;
 }
 
 /**

@@ -1,5 +1,6 @@
 import { isMessage, type MessageInitShape, type MessageShape } from "@bufbuild/protobuf";
 import type { Unread } from "@coterie/client/internal";
+import { decodeVersions, JoinedParts, type VersionSet } from "@coterie/versions";
 import { type AdminService, ReadClusterBackupResponseSchema } from "@coterie/wire";
 import { ReadBackupChangesResponseSchema } from "@coterie/wire/internal";
 import type { Definitions } from "../model/manifest.ts";
@@ -47,4 +48,27 @@ export async function listUsers(cluster: Cluster): Promise<ListedUsers> {
   const { featureLevel } = mustAsk ? await cluster.ask("getStatus", {}) : listed;
   const revoked = [...revokedCertificates, ...removedNodes.map((id) => `node/${id}`)];
   return { users, revoked, featureLevel };
+}
+
+/** Yields keys of one bucket with their present states, as many at a time as one answer has. */
+export async function* readRows<Key extends { readonly row: Uint8Array }>(
+  cluster: Cluster,
+  generation: number,
+  keys: readonly Key[],
+): AsyncGenerator<[Key, VersionSet][]> {
+  let parts: JoinedParts | undefined;
+  let have: Uint8Array = new Uint8Array(0);
+  for (let at = 0; at < keys.length; ) {
+    const rows = keys.slice(at).map(({ row }) => row);
+    const request = { rows, have, generation };
+    const answer = await cluster.ask("readRows", request);
+    const { versions } = answer;
+    have = answer.nextHave;
+    if (have.length > 0) parts ??= new JoinedParts();
+    parts?.add(versions[0]!);
+    if (have.length > 0) continue;
+    if (parts !== undefined) versions[0] = parts.versions;
+    parts = undefined;
+    yield versions.map((each) => [keys[at++]!, decodeVersions(each)]);
+  }
 }

@@ -7,6 +7,7 @@ import { EMPTY_VERSIONS, encodeVersions } from "@coterie/versions";
 import {
   type BackupRow,
   BackupRowSchema,
+  type Bucket,
   create,
   type GetStatusResponse,
   type ListBucketsResponse,
@@ -26,6 +27,7 @@ import type { OnNote } from "../model/note.ts";
 import type { Cluster } from "../ports/cluster.ts";
 import type { SavedState } from "../read/backup.ts";
 import { type DeletedKeys, type Row, Undeleter } from "./deleted-keys.ts";
+import { withoutReplaced } from "./replaced-versions.ts";
 import { createBuckets, restoreFeeds, restoreIndexes } from "./restore-buckets.ts";
 import { type Done, type RestoreJob, RestoreProgress } from "./restore-progress.ts";
 import {
@@ -123,7 +125,12 @@ export async function restoreCluster(options: RestoreOptions): Promise<Restored>
   const mustRise = isOtherCluster || aboveToken !== undefined || status.epoch < minEpoch;
   if (hasTokens && mustRise) await send([]);
 
-  const { rows, deleted } = await restoreKeys(options, send, isWanted, progress, begun);
+  // Only the buckets that a backup was made from have seen its writes, and can have forgotten them. An incomplete
+  // backup may be from the other side of a cut.
+  const unrelated = new Set([...droppedSince(state, listed), ...mark.incompleteBuckets]);
+  const same =
+    merge && !isOtherCluster ? listed.buckets.filter(({ name }) => !unrelated.has(name)) : [];
+  const { rows, deleted } = await restoreKeys(options, send, isWanted, progress, begun, same);
   // After the rows, each of which would otherwise get an entry that no consumer reads.
   await restoreFeeds(cluster, options, { ...state, buckets: saved }, existing);
   const known = buckets === undefined ? (state.users ?? []) : [];
@@ -145,13 +152,17 @@ function senderOf({ cluster, onNote }: RestoreOptions, minEpoch: number): Send {
   };
 }
 
-/** Sends the keys of the wanted buckets that come after `begun`, and stores how far it has got. */
+/**
+ * Sends the keys of the wanted buckets that come after `begun`, and stores how far it has got. `same`: the buckets of
+ * the cluster from which the backup was made.
+ */
 async function restoreKeys(
   options: RestoreOptions,
   send: Send,
   isWanted: (bucket: string) => boolean,
   progress: RestoreProgress,
   begun: Done,
+  same: readonly Bucket[],
 ): Promise<Pick<Restored, "rows" | "deleted">> {
   const { cluster, store, backup, mark, undelete = false, onNote, onProgress } = options;
   const { machine } = backup.directory;
@@ -167,11 +178,13 @@ async function restoreKeys(
   const sentBefore = fromHex(upTo ?? "") ?? new Uint8Array(0);
   const isDue = ({ row }: SavedKey): boolean =>
     compareBytes(row, sentBefore) > 0 && isWanted(parseRowKey(row).bucket);
+  const byName = new Map(same.map((bucket) => [bucket.name, bucket]));
   const pages = pagesOf(keysToSend(backup.keysAt(mark), isDue), bytesOfKey, PAGE);
   const sent = mapConcurrently(pages, PAGES_AT_ONCE, async (page) => {
-    const parts = page.flatMap((key) => key.parts);
-    // A page of one key may be large: each of its parts has up to 4 MiB.
-    for (const some of page.length === 1 ? parts.map((part) => [part]) : [parts]) await send(some);
+    const parts = await withoutReplaced(cluster, byName, page);
+    // A page of one key may be large: each of its parts has up to 7 MiB.
+    for (const some of page.length === 1 ? parts.map((part) => [part]) : [parts])
+      if (some.length > 0) await send(some);
     await undeleter?.lookAt(page);
     return page;
   });

@@ -8,13 +8,7 @@ import { type Random, randomBytes, toHex } from "@coterie/core";
 import { whyNotJson } from "@coterie/core/internal";
 import { undoEntries } from "@coterie/data-types/internal";
 import { parseRowKey } from "@coterie/shard-engine";
-import {
-  decodeVersions,
-  EMPTY_VERSIONS,
-  encodeVersions,
-  JoinedParts,
-  type VersionSet,
-} from "@coterie/versions";
+import { EMPTY_VERSIONS, encodeVersions, type VersionSet } from "@coterie/versions";
 import {
   type KeyToUndo,
   UndoDots,
@@ -24,7 +18,7 @@ import {
 } from "@coterie/versions/internal";
 import { type Bucket, BucketMode } from "@coterie/wire";
 import { pagesOf, partsToSend } from "../files/sorted-keys.ts";
-import type { Cluster } from "../ports/cluster.ts";
+import { type Cluster, readRows } from "../ports/cluster.ts";
 
 export interface LiveBucketParts {
   readonly cluster: Cluster;
@@ -88,23 +82,8 @@ export class LiveBucket {
   }
 
   /** Yields the keys with their present states, as many at a time as one answer has. */
-  async *read<Key extends OfRow>(keys: readonly Key[]): AsyncGenerator<[Key, VersionSet][]> {
-    const { cluster, definition } = this.#parts;
-    let parts: JoinedParts | undefined;
-    let have: Uint8Array = new Uint8Array(0);
-    for (let at = 0; at < keys.length; ) {
-      const rows = keys.slice(at).map(({ row }) => row);
-      const request = { rows, have, generation: definition.generation };
-      const answer = await cluster.ask("readRows", request);
-      const { versions } = answer;
-      have = answer.nextHave;
-      if (have.length > 0) parts ??= new JoinedParts();
-      parts?.add(versions[0]!);
-      if (have.length > 0) continue;
-      if (parts !== undefined) versions[0] = parts.versions;
-      parts = undefined;
-      yield versions.map((each) => [keys[at++]!, decodeVersions(each)]);
-    }
+  read<Key extends OfRow>(keys: readonly Key[]): AsyncGenerator<[Key, VersionSet][]> {
+    return readRows(this.#parts.cluster, this.definition.generation, keys);
   }
 
   /**

@@ -1,16 +1,17 @@
 // What `at_least` of a request asks for. A bookmark of the SDK fills this field.
 import type { Wanted } from "@coterie/quorum/internal";
-import { contextOwnerOf } from "@coterie/shard-engine/internal";
+import { type AnswerTo, contextOwnerOf, decodeContext } from "@coterie/shard-engine/internal";
 import { IntervalClock } from "@coterie/vector-clock";
 import {
   decodeCausalityOf,
   decodeContextToken,
   decodeVersions,
+  EMPTY_VERSIONS,
   encodeContextToken,
   highestStamp,
   readContextToken,
 } from "@coterie/versions";
-import { covers } from "@coterie/versions/internal";
+import { clockWithout, covers } from "@coterie/versions/internal";
 import { type AtLeast, Error_Code } from "@coterie/wire";
 import { type Failure, failure } from "../wire/failure.ts";
 import type { RequestTarget } from "./key-request.ts";
@@ -36,6 +37,25 @@ export function wantedBy(atLeast: AtLeast, { row, bucket }: RequestTarget): Want
     return covers({ context: set.context, stamp: highestStamp(set) }, seen, true);
   };
   return { epoch, isCoveredBy };
+}
+
+/**
+ * No replica has the dots that a round has taken, so a bookmark wants the row that stands for them. Undefined if it has
+ * none of these dots.
+ */
+export function afterRounds(
+  atLeast: AtLeast,
+  dots: AnswerTo<"forgottenDots">,
+): AtLeast | undefined {
+  const seen = readContextToken(atLeast.context);
+  if (seen === undefined || dots.type !== "forgottenDots") return undefined;
+  const clockOf = (bytes: Uint8Array) => decodeContext(bytes)!;
+  const rest = clockWithout(seen.context, clockOf(dots.forgotten));
+  if (rest.equals(seen.context)) return undefined;
+  // In `lww` the stamp decides, and that of a collected delete is gone too.
+  const stamp = rest.isEmpty ? highestStamp(EMPTY_VERSIONS) : seen.stamp;
+  const context = rest.join(clockOf(dots.present));
+  return { ...atLeast, context: encodeContextToken({ ...seen, context, stamp }, seen.token) };
 }
 
 /**

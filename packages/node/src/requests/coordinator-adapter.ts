@@ -23,7 +23,7 @@ import { type Failure, failure, isFailure } from "../wire/failure.ts";
 import { consistencyOf } from "../wire/request-checks.ts";
 import type { AnyWrite } from "../wire/request-kinds.ts";
 import { type WriteResponse, writeResponseOf } from "../wire/write-response.ts";
-import { behind, wantedBy } from "./at-least.ts";
+import { afterRounds, behind, wantedBy } from "./at-least.ts";
 import type { FindTallies } from "./data-types/counter-series.ts";
 import type { OpenRequest, RequestTarget } from "./key-request.ts";
 
@@ -169,9 +169,15 @@ export class CoordinatorAdapter {
     atLeast: AtLeast,
     target: RequestTarget,
   ): Promise<Found | Failure> {
-    const wanted = wantedBy(atLeast, target);
+    const seen = wantedBy(atLeast, target);
+    if (isFailure(seen)) return seen;
+    if (seen.isCoveredBy(first.versions)) return first;
+    const { store, cluster } = this.#node;
+    const partition = partitionOfRow(target.row, cluster.ring.record.partitions);
+    const rest = afterRounds(atLeast, await store.ask(partition, "forgottenDots", target.row));
+    const wanted = rest ? wantedBy(rest, target) : seen;
     if (isFailure(wanted)) return wanted;
-    if (wanted.isCoveredBy(first.versions)) return first;
+    if (rest && wanted.isCoveredBy(first.versions)) return first;
     return (
       (await this.coordinator.widen(asked, first, wanted, this.tracedReplicas(target))) ?? behind()
     );

@@ -1,4 +1,5 @@
 import { CodecError, type NodeId } from "@coterie/core";
+import { ROUNDS_PER_EPOCH } from "@coterie/versions/internal";
 import type { GetOutcome } from "../outcomes.ts";
 import type { Receipt } from "../receipt.ts";
 import { reasonOf } from "../replica-failure.ts";
@@ -132,12 +133,13 @@ export class WiderRead {
   }
 
   /**
-   * What a primary had in this epoch, and none has now, was collected or folded. Without the same epoch, it may lie in
-   * a hint or at a former primary.
+   * What a primary had in this epoch, and none has now, was collected or folded. What it had in an earlier epoch may
+   * lie in a hint or at a former primary, until a round of a later epoch has swept these.
    */
   get #isRestCollected(): boolean {
     const { epoch } = this.#wanted;
-    if (epoch === 0 || epoch !== this.#everywhere.epoch) return false;
+    const isSweptSince = (this.#era.era?.collected ?? 0) >= (epoch + 1) * ROUNDS_PER_EPOCH;
+    if (epoch === 0 || (epoch !== this.#everywhere.epoch && !isSweptSince)) return false;
     return this.#primaries.every((node) => this.#answered.includes(node));
   }
 

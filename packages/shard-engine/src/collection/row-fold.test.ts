@@ -77,7 +77,8 @@ test("a key that was written since the vote is folded, and stays so if an old co
   expect(collect(engine, rows)).toMatchObject({ folded: 1 });
   const era = { swept: 1, collected: 1 };
   const written = put(engine, "newer", { context: old.context, era });
-  expect(clockOf(engine).entries).toHaveLength(1);
+  // The living actor, and the one that counts folds.
+  expect(clockOf(engine).entries).toHaveLength(2);
   expect(written.context.length).toBeLessThan(old.context.length / 4);
 });
 

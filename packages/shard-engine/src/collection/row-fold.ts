@@ -12,6 +12,7 @@ import {
 } from "@coterie/versions";
 import {
   clockWithout,
+  foldCountAfter,
   hasReplaced,
   skipCausality,
   withTwinsApart,
@@ -25,12 +26,16 @@ export interface RowFold {
   readonly forgotten: IntervalClock;
   /** Dots of spent notes. Their versions leave the row, and the dots stay in its clock. */
   readonly notes: IntervalClock;
+  /** The dots that count the folds of the row, with this one. Empty if it forgets no dot. */
+  readonly count: IntervalClock;
 }
 
 export function foldOf(causality: Uint8Array, folded: Uint8Array): RowFold {
   const [before, after] = [decodeCausality(causality), decodeCausality(folded)];
+  const forgotten = clockWithout(before.context, after.context);
   return {
-    forgotten: clockWithout(before.context, after.context),
+    forgotten,
+    count: forgotten.isEmpty ? forgotten : foldCountAfter(before.context),
     notes: clockWithout(IntervalClock.of(before.dots), IntervalClock.of(after.dots)),
   };
 }
@@ -41,13 +46,16 @@ export function dropsNotes({ causality, folded }: CollectableRow): boolean {
 }
 
 /** The set after the fold. Undefined if it still needs something that the fold takes, or has not seen it. */
-export function afterFold(set: VersionSet, { forgotten, notes }: RowFold): VersionSet | undefined {
+export function afterFold(
+  set: VersionSet,
+  { forgotten, notes, count }: RowFold,
+): VersionSet | undefined {
   const spent = new Set(notes.isEmpty ? [] : spentNotes(set));
   const siblings = set.siblings.filter((each) => !(spent.has(each) && notes.contains(each.dot)));
   const { context } = set;
   const dots = withTwinsApart({ context, siblings }).siblings.map(({ dot }) => dot);
   if (dots.length === 0 || !hasReplaced({ context, dots }, forgotten.join(notes))) return undefined;
-  return { context: clockWithout(context, forgotten), siblings };
+  return { context: clockWithout(context, forgotten).join(count), siblings };
 }
 
 const KEPT_MS = 3_600_000;
@@ -57,18 +65,21 @@ const ACTORS_MAX = 50_000;
 /**
  * The dots that rows have lost in the last hour. Copies and contexts that were read before a fold still have them, and
  * each write of a busy key would bring them back. So writes leave them out, and clients get contexts without them.
- * Nothing else depends on this memory: a clock that has grown again is folded again.
+ * Bookmarks have such dots too, and reads do not wait for them. Safety does not depend on this memory: a clock that has
+ * grown again is folded again, and such a read asks all primaries.
  */
 export class RecentFolds {
   readonly #clock: Pick<Clock, "nowMs">;
   /** The oldest first. */
   readonly #folds = new Map<string, { readonly dots: IntervalClock; readonly atMs: number }>();
+  readonly #actorsMax: number;
   #actors = 0;
   /** Writes look at this first. */
   isEmpty = true;
 
-  constructor(clock: Pick<Clock, "nowMs">) {
+  constructor(clock: Pick<Clock, "nowMs">, actorsMax = ACTORS_MAX) {
     this.#clock = clock;
+    this.#actorsMax = actorsMax;
   }
 
   add(row: RowKey, dots: IntervalClock): void {
@@ -77,7 +88,8 @@ export class RecentFolds {
     this.#folds.set(name, { dots, atMs: this.#clock.nowMs() });
     this.#actors += dots.entries.length;
     this.isEmpty = false;
-    this.#forgetOld();
+    // Not for each row, because a map is slow to find its first entry after deletions.
+    if (this.#actors > 1.1 * this.#actorsMax) this.#forgetOld();
   }
 
   of(row: RowKey): IntervalClock | undefined {
@@ -118,7 +130,7 @@ export class RecentFolds {
   #forgetOld(): void {
     const nowMs = this.#clock.nowMs();
     for (const [name, { atMs }] of this.#folds) {
-      if (this.#actors <= ACTORS_MAX && Math.abs(nowMs - atMs) < KEPT_MS) break;
+      if (this.#actors <= this.#actorsMax && Math.abs(nowMs - atMs) < KEPT_MS) break;
       this.#forget(name);
     }
   }

@@ -225,7 +225,8 @@ describe("a shard in a collection round", () => {
     expect(collect(engine, rows)).toMatchObject({ deleted: 0, folded: 1, kept: 0 });
     const after = readRow(engine).versions!;
     const folded = decodeCausality(causalityOf(after));
-    expect(folded.context.entries.length).toBe(1);
+    // The living actor, and the one that counts folds.
+    expect(folded.context.entries.length).toBe(2);
     expect(folded.dots).toEqual(decodeCausality(causalityOf(before)).dots);
     const era = { swept: 1, collected: 1 };
     put(engine, "13", { context, era });
@@ -277,7 +278,7 @@ describe("a shard in a collection round", () => {
     engine.commit();
     sweep(engine);
     collect(engine, found.type === "candidates" ? found.rows : []);
-    expect(runsOf(engine)).toBe(1);
+    expect(runsOf(engine)).toBe(2);
     expect(candidates(engine, [])).toMatchObject([{ folded: undefined }]);
   });
 });

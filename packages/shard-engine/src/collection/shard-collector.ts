@@ -1,7 +1,9 @@
 import { bytesEqual, type Clock, type RowKey } from "@coterie/core";
-import type { ActorId } from "@coterie/vector-clock";
+import { type ActorId, IntervalClock } from "@coterie/vector-clock";
 import {
   causalityOf,
+  decodeCausality,
+  decodeCausalityOf,
   decodeVersions,
   encodeVersions,
   FIRST_ERA,
@@ -23,15 +25,17 @@ import {
   type SweepCommand,
 } from "../commands/collection-commands.ts";
 import { isRefused, type Refused, refused, WRONG_ERA } from "../commands/refusal.ts";
+import type { ForgottenDots } from "../commands/shard-questions.ts";
 import type { HintStore } from "../hints/hint-store.ts";
 import type { EraStore } from "../meta/era-store.ts";
 import type { ShardMeta } from "../meta/shard-meta.ts";
 import { ringOfEpoch } from "../ring/ring-check.ts";
 import { getRow } from "../row-format/held-row.ts";
 import { partitionOfRow, partitionRange } from "../row-format/row-key.ts";
+import { encodeContext } from "../rows/request-context.ts";
 import type { OrderedTransaction } from "../store/ordered-store.ts";
 import { candidatesIn } from "./candidate-search.ts";
-import { afterFold, foldOf, type RecentFolds, type RowFold } from "./row-fold.ts";
+import { afterFold, foldOf, RecentFolds, type RowFold } from "./row-fold.ts";
 
 export interface ShardCollectorParts {
   readonly changer: RowChanger;
@@ -46,6 +50,8 @@ export interface ShardCollectorParts {
 
 type Accepted = typeof ACCEPTED;
 const ACCEPTED = { type: "accepted" } as const;
+/** Of all collected rows that are remembered. That is about 2 MB. */
+const COLLECTED_ACTORS_MAX = 10_000;
 
 /** Carries out the steps of collection rounds at one shard. Each step checks its conditions in its own transaction. */
 export class ShardCollector {
@@ -55,9 +61,28 @@ export class ShardCollector {
    * leave before their commit, so others may carry the new era with a write that no vote or sweep has seen.
    */
   readonly #sweptWithoutLoss = new Set<number>();
+  /** A collected row has lost all its dots. Writes do not look here, so that deletes do not slow them. */
+  readonly #collected: RecentFolds;
 
   constructor(parts: ShardCollectorParts) {
     this.#parts = parts;
+    this.#collected = new RecentFolds(parts.clock, COLLECTED_ACTORS_MAX);
+  }
+
+  /** What rounds have lately taken from a row, as far as this process remembers. */
+  forgottenDots(transaction: OrderedTransaction, row: RowKey): ForgottenDots {
+    const [folded = IntervalClock.EMPTY, collected = IntervalClock.EMPTY] = [
+      this.#parts.folds.of(row),
+      this.#collected.of(row),
+    ];
+    const forgotten = folded.join(collected);
+    const stored = forgotten.isEmpty ? undefined : getRow(transaction, row).stored;
+    const present = stored ? decodeCausalityOf(stored.versions).context : IntervalClock.EMPTY;
+    return {
+      type: "forgottenDots",
+      forgotten: encodeContext(forgotten),
+      present: encodeContext(present),
+    };
   }
 
   /** Answers a read-only question from the committed rows: the vote, or the leader's search for candidates. */
@@ -214,6 +239,7 @@ export class ShardCollector {
     if (isDeletable(collectable)) {
       if (!isDeletedAs(stored.versions, causality, clock.nowMs())) return "kept";
       changer.change(transaction, { space: "rows", partition, row, before, cause: "collected" });
+      this.#collected.add(row, decodeCausality(causality).context);
       return "deleted";
     }
     const fold = foldOf(causality, collectable.folded);

@@ -39,6 +39,7 @@ interface ShardQuestions {
   leasedJournal: [LeasedJournalQuestion, LeasedJournalPage];
   namedRows: [NamedRowsQuestion, NamedRows];
   tallies: [TalliesQuestion, RowTallies];
+  forgottenDots: [RowKey, ForgottenDots];
   merkle: [MerkleQuestion, MerkleAnswer];
   collection: [CollectionQuestion, CollectionAnswer];
   scanLinearizableKeys: [LinearizableScan, LinearizableScanResult];
@@ -98,6 +99,15 @@ export interface RowTallies {
     /** Set if the shard has minted the tally, and is certain that it has minted no later one of that series. */
     readonly ownDot: Dot | undefined;
   }[];
+}
+
+/** Two encoded clocks of a row. */
+export interface ForgottenDots {
+  readonly type: "forgottenDots";
+  /** What rounds have lately folded or collected. */
+  readonly forgotten: Uint8Array;
+  /** The clock that stands for these dots now. Empty if none were forgotten, or the row is gone. */
+  readonly present: Uint8Array;
 }
 
 export interface Verified {

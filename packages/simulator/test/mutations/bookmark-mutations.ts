@@ -51,7 +51,7 @@ export const BOOKMARK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "epoch of its delete" },
     "bookmarks: primaries of another epoch decide",
-    edit(WIDER, "|| epoch !== this.#everywhere.epoch", ""),
+    edit(WIDER, "epoch !== this.#everywhere.epoch && !isSweptSince", "false"),
   ),
   mutationShownBy(
     { file, title: "a blind put" },

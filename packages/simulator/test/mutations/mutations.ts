@@ -18,6 +18,7 @@ import { CUT_MUTATIONS } from "./cut-mutations.ts";
 import { DAMAGE_MUTATIONS } from "./damage-mutations.ts";
 import { EXPIRY_MUTATIONS } from "./expiry-mutations.ts";
 import { FEED_MUTATIONS } from "./feed-mutations.ts";
+import { FORGETTING_MUTATIONS } from "./forgetting-mutations.ts";
 import { GROUP_MUTATIONS } from "./group-mutations.ts";
 import { IDLE_LINK_MUTATIONS } from "./idle-link-mutations.ts";
 import { INDEX_ENTRY_MUTATIONS } from "./index-entry-mutations.ts";
@@ -530,6 +531,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...ATTEMPT_MUTATIONS,
   ...CELL_MUTATIONS,
   ...BOOKMARK_MUTATIONS,
+  ...FORGETTING_MUTATIONS,
   ...LIFECYCLE_MUTATIONS,
   ...REGION_CHANGE_MUTATIONS,
   ...LOST_REGION_MUTATIONS,

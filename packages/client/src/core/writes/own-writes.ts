@@ -1,5 +1,6 @@
 import type { Clock } from "@coterie/core";
-import { readContextToken } from "@coterie/versions";
+import { hasLaterStamp, readContextToken } from "@coterie/versions";
+import { wasFoldedSince } from "@coterie/versions/internal";
 import { REMEMBERED_MAX } from "../recent.ts";
 import type { Receipt, Written } from "../result.ts";
 import type { RawRead, RawValue } from "../values/raw-value.ts";
@@ -159,5 +160,10 @@ function overlap(write: Receipt, read: Receipt): boolean {
 /** Whether the context covers the write. True as well if the write's own context is in an unknown format. */
 function hasSeen(context: Uint8Array, write: OwnWrite): boolean {
   const written = readContextToken(write.context)?.context;
-  return written === undefined || readContextToken(context)?.context.descends(written) === true;
+  if (written === undefined) return true;
+  const read = readContextToken(context)?.context;
+  if (read === undefined) return false;
+  // A fold has taken dots that the write had seen, so only the stamps can be compared.
+  if (wasFoldedSince(read, written)) return !hasLaterStamp(write.context, context);
+  return read.descends(written);
 }

@@ -63,7 +63,11 @@ export class BackupStory {
   }
 
   /** The follower does not run yet. */
-  static async begin(seed: number, nodes: 1 | 3, collection: CollectionOptions = {}): Promise<BackupStory> {
+  static async begin(
+    seed: number,
+    nodes: 1 | 3,
+    collection: CollectionOptions = {},
+  ): Promise<BackupStory> {
     const harness = await startWorld("story", seed, nodes, { collection });
     const quorums = nodes === 1 ? { n: 1, r: 1, w: 1, rMin: 1, wMin: 1 } : {};
     for (const [name, mode] of Object.entries(STORY_BUCKETS))

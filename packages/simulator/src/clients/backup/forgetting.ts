@@ -25,8 +25,8 @@ const ignore = (): void => {};
 const QUIET = { onNote: ignore, onProgress: ignore, patienceMs: 60_000 };
 
 /** Their keys are a value with siblings, a set and a counter. */
-export const FORGETTING_BUCKETS = ["carts", "roles", "views"] as const;
-export type ForgettingBucket = (typeof FORGETTING_BUCKETS)[number];
+const FORGETTING_BUCKETS = ["carts", "roles", "views"] as const;
+type ForgettingBucket = (typeof FORGETTING_BUCKETS)[number];
 
 /** A cluster without faults and with a short grace period. One key is in use in each bucket. */
 export class ForgettingStory {

@@ -340,17 +340,24 @@ describe("a removal that is looked up in eu, and minted at a stale replica in us
   });
 });
 
-it("a collected key reads as absent, but only in the epoch of its delete", async () => {
+it("after restarts, a collected key is absent in the epoch of its delete, and after a later round", async () => {
   const collection = { graceMs: 0, intervalMs: 200 };
   const { store, marked } = await oneRegion({ nodes: 4, owners: 3, collection });
   await done(notes(store).delete("k", await done(notes(store).put("k", "a", "unseen")), marked));
   const text = `${marked.bookmark}`;
+  await scenario.run(10_000);
+  scenario.crash("n1", "n2", "n3");
+  await scenario.start("n1", "n2", "n3");
   await scenario.run(10_000);
   expect(await done(orError(notes(store).get("k", marked)))).toHaveProperty("context.length", 0);
   await scenario.changeRing("n1", { kind: "join", nodes: [{ id: "n4", weight: 1, zone: "" }] });
   await scenario.run(20_000);
   await expectBehind(notes(store).get("k", { bookmark: store.bookmark(text) }));
   expect(await done(notes(store).get("k", marked))).toMatchObject({ kind: "absent" });
+  await done(notes(store).delete("k", await done(notes(store).put("k", "b", "unseen"))));
+  await scenario.run(10_000);
+  const late = await done(orError(notes(store).get("k", { bookmark: store.bookmark(text) })));
+  expect(late).toMatchObject({ kind: "absent" });
 });
 
 it("a write that lies only in a hint is not taken for collected", async () => {

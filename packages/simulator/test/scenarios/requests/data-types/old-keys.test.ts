@@ -158,7 +158,7 @@ it.each([
   await scenario.run(4_000);
   isOver = true;
   await until(writing);
-  // Three actors live, and the value may have had two dots when the round began.
-  expect(Math.max(...actors())).toBeLessThanOrEqual(5);
+  // Three actors live, one counts the folds, and the value may have had two dots when the round began.
+  expect(Math.max(...actors())).toBeLessThanOrEqual(6);
   expect(last.context.length).toBeLessThan(0.7 * before);
 });

@@ -31,6 +31,7 @@ export type ErrorCode =
   | "siblings"
   | "handler_failed"
   | "deleted"
+  | "changed_again"
   | "not_ready"
   | "wrong_cluster"
   | "forbidden"
@@ -56,6 +57,7 @@ const exits: Readonly<Record<ErrorCode, number>> = {
   siblings: ExitCode.failed,
   handler_failed: ExitCode.failed,
   deleted: ExitCode.failed,
+  changed_again: ExitCode.failed,
   not_ready: ExitCode.failed,
   wrong_cluster: ExitCode.failed,
   forbidden: ExitCode.failed,

@@ -118,9 +118,9 @@ export function lookUpRemovals(
     }
     const { removal } = intent;
     // A context cannot say how far a counter was. If it has gone on, the counts that were seen would stay.
-    if (request.lookUp && seen && entries.talliesNotedBy(removal).length > 0)
+    if (!isRepeat && seen && entries.talliesNotedBy(removal).length > 0)
       return {
-        whyInvalid: "a counter cannot be cleared or deleted with `seen`: leave that option out",
+        whyInvalid: "a counter cannot be cleared or deleted with `seen` or a context: leave that out",
       };
     const noted = isRepeat ? [] : entries.talliesNotedBy(removal, options);
     for (const { path, text: value, expiresAtMs } of noted) {

@@ -86,6 +86,8 @@ it("a removal with `seen` is refused if it would take a counter", async () => {
   await done(posts.update("k", ({ likes, tags }) => [likes.increment(), tags.add("new")]));
   const refused = { code: "INVALID", message: expect.stringContaining("seen") };
   expect(await done(orError(posts.delete("k", { seen })))).toMatchObject(refused);
+  const raw = keys.story.store.rawBucket("views");
+  expect(await done(orError(raw.delete("k", seen)))).toMatchObject(refused);
   expect(
     await done(orError(posts.update("k", ({ likes }) => likes.clear(), { seen }))),
   ).toMatchObject(refused);

@@ -2,7 +2,8 @@
 #
 #   docker compose up --detach --wait
 #   docker compose exec n1 coterie put carts alice milk
-#   curl http://127.0.0.1:7470/v1/buckets/carts/keys/alice
+#   TOKEN=$(docker compose exec -T gateway cat /data/token)
+#   curl -H "Authorization: Bearer $TOKEN" http://127.0.0.1:7470/v1/buckets/carts/keys/alice
 #
 # Other containers of this project reach it at COTERIE_CLUSTER=n1:7400,n2:7400,n3:7400, or at http://gateway:7470.
 name: coterie
@@ -51,10 +52,11 @@ services:
   gateway:
     <<: *node
     pull_policy: never
-    # Without a token, a gateway answers only to the names that it knows.
-    command: [http, --insecure, "--listen=0.0.0.0:7470", --allow-host=gateway]
+    # Without HTTPS. The first start makes the token, and the volume keeps it.
+    command: [http, --insecure, "--listen=0.0.0.0:7470", --token-file=/data/token]
     environment: { COTERIE_CLUSTER: "n1:7400,n2:7400,n3:7400" }
-    # Everybody who reaches this port can read and write all data. Without the address, other machines would reach it.
+    volumes: ["gateway:/data"]
+    # Without the address, other machines would reach the port.
     ports: ["127.0.0.1:7470:7470"]
     # A gateway gives its running requests up to 30 seconds.
     stop_grace_period: 40s
@@ -76,3 +78,4 @@ volumes:
   n1:
   n2:
   n3:
+  gateway:

@@ -1,6 +1,5 @@
 // One cluster serves all adapters. The cases of each are in a file of their own.
 import { execFile } from "node:child_process";
-import { once } from "node:events";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import type { Store } from "@coterie/client";
@@ -56,10 +55,8 @@ const FIRST_CALLS: Record<string, (options: object) => Promise<unknown>> = {
 };
 
 describe.each(Object.entries(FIRST_CALLS))("%s", (name, firstCall) => {
-  test("warns of an unknown option, and refuses unknown regions", async () => {
-    const warned = once(process, "warning");
-    await firstCall({ ttl: 60 });
-    expect(String(await warned)).toContain('ignores the option "ttl"');
+  test("refuses an unknown option, and unknown regions", () => {
+    expect(() => firstCall({ ttl: 60 })).toThrow('has no option "ttl"');
     expect(() => firstCall({ regions: "all" })).toThrow("regions");
   });
 

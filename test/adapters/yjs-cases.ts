@@ -212,15 +212,16 @@ export function yjsCases(shared: () => [Store, Store, string]): void {
   test("no part of a document expires before its last save", async () => {
     const { text, provider } = openEditor(store, "note", docWith("a"), "drafts");
     await provider.sync();
-    await store.alterBucket("drafts", { ttlMs: 3_600_000 });
-    for (const letter of "bcd") {
-      text.insert(text.length, letter);
+    await otherStore.alterBucket("drafts", { ttlMs: 3_600_000 });
+    for (const stored of ["ab", "abb"]) {
+      text.insert(text.length, "b");
       await provider.sync();
+      const { siblings } = await store.rawBucket("drafts").get("note");
+      expect(siblings).toMatchObject([{ expiresAtMs: expect.any(Number) }]);
+      const doc = new Doc();
+      applyUpdate(doc, siblings[0]!.bytes);
+      expect(`${doc.getText()}`).toBe(stored);
     }
-    const { siblings } = await store.rawBucket("drafts").get("note");
-    const doc = new Doc();
-    applyUpdate(doc, siblings.toSorted((a, b) => b.writtenAtMs - a.writtenAtMs)[0]!.bytes);
-    expect(`${doc.getText()}`).toBe("abcd");
   });
 
   test("a save stores the earlier changes again if the key has lost them", async () => {

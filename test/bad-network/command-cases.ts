@@ -1,7 +1,7 @@
 // One case for each command. Each runs as a process of its own, unless its `Way` says otherwise.
 
 import assert from "node:assert/strict";
-import { existsSync, readdirSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { readPages } from "@coterie/backup/internal";
 import { counter, set } from "@coterie/client";
@@ -10,6 +10,7 @@ import { parseRowKey } from "@coterie/shard-engine";
 import { localDirectory } from "../../apps/cli/src/backup/local-directory.ts";
 import { CoterieProcess, command, coterie, type Finished } from "../support/coterie-process.ts";
 import { eventually } from "../support/eventually.ts";
+import { temporaryDirectory } from "../support/real-cluster.ts";
 import { SPARE, type Testbed } from "./testbed.ts";
 import {
   type Attempt,
@@ -533,14 +534,17 @@ async function visitConsole(
 
 /** Starts a gateway, and writes through it. */
 async function putOverHttp(trial: Trial): Promise<Outcome<unknown>> {
-  const gateway = new CoterieProcess(["http", "--listen", "127.0.0.1:0"], {
+  const directory = temporaryDirectory();
+  const file = join(directory.path, "token");
+  const gateway = new CoterieProcess(["http", "--listen", "127.0.0.1:0", "--token-file", file], {
     env: environmentOf(trial),
   });
   try {
     const timeout = `${Math.min(trial.way.timeoutMs, 30_000)}ms`;
     const query = new URLSearchParams({ key: trial.name, timeout });
     const url = `${await gateway.firstLine()}/v1/buckets/lww/key?${query}`;
-    const response = await fetch(url, { method: "PUT", body: trial.value("new") });
+    const headers = { authorization: `Bearer ${readFileSync(file, "utf8").trim()}` };
+    const response = await fetch(url, { method: "PUT", headers, body: trial.value("new") });
     const { inDoubt, detail } = (await response.json()) as { inDoubt: boolean; detail: string };
     if (response.ok) return { type: "done", value: undefined };
     assert(response.status === 503 || response.status === 504, detail);
@@ -548,5 +552,6 @@ async function putOverHttp(trial: Trial): Promise<Outcome<unknown>> {
   } finally {
     gateway.signal("SIGTERM");
     await gateway.finished;
+    directory.remove();
   }
 }

@@ -232,9 +232,20 @@ test("a page of an allowed origin follows a key across a restart, and another pa
   }
 });
 
+test("the gateway of a local cluster with TLS needs the token of its directory", async () => {
+  const where = ["--base-port", "0", "--data", join(cluster.directory, "secure")];
+  const dev = start(["dev", "--nodes", "1", "--tls", "--http", "--json", ...where]);
+  const { http, httpTokenFile } = JSON.parse(await dev.firstLine());
+  const headers = { authorization: `Bearer ${readFileSync(httpTokenFile, "utf8").trim()}` };
+  expect((await fetch(`${http}/v1/buckets`)).status).toBe(401);
+  expect((await fetch(`${http}/v1/buckets`, { headers })).status).toBe(200);
+});
+
 test.each([
   ["--listen 0.0.0.0:0", /needs --https-cert.*--insecure/],
   ["--listen [::]:0 --token-file README.md", /each line/],
+  ["--tls-cert README.md", /pass --token-file/],
+  ["--tls-cert README.md --listen 0.0.0.0:0 --insecure", /pass --token-file/],
   ["--https-cert README.md", /both/],
   ["--https-cert README.md --https-key README.md", /not a certificate/],
   ["--allow-origin *", /one origin/],

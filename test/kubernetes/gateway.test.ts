@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { cpSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
+import { cpSync, mkdirSync, readdirSync, readFileSync, statSync } from "node:fs";
 import http from "node:http";
 import https from "node:https";
 import { join } from "node:path";
@@ -85,16 +85,26 @@ describe("without TLS", () => {
     expect((await send({ port, path: KEY, headers: { host: "shop.example" } }))[0]).toBe(403);
   }
 
-  test("the gateway of compose.yaml is healthy, and serves the host and other containers", async () => {
-    const { ports, healthcheck } = composeServices()["gateway"]!;
+  test("the gateway of compose.yaml is healthy, and serves the host and other containers, if they have its token", async () => {
+    const { ports, healthcheck, volumes } = composeServices()["gateway"]!;
     expect(ports).toEqual(["127.0.0.1:7470:7470"]);
-    const port = await start(composeContainers().get("gateway")!, 7470, cluster.addresses);
+    expect(volumes).toEqual(["gateway:/data"]);
+    const container = composeContainers().get("gateway")!;
+    const mounted = container.args.map((word) => word.replace("=/data/", `=${cluster.directory}/`));
+    const port = await start({ ...container, args: mounted }, 7470, cluster.addresses);
     const [, program, ...args] = healthcheck.test.map((word) =>
       word.replace(":7470/", `:${port}/`),
     );
     expect(args.join()).toContain(`:${port}/readyz`);
     expect(spawnSync(program!, args).status).toBe(0);
-    await expectNames(port, ["localhost", "gateway"]);
+    const file = join(cluster.directory, "token");
+    expect(statSync(file).mode & 0o777).toBe(0o600);
+    const authorization = `Bearer ${readFileSync(file, "utf8").trim()}`;
+    for (const host of ["localhost:7470", "gateway:7470"]) {
+      const put = { port, path: KEY, method: "PUT" };
+      expect((await send({ ...put, headers: { host } }, "a"))[0]).toBe(401);
+      expect((await send({ ...put, headers: { host, authorization } }, "a"))[0]).toBe(200);
+    }
   });
 
   test("a gateway's pod passes its probes, and answers to each name of its service", async () => {

@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { CoterieProcess } from "../support/coterie-process.ts";
@@ -46,14 +47,16 @@ describe.runIf(isProof)(`the manifests for Kubernetes${skipped}`, () => {
   };
 
   /** Waits until the gateway of a pod is ready, and writes and reads a key through it. */
-  const expectGateway = async ({ address }: Pod): Promise<void> => {
+  const expectGateway = async ({ address }: Pod, tokenFile?: string): Promise<void> => {
     const url = `http://${address}:7470`;
     await eventually(async () => expect((await fetch(`${url}/readyz`)).status).toBe(200));
+    const token = tokenFile && readFileSync(tokenFile, "utf8").trim();
+    const headers = token ? { authorization: `Bearer ${token}` } : {};
     const key = `${url}/v1/buckets/carts/keys/ada`;
     await eventually(async () =>
-      expect((await fetch(key, { method: "PUT", body: "milk" })).status).toBe(200),
+      expect((await fetch(key, { method: "PUT", headers, body: "milk" })).status).toBe(200),
     );
-    expect(await (await fetch(key)).text()).toBe("milk");
+    expect(await (await fetch(key, { headers })).text()).toBe("milk");
   };
 
   test("three pods and the job, all started at once, form one cluster", async () => {
@@ -129,7 +132,7 @@ describe.runIf(isProof)(`the manifests for Kubernetes${skipped}`, () => {
       return pod;
     });
     for (const pod of pods.slice(0, -1)) await pod.ready();
-    await expectGateway(pods.at(-1)!);
+    await expectGateway(pods.at(-1)!, join(pods.at(-1)!.volume, "token"));
     const { stdout } = await pods[0]!.exec("status", "--json");
     const status = JSON.parse(stdout) as { nodes: { id: string; owner: boolean }[] };
     expect(status.nodes.map(({ id, owner }) => [id, owner])).toEqual([

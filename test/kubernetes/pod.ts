@@ -35,7 +35,8 @@ export class Pod {
     this.volume = join(volumes, name);
     // New volumes often have this directory.
     mkdirSync(join(this.volume, "lost+found"), { recursive: true });
-    this.#process = new CoterieProcess(container.args, {
+    const args = container.args.map((word) => word.replace("=/data/", `=${this.volume}/`));
+    this.#process = new CoterieProcess(args, {
       via: [...via, "unshare", "--pid", "--fork", "--kill-child", "--mount-proc"],
       env: { ...container.variables, COTERIE_DATA: this.volume },
     });

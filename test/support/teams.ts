@@ -1,3 +1,4 @@
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { connect, type Store } from "@coterie/client";
 import { DialCredentials, OwnCertificates } from "@coterie/transport-grpc";
@@ -39,6 +40,14 @@ export class Teams {
 
   flagsOf(user: string): string[] {
     return ["--tls-cert", this.tlsOf(user).cert];
+  }
+
+  /** The flags for a gateway of this user, and the headers that its requests need. */
+  gatewayOf(user: string): { flags: string[]; headers: Record<string, string> } {
+    const [file, token] = [join(this.#cluster.directory, "tokens"), "0123456789abcdef"];
+    writeFileSync(file, token);
+    const flags = [...this.flagsOf(user), "--token-file", file];
+    return { flags, headers: { authorization: `Bearer ${token}` } };
   }
 
   credentialsOf(user: string): DialCredentials {

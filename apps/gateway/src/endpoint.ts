@@ -21,7 +21,7 @@ export interface Endpoint<Shape extends z.ZodRawShape = z.ZodRawShape> {
   readonly parameters: Shape;
   /** The schema of a JSON body, or `value` for a body of any type. Without it, a body is refused. */
   readonly body?: z.ZodType | "value";
-  /** By status, without errors. */
+  /** By status, without the errors that are a plain `Problem`. */
   readonly answers: Readonly<Record<number, Described>>;
   /** A repeat does no harm, so the endpoint needs no `Idempotency-Key`, and ignores one. */
   readonly isIdempotent?: true;
@@ -34,6 +34,8 @@ export interface Described {
   readonly description: string;
   /** The schema of a JSON body, or of the data of each event. */
   readonly body?: z.ZodType | "value" | "text";
+  /** The media type of that body. Default: JSON. */
+  readonly type?: string;
   readonly isStream?: true;
   readonly headers?: readonly string[];
 }

@@ -59,7 +59,9 @@ export async function sendEvents(
     }
   } catch (error) {
     if (!signal.aborted && !response.headersSent) throw error;
-    if (!signal.aborted) write(eventOf(problemOf(error)));
+    // The status is out already. A body without its end lets curl and other clients fail.
+    if (!signal.aborted)
+      return void response.write(eventOf(problemOf(error)), () => response.destroy());
   } finally {
     for (const timer of timers) clearTimeout(timer);
   }

@@ -29,10 +29,10 @@ export function openApiOf(endpoints: readonly Endpoint[], version: string): Json
       [CONTENT_TYPES.bytes]: { schema: { type: "string", format: "binary" } },
     };
   };
-  const responseOf = ({ description, body, isStream, headers = [] }: Described): Json => ({
+  const responseOf = ({ description, body, type, isStream, headers = [] }: Described): Json => ({
     description: isStream ? `${description} The schema is that of each event's data.` : description,
     headers: Object.fromEntries(headers.map((name) => [name, { schema: { type: "string" } }])),
-    content: body && contentOf(body, isStream ? "text/event-stream" : JSON_TYPE),
+    content: body && contentOf(body, isStream ? "text/event-stream" : type),
   });
   const operationOf = (defined: Endpoint): Json => ({
     operationId: defined.id,
@@ -63,13 +63,12 @@ export function openApiOf(endpoints: readonly Endpoint[], version: string): Json
       ...paths[defined.path],
       [defined.method.toLowerCase()]: operationOf(defined),
     };
-  const problem = {
-    ...responseOf({
-      description: "An error.",
-      headers: ["Retry-After", "ETag", "Coterie-Context"],
-    }),
-    content: contentOf(problemSchema, PROBLEM_TYPE),
-  };
+  const problem = responseOf({
+    description: "An error.",
+    body: problemSchema,
+    type: PROBLEM_TYPE,
+    headers: ["Retry-After", "ETag", "Coterie-Context"],
+  });
   return {
     openapi: "3.1.0",
     info: { title: "Coterie", version, license: { name: "Apache-2.0", identifier: "Apache-2.0" } },

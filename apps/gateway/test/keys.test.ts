@@ -96,11 +96,12 @@ describe("values", () => {
     expect([touched.json, await expiry()]).toEqual([{ found: true }, "2091-01-01T00:00:00.000Z"]);
     await world.one.send("PUT lww/keys/brief?ttl=1ms", TEXT, "a");
     await expect.poll(async () => (await world.one.send("GET lww/keys/brief")).status).toBe(404);
+    expect((await world.one.send("POST lww/touch?key=brief&ttl=1h")).json.code).toBe("NOT_FOUND");
   });
 });
 
 describe("siblings", () => {
-  test("concurrent values come as 300, and a write with their context replaces them", async () => {
+  test("concurrent values come as an error, and a write with their context replaces them", async () => {
     const absent = await world.one.send("GET siblings/keys/cart");
     const seen = { "coterie-context": absent.headers["coterie-context"] };
     await world.one.send(
@@ -110,7 +111,8 @@ describe("siblings", () => {
     );
     await world.other.send("PUT siblings/keys/cart", seen, Buffer.from([255]));
     const both = await world.one.send("GET siblings/keys/cart");
-    expect(both.status).toBe(300);
+    expect(both.json).toMatchObject({ status: 409, code: "SIBLINGS", retryable: false });
+    expect(both.headers["coterie-context"]).toBe(both.json.context);
     expect(both.text).toContain('"value":[12345678901234567890],"encoding":"json"');
     expect(both.json.siblings).toContainEqual({ value: { base64: "/w==" }, encoding: "bytes" });
     await world.other.send("PUT siblings/keys/cart", { "coterie-context": both.json.context }, [

@@ -68,7 +68,7 @@ test("the feed goes on from Last-Event-ID, and says when its cursor has expired"
   expect((await until(second)).json.entries).toMatchObject([{ key: "a", kind: "absent" }]);
   await world.one.send("DELETE siblings/feed");
   expect(await until(second)).toMatchObject({ event: "problem", json: { code: "CURSOR_EXPIRED" } });
-  expect((await second.next()).done).toBe(true);
+  await expect(second.next(), "the body lacks its end").rejects.toThrow("aborted");
 });
 
 test("no further event is made while the reader has not taken the last one", async () => {

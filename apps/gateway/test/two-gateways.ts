@@ -44,7 +44,8 @@ export class Client {
         ).test(path),
     )?.answers;
     if (status >= 400 && method !== "HEAD") {
-      expect(problemSchema.strict().parse(json).status).toBe(status);
+      const schema = json.code === "SIBLINGS" ? described![status]!.body : problemSchema;
+      expect((schema as typeof problemSchema).strict().parse(json).status).toBe(status);
       expect("retry-after" in response.headers).toBe(json.retryable);
     } else if (described !== undefined) {
       expect(Object.keys(described)).toContain(String(status));

@@ -39,3 +39,11 @@ test.each([
     message: expect.stringContaining(cause),
   });
 });
+
+test.each<[object, string]>([
+  [{ tls: { certificate: "a.crt" } }, 'tls has no option "certificate"'],
+  [{ tls: true, credentials: {} }, "either credentials or tls"],
+  [{ timeout: 500 }, 'connect has no option "timeout"'],
+])("connect refuses %j", async (options, words) => {
+  await expect(connect("127.0.0.1:0", options)).rejects.toThrow(words);
+});

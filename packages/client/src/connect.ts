@@ -64,13 +64,14 @@ export async function connect(
     : { ...second, ...first };
   const { addresses = process.env["COTERIE_CLUSTER"] || ADDRESS_DEFAULT, ...rest } = target;
   const { credentials, tls, onWarning = warnInProcess, ...options } = rest;
-  if (credentials && tls) onWarning("connect has both credentials and tls, and ignores tls");
+  if (credentials && tls)
+    throw new CoterieError("INVALID", "connect takes either credentials or tls");
   const list = typeof addresses === "string" ? addresses.split(",") : addresses;
   const seeds = list.map((address) => address.trim()).filter((address) => address !== "");
   if (seeds.length === 0) throw new CoterieError("INVALID", `no address is given: ${ADDRESS_FORM}`);
   const bad = seeds.find((seed) => parseAddress(seed) === undefined && !isTarget(seed));
   if (bad !== undefined) throw new CoterieError("INVALID", `"${bad}" is not ${ADDRESS_FORM}`);
-  const files = credentials ? undefined : filesOf(tls, onWarning);
+  const files = credentials ? undefined : filesOf(tls);
   const chosen = credentials ?? (files && credentialsOf(files));
   if (chosen !== undefined && typeof chosen._createSecureConnector !== "function") {
     throw new CoterieError(
@@ -126,18 +127,19 @@ function credentialsOf({ cert, key, ca }: Partial<CertificateFiles>): ChannelCre
 }
 
 /** Reads the option `tls`. Undefined: no encryption. Other clients take the contents of files as bytes, as here. */
-function filesOf(
-  tls: unknown,
-  warn: (sentence: string) => void,
-): Partial<CertificateFiles> | undefined {
+function filesOf(tls: unknown): Partial<CertificateFiles> | undefined {
   const inEnvironment = certificateInEnvironment(process.env);
   if (tls === true) return inEnvironment ?? { ca: process.env["COTERIE_TLS_CA"] || undefined };
   if (!tls) return tls === undefined || tls === null ? inEnvironment : undefined;
   if (typeof tls !== "object" || Array.isArray(tls) || tls instanceof Uint8Array)
     throw new CoterieError("INVALID", "tls must be true, false, { ca } or { cert, key, ca }");
   const { cert, key, ca, ...others } = tls as Record<string, unknown>;
-  for (const name of Object.keys(others))
-    warn(`tls has no option "${name}", and ignores it. Its options are cert, key, ca`);
+  const other = Object.keys(others).find((name) => others[name] !== undefined);
+  if (other !== undefined)
+    throw new CoterieError(
+      "INVALID",
+      `tls has no option "${other}". Its options are cert, key, ca`,
+    );
   const texts = Object.entries({ cert, key, ca }).map(([name, value]) => {
     if (value instanceof Uint8Array) return [name, Buffer.from(value).toString()];
     if (value === undefined || value === null || typeof value === "string")

@@ -45,6 +45,7 @@ const stored = (): string[] =>
   puts()
     .map(({ key, value }) => `${text(key)}=${text(value)}`)
     .sort();
+const SOON = 4e12;
 const READ = { context: new Uint8Array(0) };
 const surplus = (options: object) => [options] as unknown as [];
 const nested = (levels: number): unknown => JSON.parse("[".repeat(levels) + "]".repeat(levels));
@@ -61,7 +62,7 @@ describe("a caller that changes its arguments after the call", () => {
     value: [[1]],
     bytes: Buffer.from("[[1]]"),
     basis: { context: Buffer.from("c") },
-    options: { expiresAtMs: 77 },
+    options: { expiresAtMs: SOON },
   });
   type Call = (given: ReturnType<typeof argumentsOf>) => Promise<unknown>;
   async function callAndChange(call: Call): Promise<void> {
@@ -69,7 +70,7 @@ describe("a caller that changes its arguments after the call", () => {
     const called = call(given);
     for (const bytes of [given.key, given.bytes, given.basis.context]) bytes.fill("x");
     given.value[0]![0] = 2;
-    given.options.expiresAtMs = 99;
+    given.options.expiresAtMs = SOON + 1;
     await cluster.outcome(called);
   }
   const checked =
@@ -112,7 +113,7 @@ describe("a caller that changes its arguments after the call", () => {
   ])("does not change its %s", async (_, context, call) => {
     await callAndChange(call);
     expect(stored()).toEqual(["k=[[1]]"]);
-    expect(puts().map((put) => [text(put.context), put.expiresAtMs])).toEqual([[context, 77]]);
+    expect(puts().map((put) => [text(put.context), put.expiresAtMs])).toEqual([[context, SOON]]);
   });
 
   test.each<[string, Call]>([
@@ -151,10 +152,10 @@ describe("a caller that changes its arguments after the call", () => {
 describe("the expiry of an update", () => {
   test.each([
     [[500], {}, 500],
-    [[500], { expiresAtMs: 900 }, 900],
+    [[500], { expiresAtMs: SOON }, SOON],
     [[500], { keepExpiry: false }, 0],
     [[500], { keepExpiry: true, ttlMs: 900 }, 500],
-    [[], { keepExpiry: true, expiresAtMs: 900 }, 900],
+    [[], { keepExpiry: true, expiresAtMs: SOON }, SOON],
     [[0], {}, 0],
   ])("that has read %j and got %j is %d", async (read, options, expected) => {
     expiries = read;
@@ -194,38 +195,38 @@ describe("an option that a call does not take", () => {
     ["ttlMs", "a campaign", (o) => cluster.store.election("e").campaign("me", o)],
     ["abortSignal", "follow", (o) => cluster.store.election("e").follow(o).next()],
     ["signal", "a store", (o) => new ScriptedCluster(o)],
+    ["colour", "a put", (o) => merged().put("k", 1, o)],
+    ["group", "a put", (o) => merged().put("k", 1, o)],
+    ["group", "a get", (o) => linearizable().get("k", o)],
+    ["group", "entries", (o) => siblings().entries(o).next()],
+    ["ttlMs", "a get", (o) => siblings().get("k", o)],
+    ["fence", "linearizable keys", (o) => linearizable().keys(o).next()],
+    ["dryRun", "clear", (o) => merged().clear(o)],
+    ["strict", "a store", (o) => new ScriptedCluster(o)],
+    ["colour", "a transaction", (o) => linearizable().transact(() => {}, o)],
+    ["colour", "a consumer", (o) => merged().consume("c", () => {}, o)],
+    ["version", "an entry", (o: object) => merged().putMany([{ key: "k", value: 1, ...o }])],
   ])("is refused: %s of %s", (name, _, call) =>
     expectRefusal(() => call({ [name]: 1 } as never), `no option "${name}"`),
   );
 
-  test("warns once if it is harmless, and the calls go on", async () => {
-    const options = { colour: "red", fence: undefined, w: 1 };
-    for (const key of ["a", "b"]) await cluster.outcome(merged().put(key, 1, options));
-    expect(stored()).toEqual(["a=1", "b=1"]);
-    expect(warnings).toEqual([expect.stringContaining('no option "colour"')]);
+  test("counts as absent if it is undefined", async () => {
+    const options = { colour: undefined, fence: undefined, w: 1 };
+    await cluster.outcome(merged().put("a", 1, options));
+    expect(stored()).toEqual(["a=1"]);
   });
 
-  test("may look like a condition if the real one is there, or the bucket has none", async () => {
-    const options = { token: 7, fence: 7, version: 1, ifVersion: 1 };
-    await cluster.outcome(linearizable().put("a", 1, options));
-    const rows = [{ key: "b", value: 1, version: 1, token: 7 }];
-    await cluster.outcome(merged().putMany(rows));
-    expect(stored()).toEqual(["a=1", "b=1"]);
+  test("may be strict: true in a linearizable bucket, which is strict in any case", async () => {
+    await cluster.outcome(linearizable().put("a", 1, { strict: true } as never));
+    expect(stored()).toEqual(["a=1"]);
   });
 
-  test.each<[string, () => Promise<unknown>]>([
-    ["multiply seconds by 1000", () => merged().put("k", 1, { expiresAtMs: 60_000 })],
-    ['"ttlMs" in its basis', () => siblings().put("k", 1, { ...READ, ttlMs: 5 } as never)],
-    ["after its options", () => merged().put("k", 1, {}, ...surplus({ w: 1 }))],
-  ])("in that place or unit warns once: %s", async (words, call) => {
-    await cluster.outcome(call().then(call));
-    expect([puts().length, warnings]).toEqual([2, [expect.stringContaining(words)]]);
-  });
-
-  test("warns among the limits of a store, too", () => {
-    const limits = { silenceMs: 900, quietMs: 900 };
-    new ScriptedCluster({ limits, onWarning: (sentence) => warnings.push(sentence) }).store.close();
-    expect(warnings).toEqual([expect.stringContaining('no limit "quietMs"')]);
+  test("may be a fact of an entry that was read", async () => {
+    expiries = [SOON];
+    const { result } = await cluster.outcome(linearizable().get("k"));
+    const entry = { key: "copy", ...(result as { value: unknown }) };
+    await cluster.outcome(merged().putMany([entry]));
+    expect([entry, stored()]).toMatchObject([{ version: 1 }, ["copy=1"]]);
   });
 
   test("never comes from the SDK's own calls", async () => {
@@ -251,7 +252,24 @@ test.each<[string, () => unknown]>([
   ["after its options", () => sets().remove("k", 1, {}, ...surplus({ seen: READ }))],
   ["{ type: set() }", () => cluster.store.bucket("carts", { type: set } as never)],
   ["a string of 32", () => merged().put("k", 1, { operationId: new Uint8Array(16) as never })],
-  ["ttlMs of the lock", () => cluster.store.lock("z", { ttl: 5 } as never)],
+  ["after its options", () => merged().put("k", 1, {}, ...surplus({ w: 1 }))],
+  ["multiply seconds by 1000", () => merged().put("k", 1, { expiresAtMs: 60_000 })],
+  ['"ttlMs" in its basis', () => siblings().put("k", 1, { ...READ, ttlMs: 5 } as never)],
+  ['"fence" in its basis', () => siblings().delete("k", { ...READ, fence: 5 } as never)],
+  ['"fence" in its basis', () => siblings().deleteMany([{ key: "k", ...READ, fence: 5 } as never])],
+  ["as the basis", () => merged().put("k", 1, { kind: "absent", ...READ } as never)],
+  ['no limit "quietMs"', () => new ScriptedCluster({ limits: { quietMs: 900 } as never })],
+  [
+    "another group",
+    () =>
+      merged()
+        .group("a")
+        .putMany([{ key: "k", value: 1, group: "b" }]),
+  ],
+  ['prefix is ""', () => merged().clear({ prefix: "" })],
+  ['prefix is ""', () => linearizable().clear({ prefix: new Uint8Array(0) })],
+  ["prefix is undefined", () => raw().clear({ prefix: undefined })],
+  ["to is undefined", () => siblings().group("g").clear({ to: undefined })],
   ["queues of locks", () => cluster.store.lock(".waiters/z")],
   ["needs a data type", () => map({ tags: set as never })],
   [
@@ -285,33 +303,6 @@ test("calls with one signal share a listener, which ends all that are left", asy
   stop.abort();
   expect((await cluster.outcome(Promise.all(calls))).result).toEqual(Array(4).fill("ABORTED"));
 });
-
-test("a program that passes the options of its put to its get goes on, with a warning", async () => {
-  const options = { timeoutMs: 500, ttlMs: 60_000 };
-  const { result } = await cluster.outcome(siblings().get("k", options));
-  expect(result).toMatchObject({ kind: "absent" });
-  expect(warnings).toEqual([expect.stringContaining('no option "ttlMs"')]);
-});
-
-test.each<[string, (options: object) => Promise<unknown>]>([
-  ["keys", (o) => siblings().keys(o).next()],
-  ["entries", (o) => merged().entries(o).next()],
-  ["clear", (o) => siblings().clear(o)],
-  [
-    "linearizable keys",
-    (o) =>
-      linearizable()
-        .keys({ ...o, fence: 7 } as object)
-        .next(),
-  ],
-])(
-  "a program that passes the options of its put to %s goes on, with a warning",
-  async (_, call) => {
-    await cluster.outcome(call({ timeoutMs: 500, ttlMs: 60_000 }));
-    expect(cluster.asked).not.toEqual([]);
-    expect(warnings).toContainEqual(expect.stringContaining('no option "ttlMs"'));
-  },
-);
 
 test("putMany stores what a hidden toJSON returns, as put does", async () => {
   const user = Object.defineProperty({ password: "secret" }, "toJSON", { value: () => "user" });

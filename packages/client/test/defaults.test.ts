@@ -87,8 +87,10 @@ test("strict of a call has priority over a default, in both spellings", async ()
 });
 
 test("a default in the wrong place, or a wrong one, is named", async () => {
-  const store = await connect({ strict: true } as StoreOptions);
-  expect(warnings).toEqual([expect.stringContaining("pass { defaults: { strict")]);
+  const store = await connect({});
+  expect(() => new ScriptedCluster({ strict: true } as StoreOptions)).toThrow(
+    "pass { defaults: { strict",
+  );
   const open = (options: object) => () => store.bucket("notes", options);
   expect(open({ mode: "strict" })).toThrow("pass { defaults: { strict: true } }");
   expect(open({ defaults: { mode: "lww" } })).toThrow("pass { strict: true }");

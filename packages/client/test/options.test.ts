@@ -42,7 +42,7 @@ const calls: readonly [string, readonly unknown[], (value: never) => Promise<unk
   ["w", COUNTS, (w) => notes().update("k", () => "v", { w })],
   ["expiresAtMs", EXPIRIES, (expiresAtMs) => notes().put("k", "v", "unseen", { expiresAtMs })],
   ["ttlMs", TTLS, (ttlMs) => notes().put("k", "v", "unseen", { ttlMs })],
-  ["ttlMs", [5], (ttlMs) => notes().put("k", "v", "unseen", { ttlMs, expiresAtMs: 9 })],
+  ["ttlMs", [5], (ttlMs) => notes().put("k", "v", "unseen", { ttlMs, expiresAtMs: 4e12 })],
   ["definition.ttlMs", TTLS.slice(1), (ttlMs) => defined({ ttlMs })],
   ["timeoutMs", TIMES, (timeoutMs) => merged().put("k", "v", { timeoutMs })],
   ["timeoutMs", TIMES, (timeoutMs) => merged().delete("k", { timeoutMs })],

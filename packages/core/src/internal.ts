@@ -30,12 +30,10 @@ export { whyNotJson } from "./json-syntax.ts";
 export { isNodeName, NODE_NAME_FORM } from "./node-id.ts";
 export { groupByReason, nodesInWords } from "./nodes-in-words.ts";
 export {
-  findRounded,
   hasDecimals,
   integerOf,
   isDecimal,
   keepsItsValue,
-  roundedIn,
   whyRounded,
   withNumbersAsText,
 } from "./rounded-numbers.ts";

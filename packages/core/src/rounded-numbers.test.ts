@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { keepsItsValue, roundedIn, findRounded as roundedOf } from "./rounded-numbers.ts";
+import { keepsItsValue, findRounded as roundedOf } from "./rounded-numbers.ts";
 
 test.each([
   "1234567890123456789",
@@ -36,13 +36,6 @@ test.each([
   "4.9406564584124654e-324",
 ])("%s is kept", (number) => {
   expect(roundedOf(`[${number}]`)).toEqual([]);
-});
-
-test("a rounded number is found as a number and in a string, and its true digits are no such number", () => {
-  const rounded = ["1234567890123456789"];
-  expect(roundedIn('{"id":1234567890123456800}', rounded)).toBe(rounded[0]);
-  expect(roundedIn('{"id":"user-1234567890123456800"}', rounded)).toBe(rounded[0]);
-  expect(roundedIn('{"id":"1234567890123456789","n":12}', rounded)).toBeUndefined();
 });
 
 const RUNS = { seed: 1, numRuns: 2_000 };

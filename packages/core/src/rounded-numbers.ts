@@ -1,5 +1,5 @@
 // The one rule for whether a number is exact. JSON has numbers of any length, and JavaScript has doubles. So
-// `JSON.parse` rounds the 64-bit ids and long decimals of other programs. Nothing may store what became of them.
+// `JSON.parse` rounds the 64-bit ids and long decimals of other programs. Nothing may return or store the result.
 
 /** A double keeps every number with this many digits, unless its exponent is extreme. */
 const DIGITS_KEPT = 15;
@@ -11,8 +11,9 @@ const DIGITS_MAX = 309 + 1_074;
 /** The decimal types of databases have up to this many digits. */
 const DIGITS_OF_DECIMAL = 38;
 
-/** Adds the numbers of a valid JSON text that are not exact to `rounded`, and returns that list. */
-export function findRounded(text: string, rounded: string[] = []): string[] {
+/** The numbers of a valid JSON text that are not exact. */
+export function findRounded(text: string): string[] {
+  const rounded: string[] = [];
   forEachNumber(text, (start, end, exponentLength) => {
     if (end - start <= DIGITS_KEPT && exponentLength < 3) return;
     const written = text.slice(start, end);
@@ -48,18 +49,6 @@ export function hasDecimals(text: string): boolean {
     if (end - start > DIGITS_KEPT || exponentLength >= 3) has ||= isDecimal(text.slice(start, end));
   });
   return has;
-}
-
-/** The first of these numbers whose rounded form the JSON text has, as a number or within a string. */
-export function roundedIn(text: string, rounded: readonly string[]): string | undefined {
-  const originals = new Map(rounded.map((written) => [Math.abs(Number(written)), written]));
-  let found: string | undefined;
-  forEachNumber(text, (start, end) => {
-    found ??= originals.get(Math.abs(Number(text.slice(start, end))));
-  });
-  for (const [digits] of text.matchAll(/\d[\d.]{15,}/g))
-    if (String(Number(digits)) === digits) found ??= originals.get(Number(digits));
-  return found;
 }
 
 /**
@@ -101,7 +90,7 @@ function decimalOf(written: string): { digits: string; exponent: number; zeros: 
   return { digits: all.slice(first, end), exponent, zeros: all.length - end };
 }
 
-/** Says why a data type cannot take this valid JSON text. Undefined if all its numbers are exact. */
+/** Says why JavaScript cannot hold this valid JSON text. Undefined if all its numbers are exact. */
 export function whyRounded(text: string): string | undefined {
   const [written] = findRounded(text);
   if (written === undefined) return undefined;

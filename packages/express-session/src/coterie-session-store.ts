@@ -96,9 +96,10 @@ export class CoterieSessionStore extends session.Store {
         `ttlMs must be a whole number above 0, not the ${typeof ttlMs} ${ttlMs}`,
       );
     }
-    for (const name of Object.keys(unknown)) {
-      process.emitWarning(
-        `CoterieSessionStore ignores the option "${name}". Its options are bucket, regions and ttlMs, in milliseconds`,
+    for (const [name, value] of Object.entries(unknown)) {
+      if (value === undefined) continue;
+      throw new TypeError(
+        `CoterieSessionStore has no option "${name}". Its options are bucket, regions and ttlMs, in milliseconds`,
       );
     }
     this.#bucket = store.bucket(bucket, { merge: "lww", encoding: "utf8", regions });

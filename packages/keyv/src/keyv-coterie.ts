@@ -65,9 +65,10 @@ export class KeyvCoterie {
     if (typeof store?.bucket !== "function") {
       throw new TypeError("KeyvCoterie needs a store: pass the result of `await connect()`");
     }
-    for (const name of Object.keys(unknown)) {
-      process.emitWarning(
-        `KeyvCoterie ignores the option "${name}". Its options are bucket and regions. Pass ttl and namespace to Keyv`,
+    for (const [name, value] of Object.entries(unknown)) {
+      if (value === undefined) continue;
+      throw new TypeError(
+        `KeyvCoterie has no option "${name}". Its options are bucket and regions. Pass ttl and namespace to Keyv`,
       );
     }
     this.#bucket = store.bucket(bucket, { merge: "lww", encoding: "utf8", regions });

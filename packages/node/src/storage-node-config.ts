@@ -44,6 +44,9 @@ export interface ClientLimits {
   readonly requestsMax?: number;
 }
 
+/** The default of `CollectionOptions.graceMs`. */
+export const GRACE_MS = 3_600_000;
+
 /** When tombstones are removed. Every number has a default. */
 export interface CollectionOptions {
   /**

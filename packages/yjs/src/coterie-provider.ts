@@ -16,8 +16,15 @@ import {
 /** What the provider needs of the SDK. It is a shape, so that the stores of `@coterie/client` and `coterie` fit. */
 interface Store {
   bucket(name: string, options: { encoding: "bytes"; regions: Regions }): Bucket;
+  rawBucket(name: string): Definition;
   /** An SDK before 0.8.0 lacks it. */
   callQueue?(bucket: string): Queue;
+}
+
+interface Definition {
+  readonly name: string;
+  /** As of the last read. An SDK before 0.10.0 lacks it. */
+  readonly ttlMs?: number | undefined;
 }
 
 interface Queue {
@@ -73,6 +80,7 @@ const queues = new WeakMap<Store, Queue>();
 /** Loads a Yjs document, saves its changes and applies those of other editors, until `close`. */
 export class CoterieProvider {
   readonly #bucket: Bucket;
+  readonly #definition: Definition;
   readonly #queue: Queue;
   readonly #name: string;
   readonly #doc: Doc;
@@ -105,12 +113,14 @@ export class CoterieProvider {
         "the Y.Doc comes from another copy of Yjs, which would damage its text: install one version of yjs, and load it and @coterie/yjs both with import or both with require",
       );
     }
-    for (const option of Object.keys(unknown)) {
-      process.emitWarning(
-        `CoterieProvider ignores the option "${option}". Its options are bucket, regions and onError`,
+    for (const [option, value] of Object.entries(unknown)) {
+      if (value === undefined) continue;
+      throw new TypeError(
+        `CoterieProvider has no option "${option}". Its options are bucket, regions and onError`,
       );
     }
     this.#bucket = store.bucket(bucket, { encoding: "bytes", regions });
+    this.#definition = store.rawBucket(bucket);
     this.#queue = queues.get(store) ?? store.callQueue?.(bucket) ?? { run: (call) => call() };
     queues.set(store, this.#queue);
     this.#name = name;
@@ -201,7 +211,8 @@ export class CoterieProvider {
     const update = this.#unsaved === "all" ? undefined : mergeUpdates(this.#unsaved);
     this.#unsaved = [];
     try {
-      if (update && canAppend(read, update, known)) {
+      // With a TTL, an update would expire by itself, while the older ones may stay.
+      if (update && !this.#definition.ttlMs && canAppend(read, update, known)) {
         await this.#bucket.put(this.#name, marked(update, this.#doc), "unseen");
       } else await this.#bucket.put(this.#name, compacted(read, this.#doc), read);
     } catch (error) {

@@ -295,7 +295,8 @@ test.each(["reader", "writer", "team", "old-team"])(
   async (user) => {
     const address = `127.0.0.1:${(await freePorts(1))[0]}`;
     const words = ["http", "--cluster", cluster.addresses, "--listen", address, "--json"];
-    const gateway = new CoterieProcess([...words, ...teams.flagsOf(user)]);
+    const access = teams.gatewayOf(user);
+    const gateway = new CoterieProcess([...words, ...access.flags]);
     onTestFinished(async () => {
       gateway.signal("SIGTERM");
       await gateway.finished;
@@ -314,7 +315,7 @@ test.each(["reader", "writer", "team", "old-team"])(
             .replace("{bucket}", bucket)
             .replace(/{\w+}/g, encodeURIComponent(PLACE));
           const body = /put|post|patch/.test(method) ? '[{"delete":"k"}]' : null;
-          const headers = { "Content-Type": "application/json" };
+          const headers = { ...access.headers, "Content-Type": "application/json" };
           const answer = await fetch(`http://${address}${path}`, {
             method: method.toUpperCase(),
             body,

@@ -158,17 +158,18 @@ test("a lock with the name of a consumer is like any other, until such a consume
 
 test("a user who may only write learns that its bucket is absent, and nothing of other buckets", async () => {
   const flags = ["--listen", "127.0.0.1:0", "--json", "--cluster", cluster.addresses];
-  const gateway = new CoterieProcess(["http", ...flags, ...teams.flagsOf("collector")]);
+  const { flags: ofUser, headers } = teams.gatewayOf("collector");
+  const gateway = new CoterieProcess(["http", ...flags, ...ofUser]);
   onTestFinished(async () => {
     gateway.signal("SIGTERM");
     await gateway.finished;
   });
   const [url] = /http:[^"]+/.exec(await gateway.firstLine())!;
   const statusOf = async (path: string, init?: RequestInit): Promise<number> =>
-    (await fetch(new URL(`/v1/buckets/${path}`, url), init)).status;
+    (await fetch(new URL(`/v1/buckets/${path}`, url), { headers, ...init })).status;
   const commit = {
     method: "POST",
-    headers: { "content-type": "application/json" },
+    headers: { ...headers, "content-type": "application/json" },
     body: JSON.stringify([{ put: "k", value: 1 }]),
   };
   expect(await statusOf("events-monday")).toBe(404);

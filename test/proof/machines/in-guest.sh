@@ -66,10 +66,10 @@ image() {
   check "Docker loads the image" 'docker load --input image.tar'
   check "compose.yaml starts three nodes and a gateway" 'docker-compose up --detach --wait --no-build'
   check "a command in a container writes" 'docker-compose exec -T n1 coterie put carts alice milk'
-  check "the gateway reads" 'curl -fsS http://127.0.0.1:7470/v1/buckets/carts/keys/alice | grep milk'
+  check "the gateway reads" 'curl -fsS -H "Authorization: Bearer $(docker-compose exec -T gateway cat /data/token)" http://127.0.0.1:7470/v1/buckets/carts/keys/alice | grep milk'
   check "a node stops with code 0" 'docker-compose stop n1 && docker inspect --format "{{.State.ExitCode}}" coterie-n1-1 | grep -x 0'
   check "new containers have the data" \
-    'docker-compose down && docker-compose up --detach --wait --no-build && curl -fsS http://127.0.0.1:7470/v1/buckets/carts/keys/alice | grep milk'
+    'docker-compose down && docker-compose up --detach --wait --no-build && curl -fsS -H "Authorization: Bearer $(docker-compose exec -T gateway cat /data/token)" http://127.0.0.1:7470/v1/buckets/carts/keys/alice | grep milk'
   [ $failed = 0 ] || docker-compose logs --tail 15
 }
 

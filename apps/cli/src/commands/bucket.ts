@@ -299,7 +299,7 @@ function defineClear(command: Command, terminal: Terminal): void {
       const deleted = await withExistingBucket(options, name, (bucket) =>
         inGroup(bucket, group).clear({
           ...callOptionsOf(options),
-          prefix,
+          ...(prefix !== undefined && { prefix }),
           concurrency,
           onProgress: (done) => bar.update(0, done),
         }),

@@ -16,6 +16,7 @@ import type { DevCertificates } from "../dev/dev-certificates.ts";
 import { behindLongLinks, nodeNames, regionNames, roundTrip } from "../dev/dev-regions.ts";
 import { DevReporter } from "../dev/dev-reporter.ts";
 import { GATEWAY_PORT, startGateway } from "../http/start-gateway.ts";
+import { tokensIn } from "../http/token-file.ts";
 import { warnOfIdleFlags } from "../input/idle-flags.ts";
 import { notEmpty } from "../input/not-empty.ts";
 import type { OptionsOf } from "../input/option-types.ts";
@@ -169,6 +170,8 @@ async function runCluster(
   }
   let gateway: DevGateway | undefined;
   const tls = certificates && { cert: certificates.ofUser };
+  // A gateway with the administrator's certificate must not serve the other users of this machine.
+  const tokenFile = tls && join(directory.path, "token");
   // The demo reads what it has just written, so it stays in one region.
   const near = cluster.nodes
     .filter(({ spec }) => spec.region === directory.regions?.[0])
@@ -178,14 +181,15 @@ async function runCluster(
     await cluster.start(READY_MS, supervisor.stopAsked);
     if (supervisor.isStopAsked) return;
     if (!directory.isFounded) markFounded(directory);
-    if (options.http !== undefined) gateway = await gatewayOf(terminal, near, tls, options);
-    reporter.ready(cluster.nodes, gateway?.url);
+    if (options.http !== undefined)
+      gateway = await gatewayOf(terminal, near, tls, tokenFile, options);
+    reporter.ready(cluster.nodes, gateway?.url, gateway && tokenFile);
     if (options.demo) {
       const report = await loadDemo(near, tls, progressBar(terminal), supervisor.stopAsked);
       if (supervisor.isStopAsked) return;
       reporter.demo(report, near.length);
     }
-    reporter.next(cluster.nodes, options.demo === true, tls?.cert, gateway?.url);
+    reporter.next(cluster.nodes, options.demo === true, tls?.cert, gateway?.url, tokenFile);
   };
   try {
     await bringUp().catch((error: unknown) => {
@@ -208,17 +212,20 @@ async function gatewayOf(
   terminal: Terminal,
   nodes: readonly string[],
   tls: CertificateFiles | undefined,
+  tokenFile: string | undefined,
   { http, basePort }: Options,
 ): Promise<DevGateway> {
   const usual = basePort + GATEWAY_PORT - BASE_PORT;
   const port = typeof http === "number" ? http : basePort === 0 || usual > 65_535 ? 0 : usual;
+  const tokens = tokenFile === undefined ? [] : tokensIn(tokenFile);
   const store = await connect(nodes, {
     name: "coterie http",
     tls: tls ?? false,
     connectTimeoutMs: READY_MS,
   });
   try {
-    const gateway = await startGateway(terminal, { store, host: "127.0.0.1", port }, "--http PORT");
+    const settings = { store, host: "127.0.0.1", port, tokens };
+    const gateway = await startGateway(terminal, settings, "--http PORT");
     return { url: gateway.url, close: () => gateway.close().finally(() => store.close()) };
   } catch (error) {
     store.close();

@@ -12,12 +12,11 @@ import { cliErrorOf } from "../cluster/client-error.ts";
 import { clusterAddresses } from "../cluster/cluster-address.ts";
 import { addAccessOptions, certificateOf } from "../cluster/cluster-options.ts";
 import { GATEWAY_PORT, startGateway } from "../http/start-gateway.ts";
+import { tokensIn } from "../http/token-file.ts";
 import type { OptionsOf } from "../input/option-types.ts";
 import { note, print, printJson, type Terminal } from "../output/terminal.ts";
 import { Supervisor } from "../process/supervisor.ts";
 
-/** The characters of a bearer token (RFC 6750). Fewer of them could be guessed. */
-const TOKEN = /^[\w.~+/-]{16,}=*$/;
 const CERTIFICATE_CHECK_MS = 5_000;
 
 function declare(command: Command) {
@@ -32,7 +31,10 @@ function declare(command: Command) {
       "serve HTTPS with this certificate, which is read again when it changes",
     )
     .option("--https-key <file>", "its private key")
-    .option("--token-file <file>", "requests need one of the tokens in this file, one on each line")
+    .option(
+      "--token-file <file>",
+      "requests need one of the tokens in this file, one on each line. A missing file is created with a new token",
+    )
     .option("--insecure", "accept remote connections without HTTPS or without a token")
     .option(
       "--allow-origin <origin>",
@@ -52,9 +54,11 @@ type Options = OptionsOf<typeof declare>;
 
 export function define(command: Command, terminal: Terminal): void {
   declare(command).action(async (options) => {
-    const tokens = options.tokenFile === undefined ? [] : readTokens(options.tokenFile);
+    checkExposure(options);
+    const { tokenFile } = options;
+    const tell = (): void => note(terminal, `coterie: created ${tokenFile} with a new token`);
+    const tokens = tokenFile === undefined ? [] : tokensIn(tokenFile, tell);
     const certificate = readCertificate(options);
-    checkExposure(terminal, options, tokens.length > 0);
     const supervisor = new Supervisor();
     try {
       await using store = await connectPatiently(terminal, options, supervisor);
@@ -75,8 +79,8 @@ export function define(command: Command, terminal: Terminal): void {
 }
 
 export const help = (program: string): string => `
-The gateway keeps no data, so any number of them can run. It acts as the user of --tls-cert, and has only that user's
-permissions. /openapi.json describes all requests. Ctrl-C or SIGTERM lets running requests finish.
+The gateway keeps no data, so any number of them can run. With --tls-cert, it has that user's permissions, and needs
+--token-file. /openapi.json describes all requests. Ctrl-C or SIGTERM lets running requests finish.
 
 Other machines can connect only with HTTPS and a token, or with --insecure. No web page can use the gateway unless you
 allow its origin.
@@ -119,7 +123,8 @@ function hosts(text: string, before: string[] = []): string[] {
   throw new InvalidArgumentError("Name one host, such as gateway.internal, without a port.");
 }
 
-function checkExposure(terminal: Terminal, options: Options, hasToken: boolean): void {
+function checkExposure(options: Options): void {
+  const hasToken = options.tokenFile !== undefined;
   const { host } = options.listen;
   const isLoopback =
     ["localhost", "::1"].includes(host) || (isIPv4(host) && host.startsWith("127."));
@@ -130,10 +135,9 @@ function checkExposure(terminal: Terminal, options: Options, hasToken: boolean):
     );
   }
   if (!hasToken && certificateOf(options) !== undefined) {
-    const who = isLoopback ? "every user of this machine" : "everybody who reaches the gateway";
-    note(
-      terminal,
-      `coterie: without --token-file, ${who} has the permissions of ${options.tlsCert}`,
+    throw new CliError(
+      "usage",
+      `without a token, everybody who reaches the gateway would have the permissions of ${options.tlsCert}: pass --token-file. A file that does not exist is created with a new token`,
     );
   }
 }
@@ -144,16 +148,6 @@ function read(flag: string, file: string): string {
   } catch (error) {
     throw new CliError("usage", `${flag}: cannot read ${file}: ${(error as Error).message}`);
   }
-}
-
-function readTokens(file: string): string[] {
-  const lines = read("--token-file", file).split(/[\r\n]/);
-  const tokens = lines.map((line) => line.trim()).filter((line) => line !== "");
-  if (tokens.length > 0 && tokens.every((token) => TOKEN.test(token))) return tokens;
-  throw new CliError(
-    "usage",
-    `--token-file: each line of ${file} must be a token of at least 16 letters and digits, in UTF-8. \`openssl rand -hex 24\` makes one`,
-  );
 }
 
 function readCertificate({

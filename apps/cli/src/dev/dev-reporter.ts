@@ -35,7 +35,7 @@ export class DevReporter {
   }
 
   /** `http` is the address of the gateway, if there is one. */
-  ready(nodes: readonly NodeProcess[], http?: string): void {
+  ready(nodes: readonly NodeProcess[], http?: string, httpTokenFile?: string): void {
     const facts = nodes.map(({ spec, pid }) => ({
       id: spec.id,
       pid,
@@ -45,7 +45,7 @@ export class DevReporter {
       metrics: spec.statusAddress && `http://${spec.statusAddress}/metrics`,
     }));
     if (this.#json) {
-      print(this.#terminal, JSON.stringify({ nodes: facts, http }));
+      print(this.#terminal, JSON.stringify({ nodes: facts, http, httpTokenFile }));
       return;
     }
     const { green, bold } = colors(this.#terminal);
@@ -90,8 +90,11 @@ export class DevReporter {
     demo: boolean,
     certificate: string | undefined,
     http?: string,
+    tokenFile?: string,
   ): void {
     if (this.#json) return;
+    const token =
+      tokenFile === undefined ? "" : ` -H "Authorization: Bearer $(cat ${quote(tokenFile)})"`;
     const cluster = nodes
       .filter(({ spec }) => spec.region === nodes[0]!.spec.region)
       .map(({ spec }) => spec.advertise ?? spec.address)
@@ -109,7 +112,7 @@ export class DevReporter {
       ...(certificate === undefined ? [] : [`  export COTERIE_TLS_CERT=${quote(certificate)}`]),
       `  ${program} put carts alice milk`,
       `  ${program} get carts alice`,
-      ...(http === undefined ? [] : [`  curl ${http}/v1/buckets/carts/keys/alice`]),
+      ...(http === undefined ? [] : [`  curl${token} ${http}/v1/buckets/carts/keys/alice`]),
       ...(far
         ? [
             `  ${program} get carts alice --cluster ${far.address}   # in ${far.spec.region}`,

@@ -36,7 +36,7 @@ export function consumerProblem(consumer: ConsumerState): string | undefined {
     return `${subject} has been stuck at ${keyInWords(task)} for ${durationToText(task.forMs)}${attempts}: ${why}`;
   }
   return expired
-    ? `${subject} has an expired cursor, so it will begin again with all keys. If the bucket was dropped for good, remove the consumer.`
+    ? `${subject} has an expired cursor, so it has missed changes. Unless its program has onBegin, it fails until you reset it. If the bucket was dropped for good, remove the consumer.`
     : undefined;
 }
 
@@ -51,7 +51,7 @@ interface ConsumerJson {
   readonly runBy: string | undefined;
   /** It has not yet handled all keys that existed when it began. */
   readonly listing: boolean;
-  /** Its cursor has expired, so it will begin again with all keys. */
+  /** Its cursor has expired, so it has missed changes. */
   readonly expired: boolean;
   /** The age of the oldest change that waits. */
   readonly lagMs?: number;

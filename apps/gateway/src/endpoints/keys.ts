@@ -36,7 +36,15 @@ import {
   READ,
   WRITE,
 } from "../parameters.ts";
-import { invalid, mismatch, Problem, problemOf, unlessRepeated } from "../problem.ts";
+import {
+  invalid,
+  mismatch,
+  PROBLEM_TYPE,
+  Problem,
+  problemOf,
+  problemSchema,
+  unlessRepeated,
+} from "../problem.ts";
 import {
   bufferOf,
   CONTENT_TYPES,
@@ -123,12 +131,15 @@ export const getKey = endpoint({
       body: "value",
       headers: ["ETag", "Coterie-Version", "Coterie-Context", "Coterie-Expires-At"],
     },
-    300: {
+    304: { description: "The key still has the version of `If-None-Match`." },
+    409: {
       description: "The key has concurrent values. Merge them, and write with the context.",
-      body: stateSchema,
+      body: problemSchema
+        .extend(stateSchema.pick({ kind: true, context: true, siblings: true }).shape)
+        .meta({ id: "SiblingsProblem" }),
+      type: PROBLEM_TYPE,
       headers: ["Coterie-Context"],
     },
-    304: { description: "The key still has the version of `If-None-Match`." },
   },
   answer: (asked, { buckets, caller, bookmark }) =>
     buckets.use(asked, caller, async (bucket, mode) => {
@@ -143,13 +154,20 @@ export const getKey = endpoint({
       }
       if (matches(asked["If-Match"], version) === false) throw mismatch(version);
       if (matches(asked["If-None-Match"], version)) return { status: 304, headers };
-      if (siblings.length > 1) return { status: 300, headers, body: stateToJson(read) };
+      if (siblings.length > 1) return siblingsOf(read, headers);
       const { bytes, encoding, expiresAtMs } = siblings[0]!;
       headers["content-type"] = CONTENT_TYPES[encoding];
       if (expiresAtMs !== undefined) headers["coterie-expires-at"] = timeToText(expiresAtMs);
       return { headers, body: bufferOf(bytes) };
     }),
 });
+
+/** An error, because clients take any status below 400 for success, and its body for the value. */
+function siblingsOf(read: RawRead, ofKey: Record<string, string>): Answer {
+  const detail = `the key has ${read.siblings.length} concurrent values: merge the siblings, and write the result with this context as Coterie-Context`;
+  const { status, headers, json: facts } = new Problem("SIBLINGS", detail, { headers: ofKey });
+  return { status, headers, body: `${facts.slice(0, -1)},${stateToJson(read).slice(1)}` };
+}
 
 export const putKey = endpoint({
   id: "put",
@@ -179,7 +197,10 @@ export const touchKey = endpoint({
   summary: "Let a value of an lww bucket expire later",
   parameters: { ...KEY, ...EXPIRY, ...WRITE, ...BOOKMARK },
   answers: {
-    200: { description: "Whether the key has a value.", body: z.object({ found: z.boolean() }) },
+    200: {
+      description: "The key has a value, which lives at least so long.",
+      body: z.object({ found: z.boolean() }),
+    },
   },
   isIdempotent: true,
   answer: (asked, { buckets, caller, bookmark }) =>
@@ -192,7 +213,8 @@ export const touchKey = endpoint({
         ...quorumOf(asked, bucket, "w"),
         ...expiryOf(asked),
       };
-      return json({ found: await bucket.touch(asked.key, options) });
+      if (await bucket.touch(asked.key, options)) return json({ found: true });
+      throw new Problem("NOT_FOUND", "the key has no value, so nothing was touched");
     }),
 });
 

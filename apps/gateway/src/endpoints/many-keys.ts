@@ -259,9 +259,8 @@ export const clearKeys = endpoint({
         ...caller.limitsOfScan(lasts({ untilStop: true })),
       };
       try {
-        return json({
-          deleted: await bucket.clear({ ...options, prefix, from, to, w, onProgress }),
-        });
+        const bounds = { ...(prefix && { prefix }), ...(from && { from }), ...(to && { to }) };
+        return json({ deleted: await bucket.clear({ ...options, ...bounds, w, onProgress }) });
       } catch (error) {
         if (!(error instanceof CoterieError)) throw error;
         const { message, result } = problemOf(

@@ -116,7 +116,7 @@ export class BucketOpener {
       return this.#typed(name, options as TypeOptions<unknown>, definition, gate);
     checkEncoding(encoding, indexes !== undefined);
     if (indexes !== undefined) checkIndexes("indexes", indexes);
-    const codec = new ValueCodec(name, encoding, schema, this.#warnOnce, this.#parts.sender);
+    const codec = new ValueCodec(name, encoding, schema, this.#parts.sender);
     if (kind === "linearizable")
       return this.#linearizable(
         this.#scope(name, gate, kind, definition),
@@ -175,10 +175,7 @@ export class BucketOpener {
       );
     }
     const scope = this.#scope(name, gate, "types", definition, recreate);
-    const calls = new BucketWithCodec(
-      scope,
-      new ValueCodec<unknown>(name, "json", undefined, this.#warnOnce),
-    );
+    const calls = new BucketWithCodec(scope, new ValueCodec<unknown>(name, "json"));
     return type.open({ calls, updates: new TypeUpdates(scope, this.#order.lastSeen) });
   }
 

@@ -45,8 +45,6 @@ interface LiveRead extends AnsweredRead {
    * merged from them can change at these times.
    */
   readonly siblingsExpireAtMs?: readonly (number | undefined)[];
-  /** The stored digits of numbers that JavaScript cannot hold, such as 64-bit ids. The value has them rounded. */
-  readonly roundedNumbers?: readonly string[];
 }
 
 /** The key has one value. */
@@ -86,9 +84,4 @@ export interface Written extends Answered {
   readonly effect?: "written" | "unchanged" | "superseded";
   /** The version that the write has made, if a `RawBucket` has written to a linearizable bucket. */
   readonly version?: number;
-}
-
-/** The numbers that were rounded in a basis or an entry, if that is a read. */
-export function roundedOf(read: unknown): readonly string[] | undefined {
-  return (read as LiveRead | undefined)?.roundedNumbers;
 }

@@ -139,7 +139,8 @@ export class Store implements AsyncDisposable {
     this.#gate = new OptionGate("store", warnOnce(onWarning));
     this.#gate.take("connect", options);
     for (const limit of Object.keys(limits)) {
-      if (!(limit in ALL_LINK_LIMITS)) onWarning(`connect has no limit "${limit}", and ignores it`);
+      if (!(limit in ALL_LINK_LIMITS))
+        throw new CoterieError("INVALID", `connect has no limit "${limit}"`);
     }
     const { discover = true, failFast = false, connectTimeoutMs = CONNECT_TIMEOUT_MS } = options;
     // With `failFast` there is only one attempt to connect, so it may take all the time.

@@ -9,6 +9,7 @@ import { featureLevelOf } from "../cluster/feature-levels.ts";
 import { AS_TRANSFER } from "../cluster/transfer-window.ts";
 import type { CoreWith } from "../core/core.ts";
 import type { CollectionOptions } from "../storage-node-config.ts";
+import { GRACE_MS } from "../storage-node-config.ts";
 import {
   type ChangedScope,
   CollectableRowFinder,
@@ -32,8 +33,6 @@ export interface CollectionLeaderParts
   readonly eraSync: Pick<EraSync, "catchUp">;
 }
 
-/** The default of `CollectionOptions.graceMs`. */
-export const GRACE_MS = 3_600_000;
 export const INTERVAL_MS = 600_000;
 /** How long a node may take for a step. A sweep takes longer, because hints may have to be delivered first. */
 const SWEEP_TIMEOUT_MS = 10_000;

@@ -9,13 +9,14 @@ import { featureLevelOf } from "../cluster/feature-levels.ts";
 import { AS_TRANSFER } from "../cluster/transfer-window.ts";
 import type { CoreWith } from "../core/core.ts";
 import type { CollectionOptions } from "../storage-node-config.ts";
+import { GRACE_MS } from "../storage-node-config.ts";
 import { collectionCallOf } from "../wire/collection-call.ts";
 import {
   type ChangedScope,
   CollectableRowFinder,
   type RoundScope,
 } from "./collectable-row-finder.ts";
-import { type CollectionLeader, GRACE_MS, INTERVAL_MS } from "./collection-leader.ts";
+import { type CollectionLeader, INTERVAL_MS } from "./collection-leader.ts";
 
 export interface ExpiredValueRemoverParts
   extends CollectionOptions,

@@ -27,6 +27,8 @@ export interface LinearizableUpkeepParts
   readonly intents: Pick<Intents, "cleanUp">;
   /** Every partition is looked at once in this time, in milliseconds. */
   readonly intervalMs: number;
+  /** How long a few rows without a value wait for an epoch, in milliseconds. Their keys may have to be erased. */
+  readonly graceMs: number;
 }
 
 /** The deleted keys that a pass has left in a partition. */
@@ -41,7 +43,7 @@ interface DeletedKeys {
 type Keys = readonly ScannedLinearizableKey[];
 
 const CALL_TIMEOUT_MS = 3_000;
-/** Rows without a value wait for a later epoch. If none comes by itself, this many are worth one. */
+/** Rows without a value wait for a later epoch. If none comes by itself, this many are worth one at once. */
 const WORTH_AN_EPOCH = 10_000;
 
 /**
@@ -65,6 +67,8 @@ export class LinearizableUpkeep {
    * were absent. They can go in the next epoch.
    */
   readonly #promisedOnly = new Map<string, { readonly epoch: number; readonly keys: number }>();
+  /** Since when rows wait for the end of this epoch. */
+  #waiting: { readonly epoch: number; readonly sinceMs: number } | undefined;
   /** The number of the next pass, which looks after one partition. */
   #next = 0;
   #layouts: readonly Layout[] = [];
@@ -244,7 +248,7 @@ export class LinearizableUpkeep {
     );
   }
 
-  /** Asks for a new epoch of the ring if enough rows wait for one to be dropped. */
+  /** Asks for a new epoch of the ring if many rows wait for one to be dropped, or any for the grace period. */
   #requestEpochIfWorth(epoch: number): void {
     let waiting = 0;
     for (const { agreedIn, agreed } of this.#deleted.values())
@@ -253,7 +257,12 @@ export class LinearizableUpkeep {
       if (promised.epoch === epoch) waiting += promised.keys;
       else this.#promisedOnly.delete(name);
     }
-    if (waiting >= WORTH_AN_EPOCH) this.#parts.linearizableReplicas.requestEpoch();
+    const { clock, graceMs, linearizableReplicas } = this.#parts;
+    if (waiting === 0 || this.#waiting?.epoch !== epoch) this.#waiting = undefined;
+    if (waiting === 0) return;
+    this.#waiting ??= { epoch, sinceMs: clock.monotonicMs() };
+    if (waiting >= WORTH_AN_EPOCH || clock.monotonicMs() - this.#waiting.sinceMs >= graceMs)
+      linearizableReplicas.requestEpoch();
   }
 
   /** Lets all primaries drop a deleted key. False if the primaries have changed, or one is down. */

@@ -3,6 +3,7 @@ import { LinearizableCoordinator } from "@coterie/quorum";
 import { Transactions } from "@coterie/quorum/internal";
 import type { Core } from "../core/core.ts";
 import type { Answering } from "../core/feature.ts";
+import { GRACE_MS } from "../storage-node-config.ts";
 import { AbandonedReservations } from "./abandoned-reservations.ts";
 import { ClusterLinearizableReplicas } from "./cluster-linearizable-replicas.ts";
 import { ClusterRegisters } from "./cluster-registers.ts";
@@ -72,6 +73,7 @@ export function wireLinearizable(core: Core): LinearizableFeature {
     linearizableComparison,
     endedLeases: new EndedLeases(parts),
     intervalMs: core.comparisonIntervalMs,
+    graceMs: core.config.collection?.graceMs ?? GRACE_MS,
   });
   const linearizableCopier = new LinearizableCopier(core);
   const abandonedReservations = new AbandonedReservations(core);

@@ -1,5 +1,4 @@
 import type { NodeIdList } from "@coterie/core";
-import { GRACE_MS } from "../collection/collection-leader.ts";
 import type { CollectionFeature } from "../collection/wire-collection.ts";
 import type { Core } from "../core/core.ts";
 import type { Answering } from "../core/feature.ts";
@@ -11,6 +10,7 @@ import type { Spans } from "../observation/spans.ts";
 import { TrafficCounter } from "../observation/traffic-counter.ts";
 import { BatchingCoordinator } from "../overload/batching-coordinator.ts";
 import { RowService } from "../replicas/row-service.ts";
+import { GRACE_MS } from "../storage-node-config.ts";
 import { ClientService } from "./client-service.ts";
 import { CoordinatorAdapter } from "./coordinator-adapter.ts";
 import { DataTypeRequests } from "./data-types/data-type-requests.ts";

@@ -92,6 +92,12 @@ export const CONSUMER_MUTATIONS: readonly Mutation[] = [
     "place = { clusterId, cursor: await this.#parts.feed.cursor({}) };",
   ),
   bug(
+    "after it has missed changes",
+    "it begins again although it has no onBegin",
+    "this.#options.onBegin !== undefined",
+    "true",
+  ),
+  bug(
     "restored from another cluster",
     "it takes the place of another cluster",
     "saved?.clusterId === clusterId",

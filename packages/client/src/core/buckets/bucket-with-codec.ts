@@ -54,8 +54,9 @@ export class BucketWithCodec<T> {
     const own = this.scope.group;
     const named = group === undefined ? own : groupBytes(group);
     if (own !== undefined && own !== named && !bytesEqual(own, named!))
-      this.gate.warn(
-        "a call of a group ignores the other groups that its entries name: to keep them apart, call the bucket itself",
+      throw new CoterieError(
+        "INVALID",
+        "the entry names another group than that of the call: call the bucket itself, or give the entry this group",
       );
     return ownKey(key, own ?? named);
   }

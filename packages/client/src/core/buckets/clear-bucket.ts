@@ -2,6 +2,7 @@ import { BucketMode } from "@coterie/wire";
 import { CoterieError } from "../coterie-error.ts";
 import { CONCURRENCY, mapConcurrently } from "../map-concurrently.ts";
 import type { WriteOptions } from "../options/call-options.ts";
+import { refuse } from "../options/option-checks.ts";
 import type { ScanParts } from "../ranges/group-range.ts";
 import type { ClearOptions } from "../ranges/key-range.ts";
 import { liveEntries } from "../ranges/live-keys.ts";
@@ -17,6 +18,18 @@ export type Remove = (
   call: KeyCall<WriteOptions>,
   read: RawRead,
 ) => Promise<unknown>;
+
+/** A variable that is empty or unset by mistake must not select all keys. */
+export function checkBoundsOfClear(options: ClearOptions): void {
+  for (const name of ["prefix", "from", "to", "after"] as const) {
+    if (name in options && (options[name] === undefined || options[name]?.length === 0))
+      refuse(
+        name,
+        options[name] && "",
+        "a key or its beginning. To delete without this bound, leave it out",
+      );
+  }
+}
 
 /**
  * Deletes every live key and returns their number. Each delete is based on a read, so later writes stay. In a bucket

@@ -53,8 +53,6 @@ export type VersionedRead<T> =
       readonly expiresAtMs?: number;
       /** Only for a lock or an election: the value was written at least this many milliseconds ago. */
       readonly ageMs?: number;
-      /** The stored digits of numbers that JavaScript cannot hold. The value has them rounded. */
-      readonly roundedNumbers?: readonly string[];
     }
   | { readonly kind: "absent"; readonly version: 0; readonly receipt: Receipt };
 
@@ -157,13 +155,13 @@ export class LinearizableBucket<T, Queries = any> extends ReadableBucket<
     const { version = 0, receipt, ageMs } = read;
     return andThen(this.#parts.codec.decodeRead(read), (decoded): VersionedRead<T> => {
       if (decoded.kind !== "value") return { kind: "absent", version: 0, receipt };
-      const { kind, value, expiresAtMs, roundedNumbers } = decoded;
+      const { kind, value, expiresAtMs } = decoded;
       const found =
         expiresAtMs === undefined
           ? { kind, value, version, receipt }
           : { kind, value, version, receipt, expiresAtMs };
       if (ageMs !== undefined) Object.assign(found, { ageMs });
-      return roundedNumbers === undefined ? found : { ...found, roundedNumbers };
+      return found;
     });
   }
 
@@ -206,7 +204,7 @@ export class LinearizableBucket<T, Queries = any> extends ReadableBucket<
   ): Promise<VersionedWrite> {
     const { bucket, group, linearizableKvClient: keys, codec, operations, ready } = this.#parts;
     const call = keys.beginWrite(bucket, keyInGroup(key, group), options);
-    const encoded = content && codec.encodePut(content.value, call.key, undefined, call);
+    const encoded = content && codec.encodePut(content.value, call.key, call);
     return operations.run(call, options, (operation) =>
       andThen(encoded, (raw) => ready(call, () => keys.write(operation, call, raw))),
     );
@@ -239,11 +237,10 @@ export class LinearizableBucket<T, Queries = any> extends ReadableBucket<
         );
       const read = await this.#read(keys.sender.begin(bucket, ownKey, left()));
       const { siblings, version } = read;
-      const rounded: string[] = [];
-      const decode = () => codec.decode(siblings[0]!, rounded);
+      const decode = () => codec.decode(siblings[0]!);
       const before = siblings[0] && (await codec.inTime(shown(decode, read, bucket, ownKey), left));
       const running = slips.begin((used) => idOfKey(used) === name);
-      const work = () => codec.encodeChange(change(before), ownKey, rounded);
+      const work = () => codec.encodeChange(change(before), ownKey);
       const value = await turns.run(name, work, left(), running);
       const expiry = expiryAfter(siblings, taken, false);
       const terms = { fence: taken.fence, ifVersion: version, ...expiry };

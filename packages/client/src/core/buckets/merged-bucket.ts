@@ -13,14 +13,7 @@ import type { KeyCall } from "../requests/call.ts";
 import { bytesOfRead } from "../requests/call-queue.ts";
 import { nameOfKey } from "../requests/key-messages.ts";
 import type { Operation } from "../requests/operation.ts";
-import {
-  type Basis,
-  type Read,
-  roundedOf,
-  type SettledRead,
-  type ValueRead,
-  type Written,
-} from "../result.ts";
+import type { Basis, Read, SettledRead, ValueRead, Written } from "../result.ts";
 import { type FullKey, idOfKey, type Key } from "../values/key.ts";
 import { andThen } from "../values/shown.ts";
 import { lastingBasis } from "../writes/last-seen.ts";
@@ -123,16 +116,13 @@ export class MergedBucket<T, Queries = any> extends ReadableBucket<
   /** A put, or without `content` a delete. An entry of a list has its turn already, and passes no `order`. */
   #replace(
     key: FullKey,
-    content:
-      | { readonly value: T; readonly roundedNumbers?: readonly string[] | undefined }
-      | undefined,
+    content: { readonly value: T } | undefined,
     options: SettledPutOptions,
     order?: WriteOrder,
   ): Promise<Written> {
     const calls = this.#calls;
     const call = calls.beginWrite(key, options);
-    const rounded = content?.roundedNumbers ?? roundedOf(options.basis);
-    const encoded = content && calls.codec.encodePut(content.value, key, rounded, call);
+    const encoded = content && calls.codec.encodePut(content.value, key, call);
     const work = (operation: Operation): Promise<Written> => {
       const write = (): Promise<Written> =>
         andThen(encoded, (raw) =>
@@ -185,7 +175,7 @@ export class MergedBucket<T, Queries = any> extends ReadableBucket<
     const changed = (found: Read<T>) => {
       const read = this.#mergeSiblings(found);
       const before = read.kind === "value" ? read.value : undefined;
-      const work = () => calls.codec.encodeChange(change(before), ownKey, roundedOf(read));
+      const work = () => calls.codec.encodeChange(change(before), ownKey);
       return turns.run(name, work, limits);
     };
     const update = (operation: Operation): Promise<Written> => {
@@ -207,20 +197,11 @@ export class MergedBucket<T, Queries = any> extends ReadableBucket<
   ): Promise<Written[]> {
     const { concurrency, bookmark } = this.#calls.gate.take("putMany", options);
     const write = (
-      entry: SettledPutEntry<T> &
-        Pick<Partial<ValueRead<T>>, "context" | "siblingsExpireAtMs" | "roundedNumbers">,
+      entry: SettledPutEntry<T> & Pick<Partial<ValueRead<T>>, "context" | "siblingsExpireAtMs">,
     ): Promise<Written> => {
-      const {
-        key,
-        group,
-        value,
-        context: _,
-        siblingsExpireAtMs: __,
-        roundedNumbers,
-        ...each
-      } = entry;
+      const { key, group, value, context: _, siblingsExpireAtMs: __, ...each } = entry;
       const taken = this.#calls.gate.take("put", { ...each, bookmark: each.bookmark ?? bookmark });
-      return this.#replace(this.#calls.ownKey(key, group), { value, roundedNumbers }, taken);
+      return this.#replace(this.#calls.ownKey(key, group), { value }, taken);
     };
     return putMany<SettledPutEntry<T>>(
       entries,

@@ -100,6 +100,11 @@ export class RawBucket extends ReadableBucket<RawRead, RawEntry> {
     return this.#parts.view.topology.buckets.get(this.name)?.mode === BucketMode.TYPES;
   }
 
+  /** The time to live of the bucket in milliseconds, as of this client's last read of it. Undefined: it has none. */
+  get ttlMs(): number | undefined {
+    return this.#parts.view.ttlOf(this.name) || undefined;
+  }
+
   /** The numbers of replicas that matter for reads. Undefined if this client does not know the bucket. */
   get readNumbers(): ReadNumbers | undefined {
     const { buckets, ownerCount: owners } = this.#parts.view.topology;

@@ -28,7 +28,7 @@ import { printedBriefly, printedWithValues } from "../values/printed.ts";
 import type { RawRead } from "../values/raw-value.ts";
 import { andThen, type ListOptions, shown, shownInList } from "../values/shown.ts";
 import type { ValueCodec } from "../values/value-codec.ts";
-import { clearBucket, type Remove } from "./clear-bucket.ts";
+import { checkBoundsOfClear, clearBucket, type Remove } from "./clear-bucket.ts";
 import { KEY, PAGE, type WatchOptions, watch } from "./watch.ts";
 
 /** A bucket or one of its groups, as one program has opened it. */
@@ -253,10 +253,12 @@ export abstract class ReadableBucket<
 
   /**
    * Deletes every live key and returns their number. The bucket stays, with its definition. Concurrent writes may stay.
-   * After a failure, another call continues.
+   * After a failure, another call continues. A bound that is empty or undefined is refused.
    */
   async clear(options: Without<ClearOptions, No> = {} as never): Promise<number> {
-    return clearBucket(this.#scope, this.#reader.remove, this.#scope.gate.take("clear", options));
+    const taken = this.#scope.gate.take("clear", options);
+    checkBoundsOfClear(options);
+    return clearBucket(this.#scope, this.#reader.remove, taken);
   }
 
   /** Begins to record which keys change, or changes for how long. It needs the admin permission. */
@@ -285,7 +287,8 @@ export abstract class ReadableBucket<
   /**
    * Calls `handler` for each existing key, and then for each change, at least once and one after the other. Of all
    * processes that use this name, one runs at a time, and goes on where the last one has stopped. A handler that throws
-   * is called again after a pause. Resolves after `signal` or `store.close()`.
+   * is called again after a pause. Resolves after `signal` or `store.close()`. Rejects with `CURSOR_EXPIRED` if it has
+   * missed changes, unless it has `onBegin`.
    *
    * @example
    * await orders.consume("mailer", async ({ key, read }) => {

@@ -3,15 +3,7 @@ import type { PutOptions, WriteOptions } from "../options/call-options.ts";
 import type { LiveKey } from "../ranges/live-keys.ts";
 import { type DeleteManyOptions, type ManyOptions, putMany } from "../ranges/many.ts";
 import { withoutOperationId } from "../requests/operation.ts";
-import {
-  type Basis,
-  type Read,
-  roundedOf,
-  type Seen,
-  type SiblingsRead,
-  type ValueRead,
-  type Written,
-} from "../result.ts";
+import type { Basis, Read, Seen, SiblingsRead, ValueRead, Written } from "../result.ts";
 import { waitInTime } from "../time/call-time.ts";
 import type { FullKey, Key } from "../values/key.ts";
 import { andThen } from "../values/shown.ts";
@@ -81,19 +73,13 @@ export class SiblingBucket<T, Queries = any> extends ReadableBucket<
     return rejecting(() => this.#put(this.#calls.ownKey(key), value, basis, options));
   }
 
-  #put(
-    key: FullKey,
-    value: T,
-    basis: Basis,
-    options: PutOptions,
-    rounded: readonly string[] | undefined = roundedOf(basis),
-  ): Promise<Written> {
+  #put(key: FullKey, value: T, basis: Basis, options: PutOptions): Promise<Written> {
     const calls = this.#calls;
     const taken = calls.gate.take("put", options);
     calls.gate.checkBasis("put", basis, taken);
     const ownBasis = lastingBasis(basis);
     const call = calls.beginWrite(key, taken);
-    const encoded = calls.codec.encodePut(value, key, rounded, call);
+    const encoded = calls.codec.encodePut(value, key, call);
     return calls.write(key, taken, (operation) =>
       andThen(encoded, (raw) => calls.put(operation, call, raw, ownBasis)),
     );
@@ -103,6 +89,7 @@ export class SiblingBucket<T, Queries = any> extends ReadableBucket<
   delete(key: Key, seen: Seen, options: WriteOptions = {}): Promise<Written> {
     return rejecting(() => {
       const taken = this.#calls.gate.take("delete", options);
+      this.#calls.gate.checkBasis("delete", seen, taken);
       return this.#delete(this.#calls.ownKey(key), lastingBasis(seen), taken);
     });
   }
@@ -128,7 +115,7 @@ export class SiblingBucket<T, Queries = any> extends ReadableBucket<
     const ownKey = this.#calls.ownKey(key);
     const limits = limitsOfChange(options, calls.scope.kvClient.sender.timeLeft(taken)());
     const changed = (read: Read<T>) => {
-      const value = calls.codec.encodeChange(change(read), ownKey, roundedOf(read));
+      const value = calls.codec.encodeChange(change(read), ownKey);
       return waitInTime(value, limits, calls.scope.kvClient.sender, FUNCTION_TOO_SLOW);
     };
     return calls.write(ownKey, taken, (operation) =>
@@ -154,20 +141,14 @@ export class SiblingBucket<T, Queries = any> extends ReadableBucket<
         context: _,
         ...rest
       } = entry as PutEntry<T> & Partial<SiblingsRead<T>>;
-      const { siblings, siblingsExpireAtMs, roundedNumbers, ...each } = rest;
+      const { siblings, siblingsExpireAtMs, ...each } = rest;
       const ownKey = this.#calls.ownKey(key, group);
       const put = async (one: T, expiresAtMs = each.expiresAtMs): Promise<Written> =>
-        this.#put(
-          ownKey,
-          one,
-          basis,
-          {
-            ...each,
-            expiresAtMs,
-            bookmark: each.bookmark ?? bookmark,
-          },
-          roundedNumbers,
-        );
+        this.#put(ownKey, one, basis, {
+          ...each,
+          expiresAtMs,
+          bookmark: each.bookmark ?? bookmark,
+        });
       if (value !== undefined || !siblings?.length) return put(value);
       if (each.operationId !== undefined && siblings.length > 1) {
         const why =
@@ -202,7 +183,9 @@ export class SiblingBucket<T, Queries = any> extends ReadableBucket<
     options: DeleteManyOptions = {},
   ): Promise<Written[]> {
     const { concurrency, ...each } = this.#calls.gate.take("deleteMany", options);
-    const write = ({ key, group, context }: SeenKey): Promise<Written> => {
+    const write = (entry: SeenKey): Promise<Written> => {
+      const { key, group, context } = entry;
+      this.#calls.gate.checkBasis("deleteMany", entry, {});
       if (context !== undefined)
         return this.#delete(this.#calls.ownKey(key, group), { context }, each);
       throw new CoterieError(

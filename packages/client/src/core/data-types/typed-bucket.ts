@@ -9,6 +9,7 @@ import type { Read, Receipt, Seen, Written } from "../result.ts";
 import type { Key } from "../values/key.ts";
 import { printedBriefly } from "../values/printed.ts";
 import { andThen } from "../values/shown.ts";
+import { refuseRounded } from "../values/value-codec.ts";
 import {
   type CounterChanges,
   type DataType,
@@ -122,6 +123,7 @@ export class TypedBucket<Value, Changes> extends ReadableBucket<
     );
     try {
       if (json === undefined) throw new CoterieError("UNREADABLE", NO_VALUE);
+      refuseRounded(json);
       const value = this.#type.read(json === "" ? undefined : JSON.parse(json), []);
       return printedBriefly({ value, ...written });
     } catch (error) {

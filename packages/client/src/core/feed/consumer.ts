@@ -53,9 +53,10 @@ export interface ConsumeOptions extends CallLimits, ListOptions {
   /** How long a process that has crashed keeps the others waiting, in milliseconds. Default 10000. */
   readonly ttlMs?: number | undefined;
   /**
-   * Called before the consumer begins with the existing keys: the first time, and after its cursor has expired. Keys
-   * that were deleted meanwhile never arrive, so a consumer that keeps a copy clears it here. With `from: "now"`, the
-   * first call tells that all later writes will arrive.
+   * Called before the consumer begins with the existing keys: the first time, and after it has missed changes. Keys
+   * that were deleted meanwhile never arrive, so a consumer that keeps a copy clears it here. Without `onBegin`, a
+   * consumer that has missed changes rejects with `CURSOR_EXPIRED`. With `from: "now"`, the first call tells that all
+   * later writes will arrive.
    */
   readonly onBegin?: (() => unknown) | undefined;
   /**
@@ -218,6 +219,8 @@ export class Consumer<R> {
     const clusterId = toHex(this.#parts.view.topology.clusterId);
     const saved = await turn.keeper.open(turn.signal);
     let place = saved?.clusterId === clusterId ? saved : undefined;
+    if (place === undefined && saved !== undefined && saved.clusterId !== PLACE_AT_START.clusterId)
+      this.#endUnlessPrepared("its position was restored from another cluster");
     if (saved === undefined && this.#options.from === "now") {
       place = await turn.keeper.saveAt({ clusterId, cursor: await this.#firstCursor(turn) });
       await this.#callOnBegin(turn);
@@ -233,12 +236,23 @@ export class Consumer<R> {
         await this.#handleChanges(place, turn);
       } catch (error) {
         if (!hasCode(error, "CURSOR_EXPIRED") || error === this.#verdict) throw error;
+        this.#endUnlessPrepared(withoutCursorAdvice(error.message), error);
         this.#report(error);
         await this.#pause(pauseMs(++this.#failures), turn.signal);
         turn.delivered.clear();
         place = undefined;
       }
     }
+  }
+
+  /** The deletes that a consumer has missed never arrive. Only its program or an operator knows if that matters. */
+  #endUnlessPrepared(why: string, cause?: unknown): void {
+    if (this.#options.onBegin !== undefined) return;
+    const { bucket, group } = this.#parts;
+    const reset = `coterie consumer reset ${bucket} ${this.#name}${group ? " --group GROUP" : ""} --from start`;
+    const message = `${this.#subject} has missed changes, which may include deletes: ${why}. To begin again with all existing keys, pass onBegin and clear your copy there, or run "${reset}"`;
+    this.#verdict = new CoterieError("CURSOR_EXPIRED", message, { cause });
+    throw this.#verdict;
   }
 
   /** The cursor comes first, so that the feed has whatever the listing misses. */

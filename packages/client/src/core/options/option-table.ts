@@ -1,12 +1,11 @@
 import { BookmarkEntries } from "../bookmarks/bookmark.ts";
 import { CoterieError } from "../coterie-error.ts";
 import { endable } from "../endable.ts";
-import { roundedOf } from "../result.ts";
 import { snapshot } from "../values/snapshot.ts";
 import { SETTING_NAMES, SETTINGS } from "./bucket-settings.ts";
 import { DEFAULT_NAMES, fillIn } from "./call-defaults.ts";
 import type { CallDefaults, CallOptions } from "./call-options.ts";
-import { checkCallOptions, checkLinearizableOptions, strictOf } from "./option-checks.ts";
+import { checkCallOptions, checkLinearizableOptions, refuse, strictOf } from "./option-checks.ts";
 
 const LIMITS = ["signal", "timeoutMs"];
 const READ = [...LIMITS, "level", "strict", "regions", "r", "monotonic"];
@@ -146,60 +145,24 @@ export const OPTION_TABLE = {
 export type Kind = keyof typeof OPTION_TABLE;
 type Call = { [K in Kind]: keyof (typeof OPTION_TABLE)[K] }[Kind];
 
-const LIKE_BOUND =
-  /^((start|end)(_?(key|at|after|before))?|before|until|since|[lg]te?|cursor|next)$/i;
-const LIKE_EXPIRY = /^(ttl.*|expir.*|keep_?(ttl|expiry)|ex|px)$/i;
-/** In seconds, these times are in the years 2001 to 5138. Lower ones, such as 1, may be meant to expire a value. */
-const LIKE_SECONDS = { min: 1e9, max: 1e11 };
+/** An `expiresAtMs` below this is a duration, or counts seconds. Only 1 is meant: it lets a value expire at once. */
+const EXPIRY_MS_MIN = 1e11;
 
-/** Properties that look like a condition, such as those of a lock or a read, with the real condition and advice. */
-const LIKE_CONDITIONS: readonly (readonly [RegExp, string, string])[] = [
+/** What to pass in place of an option that a call lacks. A lock or a read that is passed as the options has some. */
+const ADVICE: readonly (readonly [RegExp, string])[] = [
+  [/^token$/, "To protect a linearizable write with a lock, pass { fence: lock.token }"],
+  [/^version$/, "To compare the version of a linearizable key, pass { ifVersion: read.version }"],
+  [/^context$/, "To replace what a read has seen, pass it as the basis"],
+  [/^group$/, "For the keys of a group, call bucket.group(name) first"],
   [
-    /^(fenc(e|ing)|lock)?_?token$|^lock$/i,
-    "fence",
-    "The write would not be fenced: pass { fence: lock.token }",
+    /^(ifVersion|fence)$/,
+    'Conditions belong to put and delete in a bucket with { mode: "linearizable" }. In a transaction, fence belongs to commit or transact',
   ],
   [
-    /^(expected_?)?version$/i,
-    "ifVersion",
-    "The version would not be compared: pass { ifVersion: read.version } to put or delete",
+    /^(ttl|expir|maxAge)/,
+    "An expiry is ttlMs or expiresAtMs of a put, or { definition: { ttlMs } } of a bucket",
   ],
 ];
-
-/**
- * Options without which a call would do something else than its caller relies on, also by the names that other stores
- * have for them. Each has the advice for its refusal.
- */
-const NEVER_IGNORED: readonly (readonly [RegExp, string])[] = [
-  [
-    /^(if_?(version|match|none_?match|absent|(not)?_?exists)|fence|cas|nx|xx)$/i,
-    'The conditions ifVersion and fence belong to put and delete in a bucket with { mode: "linearizable" }',
-  ],
-  [/^(basis|seen)$/, "Without it, the call could replace other values than you expect"],
-  [
-    LIKE_EXPIRY,
-    "An expiry is ttlMs or expiresAtMs of a put, or { definition: { ttlMs } } of a bucket. Changes of data types take only ttlMs",
-  ],
-  [
-    /^(regions|each_?region)$/i,
-    'A quorum in every region is { regions: "each" } of a read, a write or a bucket that is not linearizable',
-  ],
-  [
-    /^book_?marks?$/i,
-    "Only range and the calls that name their keys take a bookmark, such as get and put",
-  ],
-  [/^(abort_?)?signal$/i, "It would not end the call"],
-];
-
-/** Options of a put that mean nothing to these calls. */
-const IDLE_OPTIONS: Partial<Record<Call, readonly string[]>> = {
-  get: [...EXPIRY, "fence"],
-  getMany: EXPIRY,
-  keys: [...EXPIRY, "fence"],
-  entries: [...EXPIRY, "fence"],
-  clear: EXPIRY,
-  delete: EXPIRY,
-};
 
 /** Every public call takes its options through a gate, before it waits for anything. */
 export class OptionGate {
@@ -222,12 +185,17 @@ export class OptionGate {
 
   /**
    * Returns a copy of the options that the call takes, so that the caller may change its object. Throws a
-   * `CoterieError` for another option that must not be ignored, and warns of the rest. `surplus` has the arguments
-   * after the options. Callers pass one if they expect a basis before the options, as in a bucket with siblings.
+   * `CoterieError` for any other option. `surplus` has the arguments after the options. Callers pass one if they
+   * expect a basis before the options, as in a bucket with siblings.
    */
   take<Options extends object>(call: Call, given: Options, surplus?: readonly unknown[]): Options {
-    if (surplus?.[0] !== undefined) this.#checkSurplus(call, surplus[0]);
     const names = this.#calls[call]!;
+    if (surplus?.[0] !== undefined) {
+      throw new CoterieError(
+        "INVALID",
+        `${this.#nameOf(call)} takes no argument after its options. Pass one object with any of ${names.join(", ")}`,
+      );
+    }
     if (typeof given !== "object" || given === null || "aborted" in given) {
       throw new CoterieError(
         "INVALID",
@@ -242,7 +210,7 @@ export class OptionGate {
       if (value === undefined) continue;
       if (names.includes(name)) taken[name] = copyOfOption(name, value);
       else if (name !== "mode" || !names.includes("strict"))
-        this.#refuseOrWarn(call, name, given as Record<string, unknown>);
+        this.#checkOther(call, name, given as Record<string, unknown>);
     }
     if (Object.getPrototypeOf(given) !== Object.prototype) {
       // The loop above does not see the getters of a class.
@@ -253,11 +221,13 @@ export class OptionGate {
     const defaults = this.#defaults?.();
     if (defaults !== undefined) fillIn(taken, defaults, names);
     const { expiresAtMs } = taken;
-    if (typeof expiresAtMs === "number" && expiresAtMs > 0 && expiresAtMs < LIKE_SECONDS.max) {
-      const fact =
-        "expiresAtMs is before 1974, so the value expires at once. It counts milliseconds since 1970: multiply seconds by 1000, or give a duration as ttlMs";
-      if (expiresAtMs >= LIKE_SECONDS.min) throw new CoterieError("INVALID", fact);
-      this.warn(fact);
+    if (typeof expiresAtMs === "number" && expiresAtMs > 1 && expiresAtMs < EXPIRY_MS_MIN) {
+      const advice = "multiply seconds by 1000, or give a duration as ttlMs";
+      refuse(
+        "expiresAtMs",
+        expiresAtMs,
+        `a time after 1973, in milliseconds since 1970: ${advice}`,
+      );
     }
     return taken as Options;
   }
@@ -275,9 +245,7 @@ export class OptionGate {
       // A read tells its own expiry.
       if (name === "expiresAtMs" && ("value" in basis || "siblings" in basis)) continue;
       const fact = `${this.#nameOf(call)} does not use "${name}" in its basis. Options are the argument after the basis`;
-      // A record that holds a context may have such a field of its own.
-      if (!("context" in basis)) throw new CoterieError("INVALID", fact);
-      this.warn(fact);
+      throw new CoterieError("INVALID", fact);
     }
   }
 
@@ -296,38 +264,25 @@ export class OptionGate {
     }
   }
 
-  #checkSurplus(call: Call, surplus: unknown): void {
-    const fact = `${this.#nameOf(call)} does not use an argument after its options. Pass one object with any of ${this.#calls[call]!.join(", ")}`;
-    for (const [name, value] of Object.entries(surplus ?? {})) {
-      const isNeeded = name === "operationId" || whyNotIgnored(call, name) !== undefined;
-      if (isNeeded && value !== undefined) throw new CoterieError("INVALID", fact);
-    }
-    this.warn(fact);
-  }
-
-  #refuseOrWarn(call: Call, name: string, given: Record<string, unknown>): void {
-    // A linearizable call is strict in any case.
-    if (this.#kind === "linearizable" && call !== "bucket" && name !== "strict")
+  /** Refuses an option that the call does not have. Only `strict: true` may pass: linearizable calls are strict. */
+  #checkOther(call: Call, name: string, given: Record<string, unknown>): void {
+    if (this.#kind === "linearizable" && call !== "bucket") {
+      if (name === "strict" && given[name] === true) return;
       checkLinearizableOptions({ [name]: given[name] });
-    const fact = `${this.#nameOf(call)} has no option "${name}"`;
-    const more = call === "putMany" ? ", and each entry takes those of put" : "";
-    const known = `Its options are ${this.#calls[call]!.join(", ")}${more}`;
-    // Programs pass one object to a put and to the calls beside it, and must go on working.
-    const isOfPut = IDLE_OPTIONS[call]?.includes(name) && this.#calls.put?.includes(name);
-    const advice = isOfPut
-      ? undefined
-      : (whyNotIgnored(call, name) ?? this.#missingCondition(call, name, given));
-    if (advice !== undefined) throw new CoterieError("INVALID", `${fact}. ${advice}. ${known}`);
+    }
     const isDefault = (call === "connect" || call === "bucket") && DEFAULT_NAMES.includes(name);
-    const instead = isDefault ? ` For all calls, pass { defaults: { ${name}: … } }.` : "";
-    this.warn(`${fact}, and ignores it.${instead} ${known}`);
-  }
-
-  #missingCondition(call: Call, name: string, given: Record<string, unknown>): string | undefined {
-    if (!this.#calls[call]!.some((each) => CONDITIONS.includes(each))) return undefined;
-    return LIKE_CONDITIONS.find(
-      ([like, real]) => like.test(name) && given[real] === undefined,
-    )?.[2];
+    const names = this.#calls[call]!;
+    const unknown = Object.keys(given).filter(
+      (each) => !names.includes(each) && given[each] !== undefined,
+    );
+    const advice = isDefault
+      ? `For all calls, pass { defaults: { ${name}: … } }`
+      : ADVICE.find(([like]) => unknown.some((each) => like.test(each)))?.[1];
+    const more = call === "putMany" ? ", and each entry takes those of put" : "";
+    throw new CoterieError(
+      "INVALID",
+      `${this.#nameOf(call)} has no option "${name}". Its options are ${names.join(", ")}${more}${advice ? `. ${advice}` : ""}`,
+    );
   }
 
   #nameOf(call: Call): string {
@@ -336,49 +291,6 @@ export class OptionGate {
       this.#kind === "merged" ? "a bucket with lww or a merge function" : `a ${this.#kind} bucket`;
     return call === "bucket" ? bucket : `${call} in ${bucket}`;
   }
-}
-
-function whyNotIgnored(call: Call, name: string): string | undefined {
-  if (name === "mode" && call === "bucket") return "A bucket has either a type or a mode";
-  if (name === "operationId" && ["putMany", "deleteMany"].includes(call)) {
-    return "A repeated call would write again";
-  }
-  if (/^(atomic|tx)\.(?!commit)/.test(call) && ["fence", "operationId"].includes(name))
-    return `It belongs to the whole transaction: pass it to ${call.startsWith("atomic") ? "commit" : "transact"}`;
-  if (name === "ifVersion" && /^(transact|tx\.|atomic\.c)/.test(call))
-    return "A version belongs to put or delete of atomic. transact checks the versions of the keys that it has read";
-  if (name === "group" && ["transact", "atomic.commit"].includes(call))
-    return "The transaction would use other keys: begin it with bucket.group(name), or pass the group with each key";
-  if (name === "indexes" && call !== "alterBucket")
-    return "Indexes are an option of store.bucket, for a bucket of JSON values. Data types have none";
-  if (call === "dropBucket") return "The call would drop the whole bucket";
-  if (call === "enableFeed") return "The time for which a feed keeps changes is keepMs";
-  if (call === "consume" && /^(cursor|from.*|since|start.*|.*prefix.*|group)$/i.test(name))
-    return 'A consumer takes all keys of its bucket or group, unless it has a prefix or { from: "now" }. To choose a cursor, use feed';
-  if (call === "alterBucket") return "Only r, w, ttlMs and the indexes can change";
-  if (name === "group" && ["clear", "delete", "deleteMany"].includes(call)) {
-    return `The call would delete other keys: write bucket.group(name).${call}(…)`;
-  }
-  if (name === "limit" && call === "clear") return "The call would delete more keys than that";
-  if (["clear", "range", "watchRange"].includes(call) && LIKE_BOUND.test(name))
-    return "The bounds in a group are from (inclusive), to (exclusive), prefix and after";
-  if (call === "clear" && name === "reverse") return "With it, after would select other keys";
-  // To a read, `maxAge` would be the limit of a cache, and there is none.
-  const meant =
-    /^max_?age/i.test(name) && ["put", "putMany", "update", "touch", "definition"].includes(call)
-      ? "ttl"
-      : name;
-  if (
-    ["lock", "lease.take", "lease", "election", "campaign"].includes(call) &&
-    LIKE_EXPIRY.test(name)
-  ) {
-    return "The time after which others take over is ttlMs of the lock or election, in milliseconds";
-  }
-  const advice = NEVER_IGNORED.find(([pattern]) => pattern.test(meant))?.[1];
-  // Any other name in a query may be meant as a condition, such as `email` or `where`.
-  if (advice === undefined && /^index\.(range|entries)/.test(call) && name !== "strict")
-    return "The query would find other keys. It selects by equals, from (inclusive), to (exclusive) and prefix";
-  return advice;
 }
 
 function copyOfOption(name: string, value: unknown): unknown {
@@ -392,9 +304,7 @@ function copyOfOption(name: string, value: unknown): unknown {
   if (name === "equals" || name === "indexes" || name === "addIndexes") return snapshot(value);
   if (name !== "basis" && name !== "seen")
     return ArrayBuffer.isView(value) ? snapshot(value) : value;
-  const context = snapshot((value as { readonly context?: unknown }).context);
-  const roundedNumbers = roundedOf(value);
-  return roundedNumbers === undefined ? { context } : { context, roundedNumbers };
+  return { context: snapshot((value as { readonly context?: unknown }).context) };
 }
 
 async function* failing(error: unknown): AsyncGenerator<never, void, undefined> {

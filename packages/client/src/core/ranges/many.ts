@@ -209,10 +209,13 @@ function failureOf({ key, group }: Named, cause: unknown): FailedPut {
   return group === undefined ? { key, error } : { key, group, error };
 }
 
+const FACTS_OF_READS = ["kind", "receipt", "version", "ageMs", "behind"];
+
 /** Makes a write of an entry that was read. What the caller has changed in it has priority. */
 function asWrite<E extends Named>(entry: E): E {
   if (typeof entry !== "object" || !("keyBytes" in entry || "kind" in entry)) return entry;
-  const { keyBytes, groupBytes, kind: _, receipt: __, ...write } = entry as Record<string, unknown>;
+  const { keyBytes, groupBytes, ...write } = entry as Record<string, unknown>;
+  for (const name of FACTS_OF_READS) write[name] = undefined;
   if (write["ttlMs"] !== undefined) write["expiresAtMs"] = write["siblingsExpireAtMs"] = undefined;
   return { ...write, key: exact(entry.key, keyBytes), group: exact(entry.group, groupBytes) } as E;
 }

@@ -28,8 +28,8 @@ export interface Member<T> {
   readonly operations: Operations;
   readonly linearizableKvClient: LinearizableKvClient;
   readonly codec: {
-    encode(value: T, key: FullKey, rounded?: readonly string[]): Promise<RawValue>;
-    decode(stored: RawValue, rounded?: string[]): Promise<T>;
+    encode(value: T, key: FullKey): Promise<RawValue>;
+    decode(stored: RawValue): Promise<T>;
   };
 }
 
@@ -83,10 +83,9 @@ export function encodeFor<T>(
   key: FullKey,
   value: T,
   expiry: Pick<LinearizablePutOptions, "ttlMs" | "expiresAtMs">,
-  rounded?: readonly string[],
 ): Promise<Encoded> {
   checkLinearizableOptions(expiry);
-  const encoded = member.codec.encode(value, key, rounded).then((raw) => ({
+  const encoded = member.codec.encode(value, key).then((raw) => ({
     raw,
     content: contentOf(raw, expiry, member.linearizableKvClient.sender.now()),
   }));

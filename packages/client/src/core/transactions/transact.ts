@@ -51,8 +51,6 @@ interface Use {
 interface Run {
   readonly uses: Map<string, Use>;
   readonly read: (key: FullKey) => Promise<Noted>;
-  /** The numbers that its reads have rounded. */
-  readonly rounded: string[];
   isOver: boolean;
   /** Calls of `get` that have not returned. */
   gets: number;
@@ -91,12 +89,7 @@ export class Transaction<T> {
       if (stored === undefined) return undefined;
       // The function may change what it gets, and a bucket of bytes would hand out those that are kept here.
       const own = { bytes: copyOf(stored.bytes), encoding: stored.encoding };
-      return await shown(
-        () => codec.decode(own, this.#run.rounded),
-        {} as RawRead,
-        bucket,
-        use.key,
-      );
+      return await shown(() => codec.decode(own), {} as RawRead, bucket, use.key);
     } finally {
       this.#run.gets--;
     }
@@ -116,7 +109,7 @@ export class Transaction<T> {
   ): void {
     const { group, keepExpiry, ...expiry } = this.#member.gate.take("tx.put", options);
     const use = this.#use(key, { group });
-    const put = encodeFor(this.#member, use.key, value, expiry, this.#run.rounded);
+    const put = encodeFor(this.#member, use.key, value, expiry);
     use.write = { put: keepExpiry ? this.#withExpiryOf(use, put) : put };
   }
 
@@ -297,7 +290,6 @@ async function decide<T>(call: Call<T>, wanted: readonly FullKey[]): Promise<Dec
   const known = new Map(snapshot.map((noted, i) => [idOfKey(wanted[i]!), noted]));
   const run: Run = {
     uses: new Map(),
-    rounded: [],
     isOver: false,
     gets: 0,
     read: async (key) => {

@@ -1,12 +1,11 @@
 import { cutBytes, decodeUtf8, encodeUtf8, isWellFormed } from "@coterie/core";
 import {
-  findRounded,
   isRestored,
   type JsonLoss,
   jsonLosses,
   pathToText,
-  roundedIn,
   whyNotJson,
+  whyRounded,
 } from "@coterie/core/internal";
 import { CoterieError } from "../coterie-error.ts";
 import type { Read } from "../result.ts";
@@ -24,15 +23,12 @@ const SHORT_TEXT_MAX = 1_024;
 
 export const SCHEMA_TOO_SLOW =
   "the bucket's schema has not returned in time (nothing was done): make it faster, or raise timeoutMs";
-const KEEP_DIGITS =
-  "Store such numbers as text, or read and write the exact bytes with store.rawBucket";
 
 /** Converts between the values of a bucket and the bytes of a version. Checks both directions with the schema. */
 export class ValueCodec<T> {
   readonly #bucket: string;
   readonly #encoding: EncodingName;
   readonly #schema: StandardSchema<unknown, T> | undefined;
-  readonly #warn: (sentence: string) => void;
   readonly #waits: Waits | undefined;
   #isSchemaAsync = false;
 
@@ -40,11 +36,9 @@ export class ValueCodec<T> {
     bucket: string,
     encoding: EncodingName,
     schema?: StandardSchema<unknown, T>,
-    warn: (sentence: string) => void = () => {},
     waits?: Waits,
   ) {
     this.#waits = waits;
-    this.#warn = warn;
     this.#bucket = bucket;
     this.#encoding = encoding;
     this.#schema = schema;
@@ -66,17 +60,12 @@ export class ValueCodec<T> {
    * Like `encode`, for a put that may wait for its turn before it looks at the result. Only a failure or a schema needs
    * a promise. The bytes may be a part of a larger array, so copy them to keep them.
    */
-  encodePut(
-    value: T,
-    key: FullKey,
-    rounded: readonly string[] | undefined,
-    limits: CallLimits,
-  ): RawValue | Promise<RawValue> {
+  encodePut(value: T, key: FullKey, limits: CallLimits): RawValue | Promise<RawValue> {
     let encoded: RawValue | Promise<RawValue>;
     try {
       encoded = this.#schema
-        ? this.inTime(this.encode(value, key, rounded), () => limits)
-        : this.#bytesOf(value, key, rounded, shortLivedUtf8);
+        ? this.inTime(this.encode(value, key), () => limits)
+        : this.#bytesOf(value, shortLivedUtf8);
     } catch (error) {
       encoded = Promise.reject(error);
     }
@@ -84,23 +73,15 @@ export class ValueCodec<T> {
     return encoded;
   }
 
-  /**
-   * Encodes what the value is now. The caller may change it before the promise resolves. `rounded` has the numbers that
-   * were rounded in the reads from which the value was made.
-   */
-  async encode(value: T, key?: FullKey, rounded?: readonly string[]): Promise<RawValue> {
-    if (this.#schema === undefined) return this.#bytesOf(value, key, rounded);
+  /** Encodes what the value is now. The caller may change it before the promise resolves. */
+  async encode(value: T, key?: FullKey): Promise<RawValue> {
+    if (this.#schema === undefined) return this.#bytesOf(value);
     const result = this.#validateNow(this.#schema, value);
     const checked = this.#valueOf(isPromise(result) ? await result : result, "to be written", key);
-    return this.#bytesOf(checked, key, rounded);
+    return this.#bytesOf(checked);
   }
 
-  #bytesOf(
-    value: T,
-    key?: FullKey,
-    rounded?: readonly string[],
-    utf8 = encodeUtf8,
-  ): RawValue | Promise<RawValue> {
+  #bytesOf(value: T, utf8 = encodeUtf8): RawValue | Promise<RawValue> {
     switch (this.#encoding) {
       case "bytes":
         if (value instanceof Uint8Array) return { bytes: snapshot(value), encoding: "bytes" };
@@ -110,11 +91,10 @@ export class ValueCodec<T> {
         if (isWellFormed(value)) return { bytes: utf8(value), encoding: "utf8" };
         throw this.#invalid("takes whole characters, and this text was cut within one");
       case "json":
-        return andThen(this.#json(value), (text): RawValue => {
-          const changed = rounded?.length ? roundedIn(text, rounded) : undefined;
-          if (changed !== undefined) throw this.#wouldRound(changed, key);
-          return { bytes: utf8(text), encoding: "json" };
-        });
+        return andThen(
+          this.#json(value),
+          (text): RawValue => ({ bytes: utf8(text), encoding: "json" }),
+        );
     }
   }
 
@@ -122,10 +102,9 @@ export class ValueCodec<T> {
   async encodeChange(
     result: T | undefined | Promise<T | undefined>,
     key: FullKey,
-    rounded: readonly string[] | undefined,
   ): Promise<RawValue | undefined> {
     const value = isPromise(result) ? await result : result;
-    return value === undefined ? undefined : this.encode(value, key, rounded);
+    return value === undefined ? undefined : this.encode(value, key);
   }
 
   /** An asynchronous schema may look at the value later, so it gets a copy. Only a result shows that it is one. */
@@ -139,38 +118,25 @@ export class ValueCodec<T> {
     return schema["~standard"].validate(this.#attempt(() => snapshot(value)));
   }
 
-  /** Decodes a value as its writer has encoded it: as text, bytes or JSON. Adds rounded numbers to `rounded`. */
-  async decode({ bytes, encoding }: RawValue, rounded: string[] = []): Promise<T> {
-    const read = this.#read(bytes, encoding, rounded);
+  /** Decodes a value as its writer has encoded it: as text, bytes or JSON. */
+  async decode({ bytes, encoding }: RawValue): Promise<T> {
+    const read = this.#read(bytes, encoding);
     if (this.#schema === undefined) return read as T;
     return this.#valueOf(await this.#schema["~standard"].validate(read), "that was read");
   }
 
   /** Decodes the values of a read. The usual one, with one value and no schema, needs no promise. */
   decodeRead(raw: RawRead): Read<T> | Promise<Read<T>> {
-    const roundedNumbers: string[] = [];
-    // All siblings are parsed before this returns. Only their schema may take longer.
-    const decoded = this.#decodeSiblings(raw, roundedNumbers);
-    const { behind } = raw;
-    if (!behind && roundedNumbers.length === 0) return decoded;
-    return andThen(decoded, (read) => ({
-      ...(behind && { behind }),
-      ...read,
-      ...(roundedNumbers.length > 0 && { roundedNumbers }),
-    }));
+    const decoded = this.#decodeSiblings(raw);
+    return raw.behind ? andThen(decoded, (read): Read<T> => ({ behind: true, ...read })) : decoded;
   }
 
-  #decodeSiblings(
-    { siblings, context, receipt }: RawRead,
-    rounded: string[],
-  ): Read<T> | Promise<Read<T>> {
+  #decodeSiblings({ siblings, context, receipt }: RawRead): Read<T> | Promise<Read<T>> {
     const [first] = siblings;
     if (first === undefined) return { kind: "absent", context, receipt };
     if (siblings.length === 1) {
       const { bytes, encoding, expiresAtMs } = first;
-      const decoded = this.#schema
-        ? this.decode(first, rounded)
-        : (this.#read(bytes, encoding, rounded) as T);
+      const decoded = this.#schema ? this.decode(first) : (this.#read(bytes, encoding) as T);
       return andThen(
         decoded,
         (value): Read<T> =>
@@ -181,7 +147,7 @@ export class ValueCodec<T> {
     }
     const expiresAtMs = lastExpiryOf(siblings);
     const siblingsExpireAtMs = siblings.map((each) => each.expiresAtMs);
-    return Promise.all(siblings.map((each) => this.decode(each, rounded))).then((values) => ({
+    return Promise.all(siblings.map((each) => this.decode(each))).then((values) => ({
       kind: "siblings",
       siblings: values,
       context,
@@ -191,7 +157,7 @@ export class ValueCodec<T> {
     }));
   }
 
-  #read(bytes: Uint8Array, encoding: EncodingName, rounded: string[]): unknown {
+  #read(bytes: Uint8Array, encoding: EncodingName): unknown {
     if (this.#encoding === "bytes") return bytes;
     if (encoding === "bytes") {
       throw this.#unreadable("bytes of no known meaning", `open it with { encoding: "bytes" }`);
@@ -210,12 +176,7 @@ export class ValueCodec<T> {
         cause,
       );
     }
-    findRounded(text, rounded);
-    if (rounded.length > 0) {
-      this.#warn(
-        `bucket "${this.#bucket}" has a number that JavaScript cannot hold, so it was read rounded. Such a read has the digits in roundedNumbers. ${KEEP_DIGITS}`,
-      );
-    }
+    refuseRounded(text);
     return value;
   }
 
@@ -273,14 +234,6 @@ export class ValueCodec<T> {
     return this.#invalid(`cannot store this value: ${pathToText(path)} ${what}${alone}${advice}`);
   }
 
-  #wouldRound(number: string, key: FullKey | undefined): CoterieError {
-    const where = key === undefined ? "" : ` in key ${showKey(key)}`;
-    const cut = number.length > 40 ? `${number.slice(0, 40)}…` : number;
-    return this.#invalid(
-      `would get ${Number(number)}${where}, where ${cut} was read: JavaScript cannot hold that number, and nothing was written. ${KEEP_DIGITS}`,
-    );
-  }
-
   #invalid(what: string): CoterieError {
     return new CoterieError("INVALID", `bucket "${this.#bucket}" ${what}`);
   }
@@ -292,6 +245,12 @@ export class ValueCodec<T> {
       { cause },
     );
   }
+}
+
+/** Throws if `JSON.parse` changes a number of this text, such as the 64-bit id of another program. */
+export function refuseRounded(json: string): void {
+  const why = whyRounded(json);
+  if (why !== undefined) throw new CoterieError("UNREADABLE", `in JavaScript, ${why}`);
 }
 
 /** Most values are short ASCII. An array of their own would take a tenth of the SDK's time for a put. */

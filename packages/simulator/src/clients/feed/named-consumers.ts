@@ -111,7 +111,7 @@ class ShortRuns implements Load {
     };
     if (!((await orError(store.ready(RUN_MS))) instanceof CoterieError)) {
       const timer = world.time.after(keys === Infinity ? 3 * RUN_MS : RUN_MS, end);
-      const options = { prefix: PREFIX, ttlMs: 2_000, signal: stop.signal };
+      const options = { prefix: PREFIX, ttlMs: 2_000, signal: stop.signal, onBegin: () => {} };
       const consuming = store.rawBucket(BUCKET).consume("mailer", handler, options);
       await Promise.race([harness.call("consume", consuming), died]);
       timer.cancel();

@@ -7,6 +7,7 @@ import {
   set,
 } from "@coterie/client/core";
 import { below, sleep } from "@coterie/core";
+import { PLACE_AT_START } from "@coterie/wire/internal";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { SdkProcess } from "../../../src/clients/sdk-process.ts";
 import { orError } from "../../../src/clients/single-writes.ts";
@@ -48,6 +49,7 @@ const NUMBER: StandardSchema<unknown, number> = {
       typeof value === "number" ? { value } : { issues: [{ message: "no number" }] },
   },
 };
+const MISSED = { code: "CURSOR_EXPIRED", message: expect.stringContaining("pass onBegin") };
 const STRICT = { strict: true } as const;
 const done = <T>(call: Promise<T>): Promise<T> => scenario.world.until(call, 120_000);
 const numbers = (at = store) => at.bucket<number>("b", { mode: "lww", defaults: STRICT });
@@ -274,7 +276,7 @@ it("calls a failing handler again after pauses that double, and reports each fai
   expect(reported).toEqual(pauses.map((_, at) => [at + 1, "k0"]));
 });
 
-it("begins again with all keys after its cursor has expired, and says so", async () => {
+async function missDelete(): Promise<void> {
   await fill(2);
   await done(numbers().enableFeed({ keepMs: 1_000 }));
   const first = consume(store);
@@ -282,6 +284,18 @@ it("begins again with all keys after its cursor has expired, and says so", async
   await first.stop();
   await done(numbers().delete("k0"));
   await scenario.run(10_000);
+}
+
+it("without onBegin, ends at each start after it has missed changes", async () => {
+  await missDelete();
+  for (const options of [{}, { from: "now", onRetry: () => {} }] as const) {
+    const { seen, ended } = consume(store, () => {}, options);
+    expect([await done(orError(ended)), seen]).toMatchObject([MISSED, []]);
+  }
+});
+
+it("begins again with all keys after its cursor has expired, and says so", async () => {
+  await missDelete();
   const second = consume(store, () => {}, { onBegin: () => second.seen.push("begin") });
   await scenario.run(3_000);
   expect(second.seen).toEqual(["begin", "k1=1"]);
@@ -396,11 +410,21 @@ it("waits for a bucket that was dropped, and begins again with the new one", asy
   expect(copy.seen).toEqual(["fresh=1"]);
 });
 
-it("begins again if its place was restored from another cluster", async () => {
+it("needs no onBegin after an operator has reset it to the start", async () => {
+  await fill(1);
+  const locks = store.bucket("locks", { mode: "linearizable" });
+  await done(locks.put("consumer/b/copy:place", PLACE_AT_START));
+  const { seen } = consume(store);
+  await scenario.run(2_000);
+  expect(seen).toEqual(["k0=0"]);
+});
+
+it("begins again only with onBegin if its place was restored from another cluster", async () => {
   await fill(1);
   const locks = store.bucket("locks", { mode: "linearizable" });
   await done(locks.put("consumer/b/copy:place", { clusterId: "00", cursor: "AAAA" }));
-  const { seen } = consume(store);
+  expect(await done(orError(consume(store).ended))).toMatchObject(MISSED);
+  const { seen } = consume(store, () => {}, { onBegin: () => {} });
   await scenario.run(2_000);
   expect(seen).toEqual(["k0=0"]);
 });

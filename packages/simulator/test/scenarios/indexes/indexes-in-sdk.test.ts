@@ -280,7 +280,7 @@ it.each<[string, () => unknown, string]>([
   ["a value that is undefined", () => query({ equals: [undefined] }), "equals[0]"],
   ["a list in a list", () => query({ equals: [["a"]] }), "equals[0] is a list"],
   ["a date without a schema", () => query({ to: new Date() }), "getTime"],
-  ["a bound by another name", () => query({ lt: 5 }), "would find other keys"],
+  ["a bound by another name", () => query({ lt: 5 }), "equals, from, to, prefix"],
   ["a query of a group", () => items().group("g").index("byRank"), "whole bucket"],
   ["a query of data types", () => store.bucket("t", { type: set() }).index("a"), "data types"],
   [

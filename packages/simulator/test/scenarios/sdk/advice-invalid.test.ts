@@ -137,7 +137,7 @@ const ROWS: readonly Row[] = [
     { expiresAtMs: 4e12 },
   ),
   written("give a duration as ttlMs", { expiresAtMs: 2e9 }, TTL),
-  written('is { regions: "each" }', { eachRegion: true }, { regions: "each" }),
+  written("strict, regions, w", { eachRegion: true }, { regions: "each" }),
   written("raise w", { strict: true, w: 1 }, { strict: true, w: 2 }),
   written("or leave strict out", { strict: true, w: 1 }, { w: 1 }),
   written(
@@ -363,12 +363,12 @@ const ROWS: readonly Row[] = [
     (k) => last().group(`${k}/b`).range(),
   ],
   [
-    "write bucket.group(name).clear(…)",
+    "call bucket.group(name) first",
     (k) => last().clear({ group: k } as never),
     (k) => last().group(k).clear(),
   ],
   [
-    "are from (inclusive), to (exclusive)",
+    "from, to, prefix, after",
     (k) =>
       last()
         .group(k)
@@ -428,7 +428,7 @@ const ROWS: readonly Row[] = [
     },
   ],
   [
-    "keeps changes is keepMs",
+    "Its options are signal, timeoutMs, keepMs",
     (k) => last(k).enableFeed(TTL as never),
     (k) => last(k).enableFeed({ keepMs: 60_000 }),
   ],
@@ -479,7 +479,7 @@ const ROWS: readonly Row[] = [
     },
   ],
   [
-    "pass it to commit",
+    "fence belongs to commit or transact",
     (k) =>
       bank()
         .atomic()
@@ -488,17 +488,17 @@ const ROWS: readonly Row[] = [
     (k) => bank().atomic().put(k, 1).commit({ fence: 1 }),
   ],
   [
-    "pass it to transact",
+    "fence belongs to commit or transact",
     (k) => bank().transact((tx) => tx.put(k, 1, { fence: 1 } as never)),
     (k) => bank().transact((tx) => tx.put(k, 1), { fence: 1 }),
   ],
   [
-    "A version belongs to put or delete of atomic",
+    "Conditions belong to put and delete",
     (k) => bank().transact((tx) => tx.put(k, 1, { ifVersion: 0 } as never)),
     (k) => bank().atomic().put(k, 1, { ifVersion: 0 }).commit(),
   ],
   [
-    "begin it with bucket.group(name)",
+    "call bucket.group(name) first",
     (k) => bank().transact((tx) => tx.put("k", 1), { group: k } as never),
     (k) =>
       bank()
@@ -567,7 +567,7 @@ const ROWS: readonly Row[] = [
     (k) => bank("locks").put(k, 1),
   ],
   [
-    "is ttlMs of the lock or election",
+    "onWait, ttlMs, about",
     (k) => store.lease(k).take({ ttl: 60 } as never),
     (k) => store.lease(k).take(TTL),
   ],

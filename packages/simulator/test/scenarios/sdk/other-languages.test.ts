@@ -52,63 +52,35 @@ describe("a number that JavaScript cannot hold", () => {
       await done(store.rawBucket(name).group("g").put("k", json(TEXT), "unseen"));
   });
 
-  it("is named by each read, and by one warning for its bucket", async () => {
-    const roundedNumbers = [ID];
-    for (const bucket of [notes(), merged(), last(), bank()]) {
-      const group = bucket.group("g");
-      expect(await done<unknown>(group.get("k"))).toMatchObject({
-        value: { id: Number(ID) },
-        roundedNumbers,
-      });
-      expect(await done<unknown>(group.range())).toMatchObject({ entries: [{ roundedNumbers }] });
-    }
-    expect(warnings.filter((each) => each.includes("roundedNumbers"))).toHaveLength(3);
-  });
+  const refusal = saying("UNREADABLE", `${ID} would become 1234567890123456800`);
 
-  it("is written back by no call", async () => {
-    const [siblings, merging, lww, exact] = [
-      notes().group("g"),
-      merged().group("g"),
-      last().group("g"),
-      bank().group("g"),
-    ] as const;
-    const read = await done(lww.get("k"));
-    const sibling = await done(siblings.get("k"));
-    const { entries } = await done(lww.range());
-    const value = entries[0]!.value;
-    await done(siblings.put("k", { other: 1 }, "unseen"));
-    const both = (await done(siblings.range())).entries[0]!;
-    const writes: (() => Promise<unknown>)[] = [
-      () => siblings.update("k", () => value),
-      () => siblings.put("k", value, sibling),
-      () => notes().putMany([{ ...both, basis: "unseen" }]),
-      () => merging.update("k", seen),
-      () => lww.update("k", seen),
-      () => lww.update("k", (doc) => ({ id: String(doc!["id"]) })),
-      () => lww.put("k", value, { basis: read }),
-      () => last().putMany(entries),
-      () => last().putMany(bank().entries()),
-      () => exact.update("k", seen),
-      () => exact.transact(async (tx) => tx.put("copy", seen(await tx.get("k")))),
-    ];
-    for (const write of writes)
-      expect(await done(orError(write())), String(write)).toMatchObject({
-        message: expect.stringContaining(`${ID} was read`),
-      });
+  it("fails each read, and each write that begins with one", async () => {
+    const calls = [notes(), merged(), last(), bank()].flatMap((bucket) => {
+      const group = bucket.group("g") as ReturnType<typeof last>;
+      return [
+        () => group.get("k"),
+        () => group.getMany(["k"]),
+        () => group.range(),
+        () => group.entries().next(),
+        () => group.watch("k").next(),
+        () => group.update("k", seen),
+      ];
+    });
+    const copy = () =>
+      bank().transact(async (tx) => tx.put("copy", seen(await tx.get("k", { group: "g" }))));
+    for (const call of [...calls, copy])
+      expect(await done(orError<unknown>(call())), String(call)).toMatchObject(refusal);
     for (const name of ["notes", "last", "bank"]) {
       const raw = await done(store.rawBucket(name).group("g").get("k"));
-      expect(raw.siblings.map(({ bytes }) => decodeUtf8(bytes))).toContain(TEXT);
+      expect(raw.siblings.map(({ bytes }) => decodeUtf8(bytes))).toEqual([TEXT]);
     }
   });
 
-  it("can be replaced by its digits as text, and does not stop writes without it", async () => {
-    const group = bank().group("g");
-    await done(
-      group.transact(async (tx) => tx.put("has", { it: (await tx.get("k")) !== undefined })),
-    );
-    await done(group.update("k", () => ({ id: ID })));
-    await done(group.update("k", seen));
-    expect(await done(group.get("k"))).not.toHaveProperty("roundedNumbers");
+  it("can be read as text, and replaced", async () => {
+    const texts = store.bucket("last", { mode: "lww", encoding: "utf8" });
+    expect(await done(texts.group("g").get("k"))).toMatchObject({ value: TEXT });
+    await done(last().group("g").put("k", { id: ID }));
+    expect(await done(last().group("g").get("k"))).toMatchObject({ value: { id: ID } });
   });
 });
 

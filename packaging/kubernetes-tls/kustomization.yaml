@@ -18,8 +18,6 @@ patches:
     path: following-backup.yaml
   - target: { kind: Deployment, name: coterie-gateway }
     path: gateway.yaml
-  - target: { kind: PodMonitor, name: coterie-gateway }
-    path: gateway-monitor.yaml
   - target: { kind: Service }
     patch: |-
       - { op: replace, path: /spec/ports/0/appProtocol, value: https }

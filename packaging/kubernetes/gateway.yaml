@@ -37,6 +37,7 @@ spec:
             # Without TLS, the network policy alone says who may connect. ../kubernetes-tls replaces this argument.
             - --insecure
             - --listen=[::]:7470
+            - --metrics-listen=[::]:9400
             # Without a token, a gateway answers only to the names that it knows.
             - --allow-host=coterie-gateway
             - --allow-host=coterie-gateway.$(POD_NAMESPACE)
@@ -49,6 +50,7 @@ spec:
               value: coterie:7400
           ports:
             - { name: http, containerPort: 7470 }
+            - { name: metrics, containerPort: 9400 }
           # A gateway listens only when it has reached the cluster. A restart would not help, so it may wait for an hour.
           startupProbe:
             httpGet: { path: /livez, port: http }
@@ -88,6 +90,7 @@ spec:
     - { name: http, port: 7470, appProtocol: http }
 ---
 # A gateway passes requests on to the nodes. So it admits only the clients that the nodes admit too.
+# Metrics are open to all.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -102,6 +105,7 @@ spec:
       from:
         - podSelector:
             matchLabels: { coterie-client: "true" }
+    - ports: [{ port: 9400 }]
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

@@ -12,7 +12,7 @@ resources:
   # - following-backup.yaml # keeps a backup current, to restore any moment of the last week
   # - pod-monitor.yaml # lets the Prometheus Operator find the nodes
   # - gateway.yaml # serves the cluster over HTTP
-  # - gateway-monitor.yaml # lets the Prometheus Operator find the gateways, and reach their data
+  # - gateway-monitor.yaml # lets the Prometheus Operator find the gateways
 images:
   - name: coterie
     newName: coterie # the image that you have built and pushed

@@ -243,7 +243,7 @@ test("the gateway of a local cluster with TLS needs the token of its directory",
 
 test.each([
   ["--listen 0.0.0.0:0", /needs --https-cert.*--insecure/],
-  ["--listen [::]:0 --token-file README.md", /each line/],
+  ["--token-file README.md", /each line/],
   ["--tls-cert README.md", /pass --token-file/],
   ["--tls-cert README.md --listen 0.0.0.0:0 --insecure", /pass --token-file/],
   ["--https-cert README.md", /both/],

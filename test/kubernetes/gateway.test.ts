@@ -22,6 +22,8 @@ import { commandsOf, pasteIn } from "./page.ts";
 const KEY = "/v1/buckets/carts/keys/ada";
 const PROBES = ["startupProbe", "livenessProbe", "readinessProbe"];
 const [deployment, service, policy, budget] = objectsIn("gateway.yaml");
+/** Stands for the port 9400 of the gateway that was started last. */
+let metricsPort: number;
 
 /** Runs the gateway of a container until the test ends, at a free port in place of `port`. Returns the free port. */
 async function start(
@@ -32,7 +34,10 @@ async function start(
   // 127.1 is short for 127.0.0.1. The gateway does not know that, so it asks for the flags that other machines need.
   const listen = new RegExp(`^--listen=(\\[::\\]|0\\.0\\.0\\.0):${port}$`);
   expect(args).toContainEqual(expect.stringMatching(listen));
-  const here = args.map((word) => word.replace(listen, "--listen=127.1:0"));
+  metricsPort = (await freePorts(1))[0]!;
+  const here = args.map((word) =>
+    word.replace(listen, "--listen=127.1:0").replace("=[::]:9400", `=127.0.0.1:${metricsPort}`),
+  );
   const gateway = new CoterieProcess(here, { env: { ...variables, COTERIE_CLUSTER: cluster } });
   onTestFinished(async () => {
     gateway.signal("SIGTERM");
@@ -161,7 +166,7 @@ test.runIf(hasOpenSsl)(
     });
     const port = await startPod(manifest, address, file("pod"));
 
-    const [scrape] = withTls(objectsIn("gateway-monitor.yaml")[0]).spec.podMetricsEndpoints;
+    const [scrape] = objectsIn("gateway-monitor.yaml")[0].spec.podMetricsEndpoints;
     const ca = readFileSync(file("https/tls.crt"));
     const stranger = { protocol: "https:", port, path: KEY, ca, servername: service.metadata.name };
     const authorization = `Bearer ${readFileSync(file("gateway/tokens"), "utf8").trim()}`;
@@ -172,10 +177,10 @@ test.runIf(hasOpenSsl)(
     expect(
       (await send({ ...client, path: "/v1/buckets/wages/keys/ada", method: "PUT" }, "1"))[0],
     ).toBe(403);
-    const scraper = { protocol: `${scrape.scheme}:`, servername: scrape.tlsConfig.serverName };
-    expect((await send({ ...client, ...scraper, path: "/metrics" }))[1]).toContain(
-      "coterie_http_requests_total",
-    );
+    expect(containers[0].ports).toContainEqual({ name: scrape.port, containerPort: 9400 });
+    const [, metrics] = await send({ port: metricsPort, path: "/metrics" });
+    expect(metrics).toContain("coterie_http_requests_total");
+    expect((await send({ port: metricsPort, path: KEY }))[0]).toBe(404);
   },
 );
 
@@ -202,5 +207,8 @@ test("each selector matches either nodes or gateways, and gateways admit no clie
 
   const [, clients] = objectsIn("network-policy.yaml")[0].spec.ingress[0].from;
   expect(labelsOf(deployment)).toMatchObject(clients.podSelector.matchLabels);
-  expect(policy.spec.ingress).toEqual([{ ports: [{ port: 7470 }], from: [clients] }]);
+  expect(policy.spec.ingress).toEqual([
+    { ports: [{ port: 7470 }], from: [clients] },
+    { ports: [{ port: 9400 }] },
+  ]);
 });

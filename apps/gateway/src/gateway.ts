@@ -1,7 +1,7 @@
-import type { ServerResponse } from "node:http";
+import type { Server, ServerResponse } from "node:http";
 import { Server as TlsServer } from "node:https";
 import { CoterieError, type Store } from "@coterie/client";
-import { formatAddress } from "@coterie/core";
+import { type Address, formatAddress } from "@coterie/core";
 import cors from "@fastify/cors";
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
 import { API } from "./api.ts";
@@ -24,6 +24,8 @@ export interface GatewayOptions extends Admission {
   readonly port: number;
   /** With it, the gateway speaks HTTPS. */
   readonly certificate?: Certificate | undefined;
+  /** Where to serve the metrics too, without a token and without HTTPS. */
+  readonly metricsAt?: Address | undefined;
   /** For the OpenAPI document. */
   readonly version: string;
   /** Gets each error that is a bug of the gateway. */
@@ -66,13 +68,20 @@ export class Gateway {
   /** Each ends a stream, a clear, or a wait for a lock. */
   readonly #atStop = new Set<AbortController>();
   #listener!: Listener;
+  #metrics: Server | undefined;
 
   static async start(options: GatewayOptions): Promise<Gateway> {
     const gateway = new Gateway(options);
     await gateway.#route();
-    const { host, certificate } = options;
+    const { host, certificate, metricsAt } = options;
     const port = await gateway.#listener.listen(host, options.port);
     gateway.url = `${certificate ? "https" : "http"}://${formatAddress({ host, port })}`;
+    try {
+      gateway.#metrics = metricsAt && (await gateway.#status.serveMetrics(metricsAt));
+    } catch (error) {
+      await gateway.close();
+      throw error;
+    }
     return gateway;
   }
 
@@ -106,6 +115,7 @@ export class Gateway {
   /** Ends streams, clears and waits for locks, so that their clients go to another gateway, and finishes the rest. */
   close(): Promise<void> {
     const closed = this.#listener.close();
+    this.#metrics?.close().closeAllConnections();
     for (const waiting of this.#atStop) waiting.abort();
     return closed;
   }

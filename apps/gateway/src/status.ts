@@ -1,4 +1,7 @@
+import { once } from "node:events";
+import { createServer, type Server } from "node:http";
 import type { Store } from "@coterie/client";
+import type { Address } from "@coterie/core";
 import { Counter, Gauge, Histogram, Registry } from "prom-client";
 import * as z from "zod";
 import { type Described, type Endpoint, endpoint, json } from "./endpoint.ts";
@@ -54,6 +57,17 @@ export class Status {
   count(operation: string, status: number, tookMs: number | undefined): void {
     this.#requests.inc({ operation, status });
     if (tookMs !== undefined) this.#seconds.observe({ operation }, tookMs / 1_000);
+  }
+
+  /** Serves the metrics and nothing else, so that whoever scrapes them needs no access to the data. */
+  async serveMetrics({ host, port }: Address): Promise<Server> {
+    const server = createServer(async ({ url }, response) => {
+      if (url !== "/metrics") return response.writeHead(404).end();
+      const metrics = await this.#registry.metrics();
+      return response.writeHead(200, { "content-type": this.#registry.contentType }).end(metrics);
+    });
+    await once(server.listen(port, host), "listening");
+    return server;
   }
 
   /** The endpoints of `api`, and these. */

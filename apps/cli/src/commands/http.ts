@@ -27,6 +27,11 @@ function declare(command: Command) {
         .default(address(`127.0.0.1:${GATEWAY_PORT}`), `127.0.0.1:${GATEWAY_PORT}`),
     )
     .option(
+      "--metrics-listen <host:port>",
+      "also serve /metrics here, without a token and without data",
+      address,
+    )
+    .option(
       "--https-cert <file>",
       "serve HTTPS with this certificate, which is read again when it changes",
     )
@@ -64,8 +69,13 @@ export function define(command: Command, terminal: Terminal): void {
       await using store = await connectPatiently(terminal, options, supervisor);
       if (store === undefined) return;
       const { listen, allowOrigin: origins = [], allowHost: hosts = [] } = options;
-      const settings = { ...usable(listen), store, certificate, tokens, origins, hosts };
-      const gateway = await startGateway(terminal, settings, "--listen");
+      const metricsAt = options.metricsListen && usable(options.metricsListen);
+      const settings = { ...usable(listen), store, certificate, tokens, origins, hosts, metricsAt };
+      const gateway = await startGateway(
+        terminal,
+        settings,
+        `--listen${metricsAt ? " or --metrics-listen" : ""}`,
+      );
       const stopWatching = watchCertificate(terminal, options, gateway);
       if (options.json) printJson(terminal, { url: gateway.url });
       else print(terminal, gateway.url);

@@ -125,4 +125,9 @@ export const LINEARIZABLE_MUTATIONS: readonly Mutation[] = [
     edit(RULES, "epoch > agreedIn && this.epochOf(promised) < epoch", "true"),
     edit("node/linearizable/linearizable-upkeep.js", " && before.agreedIn < epoch", ""),
   ),
+  mutationShownBy(
+    { file: "collection/absent-linearizable-keys.test.ts", title: "after the grace period" },
+    "erasure: a few deleted linearizable keys get no epoch",
+    edit("node/linearizable/linearizable-upkeep.js", "this.#waiting.sinceMs >= graceMs", "0 < 0"),
+  ),
 ];

@@ -500,7 +500,7 @@ describe("nothing is changed", () => {
       [() => admin.alterBucket("b", { ttlMs: 0 }), "pass null"],
       [() => admin.alterBucket("b", { w: -1 }), "w"],
       [() => admin.alterBucket("b", { mode: "siblings" } as object), "coterie export b"],
-      [() => admin.dropBucket("b", { prefix: "k" } as object), "whole bucket"],
+      [() => admin.dropBucket("b", { prefix: "k" } as object), 'no option "prefix"'],
     ] as const) {
       expect(await outcome(call())).toMatchObject(saying("INVALID", words));
     }

@@ -471,7 +471,11 @@ it("works for each kind of bucket, and in a group only with its keys", async () 
 it.each([
   ["a name with a slash", () => numbers().consume("a/b", () => {}), "name of a consumer"],
   ["no handler", () => numbers().consume("a", undefined as never), "the handler"],
-  ["a cursor", () => numbers().consume("a", () => {}, { cursor: "x" } as never), "use feed"],
+  [
+    "a cursor",
+    () => numbers().consume("a", () => {}, { cursor: "x" } as never),
+    'no option "cursor"',
+  ],
 ])("refuses %s", async (_, call, words) => {
   const refusal = { code: "INVALID", message: expect.stringContaining(words) };
   expect(await done(orError(call()))).toMatchObject(refusal);

@@ -264,7 +264,7 @@ it.each<[string, () => unknown, string]>([
     () => store.bucket<number>("b", { merge: Math.max }).index("a"),
     "without merge",
   ],
-  ["a bookmark", () => query({ bookmark: store.bookmark() }), "take a bookmark"],
+  ["a bookmark", () => query({ bookmark: store.bookmark() }), 'no option "bookmark"'],
   [
     "a direction as text",
     () =>
@@ -286,7 +286,7 @@ it.each<[string, () => unknown, string]>([
   [
     "indexes of data types",
     () => store.bucket("t", { type: set(), indexes } as never),
-    "Data types",
+    'no option "indexes"',
   ],
   ["indexes of text", () => store.bucket("t", { encoding: "utf8", indexes } as never), "JSON"],
   ["a field in place of a list", () => store.bucket("t", { indexes: { a: "b" } } as never), "list"],

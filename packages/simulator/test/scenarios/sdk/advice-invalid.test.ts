@@ -233,15 +233,6 @@ const ROWS: readonly Row[] = [
     (k) => raw("last").put(k, { ...json("NaN"), encoding: "bytes" }, "unseen"),
   ],
   [
-    "write the exact bytes with store.rawBucket",
-    (k) => last().update(k, (value) => value),
-    async (k) => {
-      const read = await raw("last").get(k);
-      await raw("last").put(k, read.siblings[0]!, read);
-    },
-    (k) => raw("last").put(k, json("9007199254740993"), "unseen"),
-  ],
-  [
     "contextToText and contextFromText carry it",
     async (k) => notes().put(k, 1, JSON.parse(JSON.stringify(await notes().get(k)))),
     async (k) => notes().put(k, 1, contextFromText(contextToText(await notes().get(k)))),

@@ -11,13 +11,11 @@ import { Scenario } from "../../../src/scenario/scenario.ts";
 
 let scenario: Scenario;
 let store: Store;
-let warnings: string[];
 
 beforeEach(async () => {
   scenario = await Scenario.begin({ nodes: 3 });
-  warnings = [];
   const { world, cluster } = scenario;
-  const storeOptions = { timeoutMs: 10_000, onWarning: (each: string) => warnings.push(each) };
+  const storeOptions = { timeoutMs: 10_000 };
   ({ store } = await SdkProcess.start({
     name: "app",
     world,

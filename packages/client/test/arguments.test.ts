@@ -205,6 +205,7 @@ describe("an option that a call does not take", () => {
     ["strict", "a store", (o) => new ScriptedCluster(o)],
     ["colour", "a transaction", (o) => linearizable().transact(() => {}, o)],
     ["colour", "a consumer", (o) => merged().consume("c", () => {}, o)],
+    ["context", "an entry", (o: object) => merged().putMany([{ key: "k", value: 1, ...o }])],
     ["version", "an entry", (o: object) => merged().putMany([{ key: "k", value: 1, ...o }])],
   ])("is refused: %s of %s", (name, _, call) =>
     expectRefusal(() => call({ [name]: 1 } as never), `no option "${name}"`),

@@ -199,7 +199,9 @@ export class MergedBucket<T, Queries = any> extends ReadableBucket<
     const write = (
       entry: SettledPutEntry<T> & Pick<Partial<ValueRead<T>>, "context" | "siblingsExpireAtMs">,
     ): Promise<Written> => {
-      const { key, group, value, context: _, siblingsExpireAtMs: __, ...each } = entry;
+      const { key, group, value, siblingsExpireAtMs: _, ...each } = entry;
+      // The context of an entry that was read belongs to its source. Any other one may be meant as a basis.
+      if ("kind" in entry) delete each.context;
       const taken = this.#calls.gate.take("put", { ...each, bookmark: each.bookmark ?? bookmark });
       return this.#replace(this.#calls.ownKey(key, group), { value }, taken);
     };

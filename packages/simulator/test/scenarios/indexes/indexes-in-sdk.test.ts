@@ -264,7 +264,7 @@ it.each<[string, () => unknown, string]>([
     () => store.bucket<number>("b", { merge: Math.max }).index("a"),
     "without merge",
   ],
-  ["a bookmark", () => query({ bookmark: store.bookmark() }), "take a bookmark"],
+  ["a bookmark", () => query({ bookmark: store.bookmark() }), 'no option "bookmark"'],
   [
     "a direction as text",
     () =>
@@ -280,13 +280,13 @@ it.each<[string, () => unknown, string]>([
   ["a value that is undefined", () => query({ equals: [undefined] }), "equals[0]"],
   ["a list in a list", () => query({ equals: [["a"]] }), "equals[0] is a list"],
   ["a date without a schema", () => query({ to: new Date() }), "getTime"],
-  ["a bound by another name", () => query({ lt: 5 }), "would find other keys"],
+  ["a bound by another name", () => query({ lt: 5 }), "equals, from, to, prefix"],
   ["a query of a group", () => items().group("g").index("byRank"), "whole bucket"],
   ["a query of data types", () => store.bucket("t", { type: set() }).index("a"), "data types"],
   [
     "indexes of data types",
     () => store.bucket("t", { type: set(), indexes } as never),
-    "Data types",
+    'no option "indexes"',
   ],
   ["indexes of text", () => store.bucket("t", { encoding: "utf8", indexes } as never), "JSON"],
   ["a field in place of a list", () => store.bucket("t", { indexes: { a: "b" } } as never), "list"],

@@ -2,6 +2,7 @@
 import type { IndexQuery, Key, RawBucket, RawValue } from "@coterie/client";
 import { encodeUtf8, isWellFormed } from "@coterie/core";
 import { durationMsOf, keepsItsValue } from "@coterie/core/internal";
+import * as z from "zod";
 import { LIMITS } from "./limits.ts";
 
 /** What a transaction or a batch does to one key. */
@@ -12,13 +13,14 @@ export interface Entry {
   readonly ifVersion: number | undefined;
   readonly value?: RawValue;
   readonly ttlMs?: number | undefined;
+  readonly expiresAtMs?: number | undefined;
   readonly context?: string;
 }
 
 /** The further fields of each action. Any other one is refused, because it may be a misspelled condition. */
 const IN_TRANSACTION = {
   check: ["group", "ifVersion"],
-  put: ["group", "ifVersion", "value", "encoding", "ttl"],
+  put: ["group", "ifVersion", "value", "encoding", "ttl", "expiresAt"],
   delete: ["group", "ifVersion"],
 } as const;
 export const IN_BATCH: Fields = {
@@ -48,7 +50,7 @@ export function fieldsOf(text: string): [name: string, text: string][] {
   return parts.flatMap((part, i) => (i % 2 === 0 ? [[JSON.parse(part), parts[i + 1]!]] : []));
 }
 
-/** Throws `MalformedEntry`. Null stands for an absent group, encoding or ttl. */
+/** Throws `MalformedEntry`. Null stands for an absent group, encoding or expiry. */
 export function entryOf(
   fields: ReadonlyMap<string, string>,
   allowed: Fields = IN_TRANSACTION,
@@ -83,7 +85,9 @@ export function entryOf(
   };
   if (action !== "put") return entry;
   const value = storedValueOf(fields.get("value"), field("encoding"));
-  return { ...entry, value, ttlMs: ttlOf(field("ttl")) };
+  if (field("ttl") !== null && field("expiresAt") !== null)
+    throw new MalformedEntry(`it takes "ttl" or "expiresAt", not both`);
+  return { ...entry, value, ttlMs: ttlOf(field("ttl")), expiresAtMs: timeOf(field("expiresAt")) };
 }
 
 export function atomicOf(
@@ -91,10 +95,10 @@ export function atomicOf(
   entries: readonly Entry[],
 ): ReturnType<RawBucket["atomic"]> {
   const atomic = bucket.atomic();
-  for (const { action, key, group, ifVersion, value, ttlMs } of entries) {
+  for (const { action, key, group, ifVersion, value, ttlMs, expiresAtMs } of entries) {
     if (action === "check") atomic.check(key, ifVersion!, { group });
     else if (action === "delete") atomic.delete(key, { group, ifVersion });
-    else atomic.put(key, value!, { group, ifVersion, ttlMs });
+    else atomic.put(key, value!, { group, ifVersion, ttlMs, expiresAtMs });
   }
   return atomic;
 }
@@ -158,6 +162,13 @@ function ttlOf(duration: unknown): number | undefined {
   throw new MalformedEntry(
     `its "ttl" is not a duration above zero, such as "90s", "15m", "12h" or "30d"`,
   );
+}
+
+function timeOf(text: unknown): number | undefined {
+  if (text === null) return undefined;
+  const time = z.iso.datetime({ offset: true }).safeParse(text);
+  if (time.success && Date.parse(time.data) > 0) return Date.parse(time.data);
+  throw new MalformedEntry(`its "expiresAt" is not a time such as "2030-01-31T12:00:00Z"`);
 }
 
 /** The texts of the items of a valid JSON list. For an object, names and values take turns. It stops at `max`. */

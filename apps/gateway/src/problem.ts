@@ -75,6 +75,7 @@ export const problemSchema = z
       .optional()
       .describe("The keys of a transaction that have changed, as its entries name them."),
     results: z.array(resultSchema).optional().describe("Of a write of many keys, in its order."),
+    unsure: z.boolean().optional().describe("Too few primaries have said that the key is absent."),
     deleted: z.int().optional().describe("Of a clear: at least so many keys are deleted."),
   })
   .meta({ id: "Problem", description: "An error, as in RFC 9457." });
@@ -119,9 +120,9 @@ export class Problem extends Error {
   }
 
   get json(): string {
-    const { mismatches, results, deleted } = this.#facts;
+    const { mismatches, results, deleted, unsure } = this.#facts;
     const general = { type: "about:blank", title: STATUS_CODES[this.status] };
-    return JSON.stringify({ ...general, ...this.result, mismatches, results, deleted });
+    return JSON.stringify({ ...general, ...this.result, mismatches, results, deleted, unsure });
   }
 
   /** The same problem, with further facts. */

@@ -45,6 +45,7 @@ export const stateSchema = z
     key: nameSchema.optional(),
     group: nameSchema.optional(),
     kind: z.enum(["value", "absent", "siblings"]),
+    unsure: z.boolean().optional().describe("Too few primaries have said that the key is absent."),
     ...valueSchema.partial().shape,
     siblings: z.array(valueSchema).optional().describe("Concurrent values, in place of `value`."),
     version: z.int().optional().describe("Of a linearizable key. 0: it is absent."),
@@ -117,7 +118,7 @@ export interface Shown extends Naming {
 
 /** A key with what it holds, as JSON on one line. See `stateSchema`. */
 export function stateToJson(
-  read: Omit<RawRead, "receipt">,
+  read: Omit<RawRead, "receipt"> & Partial<Pick<RawRead, "receipt">>,
   { keyBytes, groupBytes }: { keyBytes?: Uint8Array; groupBytes?: Uint8Array | undefined } = {},
   shown: Shown = {},
 ): string {
@@ -127,6 +128,7 @@ export function stateToJson(
     key: keyBytes && nameToJson(keyBytes, shown),
     group: groupBytes && nameToJson(groupBytes, shown),
     kind,
+    unsure: (kind === "absent" && read.receipt?.intersects === false) || undefined,
     version,
     context: version === undefined ? contextOf(read) : undefined,
   });

@@ -178,7 +178,7 @@ export class StorageNode {
     return this.#core.lives;
   }
 
-  /** Whether it has heard the clocks of most owners since its start. Before that, it may show expired values. */
+  /** Whether it has heard the clocks of most owners since its start. Before that, it cannot tell what has expired. */
   get knowsTime(): boolean {
     return this.#core.clockCheck.clusterMs > 0;
   }

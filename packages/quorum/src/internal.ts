@@ -1,7 +1,12 @@
 // For the other packages of Coterie. These names may change in any release.
 
 export { inAskingOrder, type Lateness } from "./lateness.ts";
-export { applyChange, isExpired } from "./linearizable/linearizable-state.ts";
+export {
+  applyChange,
+  EXPIRY_UNSURE,
+  isExpired,
+  mayHaveExpired,
+} from "./linearizable/linearizable-state.ts";
 export { nodesOf, readVerdict } from "./linearizable/round.ts";
 export { decodeIntent, encodeIntent, encodeState } from "./linearizable/state-codec.ts";
 export { groupsOf, inRegions } from "./quorum-tally.ts";

@@ -41,7 +41,9 @@ export function receiptOf(facts: {
   const other = kind === "r" ? (bucket.wLowest ?? bucket.w) : (bucket.rLowest ?? bucket.r);
   let intersects = true;
   for (const group of groups) {
-    if (countIn(group, acknowledged) + other <= bucket.n) intersects = false;
+    // A cluster may have fewer owners than N.
+    if (countIn(group, acknowledged) + other <= Math.min(bucket.n, group.length))
+      intersects = false;
   }
   const primaries =
     groups.length === 1

@@ -51,7 +51,8 @@ All entries take effect together, or none does. There are up to 100, each for an
 
 "ifVersion" is the version that \`get\` shows, or 0 for a key that must be absent. If one does not hold, the exit code is
 4. A string is stored as text, {"base64": "…"} as bytes, and any other value as JSON. After exit code 5, repeat the
-command with --operation-id: the transaction then counts only once.
+command with --operation-id: the transaction then counts only once. A put removes the key's expiry: to keep it, pass
+the "expiresAt" that \`get --json\` shows.
 
 Examples:
   ${program} commit accounts transfer.json

@@ -1,6 +1,7 @@
 import type { Command } from "@commander-js/extra-typings";
-import type { RawBucket, Seen } from "@coterie/client";
+import type { Seen } from "@coterie/client";
 import { CliError } from "../cli-error.ts";
+import { notFound } from "../cluster/absent-key.ts";
 import { bookmarkOption } from "../cluster/bookmark-file.ts";
 import { addClusterOptions } from "../cluster/cluster-options.ts";
 import { addConditionOptions } from "../cluster/condition-options.ts";
@@ -36,15 +37,16 @@ export function define(command: Command, terminal: Terminal): void {
       const found =
         given === undefined ? await bucket.get(key, readForWrite(asked(), bucket)) : undefined;
       const isAbsent = found?.siblings.length === 0;
-      if (isAbsent && fence === undefined) throw nothingToDelete(bucket, key, options.group);
+      const nothingToDelete = (more = ""): Error =>
+        notFound(bucket, found!, keyInWords(key, options.group), `: nothing to delete${more}`);
+      if (isAbsent && fence === undefined) throw nothingToDelete();
       // A counter may have gone on since the read, whose context cannot say how far it was.
       const everything = bucket.hasDataTypes ? { context: new Uint8Array(0) } : undefined;
       const seen: Seen & { readonly version?: number } = given ?? everything ?? found!;
       const conditions = { ifVersion: ifVersion ?? seen.version, fence };
       const written = await bucket.delete(key, seen, { ...asked(), w, ...conditions });
       // The fence counts all the same.
-      if (isAbsent)
-        throw nothingToDelete(bucket, key, options.group, `. From now on, its fence is ${fence}`);
+      if (isAbsent) throw nothingToDelete(`. From now on, its fence is ${fence}`);
       return written;
     });
     printWritten(terminal, options.json === true, "deleted", deleted);
@@ -58,15 +60,3 @@ is kept. With --level quorum or all, the read asks a majority at least. --strict
 Examples:
   ${program} delete carts alice
   ${program} delete carts alice --context CONTEXT --level all`;
-
-function nothingToDelete(
-  { name }: RawBucket,
-  key: string,
-  group: string | undefined,
-  more = "",
-): CliError {
-  return new CliError(
-    "not_found",
-    `bucket ${name} has no ${keyInWords(key, group)}: nothing to delete${more}`,
-  );
-}

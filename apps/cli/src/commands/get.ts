@@ -1,6 +1,6 @@
 import type { Command } from "@commander-js/extra-typings";
 import type { RawRead } from "@coterie/client";
-import { CliError } from "../cli-error.ts";
+import { notFound } from "../cluster/absent-key.ts";
 import { bookmarkOption } from "../cluster/bookmark-file.ts";
 import { addClusterOptions } from "../cluster/cluster-options.ts";
 import { commandToPaste } from "../cluster/command-to-paste.ts";
@@ -41,13 +41,14 @@ export function define(command: Command, terminal: Terminal): void {
   declare(command).action(async (name, key, options) => {
     if (options.follow) return followKey(terminal, name, key, options);
     const { r, monotonic } = options;
-    const found = await withBucket(options, name, (bucket, asked) =>
-      bucket.get(key, { ...asked(), r, monotonic }),
-    );
+    const { found, mode } = await withBucket(options, name, async (bucket, asked) => ({
+      found: await bucket.get(key, { ...asked(), r, monotonic }),
+      mode: bucket.mode,
+    }));
     if (options.json) print(terminal, jsonOf(found));
     else printText(terminal, name, key, options, found);
     if (found.siblings.length === 0) {
-      throw new CliError("not_found", `bucket ${name} has no ${keyInWords(key, options.group)}`);
+      throw notFound({ name, mode }, found, keyInWords(key, options.group));
     }
   });
 }
@@ -88,6 +89,8 @@ function jsonOf({ siblings, context, version, receipt }: RawRead): string {
     values: valuesToJson(siblings),
     context: contextBytesToText(context),
     version,
+    /** When the only value expires. Pass it to `commit` to keep it. */
+    expiresAt: siblings.length === 1 ? dateOf(siblings[0]!.expiresAtMs) : undefined,
     receipt: receiptToJson(receipt),
   });
 }
@@ -136,6 +139,12 @@ function timesOf({ writtenAtMs, expiresAtMs }: RawRead["siblings"][number]): str
   // An expiry may be later than any date.
   const hasDate = expiresAtMs !== undefined && !Number.isNaN(new Date(expiresAtMs).getTime());
   return hasDate ? `${written}, expires ${time(expiresAtMs)}` : written;
+}
+
+function dateOf(ms: number | undefined): string | undefined {
+  return ms === undefined
+    ? undefined
+    : new Date(Math.min(ms, Date.UTC(9999, 11, 31))).toISOString();
 }
 
 function time(ms: number): string {

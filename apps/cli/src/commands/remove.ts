@@ -25,7 +25,8 @@ export function define(command: Command, terminal: Terminal): void {
       );
       if (missing.length > 0) {
         const list = missing.map((item) => `"${visible(item)}"`).join(", ");
-        throw new CliError("not_found", `the set has no ${list}: nothing was removed`);
+        const doubt = seen.receipt.intersects ? "" : ", but too few primaries answered to be sure";
+        throw new CliError("not_found", `the set has no ${list}${doubt}: nothing was removed`);
       }
       const change = { ...asked(), w, seen };
       return bucket.update(key, (changes) => at.changesOf(changes).remove(...removed), change);

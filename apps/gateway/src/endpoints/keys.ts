@@ -111,6 +111,24 @@ const WRITTEN: Described = {
   body: writtenSchema,
 };
 
+const UNSURE =
+  "the nodes that have answered have no value of the key, but they are too few to be sure";
+
+/**
+ * In an `lww` bucket, a client that takes the key for absent erases its value with the next put. So if fallbacks have
+ * stood in for the primaries that may have it, the read has failed.
+ */
+export function refuseUnsure(
+  { siblings, receipt }: RawRead,
+  mode: BucketModeName | undefined,
+): void {
+  if (mode !== "lww" || siblings.length > 0 || receipt.intersects) return;
+  if (receipt.primaries < receipt.acknowledged.length)
+    throw new Problem("UNAVAILABLE", `${UNSURE}: try again when more of its primaries answer`, {
+      unsure: true,
+    });
+}
+
 export const getKey = endpoint({
   id: "get",
   method: "GET",
@@ -138,8 +156,10 @@ export const getKey = endpoint({
       const { siblings, version = 0 } = read;
       const headers = headersOf({ version: read.version, context: contextOf(read) });
       if (siblings.length === 0) {
+        refuseUnsure(read, mode);
         const why = mode ? "the key has no value" : `there is no bucket "${bucket.name}" yet`;
-        throw new Problem("NOT_FOUND", why, { headers });
+        if (read.receipt.intersects) throw new Problem("NOT_FOUND", why, { headers });
+        throw new Problem("NOT_FOUND", UNSURE, { headers, unsure: true });
       }
       if (matches(asked["If-Match"], version) === false) throw mismatch(version);
       if (matches(asked["If-None-Match"], version)) return { status: 304, headers };

@@ -21,7 +21,7 @@ import {
 } from "../parameters.ts";
 import { invalid, Problem, problemOf, resultSchema, unlessRepeated } from "../problem.ts";
 import { keyOf, stateSchema, stateToJson } from "../values.ts";
-import { prepareWrite } from "./keys.ts";
+import { prepareWrite, refuseUnsure } from "./keys.ts";
 import { entriesIn, entrySchema } from "./transactions.ts";
 
 /** The calls of one request that run at the same time. Reads begin with fewer, until they know the size of values. */
@@ -70,7 +70,7 @@ export const readMany = endpoint({
       key: keyOf(key, asked),
       group: group === undefined ? undefined : keyOf(group, asked),
     }));
-    return buckets.use(asked, caller, async (bucket) => {
+    return buckets.use(asked, caller, async (bucket, mode) => {
       const options = { r: asked.r, bookmark, ...quorumOf(asked, bucket, "r") };
       await roomForPage();
       const queue = store.callQueue(bucket.name, caller.limits());
@@ -83,6 +83,7 @@ export const readMany = endpoint({
           const inGroup = group === undefined ? bucket : bucket.group(group);
           const get = () => inGroup.get(key, { ...options, ...caller.limits() });
           const read = await queue.run(get, { receivedBytes: bytesOfRead, endsWork: true });
+          refuseUnsure(read, mode);
           const names = {
             keyBytes: Buffer.from(key),
             groupBytes: group === undefined ? undefined : Buffer.from(group),
@@ -135,28 +136,30 @@ export const writeMany = endpoint({
     return buckets.use(asked, caller, async (bucket, mode) => {
       const queue = store.callQueue(bucket.name, caller.limits());
       // All entries are checked before the first is written.
-      const writes = entries.map(({ key, group, value, ttlMs: ttl, ifVersion, context }, i) => {
-        const conditions = {
-          "If-Match": ifVersion === undefined ? undefined : [ifVersion],
-          "If-None-Match": undefined,
-          "Coterie-Context": context,
-        };
-        const inGroup = group === undefined ? bucket : bucket.group(group);
-        try {
-          const write = prepareWrite(
-            { ...asked, key, group, ttl, ...conditions },
-            call,
-            inGroup,
-            mode,
-            value,
-          );
-          return () => queue.run(write, { sentBytes: value?.bytes.length });
-        } catch (error) {
-          if (error instanceof Problem)
-            error.message = `body[${i}]: ${inWordsOfEntry(error.message)}`;
-          throw error;
-        }
-      });
+      const writes = entries.map(
+        ({ key, group, value, ttlMs: ttl, ifVersion, context, ...entry }, i) => {
+          const conditions = {
+            "If-Match": ifVersion === undefined ? undefined : [ifVersion],
+            "If-None-Match": undefined,
+            "Coterie-Context": context,
+          };
+          const inGroup = group === undefined ? bucket : bucket.group(group);
+          try {
+            const write = prepareWrite(
+              { ...asked, key, group, ttl, expiresAt: entry.expiresAtMs, ...conditions },
+              call,
+              inGroup,
+              mode,
+              value,
+            );
+            return () => queue.run(write, { sentBytes: value?.bytes.length });
+          } catch (error) {
+            if (error instanceof Problem)
+              error.message = `body[${i}]: ${inWordsOfEntry(error.message)}`;
+            throw error;
+          }
+        },
+      );
       const failures: Problem[] = [];
       const results: z.infer<typeof resultSchema>[] = [];
       const outcomes = mapConcurrently(writes, CALLS.max, (write) =>

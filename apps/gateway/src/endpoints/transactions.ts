@@ -31,6 +31,7 @@ export const entrySchema = z
     value: z.unknown().describe('A string is text, {"base64": "…"} bytes, all else JSON.'),
     encoding: encodingSchema.describe("Says otherwise how to store `value`."),
     ttl: z.string().describe("How long the value lives."),
+    expiresAt: z.string().describe("When the value expires. Pass that of a read to keep it."),
   } satisfies Record<EntryField, z.ZodType>)
   .partial()
   .meta({ id: "TransactionEntry" });

@@ -125,33 +125,48 @@ export class ClockCheck {
     return Math.abs(aheadMs) > NOTABLE_MS ? sentence(aheadMs) : undefined;
   }
 
+  /** The latest time that has passed. Only what has expired by then may be deleted. 0 until a majority was heard. */
+  get clusterMs(): number {
+    const { known, majority } = this.#ranked;
+    return known < majority ? 0 : this.earliestMs;
+  }
+
   /**
-   * The latest time that has passed. Only what has expired by this time may be deleted. 0 until a majority of the
-   * owners was heard.
+   * Reads hide what has expired by this time. Exactly half of the owners is enough here, so that values expire in one
+   * of two regions while the other is away. 0 until that many were heard.
    *
    * Old readings drift, and all clocks may have been set back since. So this is later than the own clock only if fresh
    * readings say that the own clock is behind.
    */
-  get clusterMs(): number {
-    const { known, majority } = this.#ranked;
-    if (known < majority) return 0;
+  get earliestMs(): number {
+    const { known, majority, owners } = this.#ranked;
+    if (known === 0 || 2 * known < owners.length) return 0;
     const aheadMs = this.#aheadMs();
     const ownMs = this.#clock.nowMs();
     return Math.min(
-      this.#reachedBy(majority, ownMs),
+      this.#reachedBy(Math.min(known, majority), ownMs),
       ownMs - (aheadMs < -NOTABLE_MS ? aheadMs : 0),
     );
   }
 
   /**
-   * Reads hide what has expired by this time: it has passed, also on this node's clock. Exactly half of the owners is
-   * enough here, so that values expire in one of two regions while the other is away. 0 until that many were heard.
+   * The latest time that may have passed, if the owners that were not heard could move it notably beyond `passedMs`.
+   * Otherwise 0. A value that expires between the two must be neither shown nor hidden.
    */
-  get earliestMs(): number {
+  unsureUntilMs(passedMs: number): number {
     const { known, majority, owners } = this.#ranked;
-    if (known === 0 || 2 * known < owners.length) return 0;
-    const ownMs = this.#clock.nowMs();
-    return Math.min(this.#reachedBy(Math.min(known, majority), ownMs), ownMs);
+    if (known === owners.length) return 0;
+    const untilMs =
+      known < majority
+        ? this.latestMs
+        : this.#reachedBy(majority - (owners.length - known), this.#clock.nowMs());
+    return untilMs - passedMs > NOTABLE_MS ? untilMs : 0;
+  }
+
+  /** For a linearizable value that its coordinator has not deleted. That may be another node, which knows less. */
+  mayHaveExpired(expiresAtMs: number): boolean {
+    const { clusterMs } = this;
+    return expiresAtMs <= (this.unsureUntilMs(clusterMs) || clusterMs - CALL_MS_MAX);
   }
 
   /**
@@ -182,6 +197,12 @@ export class ClockCheck {
       (reading) => !hasJumped(reading, offsetMs) && offsetMs - middleOf(reading) > JUMP_MS,
     );
     return isAhead ? mostMs : ownMs;
+  }
+
+  /** `agreedMs` for clients, which keep it for a while. 0 until this node has heard another owner, if there is one. */
+  get toldMs(): number {
+    const { readings, known, owners } = this.#ranked;
+    return readings.length === 0 && known < owners.length ? 0 : this.agreedMs;
   }
 
   /** For what must be neither early nor late: this node's time, unless most owners are on one side of it. */

@@ -3,6 +3,7 @@ import { bytesEqual } from "@coterie/core";
 import { LEVEL_OF, nodesInWords } from "@coterie/core/internal";
 import { oldAndNewOwners, type RingRecord, RingView } from "@coterie/hash-ring";
 import type { Bucket } from "@coterie/quorum";
+import { mayHaveExpired } from "@coterie/quorum/internal";
 import type { Feed } from "@coterie/shard-engine/internal";
 import { create, Error_Code } from "@coterie/wire";
 import {
@@ -17,11 +18,12 @@ import { requestRegion } from "../cluster/request-region.ts";
 import type { CoreWith } from "../core/core.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import type { LongPoll } from "../overload/long-polls.ts";
+import { isExpiryUnsure } from "../requests/expiry.ts";
 import { whyInvalidBucketName } from "../wire/bucket.ts";
-import { type Failure, failure, isFailure } from "../wire/failure.ts";
+import { expiryUnsure, type Failure, failure, isFailure } from "../wire/failure.ts";
 import { type AskJournalsParts, askJournals } from "./ask-journals.ts";
 import { decodeFeedCursor, encodeFeedCursor, type FeedCursor } from "./feed-cursor.ts";
-import { fillPage, PAGE_BYTES } from "./fill-page.ts";
+import { fillPage, PAGE_BYTES, type PageOptions } from "./fill-page.ts";
 import type { JournalEntry, JournalRound } from "./journal-round.ts";
 import type { JournalWaits } from "./journal-waits.ts";
 import {
@@ -240,9 +242,16 @@ export class FeedReader {
         bucket.mode === "linearizable"
           ? new LinearizableStateReader(this.#parts, bucket.n, round.silent, deadlineMs)
           : new StateReader(this.#parts, bucket, round.silent, deadlineMs, mayReadAlone);
-      const options = { mode: bucket.mode, limit, keysOnly, nowMs: clockCheck.earliestMs };
+      const nowMs = clockCheck.earliestMs;
+      const untilMs = clockCheck.unsureUntilMs(nowMs);
+      const isUnsure: PageOptions["isUnsure"] = (read) =>
+        "state" in read
+          ? mayHaveExpired(read.state, clockCheck)
+          : isExpiryUnsure(read.versions, nowMs, untilMs);
+      const options = { mode: bucket.mode, limit, keysOnly, nowMs, isUnsure };
       const unmoved = round.progress;
       const entries = await fillPage(round.entries, reader, options);
+      if (entries === undefined) return expiryUnsure();
       // This node may be the one that is cut off. An error lets the consumer try another.
       if (
         entries.length === 0 &&

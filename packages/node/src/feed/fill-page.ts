@@ -26,6 +26,8 @@ export interface PageOptions {
   readonly keysOnly: boolean;
   /** Decides which values have expired. */
   readonly nowMs: number;
+  /** Whether this node cannot tell if a value of the key has expired. */
+  isUnsure(state: AnyState): boolean;
 }
 
 export const PAGE_BYTES = 1 << 20;
@@ -39,19 +41,20 @@ const NO_RECEIPT = create(ReceiptSchema);
 
 /**
  * Delivers each key that the entries name once, and moves the positions of their sources. A source stops before its
- * first entry that is not delivered. The others go on.
+ * first entry that is not delivered. The others go on. Undefined if the page would begin with an unsure key.
  */
 export async function fillPage(
   entries: readonly JournalEntry[],
   reader: Reader,
   options: PageOptions,
-): Promise<FeedEntry[]> {
+): Promise<FeedEntry[] | undefined> {
   const page = new Map<string, FeedEntry>();
   const states = new Map<string, AnyState | undefined>();
   const stopped = new Set<Source>();
   let bytes = 0;
   let heldBytes = 0;
   let isFull = false;
+  let hasMetUnsure = false;
   let waveKeys = WAVE_KEYS.first;
 
   const readWave = async (from: number): Promise<void> => {
@@ -77,6 +80,10 @@ export async function fillPage(
     const state = states.get(name);
     if (state === undefined || state.ahead.includes(source.node)) return false;
     if (page.has(name)) return true;
+    if (options.isUnsure(state)) {
+      hasMetUnsure = true;
+      return false;
+    }
     if (page.size === options.limit || bytes > PAGE_BYTES) return false;
     const delivered = feedEntryOf(row, state, options);
     bytes += row.length + delivered.entry!.context.length + bytesOf(delivered.entry!.siblings);
@@ -94,7 +101,7 @@ export async function fillPage(
     // If the others ran ahead of this journal, it would name their keys again on the next page.
     isFull ||= source.position === source.end && source.page.more;
   }
-  return [...page.values()];
+  return hasMetUnsure && page.size === 0 ? undefined : [...page.values()];
 }
 
 function feedEntryOf(

@@ -14,6 +14,7 @@ import {
   type Intents,
   inAskingOrder,
   isExpired,
+  mayHaveExpired,
   nodesOf,
   readVerdict,
 } from "@coterie/quorum/internal";
@@ -40,7 +41,7 @@ import { withinTime } from "../background/within-time.ts";
 import { bucketOfRow } from "../buckets/bucket-of-row.ts";
 import type { CoreWith } from "../core/core.ts";
 import { askInEpoch } from "../ring/installed/ask-in-epoch.ts";
-import type { Failure } from "../wire/failure.ts";
+import { expiryUnsure, type Failure } from "../wire/failure.ts";
 import { PAGE_ENTRIES, rangeOf } from "../wire/range.ts";
 import { refusalToWire } from "../wire/refusal.ts";
 import { receiptToWire } from "../wire/write-response.ts";
@@ -245,6 +246,7 @@ export class LinearizableRanges {
         next = entries.at(-1)!.key;
         break;
       }
+      if (mayHaveExpired(state, clockCheck)) return expiryUnsure();
       entries.push(entryOf(key, state, keysOnly));
       bytes += key.length + (keysOnly ? 0 : state.content.value.length);
     }

@@ -38,7 +38,7 @@ test("an answer without a version is of an ordinary bucket: the node is told of 
     peers: { ...peers, ...NOBODY_LATE, longestRoundTripMs: 0, averageLatencyMs: () => 1 },
     // n4 is no primary, so it coordinates nothing.
     linearizableCoordinator: {} as LinearizableCoordinator,
-    clockCheck: { clusterMs: 0 },
+    clockCheck: { clusterMs: 0, mayHaveExpired: () => false },
     intents: {} as never,
     ranges: {} as never,
     leaseAges: { ageMsOf: () => undefined },

@@ -9,7 +9,7 @@ import {
   type ReadOutcome,
   visibleVersion,
 } from "@coterie/quorum";
-import type { Intents, VisibleRead } from "@coterie/quorum/internal";
+import { type Intents, mayHaveExpired, type VisibleRead } from "@coterie/quorum/internal";
 import { homeRingOf } from "@coterie/shard-engine/internal";
 import {
   type DeleteRequest,
@@ -24,7 +24,7 @@ import type { Cluster } from "../cluster/cluster.ts";
 import type { Peers } from "../cluster/peers.ts";
 import { askCoordinators, type ForwardingParts } from "../forwarding/ask-coordinators.ts";
 import { siblingOf } from "../wire/content.ts";
-import { type Failure, failure, isFailure, WHY_FENCED } from "../wire/failure.ts";
+import { expiryUnsure, type Failure, failure, isFailure, WHY_FENCED } from "../wire/failure.ts";
 import { type AnswerOf, isWrite, type RequestKind, type RequestOf } from "../wire/request-kinds.ts";
 import { receiptToWire, type WriteResponse } from "../wire/write-response.ts";
 import { coordinatorsOf, primariesOf } from "./key-coordinators.ts";
@@ -34,7 +34,7 @@ import type { LinearizableRanges } from "./linearizable-ranges.ts";
 
 export interface LinearizableRequestsParts extends ForwardingParts {
   readonly random: Random;
-  readonly clockCheck: Pick<ClockCheck, "clusterMs">;
+  readonly clockCheck: Pick<ClockCheck, "clusterMs" | "mayHaveExpired">;
   readonly cluster: Pick<Cluster, "ring">;
   readonly peers: ForwardingParts["peers"] & Pick<Peers, "refuses">;
   readonly linearizableCoordinator: LinearizableCoordinator;
@@ -99,12 +99,13 @@ export class LinearizableRequests {
 
   /** Any primary can read, as long as the replicas agree. Otherwise the get goes to the key's coordinator. */
   get(request: LinearizableRequest<"get">, key: LinearizableKey): void {
-    const { self, linearizableCoordinator, clock, intents, leaseAges } = this.#parts;
+    const { self, linearizableCoordinator, clock, clockCheck, intents, leaseAges } = this.#parts;
     const { message, deadlineMs, forwarded, finish, fail } = request;
-    const answerOf = (read: VisibleRead): GetResponse | Failure =>
-      read.type === "failed"
-        ? failureOf(read)
-        : answerToRead(read, leaseAges.ageMsOf(message.bucket, key.row, read.state));
+    const answerOf = (read: VisibleRead): GetResponse | Failure => {
+      if (read.type === "failed") return failureOf(read);
+      if (mayHaveExpired(read.state, clockCheck)) return expiryUnsure();
+      return answerToRead(read, leaseAges.ageMsOf(message.bucket, key.row, read.state));
+    };
     const answerWith = (read: ReadOutcome, answer: typeof finish): void => {
       if (read.type !== "ok" || read.state?.intent === undefined) answer(answerOf(read));
       else

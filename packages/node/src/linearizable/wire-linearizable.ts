@@ -47,7 +47,13 @@ export function wireLinearizable(core: Core): LinearizableFeature {
     monotonicMs: () => clock.monotonicMs(),
   };
   const linearizableCoordinator = new LinearizableCoordinator(
-    { clock: clusterClock, timers, random, replicas: linearizableReplicas },
+    {
+      clock: clusterClock,
+      timers,
+      random,
+      replicas: linearizableReplicas,
+      expiryDoubt: clockCheck,
+    },
     { proposerId: toHex(startId.subarray(0, PROPOSER_BYTES)) },
   );
   // Repairs, backups and restores lead rounds of their own, which a slow link does not cut short.
@@ -57,7 +63,13 @@ export function wireLinearizable(core: Core): LinearizableFeature {
     { proposerId: toHex(startId.subarray(PROPOSER_BYTES, 2 * PROPOSER_BYTES)) },
   );
   const registers = new ClusterRegisters({ ...base, linearizableCoordinator });
-  const transactions = new Transactions({ clock: clusterClock, timers, random, registers });
+  const transactions = new Transactions({
+    clock: clusterClock,
+    timers,
+    random,
+    registers,
+    expiryDoubt: clockCheck,
+  });
   const { intents } = transactions;
   const parts = { ...base, linearizableReplicas, linearizableCoordinator, registers, intents };
   const ranges = new LinearizableRanges(parts);

@@ -2,6 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { bytesEqual, toHex } from "@coterie/core";
 import { TRAFFIC } from "@coterie/core/internal";
 import { type Session, SessionServer } from "@coterie/peer-session";
+import { LATE_MS } from "@coterie/shard-engine/internal";
 import {
   type ClientCall,
   type ClientHello,
@@ -48,8 +49,8 @@ export function clientSessions(parts: ClientSessionsParts): ClientSessions {
       body: { case: isFailure(value) ? "error" : kind, value } as ClientReply["body"],
       epoch: cluster.hasRing ? cluster.ring.record.epoch : 0,
     };
-    const nowMs = dateMs && parts.clockCheck.agreedMs;
-    if (dateMs >= nowMs + 1) made.wallMs = nowMs;
+    const nowMs = dateMs && parts.clockCheck.toldMs;
+    if (nowMs > 0 && (dateMs >= nowMs + 1 || dateMs <= nowMs - LATE_MS)) made.wallMs = nowMs;
     return made;
   };
   return new SessionServer<ServerHello, ClientCall, ClientReply, ClientHello>({

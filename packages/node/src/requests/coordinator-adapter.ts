@@ -33,7 +33,10 @@ const RETRY_AFTER_MS = 100;
 const NO_BYTES = new Uint8Array(0);
 const NO_IDS: readonly string[] = [];
 
-export type ClusterTime = Pick<ClockCheck, "earliestMs" | "agreedMs" | "clusterMs" | "startOfTtl">;
+export type ClusterTime = Pick<
+  ClockCheck,
+  "earliestMs" | "unsureUntilMs" | "agreedMs" | "clusterMs" | "startOfTtl"
+>;
 export type Content = Pick<WriteRequest, keyof WriteContent | "isUpdate" | "isTouch">;
 
 interface OpenWrite extends RequestTarget, Pick<OpenRequest, "fail"> {

@@ -1,4 +1,5 @@
 // When a value expires. Other nodes look only at that time, and never at a time to live.
+import { decodeVersions, isLive } from "@coterie/versions";
 import type { PutRequest } from "@coterie/wire";
 import type { ClusterTime } from "./coordinator-adapter.ts";
 
@@ -14,4 +15,12 @@ export function fixExpiry(request: Expiring, time: ClusterTime): void {
 /** The time to live of a bucket counts from the arrival of a write. */
 export function expiryAfter(ttlMs: number, { clientWallMs }: Expiring, time: ClusterTime): number {
   return time.startOfTtl(0, clientWallMs) + ttlMs;
+}
+
+/** Whether a row has a value that lives at `nowMs`, but may have expired. See `ClockCheck.unsureUntilMs`. */
+export function isExpiryUnsure(versions: Uint8Array, nowMs: number, untilMs: number): boolean {
+  if (untilMs <= nowMs) return false;
+  return decodeVersions(versions).siblings.some(
+    (each) => isLive(each, nowMs) && !isLive(each, untilMs),
+  );
 }

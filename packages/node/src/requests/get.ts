@@ -3,12 +3,13 @@ import type { Found } from "@coterie/quorum/internal";
 import { contextOwnerOf } from "@coterie/shard-engine/internal";
 import { Error_Code, type GetResponse } from "@coterie/wire";
 import type { Definition } from "../buckets/bucket-definition.ts";
-import { type Failure, isFailure } from "../wire/failure.ts";
+import { expiryUnsure, type Failure, isFailure } from "../wire/failure.ts";
 import { consistencyOf } from "../wire/request-checks.ts";
 import { receiptToWire } from "../wire/write-response.ts";
 import { newBucketOfRead, whyNoSuchRead } from "./conditions.ts";
-import { failureOf } from "./coordinator-adapter.ts";
+import { type ClusterTime, failureOf } from "./coordinator-adapter.ts";
 import { typedAnswer } from "./data-types/typed-answer.ts";
+import { isExpiryUnsure } from "./expiry.ts";
 import type { KeyOperation } from "./key-operation.ts";
 import type { RoutedRequest } from "./key-request.ts";
 import { answerPart, readAnswer } from "./read-answer.ts";
@@ -31,7 +32,7 @@ export const get: KeyOperation<"get"> = {
     const asked = { row, bucket, deadlineMs, consistency, monotonic };
     rows.get(asked, request, request.fail, (outcome) => {
       if (outcome.type !== "ok") return finish(failureOf(outcome));
-      const answer = answerOf(request, outcome, rows.time.earliestMs);
+      const answer = answerOf(request, outcome, rows.time);
       if (atLeast === undefined || isFailure(answer)) return finish(answer);
       // Mostly the client has seen exactly this state, and nothing must be decoded.
       answer.covers = bytesEqual(answer.context, atLeast.context);
@@ -39,7 +40,7 @@ export const get: KeyOperation<"get"> = {
       const covering = rows.cover(asked, outcome, atLeast, request).then((found) => {
         if (isFailure(found))
           return found.code === Error_Code.BEHIND && atLeast.returnIfBehind ? answer : found;
-        const wider = found === outcome ? answer : answerOf(request, found, rows.time.earliestMs);
+        const wider = found === outcome ? answer : answerOf(request, found, rows.time);
         if (!isFailure(wider)) wider.covers = true;
         return wider;
       });
@@ -53,8 +54,10 @@ export const get: KeyOperation<"get"> = {
 function answerOf(
   { message: request, row, bucket }: RoutedRequest<"get">,
   found: Found,
-  nowMs: number,
+  time: ClusterTime,
 ): GetResponse | Failure {
+  const nowMs = time.earliestMs;
+  if (isExpiryUnsure(found.versions, nowMs, time.unsureUntilMs(nowMs))) return expiryUnsure();
   const { attemptedAgain } = request;
   const receipt = receiptToWire(found.receipt);
   const whole =

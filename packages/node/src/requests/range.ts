@@ -2,12 +2,14 @@ import type { RowKey } from "@coterie/core";
 import { contextOwnerOf, PAGE_BYTES_MAX, rowInGroup } from "@coterie/shard-engine/internal";
 import type { Mode } from "@coterie/versions";
 import { create, type RangeEntry, ReceiptSchema } from "@coterie/wire";
+import { expiryUnsure } from "../wire/failure.ts";
 import { PAGE_ENTRIES, rangeOf, whyInvalidRange } from "../wire/range.ts";
 import { consistencyOf, KEY_BYTES_MAX } from "../wire/request-checks.ts";
 import { receiptToWire } from "../wire/write-response.ts";
 import { newBucketOfRead, whyNoSuchRead } from "./conditions.ts";
 import { failureOf } from "./coordinator-adapter.ts";
 import { typedAnswer } from "./data-types/typed-answer.ts";
+import { isExpiryUnsure } from "./expiry.ts";
 import type { KeyOperation } from "./key-operation.ts";
 import { readOf } from "./read-answer.ts";
 
@@ -25,6 +27,8 @@ export const range: KeyOperation<"getRange"> = {
   async coordinate(target, rows) {
     const { message: request, row, bucket, deadlineMs, finish } = target;
     const nowMs = rows.time.earliestMs;
+    const untilMs = rows.time.unsureUntilMs(nowMs);
+    let isUnsure = false;
     const asked = {
       row,
       bucket,
@@ -34,11 +38,21 @@ export const range: KeyOperation<"getRange"> = {
       range: rangeOf(request),
       limit: request.limit ?? PAGE_ENTRIES.usual,
       replicas: rows.replicas,
-      entryOf: (key: Uint8Array, versions: Uint8Array) =>
-        rangeEntryOf(key, rowInGroup(row, key), versions, bucket.mode, nowMs, request.keysOnly),
+      entryOf: (key: Uint8Array, versions: Uint8Array) => {
+        isUnsure ||= isExpiryUnsure(versions, nowMs, untilMs);
+        return rangeEntryOf(
+          key,
+          rowInGroup(row, key),
+          versions,
+          bucket.mode,
+          nowMs,
+          request.keysOnly,
+        );
+      },
     };
     const page = await rows.coordinator.getRange(asked, rows.tracedReplicas(target));
     if (page.type !== "ok") return finish(failureOf(page));
+    if (isUnsure) return finish(expiryUnsure());
     const { entries, lookedAt, next = NOTHING } = page;
     const receipt = receiptToWire(page.receipt);
     const $typeName = "coterie.v1.GetRangeResponse";

@@ -65,7 +65,7 @@ export function topologyOf(
       ...linearizableBuckets.list(),
     ],
     silent,
-    wallMs: clockCheck.agreedMs,
+    wallMs: clockCheck.toldMs,
     passedMs: clockCheck.earliestMs,
     collectGraceMs,
     newestVersion: hasFloors ? parts.linearizableCoordinator.newestVersion(epoch) : undefined,

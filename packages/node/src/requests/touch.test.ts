@@ -36,7 +36,7 @@ test.each([
     const adapter = new CoordinatorAdapter(
       coordinator,
       new BatchingCoordinator({} as Coordinator, time, time),
-      { startOfTtl: () => 0, clusterMs: 5, earliestMs: 5, agreedMs: 5 },
+      { startOfTtl: () => 0, unsureUntilMs: () => 0, clusterMs: 5, earliestMs: 5, agreedMs: 5 },
       {} as ClusterReplicas,
       {} as Core,
     );

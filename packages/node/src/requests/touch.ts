@@ -1,5 +1,6 @@
 import { LEVEL_OF } from "@coterie/core/internal";
 import { requiredCount } from "@coterie/quorum";
+import type { Found } from "@coterie/quorum/internal";
 import { contextOwnerOf, LATE_MS, SKEW_MS } from "@coterie/shard-engine/internal";
 import {
   commonEra,
@@ -12,12 +13,13 @@ import {
 } from "@coterie/versions";
 import { Error_Code, type TouchRequest, WriteEffect } from "@coterie/wire";
 import { whyNotFinalized } from "../cluster/feature-levels.ts";
-import { isFailure } from "../wire/failure.ts";
+import { expiryUnsure, type Failure, isFailure } from "../wire/failure.ts";
 import { consistencyOf, whyInvalidExpiry, whyInvalidOperationId } from "../wire/request-checks.ts";
 import { receiptToWire } from "../wire/write-response.ts";
-import type { Content } from "./coordinator-adapter.ts";
-import { expiryAfter, fixExpiry } from "./expiry.ts";
+import type { Content, CoordinatorAdapter } from "./coordinator-adapter.ts";
+import { expiryAfter, fixExpiry, isExpiryUnsure } from "./expiry.ts";
 import type { AnyBucket, KeyOperation } from "./key-operation.ts";
+import type { OpenRequest } from "./key-request.ts";
 import { contextOf } from "./read-answer.ts";
 
 const $typeName = "coterie.v1.TouchResponse";
@@ -40,12 +42,14 @@ export const touch: KeyOperation<"touch"> = {
   async coordinate(target, rows) {
     const { message: request, finish } = target;
     const { atLeast } = request;
-    const read = await rows.read(target, consistencyOf(0, request), false, atLeast);
+    const read = await readValue(target, rows);
     if (isFailure(read)) return finish(read);
     const keyToken = contextOwnerOf(target.row);
     const seen = (versions: Uint8Array) => contextOf(decodeVersions(versions), [], keyToken);
     const context = atLeast && seen(read.versions);
     const { earliestMs, agreedMs } = rows.time;
+    if (isExpiryUnsure(read.versions, earliestMs, rows.time.unsureUntilMs(earliestMs)))
+      return finish(expiryUnsure());
     const [version] = live(decodeVersions(read.versions), earliestMs);
     if (version === undefined || !isToExtend(version, request, agreedMs)) {
       const receipt = receiptToWire(read.receipt);
@@ -71,6 +75,26 @@ export const touch: KeyOperation<"touch"> = {
     );
   },
 };
+
+/** Reads the key. A touch says that it has no value only if so many primaries have answered that one has each write. */
+async function readValue(
+  target: OpenRequest<"touch">,
+  rows: CoordinatorAdapter,
+): Promise<Found | Failure> {
+  const { message: request, row, bucket } = target;
+  const consistency = consistencyOf(0, request);
+  const read = await rows.read(target, consistency, false, request.atLeast);
+  if (isFailure(read) || read.receipt.intersects) return read;
+  if (live(decodeVersions(read.versions), rows.time.earliestMs).length > 0) return read;
+  const primaries = rows.replicas.placement(row, bucket).readGroups[0]!.length;
+  const count = Math.max(bucket.r, primaries + 1 - (bucket.wLowest ?? bucket.w));
+  return rows.read(
+    target,
+    { ...consistency, count, level: undefined, strict: true },
+    false,
+    request.atLeast,
+  );
+}
 
 const INSTEAD = {
   siblings:

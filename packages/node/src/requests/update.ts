@@ -72,7 +72,7 @@ export const update: KeyOperation<"update"> = {
           changes: [],
           ...written,
           context: request.atLeast ? withRequestDots(context, outcome.versions!) : context,
-          ...(request.wantValue && { value: valueAfter(request, outcome, rows.time.earliestMs) }),
+          ...(request.wantValue && { value: valueAfter(request, outcome, rows.time) }),
         });
       },
     );

@@ -1,5 +1,6 @@
 import { create } from "@bufbuild/protobuf";
-import { type Error_Code, ErrorSchema, type Error as Failure } from "@coterie/wire";
+import { EXPIRY_UNSURE } from "@coterie/quorum/internal";
+import { Error_Code, ErrorSchema, type Error as Failure } from "@coterie/wire";
 import { RELEASED_WORDS, type Reason } from "@coterie/wire/internal";
 
 export type { Failure };
@@ -45,3 +46,8 @@ export function isFailure(answer: object): answer is Failure {
 /** A key keeps only the highest token, so a node cannot tell which lock it came from. */
 export const WHY_FENCED =
   "The lock has another holder by now, unless a different lock or consumer fences this key too. A key can obey only one lock, because the tokens of two locks have no order";
+
+/** The answer to a request that has met a value which may have expired. Another node may know the time. */
+export function expiryUnsure(): Failure {
+  return failure(Error_Code.UNAVAILABLE, EXPIRY_UNSURE);
+}

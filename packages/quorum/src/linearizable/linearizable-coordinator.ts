@@ -11,7 +11,7 @@ import { Counters } from "./counters.ts";
 import { KeyHistories } from "./key-histories.ts";
 import type { LinearizableKey, LinearizableReplicas } from "./linearizable-replicas.ts";
 import { LinearizableRounds, type RoundTools } from "./linearizable-rounds.ts";
-import type { LinearizableChange } from "./linearizable-state.ts";
+import type { ExpiryDoubt, LinearizableChange } from "./linearizable-state.ts";
 import { type Found, MajorityRead } from "./majority-read.ts";
 import {
   type ChangeOutcome,
@@ -26,6 +26,8 @@ import type { LinearizablePlacement } from "./round.ts";
 
 export interface LinearizablePorts extends Pick<Ports, "clock" | "timers" | "random"> {
   readonly replicas: LinearizableReplicas;
+  /** Default: the clock is always sure of its time. */
+  readonly expiryDoubt?: ExpiryDoubt;
 }
 
 export interface LinearizableCoordinatorOptions {
@@ -75,6 +77,7 @@ export class LinearizableCoordinator {
       timers,
       random,
       replicas,
+      expiryDoubt: ports.expiryDoubt,
       chosen: new ChosenStates(memoryBytes ?? MEMORY_BYTES),
       histories: new KeyHistories(),
       counters: new Counters(ports, proposerId),

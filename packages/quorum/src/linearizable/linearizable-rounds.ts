@@ -28,6 +28,8 @@ import {
   applyChange,
   CHANGES_REMEMBERED,
   type ChangeEffect,
+  EXPIRY_UNSURE,
+  type ExpiryDoubt,
   emptyState,
   epochOf,
   expire,
@@ -36,6 +38,7 @@ import {
   type LinearizableChange,
   type LinearizableState,
   lastVersion,
+  mayHaveExpired,
 } from "./linearizable-state.ts";
 import type { Pending, PendingChange, PendingRead, PendingStep } from "./pending-request.ts";
 import {
@@ -52,6 +55,7 @@ import { decodeState, encodeState, readableState } from "./state-codec.ts";
 /** What the rounds of all keys of one coordinator share. */
 export interface RoundTools extends Pick<Ports, "clock" | "timers" | "random"> {
   readonly replicas: LinearizableReplicas;
+  readonly expiryDoubt: ExpiryDoubt | undefined;
   readonly chosen: ChosenStates;
   readonly histories: KeyHistories;
   readonly counters: Counters;
@@ -426,6 +430,10 @@ export class LinearizableRounds {
     let state = this.#unlessExpired(before.state, counter);
     for (const request of inTime) {
       if (request.kind === "read") continue;
+      if (this.#isUndecidable(request, state)) {
+        request.giveUp("unreachable", EXPIRY_UNSURE);
+        continue;
+      }
       const isUnlisted =
         request.kind === "change" &&
         state !== undefined &&
@@ -449,6 +457,17 @@ export class LinearizableRounds {
       effects.set(request, effect);
     }
     return { state, effects };
+  }
+
+  /** Whether the request has a condition on a value that may have expired. No value expires under an intent. */
+  #isUndecidable(
+    request: PendingChange | PendingStep,
+    state: LinearizableState | undefined,
+  ): boolean {
+    if (state?.intent !== undefined || !mayHaveExpired(state, this.#tools.expiryDoubt))
+      return false;
+    const asked = request.kind === "change" ? request.change : request.step;
+    return "ifVersion" in asked && asked.ifVersion !== undefined;
   }
 
   /** Deletes a value whose time is over, unless an intent keeps it. */

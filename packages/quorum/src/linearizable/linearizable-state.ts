@@ -306,6 +306,23 @@ export function isExpired(state: LinearizableState | undefined, nowMs: number): 
   return expiresAtMs !== undefined && expiresAtMs <= nowMs;
 }
 
+/** Tells of a time that has not passed on the clock of the cluster, whether the node cannot be sure of that. */
+export interface ExpiryDoubt {
+  mayHaveExpired(expiresAtMs: number): boolean;
+}
+
+export const EXPIRY_UNSURE =
+  "the node has heard the clocks of too few owners to tell whether a value has expired: start the other nodes, or try again when they can be reached";
+
+/** Such a value must not be shown, and no condition may be decided by it. */
+export function mayHaveExpired(
+  state: LinearizableState | undefined,
+  doubt: ExpiryDoubt | undefined,
+): boolean {
+  const expiresAtMs = state?.content?.expiresAtMs;
+  return expiresAtMs !== undefined && doubt?.mayHaveExpired(expiresAtMs) === true;
+}
+
 /** A key without a state was never written, or its row was dropped. Its version is the first one of the epoch. */
 export function emptyState(counter: number, droppedBefore: number): LinearizableState {
   const version = LINEARIZABLE_RULES.firstCounter(epochOf(counter));

@@ -1,5 +1,6 @@
 import type { NodeId } from "@coterie/core";
 import type { LinearizableKey } from "../linearizable/linearizable-replicas.ts";
+import type { ExpiryDoubt } from "../linearizable/linearizable-state.ts";
 import type { ReadOutcome } from "../linearizable/pending-request.ts";
 import type { Attempt } from "../linearizable/transaction-marks.ts";
 import type { Failed } from "../outcomes.ts";
@@ -32,4 +33,5 @@ export interface Registers {
 /** `clock.nowMs` is the time of the cluster. */
 export interface TransactionPorts extends Pick<Ports, "clock" | "timers" | "random"> {
   readonly registers: Registers;
+  readonly expiryDoubt?: ExpiryDoubt;
 }

@@ -1,11 +1,13 @@
 import { fraction, sleep } from "@coterie/core";
 import type { LinearizableKey } from "../linearizable/linearizable-replicas.ts";
 import {
+  EXPIRY_UNSURE,
   type Intent,
   isFirstOfEpoch,
   type LinearizableChange,
   type LinearizableState,
   lastVersion,
+  mayHaveExpired,
   visibleVersion,
 } from "../linearizable/linearizable-state.ts";
 import { type Attempt, compareTickets, type Ticket } from "../linearizable/transaction-marks.ts";
@@ -390,6 +392,14 @@ export class Transactions {
         return 0;
       }
       const { state, receipt } = read;
+      if (mayHaveExpired(state, this.#ports.expiryDoubt))
+        failed ??= {
+          type: "failed",
+          reason: "unreachable",
+          required: 0,
+          received: 0,
+          detail: EXPIRY_UNSURE,
+        };
       const version = visibleVersion(state);
       versions[i] = lastVersion(state, receipt.epoch);
       if (![undefined, version, versions[i]].includes(key.ifVersion))

@@ -20,12 +20,11 @@ const CLIENT_ERROR_MS = 1_000;
 
 /**
  * Says what a strict read lacks although it cannot have expired, or shows although it must have. Undefined if it is
- * right. The clocks of the nodes may be wrong by `clockErrorMs`. `mayBeLate`: its node could not tell the time yet, and
- * so may show what has expired (docs/reference/failure-model.md).
+ * right. The clocks of the nodes may be wrong by `clockErrorMs`.
  */
 export function faultOfExpiry(
   writes: readonly ExpiringWrite[],
-  read: Timed & { readonly shown: readonly string[]; readonly mayBeLate?: boolean },
+  read: Timed & { readonly shown: readonly string[] },
   clockErrorMs: number,
 ): string | undefined {
   const lost = writes.find(
@@ -37,8 +36,7 @@ export function faultOfExpiry(
   );
   if (lost !== undefined) return `${lost.name} is gone before its time`;
   const mayLive = (write: ExpiringWrite): boolean =>
-    write.outcome !== "failed" &&
-    (read.mayBeLate || read.beganMs <= expiryOf(write).latestMs + clockErrorMs);
+    write.outcome !== "failed" && read.beganMs <= expiryOf(write).latestMs + clockErrorMs;
   const stale = read.shown.find(
     (name) => !writes.some((write) => write.name === name && mayLive(write)),
   );

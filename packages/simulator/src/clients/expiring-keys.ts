@@ -3,7 +3,6 @@ import { below, pick } from "@coterie/core";
 import { type ExpiringWrite, faultOfExpiry } from "../checkers/expiry.ts";
 import type { Violation } from "../checkers/violation.ts";
 import { strictCallOf } from "./first-region.ts";
-import type { Harness } from "./harness.ts";
 import { orError, type SingleWritesOptions } from "./single-writes.ts";
 
 const TYPE = map({ items: set<string>(), on: flag(), note: register<string>(), count: counter() });
@@ -21,12 +20,10 @@ const WRITES_PER_KEY = 25;
 export class ExpiringKeys {
   readonly violations: Violation[] = [];
   readonly #options: SingleWritesOptions;
-  readonly #harness: Harness;
   /** The writes of each key. Only the last key gets more. */
   readonly #keys: ExpiringWrite[][] = [[]];
 
-  constructor(options: SingleWritesOptions, harness: Harness) {
-    this.#harness = harness;
+  constructor(options: SingleWritesOptions) {
     this.#options = options;
   }
 
@@ -78,7 +75,6 @@ export class ExpiringKeys {
     const { world, areClocksRight } = this.#options;
     const key = `expiring${index}`;
     const beganMs = world.time.nowMs();
-    const askedMs = world.time.monotonicMs();
     const bucket = store.bucket("sdk-types", { type: TYPE });
     const read = await orError(bucket.get(key, strictCallOf(store, this.#options.farStore)));
     if (read instanceof CoterieError) return;
@@ -87,8 +83,7 @@ export class ExpiringKeys {
     const increments = bits.flatMap((bit, i) => (bit === "1" ? [`+${2 ** i}`] : []));
     const shown = [...items, ...(on ? ["on"] : []), ...(note ? [note] : []), ...increments];
     world.log.add("sdk", `reads ${shown.join(" ")}`, key);
-    const mayBeLate = this.#harness.mayShowExpired(askedMs, read.receipt.coordinator);
-    const found = { beganMs, endMs: world.time.nowMs(), shown, mayBeLate };
+    const found = { beganMs, endMs: world.time.nowMs(), shown };
     const detail = faultOfExpiry(this.#keys[index]!, found, areClocksRight ? 1 : CLOCK_ERROR_MS);
     if (detail !== undefined) this.violations.push({ checker: "expiry", key, detail });
   }

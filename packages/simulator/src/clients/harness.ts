@@ -29,7 +29,6 @@ export class Harness {
   readonly promised = new Set<string>();
   readonly #work: Promise<unknown>[] = [];
   readonly #clients: { close(): void }[] = [];
-  #endedMs = Number.POSITIVE_INFINITY;
   #end = (): void => {};
   /** Resolves when `stop` is called. */
   readonly ended = new Promise<void>((resolve) => {
@@ -126,12 +125,6 @@ export class Harness {
     this.tally[name] = (this.tally[name] ?? 0) + 1;
   }
 
-  /** Whether a read from this monotonic time may show expired values: amid faults, its node did not know the time. */
-  mayShowExpired(askedMs: number, coordinator?: string): boolean {
-    const young = this.cluster.nodes.filter((node) => node.mayHaveLackedTime(askedMs));
-    return askedMs <= this.#endedMs && young.some(({ id }) => id === (coordinator ?? id));
-  }
-
   /** Records a violation, if there is a `detail`. */
   blame(checker: string, key: string | undefined, detail: string | undefined): void {
     if (detail === undefined) return;
@@ -146,7 +139,6 @@ export class Harness {
 
   async stop(): Promise<void> {
     this.isOver = true;
-    this.#endedMs = Math.min(this.#endedMs, this.world.time.monotonicMs());
     this.#end();
     await this.until(Promise.all(this.#work));
   }

@@ -1,4 +1,5 @@
-import { below, pick } from "@coterie/core";
+import { CoterieError } from "@coterie/client/core";
+import { below, pick, shuffle } from "@coterie/core";
 import type { Bucket } from "@coterie/quorum";
 import { checkReceipts } from "../checkers/receipts.ts";
 import { faultOfOrder } from "../checkers/write-order.ts";
@@ -88,6 +89,41 @@ export const writeOrder: Workload = {
         harness.violations.push(...checkReceipts(history));
       },
     };
+  },
+};
+
+/**
+ * One program puts a new key into an `lww` bucket, and another one then updates it with a sloppy call, through any one
+ * node. Its function is never told that the key is absent.
+ */
+export const lwwUpdates: Workload = {
+  stream: 151 * 2 ** 46,
+  isDue: ({ areClocksRight }, seed) => areClocksRight && seed % 4 === 2,
+  endsWithFaults: true,
+  async begin(harness) {
+    const { world, cluster, random } = harness;
+    await harness.createBucket("updated", "lww");
+    const open = async (name: string, options = {}) =>
+      (await harness.startProcess(name, options)).store.bucket<number>("updated", { mode: "lww" });
+    const writer = await open("creates");
+    const strict = { strict: true, ...inEachRegion(world) };
+    for (const { id, address } of shuffle(random, [...cluster.nodes]).slice(0, 3)) {
+      const updater = await open(`updates-${id}`, { address, storeOptions: { discover: false } });
+      harness.repeat(300, async () => {
+        const key = `${id}-${harness.calls}`;
+        const put = await harness.call("put", writer.put(key, 1, strict), key);
+        if (put instanceof CoterieError) return;
+        harness.promised.add(put.operationId);
+        const add = (count?: number): number => {
+          if (count === undefined)
+            harness.blame("stale reads", key, "an update is told that it is absent");
+          return (count ?? 0) + 1;
+        };
+        await harness.call("update", updater.update(key, add), key);
+        harness.promised.delete(put.operationId);
+      });
+    }
+    return { judge: async () => {} };
   },
 };
 

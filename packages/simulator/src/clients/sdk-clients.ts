@@ -58,7 +58,7 @@ export const sdk: OptionalWorkload = {
       const job = (): Promise<void> => runShortJob(harness, store, tenures);
       return [write, write, write, hold, job, ...(facts.keepsDeletes ? [share] : [])];
     });
-    const expiring = expiry && new ExpiringKeys(parts, harness);
+    const expiring = expiry && new ExpiringKeys(parts);
     if (expiring) turns.push(...[...stores, ...stores].map((store) => () => expiring.act(store)));
     const limits = { timeoutMs: 3_000, turnsMax: TURNS_MAX };
     const counters = expiry && new CounterLoad({ ...parts, ...limits, stores, timers: world.time });

@@ -6,7 +6,7 @@ import { feed } from "./feed/feed-load.ts";
 import { consumers } from "./feed/named-consumers.ts";
 import { indexes } from "./indexes/indexes.ts";
 import { largeValues } from "./large-values.ts";
-import { lastWrites, writeOrder } from "./last-writes.ts";
+import { lastWrites, lwwUpdates, writeOrder } from "./last-writes.ts";
 import { lateCopies } from "./late-copies.ts";
 import { lifecycle } from "./lifecycle/lifecycle.ts";
 import { linearizable } from "./linearizable-clients.ts";
@@ -39,6 +39,7 @@ export const WORKLOADS = {
   lateCopies,
   largeValues,
   crowds,
+  lwwUpdates,
 } as const;
 
 type Workloads = typeof WORKLOADS;

@@ -98,8 +98,6 @@ export class SimulatedMachine {
   /** Without power nothing answers. Without a process the machine refuses connections. */
   #hasPower = true;
   #saysClockIsWrong = false;
-  /** The last process that was seen to know the time, and when it last may not have. */
-  #timeKnown: { readonly by: StorageNode | undefined; readonly sinceMs: number } | undefined;
   /** Holds from the next start on. */
   comparisonIntervalMs: number = ANTI_ENTROPY.intervalMs;
   /** Holds from the next start on. */
@@ -168,16 +166,6 @@ export class SimulatedMachine {
   /** Whether a process runs here that does not call its own clock wrong. */
   get tellsTime(): boolean {
     return this.#node !== undefined && !this.#saysClockIsWrong;
-  }
-
-  /** Whether a process has run here since this monotonic time that had heard too few clocks to let values expire. */
-  mayHaveLackedTime(sinceMs: number): boolean {
-    const node = this.#node;
-    if (node !== undefined && !(node.knowsTime && this.#timeKnown?.by === node)) {
-      const by = node.knowsTime ? node : undefined;
-      this.#timeKnown = { by, sinceMs: this.#options.world.time.monotonicMs() };
-    }
-    return this.#timeKnown !== undefined && sinceMs <= this.#timeKnown.sinceMs;
   }
 
   /** Starts a process on the disk as it is. If it cannot start, this rejects and nothing runs. */
@@ -278,7 +266,6 @@ export class SimulatedMachine {
   crash(power = false): void {
     const { world } = this.#options;
     world.log.add(this.#name, power ? "loses its power" : "crashes");
-    this.mayHaveLackedTime(0);
     this.#saysClockIsWrong = false;
     this.#process?.die();
     this.#process = undefined;

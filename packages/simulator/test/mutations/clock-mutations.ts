@@ -5,6 +5,8 @@ const CHECK = "node/cluster/clock-check.js";
 
 const story = (title: string) => ({ file: "collection/minority-of-clocks.test.ts", title });
 const order = (title: string) => ({ file: "sdk/write-order.test.ts", title });
+const unsure = { file: "requests/unknown-time.test.ts", title: "does not pass for alive" };
+const updates = (title: string) => ({ file: "sdk/updates.test.ts", title });
 const DATES = "client/core/requests/write-dates.js";
 
 /** Bugs with which a minority of clocks ends or hides a value, or an old write wins by its stamp. */
@@ -91,5 +93,45 @@ export const CLOCK_MUTATIONS: readonly Mutation[] = [
     { nodes: 3, faults: ["slowDisk"] },
     "write order: a write does not wait for an aborted one of its key",
     edit(DATES, "waitMs <= 0", "true"),
+  ),
+  mutationShownBy(
+    unsure,
+    "clocks: a node that cannot tell the time shows expired values",
+    edit("node/requests/expiry.js", "untilMs <= nowMs", "true"),
+  ),
+  mutationShownBy(
+    unsure,
+    "clocks: the version of an expired value still fulfils a condition",
+    edit("quorum/linearizable/linearizable-rounds.js", "asked.ifVersion !== undefined", "false"),
+  ),
+  mutationShownBy(
+    order("after all clocks were set ahead"),
+    "write order: a write with the time from before a step is acknowledged",
+    edit("node/operations/client-sessions.js", "dateMs <= nowMs - LATE_MS", "false"),
+  ),
+  mutationShownBy(
+    order("has missed the earlier one"),
+    "write order: a write that gets a new date keeps its id, and so its stamp",
+    edit("client/core/requests/operation.js", "this.#id = this.#bytes = undefined", ""),
+  ),
+  mutationShownBy(
+    order("has started alone"),
+    "write order: a node that has heard no owner tells its own time",
+    edit(CHECK, "readings.length === 0 &&", "false &&"),
+  ),
+  mutationShownBy(
+    updates("behind a cut"),
+    "update: it builds on an absence that one primary has told",
+    edit("client/core/buckets/bucket-with-codec.js", "found.read.receipt.intersects", "true"),
+  ),
+  mutationShownBy(
+    updates("behind a cut"),
+    "touch: it trusts an absence that one primary has told",
+    edit("node/requests/touch.js", "read.receipt.intersects", "true"),
+  ),
+  mutationShownBy(
+    updates("a bucket's TTL of a minute"),
+    "update: the TTL of the bucket shortens an expiry",
+    edit("client/core/writes/updates.js", "latestMs > (bucketExpiryMs ?? 0)", "!bucketExpiryMs"),
   ),
 ];

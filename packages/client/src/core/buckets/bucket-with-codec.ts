@@ -110,18 +110,15 @@ export class BucketWithCodec<T> {
     change: (read: Read<T>) => Promise<RawValue | undefined>,
     basisOf: (read: Basis) => Basis = (read) => read,
   ): Promise<Written> {
-    const {
-      bucket,
-      view,
-      kvClient: { sender },
-    } = this.scope;
+    const { bucket, kvClient } = this.scope;
+    const { sender } = kvClient;
     const { retries = 3 } = options;
     checkBound("retries", retries, 0);
     const left = sender.timeLeft(options);
     const decide = async () => {
       const reading = sender.begin(bucket, key, options);
-      const { read, isDone } = await this.readToReplace(operation, reading);
-      const terms = expiryAfter(read.siblings, options, view.ttlOf(bucket) > 0);
+      const { read, isDone } = await this.#readToChange(operation, reading);
+      const terms = expiryAfter(read.siblings, options, kvClient.expiryOf(bucket, {}));
       if (isDone && read.siblings.length > 1)
         throw operation.cannotTell(
           "the key has several values, so read it and decide again",
@@ -146,6 +143,26 @@ export class BucketWithCodec<T> {
         if (!isRefused || again <= 0 || left().timeoutMs <= TIME_MS_MIN) throw error;
       }
     }
+  }
+
+  /**
+   * In `lww`, a value that is built on "absent" erases whatever the read has missed. So more primaries are asked, until
+   * they include one of each write's quorum.
+   */
+  async #readToChange(
+    operation: Operation,
+    call: KeyCall<ReadOptions>,
+  ): Promise<{ read: RawRead; isDone: boolean }> {
+    const { bucket, kvClient } = this.scope;
+    let found = await this.readToReplace(operation, call);
+    if (this.#lastSeen === undefined) return found;
+    for (const level of ["quorum", "all"] as const) {
+      if (found.isDone || found.read.siblings.length > 0 || found.read.receipt.intersects) break;
+      const options = { ...call.left(), r: undefined, level, strict: true };
+      const wider = kvClient.sender.begin(bucket, call.key, options);
+      found = await this.readToReplace(operation, wider).catch(explainUnsure);
+    }
+    return found;
   }
 
   /** Runs a call that writes the key. See `Operations.run`. */
@@ -203,4 +220,10 @@ export class BucketWithCodec<T> {
       context: joinContextTokens(read.context, context),
     };
   }
+}
+
+function explainUnsure(error: unknown): never {
+  if (!(error instanceof CoterieError) || error.code !== "UNAVAILABLE") throw error;
+  const why = `too few primaries answer to be sure that the key is absent, and an update could erase its value (nothing was written): ${error.message}`;
+  throw new CoterieError(error.code, why, { ...error, reason: error.reason, cause: error });
 }

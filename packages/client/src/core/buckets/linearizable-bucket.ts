@@ -245,7 +245,7 @@ export class LinearizableBucket<T, Queries = any> extends ReadableBucket<
       const running = slips.begin((used) => idOfKey(used) === name);
       const work = () => codec.encodeChange(change(before), ownKey, rounded);
       const value = await turns.run(name, work, left(), running);
-      const expiry = expiryAfter(siblings, taken, false);
+      const expiry = expiryAfter(siblings, taken);
       const terms = { fence: taken.fence, ifVersion: version, ...expiry };
       operation.bytesHeld = value?.bytes.length ?? 0;
       return operation.choose("update", { value, basis: "unseen", terms });

@@ -167,7 +167,7 @@ export class MergedBucket<T, Queries = any> extends ReadableBucket<
    * Reads a key and writes the result of `change`. `change` gets `undefined` if the key is absent, and can return
    * `undefined` to delete it. Updates of one key through this object run one after the other. Concurrent updates
    * of others are merged. `change` may run more than once, but never again after a write that is in doubt. It cannot
-   * update the same key itself.
+   * update the same key itself. In an `lww` bucket, the call fails if too few primaries confirm that a key is absent.
    */
   async update(
     key: Key,

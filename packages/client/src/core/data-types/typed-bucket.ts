@@ -43,7 +43,7 @@ export interface TypedWritten<Value> extends Written {
 }
 
 const NO_VALUE =
-  "the write was done, but the node has not told the value: that needs the permission to read the bucket, and nodes of release 0.3.0";
+  "the write was done, but the node has not told the value: that needs the permission to read the bucket, and a node that can tell what has expired";
 
 type AddOptions = Omit<TypedUpdateOptions, "seen">;
 

@@ -102,6 +102,7 @@ export const OPTION_TABLE = {
     ...ATOMIC,
     transact: [...LIMITS, "operationId", "fence", "bookmark"],
     "tx.get": ["group"],
+    "tx.expiresAtMs": ["group"],
     "tx.put": ["group", ...EXPIRY, "keepExpiry"],
     "tx.delete": ["group"],
     put: [...LIMITS, ...REPEAT, ...CONDITIONS, ...EXPIRY, "bookmark"],

@@ -160,6 +160,8 @@ export interface Performed {
   readonly epoch: number;
   /** The generation of the bucket in which a request for a key was carried out. */
   readonly generation: number;
+  /** The time of the node, if it differs from the date of the write. */
+  readonly wallMs?: number | undefined;
 }
 
 /** A `RequestSender`, or a watch that stands in for it. */

@@ -234,13 +234,20 @@ export class KvClient {
         message: (leftMs, retry) =>
           writeMessage(call.fields, write, leftMs, retry || operation.isIdFromCaller),
         onError: this.#noteDoubt(call, operation, dateMs),
-        read: (answer, { attempts, generation }) => {
+        read: (answer, { attempts, generation, wallMs: toldMs }) => {
           const isSuperseded = answer.effect === WriteEffect.SUPERSEDED;
           if (isSuperseded && isOrderedByDate)
             operation.throwIfTied(begunAtMs, answer.context, "key");
           const written = this.#written(call, answer, operation, attempts);
           onWritten?.(written, isSuperseded, generation);
-          return written;
+          if (toldMs === undefined || dateMs !== now.dateMs) return written;
+          return this.#dates.unlessEarly({ call, operation, then: now, toldMs }, written, () => {
+            if (this.#view.generationOf(call.bucket).mode !== BucketMode.LWW) return undefined;
+            // The id of a caller must stay, and a node that has stored it would not stamp it again.
+            if (operation.isIdFromCaller && !isSuperseded) return undefined;
+            operation.renew();
+            return this.put(operation, call, value, basis, onWritten);
+          });
         },
       });
     });
@@ -264,7 +271,8 @@ export class KvClient {
         dateMs: now.dateMs,
         message: (timeoutMs, retry) => ({ timeoutMs, retry, ...asked }),
         onError: this.#noteDoubt(call, undefined, now.dateMs),
-        read: ({ found }) => found,
+        read: ({ found }, { wallMs: toldMs }) =>
+          this.#dates.unlessEarly({ call, then: now, toldMs }, found, () => this.touch(call)),
       });
     });
   }
@@ -344,12 +352,19 @@ export class KvClient {
             retry: retry || operation.isIdFromCaller,
           }),
         onError: this.#noteDoubt(call, operation, isCounted ? undefined : begunAtMs),
-        read: (answer, { attempts }): Updated => {
+        read: (answer, { attempts, wallMs: toldMs }): Updated | Promise<Updated> => {
           const { effect, context, value: json } = answer;
-          if (effect === WriteEffect.SUPERSEDED && changes.some(({ act }) => act.case === "set"))
-            operation.throwIfTied(begunAtMs, context, "register");
+          const setsRegister = changes.some(({ act }) => act.case === "set");
+          const isSuperseded = effect === WriteEffect.SUPERSEDED;
+          if (isSuperseded && setsRegister) operation.throwIfTied(begunAtMs, context, "register");
           const written = this.#written(call, answer, operation, attempts);
-          return json === undefined ? written : printedBriefly({ json, ...written });
+          const updated = json === undefined ? written : printedBriefly({ json, ...written });
+          if (!setsRegister || begunAtMs !== now.dateMs) return updated;
+          return this.#dates.unlessEarly({ call, operation, then: now, toldMs }, updated, () => {
+            if (isCounted || operation.isIdFromCaller) return undefined;
+            operation.renew();
+            return this.update(operation, call, changes, basis, wantValue);
+          });
         },
       });
     });

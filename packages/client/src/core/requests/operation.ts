@@ -188,6 +188,13 @@ export class Operation {
     );
   }
 
+  /** For a write that may have lost by a date that was too early. Nodes keep the first stamp of an id that they have. */
+  renew(): void {
+    if (!this.isIdFromCaller) this.#id = this.#bytes = undefined;
+    this.#chosen.begunAtMs = 0;
+    this.#fate = "inDoubt";
+  }
+
   /** The caller says that no call has used the id. That counts unless this store knows better. */
   noteFirstAttempt(): void {
     if (this.#fate === "unknown") this.#fate = "unsent";

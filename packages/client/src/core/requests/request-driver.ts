@@ -102,7 +102,7 @@ export class RequestDriver {
    */
   #succeed({ body, epoch, wallMs }: ClientReply): void {
     const generation = this.#bound?.generation ?? 0;
-    const performed = { body, attempts: this.#attempts.count, epoch, generation };
+    const performed = { body, attempts: this.#attempts.count, epoch, generation, wallMs };
     const { view, timers } = this.#shared;
     const { dateMs } = this.#request;
     const aheadMs =

@@ -9,6 +9,15 @@ import type { RequestSender } from "./request-sender.ts";
 const NO_ANSWER = "no node has answered (nothing was done)";
 const AFTER_DOUBT =
   "an earlier write of this key is in doubt, and the time ended before it was safe to follow it (nothing was done)";
+const TOO_EARLY =
+  "the clocks of the nodes were set ahead, so this write may have lost against an earlier one, and it could not be sent again: write again";
+
+interface DatedWrite {
+  readonly call: KeyCall;
+  readonly operation?: Operation;
+  readonly then: Now;
+  readonly toldMs: number | undefined;
+}
 
 /**
  * Says when a write may take its date (docs/decisions/0027). It waits until the time of the nodes is known, and until
@@ -45,6 +54,35 @@ export class WriteDates {
     const forbidden = this.#view.links.whyForbidden;
     if (forbidden !== undefined) throw new CoterieError("FORBIDDEN", forbidden);
     throw new CoterieError("UNAVAILABLE", NO_ANSWER, { operationId: operation?.id });
+  }
+
+  /**
+   * Returns the `result` of a write with the date of `then`, unless that was behind the time of the nodes. The write may
+   * then have lost against one that had ended before it began, so `again` makes it anew, if that is safe. `toldMs` is
+   * from the answer. The node's clock may just have jumped, so only a new reading decides.
+   */
+  unlessEarly<R>(
+    { call, operation, then, toldMs }: DatedWrite,
+    result: R,
+    again: () => Promise<R> | undefined,
+  ): R | Promise<R> {
+    const { nodesClock } = this.#view;
+    if (toldMs === undefined || !nodesClock.wasBehind(then, toldMs)) return result;
+    return waitInTime(this.#view.learnTime(call.timeoutMs), call, this.#sender, NO_ANSWER)
+      .then((hasAnswer) => {
+        if (!hasAnswer) throw new CoterieError("UNAVAILABLE", NO_ANSWER);
+        return (nodesClock.wasBehind(then) ? again() : undefined) ?? result;
+      })
+      .catch((cause: unknown) => {
+        if (!(cause instanceof CoterieError) || cause.inDoubt) throw cause;
+        const code = cause.code === "UNAVAILABLE" ? "IN_DOUBT" : cause.code;
+        operation?.renew();
+        throw new CoterieError(code, TOO_EARLY, {
+          cause,
+          inDoubt: true,
+          operationId: operation?.id,
+        });
+      });
   }
 
   /**

@@ -10,6 +10,8 @@ const EXACT_MS = 100;
 const ERROR_MS_MAX = 2_000;
 /** Two clocks drift apart by less than this share of the time. */
 const DRIFT = 0.001;
+/** A date that is behind by no more than this is right: nodes agree on the time no better. */
+const BEHIND_MS = 25;
 
 /** Two times between which that of the cluster lies, in milliseconds since the Unix epoch. */
 export interface ClusterTime {
@@ -26,9 +28,7 @@ export interface OwnTime {
 }
 
 /** The times that a write needs, all from one look at this machine's clocks. */
-export interface Now {
-  /** By the wall clock of this machine. */
-  readonly wallMs: number;
+export interface Now extends OwnTime {
   /** The date of a write that begins now, with a fraction. 0 if the nodes tell no time. */
   readonly dateMs: number;
   /** Whether the nodes must be asked again before a write gets its date. */
@@ -53,8 +53,8 @@ interface Reading {
  * so does the acknowledgement.
  *
  * The bounds hold from the first answer on, however slow it was. They also hold after this machine has slept, which
- * stops its monotonic clock, and after its wall clock was set. Only if the nodes tell no time, as those of release
- * 0.1.0, both bounds are the own clock.
+ * stops its monotonic clock, and after its wall clock was set. They do not hold after the clocks of the nodes were
+ * set ahead, which `wasBehind` finds out.
  */
 export class NodesClock implements ClusterTime {
   readonly #clock: Clock;
@@ -74,13 +74,13 @@ export class NodesClock implements ClusterTime {
   now(): Now {
     const { wallMs, monotonicMs } = this.ownTime;
     const best = this.#best;
-    if (best === undefined) return { wallMs, dateMs: 0, isVague: false, nodesMs: 0 };
+    if (best === undefined) return { wallMs, monotonicMs, dateMs: 0, isVague: false, nodesMs: 0 };
     const { asked, tripMs } = best;
     // The wall clock counts in whole milliseconds, so it may seem to be one ahead.
     const byWallMs = wallMs - asked.wallMs - 1;
     const dateMs = best.nodesMs + Math.max(monotonicMs - asked.monotonicMs, byWallMs);
     const isVague = tripMs > ERROR_MS_MAX || hasJumped(asked, wallMs, monotonicMs);
-    return { wallMs, dateMs, isVague, nodesMs: isVague ? 0 : dateMs };
+    return { wallMs, monotonicMs, dateMs, isVague, nodesMs: isVague ? 0 : dateMs };
   }
 
   get earliestMs(): number {
@@ -95,6 +95,13 @@ export class NodesClock implements ClusterTime {
   /** The best guess of the time, in whole milliseconds. */
   get likeliestMs(): number {
     return this.latestMs - Math.floor((this.#best?.tripMs ?? 0) / 2);
+  }
+
+  /** Whether the date of `then` was too early, if the nodes have reached `reachedMs`. Default: by the last reading. */
+  wasBehind(then: Now, reachedMs = this.now().dateMs - (this.#best?.tripMs ?? 0)): boolean {
+    const { wallMs, monotonicMs } = this.ownTime;
+    const sinceMs = Math.max(monotonicMs - then.monotonicMs, wallMs - then.wallMs);
+    return reachedMs > then.dateMs + sinceMs + BEHIND_MS;
   }
 
   /**
@@ -118,13 +125,18 @@ export class NodesClock implements ClusterTime {
     { wallMs, passedMs = wallMs }: Pick<GetTopologyResponse, "wallMs" | "passedMs">,
     asked: OwnTime,
   ): boolean {
-    if (wallMs <= 0) return false; // the node runs an earlier version
     const { wallMs: ownMs, monotonicMs } = this.ownTime;
-    this.#passedOffsetMs = passedMs - monotonicMs;
     const before = this.#best;
+    const isOutdated = before !== undefined && hasJumped(before.asked, ownMs, monotonicMs);
+    if (wallMs <= 0) {
+      // The node has heard no other owner. Without a reading, it dates the writes itself.
+      if (isOutdated) this.#best = undefined;
+      this.#passedOffsetMs ??= -monotonicMs;
+      return this.#best === undefined;
+    }
+    this.#passedOffsetMs = passedMs - monotonicMs;
     const reading = { nodesMs: wallMs, asked, tripMs: monotonicMs - asked.monotonicMs };
-    if (before && !hasJumped(before.asked, ownMs, monotonicMs) && isBetter(before, reading))
-      return false;
+    if (before && !isOutdated && isBetter(before, reading)) return false;
     this.#best = reading;
     // Where every answer takes long, two of them take about as long.
     const isUsual = Math.abs(reading.tripMs - (before?.tripMs ?? 0)) < reading.tripMs / 3;

@@ -103,6 +103,23 @@ export class Transaction<T> {
   }
 
   /**
+   * When the value of a key expires, in milliseconds since the Unix epoch. Undefined if it never does, or is absent. It
+   * reads the key as `get` does.
+   */
+  async expiresAtMs(
+    key: Key,
+    options: Pick<AtomicOptions, "group"> = {},
+  ): Promise<number | undefined> {
+    const use = this.#use(key, this.#member.gate.take("tx.expiresAtMs", options));
+    this.#run.gets++;
+    try {
+      return (await this.#expiryOf(use))?.expiresAtMs || undefined;
+    } finally {
+      this.#run.gets--;
+    }
+  }
+
+  /**
    * As with any put, the key loses its expiry. With `keepExpiry`, a key that has one keeps it, and the transaction
    * counts as having read the key.
    */
@@ -122,19 +139,20 @@ export class Transaction<T> {
 
   /** The put, with the expiry that the key has at this point of the transaction, if it has one. */
   #withExpiryOf(use: Use, put: Promise<Encoded>): Promise<Encoded> {
-    const before = use.write
-      ? use.write.put?.then(({ content }) => content)
-      : this.#read(use).then(({ stored }) => ({
-          expiresAtMs: stored?.expiresAtMs,
-          ttlMs: undefined,
-        }));
-    const kept = Promise.all([put, before]).then(([encoded, expiry]): Encoded => {
+    const kept = Promise.all([put, this.#expiryOf(use)]).then(([encoded, expiry]): Encoded => {
       const { expiresAtMs, ttlMs } = expiry ?? {};
       if (!expiresAtMs) return encoded;
       return { ...encoded, content: { ...encoded.content, expiresAtMs, ttlMs } };
     });
     kept.catch(() => {});
     return kept;
+  }
+
+  async #expiryOf(
+    use: Use,
+  ): Promise<Pick<LinearizablePutOptions, "ttlMs" | "expiresAtMs"> | undefined> {
+    if (use.write) return (await use.write.put)?.content;
+    return { expiresAtMs: (await this.#read(use)).stored?.expiresAtMs };
   }
 
   async #read(use: Use): Promise<Noted> {

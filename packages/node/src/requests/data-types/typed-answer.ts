@@ -16,6 +16,8 @@ import {
   type Sibling,
   type UpdateRequest,
 } from "@coterie/wire";
+import type { ClusterTime } from "../coordinator-adapter.ts";
+import { isExpiryUnsure } from "../expiry.ts";
 import { contextOf } from "../read-answer.ts";
 import { timeOfValue } from "./change-expiry.ts";
 
@@ -81,18 +83,23 @@ export function typedAnswer(
 
 const writtenValues = new WeakMap<object, Map<number | undefined, string>>();
 
-/** The key after an update, as JSON. Updates of a batch have one receipt, and those of one window share the work. */
+/**
+ * The key after an update, as JSON. Undefined if this node cannot tell which entries have expired. Updates of a batch
+ * have one receipt, and those of one window share the work.
+ */
 export function valueAfter(
   request: UpdateRequest,
   { receipt, versions }: Extract<WriteOutcome, { type: "ok" }>,
-  nowMs: number,
-): string {
+  time: ClusterTime,
+): string | undefined {
+  const { earliestMs } = time;
+  const nowMs = timeOfValue(request, earliestMs);
+  const untilMs = timeOfValue(request, time.unsureUntilMs(earliestMs));
+  if (isExpiryUnsure(versions!, nowMs, untilMs)) return undefined;
   const values = writtenValues.get(receipt) ?? new Map<number | undefined, string>();
   const window = request.changes.at(-1)!.expiresAtMs;
   const value =
-    values.get(window) ??
-    jsonOf(withoutExpired(decodeVersions(versions!), timeOfValue(request, nowMs))) ??
-    "";
+    values.get(window) ?? jsonOf(withoutExpired(decodeVersions(versions!), nowMs)) ?? "";
   writtenValues.set(receipt, values.set(window, value));
   return value;
 }

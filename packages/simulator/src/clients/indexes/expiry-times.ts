@@ -33,7 +33,7 @@ export class ExpiryTimes {
   /** A read that began at this monotonic time hides all earlier expiries. A wrong clock may delay every one. */
   passedMs(beganMs: number): number {
     const { time } = this.#harness.world;
-    if (!this.#areClocksRight || this.#harness.mayShowExpired(beganMs)) return -Infinity;
+    if (!this.#areClocksRight) return -Infinity;
     return time.nowMs() - (time.monotonicMs() - beganMs) - RIGHT_CLOCKS_ERROR_MS;
   }
 }

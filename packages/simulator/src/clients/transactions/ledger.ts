@@ -84,9 +84,8 @@ export class Ledger {
       if (this.#areClocksRight) this.#expiries.set(value, endMs + ttlMs! + EXPIRY_ERROR_MS);
     }
     if (isMismatch || endMs === Infinity) return;
-    const mayBeLate = this.#harness.mayShowExpired(startMs);
     for (const [key, value] of Object.entries(reads)) {
-      if (!mayBeLate && startMs > (this.#expiries.get(value) ?? Infinity))
+      if (startMs > (this.#expiries.get(value) ?? Infinity))
         this.#harness.blame("expiry", key, `${client} finds ${value} after its time is over`);
     }
     if (book.accounts.every((key) => key in reads) && sumOf(book, reads) !== 0)

@@ -10,6 +10,7 @@ const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
 const KEY = { bucket: "story", key: encodeUtf8("k") };
 const ONE = { r: 1, w: 1, rMin: 1, wMin: 1 };
+const UNSURE = "whether a value has expired";
 let scenario: Scenario;
 afterEach(() => scenario.close());
 
@@ -76,7 +77,7 @@ it.each<[string, ScenarioOptions, (nodes: NodeId[]) => NodeId[]]>([
   await ok(putting(early[0]!, { ttlMs: DAY_MS }));
   await scenario.run(1_000);
   await restart(early, 2 * DAY_MS);
-  expect(await expiries(early[0]!)).toHaveLength(1);
+  await expect(expiries(early[0]!)).rejects.toThrow(UNSURE);
   await restart(nodes, 0);
   for (const node of nodes) expect(await expiries(node)).toHaveLength(1);
 });
@@ -129,7 +130,7 @@ it("two primaries that start with fast clocks delete no linearizable value", asy
   const primaries = scenario.cluster.primaries({ ...bucket, mode: "lww" }, "k");
   await ok(putting(primaries[0]!, { bucket: "accounts", ttlMs: DAY_MS }));
   await restart(primaries.slice(0, 2), 2 * DAY_MS);
-  expect(await expiries(primaries[0]!, { bucket: "accounts" })).toHaveLength(1);
+  await expect(expiries(primaries[0]!, { bucket: "accounts" })).rejects.toThrow(UNSURE);
   await restart(nodes, 0);
   expect(await expiries(primaries[2]!, { bucket: "accounts" })).toHaveLength(1);
 });
@@ -143,21 +144,35 @@ it("a value that has expired is hidden as soon as a restarted node serves", asyn
   expect(await expiries(node!)).toEqual([]);
 });
 
-it("three of seven owners that start alone show an expired value until they hear a fourth", async () => {
+it("three of seven owners that start alone refuse an expired value until they hear a fourth", async () => {
   const nodes = await begin({ nodes: 7 });
-  const machine = scenario.machine(nodes[0]!);
-  const lacksTime = () => machine.mayHaveLackedTime(scenario.world.time.monotonicMs());
-  await ok(putting(machine.id, { ttlMs: 100, w: 3 }));
+  await ok(putting(nodes[0]!, { ttlMs: 100, w: 3 }));
   await restart(nodes.slice(0, 3), 0);
-  expect(await expiries(machine.id)).toHaveLength(1);
-  expect(lacksTime()).toBe(true);
+  await expect(expiries(nodes[0]!)).rejects.toThrow(UNSURE);
   await scenario.start(nodes[3]!);
   await scenario.run(10_000);
-  // The machine notices only when it is asked.
-  lacksTime();
-  await scenario.run(1);
-  expect(await expiries(machine.id)).toEqual([]);
-  expect(lacksTime()).toBe(false);
+  expect(await expiries(nodes[0]!)).toEqual([]);
+});
+
+it("a node whose clock is far behind those of most owners hides what has expired", async () => {
+  const [slow] = await begin();
+  await ok(putting(slow!, { ttlMs: 100, w: 3 }));
+  setClocks([slow!], -DAY_MS);
+  await scenario.run(1_500);
+  expect(await expiries(slow!)).toEqual([]);
+});
+
+it("two of three owners whose clocks disagree refuse a value that has expired by one of them", async () => {
+  const [slow, right] = await begin({
+    nodes: 3,
+    collection: { graceMs: DAY_MS, intervalMs: DAY_MS },
+  });
+  await ok(putting(slow!, { ttlMs: 5_000, w: 3 }));
+  scenario.crash(...scenario.nodesOf("k"));
+  setClocks([slow!], -DAY_MS);
+  await scenario.start(slow!, right!);
+  await scenario.run(10_000);
+  for (const node of [slow!, right!]) await expect(expiries(node)).rejects.toThrow(UNSURE);
 });
 
 it.each([-HOUR_MS, HOUR_MS])(

@@ -1,6 +1,7 @@
 // A write that is ordered by time does not undo a later one, wherever it sleeps and whichever clock is wrong.
 import { type CoterieError, register, type Store } from "@coterie/client/core";
 import { encodeUtf8 } from "@coterie/core";
+import { dateOfId } from "@coterie/core/internal";
 import { ClientCallSchema, create, Encoding } from "@coterie/wire";
 import { afterEach, describe, expect, test } from "vitest";
 import { ClientLinks } from "../../../src/clients/client-links.ts";
@@ -172,6 +173,53 @@ test.each([3_000, -3_000, 5 * HOUR_MS, -5 * HOUR_MS])(
     expect(await replaceBehindN1(PUTS, own, DELAYS["gets them late"])).toEqual([]);
   },
 );
+
+describe.each(Object.entries(PAIRS))(
+  "after all clocks were set ahead, %s keep their order",
+  (_, pair) => {
+    test.each([1, 3])("on %i nodes, if the later write has the old time", async (nodes) => {
+      await begin(nodes);
+      const running = await program("running", "n1");
+      await until(forKeys((key) => pair.later(running, key)));
+      for (const { clock } of scenario.cluster.nodes) clock.offsetMs = 2_000;
+      await scenario.run(1_500);
+      const fresh = await program("fresh", "n1");
+      await until(forKeys((key) => pair.first(fresh, key)));
+      await until(forKeys((key) => pair.later(running, key)));
+      expect(await undone(pair, fresh)).toEqual([]);
+    });
+  },
+);
+
+test("a put with the time from before a step wins, although its coordinator has missed the earlier one", async () => {
+  await begin();
+  const running = await program("running", "n1", false);
+  await until(PUTS.later(running, "warm"));
+  for (const { clock } of scenario.cluster.nodes) clock.offsetMs = 2_000;
+  await scenario.run(1_500);
+  const fresh = await program("fresh", "n2", false);
+  const { disk } = scenario.machine("n1");
+  disk.isFull = true;
+  await until(PUTS.first(fresh, "a"));
+  await scenario.run(5);
+  disk.heal();
+  await until(PUTS.later(running, "a"));
+  expect(await until(PUTS.showsLater(fresh, "a"))).toBe(true);
+});
+
+test("a node that has started alone tells no time, and its program learns the right one soon", async () => {
+  await begin();
+  const { world } = scenario;
+  scenario.crash("n1", "n2", "n3");
+  scenario.machine("n1").clock.offsetMs = -20_000;
+  await scenario.start("n1");
+  expect(scenario.machine("n1").storageNode!.clients.topology()).toMatchObject({ wallMs: 0 });
+  const own = await program("own", "n1");
+  await scenario.start("n2", "n3");
+  await scenario.run(3_000);
+  const { operationId } = await until(lww(own).put("k", "value"));
+  expect(dateOfId(operationId)).toBeCloseTo(world.time.nowMs(), -3);
+});
 
 test("a machine that has slept does not take the readings from before for the time", async () => {
   await begin();

@@ -106,6 +106,17 @@ describe("transactions", () => {
     ]);
   });
 
+  test("an entry keeps the expiry that a read has shown", async () => {
+    await commit([{ put: "brief", value: 1, ttl: "1h" }]);
+    const expiry = async () =>
+      (await world.one.send("GET linearizable/keys/brief")).headers["coterie-expires-at"];
+    const expiresAt = await expiry();
+    await commit([{ put: "brief", value: 2, expiresAt }]);
+    expect([await text("brief"), await expiry()]).toEqual(["2", expiresAt]);
+    for (const wrong of [{ expiresAt: "2030-02-30T00:00:00Z" }, { expiresAt, ttl: "1h" }])
+      expect((await commit([{ put: "brief", value: 3, ...wrong }])).status).toBe(400);
+  });
+
   test("an entry may have what the command line takes, and the last of two fields counts", async () => {
     await commit(
       `[{"put": {"base64": "dDU"}, "value": 1, "value": {"base64": 5}, "group": null, "ttl": null}]`,

@@ -32,15 +32,19 @@ import {
   type ExpiryDoubt,
   emptyState,
   epochOf,
-  expire,
-  isExpired,
   isUsableFloor,
   type LinearizableChange,
   type LinearizableState,
   lastVersion,
-  mayHaveExpired,
+  unlessExpired,
 } from "./linearizable-state.ts";
-import type { Pending, PendingChange, PendingRead, PendingStep } from "./pending-request.ts";
+import {
+  isUndecidable,
+  type Pending,
+  type PendingChange,
+  type PendingRead,
+  type PendingStep,
+} from "./pending-request.ts";
 import {
   areAlike,
   isChosen,
@@ -427,10 +431,10 @@ export class LinearizableRounds {
     if (inTime.length === 0) return undefined;
     const effects = new Map<PendingChange | PendingStep, ChangeEffect | StepEffect>();
     const { droppedBefore } = before;
-    let state = this.#unlessExpired(before.state, counter);
+    let state = unlessExpired(before.state, counter, clock);
     for (const request of inTime) {
       if (request.kind === "read") continue;
-      if (this.#isUndecidable(request, state)) {
+      if (isUndecidable(request, state, this.#tools.expiryDoubt)) {
         request.giveUp("unreachable", EXPIRY_UNSURE);
         continue;
       }
@@ -453,30 +457,10 @@ export class LinearizableRounds {
       if (effect.type === "versionMismatch" && droppedBefore > 0 && !isFirstAttempt(request))
         state ??= emptyState(counter, droppedBefore);
       // The value may have outlived its time under an intent that has gone now.
-      if (request.kind === "step") state = this.#unlessExpired(state, counter);
+      if (request.kind === "step") state = unlessExpired(state, counter, clock);
       effects.set(request, effect);
     }
     return { state, effects };
-  }
-
-  /** Whether the request has a condition on a value that may have expired. No value expires under an intent. */
-  #isUndecidable(
-    request: PendingChange | PendingStep,
-    state: LinearizableState | undefined,
-  ): boolean {
-    if (state?.intent !== undefined || !mayHaveExpired(state, this.#tools.expiryDoubt))
-      return false;
-    const asked = request.kind === "change" ? request.change : request.step;
-    return "ifVersion" in asked && asked.ifVersion !== undefined;
-  }
-
-  /** Deletes a value whose time is over, unless an intent keeps it. */
-  #unlessExpired(
-    state: LinearizableState | undefined,
-    counter: number,
-  ): LinearizableState | undefined {
-    if (state?.content?.expiresAtMs === undefined || state.intent !== undefined) return state;
-    return isExpired(state, this.#tools.clock.nowMs()) ? expire(state, counter) : state;
   }
 
   #answer(

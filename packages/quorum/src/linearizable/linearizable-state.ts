@@ -1,4 +1,5 @@
 import { COUNTERS, LINEARIZABLE_RULES } from "@coterie/caspaxos/internal";
+import type { Clock } from "@coterie/core";
 import { dateOfId } from "@coterie/core/internal";
 import type { ValueEncoding } from "@coterie/versions";
 import type { Attempt, ListedCommit, Ticket } from "./transaction-marks.ts";
@@ -296,9 +297,16 @@ function withForgotten(state: LinearizableState, dropped: readonly ChangeRecord[
   return { latestMs: Math.max(latestMs, ...dates), fromEpoch, voidBelow };
 }
 
-/** Deletes a value whose time is over. All replicas agree on this as on any other change. */
-export function expire(state: LinearizableState, counter: number): LinearizableState {
-  return { ...state, content: undefined, version: nextVersion(state, counter) };
+/** Deletes a value whose time is over, unless an intent keeps it. All replicas agree on this as on any change. */
+export function unlessExpired(
+  state: LinearizableState | undefined,
+  counter: number,
+  clock: Clock,
+): LinearizableState | undefined {
+  if (state?.content?.expiresAtMs === undefined || state.intent !== undefined) return state;
+  return isExpired(state, clock.nowMs())
+    ? { ...state, content: undefined, version: nextVersion(state, counter) }
+    : state;
 }
 
 export function isExpired(state: LinearizableState | undefined, nowMs: number): boolean {

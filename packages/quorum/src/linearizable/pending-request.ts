@@ -2,7 +2,13 @@ import type { Failed, FailureReason } from "../outcomes.ts";
 import type { Receipt } from "../receipt.ts";
 import type { RequestTimers, TimedRequest } from "../request-timers.ts";
 import type { KeyStep, StepResult } from "../transactions/steps.ts";
-import type { ChangeEffect, LinearizableChange, LinearizableState } from "./linearizable-state.ts";
+import {
+  type ChangeEffect,
+  type ExpiryDoubt,
+  type LinearizableChange,
+  type LinearizableState,
+  mayHaveExpired,
+} from "./linearizable-state.ts";
 import type { MajorityRead } from "./majority-read.ts";
 import type { Attempt } from "./transaction-marks.ts";
 
@@ -223,3 +229,14 @@ export class PendingStep extends PendingWrite<StepOutcome> {
 }
 
 export type Pending = PendingRead | PendingChange | PendingStep;
+
+/** Whether the request has a condition on a value that may have expired. No value expires under an intent. */
+export function isUndecidable(
+  request: PendingChange | PendingStep,
+  state: LinearizableState | undefined,
+  doubt: ExpiryDoubt | undefined,
+): boolean {
+  if (state?.intent !== undefined || !mayHaveExpired(state, doubt)) return false;
+  const asked = request.kind === "change" ? request.change : request.step;
+  return "ifVersion" in asked && asked.ifVersion !== undefined;
+}

@@ -102,7 +102,7 @@ export const CLOCK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     unsure,
     "clocks: the version of an expired value still fulfils a condition",
-    edit("quorum/linearizable/linearizable-rounds.js", "asked.ifVersion !== undefined", "false"),
+    edit("quorum/linearizable/pending-request.js", "asked.ifVersion !== undefined", "false"),
   ),
   mutationShownBy(
     order("after all clocks were set ahead"),

@@ -147,7 +147,7 @@ export const TRANSACTION_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     story("a value does not expire under an intent"),
     "transactions, no passing: a value expires under an intent",
-    edit("quorum/linearizable/linearizable-rounds.js", " || state.intent !== undefined", ""),
+    edit("quorum/linearizable/linearizable-state.js", " || state.intent !== undefined", ""),
   ),
   mutationShownBy(
     search("a put of another key"),

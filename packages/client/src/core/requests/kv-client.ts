@@ -241,7 +241,7 @@ export class KvClient {
           const written = this.#written(call, answer, operation, attempts);
           onWritten?.(written, isSuperseded, generation);
           if (toldMs === undefined || dateMs !== now.dateMs) return written;
-          return this.#dates.unlessEarly({ call, operation, then: now, toldMs }, written, () => {
+          return this.#dates.unlessEarly({ call, operation, begun: now, toldMs }, written, () => {
             if (this.#view.generationOf(call.bucket).mode !== BucketMode.LWW) return undefined;
             // The id of a caller must stay, and a node that has stored it would not stamp it again.
             if (operation.isIdFromCaller && !isSuperseded) return undefined;
@@ -272,7 +272,7 @@ export class KvClient {
         message: (timeoutMs, retry) => ({ timeoutMs, retry, ...asked }),
         onError: this.#noteDoubt(call, undefined, now.dateMs),
         read: ({ found }, { wallMs: toldMs }) =>
-          this.#dates.unlessEarly({ call, then: now, toldMs }, found, () => this.touch(call)),
+          this.#dates.unlessEarly({ call, begun: now, toldMs }, found, () => this.touch(call)),
       });
     });
   }
@@ -360,7 +360,7 @@ export class KvClient {
           const written = this.#written(call, answer, operation, attempts);
           const updated = json === undefined ? written : printedBriefly({ json, ...written });
           if (!setsRegister || begunAtMs !== now.dateMs) return updated;
-          return this.#dates.unlessEarly({ call, operation, then: now, toldMs }, updated, () => {
+          return this.#dates.unlessEarly({ call, operation, begun: now, toldMs }, updated, () => {
             if (isCounted || operation.isIdFromCaller) return undefined;
             operation.renew();
             return this.update(operation, call, changes, basis, wantValue);

@@ -188,7 +188,7 @@ export class Operation {
     );
   }
 
-  /** For a write that may have lost by a date that was too early. Nodes keep the first stamp of an id that they have. */
+  /** For a write that may have lost by a date that was too early. Nodes keep the first stamp of an id. */
   renew(): void {
     if (!this.isIdFromCaller) this.#id = this.#bytes = undefined;
     this.#chosen.begunAtMs = 0;

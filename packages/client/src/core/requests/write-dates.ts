@@ -15,7 +15,7 @@ const TOO_EARLY =
 interface DatedWrite {
   readonly call: KeyCall;
   readonly operation?: Operation;
-  readonly then: Now;
+  readonly begun: Now;
   readonly toldMs: number | undefined;
 }
 
@@ -57,21 +57,21 @@ export class WriteDates {
   }
 
   /**
-   * Returns the `result` of a write with the date of `then`, unless that was behind the time of the nodes. The write may
+   * Returns the `result` of a write with the date of `begun`, unless that was behind the nodes' time. The write may
    * then have lost against one that had ended before it began, so `again` makes it anew, if that is safe. `toldMs` is
    * from the answer. The node's clock may just have jumped, so only a new reading decides.
    */
   unlessEarly<R>(
-    { call, operation, then, toldMs }: DatedWrite,
+    { call, operation, begun, toldMs }: DatedWrite,
     result: R,
     again: () => Promise<R> | undefined,
   ): R | Promise<R> {
     const { nodesClock } = this.#view;
-    if (toldMs === undefined || !nodesClock.wasBehind(then, toldMs)) return result;
+    if (toldMs === undefined || !nodesClock.wasBehind(begun, toldMs)) return result;
     return waitInTime(this.#view.learnTime(call.timeoutMs), call, this.#sender, NO_ANSWER)
       .then((hasAnswer) => {
         if (!hasAnswer) throw new CoterieError("UNAVAILABLE", NO_ANSWER);
-        return (nodesClock.wasBehind(then) ? again() : undefined) ?? result;
+        return (nodesClock.wasBehind(begun) ? again() : undefined) ?? result;
       })
       .catch((cause: unknown) => {
         if (!(cause instanceof CoterieError) || cause.inDoubt) throw cause;

@@ -97,11 +97,11 @@ export class NodesClock implements ClusterTime {
     return this.latestMs - Math.floor((this.#best?.tripMs ?? 0) / 2);
   }
 
-  /** Whether the date of `then` was too early, if the nodes have reached `reachedMs`. Default: by the last reading. */
-  wasBehind(then: Now, reachedMs = this.now().dateMs - (this.#best?.tripMs ?? 0)): boolean {
+  /** Whether the date of `begun` was too early, if the nodes have reached `reachedMs`. Default: by the last reading. */
+  wasBehind(begun: Now, reachedMs = this.now().dateMs - (this.#best?.tripMs ?? 0)): boolean {
     const { wallMs, monotonicMs } = this.ownTime;
-    const sinceMs = Math.max(monotonicMs - then.monotonicMs, wallMs - then.wallMs);
-    return reachedMs > then.dateMs + sinceMs + BEHIND_MS;
+    const sinceMs = Math.max(monotonicMs - begun.monotonicMs, wallMs - begun.wallMs);
+    return reachedMs > begun.dateMs + sinceMs + BEHIND_MS;
   }
 
   /**

@@ -51,12 +51,12 @@ beforeAll(async () => {
   const nodes = scenario.nodesOf("any");
   store = await program(nodes[0]!);
   for (const bucket of [lww(), exact()]) {
-    await done(bucket.put("lasting", { user: "bob" }));
-    await done(bucket.put("alive", { user: "bob" }, LONG));
+    await done<unknown>(bucket.put("lasting", { user: "bob" }));
+    await done<unknown>(bucket.put("alive", { user: "bob" }, LONG));
     await done(bucket.enableFeed());
     cursors[bucket.name as "lww" | "exact"] = await done(bucket.feedCursor());
-    await done(bucket.put("expired", ADA, BRIEF));
-    await done(bucket.group("g").put("expired", ADA, BRIEF));
+    await done<unknown>(bucket.put("expired", ADA, BRIEF));
+    await done<unknown>(bucket.group("g").put("expired", ADA, BRIEF));
   }
   await done(lww().put("replaced", ADA, BRIEF));
   version = (await done(exact().get("expired"))).version;

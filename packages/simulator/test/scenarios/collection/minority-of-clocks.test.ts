@@ -77,7 +77,7 @@ it.each<[string, ScenarioOptions, (nodes: NodeId[]) => NodeId[]]>([
   await ok(putting(early[0]!, { ttlMs: DAY_MS }));
   await scenario.run(1_000);
   await restart(early, 2 * DAY_MS);
-  await expect(expiries(early[0]!)).rejects.toThrow(UNSURE);
+  expect(await expiries(early[0]!).catch(String)).toContain(UNSURE);
   await restart(nodes, 0);
   for (const node of nodes) expect(await expiries(node)).toHaveLength(1);
 });
@@ -130,7 +130,7 @@ it("two primaries that start with fast clocks delete no linearizable value", asy
   const primaries = scenario.cluster.primaries({ ...bucket, mode: "lww" }, "k");
   await ok(putting(primaries[0]!, { bucket: "accounts", ttlMs: DAY_MS }));
   await restart(primaries.slice(0, 2), 2 * DAY_MS);
-  await expect(expiries(primaries[0]!, { bucket: "accounts" })).rejects.toThrow(UNSURE);
+  expect(await expiries(primaries[0]!, { bucket: "accounts" }).catch(String)).toContain(UNSURE);
   await restart(nodes, 0);
   expect(await expiries(primaries[2]!, { bucket: "accounts" })).toHaveLength(1);
 });
@@ -148,7 +148,7 @@ it("three of seven owners that start alone refuse an expired value until they he
   const nodes = await begin({ nodes: 7 });
   await ok(putting(nodes[0]!, { ttlMs: 100, w: 3 }));
   await restart(nodes.slice(0, 3), 0);
-  await expect(expiries(nodes[0]!)).rejects.toThrow(UNSURE);
+  expect(await expiries(nodes[0]!).catch(String)).toContain(UNSURE);
   await scenario.start(nodes[3]!);
   await scenario.run(10_000);
   expect(await expiries(nodes[0]!)).toEqual([]);
@@ -172,7 +172,7 @@ it("two of three owners whose clocks disagree refuse a value that has expired by
   setClocks([slow!], -DAY_MS);
   await scenario.start(slow!, right!);
   await scenario.run(10_000);
-  for (const node of [slow!, right!]) await expect(expiries(node)).rejects.toThrow(UNSURE);
+  for (const node of [slow!, right!]) expect(await expiries(node).catch(String)).toContain(UNSURE);
 });
 
 it.each([-HOUR_MS, HOUR_MS])(

@@ -11,6 +11,7 @@ let scenario: Scenario;
 afterEach(() => scenario.close());
 
 const done = <T>(call: Promise<T>): Promise<T> => scenario.world.until(call, 120_000);
+const outcome = (call: Promise<unknown>): Promise<unknown> => done(call.catch((error) => error));
 const carts = (store: Store) => store.bucket<string[]>("story", { mode: "lww" });
 const addTea = (cart: string[] = []): string[] => [...cart, "tea"];
 
@@ -45,12 +46,12 @@ async function split(bucket: ScenarioOptions["bucket"] = {}): Promise<[Store, St
 it("an update and a touch behind a cut do not take a key for absent, but a get and a put go on", async () => {
   const [near, far] = (await split()).map(carts);
   await done(near!.update("ada", () => ["milk"], { ttlMs: MINUTE_MS }));
-  await expect(done(far!.update("ada", addTea))).rejects.toMatchObject({
+  expect(await outcome(far!.update("ada", addTea))).toMatchObject({
     code: "UNAVAILABLE",
     inDoubt: false,
     message: expect.stringContaining("to be sure that the key is absent"),
   });
-  await expect(done(far!.touch("ada", { ttlMs: MINUTE_MS }))).rejects.toMatchObject({
+  expect(await outcome(far!.touch("ada", { ttlMs: MINUTE_MS }))).toMatchObject({
     code: "UNAVAILABLE",
   });
   expect(await done(far!.get("ada"))).toMatchObject({

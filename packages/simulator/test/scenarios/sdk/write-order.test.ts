@@ -198,12 +198,10 @@ test("a put with the time from before a step wins, although its coordinator has 
   for (const { clock } of scenario.cluster.nodes) clock.offsetMs = 2_000;
   await scenario.run(1_500);
   const fresh = await program("fresh", "n2", false);
-  const { disk } = scenario.machine("n1");
-  disk.isFull = true;
+  scenario.world.network.hold("n2", "n1");
   await until(PUTS.first(fresh, "a"));
-  await scenario.run(5);
-  disk.heal();
   await until(PUTS.later(running, "a"));
+  scenario.world.network.release("n2", "n1");
   expect(await until(PUTS.showsLater(fresh, "a"))).toBe(true);
 });
 

@@ -28,16 +28,23 @@ import {
   applyChange,
   CHANGES_REMEMBERED,
   type ChangeEffect,
+  EXPIRY_UNSURE,
+  type ExpiryDoubt,
   emptyState,
   epochOf,
-  expire,
-  isExpired,
   isUsableFloor,
   type LinearizableChange,
   type LinearizableState,
   lastVersion,
+  unlessExpired,
 } from "./linearizable-state.ts";
-import type { Pending, PendingChange, PendingRead, PendingStep } from "./pending-request.ts";
+import {
+  isUndecidable,
+  type Pending,
+  type PendingChange,
+  type PendingRead,
+  type PendingStep,
+} from "./pending-request.ts";
 import {
   areAlike,
   isChosen,
@@ -52,6 +59,7 @@ import { decodeState, encodeState, readableState } from "./state-codec.ts";
 /** What the rounds of all keys of one coordinator share. */
 export interface RoundTools extends Pick<Ports, "clock" | "timers" | "random"> {
   readonly replicas: LinearizableReplicas;
+  readonly expiryDoubt: ExpiryDoubt | undefined;
   readonly chosen: ChosenStates;
   readonly histories: KeyHistories;
   readonly counters: Counters;
@@ -425,9 +433,13 @@ export class LinearizableRounds {
     if (inTime.length === 0) return undefined;
     const effects = new Map<PendingChange | PendingStep, ChangeEffect | StepEffect>();
     const { droppedBefore } = before;
-    let state = this.#unlessExpired(before.state, counter);
+    let state = unlessExpired(before.state, counter, clock);
     for (const request of inTime) {
       if (request.kind === "read") continue;
+      if (isUndecidable(request, state, this.#tools.expiryDoubt)) {
+        request.giveUp("unreachable", EXPIRY_UNSURE);
+        continue;
+      }
       const isUnlisted =
         request.kind === "change" &&
         state !== undefined &&
@@ -447,19 +459,10 @@ export class LinearizableRounds {
       if (effect.type === "versionMismatch" && droppedBefore > 0 && !isFirstAttempt(request))
         state ??= emptyState(counter, droppedBefore);
       // The value may have outlived its time under an intent that has gone now.
-      if (request.kind === "step") state = this.#unlessExpired(state, counter);
+      if (request.kind === "step") state = unlessExpired(state, counter, clock);
       effects.set(request, effect);
     }
     return { state, effects };
-  }
-
-  /** Deletes a value whose time is over, unless an intent keeps it. */
-  #unlessExpired(
-    state: LinearizableState | undefined,
-    counter: number,
-  ): LinearizableState | undefined {
-    if (state?.content?.expiresAtMs === undefined || state.intent !== undefined) return state;
-    return isExpired(state, this.#tools.clock.nowMs()) ? expire(state, counter) : state;
   }
 
   #answer(

@@ -1,4 +1,5 @@
 import { COUNTERS, LINEARIZABLE_RULES } from "@coterie/caspaxos/internal";
+import type { Clock } from "@coterie/core";
 import { dateOfId } from "@coterie/core/internal";
 import type { ValueEncoding } from "@coterie/versions";
 import type { Attempt, ListedCommit, NotedRefusal, Ticket } from "./transaction-marks.ts";
@@ -299,9 +300,16 @@ function withForgotten(state: LinearizableState, dropped: readonly ChangeRecord[
   return { latestMs: Math.max(latestMs, ...dates), fromEpoch, voidBelow };
 }
 
-/** Deletes a value whose time is over. All replicas agree on this as on any other change. */
-export function expire(state: LinearizableState, counter: number): LinearizableState {
-  return { ...withNextVersion(state, counter), content: undefined };
+/** Deletes a value whose time is over, unless an intent keeps it. All replicas agree on this as on any change. */
+export function unlessExpired(
+  state: LinearizableState | undefined,
+  counter: number,
+  clock: Clock,
+): LinearizableState | undefined {
+  if (state?.content?.expiresAtMs === undefined || state.intent !== undefined) return state;
+  return isExpired(state, clock.nowMs())
+    ? { ...withNextVersion(state, counter), content: undefined }
+    : state;
 }
 
 /** No write that names an earlier version can take effect any more, so its refusal need not be noted. */
@@ -312,6 +320,23 @@ export function withNextVersion(state: LinearizableState, counter: number): Line
 export function isExpired(state: LinearizableState | undefined, nowMs: number): boolean {
   const expiresAtMs = state?.content?.expiresAtMs;
   return expiresAtMs !== undefined && expiresAtMs <= nowMs;
+}
+
+/** Tells of a time that has not passed on the clock of the cluster, whether the node cannot be sure of that. */
+export interface ExpiryDoubt {
+  mayHaveExpired(expiresAtMs: number): boolean;
+}
+
+export const EXPIRY_UNSURE =
+  "the node has heard the clocks of too few owners to tell whether a value has expired: start the other nodes, or try again when they can be reached";
+
+/** Such a value must not be shown, and no condition may be decided by it. */
+export function mayHaveExpired(
+  state: LinearizableState | undefined,
+  doubt: ExpiryDoubt | undefined,
+): boolean {
+  const expiresAtMs = state?.content?.expiresAtMs;
+  return expiresAtMs !== undefined && doubt?.mayHaveExpired(expiresAtMs) === true;
 }
 
 /** A key without a state was never written, or its row was dropped. Its version is the first one of the epoch. */

@@ -120,7 +120,8 @@ export function lookUpRemovals(
     // A context cannot say how far a counter was. If it has gone on, the counts that were seen would stay.
     if (!isRepeat && seen && entries.talliesNotedBy(removal).length > 0)
       return {
-        whyInvalid: "a counter cannot be cleared or deleted with `seen` or a context: leave that out",
+        whyInvalid:
+          "a counter cannot be cleared or deleted with `seen` or a context: leave that out",
       };
     const noted = isRepeat ? [] : entries.talliesNotedBy(removal, options);
     for (const { path, text: value, expiresAtMs } of noted) {

@@ -174,7 +174,7 @@ export class StorageNode {
   }
 
   /** How nodes recognise copied data directories, their own included. */
-  get lives(): Pick<Lives, "number" | "keptNumberOf"> {
+  get lives(): Pick<Lives, "number" | "present" | "lastKnownOf" | "keptNumberOf"> {
     return this.#core.lives;
   }
 

@@ -25,6 +25,7 @@ const DISK_FAULTS: readonly FaultKind[] = ["diskError", "diskFull", "syncError"]
 const LOSSES: readonly FaultKind[] = [
   "wipe",
   "restore",
+  "rollback",
   "rot",
   "ringReplace",
   "ringRemove",
@@ -44,7 +45,7 @@ const CAUSES: Readonly<Partial<Record<ProtocolState, readonly FaultKind[]>>> = {
   // Runs with wrong clocks alone reach these, too.
   "disk fails writes": [...DISK_FAULTS, ...CLOCK_FAULTS],
   "commit fails": [...DISK_FAULTS, ...CLOCK_FAULTS],
-  "peer refused": [...IDENTITY_FAULT_KINDS, ...RING_FAULT_KINDS],
+  "peer refused": [...IDENTITY_FAULT_KINDS, "rollback", ...RING_FAULT_KINDS],
   "ring joining": RING_FAULT_KINDS,
   "ring switched": RING_FAULT_KINDS,
   "ring change paused": ["ringPause"],

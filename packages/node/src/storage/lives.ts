@@ -32,7 +32,7 @@ const BEAT_INTERVAL_MS = 10_000;
 const BEATS_LATE = 5;
 
 /** One start of a process on a data directory. */
-interface Life {
+export interface Life {
   readonly start: Uint8Array;
   readonly beat: number;
 }
@@ -200,6 +200,16 @@ export class Lives {
   /** The beat that others are told. */
   get toldBeat(): number {
     return Math.max(0, this.#lives[0]!.beat - BEATS_LATE);
+  }
+
+  /** This life. Its beat may not be durable yet. */
+  get present(): Life {
+    return this.#lives[0]!;
+  }
+
+  /** The last life of that node that is known here. */
+  lastKnownOf(id: NodeId): Life | undefined {
+    return this.#known.get(id);
   }
 
   /** The number of this life. */

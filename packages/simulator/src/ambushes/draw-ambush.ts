@@ -63,6 +63,7 @@ export function faultsBeside(
 const LOSSES: readonly FaultKind[] = [
   "wipe",
   "restore",
+  "rollback",
   "rot",
   "refound",
   "ringReplace",

@@ -349,7 +349,8 @@ export class SimulatedCluster {
         this.mending.delete(node);
         continue;
       }
-      if (!node.isRunning || node.disk.isRotten || this.#isApart(node)) return false;
+      if (!node.isRunning || node.isRolledBack || node.disk.isRotten || this.#isApart(node))
+        return false;
       const { epoch, recoveringPartitions, suspectRows } = await node.stats();
       // A damaged row that was overwritten lacks its earlier versions until it is repaired.
       if (epoch === 0 || recoveringPartitions.length > 0 || suspectRows > 0) return false;

@@ -80,6 +80,8 @@ export class SimulatedMachine {
   readonly clock: MachineClock;
   /** See `RefusalFault`. */
   refusesWrites = false;
+  /** Whether the disk is an older copy that nothing has marked yet. */
+  isRolledBack = false;
   /** Sees each frame that its process has sent. */
   onSend: ((frame: unknown) => void) | undefined;
   /**
@@ -351,6 +353,7 @@ export class SimulatedMachine {
   wipe(): void {
     this.#options.world.log.add(this.id, "loses its disk");
     this.disk.wipe();
+    this.isRolledBack = false;
   }
 
   /** Bits of stored rows flip. */
@@ -361,6 +364,14 @@ export class SimulatedMachine {
   restoreCopy(copy: MemorySnapshot): void {
     this.#options.world.log.add(this.id, "gets an old copy of its disk back");
     this.disk.restore(copy);
+    this.isRolledBack = false;
+  }
+
+  /** The volume is rolled back to a snapshot. Unlike `restoreCopy`, this marks nothing. */
+  rollBack(copy: MemorySnapshot): void {
+    this.#options.world.log.add(this.id, "has its disk rolled back");
+    this.disk.copyFrom(copy);
+    this.isRolledBack = true;
   }
 
   pause(): void {

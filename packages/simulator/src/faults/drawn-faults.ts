@@ -22,6 +22,7 @@ import { FaultSchedule, type Mix, plan, planMix } from "./fault-schedule.ts";
 import { LINK_FAULT_KINDS, type LinkFaultKind, planLinks } from "./link-fault.ts";
 import { planCuts } from "./region-plan.ts";
 import { PEACEFUL_RING_FAULTS, RING_FAULT_KINDS, type RingFaultKind } from "./ring-fault.ts";
+import { drawRollback } from "./rollbacks.ts";
 
 /** Offsets for separate random streams. They are greater than any seed that can be given. */
 const FORCE_SEEDS = 2 ** 52;
@@ -31,6 +32,7 @@ const IDENTITY_SEEDS = 6 * 2 ** 50;
 const CUT_SEEDS = 57 * 2 ** 46;
 const CELL_SEEDS = 63 * 2 ** 46;
 const LINK_SEEDS = 69 * 2 ** 46;
+const ROLLBACK_SEEDS = 75 * 2 ** 46;
 const UPGRADE_SEEDS = 2 ** 49;
 /** One in this many seeds has faults of identity. */
 const IDENTITY_SHARE = 3;
@@ -46,6 +48,8 @@ const REFUSAL_SHARE = 5;
 const FEW_KINDS = 5;
 /** Two in this many seeds have thin and long links. It is a prime, so that they meet every other share. */
 const LINK_SHARE = 13;
+/** One in this many seeds rolls disks back. It is a prime for the same reason. */
+const ROLLBACK_SHARE = 7;
 /** Changes are begun more often than they are stopped or cost a node. */
 const RING_WEIGHTS = {
   ringMove: 8,
@@ -109,6 +113,10 @@ export function drawFaults(draw: FaultDraw): DrawnFaults {
   if (faults.includes("refusal") && (faults.length === 1 || seed % REFUSAL_SHARE === 3)) {
     const random = new SeededRandom(seed + REFUSAL_SEEDS);
     plans.push(plan(random, 500, () => drawRefusal(random, places)));
+  }
+  if (faults.includes("rollback") && (faults.length <= FEW_KINDS || seed % ROLLBACK_SHARE === 5)) {
+    const random = new SeededRandom(seed + ROLLBACK_SEEDS);
+    plans.push(plan(random, 700, () => drawRollback(random, places)));
   }
   if (draw.upgrades) {
     const random = new SeededRandom(seed + UPGRADE_SEEDS);

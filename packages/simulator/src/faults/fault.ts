@@ -39,6 +39,7 @@ export const FAULT_KINDS = [
   ...HARM_KINDS,
   ...MACHINE_FAULT_KINDS,
   ...IDENTITY_FAULT_KINDS,
+  "rollback",
   ...RING_FAULT_KINDS,
   "refusal",
   ...LINK_FAULT_KINDS,
@@ -58,6 +59,7 @@ export type Fault =
   | Harm
   | MachineFault
   | IdentityFault
+  | Rollback
   | RingFault
   | RefusalFault
   | LinkFault
@@ -166,6 +168,19 @@ export type IdentityFault =
       readonly downMs: number;
       readonly againMs: number;
     };
+
+/** A disk is rolled back to a snapshot in place, and nothing marks it. */
+interface Rollback {
+  readonly kind: "rollback";
+  readonly node: NodeId;
+  /** The node restarts after the snapshot. Otherwise only its beats can show that the snapshot is old. */
+  readonly restarts: boolean;
+  /** Another node is down while the snapshot ages. The two then lack the same writes. */
+  readonly behind: NodeId | undefined;
+  /** The least age of the snapshot. */
+  readonly ageMs: number;
+  readonly downMs: number;
+}
 
 /** What operators do in runs with an upgrade (see `SimulationOptions.upgrades`). */
 export type UpgradeFault =

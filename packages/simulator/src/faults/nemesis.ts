@@ -19,6 +19,7 @@ import type { IdentityFaults } from "./identity-faults.ts";
 import { layLink } from "./link-fault.ts";
 import { mayLose, mayLoseInSecondRegion, noteLoss } from "./loss-budget.ts";
 import type { RingOperators } from "./ring-operators.ts";
+import { Rollbacks } from "./rollbacks.ts";
 import type { UpgradeOperators } from "./upgrade-operators.ts";
 
 export interface NemesisOptions extends FaultParts {
@@ -36,6 +37,7 @@ export interface NemesisOptions extends FaultParts {
 const COUNTED_LATER: readonly FaultKind[] = [
   "wipe",
   "restore",
+  "rollback",
   "rot",
   ...IDENTITY_FAULT_KINDS,
   "ringReplace",
@@ -43,6 +45,18 @@ const COUNTED_LATER: readonly FaultKind[] = [
   "ringForce",
   "finalize",
 ];
+
+/** These slow down or break links without a cut between two addresses. */
+const HARMS_OF_LINKS: readonly FaultKind[] = [
+  "reset",
+  "hang",
+  "slowNetwork",
+  "thinLink",
+  "longLink",
+  "regionCut",
+];
+/** For so long after such a fault, an attempt to connect may still suffer from it. */
+const AFTERMATH_MS = 1_000;
 
 /** Carries out a schedule of faults, and undoes each fault when its time is over. */
 export class Nemesis {
@@ -54,6 +68,8 @@ export class Nemesis {
   readonly #normalDelay: () => number;
   /** Functions that undo leaps of clocks, and thin and long links. Each runs once. */
   readonly #undos = new Set<() => void>();
+  readonly #rollbacks: Rollbacks;
+  #linksHarmedUntilMs = 0;
   #startMs = 0;
   #cutUntilMs = 0;
   #active = false;
@@ -67,6 +83,13 @@ export class Nemesis {
     this.#random = world.random.fork();
     const latencies = world.random.fork();
     this.#normalDelay = () => latencyMs(latencies);
+    this.#rollbacks = new Rollbacks({
+      ...options,
+      mayLose: (node) => this.#mayLose(node),
+      isActive: () => this.#active,
+      areLinksHarmed: () => world.time.monotonicMs() < this.#linksHarmedUntilMs,
+      normalDelay: this.#normalDelay,
+    });
   }
 
   /** The faults that were done. */
@@ -181,6 +204,10 @@ export class Nemesis {
     const { clients, operators, identities, upgraders } = this.#options;
     const { network } = this.#world;
     const node = "node" in fault ? this.#cluster.at(fault.node) : undefined;
+    if (HARMS_OF_LINKS.includes(fault.kind)) {
+      const endMs = this.#world.time.monotonicMs() + ("forMs" in fault ? fault.forMs : 0);
+      this.#linksHarmedUntilMs = Math.max(this.#linksHarmedUntilMs, endMs + AFTERMATH_MS);
+    }
     switch (fault.kind) {
       case "crash":
         if (!node!.isRunning) return false;
@@ -251,6 +278,8 @@ export class Nemesis {
         });
         return true;
       }
+      case "rollback":
+        return this.#rollbacks.play(fault);
       case "clientVanish":
         clients[fault.client % clients.length]!.vanish();
         return true;

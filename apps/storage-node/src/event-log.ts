@@ -86,6 +86,8 @@ const sentences: Readonly<Record<NodeEvent["type"], string>> = {
   waiting: "not ready to serve clients",
   secondCluster: "a node at a member's address belongs to another cluster; this node continues",
   barred: "the other members refuse this node",
+  wentBack:
+    "the data directory is an older copy, and lacks what another node has heard of: this node starts again, and recovers from the other replicas",
   bucketKnown: "learned of a bucket",
   bucketDropped: "learned that a bucket was dropped",
   droppedRowsRemoved: "deleted the last rows of dropped buckets",
@@ -134,6 +136,7 @@ function levelOf(event: NodeEvent): "debug" | "info" | "warn" | "error" {
       return "error";
     case "avoidanceBegan":
     case "damagedLog":
+    case "wentBack":
     case "recoveredInPart":
     case "joinRefused":
     case "peerRefused":

@@ -70,7 +70,7 @@ export class NodeCertificates {
     this.#certificates = certificates;
     const connections = new OpenConnections({
       certificates,
-      whyRevoked: (identity, serial) => this.#access?.whyRevoked(identity, serial),
+      whyRevoked: (...asked) => this.#access?.whyRevoked(...asked),
       onAdmitted: (identity, chain) => this.#see(identity, chain),
     });
     this.#connections = connections;

@@ -21,6 +21,7 @@ import {
 } from "@coterie/node";
 import { checkStart, Tick } from "@coterie/node/internal";
 import type { MetaEntry } from "@coterie/shard-engine";
+import { reclaim } from "@coterie/storage-sqlite";
 import { diskSpaceOf } from "@coterie/storage-sqlite/internal";
 import { GrpcDialer, type GrpcServer, ipsToListen } from "@coterie/transport-grpc";
 import { ReplicaService } from "@coterie/wire";
@@ -81,6 +82,55 @@ export async function startStorageNode(
 ): Promise<RunningNode> {
   const { config, warning } = withinMemory(settings, memoryLimit());
   if (warning !== undefined) options.onEvent({ type: "lowMemory", reason: warning });
+  return startReclaiming(config, options);
+}
+
+/** If the node hears that its disk has gone back, this stops it, marks its directory, and starts it again. */
+async function startReclaiming(
+  config: NodeSettings,
+  options: StorageNodeOptions,
+): Promise<RunningNode> {
+  let hasGoneBack = false;
+  let isStopped = false;
+  let onWentBack!: () => void;
+  const wentBack = new Promise<void>((resolve) => {
+    onWentBack = resolve;
+  });
+  const onEvent = (event: NodeEvent): void => {
+    options.onEvent(event);
+    hasGoneBack ||= event.type === "wentBack";
+    if (hasGoneBack) onWentBack();
+  };
+  const first = await startWithStatus(config, { ...options, onEvent });
+  const next = wentBack.then(async () => {
+    await first.stop();
+    if (isStopped) return first;
+    await reclaim(config.data);
+    return startReclaiming(config, options);
+  });
+  const nextBroken = next
+    .then((node) => Promise.race([node.serving.then(() => node.broken), node.broken]))
+    .catch((cause: Error) =>
+      cause instanceof StartFailure ? cause : new StartFailure("failed", cause.message, { cause }),
+    );
+  return {
+    ...first,
+    serving: first.serving.then(async () => (hasGoneBack ? (await next).serving : undefined)),
+    broken: Promise.race([
+      first.broken.then((failure) => (hasGoneBack ? nextBroken : failure)),
+      nextBroken,
+    ]),
+    async stop() {
+      isStopped = true;
+      await (hasGoneBack ? await next.catch(() => first) : first).stop();
+    },
+  };
+}
+
+async function startWithStatus(
+  config: NodeSettings,
+  options: StorageNodeOptions,
+): Promise<RunningNode> {
   const statusAddress = config["status-listen"];
   if (statusAddress === undefined) return start(config, options, undefined);
   // Loaded only if needed, because it makes the start tens of milliseconds longer.

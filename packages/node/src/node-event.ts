@@ -53,6 +53,11 @@ export type NodeEvent =
   | { readonly type: "secondCluster"; readonly reason: string }
   /** The members refuse this node, although it belongs to their cluster. It should be stopped. */
   | { readonly type: "barred"; readonly reason: string }
+  /**
+   * Another node has heard of more than this node's disk has, so this node has stopped serving. Mark its directory as
+   * `coterie reclaim` does, and start it again.
+   */
+  | { readonly type: "wentBack"; readonly witness: NodeId }
   | { readonly type: "bucketKnown"; readonly name: string; readonly n: number }
   | { readonly type: "bucketDropped"; readonly name: string }
   /** This node has no rows of dropped buckets any more. */

@@ -77,8 +77,12 @@ export class StorageNode {
   #isStoreClosed = false;
 
   private constructor(config: StorageNodeConfig, given: NodePorts, local: LocalState) {
-    // Background work that is still running finds the shards closed. That is no fault: the next start resumes it.
     const onEvent: NodePorts["onEvent"] = (event) => {
+      if (event.type === "wentBack") {
+        if (this.#ending !== undefined) return;
+        this.#ending = this.#stopServing();
+      }
+      // Background work that is still running finds the shards closed. That is no fault: the next start resumes it.
       if (event.type !== "fault" || !this.#isStoreClosed) given.onEvent(event);
     };
     const core = buildCore(config, { ...given, timers: Tick.of(given.timers), onEvent }, local);
@@ -139,7 +143,10 @@ export class StorageNode {
       throw new JoinRefused(whyRemovedIsRefused(local.birth.nodeId));
     // From here on, the mailboxes are used only through `local.store`, which adapts those of earlier releases.
     const node = new StorageNode(config, ports as NodePorts, local);
-    if (local.birth.cluster !== undefined) await node.#core.installedRing.restore();
+    if (local.birth.cluster !== undefined) {
+      node.#core.readiness.heldPeerCalls = [];
+      await node.#core.installedRing.restore();
+    }
     await node.#refuseIfRemoved();
     for (const { load } of node.#features.list) if (load) await load();
     await local.store.refreshEras();

@@ -135,6 +135,21 @@ test("a node whose place a copy took in earnest comes back when its operator say
   await expectIntact();
 });
 
+test("a node whose directory was rolled back in place recovers without an operator", async () => {
+  const { dataDirectory } = cluster.node("n2");
+  await cluster.kill("n2");
+  cpSync(dataDirectory, at("snapshot"), { recursive: true });
+  await cluster.restart("n2");
+  expect((await cluster.run(["put", "ids", "b", "2"])).code).toBe(0);
+  await cluster.kill("n2");
+  rmSync(dataDirectory, { recursive: true });
+  cpSync(at("snapshot"), dataDirectory, { recursive: true });
+  await cluster.restart("n2");
+  expect(cluster.log("n2")).toContain("the data directory is an older copy");
+  await expectIntact();
+  expect((await cluster.run(["get", "ids", "b"])).stdout).toBe("2");
+});
+
 describe("a founder whose disk was lost, started by a service file that says --init,", () => {
   const founder = (): string[] => {
     const { id, address, dataDirectory } = cluster.node("n1");

@@ -27,5 +27,7 @@ Use this when the other nodes refuse a node because a copy of its data directory
 copy for good. Writes that only the copy has acknowledged are lost. The node does not count for reads until it has
 caught up.
 
+A node whose directory was rolled back at the same address does this by itself, as soon as another node notices.
+
 Examples:
   ${program} reclaim ./n1`;

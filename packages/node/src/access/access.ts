@@ -41,6 +41,7 @@ export interface AccessParts {
   readonly users: Pick<Users, "get" | "isInformed">;
   /** Whether the node was removed from the cluster for good. */
   readonly isRemoved: (id: NodeId) => boolean;
+  readonly formerOwners?: { isBeingCalled(id: NodeId): boolean };
   readonly onEvent: (event: NodeEvent) => void;
 }
 
@@ -130,14 +131,16 @@ export class Access {
   }
 
   /** Why a valid certificate with this serial number may have no connection with this node. Undefined if it may. */
-  whyRevoked({ kind, name }: Identity, serial: string): string | undefined {
-    const { users, isRemoved } = this.#parts;
+  whyRevoked({ kind, name }: Identity, serial: string, isDialled = false): string | undefined {
+    const { users, isRemoved, formerOwners } = this.#parts;
+    // Such a call only tells the node that it owns nothing any more.
+    if (isDialled && kind === "node" && formerOwners?.isBeingCalled(name)) return undefined;
     if (kind === "node" && isRemoved(name)) {
       return whyRemovedIsRefused(name);
     }
     const owner = `${kind}/${name}`;
     if (isInForce(users.get(owner))) {
-      return `all certificates of node ${name} are revoked, or it was removed before a restore: use another id, or run \`coterie certs revoke ${owner} --undo\``;
+      return `all certificates of node ${name} are revoked, because it has left the ring, was removed before a restore, or an operator said so: use another id, or run \`coterie certs revoke ${owner} --undo\``;
     }
     const entry = users.get(revocationName(`${owner}/${serial}`) ?? "");
     return isInForce(entry)

@@ -133,6 +133,14 @@ export class Users {
     return this.#replace(revocation(name, undo), members);
   }
 
+  /** Revokes all certificates of a node, without asking others first. They hear of it when digests are compared. */
+  async revokeNode(id: NodeId): Promise<void> {
+    const name = `node/${id}`;
+    const before = this.#users.get(name);
+    if (isInForce(before)) return;
+    await this.learn([{ ...revocation(name, false), revision: (before?.revision ?? 0) + 1 }]);
+  }
+
   /** The names of the revoked certificates. */
   get revoked(): string[] {
     return this.list()

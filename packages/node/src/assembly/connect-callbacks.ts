@@ -18,7 +18,7 @@ export function connectCallbacks(
 ): void {
   const { peers, installedRing, ringGossip, cluster, greeting, membership } = core;
   peers.hooks = {
-    hello: () => cluster.hello(),
+    hello: (id) => greeting.helloTo(id),
     check: (id, theirs, identity) => greeting.check(theirs, identity, id),
     onAnswer: (theirs, address, identity) => {
       const notice = removalNoticeIn(theirs, address, identity, cluster);

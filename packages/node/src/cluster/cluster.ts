@@ -99,7 +99,9 @@ export class Cluster {
 
   /** This node's hello, which begins every session. */
   hello(
-    answer: Partial<Pick<NodeHello, "refused" | "superseded" | "knownLife" | "endedLives">> = {},
+    answer: Partial<
+      Pick<NodeHello, "refused" | "superseded" | "knownLife" | "endedLives" | "wentBack">
+    > = {},
   ): NodeHello {
     const { birth, address, startId, lives } = this.#parts;
     return create(NodeHelloSchema, {

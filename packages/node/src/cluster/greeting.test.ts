@@ -18,10 +18,11 @@ function refusalOf(identity: Identity | undefined, needsIdentity = true): string
   };
   const lives: Pick<
     Lives,
-    "numberOf" | "addressOfLaterLife" | "outbid" | "endedBefore" | "follow"
+    "numberOf" | "addressOfLaterLife" | "outbid" | "endedBefore" | "follow" | "wentBack"
   > = {
     numberOf: () => 0,
     addressOfLaterLife: () => undefined,
+    wentBack: () => undefined,
     outbid: () => {},
     endedBefore: () => [],
     follow: () => {},

@@ -128,6 +128,9 @@ export class HelloCheck {
       if (theirs.clusterId.length === 0) return idTaken(who, known.address);
       return `${who} is not the process that runs under this id already, at ${known.address}: was its data directory copied? ${CURE_OF_COPIES}`;
     }
+    if (lives.wentBack(theirs) !== undefined) {
+      return `${who} runs on an older copy of its data, and must recover first. Release 0.10.0 does that by itself. Before that release, stop the node and run \`coterie reclaim\` on its directory`;
+    }
     const successor = lives.addressOfLaterLife(theirs);
     if (successor === undefined) return undefined;
     return `${who} runs on an older copy of the data of node ${theirs.nodeId}, which was last met at ${successor}. ${CURE_OF_COPIES}`;

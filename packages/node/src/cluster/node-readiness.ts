@@ -4,6 +4,17 @@ import { type Failure, failure } from "../wire/failure.ts";
 /** Whether this node takes requests of clients and operators. It does not while it starts or stops. */
 export class NodeReadiness {
   #whyNotReady: string | undefined = "this node is starting";
+  /**
+   * Calls of other nodes that wait while this node asks whether its disk has gone back. Undefined if calls pass. Each
+   * is told whether it may be carried out.
+   */
+  heldPeerCalls: ((mayRun: boolean) => void)[] | undefined;
+
+  releasePeerCalls(mayRun: boolean): void {
+    const held = this.heldPeerCalls ?? [];
+    this.heldPeerCalls = undefined;
+    for (const release of held) release(mayRun);
+  }
 
   /** Why requests are refused at present, as a sentence. Undefined if they are accepted. */
   get whyNotReady(): string | undefined {
@@ -28,5 +39,6 @@ export class NodeReadiness {
   /** Refuses requests from now on. Running ones go on. */
   refuseRequests(): void {
     this.#whyNotReady = "this node is stopping: send the request to another";
+    this.releasePeerCalls(false);
   }
 }

@@ -68,7 +68,7 @@ export interface PeersParts {
 
 /** What the links ask the node, and what they tell it. */
 export interface PeerHooks {
-  readonly hello: () => NodeHello;
+  readonly hello: (id?: NodeId) => NodeHello;
   /** Returns a sentence that refuses the other side, or undefined. `id` is the node that was dialled. */
   readonly check: (
     id: NodeId | undefined,
@@ -547,7 +547,7 @@ export class Peers {
       clock,
       timers,
       random,
-      hello,
+      hello: () => hello(id),
       check: (theirs, identity) => {
         onAnswer?.(theirs, (id && this.addressOf(id)) ?? address, identity);
         const peer = id === undefined ? undefined : this.#peers.get(id);

@@ -4,6 +4,7 @@ import { Access } from "../access/access.ts";
 import { Users } from "../access/users.ts";
 import { ClockCheck } from "../cluster/clock-check.ts";
 import { Cluster } from "../cluster/cluster.ts";
+import { FormerOwners } from "../cluster/former-owners.ts";
 import { Greeting } from "../cluster/greeting.ts";
 import { HelloCheck } from "../cluster/hello-check.ts";
 import { KnownProcesses } from "../cluster/known-processes.ts";
@@ -25,6 +26,7 @@ export interface NodeNetwork {
   readonly ringGossip: RingGossip;
   readonly membership: Membership;
   readonly cluster: Cluster;
+  readonly formerOwners: FormerOwners;
   readonly processes: KnownProcesses;
   readonly helloCheck: HelloCheck;
   readonly greeting: Greeting;
@@ -64,6 +66,7 @@ export function buildNodeNetwork(
     membership,
     featureLevel,
   });
+  const formerOwners = new FormerOwners({ ...base, dialer, cluster, membership });
   const processes = new KnownProcesses({ self, acceptor: acceptor.id });
   const helloCheck = new HelloCheck({ ...base, cluster, processes });
   const needsIdentity = tls === "required";
@@ -74,7 +77,7 @@ export function buildNodeNetwork(
   const ringRegisterClient = connectRingRegister({ ...base, proposerId, processes, ringGossip });
   const isRemoved = (id: NodeId): boolean =>
     installedRing.ring?.record.removed.includes(id) ?? false;
-  const access = new Access({ tls, users, isRemoved, onEvent });
+  const access = new Access({ tls, users, isRemoved, formerOwners, onEvent });
   return {
     clockCheck,
     peers,
@@ -82,6 +85,7 @@ export function buildNodeNetwork(
     ringGossip,
     membership,
     cluster,
+    formerOwners,
     processes,
     helloCheck,
     greeting,

@@ -26,8 +26,12 @@ export function wireRing(core: Core): Answering<"ring" | "register"> {
 
 /** Dials the other members, and exchanges with each what all must know. */
 export function wireMembers(core: Core): Answering<"swim" | "users"> {
-  const { cluster, peers, membership, buckets, users, ringGossip } = core;
+  const { cluster, peers, membership, buckets, users, ringGossip, formerOwners } = core;
+  const { tls = "off" } = core.config;
   membership.onForgotten = (id) => {
+    // The machine may have been given away, and the certificate of a node gives all rights.
+    const hasLeft = formerOwners.has(id) && !cluster.ring.record.removed.includes(id);
+    if (hasLeft && tls !== "off") void users.revokeNode(id);
     for (const each of [core.processes, core.clockCheck, core.greeting]) each.forget(id);
     for (const each of [buckets, users]) each.forgetPeer(id);
   };
@@ -40,9 +44,15 @@ export function wireMembers(core: Core): Answering<"swim" | "users"> {
     membership.start(members);
   };
   return {
-    load: () => users.load(),
-    work: [core.lives, { start: dial, stop: () => membership.stop() }],
-    onRing: ({ removed }) => membership.forget(removed),
+    load: async () => {
+      await users.load();
+      await formerOwners.load();
+    },
+    work: [core.lives, { start: dial, stop: () => membership.stop() }, formerOwners.loop],
+    onRing: (record) => {
+      formerOwners.onRing(record);
+      membership.forget(record.removed);
+    },
     onPeerUp: (id) => {
       void buckets.exchangeWith(id);
       void users.exchangeWith(id);

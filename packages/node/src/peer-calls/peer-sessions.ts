@@ -1,4 +1,5 @@
 import { SessionServer } from "@coterie/peer-session";
+import type { OpenCall } from "@coterie/peer-session/internal";
 import {
   type NodeHello,
   type PeerCall,
@@ -17,10 +18,12 @@ export type PeerSessions = SessionServer<NodeHello, PeerCall, PeerReply>;
 
 /** Serves the sessions that other nodes open to this one. */
 export function peerSessions(
-  { clock, timers, greeting, helloCheck, lives, membership, peers, loadMeter, onEvent }: Core,
+  core: Core,
   peerService: PeerService,
   clients: ClientService,
 ): PeerSessions {
+  const { clock, timers, greeting, helloCheck, lives, membership, peers, loadMeter } = core;
+  const { readiness, onEvent } = core;
   return new SessionServer<NodeHello, PeerCall, PeerReply>({
     clock,
     timers,
@@ -37,6 +40,8 @@ export function peerSessions(
       }
       const { case: kind, value } = call.body;
       if (kind === "swim") lives.hear(peer.nodeId, peer.startId, value.beat);
+      else if (readiness.heldPeerCalls !== undefined)
+        return hold(open, readiness.heldPeerCalls, peerService);
       peerService.take(call, peer.address, session, open);
       return undefined;
     },
@@ -54,5 +59,21 @@ export function peerSessions(
     weighCall: weighPeerCall,
     weighReply: weighPeerReply,
     onFault: (error, call) => onEvent(faultEvent(`answering a call (${call.body.case})`, error)),
+  });
+}
+
+function hold(
+  open: OpenCall<NodeHello, PeerCall, PeerReply>,
+  held: ((mayRun: boolean) => void)[],
+  peerService: PeerService,
+): undefined {
+  const { call, peer, session } = open;
+  held.push((mayRun) => {
+    try {
+      if (mayRun) peerService.take(call, peer.address, session, open);
+      else open.answer(rejectedCall(call, { type: "draining", detail: "this node is stopping" }));
+    } catch (error) {
+      open.fail(error);
+    }
   });
 }

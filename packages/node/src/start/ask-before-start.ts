@@ -89,7 +89,8 @@ function refusalIn(
   { cluster, ring, lives, remembered }: AskBeforeStartParts,
 ): NodeHello | undefined {
   const { self, clusterId } = cluster;
-  const refusals = hellos.filter(({ refused }) => refused !== undefined);
+  // A node whose disk has gone back is accepted when it has marked the disk.
+  const refusals = hellos.filter(({ refused, wentBack }) => refused !== undefined && !wentBack);
   const isAccepted = refusals.length < hellos.length;
   if (clusterId.length === 0) return isAccepted ? undefined : refusals[0];
   const own = refusals.filter((theirs) => bytesEqual(theirs.clusterId, clusterId));

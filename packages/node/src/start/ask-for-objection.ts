@@ -45,7 +45,7 @@ export async function askForObjection(
     const members = hellos.filter(
       (theirs) => theirs !== undefined && bytesEqual(theirs.clusterId, cluster.clusterId),
     );
-    const refused = members.find((theirs) => theirs?.refused !== undefined);
+    const refused = members.find((theirs) => theirs?.refused && !theirs.wentBack);
     if (refused !== undefined && (refused.superseded || passedMs >= RETURN_WAIT_MS)) {
       return refused.refused!.message;
     }

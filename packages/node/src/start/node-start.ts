@@ -4,10 +4,12 @@ import { founders } from "@coterie/caspaxos";
 import { assert, type NodeId, randomBytes, sleep, toHex } from "@coterie/core";
 import { LEVEL_OF } from "@coterie/core/internal";
 import { oldAndNewOwners, type RingRecord } from "@coterie/hash-ring";
+import { hasSeveralRegions } from "@coterie/hash-ring/internal";
 import { STEPS_UNHEARD } from "@coterie/rebalance";
 import type { JoinResponse, NodeHello } from "@coterie/wire";
 import { definitionsFromWire } from "../buckets/bucket-definition.ts";
 import { featureLevelKnownBy, releaseOf } from "../cluster/feature-levels.ts";
+import { isDenial } from "../cluster/greeting.ts";
 import { FAR_HANDSHAKE_MS } from "../cluster/peers.ts";
 import type { CoreWith } from "../core/core.ts";
 import type { JoinedCluster } from "../storage/node-birth.ts";
@@ -166,6 +168,9 @@ export class NodeStart {
       });
     }
     const members = [...remembered.values(), ...seeds].filter((each) => each !== address);
+    if (!lives.isReplacement) await this.#askWhetherWentBack(members);
+    if (isStopped()) return;
+    this.#parts.readiness.releasePeerCalls(true);
     if (lives.mayBeCopy) {
       const owners = oldAndNewOwners(installedRing.state!.value.record);
       const objection = await askForObjection(members, owners, {
@@ -187,6 +192,23 @@ export class NodeStart {
     await peers.untilTried();
     await Promise.all(peers.up().map((id) => ringGossip.agreeWith(id)));
     if (!isStopped()) readiness.becomeReady();
+  }
+
+  /**
+   * Greets all members before this node votes or sends anything. The first to answer may have missed just what the disk
+   * has lost, so all answers are awaited. A member that answers later still stops the node: see `Greeting`.
+   */
+  async #askWhetherWentBack(members: readonly string[]): Promise<void> {
+    const { peers, greeting, installedRing, onEvent } = this.#parts;
+    const isFar = hasSeveralRegions(installedRing.state!.value.record);
+    const timeoutMs = isFar ? HELLO_TIMEOUT_MS : HELLO_TIMEOUT_MS - FAR_HANDSHAKE_MS;
+    const asked = [...new Set(members)].map((address) => peers.helloAt(address, timeoutMs));
+    const hellos = (await Promise.all(asked)).flatMap((hello) => hello ?? []);
+    const witness = hellos.find((hello) => greeting.showsWentBack(hello));
+    if (witness === undefined) return;
+    const denial = hellos.find(isDenial);
+    if (denial !== undefined) throw new JoinRefused(denial.refused!.message);
+    onEvent({ type: "wentBack", witness: witness.nodeId });
   }
 
   /**

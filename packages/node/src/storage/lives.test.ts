@@ -159,13 +159,56 @@ test("what an earlier build has kept is read, and an earlier build can read what
   expect((await start(disk)).numberOf("n2")).toBe(1);
 });
 
-test("a node at its own address is accepted, even if a power cut lost its last beats", async () => {
+test.each([1, 40])(
+  "a disk at the known address that lacks %i lives has gone back, until it is a replacement",
+  async (lives) => {
+    const disk: Disk = new Map();
+    const peer = await start(new Map());
+    await start(disk);
+    const rolledBack: Disk = new Map(disk);
+    for (let i = 0; i < lives; i++) peer.remember(hello(await start(disk)));
+    const old = await start(rolledBack);
+    expect(peer.addressOfLaterLife(hello(old))).toBeUndefined();
+    expect(old.confirmsWentBack(peer.wentBack(hello(old))!)).toBe(true);
+    expect(peer.wentBack(hello(await start(disk)))).toBeUndefined();
+    const marked = await start(rolledBack.set("replaced", new Uint8Array()));
+    expect(peer.wentBack(hello(marked))).toBeUndefined();
+    expect(marked.confirmsWentBack(peer.wentBack(hello(old))!)).toBe(false);
+  },
+);
+
+test("a node that has missed the replacement of a disk does not say that the new one has gone back", async () => {
+  const [lost, disk]: [Disk, Disk] = [new Map(), new Map()];
+  const peer = await start(new Map());
+  for (let i = 0; i < 5; i++) peer.remember(hello(await start(lost)));
+  await start(disk);
+  expect(peer.wentBack(hello(await start(disk)))).toBeUndefined();
+});
+
+test("a hello that a beat has overtaken shows no loss, unless the process itself lacks that beat", async () => {
+  const peer = await start(new Map());
+  const original = await start(new Map());
+  const early = hello(original);
+  peer.remember(early);
+  await beat(original, peer);
+  const verdict = peer.wentBack(early)!;
+  expect(original.confirmsWentBack(verdict)).toBe(false);
+  expect(original.confirmsWentBack({ ...verdict, beat: original.toldBeat + 1 })).toBe(true);
+});
+
+test("a write that begins during a beat does not take that beat off the disk", async () => {
   const disk: Disk = new Map();
   const peer = await start(new Map());
-  await start(disk);
-  const rolledBack: Disk = new Map(disk);
-  peer.remember(hello(await start(disk)));
-  expect(peer.addressOfLaterLife(hello(await start(rolledBack)))).toBeUndefined();
+  const original = await start(disk);
+  peer.remember(hello(original));
+  original.start();
+  time.advance(10_000);
+  original.remember(hello(peer));
+  expect(original.toldBeat).toBe(0);
+  await settled();
+  peer.hear("n2", new Uint8Array(16).fill(2), original.toldBeat);
+  expect(peer.lastKnownOf("n2")?.beat).toBe(1);
+  expect(peer.wentBack(hello(await start(disk)))).toBeUndefined();
 });
 
 test("a hello that arrives after the stop writes nothing, because the store may be closed", async () => {
@@ -223,18 +266,4 @@ test("a process is refused after an older copy has taken its address", async () 
   peer.remember(displaced);
   peer.remember(hello(await start(copied)));
   expect(peer.addressOfLaterLife(displaced)).toBe("here");
-});
-
-test("a node may move after a power cut has lost the beats since its last hello", async () => {
-  const disk: Disk = new Map();
-  const peer = await start(new Map());
-  const original = await start(disk);
-  await beat(original, peer);
-  const afterPowerCut: Disk = new Map(disk);
-  time.advance(10_000);
-  await settled();
-  peer.remember(hello(original));
-  expect(
-    peer.addressOfLaterLife(hello(await start(afterPowerCut, "there"), "there")),
-  ).toBeUndefined();
 });

@@ -4,6 +4,7 @@ import { create } from "@bufbuild/protobuf";
 import {
   ByteReader,
   ByteWriter,
+  bytesEqual,
   decodeUtf8,
   encodeUtf8,
   fromHex,
@@ -23,13 +24,11 @@ const FORMAT = 1;
 const START_BYTES = 8;
 /** A copy that was started more often than this can no longer be told from its original. */
 const LIVES_MAX = 32;
-/** Each beat is a commit. A copy that is younger than one beat cannot be told from its original. */
-const BEAT_INTERVAL_MS = 10_000;
 /**
- * Others hear of a beat only this many beats later. With `--durability normal`, a power cut can lose the last half
- * minute of a disk. The node must not fall behind what others know of it because of that.
+ * Each beat is a commit that waits for the disk, also with `--durability normal`. Others hear of it only afterwards, so
+ * no power cut takes back what they know. A copy that is younger than one beat cannot be told from its original.
  */
-const BEATS_LATE = 5;
+const BEAT_INTERVAL_MS = 10_000;
 
 /** One start of a process on a data directory. */
 export interface Life {
@@ -78,6 +77,7 @@ export interface LivesParts {
  * The starts of a process on one data directory. Each start begins a new life, which goes on in beats. Both are
  * durable. Every node remembers the last life that it knows of each other node. A process that has this life in its
  * past is the same node, wherever it listens now. A process that lacks it, or a part of it, runs on an older copy.
+ * At another address it is refused. At the same address it is the node itself, whose disk has gone back: see `wentBack`.
  *
  * A new directory, or one that an operator has put in the place of another, has no such past. The others accept it, and
  * note that the life before it has ended. Example: n2 is cut off and is started anew on an empty disk. n1 meets the new
@@ -108,6 +108,7 @@ export class Lives {
   readonly #startsNewLineage: boolean;
   /** Whether the store is still marked as a replacement. */
   #hasReplacementMark: boolean;
+  #toldBeat = 0;
   #hasBegun = false;
   #isStopped = false;
   #timer: Timer | undefined;
@@ -197,9 +198,9 @@ export class Lives {
     });
   }
 
-  /** The beat that others are told. */
+  /** The last beat that is durable. Others are told this one. */
   get toldBeat(): number {
-    return Math.max(0, this.#lives[0]!.beat - BEATS_LATE);
+    return this.#toldBeat;
   }
 
   /** This life. Its beat may not be durable yet. */
@@ -264,7 +265,7 @@ export class Lives {
     const ended = last === undefined ? known.ended : [...known.ended, ...endedIn(last)];
     if (present !== undefined && ended.includes(present)) return known.address;
     if (lineage.replaces) return undefined;
-    // Two processes cannot listen at one address. So this is the same node, whatever its disk has lost.
+    // Two processes cannot listen at one address. So this is the same node, whatever its disk has lost: see `wentBack`.
     if (known.address === address) return undefined;
     const start = toHex(known.start);
     const life = lineage.lives.find((each) => toHex(each.start) === start);
@@ -272,6 +273,33 @@ export class Lives {
     // This was too many lives ago to tell, or before a replacement.
     const isForgotten = lineage.number - known.number >= lineage.lives.length;
     return isForgotten ? undefined : known.address;
+  }
+
+  /**
+   * What to tell a node at its known address whose disk lacks what was heard of it (`NodeHello.wentBack`). Undefined if
+   * nothing shows that. Such a node is refused until it returns as a replacement, so the evidence stays here.
+   */
+  wentBack(hello: NodeHello): Life | undefined {
+    const { nodeId, address, lineage } = hello;
+    const known = this.#known.get(nodeId);
+    const present = lineage?.lives[0];
+    if (present === undefined || known?.address !== address) return undefined;
+    if (this.addressOfLaterLife(hello) !== undefined) return undefined;
+    const life = lineage!.lives.find(({ start }) => bytesEqual(start, known.start));
+    const verdict = { start: present.start, beat: life === present ? known.beat : 0 };
+    if (life !== undefined) return life.beat < known.beat ? verdict : undefined;
+    if (lineage!.replaces) return undefined;
+    // A directory that has replaced the known one shares no life with it, and has a similar number.
+    const hasForked = startsOf(lineage!).some((start) => known.ended.includes(start));
+    return hasForked || known.number - lineage!.number > LIVES_MAX / 2 ? verdict : undefined;
+  }
+
+  /**
+   * Whether another node's `wentBack` is true of this process. A hello that was overtaken by a beat only seems to lack
+   * it. A machine that was rolled back with its memory does lack it.
+   */
+  confirmsWentBack({ start, beat }: Life): boolean {
+    return bytesEqual(start, this.present.start) && (beat === 0 || beat > this.#toldBeat);
   }
 
   /** Whether the hello does not name the last known life. Then it does not tell which of the two began first. */
@@ -329,15 +357,17 @@ export class Lives {
   }
 
   async #beat(): Promise<void> {
-    const [{ start, beat }] = this.#lives as [Life];
-    await this.#keep([{ start, beat: beat + 1 }, ...this.#lives.slice(1)]);
-    this.#lives[0] = { start, beat: beat + 1 };
+    // Counted first, or a write that begins meanwhile would put the earlier beat back on the disk.
+    const beat = this.present.beat + 1;
+    this.#lives[0] = { ...this.present, beat };
+    await this.#keep();
+    this.#toldBeat = beat;
   }
 
-  async #keep(lives: readonly Life[] = this.#lives): Promise<void> {
+  async #keep(): Promise<void> {
     const { store, address } = this.#parts;
     const known = new Map(this.#known);
-    const ended = this.#ended;
+    const [lives, ended] = [this.#lives, this.#ended];
     await store.putMeta(KEY, encode({ address, number: this.#number, lives, known, ended }));
     this.#keptKnown = known;
   }

@@ -26,8 +26,16 @@ const REGISTER = "node/register";
 const INCARNATION = "node/incarnation";
 const REMOVED = "node/removed";
 const MEMBER = "member/";
+const FORMER_OWNER = "former-owner/";
 const RING_LEFT = "ring-left";
 const ERAS_KNOWN = "node/knew-eras";
+
+/** A node that has left the ring, or was removed from it. */
+export interface FormerOwner {
+  readonly address: string;
+  /** The epoch of the first ring without it. */
+  readonly epoch: number;
+}
 
 type FactStore = Pick<NodeStore, "meta" | "putMeta" | "installRing">;
 
@@ -116,6 +124,21 @@ export class NodeFacts {
   /** Called when the node is no member any more. */
   forgetMember(id: NodeId): Promise<void> {
     return this.#store.putMeta(MEMBER + id, undefined);
+  }
+
+  async formerOwners(): Promise<[NodeId, FormerOwner][]> {
+    return (await this.#store.meta(FORMER_OWNER)).map(({ key, value }) => {
+      const reader = new ByteReader(value);
+      const former = { epoch: reader.varint(), address: decodeUtf8(reader.block()) };
+      return [key.slice(FORMER_OWNER.length), former];
+    });
+  }
+
+  /** Undefined deletes the record. */
+  keepFormerOwner(id: NodeId, former: FormerOwner | undefined): Promise<void> {
+    const writer =
+      former && new ByteWriter().varint(former.epoch).block(encodeUtf8(former.address));
+    return this.#store.putMeta(FORMER_OWNER + id, writer?.finish());
   }
 
   /** What is known of the ring register. Undefined before the node belongs to a cluster. */

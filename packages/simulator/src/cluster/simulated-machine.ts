@@ -106,6 +106,8 @@ export class SimulatedMachine {
   comparisonIntervalMs: number = ANTI_ENTROPY.intervalMs;
   /** Holds from the next start on. */
   collection: CollectionOptions;
+  /** Holds from the next start on. Simulated connections have no certificates, so it cannot be required. */
+  tls: "off" | "optional" = "off";
 
   constructor(options: SimulatedMachineOptions) {
     const { id, world } = options;
@@ -194,14 +196,29 @@ export class SimulatedMachine {
     this.#process = process;
     if (this.#speed !== undefined) process.useProcessor(this.#speed);
     try {
-      await this.#start(process);
+      await new Promise<void>((resolve, reject) => {
+        let hasGoneBack = false;
+        const onWentBack = (): void => {
+          hasGoneBack = true;
+          world.time.after(0, () => void this.#reclaim(process).then(resolve, reject));
+        };
+        this.#start(process, onWentBack).then(() => hasGoneBack || resolve(), reject);
+      });
     } catch (error) {
       if (this.#process === process) this.crash();
       throw error;
     }
   }
 
-  async #start(process: SimulatedProcess): Promise<void> {
+  /** Does what `startStorageNode` does when the node has heard that its disk has gone back. */
+  async #reclaim(process: SimulatedProcess): Promise<void> {
+    if (this.#process !== process) return;
+    this.crash();
+    this.restoreCopy(this.disk.copy());
+    await this.start();
+  }
+
+  async #start(process: SimulatedProcess, onWentBack: () => void): Promise<void> {
     const { world, id, watch, onEvent, requestTimeoutMs } = this.#options;
     const { hintBytesMax, replicasDefault } = this.#options;
     // Half of the seeds, odd and even ones, cache rows as real nodes do: in front of the shard and in its thread.
@@ -236,6 +253,7 @@ export class SimulatedMachine {
         antiEntropy: { ...ANTI_ENTROPY, intervalMs: this.comparisonIntervalMs },
         limits: { requestTimeoutMs, requestTimeoutMsMax: 60_000, valueBytesMax: 1 << 20 },
         collection: this.collection,
+        tls: this.tls,
         ...(this.#options.countersMax && { countersMax: this.#options.countersMax }),
         featureLevel: this.featureLevel,
         ...(replicasDefault && { replicasDefault }),
@@ -252,6 +270,7 @@ export class SimulatedMachine {
           logNodeEvent(world.log, this.#name, event);
           if (event.type === "clock") this.#saysClockIsWrong = event.reason !== undefined;
           onEvent(id, event);
+          if (event.type === "wentBack") onWentBack();
         },
       },
     );

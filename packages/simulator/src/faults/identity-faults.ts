@@ -99,6 +99,10 @@ export class IdentityFaults {
       });
     } else if (event.type === "joined" && !event.recovering && this.#isOwner(id)) {
       this.violations.push(`${id} began with an empty disk, and answers for what it lacks`);
+    } else if (event.type === "wentBack" && !node.isRolledBack) {
+      this.violations.push(
+        `${id} was told by ${event.witness} that its disk has gone back, which it has not`,
+      );
     } else if (event.type === "barred" && !cluster.gone.has(node) && !cluster.isOutdated(node)) {
       this.violations.push(`${id} was told to end: ${event.reason}`);
     }

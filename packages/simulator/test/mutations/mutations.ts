@@ -33,6 +33,7 @@ import {
   mutationIn,
   mutationShownBy,
 } from "./mutation.ts";
+import { OLD_DISK_MUTATIONS } from "./old-disk-mutations.ts";
 import { QUERY_MUTATIONS } from "./query-mutations.ts";
 import { RANGE_MUTATIONS } from "./range-mutations.ts";
 import { RARE_ORDER_MUTATIONS } from "./rare-order-mutations.ts";
@@ -511,6 +512,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...REGION_REPAIR_MUTATIONS,
   ...REGION_CLIENT_MUTATIONS,
   ...REMOVED_NODE_MUTATIONS,
+  ...OLD_DISK_MUTATIONS,
   ...CELL_CHANGE_MUTATIONS,
   ...CELL_PLACEMENT_MUTATIONS,
   ...IDLE_LINK_MUTATIONS,

@@ -3,6 +3,8 @@ import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
 const file = "start/removed-nodes.test.ts";
 const CALLBACKS = "node/assembly/connect-callbacks.js";
 const START = "node/start/node-start.js";
+/** The question whether the disk has gone back would bring the same news first. */
+const NO_EARLY_HELLOS = edit(START, "!lives.isReplacement", "false");
 
 /** Bugs that let a removed node serve, or stop one that must go on. */
 export const REMOVED_NODE_MUTATIONS: readonly Mutation[] = [
@@ -25,11 +27,13 @@ export const REMOVED_NODE_MUTATIONS: readonly Mutation[] = [
     { file, title: "never begins to serve" },
     "removed nodes: a node serves before the owners have answered",
     edit(START, 'role !== "member"', "true"),
+    NO_EARLY_HELLOS,
   ),
   mutationShownBy(
     { file, title: "under the forced ring" },
     "removed nodes: a node that was given up begins under its old ring",
     edit(START, "ringGossip.agreeWith(id)", "id"),
+    NO_EARLY_HELLOS,
   ),
   mutationShownBy(
     { file, title: "have removed each other" },

@@ -13,7 +13,11 @@ import type { Certificates, OwnCertificates } from "./certificates.ts";
 export interface OpenConnectionsOptions {
   readonly certificates: OwnCertificates;
   /** Why the cluster refuses a certificate although it is valid. The serial number is hexadecimal. */
-  readonly whyRevoked: (identity: Identity, serial: string) => string | undefined;
+  readonly whyRevoked: (
+    identity: Identity,
+    serial: string,
+    isDialled?: boolean,
+  ) => string | undefined;
   /** Called for each connection that is admitted, with the chain of its other end. */
   readonly onAdmitted?: (identity: Identity, chain: Chain) => void;
 }
@@ -65,7 +69,7 @@ export class OpenConnections {
     const { certificates, whyRevoked, onAdmitted } = this.#options;
     const { chain: ours = [], authorities = [] } = certificates.current;
     const theirs = chainOf(presentedBy(socket), authorities);
-    const why = whyRevoked(identity, theirs[0]!.serialNumber);
+    const why = whyRevoked(identity, theirs[0]!.serialNumber, side === "dialled");
     if (why !== undefined) return why;
     const drains = side === "accepted" ? new Set<() => void>() : undefined;
     const expiresMs = endMsOf(firstToExpire([...theirs, ...ours]));

@@ -64,7 +64,8 @@ it("a node that has left and stopped is forgotten after an hour, and its old dis
     expect(await membersAt(id)).toEqual(OWNERS);
     expect(node(id).lives.keptNumberOf("n4")).toBe(0);
   }
-  expect(await dialsOf("n4")).toBe(0);
+  // Each of the three owners calls a former owner every 15 seconds.
+  expect(await dialsOf("n4")).toBeLessThanOrEqual(6);
 
   scenario.machine("n4").disk.copyFrom(oldDisk);
   await scenario.start("n4");
@@ -94,4 +95,63 @@ it("a node that is cut off forgets nobody, and is a member again when the cut ha
   scenario.heal();
   await scenario.run(MINUTE);
   for (const id of ["n1", "n4"]) expect(await membersAt(id)).toEqual([...OWNERS, "n4", "n5"]);
+});
+
+it.each(["leave", "remove"] as const)(
+  "old machines that return hours after a %s hear the ring, and are no second cluster",
+  async (kind) => {
+    const heirs = ["n4", "n5", "n6"];
+    scenario = await Scenario.begin({ nodes: 6, owners: 3, absent: heirs, partitions: 2 });
+    await scenario.via("n1").put("plan", "old", { w: 3 });
+    const snapshots = OWNERS.map((id) => scenario.machine(id).disk.copy());
+    await scenario.start(...heirs);
+    await scenario.run(3_000);
+    const nodes = heirs.map((id) => ({ id, weight: 1, zone: "" }));
+    expect(await scenario.changeRing("n4", { kind: "join", nodes })).toBe("done");
+    for (const id of OWNERS) {
+      await scenario.run(8_000);
+      if (kind === "remove") {
+        scenario.crash(id);
+        await scenario.run(15_000);
+      }
+      expect(await scenario.changeRing("n4", { kind, nodes: [id] })).toBe("done");
+    }
+    await scenario.run(8_000);
+    scenario.crash(...OWNERS);
+    for (const id of heirs) {
+      scenario.crash(id);
+      await scenario.start(id);
+    }
+    await passHour();
+
+    for (const [i, id] of OWNERS.entries()) scenario.machine(id).rollBack(snapshots[i]!);
+    await scenario.start(...OWNERS).catch(() => {});
+    await scenario.run(20_000);
+    for (const id of OWNERS) {
+      const read = await scenario.client(`at ${id}`).via(id).get("plan");
+      expect(read.outcome, id).not.toBe("ok");
+    }
+  },
+);
+
+it("with TLS, a node that has left the ring loses its rights when it is forgotten, and other members keep theirs", async () => {
+  scenario = await Scenario.begin({ nodes: 5, owners: 4, partitions: 2 });
+  for (const id of OWNERS) {
+    scenario.machine(id).tls = "optional";
+    scenario.crash(id);
+    await scenario.start(id);
+  }
+  await scenario.run(3_000);
+  expect(await scenario.changeRing("n1", { kind: "leave", nodes: ["n4"] })).toBe("done");
+  await scenario.run(10_000);
+  const refusals = (name: string): (string | undefined)[] =>
+    OWNERS.map((id) =>
+      node(id).access.whyRevoked({ cluster: "shop", kind: "node", name, isAdmin: false }, "1"),
+    );
+  expect(refusals("n4")).toEqual([undefined, undefined, undefined]);
+  scenario.crash("n4", "n5");
+  await passHour();
+  expect(await membersAt("n1")).toEqual(OWNERS);
+  expect(refusals("n4")).toEqual(OWNERS.map(() => expect.stringContaining("node/n4 --undo")));
+  expect(refusals("n5")).toEqual([undefined, undefined, undefined]);
 });

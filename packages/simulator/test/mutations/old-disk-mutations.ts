@@ -21,7 +21,11 @@ export const OLD_DISK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "although it answers last" },
     "old disks: a node votes while it asks the others",
-    edit("node/storage-node.js", "readiness.heldPeerCalls = []", "readiness.heldPeerCalls = undefined"),
+    edit(
+      "node/storage-node.js",
+      "readiness.heldPeerCalls = []",
+      "readiness.heldPeerCalls = undefined",
+    ),
   ),
   mutationShownBy(
     { file, title: "although it answers last" },

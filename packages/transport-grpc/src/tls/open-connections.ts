@@ -103,7 +103,7 @@ export class OpenConnections {
       if (this.#judgedBy.get(connection) !== current) this.#judge(connection, current, nowMs);
       if (
         nowMs >= connection.endMs ||
-        whyRevoked(identity, theirs[0]!.serialNumber) !== undefined
+        whyRevoked(identity, theirs[0]!.serialNumber, drains === undefined) !== undefined
       ) {
         socket.destroy();
       } else if (drains !== undefined && nowMs >= connection.endMs - DRAIN_MS) {

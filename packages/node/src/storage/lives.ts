@@ -77,7 +77,7 @@ export interface LivesParts {
  * The starts of a process on one data directory. Each start begins a new life, which goes on in beats. Both are
  * durable. Every node remembers the last life that it knows of each other node. A process that has this life in its
  * past is the same node, wherever it listens now. A process that lacks it, or a part of it, runs on an older copy.
- * At another address it is refused. At the same address it is the node itself, whose disk has gone back: see `wentBack`.
+ * At another address it is refused. At the same address it is the node itself, whose disk has gone back (`wentBack`).
  *
  * A new directory, or one that an operator has put in the place of another, has no such past. The others accept it, and
  * note that the life before it has ended. Example: n2 is cut off and is started anew on an empty disk. n1 meets the new

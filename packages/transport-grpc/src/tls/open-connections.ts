@@ -13,7 +13,11 @@ import type { Certificates, OwnCertificates } from "./certificates.ts";
 export interface OpenConnectionsOptions {
   readonly certificates: OwnCertificates;
   /** Why the cluster refuses a certificate although it is valid. The serial number is hexadecimal. */
-  readonly whyRevoked: (identity: Identity, serial: string) => string | undefined;
+  readonly whyRevoked: (
+    identity: Identity,
+    serial: string,
+    isDialled?: boolean,
+  ) => string | undefined;
   /** Called for each connection that is admitted, with the chain of its other end. */
   readonly onAdmitted?: (identity: Identity, chain: Chain) => void;
 }
@@ -65,7 +69,7 @@ export class OpenConnections {
     const { certificates, whyRevoked, onAdmitted } = this.#options;
     const { chain: ours = [], authorities = [] } = certificates.current;
     const theirs = chainOf(presentedBy(socket), authorities);
-    const why = whyRevoked(identity, theirs[0]!.serialNumber);
+    const why = whyRevoked(identity, theirs[0]!.serialNumber, side === "dialled");
     if (why !== undefined) return why;
     const drains = side === "accepted" ? new Set<() => void>() : undefined;
     const expiresMs = endMsOf(firstToExpire([...theirs, ...ours]));
@@ -99,7 +103,7 @@ export class OpenConnections {
       if (this.#judgedBy.get(connection) !== current) this.#judge(connection, current, nowMs);
       if (
         nowMs >= connection.endMs ||
-        whyRevoked(identity, theirs[0]!.serialNumber) !== undefined
+        whyRevoked(identity, theirs[0]!.serialNumber, drains === undefined) !== undefined
       ) {
         socket.destroy();
       } else if (drains !== undefined && nowMs >= connection.endMs - DRAIN_MS) {

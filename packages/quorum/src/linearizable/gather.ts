@@ -19,6 +19,24 @@ export interface NoMajority {
   readonly detail: string;
 }
 
+/** A round in which no replica was asked, for this reason. */
+export function unasked(detail: string): NoMajority {
+  return {
+    type: "missed",
+    outvotedBy: 0,
+    otherRing: undefined,
+    isSlow: false,
+    received: 0,
+    isHindered: false,
+    detail,
+  };
+}
+
+/** A round that this node could not begin. `detail` is the whole reason. */
+export function hindered(detail: string): NoMajority {
+  return { ...unasked(detail), isHindered: true };
+}
+
 type Outvoted = { readonly type: "outvoted"; readonly promised: { readonly counter: number } };
 
 /**

@@ -15,7 +15,7 @@ import type { Ports } from "../replicas.ts";
 import { applyStep, type StepEffect } from "../transactions/steps.ts";
 import type { ChosenStates } from "./chosen-states.ts";
 import type { Counters } from "./counters.ts";
-import { gather, type NoMajority } from "./gather.ts";
+import { gather, hindered, type NoMajority, unasked } from "./gather.ts";
 import type { KeyHistories } from "./key-histories.ts";
 import type {
   AcceptedRead,
@@ -591,24 +591,6 @@ function sinceEpochOf(request: Pending): number {
   const { sinceEpoch, knownVersion = 0, voidBelow = 0 } = asked;
   const floor = "sinceVersion" in asked ? (asked.sinceVersion ?? 0) : 0;
   return Math.max(sinceEpoch, epochOf(Math.max(floor, knownVersion, voidBelow)));
-}
-
-/** A round in which no replica was asked, for this reason. */
-function unasked(detail: string): NoMajority {
-  return {
-    type: "missed",
-    outvotedBy: 0,
-    otherRing: undefined,
-    isSlow: false,
-    received: 0,
-    isHindered: false,
-    detail,
-  };
-}
-
-/** A round that this node could not begin. `detail` is the whole reason. */
-function hindered(detail: string): NoMajority {
-  return { ...unasked(detail), isHindered: true };
 }
 
 /** Copies values and rows, which may be views of whole messages. */

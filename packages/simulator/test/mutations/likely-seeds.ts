@@ -3,6 +3,7 @@
  * finds it again, because it still draws the same faults. The proof "mutations" prints the seeds that it finds.
  */
 export const LIKELY_SEEDS: Readonly<Record<string, number>> = {
+  "old disks: any disk at the known address is accepted": 12,
   "after a failed commit, an actor extends intervals whose dots were lost": 13,
   "a retry's context covers siblings that its writer has not seen": 3,
   "a write is called failed because one node refused it, although an earlier attempt may have succeeded": 3,

@@ -1,6 +1,5 @@
 import { type DescService, toJsonString } from "@bufbuild/protobuf";
 import type { NodePorts, StorageNode } from "@coterie/node";
-import { serveOperation } from "@coterie/node/internal";
 import {
   GrpcServer,
   type SecureServerOptions,
@@ -44,15 +43,13 @@ function unaryHandlers<S extends DescService>(
   const unary = service.methods.filter(({ methodKind }) => methodKind === "unary");
   const handlers = unary.map(({ localName, input }) => {
     const show = (request: object): string => toJsonString(input, request as never);
-    const handle = async (request: object, caller: UnaryContext): Promise<object> => {
+    const handle = (request: object, caller: UnaryContext): Promise<object> => {
       const { timeoutMs, metadata, onCancel } = caller;
       const leftMs =
         timeoutMs === undefined ? undefined : Math.max(1, Math.floor(timeoutMs * NODE_SHARE));
       const traceparent = metadata.get("traceparent")[0]?.toString();
       const call = { caller, leftMs, traceparent, show, onCancel };
-      const nodeId = metadata.get(NODE_METADATA)[0]?.toString() ?? node.id;
-      if (nodeId === node.id) return serveOperation(node, localName, request, call);
-      return (await node.relay.pass(nodeId, localName, request, call, leftMs)).answer;
+      return node.serve(localName, request, call, metadata.get(NODE_METADATA)[0]?.toString());
     };
     return [localName, handle];
   });

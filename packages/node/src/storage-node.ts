@@ -6,12 +6,14 @@ import type { AnyMailbox } from "@coterie/shard-engine/internal";
 import type { Access } from "./access/access.ts";
 import { connectCallbacks } from "./assembly/connect-callbacks.ts";
 import { type Features, wireFeatures } from "./assembly/features.ts";
+import { withinTime } from "./background/within-time.ts";
 import { type RemovalNotice, whyRemovedIsRefused } from "./cluster/removed-node.ts";
 import { buildCore, type Core } from "./core/core.ts";
 import type { FeedReader } from "./feed/feed-reader.ts";
 import { faultEvent } from "./node-event.ts";
 import type { NodePorts } from "./node-ports.ts";
 import { type ClientSessions, clientSessions } from "./operations/client-sessions.ts";
+import { type Call, serveOperation } from "./operations/operations.ts";
 import { Relay } from "./operations/relay.ts";
 import type { Monitoring } from "./operators/monitoring.ts";
 import type { OperatorService } from "./operators/operator-service.ts";
@@ -70,6 +72,8 @@ export class StorageNode {
   readonly sessions: PeerSessions;
   readonly #core: Core;
   readonly #features: Features;
+  /** The running calls that came without a session. */
+  readonly #calls = new Set<Promise<object>>();
   /** Set when the node stops serving. Resolves when no request runs any more. */
   #ending: Promise<void> | undefined;
   /** Set when the node hears that it was removed. Resolves when that is stored and reported. */
@@ -230,6 +234,23 @@ export class StorageNode {
     onEvent({ type: "barred", reason: whyRemovedIsRefused(this.id) });
   }
 
+  /**
+   * Serves a call that came without a session, or passes it to the node that it names. Resolves to the response or to a
+   * failure. Like the calls of sessions, it may finish when this node stops.
+   */
+  serve(method: string, request: object, call: Call, nodeId: NodeId = this.id): Promise<object> {
+    const refusal = this.#ending && this.#core.readiness.refusal;
+    if (refusal !== undefined) return Promise.resolve(refusal);
+    const answer =
+      nodeId === this.id
+        ? serveOperation(this, method, request, call)
+        : this.relay.pass(nodeId, method, request, call, call.leftMs).then(({ answer }) => answer);
+    const forget = (): void => void this.#calls.delete(answer);
+    this.#calls.add(answer);
+    answer.then(forget, forget);
+    return answer;
+  }
+
   /** Refuses new requests, lets running ones finish, then closes sessions and shards. Idempotent. */
   async stop(): Promise<void> {
     this.#ending ??= this.#stopServing();
@@ -248,6 +269,7 @@ export class StorageNode {
       sleep(this.#core.timers, GOODBYE_WAIT_MS),
       this.clientSessions.finish(reason, FINISH_TIMEOUT_MS),
       this.sessions.finish(reason, FINISH_TIMEOUT_MS),
+      withinTime(this.#core.timers, FINISH_TIMEOUT_MS, [Promise.allSettled(this.#calls)]),
     ]);
     for (const feature of this.#features.list) feature.close?.();
     this.#core.peers.close();

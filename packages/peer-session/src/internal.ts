@@ -2,7 +2,7 @@
 
 export { Fifo } from "./fifo.ts";
 export { LatenessJudge } from "./lateness-judge.ts";
-export { neededMs, transferMs } from "./limits.ts";
+export { LARGE_BYTES, neededMs, transferMs } from "./limits.ts";
 export { type PeerHealth, STATUS, type Status } from "./peer-health.ts";
 export type { OpenCall } from "./session-server.ts";
 export { Tick } from "./tick.ts";

@@ -60,9 +60,10 @@ export interface Channel<Out> {
   resume(): void;
   /**
    * Ends the session. This end gets no further events. What the accepting end has written still arrives before the
-   * close, because a refusal must arrive. What the connecting end has written may be dropped.
+   * close, because a refusal must arrive. What the connecting end has written may be dropped. `lacksReplies`: calls of
+   * the other end stay unanswered, so it must not take the close for a success.
    */
-  close(reason: string): void;
+  close(reason: string, lacksReplies?: boolean): void;
 }
 
 /** The events of a channel. Never called from inside `dial`, `accept` or `send`. */

@@ -289,11 +289,12 @@ describe("the end of a session", () => {
     );
     events.frame({ hello: { name: "z" }, requests: numbered(1, 1) });
     events.ended?.();
-    await f.time.run(10);
+    // It cannot send heartbeats any more.
+    await f.time.run(60_000);
     expect(closes).toEqual([]);
     answer({ id: 0, say: "done" });
     await f.time.run(10);
-    expect(sent[1]?.responses).toEqual([{ id: 1, say: "done" }]);
+    expect(sent.flatMap(({ responses }) => responses)).toEqual([{ id: 1, say: "done" }]);
     expect(closes).toEqual(["the other end has ended the session"]);
   });
 
@@ -335,4 +336,20 @@ test("a handler may answer or fail later, through the record of its call", async
     "failed: the handler of this call failed",
   ]);
   expect(faults).toEqual(["after the reply", "a bug"]);
+});
+
+test("a caller that does not read loses its large replies beyond the limit, until it reads", async () => {
+  const f = new Fixture().serve({
+    unreadBytesMax: 2e6,
+    weighReply: ({ say }) => (say === "X" ? 1e6 : 1),
+    reject: ({ id }, { type }) => ({ id, say: type }),
+  });
+  const end = rawEnd(f);
+  const said = () => end.frames.flatMap(({ responses }) => responses.map(({ say }) => say)).sort();
+  end.send({ hello: { name: "z" }, requests: numbered(1, 4) });
+  await f.time.run(100);
+  expect(said()).toEqual(["X", "X", "unread", "unread"]);
+  end.send({ requests: numbered(5, 1) });
+  await f.time.run(100);
+  expect(said()).toEqual(["X", "X", "X", "unread", "unread"]);
 });

@@ -53,10 +53,11 @@ export interface OpenCall<Theirs, Call, Reply> extends CallContext<Theirs> {
 export interface Rejection {
   /**
    * `draining`: the session finishes its calls and takes no new ones.
+   * `unread`: see `unreadBytesMax`.
    * `failed`: the handler threw an error, or its reply cannot be encoded. It may have done something. With the others
    * it did not run, or its reply was dropped.
    */
-  readonly type: "draining" | "failed" | "tooLarge";
+  readonly type: "draining" | "failed" | "tooLarge" | "unread";
   /** A sentence. */
   readonly detail: string;
 }
@@ -85,6 +86,8 @@ export interface SessionServerOptions<Hello, Call, Reply, Theirs = Hello> {
   /** The approximate size of a message in bytes. Without it only the number of messages is limited. */
   readonly weighCall?: (call: Call) => number;
   readonly weighReply?: (reply: Reply) => number;
+  /** While replies of this total size wait to be written, further large ones are replaced by a rejection. */
+  readonly unreadBytesMax?: number;
   /** Whether a call waits for an event. Until its reply, `inFlightMax` ignores it: the handler must limit these. */
   readonly isLongPoll?: (call: Call) => boolean;
   /** See `PeerLinkOptions.idleHeartbeatMs`. */
@@ -216,13 +219,10 @@ class ServedCall implements OpenCall<unknown, AnyCall, AnyReply> {
     assert(this.reply === undefined, "a call gets only one reply");
     const { call, session } = this;
     const { weighReply, reject } = session.options;
-    const { replyBytesMax } = session.limits;
     this.replyBytes = weighReply?.(reply) ?? 0;
-    if (this.replyBytes > replyBytesMax) {
-      const detail = `the reply takes about ${this.replyBytes} bytes, the limit is ${replyBytesMax}`;
-      this.reply = reject(call, { type: "tooLarge", detail });
-      this.replyBytes = weighReply?.(this.reply) ?? 0;
-    } else this.reply = reply;
+    const rejection = session.whyDropped(this.replyBytes);
+    this.reply = rejection === undefined ? reply : reject(call, rejection);
+    if (rejection !== undefined) this.replyBytes = weighReply?.(this.reply) ?? 0;
     if (this.reply.id !== call.id) this.reply = { ...this.reply, id: call.id };
     session.queueReply(this);
   }
@@ -240,7 +240,7 @@ class ServedCall implements OpenCall<unknown, AnyCall, AnyReply> {
  * 1. Each call that was read gets one reply, unless the session ends first.
  * 2. A call is in flight until its reply is *written*. So a caller that sends and never reads reaches its own limit,
  *    and does not use up memory.
- * 3. The other end counts as silent only while this end reads.
+ * 3. The other end counts as silent only while this end reads, and only until it has ended its side.
  */
 class ServerSession implements ChannelEvents<RequestFrame<unknown, AnyCall>>, Session<unknown> {
   readonly from: string;
@@ -261,12 +261,16 @@ class ServerSession implements ChannelEvents<RequestFrame<unknown, AnyCall>>, Se
   #unwritten = 0;
   #flushing = false;
   #paused = false;
+  #hasEnded = false;
   #isToldIdle = false;
   #closed = false;
   #longPolls = 0;
+  /** The size of the calls in flight with their replies, and of these replies alone. */
   #heldBytes = 0;
+  #unreadBytes = 0;
   #writingCount = 0;
   #writingBytes = 0;
+  #writingReplyBytes = 0;
 
   constructor(shared: Shared, channel: Channel<ResponseFrame<unknown, AnyReply>>, from: string) {
     const { options, limits, tick } = shared;
@@ -326,6 +330,7 @@ class ServerSession implements ChannelEvents<RequestFrame<unknown, AnyCall>>, Se
 
   /** The caller has sent its last call and still reads. It gets its replies before the session closes. */
   ended(): void {
+    this.#hasEnded = true;
     this.finish("the other end has ended the session");
   }
 
@@ -336,7 +341,7 @@ class ServerSession implements ChannelEvents<RequestFrame<unknown, AnyCall>>, Se
 
   close(reason: string): void {
     if (this.#closed) return;
-    this.#channel.close(reason);
+    this.#channel.close(reason, this.inFlight > 0);
     this.#end(reason);
   }
 
@@ -373,10 +378,23 @@ class ServerSession implements ChannelEvents<RequestFrame<unknown, AnyCall>>, Se
     if (refused !== undefined) this.finish(refused);
   }
 
+  /** Undefined if a reply of this size is sent. */
+  whyDropped(bytes: number): Rejection | undefined {
+    const { replyBytesMax } = this.limits;
+    if (bytes > replyBytesMax) {
+      const detail = `the reply takes about ${bytes} bytes, the limit is ${replyBytesMax}`;
+      return { type: "tooLarge", detail };
+    }
+    if (bytes < LARGE_BYTES || this.#unreadBytes < (this.options.unreadBytesMax ?? Infinity))
+      return undefined;
+    return { type: "unread", detail: `replies of ${this.#unreadBytes} bytes are not read yet` };
+  }
+
   queueReply(served: ServedCall): void {
     if (this.#closed) return;
     if (served.isLongPoll) this.#longPolls--;
     this.#heldBytes += served.replyBytes;
+    this.#unreadBytes += served.replyBytes;
     (served.replyBytes < LARGE_BYTES ? this.#answers : this.#largeAnswers).push(served);
     this.#regulate();
     if (this.#flushing || this.#unwritten > 0) return;
@@ -409,6 +427,7 @@ class ServerSession implements ChannelEvents<RequestFrame<unknown, AnyCall>>, Se
       this.#writingBytes += next.callBytes + next.replyBytes;
     }
     this.#writingCount += answers.length;
+    this.#writingReplyBytes += bytes;
     this.#sendAnswers(answers);
   }
 
@@ -454,8 +473,10 @@ class ServerSession implements ChannelEvents<RequestFrame<unknown, AnyCall>>, Se
     if (this.#closed || --this.#unwritten > 0) return;
     this.inFlight -= this.#writingCount;
     this.#heldBytes -= this.#writingBytes;
+    this.#unreadBytes -= this.#writingReplyBytes;
     this.#writingCount = 0;
     this.#writingBytes = 0;
+    this.#writingReplyBytes = 0;
     this.#flush();
     this.#regulate();
     this.#closeWhenDone();
@@ -495,10 +516,14 @@ class ServerSession implements ChannelEvents<RequestFrame<unknown, AnyCall>>, Se
     if (this.inFlight === 0 && this.#unwritten === 0) this.close(this.endReason);
   }
 
+  get #expectsFrames(): boolean {
+    return !this.#paused && !this.#hasEnded;
+  }
+
   readonly #onAlarm = (monotonicMs: number, lateMs: number): void => {
     const { heartbeatMs, helloTimeoutMs, silenceMs } = this.limits;
     if (lateMs > heartbeatMs) this.#pulse.forgive(monotonicMs);
-    if (!this.#paused && monotonicMs >= this.#pulse.silentAtMs) {
+    if (this.#expectsFrames && monotonicMs >= this.#pulse.silentAtMs) {
       this.close(
         this.isOpen ? `silent for ${silenceMs} ms` : `no hello within ${helloTimeoutMs} ms`,
       );
@@ -508,7 +533,7 @@ class ServerSession implements ChannelEvents<RequestFrame<unknown, AnyCall>>, Se
 
   #arm(): void {
     if (this.#closed) return;
-    if (!this.#paused) this.#alarm.by(this.#pulse.silentAtMs);
+    if (this.#expectsFrames) this.#alarm.by(this.#pulse.silentAtMs);
     if (this.isOpen && this.#unwritten === 0) this.#alarm.by(this.#pulse.beatDueMs);
   }
 

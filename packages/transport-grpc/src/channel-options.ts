@@ -7,6 +7,9 @@ import type { ChannelOptions } from "@grpc/grpc-js";
  */
 export const MESSAGE_BYTES_MAX = 8 * 1024 * 1024;
 
+/** A client may run this many calls on one connection, besides those that wait for a change. It holds back others. */
+export const CALLS_MAX = 1024;
+
 export const serverOptions: ChannelOptions = {
   "grpc.max_receive_message_length": MESSAGE_BYTES_MAX,
   "grpc.max_send_message_length": MESSAGE_BYTES_MAX,
@@ -15,5 +18,5 @@ export const serverOptions: ChannelOptions = {
   "grpc.keepalive_timeout_ms": 10_000,
   // This also ends connections that never send anything.
   "grpc.max_connection_idle_ms": 300_000,
-  "grpc.max_concurrent_streams": 1024,
+  "grpc.max_concurrent_streams": CALLS_MAX,
 };

@@ -39,6 +39,13 @@ export function encodeError(error: Failure): StatusObject {
   return { code: statusOf[error.code] ?? Status.INTERNAL, details: message, metadata };
 }
 
+/** A status without an error of the node. It names the compressions, for a client that has used another one. */
+export function plainStatus(code: Status, reason: string): StatusObject {
+  const metadata = new Metadata();
+  metadata.set("grpc-accept-encoding", "identity,deflate,gzip");
+  return { code, details: asDetails(reason), metadata };
+}
+
 /**
  * Returns the error of a failed call. It comes from the trailer if the node has sent one, and otherwise from what gRPC
  * reports. If no answer came and the request may have been carried out, it is IN_DOUBT. For a read, IN_DOUBT has no
@@ -117,7 +124,7 @@ export function reasonOf(error: Pick<StatusObject, "code" | "details">): string 
  * Makes a text fit for a status. It must not be too long, and it must be well-formed, because grpc-js throws on lone
  * surrogates.
  */
-export function asDetails(text: string): string {
+function asDetails(text: string): string {
   const cut = text.length > MESSAGE_LENGTH_MAX ? `${text.slice(0, MESSAGE_LENGTH_MAX)}…` : text;
   return cut.replace(/\p{Surrogate}/gu, "\ufffd");
 }

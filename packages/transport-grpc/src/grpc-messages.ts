@@ -75,6 +75,18 @@ export class MessageReader {
     else void this.#unzipping.then(then);
   }
 
+  /** For a server: reads the whole stream. Calls `ended` after the last message, if the client has ended its side. */
+  readRequests(ended: () => void): void {
+    const end = (): void => {
+      // A stream that is reset ends too.
+      if (this.#isStopped || this.#stream.closed) return;
+      if (this.#parts.length === 0) ended();
+      else this.#fail(Status.INTERNAL, "the stream has ended within a message");
+    };
+    this.#stream.on("data", this.read).resume();
+    this.#stream.on("end", () => this.afterMessages(end));
+  }
+
   pause(): void {
     this.#isPaused = true;
     if (!this.#isStopped) this.#stream.pause();

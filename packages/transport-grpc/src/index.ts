@@ -8,8 +8,6 @@ export { ipsToListen } from "./listen-address.ts";
 export type {
   ServiceImplementation,
   StreamListener,
-  UnaryContext,
-  UnaryHandler,
 } from "./service-adapter.ts";
 export { identityInNames } from "./tls/certificate-identity.ts";
 export {
@@ -20,6 +18,7 @@ export {
 } from "./tls/certificates.ts";
 export { DialCredentials } from "./tls/dial-credentials.ts";
 export type { SecureServerOptions } from "./tls/secure-port.ts";
+export type { UnaryContext, UnaryHandler } from "./unary-call.ts";
 export {
   adminClient,
   kvClient,

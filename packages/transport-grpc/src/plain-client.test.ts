@@ -1,8 +1,11 @@
 import { readFileSync } from "node:fs";
+import { connect } from "node:http2";
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import {
   ExchangeRequestSchema,
   ExchangeResponseSchema,
+  GetRequestSchema,
+  KvService,
   type PeerCall,
   ReplicaService,
 } from "@coterie/wire";
@@ -19,11 +22,14 @@ import {
 import { expect, onTestFinished, test } from "vitest";
 import { echoed, merge, readResult, TestNode, type TestNodeOptions } from "../test/node.ts";
 import { until } from "../test/until.ts";
-import { MESSAGE_BYTES_MAX } from "./channel-options.ts";
+import { CALLS_MAX, MESSAGE_BYTES_MAX } from "./channel-options.ts";
+import { prefixed } from "./grpc-messages.ts";
+import { GrpcServer } from "./grpc-server.ts";
 import { OwnCertificates } from "./tls/certificates.ts";
 
 const folder = new URL("../test/tls/", import.meta.url).pathname;
 const read = (name: string): Buffer => readFileSync(`${folder}${name}`);
+const DAY_MS = 86_400_000;
 const COMPRESSIONS = ["identity", "deflate", "gzip"] as const;
 
 interface ClientOptions extends Pick<CallOptions, "deadline"> {
@@ -93,6 +99,23 @@ test.each(COMPRESSIONS)(
   },
 );
 
+test("a half-closed session that the node cuts does not end with OK", async () => {
+  const { stream, ask, node, status } = await openSession({}, { handle: () => new Promise(() => {}) });
+  ask(1);
+  stream.end();
+  await until(() => node.halfCloses === 1, "the half-close");
+  node.sessions.close("the node stops");
+  expect((await status).code).toBe(Status.UNAVAILABLE);
+});
+
+test("a session outlasts a deadline of a month", async () => {
+  const { stream, ask, sizes, status } = await openSession({ deadline: Date.now() + 30 * DAY_MS });
+  ask(1);
+  await until(() => sizes.length === 1, "the reply");
+  stream.end();
+  expect((await status).code).toBe(Status.OK);
+});
+
 test("a session ends at its deadline", async () => {
   const { status, closes } = await openSession({ deadline: Date.now() + 1_000 });
   expect((await status).code).toBe(Status.DEADLINE_EXCEEDED);
@@ -143,4 +166,80 @@ test.each([
   await until(() => sizes.length === 1, "the reply");
   expect(sizes).toEqual([100_000]);
   expect(node.sessions.sessions[0]?.identity).toMatchObject({ name: "ann" });
+});
+
+/** A server whose `Get` waits for ever if it is asked to wait. `send` makes a call of exactly these bytes. */
+async function openRaw() {
+  const timeouts: (number | undefined)[] = [];
+  const sessions = new TestNode().sessions;
+  const server = new GrpcServer().addService(ReplicaService, { exchange: sessions });
+  server.addService(KvService, {
+    get: ({ wait }, { timeoutMs }) => {
+      timeouts.push(timeoutMs);
+      return wait === undefined ? Promise.resolve({}) : new Promise(() => {});
+    },
+  });
+  await server.bind("127.0.0.1:0");
+  const connection = connect(`http://${server.address}`).on("error", () => {});
+  onTestFinished(() => {
+    connection.destroy();
+    sessions.close();
+    server.stop();
+  });
+  await new Promise((resolve) => connection.once("remoteSettings", resolve));
+  const send = (path: string, body: Uint8Array, headers = {}): Promise<Record<string, unknown>> =>
+    new Promise((resolve) => {
+      const answer = {};
+      const grpc = { ":method": "POST", ":path": path, "content-type": "application/grpc" };
+      const stream = connection.request({ ...grpc, ...headers }).on("error", () => {});
+      for (const event of ["response", "trailers"])
+        stream.on(event, (fields) => Object.assign(answer, fields));
+      stream.on("close", () => resolve(answer)).resume().end(body);
+    });
+  return { send, timeouts };
+}
+
+const GET = `/${KvService.typeName}/Get`;
+const EXCHANGE = `/${ReplicaService.typeName}/Exchange`;
+const EMPTY = prefixed(new Uint8Array());
+
+test.each(["720H", "43200M", "2592000S", "99999999H"])(
+  "a unary call with the timeout %s has 24 days",
+  async (timeout) => {
+    const { send, timeouts } = await openRaw();
+    expect(await send(GET, EMPTY, { "grpc-timeout": timeout })).toMatchObject({ "grpc-status": "0" });
+    expect(timeouts).toEqual([24 * DAY_MS]);
+  },
+);
+
+test("calls that wait for a change hold back no other call of their connection", async () => {
+  const { send, timeouts } = await openRaw();
+  const watch = prefixed(toBinary(GetRequestSchema, create(GetRequestSchema, { wait: {} })));
+  for (let i = 0; i < 2 * CALLS_MAX + 1; i++) void send(GET, watch);
+  await until(() => timeouts.length > 2 * CALLS_MAX, "the watches");
+  expect(await send(GET, EMPTY)).toMatchObject({ "grpc-status": "0" });
+});
+
+test.each([GET, EXCHANGE])("wrong frames for %s get the statuses that gRPC names", async (path) => {
+  const { send, timeouts } = await openRaw();
+  const marked = prefixed(new Uint8Array(1), true);
+  expect(await send(path, marked, { "grpc-encoding": "zstd" })).toMatchObject({
+    "grpc-status": String(Status.UNIMPLEMENTED),
+    "grpc-accept-encoding": "identity,deflate,gzip",
+  });
+  for (const body of [marked, prefixed(new Uint8Array(9)).subarray(0, 7)])
+    expect(await send(path, body)).toMatchObject({ "grpc-status": String(Status.INTERNAL) });
+  expect(timeouts).toEqual([]);
+});
+
+test("a unary call is carried out only if it has exactly one message", async () => {
+  const { send, timeouts } = await openRaw();
+  const bodies = [new Uint8Array(), Buffer.concat([EMPTY, EMPTY]), Buffer.concat([EMPTY, Buffer.alloc(1)])];
+  const answers = await Promise.all(bodies.map((body) => send(GET, body)));
+  expect(answers.map((answer) => Number(answer["grpc-status"]))).toEqual([
+    Status.UNIMPLEMENTED,
+    Status.UNIMPLEMENTED,
+    Status.INTERNAL,
+  ]);
+  expect(timeouts).toEqual([]);
 });

@@ -1,6 +1,12 @@
-import type { Http2Server, ServerHttp2Session, ServerHttp2Stream } from "node:http2";
+import type {
+  Http2Server,
+  IncomingHttpHeaders,
+  ServerHttp2Session,
+  ServerHttp2Stream,
+} from "node:http2";
 import type { Socket } from "node:net";
 import { assert } from "@coterie/core";
+import { ConnectionRoom } from "./connection-room.ts";
 import { BUFFERED_BYTES, ReceiveWindow, WINDOW_BYTES } from "./receive-window.ts";
 import type { OpenConnections } from "./tls/open-connections.ts";
 
@@ -13,7 +19,16 @@ interface TakenStream {
   readonly stream: ServerHttp2Stream;
   /** How the client compresses its messages. */
   readonly encoding: string | undefined;
+  /** Stands in for a deadline that is too far for grpc-js. Undefined if the call has no such deadline. */
+  readonly farTimeoutMs: number | undefined;
+  /** Undefined if the connection is gone. */
+  readonly room: ConnectionRoom | undefined;
 }
+
+/** grpc-js keeps only 31 bits of a timeout in milliseconds, so a longer one may seem to have passed. */
+const TIMEOUT_MS_MAX = 24 * 86_400_000;
+/** The units of `grpc-timeout` in which its eight digits can say more than that. */
+const UNITS_MS: Readonly<Record<string, number>> = { H: 3_600_000, M: 60_000, S: 1_000 };
 
 /**
  * The connections of a server. grpc-js can neither set their windows, nor hand over a stream, nor close one whose
@@ -23,6 +38,7 @@ export class ServerConnections {
   readonly secure: OpenConnections | undefined;
   /** By the address of their other end, as grpc-js writes it. */
   readonly #byPeer = new Map<string, Connection>();
+  readonly #rooms = new WeakMap<object, ConnectionRoom>();
   /** The stream that grpc-js is accepting at this moment. */
   #accepting: TakenStream | undefined;
 
@@ -35,7 +51,12 @@ export class ServerConnections {
     server.on("session", (session) => this.#begin(session));
     // The listener of grpc-js comes between these two, and calls the handler of the stream.
     server.prependListener("stream", (stream, headers) => {
-      this.#accepting = { stream, encoding: headers["grpc-encoding"]?.toString() };
+      this.#accepting = {
+        stream,
+        encoding: headers["grpc-encoding"]?.toString(),
+        farTimeoutMs: removeFarTimeout(headers),
+        room: stream.session && this.#rooms.get(stream.session),
+      };
     });
     server.on("stream", () => {
       this.#accepting = undefined;
@@ -74,6 +95,7 @@ export class ServerConnections {
     const connection = session.destroyed ? undefined : this.#byPeer.get(peerOf(session.socket));
     if (connection === undefined) return;
     const { socket, streams } = connection;
+    this.#rooms.set(session, new ConnectionRoom());
     session.settings({ initialWindowSize: WINDOW_BYTES });
     const window = new ReceiveWindow(session);
     // An end with HTTP/2's default window never makes our writes wait. HAProxy is one.
@@ -87,6 +109,15 @@ export class ServerConnections {
       stream.on("data", onChunk).once("close", () => streams.delete(stream));
     });
   }
+}
+
+/** The client keeps such a deadline by itself. */
+function removeFarTimeout(headers: IncomingHttpHeaders): number | undefined {
+  const text = headers["grpc-timeout"]?.toString() ?? "";
+  const timeoutMs = Number.parseInt(text, 10) * (UNITS_MS[text.slice(-1)] ?? 0);
+  if (!(timeoutMs > TIMEOUT_MS_MAX)) return undefined;
+  delete headers["grpc-timeout"];
+  return TIMEOUT_MS_MAX;
 }
 
 function peerOf({ remoteAddress, remotePort }: Socket): string {

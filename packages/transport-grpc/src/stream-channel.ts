@@ -1,7 +1,7 @@
 import type { Listener } from "@coterie/peer-session";
 import { Metadata, type ServerDuplexStream, status as Status } from "@grpc/grpc-js";
 import { Malformed } from "./codec.ts";
-import { asDetails } from "./error-status.ts";
+import { plainStatus } from "./error-status.ts";
 import { MessageReader } from "./grpc-messages.ts";
 import type { ServerConnections } from "./server-connections.ts";
 import { identityOf } from "./tls/certificate-identity.ts";
@@ -19,18 +19,20 @@ export function serveStream<Out, In>(
 ): void {
   const { stream, encoding } = connections.takeStream();
   let isOpen = true;
-  let code = Status.UNAVAILABLE;
-  const close = (reason: string): void => {
+  let hasEnded = false;
+  const end = (code: Status, reason: string): void => {
     if (!isOpen) return;
     isOpen = false;
     reader.stop();
     // This makes grpc-js end the stream with a status. Frames that were written before are sent first.
-    call.emit("error", { code, details: asDetails(reason) });
+    call.emit("error", plainStatus(code, reason));
   };
-  const failed = (status: Status, reason: string): void => {
+  // OK says that every call has its reply.
+  const close = (reason: string, lacksReplies = false): void =>
+    end(hasEnded && !lacksReplies ? Status.OK : Status.UNAVAILABLE, reason);
+  const failed = (code: Status, reason: string): void => {
     if (!isOpen) return;
-    code = status;
-    close(reason);
+    end(code, reason);
     events.closed(reason);
   };
   const message = (bytes: Buffer): void => {
@@ -39,10 +41,8 @@ export function serveStream<Out, In>(
     else events.frame(frame);
   };
   const ended = (): void => {
-    // A stream that is reset ends too.
-    if (!isOpen || stream.closed) return;
-    code = Status.OK; // whatever ends the session now, nothing is wrong with it
-    if (events.ended === undefined) failed(code, "the other end has ended the session");
+    hasEnded = true;
+    if (events.ended === undefined) failed(Status.OK, "the other end has ended the session");
     else events.ended();
   };
   const send = (frame: Out, written: () => void): void => {
@@ -55,8 +55,7 @@ export function serveStream<Out, In>(
   };
   const receiving = (): void => events.receiving?.();
   const reader = new MessageReader(stream, { message, receiving, failed }, encoding);
-  stream.on("data", reader.read).resume();
-  stream.on("end", () => reader.afterMessages(ended));
+  reader.readRequests(ended);
   call.on("cancelled", () => failed(Status.CANCELLED, "the connection to the other end is gone"));
   const events = listener.accept(
     {

@@ -98,6 +98,8 @@ export class TestNode {
   readonly frames: number[] = [];
   /** Number of puts of the key "never" that arrived. */
   unanswered = 0;
+  /** Number of sessions whose client has ended its side. */
+  halfCloses = 0;
 
   constructor({ credentials, tls, ...options }: TestNodeOptions = {}) {
     const sessions = new SessionServer<NodeHello, PeerCall, PeerReply>({
@@ -136,7 +138,10 @@ export class TestNode {
                 events.frame(frame);
               },
               receiving: () => events.receiving?.(),
-              ended: () => events.ended?.(),
+              ended: () => {
+this.halfCloses++;
+events.ended?.();
+},
               closed: (reason) => events.closed(reason),
             };
           },

@@ -29,4 +29,5 @@ export {
   withoutCursorAdvice,
   withoutNothingDone,
 } from "./released-sentences.ts";
+export { UNREAD_BYTES_MAX, unreadFailure } from "./unread-answer.ts";
 export { weighCommit, weighPage } from "./weights.ts";

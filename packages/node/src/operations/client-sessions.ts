@@ -15,7 +15,13 @@ import {
   weighClientReply,
   whyNoCommonProtocol,
 } from "@coterie/wire";
-import { commonIdlePace, IDLE_HEARTBEAT_MS, isLongPoll } from "@coterie/wire/internal";
+import {
+  commonIdlePace,
+  IDLE_HEARTBEAT_MS,
+  isLongPoll,
+  UNREAD_BYTES_MAX,
+  unreadFailure,
+} from "@coterie/wire/internal";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { Core } from "../core/core.ts";
 import { SessionCredits } from "../overload/session-credits.ts";
@@ -131,7 +137,9 @@ export function clientSessions(parts: ClientSessionsParts): ClientSessions {
     },
     weighCall: weighClientCall,
     weighReply: weighClientReply,
+    unreadBytesMax: UNREAD_BYTES_MAX,
     reject: (call, { type, detail }) => {
+      if (type === "unread") return reply(call.id, "error", unreadFailure(call.body.value));
       const code = type === "draining" ? Error_Code.NOT_READY : Error_Code.INTERNAL;
       return reply(call.id, "error", failure(code, detail));
     },

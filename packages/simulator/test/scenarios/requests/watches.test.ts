@@ -2,7 +2,7 @@ import { type ClientDialer, Store } from "@coterie/client/core";
 import { encodeUtf8 } from "@coterie/core";
 import { serveOperation } from "@coterie/node/internal";
 import { encodeContextToken, readContextToken } from "@coterie/versions";
-import { create, Error_Code, ErrorSchema, GetRequestSchema, type GetResponse } from "@coterie/wire";
+import { create, Error_Code, ErrorSchema, GetRequestSchema, type GetResponse, PutRequestSchema } from "@coterie/wire";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { SdkProcess } from "../../../src/clients/sdk-process.ts";
 import { orError } from "../../../src/clients/single-writes.ts";
@@ -296,6 +296,27 @@ it("5,000 idle watches hold up neither other calls nor a shutdown, and the 10,00
   expect(await done(ask(first, { digest }))).toMatchObject({ code: Error_Code.OVERLOADED });
   await within(500, nodeOf(first).stop());
   one.close();
+});
+
+it("a node that stops finishes a running call that came without a session, and refuses new ones", async () => {
+  const call = {
+    caller: { from: "test", identity: undefined },
+    leftMs: 5_000,
+    traceparent: undefined,
+    show: String,
+  };
+  const node = nodeOf(first);
+  const put = () => create(PutRequestSchema, { bucket: "story", key: encodeUtf8("k"), w: 3 });
+  scenario.machine(second).pause();
+  scenario.machine(outsider).pause();
+  const running = node.serve("put", put(), call);
+  await scenario.run(10);
+  const stopped = node.stop();
+  await scenario.run(300);
+  expect(await node.serve("put", put(), call, third)).toMatchObject({ code: Error_Code.NOT_READY });
+  scenario.machine(second).resume();
+  expect(await done(running)).toMatchObject({ $typeName: "coterie.v1.PutResponse" });
+  await within(500, stopped);
 });
 
 it("a wait ends before its caller's deadline, and checks the permission again", async () => {

@@ -299,6 +299,7 @@ export class ShardParts {
       ...this.#leaves.totals,
       counted: this.#leaves.counted,
       linearizableKeys: this.meta.linearizableKeys,
+      linearizableBytes: this.#counter.linearizableBytes,
       ...this.#leaves.scrubs,
       damageFound: this.damage.found,
       scrubAgeMs: this.scrub.ageMs,

@@ -16,6 +16,7 @@ import type { LinearizableUpkeep } from "../linearizable/linearizable-upkeep.ts"
 import type { HeldBack } from "../overload/overload-gate.ts";
 import type { ReplicaComparison } from "../repair/replica-comparison.ts";
 import type { RingChangeReporter } from "../ring-changes/ring-change-reporter.ts";
+import { storedIn } from "./node-reporter.ts";
 import { recoveringCount } from "./recovering-count.ts";
 
 /** What is wrong with a degraded node. A disk that is only slow counts as `slow`. */
@@ -188,8 +189,7 @@ export class Monitoring {
       shards.reduce((total, shard) => total + (figure(shard) ?? 0), 0);
     const indexes = shards.flatMap((shard) => shard.indexes ?? []);
     return {
-      rows: sum(({ rows }) => rows),
-      rowBytes: sum(({ rowBytes }) => rowBytes),
+      ...storedIn(shards),
       fileBytes: sum(({ storage }) => storage?.fileBytes),
       reusableBytes: sum(({ storage }) => storage?.reusableBytes),
       walBytes: sum(({ storage }) => storage?.walBytes),

@@ -5,7 +5,11 @@ import { NodeReporter, type NodeReporterParts } from "./node-reporter.ts";
 
 test("while a long commit keeps the shards busy, a node reports what is wrong with it, and their last numbers", async () => {
   const time = new VirtualTime();
-  const shard = { rows: 7, recoveringPartitions: [3] } as Partial<ShardStats> as ShardStats;
+  const shard = {
+    rows: 5,
+    linearizableKeys: 2,
+    recoveringPartitions: [3],
+  } as Partial<ShardStats> as ShardStats;
   let answer = Promise.resolve([shard]);
   const parts: NodeReporterParts = {
     self: "n1",

@@ -77,8 +77,7 @@ export class NodeReporter {
       recoveringPartitions: recoveringCount(this.#parts, shards),
       recoveryWaitsFor: recovery.waitsFor,
       recoveryStuck: recovery.isStuck,
-      rows: sum((shard) => shard.rows),
-      rowBytes: sum((shard) => shard.rowBytes),
+      ...storedIn(shards),
       linearizableKeys: sum((shard) => shard.linearizableKeys),
       removalBacklog: this.#parts.linearizableUpkeep.backlog,
       diskBytes: sum(({ storage }) => (storage?.fileBytes ?? 0) + (storage?.walBytes ?? 0)),
@@ -105,6 +104,16 @@ export class NodeReporter {
       ...collectionLeader.facts,
     };
   }
+}
+
+/** The rows of all modes, and the size of their keys and values. A shard counts linearizable keys apart. */
+export function storedIn(shards: readonly ShardStats[]): { rows: number; rowBytes: number } {
+  const stored = { rows: 0, rowBytes: 0 };
+  for (const { rows, rowBytes, linearizableKeys, linearizableBytes = 0 } of shards) {
+    stored.rows += rows + linearizableKeys;
+    stored.rowBytes += rowBytes + linearizableBytes;
+  }
+  return stored;
 }
 
 function linkedShareOf(shards: readonly ShardStats[]): number {

@@ -22,6 +22,8 @@ export interface ShardStats {
   readonly counted: boolean;
   /** Number of linearizable keys, with deleted ones that are not dropped yet. */
   readonly linearizableKeys: number;
+  /** Their size with their states. After a crash it is an estimate, until the background work has counted them. */
+  readonly linearizableBytes?: number;
   /** Number of partitions whose rows were verified against checksums and leaves. */
   readonly scrubbedPartitions: number;
   /** Number of verified partitions whose leaves were wrong. They have been corrected. */

@@ -102,3 +102,18 @@ test("a key that is written over its damaged row counts once", () => {
   put(engine, "eggs", at(1));
   expect(counted(engine).counts).toMatchObject([{ keys: 3 }]);
 });
+
+test("the size of linearizable keys is known, after a crash too, without a question for the counts", () => {
+  const first = start();
+  const ballot = { counter: 2 ** 40, proposer: "p" };
+  const accept = { type: "linearizable", step: "accept", epoch: 1, n: 3, ballot } as const;
+  for (const key of [1, 2, 3])
+    first.engine.stage({ ...accept, row: at(key, "accounts").row, state: new Uint8Array(10_000) });
+  first.engine.commit();
+  const { linearizableBytes } = first.engine.stats();
+  expect(linearizableBytes).toBeCloseTo(30_000, -3);
+  first.store.close();
+  const { engine } = restart(first);
+  for (let step = 0; step < 100; step++) engine.scrub(256);
+  expect(engine.stats().linearizableBytes).toBe(linearizableBytes);
+});

@@ -41,8 +41,9 @@ type Saved = [actors: number, spaces: [string, Count][][]];
  * actors is the same.
  *
  * Otherwise (after a crash, a run of an older release, or damage) the rows are counted again, in steps, once somebody
- * asks. Rows lie in the order of their hashes, so those before the cursor are a fair sample of all. That does not
- * hold for groups, whose keys share one hash. So grouped keys are not extrapolated.
+ * asks. Linearizable keys are counted without that, because nothing else knows their size. Rows lie in the order of
+ * their hashes, so those before the cursor are a fair sample of all. That does not hold for groups, whose keys share
+ * one hash. So grouped keys are not extrapolated.
  */
 export class BucketCounter implements RowObserver {
   readonly #meta: ShardMeta;
@@ -52,7 +53,10 @@ export class BucketCounter implements RowObserver {
   ];
   /** The counts that the open transaction has changed, with their sums before it. */
   readonly #undo = new Map<Count, Sums>();
-  #isCounting = false;
+  /** The spaces that `step` goes on counting. */
+  #counting: readonly CountedSpace[] = [];
+  /** The mean size of a linearizable key before the counts were last forgotten. */
+  #formerMeanBytes = 0;
 
   /** To be called before the actor of this start is stored. */
   constructor(transaction: OrderedTransaction, meta: ShardMeta) {
@@ -64,11 +68,26 @@ export class BucketCounter implements RowObserver {
     // `leaveCluster` deletes the ring, and changes rows without a start.
     if (actors !== meta.actors.length || meta.shardRing === undefined) this.forget();
     else for (const [i, space] of this.#spaces.entries()) space.counts = new Map(spaces[i]);
+    if (!this.#isComplete && meta.linearizableKeys > 0) this.#counting = [this.#spaces[1]];
   }
 
-  /** Whether somebody has asked for counts that need further calls of `step`. */
+  /** Whether counts are wanted that need further calls of `step`. */
   get isCounting(): boolean {
-    return this.#isCounting;
+    return this.#counting.length > 0;
+  }
+
+  /** The size of all linearizable keys with their states. It is an estimate while they are counted. */
+  get linearizableBytes(): number {
+    return Math.round(this.#meanBytes * this.#meta.linearizableKeys);
+  }
+
+  get #meanBytes(): number {
+    let [rows, allBytes] = [0, 0];
+    for (const { keys, tombstones, bytes } of this.#spaces[1].counts.values()) {
+      rows += keys + tombstones;
+      allBytes += bytes;
+    }
+    return rows > 0 ? allBytes / rows : this.#formerMeanBytes;
   }
 
   changed(_: OrderedTransaction, { space, row, before, after, cause }: RowChange): void {
@@ -100,6 +119,7 @@ export class BucketCounter implements RowObserver {
 
   /** Called when the store has lost or damaged rows, which cannot be subtracted. */
   forget(): void {
+    this.#formerMeanBytes = this.#meanBytes;
     for (const space of this.#spaces) {
       space.counts = new Map();
       space.cursor = new Uint8Array(0);
@@ -107,16 +127,16 @@ export class BucketCounter implements RowObserver {
     }
   }
 
-  /** Counts up to `rowsMax` further committed rows of each space. */
+  /** Counts up to `rowsMax` further committed rows of each space that is being counted. */
   step(transaction: OrderedTransaction, rowsMax: number): void {
     try {
-      for (const space of this.#spaces) countOn(transaction, space, rowsMax);
+      for (const space of this.#counting) countOn(transaction, space, rowsMax);
     } catch (thrown) {
       // If the disk fails, counting rests until the next question. A read that is only put off comes again.
-      if (thrown instanceof Error) this.#isCounting = false;
+      if (thrown instanceof Error) this.#counting = [];
       throw thrown;
     }
-    this.#isCounting = !this.#isComplete;
+    if (this.#counting.every(({ cursor }) => cursor === undefined)) this.#counting = [];
   }
 
   pauseMs(): number {
@@ -125,6 +145,7 @@ export class BucketCounter implements RowObserver {
 
   /** `further`: what the buckets take beside their rows. */
   answer(transaction: OrderedTransaction, further: readonly BucketCount[]): BucketCounts {
+    this.#counting = this.#spaces;
     this.step(transaction, SAMPLE_ROWS);
     const counts = this.#spaces.flatMap((space) =>
       entriesWithRows(space).map(([, { n, isGrouped, ...count }]) => ({

@@ -95,6 +95,8 @@ export class ServerConnections {
     const connection = session.destroyed ? undefined : this.#byPeer.get(peerOf(session.socket));
     if (connection === undefined) return;
     const { socket, streams } = connection;
+    // Before its certificate ends, the client is told to make its next calls on a new connection.
+    this.secure?.beforeEnd(peerOf(socket), () => session.close());
     this.#rooms.set(session, new ConnectionRoom());
     session.settings({ initialWindowSize: WINDOW_BYTES });
     const window = new ReceiveWindow(session);

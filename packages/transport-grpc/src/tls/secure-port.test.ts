@@ -9,6 +9,7 @@ import {
   symlinkSync,
   writeFileSync,
 } from "node:fs";
+import { connect as connectHttp2 } from "node:http2";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect } from "node:tls";
@@ -262,6 +263,24 @@ describe("an open connection", () => {
       connections.review(Date.now() + 30_000);
       expect(await isAnswered()).toBe(false);
     });
+  });
+
+  test("tells a plain client to leave before its certificate expires", async () => {
+    const random = vi.spyOn(Math, "random").mockReturnValue(0);
+    cleanup.push(() => random.mockRestore());
+    const { address, connections, endMs } = await runningCall("accepted");
+    const [ca, key, cert] = ["ca.crt", "n2.key", "n2.crt"].map((name) => read(`shop/${name}`));
+    const client = connectHttp2(`https://${address}`, {
+      ca,
+      key,
+      cert,
+      checkServerIdentity: () => undefined,
+    });
+    cleanup.push(() => client.destroy());
+    await once(client, "remoteSettings");
+    const told = once(client, "goaway");
+    connections.review(endMs - 1_000);
+    expect((await told)[0]).toBe(0);
   });
 
   test("turns new calls away and answers running ones before its certificate expires", async () => {

@@ -63,16 +63,25 @@ catalog:
   # From 6.0 on, it needs Node 22.
   keyv: 5.6.0
   "@keyv/test-suite": 2.1.2
+  markdown-table: 3.1.0
+  open: 11.0.4
   picocolors: ^1.1.1
   playwright-core: 1.66.1
   preact: 11.3.0
   pino: 10.4.0
   pino-pretty: 13.2.0
+  pretty-bytes: 7.2.0
+  # From 10.0 on, it needs Node 22.
+  pretty-ms: 9.3.1
   prom-client: 15.1.3
   reflect-metadata: 0.2.2
   redis: 6.4.0
+  sirv: 3.0.2
   tsx: 4.23.18
   uplot: 1.6.32
+  # From 6.0 on, these need Node 22.
+  vega: 5.33.1
+  vega-lite: 5.23.0
   vite: 8.3.8
   vitest: 4.1.12
   xxhash-wasm: 1.1.0

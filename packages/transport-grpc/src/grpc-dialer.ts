@@ -4,7 +4,7 @@ import type { Channel, ChannelEvents, Dialer } from "@coterie/peer-session";
 import type { ChannelCredentials } from "@grpc/grpc-js";
 import { deserializer, frameEncoder, type Plain } from "./codec.ts";
 import { Connection, type ConnectionOptions } from "./dial/connection.ts";
-import { HostNames, knownAddresses } from "./dial/host-names.ts";
+import { knownAddresses } from "./dial/host-names.ts";
 import { reasonOf } from "./error-status.ts";
 
 export interface GrpcDialerOptions {
@@ -34,7 +34,7 @@ export class GrpcDialer<I extends DescMessage, O extends DescMessage>
     this.#path = `/${method.parent.typeName}/${method.name}`;
     this.#encode = frameEncoder(method.input);
     this.#deserialize = deserializer(method.output);
-    this.#connecting = { credentials: options.credentials, names: new HostNames() };
+    this.#connecting = { credentials: options.credentials };
     this.#compresses = options.compresses ?? false;
   }
 
@@ -93,8 +93,6 @@ export class GrpcDialer<I extends DescMessage, O extends DescMessage>
     return knownAddresses(host).map((ip) => formatAddress({ host: ip, port }));
   }
 
-  /** Drops the lookups of host names that wait for their turn. */
-  close(): void {
-    this.#connecting.names.cancel();
-  }
+  /** Nothing outlives the channels of this dialer. */
+  close(): void {}
 }

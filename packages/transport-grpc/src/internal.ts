@@ -1,5 +1,5 @@
 // For the other packages of Coterie. These names may change in any release.
-export { HostNames, isIp } from "./dial/host-names.ts";
+export { findAddresses, isIp } from "./dial/host-names.ts";
 export {
   type Chain,
   certificatesIn,

@@ -13,7 +13,7 @@ import {
   type UnaryClient,
   type UnaryResult,
 } from "@coterie/transport-grpc/client";
-import { HostNames, isIp } from "@coterie/transport-grpc/internal";
+import { findAddresses, isIp } from "@coterie/transport-grpc/internal";
 import type { AdminService, KvService } from "@coterie/wire";
 import { CliError } from "../cli-error.ts";
 import { askCluster } from "./ask-cluster.ts";
@@ -154,13 +154,12 @@ export class ClusterAdmin {
    */
   async #answeringFirst(): Promise<readonly string[]> {
     const addresses = this.#addresses;
-    const names = new HostNames();
     const clients: Admin[] = [];
     const probe = async (address: string): Promise<readonly string[]> => {
       if (addresses.length <= IN_TURN_MAX) {
         const host = parseAddress(address)?.host;
         const isName = host !== undefined && !isIp(host);
-        const found = isName ? (await names.find(host)).addresses.map(() => address) : [address];
+        const found = isName ? (await findAddresses(host)).addresses.map(() => address) : [address];
         if (this.#prefers === "first" || addresses.length === 1 || found.length > 1) return found;
       }
       const client = this.open(address);
@@ -183,7 +182,6 @@ export class ClusterAdmin {
         Promise.any([head, ...addresses.slice(1).map(probe)]),
       )) ??
       [];
-    names.cancel();
     for (const client of clients) client.close();
     return [...new Set([...found, ...addresses]), ...found.slice(1)];
   }

@@ -14,14 +14,13 @@ import { OPEN_BYTES, ReceiveWindow, WINDOW_BYTES } from "../receive-window.ts";
 import { identityInNames } from "../tls/certificate-identity.ts";
 import { type Secured, secureWith } from "../tls/dial-credentials.ts";
 import { type CallCarrier, type CallEvents, GrpcCall } from "./grpc-call.ts";
-import { type HostNames, isIp, passOver, whyNotFound } from "./host-names.ts";
+import { findAddresses, isIp, passOver, whyNotFound } from "./host-names.ts";
 import { openFirst, openSocket } from "./open-socket.ts";
 import { StallGuard } from "./stall-guard.ts";
 
 export interface ConnectionOptions {
   /** Default: without encryption. */
   readonly credentials: ChannelCredentials | undefined;
-  readonly names: HostNames;
 }
 
 /** A connection whose handshakes are complete. */
@@ -139,7 +138,7 @@ export class Connection {
     this.#authority = formatAddress({ host, port });
     if (isIp(name)) return openFirst(places, open, signal);
     this.#obstacle = () => whyNotFound(name);
-    const { addresses, isOld } = await this.#options.names.find(name);
+    const { addresses, isOld } = await findAddresses(name);
     const old = `${whyNotFound(name)}, and its last known address`;
     this.#obstacle = isOld ? () => `${old} does not answer` : undefined;
     const openIp = async (ip: string, attempt: AbortSignal): Promise<Opened> => {

@@ -3,7 +3,6 @@ import { type ChannelCredentials, status as Status } from "@grpc/grpc-js";
 import { prefixed } from "../grpc-messages.ts";
 import { Connection, type ConnectionOptions } from "./connection.ts";
 import type { CallEnd } from "./grpc-call.ts";
-import { HostNames } from "./host-names.ts";
 
 /** A connection without calls is closed after this time. A firewall may forget an idle one without a word. */
 const IDLE_MS = 4_000;
@@ -37,7 +36,7 @@ export class UnaryConnections {
 
   constructor(address: string, credentials: ChannelCredentials | undefined) {
     this.#address = address;
-    this.#options = { credentials, names: new HostNames() };
+    this.#options = { credentials };
   }
 
   /**
@@ -100,7 +99,6 @@ export class UnaryConnections {
     if (this.#present?.calls === 0) end(this.#present);
     this.#present = undefined;
     for (const used of this.#withCalls) if (!used.connection.isOpen) end(used);
-    this.#options.names.cancel();
   }
 
   #take(): Used {

@@ -15,10 +15,6 @@ export const ADVICE_IF_SILENT = "check the addresses, and that the nodes run";
 /** Texts of Node for connections that failed, in plain words. */
 const CAUSES: readonly (readonly [RegExp, string])[] = [
   [new RegExp(NAME_FAULTS.silent), "DNS has not answered for the host name"],
-  [
-    new RegExp(NAME_FAULTS.busy),
-    "the lookup of the host name waits until DNS has answered for other names",
-  ],
   [new RegExp(`${NAME_FAULTS.unknown}|\\bENOTFOUND\\b`), "DNS does not know the host name"],
   [/\bECONNREFUSED\b/, "connection refused"],
   [/\bE(HOST|NET)UNREACH\b/, "there is no route to it"],

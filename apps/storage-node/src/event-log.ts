@@ -2,7 +2,7 @@ import type { NodeEvent } from "@coterie/node";
 import pino, { type Logger } from "pino";
 import { prettyFactory } from "pino-pretty";
 import type { NodeSettings } from "./config/node-settings.ts";
-import { LogOutput } from "./log-output.ts";
+import { logOutput } from "./log-output.ts";
 
 /**
  * Logs to stderr: readable text on a terminal, JSON lines otherwise. Lines are written synchronously, so that the log
@@ -14,9 +14,9 @@ export function openLog(level: NodeSettings["log-level"], isJournal = false): Lo
   const format = isTTY
     ? prettyFactory({ singleLine: true, colorize: !process.env["NO_COLOR"] })
     : (line: string) => (isJournal ? `<${priorityOf(line)}>${line}` : line);
-  const output = LogOutput.to(fd, (dropped) => format(droppedLine(dropped)));
+  const write = logOutput(fd, (dropped) => format(droppedLine(dropped)));
   const options = { level, base: null, timestamp: pino.stdTimeFunctions.isoTime };
-  return pino(options, { write: (line) => output.write(format(line)) });
+  return pino(options, { write: (line) => write(format(line)) });
 }
 
 /** The priorities of syslog, by the levels of pino. */

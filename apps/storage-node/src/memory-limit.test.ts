@@ -1,6 +1,6 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir, totalmem } from "node:os";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { nodeSettingsSchema } from "./config/node-settings.ts";
 import { memoryLimit, withinMemory } from "./memory-limit.ts";
@@ -45,36 +45,11 @@ test("the shards of an existing directory count", () => {
   expect(fitted(512)[2]).toMatch(/^with 24 shards and a cache of 0 MiB, it needs about 3750 MiB/);
 });
 
-const V1 = "9:name=systemd:/\n4:memory:/task/node\n0::/";
-
-test.each<[string, string, Record<string, string>, number, number]>([
-  [
-    "a slice",
-    "0::/a.slice/b",
-    { "a.slice/memory.max": "512", "a.slice/b/memory.max": "900" },
-    900,
-    512,
-  ],
-  ["a slice that throttles", "0::/a/b", { "a/memory.high": "512", "a/memory.max": "max" }, 0, 512],
-  ["a container", "0::/", { "memory.max": "512" }, 0, 512],
-  ["a parent in version 1", V1, { "memory/task/memory.limit_in_bytes": "512" }, 0, 512],
-  ["a hidden parent", V1, { "memory/memory.stat": "rss 1\nhierarchical_memory_limit 512" }, 0, 512],
-  [
-    "a container with a reservation",
-    V1,
-    { "memory/memory.soft_limit_in_bytes": "256", "memory/memory.limit_in_bytes": "8192" },
-    256,
-    8_192,
-  ],
-  ["a system without control groups", "", {}, 512, 512],
-  ["a machine without limits", "0::/a", { "a/memory.max": "max" }, 0, totalmem()],
-])("the limit of %s counts", (_, groups, files, reported, expected) => {
-  const inGroups = Object.entries(files).map(
-    ([name, text]) => [`sys/fs/cgroup/${name}`, text] as const,
-  );
-  for (const [name, text] of [["proc/self/cgroup", groups] as const, ...inGroups]) {
-    mkdirSync(dirname(join(data, name)), { recursive: true });
-    writeFileSync(join(data, name), `${text}\n`);
-  }
-  expect(memoryLimit(data, reported)).toBe(expected);
+test.each([
+  [512, 512],
+  [0, totalmem()],
+  [2 ** 64, totalmem()],
+])("if Node.js reports a limit of %d, the node has %d", (reported, expected) => {
+  vi.spyOn(process, "constrainedMemory").mockReturnValueOnce(reported);
+  expect(memoryLimit()).toBe(expected);
 });

@@ -1,6 +1,5 @@
 // What a node tells its supervisor. The proof `machines` runs the same under a real systemd.
-import { spawn, spawnSync } from "node:child_process";
-import { once } from "node:events";
+import { spawnSync } from "node:child_process";
 import {
   chmodSync,
   closeSync,
@@ -44,7 +43,7 @@ function withProgram(name: string, script: string): { PATH: string } {
 
 test("a node that waits for its cluster reports its start, and one with wrong settings does not", async () => {
   const told = inside("told");
-  const notify = `if [ "$1" = --version ]; then echo systemd 246; else echo "$@" >${told}; fi`;
+  const notify = `echo "$@" >${told}`;
   const env = { NOTIFY_SOCKET: inside("notify"), ...withProgram("systemd-notify", notify) };
   expect([(await coterie(node(), { env })).code, existsSync(told)]).toEqual([2, false]);
   const [port] = await freePorts(1);
@@ -53,38 +52,6 @@ test("a node that waits for its cluster reports its start, and one with wrong se
   waiting.signal("SIGTERM");
   expect((await waiting.finished).code).toBe(0);
 });
-
-/** Like systemd, it looks up the sender of a message only some time later. */
-const LATE_SYSTEMD = `
-import socket, struct, sys, time
-s = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
-s.setsockopt(socket.SOL_SOCKET, socket.SO_PASSCRED, 1)
-s.bind(sys.argv[1].replace("@", "\\0"))
-s.settimeout(30)
-sys.stdout.write("listening")
-sys.stdout.flush()
-text, [(_, _, sender)], _, _ = s.recvmsg(99, 99)
-time.sleep(0.3)
-pid = struct.unpack("3i", sender)[0]
-open("/proc/%d/cgroup" % pid)
-sys.stdout.write("%s %d" % (text.decode(), pid))`;
-
-test.runIf(process.platform === "linux").each(["", "@"])(
-  "under a systemd before 246, the sender to %jSOCKET stays until the node ends (needs Linux)",
-  async (prefix) => {
-    const socket = prefix + inside("notify");
-    const systemd = spawn("python3", ["-c", LATE_SYSTEMD, socket]);
-    await once(systemd.stdout, "data");
-    const heard = once(systemd.stdout, "data");
-    const env = { NOTIFY_SOCKET: socket, ...withProgram("systemd-notify", "echo systemd 239") };
-    const running = new CoterieProcess(node("--init", "--init-wait-ms", "0"), { env });
-    const [text, pid] = String(await Promise.race([heard, once(systemd, "close")])).split(" ");
-    running.signal("SIGTERM");
-    const { code, stderr } = await running.finished;
-    expect([text, code, stderr.includes("cannot tell systemd")]).toEqual(["READY=1", 0, false]);
-    await eventually(async () => expect(existsSync(`/proc/${pid}/fd/0`)).toBe(false));
-  },
-);
 
 test("lines have their priority only if they go to the journal", () => {
   const linesOf = (isJournal: boolean): string[] => {

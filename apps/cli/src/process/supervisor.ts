@@ -1,4 +1,4 @@
-import { type ExecFileException, execFile } from "node:child_process";
+import { execFile } from "node:child_process";
 import process from "node:process";
 import { promisify } from "node:util";
 import type { NodeMessage } from "@coterie/local-cluster";
@@ -9,16 +9,6 @@ const PATIENCE_MS = 2_000;
 
 const signals = ["SIGTERM", "SIGINT", "SIGHUP"] as const;
 
-/** From this version on, `systemd-notify` waits until systemd has read its message. */
-const SYSTEMD_WITH_BARRIER = 246;
-/** RHEL 8 always has the second one. */
-const PYTHONS = ["python3", "/usr/libexec/platform-python"];
-const NOTIFY_AND_STAY = `
-import os, re, socket, time
-address = re.sub("^@", "\\0", os.environ["NOTIFY_SOCKET"])
-socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM).sendto(b"READY=1", address)
-time.sleep(60)`;
-
 /**
  * The person or program that runs this process. It asks for the end by signals. If a parent process has opened an IPC
  * channel, the end of that channel counts as well. So a node of a local cluster ends when its parent dies.
@@ -26,7 +16,6 @@ time.sleep(60)`;
 export class Supervisor {
   /** Resolves once, to what asked for the end. If a signal comes again later, the process ends at once. */
   readonly stopAsked: Promise<string>;
-  readonly #left = new AbortController();
   #askedMs: number | undefined;
   #ask!: (why: string) => void;
   readonly #onSignal = (signal: NodeJS.Signals): void => {
@@ -58,29 +47,11 @@ export class Supervisor {
    * datagram of sd_notify(3), so systemd's own program does.
    */
   async tellStarted(): Promise<void> {
-    if (!process.env["NOTIFY_SOCKET"]) return;
-    const run = promisify(execFile);
-    await run("systemd-notify", ["--ready"]);
-    const version = Number(/\d+/.exec((await run("systemd-notify", ["--version"])).stdout));
-    if (version >= SYSTEMD_WITH_BARRIER) return;
-    // systemd drops the message of a process that has ended, because it cannot find its unit any more. So a process
-    // that stays sends the message again.
-    for (const python of PYTHONS) {
-      try {
-        await run(python, ["-I", "-c", NOTIFY_AND_STAY], { signal: this.#left.signal });
-        return;
-      } catch (error) {
-        if (this.#left.signal.aborted || (error as ExecFileException).signal) return;
-      }
-    }
-    throw new Error(
-      `systemd ${version} may miss the message, and then \`systemctl start\` never returns: install python3, or set Type=simple in the unit`,
-    );
+    if (process.env["NOTIFY_SOCKET"]) await promisify(execFile)("systemd-notify", ["--ready"]);
   }
 
-  /** Restores the default effect of signals, and ends the process that tells systemd. */
+  /** Restores the default effect of signals. */
   leave(): void {
-    this.#left.abort();
     for (const signal of signals) process.off(signal, this.#onSignal);
     process.off("disconnect", this.#onDisconnect);
     if (process.connected) process.disconnect();

@@ -28,10 +28,10 @@ const copied = ["@bufbuild/protobuf", "@grpc/grpc-js"];
 const { dependencies } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
 const installed = Object.keys(dependencies).filter((name) => !copied.includes(name));
 
-/** What libraries in CommonJS expect to find in their module. */
+/** What libraries in CommonJS expect to find in their module. With `var`, other libraries may declare it again. */
 const commonJs = `import { createRequire as $createRequire } from "node:module";
 const require = $createRequire(import.meta.url);
-const { dirname: __dirname, filename: __filename } = import.meta;`;
+var { dirname: __dirname, filename: __filename } = import.meta;`;
 
 rmSync(output, { recursive: true, force: true });
 const { metafile } = await build({

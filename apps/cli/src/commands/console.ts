@@ -49,7 +49,6 @@ export function define(command: Command, terminal: Terminal): void {
           { ...options, hash: `#${secret}` },
           {
             index: "console.html",
-            files: ["console.html", "console.css", "console.js"],
             answers: {
               "cluster.json": forOwner(() => recorder.latest()),
               "history.json": forOwner((asked) =>

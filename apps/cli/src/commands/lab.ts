@@ -17,9 +17,8 @@ export function define(command: Command, terminal: Terminal): void {
     .action(async (what, options) => {
       const hash = what === undefined ? -1 : what.indexOf("#");
       if (what === undefined || hash >= 0) {
-        const files = ["index.html", "lab.css", "lab.js"];
         const place = { ...options, hash: hash < 0 ? "" : what!.slice(hash) };
-        return servePages(terminal, place, { index: "index.html", files });
+        return servePages(terminal, place, { index: "index.html" });
       }
       const text = await onUserFiles("the run cannot be read", async () =>
         readFileSync(what, "utf8"),
@@ -30,9 +29,8 @@ export function define(command: Command, terminal: Terminal): void {
           `${what} is no run that “simulate” of this release has written`,
         );
       }
-      const files = ["run.html", "run.css", "run.js"];
       const answers = { "run.json": async () => JSON.parse(text) };
-      return servePages(terminal, options, { index: "run.html", files, answers });
+      return servePages(terminal, options, { index: "run.html", answers });
     });
 }
 

@@ -1,3 +1,5 @@
+import prettyBytes from "pretty-bytes";
+import prettyMs from "pretty-ms";
 import stringWidth from "string-width";
 import { colors, type Terminal } from "./terminal.ts";
 
@@ -39,26 +41,14 @@ function widthOf(text: string): number {
 
 /** 1536 → "1.5 KiB". */
 export function bytesToText(bytes: number): string {
-  const units = ["B", "KiB", "MiB", "GiB", "TiB"];
-  let value = bytes;
-  let unit = 0;
-  while (value >= 1024 && unit < units.length - 1) {
-    value /= 1024;
-    unit++;
-  }
-  return `${unit === 0 ? value : value.toFixed(1)} ${units[unit]}`;
+  return prettyBytes(Math.round(bytes), { binary: true });
 }
 
 /** 3,723,000 → "1 h 2 min". */
 export function durationToText(ms: number): string {
-  const seconds = Math.floor(ms / 1000);
-  if (seconds < 60) return `${seconds} s`;
-  const minutes = Math.floor(seconds / 60);
-  if (minutes < 60) return `${minutes} min ${seconds % 60} s`;
-  const hours = Math.floor(minutes / 60);
-  return hours < 48
-    ? `${hours} h ${minutes % 60} min`
-    : `${Math.floor(hours / 24)} d ${hours % 24} h`;
+  if (ms < 1_000) return "0 s";
+  const short = prettyMs(ms, { unitCount: 2, secondsDecimalDigits: 0, hideYear: true });
+  return short.replace("m", "min").replace(/\d+/g, "$& ");
 }
 
 export function countToText(count: number): string {

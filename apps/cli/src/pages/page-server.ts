@@ -1,10 +1,9 @@
-import { spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { readFileSync } from "node:fs";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
-import process from "node:process";
+import open from "open";
+import sirv from "sirv";
 import { CliError } from "../cli-error.ts";
 import { note, print, type Terminal } from "../output/terminal.ts";
 import { Supervisor } from "../process/supervisor.ts";
@@ -16,18 +15,18 @@ const PAGES = join(import.meta.dirname, "lab");
 const POLICY =
   "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; style-src 'self'; img-src data:; connect-src 'self'; frame-ancestors 'none'";
 
-const TYPES: Readonly<Record<string, string>> = {
-  html: "text/html; charset=utf-8",
-  css: "text/css; charset=utf-8",
-  js: "text/javascript; charset=utf-8",
-  json: "application/json; charset=utf-8",
+const HEADERS = {
+  "Content-Security-Policy": POLICY,
+  "Cross-Origin-Resource-Policy": "same-origin",
+  "X-Content-Type-Options": "nosniff",
+  "Referrer-Policy": "no-referrer",
+  // Stored values must not end up in the browser's cache on disk.
+  "Cache-Control": "no-store",
 };
 
 export interface Served {
   /** The file for "/". */
   readonly index: string;
-  /** Names of files of the built pages. */
-  readonly files: readonly string[];
   /** Other answers, by their path. What one returns is sent as JSON. */
   readonly answers?: Readonly<Record<string, (request: IncomingMessage) => Promise<unknown>>>;
 }
@@ -54,11 +53,26 @@ export async function servePages(terminal: Terminal, place: Place, served: Serve
   const supervisor = new Supervisor();
   // Other users of this machine can read the arguments of a browser. So it gets a way to the address that works once.
   let way = place.hash === undefined ? undefined : `/${randomBytes(16).toString("hex")}`;
+  const sendFile = sirv(PAGES);
   const server = createServer((request, response) => {
+    for (const [name, value] of Object.entries(HEADERS)) response.setHeader(name, value);
+    const [path = "/"] = (request.url ?? "/").split("?", 1);
+    const { index, answers = {} } = served;
     if (way !== undefined && request.url === way && request.method === "GET") {
       way = undefined;
-      response.writeHead(302, { Location: `/${place.hash}`, "Cache-Control": "no-store" }).end();
-    } else void answer(served, request, response);
+      response.writeHead(302, { Location: `/${place.hash}` }).end();
+    } else if (request.method !== "GET" && request.method !== "HEAD") {
+      response.writeHead(405, { Allow: "GET, HEAD", Connection: "close" }).end();
+    } else if (!isFromHere(request)) {
+      response
+        .writeHead(403)
+        .end("This page answers only to browsers that open it by its own address.\n");
+    } else if (Object.hasOwn(answers, path.slice(1))) {
+      void sendJson(response, async () => answers[path.slice(1)]!(request));
+    } else {
+      if (path === "/") request.url = `/${index}`;
+      sendFile(request, response);
+    }
   });
   await new Promise<void>((resolve, reject) => {
     server.on("error", ({ message }) =>
@@ -77,7 +91,7 @@ export async function servePages(terminal: Terminal, place: Place, served: Serve
     print(terminal, url);
     if (place.open) {
       const first = way === undefined ? url : `http://127.0.0.1:${port}${way}`;
-      openBrowser(first, () => note(terminal, "No browser could be opened. Open the address."));
+      open(first).catch(() => note(terminal, "No browser could be opened. Open the address."));
     }
     await supervisor.stopAsked;
   } finally {
@@ -87,44 +101,13 @@ export async function servePages(terminal: Terminal, place: Place, served: Serve
   }
 }
 
-async function answer(
-  { index, files, answers = {} }: Served,
-  request: IncomingMessage,
-  response: ServerResponse,
-): Promise<void> {
-  const { method, url = "/" } = request;
-  const [path = "/"] = url.split("?", 1);
-  const name = path === "/" ? index : path.slice(1);
-  const send = (status: number, type: string, body: string | Buffer): void => {
-    response
-      .writeHead(status, {
-        "Content-Type": TYPES[type] ?? "text/plain; charset=utf-8",
-        "Content-Length": Buffer.byteLength(body),
-        "Content-Security-Policy": POLICY,
-        "Cross-Origin-Resource-Policy": "same-origin",
-        "X-Content-Type-Options": "nosniff",
-        "Referrer-Policy": "no-referrer",
-        // Stored values must not end up in the browser's cache on disk.
-        "Cache-Control": type === "json" ? "no-store" : "no-cache",
-      })
-      .end(method === "HEAD" ? undefined : body);
-  };
+async function sendJson(response: ServerResponse, answer: () => Promise<unknown>): Promise<void> {
+  response.setHeader("Content-Type", "application/json; charset=utf-8");
   try {
-    if (method !== "GET" && method !== "HEAD") {
-      response.writeHead(405, { Allow: "GET, HEAD", Connection: "close" }).end();
-    } else if (!isFromHere(request)) {
-      send(403, "txt", "This page answers only to browsers that open it by its own address.\n");
-    } else if (files.includes(name)) {
-      send(200, name.slice(name.lastIndexOf(".") + 1), readFileSync(join(PAGES, name)));
-    } else if (Object.hasOwn(answers, name)) {
-      send(200, "json", JSON.stringify(await answers[name]!(request)));
-    } else {
-      send(404, "txt", "There is no such page.\n");
-    }
+    response.end(JSON.stringify(await answer()));
   } catch (error) {
-    const { message } = error as Error;
-    const status = error instanceof Refusal ? error.status : 500;
-    if (!response.headersSent) send(status, "json", JSON.stringify({ error: message }));
+    response.statusCode = error instanceof Refusal ? error.status : 500;
+    response.end(JSON.stringify({ error: (error as Error).message }));
   }
 }
 
@@ -136,16 +119,4 @@ const HERE = /^(127\.0\.0\.1|localhost|\[::1\])(:\d+)?$/;
  */
 function isFromHere({ headers: { host = "", origin } }: IncomingMessage): boolean {
   return HERE.test(host) && (origin === undefined || origin === `http://${host}`);
-}
-
-function openBrowser(url: string, onFailure: () => void): void {
-  const [program, ...args] =
-    process.platform === "darwin"
-      ? ["open", url]
-      : process.platform === "win32"
-        ? ["cmd", "/c", "start", '""', url]
-        : ["xdg-open", url];
-  const browser = spawn(program!, args, { stdio: "ignore", detached: true });
-  browser.once("error", onFailure);
-  browser.unref();
 }

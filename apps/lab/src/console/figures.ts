@@ -1,3 +1,6 @@
+import prettyBytes from "pretty-bytes";
+import prettyMs from "pretty-ms";
+
 /** Three digits, and all of a large number. */
 export function figure(value: number): string {
   return value.toLocaleString("en", { maximumFractionDigits: value < 1 ? 2 : value < 100 ? 1 : 0 });
@@ -12,8 +15,7 @@ export function latency(ms: number): string {
 }
 
 export function size(bytes: number): string {
-  const unit = Math.min(4, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
-  return `${figure(bytes / 1024 ** unit)} ${["B", "KiB", "MiB", "GiB", "TiB"][unit]}`;
+  return prettyBytes(Math.round(bytes), { binary: true });
 }
 
 export function clockTime(ms: number): string {
@@ -27,9 +29,5 @@ export function dateTime(ms: number): string {
 }
 
 export function duration(ms: number): string {
-  const seconds = Math.round(ms / 1_000);
-  if (seconds < 100) return `${seconds} s`;
-  if (seconds < 6_000) return `${Math.round(seconds / 60)} min`;
-  if (seconds < 172_800) return `${Math.round(seconds / 3_600)} h`;
-  return `${Math.round(seconds / 86_400)} days`;
+  return prettyMs(ms, { unitCount: 2, secondsDecimalDigits: 0, hideYear: true });
 }

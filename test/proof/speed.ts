@@ -8,6 +8,7 @@ import { parseArgs } from "node:util";
 import { releasedBuild } from "../releases/released-build.ts";
 import { coresToText } from "./speed/cores.ts";
 import { type Result, sectionOf, sourcesOf, TABLES } from "./speed/manual-tables.ts";
+import { svgOf } from "./speed/plot.ts";
 import { PARTS } from "./speed/rows.ts";
 import { Run } from "./speed/run.ts";
 import { ROOT, Stores, versionOf } from "./speed/stores.ts";
@@ -107,7 +108,7 @@ if (flags.write) {
       );
     }
   }
-  writePage();
+  await writePage();
 } else {
   const results = await measure(chosen);
   const missed = shortfalls(results.flatMap(({ lines }) => lines));
@@ -197,7 +198,7 @@ function report(rows: readonly Saved[]): string {
 }
 
 /** Writes each table whose rows are all saved for both runs. Another table stays as it is. */
-function writePage(): void {
+async function writePage(): Promise<void> {
   const page = join(ROOT, "docs/performance.md");
   for (const [section, table] of Object.entries(TABLES)) {
     const sources = sourcesOf(table);
@@ -214,7 +215,8 @@ function writePage(): void {
       .flat()
       .join(" ");
     writeFileSync(page, between(readFileSync(page, "utf8"), section, `${text}\n\n${note}`));
-    for (const [file, svg] of Object.entries(plots)) writeFileSync(join(ROOT, "docs", file), svg);
+    for (const [file, plot] of Object.entries(plots))
+      writeFileSync(join(ROOT, "docs", file), await svgOf(plot));
     const written = [`the table "${section}"`, ...Object.keys(plots)].join(", ");
     console.log([`Written: ${written}`, ...leftOut].join("\n"));
     if (leftOut.length > 0) process.exitCode = 1;

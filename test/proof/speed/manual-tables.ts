@@ -3,7 +3,7 @@ import { textTable } from "../report/text-table.ts";
 import { MULTIPLES, OVERLOADED, pointTitle } from "./crowd-rows.ts";
 import { CURVES, FAULTS } from "./fault-rows.ts";
 import { mean } from "./offered-load.ts";
-import { goodputPlot, type Timeline, timelinePlot, worstOf } from "./plot.ts";
+import { goodputPlot, type Plot, type Timeline, timelinePlot, worstOf } from "./plot.ts";
 import { type Pair, publish } from "./repeats.ts";
 import type { Measured } from "./rows.ts";
 import { figure, type Line, middle } from "./table.ts";
@@ -31,7 +31,7 @@ interface Table {
   /** Completes the cells of a row that has repeated. */
   finish?(cells: string[], shown: Shown): string[];
   /** The pictures by their files. The page shows the first one, with `caption`. */
-  plots?(shown: readonly Shown[]): Record<string, string>;
+  plots?(shown: readonly Shown[]): Record<string, Plot>;
   readonly caption?: string;
 }
 
@@ -192,7 +192,7 @@ export function sourcesOf({ rows }: Table): string[] {
 export function sectionOf(
   table: Table,
   ofBothRuns: readonly Result[],
-): { text: string; plots: Record<string, string>; leftOut: string[] } {
+): { text: string; plots: Record<string, Plot>; leftOut: string[] } {
   const [kept, rows, leftOut]: [Shown[], string[][], string[]] = [[], [], []];
   for (const row of table.rows) {
     const [name, source, title] = row;

@@ -7,7 +7,7 @@ import { noteCall, startCourse } from "./crowd-load.ts";
 import { filledShard } from "./filled-shard.ts";
 import { type Result, sectionOf, sourcesOf, TABLES } from "./manual-tables.ts";
 import { calmFrom, lowestShare } from "./offered-load.ts";
-import { timelinePlot } from "./plot.ts";
+import { svgOf, timelinePlot } from "./plot.ts";
 import { publish } from "./repeats.ts";
 import { PARTS } from "./rows.ts";
 import { ROOT } from "./stores.ts";
@@ -145,15 +145,15 @@ test("a node of the last release finds no key to link in a filled file", async (
   expect(unlinked).toEqual({});
 });
 
-test("the plot over time shades the fault, and has a point in the middle of each step", () => {
+test("the plot over time shades the fault, and has a point in the middle of each step", async () => {
   const faults = [{ atMs: 1_000, forMs: 1_000 }];
   const slowestMs = { etcd: [1, 10_000, 100] };
-  const plot = timelinePlot([{ title: "frozen", stepMs: 1_000, faults, slowestMs }]);
-  expect(plot).toContain('d="M230 64v100H400V64"');
-  expect(plot).toContain('points="145,164 315,64 485,114"');
+  const svg = await svgOf(timelinePlot([{ title: "frozen", stepMs: 1_000, faults, slowestMs }]));
+  expect(svg).toContain('aria-label="seconds: 1; end: 2"');
+  expect(svg).toContain('d="M102,100L306,0L510,50"');
 });
 
-test("the slowest call is the worst of both runs, in the table and in the README's plot", () => {
+test("the slowest call is the worst of both runs, in the table and in the README's plot", async () => {
   const run = (points: number[]): Result => ({
     name: "frozen",
     objections: [],
@@ -170,10 +170,10 @@ test("the slowest call is the worst of both runs, in the table and in the README
   });
   const { text, plots } = sectionOf(TABLES.faults, [run([1, 10, 100]), run([1, 10_000, 1])]);
   expect(rowsOf(text)).toEqual(["| frozen | 20 | 10,000 | 30 | | | |"]);
-  expect(plots["frozen.svg"]).toContain('points="145,164 315,64 485,114"');
+  expect(await svgOf(plots["frozen.svg"]!)).toContain('d="M102,100L306,0L510,50"');
 });
 
-test("a point at which the clients may have been the limit is neither in the table nor in the plot", () => {
+test("a point at which the clients may have been the limit is neither in the table nor in the plot", async () => {
   const point = (multiple: number, objection?: string): Line[] =>
     Object.entries({
       "offered/s": 3_000 * multiple,
@@ -184,7 +184,9 @@ test("a point at which the clients may have been the limit is neither in the tab
   const run = { name: "goodput", objections: [], lines: [...point(2), ...point(3, "the clients")] };
   const { text, plots } = sectionOf(TABLES.overload, [run, run]);
   expect(rowsOf(text)).toEqual(["| etcd, 2 × | 6,000 | 3,000 | 1,500 | 20 |"]);
-  expect(plots["overload.svg"]).toMatch(/points="570,50"[^>]*"2"\/>.*points="570,190"[^>]*dash/s);
+  const svg = await svgOf(plots["overload.svg"]!);
+  expect(svg).toContain("per second: 6000; rate: 1500; name: etcd");
+  expect(svg).not.toContain("per second: 9000");
 });
 
 test("each call counts in the second in which it was due, and a success also in the second of its answer", () => {

@@ -1,42 +1,39 @@
 import { readFileSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
-import type { NavigationElement } from "typedoc";
+import { dirname, join } from "node:path";
+import type { DefaultTheme } from "vitepress";
+import { linkedFiles } from "../packing/pages.ts";
 import { root } from "../workspace.ts";
-import { BOOKS, linkedPaths, type Page, urlOf } from "./pages.ts";
 
-/** The menu of the books. Each `##` heading of an index is a chapter, with the pages that are linked below it. */
-export function navigationOfBooks(pages: ReadonlyMap<string, Page>): NavigationElement[] {
+const HOME = "docs/README.md";
+const BOOKS = { "For users": HOME, "For contributors": "docs/internals/README.md" };
+
+/** The place in the site of a page of the repository. TypeDoc writes its pages to `tools/site/api`. */
+export function placeOf(page: string): string {
+  return page === HOME ? "index.md" : page.replace(/^tools\/site\//, "");
+}
+
+/** The menu. Each `##` heading of a book's index is a chapter, with the pages that are linked below it. */
+export function sidebar(): DefaultTheme.SidebarItem[] {
+  const read = (path: string): string => readFileSync(join(root, path), "utf8");
   const placed = new Set(Object.values(BOOKS));
-  const entriesOf = (paths: readonly string[]): NavigationElement[] =>
-    paths.flatMap((path) => {
-      if (!path.endsWith(".md") || placed.has(path)) return [];
-      placed.add(path);
-      const children = entriesOf(pagesBelow(path));
-      const text = pages.get(path)!.title;
-      return { text, path: urlOf(path), ...(children.length > 0 && { children }) };
-    });
-  return Object.entries(BOOKS).map(([text, index]) => {
-    const chapters = read(index)
-      .split(/^## /m)
-      .slice(1)
-      .map((chapter) => ({
-        text: chapter.split("\n")[0]!,
-        children: entriesOf(linkedPaths(index, chapter)),
-      }));
+  const chapterOf = (index: string, chapter: string): DefaultTheme.SidebarItem => ({
+    text: chapter.split("\n")[0]!,
+    collapsed: true,
+    items: linkedFiles(chapter).flatMap((file) => {
+      const page = join(dirname(index), file);
+      if (!page.endsWith(".md") || placed.has(page)) return [];
+      placed.add(page);
+      return { text: /^# (.*)/m.exec(read(page))![1]!.replaceAll("`", ""), link: `/${page}` };
+    }),
+  });
+  const books = Object.entries(BOOKS).map(([text, index]) => {
+    const chapters = read(index).split(/^## /m).slice(1);
+    const items = chapters.map((chapter) => chapterOf(index, chapter));
     return {
       text,
-      path: urlOf(index),
-      children: chapters.filter(({ children }) => children.length > 0),
+      link: `/${placeOf(index)}`,
+      items: items.filter(({ items }) => items!.length > 0),
     };
   });
-}
-
-/** A README is the index of its folder, as that of the decisions is. */
-function pagesBelow(path: string): string[] {
-  if (basename(path) !== "README.md") return [];
-  return linkedPaths(path, read(path)).filter((each) => each.startsWith(`${dirname(path)}/`));
-}
-
-function read(path: string): string {
-  return readFileSync(join(root, path), "utf8");
+  return [...books, { text: "API of the SDK", link: "/api/README.md" }];
 }

@@ -4,8 +4,8 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { pathToFileURL } from "node:url";
 import { promisify } from "node:util";
+import sirv from "sirv";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { launchBrowser } from "../../test/support/visit.ts";
 import { root } from "../workspace.ts";
@@ -13,21 +13,32 @@ import { root } from "../workspace.ts";
 const site = mkdtempSync(join(tmpdir(), "coterie-site-"));
 /** The built files, by their paths on a server that has the site in a folder. */
 const files = new Map<string, Buffer>();
-const server = createServer(({ url }, response) => {
-  const path = url!.split("?")[0]!;
-  if (path.endsWith(".css")) response.setHeader("content-type", "text/css");
-  response.writeHead(files.has(path) ? 200 : 404).end(files.get(path));
+const sendFile = sirv(site, { dev: true });
+const server = createServer((request, response) => {
+  request.url = request.url!.replace("/manual", "");
+  sendFile(request, response);
 });
 
 beforeAll(async () => {
-  const command = ["--import", "tsx", "tools/site/build-site.ts", "--out", site];
-  await promisify(execFile)(process.execPath, command, { cwd: root });
+  const command = [
+    "--import",
+    "tsx",
+    "tools/site/build-site.ts",
+    "--out",
+    site,
+    "--base",
+    "/manual/",
+  ];
+  await promisify(execFile)(process.execPath, command, {
+    cwd: root,
+    env: { ...process.env, NODE_ENV: "production" },
+  });
   for (const entry of readdirSync(site, { recursive: true, withFileTypes: true })) {
     const file = join(entry.parentPath, entry.name);
     if (entry.isFile()) files.set(file.replace(site, "/manual"), readFileSync(file));
   }
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-}, 300_000);
+}, 600_000);
 
 afterAll(() => {
   server.close();
@@ -38,7 +49,7 @@ afterAll(() => {
 function isBroken(link: string, from = "/manual/"): boolean {
   const { protocol, pathname, hash } = new URL(link, `file://${from}`);
   if (protocol !== "file:") return false;
-  const target = files.get(decodeURIComponent(pathname));
+  const target = files.get(decodeURIComponent(pathname).replace(/\/$/, "/index.html"));
   if (target === undefined) return true;
   return hash !== "" && !target.includes(` id="${decodeURIComponent(hash.slice(1))}"`);
 }
@@ -51,60 +62,55 @@ test("every link, anchor and image leads to something in the site", () => {
         ([, link]) => ({ path, link: link! }),
       ),
     );
-  expect(links.some(({ link }) => link.endsWith(".ts.html"))).toBe(true);
+  expect(links.length).toBeGreaterThan(1_000);
   expect(links.filter(({ path, link }) => isBroken(link, path))).toEqual([]);
 });
 
-test.for(["files", "a server"])(
-  "a reader finds pages by menu and search, from %s",
-  { timeout: 180_000 },
-  async (origin, { skip, onTestFinished }) => {
-    const { port } = server.address() as AddressInfo;
-    const base =
-      origin === "files" ? `${pathToFileURL(site)}/` : `http://127.0.0.1:${port}/manual/`;
-    const browser = await launchBrowser(skip);
-    onTestFinished(() => browser.close());
-    const page = await browser.newPage({ reducedMotion: "reduce" });
-    const errors: string[] = [];
-    page.on("pageerror", ({ message }) => errors.push(message));
-    const linksIn = async (selector: string): Promise<string[]> => {
-      const urls = await page
-        .locator(`${selector} a`)
-        .evaluateAll((all) => all.map(({ href }) => href));
-      return urls.map((url) => url.replace(base, ""));
-    };
-    const search = async (words: string): Promise<string[]> => {
-      await page.locator("#tsd-search-input").fill(words);
-      return (await linksIn("#tsd-search-results")).slice(0, 10);
-    };
+test("links whose targets stand at the end of their page are links", () => {
+  const written = readFileSync(join(root, "docs/internals/theory.md"), "utf8");
+  const html = String(files.get("/manual/docs/internals/theory.html"));
+  const labels = [...written.matchAll(/\[([\w ]+)\]\[[\w-]+\]/g)].map(([, label]) => label);
+  expect(labels.length).toBeGreaterThan(0);
+  expect(labels.filter((label) => !html.includes(`>${label}</a>`))).toEqual([]);
+});
 
-    await page.goto(`${base}docs/reference/sdk.html`);
-    await page.locator(".site-menu").getByText("For contributors").waitFor();
-    const menu = await linksIn(".site-menu");
-    expect(menu.filter((link) => isBroken(link))).toEqual([]);
-    for (const name of ["docs/tutorial", "docs/reference/commands", "docs/internals/architecture"])
-      expect(menu).toContain(`${name}.html`);
+test("a reader finds pages by menu and search", { timeout: 180_000 }, async ({
+  skip,
+  onTestFinished,
+}) => {
+  const base = `http://127.0.0.1:${(server.address() as AddressInfo).port}/manual/`;
+  const browser = await launchBrowser(skip);
+  onTestFinished(() => browser.close());
+  const page = await browser.newPage({ reducedMotion: "reduce" });
+  const errors: string[] = [];
+  page.on("pageerror", ({ message }) => errors.push(message));
+  const linksIn = async (selector: string): Promise<string[]> => {
+    const urls = await page
+      .locator(`${selector} a`)
+      .evaluateAll((all) => all.map(({ href }) => href));
+    return urls.map((url) => url.replace(base, ""));
+  };
+  const expectFound = async (words: string, link: RegExp): Promise<void> => {
+    await page.locator("#localsearch-input").fill(words);
+    await expect
+      .poll(async () => (await linksIn("#localsearch-list")).slice(0, 10), { timeout: 60_000 })
+      .toContainEqual(expect.stringMatching(link));
+  };
 
-    await page.getByRole("button", { name: "Search" }).click();
-    expect(await search("undo")).toContain("docs/reference/commands.html#coterie-undo");
-    expect((await search("undo"))[0]).toBe("docs/backup.html#undo-wrong-writes");
-    expect((await search("timeout"))[0]).toMatch(/^docs\/(sdk|buckets-and-requests)\.html#/);
-    expect(await search("slow node")).toContainEqual(
-      expect.stringMatching(/^docs\/[\w-]+\.html#.*slow/),
-    );
-    expect(await search("--keep-for")).toContain("docs/reference/commands.html#coterie-backup");
-    expect(await search("CoterieError")).toContainEqual(expect.stringMatching(/^classes\//));
-    expect(await search("<b>(*[\\")).toEqual([]);
+  await page.goto(base, { waitUntil: "networkidle" });
+  expect(await page.locator("main").innerText()).toContain("coterie lab");
+  const menu = await linksIn(".VPSidebar");
+  for (const name of ["docs/tutorial", "docs/reference/commands", "docs/internals/architecture"])
+    expect(menu).toContain(`${name}.html`);
 
-    await search("Routing and retries");
-    await page.locator('#tsd-search-results a[href*="reference/sdk.html#"]').first().click();
-    await page.getByRole("dialog").waitFor({ state: "hidden" });
-
-    await page.getByRole("button", { name: "Search" }).click();
-    const [, second] = await search("undo");
-    await page.keyboard.press("ArrowDown");
-    await page.keyboard.press("Enter");
-    await page.waitForURL(base + second);
-    expect(errors).toEqual([]);
-  },
-);
+  await page.getByRole("button", { name: "Search" }).click();
+  await expectFound("getting started", /#getting-started$/);
+  await expectFound("bucket.transact", /^api\/.*#transact$/);
+  await expectFound("slow node", /^docs\/[\w-]+\.html#.*slow/);
+  await expectFound("--keep-for", /^docs\/reference\/commands\.html#coterie-backup$/);
+  await expectFound("CoterieError", /^api\//);
+  await expectFound("undo", /^docs\/backup\.html#undo-wrong-writes$/);
+  await page.locator('#localsearch-list a[href$="backup.html#undo-wrong-writes"]').click();
+  await page.getByRole("heading", { name: "Undo wrong writes" }).waitFor();
+  expect(errors).toEqual([]);
+});

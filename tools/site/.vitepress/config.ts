@@ -62,8 +62,10 @@ const config: UserConfig = {
       provider: "local",
       options: {
         miniSearch: {
-          // `LinearizableBucket` is also found as a bucket.
           options: {
+            // A flag is one word.
+            tokenize: (text) => text.match(/--[\w-]+|[\p{L}\p{N}]+/gu) ?? [],
+            // `LinearizableBucket` is also found as a bucket.
             processTerm: (term) =>
               [...new Set([term, ...term.split(/(?<=[a-z])(?=[A-Z])/)])].map((word) =>
                 word.toLowerCase(),

@@ -89,7 +89,6 @@ const sentences: Readonly<Record<NodeEvent["type"], string>> = {
   bucketKnown: "learned of a bucket",
   bucketDropped: "learned that a bucket was dropped",
   droppedRowsRemoved: "deleted the last rows of dropped buckets",
-  bucketConflict: "found two definitions of one bucket",
   hintsDrained: "delivered hints",
   recoveryRound: "copied data for recovering partitions from other replicas",
   recoveredInPart:
@@ -138,7 +137,6 @@ function levelOf(event: NodeEvent): "debug" | "info" | "warn" | "error" {
     case "joinRefused":
     case "peerRefused":
     case "waiting":
-    case "bucketConflict":
     case "slowRequest":
     case "slowRequestsLeftOut":
     case "settingIgnored":

@@ -57,7 +57,6 @@ export type NodeEvent =
   | { readonly type: "bucketDropped"; readonly name: string }
   /** This node has no rows of dropped buckets any more. */
   | { readonly type: "droppedRowsRemoved" }
-  | { readonly type: "bucketConflict"; readonly name: string; readonly detail: string }
   | { readonly type: "hintsDrained"; readonly drained: number; readonly waiting: number }
   | {
       readonly type: "recoveryRound";

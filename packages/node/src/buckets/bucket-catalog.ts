@@ -12,14 +12,8 @@ import { sameIndexes } from "./index-definitions.ts";
 export interface CatalogChange {
   /** Definitions that are new here or have replaced ours. They must be made durable. */
   readonly adopted: readonly Definition[];
-  /** Names that both sides had defined differently, with the definition that is valid now. */
-  readonly conflicts: readonly BucketConflict[];
-}
-
-interface BucketConflict {
-  readonly ours: Definition;
-  readonly theirs: Definition;
-  readonly stands: Definition;
+  /** The buckets that have another N now: see `RedefinedRowMover`. */
+  readonly resized: readonly string[];
 }
 
 /** How many of the last drops `recentDrops` names. */
@@ -102,30 +96,18 @@ export class BucketCatalog {
     return [...names].flatMap((name) => this.entry(name) ?? []);
   }
 
-  /** Adds a definition. Returns false if there is one of this name, which then stays as it is. */
-  add(definition: Definition): boolean {
-    if (this.entry(definition.name) !== undefined) return false;
-    this.#set(undefined, definition);
-    return true;
-  }
-
   /** The definition of `name`, if clients can use it. */
   getForClients(name: string): Definition | undefined {
     return this.#forClients.get(name);
   }
 
-  /**
-   * Clients cannot use buckets of these names, whether they are known or not. Their rows are still replicated. Returns
-   * the buckets that clients could use until now.
-   */
-  hideLinearizableNames(names: ReadonlySet<string>): readonly Definition[] {
+  /** Clients cannot use buckets of these names, whether they are known or not. Their rows are still replicated. */
+  hideLinearizableNames(names: ReadonlySet<string>): void {
     this.#withheld = names;
-    const before = [...this.#forClients.values()];
     this.#forClients.clear();
     for (const each of this.#buckets.values()) {
       if (!names.has(each.name)) this.#forClients.set(each.name, each);
     }
-    return before.filter(({ name }) => names.has(name));
   }
 
   /** All buckets, by name. The list is the same object until a definition changes. */
@@ -136,19 +118,18 @@ export class BucketCatalog {
 
   merge(theirs: Iterable<Definition>): CatalogChange {
     const adopted: Definition[] = [];
-    const conflicts: BucketConflict[] = [];
+    const resized: string[] = [];
     for (const their of theirs) {
       const our = this.entry(their.name);
       const stands = our === undefined ? their : joinDefinitions(our, their);
-      if (our !== undefined && isConflict(our, their)) {
-        conflicts.push({ ours: our, theirs: their, stands });
-      }
+      const isSameBucket = our?.dropped === undefined && our?.generation === stands.generation;
+      if (our !== undefined && isSameBucket && our.n !== stands.n) resized.push(our.name);
       if (our === undefined || !isSameEntry(our, stands)) {
         this.#set(our, stands);
         adopted.push(stands);
       }
     }
-    return { adopted, conflicts };
+    return { adopted, resized };
   }
 
   #set(before: Definition | undefined, definition: Definition): void {
@@ -177,12 +158,6 @@ function bytesOf(entry: Definition | undefined): number {
   for (const { name, fields } of entry.indexes ?? [])
     bytes += 16 + encodeUtf8(name + fields.join()).length;
   return bytes;
-}
-
-/** Whether the two differ in a way that no drop or change of settings explains. */
-function isConflict(a: Definition, b: Definition): boolean {
-  if (a.generation !== b.generation || a.dropped || b.dropped) return false;
-  return a.revision === b.revision ? !sameDefinition(a, b) : a.n !== b.n || a.mode !== b.mode;
 }
 
 export function isSameEntry(a: Definition, b: Definition): boolean {

@@ -7,19 +7,15 @@ import {
   PARTS,
   REPLICAS_DEFAULT,
   REPLICAS_MAX,
-  SETTING_NAMES,
   SETTINGS,
   type Settings,
   whyRefused,
 } from "./bucket-settings.ts";
 import { indexFromWire, joinIndexes } from "./index-definitions.ts";
 
-/** A bucket, and the parts of its definition that nobody chose. */
+/** A bucket as the catalog has it. */
 export interface Definition extends Bucket, Settings {
-  /**
-   * The sum of the `PARTS` that nobody chose. Undefined: somebody chose all parts, or the definition comes from a
-   * version without this field.
-   */
+  /** The sum of the `PARTS` that nobody chose. Only releases up to 0.9.0 have created buckets with such parts. */
   readonly unchosen?: number;
   /** The generation before this one was dropped, and this one has no bucket yet. The settings mean nothing. */
   readonly dropped?: true;
@@ -39,15 +35,6 @@ export function defaultBucket(name: string, n = REPLICAS_DEFAULT): Definition {
 /** The entry of a name whose bucket was dropped. `generation` is the one after the drop. */
 export function markOfDrop(name: string, generation: number): Definition {
   return { ...defaultBucket(name), generation, dropped: true };
-}
-
-/**
- * The parts that a client's request leaves to the defaults. An operator sees the whole definition, and so chooses all
- * parts.
- */
-export function partsLeftOut(asked: WireBucket): number {
-  const chosen = SETTING_NAMES.filter((name) => asked[name] !== 0);
-  return chosen.reduce((parts, name) => parts & ~SETTINGS[name].part, EVERY_PART);
 }
 
 /** Replaces zeros by the defaults and checks the rest. A string is the sentence that refuses the definition. */
@@ -125,10 +112,10 @@ export function joinDefinitions(a: Definition, b: Definition): Definition {
 }
 
 /**
- * Joins two definitions of one bucket, which two nodes created before they heard of one another. A part that only one
- * of them chose is taken from that one. In the other parts each field takes the safer value, so that neither creator
- * gets less than it asked for: more replicas, higher quorums, the longer life, and the mode that loses least. This is a
- * semilattice, so all nodes come to the same definition in any order. If R + W > N in both, it holds in the result.
+ * Joins two definitions of one bucket: two changes at the same time, or what two nodes up to release 0.9.0 have created
+ * independently. A part that only one of them chose is taken from that one. In the other parts each field takes the
+ * safer value: more replicas, higher quorums, the longer life, and the mode that loses least. This is a semilattice, so
+ * all nodes come to the same definition in any order. If R + W > N in both, it holds in the result.
  */
 function joinSettings(a: Definition, b: Definition): Definition {
   const joinedMode = SETTINGS.mode.join(...heard(a, b, PARTS.mode), a.mode);

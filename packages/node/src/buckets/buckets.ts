@@ -2,6 +2,7 @@ import { create, fromBinary, type MessageInitShape, toBinary } from "@bufbuild/p
 import type { NodeId } from "@coterie/core";
 import type { Bucket } from "@coterie/quorum";
 import { BucketSchema, type BucketSync, BucketSyncSchema } from "@coterie/wire";
+import type { BucketVote } from "@coterie/wire/internal";
 import type { Obstacle } from "../background/obstacle.ts";
 import { askPeer } from "../cluster/ask-peer.ts";
 import type { Peers } from "../cluster/peers.ts";
@@ -14,7 +15,7 @@ import { bucketToWire } from "../wire/bucket.ts";
 import { BucketCatalog, isSameEntry } from "./bucket-catalog.ts";
 import { type Definition, definitionsFromWire, knownDefinition } from "./bucket-definition.ts";
 import { CatalogSlices, inPages, PAGE_ENTRIES } from "./catalog-slices.ts";
-import { countedOwners } from "./counted-owners.ts";
+import { isMajority } from "./counted-owners.ts";
 
 const META = "bucket/";
 /**
@@ -67,10 +68,6 @@ export class Buckets {
   readonly #notDurable = new Set<string>();
   /** The commits that are running, so that nobody stores and reports a definition a second time. */
   readonly #keeping = new Map<string, { definition: Definition; kept: Promise<void> }>();
-  /** Buckets that this node has just created, and of which no majority may know yet. Other nodes cannot use them. */
-  readonly #notSpread = new Set<string>();
-  /** Buckets that clients cannot use yet: see `hideDuring`. */
-  readonly #hidden = new Set<string>();
   /** The generations above 0 that are durable here. Only a durable drop lets this node discard rows. */
   readonly #durableGenerations = new Map<string, number>();
   /** The sum of these generations. */
@@ -79,7 +76,6 @@ export class Buckets {
   #changes = 0;
   /** For each node, `#changes` at the start of the last exchange of all buckets, if that has succeeded. */
   readonly #changesTold = new Map<NodeId, number>();
-  readonly #mayHaveForgotten = new Set<NodeId>();
   /** The highest epoch of a ring that another node has named. */
   #epochElsewhere = 0;
 
@@ -105,7 +101,7 @@ export class Buckets {
     }
   }
 
-  /** The bucket, as far as this node knows it. It may have been created here just now, and nobody else knows it. */
+  /** The bucket, as far as this node knows it. */
   getKnown(name: string): Definition | undefined {
     return this.#catalog.get(name);
   }
@@ -115,9 +111,9 @@ export class Buckets {
     return this.#notDurable.has(name);
   }
 
-  /** The bucket whose rows replicas exchange. Undefined also as long as other nodes may not know it. */
+  /** The bucket whose rows replicas exchange. */
   get(name: string): Bucket | undefined {
-    return this.#notSpread.has(name) ? undefined : this.#catalog.get(name);
+    return this.#catalog.get(name);
   }
 
   list(): readonly Bucket[] {
@@ -182,12 +178,9 @@ export class Buckets {
     return this.#drops;
   }
 
-  /**
-   * The bucket that clients use. Undefined also as long as this node is creating it, and if the name belongs to a
-   * linearizable bucket.
-   */
+  /** The bucket that clients use. Undefined also if the name belongs to a linearizable bucket. */
   getForClients(name: string): Bucket | undefined {
-    return this.#hidden.has(name) ? undefined : this.#catalog.getForClients(name);
+    return this.#catalog.getForClients(name);
   }
 
   listForClients(): Bucket[] {
@@ -198,29 +191,11 @@ export class Buckets {
 
   /**
    * Hides the buckets from clients whose names the ring has given to linearizable buckets. Called when the ring has
-   * changed. A node that was cut off from the majority may have created such a bucket at its first use.
+   * changed. Releases up to 0.9.0 could create both kinds under one name.
    */
   hideLinearizableNames(): void {
     const linearizable = this.#installedRing.ring?.record.linearizable ?? [];
-    for (const { name } of this.#catalog.hideLinearizableNames(
-      new Set(linearizable.map(({ name }) => name)),
-    )) {
-      const detail = `bucket "${name}" was created twice at the same time, as a linearizable and as an ordinary one: clients use the linearizable one, and what they have written to the other is hidden`;
-      this.#onEvent({ type: "bucketConflict", name, detail });
-    }
-  }
-
-  /**
-   * Hides a name from clients while the work decides whether it gets a bucket. A bucket that is known meanwhile may
-   * still turn out to be linearizable.
-   */
-  async hideDuring<T>(name: string, work: () => Promise<T>): Promise<T> {
-    this.#hidden.add(name);
-    try {
-      return await work();
-    } finally {
-      this.#hidden.delete(name);
-    }
+    this.#catalog.hideLinearizableNames(new Set(linearizable.map(({ name }) => name)));
   }
 
   /** Buckets whose N has changed. Some rows may still be stored under the old N. */
@@ -234,24 +209,7 @@ export class Buckets {
     this.#redefined.delete(name);
   }
 
-  /**
-   * Adds a bucket that nobody seems to know, and tells the other nodes. Returns false if this node knows it by now. If
-   * the disk refuses the definition, other nodes keep it, and may take the write as well.
-   */
-  async create(definition: Definition): Promise<boolean> {
-    const { name } = definition;
-    if (!this.#catalog.add(definition)) return false;
-    this.#notSpread.add(name);
-    try {
-      await this.#keep([name]).catch((error) => this.#noteRefusal(error));
-      await this.#spread(name);
-    } finally {
-      this.#notSpread.delete(name);
-    }
-    return true;
-  }
-
-  /** Adds a definition that somebody has asked for, and tells the other nodes, unless the disk refuses it. */
+  /** Adds indexes to a bucket, and tells the other nodes, unless the disk refuses it. */
   async define(definition: Definition): Promise<Obstacle | undefined> {
     try {
       await this.merge([definition]);
@@ -277,13 +235,10 @@ export class Buckets {
   }
 
   async #mergePage(theirs: readonly Definition[]): Promise<void> {
-    const { adopted, conflicts } = this.#catalog.merge(theirs);
-    for (const { ours, theirs, stands } of conflicts) {
-      const detail = `${inWords(ours)} conflicts with ${inWords(theirs)}: two nodes ${stands.revision === undefined ? "created" : "defined"} the bucket at the same time. From now on it has ${inWords(stands)}`;
-      this.#onEvent({ type: "bucketConflict", name: stands.name, detail });
-      if (stands.n === ours.n) continue;
-      this.#redefined.add(stands.name);
-      await this.#store.putMeta(REDEFINED + stands.name, new Uint8Array());
+    const { adopted, resized } = this.#catalog.merge(theirs);
+    for (const name of resized) {
+      this.#redefined.add(name);
+      await this.#store.putMeta(REDEFINED + name, new Uint8Array());
     }
     for (const { name } of adopted) this.#notDurable.add(name);
     // Merges that run at the same time wait for the same page, so they cannot fill the mailbox of the shard.
@@ -371,19 +326,13 @@ export class Buckets {
   }
 
   /**
-   * Adds a drop, a bucket that follows one, or a change of settings, and tells the other nodes. `heard`: the nodes that
+   * Adds a bucket that was chosen, a drop or a change of settings, and tells the other nodes. `heard`: the nodes that
    * have stored it. `isStored`: they are a majority of the owners, and during a ring change also of the new ones.
    */
   async publish(entry: Definition): Promise<{ heard: ReadonlySet<NodeId>; isStored: boolean }> {
     await this.merge([entry]).catch((error) => this.#noteRefusal(error));
     const heard = await this.#spread(entry.name);
-    const owners = countedOwners(this.#installedRing);
-    const next = countedOwners(this.#installedRing, "next");
-    const isStored = [owners, next].every(
-      (group) =>
-        group.length === 0 || 2 * group.filter(({ id }) => heard.has(id)).length > group.length,
-    );
-    return { heard, isStored };
+    return { heard, isStored: isMajority(this.#installedRing, (id) => heard.has(id)) };
   }
 
   /** Reports that the disk refuses a definition, and returns why. Other errors are bugs. */
@@ -410,10 +359,9 @@ export class Buckets {
           .map(tell),
       );
       if (!this.#notDurable.has(name)) heard.add(this.#self);
-      const owners = countedOwners(this.#installedRing);
-      const missing = owners.filter(({ id }) => !heard.has(id));
-      const isMajority = 2 * missing.length < owners.length;
-      if (isMajority || !missing.some(({ id }) => this.#peers.isUp(id))) break;
+      const mayHear = (id: NodeId): boolean => heard.has(id) || this.#peers.isUp(id);
+      if (isMajority(this.#installedRing, (id) => heard.has(id))) break;
+      if (!isMajority(this.#installedRing, mayHear)) break;
     }
     return heard;
   }
@@ -436,12 +384,31 @@ export class Buckets {
   /** Forgets what is known of a node that is no member any more. */
   forgetPeer(peer: NodeId): void {
     this.#changesTold.delete(peer);
-    this.#mayHaveForgotten.delete(peer);
   }
 
-  /** Whether the peer's last answer came after it had lost data, and before a majority could tell it the buckets. */
-  mayHaveForgotten(peer: NodeId): boolean {
-    return this.#mayHaveForgotten.has(peer);
+  /** Exchanges the entry of one name with an owner, which may be this node. Undefined if it does not answer. */
+  async ask(
+    owner: NodeId,
+    name: string,
+    timeoutMs: number,
+    vote?: BucketVote,
+  ): Promise<BucketSync | undefined> {
+    const ours = this.#sync({ names: [name], ...(vote && { vote }) }, this.entries([name]));
+    const answer = await this.#call(owner, ours, timeoutMs);
+    if (answer !== undefined) await this.#take(answer);
+    return answer;
+  }
+
+  /** Sends one message, and fetches the ring of the other node if that is newer. */
+  async #call(peer: NodeId, ours: BucketSync, timeoutMs: number): Promise<BucketSync | undefined> {
+    const asked = await askPeer(this.#peers, peer, "buckets", ours, timeoutMs);
+    if (asked.type !== "answer") return undefined;
+    const { epoch } = asked.value;
+    this.#epochElsewhere = Math.max(this.#epochElsewhere, epoch);
+    const { ring } = this.#installedRing;
+    if (ring !== undefined && epoch > ring.record.epoch)
+      await this.#ringGossip.agreeWith(peer).catch((error) => this.#noteRefusal(error));
+    return asked.value;
   }
 
   /**
@@ -453,26 +420,14 @@ export class Buckets {
     timeoutMs = EXCHANGE_TIMEOUT_MS,
     names: readonly string[] = [],
   ): Promise<boolean> {
-    let epoch = 0;
-    const ask: AskForBuckets = async (ours, isPage) => {
-      const withinMs = isPage ? Math.max(timeoutMs, REMINDER_TIMEOUT_MS) : timeoutMs;
-      const asked = await askPeer(this.#peers, peer, "buckets", ours, withinMs);
-      if (asked.type !== "answer") return undefined;
-      if (asked.value.mayHaveForgotten) this.#mayHaveForgotten.add(peer);
-      else this.#mayHaveForgotten.delete(peer);
-      this.#epochElsewhere = Math.max(this.#epochElsewhere, asked.value.epoch);
-      epoch = asked.value.epoch;
-      return asked.value;
-    };
+    const ask: AskForBuckets = (ours, isPage) =>
+      this.#call(peer, ours, isPage ? Math.max(timeoutMs, REMINDER_TIMEOUT_MS) : timeoutMs);
     const changes = this.#changes;
     const isAll = names.length === 0;
     if (isAll) this.#changesTold.delete(peer);
     if (!(await (isAll ? this.exchangeAll(ask) : this.#exchangeNamed(ask, names, false))))
       return false;
     if (isAll) this.#changesTold.set(peer, changes);
-    const { ring } = this.#installedRing;
-    if (ring !== undefined && epoch > ring.record.epoch)
-      await this.#ringGossip.agreeWith(peer).catch((error) => this.#noteRefusal(error));
     return true;
   }
 
@@ -543,8 +498,4 @@ function decode(bytes: Uint8Array): Definition {
   const definition = knownDefinition(fromBinary(BucketSchema, bytes));
   if (typeof definition === "string") throw new Error(`a stored bucket is damaged: ${definition}`);
   return definition;
-}
-
-function inWords({ n, r, w, mode, ttlMs }: Bucket): string {
-  return `n=${n} r=${r} w=${w} ${mode}${ttlMs === undefined ? "" : ` ttl=${ttlMs} ms`}`;
 }

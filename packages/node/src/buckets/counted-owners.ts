@@ -1,18 +1,19 @@
-import type { Owner } from "@coterie/hash-ring";
-import { ownersIn } from "@coterie/hash-ring/internal";
+import type { NodeId } from "@coterie/core";
 import type { InstalledRing } from "../ring/installed/installed-ring.ts";
 
-/**
- * The old or new owners of whom a majority must know a bucket. A region does not count once `ring force` has given up
- * all its owners. It can be removed only when it is the home of no bucket, so a drop must be possible without it.
- */
+type Ring = Pick<InstalledRing, "ring" | "givenUp">;
+
+/** The old or new owners of whom a majority decides on buckets. Those that `ring force` has given up do not count. */
 export function countedOwners(
-  { ring, givenUp }: Pick<InstalledRing, "ring" | "givenUp">,
+  { ring, givenUp }: Ring,
   side: "owners" | "next" = "owners",
-): readonly Owner[] {
-  const owners = ring?.record[side] ?? [];
-  if (owners[0]?.region === undefined || givenUp.size === 0) return owners;
-  return owners.filter(({ region }) =>
-    ownersIn(owners, region!).some(({ id }) => !givenUp.has(id)),
+): readonly NodeId[] {
+  return (ring?.record[side] ?? []).map(({ id }) => id).filter((id) => !givenUp.has(id));
+}
+
+/** Whether these nodes are a majority of the owners, and during a ring change also of the new ones. */
+export function isMajority(ring: Ring, isAmong: (id: NodeId) => boolean): boolean {
+  return [countedOwners(ring), countedOwners(ring, "next")].every(
+    (group) => group.length === 0 || 2 * group.filter(isAmong).length > group.length,
   );
 }

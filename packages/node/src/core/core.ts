@@ -1,8 +1,11 @@
 import { INTERVAL_MS as COMPARISON_INTERVAL_MS } from "@coterie/anti-entropy";
 import type { NodeId } from "@coterie/core";
 import { Coordinator } from "@coterie/quorum";
+import { BucketCreator } from "../buckets/bucket-creator.ts";
 import { BucketFinder } from "../buckets/bucket-finder.ts";
+import { BucketVotes } from "../buckets/bucket-votes.ts";
 import { Buckets } from "../buckets/buckets.ts";
+import { OwnerInquiry } from "../buckets/owner-inquiry.ts";
 import type { NodePorts } from "../node-ports.ts";
 import { ClusterReplicas } from "../replicas/cluster-replicas.ts";
 import { CopyPace } from "../replicas/copy-pace.ts";
@@ -28,6 +31,9 @@ export interface Core
   readonly config: StorageNodeConfig;
   readonly ports: NodePorts;
   readonly buckets: Buckets;
+  readonly bucketVotes: BucketVotes;
+  readonly ownerInquiry: OwnerInquiry;
+  readonly bucketCreator: BucketCreator;
   readonly bucketFinder: BucketFinder;
   readonly replicas: ClusterReplicas;
   readonly coordinator: Coordinator;
@@ -51,6 +57,10 @@ export function buildCore(config: StorageNodeConfig, ports: NodePorts, local: Lo
   const network = buildNodeNetwork(config, ports, local);
   const base = { self: local.birth.nodeId, clock, timers, random, onEvent, ...local, ...network };
   const buckets = new Buckets(base);
+  const bucketVotes = new BucketVotes({ ...base, buckets });
+  const ownerInquiry = new OwnerInquiry({ ...base, buckets });
+  const bucketCreator = new BucketCreator({ ...base, buckets, bucketVotes, ownerInquiry });
+  const bucketParts = { buckets, bucketVotes, ownerInquiry, bucketCreator };
   const replicas = new ClusterReplicas({ ...base, buckets });
   const reportPoller = new RingReportPoller(base);
   const health = buildNodeHealth(config, ports, local, network);
@@ -60,8 +70,8 @@ export function buildCore(config: StorageNodeConfig, ports: NodePorts, local: Lo
     ...health,
     config,
     ports,
-    buckets,
-    bucketFinder: new BucketFinder({ ...base, buckets, replicasDefault: config.replicasDefault }),
+    ...bucketParts,
+    bucketFinder: new BucketFinder({ ...base, ...bucketParts, replicasDefault: config.replicasDefault }),
     replicas,
     coordinator: new Coordinator({ clock, timers, random, replicas }),
     emptyPartitions: new EmptyPartitions(base),

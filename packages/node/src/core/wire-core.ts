@@ -7,6 +7,8 @@ import type { Answering, Arrival } from "./feature.ts";
 
 /** How soon a node is told again of a drop or a change of settings. */
 const REMINDER_PAUSE_MS = 1_000;
+/** How often a node looks at its votes on new buckets. */
+const VOTES_PAUSE_MS = 1_000;
 
 /** Keeps the ring of this node up to date, and takes part in choosing the next one. */
 export function wireRing(core: Core): Answering<"ring" | "register"> {
@@ -73,9 +75,15 @@ export function wireStorage(core: Core): Answering<"probe" | "scan" | "roots" | 
   };
 }
 
-/** Spreads changes of buckets, and removes the rows of dropped ones. */
+/** Votes on new buckets, spreads changes of buckets, and removes the rows of dropped ones. */
 export function wireBuckets(core: Core): Answering<"buckets"> {
-  const { timers, buckets } = core;
+  const { timers, buckets, bucketVotes, bucketCreator } = core;
+  const openVotes = new PassLoop({
+    timers,
+    pauseMs: () => (bucketVotes.isEmpty ? undefined : VOTES_PAUSE_MS),
+    pass: () => bucketCreator.finishAbandoned(),
+  });
+  bucketVotes.onVote = () => openVotes.start();
   const bucketReminders = new PassLoop({
     timers,
     pauseMs: () => (buckets.hasChanges ? REMINDER_PAUSE_MS : undefined),
@@ -83,13 +91,13 @@ export function wireBuckets(core: Core): Answering<"buckets"> {
   });
   const droppedRowRemover = new DroppedRowRemover(core).loop;
   return {
-    load: () => buckets.load(),
-    work: [bucketReminders, droppedRowRemover],
+    load: () => buckets.load().then(() => bucketVotes.load()),
+    work: [openVotes, bucketReminders, droppedRowRemover],
     onRing: () => droppedRowRemover.start(),
     onBucketsChanged: () => {
       bucketReminders.start();
       droppedRowRemover.start();
     },
-    answers: { buckets: (theirs) => buckets.exchange(theirs) },
+    answers: { buckets: (theirs) => bucketVotes.answer(theirs) },
   };
 }

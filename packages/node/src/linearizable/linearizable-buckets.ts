@@ -21,13 +21,12 @@ import {
   withIndexChange,
 } from "../buckets/index-definitions.ts";
 import { featureLevelOf } from "../cluster/feature-levels.ts";
-import { requestRegion } from "../cluster/request-region.ts";
 import type { CoreWith } from "../core/core.ts";
 import { indexesToWire, whyInvalidBucketName } from "../wire/bucket.ts";
 import { type Failure, failure, isFailure, RING_CHANGING, recordFailure } from "../wire/failure.ts";
 
 export type LinearizableBucketsParts = CoreWith<
-  "cluster" | "buckets" | "bucketFinder" | "ringRegister" | "ringGossip" | "peers"
+  "cluster" | "buckets" | "ownerInquiry" | "ringRegister" | "ringGossip" | "peers"
 >;
 
 /** Later, the name may have been freed and used by others: see `AbandonedReservations`. */
@@ -123,11 +122,10 @@ export class LinearizableBuckets {
 
   /**
    * Reserves the name in the ring, asks a majority of the owners for an ordinary bucket of this name, and then creates
-   * the bucket. Whoever creates an ordinary one tells a majority first, and then looks for reservations. So one of the
-   * two always notices the other, before anybody can use both.
+   * the bucket. Only owners that have the reservation count, and they vote for no ordinary bucket any more.
    */
   async #create(wanted: LinearizableBucket): Promise<ReplaceOutcome | Failure> {
-    const { clock, buckets, bucketFinder, ringRegister } = this.#parts;
+    const { clock, cluster, buckets, ownerInquiry, ringRegister } = this.#parts;
     const { name } = wanted;
     const untilMs = clock.monotonicMs() + CREATE_TIMEOUT_MS;
     const reserved = await ringRegister.replaceRecord((record) => {
@@ -137,10 +135,14 @@ export class LinearizableBuckets {
     // Another node may be creating the bucket, or may have stopped before it had done so.
     const isReservedAlready = reserved.type === "refused" && reserved.reason === RESERVED;
     if (reserved.type !== "done" && !isReservedAlready) return reserved;
-    const found = await bucketFinder.lookUp(name);
+    if (reserved.type === "done" && cluster.ring.record.epoch < reserved.record.epoch)
+      return { type: "failed", reason: "this node cannot store the ring: ask another one" };
+    const { isMajority } = await ownerInquiry.ask(name, { purpose: "decide" });
+    const isOrdinary = (): boolean => buckets.getKnown(name) !== undefined;
     if (clock.monotonicMs() > untilMs) return { type: "failed", reason: "it took too long" };
-    if (found === "none") {
+    if (isMajority && !isOrdinary()) {
       const created = await ringRegister.replaceRecord((record) => {
+        if (isOrdinary()) return refused("another node has created an ordinary bucket of this name");
         const generation = Math.max(buckets.generationOf(name), record.nextGeneration ?? 0);
         const homed = this.#withHome(record, wanted);
         return typeof homed === "string"
@@ -152,8 +154,8 @@ export class LinearizableBuckets {
       return created;
     }
     await ringRegister.replaceRecord((record) => withoutReservation(record, name));
-    if (found !== "unknown") return taken(name, "is ordinary");
-    return { type: "failed", reason: "no majority of the owners says which buckets there are" };
+    if (isOrdinary()) return taken(name, "is ordinary");
+    return { type: "failed", reason: `it needs a majority of the owners, and ${ownerInquiry.whyNoMajority}` };
   }
 
   /** The bucket with its home under this ring, or the clause that refuses it. */
@@ -167,7 +169,12 @@ export class LinearizableBuckets {
     }
     // The home may be joining or leaving.
     if (record.phase !== "stable") return RING_CHANGING;
-    const { n, home = requestRegion(ring, this.#parts.cluster.self) } = bucket;
+    const { name, n, home = regions.length === 1 ? regions[0]! : ALL_REGIONS } = bucket;
+    // No home survives the loss of either of two regions, so a person must choose.
+    if (bucket.home === undefined && regions.length === 2) {
+      const command = `coterie bucket create ${name} --mode linearizable --home ${regions[0]}`;
+      return `with two regions, a linearizable bucket needs a home, which is the region that stores its keys: run "${command}", or name ${regions[1]} instead. The keys are lost if their home is lost`;
+    }
     const isSpread = home === ALL_REGIONS;
     if (!isSpread && !regions.includes(home)) {
       return `there is no region ${JSON.stringify(home.slice(0, 80))}: its home can be ${regions.join(", ")} or ${ALL_REGIONS}`;

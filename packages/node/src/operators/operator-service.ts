@@ -275,7 +275,7 @@ export class OperatorService {
     if (request.bucket === undefined) {
       return failure(Error_Code.INVALID, "the request names no bucket to create");
     }
-    const made = await defineBucket(this.#parts, request.bucket, 0, guard);
+    const made = await defineBucket(this.#parts, request.bucket, guard);
     return "bucket" in made ? create(CreateBucketResponseSchema, made) : made;
   }
 

@@ -29,7 +29,7 @@ import { contextOfAbsent } from "./data-types/typed-answer.ts";
 
 /**
  * Answers a read of a bucket that does not exist, as if the key were absent. No replica is asked for the row: the
- * owners have said that there is no such bucket (`BucketFinder.findForRead`), so none of them has a row of it. They
+ * owners have said that there is no such bucket (`BucketFinder.find`), so none of them has a row of it. They
  * count as the replicas that a read of an existing bucket would ask. `UNAVAILABLE` if they are too few for the request.
  */
 export function absentAnswer(

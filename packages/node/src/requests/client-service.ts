@@ -19,7 +19,6 @@ import type {
   QueryIndexResponse,
 } from "@coterie/wire/internal";
 import { withinTime } from "../background/within-time.ts";
-import { partsLeftOut } from "../buckets/bucket-definition.ts";
 import type { CoreWith } from "../core/core.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import type { ListAtHomeParts } from "../linearizable/list-at-home.ts";
@@ -160,7 +159,7 @@ export class ClientService {
   async define(asked: WireBucket, guard?: ChangeGuard): Promise<WireBucket | Failure> {
     const { refusal } = this.#parts.readiness;
     if (refusal !== undefined) return refusal;
-    const made = await defineBucket(this.#parts, asked, partsLeftOut(asked), guard);
+    const made = await defineBucket(this.#parts, asked, guard);
     return "bucket" in made ? made.bucket : made;
   }
 

@@ -11,17 +11,12 @@ type Write = PutRequest | DeleteRequest;
 
 const NO_QUORUM = "a linearizable bucket takes no r, w or level: every request needs a majority";
 
-export function newBucketOfRead(request: Read): NewBucket {
-  return namesQuorum(request.r, request) ? "ordinary" : "any";
-}
-
 export function whyNoSuchRead(request: Read, { mode }: AnyBucket): string | undefined {
   return mode === "linearizable" && namesQuorum(request.r, request) ? NO_QUORUM : undefined;
 }
 
 export function newBucketOfWrite(request: Write): NewBucket {
-  if (hasCondition(request)) return { needs: "linearizable" };
-  return namesQuorum(request.w, request) || request.context.length > 0 ? "ordinary" : "any";
+  return hasCondition(request) ? { needs: "linearizable" } : "siblings";
 }
 
 export function whyNoSuchWrite(

@@ -24,12 +24,11 @@ export type ChangeGuard = () => Failure | undefined;
 
 /**
  * Creates a bucket, or finds it with the same definition. One that exists gets the indexes that it lacks, and keeps all
- * that it has: programs of different versions open the same bucket. `unchosen` is as in `Definition`.
+ * that it has: programs of different versions open the same bucket.
  */
 export async function defineBucket(
   parts: DefineBucketParts,
   asked: WireBucket,
-  unchosen: number,
   guard?: ChangeGuard,
 ): Promise<{ bucket: WireBucket; existed: boolean } | Failure> {
   const change = { add: asked.indexes, drop: [] };
@@ -38,7 +37,7 @@ export async function defineBucket(
   const isLinearizable = asked.mode === BucketMode.LINEARIZABLE;
   const made = await (isLinearizable
     ? parts.linearizableBuckets.define(asked)
-    : defineOrdinary(parts, asked, unchosen));
+    : defineOrdinary(parts, asked));
   if (!("bucket" in made)) return made;
   const [missing] = missingIndexes(made.bucket.indexes, change.add);
   if (missing === undefined) return made;
@@ -79,9 +78,8 @@ export function whyNoIndexChange(
 async function defineOrdinary(
   { bucketFinder }: DefineBucketParts,
   asked: WireBucket,
-  unchosen: number,
 ): Promise<{ bucket: WireBucket; existed: boolean } | Failure> {
-  const made = await bucketFinder.define(asked, unchosen);
+  const made = await bucketFinder.define(asked);
   return "bucket" in made ? { bucket: bucketToWire(made.bucket), existed: made.existed } : made;
 }
 

@@ -6,7 +6,7 @@ import type { Definition } from "../buckets/bucket-definition.ts";
 import { type Failure, isFailure } from "../wire/failure.ts";
 import { consistencyOf } from "../wire/request-checks.ts";
 import { receiptToWire } from "../wire/write-response.ts";
-import { newBucketOfRead, whyNoSuchRead } from "./conditions.ts";
+import { whyNoSuchRead } from "./conditions.ts";
 import { failureOf } from "./coordinator-adapter.ts";
 import { typedAnswer } from "./data-types/typed-answer.ts";
 import type { KeyOperation } from "./key-operation.ts";
@@ -21,7 +21,6 @@ export const get: KeyOperation<"get"> = {
     wait && atLeast
       ? "a read takes either wait or at_least: read with at_least first, and then wait"
       : undefined,
-  newBucket: newBucketOfRead,
   whyNotFor: whyNoSuchRead,
 
   coordinate(request, rows) {

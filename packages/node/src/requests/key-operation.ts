@@ -15,10 +15,10 @@ import type { OpenRequest } from "./key-request.ts";
 export type AnyBucket = Bucket | { readonly mode: "linearizable" };
 
 /**
- * What a request does if its bucket does not exist. It creates one that may have `any` mode, or must be `ordinary`, or
- * must have data `types`. A conditional write creates none, and `needs` one of this mode.
+ * What a write does if its bucket does not exist: it creates one of this mode. A conditional write creates none, and
+ * `needs` one of this mode.
  */
-export type NewBucket = "any" | "ordinary" | "types" | { readonly needs: "lww" | "linearizable" };
+export type NewBucket = "siblings" | "types" | { readonly needs: "lww" | "linearizable" };
 
 /**
  * One kind of request for a key: all that distinguishes it from the other kinds. `RequestPath` calls the members in the
@@ -37,7 +37,8 @@ export interface KeyOperation<Kind extends RequestKind> {
     request: RequestOf<Kind>,
     node: { readonly isForwarded: boolean; readonly record: RingRecord | undefined },
   ): string | undefined;
-  newBucket(request: RequestOf<Kind>): NewBucket;
+  /** Absent for reads. */
+  newBucket?(request: RequestOf<Kind>): NewBucket;
   /** Fills in what all attempts must share. Only the node that got the request from its client does this. */
   complete?(request: RequestOf<Kind>, time: ClusterTime): void;
   /** Says why this bucket takes no such request. */

@@ -49,9 +49,10 @@ export async function listKeys(
 ): Promise<ListKeysResponse | Failure> {
   const { self, cluster, readiness, store, clock, buckets, linearizableBuckets } = parts;
   if (readiness.refusal) return readiness.refusal;
-  // The primaries depend on the bucket's N.
-  if (hasCells(cluster.ring.record) && !linearizableBuckets.get(name) && !buckets.get(name))
-    await parts.bucketFinder.lookUp(name);
+  if (!linearizableBuckets.get(name) && !buckets.get(name) && !buckets.isDroppedName(name)) {
+    const found = await parts.bucketFinder.find(name);
+    if (found.type === "refused" && !linearizableBuckets.get(name)) return found.failure;
+  }
   const { ring } = cluster;
   const { epoch, partitions } = ring.record;
   if (partition >= partitions) {

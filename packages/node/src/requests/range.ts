@@ -5,7 +5,7 @@ import { create, type RangeEntry, ReceiptSchema } from "@coterie/wire";
 import { PAGE_ENTRIES, rangeOf, whyInvalidRange } from "../wire/range.ts";
 import { consistencyOf, KEY_BYTES_MAX } from "../wire/request-checks.ts";
 import { receiptToWire } from "../wire/write-response.ts";
-import { newBucketOfRead, whyNoSuchRead } from "./conditions.ts";
+import { whyNoSuchRead } from "./conditions.ts";
 import { failureOf } from "./coordinator-adapter.ts";
 import { typedAnswer } from "./data-types/typed-answer.ts";
 import type { KeyOperation } from "./key-operation.ts";
@@ -19,7 +19,6 @@ export const range: KeyOperation<"getRange"> = {
   name: "get_range",
   writes: false,
   whyInvalid: (request) => whyInvalidRange(request, KEY_BYTES_MAX),
-  newBucket: newBucketOfRead,
   whyNotFor: whyNoSuchRead,
 
   async coordinate(target, rows) {

@@ -12,7 +12,6 @@ import {
   type UpdateRequest,
 } from "@coterie/wire";
 import { isLeaseBucket } from "@coterie/wire/internal";
-import { partsLeftOut } from "../buckets/bucket-definition.ts";
 import { type BucketIdentity, rowOf } from "../buckets/bucket-of-row.ts";
 import { whyNoGroups } from "../cluster/feature-levels.ts";
 import type { CoreWith } from "../core/core.ts";
@@ -23,7 +22,6 @@ import { keyOf } from "../wire/request-key.ts";
 import {
   type AnswerOf,
   isRead,
-  isSloppy,
   type RequestKind,
   type RequestOf,
 } from "../wire/request-kinds.ts";
@@ -38,11 +36,6 @@ export interface TargetResolverParts
   readonly linearizableBuckets: Pick<LinearizableBuckets, "get">;
   /** Whether this node knows which collection rounds were closed. */
   readonly knowsEras: () => boolean;
-  /**
-   * Whether a read may create a bucket (see `#findForRead`). False in a cluster with users, because a user who may only
-   * read must change nothing.
-   */
-  readonly readsMayCreateBuckets: boolean;
 }
 
 /** The bucket of a request, or the answer that ends it: a refusal, or that of a read in an absent bucket. */
@@ -101,7 +94,7 @@ export class TargetResolver {
     const followsDrop = generation > 0 || buckets.isDroppedName(name);
     const answered = await (followsDrop
       ? this.#findAfterDrop(name)
-      : this.#findBucket(message, KEY_OPERATIONS[kind].newBucket(message)));
+      : this.#findBucket(message, KEY_OPERATIONS[kind].newBucket?.(message)));
     // This node may have heard of a linearizable bucket, or of a drop, while it was looking for an ordinary one.
     const wasDropped = !followsDrop && buckets.isDroppedName(name);
     const found = linearizableBuckets.get(name) ?? (wasDropped ? this.#dropped(name) : answered);
@@ -129,75 +122,43 @@ export class TargetResolver {
     return droppedBucket(name, this.#parts.buckets.generationOf(name));
   }
 
-  async #findBucket(request: RequestOf<RequestKind>, newBucket: NewBucket): Promise<Resolved> {
+  async #findBucket(request: RequestOf<RequestKind>, newBucket: NewBucket = "siblings"): Promise<Resolved> {
     const { bucket: name } = request;
+    if (isRead(request)) return this.#findForRead(request);
     if (typeof newBucket !== "string") return this.#findForCondition(name, newBucket.needs);
-    const read = isRead(request) ? await this.#findForRead(request) : undefined;
-    if (read !== undefined) return read;
     // In any other mode, such a bucket would end locks or elections for all programs.
     if (isLeaseBucket(name)) return this.#findForCondition(name, "linearizable");
-    return this.#findOrCreate(request, newBucket);
+    const mode = newBucket === "types" ? BucketMode.TYPES : BucketMode.SIBLINGS;
+    const made = await this.#parts.bucketFinder.define(create(BucketSchema, { name, mode }), true);
+    if ("bucket" in made) return made.bucket;
+    // Only the bucket is in doubt. The request has done nothing.
+    return made.code === Error_Code.IN_DOUBT ? { ...made, code: Error_Code.UNAVAILABLE } : made;
   }
 
   /** Finds the bucket of a conditional write: a compare-and-set or a touch. Such a write never creates a bucket. */
   async #findForCondition(name: string, mode: string): Promise<Resolved> {
-    const found = await this.#parts.bucketFinder.findForCondition(name);
-    if (found === "none") {
-      const advice = `create it first, with "coterie bucket create ${name} --mode ${mode}"`;
-      return failure(Error_Code.BUCKET_UNKNOWN, `there is no bucket "${name}": ${advice}`);
-    }
-    if (found !== "unknown") return found;
-    const why =
-      "no majority of the owners can say whether it exists: nothing was written, so try again";
-    return failure(Error_Code.UNAVAILABLE, `this node does not know bucket "${name}", and ${why}`);
+    const found = await this.#parts.bucketFinder.find(name);
+    if (found.type !== "absent") return found.type === "found" ? found.bucket : found.failure;
+    const advice = `create it first, with "coterie bucket create ${name} --mode ${mode}"`;
+    return failure(Error_Code.BUCKET_UNKNOWN, `there is no bucket "${name}": ${advice}`);
   }
 
   /**
-   * Finds the bucket of a read. Normally a read does not create it. The mode of a bucket never changes, so a read would
-   * otherwise decide that the name can never be used for locks or data types.
-   *
-   * There is one exception, for which this returns undefined: no majority of the owners can say whether the bucket
-   * exists. The caller then creates it, because replicas answer only for buckets that they know.
+   * Finds the bucket of a read, and creates none. The mode of a bucket never changes, so a read would otherwise decide
+   * that the name can never be used for locks or data types.
    *
    * `fromAll`: wait for the answer of every owner that can be reached.
    */
   async #findForRead(
     request: GetRequest | GetRangeRequest | UpdateRequest,
     fromAll = false,
-  ): Promise<Resolved | undefined> {
-    const { bucketFinder, cluster, readsMayCreateBuckets } = this.#parts;
-    const found = await bucketFinder.findForRead(request.bucket, !isSloppy(request), fromAll);
-    switch (found.type) {
-      case "found":
-        return found.bucket;
-      case "linearizable":
-        return unknownBucket(request);
-      case "unclear":
-        return readsMayCreateBuckets ? undefined : unknownBucket(request);
-      case "absent": {
-        const answer = absentAnswer(request, rowFor(found.wouldBe, request), found, cluster);
-        const needsMoreAnswers = isFailure(answer) && answer.code === Error_Code.UNAVAILABLE;
-        return needsMoreAnswers && !fromAll ? this.#findForRead(request, true) : answer;
-      }
-    }
-  }
-
-  async #findOrCreate(
-    request: RequestOf<RequestKind>,
-    wanted: Extract<NewBucket, string>,
   ): Promise<Resolved> {
-    const { buckets, bucketFinder } = this.#parts;
-    const { bucket: name } = request;
-    if (wanted === "types") {
-      const asked = create(BucketSchema, { name, mode: BucketMode.TYPES });
-      const defined = await bucketFinder.define(asked, partsLeftOut(asked), true);
-      // `define` also fails if the bucket exists with other settings. In that case, use the existing bucket.
-      if (isFailure(defined) && buckets.get(name) === undefined) return defined;
-    }
-    const bucket = await bucketFinder.findOrCreate(name, wanted === "any" ? "any" : "ordinary");
-    if (bucket !== undefined) return bucket;
-    const noRoom = isRead(request) ? undefined : buckets.whyNoRoom(name);
-    return noRoom === undefined ? unknownBucket(request) : failure(Error_Code.INVALID, noRoom);
+    const { bucketFinder, cluster } = this.#parts;
+    const found = await bucketFinder.find(request.bucket, fromAll);
+    if (found.type !== "absent") return found.type === "found" ? found.bucket : found.failure;
+    const answer = absentAnswer(request, rowFor(found.wouldBe, request), found, cluster);
+    const needsMoreAnswers = isFailure(answer) && answer.code === Error_Code.UNAVAILABLE;
+    return needsMoreAnswers && !fromAll ? this.#findForRead(request, true) : answer;
   }
 }
 
@@ -220,13 +181,4 @@ export function bindToGeneration(
   const sentence = `the request is for generation ${request.generation} of bucket "${name}", and this node has generation ${generation}: nothing was done. Each drop begins a new generation`;
   const mode = "mode" in bucket ? bucketToWire(bucket).mode : BucketMode.LINEARIZABLE;
   return { ...failure(Error_Code.UNAVAILABLE, sentence), generation, mode };
-}
-
-function unknownBucket(request: RequestOf<RequestKind>): Failure {
-  const what = `this node does not know bucket "${request.bucket}"`;
-  const why =
-    isRead(request) && !isSloppy(request)
-      ? "too few owners answer to be sure that it does not exist: try again, create it, or read without strict and monotonic"
-      : "no majority of the owners can say whether it is linearizable: nothing was done. To use it as an ordinary one now, create it, or name a level";
-  return failure(Error_Code.UNAVAILABLE, `${what}, and ${why}`);
 }

@@ -85,7 +85,6 @@ export function wireRequests(
     limits: config.limits,
     collectGraceMs: config.collection?.graceMs ?? GRACE_MS,
     knowsEras: () => eraSync.whyNotFallback === undefined,
-    readsMayCreateBuckets: (config.tls ?? "off") === "off",
     observers: new RequestObservers({
       clock,
       onRequest: ports.onRequest,

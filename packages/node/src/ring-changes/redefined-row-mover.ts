@@ -11,7 +11,7 @@ const PASS_PAUSE_MS = 1_000;
 const LATE_MS = 60_000;
 
 /**
- * Moves the rows of a bucket whose N has changed. If two nodes create one bucket with different N, one of the two
+ * Moves the rows of a bucket whose N has changed. Up to release 0.9.0, two nodes could give one bucket different N. One
  * becomes valid. Rows that were written under the other one then belong to other trees and other primaries. Each node
  * merges its own such rows into themselves. This moves them to the tree of the new N, and the comparison of replicas
  * brings them to all primaries. Rows that no longer belong to the node are leftovers. The mark of the bucket is

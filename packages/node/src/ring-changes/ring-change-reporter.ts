@@ -7,7 +7,7 @@ import type { LeftoverRemover } from "./leftover-remover.ts";
 
 export interface RingChangeReporterParts
   extends KeyHandoverParts,
-    Pick<Core, "cluster" | "buckets"> {
+    Pick<Core, "cluster" | "buckets" | "bucketVotes"> {
   readonly copiedPartitions: CopiedPartitions;
   readonly leftoverRemover: LeftoverRemover;
   /** The hints that this node keeps. */
@@ -28,7 +28,8 @@ export class RingChangeReporter {
     const { cluster, buckets, copiedPartitions, leftoverRemover, hints } = this.#parts;
     // Read before the hints are counted, so that the count is from after this epoch came into force.
     const { record } = cluster.ring;
-    const { epoch } = record;
+    // A bucket may have been chosen under an earlier ring. The change waits until the new owners can know of it.
+    const epoch = Math.min(record.epoch, ...this.#parts.bucketVotes.open.map((vote) => vote.epoch));
     return {
       epoch,
       rules: allRulesOf(buckets.list(), record),

@@ -271,7 +271,7 @@ async function backUpCluster(
   if (cutOff.length > 0)
     note(
       terminal,
-      `warning: this backup lacks what only the other side has, such as writes with w=1 and new buckets. ${saveOtherSide(cutOff)}`,
+      `warning: this backup lacks what only the other side has, such as writes with w=1. ${saveOtherSide(cutOff)}`,
     );
   if (options.json) {
     const result = { directory: resolve(directory), id: manifest.id, rows, bytes };
@@ -294,11 +294,6 @@ async function backUpCluster(
   } else if (unread.size > 0 && !manifest.uncutBuckets?.length) {
     const why = "the other nodes have all that was acknowledged with the W of its bucket";
     note(terminal, `not read for some time: ${nodes}. The backup is complete: ${why}`);
-    if (unread.size > 1)
-      note(
-        terminal,
-        "warning: a new bucket is missing if only the unread nodes know it. Back up again when they answer",
-      );
   }
   for (const gap of linearizableGapsInWords(manifest)) note(terminal, gap);
 }

@@ -87,7 +87,7 @@ function declareCreate(command: Command) {
     .option("--ttl <duration>", "default time after which values expire: 90s, 15m, 12h, 30d", ttl)
     .option(
       "--home <region>",
-      'the region that has the replicas of a linearizable bucket, or "all" to spread them (default: that of the node that is asked)',
+      'the region that has the replicas of a linearizable bucket, or "all" to spread them (default: "all" with three or more regions. With two, you must choose)',
     )
     .option(
       "--index <name=fields>",

@@ -79,14 +79,15 @@ export async function restoreIndexes(
   }
 }
 
-/** The home that a bucket had, if this cluster can have it. Otherwise the region of the node that was asked. */
+/** The home that a bucket had, if this cluster can have it. Otherwise the default, or the region of the asked node. */
 function homeHere(
   { nodes, answeredBy }: GetStatusResponse,
   { mode, home }: Bucket,
 ): string | undefined {
   if (mode !== BucketMode.LINEARIZABLE) return undefined;
   if (nodes.some(({ region }) => region && (home === "all" || home === region))) return home;
-  return nodes.find(({ id }) => id === answeredBy)?.region;
+  const hasDefault = new Set(nodes.flatMap(({ region }) => region || [])).size > 2;
+  return hasDefault ? undefined : nodes.find(({ id }) => id === answeredBy)?.region;
 }
 
 /** The majority of a linearizable key shrinks with the cluster. R and W do not. */

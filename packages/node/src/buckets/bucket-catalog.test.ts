@@ -93,11 +93,11 @@ describe("BucketCatalog", () => {
     expect(merged(plain, lasting)[0]).not.toHaveProperty("ttlMs");
   });
 
-  test("between two definitions, the one with more replicas wins, and both sides are told", () => {
+  test("between two definitions, the one with more replicas wins, and its rows must move", () => {
     const catalog = new BucketCatalog();
     catalog.merge([{ ...defaultBucket("carts"), n: 3 }]);
     const change = catalog.merge([{ ...defaultBucket("carts"), n: 5 }]);
-    expect(change.conflicts).toHaveLength(1);
+    expect(change.resized).toEqual(["carts"]);
     expect(catalog.get("carts")?.n).toBe(5);
   });
 
@@ -142,57 +142,11 @@ describe("BucketCatalog", () => {
     expect(merged([ofClient], [defaultBucket("carts")])).toEqual([ofClient]);
   });
 
-  test("a bucket that is added leaves one of the same name as it is", () => {
-    const catalog = new BucketCatalog();
-    expect(catalog.add(defaultBucket("carts"))).toBe(true);
-    expect(catalog.add(defaultBucket("carts", 5))).toBe(false);
-    expect(catalog.list()).toMatchObject([{ n: 3 }]);
-  });
-});
-
-describe("definitionFromWire", () => {
-  const asked = (fields: object) =>
-    definitionFromWire(create(BucketSchema, { name: "b", ...fields }));
-
-  test("r and w are a majority of n if they are left out", () => {
-    expect(asked({ n: 5 })).toEqual({
-      name: "b",
-      n: 5,
-      r: 3,
-      w: 3,
-      rMin: 3,
-      wMin: 3,
-      mode: "siblings",
-    });
-  });
-
-  test("a time to live is in whole milliseconds, and the longer one of two wins", () => {
-    expect(asked({ ttlMs: 60_000 })).toMatchObject({ ttlMs: 60_000 });
-    expect(asked({ ttlMs: 0.5 })).toMatch(/not a whole number/);
-    expect(asked({ ttlMs: -1 })).toMatch(/not a whole number/);
-    const short = { ...defaultBucket("b"), ttlMs: 1 };
-    expect(merged([short], [{ ...short, ttlMs: 2 }])).toEqual([{ ...short, ttlMs: 2 }]);
-    expect(merged([short], [defaultBucket("b")])).toEqual([defaultBucket("b")]);
-  });
-
-  test("a number that could never be met is refused with a sentence", () => {
-    expect(asked({ n: 3, w: 4 })).toBe("w=4 is above n=3: it could never be met");
-    expect(asked({ n: 10 })).toMatch(/the most replicas/);
-    expect(asked({ mode: 77 })).toMatch(/not known/);
-    expect(definitionFromWire(create(BucketSchema, { name: "no spaces" }))).toMatch(/cannot name/);
-  });
-});
-
-describe("room", () => {
-  function* times<T>(count: number, make: (name: string) => T): Generator<T> {
-    for (let at = 0; at < count; at++) yield make(`b${at}`);
-  }
-
   test("after a million names, only a dropped name can get a bucket", () => {
     const catalog = new BucketCatalog();
     catalog.merge(times(999_999, (name) => markOfDrop(name, 1)));
     expect(catalog.whyNoRoom("new")).toBeUndefined();
-    catalog.add(defaultBucket("last"));
+    catalog.merge([defaultBucket("last")]);
     expect(catalog.whyNoRoom("new")).toContain("limit of 1000000 names");
     expect(catalog.whyNoRoom("b7")).toBeUndefined();
   }, 60_000);
@@ -202,7 +156,7 @@ describe("room", () => {
     const fields = [..."äöüß"].map((letter) => letter.repeat(128));
     const indexes = [..."abcdefgh"].map((name) => ({ name, fields, revision: 1 }));
     for (const bucket of times(1_200, (name) => ({ ...defaultBucket(name), indexes })))
-      if (catalog.whyNoRoom(bucket.name) === undefined) catalog.add(bucket);
+      if (catalog.whyNoRoom(bucket.name) === undefined) catalog.merge([bucket]);
     const encoded = catalog.list().map((each) => toBinary(BucketSchema, bucketToWire(each)));
     expect(Buffer.concat(encoded).length).toBeLessThan(8_100_000);
     expect(catalog.whyNoRoom("b0")).toContain("limit of 8000000 bytes");

@@ -15,12 +15,17 @@ const MODES = {
 const TRIES = 5;
 const OUTVOTED = [Error_Code.UNAVAILABLE, Error_Code.IN_DOUBT];
 
+/** The home to name when a bucket of this mode is created while the regions may change. */
+export function homeFor({ cluster }: { cluster: SimulatedCluster }, mode: BucketMode): string | undefined {
+  return (mode === BucketMode.LINEARIZABLE && cluster.ring.regions[0]) || undefined;
+}
+
 /** Creates the bucket explicitly, for runs that need other settings than a bucket gets by default at its first use. */
 export async function createBucket(
   world: World,
   cluster: SimulatedCluster,
   { mode, ...numbers }: Omit<Bucket, "mode"> & { readonly mode: Bucket["mode"] | "linearizable" },
-  home?: string,
+  home = cluster.ring.regionOf(cluster.nodes[0]!.id),
 ): Promise<void> {
   const { name, n } = numbers;
   // The quorums of a linearizable bucket are always majorities.

@@ -132,6 +132,12 @@ export class Scenario {
     return scenario;
   }
 
+  /** Creates linearizable buckets whose home is the first region. With two regions, their first use cannot do that. */
+  async createAtHome(...names: readonly string[]): Promise<void> {
+    for (const name of names)
+      await createBucket(this.world, this.cluster, { ...BUCKET, name, mode: "linearizable" });
+  }
+
   /** The primaries of a key in the order of preference, then the other nodes. Of one region, or of all. */
   nodesOf(key: string, region?: string): NodeId[] {
     const primaries = this.cluster.primaries(this.#bucketOf(key), key);

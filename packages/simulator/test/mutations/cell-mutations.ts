@@ -33,9 +33,4 @@ export const CELL_MUTATIONS: readonly Mutation[] = [
       "false &&",
     ),
   ),
-  mutationShownBy(
-    { file, title: "creates no bucket" },
-    "cells: a strict read counts the silent owners of all cells together",
-    edit("node/buckets/bucket-finder.js", "mostInOneCell(all, silent)", "silentCount"),
-  ),
 ];

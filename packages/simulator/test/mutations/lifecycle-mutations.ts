@@ -8,7 +8,6 @@ const LIFE: Setting = {
 const ROW = "node/buckets/bucket-of-row.js";
 const DEFINITION = "node/buckets/bucket-definition.js";
 const OPERATIONS = "node/operators/bucket-operations.js";
-const FINDER = "node/buckets/bucket-finder.js";
 const RESOLVER = "node/requests/target-resolver.js";
 const REMOVER = "node/buckets/dropped-row-remover.js";
 const MERGE = "versions/merge.js";
@@ -76,28 +75,13 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
     "drop: an order is confirmed before a majority has stored it",
     edit(OPERATIONS, "if (isStored)", "if (true)"),
   ),
-  mutationShownBy(
-    { file: DROPS, title: "refused by a node that is cut off" },
-    "drop: a minority creates the next bucket",
-    edit(FINDER, "!(await this.refresh(name))", "false"),
-  ),
-  mutationShownBy(
-    { file: DROPS, title: "succeeds only when a majority" },
-    "drop: the next bucket is confirmed before a majority has stored it",
-    edit(FINDER, "if (isStored)", "if (true)"),
-  ),
-  mutationShownBy(
-    { file: DROPS, title: "as long as the disk refuses" },
-    "settings: a repeated creation is confirmed from memory",
-    edit(FINDER, "this.#buckets.isOnlyInMemory(name)", "false"),
-  ),
   mutationIn(
     LIFE,
     "drop: a write creates a dropped bucket again",
     edit(
       RESOLVER,
       "const isCertain = await bucketFinder.refresh(name);",
-      "const first = create(BucketSchema, { name }); const isCertain = await bucketFinder.define(first, partsLeftOut(first));",
+      "const first = create(BucketSchema, { name }); const isCertain = await bucketFinder.define(first);",
     ),
   ),
   mutationShownBy(

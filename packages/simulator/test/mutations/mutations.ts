@@ -6,6 +6,7 @@ import { BACKUP_HISTORY_MUTATIONS } from "./backup-history-mutations.ts";
 import { BACKUP_SEED_MUTATIONS } from "./backup-seed-mutations.ts";
 import { BAD_DAY_MUTATIONS } from "./bad-day-mutations.ts";
 import { BOOKMARK_MUTATIONS } from "./bookmark-mutations.ts";
+import { BUCKET_CREATION_MUTATIONS } from "./bucket-creation-mutations.ts";
 import { BULK_MUTATIONS } from "./bulk-mutations.ts";
 import { BULKHEAD_MUTATIONS } from "./bulkhead-mutations.ts";
 import { CELL_CHANGE_MUTATIONS } from "./cell-change-mutations.ts";
@@ -531,6 +532,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...CELL_MUTATIONS,
   ...BOOKMARK_MUTATIONS,
   ...LIFECYCLE_MUTATIONS,
+  ...BUCKET_CREATION_MUTATIONS,
   ...REGION_CHANGE_MUTATIONS,
   ...LOST_REGION_MUTATIONS,
   ...ALL_CLEAR_MUTATIONS,

@@ -11,6 +11,11 @@ export const REGION_HOME_MUTATIONS: readonly Mutation[] = [
     edit("shard-engine/linearizable/home-of-row.js", "ring.atHome(homeOf(ring, row))", "ring"),
   ),
   mutationShownBy(
+    { file: HOMES, title: "the default home is all" },
+    "regions: a bucket without a home lives in one region",
+    edit("node/linearizable/linearizable-buckets.js", "regions[0] : ALL_REGIONS", "regions[0] : regions[0]"),
+  ),
+  mutationShownBy(
     { file: HOMES, title: "the home all spreads" },
     "regions: the home all has no scans of its own",
     edit("rebalance/scan-duties.js", "of homeRules(ring)", "of []"),

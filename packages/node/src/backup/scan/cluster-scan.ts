@@ -67,6 +67,9 @@ const EMPTY_PAGE: MergedPage = { rows: [], next: undefined, gaps: new Map() };
 /** What reading a partition costs at least, compared with bytes. */
 const ROW_BYTES = 1 << 10;
 
+/** Stands in a list of incomplete buckets. No bucket can have this name. */
+const UNKNOWN_BUCKET = "(unknown)";
+
 /** Reads the data of the whole cluster for a backup, at any node. */
 export class ClusterScan {
   readonly #parts: ClusterScanParts;
@@ -160,7 +163,13 @@ export class ClusterScan {
       next === undefined ? { nextPartition: following } : { nextPartition: following - 1, next };
     const names = new Set(rows.map(({ row }) => parseRowKey(row).bucket));
     const gaps = new Map(pages.flatMap((page) => [...page.gaps]));
-    const incomplete = pages.map((page, at) => this.#incomplete(partition + at, page, early));
+    // Unread owners that are a majority may have created a bucket of which this node knows nothing.
+    const { owners } = cluster.ring.record;
+    const unread = owners.filter(({ id }) => gaps.has(id));
+    const mayLackBucket = (request.bucket ?? only) === undefined && 2 * unread.length > owners.length;
+    const incomplete = pages
+      .map((page, at) => this.#incomplete(partition + at, page, early))
+      .map((buckets) => (mayLackBucket && buckets.length === 0 ? [UNKNOWN_BUCKET] : buckets));
     return create(ReadClusterBackupResponseSchema, {
       ...inParts(rows, { from, have, partitions, rest }),
       buckets: this.#definitions([...names]).filter(({ name }) => isWanted(name)),

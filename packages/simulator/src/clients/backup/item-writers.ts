@@ -4,6 +4,7 @@ import { BucketMode } from "@coterie/wire";
 import type { Item, Receipt, Span } from "../../checkers/backup.ts";
 import { bytesOf, keyFields } from "../client-answer.ts";
 import type { CallBody } from "../client-links.ts";
+import { homeFor } from "../create-bucket.ts";
 import type { Harness } from "../harness.ts";
 import { LifecycleClient } from "../lifecycle/lifecycle-client.ts";
 import { placeOf } from "../transactions/ledger.ts";
@@ -94,7 +95,8 @@ export class ItemWriters {
   async #useShed(): Promise<void> {
     const harness = this.#harness;
     const { world, random } = harness;
-    const definition = { name: SHED, mode: pick(random, SHED_MODES), n: 3 };
+    const mode = pick(random, SHED_MODES);
+    const definition = { name: SHED, mode, n: 3, home: homeFor(harness, mode) };
     await this.#client.call({ case: "define", value: definition });
     const lookUp = { name: SHED, lookUp: true };
     const found = await this.#client.call({ case: "dropBucket", value: lookUp });

@@ -19,6 +19,7 @@ export const consumers: OptionalWorkload = {
   async begin(harness) {
     await harness.createBucket(BUCKET, "lww");
     const [region] = harness.world.geography.regions;
+    if (region !== undefined) await harness.createBucket("locks", "linearizable");
     const { store } = await harness.startProcess("sender", { region });
     return new ShortRuns(harness, store).start();
   },

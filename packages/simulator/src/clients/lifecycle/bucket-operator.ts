@@ -1,6 +1,7 @@
 import { below, pick } from "@coterie/core";
 import { type Bucket, BucketMode, Error_Code } from "@coterie/wire";
 import type { CallBody } from "../client-links.ts";
+import { homeFor } from "../create-bucket.ts";
 import type { Harness } from "../harness.ts";
 import { DAY_MS, type LifecycleClient } from "./lifecycle-client.ts";
 
@@ -73,7 +74,7 @@ export class BucketOperator {
       this.check(undefined);
       const mode = pick(random, this.#modes);
       const settings = mode === BucketMode.LINEARIZABLE ? {} : { r: 2, w: 2, ttlMs };
-      return { case: "define", value: { name, mode, n: 3, ...settings } };
+      return { case: "define", value: { name, mode, n: 3, home: homeFor(this.#harness, mode), ...settings } };
     }
     if (found.case !== "dropBucket") return undefined;
     const bucket = found.value.bucket!;

@@ -2,10 +2,11 @@ import { BucketMode } from "@coterie/wire";
 import type { OptionalWorkload } from "../workload.ts";
 import { BucketOperator, TENANT } from "./bucket-operator.ts";
 import { DAY_MS, LifecycleClient } from "./lifecycle-client.ts";
+import { NewBuckets } from "./new-buckets.ts";
 import { TenantKeys } from "./tenant-keys.ts";
 import { SESSIONS, TouchedSessions } from "./touched-sessions.ts";
 
-/** Clients that touch sessions, and clients of a bucket that an operator drops, creates and changes meanwhile. */
+/** Clients that touch sessions or race for new buckets, and clients of a bucket that an operator drops, creates and changes meanwhile. */
 export const lifecycle: OptionalWorkload = {
   help: "more clients touch sessions, and an operator drops, creates and changes a bucket that is in use",
   stream: 19 * 2 ** 48,
@@ -20,6 +21,8 @@ export const lifecycle: OptionalWorkload = {
     const sessions = new TouchedSessions(harness, client);
     const keys = new TenantKeys(harness, client, operator);
     harness.repeat(50 * 2 ** (harness.world.seed % 4), () => operator.act());
+    const newBuckets = new NewBuckets(harness, client, modes);
+    harness.repeat(1_000, () => newBuckets.race());
     harness.repeat(200, () => sessions.beginAndEnd());
     harness.repeat(200, () => keys.putInAnyGeneration());
     if (app) {
@@ -34,7 +37,10 @@ export const lifecycle: OptionalWorkload = {
     }
     return {
       isPromised: (operation) => keys.isPromised(operation),
-      judge: () => harness.until(Promise.all([sessions.judge(areClocksRight), keys.judge()])),
+      judge: () => {
+        newBuckets.judge();
+        return harness.until(Promise.all([sessions.judge(areClocksRight), keys.judge()]));
+      },
     };
   },
 };

@@ -61,6 +61,7 @@ async function begin(options: ScenarioOptions = {}, bytes = 0): Promise<void> {
   via = cluster.nodes[0]!.id;
   const app = { name: "app", storeOptions: { timeoutMs: 10_000 }, address: via };
   ({ store } = await SdkProcess.start({ world, cluster, random: world.random, ...app }));
+  if (options.regions) await scenario.createAtHome("bank");
   bank = store.bucket<Account>("bank", { mode: "linearizable" });
   for (const key of KEYS) await done(bank.put(key, account(100, bytes)));
   await scenario.run(1_000);

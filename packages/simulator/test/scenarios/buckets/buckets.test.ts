@@ -1,15 +1,17 @@
-import { create } from "@bufbuild/protobuf";
+import { create, toBinary } from "@bufbuild/protobuf";
 import { encodeUtf8 } from "@coterie/core";
 import { isFailure } from "@coterie/node";
 import type { Bucket } from "@coterie/quorum";
 import { rowKey } from "@coterie/shard-engine";
+import { putMeta } from "@coterie/shard-engine/internal";
 import {
   BucketMode,
+  BucketSchema,
   ChangeSchema,
   CreateBucketRequestSchema,
   type Encoding,
   GetRequestSchema,
-  Level,
+  type Level,
   PutRequestSchema,
   UpdateRequestSchema,
 } from "@coterie/wire";
@@ -51,30 +53,31 @@ function at(scenario: Scenario, id: string) {
   };
 }
 
-it("a bucket that is created on both sides of a network partition gets the safer settings, and its rows reach all primaries of the higher N", async () => {
+/** Restarts a node with a definition on its disk that release 0.9.0 could have made behind a cut. */
+async function plant(scenario: Scenario, id: string, fields: object): Promise<void> {
+  scenario.crash(id);
+  const writing = scenario.machine(id).disk.open().begin();
+  const stored = create(BucketSchema, { name: "carts", ...fields });
+  putMeta(writing, "node/bucket/carts", toBinary(BucketSchema, stored));
+  writing.commit();
+  await scenario.start(id);
+}
+
+it("two stored definitions of one bucket become the safer one, and its rows reach all primaries of the higher N", async () => {
   const scenario = await Scenario.begin({ nodes: 7, seed: 33 });
   const ids = scenario.cluster.nodes.map(({ id }) => id);
   const bucket = { name: "carts", n: 4, r: 3, w: 2, rMin: 3, wMin: 3, mode: "siblings" as const };
   const primariesOf = (key: string, n: number) => scenario.cluster.primaries({ ...bucket, n }, key);
   // With the higher N, one of its primaries is a primary no longer.
-  const odd = Array.from({ length: 200 }, (_, i) => `key${i}`).find((key) =>
-    primariesOf(key, 3).some((id) => !primariesOf(key, 4).includes(id)),
-  )!;
+  const keys = Array.from({ length: 200 }, (_, i) => `key${i}`);
+  const odd = keys.find((key) => primariesOf(key, 3).some((id) => !primariesOf(key, 4).includes(id)))!;
   const side = primariesOf(odd, 3);
-  const [here, there] = [side[0]!, ids.find((id) => !side.includes(id))!];
-  scenario.splitNetwork(
-    side,
-    ids.filter((id) => !side.includes(id)),
-  );
-  await scenario.run(30_000);
-  expect(await at(scenario, here).make(3, { ttlMs: 90_000_000 })).toBe("ok");
-  expect(await at(scenario, there).make(4, { w: 2, ttlMs: 80_000_000 })).toBe("ok");
-  // All primaries of these keys are on one side, so no hint brings them to their new primaries later.
-  const isHere = (key: string) => primariesOf(key, 3).every((id) => side.includes(id));
-  const kept = Array.from({ length: 200 }, (_, i) => `key${i}`).filter(isHere);
+  const kept = keys.filter((key) => primariesOf(key, 3).every((id) => side.includes(id)));
   expect(kept.length).toBeGreaterThan(2);
-  for (const key of kept) expect(await at(scenario, here).put(key)).toBe("ok");
-  scenario.heal();
+  expect(await at(scenario, "n1").make(3, { ttlMs: 90_000_000 })).toBe("ok");
+  for (const key of kept) expect(await at(scenario, "n1").put(key)).toBe("ok");
+  const stranger = ids.find((id) => !side.includes(id))!;
+  await plant(scenario, stranger, { n: 4, w: 2, ttlMs: 80_000_000 });
   await scenario.run(120_000);
   for (const id of ids) {
     expect(at(scenario, id).definition()).toMatchObject({ n: 4, r: 3, w: 2, ttlMs: 90_000_000 });
@@ -93,6 +96,19 @@ it("a bucket that is created on both sides of a network partition gets the safer
   const stats = ids.map((id) => scenario.machine(id).stats());
   const rows = (await scenario.world.until(Promise.all(stats), 1_000)).map((each) => each.rows);
   expect(rows.reduce((sum, each) => sum + each)).toBe(4 * kept.length);
+});
+
+it("a linearizable bucket hides a stored ordinary one of its name", async () => {
+  const scenario = await Scenario.begin({ nodes: 3 });
+  expect(await at(scenario, "n1").make(3, { mode: BucketMode.LINEARIZABLE })).toBe("ok");
+  expect(await at(scenario, "n1").put("key")).toBe("ok");
+  await plant(scenario, "n3", { unchosen: 7 });
+  await scenario.run(5_000);
+  const asked = create(GetRequestSchema, { bucket: "carts", key: encodeUtf8("key") });
+  for (const { storageNode } of scenario.cluster.nodes) {
+    const read = await scenario.world.until(storageNode!.clients.get(asked), 60_000);
+    expect(read).toMatchObject({ siblings: [{}], version: expect.any(Number) });
+  }
 });
 
 it.each([
@@ -137,6 +153,13 @@ it.each([{ ifVersion: 0 }, { fence: 7 }])(
   },
 );
 
+it("a bucket with data types waits until the upgrade of the cluster is finalized", async () => {
+  const scenario = await Scenario.begin({ nodes: 3, featureLevel: 1 });
+  const made = await at(scenario, "n1").make(3, { mode: BucketMode.TYPES });
+  expect(made).toContain('run "coterie upgrade finalize"');
+  expect(at(scenario, "n1").definition()).toBeUndefined();
+});
+
 it("the first update of a key gives its bucket data types, also after a read", async () => {
   const scenario = await Scenario.begin();
   expect(await at(scenario, "n1").get()).toBe("ok");
@@ -168,13 +191,6 @@ it.each([0, 1, 2, 3, 5, 10, 50])(
     expect(await scenario.world.until(read, 60_000)).toMatchObject({ siblings: [{}] });
   },
 );
-
-it("a node without a majority answers a read of a bucket that nobody knows", async () => {
-  const scenario = await Scenario.begin();
-  scenario.isolate("n3");
-  await scenario.run(5_000);
-  expect(await at(scenario, "n3").get(Level.ONE)).toBe("ok");
-});
 
 const CHOSEN: Bucket = {
   name: "carts",
@@ -217,28 +233,13 @@ it("a node that has not heard of a bucket refuses to create it with another defi
   for (const id of ["n1", "n3"]) expect(at(scenario, id).definition()).toMatchObject(ON_THE_WIRE);
 });
 
-it("a node that is cut off takes writes to a bucket that it does not know, and what an operator chose for the bucket stands afterwards", async () => {
+it("what an operator chose for a bucket wins over the defaults that a node has stored for it", async () => {
   const scenario = await withoutN3();
-  scenario.isolate("n3");
   await scenario.start("n3");
-  const keys = Array.from({ length: 40 }, (_, i) => `key${i}`);
-  const own = keys.filter((key) =>
-    scenario.cluster.primaries({ ...CHOSEN, n: 3 }, key).includes("n3"),
-  );
-  expect(own.length).toBeGreaterThan(5);
-  for (const key of own) expect(await at(scenario, "n3").put(key, 1)).toBe("ok");
-  expect(at(scenario, "n3").definition()).toMatchObject({ n: 3, mode: BucketMode.SIBLINGS });
-  scenario.heal();
-  await scenario.run(180_000);
-  const ids = scenario.cluster.nodes.map(({ id }) => id);
-  for (const id of ids) expect(at(scenario, id).definition()).toMatchObject(ON_THE_WIRE);
-  for (const key of own) {
-    const row = rowKey("carts", encodeUtf8(key));
-    const held = ids.map((id) => scenario.machine(id).held(CHOSEN, row));
-    const rows = await scenario.world.until(Promise.all(held), 1_000);
-    const holders = ids.filter((_, i) => rows[i]?.versions !== undefined);
-    expect(holders, key).toEqual([...scenario.cluster.primaries(CHOSEN, key)].sort());
-  }
+  await plant(scenario, "n3", { unchosen: 7 });
+  await scenario.run(5_000);
+  for (const { id } of scenario.cluster.nodes)
+    expect(at(scenario, id).definition()).toMatchObject(ON_THE_WIRE);
 });
 
 it("each node stores and reports a bucket once, although many are first used at the same time", async () => {

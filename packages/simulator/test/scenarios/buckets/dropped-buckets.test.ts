@@ -404,19 +404,16 @@ describe("creating a bucket", () => {
     await fill(1);
     await dropAt("n1");
     for (const id of ["n2", "n3"]) scenario.machine(id).disk.isFull = true;
-    expect(await createAt("n1")).toMatchObject({ code: Error_Code.IN_DOUBT });
+    expect(await createAt("n1")).toMatchObject({ code: Error_Code.UNAVAILABLE });
     for (const id of NODES) expect(await createAt(id)).toHaveProperty("code");
     scenario.machine("n2").disk.heal();
     expect(await createAt("n1")).toMatchObject({ name: "b", generation: 1 });
   });
 
-  it("stays in doubt for as long as the disk refuses it", async () => {
+  it("succeeds at a node whose disk is full, because the others are a majority", async () => {
     await begin();
     scenario.machine("n1").disk.isFull = true;
-    const doubt = { code: Error_Code.IN_DOUBT };
-    expect([await createAt("n1"), await createAt("n1")]).toMatchObject([doubt, doubt]);
-    scenario.machine("n1").disk.heal();
-    await createAt("n1");
+    expect(await createAt("n1")).toMatchObject({ name: "b" });
     expect(NODES.map(bucketAt)).toMatchObject(Array(3).fill({ ttlMs: 60_000 }));
   });
 });

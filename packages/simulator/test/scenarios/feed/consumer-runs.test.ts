@@ -21,6 +21,7 @@ async function begin(options: ScenarioOptions): Promise<void> {
   scenario = await Scenario.begin(options);
   [processes, puts] = [0, 0];
   region = options.regions && "eu";
+  if (options.regions) await scenario.createAtHome("locks");
   ({ store } = await startProcess());
   await scenario.run(200);
 }

@@ -356,6 +356,7 @@ it("begins with keys that only another region has, and runs in one region at a t
   const [eu, us] = [await start("in eu", "eu"), await start("in us", "us")];
   const patient = { timeoutMs: 10_000 };
   await done(numbers(eu).enableFeed(patient));
+  await scenario.createAtHome("locks");
   await done(eu.lock("any", patient).then((lock) => lock.release()));
   scenario.cutRegion("us");
   await done(numbers(us).put("far", 1));

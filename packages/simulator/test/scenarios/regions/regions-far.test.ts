@@ -119,6 +119,8 @@ it.each(["eu", "all"])("both regions update a linearizable key of the home %s", 
 
 it("a lock passes to a far waiter, which keeps it and leaves the queue", async () => {
   const { eu, us } = await begin();
+  await expect(done(eu.lock("job"))).rejects.toThrow("create locks --mode linearizable --home eu");
+  await s.createAtHome("locks");
   const first = await done(eu.lock("job"));
   const waiting = us.lock("job");
   await s.run(5_000);

@@ -70,10 +70,11 @@ it("a home has all replicas, serves other regions, and goes on alone", async () 
   await expect(accounts.get("eu1", "a")).rejects.toThrow();
 });
 
-it("the default home is the region of the node, and a bad one is refused", async () => {
+it("with two regions a bucket needs a home, and a bad one is refused", async () => {
   await begin({ ...TWO, spares: { ap: 3 } }, "eu");
   const { INVALID, BUCKET_EXISTS } = Error_Code;
   for (const [fields, words] of [
+    [{}, "coterie bucket create new --mode linearizable --home eu"],
     [{ home: "EU" }, "eu, us or all"],
     [{ home: "" }, "eu, us or all"],
     [{ home: "us", n: 5 }, "us needs 5 owners"],
@@ -81,7 +82,7 @@ it("the default home is the region of the node, and a bad one is refused", async
     [{ home: "eu", mode: BucketMode.LWW }, "only a linearizable"],
   ] as const)
     expect(await define("us1", fields)).toMatchObject(saying(INVALID, words));
-  expect(await define("us1", {})).toMatchObject({ existed: false, bucket: { home: "us" } });
+  expect(await define("us1", { home: "us" })).toMatchObject({ existed: false, bucket: { home: "us" } });
   expect(await define("eu1", {})).toMatchObject({ existed: true, bucket: { home: "us" } });
   expect(await define("eu1", { home: "eu" })).toMatchObject(saying(BUCKET_EXISTS, "home us"));
   expect(await accounts.put("eu1", "a", "x", { regions: Regions.EACH })).toEqual({ code: INVALID });
@@ -92,6 +93,14 @@ it("the default home is the region of the node, and a bad one is refused", async
   expect(await define("eu1", { name: "early", home: "ap" })).toMatchObject(
     saying(INVALID, "ring change"),
   );
+});
+
+it("with three regions the default home is all, so the keys outlast the region that created them", async () => {
+  await begin(THREE);
+  expect(copiesIn("eu", "us", "ap")).toEqual([1, 1, 1]);
+  s.crash("eu1", "eu2", "eu3");
+  await s.run(10_000);
+  expect(await readAll("us1")).toEqual(KEYS);
 });
 
 it("the home all spreads to a new region, and outlasts the loss of an old one", async () => {

@@ -301,6 +301,7 @@ it.each(KINDS)("a bucket of kind %s behaves like a map", async (kind) => {
       setup.regions ? { regions: { eu: 3, us: 3 } } : { nodes: 3 },
     );
     const { world, cluster } = scenario;
+    if (setup.regions && kind === "linearizable") await scenario.createAtHome("b");
     const warnings: string[] = [];
     const storeOptions = { timeoutMs: 5_000, onWarning: (each: string) => warnings.push(each) };
     const start = async (name: string): Promise<Store> => {

@@ -116,11 +116,10 @@ function advance(
  * until a majority of the old owners has reported its buckets under the current epoch. If too few owners remain for a
  * majority, all remaining owners must report.
  *
- * Why a majority is enough: a new bucket is announced to a majority before its first write, so some node X is in both
+ * Why a majority is enough: a majority votes for a new bucket before its first write, so some node X is in both
  * majorities.
- * - If the announcement reached X before X reported, the report has the bucket.
- * - Otherwise X is already in the current phase, and says so in its answer to the announcement. The first write then
- *   follows that phase, and goes to the new primaries too.
+ * - If X voted in an earlier epoch, it reports that epoch until it has the bucket.
+ * - Otherwise the creator is in the current phase too. The first write then goes to the new primaries as well.
  */
 function bucketBlockers(
   record: RingRecord,

@@ -17,7 +17,7 @@ export const DEFAULT_RULES: QuorumRules = { n: 3, rMin: 2, wMin: 2 };
 
 /**
  * Returns, for each N of a bucket, the smallest quorums that a strict request may use. What is safe for them is safe
- * for larger ones. A bucket that only silent nodes know is missed (docs/decisions/0014).
+ * for larger ones.
  */
 export function weakestRules(
   reports: ReadonlyMap<NodeId, { readonly rules: readonly QuorumRules[] }>,

@@ -1,9 +1,13 @@
 import { assert, below, pick, SeededRandom } from "@coterie/core";
+import { createBucket } from "../../src/clients/create-bucket.ts";
+import { QUORUMS } from "../../src/clients/harness.ts";
 import { SdkProcess } from "../../src/clients/sdk-process.ts";
 import { Scenario, type ScenarioOptions } from "../../src/scenario/scenario.ts";
 import { FAULTS } from "./faults.ts";
 import { PROGRAMS } from "./programs.ts";
 import { type Sample, Stopwatch } from "./stopwatch.ts";
+
+const LINEARIZABLE_BUCKETS = ["exact", "listed-exact", "locks", "elections"];
 
 export const LAYOUTS: Readonly<Record<string, ScenarioOptions>> = {
   three: { nodes: 3 },
@@ -59,6 +63,9 @@ export async function runSeed(seed: number, choices: Choices = {}): Promise<Run>
     const { world, cluster } = scenario;
     const bad = pick(random, cluster.nodes);
     const healthy = cluster.nodes.find((node) => node !== bad)!;
+    // With two regions, the first use of a linearizable bucket cannot create it.
+    for (const name of layout === "regions" ? LINEARIZABLE_BUCKETS : [])
+      await createBucket(world, cluster, { ...QUORUMS, name, mode: "linearizable" }, healthy.region);
     const busy = pick(random, programs);
     const discover = layout !== "forwarding";
     let processes = 0;

@@ -25,7 +25,7 @@ export interface BucketDefinition {
   readonly w?: number;
   /** Time to live of values that are written without an expiry, in milliseconds. Default: for ever. */
   readonly ttlMs?: number;
-  /** The region that has a linearizable bucket's replicas, or `"all"`. Default: that of the node that creates it. */
+  /** The region that has a linearizable bucket's replicas, or `"all"`. Two regions need it. More default to `"all"`. */
   readonly home?: string;
 }
 

@@ -6,7 +6,7 @@ import { NewBuckets } from "./new-buckets.ts";
 import { TenantKeys } from "./tenant-keys.ts";
 import { SESSIONS, TouchedSessions } from "./touched-sessions.ts";
 
-/** Clients that touch sessions or race for new buckets, and clients of a bucket that an operator drops, creates and changes meanwhile. */
+/** Clients that touch sessions, race for new buckets, or use a bucket that an operator drops, creates and changes. */
 export const lifecycle: OptionalWorkload = {
   help: "more clients touch sessions, and an operator drops, creates and changes a bucket that is in use",
   stream: 19 * 2 ** 48,

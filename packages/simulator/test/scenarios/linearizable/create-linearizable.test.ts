@@ -39,7 +39,7 @@ it("a name that was reserved for a linearizable bucket and never used is free ag
   const { operators } = scenario.machine("n2").storageNode!;
   const request = create(CreateBucketRequestSchema, { bucket: { name: "carts", n: 3 } });
   const define = () => scenario.world.until(operators.createBucket(request), 60_000);
-  expect(await define()).toMatchObject({ code: Error_Code.BUCKET_EXISTS });
+  expect(await define()).toMatchObject({ code: Error_Code.UNAVAILABLE });
   await scenario.run(31_000);
   expect(await define()).toMatchObject({ existed: false });
   scenario.close();

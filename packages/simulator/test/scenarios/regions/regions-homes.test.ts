@@ -147,7 +147,7 @@ it("upkeep repairs and drops the keys of each home among its own replicas", asyn
   await s.start("us3");
   await s.run(20_000);
   // Rows of deleted keys wait for a new epoch.
-  await accounts.createBucket("other");
+  await accounts.createBucket("other", 3, "eu");
   await s.run(15_000);
   expect(copiesIn("eu", "us")).toEqual([0, 3]);
 });
@@ -200,12 +200,4 @@ it("a backup has the keys of a far home, and its rows are restored in every regi
   expect(await accounts.restore("ap1", rows)).not.toHaveProperty("code");
   expect(s.stored("sa1").map(({ key }) => key)).toContain("plain");
   expect(await readAll("sa1")).toEqual(KEYS);
-});
-
-it("a region that is cut off creates ordinary buckets", async () => {
-  await begin(TWO, "eu");
-  s.cutRegion("us");
-  await s.run(10_000);
-  expect(await define("us1", { mode: BucketMode.LWW })).toMatchObject({ existed: false });
-  expect(await define("us1", { name: "locks" })).toHaveProperty("code");
 });

@@ -127,8 +127,9 @@ class Run {
   #open(store: Untyped, name = "b", definition = {}, kind = this.#kind): Untyped {
     if (kind === "raw") return store.rawBucket(name);
     if (kind === "typed") return store.bucket(name, { type: register(), definition });
+    const needsHome = kind === "linearizable" && this.#setup.regions;
     return store.bucket(name, {
-      definition,
+      definition: needsHome ? { ...definition, home: "eu" } : definition,
       schema: this.#setup.schema ? NUMBERS : undefined,
       mode: kind === "linearizable" ? kind : undefined,
       merge: { lww: "lww", merged: Math.max }[kind as string],
@@ -301,7 +302,6 @@ it.each(KINDS)("a bucket of kind %s behaves like a map", async (kind) => {
       setup.regions ? { regions: { eu: 3, us: 3 } } : { nodes: 3 },
     );
     const { world, cluster } = scenario;
-    if (setup.regions && kind === "linearizable") await scenario.createAtHome("b");
     const warnings: string[] = [];
     const storeOptions = { timeoutMs: 5_000, onWarning: (each: string) => warnings.push(each) };
     const start = async (name: string): Promise<Store> => {

@@ -59,7 +59,12 @@ export class BucketCreator {
       }
       const vote = async (accepted?: Definition): Promise<readonly BucketVote[] | undefined> => {
         if (isReserved || installedRing.ring!.record.epoch !== epoch) return undefined;
-        const asked = { epoch, generation, ballot, ...(accepted && { accepted: bucketToWire(accepted) }) };
+        const asked = {
+          epoch,
+          generation,
+          ballot,
+          ...(accepted && { accepted: bucketToWire(accepted) }),
+        };
         const { votes, isMajority } = await ownerInquiry.ask(name, {
           purpose: "decide",
           vote: create(BucketVoteSchema, asked),
@@ -82,7 +87,10 @@ export class BucketCreator {
       }
       if (this.#isDecided(wanted)) break;
       const roundMs = Math.min(clock.monotonicMs() - beganMs, CREATE_TIMEOUT_MS / 16);
-      await sleep(timers, 1 + below(random, Math.ceil((BACKOFF_MS + 2 * roundMs) * Math.min(rounds, 4))));
+      await sleep(
+        timers,
+        1 + below(random, Math.ceil((BACKOFF_MS + 2 * roundMs) * Math.min(rounds, 4))),
+      );
     }
     return "taken";
   }
@@ -105,7 +113,8 @@ export class BucketCreator {
 
   #isDecided({ name, generation = 0 }: Definition): boolean {
     const { buckets, installedRing } = this.#parts;
-    if (buckets.getKnown(name) !== undefined || buckets.generationOf(name) > generation) return true;
+    if (buckets.getKnown(name) !== undefined || buckets.generationOf(name) > generation)
+      return true;
     return installedRing.ring!.record.linearizable?.some((each) => each.name === name) ?? false;
   }
 }

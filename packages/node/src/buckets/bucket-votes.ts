@@ -11,7 +11,7 @@ const META = "once/bucket-vote/";
 
 export interface BucketVotesParts {
   readonly store: Pick<NodeStore, "meta" | "putMeta">;
-  readonly installedRing: Pick<InstalledRing, "ring">;
+  readonly installedRing: Pick<InstalledRing, "ring" | "untilInstalled">;
   readonly buckets: Pick<Buckets, "getKnown" | "generationOf" | "isOnlyInMemory" | "exchange">;
 }
 
@@ -54,6 +54,9 @@ export class BucketVotes {
   async answer(theirs: BucketSync): Promise<BucketSync> {
     const { buckets, installedRing } = this.#parts;
     if (theirs.names.length !== 1) return buckets.exchange(theirs);
+    // The ring of the other node may be on its way to this disk.
+    if (theirs.epoch > (installedRing.ring?.record.epoch ?? 0))
+      await installedRing.untilInstalled();
     // The vote is read first, because it is forgotten when the bucket arrives.
     const epoch = installedRing.ring?.record.epoch ?? 0;
     const vote = await this.#vote(theirs.names[0]!, theirs.vote?.epoch === epoch && theirs.vote);

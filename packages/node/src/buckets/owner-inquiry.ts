@@ -97,7 +97,9 @@ export class OwnerInquiry {
     const isOver = (): boolean => {
       if (!evenIfKnown && buckets.getKnown(name) !== undefined) return true;
       if (hasMajority() && owners().length - heard.size <= silentMax) return true;
-      const mayGetMajority = isEnough((id) => heard.has(id) || (this.#isUp(id) && !refused.has(id)));
+      const mayGetMajority = isEnough(
+        (id) => heard.has(id) || (this.#isUp(id) && !refused.has(id)),
+      );
       if (!mayGetMajority && refused.size > 0) return true;
       return isLate && (hasMajority() || !mayGetMajority);
     };

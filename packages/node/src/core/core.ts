@@ -71,7 +71,11 @@ export function buildCore(config: StorageNodeConfig, ports: NodePorts, local: Lo
     config,
     ports,
     ...bucketParts,
-    bucketFinder: new BucketFinder({ ...base, ...bucketParts, replicasDefault: config.replicasDefault }),
+    bucketFinder: new BucketFinder({
+      ...base,
+      ...bucketParts,
+      replicasDefault: config.replicasDefault,
+    }),
     replicas,
     coordinator: new Coordinator({ clock, timers, random, replicas }),
     emptyPartitions: new EmptyPartitions(base),

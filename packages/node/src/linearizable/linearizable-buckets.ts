@@ -142,7 +142,8 @@ export class LinearizableBuckets {
     if (clock.monotonicMs() > untilMs) return { type: "failed", reason: "it took too long" };
     if (isMajority && !isOrdinary()) {
       const created = await ringRegister.replaceRecord((record) => {
-        if (isOrdinary()) return refused("another node has created an ordinary bucket of this name");
+        if (isOrdinary())
+          return refused("another node has created an ordinary bucket of this name");
         const generation = Math.max(buckets.generationOf(name), record.nextGeneration ?? 0);
         const homed = this.#withHome(record, wanted);
         return typeof homed === "string"
@@ -155,7 +156,10 @@ export class LinearizableBuckets {
     }
     await ringRegister.replaceRecord((record) => withoutReservation(record, name));
     if (isOrdinary()) return taken(name, "is ordinary");
-    return { type: "failed", reason: `it needs a majority of the owners, and ${ownerInquiry.whyNoMajority}` };
+    return {
+      type: "failed",
+      reason: `it needs a majority of the owners, and ${ownerInquiry.whyNoMajority}`,
+    };
   }
 
   /** The bucket with its home under this ring, or the clause that refuses it. */

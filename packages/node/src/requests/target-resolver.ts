@@ -19,12 +19,7 @@ import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.t
 import { bucketToWire, droppedBucket } from "../wire/bucket.ts";
 import { type Failure, failure, isFailure } from "../wire/failure.ts";
 import { keyOf } from "../wire/request-key.ts";
-import {
-  type AnswerOf,
-  isRead,
-  type RequestKind,
-  type RequestOf,
-} from "../wire/request-kinds.ts";
+import { type AnswerOf, isRead, type RequestKind, type RequestOf } from "../wire/request-kinds.ts";
 import { absentAnswer } from "./absent-answer.ts";
 import { absentAtLeast } from "./at-least.ts";
 import type { NewBucket } from "./key-operation.ts";
@@ -122,7 +117,10 @@ export class TargetResolver {
     return droppedBucket(name, this.#parts.buckets.generationOf(name));
   }
 
-  async #findBucket(request: RequestOf<RequestKind>, newBucket: NewBucket = "siblings"): Promise<Resolved> {
+  async #findBucket(
+    request: RequestOf<RequestKind>,
+    newBucket: NewBucket = "siblings",
+  ): Promise<Resolved> {
     const { bucket: name } = request;
     if (isRead(request)) return this.#findForRead(request);
     if (typeof newBucket !== "string") return this.#findForCondition(name, newBucket.needs);

@@ -27,7 +27,8 @@ export const cells: OptionalWorkload = {
   isJudgedLate: true,
   async begin(harness) {
     await harness.createBucket(BUCKET, "lww");
-    if (harness.world.geography.regions.length > 0) await harness.createBucket("cells-accounts", "linearizable");
+    if (harness.world.geography.regions.length > 0)
+      await harness.createBucket("cells-accounts", "linearizable");
     const { store } = await harness.startProcess("cells", { region: firstRegion(harness) });
     const bucket = store.bucket(BUCKET, { merge: "lww" });
     const everywhere = { level: "all", ...STRICT, regions: "each" } as const;

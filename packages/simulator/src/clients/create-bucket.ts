@@ -16,7 +16,10 @@ const TRIES = 5;
 const OUTVOTED = [Error_Code.UNAVAILABLE, Error_Code.IN_DOUBT];
 
 /** The home to name when a bucket of this mode is created while the regions may change. */
-export function homeFor({ cluster }: { cluster: SimulatedCluster }, mode: BucketMode): string | undefined {
+export function homeFor(
+  { cluster }: { cluster: SimulatedCluster },
+  mode: BucketMode,
+): string | undefined {
   return (mode === BucketMode.LINEARIZABLE && cluster.ring.regions[0]) || undefined;
 }
 

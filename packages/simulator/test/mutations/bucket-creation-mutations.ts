@@ -13,7 +13,11 @@ export const BUCKET_CREATION_MUTATIONS: readonly Mutation[] = [
     RACES,
     "creation: a minority creates a bucket",
     edit(FINDER, "!isCertain && !ownerInquiry.reachesMajority", "false"),
-    edit(CREATOR, "isGranted = isMajority &&", "isGranted = (isMajority || !ownerInquiry.reachesMajority) &&"),
+    edit(
+      CREATOR,
+      "isGranted = isMajority &&",
+      "isGranted = (isMajority || !ownerInquiry.reachesMajority) &&",
+    ),
   ),
   mutationIn(
     RACES,

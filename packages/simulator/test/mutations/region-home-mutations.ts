@@ -13,7 +13,11 @@ export const REGION_HOME_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: HOMES, title: "the default home is all" },
     "regions: a bucket without a home lives in one region",
-    edit("node/linearizable/linearizable-buckets.js", "regions[0] : ALL_REGIONS", "regions[0] : regions[0]"),
+    edit(
+      "node/linearizable/linearizable-buckets.js",
+      "regions[0] : ALL_REGIONS",
+      "regions[0] : regions[0]",
+    ),
   ),
   mutationShownBy(
     { file: HOMES, title: "the home all spreads" },

@@ -65,7 +65,12 @@ export async function runSeed(seed: number, choices: Choices = {}): Promise<Run>
     const healthy = cluster.nodes.find((node) => node !== bad)!;
     // With two regions, the first use of a linearizable bucket cannot create it.
     for (const name of layout === "regions" ? LINEARIZABLE_BUCKETS : [])
-      await createBucket(world, cluster, { ...QUORUMS, name, mode: "linearizable" }, healthy.region);
+      await createBucket(
+        world,
+        cluster,
+        { ...QUORUMS, name, mode: "linearizable" },
+        healthy.region,
+      );
     const busy = pick(random, programs);
     const discover = layout !== "forwarding";
     let processes = 0;

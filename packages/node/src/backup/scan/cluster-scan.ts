@@ -166,7 +166,8 @@ export class ClusterScan {
     // Unread owners that are a majority may have created a bucket of which this node knows nothing.
     const { owners } = cluster.ring.record;
     const unread = owners.filter(({ id }) => gaps.has(id));
-    const mayLackBucket = (request.bucket ?? only) === undefined && 2 * unread.length > owners.length;
+    const mayLackBucket =
+      (request.bucket ?? only) === undefined && 2 * unread.length > owners.length;
     const incomplete = pages
       .map((page, at) => this.#incomplete(partition + at, page, early))
       .map((buckets) => (mayLackBucket && buckets.length === 0 ? [UNKNOWN_BUCKET] : buckets));

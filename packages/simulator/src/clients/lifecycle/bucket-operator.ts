@@ -74,7 +74,10 @@ export class BucketOperator {
       this.check(undefined);
       const mode = pick(random, this.#modes);
       const settings = mode === BucketMode.LINEARIZABLE ? {} : { r: 2, w: 2, ttlMs };
-      return { case: "define", value: { name, mode, n: 3, home: homeFor(this.#harness, mode), ...settings } };
+      return {
+        case: "define",
+        value: { name, mode, n: 3, home: homeFor(this.#harness, mode), ...settings },
+      };
     }
     if (found.case !== "dropBucket") return undefined;
     const bucket = found.value.bucket!;

@@ -70,7 +70,9 @@ it("two stored definitions of one bucket become the safer one, and its rows reac
   const primariesOf = (key: string, n: number) => scenario.cluster.primaries({ ...bucket, n }, key);
   // With the higher N, one of its primaries is a primary no longer.
   const keys = Array.from({ length: 200 }, (_, i) => `key${i}`);
-  const odd = keys.find((key) => primariesOf(key, 3).some((id) => !primariesOf(key, 4).includes(id)))!;
+  const odd = keys.find((key) =>
+    primariesOf(key, 3).some((id) => !primariesOf(key, 4).includes(id)),
+  )!;
   const side = primariesOf(odd, 3);
   const kept = keys.filter((key) => primariesOf(key, 3).every((id) => side.includes(id)));
   expect(kept.length).toBeGreaterThan(2);

@@ -105,7 +105,8 @@ it("nodes that each lack many buckets and drops come to the same catalog, and ke
     expect(node(id).operators.listBuckets().buckets).toHaveLength(live.length + 1);
     scenario.crash(id);
   }
-  expect(Math.max(...carried)).toBeLessThan(600);
+  // A page grows if its node hears from a third one after it has told the sizes of its slices.
+  expect(Math.max(...carried)).toBeLessThan(1_000);
 });
 
 it("a backup's cursor has only the last drops, and so a node that has missed one does not undo it", async () => {

@@ -47,7 +47,10 @@ async function begin(options: ScenarioOptions = {}): Promise<string[]> {
 
 /** The votes that a node has on its disk. */
 const votesAt = (id: string): string[] =>
-  s.machine(id).disk.copy().spaces.meta.range(new Uint8Array(), undefined, 1_000)
+  s
+    .machine(id)
+    .disk.copy()
+    .spaces.meta.range(new Uint8Array(), undefined, 1_000)
     .map(({ key }) => decodeUtf8(key))
     .filter((key) => key.includes("bucket-vote/"));
 

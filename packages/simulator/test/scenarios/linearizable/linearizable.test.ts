@@ -320,6 +320,7 @@ it("values whose time is over leave the disks, although nobody asks for them aga
     await accounts.put("n1", `s${i}`, i % 2 === 0 ? long : "short", { expiresAtMs });
   }
   await accounts.put("n1", "later", long, { expiresAtMs: expiresAtMs + 1e9 });
+  await scenario.run(20);
   expect(accounts.held).toEqual({ n1: 13, n2: 13, n3: 13 });
   await scenario.run(30_000);
   // Deleted keys are dropped in the next epoch, and a new bucket brings one.
@@ -432,7 +433,7 @@ it("a node that is cut off gives no answer for a bucket that may be linearizable
   const place = { bucket: BUCKET.name, key: encodeUtf8("alice") };
   const put = () => clients.put(create(PutRequestSchema, { ...place, value: encodeUtf8("10") }));
   const refused = {
-    ...{ code: Error_Code.UNAVAILABLE, message: expect.stringContaining("linearizable") },
+    ...{ code: Error_Code.UNAVAILABLE, message: expect.stringContaining("majority") },
   };
   expect(await scenario.world.until(put(), 60_000)).toMatchObject(refused);
   const got = clients.get(create(GetRequestSchema, place));

@@ -160,7 +160,8 @@ it.each([
     expect(await succeeds(story.enableFeed())).toBe(true);
     expect(await succeeds(story.enableFeed({ keepMs: 86_400_000 }))).toBe(true);
     expect(await succeeds(store.buckets())).toBe(true);
-    const created = region === "eu" || expect.stringMatching(/majority|whether bucket "new" exists/);
+    const created =
+      region === "eu" || expect.stringMatching(/majority|whether bucket "new" exists/);
     expect(await succeeds(store.bucket("new", { merge: "lww" }).get("k"))).toEqual(created);
     const changed = region === "eu" || expect.stringMatching(/majority|not confirmed/);
     expect(await succeeds(story.enableFeed({ keepMs: 5_000 }))).toEqual(changed);

@@ -82,7 +82,10 @@ it("with two regions a bucket needs a home, and a bad one is refused", async () 
     [{ home: "eu", mode: BucketMode.LWW }, "only a linearizable"],
   ] as const)
     expect(await define("us1", fields)).toMatchObject(saying(INVALID, words));
-  expect(await define("us1", { home: "us" })).toMatchObject({ existed: false, bucket: { home: "us" } });
+  expect(await define("us1", { home: "us" })).toMatchObject({
+    existed: false,
+    bucket: { home: "us" },
+  });
   expect(await define("eu1", {})).toMatchObject({ existed: true, bucket: { home: "us" } });
   expect(await define("eu1", { home: "eu" })).toMatchObject(saying(BUCKET_EXISTS, "home us"));
   expect(await accounts.put("eu1", "a", "x", { regions: Regions.EACH })).toEqual({ code: INVALID });

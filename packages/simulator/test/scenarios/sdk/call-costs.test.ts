@@ -127,7 +127,7 @@ test("single calls of a program beside one of three sites", async () => {
       "commit of three new keys": "5 or 6 trips, 42 messages, 40 frames, 25 commits",
       "create a deleted key": "1 or 2 trips, 6 messages, 6 frames, 3 commits",
       "create a new key": "2 or 3 trips, 10 messages, 10 frames, 6 commits",
-      "first put in a new bucket": "6 trips, 8 messages, 8 frames, 3 commits",
+      "first put in a new bucket": "5 trips, 8 messages, 8 frames, 3 commits",
       "first put in a new linearizable bucket": "10 or 9 trips, 12 messages, 12 frames, 6 commits",
       "get": "1 trips, 4 messages, 4 frames, 0 commits",
       "increment": "1 or 2 trips, 6 messages, 6 frames, 3 commits",

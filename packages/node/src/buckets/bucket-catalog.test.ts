@@ -141,6 +141,45 @@ describe("BucketCatalog", () => {
     expect(merged([ofClient], [{ ...chosen, mode: "lww" }])).toEqual([chosen]);
     expect(merged([ofClient], [defaultBucket("carts")])).toEqual([ofClient]);
   });
+});
+
+describe("definitionFromWire", () => {
+  const asked = (fields: object) =>
+    definitionFromWire(create(BucketSchema, { name: "b", ...fields }));
+
+  test("r and w are a majority of n if they are left out", () => {
+    expect(asked({ n: 5 })).toEqual({
+      name: "b",
+      n: 5,
+      r: 3,
+      w: 3,
+      rMin: 3,
+      wMin: 3,
+      mode: "siblings",
+    });
+  });
+
+  test("a time to live is in whole milliseconds, and the longer one of two wins", () => {
+    expect(asked({ ttlMs: 60_000 })).toMatchObject({ ttlMs: 60_000 });
+    expect(asked({ ttlMs: 0.5 })).toMatch(/not a whole number/);
+    expect(asked({ ttlMs: -1 })).toMatch(/not a whole number/);
+    const short = { ...defaultBucket("b"), ttlMs: 1 };
+    expect(merged([short], [{ ...short, ttlMs: 2 }])).toEqual([{ ...short, ttlMs: 2 }]);
+    expect(merged([short], [defaultBucket("b")])).toEqual([defaultBucket("b")]);
+  });
+
+  test("a number that could never be met is refused with a sentence", () => {
+    expect(asked({ n: 3, w: 4 })).toBe("w=4 is above n=3: it could never be met");
+    expect(asked({ n: 10 })).toMatch(/the most replicas/);
+    expect(asked({ mode: 77 })).toMatch(/not known/);
+    expect(definitionFromWire(create(BucketSchema, { name: "no spaces" }))).toMatch(/cannot name/);
+  });
+});
+
+describe("room", () => {
+  function* times<T>(count: number, make: (name: string) => T): Generator<T> {
+    for (let at = 0; at < count; at++) yield make(`b${at}`);
+  }
 
   test("after a million names, only a dropped name can get a bucket", () => {
     const catalog = new BucketCatalog();

@@ -16,8 +16,8 @@ export interface BucketVotesParts {
 }
 
 /**
- * This owner's votes on new buckets: an acceptor of Paxos for each name. `BucketCreator` is the proposer. A vote is kept
- * only until this node has stored the bucket, because the bucket then answers every question about the name.
+ * This owner's votes on new buckets: an acceptor of Paxos for each name. `BucketCreator` is the proposer. A vote is
+ * kept only until this node has stored the bucket, because the bucket then answers every question about the name.
  *
  * An owner votes only in the epoch of the proposer. So all voters have the ring by which the proposer counts its
  * majorities, and in which it has found no linearizable bucket of the name.

@@ -25,7 +25,7 @@ export interface OwnerInquiryParts {
 }
 
 interface Question {
-  /** `read`: a majority of the old owners is needed. `decide`: of the new ones too, and all must have this node's ring. */
+  /** `read` needs a majority of the old owners. `decide` needs one of the new owners too, with this node's ring. */
   readonly purpose: "read" | "decide";
   /** Waits a moment for all owners but so many. By default, a majority is enough. */
   readonly silentMax?: number;
@@ -44,8 +44,8 @@ export interface OwnersAnswer {
 }
 
 /**
- * Asks the owners about the name of a bucket. Before a bucket is used, a majority has voted for it. Each voter keeps its
- * vote until it has the bucket. So there is no bucket if a majority has neither.
+ * Asks the owners about the name of a bucket. Before a bucket is used, a majority has voted for it. Each voter keeps
+ * its vote until it has the bucket. So there is no bucket if a majority has neither.
  */
 export class OwnerInquiry {
   readonly #parts: OwnerInquiryParts;

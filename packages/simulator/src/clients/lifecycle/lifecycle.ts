@@ -22,7 +22,7 @@ export const lifecycle: OptionalWorkload = {
     const keys = new TenantKeys(harness, client, operator);
     harness.repeat(50 * 2 ** (harness.world.seed % 4), () => operator.act());
     const newBuckets = new NewBuckets(harness, client, modes);
-    harness.repeat(1_000, () => newBuckets.race());
+    harness.repeat(500, () => newBuckets.race());
     harness.repeat(200, () => sessions.beginAndEnd());
     harness.repeat(200, () => keys.putInAnyGeneration());
     if (app) {

@@ -8,6 +8,7 @@ import { DAY_MS, type LifecycleClient } from "./lifecycle-client.ts";
 const PREFIX = "new-";
 /** A run creates no more buckets than this, because each one makes all later work a little slower. */
 const NAMES_MAX = 30;
+const LOOKS = 20;
 
 /**
  * Clients race for one new name after the other, through any nodes and with different settings. A name must never have
@@ -31,7 +32,7 @@ export class NewBuckets {
   async race(): Promise<void> {
     if (this.#names === NAMES_MAX) return;
     const name = `${PREFIX}${this.#names++}`;
-    await Promise.all([this.#use(name), this.#use(name), this.#use(name)]);
+    await Promise.all([this.#use(name), this.#use(name), this.#use(name), this.#watch()]);
     this.#look();
     await Promise.all([this.#read(name), this.#read(name)]);
   }
@@ -43,7 +44,7 @@ export class NewBuckets {
 
   async #use(name: string): Promise<void> {
     const { world, random } = this.#harness;
-    await world.sleep(below(random, 2) * below(random, 20));
+    await world.sleep(below(random, 2) * below(random, 5));
     const mode = pick(random, this.#modes);
     const ttlMs = mode === BucketMode.LINEARIZABLE ? 0 : DAY_MS * (1 + below(random, 9));
     const home = homeFor(this.#harness, mode);
@@ -54,6 +55,14 @@ export class NewBuckets {
     );
     if (answer.case === "define") this.#note(answer.value);
     if (answer.case === "define" || answer.case === "delete") this.#confirmed.add(name);
+  }
+
+  /** Connected nodes join two definitions within a round trip, so only a close look shows them. */
+  async #watch(): Promise<void> {
+    for (let looks = 0; looks < LOOKS; looks++) {
+      await this.#harness.world.sleep(1);
+      this.#look();
+    }
   }
 
   async #read(name: string): Promise<void> {

@@ -136,10 +136,11 @@ it.each([TYPES, LINEARIZABLE])(
   "a definition that a majority has chosen stands against mode %i, although only a lost node knows the result",
   async (mode) => {
     await chooseAndCut();
-    s.crash("n2");
-    joinAllBut("n1");
+    s.crash("n1", "n2");
+    s.heal();
     await s.start("n2");
-    await s.run(100);
+    await s.run(300);
+    expect(bucketAt("n2")).toBeUndefined();
     const [read, other] = await done(Promise.all([get("n3"), define("n3", { mode })]));
     expect(other).toHaveProperty("code");
     expect(isFailure(read) || read.bucketTtlMs !== undefined).toBe(true);

@@ -9,8 +9,8 @@ const file = "buckets/new-buckets.test.ts";
 
 /** Bugs in the creation of buckets. */
 export const BUCKET_CREATION_MUTATIONS: readonly Mutation[] = [
-  mutationIn(
-    RACES,
+  mutationShownBy(
+    { file, title: "a node behind a cut" },
     "creation: a minority creates a bucket",
     edit(FINDER, "!isCertain && !ownerInquiry.reachesMajority", "false"),
     edit(
@@ -19,8 +19,8 @@ export const BUCKET_CREATION_MUTATIONS: readonly Mutation[] = [
       "isGranted = (isMajority || !ownerInquiry.reachesMajority) &&",
     ),
   ),
-  mutationIn(
-    RACES,
+  mutationShownBy(
+    { file, title: "a node behind a cut" },
     "creation: a minority says that there is no bucket",
     edit(FINDER, "isMajority && (hasRing", "(hasRing"),
     edit("node/requests/absent-answer.js", "if (received < required)", "if (false)"),

@@ -93,11 +93,11 @@ describe("BucketCatalog", () => {
     expect(merged(plain, lasting)[0]).not.toHaveProperty("ttlMs");
   });
 
-  test("between two definitions, the one with more replicas wins, and both sides are told", () => {
+  test("between two definitions, the one with more replicas wins, and its rows must move", () => {
     const catalog = new BucketCatalog();
     catalog.merge([{ ...defaultBucket("carts"), n: 3 }]);
     const change = catalog.merge([{ ...defaultBucket("carts"), n: 5 }]);
-    expect(change.conflicts).toHaveLength(1);
+    expect(change.resized).toEqual(["carts"]);
     expect(catalog.get("carts")?.n).toBe(5);
   });
 
@@ -140,13 +140,6 @@ describe("BucketCatalog", () => {
     const ofClient = { ...defaultBucket("carts"), unchosen: 1 | 4, mode: "lww" } as const;
     expect(merged([ofClient], [{ ...chosen, mode: "lww" }])).toEqual([chosen]);
     expect(merged([ofClient], [defaultBucket("carts")])).toEqual([ofClient]);
-  });
-
-  test("a bucket that is added leaves one of the same name as it is", () => {
-    const catalog = new BucketCatalog();
-    expect(catalog.add(defaultBucket("carts"))).toBe(true);
-    expect(catalog.add(defaultBucket("carts", 5))).toBe(false);
-    expect(catalog.list()).toMatchObject([{ n: 3 }]);
   });
 });
 
@@ -192,7 +185,7 @@ describe("room", () => {
     const catalog = new BucketCatalog();
     catalog.merge(times(999_999, (name) => markOfDrop(name, 1)));
     expect(catalog.whyNoRoom("new")).toBeUndefined();
-    catalog.add(defaultBucket("last"));
+    catalog.merge([defaultBucket("last")]);
     expect(catalog.whyNoRoom("new")).toContain("limit of 1000000 names");
     expect(catalog.whyNoRoom("b7")).toBeUndefined();
   }, 60_000);
@@ -202,7 +195,7 @@ describe("room", () => {
     const fields = [..."äöüß"].map((letter) => letter.repeat(128));
     const indexes = [..."abcdefgh"].map((name) => ({ name, fields, revision: 1 }));
     for (const bucket of times(1_200, (name) => ({ ...defaultBucket(name), indexes })))
-      if (catalog.whyNoRoom(bucket.name) === undefined) catalog.add(bucket);
+      if (catalog.whyNoRoom(bucket.name) === undefined) catalog.merge([bucket]);
     const encoded = catalog.list().map((each) => toBinary(BucketSchema, bucketToWire(each)));
     expect(Buffer.concat(encoded).length).toBeLessThan(8_100_000);
     expect(catalog.whyNoRoom("b0")).toContain("limit of 8000000 bytes");

@@ -70,10 +70,11 @@ it("a home has all replicas, serves other regions, and goes on alone", async () 
   await expect(accounts.get("eu1", "a")).rejects.toThrow();
 });
 
-it("the default home is the region of the node, and a bad one is refused", async () => {
+it("with two regions a bucket needs a home, and a bad one is refused", async () => {
   await begin({ ...TWO, spares: { ap: 3 } }, "eu");
   const { INVALID, BUCKET_EXISTS } = Error_Code;
   for (const [fields, words] of [
+    [{}, "coterie bucket create new --mode linearizable --home eu"],
     [{ home: "EU" }, "eu, us or all"],
     [{ home: "" }, "eu, us or all"],
     [{ home: "us", n: 5 }, "us needs 5 owners"],
@@ -81,7 +82,10 @@ it("the default home is the region of the node, and a bad one is refused", async
     [{ home: "eu", mode: BucketMode.LWW }, "only a linearizable"],
   ] as const)
     expect(await define("us1", fields)).toMatchObject(saying(INVALID, words));
-  expect(await define("us1", {})).toMatchObject({ existed: false, bucket: { home: "us" } });
+  expect(await define("us1", { home: "us" })).toMatchObject({
+    existed: false,
+    bucket: { home: "us" },
+  });
   expect(await define("eu1", {})).toMatchObject({ existed: true, bucket: { home: "us" } });
   expect(await define("eu1", { home: "eu" })).toMatchObject(saying(BUCKET_EXISTS, "home us"));
   expect(await accounts.put("eu1", "a", "x", { regions: Regions.EACH })).toEqual({ code: INVALID });
@@ -92,6 +96,14 @@ it("the default home is the region of the node, and a bad one is refused", async
   expect(await define("eu1", { name: "early", home: "ap" })).toMatchObject(
     saying(INVALID, "ring change"),
   );
+});
+
+it("with three regions the default home is all, so the keys outlast the region that created them", async () => {
+  await begin(THREE);
+  expect(copiesIn("eu", "us", "ap")).toEqual([1, 1, 1]);
+  s.crash("eu1", "eu2", "eu3");
+  await s.run(10_000);
+  expect(await readAll("us1")).toEqual(KEYS);
 });
 
 it("the home all spreads to a new region, and outlasts the loss of an old one", async () => {
@@ -138,7 +150,7 @@ it("upkeep repairs and drops the keys of each home among its own replicas", asyn
   await s.start("us3");
   await s.run(20_000);
   // Rows of deleted keys wait for a new epoch.
-  await accounts.createBucket("other");
+  await accounts.createBucket("other", 3, "eu");
   await s.run(15_000);
   expect(copiesIn("eu", "us")).toEqual([0, 3]);
 });
@@ -191,12 +203,4 @@ it("a backup has the keys of a far home, and its rows are restored in every regi
   expect(await accounts.restore("ap1", rows)).not.toHaveProperty("code");
   expect(s.stored("sa1").map(({ key }) => key)).toContain("plain");
   expect(await readAll("sa1")).toEqual(KEYS);
-});
-
-it("a region that is cut off creates ordinary buckets", async () => {
-  await begin(TWO, "eu");
-  s.cutRegion("us");
-  await s.run(10_000);
-  expect(await define("us1", { mode: BucketMode.LWW })).toMatchObject({ existed: false });
-  expect(await define("us1", { name: "locks" })).toHaveProperty("code");
 });

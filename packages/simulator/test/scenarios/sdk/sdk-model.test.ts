@@ -127,8 +127,9 @@ class Run {
   #open(store: Untyped, name = "b", definition = {}, kind = this.#kind): Untyped {
     if (kind === "raw") return store.rawBucket(name);
     if (kind === "typed") return store.bucket(name, { type: register(), definition });
+    const needsHome = kind === "linearizable" && this.#setup.regions;
     return store.bucket(name, {
-      definition,
+      definition: needsHome ? { ...definition, home: "eu" } : definition,
       schema: this.#setup.schema ? NUMBERS : undefined,
       mode: kind === "linearizable" ? kind : undefined,
       merge: { lww: "lww", merged: Math.max }[kind as string],

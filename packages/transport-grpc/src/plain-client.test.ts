@@ -100,7 +100,10 @@ test.each(COMPRESSIONS)(
 );
 
 test("a half-closed session that the node cuts does not end with OK", async () => {
-  const { stream, ask, node, status } = await openSession({}, { handle: () => new Promise(() => {}) });
+  const { stream, ask, node, status } = await openSession(
+    {},
+    { handle: () => new Promise(() => {}) },
+  );
   ask(1);
   stream.end();
   await until(() => node.halfCloses === 1, "the half-close");
@@ -194,7 +197,10 @@ async function openRaw() {
       const stream = connection.request({ ...grpc, ...headers }).on("error", () => {});
       for (const event of ["response", "trailers"])
         stream.on(event, (fields) => Object.assign(answer, fields));
-      stream.on("close", () => resolve(answer)).resume().end(body);
+      stream
+        .on("close", () => resolve(answer))
+        .resume()
+        .end(body);
     });
   return { send, timeouts };
 }
@@ -207,7 +213,9 @@ test.each(["720H", "43200M", "2592000S", "99999999H"])(
   "a unary call with the timeout %s has 24 days",
   async (timeout) => {
     const { send, timeouts } = await openRaw();
-    expect(await send(GET, EMPTY, { "grpc-timeout": timeout })).toMatchObject({ "grpc-status": "0" });
+    expect(await send(GET, EMPTY, { "grpc-timeout": timeout })).toMatchObject({
+      "grpc-status": "0",
+    });
     expect(timeouts).toEqual([24 * DAY_MS]);
   },
 );
@@ -234,7 +242,11 @@ test.each([GET, EXCHANGE])("wrong frames for %s get the statuses that gRPC names
 
 test("a unary call is carried out only if it has exactly one message", async () => {
   const { send, timeouts } = await openRaw();
-  const bodies = [new Uint8Array(), Buffer.concat([EMPTY, EMPTY]), Buffer.concat([EMPTY, Buffer.alloc(1)])];
+  const bodies = [
+    new Uint8Array(),
+    Buffer.concat([EMPTY, EMPTY]),
+    Buffer.concat([EMPTY, Buffer.alloc(1)]),
+  ];
   const answers = await Promise.all(bodies.map((body) => send(GET, body)));
   expect(answers.map((answer) => Number(answer["grpc-status"]))).toEqual([
     Status.UNIMPLEMENTED,

@@ -139,9 +139,9 @@ export class TestNode {
               },
               receiving: () => events.receiving?.(),
               ended: () => {
-this.halfCloses++;
-events.ended?.();
-},
+                this.halfCloses++;
+                events.ended?.();
+              },
               closed: (reason) => events.closed(reason),
             };
           },

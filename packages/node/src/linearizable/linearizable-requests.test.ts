@@ -35,7 +35,13 @@ test("an answer without a version is of an ordinary bucket: the node is told of 
         told.push(node);
       },
     },
-    peers: { ...peers, ...NOBODY_LATE, longestRoundTripMs: 0, averageLatencyMs: () => 1 },
+    peers: {
+      ...peers,
+      ...NOBODY_LATE,
+      longestRoundTripMs: 0,
+      averageLatencyMs: () => 1,
+      isThin: () => false,
+    },
     // n4 is no primary, so it coordinates nothing.
     linearizableCoordinator: {} as LinearizableCoordinator,
     clockCheck: { clusterMs: 0, mayHaveExpired: () => false },

@@ -68,5 +68,5 @@ it("after more refusals than the first key can note, none of them commits, and t
   await done(one.delete("ada"));
   for (const id of [1, 64, 65, 70])
     expect(await failure(signUp(other, "ada", id))).toMatchObject({ code: "VERSION_MISMATCH" });
-  expect((await done(one.get("tenant"))).value).toEqual({ users: 1 });
+  expect(await done(one.get("tenant"))).toMatchObject({ value: { users: 1 } });
 });

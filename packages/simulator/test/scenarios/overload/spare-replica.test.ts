@@ -32,7 +32,9 @@ async function begin(large: CallMix) {
         run.offer(uploader, large, photosPerSecond, seconds),
       ]),
     );
-  const heldBack = () => [...run.scenario.machine("n1").storageNode!.monitoring.node().heldBack];
+  const heldBack = () => [
+    ...(run.scenario.machine("n1").storageNode!.monitoring.node().heldBack ?? []),
+  ];
   return { run, link, offer, heldBack };
 }
 

@@ -2,7 +2,14 @@ import { type ClientDialer, Store } from "@coterie/client/core";
 import { encodeUtf8 } from "@coterie/core";
 import { serveOperation } from "@coterie/node/internal";
 import { encodeContextToken, readContextToken } from "@coterie/versions";
-import { create, Error_Code, ErrorSchema, GetRequestSchema, type GetResponse, PutRequestSchema } from "@coterie/wire";
+import {
+  create,
+  Error_Code,
+  ErrorSchema,
+  GetRequestSchema,
+  type GetResponse,
+  PutRequestSchema,
+} from "@coterie/wire";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { SdkProcess } from "../../../src/clients/sdk-process.ts";
 import { orError } from "../../../src/clients/single-writes.ts";

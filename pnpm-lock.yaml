@@ -253,6 +253,9 @@ importers:
       '@commander-js/extra-typings':
         specifier: 14.0.0
         version: 14.0.0(commander@14.0.3)
+      '@exodus/bytes':
+        specifier: 1.16.0
+        version: 1.16.0
       '@fastify/cors':
         specifier: 11.4.3
         version: 11.4.3
@@ -262,12 +265,18 @@ importers:
       '@preact/signals':
         specifier: 2.11.4
         version: 2.11.4(preact@11.3.0)
+      '@streamparser/json':
+        specifier: 0.0.26
+        version: 0.0.26
       '@types/better-sqlite3':
         specifier: 7.6.13
         version: 7.6.13
       '@types/cli-progress':
         specifier: ^3.11.6
         version: 3.11.6
+      '@types/luxon':
+        specifier: ^3.7.0
+        version: 3.7.6
       '@types/node':
         specifier: ^20.19.0
         version: 20.19.43
@@ -280,6 +289,9 @@ importers:
       commander:
         specifier: 14.0.3
         version: 14.0.3
+      csv-parse:
+        specifier: 7.0.3
+        version: 7.0.3
       dependency-cruiser:
         specifier: 17.4.3
         version: 17.4.3
@@ -304,6 +316,9 @@ importers:
       lossless-json:
         specifier: 4.3.3
         version: 4.3.3
+      luxon:
+        specifier: 3.7.2
+        version: 3.7.2
       open:
         specifier: 11.0.4
         version: 11.0.4

@@ -90,11 +90,10 @@ test.each(COMMITS.slice(-1))(
     expect(released.offers).toContain(
       "GET /v1/buckets/{bucket}/keys 200 application/json .entries[].key",
     );
-    // For generators, a key and a ttl are plain strings now. The gateway's tests show that these forms still work.
-    const isHidden = (offer: string) =>
-      /\.(key|group|put|delete|check)\.base64$|ttl = none$/.test(offer);
+    // Siblings have the status 409 now, as the changelog says.
+    const isReplaced = (offer: string) => /^GET \S+ 300\b/.test(offer);
     const lost = [...released.offers].filter((offer) => !present.offers.has(offer));
-    expect(lost.filter((offer) => !isHidden(offer))).toEqual([]);
+    expect(lost.filter((offer) => !isReplaced(offer))).toEqual([]);
     const added = [...present.demands].filter(
       ([demand, whole]) => released.offers.has(whole) && !released.demands.has(demand),
     );

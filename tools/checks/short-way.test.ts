@@ -1,5 +1,6 @@
 // Counts what three nodes do for a usual request, so that its way cannot grow unseen. The nodes run on virtual time,
-// so the counts repeat. They leave out sockets, threads and SQLite. `short-way.test.ts` of the SDK holds its part.
+// so the counts repeat. They include the encoding of frames, and leave out sockets, threads and SQLite.
+// `short-way.test.ts` of the SDK holds its part.
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
@@ -55,8 +56,8 @@ beforeAll(() => {
 
 // The limits are about 3 % above the counts. If a change needs more, raise them, and say why in its commit.
 test.each([
-  ["put", 805, 4_000],
-  ["get", 535, 1_520],
+  ["put", 840, 4_250],
+  ["get", 570, 1_675],
 ])("the nodes make no promise for a %s, and run at most %i functions", (name, functions, calls) => {
   expect(counted[name]?.promises).toEqual([]);
   expect(counted[name]?.functions).toBeLessThanOrEqual(functions);

@@ -32,8 +32,8 @@ export function serializer<D extends DescMessage>(schema: D): (message: MessageS
 }
 
 /**
- * Encodes plain frames whose parts are already messages, with gRPC's prefix. It throws if the frame is beyond a limit of
- * the other end.
+ * Encodes plain frames whose parts are already messages, with gRPC's prefix. It throws if the frame is beyond a limit
+ * of the other end.
  */
 export function frameEncoder<D extends DescMessage>(
   schema: D,

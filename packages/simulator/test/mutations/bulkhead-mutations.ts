@@ -28,7 +28,7 @@ export const BULKHEAD_MUTATIONS: readonly Mutation[] = [
     edit("node/cluster/peer-load.js", "!demand.isNeeded(monotonicMs)", "false"),
   ),
   mutationShownBy(
-    spare("large linearizable"),
+    spare("holds up no put"),
     "bulkheads: linearizable writes are forwarded over a thin link",
     edit("node/linearizable/key-coordinators.js", "peers.isThin(id)", "false"),
   ),

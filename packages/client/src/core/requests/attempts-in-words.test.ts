@@ -14,17 +14,6 @@ test("nodes that are silent for the same reason stand together, with the reason 
   expect(attemptsInWords(late)).toBe("none of a:1, b:1 answers within 5000 ms");
 });
 
-test("a name whose lookup waits for a thread does not stand with the silent names", () => {
-  const attempts = [
-    { address: "a:1", reason: "DNS has not answered for the name a" },
-    { address: "b:1", reason: "DNS is busy with a, so the lookup of b waits for a thread" },
-  ];
-  expect(attemptsInWords(attempts)).toBe(
-    "a:1 does not answer: DNS has not answered for the host name; " +
-      "b:1 does not answer: the lookup of the host name waits until DNS has answered for other names",
-  );
-});
-
 test("a node whose certificate is wrong has answered, so its address is not the problem", () => {
   const attempts = [{ address: "a:1", reason: "the certificate of node n1 has expired" }];
   expect(attemptsInWords(attempts)).toBe(

@@ -69,8 +69,8 @@ test("the refusal of a coordinator that wakes up does not hide the success of th
   // The write is slow at the others, so that their answers can be held back once it is stored.
   for (const { clientAddress } of others) network.delay("app", clientAddress, 20);
   const put = timed(bucket.put("hot", 1, { ifVersion: version }));
-  const before = bad.disk.revision[1];
   await scenario.run(50);
+  const before = bad.disk.revision[1];
   while (bad.disk.revision[1] === before) await scenario.run(0.1);
   for (const { clientAddress } of others) network.hold(clientAddress, "app");
   for (let i = 0; i < 10; i++) await until(rival.update("hot", (n = 0) => n + 1));

@@ -4,7 +4,7 @@ import { PLAN_DEFAULTS, runBench } from "@coterie/bench";
 import { encodeUtf8, fraction, SeededRandom, systemClock } from "@coterie/core";
 import { rowKey } from "@coterie/shard-engine";
 import { create, GetRequestSchema } from "@coterie/wire";
-import { TrafficCounter } from "../../packages/node/src/observation/traffic-counter.ts";
+import { TrafficCounter } from "../../packages/node/src/local/observation/traffic-counter.ts";
 import { RealCluster } from "../support/real-cluster.ts";
 
 const RECORDS = 10_000;

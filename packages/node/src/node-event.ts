@@ -1,7 +1,7 @@
 import type { NodeId } from "@coterie/core";
 import type { RingRecord } from "@coterie/hash-ring";
 import type { MemberChange } from "@coterie/swim";
-import type { SlowRequestEvent } from "./observation/slow-requests.ts";
+import type { SlowRequestEvent } from "./local/observation/slow-requests.ts";
 
 /** Events of a node that an operator may want to know. Observing them changes nothing. */
 export type NodeEvent =

@@ -4,8 +4,8 @@ import type { ShardMailbox } from "@coterie/shard-engine";
 import type { ExchangeRequest, ExchangeResponse } from "@coterie/wire";
 import type { RequestCounts } from "@coterie/wire/internal";
 import type { NodeEvent } from "./node-event.ts";
-import type { AnsweredRequest } from "./observation/answered-request.ts";
-import type { Spans } from "./observation/spans.ts";
+import type { AnsweredRequest } from "./local/observation/answered-request.ts";
+import type { Spans } from "./local/observation/spans.ts";
 
 /** Everything that a node needs from outside. The app passes sockets and disks, the simulator virtual ones. */
 export interface NodePorts<Mailbox = ShardMailbox> {

@@ -1,6 +1,6 @@
 import type { AntiEntropyOptions } from "@coterie/anti-entropy";
 import type { NodeId } from "@coterie/core";
-import type { TlsMode } from "./access/access.ts";
+import type { TlsMode } from "./cluster/access/access.ts";
 
 export interface StorageNodeConfig {
   /** Only needed at the first start of a data directory, which draws an id if there is none. */

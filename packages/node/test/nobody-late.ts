@@ -1,5 +1,5 @@
 import { VirtualTime } from "@coterie/core/testing";
-import { PeerLateness } from "../src/cluster/peer-lateness.ts";
+import { PeerLateness } from "../src/cluster/peers/peer-lateness.ts";
 
 const time = new VirtualTime();
 

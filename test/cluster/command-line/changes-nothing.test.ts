@@ -10,7 +10,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import {
   decodeRingRegisterState,
   encodeRingRegisterState,
-} from "../../../packages/node/src/storage/ring-register-state.ts";
+} from "../../../packages/node/src/local/storage/ring-register-state.ts";
 import { CoterieProcess, coterie, program } from "../../support/coterie-process.ts";
 import { fingerprint } from "../../support/data-directory.ts";
 import { eventually } from "../../support/eventually.ts";

@@ -1,5 +1,5 @@
 import type { Timer } from "@coterie/core";
-import type { CoreWith } from "../core/core.ts";
+import type { CoreWith } from "../cluster/core/core.ts";
 import { withoutReservation } from "./linearizable-buckets.ts";
 
 export type AbandonedReservationsParts = CoreWith<"cluster" | "ringRegister">;

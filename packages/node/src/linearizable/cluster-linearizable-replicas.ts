@@ -18,10 +18,10 @@ import {
 } from "@coterie/shard-engine";
 import { homeRingOf, promisedRead } from "@coterie/shard-engine/internal";
 import type { LinearizableCall, LinearizableResult, PeerReply } from "@coterie/wire";
-import { askedOf } from "../cluster/ask-peer.ts";
-import { AS_TRANSFER, TRANSFER_WORK_MS } from "../cluster/transfer-window.ts";
-import type { CoreWith } from "../core/core.ts";
-import { refusalFromWire } from "../wire/refusal.ts";
+import { askedOf } from "../cluster/peers/ask-peer.ts";
+import { AS_TRANSFER, TRANSFER_WORK_MS } from "../cluster/peers/transfer-window.ts";
+import type { CoreWith } from "../cluster/core/core.ts";
+import { refusalFromWire } from "../local/wire/refusal.ts";
 import type { LinearizableKeyService } from "./linearizable-key-service.ts";
 import { acceptedFromWire, callToWire, replyFromWire } from "./linearizable-messages.ts";
 

@@ -27,13 +27,13 @@ import {
   TransactionStepResultSchema,
   TransactionStepSchema,
 } from "@coterie/wire/internal";
-import { bucketNameOf, bucketOfRow } from "../buckets/bucket-of-row.ts";
-import { askPeer } from "../cluster/ask-peer.ts";
-import { featureLevelOf } from "../cluster/feature-levels.ts";
-import type { CoreWith } from "../core/core.ts";
-import { leastPatienceMs, timeShareMs } from "../forwarding/ask-coordinators.ts";
-import { type Failure, failure } from "../wire/failure.ts";
-import { receiptToWire } from "../wire/write-response.ts";
+import { bucketNameOf, bucketOfRow } from "../cluster/buckets/bucket-of-row.ts";
+import { askPeer } from "../cluster/peers/ask-peer.ts";
+import { featureLevelOf } from "../cluster/peers/feature-levels.ts";
+import type { CoreWith } from "../cluster/core/core.ts";
+import { leastPatienceMs, timeShareMs } from "../cluster/forwarding/ask-coordinators.ts";
+import { type Failure, failure } from "../local/wire/failure.ts";
+import { receiptToWire } from "../local/wire/write-response.ts";
 import { coordinatorsOf, primariesOf } from "./key-coordinators.ts";
 import type { LinearizableBuckets } from "./linearizable-buckets.ts";
 

@@ -7,8 +7,8 @@ import {
 } from "@coterie/quorum";
 import { parseRowKey, rowKey, type ScannedLinearizableKey } from "@coterie/shard-engine";
 import { isLeaseBucket, QUEUE_PREFIX } from "@coterie/wire/internal";
-import { bucketNameOf } from "../buckets/bucket-of-row.ts";
-import type { CoreWith } from "../core/core.ts";
+import { bucketNameOf } from "../cluster/buckets/bucket-of-row.ts";
+import type { CoreWith } from "../cluster/core/core.ts";
 import type { ClusterRegisters } from "./cluster-registers.ts";
 import { COUNTED_SHARE } from "./lease-ages.ts";
 import { keyOf } from "./partition-keys.ts";

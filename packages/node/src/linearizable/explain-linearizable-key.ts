@@ -18,11 +18,11 @@ import {
   type Bucket as WireBucket,
 } from "@coterie/wire";
 import { IntentViewSchema } from "@coterie/wire/internal";
-import { rowOf } from "../buckets/bucket-of-row.ts";
-import { explainTerms } from "../buckets/explain-terms.ts";
-import type { Core } from "../core/core.ts";
-import { failure } from "../wire/failure.ts";
-import { encodingToWire } from "../wire/request-checks.ts";
+import { rowOf } from "../cluster/buckets/bucket-of-row.ts";
+import { explainTerms } from "../cluster/buckets/explain-terms.ts";
+import type { Core } from "../cluster/core/core.ts";
+import { failure } from "../local/wire/failure.ts";
+import { encodingToWire } from "../local/wire/request-checks.ts";
 
 export interface ExplainLinearizableKeyParts extends Pick<Core, "clock" | "cluster"> {
   readonly linearizableReplicas: Pick<LinearizableReplicas, "readAccepted">;

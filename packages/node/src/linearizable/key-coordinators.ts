@@ -4,8 +4,8 @@ import { STATUS } from "@coterie/peer-session/internal";
 import type { LinearizableKey } from "@coterie/quorum";
 import { partitionOfRow, tokenOf } from "@coterie/shard-engine";
 import { homeRingOf } from "@coterie/shard-engine/internal";
-import type { Cluster } from "../cluster/cluster.ts";
-import type { Peers } from "../cluster/peers.ts";
+import type { Cluster } from "../cluster/peers/cluster.ts";
+import type { Peers } from "../cluster/peers/peers.ts";
 
 interface Parts {
   readonly self: NodeId;

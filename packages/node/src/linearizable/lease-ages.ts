@@ -1,7 +1,7 @@
 import { type Clock, type RowKey, surplusKeys, xxh64 } from "@coterie/core";
 import { type LinearizableState, readableLinearizableState } from "@coterie/quorum";
 import { isLeaseBucket } from "@coterie/wire/internal";
-import { bucketNameOf } from "../buckets/bucket-of-row.ts";
+import { bucketNameOf } from "../cluster/buckets/bucket-of-row.ts";
 
 /** The held locks that a node remembers. Each takes about 250 bytes, however long its name is. */
 export const LEASES_MAX = 50_000;

@@ -9,9 +9,9 @@ import {
   Error_Code,
   type Bucket as WireBucket,
 } from "@coterie/wire";
-import { inGeneration } from "../buckets/bucket-definition.ts";
-import { REPLICAS_DEFAULT, whyRefused } from "../buckets/bucket-settings.ts";
-import { feedOfBucket } from "../buckets/feed-of-bucket.ts";
+import { inGeneration } from "../cluster/buckets/bucket-definition.ts";
+import { REPLICAS_DEFAULT, whyRefused } from "../cluster/buckets/bucket-settings.ts";
+import { feedOfBucket } from "../cluster/buckets/feed-of-bucket.ts";
 import {
   type IndexChange,
   indexesOf,
@@ -19,11 +19,11 @@ import {
   type KnownIndex,
   sameIndexes,
   withIndexChange,
-} from "../buckets/index-definitions.ts";
-import { featureLevelOf } from "../cluster/feature-levels.ts";
-import type { CoreWith } from "../core/core.ts";
-import { indexesToWire, whyInvalidBucketName } from "../wire/bucket.ts";
-import { type Failure, failure, isFailure, RING_CHANGING, recordFailure } from "../wire/failure.ts";
+} from "../cluster/buckets/index-definitions.ts";
+import { featureLevelOf } from "../cluster/peers/feature-levels.ts";
+import type { CoreWith } from "../cluster/core/core.ts";
+import { indexesToWire, whyInvalidBucketName } from "../local/wire/bucket.ts";
+import { type Failure, failure, isFailure, RING_CHANGING, recordFailure } from "../local/wire/failure.ts";
 
 export type LinearizableBucketsParts = CoreWith<
   "cluster" | "buckets" | "ownerInquiry" | "ringRegister" | "ringGossip" | "peers"

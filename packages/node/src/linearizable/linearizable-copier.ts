@@ -9,16 +9,16 @@ import {
   type ScanLinearizableKeysResult,
   ScanLinearizableKeysSchema,
 } from "@coterie/wire";
-import type { Obstacle } from "../background/obstacle.ts";
-import { bucketNameOf } from "../buckets/bucket-of-row.ts";
-import { recoverySources } from "../cluster/recovery-sources.ts";
-import { AS_TRANSFER } from "../cluster/transfer-window.ts";
-import type { CoreWith } from "../core/core.ts";
-import type { CopyPurpose } from "../replicas/copy-pace.ts";
-import { PAGE_ROWS } from "../replicas/read-partition.ts";
-import { RowSizes } from "../replicas/row-sizes.ts";
-import { askInEpoch, pagesAt } from "../ring/installed/ask-in-epoch.ts";
-import { StoreFailure } from "../storage/store-failure.ts";
+import type { Obstacle } from "../local/background/obstacle.ts";
+import { bucketNameOf } from "../cluster/buckets/bucket-of-row.ts";
+import { recoverySources } from "../cluster/peers/recovery-sources.ts";
+import { AS_TRANSFER } from "../cluster/peers/transfer-window.ts";
+import type { CoreWith } from "../cluster/core/core.ts";
+import type { CopyPurpose } from "../cluster/replicas/copy-pace.ts";
+import { PAGE_ROWS } from "../cluster/replicas/read-partition.ts";
+import { RowSizes } from "../cluster/replicas/row-sizes.ts";
+import { askInEpoch, pagesAt } from "../cluster/ring/installed/ask-in-epoch.ts";
+import { StoreFailure } from "../local/storage/store-failure.ts";
 import { ballotFromWire } from "./linearizable-messages.ts";
 import { keyOf, scanWholePartition } from "./partition-keys.ts";
 

@@ -18,8 +18,8 @@ import {
   type ScanLinearizableKeysResult,
   ScanLinearizableKeysResultSchema,
 } from "@coterie/wire";
-import type { NodeStore } from "../storage/node-store.ts";
-import { refusalToWire } from "../wire/refusal.ts";
+import type { NodeStore } from "../local/storage/node-store.ts";
+import { refusalToWire } from "../local/wire/refusal.ts";
 import type { LeaseAges } from "./lease-ages.ts";
 import type { LinearizableBuckets } from "./linearizable-buckets.ts";
 import { ballotFromWire, ballotToWire, resultToWire } from "./linearizable-messages.ts";

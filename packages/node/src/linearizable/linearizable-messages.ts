@@ -11,8 +11,8 @@ import {
   type RangeEntry,
   Refusal,
 } from "@coterie/wire";
-import { siblingOf } from "../wire/content.ts";
-import { type Failure, failure } from "../wire/failure.ts";
+import { siblingOf } from "../local/wire/content.ts";
+import { type Failure, failure } from "../local/wire/failure.ts";
 
 type Ballot = LinearizableProposal["ballot"];
 

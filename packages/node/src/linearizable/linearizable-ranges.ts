@@ -37,14 +37,14 @@ import {
   ReadLinearizableRangeResultSchema,
   ReadLinearizableRangeSchema,
 } from "@coterie/wire/internal";
-import { withinTime } from "../background/within-time.ts";
-import { bucketOfRow } from "../buckets/bucket-of-row.ts";
-import type { CoreWith } from "../core/core.ts";
-import { askInEpoch } from "../ring/installed/ask-in-epoch.ts";
-import { expiryUnsure, type Failure } from "../wire/failure.ts";
-import { PAGE_ENTRIES, rangeOf } from "../wire/range.ts";
-import { refusalToWire } from "../wire/refusal.ts";
-import { receiptToWire } from "../wire/write-response.ts";
+import { withinTime } from "../local/background/within-time.ts";
+import { bucketOfRow } from "../cluster/buckets/bucket-of-row.ts";
+import type { CoreWith } from "../cluster/core/core.ts";
+import { askInEpoch } from "../cluster/ring/installed/ask-in-epoch.ts";
+import { expiryUnsure, type Failure } from "../local/wire/failure.ts";
+import { PAGE_ENTRIES, rangeOf } from "../local/wire/range.ts";
+import { refusalToWire } from "../local/wire/refusal.ts";
+import { receiptToWire } from "../local/wire/write-response.ts";
 import type { LinearizableBuckets } from "./linearizable-buckets.ts";
 import { entryOf, failureOf } from "./linearizable-messages.ts";
 

@@ -7,7 +7,7 @@ import { rowKey } from "@coterie/shard-engine";
 import { PeerReplySchema, PutRequestSchema, PutResponseSchema } from "@coterie/wire";
 import { expect, test } from "vitest";
 import { NOBODY_LATE } from "../../test/nobody-late.ts";
-import type { Peers } from "../cluster/peers.ts";
+import type { Peers } from "../cluster/peers/peers.ts";
 import { LinearizableRequests } from "./linearizable-requests.ts";
 
 test("an answer without a version is of an ordinary bucket: the node is told of the newer ring, and another one is asked", async () => {

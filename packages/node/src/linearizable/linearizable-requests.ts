@@ -19,14 +19,14 @@ import {
   WriteEffect,
 } from "@coterie/wire";
 import { Regions } from "@coterie/wire/internal";
-import type { ClockCheck } from "../cluster/clock-check.ts";
-import type { Cluster } from "../cluster/cluster.ts";
-import type { Peers } from "../cluster/peers.ts";
-import { askCoordinators, type ForwardingParts } from "../forwarding/ask-coordinators.ts";
-import { siblingOf } from "../wire/content.ts";
-import { expiryUnsure, type Failure, failure, isFailure, WHY_FENCED } from "../wire/failure.ts";
-import { type AnswerOf, isWrite, type RequestKind, type RequestOf } from "../wire/request-kinds.ts";
-import { receiptToWire, type WriteResponse } from "../wire/write-response.ts";
+import type { ClockCheck } from "../cluster/peers/clock-check.ts";
+import type { Cluster } from "../cluster/peers/cluster.ts";
+import type { Peers } from "../cluster/peers/peers.ts";
+import { askCoordinators, type ForwardingParts } from "../cluster/forwarding/ask-coordinators.ts";
+import { siblingOf } from "../local/wire/content.ts";
+import { expiryUnsure, type Failure, failure, isFailure, WHY_FENCED } from "../local/wire/failure.ts";
+import { type AnswerOf, isWrite, type RequestKind, type RequestOf } from "../local/wire/request-kinds.ts";
+import { receiptToWire, type WriteResponse } from "../local/wire/write-response.ts";
 import { coordinatorsOf, primariesOf } from "./key-coordinators.ts";
 import type { LeaseAges } from "./lease-ages.ts";
 import { failureOf } from "./linearizable-messages.ts";

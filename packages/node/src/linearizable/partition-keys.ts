@@ -1,7 +1,7 @@
 import { ByteWriter, encodeUtf8 } from "@coterie/core";
 import type { LinearizableScan, Refused, ScannedLinearizableKey } from "@coterie/shard-engine";
-import type { NodeStore } from "../storage/node-store.ts";
-import { checksumOf } from "../wire/tokens.ts";
+import type { NodeStore } from "../local/storage/node-store.ts";
+import { checksumOf } from "../local/wire/tokens.ts";
 
 /** Ballots in one call of a comparison. Between distant nodes, fewer would not keep pace with writes. */
 export const BALLOTS_AT_ONCE = 4_096;

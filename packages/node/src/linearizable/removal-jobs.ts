@@ -1,5 +1,5 @@
 import { inLanes } from "@coterie/core";
-import { StoreFailure } from "../storage/store-failure.ts";
+import { StoreFailure } from "../local/storage/store-failure.ts";
 
 /** Keys at a time, in one job and in all jobs of a node. */
 const LANES = { job: 64, all: 512 };

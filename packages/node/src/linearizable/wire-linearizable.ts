@@ -1,8 +1,8 @@
 import { type Clock, toHex } from "@coterie/core";
 import { LinearizableCoordinator } from "@coterie/quorum";
 import { Transactions } from "@coterie/quorum/internal";
-import type { Core } from "../core/core.ts";
-import type { Answering } from "../core/feature.ts";
+import type { Core } from "../cluster/core/core.ts";
+import type { Answering } from "../cluster/core/feature.ts";
 import { GRACE_MS } from "../storage-node-config.ts";
 import { AbandonedReservations } from "./abandoned-reservations.ts";
 import { ClusterLinearizableReplicas } from "./cluster-linearizable-replicas.ts";

@@ -13,7 +13,7 @@ import {
   UpdateRequestSchema,
 } from "@coterie/wire";
 import { expect, test } from "vitest";
-import { defaultBucket } from "../buckets/bucket-definition.ts";
+import { defaultBucket } from "../cluster/buckets/bucket-definition.ts";
 import { absentAnswer } from "./absent-answer.ts";
 import { lookUpRemovals } from "./data-types/data-type-changes.ts";
 

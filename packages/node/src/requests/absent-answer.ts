@@ -18,12 +18,12 @@ import {
   type UpdateResponse,
   UpdateResponseSchema,
 } from "@coterie/wire";
-import type { AbsentBucket } from "../buckets/bucket-finder.ts";
-import { Placements } from "../replicas/placements.ts";
-import { type Failure, failure } from "../wire/failure.ts";
-import { consistencyOf } from "../wire/request-checks.ts";
-import { isRange, isSloppy, isWrite } from "../wire/request-kinds.ts";
-import { receiptToWire } from "../wire/write-response.ts";
+import type { AbsentBucket } from "../cluster/buckets/bucket-finder.ts";
+import { Placements } from "../cluster/replicas/placements.ts";
+import { type Failure, failure } from "../local/wire/failure.ts";
+import { consistencyOf } from "../local/wire/request-checks.ts";
+import { isRange, isSloppy, isWrite } from "../local/wire/request-kinds.ts";
+import { receiptToWire } from "../local/wire/write-response.ts";
 import { lookUpRemovals } from "./data-types/data-type-changes.ts";
 import { contextOfAbsent } from "./data-types/typed-answer.ts";
 

@@ -13,7 +13,7 @@ import {
 } from "@coterie/versions";
 import { clockWithout, covers } from "@coterie/versions/internal";
 import { type AtLeast, Error_Code } from "@coterie/wire";
-import { type Failure, failure } from "../wire/failure.ts";
+import { type Failure, failure } from "../local/wire/failure.ts";
 import type { RequestTarget } from "./key-request.ts";
 
 const ANYTHING: Wanted = { epoch: 0, isCoveredBy: () => true };

@@ -18,16 +18,16 @@ import type {
   QueryIndexRequest,
   QueryIndexResponse,
 } from "@coterie/wire/internal";
-import { withinTime } from "../background/within-time.ts";
-import type { CoreWith } from "../core/core.ts";
+import { withinTime } from "../local/background/within-time.ts";
+import type { CoreWith } from "../cluster/core/core.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import type { ListAtHomeParts } from "../linearizable/list-at-home.ts";
-import { requestLevelOf } from "../observation/answered-request.ts";
-import type { Origin } from "../overload/fair-queue.ts";
-import { LongPolls } from "../overload/long-polls.ts";
-import { permitsFor } from "../overload/permits.ts";
-import type { Failure } from "../wire/failure.ts";
-import type { AnswerOf, RequestKind, RequestOf } from "../wire/request-kinds.ts";
+import { requestLevelOf } from "../local/observation/answered-request.ts";
+import type { Origin } from "../cluster/overload/fair-queue.ts";
+import { LongPolls } from "../cluster/overload/long-polls.ts";
+import { permitsFor } from "../cluster/overload/permits.ts";
+import type { Failure } from "../local/wire/failure.ts";
+import type { AnswerOf, RequestKind, RequestOf } from "../local/wire/request-kinds.ts";
 import { type CommitParts, commit } from "./commit.ts";
 import { type ChangeGuard, defineBucket } from "./define-bucket.ts";
 import type { ForwardingFacts } from "./key-request.ts";

@@ -17,14 +17,14 @@ import {
   MismatchSchema,
   weighCommit,
 } from "@coterie/wire/internal";
-import { rowOf } from "../buckets/bucket-of-row.ts";
-import { whyNotFinalized } from "../cluster/feature-levels.ts";
+import { rowOf } from "../cluster/buckets/bucket-of-row.ts";
+import { whyNotFinalized } from "../cluster/peers/feature-levels.ts";
 import { entryOf, failureOf } from "../linearizable/linearizable-messages.ts";
-import type { Origin } from "../overload/fair-queue.ts";
-import { keySlotOf } from "../overload/key-slot.ts";
-import { permitsFor } from "../overload/permits.ts";
-import { contentOf } from "../wire/content.ts";
-import { type Failure, failure, isFailure, WHY_FENCED } from "../wire/failure.ts";
+import type { Origin } from "../cluster/overload/fair-queue.ts";
+import { keySlotOf } from "../cluster/overload/key-slot.ts";
+import { permitsFor } from "../cluster/overload/permits.ts";
+import { contentOf } from "../local/wire/content.ts";
+import { type Failure, failure, isFailure, WHY_FENCED } from "../local/wire/failure.ts";
 import {
   whyInvalidEncoding,
   whyInvalidExpiry,
@@ -33,7 +33,7 @@ import {
   whyInvalidValue,
   whyInvalidVersions,
   whyValueTooLarge,
-} from "../wire/request-checks.ts";
+} from "../local/wire/request-checks.ts";
 import { fixExpiry } from "./expiry.ts";
 import { whyListTooLong } from "./list-limit.ts";
 import type { RequestPath, RequestPathParts } from "./serve.ts";

@@ -2,8 +2,8 @@
 import { LEVEL_OF } from "@coterie/core/internal";
 import type { RingRecord } from "@coterie/hash-ring";
 import { type DeleteRequest, type GetRequest, Level, type PutRequest } from "@coterie/wire";
-import { whyNotFinalized } from "../cluster/feature-levels.ts";
-import { whyInvalidVersions } from "../wire/request-checks.ts";
+import { whyNotFinalized } from "../cluster/peers/feature-levels.ts";
+import { whyInvalidVersions } from "../local/wire/request-checks.ts";
 import type { AnyBucket, NewBucket } from "./key-operation.ts";
 
 type Read = Pick<GetRequest, "r" | "level">;

@@ -8,12 +8,12 @@ import {
   missingIndexes,
   whyInvalidIndexes,
   withIndexChange,
-} from "../buckets/index-definitions.ts";
-import { whyNotFinalized } from "../cluster/feature-levels.ts";
-import type { Core } from "../core/core.ts";
+} from "../cluster/buckets/index-definitions.ts";
+import { whyNotFinalized } from "../cluster/peers/feature-levels.ts";
+import type { Core } from "../cluster/core/core.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
-import { bucketToWire } from "../wire/bucket.ts";
-import { type Failure, failure, isFailure } from "../wire/failure.ts";
+import { bucketToWire } from "../local/wire/bucket.ts";
+import { type Failure, failure, isFailure } from "../local/wire/failure.ts";
 
 export interface DefineBucketParts extends Pick<Core, "cluster" | "buckets" | "bucketFinder"> {
   readonly linearizableBuckets: Pick<LinearizableBuckets, "define" | "changeIndexes">;

@@ -1,4 +1,4 @@
-import { whyInvalidOperationId } from "../wire/request-checks.ts";
+import { whyInvalidOperationId } from "../local/wire/request-checks.ts";
 import { newBucketOfWrite, whyNoSuchWrite } from "./conditions.ts";
 import type { KeyOperation } from "./key-operation.ts";
 

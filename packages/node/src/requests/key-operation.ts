@@ -5,9 +5,9 @@ import type {
   LinearizableRequest,
   LinearizableRequests,
 } from "../linearizable/linearizable-requests.ts";
-import type { ClientOperation } from "../observation/answered-request.ts";
+import type { ClientOperation } from "../local/observation/answered-request.ts";
 import type { ClientLimits } from "../storage-node-config.ts";
-import type { RequestKind, RequestOf } from "../wire/request-kinds.ts";
+import type { RequestKind, RequestOf } from "../local/wire/request-kinds.ts";
 import type { ClusterTime, CoordinatorAdapter } from "./coordinator-adapter.ts";
 import type { OpenRequest } from "./key-request.ts";
 

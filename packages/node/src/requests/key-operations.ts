@@ -1,5 +1,5 @@
-import { whyInvalidKeyOrQuorum } from "../wire/request-checks.ts";
-import type { RequestKind, RequestOf } from "../wire/request-kinds.ts";
+import { whyInvalidKeyOrQuorum } from "../local/wire/request-checks.ts";
+import type { RequestKind, RequestOf } from "../local/wire/request-kinds.ts";
 import { deletion } from "./delete.ts";
 import { get } from "./get.ts";
 import type { KeyOperation } from "./key-operation.ts";

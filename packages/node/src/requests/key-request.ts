@@ -1,11 +1,11 @@
 import type { RowKey } from "@coterie/core";
 import type { Bucket } from "@coterie/quorum";
 import type { Era } from "@coterie/versions";
-import type { Span } from "../observation/spans.ts";
-import type { Origin } from "../overload/fair-queue.ts";
-import type { Ticket } from "../overload/overload-gate.ts";
-import type { Failure } from "../wire/failure.ts";
-import type { AnswerOf, RequestKind, RequestOf } from "../wire/request-kinds.ts";
+import type { Span } from "../local/observation/spans.ts";
+import type { Origin } from "../cluster/overload/fair-queue.ts";
+import type { Ticket } from "../cluster/overload/overload-gate.ts";
+import type { Failure } from "../local/wire/failure.ts";
+import type { AnswerOf, RequestKind, RequestOf } from "../local/wire/request-kinds.ts";
 
 /** Who waits for an answer. Exactly one of the two is called. */
 export interface Answerable<Answer> {

@@ -7,16 +7,16 @@ import {
   type ListKeysResponse,
   ListKeysResponseSchema,
 } from "@coterie/wire";
-import { afterGroup, laterOf, roundPosition } from "../access/cursor.ts";
-import type { Obstacle } from "../background/obstacle.ts";
-import { defaultBucket } from "../buckets/bucket-definition.ts";
-import { hasCells } from "../cluster/cells.ts";
-import { requestRegion } from "../cluster/request-region.ts";
-import type { Core } from "../core/core.ts";
+import { afterGroup, laterOf, roundPosition } from "../cluster/access/cursor.ts";
+import type { Obstacle } from "../local/background/obstacle.ts";
+import { defaultBucket } from "../cluster/buckets/bucket-definition.ts";
+import { hasCells } from "../cluster/peers/cells.ts";
+import { requestRegion } from "../cluster/peers/request-region.ts";
+import type { Core } from "../cluster/core/core.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import { type ListAtHomeParts, type ListedPage, listAtHome } from "../linearizable/list-at-home.ts";
-import { droppedBucket } from "../wire/bucket.ts";
-import { type Failure, failure } from "../wire/failure.ts";
+import { droppedBucket } from "../local/wire/bucket.ts";
+import { type Failure, failure } from "../local/wire/failure.ts";
 import { listAtPrimaries } from "./list-at-primaries.ts";
 
 const ROWS_DEFAULT = 256;

@@ -1,8 +1,8 @@
 // The only way in which an index refuses a write. It is checked for clients alone: a replica takes every copy.
 import { whyTooManyItems } from "@coterie/shard-engine/internal";
 import type { PutRequest } from "@coterie/wire";
-import { indexesOf } from "../buckets/index-definitions.ts";
-import { encodingOf } from "../wire/request-checks.ts";
+import { indexesOf } from "../cluster/buckets/index-definitions.ts";
+import { encodingOf } from "../local/wire/request-checks.ts";
 
 /** Says why a value has too long a list for an index of its bucket. Undefined if it has none. */
 export function whyListTooLong(

@@ -1,13 +1,13 @@
 import { Error_Code } from "@coterie/wire";
-import { contentOf } from "../wire/content.ts";
-import { failure } from "../wire/failure.ts";
+import { contentOf } from "../local/wire/content.ts";
+import { failure } from "../local/wire/failure.ts";
 import {
   whyInvalidEncoding,
   whyInvalidExpiry,
   whyInvalidOperationId,
   whyInvalidValue,
   whyValueTooLarge,
-} from "../wire/request-checks.ts";
+} from "../local/wire/request-checks.ts";
 import { newBucketOfWrite, whyNoSuchWrite } from "./conditions.ts";
 import { expiryAfter, fixExpiry } from "./expiry.ts";
 import type { KeyOperation } from "./key-operation.ts";

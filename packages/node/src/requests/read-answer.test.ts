@@ -2,8 +2,8 @@ import { create } from "@bufbuild/protobuf";
 import { EMPTY_VERSIONS, encodeVersions } from "@coterie/versions";
 import { type GetResponse, GetResponseSchema } from "@coterie/wire";
 import { describe, expect, test } from "vitest";
-import { isFailure } from "../wire/failure.ts";
-import { ROOM_BYTES } from "../wire/message-room.ts";
+import { isFailure } from "../local/wire/failure.ts";
+import { ROOM_BYTES } from "../local/wire/message-room.ts";
 import { answerPart } from "./read-answer.ts";
 
 const encoded = encodeVersions(EMPTY_VERSIONS);

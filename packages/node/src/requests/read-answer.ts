@@ -18,9 +18,9 @@ import {
   type Receipt,
   type Sibling,
 } from "@coterie/wire";
-import { siblingOf } from "../wire/content.ts";
-import { type Failure, failure } from "../wire/failure.ts";
-import { ROOM_BYTES } from "../wire/message-room.ts";
+import { siblingOf } from "../local/wire/content.ts";
+import { type Failure, failure } from "../local/wire/failure.ts";
+import { ROOM_BYTES } from "../local/wire/message-room.ts";
 
 const NOTHING = new Uint8Array(0);
 

@@ -2,27 +2,27 @@ import { randomBytes } from "@coterie/core";
 import type { LinearizableBucket } from "@coterie/hash-ring";
 import type { Bucket } from "@coterie/quorum";
 import { Error_Code, type GetRequest, type PutRequest } from "@coterie/wire";
-import { whyNoGroups } from "../cluster/feature-levels.ts";
-import type { CoreWith } from "../core/core.ts";
+import { whyNoGroups } from "../cluster/peers/feature-levels.ts";
+import type { CoreWith } from "../cluster/core/core.ts";
 import type { LinearizableRequests } from "../linearizable/linearizable-requests.ts";
-import { requestLevelOf } from "../observation/answered-request.ts";
-import type { RequestObservers } from "../observation/request-span.ts";
-import type { TrafficCounter } from "../observation/traffic-counter.ts";
-import { AnswerSizes } from "../overload/answer-sizes.ts";
-import type { Origin } from "../overload/fair-queue.ts";
-import { keySlotOf } from "../overload/key-slot.ts";
-import type { OverloadGate } from "../overload/overload-gate.ts";
-import { permitsFor } from "../overload/permits.ts";
+import { requestLevelOf } from "../local/observation/answered-request.ts";
+import type { RequestObservers } from "../local/observation/request-span.ts";
+import type { TrafficCounter } from "../local/observation/traffic-counter.ts";
+import { AnswerSizes } from "../cluster/overload/answer-sizes.ts";
+import type { Origin } from "../cluster/overload/fair-queue.ts";
+import { keySlotOf } from "../cluster/overload/key-slot.ts";
+import type { OverloadGate } from "../cluster/overload/overload-gate.ts";
+import { permitsFor } from "../cluster/overload/permits.ts";
 import type { ClientLimits } from "../storage-node-config.ts";
-import { type Failure, failure, isFailure } from "../wire/failure.ts";
-import { keyOf } from "../wire/request-key.ts";
+import { type Failure, failure, isFailure } from "../local/wire/failure.ts";
+import { keyOf } from "../local/wire/request-key.ts";
 import {
   type AnswerOf,
   type AnyWrite,
   isForEachRegion,
   type RequestKind,
   type RequestOf,
-} from "../wire/request-kinds.ts";
+} from "../local/wire/request-kinds.ts";
 import type { CoordinatorAdapter } from "./coordinator-adapter.ts";
 import { type DataTypeRequests, needsDataTypes } from "./data-types/data-type-requests.ts";
 import { KEY_OPERATIONS, whyInvalidRequest } from "./key-operations.ts";

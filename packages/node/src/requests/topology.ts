@@ -8,13 +8,13 @@ import {
   type GetTopologyResponse,
   GetTopologyResponseSchema,
 } from "@coterie/wire";
-import { describeBucket } from "../buckets/feed-of-bucket.ts";
-import { mostInOneCell } from "../cluster/cells.ts";
-import { featureLevelOf } from "../cluster/feature-levels.ts";
-import { requestRegion, servingRegions } from "../cluster/request-region.ts";
-import type { Core } from "../core/core.ts";
+import { describeBucket } from "../cluster/buckets/feed-of-bucket.ts";
+import { mostInOneCell } from "../cluster/peers/cells.ts";
+import { featureLevelOf } from "../cluster/peers/feature-levels.ts";
+import { requestRegion, servingRegions } from "../cluster/peers/request-region.ts";
+import type { Core } from "../cluster/core/core.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
-import { type Failure, failure } from "../wire/failure.ts";
+import { type Failure, failure } from "../local/wire/failure.ts";
 
 export interface TopologyParts
   extends Pick<Core, "clockCheck" | "cluster" | "readiness" | "buckets" | "peers"> {

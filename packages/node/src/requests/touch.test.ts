@@ -6,10 +6,10 @@ import { predatesClosedRound } from "@coterie/versions";
 import { create, TouchRequestSchema } from "@coterie/wire";
 import { expect, test } from "vitest";
 import { TOUCHED } from "../../test/touched-value.ts";
-import { defaultBucket } from "../buckets/bucket-definition.ts";
-import type { Core } from "../core/core.ts";
-import { BatchingCoordinator } from "../overload/batching-coordinator.ts";
-import type { ClusterReplicas } from "../replicas/cluster-replicas.ts";
+import { defaultBucket } from "../cluster/buckets/bucket-definition.ts";
+import type { Core } from "../cluster/core/core.ts";
+import { BatchingCoordinator } from "../cluster/overload/batching-coordinator.ts";
+import type { ClusterReplicas } from "../cluster/replicas/cluster-replicas.ts";
 import { CoordinatorAdapter } from "./coordinator-adapter.ts";
 import { touch } from "./touch.ts";
 

@@ -12,10 +12,10 @@ import {
   type Version,
 } from "@coterie/versions";
 import { Error_Code, type TouchRequest, WriteEffect } from "@coterie/wire";
-import { whyNotFinalized } from "../cluster/feature-levels.ts";
-import { expiryUnsure, type Failure, isFailure } from "../wire/failure.ts";
-import { consistencyOf, whyInvalidExpiry, whyInvalidOperationId } from "../wire/request-checks.ts";
-import { receiptToWire } from "../wire/write-response.ts";
+import { whyNotFinalized } from "../cluster/peers/feature-levels.ts";
+import { expiryUnsure, type Failure, isFailure } from "../local/wire/failure.ts";
+import { consistencyOf, whyInvalidExpiry, whyInvalidOperationId } from "../local/wire/request-checks.ts";
+import { receiptToWire } from "../local/wire/write-response.ts";
 import type { Content, CoordinatorAdapter } from "./coordinator-adapter.ts";
 import { expiryAfter, fixExpiry, isExpiryUnsure } from "./expiry.ts";
 import type { AnyBucket, KeyOperation } from "./key-operation.ts";

@@ -2,25 +2,25 @@ import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
 
 const CATALOG = "buckets/large-catalog.test.ts";
 const FORGOTTEN = "cluster/forgotten-nodes.test.ts";
-const MEMBERSHIP = "node/cluster/membership.js";
+const MEMBERSHIP = "node/cluster/peers/membership.js";
 
 /** Bugs in what a cluster keeps of its past: the catalog of buckets, and nodes that have left. */
 export const AGE_OF_CLUSTER_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: CATALOG, title: "before it serves" },
     "catalog: a new node serves with a part of it",
-    edit("node/start/ask-to-join.js", "(await fetchFrom(", "[await fetchFrom("),
-    edit("node/start/ask-to-join.js", "parts.buckets, parts)))", "parts.buckets, parts)])"),
+    edit("node/cluster/start/ask-to-join.js", "(await fetchFrom(", "[await fetchFrom("),
+    edit("node/cluster/start/ask-to-join.js", "parts.buckets, parts)))", "parts.buckets, parts)])"),
   ),
   mutationShownBy(
     { file: CATALOG, title: "only what has changed" },
     "catalog: a digest misses the drop of a known bucket",
-    edit("node/buckets/catalog-slices.js", "const step = ", "const step = before ? 0 : "),
+    edit("node/cluster/buckets/catalog-slices.js", "const step = ", "const step = before ? 0 : "),
   ),
   mutationShownBy(
     { file: CATALOG, title: "only the last drops" },
     "catalog: a backup's cursor has no drops",
-    edit("node/backup/follow/ordinary-changes.js", "+ CURSOR_MARKS", "|| -Infinity"),
+    edit("node/features/backup/follow/ordinary-changes.js", "+ CURSOR_MARKS", "|| -Infinity"),
   ),
   mutationShownBy(
     { file: FORGOTTEN, title: "neither a dead owner" },

@@ -75,12 +75,12 @@ export const ATTEMPT_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     links("that forwards it once"),
     "thin links: a node forwards a large write again after its share of the time",
-    edit("node/forwarding/ask-coordinators.js", "if (transferMs(bytes) > 0)", "if (false)"),
+    edit("node/cluster/forwarding/ask-coordinators.js", "if (transferMs(bytes) > 0)", "if (false)"),
   ),
   mutationShownBy(
     links("that forwards it once"),
     "thin links: a node forwards a read again while its answer arrives",
-    edit("node/forwarding/ask-coordinators.js", "peers.lateness.isMoving(node)", "false"),
+    edit("node/cluster/forwarding/ask-coordinators.js", "peers.lateness.isMoving(node)", "false"),
   ),
   mutationShownBy(
     links("keeps to the near"),

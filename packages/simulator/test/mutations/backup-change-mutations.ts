@@ -1,9 +1,9 @@
 import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
 
 const LEASES = "shard-engine/journal/leased-journals.js";
-const ROUND = "node/backup/journals/backup-journals.js";
-const CHANGES = "node/backup/follow/ordinary-changes.js";
-const ANSWERS = "node/backup/follow/backup-changes.js";
+const ROUND = "node/features/backup/journals/backup-journals.js";
+const CHANGES = "node/features/backup/follow/ordinary-changes.js";
+const ANSWERS = "node/features/backup/follow/backup-changes.js";
 
 function bug(title: string, name: string, ...change: Parameters<typeof edit>): Mutation {
   const scenario = { file: "backup/backup-changes.test.ts", title };
@@ -38,7 +38,7 @@ export const BACKUP_CHANGE_MUTATIONS: readonly Mutation[] = [
   bug(
     "only as hints",
     "hints are not read",
-    "node/backup/follow/changed-rows.js",
+    "node/features/backup/follow/changed-rows.js",
     "(hasHints || isHandedOver)",
     "false",
   ),
@@ -88,14 +88,14 @@ export const BACKUP_CHANGE_MUTATIONS: readonly Mutation[] = [
   bug(
     "can be deleted before",
     "a base has keys that only late journals know",
-    "node/backup/scan/merged-rows.js",
+    "node/features/backup/scan/merged-rows.js",
     "isLeftOut(aligned, bucket.n)",
     "false",
   ),
   bug(
     "a base is incomplete",
     "a base does without any node",
-    "node/backup/scan/cluster-scan.js",
+    "node/features/backup/scan/cluster-scan.js",
     "early?.areAtAnyOf([...gaps.keys()]) === false",
     "early",
   ),

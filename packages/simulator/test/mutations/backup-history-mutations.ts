@@ -126,7 +126,7 @@ export const BACKUP_HISTORY_MUTATIONS: readonly Mutation[] = [
   bug(
     "rising lag",
     "work on a base ends the lag",
-    "node/backup/journals/followers.js",
+    "node/features/backup/journals/followers.js",
     "before?.sinceMs ?? calledMs",
     "calledMs",
   ),

@@ -13,7 +13,7 @@ export const BACKUP_SEED_MUTATIONS: readonly Mutation[] = [
     BACKUPS,
     "backups: under load, a deleted key is not delivered as absent",
     edit(
-      "node/backup/follow/ordinary-changes.js",
+      "node/features/backup/follow/ordinary-changes.js",
       "        rows,\n",
       "rows: rows.filter((row) => row.versions.length > 0),\n",
     ),

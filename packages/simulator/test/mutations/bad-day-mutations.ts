@@ -77,7 +77,7 @@ export const BAD_DAY_MUTATIONS: readonly Mutation[] = [
   bug(
     "as fast as usual",
     "a base waits for an epoch that needs a majority",
-    "node/backup/common/epoch-steps.js",
+    "node/features/backup/common/epoch-steps.js",
     "!(await ringRegister.hasMajority([self, ...peers.up()]))",
     "false",
   ),

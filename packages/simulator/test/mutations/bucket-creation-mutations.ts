@@ -1,10 +1,10 @@
 import { edit, type Mutation, mutationIn, mutationShownBy, type Setting } from "./mutation.ts";
 
 const RACES: Setting = { lifecycle: true, operations: 200, faults: ["partition", "crash"] };
-const INQUIRY = "node/buckets/owner-inquiry.js";
-const CREATOR = "node/buckets/bucket-creator.js";
-const VOTES = "node/buckets/bucket-votes.js";
-const FINDER = "node/buckets/bucket-finder.js";
+const INQUIRY = "node/cluster/buckets/owner-inquiry.js";
+const CREATOR = "node/cluster/buckets/bucket-creator.js";
+const VOTES = "node/cluster/buckets/bucket-votes.js";
+const FINDER = "node/cluster/buckets/bucket-finder.js";
 const file = "buckets/new-buckets.test.ts";
 
 /** Bugs in the creation of buckets. */
@@ -44,7 +44,7 @@ export const BUCKET_CREATION_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "a definition that a majority has chosen stands" },
     "creation: a restart forgets the votes",
-    edit("node/core/wire-core.js", "bucketVotes.load()", "undefined"),
+    edit("node/cluster/core/wire-core.js", "bucketVotes.load()", "undefined"),
   ),
   mutationShownBy(
     { file, title: "of a linearizable and an ordinary bucket" },
@@ -61,7 +61,7 @@ export const BUCKET_CREATION_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "does not let a ring change pass it" },
     "creation: a ring change passes an open vote",
-    edit("node/ring-changes/ring-change-reporter.js", "(vote) => vote.epoch", "() => Infinity"),
+    edit("node/upkeep/ring-changes/ring-change-reporter.js", "(vote) => vote.epoch", "() => Infinity"),
   ),
   mutationShownBy(
     { file, title: "has lost its disk" },

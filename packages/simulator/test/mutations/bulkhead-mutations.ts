@@ -10,22 +10,22 @@ export const BULKHEAD_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     idle("the near site"),
     "bulkheads: an idle node runs no more requests than a busy one",
-    edit("node/overload/permits.js", "queueMs === 0 && isPrompt", "false"),
+    edit("node/cluster/overload/permits.js", "queueMs === 0 && isPrompt", "false"),
   ),
   mutationShownBy(
     idle("the disks turn slow"),
     "bulkheads: a sync counts as load",
-    edit("node/storage/work-follower.js", "beganMs - inSyncsMs", "beganMs"),
+    edit("node/local/storage/work-follower.js", "beganMs - inSyncsMs", "beganMs"),
   ),
   mutationShownBy(
     idle("an idle coordinator"),
     "bulkheads: a coordinator does not notice that its replicas are busy",
-    edit("node/cluster/peer-load.js", "health.calls === 0 ||", "true ||"),
+    edit("node/cluster/peers/peer-load.js", "health.calls === 0 ||", "true ||"),
   ),
   mutationShownBy(
     spare("holds up no put"),
     "bulkheads: a replica that no quorum needs counts as busy",
-    edit("node/cluster/peer-load.js", "!demand.isNeeded(monotonicMs)", "false"),
+    edit("node/cluster/peers/peer-load.js", "!demand.isNeeded(monotonicMs)", "false"),
   ),
   mutationShownBy(
     spare("holds up no put"),
@@ -35,31 +35,31 @@ export const BULKHEAD_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     spare("wait at the gate"),
     "bulkheads: a replica that writes wait for does not count as busy",
-    edit("node/cluster/peers.js", "isSpare?.() ?? false", "true"),
+    edit("node/cluster/peers/peers.js", "isSpare?.() ?? false", "true"),
   ),
   mutationShownBy(
     spare("become hints"),
     "bulkheads: spare copies wait for a thin link until their deadline",
-    edit("node/cluster/peers.js", "{ onResult, mayLeave }", "{ onResult }"),
+    edit("node/cluster/peers/peers.js", "{ onResult, mayLeave }", "{ onResult }"),
   ),
   mutationShownBy(
     {
-      folder: "packages/node/src/overload",
+      folder: "packages/node/src/cluster/overload",
       file: "overload-gate.test.ts",
       title: "a quiet bucket pass",
     },
     "bulkheads: a quiet bucket waits at a node behind a busy one",
-    editOfFile("packages/node/src/overload/fair-queue.ts", "flows.delete(name);", ""),
+    editOfFile("packages/node/src/cluster/overload/fair-queue.ts", "flows.delete(name);", ""),
   ),
   mutationShownBy(
     {
-      folder: "packages/node/src/overload",
+      folder: "packages/node/src/cluster/overload",
       file: "overload-gate.test.ts",
       title: "a forwarded one does not wait",
     },
     "bulkheads: a forwarded request waits for a second turn",
     editOfFile(
-      "packages/node/src/overload/overload-gate.ts",
+      "packages/node/src/cluster/overload/overload-gate.ts",
       ' || origin.priority === "forwarded"',
       "",
     ),
@@ -67,7 +67,7 @@ export const BULKHEAD_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "tombstones" },
     "bulkheads: tombstones cost nothing",
-    edit("node/overload/answer-sizes.js", "page.lookedAt ?? 0", "page.entries.length"),
+    edit("node/cluster/overload/answer-sizes.js", "page.lookedAt ?? 0", "page.entries.length"),
   ),
   mutationShownBy(
     { file, title: "has filled" },

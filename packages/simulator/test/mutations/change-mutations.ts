@@ -34,8 +34,8 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
     { file: COLLECTION, title: "a node that missed a collection round and a ring change" },
     "a collection round closes at the primaries only, and nobody tells the other owners",
     edit("collection/collection-round.js", CLOSE, CLOSE.replace("owners", "primaries")),
-    edit("node/replicas/read-partition.js", ...PAGE_WITHOUT_ERA),
-    edit("node/collection/era-sync.js", "await this.#adoptIfNewer(era);", "await undefined;"),
+    edit("node/cluster/replicas/read-partition.js", ...PAGE_WITHOUT_ERA),
+    edit("node/upkeep/collection/era-sync.js", "await this.#adoptIfNewer(era);", "await undefined;"),
   ),
   mutationShownBy(
     { file: COLLECTION, title: "a node that left after it alone had answered the sweep" },
@@ -45,27 +45,27 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: COLLECTION, title: "a node that left after it alone had answered the sweep" },
     "late epochs share their numbers of collection rounds",
-    edit("node/collection/collection-leader.js", ">= LEVEL_OF.wideRounds", "< 0"),
+    edit("node/upkeep/collection/collection-leader.js", ">= LEVEL_OF.wideRounds", "< 0"),
   ),
   mutationShownBy(
     { file: LATE_EPOCHS, title: "in a late epoch, a node that returns from an old disk" },
     "messages lose the epoch of a round's number",
-    edit("node/wire/era.js", "collectedHigh * HIGH + collected", "collected"),
+    edit("node/local/wire/era.js", "collectedHigh * HIGH + collected", "collected"),
   ),
   mutationShownBy(
     { file: LATE_EPOCHS, title: "a copy that becomes a cluster of its own" },
     "a copy that becomes a cluster of its own begins at the first epoch again",
-    edit("node/start/node-start.js", "left.epoch + STEPS_UNHEARD", "1"),
+    edit("node/cluster/start/node-start.js", "left.epoch + STEPS_UNHEARD", "1"),
   ),
   mutationShownBy(
     { file: LATE_EPOCHS, title: "nodes warn long before the last epoch" },
     "the ring steps beyond its last epoch",
-    edit("node/ring/register/cluster-ring-register.js", "record.epoch > LAST_EPOCH", "false"),
+    edit("node/cluster/ring/register/cluster-ring-register.js", "record.epoch > LAST_EPOCH", "false"),
   ),
   mutationShownBy(
     { file: "collection/absent-linearizable-keys.test.ts", title: "linearizable keys that are" },
     "a node ends a young epoch to drop deleted keys",
-    edit("node/ring/installed/installed-ring.js", " - this.#epochSinceMs", ""),
+    edit("node/cluster/ring/installed/installed-ring.js", " - this.#epochSinceMs", ""),
   ),
   mutationShownBy(
     {
@@ -73,8 +73,8 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
       title: "a node that missed a collection round and gains the partition again",
     },
     "a new primary does not learn which collection rounds were closed before",
-    edit("node/replicas/read-partition.js", ...PAGE_WITHOUT_ERA),
-    edit("node/collection/era-sync.js", "await this.#adoptIfNewer(era);", "await undefined;"),
+    edit("node/cluster/replicas/read-partition.js", ...PAGE_WITHOUT_ERA),
+    edit("node/upkeep/collection/era-sync.js", "await this.#adoptIfNewer(era);", "await undefined;"),
   ),
   mutationIn(
     DELETES_IN_AMBUSH,
@@ -109,11 +109,11 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
     { ...RING_IN_AMBUSH, deletes: true },
     "a node keeps hints before it has heard what was collected",
     edit(
-      "node/collection/era-sync.js",
+      "node/upkeep/collection/era-sync.js",
       "if (this.#knowsEras)\n            return undefined;",
       "if (true)\n            return undefined;",
     ),
-    edit("node/collection/era-sync.js", "await this.#adoptIfNewer(era);", "await undefined;"),
+    edit("node/upkeep/collection/era-sync.js", "await this.#adoptIfNewer(era);", "await undefined;"),
   ),
   mutationIn(
     RING_IN_AMBUSH,
@@ -154,12 +154,12 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: "ring-changes/full-disk-joins.test.ts", title: "does not count for gets" },
     "a skipped partition counts for reads",
-    edit("node/ring-changes/partition-copier.js", "await store.markSkipped(partition);", ";"),
+    edit("node/upkeep/ring-changes/partition-copier.js", "await store.markSkipped(partition);", ";"),
   ),
   mutationShownBy(
     { file: "ring-changes/full-disk-joins.test.ts", title: "recovers from one other replica" },
     "a skipped partition needs as many sources as a lost one",
-    edit("node/repair/replica-recovery.js", "isSkipped && group.includes(self)", "false"),
+    edit("node/upkeep/repair/replica-recovery.js", "isSkipped && group.includes(self)", "false"),
   ),
   mutationShownBy(
     { file: "ring-changes/ring-changes.test.ts", title: "a change waits for a leaving node" },
@@ -179,7 +179,7 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
     RING,
     "a node keeps the rows of a partition that it gave up",
     edit(
-      "node/ring-changes/leftover-remover.js",
+      "node/upkeep/ring-changes/leftover-remover.js",
       "await this.#deleteRows(rows, epoch);",
       "await undefined;",
     ),
@@ -188,7 +188,7 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
     RING_IN_AMBUSH,
     "a phase of a ring change is in force before it is durable",
     edit(
-      "node/storage/node-facts.js",
+      "node/local/storage/node-facts.js",
       "await this.keepRingRegister(state);",
       'if (state.value.record.phase === "stable") await this.keepRingRegister(state);',
     ),

@@ -1,7 +1,7 @@
 import { edit, type Mutation, mutationIn, mutationShownBy, type Setting } from "./mutation.ts";
 
 const CLOCKS: Setting = { faults: ["clockLeap"] };
-const CHECK = "node/cluster/clock-check.js";
+const CHECK = "node/cluster/peers/clock-check.js";
 
 const story = (title: string) => ({ file: "collection/minority-of-clocks.test.ts", title });
 const order = (title: string) => ({ file: "sdk/write-order.test.ts", title });
@@ -68,7 +68,7 @@ export const CLOCK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     order("just before a program asks"),
     "write order: a node tells the time of a clock that has just jumped",
-    edit("node/operations/operations.js", "await clients.learnTime();", ""),
+    edit("node/api/dispatch/operations.js", "await clients.learnTime();", ""),
   ),
   mutationShownBy(
     order("has slept"),
@@ -84,7 +84,7 @@ export const CLOCK_MUTATIONS: readonly Mutation[] = [
     order("its coordinator has missed"),
     "write order: a replica judges by its own clock whether a stamp is from the future",
     edit(
-      "node/replicas/row-service.js",
+      "node/cluster/replicas/row-service.js",
       "staged, clockCheck)",
       "staged, { agreedMs: this.#parts.clock.nowMs() })",
     ),
@@ -107,7 +107,7 @@ export const CLOCK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     order("after all clocks were set ahead"),
     "write order: a write with the time from before a step is acknowledged",
-    edit("node/operations/client-sessions.js", "dateMs <= nowMs - LATE_MS", "false"),
+    edit("node/api/dispatch/client-sessions.js", "dateMs <= nowMs - LATE_MS", "false"),
   ),
   mutationShownBy(
     order("has missed the earlier one"),

@@ -6,9 +6,9 @@ const inOrder = (title: string) => ({
   title,
 });
 
-const LAYOUTS = "node/backup/cut/layout-cuts.js";
-const KEYS = "node/backup/cut/cut-keys.js";
-const ROWS = "node/backup/scan/linearizable-rows.js";
+const LAYOUTS = "node/features/backup/cut/layout-cuts.js";
+const KEYS = "node/features/backup/cut/cut-keys.js";
+const ROWS = "node/features/backup/scan/linearizable-rows.js";
 const onNodes = (title: string) => ({ file: "backup/cuts.test.ts", title });
 
 /** Bugs for the rules of `cut.ts` in packages/quorum. */
@@ -31,12 +31,12 @@ export const CUT_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     onNodes("a leader that stalls"),
     "cut: nobody holds back its accepts",
-    edit("node/storage/accept-holds.js", "this.#waiting.size > 0", "false"),
+    edit("node/local/storage/accept-holds.js", "this.#waiting.size > 0", "false"),
   ),
   mutationShownBy(
     onNodes("a leader that stalls"),
     "cut: a replica counts although its lease was over",
-    edit("node/backup/cut/hold-together.js", " && released.value.wasHeld", ""),
+    edit("node/features/backup/cut/hold-together.js", " && released.value.wasHeld", ""),
   ),
   mutationShownBy(
     onNodes("each mark has all the money"),
@@ -46,7 +46,7 @@ export const CUT_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     onNodes("a mark does not vouch"),
     "cut: a minority is enough",
-    edit("node/backup/cut/hold-together.js", "!coversMajorities(groups, whole, this.#n)", "false"),
+    edit("node/features/backup/cut/hold-together.js", "!coversMajorities(groups, whole, this.#n)", "false"),
   ),
   mutationShownBy(
     onNodes("whose leader died after its decision"),
@@ -61,7 +61,7 @@ export const CUT_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     onNodes("a replica that recovers"),
     "cut: a replica that recovers counts for a hold",
-    edit("node/backup/cut/hold-together.js", "new Set(recovering)", "new Set()"),
+    edit("node/features/backup/cut/hold-together.js", "new Set(recovering)", "new Set()"),
   ),
   mutationShownBy(
     onNodes("a replica that recovers"),
@@ -88,7 +88,7 @@ export const CUT_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     onNodes("the region gets a name"),
     "cut: a renamed home goes on from the positions of another layout",
-    edit("node/backup/cut/linearizable-changes.js", " ?? known.find(mayBeRenamed)", ""),
+    edit("node/features/backup/cut/linearizable-changes.js", " ?? known.find(mayBeRenamed)", ""),
   ),
   mutationShownBy(
     onNodes("a base asks for a new epoch"),

@@ -4,7 +4,7 @@ const SDK: Setting = { expiry: true, faults: [] };
 const NODE = "node/requests/data-types";
 const RECENT = `${NODE}/recent-increments.js`;
 const TIMES = `${NODE}/change-expiry.js`;
-const REMOVER = "node/collection/expired-value-remover.js";
+const REMOVER = "node/upkeep/collection/expired-value-remover.js";
 const APPLY = "data-types/apply-changes.js";
 
 const expiry = (title: string) => ({ file: "requests/data-types/expiring-entries.test.ts", title });

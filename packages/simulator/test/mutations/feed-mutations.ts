@@ -3,9 +3,9 @@ import { edit, type Mutation, mutationIn, mutationShownBy, type Setting } from "
 const FEED: Setting = { feed: true, operations: 200, faults: ["partition", "crash"] };
 const JOURNALS = "shard-engine/journal/shard-journals.js";
 const JOURNAL = "shard-engine/journal/journal.js";
-const ROUND = "node/feed/journal-round.js";
-const STATES = "node/feed/state-reader.js";
-const WAITS = "node/feed/journal-waits.js";
+const ROUND = "node/features/feed/journal-round.js";
+const STATES = "node/features/feed/state-reader.js";
+const WAITS = "node/features/feed/journal-waits.js";
 const file = "feed/feed.test.ts";
 
 /** A bug for each rule of docs/internals/feed.md. */
@@ -24,7 +24,7 @@ export const FEED_MUTATIONS: readonly Mutation[] = [
     FEED,
     "feed: only some owners are asked",
     edit(
-      "node/feed/ask-journals.js",
+      "node/features/feed/ask-journals.js",
       "oldAndNewOwners(record)",
       "oldAndNewOwners(record).slice(3)",
     ),
@@ -53,7 +53,7 @@ export const FEED_MUTATIONS: readonly Mutation[] = [
     { file, title: "stays before a key" },
     "feed: a key that cannot be read uses up its entry",
     edit(
-      "node/feed/fill-page.js",
+      "node/features/feed/fill-page.js",
       "if (deliver(entry))",
       "if (deliver(entry) || (states.has(name) && !states.get(name)))",
     ),
@@ -100,7 +100,7 @@ export const FEED_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: "feed/feed-waits.test.ts", title: "a write wakes" },
     "feed waits: a commit wakes no consumer",
-    edit("node/storage/commit-listeners.js", "this.#tell(bucketIdOf(row));", ""),
+    edit("node/local/storage/commit-listeners.js", "this.#tell(bucketIdOf(row));", ""),
   ),
   mutationShownBy(
     { file: "feed/feed-waits.test.ts", title: "idle consumers share" },
@@ -130,6 +130,6 @@ export const FEED_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: "hints/zone-down.test.ts", title: "no first cursor" },
     "feed waits: a first cursor although a write quorum is silent",
-    edit("node/feed/feed-reader.js", "round.mayHideWrite(silent, bucket.wMin)", "false"),
+    edit("node/features/feed/feed-reader.js", "round.mayHideWrite(silent, bucket.wMin)", "false"),
   ),
 ];

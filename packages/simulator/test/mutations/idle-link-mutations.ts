@@ -7,12 +7,12 @@ export const IDLE_LINK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "send no heartbeat" },
     "idle links: probes keep them awake",
-    edit("node/cluster/peers.js", "!isAwaitedByClient(body)", "false"),
+    edit("node/cluster/peers/peers.js", "!isAwaitedByClient(body)", "false"),
   ),
   mutationShownBy(
     { file, title: "across a silent cut" },
     "idle links: a suspicion does not wake them",
-    edit("node/cluster/membership.js", "peers.wakeAll();", ""),
+    edit("node/cluster/peers/membership.js", "peers.wakeAll();", ""),
   ),
   mutationShownBy(
     { file, title: "an increment is not in doubt" },
@@ -29,11 +29,11 @@ export const IDLE_LINK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "each is dialled by a few" },
     "idle links: everybody dials each dead node",
-    edit("node/cluster/membership.js", "teams > 1", "false"),
+    edit("node/cluster/peers/membership.js", "teams > 1", "false"),
   ),
   mutationShownBy(
     { file, title: "after a cut has healed" },
     "idle links: a new session does not make the others dial",
-    edit("node/cluster/membership.js", "+ DIAL_ALL_MS", ""),
+    edit("node/cluster/peers/membership.js", "+ DIAL_ALL_MS", ""),
   ),
 ];

@@ -1,7 +1,7 @@
 import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
 
 const ATTEMPTS = "client/core/requests/attempts.js";
-const FORWARDING = "node/forwarding/ask-coordinators.js";
+const FORWARDING = "node/cluster/forwarding/ask-coordinators.js";
 const file = "cluster/late-nodes.test.ts";
 
 export const LATENESS_MUTATIONS: readonly Mutation[] = [

@@ -5,14 +5,14 @@ const LIFE: Setting = {
   operations: 200,
   faults: ["partition", "crash", "diskFull"],
 };
-const ROW = "node/buckets/bucket-of-row.js";
-const DEFINITION = "node/buckets/bucket-definition.js";
-const OPERATIONS = "node/operators/bucket-operations.js";
+const ROW = "node/cluster/buckets/bucket-of-row.js";
+const DEFINITION = "node/cluster/buckets/bucket-definition.js";
+const OPERATIONS = "node/api/operators/bucket-operations.js";
 const RESOLVER = "node/requests/target-resolver.js";
-const REMOVER = "node/buckets/dropped-row-remover.js";
+const REMOVER = "node/cluster/buckets/dropped-row-remover.js";
 const MERGE = "versions/merge.js";
 const DROPS = "buckets/dropped-buckets.test.ts";
-const BACKUP = "node/backup/scan/cluster-scan.js";
+const BACKUP = "node/features/backup/scan/cluster-scan.js";
 const BACKUPS = "backup/cluster-backup.test.ts";
 const BEHIND_A_CUT = "linearizable/new-bucket-behind-a-cut.test.ts";
 const file = "requests/touch.test.ts";
@@ -43,22 +43,22 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
   mutationIn(
     LIFE,
     "drop: hints of a dropped bucket wait for ever",
-    edit("node/hints/handoff.js", "isDroppedRow(buckets, row)", "false"),
+    edit("node/upkeep/hints/handoff.js", "isDroppedRow(buckets, row)", "false"),
   ),
   mutationShownBy(
     { file: DROPS, title: "does not hold up a new owner" },
     "drop: a ring change waits for the rows of a dropped bucket",
-    edit("node/replicas/row-copier.js", "isDroppedRow(buckets, row)", "false"),
+    edit("node/cluster/replicas/row-copier.js", "isDroppedRow(buckets, row)", "false"),
   ),
   mutationShownBy(
     { file: DROPS, title: "lets a repair succeed" },
     "drop: a repair fails at the rows of a dropped bucket",
     edit(
-      "node/repair/peer-comparison.js",
+      "node/upkeep/repair/peer-comparison.js",
       "if (isDroppedRow(this.#parts.buckets, row))",
       "if (false)",
     ),
-    edit("node/replicas/row-copier.js", "isDroppedRow(buckets, row)", "false"),
+    edit("node/cluster/replicas/row-copier.js", "isDroppedRow(buckets, row)", "false"),
   ),
   mutationIn(
     LIFE,
@@ -197,7 +197,7 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
     { file: BACKUPS, title: "has no generations" },
     "drop: a backup has the rows of dropped generations",
     edit(
-      "node/backup/scan/merged-rows.js",
+      "node/features/backup/scan/merged-rows.js",
       "const known = bucketOfRow(buckets, row)",
       "const known = buckets.list()[0]",
     ),
@@ -212,7 +212,7 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
     { file: BACKUPS, title: "has no generations" },
     "drop: a restore writes to the first generation",
     edit(
-      "node/backup/restore/cluster-restore.js",
+      "node/features/backup/restore/cluster-restore.js",
       "rowInGeneration(row.row, bucket.generation)",
       "row.row",
     ),
@@ -220,7 +220,7 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: BACKUPS, title: "once had a w of 1" },
     "settings: a backup counts with the present w",
-    edit("node/backup/common/copies.js", "Math.min(wLowest, ", "Math.min(w, "),
+    edit("node/features/backup/common/copies.js", "Math.min(wLowest, ", "Math.min(w, "),
   ),
   mutationShownBy(
     { file: DROPS, title: "reads of a lower r" },

@@ -19,7 +19,7 @@ export const LOST_REGION_MUTATIONS: readonly Mutation[] = [
   shownBy(
     "disks recovers only when",
     "a recovery that accepts loss reads only its own region",
-    "node/cluster/recovery-sources.js",
+    "node/cluster/peers/recovery-sources.js",
     "required, survivors,",
     "required, survivors: others,",
   ),
@@ -40,7 +40,7 @@ export const LOST_REGION_MUTATIONS: readonly Mutation[] = [
   shownBy(
     "an abort keeps the linearizable writes",
     "an abort erases the last linearizable keys",
-    "node/ring-changes/key-handover.js",
+    "node/upkeep/ring-changes/key-handover.js",
     "(areTooFew || recovers)",
     "false",
   ),
@@ -68,7 +68,7 @@ export const LOST_REGION_MUTATIONS: readonly Mutation[] = [
   shownBy(
     "owners that were given up get no vote",
     "a lost owner gets its vote back",
-    "node/ring/register/cluster-ring-register.js",
+    "node/cluster/ring/register/cluster-ring-register.js",
     "!givenUp.has(id)",
     "true",
   ),

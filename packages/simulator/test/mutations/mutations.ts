@@ -129,7 +129,7 @@ export const MUTATIONS: readonly Mutation[] = [
     { upgrades: true },
     "an upgrade is finalized while nodes run the old release",
     edit(
-      "node/operators/upgrade-operations.js",
+      "node/api/operators/upgrade-operations.js",
       "if (featureLevelKnownBy(node) >= level)",
       "if (true)",
     ),
@@ -137,7 +137,7 @@ export const MUTATIONS: readonly Mutation[] = [
   mutation(
     "a node goes on counting requests that are over",
     edit(
-      "node/overload/overload-gate.js",
+      "node/cluster/overload/overload-gate.js",
       "this.#requests += step;",
       "this.#requests += Math.max(0, step);",
     ),
@@ -174,7 +174,7 @@ export const MUTATIONS: readonly Mutation[] = [
   mutation(
     "a replica acknowledges before its commit",
     edit(
-      "node/replicas/row-service.js",
+      "node/cluster/replicas/row-service.js",
       "{ onCommitted }",
       '{ onStaged: (staged) => onCommitted({ type: "committed" }, staged), onCommitted() {} }',
     ),
@@ -182,7 +182,7 @@ export const MUTATIONS: readonly Mutation[] = [
   mutation(
     "a coordinator counts its own copy before its commit",
     edit(
-      "node/replicas/cluster-replicas.js",
+      "node/cluster/replicas/cluster-replicas.js",
       "? staged : NOT_A_MINT);",
       "? staged : NOT_A_MINT); onDurable(DURABLE); onDurable = () => {};",
     ),
@@ -190,7 +190,7 @@ export const MUTATIONS: readonly Mutation[] = [
   mutation(
     "a failed commit is acknowledged",
     edit(
-      "node/replicas/cluster-replicas.js",
+      "node/cluster/replicas/cluster-replicas.js",
       'committed.type === "committed"',
       "committed.type !== undefined",
     ),
@@ -212,7 +212,7 @@ export const MUTATIONS: readonly Mutation[] = [
   mutationIn(
     { ambushes: true },
     "a commit that may have succeeded is called failed",
-    edit("node/replicas/cluster-replicas.js", "|| committed.inDoubt", ""),
+    edit("node/cluster/replicas/cluster-replicas.js", "|| committed.inDoubt", ""),
   ),
   mutation(
     "a later write loses to a version with a stamp from the future",
@@ -221,7 +221,7 @@ export const MUTATIONS: readonly Mutation[] = [
   mutation(
     "a write that loses to a version with a stamp from the future is acknowledged",
     edit(
-      "node/replicas/outdone.js",
+      "node/cluster/replicas/outdone.js",
       "return winner.stamp.wallMs >",
       "return false && winner.stamp.wallMs >",
     ),
@@ -250,7 +250,7 @@ export const MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: "requests/clocks.test.ts", title: "a node with a wrong clock refuses writes" },
     "a node that knows its clock to be wrong stamps writes all the same",
-    edit("node/replicas/cluster-replicas.js", "isDecidedByStamp(command) ?", "false ?"),
+    edit("node/cluster/replicas/cluster-replicas.js", "isDecidedByStamp(command) ?", "false ?"),
   ),
   mutationShownBy(
     { file: "repair/lost-disks.test.ts", title: "counts for no strict write under the old ring" },
@@ -339,13 +339,13 @@ export const MUTATIONS: readonly Mutation[] = [
   ),
   mutation(
     "the founder lets a node start without data twice",
-    edit("node/start/founding-grants.js", "return bytesEqual(given, directoryId);", "return true;"),
+    edit("node/cluster/start/founding-grants.js", "return bytesEqual(given, directoryId);", "return true;"),
   ),
   mutationIn(
     { faults: ["copy"], operations: 3_000 },
     "a node that runs on an older copy of its disk is accepted",
     edit(
-      "node/storage/lives.js",
+      "node/local/storage/lives.js",
       "if (known.address === address)\n            return undefined;",
       "return undefined;",
     ),
@@ -353,7 +353,7 @@ export const MUTATIONS: readonly Mutation[] = [
   mutationIn(
     { faults: ["copy"], operations: 3_000 },
     "a node at a new address does not ask whether another process has its id",
-    edit("node/storage/lives.js", "if (this.#hasBegun || this.#parts.isNew)", "if (true)"),
+    edit("node/local/storage/lives.js", "if (this.#hasBegun || this.#parts.isNew)", "if (true)"),
   ),
   mutationShownBy(
     {
@@ -362,7 +362,7 @@ export const MUTATIONS: readonly Mutation[] = [
     },
     "a founder that lost its disk comes back as if nothing had been written",
     edit(
-      "node/start/node-start.js",
+      "node/cluster/start/node-start.js",
       "if (!admitted.founding)",
       "if (!admitted.founding && admitted.founder !== birth.nodeId)",
     ),
@@ -386,7 +386,7 @@ export const MUTATIONS: readonly Mutation[] = [
   mutation(
     "a fallback acknowledges before its hint is durable",
     edit(
-      "node/replicas/row-service.js",
+      "node/cluster/replicas/row-service.js",
       "{ onCommitted }",
       '!isHint ? { onCommitted } : { onStaged: (staged) => onCommitted({ type: "committed" }, staged), onCommitted() {} }',
     ),
@@ -394,7 +394,7 @@ export const MUTATIONS: readonly Mutation[] = [
   mutation(
     "a restarted member begins with incarnation 0 and does not raise it above the earlier one",
     edit(
-      "node/storage/node-facts.js",
+      "node/local/storage/node-facts.js",
       "stored === undefined ? 0 : new ByteReader(stored.value).varint()",
       "0",
     ),
@@ -416,7 +416,7 @@ export const MUTATIONS: readonly Mutation[] = [
     { file: "repair/lost-disks.test.ts", title: "its only source has missed a write" },
     "a recovery ends after its first source",
     edit(
-      "node/repair/replica-recovery.js",
+      "node/upkeep/repair/replica-recovery.js",
       "countToOverlapEveryQuorum(group.length, wMin)",
       "group.length - group.length + 1",
     ),
@@ -425,7 +425,7 @@ export const MUTATIONS: readonly Mutation[] = [
     { ambushes: true },
     "a recovery does not wait for an epoch step",
     edit("anti-entropy/recovery.js", "ports.obstacle?.(partition)", "undefined"),
-    edit("node/repair/recovery-epochs.js", "if (wanted > cluster.ring.record.epoch)", "if (false)"),
+    edit("node/upkeep/repair/recovery-epochs.js", "if (wanted > cluster.ring.record.epoch)", "if (false)"),
   ),
   mutation(
     "a write does not name the operations that it follows",
@@ -434,7 +434,7 @@ export const MUTATIONS: readonly Mutation[] = [
   mutation(
     "read repair overwrites",
     edit(
-      "node/replicas/row-service.js",
+      "node/cluster/replicas/row-service.js",
       "mayRestamp: restamps }",
       "mayRestamp: restamps, repair }",
     ),

@@ -2,9 +2,9 @@ import { edit, type Mutation, mutationIn, mutationShownBy } from "./mutation.ts"
 
 const file = "start/rolled-back-disks.test.ts";
 const FORGOTTEN = "cluster/forgotten-nodes.test.ts";
-const LIVES = "node/storage/lives.js";
-const START = "node/start/node-start.js";
-const GREETING = "node/cluster/greeting.js";
+const LIVES = "node/local/storage/lives.js";
+const START = "node/cluster/start/node-start.js";
+const GREETING = "node/cluster/peers/greeting.js";
 
 /** Bugs that let a disk that has gone back, or a machine that has left, take part as if nothing had happened. */
 export const OLD_DISK_MUTATIONS: readonly Mutation[] = [
@@ -50,11 +50,11 @@ export const OLD_DISK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: FORGOTTEN, title: "no second cluster" },
     "former owners: nobody calls them",
-    edit("node/cluster/former-owners.js", "this.#former.size > 0", "false"),
+    edit("node/cluster/peers/former-owners.js", "this.#former.size > 0", "false"),
   ),
   mutationShownBy(
     { file: FORGOTTEN, title: "loses its rights" },
     "former owners: a node that has left keeps its rights",
-    edit("node/core/wire-core.js", "hasLeft && ", "false && "),
+    edit("node/cluster/core/wire-core.js", "hasLeft && ", "false && "),
   ),
 ];

@@ -24,7 +24,7 @@ export const QUERY_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "every answer is complete" },
     "query: a page goes beyond the nearest bound",
-    edit("node/wire/index-entries.js", "const [bound] =", "const [, bound] ="),
+    edit("node/local/wire/index-entries.js", "const [bound] =", "const [, bound] ="),
   ),
   mutationShownBy(
     { file, title: "among stale entries" },
@@ -44,7 +44,7 @@ export const QUERY_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: "indexes/index-definitions.test.ts", title: "does not come back" },
     "query: the mark of a dropped index is not kept",
-    edit("node/buckets/bucket-definition.js", ", ...wire.droppedIndexes]", "]"),
+    edit("node/cluster/buckets/bucket-definition.js", ", ...wire.droppedIndexes]", "]"),
   ),
   mutationShownBy(
     { file, title: "a key that is edited" },
@@ -55,7 +55,7 @@ export const QUERY_MUTATIONS: readonly Mutation[] = [
     { file, title: "while an upgrade rebuilds it" },
     "query: the first format is dropped before the second one is built",
     edit(
-      "node/indexes/index-maintenance.js",
+      "node/features/indexes/index-maintenance.js",
       "this.#definitions(true)",
       "this.#definitions(false)",
     ),

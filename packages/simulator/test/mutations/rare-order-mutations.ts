@@ -1,8 +1,8 @@
 import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
 
 const file = "rare-orders.test.ts";
-const ADMISSION = "node/start/admission-service.js";
-const RECOVERY = "node/repair/replica-recovery.js";
+const ADMISSION = "node/cluster/start/admission-service.js";
+const RECOVERY = "node/upkeep/repair/replica-recovery.js";
 
 /** Bugs that one seed in thousands shows. */
 export const RARE_ORDER_MUTATIONS: readonly Mutation[] = [
@@ -10,7 +10,7 @@ export const RARE_ORDER_MUTATIONS: readonly Mutation[] = [
     { file: "ring-changes/bulk-copies.test.ts", title: "a fetched page" },
     "bulk: a page is stored under the present era",
     edit(
-      "node/replicas/row-copier.js",
+      "node/cluster/replicas/row-copier.js",
       "whole, page)",
       "whole, { ...page, era: this.#parts.store.eraOf(partition) })",
     ),
@@ -19,7 +19,7 @@ export const RARE_ORDER_MUTATIONS: readonly Mutation[] = [
     { file: "ring-changes/bulk-copies.test.ts", title: "a sent page" },
     "bulk: the receiver of a page takes its own era",
     edit(
-      "node/replicas/row-service.js",
+      "node/cluster/replicas/row-service.js",
       "eraFromWire(page.era)",
       "this.#parts.store.eraOf(partitionOfRow(rows[0].row, partitions))",
     ),
@@ -32,17 +32,17 @@ export const RARE_ORDER_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: "ring-changes/bulk-copies.test.ts", title: "a recovery keeps to the throttle" },
     "bulk: only ring changes have a throttle",
-    edit("node/replicas/copy-pace.js", "config.throttleBytes", "0"),
+    edit("node/cluster/replicas/copy-pace.js", "config.throttleBytes", "0"),
   ),
   mutationShownBy(
     { file: "ring-changes/bulk-copies.test.ts", title: "gives way to a recovery" },
     "bulk: a source does not say that it serves a recovery",
-    edit("node/replicas/copy-pace.js", "if (isLostCopy)", "if (false)"),
+    edit("node/cluster/replicas/copy-pace.js", "if (isLostCopy)", "if (false)"),
   ),
   mutationShownBy(
     { file: "ring-changes/bulk-copies.test.ts", title: "goes on where it was" },
     "bulk: a copy begins anew after a restart",
-    edit("node/ring-changes/copied-partitions.js", "this.#positions.set(key, value)", ""),
+    edit("node/upkeep/ring-changes/copied-partitions.js", "this.#positions.set(key, value)", ""),
   ),
   mutationShownBy(
     { file: "ring-changes/bulk-copies.test.ts", title: "in steps" },
@@ -71,7 +71,7 @@ export const RARE_ORDER_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "not stamped again" },
     "rare: a late attempt is stamped above the write that replaced it",
-    edit("node/replicas/outdone.js", "winner.follows?.includes(written.operationId)", "false"),
+    edit("node/cluster/replicas/outdone.js", "winner.follows?.includes(written.operationId)", "false"),
   ),
   mutationShownBy(
     { file, title: "cannot record its end" },
@@ -81,6 +81,6 @@ export const RARE_ORDER_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "let one another finish" },
     "rare: rival proposers pause briefly over long links",
-    edit("node/ring/register/ring-register-client.js", "isFar() ?", "false ?"),
+    edit("node/cluster/ring/register/ring-register-client.js", "isFar() ?", "false ?"),
   ),
 ];

@@ -29,26 +29,26 @@ export const REGION_CHANGE_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "a lost disk recovers" },
     "regions: a lost disk recovers from another region",
-    edit("node/cluster/recovery-sources.js", "each.includes(self)", "true"),
+    edit("node/cluster/peers/recovery-sources.js", "each.includes(self)", "true"),
   ),
   mutationShownBy(
     { file: "regions/regions-far.test.ts", title: "all nodes meet" },
     "far regions: a first message of SWIM has no time to connect",
-    edit("node/cluster/membership.js", "+ FAR_HANDSHAKE_MS", ""),
+    edit("node/cluster/peers/membership.js", "+ FAR_HANDSHAKE_MS", ""),
   ),
   mutationShownBy(
     { file: "regions/regions-far.test.ts", title: "all nodes meet" },
     "far regions: a call has no time for its round trip",
-    edit("node/cluster/peers.js", "timeoutMs + tripMs", "timeoutMs"),
+    edit("node/cluster/peers/peers.js", "timeoutMs + tripMs", "timeoutMs"),
   ),
   mutationShownBy(
     { file: "regions/regions-founding.test.ts", title: "right after init" },
     "far regions: init does not wait for the votes of the owners",
-    edit("node/start/node-start.js", "!this.#firstOwners.every(hasVote)", "false"),
+    edit("node/cluster/start/node-start.js", "!this.#firstOwners.every(hasVote)", "false"),
   ),
   mutationShownBy(
     { file: "regions/regions-far.test.ts", title: "wait in a cut" },
     "far regions: calls for a far home fill a client's session",
-    edit("node/operations/client-sessions.js", "parts.clients.goesFar(value)", "false"),
+    edit("node/api/dispatch/client-sessions.js", "parts.clients.goesFar(value)", "false"),
   ),
 ];

@@ -40,6 +40,6 @@ export const REGION_CLIENT_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "a node forwards" },
     "regions: nodes ignore their zone",
-    edit("node/cluster/peers.js", "OTHER_ZONE_FACTOR = 3", "OTHER_ZONE_FACTOR = 1"),
+    edit("node/cluster/peers/peers.js", "OTHER_ZONE_FACTOR = 3", "OTHER_ZONE_FACTOR = 1"),
   ),
 ];

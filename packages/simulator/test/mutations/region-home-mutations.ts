@@ -47,37 +47,37 @@ export const REGION_HOME_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: HOMES, title: "a backup has" },
     "regions: a restore writes to one region",
-    edit("node/backup/restore/restored-rows.js", "bucket, true)", "bucket)"),
+    edit("node/features/backup/restore/restored-rows.js", "bucket, true)", "bucket)"),
   ),
   mutationShownBy(
     { file: FEED, title: "a consumer goes on" },
     "regions: a cursor is served on both sides of a cut",
-    edit("node/feed/feed-reader.js", "cursor.aloneIn === region", "true"),
+    edit("node/features/feed/feed-reader.js", "cursor.aloneIn === region", "true"),
   ),
   mutationShownBy(
     { file: FEED, title: "stops within a page" },
     "regions: a cursor is tied only after the first keys of one side",
-    edit("node/feed/feed-reader.js", "aloneIn !== cursor.aloneIn", "false"),
+    edit("node/features/feed/feed-reader.js", "aloneIn !== cursor.aloneIn", "false"),
   ),
   mutationShownBy(
     { file: FEED, title: "disks are wiped" },
     "regions: a cursor outlives the region that served it alone",
-    edit("node/feed/journal-round.js", "&& region === aloneIn", ""),
+    edit("node/features/feed/journal-round.js", "&& region === aloneIn", ""),
   ),
   mutationShownBy(
     { file: FEED, title: "when the region is added again" },
     "regions: a cursor takes a new region for the lost one of the same name",
-    edit("node/feed/journal-round.js", "id === node &&", ""),
-    edit("node/feed/feed-reader.js", "cursor.aloneAt?.length", "false"),
+    edit("node/features/feed/journal-round.js", "id === node &&", ""),
+    edit("node/features/feed/feed-reader.js", "cursor.aloneAt?.length", "false"),
   ),
   mutationShownBy(
     { file: FEED, title: "takes the lost name" },
     "regions: a cursor knows its region only by the name",
-    edit("node/feed/feed-reader.js", "cursor.aloneAt?.length", "false"),
+    edit("node/features/feed/feed-reader.js", "cursor.aloneAt?.length", "false"),
   ),
   mutationShownBy(
     { file: FEED, title: "disks are wiped" },
     "regions: a cursor passes the loss of its region with the witnesses of another",
-    edit("node/feed/journal-round.js", "#witnesses.filter(isRead)", "#sources.filter(isRead)"),
+    edit("node/features/feed/journal-round.js", "#witnesses.filter(isRead)", "#sources.filter(isRead)"),
   ),
 ];

@@ -2,7 +2,7 @@ import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
 
 const file = "regions/regions-quorums.test.ts";
 const FAN_OUT = "quorum/write/write-fan-out.js";
-const PLACEMENTS = "node/replicas/placements.js";
+const PLACEMENTS = "node/cluster/replicas/placements.js";
 
 /** Bugs in the quorums of regions, in the relay, and in hints for other regions. */
 export const REGION_QUORUM_MUTATIONS: readonly Mutation[] = [
@@ -10,7 +10,7 @@ export const REGION_QUORUM_MUTATIONS: readonly Mutation[] = [
     { file, title: "brings no collected key back" },
     "regions: a relay gives a copy its own era",
     edit(
-      "node/replicas/row-service.js",
+      "node/cluster/replicas/row-service.js",
       "era: eraFromWire(era),",
       "era: (await this.#parts.store.read({ epoch, row, bucket })).era,",
     ),
@@ -19,7 +19,7 @@ export const REGION_QUORUM_MUTATIONS: readonly Mutation[] = [
     { file, title: "refuses a copy of an earlier ring" },
     "regions: a relay gives a copy its own epoch",
     edit(
-      "node/replicas/row-service.js",
+      "node/cluster/replicas/row-service.js",
       "era: eraFromWire(era),",
       "era: eraFromWire(era), epoch: cluster.ring.record.epoch,",
     ),
@@ -32,7 +32,7 @@ export const REGION_QUORUM_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "take no place on a link" },
     "regions: forwarded each calls count like local ones",
-    edit("node/cluster/peers.js", "isForEachRegion(body.value)", "false"),
+    edit("node/cluster/peers/peers.js", "isForEachRegion(body.value)", "false"),
   ),
   mutationShownBy(
     { file, title: "stay while there is space" },
@@ -96,7 +96,7 @@ export const REGION_QUORUM_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "a joining region forwards" },
     "regions: a joining region answers reads",
-    edit("node/cluster/request-region.js", 'record.phase === "stable"', "true"),
+    edit("node/cluster/peers/request-region.js", 'record.phase === "stable"', "true"),
   ),
   mutationShownBy(
     { file, title: "a leaving region writes" },

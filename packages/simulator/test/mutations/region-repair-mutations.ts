@@ -2,8 +2,8 @@ import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
 
 const file = "regions/regions-repair.test.ts";
 const RETURNS = { file, title: "a region that returns" };
-const COMPARISON = "node/repair/region-comparison.js";
-const LEADER = "node/collection/collection-leader.js";
+const COMPARISON = "node/upkeep/repair/region-comparison.js";
+const LEADER = "node/upkeep/collection/collection-leader.js";
 
 export const REGION_REPAIR_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(

@@ -8,12 +8,12 @@ export const REGION_SEED_MUTATIONS: readonly Mutation[] = [
   mutationIn(
     CUTS,
     "regions: under load, an each read asks only its own region",
-    edit("node/replicas/placements.js", "eachRegion ? ring :", "false ? ring :"),
+    edit("node/cluster/replicas/placements.js", "eachRegion ? ring :", "false ? ring :"),
   ),
   mutationIn(
     CUTS,
     "regions: under load, every node serves from the first region",
-    edit("node/cluster/request-region.js", "serving.includes(own)", "false"),
+    edit("node/cluster/peers/request-region.js", "serving.includes(own)", "false"),
   ),
   mutationIn(
     DISASTERS,
@@ -23,13 +23,13 @@ export const REGION_SEED_MUTATIONS: readonly Mutation[] = [
   mutationIn(
     DISASTERS,
     "disasters: removed nodes admit each other and serve on",
-    edit("node/assembly/connect-callbacks.js", "notice !== undefined", "false"),
+    edit("node/connect-callbacks.js", "notice !== undefined", "false"),
   ),
   mutationIn(
     DISASTERS,
     "disasters: neither a repair nor the end of an outage compares linearizable keys",
-    edit("node/repair/replica-comparison.js", "await this.#repairLinearizableKeys(ofKeys);", ""),
-    edit("node/repair/region-comparison.js", "await this.#pullLinearizableKeys(region)", "true"),
+    edit("node/upkeep/repair/replica-comparison.js", "await this.#repairLinearizableKeys(ofKeys);", ""),
+    edit("node/upkeep/repair/region-comparison.js", "await this.#pullLinearizableKeys(region)", "true"),
   ),
   mutationIn(
     DISASTERS,

@@ -1,8 +1,8 @@
 import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
 
 const file = "start/removed-nodes.test.ts";
-const CALLBACKS = "node/assembly/connect-callbacks.js";
-const START = "node/start/node-start.js";
+const CALLBACKS = "node/connect-callbacks.js";
+const START = "node/cluster/start/node-start.js";
 /** The question whether the disk has gone back would bring the same news first. */
 const NO_EARLY_HELLOS = edit(START, "!lives.isReplacement", "false");
 
@@ -38,6 +38,6 @@ export const REMOVED_NODE_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "have removed each other" },
     "removed nodes: the word of a removed node counts",
-    edit("node/cluster/removed-node.js", "cluster.ring.record.removed.includes(sender)", "false"),
+    edit("node/cluster/peers/removed-node.js", "cluster.ring.record.removed.includes(sender)", "false"),
   ),
 ];

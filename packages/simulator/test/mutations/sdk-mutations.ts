@@ -20,7 +20,7 @@ const CLOCKS = "sdk/client-clocks.test.ts";
 const OPERATION = "client/core/requests/operation.js";
 const OPERATIONS = "client/core/writes/operations.js";
 const CLOCK = "client/core/time/nodes-clock.js";
-const SESSIONS = "node/operations/client-sessions.js";
+const SESSIONS = "node/api/dispatch/client-sessions.js";
 const copies = (title: string) => ({ file: "sdk/late-copies.test.ts", title });
 const file = "sdk/sdk-calls.test.ts";
 const CARELESS = { file: "sdk/careless-programs.test.ts", title: "is told the truth" };
@@ -68,7 +68,7 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     copies("a node that forwards"),
     "late copies: a node forwards a write again as soon as its connection breaks",
-    edit("node/forwarding/ask-coordinators.js", "isInDoubt && isOrderedByDate", "false"),
+    edit("node/cluster/forwarding/ask-coordinators.js", "isInDoubt && isOrderedByDate", "false"),
   ),
   mutationIn(
     SDK,

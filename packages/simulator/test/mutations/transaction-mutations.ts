@@ -6,7 +6,7 @@ const LEADER = "quorum/transactions/transactions.js";
 const STATE = "quorum/linearizable/linearizable-state.js";
 const REGISTERS = "node/linearizable/cluster-registers.js";
 const RANGES = "node/linearizable/linearizable-ranges.js";
-const FEED = "node/feed/linearizable-state-reader.js";
+const FEED = "node/features/feed/linearizable-state-reader.js";
 const LEDGER = { transactions: true, operations: 300 };
 
 const search = (title: string): ScenarioName => ({
@@ -142,7 +142,7 @@ export const TRANSACTION_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     bursts("is served or refused without doubt"),
     "transactions: all large requests of a burst run at once",
-    edit("node/overload/permits.js", "this.#unseenTicks === 0", "true"),
+    edit("node/cluster/overload/permits.js", "this.#unseenTicks === 0", "true"),
   ),
   mutationShownBy(
     bursts("a few large values at a time"),

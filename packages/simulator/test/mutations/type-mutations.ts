@@ -159,9 +159,9 @@ export const TYPE_MUTATIONS: readonly Mutation[] = [
     ),
   ),
   mutationShownBy(
-    { folder: "packages/node/src/collection", file: "run-round.test.ts", title: "a note stays" },
+    { folder: "packages/node/src/upkeep/collection", file: "run-round.test.ts", title: "a note stays" },
     "notes are dropped without a second vote",
-    editOfFile("packages/node/src/collection/run-round.ts", "needsSecondVote: dropsNotes", ""),
+    editOfFile("packages/node/src/upkeep/collection/run-round.ts", "needsSecondVote: dropsNotes", ""),
   ),
   mutationShownBy(
     { ...IN_SHARD, title: "has lost a later one" },
@@ -204,7 +204,7 @@ export const TYPE_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: OLD_KEYS, title: "notes stay until the upgrade is finalized" },
     "notes are dropped while nodes of an earlier release may count",
-    edit("node/collection/collectable-row-finder.js", ">= LEVEL_OF.spentNotes", ">= 1"),
+    edit("node/upkeep/collection/collectable-row-finder.js", ">= LEVEL_OF.spentNotes", ">= 1"),
   ),
   mutationShownBy(
     { file: OLD_KEYS, title: "keep one tally for each node" },

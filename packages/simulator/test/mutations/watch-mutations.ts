@@ -3,7 +3,7 @@ import { edit, type Mutation, mutationIn, mutationShownBy, type Setting } from "
 const WATCHED: Setting = { watches: true, operations: 100, faults: ["partition", "crash"] };
 const WATCHES = "node/requests/watches/watches.js";
 const RESULT = "node/requests/watches/watched-result.js";
-const COMMITS = "node/storage/commit-listeners.js";
+const COMMITS = "node/local/storage/commit-listeners.js";
 const NEVER_CONFIRMED = edit(WATCHES, "confirmed !== undefined", "false");
 const file = "requests/watches.test.ts";
 

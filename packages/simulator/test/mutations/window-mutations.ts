@@ -1,14 +1,14 @@
 import { edit, editOfFile, type Mutation, mutationShownBy } from "./mutation.ts";
 
-const GATE = "node/overload/overload-gate.js";
+const GATE = "node/cluster/overload/overload-gate.js";
 const TARGETS = "client/core/requests/targets.js";
 const load = (title: string) => ({ file: "overload/too-much-load.test.ts", title });
 const peak = (title: string) => ({ file: "overload/peaks.test.ts", title });
 const ofGate = (file: string, title: string, name: string, find: string, replace: string) =>
   mutationShownBy(
-    { folder: "packages/node/src/overload", file, title },
+    { folder: "packages/node/src/cluster/overload", file, title },
     `windows: ${name}`,
-    editOfFile("packages/node/src/overload/overload-gate.ts", find, replace),
+    editOfFile("packages/node/src/cluster/overload/overload-gate.ts", find, replace),
   );
 
 /** Bugs in what keeps a crowd from collapsing the cluster. */
@@ -22,7 +22,7 @@ export const WINDOW_MUTATIONS: readonly Mutation[] = [
     load("a lock is renewed"),
     "windows: the renewal of a lock waits like any call",
     edit(TARGETS, "keepsLock && policy.writes", "false"),
-    edit("node/overload/fair-queue.js", "flows.delete(name);", ""),
+    edit("node/cluster/overload/fair-queue.js", "flows.delete(name);", ""),
   ),
   mutationShownBy(
     load("a lock is renewed"),
@@ -52,7 +52,7 @@ export const WINDOW_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     load("that other nodes coordinate"),
     "windows: a forwarded request gets a third of its time, however busy the nodes are",
-    edit("node/forwarding/ask-coordinators.js", "BUSY_CALLS * latencyMs", "0"),
+    edit("node/cluster/forwarding/ask-coordinators.js", "BUSY_CALLS * latencyMs", "0"),
   ),
   mutationShownBy(
     load("a frozen node"),
@@ -89,13 +89,13 @@ export const WINDOW_MUTATIONS: readonly Mutation[] = [
   ),
   mutationShownBy(
     {
-      folder: "packages/node/src/overload",
+      folder: "packages/node/src/cluster/overload",
       file: "session-credits.test.ts",
       title: "in each tick",
     },
     "windows: a busy node lets all new sessions in at once",
     editOfFile(
-      "packages/node/src/overload/session-credits.ts",
+      "packages/node/src/cluster/overload/session-credits.ts",
       "isCalm ? CALM_SESSIONS : 1",
       "Infinity",
     ),

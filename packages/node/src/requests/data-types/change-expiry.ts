@@ -1,7 +1,7 @@
 // When the changes of an update expire. The node that takes the update from its client decides that.
 import { countOf } from "@coterie/data-types";
 import type { Change, UpdateRequest } from "@coterie/wire";
-import type { ClockCheck } from "../../cluster/clock-check.ts";
+import type { ClockCheck } from "../../cluster/peers/clock-check.ts";
 import { isRemoval } from "./data-type-changes.ts";
 
 /**

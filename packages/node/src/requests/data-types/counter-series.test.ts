@@ -8,7 +8,7 @@ import { IntervalClock } from "@coterie/vector-clock";
 import { EMPTY_VERSIONS, encodeContextToken, highestStamp } from "@coterie/versions";
 import { Error_Code, UpdateRequestSchema, UpdateResponseSchema } from "@coterie/wire";
 import { expect, test } from "vitest";
-import { failure } from "../../wire/failure.ts";
+import { failure } from "../../local/wire/failure.ts";
 import { answerRecall } from "./counter-series.ts";
 import { Tallies } from "./tallies.ts";
 import type { Send, TallyWrite } from "./tally-write.ts";

@@ -21,7 +21,7 @@ import {
   type UpdateResponse,
   UpdateResponseSchema,
 } from "@coterie/wire";
-import { type Failure, failure, isFailure } from "../../wire/failure.ts";
+import { type Failure, failure, isFailure } from "../../local/wire/failure.ts";
 import type { Send } from "./tally-write.ts";
 
 /** The last tally of a series that can go on. */

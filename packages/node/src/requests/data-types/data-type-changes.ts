@@ -27,7 +27,7 @@ import {
 } from "@coterie/versions";
 import { ChangeSchema, type UpdateRequest, type Change as WireChange } from "@coterie/wire";
 import { RELEASED_WORDS } from "@coterie/wire/internal";
-import { TTL_MS_MAX } from "../../buckets/bucket-settings.ts";
+import { TTL_MS_MAX } from "../../cluster/buckets/bucket-settings.ts";
 
 /** A change as its client means it. */
 type Intent =

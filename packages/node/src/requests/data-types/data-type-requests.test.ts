@@ -11,7 +11,7 @@ import {
   UpdateResponseSchema,
 } from "@coterie/wire";
 import { expect, test } from "vitest";
-import { defaultBucket } from "../../buckets/bucket-definition.ts";
+import { defaultBucket } from "../../cluster/buckets/bucket-definition.ts";
 import { DataTypeRequests, type DataTypeRequestsParts } from "./data-type-requests.ts";
 import { Tallies } from "./tallies.ts";
 

@@ -13,10 +13,10 @@ import {
   UpdateRequestSchema,
   type UpdateResponse,
 } from "@coterie/wire";
-import type { ClockCheck } from "../../cluster/clock-check.ts";
-import type { Core } from "../../core/core.ts";
-import { type Failure, failure, isFailure } from "../../wire/failure.ts";
-import type { AnswerOf, RequestKind } from "../../wire/request-kinds.ts";
+import type { ClockCheck } from "../../cluster/peers/clock-check.ts";
+import type { Core } from "../../cluster/core/core.ts";
+import { type Failure, failure, isFailure } from "../../local/wire/failure.ts";
+import type { AnswerOf, RequestKind } from "../../local/wire/request-kinds.ts";
 import type { RequestTarget, RoutedRequest } from "../key-request.ts";
 import type { RequestRouter } from "../routing/request-router.ts";
 import { withExpiries } from "./change-expiry.ts";

@@ -10,9 +10,9 @@ import {
   type UpdateResponse,
   UpdateResponseSchema,
 } from "@coterie/wire";
-import { type Failure, failure, isFailure } from "../../wire/failure.ts";
-import { isForEachRegion } from "../../wire/request-kinds.ts";
-import { receiptToWire } from "../../wire/write-response.ts";
+import { type Failure, failure, isFailure } from "../../local/wire/failure.ts";
+import { isForEachRegion } from "../../local/wire/request-kinds.ts";
+import { receiptToWire } from "../../local/wire/write-response.ts";
 import type { CoordinatorAdapter } from "../coordinator-adapter.ts";
 import type { RequestTarget } from "../key-request.ts";
 import { contextOf } from "../read-answer.ts";

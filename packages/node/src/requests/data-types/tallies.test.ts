@@ -10,7 +10,7 @@ import {
   UpdateResponseSchema,
 } from "@coterie/wire";
 import { expect, test } from "vitest";
-import { type Failure, failure } from "../../wire/failure.ts";
+import { type Failure, failure } from "../../local/wire/failure.ts";
 import { Tallies } from "./tallies.ts";
 import type { Send, TallyWrite } from "./tally-write.ts";
 

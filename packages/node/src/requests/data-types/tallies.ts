@@ -9,8 +9,8 @@ import {
 import { CHANGES_MAX } from "@coterie/data-types";
 import { type Era, FIRST_ERA, joinContextTokens } from "@coterie/versions";
 import { type Change, Error_Code, type UpdateRequest, type UpdateResponse } from "@coterie/wire";
-import { type Failure, failure, isFailure } from "../../wire/failure.ts";
-import { isForEachRegion } from "../../wire/request-kinds.ts";
+import { type Failure, failure, isFailure } from "../../local/wire/failure.ts";
+import { isForEachRegion } from "../../local/wire/request-kinds.ts";
 import { CounterSeries, type Counters, changeOf, minterOf } from "./counter-series.ts";
 import { type Answer, isInDoubt, type Send, TallyWrite, UNCONFIRMED } from "./tally-write.ts";
 

@@ -1,6 +1,6 @@
 import type { Era } from "@coterie/versions";
 import { Error_Code, type UpdateRequest, type UpdateResponse } from "@coterie/wire";
-import { type Failure, failure, isFailure } from "../../wire/failure.ts";
+import { type Failure, failure, isFailure } from "../../local/wire/failure.ts";
 
 export type Answer = UpdateResponse | Failure;
 /** Sends a request that has totals in place of increments. */

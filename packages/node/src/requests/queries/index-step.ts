@@ -5,11 +5,11 @@ import { inAskingOrder } from "@coterie/quorum/internal";
 import type { IndexDefinition, TermRange, View } from "@coterie/shard-engine/internal";
 import { Error_Code } from "@coterie/wire";
 import type { ReadIndex, ReadIndexResult } from "@coterie/wire/internal";
-import { withinTime } from "../../background/within-time.ts";
-import type { CoreWith } from "../../core/core.ts";
-import { askInEpoch } from "../../ring/installed/ask-in-epoch.ts";
-import { type Failure, failure } from "../../wire/failure.ts";
-import { type Entries, positionsIn, uniteEntries, withSurplus } from "../../wire/index-entries.ts";
+import { withinTime } from "../../local/background/within-time.ts";
+import type { CoreWith } from "../../cluster/core/core.ts";
+import { askInEpoch } from "../../cluster/ring/installed/ask-in-epoch.ts";
+import { type Failure, failure } from "../../local/wire/failure.ts";
+import { type Entries, positionsIn, uniteEntries, withSurplus } from "../../local/wire/index-entries.ts";
 import { type Coverage, coverageOf, type Need } from "./index-coverage.ts";
 
 export type IndexStepParts = CoreWith<"cluster" | "peers" | "ringGossip" | "replicas">;

@@ -2,10 +2,10 @@ import { LEVEL_OF } from "@coterie/core/internal";
 import type { LinearizableBucket, RingView } from "@coterie/hash-ring";
 import type { Bucket } from "@coterie/quorum";
 import { type IndexDefinition, identityOf } from "@coterie/shard-engine/internal";
-import type { NamedIndex } from "../../buckets/index-definitions.ts";
-import { featureLevelOf } from "../../cluster/feature-levels.ts";
-import { requestRegion } from "../../cluster/request-region.ts";
-import type { Core } from "../../core/core.ts";
+import type { NamedIndex } from "../../cluster/buckets/index-definitions.ts";
+import { featureLevelOf } from "../../cluster/peers/feature-levels.ts";
+import { requestRegion } from "../../cluster/peers/request-region.ts";
+import type { Core } from "../../cluster/core/core.ts";
 import type { LinearizableBuckets } from "../../linearizable/linearizable-buckets.ts";
 
 export interface QueriedBucketParts extends Pick<Core, "self" | "cluster" | "buckets"> {

@@ -8,7 +8,7 @@ import {
   viewOf,
 } from "@coterie/shard-engine/internal";
 import type { QueryIndexRequest } from "@coterie/wire/internal";
-import type { NamedIndex } from "../../buckets/index-definitions.ts";
+import type { NamedIndex } from "../../cluster/buckets/index-definitions.ts";
 
 /** Values may be secrets, and an error may be logged. So an error says what a value is, and does not quote it. */
 const TYPES: Readonly<Record<string, string>> = {

@@ -17,7 +17,7 @@ import {
   type View,
 } from "@coterie/shard-engine/internal";
 import type { QueryIndexRequest } from "@coterie/wire/internal";
-import type { NamedIndex } from "../../buckets/index-definitions.ts";
+import type { NamedIndex } from "../../cluster/buckets/index-definitions.ts";
 import type { IndexFormat } from "./queried-bucket.ts";
 import { type QueriedTerms, termsOfQuery } from "./query-bounds.ts";
 

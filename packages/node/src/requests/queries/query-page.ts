@@ -10,8 +10,8 @@ import {
   termOfPosition,
 } from "@coterie/shard-engine/internal";
 import type { IndexMatch } from "@coterie/wire/internal";
-import { type Failure, isFailure } from "../../wire/failure.ts";
-import { type Entries, orderOf } from "../../wire/index-entries.ts";
+import { type Failure, isFailure } from "../../local/wire/failure.ts";
+import { type Entries, orderOf } from "../../local/wire/index-entries.ts";
 import { fingerprintOf, type QueryCursor } from "./query-cursor.ts";
 
 /** A key as a get has found it. */

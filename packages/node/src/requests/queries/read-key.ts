@@ -3,7 +3,7 @@ import { parseRowKey } from "@coterie/shard-engine";
 import { JsonFields } from "@coterie/shard-engine/internal";
 import { Encoding, type GetRequest, type GetResponse } from "@coterie/wire";
 import { type QueryIndexRequest, weighPage } from "@coterie/wire/internal";
-import { type Failure, isFailure } from "../../wire/failure.ts";
+import { type Failure, isFailure } from "../../local/wire/failure.ts";
 import type { QueriedTerms } from "./query-bounds.ts";
 import type { ReadKey } from "./query-page.ts";
 

@@ -1,6 +1,6 @@
 import { VIEW } from "@coterie/shard-engine/internal";
-import type { NamedIndex } from "../../buckets/index-definitions.ts";
-import type { Core } from "../../core/core.ts";
+import type { NamedIndex } from "../../cluster/buckets/index-definitions.ts";
+import type { Core } from "../../cluster/core/core.ts";
 import { IndexStep, type IndexStepParts, type Survey } from "./index-step.ts";
 import {
   type IndexFormat,

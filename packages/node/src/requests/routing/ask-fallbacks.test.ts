@@ -10,9 +10,9 @@ import {
 } from "@coterie/wire";
 import { expect, test } from "vitest";
 import { NOBODY_LATE } from "../../../test/nobody-late.ts";
-import { defaultBucket } from "../../buckets/bucket-definition.ts";
-import type { Peers } from "../../cluster/peers.ts";
-import { failure } from "../../wire/failure.ts";
+import { defaultBucket } from "../../cluster/buckets/bucket-definition.ts";
+import type { Peers } from "../../cluster/peers/peers.ts";
+import { failure } from "../../local/wire/failure.ts";
 import { askFallbacks } from "./forward.ts";
 
 const WRITTEN = { case: "put", value: create(PutResponseSchema) } as const;

@@ -1,10 +1,10 @@
 import type { Clock, NodeId } from "@coterie/core";
 import { type Replicas, reasonOf } from "@coterie/quorum";
 import { type Era, FIRST_ERA } from "@coterie/versions";
-import type { Cluster } from "../../cluster/cluster.ts";
-import type { Peers } from "../../cluster/peers.ts";
-import type { ForwardingParts } from "../../forwarding/ask-coordinators.ts";
-import type { RingGossip } from "../../ring/installed/ring-gossip.ts";
+import type { Cluster } from "../../cluster/peers/cluster.ts";
+import type { Peers } from "../../cluster/peers/peers.ts";
+import type { ForwardingParts } from "../../cluster/forwarding/ask-coordinators.ts";
+import type { RingGossip } from "../../cluster/ring/installed/ring-gossip.ts";
 import type { RequestTarget } from "../key-request.ts";
 
 export interface EraOfPrimariesParts {

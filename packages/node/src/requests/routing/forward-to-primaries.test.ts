@@ -14,9 +14,9 @@ import {
 } from "@coterie/wire";
 import { expect, test } from "vitest";
 import { NOBODY_LATE } from "../../../test/nobody-late.ts";
-import { defaultBucket } from "../../buckets/bucket-definition.ts";
-import { rejectedCall } from "../../peer-calls/peer-service.ts";
-import { failure } from "../../wire/failure.ts";
+import { defaultBucket } from "../../cluster/buckets/bucket-definition.ts";
+import { rejectedCall } from "../../api/peer-calls/peer-service.ts";
+import { failure } from "../../local/wire/failure.ts";
 import { RequestRouter } from "./request-router.ts";
 
 type Answer = CallResult<PeerReply>;

@@ -1,7 +1,7 @@
 // What the attempts of one write add up to.
 import { Error_Code } from "@coterie/wire";
-import { type Failure, failure, isFailure } from "../../wire/failure.ts";
-import { isWrite } from "../../wire/request-kinds.ts";
+import { type Failure, failure, isFailure } from "../../local/wire/failure.ts";
+import { isWrite } from "../../local/wire/request-kinds.ts";
 import type { RoutedRequest } from "../key-request.ts";
 
 /**

@@ -6,9 +6,9 @@ import {
   GetRangeRequestSchema,
   type GetRequest,
 } from "@coterie/wire/internal";
-import { withinTime } from "../../background/within-time.ts";
-import { type Failure, failure } from "../../wire/failure.ts";
-import { isGet } from "../../wire/request-kinds.ts";
+import { withinTime } from "../../local/background/within-time.ts";
+import { type Failure, failure } from "../../local/wire/failure.ts";
+import { isGet } from "../../local/wire/request-kinds.ts";
 import type { WatchedResult } from "./watched-result.ts";
 
 export type WatchedRead = GetRequest | GetRangeRequest;

@@ -3,7 +3,7 @@
 import { ByteWriter, bytesEqual, xxh64 } from "@coterie/core";
 import { EMPTY_VERSIONS, readContextToken } from "@coterie/versions";
 import type { GetRangeResponse, GetResponse, Sibling, Wait } from "@coterie/wire/internal";
-import { checksumOf } from "../../wire/tokens.ts";
+import { checksumOf } from "../../local/wire/tokens.ts";
 import { firstExpiryOf } from "../data-types/typed-answer.ts";
 
 export type WatchedResult = GetResponse | GetRangeResponse;

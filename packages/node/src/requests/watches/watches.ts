@@ -7,15 +7,15 @@ import {
   Regions,
   type Wait,
 } from "@coterie/wire/internal";
-import { rowOf } from "../../buckets/bucket-of-row.ts";
-import { askPeer } from "../../cluster/ask-peer.ts";
-import { requestRegion } from "../../cluster/request-region.ts";
-import type { CoreWith } from "../../core/core.ts";
+import { rowOf } from "../../cluster/buckets/bucket-of-row.ts";
+import { askPeer } from "../../cluster/peers/ask-peer.ts";
+import { requestRegion } from "../../cluster/peers/request-region.ts";
+import type { CoreWith } from "../../cluster/core/core.ts";
 import type { LinearizableBuckets } from "../../linearizable/linearizable-buckets.ts";
-import type { LongPoll } from "../../overload/long-polls.ts";
-import { type Failure, failure, isFailure } from "../../wire/failure.ts";
-import { keyOf } from "../../wire/request-key.ts";
-import { isGet } from "../../wire/request-kinds.ts";
+import type { LongPoll } from "../../cluster/overload/long-polls.ts";
+import { type Failure, failure, isFailure } from "../../local/wire/failure.ts";
+import { keyOf } from "../../local/wire/request-key.ts";
+import { isGet } from "../../local/wire/request-kinds.ts";
 import { KEY_OPERATIONS, whyInvalidRequest } from "../key-operations.ts";
 import { type Reader, type WatchedRead, WatchReads } from "./watch-reads.ts";
 import {

@@ -1,0 +1,44 @@
+import { Error_Code } from "@coterie/wire";
+import { type Failure, failure } from "../../local/wire/failure.ts";
+
+/** Whether this node takes requests of clients and operators. It does not while it starts or stops. */
+export class NodeReadiness {
+  #whyNotReady: string | undefined = "this node is starting";
+  /**
+   * Calls of other nodes that wait while this node asks whether its disk has gone back. Undefined if calls pass. Each
+   * is told whether it may be carried out.
+   */
+  heldPeerCalls: ((mayRun: boolean) => void)[] | undefined;
+
+  releasePeerCalls(mayRun: boolean): void {
+    const held = this.heldPeerCalls ?? [];
+    this.heldPeerCalls = undefined;
+    for (const release of held) release(mayRun);
+  }
+
+  /** Why requests are refused at present, as a sentence. Undefined if they are accepted. */
+  get whyNotReady(): string | undefined {
+    return this.#whyNotReady;
+  }
+
+  /** The answer to a request while the node takes none. */
+  get refusal(): Failure | undefined {
+    const why = this.#whyNotReady;
+    return why === undefined ? undefined : failure(Error_Code.NOT_READY, why);
+  }
+
+  /** Sets why the node does not serve yet. Clients and operators are told this sentence. */
+  setNotReady(reason: string): void {
+    this.#whyNotReady = reason;
+  }
+
+  becomeReady(): void {
+    this.#whyNotReady = undefined;
+  }
+
+  /** Refuses requests from now on. Running ones go on. */
+  refuseRequests(): void {
+    this.#whyNotReady = "this node is stopping: send the request to another";
+    this.releasePeerCalls(false);
+  }
+}

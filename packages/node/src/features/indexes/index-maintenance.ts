@@ -1,0 +1,155 @@
+import { type IndexDefinition, identityOf } from "@coterie/shard-engine/internal";
+import { PassLoop } from "../../local/background/pass-loop.ts";
+import { indexesOf, type NamedIndex } from "../../cluster/buckets/index-definitions.ts";
+import type { Core } from "../../cluster/core/core.ts";
+import type { Feature } from "../../cluster/core/feature.ts";
+import type { IndexStepParts } from "../../requests/queries/index-step.ts";
+import {
+  holdsFirstFormat,
+  presentFormat,
+  type QueriedBucket,
+  storedIndexOf,
+} from "../../requests/queries/queried-bucket.ts";
+import { surveyIndex } from "../../requests/queries/survey-index.ts";
+
+type Parts = IndexStepParts & Pick<Core, "cluster" | "store" | "buckets" | "isQuiet">;
+type BucketIndex = readonly [QueriedBucket, NamedIndex];
+
+/** How soon the node sees that a shard has begun a damaged index anew, or tries a step again that has failed. */
+const IDLE_PAUSE_MS = 1_000;
+/**
+ * Rows or entries in one step, for which the other work of a shard waits. Steps begin small and double, so that work
+ * which has just begun does not surprise the clients.
+ */
+const STEP_SIZE = { first: 8, besideClients: 512, max: 8_192 };
+/** While clients use the node, each step is followed by a pause this many times as long. */
+const REST_FACTOR = 3;
+
+/**
+ * Tells the shards which indexes the buckets have, and lets them build the new ones and delete the entries of dropped
+ * ones. The shards store how far they have come, so nothing here needs to survive a restart. The loop rests while there
+ * is neither an index nor anything left of one.
+ */
+class IndexMaintenance {
+  readonly #parts: Parts;
+  readonly #loop: PassLoop;
+  /** Before the start, the buckets may not be loaded. Their indexes would seem to be dropped. */
+  #isStarted = false;
+  #hasAskedForCounts = false;
+  #stepSize = STEP_SIZE.first;
+  #pauseMs = IDLE_PAUSE_MS;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+    this.#loop = new PassLoop({
+      timers: parts.timers,
+      pauseMs: () => (this.#isNeeded ? this.#pauseMs : undefined),
+      pass: () => this.#pass(),
+    });
+  }
+
+  start(): void {
+    this.#isStarted = true;
+    this.followDefinitions();
+  }
+
+  stop(): void {
+    this.#loop.stop();
+  }
+
+  /** It does not pause first: an index that comes before the first row of its bucket needs no building. */
+  followDefinitions(): void {
+    if (this.#isNeeded) this.#loop.passNow();
+  }
+
+  get #isNeeded(): boolean {
+    const { cluster, store } = this.#parts;
+    if (!this.#isStarted || !cluster.hasRing) return false;
+    return store.lastStats?.some(({ indexes }) => indexes) || this.#indexes().length > 0;
+  }
+
+  #indexes(): BucketIndex[] {
+    const { buckets, cluster } = this.#parts;
+    const { linearizable = [] } = cluster.ring.record;
+    return [...buckets.list(), ...linearizable].flatMap((bucket) =>
+      indexesOf(bucket).map((index) => [bucket, index] as const),
+    );
+  }
+
+  /** The indexes that answer in the first format after an upgrade, while the second one is built beside it. */
+  #outdated(): BucketIndex[] {
+    const { lastStats } = this.#parts.store;
+    const hasAny = lastStats?.some(({ indexes }) => indexes?.some(({ format }) => !format));
+    if (!hasAny || presentFormat(this.#parts) === undefined) return [];
+    return this.#indexes().filter((each) => holdsFirstFormat(this.#parts, ...each));
+  }
+
+  #definitions(keepsOutdated: boolean): IndexDefinition[] {
+    return [
+      ...this.#indexes().map((each) => storedIndexOf(...each, presentFormat(this.#parts))),
+      ...(keepsOutdated ? this.#outdated() : []).map((each) => storedIndexOf(...each, undefined)),
+    ];
+  }
+
+  /** Drops the first format once no owner that answers is still building the second one. */
+  async #dropOutdated(): Promise<void> {
+    const outdated = this.#outdated();
+    for (const each of outdated) {
+      const { isReady, replies } = await surveyIndex(this.#parts, ...each, 2);
+      const isBuilding = [...replies.values()].some(
+        (reply) => typeof reply === "object" && reply.builtShare < 1,
+      );
+      // If all have answered and the index is not ready, the first format cannot help either.
+      const isUnsure = !isReady && [...replies.values()].some((reply) => typeof reply === "string");
+      if (isBuilding || isUnsure) return;
+    }
+    if (outdated.length === 0) return;
+    await this.#tellShards(this.#definitions(false));
+    await this.#parts.store.stats();
+  }
+
+  async #pass(): Promise<void> {
+    const { clock, store, isQuiet } = this.#parts;
+    this.#pauseMs = IDLE_PAUSE_MS;
+    if (store.lastStats === undefined) await store.stats();
+    await this.#tellShards(this.#definitions(true));
+    // After a crash, a shard counts its rows only when it is asked. Until then it cannot tell that a bucket is new.
+    if (!this.#hasAskedForCounts) await store.askEachShard("bucketCounts", () => undefined);
+    this.#hasAskedForCounts = true;
+    const shards = await store.stats();
+    // On a full disk, only deleting works, and it makes room for building.
+    const mustRemove = shards.some(({ droppedIndexes }) => droppedIndexes);
+    const mustBuild = shards.some(({ indexes }) =>
+      indexes?.some(({ builtShare }) => builtShare < 1),
+    );
+    if (!mustRemove && !mustBuild) {
+      this.#stepSize = STEP_SIZE.first;
+      return this.#dropOutdated();
+    }
+    const size = Math.min(this.#stepSize, isQuiet() ? STEP_SIZE.max : STEP_SIZE.besideClients);
+    const beganMs = clock.monotonicMs();
+    // To delete an entry takes several times as long as to write one.
+    if (mustRemove) await store.changeIndexes({ type: "removeEntries", entriesMax: size / 4 });
+    if (mustBuild) await store.changeIndexes({ type: "buildIndexes", rowsMax: size });
+    const restMs = isQuiet() ? 0 : REST_FACTOR * (clock.monotonicMs() - beganMs);
+    this.#pauseMs = Math.min(restMs, IDLE_PAUSE_MS);
+    this.#stepSize = 2 * size;
+  }
+
+  async #tellShards(indexes: readonly IndexDefinition[]): Promise<void> {
+    const { store } = this.#parts;
+    const wanted = new Set(indexes.map(identityOf));
+    const isKnown = store.lastStats?.every(
+      ({ indexes: held = [] }) =>
+        held.length === wanted.size && held.every((each) => wanted.has(identityOf(each))),
+    );
+    if (!isKnown) await store.changeIndexes({ type: "setIndexes", indexes });
+  }
+}
+
+/** Keeps the indexes of this node's shards as the definitions of the buckets say. */
+export function wireIndexMaintenance(core: Core): Feature {
+  const maintenance = new IndexMaintenance(core);
+  const follow = (): void => maintenance.followDefinitions();
+  return { work: [maintenance], onRing: follow, onBucketsChanged: follow };
+}

@@ -1,0 +1,48 @@
+import type { Core } from "../../cluster/core/core.ts";
+import type { Feature } from "../../cluster/core/feature.ts";
+import type { LinearizableFeature } from "../../linearizable/wire-linearizable.ts";
+import { PeerComparison } from "./peer-comparison.ts";
+import { RegionComparison } from "./region-comparison.ts";
+import { ReplicaComparison } from "./replica-comparison.ts";
+import { ReplicaRecovery } from "./replica-recovery.ts";
+import { UnrecordedStart } from "./unrecorded-start.ts";
+
+export interface RepairFeature extends Feature {
+  readonly recovery: ReplicaRecovery;
+  readonly replicaComparison: ReplicaComparison;
+  readonly regionComparison: RegionComparison;
+}
+
+/** Compares replicas, and fills those that were lost. Both cover rows and linearizable keys. */
+export function wireRepair(
+  core: Core,
+  { linearizableCopier, linearizableComparison }: LinearizableFeature,
+): RepairFeature {
+  const { antiEntropy = {} } = core.config;
+  const unrecordedStart = new UnrecordedStart(core);
+  const parts = {
+    ...core,
+    linearizableCopier,
+    linearizableComparison,
+    unrecordedStart,
+    peerComparison: new PeerComparison(core, "other"),
+    isSlow: (): boolean => core.slowness.trouble !== undefined,
+  };
+  const recovery = new ReplicaRecovery({
+    ...parts,
+    peerComparison: new PeerComparison(core, "lostCopy"),
+    damagedMs: core.comparisonIntervalMs,
+  });
+  const replicaComparison = new ReplicaComparison({ ...parts, options: antiEntropy });
+  const regionComparison = new RegionComparison({ ...parts, ...antiEntropy });
+  return {
+    recovery,
+    replicaComparison,
+    regionComparison,
+    work: [recovery, replicaComparison, regionComparison.loop],
+    onRing: () => {
+      regionComparison.loop.start();
+      unrecordedStart.onRing();
+    },
+  };
+}

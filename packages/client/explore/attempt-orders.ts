@@ -8,8 +8,8 @@ import {
   type Nodes,
   POLICY,
   type Terms,
-} from "../src/core/requests/attempts.ts";
-import { judge, judgeFailure, type Verdict } from "../src/core/requests/verdict.ts";
+} from "../src/requests/attempts.ts";
+import { judge, judgeFailure, type Verdict } from "../src/requests/verdict.ts";
 
 export interface Search {
   readonly policy: keyof typeof POLICY;

@@ -13,8 +13,8 @@ import {
 import { proxyTrust } from "@coterie/transport-grpc/internal";
 import { KvService } from "@coterie/wire";
 import type { ChannelCredentials } from "@grpc/grpc-js";
-import { CoterieError, openStore, type Store, type StoreOptions } from "./core/index.ts";
-import { distrustsServer } from "./core/requests/attempts-in-words.ts";
+import { CoterieError, openStore, type Store, type StoreOptions } from "./core.ts";
+import { distrustsServer } from "./requests/attempts-in-words.ts";
 
 export interface ConnectOptions extends StoreOptions {
   /**

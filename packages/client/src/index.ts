@@ -6,7 +6,7 @@
 export type { LinkLimits } from "@coterie/peer-session";
 export type { CertificateFiles } from "@coterie/transport-grpc/client";
 export { type ConnectOptions, type ConnectTarget, connect } from "./connect.ts";
-export type { ReadNumbers } from "./core/buckets/raw-bucket.ts";
+export type { ReadNumbers } from "./buckets/raw-bucket.ts";
 export {
   type AbsentRead,
   type AlterBucketOptions,
@@ -140,7 +140,7 @@ export {
   type WatchOptions,
   type WriteOptions,
   type Written,
-} from "./core/index.ts";
-export type { DeleteManyOptions } from "./core/ranges/many.ts";
-export type { CallLimits } from "./core/time/call-time.ts";
-export type { LossIn, NameOfUnstorable } from "./core/values/storable.ts";
+} from "./core.ts";
+export type { DeleteManyOptions } from "./ranges/many.ts";
+export type { CallLimits } from "./time/call-time.ts";
+export type { LossIn, NameOfUnstorable } from "./values/storable.ts";

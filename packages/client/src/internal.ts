@@ -4,4 +4,4 @@ export {
   type NodeReply,
   type NodeView,
   type Unread,
-} from "./core/requests/node-choice.ts";
+} from "./requests/node-choice.ts";

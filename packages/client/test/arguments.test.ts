@@ -2,7 +2,7 @@ import { getEventListeners } from "node:events";
 import { create, Encoding, Error_Code, GetResponseSchema, PutResponseSchema } from "@coterie/wire";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { z } from "zod";
-import { type CoterieError, counter, map, set } from "../src/core/index.ts";
+import { type CoterieError, counter, map, set } from "../src/core.ts";
 import { type Answer, refuse, ScriptedCluster } from "./scripted-cluster.ts";
 
 let cluster: ScriptedCluster;

@@ -2,8 +2,8 @@ import { encodeUtf8 } from "@coterie/core";
 import { keyToken } from "@coterie/hash-ring";
 import { create, ReceiptSchema, UpdateResponseSchema } from "@coterie/wire";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { set } from "../src/core/index.ts";
-import { Topology } from "../src/core/requests/topology.ts";
+import { set } from "../src/core.ts";
+import { Topology } from "../src/requests/topology.ts";
 import { obey, type Script, ScriptedCluster, topology } from "./scripted-cluster.ts";
 
 const FIRST = new Topology(topology(1)).preferenceList(

@@ -9,8 +9,8 @@ import {
   UpdateResponseSchema,
 } from "@coterie/wire";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { counter } from "../src/core/index.ts";
-import { Topology } from "../src/core/requests/topology.ts";
+import { counter } from "../src/core.ts";
+import { Topology } from "../src/requests/topology.ts";
 import { ModelRegisters } from "./model-registers.ts";
 import { obey, refuse, type Script, ScriptedCluster, topology } from "./scripted-cluster.ts";
 

@@ -1,6 +1,6 @@
 import { create, GetResponseSchema, Level, PutResponseSchema } from "@coterie/wire";
 import { afterEach, expect, test } from "vitest";
-import { type StoreOptions, set } from "../src/core/index.ts";
+import { type StoreOptions, set } from "../src/core.ts";
 import { ScriptedCluster } from "./scripted-cluster.ts";
 
 let cluster: ScriptedCluster;

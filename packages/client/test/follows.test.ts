@@ -10,7 +10,7 @@ import {
   ReceiptSchema,
 } from "@coterie/wire";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import type { AbsentRead, Written } from "../src/core/result.ts";
+import type { AbsentRead, Written } from "../src/result.ts";
 import { ScriptedCluster } from "./scripted-cluster.ts";
 
 let cluster: ScriptedCluster;

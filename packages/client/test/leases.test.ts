@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test } from "vitest";
-import type { Lock } from "../src/core/index.ts";
+import type { Lock } from "../src/core.ts";
 import { ModelRegisters } from "./model-registers.ts";
 import { ScriptedCluster } from "./scripted-cluster.ts";
 

@@ -10,7 +10,7 @@ import {
 } from "@coterie/wire";
 import fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import type { CoterieError, LinearizableBucket, VersionedWrite } from "../src/core/index.ts";
+import type { CoterieError, LinearizableBucket, VersionedWrite } from "../src/core.ts";
 import { ModelRegisters } from "./model-registers.ts";
 import { obey, refuse, type Script, ScriptedCluster } from "./scripted-cluster.ts";
 

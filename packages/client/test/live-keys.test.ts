@@ -14,7 +14,7 @@ import {
   UpdateResponseSchema,
 } from "@coterie/wire";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { type RawRead, set } from "../src/core/index.ts";
+import { type RawRead, set } from "../src/core.ts";
 import { ModelRegisters } from "./model-registers.ts";
 import { type Answer, obey, refuse, ScriptedCluster } from "./scripted-cluster.ts";
 

@@ -1,7 +1,7 @@
 import { encodeUtf8 } from "@coterie/core";
 import { ClientCallSchema, create, Encoding, Error_Code, PutRequestSchema } from "@coterie/wire";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { CoterieError, type Leadership, type Lock, type LockHolder } from "../src/core/index.ts";
+import { CoterieError, type Leadership, type Lock, type LockHolder } from "../src/core.ts";
 import { ModelRegisters } from "./model-registers.ts";
 import { refuse, type Script, ScriptedCluster } from "./scripted-cluster.ts";
 

@@ -19,7 +19,7 @@ import {
   set,
   type WriteOptions,
   type Written,
-} from "../src/core/index.ts";
+} from "../src/core.ts";
 import { type Answer, obey, refuse, ScriptedCluster } from "./scripted-cluster.ts";
 
 /** What a node makes of one attempt at a write: a refusal by name has done nothing, an answer that is lost may have. */

@@ -11,9 +11,9 @@ import {
   WriteEffect,
 } from "@coterie/wire";
 import { expect, test } from "vitest";
-import type { SettledPutOptions, SettledRead } from "../src/core/index.ts";
-import type { Receipt, Written } from "../src/core/result.ts";
-import { ownWritesOfStore } from "../src/core/writes/own-writes.ts";
+import type { SettledPutOptions, SettledRead } from "../src/core.ts";
+import type { Receipt, Written } from "../src/result.ts";
+import { ownWritesOfStore } from "../src/writes/own-writes.ts";
 import { type Answer, obey, refuse, ScriptedCluster } from "./scripted-cluster.ts";
 
 /** What a node tells a client that has written. */

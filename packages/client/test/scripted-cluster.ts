@@ -25,7 +25,7 @@ import {
   type ServerHello,
   ServerHelloSchema,
 } from "@coterie/wire";
-import { Store, type StoreOptions } from "../src/core/index.ts";
+import { Store, type StoreOptions } from "../src/core.ts";
 
 export type Answer = ClientReply["body"];
 /** What a scripted node makes of a put or a get; `undefined` never answers. */

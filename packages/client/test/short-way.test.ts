@@ -2,7 +2,7 @@
 import { promiseHooks } from "node:v8";
 import { BucketMode, create, DeleteResponseSchema } from "@coterie/wire";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import type { Store } from "../src/core/index.ts";
+import type { Store } from "../src/core.ts";
 import { ModelRegisters } from "./model-registers.ts";
 import { obey, ScriptedCluster } from "./scripted-cluster.ts";
 

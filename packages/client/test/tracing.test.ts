@@ -1,7 +1,7 @@
 import { Error_Code } from "@coterie/wire";
 import { type Tracer as OpenTelemetryTracer, trace } from "@opentelemetry/api";
 import { expect, test } from "vitest";
-import type { Tracer } from "../src/core/index.ts";
+import type { Tracer } from "../src/core.ts";
 import { refuse, ScriptedCluster } from "./scripted-cluster.ts";
 
 const TRACE = "0af7651916cd43dd8448eb211c80319c";

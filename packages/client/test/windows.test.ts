@@ -1,7 +1,7 @@
 // The nodes tell a client how many calls it may have running. The others wait in the client.
 import { Error_Code } from "@coterie/wire";
 import { afterEach, expect, test } from "vitest";
-import type { CoterieError, StoreOptions } from "../src/core/index.ts";
+import type { CoterieError, StoreOptions } from "../src/core.ts";
 import { ModelRegisters } from "./model-registers.ts";
 import { obey, refuse, ScriptedCluster } from "./scripted-cluster.ts";
 

@@ -1,5 +1,5 @@
 import { checkJsonDepth, VALUE_DEPTH_MAX } from "@coterie/core/internal";
-import { CoterieError } from "../core/coterie-error.ts";
+import { CoterieError } from "../coterie-error.ts";
 
 /**
  * Returns the same text for values that are stored as equal JSON, whatever the order of the fields in their objects. A

@@ -1,4 +1,4 @@
-import type { MergeFunction } from "../core/index.ts";
+import type { MergeFunction } from "../core.ts";
 
 /**
  * A counter that is right also after conflicts (the PN-counter of Shapiro et al. 2011). Each writer adds only to

@@ -1,4 +1,4 @@
-import type { MergeFunction } from "../core/index.ts";
+import type { MergeFunction } from "../core.ts";
 
 /**
  * Keeps the greater value. For values that only grow, such as a high-water mark. Commutative, associative and

@@ -1,4 +1,4 @@
-import type { MergeFunction } from "../core/index.ts";
+import type { MergeFunction } from "../core.ts";
 
 /** A merge for each field. */
 export type FieldMerges<T> = { readonly [K in keyof T]-?: MergeFunction<Exclude<T[K], undefined>> };

@@ -1,4 +1,4 @@
-import type { MergeFunction } from "../core/index.ts";
+import type { MergeFunction } from "../core.ts";
 import { canonical } from "./canonical.ts";
 
 /**

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import type { MergeFunction } from "../core/index.ts";
+import type { MergeFunction } from "../core.ts";
 import {
   type Counter,
   count,

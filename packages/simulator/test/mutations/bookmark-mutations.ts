@@ -5,8 +5,8 @@ const USERS = { bookmarks: true, deletes: true, operations: 200 };
 const ADAPTER = "node/requests/coordinator-adapter.js";
 const UPDATE = "node/requests/update.js";
 const WIDER = "quorum/read/wider-read.js";
-const ENTRIES = "client/core/bookmarks/bookmark.js";
-const CALLS = "client/core/requests/bookmarked-calls.js";
+const ENTRIES = "client/bookmarks/bookmark.js";
+const CALLS = "client/requests/bookmarked-calls.js";
 
 export const BOOKMARK_MUTATIONS: readonly Mutation[] = [
   mutationIn(

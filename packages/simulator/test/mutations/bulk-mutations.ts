@@ -1,13 +1,13 @@
 import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
 
-const QUEUE = "client/core/requests/call-queue.js";
+const QUEUE = "client/requests/call-queue.js";
 const file = "sdk/bulk-work.test.ts";
 
 export const BULK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "leave no write in doubt" },
     "bulk work: the size of a write does not count",
-    edit("client/core/ranges/many.js", "sentBytes: bytesOfEntry(entry)", "sentBytes: 0"),
+    edit("client/ranges/many.js", "sentBytes: bytesOfEntry(entry)", "sentBytes: 0"),
   ),
   mutationShownBy(
     { file, title: "leave no write in doubt" },

@@ -28,7 +28,7 @@ export const CELL_MUTATIONS: readonly Mutation[] = [
     { file, title: "die does not wait for them" },
     "cells: a listing waits for a dead node although another primary can answer",
     edit(
-      "client/core/ranges/live-keys.js",
+      "client/ranges/live-keys.js",
       "(listing.waiting.length > 0 || listing.isMoving) &&",
       "false &&",
     ),

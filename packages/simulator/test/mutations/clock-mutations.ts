@@ -7,7 +7,7 @@ const story = (title: string) => ({ file: "collection/minority-of-clocks.test.ts
 const order = (title: string) => ({ file: "sdk/write-order.test.ts", title });
 const unsure = { file: "requests/unknown-time.test.ts", title: "does not pass for alive" };
 const updates = (title: string) => ({ file: "sdk/updates.test.ts", title });
-const DATES = "client/core/requests/write-dates.js";
+const DATES = "client/requests/write-dates.js";
 
 /** Bugs with which a minority of clocks ends or hides a value, or an old write wins by its stamp. */
 export const CLOCK_MUTATIONS: readonly Mutation[] = [
@@ -24,7 +24,7 @@ export const CLOCK_MUTATIONS: readonly Mutation[] = [
   mutationIn(
     CLOCKS,
     "clocks: a time to live counts from the client's clock",
-    edit("client/core/requests/key-messages.js", "Math.max(wallMs, nodesMs)", "wallMs"),
+    edit("client/requests/key-messages.js", "Math.max(wallMs, nodesMs)", "wallMs"),
     edit("node/requests/expiry.js", "if (ttlMs === undefined)", "if (true)"),
   ),
   mutationIn(
@@ -112,7 +112,7 @@ export const CLOCK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     order("has missed the earlier one"),
     "write order: a write that gets a new date keeps its id, and so its stamp",
-    edit("client/core/requests/operation.js", "this.#id = this.#bytes = undefined", ""),
+    edit("client/requests/operation.js", "this.#id = this.#bytes = undefined", ""),
   ),
   mutationShownBy(
     order("has started alone"),
@@ -122,7 +122,7 @@ export const CLOCK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     updates("behind a cut"),
     "update: it builds on an absence that one primary has told",
-    edit("client/core/buckets/bucket-with-codec.js", "found.read.receipt.intersects", "true"),
+    edit("client/buckets/bucket-with-codec.js", "found.read.receipt.intersects", "true"),
   ),
   mutationShownBy(
     updates("behind a cut"),
@@ -132,6 +132,6 @@ export const CLOCK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     updates("a bucket's TTL of a minute"),
     "update: the TTL of the bucket shortens an expiry",
-    edit("client/core/writes/updates.js", "latestMs > (bucketExpiryMs ?? 0)", "!bucketExpiryMs"),
+    edit("client/writes/updates.js", "latestMs > (bucketExpiryMs ?? 0)", "!bucketExpiryMs"),
   ),
 ];

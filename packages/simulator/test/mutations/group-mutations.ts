@@ -23,7 +23,7 @@ export const GROUP_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "namesakes" },
     "key groups: the SDK remembers a key without its group",
-    edit("client/core/values/key.js", "idOfKey(key.group)", "0"),
+    edit("client/values/key.js", "idOfKey(key.group)", "0"),
   ),
   mutationShownBy(
     { file, title: "would miss it" },

@@ -97,12 +97,12 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: DROPS, title: "frees its name for another mode" },
     "drop: the SDK does not check the mode of the new bucket",
-    edit("client/core/definitions/bucket-guard.js", "present.mode !== undefined", "false"),
+    edit("client/definitions/bucket-guard.js", "present.mode !== undefined", "false"),
   ),
   mutationShownBy(
     { file: DROPS, title: "forget its own writes" },
     "drop: the SDK merges its write to the old bucket into a read",
-    edit("client/core/writes/own-writes.js", "Math.max(generation, this.#generation)", "0"),
+    edit("client/writes/own-writes.js", "Math.max(generation, this.#generation)", "0"),
   ),
   mutationIn(
     LIFE,
@@ -249,7 +249,7 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: DROPS, title: "only to later writes" },
     "settings: the SDK refuses a bucket that was changed",
-    edit("client/core/definitions/bucket-guard.js", "known.revision > 0", "false"),
+    edit("client/definitions/bucket-guard.js", "known.revision > 0", "false"),
   ),
   mutationShownBy(
     { file, title: "cannot be meant" },
@@ -286,7 +286,7 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: DROPS, title: "leave the expiry of a value" },
     "update: it forgets the expiry that it has read",
-    edit("client/core/writes/updates.js", "const keeps = keepExpiry ??", "const keeps = false ??"),
+    edit("client/writes/updates.js", "const keeps = keepExpiry ??", "const keeps = false ??"),
   ),
   mutationShownBy(
     { file: BEHIND_A_CUT, title: "may not create it" },
@@ -296,6 +296,6 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: BEHIND_A_CUT, title: "may not create it" },
     "new bucket: a reader that does not know it believes any node",
-    edit("client/core/definitions/bucket-guard.js", "this.#findLinearizable(name)", "undefined"),
+    edit("client/definitions/bucket-guard.js", "this.#findLinearizable(name)", "undefined"),
   ),
 ];

@@ -9,17 +9,17 @@ import {
 
 /** The connections of the SDK have faults of their own. */
 const SDK: Setting = { sdk: true, faults: [] };
-const ATTEMPTS = "client/core/requests/attempts.js";
-const DRIVER = "client/core/requests/request-driver.js";
+const ATTEMPTS = "client/requests/attempts.js";
+const DRIVER = "client/requests/request-driver.js";
 const APPLY = "data-types/apply-changes.js";
 const LINK = "peer-session/peer-link.js";
 const AGES = "node/linearizable/lease-ages.js";
 const ENDED = "node/linearizable/ended-leases.js";
 const ended = (title: string) => ({ file: "collection/ended-leases.test.ts", title });
 const CLOCKS = "sdk/client-clocks.test.ts";
-const OPERATION = "client/core/requests/operation.js";
-const OPERATIONS = "client/core/writes/operations.js";
-const CLOCK = "client/core/time/nodes-clock.js";
+const OPERATION = "client/requests/operation.js";
+const OPERATIONS = "client/writes/operations.js";
+const CLOCK = "client/time/nodes-clock.js";
 const SESSIONS = "node/api/dispatch/client-sessions.js";
 const copies = (title: string) => ({ file: "sdk/late-copies.test.ts", title });
 const file = "sdk/sdk-calls.test.ts";
@@ -73,13 +73,13 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
   mutationIn(
     SDK,
     "SDK: a write in doubt is reported as failed",
-    edit("client/core/requests/failed-attempts.js", "this.#inDoubt ||= verdict.doubt;", ""),
+    edit("client/requests/failed-attempts.js", "this.#inDoubt ||= verdict.doubt;", ""),
   ),
   mutationIn(
     SDK,
     "SDK: a lock is released before its signal aborts",
     edit(
-      "client/core/locks/lock.js",
+      "client/locks/lock.js",
       'this.#ended.abort(new CoterieError("ABORTED"',
       'void (new CoterieError("ABORTED"',
     ),
@@ -137,7 +137,7 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
     { file: CLOCKS, title: "a reader whose clock" },
     "bookmarks: an entry ages by the clock of its reader",
     edit(
-      "client/core/time/nodes-clock.js",
+      "client/time/nodes-clock.js",
       "return this.#passedOffsetMs + this.#clock.monotonicMs()",
       "return this.#clock.nowMs()",
     ),
@@ -184,23 +184,23 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "however many there are" },
     "SDK calls: each waiting write is sent",
-    edit("client/core/writes/write-order.js", "fits ? open", "false ? open"),
+    edit("client/writes/write-order.js", "fits ? open", "false ? open"),
   ),
   mutationShownBy(
     { file, title: "a later one that is refused" },
     "SDK calls: a refused write takes earlier ones with it",
-    edit("client/core/writes/write-order.js", "return write();", "return burst.outcome;"),
+    edit("client/writes/write-order.js", "return write();", "return burst.outcome;"),
   ),
   mutationShownBy(
     { file, title: "a later one that is in doubt" },
     "SDK calls: a write is sent after a later one in doubt",
-    edit("client/core/writes/write-order.js", "failed.error?.inDoubt", "false"),
+    edit("client/writes/write-order.js", "failed.error?.inDoubt", "false"),
   ),
   mutationShownBy(
     { file, title: "the entry of an earlier list" },
     "SDK calls: a write overtakes the entry of a list",
     edit(
-      "client/core/writes/write-order.js",
+      "client/writes/write-order.js",
       "this.#beginAnnounced(name);\n        return name;",
       "return name;",
     ),
@@ -208,17 +208,17 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "whose function makes them" },
     "SDK calls: a write waits for the update that makes it",
-    edit("client/core/writes/turns.js", "this.#running.around.includes(holder)", "false"),
+    edit("client/writes/turns.js", "this.#running.around.includes(holder)", "false"),
   ),
   mutationShownBy(
     { file, title: "ends every loop at once" },
     "SDK calls: a loop that is left waits for its request",
-    edit("client/core/endable.js", "ended.abort();", ""),
+    edit("client/endable.js", "ended.abort();", ""),
   ),
   mutationShownBy(
     { file: "requests/bookmarks.test.ts", title: "have the holder's writes" },
     "SDK calls: a range ignores its bookmark",
-    edit("client/core/requests/kv-client.js", "written.length === 0", "true"),
+    edit("client/requests/kv-client.js", "written.length === 0", "true"),
   ),
   mutationShownBy(
     CARELESS,
@@ -238,7 +238,7 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     repeats("in another order"),
     "repeats: a commit is known only by the key that comes first in the repeat",
-    edit("client/core/transactions/atomic.js", "known ?? ", ""),
+    edit("client/transactions/atomic.js", "known ?? ", ""),
   ),
   mutationShownBy(
     repeats("that share no key"),
@@ -248,7 +248,7 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     repeats("what others have made of its result"),
     "repeats: an update in doubt is decided anew",
-    edit("client/core/buckets/bucket-with-codec.js", 'operation.recall("update") ?? ', ""),
+    edit("client/buckets/bucket-with-codec.js", 'operation.recall("update") ?? ', ""),
   ),
   mutationShownBy(
     CARELESS,
@@ -258,13 +258,13 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     repeats("that others may have replaced"),
     "repeats: another store applies an update to its own result",
-    edit("client/core/buckets/bucket-with-codec.js", "if (!operation.mayBeDone)", "if (true)"),
+    edit("client/buckets/bucket-with-codec.js", "if (!operation.mayBeDone)", "if (true)"),
   ),
   mutationShownBy(
     CARELESS,
     "SDK calls: a function that hangs outlasts its call",
     edit(
-      "client/core/writes/running-functions.js",
+      "client/writes/running-functions.js",
       "waitInTime(result, limits, this.#waits, FUNCTION_TOO_SLOW)",
       "result",
     ),
@@ -272,6 +272,6 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     repeats("is named at the first run"),
     "SDK calls: a nested transaction waits for the turn of its caller",
-    edit("client/core/transactions/transact.js", " && call.around.length === 0", ""),
+    edit("client/transactions/transact.js", " && call.around.length === 0", ""),
   ),
 ];

@@ -238,7 +238,7 @@ export const TRANSACTION_MUTATIONS: readonly Mutation[] = [
     LEDGER,
     "transactions: the SDK does not check the keys that a function has only read",
     edit(
-      "client/core/transactions/transact.js",
+      "client/transactions/transact.js",
       "const items = used.map(",
       "const items = used.filter(({ write }) => write).map(",
     ),

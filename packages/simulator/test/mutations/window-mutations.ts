@@ -1,7 +1,7 @@
 import { edit, editOfFile, type Mutation, mutationShownBy } from "./mutation.ts";
 
 const GATE = "node/cluster/overload/overload-gate.js";
-const TARGETS = "client/core/requests/targets.js";
+const TARGETS = "client/requests/targets.js";
 const load = (title: string) => ({ file: "overload/too-much-load.test.ts", title });
 const peak = (title: string) => ({ file: "overload/peaks.test.ts", title });
 const ofGate = (file: string, title: string, name: string, find: string, replace: string) =>
@@ -27,7 +27,7 @@ export const WINDOW_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     load("a lock is renewed"),
     "windows: a refused renewal of a lock gets no more time",
-    edit("client/core/locks/lock.js", "isRefused ? this.#validMs : 0", "0"),
+    edit("client/locks/lock.js", "isRefused ? this.#validMs : 0", "0"),
   ),
   mutationShownBy(
     load("ignores its window"),
@@ -42,7 +42,7 @@ export const WINDOW_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { folder: "packages/client/test", file: "calls.test.ts", title: "would only forward" },
     "windows: hedges and refused calls go to nodes that only forward them",
-    editOfFile("packages/client/src/core/requests/targets.ts", "direct.length > 0", "false"),
+    editOfFile("packages/client/src/requests/targets.ts", "direct.length > 0", "false"),
   ),
   mutationShownBy(
     { folder: "packages/peer-session/src", file: "circuit.test.ts", title: "has stood still" },

@@ -1,5 +1,5 @@
 import { expectTypeOf, test } from "vitest";
-import { union } from "../../merge/index.ts";
+import { union } from "../merge/index.ts";
 import type { Store } from "../store.ts";
 import type { SetBucket } from "./typed-bucket.ts";
 import { counter, flag, map, register, set } from "./types.ts";

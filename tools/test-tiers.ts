@@ -60,7 +60,7 @@ export const SLOW: Readonly<Record<string, readonly string[]>> = {
     "test/unchanged",
   ],
   "apps/storage-node": ["src/open-data"],
-  "apps/cli": ["src/commands/lab", "src/commands/simulate", "src/launcher"],
+  "apps/cli": ["src/develop/lab-command", "src/develop/simulate/simulate-command", "src/launcher"],
   // Every scene played to its end, and pages in a browser.
   "apps/lab": ["src/scenes/answers", "test/other-pages", "test/page"],
   // Each runs compilers over many files.

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { connect } from "@coterie/client";
 import { freePorts } from "@coterie/local-cluster";
 import type { RingChangeState } from "@coterie/wire";
-import { ClusterAdmin } from "../../apps/cli/src/cluster/cluster-admin.ts";
+import { ClusterAdmin } from "../../apps/cli/src/shared/connection/cluster-admin.ts";
 import { command } from "../support/coterie-process.ts";
 import { eventually, PATIENCE_MS } from "../support/eventually.ts";
 import { RealCluster, temporaryDirectory } from "../support/real-cluster.ts";

@@ -12,7 +12,7 @@ const output = join(root, "apps/cli/program");
 /** Processes and threads are started by their names, from files beside them, so the names must stay. */
 const programs = [
   "apps/cli/dist/main",
-  "apps/cli/dist/lock/job-watchdog",
+  "apps/cli/dist/keys/lock/job-watchdog",
   "packages/storage-sqlite/dist/thread/shard-thread",
   "packages/storage-sqlite/dist/files/compact-thread",
   "packages/simulator/dist/seed-worker",

@@ -1,8 +1,8 @@
 import { isUtf8 } from "node:buffer";
 import { CliError } from "./cli-error.ts";
 import { commandOf } from "./commands.ts";
-import type { Terminal } from "./output/terminal.ts";
-import { visible } from "./output/visible.ts";
+import type { Terminal } from "./shared/output/terminal.ts";
+import { visible } from "./shared/output/visible.ts";
 
 /** What Node writes for every part of an argument that is not UTF-8. */
 const REPLACEMENT = "\ufffd";

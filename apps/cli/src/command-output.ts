@@ -1,6 +1,6 @@
 import { CliError, ExitCode } from "./cli-error.ts";
 import type { CommandEntry } from "./commands.ts";
-import type { Terminal } from "./output/terminal.ts";
+import type { Terminal } from "./shared/output/terminal.ts";
 import { printError } from "./run.ts";
 
 /** How long a command that is done may keep its process, for example by an open connection. */

@@ -1,5 +1,5 @@
 import type { Command } from "@commander-js/extra-typings";
-import type { Terminal } from "./output/terminal.ts";
+import type { Terminal } from "./shared/output/terminal.ts";
 
 /** The module of a command. It is loaded only when the command is used, so that `--help` is quick. */
 interface CommandModule {
@@ -23,33 +23,33 @@ const everyday: readonly CommandEntry[] = [
   {
     name: "dev",
     summary: "run a local cluster, with one process for each node",
-    load: () => import("./commands/dev.ts"),
+    load: () => import("./develop/dev/dev-command.ts"),
     serves: true,
   },
-  { name: "put", summary: "write a value", load: () => import("./commands/put.ts") },
-  { name: "get", summary: "read a key", load: () => import("./commands/get.ts") },
-  { name: "delete", summary: "delete a key", load: () => import("./commands/delete.ts") },
+  { name: "put", summary: "write a value", load: () => import("./keys/put-command.ts") },
+  { name: "get", summary: "read a key", load: () => import("./keys/get-command.ts") },
+  { name: "delete", summary: "delete a key", load: () => import("./keys/delete-command.ts") },
   {
     name: "keys",
     summary: "list a bucket's keys",
-    load: () => import("./commands/keys.ts"),
+    load: () => import("./keys/keys-command.ts"),
     endsWithReader: true,
   },
   {
     name: "watch",
     summary: "show a key live, or the members and hints",
-    load: () => import("./commands/watch.ts"),
+    load: () => import("./keys/watch-command.ts"),
     endsWithReader: true,
   },
   {
     name: "bucket",
     summary: "create, list, show, change, clear and drop buckets",
-    load: () => import("./commands/bucket.ts"),
+    load: () => import("./keys/buckets/bucket-command.ts"),
   },
   {
     name: "status",
     summary: "show the nodes and their state",
-    load: () => import("./commands/status.ts"),
+    load: () => import("./cluster/status/status-command.ts"),
   },
 ];
 
@@ -57,67 +57,67 @@ const data: readonly CommandEntry[] = [
   {
     name: "range",
     summary: "read the keys of a group in order",
-    load: () => import("./commands/range.ts"),
+    load: () => import("./keys/range-command.ts"),
     endsWithReader: true,
   },
   {
     name: "query",
     summary: "find keys by fields of their values",
-    load: () => import("./commands/query.ts"),
+    load: () => import("./keys/query-command.ts"),
     endsWithReader: true,
   },
   {
     name: "index",
     summary: "add and drop the indexes that queries need",
-    load: () => import("./commands/index.ts"),
+    load: () => import("./keys/buckets/index-command.ts"),
   },
   {
     name: "add",
     summary: "add items to a set, which merges by itself",
-    load: () => import("./commands/add.ts"),
+    load: () => import("./keys/add-command.ts"),
   },
   {
     name: "remove",
     summary: "remove items from a set",
-    load: () => import("./commands/remove.ts"),
+    load: () => import("./keys/remove-command.ts"),
   },
   {
     name: "incr",
     summary: "add to a counter",
-    load: () => import("./commands/incr.ts"),
+    load: () => import("./keys/incr-command.ts"),
   },
   {
     name: "commit",
     summary: "change several linearizable keys in one transaction",
-    load: () => import("./commands/commit.ts"),
+    load: () => import("./keys/commit/commit-command.ts"),
   },
-  { name: "touch", summary: "let a value expire later", load: () => import("./commands/touch.ts") },
+  { name: "touch", summary: "let a value expire later", load: () => import("./keys/touch-command.ts") },
   {
     name: "feed",
     summary: "record and read the changes of a bucket",
-    load: () => import("./commands/feed.ts"),
+    load: () => import("./keys/feed/feed-command.ts"),
     endsWithReader: true,
   },
   {
     name: "consumer",
     summary: "list the consumers of feeds, and free, reset or remove one",
-    load: () => import("./commands/consumer.ts"),
+    load: () => import("./keys/feed/consumer-command.ts"),
   },
   {
     name: "lock",
     summary: "run a command on one machine at a time",
-    load: () => import("./commands/lock.ts"),
+    load: () => import("./keys/lock/lock-command.ts"),
     serves: true,
   },
   {
     name: "import",
     summary: "load records from JSON, CSV or TSV files",
-    load: () => import("./commands/import.ts"),
+    load: () => import("./import-export/import-command.ts"),
   },
   {
     name: "export",
     summary: "write all keys of a bucket to a file",
-    load: () => import("./commands/export.ts"),
+    load: () => import("./import-export/export-command.ts"),
     endsWithReader: true,
   },
 ];
@@ -126,39 +126,39 @@ const setup: readonly CommandEntry[] = [
   {
     name: "node",
     summary: "run one storage node in the foreground",
-    load: () => import("./commands/node.ts"),
+    load: () => import("./cluster/node/node-command.ts"),
     serves: true,
   },
   {
     name: "http",
     summary: "serve a cluster over HTTP and JSON, for any language",
-    load: () => import("./commands/http.ts"),
+    load: () => import("./cluster/http/http-command.ts"),
     serves: true,
   },
   {
     name: "init",
     summary: "create a new cluster from running nodes (once)",
-    load: () => import("./commands/init.ts"),
+    load: () => import("./cluster/init-command.ts"),
   },
   {
     name: "ring",
     summary: "show how data is shared among nodes, and add or remove nodes",
-    load: () => import("./commands/ring.ts"),
+    load: () => import("./cluster/ring/ring-command.ts"),
   },
   {
     name: "upgrade",
     summary: "show the release of each node, and finalize an upgrade",
-    load: () => import("./commands/upgrade.ts"),
+    load: () => import("./cluster/upgrade-command.ts"),
   },
   {
     name: "certs",
     summary: "create certificates for nodes and users, for TLS",
-    load: () => import("./commands/certs.ts"),
+    load: () => import("./cluster/access/certs-command.ts"),
   },
   {
     name: "user",
     summary: "say which buckets a user may read and write",
-    load: () => import("./commands/user.ts"),
+    load: () => import("./cluster/access/user-command.ts"),
   },
 ];
 
@@ -166,33 +166,33 @@ const inspection: readonly CommandEntry[] = [
   {
     name: "console",
     summary: "show a running cluster in the browser",
-    load: () => import("./commands/console.ts"),
+    load: () => import("./cluster/console/console-command.ts"),
     serves: true,
   },
   {
     name: "top",
     summary: "show the most read and most written keys and partitions",
-    load: () => import("./commands/top.ts"),
+    load: () => import("./cluster/status/top-command.ts"),
   },
   {
     name: "explain",
     summary: "show which nodes store a key and what each of them has",
-    load: () => import("./commands/explain.ts"),
+    load: () => import("./cluster/explain-command.ts"),
   },
   {
     name: "members",
     summary: "show the members of the cluster and how well each one answers",
-    load: () => import("./commands/members.ts"),
+    load: () => import("./cluster/members-command.ts"),
   },
   {
     name: "hints",
     summary: "show writes that are kept for replicas that missed them",
-    load: () => import("./commands/hints.ts"),
+    load: () => import("./cluster/hints-command.ts"),
   },
   {
     name: "log-level",
     summary: "show or change what the nodes log, while they run",
-    load: () => import("./commands/log-level.ts"),
+    load: () => import("./cluster/log-level-command.ts"),
   },
 ];
 
@@ -200,37 +200,37 @@ const recovery: readonly CommandEntry[] = [
   {
     name: "backup",
     summary: "save a whole cluster, or the database of one node, while it runs",
-    load: () => import("./commands/backup.ts"),
+    load: () => import("./backup/backup-command.ts"),
   },
   {
     name: "restore",
     summary: "restore a backup of a whole cluster or of one node",
-    load: () => import("./commands/restore.ts"),
+    load: () => import("./backup/restore-command.ts"),
   },
   {
     name: "undo",
     summary: "take back the writes of a span of time in a bucket, from a backup",
-    load: () => import("./commands/undo.ts"),
+    load: () => import("./backup/undo-command.ts"),
   },
   {
     name: "repair",
     summary: "compare replicas now and repair differences",
-    load: () => import("./commands/repair.ts"),
+    load: () => import("./cluster/repair-command.ts"),
   },
   {
     name: "reclaim",
     summary: "let a node start again after a copy of its data directory took its place",
-    load: () => import("./commands/reclaim.ts"),
+    load: () => import("./cluster/node/reclaim-command.ts"),
   },
   {
     name: "quarantine",
     summary: "move damaged files of a stopped node aside",
-    load: () => import("./commands/quarantine.ts"),
+    load: () => import("./cluster/node/quarantine-command.ts"),
   },
   {
     name: "compact",
     summary: "rewrite the files of a stopped node, to erase deleted data and free its space",
-    load: () => import("./commands/compact.ts"),
+    load: () => import("./cluster/node/compact-command.ts"),
   },
 ];
 
@@ -238,23 +238,23 @@ const learning: readonly CommandEntry[] = [
   {
     name: "lab",
     summary: "open a page with a simulated cluster, to see and try how the store works",
-    load: () => import("./commands/lab.ts"),
+    load: () => import("./develop/lab-command.ts"),
     serves: true,
   },
   {
     name: "bench",
     summary: "measure the throughput and latency of a cluster",
-    load: () => import("./commands/bench.ts"),
+    load: () => import("./develop/bench/bench-command.ts"),
   },
   {
     name: "simulate",
     summary: "run simulated clusters, inject faults and check the results",
-    load: () => import("./commands/simulate.ts"),
+    load: () => import("./develop/simulate/simulate-command.ts"),
   },
   {
     name: "chaos",
     summary: "run a local cluster under load, inject faults and check the results",
-    load: () => import("./commands/chaos.ts"),
+    load: () => import("./develop/chaos/chaos-command.ts"),
   },
 ];
 

@@ -3,7 +3,7 @@ import nodeModule from "node:module";
 import process from "node:process";
 import { CommandOutput } from "./command-output.ts";
 import { commandOf } from "./commands.ts";
-import { obeyNohup } from "./process/hangup.ts";
+import { obeyNohup } from "./shared/process/hangup.ts";
 import { run } from "./run.ts";
 
 // From Node 22 on, the next start finds the modules that `run` loads compiled.

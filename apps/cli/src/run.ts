@@ -2,10 +2,10 @@ import { Command, CommanderError, type CommandUnknownOpts } from "@commander-js/
 import { checkArguments } from "./argument-check.ts";
 import { CliError, CommandExit, ExitCode } from "./cli-error.ts";
 import { commandOf, commands } from "./commands.ts";
-import { withPriority } from "./output/journal.ts";
-import { colors, note, programName, type Terminal } from "./output/terminal.ts";
-import { fileFault } from "./output/user-file.ts";
-import { visible, visibleLines } from "./output/visible.ts";
+import { withPriority } from "./shared/output/journal.ts";
+import { colors, note, programName, type Terminal } from "./shared/output/terminal.ts";
+import { fileFault } from "./shared/output/user-file.ts";
+import { visible, visibleLines } from "./shared/output/visible.ts";
 import { version } from "./version.ts";
 
 /** Carries out one command line and resolves to the exit code. Never rejects and never ends the process. */

@@ -4,7 +4,7 @@ import { type ConnectOptions, CoterieError, connect, type Store } from "@coterie
 import { freePorts } from "@coterie/local-cluster";
 import { credentials } from "@grpc/grpc-js";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { issue } from "../../../apps/cli/src/certs/authority.ts";
+import { issue } from "../../../apps/cli/src/cluster/access/authority.ts";
 import { CoterieProcess, coterie } from "../../support/coterie-process.ts";
 import { eventually } from "../../support/eventually.ts";
 import { type Load, startLoad } from "../../support/load.ts";

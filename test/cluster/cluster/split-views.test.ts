@@ -1,7 +1,7 @@
 // n1 does not know the new addresses of n2 and n3, nor they that of n1. A command reaches both sides of this cut.
 import { freePorts } from "@coterie/local-cluster";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { ClusterWatcher } from "../../../apps/cli/src/console/cluster-watcher.ts";
+import { ClusterWatcher } from "../../../apps/cli/src/cluster/console/cluster-watcher.ts";
 import { CoterieProcess, command } from "../../support/coterie-process.ts";
 import { eventually } from "../../support/eventually.ts";
 import { RealCluster, temporaryDirectory } from "../../support/real-cluster.ts";

@@ -1,6 +1,6 @@
 import { type Definitions, linearizableBucketsOf, type Manifest } from "@coterie/backup/internal";
 import { LEVEL_OF } from "@coterie/core/internal";
-import { countToText, quantityToText } from "../output/table.ts";
+import { countToText, quantityToText } from "../shared/output/table.ts";
 
 const NAMES_MAX = 10;
 

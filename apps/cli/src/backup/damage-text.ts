@@ -1,5 +1,5 @@
 import type { Damage, Flaw } from "@coterie/backup/internal";
-import { visible } from "../output/visible.ts";
+import { visible } from "../shared/output/visible.ts";
 import { timeOfMark } from "./moments-text.ts";
 /** What follows the name of a file. */
 export function damageInWords(damage: Damage): string {

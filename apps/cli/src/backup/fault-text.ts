@@ -2,10 +2,10 @@
 import { BackupError, type Fault, type Faults, unreadNodesOf } from "@coterie/backup/internal";
 import { nodesInWords } from "@coterie/core/internal";
 import { CliError } from "../cli-error.ts";
-import { quote } from "../cluster/command-to-paste.ts";
-import { momentInWords } from "../input/moment.ts";
-import { modeToText } from "../output/bucket-text.ts";
-import { bytesToText, durationToText, quantityToText } from "../output/table.ts";
+import { quote } from "../shared/connection/command-to-paste.ts";
+import { momentInWords } from "../shared/input/moment.ts";
+import { modeToText } from "../shared/output/bucket-text.ts";
+import { bytesToText, durationToText, quantityToText } from "../shared/output/table.ts";
 import { cureFor, damageInWords, damagesOf, flawInWords, mayBeWhole } from "./damage-text.ts";
 import { flagFor, gapInWords, markInWords, numberOfMark, timeOfMark } from "./moments-text.ts";
 

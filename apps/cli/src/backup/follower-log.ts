@@ -1,8 +1,8 @@
 import type { FollowerEvent, Mark } from "@coterie/backup/internal";
-import { withPriority } from "../output/journal.ts";
-import { bytesToText, quantityToText } from "../output/table.ts";
-import { print, printJson, type Terminal } from "../output/terminal.ts";
-import { visible } from "../output/visible.ts";
+import { withPriority } from "../shared/output/journal.ts";
+import { bytesToText, quantityToText } from "../shared/output/table.ts";
+import { print, printJson, type Terminal } from "../shared/output/terminal.ts";
+import { visible } from "../shared/output/visible.ts";
 import { namesInWords } from "./backup-text.ts";
 import { damageInWords } from "./damage-text.ts";
 import { wordedError } from "./fault-text.ts";

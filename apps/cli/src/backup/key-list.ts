@@ -1,7 +1,7 @@
 import { createReadStream } from "node:fs";
 import { CliError } from "../cli-error.ts";
-import { readLines } from "../import-export/read-lines.ts";
-import { countToText } from "../output/table.ts";
+import { readLines } from "../shared/input/read-lines.ts";
+import { countToText } from "../shared/output/table.ts";
 
 /** A list is kept in memory. A plan can be edited at any size. */
 const LIST_MAX = { keys: 1_000_000, bytes: 64 << 20 };

@@ -18,7 +18,7 @@ import {
 import { systemClock, systemRandom, systemTimers } from "@coterie/core";
 import { DirectoryLock, StorageError } from "@coterie/storage-node";
 import { diskSpaceOf } from "@coterie/storage-node/internal";
-import { renameDurably, syncName } from "../output/durable-files.ts";
+import { renameDurably, syncName } from "../shared/output/durable-files.ts";
 
 const disk: Disk = {
   get temporaryPath() {

@@ -5,9 +5,9 @@ import {
   type Timeline,
   wholeUntilMs,
 } from "@coterie/backup/internal";
-import { quote } from "../cluster/command-to-paste.ts";
-import { ageInWords, exactMomentToText } from "../input/moment.ts";
-import { durationToText, quantityToText } from "../output/table.ts";
+import { quote } from "../shared/connection/command-to-paste.ts";
+import { ageInWords, exactMomentToText } from "../shared/input/moment.ts";
+import { durationToText, quantityToText } from "../shared/output/table.ts";
 import { namesInWords } from "./backup-text.ts";
 
 /** Marks in a row that do not vouch for the same buckets. */

@@ -1,9 +1,9 @@
 // The words for each `Note` of a restore or an undo.
 import type { Note, Notes, Obstacle, OnNote } from "@coterie/backup/internal";
 import type { Bucket } from "@coterie/wire";
-import { bucketToJson } from "../output/bucket-text.ts";
-import { countToText, durationToText, quantityToText } from "../output/table.ts";
-import { visible } from "../output/visible.ts";
+import { bucketToJson } from "../shared/output/bucket-text.ts";
+import { countToText, durationToText, quantityToText } from "../shared/output/table.ts";
+import { visible } from "../shared/output/visible.ts";
 import { linearizableGapsInWords } from "./backup-text.ts";
 import { flawInWords } from "./damage-text.ts";
 import { flagFor } from "./moments-text.ts";

@@ -4,7 +4,7 @@ import type { LiveBucket, PlanOutput } from "@coterie/backup/internal";
 import { jsonOf } from "@coterie/data-types";
 import { withoutExpired } from "@coterie/data-types/internal";
 import { live, type VersionSet } from "@coterie/versions";
-import { valueToText } from "../output/key-value-text.ts";
+import { valueToText } from "../shared/output/key-value-text.ts";
 
 /** A plan shows this many characters of a value, and this many concurrent values. */
 const SHOWN_MAX = { characters: 60, values: 3 };

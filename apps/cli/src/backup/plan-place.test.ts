@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { writeUserFile } from "../output/user-file.ts";
+import { writeUserFile } from "../shared/output/user-file.ts";
 import { PlanPlace } from "./plan-place.ts";
 
 test.skipIf(!existsSync("/dev/full"))(

@@ -3,7 +3,7 @@ import { accessSync, constants, existsSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { isDiskError } from "@coterie/backup/internal";
-import { cleanUpAtSignals } from "../process/clean-up-at-signals.ts";
+import { cleanUpAtSignals } from "../shared/process/clean-up-at-signals.ts";
 
 /**
  * Where an undo keeps its plan. A confirmed plan stays until it has run to its end. The same command finds

@@ -5,10 +5,10 @@ import {
   type Sample,
   type Samples,
 } from "@coterie/backup/internal";
-import { momentInWords } from "../input/moment.ts";
-import { keyInWords } from "../output/key-value-text.ts";
-import { countToText, durationToText, quantityToText } from "../output/table.ts";
-import { visible } from "../output/visible.ts";
+import { momentInWords } from "../shared/input/moment.ts";
+import { keyInWords } from "../shared/output/key-value-text.ts";
+import { countToText, durationToText, quantityToText } from "../shared/output/table.ts";
+import { visible } from "../shared/output/visible.ts";
 
 /** A line for each key, and one for the rest. */
 export function samplesToLines(

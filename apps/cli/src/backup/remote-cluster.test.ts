@@ -2,7 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import type { UnaryResult } from "@coterie/transport-grpc/client";
 import { Error_Code, ErrorSchema } from "@coterie/wire";
 import { expect, onTestFinished, test, vi } from "vitest";
-import type { Admin } from "../cluster/cluster-admin.ts";
+import type { Admin } from "../shared/connection/cluster-admin.ts";
 import { RemoteCluster } from "./remote-cluster.ts";
 
 const ADDRESSES = ["127.0.0.1:1", "127.0.0.1:2"];

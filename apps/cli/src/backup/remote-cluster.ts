@@ -11,8 +11,8 @@ import type { NodeChoice, NodeReply } from "@coterie/client/internal";
 import type { UnaryResult } from "@coterie/transport-grpc/client";
 import { lacksCall, waitsForOlderNode } from "@coterie/wire/internal";
 import { CliError } from "../cli-error.ts";
-import { refusedBy } from "../cluster/ask-cluster.ts";
-import { cliErrorOf } from "../cluster/client-error.ts";
+import { refusedBy } from "../shared/connection/ask-cluster.ts";
+import { cliErrorOf } from "../shared/connection/client-error.ts";
 import {
   type Admin,
   type Call,
@@ -21,12 +21,12 @@ import {
   type Method,
   type RequestOf,
   type ResponseOf,
-} from "../cluster/cluster-admin.ts";
-import type { ClusterOptions } from "../cluster/cluster-options.ts";
-import { type ClusterTime, clusterTime } from "../cluster/cluster-time.ts";
-import { onNewNodes } from "../cluster/older-nodes.ts";
-import { passes } from "../cluster/passing-errors.ts";
-import { signOfLife, whileAlive } from "../cluster/while-alive.ts";
+} from "../shared/connection/cluster-admin.ts";
+import type { ClusterOptions } from "../shared/connection/cluster-options.ts";
+import { type ClusterTime, clusterTime } from "../shared/connection/cluster-time.ts";
+import { onNewNodes } from "../shared/connection/older-nodes.ts";
+import { passes } from "../shared/connection/passing-errors.ts";
+import { signOfLife, whileAlive } from "../shared/connection/while-alive.ts";
 
 /** How long a node that shows signs of life may take for one answer. A slow link may need minutes for a page. */
 const ANSWER_MS = 900_000;

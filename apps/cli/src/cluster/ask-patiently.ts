@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { CliError } from "../cli-error.ts";
-import { passes } from "./passing-errors.ts";
+import { passes } from "../shared/connection/passing-errors.ts";
 
 /** A node that restarts is back sooner. */
 export const PATIENCE_MS = 30_000;

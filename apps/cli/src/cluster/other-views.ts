@@ -3,9 +3,9 @@ import { bytesEqual } from "@coterie/core";
 import { nodesInWords } from "@coterie/core/internal";
 import type { GetStatusResponse } from "@coterie/wire";
 import { CliError } from "../cli-error.ts";
-import { clusterAddresses } from "./cluster-address.ts";
-import { ClusterAdmin } from "./cluster-admin.ts";
-import type { ClusterOptions } from "./cluster-options.ts";
+import { clusterAddresses } from "../shared/connection/cluster-address.ts";
+import { ClusterAdmin } from "../shared/connection/cluster-admin.ts";
+import type { ClusterOptions } from "../shared/connection/cluster-options.ts";
 
 /** A machine that is switched off makes a command wait this long. One that gives nodes up waits longer. */
 const SIGN_MS = { toShow: 1_500, toGiveUp: 5_000 };

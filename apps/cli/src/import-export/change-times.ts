@@ -7,12 +7,12 @@ import { createHash } from "node:crypto";
 import { type CallOptions, CoterieError, type RawBucket, type Store } from "@coterie/client";
 import type { CallQueue } from "@coterie/client/core";
 import { CliError } from "../cli-error.ts";
-import { ClusterAdmin } from "../cluster/cluster-admin.ts";
-import type { ClusterOptions } from "../cluster/cluster-options.ts";
-import { readForWrite } from "../cluster/consistency-options.ts";
-import { bytesOf } from "./contested-keys.ts";
+import { ClusterAdmin } from "../shared/connection/cluster-admin.ts";
+import type { ClusterOptions } from "../shared/connection/cluster-options.ts";
+import { readForWrite } from "../shared/connection/consistency-options.ts";
+import { bytesOf } from "../shared/transfer/contested-keys.ts";
 import { checkFit, type ImportedTable, type TableImport, withExports } from "./imported-table.ts";
-import type { Line } from "./read-lines.ts";
+import type { Line } from "../shared/input/read-lines.ts";
 import type { ImportRecord } from "./record-shape.ts";
 
 const SUFFIX = ".import-times";

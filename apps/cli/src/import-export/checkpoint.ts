@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { open, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { resolve } from "node:path";
-import { renameDurably } from "../output/durable-files.ts";
+import { renameDurably } from "../shared/output/durable-files.ts";
 
 /** The progress of an import. Everything before `offset` was written or reported as malformed. */
 export interface Progress {

@@ -1,7 +1,7 @@
 import { pipeline, Readable } from "node:stream";
 import { createGunzip } from "node:zlib";
 import { CliError } from "../cli-error.ts";
-import { decoderFor } from "../input/text-encoding.ts";
+import { decoderFor } from "../shared/input/text-encoding.ts";
 
 const GZIP = Buffer.of(0x1f, 0x8b);
 const MARK_BYTES = 3;

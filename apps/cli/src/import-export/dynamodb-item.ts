@@ -1,4 +1,4 @@
-import type { Line } from "./read-lines.ts";
+import type { Line } from "../shared/input/read-lines.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 

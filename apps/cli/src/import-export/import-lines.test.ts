@@ -3,9 +3,9 @@ import { CallQueue } from "@coterie/client/core";
 import { encodeUtf8 } from "@coterie/core";
 import { expect, test, vi } from "vitest";
 import { BEGINNING } from "./checkpoint.ts";
-import { ContestedKeys } from "./contested-keys.ts";
+import { ContestedKeys } from "../shared/transfer/contested-keys.ts";
 import { type ImportOptions, importLines, type LineOutcome } from "./import-lines.ts";
-import { readLines } from "./read-lines.ts";
+import { readLines } from "../shared/input/read-lines.ts";
 
 type Effect = Written["effect"];
 

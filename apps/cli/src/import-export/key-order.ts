@@ -1,5 +1,5 @@
 import { CoterieError, type Key } from "@coterie/client";
-import { bytesOf } from "./contested-keys.ts";
+import { bytesOf } from "../shared/transfer/contested-keys.ts";
 
 /**
  * Runs work on the same key in the order of the calls, and work on different keys at the same time. If work on a key

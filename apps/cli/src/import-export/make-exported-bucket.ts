@@ -1,9 +1,9 @@
 import type { Store } from "@coterie/client";
 import { CliError } from "../cli-error.ts";
-import { ClusterAdmin } from "../cluster/cluster-admin.ts";
-import type { ClusterOptions } from "../cluster/cluster-options.ts";
-import { ttlToText } from "../input/ttl.ts";
-import { modes } from "../output/bucket-text.ts";
+import { ClusterAdmin } from "../shared/connection/cluster-admin.ts";
+import type { ClusterOptions } from "../shared/connection/cluster-options.ts";
+import { ttlToText } from "../shared/input/ttl.ts";
+import { modes } from "../shared/output/bucket-text.ts";
 import type { BucketKind } from "./record-shape.ts";
 
 /**

@@ -3,7 +3,7 @@ import { Readable } from "node:stream";
 import { CliError } from "../cli-error.ts";
 import { BEGINNING, type Progress } from "./checkpoint.ts";
 import type { InputFile } from "./input-files.ts";
-import type { Line } from "./read-lines.ts";
+import type { Line } from "../shared/input/read-lines.ts";
 import {
   type Format,
   type RecordOptions,

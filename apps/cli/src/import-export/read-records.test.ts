@@ -1,7 +1,7 @@
 import { gzipSync } from "node:zlib";
 import fc from "fast-check";
 import { describe, expect, test, vi } from "vitest";
-import type { Line } from "./read-lines.ts";
+import type { Line } from "../shared/input/read-lines.ts";
 import { type RecordOptions, readRecords } from "./read-records.ts";
 
 const START = { offset: 0, number: 1 };

@@ -2,7 +2,7 @@ import { finished } from "node:stream/promises";
 import { CsvError, Parser } from "csv-parse";
 import { CliError } from "../cli-error.ts";
 import { END_OF_DATA, markHider, valueOfCell, whyUnclear } from "./cell-syntax.ts";
-import { type Line, TOO_LONG } from "./read-lines.ts";
+import { type Line, TOO_LONG } from "../shared/input/read-lines.ts";
 import {
   isBlank,
   isComment,

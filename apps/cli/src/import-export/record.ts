@@ -3,8 +3,8 @@ import type { EncodingName, RawEntry, RawSibling } from "@coterie/client";
 import { decodeUtf8, encodeUtf8, isWellFormed } from "@coterie/core";
 import { checkJsonDepth, VALUE_DEPTH_MAX } from "@coterie/core/internal";
 import { bytesIn } from "@coterie/gateway/entries";
-import { jsonLine } from "../output/json-line.ts";
-import { contextBytesToText, keyToJson } from "../output/key-value-text.ts";
+import { jsonLine } from "../shared/output/json-line.ts";
+import { contextBytesToText, keyToJson } from "../shared/output/key-value-text.ts";
 import {
   type BucketKind,
   type ImportRecord,

@@ -11,7 +11,7 @@ import { withoutExpired } from "@coterie/data-types/internal";
 import { parseRowKey } from "@coterie/shard-engine";
 import { highestStamp, live, timeOfWrite, type VersionSet } from "@coterie/versions";
 import { type Bucket, BucketMode } from "@coterie/wire";
-import { cleanUpAtSignals } from "../process/clean-up-at-signals.ts";
+import { cleanUpAtSignals } from "../shared/process/clean-up-at-signals.ts";
 import type { ExportedEntry } from "./record.ts";
 
 /** The cluster may have another bucket of this name by now, in which the saved clocks would mean something else. */

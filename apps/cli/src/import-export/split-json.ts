@@ -1,6 +1,6 @@
 import { Tokenizer, TokenizerError, TokenType } from "@streamparser/json";
 import { CliError } from "../cli-error.ts";
-import { LINE_BYTES_MAX, type Line, TOO_LONG } from "./read-lines.ts";
+import { LINE_BYTES_MAX, type Line, TOO_LONG } from "../shared/input/read-lines.ts";
 
 const { LEFT_BRACE, LEFT_BRACKET, RIGHT_BRACE, RIGHT_BRACKET, COLON, COMMA } = TokenType;
 

@@ -136,9 +136,9 @@ export const BACKUP_HISTORY_MUTATIONS: readonly Mutation[] = [
     edit("backup/save/save-cluster.js", "{ unread: [], ...file }", "file"),
   ),
   mutationShownBy(
-    { folder: "apps/cli/src/input", file: "moment.test.ts", title: "is refused" },
+    { folder: "apps/cli/src/shared/input", file: "moment.test.ts", title: "is refused" },
     "backup history: an hour that came twice is taken for the first",
-    editOfFile("apps/cli/src/input/moment.ts", "second !== undefined", "false"),
+    editOfFile("apps/cli/src/shared/input/moment.ts", "second !== undefined", "false"),
   ),
   mutationShownBy(
     { folder: "test/kubernetes", file: "settings.test.ts", title: "the pod for a restore" },

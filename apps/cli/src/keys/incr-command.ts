@@ -1,0 +1,47 @@
+import { type Command, InvalidArgumentError } from "@commander-js/extra-typings";
+import { counter } from "@coterie/client";
+import { inGroup } from "../shared/connection/group-option.ts";
+import { addTypedOptions, ValueAt } from "./typed-options.ts";
+import { withFailFastStore } from "../shared/connection/with-store.ts";
+import { ttl } from "../shared/input/ttl.ts";
+import type { Terminal } from "../shared/output/terminal.ts";
+import { printWritten } from "./write-result.ts";
+
+export function define(command: Command, terminal: Terminal): void {
+  addTypedOptions(command, "counter")
+    .argument("[by]", "whole number to add; write a negative one after --", wholeNumber, 1)
+    .option("--ttl <duration>", "count in fixed windows of this length: 1s, 1m, 1h, 1d", ttl)
+    .action(async (bucket, key, by, options) => {
+      const at = new ValueAt(counter(), options);
+      const { w, ttl: ttlMs } = options;
+      const written = await withFailFastStore(options, (store, asked) =>
+        inGroup(store.bucket(bucket, { type: at.type }), options.group).updateAndGet(
+          key,
+          (changes) => at.changesOf(changes).increment(by),
+          { ...asked(), w, ttlMs },
+        ),
+      );
+      // A copy has no `value` if the node has told none, as to a user who may only write.
+      const { value } = { ...written };
+      const count = value === undefined ? undefined : at.valueIn(value);
+      printWritten(terminal, options.json === true, "counted", written, count);
+    });
+}
+
+export const help = (program: string): string => `
+All increments count, also those that are made at the same time, or while nodes cannot reach one another. The first use
+creates the bucket, with mode types. If the answer is lost (exit code 5), the increment may have counted: read the counter
+before you repeat it.
+
+Examples:
+  ${program} incr hits /home
+  ${program} incr stock apples -- -12
+  ${program} incr posts p1 --field likes
+  ${program} incr calls alice --ttl 1m
+  ${program} get hits /home`;
+
+function wholeNumber(text: string): number {
+  const value = Number(text);
+  if (text.trim() !== "" && Number.isSafeInteger(value)) return value;
+  throw new InvalidArgumentError("It must be a whole number.");
+}

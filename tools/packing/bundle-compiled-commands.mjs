@@ -43,10 +43,10 @@ async function bundle(name, commands, output, external) {
       {
         name: "other commands stay out",
         setup: ({ onResolve }) =>
-          onResolve({ filter: /^\.\/commands\// }, ({ path, importer }) =>
-            // Packages may have a folder of this name as well.
+          onResolve({ filter: /-command\.js$/ }, ({ path, importer }) =>
+            // Packages may have a file of such a name as well.
             dirname(importer) !== join(root, "apps/cli/dist") ||
-            commands.some((command) => path === `./commands/${command}.js`)
+            commands.some((command) => path.endsWith(`/${command}-command.js`))
               ? undefined
               : { path, external: true },
           ),

@@ -45,7 +45,7 @@ export function functionsOf(object: object): string[] {
 
 /** `ReadableBucket`, and every class in the SDK's sources that extends it. */
 async function bucketClasses(): Promise<{ name: string; prototype: object }[]> {
-  const core = join(import.meta.dirname, "../../client/src/core");
+  const core = join(import.meta.dirname, "../../client/src");
   const files = readdirSync(core, { recursive: true, encoding: "utf8" }).filter((file) =>
     /(?<!\.test)\.ts$/.test(file),
   );

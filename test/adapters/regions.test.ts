@@ -4,7 +4,7 @@ import type { Store } from "@coterie/client";
 import { CoterieSessionStore, type CoterieSessionStoreOptions } from "@coterie/express-session";
 import { KeyvCoterie } from "@coterie/keyv";
 import { Scenario } from "@coterie/simulator";
-import { SdkProcess } from "@coterie/simulator/internal";
+import { SdkProcess } from "@coterie/simulator/scenario";
 import { BucketMode, CreateBucketRequestSchema, create } from "@coterie/wire";
 import { CoterieProvider } from "@coterie/yjs";
 import type { Request } from "express";

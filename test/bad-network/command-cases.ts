@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { readPages } from "@coterie/backup/internal";
+import { readPages } from "@coterie/backup";
 import { counter, set } from "@coterie/client";
 import type { ClusterLook } from "@coterie/lab/console";
 import { parseRowKey } from "@coterie/shard-engine";

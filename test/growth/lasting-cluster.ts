@@ -9,11 +9,10 @@ import {
   MEMORY_CODECS,
   MemoryDisk,
   MemoryVolume,
-} from "@coterie/backup/internal";
+} from "@coterie/backup";
 import { Store } from "@coterie/client/core";
 import { type NodeId, randomBytes, toHex } from "@coterie/core";
-import { isFailure, StorageNode } from "@coterie/node";
-import { serveOperation } from "@coterie/node/internal";
+import { isFailure, StorageNode, serveOperation } from "@coterie/node";
 import type { CarriedFrame } from "@coterie/peer-session/testing";
 import { beginChange, type ChangeRequest } from "@coterie/rebalance";
 import { parseRowKey, ShardEngine } from "@coterie/shard-engine";

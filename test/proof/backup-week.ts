@@ -13,7 +13,7 @@ import {
   readCursor,
   readKeys,
   type SavedKey,
-} from "@coterie/backup/internal";
+} from "@coterie/backup";
 import { mapConcurrently } from "@coterie/client/core";
 import { compareBytes } from "@coterie/core";
 import { localDirectory } from "../../apps/cli/src/backup/local-directory.ts";

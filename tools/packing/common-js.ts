@@ -48,8 +48,8 @@ export function fieldsForCommonJs(manifest: Manifest): object {
     if (subpath !== ".") subpaths[subpath.slice("./".length)] = [types];
   }
   return {
-    // A package without public names has only the entry `internal`.
-    ...("." in exports && { main: "./dist/index.cjs", types: "./dist/index.d.ts" }),
+    main: "./dist/index.cjs",
+    types: "./dist/index.d.ts",
     typesVersions: { "*": subpaths },
     exports,
   };

@@ -1,14 +1,16 @@
 import { openStore, type Store } from "@coterie/client/core";
 import { SeededRandom, systemTimers } from "@coterie/core";
 import {
+  CounterLoad,
   EventLog,
   History,
   judge,
   type KeyedOperation,
+  LinearizableLoad,
   type LoggedEvent,
+  RecordedClient,
   type Violation,
 } from "@coterie/simulator";
-import { CounterLoad, LinearizableLoad, RecordedClient } from "@coterie/simulator/internal";
 import { checkFaults, checkProgress } from "./check-progress.ts";
 import { CHAOS_BUCKET, ClientLoad } from "./clients/client-load.ts";
 import { FeedCopy } from "./clients/feed-copy.ts";

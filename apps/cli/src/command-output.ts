@@ -1,7 +1,7 @@
 import { CliError, ExitCode } from "./cli-error.ts";
 import type { CommandEntry } from "./commands.ts";
-import type { Terminal } from "./shared/output/terminal.ts";
 import { printError } from "./run.ts";
+import type { Terminal } from "./shared/output/terminal.ts";
 
 /** How long a command that is done may keep its process, for example by an open connection. */
 const LINGER_MS = 3_000;

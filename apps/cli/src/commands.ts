@@ -91,7 +91,11 @@ const data: readonly CommandEntry[] = [
     summary: "change several linearizable keys in one transaction",
     load: () => import("./keys/commit/commit-command.ts"),
   },
-  { name: "touch", summary: "let a value expire later", load: () => import("./keys/touch-command.ts") },
+  {
+    name: "touch",
+    summary: "let a value expire later",
+    load: () => import("./keys/touch-command.ts"),
+  },
   {
     name: "feed",
     summary: "record and read the changes of a bucket",

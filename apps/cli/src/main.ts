@@ -3,8 +3,8 @@ import nodeModule from "node:module";
 import process from "node:process";
 import { CommandOutput } from "./command-output.ts";
 import { commandOf } from "./commands.ts";
-import { obeyNohup } from "./shared/process/hangup.ts";
 import { run } from "./run.ts";
+import { obeyNohup } from "./shared/process/hangup.ts";
 
 // From Node 22 on, the next start finds the modules that `run` loads compiled.
 (nodeModule as { enableCompileCache?: () => void }).enableCompileCache?.();

@@ -1,7 +1,6 @@
 // The entries of a transaction or a batch in JSON. `coterie commit` loads this file without the rest of the gateway.
 import type { IndexQuery, Key, RawBucket, RawValue } from "@coterie/client";
-import { encodeUtf8, isWellFormed } from "@coterie/core";
-import { durationMsOf, keepsItsValue } from "@coterie/core/internal";
+import { durationMsOf, encodeUtf8, isWellFormed, keepsItsValue } from "@coterie/core";
 import * as z from "zod";
 import { LIMITS } from "./limits.ts";
 

@@ -1,7 +1,7 @@
 // The parameters that several endpoints take. Their schemas check the requests, and describe them in /openapi.json.
 import { isUtf8 } from "node:buffer";
 import type { CallOptions, Key, PutOptions, RawBucket } from "@coterie/client";
-import { durationMsOf } from "@coterie/core/internal";
+import { durationMsOf } from "@coterie/core";
 import * as z from "zod";
 import { LIMITS } from "./limits.ts";
 import { invalid, tooFewNodes } from "./problem.ts";

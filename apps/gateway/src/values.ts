@@ -7,7 +7,7 @@ import {
   type RawRead,
   type RawValue,
 } from "@coterie/client";
-import { checkJsonDepth, VALUE_DEPTH_MAX, whyNotJson } from "@coterie/core/internal";
+import { checkJsonDepth, VALUE_DEPTH_MAX, whyNotJson } from "@coterie/core";
 import * as z from "zod";
 import { bytesIn } from "./entries.ts";
 import { LIMITS } from "./limits.ts";

@@ -1,4 +1,4 @@
-import { nodesInWords } from "@coterie/core/internal";
+import { nodesInWords } from "@coterie/core";
 
 /** "n1", "n1 and n2", "n1, n2 and n3". Of a long list, most are only counted. */
 export function list(words: readonly string[]): string {

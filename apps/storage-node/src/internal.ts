@@ -4,4 +4,4 @@ export {
   compact,
   diskSpaceOf,
   withoutQuarantineAdvice,
-} from "@coterie/storage-sqlite/internal";
+} from "@coterie/storage-sqlite";

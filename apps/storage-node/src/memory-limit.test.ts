@@ -5,7 +5,7 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { nodeSettingsSchema } from "./config/node-settings.ts";
 import { memoryLimit, withinMemory } from "./memory-limit.ts";
 
-vi.mock("@coterie/storage-sqlite/internal", async (original) => ({
+vi.mock("@coterie/storage-sqlite", async (original) => ({
   ...(await original<object>()),
   defaultShards: () => 24,
 }));

@@ -1,6 +1,6 @@
 // How a node fits into the memory that it may use. docs/sizing.md has the same figures.
 import { totalmem } from "node:os";
-import { defaultShards, shardsOf } from "@coterie/storage-sqlite/internal";
+import { defaultShards, shardsOf } from "@coterie/storage-sqlite";
 import { type NodeSettings, nodeSettingsSchema } from "./config/node-settings.ts";
 
 const MIB = 1 << 20;

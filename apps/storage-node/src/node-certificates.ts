@@ -13,7 +13,7 @@ import {
   expiryInWords,
   firstToExpire,
   OpenConnections,
-} from "@coterie/transport-grpc/internal";
+} from "@coterie/transport-grpc/client";
 import type { NodeSettings } from "./config/node-settings.ts";
 import { StartFailure } from "./start-failure.ts";
 

@@ -2,7 +2,7 @@ import { systemTimers, type Timers } from "@coterie/core";
 import type { NodePorts } from "@coterie/node";
 import { type ShardMailbox, StorageError } from "@coterie/shard-engine";
 import { CommittedRowCache } from "@coterie/shard-engine/local";
-import { type NodeShards, openNodeShards } from "@coterie/storage-sqlite/internal";
+import { type NodeShards, openNodeShards } from "@coterie/storage-sqlite";
 import type { NodeSettings } from "./config/node-settings.ts";
 import { StartFailure } from "./start-failure.ts";
 

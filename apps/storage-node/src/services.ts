@@ -6,8 +6,7 @@ import {
   type ServiceImplementation,
   type UnaryContext,
 } from "@coterie/transport-grpc";
-import { AdminService, KvService, ReplicaService } from "@coterie/wire";
-import { NODE_METADATA } from "@coterie/wire/internal";
+import { AdminService, KvService, NODE_METADATA, ReplicaService } from "@coterie/wire";
 
 /** Adds the node's services to a new server, which is not bound yet. */
 export function buildServer(

@@ -10,6 +10,7 @@ import {
 } from "@coterie/core";
 import {
   type Beginning,
+  checkStart,
   JoinRefused,
   type LogLevelPort,
   type NodeEvent,
@@ -18,11 +19,10 @@ import {
   StorageNode,
   type StorageNodeConfig,
   StoreFailure,
+  Tick,
 } from "@coterie/node";
-import { checkStart, Tick } from "@coterie/node/internal";
 import type { MetaEntry } from "@coterie/shard-engine";
-import { reclaim } from "@coterie/storage-sqlite";
-import { diskSpaceOf } from "@coterie/storage-sqlite/internal";
+import { diskSpaceOf, reclaim } from "@coterie/storage-sqlite";
 import { GrpcDialer, type GrpcServer, ipsToListen } from "@coterie/transport-grpc";
 import { ReplicaService } from "@coterie/wire";
 import { whyUsersNeedTls } from "./config/layered-config.ts";

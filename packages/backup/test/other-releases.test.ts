@@ -1,6 +1,5 @@
 import { decodeUtf8, encodeUtf8 } from "@coterie/core";
-import { BucketSchema, create, type User, UserSchema } from "@coterie/wire";
-import { IndexSchema } from "@coterie/wire/internal";
+import { BucketSchema, create, IndexSchema, type User, UserSchema } from "@coterie/wire";
 import { expect, test } from "vitest";
 import { MANIFEST, readManifest, SUMS, writeManifest } from "../src/files/manifest-file.ts";
 import { definitionsOf, EMPTY_CATALOG, withBuckets, withUsers } from "../src/log/catalog.ts";

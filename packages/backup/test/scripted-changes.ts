@@ -1,12 +1,15 @@
 import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import { toHex } from "@coterie/core";
 import { parseRowKey, rowKey } from "@coterie/shard-engine";
-import { type BackupRow, BackupRowSchema, BucketSchema, create } from "@coterie/wire";
 import {
   BackupCursorSchema,
+  type BackupRow,
+  BackupRowSchema,
+  BucketSchema,
+  create,
   type ReadBackupChangesResponse,
   ReadBackupChangesResponseSchema,
-} from "@coterie/wire/internal";
+} from "@coterie/wire";
 import { ChangedKeys, type SavedKey } from "../src/files/sorted-keys.ts";
 import type { Mark } from "../src/model/mark.ts";
 import type { Backup } from "../src/read/backup.ts";

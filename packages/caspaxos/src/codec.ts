@@ -1,5 +1,4 @@
-import { ByteReader, ByteWriter, CodecError, isNodeId } from "@coterie/core";
-import { readList } from "@coterie/core/internal";
+import { ByteReader, ByteWriter, CodecError, isNodeId, readList } from "@coterie/core";
 import type { AcceptorState } from "./acceptor.ts";
 import type { Ballot } from "./ballot.ts";
 import type { Membership } from "./membership.ts";

@@ -8,6 +8,16 @@ export {
   encodeReply,
   encodeRequest,
 } from "./codec.ts";
+export type { LinearizableProposal, PaxosReply, PaxosRequest } from "./linearizable/messages.ts";
+export {
+  ballotAfter,
+  COUNTERS,
+  coversMajorities,
+  LINEARIZABLE_RULES,
+  majorityOf,
+  type ReplicaStanding,
+} from "./linearizable/rules.ts";
+export { jsonValuesOfState, STATE_FORM, summaryOf } from "./linearizable/state-summary.ts";
 export { type AcceptorSets, founders, type Membership } from "./membership.ts";
 export type {
   AcceptedReply,

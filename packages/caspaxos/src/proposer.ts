@@ -1,5 +1,4 @@
-import { assert, isNodeId, type NodeId } from "@coterie/core";
-import { backoffMs } from "@coterie/core/internal";
+import { assert, backoffMs, isNodeId, type NodeId } from "@coterie/core";
 import { type Ballot, compareBallots } from "./ballot.ts";
 import { type AcceptorSets, changeMembership, type Membership } from "./membership.ts";
 import type { Proposal, Reply, Request } from "./message.ts";

@@ -1,6 +1,6 @@
 // Tries every order of answers, losses, timers and aborts against the shipped `Attempts`. The nodes are a model.
 import { assert } from "@coterie/core";
-import { SECOND_WRITE_MS } from "@coterie/versions/internal";
+import { SECOND_WRITE_MS } from "@coterie/versions";
 import { ClientReplySchema, create, Error_Code, ErrorSchema } from "@coterie/wire";
 import {
   type Attempt,

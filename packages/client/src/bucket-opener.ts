@@ -1,6 +1,5 @@
 import type { Clock } from "@coterie/core";
-import { BucketMode } from "@coterie/wire";
-import { LEASE_BUCKETS, type Place } from "@coterie/wire/internal";
+import { BucketMode, LEASE_BUCKETS, type Place } from "@coterie/wire";
 import { BucketWithCodec } from "./buckets/bucket-with-codec.ts";
 import { LinearizableBucket } from "./buckets/linearizable-bucket.ts";
 import { MergedBucket } from "./buckets/merged-bucket.ts";

@@ -9,8 +9,8 @@ import {
   DialCredentials,
   GrpcDialer,
   OwnCertificates,
+  proxyTrust,
 } from "@coterie/transport-grpc/client";
-import { proxyTrust } from "@coterie/transport-grpc/internal";
 import { KvService } from "@coterie/wire";
 import type { ChannelCredentials } from "@grpc/grpc-js";
 import { CoterieError, openStore, type Store, type StoreOptions } from "./core.ts";

@@ -1,4 +1,4 @@
-import { shareInstances } from "@coterie/core/internal";
+import { shareInstances } from "@coterie/core";
 
 /**
  * What went wrong, for programs.

@@ -5,8 +5,8 @@
  */
 export type { LinkLimits } from "@coterie/peer-session";
 export type { CertificateFiles } from "@coterie/transport-grpc/client";
-export { type ConnectOptions, type ConnectTarget, connect } from "./connect.ts";
 export type { ReadNumbers } from "./buckets/raw-bucket.ts";
+export { type ConnectOptions, type ConnectTarget, connect } from "./connect.ts";
 export {
   type AbsentRead,
   type AlterBucketOptions,

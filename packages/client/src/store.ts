@@ -1,7 +1,14 @@
-import { type Clock, systemClock, systemRandom, systemTimers, toHex } from "@coterie/core";
-import { TRAFFIC, warnOnce } from "@coterie/core/internal";
+import {
+  type Clock,
+  systemClock,
+  systemRandom,
+  systemTimers,
+  TRAFFIC,
+  toHex,
+  warnOnce,
+} from "@coterie/core";
 import { LINK_LIMITS as ALL_LINK_LIMITS, type LinkLimits } from "@coterie/peer-session";
-import { LEASE_BUCKETS } from "@coterie/wire/internal";
+import { LEASE_BUCKETS } from "@coterie/wire";
 import { type Bookmark, BookmarkEntries } from "./bookmarks/bookmark.ts";
 import { BucketOpener, type TypeOptions } from "./bucket-opener.ts";
 import type { LinearizableBucket, LinearizableOptions } from "./buckets/linearizable-bucket.ts";

@@ -1,9 +1,9 @@
 import { expectTypeOf, test } from "vitest";
 import * as z from "zod";
-import { union } from "./merge/index.ts";
 import type { LinearizableBucket, VersionedRead } from "./buckets/linearizable-bucket.ts";
 import type { MergedBucket } from "./buckets/merged-bucket.ts";
 import type { SiblingBucket } from "./buckets/sibling-bucket.ts";
+import { union } from "./merge/index.ts";
 import type { Read, SettledRead } from "./result.ts";
 import type { Store } from "./store.ts";
 

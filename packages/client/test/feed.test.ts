@@ -1,7 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { encodeUtf8 } from "@coterie/core";
-import { Error_Code, GetResponseSchema, ReadFeedResponseSchema } from "@coterie/wire";
-import { Regions } from "@coterie/wire/internal";
+import { Error_Code, GetResponseSchema, ReadFeedResponseSchema, Regions } from "@coterie/wire";
 import { expect, test } from "vitest";
 import { refuse, type Script, ScriptedCluster } from "./scripted-cluster.ts";
 

@@ -1,12 +1,7 @@
 import { BucketMode, type ClientCall } from "@coterie/wire";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { type BucketDefinition, CoterieError, type ManyError, register } from "../src/core.ts";
 import { shortageOfOwners } from "../src/definitions/bucket-guard.ts";
-import {
-  type BucketDefinition,
-  CoterieError,
-  type ManyError,
-  register,
-} from "../src/core.ts";
 import { obey, ScriptedCluster } from "./scripted-cluster.ts";
 
 let cluster: ScriptedCluster;

@@ -1,7 +1,6 @@
 import { VirtualTime } from "@coterie/core/testing";
 import { IntervalClock } from "@coterie/vector-clock";
-import { encodeContextToken, readContextToken } from "@coterie/versions";
-import { foldCountAfter } from "@coterie/versions/internal";
+import { encodeContextToken, foldCountAfter, readContextToken } from "@coterie/versions";
 import {
   create,
   Error_Code,

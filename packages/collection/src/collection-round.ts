@@ -1,7 +1,6 @@
-import { assert, type NodeId } from "@coterie/core";
-import { epochWarning } from "@coterie/core/internal";
+import { assert, epochWarning, type NodeId } from "@coterie/core";
 import type { Era, RoundNumber } from "@coterie/versions";
-import { ROUNDS_PER_EPOCH } from "@coterie/versions/internal";
+import { ROUNDS_PER_EPOCH } from "@coterie/versions";
 
 /** The messages that a round sends, one kind for each step. Each answer goes to `CollectionRound.receive`. */
 export type RoundMessage<Row> =

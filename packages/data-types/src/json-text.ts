@@ -1,5 +1,4 @@
-import { CodecError, decodeUtf8 } from "@coterie/core";
-import { whyRounded } from "@coterie/core/internal";
+import { CodecError, decodeUtf8, whyRounded } from "@coterie/core";
 
 /** Deeper values are refused, so that no value can exhaust the stack of a node. */
 const DEPTH_MAX = 100;

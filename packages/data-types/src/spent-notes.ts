@@ -1,7 +1,7 @@
 // What a removal has noted of a counter matters only while the noted series has a tally ("Notes" in
 // docs/internals/data-types.md).
 import type { Version, VersionSet } from "@coterie/versions";
-import { isOfUndo } from "@coterie/versions/internal";
+import { isOfUndo } from "@coterie/versions";
 import { decodeEntry, type Path, placeOf } from "./entry.ts";
 import { countOf, type Tally } from "./tally.ts";
 

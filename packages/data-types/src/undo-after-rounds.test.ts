@@ -1,6 +1,5 @@
 // Undos of a counter with any windows, while rounds drop its notes and collect its row.
-import { EMPTY_VERSIONS, mergeVersions, type VersionSet } from "@coterie/versions";
-import { UndoDots } from "@coterie/versions/internal";
+import { EMPTY_VERSIONS, mergeVersions, UndoDots, type VersionSet } from "@coterie/versions";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { Replica } from "../test/replica.ts";

@@ -11,7 +11,7 @@
 // So two runs at the same time write the same tallies, and a later run finds them.
 import { encodeUtf8 } from "@coterie/core";
 import type { Version } from "@coterie/versions";
-import { hashOf, isOfUndo, type KeyToUndo, type UndoWrite } from "@coterie/versions/internal";
+import { hashOf, isOfUndo, type KeyToUndo, type UndoWrite } from "@coterie/versions";
 import { type Entry, encodeEntry, entryOf, type Path } from "./entry.ts";
 import { type Count, Counter, countOf, countText, isNote, type Tally } from "./tally.ts";
 

@@ -1,5 +1,10 @@
-import { decodeVersions, EMPTY_VERSIONS, encodeVersions, type VersionSet } from "@coterie/versions";
-import { UndoDots } from "@coterie/versions/internal";
+import {
+  decodeVersions,
+  EMPTY_VERSIONS,
+  encodeVersions,
+  UndoDots,
+  type VersionSet,
+} from "@coterie/versions";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Replica, write } from "../test/replica.ts";

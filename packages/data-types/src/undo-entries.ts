@@ -2,13 +2,13 @@
 // itself, so that later changes of the key stay. `undo.ts` of `@coterie/versions` says how the result is written.
 import { laterStamp, nextStamp, ZERO_STAMP } from "@coterie/hybrid-clock";
 import { type Dot, IntervalClock } from "@coterie/vector-clock";
-import { mergeVersions, type Version, type VersionSet } from "@coterie/versions";
 import {
   copyOf,
   hasLaterWrite,
   isOfUndo,
   type KeyToUndo,
   laterWrites,
+  mergeVersions,
   newerThan,
   originOf,
   tombstoneOf,
@@ -16,8 +16,10 @@ import {
   type Undone,
   type UndoRun,
   type UndoWrite,
+  type Version,
+  type VersionSet,
   withUndo,
-} from "@coterie/versions/internal";
+} from "@coterie/versions";
 import { dotsOf } from "./apply-changes.ts";
 import { isLater } from "./contents.ts";
 import { encodeEntry, entryOf, placeOf } from "./entry.ts";

@@ -5,18 +5,16 @@ import {
   decodeVersions,
   EMPTY_VERSIONS,
   encodeVersions,
+  type KeyToUndo,
   live,
   mergeVersions,
   mint,
-  type VersionSet,
-} from "@coterie/versions";
-import {
-  type KeyToUndo,
   UndoDots,
   type Undone,
   type UndoRun,
   undoValues,
-} from "@coterie/versions/internal";
+  type VersionSet,
+} from "@coterie/versions";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { Replica, write } from "../test/replica.ts";

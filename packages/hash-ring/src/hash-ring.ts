@@ -1,5 +1,5 @@
 import type { NodeId } from "@coterie/core";
-import { checkOptions, OPTION, type OptionRules } from "@coterie/core/internal";
+import { checkOptions, OPTION, type OptionRules } from "@coterie/core";
 import { plainKeyToken } from "./key-token.ts";
 import { checkIds, type Owner, type OwnerInput, ownersById, withoutRegion } from "./owner.ts";
 import { sortedTokens } from "./walk.ts";

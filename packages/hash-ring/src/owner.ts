@@ -5,7 +5,7 @@ import {
   OPTION,
   type OptionRules,
   warnOfLikelyNames,
-} from "@coterie/core/internal";
+} from "@coterie/core";
 
 /** A node that owns a part of the hash space. */
 export interface Owner {

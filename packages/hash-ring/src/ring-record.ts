@@ -6,9 +6,10 @@ import {
   decodeUtf8,
   encodeUtf8,
   isNodeId,
+  LEVEL_OF,
   type NodeId,
+  readList,
 } from "@coterie/core";
-import { LEVEL_OF, readList } from "@coterie/core/internal";
 import { FEATURE_LEVEL } from "./feature-level.ts";
 import type { Owner } from "./owner.ts";
 

@@ -1,5 +1,5 @@
 import type { NodeId } from "@coterie/core";
-import { checkOptions, OPTION, type OptionRules } from "@coterie/core/internal";
+import { checkOptions, OPTION, type OptionRules } from "@coterie/core";
 import type { Assignment } from "./assignment.ts";
 import type { Bounds } from "./bounds.ts";
 import { planOf } from "./cells.ts";

@@ -2,14 +2,17 @@ import {
   ByteReader,
   ByteWriter,
   CodecError,
+  checkOptions,
   compareBytes,
   decodeUtf8,
   encodeUtf8,
   isWellFormed,
+  OPTION,
+  type OptionRules,
+  systemWarning,
   type Token,
   xxh64,
 } from "@coterie/core";
-import { checkOptions, OPTION, type OptionRules, systemWarning } from "@coterie/core/internal";
 import { readToken, writeToken } from "./digest-codec.ts";
 import {
   decodeExchangeReply,

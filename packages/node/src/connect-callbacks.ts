@@ -1,9 +1,9 @@
 import { ALL_REGIONS } from "@coterie/hash-ring/internal";
+import type { PeerService } from "./api/peer-calls/peer-service.ts";
+import type { Core } from "./cluster/core/core.ts";
 import { boundariesOf } from "./cluster/peers/boundaries.ts";
 import { type RemovalNotice, removalNoticeIn } from "./cluster/peers/removed-node.ts";
 import { requestRegion } from "./cluster/peers/request-region.ts";
-import type { Core } from "./cluster/core/core.ts";
-import type { PeerService } from "./api/peer-calls/peer-service.ts";
 import type { Features } from "./feature-list.ts";
 
 /**

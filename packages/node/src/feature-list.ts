@@ -1,19 +1,19 @@
-import { wireCuts } from "./features/backup/cut/wire-cuts.ts";
-import { wireBackup } from "./features/backup/wire-backup.ts";
-import { wireCollection } from "./upkeep/collection/wire-collection.ts";
+import { type OperatorsFeature, wireOperators } from "./api/operators/wire-operators.ts";
 import type { Core } from "./cluster/core/core.ts";
 import { type Answerers, answerersOf, type Feature } from "./cluster/core/feature.ts";
 import { wireBuckets, wireMembers, wireRing, wireStorage } from "./cluster/core/wire-core.ts";
+import { type StartFeature, type StartHooks, wireStart } from "./cluster/start/wire-start.ts";
+import { wireCuts } from "./features/backup/cut/wire-cuts.ts";
+import { wireBackup } from "./features/backup/wire-backup.ts";
 import { type FeedFeature, wireFeed } from "./features/feed/wire-feed.ts";
-import { wireHints } from "./upkeep/hints/wire-hints.ts";
 import { wireIndexMaintenance } from "./features/indexes/index-maintenance.ts";
 import { wireQueries } from "./features/indexes/wire-queries.ts";
 import { type LinearizableFeature, wireLinearizable } from "./linearizable/wire-linearizable.ts";
-import { type OperatorsFeature, wireOperators } from "./api/operators/wire-operators.ts";
-import { wireRepair } from "./upkeep/repair/wire-repair.ts";
 import { type RequestsFeature, wireRequests } from "./requests/wire-requests.ts";
+import { wireCollection } from "./upkeep/collection/wire-collection.ts";
+import { wireHints } from "./upkeep/hints/wire-hints.ts";
+import { wireRepair } from "./upkeep/repair/wire-repair.ts";
 import { wireRingChanges } from "./upkeep/ring-changes/wire-ring-changes.ts";
-import { type StartFeature, type StartHooks, wireStart } from "./cluster/start/wire-start.ts";
 
 /** The features of a node, and those of them that the node itself uses. */
 export interface Features {

@@ -1,11 +1,10 @@
 import type { Clock, Random, Timers } from "@coterie/core";
 import type { Dialer } from "@coterie/peer-session";
 import type { ShardMailbox } from "@coterie/shard-engine";
-import type { ExchangeRequest, ExchangeResponse } from "@coterie/wire";
-import type { RequestCounts } from "@coterie/wire/internal";
-import type { NodeEvent } from "./node-event.ts";
+import type { ExchangeRequest, ExchangeResponse, RequestCounts } from "@coterie/wire";
 import type { AnsweredRequest } from "./local/observation/answered-request.ts";
 import type { Spans } from "./local/observation/spans.ts";
+import type { NodeEvent } from "./node-event.ts";
 
 /** Everything that a node needs from outside. The app passes sockets and disks, the simulator virtual ones. */
 export interface NodePorts<Mailbox = ShardMailbox> {

@@ -1,5 +1,4 @@
-import { xxh64 } from "@coterie/core";
-import { TRAFFIC } from "@coterie/core/internal";
+import { TRAFFIC, xxh64 } from "@coterie/core";
 import type { Circuit } from "./circuit.ts";
 import { Fifo } from "./fifo.ts";
 import { InFlight } from "./in-flight.ts";

@@ -1,4 +1,4 @@
-import { TRAFFIC } from "@coterie/core/internal";
+import { TRAFFIC } from "@coterie/core";
 
 /** When a circuit opens and how soon it tries again. All times in milliseconds. */
 export interface CircuitLimits {

@@ -3,13 +3,19 @@ export { Capacity } from "@coterie/core";
 export type { CallResult } from "./call-table.ts";
 export type { CircuitState } from "./circuit.ts";
 export type { InFrame, OutFrame } from "./deprecated.ts";
+export { Fifo } from "./fifo.ts";
+export { LatenessJudge } from "./lateness-judge.ts";
 export {
+  LARGE_BYTES,
   LINK_LIMITS,
   type LinkLimits,
+  neededMs,
   SERVER_LIMITS,
   type ServerLimits,
   TIMEOUT_MS_MAX,
+  transferMs,
 } from "./limits.ts";
+export { type PeerHealth, STATUS, type Status } from "./peer-health.ts";
 export { type LinkState, PeerLink, type PeerLinkOptions } from "./peer-link.ts";
 export type {
   AnyCall,
@@ -21,6 +27,7 @@ export type {
   RequestFrame,
   ResponseFrame,
 } from "./ports.ts";
+export type { OpenCall } from "./session-server.ts";
 export {
   type CallContext,
   type Greeting,
@@ -29,3 +36,4 @@ export {
   SessionServer,
   type SessionServerOptions,
 } from "./session-server.ts";
+export { Tick } from "./tick.ts";

@@ -1,5 +1,5 @@
 import type { Clock, Timers } from "@coterie/core";
-import { TRAFFIC } from "@coterie/core/internal";
+import { TRAFFIC } from "@coterie/core";
 import { Alarm } from "./alarm.ts";
 import { PeerHealth, QUIET_MS } from "./peer-health.ts";
 

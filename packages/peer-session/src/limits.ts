@@ -1,4 +1,4 @@
-import { TRAFFIC } from "@coterie/core/internal";
+import { TRAFFIC } from "@coterie/core";
 
 const { session } = TRAFFIC;
 

@@ -1,5 +1,5 @@
 import type { Clock, Identity, Random, Timers } from "@coterie/core";
-import { Backoff, TRAFFIC } from "@coterie/core/internal";
+import { Backoff, TRAFFIC } from "@coterie/core";
 import { Alarm } from "./alarm.ts";
 import { type CallListener, type CallResult, CallTable } from "./call-table.ts";
 import { Circuit, type CircuitLimits, type CircuitState } from "./circuit.ts";

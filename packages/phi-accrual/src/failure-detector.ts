@@ -1,11 +1,13 @@
-import { assert, type Clock, systemClock } from "@coterie/core";
 import {
+  assert,
+  type Clock,
   checkOptions,
   OPTION,
   type OptionRules,
   optionsFor,
+  systemClock,
   withTypes,
-} from "@coterie/core/internal";
+} from "@coterie/core";
 import { PHI_RULES, PhiAccrual, type PhiAccrualOptions } from "./phi-accrual.ts";
 
 /** The options of a `FailureDetector`. Only the interval has no default. */

@@ -1,5 +1,14 @@
-import { type Clock, systemClock, systemTimers, type Timer, type Timers } from "@coterie/core";
-import { checkOptions, OPTION, type OptionRules, optionsFor } from "@coterie/core/internal";
+import {
+  type Clock,
+  checkOptions,
+  OPTION,
+  type OptionRules,
+  optionsFor,
+  systemClock,
+  systemTimers,
+  type Timer,
+  type Timers,
+} from "@coterie/core";
 import {
   DETECTOR_RULES,
   FailureDetector,

@@ -1,5 +1,4 @@
-import { assert } from "@coterie/core";
-import { checkOptions, OPTION, type OptionRules, withTypes } from "@coterie/core/internal";
+import { assert, checkOptions, OPTION, type OptionRules, withTypes } from "@coterie/core";
 import { ArrivalWindow } from "./arrival-window.ts";
 import { lnNormalTail } from "./normal-tail.ts";
 

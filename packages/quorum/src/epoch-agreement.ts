@@ -1,5 +1,5 @@
 import type { NodeId } from "@coterie/core";
-import { backoffMs } from "@coterie/core/internal";
+import { backoffMs } from "@coterie/core";
 import type { Ports, Replicas } from "./replicas.ts";
 
 interface AgreementPorts extends Pick<Ports, "clock" | "timers" | "random"> {

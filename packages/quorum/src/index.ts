@@ -1,4 +1,4 @@
-export { summaryOf as summaryOfLinearizableState } from "@coterie/caspaxos/internal";
+export { summaryOf as summaryOfLinearizableState } from "@coterie/caspaxos";
 export { type AskQuorumOptions, askQuorum, type QuorumAnswers } from "./ask-quorum.ts";
 export type { Bucket } from "./bucket.ts";
 export { Coordinator, type CoordinatorCounts, type CoordinatorOptions } from "./coordinator.ts";

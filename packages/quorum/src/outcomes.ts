@@ -1,6 +1,6 @@
 import type { HlcStamp } from "@coterie/hybrid-clock";
 import type { Era } from "@coterie/versions";
-import { type Minted, NOT_PRIMARY, WRONG_ERA } from "@coterie/versions/internal";
+import { type Minted, NOT_PRIMARY, WRONG_ERA } from "@coterie/versions";
 import type { Receipt } from "./receipt.ts";
 import type { ReplicaRefusalReason } from "./replica-failure.ts";
 

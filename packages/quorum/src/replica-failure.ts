@@ -1,4 +1,4 @@
-import type { RefusalReason, Refused } from "@coterie/versions/internal";
+import type { RefusalReason, Refused } from "@coterie/versions";
 
 /**
  * Why a replica has written or read nothing. Most reasons are those of its shard. Two are of the node itself:

@@ -1,6 +1,5 @@
 import type { Clock, NodeId, NodeIdList, Random, RowKey, Timers } from "@coterie/core";
-import type { Era } from "@coterie/versions";
-import type { Minted, RowRead, MintCommand as ShardMintCommand } from "@coterie/versions/internal";
+import type { Era, Minted, RowRead, MintCommand as ShardMintCommand } from "@coterie/versions";
 import type { Bucket } from "./bucket.ts";
 import type { Lateness } from "./lateness.ts";
 import type { ReplicaFailure } from "./replica-failure.ts";

@@ -1,5 +1,5 @@
 import type { NodeId } from "@coterie/core";
-import { nodesInWords } from "@coterie/core/internal";
+import { nodesInWords } from "@coterie/core";
 import { type Owner, type RecordedChange, type RingRecord, RingView } from "@coterie/hash-ring";
 import { whyNoClusterRing } from "@coterie/hash-ring/internal";
 import { withCells } from "./cell-changes.ts";

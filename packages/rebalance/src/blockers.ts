@@ -1,5 +1,5 @@
 import type { NodeId } from "@coterie/core";
-import { nodesInWords } from "@coterie/core/internal";
+import { nodesInWords } from "@coterie/core";
 import type { RingRecord, RingView } from "@coterie/hash-ring";
 import type { HintReport, NodeRingReport, Side } from "./report.ts";
 

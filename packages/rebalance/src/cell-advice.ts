@@ -1,7 +1,7 @@
 // What an operator is told about cells, in a plan and in the status. The only cures are a join and a regrouping,
 // because Kubernetes can neither remove nor replace a pod of the operator's choice.
 
-import { LEVEL_OF, nodesInWords } from "@coterie/core/internal";
+import { LEVEL_OF, nodesInWords } from "@coterie/core";
 import { compareRings, type Owner, type Ring, type RingRecord } from "@coterie/hash-ring";
 import { cellsOf, ownersIn, regionsOf } from "@coterie/hash-ring/internal";
 import {

@@ -1,7 +1,7 @@
 // What cells add to the orders of operators: when they are chosen, and which named ones are refused.
 
 import type { NodeId } from "@coterie/core";
-import { LEVEL_OF } from "@coterie/core/internal";
+import { LEVEL_OF } from "@coterie/core";
 import type { Owner, RingRecord } from "@coterie/hash-ring";
 import { ownersIn, regionsOf } from "@coterie/hash-ring/internal";
 import { incompleteCells, zonesOf } from "./cell-rules.ts";

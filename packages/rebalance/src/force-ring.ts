@@ -1,5 +1,5 @@
 import type { NodeId } from "@coterie/core";
-import { nodesInWords } from "@coterie/core/internal";
+import { nodesInWords } from "@coterie/core";
 import { oldAndNewOwners, type RingRecord } from "@coterie/hash-ring";
 import { type ChangeVerdict, refused } from "./change-orders.ts";
 

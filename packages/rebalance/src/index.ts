@@ -5,9 +5,13 @@ export {
   nodesOf,
 } from "./begin-change.ts";
 export type { ChangeBlocker } from "./blockers.ts";
+export { handoverBlockers, lastHintBlockers, nodesAcceptedAsLost } from "./blockers.ts";
+export { cellAdvice } from "./cell-advice.ts";
+export { whyCellsIncomplete, withCells } from "./cell-changes.ts";
 export type { ChangeVerdict } from "./change-orders.ts";
 export {
   abortChange,
+  changeAsOrdered,
   pauseChange,
   raiseFeatureLevel,
   resumeChange,
@@ -17,14 +21,17 @@ export {
 export type { Amendment, Blocker, ChangeScene, Step } from "./deprecated.ts";
 export { forceRing, STEPS_UNHEARD } from "./force-ring.ts";
 export { gainsAnew } from "./gains-anew.ts";
-export { type ChangeStep, nextStep, type RingReports } from "./next-step.ts";
+export { type ChangeStep, foreseenBlockers, nextStep, type RingReports } from "./next-step.ts";
 export { type ChangePlan, type NodePlan, type PlacementPlan, planChange } from "./plan-change.ts";
 export { countToOverlapEveryQuorum, type QuorumRules, weakestRules } from "./quorum-rules.ts";
+export { nameRegion } from "./region-changes.ts";
 export type {
+  HandoverReport,
   HintReport,
   LeftoverReport,
   NodeRingReport,
   ScanReport,
+  Side,
 } from "./report.ts";
 export type {
   NewestRecord,
@@ -32,5 +39,14 @@ export type {
   RingChanges,
   RingRegister,
 } from "./ring-register.ts";
-export { type ScanDuty, scanDuties } from "./scan-duties.ts";
-export { type CopyProgress, copyProgress } from "./scan-progress.ts";
+export {
+  type DutyReport,
+  dutiesAround,
+  oldPrimariesFor,
+  ownZoneFirst,
+  reportedDuties,
+  type ScanDuty,
+  scanDuties,
+} from "./scan-duties.ts";
+export { type CopyProgress, copyProgress, copyProgressOf } from "./scan-progress.ts";
+export { wayOut } from "./way-out.ts";

@@ -1,6 +1,6 @@
 // What regions add to the orders of operators. A region joins or leaves when one change names all its owners.
 
-import { LEVEL_OF } from "@coterie/core/internal";
+import { LEVEL_OF } from "@coterie/core";
 import type { Owner, RingRecord } from "@coterie/hash-ring";
 import {
   ownersIn,

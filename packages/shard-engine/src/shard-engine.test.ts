@@ -1,4 +1,4 @@
-import { COUNTERS } from "@coterie/caspaxos/internal";
+import { COUNTERS } from "@coterie/caspaxos";
 import { SeededRandom } from "@coterie/core";
 import { describe, expect, test } from "vitest";
 import {

@@ -1,5 +1,4 @@
-import { assert, CodecError } from "@coterie/core";
-import { LEVEL_OF } from "@coterie/core/internal";
+import { assert, CodecError, LEVEL_OF } from "@coterie/core";
 import type { CollectionAnswer, CollectionQuestion } from "./commands/collection-commands.ts";
 import type {
   LinearizableRead,

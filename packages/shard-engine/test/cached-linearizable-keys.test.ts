@@ -1,4 +1,4 @@
-import { COUNTERS } from "@coterie/caspaxos/internal";
+import { COUNTERS } from "@coterie/caspaxos";
 import { VirtualTime } from "@coterie/core/testing";
 import fc from "fast-check";
 import { expect, test } from "vitest";

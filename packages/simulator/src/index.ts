@@ -2,6 +2,9 @@ export { Campaign, type CampaignSums } from "./campaign.ts";
 export { checkConvergence } from "./checkers/convergence.ts";
 export { type Evidence, judge } from "./checkers/judge.ts";
 export type { Violation } from "./checkers/violation.ts";
+export { CounterLoad } from "./clients/counter-load.ts";
+export { LinearizableLoad } from "./clients/linearizable-load.ts";
+export { RecordedClient } from "./clients/recorded-client.ts";
 export type { FinalState, ReplicaState } from "./cluster/final-state.ts";
 export { PROTOCOL_STATES, type ProtocolState } from "./cluster/protocol-state.ts";
 export {
@@ -12,6 +15,7 @@ export {
   isFaultKind,
   type PlannedFault,
 } from "./faults/fault.ts";
+export { whyNoRegions } from "./faults/region-plan.ts";
 export {
   type CallOutcome,
   type CallReceipt,
@@ -42,5 +46,6 @@ export { ScenarioClient, type Told, type ToldValues } from "./scenario/scenario-
 export { type SeedResult, type SeedsOptions, simulateSeeds } from "./simulate-seeds.ts";
 export { simulate } from "./simulation.ts";
 export type { SimulationOptions, SimulationReport } from "./simulation-report.ts";
+export { SWITCHES } from "./simulation-report.ts";
 export { EventLog, type LoggedEvent } from "./world/event-log.ts";
 export { shorten, timelineOf } from "./world/timeline.ts";

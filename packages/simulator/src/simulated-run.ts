@@ -1,7 +1,7 @@
 import { below, pick, SeededRandom } from "@coterie/core";
 import type { Bucket } from "@coterie/quorum";
 import { stepToEpoch } from "@coterie/rebalance";
-import { IDLE_HEARTBEAT_MS } from "@coterie/wire/internal";
+import { IDLE_HEARTBEAT_MS } from "@coterie/wire";
 import { AmbushScene } from "./ambushes/ambush-scene.ts";
 import { drawAmbush, faultsBeside, playAmbush } from "./ambushes/draw-ambush.ts";
 import { excuse } from "./checkers/excuses.ts";

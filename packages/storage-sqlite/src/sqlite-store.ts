@@ -1,6 +1,5 @@
 import { existsSync, statSync } from "node:fs";
-import { assert } from "@coterie/core";
-import { LEVEL_OF } from "@coterie/core/internal";
+import { assert, LEVEL_OF } from "@coterie/core";
 import {
   markAllRecovering,
   type OrderedStore,

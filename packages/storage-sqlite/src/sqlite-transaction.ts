@@ -1,6 +1,5 @@
 import { assert } from "@coterie/core";
-import type { Entry, OrderedTransaction } from "@coterie/shard-engine";
-import type { AnySpace, Gap } from "@coterie/shard-engine/internal";
+import type { AnySpace, Entry, Gap, OrderedTransaction } from "@coterie/shard-engine";
 import type { Layout } from "./layout/direct-layout.ts";
 import type { Span } from "./prefetch/prefetcher.ts";
 

@@ -11,8 +11,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
-import { openShards, SqliteStore } from "@coterie/storage-sqlite";
-import { compact } from "@coterie/storage-sqlite/internal";
+import { compact, openShards, SqliteStore } from "@coterie/storage-sqlite";
 import Database from "better-sqlite3";
 import { describe, expect, test } from "vitest";
 import { destroyLeaf } from "./damage-files.ts";
@@ -184,7 +183,7 @@ describe("compact", () => {
     store.close();
     const directory = dirname(store.file);
     const copy = `${store.file}.compacting`;
-    const script = `import("@coterie/storage-sqlite/internal").then((m) => m.compact(process.argv[1]))`;
+    const script = `import("@coterie/storage-sqlite").then((m) => m.compact(process.argv[1]))`;
     const child = spawn(process.execPath, ["-e", script, directory], { cwd: import.meta.dirname });
     let hasBegun = false;
     const watcher = watch(directory, (_, name) => {

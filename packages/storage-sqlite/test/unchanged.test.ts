@@ -12,8 +12,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
-import { openShards, quarantine, restore } from "@coterie/storage-sqlite";
-import { checkNodeBackup, compact } from "@coterie/storage-sqlite/internal";
+import { checkNodeBackup, compact, openShards, quarantine, restore } from "@coterie/storage-sqlite";
 import { beforeAll, describe, expect, test } from "vitest";
 import { checkForStart } from "../src/files/check-store.ts";
 import { SqliteStore } from "../src/sqlite-store.ts";

@@ -1,4 +1,4 @@
-import { OPTION, type OptionRules } from "@coterie/core/internal";
+import { OPTION, type OptionRules } from "@coterie/core";
 
 /** How a member behaves. Times are in milliseconds. All members of a cluster should have the same settings. */
 export interface SwimConfig {

@@ -1,5 +1,4 @@
-import { ByteWriter, type NodeId, type Token, xxh64 } from "@coterie/core";
-import { isNodeName } from "@coterie/core/internal";
+import { ByteWriter, isNodeName, type NodeId, type Token, xxh64 } from "@coterie/core";
 
 /**
  * `alive` and `suspect` members are *living*: they are probed and hear news. Other members declare a

@@ -1,5 +1,5 @@
 import type { NodeId, Random } from "@coterie/core";
-import { checkOptions, OPTION, type OptionRules, withTypes } from "@coterie/core/internal";
+import { checkOptions, OPTION, type OptionRules, withTypes } from "@coterie/core";
 import { CONFIG_RULES, type SwimConfig } from "./config.ts";
 import { isAddress, isMemberId, METADATA_BYTES_MAX } from "./member-record.ts";
 

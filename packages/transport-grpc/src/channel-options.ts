@@ -1,4 +1,4 @@
-import { MESSAGE_BYTES_MAX } from "@coterie/wire/internal";
+import { MESSAGE_BYTES_MAX } from "@coterie/wire";
 import type { ChannelOptions } from "@grpc/grpc-js";
 
 export { MESSAGE_BYTES_MAX };

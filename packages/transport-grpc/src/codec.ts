@@ -5,8 +5,7 @@ import {
   type MessageShape,
   toBinary,
 } from "@bufbuild/protobuf";
-import { frameCodecOf } from "@coterie/wire";
-import { checkFrameLimits, checkMessageLimits, encodeFrame } from "@coterie/wire/internal";
+import { checkFrameLimits, checkMessageLimits, encodeFrame, frameCodecOf } from "@coterie/wire";
 import { fillPrefix, PREFIX_BYTES, prefixed } from "./grpc-messages.ts";
 
 /**

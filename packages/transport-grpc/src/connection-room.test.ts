@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import type { ServerHttp2Stream } from "node:http2";
 import { PassThrough } from "node:stream";
-import { UNREAD_BYTES_MAX } from "@coterie/wire/internal";
+import { UNREAD_BYTES_MAX } from "@coterie/wire";
 import { expect, test } from "vitest";
 import { ConnectionRoom } from "./connection-room.ts";
 

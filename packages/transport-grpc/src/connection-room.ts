@@ -1,7 +1,7 @@
 import type { ServerHttp2Stream } from "node:http2";
-import { TRAFFIC } from "@coterie/core/internal";
-import { LARGE_BYTES } from "@coterie/peer-session/internal";
-import { UNREAD_BYTES_MAX } from "@coterie/wire/internal";
+import { TRAFFIC } from "@coterie/core";
+import { LARGE_BYTES } from "@coterie/peer-session";
+import { UNREAD_BYTES_MAX } from "@coterie/wire";
 import { CALLS_MAX } from "./channel-options.ts";
 
 /** What the unary calls of one connection may take: streams, and memory for answers that the client has not read. */

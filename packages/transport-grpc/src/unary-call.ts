@@ -7,8 +7,7 @@ import {
   type MessageShape,
 } from "@bufbuild/protobuf";
 import type { Identity } from "@coterie/core";
-import { ErrorSchema, type Error as Failure } from "@coterie/wire";
-import { isLongPoll, unreadFailure } from "@coterie/wire/internal";
+import { ErrorSchema, type Error as Failure, isLongPoll, unreadFailure } from "@coterie/wire";
 import { type handleClientStreamingCall, type Metadata, status as Status } from "@grpc/grpc-js";
 import { approximateBytes } from "./approximate-bytes.ts";
 import { Malformed } from "./codec.ts";

@@ -1,7 +1,6 @@
 import { constants, createServer } from "node:http2";
 import { type AddressInfo, connect } from "node:net";
-import { Error_Code as Code, KvService } from "@coterie/wire";
-import { RELEASED_WORDS } from "@coterie/wire/internal";
+import { Error_Code as Code, KvService, RELEASED_WORDS } from "@coterie/wire";
 import { Client, credentials, type ServiceError, status as Status } from "@grpc/grpc-js";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { Cable } from "../test/cable.ts";

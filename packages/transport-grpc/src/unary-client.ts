@@ -6,8 +6,7 @@ import {
   type MessageInitShape,
   type MessageShape,
 } from "@bufbuild/protobuf";
-import { AdminService, type Error as Failure, KvService } from "@coterie/wire";
-import { NODE_METADATA } from "@coterie/wire/internal";
+import { AdminService, type Error as Failure, KvService, NODE_METADATA } from "@coterie/wire";
 import { type ChannelCredentials, status as Status } from "@grpc/grpc-js";
 import { MESSAGE_BYTES_MAX } from "./channel-options.ts";
 import { deserializer, serializer } from "./codec.ts";

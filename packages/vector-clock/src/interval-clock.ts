@@ -1,5 +1,4 @@
-import { assert, type ByteReader, type ByteWriter } from "@coterie/core";
-import { shareInstances } from "@coterie/core/internal";
+import { assert, type ByteReader, type ByteWriter, shareInstances } from "@coterie/core";
 import type { ActorId } from "./actor.ts";
 import {
   boundsContain,

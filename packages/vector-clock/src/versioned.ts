@@ -4,7 +4,7 @@ import {
   OPTION,
   type OptionRules,
   withSortedFields,
-} from "@coterie/core/internal";
+} from "@coterie/core";
 import { compareDots, type Dot } from "./dot.ts";
 import { type DotInterval, IntervalClock } from "./interval-clock.ts";
 import { nextOwnDot } from "./own-dots.ts";

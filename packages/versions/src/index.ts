@@ -4,8 +4,10 @@ export {
   decodeCausality,
   decodeCausalityOf,
   encodeCausality,
+  skipCausality,
   subsumes,
 } from "./causality.ts";
+export { contentFlags, readContent, writeContent } from "./content-codec.ts";
 export {
   type CausalContext,
   type DecodedContext,
@@ -14,19 +16,33 @@ export {
   followInContextToken,
   hasLaterStamp,
   joinContextTokens,
+  readBareContext,
   readContextToken,
+  writeBareContext,
 } from "./context-token.ts";
+export { covers } from "./covers.ts";
 export { isBehind, isOutdated, type Minted, type OwnedRow } from "./deprecated.ts";
+export { EncodedSet, mergeEncoded } from "./encoded-set.ts";
 export {
   commonEra,
   type Era,
   FIRST_ERA,
   hasMissedRound,
   predatesClosedRound,
+  ROUNDS_PER_EPOCH,
   type RoundNumber,
 } from "./era.ts";
-export { foldClock, isFoldOf } from "./fold.ts";
+export { withoutExpiredValues } from "./expired-values.ts";
+export {
+  clockWithout,
+  foldClock,
+  foldCountAfter,
+  hasReplaced,
+  isFoldOf,
+  wasFoldedSince,
+} from "./fold.ts";
 export { FOLLOWS_MAX, followedBy } from "./follows.ts";
+export { hasLiveValue, hasValue } from "./has-value.ts";
 export { type LoneClock, loneClockOf } from "./lone-clock.ts";
 export { type LoneVersion, loneVersionOf } from "./lone-version.ts";
 export {
@@ -35,12 +51,14 @@ export {
   findOperation,
   highestStamp,
   mergeVersions,
+  withTwinsApart,
 } from "./merge.ts";
 export {
   claimsFuture,
   type MintedSet,
   type MintRequest,
   mint,
+  mintContent,
   type RowToMint,
   seenByRepeat,
   versionOf,
@@ -50,8 +68,57 @@ export { type Outline, outlineOf } from "./outline.ts";
 export { JoinedParts, partOfVersions, type VersionsPart } from "./part.ts";
 export { type Concern, PartlyDecoded } from "./partly-decoded.ts";
 export { RepeatedOperations } from "./repeated-operations.ts";
-export { joinSeen, type Seen } from "./seen.ts";
 export {
+  FIRST_KEY,
+  type KeyRange,
+  prefixEnd,
+  rangeAfter,
+  rangeWithPrefix,
+  rowInGroup,
+  successor,
+} from "./replica-protocol/key-range.ts";
+export type {
+  BucketRules,
+  MintCommand,
+  Minted,
+  Update,
+  UpdateResult,
+} from "./replica-protocol/mint-command.ts";
+export {
+  PAGE_BYTES_MAX,
+  type RangeQuestion,
+  type RangeRows,
+} from "./replica-protocol/range-question.ts";
+export {
+  NOT_PRIMARY,
+  type RefusalReason,
+  type Refused,
+  WRONG_ERA,
+} from "./replica-protocol/refusal.ts";
+export type { RowRead } from "./replica-protocol/row-read.ts";
+export { SECOND_WRITE_MS } from "./second-write.ts";
+export { joinSeen, type Seen } from "./seen.ts";
+export { touch } from "./touch.ts";
+export {
+  copyOf,
+  hashOf,
+  hasLaterWrite,
+  isOfUndo,
+  type KeyToUndo,
+  laterWrites,
+  newerThan,
+  originOf,
+  tombstoneOf,
+  UndoDots,
+  type Undone,
+  type UndoRun,
+  type UndoWrite,
+  undoValues,
+  withUndo,
+} from "./undo.ts";
+export { unreplaced } from "./unreplaced.ts";
+export {
+  dotOfWrite,
   type Encoding,
   isLive,
   live,

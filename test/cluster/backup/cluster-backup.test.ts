@@ -7,7 +7,7 @@ import {
   readManifest,
   restoreCluster,
   writeManifest,
-} from "@coterie/backup/internal";
+} from "@coterie/backup";
 import { counter, type Store, set } from "@coterie/client";
 import { encodeUtf8 } from "@coterie/core";
 import { afterAll, beforeAll, expect, test } from "vitest";

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync, renameSync } from "node:fs";
 import { join } from "node:path";
-import { readManifest } from "@coterie/backup/internal";
+import { readManifest } from "@coterie/backup";
 import { expect, onTestFinished, test } from "vitest";
 import { localDirectory } from "../../../apps/cli/src/backup/local-directory.ts";
 import { CoterieProcess } from "../../support/coterie-process.ts";

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { openBackup } from "@coterie/backup/internal";
+import { openBackup } from "@coterie/backup";
 import { counter, type Store, set } from "@coterie/client";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { localDirectory } from "../../../apps/cli/src/backup/local-directory.ts";

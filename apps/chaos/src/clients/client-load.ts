@@ -1,5 +1,5 @@
 import { below, fraction, pick, type SeededRandom } from "@coterie/core";
-import type { RecordedClient } from "@coterie/simulator/internal";
+import type { RecordedClient } from "@coterie/simulator";
 
 /** With the default R and W of a bucket that nobody has defined. N is 3. */
 export const CHAOS_BUCKET = { name: "chaos", r: 2, w: 2 } as const;

@@ -1,12 +1,12 @@
 import { mapConcurrently } from "@coterie/client/core";
 import { encodeUtf8, toHex } from "@coterie/core";
+import type { RecordedClient } from "@coterie/simulator";
 import {
   checkConvergence,
   type FinalState,
   type History,
   type ReplicaState,
 } from "@coterie/simulator";
-import type { RecordedClient } from "@coterie/simulator/internal";
 import { adminClient } from "@coterie/transport-grpc";
 import type { ReplicaView } from "@coterie/wire";
 import { CHAOS_BUCKET } from "../clients/client-load.ts";

@@ -1,6 +1,5 @@
 import { fraction, type SeededRandom } from "@coterie/core";
-import type { EventLog } from "@coterie/simulator";
-import type { RecordedClient } from "@coterie/simulator/internal";
+import type { EventLog, RecordedClient } from "@coterie/simulator";
 import type { ChaosCluster } from "../cluster/chaos-cluster.ts";
 import type { Machine } from "../cluster/machine.ts";
 import { damage } from "./damage.ts";

@@ -14,22 +14,15 @@ import {
   type SavedCluster,
   saveCluster,
   unfollow,
-} from "@coterie/backup/internal";
+} from "@coterie/backup";
 import type { NodeChoice } from "@coterie/client/internal";
-import { groupByReason, nodesInWords } from "@coterie/core/internal";
-import { contentInWords, linearizableGapsInWords } from "./backup-text.ts";
-import { withWordedFaults } from "./fault-text.ts";
-import { FollowerLog } from "./follower-log.ts";
-import { localDirectory } from "./local-directory.ts";
-import { withCluster } from "./remote-cluster.ts";
+import { groupByReason, nodesInWords } from "@coterie/core";
 import { CliError } from "../cli-error.ts";
+import { addNodeOption, askOneNode, checkIsMember } from "../cluster/one-node.ts";
+import { onUserFiles } from "../data-files.ts";
 import { clusterAddresses } from "../shared/connection/cluster-address.ts";
 import { ClusterAdmin } from "../shared/connection/cluster-admin.ts";
 import { addClusterOptions, wholeNumber } from "../shared/connection/cluster-options.ts";
-import { addNodeOption, askOneNode, checkIsMember } from "../cluster/one-node.ts";
-import { onUserFiles } from "../data-files.ts";
-import { secondsSince } from "../shared/transfer/summary.ts";
-import { clusterTransferBar } from "../shared/transfer/transfer-bar.ts";
 import { flagOf } from "../shared/input/flag-words.ts";
 import type { OptionsOf } from "../shared/input/option-types.ts";
 import { ttl } from "../shared/input/ttl.ts";
@@ -37,6 +30,13 @@ import { bytesToText } from "../shared/output/table.ts";
 import { note, print, printJson, type Terminal } from "../shared/output/terminal.ts";
 import { visible } from "../shared/output/visible.ts";
 import { StopSignal } from "../shared/process/stop-signal.ts";
+import { secondsSince } from "../shared/transfer/summary.ts";
+import { clusterTransferBar } from "../shared/transfer/transfer-bar.ts";
+import { contentInWords, linearizableGapsInWords } from "./backup-text.ts";
+import { withWordedFaults } from "./fault-text.ts";
+import { FollowerLog } from "./follower-log.ts";
+import { localDirectory } from "./local-directory.ts";
+import { withCluster } from "./remote-cluster.ts";
 
 /** A day, because a large database takes hours to reach a directory behind a slow link. */
 const TIMEOUT_MS = 86_400_000;

@@ -1,5 +1,5 @@
-import { type Definitions, linearizableBucketsOf, type Manifest } from "@coterie/backup/internal";
-import { LEVEL_OF } from "@coterie/core/internal";
+import { type Definitions, linearizableBucketsOf, type Manifest } from "@coterie/backup";
+import { LEVEL_OF } from "@coterie/core";
 import { countToText, quantityToText } from "../shared/output/table.ts";
 
 const NAMES_MAX = 10;

@@ -1,4 +1,4 @@
-import type { Damage, Flaw } from "@coterie/backup/internal";
+import type { Damage, Flaw } from "@coterie/backup";
 import { visible } from "../shared/output/visible.ts";
 import { timeOfMark } from "./moments-text.ts";
 /** What follows the name of a file. */

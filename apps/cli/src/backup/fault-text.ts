@@ -1,6 +1,6 @@
 // The words for each `BackupError`.
-import { BackupError, type Fault, type Faults, unreadNodesOf } from "@coterie/backup/internal";
-import { nodesInWords } from "@coterie/core/internal";
+import { BackupError, type Fault, type Faults, unreadNodesOf } from "@coterie/backup";
+import { nodesInWords } from "@coterie/core";
 import { CliError } from "../cli-error.ts";
 import { quote } from "../shared/connection/command-to-paste.ts";
 import { momentInWords } from "../shared/input/moment.ts";

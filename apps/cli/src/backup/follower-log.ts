@@ -1,4 +1,4 @@
-import type { FollowerEvent, Mark } from "@coterie/backup/internal";
+import type { FollowerEvent, Mark } from "@coterie/backup";
 import { withPriority } from "../shared/output/journal.ts";
 import { bytesToText, quantityToText } from "../shared/output/table.ts";
 import { print, printJson, type Terminal } from "../shared/output/terminal.ts";

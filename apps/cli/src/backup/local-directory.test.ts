@@ -18,7 +18,7 @@ import {
   type PlainManifest,
   RowFileWriter,
   writeManifest,
-} from "@coterie/backup/internal";
+} from "@coterie/backup";
 import { BackupRowSchema, BucketSchema, create } from "@coterie/wire";
 import fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";

@@ -14,7 +14,7 @@ import {
   isDiskError,
   type Machine,
   type WritableFile,
-} from "@coterie/backup/internal";
+} from "@coterie/backup";
 import { systemClock, systemRandom, systemTimers } from "@coterie/core";
 import { DirectoryLock, StorageError } from "@coterie/storage-node";
 import { diskSpaceOf } from "@coterie/storage-node/internal";

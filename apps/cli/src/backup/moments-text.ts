@@ -1,10 +1,4 @@
-import {
-  type Gap,
-  type Mark,
-  type MomentRole,
-  type Timeline,
-  wholeUntilMs,
-} from "@coterie/backup/internal";
+import { type Gap, type Mark, type MomentRole, type Timeline, wholeUntilMs } from "@coterie/backup";
 import { quote } from "../shared/connection/command-to-paste.ts";
 import { ageInWords, exactMomentToText } from "../shared/input/moment.ts";
 import { durationToText, quantityToText } from "../shared/output/table.ts";

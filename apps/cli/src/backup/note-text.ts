@@ -1,5 +1,5 @@
 // The words for each `Note` of a restore or an undo.
-import type { Note, Notes, Obstacle, OnNote } from "@coterie/backup/internal";
+import type { Note, Notes, Obstacle, OnNote } from "@coterie/backup";
 import type { Bucket } from "@coterie/wire";
 import { bucketToJson } from "../shared/output/bucket-text.ts";
 import { countToText, durationToText, quantityToText } from "../shared/output/table.ts";

@@ -1,8 +1,7 @@
 import { once } from "node:events";
 import type { Writable } from "node:stream";
-import type { LiveBucket, PlanOutput } from "@coterie/backup/internal";
-import { jsonOf } from "@coterie/data-types";
-import { withoutExpired } from "@coterie/data-types/internal";
+import type { LiveBucket, PlanOutput } from "@coterie/backup";
+import { jsonOf, withoutExpired } from "@coterie/data-types";
 import { live, type VersionSet } from "@coterie/versions";
 import { valueToText } from "../shared/output/key-value-text.ts";
 

@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { accessSync, constants, existsSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { isDiskError } from "@coterie/backup/internal";
+import { isDiskError } from "@coterie/backup";
 import { cleanUpAtSignals } from "../shared/process/clean-up-at-signals.ts";
 
 /**

@@ -4,7 +4,7 @@ import {
   type PlanSummary,
   type Sample,
   type Samples,
-} from "@coterie/backup/internal";
+} from "@coterie/backup";
 import { momentInWords } from "../shared/input/moment.ts";
 import { keyInWords } from "../shared/output/key-value-text.ts";
 import { countToText, durationToText, quantityToText } from "../shared/output/table.ts";

@@ -5,11 +5,11 @@ import {
   type Cluster,
   type Faults,
   unreadIn,
-} from "@coterie/backup/internal";
+} from "@coterie/backup";
 import { CoterieError, FailedAttempts, judgeFailure } from "@coterie/client/core";
 import type { NodeChoice, NodeReply } from "@coterie/client/internal";
 import type { UnaryResult } from "@coterie/transport-grpc/client";
-import { lacksCall, waitsForOlderNode } from "@coterie/wire/internal";
+import { lacksCall, waitsForOlderNode } from "@coterie/wire";
 import { CliError } from "../cli-error.ts";
 import { refusedBy } from "../shared/connection/ask-cluster.ts";
 import { cliErrorOf } from "../shared/connection/client-error.ts";

@@ -17,11 +17,33 @@ import {
   type RestoredUsers,
   restoreCluster,
   rowsOfFiles,
-} from "@coterie/backup/internal";
+} from "@coterie/backup";
 import type { Store } from "@coterie/client/core";
 import { isNodeId } from "@coterie/core";
 import { restore, restoreAsNew } from "@coterie/storage-node";
 import { checkNodeBackup } from "@coterie/storage-node/internal";
+import { CliError } from "../cli-error.ts";
+import { ownCertificateIds, ownUser } from "../cluster/access/own-user.ts";
+import { RIGHTS_NEED_TLS, unheardInWords } from "../cluster/access/rights-text.ts";
+import { onDataFiles } from "../data-files.ts";
+import {
+  addClusterOptions,
+  certificateOf,
+  wholeNumber,
+} from "../shared/connection/cluster-options.ts";
+import { commandToPaste } from "../shared/connection/command-to-paste.ts";
+import { withStore } from "../shared/connection/with-store.ts";
+import { flagOf, flagWords } from "../shared/input/flag-words.ts";
+import { warnOfIdleFlags } from "../shared/input/idle-flags.ts";
+import { moment, momentInWords } from "../shared/input/moment.ts";
+import { notEmpty } from "../shared/input/not-empty.ts";
+import type { OptionsOf } from "../shared/input/option-types.ts";
+import { bytesToText, quantityToText } from "../shared/output/table.ts";
+import { note, print, printJson, programName, type Terminal } from "../shared/output/terminal.ts";
+import { progressBar } from "../shared/output/terminal-bar.ts";
+import { visible } from "../shared/output/visible.ts";
+import { secondsSince } from "../shared/transfer/summary.ts";
+import { clusterTransferBar, transferBar } from "../shared/transfer/transfer-bar.ts";
 import { bucketsInWords, contentInWords, linearizableGapsInWords } from "./backup-text.ts";
 import { cureFor, damagesOf, flawInWords, mayBeWhole } from "./damage-text.ts";
 import { withWordedFaults } from "./fault-text.ts";
@@ -35,24 +57,6 @@ import {
 } from "./moments-text.ts";
 import { sayNotes } from "./note-text.ts";
 import { withCluster } from "./remote-cluster.ts";
-import { CliError } from "../cli-error.ts";
-import { addClusterOptions, certificateOf, wholeNumber } from "../shared/connection/cluster-options.ts";
-import { commandToPaste } from "../shared/connection/command-to-paste.ts";
-import { ownCertificateIds, ownUser } from "../cluster/access/own-user.ts";
-import { withStore } from "../shared/connection/with-store.ts";
-import { onDataFiles } from "../data-files.ts";
-import { secondsSince } from "../shared/transfer/summary.ts";
-import { clusterTransferBar, transferBar } from "../shared/transfer/transfer-bar.ts";
-import { flagOf, flagWords } from "../shared/input/flag-words.ts";
-import { warnOfIdleFlags } from "../shared/input/idle-flags.ts";
-import { moment, momentInWords } from "../shared/input/moment.ts";
-import { notEmpty } from "../shared/input/not-empty.ts";
-import type { OptionsOf } from "../shared/input/option-types.ts";
-import { RIGHTS_NEED_TLS, unheardInWords } from "../cluster/access/rights-text.ts";
-import { bytesToText, quantityToText } from "../shared/output/table.ts";
-import { note, print, printJson, programName, type Terminal } from "../shared/output/terminal.ts";
-import { progressBar } from "../shared/output/terminal-bar.ts";
-import { visible } from "../shared/output/visible.ts";
 
 /** How long a part may fail before a restore of a whole cluster gives up. */
 const PATIENCE_MS = 60_000;

@@ -21,30 +21,14 @@ import {
   type Times,
   Undo,
   type UndoRequest,
-} from "@coterie/backup/internal";
+} from "@coterie/backup";
 import { CoterieError } from "@coterie/client";
-import { withWordedFaults, wordedError } from "./fault-text.ts";
-import { readKeyList } from "./key-list.ts";
-import { localDirectory, localMachine } from "./local-directory.ts";
-import { sayNotes } from "./note-text.ts";
-import { planOutput } from "./plan-output.ts";
-import { PlanPlace } from "./plan-place.ts";
-import {
-  LEFT_ALONE,
-  leavesAlone,
-  planInWords,
-  planToJson,
-  samplesToLines,
-} from "./plan-text.ts";
-import { withCluster } from "./remote-cluster.ts";
 import { CliError } from "../cli-error.ts";
 import { cliErrorOf } from "../shared/connection/client-error.ts";
 import { addClusterOptions } from "../shared/connection/cluster-options.ts";
 import { commandToPaste } from "../shared/connection/command-to-paste.ts";
 import { groupOption } from "../shared/connection/group-option.ts";
 import { withStore } from "../shared/connection/with-store.ts";
-import { secondsSince } from "../shared/transfer/summary.ts";
-import { clusterTransferBar } from "../shared/transfer/transfer-bar.ts";
 import { answerTo } from "../shared/input/answer-to.ts";
 import { flagWords } from "../shared/input/flag-words.ts";
 import { exactMomentToText, moment, momentInWords } from "../shared/input/moment.ts";
@@ -56,6 +40,16 @@ import { note, print, printJson, type Terminal } from "../shared/output/terminal
 import { progressBar } from "../shared/output/terminal-bar.ts";
 import { writeUserFile } from "../shared/output/user-file.ts";
 import { visible } from "../shared/output/visible.ts";
+import { secondsSince } from "../shared/transfer/summary.ts";
+import { clusterTransferBar } from "../shared/transfer/transfer-bar.ts";
+import { withWordedFaults, wordedError } from "./fault-text.ts";
+import { readKeyList } from "./key-list.ts";
+import { localDirectory, localMachine } from "./local-directory.ts";
+import { sayNotes } from "./note-text.ts";
+import { planOutput } from "./plan-output.ts";
+import { PlanPlace } from "./plan-place.ts";
+import { LEFT_ALONE, leavesAlone, planInWords, planToJson, samplesToLines } from "./plan-text.ts";
+import { withCluster } from "./remote-cluster.ts";
 
 /** How long a step may fail, and how long the follower may take for its next mark. */
 const PATIENCE_MS = 60_000;

@@ -1,13 +1,12 @@
 import type { Command } from "@commander-js/extra-typings";
-import { toHex } from "@coterie/core";
-import { nodesInWords } from "@coterie/core/internal";
+import { nodesInWords, toHex } from "@coterie/core";
 import {
   BucketMode,
   type ExplainKeyResponse,
+  lacksGroups,
   type ReplicaView,
   type VersionView,
 } from "@coterie/wire";
-import { lacksGroups } from "@coterie/wire/internal";
 import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../shared/connection/cluster-admin.ts";
 import { addClusterOptions } from "../shared/connection/cluster-options.ts";
@@ -16,8 +15,8 @@ import { bucketToJson, encodingToText } from "../shared/output/bucket-text.ts";
 import { keyFields, keyToJson } from "../shared/output/key-value-text.ts";
 import { bytesToText } from "../shared/output/table.ts";
 import { colors, print, printJson, type Terminal } from "../shared/output/terminal.ts";
-import { transactionsInWords } from "./transaction-text.ts";
 import { visible } from "../shared/output/visible.ts";
+import { transactionsInWords } from "./transaction-text.ts";
 
 export function define(command: Command, terminal: Terminal): void {
   const own = command.argument("<bucket>").argument("<key>").addOption(groupOption());

@@ -4,7 +4,6 @@ import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../shared/connection/cluster-admin.ts";
 import { addClusterOptions } from "../shared/connection/cluster-options.ts";
 import { type ClusterTime, clusterTime } from "../shared/connection/cluster-time.ts";
-import { addNodeOption, askOneNode } from "./one-node.ts";
 import { keyToJson } from "../shared/output/key-value-text.ts";
 import {
   bytesToText,
@@ -15,6 +14,7 @@ import {
 } from "../shared/output/table.ts";
 import { print, printJson, type Terminal } from "../shared/output/terminal.ts";
 import { visible } from "../shared/output/visible.ts";
+import { addNodeOption, askOneNode } from "./one-node.ts";
 
 /** Long, because the delivery of many hints takes time. */
 const DRAIN_TIMEOUT_MS = 600_000;

@@ -1,8 +1,7 @@
 import type { Command } from "@commander-js/extra-typings";
-import { toHex } from "@coterie/core";
-import { nodesInWords } from "@coterie/core/internal";
+import { nodesInWords, toHex } from "@coterie/core";
 import { resolveConfig } from "@coterie/storage-node/config";
-import { refusesMarkedId } from "@coterie/wire/internal";
+import { refusesMarkedId } from "@coterie/wire";
 import { CliError } from "../cli-error.ts";
 import { clusterAddresses } from "../shared/connection/cluster-address.ts";
 import { ClusterAdmin } from "../shared/connection/cluster-admin.ts";

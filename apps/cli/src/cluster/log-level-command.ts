@@ -1,5 +1,5 @@
 import { Argument, type Command } from "@commander-js/extra-typings";
-import { nodesInWords } from "@coterie/core/internal";
+import { nodesInWords } from "@coterie/core";
 import type { NodeLogLevel } from "@coterie/wire";
 import { CliError } from "../cli-error.ts";
 import { refusedBy } from "../shared/connection/ask-cluster.ts";

@@ -2,9 +2,9 @@ import type { Command } from "@commander-js/extra-typings";
 import type { GetStatusResponse, NodeStatus } from "@coterie/wire";
 import { ClusterAdmin } from "../shared/connection/cluster-admin.ts";
 import { addClusterOptions } from "../shared/connection/cluster-options.ts";
-import { silenceOf } from "./status/node-silence.ts";
 import { durationToText, table } from "../shared/output/table.ts";
 import { colors, print, printJson, type Terminal } from "../shared/output/terminal.ts";
+import { silenceOf } from "./status/node-silence.ts";
 
 export function define(command: Command, terminal: Terminal): void {
   addClusterOptions(command).action(async (options) => {

@@ -1,12 +1,17 @@
 import type { Command } from "@commander-js/extra-typings";
-import { nodesInWords } from "@coterie/core/internal";
+import { nodesInWords } from "@coterie/core";
 import type { GetStatusResponse } from "@coterie/wire";
 import { CliError } from "../cli-error.ts";
+import { clusterAddresses } from "../shared/connection/cluster-address.ts";
+import {
+  ClusterAdmin,
+  callOf,
+  type RequestOf,
+  type ResponseOf,
+} from "../shared/connection/cluster-admin.ts";
+import type { ClusterOptions } from "../shared/connection/cluster-options.ts";
 import { notEmpty } from "../shared/input/not-empty.ts";
 import { sharedOptions } from "../shared/input/option-types.ts";
-import { clusterAddresses } from "../shared/connection/cluster-address.ts";
-import { ClusterAdmin, callOf, type RequestOf, type ResponseOf } from "../shared/connection/cluster-admin.ts";
-import type { ClusterOptions } from "../shared/connection/cluster-options.ts";
 
 /** The calls that are about the node which answers them. */
 type OfOneNode = "backUp" | "drainHints" | "listHints";

@@ -1,6 +1,5 @@
 // A node that is cut off takes the others for dead, and they take it for dead. This machine may reach both sides.
-import { bytesEqual } from "@coterie/core";
-import { nodesInWords } from "@coterie/core/internal";
+import { bytesEqual, nodesInWords } from "@coterie/core";
 import type { GetStatusResponse } from "@coterie/wire";
 import { CliError } from "../cli-error.ts";
 import { clusterAddresses } from "../shared/connection/cluster-address.ts";

@@ -3,7 +3,6 @@ import type { Command } from "@commander-js/extra-typings";
 import { BucketMode, create, Error_Code, ErrorSchema, type RepairState } from "@coterie/wire";
 import { CliError } from "../cli-error.ts";
 import { refusedBy } from "../shared/connection/ask-cluster.ts";
-import { askPatiently, PATIENCE_MS } from "./ask-patiently.ts";
 import { ClusterAdmin } from "../shared/connection/cluster-admin.ts";
 import { addClusterOptions, wholeNumber } from "../shared/connection/cluster-options.ts";
 import { warnIfRepeated } from "../shared/input/idle-flags.ts";
@@ -11,6 +10,7 @@ import { notEmpty } from "../shared/input/not-empty.ts";
 import { countToText, quantityToText, table } from "../shared/output/table.ts";
 import { note, print, printJson, type Terminal } from "../shared/output/terminal.ts";
 import { progressLines, terminalBar } from "../shared/output/terminal-bar.ts";
+import { askPatiently, PATIENCE_MS } from "./ask-patiently.ts";
 import { noteRisks } from "./ring/advice.ts";
 
 /** Long, because much damage takes time. */

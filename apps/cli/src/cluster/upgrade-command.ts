@@ -1,5 +1,5 @@
 import type { Command } from "@commander-js/extra-typings";
-import { groupByReason } from "@coterie/core/internal";
+import { groupByReason } from "@coterie/core";
 import type { GetStatusResponse, NodeStatus } from "@coterie/wire";
 import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../shared/connection/cluster-admin.ts";
@@ -7,8 +7,8 @@ import { addClusterOptions, type ClusterOptions } from "../shared/connection/clu
 import { commandToPaste } from "../shared/connection/command-to-paste.ts";
 import { table } from "../shared/output/table.ts";
 import { colors, print, printJson, type Terminal } from "../shared/output/terminal.ts";
-import { linkingInWords } from "./upgrade-text.ts";
 import { blockersInWords } from "./ring/state-text.ts";
+import { linkingInWords } from "./upgrade-text.ts";
 
 /** Long, because every node is asked, and then a majority of the owners must agree. */
 const FINALIZE_TIMEOUT_MS = 30_000;

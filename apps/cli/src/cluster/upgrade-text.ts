@@ -1,4 +1,4 @@
-import { LEVEL_OF, nodesInWords } from "@coterie/core/internal";
+import { LEVEL_OF, nodesInWords } from "@coterie/core";
 import type { GetStatusResponse } from "@coterie/wire";
 
 /** The releases that nodes run, with the nodes of each: `0.1.0 on n3, 0.2.0 on n1 n2`. */

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import type { Command } from "@commander-js/extra-typings";
 import { CliError } from "../cli-error.ts";
-import { wholeNumber } from "../shared/connection/cluster-options.ts";
 import { onUserFiles } from "../data-files.ts";
+import { wholeNumber } from "../shared/connection/cluster-options.ts";
 import type { Terminal } from "../shared/output/terminal.ts";
 import { servePages } from "../shared/pages/page-server.ts";
 import { isRun } from "./simulate/run-file.ts";

@@ -10,9 +10,9 @@ import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../shared/connection/cluster-admin.ts";
 import type { ClusterOptions } from "../shared/connection/cluster-options.ts";
 import { readForWrite } from "../shared/connection/consistency-options.ts";
+import type { Line } from "../shared/input/read-lines.ts";
 import { bytesOf } from "../shared/transfer/contested-keys.ts";
 import { checkFit, type ImportedTable, type TableImport, withExports } from "./imported-table.ts";
-import type { Line } from "../shared/input/read-lines.ts";
 import type { ImportRecord } from "./record-shape.ts";
 
 const SUFFIX = ".import-times";

@@ -7,33 +7,8 @@ import { clusterTime } from "../shared/connection/cluster-time.ts";
 import { addWriteOptions, readForWrite } from "../shared/connection/consistency-options.ts";
 import { groupOption } from "../shared/connection/group-option.ts";
 import { withStore } from "../shared/connection/with-store.ts";
-import { CELL_SYNTAXES } from "./cell-syntax.ts";
-import { ChangeTimes } from "./change-times.ts";
-import { BEGINNING, Checkpoint, type Progress } from "./checkpoint.ts";
-import { type Conflicts, ContestedKeys } from "../shared/transfer/contested-keys.ts";
-import { checkDataFile } from "./dynamodb-export.ts";
-import {
-  type Expiring,
-  endOf,
-  timeOf,
-  withExpiry,
-  withExpiryRemark,
-} from "./expiring.ts";
-import { TTL_MEANINGS } from "./expiry-field.ts";
-import { importLines, type LineOutcome, placeOf, recordOf } from "./import-lines.ts";
-import { ImportTally } from "./import-tally.ts";
-import { checkFit, type ImportedTable, importedInWords } from "./imported-table.ts";
-import { type ImportInput, type InputFile, inputFiles } from "./input-files.ts";
-import { KEY_TYPES, type KeyType } from "../shared/input/key-types.ts";
-import { makeExportedBucket } from "./make-exported-bucket.ts";
-import { type FileRecords, readFiles } from "./read-files.ts";
-import { FORMATS } from "./read-records.ts";
-import type { RecordShape } from "./record-shape.ts";
-import { withSortKeys } from "./sort-keys.ts";
-import { conflictsText, printImported, secondsSince } from "../shared/transfer/summary.ts";
-import { clusterTransferBar, type TransferBar } from "../shared/transfer/transfer-bar.ts";
-import { addTransferOptions, callOptionsOf } from "../shared/transfer/transfer-options.ts";
 import { flagWords } from "../shared/input/flag-words.ts";
+import { KEY_TYPES, type KeyType } from "../shared/input/key-types.ts";
 import { notEmpty } from "../shared/input/not-empty.ts";
 import type { OptionsOf } from "../shared/input/option-types.ts";
 import { ttl } from "../shared/input/ttl.ts";
@@ -43,6 +18,25 @@ import { note, print, type Terminal } from "../shared/output/terminal.ts";
 import { progressLines } from "../shared/output/terminal-bar.ts";
 import { visible } from "../shared/output/visible.ts";
 import { StopSignal } from "../shared/process/stop-signal.ts";
+import { type Conflicts, ContestedKeys } from "../shared/transfer/contested-keys.ts";
+import { conflictsText, printImported, secondsSince } from "../shared/transfer/summary.ts";
+import { clusterTransferBar, type TransferBar } from "../shared/transfer/transfer-bar.ts";
+import { addTransferOptions, callOptionsOf } from "../shared/transfer/transfer-options.ts";
+import { CELL_SYNTAXES } from "./cell-syntax.ts";
+import { ChangeTimes } from "./change-times.ts";
+import { BEGINNING, Checkpoint, type Progress } from "./checkpoint.ts";
+import { checkDataFile } from "./dynamodb-export.ts";
+import { type Expiring, endOf, timeOf, withExpiry, withExpiryRemark } from "./expiring.ts";
+import { TTL_MEANINGS } from "./expiry-field.ts";
+import { importLines, type LineOutcome, placeOf, recordOf } from "./import-lines.ts";
+import { ImportTally } from "./import-tally.ts";
+import { checkFit, type ImportedTable, importedInWords } from "./imported-table.ts";
+import { type ImportInput, type InputFile, inputFiles } from "./input-files.ts";
+import { makeExportedBucket } from "./make-exported-bucket.ts";
+import { type FileRecords, readFiles } from "./read-files.ts";
+import { FORMATS } from "./read-records.ts";
+import type { RecordShape } from "./record-shape.ts";
+import { withSortKeys } from "./sort-keys.ts";
 
 const KEY_SEPARATOR = "/";
 const SAVE_EVERY_MS = 1_000;

@@ -2,10 +2,10 @@ import { CoterieError, type RawBucket, type RawRead, type Written } from "@coter
 import { CallQueue } from "@coterie/client/core";
 import { encodeUtf8 } from "@coterie/core";
 import { expect, test, vi } from "vitest";
-import { BEGINNING } from "./checkpoint.ts";
-import { ContestedKeys } from "../shared/transfer/contested-keys.ts";
-import { type ImportOptions, importLines, type LineOutcome } from "./import-lines.ts";
 import { readLines } from "../shared/input/read-lines.ts";
+import { ContestedKeys } from "../shared/transfer/contested-keys.ts";
+import { BEGINNING } from "./checkpoint.ts";
+import { type ImportOptions, importLines, type LineOutcome } from "./import-lines.ts";
 
 type Effect = Written["effect"];
 

@@ -19,12 +19,12 @@ import { bytesEqual } from "@coterie/core";
 import type { ClusterTime } from "../shared/connection/cluster-time.ts";
 import { readForWrite } from "../shared/connection/consistency-options.ts";
 import { inGroup } from "../shared/connection/group-option.ts";
+import type { Line } from "../shared/input/read-lines.ts";
+import type { ContestedKeys } from "../shared/transfer/contested-keys.ts";
 import type { ChangeTimes } from "./change-times.ts";
 import type { Progress } from "./checkpoint.ts";
 import { compactJson } from "./compact-json.ts";
-import type { ContestedKeys } from "../shared/transfer/contested-keys.ts";
 import { KeyOrder } from "./key-order.ts";
-import type { Line } from "../shared/input/read-lines.ts";
 import { parseLine } from "./record.ts";
 import { type BucketKind, type ImportRecord, intoGroup, type RecordShape } from "./record-shape.ts";
 

@@ -1,9 +1,9 @@
 import { CliError } from "../cli-error.ts";
+import type { ImportSummary } from "../shared/transfer/summary.ts";
 import type { Progress } from "./checkpoint.ts";
 import { countsWith, isAllMalformed, type LineOutcome } from "./import-lines.ts";
 import type { FileRecords } from "./read-files.ts";
 import type { Format } from "./read-records.ts";
-import type { ImportSummary } from "../shared/transfer/summary.ts";
 
 /** Counts what becomes of the records of an import, and says how the import went. */
 export class ImportTally {

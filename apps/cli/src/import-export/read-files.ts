@@ -1,9 +1,9 @@
 import { createReadStream } from "node:fs";
 import { Readable } from "node:stream";
 import { CliError } from "../cli-error.ts";
+import type { Line } from "../shared/input/read-lines.ts";
 import { BEGINNING, type Progress } from "./checkpoint.ts";
 import type { InputFile } from "./input-files.ts";
-import type { Line } from "../shared/input/read-lines.ts";
 import {
   type Format,
   type RecordOptions,

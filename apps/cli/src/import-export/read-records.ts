@@ -1,8 +1,8 @@
 import { CliError } from "../cli-error.ts";
 import { flagOf } from "../shared/input/flag-words.ts";
+import { type Line, type LineStart, readLines } from "../shared/input/read-lines.ts";
 import { decodeInput, NOT_TEXT, peek } from "./decode-input.ts";
 import { plainItem } from "./dynamodb-item.ts";
-import { type Line, type LineStart, readLines } from "../shared/input/read-lines.ts";
 import { readTable } from "./read-table.ts";
 import { splitJson } from "./split-json.ts";
 import { FIRST_ROWS, findTableShape, type TableOptions } from "./table-shape.ts";

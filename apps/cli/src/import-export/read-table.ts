@@ -1,8 +1,8 @@
 import { finished } from "node:stream/promises";
 import { CsvError, Parser } from "csv-parse";
 import { CliError } from "../cli-error.ts";
-import { END_OF_DATA, markHider, valueOfCell, whyUnclear } from "./cell-syntax.ts";
 import { type Line, TOO_LONG } from "../shared/input/read-lines.ts";
+import { END_OF_DATA, markHider, valueOfCell, whyUnclear } from "./cell-syntax.ts";
 import {
   isBlank,
   isComment,

@@ -1,13 +1,12 @@
 import type { BucketInfo, Key, RawSibling } from "@coterie/client";
-import { encodeUtf8, isWellFormed } from "@coterie/core";
-import { checkJsonDepth, keepsItsValue } from "@coterie/core/internal";
+import { checkJsonDepth, encodeUtf8, isWellFormed, keepsItsValue } from "@coterie/core";
 import { isLosslessNumber, parse, stringify } from "lossless-json";
 import { quote } from "../shared/connection/command-to-paste.ts";
+import { type KeyType, sortablePart } from "../shared/input/key-types.ts";
+import type { Line } from "../shared/input/read-lines.ts";
 import { compactJson } from "./compact-json.ts";
 import { isOfDynamoDb } from "./dynamodb-item.ts";
 import { type ExpiryField, expiryIn } from "./expiry-field.ts";
-import { type KeyType, sortablePart } from "../shared/input/key-types.ts";
-import type { Line } from "../shared/input/read-lines.ts";
 
 /**
  * The parts of a bucket's definition that belong to its data: how it handles concurrent writes, and how long a put

@@ -1,7 +1,12 @@
 import { isUtf8 } from "node:buffer";
 import type { EncodingName, RawEntry, RawSibling } from "@coterie/client";
-import { decodeUtf8, encodeUtf8, isWellFormed } from "@coterie/core";
-import { checkJsonDepth, VALUE_DEPTH_MAX } from "@coterie/core/internal";
+import {
+  checkJsonDepth,
+  decodeUtf8,
+  encodeUtf8,
+  isWellFormed,
+  VALUE_DEPTH_MAX,
+} from "@coterie/core";
 import { bytesIn } from "@coterie/gateway/entries";
 import { jsonLine } from "../shared/output/json-line.ts";
 import { contextBytesToText, keyToJson } from "../shared/output/key-value-text.ts";

@@ -3,11 +3,10 @@
 import { rmSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { type Backup, type Mark, versionsOf } from "@coterie/backup/internal";
+import { type Backup, type Mark, versionsOf } from "@coterie/backup";
 import type { RawSibling } from "@coterie/client";
 import { bytesEqual, encodeUtf8 } from "@coterie/core";
-import { jsonOf } from "@coterie/data-types";
-import { withoutExpired } from "@coterie/data-types/internal";
+import { jsonOf, withoutExpired } from "@coterie/data-types";
 import { parseRowKey } from "@coterie/shard-engine";
 import { highestStamp, live, timeOfWrite, type VersionSet } from "@coterie/versions";
 import { type Bucket, BucketMode } from "@coterie/wire";

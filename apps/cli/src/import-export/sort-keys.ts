@@ -1,9 +1,9 @@
 import { CoterieError, type Key, type KeysOptions, type RawBucket } from "@coterie/client";
 import { CliError } from "../cli-error.ts";
 import { inGroup } from "../shared/connection/group-option.ts";
-import { recordOf } from "./import-lines.ts";
 import { type KeyType, sortablePart } from "../shared/input/key-types.ts";
 import type { Line } from "../shared/input/read-lines.ts";
+import { recordOf } from "./import-lines.ts";
 import { keyTypesOf, type RecordShape } from "./record-shape.ts";
 
 interface SortKeyOptions {

@@ -1,9 +1,9 @@
 import { CsvError, type Options, parse } from "csv-parse/sync";
 import { CliError } from "../cli-error.ts";
 import { quote } from "../shared/connection/command-to-paste.ts";
+import { LINE_BYTES_MAX } from "../shared/input/read-lines.ts";
 import { visible } from "../shared/output/visible.ts";
 import { type CellSyntax, markHider } from "./cell-syntax.ts";
-import { LINE_BYTES_MAX } from "../shared/input/read-lines.ts";
 import { meantName } from "./record-shape.ts";
 
 /** What the user says of a table. */

@@ -1,6 +1,6 @@
 import type { Command } from "@commander-js/extra-typings";
-import { sharedOptions } from "../shared/input/option-types.ts";
 import { wholeNumber } from "../shared/connection/cluster-options.ts";
+import { sharedOptions } from "../shared/input/option-types.ts";
 
 /** Adds the options that only writes to linearizable buckets have. They are the fields of `RawConditions`. */
 export const addConditionOptions = sharedOptions((command: Command, versionMin: 0 | 1) => {

@@ -1,15 +1,15 @@
 import type { Command } from "@commander-js/extra-typings";
 import type { Seen } from "@coterie/client";
 import { CliError } from "../cli-error.ts";
-import { notFound } from "./absent-key.ts";
 import { bookmarkOption } from "../shared/connection/bookmark-file.ts";
 import { addClusterOptions } from "../shared/connection/cluster-options.ts";
-import { addConditionOptions } from "./condition-options.ts";
 import { addWriteOptions, readForWrite } from "../shared/connection/consistency-options.ts";
 import { groupOption } from "../shared/connection/group-option.ts";
 import { withBucket } from "../shared/connection/with-store.ts";
 import { contextBytesFromText, keyInWords } from "../shared/output/key-value-text.ts";
 import type { Terminal } from "../shared/output/terminal.ts";
+import { notFound } from "./absent-key.ts";
+import { addConditionOptions } from "./condition-options.ts";
 import { printWritten } from "./write-result.ts";
 
 export function define(command: Command, terminal: Terminal): void {

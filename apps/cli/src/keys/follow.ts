@@ -1,8 +1,8 @@
 import type { RawBucket, WatchOptions } from "@coterie/client";
-import { note, type Terminal } from "../shared/output/terminal.ts";
-import { visible } from "../shared/output/visible.ts";
 import type { ClusterOptions } from "../shared/connection/cluster-options.ts";
 import { withStore } from "../shared/connection/with-store.ts";
+import { note, type Terminal } from "../shared/output/terminal.ts";
+import { visible } from "../shared/output/visible.ts";
 
 /** How often to say that the cluster still fails. */
 const REMINDER_MS = 30_000;

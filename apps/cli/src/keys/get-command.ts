@@ -1,11 +1,9 @@
 import type { Command } from "@commander-js/extra-typings";
 import type { RawRead } from "@coterie/client";
-import { notFound } from "./absent-key.ts";
 import { bookmarkOption } from "../shared/connection/bookmark-file.ts";
 import { addClusterOptions } from "../shared/connection/cluster-options.ts";
 import { commandToPaste } from "../shared/connection/command-to-paste.ts";
 import { addReadOptions, levelOf } from "../shared/connection/consistency-options.ts";
-import { follow } from "./follow.ts";
 import { groupOption, inGroup } from "../shared/connection/group-option.ts";
 import { withBucket } from "../shared/connection/with-store.ts";
 import { flagWords } from "../shared/input/flag-words.ts";
@@ -18,9 +16,11 @@ import {
   valuesToJson,
   valueToText,
 } from "../shared/output/key-value-text.ts";
-import { receiptToJson, receiptToText } from "./receipt.ts";
 import { colors, note, print, type Terminal } from "../shared/output/terminal.ts";
 import { visibleLines } from "../shared/output/visible.ts";
+import { notFound } from "./absent-key.ts";
+import { follow } from "./follow.ts";
+import { receiptToJson, receiptToText } from "./receipt.ts";
 
 function declare(command: Command) {
   const own = addReadOptions(command)

@@ -1,10 +1,10 @@
 import { type Command, InvalidArgumentError } from "@commander-js/extra-typings";
 import { counter } from "@coterie/client";
 import { inGroup } from "../shared/connection/group-option.ts";
-import { addTypedOptions, ValueAt } from "./typed-options.ts";
 import { withFailFastStore } from "../shared/connection/with-store.ts";
 import { ttl } from "../shared/input/ttl.ts";
 import type { Terminal } from "../shared/output/terminal.ts";
+import { addTypedOptions, ValueAt } from "./typed-options.ts";
 import { printWritten } from "./write-result.ts";
 
 export function define(command: Command, terminal: Terminal): void {

@@ -7,11 +7,11 @@ import { commandToPaste } from "../shared/connection/command-to-paste.ts";
 import { addReadOptions, readOptionWords } from "../shared/connection/consistency-options.ts";
 import { groupOption, inGroup } from "../shared/connection/group-option.ts";
 import { withExistingBucket } from "../shared/connection/with-store.ts";
-import { addTransferOptions, callOptionsOf } from "../shared/transfer/transfer-options.ts";
 import { flagWords } from "../shared/input/flag-words.ts";
 import { keyToJson } from "../shared/output/key-value-text.ts";
 import { note, print, type Terminal } from "../shared/output/terminal.ts";
 import { visible } from "../shared/output/visible.ts";
+import { addTransferOptions, callOptionsOf } from "../shared/transfer/transfer-options.ts";
 
 const LIMIT_MAX = 1_000_000_000;
 

@@ -4,13 +4,13 @@ import { encodeUtf8 } from "@coterie/core";
 import { CliError } from "../cli-error.ts";
 import { bookmarkOption } from "../shared/connection/bookmark-file.ts";
 import { addClusterOptions } from "../shared/connection/cluster-options.ts";
-import { addConditionOptions } from "./condition-options.ts";
 import { addWriteOptions, readForWrite } from "../shared/connection/consistency-options.ts";
 import { groupOption } from "../shared/connection/group-option.ts";
 import { withBucket } from "../shared/connection/with-store.ts";
 import { ttl } from "../shared/input/ttl.ts";
 import { contextBytesFromText, encodeValue, isJson } from "../shared/output/key-value-text.ts";
 import { note, type Terminal } from "../shared/output/terminal.ts";
+import { addConditionOptions } from "./condition-options.ts";
 import { printWritten } from "./write-result.ts";
 
 /** More than any node takes. The node knows its own limit, and names it. */

@@ -4,8 +4,11 @@ import type { RawEntry } from "@coterie/client";
 import { CliError } from "../cli-error.ts";
 import { addClusterOptions, wholeNumber } from "../shared/connection/cluster-options.ts";
 import { commandToPaste } from "../shared/connection/command-to-paste.ts";
-import { addReadOptions, levelOf, readOptionWords } from "../shared/connection/consistency-options.ts";
-import { follow } from "./follow.ts";
+import {
+  addReadOptions,
+  levelOf,
+  readOptionWords,
+} from "../shared/connection/consistency-options.ts";
 import { withExistingBucket } from "../shared/connection/with-store.ts";
 import { flagWords } from "../shared/input/flag-words.ts";
 import type { OptionsOf } from "../shared/input/option-types.ts";
@@ -13,6 +16,7 @@ import { JsonText, jsonLine } from "../shared/output/json-line.ts";
 import { entryToLines, siblingsError } from "../shared/output/key-value-text.ts";
 import { note, type Terminal } from "../shared/output/terminal.ts";
 import { visible } from "../shared/output/visible.ts";
+import { follow } from "./follow.ts";
 
 const FOLLOWED_MAX = 1_000;
 const LIMIT_MAX = 1_000_000_000;

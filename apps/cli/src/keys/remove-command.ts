@@ -4,10 +4,10 @@ import { set } from "@coterie/client";
 import { CliError } from "../cli-error.ts";
 import { readForWrite } from "../shared/connection/consistency-options.ts";
 import { inGroup } from "../shared/connection/group-option.ts";
-import { addSetOptions, itemsOf, ValueAt } from "./typed-options.ts";
 import { existingBucket, withFailFastStore } from "../shared/connection/with-store.ts";
 import type { Terminal } from "../shared/output/terminal.ts";
 import { visible } from "../shared/output/visible.ts";
+import { addSetOptions, itemsOf, ValueAt } from "./typed-options.ts";
 import { printWritten } from "./write-result.ts";
 
 export function define(command: Command, terminal: Terminal): void {

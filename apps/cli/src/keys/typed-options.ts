@@ -1,12 +1,12 @@
 import type { Command } from "@commander-js/extra-typings";
 import { type DataType, map, type TypedBucket } from "@coterie/client";
-import { whyRounded } from "@coterie/core/internal";
+import { whyRounded } from "@coterie/core";
 import { CliError } from "../cli-error.ts";
-import { type OptionsOf, sharedOptions } from "../shared/input/option-types.ts";
 import { bookmarkOption } from "../shared/connection/bookmark-file.ts";
 import { addClusterOptions } from "../shared/connection/cluster-options.ts";
 import { addWriteOptions } from "../shared/connection/consistency-options.ts";
 import { groupOption } from "../shared/connection/group-option.ts";
+import { type OptionsOf, sharedOptions } from "../shared/input/option-types.ts";
 
 /** The options of commands that change a value with a data type. */
 export const addTypedOptions = sharedOptions((command: Command, kind: "set" | "counter") => {

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { stripVTControlCharacters } from "node:util";
 import { type Command, InvalidArgumentError } from "@commander-js/extra-typings";
 import { CliError } from "../cli-error.ts";
+import { membersToText } from "../cluster/members-command.ts";
 import { ClusterAdmin } from "../shared/connection/cluster-admin.ts";
 import { addClusterOptions, wholeNumber } from "../shared/connection/cluster-options.ts";
 import { addReadOptions } from "../shared/connection/consistency-options.ts";
@@ -12,7 +13,6 @@ import { jsonLine } from "../shared/output/json-line.ts";
 import { bytesToText, countToText } from "../shared/output/table.ts";
 import { print, type Terminal } from "../shared/output/terminal.ts";
 import { followKey } from "./get-command.ts";
-import { membersToText } from "../cluster/members-command.ts";
 
 /** The facts about a member whose change is worth a line. */
 interface Glimpse {

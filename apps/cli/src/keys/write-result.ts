@@ -1,7 +1,7 @@
 import type { Written } from "@coterie/client";
 import { contextBytesToText } from "../shared/output/key-value-text.ts";
-import { receiptToJson, receiptToText } from "./receipt.ts";
 import { colors, print, type Terminal } from "../shared/output/terminal.ts";
+import { receiptToJson, receiptToText } from "./receipt.ts";
 
 /** Prints the result of a put or delete. `value` is that of a counter. */
 export function printWritten(

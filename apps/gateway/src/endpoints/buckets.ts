@@ -6,7 +6,7 @@ import {
   type BucketModeName,
   register,
 } from "@coterie/client";
-import { durationToText } from "@coterie/core/internal";
+import { durationToText } from "@coterie/core";
 import * as z from "zod";
 import type { Limits } from "../caller.ts";
 import { type Call, endpoint, json } from "../endpoint.ts";

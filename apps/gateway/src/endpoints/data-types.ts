@@ -15,7 +15,7 @@ import {
   set,
   type TypedBucket,
 } from "@coterie/client";
-import { whyRounded } from "@coterie/core/internal";
+import { whyRounded } from "@coterie/core";
 import * as z from "zod";
 import { endpoint, json, listIn, notIdempotent, operationIdOf, parseBody } from "../endpoint.ts";
 import { LIMITS } from "../limits.ts";

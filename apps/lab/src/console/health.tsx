@@ -1,4 +1,4 @@
-import { groupByReason } from "@coterie/core/internal";
+import { groupByReason } from "@coterie/core";
 import { useEffect } from "preact/hooks";
 import { list } from "../words.ts";
 import type { ClusterLook } from "./cluster-look.ts";

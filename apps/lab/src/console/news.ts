@@ -1,4 +1,4 @@
-import { groupByReason } from "@coterie/core/internal";
+import { groupByReason } from "@coterie/core";
 import { list } from "../words.ts";
 import type { ClusterLook, NodeLook } from "./cluster-look.ts";
 

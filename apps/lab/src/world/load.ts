@@ -1,6 +1,6 @@
 import { CoterieError } from "@coterie/client/core";
-import { SdkProcess } from "@coterie/simulator/internal";
 import type { Scenario } from "@coterie/simulator/scenario";
+import { SdkProcess } from "@coterie/simulator/scenario";
 
 /** Many programs that write at a steady rate, to machines whose work takes time. */
 export interface LoadSettings {

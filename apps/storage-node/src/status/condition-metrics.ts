@@ -1,6 +1,6 @@
 import type { NodeCondition, StorageCondition } from "@coterie/node";
-import type { DiskSpace } from "@coterie/storage-sqlite/internal";
-import type { ConsumerState } from "@coterie/wire/internal";
+import type { DiskSpace } from "@coterie/storage-sqlite";
+import type { ConsumerState } from "@coterie/wire";
 import { Counter, Gauge, Registry } from "prom-client";
 import type { TlsCondition } from "../node-certificates.ts";
 

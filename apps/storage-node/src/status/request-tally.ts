@@ -1,5 +1,5 @@
 import type { AnsweredRequest } from "@coterie/node";
-import type { RequestCounts } from "@coterie/wire/internal";
+import type { RequestCounts } from "@coterie/wire";
 
 const NAME = "coterie_request_duration_seconds";
 const HELP = "Requests of clients that this node has answered, by the time until the answer";

@@ -1,7 +1,6 @@
 import { systemTimers } from "@coterie/core";
-import { type StorageCondition, type StorageNode, VERSION } from "@coterie/node";
-import { withinTime } from "@coterie/node/internal";
-import { type DiskSpace, diskSpaceOf } from "@coterie/storage-sqlite/internal";
+import { type StorageCondition, type StorageNode, VERSION, withinTime } from "@coterie/node";
+import { type DiskSpace, diskSpaceOf } from "@coterie/storage-sqlite";
 import { collectDefaultMetrics, Registry } from "prom-client";
 import type { NodeSettings } from "../config/node-settings.ts";
 import type { TlsCondition } from "../node-certificates.ts";

@@ -1,6 +1,12 @@
 import { systemTimers } from "@coterie/core";
-import { type Span, type SpanFacts, type SpanName, type Spans, VERSION } from "@coterie/node";
-import { withinTime } from "@coterie/node/internal";
+import {
+  type Span,
+  type SpanFacts,
+  type SpanName,
+  type Spans,
+  VERSION,
+  withinTime,
+} from "@coterie/node";
 import {
   type Attributes,
   type Context,

@@ -1,4 +1,4 @@
-import { checkOptions, OPTION } from "@coterie/core/internal";
+import { checkOptions, OPTION } from "@coterie/core";
 import type { MerkleIndex } from "@coterie/merkle-tree";
 import type { Bytes } from "@coterie/merkle-tree/internal";
 import {

@@ -1,5 +1,4 @@
-import { encodeUtf8, xxh64 } from "@coterie/core";
-import { losslessJson, withSortedFields } from "@coterie/core/internal";
+import { encodeUtf8, losslessJson, withSortedFields, xxh64 } from "@coterie/core";
 import { MerkleIndex } from "@coterie/merkle-tree";
 
 /** One side of a `sync`: text keys with JSON values. A `Map` is one. Each method may return a promise. */

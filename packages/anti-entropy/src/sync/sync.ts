@@ -1,4 +1,4 @@
-import { checkOptions, OPTION } from "@coterie/core/internal";
+import { checkOptions, OPTION } from "@coterie/core";
 import type { Send } from "@coterie/merkle-tree/internal";
 import { syncHandler } from "./sync-handler.ts";
 import {

@@ -1,7 +1,6 @@
 import { type JsonValue, toJson } from "@bufbuild/protobuf";
 import { bytesEqual, decodeUtf8, encodeUtf8 } from "@coterie/core";
-import { BucketSchema } from "@coterie/wire";
-import { IndexSchema } from "@coterie/wire/internal";
+import { BucketSchema, IndexSchema } from "@coterie/wire";
 import { BackupError } from "../model/backup-error.ts";
 import { type Manifest, type PlainManifest, type RowFile, wasAltered } from "../model/manifest.ts";
 import {

@@ -1,5 +1,5 @@
 import { toHex } from "@coterie/core";
-import { ReadBackupChangesRequest_Step as Step } from "@coterie/wire/internal";
+import { ReadBackupChangesRequest_Step as Step } from "@coterie/wire";
 import { BackupError } from "../model/backup-error.ts";
 import type { ClusterIdentity, ContinuousManifest } from "../model/manifest.ts";
 import type { Cluster } from "../ports/cluster.ts";

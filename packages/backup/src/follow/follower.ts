@@ -1,7 +1,6 @@
 import type { Clock } from "@coterie/core";
-import type { BackupGap } from "@coterie/wire";
-import type { BackupMark, ReadBackupChangesResponse } from "@coterie/wire/internal";
-import { ReadBackupChangesRequest_Step as Step } from "@coterie/wire/internal";
+import type { BackupGap, BackupMark, ReadBackupChangesResponse } from "@coterie/wire";
+import { ReadBackupChangesRequest_Step as Step } from "@coterie/wire";
 import { untilStopped } from "../files/sorted-keys.ts";
 import { withUsers } from "../log/catalog.ts";
 import { LogDirectory } from "../log/log-directory.ts";

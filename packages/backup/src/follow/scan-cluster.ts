@@ -1,8 +1,5 @@
 import { fromBinary, toBinary } from "@bufbuild/protobuf";
-import {
-  type ReadBackupChangesResponse,
-  ReadBackupChangesResponseSchema,
-} from "@coterie/wire/internal";
+import { type ReadBackupChangesResponse, ReadBackupChangesResponseSchema } from "@coterie/wire";
 import { tryReading } from "../files/damage.ts";
 import type { Scan } from "../log/log-writer.ts";
 import { BackupError, type Fault } from "../model/backup-error.ts";

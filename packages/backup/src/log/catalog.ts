@@ -1,6 +1,5 @@
 import { type JsonValue, toJson } from "@bufbuild/protobuf";
-import { parseRowKey } from "@coterie/shard-engine";
-import { bucketIdOf, bucketIdsOf } from "@coterie/shard-engine/internal";
+import { bucketIdOf, bucketIdsOf, parseRowKey } from "@coterie/shard-engine";
 import { type Bucket, BucketSchema } from "@coterie/wire";
 import type { SavedKey } from "../files/sorted-keys.ts";
 import { type Definitions, wasAltered } from "../model/manifest.ts";

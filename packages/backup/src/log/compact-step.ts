@@ -3,7 +3,7 @@
 // catalog has changed. The form needs format 4, so a backup with a small catalog does without it.
 
 import { BinaryReader, BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
-import { BackupCursorSchema, OrdinaryProgressSchema } from "@coterie/wire/internal";
+import { BackupCursorSchema, OrdinaryProgressSchema } from "@coterie/wire";
 import { joinBytes } from "../ports/directory.ts";
 import type { Catalog, CatalogBucket } from "./catalog.ts";
 

@@ -1,6 +1,5 @@
 import { randomBytes, toHex } from "@coterie/core";
-import type { Bucket } from "@coterie/wire";
-import type { ReadBackupChangesResponse } from "@coterie/wire/internal";
+import type { Bucket, ReadBackupChangesResponse } from "@coterie/wire";
 import { raiseFormat } from "../files/manifest-file.ts";
 import { bytesOfKey, ChangedKeys, type SortedKeys } from "../files/sorted-keys.ts";
 import { isWhole, type Mark } from "../model/mark.ts";

@@ -7,7 +7,7 @@ import {
   type MessageShape,
   toJson,
 } from "@bufbuild/protobuf";
-import { LEVEL_OF } from "@coterie/core/internal";
+import { LEVEL_OF } from "@coterie/core";
 import { type User, UserSchema } from "@coterie/wire";
 import { BackupError } from "./backup-error.ts";
 import type { Definitions } from "./manifest.ts";

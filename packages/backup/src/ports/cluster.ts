@@ -1,8 +1,11 @@
 import { isMessage, type MessageInitShape, type MessageShape } from "@bufbuild/protobuf";
 import type { Unread } from "@coterie/client/internal";
 import { decodeVersions, JoinedParts, type VersionSet } from "@coterie/versions";
-import { type AdminService, ReadClusterBackupResponseSchema } from "@coterie/wire";
-import { ReadBackupChangesResponseSchema } from "@coterie/wire/internal";
+import {
+  type AdminService,
+  ReadBackupChangesResponseSchema,
+  ReadClusterBackupResponseSchema,
+} from "@coterie/wire";
 import type { Definitions } from "../model/manifest.ts";
 import { hasLaterRights } from "../model/saved-definitions.ts";
 

@@ -7,8 +7,7 @@ import {
   type RawRead,
   type Store,
 } from "@coterie/client/core";
-import { randomBytes, sleep, toHex } from "@coterie/core";
-import { whyNotJson } from "@coterie/core/internal";
+import { randomBytes, sleep, toHex, whyNotJson } from "@coterie/core";
 import { renewed } from "@coterie/data-types";
 import { parseRowKey } from "@coterie/shard-engine";
 import { encodeVersions, live, type VersionSet } from "@coterie/versions";

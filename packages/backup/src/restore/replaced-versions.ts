@@ -1,8 +1,7 @@
 // A row keeps out a version of a backup because its clock has the dot of that version. A fold takes such dots away. So
 // a merge reads the rows first, and leaves out what they have replaced ("Folding clocks" in docs/internals/deletes.md).
 import { parseRowKey } from "@coterie/shard-engine";
-import { encodeVersions } from "@coterie/versions";
-import { unreplaced } from "@coterie/versions/internal";
+import { encodeVersions, unreplaced } from "@coterie/versions";
 import { type BackupRow, BackupRowSchema, type Bucket, BucketMode, create } from "@coterie/wire";
 import { partsToSend, type SavedKey, versionsOf } from "../files/sorted-keys.ts";
 import { type Cluster, readRows } from "../ports/cluster.ts";

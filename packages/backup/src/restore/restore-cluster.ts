@@ -1,7 +1,6 @@
 import type { Store } from "@coterie/client/core";
 import { mapConcurrently } from "@coterie/client/core";
-import { compareBytes, fromHex, toHex } from "@coterie/core";
-import { LEVEL_OF } from "@coterie/core/internal";
+import { compareBytes, fromHex, LEVEL_OF, toHex } from "@coterie/core";
 import { parseRowKey } from "@coterie/shard-engine";
 import { EMPTY_VERSIONS, encodeVersions } from "@coterie/versions";
 import {

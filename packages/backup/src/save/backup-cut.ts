@@ -3,7 +3,7 @@ import {
   type BackupMark,
   type ReadBackupChangesResponse,
   ReadBackupChangesRequest_Step as Step,
-} from "@coterie/wire/internal";
+} from "@coterie/wire";
 import { RowFileWriter } from "../files/row-file.ts";
 import { ChangedKeys, writeKeys } from "../files/sorted-keys.ts";
 import type { RowFile } from "../model/manifest.ts";

@@ -1,7 +1,6 @@
 import type { MessageInitShape } from "@bufbuild/protobuf";
 import { mapConcurrently } from "@coterie/client/core";
-import { sleep } from "@coterie/core";
-import { LEVEL_OF } from "@coterie/core/internal";
+import { LEVEL_OF, sleep } from "@coterie/core";
 import { parseRowKey } from "@coterie/shard-engine";
 import type {
   BackupRow,

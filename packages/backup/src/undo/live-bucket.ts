@@ -4,18 +4,19 @@ import {
   mapConcurrently,
   type RawBucket,
 } from "@coterie/client/core";
-import { type Random, randomBytes, toHex } from "@coterie/core";
-import { whyNotJson } from "@coterie/core/internal";
-import { undoEntries } from "@coterie/data-types/internal";
+import { type Random, randomBytes, toHex, whyNotJson } from "@coterie/core";
+import { undoEntries } from "@coterie/data-types";
 import { parseRowKey } from "@coterie/shard-engine";
-import { EMPTY_VERSIONS, encodeVersions, type VersionSet } from "@coterie/versions";
 import {
+  EMPTY_VERSIONS,
+  encodeVersions,
   type KeyToUndo,
   UndoDots,
   type Undone,
   type UndoRun,
   undoValues,
-} from "@coterie/versions/internal";
+  type VersionSet,
+} from "@coterie/versions";
 import { type Bucket, BucketMode } from "@coterie/wire";
 import { pagesOf, partsToSend } from "../files/sorted-keys.ts";
 import { type Cluster, readRows } from "../ports/cluster.ts";

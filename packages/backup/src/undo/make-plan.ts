@@ -1,7 +1,13 @@
 import { mapConcurrently } from "@coterie/client/core";
 import { parseRowKey } from "@coterie/shard-engine";
-import { encodeVersions, type VersionSet } from "@coterie/versions";
-import { hasLaterWrite, isOfUndo, newerThan, type UndoRun } from "@coterie/versions/internal";
+import {
+  encodeVersions,
+  hasLaterWrite,
+  isOfUndo,
+  newerThan,
+  type UndoRun,
+  type VersionSet,
+} from "@coterie/versions";
 import { shareBefore } from "../files/sorted-keys.ts";
 import type { Codecs } from "../ports/machine.ts";
 import { inPages, type LiveBucket, PAGES_AT_ONCE } from "./live-bucket.ts";

@@ -2,7 +2,7 @@
 // `PlanHead` as JSON. Each further line is one key: what people read, and the key's states as `data`.
 
 import { ByteReader, ByteWriter, encodeUtf8 } from "@coterie/core";
-import { hashOf } from "@coterie/versions/internal";
+import { hashOf } from "@coterie/versions";
 import { BackupError } from "../model/backup-error.ts";
 import { chunksOf, joinBytes } from "../ports/directory.ts";
 import type { Codecs, ReadableFile } from "../ports/machine.ts";

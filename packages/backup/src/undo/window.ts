@@ -1,6 +1,6 @@
 import { compareBytes, sleep } from "@coterie/core";
 import type { VersionSet } from "@coterie/versions";
-import { hasValue } from "@coterie/versions/internal";
+import { hasValue } from "@coterie/versions";
 import { type BackupPage, BackupPageSchema, create, type ListBucketsResponse } from "@coterie/wire";
 import {
   copyOf,

@@ -1,7 +1,6 @@
 // A bookmark as text: base64url of a format number, 4 bytes of the cluster's id, the entries and a checksum.
 import { ByteReader, ByteWriter, CodecError, type Token, xxh64 } from "@coterie/core";
-import { readContextToken } from "@coterie/versions";
-import { readBareContext, writeBareContext } from "@coterie/versions/internal";
+import { readBareContext, readContextToken, writeBareContext } from "@coterie/versions";
 import { CoterieError } from "../coterie-error.ts";
 
 /** What the holders of a bookmark have seen of one key. */

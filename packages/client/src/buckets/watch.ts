@@ -1,5 +1,4 @@
-import { below, bytesEqual } from "@coterie/core";
-import { Backoff } from "@coterie/core/internal";
+import { Backoff, below, bytesEqual } from "@coterie/core";
 import { CoterieError } from "../coterie-error.ts";
 import type { KeyWithRead, RangePage } from "../ranges/group-range.ts";
 import type { Sender } from "../requests/call.ts";

@@ -1,6 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { encodeUtf8 } from "@coterie/core";
-import { jsonLosses, pathToText } from "@coterie/core/internal";
+import { encodeUtf8, jsonLosses, pathToText } from "@coterie/core";
 import { type Change, ChangeSchema } from "@coterie/wire";
 import type { BucketWithCodec } from "../buckets/bucket-with-codec.ts";
 import { CoterieError } from "../coterie-error.ts";

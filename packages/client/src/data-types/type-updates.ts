@@ -1,5 +1,5 @@
 import type { Change } from "@coterie/wire";
-import { lacksExpiryOfTypes } from "@coterie/wire/internal";
+import { lacksExpiryOfTypes } from "@coterie/wire";
 import type { Scope } from "../buckets/readable-bucket.ts";
 import { CoterieError } from "../coterie-error.ts";
 import type { WriteOptions } from "../options/call-options.ts";

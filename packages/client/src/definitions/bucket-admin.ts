@@ -6,7 +6,7 @@ import {
   lacksIndexes,
   SetFeedRequestSchema,
   type Bucket as WireBucket,
-} from "@coterie/wire/internal";
+} from "@coterie/wire";
 import { CoterieError } from "../coterie-error.ts";
 import type { AlterBucketOptions, BucketInfo } from "../options/bucket-options.ts";
 import { checkDefinition, checkIndexes, indexesToWire } from "../options/bucket-settings.ts";

@@ -1,10 +1,9 @@
 // A named consumer of a bucket's feed (docs/feed.md). Its lock lets one process run at a time, and the lock's token
 // fences its saved place. A place is saved after all before it is handled, so each change comes at least once.
 
-import { bytesEqual, fromHex, toHex } from "@coterie/core";
-import { backoffMs } from "@coterie/core/internal";
-import { BucketMode } from "@coterie/wire";
+import { backoffMs, bytesEqual, fromHex, toHex } from "@coterie/core";
 import {
+  BucketMode,
   CONSUMER_LOCK_PREFIX,
   type ConsumerTask,
   LEASE_BUCKETS,
@@ -14,7 +13,7 @@ import {
   stampOf,
   waitsForRingChange,
   withoutCursorAdvice,
-} from "@coterie/wire/internal";
+} from "@coterie/wire";
 import { CoterieError, type ErrorCode } from "../coterie-error.ts";
 import { onAbort } from "../on-abort.ts";
 import type { ReadOptions } from "../options/call-options.ts";

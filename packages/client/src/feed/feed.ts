@@ -4,9 +4,9 @@ import { readContextToken } from "@coterie/versions";
 import {
   ReadFeedRequestSchema,
   type ReadFeedResponse,
+  Regions,
   type FeedEntry as WireEntry,
 } from "@coterie/wire";
-import { Regions } from "@coterie/wire/internal";
 import { CoterieError } from "../coterie-error.ts";
 import type { BucketAdmin } from "../definitions/bucket-admin.ts";
 import type { Readiness } from "../definitions/bucket-guard.ts";

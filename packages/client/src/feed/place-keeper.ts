@@ -7,7 +7,7 @@ import {
   type SavedKey,
   taskOf,
   withTask,
-} from "@coterie/wire/internal";
+} from "@coterie/wire";
 import { CoterieError } from "../coterie-error.ts";
 import type { LinearizablePutOptions } from "../options/call-options.ts";
 import type { RequestSender } from "../requests/request-sender.ts";

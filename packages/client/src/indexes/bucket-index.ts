@@ -1,12 +1,11 @@
 import { create } from "@bufbuild/protobuf";
-import { encodeUtf8, inLanes } from "@coterie/core";
-import { Backoff } from "@coterie/core/internal";
-import { BucketMode } from "@coterie/wire";
+import { Backoff, encodeUtf8, inLanes } from "@coterie/core";
 import {
+  BucketMode,
   type IndexMatch,
   QueryIndexRequestSchema,
   type QueryIndexResponse,
-} from "@coterie/wire/internal";
+} from "@coterie/wire";
 import { CoterieError } from "../coterie-error.ts";
 import type { ReadOptions } from "../options/call-options.ts";
 import type { IndexQuery } from "../options/index-types.ts";

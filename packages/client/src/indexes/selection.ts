@@ -1,6 +1,13 @@
-import { compareBytes, decodeUtf8, encodeUtf8, isWellFormed } from "@coterie/core";
-import { fieldAt, namesMoment, sortableMoment } from "@coterie/core/internal";
-import type { QueryIndexRequest } from "@coterie/wire/internal";
+import {
+  compareBytes,
+  decodeUtf8,
+  encodeUtf8,
+  fieldAt,
+  isWellFormed,
+  namesMoment,
+  sortableMoment,
+} from "@coterie/core";
+import type { QueryIndexRequest } from "@coterie/wire";
 import type { IndexQuery } from "../options/index-types.ts";
 import { refuse } from "../options/option-checks.ts";
 import type { RawValue } from "../values/raw-value.ts";

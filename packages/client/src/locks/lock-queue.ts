@@ -1,5 +1,5 @@
 import type { Clock } from "@coterie/core";
-import { QUEUE_PREFIX } from "@coterie/wire/internal";
+import { QUEUE_PREFIX } from "@coterie/wire";
 import type { LinearizableBucket, VersionedRead } from "../buckets/linearizable-bucket.ts";
 import { CoterieError } from "../coterie-error.ts";
 import type { KeyAtVersion } from "./version-watch.ts";

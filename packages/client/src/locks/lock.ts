@@ -7,7 +7,7 @@ import {
   type Timers,
   toHex,
 } from "@coterie/core";
-import { QUEUE_PREFIX } from "@coterie/wire/internal";
+import { QUEUE_PREFIX } from "@coterie/wire";
 import type { LinearizableBucket } from "../buckets/linearizable-bucket.ts";
 import { CoterieError } from "../coterie-error.ts";
 import { onAbort } from "../on-abort.ts";

@@ -1,4 +1,4 @@
-import { checkJsonDepth, VALUE_DEPTH_MAX } from "@coterie/core/internal";
+import { checkJsonDepth, VALUE_DEPTH_MAX } from "@coterie/core";
 import { CoterieError } from "../coterie-error.ts";
 
 /**

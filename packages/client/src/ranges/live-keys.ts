@@ -1,5 +1,4 @@
-import { type NodeId, sleep } from "@coterie/core";
-import { Backoff } from "@coterie/core/internal";
+import { Backoff, type NodeId, sleep } from "@coterie/core";
 import { BucketMode, type Bucket as WireBucket } from "@coterie/wire";
 import { CoterieError } from "../coterie-error.ts";
 import { CONCURRENCY, mapConcurrently } from "../map-concurrently.ts";

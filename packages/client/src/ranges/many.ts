@@ -1,4 +1,4 @@
-import { shareInstances } from "@coterie/core/internal";
+import { shareInstances } from "@coterie/core";
 import { CoterieError } from "../coterie-error.ts";
 import { CONCURRENCY, mapConcurrently } from "../map-concurrently.ts";
 import type { CallOptions, WriteOptions } from "../options/call-options.ts";

@@ -1,4 +1,4 @@
-import { NAME_FAULTS } from "@coterie/wire/internal";
+import { NAME_FAULTS } from "@coterie/wire";
 
 /** An attempt at one node that has not succeeded. */
 export interface VainAttempt {

@@ -1,5 +1,5 @@
 import { assert } from "@coterie/core";
-import { SECOND_WRITE_MS } from "@coterie/versions/internal";
+import { SECOND_WRITE_MS } from "@coterie/versions";
 import type { ClientReply } from "@coterie/wire";
 import { FailedAttempts, unreachable } from "./failed-attempts.ts";
 import { UNCONFIRMED, type Unfinished, type Verdict } from "./verdict.ts";

@@ -1,13 +1,12 @@
-import { ByteWriter, compareTokens, type Token, xxh64 } from "@coterie/core";
-import { Backoff } from "@coterie/core/internal";
+import { Backoff, ByteWriter, compareTokens, type Token, xxh64 } from "@coterie/core";
 import { keyToken } from "@coterie/hash-ring";
 import {
+  covers,
   EMPTY_VERSIONS,
   encodeContextToken,
   joinContextTokens,
   readContextToken,
 } from "@coterie/versions";
-import { covers } from "@coterie/versions/internal";
 import {
   type AtLeast,
   BucketMode,

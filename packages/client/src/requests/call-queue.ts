@@ -1,5 +1,4 @@
-import { systemClock } from "@coterie/core";
-import { ByteWindow, type CallInWindow, expectedReplyBytes } from "@coterie/core/internal";
+import { ByteWindow, type CallInWindow, expectedReplyBytes, systemClock } from "@coterie/core";
 import { CoterieError } from "../coterie-error.ts";
 import type { RawRead } from "../values/raw-value.ts";
 

@@ -1,7 +1,6 @@
 import type { Clock, NodeId, Token } from "@coterie/core";
 import { keyToken } from "@coterie/hash-ring";
-import type { ClientCall, ClientReply } from "@coterie/wire";
-import type { ProcessTime } from "@coterie/wire/internal";
+import type { ClientCall, ClientReply, ProcessTime } from "@coterie/wire";
 import type { CoterieError } from "../coterie-error.ts";
 import type { CallOptions } from "../options/call-options.ts";
 import {

@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { type NodeId, sleep, surplusKeys, type Timer } from "@coterie/core";
 import type { CallResult } from "@coterie/peer-session";
-import { STATUS } from "@coterie/peer-session/internal";
+import { STATUS } from "@coterie/peer-session";
 import {
   type BucketMode,
   type ClientReply,

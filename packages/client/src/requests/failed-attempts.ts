@@ -1,4 +1,4 @@
-import { withoutNothingDone } from "@coterie/wire/internal";
+import { withoutNothingDone } from "@coterie/wire";
 import { advisedError, CoterieError, stacklessError } from "../coterie-error.ts";
 import type { Unfinished, Verdict } from "./verdict.ts";
 

@@ -5,10 +5,10 @@ import {
   type GetRequest,
   Level,
   type PutRequest,
+  Regions,
   type Sibling,
   type Receipt as WireReceipt,
 } from "@coterie/wire";
-import { Regions } from "@coterie/wire/internal";
 import { CoterieError } from "../coterie-error.ts";
 import type { CallOptions, PutOptions, ReadOptions } from "../options/call-options.ts";
 import type { Basis, Receipt } from "../result.ts";

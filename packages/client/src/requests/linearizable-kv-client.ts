@@ -1,5 +1,4 @@
-import { fraction } from "@coterie/core";
-import { backoffMs } from "@coterie/core/internal";
+import { backoffMs, fraction } from "@coterie/core";
 import type { ClientReply, GetResponse } from "@coterie/wire";
 import { CoterieError, type ErrorDetail } from "../coterie-error.ts";
 import type { LinearizablePutOptions } from "../options/call-options.ts";

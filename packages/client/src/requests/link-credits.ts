@@ -1,5 +1,4 @@
-import { type Clock, fraction, type Random, type Timer, type Timers } from "@coterie/core";
-import { TRAFFIC } from "@coterie/core/internal";
+import { type Clock, fraction, type Random, type Timer, type Timers, TRAFFIC } from "@coterie/core";
 import { CallLine, type Waiter } from "./call-line.ts";
 
 const ANY = Number.POSITIVE_INFINITY;

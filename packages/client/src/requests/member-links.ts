@@ -1,6 +1,5 @@
 import type { NodeId } from "@coterie/core";
-import { LINK_LIMITS } from "@coterie/peer-session";
-import { LatenessJudge } from "@coterie/peer-session/internal";
+import { LatenessJudge, LINK_LIMITS } from "@coterie/peer-session";
 import { NodeLink, type NodeLinkOptions } from "./node-link.ts";
 import type { Topology } from "./topology.ts";
 

@@ -1,13 +1,15 @@
 import { create } from "@bufbuild/protobuf";
 import {
+  Backoff,
   bytesEqual,
   type Clock,
   identityInWords,
   type NodeId,
   type Random,
   type Timers,
+  TRAFFIC,
 } from "@coterie/core";
-import { Backoff, TRAFFIC } from "@coterie/core/internal";
+import type { LatenessJudge, PeerHealth } from "@coterie/peer-session";
 import {
   type CallResult,
   type Dialer,
@@ -16,7 +18,7 @@ import {
   type LinkState,
   PeerLink,
 } from "@coterie/peer-session";
-import type { LatenessJudge, PeerHealth } from "@coterie/peer-session/internal";
+import type { ProcessTime } from "@coterie/wire";
 import {
   type ClientCall,
   type ClientHello,
@@ -24,15 +26,16 @@ import {
   type ClientReply,
   type ConnectRequest,
   type ConnectResponse,
+  commonIdlePace,
   commonProtocol,
   Error_Code,
+  IDLE_HEARTBEAT_MS,
+  keyOfCall,
   protocolsInHello,
   type ServerHello,
   weighClientCall,
   whyNoCommonProtocol,
 } from "@coterie/wire";
-import type { ProcessTime } from "@coterie/wire/internal";
-import { commonIdlePace, IDLE_HEARTBEAT_MS, keyOfCall } from "@coterie/wire/internal";
 import type { Priority } from "../time/call-time.ts";
 import type { Route } from "./call.ts";
 import { LinkCredits } from "./link-credits.ts";

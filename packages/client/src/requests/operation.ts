@@ -1,5 +1,4 @@
-import { fromHex, type Random, toHex } from "@coterie/core";
-import { dateOfId, newDatedId } from "@coterie/core/internal";
+import { dateOfId, fromHex, newDatedId, type Random, toHex } from "@coterie/core";
 import { readContextToken } from "@coterie/versions";
 import type { Change } from "@coterie/wire";
 import type { Entry } from "../bookmarks/bookmark-text.ts";

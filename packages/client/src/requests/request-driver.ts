@@ -1,7 +1,7 @@
-import { TRAFFIC } from "@coterie/core/internal";
+import { TRAFFIC } from "@coterie/core";
 import type { CallResult } from "@coterie/peer-session";
 import type { ClientCall, ClientReply } from "@coterie/wire";
-import { weighCommit } from "@coterie/wire/internal";
+import { weighCommit } from "@coterie/wire";
 import type { CoterieError } from "../coterie-error.ts";
 import { reserveMs } from "../time/call-time.ts";
 import { type Attempt, Attempts, POLICY } from "./attempts.ts";

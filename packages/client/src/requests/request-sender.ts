@@ -1,5 +1,5 @@
 import type { Clock, Random, Timer, Timers } from "@coterie/core";
-import { TRAFFIC, TransientMap } from "@coterie/core/internal";
+import { TRAFFIC, TransientMap } from "@coterie/core";
 import { CoterieError, stacklessError } from "../coterie-error.ts";
 import { onAbort } from "../on-abort.ts";
 import type { CallOptions, WriteOptions } from "../options/call-options.ts";

@@ -1,4 +1,5 @@
 import {
+  backoffMs,
   bytesEqual,
   type Clock,
   fraction,
@@ -6,10 +7,9 @@ import {
   type Random,
   type Timers,
 } from "@coterie/core";
-import { backoffMs } from "@coterie/core/internal";
-import { neededMs, transferMs } from "@coterie/peer-session/internal";
-import { SECOND_WRITE_MS } from "@coterie/versions/internal";
-import type { ProcessTime } from "@coterie/wire/internal";
+import { neededMs, transferMs } from "@coterie/peer-session";
+import { SECOND_WRITE_MS } from "@coterie/versions";
+import type { ProcessTime } from "@coterie/wire";
 import { type Priority, reserveMs } from "../time/call-time.ts";
 import { type Attempt, type Attempts, type Nodes, POLICY, type Purpose } from "./attempts.ts";
 import type { Request, Route } from "./call.ts";

@@ -1,6 +1,11 @@
 import type { CallResult } from "@coterie/peer-session";
-import { type ClientReply, Error_Code, type Error as Failure } from "@coterie/wire";
-import { lacksGroups, type Reasoned } from "@coterie/wire/internal";
+import {
+  type ClientReply,
+  Error_Code,
+  type Error as Failure,
+  lacksGroups,
+  type Reasoned,
+} from "@coterie/wire";
 import type { ErrorCode, NodeRefusal } from "../coterie-error.ts";
 
 /** The result of one attempt. */

@@ -1,4 +1,4 @@
-import type { Wait } from "@coterie/wire/internal";
+import type { Wait } from "@coterie/wire";
 import { POLICY } from "./attempts.ts";
 import type { Kind, Performed, RequestOf, Sender } from "./call.ts";
 import { NOTHING } from "./key-messages.ts";

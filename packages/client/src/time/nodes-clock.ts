@@ -1,5 +1,5 @@
 import type { Clock } from "@coterie/core";
-import { SECOND_WRITE_MS } from "@coterie/versions/internal";
+import { SECOND_WRITE_MS } from "@coterie/versions";
 import type { GetTopologyResponse } from "@coterie/wire";
 
 /** If this machine's two clocks disagree by more than this since a reading, it has slept or its clock was set. */

@@ -1,12 +1,13 @@
 import { create } from "@bufbuild/protobuf";
 import { encodeUtf8, xxh64 } from "@coterie/core";
-import { BucketMode, Encoding } from "@coterie/wire";
 import {
   CommitKey_Action as Action,
+  BucketMode,
   type CommitKey,
   CommitRequestSchema,
   type CommitResponse,
-} from "@coterie/wire/internal";
+  Encoding,
+} from "@coterie/wire";
 import { CoterieError, type KeyMismatch } from "../coterie-error.ts";
 import type { LinearizableWriteOptions } from "../options/call-options.ts";
 import { checkLinearizableOptions } from "../options/option-checks.ts";

@@ -1,4 +1,4 @@
-import { hasMethods, VALUE_DEPTH_MAX } from "@coterie/core/internal";
+import { hasMethods, VALUE_DEPTH_MAX } from "@coterie/core";
 
 /**
  * Copies an argument that is used after its call has returned a promise, because the caller may change it by then.

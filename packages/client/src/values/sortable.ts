@@ -4,7 +4,7 @@ import {
   sortableDecimal,
   sortableNumber,
   sortableText,
-} from "@coterie/core/internal";
+} from "@coterie/core";
 import { CoterieError } from "../coterie-error.ts";
 
 /**

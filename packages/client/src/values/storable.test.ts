@@ -1,8 +1,8 @@
 import { expectTypeOf, test } from "vitest";
 import * as z from "zod";
-import { type Counter, counter, latestBy, union } from "../merge/index.ts";
 import type { MergedBucket } from "../buckets/merged-bucket.ts";
 import type { SiblingBucket } from "../buckets/sibling-bucket.ts";
+import { type Counter, counter, latestBy, union } from "../merge/index.ts";
 import type { Store } from "../store.ts";
 import type { LossIn } from "./storable.ts";
 

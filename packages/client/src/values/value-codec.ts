@@ -1,12 +1,15 @@
-import { cutBytes, decodeUtf8, encodeUtf8, isWellFormed } from "@coterie/core";
 import {
+  cutBytes,
+  decodeUtf8,
+  encodeUtf8,
   isRestored,
+  isWellFormed,
   type JsonLoss,
   jsonLosses,
   pathToText,
   whyNotJson,
   whyRounded,
-} from "@coterie/core/internal";
+} from "@coterie/core";
 import { CoterieError } from "../coterie-error.ts";
 import type { Read } from "../result.ts";
 import { type CallLimits, type Waits, waitInTime } from "../time/call-time.ts";

@@ -1,6 +1,5 @@
 import type { Clock } from "@coterie/core";
-import { hasLaterStamp, readContextToken } from "@coterie/versions";
-import { wasFoldedSince } from "@coterie/versions/internal";
+import { hasLaterStamp, readContextToken, wasFoldedSince } from "@coterie/versions";
 import { REMEMBERED_MAX } from "../recent.ts";
 import type { Receipt, Written } from "../result.ts";
 import type { RawRead, RawValue } from "../values/raw-value.ts";

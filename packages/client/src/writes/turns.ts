@@ -1,5 +1,5 @@
 import type { Timer } from "@coterie/core";
-import { TransientMap } from "@coterie/core/internal";
+import { TransientMap } from "@coterie/core";
 import { CoterieError } from "../coterie-error.ts";
 import { type CallLimits, type Waits, waitInTime } from "../time/call-time.ts";
 import { RunningFunction, type RunningFunctions, type Wait } from "./running-functions.ts";

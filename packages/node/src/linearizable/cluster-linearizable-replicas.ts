@@ -11,16 +11,17 @@ import type {
 import { type Listener, RequestTimers } from "@coterie/quorum/internal";
 import { stepToEpoch } from "@coterie/rebalance";
 import {
+  homeRingOf,
   type LinearizableRead,
   type PaxosReply,
   type PaxosRequest,
   partitionOfRow,
+  promisedRead,
 } from "@coterie/shard-engine";
-import { homeRingOf, promisedRead } from "@coterie/shard-engine/internal";
 import type { LinearizableCall, LinearizableResult, PeerReply } from "@coterie/wire";
+import type { CoreWith } from "../cluster/core/core.ts";
 import { askedOf } from "../cluster/peers/ask-peer.ts";
 import { AS_TRANSFER, TRANSFER_WORK_MS } from "../cluster/peers/transfer-window.ts";
-import type { CoreWith } from "../cluster/core/core.ts";
 import { refusalFromWire } from "../local/wire/refusal.ts";
 import type { LinearizableKeyService } from "./linearizable-key-service.ts";
 import { acceptedFromWire, callToWire, replyFromWire } from "./linearizable-messages.ts";

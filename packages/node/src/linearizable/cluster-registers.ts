@@ -1,7 +1,7 @@
 import type { NodeId } from "@coterie/core";
-import { LEVEL_OF, TRAFFIC } from "@coterie/core/internal";
+import { LEVEL_OF, TRAFFIC } from "@coterie/core";
 import { oldAndNewOwners } from "@coterie/hash-ring";
-import { transferMs } from "@coterie/peer-session/internal";
+import { transferMs } from "@coterie/peer-session";
 import {
   type Failed,
   type LinearizableCoordinator,
@@ -19,19 +19,20 @@ import {
   type Registers,
   type StepResult,
 } from "@coterie/quorum/internal";
-import { create, Error_Code } from "@coterie/wire";
 import {
+  create,
+  Error_Code,
   RefusedKeySchema,
   type TransactionStep,
   type TransactionStepResult,
   TransactionStepResultSchema,
   TransactionStepSchema,
-} from "@coterie/wire/internal";
+} from "@coterie/wire";
 import { bucketNameOf, bucketOfRow } from "../cluster/buckets/bucket-of-row.ts";
-import { askPeer } from "../cluster/peers/ask-peer.ts";
-import { featureLevelOf } from "../cluster/peers/feature-levels.ts";
 import type { CoreWith } from "../cluster/core/core.ts";
 import { leastPatienceMs, timeShareMs } from "../cluster/forwarding/ask-coordinators.ts";
+import { askPeer } from "../cluster/peers/ask-peer.ts";
+import { featureLevelOf } from "../cluster/peers/feature-levels.ts";
 import { type Failure, failure } from "../local/wire/failure.ts";
 import { receiptToWire } from "../local/wire/write-response.ts";
 import { coordinatorsOf, primariesOf } from "./key-coordinators.ts";

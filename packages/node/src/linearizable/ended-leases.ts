@@ -6,7 +6,7 @@ import {
   readableLinearizableState,
 } from "@coterie/quorum";
 import { parseRowKey, rowKey, type ScannedLinearizableKey } from "@coterie/shard-engine";
-import { isLeaseBucket, QUEUE_PREFIX } from "@coterie/wire/internal";
+import { isLeaseBucket, QUEUE_PREFIX } from "@coterie/wire";
 import { bucketNameOf } from "../cluster/buckets/bucket-of-row.ts";
 import type { CoreWith } from "../cluster/core/core.ts";
 import type { ClusterRegisters } from "./cluster-registers.ts";

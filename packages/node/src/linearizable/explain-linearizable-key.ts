@@ -13,11 +13,11 @@ import {
   Error_Code,
   type ExplainKeyResponse,
   ExplainKeyResponseSchema,
+  IntentViewSchema,
   type ReplicaView,
   ReplicaViewSchema,
   type Bucket as WireBucket,
 } from "@coterie/wire";
-import { IntentViewSchema } from "@coterie/wire/internal";
 import { rowOf } from "../cluster/buckets/bucket-of-row.ts";
 import { explainTerms } from "../cluster/buckets/explain-terms.ts";
 import type { Core } from "../cluster/core/core.ts";

@@ -1,9 +1,8 @@
 // Who coordinates the requests for a linearizable key.
 import type { NodeId } from "@coterie/core";
-import { STATUS } from "@coterie/peer-session/internal";
+import { STATUS } from "@coterie/peer-session";
 import type { LinearizableKey } from "@coterie/quorum";
-import { partitionOfRow, tokenOf } from "@coterie/shard-engine";
-import { homeRingOf } from "@coterie/shard-engine/internal";
+import { homeRingOf, partitionOfRow, tokenOf } from "@coterie/shard-engine";
 import type { Cluster } from "../cluster/peers/cluster.ts";
 import type { Peers } from "../cluster/peers/peers.ts";
 

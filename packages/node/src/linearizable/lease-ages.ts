@@ -1,6 +1,6 @@
 import { type Clock, type RowKey, surplusKeys, xxh64 } from "@coterie/core";
 import { type LinearizableState, readableLinearizableState } from "@coterie/quorum";
-import { isLeaseBucket } from "@coterie/wire/internal";
+import { isLeaseBucket } from "@coterie/wire";
 import { bucketNameOf } from "../cluster/buckets/bucket-of-row.ts";
 
 /** The held locks that a node remembers. Each takes about 250 bytes, however long its name is. */

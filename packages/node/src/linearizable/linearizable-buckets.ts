@@ -1,4 +1,4 @@
-import { LEVEL_OF } from "@coterie/core/internal";
+import { LEVEL_OF } from "@coterie/core";
 import { type LinearizableBucket, type RingRecord, RingView } from "@coterie/hash-ring";
 import { ALL_REGIONS, ownersIn } from "@coterie/hash-ring/internal";
 import type { ChangeVerdict, ReplaceOutcome } from "@coterie/rebalance";
@@ -20,10 +20,16 @@ import {
   sameIndexes,
   withIndexChange,
 } from "../cluster/buckets/index-definitions.ts";
-import { featureLevelOf } from "../cluster/peers/feature-levels.ts";
 import type { CoreWith } from "../cluster/core/core.ts";
+import { featureLevelOf } from "../cluster/peers/feature-levels.ts";
 import { indexesToWire, whyInvalidBucketName } from "../local/wire/bucket.ts";
-import { type Failure, failure, isFailure, RING_CHANGING, recordFailure } from "../local/wire/failure.ts";
+import {
+  type Failure,
+  failure,
+  isFailure,
+  RING_CHANGING,
+  recordFailure,
+} from "../local/wire/failure.ts";
 
 export type LinearizableBucketsParts = CoreWith<
   "cluster" | "buckets" | "ownerInquiry" | "ringRegister" | "ringGossip" | "peers"

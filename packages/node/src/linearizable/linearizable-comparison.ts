@@ -11,9 +11,9 @@ import {
 } from "@coterie/quorum";
 import type { ScannedLinearizableKey } from "@coterie/shard-engine";
 import { create, ScanLinearizableKeysSchema } from "@coterie/wire";
-import type { Obstacle } from "../local/background/obstacle.ts";
 import type { CoreWith } from "../cluster/core/core.ts";
 import { pagesAt } from "../cluster/ring/installed/ask-in-epoch.ts";
+import type { Obstacle } from "../local/background/obstacle.ts";
 import { ballotFromWire } from "./linearizable-messages.ts";
 import { BALLOTS_AT_ONCE, digestOf, keyOf, scanWholePartition } from "./partition-keys.ts";
 

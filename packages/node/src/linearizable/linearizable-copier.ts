@@ -1,23 +1,22 @@
 import { compareBytes, type NodeId } from "@coterie/core";
 import type { LinearizableBucket, RingView } from "@coterie/hash-ring";
 import { type Layout, layoutsOf } from "@coterie/hash-ring/internal";
-import { LINEARIZABLE_RULES, type ScannedLinearizableKey } from "@coterie/shard-engine";
-import { homeRingOf } from "@coterie/shard-engine/internal";
+import { homeRingOf, LINEARIZABLE_RULES, type ScannedLinearizableKey } from "@coterie/shard-engine";
 import {
   type AcceptedKey,
   create,
   type ScanLinearizableKeysResult,
   ScanLinearizableKeysSchema,
 } from "@coterie/wire";
-import type { Obstacle } from "../local/background/obstacle.ts";
 import { bucketNameOf } from "../cluster/buckets/bucket-of-row.ts";
+import type { CoreWith } from "../cluster/core/core.ts";
 import { recoverySources } from "../cluster/peers/recovery-sources.ts";
 import { AS_TRANSFER } from "../cluster/peers/transfer-window.ts";
-import type { CoreWith } from "../cluster/core/core.ts";
 import type { CopyPurpose } from "../cluster/replicas/copy-pace.ts";
 import { PAGE_ROWS } from "../cluster/replicas/read-partition.ts";
 import { RowSizes } from "../cluster/replicas/row-sizes.ts";
 import { askInEpoch, pagesAt } from "../cluster/ring/installed/ask-in-epoch.ts";
+import type { Obstacle } from "../local/background/obstacle.ts";
 import { StoreFailure } from "../local/storage/store-failure.ts";
 import { ballotFromWire } from "./linearizable-messages.ts";
 import { keyOf, scanWholePartition } from "./partition-keys.ts";

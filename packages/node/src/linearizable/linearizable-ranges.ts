@@ -1,5 +1,4 @@
-import { type Ballot, compareBallots } from "@coterie/caspaxos";
-import { majorityOf } from "@coterie/caspaxos/internal";
+import { type Ballot, compareBallots, majorityOf } from "@coterie/caspaxos";
 import { bytesEqual, compareBytes, inLanes, type NodeId } from "@coterie/core";
 import {
   type Failed,
@@ -18,29 +17,29 @@ import {
   nodesOf,
   readVerdict,
 } from "@coterie/quorum/internal";
-import { coversMajorities, LINEARIZABLE_RULES, refused } from "@coterie/shard-engine";
 import {
+  coversMajorities,
   decodeListedKeys,
+  LINEARIZABLE_RULES,
   type ListedKey,
   PAGE_BYTES_MAX,
+  refused,
   rowInGroup,
-} from "@coterie/shard-engine/internal";
+} from "@coterie/shard-engine";
 import {
   create,
   type GetRangeRequest,
   type GetRangeResponse,
   type RangeEntry,
-} from "@coterie/wire";
-import {
   type ReadLinearizableRange,
   type ReadLinearizableRangeResult,
   ReadLinearizableRangeResultSchema,
   ReadLinearizableRangeSchema,
-} from "@coterie/wire/internal";
-import { withinTime } from "../local/background/within-time.ts";
+} from "@coterie/wire";
 import { bucketOfRow } from "../cluster/buckets/bucket-of-row.ts";
 import type { CoreWith } from "../cluster/core/core.ts";
 import { askInEpoch } from "../cluster/ring/installed/ask-in-epoch.ts";
+import { withinTime } from "../local/background/within-time.ts";
 import { expiryUnsure, type Failure } from "../local/wire/failure.ts";
 import { PAGE_ENTRIES, rangeOf } from "../local/wire/range.ts";
 import { refusalToWire } from "../local/wire/refusal.ts";

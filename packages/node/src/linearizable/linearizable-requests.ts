@@ -10,22 +10,33 @@ import {
   visibleVersion,
 } from "@coterie/quorum";
 import { type Intents, mayHaveExpired, type VisibleRead } from "@coterie/quorum/internal";
-import { homeRingOf } from "@coterie/shard-engine/internal";
+import { homeRingOf } from "@coterie/shard-engine";
 import {
   type DeleteRequest,
   Error_Code,
   type GetResponse,
   type PutRequest,
+  Regions,
   WriteEffect,
 } from "@coterie/wire";
-import { Regions } from "@coterie/wire/internal";
+import { askCoordinators, type ForwardingParts } from "../cluster/forwarding/ask-coordinators.ts";
 import type { ClockCheck } from "../cluster/peers/clock-check.ts";
 import type { Cluster } from "../cluster/peers/cluster.ts";
 import type { Peers } from "../cluster/peers/peers.ts";
-import { askCoordinators, type ForwardingParts } from "../cluster/forwarding/ask-coordinators.ts";
 import { siblingOf } from "../local/wire/content.ts";
-import { expiryUnsure, type Failure, failure, isFailure, WHY_FENCED } from "../local/wire/failure.ts";
-import { type AnswerOf, isWrite, type RequestKind, type RequestOf } from "../local/wire/request-kinds.ts";
+import {
+  expiryUnsure,
+  type Failure,
+  failure,
+  isFailure,
+  WHY_FENCED,
+} from "../local/wire/failure.ts";
+import {
+  type AnswerOf,
+  isWrite,
+  type RequestKind,
+  type RequestOf,
+} from "../local/wire/request-kinds.ts";
 import { receiptToWire, type WriteResponse } from "../local/wire/write-response.ts";
 import { coordinatorsOf, primariesOf } from "./key-coordinators.ts";
 import type { LeaseAges } from "./lease-ages.ts";

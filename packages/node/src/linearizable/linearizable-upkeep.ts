@@ -8,8 +8,8 @@ import {
 import type { Intents } from "@coterie/quorum/internal";
 import { LINEARIZABLE_RULES, type ScannedLinearizableKey } from "@coterie/shard-engine";
 import { create, LinearizableCallSchema, LinearizableStep } from "@coterie/wire";
-import { PassLoop } from "../local/background/pass-loop.ts";
 import type { CoreWith } from "../cluster/core/core.ts";
+import { PassLoop } from "../local/background/pass-loop.ts";
 import { type EndedLeases, isLeaseRow } from "./ended-leases.ts";
 import type { LinearizableComparison } from "./linearizable-comparison.ts";
 import type { LinearizableKeyService } from "./linearizable-key-service.ts";

@@ -8,9 +8,9 @@ import {
   type ScanLinearizableKeysResult,
   ScanLinearizableKeysSchema,
 } from "@coterie/wire";
-import type { Obstacle } from "../local/background/obstacle.ts";
 import type { Core } from "../cluster/core/core.ts";
 import { type AskInEpochParts, askInEpoch } from "../cluster/ring/installed/ask-in-epoch.ts";
+import type { Obstacle } from "../local/background/obstacle.ts";
 
 export type ListAtHomeParts = Pick<Core, "peers" | "ringGossip">;
 

@@ -2,7 +2,7 @@ import type { NodeId, RowKey } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
 import { type Acknowledgement, requiredCount } from "@coterie/quorum";
 import { groupsOf, inRegions, receiptOf, tooFewOwners } from "@coterie/quorum/internal";
-import { contextOwnerOf } from "@coterie/shard-engine/internal";
+import { contextOwnerOf } from "@coterie/shard-engine";
 import { EMPTY_VERSIONS } from "@coterie/versions";
 import {
   create,

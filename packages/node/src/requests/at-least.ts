@@ -1,8 +1,10 @@
 // What `at_least` of a request asks for. A bookmark of the SDK fills this field.
 import type { Wanted } from "@coterie/quorum/internal";
-import { type AnswerTo, contextOwnerOf, decodeContext } from "@coterie/shard-engine/internal";
+import { type AnswerTo, contextOwnerOf, decodeContext } from "@coterie/shard-engine";
 import { IntervalClock } from "@coterie/vector-clock";
 import {
+  clockWithout,
+  covers,
   decodeCausalityOf,
   decodeContextToken,
   decodeVersions,
@@ -11,7 +13,6 @@ import {
   highestStamp,
   readContextToken,
 } from "@coterie/versions";
-import { clockWithout, covers } from "@coterie/versions/internal";
 import { type AtLeast, Error_Code } from "@coterie/wire";
 import { type Failure, failure } from "../local/wire/failure.ts";
 import type { RequestTarget } from "./key-request.ts";

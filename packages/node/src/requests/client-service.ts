@@ -1,4 +1,6 @@
 import type {
+  CommitRequest,
+  CommitResponse,
   DeleteRequest,
   DeleteResponse,
   GetRequest,
@@ -8,24 +10,20 @@ import type {
   ListKeysResponse,
   PutRequest,
   PutResponse,
+  QueryIndexRequest,
+  QueryIndexResponse,
   UpdateRequest,
   UpdateResponse,
   Bucket as WireBucket,
 } from "@coterie/wire";
-import type {
-  CommitRequest,
-  CommitResponse,
-  QueryIndexRequest,
-  QueryIndexResponse,
-} from "@coterie/wire/internal";
-import { withinTime } from "../local/background/within-time.ts";
 import type { CoreWith } from "../cluster/core/core.ts";
-import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
-import type { ListAtHomeParts } from "../linearizable/list-at-home.ts";
-import { requestLevelOf } from "../local/observation/answered-request.ts";
 import type { Origin } from "../cluster/overload/fair-queue.ts";
 import { LongPolls } from "../cluster/overload/long-polls.ts";
 import { permitsFor } from "../cluster/overload/permits.ts";
+import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
+import type { ListAtHomeParts } from "../linearizable/list-at-home.ts";
+import { withinTime } from "../local/background/within-time.ts";
+import { requestLevelOf } from "../local/observation/answered-request.ts";
 import type { Failure } from "../local/wire/failure.ts";
 import type { AnswerOf, RequestKind, RequestOf } from "../local/wire/request-kinds.ts";
 import { type CommitParts, commit } from "./commit.ts";

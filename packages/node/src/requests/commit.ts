@@ -1,28 +1,29 @@
 // The commit of a transaction. It names many keys, so no key's coordinator serves it: the node that gets it leads it.
-import { randomBytes, toHex } from "@coterie/core";
-import { LEVEL_OF } from "@coterie/core/internal";
+import { LEVEL_OF, randomBytes, toHex } from "@coterie/core";
 import {
   type CommitOutcome,
   type TransactionKey,
   type Transactions,
   VALUES_BYTES_MAX,
 } from "@coterie/quorum/internal";
-import { create, DeleteRequestSchema, Error_Code } from "@coterie/wire";
 import {
   CommitKey_Action as Action,
   type CommitKey,
   type CommitRequest,
   type CommitResponse,
   CommitResponseSchema,
+  create,
+  DeleteRequestSchema,
+  Error_Code,
   MismatchSchema,
   weighCommit,
-} from "@coterie/wire/internal";
+} from "@coterie/wire";
 import { rowOf } from "../cluster/buckets/bucket-of-row.ts";
-import { whyNotFinalized } from "../cluster/peers/feature-levels.ts";
-import { entryOf, failureOf } from "../linearizable/linearizable-messages.ts";
 import type { Origin } from "../cluster/overload/fair-queue.ts";
 import { keySlotOf } from "../cluster/overload/key-slot.ts";
 import { permitsFor } from "../cluster/overload/permits.ts";
+import { whyNotFinalized } from "../cluster/peers/feature-levels.ts";
+import { entryOf, failureOf } from "../linearizable/linearizable-messages.ts";
 import { contentOf } from "../local/wire/content.ts";
 import { type Failure, failure, isFailure, WHY_FENCED } from "../local/wire/failure.ts";
 import {

@@ -1,5 +1,5 @@
 // The options by which a request shows which kind of bucket it is meant for.
-import { LEVEL_OF } from "@coterie/core/internal";
+import { LEVEL_OF } from "@coterie/core";
 import type { RingRecord } from "@coterie/hash-ring";
 import { type DeleteRequest, type GetRequest, Level, type PutRequest } from "@coterie/wire";
 import { whyNotFinalized } from "../cluster/peers/feature-levels.ts";

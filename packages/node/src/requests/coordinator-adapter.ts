@@ -10,13 +10,12 @@ import type {
   WriteRequest,
 } from "@coterie/quorum";
 import type { Found, OwnWrite } from "@coterie/quorum/internal";
-import { NOT_PRIMARY, partitionOfRow } from "@coterie/shard-engine";
-import { contextOwnerOf } from "@coterie/shard-engine/internal";
+import { contextOwnerOf, NOT_PRIMARY, partitionOfRow } from "@coterie/shard-engine";
 import { decodeContextToken, type WriteContent } from "@coterie/versions";
 import { type AtLeast, Error_Code } from "@coterie/wire";
-import type { ClockCheck } from "../cluster/peers/clock-check.ts";
 import type { Core } from "../cluster/core/core.ts";
 import type { BatchingCoordinator } from "../cluster/overload/batching-coordinator.ts";
+import type { ClockCheck } from "../cluster/peers/clock-check.ts";
 import type { ClusterReplicas } from "../cluster/replicas/cluster-replicas.ts";
 import { TracedReplicas } from "../cluster/replicas/traced-replicas.ts";
 import { type Failure, failure, isFailure } from "../local/wire/failure.ts";

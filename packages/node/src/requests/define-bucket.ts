@@ -1,6 +1,6 @@
 // Creates buckets of any mode, and gives them the indexes that a program declares.
 
-import { LEVEL_OF } from "@coterie/core/internal";
+import { LEVEL_OF } from "@coterie/core";
 import { BucketMode, Error_Code, type Bucket as WireBucket } from "@coterie/wire";
 import {
   type IndexChange,
@@ -9,8 +9,8 @@ import {
   whyInvalidIndexes,
   withIndexChange,
 } from "../cluster/buckets/index-definitions.ts";
-import { whyNotFinalized } from "../cluster/peers/feature-levels.ts";
 import type { Core } from "../cluster/core/core.ts";
+import { whyNotFinalized } from "../cluster/peers/feature-levels.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import { bucketToWire } from "../local/wire/bucket.ts";
 import { type Failure, failure, isFailure } from "../local/wire/failure.ts";

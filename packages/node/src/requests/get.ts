@@ -1,6 +1,6 @@
 import { bytesEqual } from "@coterie/core";
 import type { Found } from "@coterie/quorum/internal";
-import { contextOwnerOf } from "@coterie/shard-engine/internal";
+import { contextOwnerOf } from "@coterie/shard-engine";
 import { Error_Code, type GetResponse } from "@coterie/wire";
 import type { Definition } from "../cluster/buckets/bucket-definition.ts";
 import { expiryUnsure, type Failure, isFailure } from "../local/wire/failure.ts";

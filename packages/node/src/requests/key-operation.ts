@@ -6,8 +6,8 @@ import type {
   LinearizableRequests,
 } from "../linearizable/linearizable-requests.ts";
 import type { ClientOperation } from "../local/observation/answered-request.ts";
-import type { ClientLimits } from "../storage-node-config.ts";
 import type { RequestKind, RequestOf } from "../local/wire/request-kinds.ts";
+import type { ClientLimits } from "../storage-node-config.ts";
 import type { ClusterTime, CoordinatorAdapter } from "./coordinator-adapter.ts";
 import type { OpenRequest } from "./key-request.ts";
 

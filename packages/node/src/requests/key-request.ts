@@ -1,9 +1,9 @@
 import type { RowKey } from "@coterie/core";
 import type { Bucket } from "@coterie/quorum";
 import type { Era } from "@coterie/versions";
-import type { Span } from "../local/observation/spans.ts";
 import type { Origin } from "../cluster/overload/fair-queue.ts";
 import type { Ticket } from "../cluster/overload/overload-gate.ts";
+import type { Span } from "../local/observation/spans.ts";
 import type { Failure } from "../local/wire/failure.ts";
 import type { AnswerOf, RequestKind, RequestOf } from "../local/wire/request-kinds.ts";
 

@@ -1,10 +1,10 @@
 import type { NodeId } from "@coterie/core";
 import type { Bucket } from "@coterie/quorum";
 import { create, ScanRowsSchema } from "@coterie/wire";
-import type { Obstacle } from "../local/background/obstacle.ts";
 import type { Core } from "../cluster/core/core.ts";
-import { type ListedPage, unitePages } from "../linearizable/list-at-home.ts";
 import { askInEpoch } from "../cluster/ring/installed/ask-in-epoch.ts";
+import { type ListedPage, unitePages } from "../linearizable/list-at-home.ts";
+import type { Obstacle } from "../local/background/obstacle.ts";
 
 const CALL_TIMEOUT_MS = 1_500;
 

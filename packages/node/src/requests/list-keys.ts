@@ -8,13 +8,13 @@ import {
   ListKeysResponseSchema,
 } from "@coterie/wire";
 import { afterGroup, laterOf, roundPosition } from "../cluster/access/cursor.ts";
-import type { Obstacle } from "../local/background/obstacle.ts";
 import { defaultBucket } from "../cluster/buckets/bucket-definition.ts";
+import type { Core } from "../cluster/core/core.ts";
 import { hasCells } from "../cluster/peers/cells.ts";
 import { requestRegion } from "../cluster/peers/request-region.ts";
-import type { Core } from "../cluster/core/core.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import { type ListAtHomeParts, type ListedPage, listAtHome } from "../linearizable/list-at-home.ts";
+import type { Obstacle } from "../local/background/obstacle.ts";
 import { droppedBucket } from "../local/wire/bucket.ts";
 import { type Failure, failure } from "../local/wire/failure.ts";
 import { listAtPrimaries } from "./list-at-primaries.ts";

@@ -1,5 +1,5 @@
 // The only way in which an index refuses a write. It is checked for clients alone: a replica takes every copy.
-import { whyTooManyItems } from "@coterie/shard-engine/internal";
+import { whyTooManyItems } from "@coterie/shard-engine";
 import type { PutRequest } from "@coterie/wire";
 import { indexesOf } from "../cluster/buckets/index-definitions.ts";
 import { encodingOf } from "../local/wire/request-checks.ts";

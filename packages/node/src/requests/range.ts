@@ -1,5 +1,5 @@
 import type { RowKey } from "@coterie/core";
-import { contextOwnerOf, PAGE_BYTES_MAX, rowInGroup } from "@coterie/shard-engine/internal";
+import { contextOwnerOf, PAGE_BYTES_MAX, rowInGroup } from "@coterie/shard-engine";
 import type { Mode } from "@coterie/versions";
 import { create, type RangeEntry, ReceiptSchema } from "@coterie/wire";
 import { expiryUnsure } from "../local/wire/failure.ts";

@@ -2,18 +2,17 @@ import { randomBytes } from "@coterie/core";
 import type { LinearizableBucket } from "@coterie/hash-ring";
 import type { Bucket } from "@coterie/quorum";
 import { Error_Code, type GetRequest, type PutRequest } from "@coterie/wire";
-import { whyNoGroups } from "../cluster/peers/feature-levels.ts";
 import type { CoreWith } from "../cluster/core/core.ts";
-import type { LinearizableRequests } from "../linearizable/linearizable-requests.ts";
-import { requestLevelOf } from "../local/observation/answered-request.ts";
-import type { RequestObservers } from "../local/observation/request-span.ts";
-import type { TrafficCounter } from "../local/observation/traffic-counter.ts";
 import { AnswerSizes } from "../cluster/overload/answer-sizes.ts";
 import type { Origin } from "../cluster/overload/fair-queue.ts";
 import { keySlotOf } from "../cluster/overload/key-slot.ts";
 import type { OverloadGate } from "../cluster/overload/overload-gate.ts";
 import { permitsFor } from "../cluster/overload/permits.ts";
-import type { ClientLimits } from "../storage-node-config.ts";
+import { whyNoGroups } from "../cluster/peers/feature-levels.ts";
+import type { LinearizableRequests } from "../linearizable/linearizable-requests.ts";
+import { requestLevelOf } from "../local/observation/answered-request.ts";
+import type { RequestObservers } from "../local/observation/request-span.ts";
+import type { TrafficCounter } from "../local/observation/traffic-counter.ts";
 import { type Failure, failure, isFailure } from "../local/wire/failure.ts";
 import { keyOf } from "../local/wire/request-key.ts";
 import {
@@ -23,6 +22,7 @@ import {
   type RequestKind,
   type RequestOf,
 } from "../local/wire/request-kinds.ts";
+import type { ClientLimits } from "../storage-node-config.ts";
 import type { CoordinatorAdapter } from "./coordinator-adapter.ts";
 import { type DataTypeRequests, needsDataTypes } from "./data-types/data-type-requests.ts";
 import { KEY_OPERATIONS, whyInvalidRequest } from "./key-operations.ts";

@@ -9,17 +9,22 @@ import {
   Error_Code,
   type GetRangeRequest,
   type GetRequest,
+  isLeaseBucket,
   type UpdateRequest,
 } from "@coterie/wire";
-import { isLeaseBucket } from "@coterie/wire/internal";
 import { type BucketIdentity, rowOf } from "../cluster/buckets/bucket-of-row.ts";
-import { whyNoGroups } from "../cluster/peers/feature-levels.ts";
 import type { CoreWith } from "../cluster/core/core.ts";
+import { whyNoGroups } from "../cluster/peers/feature-levels.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import { bucketToWire, droppedBucket } from "../local/wire/bucket.ts";
 import { type Failure, failure, isFailure } from "../local/wire/failure.ts";
 import { keyOf } from "../local/wire/request-key.ts";
-import { type AnswerOf, isRead, type RequestKind, type RequestOf } from "../local/wire/request-kinds.ts";
+import {
+  type AnswerOf,
+  isRead,
+  type RequestKind,
+  type RequestOf,
+} from "../local/wire/request-kinds.ts";
 import { absentAnswer } from "./absent-answer.ts";
 import { absentAtLeast } from "./at-least.ts";
 import type { NewBucket } from "./key-operation.ts";

@@ -1,5 +1,5 @@
 import type { NodeId } from "@coterie/core";
-import { LEVEL_OF } from "@coterie/core/internal";
+import { LEVEL_OF } from "@coterie/core";
 import type { Owner } from "@coterie/hash-ring";
 import type { LinearizableCoordinator } from "@coterie/quorum";
 import {
@@ -9,10 +9,10 @@ import {
   GetTopologyResponseSchema,
 } from "@coterie/wire";
 import { describeBucket } from "../cluster/buckets/feed-of-bucket.ts";
+import type { Core } from "../cluster/core/core.ts";
 import { mostInOneCell } from "../cluster/peers/cells.ts";
 import { featureLevelOf } from "../cluster/peers/feature-levels.ts";
 import { requestRegion, servingRegions } from "../cluster/peers/request-region.ts";
-import type { Core } from "../cluster/core/core.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import { type Failure, failure } from "../local/wire/failure.ts";
 

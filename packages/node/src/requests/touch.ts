@@ -1,7 +1,7 @@
-import { LEVEL_OF } from "@coterie/core/internal";
+import { LEVEL_OF } from "@coterie/core";
 import { requiredCount } from "@coterie/quorum";
 import type { Found } from "@coterie/quorum/internal";
-import { contextOwnerOf, LATE_MS, SKEW_MS } from "@coterie/shard-engine/internal";
+import { contextOwnerOf, LATE_MS, SKEW_MS } from "@coterie/shard-engine";
 import {
   commonEra,
   decodeVersions,
@@ -14,7 +14,11 @@ import {
 import { Error_Code, type TouchRequest, WriteEffect } from "@coterie/wire";
 import { whyNotFinalized } from "../cluster/peers/feature-levels.ts";
 import { expiryUnsure, type Failure, isFailure } from "../local/wire/failure.ts";
-import { consistencyOf, whyInvalidExpiry, whyInvalidOperationId } from "../local/wire/request-checks.ts";
+import {
+  consistencyOf,
+  whyInvalidExpiry,
+  whyInvalidOperationId,
+} from "../local/wire/request-checks.ts";
 import { receiptToWire } from "../local/wire/write-response.ts";
 import type { Content, CoordinatorAdapter } from "./coordinator-adapter.ts";
 import { expiryAfter, fixExpiry, isExpiryUnsure } from "./expiry.ts";

@@ -1,6 +1,6 @@
-import { LEVEL_OF } from "@coterie/core/internal";
+import { LEVEL_OF } from "@coterie/core";
 import { encodeChanges } from "@coterie/data-types";
-import { contextOwnerOf } from "@coterie/shard-engine/internal";
+import { contextOwnerOf } from "@coterie/shard-engine";
 import { Error_Code, weighChanges } from "@coterie/wire";
 import { whyNotFinalized } from "../cluster/peers/feature-levels.ts";
 import { failure } from "../local/wire/failure.ts";

@@ -1,7 +1,7 @@
 // Every order of the attempts of one write with a floor, and of what others do to its key. A round is one step here,
 // because `explorer.ts` shows that rounds form one register. Attempts are decided by the shipped `applyChange`, at a
 // coordinator that knows only the state, or at one that remembers the key's whole history.
-import { COUNTERS } from "@coterie/caspaxos/internal";
+import { COUNTERS } from "@coterie/caspaxos";
 import {
   applyChange,
   CHANGES_REMEMBERED,

@@ -1,5 +1,5 @@
 import type { Ballot } from "@coterie/caspaxos";
-import { COUNTERS, LINEARIZABLE_RULES } from "@coterie/caspaxos/internal";
+import { COUNTERS, LINEARIZABLE_RULES } from "@coterie/caspaxos";
 import type { Clock } from "@coterie/core";
 import type { LinearizableReplicas } from "./linearizable-replicas.ts";
 import { epochOf } from "./linearizable-state.ts";

@@ -1,5 +1,5 @@
 import type { NodeId } from "@coterie/core";
-import { NOT_PRIMARY } from "@coterie/versions/internal";
+import { NOT_PRIMARY } from "@coterie/versions";
 import type { Lateness } from "../lateness.ts";
 import type { NoAnswer } from "./linearizable-replicas.ts";
 

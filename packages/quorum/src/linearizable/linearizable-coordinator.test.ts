@@ -1,5 +1,4 @@
-import { answer, EMPTY_ACCEPTOR } from "@coterie/caspaxos";
-import { LINEARIZABLE_RULES, type PaxosReply } from "@coterie/caspaxos/internal";
+import { answer, EMPTY_ACCEPTOR, LINEARIZABLE_RULES, type PaxosReply } from "@coterie/caspaxos";
 import { SeededRandom } from "@coterie/core";
 import { VirtualTime } from "@coterie/core/testing";
 import { expect, test } from "vitest";

@@ -1,6 +1,5 @@
-import { majorityOf } from "@coterie/caspaxos/internal";
-import { toHex } from "@coterie/core";
-import { TransientMap } from "@coterie/core/internal";
+import { majorityOf } from "@coterie/caspaxos";
+import { TransientMap, toHex } from "@coterie/core";
 import { EpochAgreement } from "../epoch-agreement.ts";
 import { SharedReads } from "../read/shared-reads.ts";
 import type { Ports } from "../replicas.ts";

@@ -1,4 +1,4 @@
-import type { LinearizableProposal, PaxosReply, PaxosRequest } from "@coterie/caspaxos/internal";
+import type { LinearizableProposal, PaxosReply, PaxosRequest } from "@coterie/caspaxos";
 import type { NodeId, RowKey } from "@coterie/core";
 import type { Listener } from "../replica-calls.ts";
 import type { ReplicaRefused, Unanswered } from "../replica-failure.ts";

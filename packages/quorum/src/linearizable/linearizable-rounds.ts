@@ -5,9 +5,8 @@ import {
   majorityOf,
   type PaxosReply,
   type PaxosRequest,
-} from "@coterie/caspaxos/internal";
-import { fraction, type NodeId, sleep } from "@coterie/core";
-import { backoffMs, epochWarning } from "@coterie/core/internal";
+} from "@coterie/caspaxos";
+import { backoffMs, epochWarning, fraction, type NodeId, sleep } from "@coterie/core";
 import type { EpochAgreement } from "../epoch-agreement.ts";
 import type { Receipt } from "../receipt.ts";
 import { type Listener, listenTo } from "../replica-calls.ts";

@@ -1,4 +1,4 @@
-import { jsonValuesOfState, summaryOf } from "@coterie/caspaxos/internal";
+import { jsonValuesOfState, summaryOf } from "@coterie/caspaxos";
 import { STATE_HEAD_BYTES } from "@coterie/shard-engine";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";

@@ -1,6 +1,6 @@
-import { COUNTERS, LINEARIZABLE_RULES } from "@coterie/caspaxos/internal";
+import { COUNTERS, LINEARIZABLE_RULES } from "@coterie/caspaxos";
 import type { Clock } from "@coterie/core";
-import { dateOfId } from "@coterie/core/internal";
+import { dateOfId } from "@coterie/core";
 import type { ValueEncoding } from "@coterie/versions";
 import type { Attempt, ListedCommit, NotedRefusal, Ticket } from "./transaction-marks.ts";
 

@@ -1,5 +1,5 @@
 import type { Ballot } from "@coterie/caspaxos";
-import { coversMajorities, type LinearizableProposal } from "@coterie/caspaxos/internal";
+import { coversMajorities, type LinearizableProposal } from "@coterie/caspaxos";
 import type { Clock, NodeId } from "@coterie/core";
 import { inAskingOrder } from "../lateness.ts";
 import { listenTo } from "../replica-calls.ts";

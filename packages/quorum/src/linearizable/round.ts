@@ -1,10 +1,11 @@
-import { type Ballot, compareBallots } from "@coterie/caspaxos";
 import {
+  type Ballot,
   ballotAfter,
+  compareBallots,
   coversMajorities,
   LINEARIZABLE_RULES,
   type LinearizableProposal,
-} from "@coterie/caspaxos/internal";
+} from "@coterie/caspaxos";
 import type { NodeId } from "@coterie/core";
 import type { Placement } from "../replicas.ts";
 

@@ -1,5 +1,5 @@
 // The stored form of a linearizable key's state. `STATE_FORM` describes it.
-import { STATE_FORM } from "@coterie/caspaxos/internal";
+import { STATE_FORM } from "@coterie/caspaxos";
 import { ByteReader, ByteWriter, CodecError, fromHex, toHex } from "@coterie/core";
 import type {
   Intent,

@@ -1,8 +1,14 @@
 // What transactions leave in the state of a linearizable key, and how it is stored. `transactions/steps.ts` has the
 // rules by which it changes.
-import { STATE_FORM } from "@coterie/caspaxos/internal";
-import { type ByteReader, type ByteWriter, fromHex, type RowKey, toHex } from "@coterie/core";
-import { readList } from "@coterie/core/internal";
+import { STATE_FORM } from "@coterie/caspaxos";
+import {
+  type ByteReader,
+  type ByteWriter,
+  fromHex,
+  type RowKey,
+  readList,
+  toHex,
+} from "@coterie/core";
 
 /** Orders the attempts that have the same first key. Clocks only make it likely that a later one is higher. */
 export interface Ticket {

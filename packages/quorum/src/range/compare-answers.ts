@@ -1,5 +1,5 @@
 import { ByteReader, bytesEqual, compareBytes } from "@coterie/core";
-import type { RangeRows } from "@coterie/versions/internal";
+import type { RangeRows } from "@coterie/versions";
 
 /** A key that is live at one replica at least. */
 export interface FoundKey {

@@ -1,5 +1,5 @@
 import type { NodeId } from "@coterie/core";
-import type { KeyRange, RangeQuestion, RangeRows } from "@coterie/versions/internal";
+import type { KeyRange, RangeQuestion, RangeRows } from "@coterie/versions";
 import type { Bucket } from "../bucket.ts";
 import { EpochAgreement } from "../epoch-agreement.ts";
 import type { Failed } from "../outcomes.ts";

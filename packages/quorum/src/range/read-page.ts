@@ -1,4 +1,4 @@
-import { type KeyRange, PAGE_BYTES_MAX, rangeAfter, rowInGroup } from "@coterie/versions/internal";
+import { type KeyRange, PAGE_BYTES_MAX, rangeAfter, rowInGroup } from "@coterie/versions";
 import type { Failed, GetOutcome, Invalid } from "../outcomes.ts";
 import type { ReadRequest, ReadTools } from "../read/read.ts";
 import type { Receipt } from "../receipt.ts";

@@ -5,13 +5,14 @@ import {
   decodeCausality,
   decodeVersions,
   EMPTY_VERSIONS,
+  EncodedSet,
   encodeVersions,
   type Mode,
+  mergeEncoded,
   mergeVersions,
   subsumes,
   type VersionSet,
 } from "@coterie/versions";
-import { EncodedSet, mergeEncoded } from "@coterie/versions/internal";
 
 const EMPTY = encodeVersions(EMPTY_VERSIONS);
 const NOBODY: readonly NodeId[] = [];

@@ -1,5 +1,4 @@
-import { type RowKey, type Timer, type Timers, toHex } from "@coterie/core";
-import { TransientMap } from "@coterie/core/internal";
+import { type RowKey, type Timer, type Timers, TransientMap, toHex } from "@coterie/core";
 import type { Replicas } from "../replicas.ts";
 import type { Consistency } from "../required-count.ts";
 

@@ -1,5 +1,5 @@
 import { CodecError, type NodeId } from "@coterie/core";
-import { ROUNDS_PER_EPOCH } from "@coterie/versions/internal";
+import { ROUNDS_PER_EPOCH } from "@coterie/versions";
 import type { GetOutcome } from "../outcomes.ts";
 import type { Receipt } from "../receipt.ts";
 import { reasonOf } from "../replica-failure.ts";

@@ -1,6 +1,6 @@
 import type { NodeId, RowKey } from "@coterie/core";
 import type { Era } from "@coterie/versions";
-import { WRONG_ERA } from "@coterie/versions/internal";
+import { WRONG_ERA } from "@coterie/versions";
 import type { Bucket } from "../bucket.ts";
 import { type QuorumOutcome, regionOf } from "../quorum-tally.ts";
 import { detailOf, reasonOf } from "../replica-failure.ts";

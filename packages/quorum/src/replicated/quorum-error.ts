@@ -1,4 +1,4 @@
-import { shareInstances } from "@coterie/core/internal";
+import { shareInstances } from "@coterie/core";
 
 /** Too few stores have answered a read, or confirmed a write. The message names each store that failed, and why. */
 export class QuorumError extends Error {

@@ -1,13 +1,16 @@
 import {
+  checkOptions,
   decodeUtf8,
   encodeUtf8,
   isWellFormed,
+  losslessJson,
   type NodeId,
+  OPTION,
   systemClock,
   systemRandom,
   systemTimers,
+  systemWarning,
 } from "@coterie/core";
-import { checkOptions, losslessJson, OPTION, systemWarning } from "@coterie/core/internal";
 import {
   compareStamps,
   type HlcStamp,

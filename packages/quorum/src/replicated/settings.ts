@@ -1,5 +1,5 @@
 import type { NodeId } from "@coterie/core";
-import { checkOptions, isNodeName, NODE_NAME_FORM, OPTION } from "@coterie/core/internal";
+import { checkOptions, isNodeName, NODE_NAME_FORM, OPTION } from "@coterie/core";
 import { HashRing } from "@coterie/hash-ring";
 import { checkMethods, type QuorumStore } from "./quorum-store.ts";
 import type { StoresOfKey } from "./store-repair.ts";

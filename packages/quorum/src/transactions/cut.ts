@@ -13,8 +13,7 @@
 // | renew the undecided | A key whose ballots do not show a chosen state is written again | it is chosen unnoticed |
 // | renew intents | So is a key with an intent, and in a base also its first key | its commit is not noticed |
 // | old proposals | A base asks all primaries, or is read in a later epoch than its cursor | one is chosen unnoticed |
-import { type Ballot, compareBallots } from "@coterie/caspaxos";
-import { coversMajorities } from "@coterie/caspaxos/internal";
+import { type Ballot, compareBallots, coversMajorities } from "@coterie/caspaxos";
 import type { NodeId, RowKey } from "@coterie/core";
 import type { LinearizableState } from "../linearizable/linearizable-state.ts";
 import type { LinearizablePlacement } from "../linearizable/round.ts";

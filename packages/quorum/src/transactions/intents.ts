@@ -1,5 +1,4 @@
-import { bytesEqual, sleep } from "@coterie/core";
-import { Backoff } from "@coterie/core/internal";
+import { Backoff, bytesEqual, sleep } from "@coterie/core";
 import type { LinearizableKey } from "../linearizable/linearizable-replicas.ts";
 import { isExpired, type LinearizableState } from "../linearizable/linearizable-state.ts";
 import type { ReadOutcome } from "../linearizable/pending-request.ts";

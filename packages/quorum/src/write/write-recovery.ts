@@ -6,8 +6,8 @@ import {
   FIRST_ERA,
   highestStamp,
   subsumes,
+  WRONG_ERA,
 } from "@coterie/versions";
-import { WRONG_ERA } from "@coterie/versions/internal";
 import { EpochAgreement } from "../epoch-agreement.ts";
 import { isRequestFault, type WriteOutcome } from "../outcomes.ts";
 import { reasonOf } from "../replica-failure.ts";

@@ -1,5 +1,5 @@
 import type { NodeId } from "@coterie/core";
-import { NOT_PRIMARY } from "@coterie/versions/internal";
+import { NOT_PRIMARY } from "@coterie/versions";
 import { confirmedOutcome, type FailureReason, type WriteOutcome } from "../outcomes.ts";
 import { atMostCan, inRegions } from "../quorum-tally.ts";
 import { receiptOf } from "../receipt.ts";

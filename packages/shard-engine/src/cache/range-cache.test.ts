@@ -1,6 +1,6 @@
-import { COUNTERS } from "@coterie/caspaxos/internal";
+import { COUNTERS } from "@coterie/caspaxos";
 import { VirtualTime } from "@coterie/core/testing";
-import { FIRST_KEY } from "@coterie/versions/internal";
+import { FIRST_KEY } from "@coterie/versions";
 import fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { mintOf, ringOf, start } from "../../test/fixture.ts";

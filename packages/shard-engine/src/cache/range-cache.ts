@@ -1,6 +1,6 @@
 import { ByteReader, ByteWriter, bytesEqual, compareBytes, type RowKey } from "@coterie/core";
 import type { Era } from "@coterie/versions";
-import { FIRST_KEY, PAGE_BYTES_MAX, type RangeRows, successor } from "@coterie/versions/internal";
+import { FIRST_KEY, PAGE_BYTES_MAX, type RangeRows, successor } from "@coterie/versions";
 import type { QuestionOf, ShardRangeRows } from "../commands/shard-questions.ts";
 import { tokenOf } from "../row-format/row-key.ts";
 

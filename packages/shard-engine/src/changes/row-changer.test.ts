@@ -1,4 +1,4 @@
-import { COUNTERS } from "@coterie/caspaxos/internal";
+import { COUNTERS } from "@coterie/caspaxos";
 import { SeededRandom, toHex } from "@coterie/core";
 import { expect, test } from "vitest";
 import {

@@ -1,5 +1,5 @@
 import type { RowKey } from "@coterie/core";
-import { spentNotes } from "@coterie/data-types/internal";
+import { spentNotes } from "@coterie/data-types";
 import type { ActorId } from "@coterie/vector-clock";
 import {
   causalityOf,
@@ -12,8 +12,8 @@ import {
   isLive,
   type Version,
   type VersionSet,
+  withTwinsApart,
 } from "@coterie/versions";
-import { withTwinsApart } from "@coterie/versions/internal";
 import {
   type Candidate,
   type CollectionAnswer,

@@ -1,22 +1,20 @@
 // What a round takes from a row that has live versions. Votes are about that part alone, so the key may be written
 // meanwhile ("Folding clocks" in docs/internals/deletes.md).
 import { ByteReader, type Clock, type RowKey, toHex } from "@coterie/core";
-import { spentNotes } from "@coterie/data-types/internal";
+import { spentNotes } from "@coterie/data-types";
 import { IntervalClock } from "@coterie/vector-clock";
 import {
+  clockWithout,
   decodeCausality,
   decodeCausalityOf,
   decodeVersions,
   encodeVersions,
-  type VersionSet,
-} from "@coterie/versions";
-import {
-  clockWithout,
   foldCountAfter,
   hasReplaced,
   skipCausality,
+  type VersionSet,
   withTwinsApart,
-} from "@coterie/versions/internal";
+} from "@coterie/versions";
 import type { CollectableRow } from "../commands/collection-commands.ts";
 import type { MintCommand } from "../commands/shard-commands.ts";
 import { decodeContext, encodeContext } from "../rows/request-context.ts";

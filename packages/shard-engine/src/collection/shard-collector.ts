@@ -2,6 +2,7 @@ import { bytesEqual, type Clock, type RowKey } from "@coterie/core";
 import { type ActorId, IntervalClock } from "@coterie/vector-clock";
 import {
   causalityOf,
+  clockWithout,
   decodeCausality,
   decodeCausalityOf,
   decodeVersions,
@@ -10,8 +11,8 @@ import {
   hasMissedRound,
   isLive,
   type VersionSet,
+  withoutExpiredValues,
 } from "@coterie/versions";
-import { clockWithout, withoutExpiredValues } from "@coterie/versions/internal";
 import type { RowChanger } from "../changes/row-changer.ts";
 import {
   type CollectableRow,

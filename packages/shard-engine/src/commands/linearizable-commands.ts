@@ -1,11 +1,10 @@
-import type { Ballot } from "@coterie/caspaxos";
-import type { LinearizableProposal, PaxosReply } from "@coterie/caspaxos/internal";
+import type { Ballot, LinearizableProposal, PaxosReply } from "@coterie/caspaxos";
 import type { RowKey } from "@coterie/core";
-import type { KeyRange } from "@coterie/versions/internal";
+import type { KeyRange } from "@coterie/versions";
 import type { Lasting } from "./lasting.ts";
 import type { Refused } from "./refusal.ts";
 
-export type { LinearizableProposal, PaxosReply, PaxosRequest } from "@coterie/caspaxos/internal";
+export type { LinearizableProposal, PaxosReply, PaxosRequest } from "@coterie/caspaxos";
 
 /** What every command on one linearizable key has. */
 interface OfLinearizableKey {

@@ -1,4 +1,4 @@
-import type { RefusalReason, Refused } from "@coterie/versions/internal";
+import type { RefusalReason, Refused } from "@coterie/versions";
 import { StorageError } from "../store/ordered-store.ts";
 
 export {
@@ -6,7 +6,7 @@ export {
   type RefusalReason,
   type Refused,
   WRONG_ERA,
-} from "@coterie/versions/internal";
+} from "@coterie/versions";
 
 /** Makes a refusal with the epoch 0. Within a shard, `ShardEngine` replaces that by the epoch of its ring. */
 export function refused(reason: RefusalReason, detail: string): Refused {

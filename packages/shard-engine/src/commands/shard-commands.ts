@@ -1,6 +1,5 @@
 import type { NodeId, NodeIdList, RowKey } from "@coterie/core";
-import type { Era } from "@coterie/versions";
-import type { BucketRules, MintCommand, Minted, RowRead } from "@coterie/versions/internal";
+import type { BucketRules, Era, MintCommand, Minted, RowRead } from "@coterie/versions";
 import type { StorageErrorKind } from "../store/ordered-store.ts";
 import type {
   AdoptEraCommand,
@@ -25,7 +24,7 @@ export type {
   RowRead,
   Update,
   UpdateResult,
-} from "@coterie/versions/internal";
+} from "@coterie/versions";
 export type { ShardStats } from "./shard-stats.ts";
 
 /** Merges a complete version set from another replica. */

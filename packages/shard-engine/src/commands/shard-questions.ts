@@ -1,8 +1,7 @@
 import type { RowKey } from "@coterie/core";
 import type { Path, Tally } from "@coterie/data-types";
 import type { Dot } from "@coterie/vector-clock";
-import type { RoundNumber } from "@coterie/versions";
-import type { RangeQuestion, RangeRows } from "@coterie/versions/internal";
+import type { RangeQuestion, RangeRows, RoundNumber } from "@coterie/versions";
 import type { CollectionAnswer, CollectionQuestion } from "./collection-commands.ts";
 import type { IndexScan, ScannedEntries } from "./index-commands.ts";
 import type {

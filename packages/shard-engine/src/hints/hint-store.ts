@@ -10,8 +10,7 @@ import {
   type RowKey,
 } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
-import { causalityOf, type Era } from "@coterie/versions";
-import { EncodedSet, mergeEncoded } from "@coterie/versions/internal";
+import { causalityOf, EncodedSet, type Era, mergeEncoded } from "@coterie/versions";
 import { isRefused, NOT_PRIMARY, type Refused, refused } from "../commands/refusal.ts";
 import {
   type DropHintCommand,

@@ -1,9 +1,8 @@
 // The key of an entry is: id of its index u32 | stored term | 0 | row key. The store's links protect the keys.
 // Its value says which scans it is for: views u16 | expiry f64 | checksum u32. It is empty if they all are.
 
-import { jsonValuesOfState, summaryOf } from "@coterie/caspaxos/internal";
-import { CodecError, cutBytes, encodeUtf8, type RowKey, xxh64 } from "@coterie/core";
-import { SORTABLE_END } from "@coterie/core/internal";
+import { jsonValuesOfState, summaryOf } from "@coterie/caspaxos";
+import { CodecError, cutBytes, encodeUtf8, type RowKey, SORTABLE_END, xxh64 } from "@coterie/core";
 import { decodeVersions } from "@coterie/versions";
 import type { RowChange } from "../changes/row-changer.ts";
 import type { IndexDefinition } from "../commands/index-commands.ts";

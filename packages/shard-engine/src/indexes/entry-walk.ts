@@ -3,9 +3,8 @@
 // A stored term has only the beginning of a long field, and a hash of the whole. So the entries with one long text lie
 // together, in the order of their later fields. Only different texts with the same beginning are in no order: they are
 // a *tie*. The walk reads each text of a tie from one of its rows, sorts the texts, and goes through them one by one.
-import { ByteWriter, bytesEqual, compareBytes, encodeUtf8 } from "@coterie/core";
-import { SORTABLE_END } from "@coterie/core/internal";
-import { PAGE_BYTES_MAX, prefixEnd, successor } from "@coterie/versions/internal";
+import { ByteWriter, bytesEqual, compareBytes, encodeUtf8, SORTABLE_END } from "@coterie/core";
+import { PAGE_BYTES_MAX, prefixEnd, successor } from "@coterie/versions";
 import type { IndexScan, ScannedEntries } from "../commands/index-commands.ts";
 import { decodeFoundRow } from "../row-format/row-codec.ts";
 import { partitionOfRow } from "../row-format/row-key.ts";

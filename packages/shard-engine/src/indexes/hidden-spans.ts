@@ -1,5 +1,5 @@
 import { compareBytes } from "@coterie/core";
-import { successor } from "@coterie/versions/internal";
+import { successor } from "@coterie/versions";
 import type { View } from "./terms.ts";
 
 /** Keys of entries, `to` excluded, of which none is for scans of this view from this time on. */

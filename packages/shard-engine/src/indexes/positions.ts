@@ -1,7 +1,7 @@
 // The *position* of an entry is: term | 0 | row key. No term has a 0, so positions sort by term, and then by row. They
 // are the same on every replica. A position has the whole term, except in an index of the first format.
 import type { RowKey } from "@coterie/core";
-import { prefixEnd, successor } from "@coterie/versions/internal";
+import { prefixEnd, successor } from "@coterie/versions";
 import type { TermRange } from "./terms.ts";
 
 /** The first format cuts a term after this many bytes. */

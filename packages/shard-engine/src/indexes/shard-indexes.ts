@@ -1,5 +1,4 @@
-import { bytesEqual, compareBytes, type RowKey } from "@coterie/core";
-import { LEVEL_OF } from "@coterie/core/internal";
+import { bytesEqual, compareBytes, LEVEL_OF, type RowKey } from "@coterie/core";
 import type { RowChange, RowObserver } from "../changes/row-changer.ts";
 import type {
   IndexCommand,

@@ -1,8 +1,11 @@
 // A *term* is what an index sorts a value by: the tuple of some of its fields, as bytes that sort like the tuple. Each
 // field is a letter for its type and a part of the SDK's `sortable`. So 5 and "5" differ, and all booleans come before
 // all numbers, and these before all texts.
-import { CodecError, compareBytes, decodeUtf8, encodeUtf8 } from "@coterie/core";
 import {
+  CodecError,
+  compareBytes,
+  decodeUtf8,
+  encodeUtf8,
   fieldAt,
   hasDecimals,
   integerOf,
@@ -14,8 +17,8 @@ import {
   sortableNumber,
   sortableText,
   withNumbersAsText,
-} from "@coterie/core/internal";
-import { prefixEnd } from "@coterie/versions/internal";
+} from "@coterie/core";
+import { prefixEnd } from "@coterie/versions";
 
 /** A client cannot write a value whose indexed list has more items. A value that is stored already gets all entries. */
 export const LIST_ITEMS_MAX = 256;

@@ -1,4 +1,4 @@
-import { LINEARIZABLE_RULES } from "@coterie/caspaxos/internal";
+import { LINEARIZABLE_RULES } from "@coterie/caspaxos";
 import { type RowKey, toHex } from "@coterie/core";
 import type { RowChange, RowObserver } from "../changes/row-changer.ts";
 import type { LinearizableProposal } from "../commands/linearizable-commands.ts";

@@ -1,5 +1,4 @@
-import { type Ballot, compareBallots, NO_BALLOT } from "@coterie/caspaxos";
-import { ballotAfter, summaryOf } from "@coterie/caspaxos/internal";
+import { type Ballot, ballotAfter, compareBallots, NO_BALLOT, summaryOf } from "@coterie/caspaxos";
 import {
   ByteReader,
   ByteWriter,

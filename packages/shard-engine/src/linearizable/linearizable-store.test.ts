@@ -1,4 +1,4 @@
-import { COUNTERS } from "@coterie/caspaxos/internal";
+import { COUNTERS } from "@coterie/caspaxos";
 import { encodeRingRecord, type RingRecord, RingView, stableRing } from "@coterie/hash-ring";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";

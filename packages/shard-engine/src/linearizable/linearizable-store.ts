@@ -1,5 +1,4 @@
-import { compareBallots } from "@coterie/caspaxos";
-import { LINEARIZABLE_RULES, type ReplicaStanding } from "@coterie/caspaxos/internal";
+import { compareBallots, LINEARIZABLE_RULES, type ReplicaStanding } from "@coterie/caspaxos";
 import { bytesEqual, type NodeId, type RowKey } from "@coterie/core";
 import type { RingRecord, RingView } from "@coterie/hash-ring";
 import { layoutsOf } from "@coterie/hash-ring/internal";

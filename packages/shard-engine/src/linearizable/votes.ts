@@ -1,5 +1,12 @@
-import { answer, type Ballot, compareBallots, NO_BALLOT } from "@coterie/caspaxos";
-import { ballotAfter, LINEARIZABLE_RULES, type ReplicaStanding } from "@coterie/caspaxos/internal";
+import {
+  answer,
+  type Ballot,
+  ballotAfter,
+  compareBallots,
+  LINEARIZABLE_RULES,
+  NO_BALLOT,
+  type ReplicaStanding,
+} from "@coterie/caspaxos";
 import type {
   LinearizableProposal,
   PaxosReply,

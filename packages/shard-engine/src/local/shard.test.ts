@@ -1,4 +1,4 @@
-import { COUNTERS } from "@coterie/caspaxos/internal";
+import { COUNTERS } from "@coterie/caspaxos";
 import { expect, test } from "vitest";
 import { ROW, start } from "../../test/fixture.ts";
 import { shardOf } from "../commands/shard.ts";

@@ -1,7 +1,7 @@
 import type { Ballot } from "@coterie/caspaxos";
-import { LINEARIZABLE_RULES, summaryOf } from "@coterie/caspaxos/internal";
+import { LINEARIZABLE_RULES, summaryOf } from "@coterie/caspaxos";
 import { ByteReader, ByteWriter } from "@coterie/core";
-import { FIRST_KEY, PAGE_BYTES_MAX } from "@coterie/versions/internal";
+import { FIRST_KEY, PAGE_BYTES_MAX } from "@coterie/versions";
 import type { LinearizableRange, ListedKeys } from "../commands/linearizable-commands.ts";
 import { type Refused, refused } from "../commands/refusal.ts";
 import {

@@ -1,6 +1,6 @@
 import { ByteWriter, compareBytes, type RowKey } from "@coterie/core";
-import { causalityOf } from "@coterie/versions";
 import {
+  causalityOf,
   FIRST_KEY,
   hasLiveValue,
   type KeyRange,
@@ -9,7 +9,7 @@ import {
   type RangeQuestion,
   rangeAfter,
   rowInGroup,
-} from "@coterie/versions/internal";
+} from "@coterie/versions";
 import { isRefused, type Refused, refused } from "../commands/refusal.ts";
 import type { QuestionOf, ShardRangeRows } from "../commands/shard-questions.ts";
 import { decodeHint } from "../hints/hint-store.ts";

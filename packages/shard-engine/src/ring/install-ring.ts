@@ -1,5 +1,4 @@
-import { bytesEqual, isNodeId } from "@coterie/core";
-import { decodeOrUndefined } from "@coterie/core/internal";
+import { bytesEqual, decodeOrUndefined, isNodeId } from "@coterie/core";
 import { decodeRingRecord, RingView } from "@coterie/hash-ring";
 import { type Refused, refused } from "../commands/refusal.ts";
 import type { InstallRingCommand } from "../commands/shard-commands.ts";

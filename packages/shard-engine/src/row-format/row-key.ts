@@ -1,5 +1,4 @@
-import { assert, CodecError, cutBytes, type RowKey, type Token } from "@coterie/core";
-import { xxh64Between } from "@coterie/core/internal";
+import { assert, CodecError, cutBytes, type RowKey, type Token, xxh64Between } from "@coterie/core";
 import { partitionOf } from "@coterie/hash-ring";
 import { readUint32, writeUint32 } from "./uint32.ts";
 

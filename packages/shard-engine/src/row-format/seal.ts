@@ -1,5 +1,5 @@
 import type { Token } from "@coterie/core";
-import { xxh64Between } from "@coterie/core/internal";
+import { xxh64Between } from "@coterie/core";
 import { readUint32, writeUint32 } from "./uint32.ts";
 
 // A stored value begins with a checksum of its other bytes and of the hash of its key. So a damaged value is found,

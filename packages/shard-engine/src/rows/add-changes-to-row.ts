@@ -1,19 +1,17 @@
-import { decodeOrUndefined } from "@coterie/core/internal";
+import { decodeOrUndefined } from "@coterie/core";
 import {
   applyChanges,
   type Change,
   type ChangedRow,
   type CoveredEntries,
-  type EncodedRow,
-  isNote,
-  type KindClash,
-} from "@coterie/data-types";
-import {
   decodeConcerned,
   decodeEntry,
   decodeUpdate,
+  type EncodedRow,
+  isNote,
+  type KindClash,
   talliesIn,
-} from "@coterie/data-types/internal";
+} from "@coterie/data-types";
 import { compareStamps, type HlcStamp, ZERO_STAMP } from "@coterie/hybrid-clock";
 import {
   claimsFuture,

@@ -1,6 +1,12 @@
 import { compareDots } from "@coterie/vector-clock";
-import { decodeVersions, EMPTY_VERSIONS, encodeVersions, mergeVersions } from "@coterie/versions";
-import { dotOfWrite, touch } from "@coterie/versions/internal";
+import {
+  decodeVersions,
+  dotOfWrite,
+  EMPTY_VERSIONS,
+  encodeVersions,
+  mergeVersions,
+  touch,
+} from "@coterie/versions";
 import { type Refused, refused } from "../commands/refusal.ts";
 import type { MintCommand } from "../commands/shard-commands.ts";
 import type { StoredRow } from "../row-format/row-codec.ts";

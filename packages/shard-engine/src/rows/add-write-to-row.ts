@@ -10,13 +10,13 @@ import {
   followedBy,
   joinSeen,
   mint,
+  mintContent,
   type RowToMint,
   type Seen,
   seenByRepeat,
   type Version,
   type VersionSet,
 } from "@coterie/versions";
-import { mintContent } from "@coterie/versions/internal";
 import { type Refused, refused } from "../commands/refusal.ts";
 import type { MintCommand, Minted } from "../commands/shard-commands.ts";
 import type { StoredRow } from "../row-format/row-codec.ts";

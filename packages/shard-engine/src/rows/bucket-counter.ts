@@ -1,5 +1,5 @@
 import { compareBytes, decodeUtf8, encodeUtf8, type RowKey } from "@coterie/core";
-import { hasValue } from "@coterie/versions/internal";
+import { hasValue } from "@coterie/versions";
 import type { RowChange, RowObserver } from "../changes/row-changer.ts";
 import type { IndexDefinition } from "../commands/index-commands.ts";
 import type { BucketCount, BucketCounts } from "../commands/shard-questions.ts";

@@ -1,5 +1,4 @@
-import { countText, encodeEntry } from "@coterie/data-types";
-import { decodeConcerned, talliesIn } from "@coterie/data-types/internal";
+import { countText, decodeConcerned, encodeEntry, talliesIn } from "@coterie/data-types";
 import { IntervalClock } from "@coterie/vector-clock";
 import type { RowTallies, TalliesQuestion } from "../commands/shard-questions.ts";
 import type { EraStore } from "../meta/era-store.ts";

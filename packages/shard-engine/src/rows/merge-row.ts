@@ -1,7 +1,6 @@
 import { bytesEqual, CodecError } from "@coterie/core";
 import type { HybridClock } from "@coterie/hybrid-clock";
-import { claimsFuture } from "@coterie/versions";
-import { EncodedSet, mergeEncoded } from "@coterie/versions/internal";
+import { claimsFuture, EncodedSet, mergeEncoded } from "@coterie/versions";
 import { type Refused, refused } from "../commands/refusal.ts";
 import type { MergeCommand } from "../commands/shard-commands.ts";
 import type { StoredRow } from "../row-format/row-codec.ts";

@@ -1,7 +1,6 @@
 import type { HybridClock } from "@coterie/hybrid-clock";
 import { type Dot, IntervalClock } from "@coterie/vector-clock";
-import { decodeVersions, encodeVersions } from "@coterie/versions";
-import { withoutExpiredValues } from "@coterie/versions/internal";
+import { decodeVersions, encodeVersions, withoutExpiredValues } from "@coterie/versions";
 import { expect, test } from "vitest";
 import { outdoneVersion } from "./outdone-version.ts";
 

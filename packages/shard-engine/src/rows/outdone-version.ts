@@ -5,6 +5,7 @@ import { type HybridClock, MAX_WALL_MS, nextStamp } from "@coterie/hybrid-clock"
 import { type Dot, IntervalClock } from "@coterie/vector-clock";
 import {
   decodeVersions,
+  dotOfWrite,
   highestStamp,
   mergeVersions,
   mint,
@@ -13,7 +14,6 @@ import {
   type Version,
   type VersionSet,
 } from "@coterie/versions";
-import { dotOfWrite } from "@coterie/versions/internal";
 
 /**
  * Returns the version that loses in the merge of two encoded sets, if it was written later than the winner. A version

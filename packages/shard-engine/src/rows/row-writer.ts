@@ -2,8 +2,13 @@ import { CLOCK_DIFFERENCE_MS_MAX, type Clock, type Random, type RowKey } from "@
 import { allowsWriteTimes } from "@coterie/hash-ring";
 import { HybridClock } from "@coterie/hybrid-clock";
 import type { ActorId, DotInterval, IntervalClock } from "@coterie/vector-clock";
-import { decodeCausalityOf, decodeVersions, type Era, encodeVersions } from "@coterie/versions";
-import { EncodedSet } from "@coterie/versions/internal";
+import {
+  decodeCausalityOf,
+  decodeVersions,
+  EncodedSet,
+  type Era,
+  encodeVersions,
+} from "@coterie/versions";
 import type { RowChanger } from "../changes/row-changer.ts";
 import { isRefused, type Refused, refused } from "../commands/refusal.ts";
 import type { MergeCommand, MintCommand, Staged } from "../commands/shard-commands.ts";

@@ -1,4 +1,4 @@
-import { successor } from "@coterie/versions/internal";
+import { successor } from "@coterie/versions";
 import type { AnySpace, Entry, OrderedTransaction } from "./ordered-store.ts";
 
 export { successor };

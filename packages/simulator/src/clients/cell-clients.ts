@@ -1,6 +1,5 @@
 import { CoterieError, type Store } from "@coterie/client/core";
-import { below, decodeUtf8, encodeUtf8, pick, shuffle } from "@coterie/core";
-import { LEVEL_OF } from "@coterie/core/internal";
+import { below, decodeUtf8, encodeUtf8, LEVEL_OF, pick, shuffle } from "@coterie/core";
 import { isFailure } from "@coterie/node";
 import { partitionOfRow, rowKey } from "@coterie/shard-engine";
 import { create, ListKeysRequestSchema } from "@coterie/wire";

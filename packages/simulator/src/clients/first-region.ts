@@ -3,7 +3,7 @@
 
 import type { Store } from "@coterie/client/core";
 import type { ClientCall } from "@coterie/wire";
-import { Regions } from "@coterie/wire/internal";
+import { Regions } from "@coterie/wire";
 import type { World } from "../world/world.ts";
 
 /** Turns a strict call to a node outside the first region into an `each` call. */

@@ -10,8 +10,15 @@ import {
 } from "@coterie/core";
 import type { CallResult } from "@coterie/peer-session";
 import type { Bucket } from "@coterie/quorum";
-import { type Change, ClientCallSchema, type ClientReply, Encoding } from "@coterie/wire";
-import { CommitKey_Action, type ReadFeedResponse, Regions } from "@coterie/wire/internal";
+import {
+  type Change,
+  ClientCallSchema,
+  type ClientReply,
+  CommitKey_Action,
+  Encoding,
+  type ReadFeedResponse,
+  Regions,
+} from "@coterie/wire";
 import type { CallOutcome, History, ReadRecord, WriteRecord } from "../history/history.ts";
 import type { World } from "../world/world.ts";
 import {

@@ -1,8 +1,7 @@
 import { bytesEqual, type NodeId, nodeIdsIn, type RowKey } from "@coterie/core";
 import { type DropHintCommand, partitionOfRow, type ShardMailbox } from "@coterie/shard-engine";
 import { IntervalClock } from "@coterie/vector-clock";
-import { causalityOf, decodeCausality, subsumes } from "@coterie/versions";
-import { clockWithout } from "@coterie/versions/internal";
+import { causalityOf, clockWithout, decodeCausality, subsumes } from "@coterie/versions";
 
 /** What a primary holds of a key now. `versions` is undefined if it has no row. */
 export interface Held {

@@ -1,8 +1,14 @@
-import { decodeUtf8, toHex } from "@coterie/core";
-import { LEVEL_OF } from "@coterie/core/internal";
+import { decodeUtf8, LEVEL_OF, toHex } from "@coterie/core";
 import { readableLinearizableState } from "@coterie/quorum";
-import { linearizableKeysOnDisk, parseRowKey, rowKey, rowsOnDisk } from "@coterie/shard-engine";
-import { RowValue, rowOfPosition, storedTerms } from "@coterie/shard-engine/internal";
+import {
+  linearizableKeysOnDisk,
+  parseRowKey,
+  RowValue,
+  rowKey,
+  rowOfPosition,
+  rowsOnDisk,
+  storedTerms,
+} from "@coterie/shard-engine";
 import type { SimulatedDisk } from "./simulated-disk.ts";
 
 /** The key of an entry begins with the number of its index. */

@@ -1,5 +1,4 @@
-import { refused } from "@coterie/shard-engine";
-import { type AnyMailbox, refuseWrite, type Shard, shardOf } from "@coterie/shard-engine/internal";
+import { type AnyMailbox, refused, refuseWrite, type Shard, shardOf } from "@coterie/shard-engine";
 
 /** Returns a shard that refuses writes of clients, and nothing else, while `refuses` returns true. */
 export function refusing(mailbox: AnyMailbox, refuses: () => boolean): Shard {

@@ -1,20 +1,18 @@
 import { bytesEqual, type NodeId, type RowKey } from "@coterie/core";
 import { decodeRingRecord, type RingRecord } from "@coterie/hash-ring";
 import {
+  type AnyMailbox,
   type CollectionQuestion,
   type CommitResult,
   type MintCommand,
   parseRowKey,
+  rowHashOf,
   type ShardMailbox,
   type Staged,
-  type WriteCommand,
-} from "@coterie/shard-engine";
-import {
-  type AnyMailbox,
-  rowHashOf,
   shardOf,
+  type WriteCommand,
   type WriteListener,
-} from "@coterie/shard-engine/internal";
+} from "@coterie/shard-engine";
 import { operationsOf } from "@coterie/versions";
 import type { EventLog } from "../world/event-log.ts";
 import type { Geography } from "../world/geography.ts";

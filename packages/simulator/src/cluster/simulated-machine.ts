@@ -1,16 +1,16 @@
 import {
   assert,
   fraction,
+  LEVEL_OF,
   type NodeId,
   type RowKey,
   type SeededRandom,
   toHex,
 } from "@coterie/core";
-import { LEVEL_OF } from "@coterie/core/internal";
 import { FEATURE_LEVEL } from "@coterie/hash-ring";
 import { type Beginning, type CollectionOptions, type NodeEvent, StorageNode } from "@coterie/node";
 import type { ChannelEvents, Listener } from "@coterie/peer-session";
-import { Tick } from "@coterie/peer-session/internal";
+import { Tick } from "@coterie/peer-session";
 import type { Bucket } from "@coterie/quorum";
 import {
   type MemorySnapshot,

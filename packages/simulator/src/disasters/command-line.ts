@@ -5,11 +5,11 @@ import { isFailure, type StorageNode } from "@coterie/node";
 import {
   AmendRingChangeRequestSchema,
   BeginRingChangeRequestSchema,
+  DropBucketRequestSchema,
   type GetRingChangeResponse,
   AmendRingChangeRequest_Order as Order,
   RepairRequestSchema,
 } from "@coterie/wire";
-import { DropBucketRequestSchema } from "@coterie/wire/internal";
 import type { HarnessParts } from "../clients/harness.ts";
 import type { SimulatedMachine } from "../cluster/simulated-machine.ts";
 import type { RingOrder } from "../faults/ring-order.ts";

@@ -1,8 +1,7 @@
 import { compareBallots } from "@coterie/caspaxos";
 import { below, type NodeId, pick, toHex } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
-import { linearizableKeysOnDisk, partitionOfRow, rowKey } from "@coterie/shard-engine";
-import { homeRingOf } from "@coterie/shard-engine/internal";
+import { homeRingOf, linearizableKeysOnDisk, partitionOfRow, rowKey } from "@coterie/shard-engine";
 import type { Violation } from "../checkers/violation.ts";
 import { textOf } from "../clients/client-answer.ts";
 import { Harness, type HarnessParts, QUORUMS } from "../clients/harness.ts";

@@ -1,5 +1,6 @@
 // What runs in a browser as well: no module here needs Node.
 export type { Violation } from "../checkers/violation.ts";
+export { SdkProcess } from "../clients/sdk-process.ts";
 export { checkRegisters, type KeyedOperation } from "../linearizability/register.ts";
 export type { Message, MessageWork } from "../recording/messages.ts";
 export { Scenario, type ScenarioOptions } from "./scenario.ts";

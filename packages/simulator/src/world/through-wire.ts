@@ -3,10 +3,11 @@ import { copyMessage } from "@coterie/peer-session/testing";
 import {
   ConnectRequestSchema,
   ConnectResponseSchema,
+  checkFrameLimits,
   ExchangeRequestSchema,
   ExchangeResponseSchema,
+  encodeFrame,
 } from "@coterie/wire";
-import { checkFrameLimits, encodeFrame } from "@coterie/wire/internal";
 
 interface Frame {
   readonly hello?: { readonly $typeName: string };

@@ -5,7 +5,11 @@ export const ALL_CLEAR_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: "linearizable/linearizable-repair.test.ts", title: "a repair brings" },
     "all-clear: a repair leaves linearizable keys out",
-    edit("node/upkeep/repair/replica-comparison.js", "await this.#repairLinearizableKeys(ofKeys);", ""),
+    edit(
+      "node/upkeep/repair/replica-comparison.js",
+      "await this.#repairLinearizableKeys(ofKeys);",
+      "",
+    ),
   ),
   mutationShownBy(
     { file: "linearizable/linearizable-repair.test.ts", title: "a repair brings" },
@@ -25,7 +29,11 @@ export const ALL_CLEAR_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: "linearizable/linearizable-repair.test.ts", title: "a region that returns" },
     "all-clear: regions compare no linearizable keys",
-    edit("node/upkeep/repair/region-comparison.js", "await this.#pullLinearizableKeys(region)", "true"),
+    edit(
+      "node/upkeep/repair/region-comparison.js",
+      "await this.#pullLinearizableKeys(region)",
+      "true",
+    ),
   ),
   mutationShownBy(
     { file: "ring-changes/ring-orders.test.ts", title: "a throttle also limits" },

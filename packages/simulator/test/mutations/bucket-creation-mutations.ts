@@ -61,7 +61,11 @@ export const BUCKET_CREATION_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "does not let a ring change pass it" },
     "creation: a ring change passes an open vote",
-    edit("node/upkeep/ring-changes/ring-change-reporter.js", "(vote) => vote.epoch", "() => Infinity"),
+    edit(
+      "node/upkeep/ring-changes/ring-change-reporter.js",
+      "(vote) => vote.epoch",
+      "() => Infinity",
+    ),
   ),
   mutationShownBy(
     { file, title: "has lost its disk" },

@@ -35,7 +35,11 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
     "a collection round closes at the primaries only, and nobody tells the other owners",
     edit("collection/collection-round.js", CLOSE, CLOSE.replace("owners", "primaries")),
     edit("node/cluster/replicas/read-partition.js", ...PAGE_WITHOUT_ERA),
-    edit("node/upkeep/collection/era-sync.js", "await this.#adoptIfNewer(era);", "await undefined;"),
+    edit(
+      "node/upkeep/collection/era-sync.js",
+      "await this.#adoptIfNewer(era);",
+      "await undefined;",
+    ),
   ),
   mutationShownBy(
     { file: COLLECTION, title: "a node that left after it alone had answered the sweep" },
@@ -60,7 +64,11 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: LATE_EPOCHS, title: "nodes warn long before the last epoch" },
     "the ring steps beyond its last epoch",
-    edit("node/cluster/ring/register/cluster-ring-register.js", "record.epoch > LAST_EPOCH", "false"),
+    edit(
+      "node/cluster/ring/register/cluster-ring-register.js",
+      "record.epoch > LAST_EPOCH",
+      "false",
+    ),
   ),
   mutationShownBy(
     { file: "collection/absent-linearizable-keys.test.ts", title: "linearizable keys that are" },
@@ -74,7 +82,11 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
     },
     "a new primary does not learn which collection rounds were closed before",
     edit("node/cluster/replicas/read-partition.js", ...PAGE_WITHOUT_ERA),
-    edit("node/upkeep/collection/era-sync.js", "await this.#adoptIfNewer(era);", "await undefined;"),
+    edit(
+      "node/upkeep/collection/era-sync.js",
+      "await this.#adoptIfNewer(era);",
+      "await undefined;",
+    ),
   ),
   mutationIn(
     DELETES_IN_AMBUSH,
@@ -113,7 +125,11 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
       "if (this.#knowsEras)\n            return undefined;",
       "if (true)\n            return undefined;",
     ),
-    edit("node/upkeep/collection/era-sync.js", "await this.#adoptIfNewer(era);", "await undefined;"),
+    edit(
+      "node/upkeep/collection/era-sync.js",
+      "await this.#adoptIfNewer(era);",
+      "await undefined;",
+    ),
   ),
   mutationIn(
     RING_IN_AMBUSH,
@@ -154,7 +170,11 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: "ring-changes/full-disk-joins.test.ts", title: "does not count for gets" },
     "a skipped partition counts for reads",
-    edit("node/upkeep/ring-changes/partition-copier.js", "await store.markSkipped(partition);", ";"),
+    edit(
+      "node/upkeep/ring-changes/partition-copier.js",
+      "await store.markSkipped(partition);",
+      ";",
+    ),
   ),
   mutationShownBy(
     { file: "ring-changes/full-disk-joins.test.ts", title: "recovers from one other replica" },

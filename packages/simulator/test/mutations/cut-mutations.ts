@@ -46,7 +46,11 @@ export const CUT_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     onNodes("a mark does not vouch"),
     "cut: a minority is enough",
-    edit("node/features/backup/cut/hold-together.js", "!coversMajorities(groups, whole, this.#n)", "false"),
+    edit(
+      "node/features/backup/cut/hold-together.js",
+      "!coversMajorities(groups, whole, this.#n)",
+      "false",
+    ),
   ),
   mutationShownBy(
     onNodes("whose leader died after its decision"),

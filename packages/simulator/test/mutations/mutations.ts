@@ -339,7 +339,11 @@ export const MUTATIONS: readonly Mutation[] = [
   ),
   mutation(
     "the founder lets a node start without data twice",
-    edit("node/cluster/start/founding-grants.js", "return bytesEqual(given, directoryId);", "return true;"),
+    edit(
+      "node/cluster/start/founding-grants.js",
+      "return bytesEqual(given, directoryId);",
+      "return true;",
+    ),
   ),
   mutationIn(
     { faults: ["copy"], operations: 3_000 },
@@ -425,7 +429,11 @@ export const MUTATIONS: readonly Mutation[] = [
     { ambushes: true },
     "a recovery does not wait for an epoch step",
     edit("anti-entropy/recovery.js", "ports.obstacle?.(partition)", "undefined"),
-    edit("node/upkeep/repair/recovery-epochs.js", "if (wanted > cluster.ring.record.epoch)", "if (false)"),
+    edit(
+      "node/upkeep/repair/recovery-epochs.js",
+      "if (wanted > cluster.ring.record.epoch)",
+      "if (false)",
+    ),
   ),
   mutation(
     "a write does not name the operations that it follows",

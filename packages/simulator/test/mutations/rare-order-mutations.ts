@@ -71,7 +71,11 @@ export const RARE_ORDER_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "not stamped again" },
     "rare: a late attempt is stamped above the write that replaced it",
-    edit("node/cluster/replicas/outdone.js", "winner.follows?.includes(written.operationId)", "false"),
+    edit(
+      "node/cluster/replicas/outdone.js",
+      "winner.follows?.includes(written.operationId)",
+      "false",
+    ),
   ),
   mutationShownBy(
     { file, title: "cannot record its end" },

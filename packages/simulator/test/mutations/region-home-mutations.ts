@@ -78,6 +78,10 @@ export const REGION_HOME_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: FEED, title: "disks are wiped" },
     "regions: a cursor passes the loss of its region with the witnesses of another",
-    edit("node/features/feed/journal-round.js", "#witnesses.filter(isRead)", "#sources.filter(isRead)"),
+    edit(
+      "node/features/feed/journal-round.js",
+      "#witnesses.filter(isRead)",
+      "#sources.filter(isRead)",
+    ),
   ),
 ];

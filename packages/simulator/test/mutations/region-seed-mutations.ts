@@ -28,8 +28,16 @@ export const REGION_SEED_MUTATIONS: readonly Mutation[] = [
   mutationIn(
     DISASTERS,
     "disasters: neither a repair nor the end of an outage compares linearizable keys",
-    edit("node/upkeep/repair/replica-comparison.js", "await this.#repairLinearizableKeys(ofKeys);", ""),
-    edit("node/upkeep/repair/region-comparison.js", "await this.#pullLinearizableKeys(region)", "true"),
+    edit(
+      "node/upkeep/repair/replica-comparison.js",
+      "await this.#repairLinearizableKeys(ofKeys);",
+      "",
+    ),
+    edit(
+      "node/upkeep/repair/region-comparison.js",
+      "await this.#pullLinearizableKeys(region)",
+      "true",
+    ),
   ),
   mutationIn(
     DISASTERS,

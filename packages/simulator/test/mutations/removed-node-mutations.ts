@@ -38,6 +38,10 @@ export const REMOVED_NODE_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "have removed each other" },
     "removed nodes: the word of a removed node counts",
-    edit("node/cluster/peers/removed-node.js", "cluster.ring.record.removed.includes(sender)", "false"),
+    edit(
+      "node/cluster/peers/removed-node.js",
+      "cluster.ring.record.removed.includes(sender)",
+      "false",
+    ),
   ),
 ];

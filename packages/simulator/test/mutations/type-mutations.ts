@@ -159,9 +159,17 @@ export const TYPE_MUTATIONS: readonly Mutation[] = [
     ),
   ),
   mutationShownBy(
-    { folder: "packages/node/src/upkeep/collection", file: "run-round.test.ts", title: "a note stays" },
+    {
+      folder: "packages/node/src/upkeep/collection",
+      file: "run-round.test.ts",
+      title: "a note stays",
+    },
     "notes are dropped without a second vote",
-    editOfFile("packages/node/src/upkeep/collection/run-round.ts", "needsSecondVote: dropsNotes", ""),
+    editOfFile(
+      "packages/node/src/upkeep/collection/run-round.ts",
+      "needsSecondVote: dropsNotes",
+      "",
+    ),
   ),
   mutationShownBy(
     { ...IN_SHARD, title: "has lost a later one" },

@@ -1,5 +1,10 @@
-import { checkMeta, type MetaEntry } from "@coterie/shard-engine";
-import { type FoundDamage, findDamage, readNodeFacts } from "@coterie/shard-engine/internal";
+import {
+  checkMeta,
+  type FoundDamage,
+  findDamage,
+  type MetaEntry,
+  readNodeFacts,
+} from "@coterie/shard-engine";
 import { namingFile } from "../sqlite-error.ts";
 import { SqliteStore } from "../sqlite-store.ts";
 

@@ -1,5 +1,5 @@
 import { closeSync, openSync, readSync } from "node:fs";
-import { xxh64Between } from "@coterie/core/internal";
+import { xxh64Between } from "@coterie/core";
 import type Database from "better-sqlite3";
 import { logOf } from "./shard-files.ts";
 

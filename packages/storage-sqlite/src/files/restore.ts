@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { chmod, constants, copyFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
+import type { FoundDamage } from "@coterie/shard-engine";
 import {
   forgetMembers,
   forgetRing,
@@ -9,7 +10,6 @@ import {
   markReplacement,
   StorageError,
 } from "@coterie/shard-engine";
-import type { FoundDamage } from "@coterie/shard-engine/internal";
 import { damageOfBackup } from "../sqlite-error.ts";
 import { SqliteStore, withStore } from "../sqlite-store.ts";
 import { checkStore } from "./check-store.ts";

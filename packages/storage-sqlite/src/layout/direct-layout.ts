@@ -1,6 +1,5 @@
 import { assert } from "@coterie/core";
-import type { Entry, OrderedTransaction, Space } from "@coterie/shard-engine";
-import type { AnySpace, Gap } from "@coterie/shard-engine/internal";
+import type { AnySpace, Entry, Gap, OrderedTransaction, Space } from "@coterie/shard-engine";
 import type Database from "better-sqlite3";
 import { LinkedTree } from "./linked-tree.ts";
 import { DAMAGED, FIRST_SPACES, SPACES, type Stored, Tree } from "./tree.ts";

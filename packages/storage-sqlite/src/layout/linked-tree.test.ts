@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import type { OrderedTransaction } from "@coterie/shard-engine";
-import { type Gap, LostKeys } from "@coterie/shard-engine/internal";
+import { type Gap, LostKeys } from "@coterie/shard-engine";
 import { orderedStoreContract } from "@coterie/shard-engine/testing";
 import Database from "better-sqlite3";
 import { describe, expect, onTestFinished, test } from "vitest";

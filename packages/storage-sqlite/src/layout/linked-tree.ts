@@ -1,5 +1,5 @@
 import { compareBytes } from "@coterie/core";
-import { type Gap, type LinkedSpace, LostKeys, successor } from "@coterie/shard-engine/internal";
+import { type Gap, type LinkedSpace, LostKeys, successor } from "@coterie/shard-engine";
 import type Database from "better-sqlite3";
 import { damageOf, pathOf } from "../sqlite-error.ts";
 import type { Column } from "./range-query.ts";

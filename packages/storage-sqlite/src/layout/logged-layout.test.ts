@@ -1,8 +1,7 @@
 import { statSync } from "node:fs";
 import { join } from "node:path";
 import { below, pick, SeededRandom } from "@coterie/core";
-import type { OrderedTransaction } from "@coterie/shard-engine";
-import type { LinkedSpace } from "@coterie/shard-engine/internal";
+import type { LinkedSpace, OrderedTransaction } from "@coterie/shard-engine";
 import { orderedStoreContract } from "@coterie/shard-engine/testing";
 import Database from "better-sqlite3";
 import { describe, expect, onTestFinished, test, vi } from "vitest";

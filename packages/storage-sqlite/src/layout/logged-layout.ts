@@ -1,6 +1,5 @@
 import { compareBytes } from "@coterie/core";
-import type { Entry } from "@coterie/shard-engine";
-import type { LinkedSpace } from "@coterie/shard-engine/internal";
+import type { Entry, LinkedSpace } from "@coterie/shard-engine";
 import type { OpenFile } from "../files/open-file.ts";
 import type { Prefetcher } from "../prefetch/prefetcher.ts";
 import { CommitLog } from "./commit-log.ts";

@@ -1,6 +1,5 @@
 import { compareBytes } from "@coterie/core";
-import type { Space } from "@coterie/shard-engine";
-import type { LinkedSpace } from "@coterie/shard-engine/internal";
+import type { LinkedSpace, Space } from "@coterie/shard-engine";
 import type Database from "better-sqlite3";
 import { damageOf, pathOf } from "../sqlite-error.ts";
 import { type Column, RangeQuery, type Row } from "./range-query.ts";

@@ -9,12 +9,7 @@ import type {
   ScanCommand,
   WriteCommand,
 } from "@coterie/shard-engine";
-import {
-  contentFlags,
-  type PageCommand,
-  readContent,
-  writeContent,
-} from "@coterie/shard-engine/internal";
+import { contentFlags, type PageCommand, readContent, writeContent } from "@coterie/shard-engine";
 import type { FrameReader, FrameWriter } from "./frame.ts";
 import { decodeLinearizableCommand, encodeLinearizableCommand } from "./linearizable-codec.ts";
 

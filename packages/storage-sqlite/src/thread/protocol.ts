@@ -1,5 +1,11 @@
-import type { CommitResult, ShardStats, StorageErrorKind } from "@coterie/shard-engine";
-import type { AnswerTo, QuestionKind, QuestionOf } from "@coterie/shard-engine/internal";
+import type {
+  AnswerTo,
+  CommitResult,
+  QuestionKind,
+  QuestionOf,
+  ShardStats,
+  StorageErrorKind,
+} from "@coterie/shard-engine";
 import type { SqliteStoreOptions } from "../sqlite-store.ts";
 
 /** The parameters with which a shard's thread is started. */

@@ -1,4 +1,4 @@
-import { TransientMap } from "@coterie/core/internal";
+import { TransientMap } from "@coterie/core";
 import type { Answer, Question } from "./protocol.ts";
 
 /** Questions to a shard's thread that wait for their answers. */

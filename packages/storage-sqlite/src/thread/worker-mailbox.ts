@@ -1,30 +1,27 @@
 import type { Worker } from "node:worker_threads";
-import { systemTimers, type Timers } from "@coterie/core";
-import { TRAFFIC } from "@coterie/core/internal";
+import { systemTimers, type Timers, TRAFFIC } from "@coterie/core";
 import {
+  type AnswerTo,
   type CommitResult,
+  EngineMailbox,
   type LinearizableRead,
+  type QuestionKind,
+  type QuestionOf,
   type ReadCommand,
   type ReadLinearizableCommand,
+  type ReadListener,
   type ReadResult,
   type RefusalReason,
   type Refused,
+  refuseWrite,
   type ScanCommand,
   type ScanResult,
   type ShardStats,
   StorageError,
   type WatchableMailbox,
   type WriteCommand,
-} from "@coterie/shard-engine";
-import {
-  type AnswerTo,
-  EngineMailbox,
-  type QuestionKind,
-  type QuestionOf,
-  type ReadListener,
-  refuseWrite,
   type WriteListener,
-} from "@coterie/shard-engine/internal";
+} from "@coterie/shard-engine";
 import { collectBuffersAfter } from "./buffer-collector.ts";
 import {
   encodeReadCommand,

@@ -1,7 +1,15 @@
 import { createSocket } from "node:dgram";
 import { isIPv6 } from "node:net";
-import { ADDRESS_FORM, parseAddress, systemRandom, systemTimers, type Timer } from "@coterie/core";
-import { checkOptions, OPTION, type OptionRules } from "@coterie/core/internal";
+import {
+  ADDRESS_FORM,
+  checkOptions,
+  OPTION,
+  type OptionRules,
+  parseAddress,
+  systemRandom,
+  systemTimers,
+  type Timer,
+} from "@coterie/core";
 import { isAddress, type MemberRecord } from "../member-record.ts";
 import type { Message } from "../messages.ts";
 

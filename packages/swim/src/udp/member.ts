@@ -1,12 +1,14 @@
-import { decodeUtf8, encodeUtf8, type NodeId } from "@coterie/core";
 import {
   checkOptions,
+  decodeUtf8,
+  encodeUtf8,
   losslessJson,
+  type NodeId,
   OPTION,
   type OptionRules,
   optionsFor,
   systemWarning,
-} from "@coterie/core/internal";
+} from "@coterie/core";
 import { defaultSwimConfig } from "../config.ts";
 import type { Effect, MemberChange } from "../effects.ts";
 import { isLiving, type MemberRecord, type MemberState } from "../member-record.ts";

@@ -2,23 +2,21 @@ import { createSocket, type Socket } from "node:dgram";
 import { once } from "node:events";
 import { isIPv6 } from "node:net";
 import {
+  checkOptions,
+  decodeOrUndefined,
   formatAddress,
   type NodeId,
+  OPTION,
+  type OptionRules,
+  optionsFor,
   parseAddress,
   type Random,
   systemClock,
   systemRandom,
   systemTimers,
   type Timer,
-} from "@coterie/core";
-import {
-  checkOptions,
-  decodeOrUndefined,
-  OPTION,
-  type OptionRules,
-  optionsFor,
   withTypes,
-} from "@coterie/core/internal";
+} from "@coterie/core";
 import { decodeMessage, encodeMessage } from "../codec.ts";
 import { CONFIG_RULES, defaultSwimConfig, type SwimConfig } from "../config.ts";
 import type { Effect, MemberChange } from "../effects.ts";

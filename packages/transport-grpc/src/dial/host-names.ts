@@ -5,7 +5,7 @@
 import dns from "node:dns";
 import { lookup } from "node:dns/promises";
 import { isIPv4 } from "node:net";
-import { NAME_FAULTS } from "@coterie/wire/internal";
+import { NAME_FAULTS } from "@coterie/wire";
 
 /** If the addresses of a name are known from before, connections wait this long for a lookup. */
 const FRESH_MS = 250;

@@ -1,8 +1,12 @@
 import { X509Certificate } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { identityInNames } from "@coterie/transport-grpc/client";
-import { type Chain, certificatesIn, chainOf } from "@coterie/transport-grpc/internal";
+import {
+  type Chain,
+  certificatesIn,
+  chainOf,
+  identityInNames,
+} from "@coterie/transport-grpc/client";
 import { CliError } from "../../cli-error.ts";
 
 /** The certificate in a file and its issuers, also those in the ca.crt beside it. Throws `CliError`. */

@@ -3,22 +3,32 @@ import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import type { Command } from "@commander-js/extra-typings";
 import { type Identity, identityInWords, isNodeId } from "@coterie/core";
-import { hostsInNames, identityInNames } from "@coterie/transport-grpc/client";
-import { endMsOf, firstToExpire } from "@coterie/transport-grpc/internal";
-import { clusterOf, createAuthority, issue } from "./authority.ts";
-import { AUTHORITY, CertificateFolder } from "./certificate-folder.ts";
-import { defineCheck } from "./check-command.ts";
-import { defineRevoke } from "./revoke-command.ts";
+import {
+  endMsOf,
+  firstToExpire,
+  hostsInNames,
+  identityInNames,
+} from "@coterie/transport-grpc/client";
 import { CliError } from "../../cli-error.ts";
 import { wholeNumber } from "../../shared/connection/cluster-options.ts";
 import { commandToPaste, quote } from "../../shared/connection/command-to-paste.ts";
-import { certificateId, readChain } from "./certificate-file.ts";
 import { warnIfRepeated } from "../../shared/input/idle-flags.ts";
 import { notEmpty } from "../../shared/input/not-empty.ts";
 import type { OptionsOf } from "../../shared/input/option-types.ts";
 import { durationToText, table } from "../../shared/output/table.ts";
-import { note, print, printJson, programName, type Terminal } from "../../shared/output/terminal.ts";
+import {
+  note,
+  print,
+  printJson,
+  programName,
+  type Terminal,
+} from "../../shared/output/terminal.ts";
 import { visible } from "../../shared/output/visible.ts";
+import { clusterOf, createAuthority, issue } from "./authority.ts";
+import { certificateId, readChain } from "./certificate-file.ts";
+import { AUTHORITY, CertificateFolder } from "./certificate-folder.ts";
+import { defineCheck } from "./check-command.ts";
+import { defineRevoke } from "./revoke-command.ts";
 
 const DAYS_MAX = 36_500;
 const NAME_FORM = "1 to 64 characters of A-Z a-z 0-9 . _ -";

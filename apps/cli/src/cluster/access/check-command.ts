@@ -1,13 +1,17 @@
 import type { Command } from "@commander-js/extra-typings";
 import { identityInWords } from "@coterie/core";
-import { CertificateFault } from "@coterie/transport-grpc/client";
-import { checkCertificate, endMsOf, nameInWords } from "@coterie/transport-grpc/internal";
+import {
+  CertificateFault,
+  checkCertificate,
+  endMsOf,
+  nameInWords,
+} from "@coterie/transport-grpc/client";
 import { CliError } from "../../cli-error.ts";
-import { certificateId } from "./certificate-file.ts";
 import { notEmpty } from "../../shared/input/not-empty.ts";
 import { table } from "../../shared/output/table.ts";
 import { print, printJson, type Terminal } from "../../shared/output/terminal.ts";
 import { visible } from "../../shared/output/visible.ts";
+import { certificateId } from "./certificate-file.ts";
 
 export function defineCheck(command: Command, terminal: Terminal): void {
   command

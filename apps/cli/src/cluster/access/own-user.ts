@@ -1,6 +1,6 @@
 import { OwnCertificates } from "@coterie/transport-grpc/client";
-import { certificateId } from "./certificate-file.ts";
 import { type ClusterAccess, certificateOf } from "../../shared/connection/cluster-options.ts";
+import { certificateId } from "./certificate-file.ts";
 
 /** The user whose certificate a command has. Undefined without TLS, and with the certificate of a node. */
 export function ownUser(access: ClusterAccess): string | undefined {

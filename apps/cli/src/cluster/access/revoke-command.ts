@@ -3,10 +3,10 @@ import type { Command } from "@commander-js/extra-typings";
 import { CliError } from "../../cli-error.ts";
 import { ClusterAdmin } from "../../shared/connection/cluster-admin.ts";
 import { addClusterOptions } from "../../shared/connection/cluster-options.ts";
-import { ownCertificateIds } from "./own-user.ts";
-import { certificateId, readChain } from "./certificate-file.ts";
-import { unheardInWords } from "./rights-text.ts";
 import { print, printJson, type Terminal } from "../../shared/output/terminal.ts";
+import { certificateId, readChain } from "./certificate-file.ts";
+import { ownCertificateIds } from "./own-user.ts";
+import { unheardInWords } from "./rights-text.ts";
 
 export function defineRevoke(command: Command, terminal: Terminal): void {
   const defined = command

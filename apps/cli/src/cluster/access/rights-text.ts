@@ -1,4 +1,4 @@
-import { nodesInWords } from "@coterie/core/internal";
+import { nodesInWords } from "@coterie/core";
 
 /** What follows if some nodes have not heard of new rights yet. */
 export function unheardInWords(nodes: readonly string[]): string {

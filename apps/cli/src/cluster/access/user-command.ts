@@ -7,13 +7,19 @@ import {
   type ClusterOptions,
   certificateOf,
 } from "../../shared/connection/cluster-options.ts";
-import { ownUser } from "./own-user.ts";
 import { warnIfRepeated } from "../../shared/input/idle-flags.ts";
 import type { OptionsOf } from "../../shared/input/option-types.ts";
-import { RIGHTS_NEED_TLS, unheardInWords } from "./rights-text.ts";
 import { table } from "../../shared/output/table.ts";
-import { note, print, printJson, programName, type Terminal } from "../../shared/output/terminal.ts";
+import {
+  note,
+  print,
+  printJson,
+  programName,
+  type Terminal,
+} from "../../shared/output/terminal.ts";
 import { visible } from "../../shared/output/visible.ts";
+import { ownUser } from "./own-user.ts";
+import { RIGHTS_NEED_TLS, unheardInWords } from "./rights-text.ts";
 
 function declareSet(command: Command) {
   const set = command

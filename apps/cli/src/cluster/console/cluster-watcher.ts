@@ -11,6 +11,7 @@ import type {
   RingLook,
   TopLook,
 } from "@coterie/lab/console";
+import type { ListConsumersResponse } from "@coterie/wire";
 import {
   Error_Code,
   type GetRingResponse,
@@ -20,18 +21,17 @@ import {
   type RepairState,
   type RingChangeState,
 } from "@coterie/wire";
-import type { ListConsumersResponse } from "@coterie/wire/internal";
 import { CliError } from "../../cli-error.ts";
 import { clusterAddresses } from "../../shared/connection/cluster-address.ts";
 import { type Admin, ClusterAdmin } from "../../shared/connection/cluster-admin.ts";
 import type { ClusterOptions } from "../../shared/connection/cluster-options.ts";
-import { disagreementInWords, hearsMajority } from "../other-views.ts";
-import { type Ranked, type Ranking, readTop, type Top } from "../status/read-top.ts";
-import { avoidanceInWords, isAvoidedForLong } from "../status/avoided-nodes.ts";
 import { bucketToJson } from "../../shared/output/bucket-text.ts";
+import { disagreementInWords, hearsMajority } from "../other-views.ts";
+import { avoidanceInWords, isAvoidedForLong } from "../status/avoided-nodes.ts";
 import { capacityInWords } from "../status/capacity-text.ts";
 import { CONSUMER_COLUMNS, consumerProblem, consumerRow } from "../status/consumer-text.ts";
 import { byId } from "../status/node-status.ts";
+import { type Ranked, type Ranking, readTop, type Top } from "../status/read-top.ts";
 import { REGION_COLUMNS, regionRow, regionStatus } from "../status/region-status.ts";
 import { survivalInWords } from "../status/survival-text.ts";
 import { nameOf } from "./stored-text.ts";

@@ -3,11 +3,11 @@ import type { IncomingMessage } from "node:http";
 import type { Command } from "@commander-js/extra-typings";
 import { CliError } from "../../cli-error.ts";
 import { addAccessOptions, wholeNumber } from "../../shared/connection/cluster-options.ts";
+import type { Terminal } from "../../shared/output/terminal.ts";
+import { Refusal, servePages } from "../../shared/pages/page-server.ts";
 import { ClusterRecorder } from "./cluster-recorder.ts";
 import { ClusterWatcher } from "./cluster-watcher.ts";
 import { DataBrowser, type KeyPlace } from "./data-browser.ts";
-import type { Terminal } from "../../shared/output/terminal.ts";
-import { Refusal, servePages } from "../../shared/pages/page-server.ts";
 
 const PORT = 7481;
 const ANSWER_MS = 5_000;

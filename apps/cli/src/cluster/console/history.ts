@@ -1,6 +1,5 @@
 import type { NodeSample, Sample, Traffic } from "@coterie/lab/console";
-import type { NodeStatus } from "@coterie/wire";
-import type { RequestCounts } from "@coterie/wire/internal";
+import type { NodeStatus, RequestCounts } from "@coterie/wire";
 
 const KEEP_MS = 15 * 60_000;
 /** A mean over a longer time would hide that nothing was measured, for example while this machine slept. */

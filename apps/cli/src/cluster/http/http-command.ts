@@ -11,11 +11,11 @@ import { CliError } from "../../cli-error.ts";
 import { cliErrorOf } from "../../shared/connection/client-error.ts";
 import { clusterAddresses } from "../../shared/connection/cluster-address.ts";
 import { addAccessOptions, certificateOf } from "../../shared/connection/cluster-options.ts";
-import { GATEWAY_PORT, startGateway } from "./start-gateway.ts";
-import { tokensIn } from "./token-file.ts";
 import type { OptionsOf } from "../../shared/input/option-types.ts";
 import { note, print, printJson, type Terminal } from "../../shared/output/terminal.ts";
 import { Supervisor } from "../../shared/process/supervisor.ts";
+import { GATEWAY_PORT, startGateway } from "./start-gateway.ts";
+import { tokensIn } from "./token-file.ts";
 
 const CERTIFICATE_CHECK_MS = 5_000;
 

@@ -30,7 +30,11 @@ export function define(command: Command, terminal: Terminal): void {
       const file =
         options.config === undefined
           ? {}
-          : { file: (await import("../../shared/input/config-file.ts")).readConfigFile(options.config) };
+          : {
+              file: (await import("../../shared/input/config-file.ts")).readConfigFile(
+                options.config,
+              ),
+            };
       const resolved = resolveConfig({
         flags: flagsOf(command),
         environment: terminal.env,

@@ -4,7 +4,13 @@ import { type QuarantineReport, quarantine } from "@coterie/storage-node";
 import { withoutQuarantineAdvice } from "@coterie/storage-node/internal";
 import { onDataFiles } from "../../data-files.ts";
 import { notEmpty } from "../../shared/input/not-empty.ts";
-import { note, print, printJson, programName, type Terminal } from "../../shared/output/terminal.ts";
+import {
+  note,
+  print,
+  printJson,
+  programName,
+  type Terminal,
+} from "../../shared/output/terminal.ts";
 import { visible } from "../../shared/output/visible.ts";
 
 export function define(command: Command, terminal: Terminal): void {

@@ -1,15 +1,11 @@
-import { nodesInWords } from "@coterie/core/internal";
-import { isUndecided, type RingAdvice } from "@coterie/wire/internal";
+import { nodesInWords } from "@coterie/core";
+import { isUndecided, type RingAdvice } from "@coterie/wire";
 import { ClusterAdmin } from "../../shared/connection/cluster-admin.ts";
 import type { ClusterOptions } from "../../shared/connection/cluster-options.ts";
 import { commandToPaste } from "../../shared/connection/command-to-paste.ts";
-import {
-  disagreementInWords,
-  refuseToGiveUpServing,
-  viewsOfUnheard,
-} from "../other-views.ts";
-import { byId } from "../status/node-status.ts";
 import { note, type Terminal } from "../../shared/output/terminal.ts";
+import { disagreementInWords, refuseToGiveUpServing, viewsOfUnheard } from "../other-views.ts";
+import { byId } from "../status/node-status.ts";
 
 /** Undefined if no owner and no disk is lost, or if the node has a release that gives no advice. */
 async function askAdvice(options: ClusterOptions): Promise<RingAdvice | undefined> {

@@ -1,4 +1,4 @@
-import { nodesInWords } from "@coterie/core/internal";
+import { nodesInWords } from "@coterie/core";
 import type { OwnerShare } from "@coterie/wire";
 
 /** What a ring change is to make of the owners. */

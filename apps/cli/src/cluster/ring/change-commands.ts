@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Command, Option } from "@commander-js/extra-typings";
-import { LEVEL_OF, nodesInWords } from "@coterie/core/internal";
+import { LEVEL_OF, nodesInWords } from "@coterie/core";
 import {
   AmendRingChangeRequest_Order as Order,
   type RingChangeState,
@@ -9,11 +9,15 @@ import {
 } from "@coterie/wire";
 import { CliError } from "../../cli-error.ts";
 import { ClusterAdmin } from "../../shared/connection/cluster-admin.ts";
-import { addClusterOptions, type ClusterOptions, wholeNumber } from "../../shared/connection/cluster-options.ts";
-import { refuseToGiveUpServing } from "../other-views.ts";
+import {
+  addClusterOptions,
+  type ClusterOptions,
+  wholeNumber,
+} from "../../shared/connection/cluster-options.ts";
 import { notEmpty } from "../../shared/input/not-empty.ts";
 import type { OptionsOf } from "../../shared/input/option-types.ts";
 import { note, print, printJson, type Terminal } from "../../shared/output/terminal.ts";
+import { refuseToGiveUpServing } from "../other-views.ts";
 import { adviceInWords, adviceToJson, askCheckedAdvice, noteRisks } from "./advice.ts";
 import { type Amendment, amendChange } from "./amend-change.ts";
 import type { AskedChange } from "./asked-change.ts";

@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { RingChangeState } from "@coterie/wire";
 import { CliError } from "../../cli-error.ts";
-import { askPatiently } from "../ask-patiently.ts";
 import { ClusterAdmin } from "../../shared/connection/cluster-admin.ts";
 import type { ClusterOptions } from "../../shared/connection/cluster-options.ts";
 import { commandToPaste } from "../../shared/connection/command-to-paste.ts";
 import { note, print, printJson, type Terminal } from "../../shared/output/terminal.ts";
 import { terminalBar } from "../../shared/output/terminal-bar.ts";
+import { askPatiently } from "../ask-patiently.ts";
 import { adviceInWords, askCheckedAdvice } from "./advice.ts";
 import { type AskedChange, shortfall } from "./asked-change.ts";
 import { blockersInWords, stateInWords, stateToJson } from "./state-text.ts";

@@ -1,4 +1,4 @@
-import type { RegionChange } from "@coterie/wire/internal";
+import type { RegionChange } from "@coterie/wire";
 import { CliError } from "../../cli-error.ts";
 import { ClusterAdmin } from "../../shared/connection/cluster-admin.ts";
 import type { ClusterOptions } from "../../shared/connection/cluster-options.ts";

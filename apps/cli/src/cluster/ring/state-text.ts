@@ -1,4 +1,4 @@
-import { groupByReason, nodesInWords } from "@coterie/core/internal";
+import { groupByReason, nodesInWords } from "@coterie/core";
 import type { RingBlocker, RingChangeState } from "@coterie/wire";
 import { countToText, table } from "../../shared/output/table.ts";
 import { colors, note, print, type Terminal } from "../../shared/output/terminal.ts";

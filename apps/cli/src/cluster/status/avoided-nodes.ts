@@ -1,5 +1,5 @@
 // Each node reports whom it avoids. `coterie status` and the console show by whom a node is avoided.
-import { nodesInWords } from "@coterie/core/internal";
+import { nodesInWords } from "@coterie/core";
 import type { NodeStatus } from "@coterie/wire";
 import { durationToText } from "../../shared/output/table.ts";
 

@@ -1,5 +1,5 @@
 // Each node reports whether it is at its capacity. `coterie status` and the console say it of the cluster.
-import { nodesInWords } from "@coterie/core/internal";
+import { nodesInWords } from "@coterie/core";
 import type { NodeStatus } from "@coterie/wire";
 import { durationToText } from "../../shared/output/table.ts";
 

@@ -1,4 +1,4 @@
-import type { ConsumerState } from "@coterie/wire/internal";
+import type { ConsumerState } from "@coterie/wire";
 import { keyToJson } from "../../shared/output/key-value-text.ts";
 import { durationToText, quantityToText } from "../../shared/output/table.ts";
 import { visible } from "../../shared/output/visible.ts";

@@ -1,10 +1,16 @@
 // The nodes in the output of `coterie status`: a row for each, or a summary of a large cluster.
-import { groupByReason, nodesInWords } from "@coterie/core/internal";
+import { groupByReason, nodesInWords } from "@coterie/core";
 import type { NodeStatus } from "@coterie/wire";
+import {
+  bytesToText,
+  countToText,
+  durationToText,
+  quantityToText,
+  table,
+} from "../../shared/output/table.ts";
+import { colors, type Terminal } from "../../shared/output/terminal.ts";
 import { isAvoidedForLong } from "./avoided-nodes.ts";
 import { silenceOf } from "./node-silence.ts";
-import { bytesToText, countToText, durationToText, quantityToText, table } from "../../shared/output/table.ts";
-import { colors, type Terminal } from "../../shared/output/terminal.ts";
 
 /** With less free space, the alert `CoterieDiskNearlyFull` fires as well. */
 const FREE_SHARE_MIN = 0.15;

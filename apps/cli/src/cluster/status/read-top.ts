@@ -1,8 +1,7 @@
 import type { UnaryCallOptions, UnaryResult } from "@coterie/transport-grpc/client";
-import { Error_Code } from "@coterie/wire";
-import { lacksCall, type TopEntry, type TopLists } from "@coterie/wire/internal";
-import { keyToJson } from "../../shared/output/key-value-text.ts";
+import { Error_Code, lacksCall, type TopEntry, type TopLists } from "@coterie/wire";
 import type { Admin } from "../../shared/connection/cluster-admin.ts";
+import { keyToJson } from "../../shared/output/key-value-text.ts";
 
 /** The most requested keys, groups and partitions, as plain JSON. `GetTopResponse` explains the fields. */
 export interface Top {

@@ -1,5 +1,4 @@
-import type { Bucket, NodeStatus } from "@coterie/wire";
-import type { RegionLag } from "@coterie/wire/internal";
+import type { Bucket, NodeStatus, RegionLag } from "@coterie/wire";
 import { durationToText, quantityToText } from "../../shared/output/table.ts";
 
 /** How far a region is behind, and what its loss would cost, according to the nodes that answer. */

@@ -1,6 +1,5 @@
 import type { Command } from "@commander-js/extra-typings";
-import { toHex } from "@coterie/core";
-import { epochWarning, LEVEL_OF, nodesInWords } from "@coterie/core/internal";
+import { epochWarning, LEVEL_OF, nodesInWords, toHex } from "@coterie/core";
 import type {
   GetRingChangeResponse,
   GetRingResponse,
@@ -11,32 +10,27 @@ import type {
 import { ClusterAdmin } from "../../shared/connection/cluster-admin.ts";
 import { addClusterOptions, type ClusterOptions } from "../../shared/connection/cluster-options.ts";
 import { commandToPaste } from "../../shared/connection/command-to-paste.ts";
+import { ifAnswered } from "../../shared/connection/passing-errors.ts";
+import { durationToText, table } from "../../shared/output/table.ts";
+import { colors, print, printJson, type Terminal } from "../../shared/output/terminal.ts";
 import {
   disagreementInWords,
   hearsMajority,
   minorityInWords,
   viewsOfUnheard,
 } from "../other-views.ts";
-import { ifAnswered } from "../../shared/connection/passing-errors.ts";
+import { adviceInWords } from "../ring/advice.ts";
+import { whyTooFewPartitions } from "../ring/partition-count.ts";
+import { emptyVolumeFor, isPod } from "../ring/pods.ts";
+import { stateInWords } from "../ring/state-text.ts";
+import { linkingInWords, upgradeAdvice } from "../upgrade-text.ts";
 import { avoidanceInWords, avoidanceOf } from "./avoided-nodes.ts";
 import { capacityInWords } from "./capacity-text.ts";
 import { consumerProblem } from "./consumer-text.ts";
 import { GONE, hasAnswered } from "./node-silence.ts";
 import { byId, headline, nodeSummary, nodeTable } from "./node-status.ts";
-import {
-  REGION_COLUMNS,
-  type RegionStatus,
-  regionRow,
-  regionStatus,
-} from "./region-status.ts";
+import { REGION_COLUMNS, type RegionStatus, regionRow, regionStatus } from "./region-status.ts";
 import { cellStatus, survivalInWords } from "./survival-text.ts";
-import { durationToText, table } from "../../shared/output/table.ts";
-import { colors, print, printJson, type Terminal } from "../../shared/output/terminal.ts";
-import { linkingInWords, upgradeAdvice } from "../upgrade-text.ts";
-import { adviceInWords } from "../ring/advice.ts";
-import { whyTooFewPartitions } from "../ring/partition-count.ts";
-import { emptyVolumeFor, isPod } from "../ring/pods.ts";
-import { stateInWords } from "../ring/state-text.ts";
 
 /** More nodes get a summary in place of a row for each. */
 const LISTED_MAX = 12;

@@ -1,10 +1,9 @@
 // The cells of a cluster, and the failures that it can survive, for `coterie status` and the console.
-import { nodesInWords } from "@coterie/core/internal";
-import type { GetStatusResponse, NodeStatus } from "@coterie/wire";
-import type { FailureMargin } from "@coterie/wire/internal";
+import { nodesInWords } from "@coterie/core";
+import type { FailureMargin, GetStatusResponse, NodeStatus } from "@coterie/wire";
+import { countToText, quantityToText } from "../../shared/output/table.ts";
 import { hasAnswered } from "./node-silence.ts";
 import { byId } from "./node-status.ts";
-import { countToText, quantityToText } from "../../shared/output/table.ts";
 
 /** More cells are counted, and only those that lack a node are named. */
 const LISTED_MAX = 6;

@@ -1,11 +1,11 @@
 import type { Command } from "@commander-js/extra-typings";
-import { groupByReason } from "@coterie/core/internal";
+import { groupByReason } from "@coterie/core";
 import { ClusterAdmin } from "../../shared/connection/cluster-admin.ts";
 import { addClusterOptions, wholeNumber } from "../../shared/connection/cluster-options.ts";
-import { type Ranked, type Ranking, readTop } from "./read-top.ts";
 import { countToText, quantityToText, table } from "../../shared/output/table.ts";
 import { note, print, printJson, type Terminal } from "../../shared/output/terminal.ts";
 import { visible } from "../../shared/output/visible.ts";
+import { type Ranked, type Ranking, readTop } from "./read-top.ts";
 
 const HEAD = ["requests", "share", "", "partition", "bucket", ""];
 

@@ -9,15 +9,19 @@ import {
   WORKLOADS,
 } from "@coterie/bench";
 import { CoterieError } from "@coterie/client";
-import { benchProgress } from "./bench-progress.ts";
-import { printComparison, printResult } from "./bench-report.ts";
 import { CliError } from "../../cli-error.ts";
 import { cliErrorOf } from "../../shared/connection/client-error.ts";
 import { clusterAddresses } from "../../shared/connection/cluster-address.ts";
-import { addAccessOptions, certificateOf, wholeNumber } from "../../shared/connection/cluster-options.ts";
+import {
+  addAccessOptions,
+  certificateOf,
+  wholeNumber,
+} from "../../shared/connection/cluster-options.ts";
 import { warnOfIdleFlags } from "../../shared/input/idle-flags.ts";
 import type { OptionsOf } from "../../shared/input/option-types.ts";
 import { printJson, type Terminal } from "../../shared/output/terminal.ts";
+import { benchProgress } from "./bench-progress.ts";
+import { printComparison, printResult } from "./bench-report.ts";
 
 const COUNT_MAX = 50_000_000;
 

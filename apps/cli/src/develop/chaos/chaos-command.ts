@@ -11,15 +11,15 @@ import {
   unmountOldDisks,
 } from "@coterie/chaos";
 import { ClusterNotWhole } from "@coterie/local-cluster";
-import { keepStory, printChaos, printChaosViolations } from "./chaos-report.ts";
 import { CliError } from "../../cli-error.ts";
-import { wholeNumber } from "../../shared/connection/cluster-options.ts";
 import { nodeProgram } from "../../node-program.ts";
+import { wholeNumber } from "../../shared/connection/cluster-options.ts";
 import { note, printJson, type Terminal } from "../../shared/output/terminal.ts";
 import { terminalBar } from "../../shared/output/terminal-bar.ts";
 import { Supervisor } from "../../shared/process/supervisor.ts";
 import { faultList } from "../simulate/fault-list.ts";
 import { checkHistoryFile, writeHistory } from "../simulate/history-file.ts";
+import { keepStory, printChaos, printChaosViolations } from "./chaos-report.ts";
 
 export function define(command: Command, terminal: Terminal): void {
   command

@@ -5,25 +5,21 @@ import { type CertificateFiles, connect } from "@coterie/client";
 import { parseAddress } from "@coterie/core";
 import { ClusterNotWhole, freePorts, LocalCluster } from "@coterie/local-cluster";
 import { CliError } from "../../cli-error.ts";
+import { GATEWAY_PORT, startGateway } from "../../cluster/http/start-gateway.ts";
+import { tokensIn } from "../../cluster/http/token-file.ts";
+import { nodeProgram } from "../../node-program.ts";
 import { wholeNumber } from "../../shared/connection/cluster-options.ts";
-import {
-  type ClusterDirectory,
-  markFounded,
-  openClusterDirectory,
-} from "./cluster-directory.ts";
+import { warnOfIdleFlags } from "../../shared/input/idle-flags.ts";
+import { notEmpty } from "../../shared/input/not-empty.ts";
+import type { OptionsOf } from "../../shared/input/option-types.ts";
+import type { Terminal } from "../../shared/output/terminal.ts";
+import { progressBar } from "../../shared/output/terminal-bar.ts";
+import { Supervisor } from "../../shared/process/supervisor.ts";
+import { type ClusterDirectory, markFounded, openClusterDirectory } from "./cluster-directory.ts";
 import { loadDemo } from "./demo.ts";
 import type { DevCertificates } from "./dev-certificates.ts";
 import { behindLongLinks, nodeNames, regionNames, roundTrip } from "./dev-regions.ts";
 import { DevReporter } from "./dev-reporter.ts";
-import { GATEWAY_PORT, startGateway } from "../../cluster/http/start-gateway.ts";
-import { tokensIn } from "../../cluster/http/token-file.ts";
-import { warnOfIdleFlags } from "../../shared/input/idle-flags.ts";
-import { notEmpty } from "../../shared/input/not-empty.ts";
-import type { OptionsOf } from "../../shared/input/option-types.ts";
-import { nodeProgram } from "../../node-program.ts";
-import type { Terminal } from "../../shared/output/terminal.ts";
-import { progressBar } from "../../shared/output/terminal-bar.ts";
-import { Supervisor } from "../../shared/process/supervisor.ts";
 
 const NODES_MAX = 32;
 const BASE_PORT = 7400;

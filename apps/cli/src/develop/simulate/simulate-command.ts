@@ -5,10 +5,11 @@ import {
   minimise,
   type SimulationOptions,
   type SimulationReport,
+  SWITCHES,
   simulate,
   simulateSeeds,
+  whyNoRegions,
 } from "@coterie/simulator";
-import { SWITCHES, whyNoRegions } from "@coterie/simulator/internal";
 import { CliError } from "../../cli-error.ts";
 import { wholeNumber } from "../../shared/connection/cluster-options.ts";
 import { flagOf } from "../../shared/input/flag-words.ts";
@@ -21,12 +22,7 @@ import { checkHistoryFile, writeHistory } from "./history-file.ts";
 import { Interrupt } from "./interrupt.ts";
 import { writeRun } from "./run-file.ts";
 import { printSummary, type Speed } from "./simulation-summary.ts";
-import {
-  type Finding,
-  labCommand,
-  printViolation,
-  replayCommand,
-} from "./violation-report.ts";
+import { type Finding, labCommand, printViolation, replayCommand } from "./violation-report.ts";
 
 type Switches = { [name in (typeof SWITCHES)[number][0]]?: true };
 type Options = OptionsOf<typeof declare> & Switches;

@@ -4,11 +4,11 @@ import {
   type LoggedEvent,
   type SimulationOptions,
   type SimulationReport,
+  SWITCHES,
   shorten,
   timelineOf,
   type Violation,
 } from "@coterie/simulator";
-import { SWITCHES } from "@coterie/simulator/internal";
 import { quote } from "../../shared/connection/command-to-paste.ts";
 import { flagOf } from "../../shared/input/flag-words.ts";
 import { quantityToText } from "../../shared/output/table.ts";

@@ -1,24 +1,24 @@
 import { type Command, InvalidArgumentError, Option } from "@commander-js/extra-typings";
 import { type AlterBucketOptions, type BucketInfo, shortageOfOwners } from "@coterie/client/core";
-import { nodesInWords } from "@coterie/core/internal";
+import { nodesInWords } from "@coterie/core";
 import type { Bucket } from "@coterie/wire";
 import { CliError } from "../../cli-error.ts";
 import { ClusterAdmin } from "../../shared/connection/cluster-admin.ts";
-import { addClusterOptions, type ClusterOptions, wholeNumber } from "../../shared/connection/cluster-options.ts";
+import {
+  addClusterOptions,
+  type ClusterOptions,
+  wholeNumber,
+} from "../../shared/connection/cluster-options.ts";
 import { groupOption, inGroup } from "../../shared/connection/group-option.ts";
 import { checkHasIndexes, onNewNodes } from "../../shared/connection/older-nodes.ts";
 import { ifAnswered } from "../../shared/connection/passing-errors.ts";
 import { withExistingBucket } from "../../shared/connection/with-store.ts";
-import { secondsSince } from "../../shared/transfer/summary.ts";
-import { clusterTransferBar } from "../../shared/transfer/transfer-bar.ts";
-import { addTransferOptions, callOptionsOf } from "../../shared/transfer/transfer-options.ts";
 import { answerTo } from "../../shared/input/answer-to.ts";
 import { flagOf } from "../../shared/input/flag-words.ts";
 import { warnIfRepeated } from "../../shared/input/idle-flags.ts";
 import { notEmpty } from "../../shared/input/not-empty.ts";
 import type { OptionsOf } from "../../shared/input/option-types.ts";
 import { ttl, ttlToText } from "../../shared/input/ttl.ts";
-import { sizeToCells, sizeToJson, sizeToText } from "./bucket-size-text.ts";
 import {
   bucketToJson,
   indexToText,
@@ -28,7 +28,17 @@ import {
   modeToText,
 } from "../../shared/output/bucket-text.ts";
 import { table } from "../../shared/output/table.ts";
-import { note, print, printJson, programName, type Terminal } from "../../shared/output/terminal.ts";
+import {
+  note,
+  print,
+  printJson,
+  programName,
+  type Terminal,
+} from "../../shared/output/terminal.ts";
+import { secondsSince } from "../../shared/transfer/summary.ts";
+import { clusterTransferBar } from "../../shared/transfer/transfer-bar.ts";
+import { addTransferOptions, callOptionsOf } from "../../shared/transfer/transfer-options.ts";
+import { sizeToCells, sizeToJson, sizeToText } from "./bucket-size-text.ts";
 
 const COUNT_MAX = 255;
 const MODE_NAMES = Object.keys(modes) as ModeName[];

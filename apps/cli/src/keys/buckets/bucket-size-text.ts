@@ -1,4 +1,4 @@
-import type { BucketSize } from "@coterie/wire/internal";
+import type { BucketSize } from "@coterie/wire";
 import { bytesToText, countToText, quantityToText } from "../../shared/output/table.ts";
 
 // The size of a bucket is undefined if no owner could tell it, for example because all run an older release.

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Command } from "@commander-js/extra-typings";
-import { Backoff, nodesInWords } from "@coterie/core/internal";
-import type { IndexState } from "@coterie/wire/internal";
+import { Backoff, nodesInWords } from "@coterie/core";
+import type { IndexState } from "@coterie/wire";
 import { CliError } from "../../cli-error.ts";
 import { ClusterAdmin } from "../../shared/connection/cluster-admin.ts";
 import { addClusterOptions, type ClusterOptions } from "../../shared/connection/cluster-options.ts";

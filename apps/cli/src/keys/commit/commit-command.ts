@@ -6,9 +6,9 @@ import { CliError } from "../../cli-error.ts";
 import { cliErrorOf } from "../../shared/connection/client-error.ts";
 import { addClusterOptions, wholeNumber } from "../../shared/connection/cluster-options.ts";
 import { withBucket } from "../../shared/connection/with-store.ts";
-import { readTransaction } from "./transaction-file.ts";
 import type { OptionsOf } from "../../shared/input/option-types.ts";
 import { colors, print, printJson, type Terminal } from "../../shared/output/terminal.ts";
+import { readTransaction } from "./transaction-file.ts";
 
 /** An operation id has 32 hexadecimal digits. These are random, and the others a checksum of the transaction. */
 const RANDOM_DIGITS = 24;

@@ -6,18 +6,8 @@ import {
   PLACE_SUFFIX,
   type Place,
   taskOf,
-} from "@coterie/wire/internal";
+} from "@coterie/wire";
 import { CliError } from "../../cli-error.ts";
-import { ClusterAdmin } from "../../shared/connection/cluster-admin.ts";
-import { addClusterOptions, type ClusterOptions } from "../../shared/connection/cluster-options.ts";
-import { commandToPaste } from "../../shared/connection/command-to-paste.ts";
-import { groupOption } from "../../shared/connection/group-option.ts";
-import { onNewNodes } from "../../shared/connection/older-nodes.ts";
-import { withStore } from "../../shared/connection/with-store.ts";
-import { SavedConsumer } from "./saved-consumer.ts";
-import { answerTo } from "../../shared/input/answer-to.ts";
-import { flagWords } from "../../shared/input/flag-words.ts";
-import type { OptionsOf } from "../../shared/input/option-types.ts";
 import {
   CONSUMER_COLUMNS,
   consumerProblem,
@@ -25,10 +15,20 @@ import {
   consumerToJson,
   keyInWords,
 } from "../../cluster/status/consumer-text.ts";
+import { ClusterAdmin } from "../../shared/connection/cluster-admin.ts";
+import { addClusterOptions, type ClusterOptions } from "../../shared/connection/cluster-options.ts";
+import { commandToPaste } from "../../shared/connection/command-to-paste.ts";
+import { groupOption } from "../../shared/connection/group-option.ts";
+import { onNewNodes } from "../../shared/connection/older-nodes.ts";
+import { withStore } from "../../shared/connection/with-store.ts";
+import { answerTo } from "../../shared/input/answer-to.ts";
+import { flagWords } from "../../shared/input/flag-words.ts";
+import type { OptionsOf } from "../../shared/input/option-types.ts";
 import { keyToJson } from "../../shared/output/key-value-text.ts";
 import { table } from "../../shared/output/table.ts";
 import { colors, note, print, printJson, type Terminal } from "../../shared/output/terminal.ts";
 import { visible } from "../../shared/output/visible.ts";
+import { SavedConsumer } from "./saved-consumer.ts";
 
 const TIMEOUT_MS = 30_000;
 /** The search for consumers that have not announced themselves gets this share of the time. */

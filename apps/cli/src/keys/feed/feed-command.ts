@@ -3,19 +3,25 @@ import { once } from "node:events";
 import { fstatSync, fsyncSync } from "node:fs";
 import type { Command } from "@commander-js/extra-typings";
 import { type BucketInfo, CoterieError, type RawBucket } from "@coterie/client";
-import { nodesInWords } from "@coterie/core/internal";
+import { nodesInWords } from "@coterie/core";
 import { CliError } from "../../cli-error.ts";
+import { exportLine } from "../../import-export/record.ts";
 import { cliErrorOf } from "../../shared/connection/client-error.ts";
 import { ClusterAdmin } from "../../shared/connection/cluster-admin.ts";
 import { addClusterOptions, type ClusterOptions } from "../../shared/connection/cluster-options.ts";
 import { onNewNodes } from "../../shared/connection/older-nodes.ts";
 import { withExistingBucket } from "../../shared/connection/with-store.ts";
-import { exportLine } from "../../import-export/record.ts";
 import { notEmpty } from "../../shared/input/not-empty.ts";
 import type { OptionsOf } from "../../shared/input/option-types.ts";
 import { readPosition, writePosition } from "../../shared/input/position-file.ts";
 import { ttl, ttlToText } from "../../shared/input/ttl.ts";
-import { note, print, printJson, programName, type Terminal } from "../../shared/output/terminal.ts";
+import {
+  note,
+  print,
+  printJson,
+  programName,
+  type Terminal,
+} from "../../shared/output/terminal.ts";
 import { visible } from "../../shared/output/visible.ts";
 
 const TIMEOUT_MS = 30_000;

@@ -11,7 +11,7 @@ import {
   stampOf,
   taskOf,
   withTask,
-} from "@coterie/wire/internal";
+} from "@coterie/wire";
 import { CliError } from "../../cli-error.ts";
 import { visible } from "../../shared/output/visible.ts";
 

@@ -10,9 +10,9 @@ import { withStore } from "../../shared/connection/with-store.ts";
 import { warnOfIdleFlags } from "../../shared/input/idle-flags.ts";
 import type { OptionsOf } from "../../shared/input/option-types.ts";
 import { ttl } from "../../shared/input/ttl.ts";
-import { GuardedJob } from "./guarded-job.ts";
 import { note, type Terminal } from "../../shared/output/terminal.ts";
 import { visible } from "../../shared/output/visible.ts";
+import { GuardedJob } from "./guarded-job.ts";
 
 const START_TIMEOUT_MS = 5_000;
 const TTL_MS = 10_000;

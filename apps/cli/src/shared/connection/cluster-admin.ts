@@ -7,13 +7,14 @@ import {
   adminClient,
   CertificateFault,
   DialCredentials,
+  findAddresses,
+  isIp,
   kvClient,
   OwnCertificates,
   type UnaryCallOptions,
   type UnaryClient,
   type UnaryResult,
 } from "@coterie/transport-grpc/client";
-import { findAddresses, isIp } from "@coterie/transport-grpc/internal";
 import type { AdminService, KvService } from "@coterie/wire";
 import { CliError } from "../../cli-error.ts";
 import { askCluster } from "./ask-cluster.ts";

@@ -1,5 +1,5 @@
 import type { Bucket } from "@coterie/wire";
-import { lacksCall, lacksIndexes } from "@coterie/wire/internal";
+import { lacksCall, lacksIndexes } from "@coterie/wire";
 import { CliError } from "../../cli-error.ts";
 
 /** Explains the error that nodes of earlier releases cause, because they lack the call. */

@@ -1,4 +1,4 @@
-import { SORTABLE_END, sortableDecimal, sortableText } from "@coterie/core/internal";
+import { SORTABLE_END, sortableDecimal, sortableText } from "@coterie/core";
 
 /** How a field of the key sorts. `binary` is base64 in the file. */
 export const KEY_TYPES = ["text", "number", "binary"] as const;

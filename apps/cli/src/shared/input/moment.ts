@@ -1,6 +1,6 @@
 import { InvalidArgumentError } from "@commander-js/extra-typings";
-import type { Moment, NamedTime } from "@coterie/backup/internal";
-import { durationMsOf } from "@coterie/core/internal";
+import type { Moment, NamedTime } from "@coterie/backup";
+import { durationMsOf } from "@coterie/core";
 import { DateTime } from "luxon";
 import { durationToText } from "../output/table.ts";
 

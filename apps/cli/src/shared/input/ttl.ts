@@ -1,7 +1,7 @@
-import { durationMsOf } from "@coterie/core/internal";
+import { durationMsOf } from "@coterie/core";
 import { InvalidArgumentError } from "commander";
 
-export { durationToText as ttlToText } from "@coterie/core/internal";
+export { durationToText as ttlToText } from "@coterie/core";
 
 /** Parses `90s`, `15m`, `12h` or `30d` into milliseconds. */
 export function ttl(text: string): number {

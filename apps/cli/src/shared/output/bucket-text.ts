@@ -1,7 +1,7 @@
 import type { BucketInfo } from "@coterie/client";
-import { nodesInWords } from "@coterie/core/internal";
+import { nodesInWords } from "@coterie/core";
+import type { IndexState } from "@coterie/wire";
 import { type Bucket, BucketMode, Encoding } from "@coterie/wire";
-import type { IndexState } from "@coterie/wire/internal";
 import { countToText, quantityToText } from "./table.ts";
 import { visible } from "./visible.ts";
 

@@ -1,8 +1,8 @@
-import { watchCapacity } from "./capacity-watch.ts";
 import type { ClusterOptions } from "../connection/cluster-options.ts";
 import { colors, note, type Terminal } from "../output/terminal.ts";
 import { LINE_EVERY_MS, progressLines, terminalBar } from "../output/terminal-bar.ts";
 import { visible } from "../output/visible.ts";
+import { watchCapacity } from "./capacity-watch.ts";
 
 export interface TransferBar {
   /** `done` has the unit of the total. */

@@ -1,6 +1,10 @@
 import type { Command } from "@commander-js/extra-typings";
 import type { CallOptions } from "@coterie/client";
-import { addClusterOptions, type ClusterOptions, wholeNumber } from "../connection/cluster-options.ts";
+import {
+  addClusterOptions,
+  type ClusterOptions,
+  wholeNumber,
+} from "../connection/cluster-options.ts";
 import { type ConsistencyOptions, levelOf } from "../connection/consistency-options.ts";
 import { sharedOptions } from "../input/option-types.ts";
 

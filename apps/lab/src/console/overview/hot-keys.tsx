@@ -1,4 +1,4 @@
-import { groupByReason } from "@coterie/core/internal";
+import { groupByReason } from "@coterie/core";
 import type { RankedLook, RankingLook, TopLook } from "../cluster-look.ts";
 import { figure, percent } from "../figures.ts";
 import { count } from "../news.ts";

@@ -1,31 +1,28 @@
 import { create } from "@bufbuild/protobuf";
-import { bytesEqual, toHex } from "@coterie/core";
-import { TRAFFIC } from "@coterie/core/internal";
+import { bytesEqual, TRAFFIC, toHex } from "@coterie/core";
 import { type Session, SessionServer } from "@coterie/peer-session";
-import { LATE_MS } from "@coterie/shard-engine/internal";
+import { LATE_MS } from "@coterie/shard-engine";
 import {
   type ClientCall,
   type ClientHello,
   type ClientReply,
+  commonIdlePace,
   commonProtocol,
   Error_Code,
+  IDLE_HEARTBEAT_MS,
+  isLongPoll,
   protocolsInHello,
   type ServerHello,
   ServerHelloSchema,
+  UNREAD_BYTES_MAX,
+  unreadFailure,
   weighClientCall,
   weighClientReply,
   whyNoCommonProtocol,
 } from "@coterie/wire";
-import {
-  commonIdlePace,
-  IDLE_HEARTBEAT_MS,
-  isLongPoll,
-  UNREAD_BYTES_MAX,
-  unreadFailure,
-} from "@coterie/wire/internal";
-import type { Cluster } from "../../cluster/peers/cluster.ts";
 import type { Core } from "../../cluster/core/core.ts";
 import { SessionCredits } from "../../cluster/overload/session-credits.ts";
+import type { Cluster } from "../../cluster/peers/cluster.ts";
 import { failure, isFailure } from "../../local/wire/failure.ts";
 import { beginOperation, type ServingNode } from "./operations.ts";
 import type { Relay } from "./relay.ts";

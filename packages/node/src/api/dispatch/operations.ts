@@ -1,18 +1,17 @@
 import type { DescMessage, MessageInitShape, MessageShape } from "@bufbuild/protobuf";
 import { encodeUtf8, toHex } from "@coterie/core";
 import type { AdminService, Bucket, ClientCall, ClientReply, KvService } from "@coterie/wire";
-import { isLeaseBucket, isLongPoll, LEASE_BUCKETS, lockOfConsumer } from "@coterie/wire/internal";
+import { isLeaseBucket, isLongPoll, LEASE_BUCKETS, lockOfConsumer } from "@coterie/wire";
 import { type Access, type Caller, type Need, needOfKeys } from "../../cluster/access/access.ts";
-import { type BucketNeed, isConsumersGroup, isUsualLeaseBucket } from "../../cluster/access/lease-rights.ts";
-import { bucketOfAll } from "../../features/backup/restore/present-rows.ts";
-import type { FeedReader } from "../../features/feed/feed-reader.ts";
-import type { OperatorService } from "../operators/operator-service.ts";
+import {
+  type BucketNeed,
+  isConsumersGroup,
+  isUsualLeaseBucket,
+} from "../../cluster/access/lease-rights.ts";
 import type { Origin } from "../../cluster/overload/fair-queue.ts";
 import type { LongPoll, PollOrigin } from "../../cluster/overload/long-polls.ts";
-import type { ClientService } from "../../requests/client-service.ts";
-import { isWritten } from "../../requests/commit.ts";
-import { countApart } from "../../requests/data-types/tallies.ts";
-import type { Answerable } from "../../requests/key-request.ts";
+import { bucketOfAll } from "../../features/backup/restore/present-rows.ts";
+import type { FeedReader } from "../../features/feed/feed-reader.ts";
 import { type Failure, isFailure } from "../../local/wire/failure.ts";
 import { keyOf } from "../../local/wire/request-key.ts";
 import {
@@ -22,6 +21,11 @@ import {
   type RequestKind,
   type RequestOf,
 } from "../../local/wire/request-kinds.ts";
+import type { ClientService } from "../../requests/client-service.ts";
+import { isWritten } from "../../requests/commit.ts";
+import { countApart } from "../../requests/data-types/tallies.ts";
+import type { Answerable } from "../../requests/key-request.ts";
+import type { OperatorService } from "../operators/operator-service.ts";
 
 export interface ServingNode {
   readonly access: Access;

@@ -4,20 +4,18 @@ import {
   AdminService,
   BucketSchema,
   Error_Code,
+  isLongPoll,
   KvService,
   ListKeysRequestSchema,
   ListKeysResponseSchema,
-} from "@coterie/wire";
-import {
-  isLongPoll,
   type RelayedCall,
   RelayedCallSchema,
   type RelayedIdentity,
   type RelayedReply,
   RelayedReplySchema,
-} from "@coterie/wire/internal";
-import { askPeer } from "../../cluster/peers/ask-peer.ts";
+} from "@coterie/wire";
 import type { Core } from "../../cluster/core/core.ts";
+import { askPeer } from "../../cluster/peers/ask-peer.ts";
 import { type Failure, failure, isFailure } from "../../local/wire/failure.ts";
 import { type Call, type OperationName, type ServingNode, serveOperation } from "./operations.ts";
 

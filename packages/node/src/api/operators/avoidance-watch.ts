@@ -1,6 +1,6 @@
 import type { NodeId, Timers } from "@coterie/core";
-import { PassLoop } from "../../local/background/pass-loop.ts";
 import type { AvoidedMember } from "../../cluster/peers/peer-lateness.ts";
+import { PassLoop } from "../../local/background/pass-loop.ts";
 import type { NodeEvent } from "../../node-event.ts";
 
 export interface AvoidanceWatchParts {

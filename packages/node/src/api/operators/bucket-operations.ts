@@ -1,24 +1,22 @@
 import type { NodeId } from "@coterie/core";
-import { LEVEL_OF, nodesInWords } from "@coterie/core/internal";
+import { LEVEL_OF, nodesInWords } from "@coterie/core";
 import { oldAndNewOwners } from "@coterie/hash-ring";
-import {
-  BucketMode,
-  create,
-  Error_Code,
-  type GetStatusResponse,
-  type Bucket as WireBucket,
-} from "@coterie/wire";
 import {
   type AlterBucketRequest,
   type AlterBucketResponse,
   AlterBucketResponseSchema,
+  BucketMode,
+  create,
   type DropBucketRequest,
   type DropBucketResponse,
   DropBucketResponseSchema,
+  Error_Code,
+  type GetStatusResponse,
   RELEASED_WORDS,
   type SetFeedRequest,
   type SetFeedResponse,
-} from "@coterie/wire/internal";
+  type Bucket as WireBucket,
+} from "@coterie/wire";
 import {
   type Definition,
   definitionFromWire,
@@ -29,14 +27,18 @@ import {
 } from "../../cluster/buckets/bucket-definition.ts";
 import { flagsOf, SETTING_NAMES, SETTINGS } from "../../cluster/buckets/bucket-settings.ts";
 import { describeBucket } from "../../cluster/buckets/feed-of-bucket.ts";
-import { type IndexChange, sameIndexes, withIndexChange } from "../../cluster/buckets/index-definitions.ts";
-import { whyNotFinalized } from "../../cluster/peers/feature-levels.ts";
+import {
+  type IndexChange,
+  sameIndexes,
+  withIndexChange,
+} from "../../cluster/buckets/index-definitions.ts";
 import type { Core } from "../../cluster/core/core.ts";
+import { whyNotFinalized } from "../../cluster/peers/feature-levels.ts";
 import { type SetFeedParts, setFeed, unchangedFeed } from "../../features/feed/set-feed.ts";
 import type { LinearizableBuckets } from "../../linearizable/linearizable-buckets.ts";
-import { whyNoIndexChange } from "../../requests/define-bucket.ts";
 import { bucketToWire, droppedBucket, whyInvalidBucketName } from "../../local/wire/bucket.ts";
 import { type Failure, failure, isFailure } from "../../local/wire/failure.ts";
+import { whyNoIndexChange } from "../../requests/define-bucket.ts";
 
 export interface BucketOperationsParts
   extends SetFeedParts,

@@ -1,16 +1,18 @@
 import { create } from "@bufbuild/protobuf";
 import type { NodeId } from "@coterie/core";
-import { groupByReason } from "@coterie/core/internal";
-import { type Bucket, BucketMode, Error_Code } from "@coterie/wire";
+import { groupByReason } from "@coterie/core";
 import {
+  type Bucket,
+  BucketMode,
   type BucketSize,
   BucketSizeSchema,
   type CountBucketsResult,
   CountBucketsResultSchema,
   CountBucketsSchema,
-} from "@coterie/wire/internal";
-import { askPeer } from "../../cluster/peers/ask-peer.ts";
+  Error_Code,
+} from "@coterie/wire";
 import type { Core } from "../../cluster/core/core.ts";
+import { askPeer } from "../../cluster/peers/ask-peer.ts";
 import type { NodeStore } from "../../local/storage/node-store.ts";
 import { type Failure, failure } from "../../local/wire/failure.ts";
 

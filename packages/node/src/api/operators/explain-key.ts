@@ -16,8 +16,8 @@ import { rowOf } from "../../cluster/buckets/bucket-of-row.ts";
 import { explainTerms } from "../../cluster/buckets/explain-terms.ts";
 import { describeBucket } from "../../cluster/buckets/feed-of-bucket.ts";
 import { indexesOf, type NamedIndex } from "../../cluster/buckets/index-definitions.ts";
-import { askPeer } from "../../cluster/peers/ask-peer.ts";
 import type { Core } from "../../cluster/core/core.ts";
+import { askPeer } from "../../cluster/peers/ask-peer.ts";
 import { failure } from "../../local/wire/failure.ts";
 import { encodingToWire } from "../../local/wire/request-checks.ts";
 

@@ -1,8 +1,7 @@
 import type { NodeId } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
 import { ALL_REGIONS, layoutsOf } from "@coterie/hash-ring/internal";
-import { create, type NodeStatus } from "@coterie/wire";
-import { type FailureMargin, FailureMarginSchema } from "@coterie/wire/internal";
+import { create, type FailureMargin, FailureMarginSchema, type NodeStatus } from "@coterie/wire";
 
 /**
  * Says which further failure would take the majority from some partition: for each region, and for the linearizable

@@ -1,5 +1,4 @@
-import { create } from "@coterie/wire";
-import { type IndexState, IndexStateSchema } from "@coterie/wire/internal";
+import { create, type IndexState, IndexStateSchema } from "@coterie/wire";
 import { indexesOf, type NamedIndex } from "../../cluster/buckets/index-definitions.ts";
 import type { Core } from "../../cluster/core/core.ts";
 import type { IndexStepParts } from "../../requests/queries/index-step.ts";

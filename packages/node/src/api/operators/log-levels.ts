@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import type { NodeId, Timer } from "@coterie/core";
-import { nodesInWords } from "@coterie/core/internal";
+import { nodesInWords } from "@coterie/core";
 import {
   Error_Code,
   type LogLevelCall,
@@ -11,13 +11,13 @@ import {
   type SetLogLevelResponse,
   SetLogLevelResponseSchema,
 } from "@coterie/wire";
+import type { Core } from "../../cluster/core/core.ts";
 import { askPeer } from "../../cluster/peers/ask-peer.ts";
 import type { Cluster } from "../../cluster/peers/cluster.ts";
 import type { Membership } from "../../cluster/peers/membership.ts";
 import type { Peers } from "../../cluster/peers/peers.ts";
-import type { Core } from "../../cluster/core/core.ts";
-import type { LogLevelPort } from "../../node-ports.ts";
 import { type Failure, failure } from "../../local/wire/failure.ts";
+import type { LogLevelPort } from "../../node-ports.ts";
 
 export interface LogLevelsParts extends Pick<Core, "self" | "clock" | "timers"> {
   readonly cluster: Pick<Cluster, "hasRing" | "ring">;

@@ -1,17 +1,17 @@
 import type { MessageInitShape } from "@bufbuild/protobuf";
 import type { Clock, Timers } from "@coterie/core";
 import type { ShardStats } from "@coterie/shard-engine";
-import type { NodeReport, NodeReportSchema, RegionLag } from "@coterie/wire/internal";
-import { withinTime } from "../../local/background/within-time.ts";
+import type { NodeReport, NodeReportSchema, RegionLag } from "@coterie/wire";
+import type { OverloadGate } from "../../cluster/overload/overload-gate.ts";
 import type { Membership } from "../../cluster/peers/membership.ts";
 import type { AvoidedMember } from "../../cluster/peers/peer-lateness.ts";
-import type { CollectionLeader } from "../../upkeep/collection/collection-leader.ts";
 import type { LinearizableUpkeep } from "../../linearizable/linearizable-upkeep.ts";
+import { withinTime } from "../../local/background/within-time.ts";
+import type { NodeStore } from "../../local/storage/node-store.ts";
 import type { NodePorts } from "../../node-ports.ts";
-import type { OverloadGate } from "../../cluster/overload/overload-gate.ts";
+import type { CollectionLeader } from "../../upkeep/collection/collection-leader.ts";
 import type { ReplicaComparison } from "../../upkeep/repair/replica-comparison.ts";
 import type { ReplicaRecovery } from "../../upkeep/repair/replica-recovery.ts";
-import type { NodeStore } from "../../local/storage/node-store.ts";
 import { VERSION } from "../../version.ts";
 import { type RecoveringCountParts, recoveringCount } from "./recovering-count.ts";
 

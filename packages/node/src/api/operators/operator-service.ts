@@ -2,12 +2,13 @@ import { create } from "@bufbuild/protobuf";
 import type { NodeId } from "@coterie/core";
 import type { RingRecord } from "@coterie/hash-ring";
 import { ownersIn, whyNoClusterRing, whyTooFewOwners } from "@coterie/hash-ring/internal";
-import { cellAdvice, whyCellsIncomplete } from "@coterie/rebalance/internal";
+import { cellAdvice, whyCellsIncomplete } from "@coterie/rebalance";
 import { parseRowKey, StorageError } from "@coterie/shard-engine";
 import {
   type BackUpRequest,
   type BackUpResponse,
   BackUpResponseSchema,
+  type BucketSize,
   type CreateBucketRequest,
   type CreateBucketResponse,
   CreateBucketResponseSchema,
@@ -24,8 +25,10 @@ import {
   GetRingResponseSchema,
   type GetStatusResponse,
   GetStatusResponseSchema,
+  type GetTopResponse,
   type HintCount,
   HintCountSchema,
+  type IndexState,
   type ListBucketsResponse,
   ListBucketsResponseSchema,
   type ListHintsRequest,
@@ -37,6 +40,9 @@ import {
   NodeReportRequestSchema,
   type NodeStatus,
   NodeStatusSchema,
+  type RevokeCertificateRequest,
+  type RevokeCertificateResponse,
+  RevokeCertificateResponseSchema,
   type SetUserRequest,
   type SetUserResponse,
   SetUserResponseSchema,
@@ -46,41 +52,33 @@ import {
   UserSchema,
   type Bucket as WireBucket,
 } from "@coterie/wire";
-import {
-  type BucketSize,
-  type GetTopResponse,
-  type IndexState,
-  type RevokeCertificateRequest,
-  type RevokeCertificateResponse,
-  RevokeCertificateResponseSchema,
-} from "@coterie/wire/internal";
 import { isRevocation } from "../../cluster/access/revocations.ts";
-import type { BackupChanges } from "../../features/backup/follow/backup-changes.ts";
-import type { Followers } from "../../features/backup/journals/followers.ts";
-import type { ClusterBackup } from "../../features/backup/wire-backup.ts";
 import { replicationFactorsOf } from "../../cluster/buckets/bucket-rules.ts";
 import { REPLICAS_MAX } from "../../cluster/buckets/bucket-settings.ts";
 import type { Buckets } from "../../cluster/buckets/buckets.ts";
 import { describeBucket } from "../../cluster/buckets/feed-of-bucket.ts";
+import type { CoreWith } from "../../cluster/core/core.ts";
 import { askPeer } from "../../cluster/peers/ask-peer.ts";
 import { couldRegroup } from "../../cluster/peers/cells.ts";
 import { whyNoGroups } from "../../cluster/peers/feature-levels.ts";
+import type { NodeStart } from "../../cluster/start/node-start.ts";
+import type { BackupChanges } from "../../features/backup/follow/backup-changes.ts";
+import type { Followers } from "../../features/backup/journals/followers.ts";
+import type { ClusterBackup } from "../../features/backup/wire-backup.ts";
 import type { ConsumerSurvey } from "../../features/consumers/consumer-survey.ts";
-import type { CoreWith } from "../../cluster/core/core.ts";
-import type { Handoff } from "../../upkeep/hints/handoff.ts";
 import {
   type ExplainLinearizableKeyParts,
   explainLinearizableKey,
 } from "../../linearizable/explain-linearizable-key.ts";
 import type { LinearizableBuckets } from "../../linearizable/linearizable-buckets.ts";
-import type { NodePorts } from "../../node-ports.ts";
-import { type ChangeGuard, defineBucket } from "../../requests/define-bucket.ts";
-import type { IndexStepParts } from "../../requests/queries/index-step.ts";
-import type { NodeStart } from "../../cluster/start/node-start.ts";
 import { droppedBucket } from "../../local/wire/bucket.ts";
 import { type Failure, failure } from "../../local/wire/failure.ts";
 import { whyInvalidKey } from "../../local/wire/request-checks.ts";
 import { keyOf } from "../../local/wire/request-key.ts";
+import type { NodePorts } from "../../node-ports.ts";
+import { type ChangeGuard, defineBucket } from "../../requests/define-bucket.ts";
+import type { IndexStepParts } from "../../requests/queries/index-step.ts";
+import type { Handoff } from "../../upkeep/hints/handoff.ts";
 import { BucketOperations } from "./bucket-operations.ts";
 import { bucketSizes } from "./bucket-sizes.ts";
 import { explainKey } from "./explain-key.ts";

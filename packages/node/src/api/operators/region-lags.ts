@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { nodeIdsIn } from "@coterie/core";
-import { type RegionLag, RegionLagSchema } from "@coterie/wire/internal";
+import { type RegionLag, RegionLagSchema } from "@coterie/wire";
 import type { Core } from "../../cluster/core/core.ts";
 import type { Handoff } from "../../upkeep/hints/handoff.ts";
 import type { RegionComparison } from "../../upkeep/repair/region-comparison.ts";

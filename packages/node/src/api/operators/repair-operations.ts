@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import type { RepairRequest } from "@coterie/anti-entropy";
 import type { NodeId } from "@coterie/core";
-import { nodesInWords } from "@coterie/core/internal";
+import { nodesInWords } from "@coterie/core";
 import { oldAndNewOwners } from "@coterie/hash-ring";
 import {
   Error_Code,
@@ -15,11 +15,11 @@ import {
   RepairStateSchema,
   type RepairRequest as WireRepairRequest,
 } from "@coterie/wire";
-import { askPeer } from "../../cluster/peers/ask-peer.ts";
 import type { Core } from "../../cluster/core/core.ts";
+import { askPeer } from "../../cluster/peers/ask-peer.ts";
+import { type Failure, failure } from "../../local/wire/failure.ts";
 import type { ReplicaComparison } from "../../upkeep/repair/replica-comparison.ts";
 import type { ReplicaRecovery } from "../../upkeep/repair/replica-recovery.ts";
-import { type Failure, failure } from "../../local/wire/failure.ts";
 
 export interface RepairOperationsParts
   extends Pick<Core, "self" | "cluster" | "readiness" | "buckets" | "peers"> {

@@ -1,6 +1,5 @@
 import { RingView, stableRing } from "@coterie/hash-ring";
-import { create } from "@coterie/wire";
-import { NodeStatusSchema } from "@coterie/wire/internal";
+import { create, NodeStatusSchema } from "@coterie/wire";
 import { expect, test } from "vitest";
 import { type RingAdviceParts, ringAdvice } from "./ring-advice.ts";
 

@@ -1,16 +1,16 @@
 import { create } from "@bufbuild/protobuf";
 import type { NodeId } from "@coterie/core";
-import { nodesInWords } from "@coterie/core/internal";
+import { nodesInWords } from "@coterie/core";
 import { oldAndNewOwners } from "@coterie/hash-ring";
 import type { RingReports } from "@coterie/rebalance";
-import { wayOut } from "@coterie/rebalance/internal";
+import { wayOut } from "@coterie/rebalance";
 import {
   isRecoveryStuck,
   type NodeStatus,
   RELEASED_WORDS,
   type RingAdvice,
   RingAdviceSchema,
-} from "@coterie/wire/internal";
+} from "@coterie/wire";
 import { replicationFactorsOf } from "../../cluster/buckets/bucket-rules.ts";
 import type { Core } from "../../cluster/core/core.ts";
 import { bucketsAtRisk } from "./buckets-at-risk.ts";

@@ -1,6 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { isNodeId, type NodeId, sleep } from "@coterie/core";
-import { nodesInWords } from "@coterie/core/internal";
+import { isNodeId, type NodeId, nodesInWords, sleep } from "@coterie/core";
 import { type RingRecord, RingView } from "@coterie/hash-ring";
 import { cellsOf, ownersIn, regionsOf } from "@coterie/hash-ring/internal";
 import {
@@ -8,6 +7,13 @@ import {
   beginChange,
   type ChangeRequest,
   type ChangeVerdict,
+  cellAdvice,
+  changeAsOrdered,
+  copyProgressOf,
+  dutiesAround,
+  foreseenBlockers,
+  handoverBlockers,
+  nameRegion,
   nextStep,
   nodesOf,
   pauseChange,
@@ -19,15 +25,6 @@ import {
   throttleChange,
   weakestRules,
 } from "@coterie/rebalance";
-import {
-  cellAdvice,
-  changeAsOrdered,
-  copyProgressOf,
-  dutiesAround,
-  foreseenBlockers,
-  handoverBlockers,
-  nameRegion,
-} from "@coterie/rebalance/internal";
 import {
   type AmendRingChangeRequest,
   AmendRingChangeRequest_Order,
@@ -41,12 +38,13 @@ import {
   GetRingChangeResponseSchema,
   type GetStatusResponse,
   type NodeStatus,
+  type RegionChange,
+  RegionChangeSchema,
   RingBlockerSchema,
   type RingChangeState,
   RingChangeStateSchema,
   RingPlanSchema,
 } from "@coterie/wire";
-import { type RegionChange, RegionChangeSchema } from "@coterie/wire/internal";
 import { allRulesOf, replicationFactorsOf } from "../../cluster/buckets/bucket-rules.ts";
 import type { CoreWith } from "../../cluster/core/core.ts";
 import { type Failure, failure, isFailure } from "../../local/wire/failure.ts";

@@ -1,7 +1,7 @@
 import { below, decodeUtf8, encodeUtf8, fraction, SeededRandom } from "@coterie/core";
 import { rowKey } from "@coterie/shard-engine";
+import type { ReadTrafficResult, TopLists } from "@coterie/wire";
 import { create, GetRequestSchema } from "@coterie/wire";
-import type { ReadTrafficResult, TopLists } from "@coterie/wire/internal";
 import { expect, test } from "vitest";
 import { TrafficCounter } from "../../local/observation/traffic-counter.ts";
 import { topLists } from "./top.ts";

@@ -1,7 +1,8 @@
 import type { NodeId } from "@coterie/core";
 import { parseRowKey, partitionOfRow } from "@coterie/shard-engine";
-import { create, Error_Code } from "@coterie/wire";
 import {
+  create,
+  Error_Code,
   type GetTopResponse,
   GetTopResponseSchema,
   type ReadTrafficResult,
@@ -12,9 +13,9 @@ import {
   type TopLists,
   TopListsSchema,
   type Traffic,
-} from "@coterie/wire/internal";
-import { askPeer } from "../../cluster/peers/ask-peer.ts";
+} from "@coterie/wire";
 import type { Core } from "../../cluster/core/core.ts";
+import { askPeer } from "../../cluster/peers/ask-peer.ts";
 import type { TrafficCounter } from "../../local/observation/traffic-counter.ts";
 
 export interface TopParts extends Pick<Core, "peers"> {

@@ -11,7 +11,11 @@ import {
   RingBlockerSchema,
 } from "@coterie/wire";
 import type { Cluster } from "../../cluster/peers/cluster.ts";
-import { featureLevelKnownBy, featureLevelOf, releaseOf } from "../../cluster/peers/feature-levels.ts";
+import {
+  featureLevelKnownBy,
+  featureLevelOf,
+  releaseOf,
+} from "../../cluster/peers/feature-levels.ts";
 import { type Failure, isFailure } from "../../local/wire/failure.ts";
 import { failureOf, forcedTwice } from "./ring-operations.ts";
 

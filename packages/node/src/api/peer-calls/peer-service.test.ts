@@ -1,6 +1,5 @@
 import { VirtualTime } from "@coterie/core/testing";
-import { create, Error_Code } from "@coterie/wire";
-import { CountBucketsSchema } from "@coterie/wire/internal";
+import { CountBucketsSchema, create, Error_Code } from "@coterie/wire";
 import { expect, test } from "vitest";
 import type { Answerers } from "../../cluster/core/feature.ts";
 import type { NodeEvent } from "../../node-event.ts";

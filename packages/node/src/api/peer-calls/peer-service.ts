@@ -6,20 +6,20 @@ import {
   type PeerCall,
   type PeerReply,
 } from "@coterie/wire";
-import { withinTime } from "../../local/background/within-time.ts";
 import type { CoreWith } from "../../cluster/core/core.ts";
 import type { Answerers, DirectKind } from "../../cluster/core/feature.ts";
 import type { JournalWaits } from "../../features/feed/journal-waits.ts";
 import type { LinearizableKeyService } from "../../linearizable/linearizable-key-service.ts";
-import { faultEvent } from "../../node-event.ts";
+import { withinTime } from "../../local/background/within-time.ts";
 import type { SpanName } from "../../local/observation/spans.ts";
-import { isForwarded } from "../dispatch/operations.ts";
-import type { Relay } from "../dispatch/relay.ts";
-import type { RequestsFeature } from "../../requests/wire-requests.ts";
 import { StoreFailure } from "../../local/storage/store-failure.ts";
 import { eraFromWire } from "../../local/wire/era.ts";
 import { type Failure, failure, isFailure } from "../../local/wire/failure.ts";
 import type { RequestKind, RequestOf } from "../../local/wire/request-kinds.ts";
+import { faultEvent } from "../../node-event.ts";
+import type { RequestsFeature } from "../../requests/wire-requests.ts";
+import { isForwarded } from "../dispatch/operations.ts";
+import type { Relay } from "../dispatch/relay.ts";
 
 export interface PeerServiceParts
   extends CoreWith<"config" | "installedRing">,

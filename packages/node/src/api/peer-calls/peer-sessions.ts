@@ -1,15 +1,15 @@
+import type { OpenCall } from "@coterie/peer-session";
 import { SessionServer } from "@coterie/peer-session";
-import type { OpenCall } from "@coterie/peer-session/internal";
 import {
+  commonIdlePace,
   type NodeHello,
   type PeerCall,
   type PeerReply,
   weighPeerCall,
   weighPeerReply,
 } from "@coterie/wire";
-import { commonIdlePace } from "@coterie/wire/internal";
-import { FAR_IN_FLIGHT_MAX } from "../../cluster/peers/peers.ts";
 import type { Core } from "../../cluster/core/core.ts";
+import { FAR_IN_FLIGHT_MAX } from "../../cluster/peers/peers.ts";
 import { faultEvent } from "../../node-event.ts";
 import type { ClientService } from "../../requests/client-service.ts";
 import { type PeerService, rejectedCall } from "./peer-service.ts";

@@ -2,7 +2,6 @@ import { create } from "@bufbuild/protobuf";
 import type { Identity } from "@coterie/core";
 import { Error_Code, GetStatusResponseSchema, type User, UserSchema } from "@coterie/wire";
 import { describe, expect, test } from "vitest";
-import type { NodeEvent } from "../../node-event.ts";
 import {
   type Call,
   isAudited,
@@ -10,6 +9,7 @@ import {
   type ServingNode,
   serveOperation,
 } from "../../api/dispatch/operations.ts";
+import type { NodeEvent } from "../../node-event.ts";
 import { Access, type TlsMode } from "./access.ts";
 
 const shop: User = create(UserSchema, { name: "shop", read: ["carts"], write: ["carts"] });

@@ -1,10 +1,9 @@
 import { type Identity, identityInWords, type NodeId } from "@coterie/core";
-import { create, Error_Code, type User, UserSchema } from "@coterie/wire";
-import { isLeaseBucket } from "@coterie/wire/internal";
-import { whyRemovedIsRefused } from "../peers/removed-node.ts";
-import type { NodeEvent } from "../../node-event.ts";
+import { create, Error_Code, isLeaseBucket, type User, UserSchema } from "@coterie/wire";
 import { type Failure, failure } from "../../local/wire/failure.ts";
 import type { RequestKey } from "../../local/wire/request-key.ts";
+import type { NodeEvent } from "../../node-event.ts";
+import { whyRemovedIsRefused } from "../peers/removed-node.ts";
 import { type BucketNeed, type Lack, lacksOfLeases, locksLikeConsumers } from "./lease-rights.ts";
 import { isInForce, revocationName } from "./revocations.ts";
 import { hasNoRights, hasRight, isAdministrator, type Right } from "./rights.ts";

@@ -1,13 +1,15 @@
 // All teams keep their locks, elections and consumers in the same two buckets. So permissions there go by key.
 import { decodeUtf8 } from "@coterie/core";
-import { BucketMode, type User, type Bucket as WireBucket } from "@coterie/wire";
 import {
+  BucketMode,
   CONSUMERS_GROUP,
   consumerOfLock,
   LEASE_BUCKETS,
   PLACE_SUFFIX,
   QUEUE_PREFIX,
-} from "@coterie/wire/internal";
+  type User,
+  type Bucket as WireBucket,
+} from "@coterie/wire";
 import type { RequestKey } from "../../local/wire/request-key.ts";
 import { hasRight, type Right } from "./rights.ts";
 

@@ -1,16 +1,21 @@
 import { create, equals, fromBinary, toBinary } from "@bufbuild/protobuf";
-import { ByteWriter, bytesEqual, isNodeId, type NodeId } from "@coterie/core";
-import { nodesInWords } from "@coterie/core/internal";
-import { Error_Code, type User, UserSchema, type UserSync, UserSyncSchema } from "@coterie/wire";
-import { RELEASED_WORDS } from "@coterie/wire/internal";
-import { askPeer } from "../peers/ask-peer.ts";
-import type { Peers } from "../peers/peers.ts";
-import type { NodeEvent } from "../../node-event.ts";
-import type { InstalledRing } from "../ring/installed/installed-ring.ts";
+import { ByteWriter, bytesEqual, isNodeId, type NodeId, nodesInWords } from "@coterie/core";
+import {
+  Error_Code,
+  RELEASED_WORDS,
+  type User,
+  UserSchema,
+  type UserSync,
+  UserSyncSchema,
+} from "@coterie/wire";
 import type { NodeStore } from "../../local/storage/node-store.ts";
 import { StoreFailure } from "../../local/storage/store-failure.ts";
 import { type Failure, failure } from "../../local/wire/failure.ts";
 import { checksumOf } from "../../local/wire/tokens.ts";
+import type { NodeEvent } from "../../node-event.ts";
+import { askPeer } from "../peers/ask-peer.ts";
+import type { Peers } from "../peers/peers.ts";
+import type { InstalledRing } from "../ring/installed/installed-ring.ts";
 import { isInForce, revocation, revocationName } from "./revocations.ts";
 import { joinUsers, normalized, whyInvalidPatterns } from "./rights.ts";
 

@@ -1,10 +1,9 @@
 import { create } from "@bufbuild/protobuf";
 import { below, type Clock, type Random, sleep, type Timers } from "@coterie/core";
-import { Error_Code } from "@coterie/wire";
-import { type BucketVote, BucketVoteSchema } from "@coterie/wire/internal";
-import type { InstalledRing } from "../ring/installed/installed-ring.ts";
+import { type BucketVote, BucketVoteSchema, Error_Code } from "@coterie/wire";
 import { bucketToWire } from "../../local/wire/bucket.ts";
 import { type Failure, failure } from "../../local/wire/failure.ts";
+import type { InstalledRing } from "../ring/installed/installed-ring.ts";
 import { type Definition, definitionsFromWire } from "./bucket-definition.ts";
 import type { BucketVotes } from "./bucket-votes.ts";
 import type { Buckets } from "./buckets.ts";

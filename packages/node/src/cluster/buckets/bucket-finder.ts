@@ -1,13 +1,12 @@
-import { type NodeId, sleep, type Timers } from "@coterie/core";
-import { LEVEL_OF } from "@coterie/core/internal";
+import { LEVEL_OF, type NodeId, sleep, type Timers } from "@coterie/core";
 import { whyTooFewOwners } from "@coterie/hash-ring/internal";
 import type { Bucket } from "@coterie/quorum";
 import { Error_Code, type Bucket as WireBucket } from "@coterie/wire";
+import { droppedBucket } from "../../local/wire/bucket.ts";
+import { type Failure, failure } from "../../local/wire/failure.ts";
 import { whyNotFinalized } from "../peers/feature-levels.ts";
 import type { InstalledRing } from "../ring/installed/installed-ring.ts";
 import type { RingRegisterClient } from "../ring/register/ring-register-client.ts";
-import { droppedBucket } from "../../local/wire/bucket.ts";
-import { type Failure, failure } from "../../local/wire/failure.ts";
 import { type BucketCreator, noMajority } from "./bucket-creator.ts";
 import {
   type Definition,

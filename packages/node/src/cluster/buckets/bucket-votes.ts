@@ -1,8 +1,8 @@
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import type { BucketSync } from "@coterie/wire";
-import { type BucketVote, BucketVoteSchema } from "@coterie/wire/internal";
-import type { InstalledRing } from "../ring/installed/installed-ring.ts";
+import { type BucketVote, BucketVoteSchema } from "@coterie/wire";
 import type { NodeStore } from "../../local/storage/node-store.ts";
+import type { InstalledRing } from "../ring/installed/installed-ring.ts";
 import type { Buckets } from "./buckets.ts";
 import { inPages } from "./catalog-slices.ts";
 

@@ -1,9 +1,9 @@
 import { ByteReader, ByteWriter, type Clock, sleep, type Timers } from "@coterie/core";
 import { PassLoop } from "../../local/background/pass-loop.ts";
-import type { Cluster } from "../peers/cluster.ts";
-import type { NodeEvent } from "../../node-event.ts";
 import type { NodeStore } from "../../local/storage/node-store.ts";
 import { StoreFailure } from "../../local/storage/store-failure.ts";
+import type { NodeEvent } from "../../node-event.ts";
+import type { Cluster } from "../peers/cluster.ts";
 import { isDroppedRow } from "./bucket-of-row.ts";
 import type { Buckets } from "./buckets.ts";
 

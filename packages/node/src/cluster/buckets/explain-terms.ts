@@ -1,6 +1,5 @@
-import { type FieldValue, JsonFields, LIST_ITEMS_MAX } from "@coterie/shard-engine/internal";
-import { create } from "@coterie/wire";
-import { type IndexTerms, IndexTermsSchema } from "@coterie/wire/internal";
+import { type FieldValue, JsonFields, LIST_ITEMS_MAX } from "@coterie/shard-engine";
+import { create, type IndexTerms, IndexTermsSchema } from "@coterie/wire";
 import type { NamedIndex } from "./index-definitions.ts";
 
 /** Longer strings are shown with their beginning. */

@@ -1,9 +1,9 @@
 import type { RingRecord } from "@coterie/hash-ring";
 import type { Bucket } from "@coterie/quorum";
-import type { Feed } from "@coterie/shard-engine/internal";
+import type { Feed } from "@coterie/shard-engine";
 import type { Bucket as WireBucket } from "@coterie/wire";
-import type { Cluster } from "../peers/cluster.ts";
 import { bucketToWire } from "../../local/wire/bucket.ts";
+import type { Cluster } from "../peers/cluster.ts";
 
 /** The feed of a bucket. One that was enabled for another generation or N is not its feed. */
 export function feedOfBucket(

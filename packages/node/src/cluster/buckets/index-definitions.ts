@@ -1,7 +1,7 @@
 // The indexes of a bucket. Each name has a history of its own, so nodes can add different indexes without hearing of
 // one another, and a change of other settings leaves them alone.
 import type { LinearizableBucket } from "@coterie/hash-ring";
-import type { Index as WireIndex } from "@coterie/wire/internal";
+import type { Index as WireIndex } from "@coterie/wire";
 
 export type NamedIndex = NonNullable<LinearizableBucket["indexes"]>[number];
 

@@ -1,7 +1,5 @@
-import { type NodeId, sleep, type Timers } from "@coterie/core";
-import { nodesInWords } from "@coterie/core/internal";
-import type { BucketSync } from "@coterie/wire";
-import type { BucketVote } from "@coterie/wire/internal";
+import { type NodeId, nodesInWords, sleep, type Timers } from "@coterie/core";
+import type { BucketSync, BucketVote } from "@coterie/wire";
 import type { Peers } from "../peers/peers.ts";
 import type { InstalledRing } from "../ring/installed/installed-ring.ts";
 import type { RingGossip } from "../ring/installed/ring-gossip.ts";

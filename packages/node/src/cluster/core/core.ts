@@ -1,20 +1,20 @@
 import { INTERVAL_MS as COMPARISON_INTERVAL_MS } from "@coterie/anti-entropy";
 import type { NodeId } from "@coterie/core";
 import { Coordinator } from "@coterie/quorum";
+import type { LocalState } from "../../local/storage/local-state.ts";
+import type { NodePorts } from "../../node-ports.ts";
+import type { StorageNodeConfig } from "../../storage-node-config.ts";
 import { BucketCreator } from "../buckets/bucket-creator.ts";
 import { BucketFinder } from "../buckets/bucket-finder.ts";
 import { BucketVotes } from "../buckets/bucket-votes.ts";
 import { Buckets } from "../buckets/buckets.ts";
 import { OwnerInquiry } from "../buckets/owner-inquiry.ts";
-import type { NodePorts } from "../../node-ports.ts";
 import { ClusterReplicas } from "../replicas/cluster-replicas.ts";
 import { CopyPace } from "../replicas/copy-pace.ts";
 import { EmptyPartitions } from "../replicas/empty-partitions.ts";
 import { RowCopier } from "../replicas/row-copier.ts";
 import { ClusterRingRegister } from "../ring/register/cluster-ring-register.ts";
 import { RingReportPoller } from "../ring/register/ring-report-poller.ts";
-import type { LocalState } from "../../local/storage/local-state.ts";
-import type { StorageNodeConfig } from "../../storage-node-config.ts";
 import { buildNodeHealth, type NodeHealth } from "./node-health.ts";
 import { buildNodeNetwork, type NodeNetwork } from "./node-network.ts";
 

@@ -1,11 +1,11 @@
-import { NodeReadiness } from "../peers/node-readiness.ts";
+import type { LocalState } from "../../local/storage/local-state.ts";
 import type { NodePorts } from "../../node-ports.ts";
+import type { StorageNodeConfig } from "../../storage-node-config.ts";
 import { DiskWatch } from "../overload/disk-watch.ts";
 import { LoadMeter } from "../overload/load-meter.ts";
 import { type Load, OverloadGate } from "../overload/overload-gate.ts";
 import { SlownessMonitor } from "../overload/slowness-monitor.ts";
-import type { LocalState } from "../../local/storage/local-state.ts";
-import type { StorageNodeConfig } from "../../storage-node-config.ts";
+import { NodeReadiness } from "../peers/node-readiness.ts";
 import type { NodeNetwork } from "./node-network.ts";
 
 /** Whether this node takes requests, and how well it can work at present. */

@@ -1,5 +1,8 @@
 import { type NodeId, toHex } from "@coterie/core";
 import { FEATURE_LEVEL } from "@coterie/hash-ring";
+import type { LocalState } from "../../local/storage/local-state.ts";
+import type { NodePorts } from "../../node-ports.ts";
+import type { StorageNodeConfig } from "../../storage-node-config.ts";
 import { Access } from "../access/access.ts";
 import { Users } from "../access/users.ts";
 import { ClockCheck } from "../peers/clock-check.ts";
@@ -10,13 +13,10 @@ import { HelloCheck } from "../peers/hello-check.ts";
 import { KnownProcesses } from "../peers/known-processes.ts";
 import { Membership } from "../peers/membership.ts";
 import { Peers } from "../peers/peers.ts";
-import type { NodePorts } from "../../node-ports.ts";
 import { InstalledRing } from "../ring/installed/installed-ring.ts";
 import { RingGossip } from "../ring/installed/ring-gossip.ts";
 import { connectRingRegister } from "../ring/register/connect-ring-register.ts";
 import type { RingRegisterClient } from "../ring/register/ring-register-client.ts";
-import type { LocalState } from "../../local/storage/local-state.ts";
-import type { StorageNodeConfig } from "../../storage-node-config.ts";
 
 /** How a node takes part in its cluster: its links to other nodes, the members, the ring in force, the users. */
 export interface NodeNetwork {

@@ -1,15 +1,10 @@
-import { type Clock, type NodeId, sleep, type Timers } from "@coterie/core";
-import { TRAFFIC } from "@coterie/core/internal";
-import { transferMs } from "@coterie/peer-session/internal";
+import { type Clock, type NodeId, sleep, type Timers, TRAFFIC } from "@coterie/core";
+import { transferMs } from "@coterie/peer-session";
 import type { Era } from "@coterie/versions";
-import { SECOND_WRITE_MS } from "@coterie/versions/internal";
+import { SECOND_WRITE_MS } from "@coterie/versions";
 import { Error_Code } from "@coterie/wire";
-import { askPeer } from "../peers/ask-peer.ts";
-import type { Cluster } from "../peers/cluster.ts";
-import type { Peers } from "../peers/peers.ts";
 import { resultOf } from "../../local/observation/answered-request.ts";
 import type { Span } from "../../local/observation/spans.ts";
-import type { AskInEpochParts } from "../ring/installed/ask-in-epoch.ts";
 import { type Failure, isFailure } from "../../local/wire/failure.ts";
 import {
   type AnswerOf,
@@ -19,6 +14,10 @@ import {
   type RequestKind,
   type RequestOf,
 } from "../../local/wire/request-kinds.ts";
+import { askPeer } from "../peers/ask-peer.ts";
+import type { Cluster } from "../peers/cluster.ts";
+import type { Peers } from "../peers/peers.ts";
+import type { AskInEpochParts } from "../ring/installed/ask-in-epoch.ts";
 
 export interface ForwardingParts extends AskInEpochParts {
   readonly self: NodeId;

@@ -1,5 +1,5 @@
 import type { GetRangeResponse, GetResponse } from "@coterie/wire";
-import { weighPage } from "@coterie/wire/internal";
+import { weighPage } from "@coterie/wire";
 import { KEY_SLOTS } from "./key-slot.ts";
 
 /** The mean is over about this many answers. */

@@ -1,4 +1,4 @@
-import { TRAFFIC } from "@coterie/core/internal";
+import { TRAFFIC } from "@coterie/core";
 
 /** So many credits limit nothing, because no session carries more calls. */
 export const UNLIMITED = TRAFFIC.session.inFlightMax;

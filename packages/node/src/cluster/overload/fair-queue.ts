@@ -1,4 +1,4 @@
-import { Fifo } from "@coterie/peer-session/internal";
+import { Fifo } from "@coterie/peer-session";
 
 /**
  * - `new`: the first step of a call.

@@ -1,5 +1,5 @@
 import type { Clock, NodeId, Timers } from "@coterie/core";
-import { TRAFFIC } from "@coterie/core/internal";
+import { TRAFFIC } from "@coterie/core";
 import type { Busy } from "../peers/peer-load.ts";
 
 /** A timer that fires later than this has waited behind other work. */

@@ -1,5 +1,5 @@
 import type { Timers } from "@coterie/core";
-import { TRAFFIC } from "@coterie/core/internal";
+import { TRAFFIC } from "@coterie/core";
 import { Error_Code } from "@coterie/wire";
 import { type Failure, failure } from "../../local/wire/failure.ts";
 

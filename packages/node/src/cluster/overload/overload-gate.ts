@@ -1,11 +1,11 @@
 import type { Clock, Timers } from "@coterie/core";
-import { TRAFFIC } from "@coterie/core/internal";
-import { neededMs } from "@coterie/peer-session/internal";
-import { SECOND_WRITE_MS } from "@coterie/versions/internal";
+import { TRAFFIC } from "@coterie/core";
+import { neededMs } from "@coterie/peer-session";
+import { SECOND_WRITE_MS } from "@coterie/versions";
 import { Error_Code } from "@coterie/wire";
-import type { Busy } from "../peers/peer-load.ts";
 import { whyInvalidBucketName } from "../../local/wire/bucket.ts";
 import { type Failure, failure, isFailure } from "../../local/wire/failure.ts";
+import type { Busy } from "../peers/peer-load.ts";
 import { BucketCredits, UNLIMITED } from "./credits.ts";
 import { FairQueue, type Origin, type Queued } from "./fair-queue.ts";
 import { KEY_SLOTS } from "./key-slot.ts";

@@ -1,4 +1,4 @@
-import { TRAFFIC } from "@coterie/core/internal";
+import { TRAFFIC } from "@coterie/core";
 import { LOOP_TARGET_MS } from "./load-meter.ts";
 
 const { permitsMin, tickMs } = TRAFFIC.gate;

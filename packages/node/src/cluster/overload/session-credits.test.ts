@@ -1,4 +1,4 @@
-import { TRAFFIC } from "@coterie/core/internal";
+import { TRAFFIC } from "@coterie/core";
 import { VirtualTime } from "@coterie/core/testing";
 import { expect, test } from "vitest";
 import { UNLIMITED } from "./credits.ts";

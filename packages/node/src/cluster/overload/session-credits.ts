@@ -1,5 +1,5 @@
 import type { Clock, Timers } from "@coterie/core";
-import { TRAFFIC } from "@coterie/core/internal";
+import { TRAFFIC } from "@coterie/core";
 import { LOOP_TARGET_MS } from "./load-meter.ts";
 import type { Load, OverloadGate } from "./overload-gate.ts";
 

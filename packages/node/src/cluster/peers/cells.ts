@@ -1,5 +1,5 @@
 import type { NodeId } from "@coterie/core";
-import { LEVEL_OF } from "@coterie/core/internal";
+import { LEVEL_OF } from "@coterie/core";
 import type { Owner, RingRecord } from "@coterie/hash-ring";
 import { cellsOf, isSoundCell, ownersIn, regionsOf } from "@coterie/hash-ring/internal";
 

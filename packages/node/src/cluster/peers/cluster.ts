@@ -2,13 +2,13 @@ import { create } from "@bufbuild/protobuf";
 import type { NodeId } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
 import {
+  IDLE_HEARTBEAT_MS,
   type NodeAddress,
   NodeAddressSchema,
   type NodeHello,
   NodeHelloSchema,
   protocolsInHello,
 } from "@coterie/wire";
-import { IDLE_HEARTBEAT_MS } from "@coterie/wire/internal";
 import type { Lives } from "../../local/storage/lives.ts";
 import type { JoinedCluster, NodeBirth } from "../../local/storage/node-birth.ts";
 import { VERSION } from "../../version.ts";

@@ -1,4 +1,4 @@
-import { LEVEL_OF, RELEASE_OF_LEVEL } from "@coterie/core/internal";
+import { LEVEL_OF, RELEASE_OF_LEVEL } from "@coterie/core";
 import { FEATURE_LEVEL, type RingRecord } from "@coterie/hash-ring";
 import type { NodeHello } from "@coterie/wire";
 

@@ -10,9 +10,12 @@ import {
   RingSyncSchema,
 } from "@coterie/wire";
 import { PassLoop } from "../../local/background/pass-loop.ts";
-import { faultEvent } from "../../node-event.ts";
 import type { FormerOwner, NodeFacts } from "../../local/storage/node-facts.ts";
-import { encodeRingRegisterState, type RingRegisterState } from "../../local/storage/ring-register-state.ts";
+import {
+  encodeRingRegisterState,
+  type RingRegisterState,
+} from "../../local/storage/ring-register-state.ts";
+import { faultEvent } from "../../node-event.ts";
 import type { Cluster } from "./cluster.ts";
 import type { Membership } from "./membership.ts";
 import { FAR_HANDSHAKE_MS, type Peers, type PeersParts } from "./peers.ts";

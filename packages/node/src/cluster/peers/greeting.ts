@@ -1,9 +1,9 @@
 import { create } from "@bufbuild/protobuf";
 import { bytesEqual, type Identity, identityInWords, type NodeId } from "@coterie/core";
 import { Error_Code, LifeSchema, type NodeHello } from "@coterie/wire";
-import type { NodeEvent } from "../../node-event.ts";
 import type { Lives } from "../../local/storage/lives.ts";
 import { failure } from "../../local/wire/failure.ts";
+import type { NodeEvent } from "../../node-event.ts";
 import type { Cluster } from "./cluster.ts";
 import type { HelloCheck } from "./hello-check.ts";
 import type { Peers } from "./peers.ts";

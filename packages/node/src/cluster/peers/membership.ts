@@ -21,9 +21,9 @@ import {
 } from "@coterie/swim";
 import { decodeNodeMessage } from "@coterie/swim/internal";
 import { PeerCallSchema, SwimMessageSchema } from "@coterie/wire";
-import type { NodeEvent } from "../../node-event.ts";
 import type { Lives } from "../../local/storage/lives.ts";
 import type { NodeFacts } from "../../local/storage/node-facts.ts";
+import type { NodeEvent } from "../../node-event.ts";
 import { VERSION } from "../../version.ts";
 import { FAR_HANDSHAKE_MS, type Peers } from "./peers.ts";
 

@@ -1,12 +1,7 @@
 import type { Clock, NodeId, Timer, Timers } from "@coterie/core";
-import { TransientMap } from "@coterie/core/internal";
+import { TransientMap } from "@coterie/core";
 import type { PeerLink } from "@coterie/peer-session";
-import {
-  LatenessJudge,
-  type PeerHealth,
-  STATUS,
-  type Status,
-} from "@coterie/peer-session/internal";
+import { LatenessJudge, type PeerHealth, STATUS, type Status } from "@coterie/peer-session";
 import type { Lateness } from "@coterie/quorum/internal";
 import type { NodeHello, PeerCall, PeerReply } from "@coterie/wire";
 

@@ -1,5 +1,5 @@
 import type { NodeId } from "@coterie/core";
-import type { PeerHealth } from "@coterie/peer-session/internal";
+import type { PeerHealth } from "@coterie/peer-session";
 
 /** Something that requests need, and in whose queue work keeps waiting. */
 export interface Busy {

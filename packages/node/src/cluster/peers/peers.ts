@@ -5,32 +5,35 @@ import {
   type NodeId,
   type Random,
   type Timers,
+  TRAFFIC,
 } from "@coterie/core";
-import { TRAFFIC } from "@coterie/core/internal";
 import {
   type CallResult,
   type CircuitState,
   type Dialer,
   LINK_LIMITS,
+  type PeerHealth,
   PeerLink,
   type PeerLinkOptions,
+  STATUS,
 } from "@coterie/peer-session";
-import { type PeerHealth, STATUS } from "@coterie/peer-session/internal";
 import { PhiAccrual } from "@coterie/phi-accrual";
 import type { Era } from "@coterie/versions";
 import {
+  commonIdlePace,
   type ExchangeRequest,
   type ExchangeResponse,
+  keyOfCall,
   type NodeHello,
+  nameFaultIn,
   type PeerCall,
   type PeerReply,
   weighPeerCall,
   weighPeerReply,
 } from "@coterie/wire";
-import { commonIdlePace, keyOfCall, nameFaultIn } from "@coterie/wire/internal";
-import type { NodeEvent } from "../../node-event.ts";
 import { fieldsOfEra } from "../../local/wire/era.ts";
 import { isAwaitedByClient, isForEachRegion } from "../../local/wire/request-kinds.ts";
+import type { NodeEvent } from "../../node-event.ts";
 import type { Boundary } from "./boundaries.ts";
 import { PeerLateness } from "./peer-lateness.ts";
 import { type Busy, loadOf, PeerDemand } from "./peer-load.ts";

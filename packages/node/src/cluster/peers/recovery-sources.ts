@@ -1,6 +1,6 @@
 import type { NodeId } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
-import { nodesAcceptedAsLost, oldPrimariesFor, ownZoneFirst } from "@coterie/rebalance/internal";
+import { nodesAcceptedAsLost, oldPrimariesFor, ownZoneFirst } from "@coterie/rebalance";
 
 /** The replicas from which a recovering primary gets its rows, or its linearizable keys. */
 export interface RecoverySources {

@@ -1,5 +1,5 @@
 import type { Clock } from "@coterie/core";
-import { ByteWindow, expectedReplyBytes } from "@coterie/core/internal";
+import { ByteWindow, expectedReplyBytes } from "@coterie/core";
 import type { CallResult } from "@coterie/peer-session";
 import {
   Error_Code,

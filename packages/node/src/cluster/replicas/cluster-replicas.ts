@@ -24,19 +24,30 @@ import type {
   Want,
 } from "@coterie/quorum";
 import { type Listener, listenTo, type OwnWrite, Relay } from "@coterie/quorum/internal";
-import { type KeepHintCommand, type MergeCommand, WRONG_ERA } from "@coterie/shard-engine";
-import { promisedRead, type RangeQuestion, type RangeRows } from "@coterie/shard-engine/internal";
+import {
+  type KeepHintCommand,
+  type MergeCommand,
+  promisedRead,
+  type RangeQuestion,
+  type RangeRows,
+  WRONG_ERA,
+} from "@coterie/shard-engine";
 import { IntervalClock } from "@coterie/vector-clock";
 import { causalityOf, decodeCausality, partOfVersions } from "@coterie/versions";
 import {
   create,
+  MergePageSchema,
   type MergeRow,
   type PeerCall,
   type PeerReply,
   type ReadRow,
   Refusal as WireRefusal,
 } from "@coterie/wire";
-import { MergePageSchema } from "@coterie/wire/internal";
+import type { NodeStore } from "../../local/storage/node-store.ts";
+import type { RowCommit } from "../../local/storage/quorum-write-gate.ts";
+import { eraField, eraFromWire, eraToWire } from "../../local/wire/era.ts";
+import { ROOM_BYTES } from "../../local/wire/message-room.ts";
+import { NO_EPOCH, refusalFromWire } from "../../local/wire/refusal.ts";
 import { type BucketIdentity, bucketNameOf } from "../buckets/bucket-of-row.ts";
 import type { Buckets } from "../buckets/buckets.ts";
 import type { ClockCheck } from "../peers/clock-check.ts";
@@ -45,11 +56,6 @@ import type { Membership } from "../peers/membership.ts";
 import type { Peers } from "../peers/peers.ts";
 import { AS_TRANSFER, TRANSFER_WORK_MS } from "../peers/transfer-window.ts";
 import type { RingGossip } from "../ring/installed/ring-gossip.ts";
-import type { NodeStore } from "../../local/storage/node-store.ts";
-import type { RowCommit } from "../../local/storage/quorum-write-gate.ts";
-import { eraField, eraFromWire, eraToWire } from "../../local/wire/era.ts";
-import { ROOM_BYTES } from "../../local/wire/message-room.ts";
-import { NO_EPOCH, refusalFromWire } from "../../local/wire/refusal.ts";
 import { isOutdone, mayRestamp } from "./outdone.ts";
 import { Placements } from "./placements.ts";
 import { type PartialRead, readInParts } from "./read-in-parts.ts";

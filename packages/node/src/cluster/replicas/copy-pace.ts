@@ -1,8 +1,8 @@
 import { type Clock, type NodeId, sleep, type Timers } from "@coterie/core";
 import type { Obstacle } from "../../local/background/obstacle.ts";
+import { yieldMs } from "../overload/yield-ms.ts";
 import type { Cluster } from "../peers/cluster.ts";
 import type { Peers } from "../peers/peers.ts";
-import { yieldMs } from "../overload/yield-ms.ts";
 import { CopyThrottle } from "./copy-throttle.ts";
 import { PAGE_ROWS } from "./read-partition.ts";
 

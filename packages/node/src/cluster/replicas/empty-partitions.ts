@@ -1,9 +1,9 @@
 import type { NodeId } from "@coterie/core";
 import { create, Refusal, ScanRowsSchema } from "@coterie/wire";
+import type { NodeStore } from "../../local/storage/node-store.ts";
 import { askPeer } from "../peers/ask-peer.ts";
 import type { Peers } from "../peers/peers.ts";
 import type { RingGossip } from "../ring/installed/ring-gossip.ts";
-import type { NodeStore } from "../../local/storage/node-store.ts";
 
 export interface EmptyPartitionsParts {
   readonly self: NodeId;

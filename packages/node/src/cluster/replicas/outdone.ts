@@ -1,6 +1,6 @@
 import { bytesEqual } from "@coterie/core";
 import type { BucketRules, Staged } from "@coterie/shard-engine";
-import { LATE_MS, SKEW_MS } from "@coterie/shard-engine/internal";
+import { LATE_MS, SKEW_MS } from "@coterie/shard-engine";
 import { decodeVersions, type Version, type VersionSet } from "@coterie/versions";
 import type { ClockCheck } from "../peers/clock-check.ts";
 

@@ -4,14 +4,14 @@ import type { ScanCommand } from "@coterie/shard-engine";
 import { type Era, FIRST_ERA } from "@coterie/versions";
 import { type RowClock, ScanRowsSchema } from "@coterie/wire";
 import type { Obstacle } from "../../local/background/obstacle.ts";
+import type { NodeStore } from "../../local/storage/node-store.ts";
+import { eraFromWire } from "../../local/wire/era.ts";
+import { guardDecoding } from "../../local/wire/guard-decoding.ts";
 import type { Cluster } from "../peers/cluster.ts";
 import type { Peers } from "../peers/peers.ts";
 import { AS_TRANSFER } from "../peers/transfer-window.ts";
 import { askInEpoch } from "../ring/installed/ask-in-epoch.ts";
 import type { RingGossip } from "../ring/installed/ring-gossip.ts";
-import type { NodeStore } from "../../local/storage/node-store.ts";
-import { eraFromWire } from "../../local/wire/era.ts";
-import { guardDecoding } from "../../local/wire/guard-decoding.ts";
 
 export interface ReadPartitionParts {
   readonly self: NodeId;

@@ -15,30 +15,28 @@ import {
   Error_Code,
   type ExplainRowResult,
   ExplainRowResultSchema,
+  type MergePage,
   type MergeRow,
   type MergeRowResult,
   MergeRowResultSchema,
+  type ReadRange,
+  type ReadRangeResult,
+  ReadRangeResultSchema,
   type ReadRow,
   type ReadRowResult,
   ReadRowResultSchema,
   Refusal,
 } from "@coterie/wire";
-import {
-  type MergePage,
-  type ReadRange,
-  type ReadRangeResult,
-  ReadRangeResultSchema,
-} from "@coterie/wire/internal";
-import { bucketNameOf, bucketOfRow } from "../buckets/bucket-of-row.ts";
-import type { Buckets } from "../buckets/buckets.ts";
-import type { ClockCheck } from "../peers/clock-check.ts";
-import type { Cluster } from "../peers/cluster.ts";
 import type { NodeStore } from "../../local/storage/node-store.ts";
 import type { RowCommit } from "../../local/storage/quorum-write-gate.ts";
 import { eraFromWire, eraToWire } from "../../local/wire/era.ts";
 import { type Failure, failure } from "../../local/wire/failure.ts";
 import { ROOM_BYTES } from "../../local/wire/message-room.ts";
 import { NO_EPOCH, type PeerRefusal, refusalToWire } from "../../local/wire/refusal.ts";
+import { bucketNameOf, bucketOfRow } from "../buckets/bucket-of-row.ts";
+import type { Buckets } from "../buckets/buckets.ts";
+import type { ClockCheck } from "../peers/clock-check.ts";
+import type { Cluster } from "../peers/cluster.ts";
 import type { ClusterReplicas, CopiedRow } from "./cluster-replicas.ts";
 import { isOutdone, mayRestamp } from "./outdone.ts";
 

@@ -1,11 +1,11 @@
 import { create } from "@bufbuild/protobuf";
 import { bytesEqual, type NodeId } from "@coterie/core";
 import { Error_Code, type JoinRequest, type JoinResponse, JoinResponseSchema } from "@coterie/wire";
-import { askPeer } from "../peers/ask-peer.ts";
-import type { CoreWith } from "../core/core.ts";
 import { encodeRingRegisterState } from "../../local/storage/ring-register-state.ts";
 import { bucketToWire } from "../../local/wire/bucket.ts";
 import { type Failure, failure } from "../../local/wire/failure.ts";
+import type { CoreWith } from "../core/core.ts";
+import { askPeer } from "../peers/ask-peer.ts";
 import type { FoundingGrants } from "./founding-grants.ts";
 
 /** How long a member waits for the founder's answer about a first owner. */

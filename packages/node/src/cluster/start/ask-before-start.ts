@@ -2,10 +2,10 @@
 import { bytesEqual, type Identity, type NodeId, sleep } from "@coterie/core";
 import { oldAndNewOwners, type RingRecord } from "@coterie/hash-ring";
 import type { NodeHello } from "@coterie/wire";
+import type { Lives } from "../../local/storage/lives.ts";
 import type { Cluster } from "../peers/cluster.ts";
 import { Peers, type PeersParts } from "../peers/peers.ts";
 import { whyRemovedIsRefused } from "../peers/removed-node.ts";
-import type { Lives } from "../../local/storage/lives.ts";
 import { JoinRefused } from "./ask-to-join.ts";
 import { checkOwnAddress } from "./check-own-address.ts";
 

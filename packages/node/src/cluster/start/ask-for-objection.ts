@@ -1,6 +1,6 @@
 import { bytesEqual, type NodeId, sleep } from "@coterie/core";
-import { FAR_HANDSHAKE_MS } from "../peers/peers.ts";
 import type { Core } from "../core/core.ts";
+import { FAR_HANDSHAKE_MS } from "../peers/peers.ts";
 
 /** How long the original of a copy has to come back. Enough for a restart, not for a repair of the machine. */
 const RETURN_WAIT_MS = 5_000;

@@ -6,14 +6,14 @@ import {
   type NodeHello,
   PeerCallSchema,
 } from "@coterie/wire";
-import type { Buckets } from "../buckets/buckets.ts";
-import { askedOf } from "../peers/ask-peer.ts";
-import type { Cluster } from "../peers/cluster.ts";
-import type { Link, Peers } from "../peers/peers.ts";
-import type { Core } from "../core/core.ts";
 import type { NodeBirth } from "../../local/storage/node-birth.ts";
 import { StartRefused } from "../../local/storage/node-facts.ts";
 import { decodeRingRegisterState } from "../../local/storage/ring-register-state.ts";
+import type { Buckets } from "../buckets/buckets.ts";
+import type { Core } from "../core/core.ts";
+import { askedOf } from "../peers/ask-peer.ts";
+import type { Cluster } from "../peers/cluster.ts";
+import type { Link, Peers } from "../peers/peers.ts";
 
 /** The seed may be far away, and must ask the founder. One that cannot be reached fails sooner. */
 const ATTEMPT_TIMEOUT_MS = 15_000;

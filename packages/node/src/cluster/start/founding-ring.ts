@@ -1,7 +1,7 @@
 import type { NodeId } from "@coterie/core";
 import { type Owner, type RingRecord, stableRing } from "@coterie/hash-ring";
 import { whyNoClusterRing, whyTooFewOwners } from "@coterie/hash-ring/internal";
-import { withCells } from "@coterie/rebalance/internal";
+import { withCells } from "@coterie/rebalance";
 import { StartRefused } from "../../local/storage/node-facts.ts";
 
 /** The first ring of a new cluster. Throws `StartRefused` if it cannot have these owners. */

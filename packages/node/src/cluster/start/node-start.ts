@@ -1,20 +1,19 @@
 // The start of a node: how it founds a cluster, joins one, or comes back to its own.
 
 import { founders } from "@coterie/caspaxos";
-import { assert, type NodeId, randomBytes, sleep, toHex } from "@coterie/core";
-import { LEVEL_OF } from "@coterie/core/internal";
+import { assert, LEVEL_OF, type NodeId, randomBytes, sleep, toHex } from "@coterie/core";
 import { oldAndNewOwners, type RingRecord } from "@coterie/hash-ring";
 import { hasSeveralRegions } from "@coterie/hash-ring/internal";
 import { STEPS_UNHEARD } from "@coterie/rebalance";
 import type { JoinResponse, NodeHello } from "@coterie/wire";
-import { definitionsFromWire } from "../buckets/bucket-definition.ts";
-import { featureLevelKnownBy, releaseOf } from "../peers/feature-levels.ts";
-import { isDenial } from "../peers/greeting.ts";
-import { FAR_HANDSHAKE_MS } from "../peers/peers.ts";
-import type { CoreWith } from "../core/core.ts";
 import type { JoinedCluster } from "../../local/storage/node-birth.ts";
 import { StartRefused } from "../../local/storage/node-facts.ts";
 import { decodeRingRegisterState } from "../../local/storage/ring-register-state.ts";
+import { definitionsFromWire } from "../buckets/bucket-definition.ts";
+import type { CoreWith } from "../core/core.ts";
+import { featureLevelKnownBy, releaseOf } from "../peers/feature-levels.ts";
+import { isDenial } from "../peers/greeting.ts";
+import { FAR_HANDSHAKE_MS } from "../peers/peers.ts";
 import { askForObjection } from "./ask-for-objection.ts";
 import { askToJoin, fetchBuckets, introduce, JoinRefused } from "./ask-to-join.ts";
 import { type Beginning, checkBeginning, type Founding } from "./check-start.ts";

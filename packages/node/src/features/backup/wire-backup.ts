@@ -1,10 +1,10 @@
-import type { ReadRowsRequest, ReadRowsResponse } from "@coterie/wire/internal";
+import type { ReadRowsRequest, ReadRowsResponse } from "@coterie/wire";
 import type { Core } from "../../cluster/core/core.ts";
 import type { Answering } from "../../cluster/core/feature.ts";
-import type { FeedFeature } from "../feed/wire-feed.ts";
 import type { LinearizableFeature } from "../../linearizable/wire-linearizable.ts";
-import type { RingChangesFeature } from "../../upkeep/ring-changes/wire-ring-changes.ts";
 import type { Failure } from "../../local/wire/failure.ts";
+import type { RingChangesFeature } from "../../upkeep/ring-changes/wire-ring-changes.ts";
+import type { FeedFeature } from "../feed/wire-feed.ts";
 import { BackupChanges } from "./follow/backup-changes.ts";
 import { Followers } from "./journals/followers.ts";
 import { JournalService } from "./journals/journal-service.ts";

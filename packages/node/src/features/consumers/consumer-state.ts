@@ -1,15 +1,16 @@
 import { base64Decode } from "@bufbuild/protobuf/wire";
 import { bytesEqual, decodeUtf8, fromHex, toHex } from "@coterie/core";
 import { parseRowKey } from "@coterie/shard-engine";
-import { create, type GetResponse } from "@coterie/wire";
 import {
   type ConsumerId,
   type ConsumerState,
   ConsumerState_TaskSchema,
   ConsumerStateSchema,
+  create,
+  type GetResponse,
   type Place,
   taskOf,
-} from "@coterie/wire/internal";
+} from "@coterie/wire";
 import type { FeedReader } from "../feed/feed-reader.ts";
 import type { JournalEntry } from "../feed/journal-round.ts";
 

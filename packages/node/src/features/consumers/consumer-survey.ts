@@ -1,26 +1,27 @@
 import { encodeUtf8 } from "@coterie/core";
 import type { LinearizableBucket } from "@coterie/hash-ring";
-import { create, GetRequestSchema } from "@coterie/wire";
 import {
   CONSUMERS_GROUP,
   type ConsumerState,
   consumerOfLock,
+  create,
   Error_Code,
   GetRangeRequestSchema,
+  GetRequestSchema,
   type GetResponse,
   LEASE_BUCKETS,
   type ListConsumersRequest,
   PLACE_SUFFIX,
-} from "@coterie/wire/internal";
-import { withinTime } from "../../local/background/within-time.ts";
-import { whyNoGroups } from "../../cluster/peers/feature-levels.ts";
+} from "@coterie/wire";
 import type { CoreWith } from "../../cluster/core/core.ts";
-import type { FeedReader } from "../feed/feed-reader.ts";
+import { whyNoGroups } from "../../cluster/peers/feature-levels.ts";
 import type { LinearizableFeature } from "../../linearizable/wire-linearizable.ts";
-import { KEY_OPERATIONS } from "../../requests/key-operations.ts";
-import { rowFor } from "../../requests/target-resolver.ts";
+import { withinTime } from "../../local/background/within-time.ts";
 import { type Failure, failure, isFailure } from "../../local/wire/failure.ts";
 import type { AnswerOf, RequestOf } from "../../local/wire/request-kinds.ts";
+import { KEY_OPERATIONS } from "../../requests/key-operations.ts";
+import { rowFor } from "../../requests/target-resolver.ts";
+import type { FeedReader } from "../feed/feed-reader.ts";
 import { addBacklog, readRecords } from "./consumer-state.ts";
 
 export interface ConsumerSurveyParts

@@ -1,17 +1,17 @@
 import type { NodeId } from "@coterie/core";
 import { oldAndNewOwners, type RingRecord } from "@coterie/hash-ring";
 import { regionsOf } from "@coterie/hash-ring/internal";
-import type { Feed } from "@coterie/shard-engine/internal";
-import { create } from "@coterie/wire";
+import type { Feed } from "@coterie/shard-engine";
 import {
+  create,
   type ReadJournal,
   type ReadJournalResult,
   ReadJournalResultSchema,
   ReadJournalSchema,
-} from "@coterie/wire/internal";
-import { withinTime } from "../../local/background/within-time.ts";
+} from "@coterie/wire";
 import type { Core } from "../../cluster/core/core.ts";
 import { askInEpoch } from "../../cluster/ring/installed/ask-in-epoch.ts";
+import { withinTime } from "../../local/background/within-time.ts";
 import type { NodeStore } from "../../local/storage/node-store.ts";
 import { refusalToWire } from "../../local/wire/refusal.ts";
 import type { FeedProgress } from "./feed-cursor.ts";

@@ -1,26 +1,26 @@
-import { majorityOf } from "@coterie/caspaxos/internal";
-import { bytesEqual } from "@coterie/core";
-import { LEVEL_OF, nodesInWords } from "@coterie/core/internal";
+import { majorityOf } from "@coterie/caspaxos";
+import { bytesEqual, LEVEL_OF, nodesInWords } from "@coterie/core";
 import { oldAndNewOwners, type RingRecord, RingView } from "@coterie/hash-ring";
 import type { Bucket } from "@coterie/quorum";
 import { mayHaveExpired } from "@coterie/quorum/internal";
-import type { Feed } from "@coterie/shard-engine/internal";
-import { create, Error_Code } from "@coterie/wire";
+import type { Feed } from "@coterie/shard-engine";
 import {
+  create,
+  Error_Code,
   type ReadFeedRequest,
   type ReadFeedResponse,
   ReadFeedResponseSchema,
-} from "@coterie/wire/internal";
-import { withinTime } from "../../local/background/within-time.ts";
+} from "@coterie/wire";
 import { feedOfBucket } from "../../cluster/buckets/feed-of-bucket.ts";
+import type { CoreWith } from "../../cluster/core/core.ts";
+import type { LongPoll } from "../../cluster/overload/long-polls.ts";
 import { whyNotFinalized } from "../../cluster/peers/feature-levels.ts";
 import { requestRegion } from "../../cluster/peers/request-region.ts";
-import type { CoreWith } from "../../cluster/core/core.ts";
 import type { LinearizableBuckets } from "../../linearizable/linearizable-buckets.ts";
-import type { LongPoll } from "../../cluster/overload/long-polls.ts";
-import { isExpiryUnsure } from "../../requests/expiry.ts";
+import { withinTime } from "../../local/background/within-time.ts";
 import { whyInvalidBucketName } from "../../local/wire/bucket.ts";
 import { expiryUnsure, type Failure, failure, isFailure } from "../../local/wire/failure.ts";
+import { isExpiryUnsure } from "../../requests/expiry.ts";
 import { type AskJournalsParts, askJournals } from "./ask-journals.ts";
 import { decodeFeedCursor, encodeFeedCursor, type FeedCursor } from "./feed-cursor.ts";
 import { fillPage, PAGE_BYTES, type PageOptions } from "./fill-page.ts";

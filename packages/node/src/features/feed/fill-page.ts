@@ -1,13 +1,11 @@
 import type { RowKey } from "@coterie/core";
 import type { Bucket } from "@coterie/quorum";
-import { parseRowKey } from "@coterie/shard-engine";
-import { contextOwnerOf } from "@coterie/shard-engine/internal";
-import { create, ReceiptSchema, type Sibling } from "@coterie/wire";
-import { type FeedEntry, Regions } from "@coterie/wire/internal";
+import { contextOwnerOf, parseRowKey } from "@coterie/shard-engine";
+import { create, type FeedEntry, ReceiptSchema, Regions, type Sibling } from "@coterie/wire";
 import { entryOf } from "../../linearizable/linearizable-messages.ts";
+import { ROOM_BYTES } from "../../local/wire/message-room.ts";
 import { typedAnswer } from "../../requests/data-types/typed-answer.ts";
 import { readAnswer } from "../../requests/read-answer.ts";
-import { ROOM_BYTES } from "../../local/wire/message-room.ts";
 import type { JournalEntry, Source } from "./journal-round.ts";
 import type { LinearizableKeyState } from "./linearizable-state-reader.ts";
 import type { KeyState } from "./state-reader.ts";

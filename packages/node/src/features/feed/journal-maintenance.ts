@@ -1,6 +1,6 @@
-import { type Feed, JOURNAL_TICK_MS } from "@coterie/shard-engine/internal";
-import { PassLoop } from "../../local/background/pass-loop.ts";
+import { type Feed, JOURNAL_TICK_MS } from "@coterie/shard-engine";
 import type { Core } from "../../cluster/core/core.ts";
+import { PassLoop } from "../../local/background/pass-loop.ts";
 import { withoutFeeds } from "./set-feed.ts";
 
 export type JournalMaintenanceParts = Pick<

@@ -1,8 +1,7 @@
 import { ByteReader, type NodeId, type RowKey } from "@coterie/core";
 import { oldAndNewOwners, type RingRecord, RingView } from "@coterie/hash-ring";
-import { type Feed, homeOfFeed } from "@coterie/shard-engine/internal";
-import { create } from "@coterie/wire";
-import { type AwaitJournal, AwaitJournalSchema, type JournalPage } from "@coterie/wire/internal";
+import { type Feed, homeOfFeed } from "@coterie/shard-engine";
+import { type AwaitJournal, AwaitJournalSchema, create, type JournalPage } from "@coterie/wire";
 import { mostInOneRegion } from "../../cluster/peers/request-region.ts";
 import type { FeedProgress } from "./feed-cursor.ts";
 

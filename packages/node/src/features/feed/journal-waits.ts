@@ -1,16 +1,18 @@
 import { type NodeId, sleep } from "@coterie/core";
-import type { Feed } from "@coterie/shard-engine/internal";
-import { create, Error_Code, Refusal } from "@coterie/wire";
+import type { Feed } from "@coterie/shard-engine";
 import {
   type AwaitChangeResult,
   AwaitChangeResultSchema,
   AwaitChangeSchema,
   type AwaitJournal,
+  create,
+  Error_Code,
   ReadJournalSchema,
-} from "@coterie/wire/internal";
-import { askPeer } from "../../cluster/peers/ask-peer.ts";
+  Refusal,
+} from "@coterie/wire";
 import type { CoreWith } from "../../cluster/core/core.ts";
 import type { LongPoll } from "../../cluster/overload/long-polls.ts";
+import { askPeer } from "../../cluster/peers/ask-peer.ts";
 import { type Failure, failure } from "../../local/wire/failure.ts";
 import { readJournals } from "./ask-journals.ts";
 import type { JournalRound } from "./journal-round.ts";

@@ -9,11 +9,11 @@ import {
 import { isExpired, nodesOf, readVerdict } from "@coterie/quorum/internal";
 import { type LinearizableProposal, partitionOfRow } from "@coterie/shard-engine";
 import { create, ScanLinearizableKeysSchema } from "@coterie/wire";
-import { withinTime } from "../../local/background/within-time.ts";
 import type { CoreWith } from "../../cluster/core/core.ts";
+import { askInEpoch } from "../../cluster/ring/installed/ask-in-epoch.ts";
 import { ballotFromWire } from "../../linearizable/linearizable-messages.ts";
 import type { LinearizableFeature } from "../../linearizable/wire-linearizable.ts";
-import { askInEpoch } from "../../cluster/ring/installed/ask-in-epoch.ts";
+import { withinTime } from "../../local/background/within-time.ts";
 
 export type LinearizableStateReaderParts = CoreWith<
   "cluster" | "peers" | "ringGossip" | "clockCheck"

@@ -1,17 +1,20 @@
 import type { NodeId } from "@coterie/core";
-import { LEVEL_OF } from "@coterie/core/internal";
+import { LEVEL_OF } from "@coterie/core";
 import { oldAndNewOwners, type RingRecord } from "@coterie/hash-ring";
 import type { ChangeVerdict } from "@coterie/rebalance";
-import type { Feed } from "@coterie/shard-engine/internal";
-import { type Bucket, BucketMode, create, Error_Code } from "@coterie/wire";
+import type { Feed } from "@coterie/shard-engine";
 import {
+  type Bucket,
+  BucketMode,
+  create,
+  Error_Code,
   type SetFeedRequest,
   type SetFeedResponse,
   SetFeedResponseSchema,
-} from "@coterie/wire/internal";
+} from "@coterie/wire";
 import { feedOfBucket } from "../../cluster/buckets/feed-of-bucket.ts";
-import { whyNotFinalized } from "../../cluster/peers/feature-levels.ts";
 import type { Core } from "../../cluster/core/core.ts";
+import { whyNotFinalized } from "../../cluster/peers/feature-levels.ts";
 import { type Failure, failure, RING_CHANGING, recordFailure } from "../../local/wire/failure.ts";
 
 export type SetFeedParts = Pick<Core, "cluster" | "ringRegister" | "ringGossip" | "peers">;

@@ -7,8 +7,8 @@ import {
   encodeVersions,
   subsumes,
 } from "@coterie/versions";
-import { withinTime } from "../../local/background/within-time.ts";
 import type { CoreWith } from "../../cluster/core/core.ts";
+import { withinTime } from "../../local/background/within-time.ts";
 
 export type StateReaderParts = CoreWith<"replicas" | "coordinator">;
 

@@ -1,7 +1,7 @@
-import type { PassLoop } from "../../local/background/pass-loop.ts";
 import type { Core } from "../../cluster/core/core.ts";
 import type { Answering } from "../../cluster/core/feature.ts";
 import type { LinearizableFeature } from "../../linearizable/wire-linearizable.ts";
+import type { PassLoop } from "../../local/background/pass-loop.ts";
 import { readJournals } from "./ask-journals.ts";
 import { FeedReader } from "./feed-reader.ts";
 import { journalMaintenance } from "./journal-maintenance.ts";

@@ -1,8 +1,8 @@
-import { type IndexDefinition, identityOf } from "@coterie/shard-engine/internal";
-import { PassLoop } from "../../local/background/pass-loop.ts";
+import { type IndexDefinition, identityOf } from "@coterie/shard-engine";
 import { indexesOf, type NamedIndex } from "../../cluster/buckets/index-definitions.ts";
 import type { Core } from "../../cluster/core/core.ts";
 import type { Feature } from "../../cluster/core/feature.ts";
+import { PassLoop } from "../../local/background/pass-loop.ts";
 import type { IndexStepParts } from "../../requests/queries/index-step.ts";
 import {
   holdsFirstFormat,

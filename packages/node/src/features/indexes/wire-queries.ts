@@ -1,11 +1,6 @@
 import { ByteWriter } from "@coterie/core";
-import { PAGE_BYTES_MAX, type WhyUnanswered } from "@coterie/shard-engine/internal";
-import { create } from "@coterie/wire";
-import {
-  type ReadIndex,
-  type ReadIndexResult,
-  ReadIndexResultSchema,
-} from "@coterie/wire/internal";
+import { PAGE_BYTES_MAX, type WhyUnanswered } from "@coterie/shard-engine";
+import { create, type ReadIndex, type ReadIndexResult, ReadIndexResultSchema } from "@coterie/wire";
 import type { Core } from "../../cluster/core/core.ts";
 import type { Answering } from "../../cluster/core/feature.ts";
 import type { NodeStore } from "../../local/storage/node-store.ts";

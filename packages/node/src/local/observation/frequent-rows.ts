@@ -1,6 +1,5 @@
 import type { RowKey, Token } from "@coterie/core";
-import { create } from "@coterie/wire";
-import { type RowCounts, RowCountsSchema } from "@coterie/wire/internal";
+import { create, type RowCounts, RowCountsSchema } from "@coterie/wire";
 
 const COUNTERS = 256;
 /** A power of two. The hash table is mostly empty, so a search rarely takes a second step. */

@@ -1,13 +1,13 @@
 import type { Clock, RowKey } from "@coterie/core";
-import { partitionOfRow, tokenOf } from "@coterie/shard-engine";
-import { contextOwnerOf } from "@coterie/shard-engine/internal";
-import { create, Error_Code } from "@coterie/wire";
+import { contextOwnerOf, partitionOfRow, tokenOf } from "@coterie/shard-engine";
 import {
+  create,
+  Error_Code,
   type ReadTrafficResult,
   ReadTrafficResultSchema,
   type Traffic,
   TrafficSchema,
-} from "@coterie/wire/internal";
+} from "@coterie/wire";
 import { type Failure, failure } from "../wire/failure.ts";
 import { isRange, isRead, type RequestKind, type RequestOf } from "../wire/request-kinds.ts";
 import { FrequentRows } from "./frequent-rows.ts";

@@ -1,4 +1,4 @@
-import { bucketIdOf } from "@coterie/shard-engine/internal";
+import { bucketIdOf } from "@coterie/shard-engine";
 import type { RowCommand } from "./quorum-write-gate.ts";
 
 /**

@@ -1,12 +1,12 @@
 import type { RowKey, Token } from "@coterie/core";
-import { tokenOf } from "@coterie/shard-engine";
 import {
   bucketIdOf,
   bucketIdsOf,
   contextOwnerOf,
   type EndedWrite,
   type Feed,
-} from "@coterie/shard-engine/internal";
+  tokenOf,
+} from "@coterie/shard-engine";
 
 /** The hash of a key or group, or the id of a bucket. */
 type Slot = number | string;

@@ -1,5 +1,5 @@
 import { type NodeId, type Random, randomBytes, type Timers } from "@coterie/core";
-import type { AnyMailbox } from "@coterie/shard-engine/internal";
+import type { AnyMailbox } from "@coterie/shard-engine";
 import type { NodeEvent } from "../../node-event.ts";
 import { Lives } from "./lives.ts";
 import type { NodeBirth } from "./node-birth.ts";

@@ -1,4 +1,4 @@
-import { PromisedWrite } from "@coterie/shard-engine/internal";
+import { PromisedWrite } from "@coterie/shard-engine";
 import { expect, test } from "vitest";
 import {
   QuorumWriteGate,

@@ -2,10 +2,12 @@ import type { RowKey } from "@coterie/core";
 import {
   type CommitResult,
   refused,
+  refuseWrite,
   type ShardWrite,
+  WRITE_TRAITS,
   type WriteCommand,
+  type WriteListener,
 } from "@coterie/shard-engine";
-import { refuseWrite, WRITE_TRAITS, type WriteListener } from "@coterie/shard-engine/internal";
 
 /** A write of one row, of its hint, or of a page with at least one row. */
 export type RowCommand = Extract<WriteCommand, { row: RowKey } | { type: "page" }>;

@@ -1,6 +1,6 @@
 import { compareBytes, type RowKey } from "@coterie/core";
+import type { Shard } from "@coterie/shard-engine";
 import { type HintScanResult, type KeptHint, partitionRange } from "@coterie/shard-engine";
-import type { Shard } from "@coterie/shard-engine/internal";
 
 /** A hint that cannot be delivered, and the shard that keeps it. */
 export interface DamagedHint {

@@ -1,5 +1,5 @@
 import type { Clock } from "@coterie/core";
-import type { ReadListener, Shard } from "@coterie/shard-engine/internal";
+import type { ReadListener, Shard } from "@coterie/shard-engine";
 import type { RowListener } from "./quorum-write-gate.ts";
 
 /** A `question` is a range or a scan of an index. It may take long on a sound shard. */

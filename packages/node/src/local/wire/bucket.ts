@@ -1,8 +1,13 @@
 import { create } from "@bufbuild/protobuf";
 import type { Bucket } from "@coterie/quorum";
 import type { Mode } from "@coterie/versions";
-import { BucketMode, BucketSchema, Error_Code, type Bucket as WireBucket } from "@coterie/wire";
-import { IndexSchema } from "@coterie/wire/internal";
+import {
+  BucketMode,
+  BucketSchema,
+  Error_Code,
+  IndexSchema,
+  type Bucket as WireBucket,
+} from "@coterie/wire";
 import { type Failure, failure } from "./failure.ts";
 
 const NAME = /^[A-Za-z0-9._-]{1,64}$/;

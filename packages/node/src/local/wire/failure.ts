@@ -1,7 +1,12 @@
 import { create } from "@bufbuild/protobuf";
 import { EXPIRY_UNSURE } from "@coterie/quorum/internal";
-import { Error_Code, ErrorSchema, type Error as Failure } from "@coterie/wire";
-import { RELEASED_WORDS, type Reason } from "@coterie/wire/internal";
+import {
+  Error_Code,
+  ErrorSchema,
+  type Error as Failure,
+  RELEASED_WORDS,
+  type Reason,
+} from "@coterie/wire";
 
 export type { Failure };
 

@@ -1,5 +1,5 @@
 import { compareBytes } from "@coterie/core";
-import { type KeyRange, rangeAfter, rangeWithPrefix } from "@coterie/shard-engine/internal";
+import { type KeyRange, rangeAfter, rangeWithPrefix } from "@coterie/shard-engine";
 import type { GetRangeRequest } from "@coterie/wire";
 
 export const PAGE_ENTRIES = { usual: 100, max: 1_000 };

@@ -1,14 +1,15 @@
-import { whyNotJson } from "@coterie/core/internal";
+import { whyNotJson } from "@coterie/core";
 import type { Consistency, Level } from "@coterie/quorum";
 import type { Encoding, ValueEncoding } from "@coterie/versions";
 import {
   type GetRangeRequest,
   type GetRequest,
   type PutRequest,
+  RELEASED_WORDS,
+  Regions,
   Encoding as WireEncoding,
   Level as WireLevel,
 } from "@coterie/wire";
-import { RELEASED_WORDS, Regions } from "@coterie/wire/internal";
 import { whyInvalidBucketName } from "./bucket.ts";
 import { type KeyFields, keyOf } from "./request-key.ts";
 import type { RequestKind, RequestOf } from "./request-kinds.ts";

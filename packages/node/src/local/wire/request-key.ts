@@ -1,4 +1,4 @@
-import { FIRST_KEY } from "@coterie/shard-engine/internal";
+import { FIRST_KEY } from "@coterie/shard-engine";
 import type { GetRangeRequest } from "@coterie/wire";
 
 /** A key, with its group if it has one. */

@@ -8,7 +8,7 @@ import type {
   PeerReply,
   UpdateRequest,
 } from "@coterie/wire";
-import { Regions } from "@coterie/wire/internal";
+import { Regions } from "@coterie/wire";
 
 /** The type of each case of a message's body, by its name. */
 export type Bodies<Message extends { body: { case: string | undefined; value?: unknown } }> = {

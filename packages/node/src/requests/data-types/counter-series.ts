@@ -3,16 +3,16 @@
 import { create } from "@bufbuild/protobuf";
 import { encodeUtf8, fromHex, type Random, randomBytes, surplusKeys, toHex } from "@coterie/core";
 import { countOf, countText, type Path, type Tally } from "@coterie/data-types";
-import type { AnswerTo } from "@coterie/shard-engine/internal";
+import type { AnswerTo } from "@coterie/shard-engine";
 import { type ActorId, IntervalClock } from "@coterie/vector-clock";
 import {
   EMPTY_VERSIONS,
   encodeContextToken,
+  hashOf,
   highestStamp,
   type RoundNumber,
   readContextToken,
 } from "@coterie/versions";
-import { hashOf } from "@coterie/versions/internal";
 import {
   type Change,
   ChangeSchema,

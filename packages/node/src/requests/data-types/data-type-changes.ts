@@ -25,8 +25,12 @@ import {
   type Version,
   type VersionSet,
 } from "@coterie/versions";
-import { ChangeSchema, type UpdateRequest, type Change as WireChange } from "@coterie/wire";
-import { RELEASED_WORDS } from "@coterie/wire/internal";
+import {
+  ChangeSchema,
+  RELEASED_WORDS,
+  type UpdateRequest,
+  type Change as WireChange,
+} from "@coterie/wire";
 import { TTL_MS_MAX } from "../../cluster/buckets/bucket-settings.ts";
 
 /** A change as its client means it. */

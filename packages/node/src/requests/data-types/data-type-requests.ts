@@ -13,8 +13,8 @@ import {
   UpdateRequestSchema,
   type UpdateResponse,
 } from "@coterie/wire";
-import type { ClockCheck } from "../../cluster/peers/clock-check.ts";
 import type { Core } from "../../cluster/core/core.ts";
+import type { ClockCheck } from "../../cluster/peers/clock-check.ts";
 import { type Failure, failure, isFailure } from "../../local/wire/failure.ts";
 import type { AnswerOf, RequestKind } from "../../local/wire/request-kinds.ts";
 import type { RequestTarget, RoutedRequest } from "../key-request.ts";

@@ -1,6 +1,6 @@
 import { bytesEqual, type Clock, type RowKey, surplusKeys, toHex, xxh64 } from "@coterie/core";
+import type { ProcessTime } from "@coterie/wire";
 import { Error_Code, type UpdateRequest, weighChanges } from "@coterie/wire";
-import type { ProcessTime } from "@coterie/wire/internal";
 import { type Failure, failure, isFailure } from "../../local/wire/failure.ts";
 import type { EraOfRequest, Tallies } from "./tallies.ts";
 import { type Answer, isInDoubt, type Send, type TallyWrite } from "./tally-write.ts";

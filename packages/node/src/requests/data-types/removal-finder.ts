@@ -1,5 +1,5 @@
 import type { Bucket } from "@coterie/quorum";
-import { contextOwnerOf } from "@coterie/shard-engine/internal";
+import { contextOwnerOf } from "@coterie/shard-engine";
 import type { VersionSet } from "@coterie/versions";
 import {
   AtLeastSchema,

@@ -1,6 +1,5 @@
 import { encodeUtf8, type Token, toHex } from "@coterie/core";
-import { isChangeOf, jsonOf } from "@coterie/data-types";
-import { withoutExpired } from "@coterie/data-types/internal";
+import { isChangeOf, jsonOf, withoutExpired } from "@coterie/data-types";
 import type { WriteOutcome } from "@coterie/quorum";
 import {
   decodeVersions,

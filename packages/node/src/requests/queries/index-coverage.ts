@@ -1,4 +1,4 @@
-import { majorityOf } from "@coterie/caspaxos/internal";
+import { majorityOf } from "@coterie/caspaxos";
 import type { NodeId } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
 

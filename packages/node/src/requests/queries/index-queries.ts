@@ -1,15 +1,21 @@
-import { encodeUtf8, type NodeId, sleep } from "@coterie/core";
-import { LEVEL_OF } from "@coterie/core/internal";
+import { encodeUtf8, LEVEL_OF, type NodeId, sleep } from "@coterie/core";
 import { requiredCount } from "@coterie/quorum";
-import { PAGE_BYTES_MAX, positionsOf, type TermRange, VIEW } from "@coterie/shard-engine/internal";
-import { create, Error_Code, type Receipt, ReceiptSchema } from "@coterie/wire";
-import { type QueryIndexRequest, type QueryIndexResponse, Regions } from "@coterie/wire/internal";
-import { withinTime } from "../../local/background/within-time.ts";
+import { PAGE_BYTES_MAX, positionsOf, type TermRange, VIEW } from "@coterie/shard-engine";
+import {
+  create,
+  Error_Code,
+  type QueryIndexRequest,
+  type QueryIndexResponse,
+  type Receipt,
+  ReceiptSchema,
+  Regions,
+} from "@coterie/wire";
 import { hasFields, indexesOf, type NamedIndex } from "../../cluster/buckets/index-definitions.ts";
-import { whyNotFinalized } from "../../cluster/peers/feature-levels.ts";
 import type { Core } from "../../cluster/core/core.ts";
 import type { Origin } from "../../cluster/overload/fair-queue.ts";
 import { KEY_SLOTS, keySlotOf } from "../../cluster/overload/key-slot.ts";
+import { whyNotFinalized } from "../../cluster/peers/feature-levels.ts";
+import { withinTime } from "../../local/background/within-time.ts";
 import { droppedBucket, whyInvalidBucketName } from "../../local/wire/bucket.ts";
 import { type Failure, failure, isFailure } from "../../local/wire/failure.ts";
 import { PAGE_ENTRIES, whyInvalidLimit } from "../../local/wire/range.ts";

@@ -2,14 +2,19 @@
 import type { NodeId } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
 import { inAskingOrder } from "@coterie/quorum/internal";
-import type { IndexDefinition, TermRange, View } from "@coterie/shard-engine/internal";
+import type { IndexDefinition, TermRange, View } from "@coterie/shard-engine";
+import type { ReadIndex, ReadIndexResult } from "@coterie/wire";
 import { Error_Code } from "@coterie/wire";
-import type { ReadIndex, ReadIndexResult } from "@coterie/wire/internal";
-import { withinTime } from "../../local/background/within-time.ts";
 import type { CoreWith } from "../../cluster/core/core.ts";
 import { askInEpoch } from "../../cluster/ring/installed/ask-in-epoch.ts";
+import { withinTime } from "../../local/background/within-time.ts";
 import { type Failure, failure } from "../../local/wire/failure.ts";
-import { type Entries, positionsIn, uniteEntries, withSurplus } from "../../local/wire/index-entries.ts";
+import {
+  type Entries,
+  positionsIn,
+  uniteEntries,
+  withSurplus,
+} from "../../local/wire/index-entries.ts";
 import { type Coverage, coverageOf, type Need } from "./index-coverage.ts";
 
 export type IndexStepParts = CoreWith<"cluster" | "peers" | "ringGossip" | "replicas">;

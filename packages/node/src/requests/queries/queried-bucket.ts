@@ -1,11 +1,11 @@
-import { LEVEL_OF } from "@coterie/core/internal";
+import { LEVEL_OF } from "@coterie/core";
 import type { LinearizableBucket, RingView } from "@coterie/hash-ring";
 import type { Bucket } from "@coterie/quorum";
-import { type IndexDefinition, identityOf } from "@coterie/shard-engine/internal";
+import { type IndexDefinition, identityOf } from "@coterie/shard-engine";
 import type { NamedIndex } from "../../cluster/buckets/index-definitions.ts";
+import type { Core } from "../../cluster/core/core.ts";
 import { featureLevelOf } from "../../cluster/peers/feature-levels.ts";
 import { requestRegion } from "../../cluster/peers/request-region.ts";
-import type { Core } from "../../cluster/core/core.ts";
 import type { LinearizableBuckets } from "../../linearizable/linearizable-buckets.ts";
 
 export interface QueriedBucketParts extends Pick<Core, "self" | "cluster" | "buckets"> {

@@ -6,8 +6,8 @@ import {
   termRangeOf,
   type View,
   viewOf,
-} from "@coterie/shard-engine/internal";
-import type { QueryIndexRequest } from "@coterie/wire/internal";
+} from "@coterie/shard-engine";
+import type { QueryIndexRequest } from "@coterie/wire";
 import type { NamedIndex } from "../../cluster/buckets/index-definitions.ts";
 
 /** Values may be secrets, and an error may be logged. So an error says what a value is, and does not quote it. */

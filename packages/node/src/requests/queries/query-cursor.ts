@@ -15,8 +15,8 @@ import {
   termOfPosition,
   VIEW,
   type View,
-} from "@coterie/shard-engine/internal";
-import type { QueryIndexRequest } from "@coterie/wire/internal";
+} from "@coterie/shard-engine";
+import type { QueryIndexRequest } from "@coterie/wire";
 import type { NamedIndex } from "../../cluster/buckets/index-definitions.ts";
 import type { IndexFormat } from "./queried-bucket.ts";
 import { type QueriedTerms, termsOfQuery } from "./query-bounds.ts";

@@ -8,8 +8,8 @@ import {
   TERM_BYTES_MAX,
   type TermRange,
   termOfPosition,
-} from "@coterie/shard-engine/internal";
-import type { IndexMatch } from "@coterie/wire/internal";
+} from "@coterie/shard-engine";
+import type { IndexMatch } from "@coterie/wire";
 import { type Failure, isFailure } from "../../local/wire/failure.ts";
 import { type Entries, orderOf } from "../../local/wire/index-entries.ts";
 import { fingerprintOf, type QueryCursor } from "./query-cursor.ts";

@@ -1,8 +1,12 @@
 import type { RowKey } from "@coterie/core";
-import { parseRowKey } from "@coterie/shard-engine";
-import { JsonFields } from "@coterie/shard-engine/internal";
-import { Encoding, type GetRequest, type GetResponse } from "@coterie/wire";
-import { type QueryIndexRequest, weighPage } from "@coterie/wire/internal";
+import { JsonFields, parseRowKey } from "@coterie/shard-engine";
+import {
+  Encoding,
+  type GetRequest,
+  type GetResponse,
+  type QueryIndexRequest,
+  weighPage,
+} from "@coterie/wire";
 import { type Failure, isFailure } from "../../local/wire/failure.ts";
 import type { QueriedTerms } from "./query-bounds.ts";
 import type { ReadKey } from "./query-page.ts";

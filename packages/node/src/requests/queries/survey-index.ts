@@ -1,4 +1,4 @@
-import { VIEW } from "@coterie/shard-engine/internal";
+import { VIEW } from "@coterie/shard-engine";
 import type { NamedIndex } from "../../cluster/buckets/index-definitions.ts";
 import type { Core } from "../../cluster/core/core.ts";
 import { IndexStep, type IndexStepParts, type Survey } from "./index-step.ts";

@@ -1,9 +1,9 @@
 import type { Clock, NodeId } from "@coterie/core";
 import { type Replicas, reasonOf } from "@coterie/quorum";
 import { type Era, FIRST_ERA } from "@coterie/versions";
+import type { ForwardingParts } from "../../cluster/forwarding/ask-coordinators.ts";
 import type { Cluster } from "../../cluster/peers/cluster.ts";
 import type { Peers } from "../../cluster/peers/peers.ts";
-import type { ForwardingParts } from "../../cluster/forwarding/ask-coordinators.ts";
 import type { RingGossip } from "../../cluster/ring/installed/ring-gossip.ts";
 import type { RequestTarget } from "../key-request.ts";
 

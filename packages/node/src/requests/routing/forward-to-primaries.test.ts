@@ -14,8 +14,8 @@ import {
 } from "@coterie/wire";
 import { expect, test } from "vitest";
 import { NOBODY_LATE } from "../../../test/nobody-late.ts";
-import { defaultBucket } from "../../cluster/buckets/bucket-definition.ts";
 import { rejectedCall } from "../../api/peer-calls/peer-service.ts";
+import { defaultBucket } from "../../cluster/buckets/bucket-definition.ts";
 import { failure } from "../../local/wire/failure.ts";
 import { RequestRouter } from "./request-router.ts";
 

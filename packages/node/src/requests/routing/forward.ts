@@ -1,7 +1,10 @@
 // Whom a node asks to coordinate a request for a key of which it is no primary: the primaries, then the fallbacks.
 import type { NodeId } from "@coterie/core";
 import { Error_Code } from "@coterie/wire";
-import { askCoordinators, type ForwardingParts } from "../../cluster/forwarding/ask-coordinators.ts";
+import {
+  askCoordinators,
+  type ForwardingParts,
+} from "../../cluster/forwarding/ask-coordinators.ts";
 import { type Failure, failure } from "../../local/wire/failure.ts";
 import { type AnswerOf, isWrite, type RequestKind } from "../../local/wire/request-kinds.ts";
 import type { RoutedRequest } from "../key-request.ts";

@@ -6,7 +6,12 @@ import { Error_Code, WriteEffect } from "@coterie/wire";
 import { requestRegion } from "../../cluster/peers/request-region.ts";
 import type { NodeStore } from "../../local/storage/node-store.ts";
 import { type Failure, failure, isFailure } from "../../local/wire/failure.ts";
-import { type AnswerOf, isSloppy, isWrite, type RequestKind } from "../../local/wire/request-kinds.ts";
+import {
+  type AnswerOf,
+  isSloppy,
+  isWrite,
+  type RequestKind,
+} from "../../local/wire/request-kinds.ts";
 import type { RequestTarget, RoutedRequest } from "../key-request.ts";
 import { type EraOfPrimariesParts, eraOfPrimaries } from "./era-of-primaries.ts";
 import { askFallbacks, type Forwarded, forwardToPrimaries } from "./forward.ts";

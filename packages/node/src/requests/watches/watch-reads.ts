@@ -1,11 +1,11 @@
 import { toBinary } from "@bufbuild/protobuf";
 import { sleep, type Timers, toHex } from "@coterie/core";
-import { Error_Code } from "@coterie/wire";
 import {
+  Error_Code,
   type GetRangeRequest,
   GetRangeRequestSchema,
   type GetRequest,
-} from "@coterie/wire/internal";
+} from "@coterie/wire";
 import { withinTime } from "../../local/background/within-time.ts";
 import { type Failure, failure } from "../../local/wire/failure.ts";
 import { isGet } from "../../local/wire/request-kinds.ts";

@@ -2,7 +2,7 @@
 
 import { ByteWriter, bytesEqual, xxh64 } from "@coterie/core";
 import { EMPTY_VERSIONS, readContextToken } from "@coterie/versions";
-import type { GetRangeResponse, GetResponse, Sibling, Wait } from "@coterie/wire/internal";
+import type { GetRangeResponse, GetResponse, Sibling, Wait } from "@coterie/wire";
 import { checksumOf } from "../../local/wire/tokens.ts";
 import { firstExpiryOf } from "../data-types/typed-answer.ts";
 

@@ -1,18 +1,19 @@
 import { type NodeId, type RowKey, sleep } from "@coterie/core";
 import { partitionOfRow } from "@coterie/shard-engine";
-import { Error_Code, Level } from "@coterie/wire";
 import {
   type AwaitChange,
   type AwaitChangeResult,
+  Error_Code,
+  Level,
   Regions,
   type Wait,
-} from "@coterie/wire/internal";
+} from "@coterie/wire";
 import { rowOf } from "../../cluster/buckets/bucket-of-row.ts";
+import type { CoreWith } from "../../cluster/core/core.ts";
+import type { LongPoll } from "../../cluster/overload/long-polls.ts";
 import { askPeer } from "../../cluster/peers/ask-peer.ts";
 import { requestRegion } from "../../cluster/peers/request-region.ts";
-import type { CoreWith } from "../../cluster/core/core.ts";
 import type { LinearizableBuckets } from "../../linearizable/linearizable-buckets.ts";
-import type { LongPoll } from "../../cluster/overload/long-polls.ts";
 import { type Failure, failure, isFailure } from "../../local/wire/failure.ts";
 import { keyOf } from "../../local/wire/request-key.ts";
 import { isGet } from "../../local/wire/request-kinds.ts";

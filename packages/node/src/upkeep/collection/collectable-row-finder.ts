@@ -2,10 +2,10 @@ import {
   CLOCK_DIFFERENCE_MS_MAX,
   type Clock,
   compareTokens,
+  LEVEL_OF,
   type Token,
   xxh64,
 } from "@coterie/core";
-import { LEVEL_OF } from "@coterie/core/internal";
 import type { TreeId } from "@coterie/merkle-tree";
 import { type Candidate, type CollectableRow, isDeletable } from "@coterie/shard-engine";
 import { bucketOfRow } from "../../cluster/buckets/bucket-of-row.ts";

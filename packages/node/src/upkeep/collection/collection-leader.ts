@@ -1,13 +1,20 @@
-import { inLanes, type NodeId, type RowKey, randomBytes, sleep, toHex } from "@coterie/core";
-import { LEVEL_OF } from "@coterie/core/internal";
+import {
+  inLanes,
+  LEVEL_OF,
+  type NodeId,
+  type RowKey,
+  randomBytes,
+  sleep,
+  toHex,
+} from "@coterie/core";
 import { type CollectableRow, partitionOfRow } from "@coterie/shard-engine";
 import { causalityOf, changedAtMs, decodeVersions, live } from "@coterie/versions";
 import { type CollectionCall, type CollectionResult, Refusal } from "@coterie/wire";
-import { PassLoop } from "../../local/background/pass-loop.ts";
+import type { CoreWith } from "../../cluster/core/core.ts";
 import { askPeer } from "../../cluster/peers/ask-peer.ts";
 import { featureLevelOf } from "../../cluster/peers/feature-levels.ts";
 import { AS_TRANSFER } from "../../cluster/peers/transfer-window.ts";
-import type { CoreWith } from "../../cluster/core/core.ts";
+import { PassLoop } from "../../local/background/pass-loop.ts";
 import type { CollectionOptions } from "../../storage-node-config.ts";
 import { GRACE_MS } from "../../storage-node-config.ts";
 import {

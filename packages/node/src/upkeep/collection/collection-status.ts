@@ -1,5 +1,5 @@
 import type { RoundOutcome } from "@coterie/collection";
-import { groupByReason } from "@coterie/core/internal";
+import { groupByReason } from "@coterie/core";
 import { isDeletable } from "@coterie/shard-engine";
 import { type DueRows, type RoundScope, scopeKey } from "./collectable-row-finder.ts";
 

@@ -1,20 +1,20 @@
 import { create } from "@bufbuild/protobuf";
 import type { NodeId } from "@coterie/core";
-import { nodesInWords } from "@coterie/core/internal";
+import { nodesInWords } from "@coterie/core";
 import type { RingRecord } from "@coterie/hash-ring";
 import { CollectionCallSchema, type CollectionResult, type PartitionEra } from "@coterie/wire";
-import { PassLoop } from "../../local/background/pass-loop.ts";
 import { rulesOf } from "../../cluster/buckets/bucket-rules.ts";
 import type { Buckets } from "../../cluster/buckets/buckets.ts";
+import type { Core } from "../../cluster/core/core.ts";
 import { askPeer } from "../../cluster/peers/ask-peer.ts";
 import type { Cluster } from "../../cluster/peers/cluster.ts";
 import type { Peers } from "../../cluster/peers/peers.ts";
-import type { Core } from "../../cluster/core/core.ts";
-import { faultEvent } from "../../node-event.ts";
+import { PassLoop } from "../../local/background/pass-loop.ts";
 import type { NodeFacts } from "../../local/storage/node-facts.ts";
 import type { NodeStore } from "../../local/storage/node-store.ts";
 import { StoreFailure } from "../../local/storage/store-failure.ts";
 import { eraFromWire } from "../../local/wire/era.ts";
+import { faultEvent } from "../../node-event.ts";
 import { countOwnersToHear, type EraKnowledge } from "./owners-to-hear.ts";
 
 const ASK_TIMEOUT_MS = 3_000;

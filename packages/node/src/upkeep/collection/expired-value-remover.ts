@@ -1,16 +1,16 @@
 import type { NodeId } from "@coterie/core";
-import { LEVEL_OF } from "@coterie/core/internal";
+import { LEVEL_OF } from "@coterie/core";
 import type { CollectableRow } from "@coterie/shard-engine";
 import { Refusal } from "@coterie/wire";
-import { PassLoop } from "../../local/background/pass-loop.ts";
 import { bucketOfRow } from "../../cluster/buckets/bucket-of-row.ts";
+import type { CoreWith } from "../../cluster/core/core.ts";
 import { askPeer } from "../../cluster/peers/ask-peer.ts";
 import { featureLevelOf } from "../../cluster/peers/feature-levels.ts";
 import { AS_TRANSFER } from "../../cluster/peers/transfer-window.ts";
-import type { CoreWith } from "../../cluster/core/core.ts";
+import { PassLoop } from "../../local/background/pass-loop.ts";
+import { collectionCallOf } from "../../local/wire/collection-call.ts";
 import type { CollectionOptions } from "../../storage-node-config.ts";
 import { GRACE_MS } from "../../storage-node-config.ts";
-import { collectionCallOf } from "../../local/wire/collection-call.ts";
 import {
   type ChangedScope,
   CollectableRowFinder,

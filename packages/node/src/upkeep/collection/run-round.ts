@@ -6,7 +6,7 @@ import {
 } from "@coterie/collection";
 import type { NodeId } from "@coterie/core";
 import type { CollectableRow, RoundIdentity } from "@coterie/shard-engine";
-import { dropsNotes } from "@coterie/shard-engine/internal";
+import { dropsNotes } from "@coterie/shard-engine";
 import type { RoundNumber } from "@coterie/versions";
 import { type CollectionCall, type CollectionResult, Refusal } from "@coterie/wire";
 import { collectionCallOf } from "../../local/wire/collection-call.ts";

@@ -18,9 +18,9 @@ import {
   subsumes,
 } from "@coterie/versions";
 import { bucketOfRow, isDroppedRow } from "../../cluster/buckets/bucket-of-row.ts";
+import type { CoreWith } from "../../cluster/core/core.ts";
 import { areFarApart } from "../../cluster/peers/request-region.ts";
 import { AS_TRANSFER } from "../../cluster/peers/transfer-window.ts";
-import type { CoreWith } from "../../cluster/core/core.ts";
 import { guardDecoding } from "../../local/wire/guard-decoding.ts";
 
 export type HandoffParts = CoreWith<

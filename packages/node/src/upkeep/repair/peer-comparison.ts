@@ -10,13 +10,13 @@ import {
   bytesEqual,
   type Clock,
   CodecError,
+  LEVEL_OF,
   type NodeId,
   type Random,
   type RowKey,
   type Timers,
   type Token,
 } from "@coterie/core";
-import { LEVEL_OF } from "@coterie/core/internal";
 import {
   decodeExchangeReply,
   type ExchangeRequest,
@@ -29,8 +29,8 @@ import type { Bucket } from "@coterie/quorum";
 import { causalityOf, type Era } from "@coterie/versions";
 import { CompareRootsSchema, ExchangeLeavesSchema } from "@coterie/wire";
 import { bucketOfRow, isDroppedRow } from "../../cluster/buckets/bucket-of-row.ts";
-import { AS_TRANSFER } from "../../cluster/peers/transfer-window.ts";
 import type { CoreWith } from "../../cluster/core/core.ts";
+import { AS_TRANSFER } from "../../cluster/peers/transfer-window.ts";
 import type { CopyPurpose, PacedCopy } from "../../cluster/replicas/copy-pace.ts";
 import { askInEpoch } from "../../cluster/ring/installed/ask-in-epoch.ts";
 import { bytesOfTokens, tokensOf } from "../../local/wire/tokens.ts";

@@ -1,5 +1,4 @@
-import { sleep, type Timers } from "@coterie/core";
-import { LAST_EPOCH, nodesInWords } from "@coterie/core/internal";
+import { LAST_EPOCH, nodesInWords, sleep, type Timers } from "@coterie/core";
 import { oldAndNewOwners } from "@coterie/hash-ring";
 import {
   type NewestRecord,
@@ -7,12 +6,12 @@ import {
   type RingRegister,
   stepToEpoch,
 } from "@coterie/rebalance";
-import { EPOCH_OF_SKIP } from "@coterie/shard-engine/internal";
-import { PassLoop } from "../../local/background/pass-loop.ts";
+import { EPOCH_OF_SKIP } from "@coterie/shard-engine";
+import type { Core } from "../../cluster/core/core.ts";
 import type { Cluster } from "../../cluster/peers/cluster.ts";
 import type { Peers } from "../../cluster/peers/peers.ts";
-import type { Core } from "../../cluster/core/core.ts";
 import type { InstalledRing } from "../../cluster/ring/installed/installed-ring.ts";
+import { PassLoop } from "../../local/background/pass-loop.ts";
 import type { NodeStore, RecoveringPartition } from "../../local/storage/node-store.ts";
 
 export interface RecoveryEpochsParts extends Pick<Core, "self" | "clock"> {

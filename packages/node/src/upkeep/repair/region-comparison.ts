@@ -8,10 +8,10 @@ import {
 } from "@coterie/anti-entropy";
 import { inLanes, type NodeId } from "@coterie/core";
 import type { TreeId } from "@coterie/merkle-tree";
-import { PassLoop } from "../../local/background/pass-loop.ts";
 import { replicationFactorsOf } from "../../cluster/buckets/bucket-rules.ts";
 import type { CoreWith } from "../../cluster/core/core.ts";
 import type { LinearizableComparison } from "../../linearizable/linearizable-comparison.ts";
+import { PassLoop } from "../../local/background/pass-loop.ts";
 
 export interface RegionComparisonParts
   extends Pick<AntiEntropyOptions, "intervalMs" | "settleMs">,

@@ -6,13 +6,12 @@ import {
 } from "@coterie/anti-entropy";
 import type { Stuck } from "@coterie/anti-entropy/internal";
 import { layoutsOf } from "@coterie/hash-ring/internal";
-import { countToOverlapEveryQuorum, type QuorumRules } from "@coterie/rebalance";
-import { lastHintBlockers } from "@coterie/rebalance/internal";
-import { EPOCH_OF_SKIP } from "@coterie/shard-engine/internal";
-import { RELEASED_WORDS } from "@coterie/wire/internal";
+import { countToOverlapEveryQuorum, lastHintBlockers, type QuorumRules } from "@coterie/rebalance";
+import { EPOCH_OF_SKIP } from "@coterie/shard-engine";
+import { RELEASED_WORDS } from "@coterie/wire";
 import { rulesOf } from "../../cluster/buckets/bucket-rules.ts";
-import { recoverySources } from "../../cluster/peers/recovery-sources.ts";
 import type { CoreWith } from "../../cluster/core/core.ts";
+import { recoverySources } from "../../cluster/peers/recovery-sources.ts";
 import type { LinearizableCopier } from "../../linearizable/linearizable-copier.ts";
 import type { RecoveringPartition } from "../../local/storage/node-store.ts";
 import { StoreFailure } from "../../local/storage/store-failure.ts";

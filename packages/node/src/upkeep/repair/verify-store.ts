@@ -1,6 +1,6 @@
 import { sleep } from "@coterie/core";
 import type { ShardStats } from "@coterie/shard-engine";
-import type { Verification } from "@coterie/wire/internal";
+import type { Verification } from "@coterie/wire";
 import type { CoreWith } from "../../cluster/core/core.ts";
 
 /** A step that fails goes past the damage, so many fail in a row only if the shard cannot work at all. */

@@ -1,9 +1,8 @@
 import type { NodeId } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
 import { type Layout, layoutsOf } from "@coterie/hash-ring/internal";
-import type { HandoverReport, Side } from "@coterie/rebalance/internal";
-import { LINEARIZABLE_RULES } from "@coterie/shard-engine";
-import { EPOCH_OF_SKIP } from "@coterie/shard-engine/internal";
+import type { HandoverReport, Side } from "@coterie/rebalance";
+import { EPOCH_OF_SKIP, LINEARIZABLE_RULES } from "@coterie/shard-engine";
 import type { Core } from "../../cluster/core/core.ts";
 import type { LinearizableCopier } from "../../linearizable/linearizable-copier.ts";
 import { scanWholePartition } from "../../linearizable/partition-keys.ts";

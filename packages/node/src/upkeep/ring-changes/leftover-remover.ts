@@ -1,15 +1,14 @@
-import { inLanes, type NodeId, toHex } from "@coterie/core";
-import { backoffMs } from "@coterie/core/internal";
+import { backoffMs, inLanes, type NodeId, toHex } from "@coterie/core";
 import type { RingRecord, RingView } from "@coterie/hash-ring";
 import { ALL_REGIONS } from "@coterie/hash-ring/internal";
 import type { LeftoverReport } from "@coterie/rebalance";
-import type { Obstacle } from "../../local/background/obstacle.ts";
-import { PassLoop } from "../../local/background/pass-loop.ts";
 import { bucketOfRow } from "../../cluster/buckets/bucket-of-row.ts";
 import { replicationFactorsOf } from "../../cluster/buckets/bucket-rules.ts";
 import type { CoreWith } from "../../cluster/core/core.ts";
 import { type ReadPartitionParts, readPartition } from "../../cluster/replicas/read-partition.ts";
 import type { BucketRow } from "../../cluster/replicas/row-copier.ts";
+import type { Obstacle } from "../../local/background/obstacle.ts";
+import { PassLoop } from "../../local/background/pass-loop.ts";
 
 export type LeftoverRemoverParts = ReadPartitionParts &
   CoreWith<"buckets" | "rowCopier" | "copyPace" | "isQuiet">;

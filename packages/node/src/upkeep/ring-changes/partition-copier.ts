@@ -1,14 +1,13 @@
 import { findEmptyPartitions } from "@coterie/anti-entropy";
-import { inLanes, type NodeId, type RowKey, sleep } from "@coterie/core";
-import { backoffMs } from "@coterie/core/internal";
+import { backoffMs, inLanes, type NodeId, type RowKey, sleep } from "@coterie/core";
 import type { Bucket } from "@coterie/quorum";
 import type { QuorumRules, ScanDuty } from "@coterie/rebalance";
-import { type DutyReport, dutiesAround, reportedDuties } from "@coterie/rebalance/internal";
-import { PassLoop } from "../../local/background/pass-loop.ts";
+import { type DutyReport, dutiesAround, reportedDuties } from "@coterie/rebalance";
 import { allRulesOf } from "../../cluster/buckets/bucket-rules.ts";
 import type { CoreWith } from "../../cluster/core/core.ts";
-import type { LinearizableCopier, TakenStates } from "../../linearizable/linearizable-copier.ts";
 import { type ReadPartitionResult, readPartition } from "../../cluster/replicas/read-partition.ts";
+import type { LinearizableCopier, TakenStates } from "../../linearizable/linearizable-copier.ts";
+import { PassLoop } from "../../local/background/pass-loop.ts";
 import type { CopiedPartitions } from "./copied-partitions.ts";
 
 export interface PartitionCopierParts

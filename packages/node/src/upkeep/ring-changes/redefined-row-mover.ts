@@ -1,5 +1,5 @@
-import { PassLoop } from "../../local/background/pass-loop.ts";
 import type { CoreWith } from "../../cluster/core/core.ts";
+import { PassLoop } from "../../local/background/pass-loop.ts";
 
 export interface RedefinedRowMoverParts extends CoreWith<"cluster" | "buckets" | "rowCopier"> {
   /** Called when rows were moved. Some may not belong to this node any more. */

@@ -1,7 +1,7 @@
 import { oldAndNewOwners, type RingRecord, RingView } from "@coterie/hash-ring";
 import { nextStep } from "@coterie/rebalance";
-import { PassLoop } from "../../local/background/pass-loop.ts";
 import type { CoreWith } from "../../cluster/core/core.ts";
+import { PassLoop } from "../../local/background/pass-loop.ts";
 import { faultEvent } from "../../node-event.ts";
 
 export type RingChangeDriverParts = CoreWith<

@@ -1,8 +1,8 @@
 import type { Core } from "../../cluster/core/core.ts";
 import type { Answering } from "../../cluster/core/feature.ts";
-import type { HintsFeature } from "../hints/wire-hints.ts";
 import type { LinearizableFeature } from "../../linearizable/wire-linearizable.ts";
 import { reportToWire } from "../../local/wire/ring-report.ts";
+import type { HintsFeature } from "../hints/wire-hints.ts";
 import { CopiedPartitions } from "./copied-partitions.ts";
 import { LeftoverRemover } from "./leftover-remover.ts";
 import { PartitionCopier } from "./partition-copier.ts";

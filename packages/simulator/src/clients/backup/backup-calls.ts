@@ -8,12 +8,11 @@ import {
   type Cluster,
   type Faults,
   unreadIn,
-} from "@coterie/backup/internal";
+} from "@coterie/backup";
 import { NodeChoice, type NodeReply, type NodeView } from "@coterie/client/internal";
 import { below, pick, sleep, type Timers } from "@coterie/core";
 import type { Failure } from "@coterie/node";
-import { isFailure } from "@coterie/node";
-import { serveOperation } from "@coterie/node/internal";
+import { isFailure, serveOperation } from "@coterie/node";
 import { AdminService, create, Error_Code, GetTopologyRequestSchema } from "@coterie/wire";
 import type { SimulatedMachine } from "../../cluster/simulated-machine.ts";
 import type { Harness } from "../harness.ts";

@@ -7,9 +7,9 @@ import {
   MEMORY_CODECS,
   MemoryDisk,
   MemoryVolume,
-} from "@coterie/backup/internal";
+} from "@coterie/backup";
 import { pick, sleep } from "@coterie/core";
-import type { BackupMark } from "@coterie/wire/internal";
+import type { BackupMark } from "@coterie/wire";
 import { asksToFinalize } from "../../cluster/operator-reading.ts";
 import { MachineClock, SimulatedProcess } from "../../cluster/simulated-process.ts";
 import type { Harness } from "../harness.ts";

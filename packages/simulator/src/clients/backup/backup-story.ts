@@ -14,12 +14,12 @@ import {
   type PlanOutput,
   readManifest,
   Undo,
-} from "@coterie/backup/internal";
+} from "@coterie/backup";
 import type { RawBucket, Store } from "@coterie/client/core";
 import { decodeUtf8, encodeUtf8 } from "@coterie/core";
 import type { CollectionOptions } from "@coterie/node";
 import { live } from "@coterie/versions";
-import type { BackupMark } from "@coterie/wire/internal";
+import type { BackupMark } from "@coterie/wire";
 import type { Harness } from "../harness.ts";
 import { BackupCalls } from "./backup-calls.ts";
 import { BackupMachine } from "./backup-machine.ts";

@@ -1,5 +1,5 @@
 // What can happen to a continuous backup in weeks. Each episode begins and ends with right clocks.
-import { diskError, type Fault } from "@coterie/backup/internal";
+import { diskError, type Fault } from "@coterie/backup";
 import { below, pick } from "@coterie/core";
 import type { Violation } from "../../checkers/violation.ts";
 import { BackupCalls } from "./backup-calls.ts";

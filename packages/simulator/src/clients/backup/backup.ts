@@ -1,6 +1,6 @@
-import { BackupError, type Directory, openBackup, saveCluster } from "@coterie/backup/internal";
+import { BackupError, type Directory, openBackup, saveCluster } from "@coterie/backup";
 import { below, pick } from "@coterie/core";
-import type { BackupMark } from "@coterie/wire/internal";
+import type { BackupMark } from "@coterie/wire";
 import {
   type Contents,
   checkItems,

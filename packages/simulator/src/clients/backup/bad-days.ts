@@ -6,7 +6,7 @@ import {
   openBackup,
   type SavedCluster,
   saveCluster,
-} from "@coterie/backup/internal";
+} from "@coterie/backup";
 import { below, pick, shuffle, toHex } from "@coterie/core";
 import { checkItems, checkReceiptsAddUp, type MarkTimes } from "../../checkers/backup.ts";
 import type { Harness } from "../harness.ts";

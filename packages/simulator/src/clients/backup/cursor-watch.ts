@@ -1,16 +1,17 @@
 import { fromBinary, isMessage, toBinary } from "@bufbuild/protobuf";
 import { assert, type NodeId, toHex } from "@coterie/core";
 import { isFailure } from "@coterie/node";
-import { type Bucket, Error_Code } from "@coterie/wire";
 import {
   BackupCursorSchema,
   type BackupMark,
+  type Bucket,
+  Error_Code,
   type ReadBackupChangesRequest,
   ReadBackupChangesRequestSchema,
   type ReadBackupChangesResponse,
   ReadBackupChangesResponseSchema,
   ReadBackupChangesRequest_Step as Step,
-} from "@coterie/wire/internal";
+} from "@coterie/wire";
 import type { MarkTimes } from "../../checkers/backup.ts";
 import type { Harness } from "../harness.ts";
 import { JournalLosses } from "./journal-losses.ts";

@@ -5,7 +5,7 @@ import {
   openBackup,
   restoreCluster,
   saveCluster,
-} from "@coterie/backup/internal";
+} from "@coterie/backup";
 import { type Bookmark, CoterieError, counter, set } from "@coterie/client/core";
 import { below, pick } from "@coterie/core";
 import type { Violation } from "../../checkers/violation.ts";

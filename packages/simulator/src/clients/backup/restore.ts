@@ -1,4 +1,4 @@
-import { BackupError, type Mark, openBackup, restoreCluster } from "@coterie/backup/internal";
+import { BackupError, type Mark, openBackup, restoreCluster } from "@coterie/backup";
 import { parseRowKey } from "@coterie/shard-engine";
 import { violationOf } from "../../checkers/backup.ts";
 import type { Violation } from "../../checkers/violation.ts";

@@ -1,4 +1,4 @@
-import type { Backup, Mark } from "@coterie/backup/internal";
+import type { Backup, Mark } from "@coterie/backup";
 import { jsonOf } from "@coterie/data-types";
 import { parseRowKey } from "@coterie/shard-engine";
 import { decodeVersions } from "@coterie/versions";

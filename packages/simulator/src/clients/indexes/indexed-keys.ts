@@ -1,6 +1,5 @@
 import { below, decodeUtf8, encodeUtf8, pick, randomBytes, toHex } from "@coterie/core";
-import { Encoding, type Sibling } from "@coterie/wire";
-import { CommitKey_Action } from "@coterie/wire/internal";
+import { CommitKey_Action, Encoding, type Sibling } from "@coterie/wire";
 import type { IndexedValue, IndexedWrite } from "../../checkers/queries.ts";
 import { keyFields } from "../client-answer.ts";
 import type { Harness } from "../harness.ts";

@@ -1,5 +1,4 @@
-import { below, decodeUtf8, pick } from "@coterie/core";
-import { LEVEL_OF } from "@coterie/core/internal";
+import { below, decodeUtf8, LEVEL_OF, pick } from "@coterie/core";
 import { BucketMode } from "@coterie/wire";
 import {
   type AnsweredQuery,

@@ -1,6 +1,5 @@
 import { CoterieError, type Store } from "@coterie/client/core";
-import { below, pick } from "@coterie/core";
-import { LEVEL_OF } from "@coterie/core/internal";
+import { below, LEVEL_OF, pick } from "@coterie/core";
 import { LEADER_STEPS, nextSenderOf, unfinishedOn } from "../../cluster/transaction-steps.ts";
 import { keepLooking } from "../feed/expiry-causes.ts";
 import type { Harness } from "../harness.ts";

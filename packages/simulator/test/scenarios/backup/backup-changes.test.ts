@@ -4,25 +4,23 @@ import { isFailure } from "@coterie/node";
 import { parseRowKey, rowKey } from "@coterie/shard-engine";
 import { decodeVersions, EMPTY_VERSIONS, encodeVersions, JoinedParts } from "@coterie/versions";
 import {
+  BackupCursorSchema,
   type BackupRow,
   BucketMode,
   CreateBucketRequestSchema,
   create,
+  DropBucketRequestSchema,
   Error_Code,
   type ExchangeRequest,
   PlanClusterBackupRequestSchema,
   PutRequestSchema,
-  ReadClusterBackupRequestSchema,
-  RestoreRowsRequestSchema,
-} from "@coterie/wire";
-import {
-  BackupCursorSchema,
-  DropBucketRequestSchema,
   ReadBackupChangesRequestSchema,
   ReadBackupChangesResponseSchema,
+  ReadClusterBackupRequestSchema,
+  RestoreRowsRequestSchema,
   SetFeedRequestSchema,
   ReadBackupChangesRequest_Step as Step,
-} from "@coterie/wire/internal";
+} from "@coterie/wire";
 import { afterEach, expect, it } from "vitest";
 import { Scenario, type ScenarioOptions } from "../../../src/scenario/scenario.ts";
 

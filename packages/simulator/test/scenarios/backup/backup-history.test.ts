@@ -1,5 +1,5 @@
 // How a continuous backup chooses and keeps its moments. Each episode also checks the history by itself.
-import { diskError, type Faults, saveCluster } from "@coterie/backup/internal";
+import { diskError, type Faults, saveCluster } from "@coterie/backup";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { BackupCalls } from "../../../src/clients/backup/backup-calls.ts";
 import { BackupMachine } from "../../../src/clients/backup/backup-machine.ts";

@@ -1,5 +1,5 @@
 // The shipped backup, follower and restore, with the shipped choice of nodes. The command reaches both sides of a cut.
-import { openBackup, restoreCluster } from "@coterie/backup/internal";
+import { openBackup, restoreCluster } from "@coterie/backup";
 import { encodeUtf8 } from "@coterie/core";
 import { isFailure } from "@coterie/node";
 import { BucketMode, create, PutRequestSchema } from "@coterie/wire";

@@ -4,14 +4,15 @@ import { isFailure } from "@coterie/node";
 import { partitionOfRow, rowKey } from "@coterie/shard-engine";
 import { decodeVersions, EMPTY_VERSIONS, encodeVersions } from "@coterie/versions";
 import {
+  AlterBucketRequestSchema,
   type BackupRow,
   BackupRowSchema,
+  DropBucketRequestSchema,
   GetRequestSchema,
   PutRequestSchema,
   ReadClusterBackupRequestSchema,
   RestoreRowsRequestSchema,
 } from "@coterie/wire";
-import { AlterBucketRequestSchema, DropBucketRequestSchema } from "@coterie/wire/internal";
 import { expect, it } from "vitest";
 import { createBucket } from "../../../src/clients/create-bucket.ts";
 import { QUORUMS } from "../../../src/clients/harness.ts";

@@ -9,7 +9,7 @@ import {
   rowsOfFiles,
   saveCluster,
   writeManifest,
-} from "@coterie/backup/internal";
+} from "@coterie/backup";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { BackupCalls } from "../../../src/clients/backup/backup-calls.ts";
 import { BackupMachine } from "../../../src/clients/backup/backup-machine.ts";

@@ -5,24 +5,22 @@ import { isFailure } from "@coterie/node";
 import { parseRowKey } from "@coterie/shard-engine";
 import { decodeVersions } from "@coterie/versions";
 import {
+  CommitKey_Action as Action,
   AmendRingChangeRequest_Order,
   AmendRingChangeRequestSchema,
   type BackupRow,
   BucketMode,
+  CommitRequestSchema,
   CreateBucketRequestSchema,
   create,
+  DropBucketRequestSchema,
   Encoding,
   Error_Code,
   type ExchangeRequest,
   PutRequestSchema,
+  ReadBackupChangesRequestSchema,
   ReadClusterBackupRequestSchema,
 } from "@coterie/wire";
-import {
-  CommitKey_Action as Action,
-  CommitRequestSchema,
-  DropBucketRequestSchema,
-  ReadBackupChangesRequestSchema,
-} from "@coterie/wire/internal";
 import { afterEach, expect, it } from "vitest";
 import { SdkProcess } from "../../../src/clients/sdk-process.ts";
 import { nextSenderOf } from "../../../src/cluster/transaction-steps.ts";

@@ -2,8 +2,7 @@ import { create, toBinary } from "@bufbuild/protobuf";
 import { encodeUtf8 } from "@coterie/core";
 import { isFailure } from "@coterie/node";
 import type { Bucket } from "@coterie/quorum";
-import { rowKey } from "@coterie/shard-engine";
-import { putMeta } from "@coterie/shard-engine/internal";
+import { putMeta, rowKey } from "@coterie/shard-engine";
 import {
   BucketMode,
   BucketSchema,

@@ -2,15 +2,16 @@ import { counter, type Store } from "@coterie/client/core";
 import { encodeUtf8 } from "@coterie/core";
 import { linearizableKeysOnDisk, partitionOfRow, rowKey, rowsOnDisk } from "@coterie/shard-engine";
 import {
+  AlterBucketRequestSchema,
   BucketMode,
   BucketSchema,
   create,
+  DropBucketRequestSchema,
   Error_Code,
   GetRequestSchema,
   PutRequestSchema,
   RepairRequestSchema,
 } from "@coterie/wire";
-import { AlterBucketRequestSchema, DropBucketRequestSchema } from "@coterie/wire/internal";
 import { afterEach, describe, expect, it } from "vitest";
 import { SdkProcess } from "../../../src/clients/sdk-process.ts";
 import { orError } from "../../../src/clients/single-writes.ts";

@@ -1,12 +1,15 @@
 import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import { isFailure } from "@coterie/node";
-import { putMeta } from "@coterie/shard-engine/internal";
-import { BucketSchema, create, type PeerCall, type PeerReply } from "@coterie/wire";
+import { putMeta } from "@coterie/shard-engine";
 import {
   BackupCursorSchema,
+  BucketSchema,
+  create,
   DropBucketRequestSchema,
+  type PeerCall,
+  type PeerReply,
   ReadBackupChangesRequestSchema,
-} from "@coterie/wire/internal";
+} from "@coterie/wire";
 import { afterEach, expect, it } from "vitest";
 import { SdkProcess } from "../../../src/clients/sdk-process.ts";
 import { Scenario } from "../../../src/scenario/scenario.ts";

@@ -3,13 +3,13 @@ import { encodeUtf8, type NodeId } from "@coterie/core";
 import { isFailure } from "@coterie/node";
 import {
   create,
+  DropBucketRequestSchema,
   GetRequestSchema,
   Level,
   PutRequestSchema,
   RestoreRowsRequestSchema,
   TouchRequestSchema,
 } from "@coterie/wire";
-import { DropBucketRequestSchema } from "@coterie/wire/internal";
 import { afterEach, expect, it } from "vitest";
 import { textOf } from "../../../src/clients/client-answer.ts";
 import { SdkProcess } from "../../../src/clients/sdk-process.ts";

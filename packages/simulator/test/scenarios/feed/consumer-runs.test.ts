@@ -1,7 +1,6 @@
 import type { ConsumeHandler, ConsumeOptions, StandardSchema, Store } from "@coterie/client/core";
 import { decodeUtf8, sleep } from "@coterie/core";
-import { create } from "@coterie/wire";
-import { ListConsumersRequestSchema, type Place, taskOf, withTask } from "@coterie/wire/internal";
+import { create, ListConsumersRequestSchema, type Place, taskOf, withTask } from "@coterie/wire";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { SdkProcess } from "../../../src/clients/sdk-process.ts";
 import { orError } from "../../../src/clients/single-writes.ts";

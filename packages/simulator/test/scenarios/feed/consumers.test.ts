@@ -7,7 +7,7 @@ import {
   set,
 } from "@coterie/client/core";
 import { below, sleep } from "@coterie/core";
-import { PLACE_AT_START } from "@coterie/wire/internal";
+import { PLACE_AT_START } from "@coterie/wire";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { SdkProcess } from "../../../src/clients/sdk-process.ts";
 import { orError } from "../../../src/clients/single-writes.ts";

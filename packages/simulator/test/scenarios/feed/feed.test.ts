@@ -1,13 +1,15 @@
 import { ByteWriter, decodeUtf8, encodeUtf8, xxh64 } from "@coterie/core";
 import { isFailure } from "@coterie/node";
-import { create, Error_Code, PutRequestSchema } from "@coterie/wire";
 import {
+  create,
   DropBucketRequestSchema,
+  Error_Code,
+  PutRequestSchema,
   ReadFeedRequestSchema,
   type ReadFeedResponse,
   Regions,
   SetFeedRequestSchema,
-} from "@coterie/wire/internal";
+} from "@coterie/wire";
 import { afterEach, describe, expect, it } from "vitest";
 import { createBucket } from "../../../src/clients/create-bucket.ts";
 import { SdkProcess } from "../../../src/clients/sdk-process.ts";

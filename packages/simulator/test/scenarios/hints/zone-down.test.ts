@@ -1,6 +1,5 @@
 import type { Store } from "@coterie/client/core";
-import { create } from "@coterie/wire";
-import { SetFeedRequestSchema } from "@coterie/wire/internal";
+import { create, SetFeedRequestSchema } from "@coterie/wire";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { SdkProcess } from "../../../src/clients/sdk-process.ts";
 import { orError } from "../../../src/clients/single-writes.ts";

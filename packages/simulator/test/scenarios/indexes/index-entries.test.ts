@@ -1,13 +1,17 @@
 // What one replica keeps of an index, as its queries show it. The cluster has one node, so no other can hide a fault.
 import { decodeUtf8, encodeUtf8 } from "@coterie/core";
 import { isFailure } from "@coterie/node";
-import { BucketMode, BucketSchema, create, Encoding, PutRequestSchema } from "@coterie/wire";
 import {
   AlterBucketRequestSchema,
+  BucketMode,
+  BucketSchema,
   CommitKey_Action,
   CommitRequestSchema,
+  create,
+  Encoding,
+  PutRequestSchema,
   QueryIndexRequestSchema,
-} from "@coterie/wire/internal";
+} from "@coterie/wire";
 import { afterEach, expect, it } from "vitest";
 import { Scenario } from "../../../src/scenario/scenario.ts";
 

@@ -1,7 +1,15 @@
 import { encodeUtf8, type NodeId } from "@coterie/core";
 import { isFailure } from "@coterie/node";
-import { create, Encoding, ExplainKeyRequestSchema, GetRequestSchema, Level } from "@coterie/wire";
-import { CommitKey_Action, CommitRequestSchema, Regions } from "@coterie/wire/internal";
+import {
+  CommitKey_Action,
+  CommitRequestSchema,
+  create,
+  Encoding,
+  ExplainKeyRequestSchema,
+  GetRequestSchema,
+  Level,
+  Regions,
+} from "@coterie/wire";
 import { afterEach, describe, expect, it } from "vitest";
 import { Scenario, type ScenarioOptions } from "../../../src/scenario/scenario.ts";
 import { IndexedBucket, keysOf, type MODES, type Query } from "./indexed-bucket.ts";

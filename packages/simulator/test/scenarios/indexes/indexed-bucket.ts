@@ -2,23 +2,21 @@ import type { MessageInitShape } from "@bufbuild/protobuf";
 import { decodeUtf8, encodeUtf8, type NodeId } from "@coterie/core";
 import { isFailure } from "@coterie/node";
 import {
+  AlterBucketRequestSchema,
   BucketMode,
   BucketSchema,
   create,
   DeleteRequestSchema,
+  DropBucketRequestSchema,
   Encoding,
   Error_Code,
   type Error as Failure,
   GetRequestSchema,
   PutRequestSchema,
-  ShowBucketRequestSchema,
-} from "@coterie/wire";
-import {
-  AlterBucketRequestSchema,
-  DropBucketRequestSchema,
   QueryIndexRequestSchema,
   type QueryIndexResponse,
-} from "@coterie/wire/internal";
+  ShowBucketRequestSchema,
+} from "@coterie/wire";
 import { expect } from "vitest";
 import type { Scenario } from "../../../src/scenario/scenario.ts";
 

@@ -1,4 +1,5 @@
 import { decodeUtf8, encodeUtf8, type NodeId } from "@coterie/core";
+import type { Regions } from "@coterie/wire";
 import {
   type BackupRow,
   BucketMode,
@@ -12,7 +13,6 @@ import {
   RepairRequestSchema,
   RestoreRowsRequestSchema,
 } from "@coterie/wire";
-import type { Regions } from "@coterie/wire/internal";
 import { expect } from "vitest";
 import { Scenario, type ScenarioOptions } from "../../../src/scenario/scenario.ts";
 

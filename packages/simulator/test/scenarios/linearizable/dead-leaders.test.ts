@@ -1,8 +1,7 @@
 // Transactions whose leader dies at a chosen step, while all other nodes go on.
 import type { LinearizableBucket } from "@coterie/client/core";
 import { encodeUtf8 } from "@coterie/core";
-import { create, Encoding } from "@coterie/wire";
-import { CommitKey_Action as Action, CommitRequestSchema } from "@coterie/wire/internal";
+import { CommitKey_Action as Action, CommitRequestSchema, create, Encoding } from "@coterie/wire";
 import { afterEach, describe, expect, it } from "vitest";
 import { SdkProcess } from "../../../src/clients/sdk-process.ts";
 import { orError } from "../../../src/clients/single-writes.ts";

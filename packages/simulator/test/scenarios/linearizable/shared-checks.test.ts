@@ -1,8 +1,14 @@
 // Transactions that only check a key, and the readers and writers that meet them.
 import type { LinearizableBucket } from "@coterie/client/core";
 import { encodeUtf8 } from "@coterie/core";
-import { create, Encoding, Error_Code, ExplainKeyRequestSchema } from "@coterie/wire";
-import { CommitKey_Action as Action, CommitRequestSchema } from "@coterie/wire/internal";
+import {
+  CommitKey_Action as Action,
+  CommitRequestSchema,
+  create,
+  Encoding,
+  Error_Code,
+  ExplainKeyRequestSchema,
+} from "@coterie/wire";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { DEADLINE_MS, transactionsAt } from "../../../explore/transactions/caller.ts";
 import {

@@ -1,8 +1,8 @@
 import { counter } from "@coterie/client/core";
 import { decodeUtf8, encodeUtf8 } from "@coterie/core";
 import { isFailure } from "@coterie/node";
+import type { GetTopResponse, TopEntry } from "@coterie/wire";
 import { create, GetRangeRequestSchema, PutRequestSchema } from "@coterie/wire";
-import type { GetTopResponse, TopEntry } from "@coterie/wire/internal";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { SdkProcess } from "../../../src/clients/sdk-process.ts";
 import { type OtherMode, Scenario } from "../../../src/scenario/scenario.ts";

@@ -1,6 +1,6 @@
 import type { Store } from "@coterie/client/core";
 import { encodeUtf8 } from "@coterie/core";
-import { serveOperation } from "@coterie/node/internal";
+import { serveOperation } from "@coterie/node";
 import {
   create,
   Error_Code,

@@ -1,8 +1,13 @@
 import { decodeUtf8 } from "@coterie/core";
 import { isFailure } from "@coterie/node";
 import type { ChangeRequest } from "@coterie/rebalance";
-import { AmendRingChangeRequest_Order, AmendRingChangeRequestSchema, create } from "@coterie/wire";
-import { ReadFeedRequestSchema, SetFeedRequestSchema } from "@coterie/wire/internal";
+import {
+  AmendRingChangeRequest_Order,
+  AmendRingChangeRequestSchema,
+  create,
+  ReadFeedRequestSchema,
+  SetFeedRequestSchema,
+} from "@coterie/wire";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { SdkProcess } from "../../../src/clients/sdk-process.ts";
 import { Scenario } from "../../../src/scenario/scenario.ts";

@@ -5,8 +5,8 @@ import {
   create,
   Error_Code,
   ExplainKeyRequestSchema,
+  Regions,
 } from "@coterie/wire";
-import { Regions } from "@coterie/wire/internal";
 import { afterEach, expect, it } from "vitest";
 import { SdkProcess } from "../../../src/clients/sdk-process.ts";
 import type { Scenario, ScenarioOptions } from "../../../src/scenario/scenario.ts";

@@ -5,10 +5,10 @@ import {
   GetRangeRequestSchema,
   GetRequestSchema,
   PutRequestSchema,
+  Regions,
   TouchRequestSchema,
   UpdateRequestSchema,
 } from "@coterie/wire";
-import { Regions } from "@coterie/wire/internal";
 import { describe, expect, it } from "vitest";
 import type { Message } from "../../../src/recording/messages.ts";
 import { Scenario, type ScenarioOptions } from "../../../src/scenario/scenario.ts";

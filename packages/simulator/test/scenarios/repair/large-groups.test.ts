@@ -6,8 +6,7 @@ import {
   rowKey,
   ShardEngine,
 } from "@coterie/shard-engine";
-import { create } from "@coterie/wire";
-import { DropBucketRequestSchema } from "@coterie/wire/internal";
+import { create, DropBucketRequestSchema } from "@coterie/wire";
 import { afterEach, expect, it } from "vitest";
 import { Scenario, type ScenarioOptions } from "../../../src/scenario/scenario.ts";
 

@@ -1,6 +1,6 @@
 import { type ClientDialer, Store } from "@coterie/client/core";
 import { encodeUtf8 } from "@coterie/core";
-import { serveOperation } from "@coterie/node/internal";
+import { serveOperation } from "@coterie/node";
 import { encodeContextToken, readContextToken } from "@coterie/versions";
 import {
   create,

@@ -1,5 +1,4 @@
-import { SeededRandom } from "@coterie/core";
-import { LAST_EPOCH } from "@coterie/core/internal";
+import { LAST_EPOCH, SeededRandom } from "@coterie/core";
 import { expect, it } from "vitest";
 import { Scenario } from "../../../src/scenario/scenario.ts";
 import { expectReplicasAgree } from "../agreement.ts";

@@ -2,8 +2,15 @@
 import { inspect } from "node:util";
 import type { CoterieError, Store } from "@coterie/client/core";
 import { decodeUtf8, encodeUtf8 } from "@coterie/core";
-import { create, Encoding, Error_Code, PutRequestSchema, TouchRequestSchema } from "@coterie/wire";
-import { CommitKey_Action, CommitRequestSchema } from "@coterie/wire/internal";
+import {
+  CommitKey_Action,
+  CommitRequestSchema,
+  create,
+  Encoding,
+  Error_Code,
+  PutRequestSchema,
+  TouchRequestSchema,
+} from "@coterie/wire";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { SdkProcess } from "../../../src/clients/sdk-process.ts";
 import { orError } from "../../../src/clients/single-writes.ts";

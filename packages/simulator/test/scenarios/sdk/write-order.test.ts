@@ -1,7 +1,6 @@
 // A write that is ordered by time does not undo a later one, wherever it sleeps and whichever clock is wrong.
 import { type CoterieError, register, type Store } from "@coterie/client/core";
-import { encodeUtf8 } from "@coterie/core";
-import { dateOfId } from "@coterie/core/internal";
+import { dateOfId, encodeUtf8 } from "@coterie/core";
 import { ClientCallSchema, create, Encoding } from "@coterie/wire";
 import { afterEach, describe, expect, test } from "vitest";
 import { ClientLinks } from "../../../src/clients/client-links.ts";

@@ -1,9 +1,9 @@
 import type { NodeId } from "@coterie/core";
 import { Refusal } from "@coterie/wire";
+import type { PeerAnswers, PeerRequests } from "../../../local/wire/request-kinds.ts";
 import { askPeer } from "../../peers/ask-peer.ts";
 import type { Peers } from "../../peers/peers.ts";
 import { AS_TRANSFER } from "../../peers/transfer-window.ts";
-import type { PeerAnswers, PeerRequests } from "../../../local/wire/request-kinds.ts";
 import type { RingGossip } from "./ring-gossip.ts";
 
 export interface AskInEpochParts {

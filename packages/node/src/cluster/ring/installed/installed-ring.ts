@@ -1,15 +1,14 @@
-import { type Clock, CodecError, type NodeId } from "@coterie/core";
-import { epochWarning } from "@coterie/core/internal";
+import { type Clock, CodecError, epochWarning, type NodeId } from "@coterie/core";
 import { RingView } from "@coterie/hash-ring";
 import type { RingSync } from "@coterie/wire";
-import { featureLevelOf, releaseOf } from "../../peers/feature-levels.ts";
-import type { NodeEvent } from "../../../node-event.ts";
 import { type NodeFacts, StartRefused } from "../../../local/storage/node-facts.ts";
 import {
   givenUpOwners,
   isNewerState,
   type RingRegisterState,
 } from "../../../local/storage/ring-register-state.ts";
+import type { NodeEvent } from "../../../node-event.ts";
+import { featureLevelOf, releaseOf } from "../../peers/feature-levels.ts";
 
 export interface InstalledRingParts {
   readonly self: NodeId;

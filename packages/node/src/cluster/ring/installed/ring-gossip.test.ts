@@ -3,12 +3,12 @@ import { SeededRandom } from "@coterie/core";
 import { VirtualTime } from "@coterie/core/testing";
 import { create, RingSyncSchema } from "@coterie/wire";
 import { expect, test } from "vitest";
-import { ClockCheck } from "../../peers/clock-check.ts";
-import type { NodeEvent } from "../../../node-event.ts";
 import {
   encodeRingRegisterState,
   type RingRegisterState,
 } from "../../../local/storage/ring-register-state.ts";
+import type { NodeEvent } from "../../../node-event.ts";
+import { ClockCheck } from "../../peers/clock-check.ts";
 import { InstalledRing } from "./installed-ring.ts";
 import { RingGossip } from "./ring-gossip.ts";
 

@@ -9,15 +9,15 @@ import {
   type Timers,
 } from "@coterie/core";
 import { type RingSync, RingSyncSchema } from "@coterie/wire";
-import { askPeer } from "../../peers/ask-peer.ts";
-import type { ClockCheck } from "../../peers/clock-check.ts";
-import type { Peers } from "../../peers/peers.ts";
-import type { NodeEvent } from "../../../node-event.ts";
 import {
   decodeRingRegisterState,
   encodeRingRegisterState,
 } from "../../../local/storage/ring-register-state.ts";
 import { StoreFailure } from "../../../local/storage/store-failure.ts";
+import type { NodeEvent } from "../../../node-event.ts";
+import { askPeer } from "../../peers/ask-peer.ts";
+import type { ClockCheck } from "../../peers/clock-check.ts";
+import type { Peers } from "../../peers/peers.ts";
 import type { InstalledRing } from "./installed-ring.ts";
 
 export interface RingGossipParts {

@@ -1,10 +1,13 @@
 import type { NodeId } from "@coterie/core";
-import { epochWarning, LAST_EPOCH, nodesInWords } from "@coterie/core/internal";
+import { epochWarning, LAST_EPOCH, nodesInWords } from "@coterie/core";
 import { oldAndNewOwners, type RingRecord } from "@coterie/hash-ring";
 import type { NewestRecord, ReplaceOutcome, RingRegister } from "@coterie/rebalance";
+import {
+  givenUpOwners,
+  type RingRegisterValue,
+} from "../../../local/storage/ring-register-state.ts";
 import type { Membership } from "../../peers/membership.ts";
 import type { Peers } from "../../peers/peers.ts";
-import { givenUpOwners, type RingRegisterValue } from "../../../local/storage/ring-register-state.ts";
 import { type ForceRingRegisterParts, forceRingRegister } from "./force-ring-register.ts";
 
 export interface ClusterRingRegisterParts extends ForceRingRegisterParts {

@@ -1,16 +1,16 @@
 import { create } from "@bufbuild/protobuf";
 import { type Clock, CodecError, type NodeId, type Random, type Timers } from "@coterie/core";
 import { RegisterCallSchema } from "@coterie/wire";
-import { askPeer } from "../../peers/ask-peer.ts";
-import type { KnownProcesses } from "../../peers/known-processes.ts";
-import type { Peers } from "../../peers/peers.ts";
-import type { NodeEvent } from "../../../node-event.ts";
 import type {
   RingRegisterAcceptor,
   RingRegisterRequest,
 } from "../../../local/storage/ring-register-acceptor.ts";
 import type { RingRegisterState } from "../../../local/storage/ring-register-state.ts";
 import { StoreFailure } from "../../../local/storage/store-failure.ts";
+import type { NodeEvent } from "../../../node-event.ts";
+import { askPeer } from "../../peers/ask-peer.ts";
+import type { KnownProcesses } from "../../peers/known-processes.ts";
+import type { Peers } from "../../peers/peers.ts";
 import type { InstalledRing } from "../installed/installed-ring.ts";
 import type { RingGossip } from "../installed/ring-gossip.ts";
 import { RingRegisterClient } from "./ring-register-client.ts";

@@ -1,9 +1,12 @@
 import { founders } from "@coterie/caspaxos";
 import { type NodeId, type Random, randomBytes, toHex } from "@coterie/core";
 import { forceRing, type ReplaceOutcome, type RingReports } from "@coterie/rebalance";
-import type { KnownProcesses } from "../../peers/known-processes.ts";
-import { acceptorSetsOf, type RingRegisterValue } from "../../../local/storage/ring-register-state.ts";
+import {
+  acceptorSetsOf,
+  type RingRegisterValue,
+} from "../../../local/storage/ring-register-state.ts";
 import { StoreFailure } from "../../../local/storage/store-failure.ts";
+import type { KnownProcesses } from "../../peers/known-processes.ts";
 import type { InstalledRing } from "../installed/installed-ring.ts";
 import type { RingGossip } from "../installed/ring-gossip.ts";
 import type { RingRegisterClient } from "./ring-register-client.ts";

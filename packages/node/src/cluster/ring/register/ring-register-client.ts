@@ -10,11 +10,11 @@ import {
   bytesEqual,
   type Clock,
   CodecError,
+  nodesInWords,
   type Random,
   type Timer,
   type Timers,
 } from "@coterie/core";
-import { nodesInWords } from "@coterie/core/internal";
 import { hasSeveralRegions } from "@coterie/hash-ring/internal";
 import type { RingRegisterRequest } from "../../../local/storage/ring-register-acceptor.ts";
 import {

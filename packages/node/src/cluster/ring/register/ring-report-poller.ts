@@ -3,11 +3,11 @@ import type { NodeId } from "@coterie/core";
 import { oldAndNewOwners } from "@coterie/hash-ring";
 import type { NodeRingReport, RingReports } from "@coterie/rebalance";
 import { RingReportRequestSchema } from "@coterie/wire";
+import { reportFromWire } from "../../../local/wire/ring-report.ts";
 import { askPeer } from "../../peers/ask-peer.ts";
 import type { Cluster } from "../../peers/cluster.ts";
 import type { Membership } from "../../peers/membership.ts";
 import type { Peers } from "../../peers/peers.ts";
-import { reportFromWire } from "../../../local/wire/ring-report.ts";
 
 export interface RingReportPollerParts {
   readonly self: NodeId;

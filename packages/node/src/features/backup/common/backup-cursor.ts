@@ -1,5 +1,5 @@
 import { fromBinary } from "@bufbuild/protobuf";
-import { type BackupCursor, BackupCursorSchema } from "@coterie/wire/internal";
+import { type BackupCursor, BackupCursorSchema } from "@coterie/wire";
 
 /** A cursor of `ReadBackupChanges`. Undefined if the bytes are none. */
 export function decodeCursor(bytes: Uint8Array): BackupCursor | undefined {

@@ -1,4 +1,4 @@
-import { nodesInWords } from "@coterie/core/internal";
+import { nodesInWords } from "@coterie/core";
 import { oldAndNewOwners } from "@coterie/hash-ring";
 import { stepToEpoch } from "@coterie/rebalance";
 import { Error_Code } from "@coterie/wire";

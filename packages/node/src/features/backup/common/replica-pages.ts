@@ -3,8 +3,8 @@ import { bytesEqual, type NodeId, type RowKey } from "@coterie/core";
 import type { Era } from "@coterie/versions";
 import { type RowClock, ScanRowsSchema } from "@coterie/wire";
 import { bucketOfRow } from "../../../cluster/buckets/bucket-of-row.ts";
-import { AS_TRANSFER } from "../../../cluster/peers/transfer-window.ts";
 import type { CoreWith } from "../../../cluster/core/core.ts";
+import { AS_TRANSFER } from "../../../cluster/peers/transfer-window.ts";
 import { askInEpoch } from "../../../cluster/ring/installed/ask-in-epoch.ts";
 import { eraFromWire } from "../../../local/wire/era.ts";
 

@@ -3,10 +3,10 @@ import type { RingView } from "@coterie/hash-ring";
 import { type LinearizableState, readableLinearizableState } from "@coterie/quorum";
 import { type CutVote, cutVerdict, decidingRowOf, settled } from "@coterie/quorum/internal";
 import { partitionOfRow } from "@coterie/shard-engine";
-import type { Cut, SnapshotKey } from "@coterie/wire/internal";
-import { withinTime } from "../../../local/background/within-time.ts";
+import type { Cut, SnapshotKey } from "@coterie/wire";
 import { AS_TRANSFER, TRANSFER_WORK_MS } from "../../../cluster/peers/transfer-window.ts";
 import { ballotFromWire } from "../../../linearizable/linearizable-messages.ts";
+import { withinTime } from "../../../local/background/within-time.ts";
 import { ANSWER_MS, askCut, type HoldTogetherParts } from "./hold-together.ts";
 
 /** The states that are in memory at a time have about this many bytes, unless one of them is larger. */

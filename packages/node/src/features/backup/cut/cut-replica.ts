@@ -1,14 +1,13 @@
 import type { Timer } from "@coterie/core";
-import { refused } from "@coterie/shard-engine";
-import { bucketIdsOf } from "@coterie/shard-engine/internal";
-import { create } from "@coterie/wire";
+import { bucketIdsOf, refused } from "@coterie/shard-engine";
 import {
   type CutResult,
   CutResultSchema,
+  create,
   type HoldAccepts,
   type ReadLeasedJournal,
   type ReadSnapshot,
-} from "@coterie/wire/internal";
+} from "@coterie/wire";
 import type { Core } from "../../../cluster/core/core.ts";
 import { ballotToWire } from "../../../linearizable/linearizable-messages.ts";
 import { StoreFailure } from "../../../local/storage/store-failure.ts";

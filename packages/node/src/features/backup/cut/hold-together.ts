@@ -2,11 +2,10 @@ import type { MessageInitShape } from "@bufbuild/protobuf";
 import type { NodeId } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
 import { coversMajorities } from "@coterie/shard-engine";
-import { create } from "@coterie/wire";
-import { CutCallSchema, type CutMember, type HoldAccepts } from "@coterie/wire/internal";
-import { withinTime } from "../../../local/background/within-time.ts";
+import { CutCallSchema, type CutMember, create, type HoldAccepts } from "@coterie/wire";
 import type { Core } from "../../../cluster/core/core.ts";
 import { type AskInEpochParts, askInEpoch } from "../../../cluster/ring/installed/ask-in-epoch.ts";
+import { withinTime } from "../../../local/background/within-time.ts";
 
 export type HoldTogetherParts = AskInEpochParts & Pick<Core, "self" | "peers" | "timers">;
 

@@ -11,22 +11,24 @@ import {
 import type { RingView } from "@coterie/hash-ring";
 import { type Layout, layoutName } from "@coterie/hash-ring/internal";
 import { paced } from "@coterie/quorum/internal";
-import { bucketIdOf, bucketIdsOf } from "@coterie/shard-engine/internal";
-import { type BackupRow, BackupRowSchema, create } from "@coterie/wire";
+import { bucketIdOf, bucketIdsOf } from "@coterie/shard-engine";
 import {
+  type BackupRow,
+  BackupRowSchema,
   type Cut,
   CutSchema,
+  create,
   HoldAcceptsSchema,
   type JournalProgress,
   type LayoutProgress,
   LayoutProgressSchema,
   type LayoutProgress_Placement as Placement,
   LayoutProgress_PlacementSchema as PlacementSchema,
-} from "@coterie/wire/internal";
+} from "@coterie/wire";
 import { digestOfBytes } from "../../../cluster/buckets/catalog-slices.ts";
 import type { CoreWith } from "../../../cluster/core/core.ts";
-import type { JournalEntry } from "../../feed/journal-round.ts";
 import type { LinearizableFeature } from "../../../linearizable/wire-linearizable.ts";
+import type { JournalEntry } from "../../feed/journal-round.ts";
 import type { Expired } from "../common/setback.ts";
 import {
   askBackupJournals,

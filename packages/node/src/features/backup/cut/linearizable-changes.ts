@@ -1,11 +1,12 @@
 import type { RingView } from "@coterie/hash-ring";
 import { type Layout, layoutName, layoutsOf } from "@coterie/hash-ring/internal";
-import { type BackupRow, create } from "@coterie/wire";
 import {
+  type BackupRow,
+  create,
   type LayoutProgress,
   LayoutProgressSchema,
   ReadLeasedJournal_Step as Step,
-} from "@coterie/wire/internal";
+} from "@coterie/wire";
 import { bytesOfRows } from "../../../cluster/replicas/cluster-replicas.ts";
 import type { Expired } from "../common/setback.ts";
 import { askBackupJournals, type Lease } from "../journals/backup-journals.ts";

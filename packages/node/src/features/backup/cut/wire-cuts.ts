@@ -1,6 +1,5 @@
 import { layoutOfBucket } from "@coterie/hash-ring/internal";
-import { create, Error_Code } from "@coterie/wire";
-import { type CutResult, CutResultSchema, type LeadHolds } from "@coterie/wire/internal";
+import { type CutResult, CutResultSchema, create, Error_Code, type LeadHolds } from "@coterie/wire";
 import type { Core } from "../../../cluster/core/core.ts";
 import type { Answering } from "../../../cluster/core/feature.ts";
 import { failure } from "../../../local/wire/failure.ts";

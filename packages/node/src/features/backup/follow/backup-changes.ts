@@ -1,23 +1,23 @@
 import { toBinary } from "@bufbuild/protobuf";
-import { bytesEqual, encodeUtf8, type NodeId } from "@coterie/core";
-import { LEVEL_OF } from "@coterie/core/internal";
-import { create, Error_Code } from "@coterie/wire";
+import { bytesEqual, encodeUtf8, LEVEL_OF, type NodeId } from "@coterie/core";
 import {
   type BackupCursor,
   BackupCursorSchema,
+  create,
+  Error_Code,
   type ReadBackupChangesRequest,
   type ReadBackupChangesResponse,
   ReadBackupChangesResponseSchema,
   ReadLeasedJournal_Step,
   ReadBackupChangesRequest_Step as Step,
-} from "@coterie/wire/internal";
+} from "@coterie/wire";
 import { bucketOfRow, rowInGeneration } from "../../../cluster/buckets/bucket-of-row.ts";
 import { digestOfBytes } from "../../../cluster/buckets/catalog-slices.ts";
 import { describeBucket } from "../../../cluster/buckets/feed-of-bucket.ts";
-import { whyNotFinalized } from "../../../cluster/peers/feature-levels.ts";
 import type { CoreWith } from "../../../cluster/core/core.ts";
-import type { LinearizableBuckets } from "../../../linearizable/linearizable-buckets.ts";
+import { whyNotFinalized } from "../../../cluster/peers/feature-levels.ts";
 import { bytesOfRows } from "../../../cluster/replicas/cluster-replicas.ts";
+import type { LinearizableBuckets } from "../../../linearizable/linearizable-buckets.ts";
 import { bucketToWire } from "../../../local/wire/bucket.ts";
 import { type Failure, failure, isFailure } from "../../../local/wire/failure.ts";
 import { decodeCursor } from "../common/backup-cursor.ts";

@@ -1,7 +1,6 @@
 import type { NodeId, RowKey } from "@coterie/core";
 import type { Bucket } from "@coterie/quorum";
-import { partitionOfRow } from "@coterie/shard-engine";
-import { decodeNamedRows, encodeNames, type NamedRow } from "@coterie/shard-engine/internal";
+import { decodeNamedRows, encodeNames, type NamedRow, partitionOfRow } from "@coterie/shard-engine";
 import {
   decodeVersions,
   type Era,
@@ -9,11 +8,10 @@ import {
   mergeVersions,
   predatesClosedRound,
 } from "@coterie/versions";
-import { create } from "@coterie/wire";
-import { ReadNamedRowsSchema } from "@coterie/wire/internal";
+import { create, ReadNamedRowsSchema } from "@coterie/wire";
+import type { CoreWith } from "../../../cluster/core/core.ts";
 import { requestRegion } from "../../../cluster/peers/request-region.ts";
 import { AS_TRANSFER } from "../../../cluster/peers/transfer-window.ts";
-import type { CoreWith } from "../../../cluster/core/core.ts";
 import { askInEpoch } from "../../../cluster/ring/installed/ask-in-epoch.ts";
 import { ReplicaPages, type ReplicaPagesParts } from "../common/replica-pages.ts";
 import type { BackupRound } from "../journals/backup-journals.ts";

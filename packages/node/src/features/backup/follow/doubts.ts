@@ -2,12 +2,12 @@
 // need name that key. So the entries that led to such states are remembered, and read again when the nodes are back.
 
 import type { Bucket } from "@coterie/quorum";
-import { create } from "@coterie/wire";
 import {
+  create,
   type OrdinaryProgress_Doubt as Doubt,
   OrdinaryProgress_DoubtSchema,
   OrdinaryProgress_StretchSchema,
-} from "@coterie/wire/internal";
+} from "@coterie/wire";
 import { isRead, type Source } from "../../feed/journal-round.ts";
 import { copiesOf } from "../common/copies.ts";
 

@@ -2,20 +2,21 @@ import { clone } from "@bufbuild/protobuf";
 import type { NodeId } from "@coterie/core";
 import type { Bucket } from "@coterie/quorum";
 import { IntervalClock } from "@coterie/vector-clock";
-import { type BackupRow, create } from "@coterie/wire";
 import {
+  type BackupRow,
+  create,
   type OrdinaryProgress_Doubt as Doubt,
   type OrdinaryProgress,
   OrdinaryProgress_PartSchema,
   OrdinaryProgressSchema,
   ReadLeasedJournal_Step as Step,
-} from "@coterie/wire/internal";
+} from "@coterie/wire";
 import { BucketCatalog, RECENT_DROPS } from "../../../cluster/buckets/bucket-catalog.ts";
 import { definitionsFromWire } from "../../../cluster/buckets/bucket-definition.ts";
 import { bucketOfRow } from "../../../cluster/buckets/bucket-of-row.ts";
 import type { CoreWith } from "../../../cluster/core/core.ts";
-import { isRead, type JournalEntry, type Source } from "../../feed/journal-round.ts";
 import { bucketToWire } from "../../../local/wire/bucket.ts";
+import { isRead, type JournalEntry, type Source } from "../../feed/journal-round.ts";
 import { copiesOf, mayHide } from "../common/copies.ts";
 import { clockOf, nextPart, PART_BYTES } from "../common/row-parts.ts";
 import type { Expired } from "../common/setback.ts";

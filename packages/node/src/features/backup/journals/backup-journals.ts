@@ -1,9 +1,9 @@
 import { clone } from "@bufbuild/protobuf";
 import type { NodeId } from "@coterie/core";
-import { nodesInWords } from "@coterie/core/internal";
+import { nodesInWords } from "@coterie/core";
 import { oldAndNewOwners, type RingView } from "@coterie/hash-ring";
-import { create } from "@coterie/wire";
 import {
+  create,
   type JournalProgress,
   JournalProgress_JournalSchema,
   type JournalProgress_Node,
@@ -12,10 +12,10 @@ import {
   type ReadLeasedJournalResult,
   ReadLeasedJournalSchema,
   ReadLeasedJournal_Step as Step,
-} from "@coterie/wire/internal";
+} from "@coterie/wire";
 import type { CoreWith } from "../../../cluster/core/core.ts";
-import { entriesIn, type JournalEntry, type Source } from "../../feed/journal-round.ts";
 import { askInEpoch } from "../../../cluster/ring/installed/ask-in-epoch.ts";
+import { entriesIn, type JournalEntry, type Source } from "../../feed/journal-round.ts";
 import { isNotNow, type NotNow, notNow } from "../common/setback.ts";
 import { RECOVERING } from "../scan/merged-rows.ts";
 

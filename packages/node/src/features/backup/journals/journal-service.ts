@@ -1,5 +1,5 @@
-import { create } from "@coterie/wire";
 import {
+  create,
   type ReadLeasedJournal,
   type ReadLeasedJournalResult,
   ReadLeasedJournalResultSchema,
@@ -7,12 +7,12 @@ import {
   type ReadNamedRowsResult,
   ReadNamedRowsResultSchema,
   ReadLeasedJournal_Step as Step,
-} from "@coterie/wire/internal";
-import type { PassLoop } from "../../../local/background/pass-loop.ts";
+} from "@coterie/wire";
 import type { CoreWith } from "../../../cluster/core/core.ts";
-import type { LeftoverRemover } from "../../../upkeep/ring-changes/leftover-remover.ts";
+import type { PassLoop } from "../../../local/background/pass-loop.ts";
 import { StoreFailure } from "../../../local/storage/store-failure.ts";
 import { NO_EPOCH, refusalToWire } from "../../../local/wire/refusal.ts";
+import type { LeftoverRemover } from "../../../upkeep/ring-changes/leftover-remover.ts";
 import type { Followers } from "./followers.ts";
 
 export interface JournalServiceParts extends CoreWith<"store" | "buckets" | "cluster"> {

@@ -11,8 +11,8 @@ import {
   RestoreRowsResponseSchema,
 } from "@coterie/wire";
 import { rowInGeneration } from "../../../cluster/buckets/bucket-of-row.ts";
-import { whyNoGroups } from "../../../cluster/peers/feature-levels.ts";
 import type { CoreWith } from "../../../cluster/core/core.ts";
+import { whyNoGroups } from "../../../cluster/peers/feature-levels.ts";
 import { bytesOfRows, type CopiedRow } from "../../../cluster/replicas/cluster-replicas.ts";
 import { type Failure, failure } from "../../../local/wire/failure.ts";
 import { EpochSteps, type EpochStepsParts } from "../common/epoch-steps.ts";

@@ -2,13 +2,18 @@ import type { RowKey } from "@coterie/core";
 import type { Bucket, Consistency, LinearizableState } from "@coterie/quorum";
 import { IntervalClock } from "@coterie/vector-clock";
 import { decodeVersions, EMPTY_VERSIONS, encodeVersions } from "@coterie/versions";
-import { create, Error_Code } from "@coterie/wire";
 import {
+  create,
+  Error_Code,
   type ReadRowsRequest,
   type ReadRowsResponse,
   ReadRowsResponseSchema,
-} from "@coterie/wire/internal";
-import { type BucketIdentity, bucketNameOf, rowInGeneration } from "../../../cluster/buckets/bucket-of-row.ts";
+} from "@coterie/wire";
+import {
+  type BucketIdentity,
+  bucketNameOf,
+  rowInGeneration,
+} from "../../../cluster/buckets/bucket-of-row.ts";
 import type { CoreWith } from "../../../cluster/core/core.ts";
 import { RowSizes } from "../../../cluster/replicas/row-sizes.ts";
 import { type Failure, failure } from "../../../local/wire/failure.ts";

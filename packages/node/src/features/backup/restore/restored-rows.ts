@@ -1,5 +1,5 @@
 import type { Clock, NodeId } from "@coterie/core";
-import { LEVEL_OF } from "@coterie/core/internal";
+import { LEVEL_OF } from "@coterie/core";
 import { allowsWriteTimes, type RingRecord } from "@coterie/hash-ring";
 import {
   type Bucket,
@@ -11,12 +11,12 @@ import {
 } from "@coterie/quorum";
 import { partitionOfRow, WRONG_ERA } from "@coterie/shard-engine";
 import { decodeVersions, type Era, encodeVersions } from "@coterie/versions";
-import type { Obstacle } from "../../../local/background/obstacle.ts";
 import type { Cluster } from "../../../cluster/peers/cluster.ts";
 import { whyNotFinalized } from "../../../cluster/peers/feature-levels.ts";
 import { AS_TRANSFER } from "../../../cluster/peers/transfer-window.ts";
 import type { ClusterReplicas, CopiedRow } from "../../../cluster/replicas/cluster-replicas.ts";
 import { PAGE_ROWS } from "../../../cluster/replicas/read-partition.ts";
+import type { Obstacle } from "../../../local/background/obstacle.ts";
 import type { NodeStore } from "../../../local/storage/node-store.ts";
 
 export interface RestoredRowsParts {

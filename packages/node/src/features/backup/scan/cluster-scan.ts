@@ -10,12 +10,10 @@ import {
   type ReadClusterBackupRequest,
   type ReadClusterBackupResponse,
   ReadClusterBackupResponseSchema,
-  type Bucket as WireBucket,
-} from "@coterie/wire";
-import {
   type RecordClusterBackupResponse,
   RecordClusterBackupResponseSchema,
-} from "@coterie/wire/internal";
+  type Bucket as WireBucket,
+} from "@coterie/wire";
 import { afterGroup, afterRow, laterOf, roundPosition } from "../../../cluster/access/cursor.ts";
 import { bucketOfRow, rowInGeneration } from "../../../cluster/buckets/bucket-of-row.ts";
 import type { CoreWith } from "../../../cluster/core/core.ts";

@@ -1,6 +1,6 @@
 import type { NodeId } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
-import type { JournalProgress } from "@coterie/wire/internal";
+import type { JournalProgress } from "@coterie/wire";
 
 /**
  * The nodes whose journals began before a base. The journal of any other node begins with all its rows. So the base

@@ -22,17 +22,16 @@ import {
   partitionOfRow,
 } from "@coterie/shard-engine";
 import { IntervalClock } from "@coterie/vector-clock";
-import { encodeVersions } from "@coterie/versions";
-import { isOfUndo } from "@coterie/versions/internal";
+import { encodeVersions, isOfUndo } from "@coterie/versions";
 import { create, ScanLinearizableKeysSchema } from "@coterie/wire";
 import { rowInGeneration } from "../../../cluster/buckets/bucket-of-row.ts";
+import type { Core } from "../../../cluster/core/core.ts";
 import type { Cluster } from "../../../cluster/peers/cluster.ts";
 import { AS_TRANSFER } from "../../../cluster/peers/transfer-window.ts";
-import type { Core } from "../../../cluster/core/core.ts";
-import type { LinearizableBuckets } from "../../../linearizable/linearizable-buckets.ts";
-import { scanReplicas } from "../../../linearizable/list-at-home.ts";
 import { RowSizes } from "../../../cluster/replicas/row-sizes.ts";
 import type { AskInEpochParts } from "../../../cluster/ring/installed/ask-in-epoch.ts";
+import type { LinearizableBuckets } from "../../../linearizable/linearizable-buckets.ts";
+import { scanReplicas } from "../../../linearizable/list-at-home.ts";
 import { isNotNow, type NotNow, notNow } from "../common/setback.ts";
 import type { EarlyJournals } from "./early-journals.ts";
 import type { MergedRow } from "./merged-rows.ts";

@@ -13,10 +13,10 @@ import {
 import { bucketOfRow, isDroppedRow } from "../../../cluster/buckets/bucket-of-row.ts";
 import { replicationFactorsOf } from "../../../cluster/buckets/bucket-rules.ts";
 import type { Buckets } from "../../../cluster/buckets/buckets.ts";
+import type { Core } from "../../../cluster/core/core.ts";
 import type { Cluster } from "../../../cluster/peers/cluster.ts";
 import type { Peers } from "../../../cluster/peers/peers.ts";
 import { requestRegion } from "../../../cluster/peers/request-region.ts";
-import type { Core } from "../../../cluster/core/core.ts";
 import type { EmptyPartitions } from "../../../cluster/replicas/empty-partitions.ts";
 import { RowSizes } from "../../../cluster/replicas/row-sizes.ts";
 import type { NoPage, Page, PageRequest, ReplicaPages } from "../common/replica-pages.ts";

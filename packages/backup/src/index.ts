@@ -1,5 +1,3 @@
-// For the command line and the simulator. These names may change in any release.
-
 export { isClusterBackup, readManifest, writeManifest } from "./files/manifest-file.ts";
 export { RowFileWriter, readPages } from "./files/row-file.ts";
 export { type SavedKey, versionsOf } from "./files/sorted-keys.ts";

@@ -12,7 +12,7 @@ export const SLOW: Readonly<Record<string, readonly string[]>> = {
   "packages/backup": ["test/log"],
   "packages/caspaxos": ["src/explorer", "src/schedule"],
   "packages/client": ["test/attempt-orders"],
-  "packages/collection": ["src/explorer"],
+  "packages/node": ["test/collection-explorer"],
   "packages/quorum": [
     "src/linearizable/explorer",
     "src/linearizable/floors",

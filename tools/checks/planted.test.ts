@@ -113,7 +113,7 @@ describe("the cruiser of imports", () => {
     plant("apps/cli/src/planted.ts", 'import "../../../tools/workspace.ts";');
     plant("packages/vector-clock/src/one.ts", 'import "./two.ts";');
     plant("packages/vector-clock/src/two.ts", 'import "./one.ts";', 'import "./nowhere.ts";');
-    plant("packages/hybrid-clock/src/alone.ts", "export const alone = 1;");
+    plant("packages/merkle-tree/src/alone.ts", "export const alone = 1;");
     plant("packages/quorum/src/tests.ts", 'import "./late.test.ts";');
     plant("packages/quorum/src/late.test.ts", "export const late = 1;");
 

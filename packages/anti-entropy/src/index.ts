@@ -22,16 +22,6 @@ export {
 export type { RecoveryRound, TreeName } from "./deprecated.ts";
 export { type AskEmpty, findEmptyPartitions, type PartitionToRead } from "./empty-partitions.ts";
 export {
-  type Blocker,
-  CollectionRound,
-  Ripening,
-  type RoundAnswer,
-  type RoundEffect,
-  type RoundOptions,
-  type RoundOutcome,
-  type Step,
-} from "./legacy-collection.ts";
-export {
   Recovery,
   type RecoveryOptions,
   type RecoveryOutcome,

@@ -1,4 +1,4 @@
-import { compareStamps } from "@coterie/hybrid-clock";
+import { compareStamps } from "@coterie/versions";
 import { compareDots } from "@coterie/vector-clock";
 import type { Version } from "@coterie/versions";
 import type { Entry, Kind } from "./entry.ts";

@@ -1,6 +1,6 @@
 // The opposite of what a window has done to a key with data types. Each item, flag, register and counter is undone by
 // itself, so that later changes of the key stay. `undo.ts` of `@coterie/versions` says how the result is written.
-import { laterStamp, nextStamp, ZERO_STAMP } from "@coterie/hybrid-clock";
+import { laterStamp, nextStamp, ZERO_STAMP } from "@coterie/versions";
 import { type Dot, IntervalClock } from "@coterie/vector-clock";
 import {
   copyOf,

@@ -1,4 +1,4 @@
-import type { HlcStamp } from "@coterie/hybrid-clock";
+import type { HlcStamp } from "@coterie/versions";
 import type { Era } from "@coterie/versions";
 import { type Minted, NOT_PRIMARY, WRONG_ERA } from "@coterie/versions";
 import type { Receipt } from "./receipt.ts";

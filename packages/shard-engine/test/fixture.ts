@@ -1,7 +1,7 @@
 import { ByteReader, ByteWriter, SeededRandom } from "@coterie/core";
 import { VirtualTime } from "@coterie/core/testing";
 import { encodeRingRecord, stableRing } from "@coterie/hash-ring";
-import type { HlcStamp } from "@coterie/hybrid-clock";
+import type { HlcStamp } from "@coterie/versions";
 import { IntervalClock } from "@coterie/vector-clock";
 import { decodeVersions, type Mode, type VersionSet } from "@coterie/versions";
 import type {

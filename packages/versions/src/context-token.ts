@@ -1,5 +1,5 @@
 import { ByteReader, ByteWriter, CodecError, type Token, xxh64 } from "@coterie/core";
-import { decodeStamp, encodeStamp, type HlcStamp, laterStamp } from "@coterie/hybrid-clock";
+import { decodeStamp, encodeStamp, type HlcStamp, laterStamp } from "./hlc-stamp.ts";
 import { IntervalClock } from "@coterie/vector-clock";
 import { FOLLOWS_MAX, readFollows, writeFollows } from "./follows.ts";
 import { joinSeen, type Seen } from "./seen.ts";

@@ -1,4 +1,4 @@
-import { compareStamps } from "@coterie/hybrid-clock";
+import { compareStamps } from "./hlc-stamp.ts";
 import type { CausalContext } from "./context-token.ts";
 
 type State = Pick<CausalContext, "context" | "stamp">;

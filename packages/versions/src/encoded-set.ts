@@ -1,5 +1,5 @@
 import { ByteReader, ByteWriter } from "@coterie/core";
-import { decodeStamp, type HlcStamp, laterStamp, ZERO_STAMP } from "@coterie/hybrid-clock";
+import { decodeStamp, type HlcStamp, laterStamp, ZERO_STAMP } from "./hlc-stamp.ts";
 import {
   type Dot,
   type IntervalClock,

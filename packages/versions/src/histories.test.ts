@@ -1,5 +1,5 @@
 import { SeededRandom, shuffle } from "@coterie/core";
-import { compareStamps } from "@coterie/hybrid-clock";
+import { compareStamps } from "./hlc-stamp.ts";
 import { compareDots } from "@coterie/vector-clock";
 import { describe, expect, test } from "vitest";
 import { playHistory } from "../test/history.ts";

@@ -135,3 +135,14 @@ export {
   type Operations,
   operationsOf,
 } from "./version-codec.ts";
+export {
+  compareStamps,
+  decodeStamp,
+  encodeStamp,
+  type HlcStamp,
+  laterStamp,
+  MAX_WALL_MS,
+  nextStamp,
+  ZERO_STAMP,
+} from "./hlc-stamp.ts";
+export { HybridClock, type HybridClockOptions, type Mint } from "./hybrid-clock.ts";

@@ -1,5 +1,5 @@
 import { CodecError } from "@coterie/core";
-import type { HlcStamp } from "@coterie/hybrid-clock";
+import type { HlcStamp } from "./hlc-stamp.ts";
 import type { Dot, IntervalClock } from "@coterie/vector-clock";
 import { CONTENT_FLAGS } from "./content-codec.ts";
 import { EncodedSet } from "./encoded-set.ts";

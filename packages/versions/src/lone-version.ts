@@ -1,5 +1,5 @@
 import { ByteReader } from "@coterie/core";
-import { decodeStamp, type HlcStamp } from "@coterie/hybrid-clock";
+import { decodeStamp, type HlcStamp } from "./hlc-stamp.ts";
 import { IntervalClock } from "@coterie/vector-clock";
 import { CONTENT_FLAGS, readContent } from "./content-codec.ts";
 import { OPERATION_ID_BYTES } from "./operation-id.ts";

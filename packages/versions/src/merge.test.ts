@@ -1,4 +1,4 @@
-import { compareStamps, ZERO_STAMP } from "@coterie/hybrid-clock";
+import { compareStamps, ZERO_STAMP } from "./hlc-stamp.ts";
 import { compareDots, IntervalClock } from "@coterie/vector-clock";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";

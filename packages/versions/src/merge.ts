@@ -1,4 +1,4 @@
-import { compareStamps, type HlcStamp, laterStamp, ZERO_STAMP } from "@coterie/hybrid-clock";
+import { compareStamps, type HlcStamp, laterStamp, ZERO_STAMP } from "./hlc-stamp.ts";
 import {
   compareDots,
   type Dot,

@@ -1,5 +1,5 @@
 import { VirtualTime } from "@coterie/core/testing";
-import { HybridClock } from "@coterie/hybrid-clock";
+import { HybridClock } from "./hybrid-clock.ts";
 import { IntervalClock } from "@coterie/vector-clock";
 import { describe, expect, test } from "vitest";
 import { ACTORS, clockOf, operation, stampAt, versionOf } from "../test/arbitraries.ts";

@@ -1,5 +1,5 @@
 import { assert } from "@coterie/core";
-import { compareStamps, type HlcStamp } from "@coterie/hybrid-clock";
+import { compareStamps, type HlcStamp } from "./hlc-stamp.ts";
 import {
   type ActorId,
   type Dot,

@@ -1,4 +1,4 @@
-import type { HlcStamp } from "@coterie/hybrid-clock";
+import type { HlcStamp } from "./hlc-stamp.ts";
 import type { Causality } from "./causality.ts";
 import { EncodedSet } from "./encoded-set.ts";
 

@@ -1,5 +1,5 @@
 import { toHex } from "@coterie/core";
-import { ZERO_STAMP } from "@coterie/hybrid-clock";
+import { ZERO_STAMP } from "./hlc-stamp.ts";
 import { IntervalClock } from "@coterie/vector-clock";
 import { expect, test } from "vitest";
 import { decodeContextToken, encodeContextToken } from "./context-token.ts";

@@ -1,5 +1,5 @@
 import { ByteReader, ByteWriter, CodecError } from "@coterie/core";
-import { decodeStamp, encodeStamp } from "@coterie/hybrid-clock";
+import { decodeStamp, encodeStamp } from "./hlc-stamp.ts";
 import { type Dot, readActor, writeActor } from "@coterie/vector-clock";
 import { readCausality, skipCausality, writeCausality } from "./causality.ts";
 import { contentFlags, readContent, writeContent } from "./content-codec.ts";

@@ -1,4 +1,4 @@
-import type { HlcStamp } from "@coterie/hybrid-clock";
+import type { HlcStamp } from "./hlc-stamp.ts";
 import type { Dot, SiblingSet } from "@coterie/vector-clock";
 
 /** How clients read a value that they have written. The store does not look into it. */

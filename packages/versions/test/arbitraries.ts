@@ -1,4 +1,4 @@
-import type { HlcStamp } from "@coterie/hybrid-clock";
+import type { HlcStamp } from "../src/hlc-stamp.ts";
 import { type ActorId, type Dot, IntervalClock } from "@coterie/vector-clock";
 import fc from "fast-check";
 import { withTwinsJoined } from "../src/merge.ts";

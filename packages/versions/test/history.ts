@@ -1,6 +1,6 @@
 import { below, pick, SeededRandom } from "@coterie/core";
-import type { HlcStamp } from "@coterie/hybrid-clock";
-import { compareStamps, laterStamp, ZERO_STAMP } from "@coterie/hybrid-clock";
+import type { HlcStamp } from "../src/hlc-stamp.ts";
+import { compareStamps, laterStamp, ZERO_STAMP } from "../src/hlc-stamp.ts";
 import { IntervalClock } from "@coterie/vector-clock";
 import { followedBy } from "../src/follows.ts";
 import { EMPTY_VERSIONS, findOperation, highestStamp, mergeVersions } from "../src/merge.ts";

@@ -1,6 +1,6 @@
 // The texts that `replicated` gives to stores and to users. They hold the same bytes that a node stores and sends.
 import { CodecError, encodeUtf8, xxh64 } from "@coterie/core";
-import { ZERO_STAMP } from "@coterie/hybrid-clock";
+import { ZERO_STAMP } from "@coterie/versions";
 import type { IntervalClock } from "@coterie/vector-clock";
 import {
   decodeContextToken,

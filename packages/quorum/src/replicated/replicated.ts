@@ -17,7 +17,7 @@ import {
   laterStamp,
   nextStamp,
   ZERO_STAMP,
-} from "@coterie/hybrid-clock";
+} from "@coterie/versions";
 import type { IntervalClock } from "@coterie/vector-clock";
 import { nextOwnDot } from "@coterie/vector-clock/internal";
 import { decodeVersions, encodeVersions, mint, type VersionSet } from "@coterie/versions";

@@ -1,5 +1,5 @@
 import { assert, CLOCK_DIFFERENCE_MS_MAX, type NodeId } from "@coterie/core";
-import { type HlcStamp, laterStamp } from "@coterie/hybrid-clock";
+import { type HlcStamp, laterStamp } from "@coterie/versions";
 import {
   decodeCausalityOf,
   decodeVersions,

@@ -1,6 +1,6 @@
 import { type Clock, listNodeIds, type Random } from "@coterie/core";
 import { allowsWriteTimes } from "@coterie/hash-ring";
-import type { HybridClock } from "@coterie/hybrid-clock";
+import type { HybridClock } from "@coterie/versions";
 import { isRefused, type Refused } from "../commands/refusal.ts";
 import type { MintCommand, Minted } from "../commands/shard-commands.ts";
 import type { EraStore } from "../meta/era-store.ts";

@@ -12,7 +12,7 @@ import {
   type KindClash,
   talliesIn,
 } from "@coterie/data-types";
-import { compareStamps, type HlcStamp, ZERO_STAMP } from "@coterie/hybrid-clock";
+import { compareStamps, type HlcStamp, ZERO_STAMP } from "@coterie/versions";
 import {
   claimsFuture,
   encodeVersions,

@@ -1,5 +1,5 @@
 import { CLOCK_DIFFERENCE_MS_MAX } from "@coterie/core";
-import { HybridClock } from "@coterie/hybrid-clock";
+import { HybridClock } from "@coterie/versions";
 import type { Refused } from "../commands/refusal.ts";
 import type { MintCommand, Minted } from "../commands/shard-commands.ts";
 import type { StoredRow } from "../row-format/row-codec.ts";

@@ -1,5 +1,5 @@
 import { coveredEntries } from "@coterie/data-types";
-import { compareStamps, type HybridClock } from "@coterie/hybrid-clock";
+import { compareStamps, type HybridClock } from "@coterie/versions";
 import { IntervalClock } from "@coterie/vector-clock";
 import {
   claimsFuture,

@@ -1,5 +1,5 @@
 import { bytesEqual, CodecError } from "@coterie/core";
-import type { HybridClock } from "@coterie/hybrid-clock";
+import type { HybridClock } from "@coterie/versions";
 import { claimsFuture, EncodedSet, mergeEncoded } from "@coterie/versions";
 import { type Refused, refused } from "../commands/refusal.ts";
 import type { MergeCommand } from "../commands/shard-commands.ts";

@@ -5,7 +5,7 @@ import {
   laterStamp,
   nextStamp,
   ZERO_STAMP,
-} from "@coterie/hybrid-clock";
+} from "@coterie/versions";
 import { highestStamp, timeOfWrite, type Version, type VersionSet } from "@coterie/versions";
 import { type Refused, refused } from "../commands/refusal.ts";
 import type { MintCommand } from "../commands/shard-commands.ts";

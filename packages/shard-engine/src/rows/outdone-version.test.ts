@@ -1,4 +1,4 @@
-import type { HybridClock } from "@coterie/hybrid-clock";
+import type { HybridClock } from "@coterie/versions";
 import { type Dot, IntervalClock } from "@coterie/vector-clock";
 import { decodeVersions, encodeVersions, withoutExpiredValues } from "@coterie/versions";
 import { expect, test } from "vitest";

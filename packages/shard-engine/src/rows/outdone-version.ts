@@ -1,7 +1,7 @@
 // In `lww` the highest stamp wins, also one from the future. A write that was minted without the row, for example by a
 // fallback, has a stamp of today, and would lose when its hint arrives. So the primary mints it again, above the row.
 // See docs/decisions/0023.
-import { type HybridClock, MAX_WALL_MS, nextStamp } from "@coterie/hybrid-clock";
+import { type HybridClock, MAX_WALL_MS, nextStamp } from "@coterie/versions";
 import { type Dot, IntervalClock } from "@coterie/vector-clock";
 import {
   decodeVersions,

@@ -1,6 +1,6 @@
 import { CLOCK_DIFFERENCE_MS_MAX, type Clock, type Random, type RowKey } from "@coterie/core";
 import { allowsWriteTimes } from "@coterie/hash-ring";
-import { HybridClock } from "@coterie/hybrid-clock";
+import { HybridClock } from "@coterie/versions";
 import type { ActorId, DotInterval, IntervalClock } from "@coterie/vector-clock";
 import {
   decodeCausalityOf,

@@ -18,22 +18,22 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
   mutationIn(
     DELETES_IN_AMBUSH,
     "a collection round collects tombstones that some primaries lack",
-    edit("collection/collection-round.js", "all && holds[i] === true", "all || holds[i] === true"),
+    edit("node/upkeep/collection/collection-round.js", "all && holds[i] === true", "all || holds[i] === true"),
   ),
   mutationShownBy(
     { file: COLLECTION, title: "a write that only fallbacks keep" },
     "a collection round sweeps and closes at the primaries only",
     edit(
-      "collection/collection-round.js",
+      "node/upkeep/collection/collection-round.js",
       'this.#ask(owners, (to) => ({\n            type: "sweep"',
       'this.#ask(this.#options.primaries, (to) => ({\n            type: "sweep"',
     ),
-    edit("collection/collection-round.js", CLOSE, CLOSE.replace("owners", "primaries")),
+    edit("node/upkeep/collection/collection-round.js", CLOSE, CLOSE.replace("owners", "primaries")),
   ),
   mutationShownBy(
     { file: COLLECTION, title: "a node that missed a collection round and a ring change" },
     "a collection round closes at the primaries only, and nobody tells the other owners",
-    edit("collection/collection-round.js", CLOSE, CLOSE.replace("owners", "primaries")),
+    edit("node/upkeep/collection/collection-round.js", CLOSE, CLOSE.replace("owners", "primaries")),
     edit("node/cluster/replicas/read-partition.js", ...PAGE_WITHOUT_ERA),
     edit(
       "node/upkeep/collection/era-sync.js",
@@ -44,7 +44,7 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: COLLECTION, title: "a node that left after it alone had answered the sweep" },
     "a new epoch of the ring does not raise the numbers of collection rounds",
-    edit("collection/collection-round.js", "sweptBefore, before)", "sweptBefore)"),
+    edit("node/upkeep/collection/collection-round.js", "sweptBefore, before)", "sweptBefore)"),
   ),
   mutationShownBy(
     { file: COLLECTION, title: "a node that left after it alone had answered the sweep" },
@@ -91,9 +91,9 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
   mutationIn(
     DELETES_IN_AMBUSH,
     "a collection round leaves out the sweep",
-    edit("collection/collection-round.js", 'this.#step = "sweep";', 'this.#step = "delete";'),
+    edit("node/upkeep/collection/collection-round.js", 'this.#step = "sweep";', 'this.#step = "delete";'),
     edit(
-      "collection/collection-round.js",
+      "node/upkeep/collection/collection-round.js",
       'this.#ask(owners, (to) => ({\n            type: "sweep"',
       'this.#ask(this.#options.primaries, (to) => ({ type: "delete", to, rows: this.#rows }) || ({\n            type: "sweep"',
     ),

@@ -1,5 +1,5 @@
 import type { RowKey } from "@coterie/core";
-import type { HlcStamp } from "@coterie/hybrid-clock";
+import type { HlcStamp } from "../hlc-stamp.ts";
 import type { Dot } from "@coterie/vector-clock";
 import type { Era } from "../era.ts";
 import type { Mode, ValueEncoding, WriteContent } from "../version.ts";

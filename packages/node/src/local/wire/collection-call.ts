@@ -1,7 +1,7 @@
 // The steps of collection rounds on the wire, which has the names of release 0.1.0. Its message `end` stands for two
 // steps: without rows it closes the round, and with rows it deletes them.
 import { create } from "@bufbuild/protobuf";
-import type { RoundMessage } from "@coterie/collection";
+import type { RoundMessage } from "../../upkeep/collection/collection-round.ts";
 import { fromHex, toHex } from "@coterie/core";
 import type { CollectableRow, RoundCommand, RoundIdentity } from "@coterie/shard-engine";
 import {

@@ -1,4 +1,4 @@
-import type { RoundOutcome } from "@coterie/collection";
+import type { RoundOutcome } from "./collection-round.ts";
 import { groupByReason } from "@coterie/core";
 import { isDeletable } from "@coterie/shard-engine";
 import { type DueRows, type RoundScope, scopeKey } from "./collectable-row-finder.ts";

@@ -3,7 +3,7 @@ import {
   type RoundAnswer,
   type RoundMessage,
   type RoundOutcome,
-} from "@coterie/collection";
+} from "./collection-round.ts";
 import type { NodeId } from "@coterie/core";
 import type { CollectableRow, RoundIdentity } from "@coterie/shard-engine";
 import { dropsNotes } from "@coterie/shard-engine";

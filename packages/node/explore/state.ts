@@ -1,5 +1,5 @@
 import { type Era, FIRST_ERA } from "@coterie/versions";
-import type { RoundAnswer } from "../src/collection-round.ts";
+import type { RoundAnswer } from "../src/upkeep/collection/collection-round.ts";
 
 /** The rules that keep a collected value from coming back. Each can be taken away, to show that it is needed. */
 export const RULES = [

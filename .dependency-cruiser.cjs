@@ -28,6 +28,10 @@ const udp = "^packages/swim/src/udp";
 // The threads of the simulator. Everything else of it also runs in a browser.
 const simulatorsHost = "^packages/simulator/src/(engine-flags|seed-worker|simulate-seeds)[.]ts$";
 
+// The rest of the SDK is `@coterie/client/core`, which runs over any transport.
+const clientOverGrpc = "^packages/client/src/(connect|index|internal)[.]ts$";
+const clientCore = { path: "^packages/client/src/", pathNot: ["[.]test[.]ts$", clientOverGrpc] };
+
 function mayImport(name) {
   const layer = layers[name];
   const below = inLayers(0, layer - 1);
@@ -156,13 +160,13 @@ module.exports = {
     {
       name: "client-core-takes-any-transport",
       severity: "error",
-      from: { path: "^packages/client/src/core/", pathNot: "[.]test[.]ts$" },
-      to: { path: ["grpc", "^packages/client/src/(?!core/)"] },
+      from: clientCore,
+      to: { path: ["grpc", clientOverGrpc] },
     },
     {
       name: "no-node-in-client-core",
       severity: "error",
-      from: { path: "^packages/client/src/core/", pathNot: "[.]test[.]ts$" },
+      from: clientCore,
       to: { dependencyTypes: ["core"] },
     },
     {

@@ -828,9 +828,6 @@ importers:
 
   packages/anti-entropy:
     dependencies:
-      '@coterie/collection':
-        specifier: workspace:*
-        version: link:../collection
       '@coterie/core':
         specifier: workspace:*
         version: link:../core
@@ -841,9 +838,6 @@ importers:
         specifier: workspace:*
         version: link:../versions
     devDependencies:
-      '@coterie/hybrid-clock':
-        specifier: workspace:*
-        version: link:../hybrid-clock
       '@coterie/vector-clock':
         specifier: workspace:*
         version: link:../vector-clock
@@ -965,25 +959,6 @@ importers:
         specifier: 'catalog:'
         version: 4.6.7
 
-  packages/collection:
-    dependencies:
-      '@coterie/core':
-        specifier: workspace:*
-        version: link:../core
-      '@coterie/versions':
-        specifier: workspace:*
-        version: link:../versions
-    devDependencies:
-      '@types/node':
-        specifier: 'catalog:'
-        version: 20.19.43
-      '@typescript/native':
-        specifier: 'catalog:'
-        version: typescript@7.0.2
-      vitest:
-        specifier: 'catalog:'
-        version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.23.18)(yaml@2.9.1))
-
   packages/core:
     devDependencies:
       '@types/node':
@@ -1007,9 +982,6 @@ importers:
       '@coterie/core':
         specifier: workspace:*
         version: link:../core
-      '@coterie/hybrid-clock':
-        specifier: workspace:*
-        version: link:../hybrid-clock
       '@coterie/vector-clock':
         specifier: workspace:*
         version: link:../vector-clock
@@ -1096,25 +1068,6 @@ importers:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.23.18)(yaml@2.9.1))
 
-  packages/hybrid-clock:
-    dependencies:
-      '@coterie/core':
-        specifier: workspace:*
-        version: link:../core
-    devDependencies:
-      '@types/node':
-        specifier: 'catalog:'
-        version: 20.19.43
-      '@typescript/native':
-        specifier: 'catalog:'
-        version: typescript@7.0.2
-      fast-check:
-        specifier: 'catalog:'
-        version: 4.10.3
-      vitest:
-        specifier: 'catalog:'
-        version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.23.18)(yaml@2.9.1))
-
   packages/keyv:
     devDependencies:
       '@coterie/client':
@@ -1163,9 +1116,6 @@ importers:
       '@coterie/caspaxos':
         specifier: workspace:*
         version: link:../caspaxos
-      '@coterie/collection':
-        specifier: workspace:*
-        version: link:../collection
       '@coterie/core':
         specifier: workspace:*
         version: link:../core
@@ -1274,9 +1224,6 @@ importers:
       '@coterie/hash-ring':
         specifier: workspace:*
         version: link:../hash-ring
-      '@coterie/hybrid-clock':
-        specifier: workspace:*
-        version: link:../hybrid-clock
       '@coterie/vector-clock':
         specifier: workspace:*
         version: link:../vector-clock
@@ -1339,9 +1286,6 @@ importers:
       '@coterie/hash-ring':
         specifier: workspace:*
         version: link:../hash-ring
-      '@coterie/hybrid-clock':
-        specifier: workspace:*
-        version: link:../hybrid-clock
       '@coterie/merkle-tree':
         specifier: workspace:*
         version: link:../merkle-tree
@@ -1586,9 +1530,6 @@ importers:
       '@coterie/core':
         specifier: workspace:*
         version: link:../core
-      '@coterie/hybrid-clock':
-        specifier: workspace:*
-        version: link:../hybrid-clock
       '@coterie/vector-clock':
         specifier: workspace:*
         version: link:../vector-clock

@@ -1,7 +1,6 @@
 // Replicas in memory that exchange for real, message by message, without a network between them.
 import { compareBytes, decodeUtf8, encodeUtf8, type NodeId, xxh64 } from "@coterie/core";
 import { VirtualTime } from "@coterie/core/testing";
-import { ZERO_STAMP } from "@coterie/versions";
 import { type Item, itemHash, LeafSpace, MerkleTree, respond } from "@coterie/merkle-tree";
 import { IntervalClock } from "@coterie/vector-clock";
 import {
@@ -11,6 +10,7 @@ import {
   encodeVersions,
   mergeVersions,
   mint,
+  ZERO_STAMP,
 } from "@coterie/versions";
 import type { ComparePorts, MovedRows } from "../src/index.ts";
 

@@ -17,11 +17,11 @@
 // shows what they had replaced. So a request that replaces something first adds a *request dot* to the clock: a dot
 // without a version, which no read finds among the entries. A clock with that dot also has the effect of the request.
 import { bytesEqual } from "@coterie/core";
-import { type HlcStamp, ZERO_STAMP } from "@coterie/versions";
 import { compareDots, type Dot, IntervalClock } from "@coterie/vector-clock";
 import {
   EMPTY_VERSIONS,
   followedBy,
+  type HlcStamp,
   joinSeen,
   mergeVersions,
   mint,
@@ -30,6 +30,7 @@ import {
   type Version,
   type VersionSet,
   versionOf,
+  ZERO_STAMP,
 } from "@coterie/versions";
 import type { Change, CoveredEntries } from "./change.ts";
 import { changeIdsOf, isChangeOf } from "./change-ids.ts";

@@ -1,6 +1,6 @@
-import { compareStamps } from "@coterie/versions";
 import { compareDots } from "@coterie/vector-clock";
 import type { Version } from "@coterie/versions";
+import { compareStamps } from "@coterie/versions";
 import type { Entry, Kind } from "./entry.ts";
 import { Counter, countOf } from "./tally.ts";
 

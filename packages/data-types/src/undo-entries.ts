@@ -1,15 +1,17 @@
 // The opposite of what a window has done to a key with data types. Each item, flag, register and counter is undone by
 // itself, so that later changes of the key stay. `undo.ts` of `@coterie/versions` says how the result is written.
-import { laterStamp, nextStamp, ZERO_STAMP } from "@coterie/versions";
+
 import { type Dot, IntervalClock } from "@coterie/vector-clock";
 import {
   copyOf,
   hasLaterWrite,
   isOfUndo,
   type KeyToUndo,
+  laterStamp,
   laterWrites,
   mergeVersions,
   newerThan,
+  nextStamp,
   originOf,
   tombstoneOf,
   UndoDots,
@@ -19,6 +21,7 @@ import {
   type Version,
   type VersionSet,
   withUndo,
+  ZERO_STAMP,
 } from "@coterie/versions";
 import { dotsOf } from "./apply-changes.ts";
 import { isLater } from "./contents.ts";

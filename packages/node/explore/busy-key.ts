@@ -2,7 +2,11 @@
 // primaries and a fallback take part. The round either folds the dot of a replaced version, or drops the note of a
 // removed counter. The fallback is also the node that counts.
 import { type Era, FIRST_ERA, hasMissedRound, predatesClosedRound } from "@coterie/versions";
-import { CollectionRound, type RoundAnswer, type RoundMessage } from "../src/upkeep/collection/collection-round.ts";
+import {
+  CollectionRound,
+  type RoundAnswer,
+  type RoundMessage,
+} from "../src/upkeep/collection/collection-round.ts";
 import { merge, NOTHING, type Owner, type Primary, type Row } from "./state.ts";
 
 export const FOLD_RULES = ["a primary votes for a fold only if it has seen the dots"] as const;

@@ -1,5 +1,9 @@
 import { commonEra, FIRST_ERA, hasMissedRound, predatesClosedRound } from "@coterie/versions";
-import { CollectionRound, type RoundAnswer, type RoundMessage } from "../src/upkeep/collection/collection-round.ts";
+import {
+  CollectionRound,
+  type RoundAnswer,
+  type RoundMessage,
+} from "../src/upkeep/collection/collection-round.ts";
 import {
   type Copy,
   DELETED,

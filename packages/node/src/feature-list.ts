@@ -1,19 +1,27 @@
-import { type OperatorsFeature, wireOperators } from "./api/operators/wire-operators.ts";
+import { type OperatorsFeature, operatorsFeature } from "./api/operators/operators-feature.ts";
 import type { Core } from "./cluster/core/core.ts";
+import {
+  bucketsFeature,
+  membersFeature,
+  ringFeature,
+  storageFeature,
+} from "./cluster/core/core-features.ts";
 import { type Answerers, answerersOf, type Feature } from "./cluster/core/feature.ts";
-import { wireBuckets, wireMembers, wireRing, wireStorage } from "./cluster/core/wire-core.ts";
-import { type StartFeature, type StartHooks, wireStart } from "./cluster/start/wire-start.ts";
-import { wireCuts } from "./features/backup/cut/wire-cuts.ts";
-import { wireBackup } from "./features/backup/wire-backup.ts";
-import { type FeedFeature, wireFeed } from "./features/feed/wire-feed.ts";
-import { wireIndexMaintenance } from "./features/indexes/index-maintenance.ts";
-import { wireQueries } from "./features/indexes/wire-queries.ts";
-import { type LinearizableFeature, wireLinearizable } from "./linearizable/wire-linearizable.ts";
-import { type RequestsFeature, wireRequests } from "./requests/wire-requests.ts";
-import { wireCollection } from "./upkeep/collection/wire-collection.ts";
-import { wireHints } from "./upkeep/hints/wire-hints.ts";
-import { wireRepair } from "./upkeep/repair/wire-repair.ts";
-import { wireRingChanges } from "./upkeep/ring-changes/wire-ring-changes.ts";
+import { type StartFeature, type StartHooks, startFeature } from "./cluster/start/start-feature.ts";
+import { backupFeature } from "./features/backup/backup-feature.ts";
+import { cutsFeature } from "./features/backup/cut/cuts-feature.ts";
+import { type FeedFeature, feedFeature } from "./features/feed/feed-feature.ts";
+import { indexMaintenanceFeature } from "./features/indexes/index-maintenance.ts";
+import { queriesFeature } from "./features/indexes/queries-feature.ts";
+import {
+  type LinearizableFeature,
+  linearizableFeature,
+} from "./linearizable/linearizable-feature.ts";
+import { type RequestsFeature, requestsFeature } from "./requests/requests-feature.ts";
+import { collectionFeature } from "./upkeep/collection/collection-feature.ts";
+import { hintsFeature } from "./upkeep/hints/hints-feature.ts";
+import { repairFeature } from "./upkeep/repair/repair-feature.ts";
+import { ringChangesFeature } from "./upkeep/ring-changes/ring-changes-feature.ts";
 
 /** The features of a node, and those of them that the node itself uses. */
 export interface Features {
@@ -26,17 +34,17 @@ export interface Features {
   readonly operators: OperatorsFeature;
 }
 
-export function wireFeatures(core: Core, hooks: StartHooks): Features {
-  const start = wireStart(core, hooks);
-  const hints = wireHints(core);
-  const linearizable = wireLinearizable(core);
-  const ringChanges = wireRingChanges(core, hints, linearizable);
-  const repair = wireRepair(core, linearizable);
-  const collection = wireCollection(core, hints, ringChanges);
-  const requests = wireRequests(core, hints, collection, linearizable);
-  const feed = wireFeed(core, linearizable);
-  const backup = wireBackup(core, linearizable, feed, ringChanges);
-  const operators = wireOperators(core, {
+export function featuresOf(core: Core, hooks: StartHooks): Features {
+  const start = startFeature(core, hooks);
+  const hints = hintsFeature(core);
+  const linearizable = linearizableFeature(core);
+  const ringChanges = ringChangesFeature(core, hints, linearizable);
+  const repair = repairFeature(core, linearizable);
+  const collection = collectionFeature(core, hints, ringChanges);
+  const requests = requestsFeature(core, hints, collection, linearizable);
+  const feed = feedFeature(core, linearizable);
+  const backup = backupFeature(core, linearizable, feed, ringChanges);
+  const operators = operatorsFeature(core, {
     ...start,
     ...hints,
     ...linearizable,
@@ -50,20 +58,20 @@ export function wireFeatures(core: Core, hooks: StartHooks): Features {
   // Features are loaded, started, notified and stopped in this order.
   const list = [
     start,
-    wireRing(core),
+    ringFeature(core),
     ringChanges,
     // The features above have started before the first member is dialled.
-    wireMembers(core),
-    wireStorage(core),
+    membersFeature(core),
+    storageFeature(core),
     hints,
     repair,
     linearizable,
-    wireBuckets(core),
+    bucketsFeature(core),
     feed,
     backup,
-    wireCuts(core),
-    wireIndexMaintenance(core),
-    wireQueries(core),
+    cutsFeature(core),
+    indexMaintenanceFeature(core),
+    queriesFeature(core),
     collection,
     requests,
     operators,

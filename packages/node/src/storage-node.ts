@@ -19,7 +19,7 @@ import { JoinRefused } from "./cluster/start/ask-to-join.ts";
 import { checkOwnAddress } from "./cluster/start/check-own-address.ts";
 import type { Beginning } from "./cluster/start/check-start.ts";
 import { connectCallbacks } from "./connect-callbacks.ts";
-import { type Features, wireFeatures } from "./feature-list.ts";
+import { type Features, featuresOf } from "./feature-list.ts";
 import type { FeedReader } from "./features/feed/feed-reader.ts";
 import { withinTime } from "./local/background/within-time.ts";
 import type { Lives } from "./local/storage/lives.ts";
@@ -44,7 +44,7 @@ const GOODBYE_WAIT_MS = 50;
  * `open` reads the data directory and does nothing that other nodes could notice. `begin` then founds a cluster, joins
  * one, or returns to the one that the node belongs to. It resolves when the node serves clients.
  *
- * A node is a `Core` and a list of features. Each `Feature` wires its own parts over the core.
+ * A node is a `Core` and a list of features. Each `Feature` assembles its own parts over the core.
  */
 export class StorageNode {
   /**
@@ -90,7 +90,7 @@ export class StorageNode {
       if (event.type !== "fault" || !this.#isStoreClosed) given.onEvent(event);
     };
     const core = buildCore(config, { ...given, timers: Tick.of(given.timers), onEvent }, local);
-    const features = wireFeatures(core, {
+    const features = featuresOf(core, {
       isStopped: () => this.#ending !== undefined,
       serve: ({ founder }, members, isFounding) => {
         for (const { work = [] } of features.list)

@@ -1,5 +1,4 @@
-import type { HlcStamp } from "@coterie/versions";
-import type { Era } from "@coterie/versions";
+import type { Era, HlcStamp } from "@coterie/versions";
 import { type Minted, NOT_PRIMARY, WRONG_ERA } from "@coterie/versions";
 import type { Receipt } from "./receipt.ts";
 import type { ReplicaRefusalReason } from "./replica-failure.ts";

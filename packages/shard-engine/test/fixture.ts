@@ -1,8 +1,8 @@
 import { ByteReader, ByteWriter, SeededRandom } from "@coterie/core";
 import { VirtualTime } from "@coterie/core/testing";
 import { encodeRingRecord, stableRing } from "@coterie/hash-ring";
-import type { HlcStamp } from "@coterie/versions";
 import { IntervalClock } from "@coterie/vector-clock";
+import type { HlcStamp } from "@coterie/versions";
 import { decodeVersions, type Mode, type VersionSet } from "@coterie/versions";
 import type {
   CommitResult,

@@ -1,7 +1,7 @@
 import { ByteReader, ByteWriter, CodecError, type Token, xxh64 } from "@coterie/core";
-import { decodeStamp, encodeStamp, type HlcStamp, laterStamp } from "./hlc-stamp.ts";
 import { IntervalClock } from "@coterie/vector-clock";
 import { FOLLOWS_MAX, readFollows, writeFollows } from "./follows.ts";
+import { decodeStamp, encodeStamp, type HlcStamp, laterStamp } from "./hlc-stamp.ts";
 import { joinSeen, type Seen } from "./seen.ts";
 
 /** What a context token holds. A client gets one with every answer, and sends it with its next put. */

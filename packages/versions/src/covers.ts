@@ -1,5 +1,5 @@
-import { compareStamps } from "./hlc-stamp.ts";
 import type { CausalContext } from "./context-token.ts";
+import { compareStamps } from "./hlc-stamp.ts";
 
 type State = Pick<CausalContext, "context" | "stamp">;
 

@@ -1,5 +1,4 @@
 import { ByteReader, ByteWriter } from "@coterie/core";
-import { decodeStamp, type HlcStamp, laterStamp, ZERO_STAMP } from "./hlc-stamp.ts";
 import {
   type Dot,
   type IntervalClock,
@@ -7,6 +6,7 @@ import {
   type SiblingSet,
 } from "@coterie/vector-clock";
 import { type Causality, readCausality, subsumes, writeCausality } from "./causality.ts";
+import { decodeStamp, type HlcStamp, laterStamp, ZERO_STAMP } from "./hlc-stamp.ts";
 import { EMPTY_VERSIONS, mergeLastWrite, mergeVersions, type Ranked } from "./merge.ts";
 import { OPERATION_ID_BYTES, operationTailAt, operationTailOf } from "./operation-id.ts";
 import type { Mode, Version } from "./version.ts";

@@ -1,9 +1,9 @@
 import { SeededRandom, shuffle } from "@coterie/core";
-import { compareStamps } from "./hlc-stamp.ts";
 import { compareDots } from "@coterie/vector-clock";
 import { describe, expect, test } from "vitest";
 import { playHistory } from "../test/history.ts";
 import { type Causality, subsumes } from "./causality.ts";
+import { compareStamps } from "./hlc-stamp.ts";
 import { EMPTY_VERSIONS, findOperation, mergeVersions } from "./merge.ts";
 import { expandTwins } from "./twins.ts";
 import { live, type Mode, type VersionSet } from "./version.ts";

@@ -43,6 +43,17 @@ export {
 } from "./fold.ts";
 export { FOLLOWS_MAX, followedBy } from "./follows.ts";
 export { hasLiveValue, hasValue } from "./has-value.ts";
+export {
+  compareStamps,
+  decodeStamp,
+  encodeStamp,
+  type HlcStamp,
+  laterStamp,
+  MAX_WALL_MS,
+  nextStamp,
+  ZERO_STAMP,
+} from "./hlc-stamp.ts";
+export { HybridClock, type HybridClockOptions, type Mint } from "./hybrid-clock.ts";
 export { type LoneClock, loneClockOf } from "./lone-clock.ts";
 export { type LoneVersion, loneVersionOf } from "./lone-version.ts";
 export {
@@ -135,14 +146,3 @@ export {
   type Operations,
   operationsOf,
 } from "./version-codec.ts";
-export {
-  compareStamps,
-  decodeStamp,
-  encodeStamp,
-  type HlcStamp,
-  laterStamp,
-  MAX_WALL_MS,
-  nextStamp,
-  ZERO_STAMP,
-} from "./hlc-stamp.ts";
-export { HybridClock, type HybridClockOptions, type Mint } from "./hybrid-clock.ts";

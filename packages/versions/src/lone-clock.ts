@@ -1,8 +1,8 @@
 import { CodecError } from "@coterie/core";
-import type { HlcStamp } from "./hlc-stamp.ts";
 import type { Dot, IntervalClock } from "@coterie/vector-clock";
 import { CONTENT_FLAGS } from "./content-codec.ts";
 import { EncodedSet } from "./encoded-set.ts";
+import type { HlcStamp } from "./hlc-stamp.ts";
 import { REPEATED, STAMP_BYTES } from "./version-codec.ts";
 
 /** The causality of a set with one version, without its operation id and value. */

@@ -1,7 +1,7 @@
 import { ByteReader } from "@coterie/core";
-import { decodeStamp, type HlcStamp } from "./hlc-stamp.ts";
 import { IntervalClock } from "@coterie/vector-clock";
 import { CONTENT_FLAGS, readContent } from "./content-codec.ts";
+import { decodeStamp, type HlcStamp } from "./hlc-stamp.ts";
 import { OPERATION_ID_BYTES } from "./operation-id.ts";
 import type { WriteContent } from "./version.ts";
 

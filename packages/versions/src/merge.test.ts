@@ -1,4 +1,3 @@
-import { compareStamps, ZERO_STAMP } from "./hlc-stamp.ts";
 import { compareDots, IntervalClock } from "@coterie/vector-clock";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
@@ -12,6 +11,7 @@ import {
   versionOf,
   versionSet,
 } from "../test/arbitraries.ts";
+import { compareStamps, ZERO_STAMP } from "./hlc-stamp.ts";
 import {
   changedAtMs,
   EMPTY_VERSIONS,

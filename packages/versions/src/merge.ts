@@ -1,4 +1,3 @@
-import { compareStamps, type HlcStamp, laterStamp, ZERO_STAMP } from "./hlc-stamp.ts";
 import {
   compareDots,
   type Dot,
@@ -7,6 +6,7 @@ import {
   type SiblingSet,
 } from "@coterie/vector-clock";
 import { dropFollowed } from "./follows.ts";
+import { compareStamps, type HlcStamp, laterStamp, ZERO_STAMP } from "./hlc-stamp.ts";
 import { collapseTwins, expandTwins } from "./twins.ts";
 import { dotOfWrite, type Mode, type Version, type VersionSet } from "./version.ts";
 

@@ -1,8 +1,8 @@
 import { VirtualTime } from "@coterie/core/testing";
-import { HybridClock } from "./hybrid-clock.ts";
 import { IntervalClock } from "@coterie/vector-clock";
 import { describe, expect, test } from "vitest";
 import { ACTORS, clockOf, operation, stampAt, versionOf } from "../test/arbitraries.ts";
+import { HybridClock } from "./hybrid-clock.ts";
 import { highestStamp, mergeVersions } from "./merge.ts";
 import { claimsFuture, type MintRequest, mint, seenByRepeat } from "./mint.ts";
 import type { VersionSet } from "./version.ts";

@@ -1,5 +1,4 @@
 import { assert } from "@coterie/core";
-import { compareStamps, type HlcStamp } from "./hlc-stamp.ts";
 import {
   type ActorId,
   type Dot,
@@ -9,6 +8,7 @@ import {
   putSibling,
 } from "@coterie/vector-clock";
 import { followedBy } from "./follows.ts";
+import { compareStamps, type HlcStamp } from "./hlc-stamp.ts";
 import { EMPTY_VERSIONS, highestStamp, withTwinsApart, withTwinsJoined } from "./merge.ts";
 import type { Seen } from "./seen.ts";
 import {

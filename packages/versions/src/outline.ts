@@ -1,6 +1,6 @@
-import type { HlcStamp } from "./hlc-stamp.ts";
 import type { Causality } from "./causality.ts";
 import { EncodedSet } from "./encoded-set.ts";
+import type { HlcStamp } from "./hlc-stamp.ts";
 
 /** A version set without its operations and values. */
 export interface Outline extends Causality {

@@ -1,9 +1,9 @@
 import { toHex } from "@coterie/core";
-import { ZERO_STAMP } from "./hlc-stamp.ts";
 import { IntervalClock } from "@coterie/vector-clock";
 import { expect, test } from "vitest";
 import { decodeContextToken, encodeContextToken } from "./context-token.ts";
 import { FOLLOWS_MAX } from "./follows.ts";
+import { ZERO_STAMP } from "./hlc-stamp.ts";
 import { RepeatedOperations } from "./repeated-operations.ts";
 
 const TOKEN = { high: 1, low: 2 };

@@ -1,9 +1,9 @@
 import { ByteReader, ByteWriter, CodecError } from "@coterie/core";
-import { decodeStamp, encodeStamp } from "./hlc-stamp.ts";
 import { type Dot, readActor, writeActor } from "@coterie/vector-clock";
 import { readCausality, skipCausality, writeCausality } from "./causality.ts";
 import { contentFlags, readContent, writeContent } from "./content-codec.ts";
 import { FOLLOWS_MAX, readFollows, writeFollows } from "./follows.ts";
+import { decodeStamp, encodeStamp } from "./hlc-stamp.ts";
 import { withTwinsJoined } from "./merge.ts";
 import { readOperationId, writeOperationId } from "./operation-id.ts";
 import { expandTwins } from "./twins.ts";

@@ -1,5 +1,5 @@
-import type { HlcStamp } from "./hlc-stamp.ts";
 import type { Dot, SiblingSet } from "@coterie/vector-clock";
+import type { HlcStamp } from "./hlc-stamp.ts";
 
 /** How clients read a value that they have written. The store does not look into it. */
 export type ValueEncoding = "bytes" | "utf8" | "json";

@@ -1,6 +1,6 @@
-import type { HlcStamp } from "../src/hlc-stamp.ts";
 import { type ActorId, type Dot, IntervalClock } from "@coterie/vector-clock";
 import fc from "fast-check";
+import type { HlcStamp } from "../src/hlc-stamp.ts";
 import { withTwinsJoined } from "../src/merge.ts";
 import type { Encoding, Version, VersionSet } from "../src/version.ts";
 

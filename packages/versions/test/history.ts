@@ -1,8 +1,8 @@
 import { below, pick, SeededRandom } from "@coterie/core";
-import type { HlcStamp } from "../src/hlc-stamp.ts";
-import { compareStamps, laterStamp, ZERO_STAMP } from "../src/hlc-stamp.ts";
 import { IntervalClock } from "@coterie/vector-clock";
 import { followedBy } from "../src/follows.ts";
+import type { HlcStamp } from "../src/hlc-stamp.ts";
+import { compareStamps, laterStamp, ZERO_STAMP } from "../src/hlc-stamp.ts";
 import { EMPTY_VERSIONS, findOperation, highestStamp, mergeVersions } from "../src/merge.ts";
 import { mint, seenByRepeat } from "../src/mint.ts";
 import { live, type Mode, type Version, type VersionSet } from "../src/version.ts";

@@ -1,6 +1,5 @@
 // The texts that `replicated` gives to stores and to users. They hold the same bytes that a node stores and sends.
 import { CodecError, encodeUtf8, xxh64 } from "@coterie/core";
-import { ZERO_STAMP } from "@coterie/versions";
 import type { IntervalClock } from "@coterie/vector-clock";
 import {
   decodeContextToken,
@@ -9,6 +8,7 @@ import {
   encodeContextToken,
   encodeVersions,
   type VersionSet,
+  ZERO_STAMP,
 } from "@coterie/versions";
 
 // biome-ignore lint/plugin: a pure function that every platform has.

@@ -11,16 +11,19 @@ import {
   systemTimers,
   systemWarning,
 } from "@coterie/core";
-import {
-  compareStamps,
-  type HlcStamp,
-  laterStamp,
-  nextStamp,
-  ZERO_STAMP,
-} from "@coterie/versions";
 import type { IntervalClock } from "@coterie/vector-clock";
 import { nextOwnDot } from "@coterie/vector-clock/internal";
-import { decodeVersions, encodeVersions, mint, type VersionSet } from "@coterie/versions";
+import {
+  compareStamps,
+  decodeVersions,
+  encodeVersions,
+  type HlcStamp,
+  laterStamp,
+  mint,
+  nextStamp,
+  type VersionSet,
+  ZERO_STAMP,
+} from "@coterie/versions";
 import type { Bucket } from "../bucket.ts";
 import type { GetOutcome } from "../outcomes.ts";
 import { HedgeBudget } from "../read/hedge-budget.ts";

@@ -1,10 +1,11 @@
 import { assert, CLOCK_DIFFERENCE_MS_MAX, type NodeId } from "@coterie/core";
-import { type HlcStamp, laterStamp } from "@coterie/versions";
 import {
   decodeCausalityOf,
   decodeVersions,
   FIRST_ERA,
+  type HlcStamp,
   highestStamp,
+  laterStamp,
   subsumes,
   WRONG_ERA,
 } from "@coterie/versions";

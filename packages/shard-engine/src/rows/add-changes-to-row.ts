@@ -12,14 +12,16 @@ import {
   type KindClash,
   talliesIn,
 } from "@coterie/data-types";
-import { compareStamps, type HlcStamp, ZERO_STAMP } from "@coterie/versions";
 import {
   claimsFuture,
+  compareStamps,
   encodeVersions,
+  type HlcStamp,
   highestStamp,
   type RowToMint,
   type Version,
   type VersionSet,
+  ZERO_STAMP,
 } from "@coterie/versions";
 import { isRefused, type Refused, refused } from "../commands/refusal.ts";
 import type { MintCommand, Update, UpdateResult } from "../commands/shard-commands.ts";

@@ -1,13 +1,14 @@
 import { coveredEntries } from "@coterie/data-types";
-import { compareStamps, type HybridClock } from "@coterie/versions";
 import { IntervalClock } from "@coterie/vector-clock";
 import {
   claimsFuture,
+  compareStamps,
   decodeVersions,
   EMPTY_VERSIONS,
   encodeVersions,
   findOperation,
   followedBy,
+  type HybridClock,
   joinSeen,
   mint,
   mintContent,

@@ -2,11 +2,14 @@ import {
   compareStamps,
   type HlcStamp,
   type HybridClock,
+  highestStamp,
   laterStamp,
   nextStamp,
+  timeOfWrite,
+  type Version,
+  type VersionSet,
   ZERO_STAMP,
 } from "@coterie/versions";
-import { highestStamp, timeOfWrite, type Version, type VersionSet } from "@coterie/versions";
 import { type Refused, refused } from "../commands/refusal.ts";
 import type { MintCommand } from "../commands/shard-commands.ts";
 

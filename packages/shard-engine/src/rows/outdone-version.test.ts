@@ -1,5 +1,5 @@
-import type { HybridClock } from "@coterie/versions";
 import { type Dot, IntervalClock } from "@coterie/vector-clock";
+import type { HybridClock } from "@coterie/versions";
 import { decodeVersions, encodeVersions, withoutExpiredValues } from "@coterie/versions";
 import { expect, test } from "vitest";
 import { outdoneVersion } from "./outdone-version.ts";

@@ -1,14 +1,17 @@
 // In `lww` the highest stamp wins, also one from the future. A write that was minted without the row, for example by a
 // fallback, has a stamp of today, and would lose when its hint arrives. So the primary mints it again, above the row.
 // See docs/decisions/0023.
-import { type HybridClock, MAX_WALL_MS, nextStamp } from "@coterie/versions";
+
 import { type Dot, IntervalClock } from "@coterie/vector-clock";
 import {
   decodeVersions,
   dotOfWrite,
+  type HybridClock,
   highestStamp,
+  MAX_WALL_MS,
   mergeVersions,
   mint,
+  nextStamp,
   type RowToMint,
   timeOfWrite,
   type Version,

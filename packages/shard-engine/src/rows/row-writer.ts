@@ -1,6 +1,5 @@
 import { CLOCK_DIFFERENCE_MS_MAX, type Clock, type Random, type RowKey } from "@coterie/core";
 import { allowsWriteTimes } from "@coterie/hash-ring";
-import { HybridClock } from "@coterie/versions";
 import type { ActorId, DotInterval, IntervalClock } from "@coterie/vector-clock";
 import {
   decodeCausalityOf,
@@ -8,6 +7,7 @@ import {
   EncodedSet,
   type Era,
   encodeVersions,
+  HybridClock,
 } from "@coterie/versions";
 import type { RowChanger } from "../changes/row-changer.ts";
 import { isRefused, type Refused, refused } from "../commands/refusal.ts";

@@ -44,7 +44,7 @@ export const BUCKET_CREATION_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "a definition that a majority has chosen stands" },
     "creation: a restart forgets the votes",
-    edit("node/cluster/core/wire-core.js", "bucketVotes.load()", "undefined"),
+    edit("node/cluster/core/core-features.js", "bucketVotes.load()", "undefined"),
   ),
   mutationShownBy(
     { file, title: "of a linearizable and an ordinary bucket" },

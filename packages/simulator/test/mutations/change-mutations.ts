@@ -18,7 +18,11 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
   mutationIn(
     DELETES_IN_AMBUSH,
     "a collection round collects tombstones that some primaries lack",
-    edit("node/upkeep/collection/collection-round.js", "all && holds[i] === true", "all || holds[i] === true"),
+    edit(
+      "node/upkeep/collection/collection-round.js",
+      "all && holds[i] === true",
+      "all || holds[i] === true",
+    ),
   ),
   mutationShownBy(
     { file: COLLECTION, title: "a write that only fallbacks keep" },
@@ -91,7 +95,11 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
   mutationIn(
     DELETES_IN_AMBUSH,
     "a collection round leaves out the sweep",
-    edit("node/upkeep/collection/collection-round.js", 'this.#step = "sweep";', 'this.#step = "delete";'),
+    edit(
+      "node/upkeep/collection/collection-round.js",
+      'this.#step = "sweep";',
+      'this.#step = "delete";',
+    ),
     edit(
       "node/upkeep/collection/collection-round.js",
       'this.#ask(owners, (to) => ({\n            type: "sweep"',

@@ -55,6 +55,6 @@ export const OLD_DISK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: FORGOTTEN, title: "loses its rights" },
     "former owners: a node that has left keeps its rights",
-    edit("node/cluster/core/wire-core.js", "hasLeft && ", "false && "),
+    edit("node/cluster/core/core-features.js", "hasLeft && ", "false && "),
   ),
 ];

@@ -1,7 +1,7 @@
 import type { RowKey } from "@coterie/core";
-import type { HlcStamp } from "../hlc-stamp.ts";
 import type { Dot } from "@coterie/vector-clock";
 import type { Era } from "../era.ts";
+import type { HlcStamp } from "../hlc-stamp.ts";
 import type { Mode, ValueEncoding, WriteContent } from "../version.ts";
 import type { Refused } from "./refusal.ts";
 

@@ -62,9 +62,9 @@ import { askPeer } from "../../cluster/peers/ask-peer.ts";
 import { couldRegroup } from "../../cluster/peers/cells.ts";
 import { whyNoGroups } from "../../cluster/peers/feature-levels.ts";
 import type { NodeStart } from "../../cluster/start/node-start.ts";
+import type { ClusterBackup } from "../../features/backup/backup-feature.ts";
 import type { BackupChanges } from "../../features/backup/follow/backup-changes.ts";
 import type { Followers } from "../../features/backup/journals/followers.ts";
-import type { ClusterBackup } from "../../features/backup/wire-backup.ts";
 import type { ConsumerSurvey } from "../../features/consumers/consumer-survey.ts";
 import {
   type ExplainLinearizableKeyParts,

@@ -17,7 +17,7 @@ import { eraFromWire } from "../../local/wire/era.ts";
 import { type Failure, failure, isFailure } from "../../local/wire/failure.ts";
 import type { RequestKind, RequestOf } from "../../local/wire/request-kinds.ts";
 import { faultEvent } from "../../node-event.ts";
-import type { RequestsFeature } from "../../requests/wire-requests.ts";
+import type { RequestsFeature } from "../../requests/requests-feature.ts";
 import { isForwarded } from "../dispatch/operations.ts";
 import type { Relay } from "../dispatch/relay.ts";
 

@@ -59,7 +59,7 @@ const SWEEP_INTERVAL_MS = 60_000;
  * before they are used.
  */
 export class Membership {
-  /** Called when a member is forgotten. `wireMembers` sets it. */
+  /** Called when a member is forgotten. `membersFeature` sets it. */
   onForgotten: (id: NodeId) => void = () => {};
   readonly #parts: MembershipParts;
   readonly #swim: Swim;

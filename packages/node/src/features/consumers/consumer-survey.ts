@@ -15,7 +15,7 @@ import {
 } from "@coterie/wire";
 import type { CoreWith } from "../../cluster/core/core.ts";
 import { whyNoGroups } from "../../cluster/peers/feature-levels.ts";
-import type { LinearizableFeature } from "../../linearizable/wire-linearizable.ts";
+import type { LinearizableFeature } from "../../linearizable/linearizable-feature.ts";
 import { withinTime } from "../../local/background/within-time.ts";
 import { type Failure, failure, isFailure } from "../../local/wire/failure.ts";
 import type { AnswerOf, RequestOf } from "../../local/wire/request-kinds.ts";

@@ -11,8 +11,8 @@ import { type LinearizableProposal, partitionOfRow } from "@coterie/shard-engine
 import { create, ScanLinearizableKeysSchema } from "@coterie/wire";
 import type { CoreWith } from "../../cluster/core/core.ts";
 import { askInEpoch } from "../../cluster/ring/installed/ask-in-epoch.ts";
+import type { LinearizableFeature } from "../../linearizable/linearizable-feature.ts";
 import { ballotFromWire } from "../../linearizable/linearizable-messages.ts";
-import type { LinearizableFeature } from "../../linearizable/wire-linearizable.ts";
 import { withinTime } from "../../local/background/within-time.ts";
 
 export type LinearizableStateReaderParts = CoreWith<

@@ -148,7 +148,7 @@ class IndexMaintenance {
 }
 
 /** Keeps the indexes of this node's shards as the definitions of the buckets say. */
-export function wireIndexMaintenance(core: Core): Feature {
+export function indexMaintenanceFeature(core: Core): Feature {
   const maintenance = new IndexMaintenance(core);
   const follow = (): void => maintenance.followDefinitions();
   return { work: [maintenance], onRing: follow, onBucketsChanged: follow };

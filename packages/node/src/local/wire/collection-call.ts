@@ -1,7 +1,6 @@
 // The steps of collection rounds on the wire, which has the names of release 0.1.0. Its message `end` stands for two
 // steps: without rows it closes the round, and with rows it deletes them.
 import { create } from "@bufbuild/protobuf";
-import type { RoundMessage } from "../../upkeep/collection/collection-round.ts";
 import { fromHex, toHex } from "@coterie/core";
 import type { CollectableRow, RoundCommand, RoundIdentity } from "@coterie/shard-engine";
 import {
@@ -10,6 +9,7 @@ import {
   type CollectionRow,
   CollectionRowSchema,
 } from "@coterie/wire";
+import type { RoundMessage } from "../../upkeep/collection/collection-round.ts";
 import { eraFromWire, fieldsOfEra } from "./era.ts";
 
 /** What a `CollectionCall` asks of its receiver. */

@@ -1,7 +1,7 @@
-import type { RoundOutcome } from "./collection-round.ts";
 import { groupByReason } from "@coterie/core";
 import { isDeletable } from "@coterie/shard-engine";
 import { type DueRows, type RoundScope, scopeKey } from "./collectable-row-finder.ts";
+import type { RoundOutcome } from "./collection-round.ts";
 
 /** The results of collection at this node. */
 export interface CollectionFacts {

@@ -1,9 +1,3 @@
-import {
-  CollectionRound,
-  type RoundAnswer,
-  type RoundMessage,
-  type RoundOutcome,
-} from "./collection-round.ts";
 import type { NodeId } from "@coterie/core";
 import type { CollectableRow, RoundIdentity } from "@coterie/shard-engine";
 import { dropsNotes } from "@coterie/shard-engine";
@@ -11,6 +5,12 @@ import type { RoundNumber } from "@coterie/versions";
 import { type CollectionCall, type CollectionResult, Refusal } from "@coterie/wire";
 import { collectionCallOf } from "../../local/wire/collection-call.ts";
 import { eraFromWire } from "../../local/wire/era.ts";
+import {
+  CollectionRound,
+  type RoundAnswer,
+  type RoundMessage,
+  type RoundOutcome,
+} from "./collection-round.ts";
 
 /** The rows and nodes of a round that this node leads, and the function that sends its messages. */
 export interface RoundPlan extends RoundIdentity {

@@ -27,7 +27,7 @@ import {
 } from "@coterie/wire";
 import { digestOfBytes } from "../../../cluster/buckets/catalog-slices.ts";
 import type { CoreWith } from "../../../cluster/core/core.ts";
-import type { LinearizableFeature } from "../../../linearizable/wire-linearizable.ts";
+import type { LinearizableFeature } from "../../../linearizable/linearizable-feature.ts";
 import type { JournalEntry } from "../../feed/journal-round.ts";
 import type { Expired } from "../common/setback.ts";
 import {

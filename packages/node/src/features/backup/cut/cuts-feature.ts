@@ -7,7 +7,7 @@ import { CutReplica } from "./cut-replica.ts";
 import { holdTogether } from "./hold-together.ts";
 
 /** Makes this node a member of the cuts that backups take of linearizable buckets. */
-export function wireCuts(core: Core): Answering<"cut"> {
+export function cutsFeature(core: Core): Answering<"cut"> {
   const replica = new CutReplica(core);
   return {
     work: [{ stop: () => replica.stop() }],

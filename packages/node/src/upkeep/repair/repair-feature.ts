@@ -1,6 +1,6 @@
 import type { Core } from "../../cluster/core/core.ts";
 import type { Feature } from "../../cluster/core/feature.ts";
-import type { LinearizableFeature } from "../../linearizable/wire-linearizable.ts";
+import type { LinearizableFeature } from "../../linearizable/linearizable-feature.ts";
 import { PeerComparison } from "./peer-comparison.ts";
 import { RegionComparison } from "./region-comparison.ts";
 import { ReplicaComparison } from "./replica-comparison.ts";
@@ -14,7 +14,7 @@ export interface RepairFeature extends Feature {
 }
 
 /** Compares replicas, and fills those that were lost. Both cover rows and linearizable keys. */
-export function wireRepair(
+export function repairFeature(
   core: Core,
   { linearizableCopier, linearizableComparison }: LinearizableFeature,
 ): RepairFeature {

@@ -11,7 +11,7 @@ export interface StartFeature extends Answering<"join"> {
 export type StartHooks = Pick<NodeStartParts, "isStopped" | "serve">;
 
 /** The start of this node, and of others that join. */
-export function wireStart(core: Core, hooks: StartHooks): StartFeature {
+export function startFeature(core: Core, hooks: StartHooks): StartFeature {
   const grants = new FoundingGrants(core.store);
   const admissionService = new AdmissionService({ ...core, grants });
   const { address } = core.config;

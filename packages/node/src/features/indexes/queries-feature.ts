@@ -8,7 +8,7 @@ import { positionsIn, uniteEntries, withSurplus } from "../../local/wire/index-e
 import { refusalToWire } from "../../local/wire/refusal.ts";
 
 /** Shows this node's entries to the nodes that answer queries. */
-export function wireQueries({ store }: Core): Answering<"readIndex"> {
+export function queriesFeature({ store }: Core): Answering<"readIndex"> {
   return { answers: { readIndex: (request) => readIndex(store, request) } };
 }
 

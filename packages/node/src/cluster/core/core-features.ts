@@ -11,7 +11,7 @@ const REMINDER_PAUSE_MS = 1_000;
 const VOTES_PAUSE_MS = 1_000;
 
 /** Keeps the ring of this node up to date, and takes part in choosing the next one. */
-export function wireRing(core: Core): Answering<"ring" | "register"> {
+export function ringFeature(core: Core): Answering<"ring" | "register"> {
   const { ringGossip, ringRegisterClient, acceptor, buckets } = core;
   return {
     work: [ringGossip, ringRegisterClient],
@@ -27,7 +27,7 @@ export function wireRing(core: Core): Answering<"ring" | "register"> {
 }
 
 /** Dials the other members, and exchanges with each what all must know. */
-export function wireMembers(core: Core): Answering<"swim" | "users"> {
+export function membersFeature(core: Core): Answering<"swim" | "users"> {
   const { cluster, peers, membership, buckets, users, ringGossip, formerOwners } = core;
   const { tls = "off" } = core.config;
   membership.onForgotten = (id) => {
@@ -71,7 +71,7 @@ export function wireMembers(core: Core): Answering<"swim" | "users"> {
 }
 
 /** Watches the disk, and shows the partitions on it to other nodes. */
-export function wireStorage(core: Core): Answering<"probe" | "scan" | "roots" | "leaves"> {
+export function storageFeature(core: Core): Answering<"probe" | "scan" | "roots" | "leaves"> {
   const { store, cluster, isQuiet } = core;
   const partitions = new PartitionService(store, () => cluster.ring.record.epoch, isQuiet);
   return {
@@ -86,7 +86,7 @@ export function wireStorage(core: Core): Answering<"probe" | "scan" | "roots" | 
 }
 
 /** Votes on new buckets, spreads changes of buckets, and removes the rows of dropped ones. */
-export function wireBuckets(core: Core): Answering<"buckets"> {
+export function bucketsFeature(core: Core): Answering<"buckets"> {
   const { timers, buckets, bucketVotes, bucketCreator } = core;
   const openVotes = new PassLoop({
     timers,

@@ -1,10 +1,10 @@
 import type { ReadRowsRequest, ReadRowsResponse } from "@coterie/wire";
 import type { Core } from "../../cluster/core/core.ts";
 import type { Answering } from "../../cluster/core/feature.ts";
-import type { LinearizableFeature } from "../../linearizable/wire-linearizable.ts";
+import type { LinearizableFeature } from "../../linearizable/linearizable-feature.ts";
 import type { Failure } from "../../local/wire/failure.ts";
-import type { RingChangesFeature } from "../../upkeep/ring-changes/wire-ring-changes.ts";
-import type { FeedFeature } from "../feed/wire-feed.ts";
+import type { RingChangesFeature } from "../../upkeep/ring-changes/ring-changes-feature.ts";
+import type { FeedFeature } from "../feed/feed-feature.ts";
 import { BackupChanges } from "./follow/backup-changes.ts";
 import { Followers } from "./journals/followers.ts";
 import { JournalService } from "./journals/journal-service.ts";
@@ -29,7 +29,7 @@ export interface BackupFeature extends Answering<"leasedJournal" | "namedRows"> 
  * Serves backups. `scan/` reads all rows, and `follow/` the changed ones, which `journals/` names. `cut/` brings
  * linearizable keys to one moment. `restore/` serves a restore and an undo.
  */
-export function wireBackup(
+export function backupFeature(
   core: Core,
   linearizable: LinearizableFeature,
   { journalMaintenance }: FeedFeature,

@@ -1,6 +1,6 @@
 import type { Core } from "../../cluster/core/core.ts";
 import type { Answering } from "../../cluster/core/feature.ts";
-import type { LinearizableFeature } from "../../linearizable/wire-linearizable.ts";
+import type { LinearizableFeature } from "../../linearizable/linearizable-feature.ts";
 import type { PassLoop } from "../../local/background/pass-loop.ts";
 import { readJournals } from "./ask-journals.ts";
 import { FeedReader } from "./feed-reader.ts";
@@ -15,7 +15,7 @@ export interface FeedFeature extends Answering<"journal"> {
 }
 
 /** Keeps the journals of changes, and reads them for clients. */
-export function wireFeed(core: Core, linearizable: LinearizableFeature): FeedFeature {
+export function feedFeature(core: Core, linearizable: LinearizableFeature): FeedFeature {
   const journalWaits = new JournalWaits(core);
   const feeds = new FeedReader({ ...core, ...linearizable, journalWaits });
   const maintenance = journalMaintenance(core);

@@ -3,14 +3,14 @@ import type { Core } from "../cluster/core/core.ts";
 import type { Answering } from "../cluster/core/feature.ts";
 import { BatchingCoordinator } from "../cluster/overload/batching-coordinator.ts";
 import { RowService } from "../cluster/replicas/row-service.ts";
-import type { LinearizableFeature } from "../linearizable/wire-linearizable.ts";
+import type { LinearizableFeature } from "../linearizable/linearizable-feature.ts";
 import { RequestObservers } from "../local/observation/request-span.ts";
 import { SlowRequests } from "../local/observation/slow-requests.ts";
 import type { Spans } from "../local/observation/spans.ts";
 import { TrafficCounter } from "../local/observation/traffic-counter.ts";
 import { GRACE_MS } from "../storage-node-config.ts";
-import type { CollectionFeature } from "../upkeep/collection/wire-collection.ts";
-import type { HintsFeature } from "../upkeep/hints/wire-hints.ts";
+import type { CollectionFeature } from "../upkeep/collection/collection-feature.ts";
+import type { HintsFeature } from "../upkeep/hints/hints-feature.ts";
 import { ClientService } from "./client-service.ts";
 import { CoordinatorAdapter } from "./coordinator-adapter.ts";
 import { DataTypeRequests } from "./data-types/data-type-requests.ts";
@@ -29,7 +29,7 @@ export interface RequestsFeature
 }
 
 /** Serves the requests of clients, as their coordinator and as a replica. */
-export function wireRequests(
+export function requestsFeature(
   core: Core,
   { handoff }: HintsFeature,
   { eraSync, collectionLeader }: CollectionFeature,

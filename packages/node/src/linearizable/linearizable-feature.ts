@@ -36,7 +36,7 @@ export interface LinearizableFeature
 const PROPOSER_BYTES = 8;
 
 /** The linearizable keys of a node: their buckets, this node as a replica, and the requests that it leads. */
-export function wireLinearizable(core: Core): LinearizableFeature {
+export function linearizableFeature(core: Core): LinearizableFeature {
   const { clock, timers, random, store, clockCheck, startId } = core;
   const linearizableBuckets = new LinearizableBuckets(core);
   const leaseAges = new LeaseAges(clock);

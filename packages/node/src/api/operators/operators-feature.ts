@@ -1,16 +1,16 @@
 import { create, NodeReportSchema } from "@coterie/wire";
 import type { Core } from "../../cluster/core/core.ts";
 import type { Answering, Feature } from "../../cluster/core/feature.ts";
-import type { StartFeature } from "../../cluster/start/wire-start.ts";
-import type { BackupFeature } from "../../features/backup/wire-backup.ts";
+import type { StartFeature } from "../../cluster/start/start-feature.ts";
+import type { BackupFeature } from "../../features/backup/backup-feature.ts";
 import { ConsumerSurvey } from "../../features/consumers/consumer-survey.ts";
-import type { FeedFeature } from "../../features/feed/wire-feed.ts";
-import type { LinearizableFeature } from "../../linearizable/wire-linearizable.ts";
-import type { RequestsFeature } from "../../requests/wire-requests.ts";
-import type { CollectionFeature } from "../../upkeep/collection/wire-collection.ts";
-import type { HintsFeature } from "../../upkeep/hints/wire-hints.ts";
-import type { RepairFeature } from "../../upkeep/repair/wire-repair.ts";
-import type { RingChangesFeature } from "../../upkeep/ring-changes/wire-ring-changes.ts";
+import type { FeedFeature } from "../../features/feed/feed-feature.ts";
+import type { LinearizableFeature } from "../../linearizable/linearizable-feature.ts";
+import type { RequestsFeature } from "../../requests/requests-feature.ts";
+import type { CollectionFeature } from "../../upkeep/collection/collection-feature.ts";
+import type { HintsFeature } from "../../upkeep/hints/hints-feature.ts";
+import type { RepairFeature } from "../../upkeep/repair/repair-feature.ts";
+import type { RingChangesFeature } from "../../upkeep/ring-changes/ring-changes-feature.ts";
 import { AvoidanceWatch } from "./avoidance-watch.ts";
 import { countBuckets } from "./bucket-sizes.ts";
 import { LogLevels } from "./log-levels.ts";
@@ -40,7 +40,7 @@ type Observed = Omit<
 >;
 
 /** What operators see of the other features, and what they can ask of them. */
-export function wireOperators(core: Core, observed: Observed): OperatorsFeature {
+export function operatorsFeature(core: Core, observed: Observed): OperatorsFeature {
   const { ports, troubles } = core;
   const { clients } = observed;
   const avoidance = new AvoidanceWatch({

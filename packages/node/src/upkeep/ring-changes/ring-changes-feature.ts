@@ -1,8 +1,8 @@
 import type { Core } from "../../cluster/core/core.ts";
 import type { Answering } from "../../cluster/core/feature.ts";
-import type { LinearizableFeature } from "../../linearizable/wire-linearizable.ts";
+import type { LinearizableFeature } from "../../linearizable/linearizable-feature.ts";
 import { reportToWire } from "../../local/wire/ring-report.ts";
-import type { HintsFeature } from "../hints/wire-hints.ts";
+import type { HintsFeature } from "../hints/hints-feature.ts";
 import { CopiedPartitions } from "./copied-partitions.ts";
 import { LeftoverRemover } from "./leftover-remover.ts";
 import { PartitionCopier } from "./partition-copier.ts";
@@ -16,7 +16,7 @@ export interface RingChangesFeature extends Answering<"ringReport"> {
 }
 
 /** Copies the partitions that this node gains, removes those that it loses, and moves a ring change on. */
-export function wireRingChanges(
+export function ringChangesFeature(
   core: Core,
   { handoff }: HintsFeature,
   { linearizableCopier }: LinearizableFeature,

@@ -1,7 +1,7 @@
 import type { Core } from "../../cluster/core/core.ts";
 import type { Answering } from "../../cluster/core/feature.ts";
-import type { HintsFeature } from "../hints/wire-hints.ts";
-import type { RingChangesFeature } from "../ring-changes/wire-ring-changes.ts";
+import type { HintsFeature } from "../hints/hints-feature.ts";
+import type { RingChangesFeature } from "../ring-changes/ring-changes-feature.ts";
 import { CollectionLeader } from "./collection-leader.ts";
 import { CollectionParticipant } from "./collection-participant.ts";
 import { EraSync } from "./era-sync.ts";
@@ -13,7 +13,7 @@ export interface CollectionFeature extends Answering<"collection"> {
 }
 
 /** Removes for good what was deleted. */
-export function wireCollection(
+export function collectionFeature(
   core: Core,
   { handoff }: HintsFeature,
   { leftoverRemover }: RingChangesFeature,

@@ -21,7 +21,7 @@ export {
   writeBareContext,
 } from "./context-token.ts";
 export { covers } from "./covers.ts";
-export { isBehind, isOutdated, type Minted, type OwnedRow } from "./deprecated.ts";
+export { isBehind, isOutdated, type OwnedRow } from "./deprecated.ts";
 export { EncodedSet, mergeEncoded } from "./encoded-set.ts";
 export {
   commonEra,

@@ -67,7 +67,9 @@ if (result.summary.violations.length > 0) {
 const withoutCycles = {
   files: /.+/,
   packages: /^(packages|apps)\/[^/]+\/src\//,
-  "the folders and files in packages/node/src": /^packages\/node\/src\/[^/]+/,
+  "the groups of the node or the command line": /^(packages\/node|apps\/cli)\/src\/[^/]+\//,
+  "the folders and files in packages/node/src":
+    /^packages\/node\/src\/((api|features|upkeep|cluster|local)\/)?[^/]+/,
 };
 for (const [what, group] of Object.entries(withoutCycles)) {
   const cycle = findCycle(result.modules, group);

@@ -49,7 +49,6 @@ beforeEach(() => {
     symlinkSync(join(root, folder, "node_modules"), join(copy, folder, "node_modules"));
     plant(`${folder}/src/index.ts`, "export const index = 1;");
   }
-  mkdirSync(join(copy, "packages/client/src/core"));
   symlinkSync(join(root, "node_modules"), join(copy, "node_modules"));
 });
 
@@ -109,7 +108,7 @@ describe("the cruiser of imports", () => {
     plant("packages/transport-grpc/src/upward.ts", 'import "../../../apps/cli/src/base.ts";');
     plant("packages/versions/src/sideways.ts", 'import "../../core/src/index.ts";');
     plant("packages/wire/src/planted.ts", 'import "@coterie/core";');
-    plant("packages/client/src/core/planted.ts", 'import "@grpc/grpc-js";', 'import "node:dns";');
+    plant("packages/client/src/planted.ts", 'import "@grpc/grpc-js";', 'import "node:dns";');
     plant("apps/cli/src/planted.ts", 'import "../../../tools/workspace.ts";');
     plant("packages/vector-clock/src/one.ts", 'import "./two.ts";');
     plant("packages/vector-clock/src/two.ts", 'import "./one.ts";', 'import "./nowhere.ts";');
@@ -133,9 +132,9 @@ describe("the cruiser of imports", () => {
   });
 
   test("names a cycle between a folder and a file beside it, although no two files form one", () => {
-    plant("packages/node/src/event.ts", 'import "./storage/low.ts";');
-    plant("packages/node/src/storage/low.ts", "export const low = 1;");
-    plant("packages/node/src/storage/high.ts", 'import "../event.ts";');
+    plant("packages/node/src/event.ts", 'import "./local/storage/low.ts";');
+    plant("packages/node/src/local/storage/low.ts", "export const low = 1;");
+    plant("packages/node/src/local/storage/high.ts", 'import "../../event.ts";');
     const { failed, output } = cruise();
     expect(failed).toBe(true);
     expect(output).toContain("storage/high.ts → packages/node/src/event.ts");

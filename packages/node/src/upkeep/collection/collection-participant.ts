@@ -5,9 +5,9 @@ import { type CollectionCall, type CollectionResult, CollectionResultSchema } fr
 import type { ClockCheck } from "../../cluster/peers/clock-check.ts";
 import type { Cluster } from "../../cluster/peers/cluster.ts";
 import type { NodeStore } from "../../local/storage/node-store.ts";
-import { type CollectionRequest, collectionRequestOf } from "../../local/wire/collection-call.ts";
 import { eraField, fieldsOfEra } from "../../local/wire/era.ts";
 import { type PeerRefusal, refusalToWire } from "../../local/wire/refusal.ts";
+import { type CollectionRequest, collectionRequestOf } from "./collection-call.ts";
 import type { EraSync } from "./era-sync.ts";
 
 export interface CollectionParticipantParts {

@@ -8,7 +8,6 @@ import { askPeer } from "../../cluster/peers/ask-peer.ts";
 import { featureLevelOf } from "../../cluster/peers/feature-levels.ts";
 import { AS_TRANSFER } from "../../cluster/peers/transfer-window.ts";
 import { PassLoop } from "../../local/background/pass-loop.ts";
-import { collectionCallOf } from "../../local/wire/collection-call.ts";
 import type { CollectionOptions } from "../../storage-node-config.ts";
 import { GRACE_MS } from "../../storage-node-config.ts";
 import {
@@ -16,6 +15,7 @@ import {
   CollectableRowFinder,
   type RoundScope,
 } from "./collectable-row-finder.ts";
+import { collectionCallOf } from "./collection-call.ts";
 import { type CollectionLeader, INTERVAL_MS } from "./collection-leader.ts";
 
 export interface ExpiredValueRemoverParts

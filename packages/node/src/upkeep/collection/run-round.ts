@@ -3,8 +3,8 @@ import type { CollectableRow, RoundIdentity } from "@coterie/shard-engine";
 import { dropsNotes } from "@coterie/shard-engine";
 import type { RoundNumber } from "@coterie/versions";
 import { type CollectionCall, type CollectionResult, Refusal } from "@coterie/wire";
-import { collectionCallOf } from "../../local/wire/collection-call.ts";
 import { eraFromWire } from "../../local/wire/era.ts";
+import { collectionCallOf } from "./collection-call.ts";
 import {
   CollectionRound,
   type RoundAnswer,

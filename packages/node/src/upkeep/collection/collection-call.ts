@@ -9,8 +9,8 @@ import {
   type CollectionRow,
   CollectionRowSchema,
 } from "@coterie/wire";
-import type { RoundMessage } from "../../upkeep/collection/collection-round.ts";
-import { eraFromWire, fieldsOfEra } from "./era.ts";
+import { eraFromWire, fieldsOfEra } from "../../local/wire/era.ts";
+import type { RoundMessage } from "./collection-round.ts";
 
 /** What a `CollectionCall` asks of its receiver. */
 export type CollectionRequest =

@@ -5,9 +5,6 @@ import { root } from "../workspace.ts";
 
 const USERS_WORDS_MAX = 75_000;
 
-/** It only leads on to other pages, for the help text of release 0.1.0. */
-const SIGNPOST = "docs/ring-changes.md";
-
 /** Generated text lies between two markers, or after a comment that says how to renew it. */
 const GENERATED = /<!-- (\w+): begin -->.*?<!-- \1: end -->|<!--[^>]*--update.*/gs;
 
@@ -27,7 +24,7 @@ function wordsIn(text: string): number {
 
 const pages = readdirSync(join(root, "docs"), { recursive: true, encoding: "utf8" })
   .map((name) => join("docs", name))
-  .filter((path) => path.endsWith(".md") && path !== SIGNPOST)
+  .filter((path) => path.endsWith(".md"))
   .concat("CONTRIBUTING.md", "test/README.md", "tools/README.md")
   .sort();
 const ofUsers = pages.filter((path) => /^docs\/(?!internals\/|decisions\/)/.test(path));

@@ -290,7 +290,7 @@ export function withChange(
     knownAbove: dropped.at(-1)?.version ?? before.knownAbove,
     unlisted: dropped.length === 0 ? before.unlisted : withForgotten(before, dropped),
   };
-  const marked = before.closed === undefined ? state : { ...before, ...state, refusals: undefined };
+  const marked = before.closed === undefined ? state : { ...withoutRefusals(before), ...state };
   return withVoid(marked, voidBelow);
 }
 
@@ -312,9 +312,13 @@ export function unlessExpired(
     : state;
 }
 
-/** No write that names an earlier version can take effect any more, so its refusal need not be noted. */
 export function withNextVersion(state: LinearizableState, counter: number): LinearizableState {
-  return { ...state, version: nextVersion(state, counter), refusals: undefined };
+  return { ...withoutRefusals(state), version: nextVersion(state, counter) };
+}
+
+/** For a new version. No write that names an earlier one can take effect any more, so its refusal need not be noted. */
+export function withoutRefusals(state: LinearizableState): LinearizableState {
+  return state.refusals === undefined ? state : { ...state, refusals: undefined };
 }
 
 export function isExpired(state: LinearizableState | undefined, nowMs: number): boolean {

@@ -29,6 +29,7 @@ import {
   versionMadeBy,
   withChange,
   withNextVersion,
+  withoutRefusals,
   withVoid,
 } from "../linearizable/linearizable-state.ts";
 import {
@@ -132,7 +133,7 @@ export function finished(
 ): LinearizableState {
   if (intent?.write === undefined || version <= state.version) return state;
   const { content, fence = 0 } = intent.write;
-  return { ...state, content, version, fence: Math.max(fence, state.fence), refusals: undefined };
+  return { ...withoutRefusals(state), content, version, fence: Math.max(fence, state.fence) };
 }
 
 /** Applies a step to the last chosen state, as `applyChange` does for a write. */

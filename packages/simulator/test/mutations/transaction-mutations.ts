@@ -172,12 +172,12 @@ export const TRANSACTION_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     search("a put of the first key"),
     "transactions, keep the marks: a write of the first key drops its list",
-    edit(STATE, "{ ...before, ...state,", "{ closed: before.closed, ...state,"),
+    edit(STATE, "{ ...withoutRefusals(before),", "{ closed: before.closed,"),
   ),
   mutationShownBy(
     search("a put of the first key"),
     "transactions, keep the marks: a write of the first key drops its closed ticket",
-    edit(STATE, "{ ...before, ...state,", "{ ...before, ...state, closed: undefined,"),
+    edit(STATE, "(before), ...state }", "(before), ...state, closed: undefined }"),
   ),
   mutationShownBy(
     search("upkeep"),

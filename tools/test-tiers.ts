@@ -64,13 +64,7 @@ export const SLOW: Readonly<Record<string, readonly string[]>> = {
   // Every scene played to its end, and pages in a browser.
   "apps/lab": ["src/scenes/answers", "test/other-pages", "test/page"],
   // Each runs compilers over many files.
-  tools: [
-    "checks/deprecated-names",
-    "checks/planted",
-    "packing/pack",
-    "reference/reference-pages",
-    "site/site",
-  ],
+  tools: ["checks/planted", "packing/pack", "reference/reference-pages", "site/site"],
 };
 
 /** Of the simulator's scenarios, only this sample for each feature is in the quick tier. */

@@ -73,7 +73,7 @@ test("one writer's counts all stay, though the node that took one is cut off and
   // With only one other node, the node reaches no second primary, so a fallback takes its place.
   for (const beside of ids.filter((id) => id !== first)) {
     const others = ids.filter((id) => id !== first && id !== beside);
-    scenario.partition([first, beside], others);
+    scenario.splitNetwork([first, beside], others);
     for (const id of others) world.network.hold("alice", `${id}/clients`);
     await add();
     for (const id of others) world.network.release("alice", `${id}/clients`);

@@ -116,7 +116,7 @@ test("every class, function and source file that a page about the code names exi
   const known = new Set([
     ...sources.map((path) => basename(path)),
     ...sources
-      .filter((path) => !/(deprecated|document-links\.test)\.ts$/.test(path))
+      .filter((path) => !path.endsWith("document-links.test.ts"))
       .flatMap((path) => codeOf(path).match(/\w+/g) ?? []),
     ...FOREIGN_NAMES,
   ]);

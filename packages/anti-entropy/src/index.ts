@@ -19,7 +19,6 @@ export {
   type Comparison,
   compareReplicas,
 } from "./compare-replicas.ts";
-export type { RecoveryRound, TreeName } from "./deprecated.ts";
 export { type AskEmpty, findEmptyPartitions, type PartitionToRead } from "./empty-partitions.ts";
 export {
   Recovery,

@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from "vitest";
-import { checkOptions, OPTION, withTypes } from "./check-options.ts";
+import { checkOptions, OPTION } from "./check-options.ts";
 
 const RULES = {
   replicas: { ...OPTION.count(1, 9), otherNames: ["n"] },
@@ -52,24 +52,6 @@ it.each([
   [3, new TypeError("f takes its options as an object, such as { replicas }, and got 3")],
 ])("refuses %j", (options, error) => {
   expect(() => checkOptions("f", options as object, RULES)).toThrow(error);
-});
-
-it.each([
-  [{ r: "2" }, { r: 2 }],
-  [{ r: null, onEnd: false }, {}],
-  [{ isOn: 0 }, { isOn: false }],
-  [
-    { name: "7", own: null },
-    { name: "7", own: null },
-  ],
-  [
-    { r: "two", onEnd: "f" },
-    { r: "two", onEnd: "f" },
-  ],
-  [{ r: "" }, { r: "" }],
-])("takes the options %j of a released call as %j", (given, typed) => {
-  const rules = { r: RULES.r, onEnd: OPTION.callback, isOn: OPTION.flag, name: OPTION.text };
-  expect(withTypes<Record<string, unknown>>(given, rules)).toEqual(typed);
 });
 
 it("refuses to go without a required option", () => {

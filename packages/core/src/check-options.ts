@@ -93,30 +93,6 @@ export function checkOptions<Options extends object>(
   }
 }
 
-/**
- * Gives loosely typed options their types: `null` and a callback of `false` are left out, `"7946"` becomes a number,
- * and 1 becomes `true`. It is for the calls that took such options in a release. New calls refuse them.
- */
-export function withTypes<Options extends object>(
-  options: Options,
-  rules: OptionRules<NoInfer<Options>>,
-): Options {
-  const given: unknown = options;
-  if (!isObject(given)) return options;
-  const typed = { ...given };
-  for (const [name, { hasType }] of Object.entries<OptionRule>(rules)) {
-    const value = given[name];
-    if (value === undefined) continue;
-    const isNumeral = typeof value === "string" && value.trim() !== "" && !Number.isNaN(+value);
-    if (hasType(value) && value !== null) typed[name] = value;
-    else if (hasType === OPTION.flag.hasType) typed[name] = Boolean(value);
-    else if (isNumeral && hasType === isNumber) typed[name] = Number(value);
-    else if (hasType === OPTION.callback.hasType) typed[name] = value || undefined;
-    else typed[name] = value ?? undefined;
-  }
-  return typed as Options;
-}
-
 /** Picks the options that `rules` names, to pass them on to a lower layer, which would warn of the others. */
 export function optionsFor<Options>(
   rules: OptionRules<Options>,

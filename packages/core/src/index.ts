@@ -4,14 +4,12 @@ export { Backoff, backoffMs } from "./backoff.ts";
 export { ByteReader, ByteWriter, CodecError, decodeOrUndefined, readList } from "./byte-codec.ts";
 export { ByteWindow, type CallInWindow, expectedReplyBytes } from "./byte-window.ts";
 export { bytesEqual, compareBytes, fromHex, toHex } from "./bytes.ts";
-export { Capacity } from "./capacity.ts";
 export {
   checkOptions,
   OPTION,
   type OptionRules,
   optionsFor,
   warnOfLikelyNames,
-  withTypes,
 } from "./check-options.ts";
 export { CLOCK_DIFFERENCE_MS_MAX, type Clock, sleep, type Timer, type Timers } from "./clock.ts";
 export { cutBytes } from "./cut-bytes.ts";

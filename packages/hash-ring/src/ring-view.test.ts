@@ -28,7 +28,7 @@ describe("placement under a ring record", () => {
         expect(primaries).toHaveLength(n);
         expect(ring.writeGroups(p, n)).toEqual([primaries]);
         expect(ring.readGroups(p, n)).toEqual([primaries]);
-        expect(ring.primaries(p, n)).toEqual(primaries);
+        expect(ring.allPrimaries(p, n)).toEqual(primaries);
         expect([...primaries, ...ring.fallbacks(p, n)]).toEqual(
           ring.ownersRing(n).preferenceList(p),
         );
@@ -61,12 +61,13 @@ describe("placement under a ring record", () => {
         if (differ) moved++;
         for (const ring of [joining, switched]) {
           expect(ring.writeGroups(p, n)).toEqual(differ ? [old, next] : [old]);
-          expect([...ring.primaries(p, n)].sort()).toEqual([...new Set([...old, ...next])].sort());
+          expect([...ring.allPrimaries(p, n)].sort()).toEqual(
+            [...new Set([...old, ...next])].sort(),
+          );
           expect(ring.gainers(p, n)).toEqual(next.filter((id) => !old.includes(id)));
           expect(ring.losers(p, n)).toEqual(old.filter((id) => !next.includes(id)));
           for (const id of ["a", "b", "c", "d", "e"]) {
-            expect(ring.isPrimary(id, p, n)).toBe(ring.primaries(p, n).includes(id));
-            expect(ring.owns(id, p, n), "the old name").toBe(ring.isPrimary(id, p, n));
+            expect(ring.isPrimary(id, p, n)).toBe(ring.allPrimaries(p, n).includes(id));
           }
         }
         expect(joining.readGroups(p, n)).toEqual([old]);
@@ -79,7 +80,7 @@ describe("placement under a ring record", () => {
   test("allows only nodes that are no primary, old or new, as fallbacks", () => {
     const ring = under("joining", ["b", "c", "d"]);
     for (const p of eachPartition) {
-      const all = [...ring.primaries(p, 1), ...ring.fallbacks(p, 1)];
+      const all = [...ring.allPrimaries(p, 1), ...ring.fallbacks(p, 1)];
       expect(all.toSorted()).toEqual(["a", "b", "c", "d"]);
     }
   });

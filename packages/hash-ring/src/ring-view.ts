@@ -185,26 +185,6 @@ export class RingView {
     }
     return ring;
   }
-
-  /** @deprecated Use `allPrimaries`. */
-  primaries(partition: number, n: number): readonly NodeId[] {
-    return this.allPrimaries(partition, n);
-  }
-
-  /** @deprecated Use `isOldOrNewOwner`. */
-  hasOwner(id: NodeId): boolean {
-    return this.isOldOrNewOwner(id);
-  }
-
-  /** @deprecated Use `ownersRing`. */
-  ring(n: number): Ring {
-    return this.ownersRing(n);
-  }
-
-  /** @deprecated Use `isPrimary`. */
-  owns(id: NodeId, partition: number, n: number): boolean {
-    return this.isPrimary(id, partition, n);
-  }
 }
 
 const NO_NODES: readonly NodeId[] = [];

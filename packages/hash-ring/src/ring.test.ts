@@ -219,7 +219,6 @@ describe("Ring", () => {
   test("a node that is no owner is primary of no partition", () => {
     const ring = Ring.build(nodes(3), { partitions: 8, replicas: 3 });
     expect([ring.partitionsOf("other"), ring.isPrimary("other", 0)]).toEqual([[], false]);
-    expect([ring.owns("other", 0), ring.owns("node-1", 0)], "the old name").toEqual([false, true]);
   });
 
   test("the lists of a ring cannot be changed", () => {

@@ -180,11 +180,6 @@ export class Ring {
       `There is no partition ${partition} in a ring of ${this.partitions} partitions.`,
     );
   }
-
-  /** @deprecated Use `isPrimary`. */
-  owns(id: NodeId, partition: number): boolean {
-    return this.isPrimary(id, partition);
-  }
 }
 
 const NONE: readonly number[] = Object.freeze([]);

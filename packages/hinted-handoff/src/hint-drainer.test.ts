@@ -153,11 +153,11 @@ describe("HintDrainer [Dynamo §4.6]", () => {
     const { drainer, keep, time, hints } = scene({ retryMs: 50 });
     drainer.start();
     keep(1);
-    drainer.expect();
+    drainer.passSoon();
     await time.run(60);
     expect(hints.size).toBe(0);
     keep(2);
-    drainer.nudge();
+    drainer.passNow();
     await time.run(10);
     expect(hints.size).toBe(0);
   });

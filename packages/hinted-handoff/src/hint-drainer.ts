@@ -152,16 +152,6 @@ export class HintDrainer {
     else this.#again = true;
   }
 
-  /** @deprecated Use `passSoon`. */
-  expect(): void {
-    this.passSoon();
-  }
-
-  /** @deprecated Use `passNow`. */
-  nudge(): void {
-    this.passNow();
-  }
-
   /** Resolves after a pass that included every hint that was kept before this call. For tests and operators. */
   async drain(): Promise<DrainReport> {
     await this.#running;

@@ -7,13 +7,13 @@ import type { Spans } from "./local/observation/spans.ts";
 import type { NodeEvent } from "./node-event.ts";
 
 /** Everything that a node needs from outside. The app passes sockets and disks, the simulator virtual ones. */
-export interface NodePorts<Mailbox = ShardMailbox> {
+export interface NodePorts {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly random: Random;
   readonly dialer: Dialer<ExchangeRequest, ExchangeResponse>;
   /** One for each shard, in order. The node closes them when it stops. */
-  readonly shards: readonly Mailbox[];
+  readonly shards: readonly ShardMailbox[];
   /** Copies the shards' files into a new directory. Without it, the node refuses backups. */
   readonly backUp?: (directory: string) => Promise<{
     bytes: number;

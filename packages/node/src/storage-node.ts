@@ -1,14 +1,12 @@
 import { type NodeId, sleep } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
 import { Tick } from "@coterie/peer-session";
-import type { RingChanges, RingRegister } from "@coterie/rebalance";
-import type { AnyMailbox } from "@coterie/shard-engine";
+import type { RingRegister } from "@coterie/rebalance";
 import { type ClientSessions, clientSessions } from "./api/dispatch/client-sessions.ts";
 import { type Call, serveOperation } from "./api/dispatch/operations.ts";
 import { Relay } from "./api/dispatch/relay.ts";
 import type { Monitoring } from "./api/operators/monitoring.ts";
 import type { OperatorService } from "./api/operators/operator-service.ts";
-import type { RepairOperations } from "./api/operators/repair-operations.ts";
 import { PeerService } from "./api/peer-calls/peer-service.ts";
 import { type PeerSessions, peerSessions } from "./api/peer-calls/peer-sessions.ts";
 import type { Access } from "./cluster/access/access.ts";
@@ -59,13 +57,9 @@ export class StorageNode {
   readonly relay: Relay;
   /** The condition of this node, in numbers. */
   readonly monitoring: Monitoring;
-  /** @deprecated Use `operators.repairs`. */
-  readonly repairs: RepairOperations;
   readonly ringRegister: RingRegister;
   /** Asks the nodes how far a ring change has come. */
   readonly reportPoller: RingReportPoller;
-  /** @deprecated Use `ringRegister` and `reportPoller`. */
-  readonly ringChanges: RingChanges;
   /** Sessions that SDKs opened to this node. */
   readonly clientSessions: ClientSessions;
   /** Sessions that other nodes opened to this one. */
@@ -121,21 +115,15 @@ export class StorageNode {
     this.operators = operators;
     this.relay = relay;
     this.monitoring = monitoring;
-    this.repairs = operators.repairs;
     this.sessions = peerSessions(core, peerService, clients);
     this.ringRegister = core.ringRegister;
     this.reportPoller = core.reportPoller;
-    this.ringChanges = {
-      amend: (decide) => this.ringRegister.replaceRecord(decide),
-      force: (gone) => this.ringRegister.force(gone),
-      reports: () => this.reportPoller.poll(),
-    };
     this.#core = core;
     this.#features = features;
   }
 
   /** Reads the data directory. Throws `StartRefused` or `StoreFailure`, and `JoinRefused` if the node was removed. */
-  static async open(config: StorageNodeConfig, ports: NodePorts<AnyMailbox>): Promise<StorageNode> {
+  static async open(config: StorageNodeConfig, ports: NodePorts): Promise<StorageNode> {
     const { valueBytesMax } = config.limits;
     if (valueBytesMax > VALUE_BYTES_LARGEST) {
       throw new StartRefused(
@@ -145,8 +133,7 @@ export class StorageNode {
     const local = await openLocalState(config, ports);
     if (await local.facts.wasRemoved())
       throw new JoinRefused(whyRemovedIsRefused(local.birth.nodeId));
-    // From here on, the mailboxes are used only through `local.store`, which adapts those of earlier releases.
-    const node = new StorageNode(config, ports as NodePorts, local);
+    const node = new StorageNode(config, ports, local);
     if (local.birth.cluster !== undefined) {
       node.#core.readiness.heldPeerCalls = [];
       await node.#core.installedRing.restore();

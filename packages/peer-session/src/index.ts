@@ -1,8 +1,5 @@
-// In version 0.1.0, `Capacity` was a part of this package.
-export { Capacity } from "@coterie/core";
 export type { CallResult } from "./call-table.ts";
 export type { CircuitState } from "./circuit.ts";
-export type { InFrame, OutFrame } from "./deprecated.ts";
 export { Fifo } from "./fifo.ts";
 export { LatenessJudge } from "./lateness-judge.ts";
 export {

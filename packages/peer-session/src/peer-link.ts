@@ -313,11 +313,6 @@ export class PeerLink<Hello, Call extends AnyCall, Reply extends AnyReply, Their
     this.#calls.refuseOrdinary(reason);
   }
 
-  /** @deprecated A link holds no calls back any more. They leave at the end of the turn, or with this method. */
-  release(): void {
-    this.#flush();
-  }
-
   /**
    * To be called when the peer has a new address. Ends the present session, so that its calls are lost, and connects to
    * the new address at once. An idle link connects at the next `call`.

@@ -169,11 +169,6 @@ export class SessionServer<Hello, Call extends AnyCall, Reply extends AnyReply, 
     timer.cancel();
   }
 
-  /** @deprecated Use `finish`. */
-  drain(reason: string, timeoutMs: number): Promise<void> {
-    return this.finish(reason, timeoutMs);
-  }
-
   /** Closes all sessions at once, without the replies that are missing. The server cannot be used again. */
   close(reason = "the server was closed"): void {
     this.#endReason ??= reason;

@@ -6,7 +6,6 @@ import {
   type OptionRules,
   optionsFor,
   systemClock,
-  withTypes,
 } from "@coterie/core";
 import { PHI_RULES, PhiAccrual, type PhiAccrualOptions } from "./phi-accrual.ts";
 
@@ -31,9 +30,8 @@ export class FailureDetector {
   readonly #clock: Pick<Clock, "monotonicMs">;
   readonly #peers = new Map<string, PhiAccrual>();
 
-  constructor(settings: FailureDetectorOptions) {
-    assert(settings !== undefined, "the option heartbeatIntervalMs is missing");
-    const given = withTypes(settings, DETECTOR_RULES);
+  constructor(given: FailureDetectorOptions) {
+    assert(given !== undefined, "the option heartbeatIntervalMs is missing");
     checkOptions("FailureDetector", given, DETECTOR_RULES);
     const { threshold = 8, clock = systemClock } = given;
     const options = optionsFor<PhiAccrualOptions>(PHI_RULES, given);

@@ -1,4 +1,4 @@
-import { assert, checkOptions, OPTION, type OptionRules, withTypes } from "@coterie/core";
+import { assert, checkOptions, OPTION, type OptionRules } from "@coterie/core";
 import { ArrivalWindow } from "./arrival-window.ts";
 import { lnNormalTail } from "./normal-tail.ts";
 
@@ -70,8 +70,7 @@ export class PhiAccrual {
   #lastArrivalMs: number | undefined;
   #lastSampleMs = 0;
 
-  constructor(given: PhiAccrualOptions) {
-    const options = withTypes(given, PHI_RULES);
+  constructor(options: PhiAccrualOptions) {
     checkOptions("PhiAccrual", options, PHI_RULES);
     const intervalMs = options.heartbeatIntervalMs;
     assert(

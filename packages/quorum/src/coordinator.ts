@@ -131,11 +131,6 @@ export class Coordinator {
       repairsDropped: repairs.counts.dropped,
     };
   }
-
-  /** @deprecated Use `write`. */
-  put(request: WriteRequest, replicas?: Replicas): Promise<WriteOutcome> {
-    return this.write(request, replicas);
-  }
 }
 
 /** What a coordinator has done so far, for metrics. */

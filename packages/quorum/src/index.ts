@@ -2,14 +2,6 @@ export { summaryOf as summaryOfLinearizableState } from "@coterie/caspaxos";
 export { type AskQuorumOptions, askQuorum, type QuorumAnswers } from "./ask-quorum.ts";
 export type { Bucket } from "./bucket.ts";
 export { Coordinator, type CoordinatorCounts, type CoordinatorOptions } from "./coordinator.ts";
-export type {
-  GetRequest,
-  MintCommand,
-  MintRefusal,
-  PutOutcome,
-  PutRequest,
-  Refusal,
-} from "./deprecated.ts";
 export {
   LinearizableCoordinator,
   type LinearizableCoordinatorOptions,
@@ -51,7 +43,6 @@ export {
   type ReplicaFailure,
   type ReplicaRefusalReason,
   type ReplicaRefused,
-  reasonOf,
 } from "./replica-failure.ts";
 export type {
   LocalMint,

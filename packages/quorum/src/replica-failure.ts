@@ -20,20 +20,9 @@ export type Unanswered =
   | { readonly type: "lost"; readonly reason: string };
 
 /** Why a replica has not done what it was asked for. */
-export type ReplicaFailure = ReplicaRefused | FormerRefused | Unanswered;
+export type ReplicaFailure = ReplicaRefused | Unanswered;
 
 /** The sentence that says why a replica has not done what it was asked for. */
 export function detailOf(failure: ReplicaFailure): string {
   return failure.type === "refused" ? failure.detail : failure.reason;
-}
-
-/** The code that says why a replica has refused. */
-export function reasonOf(refused: ReplicaRefused | FormerRefused): ReplicaRefusalReason {
-  return "reason" in refused ? refused.reason : refused.refusal;
-}
-
-/** How a port refuses that was written for version 0.1.0. Ports of today always say `reason`. */
-interface FormerRefused extends Omit<ReplicaRefused, "reason"> {
-  /** @deprecated Say `reason`, as `ReplicaRefused` does. */
-  readonly refusal: ReplicaRefusalReason;
 }

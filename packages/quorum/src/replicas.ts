@@ -2,6 +2,7 @@ import type { Clock, NodeId, NodeIdList, Random, RowKey, Timers } from "@coterie
 import type { Era, Minted, RowRead, MintCommand as ShardMintCommand } from "@coterie/versions";
 import type { Bucket } from "./bucket.ts";
 import type { Lateness } from "./lateness.ts";
+import type { Listener } from "./replica-calls.ts";
 import type { ReplicaFailure } from "./replica-failure.ts";
 
 /** The nodes of one row under one epoch of the ring. During a ring change there are two write groups. */
@@ -77,7 +78,7 @@ export type Want = "versions" | "causality";
 /** Options of a merge. */
 export interface MergeOptions {
   readonly epoch: number;
-  /** On the monotonic clock, in milliseconds. The port settles its promise by then. */
+  /** On the monotonic clock, in milliseconds. The port answers by then. */
   readonly deadlineMs: number;
   /** The versions come from a repair or a hint, not from a client's write. */
   readonly repair: boolean;
@@ -101,7 +102,7 @@ export interface MergeOptions {
 /** Options of a read. */
 export interface ReadOptions {
   readonly epoch: number;
-  /** On the monotonic clock, in milliseconds. The port settles its promise by then. */
+  /** On the monotonic clock, in milliseconds. The port answers by then. */
   readonly deadlineMs: number;
   /** The node is asked as a fallback: it answers with its hint of the row. */
   readonly asFallback?: boolean;
@@ -111,7 +112,7 @@ export interface ReadOptions {
 
 /**
  * A coordinator's access to the replicas: this node's own shard and the peers. In a node this is `ClusterReplicas`, in
- * a test a script. Errors are results (`notSent` or `lost`). If a promise rejects all the same, this counts as `lost`.
+ * a test a script. Errors are results (`notSent` or `lost`).
  */
 export interface Replicas {
   readonly self: NodeId;
@@ -119,42 +120,32 @@ export interface Replicas {
   readonly lateness?: Lateness | undefined;
   /** The nodes of the row under the newest ring that this node has made durable. `eachRegion`: see `Consistency`. */
   placement(rowKey: RowKey, bucket: Bucket, eachRegion?: boolean): Placement;
-  /** `durable` settles after `staged`. Ignore `durable` if `staged` is refused. */
-  mint(command: LocalMint): {
-    readonly staged: Promise<MintStaged>;
-    readonly durable: Promise<ReplicaWrite>;
-  };
+  /** `onDurable` follows `onStaged` if the write was minted. A refusal may come before this method has returned. */
+  mintFor(
+    command: LocalMint,
+    onStaged: Listener<MintStaged>,
+    onDurable: Listener<ReplicaWrite>,
+  ): void;
   /**
    * Merges a version set into the row of a node, this one included, and makes it durable. With `hintFor`, the node
-   * keeps the set as a hint instead.
+   * keeps the set as a hint instead. `onReply` is called after this method has returned.
    */
-  merge(
+  mergeFor(
     to: NodeId,
     rowKey: RowKey,
     versions: Uint8Array,
     bucket: Bucket,
     options: MergeOptions,
-  ): Promise<ReplicaWrite>;
-  /** Reads the committed row of a node, this one included. Synchronous if the row is in memory. */
-  read(
+    onReply: Listener<ReplicaWrite>,
+  ): void;
+  /** Reads the committed row of a node, this one included. Returns it if it is in memory. If not, `onRead` gets it. */
+  readFor(
     from: NodeId,
     rowKey: RowKey,
     want: Want,
     bucket: Bucket,
     options: ReadOptions,
-  ): ReplicaRead | Promise<ReplicaRead>;
-  /**
-   * The same three calls with listeners, as `replica-calls.ts` describes them. For Coterie's own packages: these
-   * members may change in any release.
-   */
-  mintFor?(
-    command: LocalMint,
-    onStaged: (staged: MintStaged) => void,
-    onDurable: (reply: ReplicaWrite) => void,
-  ): void;
-  mergeFor?(...call: [...Parameters<Replicas["merge"]>, (reply: ReplicaWrite) => void]): void;
-  readFor?(
-    ...call: [...Parameters<Replicas["read"]>, (read: ReplicaRead) => void]
+    onRead: Listener<ReplicaRead>,
   ): ReplicaRead | undefined;
   /** Sorts the nodes by lateness, latency and phi, the best first. The place of this node among them means nothing. */
   rank(nodes: readonly NodeId[]): readonly NodeId[];

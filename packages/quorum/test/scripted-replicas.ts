@@ -2,6 +2,7 @@ import type { NodeId, Timers } from "@coterie/core";
 import { type Dot, IntervalClock } from "@coterie/vector-clock";
 import { causalityOf, encodeVersions, type Version } from "@coterie/versions";
 import type { Bucket } from "../src/bucket.ts";
+import { type Listener, listenTo } from "../src/replica-calls.ts";
 import type {
   LocalMint,
   MergeOptions,
@@ -161,12 +162,28 @@ export class ScriptedReplicas implements Replicas {
     return this.current;
   }
 
-  mint(command: LocalMint) {
+  mintFor(
+    command: LocalMint,
+    onStaged: Listener<MintStaged>,
+    onDurable: Listener<ReplicaWrite>,
+  ): void {
     this.mints.push(command);
-    return { staged: this.#reply(this.staged()), durable: this.#reply(this.durable()) };
+    const staged = this.#reply(this.staged());
+    const durable = this.#reply(this.durable());
+    listenTo(staged, (result) => {
+      onStaged(result);
+      if (result.type === "minted") listenTo(durable, onDurable);
+    });
   }
 
-  merge(to: NodeId, _row: Uint8Array, set: Uint8Array, _bucket: Bucket, options: MergeOptions) {
+  mergeFor(
+    to: NodeId,
+    _row: Uint8Array,
+    set: Uint8Array,
+    _bucket: Bucket,
+    options: MergeOptions,
+    onReply: Listener<ReplicaWrite>,
+  ): void {
     const { epoch, repair, hintFor } = options;
     this.calls.push({
       kind: "merge",
@@ -175,12 +192,19 @@ export class ScriptedReplicas implements Replicas {
       repair,
       ...(hintFor === undefined ? {} : { hintFor }),
     });
-    return this.#reply(this.node(to).merge(options, set));
+    listenTo(this.#reply(this.node(to).merge(options, set)), onReply);
   }
 
-  read(from: NodeId, _row: Uint8Array, want: Want, _bucket: Bucket, options: ReadOptions) {
+  readFor(
+    from: NodeId,
+    _row: Uint8Array,
+    want: Want,
+    _bucket: Bucket,
+    options: ReadOptions,
+    onRead: Listener<ReplicaRead>,
+  ): undefined {
     this.calls.push({ kind: "read", node: from, epoch: options.epoch, want });
-    return this.#reply(this.node(from).read(want, options));
+    listenTo(this.#reply(this.node(from).read(want, options)), onRead);
   }
 
   rank(nodes: readonly NodeId[]): readonly NodeId[] {

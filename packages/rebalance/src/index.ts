@@ -18,9 +18,7 @@ export {
   stepToEpoch,
   throttleChange,
 } from "./change-orders.ts";
-export type { Amendment, Blocker, ChangeScene, Step } from "./deprecated.ts";
 export { forceRing, STEPS_UNHEARD } from "./force-ring.ts";
-export { gainsAnew } from "./gains-anew.ts";
 export { type ChangeStep, foreseenBlockers, nextStep, type RingReports } from "./next-step.ts";
 export { type ChangePlan, type NodePlan, type PlacementPlan, planChange } from "./plan-change.ts";
 export { countToOverlapEveryQuorum, type QuorumRules, weakestRules } from "./quorum-rules.ts";
@@ -36,7 +34,6 @@ export type {
 export type {
   NewestRecord,
   ReplaceOutcome,
-  RingChanges,
   RingRegister,
 } from "./ring-register.ts";
 export {

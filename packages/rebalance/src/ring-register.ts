@@ -1,7 +1,6 @@
 import type { NodeId } from "@coterie/core";
 import type { RingRecord } from "@coterie/hash-ring";
 import type { ChangeVerdict } from "./change-orders.ts";
-import type { RingReports } from "./next-step.ts";
 
 /** The result of an attempt to replace the ring record. */
 export type ReplaceOutcome =
@@ -36,11 +35,4 @@ export interface RingRegister {
    * refused while an owner that is not named is silent.
    */
   readonly force: (gone: readonly NodeId[]) => Promise<ReplaceOutcome>;
-}
-
-/** @deprecated Use `RingRegister`. */
-export interface RingChanges extends Pick<RingRegister, "force"> {
-  readonly reports: () => Promise<RingReports>;
-  /** @deprecated Use `RingRegister.replaceRecord`. */
-  readonly amend: RingRegister["replaceRecord"];
 }

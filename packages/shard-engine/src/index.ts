@@ -63,11 +63,6 @@ export type {
   Voted,
   WriteLinearizableCommand,
 } from "./commands/linearizable-commands.ts";
-export {
-  type CollectRowsCommand,
-  roundCommandToMailbox,
-  type SweepPartitionCommand,
-} from "./commands/mailbox-round-commands.ts";
 export type { MerkleAnswer, MerkleQuestion } from "./commands/merkle-question.ts";
 export {
   NOT_PRIMARY,
@@ -76,7 +71,6 @@ export {
   refused,
   WRONG_ERA,
 } from "./commands/refusal.ts";
-export { type AnyMailbox, type Shard, shardOf } from "./commands/shard.ts";
 export type {
   BucketRules,
   CommitResult,
@@ -106,24 +100,19 @@ export type {
   WriteCommand,
 } from "./commands/shard-commands.ts";
 export {
+  type BatchWatch,
   type EndedWrite,
   PromisedWrite,
   promisedRead,
   promisedWrite,
   type ReadListener,
   refuseWrite,
+  StagedWrites,
   type WriteListener,
 } from "./commands/shard-listeners.ts";
-export type {
-  ShardMailbox,
-  ShardWrite,
-  WatchableMailbox,
-  WriteWatch,
-} from "./commands/shard-mailbox.ts";
-export { EngineMailbox } from "./commands/shard-mailbox.ts";
+export type { ShardMailbox } from "./commands/shard-mailbox.ts";
 export type { AnswerTo, QuestionKind, QuestionOf } from "./commands/shard-questions.ts";
 export { WRITE_TRAITS } from "./commands/write-traits.ts";
-export type { CollectedRow, TreeName } from "./deprecated.ts";
 export {
   type DiskLinearizableKey,
   type DiskRow,

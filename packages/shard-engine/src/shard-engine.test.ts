@@ -165,7 +165,7 @@ test("what a node has promised to others is on the disk, even if other commits d
   store.loseNextSync();
   engine.stage({ type: "putMeta", key: "once/5", value: Uint8Array.of(1) });
   expect(engine.commit()).toMatchObject({ type: "failed", inDoubt: true });
-  expect(engine.meta("once/5")).toMatchObject({ entries: [{ key: "once/5" }] });
+  expect(engine.ask("meta", "once/5")).toMatchObject({ entries: [{ key: "once/5" }] });
   engine.stage(mintOf("milk"));
   expect(engine.commit()).toEqual({ type: "committed" });
   expect(store.unsyncedCommits).toBe(0);

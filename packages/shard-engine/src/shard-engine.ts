@@ -1,18 +1,11 @@
 import { assert, CodecError, LEVEL_OF } from "@coterie/core";
-import type { CollectionAnswer, CollectionQuestion } from "./commands/collection-commands.ts";
 import type {
   LinearizableRead,
-  LinearizableScan,
-  LinearizableScanResult,
   ReadLinearizableCommand,
 } from "./commands/linearizable-commands.ts";
-import type { MerkleAnswer, MerkleQuestion } from "./commands/merkle-question.ts";
 import { isRefused, type Refused, refused as refusal, refusedByStore } from "./commands/refusal.ts";
 import type {
   CommitResult,
-  HintScan,
-  HintScanResult,
-  MetaResult,
   ReadCommand,
   ReadResult,
   ScanCommand,
@@ -132,24 +125,9 @@ export class ShardEngine {
     this.#verification = begin ? "begun" : (this.#verification ?? "continued");
   }
 
-  /** Reads the next hints that this node keeps. */
-  hints(scan: HintScan): HintScanResult {
-    return this.ask("hints", scan);
-  }
-
   /** Reads the next committed rows of a partition, also of one that this node no longer owns. */
   scan(command: ScanCommand): ScanResult {
     return this.#readCommitted((transaction) => this.#parts.rows.scan(transaction, command));
-  }
-
-  /** Answers questions about the Merkle leaves of the committed rows. */
-  merkle(question: MerkleQuestion): MerkleAnswer {
-    return this.ask("merkle", question);
-  }
-
-  /** Answers what a collection round asks about the committed rows. */
-  collection(question: CollectionQuestion): CollectionAnswer {
-    return this.ask("collection", question);
   }
 
   /** Reads what this replica has accepted for a linearizable key. */
@@ -157,16 +135,6 @@ export class ShardEngine {
     return this.#readCommitted((transaction) =>
       this.#parts.linearizable.read(transaction, command),
     );
-  }
-
-  /** Reads the next linearizable keys of a partition. */
-  scanLinearizableKeys(scan: LinearizableScan): LinearizableScanResult {
-    return this.ask("scanLinearizableKeys", scan);
-  }
-
-  /** Reads the node's own entries whose keys start with `prefix`. */
-  meta(prefix: string): MetaResult {
-    return this.ask("meta", prefix);
   }
 
   /**

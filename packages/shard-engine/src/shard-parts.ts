@@ -3,7 +3,6 @@ import { RowChanger, type RowObserver } from "./changes/row-changer.ts";
 import { EraGuard } from "./collection/era-guard.ts";
 import { RecentFolds } from "./collection/row-fold.ts";
 import { ShardCollector } from "./collection/shard-collector.ts";
-import { roundCommandFromMailbox } from "./commands/mailbox-round-commands.ts";
 import { isRefused } from "./commands/refusal.ts";
 import type { PageCommand, ShardStats, Staged, WriteCommand } from "./commands/shard-commands.ts";
 import type { AnswerTo, QuestionKind, QuestionOf } from "./commands/shard-questions.ts";
@@ -228,10 +227,10 @@ export class ShardParts {
       case "setRecoveryEpoch":
         this.meta.recoveryMarks.setEpoch(transaction, command.epoch, command.mark);
         return { type: "accepted" };
-      case "sweepPartition":
-      case "closeRound":
-      case "collectRows":
-        return this.#collector.takeStep(transaction, roundCommandFromMailbox(command));
+      case "sweep":
+      case "close":
+      case "delete":
+        return this.#collector.takeStep(transaction, command);
       case "removeExpiredValues":
         return this.#collector.removeExpiredValues(transaction, command);
       case "linearizable":

@@ -8,7 +8,9 @@ import type {
   WriteLinearizableCommand,
 } from "../src/commands/linearizable-commands.ts";
 import type { WriteCommand } from "../src/commands/shard-commands.ts";
+import { promisedWrite } from "../src/commands/shard-listeners.ts";
 import { LocalMailbox } from "../src/local/local-mailbox.ts";
+import { promisedKey, promisedRow } from "../src/local/promised-reads.ts";
 import { rowKey } from "../src/row-format/row-key.ts";
 import { mintOf, ringOf, start } from "./fixture.ts";
 
@@ -20,7 +22,7 @@ function open() {
   const shard = new LocalMailbox(engine, { timers: time, commitMs: () => 10 });
   const cache = new CommittedRowCache(shard, { bytesMax: 4_000 });
   const write = async (command: WriteCommand) => {
-    const { committed } = cache.write(command);
+    const { committed } = promisedWrite(cache, command);
     await time.run(20);
     return committed;
   };
@@ -33,7 +35,7 @@ function open() {
   /** What the cache says, and what the shard says. Asked in one turn. */
   const read = async (fields: Partial<ReadLinearizableCommand> = {}) => {
     const asked = { epoch: engine.epoch, row: ROWS[0]!, n: 3, want: "state", ...fields } as const;
-    const both = Promise.all([cache.readLinearizableKey(asked), shard.readLinearizableKey(asked)]);
+    const both = Promise.all([promisedKey(cache, asked), promisedKey(shard, asked)]);
     await time.run(20);
     return both;
   };
@@ -70,7 +72,7 @@ test("no read of an ordinary row finds a linearizable key", async () => {
   await vote("accept", 1);
   await read();
   const bucket = { n: 3, mode: "siblings" } as const;
-  const row = cache.read({ epoch: 1, row: ROWS[0]!, bucket, want: "versions" });
+  const row = promisedRow(cache, { epoch: 1, row: ROWS[0]!, bucket, want: "versions" });
   await read();
   expect(await row).toMatchObject({ type: "row", versions: undefined });
 });

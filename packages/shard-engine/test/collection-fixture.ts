@@ -16,7 +16,13 @@ export function write(engine: ShardEngine, command: WriteCommand): Staged {
 
 export function sweep(engine: ShardEngine, swept = 1, round = ROUND, collected = 0): Staged {
   const where = { epoch: 1, partition: PARTITION };
-  return write(engine, { type: "sweepPartition", ...where, round, swept, collected });
+  return write(engine, {
+    type: "sweep",
+    ...where,
+    roundId: round,
+    roundNumber: swept,
+    lastClosed: collected,
+  });
 }
 
 export function candidates(
@@ -24,7 +30,7 @@ export function candidates(
   livingActors?: string[],
 ): readonly CollectableRow[] {
   const where = { epoch: 1, partition: PARTITION, from: undefined, limit: 100 };
-  const answer = engine.collection({ type: "candidates", ...where, living: livingActors });
+  const answer = engine.ask("collection", { type: "candidates", ...where, living: livingActors });
   engine.commit();
   if (answer.type !== "candidates") throw new Error(JSON.stringify(answer));
   return answer.rows;
@@ -35,7 +41,7 @@ export function collect(
   rows: readonly CollectableRow[],
   round = ROUND,
 ): Staged {
-  return write(engine, { type: "collectRows", epoch: 1, partition: PARTITION, round, rows });
+  return write(engine, { type: "delete", epoch: 1, partition: PARTITION, roundId: round, rows });
 }
 
 /** Walks all partitions once, so that rows are counted from then on. */

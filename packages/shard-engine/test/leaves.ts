@@ -9,7 +9,7 @@ const PARTITIONS = 16;
 /** The roots that the engine gives for one N, undefined where it has still to read. */
 export function rootsOf(engine: ShardEngine, n = 3): (Token | undefined)[] {
   const of = Array.from({ length: PARTITIONS }, (_, partition) => ({ partition, n }));
-  const answer = engine.merkle({ type: "roots", epoch: 1, of });
+  const answer = engine.ask("merkle", { type: "roots", epoch: 1, of });
   engine.commit();
   if (answer.type !== "roots") throw new Error(JSON.stringify(answer));
   return [...answer.roots];

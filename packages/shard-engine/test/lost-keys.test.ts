@@ -97,7 +97,7 @@ test("damaged metadata fails its reads without ending the shard, is reported, an
   const opened = filled();
   const { engine, store, time } = opened;
   store.flipBit("meta", encodeUtf8("node/fact"), 70);
-  expect(engine.meta("fact")).toMatchObject({ reason: "storage" });
+  expect(engine.ask("meta", "fact")).toMatchObject({ reason: "storage" });
   engine.commit();
   verify(engine);
   time.advance(HOUR_MS);
@@ -116,7 +116,7 @@ test("a verification goes past a page that cannot be read, and comparisons name 
     readFault: "a page of the disk cannot be read",
   });
   const of = { partition: partitionOfRow(ROW, 16), n: 3 };
-  expect(engine.merkle({ type: "leaves", epoch: 1, of })).toMatchObject({
+  expect(engine.ask("merkle", { type: "leaves", epoch: 1, of })).toMatchObject({
     detail: "a page of the disk cannot be read",
   });
 });

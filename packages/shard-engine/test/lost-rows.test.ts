@@ -101,7 +101,7 @@ test.each([
     if (isCompared) {
       const leaf = new LeafSpace(PARTITIONS, leafShape(PARTITIONS).leaves).leafOf(tokenOf(ROW));
       const of = { partition: PARTITION, n: 3 };
-      const asked = opened.engine.merkle({ type: "items", epoch: 1, of, leaf });
+      const asked = opened.engine.ask("merkle", { type: "items", epoch: 1, of, leaf });
       expect(asked).toMatchObject({ items: [] });
       opened.engine.commit();
     }
@@ -123,7 +123,7 @@ test("a replica with a damaged row does not count as whole when another one comp
   });
   const ask = () => {
     const of = { partition: PARTITION, n: 3 };
-    const answer = engine.merkle({ type: "exchange", epoch: 1, of, request });
+    const answer = engine.ask("merkle", { type: "exchange", epoch: 1, of, request });
     engine.commit();
     return answer;
   };

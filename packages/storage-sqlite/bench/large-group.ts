@@ -108,20 +108,26 @@ inPages(SAMPLE_KEYS, (from) => {
 });
 inPages(KEYS, (from) => {
   const slice = step("repair: read a slice", () =>
-    shard.merkle({ type: "items", epoch: 2, of: { partition, n: 1 }, leaf, slice: { from } }),
+    shard.ask("merkle", {
+      type: "items",
+      epoch: 2,
+      of: { partition, n: 1 },
+      leaf,
+      slice: { from },
+    }),
   );
   assert(slice.type === "items", "the slice was refused");
   return [slice.items.length, slice.next];
 });
 
 laterMs = 2 * DAY_MS;
-const round = { ...where, round: "00000000000000aa" };
-stage({ type: "sweepPartition", ...round, swept: 1, collected: 0 });
-stage({ type: "closeRound", ...round });
+const round = { ...where, roundId: "00000000000000aa" };
+stage({ type: "sweep", ...round, roundNumber: 1, lastClosed: 0 });
+stage({ type: "close", ...round });
 shard.commit();
 inPages(SAMPLE_KEYS, (from) => {
   const found = step("collection: find", () =>
-    shard.collection({
+    shard.ask("collection", {
       type: "candidates",
       ...where,
       from,
@@ -131,8 +137,8 @@ inPages(SAMPLE_KEYS, (from) => {
   );
   assert(found.type === "candidates", "the search was refused");
   const { rows, next } = found;
-  step("collection: vote", () => shard.collection({ type: "vote", ...where, rows }));
-  step("collection: delete", () => stage({ type: "collectRows", ...round, rows }));
+  step("collection: vote", () => shard.ask("collection", { type: "vote", ...where, rows }));
+  step("collection: delete", () => stage({ type: "delete", ...round, rows }));
   return [rows.length, next];
 });
 assert(shard.stats().rows <= KEYS - SAMPLE_KEYS, "rows are left");

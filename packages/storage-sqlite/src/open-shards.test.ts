@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { promisedWrite } from "@coterie/shard-engine";
 import { type OpenShards, openShards } from "@coterie/storage-sqlite";
 import { afterEach, describe, expect, test } from "vitest";
 import { installRing, put, putOf, read, rowOf } from "../test/rows.ts";
@@ -147,7 +148,7 @@ describe("a shard's mailbox", () => {
   test("the result of a write is reported before it is durable, and a later read sees the write", async () => {
     const shard = (await openWithRing()).mailboxes[0]!;
     const order: string[] = [];
-    const { staged, committed } = shard.write(putOf("k", "v"));
+    const { staged, committed } = promisedWrite(shard, putOf("k", "v"));
     const both = [
       staged.then(({ type }) => order.push(type)),
       committed.then(({ type }) => order.push(type)),
@@ -160,20 +161,25 @@ describe("a shard's mailbox", () => {
   test("an observer hears of a durable or refused write before its writer does", async () => {
     const shard = (await openWithRing()).mailboxes[0]!;
     const told: string[] = [];
+    shard.watchBatches({
+      onWrites: (writes) => {
+        for (const { command, staged } of writes) told.push(`${command.type} ${staged?.type}`);
+      },
+    });
     const watched = (value: string, epoch: number) => {
-      const { committed } = shard.writeWatched(putOf("k", value, { epoch }), ({ type }, staged) =>
-        told.push(`${type} ${value} ${staged?.type}`),
-      );
+      const { committed } = promisedWrite(shard, putOf("k", value, { epoch }));
       return committed.then(({ type }) => told.push(`${value} ${type}`));
     };
     await Promise.all([watched("v", 1), watched("w", 7)]);
-    expect(told).toEqual(["mint w refused", "w failed", "mint v minted", "v committed"]);
+    expect(told).toEqual(["mint refused", "w failed", "mint minted", "v committed"]);
   });
 
   test("all commands of one turn keep their order among writes", async () => {
     const shard = (await openWithRing()).mailboxes[0]!;
     const lww = { bucket: { n: 1, mode: "lww" } } as const;
-    const writes = Array.from({ length: 100 }, (_, i) => shard.write(putOf("k", `${i}`, lww)));
+    const writes = Array.from({ length: 100 }, (_, i) =>
+      promisedWrite(shard, putOf("k", `${i}`, lww)),
+    );
     await Promise.all(writes.map(({ committed }) => committed));
     expect((await read(shard, "k")).values).toEqual(["99"]);
   });
@@ -183,10 +189,10 @@ describe("a shard's mailbox", () => {
     const bucket = { n: 1, mode: "siblings" } as const;
     const theirs = await put(shard, "theirs", "theirs");
     const merge = { type: "merge", epoch: 1, row: rowOf("k"), bucket } as const;
-    const first = await shard.write({ ...merge, versions: theirs.versions }).staged;
+    const first = await promisedWrite(shard, { ...merge, versions: theirs.versions }).staged;
     expect(first).toEqual({ type: "merged", versions: theirs.versions, recovering: false });
     await put(shard, "k", "ours");
-    const second = await shard.write({ ...merge, versions: theirs.versions }).staged;
+    const second = await promisedWrite(shard, { ...merge, versions: theirs.versions }).staged;
     expect(second.type === "merged" && second.versions.length).toBeGreaterThan(
       theirs.versions.length,
     );
@@ -196,9 +202,11 @@ describe("a shard's mailbox", () => {
   test("scans, meta data and recovery marks reach the shard", async () => {
     const shard = (await openWithRing()).mailboxes[0]!;
     await put(shard, "k", "v");
-    await shard.write({ type: "putMeta", key: "birth", value: Uint8Array.of(7) }).committed;
-    await shard.write({ type: "setRecovering", partition: "all", recovering: true }).committed;
-    expect(await shard.meta("")).toEqual({
+    await promisedWrite(shard, { type: "putMeta", key: "birth", value: Uint8Array.of(7) })
+      .committed;
+    await promisedWrite(shard, { type: "setRecovering", partition: "all", recovering: true })
+      .committed;
+    expect(await shard.ask("meta", "")).toEqual({
       type: "meta",
       entries: [{ key: "birth", value: Uint8Array.of(7) }],
     });
@@ -211,7 +219,7 @@ describe("a shard's mailbox", () => {
     const rows = scans.flatMap((scan) => (scan.type === "rows" ? scan.rows : []));
     expect(rows.map(({ row }) => row)).toEqual([rowOf("k")]);
     expect(scans.every((scan) => scan.type === "rows" && scan.recovering)).toBe(true);
-    const refused = await shard.write(putOf("k", "v", { epoch: 9 })).staged;
+    const refused = await promisedWrite(shard, putOf("k", "v", { epoch: 9 })).staged;
     expect(refused).toMatchObject({ type: "refused", reason: "epoch", epoch: 1 });
   });
 
@@ -225,7 +233,7 @@ describe("a shard's mailbox", () => {
   test("refuses bytes beyond its bounds, those of the same turn included", async () => {
     const shard = (await openWithRing(newDirectory(), { bytesMax: 100_000 })).mailboxes[0]!;
     const large = "x".repeat(60_000);
-    const writes = ["1", "2", "3"].map((key) => shard.write(putOf(key, large)));
+    const writes = ["1", "2", "3"].map((key) => promisedWrite(shard, putOf(key, large)));
     const staged = await Promise.all(writes.map((write) => write.staged));
     expect(staged.map(({ type }) => type)).toEqual(["minted", "minted", "refused"]);
     await put(shard, "later", large);
@@ -233,7 +241,7 @@ describe("a shard's mailbox", () => {
 
   test("refuses commands above its limits at once, and accepts more when it has caught up", async () => {
     const shard = (await openWithRing(newDirectory(), { commandsMax: 10 })).mailboxes[0]!;
-    const writes = Array.from({ length: 12 }, (_, i) => shard.write(putOf(`${i}`, "v")));
+    const writes = Array.from({ length: 12 }, (_, i) => promisedWrite(shard, putOf(`${i}`, "v")));
     const staged = await Promise.all(writes.map((write) => write.staged));
     expect(staged.map((each) => (each.type === "refused" ? each.reason : each.type))).toEqual([
       ...new Array(10).fill("minted"),
@@ -249,9 +257,9 @@ describe("a shard's mailbox", () => {
     const directory = newDirectory();
     const shards = await openWithRing(directory);
     const shard = shards.mailboxes[0]!;
-    const { committed } = shard.write(putOf("k", "v"));
+    const { committed } = promisedWrite(shard, putOf("k", "v"));
     const closing = shards.close();
-    const late = shard.write(putOf("late", "v"));
+    const late = promisedWrite(shard, putOf("late", "v"));
     expect(await late.staged).toMatchObject({ type: "refused", reason: "closed" });
     expect(await late.committed).toMatchObject({ type: "failed", kind: "refused" });
     expect(await committed).toEqual({ type: "committed" });
@@ -277,13 +285,16 @@ describe("a shard's mailbox", () => {
     // A row that belongs to the other shard. Only a bug of the caller can send it.
     const keys = Array.from({ length: 20 }, (_, i) => `${i}`);
     const stray = keys.find((key) => (rowOf(key)[0]! >> 4) % 2 === 1)!;
-    const writes = [shard!.write(putOf(stray, "v")), shard!.write(putOf("k", "v"))];
+    const writes = [
+      promisedWrite(shard!, putOf(stray, "v")),
+      promisedWrite(shard!, putOf("k", "v")),
+    ];
     for (const { staged, committed } of writes) {
       expect(await staged).toMatchObject({ type: "refused", reason: "closed" });
       expect(await committed).toMatchObject({ type: "failed", kind: "closed" });
     }
     expect(failures).toEqual(["0: a row came to a shard that does not keep it"]);
-    expect(await shard!.meta("")).toMatchObject({ type: "refused", reason: "closed" });
+    expect(await shard!.ask("meta", "")).toMatchObject({ type: "refused", reason: "closed" });
     await shard!.stats();
   });
 });

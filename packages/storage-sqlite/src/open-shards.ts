@@ -7,8 +7,8 @@ import {
   isUnused,
   type MetaEntry,
   markAllRecovering,
+  type ShardMailbox,
   StorageError,
-  type WatchableMailbox,
 } from "@coterie/shard-engine";
 import { checkForStart } from "./files/check-store.ts";
 import { damagedLogsOf } from "./files/damaged-log.ts";
@@ -58,7 +58,7 @@ export interface BackUpReport {
 /** The shards of a data directory. The directory is locked until all of them are closed. */
 export interface OpenShards {
   /** In the order of the shards. Close them one by one, or all together with `close`. */
-  readonly mailboxes: readonly WatchableMailbox[];
+  readonly mailboxes: readonly ShardMailbox[];
   /** The directory held no data before. */
   readonly created: boolean;
   /**

@@ -134,7 +134,7 @@ describe("SqliteStore", () => {
       const damaged = SqliteStore.open(store.file);
       const rangeOf = (limit: number) => damaged.begin().range(space, KEY, undefined, limit);
       expect(() => rangeOf(4)).toThrow(/its keys are out of order.*coterie quarantine/);
-      const downwards = () => damaged.begin().rangeDescending!(space, KEY, undefined, 8);
+      const downwards = () => damaged.begin().rangeDescending(space, KEY, undefined, 8);
       expect(downwards).toThrow("its keys are out of order");
       expect(rangeOf(3)).toHaveLength(3);
       damaged.close();

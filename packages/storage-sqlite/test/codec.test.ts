@@ -132,7 +132,7 @@ const write: fc.Arbitrary<WriteCommand> = fc.oneof(
   }),
   whole<Command<"dropRow">>({
     type: fc.constant("dropRow"),
-    ...{ epoch, row: bytes, n: fc.nat(255), regained: fc.boolean() },
+    ...{ epoch, row: bytes, n: fc.nat(255) },
     ofDroppedBucket: optional(fc.constant(true)),
   }),
   whole<Command<"installRing">>({
@@ -158,26 +158,26 @@ const write: fc.Arbitrary<WriteCommand> = fc.oneof(
     epoch: fc.nat(),
     mark: fc.nat(),
   }),
-  whole<Command<"sweepPartition">>({
-    type: fc.constant("sweepPartition"),
+  whole<Command<"sweep">>({
+    type: fc.constant("sweep"),
     epoch,
     partition: fc.nat(65_535),
-    round: hex(16),
-    swept: epoch,
-    collected: epoch,
-    actor: optional(hex(16)),
+    roundId: hex(16),
+    roundNumber: epoch,
+    lastClosed: epoch,
+    actorAtVote: optional(hex(16)),
   }),
-  whole<Command<"closeRound">>({
-    type: fc.constant("closeRound"),
+  whole<Command<"close">>({
+    type: fc.constant("close"),
     epoch,
     partition: fc.nat(65_535),
-    round: hex(16),
+    roundId: hex(16),
   }),
-  whole<Command<"collectRows">>({
-    type: fc.constant("collectRows"),
+  whole<Command<"delete">>({
+    type: fc.constant("delete"),
     epoch,
     partition: fc.nat(65_535),
-    round: hex(16),
+    roundId: hex(16),
     rows: fc.array(fc.record({ row: bytes, causality: bytes, folded: optional(bytes) })),
   }),
   whole<Command<"adoptEra">>({

@@ -10,6 +10,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { compareBytes } from "@coterie/core";
+import { promisedWrite } from "@coterie/shard-engine";
 import { openShards, quarantine, reclaim, SqliteStore } from "@coterie/storage-sqlite";
 import Database from "better-sqlite3";
 import { describe, expect, test, vi } from "vitest";
@@ -25,8 +26,11 @@ let directories = 0;
 async function fill(directory: string, shards: number): Promise<void> {
   const opened = await openShards({ directory, shards });
   await installRing(opened.mailboxes);
-  await opened.mailboxes[0]!.write({ type: "putMeta", key: "birth", value: Uint8Array.of(1) })
-    .committed;
+  await promisedWrite(opened.mailboxes[0]!, {
+    type: "putMeta",
+    key: "birth",
+    value: Uint8Array.of(1),
+  }).committed;
   if (shards === 1) {
     const [shard] = opened.mailboxes;
     await Promise.all(VALUES.map((value, i) => put(shard!, `key ${i}`, value)));
@@ -254,7 +258,7 @@ describe("a page that turns out to be damaged while the node runs", () => {
     await expect(read(shard, key)).rejects.toThrow(`"coterie quarantine ${directory}"`);
     // They are handed over together, so they share a transaction.
     const batch = [putOf("new 1", "v"), putOf(key, "again"), putOf("new 2", "v")];
-    const [first, failed, second] = batch.map((command) => shard.write(command));
+    const [first, failed, second] = batch.map((command) => promisedWrite(shard, command));
     expect(await failed!.staged).toMatchObject({ type: "refused", reason: "storage" });
     expect(await Promise.all([first!.committed, second!.committed])).toEqual([
       { type: "committed" },
@@ -274,11 +278,11 @@ test("a reclaim that stops halfway leaves no mark by which other nodes would acc
   await expect(reclaim(directory)).rejects.toThrow("is damaged");
   await quarantine(directory);
   const halfway = await openShards({ directory });
-  expect(await halfway.mailboxes[0]!.meta("replaced")).toMatchObject({ entries: [] });
+  expect(await halfway.mailboxes[0]!.ask("meta", "replaced")).toMatchObject({ entries: [] });
   await halfway.close();
   await reclaim(directory);
   const opened = await openShards({ directory });
-  expect(await opened.mailboxes[0]!.meta("replaced")).toMatchObject({
+  expect(await opened.mailboxes[0]!.ask("meta", "replaced")).toMatchObject({
     entries: [{ key: "replaced" }],
   });
   await opened.close();
@@ -299,7 +303,7 @@ describe("quarantine", () => {
     expect(await shard.stats()).toMatchObject({ epoch: 1, rows: 0 });
     expect((await shard.stats()).recoveringPartitions).toHaveLength(16);
     expect(await read(shard, "key 7")).toEqual({ values: [], recovering: true });
-    expect(await shard.meta("")).toMatchObject({ entries: [{ key: "birth" }] });
+    expect(await shard.ask("meta", "")).toMatchObject({ entries: [{ key: "birth" }] });
     expect((await put(shard, "key 7", "again")).recovering).toBe(true);
     await opened.close();
   });

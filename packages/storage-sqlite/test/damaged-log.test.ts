@@ -9,6 +9,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
+import { promisedWrite } from "@coterie/shard-engine";
 import { openShards, quarantine, reclaim } from "@coterie/storage-sqlite";
 import Database from "better-sqlite3";
 import { afterEach, describe, expect, test, vi } from "vitest";
@@ -113,7 +114,8 @@ describe("a log in which a bit has flipped", () => {
     const shard = again.mailboxes[0]!;
     expect(await read(shard, "19")).toEqual({ values: [], recovering: true });
     expect((await shard.stats()).recoveringPartitions).toHaveLength(16);
-    await shard.write({ type: "setRecovering", partition: "all", recovering: false }).committed;
+    await promisedWrite(shard, { type: "setRecovering", partition: "all", recovering: false })
+      .committed;
     await again.close();
     // What the log still has may be the only copy.
     expect(readdirSync(join(root, "node")).join()).toContain("-wal.damaged-");
@@ -188,7 +190,7 @@ async function killedNode(name: string, damagedShard: number) {
   for (const [shard, mailbox] of opened.mailboxes.entries()) {
     for (let i = 0; i < 20; i++) {
       const value = Uint8Array.of(i);
-      await mailbox.write({ type: "putMeta", key: `fact ${shard}`, value }).committed;
+      await promisedWrite(mailbox, { type: "putMeta", key: `fact ${shard}`, value }).committed;
     }
   }
   const copies = paths.map((file) => killed({ file }));

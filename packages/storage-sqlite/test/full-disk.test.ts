@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { rmSync, statfsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { StorageError } from "@coterie/shard-engine";
+import { promisedWrite, StorageError } from "@coterie/shard-engine";
 import { openShards } from "@coterie/storage-sqlite";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { SqliteStore } from "../src/sqlite-store.ts";
@@ -127,7 +127,7 @@ describe.runIf(isMounted)("a full disk", () => {
     await installRing(shards.mailboxes);
     await put(shard, "before", "v");
     fillUp(32 << 10);
-    const { staged, committed } = shard.write(putOf("large", "x".repeat(1_000_000)));
+    const { staged, committed } = promisedWrite(shard, putOf("large", "x".repeat(1_000_000)));
     await staged;
     expect(await committed).toMatchObject({ type: "failed", kind: "full" });
     expect((await read(shard, "before")).values).toEqual(["v"]);

@@ -118,7 +118,7 @@ export class FullShard {
       note(`rows of ${partition}`, engine.scan({ ...scan, want: "versions" }));
       note(
         `linearizable keys of ${partition}`,
-        engine.scanLinearizableKeys({ ...scan, want: "state" }),
+        engine.ask("scanLinearizableKeys", { ...scan, want: "state" }),
       );
     }
     const row = rowKey("carts", Uint8Array.of(0), 0, bytes("a group"));
@@ -147,8 +147,8 @@ export class FullShard {
     const page = engine.ask("journal", { epoch, feed: 1, ...cursor });
     // Consumers read a journal with another id from its beginning, and take it for no witness of the past.
     note(`journal ${page.type === "journalPage" && page.journal}`, page);
-    note("hints", engine.hints({ from: undefined, limit: ALL }));
-    note("facts", engine.meta("fact/"));
+    note("hints", engine.ask("hints", { from: undefined, limit: ALL }));
+    note("facts", engine.ask("meta", "fact/"));
     return answers;
   }
 

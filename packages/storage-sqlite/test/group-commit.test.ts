@@ -2,6 +2,8 @@ import { readdirSync } from "node:fs";
 import { getPriority } from "node:os";
 import { join } from "node:path";
 import { setImmediate as turn } from "node:timers/promises";
+import { promisedWrite } from "@coterie/shard-engine";
+import { promisedRow } from "@coterie/shard-engine/local";
 import { openShards } from "@coterie/storage-sqlite";
 import { expect, test } from "vitest";
 import { installRing, put, putOf, read, rowOf } from "./rows.ts";
@@ -23,7 +25,7 @@ test("all commands that arrive while a batch waits for the disk form the next ba
   for (let attempt = 0; attempt < ATTEMPTS_MAX && fewest > 1; attempt++) {
     const before = (await shard.stats()).batches;
     let waits = true;
-    const large = shard.write(putOf(`large ${attempt % 2}`, filler, { bucket: LWW }));
+    const large = promisedWrite(shard, putOf(`large ${attempt % 2}`, filler, { bucket: LWW }));
     const first = large.committed.then(() => {
       waits = false;
     });
@@ -68,7 +70,12 @@ test("many large values that are read at once come in parts, each to its reader,
   const textOf = (key: string): string => key.padStart(lengthOf(key), "x");
   for (const key of keys) await put(shard, key, textOf(key));
   const reads = keys.map((key) =>
-    shard.read({ epoch: 1, row: rowOf(key), bucket: { n: 1, mode: "siblings" }, want: "versions" }),
+    promisedRow(shard, {
+      epoch: 1,
+      row: rowOf(key),
+      bucket: { n: 1, mode: "siblings" },
+      want: "versions",
+    }),
   );
   const written = put(shard, "another", "v");
   const results = await Promise.all([...reads, ...keys.map((key) => read(shard, key))]);

@@ -2,10 +2,12 @@ import {
   encodeRingRecord,
   type MintCommand,
   type Minted,
+  promisedWrite,
   rowKey,
   type ShardMailbox,
   stableRing,
 } from "@coterie/shard-engine";
+import { promisedRow } from "@coterie/shard-engine/local";
 import { decodeVersions } from "@coterie/versions";
 
 export function rowOf(key: string): Uint8Array {
@@ -43,7 +45,7 @@ export async function installRing(
   const owners = [{ id: "a", weight: 1, zone: "" }];
   const record = encodeRingRecord(stableRing({ epoch, partitions: 16, owners, featureLevel }));
   for (const shard of shards) {
-    const { committed } = shard.write({ type: "installRing", self: "a", record });
+    const { committed } = promisedWrite(shard, { type: "installRing", self: "a", record });
     const result = await committed;
     if (result.type === "failed") throw new Error(result.detail);
   }
@@ -54,7 +56,7 @@ export async function put(
   shard: ShardMailbox,
   ...command: Parameters<typeof putOf>
 ): Promise<Minted> {
-  const { staged, committed } = shard.write(putOf(...command));
+  const { staged, committed } = promisedWrite(shard, putOf(...command));
   const minted = await staged;
   if (minted.type !== "minted") throw new Error(JSON.stringify(minted));
   const result = await committed;
@@ -69,7 +71,7 @@ export interface Seen {
 
 export async function read(shard: ShardMailbox, key: string): Promise<Seen> {
   const bucket = { n: 1, mode: "siblings" } as const;
-  const result = await shard.read({ epoch: 1, row: rowOf(key), bucket, want: "versions" });
+  const result = await promisedRow(shard, { epoch: 1, row: rowOf(key), bucket, want: "versions" });
   if (result.type === "refused") throw new Error(result.detail);
   const siblings = result.versions === undefined ? [] : decodeVersions(result.versions).siblings;
   const values = siblings.map(({ value }) => new TextDecoder().decode(value)).sort();

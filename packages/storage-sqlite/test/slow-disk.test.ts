@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { MessageChannel } from "node:worker_threads";
 import { systemClock, systemRandom } from "@coterie/core";
-import { partitionOfRow, ShardEngine } from "@coterie/shard-engine";
+import { partitionOfRow, promisedWrite, ShardEngine } from "@coterie/shard-engine";
 import { CachedStore } from "@coterie/shard-engine/local";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { PageReader } from "../src/prefetch/page-reader.ts";
@@ -89,7 +89,7 @@ test("a cold write is passed by no write to its partition, no question and no ne
     note("neighbour", put(shard, NEIGHBOUR, "new")),
     note("question", shard.stats()),
     note("ring", installRing([shard], 2)),
-    note("after the ring", shard.write(putOf(WARM, "new")).committed),
+    note("after the ring", promisedWrite(shard, putOf(WARM, "new")).committed),
   ];
   for (let i = 0; i < 3; i++) await read(shard, WARM);
   expect(ended).toEqual([]);

@@ -1,4 +1,5 @@
 // What only reads, and what is refused, leaves every file with the bytes that it had.
+
 import { execFileSync } from "node:child_process";
 import {
   cpSync,
@@ -12,6 +13,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
+import { promisedWrite } from "@coterie/shard-engine";
 import { checkNodeBackup, compact, openShards, quarantine, restore } from "@coterie/storage-sqlite";
 import { beforeAll, describe, expect, test } from "vitest";
 import { checkForStart } from "../src/files/check-store.ts";
@@ -40,7 +42,7 @@ beforeAll(async () => {
   await installRing(mailboxes);
   for (let i = 0; i < FACTS; i++) {
     const fact = { type: "putMeta", key: `fact/${i}`, value: new Uint8Array(5_000) } as const;
-    await Promise.all(mailboxes.map((mailbox) => mailbox.write(fact).committed));
+    await Promise.all(mailboxes.map((mailbox) => promisedWrite(mailbox, fact).committed));
     if (i === 5) cpSync(directory, join(root, "early"), { recursive: true });
   }
   cpSync(directory, join(root, "killed"), { recursive: true });
@@ -51,7 +53,7 @@ beforeAll(async () => {
 async function expectWhole(directory: string): Promise<void> {
   const { mailboxes, damagedLogs, close } = await openShards({ directory });
   const stats = await Promise.all(mailboxes.map((mailbox) => mailbox.stats()));
-  const facts = await mailboxes[1]!.meta("fact/");
+  const facts = await mailboxes[1]!.ask("meta", "fact/");
   await close();
   expect(damagedLogs).toEqual([]);
   expect(stats.flatMap((each) => each.recoveringPartitions)).toEqual([]);

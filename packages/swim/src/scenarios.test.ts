@@ -36,7 +36,6 @@ test("a seed that starts later is found", () => {
   sim.run(7_000);
   sim.start("b");
   expect(sim.runUntil(() => sim.process("b").swim.livingCount === 2, 3_000)).toBe(true);
-  expect(sim.nowMs, "the old name").toBe(sim.monotonicMs);
 });
 
 test("a crash is noticed by all, and nobody else is accused", () => {

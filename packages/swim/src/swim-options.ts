@@ -1,5 +1,5 @@
 import type { NodeId, Random } from "@coterie/core";
-import { checkOptions, OPTION, type OptionRules, withTypes } from "@coterie/core";
+import { checkOptions, OPTION, type OptionRules } from "@coterie/core";
 import { CONFIG_RULES, type SwimConfig } from "./config.ts";
 import { isAddress, isMemberId, METADATA_BYTES_MAX } from "./member-record.ts";
 
@@ -27,9 +27,8 @@ const RULES: OptionRules<SwimOptions> = {
   ...CONFIG_RULES,
 };
 
-/** Checks the types of all options and the identity, and returns the options to use. */
-export function checkedOptions(given: SwimOptions): SwimOptions {
-  const options = withTypes(given, RULES);
+/** Checks the types of all options and the identity. */
+export function checkSwimOptions(options: SwimOptions): void {
   checkOptions("Swim", options, RULES, ["id", "address", "random"]);
   const { id, address, incarnation, metadata } = options;
   demand(
@@ -39,7 +38,6 @@ export function checkedOptions(given: SwimOptions): SwimOptions {
   demandAddress(address);
   demandMetadata(metadata ?? new Uint8Array());
   demand(Number.isSafeInteger(incarnation) && incarnation >= 0, "incarnation must be 0, 1, 2, …");
-  return options;
 }
 
 export function demand(holds: boolean, sentence: string): void {

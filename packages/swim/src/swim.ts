@@ -14,7 +14,7 @@ import { Relays } from "./relays.ts";
 import { Self } from "./self.ts";
 import { Sequence } from "./sequence.ts";
 import {
-  checkedOptions,
+  checkSwimOptions,
   demand,
   demandAddress,
   demandMetadata,
@@ -49,8 +49,8 @@ export class Swim {
   #effects: Effect[] = [];
 
   /** @throws RangeError for an invalid id, address, metadata or option. */
-  constructor(given: SwimOptions) {
-    const options = checkedOptions(given);
+  constructor(options: SwimOptions) {
+    checkSwimOptions(options);
     const { id, address, incarnation, random } = options;
     const metadata = new Uint8Array(options.metadata ?? []);
     const config = swimConfig(options);

@@ -161,11 +161,6 @@ export class GrpcServer {
     });
   }
 
-  /** @deprecated Use `finish`. */
-  drain(timeoutMs: number): Promise<boolean> {
-    return this.finish(timeoutMs);
-  }
-
   /** Stops at once and cuts all connections. */
   stop(): void {
     this.#secure?.close();

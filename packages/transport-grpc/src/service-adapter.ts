@@ -34,26 +34,10 @@ type Implementation<M> = M extends { methodKind: infer K; input: infer I; output
     : never
   : never;
 
-type Handlers<S extends DescService> = {
+/** One handler for each unary method of a protobuf-es service, and one listener for each bidirectional method. */
+export type ServiceImplementation<S extends DescService> = {
   readonly [K in keyof S["method"]]: Implementation<S["method"][K]>;
 };
-
-/** Methods that Coterie's services have gained since release 0.2.0. Older implementations lack them. */
-type LaterMethod =
-  | "touch"
-  | "commit"
-  | "getRange"
-  | "dropBucket"
-  | "alterBucket"
-  | "queryIndex"
-  | "readFeed"
-  | "setFeed"
-  | "listConsumers"
-  | "getTop";
-
-/** One handler for each unary method of a protobuf-es service, and one listener for each bidirectional method. */
-export type ServiceImplementation<S extends DescService> = Omit<Handlers<S>, LaterMethod> &
-  Partial<Handlers<S>>;
 
 /** Describes a protobuf-es service to grpc-js for `Server.addService`. */
 export function serviceDefinition(service: DescService): ServiceDefinition {

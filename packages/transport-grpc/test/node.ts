@@ -49,7 +49,7 @@ export const failure = (fields: MessageInitShape<typeof ErrorSchema>): Failure =
 /** Accepts any key except three. "fail <code>" fails with that code, "throw" throws, and "never" is not answered. */
 export const kvHandlers = (
   onUnanswered = (): void => {},
-): ServiceImplementation<typeof KvService> => ({
+): Partial<ServiceImplementation<typeof KvService>> => ({
   put: async ({ key, value }) => {
     const [verb, code] = new TextDecoder().decode(key).split(" ");
     if (verb === "throw") throw new Error("a bug");

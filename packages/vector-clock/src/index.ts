@@ -2,7 +2,7 @@ export { type ActorId, drawActor, isActorId, readActor, writeActor } from "./act
 export type { ClockEntry } from "./bounds.ts";
 export { compareDots, type Dot } from "./dot.ts";
 export { type DotInterval, IntervalClock } from "./interval-clock.ts";
-export { type LastOwnCounter, lastOwnCounterOf } from "./last-own-counter.ts";
+export type { LastOwnCounter } from "./last-own-counter.ts";
 export {
   EMPTY_SET,
   mergeSiblings,

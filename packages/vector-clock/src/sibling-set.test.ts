@@ -155,9 +155,3 @@ describe("putSibling", () => {
     ).toThrow("the write would be lost");
   });
 });
-
-test("`ownedTo` of release 0.1.0 still extends an interval", () => {
-  const set = { context: run(A, 3, 3), siblings: [at(A, 3)] };
-  const put = putSibling(set, at(A, 7), { seen: set.context, ownedTo: 3 });
-  expect(put.set.context).toEqual(run(A, 3, 7));
-});

@@ -1,7 +1,7 @@
 import { assert } from "@coterie/core";
 import { compareDots, type Dot } from "./dot.ts";
 import { IntervalClock } from "./interval-clock.ts";
-import { type LastOwnCounter, lastOwnCounterOf } from "./last-own-counter.ts";
+import type { LastOwnCounter } from "./last-own-counter.ts";
 
 /**
  * A dotted version vector set (Almeida et al. 2014). It holds concurrent values, each with its own dot, and the exact
@@ -120,7 +120,7 @@ function startOfGap(
   { actor }: Dot,
   basis: PutBasis,
 ): number | undefined {
-  const last = lastOwnCounterOf(basis);
+  const last = basis.lastOwnCounter;
   if (last === undefined) return undefined;
   const isLastOfKey = context.lastOf(actor) === last && basis.seen.lastOf(actor) <= last;
   return isLastOfKey ? last : undefined;

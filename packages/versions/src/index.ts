@@ -21,7 +21,6 @@ export {
   writeBareContext,
 } from "./context-token.ts";
 export { covers } from "./covers.ts";
-export { isBehind, isOutdated, type OwnedRow } from "./deprecated.ts";
 export { EncodedSet, mergeEncoded } from "./encoded-set.ts";
 export {
   commonEra,
@@ -54,7 +53,6 @@ export {
   ZERO_STAMP,
 } from "./hlc-stamp.ts";
 export { HybridClock, type HybridClockOptions, type Mint } from "./hybrid-clock.ts";
-export { type LoneClock, loneClockOf } from "./lone-clock.ts";
 export { type LoneVersion, loneVersionOf } from "./lone-version.ts";
 export {
   changedAtMs,

@@ -162,9 +162,3 @@ describe("claimsFuture", () => {
     expect(claimsFuture(IntervalClock.EMPTY, A, 0)).toBe(false);
   });
 });
-
-test("`ownedTo` of release 0.1.0 still extends an interval", () => {
-  const { set } = mint("siblings", undefined, request(A, 3));
-  const next = mint("siblings", { set, ownedTo: 3 }, request(A, 7));
-  expect(next.set.context.contains({ actor: A, counter: 5 })).toBe(true);
-});

@@ -4,7 +4,6 @@ import {
   type Dot,
   type IntervalClock,
   type LastOwnCounter,
-  lastOwnCounterOf,
   putSibling,
 } from "@coterie/vector-clock";
 import { followedBy } from "./follows.ts";
@@ -81,7 +80,7 @@ export function mintContent(
   // `set.context` is all that the row has seen. `clientContext` is only what this client has seen.
   const { set, context: clientContext } = putSibling(kept, version, {
     seen: request.requestContext,
-    lastOwnCounter: current && lastOwnCounterOf(current),
+    lastOwnCounter: current?.lastOwnCounter,
   });
   if (mode === "lww") {
     assert(

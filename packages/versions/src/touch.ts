@@ -1,5 +1,5 @@
 import { assert } from "@coterie/core";
-import { type Dot, IntervalClock, lastOwnCounterOf, putSibling } from "@coterie/vector-clock";
+import { type Dot, IntervalClock, putSibling } from "@coterie/vector-clock";
 import type { RowToMint } from "./mint.ts";
 import { dotOfWrite, type VersionSet } from "./version.ts";
 
@@ -15,6 +15,6 @@ export function touch(current: RowToMint, dot: Dot, expiresAtMs: number): Versio
     "a touch does not extend the value: it could lose to the version that it replaces",
   );
   const version = { touchOf: dotOfWrite(held), ...held, dot, expiresAtMs };
-  const basis = { seen: IntervalClock.EMPTY, lastOwnCounter: lastOwnCounterOf(current) };
+  const basis = { seen: IntervalClock.EMPTY, lastOwnCounter: current.lastOwnCounter };
   return { context: putSibling(current.set, version, basis).set.context, siblings: [version] };
 }

@@ -1,8 +1,10 @@
 // A command that inspects changes nothing, and neither does a start that is refused.
+
 import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { freePorts } from "@coterie/local-cluster";
+import { promisedWrite } from "@coterie/shard-engine";
 import { type RunningNode, startStorageNode } from "@coterie/storage-node";
 import { resolveConfig } from "@coterie/storage-node/config";
 import { openShards } from "@coterie/storage-sqlite";
@@ -171,10 +173,10 @@ describe("a start that is refused", () => {
     async (directory) => {
       killed(directory);
       const { mailboxes, close } = await openShards({ directory });
-      const found = await mailboxes[0]!.meta(key);
+      const found = await mailboxes[0]!.ask("meta", key);
       const stored = "entries" in found ? found.entries[0]?.value : undefined;
       const value = change(stored ?? new Uint8Array());
-      await mailboxes[0]!.write({ type: "putMeta", key, value }).committed;
+      await promisedWrite(mailboxes[0]!, { type: "putMeta", key, value }).committed;
       await close();
     };
   const ofLaterRelease = (stored: Uint8Array): Uint8Array => {
@@ -262,7 +264,7 @@ describe("a start that is refused", () => {
     await restored(directory);
     const marks = async () => {
       const { mailboxes, close } = await openShards({ directory });
-      return mailboxes[0]!.meta("replaced").finally(close);
+      return mailboxes[0]!.ask("meta", "replaced").finally(close);
     };
     expect(await marks()).toMatchObject({ entries: { length: 1 } });
     await expect(start(directory, { advertise: "ORIGINAL", join: "TAKEN" })).rejects.toThrow("n1");

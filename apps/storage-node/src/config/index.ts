@@ -6,7 +6,6 @@ export {
   resolveConfig,
 } from "./layered-config.ts";
 export {
-  type NodeConfig,
   type NodeSetting,
   type NodeSettings,
   nodeSettingsSchema,

@@ -205,6 +205,3 @@ export const nodeSettingsSchema = z.object({
 /** The settings of a node with their values, from flags, environment, file and defaults. */
 export type NodeSettings = z.output<typeof nodeSettingsSchema>;
 export type NodeSetting = keyof NodeSettings;
-
-/** @deprecated Use `NodeSettings`. */
-export type NodeConfig = NodeSettings;

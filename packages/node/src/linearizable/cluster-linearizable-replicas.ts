@@ -109,15 +109,25 @@ export class ClusterLinearizableReplicas implements LinearizableReplicas {
     return undefined;
   }
 
-  vote(...call: Parameters<LinearizableReplicas["vote"]>): Promise<PaxosReply | NoAnswer> {
-    return new Promise((resolve) => this.voteFor(...call, resolve));
+  /** Like `voteFor`, for background work. */
+  vote(
+    to: NodeId,
+    key: LinearizableKey,
+    request: PaxosRequest,
+    options: ReplicaCallOptions,
+  ): Promise<PaxosReply | NoAnswer> {
+    return new Promise((resolve) => this.voteFor(to, key, request, options, resolve));
   }
 
+  /** Like `readAcceptedFor`, for background work. */
   readAccepted(
-    ...call: Parameters<LinearizableReplicas["readAccepted"]>
+    from: NodeId,
+    key: LinearizableKey,
+    want: "state" | "ballot",
+    options: ReplicaCallOptions,
   ): AcceptedRead | Promise<AcceptedRead> {
     return promisedRead((listener) =>
-      this.readAcceptedFor(...call, (read) => listener.onRead(read)),
+      this.readAcceptedFor(from, key, want, options, (read) => listener.onRead(read)),
     );
   }
 

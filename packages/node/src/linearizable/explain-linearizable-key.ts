@@ -2,7 +2,6 @@ import { bytesEqual, type NodeId, type RowKey } from "@coterie/core";
 import {
   detailOf,
   type LinearizableKey,
-  type LinearizableReplicas,
   type LinearizableState,
   readableLinearizableState,
 } from "@coterie/quorum";
@@ -23,9 +22,10 @@ import { explainTerms } from "../cluster/buckets/explain-terms.ts";
 import type { Core } from "../cluster/core/core.ts";
 import { failure } from "../local/wire/failure.ts";
 import { encodingToWire } from "../local/wire/request-checks.ts";
+import type { ClusterLinearizableReplicas } from "./cluster-linearizable-replicas.ts";
 
 export interface ExplainLinearizableKeyParts extends Pick<Core, "clock" | "cluster"> {
-  readonly linearizableReplicas: Pick<LinearizableReplicas, "readAccepted">;
+  readonly linearizableReplicas: Pick<ClusterLinearizableReplicas, "readAccepted">;
   readonly registers: Pick<Registers, "read">;
 }
 

@@ -6,7 +6,6 @@ import {
   detailOf,
   type LinearizableCoordinator,
   type LinearizableKey,
-  type LinearizableReplicas,
   type ReplicaCallOptions,
 } from "@coterie/quorum";
 import type { ScannedLinearizableKey } from "@coterie/shard-engine";
@@ -14,12 +13,13 @@ import { create, ScanLinearizableKeysSchema } from "@coterie/wire";
 import type { CoreWith } from "../cluster/core/core.ts";
 import { pagesAt } from "../cluster/ring/installed/ask-in-epoch.ts";
 import type { Obstacle } from "../local/background/obstacle.ts";
+import type { ClusterLinearizableReplicas } from "./cluster-linearizable-replicas.ts";
 import { ballotFromWire } from "./linearizable-messages.ts";
 import { BALLOTS_AT_ONCE, digestOf, keyOf, scanWholePartition } from "./partition-keys.ts";
 
 export interface LinearizableComparisonParts
   extends CoreWith<"peers" | "ringGossip" | "cluster" | "store"> {
-  readonly linearizableReplicas: Pick<LinearizableReplicas, "readAccepted" | "vote">;
+  readonly linearizableReplicas: Pick<ClusterLinearizableReplicas, "readAccepted" | "vote">;
   readonly linearizableCoordinator: Pick<LinearizableCoordinator, "chooseAgain">;
 }
 

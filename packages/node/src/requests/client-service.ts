@@ -184,13 +184,4 @@ export class ClientService {
       this.path.gateFor(request).pass(cost, () => listKeys(request, this.#parts, isShown)),
     );
   }
-
-  /** @deprecated Use `coordinateForwarded`. */
-  lead<Kind extends RequestKind>(
-    kind: Kind,
-    request: RequestOf<Kind>,
-    forwarded: ForwardingFacts,
-  ): Promise<AnswerOf<Kind> | Failure> {
-    return this.coordinateForwarded(kind, request, forwarded);
-  }
 }

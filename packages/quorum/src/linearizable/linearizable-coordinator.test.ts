@@ -1,9 +1,15 @@
-import { answer, EMPTY_ACCEPTOR, LINEARIZABLE_RULES, type PaxosReply } from "@coterie/caspaxos";
+import {
+  answer,
+  EMPTY_ACCEPTOR,
+  LINEARIZABLE_RULES,
+  type PaxosReply,
+  type PaxosRequest,
+} from "@coterie/caspaxos";
 import { SeededRandom } from "@coterie/core";
 import { VirtualTime } from "@coterie/core/testing";
 import { expect, test } from "vitest";
 import { LinearizableCoordinator } from "./linearizable-coordinator.ts";
-import type { LinearizableReplicas } from "./linearizable-replicas.ts";
+import type { LinearizableReplicas, NoAnswer } from "./linearizable-replicas.ts";
 
 const NODES = ["a", "b", "c"];
 const KEY = { row: Uint8Array.of(1), n: 3 };
@@ -23,20 +29,23 @@ function acceptors(epoch = EPOCH) {
   const states = new Map<string, Parameters<typeof answer>[0]>();
   const world = { time, droppedBefore: 0, reached: { prepare: NODES, accept: NODES } };
   const silence = { type: "lost", reason: "it is cut off" } as const;
-  const replicas: Omit<LinearizableReplicas, "readAccepted" | "requestEpoch" | "agreeOnEpoch"> = {
-    self: "a",
-    rank: (nodes) => nodes,
-    expectedLatencyMs: () => 1,
-    isDown: () => false,
-    placement: () => ({ epoch, readGroups: [NODES], writeGroups: [NODES] }),
-    vote: async (to, _key, request) => {
-      if (!world.reached[request.type as "prepare"].includes(to)) return silence;
-      const effect = answer(states.get(to) ?? EMPTY_ACCEPTOR, request as never);
-      if (effect.type === "reply") return { type: "outvoted", promised: effect.reply.promised };
-      states.set(to, effect.state);
-      return { ...effect.reply, droppedBefore: world.droppedBefore } as PaxosReply;
-    },
+  const vote = async (to: string, request: PaxosRequest): Promise<PaxosReply | NoAnswer> => {
+    if (!world.reached[request.type as "prepare"].includes(to)) return silence;
+    const effect = answer(states.get(to) ?? EMPTY_ACCEPTOR, request as never);
+    if (effect.type === "reply") return { type: "outvoted", promised: effect.reply.promised };
+    states.set(to, effect.state);
+    return { ...effect.reply, droppedBefore: world.droppedBefore } as PaxosReply;
   };
+  const replicas: Omit<LinearizableReplicas, "readAcceptedFor" | "requestEpoch" | "agreeOnEpoch"> =
+    {
+      self: "a",
+      rank: (nodes) => nodes,
+      expectedLatencyMs: () => 1,
+      isDown: () => false,
+      placement: () => ({ epoch, readGroups: [NODES], writeGroups: [NODES] }),
+      roundTripMs: () => 0,
+      voteFor: (to, _key, request, _options, onVote) => void vote(to, request).then(onVote),
+    };
   const ports = {
     clock: time,
     timers: time,

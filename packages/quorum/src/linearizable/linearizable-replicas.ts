@@ -22,42 +22,43 @@ export type AcceptedRead =
 
 export interface ReplicaCallOptions {
   readonly epoch: number;
-  /** On the monotonic clock, in milliseconds. The port settles its promise by then. */
+  /** On the monotonic clock, in milliseconds. The port answers by then. */
   readonly deadlineMs: number;
   /** Whether the round has its majority without this call. If so, the port may give the call up as `notSent`. */
   readonly isSpare?: (() => boolean) | undefined;
 }
 
-/** A coordinator's access to the replicas of linearizable keys. Its promises never reject. */
+/** A coordinator's access to the replicas of linearizable keys. Errors are results. */
 export interface LinearizableReplicas
   extends Pick<
     Replicas,
     "self" | "lateness" | "rank" | "expectedLatencyMs" | "isDown" | "agreeOnEpoch"
   > {
-  /** What the distance of a node adds to each call. Default 0. */
-  roundTripMs?(node: NodeId): number;
+  /** What the distance of a node adds to each call. */
+  roundTripMs(node: NodeId): number;
   /** The primaries of the key under the newest ring that this node has made durable. */
   placement(key: LinearizableKey): LinearizablePlacement;
-  /** Sends a message of a round to a node, this one included. Resolves when the vote is durable there. */
-  vote(
+  /**
+   * Sends a message of a round to a node, this one included. `onVote` is called when the vote is durable there. A
+   * refusal may come before this method has returned.
+   */
+  voteFor(
     to: NodeId,
     key: LinearizableKey,
     request: PaxosRequest,
     options: ReplicaCallOptions,
-  ): Promise<PaxosReply | NoAnswer>;
-  /** Reads what a node has accepted. `ballot`: the state is left out. Synchronous if it is in this node's memory. */
-  readAccepted(
+    onVote: Listener<PaxosReply | NoAnswer>,
+  ): void;
+  /**
+   * Reads what a node has accepted. `ballot`: the state is left out. Returns the answer if it is in this node's memory.
+   * If not, `onRead` gets it.
+   */
+  readAcceptedFor(
     from: NodeId,
     key: LinearizableKey,
     want: "state" | "ballot",
     options: ReplicaCallOptions,
-  ): AcceptedRead | Promise<AcceptedRead>;
-  /** The same two calls with listeners, as in `Replicas`. A vote may be refused before `voteFor` has returned. */
-  voteFor?(
-    ...call: [...Parameters<LinearizableReplicas["vote"]>, Listener<PaxosReply | NoAnswer>]
-  ): void;
-  readAcceptedFor?(
-    ...call: [...Parameters<LinearizableReplicas["readAccepted"]>, Listener<AcceptedRead>]
+    onRead: Listener<AcceptedRead>,
   ): AcceptedRead | undefined;
   /**
    * Asks for a later epoch of the ring. That may do nothing while the present one is young, so callers ask again.

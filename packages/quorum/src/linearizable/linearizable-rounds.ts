@@ -9,7 +9,7 @@ import {
 import { backoffMs, epochWarning, fraction, type NodeId, sleep } from "@coterie/core";
 import type { EpochAgreement } from "../epoch-agreement.ts";
 import type { Receipt } from "../receipt.ts";
-import { type Listener, listenTo } from "../replica-calls.ts";
+import { type Listener, listenTo, replyOf } from "../replica-calls.ts";
 import type { Ports } from "../replicas.ts";
 import { applyStep, type StepEffect } from "../transactions/steps.ts";
 import type { ChosenStates } from "./chosen-states.ts";
@@ -315,7 +315,7 @@ export class LinearizableRounds {
     const { replicas } = this.#tools;
     let tripMs = 0;
     for (const group of writeGroups)
-      for (const id of group) tripMs = Math.max(tripMs, replicas.roundTripMs?.(id) ?? 0);
+      for (const id of group) tripMs = Math.max(tripMs, replicas.roundTripMs(id));
     return 2 * tripMs;
   }
 
@@ -336,12 +336,8 @@ export class LinearizableRounds {
     { epoch, deadlineMs }: ReplicaCallOptions,
   ): (node: NodeId, onVote: Listener<PaxosReply | NoAnswer>, isSpare: () => boolean) => void {
     const { replicas } = this.#tools;
-    return (node, onVote, isSpare) => {
-      const options = { epoch, deadlineMs, isSpare };
-      if (replicas.voteFor === undefined)
-        listenTo(replicas.vote(node, this.#key, request, options), onVote);
-      else replicas.voteFor(node, this.#key, request, options, onVote);
-    };
+    return (node, onVote, isSpare) =>
+      replicas.voteFor(node, this.#key, request, { epoch, deadlineMs, isSpare }, onVote);
   }
 
   #prepare(
@@ -383,7 +379,9 @@ export class LinearizableRounds {
       nodesOf(placement.writeGroups),
       (node, onRead: Listener<AcceptedRead>) =>
         listenTo(
-          Promise.resolve(replicas.readAccepted(node, this.#key, "ballot", options)),
+          replyOf<AcceptedRead>((onReply) =>
+            replicas.readAcceptedFor(node, this.#key, "ballot", options, onReply),
+          ),
           onRead,
         ),
       (node, { accepted }) => readVerdict(placement, n, held.set(node, accepted?.ballot)),

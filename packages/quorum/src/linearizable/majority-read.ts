@@ -25,10 +25,7 @@ export type Found =
 
 export interface MajorityReadParts {
   readonly clock: Pick<Clock, "nowMs">;
-  readonly replicas: Pick<
-    LinearizableReplicas,
-    "self" | "lateness" | "rank" | "readAccepted" | "readAcceptedFor"
-  >;
+  readonly replicas: Pick<LinearizableReplicas, "self" | "lateness" | "rank" | "readAcceptedFor">;
   readonly key: LinearizableKey;
   readonly placement: LinearizablePlacement;
   /** No replica is waited for any longer than this. On the monotonic clock, in milliseconds. */
@@ -109,12 +106,10 @@ export class MajorityRead {
     const { epoch } = placement;
     const options = { epoch, deadlineMs };
     const onRead = (answer: AcceptedRead): void => this.#take(node, answer);
-    const read = replicas.readAcceptedFor
-      ? replicas.readAcceptedFor(node, key, want, options, onRead)
-      : replicas.readAccepted(node, key, want, options);
+    const read = replicas.readAcceptedFor(node, key, want, options, onRead);
     if (read === undefined) return;
     // An answer from memory is taken at once if another one is still needed. So `onFound` never comes within `begin`.
-    if (!(read instanceof Promise) && read.type === "accepted" && this.#open > 1) onRead(read);
+    if (read.type === "accepted" && this.#open > 1) onRead(read);
     else listenTo(Promise.resolve(read), onRead);
   }
 

@@ -10,7 +10,7 @@ import { ReadEra } from "../read/read-era.ts";
 import { candidatesOf } from "../read/read-fan-out.ts";
 import { type Candidate, ReadQuorum } from "../read/read-quorum.ts";
 import { type Receipt, receiptOf } from "../receipt.ts";
-import { detailOf, type ReplicaFailure, reasonOf } from "../replica-failure.ts";
+import { detailOf, type ReplicaFailure } from "../replica-failure.ts";
 import type { Placement, Ports } from "../replicas.ts";
 import { tooFewOwners } from "../write/write-quorum.ts";
 
@@ -141,7 +141,7 @@ export class RangeStep extends HedgedRead {
     const onReply = (reply: RangeRows | ReplicaFailure): void => {
       if (this.#isAnswered || this.#attempt !== attempt) return;
       if (reply.type === "range") this.#onRows(candidate, reply);
-      else if (reply.type === "refused" && reasonOf(reply) === "epoch")
+      else if (reply.type === "refused" && reply.reason === "epoch")
         this.#onOtherEpoch(candidate, reply);
       else this.#onFailure(candidate, detailOf(reply));
       if (!this.#isAnswered) this.#evaluate();

@@ -3,8 +3,7 @@ import type { Era, RoundNumber } from "@coterie/versions";
 import type { Bucket } from "../bucket.ts";
 import { inAskingOrder } from "../lateness.ts";
 import { groupsOf } from "../quorum-tally.ts";
-import { readAt } from "../replica-calls.ts";
-import { detailOf, reasonOf } from "../replica-failure.ts";
+import { detailOf } from "../replica-failure.ts";
 import type { Placement, ReplicaRead, Replicas, Want } from "../replicas.ts";
 import { ReadEra } from "./read-era.ts";
 import { ReadMerge } from "./read-merge.ts";
@@ -145,7 +144,7 @@ export class ReadFanOut {
     const { epoch } = placement;
     const options = { epoch, deadlineMs, asFallback: candidate.role === "fallback" };
     const onRead = (reply: ReplicaRead): void => this.#onReply(candidate, want, reply);
-    const known = readAt(replicas, candidate.node, row, want, bucket, options, onRead);
+    const known = replicas.readFor(candidate.node, row, want, bucket, options, onRead);
     if (known !== undefined) onRead(known);
   }
 
@@ -153,7 +152,7 @@ export class ReadFanOut {
     if (want === "versions")
       this.#versionsAwaited = this.#versionsAwaited.filter((node) => node !== candidate.node);
     if (reply.type === "row") this.#checkEra(candidate, want, reply);
-    else if (reply.type === "refused" && reasonOf(reply) === "epoch") {
+    else if (reply.type === "refused" && reply.reason === "epoch") {
       this.#onOtherEpoch(candidate, want, reply.epoch, reply.detail);
     } else this.#onFailure(candidate, detailOf(reply));
     this.fetchUnresolved();

@@ -117,6 +117,6 @@ export class ReadRepair {
     };
     const deadlineMs = this.#ports.clock.monotonicMs() + this.#options.timeoutMs;
     const options = { epoch, deadlineMs, repair: true, ...(era === undefined ? {} : { era }) };
-    replicas.merge(node, row, versions, bucket, options).then(done, done);
+    replicas.mergeFor(node, row, versions, bucket, options, done);
   }
 }

@@ -2,7 +2,7 @@ import { CodecError, type NodeId } from "@coterie/core";
 import { ROUNDS_PER_EPOCH } from "@coterie/versions";
 import type { GetOutcome } from "../outcomes.ts";
 import type { Receipt } from "../receipt.ts";
-import { reasonOf } from "../replica-failure.ts";
+import { replyOf } from "../replica-calls.ts";
 import type { Placement, Ports, ReplicaRead } from "../replicas.ts";
 import { SLOW_MS } from "./hedged-read.ts";
 import type { ReadRequest } from "./read.ts";
@@ -107,10 +107,11 @@ export class WiderRead {
     const asFallback = !this.#primaries.includes(node);
     const options = { epoch: this.#everywhere.epoch, deadlineMs, asFallback };
     this.#awaited.add(node);
-    const asked = Promise.resolve(replicas.read(node, row, "versions", bucket, options));
-    const reply = await asked.catch(() => undefined);
-    if (reply?.type === "row" && this.#state === "open") this.#add(node, reply);
-    if (reply?.type === "refused" && reasonOf(reply) === "epoch")
+    const reply = await replyOf<ReplicaRead>((onRead) =>
+      replicas.readFor(node, row, "versions", bucket, options, onRead),
+    );
+    if (reply.type === "row" && this.#state === "open") this.#add(node, reply);
+    if (reply.type === "refused" && reply.reason === "epoch")
       replicas.agreeOnEpoch(node, reply.epoch).catch(() => {});
     this.#awaited.delete(node);
     this.#look();

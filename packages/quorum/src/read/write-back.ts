@@ -3,7 +3,7 @@ import type { Era } from "@coterie/versions";
 import { WRONG_ERA } from "@coterie/versions";
 import type { Bucket } from "../bucket.ts";
 import { type QuorumOutcome, regionOf } from "../quorum-tally.ts";
-import { detailOf, reasonOf } from "../replica-failure.ts";
+import { detailOf } from "../replica-failure.ts";
 import type { Placement, Replicas, ReplicaWrite } from "../replicas.ts";
 import { forStrictQuorum } from "../strict-reply.ts";
 import { WriteQuorum } from "../write/write-quorum.ts";
@@ -78,15 +78,12 @@ export class WriteBack {
     const { replicas, row, bucket, versions, era, placement, deadlineMs } = this.#request;
     const { epoch } = placement;
     const options = { epoch, deadlineMs, repair: true, ...(era === undefined ? {} : { era }) };
-    replicas.merge(node, row, versions, bucket, options).then(
-      (reply) => this.#onReply(node, reply),
-      (error) => this.#onReply(node, { type: "lost", reason: String(error) }),
-    );
+    replicas.mergeFor(node, row, versions, bucket, options, (reply) => this.#onReply(node, reply));
   }
 
   #onReply(node: NodeId, reply: ReplicaWrite): void {
     if (this.#done) return;
-    const reason = reply.type === "refused" ? reasonOf(reply) : undefined;
+    const reason = reply.type === "refused" ? reply.reason : undefined;
     if (reason === WRONG_ERA) {
       this.#done = true;
       this.#request.onCollected();

@@ -1,6 +1,16 @@
 import { decodeUtf8, type NodeId, type RowKey, sleep, type Timers } from "@coterie/core";
 import { decodeVersions, encodeVersions } from "@coterie/versions";
-import type { Placement, ReplicaRead, Replicas, ReplicaWrite } from "../replicas.ts";
+import type { Bucket } from "../bucket.ts";
+import { type Listener, listenTo } from "../replica-calls.ts";
+import type {
+  MergeOptions,
+  Placement,
+  ReadOptions,
+  ReplicaRead,
+  Replicas,
+  ReplicaWrite,
+  Want,
+} from "../replicas.ts";
 import type { StoreLink } from "./store-link.ts";
 import type { StoreRepair, StoresOfKey } from "./store-repair.ts";
 
@@ -32,28 +42,44 @@ export class StoreReplicas implements Replicas {
   }
 
   /** A fallback stores its copy like a primary. `StoreRepair` knows by the placement that it must move. */
-  merge(to: NodeId, row: RowKey, versions: Uint8Array): Promise<ReplicaWrite> {
+  mergeFor(
+    to: NodeId,
+    row: RowKey,
+    versions: Uint8Array,
+    _bucket: Bucket,
+    _options: MergeOptions,
+    onReply: Listener<ReplicaWrite>,
+  ): void {
     const key = decodeUtf8(row);
     const merging = this.#links.get(to)!.merge(key, decodeVersions(versions));
-    return this.#track(
+    const reply = this.#track(
       merging.then((stored) => {
         if (stored.type === "durable") this.#track(this.#repair.catchUp(to));
         else if (!stored.isOfKey) this.#repair.noteMissed(to, key);
         return stored;
       }),
     );
+    listenTo(reply, onReply);
   }
 
   /** Always answers with the whole version set, because a store cannot return a part of its record. */
-  read(from: NodeId, row: RowKey): Promise<ReplicaRead> {
+  readFor(
+    from: NodeId,
+    row: RowKey,
+    _want: Want,
+    _bucket: Bucket,
+    _options: ReadOptions,
+    onRead: Listener<ReplicaRead>,
+  ): undefined {
     const reading = this.#links.get(from)!.read(decodeUtf8(row));
-    return this.#track(
+    const reply = this.#track(
       reading.then((held): ReplicaRead => {
         if (held.type !== "held") return held;
         this.#track(this.#repair.catchUp(from));
         return { type: "row", versions: encodeVersions(held.set), recovering: false };
       }),
     );
+    listenTo(reply, onRead);
   }
 
   /** Resolves when no call is running. */
@@ -70,7 +96,7 @@ export class StoreReplicas implements Replicas {
     return work.finally(() => this.#running.delete(work));
   }
 
-  mint(): never {
+  mintFor(): never {
     throw new Error("no store mints: `Replicated` makes the version, and all stores merge it");
   }
 
@@ -88,6 +114,6 @@ export class StoreReplicas implements Replicas {
 
   async agreeOnEpoch(): Promise<void> {}
 
-  /** `merge` has noted it already. */
+  /** `mergeFor` has noted it already. */
   onMissed(): void {}
 }

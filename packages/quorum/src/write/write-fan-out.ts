@@ -2,8 +2,7 @@ import { listNodeIds, type NodeId, type NodeIdList, type RowKey } from "@coterie
 import type { Era } from "@coterie/versions";
 import type { Bucket } from "../bucket.ts";
 import { groupsOf, type QuorumShape } from "../quorum-tally.ts";
-import { mergeAt } from "../replica-calls.ts";
-import { detailOf, reasonOf } from "../replica-failure.ts";
+import { detailOf } from "../replica-failure.ts";
 import type {
   MergeOptions,
   Placement,
@@ -272,7 +271,7 @@ export class WriteFanOut {
         ? { epoch, deadlineMs, repair, era, relay, fromRelay, isSpare }
         : { epoch, deadlineMs, repair, era, hintFor: this.#hintRecipients(inPlaceOf) };
     const onReply = (reply: ReplicaWrite): void => this.#report(receiver, reply);
-    mergeAt(replicas, receiver.node, row, versions, bucket, options, onReply);
+    replicas.mergeFor(receiver.node, row, versions, bucket, options, onReply);
   }
 
   /**
@@ -315,7 +314,7 @@ export class WriteFanOut {
    * Such a reply counts as `lost`. For this node's own commit, `UncommittedWrites` knows whether step 2 has happened.
    */
   #isReplyReliable(node: NodeId, reply: ReplicaWrite): boolean {
-    const isFailedCommit = reply.type === "refused" && reasonOf(reply) === "storage";
+    const isFailedCommit = reply.type === "refused" && reply.reason === "storage";
     return !isFailedCommit || node === this.target.replicas.self;
   }
 

@@ -226,17 +226,6 @@ describe("a write that is lost to a version from the future", () => {
   });
 });
 
-test("a port of release f98fe97 says `refusal` where others say `reason`, and is understood", async () => {
-  const flow = new Flow();
-  const refused = { type: "refused", refusal: "epoch", epoch: 2, detail: "older" } as const;
-  flow.replicas.staged = () => after(1, refused);
-  expect(await flow.put()).toMatchObject({ type: "failed", reason: "epoch" });
-  expect(flow.replicas.agreed.length).toBeGreaterThan(0);
-  flow.replicas.node("a").read = () => after(1, refused);
-  for (const node of ["b", "c"]) flow.replicas.holds(node, versions(["b1"]));
-  expect(await flow.get()).toMatchObject({ type: "ok", receipt: { acknowledged: ["b", "c"] } });
-});
-
 describe("failed", () => {
   test.each(["storage", "overloaded", "drift", "notOwner"] as const)(
     "a mint refused for %s fails with that reason, and nothing is sent",
@@ -368,12 +357,9 @@ describe("in doubt", () => {
     expect(await flow.put()).toMatchObject({ type: "inDoubt", received: 0, atMs: 4 });
   });
 
-  test("a port that rejects leaves the write in doubt, and throws nothing", async () => {
+  test("a shard whose answer is lost leaves the write in doubt", async () => {
     const flow = new Flow();
-    flow.replicas.mint = () => ({
-      staged: Promise.reject(new Error("gone")),
-      durable: new Promise(() => {}),
-    });
+    flow.replicas.staged = () => after(0, { type: "lost", reason: "gone" });
     expect(await flow.put()).toMatchObject({ type: "inDoubt", atMs: 0 });
   });
 

@@ -1,5 +1,5 @@
 import { type WriteOutcome, wasStoredBefore } from "../outcomes.ts";
-import { type Listener, mintAt } from "../replica-calls.ts";
+import type { Listener } from "../replica-calls.ts";
 import type { MintStaged, Ports, ReplicaWrite } from "../replicas.ts";
 import type { RequestTimers, TimedRequest } from "../request-timers.ts";
 import type { UncommittedWrites } from "./uncommitted-writes.ts";
@@ -74,7 +74,7 @@ export class WriteFlow implements TimedRequest, ReplyListener, WriteSteps {
       if (staged.type === "minted") onCommit = this.#send(staged);
       else this.#recovery.onNotMinted(staged);
     };
-    mintAt(this.#ports.replicas, request, onStaged, (reply) => onCommit?.(reply));
+    this.#ports.replicas.mintFor(request, onStaged, (reply) => onCommit?.(reply));
   }
 
   /** 2. The whole row goes to the other primaries, while the shard is still committing. Returns who hears of that. */

@@ -100,16 +100,6 @@ export class WriteQuorum {
     }
     return this.outcome;
   }
-
-  /** @deprecated Use `mayBeStored`. */
-  get mayHold(): boolean {
-    return this.mayBeStored;
-  }
-
-  /** @deprecated Use `noteSent`. */
-  ask(): void {
-    this.noteSent();
-  }
 }
 
 /**

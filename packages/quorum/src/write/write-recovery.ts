@@ -11,8 +11,8 @@ import {
 } from "@coterie/versions";
 import { EpochAgreement } from "../epoch-agreement.ts";
 import { isRequestFault, type WriteOutcome } from "../outcomes.ts";
-import { reasonOf } from "../replica-failure.ts";
-import type { MintStaged, Ports, ReplicaWrite } from "../replicas.ts";
+import { replyOf } from "../replica-calls.ts";
+import type { MintStaged, Ports, ReplicaRead, ReplicaWrite } from "../replicas.ts";
 import type { Copy, Receiver, RowTarget } from "./write-fan-out.ts";
 import type { WriteState } from "./write-state.ts";
 
@@ -23,7 +23,7 @@ export function nextAfter(reply: ReplicaWrite): Next {
   if (reply.type === "durable")
     return reply.outdone || reply.relayed?.outdoneAt ? "restamp" : "count";
   if (reply.type !== "refused") return "count";
-  const reason = reasonOf(reply);
+  const reason = reply.reason;
   if (reason === "epoch") return "agreeOnRing";
   return reason === WRONG_ERA ? "resendInNewEra" : "count";
 }
@@ -64,7 +64,7 @@ export class WriteRecovery {
       return;
     }
     const { epoch, detail } = failure;
-    const reason = reasonOf(failure);
+    const reason = failure.reason;
     if (reason === "epoch") {
       this.#mintUnderNewRing(epoch, detail);
     } else if (!isRequestFault(reason)) {
@@ -179,7 +179,9 @@ async function renewCopy(
   { replicas, row, bucket, placement: { epoch }, deadlineMs }: RowTarget,
   late: Copy,
 ): Promise<Copy | undefined> {
-  const own = await replicas.read(replicas.self, row, "versions", bucket, { epoch, deadlineMs });
+  const own = await replyOf<ReplicaRead>((onRead) =>
+    replicas.readFor(replicas.self, row, "versions", bucket, { epoch, deadlineMs }, onRead),
+  );
   if (own.type !== "row" || own.versions === undefined || own.recovering) return undefined;
   const { versions, era = FIRST_ERA } = own;
   if (era.swept <= (late.era?.swept ?? 0)) return undefined;
@@ -193,7 +195,9 @@ async function highestStampAt(
   node: NodeId,
 ): Promise<HlcStamp | undefined> {
   try {
-    const held = await replicas.read(node, row, "versions", bucket, { epoch, deadlineMs });
+    const held = await replyOf<ReplicaRead>((onRead) =>
+      replicas.readFor(node, row, "versions", bucket, { epoch, deadlineMs }, onRead),
+    );
     const isRow = held.type === "row" && held.versions !== undefined;
     return isRow ? highestStamp(decodeVersions(held.versions!)) : undefined;
   } catch {

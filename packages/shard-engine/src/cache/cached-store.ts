@@ -111,14 +111,10 @@ export class CachedStore implements Required<Omit<OrderedStore, "whyFull">> {
 class CachedTransaction implements OrderedTransaction {
   readonly #transaction: OrderedTransaction;
   readonly #cache: CachedStore;
-  readonly rangeDescending?: OrderedTransaction["range"];
 
   constructor(transaction: OrderedTransaction, cache: CachedStore) {
     this.#transaction = transaction;
     this.#cache = cache;
-    if (transaction.rangeDescending !== undefined) {
-      this.rangeDescending = transaction.rangeDescending.bind(transaction);
-    }
   }
 
   get(space: Space, key: Uint8Array): Uint8Array | undefined {
@@ -143,6 +139,15 @@ class CachedTransaction implements OrderedTransaction {
     limit: number,
   ): readonly Entry[] {
     return this.#transaction.range(space, from, to, limit);
+  }
+
+  rangeDescending(
+    space: Space,
+    from: Uint8Array,
+    to: Uint8Array | undefined,
+    limit: number,
+  ): readonly Entry[] {
+    return this.#transaction.rangeDescending(space, from, to, limit);
   }
 
   mend(gap: Gap): void {

@@ -3,7 +3,9 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { mintOf, ROW, ringOf, start, values } from "../../test/fixture.ts";
 import type { ReadCommand, ReadResult, WriteCommand } from "../commands/shard-commands.ts";
+import { promisedWrite } from "../commands/shard-listeners.ts";
 import { LocalMailbox } from "../local/local-mailbox.ts";
+import { promisedRow } from "../local/promised-reads.ts";
 import { rowKey } from "../row-format/row-key.ts";
 import { CommittedRowCache } from "./committed-row-cache.ts";
 
@@ -15,12 +17,12 @@ function open(bytesMax = 1 << 20) {
   const shard = new LocalMailbox(engine, { timers: time, commitMs: () => 10 });
   const cache = new CommittedRowCache(shard, { bytesMax });
   const write = async (command: WriteCommand) => {
-    const { staged, committed } = cache.write(command);
+    const { staged, committed } = promisedWrite(cache, command);
     await time.run(20);
     return { staged: await staged, committed: await committed };
   };
   const read = async (fields: Partial<ReadCommand> = {}): Promise<ReadResult> => {
-    const reading = cache.read({
+    const reading = promisedRow(cache, {
       epoch: 1,
       row: ROW,
       bucket: { n: 3, mode: "siblings" },
@@ -88,7 +90,7 @@ describe("a cache of committed rows", () => {
     const cached = await read({ want: "causality" });
     expect(cache.hits).toBe(1);
     const bucket = { n: 3, mode: "siblings" } as const;
-    const asked = shard.read({ epoch: 1, row: ROW, bucket, want: "causality" });
+    const asked = promisedRow(shard, { epoch: 1, row: ROW, bucket, want: "causality" });
     await time.run(20);
     expect(cached).toEqual(await asked);
   });
@@ -109,7 +111,7 @@ describe("a cache of committed rows", () => {
     const { cache, time, store, read, write } = open();
     await read();
     await write(mintOf("x"));
-    const { committed } = cache.write(mintOf("y"));
+    const { committed } = promisedWrite(cache, mintOf("y"));
     await time.run(5);
     const during = await read();
     expect(during.type === "row" && values(during.versions)).toEqual(["x"]);
@@ -247,7 +249,7 @@ describe("a cache of committed rows", () => {
       await write(mintOf("v", { row: rowKey("cached", Uint8Array.of(key)) }));
     }
     const bucket = { n: 3, mode: "lww" } as const;
-    const asked = shard.read({ epoch: 1, row: ROW, bucket, want: "causality" });
+    const asked = promisedRow(shard, { epoch: 1, row: ROW, bucket, want: "causality" });
     await time.run(20);
     expect(await read({ want: "causality", bucket })).toEqual(await asked);
   });
@@ -273,14 +275,14 @@ describe("a cache of committed rows", () => {
         const { cache, shard, time, engine, store } = open(2_000);
         for (const { kind, row, want } of acts) {
           const { epoch } = engine;
-          if (kind === "mint") cache.write(mintOf("v", { row: ROWS[row]!, epoch }));
+          if (kind === "mint") promisedWrite(cache, mintOf("v", { row: ROWS[row]!, epoch }));
           if (kind === "mintLarge") {
             const value = new Uint8Array(600);
-            cache.write(mintOf("v", { row: ROWS[row]!, epoch, value }));
+            promisedWrite(cache, mintOf("v", { row: ROWS[row]!, epoch, value }));
           }
           if (kind === "fail") store.failNextCommit("io");
           if (kind === "recover" || kind === "recovered") {
-            cache.write({
+            promisedWrite(cache, {
               type: "setRecovering",
               partition: "all",
               recovering: kind === "recover",
@@ -288,14 +290,14 @@ describe("a cache of committed rows", () => {
           }
           if (kind === "ring") {
             const record = ringOf(epoch + 1, ["a", "b"], 2);
-            cache.write({ type: "installRing", self: "a", record });
+            promisedWrite(cache, { type: "installRing", self: "a", record });
           }
           if (kind === "wait") await time.run(25);
           const bucket = { n: 3, mode: "siblings" } as const;
           const asked = { epoch, row: ROWS[row]!, bucket, want } as const;
           // Asked in one turn, at a time when no reply is on its way.
           await time.run(100);
-          const both = Promise.all([cache.read(asked), shard.read(asked)]);
+          const both = Promise.all([promisedRow(cache, asked), promisedRow(shard, asked)]);
           await time.run(100);
           const [cached, real] = await both;
           expect(cached).toEqual(real);

@@ -8,7 +8,6 @@ import type {
 } from "../commands/linearizable-commands.ts";
 import type { RefusalReason, Refused } from "../commands/refusal.ts";
 import { NOT_PRIMARY, WRONG_ERA } from "../commands/refusal.ts";
-import { type Shard, shardOf } from "../commands/shard.ts";
 import {
   type MergeCommand,
   type MintCommand,
@@ -22,7 +21,7 @@ import {
   type WriteCommand,
 } from "../commands/shard-commands.ts";
 import type { BatchWatch, ReadListener, WriteListener } from "../commands/shard-listeners.ts";
-import { Mailbox, type ShardMailbox, type WatchableMailbox } from "../commands/shard-mailbox.ts";
+import type { ShardMailbox } from "../commands/shard-mailbox.ts";
 import type { AnswerTo, QuestionKind, QuestionOf } from "../commands/shard-questions.ts";
 import { WRITE_TRAITS } from "../commands/write-traits.ts";
 import {
@@ -101,8 +100,8 @@ const NO_STATE = new Uint8Array(0);
  * A get needs the versions of one replica, and only the causality of the others. So where values are large, the cache
  * has room for the causality of many more rows than it can keep whole.
  */
-export class CommittedRowCache extends Mailbox implements ShardMailbox {
-  readonly #shard: Shard;
+export class CommittedRowCache implements ShardMailbox {
+  readonly #shard: ShardMailbox;
   readonly #rows: RowSlab;
   /** The causality of rows that were asked only for it, or that are large. Nothing here is older than `#rows`. */
   readonly #causality: RowSlab;
@@ -119,9 +118,8 @@ export class CommittedRowCache extends Mailbox implements ShardMailbox {
   #hits = 0;
   #misses = 0;
 
-  constructor(shard: WatchableMailbox, options: CommittedRowCacheOptions = {}) {
-    super();
-    this.#shard = shardOf(shard, shard);
+  constructor(shard: ShardMailbox, options: CommittedRowCacheOptions = {}) {
+    this.#shard = shard;
     this.#shard.watchBatches({
       onWrites: (writes) => {
         for (const { command, staged } of writes) this.#afterCommit(command, staged);

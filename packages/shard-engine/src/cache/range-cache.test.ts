@@ -5,6 +5,7 @@ import fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { mintOf, ringOf, start } from "../../test/fixture.ts";
 import type { MintCommand, WriteCommand } from "../commands/shard-commands.ts";
+import { promisedWrite } from "../commands/shard-listeners.ts";
 import type { AnswerTo, QuestionOf } from "../commands/shard-questions.ts";
 import { LocalMailbox } from "../local/local-mailbox.ts";
 import { rowKey } from "../row-format/row-key.ts";
@@ -31,7 +32,7 @@ function open(keys: readonly number[], rangeBytesMax = 1 << 20) {
   const asked = vi.spyOn(shard, "ask");
   const cache = new CommittedRowCache(shard, { bytesMax: 1 << 12, rangeBytesMax });
   const write = async (command: WriteCommand): Promise<void> => {
-    cache.write(command);
+    promisedWrite(cache, command);
     await time.run(20);
   };
   /** Expects the answer of the shard, and resolves to whether the cache had it. */

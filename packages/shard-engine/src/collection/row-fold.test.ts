@@ -36,7 +36,7 @@ const change = (engine: ShardEngine, ...changes: Change[]) =>
   put(engine, "", { ...TYPES, value: encodeChanges(changes) });
 
 function votes(engine: ShardEngine, rows: readonly CollectableRow[]): unknown {
-  const answer = engine.collection({ type: "vote", ...WHERE, rows });
+  const answer = engine.ask("collection", { type: "vote", ...WHERE, rows });
   engine.commit();
   return answer.type === "vote" ? answer.holds : answer;
 }
@@ -116,7 +116,7 @@ test("a note is offered after its grace period, and gets no vote once its series
   change(engine, { type: "remove", removed: { context, follows: [] } }, note);
   const offered = (): readonly CollectableRow[] => {
     const asked = { ...WHERE, from: undefined, limit: 9, living: [], notesGraceMs: 1_000 };
-    const answer = engine.collection({ type: "candidates", ...asked });
+    const answer = engine.ask("collection", { type: "candidates", ...asked });
     engine.commit();
     return answer.type === "candidates" ? answer.rows : [];
   };

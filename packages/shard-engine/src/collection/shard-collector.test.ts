@@ -85,15 +85,15 @@ describe("a shard in a collection round", () => {
   test("refuses the sweep of a round in which another process voted, because its rows may be an older copy", () => {
     const opened = start();
     const vote = { type: "vote", epoch: 1, partition: PARTITION, rows: [] } as const;
-    const voted = opened.engine.collection(vote);
+    const voted = opened.engine.ask("collection", vote);
     opened.engine.commit();
     const actor = voted.type === "vote" ? voted.actor : undefined;
     const { engine } = restart(opened);
-    const where = { epoch: 1, partition: PARTITION, round: ROUND, swept: 1, collected: 0 };
-    const swept = write(engine, { type: "sweepPartition", ...where, actor });
+    const where = { epoch: 1, partition: PARTITION, roundId: ROUND, roundNumber: 1, lastClosed: 0 };
+    const swept = write(engine, { type: "sweep", ...where, actorAtVote: actor });
     expect(swept).toMatchObject({ type: "refused", reason: "recovering" });
-    const now = { ...where, actor: engine.stats().actor };
-    expect(write(engine, { type: "sweepPartition", ...now })).toEqual({ type: "accepted" });
+    const now = { ...where, actorAtVote: engine.stats().actor };
+    expect(write(engine, { type: "sweep", ...now })).toEqual({ type: "accepted" });
   });
 
   test("keeps a hint that is older than its last sweep, and then does not close the round of that sweep", () => {
@@ -126,7 +126,7 @@ describe("a shard in a collection round", () => {
     expect(write(engine, { type: "keepHint", ...hint, era })).toEqual({ type: "accepted" });
     engine.stage({ type: "putMeta", key: "x", value: undefined });
     engine.commit();
-    const kept = engine.hints({ from: undefined, limit: 1 });
+    const kept = engine.ask("hints", { from: undefined, limit: 1 });
     expect(kept.type === "hints" && kept.hints[0]?.era).toEqual(era);
   });
 
@@ -137,7 +137,7 @@ describe("a shard in a collection round", () => {
     sweep(engine);
     expect(merge(engine, late)).toMatchObject({ type: "merged" });
     const where = { epoch: 1, partition: PARTITION };
-    engine.stage({ type: "collectRows", ...where, round: ROUND, rows });
+    engine.stage({ type: "delete", ...where, roundId: ROUND, rows });
     const copy = { type: "merge", epoch: 1, row: ROW, bucket: BUCKET, versions: late } as const;
     expect(engine.stage(copy)).toMatchObject({ type: "refused", reason: "collected" });
     engine.commit();
@@ -206,7 +206,10 @@ describe("a shard in a collection round", () => {
     put(engine, "milk", { expiresAtMs: time.nowMs() + 5_000 });
     const where = { epoch: 1, partition: PARTITION, from: undefined, limit: 100 };
     const question = { type: "candidates", ...where, living: undefined } as const;
-    expect(engine.collection(question)).toMatchObject({ rows: [], expiryMs: time.nowMs() + 5_000 });
+    expect(engine.ask("collection", question)).toMatchObject({
+      rows: [],
+      expiryMs: time.nowMs() + 5_000,
+    });
   });
 
   test("shortens clocks by the deleted dots of actors that mint no more, and keeps live versions", () => {
@@ -269,7 +272,7 @@ describe("a shard in a collection round", () => {
     }
     const { engine } = opened;
     const where = { epoch: 1, partition: PARTITION, from: undefined, limit: 100 };
-    const found = engine.collection({
+    const found = engine.ask("collection", {
       type: "candidates",
       ...where,
       living: [],

@@ -5,6 +5,7 @@ import type {
   AdoptEraCommand,
   Collected,
   RemoveExpiredValuesCommand,
+  RoundCommand,
 } from "./collection-commands.ts";
 import type { IndexCommand } from "./index-commands.ts";
 import type { LeaseJournalCommand, MaintainJournalsCommand } from "./journal-commands.ts";
@@ -14,7 +15,6 @@ import type {
   Voted,
   WriteLinearizableCommand,
 } from "./linearizable-commands.ts";
-import type { MailboxRoundCommand } from "./mailbox-round-commands.ts";
 import type { Refused } from "./refusal.ts";
 
 export type {
@@ -100,8 +100,6 @@ export interface DropRowCommand {
   readonly n: number;
   /** The row is no leftover: its bucket was dropped. It is deleted whoever its primaries are, and `n` is not used. */
   readonly ofDroppedBucket?: boolean;
-  /** @deprecated Deletes the row even if this node is a primary of it again. */
-  readonly regained?: boolean;
 }
 
 /**
@@ -123,7 +121,7 @@ export type WriteCommand =
   | InstallRingCommand
   | PutMetaCommand
   | RecoveryCommand
-  | MailboxRoundCommand
+  | RoundCommand
   | RemoveExpiredValuesCommand
   | AdoptEraCommand
   | LeaseJournalCommand

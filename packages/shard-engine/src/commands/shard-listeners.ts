@@ -76,7 +76,7 @@ export class StagedWrites {
   }
 }
 
-/** The promises of a write, for background work and for the methods that were released. */
+/** The promises of a write, for background work. They never reject. */
 export class PromisedWrite<Commit extends CommitResult = CommitResult>
   implements WriteListener<Commit>
 {

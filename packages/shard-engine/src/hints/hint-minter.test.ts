@@ -44,7 +44,7 @@ function mintHint(
 }
 
 function hintOf(engine: ShardEngine): KeptHint {
-  const result = engine.hints({ from: undefined, limit: 1 });
+  const result = engine.ask("hints", { from: undefined, limit: 1 });
   engine.commit();
   if (result.type === "refused") throw new Error(result.detail);
   return result.hints[0]!;
@@ -138,9 +138,9 @@ describe("a write whose primaries cannot be reached", () => {
   test("is refused if it was received before a round that is closed", () => {
     const { engine, row } = fallback();
     for (let partition = 0; partition < 16; partition++) {
-      const round = { epoch: 1, partition, round: "1".repeat(16) } as const;
-      engine.stage({ type: "sweepPartition", ...round, swept: 1, collected: 0 });
-      expect(engine.stage({ type: "collectRows", ...round, rows: [] }).type).toBe("collected");
+      const round = { epoch: 1, partition, roundId: "1".repeat(16) } as const;
+      engine.stage({ type: "sweep", ...round, roundNumber: 1, lastClosed: 0 });
+      expect(engine.stage({ type: "delete", ...round, rows: [] }).type).toBe("collected");
     }
     engine.commit();
     const late = engine.stage(mintOf("milk", { row, asFallback: true }));

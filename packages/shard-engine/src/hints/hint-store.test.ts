@@ -27,7 +27,7 @@ function drop(engine: ShardEngine, { row, versions }: KeptHint): void {
 }
 
 function hintsOf(engine: ShardEngine, limit = 100): readonly KeptHint[] {
-  const result = engine.hints({ from: undefined, limit });
+  const result = engine.ask("hints", { from: undefined, limit });
   engine.commit();
   if (result.type === "refused") throw new Error(result.detail);
   return result.hints;
@@ -145,7 +145,7 @@ describe("hints", () => {
     const { engine, store } = start();
     keep(engine, versionsOf("milk"));
     store.flipBit("hints", ROW, 8 * 40);
-    const scanned = engine.hints({ from: undefined, limit: 9 });
+    const scanned = engine.ask("hints", { from: undefined, limit: 9 });
     expect(scanned).toMatchObject({ hints: [], damaged: [ROW] });
     engine.commit();
     engine.stage({ type: "dropHint", row: ROW, versions: new Uint8Array() });
@@ -157,7 +157,7 @@ describe("hints", () => {
     const { engine, store } = start();
     keep(engine, versionsOf("milk"));
     const row = store.flipKeyBit("hints", ROW, 8 * 12)!;
-    expect(engine.hints({ from: undefined, limit: 9 })).toMatchObject({
+    expect(engine.ask("hints", { from: undefined, limit: 9 })).toMatchObject({
       hints: [],
       damaged: [row],
     });
@@ -194,7 +194,7 @@ describe("hints", () => {
     const rows: Uint8Array[] = [];
     let from: Uint8Array | undefined;
     do {
-      const slice = engine.hints({ from, limit: 3 });
+      const slice = engine.ask("hints", { from, limit: 3 });
       if (slice.type === "refused") throw new Error(slice.detail);
       rows.push(...slice.hints.map(({ row }) => row));
       from = slice.next;

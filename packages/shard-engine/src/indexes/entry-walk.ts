@@ -105,7 +105,7 @@ export class EntryWalk {
     let count = Math.min(Math.max(1, limit + 1 - this.#found), READ_ENTRIES_MAX);
     while (compareBytes(from, to) < 0) {
       const entries = reverse
-        ? this.#transaction.rangeDescending!("indexEntries", from, to, count)
+        ? this.#transaction.rangeDescending("indexEntries", from, to, count)
         : this.#transaction.range("indexEntries", from, to, count);
       let passed: TermRange | Stop | undefined;
       for (let at = 0; at < entries.length && passed === undefined; at++)

@@ -67,7 +67,7 @@ test("a key that was damaged on the disk is told to nobody, and can be deleted. 
     limit: 9,
     want: "state",
   } as const;
-  expect(engine.scanLinearizableKeys(scan)).toMatchObject({ reason: "storage" });
+  expect(engine.ask("scanLinearizableKeys", scan)).toMatchObject({ reason: "storage" });
   engine.commit();
   const clear = { type: "clearLinearizableKeys", epoch: 1, partition: PARTITION } as const;
   engine.stage({ ...clear, which: "damaged" });

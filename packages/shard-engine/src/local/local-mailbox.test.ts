@@ -1,8 +1,10 @@
 import { VirtualTime } from "@coterie/core/testing";
 import { describe, expect, test } from "vitest";
 import { mintOf, ROW, restart, ringOf, start, values } from "../../test/fixture.ts";
-import type { ShardWrite } from "../commands/shard-mailbox.ts";
+import type { PromisedWrite } from "../commands/shard-listeners.ts";
+import { promisedWrite } from "../commands/shard-listeners.ts";
 import { LocalMailbox } from "./local-mailbox.ts";
+import { promisedRow } from "./promised-reads.ts";
 
 const READ = { epoch: 1, row: ROW, bucket: { n: 3, mode: "siblings" }, want: "versions" } as const;
 
@@ -18,7 +20,7 @@ function open(commitMs = 10, answerMs = 1) {
 }
 
 /** Notes what happens to a write as it happens. */
-function watch(log: string[], name: string, { staged, committed }: ShardWrite): void {
+function watch(log: string[], name: string, { staged, committed }: PromisedWrite): void {
   void staged.then(({ type }) => log.push(`${name} ${type}`));
   void committed.then(({ type }) => log.push(`${name} ${type}`));
 }
@@ -27,7 +29,7 @@ describe("a shard in this process", () => {
   test("reports the result of a write at the end of the turn, and later that it is durable", async () => {
     const { mailbox, time } = open();
     const log: string[] = [];
-    watch(log, "x", mailbox.write(mintOf("x")));
+    watch(log, "x", promisedWrite(mailbox, mintOf("x")));
     await time.run(0);
     expect(log).toEqual(["x minted"]);
     await time.run(10);
@@ -42,7 +44,7 @@ describe("a shard in this process", () => {
     const note = (what: string) => () => log.push(`${what} at ${time.monotonicMs() - beganMs}`);
     const beganMs = time.monotonicMs();
     mailbox.watchBatches({ onSyncBegan: note("began"), onSyncEnded: note("ended") });
-    watch(log, "x", mailbox.write({ ...mintOf("x"), epoch: 99 }));
+    watch(log, "x", promisedWrite(mailbox, { ...mintOf("x"), epoch: 99 }));
     await time.run(20);
     expect(log).toEqual(["began at 0", "x refused", "x failed", "ended at 11"]);
   });
@@ -50,10 +52,10 @@ describe("a shard in this process", () => {
   test("gathers what arrives during a commit into the next batch", async () => {
     const { mailbox, time, engine } = open();
     const log: string[] = [];
-    watch(log, "1", mailbox.write(mintOf("1")));
+    watch(log, "1", promisedWrite(mailbox, mintOf("1")));
     await time.run(5);
-    watch(log, "2", mailbox.write(mintOf("2")));
-    watch(log, "3", mailbox.write(mintOf("3")));
+    watch(log, "2", promisedWrite(mailbox, mintOf("2")));
+    watch(log, "3", promisedWrite(mailbox, mintOf("3")));
     await time.run(10);
     expect(log).toEqual(["1 minted", "1 committed", "2 minted", "3 minted"]);
     await time.run(20);
@@ -63,11 +65,11 @@ describe("a shard in this process", () => {
 
   test("reads before it writes, within a batch and committed rows only", async () => {
     const { mailbox, time } = open();
-    void mailbox.write(mintOf("x"));
-    const before = mailbox.read(READ);
+    void promisedWrite(mailbox, mintOf("x"));
+    const before = promisedRow(mailbox, READ);
     await time.run(50);
     expect(await before).toMatchObject({ type: "row", versions: undefined });
-    const after = mailbox.read(READ);
+    const after = promisedRow(mailbox, READ);
     await time.run(50);
     const read = await after;
     expect(read.type === "row" && values(read.versions)).toEqual(["x"]);
@@ -75,7 +77,7 @@ describe("a shard in this process", () => {
 
   test("a refused write is not durable", async () => {
     const { mailbox, time } = open();
-    const { staged, committed } = mailbox.write(mintOf("x", { epoch: 9 }));
+    const { staged, committed } = promisedWrite(mailbox, mintOf("x", { epoch: 9 }));
     await time.run(50);
     expect(await staged).toMatchObject({ type: "refused", reason: "epoch" });
     expect(await committed).toMatchObject({ type: "failed", kind: "refused" });
@@ -83,7 +85,7 @@ describe("a shard in this process", () => {
 
   test("a failed commit fails all that was staged in it", async () => {
     const { mailbox, time, store } = open();
-    const writes = [mailbox.write(mintOf("1")), mailbox.write(mintOf("2"))];
+    const writes = [promisedWrite(mailbox, mintOf("1")), promisedWrite(mailbox, mintOf("2"))];
     await time.run(0);
     store.failNextCommit("full");
     await time.run(50);
@@ -94,7 +96,7 @@ describe("a shard in this process", () => {
   test("a crash before the commit loses the batch and answers nobody", async () => {
     const opened = open();
     const log: string[] = [];
-    watch(log, "x", opened.mailbox.write(mintOf("x")));
+    watch(log, "x", promisedWrite(opened.mailbox, mintOf("x")));
     await opened.time.run(9);
     opened.mailbox.crash();
     opened.store.crash();
@@ -107,7 +109,7 @@ describe("a shard in this process", () => {
   test("a crash between the commit and its answer leaves the write durable and in doubt", async () => {
     const opened = open();
     const log: string[] = [];
-    watch(log, "x", opened.mailbox.write(mintOf("x")));
+    watch(log, "x", promisedWrite(opened.mailbox, mintOf("x")));
     await opened.time.run(10);
     opened.mailbox.crash();
     opened.store.crash();
@@ -120,20 +122,20 @@ describe("a shard in this process", () => {
   test("closing carries out the commands that were accepted, and refuses later ones", async () => {
     const { mailbox, time } = open();
     const log: string[] = [];
-    watch(log, "x", mailbox.write(mintOf("x")));
+    watch(log, "x", promisedWrite(mailbox, mintOf("x")));
     void mailbox.close().then(() => log.push("closed"));
-    expect(await mailbox.read(READ)).toMatchObject({ reason: "closed" });
-    watch(log, "late", mailbox.write(mintOf("late")));
+    expect(await promisedRow(mailbox, READ)).toMatchObject({ reason: "closed" });
+    watch(log, "late", promisedWrite(mailbox, mintOf("late")));
     await time.run(50);
     expect(log).toEqual(["late refused", "late failed", "x minted", "x committed", "closed"]);
   });
 
   test("scans, meta data and stats go the same way", async () => {
     const { mailbox, time } = open();
-    void mailbox.write({ type: "putMeta", key: "birth", value: Uint8Array.of(1) });
-    void mailbox.write({ type: "installRing", self: "a", record: ringOf(2, ["a"]) });
+    void promisedWrite(mailbox, { type: "putMeta", key: "birth", value: Uint8Array.of(1) });
+    void promisedWrite(mailbox, { type: "installRing", self: "a", record: ringOf(2, ["a"]) });
     await time.run(50);
-    const meta = mailbox.meta("");
+    const meta = mailbox.ask("meta", "");
     const scan = mailbox.scan({
       epoch: 2,
       partition: 0,

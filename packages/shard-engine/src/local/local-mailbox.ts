@@ -13,12 +13,14 @@ import type {
   WriteCommand,
 } from "../commands/shard-commands.ts";
 import {
+  type BatchWatch,
   promisedRead,
   type ReadListener,
   refuseWrite,
+  StagedWrites,
   type WriteListener,
 } from "../commands/shard-listeners.ts";
-import { EngineMailbox, type WatchableMailbox } from "../commands/shard-mailbox.ts";
+import type { ShardMailbox } from "../commands/shard-mailbox.ts";
 import type { AnswerTo, QuestionKind, QuestionOf } from "../commands/shard-questions.ts";
 import type { ShardEngine } from "../shard-engine.ts";
 
@@ -44,7 +46,8 @@ interface QueuedWrite {
  * A shard without a thread of its own, for tests and the simulator. It has the batches, the order and the delays of a
  * shard in a worker. Reads wait while a batch commits, as they would for a busy worker.
  */
-export class LocalMailbox extends EngineMailbox implements WatchableMailbox {
+export class LocalMailbox implements ShardMailbox {
+  readonly #staged = new StagedWrites();
   readonly #engine: ShardEngine;
   readonly #timers: Timers;
   readonly #commitMs: (writes: number) => number;
@@ -56,12 +59,15 @@ export class LocalMailbox extends EngineMailbox implements WatchableMailbox {
   #closed: Promise<void> | undefined;
 
   constructor(engine: ShardEngine, options: LocalMailboxOptions) {
-    super();
     this.#engine = engine;
     this.#timers = options.timers;
     this.#commitMs = options.commitMs ?? (() => 0);
     this.#answerMs = options.answerMs ?? (() => 0);
     if (options.scrubRows !== undefined) this.#scrub(options.scrubRows);
+  }
+
+  watchBatches(watch: BatchWatch): void {
+    this.#staged.watches.push(watch);
   }
 
   readFor(command: ReadCommand, listener: ReadListener): ReadResult | undefined {
@@ -154,7 +160,7 @@ export class LocalMailbox extends EngineMailbox implements WatchableMailbox {
     }
     const results = this.#engine.stageAll(writes.map(({ command }) => command));
     for (const [i, { command, listener }] of writes.entries()) {
-      this.staged.add(command, results[i]!, listener);
+      this.#staged.add(command, results[i]!, listener);
     }
     this.#timers.after(this.#commitMs(writes.length), () => this.#commit());
   }
@@ -164,7 +170,7 @@ export class LocalMailbox extends EngineMailbox implements WatchableMailbox {
     const result = this.#engine.commit();
     this.#timers.after(this.#answerMs(), () => {
       if (this.#state === "crashed") return;
-      this.staged.end(result);
+      this.#staged.end(result);
       this.#goOn();
     });
   }

@@ -86,11 +86,13 @@ describe("the metadata of a shard", () => {
     engine.stage({ type: "putMeta", key: "bucket/a", value: undefined });
     engine.commit();
     const again = restart(opened).engine;
-    expect(again.meta("bucket/")).toEqual({
+    expect(again.ask("meta", "bucket/")).toEqual({
       type: "meta",
       entries: [{ key: "bucket/b", value: Uint8Array.of(2) }],
     });
-    expect(again.meta("")).toMatchObject({ entries: [{ key: "birth" }, { key: "bucket/b" }] });
+    expect(again.ask("meta", "")).toMatchObject({
+      entries: [{ key: "birth" }, { key: "bucket/b" }],
+    });
   });
 });
 

@@ -37,12 +37,10 @@ export function readLinearizableRange(
   question: LinearizableRange,
   store: Pick<LinearizableStore, "read">,
 ): ListedKeys | Refused {
-  const { epoch, row, n, limit, withStates, reverse } = question;
+  const { epoch, row, n, limit, withStates } = question;
   // All keys of a group have the same primaries, so this replica may tell of all or of none.
   const mayTell = store.read(transaction, { epoch, row, n, want: "ballot" });
   if (mayTell.type === "refused") return mayTell;
-  if (reverse && transaction.rangeDescending === undefined)
-    return refused("storage", "the shard's store lacks rangeDescending");
   const keyAt = row.length - FIRST_KEY.length;
   const index = new ByteWriter(4_096);
   const states = withStates ? new ByteWriter(16_384) : undefined;

@@ -10,7 +10,7 @@ import {
   rangeAfter,
   rowInGroup,
 } from "@coterie/versions";
-import { isRefused, type Refused, refused } from "../commands/refusal.ts";
+import { isRefused, type Refused } from "../commands/refusal.ts";
 import type { QuestionOf, ShardRangeRows } from "../commands/shard-questions.ts";
 import { decodeHint } from "../hints/hint-store.ts";
 import type { EraStore } from "../meta/era-store.ts";
@@ -39,8 +39,6 @@ export function readRange(
   const { standIn } = question;
   const place = standIn ? ringOfEpoch(meta, question.epoch) : partitionIfPrimary(meta, question);
   if (isRefused(place)) return place;
-  if (question.reverse && transaction.rangeDescending === undefined)
-    return refused("storage", "the shard's store lacks rangeDescending");
   const partition = partitionOfRow(question.row, meta.partitions);
   const { damaged, ...found } = liveRows(transaction, question);
   if (!standIn) for (const row of damaged) rows.noteDamaged(row, partition);
@@ -106,7 +104,7 @@ export function* storedIn(
   while (compareBytes(rest.from, rest.to) < 0) {
     const count = Math.min(fitting, READ_ROWS.max, expected > 0 ? expected : READ_ROWS.max);
     const entries = reverse
-      ? transaction.rangeDescending!(space, rest.from, rest.to, count)
+      ? transaction.rangeDescending(space, rest.from, rest.to, count)
       : transaction.range(space, rest.from, rest.to, count);
     yield* entries;
     if (entries.length < count) return;

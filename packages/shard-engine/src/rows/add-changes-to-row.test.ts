@@ -179,7 +179,7 @@ test("a fallback adds changes to its hint", () => {
   const row = rows.find((each) => engine.read({ ...asked, row: each }).type === "refused")!;
   change(engine, [write("set", "a")], { row, asFallback: true });
   change(engine, [write("set", "b")], { row, asFallback: true });
-  const kept = engine.hints({ from: undefined, limit: 2 });
+  const kept = engine.ask("hints", { from: undefined, limit: 2 });
   expect(kept.type === "hints" && kept.hints.map(({ versions }) => jsonIn(versions))).toEqual([
     ["a", "b"],
   ]);

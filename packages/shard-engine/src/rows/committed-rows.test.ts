@@ -103,7 +103,7 @@ describe("a partition is empty", () => {
   const ring = ringOf(1, ["a"], 2);
   const partition = partitionOfRow(ROW, 2);
   const emptyOf = (engine: ShardEngine, epoch = 1) =>
-    engine.merkle({ type: "empty", epoch, partitions: [0, 1] });
+    engine.ask("merkle", { type: "empty", epoch, partitions: [0, 1] });
 
   test("until it has a row", () => {
     const { engine } = start({ ring });

@@ -33,10 +33,10 @@ export class RowDropper {
 
   /**
    * Deletes a row that this node lost in a ring change. Epoch and primaries are checked in the transaction, so a node
-   * that is a primary again keeps the row (unless `ofDroppedBucket` or the deprecated `regained` is set).
+   * that is a primary again keeps the row (unless `ofDroppedBucket` is set).
    */
   dropLeftover(transaction: OrderedTransaction, command: DropRowCommand): Staged {
-    const { epoch, row, n, regained, ofDroppedBucket } = command;
+    const { epoch, row, n, ofDroppedBucket } = command;
     const shardRing = ringOfEpoch(this.#meta, epoch);
     if (isRefused(shardRing)) return shardRing;
     const { ring, self } = shardRing;
@@ -46,7 +46,7 @@ export class RowDropper {
       return refused("invalid", "the row is damaged: nobody can tell whose it is");
     }
     const partition = partitionOfRow(row, ring.record.partitions);
-    if (!ofDroppedBucket && !regained && ring.isPrimary(self, partition, n)) {
+    if (!ofDroppedBucket && ring.isPrimary(self, partition, n)) {
       return refused("invalid", `${self} is a primary of partition ${partition} in epoch ${epoch}`);
     }
     const cause = ofDroppedBucket ? "dropped" : "moved";

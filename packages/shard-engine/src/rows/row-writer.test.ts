@@ -38,7 +38,6 @@ describe("a leftover of a ring change", () => {
     expect(engine.stage(drop(3))).toMatchObject({ type: "refused", reason: "invalid" });
     engine.commit();
     expect(values(readRow(engine).versions)).toEqual(["x"]);
-    expect(engine.stage({ ...drop(3), regained: true })).toEqual({ type: "accepted" });
   });
 
   test.each([1, 2, 3, 4])("is judged by the N that its bucket has now, be it %s", (n) => {

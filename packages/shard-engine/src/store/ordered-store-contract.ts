@@ -131,7 +131,6 @@ export function orderedStoreContract(
         for (let i = 0; i < 600; i += 2) t.put("rows", keyOf(i), bytes("old"));
       });
       write(at.reopen(), (t) => {
-        if (t.rangeDescending === undefined) return;
         for (let i = 0; i < 600; i += 3) t.put("rows", keyOf(i), bytes("new"));
         for (let i = 0; i < 600; i += 7) t.delete("rows", keyOf(i));
         const bounds = [bytes(""), ...[2, 3, 301, 594].map(keyOf), bytes("z")];

@@ -41,8 +41,8 @@ export interface OrderedTransaction<S extends AnySpace = Space> {
    * undefined). They include the writes of this transaction. Keys that are out of order on the disk are an error.
    */
   range(space: S, from: Uint8Array, to: Uint8Array | undefined, limit: number): readonly Entry[];
-  /** Like `range`, with the same bounds, but it begins with the highest key. Only reverse reads of a group need it. */
-  rangeDescending?(
+  /** Like `range`, with the same bounds, but it begins with the highest key. */
+  rangeDescending(
     space: S,
     from: Uint8Array,
     to: Uint8Array | undefined,
@@ -111,7 +111,7 @@ export interface OrderedStore {
   upgradeLayout?(featureLevel?: number): void;
   /** Whether transactions take the space "journal", which feeds need. It may become true with `upgradeLayout`. */
   readonly hasJournal?: boolean;
-  /** The same for the space "indexEntries". Such a store must have `rangeDescending`, and should notice lost keys. */
+  /** The same for the space "indexEntries". Such a store should notice lost keys. */
   readonly hasIndexEntries?: boolean;
   /**
    * Checks a little of what only a start would read. `isThorough`: all of it, and later reads go to the disk again.

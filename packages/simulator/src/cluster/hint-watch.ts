@@ -133,7 +133,7 @@ export class HintWatch {
     const { lookAtPrimaries, mayHandOver, regionOf } = this.#parts;
     const additions = this.#additions(node, key);
     const [present, sweep] = await Promise.all([
-      mailbox.hints({ from: row, limit: 1 }),
+      mailbox.ask("hints", { from: row, limit: 1 }),
       this.checkShard(row, mailbox),
     ]);
     if (present.type === "refused" || present.hints.some((hint) => bytesEqual(hint.row, row)))

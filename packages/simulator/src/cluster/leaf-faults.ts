@@ -16,8 +16,8 @@ export async function leafFaults(
 ): Promise<string[]> {
   const { epoch } = await mailbox.stats();
   const trees = Array.from({ length: partitions }, (_, partition) => ({ partition, n }));
-  const told = await mailbox.merkle({ type: "roots", epoch, of: trees });
-  const any = await mailbox.merkle({ type: "leaves", epoch, of: trees[0]! });
+  const told = await mailbox.ask("merkle", { type: "roots", epoch, of: trees });
+  const any = await mailbox.ask("merkle", { type: "leaves", epoch, of: trees[0]! });
   if (told.type !== "roots" || any.type !== "leaves") return [`${node} is reading its rows still`];
   const { shape } = any;
   const space = new LeafSpace(partitions, shape.leaves);

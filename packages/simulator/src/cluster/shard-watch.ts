@@ -1,7 +1,6 @@
 import { bytesEqual, type NodeId, type RowKey } from "@coterie/core";
 import { decodeRingRecord, type RingRecord } from "@coterie/hash-ring";
 import {
-  type AnyMailbox,
   type CollectionQuestion,
   type CommitResult,
   type MintCommand,
@@ -9,7 +8,6 @@ import {
   rowHashOf,
   type ShardMailbox,
   type Staged,
-  shardOf,
   type WriteCommand,
   type WriteListener,
 } from "@coterie/shard-engine";
@@ -20,6 +18,7 @@ import type { World } from "../world/world.ts";
 import type { HintWatch } from "./hint-watch.ts";
 import type { ProtocolState } from "./protocol-state.ts";
 import { statesOfStep } from "./step-state.ts";
+import { wrapped } from "./wrapped-shard.ts";
 
 type RowWrite = Exclude<Extract<WriteCommand, { row: RowKey }>, { type: "linearizable" }>;
 
@@ -118,19 +117,17 @@ export class ShardWatch {
     this.hints.lose(node);
   }
 
-  watch(node: NodeId, mailbox: ShardMailbox): AnyMailbox {
-    const shard = shardOf(mailbox);
-    return {
-      ...shard,
+  watch(node: NodeId, mailbox: ShardMailbox): ShardMailbox {
+    return wrapped(mailbox, {
       ask: (kind, question) => {
         const isVote = kind === "collection" && (question as CollectionQuestion).type === "vote";
         if (isVote) this.#reach("collection voted");
-        return shard.ask(kind, question);
+        return mailbox.ask(kind, question);
       },
       writeFor: (command, listener) => {
         if (command.type === "keepHint") this.onHint(node, this.#nameOf(command.row));
         const listeners = [...this.#watchesOf(node, command, mailbox), listener];
-        shard.writeFor(command, {
+        mailbox.writeFor(command, {
           onStaged: (staged) => {
             for (const each of listeners) each.onStaged?.(staged);
           },
@@ -139,7 +136,7 @@ export class ShardWatch {
           },
         });
       },
-    };
+    });
   }
 
   #watchesOf(node: NodeId, command: WriteCommand, mailbox: ShardMailbox): WriteListener[] {
@@ -176,7 +173,7 @@ export class ShardWatch {
       const isOut = owners.every(({ id }) => id !== node) && !removed.includes(node);
       if (phase === "stable" && isOut) void this.hints.left(node, mailbox);
     }
-    if (command.type === "collectRows" && staged.type === "collected") {
+    if (command.type === "delete" && staged.type === "collected") {
       for (const { row, causality, folded } of command.rows)
         if (folded !== undefined) this.hints.folded(node, this.#nameOf(row), causality, folded);
     }

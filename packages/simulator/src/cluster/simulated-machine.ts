@@ -19,7 +19,12 @@ import {
   type ShardStats,
   StorageError,
 } from "@coterie/shard-engine";
-import { CachedStore, CommittedRowCache, LocalMailbox } from "@coterie/shard-engine/local";
+import {
+  CachedStore,
+  CommittedRowCache,
+  LocalMailbox,
+  promisedRow,
+} from "@coterie/shard-engine/local";
 import { causalityOf, decodeVersions, live, operationsOf } from "@coterie/versions";
 import type { ExchangeRequest, ExchangeResponse } from "@coterie/wire";
 import type { World } from "../world/world.ts";
@@ -28,10 +33,10 @@ import { leafFaults } from "./leaf-faults.ts";
 import type { LoadWatch } from "./load-watch.ts";
 import { logNodeEvent } from "./node-log.ts";
 import type { ProcessorSpeed } from "./processor.ts";
-import { refusing } from "./refusing-shard.ts";
 import type { ShardWatch } from "./shard-watch.ts";
 import { SimulatedDisk } from "./simulated-disk.ts";
 import { type DeathMoment, MachineClock, SimulatedProcess } from "./simulated-process.ts";
+import { refusing } from "./wrapped-shard.ts";
 
 /**
  * Replicas are compared often, so that short runs include it. `settleMs` is shorter than by default, because the
@@ -328,7 +333,7 @@ export class SimulatedMachine {
   ): Promise<{ readonly versions: Uint8Array | undefined } | undefined> {
     assert(this.isRunning && this.#mailbox !== undefined, `${this.id} does not run`);
     const { epoch } = await this.#mailbox.stats();
-    const read = await this.#mailbox.read({ epoch, row, bucket, want: "versions" });
+    const read = await promisedRow(this.#mailbox, { epoch, row, bucket, want: "versions" });
     return read.type === "row" ? read : undefined;
   }
 

@@ -20,9 +20,9 @@ export function statesOfStep(command: WriteCommand, staged: Staged): readonly Pr
     case "putMeta":
       if (staged.type === "refused" || command.value === undefined) return [];
       return command.key.startsWith(COPIED) ? ["partition copied"] : [];
-    case "sweepPartition":
+    case "sweep":
       return [staged.type === "refused" ? "sweep refused" : "partition swept"];
-    case "collectRows":
+    case "delete":
       return staged.type === "collected" ? statesOfCollected(staged) : [];
     case "adoptEra":
       return staged.type === "refused" ? [] : ["collection heard of"];

@@ -285,9 +285,4 @@ export class Scenario {
     const mode = this.#otherKeys.get(key);
     return mode === undefined ? this.#bucket : { ...this.#bucket, name: mode };
   }
-
-  /** @deprecated Use `splitNetwork`. */
-  partition(some: readonly NodeId[], others: readonly NodeId[]): void {
-    this.splitNetwork(some, others);
-  }
 }

@@ -78,9 +78,9 @@ test.each([0, 512, 1_000, 1_999])(
       (reading) => reading.range("rows", bytes(""), undefined, 5_000),
       (reading) => reading.range("rows", bytes(KEYS[at]!), bytes(`${KEYS[at]}~`), 1),
       (reading) => reading.range("rows", bytes(KEYS[at - 1] ?? ""), bytes(`${KEYS[at]}~`), 9),
-      (reading) => reading.rangeDescending!("rows", bytes(""), undefined, 5_000),
-      (reading) => reading.rangeDescending!("rows", bytes(""), bytes(`${KEYS[at]}~`), 1),
-      (reading) => reading.rangeDescending!("rows", bytes(KEYS[at]!), undefined, 5_000),
+      (reading) => reading.rangeDescending("rows", bytes(""), undefined, 5_000),
+      (reading) => reading.rangeDescending("rows", bytes(""), bytes(`${KEYS[at]}~`), 1),
+      (reading) => reading.rangeDescending("rows", bytes(KEYS[at]!), undefined, 5_000),
     ];
     for (const read of reads)
       expect(named(gapOf(store, read))).toEqual([KEYS[at - 1], KEYS[at + 1]]);

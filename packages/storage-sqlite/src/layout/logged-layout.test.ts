@@ -99,7 +99,7 @@ describe("a store and a plain map", () => {
         .slice(0, limit)
         .map((key) => [key, model.get(key)]),
     );
-    const downwards = transaction.rangeDescending!(space, bytes(from), bytes(to), limit);
+    const downwards = transaction.rangeDescending(space, bytes(from), bytes(to), limit);
     expect(downwards.map(({ key }) => space + text(key))).toEqual(keys.reverse().slice(0, limit));
   }
 

@@ -113,7 +113,6 @@ export function encodeWriteCommand(frame: FrameWriter, command: WriteCommand): v
       frame.uint32(command.epoch);
       frame.block(command.row);
       frame.uint8(command.n);
-      frame.uint8(command.regained ? 1 : 0);
       frame.uint8(command.ofDroppedBucket ? 1 : 0);
       break;
     case "linearizable":
@@ -152,7 +151,6 @@ export function decodeCommand(frame: FrameReader): Command {
         epoch: frame.uint32(),
         row: frame.block(),
         n: frame.uint8(),
-        regained: frame.uint8() === 1,
         ...(frame.uint8() === 1 && { ofDroppedBucket: true }),
       };
     case SERIALIZED:

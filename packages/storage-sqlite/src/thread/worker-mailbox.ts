@@ -2,8 +2,8 @@ import type { Worker } from "node:worker_threads";
 import { systemTimers, type Timers, TRAFFIC } from "@coterie/core";
 import {
   type AnswerTo,
+  type BatchWatch,
   type CommitResult,
-  EngineMailbox,
   type LinearizableRead,
   type QuestionKind,
   type QuestionOf,
@@ -16,9 +16,10 @@ import {
   refuseWrite,
   type ScanCommand,
   type ScanResult,
+  type ShardMailbox,
   type ShardStats,
+  StagedWrites,
   StorageError,
-  type WatchableMailbox,
   type WriteCommand,
   type WriteListener,
 } from "@coterie/shard-engine";
@@ -64,7 +65,8 @@ type OpenCommand = { readonly frame: CommandFrame } & (
 );
 
 /** A shard in its own thread. The event loop never waits for its disk. */
-export class WorkerMailbox extends EngineMailbox implements WatchableMailbox {
+export class WorkerMailbox implements ShardMailbox {
+  readonly #staged = new StagedWrites();
   /** Resolves when the thread has ended, because of `close` or by itself. */
   readonly ended: Promise<void>;
   readonly #worker: Worker;
@@ -111,7 +113,6 @@ export class WorkerMailbox extends EngineMailbox implements WatchableMailbox {
     }: MailboxLimits,
     onFailure: (error: Error) => void,
   ) {
-    super();
     this.#worker = worker;
     this.#timers = timers;
     this.#commandsMax = commandsMax;
@@ -136,6 +137,10 @@ export class WorkerMailbox extends EngineMailbox implements WatchableMailbox {
     const refused = this.#unavailable();
     if (refused !== undefined) refuseWrite(listener, refused);
     else encodeWriteCommand(this.#add({ frame: this.#gather(), work: command, listener }), command);
+  }
+
+  watchBatches(watch: BatchWatch): void {
+    this.#staged.watches.push(watch);
   }
 
   readFor(command: ReadCommand, listener: ReadListener): ReadResult | undefined {
@@ -218,7 +223,7 @@ export class WorkerMailbox extends EngineMailbox implements WatchableMailbox {
       this.#flushing = true;
       this.#timers.endOfTurn(() => {
         this.#flushing = false;
-        const waitsForDisk = this.staged.length > 0;
+        const waitsForDisk = this.#staged.length > 0;
         if (waitsForDisk || this.#unanswered < UNANSWERED_MAX) this.#flush();
       });
     }
@@ -257,11 +262,11 @@ export class WorkerMailbox extends EngineMailbox implements WatchableMailbox {
   #receive(message: FromThread): void {
     if (message instanceof ArrayBuffer) this.#receiveResults(new FrameReader(message));
     else if (Array.isArray(message)) for (const answer of message) this.#questions.answer(answer);
-    else this.staged.end(message);
+    else this.#staged.end(message);
   }
 
   #receiveResults(reader: FrameReader): void {
-    if (reader.uint8() === 1) this.staged.end({ type: "committed" });
+    if (reader.uint8() === 1) this.#staged.end({ type: "committed" });
     for (let id = reader.uint32(); id !== END; id = reader.uint32()) {
       const open = this.#open[id - 1]!;
       this.#open[id - 1] = undefined;
@@ -270,7 +275,7 @@ export class WorkerMailbox extends EngineMailbox implements WatchableMailbox {
       if (isWrite(open)) {
         const { work, listener } = open;
         const sent = work.type === "merge" ? work.versions : undefined;
-        this.staged.add(work, decodeStaged(reader, sent), listener);
+        this.#staged.add(work, decodeStaged(reader, sent), listener);
       } else open.listener.onRead(open.work(reader));
     }
     this.#unanswered -= reader.uint32();
@@ -281,7 +286,7 @@ export class WorkerMailbox extends EngineMailbox implements WatchableMailbox {
     if (this.#state === "closing") return this.#refusal("closed", "the shard is closing");
     if (this.#state === "gone") return this.#refusal("closed", GONE);
     const bytes = this.#bytes + (this.#frame?.writer.length ?? 0);
-    const commands = this.#open.length - this.#freeIds.length + this.staged.length;
+    const commands = this.#open.length - this.#freeIds.length + this.#staged.length;
     if (commands < this.#commandsMax && bytes < this.#bytesMax) return undefined;
     const waiting = `${commands} commands of ${bytes} bytes wait for the shard already`;
     return this.#refusal("overloaded", waiting);
@@ -304,7 +309,7 @@ export class WorkerMailbox extends EngineMailbox implements WatchableMailbox {
         open.listener.onCommitted(unknown, refused);
       } else open.listener.onRead(refused);
     }
-    this.staged.end(unknown);
+    this.#staged.end(unknown);
     this.#questions.abandon();
     if (!expected) this.#onFailure(error);
   }

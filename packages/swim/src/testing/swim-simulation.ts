@@ -107,11 +107,6 @@ export class SwimSimulation {
     return process;
   }
 
-  /** @deprecated Use `startCopy`. */
-  startTwin(id: NodeId, options: StartOptions = {}): SimulatedProcess {
-    return this.startCopy(id, options);
-  }
-
   /** Starts members that know each other from the beginning, without the messages of a join. */
   assemble(ids: readonly NodeId[]): void {
     const started = ids.map((id) => this.start(id));
@@ -254,11 +249,6 @@ export class SwimSimulation {
 
   #clock(process: SimulatedProcess): number {
     return this.monotonicMs + process.skewMs;
-  }
-
-  /** @deprecated Use `monotonicMs`. */
-  get nowMs(): number {
-    return this.monotonicMs;
   }
 }
 

@@ -158,11 +158,6 @@ test.each([
   await expect(opening()).rejects.toThrow(why);
 });
 
-test("UdpMember takes a port from the environment, and null for a callback, as it did in 0.4.0", async () => {
-  const udp = await udpMember({ port: "0", onChange: null });
-  expect(udp.address).toMatch(/:[1-9]\d*$/);
-});
-
 test("an unknown option causes one warning", async () => {
   const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
   await member({ meta: {} } as never);

@@ -15,7 +15,6 @@ import {
   systemRandom,
   systemTimers,
   type Timer,
-  withTypes,
 } from "@coterie/core";
 import { decodeMessage, encodeMessage } from "../codec.ts";
 import { CONFIG_RULES, defaultSwimConfig, type SwimConfig } from "../config.ts";
@@ -114,8 +113,7 @@ export class UdpMember {
    * By default, the id is the address. Without `persist` and `incarnation`, nothing is stored. Then the others take a
    * restarted member back only when it has heard its old record from them and outbid it.
    */
-  static async open(given: OpenOptions): Promise<UdpMember> {
-    const options = withTypes(given, UDP_RULES);
+  static async open(options: OpenOptions): Promise<UdpMember> {
     checkOptions("UdpMember.open", options, UDP_RULES, ["host"]);
     const { host, port, advertise, incarnation = 0, persist = async () => {} } = options;
     demand(

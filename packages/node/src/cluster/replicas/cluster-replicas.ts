@@ -168,14 +168,6 @@ export class ClusterReplicas implements Replicas {
     });
   }
 
-  mint(command: LocalMint): { staged: Promise<MintStaged>; durable: Promise<ReplicaWrite> } {
-    let onDurable!: Listener<ReplicaWrite>;
-    const durable = new Promise<ReplicaWrite>((resolve) => {
-      onDurable = resolve;
-    });
-    return { staged: new Promise((resolve) => this.mintFor(command, resolve, onDurable)), durable };
-  }
-
   /** Where the last write wins, its stamp decides. So a node with a wrong clock must not mint such a write. */
   #clockRefusal(command: LocalMint): MintStaged | undefined {
     const why = isDecidedByStamp(command) ? this.#clockCheck.whyUntrusted : undefined;
@@ -402,8 +394,17 @@ export class ClusterReplicas implements Replicas {
     return undefined;
   }
 
-  read(...call: Parameters<Replicas["read"]>): ReplicaRead | Promise<ReplicaRead> {
-    return promisedRead((listener) => this.readFor(...call, (read) => listener.onRead(read)));
+  /** Like `readFor`, for background work. */
+  read(
+    from: NodeId,
+    row: RowKey,
+    want: Want,
+    bucket: Bucket,
+    options: ReadOptions,
+  ): ReplicaRead | Promise<ReplicaRead> {
+    return promisedRead((listener) =>
+      this.readFor(from, row, want, bucket, options, (read) => listener.onRead(read)),
+    );
   }
 
   /** Asks one replica for a step of a range read. */

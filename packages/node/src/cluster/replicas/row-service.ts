@@ -7,7 +7,7 @@ import {
   type NodeIdList,
   type RowKey,
 } from "@coterie/core";
-import { type Bucket, type ReplicaRefused, reasonOf } from "@coterie/quorum";
+import { type Bucket, type ReplicaRefused } from "@coterie/quorum";
 import { partitionOfRow, type ReadResult, type Staged } from "@coterie/shard-engine";
 import { IntervalClock } from "@coterie/vector-clock";
 import { partOfVersions } from "@coterie/versions";
@@ -125,7 +125,7 @@ export class RowService {
       epoch,
       era: eraFromWire(page.era),
     });
-    if (reply.type === "refused") return mergeRefused({ ...reply, reason: reasonOf(reply) });
+    if (reply.type === "refused") return mergeRefused(reply);
     if (reply.type !== "durable") return failure(Error_Code.IN_DOUBT, reply.reason);
     return create(MergeRowResultSchema, { epoch, ringMayBeOld: reply.ringMayBeOld === true });
   }
@@ -149,7 +149,7 @@ export class RowService {
       era: eraFromWire(era),
       relay: { required, strict },
     });
-    if (reply.type === "refused") return mergeRefused({ ...reply, reason: reasonOf(reply) });
+    if (reply.type === "refused") return mergeRefused(reply);
     assert(reply.type === "durable" && reply.relayed !== undefined, "a relay refuses or reports");
     const { confirmed, whyTooFew = "", outdoneAt } = reply.relayed;
     return {

@@ -1,4 +1,4 @@
-import type { Replicas, ReplicaWrite } from "@coterie/quorum";
+import type { LocalMint, MergeOptions, Replicas, ReplicaWrite } from "@coterie/quorum";
 import { expect, test } from "vitest";
 import type { Span } from "../../local/observation/spans.ts";
 import { TracedReplicas } from "./traced-replicas.ts";
@@ -25,26 +25,29 @@ function scene(answer: () => Promise<ReplicaWrite>) {
   });
   const replicas: Partial<Replicas> = {
     self: "n1",
-    merge: (_to, _row, _versions, _bucket, { traceparent }) => {
+    mergeFor: (_to, _row, _versions, _bucket, { traceparent }, onReply) => {
       sent.push(traceparent);
-      return answer();
+      void answer().then(onReply);
     },
-    read: () => ({ type: "row", versions: undefined, recovering: false, era: undefined }),
-    mint: () => ({
-      staged: Promise.resolve({ type: "lost", reason: "the shard ended" }),
-      durable: answer(),
-    }),
+    readFor: () => ({ type: "row", versions: undefined, recovering: false, era: undefined }),
+    mintFor: (_command, onStaged, onDurable) => {
+      onStaged({ type: "lost", reason: "the shard ended" });
+      void answer().then(onDurable);
+    },
     onMissed: async () => {},
   };
-  return { told, sent, watched: new TracedReplicas(replicas as Replicas, spanOf("put")) };
+  const watched = new TracedReplicas(replicas as Replicas, spanOf("put"));
+  const merge = (to: string, options: MergeOptions): Promise<ReplicaWrite> =>
+    new Promise((resolve) => watched.mergeFor(to, ROW, ROW, BUCKET, options, resolve));
+  return { told, sent, watched, merge };
 }
 
 test("each call to a replica is a part of the request, and the replica is told which", async () => {
-  const { told, sent, watched } = scene(async () => ({ type: "durable" }));
-  await watched.merge("n2", ROW, ROW, BUCKET, MERGE);
-  await watched.merge("n4", ROW, ROW, BUCKET, { ...MERGE, hintFor: "n3" });
-  await watched.merge("n2", ROW, ROW, BUCKET, { ...MERGE, repair: true });
-  watched.read("n1", ROW, "versions", BUCKET, MERGE);
+  const { told, sent, watched, merge } = scene(async () => ({ type: "durable" }));
+  await merge("n2", MERGE);
+  await merge("n4", { ...MERGE, hintFor: "n3" });
+  await merge("n2", { ...MERGE, repair: true });
+  watched.readFor("n1", ROW, "versions", BUCKET, MERGE, () => {});
   await watched.onMissed("n3", ROW, ROW, undefined);
   expect(sent).toEqual(["write n2", "hint n4 for n3", "repair n2"]);
   expect(told).toEqual([
@@ -63,16 +66,13 @@ test("each call to a replica is a part of the request, and the replica is told w
 
 test("a call that fails says how, and its result is passed on unchanged", async () => {
   const refused = { type: "refused", reason: "storage", epoch: 1, detail: "no space" } as const;
-  const { told, watched } = scene(async () => refused);
-  expect(await watched.merge("n2", ROW, ROW, BUCKET, MERGE)).toBe(refused);
+  const { told, merge } = scene(async () => refused);
+  expect(await merge("n2", MERGE)).toBe(refused);
   expect(told.at(-1)).toBe("write n2: storage no space");
-  const broken = scene(() => Promise.reject(new Error("a bug")));
-  await expect(broken.watched.merge("n2", ROW, ROW, BUCKET, MERGE)).rejects.toThrow("a bug");
-  expect(broken.told.at(-1)).toBe("write n2: lost Error: a bug");
 });
 
 test("a write without an answer of this node's shard is reported as lost", async () => {
   const { told, watched } = scene(async () => ({ type: "durable" }));
-  await watched.mint({} as Parameters<Replicas["mint"]>[0]).staged;
+  await new Promise((resolve) => watched.mintFor({} as LocalMint, () => {}, resolve));
   expect(told).toEqual(["write n1", "write n1: lost the shard ended"]);
 });

@@ -9,9 +9,9 @@ import {
   type ReplicaRead,
   type Replicas,
   type ReplicaWrite,
-  reasonOf,
   type Want,
 } from "@coterie/quorum";
+import type { Listener } from "@coterie/quorum/internal";
 import type { Era } from "@coterie/versions";
 import type { Span } from "../../local/observation/spans.ts";
 
@@ -33,51 +33,73 @@ export class TracedReplicas implements Replicas {
     return this.#replicas.lateness;
   }
 
-  mint(command: LocalMint): ReturnType<Replicas["mint"]> {
+  mintFor(
+    command: LocalMint,
+    onStaged: Listener<MintStaged>,
+    onDurable: Listener<ReplicaWrite>,
+  ): void {
     const span = this.#requestSpan.begin(command.asFallback ? "hint" : "write", {
       node: this.self,
     });
-    const { staged, durable } = this.#replicas.mint(command);
-    const lose = (error: unknown): void => span.end("lost", String(error));
-    staged.then((result) => {
-      if (result.type === "minted") endWith(span, durable);
-      else tellEnd(span, result);
-    }, lose);
-    return { staged, durable };
+    let isMinted = false;
+    this.#replicas.mintFor(
+      command,
+      (staged) => {
+        isMinted = staged.type === "minted";
+        if (!isMinted) tellEnd(span, staged);
+        onStaged(staged);
+      },
+      (reply) => {
+        if (isMinted) tellEnd(span, reply);
+        onDurable(reply);
+      },
+    );
   }
 
-  merge(
+  mergeFor(
     to: NodeId,
     row: RowKey,
     versions: Uint8Array,
     bucket: Bucket,
     options: MergeOptions,
-  ): Promise<ReplicaWrite> {
+    onReply: Listener<ReplicaWrite>,
+  ): void {
     const { hintFor, repair } = options;
     const span =
       hintFor === undefined
         ? this.#requestSpan.begin(repair ? "repair" : "write", { node: to })
         : this.#requestSpan.begin("hint", { node: to, intendedFor: hintFor });
     const { traceparent } = span;
-    return endWith(
-      span,
-      this.#replicas.merge(to, row, versions, bucket, { ...options, traceparent }),
+    this.#replicas.mergeFor(
+      to,
+      row,
+      versions,
+      bucket,
+      { ...options, traceparent },
+      ending(span, onReply),
     );
   }
 
-  read(
+  readFor(
     from: NodeId,
     row: RowKey,
     want: Want,
     bucket: Bucket,
     options: ReadOptions,
-  ): ReplicaRead | Promise<ReplicaRead> {
+    onRead: Listener<ReplicaRead>,
+  ): ReplicaRead | undefined {
     const span = this.#requestSpan.begin("read", { node: from });
     const { traceparent } = span;
-    const read = this.#replicas.read(from, row, want, bucket, { ...options, traceparent });
-    if (read instanceof Promise) return endWith(span, read);
-    tellEnd(span, read);
-    return read;
+    const known = this.#replicas.readFor(
+      from,
+      row,
+      want,
+      bucket,
+      { ...options, traceparent },
+      ending(span, onRead),
+    );
+    if (known !== undefined) tellEnd(span, known);
+    return known;
   }
 
   onMissed(node: NodeId, row: RowKey, versions: Uint8Array, era: Era | undefined): Promise<void> {
@@ -114,21 +136,21 @@ export class TracedReplicas implements Replicas {
   }
 }
 
-/**
- * Ends the span when the reply comes. Returns the same promise, so that watching does not change the order of events.
- */
-function endWith<T extends ReplicaWrite | ReplicaRead>(span: Span, reply: Promise<T>): Promise<T> {
-  reply.then(
-    (result) => tellEnd(span, result),
-    (error) => span.end("lost", String(error)),
-  );
-  return reply;
+/** Ends the span when the reply comes, and passes the reply on. */
+function ending<Reply extends ReplicaWrite | ReplicaRead>(
+  span: Span,
+  listener: Listener<Reply>,
+): Listener<Reply> {
+  return (reply) => {
+    tellEnd(span, reply);
+    listener(reply);
+  };
 }
 
 function tellEnd(span: Span, result: ReplicaWrite | ReplicaRead | MintStaged): void {
   switch (result.type) {
     case "refused":
-      span.end(reasonOf(result), result.detail);
+      span.end(result.reason, result.detail);
       break;
     case "lost":
     case "notSent":

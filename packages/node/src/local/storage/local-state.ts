@@ -1,5 +1,5 @@
 import { type NodeId, type Random, randomBytes, type Timers } from "@coterie/core";
-import type { AnyMailbox } from "@coterie/shard-engine";
+import type { ShardMailbox } from "@coterie/shard-engine";
 import type { NodeEvent } from "../../node-event.ts";
 import { Lives } from "./lives.ts";
 import type { NodeBirth } from "./node-birth.ts";
@@ -8,7 +8,7 @@ import { NodeStore } from "./node-store.ts";
 import { RingRegisterAcceptor } from "./ring-register-acceptor.ts";
 
 export interface LocalStateParts {
-  readonly shards: readonly AnyMailbox[];
+  readonly shards: readonly ShardMailbox[];
   readonly timers: Timers;
   readonly random: Random;
   readonly onEvent: (event: NodeEvent) => void;

@@ -4,7 +4,6 @@ import type { TreeId } from "@coterie/merkle-tree";
 import {
   type AdoptEraCommand,
   type AnswerTo,
-  type AnyMailbox,
   type ClearLinearizableCommand,
   type CollectableRow,
   type CommitResult,
@@ -29,13 +28,11 @@ import {
   type ReadResult,
   type RoundCommand,
   refused,
-  roundCommandToMailbox,
   type ScanCommand,
   type ScanResult,
-  type Shard,
+  type ShardMailbox,
   type ShardStats,
   type Staged,
-  shardOf,
   shardOfRow,
   type WriteCommand,
 } from "@coterie/shard-engine";
@@ -76,14 +73,13 @@ export class NodeStore {
   readonly acceptHolds = new AcceptHolds();
   readonly hints: StoredHints;
   readonly commits = new CommitListeners();
-  readonly #shards: readonly Shard[];
+  readonly #shards: readonly ShardMailbox[];
   readonly #eras = new Map<number, Era>();
   #partitions = 1;
   #follower: WorkFollower | undefined;
   #lastStats: readonly ShardStats[] | undefined;
 
-  constructor(mailboxes: readonly AnyMailbox[]) {
-    const shards = mailboxes.map((mailbox) => shardOf(mailbox));
+  constructor(shards: readonly ShardMailbox[]) {
     assert(shards.length > 0, "a node has at least one shard");
     this.#shards = shards;
     for (const shard of shards) shard.watchBatches(this.commits);
@@ -170,7 +166,7 @@ export class NodeStore {
   }
 
   #askFollowed<K extends QuestionKind>(
-    shard: Shard,
+    shard: ShardMailbox,
     kind: K,
     question: QuestionOf<K>,
   ): Promise<AnswerTo<K>> {
@@ -189,7 +185,7 @@ export class NodeStore {
 
   /** Takes a step of a collection round in one partition: sweep, close or delete. */
   takeCollectionStep(command: RoundCommand): Promise<Staged> {
-    return this.#changeEra(roundCommandToMailbox(command));
+    return this.#changeEra(command);
   }
 
   /** Turns expired rows into tombstones. If the disk fails, they stay as they are. */
@@ -496,8 +492,7 @@ export class NodeStore {
   async *metaPages(prefix: string): AsyncGenerator<readonly MetaEntry[]> {
     for (let after = prefix; ; ) {
       const page = await this.#shards[0]!.ask("metaPage", { prefix, after });
-      // The mailboxes of earlier releases know no pages.
-      if (page.type === "refused") return yield await this.meta(prefix);
+      if (page.type === "refused") throw new StoreFailure(page.detail);
       if (page.entries.length === 0) return;
       yield page.entries;
       after = page.entries.at(-1)!.key;
@@ -534,15 +529,15 @@ export class NodeStore {
     await Promise.all(this.#shards.map((shard) => shard.close()));
   }
 
-  #marksOf(recovering: readonly RecoveringPartition[]): ReadonlyMap<Shard, number> {
+  #marksOf(recovering: readonly RecoveringPartition[]): ReadonlyMap<ShardMailbox, number> {
     return new Map(recovering.map(({ partition, mark }) => [this.#shardWith(partition), mark]));
   }
 
-  #shardWith(partition: number): Shard {
+  #shardWith(partition: number): ShardMailbox {
     return this.#shards[partition % this.#shards.length]!;
   }
 
-  #shardOf(row: RowKey): Shard {
+  #shardOf(row: RowKey): ShardMailbox {
     return this.#shards[this.#indexOf(row)]!;
   }
 
@@ -556,7 +551,10 @@ export class NodeStore {
 }
 
 /** Throws `StoreFailure` unless the write commits. */
-async function durable(shard: Pick<Shard, "writeFor">, command: WriteCommand): Promise<Staged> {
+async function durable(
+  shard: Pick<ShardMailbox, "writeFor">,
+  command: WriteCommand,
+): Promise<Staged> {
   const write = promisedWrite(shard, command);
   const staged = await write.staged;
   if (staged.type === "refused") throw new StoreFailure(staged.detail);

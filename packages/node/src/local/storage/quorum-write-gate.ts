@@ -3,7 +3,7 @@ import {
   type CommitResult,
   refused,
   refuseWrite,
-  type ShardWrite,
+  type Staged,
   WRITE_TRAITS,
   type WriteCommand,
   type WriteListener,
@@ -23,7 +23,8 @@ export type RowCommit = CommitResult & { readonly ringMayBeOld?: true };
 export type RowListener = WriteListener<RowCommit>;
 
 /** A write of a row. */
-export interface RowWrite extends ShardWrite {
+export interface RowWrite {
+  readonly staged: Promise<Staged>;
   readonly committed: Promise<RowCommit>;
 }
 

@@ -1,5 +1,5 @@
 import { compareBytes, type RowKey } from "@coterie/core";
-import type { Shard } from "@coterie/shard-engine";
+import type { ShardMailbox } from "@coterie/shard-engine";
 import { type HintScanResult, type KeptHint, partitionRange } from "@coterie/shard-engine";
 
 /** A hint that cannot be delivered, and the shard that keeps it. */
@@ -10,11 +10,11 @@ export interface DamagedHint {
 
 /** Reads the hints that this node keeps in its shards, page by page. */
 export class StoredHints {
-  readonly #shards: readonly Shard[];
+  readonly #shards: readonly ShardMailbox[];
   readonly #partitions: () => number;
 
   /** `partitions` returns the number of partitions of the ring. */
-  constructor(shards: readonly Shard[], partitions: () => number) {
+  constructor(shards: readonly ShardMailbox[], partitions: () => number) {
     this.#shards = shards;
     this.#partitions = partitions;
   }

@@ -1,5 +1,5 @@
 import type { Clock } from "@coterie/core";
-import type { ReadListener, Shard } from "@coterie/shard-engine";
+import type { ReadListener, ShardMailbox } from "@coterie/shard-engine";
 import type { RowListener } from "./quorum-write-gate.ts";
 
 /** A `question` is a range or a scan of an index. It may take long on a sound shard. */
@@ -33,9 +33,13 @@ export class WorkFollower {
   readonly isFollowing: Record<WorkKind, boolean> = { read: false, write: false, question: false };
   readonly #clock: Pick<Clock, "monotonicMs">;
   readonly #watch: WorkWatch;
-  readonly #syncs = new Map<Shard, Syncs>();
+  readonly #syncs = new Map<ShardMailbox, Syncs>();
 
-  constructor(shards: readonly Shard[], clock: Pick<Clock, "monotonicMs">, watch: WorkWatch) {
+  constructor(
+    shards: readonly ShardMailbox[],
+    clock: Pick<Clock, "monotonicMs">,
+    watch: WorkWatch,
+  ) {
     this.#clock = clock;
     this.#watch = watch;
     for (const shard of shards) {
@@ -54,7 +58,7 @@ export class WorkFollower {
   }
 
   /** Returns the listener to give to the shard. */
-  write(shard: Shard, listener: RowListener): RowListener {
+  write(shard: ShardMailbox, listener: RowListener): RowListener {
     const work = this.#begin("write", shard);
     return {
       onStaged: (staged) => {
@@ -68,14 +72,14 @@ export class WorkFollower {
     };
   }
 
-  /** Carries out `read`, and follows it unless its result is known at once. */
+  /** Calls `read`, a method of the shard, and follows it unless its result is known at once. */
   read<Command, Result>(
-    shard: Shard,
+    shard: ShardMailbox,
     read: (command: Command, listener: ReadListener<Result>) => Result | undefined,
     command: Command,
     listener: ReadListener<Result>,
   ): Result | undefined {
-    const known = read(command, {
+    const known = read.call(shard, command, {
       onRead: (result) => {
         this.#end(work!, this.#answered(work!));
         listener.onRead(result);
@@ -85,13 +89,13 @@ export class WorkFollower {
     return known;
   }
 
-  question(shard: Shard, answer: Promise<unknown>): void {
+  question(shard: ShardMailbox, answer: Promise<unknown>): void {
     const work = this.#begin("question", shard);
     const end = (): void => this.#end(work, this.#answered(work));
     answer.then(end, end);
   }
 
-  #begin(kind: WorkKind, shard: Shard): Followed {
+  #begin(kind: WorkKind, shard: ShardMailbox): Followed {
     const syncs = this.#syncs.get(shard)!;
     const beganMs = this.#clock.monotonicMs();
     this.isFollowing[kind] = true;

@@ -1,9 +1,9 @@
 import type { Clock, NodeId } from "@coterie/core";
-import { type Replicas, reasonOf } from "@coterie/quorum";
 import { type Era, FIRST_ERA } from "@coterie/versions";
 import type { ForwardingParts } from "../../cluster/forwarding/ask-coordinators.ts";
 import type { Cluster } from "../../cluster/peers/cluster.ts";
 import type { Peers } from "../../cluster/peers/peers.ts";
+import type { ClusterReplicas } from "../../cluster/replicas/cluster-replicas.ts";
 import type { RingGossip } from "../../cluster/ring/installed/ring-gossip.ts";
 import type { RequestTarget } from "../key-request.ts";
 
@@ -12,7 +12,7 @@ export interface EraOfPrimariesParts {
   readonly cluster: Pick<Cluster, "ring">;
   readonly peers: ForwardingParts["peers"] & Pick<Peers, "rank">;
   readonly ringGossip: Pick<RingGossip, "agreeWith">;
-  readonly replicas: Pick<Replicas, "read">;
+  readonly replicas: Pick<ClusterReplicas, "read">;
 }
 
 /**
@@ -45,7 +45,7 @@ export async function eraOfPrimaries(
     );
     if (read === undefined) continue;
     if (read.type === "row") return read.era ?? FIRST_ERA;
-    if (read.type === "refused" && reasonOf(read) === "epoch") await ringGossip.agreeWith(owner);
+    if (read.type === "refused" && read.reason === "epoch") await ringGossip.agreeWith(owner);
   }
   return undefined;
 }

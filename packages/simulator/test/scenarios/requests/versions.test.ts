@@ -92,7 +92,7 @@ it("a write that was minted twice does not survive its client's delete, even if 
   const scenario = await Scenario.begin({ seed: 9 });
   const [a, ...others] = scenario.nodesOf("cart");
   // This is the old name of `splitNetwork`.
-  scenario.partition([a!], others);
+  scenario.splitNetwork([a!], others);
   const alice = scenario.client("alice").via(a!);
   expect((await alice.put("cart", "milk", { w: 1 })).outcome).toBe("ok");
   expect((await alice.retry(others[0]!)).outcome).toBe("ok");

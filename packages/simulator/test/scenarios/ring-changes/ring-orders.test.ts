@@ -191,13 +191,6 @@ it("an invalid order is refused with a sentence", async () => {
   expect(await operator.amend(Order.ABORT)).toBe("no ring change is in progress");
 });
 
-it("the ring record can still be replaced under the released name of the method", async () => {
-  const scenario = await Scenario.begin();
-  const { ringChanges } = scenario.machine("n1").storageNode!;
-  const asked = ringChanges.amend((record) => ({ type: "refused", reason: `${record.epoch}` }));
-  expect(await scenario.world.until(asked, 10_000)).toEqual({ type: "refused", reason: "1" });
-});
-
 it("a node that only stands still is not removed, and one that has stopped is", async () => {
   const scenario = await Scenario.begin({ nodes: 4, seed: 2 });
   const operator = operatorAt(scenario, "n1");

@@ -7,7 +7,6 @@ import {
   forStrictQuorum,
   type Placement,
   type ReplicaWrite,
-  reasonOf,
 } from "@coterie/quorum";
 import { partitionOfRow, WRONG_ERA } from "@coterie/shard-engine";
 import { decodeVersions, type Era, encodeVersions } from "@coterie/versions";
@@ -92,7 +91,7 @@ export class RestoredRows {
       }
       for (const node of missed) {
         const reply = replies.get(node)!;
-        const reason = reply.type === "refused" ? reasonOf(reply) : undefined;
+        const reason = reply.type === "refused" ? reply.reason : undefined;
         obstacle = `${node}: ${describe(reply)}`;
         if (reply.type === "refused" && reason === "epoch") await replicas.agreeOnEpoch(node);
         if (reason !== WRONG_ERA) continue;

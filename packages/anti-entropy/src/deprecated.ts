@@ -1,9 +1,0 @@
-// Names of types in version 0.1.0. Programs of that version still compile with them. Our own code does not use them.
-import type { TreeId } from "@coterie/merkle-tree";
-import type { RecoveryPass } from "./recovery.ts";
-
-/** @deprecated Use `TreeId` of `@coterie/merkle-tree`. */
-export type TreeName = TreeId;
-
-/** @deprecated Use `RecoveryPass`. */
-export type RecoveryRound = RecoveryPass;

@@ -12,7 +12,7 @@ export interface WorkspacePackage {
   readonly needs: readonly string[];
 }
 
-/** Every package in packages/ by name. `at` is the repository or a copy of it. */
+/** Every package in packages/ that is not private, by name. `at` is the repository or a copy of it. */
 export function publishablePackages(at = root): Map<string, WorkspacePackage> {
   const found = new Map<string, WorkspacePackage>();
   for (const short of readdirSync(join(at, "packages")).sort()) {
@@ -20,8 +20,10 @@ export function publishablePackages(at = root): Map<string, WorkspacePackage> {
     if (!existsSync(join(path, "package.json"))) continue;
     const manifest = JSON.parse(readFileSync(join(path, "package.json"), "utf8")) as {
       name: string;
+      private?: boolean;
       dependencies?: Record<string, string>;
     };
+    if (manifest.private) continue;
     const needs = Object.entries(manifest.dependencies ?? {})
       .filter(([, range]) => range.startsWith("workspace:"))
       .map(([name]) => name);

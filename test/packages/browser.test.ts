@@ -7,9 +7,9 @@ const PACKAGES = join(import.meta.dirname, "../../packages");
 
 /** The built modules are loaded as they are. No bundler can supply what only Node has. */
 const imports = Object.fromEntries(
-  ["core", "hash-ring", "merkle-tree", "phi-accrual", "vector-clock"].flatMap((name) => [
-    [`@coterie/${name}`, `/${name}/dist/index.js`],
-    [`@coterie/${name}/internal`, `/${name}/dist/internal.js`],
+  ["core", "hash-ring", "merkle-tree", "phi-accrual", "vector-clock"].map((name) => [
+    `@coterie/${name}`,
+    `/${name}/dist/index.js`,
   ]),
 );
 

@@ -33,7 +33,11 @@ const USED_ALONE = [
   "vector-clock",
 ];
 
+/** The other packages for use. All that are in neither list are parts of the store, and need no example. */
+const USED_WITH_STORE = ["client", "express-session", "keyv", "testing", "yjs"];
+
 function faultsOfExample({ name, short, path }: WorkspacePackage): string[] {
+  if (![...USED_ALONE, ...USED_WITH_STORE].includes(short)) return [];
   const block = readmeSnippet(path);
   if (block === undefined) return ["no ```ts block in its README"];
   if (!USED_ALONE.includes(short)) return [];

@@ -1,2 +1,2 @@
-// For the other packages of Coterie. These names may change in any release.
+// For `coterie dev`, which need not load the simulator and its checkers.
 export { RegionNetwork } from "./network/region-network.ts";

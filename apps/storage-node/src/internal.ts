@@ -1,4 +1,4 @@
-// For the other packages of Coterie. These names may change in any release.
+// For commands that work on files. They need not load a node and gRPC.
 export {
   checkNodeBackup,
   compact,

@@ -2,11 +2,11 @@ import { CodecError } from "@coterie/core";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { anyMessage } from "../test/any-message.ts";
+import { memberRecord, messageFrom } from "../test/live-swim.ts";
 import { decodeMessage, decodeNodeMessage, encodeMessage } from "./codec.ts";
 import { MESSAGE_BYTES_MIN } from "./config.ts";
 import { ADDRESS_CHARACTERS_MAX, METADATA_BYTES_MAX } from "./member-record.ts";
 import { emptyMessageBytes, RANGE_BYTES_MAX, recordBytes } from "./message-size.ts";
-import { memberRecord, messageFrom } from "./testing/live-swim.ts";
 
 test("a message is what it was after encoding and decoding", () => {
   fc.assert(

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import { memberRecord } from "../test/live-swim.ts";
 import { Dissemination } from "./dissemination.ts";
-import { memberRecord } from "./testing/live-swim.ts";
 
 const take = (news: Dissemination, bytes = 1_000, living = 10): string[] =>
   news.take(bytes, living, []).map((record) => `${record.id}@${record.incarnation}`);

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { memberRecord } from "../test/live-swim.ts";
 import { isAddress, type MemberState, recordHash, supersedes } from "./member-record.ts";
-import { memberRecord } from "./testing/live-swim.ts";
 
 const STATES: MemberState[] = ["alive", "suspect", "dead", "left", "forgotten"];
 const anyRecord = fc

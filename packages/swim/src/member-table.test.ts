@@ -1,9 +1,9 @@
 import { SeededRandom, shuffle } from "@coterie/core";
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { memberRecord } from "../test/live-swim.ts";
 import type { MemberState } from "./member-record.ts";
 import { MemberTable } from "./member-table.ts";
-import { memberRecord } from "./testing/live-swim.ts";
 
 const changes = fc.array(
   fc.record({

@@ -1,10 +1,10 @@
 import { SeededRandom } from "@coterie/core";
 import { expect, test } from "vitest";
+import { memberRecord } from "../test/live-swim.ts";
 import { type SwimConfig, swimConfig } from "./config.ts";
 import { LocalHealth } from "./local-health.ts";
 import { Prober } from "./prober.ts";
 import { Sequence } from "./sequence.ts";
-import { memberRecord } from "./testing/live-swim.ts";
 import { View } from "./view.ts";
 
 function proberAmong(ids: readonly string[], options: Partial<SwimConfig> = {}) {

@@ -1,10 +1,10 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { memberRecord } from "../test/live-swim.ts";
 import type { MemberState } from "./member-record.ts";
 import { MemberTable } from "./member-table.ts";
 import { recordBytes } from "./message-size.ts";
 import { answerTo, digestsDiffer, inParts, ranges } from "./push-pull.ts";
-import { memberRecord } from "./testing/live-swim.ts";
 
 const table = fc
   .uniqueArray(

@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
+import { liveSwim, memberRecord, messageFrom, sent } from "../test/live-swim.ts";
 import { encodeMessage } from "./codec.ts";
 import { MESSAGE_BYTES_MIN } from "./config.ts";
 import type { Effect } from "./effects.ts";
 import { ADDRESS_CHARACTERS_MAX } from "./member-record.ts";
 import type { Swim } from "./swim.ts";
-import { liveSwim, memberRecord, messageFrom, sent } from "./testing/live-swim.ts";
 
 const a = memberRecord("a");
 const b = memberRecord("b");

@@ -1,10 +1,10 @@
 import { SeededRandom } from "@coterie/core";
 import { expect, test } from "vitest";
+import { memberRecord } from "../test/live-swim.ts";
 import { swimConfig } from "./config.ts";
 import type { MemberRecord } from "./member-record.ts";
 import { MemberTable } from "./member-table.ts";
 import { Reconnect } from "./reconnect.ts";
-import { memberRecord } from "./testing/live-swim.ts";
 
 const config = swimConfig({});
 

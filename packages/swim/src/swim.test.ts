@@ -1,7 +1,5 @@
 import { SeededRandom } from "@coterie/core";
 import { describe, expect, test } from "vitest";
-import type { Effect } from "./effects.ts";
-import { Swim } from "./swim.ts";
 import {
   changed,
   liveSwim,
@@ -9,7 +7,9 @@ import {
   messageFrom,
   sent,
   tickUntil,
-} from "./testing/live-swim.ts";
+} from "../test/live-swim.ts";
+import type { Effect } from "./effects.ts";
+import { Swim } from "./swim.ts";
 
 const a = memberRecord("a");
 const b = memberRecord("b");

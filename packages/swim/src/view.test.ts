@@ -1,10 +1,10 @@
 import { SeededRandom, shuffle } from "@coterie/core";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { changed, memberRecord } from "../test/live-swim.ts";
 import { swimConfig } from "./config.ts";
 import type { Effect } from "./effects.ts";
 import { type MemberRecord, type MemberState, supersedes } from "./member-record.ts";
-import { changed, memberRecord } from "./testing/live-swim.ts";
 import { View } from "./view.ts";
 
 const config = swimConfig({});

@@ -4,8 +4,8 @@ import { encodeMessage } from "../src/codec.ts";
 import { defaultSwimConfig } from "../src/config.ts";
 import { isLiving, type MemberRecord } from "../src/member-record.ts";
 import type { Message } from "../src/messages.ts";
-import { liveSwim, memberRecord, sent } from "../src/testing/live-swim.ts";
 import { anyMessage } from "./any-message.ts";
+import { liveSwim, memberRecord, sent } from "./live-swim.ts";
 
 const IDS = ["a", "b", "c", "self"];
 

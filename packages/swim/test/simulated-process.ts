@@ -1,6 +1,6 @@
 import type { NodeId } from "@coterie/core";
-import type { Message } from "../messages.ts";
-import type { Swim } from "../swim.ts";
+import type { Message } from "../src/messages.ts";
+import type { Swim } from "../src/swim.ts";
 
 /** How many messages wait for a paused process. A full socket buffer drops further ones. */
 const INBOX_MAX = 4_096;

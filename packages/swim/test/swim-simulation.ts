@@ -1,10 +1,10 @@
 import { assert, fraction, type NodeId, SeededRandom } from "@coterie/core";
-import { decodeMessage, encodeMessage } from "../codec.ts";
-import type { SwimConfig } from "../config.ts";
-import type { Effect } from "../effects.ts";
-import type { MemberRecord } from "../member-record.ts";
-import type { Message } from "../messages.ts";
-import { Swim } from "../swim.ts";
+import { decodeMessage, encodeMessage } from "../src/codec.ts";
+import type { SwimConfig } from "../src/config.ts";
+import type { Effect } from "../src/effects.ts";
+import type { MemberRecord } from "../src/member-record.ts";
+import type { Message } from "../src/messages.ts";
+import { Swim } from "../src/swim.ts";
 import { EventQueue } from "./event-queue.ts";
 import { healthyNetwork, type NetworkFaults, SimulatedNetwork } from "./simulated-network.ts";
 import { SimulatedProcess } from "./simulated-process.ts";

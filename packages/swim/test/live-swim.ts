@@ -1,9 +1,9 @@
 import { assert, type NodeId, SeededRandom } from "@coterie/core";
-import type { Effect } from "../effects.ts";
-import type { MemberRecord } from "../member-record.ts";
-import type { Message, MessageBody } from "../messages.ts";
-import { Swim } from "../swim.ts";
-import type { SwimOptions } from "../swim-options.ts";
+import type { Effect } from "../src/effects.ts";
+import type { MemberRecord } from "../src/member-record.ts";
+import type { Message, MessageBody } from "../src/messages.ts";
+import { Swim } from "../src/swim.ts";
+import type { SwimOptions } from "../src/swim-options.ts";
 
 /** The record of an alive member with plain values, except for those in `given`. */
 export function memberRecord(id: NodeId, given: Partial<MemberRecord> = {}): MemberRecord {

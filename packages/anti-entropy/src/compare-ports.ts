@@ -1,12 +1,6 @@
 import type { Clock, NodeId, Random, RowKey, Timers, Token } from "@coterie/core";
-import type {
-  ExchangeReply,
-  ExchangeRequest,
-  Item,
-  MerkleTree,
-  TreeId,
-} from "@coterie/merkle-tree";
-import type { Slice, SliceRequest } from "@coterie/merkle-tree/internal";
+import type { ExchangeReply, ExchangeRequest, Item, MerkleTree } from "@coterie/merkle-tree";
+import type { Slice, SliceRequest, TreeId } from "@coterie/merkle-tree/internal";
 
 /** Why something could not be done now, as a sentence. */
 export interface Unavailable {

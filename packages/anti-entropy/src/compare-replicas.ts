@@ -1,5 +1,6 @@
 import { inLanes, type NodeId, shuffle, sleep, type Token } from "@coterie/core";
-import { MerkleExchange, type Suspect, type TreeId } from "@coterie/merkle-tree";
+import { MerkleExchange, type Suspect } from "@coterie/merkle-tree";
+import type { TreeId } from "@coterie/merkle-tree/internal";
 import type { ComparePorts } from "./compare-ports.ts";
 import { repairTree } from "./repair-tree.ts";
 import { NOT_READ, runExchange } from "./run-exchange.ts";

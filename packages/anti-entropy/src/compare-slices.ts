@@ -1,5 +1,6 @@
 import { compareBytes, type NodeId } from "@coterie/core";
-import { type KeyDifference, leafSum, type TreeId } from "@coterie/merkle-tree";
+import { type KeyDifference, leafSum } from "@coterie/merkle-tree";
+import type { TreeId } from "@coterie/merkle-tree/internal";
 import { ascend, itemDifferences, type Slice } from "@coterie/merkle-tree/internal";
 import type { SlicePorts } from "./compare-ports.ts";
 import { NOT_READ } from "./run-exchange.ts";

@@ -3,7 +3,6 @@ export {
   type AntiEntropyOptions,
   type AntiEntropyPorts,
   type AntiEntropyProgress,
-  INTERVAL_MS,
   type RepairRequest,
 } from "./anti-entropy.ts";
 export type {
@@ -23,10 +22,8 @@ export { type AskEmpty, findEmptyPartitions, type PartitionToRead } from "./empt
 export {
   Recovery,
   type RecoveryOptions,
-  type RecoveryOutcome,
   type RecoveryPass,
   type RecoveryPorts,
-  recoverPartition,
   type SourceDemand,
 } from "./recovery.ts";
 export { type SyncOptions, type SyncResult, sync } from "./sync/sync.ts";

@@ -1,5 +1,6 @@
 import { inLanes, type NodeId } from "@coterie/core";
-import type { KeyDifference, TreeId } from "@coterie/merkle-tree";
+import type { KeyDifference } from "@coterie/merkle-tree";
+import type { TreeId } from "@coterie/merkle-tree/internal";
 import type { ComparePorts } from "./compare-ports.ts";
 import { compareSlices } from "./compare-slices.ts";
 import type { ExchangeFindings } from "./run-exchange.ts";

@@ -5,8 +5,8 @@ import type {
   KeyDifference,
   MerkleExchange,
   Suspect,
-  TreeId,
 } from "@coterie/merkle-tree";
+import type { TreeId } from "@coterie/merkle-tree/internal";
 import type { ComparePorts, PeerAnswer, Unavailable } from "./compare-ports.ts";
 
 /** Leaves in which one side has no rows. */

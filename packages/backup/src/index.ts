@@ -44,7 +44,7 @@ export {
   type ReadableFile,
   type WritableFile,
 } from "./ports/machine.ts";
-export { MEMORY_CODECS, MemoryDisk, MemoryVolume, type OnDiskCall } from "./ports/memory-disk.ts";
+export { MEMORY_CODECS, MemoryDisk, MemoryVolume } from "./ports/memory-disk.ts";
 export { type Backup, checkHasBuckets } from "./read/backup.ts";
 export { openBackup } from "./read/open-backup.ts";
 export { type MarkNeeds, Timeline, wholeUntilMs } from "./read/timeline.ts";

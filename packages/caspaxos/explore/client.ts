@@ -41,7 +41,7 @@ export type Input =
 
 const RANDOM = { uint32: () => 0 };
 
-export function proposerId(index: number): string {
+function proposerId(index: number): string {
   return `p${index}`;
 }
 

@@ -25,7 +25,7 @@ export interface Setting {
   readonly fault?: Fault;
 }
 
-export interface Fault {
+interface Fault {
   /** Promises are kept only in memory. */
   readonly forgetsPromises?: boolean;
   /** Changes what a promise tells the proposer about the accepted proposal. */

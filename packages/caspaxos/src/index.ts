@@ -1,4 +1,4 @@
-export { type AcceptorEffect, type AcceptorState, answer, EMPTY_ACCEPTOR } from "./acceptor.ts";
+export { type AcceptorState, answer, EMPTY_ACCEPTOR } from "./acceptor.ts";
 export { type Ballot, compareBallots, NO_BALLOT } from "./ballot.ts";
 export {
   decodeAcceptorState,
@@ -19,19 +19,8 @@ export {
 } from "./linearizable/rules.ts";
 export { jsonValuesOfState, STATE_FORM, summaryOf } from "./linearizable/state-summary.ts";
 export { type AcceptorSets, founders, type Membership } from "./membership.ts";
-export type {
-  AcceptedReply,
-  AcceptRequest,
-  Balloted,
-  ConflictReply,
-  PrepareRequest,
-  PromiseReply,
-  Proposal,
-  Reply,
-  Request,
-} from "./message.ts";
-export type { Change, Next, Outcome, Register } from "./outcome.ts";
+export type { Proposal, Reply, Request } from "./message.ts";
+export type { Change, Outcome } from "./outcome.ts";
 export { Proposer } from "./proposer.ts";
-export type { Job, ProposerEffect, ProposerOptions, ProposerState } from "./proposer-state.ts";
-export type { Shortfall } from "./quorum.ts";
-export type { AcceptPhase, BackoffPhase, Intent, Phase, PreparePhase } from "./round.ts";
+export type { ProposerEffect, ProposerOptions, ProposerState } from "./proposer-state.ts";
+export type { Phase, PreparePhase } from "./round.ts";

@@ -18,26 +18,26 @@ export interface Balloted {
 }
 
 /** First phase. The acceptor must promise to accept no older ballot, and say what it has accepted. */
-export interface PrepareRequest {
+interface PrepareRequest {
   readonly type: "prepare";
   readonly ballot: Ballot;
 }
 
 /** Second phase. The acceptor must accept the proposal. */
-export interface AcceptRequest<P extends Balloted = Proposal> {
+interface AcceptRequest<P extends Balloted = Proposal> {
   readonly type: "accept";
   readonly proposal: P;
 }
 
 export type Request<P extends Balloted = Proposal> = PrepareRequest | AcceptRequest<P>;
 
-export interface PromiseReply<P extends Balloted = Proposal> {
+interface PromiseReply<P extends Balloted = Proposal> {
   readonly type: "promise";
   readonly ballot: Ballot;
   readonly accepted: P | undefined;
 }
 
-export interface AcceptedReply {
+interface AcceptedReply {
   readonly type: "accepted";
   readonly ballot: Ballot;
 }

@@ -9,7 +9,7 @@ export interface Register {
 }
 
 /** What a change does to the register. */
-export type Next =
+type Next =
   /** `acceptors` changes the members that decide. Without it they stay the same. */
   | {
       readonly type: "write";

@@ -37,7 +37,7 @@ export interface AcceptPhase {
 }
 
 /** The pause between two rounds. The proposer was outvoted, and gives the other one time to finish. */
-export interface BackoffPhase {
+interface BackoffPhase {
   readonly type: "backoff";
   readonly untilMs: number;
 }

@@ -1,5 +1,5 @@
 import { ByteWriter, below, encodeUtf8, randomBytes, SeededRandom, xxh64 } from "@coterie/core";
-import { keyToken } from "@coterie/hash-ring";
+import { keyToken } from "@coterie/hash-ring/internal";
 import { IntervalClock } from "@coterie/vector-clock";
 import { encodeContextToken, readContextToken } from "@coterie/versions";
 import { create, GetResponseSchema, PutResponseSchema } from "@coterie/wire";

@@ -1,5 +1,5 @@
 import { encodeUtf8 } from "@coterie/core";
-import { keyToken } from "@coterie/hash-ring";
+import { keyToken } from "@coterie/hash-ring/internal";
 import { create, ReceiptSchema, UpdateResponseSchema } from "@coterie/wire";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { set } from "../src/core.ts";

@@ -1,5 +1,5 @@
 import { encodeUtf8, toHex } from "@coterie/core";
-import { keyToken } from "@coterie/hash-ring";
+import { keyToken } from "@coterie/hash-ring/internal";
 import {
   BucketMode,
   create,

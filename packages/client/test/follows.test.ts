@@ -1,5 +1,5 @@
 import { toHex } from "@coterie/core";
-import { keyToken } from "@coterie/hash-ring";
+import { keyToken } from "@coterie/hash-ring/internal";
 import { decodeContextToken, EMPTY_VERSIONS, encodeContextToken } from "@coterie/versions";
 import {
   create,

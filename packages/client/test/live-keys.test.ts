@@ -1,5 +1,6 @@
 import { decodeUtf8, encodeUtf8, toHex } from "@coterie/core";
-import { keyToken, partitionOf } from "@coterie/hash-ring";
+import { partitionOf } from "@coterie/hash-ring";
+import { keyToken } from "@coterie/hash-ring/internal";
 import {
   type ClientCall,
   ClientCallSchema,

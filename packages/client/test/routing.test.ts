@@ -1,5 +1,5 @@
 import { encodeUtf8 } from "@coterie/core";
-import { keyToken } from "@coterie/hash-ring";
+import { keyToken } from "@coterie/hash-ring/internal";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { Topology } from "../src/requests/topology.ts";
 import { ModelRegisters } from "./model-registers.ts";

@@ -17,7 +17,8 @@
 // shows what they had replaced. So a request that replaces something first adds a *request dot* to the clock: a dot
 // without a version, which no read finds among the entries. A clock with that dot also has the effect of the request.
 import { bytesEqual } from "@coterie/core";
-import { compareDots, type Dot, IntervalClock } from "@coterie/vector-clock";
+import { type Dot, IntervalClock } from "@coterie/vector-clock";
+import { compareDots } from "@coterie/vector-clock/internal";
 import {
   EMPTY_VERSIONS,
   followedBy,

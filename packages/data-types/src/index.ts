@@ -1,11 +1,5 @@
-export {
-  applyChanges,
-  type ChangedRow,
-  type ChangesRequest,
-  coveredEntries,
-  type KindClash,
-} from "./apply-changes.ts";
-export { applyToEncoded, decodeConcerned, type EncodedRow } from "./apply-to-encoded.ts";
+export { applyChanges, type ChangedRow, coveredEntries, type KindClash } from "./apply-changes.ts";
+export { decodeConcerned, type EncodedRow } from "./apply-to-encoded.ts";
 export {
   CHANGES_MAX,
   type Change,
@@ -19,7 +13,7 @@ export { changeIdOf, changeIdsOf, isChangeOf } from "./change-ids.ts";
 export { decodeEntry, type Entry, encodeEntry, type Kind, type Path } from "./entry.ts";
 export { withoutExpired } from "./expiry.ts";
 export { jsonOf } from "./json-of.ts";
-export { type JsonText, jsonTextOf } from "./json-text.ts";
+export { jsonTextOf } from "./json-text.ts";
 export {
   FoundEntries,
   isRemovedBy,
@@ -28,7 +22,7 @@ export {
   removedBefore,
   removedEntries,
 } from "./removed-entries.ts";
-export { type RenewalPorts, renewed } from "./renewed.ts";
+export { renewed } from "./renewed.ts";
 export { spentNotes, talliesIn } from "./spent-notes.ts";
-export { type Count, countOf, countText, isNote, type Tally } from "./tally.ts";
+export { countOf, countText, isNote, type Tally } from "./tally.ts";
 export { undoEntries } from "./undo-entries.ts";

@@ -1,2 +1,2 @@
-export { type DrainReport, HintDrainer, type HintDrainerOptions } from "./hint-drainer.ts";
-export type { Delivery, HandoffPorts, Hint, HintSlice } from "./ports.ts";
+export { type DrainReport, HintDrainer } from "./hint-drainer.ts";
+export type { Delivery, Hint, HintSlice } from "./ports.ts";

@@ -24,4 +24,3 @@ export { type Differences, MerkleIndex } from "./merkle-index.ts";
 export { MerkleTree, type TreeShape } from "./merkle-tree.ts";
 export { type Response, respond } from "./responder.ts";
 export { itemHash, leafSum } from "./sum.ts";
-export type { TreeId } from "./tree-id.ts";

@@ -8,26 +8,14 @@ export {
   type LinkLimits,
   neededMs,
   SERVER_LIMITS,
-  type ServerLimits,
   TIMEOUT_MS_MAX,
   transferMs,
 } from "./limits.ts";
 export { type PeerHealth, STATUS, type Status } from "./peer-health.ts";
 export { type LinkState, PeerLink, type PeerLinkOptions } from "./peer-link.ts";
-export type {
-  AnyCall,
-  AnyReply,
-  Channel,
-  ChannelEvents,
-  Dialer,
-  Listener,
-  RequestFrame,
-  ResponseFrame,
-} from "./ports.ts";
+export type { Channel, ChannelEvents, Dialer, Listener } from "./ports.ts";
 export type { OpenCall } from "./session-server.ts";
 export {
-  type CallContext,
-  type Greeting,
   type Rejection,
   type Session,
   SessionServer,

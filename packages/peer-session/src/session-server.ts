@@ -29,7 +29,7 @@ export interface Session<Theirs> {
   close(reason: string): void;
 }
 
-export interface CallContext<Theirs> {
+interface CallContext<Theirs> {
   /**
    * When the caller stops waiting, on the monotonic clock. A later reply is still sent, and the caller gets it as late.
    */
@@ -63,7 +63,7 @@ export interface Rejection {
 }
 
 /** The answer to a hello. With `refused` set the session ends after it. */
-export interface Greeting<Hello> {
+interface Greeting<Hello> {
   readonly hello: Hello;
   readonly refused?: string | undefined;
 }

@@ -1,4 +1,4 @@
 export { copyMessage } from "./testing/copy-message.ts";
-export { MemoryNetwork, type MemoryNetworkOptions } from "./testing/memory-network.ts";
+export { MemoryNetwork } from "./testing/memory-network.ts";
 export type { CarriedFrame } from "./testing/memory-pipe.ts";
 export { type TransportHarness, transportContract } from "./testing/transport-contract.ts";

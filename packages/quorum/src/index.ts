@@ -1,4 +1,3 @@
-export { summaryOf as summaryOfLinearizableState } from "@coterie/caspaxos";
 export { type AskQuorumOptions, askQuorum, type QuorumAnswers } from "./ask-quorum.ts";
 export type { Bucket } from "./bucket.ts";
 export { Coordinator, type CoordinatorCounts, type CoordinatorOptions } from "./coordinator.ts";
@@ -14,16 +13,13 @@ export type {
   NoAnswer,
   ReplicaCallOptions,
 } from "./linearizable/linearizable-replicas.ts";
-export {
-  type LinearizableChange,
-  type LinearizableContent,
-  type LinearizableState,
-  lastVersion,
-  visibleVersion,
+export type {
+  LinearizableChange,
+  LinearizableContent,
+  LinearizableState,
 } from "./linearizable/linearizable-state.ts";
 export type { ChangeOutcome, ReadOutcome } from "./linearizable/pending-request.ts";
 export type { LinearizablePlacement } from "./linearizable/round.ts";
-export { readableState as readableLinearizableState } from "./linearizable/state-codec.ts";
 export type {
   Failed,
   FailureReason,
@@ -33,17 +29,12 @@ export type {
   WriteOutcome,
 } from "./outcomes.ts";
 export type { QuorumOutcome, QuorumShape, ReplicaGroup, Role } from "./quorum-tally.ts";
-export { HedgeBudget, type HedgeOptions } from "./read/hedge-budget.ts";
+export type { HedgeOptions } from "./read/hedge-budget.ts";
 export type { ReadRequest } from "./read/read.ts";
 export { type Candidate, ReadQuorum, type ReadReply } from "./read/read-quorum.ts";
 export type { ReadRepairOptions } from "./read/read-repair.ts";
 export type { Receipt } from "./receipt.ts";
-export {
-  detailOf,
-  type ReplicaFailure,
-  type ReplicaRefusalReason,
-  type ReplicaRefused,
-} from "./replica-failure.ts";
+export type { ReplicaFailure, ReplicaRefusalReason, ReplicaRefused } from "./replica-failure.ts";
 export type {
   LocalMint,
   MergeOptions,
@@ -68,7 +59,6 @@ export {
   type RequiredCount,
   requiredCount,
 } from "./required-count.ts";
-export { forStrictQuorum } from "./strict-reply.ts";
 export {
   type Acknowledgement,
   WriteQuorum,

@@ -1,5 +1,6 @@
 import { assert, type NodeId } from "@coterie/core";
-import { RingView, stableRing } from "@coterie/hash-ring";
+import { RingView } from "@coterie/hash-ring";
+import { stableRing } from "@coterie/hash-ring/internal";
 import { RULES } from "./rings.ts";
 import type { Setting } from "./setting.ts";
 

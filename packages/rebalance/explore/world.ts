@@ -12,7 +12,7 @@ export const OPERATION = 1;
 export const COORDINATOR = 2;
 /** The nodes that have answered the operation, as a set. */
 export const ANSWERS = 3;
-/** The row that the read must find: `VALUE` or `TOMBSTONE`. */
+/** The row that the read must find: `VALUE` or a tombstone. */
 export const OWED = 4;
 /** How many disks were lost. */
 export const LOSSES = 5;
@@ -22,7 +22,7 @@ const HEAD = 6;
 
 /** The record under which the node serves: its index in the history. */
 export const SERVES = 0;
-/** What the node has of the key: `NOTHING`, `VALUE` or `TOMBSTONE`. */
+/** What the node has of the key: `NOTHING`, `VALUE` or a tombstone. */
 export const ROW = 1;
 /** The sources that the node has scanned for the ring change that it knows, as a set. */
 export const SCANNED = 2;
@@ -39,10 +39,9 @@ export const RECOVERS = 5;
 export const READ_FROM = 6;
 const WIDTH = 7;
 
-// What a node has of the key.
+// What a node has of the key. A tombstone has the number of `DELETE`.
 export const NOTHING = 0;
 export const VALUE = 1;
-export const TOMBSTONE = 2;
 
 // Operations. A write and a delete have the number of the row that they leave.
 export const WRITE = 1;

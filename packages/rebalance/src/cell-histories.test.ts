@@ -1,8 +1,8 @@
 // Draws histories of ring changes, and compares each step with the same owners without cells.
 // @module-tag long
 import { below, pick, SeededRandom } from "@coterie/core";
-import { type Owner, Ring, type RingRecord, stableRing } from "@coterie/hash-ring";
-import { cellsOf, ownersIn } from "@coterie/hash-ring/internal";
+import { type Owner, Ring, type RingRecord } from "@coterie/hash-ring";
+import { cellsOf, ownersIn, stableRing } from "@coterie/hash-ring/internal";
 import { beforeAll, expect, test } from "vitest";
 import { beginChange, type ChangeRequest } from "./begin-change.ts";
 import { cellAdvice } from "./cell-advice.ts";

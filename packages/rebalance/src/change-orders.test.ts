@@ -1,4 +1,5 @@
-import { type RecordedChange, type RingRecord, stableRing } from "@coterie/hash-ring";
+import type { RecordedChange, RingRecord } from "@coterie/hash-ring";
+import { stableRing } from "@coterie/hash-ring/internal";
 import { describe, expect, test } from "vitest";
 import {
   abortChange,

@@ -1,5 +1,5 @@
-import { compareRings, type Owner, Ring, type RingRecord, stableRing } from "@coterie/hash-ring";
-import { cellsOf, ownersIn } from "@coterie/hash-ring/internal";
+import { compareRings, type Owner, Ring, type RingRecord } from "@coterie/hash-ring";
+import { cellsOf, ownersIn, stableRing } from "@coterie/hash-ring/internal";
 import { describe, expect, test } from "vitest";
 import { beginChange, type ChangeRequest } from "./begin-change.ts";
 import { cellAdvice } from "./cell-advice.ts";

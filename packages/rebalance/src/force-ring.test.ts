@@ -1,4 +1,5 @@
-import { type RingRecord, stableRing } from "@coterie/hash-ring";
+import type { RingRecord } from "@coterie/hash-ring";
+import { stableRing } from "@coterie/hash-ring/internal";
 import { describe, expect, test } from "vitest";
 import { forceRing } from "./force-ring.ts";
 

@@ -1,10 +1,4 @@
-export {
-  type BeginChangeOptions,
-  beginChange,
-  type ChangeRequest,
-  nodesOf,
-} from "./begin-change.ts";
-export type { ChangeBlocker } from "./blockers.ts";
+export { beginChange, type ChangeRequest, nodesOf } from "./begin-change.ts";
 export { handoverBlockers, lastHintBlockers, nodesAcceptedAsLost } from "./blockers.ts";
 export { cellAdvice } from "./cell-advice.ts";
 export { whyCellsIncomplete, withCells } from "./cell-changes.ts";
@@ -19,8 +13,8 @@ export {
   throttleChange,
 } from "./change-orders.ts";
 export { forceRing, STEPS_UNHEARD } from "./force-ring.ts";
-export { type ChangeStep, foreseenBlockers, nextStep, type RingReports } from "./next-step.ts";
-export { type ChangePlan, type NodePlan, type PlacementPlan, planChange } from "./plan-change.ts";
+export { foreseenBlockers, nextStep, type RingReports } from "./next-step.ts";
+export { planChange } from "./plan-change.ts";
 export { countToOverlapEveryQuorum, type QuorumRules, weakestRules } from "./quorum-rules.ts";
 export { nameRegion } from "./region-changes.ts";
 export type {
@@ -45,5 +39,5 @@ export {
   type ScanDuty,
   scanDuties,
 } from "./scan-duties.ts";
-export { type CopyProgress, copyProgress, copyProgressOf } from "./scan-progress.ts";
+export { copyProgress, copyProgressOf } from "./scan-progress.ts";
 export { wayOut } from "./way-out.ts";

@@ -1,5 +1,6 @@
 import type { NodeId } from "@coterie/core";
-import { type RingRecord, RingView, stableRing } from "@coterie/hash-ring";
+import { type RingRecord, RingView } from "@coterie/hash-ring";
+import { stableRing } from "@coterie/hash-ring/internal";
 import { describe, expect, test } from "vitest";
 import { beginChange, type ChangeRequest } from "./begin-change.ts";
 import { abortChange, pauseChange } from "./change-orders.ts";

@@ -1,5 +1,6 @@
 import type { NodeId } from "@coterie/core";
-import { RingView, stableRing } from "@coterie/hash-ring";
+import { RingView } from "@coterie/hash-ring";
+import { stableRing } from "@coterie/hash-ring/internal";
 import { describe, expect, test } from "vitest";
 import { beginChange, type ChangeRequest } from "./begin-change.ts";
 import { planChange } from "./plan-change.ts";

@@ -18,7 +18,7 @@ export interface ChangePlan {
 }
 
 /** What happens to the placement of one N. */
-export interface PlacementPlan {
+interface PlacementPlan {
   readonly n: number;
   /** How many replicas of partitions are copied. */
   readonly moved: number;
@@ -35,7 +35,7 @@ export interface PlacementPlan {
   readonly unproven: number;
 }
 
-export interface NodePlan {
+interface NodePlan {
   readonly id: NodeId;
   /** How many partitions the node gains and loses, for each N in the order of `placements`. */
   readonly gained: readonly number[];

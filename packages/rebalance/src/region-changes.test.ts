@@ -1,4 +1,5 @@
-import { type RingRecord, RingView, stableRing } from "@coterie/hash-ring";
+import { type RingRecord, RingView } from "@coterie/hash-ring";
+import { stableRing } from "@coterie/hash-ring/internal";
 import { expect, test } from "vitest";
 import { beginChange, type ChangeRequest } from "./begin-change.ts";
 import { nameRegion } from "./region-changes.ts";

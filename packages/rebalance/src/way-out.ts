@@ -1,8 +1,8 @@
 // What an operator can do about lost owners. The advice is always one step: the next one depends on how this one went.
 
 import type { NodeId } from "@coterie/core";
-import { oldAndNewOwners, type RingView } from "@coterie/hash-ring";
-import { ownersIn, regionsOf } from "@coterie/hash-ring/internal";
+import type { RingView } from "@coterie/hash-ring";
+import { oldAndNewOwners, ownersIn, regionsOf } from "@coterie/hash-ring/internal";
 import { nodesToRemove } from "./blockers.ts";
 import { nextStep, type RingReports, switchBlockers } from "./next-step.ts";
 import { weakestRules } from "./quorum-rules.ts";

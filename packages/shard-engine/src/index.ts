@@ -1,20 +1,10 @@
 export {
-  ballotAfter,
   COUNTERS,
   coversMajorities,
   LINEARIZABLE_RULES,
-  majorityOf,
   type ReplicaStanding,
 } from "@coterie/caspaxos";
-export {
-  decodeRingRecord,
-  encodeRingRecord,
-  FEATURE_LEVEL,
-  type RecordedChange,
-  type RingRecord,
-  RingView,
-  stableRing,
-} from "@coterie/hash-ring";
+export { encodeRingRecord, FEATURE_LEVEL, stableRing } from "@coterie/hash-ring/internal";
 export {
   contentFlags,
   FIRST_KEY,
@@ -33,12 +23,9 @@ export {
   type AdoptEraCommand,
   type Candidate,
   type CollectableRow,
-  type Collected,
-  type CollectionAnswer,
   type CollectionQuestion,
   isDeletable,
   type RoundCommand,
-  type RoundId,
   type RoundIdentity,
   type SweepCommand,
 } from "./commands/collection-commands.ts";
@@ -55,7 +42,6 @@ export type {
   LinearizableRead,
   LinearizableScan,
   LinearizableScanResult,
-  NoteDroppedKeysCommand,
   PaxosReply,
   PaxosRequest,
   ReadLinearizableCommand,
@@ -76,22 +62,17 @@ export type {
   CommitResult,
   DropHintCommand,
   DropRowCommand,
-  HintScan,
   HintScanResult,
-  InstallRingCommand,
   KeepHintCommand,
   KeptHint,
   MergeCommand,
   Merged,
   MetaEntry,
-  MetaResult,
   MintCommand,
   Minted,
   PageCommand,
-  PutMetaCommand,
   ReadCommand,
   ReadResult,
-  RowRead,
   ScanCommand,
   ScannedRow,
   ScanResult,
@@ -113,12 +94,7 @@ export {
 export type { ShardMailbox } from "./commands/shard-mailbox.ts";
 export type { AnswerTo, QuestionKind, QuestionOf } from "./commands/shard-questions.ts";
 export { WRITE_TRAITS } from "./commands/write-traits.ts";
-export {
-  type DiskLinearizableKey,
-  type DiskRow,
-  linearizableKeysOnDisk,
-  rowsOnDisk,
-} from "./disk-contents.ts";
+export { linearizableKeysOnDisk, rowsOnDisk } from "./disk-contents.ts";
 export { RowValue, storedTerms } from "./indexes/entry-format.ts";
 export { identityOf } from "./indexes/index-catalog.ts";
 export {
@@ -146,14 +122,12 @@ export { leafShape } from "./leaves/merkle-leaves.ts";
 export { homeOfFeed, homeRingOf } from "./linearizable/home-of-row.ts";
 export { STATE_HEAD_BYTES } from "./linearizable/linearizable-store.ts";
 export {
-  type Abstention,
   EMPTY_LINEARIZABLE_ROW,
   isDroppable,
   isForgotten,
   type LinearizableRow,
   takeCopy,
   tellRow,
-  type Vote,
   vote,
 } from "./linearizable/votes.ts";
 export { putMeta } from "./meta/meta-space.ts";
@@ -188,10 +162,9 @@ export {
 export { LATE_MS, SKEW_MS } from "./rows/mint-stamp.ts";
 export { decodeContext } from "./rows/request-context.ts";
 export { ShardEngine } from "./shard-engine.ts";
-export type { ShardEngineOptions } from "./shard-parts.ts";
 export { successor } from "./store/entries-of.ts";
 export { LostKeys } from "./store/lost-keys.ts";
-export { type MemorySnapshot, MemoryStore, type MemoryStoreOptions } from "./store/memory-store.ts";
+export { type MemorySnapshot, MemoryStore } from "./store/memory-store.ts";
 export type { AnySpace, Gap, LinkedSpace } from "./store/ordered-store.ts";
 export {
   type Entry,

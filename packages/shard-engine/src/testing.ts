@@ -1,5 +1,1 @@
-export {
-  type ContractStore,
-  orderedStoreContract,
-  type Suite,
-} from "./store/ordered-store-contract.ts";
+export { orderedStoreContract } from "./store/ordered-store-contract.ts";

@@ -1,6 +1,6 @@
 import { ByteReader, ByteWriter, SeededRandom } from "@coterie/core";
 import { VirtualTime } from "@coterie/core/testing";
-import { encodeRingRecord, stableRing } from "@coterie/hash-ring";
+import { encodeRingRecord, stableRing } from "@coterie/hash-ring/internal";
 import { IntervalClock } from "@coterie/vector-clock";
 import type { HlcStamp } from "@coterie/versions";
 import { decodeVersions, type Mode, type VersionSet } from "@coterie/versions";

@@ -1,4 +1,4 @@
-import { encodeRingRecord, stableRing } from "@coterie/hash-ring";
+import { encodeRingRecord, stableRing } from "@coterie/hash-ring/internal";
 import { expect, test } from "vitest";
 import type { ShardEngine } from "../src/shard-engine.ts";
 import { merge, type Opened, put, ROW, readRow, setOf, start, values } from "./fixture.ts";

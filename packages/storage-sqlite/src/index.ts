@@ -1,19 +1,16 @@
 export { compact } from "./files/compact.ts";
 export { DirectoryLock } from "./files/directory-lock.ts";
 export { type DiskSpace, diskSpaceOf } from "./files/disk-space.ts";
-export { type QuarantinedShard, type QuarantineReport, quarantine } from "./files/quarantine.ts";
+export { type QuarantineReport, quarantine } from "./files/quarantine.ts";
 export { reclaim } from "./files/reclaim.ts";
 export { checkNodeBackup, type RestoreOptions, restore } from "./files/restore.ts";
 export { shardsOf } from "./files/shard-files.ts";
 export {
-  type BackUpReport,
   defaultShards,
   type NodeShards,
   type OpenShards,
-  type OpenShardsOptions,
   openNodeShards,
   openShards,
 } from "./open-shards.ts";
 export { withoutQuarantineAdvice } from "./sqlite-error.ts";
-export { type Durability, SqliteStore, type SqliteStoreOptions } from "./sqlite-store.ts";
-export type { MailboxLimits } from "./thread/mailbox-limits.ts";
+export { SqliteStore } from "./sqlite-store.ts";

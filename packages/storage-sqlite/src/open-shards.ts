@@ -50,7 +50,7 @@ export interface OpenShardsOptions extends SqliteStoreOptions, MailboxLimits {
   readonly onFailure?: (shard: number, error: Error) => void;
 }
 
-export interface BackUpReport {
+interface BackUpReport {
   readonly bytes: number;
   readonly seconds: number;
 }

@@ -8,7 +8,8 @@ import {
   shuffle,
 } from "@coterie/core";
 import type { Effect } from "../src/effects.ts";
-import { type SimulatedProcess, SwimSimulation } from "../src/testing.ts";
+import type { SimulatedProcess } from "../test/simulated-process.ts";
+import { SwimSimulation } from "../test/swim-simulation.ts";
 
 /** What one run of churn came to. */
 export interface ChurnReport {

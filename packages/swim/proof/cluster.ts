@@ -1,7 +1,9 @@
 import type { NodeId } from "@coterie/core";
 import type { SwimConfig } from "../src/config.ts";
 import type { Effect } from "../src/effects.ts";
-import { type NetworkFaults, type SimulatedProcess, SwimSimulation } from "../src/testing.ts";
+import type { NetworkFaults } from "../test/simulated-network.ts";
+import type { SimulatedProcess } from "../test/simulated-process.ts";
+import { SwimSimulation } from "../test/swim-simulation.ts";
 
 export type Observe = (process: SimulatedProcess, effect: Effect, monotonicMs: number) => void;
 

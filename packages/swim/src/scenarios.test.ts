@@ -1,7 +1,8 @@
 import { describe, expect, test } from "vitest";
+import type { SimulatedProcess } from "../test/simulated-process.ts";
+import { SwimSimulation } from "../test/swim-simulation.ts";
 import type { SwimConfig } from "./config.ts";
 import type { Effect } from "./effects.ts";
-import { type SimulatedProcess, SwimSimulation } from "./testing.ts";
 
 const FIVE = ["a", "b", "c", "d", "e"];
 

@@ -2,7 +2,7 @@
 // all of this.
 
 export { findAddresses, isIp } from "./dial/host-names.ts";
-export { GrpcDialer, type GrpcDialerOptions } from "./grpc-dialer.ts";
+export { GrpcDialer } from "./grpc-dialer.ts";
 export {
   type Chain,
   certificatesIn,
@@ -30,5 +30,4 @@ export {
   type UnaryClient,
   type UnaryClientOptions,
   type UnaryResult,
-  unaryClient,
 } from "./unary-client.ts";

@@ -17,7 +17,7 @@ import { serveStream } from "./stream-channel.ts";
 import { serveUnary, type UnaryHandler } from "./unary-call.ts";
 
 /** Accepts the sessions of a bidirectional method. A `SessionServer` fits. */
-export type StreamListener<I extends DescMessage, O extends DescMessage> = Listener<
+type StreamListener<I extends DescMessage, O extends DescMessage> = Listener<
   Plain<MessageShape<O>>,
   MessageShape<I>
 >;

@@ -63,7 +63,7 @@ export type UnaryClient<S extends DescService> = {
 };
 
 /** A client for the unary methods of `service` at `address` ("host:port"). Each call has its own deadline. */
-export function unaryClient<S extends DescService>(
+function unaryClient<S extends DescService>(
   service: S,
   address: string,
   options: UnaryClientOptions = {},

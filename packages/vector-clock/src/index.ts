@@ -1,6 +1,6 @@
-export { type ActorId, drawActor, isActorId, readActor, writeActor } from "./actor.ts";
+export { type ActorId, drawActor } from "./actor.ts";
 export type { ClockEntry } from "./bounds.ts";
-export { compareDots, type Dot } from "./dot.ts";
+export type { Dot } from "./dot.ts";
 export { type DotInterval, IntervalClock } from "./interval-clock.ts";
 export type { LastOwnCounter } from "./last-own-counter.ts";
 export {
@@ -8,7 +8,6 @@ export {
   mergeSiblings,
   type PutBasis,
   putSibling,
-  replaceSeen,
   type SiblingSet,
 } from "./sibling-set.ts";
 export { type CausalOrder, type VectorEntry, VersionVector } from "./version-vector.ts";

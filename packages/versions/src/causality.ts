@@ -1,5 +1,6 @@
 import { assert, ByteReader, ByteWriter, CodecError } from "@coterie/core";
-import { compareDots, type Dot, IntervalClock } from "@coterie/vector-clock";
+import { type Dot, IntervalClock } from "@coterie/vector-clock";
+import { compareDots } from "@coterie/vector-clock/internal";
 
 /** A version set without its values: which writes were seen, and which of them are present. */
 export interface Causality {

@@ -1,4 +1,4 @@
-import { type ActorId, type Dot, type DotInterval, IntervalClock } from "@coterie/vector-clock";
+import { type ActorId, type DotInterval, IntervalClock } from "@coterie/vector-clock";
 import type { Causality } from "./causality.ts";
 import { UndoDots } from "./undo.ts";
 
@@ -43,16 +43,6 @@ export function foldCountAfter(clock: IntervalClock): IntervalClock {
 /** Whether a row was folded after it had the clock `earlier`. */
 export function wasFoldedSince(clock: IntervalClock, earlier: IntervalClock): boolean {
   return clock.lastOf(FOLDS) > earlier.lastOf(FOLDS);
-}
-
-/** Whether `folded` is `causality` with some replaced dots forgotten, and no other difference. */
-export function isFoldOf(folded: Causality, { context, dots }: Causality): boolean {
-  return context.descends(folded.context) && sameDots(folded.dots, dots);
-}
-
-function sameDots(a: readonly Dot[], b: readonly Dot[]): boolean {
-  if (a.length !== b.length) return false;
-  return a.every(({ actor, counter }, i) => actor === b[i]!.actor && counter === b[i]!.counter);
 }
 
 /** The dots of `clock` that `other` lacks. */

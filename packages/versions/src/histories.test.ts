@@ -1,5 +1,5 @@
 import { SeededRandom, shuffle } from "@coterie/core";
-import { compareDots } from "@coterie/vector-clock";
+import { compareDots } from "@coterie/vector-clock/internal";
 import { describe, expect, test } from "vitest";
 import { playHistory } from "../test/history.ts";
 import { type Causality, subsumes } from "./causality.ts";

@@ -9,8 +9,6 @@ export {
 } from "./causality.ts";
 export { contentFlags, readContent, writeContent } from "./content-codec.ts";
 export {
-  type CausalContext,
-  type DecodedContext,
   decodeContextToken,
   encodeContextToken,
   followInContextToken,
@@ -32,28 +30,19 @@ export {
   type RoundNumber,
 } from "./era.ts";
 export { withoutExpiredValues } from "./expired-values.ts";
-export {
-  clockWithout,
-  foldClock,
-  foldCountAfter,
-  hasReplaced,
-  isFoldOf,
-  wasFoldedSince,
-} from "./fold.ts";
+export { clockWithout, foldClock, foldCountAfter, hasReplaced, wasFoldedSince } from "./fold.ts";
 export { FOLLOWS_MAX, followedBy } from "./follows.ts";
 export { hasLiveValue, hasValue } from "./has-value.ts";
 export {
   compareStamps,
-  decodeStamp,
-  encodeStamp,
   type HlcStamp,
   laterStamp,
   MAX_WALL_MS,
   nextStamp,
   ZERO_STAMP,
 } from "./hlc-stamp.ts";
-export { HybridClock, type HybridClockOptions, type Mint } from "./hybrid-clock.ts";
-export { type LoneVersion, loneVersionOf } from "./lone-version.ts";
+export { HybridClock } from "./hybrid-clock.ts";
+export { loneVersionOf } from "./lone-version.ts";
 export {
   changedAtMs,
   EMPTY_VERSIONS,
@@ -64,17 +53,13 @@ export {
 } from "./merge.ts";
 export {
   claimsFuture,
-  type MintedSet,
-  type MintRequest,
   mint,
   mintContent,
   type RowToMint,
   seenByRepeat,
   versionOf,
 } from "./mint.ts";
-export { isOperationAt } from "./operation-id.ts";
-export { type Outline, outlineOf } from "./outline.ts";
-export { JoinedParts, partOfVersions, type VersionsPart } from "./part.ts";
+export { JoinedParts, partOfVersions } from "./part.ts";
 export { type Concern, PartlyDecoded } from "./partly-decoded.ts";
 export { RepeatedOperations } from "./repeated-operations.ts";
 export {
@@ -138,9 +123,4 @@ export {
   type VersionSet,
   type WriteContent,
 } from "./version.ts";
-export {
-  decodeVersions,
-  encodeVersions,
-  type Operations,
-  operationsOf,
-} from "./version-codec.ts";
+export { decodeVersions, encodeVersions, operationsOf } from "./version-codec.ts";

@@ -1,4 +1,5 @@
-import { compareDots, IntervalClock } from "@coterie/vector-clock";
+import { IntervalClock } from "@coterie/vector-clock";
+import { compareDots } from "@coterie/vector-clock/internal";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {

@@ -1,10 +1,5 @@
-import {
-  compareDots,
-  type Dot,
-  EMPTY_SET,
-  mergeSiblings,
-  type SiblingSet,
-} from "@coterie/vector-clock";
+import { type Dot, EMPTY_SET, mergeSiblings, type SiblingSet } from "@coterie/vector-clock";
+import { compareDots } from "@coterie/vector-clock/internal";
 import { dropFollowed } from "./follows.ts";
 import { compareStamps, type HlcStamp, laterStamp, ZERO_STAMP } from "./hlc-stamp.ts";
 import { collapseTwins, expandTwins } from "./twins.ts";

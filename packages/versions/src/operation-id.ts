@@ -43,16 +43,6 @@ function spell(from: number): string {
   return String.fromCharCode.apply(null, spelling);
 }
 
-/** Whether the 16 bytes from `at` are this `operationId`. The bytes are not converted to text. */
-export function isOperationAt(bytes: Uint8Array, at: number, operationId: string): boolean {
-  for (let i = 0; i < OPERATION_ID_BYTES; i++) {
-    const byte = bytes[at + i]!;
-    if (operationId.charCodeAt(2 * i) !== CODES[byte >>> 4]) return false;
-    if (operationId.charCodeAt(2 * i + 1) !== CODES[byte & 15]) return false;
-  }
-  return true;
-}
-
 /** Writes `operationId` as 16 bytes. */
 export function writeOperationId(writer: ByteWriter, operationId: string): void {
   let digits = 0;

@@ -1,5 +1,6 @@
 import { ByteReader } from "@coterie/core";
-import { compareDots, type Dot, type IntervalClock } from "@coterie/vector-clock";
+import type { Dot, IntervalClock } from "@coterie/vector-clock";
+import { compareDots } from "@coterie/vector-clock/internal";
 import { readCausality } from "./causality.ts";
 import { ENCODINGS, EXPIRES } from "./content-codec.ts";
 import { type EncodedPart, joinVersions } from "./encoded-set.ts";

@@ -1,4 +1,4 @@
-import { compareDots } from "@coterie/vector-clock";
+import { compareDots } from "@coterie/vector-clock/internal";
 import type { Version } from "./version.ts";
 
 /**

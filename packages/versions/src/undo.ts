@@ -10,7 +10,8 @@
 // same value is a later write. But what an undo brings back is a *copy*, which counts as the write that it copies. So
 // after an undo was undone, the key is as the window has left it, and the window can be undone again.
 import { ByteWriter, bytesEqual, encodeUtf8, xxh64 } from "@coterie/core";
-import { type ActorId, compareDots, type Dot, IntervalClock } from "@coterie/vector-clock";
+import { type ActorId, type Dot, IntervalClock } from "@coterie/vector-clock";
+import { compareDots } from "@coterie/vector-clock/internal";
 import { followedBy } from "./follows.ts";
 import { type HlcStamp, laterStamp, nextStamp } from "./hlc-stamp.ts";
 import { highestStamp, mergeVersions } from "./merge.ts";

@@ -1,5 +1,6 @@
 import { ByteReader, ByteWriter, CodecError } from "@coterie/core";
-import { type Dot, readActor, writeActor } from "@coterie/vector-clock";
+import type { Dot } from "@coterie/vector-clock";
+import { readActor, writeActor } from "@coterie/vector-clock/internal";
 import { readCausality, skipCausality, writeCausality } from "./causality.ts";
 import { contentFlags, readContent, writeContent } from "./content-codec.ts";
 import { FOLLOWS_MAX, readFollows, writeFollows } from "./follows.ts";

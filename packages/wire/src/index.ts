@@ -1,8 +1,8 @@
 // The functions that create, encode and decode messages must have the same version as the generated code.
-export { create, fromBinary, toBinary } from "@bufbuild/protobuf";
+export { create, toBinary } from "@bufbuild/protobuf";
 export { keyOfCall } from "./call-key.ts";
 export * from "./consumer-records.ts";
-export { encodeFrame, type FrameCodec, frameCodecOf } from "./frame-codec.ts";
+export { encodeFrame, frameCodecOf } from "./frame-codec.ts";
 export * from "./gen/coterie/v1/admin_pb.ts";
 export * from "./gen/coterie/v1/common_pb.ts";
 export * from "./gen/coterie/v1/kv_pb.ts";
@@ -18,9 +18,6 @@ export {
   commonProtocol,
   IDLE_HEARTBEAT_MS,
   PROTOCOL_VERSION,
-  PROTOCOLS,
-  type ProtocolRange,
-  type ProtocolsInHello,
   protocolsInHello,
   whyNoCommonProtocol,
 } from "./protocol-version.ts";

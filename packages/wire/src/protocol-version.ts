@@ -8,7 +8,7 @@ export interface ProtocolRange {
 }
 
 /** What this build speaks. */
-export const PROTOCOLS: ProtocolRange = { lowest: PROTOCOL_VERSION, highest: PROTOCOL_VERSION };
+const PROTOCOLS: ProtocolRange = { lowest: PROTOCOL_VERSION, highest: PROTOCOL_VERSION };
 
 /** The fields of a hello that tell the sender's versions. */
 export interface ProtocolsInHello {

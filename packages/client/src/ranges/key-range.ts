@@ -1,5 +1,6 @@
 import { compareBytes, compareTokens, encodeUtf8, isWellFormed, type Token } from "@coterie/core";
-import { keyToken, partitionOf } from "@coterie/hash-ring";
+import { partitionOf } from "@coterie/hash-ring";
+import { keyToken } from "@coterie/hash-ring/internal";
 import { CoterieError } from "../coterie-error.ts";
 import type { CallOptions, ReadOptions, WriteOptions } from "../options/call-options.ts";
 import type { GroupBounds } from "../requests/range-messages.ts";

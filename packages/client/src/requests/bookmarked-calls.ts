@@ -1,5 +1,5 @@
 import { Backoff, ByteWriter, compareTokens, type Token, xxh64 } from "@coterie/core";
-import { keyToken } from "@coterie/hash-ring";
+import { keyToken } from "@coterie/hash-ring/internal";
 import {
   covers,
   EMPTY_VERSIONS,

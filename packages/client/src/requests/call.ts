@@ -1,5 +1,5 @@
 import type { Clock, NodeId, Token } from "@coterie/core";
-import { keyToken } from "@coterie/hash-ring";
+import { keyToken } from "@coterie/hash-ring/internal";
 import type { ClientCall, ClientReply, ProcessTime } from "@coterie/wire";
 import type { CoterieError } from "../coterie-error.ts";
 import type { CallOptions } from "../options/call-options.ts";

@@ -1,4 +1,5 @@
-import { keyToken, partitionOf } from "@coterie/hash-ring";
+import { partitionOf } from "@coterie/hash-ring";
+import { keyToken } from "@coterie/hash-ring/internal";
 import { create, GetTopologyResponseSchema } from "@coterie/wire";
 import { expect, test } from "vitest";
 import { Topology } from "./topology.ts";

@@ -1,13 +1,12 @@
 import type { NodeId } from "@coterie/core";
 import { LEVEL_OF, TRAFFIC } from "@coterie/core";
-import { oldAndNewOwners } from "@coterie/hash-ring";
+import { oldAndNewOwners } from "@coterie/hash-ring/internal";
 import { transferMs } from "@coterie/peer-session";
-import {
-  type Failed,
-  type LinearizableCoordinator,
-  type LinearizableKey,
-  type ReadOutcome,
-  readableLinearizableState,
+import type {
+  Failed,
+  LinearizableCoordinator,
+  LinearizableKey,
+  ReadOutcome,
 } from "@coterie/quorum";
 import {
   decodeIntent,
@@ -17,6 +16,7 @@ import {
   isLedBy,
   type KeyStep,
   type Registers,
+  readableLinearizableState,
   type StepResult,
 } from "@coterie/quorum/internal";
 import {

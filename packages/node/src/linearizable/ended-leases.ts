@@ -1,10 +1,6 @@
 import { decodeUtf8, encodeUtf8, type RowKey, randomBytes, toHex } from "@coterie/core";
-import {
-  type LinearizableCoordinator,
-  type LinearizableKey,
-  type LinearizableState,
-  readableLinearizableState,
-} from "@coterie/quorum";
+import type { LinearizableCoordinator, LinearizableKey, LinearizableState } from "@coterie/quorum";
+import { readableLinearizableState } from "@coterie/quorum/internal";
 import { parseRowKey, rowKey, type ScannedLinearizableKey } from "@coterie/shard-engine";
 import { isLeaseBucket, QUEUE_PREFIX } from "@coterie/wire";
 import { bucketNameOf } from "../cluster/buckets/bucket-of-row.ts";

@@ -1,11 +1,11 @@
 import { bytesEqual, type NodeId, type RowKey } from "@coterie/core";
+import type { LinearizableKey, LinearizableState } from "@coterie/quorum";
 import {
   detailOf,
-  type LinearizableKey,
-  type LinearizableState,
+  fateOf,
+  type Registers,
   readableLinearizableState,
-} from "@coterie/quorum";
-import { fateOf, type Registers } from "@coterie/quorum/internal";
+} from "@coterie/quorum/internal";
 import { type LinearizableProposal, parseRowKey, partitionOfRow } from "@coterie/shard-engine";
 import {
   create,

@@ -1,5 +1,6 @@
 import { type Clock, type RowKey, surplusKeys, xxh64 } from "@coterie/core";
-import { type LinearizableState, readableLinearizableState } from "@coterie/quorum";
+import type { LinearizableState } from "@coterie/quorum";
+import { readableLinearizableState } from "@coterie/quorum/internal";
 import { isLeaseBucket } from "@coterie/wire";
 import { bucketNameOf } from "../cluster/buckets/bucket-of-row.ts";
 

@@ -2,12 +2,8 @@ import type { Compared, Comparison } from "@coterie/anti-entropy";
 import { type Ballot, compareBallots } from "@coterie/caspaxos";
 import { inLanes, type NodeId } from "@coterie/core";
 import { type Layout, layoutName, layoutsOf } from "@coterie/hash-ring/internal";
-import {
-  detailOf,
-  type LinearizableCoordinator,
-  type LinearizableKey,
-  type ReplicaCallOptions,
-} from "@coterie/quorum";
+import type { LinearizableCoordinator, LinearizableKey, ReplicaCallOptions } from "@coterie/quorum";
+import { detailOf } from "@coterie/quorum/internal";
 import type { ScannedLinearizableKey } from "@coterie/shard-engine";
 import { create, ScanLinearizableKeysSchema } from "@coterie/wire";
 import type { CoreWith } from "../cluster/core/core.ts";

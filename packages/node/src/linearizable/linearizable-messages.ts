@@ -1,6 +1,7 @@
 // Translates between the messages of linearizable keys and the types of `@coterie/quorum` and `@coterie/shard-engine`.
 import type { RowKey } from "@coterie/core";
-import { type Failed, type LinearizableState, visibleVersion } from "@coterie/quorum";
+import type { Failed, LinearizableState } from "@coterie/quorum";
+import { visibleVersion } from "@coterie/quorum/internal";
 import type { LinearizableProposal, PaxosReply, PaxosRequest } from "@coterie/shard-engine";
 import {
   Error_Code,

@@ -1,13 +1,12 @@
 import { type Ballot, compareBallots, majorityOf } from "@coterie/caspaxos";
 import { bytesEqual, compareBytes, inLanes, type NodeId } from "@coterie/core";
-import {
-  type Failed,
-  type LinearizableKey,
-  type LinearizablePlacement,
-  type LinearizableReplicas,
-  type LinearizableState,
-  type Receipt,
-  readableLinearizableState,
+import type {
+  Failed,
+  LinearizableKey,
+  LinearizablePlacement,
+  LinearizableReplicas,
+  LinearizableState,
+  Receipt,
 } from "@coterie/quorum";
 import {
   type Intents,
@@ -15,6 +14,7 @@ import {
   isExpired,
   mayHaveExpired,
   nodesOf,
+  readableLinearizableState,
   readVerdict,
 } from "@coterie/quorum/internal";
 import {

@@ -1,7 +1,8 @@
 import { create } from "@bufbuild/protobuf";
 import { encodeUtf8, type NodeId, SeededRandom } from "@coterie/core";
 import { VirtualTime } from "@coterie/core/testing";
-import { RingView, stableRing } from "@coterie/hash-ring";
+import { RingView } from "@coterie/hash-ring";
+import { stableRing } from "@coterie/hash-ring/internal";
 import type { LinearizableCoordinator } from "@coterie/quorum";
 import { rowKey } from "@coterie/shard-engine";
 import { PeerReplySchema, PutRequestSchema, PutResponseSchema } from "@coterie/wire";

@@ -1,15 +1,19 @@
 import { type NodeId, type Random, randomBytes, toHex } from "@coterie/core";
 import { ALL_REGIONS } from "@coterie/hash-ring/internal";
-import {
-  type ChangeOutcome,
-  type LinearizableContent,
-  type LinearizableCoordinator,
-  type LinearizableKey,
-  lastVersion,
-  type ReadOutcome,
-  visibleVersion,
+import type {
+  ChangeOutcome,
+  LinearizableContent,
+  LinearizableCoordinator,
+  LinearizableKey,
+  ReadOutcome,
 } from "@coterie/quorum";
-import { type Intents, mayHaveExpired, type VisibleRead } from "@coterie/quorum/internal";
+import {
+  type Intents,
+  lastVersion,
+  mayHaveExpired,
+  type VisibleRead,
+  visibleVersion,
+} from "@coterie/quorum/internal";
 import { homeRingOf } from "@coterie/shard-engine";
 import {
   type DeleteRequest,

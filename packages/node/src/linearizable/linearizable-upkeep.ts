@@ -1,11 +1,8 @@
 import type { RingView } from "@coterie/hash-ring";
 import { type Layout, layoutName, layoutsOf } from "@coterie/hash-ring/internal";
-import {
-  type LinearizableCoordinator,
-  type LinearizableReplicas,
-  summaryOfLinearizableState,
-} from "@coterie/quorum";
+import type { LinearizableCoordinator, LinearizableReplicas } from "@coterie/quorum";
 import type { Intents } from "@coterie/quorum/internal";
+import { summaryOfLinearizableState } from "@coterie/quorum/internal";
 import { LINEARIZABLE_RULES, type ScannedLinearizableKey } from "@coterie/shard-engine";
 import { create, LinearizableCallSchema, LinearizableStep } from "@coterie/wire";
 import type { CoreWith } from "../cluster/core/core.ts";

@@ -1,6 +1,7 @@
 import { encodeUtf8 } from "@coterie/core";
 import { applyChanges, encodeEntry } from "@coterie/data-types";
-import { RingView, stableRing } from "@coterie/hash-ring";
+import { RingView } from "@coterie/hash-ring";
+import { stableRing } from "@coterie/hash-ring/internal";
 import { partitionOfRow, rowKey, tokenOf } from "@coterie/shard-engine";
 import { IntervalClock } from "@coterie/vector-clock";
 import { decodeContextToken, EMPTY_VERSIONS } from "@coterie/versions";

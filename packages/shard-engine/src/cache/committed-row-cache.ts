@@ -1,5 +1,5 @@
 import type { RowKey } from "@coterie/core";
-import { decodeRingRecord } from "@coterie/hash-ring";
+import { decodeRingRecord } from "@coterie/hash-ring/internal";
 import { causalityOf } from "@coterie/versions";
 import type {
   LinearizableRead,

@@ -1,4 +1,5 @@
-import { encodeRingRecord, type RingRecord, stableRing } from "@coterie/hash-ring";
+import type { RingRecord } from "@coterie/hash-ring";
+import { encodeRingRecord, stableRing } from "@coterie/hash-ring/internal";
 import { decodeVersions, FIRST_ERA } from "@coterie/versions";
 import { describe, expect, test } from "vitest";
 import {

@@ -1,6 +1,6 @@
 import type { Token } from "@coterie/core";
-import type { TreeId, TreeShape } from "@coterie/merkle-tree";
-import type { Slice, SliceRequest } from "@coterie/merkle-tree/internal";
+import type { TreeShape } from "@coterie/merkle-tree";
+import type { Slice, SliceRequest, TreeId } from "@coterie/merkle-tree/internal";
 import type { Refused } from "./refusal.ts";
 
 /** What a comparison of replicas asks a shard about its leaves. */

@@ -57,7 +57,7 @@ export interface InstallRingCommand {
 }
 
 /** Stores a value that the node needs at its next start. Undefined deletes it. */
-export interface PutMetaCommand {
+interface PutMetaCommand {
   readonly type: "putMeta";
   /** Printable ASCII, short. */
   readonly key: string;

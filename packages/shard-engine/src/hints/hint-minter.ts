@@ -1,5 +1,5 @@
 import { type Clock, listNodeIds, type Random } from "@coterie/core";
-import { allowsWriteTimes } from "@coterie/hash-ring";
+import { allowsWriteTimes } from "@coterie/hash-ring/internal";
 import type { HybridClock } from "@coterie/versions";
 import { isRefused, type Refused } from "../commands/refusal.ts";
 import type { MintCommand, Minted } from "../commands/shard-commands.ts";

@@ -1,5 +1,5 @@
 import { encodeUtf8 } from "@coterie/core";
-import { encodeRingRecord } from "@coterie/hash-ring";
+import { encodeRingRecord } from "@coterie/hash-ring/internal";
 import { describe, expect, test } from "vitest";
 import { put, ROW, restart, ringOf, start, values } from "../../test/fixture.ts";
 import type { KeptHint, Staged } from "../commands/shard-commands.ts";

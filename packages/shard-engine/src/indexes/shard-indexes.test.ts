@@ -8,7 +8,7 @@ import {
   SeededRandom,
   toHex,
 } from "@coterie/core";
-import { encodeRingRecord, FEATURE_LEVEL, stableRing } from "@coterie/hash-ring";
+import { encodeRingRecord, FEATURE_LEVEL, stableRing } from "@coterie/hash-ring/internal";
 import { describe, expect, test } from "vitest";
 import { write } from "../../test/collection-fixture.ts";
 import { merge, mintOf, type Opened, put, restart, ringOf, start } from "../../test/fixture.ts";

@@ -1,5 +1,5 @@
 import { ByteReader, decodeUtf8, encodeUtf8 } from "@coterie/core";
-import { decodeRingRecord, encodeRingRecord } from "@coterie/hash-ring";
+import { decodeRingRecord, encodeRingRecord } from "@coterie/hash-ring/internal";
 import { expect, test } from "vitest";
 import { merge, mint, type Opened, put, restart, ringOf, start } from "../../test/fixture.ts";
 import { markAllRecovering } from "../offline-store.ts";

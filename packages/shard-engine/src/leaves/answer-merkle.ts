@@ -7,8 +7,8 @@ import {
   leafSum,
   MerkleTree,
   respond,
-  type TreeId,
 } from "@coterie/merkle-tree";
+import type { TreeId } from "@coterie/merkle-tree/internal";
 import { type Slice, type SliceRequest, sameDigest } from "@coterie/merkle-tree/internal";
 import { causalityOf } from "@coterie/versions";
 import type { MerkleAnswer, MerkleQuestion } from "../commands/merkle-question.ts";

@@ -1,5 +1,6 @@
 import { COUNTERS } from "@coterie/caspaxos";
-import { encodeRingRecord, type RingRecord, RingView, stableRing } from "@coterie/hash-ring";
+import { type RingRecord, RingView } from "@coterie/hash-ring";
+import { encodeRingRecord, stableRing } from "@coterie/hash-ring/internal";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type Opened, restart, ringOf, start } from "../../test/fixture.ts";

@@ -1,4 +1,5 @@
-import { RingView, stableRing } from "@coterie/hash-ring";
+import { RingView } from "@coterie/hash-ring";
+import { stableRing } from "@coterie/hash-ring/internal";
 import { expect, test } from "vitest";
 import { PrimaryPartitions } from "./primary-partitions.ts";
 

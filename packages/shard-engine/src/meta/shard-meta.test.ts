@@ -1,5 +1,6 @@
 import { encodeUtf8 } from "@coterie/core";
-import { encodeRingRecord, type RingRecord, stableRing } from "@coterie/hash-ring";
+import type { RingRecord } from "@coterie/hash-ring";
+import { encodeRingRecord, stableRing } from "@coterie/hash-ring/internal";
 import { describe, expect, test, vi } from "vitest";
 import { merge, put, ROW, readRow, restart, ringOf, start, values } from "../../test/fixture.ts";
 import { partitionOfRow } from "../row-format/row-key.ts";

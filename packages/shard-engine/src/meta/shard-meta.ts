@@ -7,7 +7,8 @@ import {
   isNodeId,
   type NodeId,
 } from "@coterie/core";
-import { decodeRingRecord, FEATURE_LEVEL, RingView } from "@coterie/hash-ring";
+import { RingView } from "@coterie/hash-ring";
+import { decodeRingRecord, FEATURE_LEVEL } from "@coterie/hash-ring/internal";
 import type { ActorId } from "@coterie/vector-clock";
 import { type Refused, refused } from "../commands/refusal.ts";
 import type { MetaEntry, SetRecoveringCommand } from "../commands/shard-commands.ts";

@@ -1,5 +1,6 @@
 import { bytesEqual, decodeOrUndefined, isNodeId } from "@coterie/core";
-import { decodeRingRecord, RingView } from "@coterie/hash-ring";
+import { RingView } from "@coterie/hash-ring";
+import { decodeRingRecord } from "@coterie/hash-ring/internal";
 import { type Refused, refused } from "../commands/refusal.ts";
 import type { InstallRingCommand } from "../commands/shard-commands.ts";
 import type { LinearizableStore } from "../linearizable/linearizable-store.ts";

@@ -1,5 +1,6 @@
 import { ByteReader, ByteWriter } from "@coterie/core";
-import { type Dot, readActor, writeActor } from "@coterie/vector-clock";
+import type { Dot } from "@coterie/vector-clock";
+import { readActor, writeActor } from "@coterie/vector-clock/internal";
 import { causalityOf } from "@coterie/versions";
 import { isRowKey, rowHashOf } from "./row-key.ts";
 import { CHECKSUM_BYTES, isSealed, seal } from "./seal.ts";

@@ -1,4 +1,5 @@
-import { decodeRingRecord, RingView } from "@coterie/hash-ring";
+import { RingView } from "@coterie/hash-ring";
+import { decodeRingRecord } from "@coterie/hash-ring/internal";
 import { describe, expect, test } from "vitest";
 import { mintOf, ROW, readRow, ringOf, start, values } from "../../test/fixture.ts";
 import { partitionOfRow } from "../row-format/row-key.ts";

@@ -1,5 +1,5 @@
 import { CLOCK_DIFFERENCE_MS_MAX, type Clock, type Random, type RowKey } from "@coterie/core";
-import { allowsWriteTimes } from "@coterie/hash-ring";
+import { allowsWriteTimes } from "@coterie/hash-ring/internal";
 import type { ActorId, DotInterval, IntervalClock } from "@coterie/vector-clock";
 import {
   decodeCausalityOf,

@@ -1,5 +1,5 @@
 import { decodeUtf8, LEVEL_OF, toHex } from "@coterie/core";
-import { readableLinearizableState } from "@coterie/quorum";
+import { readableLinearizableState } from "@coterie/quorum/internal";
 import {
   linearizableKeysOnDisk,
   parseRowKey,

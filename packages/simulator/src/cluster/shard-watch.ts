@@ -1,5 +1,6 @@
 import { bytesEqual, type NodeId, type RowKey } from "@coterie/core";
-import { decodeRingRecord, type RingRecord } from "@coterie/hash-ring";
+import type { RingRecord } from "@coterie/hash-ring";
+import { decodeRingRecord } from "@coterie/hash-ring/internal";
 import {
   type CollectionQuestion,
   type CommitResult,

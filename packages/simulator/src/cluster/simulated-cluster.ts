@@ -7,7 +7,8 @@ import {
   randomBytes,
   toHex,
 } from "@coterie/core";
-import { FEATURE_LEVEL, type RingView } from "@coterie/hash-ring";
+import type { RingView } from "@coterie/hash-ring";
+import { FEATURE_LEVEL } from "@coterie/hash-ring/internal";
 import type { Beginning } from "@coterie/node";
 import type { Bucket } from "@coterie/quorum";
 import { beginChange, type ChangeRequest } from "@coterie/rebalance";

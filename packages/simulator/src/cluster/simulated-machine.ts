@@ -7,7 +7,7 @@ import {
   type SeededRandom,
   toHex,
 } from "@coterie/core";
-import { FEATURE_LEVEL } from "@coterie/hash-ring";
+import { FEATURE_LEVEL } from "@coterie/hash-ring/internal";
 import { type Beginning, type CollectionOptions, type NodeEvent, StorageNode } from "@coterie/node";
 import type { ChannelEvents, Listener } from "@coterie/peer-session";
 import { Tick } from "@coterie/peer-session";

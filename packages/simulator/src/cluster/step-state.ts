@@ -1,4 +1,4 @@
-import { decodeRingRecord } from "@coterie/hash-ring";
+import { decodeRingRecord } from "@coterie/hash-ring/internal";
 import { STEPS_UNHEARD } from "@coterie/rebalance";
 import type { Staged, WriteCommand } from "@coterie/shard-engine";
 import type { ProtocolState } from "./protocol-state.ts";

@@ -1,6 +1,6 @@
 // What can be seen of transactions from outside: the steps that nodes send, and the marks on their disks.
 import { decodeUtf8 } from "@coterie/core";
-import { readableLinearizableState } from "@coterie/quorum";
+import { readableLinearizableState } from "@coterie/quorum/internal";
 import { linearizableKeysOnDisk } from "@coterie/shard-engine";
 import type { ExchangeRequest } from "@coterie/wire";
 import type { SimulatedMachine } from "./simulated-machine.ts";

@@ -50,10 +50,6 @@ export type HarmKind = (typeof HARM_KINDS)[number];
 export type FaultKind =
   (typeof FAULT_KINDS)[number] | (UpgradeFault | RegionCut | CellCrash | RingFault)["kind"];
 
-export function isFaultKind(text: string): text is FaultKind {
-  return (FAULT_KINDS as readonly string[]).includes(text);
-}
-
 /** One fault with everything about it that is random. It is undone after `forMs` or `downMs`. */
 export type Fault =
   | Harm

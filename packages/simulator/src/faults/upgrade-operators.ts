@@ -1,4 +1,4 @@
-import { FEATURE_LEVEL } from "@coterie/hash-ring";
+import { FEATURE_LEVEL } from "@coterie/hash-ring/internal";
 import { isFailure, type StorageNode } from "@coterie/node";
 import { Error_Code } from "@coterie/wire";
 import type { SimulatedCluster } from "../cluster/simulated-cluster.ts";

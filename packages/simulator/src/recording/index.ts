@@ -3,13 +3,8 @@ export type { LoggedEvent } from "../world/event-log.ts";
 export { eventsAbout, shorten } from "../world/timeline.ts";
 export {
   RECORDING_FORMAT,
-  type RecordedCall,
-  type RecordedCut,
   type RecordedEnd,
   type RecordedMessage,
-  type RecordedPlace,
-  type RecordedRing,
-  type RecordedRows,
   type RecordedState,
   type RecordedVersion,
   type RecordedViolation,

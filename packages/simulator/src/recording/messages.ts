@@ -1,8 +1,7 @@
 import { decodeReply, decodeRequest } from "@coterie/caspaxos";
 import { decodeUtf8, type NodeId, nodeIdsIn } from "@coterie/core";
 import type { CarriedFrame } from "@coterie/peer-session/testing";
-import { readableLinearizableState } from "@coterie/quorum";
-import { decodeIntent } from "@coterie/quorum/internal";
+import { decodeIntent, readableLinearizableState } from "@coterie/quorum/internal";
 import { parseRowKey } from "@coterie/shard-engine";
 import { operationsOf } from "@coterie/versions";
 import {

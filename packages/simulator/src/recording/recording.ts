@@ -31,7 +31,7 @@ export interface RecordedViolation extends Violation {
   readonly atMs: number | undefined;
 }
 
-export interface RecordedPlace {
+interface RecordedPlace {
   /** In the order of time. Each holds until the next one. */
   readonly states: readonly RecordedState[];
   /** What the disk has of a key, in the order of time. No versions: nothing any more. */
@@ -96,7 +96,7 @@ export interface RecordedCall {
   readonly operations: readonly string[];
 }
 
-export interface RecordedCut {
+interface RecordedCut {
   readonly from: number;
   readonly to: number;
   readonly fromMs: number;

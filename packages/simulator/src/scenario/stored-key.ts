@@ -1,7 +1,7 @@
 import type { NodeId, RowKey } from "@coterie/core";
 import { jsonOf } from "@coterie/data-types";
 import { itemHash } from "@coterie/merkle-tree";
-import { readableLinearizableState } from "@coterie/quorum";
+import { readableLinearizableState } from "@coterie/quorum/internal";
 import { linearizableKeysOnDisk, type MemorySnapshot, rowsOnDisk } from "@coterie/shard-engine";
 import { causalityOf, encodeVersions, type VersionSet } from "@coterie/versions";
 import { textOf } from "../clients/client-answer.ts";

@@ -10,7 +10,7 @@ import { causalityOf, encodeVersions } from "@coterie/versions";
 import { digestText } from "../world/event-log.ts";
 
 /** A node of a Merkle tree that has rows below it. */
-export interface TreeNode {
+interface TreeNode {
   readonly index: number;
   /** The checksum of the rows below this node. Replicas with the same rows there have the same checksum. */
   readonly digest: string;

@@ -1,4 +1,5 @@
-import { type Owner, type RingRecord, stableRing } from "@coterie/hash-ring";
+import type { Owner, RingRecord } from "@coterie/hash-ring";
+import { stableRing } from "@coterie/hash-ring/internal";
 import { expect, it } from "vitest";
 import { checkRegionReceipts } from "../../src/checkers/regions.ts";
 import { checkStaleReads } from "../../src/checkers/stale-reads.ts";

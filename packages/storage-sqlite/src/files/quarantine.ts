@@ -21,7 +21,7 @@ import {
 } from "./shard-files.ts";
 
 /** A shard that starts empty again. */
-export interface QuarantinedShard {
+interface QuarantinedShard {
   readonly shard: number;
   /** What was wrong, in one sentence. */
   readonly reason: string;

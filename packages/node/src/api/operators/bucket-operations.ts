@@ -1,6 +1,6 @@
 import type { NodeId } from "@coterie/core";
 import { LEVEL_OF, nodesInWords } from "@coterie/core";
-import { oldAndNewOwners } from "@coterie/hash-ring";
+import { oldAndNewOwners } from "@coterie/hash-ring/internal";
 import {
   type AlterBucketRequest,
   type AlterBucketResponse,

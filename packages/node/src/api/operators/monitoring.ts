@@ -20,7 +20,7 @@ import { storedIn } from "./node-reporter.ts";
 import { recoveringCount } from "./recovering-count.ts";
 
 /** What is wrong with a degraded node. A disk that is only slow counts as `slow`. */
-export type Trouble = "disk" | "clock" | "slow";
+type Trouble = "disk" | "clock" | "slow";
 
 /** Another node, as this one sees it. */
 export interface SeenNode {

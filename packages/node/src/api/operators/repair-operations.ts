@@ -2,7 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import type { RepairRequest } from "@coterie/anti-entropy";
 import type { NodeId } from "@coterie/core";
 import { nodesInWords } from "@coterie/core";
-import { oldAndNewOwners } from "@coterie/hash-ring";
+import { oldAndNewOwners } from "@coterie/hash-ring/internal";
 import {
   Error_Code,
   type GetRepairResponse,

@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import type { NodeId } from "@coterie/core";
 import { nodesInWords } from "@coterie/core";
-import { oldAndNewOwners } from "@coterie/hash-ring";
+import { oldAndNewOwners } from "@coterie/hash-ring/internal";
 import type { RingReports } from "@coterie/rebalance";
 import { wayOut } from "@coterie/rebalance";
 import {

@@ -1,5 +1,6 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
-import { FEATURE_LEVEL, RingView, stableRing } from "@coterie/hash-ring";
+import { RingView } from "@coterie/hash-ring";
+import { FEATURE_LEVEL, stableRing } from "@coterie/hash-ring/internal";
 import { type NodeStatus, NodeStatusSchema } from "@coterie/wire";
 import { expect, test } from "vitest";
 import { UpgradeOperations } from "./upgrade-operations.ts";

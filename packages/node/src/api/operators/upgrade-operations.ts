@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import type { NodeId } from "@coterie/core";
-import { FEATURE_LEVEL } from "@coterie/hash-ring";
+import { FEATURE_LEVEL } from "@coterie/hash-ring/internal";
 import { type RingRegister, raiseFeatureLevel } from "@coterie/rebalance";
 import {
   type FinalizeUpgradeResponse,

@@ -1,6 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import type { NodeId } from "@coterie/core";
-import { RingView, stableRing } from "@coterie/hash-ring";
+import { RingView } from "@coterie/hash-ring";
+import { stableRing } from "@coterie/hash-ring/internal";
 import type { MetaEntry } from "@coterie/shard-engine";
 import { Error_Code, PeerReplySchema, UserSchema, type UserSync } from "@coterie/wire";
 import { expect, test } from "vitest";

@@ -1,4 +1,4 @@
-import { INTERVAL_MS as COMPARISON_INTERVAL_MS } from "@coterie/anti-entropy";
+import { INTERVAL_MS as COMPARISON_INTERVAL_MS } from "@coterie/anti-entropy/internal";
 import type { NodeId } from "@coterie/core";
 import { Coordinator } from "@coterie/quorum";
 import type { LocalState } from "../../local/storage/local-state.ts";

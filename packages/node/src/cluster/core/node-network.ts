@@ -1,5 +1,5 @@
 import { type NodeId, toHex } from "@coterie/core";
-import { FEATURE_LEVEL } from "@coterie/hash-ring";
+import { FEATURE_LEVEL } from "@coterie/hash-ring/internal";
 import type { LocalState } from "../../local/storage/local-state.ts";
 import type { NodePorts } from "../../node-ports.ts";
 import type { StorageNodeConfig } from "../../storage-node-config.ts";

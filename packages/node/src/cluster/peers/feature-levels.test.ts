@@ -1,4 +1,4 @@
-import { FEATURE_LEVEL } from "@coterie/hash-ring";
+import { FEATURE_LEVEL } from "@coterie/hash-ring/internal";
 import { expect, test } from "vitest";
 import { VERSION } from "../../version.ts";
 import { featureLevelKnownBy, releaseOf } from "./feature-levels.ts";

@@ -1,5 +1,6 @@
 import { LEVEL_OF, RELEASE_OF_LEVEL } from "@coterie/core";
-import { FEATURE_LEVEL, type RingRecord } from "@coterie/hash-ring";
+import type { RingRecord } from "@coterie/hash-ring";
+import { FEATURE_LEVEL } from "@coterie/hash-ring/internal";
 import type { NodeHello } from "@coterie/wire";
 
 /** The first release that knows the level. */

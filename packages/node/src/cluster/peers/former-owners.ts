@@ -1,6 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { bytesEqual, fraction, type NodeId } from "@coterie/core";
-import { oldAndNewOwners, type RingRecord } from "@coterie/hash-ring";
+import type { RingRecord } from "@coterie/hash-ring";
+import { oldAndNewOwners } from "@coterie/hash-ring/internal";
 import { PeerLink } from "@coterie/peer-session";
 import {
   type NodeHello,

@@ -1,5 +1,6 @@
 import type { Identity } from "@coterie/core";
-import { RingView, stableRing } from "@coterie/hash-ring";
+import { RingView } from "@coterie/hash-ring";
+import { stableRing } from "@coterie/hash-ring/internal";
 import { create, NodeHelloSchema } from "@coterie/wire";
 import { expect, test } from "vitest";
 import { removalNoticeIn, whyRemovedIsRefused } from "./removed-node.ts";

@@ -6,7 +6,8 @@ import {
   type NodeId,
   type RowKey,
 } from "@coterie/core";
-import { type Bucket, detailOf } from "@coterie/quorum";
+import type { Bucket } from "@coterie/quorum";
+import { detailOf } from "@coterie/quorum/internal";
 import { decodeCausality, decodeCausalityOf, subsumes } from "@coterie/versions";
 import type { Obstacle } from "../../local/background/obstacle.ts";
 import { bucketOfRow, isDroppedRow } from "../buckets/bucket-of-row.ts";

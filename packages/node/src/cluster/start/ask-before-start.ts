@@ -1,6 +1,7 @@
 // Asks the other nodes whether they would refuse this one, before it has written anything.
 import { bytesEqual, type Identity, type NodeId, sleep } from "@coterie/core";
-import { oldAndNewOwners, type RingRecord } from "@coterie/hash-ring";
+import type { RingRecord } from "@coterie/hash-ring";
+import { oldAndNewOwners } from "@coterie/hash-ring/internal";
 import type { NodeHello } from "@coterie/wire";
 import type { Lives } from "../../local/storage/lives.ts";
 import type { Cluster } from "../peers/cluster.ts";

@@ -1,5 +1,6 @@
 import { VirtualTime } from "@coterie/core/testing";
-import { RingView, stableRing } from "@coterie/hash-ring";
+import { RingView } from "@coterie/hash-ring";
+import { stableRing } from "@coterie/hash-ring/internal";
 import { create, NodeHelloSchema } from "@coterie/wire";
 import { expect, test } from "vitest";
 import type { NodeEvent } from "../../node-event.ts";

@@ -1,6 +1,7 @@
 // The refusals of a start that are found before anything is written.
 import { CodecError, type NodeId, randomBytes } from "@coterie/core";
-import { FEATURE_LEVEL, type Owner, oldAndNewOwners, type RingRecord } from "@coterie/hash-ring";
+import type { Owner, RingRecord } from "@coterie/hash-ring";
+import { FEATURE_LEVEL, oldAndNewOwners } from "@coterie/hash-ring/internal";
 import type { MetaEntry } from "@coterie/shard-engine";
 import { Lives } from "../../local/storage/lives.ts";
 import type { NodeBirth } from "../../local/storage/node-birth.ts";

@@ -1,6 +1,6 @@
 import type { NodeId } from "@coterie/core";
-import { type Owner, type RingRecord, stableRing } from "@coterie/hash-ring";
-import { whyNoClusterRing, whyTooFewOwners } from "@coterie/hash-ring/internal";
+import type { Owner, RingRecord } from "@coterie/hash-ring";
+import { stableRing, whyNoClusterRing, whyTooFewOwners } from "@coterie/hash-ring/internal";
 import { withCells } from "@coterie/rebalance";
 import { StartRefused } from "../../local/storage/node-facts.ts";
 

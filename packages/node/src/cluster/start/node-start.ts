@@ -2,8 +2,8 @@
 
 import { founders } from "@coterie/caspaxos";
 import { assert, LEVEL_OF, type NodeId, randomBytes, sleep, toHex } from "@coterie/core";
-import { oldAndNewOwners, type RingRecord } from "@coterie/hash-ring";
-import { hasSeveralRegions } from "@coterie/hash-ring/internal";
+import type { RingRecord } from "@coterie/hash-ring";
+import { hasSeveralRegions, oldAndNewOwners } from "@coterie/hash-ring/internal";
 import { STEPS_UNHEARD } from "@coterie/rebalance";
 import type { JoinResponse, NodeHello } from "@coterie/wire";
 import type { JoinedCluster } from "../../local/storage/node-birth.ts";

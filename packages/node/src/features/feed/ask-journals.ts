@@ -1,6 +1,6 @@
 import type { NodeId } from "@coterie/core";
-import { oldAndNewOwners, type RingRecord } from "@coterie/hash-ring";
-import { regionsOf } from "@coterie/hash-ring/internal";
+import type { RingRecord } from "@coterie/hash-ring";
+import { oldAndNewOwners, regionsOf } from "@coterie/hash-ring/internal";
 import type { Feed } from "@coterie/shard-engine";
 import {
   create,

@@ -1,6 +1,7 @@
 import { majorityOf } from "@coterie/caspaxos";
 import { bytesEqual, LEVEL_OF, nodesInWords } from "@coterie/core";
-import { oldAndNewOwners, type RingRecord, RingView } from "@coterie/hash-ring";
+import { type RingRecord, RingView } from "@coterie/hash-ring";
+import { oldAndNewOwners } from "@coterie/hash-ring/internal";
 import type { Bucket } from "@coterie/quorum";
 import { mayHaveExpired } from "@coterie/quorum/internal";
 import type { Feed } from "@coterie/shard-engine";

@@ -1,5 +1,6 @@
 import { ByteReader, type NodeId, type RowKey } from "@coterie/core";
-import { oldAndNewOwners, type RingRecord, RingView } from "@coterie/hash-ring";
+import { type RingRecord, RingView } from "@coterie/hash-ring";
+import { oldAndNewOwners } from "@coterie/hash-ring/internal";
 import { type Feed, homeOfFeed } from "@coterie/shard-engine";
 import { type AwaitJournal, AwaitJournalSchema, create, type JournalPage } from "@coterie/wire";
 import { mostInOneRegion } from "../../cluster/peers/request-region.ts";

@@ -1,12 +1,12 @@
 import { type Ballot, compareBallots } from "@coterie/caspaxos";
 import { bytesEqual, type NodeId, type RowKey } from "@coterie/core";
+import type { LinearizableKey, LinearizableState, ReadOutcome } from "@coterie/quorum";
 import {
-  type LinearizableKey,
-  type LinearizableState,
-  type ReadOutcome,
+  isExpired,
+  nodesOf,
   readableLinearizableState,
-} from "@coterie/quorum";
-import { isExpired, nodesOf, readVerdict } from "@coterie/quorum/internal";
+  readVerdict,
+} from "@coterie/quorum/internal";
 import { type LinearizableProposal, partitionOfRow } from "@coterie/shard-engine";
 import { create, ScanLinearizableKeysSchema } from "@coterie/wire";
 import type { CoreWith } from "../../cluster/core/core.ts";

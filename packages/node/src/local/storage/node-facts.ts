@@ -7,7 +7,8 @@ import {
   type NodeId,
   type Random,
 } from "@coterie/core";
-import { decodeRingRecord, type RingRecord } from "@coterie/hash-ring";
+import type { RingRecord } from "@coterie/hash-ring";
+import { decodeRingRecord } from "@coterie/hash-ring/internal";
 import { decodeBirth, drawNodeId, encodeBirth, type NodeBirth, newBirth } from "./node-birth.ts";
 import type { NodeStore } from "./node-store.ts";
 import {

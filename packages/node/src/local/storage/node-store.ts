@@ -1,6 +1,7 @@
 import { assert, type Clock, type NodeId, type RowKey, type Token } from "@coterie/core";
-import { encodeRingRecord, type RingRecord } from "@coterie/hash-ring";
-import type { TreeId } from "@coterie/merkle-tree";
+import type { RingRecord } from "@coterie/hash-ring";
+import { encodeRingRecord } from "@coterie/hash-ring/internal";
+import type { TreeId } from "@coterie/merkle-tree/internal";
 import {
   type AdoptEraCommand,
   type AnswerTo,

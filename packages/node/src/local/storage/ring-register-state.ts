@@ -14,7 +14,8 @@ import {
   isNodeId,
   type NodeId,
 } from "@coterie/core";
-import { decodeRingRecord, encodeRingRecord, type RingRecord } from "@coterie/hash-ring";
+import type { RingRecord } from "@coterie/hash-ring";
+import { decodeRingRecord, encodeRingRecord } from "@coterie/hash-ring/internal";
 
 const FORMAT = 1;
 

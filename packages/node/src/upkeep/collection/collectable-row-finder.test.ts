@@ -1,6 +1,7 @@
 import type { Token } from "@coterie/core";
 import { VirtualTime } from "@coterie/core/testing";
-import { RingView, stableRing } from "@coterie/hash-ring";
+import { RingView } from "@coterie/hash-ring";
+import { stableRing } from "@coterie/hash-ring/internal";
 import { type Candidate, rowKey } from "@coterie/shard-engine";
 import { expect, test } from "vitest";
 import { defaultBucket } from "../../cluster/buckets/bucket-definition.ts";

@@ -6,7 +6,7 @@ import {
   type Token,
   xxh64,
 } from "@coterie/core";
-import type { TreeId } from "@coterie/merkle-tree";
+import type { TreeId } from "@coterie/merkle-tree/internal";
 import { type Candidate, type CollectableRow, isDeletable } from "@coterie/shard-engine";
 import { bucketOfRow } from "../../cluster/buckets/bucket-of-row.ts";
 import { replicationFactorsOf } from "../../cluster/buckets/bucket-rules.ts";

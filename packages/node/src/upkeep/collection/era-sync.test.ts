@@ -1,6 +1,7 @@
 import type { NodeId } from "@coterie/core";
 import { VirtualTime } from "@coterie/core/testing";
-import { RingView, stableRing } from "@coterie/hash-ring";
+import { RingView } from "@coterie/hash-ring";
+import { stableRing } from "@coterie/hash-ring/internal";
 import { type Era, FIRST_ERA } from "@coterie/versions";
 import { CollectionResultSchema, create, PeerReplySchema } from "@coterie/wire";
 import { expect, test } from "vitest";

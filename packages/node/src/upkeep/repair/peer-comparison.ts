@@ -23,8 +23,8 @@ import {
   encodeExchangeRequest,
   type Item,
   MerkleTree,
-  type TreeId,
 } from "@coterie/merkle-tree";
+import type { TreeId } from "@coterie/merkle-tree/internal";
 import type { Bucket } from "@coterie/quorum";
 import { causalityOf, type Era } from "@coterie/versions";
 import { CompareRootsSchema, ExchangeLeavesSchema } from "@coterie/wire";

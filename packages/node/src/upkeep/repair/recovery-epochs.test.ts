@@ -1,4 +1,5 @@
-import { type RingRecord, RingView, stableRing } from "@coterie/hash-ring";
+import { type RingRecord, RingView } from "@coterie/hash-ring";
+import { stableRing } from "@coterie/hash-ring/internal";
 import type { ChangeVerdict } from "@coterie/rebalance";
 import { beforeEach, describe, expect, test } from "vitest";
 import type { RecoveringPartition } from "../../local/storage/node-store.ts";

@@ -1,5 +1,5 @@
 import { LAST_EPOCH, nodesInWords, sleep, type Timers } from "@coterie/core";
-import { oldAndNewOwners } from "@coterie/hash-ring";
+import { oldAndNewOwners } from "@coterie/hash-ring/internal";
 import {
   type NewestRecord,
   type ReplaceOutcome,

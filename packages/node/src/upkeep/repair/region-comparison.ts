@@ -4,10 +4,10 @@ import {
   type ComparePorts,
   type Comparison,
   compareReplicas,
-  INTERVAL_MS,
 } from "@coterie/anti-entropy";
+import { INTERVAL_MS } from "@coterie/anti-entropy/internal";
 import { inLanes, type NodeId } from "@coterie/core";
-import type { TreeId } from "@coterie/merkle-tree";
+import type { TreeId } from "@coterie/merkle-tree/internal";
 import { replicationFactorsOf } from "../../cluster/buckets/bucket-rules.ts";
 import type { CoreWith } from "../../cluster/core/core.ts";
 import type { LinearizableComparison } from "../../linearizable/linearizable-comparison.ts";

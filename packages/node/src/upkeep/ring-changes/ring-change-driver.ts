@@ -1,4 +1,5 @@
-import { oldAndNewOwners, type RingRecord, RingView } from "@coterie/hash-ring";
+import { type RingRecord, RingView } from "@coterie/hash-ring";
+import { oldAndNewOwners } from "@coterie/hash-ring/internal";
 import { nextStep } from "@coterie/rebalance";
 import type { CoreWith } from "../../cluster/core/core.ts";
 import { PassLoop } from "../../local/background/pass-loop.ts";

@@ -1,5 +1,5 @@
 import type { NodeId } from "@coterie/core";
-import { oldAndNewOwners } from "@coterie/hash-ring";
+import { oldAndNewOwners } from "@coterie/hash-ring/internal";
 import { type Bucket, BucketMode } from "@coterie/wire";
 import type { SimulatedCluster } from "../../cluster/simulated-cluster.ts";
 import type { World } from "../../world/world.ts";

@@ -1,6 +1,6 @@
 import type { Store } from "@coterie/client/core";
 import { below, randomBytes, toHex } from "@coterie/core";
-import { keyToken } from "@coterie/hash-ring";
+import { keyToken } from "@coterie/hash-ring/internal";
 import { linearizableKeysOnDisk, rowsOnDisk } from "@coterie/shard-engine";
 import { decodeContextToken } from "@coterie/versions";
 import { type Bucket, BucketMode, type GetResponse, type Receipt } from "@coterie/wire";

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { FEATURE_LEVEL } from "@coterie/hash-ring";
+import { FEATURE_LEVEL } from "@coterie/hash-ring/internal";
 import { isFailure, type NodeEvent } from "@coterie/node";
 import { PeerLink } from "@coterie/peer-session";
 import {

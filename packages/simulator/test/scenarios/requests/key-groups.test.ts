@@ -1,6 +1,6 @@
 import { counter, type LiveKey, type Store, set } from "@coterie/client/core";
 import { encodeUtf8 } from "@coterie/core";
-import { keyToken } from "@coterie/hash-ring";
+import { keyToken } from "@coterie/hash-ring/internal";
 import { partitionOfRow, rowKey, rowsOnDisk, tokenOf } from "@coterie/shard-engine";
 import {
   create,

@@ -1,6 +1,6 @@
 // Each test runs into a limit of a cluster or a value, checks what the message advises, and does that.
 import { map, register, type Store, type StoreOptions, set } from "@coterie/client/core";
-import { FEATURE_LEVEL } from "@coterie/hash-ring";
+import { FEATURE_LEVEL } from "@coterie/hash-ring/internal";
 import { afterEach, expect, it } from "vitest";
 import { CounterLoad } from "../../../src/clients/counter-load.ts";
 import { SdkProcess } from "../../../src/clients/sdk-process.ts";

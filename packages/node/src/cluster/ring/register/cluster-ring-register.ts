@@ -1,6 +1,7 @@
 import type { NodeId } from "@coterie/core";
 import { epochWarning, LAST_EPOCH, nodesInWords } from "@coterie/core";
-import { oldAndNewOwners, type RingRecord } from "@coterie/hash-ring";
+import type { RingRecord } from "@coterie/hash-ring";
+import { oldAndNewOwners } from "@coterie/hash-ring/internal";
 import type { NewestRecord, ReplaceOutcome, RingRegister } from "@coterie/rebalance";
 import {
   givenUpOwners,

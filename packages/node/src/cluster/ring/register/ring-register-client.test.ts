@@ -1,7 +1,7 @@
 import { founders } from "@coterie/caspaxos";
 import { SeededRandom } from "@coterie/core";
 import { VirtualTime } from "@coterie/core/testing";
-import { stableRing } from "@coterie/hash-ring";
+import { stableRing } from "@coterie/hash-ring/internal";
 import { MemoryStore, markAllRecovering, ShardEngine } from "@coterie/shard-engine";
 import { LocalMailbox } from "@coterie/shard-engine/local";
 import { describe, expect, test } from "vitest";

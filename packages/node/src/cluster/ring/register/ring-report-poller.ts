@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import type { NodeId } from "@coterie/core";
-import { oldAndNewOwners } from "@coterie/hash-ring";
+import { oldAndNewOwners } from "@coterie/hash-ring/internal";
 import type { NodeRingReport, RingReports } from "@coterie/rebalance";
 import { RingReportRequestSchema } from "@coterie/wire";
 import { reportFromWire } from "../../../local/wire/ring-report.ts";

@@ -1,5 +1,5 @@
 import { nodesInWords } from "@coterie/core";
-import { oldAndNewOwners } from "@coterie/hash-ring";
+import { oldAndNewOwners } from "@coterie/hash-ring/internal";
 import { stepToEpoch } from "@coterie/rebalance";
 import { Error_Code } from "@coterie/wire";
 import type { CoreWith } from "../../../cluster/core/core.ts";

@@ -1,7 +1,13 @@
 import { type NodeId, type RowKey, toHex } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
-import { type LinearizableState, readableLinearizableState } from "@coterie/quorum";
-import { type CutVote, cutVerdict, decidingRowOf, settled } from "@coterie/quorum/internal";
+import type { LinearizableState } from "@coterie/quorum";
+import {
+  type CutVote,
+  cutVerdict,
+  decidingRowOf,
+  readableLinearizableState,
+  settled,
+} from "@coterie/quorum/internal";
 import { partitionOfRow } from "@coterie/shard-engine";
 import type { Cut, SnapshotKey } from "@coterie/wire";
 import { AS_TRANSFER, TRANSFER_WORK_MS } from "../../../cluster/peers/transfer-window.ts";

@@ -1,7 +1,8 @@
 import { clone } from "@bufbuild/protobuf";
 import type { NodeId } from "@coterie/core";
 import { nodesInWords } from "@coterie/core";
-import { oldAndNewOwners, type RingView } from "@coterie/hash-ring";
+import type { RingView } from "@coterie/hash-ring";
+import { oldAndNewOwners } from "@coterie/hash-ring/internal";
 import {
   create,
   type JournalProgress,

@@ -1,5 +1,6 @@
 import { randomBytes, toHex } from "@coterie/core";
-import { type LinearizableContent, type LinearizableKey, visibleVersion } from "@coterie/quorum";
+import type { LinearizableContent, LinearizableKey } from "@coterie/quorum";
+import { visibleVersion } from "@coterie/quorum/internal";
 import { decodeVersions } from "@coterie/versions";
 import type { Obstacle } from "../../../local/background/obstacle.ts";
 import { KEY_TIMEOUT_MS, type LinearizableRowsParts } from "../scan/linearizable-rows.ts";

@@ -1,6 +1,7 @@
 import { encodeUtf8, type NodeId } from "@coterie/core";
 import { VirtualTime } from "@coterie/core/testing";
-import { RingView, stableRing } from "@coterie/hash-ring";
+import { RingView } from "@coterie/hash-ring";
+import { stableRing } from "@coterie/hash-ring/internal";
 import type { ReplicaWrite } from "@coterie/quorum";
 import { rowKey } from "@coterie/shard-engine";
 import { decodeVersions, type Era } from "@coterie/versions";

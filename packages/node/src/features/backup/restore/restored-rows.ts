@@ -1,13 +1,9 @@
 import type { Clock, NodeId } from "@coterie/core";
 import { LEVEL_OF } from "@coterie/core";
-import { allowsWriteTimes, type RingRecord } from "@coterie/hash-ring";
-import {
-  type Bucket,
-  detailOf,
-  forStrictQuorum,
-  type Placement,
-  type ReplicaWrite,
-} from "@coterie/quorum";
+import type { RingRecord } from "@coterie/hash-ring";
+import { allowsWriteTimes } from "@coterie/hash-ring/internal";
+import type { Bucket, Placement, ReplicaWrite } from "@coterie/quorum";
+import { detailOf, forStrictQuorum } from "@coterie/quorum/internal";
 import { partitionOfRow, WRONG_ERA } from "@coterie/shard-engine";
 import { decodeVersions, type Era, encodeVersions } from "@coterie/versions";
 import type { Cluster } from "../../../cluster/peers/cluster.ts";

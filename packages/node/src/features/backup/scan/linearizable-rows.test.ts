@@ -1,6 +1,7 @@
 import { assert, compareBytes, encodeUtf8, type NodeId, SeededRandom, toHex } from "@coterie/core";
 import { VirtualTime } from "@coterie/core/testing";
-import { RingView, stableRing } from "@coterie/hash-ring";
+import { RingView } from "@coterie/hash-ring";
+import { stableRing } from "@coterie/hash-ring/internal";
 import { Transactions } from "@coterie/quorum/internal";
 import { rowKey } from "@coterie/shard-engine";
 import {

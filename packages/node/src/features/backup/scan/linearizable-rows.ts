@@ -2,17 +2,17 @@ import { type Ballot, compareBallots } from "@coterie/caspaxos";
 import { compareBytes, type NodeId, type RowKey, toHex } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
 import { type Layout, layoutName, layoutOfBucket, layoutsOf } from "@coterie/hash-ring/internal";
-import {
-  type LinearizableContent,
-  type LinearizableCoordinator,
-  type LinearizableKey,
-  type LinearizableState,
-  readableLinearizableState,
+import type {
+  LinearizableContent,
+  LinearizableCoordinator,
+  LinearizableKey,
+  LinearizableState,
 } from "@coterie/quorum";
 import {
   decidingRowOf,
   isExpired,
   type Registers,
+  readableLinearizableState,
   type Transactions,
 } from "@coterie/quorum/internal";
 import {

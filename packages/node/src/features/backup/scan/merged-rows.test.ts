@@ -1,6 +1,7 @@
 import { decodeUtf8, encodeUtf8, type NodeId } from "@coterie/core";
 import { VirtualTime } from "@coterie/core/testing";
-import { RingView, stableRing } from "@coterie/hash-ring";
+import { RingView } from "@coterie/hash-ring";
+import { stableRing } from "@coterie/hash-ring/internal";
 import { rowKey } from "@coterie/shard-engine";
 import { IntervalClock } from "@coterie/vector-clock";
 import { causalityOf, decodeVersions, type Era, encodeVersions, mint } from "@coterie/versions";

@@ -1,5 +1,6 @@
 import { bytesEqual, compareBytes, type NodeId, type RowKey, sleep } from "@coterie/core";
-import { oldAndNewOwners, type RingView } from "@coterie/hash-ring";
+import type { RingView } from "@coterie/hash-ring";
+import { oldAndNewOwners } from "@coterie/hash-ring/internal";
 import {
   causalityOf,
   decodeCausality,

@@ -184,14 +184,14 @@ class BusyKey {
       }
       case "close":
         if (!mayClose) return [node];
-        return [{ ...node, era: { ...era, collected: era.swept } }, { type: "close" }];
+        return [{ ...node, era: { ...era, lastClosed: era.swept } }, { type: "close" }];
       case "delete": {
         const { seen, present } = row;
         const folded =
           this.#takes === "dot"
             ? { seen: seen & ~OLD, present }
             : { seen, present: present & ~NOTE };
-        const after = era.collected > 0 && this.#agrees(row) ? { ...node, row: folded } : node;
+        const after = era.lastClosed > 0 && this.#agrees(row) ? { ...node, row: folded } : node;
         return [after, { type: "delete", deleted: 0, folded: 1 }];
       }
     }
@@ -207,10 +207,10 @@ class BusyKey {
 /** The node after it has merged a row of an era, or refused it. */
 function merged(node: Node, row: Row, era: Era): Node {
   if (predatesClosedRound(era, node.era)) return node;
-  const collected = Math.max(era.collected, node.era.collected);
-  const held = hasMissedRound(node.era, collected) ? NOTHING : node.row;
-  const swept = Math.max(node.era.swept, collected);
-  return { ...node, row: row === NOTHING ? held : merge(held, row), era: { swept, collected } };
+  const lastClosed = Math.max(era.lastClosed, node.era.lastClosed);
+  const held = hasMissedRound(node.era, lastClosed) ? NOTHING : node.row;
+  const swept = Math.max(node.era.swept, lastClosed);
+  return { ...node, row: row === NOTHING ? held : merge(held, row), era: { swept, lastClosed } };
 }
 
 /** `taken` counts the states in which the round has done its work. `without` is a rule that is taken away. */

@@ -54,7 +54,7 @@ export class Model {
     if (state.fault !== null) return state.fault;
     for (const node of PRIMARIES) {
       const { row, era } = state[node];
-      const isBack = (row.present & OLD_VALUE) !== 0 && era.collected > 0;
+      const isBack = (row.present & OLD_VALUE) !== 0 && era.lastClosed > 0;
       if (isBack) return `the old value is back at ${node}`;
     }
     // Node `a` has led the write, and never loses its disk.
@@ -93,15 +93,15 @@ export class Model {
     if (this.#has("versions of old eras are refused") && predatesClosedRound(era, replica.era)) {
       return replica;
     }
-    const collected = Math.max(era.collected, replica.era.collected);
-    const swept = Math.max(replica.era.swept, collected);
+    const lastClosed = Math.max(era.lastClosed, replica.era.lastClosed);
+    const swept = Math.max(replica.era.swept, lastClosed);
     const discards =
-      hasMissedRound(replica.era, era.collected) &&
+      hasMissedRound(replica.era, era.lastClosed) &&
       this.#has("a node that missed a round discards its rows");
     const held = discards ? { row: NOTHING, hasOther: false } : replica;
     return {
       ...replica,
-      era: { swept, collected },
+      era: { swept, lastClosed },
       row: merge(held.row, row),
       hasOther: held.hasOther || hasOther,
     };
@@ -135,8 +135,8 @@ export class Model {
     if (hint === null) return [];
     const adoptsEra =
       this.#shortcut === "the fallback delivers its hints when it returns" &&
-      hasMissedRound(state.c.era, Math.max(state.a.era.collected, state.b.era.collected));
-    const era = adoptsEra ? { swept: ROUND, collected: ROUND } : state.c.era;
+      hasMissedRound(state.c.era, Math.max(state.a.era.lastClosed, state.b.era.lastClosed));
+    const era = adoptsEra ? { swept: ROUND, lastClosed: ROUND } : state.c.era;
     const hasHint = (node: Primary): boolean =>
       state[node].hasOther && subsumes(state[node].row, hint.row);
     // If a primary has collected since, the hint comes from an old copy of the disk.
@@ -198,12 +198,12 @@ export class Model {
     if (reading === null) return [];
     const { row, era } = state.b;
     const common = commonEra(reading.era, era);
-    const isOfTwoEras = common.swept < common.collected;
+    const isOfTwoEras = common.swept < common.lastClosed;
     if (isOfTwoEras && this.#has("a read uses answers of one era only")) {
       return [{ ...state, reading: null }];
     }
     const merged = merge(reading.row, row);
-    const isBack = (merged.present & OLD_VALUE) !== 0 && era.collected > 0;
+    const isBack = (merged.present & OLD_VALUE) !== 0 && era.lastClosed > 0;
     if (isBack) return [{ ...state, fault: "the old value is back in a read" }];
     const copy: Copy = { to: "b", row: merged, hasOther: false, era: common };
     return [{ ...state, reading: null, copies: [...state.copies, copy] }];
@@ -287,7 +287,7 @@ export class Model {
       const { c } = state;
       const waits = this.#has("hints are delivered before a sweep is answered");
       if (c.hint !== null && waits) return undefined;
-      const era = { swept, collected: c.era.collected };
+      const era = { swept, lastClosed: c.era.lastClosed };
       return { state: { ...state, c: { ...c, era, round: ROUND } }, answer };
     }
     const replica = state[to as Primary];
@@ -299,7 +299,7 @@ export class Model {
     ) {
       return no("was restarted since its vote");
     }
-    const era = { swept, collected: replica.era.collected };
+    const era = { swept, lastClosed: replica.era.lastClosed };
     return { state: { ...state, [to]: { ...replica, era, round: ROUND } }, answer };
   }
 
@@ -309,7 +309,7 @@ export class Model {
   ): { state: State; answer: RoundAnswer } {
     const no = { state, answer: { type: "no", reason: "was not swept" } as const };
     const closed = { type: "close" } as const;
-    const era = { swept: 1, collected: 1 };
+    const era = { swept: 1, lastClosed: 1 };
     if (to === "c") {
       const mayRefuse = this.#has("an older hint takes back the answer to the sweep");
       if (state.c.round !== ROUND && mayRefuse) return no;

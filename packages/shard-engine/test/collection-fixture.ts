@@ -14,14 +14,14 @@ export function write(engine: ShardEngine, command: WriteCommand): Staged {
   return staged;
 }
 
-export function sweep(engine: ShardEngine, swept = 1, round = ROUND, collected = 0): Staged {
+export function sweep(engine: ShardEngine, swept = 1, round = ROUND, lastClosed = 0): Staged {
   const where = { epoch: 1, partition: PARTITION };
   return write(engine, {
     type: "sweep",
     ...where,
     roundId: round,
     roundNumber: swept,
-    lastClosed: collected,
+    lastClosed,
   });
 }
 

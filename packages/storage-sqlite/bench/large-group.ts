@@ -143,7 +143,7 @@ inPages(SAMPLE_KEYS, (from) => {
 });
 assert(shard.stats().rows <= KEYS - SAMPLE_KEYS, "rows are left");
 
-const missedRound = { type: "adoptEra", partition, swept: 5, collected: 5 } as const;
+const missedRound = { type: "adoptEra", partition, swept: 5, lastClosed: 5 } as const;
 while (step("discard", () => shard.stage(missedRound)).type === "collected");
 assert(shard.stats().rows === 0, "rows were not discarded");
 shard.close();

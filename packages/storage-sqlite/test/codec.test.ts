@@ -30,7 +30,7 @@ const bucket = fc.record({
 });
 const onRow = { epoch, row: bytes, bucket };
 const era = optional(
-  fc.record({ swept: fc.integer({ min: 1, max: 2 ** 53 - 1 }), collected: fc.maxSafeNat() }),
+  fc.record({ swept: fc.integer({ min: 1, max: 2 ** 53 - 1 }), lastClosed: fc.maxSafeNat() }),
 );
 
 /** One arbitrary for each field, optional ones included: a new field does not compile before it has one. */
@@ -184,7 +184,7 @@ const write: fc.Arbitrary<WriteCommand> = fc.oneof(
     type: fc.constant("adoptEra"),
     partition: fc.nat(65_535),
     swept: epoch,
-    collected: epoch,
+    lastClosed: epoch,
     gainedIn: optional(fc.integer({ min: 1, max: 65_535 })),
   }),
 );

@@ -16,22 +16,19 @@ export interface Era {
    * over without a sweep.)
    */
   readonly swept: RoundNumber;
-  /**
-   * The last *closed* round that this node knows of, whether or not that round has deleted anything. Variables with
-   * this number are called `lastClosed`; the field keeps its name from release 0.1.0.
-   */
-  readonly collected: RoundNumber;
+  /** The last *closed* round that this node knows of, whether or not that round has deleted anything. */
+  readonly lastClosed: RoundNumber;
 }
 
 /** The era of a partition in which nothing was ever collected, and of versions whose era is not known. */
-export const FIRST_ERA: Era = { swept: 0, collected: 0 };
+export const FIRST_ERA: Era = { swept: 0, lastClosed: 0 };
 
 /** The era of versions that were merged from two replicas: the lower `swept`, and the higher closed round. */
 export function commonEra(a: Era, b: Era): Era {
-  if (a.swept === b.swept && a.collected === b.collected) return a;
+  if (a.swept === b.swept && a.lastClosed === b.lastClosed) return a;
   return {
     swept: Math.min(a.swept, b.swept),
-    collected: Math.max(a.collected, b.collected),
+    lastClosed: Math.max(a.lastClosed, b.lastClosed),
   };
 }
 
@@ -41,7 +38,7 @@ export function commonEra(a: Era, b: Era): Era {
  */
 export function predatesClosedRound(theirs: Era, ours: Era): boolean {
   // `theirs.collected` is only a safeguard. A correct node never sends a `swept` below its own `collected`.
-  return theirs.swept < Math.max(ours.collected, theirs.collected);
+  return theirs.swept < Math.max(ours.lastClosed, theirs.lastClosed);
 }
 
 /**

@@ -25,7 +25,7 @@ test.each([
         answer({
           type: "ok",
           versions: TOUCHED,
-          era: { swept, collected: 7 },
+          era: { swept, lastClosed: 7 },
           receipt: {} as Receipt,
         }),
       beginWrite: (write) => writes.push(write),
@@ -40,7 +40,7 @@ test.each([
       {} as ClusterReplicas,
       {} as Core,
     );
-    const era = { swept: 8, collected: 8 };
+    const era = { swept: 8, lastClosed: 8 };
     const target = {
       row: rowKey("b", encodeUtf8("k")),
       bucket: defaultBucket("b"),

@@ -30,7 +30,7 @@ export class ReadEra {
    */
   add(era: Era = FIRST_ERA): "fits" | "outdated" | "outdatesOthers" {
     if (era.swept < this.#lastClosed) return "outdated";
-    this.#lastClosed = Math.max(this.#lastClosed, era.collected);
+    this.#lastClosed = Math.max(this.#lastClosed, era.lastClosed);
     const common = this.#era === undefined ? era : commonEra(this.#era, era);
     if (common.swept < this.#lastClosed) return "outdatesOthers";
     this.#era = common;

@@ -139,7 +139,7 @@ export class WiderRead {
    */
   get #isRestCollected(): boolean {
     const { epoch } = this.#wanted;
-    const isSweptSince = (this.#era.era?.collected ?? 0) >= (epoch + 1) * ROUNDS_PER_EPOCH;
+    const isSweptSince = (this.#era.era?.lastClosed ?? 0) >= (epoch + 1) * ROUNDS_PER_EPOCH;
     if (epoch === 0 || (epoch !== this.#everywhere.epoch && !isSweptSince)) return false;
     return this.#primaries.every((node) => this.#answered.includes(node));
   }

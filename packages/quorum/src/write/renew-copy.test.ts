@@ -26,7 +26,7 @@ function acrossARound(row: Partial<Extract<ReplicaRead, { readonly type: "row" }
       type: "row",
       versions: MINTED,
       recovering: false,
-      era: { swept: 1, collected: 0 },
+      era: { swept: 1, lastClosed: 0 },
       ...row,
     });
   flow.replicas.node("c").merge = ({ era }, set) => {
@@ -48,7 +48,7 @@ describe("a write across the end of a collection round", () => {
     });
     expect(sent).toEqual([
       [undefined, MINTED],
-      [{ swept: 1, collected: 0 }, both],
+      [{ swept: 1, lastClosed: 0 }, both],
     ]);
   });
 
@@ -61,7 +61,7 @@ describe("a write across the end of a collection round", () => {
   test.each([
     ["the row holds it no more", { versions: versions(["b1"]) }],
     ["the row is gone", { versions: undefined }],
-    ["this node was not swept since", { era: { swept: 0, collected: 0 } }],
+    ["this node was not swept since", { era: { swept: 0, lastClosed: 0 } }],
     ["this node is recovering", { recovering: true }],
   ])("is in doubt when %s", async (_, row) => {
     const { flow, sent } = acrossARound(row);
@@ -79,7 +79,7 @@ describe("a write across the end of a collection round", () => {
     const { flow } = acrossARound();
     const eras = [1, 2, 2];
     flow.replicas.node("a").read = () => {
-      const era = { swept: eras.shift()!, collected: 0 };
+      const era = { swept: eras.shift()!, lastClosed: 0 };
       return after(1, { type: "row", versions: MINTED, recovering: false, era });
     };
     flow.replicas.node("c").merge = () => after(5, COLLECTED);
@@ -98,7 +98,7 @@ test("a monotonic read whose result was collected meanwhile reads again", async 
         type: "row",
         versions: held,
         recovering: false,
-        era: { swept, collected: swept },
+        era: { swept, lastClosed: swept },
       });
     };
     flow.replicas.node(node).merge = () => {

@@ -178,7 +178,7 @@ describe("a cache of committed rows", () => {
     await read();
     await write(mintOf("1", { row: one! }));
     expect(await hit({ row: one! })).toBe(true);
-    const era = { swept: 5, collected: 5 };
+    const era = { swept: 5, lastClosed: 5 };
     const tooLarge = { row: other!, era, value: new Uint8Array(2 << 20) };
     expect((await write(mintOf("", tooLarge))).staged).toMatchObject({ reason: "valueLimit" });
     expect(await read({ row: one! })).toMatchObject({ versions: undefined, recovering: true });
@@ -188,9 +188,9 @@ describe("a cache of committed rows", () => {
     const { read, write, hit } = open();
     const [one, other] = ROWS.filter((row) => row[0]! >= 128);
     await read();
-    const era = { swept: 5, collected: 5 };
+    const era = { swept: 5, lastClosed: 5 };
     const tooLarge = mintOf("", { row: other!, era, value: new Uint8Array(2 << 20) });
-    await write({ type: "adoptEra", partition: 1, swept: 5, collected: 5 });
+    await write({ type: "adoptEra", partition: 1, swept: 5, lastClosed: 5 });
     await write({ type: "setRecovering", partition: 1, recovering: false });
     await write(tooLarge);
     await write(mintOf("1", { row: one!, era }));
@@ -202,7 +202,7 @@ describe("a cache of committed rows", () => {
   test("keeps an era of a late epoch exactly", async () => {
     const { read, write, hit } = open();
     const [row] = ROWS.filter((each) => each[0]! >= 128);
-    const era = { swept: 2 ** 53 - 5, collected: 2 ** 53 - 5 };
+    const era = { swept: 2 ** 53 - 5, lastClosed: 2 ** 53 - 5 };
     await read();
     await write({ type: "adoptEra", partition: 1, ...era });
     await write({ type: "setRecovering", partition: 1, recovering: false });

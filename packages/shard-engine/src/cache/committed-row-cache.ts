@@ -73,7 +73,7 @@ const FOLLOWS_ERA_CHECK: Readonly<Record<RefusalReason, boolean>> = {
  * partition before it refuses the write: see `EraGuard.checkAndAdopt`.
  */
 function roundShownBy(command: MintCommand | MergeCommand, { reason }: Refused): number {
-  return FOLLOWS_ERA_CHECK[reason] ? (command.era?.collected ?? 0) : 0;
+  return FOLLOWS_ERA_CHECK[reason] ? (command.era?.lastClosed ?? 0) : 0;
 }
 
 /** The first 16 bits of a row's token. No partition is smaller than that. */

@@ -201,7 +201,7 @@ function isAskedFor({ row, n }: Group, question: CachedQuestion): boolean {
 }
 
 function isSameEra(a: Era | undefined, b: Era | undefined): boolean {
-  return a?.swept === b?.swept && a?.collected === b?.collected;
+  return a?.swept === b?.swept && a?.lastClosed === b?.lastClosed;
 }
 
 /** Where the read begins and ends. */

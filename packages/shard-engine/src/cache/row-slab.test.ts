@@ -8,7 +8,7 @@ const ROWS = Array.from({ length: 40 }, (_, key) => rowKey("slab", Uint8Array.of
 const whole = (versions: Uint8Array): Uint8Array => versions;
 
 function kept(row: number, fill: number, length: number): KeptRow {
-  const era = fill % 3 === 0 ? undefined : { swept: fill, collected: fill - 1 };
+  const era = fill % 3 === 0 ? undefined : { swept: fill, lastClosed: fill - 1 };
   const versions = length === 0 ? undefined : new Uint8Array(length).fill(fill);
   return { row: ROWS[row]!, value: versions, n: fill % 5, era };
 }

@@ -106,8 +106,8 @@ export class RowSlab {
   eraAt(at: number): Era | undefined {
     const word = at >> 2;
     const swept = this.#words[word + 5]! * WORD + this.#words[word + 3]!;
-    const collected = (this.#words[word + 2]! >>> N_BITS) * WORD + this.#words[word + 4]!;
-    return swept === 0 && collected === 0 ? undefined : { swept, collected };
+    const lastClosed = (this.#words[word + 2]! >>> N_BITS) * WORD + this.#words[word + 4]!;
+    return swept === 0 && lastClosed === 0 ? undefined : { swept, lastClosed };
   }
 
   /** A copy of the versions of the entry at this offset, or of the part that `cut` selects. */
@@ -138,11 +138,11 @@ export class RowSlab {
     const word = at >> 2;
     this.#words[word] = row.length;
     this.#words[word + 1] = versions === undefined ? 0 : versions.length + 1;
-    const { swept, collected } = era ?? FIRST_ERA;
+    const { swept, lastClosed } = era ?? FIRST_ERA;
     // A word takes the lowest 32 bits of a number's whole part.
-    this.#words[word + 2] = ((collected / WORD) << N_BITS) | n;
+    this.#words[word + 2] = ((lastClosed / WORD) << N_BITS) | n;
     this.#words[word + 3] = swept;
-    this.#words[word + 4] = collected;
+    this.#words[word + 4] = lastClosed;
     this.#words[word + 5] = swept / WORD;
     this.#bytes.set(row, at + HEAD_BYTES);
     if (versions !== undefined) this.#bytes.set(versions, at + HEAD_BYTES + row.length);

@@ -134,7 +134,7 @@ const STORIES: [string, string, (shard: ReturnType<typeof observed>) => void][] 
     "rows outdated",
     ({ engine }) => {
       put(engine, "milk");
-      write(engine, { type: "adoptEra", partition: PARTITION, swept: 1, collected: 1 });
+      write(engine, { type: "adoptEra", partition: PARTITION, swept: 1, lastClosed: 1 });
     },
   ],
   [

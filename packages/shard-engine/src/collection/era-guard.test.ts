@@ -15,7 +15,7 @@ import { put, ROW, readRow, start } from "../../test/fixture.ts";
 import type { ShardEngine } from "../shard-engine.ts";
 
 const COPY = { type: "merge", epoch: 1, row: ROW, bucket: BUCKET } as const;
-const CLOSED = { type: "adoptEra", partition: PARTITION, swept: 6, collected: 4 } as const;
+const CLOSED = { type: "adoptEra", partition: PARTITION, swept: 6, lastClosed: 4 } as const;
 
 describe("a shard that is told of a closed round", () => {
   test("keeps its rows if it has answered the sweep, and refuses older versions", () => {
@@ -25,7 +25,7 @@ describe("a shard that is told of a closed round", () => {
     sweep(engine, 4);
     const other = start({ self: "b" });
     const { versions } = put(other.engine, "new");
-    const era = { swept: 4, collected: 4 };
+    const era = { swept: 4, lastClosed: 4 };
     const taken = write(engine, { ...COPY, versions, era });
     expect(taken).toMatchObject({ type: "merged", recovering: false });
     expect(engine.stats().eras).toEqual([[PARTITION, 4, 4]]);
@@ -64,7 +64,7 @@ describe("a shard that gains a partition", () => {
     expect(write(engine, gained)).toEqual({ type: "accepted" });
     expect(engine.stats().eras).toEqual([[PARTITION, 6, 4]]);
     // From another owner, which knows fewer rounds.
-    write(engine, { ...gained, swept: 3, collected: 3 });
+    write(engine, { ...gained, swept: 3, lastClosed: 3 });
     expect(engine.stats().eras).toEqual([[PARTITION, 6, 4]]);
   });
 

@@ -58,7 +58,7 @@ export class EraGuard {
   ): Refused | undefined {
     const ours = this.#eraStore.current(partition);
     if (predatesClosedRound(theirs, ours)) return refusedAsTooOld(partition, theirs, ours);
-    if (this.#adoptClosedRound(transaction, partition, theirs.collected)) return undefined;
+    if (this.#adoptClosedRound(transaction, partition, theirs.lastClosed)) return undefined;
     return refused(
       "recovering",
       `this node is discarding its outdated copy of partition ${partition}`,
@@ -82,7 +82,7 @@ export class EraGuard {
     theirs: Era = FIRST_ERA,
   ): Refused | undefined {
     const ours = this.#eraStore.current(partition);
-    const isNodeBehind = hasMissedRound(ours, theirs.collected);
+    const isNodeBehind = hasMissedRound(ours, theirs.lastClosed);
     if (isNodeBehind || predatesClosedRound(theirs, ours)) {
       return isNodeBehind
         ? refusedAsBehind(partition, theirs)
@@ -95,11 +95,11 @@ export class EraGuard {
   /** Adopts a closed round that another node has reported. A gainer adopts the whole era of its source. */
   adopt(
     transaction: OrderedTransaction,
-    { partition, swept, collected, gainedIn }: AdoptEraCommand,
+    { partition, swept, lastClosed, gainedIn }: AdoptEraCommand,
   ): Staged {
     if (gainedIn !== undefined)
-      return this.#adoptAsGainer(transaction, partition, { swept, collected }, gainedIn);
-    return this.#adoptClosedRound(transaction, partition, collected)
+      return this.#adoptAsGainer(transaction, partition, { swept, lastClosed }, gainedIn);
+    return this.#adoptClosedRound(transaction, partition, lastClosed)
       ? { type: "accepted" }
       : UNFINISHED;
   }
@@ -118,7 +118,7 @@ export class EraGuard {
     if (isRefused(shardRing)) return shardRing;
     const { phase } = shardRing.ring.record;
     if (phase !== "joining") return refused("epoch", `nobody gains anything: it is ${phase}`);
-    if (!this.#adoptClosedRound(transaction, partition, source.collected)) return UNFINISHED;
+    if (!this.#adoptClosedRound(transaction, partition, source.lastClosed)) return UNFINISHED;
     const ours = this.#eraStore.current(partition);
     if (source.swept > ours.swept) {
       this.#eraStore.stage(transaction, partition, { ...ours, swept: source.swept });
@@ -136,12 +136,12 @@ export class EraGuard {
     lastClosed: RoundNumber,
   ): boolean {
     const ours = this.#eraStore.current(partition);
-    if (lastClosed <= ours.collected) return true;
+    if (lastClosed <= ours.lastClosed) return true;
     if (hasMissedRound(ours, lastClosed)) {
       return this.#discardAndRecover(transaction, partition, lastClosed);
     }
     const roundId = this.#eraStore.currentRoundId(partition);
-    const era = { swept: ours.swept, collected: lastClosed };
+    const era = { swept: ours.swept, lastClosed };
     this.#eraStore.stage(transaction, partition, era, roundId);
     return true;
   }
@@ -161,7 +161,7 @@ export class EraGuard {
     }
     // The era changes only with the last row. Until then, other nodes refuse what is left here, also after a crash.
     if (!this.#discard(transaction, partition)) return false;
-    this.#eraStore.stage(transaction, partition, { swept: lastClosed, collected: lastClosed });
+    this.#eraStore.stage(transaction, partition, { swept: lastClosed, lastClosed });
     return true;
   }
 
@@ -197,13 +197,13 @@ function holdsAnything(
 function refusedAsTooOld(partition: number, theirs: Era, ours: Era): Refused {
   return refused(
     WRONG_ERA,
-    `it was read before collection round ${Math.max(ours.collected, theirs.collected)} of partition ${partition}, which is closed`,
+    `it was read before collection round ${Math.max(ours.lastClosed, theirs.lastClosed)} of partition ${partition}, which is closed`,
   );
 }
 
 function refusedAsBehind(partition: number, theirs: Era): Refused {
   return refused(
     WRONG_ERA,
-    `this node has missed collection round ${theirs.collected} of partition ${partition}, so it cannot keep hints of it yet`,
+    `this node has missed collection round ${theirs.lastClosed} of partition ${partition}, so it cannot keep hints of it yet`,
   );
 }

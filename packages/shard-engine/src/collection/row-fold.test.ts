@@ -75,7 +75,7 @@ test("a key that was written since the vote is folded, and stays so if an old co
   expect(votes(engine, rows)).toEqual([true]);
   sweep(engine);
   expect(collect(engine, rows)).toMatchObject({ folded: 1 });
-  const era = { swept: 1, collected: 1 };
+  const era = { swept: 1, lastClosed: 1 };
   const written = put(engine, "newer", { context: old.context, era });
   // The living actor, and the one that counts folds.
   expect(clockOf(engine).entries).toHaveLength(2);
@@ -93,7 +93,7 @@ test("a folded version that a backup has brought back can be replaced", () => {
   const { engine, rows, first } = oldKey();
   sweep(engine);
   collect(engine, rows);
-  const era = { swept: 1, collected: 1 };
+  const era = { swept: 1, lastClosed: 1 };
   write(engine, { type: "merge", epoch: 1, row: ROW, bucket: BUCKET, versions: first, era });
   const written = put(engine, "newer", { context: encodedClock(clockOf(engine)), era });
   expect(setOf(written.versions).siblings).toHaveLength(1);

@@ -122,7 +122,7 @@ describe("a shard in a collection round", () => {
     collect(engine, rows);
     const hint = { epoch: 1, row: ROW, bucket: BUCKET, versions: late, intendedFor: "b" } as const;
     expect(write(engine, { type: "keepHint", ...hint })).toMatchObject({ reason: "collected" });
-    const era = { swept: 1, collected: 1 };
+    const era = { swept: 1, lastClosed: 1 };
     expect(write(engine, { type: "keepHint", ...hint, era })).toEqual({ type: "accepted" });
     engine.stage({ type: "putMeta", key: "x", value: undefined });
     engine.commit();
@@ -144,7 +144,7 @@ describe("a shard in a collection round", () => {
     expect(readRow(engine).versions).toBe(undefined);
     expect(engine.stage({ ...copy, era: FIRST_ERA })).toMatchObject({ reason: "collected" });
     expect(engine.stage(mintOf("late", { era: FIRST_ERA }))).toMatchObject({ reason: "collected" });
-    const era = { swept: 1, collected: 1 };
+    const era = { swept: 1, lastClosed: 1 };
     expect(engine.stage({ ...copy, era })).toMatchObject({ type: "merged" });
     engine.commit();
   });
@@ -153,7 +153,7 @@ describe("a shard in a collection round", () => {
     const { engine } = start();
     expect(put(engine, "milk").era).toBe(undefined);
     sweep(engine);
-    const era = { swept: 1, collected: 0 };
+    const era = { swept: 1, lastClosed: 0 };
     expect(mint(engine, "bread", { era }).era).toEqual(era);
     engine.commit();
     expect(readRow(engine).era).toMatchObject(era);
@@ -184,7 +184,7 @@ describe("a shard in a collection round", () => {
     write(engine, { type: "keepHint", ...hint });
     const other = start({ self: "b" });
     const fresh = put(other.engine, "new").versions;
-    const era = { swept: 3, collected: 3 };
+    const era = { swept: 3, lastClosed: 3 };
     const copy = { type: "merge", epoch: 1, row: ROW, bucket: BUCKET, versions: fresh } as const;
     expect(write(engine, { ...copy, era })).toMatchObject({
       type: "merged",
@@ -194,7 +194,7 @@ describe("a shard in a collection round", () => {
     expect(readRow(engine)).toMatchObject({ versions: fresh, recovering: true });
     expect(engine.stats()).toMatchObject({ hints: 0, rows: 1, eras: [[PARTITION, 3, 3]] });
     expect(
-      write(engine, { type: "adoptEra", partition: PARTITION, swept: 3, collected: 3 }),
+      write(engine, { type: "adoptEra", partition: PARTITION, swept: 3, lastClosed: 3 }),
     ).toEqual({
       type: "accepted",
     });
@@ -231,7 +231,7 @@ describe("a shard in a collection round", () => {
     // The living actor, and the one that counts folds.
     expect(folded.context.entries.length).toBe(2);
     expect(folded.dots).toEqual(decodeCausality(causalityOf(before)).dots);
-    const era = { swept: 1, collected: 1 };
+    const era = { swept: 1, lastClosed: 1 };
     put(engine, "13", { context, era });
     expect(readRow(engine).versions).not.toEqual(after);
   });
@@ -245,7 +245,7 @@ describe("a shard in a collection round", () => {
     for (let i = 1; i <= 1_000; i++) {
       opened = restart(opened);
       const { engine } = opened;
-      const era = { swept: 1_000, collected: 0 };
+      const era = { swept: 1_000, lastClosed: 0 };
       context = put(engine, `${i}`, {
         context: i % 2 === 0 ? context : new Uint8Array(),
         era,

@@ -208,10 +208,10 @@ export class ShardCollector {
     if (meta.isCurrentlyRecovering(partition)) {
       return refused("recovering", `it is recovering partition ${partition}`);
     }
-    const { swept, collected } = eraStore.current(partition);
-    if (collected < swept && !this.#sweptWithoutLoss.has(partition))
+    const { swept, lastClosed } = eraStore.current(partition);
+    if (lastClosed < swept && !this.#sweptWithoutLoss.has(partition))
       return refused("recovering", "it was restarted since the sweep, or its disk has failed");
-    eraStore.stage(transaction, partition, { swept, collected: swept }, roundId);
+    eraStore.stage(transaction, partition, { swept, lastClosed: swept }, roundId);
     return undefined;
   }
 

@@ -89,7 +89,7 @@ export interface AdoptEraCommand {
   readonly type: "adoptEra";
   readonly partition: number;
   /** The number of the last closed round. */
-  readonly collected: RoundNumber;
+  readonly lastClosed: RoundNumber;
   /** The `swept` of the sender. It is used only together with `gainedIn`. */
   readonly swept: RoundNumber;
   /**

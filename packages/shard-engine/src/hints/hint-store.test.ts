@@ -177,7 +177,7 @@ describe("hints", () => {
       kept++;
     }
     const step = () => {
-      engine.stage({ type: "adoptEra", partition: 0, swept: 8, collected: 8 });
+      engine.stage({ type: "adoptEra", partition: 0, swept: 8, lastClosed: 8 });
       engine.commit();
       const { hints, hintBytes, eras } = engine.stats();
       return { hasHints: hints + hintBytes !== 0, eras };

@@ -30,7 +30,7 @@ export class EraStore {
   constructor(transaction: OrderedTransaction) {
     for (const { key, value } of listMeta(transaction, ERA)) {
       const reader = new ByteReader(value);
-      const era = { swept: reader.varint(), collected: reader.varint() };
+      const era = { swept: reader.varint(), lastClosed: reader.varint() };
       this.#committed.set(Number(key.slice(ERA.length)), { era, roundId: toHex(reader.raw(8)) });
     }
   }
@@ -45,7 +45,7 @@ export class EraStore {
     return [...this.#committed].map(([partition, { era }]) => [
       partition,
       era.swept,
-      era.collected,
+      era.lastClosed,
     ]);
   }
 
@@ -66,10 +66,10 @@ export class EraStore {
   }
 
   stage(transaction: OrderedTransaction, partition: number, era: Era, roundId = NO_ROUND): void {
-    const { swept, collected } = era;
-    const value = new ByteWriter(24).varint(swept).varint(collected).raw(fromHex(roundId)!);
+    const { swept, lastClosed } = era;
+    const value = new ByteWriter(24).varint(swept).varint(lastClosed).raw(fromHex(roundId)!);
     putMeta(transaction, ERA + partition, value.finish());
-    this.#staged.set(partition, { era: { swept, collected }, roundId });
+    this.#staged.set(partition, { era: { swept, lastClosed }, roundId });
   }
 
   /** Cancels the round of the last sweep by forgetting its id, so that its close is refused. `swept` stays as it is. */

@@ -67,7 +67,7 @@ export function readNamedRows(
     writer
       .varint(index)
       .varint(era?.swept ?? 0)
-      .varint(era?.collected ?? 0);
+      .varint(era?.lastClosed ?? 0);
     writer.varint(versions.length).uint8(Number(isWhole));
     writer.block(isWhole ? versions : causalityOf(versions));
     bytes += versions.length;
@@ -78,7 +78,7 @@ export function readNamedRows(
 export function* decodeNamedRows(answer: Uint8Array): Generator<NamedRow> {
   for (const reader = new ByteReader(answer); reader.remaining > 0; ) {
     const index = reader.varint();
-    const era = { swept: reader.varint(), collected: reader.varint() };
+    const era = { swept: reader.varint(), lastClosed: reader.varint() };
     const size = reader.varint();
     const isWhole = reader.uint8() === 1 && size > 0;
     const bytes = reader.block();

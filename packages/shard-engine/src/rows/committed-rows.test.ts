@@ -124,7 +124,7 @@ describe("a partition is empty", () => {
   test("only while nothing is missing of it, and before its first collection round", () => {
     const { engine } = start({ ring });
     engine.stage({ type: "setRecovering", partition: 0, recovering: true });
-    engine.stage({ type: "adoptEra", partition: 1, swept: 5, collected: 5 });
+    engine.stage({ type: "adoptEra", partition: 1, swept: 5, lastClosed: 5 });
     engine.commit();
     expect(emptyOf(engine)).toEqual({ type: "empty", partitions: [] });
   });

@@ -11,7 +11,7 @@ const LATE_EPOCHS = "ring-changes/late-epochs.test.ts";
 /** The step of a collection round that all owners take before anybody deletes. */
 const CLOSE = 'this.#ask(owners, (to) => ({ type: "close", to }))';
 
-const PAGE_WITHOUT_ERA = ["if (era.collected > ours.collected ||", "if (false &&"] as const;
+const PAGE_WITHOUT_ERA = ["if (era.lastClosed > ours.lastClosed ||", "if (false &&"] as const;
 
 /** Bugs in collection rounds and ring changes. Only runs with these can find them. */
 export const CHANGE_MUTATIONS: readonly Mutation[] = [
@@ -58,7 +58,7 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: LATE_EPOCHS, title: "in a late epoch, a node that returns from an old disk" },
     "messages lose the epoch of a round's number",
-    edit("node/local/wire/era.js", "collectedHigh * HIGH + collected", "collected"),
+    edit("node/local/wire/era.js", "lastClosedHigh * HIGH + lastClosed", "lastClosed"),
   ),
   mutationShownBy(
     { file: LATE_EPOCHS, title: "a copy that becomes a cluster of its own" },

@@ -87,11 +87,11 @@ export class FrameWriter {
   }
 
   era(era: Era | undefined): void {
-    const isFirst = era === undefined || (era.swept === 0 && era.collected === 0);
+    const isFirst = era === undefined || (era.swept === 0 && era.lastClosed === 0);
     this.uint8(isFirst ? 0 : 1);
     if (isFirst) return;
     this.number(era.swept);
-    this.number(era.collected);
+    this.number(era.lastClosed);
   }
 
   stamp({ wallMs, logical }: Stamp): void {
@@ -198,7 +198,7 @@ export class FrameReader {
 
   /** The first era is undefined. */
   era(): Era | undefined {
-    return this.uint8() === 0 ? undefined : { swept: this.number(), collected: this.number() };
+    return this.uint8() === 0 ? undefined : { swept: this.number(), lastClosed: this.number() };
   }
 
   stamp(): Stamp {

@@ -60,7 +60,7 @@ test("an update of another row, quorum or era neither waits nor joins the batch"
   void write("waits");
   void write("row", { row: Uint8Array.of(2) });
   void write("quorum", { consistency: { ...QUORUM, count: 3 } });
-  void write("era", { era: { swept: 1, collected: 1 } });
+  void write("era", { era: { swept: 1, lastClosed: 1 } });
   expect(writes).toEqual([["a"], ["row"], ["quorum"], ["era"]]);
 });
 

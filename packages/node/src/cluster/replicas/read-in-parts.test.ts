@@ -48,7 +48,7 @@ async function countersOf(ask: ReturnType<typeof replica>): Promise<readonly num
   return decodeVersions(read.versions!).siblings.map(({ dot }) => dot.counter);
 }
 
-const era = (round: number): Era => ({ swept: round, collected: round });
+const era = (round: number): Era => ({ swept: round, lastClosed: round });
 
 test("a large row is read in parts", async () => {
   const row = siblings(1, 2, 3);

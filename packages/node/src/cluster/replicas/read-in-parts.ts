@@ -44,5 +44,5 @@ export async function readInParts(
 }
 
 function isSame(a: Era, b: Era): boolean {
-  return a.swept === b.swept && a.collected === b.collected;
+  return a.swept === b.swept && a.lastClosed === b.lastClosed;
 }

@@ -94,7 +94,7 @@ export async function readPartition(
     const { epoch, era } = page;
     const ours = store.eraOf(partition);
     const gainedIn = as === "gainer" ? epoch : undefined;
-    if (era.collected > ours.collected || (gainedIn !== undefined && era.swept > ours.swept)) {
+    if (era.lastClosed > ours.lastClosed || (gainedIn !== undefined && era.swept > ours.swept)) {
       const adopted = await store.adoptEra({ partition, ...era, gainedIn });
       if (adopted.type === "refused") return { obstacle: adopted.detail, recovering };
     }

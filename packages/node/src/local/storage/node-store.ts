@@ -209,7 +209,7 @@ export class NodeStore {
 
   /** Called when this node has heard that a collection round was closed, and that it may have missed it. */
   adoptClosedRound(partition: number, lastClosed: RoundNumber): Promise<Staged> {
-    return this.adoptEra({ partition, swept: lastClosed, collected: lastClosed });
+    return this.adoptEra({ partition, swept: lastClosed, lastClosed });
   }
 
   async #changeEra(command: Extract<WriteCommand, { partition: number }>): Promise<Staged> {
@@ -239,8 +239,8 @@ export class NodeStore {
   /** Reads the eras from the shards. */
   async refreshEras(): Promise<void> {
     for (const { eras } of await this.stats()) {
-      for (const [partition, swept, collected] of eras) {
-        this.#eras.set(partition, { swept, collected });
+      for (const [partition, swept, lastClosed] of eras) {
+        this.#eras.set(partition, { swept, lastClosed });
       }
     }
   }

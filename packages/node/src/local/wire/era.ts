@@ -6,13 +6,13 @@ type EraFields = Omit<WireEra, "$typeName" | "$unknown">;
 
 const HIGH = 2 ** 32;
 
-export function fieldsOfEra({ swept, collected }: Era): EraFields {
-  if (swept < HIGH && collected < HIGH) return { swept, collected };
+export function fieldsOfEra({ swept, lastClosed }: Era): EraFields {
+  if (swept < HIGH && lastClosed < HIGH) return { swept, lastClosed };
   return {
     swept: swept % HIGH,
-    collected: collected % HIGH,
+    lastClosed: lastClosed % HIGH,
     sweptHigh: Math.floor(swept / HIGH),
-    collectedHigh: Math.floor(collected / HIGH),
+    lastClosedHigh: Math.floor(lastClosed / HIGH),
   };
 }
 
@@ -30,6 +30,6 @@ export function eraField(era: Era | undefined): { readonly era?: WireEra } {
 
 export function eraFromWire(era: EraFields | undefined): Era {
   if (era === undefined) return FIRST_ERA;
-  const { swept, collected, sweptHigh = 0, collectedHigh = 0 } = era;
-  return { swept: sweptHigh * HIGH + swept, collected: collectedHigh * HIGH + collected };
+  const { swept, lastClosed, sweptHigh = 0, lastClosedHigh = 0 } = era;
+  return { swept: sweptHigh * HIGH + swept, lastClosed: lastClosedHigh * HIGH + lastClosed };
 }

@@ -196,7 +196,7 @@ test("a write in doubt is sent again in the era of its first attempt", async () 
     return failure(Error_Code.IN_DOUBT, "who knows");
   };
   const writes: TallyWrite[] = [];
-  const era = { swept: 7, collected: 7 };
+  const era = { swept: 7, lastClosed: 7 };
   await tallies.count(ROW, request, 1_000, send, era, (write) => writes.push(write));
   await writes[0]!.confirm(send);
   expect(eras).toEqual([era, era]);

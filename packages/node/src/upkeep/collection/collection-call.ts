@@ -39,10 +39,10 @@ function stepToWire(round: Uint8Array, message: RoundMessage<CollectableRow>) {
     case "vote":
       return { case: "vote" as const, value: { rows: message.rows.map(rowToWire) } };
     case "sweep": {
-      const { roundNumber: swept, lastClosed: collected, actorAtVote: voter = "" } = message;
+      const { roundNumber: swept, lastClosed, actorAtVote = "" } = message;
       return {
         case: "sweep" as const,
-        value: { round, voter, ...fieldsOfEra({ swept, collected }) },
+        value: { round, actorAtVote, ...fieldsOfEra({ swept, lastClosed }) },
       };
     }
     case "close":
@@ -57,10 +57,9 @@ export function collectionRequestOf({ epoch, partition, step }: CollectionCall):
     case "vote":
       return { type: "vote", epoch, partition, rows: step.value.rows.map(rowFromWire) };
     case "sweep": {
-      const { swept: roundNumber, collected: lastClosed } = eraFromWire(step.value);
-      const { voter } = step.value;
+      const { swept: roundNumber, lastClosed } = eraFromWire(step.value);
       const roundId = toHex(step.value.round);
-      const actorAtVote = voter === "" ? undefined : voter;
+      const actorAtVote = step.value.actorAtVote === "" ? undefined : step.value.actorAtVote;
       return { type: "sweep", epoch, partition, roundId, roundNumber, lastClosed, actorAtVote };
     }
     case "end": {
@@ -70,7 +69,7 @@ export function collectionRequestOf({ epoch, partition, step }: CollectionCall):
         ? { type: "close", epoch, partition, roundId }
         : { type: "delete", epoch, partition, roundId, rows };
     }
-    case "news":
+    case "erasAndActors":
       return { type: "erasAndLivingActors" };
     case undefined:
       return { type: "unknown" };

@@ -24,7 +24,7 @@ test("a sweep of another epoch is refused, because this node has not counted its
       ask: notAsked,
       refreshEras: notAsked,
       stats: notAsked,
-      eraOf: () => ({ swept: 0, collected: 0 }),
+      eraOf: () => ({ swept: 0, lastClosed: 0 }),
       // The shard of the partition serves under epoch 5 already.
       takeCollectionStep: async (step: unknown) => {
         steps.push(step);
@@ -33,7 +33,7 @@ test("a sweep of another epoch is refused, because this node has not counted its
     },
   });
   const sweep = (epoch: number) => {
-    const value = { round: new Uint8Array(8), swept: 1, collected: 0, voter: "" };
+    const value = { round: new Uint8Array(8), swept: 1, lastClosed: 0, actorAtVote: "" };
     const step = { case: "sweep" as const, value };
     return participant.answer(create(CollectionCallSchema, { epoch, partition: 3, step }));
   };

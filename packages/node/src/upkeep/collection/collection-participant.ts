@@ -72,9 +72,9 @@ export class CollectionParticipant {
       epoch,
       holds: [...answer.holds],
       ...eraField(answer.era),
-      // `voter` comes back with the sweep, which checks that the actor is still the same. A shard without an actor
+      // `actor` comes back with the sweep, which checks that the actor is still the same. A shard without an actor
       // (after a commit in doubt) sends "none", and so fails that check.
-      voter: answer.actor ?? "none",
+      actor: answer.actor ?? "none",
     });
   }
 

@@ -17,7 +17,7 @@ function start(options: Partial<RoundOptions<string>> = {}) {
 }
 
 function vote(holds: boolean[], era: Partial<Era> = {}): RoundAnswer {
-  return { type: "vote", holds, era: { swept: 0, collected: 0, ...era }, actor: "p" };
+  return { type: "vote", holds, era: { swept: 0, lastClosed: 0, ...era }, actor: "p" };
 }
 
 const SWEPT: RoundAnswer = { type: "sweep" };
@@ -39,8 +39,8 @@ describe("a collection round", () => {
 
   test("sweeps every owner, and only once all primaries have voted, above every round they know", () => {
     const round = start();
-    expect(round.receive("a", vote([true, true], { swept: 4, collected: 2 }))).toEqual([]);
-    expect(round.receive("b", vote([true, true], { swept: 3, collected: 3 }))).toEqual(
+    expect(round.receive("a", vote([true, true], { swept: 4, lastClosed: 2 }))).toEqual([]);
+    expect(round.receive("b", vote([true, true], { swept: 3, lastClosed: 3 }))).toEqual(
       ["a", "b", "c"].map((to) => {
         const actor = to === "c" ? undefined : "p";
         return { type: "sweep", to, roundNumber: 5, lastClosed: 3, actorAtVote: actor };

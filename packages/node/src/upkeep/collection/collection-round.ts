@@ -163,7 +163,7 @@ export class CollectionRound<Row> {
       this.#actorsAtVote.set(from, actor);
       this.#isHeldByAll = this.#isHeldByAll.map((all, i) => all && holds[i] === true);
       this.#lastSwept = Math.max(this.#lastSwept, era.swept);
-      this.#lastClosed = Math.max(this.#lastClosed, era.collected);
+      this.#lastClosed = Math.max(this.#lastClosed, era.lastClosed);
     } else if (answer.type === "delete") {
       this.#counts.deleted = Math.max(this.#counts.deleted, answer.deleted);
       this.#counts.folded = Math.max(this.#counts.folded, answer.folded);

@@ -13,7 +13,7 @@ interface Told {
   readonly knowsEras?: boolean;
   readonly knewEras?: boolean;
   readonly epoch?: number;
-  readonly eras?: readonly { partition: number; swept: number; collected: number }[];
+  readonly eras?: readonly { partition: number; swept: number; lastClosed: number }[];
 }
 
 /** Node n1 among five owners in epoch 7. The others give these answers, and those without one are silent. */
@@ -25,8 +25,8 @@ function newcomer(told: Record<NodeId, Told>, isJoined = true) {
   const store: EraSyncParts["store"] = {
     stats: async () => [],
     eraOf: (partition) => eras.get(partition) ?? FIRST_ERA,
-    adoptEra: async ({ partition, collected }) => {
-      eras.set(partition, { swept: collected, collected });
+    adoptEra: async ({ partition, lastClosed }) => {
+      eras.set(partition, { swept: lastClosed, lastClosed });
       return { type: "accepted" };
     },
   };
@@ -77,11 +77,11 @@ test("a node keeps no hints before it has heard from a node that knows the close
   expect(asNew.eraSync.whyNotFallback).toMatch(/has not heard yet/);
 
   const told = newcomer({
-    n2: { knowsEras: true, eras: [{ partition: 3, swept: 5, collected: 4 }] },
+    n2: { knowsEras: true, eras: [{ partition: 3, swept: 5, lastClosed: 4 }] },
   });
   await told.eraSync.catchUp();
   expect(told.eraSync.whyNotFallback).toBeUndefined();
-  expect(told.eras.get(3)).toEqual({ swept: 4, collected: 4 });
+  expect(told.eras.get(3)).toEqual({ swept: 4, lastClosed: 4 });
   expect(await told.eraSync.knowledge()).toEqual({ knowsEras: true, hasEverKnownEras: true });
 });
 

@@ -137,13 +137,13 @@ export class EraSync {
   async #adoptIfNewer(theirs: PartitionEra): Promise<void> {
     const { store } = this.#parts;
     const { partition } = theirs;
-    const { swept, collected } = eraFromWire(theirs);
-    if (store.eraOf(partition).collected >= collected) return;
-    await store.adoptEra({ partition, swept, collected });
+    const { swept, lastClosed } = eraFromWire(theirs);
+    if (store.eraOf(partition).lastClosed >= lastClosed) return;
+    await store.adoptEra({ partition, swept, lastClosed });
   }
 
   async #ask(id: NodeId): Promise<CollectionResult | undefined> {
-    const call = create(CollectionCallSchema, { step: { case: "news", value: {} } });
+    const call = create(CollectionCallSchema, { step: { case: "erasAndActors", value: {} } });
     const asked = await askPeer(this.#parts.peers, id, "collection", call, ASK_TIMEOUT_MS);
     if (asked.type !== "answer") return undefined;
     const answer = asked.value;

@@ -12,10 +12,10 @@ const rows: CollectableRow[] = Array.from({ length: 1_300 }, (_, i) => ({
 }));
 
 /** Nodes that have every row but the last one. */
-function answerOf({ step }: CollectionCall, voter: string) {
+function answerOf({ step }: CollectionCall, actor: string) {
   if (step.case === "vote") {
     const holds = step.value.rows.map(({ row }) => row[0]! * 256 + row[1]! < 1_299);
-    return create(CollectionResultSchema, { holds, voter });
+    return create(CollectionResultSchema, { holds, actor });
   }
   const deleted = step.case === "end" ? step.value.rows.length : 0;
   return create(CollectionResultSchema, { deleted });

@@ -84,7 +84,7 @@ async function askOnce(plan: RoundPlan, message: Message): Promise<RoundAnswer> 
   }
   switch (message.type) {
     case "vote":
-      return { type: "vote", holds: result.holds, era, actor: result.voter };
+      return { type: "vote", holds: result.holds, era, actor: result.actor };
     case "delete":
       return { type: "delete", deleted: result.deleted, folded: result.folded };
     default:

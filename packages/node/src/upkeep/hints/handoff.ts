@@ -255,7 +255,7 @@ export class Handoff {
       // A round was closed whose sweep this node has not answered. Every owner must answer the sweep, so this node must
       // run on an old copy of its disk. Adopting the round discards the hint.
       const partition = partitionOfRow(row, cluster.ring.record.partitions);
-      await this.#parts.store.adoptClosedRound(partition, theirRow.era.collected);
+      await this.#parts.store.adoptClosedRound(partition, theirRow.era.lastClosed);
       return "later";
     }
     // The hint is done if the primary has seen its dots, even if they lost to a higher stamp in `lww`

@@ -32,7 +32,7 @@ it("a write whose copy arrives after a collection round is sent again with the p
   const told = await scenario.via(writer!).put("cart", "eggs", { w: 3, blind: true });
   expect(told).toMatchObject({ outcome: "ok", primaries: 3 });
   const { eras } = await scenario.world.until(scenario.machine(late!).stats(), 1_000);
-  expect(eras.some(([, , collected]) => collected > 0)).toBe(true);
+  expect(eras.some(([, , lastClosed]) => lastClosed > 0)).toBe(true);
   await expectReplicasAgree(scenario, "cart", ["eggs"]);
 });
 
@@ -154,7 +154,7 @@ it("fallbacks can keep a write together even if one of them missed the last swee
   await scenario.run(ROUND_MS);
   await expectReplicasAgree(scenario, "cart", ["milk"]);
   const { eras } = await scenario.world.until(scenario.machine(other!).stats(), 1_000);
-  expect(eras.some(([, , collected]) => collected > 0)).toBe(true);
+  expect(eras.some(([, , lastClosed]) => lastClosed > 0)).toBe(true);
 });
 
 it("a write that only fallbacks keep is not lost to a round that the primaries begin without them", async () => {

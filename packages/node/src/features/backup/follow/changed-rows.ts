@@ -35,7 +35,7 @@ interface Reading extends ChangedRow {
   readonly main: NodeId | undefined;
   readonly held: Held[];
   /** The last closed collection round that any answer has named. */
-  collected: number;
+  lastClosed: number;
 }
 
 /** No further row is read after about this many bytes. */
@@ -99,7 +99,7 @@ export class ChangedRows {
     const primaries = ring.allPrimaries(partition, bucket.n);
     const near = ring.inRegion(requestRegion(ring, self)).readGroups(partition, bucket.n)[0] ?? [];
     const main = near.includes(self) ? self : near.find((node) => answers.has(node));
-    return { row, bucket, primaries, main, held: [], collected: 0 };
+    return { row, bucket, primaries, main, held: [], lastClosed: 0 };
   }
 
   async #ask(node: NodeId, hints: boolean, isAsked: (reading: Reading) => boolean): Promise<void> {
@@ -120,7 +120,7 @@ export class ChangedRows {
     for (const answer of answers) {
       for (const named of decodeNamedRows(answer)) {
         const reading = asked[named.index]!;
-        reading.collected = Math.max(reading.collected, named.era.collected);
+        reading.lastClosed = Math.max(reading.lastClosed, named.era.lastClosed);
         if (named.size > 0) reading.held.push({ node, hints, ...named });
       }
     }
@@ -152,7 +152,7 @@ export class ChangedRows {
 
   /** Undefined if the versions cannot be read, or were collected meanwhile. */
   async #fetch(reading: Reading, { node, hints }: Held): Promise<Uint8Array | undefined> {
-    const { row, bucket, primaries, collected } = reading;
+    const { row, bucket, primaries, lastClosed } = reading;
     const { epoch, partitions } = this.#round.ring.record;
     if (!hints && !primaries.includes(node)) {
       const page = { epoch, partition: partitionOfRow(row, partitions), from: row };
@@ -160,7 +160,7 @@ export class ChangedRows {
     }
     const options = { epoch, deadlineMs: AS_TRANSFER, asFallback: hints };
     const read = await this.#parts.replicas.read(node, row, "versions", bucket, options);
-    return read.type === "row" && (read.era?.collected ?? 0) <= collected
+    return read.type === "row" && (read.era?.lastClosed ?? 0) <= lastClosed
       ? read.versions
       : undefined;
   }
@@ -170,6 +170,6 @@ export class ChangedRows {
   }
 }
 
-function isOutdated(era: Era, { collected }: Reading): boolean {
-  return predatesClosedRound(era, { swept: 0, collected });
+function isOutdated(era: Era, { lastClosed }: Reading): boolean {
+  return predatesClosedRound(era, { swept: 0, lastClosed });
 }

@@ -14,7 +14,7 @@ const ROW = rowKey("carts", encodeUtf8("alice"));
 const OWNERS = ["a", "b", "c", "d"].map((id) => ({ id, weight: 1, zone: "" }));
 const DURABLE: ReplicaWrite = { type: "durable" };
 const DOWN: ReplicaWrite = { type: "notSent", reason: "no connection" };
-const AFTER_ROUND_8: Era = { swept: 8, collected: 8 };
+const AFTER_ROUND_8: Era = { swept: 8, lastClosed: 8 };
 
 /** Restores one row with W = 2. `answer` is what a primary says to a copy of this era. */
 async function restore(
@@ -25,7 +25,7 @@ async function restore(
   const rows = new RestoredRows({
     clock: new VirtualTime(),
     cluster: { ring: new RingView(stableRing({ epoch: 1, partitions: 16, owners: OWNERS })) },
-    store: { eraOf: () => ({ swept: 0, collected: 0 }) },
+    store: { eraOf: () => ({ swept: 0, lastClosed: 0 }) },
     replicas: {
       placement: () => ({ epoch: 1, writeGroups, readGroups: writeGroups, fallbacks: [] }),
       mergePage: async (node, page, { era }) => answer(node, era, page[0]!.versions),

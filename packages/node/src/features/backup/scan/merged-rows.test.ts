@@ -77,8 +77,8 @@ async function read(answer: (node: NodeId, attempt: number) => Page | NoPage) {
   return { values: values.map(({ value }) => decodeUtf8(value)), gaps: [...merged.gaps] };
 }
 
-const NEVER: Era = { swept: 0, collected: 0 };
-const COLLECTED: Era = { swept: 1, collected: 1 };
+const NEVER: Era = { swept: 0, lastClosed: 0 };
+const COLLECTED: Era = { swept: 1, lastClosed: 1 };
 
 test("a row that one replica still has, and that was deleted and collected at the others, is read again", async () => {
   const merged = await read((node, attempt) =>

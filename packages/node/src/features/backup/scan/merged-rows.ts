@@ -147,9 +147,9 @@ export class MergedRows {
         gaps.set(node, RECOVERING);
       }
     }
-    const collected = Math.max(0, ...sources.map(({ page }) => page.era.collected));
+    const lastClosed = Math.max(0, ...sources.map(({ page }) => page.era.lastClosed));
     const isCurrent = ({ page }: Source): boolean =>
-      page.rows.length === 0 || !predatesClosedRound(page.era, { swept: 0, collected });
+      page.rows.length === 0 || !predatesClosedRound(page.era, { swept: 0, lastClosed });
     for (const { node } of sources.filter((source) => !isCurrent(source))) {
       if (!ring.isOldOrNewOwner(node)) continue;
       // It learns of the round in a moment. If not, it is an old copy, and every owner refuses what it has.

@@ -1,5 +1,5 @@
 import type { Era, HlcStamp } from "@coterie/versions";
-import { type Minted, NOT_PRIMARY, WRONG_ERA } from "@coterie/versions";
+import { type Minted } from "@coterie/versions";
 import type { Receipt } from "./receipt.ts";
 import type { ReplicaRefusalReason } from "./replica-failure.ts";
 
@@ -130,7 +130,7 @@ const IS_REQUEST_FAULT: {
   readonly [Reason in ReplicaRefusalReason]: Reason extends RequestFault ? true : false;
 } = {
   epoch: false,
-  [NOT_PRIMARY]: false,
+  notPrimary: false,
   storage: false,
   overloaded: false,
   invalid: true,
@@ -138,7 +138,7 @@ const IS_REQUEST_FAULT: {
   drift: false,
   siblingLimit: true,
   valueLimit: true,
-  [WRONG_ERA]: false,
+  wrongEra: false,
   recovering: false,
   hints: false,
   closed: false,

@@ -50,13 +50,7 @@ export type {
   WriteLinearizableCommand,
 } from "./commands/linearizable-commands.ts";
 export type { MerkleAnswer, MerkleQuestion } from "./commands/merkle-question.ts";
-export {
-  NOT_PRIMARY,
-  type RefusalReason,
-  type Refused,
-  refused,
-  WRONG_ERA,
-} from "./commands/refusal.ts";
+export { type RefusalReason, type Refused, refused } from "./commands/refusal.ts";
 export type {
   BucketRules,
   CommitResult,

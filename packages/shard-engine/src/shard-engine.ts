@@ -108,7 +108,7 @@ export class ShardEngine {
   read(command: ReadCommand): ReadResult {
     return this.#readCommitted((transaction) => {
       this.#parts.sums.read++;
-      if (command.standIn === true) return this.#parts.hints.read(transaction, command);
+      if (command.asFallback === true) return this.#parts.hints.read(transaction, command);
       return this.#parts.rows.read(transaction, command);
     });
   }

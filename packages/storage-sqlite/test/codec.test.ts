@@ -188,7 +188,7 @@ const write: fc.Arbitrary<WriteCommand> = fc.oneof(
     gainedIn: optional(fc.integer({ min: 1, max: 65_535 })),
   }),
 );
-const read: fc.Arbitrary<ReadCommand> = fc.record({ ...onRow, want, standIn: fc.boolean() });
+const read: fc.Arbitrary<ReadCommand> = fc.record({ ...onRow, want, asFallback: fc.boolean() });
 const slice = {
   epoch,
   partition: fc.nat(65_535),

@@ -124,7 +124,7 @@ export class FullShard {
     const row = rowKey("carts", Uint8Array.of(0), 0, bytes("a group"));
     const range = { epoch, row, bucket: BUCKET, from: NOTHING, to: NOTHING, limit: ALL, nowMs: 0 };
     for (const reverse of [false, true]) {
-      const question = { ...range, reverse, causalityOnly: false, standIn: false };
+      const question = { ...range, reverse, causalityOnly: false, asFallback: false };
       note(`group, reverse: ${reverse}`, engine.ask("range", question));
     }
     for (const reverse of [false, true]) {

@@ -10,7 +10,7 @@ import type {
   WriteRequest,
 } from "@coterie/quorum";
 import type { Found, OwnWrite } from "@coterie/quorum/internal";
-import { contextOwnerOf, NOT_PRIMARY, partitionOfRow } from "@coterie/shard-engine";
+import { contextOwnerOf, partitionOfRow } from "@coterie/shard-engine";
 import { decodeContextToken, type WriteContent } from "@coterie/versions";
 import { type AtLeast, Error_Code } from "@coterie/wire";
 import type { Core } from "../cluster/core/core.ts";
@@ -251,6 +251,6 @@ export function failureOf(
       retryAfterMs: RETRY_AFTER_MS,
     });
   }
-  const code = reason === NOT_PRIMARY ? Error_Code.NOT_PRIMARY : Error_Code.UNAVAILABLE;
+  const code = reason === "notPrimary" ? Error_Code.NOT_PRIMARY : Error_Code.UNAVAILABLE;
   return failure(code, detail, { required, received });
 }

@@ -1,5 +1,4 @@
 import type { NodeId } from "@coterie/core";
-import { NOT_PRIMARY } from "@coterie/versions";
 import type { Lateness } from "../lateness.ts";
 import type { NoAnswer } from "./linearizable-replicas.ts";
 
@@ -96,7 +95,7 @@ export function gather<Good extends { readonly type: string }, Result>(
           failures.push(`${node} has promised a later round`);
           break;
         case "refused":
-          if (answer.reason === "epoch" || answer.reason === NOT_PRIMARY) {
+          if (answer.reason === "epoch" || answer.reason === "notPrimary") {
             otherRing = { node, epoch: answer.epoch };
           }
           failures.push(`${node}: ${answer.detail}`);

@@ -136,7 +136,7 @@ export class RangeStep extends HedgedRead {
     const { row, nowMs, bucket, replicas } = read;
     const { from, to, reverse } = range;
     const { epoch } = attempt.placement;
-    const standIn = candidate.role === "fallback";
+    const asFallback = candidate.role === "fallback";
     if (!causalityOnly) attempt.withVersions.add(candidate.node);
     const onReply = (reply: RangeRows | ReplicaFailure): void => {
       if (this.#isAnswered || this.#attempt !== attempt) return;
@@ -146,7 +146,7 @@ export class RangeStep extends HedgedRead {
       else this.#onFailure(candidate, detailOf(reply));
       if (!this.#isAnswered) this.#evaluate();
     };
-    const question = { epoch, row, from, to, reverse, limit, nowMs, causalityOnly, standIn };
+    const question = { epoch, row, from, to, reverse, limit, nowMs, causalityOnly, asFallback };
     replicas
       .readRange(candidate.node, question, bucket, this.deadlineMs)
       .then(onReply, (error) => onReply({ type: "lost", reason: String(error) }));

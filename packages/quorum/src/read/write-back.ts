@@ -1,6 +1,5 @@
 import type { NodeId, RowKey } from "@coterie/core";
 import type { Era } from "@coterie/versions";
-import { WRONG_ERA } from "@coterie/versions";
 import type { Bucket } from "../bucket.ts";
 import { type QuorumOutcome, regionOf } from "../quorum-tally.ts";
 import { detailOf } from "../replica-failure.ts";
@@ -84,7 +83,7 @@ export class WriteBack {
   #onReply(node: NodeId, reply: ReplicaWrite): void {
     if (this.#done) return;
     const reason = reply.type === "refused" ? reply.reason : undefined;
-    if (reason === WRONG_ERA) {
+    if (reason === "wrongEra") {
       this.#done = true;
       this.#request.onCollected();
       return;

@@ -6,7 +6,7 @@ import type { MergeOptions, ReplicaRead, ReplicaWrite } from "../replicas.ts";
 
 const COLLECTED: ReplicaWrite = {
   type: "refused",
-  reason: "collected",
+  reason: "wrongEra",
   epoch: 1,
   detail: "it has collected round 1",
 };

@@ -227,7 +227,7 @@ describe("a write that is lost to a version from the future", () => {
 });
 
 describe("failed", () => {
-  test.each(["storage", "overloaded", "drift", "notOwner"] as const)(
+  test.each(["storage", "overloaded", "drift", "notPrimary"] as const)(
     "a mint refused for %s fails with that reason, and nothing is sent",
     async (reason) => {
       const flow = new Flow();
@@ -276,7 +276,7 @@ describe("failed", () => {
 
   test("a node that keeps no copy of the key does not lead", async () => {
     const flow = new Flow({ writeGroups: [["b", "c", "d"]] });
-    expect(await flow.put()).toMatchObject({ type: "failed", reason: "notOwner" });
+    expect(await flow.put()).toMatchObject({ type: "failed", reason: "notPrimary" });
     expect(flow.replicas.mints).toEqual([]);
   });
 
@@ -545,13 +545,13 @@ describe("a write that a fallback leads, because no primary could be reached", (
 
   test("is not led by a node that the sender took for a primary under an old ring", async () => {
     const flow = new Flow(placement);
-    expect(await flow.put()).toMatchObject({ type: "failed", reason: "notOwner" });
+    expect(await flow.put()).toMatchObject({ type: "failed", reason: "notPrimary" });
   });
 
   test("cannot be strict", async () => {
     const flow = new Flow(placement);
     const put = await flow.put({ mayBeFallback: true, consistency: { strict: true } });
-    expect(put).toMatchObject({ type: "failed", reason: "notOwner" });
+    expect(put).toMatchObject({ type: "failed", reason: "notPrimary" });
     expect(flow.replicas.mints).toEqual([]);
   });
 

@@ -7,7 +7,6 @@ import {
   highestStamp,
   laterStamp,
   subsumes,
-  WRONG_ERA,
 } from "@coterie/versions";
 import { EpochAgreement } from "../epoch-agreement.ts";
 import { isRequestFault, type WriteOutcome } from "../outcomes.ts";
@@ -25,7 +24,7 @@ export function nextAfter(reply: ReplicaWrite): Next {
   if (reply.type !== "refused") return "count";
   const reason = reply.reason;
   if (reason === "epoch") return "agreeOnRing";
-  return reason === WRONG_ERA ? "resendInNewEra" : "count";
+  return reason === "wrongEra" ? "resendInNewEra" : "count";
 }
 
 /** The steps of the usual write, at which a rare case joins it again. */

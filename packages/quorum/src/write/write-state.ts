@@ -1,5 +1,4 @@
 import type { NodeId } from "@coterie/core";
-import { NOT_PRIMARY } from "@coterie/versions";
 import { confirmedOutcome, type FailureReason, type WriteOutcome } from "../outcomes.ts";
 import { atMostCan, inRegions } from "../quorum-tally.ts";
 import { receiptOf } from "../receipt.ts";
@@ -127,7 +126,7 @@ export class WriteState {
     if (!this.mintsAsPrimary && !(this.request.mayBeFallback && nearFallbacks.includes(self))) {
       const primaries = [...new Set(nearPartOf(placement).writeGroups.flat())].join(", ");
       const why = `${self} keeps no copy of this key and cannot coordinate the write: ${primaries} can`;
-      return this.failure(NOT_PRIMARY, why);
+      return this.failure("notPrimary", why);
     }
     const isDown = (node: NodeId): boolean => node !== self && replicas.isDown(node);
     const why = whyUnreachable(shape, isDown);

@@ -156,7 +156,7 @@ describe("a cache of committed rows", () => {
     await write({ type: "installRing", self: "a", record: ringOf(2, ["b", "c"], 2) });
     expect(await hit()).toBe(false);
     expect(await read()).toMatchObject({ type: "refused", reason: "epoch", epoch: 2 });
-    expect(await read({ epoch: 2 })).toMatchObject({ type: "refused", reason: "notOwner" });
+    expect(await read({ epoch: 2 })).toMatchObject({ type: "refused", reason: "notPrimary" });
   });
 
   test("a write over a damaged row takes back what it said of the partition's other rows", async () => {

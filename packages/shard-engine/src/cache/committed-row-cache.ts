@@ -7,7 +7,6 @@ import type {
   WriteLinearizableCommand,
 } from "../commands/linearizable-commands.ts";
 import type { RefusalReason, Refused } from "../commands/refusal.ts";
-import { NOT_PRIMARY, WRONG_ERA } from "../commands/refusal.ts";
 import {
   type MergeCommand,
   type MintCommand,
@@ -54,7 +53,7 @@ const UNREAD_BYTES_MAX = 64 << 10;
  */
 const FOLLOWS_ERA_CHECK: Readonly<Record<RefusalReason, boolean>> = {
   epoch: false,
-  [NOT_PRIMARY]: false,
+  notPrimary: false,
   storage: false,
   overloaded: false,
   invalid: true,
@@ -62,7 +61,7 @@ const FOLLOWS_ERA_CHECK: Readonly<Record<RefusalReason, boolean>> = {
   drift: true,
   siblingLimit: true,
   valueLimit: true,
-  [WRONG_ERA]: false,
+  wrongEra: false,
   recovering: true,
   hints: false,
   closed: false,
@@ -146,7 +145,7 @@ export class CommittedRowCache implements ShardMailbox {
 
   readFor(command: ReadCommand, listener: ReadListener): ReadResult | undefined {
     // Hints are not rows, and are not cached here.
-    if (command.standIn === true) return this.#shard.readFor(command, listener);
+    if (command.asFallback === true) return this.#shard.readFor(command, listener);
     const { row, want, bucket, epoch } = command;
     if (epoch === this.#epoch) {
       const found =
@@ -187,7 +186,7 @@ export class CommittedRowCache implements ShardMailbox {
   }
 
   #readRange(question: QuestionOf<"range">): Promise<AnswerTo<"range">> {
-    if (question.standIn) return this.#shard.ask("range", question);
+    if (question.asFallback) return this.#shard.ask("range", question);
     const found = question.epoch === this.#epoch ? this.#ranges.find(question) : undefined;
     if (found !== undefined) return Promise.resolve(found);
     const reading = this.#shard.ask("range", question);

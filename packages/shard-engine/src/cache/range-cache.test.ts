@@ -40,7 +40,7 @@ function open(keys: readonly number[], rangeBytesMax = 1 << 20) {
     const question = {
       ...{ n: fields.bucket?.n ?? 3, withStates: !fields.causalityOnly },
       ...{ epoch: 1, row: rowOf(FIRST_KEY), bucket: { n: 3 }, nowMs: time.nowMs(), limit: 100 },
-      ...{ from: NO_BOUND, to: NO_BOUND, reverse: false, causalityOnly: false, standIn: false },
+      ...{ from: NO_BOUND, to: NO_BOUND, reverse: false, causalityOnly: false, asFallback: false },
       ...fields,
     };
     asked.mockClear();
@@ -86,7 +86,7 @@ test.each<[string, WriteCommand]>([
 test("hints and another N are not answered with the cached rows", async () => {
   const { isCached } = open([0]);
   await isCached();
-  expect(await isCached({ standIn: true })).toBe(false);
+  expect(await isCached({ asFallback: true })).toBe(false);
   expect(await isCached({ bucket: { n: 1 } })).toBe(false);
 });
 

@@ -4,7 +4,7 @@ import { FIRST_KEY, PAGE_BYTES_MAX, type RangeRows, successor } from "@coterie/v
 import type { QuestionOf, ShardRangeRows } from "../commands/shard-questions.ts";
 import { tokenOf } from "../row-format/row-key.ts";
 
-export type CachedQuestion = Omit<QuestionOf<"range">, "standIn">;
+export type CachedQuestion = Omit<QuestionOf<"range">, "asFallback">;
 export type CachedAnswer = Omit<ShardRangeRows, "type" | "bound">;
 
 /** The place just below a key, where a range can begin or end. Undefined: above all keys. */

@@ -30,7 +30,7 @@ describe("a shard that is told of a closed round", () => {
     expect(taken).toMatchObject({ type: "merged", recovering: false });
     expect(engine.stats().eras).toEqual([[PARTITION, 4, 4]]);
     expect(write(engine, { ...COPY, versions: late, era: FIRST_ERA })).toMatchObject({
-      reason: "collected",
+      reason: "wrongEra",
     });
     const values = decodeVersions(readRow(engine).versions!).siblings.map(({ value }) => value);
     expect(values.map((value) => new TextDecoder().decode(value)).sort()).toEqual(["", "new"]);

@@ -7,7 +7,7 @@ import {
 } from "@coterie/versions";
 import type { RowChanger } from "../changes/row-changer.ts";
 import type { AdoptEraCommand } from "../commands/collection-commands.ts";
-import { isRefused, type Refused, refused, WRONG_ERA } from "../commands/refusal.ts";
+import { isRefused, type Refused, refused } from "../commands/refusal.ts";
 import type { Staged } from "../commands/shard-commands.ts";
 import type { HintStore } from "../hints/hint-store.ts";
 import type { EraStore } from "../meta/era-store.ts";
@@ -196,14 +196,14 @@ function holdsAnything(
 
 function refusedAsTooOld(partition: number, theirs: Era, ours: Era): Refused {
   return refused(
-    WRONG_ERA,
+    "wrongEra",
     `it was read before collection round ${Math.max(ours.lastClosed, theirs.lastClosed)} of partition ${partition}, which is closed`,
   );
 }
 
 function refusedAsBehind(partition: number, theirs: Era): Refused {
   return refused(
-    WRONG_ERA,
+    "wrongEra",
     `this node has missed collection round ${theirs.lastClosed} of partition ${partition}, so it cannot keep hints of it yet`,
   );
 }

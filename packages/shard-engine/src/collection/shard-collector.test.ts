@@ -63,11 +63,11 @@ describe("a shard in a collection round", () => {
     const { engine } = start();
     deleted(engine);
     const rows = candidates(engine);
-    expect(collect(engine, rows)).toMatchObject({ type: "refused", reason: "collected" });
+    expect(collect(engine, rows)).toMatchObject({ type: "refused", reason: "wrongEra" });
     sweep(engine);
     sweep(engine, 2, "00000000000000bb");
-    expect(collect(engine, rows)).toMatchObject({ type: "refused", reason: "collected" });
-    expect(sweep(engine, 2)).toMatchObject({ type: "refused", reason: "collected" });
+    expect(collect(engine, rows)).toMatchObject({ type: "refused", reason: "wrongEra" });
+    expect(sweep(engine, 2)).toMatchObject({ type: "refused", reason: "wrongEra" });
     expect(collect(engine, rows, "00000000000000bb")).toMatchObject({ deleted: 1 });
   });
 
@@ -109,8 +109,8 @@ describe("a shard in a collection round", () => {
       intendedFor: "b",
     } as const;
     expect(write(engine, { ...hint, versions: late })).toEqual({ type: "accepted" });
-    expect(collect(engine, rows)).toMatchObject({ type: "refused", reason: "collected" });
-    expect(sweep(engine, 2)).toMatchObject({ type: "refused", reason: "collected" });
+    expect(collect(engine, rows)).toMatchObject({ type: "refused", reason: "wrongEra" });
+    expect(sweep(engine, 2)).toMatchObject({ type: "refused", reason: "wrongEra" });
     expect(sweep(engine, 3)).toMatchObject({ type: "refused", reason: "hints" });
   });
 
@@ -121,7 +121,7 @@ describe("a shard in a collection round", () => {
     sweep(engine);
     collect(engine, rows);
     const hint = { epoch: 1, row: ROW, bucket: BUCKET, versions: late, intendedFor: "b" } as const;
-    expect(write(engine, { type: "keepHint", ...hint })).toMatchObject({ reason: "collected" });
+    expect(write(engine, { type: "keepHint", ...hint })).toMatchObject({ reason: "wrongEra" });
     const era = { swept: 1, lastClosed: 1 };
     expect(write(engine, { type: "keepHint", ...hint, era })).toEqual({ type: "accepted" });
     engine.stage({ type: "putMeta", key: "x", value: undefined });
@@ -139,11 +139,11 @@ describe("a shard in a collection round", () => {
     const where = { epoch: 1, partition: PARTITION };
     engine.stage({ type: "delete", ...where, roundId: ROUND, rows });
     const copy = { type: "merge", epoch: 1, row: ROW, bucket: BUCKET, versions: late } as const;
-    expect(engine.stage(copy)).toMatchObject({ type: "refused", reason: "collected" });
+    expect(engine.stage(copy)).toMatchObject({ type: "refused", reason: "wrongEra" });
     engine.commit();
     expect(readRow(engine).versions).toBe(undefined);
-    expect(engine.stage({ ...copy, era: FIRST_ERA })).toMatchObject({ reason: "collected" });
-    expect(engine.stage(mintOf("late", { era: FIRST_ERA }))).toMatchObject({ reason: "collected" });
+    expect(engine.stage({ ...copy, era: FIRST_ERA })).toMatchObject({ reason: "wrongEra" });
+    expect(engine.stage(mintOf("late", { era: FIRST_ERA }))).toMatchObject({ reason: "wrongEra" });
     const era = { swept: 1, lastClosed: 1 };
     expect(engine.stage({ ...copy, era })).toMatchObject({ type: "merged" });
     engine.commit();

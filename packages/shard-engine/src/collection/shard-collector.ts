@@ -25,7 +25,7 @@ import {
   type RoundCommand,
   type SweepCommand,
 } from "../commands/collection-commands.ts";
-import { isRefused, type Refused, refused, WRONG_ERA } from "../commands/refusal.ts";
+import { isRefused, type Refused, refused } from "../commands/refusal.ts";
 import type { ForgottenDots } from "../commands/shard-questions.ts";
 import type { HintStore } from "../hints/hint-store.ts";
 import type { EraStore } from "../meta/era-store.ts";
@@ -168,7 +168,10 @@ export class ShardCollector {
     if (ours.swept === roundNumber && eraStore.currentRoundId(partition) === roundId)
       return ACCEPTED;
     if (hasMissedRound(ours, lastClosed)) {
-      return refused(WRONG_ERA, `it has missed collection ${lastClosed} of partition ${partition}`);
+      return refused(
+        "wrongEra",
+        `it has missed collection ${lastClosed} of partition ${partition}`,
+      );
     }
     if (actorAtVote !== undefined && actorAtVote !== this.#parts.actor()) {
       return refused("recovering", "it was restarted since it voted");
@@ -177,7 +180,7 @@ export class ShardCollector {
       return refused("recovering", `it is recovering partition ${partition}`);
     }
     if (roundNumber <= ours.swept) {
-      return refused(WRONG_ERA, `it has answered round ${ours.swept} of partition ${partition}`);
+      return refused("wrongEra", `it has answered round ${ours.swept} of partition ${partition}`);
     }
     const { from, to } = partitionRange(partition, meta.partitions);
     const [hint] = transaction.range("hints", from, to, 1);
@@ -201,7 +204,7 @@ export class ShardCollector {
     const { meta, eraStore } = this.#parts;
     if (eraStore.currentRoundId(partition) !== roundId) {
       return refused(
-        WRONG_ERA,
+        "wrongEra",
         `it has not answered this round's sweep of partition ${partition}, or no longer holds to it`,
       );
     }

@@ -139,7 +139,7 @@ export interface ReadCommand {
   /** `causality`: only the context and the dots (`causalityOf`), without values. */
   readonly want: "versions" | "causality";
   /** This node stands in for a primary, as a fallback: it answers with its hint of the row. */
-  readonly standIn?: boolean | undefined;
+  readonly asFallback?: boolean | undefined;
 }
 
 /** Reads hints in the order of their rows. */

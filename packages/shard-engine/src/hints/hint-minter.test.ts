@@ -144,7 +144,7 @@ describe("a write whose primaries cannot be reached", () => {
     }
     engine.commit();
     const late = engine.stage(mintOf("milk", { row, asFallback: true }));
-    expect(late).toMatchObject({ type: "refused", reason: "collected" });
+    expect(late).toMatchObject({ type: "refused", reason: "wrongEra" });
     const era = { swept: 1, lastClosed: 1 };
     expect(mintHint(engine, row, "milk", { era })).toMatchObject({ era });
   });

@@ -44,15 +44,15 @@ describe("hints", () => {
     const owners = ["a", "b", "c", "d"];
     const engines = owners.map((self) => start({ self, ring: ringOf(1, owners) }).engine);
     const engine = engines.find((each) => each.read(asked).type === "refused")!;
-    expect(engine.read(asked)).toMatchObject({ type: "refused", reason: "notOwner" });
+    expect(engine.read(asked)).toMatchObject({ type: "refused", reason: "notPrimary" });
     expect(keep(engine, versionsOf("milk"))).toEqual({ type: "accepted" });
-    const read = engine.read({ ...asked, standIn: true });
+    const read = engine.read({ ...asked, asFallback: true });
     expect(read.type === "row" && values(read.versions!)).toEqual(["milk"]);
   });
 
   test("a node that owns nothing keeps no hints, because it may be stopped at any moment", () => {
     const { engine } = start({ self: "stranger" });
-    expect(keep(engine, versionsOf("milk"))).toMatchObject({ reason: "notOwner" });
+    expect(keep(engine, versionsOf("milk"))).toMatchObject({ reason: "notPrimary" });
   });
 
   test("hints of one row merge, and keep both siblings", () => {
@@ -136,8 +136,8 @@ describe("hints", () => {
       const staged = keep(start({ self, ring }).engine, versionsOf("milk"));
       return staged.type === "refused" ? staged.reason : staged.type;
     };
-    expect([keptIn("joining", "a"), keptIn("switched", "a")]).toEqual(["accepted", "notOwner"]);
-    expect([keptIn("joining", "d"), keptIn("switched", "d")]).toEqual(["notOwner", "notOwner"]);
+    expect([keptIn("joining", "a"), keptIn("switched", "a")]).toEqual(["accepted", "notPrimary"]);
+    expect([keptIn("joining", "d"), keptIn("switched", "d")]).toEqual(["notPrimary", "notPrimary"]);
     expect([keptIn("joining", "b"), keptIn("switched", "b")]).toEqual(["accepted", "accepted"]);
   });
 

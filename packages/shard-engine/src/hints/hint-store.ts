@@ -11,7 +11,7 @@ import {
 } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
 import { causalityOf, EncodedSet, type Era, mergeEncoded } from "@coterie/versions";
-import { isRefused, NOT_PRIMARY, type Refused, refused } from "../commands/refusal.ts";
+import { isRefused, type Refused, refused } from "../commands/refusal.ts";
 import {
   type DropHintCommand,
   type HintScan,
@@ -110,7 +110,7 @@ export class HintStore {
     const { ring, self } = shardRing;
     if (!ring.mayKeepHints(self)) {
       const detail = `${self} keeps no hints: it does not own partitions, or may lose them in the current ring change`;
-      return refused(NOT_PRIMARY, detail);
+      return refused("notPrimary", detail);
     }
     const partition = partitionOfRow(row, ring.record.partitions);
     return eraGuard.checkHint(transaction, partition, era) ?? { ring, partition };

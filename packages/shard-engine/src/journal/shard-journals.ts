@@ -7,7 +7,7 @@ import type {
   JournalStats,
   MaintainJournalsCommand,
 } from "../commands/journal-commands.ts";
-import { isRefused, NOT_PRIMARY, type Refused, refused } from "../commands/refusal.ts";
+import { isRefused, type Refused, refused } from "../commands/refusal.ts";
 import type { Staged } from "../commands/shard-commands.ts";
 import { homeOfFeed } from "../linearizable/home-of-row.ts";
 import {
@@ -147,7 +147,7 @@ export class ShardJournals implements RowObserver {
     const shardRing = ringOfEpoch(this.#meta, question.epoch);
     if (isRefused(shardRing)) return shardRing;
     const found = this.#find(question.feed);
-    if (found === undefined) return refused(NOT_PRIMARY, "it keeps no journal for this feed");
+    if (found === undefined) return refused("notPrimary", "it keeps no journal for this feed");
     const entries = found.journal.read(transaction, question);
     if (entries === undefined) {
       this.#noteDamaged(found.journal);

@@ -116,7 +116,7 @@ describe("a replica of a linearizable key", () => {
 
   test("refuses keys that it is no primary of", () => {
     const opened = start({ self: "z" });
-    expect(write(opened, "prepare", "1.1p")).toBe("notOwner");
+    expect(write(opened, "prepare", "1.1p")).toBe("notPrimary");
   });
 
   test("takes a copy that is newer, unless its promise of this epoch excludes it", () => {

@@ -13,7 +13,7 @@ import type {
   ScannedLinearizableKey,
   WriteLinearizableCommand,
 } from "../commands/linearizable-commands.ts";
-import { isRefused, NOT_PRIMARY, type Refused, refused } from "../commands/refusal.ts";
+import { isRefused, type Refused, refused } from "../commands/refusal.ts";
 import type { Staged } from "../commands/shard-commands.ts";
 import type { ShardMeta } from "../meta/shard-meta.ts";
 import { foundRow, getRow } from "../row-format/held-row.ts";
@@ -307,7 +307,7 @@ export class LinearizableStore {
     const partition = partitionOfRow(row, this.#meta.partitions);
     if (this.#isPrimary(row, partition, n)) return partition;
     const sentence = `${shardRing.self} is none of the ${n} primaries of partition ${partition} in epoch ${epoch}`;
-    return refused(NOT_PRIMARY, sentence);
+    return refused("notPrimary", sentence);
   }
 
   #isPrimary(row: RowKey, partition: number, n: number): boolean {

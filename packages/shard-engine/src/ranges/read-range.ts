@@ -36,13 +36,13 @@ export function readRange(
   eraStore: EraStore,
   rows: Pick<CommittedRows, "noteDamaged">,
 ): ShardRangeRows | Refused {
-  const { standIn } = question;
-  const place = standIn ? ringOfEpoch(meta, question.epoch) : partitionIfPrimary(meta, question);
+  const { asFallback } = question;
+  const place = asFallback ? ringOfEpoch(meta, question.epoch) : partitionIfPrimary(meta, question);
   if (isRefused(place)) return place;
   const partition = partitionOfRow(question.row, meta.partitions);
   const { damaged, ...found } = liveRows(transaction, question);
-  if (!standIn) for (const row of damaged) rows.noteDamaged(row, partition);
-  const recovering = damaged.length > 0 || (!standIn && meta.isCommittedAsRecovering(partition));
+  if (!asFallback) for (const row of damaged) rows.noteDamaged(row, partition);
+  const recovering = damaged.length > 0 || (!asFallback && meta.isCommittedAsRecovering(partition));
   return { type: "range", ...found, recovering, era: eraStore.committed(partition) };
 }
 
@@ -52,7 +52,7 @@ function liveRows(
 ): Pick<ShardRangeRows, "index" | "versions" | "bound" | "lookedAt" | "lasting"> & {
   readonly damaged: readonly RowKey[];
 } {
-  const { limit, nowMs, standIn, causalityOnly } = question;
+  const { limit, nowMs, asFallback, causalityOnly } = question;
   const keyAt = question.row.length - FIRST_KEY.length;
   const index = new ByteWriter(4_096);
   const sets = causalityOnly ? undefined : new ByteWriter(16_384);
@@ -65,7 +65,7 @@ function liveRows(
   let following: Uint8Array | undefined;
   const untilMs = nowMs + LASTING_MS;
   let isLasting = true;
-  for (const { key, value } of storedIn(transaction, question, standIn ? "hints" : "rows")) {
+  for (const { key, value } of storedIn(transaction, question, asFallback ? "hints" : "rows")) {
     if (found >= limit || lookedAt >= LOOKED_AT_MAX || bytes >= PAGE_BYTES_MAX) {
       bound = new Uint8Array(last!.subarray(keyAt));
       following = new Uint8Array(key.subarray(keyAt));
@@ -73,7 +73,7 @@ function liveRows(
     }
     last = key;
     lookedAt++;
-    const versions = (standIn ? decodeHint(key, value) : decodeRow(key, value))?.versions;
+    const versions = (asFallback ? decodeHint(key, value) : decodeRow(key, value))?.versions;
     bytes += key.length + (versions ?? value).length;
     isLasting &&= versions !== undefined && hasLiveValue(versions, untilMs);
     if (versions === undefined) damaged.push(key);

@@ -64,15 +64,15 @@ describe("epoch and primaries", () => {
   test("a node that is no owner of the partition refuses its rows", () => {
     const ring = ringOf(1, ["a", "b", "c"]);
     const { engine } = start({ self: "d", ring });
-    expect(engine.stage(mintOf("x"))).toMatchObject({ type: "refused", reason: "notOwner" });
+    expect(engine.stage(mintOf("x"))).toMatchObject({ type: "refused", reason: "notPrimary" });
     const { versions } = put(start().engine, "x");
     expect(engine.stage({ type: "merge", epoch: 1, row: ROW, bucket, versions })).toMatchObject({
       type: "refused",
-      reason: "notOwner",
+      reason: "notPrimary",
     });
     engine.commit();
     expect(engine.read({ epoch: 1, row: ROW, bucket, want: "versions" })).toMatchObject({
-      reason: "notOwner",
+      reason: "notPrimary",
     });
   });
 

@@ -1,5 +1,5 @@
 import { assert, type RowKey } from "@coterie/core";
-import { isRefused, NOT_PRIMARY, type Refused, refused } from "../commands/refusal.ts";
+import { isRefused, type Refused, refused } from "../commands/refusal.ts";
 import type { BucketRules } from "../commands/shard-commands.ts";
 import type { ShardMeta, ShardRing } from "../meta/shard-meta.ts";
 import { partitionOfRow } from "../row-format/row-key.ts";
@@ -24,7 +24,7 @@ export function partitionIfPrimary(meta: ShardMeta, command: RowCommand): number
   assert(partition % meta.shards === meta.shard, "a row came to a shard that does not keep it");
   if (primaryOf.has(partition, command.bucket.n)) return partition;
   return refused(
-    NOT_PRIMARY,
+    "notPrimary",
     `${self} is none of the ${command.bucket.n} primaries of partition ${partition} in epoch ${meta.epoch}`,
   );
 }

@@ -57,7 +57,9 @@ const MODES: readonly BucketRules["mode"][] = ["siblings", "lww", "types"];
 export function encodeReadCommand(frame: FrameWriter, command: ReadCommand): void {
   frame.uint8(READ);
   encodeRowFields(frame, command);
-  frame.uint8((command.want === "causality" ? CAUSALITY : 0) + (command.standIn ? AS_FALLBACK : 0));
+  frame.uint8(
+    (command.want === "causality" ? CAUSALITY : 0) + (command.asFallback ? AS_FALLBACK : 0),
+  );
 }
 
 export function encodeScanCommand(frame: FrameWriter, command: ScanCommand): void {
@@ -309,7 +311,7 @@ function decodeReadCommand(frame: FrameReader): ReadCommand {
   const { epoch, row, bucket } = decodeRowFields(frame);
   const flags = frame.uint8();
   const want = (flags & CAUSALITY) === 0 ? "versions" : "causality";
-  return { epoch, row, bucket, want, standIn: (flags & AS_FALLBACK) !== 0 };
+  return { epoch, row, bucket, want, asFallback: (flags & AS_FALLBACK) !== 0 };
 }
 
 function decodeScanCommand(frame: FrameReader): ScanCommand {

@@ -18,8 +18,7 @@ interface Subject {
   readonly rows?: readonly { readonly row: RowKey }[];
   readonly partition?: number;
   readonly limit?: number;
-  readonly standIn?: boolean | undefined;
-  readonly asFallback?: boolean;
+  readonly asFallback?: boolean | undefined;
 }
 
 /** The rows that are fetched for a question without a limit. */
@@ -54,10 +53,10 @@ export function orderOf(job: Job, partitions: number): Order {
 /** The single rows that a job reads. A write reads its row first. */
 export function rowsOf(job: Job): { space: Space; rows: readonly RowKey[] } {
   const { type } = job.task;
-  const { row, rows, standIn, asFallback } = subjectOf(job);
+  const { row, rows, asFallback } = subjectOf(job);
   let space: Space = "rows";
   if (type === "linearizable" || type === "readLinearizableKey") space = "linearizableKeys";
-  if (type === "keepHint" || type === "dropHint" || standIn || asFallback) space = "hints";
+  if (type === "keepHint" || type === "dropHint" || asFallback) space = "hints";
   if (Array.isArray(rows)) return { space, rows: rows.map((each) => each.row) };
   return { space, rows: row === undefined || type === "ask" ? [] : [row] };
 }

@@ -15,7 +15,7 @@ export interface RangeQuestion extends KeyRange {
   readonly nowMs: number;
   readonly causalityOnly: boolean;
   /** The replica is a fallback, and answers with its hints. */
-  readonly standIn: boolean;
+  readonly asFallback: boolean;
 }
 
 /** The rows are two arrays of blocks (`ByteWriter.block`), so threads and nodes pass them on without work for each. */

@@ -1,14 +1,14 @@
 /**
  * Why a shard has written or read nothing.
  * - `epoch`: the command and the shard have different rings. The nodes must agree before the next attempt.
- * - `NOT_PRIMARY`: this node is not a primary of the partition under its ring.
+ * - `notPrimary`: this node is not a primary of the partition under its ring.
  * - `storage`: the disk has failed or is full, or the data is damaged.
  * - `overloaded`: the queue is full.
  * - `invalid`: the bytes cannot be decoded, or the command makes no sense.
  * - `contextFromFuture`: the context covers writes of this process that were never made.
  * - `drift`: the stamp would be too far ahead of this node's clock (`lww`).
  * - `siblingLimit`, `valueLimit`: the write exceeds a limit for clients.
- * - `WRONG_ERA`: the versions may bring back what a collection round has deleted (see `Era`). As the answer to a step
+ * - `wrongEra`: the versions may bring back what a collection round has deleted (see `Era`). As the answer to a step
  *   of a round: this node has missed an earlier round, has not answered this round's sweep, or has already answered a
  *   later one.
  * - `recovering`: a collection round must wait, because the shard recovers the partition or was restarted since it
@@ -18,7 +18,7 @@
  */
 export type RefusalReason =
   | "epoch"
-  | typeof NOT_PRIMARY
+  | "notPrimary"
   | "storage"
   | "overloaded"
   | "invalid"
@@ -26,14 +26,10 @@ export type RefusalReason =
   | "drift"
   | "siblingLimit"
   | "valueLimit"
-  | typeof WRONG_ERA
+  | "wrongEra"
   | "recovering"
   | "hints"
   | "closed";
-
-// Programs of release 0.1.0 compare reasons with these two strings.
-export const NOT_PRIMARY = "notOwner";
-export const WRONG_ERA = "collected";
 
 export interface Refused {
   readonly type: "refused";

@@ -30,7 +30,6 @@ import {
   promisedRead,
   type RangeQuestion,
   type RangeRows,
-  WRONG_ERA,
 } from "@coterie/shard-engine";
 import { IntervalClock } from "@coterie/vector-clock";
 import { causalityOf, decodeCausality, partOfVersions } from "@coterie/versions";
@@ -160,7 +159,7 @@ export class ClusterReplicas implements Replicas {
     this.#store.writeFor(command, {
       onStaged: (staged) => {
         // The event loop caches the eras, and may have given the request an old one. Refresh the cache for the retry.
-        if (staged.type === "refused" && staged.reason === WRONG_ERA)
+        if (staged.type === "refused" && staged.reason === "wrongEra")
           void this.#store.refreshEras();
         onStaged(staged.type === "minted" || staged.type === "refused" ? staged : NOT_A_MINT);
       },
@@ -372,14 +371,14 @@ export class ClusterReplicas implements Replicas {
     const { epoch, deadlineMs, asFallback = false } = options;
     if (from === this.self) {
       if (this.#isDropped(bucket)) return DROPPED;
-      return this.#store.readFor({ epoch, row, bucket, want, standIn: asFallback }, { onRead });
+      return this.#store.readFor({ epoch, row, bucket, want, asFallback }, { onRead });
     }
     const value: ReadRow = {
       $typeName: "coterie.v1.ReadRow",
       epoch,
       row,
       causalityOnly: want === "causality",
-      standIn: asFallback,
+      asFallback,
     };
     if (want === "versions") value.have = NO_BYTES;
     this.#callReplica(from, { case: "read", value }, options, (result) => {

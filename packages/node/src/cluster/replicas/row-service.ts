@@ -166,7 +166,7 @@ export class RowService {
 
   /** Reads the row, or the hint of it if this node is asked as a fallback. */
   read(
-    { epoch, row, causalityOnly, standIn, have }: ReadRow,
+    { epoch, row, causalityOnly, asFallback, have }: ReadRow,
     answer: (result: ReadRowResult) => void,
   ): void {
     const bucket = this.#bucketOf(row);
@@ -176,7 +176,7 @@ export class RowService {
       have &&
       (have.length === 0 ? IntervalClock.EMPTY : IntervalClock.decode(new ByteReader(have)));
     const onRead = (result: ReadResult): void => answer(readResultOf(result, seen));
-    const known = this.#parts.store.readFor({ epoch, row, bucket, want, standIn }, { onRead });
+    const known = this.#parts.store.readFor({ epoch, row, bucket, want, asFallback }, { onRead });
     if (known !== undefined) onRead(known);
   }
 

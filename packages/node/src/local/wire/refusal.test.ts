@@ -6,7 +6,7 @@ import { refusalFromWire, refusalToWire } from "./refusal.ts";
 const about = { epoch: 3, detail: "the reason in words" };
 
 test("reasons with a number of their own reach the other node", () => {
-  const reasons: readonly ReplicaRefusalReason[] = ["epoch", "notOwner", "storage", "bucket"];
+  const reasons: readonly ReplicaRefusalReason[] = ["epoch", "notPrimary", "storage", "bucket"];
   for (const reason of reasons) {
     const refused = { type: "refused", reason, ...about } as const;
     expect(refusalFromWire(refusalToWire(refused))).toEqual(refused);

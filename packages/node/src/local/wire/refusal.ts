@@ -1,5 +1,4 @@
 import type { ReplicaRefusalReason, ReplicaRefused } from "@coterie/quorum";
-import { NOT_PRIMARY, WRONG_ERA } from "@coterie/shard-engine";
 import { Refusal } from "@coterie/wire";
 
 /** Why this node refuses a call of another node. */
@@ -16,11 +15,11 @@ export interface PeerRefusal extends Pick<ReplicaRefused, "epoch" | "detail"> {
 /** The reasons that have a number of their own on the wire. */
 const OWN_NUMBERS = {
   epoch: Refusal.EPOCH,
-  [NOT_PRIMARY]: Refusal.NOT_OWNER,
+  notPrimary: Refusal.NOT_OWNER,
   overloaded: Refusal.OVERLOADED,
   storage: Refusal.STORAGE,
   bucket: Refusal.BUCKET,
-  [WRONG_ERA]: Refusal.COLLECTED,
+  wrongEra: Refusal.COLLECTED,
   recovering: Refusal.RECOVERING,
   hints: Refusal.HINTS,
 } as const;

@@ -8,7 +8,7 @@ import {
 } from "@coterie/hinted-handoff";
 import type { Bucket, MergeOptions, ReplicaWrite } from "@coterie/quorum";
 import type { HintReport } from "@coterie/rebalance";
-import { NOT_PRIMARY, partitionOfRow, type Staged } from "@coterie/shard-engine";
+import { partitionOfRow, type Staged } from "@coterie/shard-engine";
 import {
   decodeCausality,
   decodeCausalityOf,
@@ -166,7 +166,7 @@ export class Handoff {
       await sleep(timers, RING_PAUSE_MS);
       staged = await keepUnder(cluster.ring.record.epoch);
     }
-    if (staged.type === "refused" && staged.reason === NOT_PRIMARY) return;
+    if (staged.type === "refused" && staged.reason === "notPrimary") return;
     if (staged.type === "refused") {
       if (staged.reason === "overloaded" && areFarApart(cluster.ring, self, nodeIdsIn(node)[0]!)) {
         if (clock.monotonicMs() < this.#logsFullAtMs) return;

@@ -78,7 +78,7 @@ test("a row that is refused as older than a collection round is sent again with 
   const restored = await restore((_node, era) =>
     era?.swept === AFTER_ROUND_8.swept
       ? DURABLE
-      : { type: "refused", reason: "collected", epoch: 1, detail: "it is too old" },
+      : { type: "refused", reason: "wrongEra", epoch: 1, detail: "it is too old" },
   );
   expect(restored).toEqual({ obstacle: undefined, hinted: [] });
 });

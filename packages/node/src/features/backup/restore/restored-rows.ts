@@ -4,7 +4,7 @@ import type { RingRecord } from "@coterie/hash-ring";
 import { allowsWriteTimes } from "@coterie/hash-ring/internal";
 import type { Bucket, Placement, ReplicaWrite } from "@coterie/quorum";
 import { detailOf, forStrictQuorum } from "@coterie/quorum/internal";
-import { partitionOfRow, WRONG_ERA } from "@coterie/shard-engine";
+import { partitionOfRow } from "@coterie/shard-engine";
 import { decodeVersions, type Era, encodeVersions } from "@coterie/versions";
 import type { Cluster } from "../../../cluster/peers/cluster.ts";
 import { whyNotFinalized } from "../../../cluster/peers/feature-levels.ts";
@@ -90,7 +90,7 @@ export class RestoredRows {
         const reason = reply.type === "refused" ? reply.reason : undefined;
         obstacle = `${node}: ${describe(reply)}`;
         if (reply.type === "refused" && reason === "epoch") await replicas.agreeOnEpoch(node);
-        if (reason !== WRONG_ERA) continue;
+        if (reason !== "wrongEra") continue;
         // Rows of a backup are as new as this request, whatever was collected before.
         const held = await replicas.read(node, row, "causality", bucket, {
           epoch,

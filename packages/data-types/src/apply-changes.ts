@@ -54,7 +54,7 @@ export interface ChangesRequest {
   /** Returns a new dot, higher than every counter that its actor has used. */
   readonly nextDot: () => Dot;
   /** Whether the request leaves a request dot if it replaces something. Bookmarks rely on it. */
-  readonly leavesWitness?: boolean;
+  readonly addsRequestDot?: boolean;
   /**
    * Returns a stamp that is higher than those of the registers that a change replaces. Undefined if one of them was
    * written after this request began, so that it wins. For changes of sets and flags, `registers` is undefined: no
@@ -111,7 +111,7 @@ export function applyChanges(
   const add = (content: Omit<Version, "dot">, replaced: CoveredEntries): Version => {
     const { context: requestContext, follows } = replaced;
     const { repeated } = request;
-    if (request.leavesWitness && !requestContext.isEmpty) requestDot ??= request.nextDot();
+    if (request.addsRequestDot && !requestContext.isEmpty) requestDot ??= request.nextDot();
     // With a spread, V8 would make a new shape for every write (docs/decisions/0024).
     const write = Object.assign({}, content, {
       dot: request.nextDot(),

@@ -39,11 +39,6 @@ export interface Invalid {
  */
 type WriteEffect = "written" | "unchanged" | "superseded";
 
-/** Whether the row had the operation already, so that the shard has minted nothing. */
-export function wasStoredBefore({ repeated }: Pick<Minted, "repeated">): boolean {
-  return repeated;
-}
-
 /** The outcome of a write whose row is on W disks. */
 export function confirmedOutcome(
   minted: Omit<Minted, "dot" | "recovering">,
@@ -77,9 +72,9 @@ export function confirmedOutcome(
   };
 }
 
-function effectOf(minted: Pick<Minted, "repeated" | "superseded">): WriteEffect {
+function effectOf(minted: Pick<Minted, "wasStoredBefore" | "superseded">): WriteEffect {
   if (minted.superseded) return "superseded";
-  return wasStoredBefore(minted) ? "unchanged" : "written";
+  return minted.wasStoredBefore ? "unchanged" : "written";
 }
 
 /** The outcome of a put, a delete or an update. `inDoubt` is not a failure: some replica may have the write. */

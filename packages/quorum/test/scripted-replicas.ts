@@ -127,7 +127,7 @@ export class ScriptedReplicas implements Replicas {
         context: new Uint8Array([1]),
         follows: [],
         stamp: { wallMs: 1, logical: 0 },
-        repeated: false,
+        wasStoredBefore: false,
       });
   }
 

@@ -82,7 +82,10 @@ describe("a last write wins by stamps", () => {
     const risen = put(engine, "today", again);
     const staged = merge(astray.engine, risen.versions, ROW, "lww");
     expect(staged.type === "merged" && values(staged.versions)).toEqual(["today"]);
-    expect(put(engine, "today", again)).toMatchObject({ stamp: risen.stamp, repeated: true });
+    expect(put(engine, "today", again)).toMatchObject({
+      stamp: risen.stamp,
+      wasStoredBefore: true,
+    });
 
     time.advance(1_000);
     put(engine, "later", lww);
@@ -133,7 +136,7 @@ describe("a last write wins by stamps", () => {
     time.advance(900);
     put(engine, "second", { ...lww, begunAtMs: begunAtMs + 500 });
     const late = put(engine, "first", { ...lww, begunAtMs });
-    expect(late).toMatchObject({ repeated: true, superseded: true });
+    expect(late).toMatchObject({ wasStoredBefore: true, superseded: true });
     expect(values(late.versions)).toEqual(["second"]);
   });
 
@@ -155,7 +158,7 @@ describe("a last write wins by stamps", () => {
     const stalled = start({ self: "b" });
     merge(stalled.engine, second.versions, ROW, "lww");
     const late = put(stalled.engine, "first", { ...lww, operationId });
-    expect(late).toMatchObject({ repeated: true, superseded: true });
+    expect(late).toMatchObject({ wasStoredBefore: true, superseded: true });
     expect(values(late.versions)).toEqual(["second"]);
   });
 

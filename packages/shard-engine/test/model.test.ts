@@ -132,7 +132,7 @@ class Schedule {
     const before = replica.staged(key);
     const minted = replica.put(key, client, { operationId: id, retry: dots.size > 0 });
     const dot = nameOf(minted.dot);
-    if (!minted.repeated || replica.staged(key) !== before) {
+    if (!minted.wasStoredBefore || replica.staged(key) !== before) {
       expect(this.#names.has(dot), `${dot} was minted twice`).toBe(false);
       this.#names.add(dot);
       this.#dots[key]!.push(minted.dot);
@@ -141,7 +141,9 @@ class Schedule {
       for (const operation of minted.follows) if (operation !== id) this.#followed.add(operation);
     }
     const row = replica.staged(key);
-    const own = minted.repeated ? [...dots].filter((each) => row.get(each) === "present") : [dot];
+    const own = minted.wasStoredBefore
+      ? [...dots].filter((each) => row.get(each) === "present")
+      : [dot];
     const seen = new Set([...client.seen, ...own]);
     this.#expectExact(clockOf(minted.context), seen, key);
     const follows = new Set(minted.follows);

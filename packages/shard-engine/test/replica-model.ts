@@ -152,7 +152,7 @@ export class ModelledReplica {
     if (minted.type !== "minted") throw new Error(JSON.stringify(minted));
     const dot = nameOf(minted.dot);
     const before = this.staged(key);
-    if (minted.repeated) {
+    if (minted.wasStoredBefore) {
       const own = presentIn(before).filter(
         (each) => this.#writes.operationOf(each) === operationId,
       );

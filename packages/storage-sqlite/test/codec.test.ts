@@ -240,7 +240,7 @@ const staged: fc.Arbitrary<Staged> = fc.oneof(
     follows: fc.array(hex(32), { maxLength: 16 }),
     stamp,
     dot: fc.record({ actor: hex(16), counter: fc.maxSafeNat() }),
-    repeated: fc.boolean(),
+    wasStoredBefore: fc.boolean(),
     superseded: fc.constantFrom(true as const, undefined),
     updates: optional(
       fc.array(
@@ -254,7 +254,7 @@ const staged: fc.Arbitrary<Staged> = fc.oneof(
             follows: fc.array(hex(32), { maxLength: 2 }),
             stamp,
             dot: fc.record({ actor: hex(16), counter: fc.maxSafeNat() }),
-            repeated: fc.boolean(),
+            wasStoredBefore: fc.boolean(),
             superseded: fc.constantFrom(true as const, undefined),
           }),
         ),

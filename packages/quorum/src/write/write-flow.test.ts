@@ -80,7 +80,7 @@ describe("ok", () => {
     flow.replicas.staged = () => {
       const minted = staged();
       if (minted === "silence" || minted.reply.type !== "minted") throw new Error("not minted");
-      return after(0, { ...minted.reply, repeated: true });
+      return after(0, { ...minted.reply, wasStoredBefore: true });
     };
     for (const node of ["b", "c"]) flow.replicas.node(node).merge = () => "silence";
     expect(await flow.put()).toMatchObject({ type: "inDoubt", received: 1, atMs: 100 });
@@ -93,8 +93,8 @@ describe("ok", () => {
 test("an answer says whether the write changed anything", async () => {
   for (const [found, effect] of [
     [{}, "written"],
-    [{ repeated: true }, "unchanged"],
-    [{ repeated: true, superseded: true }, "superseded"],
+    [{ wasStoredBefore: true }, "unchanged"],
+    [{ wasStoredBefore: true, superseded: true }, "superseded"],
     [{ superseded: true }, "superseded"],
   ] as const) {
     const flow = new Flow();
@@ -379,7 +379,10 @@ describe("in doubt", () => {
     const flow = new Flow();
     const { staged } = flow.replicas;
     flow.replicas.staged = () =>
-      after(0, { ...(staged() as { reply: MintStaged }).reply, repeated: true } as MintStaged);
+      after(0, {
+        ...(staged() as { reply: MintStaged }).reply,
+        wasStoredBefore: true,
+      } as MintStaged);
     flow.replicas.durable = () => after(5, FULL);
     for (const node of ["b", "c"]) flow.replicas.node(node).merge = () => after(1, REFUSED);
     expect((await flow.put({ consistency: { count: 1, strict: false } })).type).toBe("inDoubt");

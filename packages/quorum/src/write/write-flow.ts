@@ -1,4 +1,4 @@
-import { type WriteOutcome, wasStoredBefore } from "../outcomes.ts";
+import type { WriteOutcome } from "../outcomes.ts";
 import type { Listener } from "../replica-calls.ts";
 import type { MintStaged, Ports, ReplicaWrite } from "../replicas.ts";
 import type { RequestTimers, TimedRequest } from "../request-timers.ts";
@@ -80,7 +80,7 @@ export class WriteFlow implements TimedRequest, ReplyListener, WriteSteps {
   /** 2. The whole row goes to the other primaries, while the shard is still committing. Returns who hears of that. */
   #send(minted: MintStaged & { type: "minted" }): Listener<ReplicaWrite> {
     const { request, fanOut } = this.#write;
-    const replyOf = this.#tools.uncommittedWrites.track(request.row, wasStoredBefore(minted));
+    const replyOf = this.#tools.uncommittedWrites.track(request.row, minted.wasStoredBefore);
     this.#write.minted = minted;
     fanOut.replicate(minted, true);
     return (commit) => fanOut.onOwnCommit(replyOf(commit));

@@ -73,10 +73,14 @@ describe("a write whose primaries cannot be reached", () => {
     const id = operationId();
     const first = mintHint(engine, row, "milk", { operationId: id });
     const again = mintHint(engine, row, "milk", { operationId: id, retry: true });
-    expect(again.repeated).toBe(true);
+    expect(again.wasStoredBefore).toBe(true);
     expect(values(hintOf(engine).versions)).toEqual(["milk"]);
     const third = mintHint(engine, row, "milk", { operationId: id, retry: true });
-    expect(third).toMatchObject({ repeated: true, dot: first.dot, versions: again.versions });
+    expect(third).toMatchObject({
+      wasStoredBefore: true,
+      dot: first.dot,
+      versions: again.versions,
+    });
   });
 
   test("must keep the limits of client writes and of hints", () => {

@@ -71,12 +71,12 @@ test("a repeated request finds its changes, and marks them once", () => {
   const changes = [write("set", "a"), write("set", "b")];
   const first = change(engine, changes, fields);
   const again = change(engine, changes, { ...fields, retry: true });
-  expect(again.repeated).toBe(true);
+  expect(again.wasStoredBefore).toBe(true);
   expect(setOf(again.versions).siblings).toMatchObject(
     setOf(first.versions).siblings.map(({ dot }) => ({ dot, twins: [{ repeated: true }] })),
   );
   const third = change(engine, changes, { ...fields, retry: true });
-  expect(third).toMatchObject({ repeated: true, versions: again.versions });
+  expect(third).toMatchObject({ wasStoredBefore: true, versions: again.versions });
 });
 
 test("a removal takes what its reader has seen, also at a replica that has nothing yet", () => {
@@ -105,7 +105,7 @@ test("a register that is set late does not win over one that was set after it ha
   change(engine, [write("register", "new")], { begunAtMs: time.nowMs() });
   time.advance(500);
   const late = change(engine, [write("register", "old")], { begunAtMs, retry: true });
-  expect(late).toMatchObject({ repeated: true, superseded: true });
+  expect(late).toMatchObject({ wasStoredBefore: true, superseded: true });
   expect(jsonIn(readRow(engine).versions)).toBe("new");
 });
 

@@ -76,7 +76,7 @@ export function addChangesToRow(
   const applied = results.filter((each) => each.type === "minted");
   const isBatch = command.furtherUpdates !== undefined;
   if (applied.length === 0 && !(isBatch && stored)) return results.find(isRefused)!;
-  const added = applied.findLast(({ repeated }) => !repeated);
+  const added = applied.findLast(({ wasStoredBefore }) => !wasStoredBefore);
   // If all updates of a batch are refused, only `updates` has a meaning.
   const { context, follows, stamp, dot, superseded } = added ??
     applied[0] ?? { ...command, stamp: ZERO_STAMP, dot: minter.next(), superseded: undefined };
@@ -159,7 +159,7 @@ function applyAll(
       follows: seen.follows,
       stamp: lostTo ?? stamp,
       dot,
-      repeated: last === undefined || changed.onlyMarks === true,
+      wasStoredBefore: last === undefined || changed.onlyMarks === true,
       ...(superseded && { superseded }),
     };
   });
@@ -243,7 +243,7 @@ function apply(
     operationId,
     repeated: retry,
     nextDot: () => minter.next(),
-    leavesWitness: true,
+    addsRequestDot: true,
     stampAbove,
   });
   if (drift !== undefined) return drift;

@@ -25,8 +25,9 @@ export function mintedOf(
   recovering: boolean,
   era: Minted["era"],
 ): Minted {
-  const repeated =
-    updates?.some((each) => each.type === "minted" && each.repeated) ?? type !== "versionAdded";
+  const wasStoredBefore =
+    updates?.some((each) => each.type === "minted" && each.wasStoredBefore) ??
+    type !== "versionAdded";
   return {
     type: "minted",
     versions,
@@ -34,7 +35,7 @@ export function mintedOf(
     follows,
     stamp,
     dot,
-    repeated,
+    wasStoredBefore,
     superseded,
     updates,
     recovering,

@@ -65,14 +65,14 @@ describe("a put replaces what its context covers and nothing else", () => {
           dot: second.dot,
           stamp: second.stamp,
           requestContext: clockOf(first.context),
-          repeated: false,
+          wasStoredBefore: false,
         },
       );
       expect(second.versions).toEqual(encodeVersions(right.set));
-      expect(second).toMatchObject({ follows: right.follows, repeated: false });
+      expect(second).toMatchObject({ follows: right.follows, wasStoredBefore: false });
       for (const { context } of [first, second]) {
         const retried = engine.stage({ ...command, context });
-        expect(retried).toMatchObject({ repeated: true, dot: second.dot });
+        expect(retried).toMatchObject({ wasStoredBefore: true, dot: second.dot });
       }
     }
   });
@@ -116,7 +116,7 @@ describe("an operation is one write however often it is sent", () => {
     const first = put(engine, "x", { operationId: id });
     put(engine, "beside it");
     const again = put(engine, "x", { operationId: id });
-    expect(again).toMatchObject({ repeated: true, dot: first.dot, stamp: first.stamp });
+    expect(again).toMatchObject({ wasStoredBefore: true, dot: first.dot, stamp: first.stamp });
     expect(values(again.versions)).toEqual(["beside it", "x"]);
     expect(runs(clockOf(again.context))).toEqual(runs(clockOf(first.context)));
   });
@@ -129,7 +129,7 @@ describe("an operation is one write however often it is sent", () => {
       const { context, follows } = first;
       put(engine, tombstone ? "" : "y", { tombstone, context, follows });
       const again = put(engine, "x", { operationId: id, retry: true });
-      expect(again).toMatchObject({ repeated: true, superseded: true });
+      expect(again).toMatchObject({ wasStoredBefore: true, superseded: true });
       expect(values(readRow(engine).versions)).toEqual([tombstone ? "" : "y"]);
     }
     const { engine, time } = start();
@@ -137,7 +137,7 @@ describe("an operation is one write however often it is sent", () => {
     put(engine, "x", brief);
     expect(put(engine, "x", brief).superseded).toBeUndefined();
     time.advance(10);
-    expect(put(engine, "x", brief)).toMatchObject({ repeated: true, superseded: true });
+    expect(put(engine, "x", brief)).toMatchObject({ wasStoredBefore: true, superseded: true });
   });
 
   test("a retry in the same batch finds the version that is not committed yet", () => {
@@ -145,7 +145,7 @@ describe("an operation is one write however often it is sent", () => {
     const first = mint(engine, "x", { operationId: id });
     const again = mint(engine, "x", { operationId: id });
     engine.commit();
-    expect(again).toMatchObject({ repeated: true, dot: first.dot });
+    expect(again).toMatchObject({ wasStoredBefore: true, dot: first.dot });
     expect(setOf(readRow(engine).versions).siblings).toHaveLength(1);
   });
 
@@ -155,7 +155,7 @@ describe("an operation is one write however often it is sent", () => {
     const first = mint(engine, "x", { operationId: id });
     engine.commit();
     const again = put(engine, "x", { operationId: id });
-    expect(again.repeated).toBe(false);
+    expect(again.wasStoredBefore).toBe(false);
     expect(again.dot).not.toEqual(first.dot);
     merge(engine, first.versions);
     expect(values(readRow(engine).versions)).toEqual(["x"]);

@@ -245,12 +245,12 @@ export class ShardWatch {
     const { present: operations, followed, crowded } = operationsOf(result.versions);
     if (crowded) this.#crowdedKeys.add(key);
     if (command.asFallback === true) this.#reach("write without primaries");
-    const how = `${result.repeated ? "finds" : "mints"}${command.asFallback ? " in a hint" : ""}`;
+    const how = `${result.wasStoredBefore ? "finds" : "mints"}${command.asFallback ? " in a hint" : ""}`;
     const set = `context ${command.context.length} bytes -> [${operations.join(" ")}]`;
     this.#log.add(node, `${how} ${command.operationId}, ${set}`, key);
-    if (result.repeated) this.#reach("retry finds its operation");
+    if (result.wasStoredBefore) this.#reach("retry finds its operation");
     if (operations.length > 1) this.#reach("siblings");
-    if (!result.repeated) {
+    if (!result.wasStoredBefore) {
       this.onMint(node, key, command.tombstone);
       this.#keyOf.set(command.operationId, key);
       this.#onMinted(node, command, result, operations);

@@ -81,7 +81,11 @@ export const BOOKMARK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "does not bring back" },
     "bookmarks: an update leaves no request dot",
-    edit("shard-engine/rows/add-changes-to-row.js", "leavesWitness: true", "leavesWitness: false"),
+    edit(
+      "shard-engine/rows/add-changes-to-row.js",
+      "addsRequestDot: true",
+      "addsRequestDot: false",
+    ),
   ),
   mutationShownBy(
     { file, title: "does not bring back" },

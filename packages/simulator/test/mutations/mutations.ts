@@ -104,7 +104,7 @@ export const MUTATIONS: readonly Mutation[] = [
     edit(
       "quorum/write/write-flow.js",
       'if (outcome.type === "reached")',
-      'if (outcome.type === "reached" || (this.#write.minted?.repeated && fanOut.quorum.acknowledged.length > 0))',
+      'if (outcome.type === "reached" || (this.#write.minted?.wasStoredBefore && fanOut.quorum.acknowledged.length > 0))',
     ),
   ),
   mutation(

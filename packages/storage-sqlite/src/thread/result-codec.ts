@@ -22,7 +22,7 @@ const COLLECTED = 6;
 const VOTED = 7;
 const LINEARIZABLE_READ = 8;
 
-const REPEATED = 1;
+const STORED_BEFORE = 1;
 const RECOVERING = 2;
 const SUPERSEDED = 4;
 const ALREADY_SEEN = 8;
@@ -161,9 +161,9 @@ export function decodeStaged(frame: FrameReader, sent: Uint8Array | undefined): 
 
 function encodeMinted(frame: FrameWriter, minted: Minted): void {
   frame.uint8(MINTED);
-  const { repeated, recovering, superseded, updates } = minted;
+  const { wasStoredBefore, recovering, superseded, updates } = minted;
   frame.uint8(
-    (repeated ? REPEATED : 0) +
+    (wasStoredBefore ? STORED_BEFORE : 0) +
       (recovering ? RECOVERING : 0) +
       (superseded ? SUPERSEDED : 0) +
       (updates ? UPDATES : 0),
@@ -209,7 +209,7 @@ function decodeMinted(frame: FrameReader): Minted {
   const flags = frame.uint8();
   return {
     type: "minted",
-    repeated: (flags & REPEATED) !== 0,
+    wasStoredBefore: (flags & STORED_BEFORE) !== 0,
     recovering: (flags & RECOVERING) !== 0,
     superseded: (flags & SUPERSEDED) !== 0 || undefined,
     era: frame.era(),

@@ -94,7 +94,7 @@ export interface Minted {
    * Nothing was minted, because the row already had this operation or a later write that wins over it. `stamp` and
    * `dot` are those of the version that was there. `versions` must be replicated again all the same.
    */
-  readonly repeated: boolean;
+  readonly wasStoredBefore: boolean;
   /**
    * Readers do not see the value of this operation. An earlier attempt was carried out, and its version was deleted or
    * replaced since, or has expired. Or, in `lww`, another write began later and has won already.
@@ -119,5 +119,8 @@ export type Update = Pick<
 
 /** What one of these updates has done. One that is refused leaves no trace, and does not stop the others. */
 export type UpdateResult =
-  | Pick<Minted, "type" | "context" | "follows" | "stamp" | "dot" | "repeated" | "superseded">
+  | Pick<
+      Minted,
+      "type" | "context" | "follows" | "stamp" | "dot" | "wasStoredBefore" | "superseded"
+    >
   | Refused;

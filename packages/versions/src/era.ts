@@ -37,7 +37,7 @@ export function commonEra(a: Era, b: Era): Era {
  * of the last closed round.
  */
 export function predatesClosedRound(theirs: Era, ours: Era): boolean {
-  // `theirs.collected` is only a safeguard. A correct node never sends a `swept` below its own `collected`.
+  // `theirs.lastClosed` is only a safeguard. A correct node never sends a `swept` below its own `lastClosed`.
   return theirs.swept < Math.max(ours.lastClosed, theirs.lastClosed);
 }
 

@@ -14,7 +14,7 @@ export interface KeptRow {
 
 /**
  * Words at the start of an entry: length of the row key, length of the versions plus 1 (0 if there are none), N, and
- * the era. Its two numbers have 53 bits each, so the upper bits of `collected` share the word of N.
+ * the era. Its two numbers have 53 bits each, so the upper bits of `lastClosed` share the word of N.
  */
 const HEAD_BYTES = 24;
 /** The N of an entry has at most this many bits. */

@@ -82,7 +82,7 @@ export interface RemoveExpiredValuesCommand {
 }
 
 /**
- * Tells a node that round `collected` is closed. If the node has missed the sweep of that round, it discards its rows
+ * Tells a node that round `lastClosed` is closed. If the node has missed the sweep of that round, it discards its rows
  * of the partition.
  */
 export interface AdoptEraCommand {

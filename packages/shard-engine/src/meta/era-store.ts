@@ -5,7 +5,7 @@ import type { OrderedTransaction } from "../store/ordered-store.ts";
 import { listMeta, putMeta } from "./meta-space.ts";
 
 /**
- * The key is `era/<partition>`. The value has `swept`, `collected`, and the id of the round whose sweep was answered
+ * The key is `era/<partition>`. The value has `swept`, `lastClosed`, and the id of the round whose sweep was answered
  * last.
  */
 const ERA = "era/";

@@ -65,7 +65,7 @@ describe("a put replaces what its context covers and nothing else", () => {
           dot: second.dot,
           stamp: second.stamp,
           requestContext: clockOf(first.context),
-          wasStoredBefore: false,
+          repeated: false,
         },
       );
       expect(second.versions).toEqual(encodeVersions(right.set));

@@ -101,7 +101,7 @@ export interface Minted {
    */
   readonly superseded?: true | undefined;
   /**
-   * For a command with `furtherUpdates`: the result of each update, that of the command itself first. `repeated` above
+   * For a command with `furtherUpdates`: the result of each update, that of the command itself first. `wasStoredBefore` above
    * then says whether any of them was stored before.
    */
   readonly updates?: readonly UpdateResult[] | undefined;

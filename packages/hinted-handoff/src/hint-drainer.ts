@@ -226,7 +226,7 @@ export class HintDrainer {
   async #deliverHint(hint: Hint): Promise<readonly NodeId[] | undefined> {
     const { primaries, otherKeepers, isReachable, deliver, drop } = this.#ports;
     const targets = primaries(hint.row);
-    const others = otherKeepers?.(hint.row);
+    const others = otherKeepers(hint.row);
     const named = nodeIdsIn(hint.intendedFor);
     if (targets.length === 0) return named;
     // The hint names the primaries that missed the write, say n3. While n3 is away, there is nothing to do: the other
@@ -266,7 +266,7 @@ export class HintDrainer {
           if (keepers.length > 0) this.#retrySoon = true;
           return false;
         }
-        kept = (await this.#ports.handOver?.(keeper, hint, primary)) ?? "later";
+        kept = await this.#ports.handOver(keeper, hint, primary);
       }
     }
     return true;

@@ -46,9 +46,9 @@ export interface HandoffPorts {
    * For a node that is leaving the ring, or has left it: the other nodes that may keep a hint of the row, in order.
    * Undefined if this node stays and keeps its hints until they are delivered.
    */
-  readonly otherKeepers?: (row: RowKey) => readonly NodeId[] | undefined;
+  readonly otherKeepers: (row: RowKey) => readonly NodeId[] | undefined;
   /** Lets `keeper` keep the hint for a primary that lacks it, and waits until it is durable there. */
-  readonly handOver?: (keeper: NodeId, hint: Hint, primary: NodeId) => Promise<Delivery>;
+  readonly handOver: (keeper: NodeId, hint: Hint, primary: NodeId) => Promise<Delivery>;
   /** Whether it makes sense to send anything to the node. */
   readonly isReachable: (node: NodeId) => boolean;
   /** Sends the versions to a primary that lacks them, and waits until they are durable there. */

@@ -7,9 +7,9 @@ export interface Lateness {
   /** Whether a new request should ask others first: the node is late, or has not got its whole share back yet. */
   isAvoided(node: NodeId): boolean;
   /** Whether a frame is crossing a thin link to the node or from it. A hedge would only share that link. */
-  isMoving?(node: NodeId): boolean;
+  isMoving(node: NodeId): boolean;
   /** The result of a call to the node, or undefined as soon as the node is late. */
-  askIfPrompt?<T>(node: NodeId, ask: () => Promise<T>): Promise<T | undefined>;
+  askIfPrompt<T>(node: NodeId, ask: () => Promise<T>): Promise<T | undefined>;
   /** Calls `listener` whenever a node is found late. Returns a function that ends this. */
   listen(listener: () => void): () => void;
 }

@@ -241,6 +241,8 @@ export class ScriptedLateness {
   readonly #listeners = new Set<() => void>();
   readonly isLate = (node: string) => this.#late.has(node);
   readonly isAvoided = this.isLate;
+  readonly isMoving = (): boolean => false;
+  readonly askIfPrompt = <T>(_node: string, ask: () => Promise<T>): Promise<T> => ask();
 
   find(node: string): void {
     this.#late.add(node);

@@ -286,7 +286,7 @@ export class ShardEngine {
     const level = this.#parts.meta.shardRing?.ring.record.featureLevel ?? 1;
     if (level < LEVEL_OF.storeLayouts) return;
     try {
-      this.#store.upgradeLayout?.(level);
+      this.#store.upgradeLayout(level);
     } catch (error) {
       if (!(error instanceof StorageError)) throw error;
       this.#lastFault = error.message;
@@ -311,7 +311,7 @@ export class ShardEngine {
   #syncNow(): StorageError | undefined {
     if (!this.#mustSync) return undefined;
     try {
-      this.#store.sync?.();
+      this.#store.sync();
       this.#mustSync = false;
       return undefined;
     } catch (error) {

@@ -214,7 +214,7 @@ export class LinearizableRounds {
       if (behind.every((each) => sinceEpochOf(each) <= epoch())) return;
       const agreeing = replicas.agreeOnEpoch(other, Math.max(...behind.map(sinceEpochOf)));
       // If only a late node knows the ring, the client's next attempt finds it here.
-      await (replicas.lateness?.askIfPrompt?.(other, () => agreeing) ?? agreeing);
+      await (replicas.lateness?.askIfPrompt(other, () => agreeing) ?? agreeing);
     }
     for (const request of behind) {
       const since = sinceEpochOf(request);

@@ -65,7 +65,7 @@ export abstract class HedgedRead implements TimedRequest {
     if (spare.role === "fallback" && monotonicMs < this.#slowAtMs) return true;
     const { lateness } = this.#ports.replicas;
     this.#waitsForBytes =
-      !this.#needsLateNode && this.quorum.awaited.some((node) => lateness?.isMoving?.(node));
+      !this.#needsLateNode && this.quorum.awaited.some((node) => lateness?.isMoving(node));
     if (this.#waitsForBytes) return true;
     const isAllowed =
       this.#needsLateNode ||

@@ -180,8 +180,7 @@ export class Intents {
       if (isVain?.()) return givenUp("another key of the transaction has failed");
       if (clock.monotonicMs() >= untilMs) return this.close(key, attempt, deadlineMs);
       const isOverdue = clock.monotonicMs() - beganMs >= LEADER_MS + earlierMsOf(attempt);
-      if (isOverdue && registers.isLeaderLate?.(attempt))
-        return this.close(key, attempt, deadlineMs);
+      if (isOverdue && registers.isLeaderLate(attempt)) return this.close(key, attempt, deadlineMs);
       await sleep(timers, backoff.nextMs());
       // A leader that gives up before its commit only removes its intents.
       const read = await registers.read(key, deadlineMs);

@@ -25,7 +25,7 @@ export interface Registers {
   /** The node that leads the transactions which begin here. */
   readonly self?: NodeId;
   /** Whether the leader of an attempt is late or down. Default: none is. */
-  isLeaderLate?(attempt: Attempt): boolean;
+  isLeaderLate(attempt: Attempt): boolean;
   /** The state as it is stored, with its intent. */
   read(key: LinearizableKey, deadlineMs: number): Promise<ReadOutcome>;
   /** A step that has `failed` may still be carried out. In a commit step, `isRepeat` is then set. */

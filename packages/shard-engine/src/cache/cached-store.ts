@@ -60,11 +60,11 @@ export class CachedStore implements Required<Omit<OrderedStore, "whyFull">> {
   }
 
   sync(): void {
-    this.#store.sync?.();
+    this.#store.sync();
   }
 
   upgradeLayout(featureLevel?: number): void {
-    this.#store.upgradeLayout?.(featureLevel);
+    this.#store.upgradeLayout(featureLevel);
   }
 
   scrub(isThorough?: boolean): void {
@@ -72,11 +72,11 @@ export class CachedStore implements Required<Omit<OrderedStore, "whyFull">> {
   }
 
   get hasJournal(): boolean {
-    return this.#store.hasJournal === true;
+    return this.#store.hasJournal;
   }
 
   get hasIndexEntries(): boolean {
-    return this.#store.hasIndexEntries === true;
+    return this.#store.hasIndexEntries;
   }
 
   has(row: RowKey): boolean {
@@ -151,7 +151,7 @@ class CachedTransaction implements OrderedTransaction {
   }
 
   mend(gap: Gap): void {
-    this.#transaction.mend?.(gap);
+    this.#transaction.mend(gap);
   }
 
   commit(): void {

@@ -160,7 +160,7 @@ export class DamageHandler {
 
   #mend(transaction: OrderedTransaction, gap: Gap): void {
     const { meta, dropper, hints, indexes } = this.#parts;
-    transaction.mend?.(gap);
+    transaction.mend(gap);
     if (gap.space === "indexEntries") {
       indexes.noteLoss(gap);
       return;

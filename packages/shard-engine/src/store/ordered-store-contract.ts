@@ -147,8 +147,7 @@ export function orderedStoreContract(
     });
 
     storeTest("the journal, if there is one, commits and rolls back with the rows", (at) => {
-      at.store.upgradeLayout?.();
-      if (at.store.hasJournal !== true) return;
+      at.store.upgradeLayout();
       write(at.store, (t) => {
         t.put("rows", bytes("b"), bytes("row"));
         for (const key of "abc") t.put("journal", bytes(key), bytes("entry"));

@@ -48,8 +48,8 @@ export interface OrderedTransaction<S extends AnySpace = Space> {
     to: Uint8Array | undefined,
     limit: number,
   ): readonly Entry[];
-  /** Only for a store that notices lost keys (`LostKeys`). From now on, the keys in this gap are absent. */
-  mend?(gap: Gap): void;
+  /** From now on, the keys in this gap are absent, and no longer lost (`LostKeys`). */
+  mend(gap: Gap): void;
   /**
    * Makes the transaction durable as a whole. If it throws `StorageError`, the store is as before. If that error is in
    * doubt, the next start may find the transaction, unless a later transaction with writes has been committed.
@@ -100,19 +100,19 @@ export interface OrderedStore {
   /** See `StoreStats.whyFull`. */
   readonly whyFull?: string | undefined;
   /**
-   * Waits until everything committed so far is on the disk. Only for a store whose commits do not wait for it. Throws
+   * Waits until everything committed so far is on the disk. It matters if commits do not wait for it. Throws
    * `StorageError`.
    */
-  sync?(): void;
+  sync(): void;
   /**
    * Allows the store a layout that releases before this feature level cannot read. Its contents stay the same. Called
    * between transactions, once level 3 or a higher one is durable. Throws `StorageError`, and may then be called again.
    */
-  upgradeLayout?(featureLevel?: number): void;
+  upgradeLayout(featureLevel?: number): void;
   /** Whether transactions take the space "journal", which feeds need. It may become true with `upgradeLayout`. */
-  readonly hasJournal?: boolean;
+  readonly hasJournal: boolean;
   /** The same for the space "indexEntries". Such a store should notice lost keys. */
-  readonly hasIndexEntries?: boolean;
+  readonly hasIndexEntries: boolean;
   /**
    * Checks a little of what only a start would read. `isThorough`: all of it, and later reads go to the disk again.
    * Called between transactions. Throws `StorageError` for damage that the store cannot repair.

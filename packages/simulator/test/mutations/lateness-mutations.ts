@@ -33,7 +33,7 @@ export const LATENESS_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "passes its leader" },
     "lateness: rivals wait for a late leader",
-    edit("quorum/transactions/intents.js", "registers.isLeaderLate?.(attempt)", "false"),
+    edit("quorum/transactions/intents.js", "registers.isLeaderLate(attempt)", "false"),
   ),
   mutationShownBy(
     { file, title: "however soon its frozen node" },

@@ -81,7 +81,7 @@ function prepareCopy(
 ): void {
   withStore(file, (store) => {
     const transaction = store.begin();
-    for (const gap of gaps) transaction.mend?.(gap);
+    for (const gap of gaps) transaction.mend(gap);
     transaction.commit();
     if (replaceBirth !== undefined) {
       leaveCluster(store, replaceBirth);

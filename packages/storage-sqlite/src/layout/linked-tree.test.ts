@@ -101,10 +101,10 @@ test("writes beside a lost key do not hide the loss, and only mending ends it", 
   expect(named(gap)).toEqual(["key 1499+", "key 1500+"]);
 
   const undone = store.begin();
-  undone.mend!(gap);
+  undone.mend(gap);
   undone.rollback();
   expect(gapAt(store, "key 1500")).toEqual(gap);
-  write(store, (transaction) => transaction.mend!(gap));
+  write(store, (transaction) => transaction.mend(gap));
   expect(gapAt(store, "key 1500")).toBeUndefined();
 });
 

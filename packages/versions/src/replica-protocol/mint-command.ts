@@ -101,8 +101,8 @@ export interface Minted {
    */
   readonly superseded?: true | undefined;
   /**
-   * For a command with `furtherUpdates`: the result of each update, that of the command itself first. `wasStoredBefore` above
-   * then says whether any of them was stored before.
+   * For a command with `furtherUpdates`: the result of each update, that of the command itself first.
+   * `wasStoredBefore` above then says whether any of them was stored before.
    */
   readonly updates?: readonly UpdateResult[] | undefined;
   /** This replica may lack data of the row's partition. */

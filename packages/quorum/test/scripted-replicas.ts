@@ -167,7 +167,7 @@ export class ScriptedReplicas implements Replicas {
     onStaged: Listener<MintStaged>,
     onDurable: Listener<ReplicaWrite>,
   ): void {
-    this.mints.push(command);
+    this.mints.push({ ...command });
     const staged = this.#reply(this.staged());
     const durable = this.#reply(this.durable());
     listenTo(staged, (result) => {

@@ -72,6 +72,7 @@ export function transactionsAt(
     notesRefusals: true,
     read: (key: LinearizableKey) => ask(keyAt(key), { type: "read" }),
     take: (key: LinearizableKey, step: Question) => ask(keyAt(key), step),
+    isLeaderLate: (_attempt) => false,
   } as Registers;
   const after = (_: number, callback: () => void) => {
     monotonicMs++;

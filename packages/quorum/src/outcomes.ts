@@ -1,5 +1,4 @@
-import type { Era, HlcStamp } from "@coterie/versions";
-import { type Minted } from "@coterie/versions";
+import type { Era, HlcStamp, Minted } from "@coterie/versions";
 import type { Receipt } from "./receipt.ts";
 import type { ReplicaRefusalReason } from "./replica-failure.ts";
 

@@ -83,7 +83,7 @@ export {
   type RangeQuestion,
   type RangeRows,
 } from "./replica-protocol/range-question.ts";
-export { type RefusalReason, type Refused } from "./replica-protocol/refusal.ts";
+export type { RefusalReason, Refused } from "./replica-protocol/refusal.ts";
 export type { RowRead } from "./replica-protocol/row-read.ts";
 export { SECOND_WRITE_MS } from "./second-write.ts";
 export { joinSeen, type Seen } from "./seen.ts";

@@ -1,7 +1,7 @@
 import type { RefusalReason, Refused } from "@coterie/versions";
 import { StorageError } from "../store/ordered-store.ts";
 
-export { type RefusalReason, type Refused } from "@coterie/versions";
+export type { RefusalReason, Refused } from "@coterie/versions";
 
 /** Makes a refusal with the epoch 0. Within a shard, `ShardEngine` replaces that by the epoch of its ring. */
 export function refused(reason: RefusalReason, detail: string): Refused {

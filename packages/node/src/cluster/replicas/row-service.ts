@@ -7,7 +7,7 @@ import {
   type NodeIdList,
   type RowKey,
 } from "@coterie/core";
-import { type Bucket, type ReplicaRefused } from "@coterie/quorum";
+import type { Bucket, ReplicaRefused } from "@coterie/quorum";
 import { partitionOfRow, type ReadResult, type Staged } from "@coterie/shard-engine";
 import { IntervalClock } from "@coterie/vector-clock";
 import { partOfVersions } from "@coterie/versions";

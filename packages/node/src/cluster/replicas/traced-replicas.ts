@@ -1,15 +1,15 @@
 import { listNodeIds, type NodeId, type RowKey } from "@coterie/core";
-import {
-  type Bucket,
-  type LocalMint,
-  type MergeOptions,
-  type MintStaged,
-  type Placement,
-  type ReadOptions,
-  type ReplicaRead,
-  type Replicas,
-  type ReplicaWrite,
-  type Want,
+import type {
+  Bucket,
+  LocalMint,
+  MergeOptions,
+  MintStaged,
+  Placement,
+  ReadOptions,
+  ReplicaRead,
+  Replicas,
+  ReplicaWrite,
+  Want,
 } from "@coterie/quorum";
 import type { Listener } from "@coterie/quorum/internal";
 import type { Era } from "@coterie/versions";

@@ -68,6 +68,7 @@ class Partition {
       notesRefusals: true,
       read: none,
       take: none,
+      isLeaderLate: () => false,
     };
     this.rows = new LinearizableRows({
       self: "a",

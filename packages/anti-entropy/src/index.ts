@@ -3,7 +3,6 @@ export {
   type AntiEntropyOptions,
   type AntiEntropyPorts,
   type AntiEntropyProgress,
-  INTERVAL_MS,
   type RepairRequest,
 } from "./anti-entropy.ts";
 export type {
@@ -19,15 +18,12 @@ export {
   type Comparison,
   compareReplicas,
 } from "./compare-replicas.ts";
-export type { RecoveryRound, TreeName } from "./deprecated.ts";
 export { type AskEmpty, findEmptyPartitions, type PartitionToRead } from "./empty-partitions.ts";
 export {
   Recovery,
   type RecoveryOptions,
-  type RecoveryOutcome,
   type RecoveryPass,
   type RecoveryPorts,
-  recoverPartition,
   type SourceDemand,
 } from "./recovery.ts";
 export { type SyncOptions, type SyncResult, sync } from "./sync/sync.ts";

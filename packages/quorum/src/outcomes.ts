@@ -1,5 +1,4 @@
-import type { Era, HlcStamp } from "@coterie/versions";
-import { type Minted, NOT_PRIMARY, WRONG_ERA } from "@coterie/versions";
+import type { Era, HlcStamp, Minted } from "@coterie/versions";
 import type { Receipt } from "./receipt.ts";
 import type { ReplicaRefusalReason } from "./replica-failure.ts";
 
@@ -39,11 +38,6 @@ export interface Invalid {
  */
 type WriteEffect = "written" | "unchanged" | "superseded";
 
-/** Whether the row had the operation already, so that the shard has minted nothing. */
-export function wasStoredBefore({ repeated }: Pick<Minted, "repeated">): boolean {
-  return repeated;
-}
-
 /** The outcome of a write whose row is on W disks. */
 export function confirmedOutcome(
   minted: Omit<Minted, "dot" | "recovering">,
@@ -77,9 +71,9 @@ export function confirmedOutcome(
   };
 }
 
-function effectOf(minted: Pick<Minted, "repeated" | "superseded">): WriteEffect {
+function effectOf(minted: Pick<Minted, "wasStoredBefore" | "superseded">): WriteEffect {
   if (minted.superseded) return "superseded";
-  return wasStoredBefore(minted) ? "unchanged" : "written";
+  return minted.wasStoredBefore ? "unchanged" : "written";
 }
 
 /** The outcome of a put, a delete or an update. `inDoubt` is not a failure: some replica may have the write. */
@@ -130,7 +124,7 @@ const IS_REQUEST_FAULT: {
   readonly [Reason in ReplicaRefusalReason]: Reason extends RequestFault ? true : false;
 } = {
   epoch: false,
-  [NOT_PRIMARY]: false,
+  notPrimary: false,
   storage: false,
   overloaded: false,
   invalid: true,
@@ -138,7 +132,7 @@ const IS_REQUEST_FAULT: {
   drift: false,
   siblingLimit: true,
   valueLimit: true,
-  [WRONG_ERA]: false,
+  wrongEra: false,
   recovering: false,
   hints: false,
   closed: false,

@@ -1,20 +1,10 @@
 export {
-  ballotAfter,
   COUNTERS,
   coversMajorities,
   LINEARIZABLE_RULES,
-  majorityOf,
   type ReplicaStanding,
 } from "@coterie/caspaxos";
-export {
-  decodeRingRecord,
-  encodeRingRecord,
-  FEATURE_LEVEL,
-  type RecordedChange,
-  type RingRecord,
-  RingView,
-  stableRing,
-} from "@coterie/hash-ring";
+export { encodeRingRecord, FEATURE_LEVEL, stableRing } from "@coterie/hash-ring/internal";
 export {
   contentFlags,
   FIRST_KEY,
@@ -33,12 +23,9 @@ export {
   type AdoptEraCommand,
   type Candidate,
   type CollectableRow,
-  type Collected,
-  type CollectionAnswer,
   type CollectionQuestion,
   isDeletable,
   type RoundCommand,
-  type RoundId,
   type RoundIdentity,
   type SweepCommand,
 } from "./commands/collection-commands.ts";
@@ -55,7 +42,6 @@ export type {
   LinearizableRead,
   LinearizableScan,
   LinearizableScanResult,
-  NoteDroppedKeysCommand,
   PaxosReply,
   PaxosRequest,
   ReadLinearizableCommand,
@@ -63,41 +49,24 @@ export type {
   Voted,
   WriteLinearizableCommand,
 } from "./commands/linearizable-commands.ts";
-export {
-  type CollectRowsCommand,
-  roundCommandToMailbox,
-  type SweepPartitionCommand,
-} from "./commands/mailbox-round-commands.ts";
 export type { MerkleAnswer, MerkleQuestion } from "./commands/merkle-question.ts";
-export {
-  NOT_PRIMARY,
-  type RefusalReason,
-  type Refused,
-  refused,
-  WRONG_ERA,
-} from "./commands/refusal.ts";
-export { type AnyMailbox, type Shard, shardOf } from "./commands/shard.ts";
+export { type RefusalReason, type Refused, refused } from "./commands/refusal.ts";
 export type {
   BucketRules,
   CommitResult,
   DropHintCommand,
   DropRowCommand,
-  HintScan,
   HintScanResult,
-  InstallRingCommand,
   KeepHintCommand,
   KeptHint,
   MergeCommand,
   Merged,
   MetaEntry,
-  MetaResult,
   MintCommand,
   Minted,
   PageCommand,
-  PutMetaCommand,
   ReadCommand,
   ReadResult,
-  RowRead,
   ScanCommand,
   ScannedRow,
   ScanResult,
@@ -106,30 +75,20 @@ export type {
   WriteCommand,
 } from "./commands/shard-commands.ts";
 export {
+  type BatchWatch,
   type EndedWrite,
   PromisedWrite,
   promisedRead,
   promisedWrite,
   type ReadListener,
   refuseWrite,
+  StagedWrites,
   type WriteListener,
 } from "./commands/shard-listeners.ts";
-export type {
-  ShardMailbox,
-  ShardWrite,
-  WatchableMailbox,
-  WriteWatch,
-} from "./commands/shard-mailbox.ts";
-export { EngineMailbox } from "./commands/shard-mailbox.ts";
+export type { ShardMailbox } from "./commands/shard-mailbox.ts";
 export type { AnswerTo, QuestionKind, QuestionOf } from "./commands/shard-questions.ts";
 export { WRITE_TRAITS } from "./commands/write-traits.ts";
-export type { CollectedRow, TreeName } from "./deprecated.ts";
-export {
-  type DiskLinearizableKey,
-  type DiskRow,
-  linearizableKeysOnDisk,
-  rowsOnDisk,
-} from "./disk-contents.ts";
+export { linearizableKeysOnDisk, rowsOnDisk } from "./disk-contents.ts";
 export { RowValue, storedTerms } from "./indexes/entry-format.ts";
 export { identityOf } from "./indexes/index-catalog.ts";
 export {
@@ -157,14 +116,12 @@ export { leafShape } from "./leaves/merkle-leaves.ts";
 export { homeOfFeed, homeRingOf } from "./linearizable/home-of-row.ts";
 export { STATE_HEAD_BYTES } from "./linearizable/linearizable-store.ts";
 export {
-  type Abstention,
   EMPTY_LINEARIZABLE_ROW,
   isDroppable,
   isForgotten,
   type LinearizableRow,
   takeCopy,
   tellRow,
-  type Vote,
   vote,
 } from "./linearizable/votes.ts";
 export { putMeta } from "./meta/meta-space.ts";
@@ -199,10 +156,9 @@ export {
 export { LATE_MS, SKEW_MS } from "./rows/mint-stamp.ts";
 export { decodeContext } from "./rows/request-context.ts";
 export { ShardEngine } from "./shard-engine.ts";
-export type { ShardEngineOptions } from "./shard-parts.ts";
 export { successor } from "./store/entries-of.ts";
 export { LostKeys } from "./store/lost-keys.ts";
-export { type MemorySnapshot, MemoryStore, type MemoryStoreOptions } from "./store/memory-store.ts";
+export { type MemorySnapshot, MemoryStore } from "./store/memory-store.ts";
 export type { AnySpace, Gap, LinkedSpace } from "./store/ordered-store.ts";
 export {
   type Entry,

@@ -30,7 +30,7 @@ const bucket = fc.record({
 });
 const onRow = { epoch, row: bytes, bucket };
 const era = optional(
-  fc.record({ swept: fc.integer({ min: 1, max: 2 ** 53 - 1 }), collected: fc.maxSafeNat() }),
+  fc.record({ swept: fc.integer({ min: 1, max: 2 ** 53 - 1 }), lastClosed: fc.maxSafeNat() }),
 );
 
 /** One arbitrary for each field, optional ones included: a new field does not compile before it has one. */
@@ -132,7 +132,7 @@ const write: fc.Arbitrary<WriteCommand> = fc.oneof(
   }),
   whole<Command<"dropRow">>({
     type: fc.constant("dropRow"),
-    ...{ epoch, row: bytes, n: fc.nat(255), regained: fc.boolean() },
+    ...{ epoch, row: bytes, n: fc.nat(255) },
     ofDroppedBucket: optional(fc.constant(true)),
   }),
   whole<Command<"installRing">>({
@@ -158,37 +158,37 @@ const write: fc.Arbitrary<WriteCommand> = fc.oneof(
     epoch: fc.nat(),
     mark: fc.nat(),
   }),
-  whole<Command<"sweepPartition">>({
-    type: fc.constant("sweepPartition"),
+  whole<Command<"sweep">>({
+    type: fc.constant("sweep"),
     epoch,
     partition: fc.nat(65_535),
-    round: hex(16),
-    swept: epoch,
-    collected: epoch,
-    actor: optional(hex(16)),
+    roundId: hex(16),
+    roundNumber: epoch,
+    lastClosed: epoch,
+    actorAtVote: optional(hex(16)),
   }),
-  whole<Command<"closeRound">>({
-    type: fc.constant("closeRound"),
+  whole<Command<"close">>({
+    type: fc.constant("close"),
     epoch,
     partition: fc.nat(65_535),
-    round: hex(16),
+    roundId: hex(16),
   }),
-  whole<Command<"collectRows">>({
-    type: fc.constant("collectRows"),
+  whole<Command<"delete">>({
+    type: fc.constant("delete"),
     epoch,
     partition: fc.nat(65_535),
-    round: hex(16),
+    roundId: hex(16),
     rows: fc.array(fc.record({ row: bytes, causality: bytes, folded: optional(bytes) })),
   }),
   whole<Command<"adoptEra">>({
     type: fc.constant("adoptEra"),
     partition: fc.nat(65_535),
     swept: epoch,
-    collected: epoch,
+    lastClosed: epoch,
     gainedIn: optional(fc.integer({ min: 1, max: 65_535 })),
   }),
 );
-const read: fc.Arbitrary<ReadCommand> = fc.record({ ...onRow, want, standIn: fc.boolean() });
+const read: fc.Arbitrary<ReadCommand> = fc.record({ ...onRow, want, asFallback: fc.boolean() });
 const slice = {
   epoch,
   partition: fc.nat(65_535),
@@ -240,7 +240,7 @@ const staged: fc.Arbitrary<Staged> = fc.oneof(
     follows: fc.array(hex(32), { maxLength: 16 }),
     stamp,
     dot: fc.record({ actor: hex(16), counter: fc.maxSafeNat() }),
-    repeated: fc.boolean(),
+    wasStoredBefore: fc.boolean(),
     superseded: fc.constantFrom(true as const, undefined),
     updates: optional(
       fc.array(
@@ -254,7 +254,7 @@ const staged: fc.Arbitrary<Staged> = fc.oneof(
             follows: fc.array(hex(32), { maxLength: 2 }),
             stamp,
             dot: fc.record({ actor: hex(16), counter: fc.maxSafeNat() }),
-            repeated: fc.boolean(),
+            wasStoredBefore: fc.boolean(),
             superseded: fc.constantFrom(true as const, undefined),
           }),
         ),

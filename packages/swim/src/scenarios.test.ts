@@ -1,7 +1,8 @@
 import { describe, expect, test } from "vitest";
+import type { SimulatedProcess } from "../test/simulated-process.ts";
+import { SwimSimulation } from "../test/swim-simulation.ts";
 import type { SwimConfig } from "./config.ts";
 import type { Effect } from "./effects.ts";
-import { type SimulatedProcess, SwimSimulation } from "./testing.ts";
 
 const FIVE = ["a", "b", "c", "d", "e"];
 
@@ -36,7 +37,6 @@ test("a seed that starts later is found", () => {
   sim.run(7_000);
   sim.start("b");
   expect(sim.runUntil(() => sim.process("b").swim.livingCount === 2, 3_000)).toBe(true);
-  expect(sim.nowMs, "the old name").toBe(sim.monotonicMs);
 });
 
 test("a crash is noticed by all, and nobody else is accused", () => {

@@ -1,12 +1,11 @@
 import { bytesEqual, type NodeId, type RowKey } from "@coterie/core";
+import type { LinearizableKey, LinearizableState } from "@coterie/quorum";
 import {
   detailOf,
-  type LinearizableKey,
-  type LinearizableReplicas,
-  type LinearizableState,
+  fateOf,
+  type Registers,
   readableLinearizableState,
-} from "@coterie/quorum";
-import { fateOf, type Registers } from "@coterie/quorum/internal";
+} from "@coterie/quorum/internal";
 import { type LinearizableProposal, parseRowKey, partitionOfRow } from "@coterie/shard-engine";
 import {
   create,
@@ -23,9 +22,10 @@ import { explainTerms } from "../cluster/buckets/explain-terms.ts";
 import type { Core } from "../cluster/core/core.ts";
 import { failure } from "../local/wire/failure.ts";
 import { encodingToWire } from "../local/wire/request-checks.ts";
+import type { ClusterLinearizableReplicas } from "./cluster-linearizable-replicas.ts";
 
 export interface ExplainLinearizableKeyParts extends Pick<Core, "clock" | "cluster"> {
-  readonly linearizableReplicas: Pick<LinearizableReplicas, "readAccepted">;
+  readonly linearizableReplicas: Pick<ClusterLinearizableReplicas, "readAccepted">;
   readonly registers: Pick<Registers, "read">;
 }
 

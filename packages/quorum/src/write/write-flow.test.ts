@@ -80,7 +80,7 @@ describe("ok", () => {
     flow.replicas.staged = () => {
       const minted = staged();
       if (minted === "silence" || minted.reply.type !== "minted") throw new Error("not minted");
-      return after(0, { ...minted.reply, repeated: true });
+      return after(0, { ...minted.reply, wasStoredBefore: true });
     };
     for (const node of ["b", "c"]) flow.replicas.node(node).merge = () => "silence";
     expect(await flow.put()).toMatchObject({ type: "inDoubt", received: 1, atMs: 100 });
@@ -93,8 +93,8 @@ describe("ok", () => {
 test("an answer says whether the write changed anything", async () => {
   for (const [found, effect] of [
     [{}, "written"],
-    [{ repeated: true }, "unchanged"],
-    [{ repeated: true, superseded: true }, "superseded"],
+    [{ wasStoredBefore: true }, "unchanged"],
+    [{ wasStoredBefore: true, superseded: true }, "superseded"],
     [{ superseded: true }, "superseded"],
   ] as const) {
     const flow = new Flow();
@@ -226,19 +226,8 @@ describe("a write that is lost to a version from the future", () => {
   });
 });
 
-test("a port of release f98fe97 says `refusal` where others say `reason`, and is understood", async () => {
-  const flow = new Flow();
-  const refused = { type: "refused", refusal: "epoch", epoch: 2, detail: "older" } as const;
-  flow.replicas.staged = () => after(1, refused);
-  expect(await flow.put()).toMatchObject({ type: "failed", reason: "epoch" });
-  expect(flow.replicas.agreed.length).toBeGreaterThan(0);
-  flow.replicas.node("a").read = () => after(1, refused);
-  for (const node of ["b", "c"]) flow.replicas.holds(node, versions(["b1"]));
-  expect(await flow.get()).toMatchObject({ type: "ok", receipt: { acknowledged: ["b", "c"] } });
-});
-
 describe("failed", () => {
-  test.each(["storage", "overloaded", "drift", "notOwner"] as const)(
+  test.each(["storage", "overloaded", "drift", "notPrimary"] as const)(
     "a mint refused for %s fails with that reason, and nothing is sent",
     async (reason) => {
       const flow = new Flow();
@@ -287,7 +276,7 @@ describe("failed", () => {
 
   test("a node that keeps no copy of the key does not lead", async () => {
     const flow = new Flow({ writeGroups: [["b", "c", "d"]] });
-    expect(await flow.put()).toMatchObject({ type: "failed", reason: "notOwner" });
+    expect(await flow.put()).toMatchObject({ type: "failed", reason: "notPrimary" });
     expect(flow.replicas.mints).toEqual([]);
   });
 
@@ -368,12 +357,9 @@ describe("in doubt", () => {
     expect(await flow.put()).toMatchObject({ type: "inDoubt", received: 0, atMs: 4 });
   });
 
-  test("a port that rejects leaves the write in doubt, and throws nothing", async () => {
+  test("a shard whose answer is lost leaves the write in doubt", async () => {
     const flow = new Flow();
-    flow.replicas.mint = () => ({
-      staged: Promise.reject(new Error("gone")),
-      durable: new Promise(() => {}),
-    });
+    flow.replicas.staged = () => after(0, { type: "lost", reason: "gone" });
     expect(await flow.put()).toMatchObject({ type: "inDoubt", atMs: 0 });
   });
 
@@ -393,7 +379,10 @@ describe("in doubt", () => {
     const flow = new Flow();
     const { staged } = flow.replicas;
     flow.replicas.staged = () =>
-      after(0, { ...(staged() as { reply: MintStaged }).reply, repeated: true } as MintStaged);
+      after(0, {
+        ...(staged() as { reply: MintStaged }).reply,
+        wasStoredBefore: true,
+      } as MintStaged);
     flow.replicas.durable = () => after(5, FULL);
     for (const node of ["b", "c"]) flow.replicas.node(node).merge = () => after(1, REFUSED);
     expect((await flow.put({ consistency: { count: 1, strict: false } })).type).toBe("inDoubt");
@@ -559,13 +548,13 @@ describe("a write that a fallback leads, because no primary could be reached", (
 
   test("is not led by a node that the sender took for a primary under an old ring", async () => {
     const flow = new Flow(placement);
-    expect(await flow.put()).toMatchObject({ type: "failed", reason: "notOwner" });
+    expect(await flow.put()).toMatchObject({ type: "failed", reason: "notPrimary" });
   });
 
   test("cannot be strict", async () => {
     const flow = new Flow(placement);
     const put = await flow.put({ mayBeFallback: true, consistency: { strict: true } });
-    expect(put).toMatchObject({ type: "failed", reason: "notOwner" });
+    expect(put).toMatchObject({ type: "failed", reason: "notPrimary" });
     expect(flow.replicas.mints).toEqual([]);
   });
 

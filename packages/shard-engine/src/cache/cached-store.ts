@@ -60,11 +60,11 @@ export class CachedStore implements Required<Omit<OrderedStore, "whyFull">> {
   }
 
   sync(): void {
-    this.#store.sync?.();
+    this.#store.sync();
   }
 
   upgradeLayout(featureLevel?: number): void {
-    this.#store.upgradeLayout?.(featureLevel);
+    this.#store.upgradeLayout(featureLevel);
   }
 
   scrub(isThorough?: boolean): void {
@@ -72,11 +72,11 @@ export class CachedStore implements Required<Omit<OrderedStore, "whyFull">> {
   }
 
   get hasJournal(): boolean {
-    return this.#store.hasJournal === true;
+    return this.#store.hasJournal;
   }
 
   get hasIndexEntries(): boolean {
-    return this.#store.hasIndexEntries === true;
+    return this.#store.hasIndexEntries;
   }
 
   has(row: RowKey): boolean {
@@ -111,14 +111,10 @@ export class CachedStore implements Required<Omit<OrderedStore, "whyFull">> {
 class CachedTransaction implements OrderedTransaction {
   readonly #transaction: OrderedTransaction;
   readonly #cache: CachedStore;
-  readonly rangeDescending?: OrderedTransaction["range"];
 
   constructor(transaction: OrderedTransaction, cache: CachedStore) {
     this.#transaction = transaction;
     this.#cache = cache;
-    if (transaction.rangeDescending !== undefined) {
-      this.rangeDescending = transaction.rangeDescending.bind(transaction);
-    }
   }
 
   get(space: Space, key: Uint8Array): Uint8Array | undefined {
@@ -145,8 +141,17 @@ class CachedTransaction implements OrderedTransaction {
     return this.#transaction.range(space, from, to, limit);
   }
 
+  rangeDescending(
+    space: Space,
+    from: Uint8Array,
+    to: Uint8Array | undefined,
+    limit: number,
+  ): readonly Entry[] {
+    return this.#transaction.rangeDescending(space, from, to, limit);
+  }
+
   mend(gap: Gap): void {
-    this.#transaction.mend?.(gap);
+    this.#transaction.mend(gap);
   }
 
   commit(): void {

@@ -1,5 +1,5 @@
 import type { RowKey } from "@coterie/core";
-import { decodeRingRecord } from "@coterie/hash-ring";
+import { decodeRingRecord } from "@coterie/hash-ring/internal";
 import { causalityOf } from "@coterie/versions";
 import type {
   LinearizableRead,
@@ -7,8 +7,6 @@ import type {
   WriteLinearizableCommand,
 } from "../commands/linearizable-commands.ts";
 import type { RefusalReason, Refused } from "../commands/refusal.ts";
-import { NOT_PRIMARY, WRONG_ERA } from "../commands/refusal.ts";
-import { type Shard, shardOf } from "../commands/shard.ts";
 import {
   type MergeCommand,
   type MintCommand,
@@ -22,7 +20,7 @@ import {
   type WriteCommand,
 } from "../commands/shard-commands.ts";
 import type { BatchWatch, ReadListener, WriteListener } from "../commands/shard-listeners.ts";
-import { Mailbox, type ShardMailbox, type WatchableMailbox } from "../commands/shard-mailbox.ts";
+import type { ShardMailbox } from "../commands/shard-mailbox.ts";
 import type { AnswerTo, QuestionKind, QuestionOf } from "../commands/shard-questions.ts";
 import { WRITE_TRAITS } from "../commands/write-traits.ts";
 import {
@@ -55,7 +53,7 @@ const UNREAD_BYTES_MAX = 64 << 10;
  */
 const FOLLOWS_ERA_CHECK: Readonly<Record<RefusalReason, boolean>> = {
   epoch: false,
-  [NOT_PRIMARY]: false,
+  notPrimary: false,
   storage: false,
   overloaded: false,
   invalid: true,
@@ -63,7 +61,7 @@ const FOLLOWS_ERA_CHECK: Readonly<Record<RefusalReason, boolean>> = {
   drift: true,
   siblingLimit: true,
   valueLimit: true,
-  [WRONG_ERA]: false,
+  wrongEra: false,
   recovering: true,
   hints: false,
   closed: false,
@@ -74,7 +72,7 @@ const FOLLOWS_ERA_CHECK: Readonly<Record<RefusalReason, boolean>> = {
  * partition before it refuses the write: see `EraGuard.checkAndAdopt`.
  */
 function roundShownBy(command: MintCommand | MergeCommand, { reason }: Refused): number {
-  return FOLLOWS_ERA_CHECK[reason] ? (command.era?.collected ?? 0) : 0;
+  return FOLLOWS_ERA_CHECK[reason] ? (command.era?.lastClosed ?? 0) : 0;
 }
 
 /** The first 16 bits of a row's token. No partition is smaller than that. */
@@ -101,8 +99,8 @@ const NO_STATE = new Uint8Array(0);
  * A get needs the versions of one replica, and only the causality of the others. So where values are large, the cache
  * has room for the causality of many more rows than it can keep whole.
  */
-export class CommittedRowCache extends Mailbox implements ShardMailbox {
-  readonly #shard: Shard;
+export class CommittedRowCache implements ShardMailbox {
+  readonly #shard: ShardMailbox;
   readonly #rows: RowSlab;
   /** The causality of rows that were asked only for it, or that are large. Nothing here is older than `#rows`. */
   readonly #causality: RowSlab;
@@ -119,9 +117,8 @@ export class CommittedRowCache extends Mailbox implements ShardMailbox {
   #hits = 0;
   #misses = 0;
 
-  constructor(shard: WatchableMailbox, options: CommittedRowCacheOptions = {}) {
-    super();
-    this.#shard = shardOf(shard, shard);
+  constructor(shard: ShardMailbox, options: CommittedRowCacheOptions = {}) {
+    this.#shard = shard;
     this.#shard.watchBatches({
       onWrites: (writes) => {
         for (const { command, staged } of writes) this.#afterCommit(command, staged);
@@ -148,7 +145,7 @@ export class CommittedRowCache extends Mailbox implements ShardMailbox {
 
   readFor(command: ReadCommand, listener: ReadListener): ReadResult | undefined {
     // Hints are not rows, and are not cached here.
-    if (command.standIn === true) return this.#shard.readFor(command, listener);
+    if (command.asFallback === true) return this.#shard.readFor(command, listener);
     const { row, want, bucket, epoch } = command;
     if (epoch === this.#epoch) {
       const found =
@@ -189,7 +186,7 @@ export class CommittedRowCache extends Mailbox implements ShardMailbox {
   }
 
   #readRange(question: QuestionOf<"range">): Promise<AnswerTo<"range">> {
-    if (question.standIn) return this.#shard.ask("range", question);
+    if (question.asFallback) return this.#shard.ask("range", question);
     const found = question.epoch === this.#epoch ? this.#ranges.find(question) : undefined;
     if (found !== undefined) return Promise.resolve(found);
     const reading = this.#shard.ask("range", question);

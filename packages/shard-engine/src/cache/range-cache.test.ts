@@ -5,6 +5,7 @@ import fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { mintOf, ringOf, start } from "../../test/fixture.ts";
 import type { MintCommand, WriteCommand } from "../commands/shard-commands.ts";
+import { promisedWrite } from "../commands/shard-listeners.ts";
 import type { AnswerTo, QuestionOf } from "../commands/shard-questions.ts";
 import { LocalMailbox } from "../local/local-mailbox.ts";
 import { rowKey } from "../row-format/row-key.ts";
@@ -31,7 +32,7 @@ function open(keys: readonly number[], rangeBytesMax = 1 << 20) {
   const asked = vi.spyOn(shard, "ask");
   const cache = new CommittedRowCache(shard, { bytesMax: 1 << 12, rangeBytesMax });
   const write = async (command: WriteCommand): Promise<void> => {
-    cache.write(command);
+    promisedWrite(cache, command);
     await time.run(20);
   };
   /** Expects the answer of the shard, and resolves to whether the cache had it. */
@@ -39,7 +40,7 @@ function open(keys: readonly number[], rangeBytesMax = 1 << 20) {
     const question = {
       ...{ n: fields.bucket?.n ?? 3, withStates: !fields.causalityOnly },
       ...{ epoch: 1, row: rowOf(FIRST_KEY), bucket: { n: 3 }, nowMs: time.nowMs(), limit: 100 },
-      ...{ from: NO_BOUND, to: NO_BOUND, reverse: false, causalityOnly: false, standIn: false },
+      ...{ from: NO_BOUND, to: NO_BOUND, reverse: false, causalityOnly: false, asFallback: false },
       ...fields,
     };
     asked.mockClear();
@@ -85,7 +86,7 @@ test.each<[string, WriteCommand]>([
 test("hints and another N are not answered with the cached rows", async () => {
   const { isCached } = open([0]);
   await isCached();
-  expect(await isCached({ standIn: true })).toBe(false);
+  expect(await isCached({ asFallback: true })).toBe(false);
   expect(await isCached({ bucket: { n: 1 } })).toBe(false);
 });
 

@@ -63,11 +63,11 @@ describe("a shard in a collection round", () => {
     const { engine } = start();
     deleted(engine);
     const rows = candidates(engine);
-    expect(collect(engine, rows)).toMatchObject({ type: "refused", reason: "collected" });
+    expect(collect(engine, rows)).toMatchObject({ type: "refused", reason: "wrongEra" });
     sweep(engine);
     sweep(engine, 2, "00000000000000bb");
-    expect(collect(engine, rows)).toMatchObject({ type: "refused", reason: "collected" });
-    expect(sweep(engine, 2)).toMatchObject({ type: "refused", reason: "collected" });
+    expect(collect(engine, rows)).toMatchObject({ type: "refused", reason: "wrongEra" });
+    expect(sweep(engine, 2)).toMatchObject({ type: "refused", reason: "wrongEra" });
     expect(collect(engine, rows, "00000000000000bb")).toMatchObject({ deleted: 1 });
   });
 
@@ -85,15 +85,15 @@ describe("a shard in a collection round", () => {
   test("refuses the sweep of a round in which another process voted, because its rows may be an older copy", () => {
     const opened = start();
     const vote = { type: "vote", epoch: 1, partition: PARTITION, rows: [] } as const;
-    const voted = opened.engine.collection(vote);
+    const voted = opened.engine.ask("collection", vote);
     opened.engine.commit();
     const actor = voted.type === "vote" ? voted.actor : undefined;
     const { engine } = restart(opened);
-    const where = { epoch: 1, partition: PARTITION, round: ROUND, swept: 1, collected: 0 };
-    const swept = write(engine, { type: "sweepPartition", ...where, actor });
+    const where = { epoch: 1, partition: PARTITION, roundId: ROUND, roundNumber: 1, lastClosed: 0 };
+    const swept = write(engine, { type: "sweep", ...where, actorAtVote: actor });
     expect(swept).toMatchObject({ type: "refused", reason: "recovering" });
-    const now = { ...where, actor: engine.stats().actor };
-    expect(write(engine, { type: "sweepPartition", ...now })).toEqual({ type: "accepted" });
+    const now = { ...where, actorAtVote: engine.stats().actor };
+    expect(write(engine, { type: "sweep", ...now })).toEqual({ type: "accepted" });
   });
 
   test("keeps a hint that is older than its last sweep, and then does not close the round of that sweep", () => {
@@ -109,8 +109,8 @@ describe("a shard in a collection round", () => {
       intendedFor: "b",
     } as const;
     expect(write(engine, { ...hint, versions: late })).toEqual({ type: "accepted" });
-    expect(collect(engine, rows)).toMatchObject({ type: "refused", reason: "collected" });
-    expect(sweep(engine, 2)).toMatchObject({ type: "refused", reason: "collected" });
+    expect(collect(engine, rows)).toMatchObject({ type: "refused", reason: "wrongEra" });
+    expect(sweep(engine, 2)).toMatchObject({ type: "refused", reason: "wrongEra" });
     expect(sweep(engine, 3)).toMatchObject({ type: "refused", reason: "hints" });
   });
 
@@ -121,12 +121,12 @@ describe("a shard in a collection round", () => {
     sweep(engine);
     collect(engine, rows);
     const hint = { epoch: 1, row: ROW, bucket: BUCKET, versions: late, intendedFor: "b" } as const;
-    expect(write(engine, { type: "keepHint", ...hint })).toMatchObject({ reason: "collected" });
-    const era = { swept: 1, collected: 1 };
+    expect(write(engine, { type: "keepHint", ...hint })).toMatchObject({ reason: "wrongEra" });
+    const era = { swept: 1, lastClosed: 1 };
     expect(write(engine, { type: "keepHint", ...hint, era })).toEqual({ type: "accepted" });
     engine.stage({ type: "putMeta", key: "x", value: undefined });
     engine.commit();
-    const kept = engine.hints({ from: undefined, limit: 1 });
+    const kept = engine.ask("hints", { from: undefined, limit: 1 });
     expect(kept.type === "hints" && kept.hints[0]?.era).toEqual(era);
   });
 
@@ -137,14 +137,14 @@ describe("a shard in a collection round", () => {
     sweep(engine);
     expect(merge(engine, late)).toMatchObject({ type: "merged" });
     const where = { epoch: 1, partition: PARTITION };
-    engine.stage({ type: "collectRows", ...where, round: ROUND, rows });
+    engine.stage({ type: "delete", ...where, roundId: ROUND, rows });
     const copy = { type: "merge", epoch: 1, row: ROW, bucket: BUCKET, versions: late } as const;
-    expect(engine.stage(copy)).toMatchObject({ type: "refused", reason: "collected" });
+    expect(engine.stage(copy)).toMatchObject({ type: "refused", reason: "wrongEra" });
     engine.commit();
     expect(readRow(engine).versions).toBe(undefined);
-    expect(engine.stage({ ...copy, era: FIRST_ERA })).toMatchObject({ reason: "collected" });
-    expect(engine.stage(mintOf("late", { era: FIRST_ERA }))).toMatchObject({ reason: "collected" });
-    const era = { swept: 1, collected: 1 };
+    expect(engine.stage({ ...copy, era: FIRST_ERA })).toMatchObject({ reason: "wrongEra" });
+    expect(engine.stage(mintOf("late", { era: FIRST_ERA }))).toMatchObject({ reason: "wrongEra" });
+    const era = { swept: 1, lastClosed: 1 };
     expect(engine.stage({ ...copy, era })).toMatchObject({ type: "merged" });
     engine.commit();
   });
@@ -153,7 +153,7 @@ describe("a shard in a collection round", () => {
     const { engine } = start();
     expect(put(engine, "milk").era).toBe(undefined);
     sweep(engine);
-    const era = { swept: 1, collected: 0 };
+    const era = { swept: 1, lastClosed: 0 };
     expect(mint(engine, "bread", { era }).era).toEqual(era);
     engine.commit();
     expect(readRow(engine).era).toMatchObject(era);
@@ -184,7 +184,7 @@ describe("a shard in a collection round", () => {
     write(engine, { type: "keepHint", ...hint });
     const other = start({ self: "b" });
     const fresh = put(other.engine, "new").versions;
-    const era = { swept: 3, collected: 3 };
+    const era = { swept: 3, lastClosed: 3 };
     const copy = { type: "merge", epoch: 1, row: ROW, bucket: BUCKET, versions: fresh } as const;
     expect(write(engine, { ...copy, era })).toMatchObject({
       type: "merged",
@@ -194,7 +194,7 @@ describe("a shard in a collection round", () => {
     expect(readRow(engine)).toMatchObject({ versions: fresh, recovering: true });
     expect(engine.stats()).toMatchObject({ hints: 0, rows: 1, eras: [[PARTITION, 3, 3]] });
     expect(
-      write(engine, { type: "adoptEra", partition: PARTITION, swept: 3, collected: 3 }),
+      write(engine, { type: "adoptEra", partition: PARTITION, swept: 3, lastClosed: 3 }),
     ).toEqual({
       type: "accepted",
     });
@@ -206,7 +206,10 @@ describe("a shard in a collection round", () => {
     put(engine, "milk", { expiresAtMs: time.nowMs() + 5_000 });
     const where = { epoch: 1, partition: PARTITION, from: undefined, limit: 100 };
     const question = { type: "candidates", ...where, living: undefined } as const;
-    expect(engine.collection(question)).toMatchObject({ rows: [], expiryMs: time.nowMs() + 5_000 });
+    expect(engine.ask("collection", question)).toMatchObject({
+      rows: [],
+      expiryMs: time.nowMs() + 5_000,
+    });
   });
 
   test("shortens clocks by the deleted dots of actors that mint no more, and keeps live versions", () => {
@@ -228,7 +231,7 @@ describe("a shard in a collection round", () => {
     // The living actor, and the one that counts folds.
     expect(folded.context.entries.length).toBe(2);
     expect(folded.dots).toEqual(decodeCausality(causalityOf(before)).dots);
-    const era = { swept: 1, collected: 1 };
+    const era = { swept: 1, lastClosed: 1 };
     put(engine, "13", { context, era });
     expect(readRow(engine).versions).not.toEqual(after);
   });
@@ -242,7 +245,7 @@ describe("a shard in a collection round", () => {
     for (let i = 1; i <= 1_000; i++) {
       opened = restart(opened);
       const { engine } = opened;
-      const era = { swept: 1_000, collected: 0 };
+      const era = { swept: 1_000, lastClosed: 0 };
       context = put(engine, `${i}`, {
         context: i % 2 === 0 ? context : new Uint8Array(),
         era,
@@ -269,7 +272,7 @@ describe("a shard in a collection round", () => {
     }
     const { engine } = opened;
     const where = { epoch: 1, partition: PARTITION, from: undefined, limit: 100 };
-    const found = engine.collection({
+    const found = engine.ask("collection", {
       type: "candidates",
       ...where,
       living: [],

@@ -82,14 +82,14 @@ export interface RemoveExpiredValuesCommand {
 }
 
 /**
- * Tells a node that round `collected` is closed. If the node has missed the sweep of that round, it discards its rows
+ * Tells a node that round `lastClosed` is closed. If the node has missed the sweep of that round, it discards its rows
  * of the partition.
  */
 export interface AdoptEraCommand {
   readonly type: "adoptEra";
   readonly partition: number;
   /** The number of the last closed round. */
-  readonly collected: RoundNumber;
+  readonly lastClosed: RoundNumber;
   /** The `swept` of the sender. It is used only together with `gainedIn`. */
   readonly swept: RoundNumber;
   /**

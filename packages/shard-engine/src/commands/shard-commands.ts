@@ -5,6 +5,7 @@ import type {
   AdoptEraCommand,
   Collected,
   RemoveExpiredValuesCommand,
+  RoundCommand,
 } from "./collection-commands.ts";
 import type { IndexCommand } from "./index-commands.ts";
 import type { LeaseJournalCommand, MaintainJournalsCommand } from "./journal-commands.ts";
@@ -14,7 +15,6 @@ import type {
   Voted,
   WriteLinearizableCommand,
 } from "./linearizable-commands.ts";
-import type { MailboxRoundCommand } from "./mailbox-round-commands.ts";
 import type { Refused } from "./refusal.ts";
 
 export type {
@@ -57,7 +57,7 @@ export interface InstallRingCommand {
 }
 
 /** Stores a value that the node needs at its next start. Undefined deletes it. */
-export interface PutMetaCommand {
+interface PutMetaCommand {
   readonly type: "putMeta";
   /** Printable ASCII, short. */
   readonly key: string;
@@ -100,8 +100,6 @@ export interface DropRowCommand {
   readonly n: number;
   /** The row is no leftover: its bucket was dropped. It is deleted whoever its primaries are, and `n` is not used. */
   readonly ofDroppedBucket?: boolean;
-  /** @deprecated Deletes the row even if this node is a primary of it again. */
-  readonly regained?: boolean;
 }
 
 /**
@@ -123,7 +121,7 @@ export type WriteCommand =
   | InstallRingCommand
   | PutMetaCommand
   | RecoveryCommand
-  | MailboxRoundCommand
+  | RoundCommand
   | RemoveExpiredValuesCommand
   | AdoptEraCommand
   | LeaseJournalCommand
@@ -141,7 +139,7 @@ export interface ReadCommand {
   /** `causality`: only the context and the dots (`causalityOf`), without values. */
   readonly want: "versions" | "causality";
   /** This node stands in for a primary, as a fallback: it answers with its hint of the row. */
-  readonly standIn?: boolean | undefined;
+  readonly asFallback?: boolean | undefined;
 }
 
 /** Reads hints in the order of their rows. */

@@ -1,5 +1,5 @@
 import { encodeUtf8 } from "@coterie/core";
-import { encodeRingRecord } from "@coterie/hash-ring";
+import { encodeRingRecord } from "@coterie/hash-ring/internal";
 import { describe, expect, test } from "vitest";
 import { put, ROW, restart, ringOf, start, values } from "../../test/fixture.ts";
 import type { KeptHint, Staged } from "../commands/shard-commands.ts";
@@ -27,7 +27,7 @@ function drop(engine: ShardEngine, { row, versions }: KeptHint): void {
 }
 
 function hintsOf(engine: ShardEngine, limit = 100): readonly KeptHint[] {
-  const result = engine.hints({ from: undefined, limit });
+  const result = engine.ask("hints", { from: undefined, limit });
   engine.commit();
   if (result.type === "refused") throw new Error(result.detail);
   return result.hints;
@@ -44,15 +44,15 @@ describe("hints", () => {
     const owners = ["a", "b", "c", "d"];
     const engines = owners.map((self) => start({ self, ring: ringOf(1, owners) }).engine);
     const engine = engines.find((each) => each.read(asked).type === "refused")!;
-    expect(engine.read(asked)).toMatchObject({ type: "refused", reason: "notOwner" });
+    expect(engine.read(asked)).toMatchObject({ type: "refused", reason: "notPrimary" });
     expect(keep(engine, versionsOf("milk"))).toEqual({ type: "accepted" });
-    const read = engine.read({ ...asked, standIn: true });
+    const read = engine.read({ ...asked, asFallback: true });
     expect(read.type === "row" && values(read.versions!)).toEqual(["milk"]);
   });
 
   test("a node that owns nothing keeps no hints, because it may be stopped at any moment", () => {
     const { engine } = start({ self: "stranger" });
-    expect(keep(engine, versionsOf("milk"))).toMatchObject({ reason: "notOwner" });
+    expect(keep(engine, versionsOf("milk"))).toMatchObject({ reason: "notPrimary" });
   });
 
   test("hints of one row merge, and keep both siblings", () => {
@@ -136,8 +136,8 @@ describe("hints", () => {
       const staged = keep(start({ self, ring }).engine, versionsOf("milk"));
       return staged.type === "refused" ? staged.reason : staged.type;
     };
-    expect([keptIn("joining", "a"), keptIn("switched", "a")]).toEqual(["accepted", "notOwner"]);
-    expect([keptIn("joining", "d"), keptIn("switched", "d")]).toEqual(["notOwner", "notOwner"]);
+    expect([keptIn("joining", "a"), keptIn("switched", "a")]).toEqual(["accepted", "notPrimary"]);
+    expect([keptIn("joining", "d"), keptIn("switched", "d")]).toEqual(["notPrimary", "notPrimary"]);
     expect([keptIn("joining", "b"), keptIn("switched", "b")]).toEqual(["accepted", "accepted"]);
   });
 
@@ -145,7 +145,7 @@ describe("hints", () => {
     const { engine, store } = start();
     keep(engine, versionsOf("milk"));
     store.flipBit("hints", ROW, 8 * 40);
-    const scanned = engine.hints({ from: undefined, limit: 9 });
+    const scanned = engine.ask("hints", { from: undefined, limit: 9 });
     expect(scanned).toMatchObject({ hints: [], damaged: [ROW] });
     engine.commit();
     engine.stage({ type: "dropHint", row: ROW, versions: new Uint8Array() });
@@ -157,7 +157,7 @@ describe("hints", () => {
     const { engine, store } = start();
     keep(engine, versionsOf("milk"));
     const row = store.flipKeyBit("hints", ROW, 8 * 12)!;
-    expect(engine.hints({ from: undefined, limit: 9 })).toMatchObject({
+    expect(engine.ask("hints", { from: undefined, limit: 9 })).toMatchObject({
       hints: [],
       damaged: [row],
     });
@@ -177,7 +177,7 @@ describe("hints", () => {
       kept++;
     }
     const step = () => {
-      engine.stage({ type: "adoptEra", partition: 0, swept: 8, collected: 8 });
+      engine.stage({ type: "adoptEra", partition: 0, swept: 8, lastClosed: 8 });
       engine.commit();
       const { hints, hintBytes, eras } = engine.stats();
       return { hasHints: hints + hintBytes !== 0, eras };
@@ -194,7 +194,7 @@ describe("hints", () => {
     const rows: Uint8Array[] = [];
     let from: Uint8Array | undefined;
     do {
-      const slice = engine.hints({ from, limit: 3 });
+      const slice = engine.ask("hints", { from, limit: 3 });
       if (slice.type === "refused") throw new Error(slice.detail);
       rows.push(...slice.hints.map(({ row }) => row));
       from = slice.next;

@@ -1,5 +1,6 @@
 import { COUNTERS } from "@coterie/caspaxos";
-import { encodeRingRecord, type RingRecord, RingView, stableRing } from "@coterie/hash-ring";
+import { type RingRecord, RingView } from "@coterie/hash-ring";
+import { encodeRingRecord, stableRing } from "@coterie/hash-ring/internal";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type Opened, restart, ringOf, start } from "../../test/fixture.ts";
@@ -67,7 +68,7 @@ test("a key that was damaged on the disk is told to nobody, and can be deleted. 
     limit: 9,
     want: "state",
   } as const;
-  expect(engine.scanLinearizableKeys(scan)).toMatchObject({ reason: "storage" });
+  expect(engine.ask("scanLinearizableKeys", scan)).toMatchObject({ reason: "storage" });
   engine.commit();
   const clear = { type: "clearLinearizableKeys", epoch: 1, partition: PARTITION } as const;
   engine.stage({ ...clear, which: "damaged" });
@@ -115,7 +116,7 @@ describe("a replica of a linearizable key", () => {
 
   test("refuses keys that it is no primary of", () => {
     const opened = start({ self: "z" });
-    expect(write(opened, "prepare", "1.1p")).toBe("notOwner");
+    expect(write(opened, "prepare", "1.1p")).toBe("notPrimary");
   });
 
   test("takes a copy that is newer, unless its promise of this epoch excludes it", () => {

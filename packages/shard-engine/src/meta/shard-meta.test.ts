@@ -1,5 +1,6 @@
 import { encodeUtf8 } from "@coterie/core";
-import { encodeRingRecord, type RingRecord, stableRing } from "@coterie/hash-ring";
+import type { RingRecord } from "@coterie/hash-ring";
+import { encodeRingRecord, stableRing } from "@coterie/hash-ring/internal";
 import { describe, expect, test, vi } from "vitest";
 import { merge, put, ROW, readRow, restart, ringOf, start, values } from "../../test/fixture.ts";
 import { partitionOfRow } from "../row-format/row-key.ts";
@@ -86,11 +87,13 @@ describe("the metadata of a shard", () => {
     engine.stage({ type: "putMeta", key: "bucket/a", value: undefined });
     engine.commit();
     const again = restart(opened).engine;
-    expect(again.meta("bucket/")).toEqual({
+    expect(again.ask("meta", "bucket/")).toEqual({
       type: "meta",
       entries: [{ key: "bucket/b", value: Uint8Array.of(2) }],
     });
-    expect(again.meta("")).toMatchObject({ entries: [{ key: "birth" }, { key: "bucket/b" }] });
+    expect(again.ask("meta", "")).toMatchObject({
+      entries: [{ key: "birth" }, { key: "bucket/b" }],
+    });
   });
 });
 

@@ -103,7 +103,7 @@ describe("a partition is empty", () => {
   const ring = ringOf(1, ["a"], 2);
   const partition = partitionOfRow(ROW, 2);
   const emptyOf = (engine: ShardEngine, epoch = 1) =>
-    engine.merkle({ type: "empty", epoch, partitions: [0, 1] });
+    engine.ask("merkle", { type: "empty", epoch, partitions: [0, 1] });
 
   test("until it has a row", () => {
     const { engine } = start({ ring });
@@ -124,7 +124,7 @@ describe("a partition is empty", () => {
   test("only while nothing is missing of it, and before its first collection round", () => {
     const { engine } = start({ ring });
     engine.stage({ type: "setRecovering", partition: 0, recovering: true });
-    engine.stage({ type: "adoptEra", partition: 1, swept: 5, collected: 5 });
+    engine.stage({ type: "adoptEra", partition: 1, swept: 5, lastClosed: 5 });
     engine.commit();
     expect(emptyOf(engine)).toEqual({ type: "empty", partitions: [] });
   });

@@ -1,4 +1,5 @@
-import { decodeRingRecord, RingView } from "@coterie/hash-ring";
+import { RingView } from "@coterie/hash-ring";
+import { decodeRingRecord } from "@coterie/hash-ring/internal";
 import { describe, expect, test } from "vitest";
 import { mintOf, ROW, readRow, ringOf, start, values } from "../../test/fixture.ts";
 import { partitionOfRow } from "../row-format/row-key.ts";
@@ -38,7 +39,6 @@ describe("a leftover of a ring change", () => {
     expect(engine.stage(drop(3))).toMatchObject({ type: "refused", reason: "invalid" });
     engine.commit();
     expect(values(readRow(engine).versions)).toEqual(["x"]);
-    expect(engine.stage({ ...drop(3), regained: true })).toEqual({ type: "accepted" });
   });
 
   test.each([1, 2, 3, 4])("is judged by the N that its bucket has now, be it %s", (n) => {

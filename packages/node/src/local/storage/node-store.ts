@@ -1,10 +1,10 @@
 import { assert, type Clock, type NodeId, type RowKey, type Token } from "@coterie/core";
-import { encodeRingRecord, type RingRecord } from "@coterie/hash-ring";
-import type { TreeId } from "@coterie/merkle-tree";
+import type { RingRecord } from "@coterie/hash-ring";
+import { encodeRingRecord } from "@coterie/hash-ring/internal";
+import type { TreeId } from "@coterie/merkle-tree/internal";
 import {
   type AdoptEraCommand,
   type AnswerTo,
-  type AnyMailbox,
   type ClearLinearizableCommand,
   type CollectableRow,
   type CommitResult,
@@ -29,13 +29,11 @@ import {
   type ReadResult,
   type RoundCommand,
   refused,
-  roundCommandToMailbox,
   type ScanCommand,
   type ScanResult,
-  type Shard,
+  type ShardMailbox,
   type ShardStats,
   type Staged,
-  shardOf,
   shardOfRow,
   type WriteCommand,
 } from "@coterie/shard-engine";
@@ -76,14 +74,13 @@ export class NodeStore {
   readonly acceptHolds = new AcceptHolds();
   readonly hints: StoredHints;
   readonly commits = new CommitListeners();
-  readonly #shards: readonly Shard[];
+  readonly #shards: readonly ShardMailbox[];
   readonly #eras = new Map<number, Era>();
   #partitions = 1;
   #follower: WorkFollower | undefined;
   #lastStats: readonly ShardStats[] | undefined;
 
-  constructor(mailboxes: readonly AnyMailbox[]) {
-    const shards = mailboxes.map((mailbox) => shardOf(mailbox));
+  constructor(shards: readonly ShardMailbox[]) {
     assert(shards.length > 0, "a node has at least one shard");
     this.#shards = shards;
     for (const shard of shards) shard.watchBatches(this.commits);
@@ -170,7 +167,7 @@ export class NodeStore {
   }
 
   #askFollowed<K extends QuestionKind>(
-    shard: Shard,
+    shard: ShardMailbox,
     kind: K,
     question: QuestionOf<K>,
   ): Promise<AnswerTo<K>> {
@@ -189,7 +186,7 @@ export class NodeStore {
 
   /** Takes a step of a collection round in one partition: sweep, close or delete. */
   takeCollectionStep(command: RoundCommand): Promise<Staged> {
-    return this.#changeEra(roundCommandToMailbox(command));
+    return this.#changeEra(command);
   }
 
   /** Turns expired rows into tombstones. If the disk fails, they stay as they are. */
@@ -212,7 +209,7 @@ export class NodeStore {
 
   /** Called when this node has heard that a collection round was closed, and that it may have missed it. */
   adoptClosedRound(partition: number, lastClosed: RoundNumber): Promise<Staged> {
-    return this.adoptEra({ partition, swept: lastClosed, collected: lastClosed });
+    return this.adoptEra({ partition, swept: lastClosed, lastClosed });
   }
 
   async #changeEra(command: Extract<WriteCommand, { partition: number }>): Promise<Staged> {
@@ -242,8 +239,8 @@ export class NodeStore {
   /** Reads the eras from the shards. */
   async refreshEras(): Promise<void> {
     for (const { eras } of await this.stats()) {
-      for (const [partition, swept, collected] of eras) {
-        this.#eras.set(partition, { swept, collected });
+      for (const [partition, swept, lastClosed] of eras) {
+        this.#eras.set(partition, { swept, lastClosed });
       }
     }
   }
@@ -496,8 +493,7 @@ export class NodeStore {
   async *metaPages(prefix: string): AsyncGenerator<readonly MetaEntry[]> {
     for (let after = prefix; ; ) {
       const page = await this.#shards[0]!.ask("metaPage", { prefix, after });
-      // The mailboxes of earlier releases know no pages.
-      if (page.type === "refused") return yield await this.meta(prefix);
+      if (page.type === "refused") throw new StoreFailure(page.detail);
       if (page.entries.length === 0) return;
       yield page.entries;
       after = page.entries.at(-1)!.key;
@@ -534,15 +530,15 @@ export class NodeStore {
     await Promise.all(this.#shards.map((shard) => shard.close()));
   }
 
-  #marksOf(recovering: readonly RecoveringPartition[]): ReadonlyMap<Shard, number> {
+  #marksOf(recovering: readonly RecoveringPartition[]): ReadonlyMap<ShardMailbox, number> {
     return new Map(recovering.map(({ partition, mark }) => [this.#shardWith(partition), mark]));
   }
 
-  #shardWith(partition: number): Shard {
+  #shardWith(partition: number): ShardMailbox {
     return this.#shards[partition % this.#shards.length]!;
   }
 
-  #shardOf(row: RowKey): Shard {
+  #shardOf(row: RowKey): ShardMailbox {
     return this.#shards[this.#indexOf(row)]!;
   }
 
@@ -556,7 +552,10 @@ export class NodeStore {
 }
 
 /** Throws `StoreFailure` unless the write commits. */
-async function durable(shard: Pick<Shard, "writeFor">, command: WriteCommand): Promise<Staged> {
+async function durable(
+  shard: Pick<ShardMailbox, "writeFor">,
+  command: WriteCommand,
+): Promise<Staged> {
   const write = promisedWrite(shard, command);
   const staged = await write.staged;
   if (staged.type === "refused") throw new StoreFailure(staged.detail);

@@ -8,7 +8,7 @@ import {
 } from "@coterie/hinted-handoff";
 import type { Bucket, MergeOptions, ReplicaWrite } from "@coterie/quorum";
 import type { HintReport } from "@coterie/rebalance";
-import { NOT_PRIMARY, partitionOfRow, type Staged } from "@coterie/shard-engine";
+import { partitionOfRow, type Staged } from "@coterie/shard-engine";
 import {
   decodeCausality,
   decodeCausalityOf,
@@ -166,7 +166,7 @@ export class Handoff {
       await sleep(timers, RING_PAUSE_MS);
       staged = await keepUnder(cluster.ring.record.epoch);
     }
-    if (staged.type === "refused" && staged.reason === NOT_PRIMARY) return;
+    if (staged.type === "refused" && staged.reason === "notPrimary") return;
     if (staged.type === "refused") {
       if (staged.reason === "overloaded" && areFarApart(cluster.ring, self, nodeIdsIn(node)[0]!)) {
         if (clock.monotonicMs() < this.#logsFullAtMs) return;
@@ -255,7 +255,7 @@ export class Handoff {
       // A round was closed whose sweep this node has not answered. Every owner must answer the sweep, so this node must
       // run on an old copy of its disk. Adopting the round discards the hint.
       const partition = partitionOfRow(row, cluster.ring.record.partitions);
-      await this.#parts.store.adoptClosedRound(partition, theirRow.era.collected);
+      await this.#parts.store.adoptClosedRound(partition, theirRow.era.lastClosed);
       return "later";
     }
     // The hint is done if the primary has seen its dots, even if they lost to a higher stamp in `lww`

@@ -1,6 +1,7 @@
 import { encodeUtf8, type NodeId } from "@coterie/core";
 import { VirtualTime } from "@coterie/core/testing";
-import { RingView, stableRing } from "@coterie/hash-ring";
+import { RingView } from "@coterie/hash-ring";
+import { stableRing } from "@coterie/hash-ring/internal";
 import type { ReplicaWrite } from "@coterie/quorum";
 import { rowKey } from "@coterie/shard-engine";
 import { decodeVersions, type Era } from "@coterie/versions";
@@ -13,7 +14,7 @@ const ROW = rowKey("carts", encodeUtf8("alice"));
 const OWNERS = ["a", "b", "c", "d"].map((id) => ({ id, weight: 1, zone: "" }));
 const DURABLE: ReplicaWrite = { type: "durable" };
 const DOWN: ReplicaWrite = { type: "notSent", reason: "no connection" };
-const AFTER_ROUND_8: Era = { swept: 8, collected: 8 };
+const AFTER_ROUND_8: Era = { swept: 8, lastClosed: 8 };
 
 /** Restores one row with W = 2. `answer` is what a primary says to a copy of this era. */
 async function restore(
@@ -24,7 +25,7 @@ async function restore(
   const rows = new RestoredRows({
     clock: new VirtualTime(),
     cluster: { ring: new RingView(stableRing({ epoch: 1, partitions: 16, owners: OWNERS })) },
-    store: { eraOf: () => ({ swept: 0, collected: 0 }) },
+    store: { eraOf: () => ({ swept: 0, lastClosed: 0 }) },
     replicas: {
       placement: () => ({ epoch: 1, writeGroups, readGroups: writeGroups, fallbacks: [] }),
       mergePage: async (node, page, { era }) => answer(node, era, page[0]!.versions),
@@ -77,7 +78,7 @@ test("a row that is refused as older than a collection round is sent again with 
   const restored = await restore((_node, era) =>
     era?.swept === AFTER_ROUND_8.swept
       ? DURABLE
-      : { type: "refused", reason: "collected", epoch: 1, detail: "it is too old" },
+      : { type: "refused", reason: "wrongEra", epoch: 1, detail: "it is too old" },
   );
   expect(restored).toEqual({ obstacle: undefined, hinted: [] });
 });

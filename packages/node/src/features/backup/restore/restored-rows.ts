@@ -1,15 +1,10 @@
 import type { Clock, NodeId } from "@coterie/core";
 import { LEVEL_OF } from "@coterie/core";
-import { allowsWriteTimes, type RingRecord } from "@coterie/hash-ring";
-import {
-  type Bucket,
-  detailOf,
-  forStrictQuorum,
-  type Placement,
-  type ReplicaWrite,
-  reasonOf,
-} from "@coterie/quorum";
-import { partitionOfRow, WRONG_ERA } from "@coterie/shard-engine";
+import type { RingRecord } from "@coterie/hash-ring";
+import { allowsWriteTimes } from "@coterie/hash-ring/internal";
+import type { Bucket, Placement, ReplicaWrite } from "@coterie/quorum";
+import { detailOf, forStrictQuorum } from "@coterie/quorum/internal";
+import { partitionOfRow } from "@coterie/shard-engine";
 import { decodeVersions, type Era, encodeVersions } from "@coterie/versions";
 import type { Cluster } from "../../../cluster/peers/cluster.ts";
 import { whyNotFinalized } from "../../../cluster/peers/feature-levels.ts";
@@ -92,10 +87,10 @@ export class RestoredRows {
       }
       for (const node of missed) {
         const reply = replies.get(node)!;
-        const reason = reply.type === "refused" ? reasonOf(reply) : undefined;
+        const reason = reply.type === "refused" ? reply.reason : undefined;
         obstacle = `${node}: ${describe(reply)}`;
         if (reply.type === "refused" && reason === "epoch") await replicas.agreeOnEpoch(node);
-        if (reason !== WRONG_ERA) continue;
+        if (reason !== "wrongEra") continue;
         // Rows of a backup are as new as this request, whatever was collected before.
         const held = await replicas.read(node, row, "causality", bucket, {
           epoch,

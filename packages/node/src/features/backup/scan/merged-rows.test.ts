@@ -1,6 +1,7 @@
 import { decodeUtf8, encodeUtf8, type NodeId } from "@coterie/core";
 import { VirtualTime } from "@coterie/core/testing";
-import { RingView, stableRing } from "@coterie/hash-ring";
+import { RingView } from "@coterie/hash-ring";
+import { stableRing } from "@coterie/hash-ring/internal";
 import { rowKey } from "@coterie/shard-engine";
 import { IntervalClock } from "@coterie/vector-clock";
 import { causalityOf, decodeVersions, type Era, encodeVersions, mint } from "@coterie/versions";
@@ -76,8 +77,8 @@ async function read(answer: (node: NodeId, attempt: number) => Page | NoPage) {
   return { values: values.map(({ value }) => decodeUtf8(value)), gaps: [...merged.gaps] };
 }
 
-const NEVER: Era = { swept: 0, collected: 0 };
-const COLLECTED: Era = { swept: 1, collected: 1 };
+const NEVER: Era = { swept: 0, lastClosed: 0 };
+const COLLECTED: Era = { swept: 1, lastClosed: 1 };
 
 test("a row that one replica still has, and that was deleted and collected at the others, is read again", async () => {
   const merged = await read((node, attempt) =>

@@ -1,10 +1,10 @@
 import { assert, fraction, type NodeId, SeededRandom } from "@coterie/core";
-import { decodeMessage, encodeMessage } from "../codec.ts";
-import type { SwimConfig } from "../config.ts";
-import type { Effect } from "../effects.ts";
-import type { MemberRecord } from "../member-record.ts";
-import type { Message } from "../messages.ts";
-import { Swim } from "../swim.ts";
+import { decodeMessage, encodeMessage } from "../src/codec.ts";
+import type { SwimConfig } from "../src/config.ts";
+import type { Effect } from "../src/effects.ts";
+import type { MemberRecord } from "../src/member-record.ts";
+import type { Message } from "../src/messages.ts";
+import { Swim } from "../src/swim.ts";
 import { EventQueue } from "./event-queue.ts";
 import { healthyNetwork, type NetworkFaults, SimulatedNetwork } from "./simulated-network.ts";
 import { SimulatedProcess } from "./simulated-process.ts";
@@ -105,11 +105,6 @@ export class SwimSimulation {
     this.#perform(process, swim.start());
     if (seeds.length > 0) this.call(process, () => swim.join(seeds, this.#clock(process)));
     return process;
-  }
-
-  /** @deprecated Use `startCopy`. */
-  startTwin(id: NodeId, options: StartOptions = {}): SimulatedProcess {
-    return this.startCopy(id, options);
   }
 
   /** Starts members that know each other from the beginning, without the messages of a join. */
@@ -254,11 +249,6 @@ export class SwimSimulation {
 
   #clock(process: SimulatedProcess): number {
     return this.monotonicMs + process.skewMs;
-  }
-
-  /** @deprecated Use `monotonicMs`. */
-  get nowMs(): number {
-    return this.monotonicMs;
   }
 }
 

@@ -10,7 +10,7 @@ import { MemoryMachine } from "./memory-machine.ts";
 
 const nightly = create(UserSchema, { name: "nightly", backup: true, revision: 1 });
 const carts = create(BucketSchema, { name: "carts", n: 3 });
-const listed = (users: User[], featureLevel = 7) => ({ users, revoked: [], featureLevel });
+const listed = (users: User[]) => ({ users, revoked: [] });
 
 /** A complete backup whose manifest was edited. With `isSealed`, it has the right checksum again. */
 async function edited(from: string, to: string, isSealed: boolean): Promise<Directory> {
@@ -43,7 +43,12 @@ test("a log whose catalog has an unknown field is of a newer release", () => {
 });
 
 test("a permission that was taken away does not return, whichever release has continued the log", () => {
-  const before = withUsers(EMPTY_CATALOG, listed([nightly]));
+  // So a cluster below feature level 8 has stored a user with the permission for backups.
+  const before = {
+    ...EMPTY_CATALOG,
+    users: [{ name: "nightly", revision: 1 }],
+    wholeUsers: [{ name: "nightly", revision: 1, backup: true }],
+  };
   expect(definitionsOf(before, "live").users).toEqual([nightly]);
   const revoked = create(UserSchema, { name: "nightly", revision: 2 });
   const change = changeBetween(before, withUsers(before, listed([revoked])));

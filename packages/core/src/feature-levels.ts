@@ -12,8 +12,12 @@ export const RELEASE_OF_LEVEL = [
   "0.10.0",
 ] as const;
 
+/** No node serves below this level. A cluster whose data is older raises itself to it at its start. */
+export const LOWEST_RUNNING_LEVEL = 9;
+
 /**
- * The feature level from which nodes may use each feature.
+ * The feature level from which nodes may use each feature. Those up to `LOWEST_RUNNING_LEVEL` are always in force, and
+ * stand here only if stored data of a lower level needs them to be read or converted.
  *
  * During an upgrade, nodes of two releases form one cluster. So a node must not write what the older release cannot
  * read, although it reads it itself. The ring record has the level that is in force in the whole cluster, and it is
@@ -25,55 +29,19 @@ export const LEVEL_OF = {
   /** A ring record of format 4, which names its level. A record without a level has level 1. */
   levelInRecord: 2,
   linearizableBuckets: 2,
-  dataTypes: 2,
-  /** A version has a time beside its stamp. */
-  writeTimes: 2,
 
   regions: 3,
-  /** One join gives each of its nodes another zone. */
-  zonesOfJoiners: 3,
-  groups: 3,
   feeds: 3,
-  touch: 3,
-  expiringDataTypes: 3,
   /** Buckets can be changed and dropped, and have generations. */
   bucketChanges: 3,
-  /** Anti-entropy compares a large leaf in slices. */
-  leafSlices: 3,
   /** The store of a shard may leave its first layout. */
   storeLayouts: 3,
 
-  /** A tombstone can stand for an expired value. */
-  expiryTombstones: 4,
-
   /** Each key in a database file has a link to the next one. */
   linkedKeys: 5,
-  transactions: 5,
-  linearizableGroups: 5,
-  linearizableFeeds: 5,
 
   cells: 6,
   indexes: 6,
-  /** Several transactions can check one key at the same time. */
-  sharedChecks: 6,
-  /** Nodes keep journals for a continuous backup. */
-  leasedJournals: 6,
-  /** Nodes take consistent snapshots of linearizable keys. */
-  cuts: 6,
-
-  secondIndexFormat: 7,
-  consumersInStatus: 7,
-
-  /** A linearizable write can name a floor in place of a version. */
-  writeFloors: 8,
-  /** The users in a backup have permissions for backups and for single locks in their own fields. */
-  allRightsInBackups: 8,
-
-  /** Collection rounds drop what removals have noted of counters. */
-  spentNotes: 9,
-
-  /** The numbers of collection rounds have more than 32 bits. */
-  wideRounds: 9,
 
   /** The first key of a transaction notes that it was refused. */
   notedRefusals: 10,

@@ -1,5 +1,5 @@
 export { compareRings, type RingChange } from "./compare-rings.ts";
-export { allowsWriteTimes, FEATURE_LEVEL } from "./feature-level.ts";
+export { FEATURE_LEVEL } from "./feature-level.ts";
 export { HashRing, type HashRingOptions } from "./hash-ring.ts";
 export { keyToken } from "./key-token.ts";
 export type { Owner, OwnerInput } from "./owner.ts";

@@ -1,7 +1,7 @@
 // What an operator is told about cells, in a plan and in the status. The only cures are a join and a regrouping,
 // because Kubernetes can neither remove nor replace a pod of the operator's choice.
 
-import { LEVEL_OF, nodesInWords } from "@coterie/core";
+import { nodesInWords } from "@coterie/core";
 import { compareRings, type Owner, type Ring, type RingRecord } from "@coterie/hash-ring";
 import { cellsOf, ownersIn, regionsOf } from "@coterie/hash-ring/internal";
 import {
@@ -21,7 +21,6 @@ const REGROUP = "`coterie ring regroup`";
 
 /** Sentences about the cells of a stable ring, or about those that its change will leave. It builds several rings. */
 export function cellAdvice(record: RingRecord, n = 3): string[] {
-  if ((record.featureLevel ?? 1) < LEVEL_OF.cells) return [];
   const all = record.change === undefined ? record.owners : record.next;
   const regions = regionsOf(all);
   return regions.flatMap((region) => {

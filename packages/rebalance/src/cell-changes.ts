@@ -1,7 +1,6 @@
 // What cells add to the orders of operators: when they are chosen, and which named ones are refused.
 
 import type { NodeId } from "@coterie/core";
-import { LEVEL_OF } from "@coterie/core";
 import type { Owner, RingRecord } from "@coterie/hash-ring";
 import { ownersIn, regionsOf } from "@coterie/hash-ring/internal";
 import { incompleteCells, zonesOf } from "./cell-rules.ts";
@@ -13,21 +12,12 @@ import { regroupCells } from "./form-cells.ts";
  * `"named"`, the operator has chosen the cells, and they are only checked. `full` owners have no room for more data.
  */
 export function withCells(
-  {
-    owners,
-    partitions,
-    featureLevel = 1,
-  }: Pick<RingRecord, "owners" | "partitions" | "featureLevel">,
+  { owners, partitions }: Pick<RingRecord, "owners" | "partitions">,
   after: readonly Owner[],
   choice: "chosen" | "named" | "regrouped",
   n = 3,
   full?: ReadonlySet<NodeId>,
 ): readonly Owner[] | string {
-  if (featureLevel < LEVEL_OF.cells) {
-    return choice === "chosen"
-      ? after
-      : `cells need feature level ${LEVEL_OF.cells}: run "coterie upgrade finalize" when all nodes have this release`;
-  }
   if (choice === "named") {
     const isJoin = owners.length > 0 && after.length > owners.length;
     return (isJoin ? undefined : whyCellsIncomplete(after, n, owners)) ?? after;

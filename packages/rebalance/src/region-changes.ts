@@ -1,6 +1,5 @@
 // What regions add to the orders of operators. A region joins or leaves when one change names all its owners.
 
-import { LEVEL_OF } from "@coterie/core";
 import type { Owner, RingRecord } from "@coterie/hash-ring";
 import {
   ownersIn,
@@ -10,14 +9,11 @@ import {
 } from "@coterie/hash-ring/internal";
 import { type ChangeVerdict, changeInWords, refused } from "./change-orders.ts";
 
-const NOT_FINALIZED = `regions need feature level ${LEVEL_OF.regions}: run "coterie upgrade finalize" when all nodes have this release`;
-
 /** Names the only region of a cluster, which becomes the home of its linearizable buckets. Nothing moves. */
 export function nameRegion(record: RingRecord, region: string): ChangeVerdict {
-  const { epoch, owners, linearizable, featureLevel = 1 } = record;
+  const { epoch, owners, linearizable } = record;
   const why = whyBadRegionName(region);
   if (why !== undefined) return refused(why);
-  if (featureLevel < LEVEL_OF.regions) return refused(NOT_FINALIZED);
   if (record.phase !== "stable")
     return refused(`${changeInWords(record)} is in progress: wait for it`);
   const regions = regionsOf(owners);
@@ -38,7 +34,7 @@ export function nameRegion(record: RingRecord, region: string): ChangeVerdict {
 
 /** Either all owners have a region, or none has. */
 export function whyRegionsMixed(
-  { owners, featureLevel = 1 }: RingRecord,
+  { owners }: RingRecord,
   joining: readonly Owner[],
 ): string | undefined {
   const regions = regionsOf(owners);
@@ -50,7 +46,6 @@ export function whyRegionsMixed(
     );
   }
   if (joining.every(({ region }) => region === undefined)) return undefined;
-  if (featureLevel < LEVEL_OF.regions) return NOT_FINALIZED;
   return "the present owners have no region: name theirs first, with `coterie ring name-region NAME`";
 }
 

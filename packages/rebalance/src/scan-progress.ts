@@ -1,6 +1,5 @@
 import type { NodeId } from "@coterie/core";
 import type { RingRecord, RingView } from "@coterie/hash-ring";
-import { regionsOf } from "@coterie/hash-ring/internal";
 import type { ChangeBlocker } from "./blockers.ts";
 import { nodesAcceptedAsLost, nodesToRemove } from "./blockers.ts";
 import { changeAsOrdered } from "./change-orders.ts";
@@ -72,12 +71,8 @@ function openDutyOf(
   reports: ReadonlyMap<NodeId, NodeRingReport>,
 ): OpenDuty | undefined {
   const { id, acceptLoss } = record.change!;
-  const { node, partition, sources } = duty;
+  const { node, partition, sources, elsewhere = [] } = duty;
   const report = reports.get(node);
-  // An older release never reads elsewhere. Without regions, a change that it could end must still end.
-  const isExcused =
-    report?.handover === undefined && regionsOf([...record.owners, ...record.next]).length === 1;
-  const { elsewhere = [] } = isExcused ? {} : duty;
   const scans = report?.scans?.change === id ? report.scans : undefined;
   const isWhole = (source: NodeId): boolean => scans?.whole.get(source)?.has(partition) ?? false;
   const isPartial = (source: NodeId): boolean =>

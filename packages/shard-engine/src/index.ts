@@ -135,7 +135,6 @@ export { identityOf } from "./indexes/index-catalog.ts";
 export {
   cutTerm,
   joined,
-  positionsOf,
   rowOfPosition,
   sharedLength,
   TERM_BYTES_MAX,

@@ -1,4 +1,4 @@
-import { below, pick, SeededRandom } from "@coterie/core";
+import { below, LOWEST_RUNNING_LEVEL, pick, SeededRandom } from "@coterie/core";
 import type { Bucket } from "@coterie/quorum";
 import { stepToEpoch } from "@coterie/rebalance";
 import { IDLE_HEARTBEAT_MS } from "@coterie/wire";
@@ -29,7 +29,7 @@ import { Nemesis } from "./faults/nemesis.ts";
 import { drawLayout, whyNoRegions } from "./faults/region-plan.ts";
 import type { RingFaultKind } from "./faults/ring-fault.ts";
 import { RingOperators } from "./faults/ring-operators.ts";
-import { oldLevelOf, UpgradeOperators } from "./faults/upgrade-operators.ts";
+import { UpgradeOperators } from "./faults/upgrade-operators.ts";
 import { History } from "./history/history.ts";
 import type { SimulationOptions, SimulationReport } from "./simulation-report.ts";
 import { type Settled, untilAgreed } from "./until-agreed.ts";
@@ -155,7 +155,7 @@ export class SimulatedRun {
           this.#ringFaults.length > 0,
         )),
       // Clusters in which each node shares partitions with all others must stay right, too.
-      ...(!options.cells && !large && !upgrades && nodes >= TWO_CELLS && { cell: ONE_CELL }),
+      ...(!options.cells && !large && nodes >= TWO_CELLS && { cell: ONE_CELL }),
       ...large,
       bucket: this.#bucket,
       requestTimeoutMs: this.#timeoutMs,
@@ -166,7 +166,7 @@ export class SimulatedRun {
       hintBytesMax: hintBytesMaxOf(seed),
       // In two of three seeds, nodes forget their totals all the time.
       countersMax: [undefined, 1, 4][seed % 3],
-      ...(upgrades ? { featureLevel: oldLevelOf(options) } : {}),
+      ...(upgrades ? { featureLevel: LOWEST_RUNNING_LEVEL } : {}),
       onEvent: (node, event) => {
         const mistake = mistakeOf(node, event);
         if (mistake !== undefined) this.#mistakes.push(mistake);
@@ -208,7 +208,7 @@ export class SimulatedRun {
     const cluster = this.cluster;
     await cluster.startAll();
     // Some of the large seeds begin in the epoch that a busy cluster has after a hundred years.
-    if (seed > 100_000 && seed % 8 === 7 && !upgrades) {
+    if (seed > 100_000 && seed % 8 === 7) {
       const { ringRegister } = cluster.nodes[0]!.storageNode!;
       const step = ringRegister.replaceRecord((record) => stepToEpoch(record, 1_750_000));
       await world.until(step, 60_000);
@@ -352,9 +352,8 @@ export class SimulatedRun {
     if (this.#options.upgrades) await this.#upgraders.stop();
     await this.#operators.stop();
     await this.#identities.ended();
-    // Nodes refuse a continuous backup until then.
-    if (this.#options.upgrades && (this.#options.backup || this.#options.indexes))
-      await this.#upgraders.complete();
+    // Half of the runs are judged at the new level. The others may end with both releases.
+    if (this.#options.upgrades && this.#options.seed % 2 === 1) await this.#upgraders.complete();
     for (const { harness } of this.#loads) await harness.stop();
   }
 

@@ -30,10 +30,7 @@ export interface SimulationOptions extends WorkloadOptions {
   readonly deletes?: boolean;
   /** The seed also draws an ambush: faults that wait for steps of the protocols (see `Ambush`). */
   readonly ambushes?: boolean;
-  /**
-   * The nodes begin with the release of feature level 1, or of level 4 with `transactions`. Operators upgrade them, go
-   * back, and finalize the upgrade.
-   */
+  /** The nodes begin at `LOWEST_RUNNING_LEVEL`. Operators upgrade them, go back, and finalize the upgrade. */
   readonly upgrades?: boolean;
   /** Like `sdk`, and the processes also share counters, and data types that expire. */
   readonly expiry?: boolean;

@@ -298,7 +298,7 @@ it("a continuous backup gets marks under all faults, and each has what it promis
   expect(campaign.calls["backup answer short"]).toBeGreaterThan(3);
 });
 
-it("a continuous backup that nodes of an old release refuse begins after their upgrade", async () => {
+it("a continuous backup goes on through an upgrade", async () => {
   const run = { seed: 1, nodes: 5, operations: 150, faults: FAULT_KINDS };
   const { calls, violations } = await simulate({ ...run, backup: true, upgrades: true });
   expect(violations).toEqual([]);

@@ -1,6 +1,6 @@
 import { constants, createServer } from "node:http2";
 import { type AddressInfo, connect } from "node:net";
-import { Error_Code as Code, KvService, RELEASED_WORDS } from "@coterie/wire";
+import { Error_Code as Code, KvService } from "@coterie/wire";
 import { Client, credentials, type ServiceError, status as Status } from "@grpc/grpc-js";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { Cable } from "../test/cable.ts";
@@ -87,7 +87,7 @@ describe("unary calls", () => {
   test("a method that is not there is UNIMPLEMENTED, in the words that commands look for", async () => {
     expect(await raw(new Uint8Array(), "Steal")).toMatchObject({
       code: Status.UNIMPLEMENTED,
-      details: expect.stringContaining(RELEASED_WORDS.unknownCall),
+      details: expect.stringContaining("does not implement the method"),
     });
   });
 

@@ -25,17 +25,11 @@ export {
   whyNoCommonProtocol,
 } from "./protocol-version.ts";
 export {
-  isRecoveryStuck,
-  isUndecided,
-  lacksCall,
   lacksExpiryOfTypes,
   lacksGroups,
   lacksIndexes,
-  RELEASED_WORDS,
   type Reason,
   type Reasoned,
-  refusesMarkedId,
-  waitsForOlderNode,
   waitsForRingChange,
   withoutCursorAdvice,
   withoutNothingDone,

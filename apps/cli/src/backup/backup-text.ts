@@ -1,5 +1,4 @@
 import { type Definitions, linearizableBucketsOf, type Manifest } from "@coterie/backup";
-import { LEVEL_OF } from "@coterie/core";
 import { countToText, quantityToText } from "../shared/output/table.ts";
 
 const NAMES_MAX = 10;
@@ -43,7 +42,7 @@ export function linearizableGapsInWords(manifest: Manifest, only?: string): read
   if (uncut.length > 0) {
     const why =
       manifest.uncutBuckets === undefined
-        ? `the cluster was below feature level ${LEVEL_OF.cuts}, which \`coterie upgrade finalize\` raises`
+        ? "the cluster was below feature level 6"
         : "too few of their replicas answered";
     gaps.push(`the backup may have parts of transactions in ${uncut.join(", ")}, because ${why}`);
   }

@@ -171,10 +171,6 @@ const WORDS: { readonly [Type in keyof Faults]: (fault: Faults[Type]) => CliErro
       "bucket_exists",
       `bucket "${saved.name}" has the mode ${modeToText(present.mode)} in this cluster and ${modeToText(saved.mode)} in the backup. Nothing was restored`,
     ),
-  groupsNeedLevel: ({ bucket, level }) =>
-    usage(
-      `bucket "${bucket}" of the backup has groups of keys, which need feature level ${level}: upgrade all nodes, and run "coterie upgrade finalize". Nothing was restored`,
-    ),
   hasData: ({ rows, bucket }) =>
     usage(
       bucket === undefined

@@ -49,16 +49,10 @@ const WORDS: { readonly [Type in keyof Notes]: (note: Notes[Type]) => Sentences 
     obstacle === undefined
       ? `bucket "${bucket}" has its feed again. Its consumers must take a new cursor`
       : `warning: the feed of bucket "${bucket}" is not restored (${obstacleInWords(obstacle)}). To enable it, run "coterie feed enable ${bucket} --keep ${keepMs}ms"`,
-  tokensNotRaised: () =>
-    "a node of release 0.2.0 restores no fences and raises no tokens: upgrade all nodes, and run this again with --merge",
   noRevocations: () =>
     "this backup of an earlier version names no removed nodes: shut each out with `coterie certs revoke node/ID`",
-  notRevoked({ certificate, cause }) {
-    const open = `${certificate} was shut out of the old cluster, and is not here`;
-    return cause === "inUse"
-      ? `${open}, because it is in use: revoke the old certificate with \`coterie certs revoke\``
-      : `${open}: upgrade all nodes, and run \`coterie certs revoke ${certificate}\``;
-  },
+  notRevoked: ({ certificate }) =>
+    `${certificate} was shut out of the old cluster, and is not here, because it is in use: revoke the old certificate with \`coterie certs revoke\``,
 
   clockDiffers: ({ aheadMs }) =>
     `warning: this machine's clock is ${durationToText(Math.abs(aheadMs))} ${aheadMs > 0 ? "ahead of" : "behind"} the cluster's, by which the window counts`,
@@ -71,10 +65,7 @@ const WORDS: { readonly [Type in keyof Notes]: (note: Notes[Type]) => Sentences 
 };
 
 function obstacleInWords(obstacle: Obstacle): string {
-  if (obstacle.type === "refused") return obstacle.message;
-  return obstacle.type === "merge"
-    ? "the bucket keeps its present settings"
-    : "a node runs an older version: upgrade all nodes first";
+  return obstacle.type === "refused" ? obstacle.message : "the bucket keeps its present settings";
 }
 
 /** Leaves out the feed and the indexes, which a restore gives back. */

@@ -6,10 +6,9 @@ import {
   type Faults,
   unreadIn,
 } from "@coterie/backup";
-import { CoterieError, FailedAttempts, judgeFailure } from "@coterie/client/core";
+import { FailedAttempts, judgeFailure } from "@coterie/client/core";
 import type { NodeChoice, NodeReply } from "@coterie/client/internal";
 import type { UnaryResult } from "@coterie/transport-grpc/client";
-import { lacksCall, waitsForOlderNode } from "@coterie/wire";
 import { CliError } from "../cli-error.ts";
 import { refusedBy } from "../shared/connection/ask-cluster.ts";
 import { cliErrorOf } from "../shared/connection/client-error.ts";
@@ -24,7 +23,6 @@ import {
 } from "../shared/connection/cluster-admin.ts";
 import type { ClusterOptions } from "../shared/connection/cluster-options.ts";
 import { type ClusterTime, clusterTime } from "../shared/connection/cluster-time.ts";
-import { onNewNodes } from "../shared/connection/older-nodes.ts";
 import { passes } from "../shared/connection/passing-errors.ts";
 import { signOfLife, whileAlive } from "../shared/connection/while-alive.ts";
 
@@ -34,17 +32,6 @@ const ANSWER_MS = 900_000;
 const PAUSE_MS = 500;
 /** These calls move the rows of work that has an end. Each answer is progress. */
 const MOVES_ROWS: ReadonlySet<Method> = new Set(["readClusterBackup", "readRows", "restoreRows"]);
-
-const WHOLE = "save or restore whole clusters";
-/** What a node of an earlier release cannot do if it lacks a call. */
-const PURPOSES: Partial<Record<AdminMethod, string>> = {
-  planClusterBackup: WHOLE,
-  restoreRows: WHOLE,
-  readBackupChanges: "serve a continuous backup",
-  readRows: "undo writes",
-  alterBucket: "keep an index",
-  setFeed: "keep a feed",
-};
 
 interface Manner {
   /** Before the members are known, a wrong address fails at once, unless this is set. */
@@ -100,12 +87,12 @@ export class RemoteCluster implements Cluster {
   }
 
   readonly ask: Cluster["ask"] = (method, request) =>
-    translated(method, () =>
+    translated(() =>
       this.#waits ? this.#untilAnswered(method, request, false) : this.admin.ask(method, request),
     );
 
   readonly write: Cluster["write"] = (method, request) =>
-    translated(method, () => this.#untilAnswered(method, request, true));
+    translated(() => this.#untilAnswered(method, request, true));
 
   /** A member that is out of reach gets the request by relay. */
   async tellAll(method: AdminMethod, timeoutMs: number): Promise<void> {
@@ -196,21 +183,17 @@ export class RemoteCluster implements Cluster {
 }
 
 /** The `CliError` of a call becomes the cause of a `BackupError`, from which `wordedError` takes it again. */
-async function translated<T>(method: AdminMethod, call: () => Promise<T>): Promise<T> {
-  const purpose = PURPOSES[method];
+async function translated<T>(call: () => Promise<T>): Promise<T> {
   try {
-    return await (purpose === undefined ? call() : onNewNodes(call, purpose));
+    return await call();
   } catch (cause) {
     if (!(cause instanceof CliError)) throw cause;
-    const kind = kindOf(method, cause);
+    const kind = kindOf(cause);
     throw new BackupError({ type: "cluster", kind, message: cause.message }, { cause });
   }
 }
 
-function kindOf(method: AdminMethod, error: CliError): Faults["cluster"]["kind"] {
-  const refusal = error.cause instanceof CoterieError ? error.cause.refusal : undefined;
-  if (method === "revokeCertificate" && (lacksCall(error) || waitsForOlderNode(refusal)))
-    return "tooOld";
+function kindOf(error: CliError): Faults["cluster"]["kind"] {
   if (error.code === "cursor_expired") return "expired";
   if (error.code === "unavailable") return "unavailable";
   return passes(error) === "never" ? "lasting" : "passing";

@@ -3,11 +3,9 @@ import { nodesInWords, toHex } from "@coterie/core";
 import {
   BucketMode,
   type ExplainKeyResponse,
-  lacksGroups,
   type ReplicaView,
   type VersionView,
 } from "@coterie/wire";
-import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../shared/connection/cluster-admin.ts";
 import { addClusterOptions } from "../shared/connection/cluster-options.ts";
 import { groupOption } from "../shared/connection/group-option.ts";
@@ -23,12 +21,7 @@ export function define(command: Command, terminal: Terminal): void {
   addClusterOptions(own).action(async (bucket, key, options) => {
     const { group } = options;
     const request = { bucket, ...keyFields(key, group) };
-    const response = await new ClusterAdmin(options)
-      .ask("explainKey", request)
-      .catch((error: Error) => {
-        if (key === "" || !lacksGroups(error)) throw error;
-        throw new CliError("invalid", "--group needs nodes of release 0.3.0 or later");
-      });
+    const response = await new ClusterAdmin(options).ask("explainKey", request);
     if (options.json) printJson(terminal, { group, key, ...explainToJson(response) });
     else
       printExplained(terminal, bucket, group === undefined ? key : `${group} / ${key}`, response);

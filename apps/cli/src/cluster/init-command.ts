@@ -1,7 +1,6 @@
 import type { Command } from "@commander-js/extra-typings";
 import { nodesInWords, toHex } from "@coterie/core";
 import { resolveConfig } from "@coterie/storage-node/config";
-import { refusesMarkedId } from "@coterie/wire";
 import { CliError } from "../cli-error.ts";
 import { clusterAddresses } from "../shared/connection/cluster-address.ts";
 import { ClusterAdmin } from "../shared/connection/cluster-admin.ts";
@@ -40,17 +39,12 @@ export function define(command: Command, terminal: Terminal): void {
         throw new CliError("usage", `${first}${first!.startsWith("--owners") ? form : ""}`);
       }
       const { config } = resolved;
-      // An older node would ignore the fields `cell` and `region`, and create a cluster without. It refuses these ids.
-      const marked = config.owners.map((each) => ({
-        ...each,
-        id: `${each.id}${each.cell ? `/${each.cell}` : ""}${each.region ? `@${each.region}` : ""}`,
-      }));
-      const founders = marked.length > 0 ? marked : members.map(() => ({}));
+      const founders = config.owners.length > 0 ? config.owners : members.map(() => ({}));
       const count = partitions === undefined ? partitionsFor(founders) : config.partitions;
       // One address may be that of a tunnel, which means nothing to the node. It knows the others from its --join.
       const request = {
         members: members.length > 1 ? members : [],
-        owners: marked,
+        owners: [...config.owners],
         partitions: count,
       };
       // Always asks the first node only. Two nodes that were asked at the same time would not know of each other.
@@ -59,14 +53,7 @@ export function define(command: Command, terminal: Terminal): void {
       await cluster.untilAnswered(() => {
         if (!options.json) note(terminal, `waiting for ${first}, which does not answer yet`);
       });
-      const founded = await cluster.ask("foundCluster", request).catch((error: unknown) => {
-        const unknown =
-          error instanceof CliError &&
-          marked.find(({ id, region, cell }) => (region || cell) && refusesMarkedId(error, id));
-        if (!unknown) throw error;
-        const needs = unknown.cell ? "cells need release 0.6.0" : "regions need release 0.3.0";
-        throw new CliError("usage", `${needs} on all nodes, and ${first} has an older one`);
-      });
+      const founded = await cluster.ask("foundCluster", request);
       const clusterId = toHex(founded.clusterId);
       const { existed } = founded;
       const few = existed ? undefined : whyTooFewPartitions(count, founders);

@@ -37,20 +37,8 @@ export async function askOneNode<M extends OfOneNode>(
     return new ClusterAdmin({ ...options, cluster: first! }).send(kind, call);
   }
   const cluster = new ClusterAdmin(options);
-  const status = await cluster.ask("getStatus", {});
-  checkIsMember(status, nodeId);
-  const { answeredBy, relays } = status;
-  const cure = `upgrade it, or put an address of ${nodeId} into --cluster`;
-  if (!relays && answeredBy !== nodeId) {
-    const why = `node ${answeredBy} cannot relay the call to ${nodeId}, because its release is before 0.5.0`;
-    throw new CliError("unavailable", `${why}: ${cure}`);
-  }
-  const response = await cluster.send(kind, (admin, asked) => call(admin, { ...asked, nodeId }));
-  // A load balancer may have chosen a node of an earlier release this time.
-  const by = (response as ResponseOf<OfOneNode>).nodeId ?? (relays ? undefined : answeredBy);
-  if (by === nodeId) return response;
-  const why = `a node of a release before 0.5.0 has carried out the call itself, in place of ${nodeId}`;
-  throw new CliError("unavailable", `${why}: ${cure}`);
+  checkIsMember(await cluster.ask("getStatus", {}), nodeId);
+  return cluster.send(kind, (admin, asked) => call(admin, { ...asked, nodeId }));
 }
 
 /** Throws `CliError` if `--node` names no node of the cluster. */

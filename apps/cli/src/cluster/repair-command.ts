@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Command } from "@commander-js/extra-typings";
-import { BucketMode, create, Error_Code, ErrorSchema, type RepairState } from "@coterie/wire";
+import { create, Error_Code, ErrorSchema, type RepairState } from "@coterie/wire";
 import { CliError } from "../cli-error.ts";
 import { refusedBy } from "../shared/connection/ask-cluster.ts";
 import { ClusterAdmin } from "../shared/connection/cluster-admin.ts";
@@ -8,7 +8,7 @@ import { addClusterOptions, wholeNumber } from "../shared/connection/cluster-opt
 import { warnIfRepeated } from "../shared/input/idle-flags.ts";
 import { notEmpty } from "../shared/input/not-empty.ts";
 import { countToText, quantityToText, table } from "../shared/output/table.ts";
-import { note, print, printJson, type Terminal } from "../shared/output/terminal.ts";
+import { print, printJson, type Terminal } from "../shared/output/terminal.ts";
 import { progressLines, terminalBar } from "../shared/output/terminal-bar.ts";
 import { askPatiently, PATIENCE_MS } from "./ask-patiently.ts";
 import { noteRisks } from "./ring/advice.ts";
@@ -17,7 +17,7 @@ import { noteRisks } from "./ring/advice.ts";
 const TIMEOUT_MS = 3_600_000;
 const POLL_MS = 250;
 const AGAIN = "Run this again when all nodes answer, and none is recovering";
-const CANNOT_VERIFY = "it has not verified its data: that needs release 0.5.0 on all nodes";
+const CANNOT_VERIFY = "it has not verified its data: run this again";
 
 export function define(command: Command, terminal: Terminal): void {
   const own = command
@@ -52,14 +52,6 @@ export function define(command: Command, terminal: Terminal): void {
     }
     const ended = await follow(terminal, options.json, begun, getRepair);
     const nodes = withRestarts(ended, await patiently(() => restartedSince(beganMs, cluster)));
-    const older = begun.filter(({ error, withLinearizable }) => !error && !withLinearizable);
-    if (older.length > 0 && (await patiently(() => hasLinearizableBuckets(cluster)))) {
-      const ids = older.map((node) => node.nodeId).join(", ");
-      note(
-        terminal,
-        `warning: the older release on ${ids} does not repair linearizable keys: upgrade, and run this again`,
-      );
-    }
     if (options.json) printJson(terminal, toJson(nodes));
     else printNodes(terminal, nodes);
     const reason = whyIncomplete(nodes, options.verify === true);
@@ -100,11 +92,6 @@ function whyIncomplete(nodes: readonly RepairState[], verifies: boolean): string
     ),
   ];
   return reasons.find((reason) => typeof reason === "string");
-}
-
-async function hasLinearizableBuckets(cluster: ClusterAdmin): Promise<boolean> {
-  const { buckets } = await cluster.ask("listBuckets", {});
-  return buckets.some(({ mode }) => mode === BucketMode.LINEARIZABLE);
 }
 
 /** Asks for the progress until every node that has begun is done. */

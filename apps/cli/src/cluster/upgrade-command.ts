@@ -54,15 +54,14 @@ async function showStatus(terminal: Terminal, options: ClusterOptions): Promise<
   );
   const linking = linkingInWords(response);
   if (linking !== undefined) print(terminal, linking);
-  print(terminal, dim(`feature level ${featureLevelOf(response)}; answered by ${answeredBy}`));
+  print(terminal, dim(`feature level ${response.featureLevel}; answered by ${answeredBy}`));
 }
 
 function toJson(response: GetStatusResponse) {
-  const { nodes, nextFeatureLevel, upgradeBlockers, answeredBy } = response;
-  const featureLevel = featureLevelOf(response);
+  const { nodes, featureLevel, nextFeatureLevel, upgradeBlockers, answeredBy } = response;
   return {
     featureLevel,
-    nextFeatureLevel: Math.max(featureLevel, nextFeatureLevel),
+    nextFeatureLevel,
     blockers: upgradeBlockers.map(({ node, reason }) => ({ node, reason })),
     nodes: nodes.map((node) => ({ id: node.id, state: node.state, ...releaseToJson(node) })),
     answeredBy,
@@ -72,20 +71,14 @@ function toJson(response: GetStatusResponse) {
 function releaseToJson({ version, uptimeMs, featureLevel, protocol }: NodeStatus) {
   return {
     ...(version === "" ? {} : { version }),
-    ...(uptimeMs === 0 ? {} : { featureLevel: Math.max(1, featureLevel) }),
+    ...(uptimeMs === 0 ? {} : { featureLevel }),
     ...(protocol === 0 ? {} : { protocol }),
   };
-}
-
-/** Release 0.1.0 does not know feature levels. Its own is 1. */
-function featureLevelOf({ featureLevel }: GetStatusResponse): number {
-  return Math.max(1, featureLevel);
 }
 
 function stateInWords(response: GetStatusResponse, command: string): string {
   const { featureLevel, nextFeatureLevel, upgradeBlockers } = response;
   const { oldestRelease, nextOldestRelease } = response;
-  if (featureLevel === 0) return knowsNoUpgrades(response);
   if (featureLevel === nextFeatureLevel) {
     return `No upgrade is in progress. The nodes need release ${oldestRelease} or newer.`;
   }
@@ -95,16 +88,8 @@ function stateInWords(response: GetStatusResponse, command: string): string {
     : `${goBack} Every node is ready. To finalize it: ${command}\nAfter that, the nodes need release ${nextOldestRelease} or newer.`;
 }
 
-function knowsNoUpgrades({ answeredBy, nodes }: GetStatusResponse): string {
-  const release = nodes.find(({ id }) => id === answeredBy)?.version;
-  return `${answeredBy} runs release ${release}, which cannot finalize upgrades: install a newer one on each node in turn`;
-}
-
 async function finalize(terminal: Terminal, options: ClusterOptions): Promise<void> {
   const cluster = new ClusterAdmin(options);
-  const status = await cluster.ask("getStatus", {});
-  // Release 0.1.0 does not know the order.
-  if (status.featureLevel === 0) throw new CliError("unavailable", knowsNoUpgrades(status));
   const { existed, blockers, featureLevel, oldestRelease } = await cluster.command(
     "finalizeUpgrade",
     {},

@@ -1,7 +1,7 @@
-import { LEVEL_OF, nodesInWords } from "@coterie/core";
+import { nodesInWords } from "@coterie/core";
 import type { GetStatusResponse } from "@coterie/wire";
 
-/** The releases that nodes run, with the nodes of each: `0.1.0 on n3, 0.2.0 on n1 n2`. */
+/** The releases that nodes run, with the nodes of each: `0.9.0 on n3, 0.10.0 on n1 n2`. */
 function releasesInWords({ nodes }: GetStatusResponse): string {
   const releases = new Map<string, string[]>();
   for (const { id, version } of nodes) {
@@ -17,20 +17,17 @@ export function upgradeAdvice(
   response: GetStatusResponse,
   command: (...words: string[]) => string,
 ): string | undefined {
-  const { featureLevel, nextFeatureLevel, upgradeBlockers, nodes } = response;
-  // A node of release 0.1.0 has answered. It knows the releases of the others.
-  const isOfFirst = featureLevel === 0;
-  const isMixed = new Set(nodes.map(({ version }) => version).filter(Boolean)).size > 1;
-  if (isOfFirst ? !isMixed : featureLevel === nextFeatureLevel) return undefined;
-  return isOfFirst || upgradeBlockers.length > 0
+  const { featureLevel, nextFeatureLevel, upgradeBlockers } = response;
+  if (featureLevel === nextFeatureLevel) return undefined;
+  return upgradeBlockers.length > 0
     ? `Upgrade in progress: ${releasesInWords(response)}. See ${command("upgrade", "status")}`
     : `Every node is upgraded. To end the upgrade, so that new formats are written: ${command("upgrade", "finalize")}`;
 }
 
-/** How far the nodes have linked their keys. Undefined if they have not begun, or if none of them tells. */
-export function linkingInWords({ featureLevel, nodes }: GetStatusResponse): string | undefined {
+/** How far the nodes have linked their keys. Undefined if none of them tells. */
+export function linkingInWords({ nodes }: GetStatusResponse): string | undefined {
   const shares = nodes.flatMap(({ linkedShare }) => linkedShare ?? []);
-  if (featureLevel < LEVEL_OF.linkedKeys || shares.length === 0) return undefined;
+  if (shares.length === 0) return undefined;
   const linking = nodes.filter(({ linkedShare = 1 }) => linkedShare < 1);
   if (linking.length > 0) {
     const percent = Math.floor((100 * shares.reduce((sum, share) => sum + share)) / shares.length);

@@ -6,7 +6,6 @@ import { createGzip } from "node:zlib";
 import type { Command } from "@commander-js/extra-typings";
 import { type Directory, openBackup, saveBucket } from "@coterie/backup";
 import type { BucketInfo } from "@coterie/client";
-import { LEVEL_OF } from "@coterie/core";
 import { linearizableGapsInWords } from "../backup/backup-text.ts";
 import { flawInWords } from "../backup/damage-text.ts";
 import { withWordedFaults } from "../backup/fault-text.ts";
@@ -187,11 +186,6 @@ function fromCut(
         throw new CliError("forbidden", `${error.message}. ${cure}`);
       })
       .finally(bar.stop);
-    if (manifest.uncutBuckets === undefined)
-      throw new CliError(
-        "usage",
-        `an export with whole transactions needs feature level ${LEVEL_OF.cuts}: run \`coterie upgrade finalize\` first. ${KEY_BY_KEY}`,
-      );
     if (manifest.droppedBuckets?.includes(name))
       throw new CliError("bucket_unknown", `bucket "${name}" was dropped during the export`);
     if (manifest.endedAt === undefined) {

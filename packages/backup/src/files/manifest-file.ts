@@ -102,9 +102,9 @@ function plainToJson(manifest: PlainManifest): object {
   const buckets = manifest.buckets.map((bucket) => toJson(BucketSchema, { ...bucket, ...past }));
   const altered = manifest.buckets.filter(wasAltered).map(({ name }) => name);
   const alteredBuckets = altered.length === 0 ? undefined : altered;
-  const users = manifest.users && usersToJson(manifest);
+  const users = manifest.users && usersToJson(manifest.users);
   const format = manifest.changes?.length ? 3 : manifest.groupedBuckets ? 2 : 1;
-  return { format, ...manifest, buckets, indexes, alteredBuckets, ...users };
+  return { format, ...manifest, buckets, indexes, alteredBuckets, users };
 }
 
 /** Throws `BackupError` if the file is missing or damaged, or of a newer format. */

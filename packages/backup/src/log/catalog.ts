@@ -50,8 +50,8 @@ export function withBuckets(catalog: Catalog, listed: readonly Bucket[], step: n
 
 export function withUsers(catalog: Catalog, listed: ListedUsers): Catalog {
   // A change of the catalog can empty a list, but cannot remove it.
-  const { users, wholeUsers = catalog.wholeUsers && [] } = usersToJson(listed);
-  return { ...catalog, users, wholeUsers, revoked: listed.revoked };
+  const wholeUsers = catalog.wholeUsers && [];
+  return { ...catalog, users: usersToJson(listed.users), wholeUsers, revoked: listed.revoked };
 }
 
 /** The catalog without its dropped buckets, except for those that are `kept`. */

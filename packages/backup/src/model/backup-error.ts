@@ -28,7 +28,7 @@ export interface KeyChoice {
 /** The facts of each way in which the work can fail. */
 export interface Faults {
   /** The port of the cluster throws this. `lasting`: waiting cannot help. `tooOld`: a node lacks the call. */
-  cluster: { kind: "unavailable" | "passing" | "expired" | "tooOld" | "lasting"; message: string };
+  cluster: { kind: "unavailable" | "passing" | "expired" | "lasting"; message: string };
 
   // The directory
   inUse: { path: string; detail?: string };
@@ -73,7 +73,6 @@ export interface Faults {
   bucketNotSaved: { bucket: string; saved: readonly string[]; lastMark: Mark | undefined };
   otherMomentBegun: { progressPath: string; begun: Mark; isKept: boolean };
   otherMode: { saved: Bucket; present: Bucket };
-  groupsNeedLevel: { bucket: string; level: number };
   hasData: { rows: number; bucket: string | undefined };
   mayHaveData: { silent: readonly string[] };
 

@@ -66,8 +66,6 @@ export interface Definitions {
   readonly droppedBuckets?: readonly string[];
   /** All users with their rights. Undefined if an earlier version has made the backup, which left them out. */
   readonly users?: readonly User[];
-  /** Of the cluster when its users were listed. It decides how they are stored, and may be absent if it does not. */
-  readonly featureLevel?: number | undefined;
   /** Revoked certificates, and `node/ID` for each removed node. Release 0.2.0 leaves them out. */
   readonly revoked?: readonly string[];
 }

@@ -4,7 +4,7 @@ import type { PlainManifest } from "./manifest.ts";
 import type { Mark } from "./mark.ts";
 /** Why a restore leaves out an index or a feed. `merge`: the bucket keeps its settings. */
 export type Obstacle =
-  { readonly type: "merge" | "ignored" } | { readonly type: "refused"; readonly message: string };
+  { readonly type: "merge" } | { readonly type: "refused"; readonly message: string };
 
 /** The facts of all that an operator should hear of while the work goes on. */
 export interface Notes {
@@ -26,9 +26,9 @@ export interface Notes {
     obstacle: Obstacle | undefined;
   };
   feed: { bucket: string; keepMs: number; obstacle: Obstacle | undefined };
-  tokensNotRaised: object;
   noRevocations: object;
-  notRevoked: { certificate: string; cause: "inUse" | "tooOld" };
+  /** The restorer or a member of the cluster uses the certificate. */
+  notRevoked: { certificate: string };
 
   // Undoing
   clockDiffers: { aheadMs: number };

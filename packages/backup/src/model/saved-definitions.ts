@@ -7,40 +7,17 @@ import {
   type MessageShape,
   toJson,
 } from "@bufbuild/protobuf";
-import { LEVEL_OF } from "@coterie/core";
 import { type User, UserSchema } from "@coterie/wire";
 import { BackupError } from "./backup-error.ts";
-import type { Definitions } from "./manifest.ts";
 
 export interface SavedUsers {
   readonly users: readonly JsonValue[];
-  /** Those of `users` that have more permissions than release 0.7.0 knows, with all of them. */
+  /** Only in backups of clusters below feature level 8: those of `users` that lack permissions there, with all of them. */
   readonly wholeUsers?: readonly JsonValue[] | undefined;
 }
 
-/** Whether the user has a permission that release 0.7.0 refuses: for backups, or for single locks. */
-export function hasLaterRights({ read, write, admin, backup }: User): boolean {
-  return backup !== undefined || [read, write, admin].flat().some(isOfLease);
-}
-
-function isOfLease(pattern: string): boolean {
-  return pattern.includes("/");
-}
-
-export function usersToJson({
-  users = [],
-  featureLevel = 0,
-}: Pick<Definitions, "users" | "featureLevel">): SavedUsers {
-  const json = (user: User): JsonValue => toJson(UserSchema, user);
-  const later = featureLevel < LEVEL_OF.allRightsInBackups ? users.filter(hasLaterRights) : [];
-  if (later.length === 0) return { users: users.map(json), wholeUsers: undefined };
-  return { users: users.map(withoutLaterRights).map(json), wholeUsers: later.map(json) };
-}
-
-function withoutLaterRights(user: User): User {
-  const known = (patterns: string[]): string[] => patterns.filter((each) => !isOfLease(each));
-  const lists = { read: known(user.read), write: known(user.write), admin: known(user.admin) };
-  return { ...user, ...lists, backup: undefined };
+export function usersToJson(users: readonly User[]): JsonValue[] {
+  return users.map((user) => toJson(UserSchema, user));
 }
 
 /**

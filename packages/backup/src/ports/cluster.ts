@@ -7,7 +7,6 @@ import {
   ReadClusterBackupResponseSchema,
 } from "@coterie/wire";
 import type { Definitions } from "../model/manifest.ts";
-import { hasLaterRights } from "../model/saved-definitions.ts";
 
 type Methods = typeof AdminService.method;
 export type AdminMethod = keyof Methods;
@@ -42,15 +41,12 @@ export function unreadIn(answer: unknown): Unread | undefined {
   return { nodes: answer.gaps.map(({ node }) => node), isComplete };
 }
 
-export type ListedUsers = Required<Pick<Definitions, "users" | "revoked" | "featureLevel">>;
+export type ListedUsers = Required<Pick<Definitions, "users" | "revoked">>;
 
 export async function listUsers(cluster: Cluster): Promise<ListedUsers> {
-  const listed = await cluster.ask("listUsers", {});
-  const { users, revokedCertificates, removedNodes } = listed;
-  const mustAsk = listed.featureLevel === undefined && users.some(hasLaterRights);
-  const { featureLevel } = mustAsk ? await cluster.ask("getStatus", {}) : listed;
+  const { users, revokedCertificates, removedNodes } = await cluster.ask("listUsers", {});
   const revoked = [...revokedCertificates, ...removedNodes.map((id) => `node/${id}`)];
-  return { users, revoked, featureLevel };
+  return { users, revoked };
 }
 
 /** Yields keys of one bucket with their present states, as many at a time as one answer has. */

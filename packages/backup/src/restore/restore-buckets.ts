@@ -3,7 +3,7 @@ import { type Bucket, BucketMode, type GetStatusResponse } from "@coterie/wire";
 import { BackupError, clusterFaultOf } from "../model/backup-error.ts";
 import type { Definitions } from "../model/manifest.ts";
 import type { Obstacle, OnNote } from "../model/note.ts";
-import type { AdminResponse, Cluster } from "../ports/cluster.ts";
+import type { Cluster } from "../ports/cluster.ts";
 
 /** Buckets that are created at the same time share their commits, and their looks at the ring record. */
 const BUCKETS_AT_ONCE = 32;
@@ -73,7 +73,7 @@ export async function restoreIndexes(
       const request = { name: bucket, addIndexes: [{ name, fields }] };
       const obstacle = merge
         ? MERGE
-        : await cluster.write("alterBucket", request).then(ifIgnored, refusalOf);
+        : await cluster.write("alterBucket", request).then(() => undefined, refusalOf);
       onNote({ type: "index", bucket, name, fields, obstacle });
     }
   }
@@ -116,11 +116,6 @@ export async function restoreFeeds(
             .then(() => undefined, refusalOf);
     onNote({ type: "feed", bucket, keepMs, obstacle });
   }
-}
-
-/** An older node ignores the indexes in a request. */
-function ifIgnored({ bucket }: AdminResponse<"alterBucket">): Obstacle | undefined {
-  return bucket!.indexes.length === 0 ? { type: "ignored" } : undefined;
 }
 
 /** The cluster may refuse a setting, for example during a ring change. The restore goes on all the same. */

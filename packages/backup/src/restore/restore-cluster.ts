@@ -1,6 +1,6 @@
 import type { Store } from "@coterie/client/core";
 import { mapConcurrently } from "@coterie/client/core";
-import { compareBytes, fromHex, LEVEL_OF, toHex } from "@coterie/core";
+import { compareBytes, fromHex, toHex } from "@coterie/core";
 import { parseRowKey } from "@coterie/shard-engine";
 import { EMPTY_VERSIONS, encodeVersions } from "@coterie/versions";
 import {
@@ -95,14 +95,15 @@ export async function restoreCluster(options: RestoreOptions): Promise<Restored>
   // A drop since the stopped restore has also dropped the rows that it had sent.
   const dropped = droppedSince({ ...state, generations: stopped?.generations ?? [] }, listed);
   const done = dropped.some(isWanted) ? undefined : stopped;
-  checkGroups(status, state.groupedBuckets?.find(isWanted));
   const hasTokens = aboveToken !== undefined || linearizableBucketsOf(state).some(isWanted);
   const ageMs = backup.directory.machine.clock.nowMs() - mark.firstMs;
   // Tokens must rise above those of the newest moment, whichever one is restored.
   const minEpoch = hasTokens
     ? restoredEpoch({ epoch: await backup.highestEpoch(), ageMs, isOtherCluster, aboveToken })
     : 0;
-  const send = senderOf(options, minEpoch);
+  const send: Send = async (rows) => {
+    await cluster.write("restoreRows", { rows, minEpoch });
+  };
   cluster.meet(status.clusterId, owners);
 
   if (done !== undefined) onNote({ type: "continuing", rows: done.rows ?? 0 });
@@ -140,16 +141,6 @@ export async function restoreCluster(options: RestoreOptions): Promise<Restored>
 }
 
 type Send = (rows: BackupRow[]) => Promise<void>;
-
-function senderOf({ cluster, onNote }: RestoreOptions, minEpoch: number): Send {
-  let metOldNode = false;
-  return async (rows) => {
-    const { epoch } = await cluster.write("restoreRows", { rows, minEpoch });
-    if (epoch >= minEpoch || metOldNode) return;
-    metOldNode = true;
-    onNote({ type: "tokensNotRaised" });
-  };
-}
 
 /**
  * Sends the keys of the wanted buckets that come after `begun`, and stores how far it has got. `same`: the buckets of
@@ -239,12 +230,6 @@ function bucketsToSkip(
   }
   for (const bucket of skipped) onNote({ type: "bucketSkipped", bucket });
   return skipped;
-}
-
-/** Nodes would refuse only the first row of a group, when others are restored already. */
-function checkGroups({ featureLevel }: GetStatusResponse, groupedBucket: string | undefined): void {
-  if (groupedBucket === undefined || featureLevel >= LEVEL_OF.groups) return;
-  throw new BackupError({ type: "groupsNeedLevel", bucket: groupedBucket, level: LEVEL_OF.groups });
 }
 
 /** Throws `BackupError` unless it is certain that the cluster has no data. `existing`: a bucket that was asked for. */

@@ -1,5 +1,4 @@
 import type { User } from "@coterie/wire";
-import { clusterFaultOf } from "../model/backup-error.ts";
 import type { Definitions } from "../model/manifest.ts";
 import type { OnNote } from "../model/note.ts";
 import type { Cluster } from "../ports/cluster.ts";
@@ -41,16 +40,11 @@ export async function restoreRevocations(
   const inUse = [...(restorer?.certificateIds ?? []), ...members.map((id) => `node/${id}`)];
   for (const certificate of revoked ?? []) {
     if (inUse.includes(certificate)) {
-      if (hasTls) onNote({ type: "notRevoked", certificate, cause: "inUse" });
+      if (hasTls) onNote({ type: "notRevoked", certificate });
       continue;
     }
-    try {
-      const told = await cluster.write("revokeCertificate", { certificate });
-      unheard.push(...told.unheard);
-    } catch (error) {
-      if (clusterFaultOf(error)?.kind !== "tooOld") throw error;
-      onNote({ type: "notRevoked", certificate, cause: "tooOld" });
-    }
+    const told = await cluster.write("revokeCertificate", { certificate });
+    unheard.push(...told.unheard);
   }
   return unheard;
 }

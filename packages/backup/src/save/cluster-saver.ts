@@ -1,6 +1,6 @@
 import type { MessageInitShape } from "@bufbuild/protobuf";
 import { mapConcurrently } from "@coterie/client/core";
-import { LEVEL_OF, sleep } from "@coterie/core";
+import { sleep } from "@coterie/core";
 import { parseRowKey } from "@coterie/shard-engine";
 import type {
   BackupRow,
@@ -150,7 +150,7 @@ export class ClusterSaver {
   /** Rows are read again unless the journals for the cut have begun before them, and still exist. */
   async #saveWithCut(cut: BackupCut): Promise<number[]> {
     for (let hasExpired = false; ; ) {
-      if (this.#checkpoint.cursor === undefined && (await this.#needsCut())) {
+      if (this.#checkpoint.cursor === undefined && this.#needsCut) {
         const cursor = this.#machine.codecs.toBase64(await cut.begin());
         this.#files.clear();
         await this.#save({ cursor, follower: cut.follower, awaitsNodes: undefined });
@@ -161,7 +161,7 @@ export class ClusterSaver {
         await this.#save({ changes: undefined, uncutBuckets: undefined });
       }
       const missing = await this.#saveRows();
-      if (cursor === undefined && !(await this.#needsCut())) return missing;
+      if (cursor === undefined && !this.#needsCut) return missing;
       try {
         if (cursor === undefined) continue;
         await this.#saveCut(cut, cursor);
@@ -187,9 +187,8 @@ export class ClusterSaver {
     return all.filter((name) => name === (this.#scope.onlyBucket ?? name));
   }
 
-  async #needsCut(): Promise<boolean> {
-    if (this.#linearizable.length === 0) return false;
-    return (await this.#cluster.ask("getStatus", {})).featureLevel >= LEVEL_OF.cuts;
+  get #needsCut(): boolean {
+    return this.#linearizable.length > 0;
   }
 
   async #saveCut(cut: BackupCut, cursor: Uint8Array): Promise<void> {

@@ -213,7 +213,7 @@ function refuseDropped(
     throw new BackupError({ type: "droppedSince", path: directory.path, bucket, mark });
 }
 
-/** The rows that the bucket has, in their order. Nodes of earlier releases add those of all other buckets. */
+/** The rows that the bucket has, in their order. */
 async function* presentPages({
   cluster,
   bucket,

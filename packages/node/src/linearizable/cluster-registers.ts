@@ -88,10 +88,6 @@ export class ClusterRegisters implements Registers {
     return READ_PATIENCE_MS + TRIPS * this.#parts.peers.longestRoundTripMs;
   }
 
-  get sharesChecks(): boolean {
-    return featureLevelOf(this.#parts.cluster.ring.record) >= LEVEL_OF.sharedChecks;
-  }
-
   get notesRefusals(): boolean {
     return featureLevelOf(this.#parts.cluster.ring.record) >= LEVEL_OF.notedRefusals;
   }

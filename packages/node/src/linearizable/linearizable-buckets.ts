@@ -1,4 +1,3 @@
-import { LEVEL_OF } from "@coterie/core";
 import { type LinearizableBucket, type RingRecord, RingView } from "@coterie/hash-ring";
 import { ALL_REGIONS, ownersIn } from "@coterie/hash-ring/internal";
 import type { ChangeVerdict, ReplaceOutcome } from "@coterie/rebalance";
@@ -21,7 +20,6 @@ import {
   withIndexChange,
 } from "../cluster/buckets/index-definitions.ts";
 import type { CoreWith } from "../cluster/core/core.ts";
-import { featureLevelOf } from "../cluster/peers/feature-levels.ts";
 import { indexesToWire, whyInvalidBucketName } from "../local/wire/bucket.ts";
 import {
   type Failure,
@@ -92,17 +90,10 @@ export class LinearizableBuckets {
    * gets the bucket.
    */
   async define(asked: WireBucket): Promise<{ bucket: WireBucket; existed: boolean } | Failure> {
-    const { cluster } = this.#parts;
     const { name, home } = asked;
     const n = asked.n || REPLICAS_DEFAULT;
     const why = whyInvalidBucketName(name) ?? whyRefused("whyNotLinearizable", asked, n);
     if (why !== undefined) return failure(Error_Code.INVALID, why);
-    if (featureLevelOf(cluster.ring.record) < LEVEL_OF.linearizableBuckets) {
-      return failure(
-        Error_Code.INVALID,
-        "linearizable buckets need the formats of release 0.2.0: finish the upgrade with `coterie upgrade finalize` first",
-      );
-    }
     const plain = { name, n, ...(home !== undefined && { home }) };
     const wanted = withIndexes(plain, joinIndexes(asked.indexes));
     const known = this.get(wanted.name);

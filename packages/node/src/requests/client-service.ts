@@ -1,19 +1,11 @@
 import type {
   CommitRequest,
   CommitResponse,
-  DeleteRequest,
-  DeleteResponse,
-  GetRequest,
-  GetResponse,
   GetTopologyResponse,
   ListKeysRequest,
   ListKeysResponse,
-  PutRequest,
-  PutResponse,
   QueryIndexRequest,
   QueryIndexResponse,
-  UpdateRequest,
-  UpdateResponse,
   Bucket as WireBucket,
 } from "@coterie/wire";
 import type { CoreWith } from "../cluster/core/core.ts";
@@ -74,28 +66,11 @@ export class ClientService {
     );
   }
 
-  put(request: PutRequest, traceparent?: string): Promise<PutResponse | Failure> {
-    return this.serve("put", request, traceparent);
-  }
-
-  get(request: GetRequest, traceparent?: string): Promise<GetResponse | Failure> {
-    return this.serve("get", request, traceparent);
-  }
-
-  delete(request: DeleteRequest, traceparent?: string): Promise<DeleteResponse | Failure> {
-    return this.serve("delete", request, traceparent);
-  }
-
-  /** Changes a key of a bucket with data types. The first use of such a bucket creates it. */
-  update(request: UpdateRequest, traceparent?: string): Promise<UpdateResponse | Failure> {
-    return this.serve("update", request, traceparent);
-  }
-
   /** Answers a client's request, and tells metrics and traces about it. */
   serve<Kind extends RequestKind>(
     kind: Kind,
     request: RequestOf<Kind>,
-    traceparent: string | undefined,
+    traceparent?: string,
     origin?: Origin,
   ): Promise<AnswerOf<Kind> | Failure> {
     return this.path.serve(kind, request, { traceparent, origin });

@@ -1,5 +1,5 @@
 // The commit of a transaction. It names many keys, so no key's coordinator serves it: the node that gets it leads it.
-import { LEVEL_OF, randomBytes, toHex } from "@coterie/core";
+import { randomBytes, toHex } from "@coterie/core";
 import {
   type CommitOutcome,
   type TransactionKey,
@@ -22,7 +22,6 @@ import { rowOf } from "../cluster/buckets/bucket-of-row.ts";
 import type { Origin } from "../cluster/overload/fair-queue.ts";
 import { keySlotOf } from "../cluster/overload/key-slot.ts";
 import { permitsFor } from "../cluster/overload/permits.ts";
-import { whyNotFinalized } from "../cluster/peers/feature-levels.ts";
 import { entryOf, failureOf } from "../linearizable/linearizable-messages.ts";
 import { contentOf } from "../local/wire/content.ts";
 import { type Failure, failure, isFailure, WHY_FENCED } from "../local/wire/failure.ts";
@@ -137,7 +136,7 @@ function namesOf({ key, group }: CommitKey): Parameters<typeof whyInvalidKey>[1]
 
 /** Finds the bucket as a conditional delete would, which never creates one. */
 async function resolve(
-  { cluster, clock, clockCheck, traffic }: CommitParts,
+  { clock, clockCheck, traffic }: CommitParts,
   path: RequestPath,
   request: CommitRequest,
 ): Promise<TransactionKey[] | Failure> {
@@ -153,8 +152,6 @@ async function resolve(
   if (isFailure(bucket)) return bucket;
   if ("mode" in bucket || "$typeName" in bucket)
     return refusal(`bucket "${name}" is not linearizable, so it has no transactions`);
-  const why = whyNotFinalized(cluster.ring.record, "a transaction", LEVEL_OF.transactions);
-  if (why !== undefined) return refusal(why);
   for (const [i, each] of request.keys.entries()) {
     const tooLong = whyListTooLong(each, bucket);
     if (tooLong !== undefined) return refusal(`key ${i + 1} of the transaction: ${tooLong}`);

@@ -1,8 +1,4 @@
-// The options by which a request shows which kind of bucket it is meant for.
-import { LEVEL_OF } from "@coterie/core";
-import type { RingRecord } from "@coterie/hash-ring";
 import { type DeleteRequest, type GetRequest, Level, type PutRequest } from "@coterie/wire";
-import { whyNotFinalized } from "../cluster/peers/feature-levels.ts";
 import { whyInvalidVersions } from "../local/wire/request-checks.ts";
 import type { AnyBucket, NewBucket } from "./key-operation.ts";
 
@@ -19,28 +15,14 @@ export function newBucketOfWrite(request: Write): NewBucket {
   return hasCondition(request) ? { needs: "linearizable" } : "siblings";
 }
 
-export function whyNoSuchWrite(
-  request: Write,
-  { mode }: AnyBucket,
-  record: RingRecord,
-): string | undefined {
+export function whyNoSuchWrite(request: Write, { mode }: AnyBucket): string | undefined {
   if (mode !== "linearizable") {
     if (!hasCondition(request)) return undefined;
     return `bucket "${request.bucket}" is not linearizable, so a write cannot ask for a version or have a fence`;
   }
   if (namesQuorum(request.w, request)) return NO_QUORUM;
-  if (request.context.length === 0)
-    return whyInvalidVersions(request) ?? whyNoFloor(request, record);
+  if (request.context.length === 0) return whyInvalidVersions(request);
   return "a linearizable bucket takes no context: name the version that was read in if_version";
-}
-
-function whyNoFloor(
-  { sinceVersion, sinceEpoch = 0 }: Write,
-  record: RingRecord,
-): string | undefined {
-  // The client may have heard of the new level before this node.
-  if (sinceVersion === undefined || sinceEpoch > record.epoch) return undefined;
-  return whyNotFinalized(record, "since_version", LEVEL_OF.writeFloors);
 }
 
 function namesQuorum(count: number, { level }: { readonly level: Level }): boolean {

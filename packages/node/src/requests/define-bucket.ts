@@ -1,6 +1,5 @@
 // Creates buckets of any mode, and gives them the indexes that a program declares.
 
-import { LEVEL_OF } from "@coterie/core";
 import { BucketMode, Error_Code, type Bucket as WireBucket } from "@coterie/wire";
 import {
   type IndexChange,
@@ -10,7 +9,6 @@ import {
   withIndexChange,
 } from "../cluster/buckets/index-definitions.ts";
 import type { Core } from "../cluster/core/core.ts";
-import { whyNotFinalized } from "../cluster/peers/feature-levels.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import { bucketToWire } from "../local/wire/bucket.ts";
 import { type Failure, failure, isFailure } from "../local/wire/failure.ts";
@@ -55,7 +53,7 @@ export async function defineBucket(
 
 /** Why the bucket cannot have such a change now, apart from the limits of one bucket. Undefined if it can. */
 export function whyNoIndexChange(
-  { cluster, buckets }: Pick<Core, "cluster" | "buckets">,
+  { buckets }: Pick<Core, "buckets">,
   { name, mode }: Pick<WireBucket, "name" | "mode">,
   { add }: IndexChange,
 ): string | undefined {
@@ -66,13 +64,7 @@ export function whyNoIndexChange(
   if (typeof alone === "string") return alone;
   const known = buckets.getKnown(name);
   const grows = known !== undefined && missingIndexes(indexesOf(known), add).length > 0;
-  const noRoom = grows ? buckets.whyNoRoom(name) : undefined;
-  if (noRoom !== undefined) return noRoom;
-  return whyNotFinalized(
-    cluster.hasRing ? cluster.ring.record : undefined,
-    "an index",
-    LEVEL_OF.indexes,
-  );
+  return grows ? buckets.whyNoRoom(name) : undefined;
 }
 
 async function defineOrdinary(

@@ -1,4 +1,3 @@
-import type { RingRecord } from "@coterie/hash-ring";
 import type { Bucket, LinearizableKey } from "@coterie/quorum";
 import type { Error_Code } from "@coterie/wire";
 import type {
@@ -33,16 +32,13 @@ export interface KeyOperation<Kind extends RequestKind> {
   /** Asked before the gate, because such a request must not pass for load. */
   whyTooLarge?(request: RequestOf<Kind>, limits: ClientLimits): string | undefined;
   /** Says what is wrong with the fields that only this kind has, whatever the bucket is like. */
-  whyInvalid(
-    request: RequestOf<Kind>,
-    node: { readonly isForwarded: boolean; readonly record: RingRecord | undefined },
-  ): string | undefined;
+  whyInvalid(request: RequestOf<Kind>, node: { readonly isForwarded: boolean }): string | undefined;
   /** Absent for reads. */
   newBucket?(request: RequestOf<Kind>): NewBucket;
   /** Fills in what all attempts must share. Only the node that got the request from its client does this. */
   complete?(request: RequestOf<Kind>, time: ClusterTime): void;
   /** Says why this bucket takes no such request. */
-  whyNotFor(request: RequestOf<Kind>, bucket: AnyBucket, record: RingRecord): string | undefined;
+  whyNotFor(request: RequestOf<Kind>, bucket: AnyBucket): string | undefined;
   /**
    * The code of that refusal for an ordinary bucket, if another node has forwarded the request. That node has checked
    * it, and so knows more. Default `NOT_PRIMARY`, after which it sends its ring and tries again.

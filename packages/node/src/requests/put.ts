@@ -28,8 +28,8 @@ export const put: KeyOperation<"put"> = {
     (isForwarded ? undefined : whyInvalidValue(request)),
   newBucket: newBucketOfWrite,
   complete: fixExpiry,
-  whyNotFor: (request, bucket, record) =>
-    whyNoSuchWrite(request, bucket, record) ??
+  whyNotFor: (request, bucket) =>
+    whyNoSuchWrite(request, bucket) ??
     (bucket.mode === "linearizable"
       ? whyListTooLong(
           request,

@@ -8,7 +8,6 @@ import type { Origin } from "../cluster/overload/fair-queue.ts";
 import { keySlotOf } from "../cluster/overload/key-slot.ts";
 import type { OverloadGate } from "../cluster/overload/overload-gate.ts";
 import { permitsFor } from "../cluster/overload/permits.ts";
-import { whyNoGroups } from "../cluster/peers/feature-levels.ts";
 import type { LinearizableRequests } from "../linearizable/linearizable-requests.ts";
 import { requestLevelOf } from "../local/observation/answered-request.ts";
 import type { RequestObservers } from "../local/observation/request-span.ts";
@@ -142,10 +141,8 @@ export class RequestPath {
 
   /** 2. Checks its fields, and 3. finds its bucket and its row. That waits only if the bucket is not known here. */
   #begin<Kind extends RequestKind>(request: KeyRequest<Kind>): void {
-    const { cluster } = this.#parts;
     try {
-      const record = cluster.hasRing ? cluster.ring.record : undefined;
-      const node = { isForwarded: request.forwarded !== undefined, record };
+      const node = { isForwarded: request.forwarded !== undefined };
       const why = whyInvalidRequest(KEY_OPERATIONS[request.kind], request.message, node);
       const resolved =
         why === undefined ? this.resolver.resolve(request) : failure(Error_Code.INVALID, why);
@@ -197,15 +194,11 @@ export class RequestPath {
     bucket: Bucket | LinearizableBucket,
     { kind, message, forwarded }: KeyRequest<Kind>,
   ): Failure | undefined {
-    const { record } = this.#parts.cluster.ring;
     const { whyNotFor, codeIfForwarded = Error_Code.NOT_PRIMARY } = KEY_OPERATIONS[kind];
     const isOrdinary = "mode" in bucket;
-    const why = whyNotFor(message, isOrdinary ? bucket : LINEARIZABLE, record);
-    if (why !== undefined)
-      return failure(forwarded && isOrdinary ? codeIfForwarded : Error_Code.INVALID, why);
-    const whyNoGroup = isOrdinary ? undefined : keyOf(message).group && whyNoGroups(record, true);
-    if (whyNoGroup === undefined) return undefined;
-    return failure(forwarded ? Error_Code.NOT_PRIMARY : Error_Code.INVALID, whyNoGroup);
+    const why = whyNotFor(message, isOrdinary ? bucket : LINEARIZABLE);
+    if (why === undefined) return undefined;
+    return failure(forwarded && isOrdinary ? codeIfForwarded : Error_Code.INVALID, why);
   }
 
   /** A write has begun when it arrives at the latest, however long it then waits here. */

@@ -14,7 +14,6 @@ import {
 } from "@coterie/wire";
 import { type BucketIdentity, rowOf } from "../cluster/buckets/bucket-of-row.ts";
 import type { CoreWith } from "../cluster/core/core.ts";
-import { whyNoGroups } from "../cluster/peers/feature-levels.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import { bucketToWire, droppedBucket } from "../local/wire/bucket.ts";
 import { type Failure, failure, isFailure } from "../local/wire/failure.ts";
@@ -67,11 +66,6 @@ export class TargetResolver {
     const whyNotReady = readiness.whyNotReady;
     if (whyNotReady !== undefined) return failure(Error_Code.NOT_READY, whyNotReady);
     const { record } = cluster.ring;
-    const whyTooEarly = keyOf(message).group && whyNoGroups(record, false);
-    if (whyTooEarly !== undefined) {
-      // A node that forwards such a request has checked it, so it has a newer ring.
-      return failure(forwarded ? Error_Code.NOT_PRIMARY : Error_Code.INVALID, whyTooEarly);
-    }
     const known = buckets.getForClients(message.bucket) ?? linearizableBuckets.get(message.bucket);
     // The partition is the same in every generation.
     request.row = rowFor(known ?? { name: message.bucket }, message);

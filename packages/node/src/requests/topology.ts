@@ -1,5 +1,4 @@
 import type { NodeId } from "@coterie/core";
-import { LEVEL_OF } from "@coterie/core";
 import type { Owner } from "@coterie/hash-ring";
 import type { LinearizableCoordinator } from "@coterie/quorum";
 import {
@@ -11,7 +10,6 @@ import {
 import { describeBucket } from "../cluster/buckets/feed-of-bucket.ts";
 import type { Core } from "../cluster/core/core.ts";
 import { mostInOneCell } from "../cluster/peers/cells.ts";
-import { featureLevelOf } from "../cluster/peers/feature-levels.ts";
 import { requestRegion, servingRegions } from "../cluster/peers/request-region.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import { type Failure, failure } from "../local/wire/failure.ts";
@@ -51,7 +49,6 @@ export function topologyOf(
       ({ id }) => ring.regions.length === 1 || ring.regionOf(id) === name,
     ),
   });
-  const hasFloors = featureLevelOf(ring.record) >= LEVEL_OF.writeFloors;
   return create(GetTopologyResponseSchema, {
     clusterId: cluster.clusterId,
     epoch,
@@ -68,7 +65,7 @@ export function topologyOf(
     wallMs: clockCheck.toldMs,
     passedMs: clockCheck.earliestMs,
     collectGraceMs,
-    newestVersion: hasFloors ? parts.linearizableCoordinator.newestVersion(epoch) : undefined,
+    newestVersion: parts.linearizableCoordinator.newestVersion(epoch),
   });
 }
 

@@ -1,4 +1,3 @@
-import { LEVEL_OF } from "@coterie/core";
 import { requiredCount } from "@coterie/quorum";
 import type { Found } from "@coterie/quorum/internal";
 import { contextOwnerOf, LATE_MS, SKEW_MS } from "@coterie/shard-engine";
@@ -12,7 +11,6 @@ import {
   type Version,
 } from "@coterie/versions";
 import { Error_Code, type TouchRequest, WriteEffect } from "@coterie/wire";
-import { whyNotFinalized } from "../cluster/peers/feature-levels.ts";
 import { expiryUnsure, type Failure, isFailure } from "../local/wire/failure.ts";
 import {
   consistencyOf,
@@ -37,8 +35,7 @@ export const touch: KeyOperation<"touch"> = {
   whyInvalid: (request) => whyInvalidOperationId(request.operationId) ?? whyInvalidExpiry(request),
   newBucket: () => ({ needs: "lww" }),
   complete: fixExpiry,
-  whyNotFor: (request, bucket, record) =>
-    whyNoTouch(request, bucket) ?? whyNotFinalized(record, "touch", LEVEL_OF.touch),
+  whyNotFor: whyNoTouch,
   // A ring would not tell this node of the bucket's time to live.
   codeIfForwarded: Error_Code.UNAVAILABLE,
 

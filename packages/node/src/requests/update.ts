@@ -1,8 +1,6 @@
-import { LEVEL_OF } from "@coterie/core";
 import { encodeChanges } from "@coterie/data-types";
 import { contextOwnerOf } from "@coterie/shard-engine";
 import { Error_Code, weighChanges } from "@coterie/wire";
-import { whyNotFinalized } from "../cluster/peers/feature-levels.ts";
 import { failure } from "../local/wire/failure.ts";
 import { whyInvalidClientTime, whyInvalidOperationId } from "../local/wire/request-checks.ts";
 import { withRequestDots } from "./at-least.ts";
@@ -18,18 +16,10 @@ export const update: KeyOperation<"update"> = {
   writes: true,
   bytes: ({ changes }) => weighChanges(changes),
 
-  whyInvalid(request, { isForwarded, record }) {
+  whyInvalid(request, { isForwarded }) {
     const why =
       whyInvalidOperationId(request.operationId) ?? whyInvalidClientTime(request.clientWallMs);
-    if (why !== undefined || isForwarded) return why;
-    // Entries cannot expire before an upgrade is finalized: nodes of an earlier release would go on showing them.
-    const needsLevel = request.ttlMs !== undefined && record !== undefined;
-    return (
-      whyInvalidChanges(request) ??
-      (needsLevel
-        ? whyNotFinalized(record, "a time to live for data types", LEVEL_OF.expiringDataTypes)
-        : undefined)
-    );
+    return why ?? (isForwarded ? undefined : whyInvalidChanges(request));
   },
 
   newBucket: () => "types",

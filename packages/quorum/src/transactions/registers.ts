@@ -18,8 +18,11 @@ export interface Registers {
   readonly patienceMs: number;
   /** How long the first attempt of a transaction may keep a client's read waiting. */
   readonly readPatienceMs: number;
-  /** Whether the readers of all nodes wait for an attempt that is checking. If not, checked keys need intents. */
-  readonly sharesChecks: boolean;
+  /**
+   * Default: true. With false, checked keys get intents from the first attempt on, and not only after an undecided one.
+   * So a search through all orders reaches such attempts at once.
+   */
+  readonly sharesChecks?: boolean;
   /** Whether all nodes can read a refusal that a first key has noted. */
   readonly notesRefusals: boolean;
   /** The node that leads the transactions which begin here. */

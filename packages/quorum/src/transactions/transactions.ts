@@ -133,7 +133,7 @@ export class Transactions {
     const begunAtMs = Math.floor(clock.nowMs());
     let closed: Ticket | undefined;
     const checked = transaction.keys.filter(({ write }) => write === undefined);
-    let shared = this.#ports.registers.sharesChecks ? checked : [];
+    let shared = this.#ports.registers.sharesChecks === false ? [] : checked;
     for (let pauseMs = PAUSE_MS.first; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS.max)) {
       const attempt = this.#newAttempt(first, begunAtMs, closed);
       const outcome = await this.#attempt(transaction, first, shared, attempt, deadlineMs);

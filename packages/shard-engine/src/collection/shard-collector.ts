@@ -110,8 +110,7 @@ export class ShardCollector {
       case "close":
         return this.#close(transaction, command) ?? ACCEPTED;
       case "delete":
-        // Close again, and delete unless that is refused. The close checks that the sweep is still valid here. Besides,
-        // a leader of release 0.1.0 sends no close of its own.
+        // Close again, and delete unless that is refused. The close checks that the sweep is still valid here.
         return this.#close(transaction, command) ?? this.#delete(transaction, command);
     }
   }

@@ -5,8 +5,6 @@ export interface IndexDefinition {
   readonly linearizable: boolean;
   /** Paths such as "address.city". */
   readonly fields: readonly string[];
-  /** Absent: the first format, that of feature level 6. After an upgrade, a shard has both for a while. */
-  readonly format?: 2 | undefined;
 }
 
 /** Names the indexes of all buckets. The shard begins to build the new ones, and drops those that are not named. */

@@ -1,5 +1,4 @@
 import { type Clock, listNodeIds, type Random } from "@coterie/core";
-import { allowsWriteTimes } from "@coterie/hash-ring";
 import type { HybridClock } from "@coterie/versions";
 import { isRefused, type Refused } from "../commands/refusal.ts";
 import type { MintCommand, Minted } from "../commands/shard-commands.ts";
@@ -47,8 +46,7 @@ export class HintMinter {
     const held = hints.held(transaction, row);
     const stored = held && { ...held, n: bucket.n };
     const minter = this.#openMinter(transaction);
-    const keepsWriteTimes = allowsWriteTimes(ring.record);
-    const written = addToRow(command, stored, { minter, hybridClock, limits, keepsWriteTimes });
+    const written = addToRow(command, stored, { minter, hybridClock, limits });
     if (written.type === "refused") return written;
     const { dot, versions } = written;
     const isUnchanged = written.type === "unchanged";

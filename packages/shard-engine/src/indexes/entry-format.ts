@@ -9,7 +9,7 @@ import type { IndexDefinition } from "../commands/index-commands.ts";
 import { linearizableRowOf } from "../linearizable/linearizable-row-codec.ts";
 import type { StoredRow } from "../row-format/row-codec.ts";
 import { writeUint32 } from "../row-format/uint32.ts";
-import { joined, TERM_BYTES_MAX } from "./positions.ts";
+import { joined } from "./positions.ts";
 import { JsonFields, VIEW } from "./terms.ts";
 
 export const ID_BYTES = 4;
@@ -91,15 +91,10 @@ export function isSameAudience(a: Audience, b: Audience | undefined): boolean {
 /** The distinct terms of a row's values in all views, as they are stored, with one character for each byte. */
 export function storedTerms(
   values: readonly RowValue[],
-  { fields, format }: Pick<IndexDefinition, "fields" | "format">,
+  { fields }: Pick<IndexDefinition, "fields">,
 ): Map<string, Audience> {
   const stored = new Map<string, Audience>();
   for (const { fields: value, expiresAtMs } of values) {
-    if (format === undefined) {
-      for (const term of value.terms(fields, VIEW.firstFormat, storedPart))
-        stored.set(term.slice(0, TERM_BYTES_MAX), EVERYONE);
-      continue;
-    }
     const dates = value.fieldsWithTwoViews(fields);
     for (let view = 0; view <= dates; view++) {
       if ((view & dates) !== view) continue;

@@ -32,17 +32,17 @@ export interface Index extends Readonly<IndexState> {
   readonly hiddenSpans: HiddenSpans;
 }
 
-type Saved = IndexDefinition & Omit<IndexState, "unbuiltFrom" | "unsaved"> & { from?: string };
+/** The format of the entries. An index that is stored without a format has the first one, that of feature level 6. */
+const FORMAT = 2;
+
+interface Saved extends IndexDefinition, Omit<IndexState, "unbuiltFrom" | "unsaved"> {
+  readonly from?: string;
+  readonly format?: typeof FORMAT;
+}
 
 /** The same text for all definitions of the same index. */
-export function identityOf({
-  bucket,
-  generation,
-  linearizable,
-  fields,
-  format,
-}: IndexDefinition): string {
-  return JSON.stringify([bucket, generation, linearizable, fields, format]);
+export function identityOf({ bucket, generation, linearizable, fields }: IndexDefinition): string {
+  return JSON.stringify([bucket, generation, linearizable, fields]);
 }
 
 /** Whether building has come past this row, so that its entries must follow its changes. */
@@ -54,6 +54,9 @@ export function hasReached({ unbuiltFrom }: Index, row: RowKey): boolean {
  * The indexes of a shard, and how far each is built. They are stored with the entries, so a shard keeps them right
  * from its first write after a start, whatever its node knows. A change counts at once, and is undone if its
  * transaction does not commit.
+ *
+ * Nothing keeps the entries of the first format right. So such an index counts as dropped from the start, and the first
+ * commit stores that. Its node then names the index again, and it is built anew from the rows.
  */
 export class IndexCatalog {
   #all: readonly Index[] = [];
@@ -63,12 +66,15 @@ export class IndexCatalog {
   /** How things were before the open transaction. */
   #allBefore: readonly Index[] | undefined;
   readonly #statesBefore = new Map<Index, IndexState>();
+  /** Indexes of the first format whose drop is not stored yet. */
+  #outdated: Index[] = [];
 
   constructor(transaction: OrderedTransaction) {
     this.#arrange(
       listMeta(transaction, INDEX).map(({ key, value }) => {
         const {
           from,
+          format,
           isDropped,
           entries,
           bytes,
@@ -77,7 +83,11 @@ export class IndexCatalog {
         }: Saved = JSON.parse(decodeUtf8(value));
         const unbuiltFrom = from === undefined ? undefined : fromHex(from);
         const state = { unbuiltFrom, isDropped, entries, bytes, longLists, unsaved: 0 };
-        return indexOf(Number(key.slice(INDEX.length)), definition, state);
+        const isOutdated = format === undefined && !isDropped;
+        if (isOutdated) state.isDropped = true;
+        const index = indexOf(Number(key.slice(INDEX.length)), definition, state);
+        if (isOutdated) this.#outdated.push(index);
+        return index;
       }),
     );
   }
@@ -149,11 +159,20 @@ export class IndexCatalog {
   }
 
   beforeCommit(transaction: OrderedTransaction): void {
+    for (const index of this.#outdated) this.#change(index, UNSAVED_MAX);
     for (const index of this.#statesBefore.keys()) {
       if (index.unsaved < UNSAVED_MAX || !this.#all.includes(index)) continue;
       const { id, definition, unbuiltFrom, isDropped, entries, bytes, longLists } = index;
       const from = unbuiltFrom && { from: toHex(unbuiltFrom) };
-      const saved: Saved = { isDropped, entries, bytes, longLists, ...definition, ...from };
+      const saved: Saved = {
+        format: FORMAT,
+        isDropped,
+        entries,
+        bytes,
+        longLists,
+        ...definition,
+        ...from,
+      };
       putMeta(transaction, INDEX + id, encodeUtf8(JSON.stringify(saved)));
       this.#change(index, 0).unsaved = 0;
     }
@@ -165,6 +184,7 @@ export class IndexCatalog {
       for (const [index, before] of this.#statesBefore) Object.assign(index, before);
       if (this.#allBefore !== undefined) this.#arrange(this.#allBefore);
     }
+    if (committed) this.#outdated = [];
     this.#statesBefore.clear();
     this.#allBefore = undefined;
   }

@@ -14,13 +14,14 @@ import { write } from "../../test/collection-fixture.ts";
 import { merge, mintOf, type Opened, put, restart, ringOf, start } from "../../test/fixture.ts";
 import type { IndexDefinition, IndexScan } from "../commands/index-commands.ts";
 import { rowsOnDisk } from "../disk-contents.ts";
+import { INDEX, listMeta, putMeta } from "../meta/meta-space.ts";
 import { copyMeta } from "../offline-store.ts";
 import { parseRowKey, partitionOfRow, rowKey } from "../row-format/row-key.ts";
 import type { ShardEngine } from "../shard-engine.ts";
 import { MemoryStore } from "../store/memory-store.ts";
 import { PART_BYTES_MAX } from "./entry-format.ts";
-import { cutTerm, rowOfPosition } from "./positions.ts";
-import { JsonFields, type TermBounds, termRangeOf, VIEW } from "./terms.ts";
+import { rowOfPosition } from "./positions.ts";
+import { JsonFields, type TermBounds, termRangeOf } from "./terms.ts";
 
 const PARTITIONS = [...Array(16).keys()];
 const indexOn = (...fields: string[]): IndexDefinition => ({
@@ -28,10 +29,8 @@ const indexOn = (...fields: string[]): IndexDefinition => ({
   generation: 0,
   linearizable: false,
   fields,
-  format: 2,
 });
 const [BY_AGE, BY_TAG] = [indexOn("age"), indexOn("tags", "name")];
-const OLD_BY_TAG = { ...BY_TAG, format: undefined };
 const LONG = "x".repeat(PART_BYTES_MAX);
 const rowOf = (key: number | string) => rowKey("orders", encodeUtf8(String(key)));
 
@@ -112,7 +111,7 @@ function storedEntries(store: MemoryStore): Uint8Array[] {
 /** The positions that the rows on the disk call for. */
 function expectedPositions(
   store: MemoryStore,
-  { fields, format }: IndexDefinition,
+  { fields }: IndexDefinition,
   partitions: number[],
 ): string[] {
   const positions = rowsOnDisk(store.snapshot())
@@ -122,11 +121,9 @@ function expectedPositions(
     .flatMap(({ row, versions }) =>
       versions!.siblings
         .filter(({ encoding }) => encoding === "json")
-        .flatMap(({ value }) =>
-          new JsonFields(value).terms(fields, format ? VIEW.moments : VIEW.firstFormat),
-        )
+        .flatMap(({ value }) => new JsonFields(value).terms(fields))
         .map(encodeUtf8)
-        .map((term) => `${toHex(format ? term : cutTerm(term))}00${toHex(row)}`),
+        .map((term) => `${toHex(term)}00${toHex(row)}`),
     );
   return [...new Set(positions)].sort();
 }
@@ -168,7 +165,7 @@ test.each([1, 2, 3, 4])(
         () => write(engine, { type: "dropRow", epoch: 1, row, n: 3, ofDroppedBucket: true }),
         () =>
           below(random, 3) ||
-          setIndexes(engine, ...[BY_AGE, BY_TAG, OLD_BY_TAG].filter(() => below(random, 4) > 0)),
+          setIndexes(engine, ...[BY_AGE, BY_TAG].filter(() => below(random, 4) > 0)),
         ...Array(3).fill(() =>
           write(engine, { type: "buildIndexes", rowsMax: 1 + below(random, 20) }),
         ),
@@ -180,7 +177,7 @@ test.each([1, 2, 3, 4])(
         expect(engine.stats().damageFound).toBe(0);
         shard = restart(shard);
       }
-      for (const index of [BY_AGE, BY_TAG, OLD_BY_TAG]) {
+      for (const index of [BY_AGE, BY_TAG]) {
         const { positions, unanswered } = scan(shard.engine, { index });
         const partitions = PARTITIONS.filter(
           (each) => !unanswered.some(({ partition }) => partition === each),
@@ -374,7 +371,7 @@ describe("building", () => {
     },
   );
 
-  test("is refused before feature level 6", () => {
+  test("is refused while the store has no table for entries", () => {
     const { engine } = start({ ring: ringOf(1, ["a"]) });
     expect(write(engine, { type: "setIndexes", indexes: [BY_AGE] })).toMatchObject({
       type: "refused",
@@ -385,6 +382,47 @@ describe("building", () => {
     const store = new MemoryStore();
     copyMeta(filled(5, BY_AGE).store, store);
     expect(start({ store }).engine.stats().indexes).toBeUndefined();
+  });
+});
+
+describe("a stored index of the first format", () => {
+  const savedOn = (store: MemoryStore): { format?: number; isDropped: boolean }[] => {
+    const transaction = store.begin();
+    const saved = listMeta(transaction, INDEX).map(({ value }) => JSON.parse(decodeUtf8(value)));
+    transaction.rollback();
+    return saved;
+  };
+
+  /** Such an index is stored without a format. */
+  function opened(): Opened {
+    const shard = filled(200, BY_AGE);
+    shard.engine.close();
+    const { store } = restart(shard);
+    const { format: _, ...saved } = savedOn(store)[0]!;
+    const transaction = store.begin();
+    putMeta(transaction, `${INDEX}1`, encodeUtf8(JSON.stringify(saved)));
+    transaction.commit();
+    return restart(shard);
+  }
+
+  test("answers nothing, and is built anew from the rows", () => {
+    const { engine, store } = opened();
+    expect(scan(engine).unanswered).toHaveLength(16);
+    putJson(engine, 200, { age: 200 });
+    setIndexes(engine, BY_AGE);
+    expect(scan(engine).unanswered).toHaveLength(16);
+    maintain(engine);
+    expect(scan(engine).keys).toEqual([...Array(201).keys()].map(String));
+    expect(storedEntries(store)).toHaveLength(201);
+    expect(savedOn(store)).toMatchObject([{ format: 2, isDropped: false }]);
+  });
+
+  test("is stored as dropped by the first write that succeeds, so that no release trusts it again", () => {
+    const { engine, store } = opened();
+    store.failNextCommit("full");
+    write(engine, mintOf("{}", { row: rowOf(200), encoding: "json" }));
+    putJson(engine, 200, { age: 200 });
+    expect(savedOn(store)).toMatchObject([{ isDropped: true }]);
   });
 });
 

@@ -1,4 +1,4 @@
-import { bytesEqual, compareBytes, LEVEL_OF, type RowKey } from "@coterie/core";
+import { bytesEqual, compareBytes, type RowKey } from "@coterie/core";
 import type { RowChange, RowObserver } from "../changes/row-changer.ts";
 import type {
   IndexCommand,
@@ -152,13 +152,9 @@ export class ShardIndexes implements RowObserver {
   }
 
   #set(transaction: Transaction, definitions: readonly IndexDefinition[]): Staged {
-    const { store, meta, knownRows } = this.#parts;
-    const level = meta.shardRing?.ring.record.featureLevel ?? 1;
-    const needed = definitions.some(({ format }) => format)
-      ? LEVEL_OF.secondIndexFormat
-      : LEVEL_OF.indexes;
-    if (definitions.length > 0 && (level < needed || !store.hasIndexEntries))
-      return refused("storage", `indexes need a store of feature level ${needed}`);
+    const { store, knownRows } = this.#parts;
+    if (definitions.length > 0 && !store.hasIndexEntries)
+      return refused("storage", "the store has no table for the entries of indexes yet");
     const wanted = new Map(definitions.map((each) => [identityOf(each), each]));
     const dropped = this.#catalog.live.filter(
       ({ definition }) => !wanted.delete(identityOf(definition)),

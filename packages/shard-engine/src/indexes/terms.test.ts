@@ -2,7 +2,7 @@ import { compareBytes, encodeUtf8 } from "@coterie/core";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { RowValue, storedTerms } from "./entry-format.ts";
-import { cutTerm, positionsOf, TERM_BYTES_MAX } from "./positions.ts";
+import { TERM_BYTES_MAX } from "./positions.ts";
 import {
   type FieldValue,
   fieldValueOfJson,
@@ -63,7 +63,7 @@ describe("terms", () => {
     fc.assert(property, RUNS);
   });
 
-  test("a value matches exactly if its fields are within the bounds, and then its entry is among those scanned", () => {
+  test("a value matches exactly if its fields are within the bounds", () => {
     const queries = fc.oneof(
       ...[text, number, fc.boolean()].map((ofType: fc.Arbitrary<FieldValue>) => {
         const bound = fc.option(ofType, { nil: undefined });
@@ -82,15 +82,7 @@ describe("terms", () => {
         const range = termRangeOf({ equals, from, to });
         const content = fieldsOf(`{"a":${textOf(equals[0] ?? 0)},"b":${textOf(value)}}`);
         const term = content.firstTermIn(equals.length > 0 ? ["a", "b"] : ["b"], range, false);
-        const terms = term === undefined ? [] : [term];
-        expect(terms.length).toBe(Number(expected));
-        const scanned = positionsOf(range);
-        for (const position of terms
-          .map(cutTerm)
-          .flatMap((term) => [0, 255].map((row) => Uint8Array.of(...term, 0, row)))) {
-          expect(compareBytes(position, scanned.from)).toBeGreaterThanOrEqual(0);
-          expect(compareBytes(position, scanned.to)).toBeLessThan(0);
-        }
+        expect(term !== undefined).toBe(expected);
       },
     );
     fc.assert(property, RUNS);
@@ -197,7 +189,7 @@ describe("terms", () => {
       encodeUtf8(JSON.stringify({ text: "x".repeat(500_000), tags: [...Array(20_000).keys()] })),
     );
     const fields = ["tags", "text"];
-    expect(storedTerms([value], { fields, format: 2 }).size).toBe(20_000);
+    expect(storedTerms([value], { fields }).size).toBe(20_000);
     const last = value.fields.firstTermIn(fields, termRangeOf({ equals: [] }), true)!;
     expect(compareBytes(last, termRangeOf({ equals: [19_999, "x".repeat(500_000)] }).from)).toBe(0);
   });

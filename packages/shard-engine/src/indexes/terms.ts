@@ -37,7 +37,7 @@ export type View = number;
 export const VIEW = {
   moments: 0,
   texts: 0b1111,
-  /** That of an index of the first format: dates are text, fractions are doubles, and no name has a dot. */
+  /** That of the bounds in a stored cursor of the first index format: dates are text, and fractions are doubles. */
   firstFormat: 0b1_1111,
 } as const;
 
@@ -153,7 +153,7 @@ export class JsonFields {
     let [head, tail] = ["", ""];
     let items: string[] | undefined;
     for (let at = 0; at < fields.length; at++) {
-      const found = this.#at(fields[at]!, view);
+      const found = this.#at(fields[at]!);
       if (Array.isArray(found) && !items)
         items = found.filter(isFieldValue).map((item) => store(partIn(view, at, item)));
       else if (!isFieldValue(found)) return NO_TERMS;
@@ -205,14 +205,13 @@ export class JsonFields {
   }
 
   /** What a path such as "address.city" leads to. Numbers that a double cannot hold have the digits of the text. */
-  #at(field: string, view: View = VIEW.moments): unknown {
-    const namesHaveDots = view !== VIEW.firstFormat;
-    const found = fieldAt(this.#parsed, field, namesHaveDots);
+  #at(field: string): unknown {
+    const found = fieldAt(this.#parsed, field);
     if (!this.#mayBeRounded(found)) return found;
     this.#withDigits ??= JSON.parse(withNumbersAsText(this.#text));
-    const written = fieldAt(this.#withDigits, field, namesHaveDots);
+    const written = fieldAt(this.#withDigits, field);
     const exact = (item: unknown, digits: unknown): unknown =>
-      typeof item === "number" ? numberOf(digits as string, view) : item;
+      typeof item === "number" ? numberOf(digits as string) : item;
     if (!Array.isArray(found)) return exact(found, written);
     return found.map((item, i) => exact(item, (written as unknown[])[i]));
   }
@@ -234,7 +233,7 @@ function hasTwoViews(value: unknown): boolean {
   return typeof value === "string" && sortableMoment(value) !== value;
 }
 
-function numberOf(written: string, view: View): FieldValue {
+function numberOf(written: string, view: View = VIEW.moments): FieldValue {
   const rounded = Number(written);
   if (view === VIEW.firstFormat || !/[.eE]/.test(written))
     return isInexact(rounded) ? integerOf(written, INTEGER_DIGITS_MAX) : rounded;

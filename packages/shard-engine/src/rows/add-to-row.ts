@@ -43,8 +43,8 @@ export function mintedOf(
 }
 
 /** The shard's own clock may be wrong, or may have adopted the stamp of a wrong one. So it has no say here. */
-function atTime({ minter, limits, keepsWriteTimes = false }: MintTools, nowMs: number): MintTools {
+function atTime({ minter, limits }: MintTools, nowMs: number): MintTools {
   const clock = { nowMs: (): number => nowMs };
   const hybridClock = new HybridClock({ clock, maxDriftMs: CLOCK_DIFFERENCE_MS_MAX });
-  return { minter, hybridClock, limits, keepsWriteTimes };
+  return { minter, hybridClock, limits };
 }

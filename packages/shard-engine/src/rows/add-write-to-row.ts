@@ -58,8 +58,6 @@ export interface MintTools {
   readonly minter: DotMinter;
   readonly hybridClock: HybridClock;
   readonly limits: RowLimits;
-  /** Whether versions may have `writtenAtMs`. Nodes of release 0.1.0 cannot read it, so this needs feature level 2. */
-  readonly keepsWriteTimes?: boolean;
 }
 
 /**
@@ -122,7 +120,7 @@ function addVersion(
   command: MintCommand,
   current: RowToMint | undefined,
   seen: Seen,
-  { minter, hybridClock, limits, keepsWriteTimes }: MintTools,
+  { minter, hybridClock, limits }: MintTools,
 ): RowUpdate | Refused {
   let toReplace = seen;
   const { siblings } = current?.set ?? EMPTY_VERSIONS;
@@ -142,7 +140,7 @@ function addVersion(
     operationId: command.operationId,
     // The version keeps this mark, because an earlier attempt may have been carried out at another node.
     repeated: command.retry,
-    writtenAtMs: keepsWriteTimes ? writeTimeToKeep(stamp, command, hybridClock) : undefined,
+    writtenAtMs: writeTimeToKeep(stamp, command, hybridClock),
   };
   const minted = mintContent(command.bucket.mode, current, request, command);
   return {

@@ -1,5 +1,4 @@
 import { CLOCK_DIFFERENCE_MS_MAX, type Clock, type Random, type RowKey } from "@coterie/core";
-import { allowsWriteTimes } from "@coterie/hash-ring";
 import type { ActorId, DotInterval, IntervalClock } from "@coterie/vector-clock";
 import {
   decodeCausalityOf,
@@ -115,12 +114,7 @@ export class RowWriter {
     if (refusal !== undefined) return refusal;
     const existing = getRow(transaction, command.row);
     const { hybridClock, limits } = this;
-    const tools = {
-      minter: this.#minter,
-      hybridClock,
-      limits,
-      keepsWriteTimes: this.#keepsWriteTimes,
-    };
+    const tools = { minter: this.#minter, hybridClock, limits };
     const written = this.#folds.isEmpty
       ? addToRow(command, existing.stored, tools)
       : this.#addAfterFold(command, existing.stored, tools);
@@ -246,8 +240,7 @@ export class RowWriter {
     stored: StoredRow | undefined,
     merged: Uint8Array,
   ): StoredRow | Refused | undefined {
-    if (command.mayRestamp !== true || !this.#keepsWriteTimes || stored === undefined)
-      return undefined;
+    if (command.mayRestamp !== true || stored === undefined) return undefined;
     const outdone = outdoneVersion(stored.versions, command.versions, this.hybridClock);
     if (outdone === undefined) return undefined;
     if (this.#minter === undefined) return refusedWithoutActor();
@@ -258,12 +251,6 @@ export class RowWriter {
     const ownDot = this.#minter.next();
     const versions = encodeVersions(restampOutdone(outdone, current, ownDot));
     return { n: command.bucket.n, ownDot, versions };
-  }
-
-  /** Whether versions may keep the time at which they were written. Nodes of release 0.1.0 cannot read that field. */
-  get #keepsWriteTimes(): boolean {
-    const { shardRing } = this.#meta;
-    return shardRing !== undefined && allowsWriteTimes(shardRing.ring.record);
   }
 
   #isRecovering(partition: number, existing: HeldRow): boolean {

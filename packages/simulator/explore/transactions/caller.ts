@@ -156,7 +156,7 @@ export class Caller {
       this.#number + ("cleanUp" in call ? OLD_MS : 0),
       ask,
       onPause,
-      !this.#setting.behind?.includes(this.#number),
+      !this.#setting.undecided?.includes(this.#number),
     );
     const { intents } = transactions;
     if ("cleanUp" in call) {

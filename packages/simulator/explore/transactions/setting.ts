@@ -30,8 +30,8 @@ export interface Setting {
   readonly faults?: number;
   /** A new epoch may begin, in which a deleted key is dropped. */
   readonly drops?: boolean;
-  /** The calls whose nodes have not heard of feature level 6, so that they give checked keys intents. */
-  readonly behind?: readonly number[];
+  /** The calls that give checked keys intents, as an attempt does that follows an undecided one. */
+  readonly undecided?: readonly number[];
   /** All writes have a `knownVersion`, as those of the SDK. */
   readonly hasFloors?: boolean;
   /** Takes a rule away: a client believes the refusal of its first call, whatever its repeats have answered. */

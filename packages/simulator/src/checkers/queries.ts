@@ -41,8 +41,6 @@ export interface AnsweredQuery extends Query {
   readonly isWhole: boolean;
   /** It has read all entries at once, so no key can have moved past it. */
   readonly isOnePage: boolean;
-  /** Its index may have the first format, and its terms are so long that this format cuts them. */
-  readonly isCut: boolean;
   readonly matches: readonly { readonly key: string; readonly values: readonly IndexedValue[] }[];
 }
 
@@ -98,8 +96,6 @@ export function faultOfQuery(
     const state = `${key} ${values.map(({ id }) => id).sort()}`;
     if (shown.has(state)) return [key, "it comes twice with the same values"];
     shown.add(state);
-    // A value that appears among cut terms during the query may come after one that it precedes.
-    if (query.isCut && !writes.every((write) => isOwed(write!, all))) continue;
     const ahead = places.filter((place) => !last || compare(last, place, query) <= 0);
     [last] = ahead.sort((a, b) => compare(a, b, query));
     if (last === undefined) return [key, "it is out of order"];

@@ -1,5 +1,5 @@
 import { CoterieError, type Store } from "@coterie/client/core";
-import { below, decodeUtf8, encodeUtf8, LEVEL_OF, pick, shuffle } from "@coterie/core";
+import { below, decodeUtf8, encodeUtf8, pick, shuffle } from "@coterie/core";
 import { isFailure } from "@coterie/node";
 import { partitionOfRow, rowKey } from "@coterie/shard-engine";
 import { create, ListKeysRequestSchema } from "@coterie/wire";
@@ -68,7 +68,6 @@ async function listAtWrongNode(harness: Harness, stored: readonly string[]): Pro
 
 async function workWithoutOneOfEachCell(harness: Harness): Promise<void> {
   const { world, cluster, random } = harness;
-  if ((cluster.ring.record.featureLevel ?? 1) < LEVEL_OF.cells) return;
   // A node whose clock is too far off coordinates no `lww` write.
   await harness.correctClocks();
   const victims = await stopOneOfEachCell(harness);

@@ -2,7 +2,6 @@ import { CoterieError, type CounterBucket, counter, type Store } from "@coterie/
 import { below, type SeededRandom, sleep, type Timers } from "@coterie/core";
 import { faultOfCounter, type Increment } from "../checkers/data-types.ts";
 import type { Violation } from "../checkers/violation.ts";
-import { asksToFinalize } from "../cluster/operator-reading.ts";
 import type { EventLog } from "../world/event-log.ts";
 
 export interface CounterLoadOptions {
@@ -104,8 +103,6 @@ export class CounterLoad {
         return (await bucketOf(stores[0]!).get(key, { r, strict: true })).value;
       } catch (error) {
         if (!(error instanceof CoterieError)) throw error;
-        // Without a finalized upgrade there is no bucket with data types, and so no count in it.
-        if (asksToFinalize(error)) return 0;
         if (reads === READS_MAX) return error;
         await sleep(timers, READ_AGAIN_MS);
       }

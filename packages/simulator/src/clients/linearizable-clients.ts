@@ -45,8 +45,7 @@ export const linearizable: OptionalWorkload = {
     return {
       work: (operations) => load.work(operations),
       async judge() {
-        // Without a finalized upgrade there is no linearizable bucket.
-        if (!options.upgrades || history.calls.length > 0) await harness.until(load.readAll());
+        await harness.until(load.readAll());
         harness.violations.push(...history.judge());
       },
       report: () => ({

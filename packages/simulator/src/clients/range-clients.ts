@@ -139,7 +139,7 @@ class RangeClient {
   /** The nodes agree now, so pages must show sloppy writes too. */
   async readInTheEnd(): Promise<void> {
     this.#isSettled = true;
-    // Without a finalized upgrade, nothing was written.
+    // If no write was acknowledged, the bucket may not exist.
     if (this.#harness.promised.size === 0) return;
     const read = () => this.#read(WHOLE, { limit: 1_000, strict: true, r: 2 });
     await this.#harness.insist(undefined, `${this.#view.group.name} cannot be read`, read);

@@ -1,7 +1,6 @@
 import { CoterieError, counter, flag, map, register, type Store, set } from "@coterie/client/core";
 import { below, pick, type Random } from "@coterie/core";
 import type { Violation } from "../checkers/violation.ts";
-import { asksToFinalize } from "../cluster/operator-reading.ts";
 import type { World } from "../world/world.ts";
 import { strictCallOf } from "./first-region.ts";
 
@@ -105,8 +104,6 @@ export class SingleWrites {
     for (const { key, kind, story, counts } of this.#ends) {
       const { count } = callsOf(reader, kind, key, this.#options);
       let found = await orError(count());
-      // Without a finalized upgrade there is no bucket with data types, and so no write in it.
-      if (found instanceof CoterieError && asksToFinalize(found)) found = 0;
       for (let reads = 1; found instanceof CoterieError && reads < READS_MAX; reads++) {
         await this.#options.world.sleep(500);
         found = await orError(count());

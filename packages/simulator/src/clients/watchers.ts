@@ -1,6 +1,5 @@
 import { CoterieError, type RawRead, type Store, set } from "@coterie/client/core";
 import { below } from "@coterie/core";
-import { asksToFinalize } from "../cluster/operator-reading.ts";
 import { textOf } from "./client-answer.ts";
 import type { Harness } from "./harness.ts";
 import { SdkProcess } from "./sdk-process.ts";
@@ -82,8 +81,7 @@ class Watchers implements Load {
       }
       if (!this.#harness.isOver) this.#blame(subject, "its watch has ended");
     } catch (error) {
-      // Without a finalized upgrade there are no groups.
-      if (!asksToFinalize(error)) this.#blame(subject, `its watch has failed: ${error}`);
+      this.#blame(subject, `its watch has failed: ${error}`);
     }
     this.#subjects.delete(subject);
   }

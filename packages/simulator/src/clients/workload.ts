@@ -7,7 +7,7 @@ import type { Harness } from "./harness.ts";
 export interface RunFacts {
   /** The options of the run that shape other workloads than their own. */
   readonly options: {
-    readonly [name in "sdk" | "expiry" | "linearizable" | "upgrades" | "disasters"]?: boolean;
+    readonly [name in "sdk" | "expiry" | "linearizable" | "disasters"]?: boolean;
   };
   /** The bucket of the usual clients, and their history. */
   readonly bucket: Bucket;

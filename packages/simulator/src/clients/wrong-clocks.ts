@@ -3,7 +3,7 @@ import { below, pick, shuffle } from "@coterie/core";
 import type { Bucket } from "@coterie/quorum";
 import type { SimulatedMachine } from "../cluster/simulated-machine.ts";
 import type { Harness } from "./harness.ts";
-import type { RunFacts, Workload } from "./workload.ts";
+import type { Workload } from "./workload.ts";
 
 const DAY_MS = 86_400_000;
 /** Each wrong clock is wrong by more than a value lives. */
@@ -43,16 +43,13 @@ function plain(name: string, mode: "lww" | "siblings", settings: Partial<Bucket>
   };
 }
 
-const PLAIN = [
-  plain("clocks-lww", "lww", {}),
-  plain("clocks-single", "lww", { n: 1 }),
-  plain("clocks-siblings", "siblings", { ttlMs: TTL_MS }),
-];
-
 const entries = (store: Store) => store.bucket("clocks-entries", { type: set<string>() });
 const accounts = (store: Store) =>
   store.bucket<number>("clocks-accounts", { mode: "linearizable" });
-const FINALIZED: readonly Expiring[] = [
+const BUCKETS: readonly Expiring[] = [
+  plain("clocks-lww", "lww", {}),
+  plain("clocks-single", "lww", { n: 1 }),
+  plain("clocks-siblings", "siblings", { ttlMs: TTL_MS }),
   {
     name: "clocks-entries",
     mode: "types",
@@ -81,19 +78,17 @@ export const wrongClocks: Workload = {
   isDue: ({ clocksMayLeap, options }, seed) =>
     clocksMayLeap && !options.disasters && seed % SHARE === 2,
   isJudgedLate: true,
-  begin: async (harness, facts) => ({ judge: () => new Drill(harness, facts).play() }),
+  begin: async (harness) => ({ judge: () => new Drill(harness).play() }),
 };
 
 class Drill {
   readonly #harness: Harness;
-  readonly #facts: RunFacts;
   readonly #nodes: readonly SimulatedMachine[];
   /** The writes that were acknowledged. */
   readonly #written: { readonly bucket: Expiring; readonly key: string }[] = [];
 
-  constructor(harness: Harness, facts: RunFacts) {
+  constructor(harness: Harness) {
     this.#harness = harness;
-    this.#facts = facts;
     this.#nodes = harness.cluster.nodes.filter(({ storageNode }) => storageNode !== undefined);
   }
 
@@ -129,11 +124,10 @@ class Drill {
 
   async #createBuckets(): Promise<readonly Expiring[]> {
     const harness = this.#harness;
-    const buckets = this.#facts.options.upgrades ? PLAIN : [...PLAIN, ...FINALIZED];
     const home = harness.world.geography.regions.length > 0 ? "all" : undefined;
-    for (const { name, mode, settings } of buckets)
+    for (const { name, mode, settings } of BUCKETS)
       await harness.createBucket(name, mode, settings, home);
-    return buckets;
+    return BUCKETS;
   }
 
   async #connect(name: string, errorMs: number, only?: SimulatedMachine): Promise<Store> {

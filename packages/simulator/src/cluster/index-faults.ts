@@ -1,4 +1,4 @@
-import { decodeUtf8, LEVEL_OF, toHex } from "@coterie/core";
+import { decodeUtf8, toHex } from "@coterie/core";
 import { readableLinearizableState } from "@coterie/quorum";
 import {
   linearizableKeysOnDisk,
@@ -22,9 +22,7 @@ export function faultOfEntries(
   disk: SimulatedDisk,
   buckets: readonly string[],
   indexes: readonly (readonly string[])[],
-  featureLevel: number,
 ): string | undefined {
-  const format = featureLevel >= LEVEL_OF.secondIndexFormat ? 2 : undefined;
   const snapshot = disk.copy();
   const ordinary = rowsOnDisk(snapshot)
     .filter(({ hintFor }) => hintFor.length === 0)
@@ -47,7 +45,7 @@ export function faultOfEntries(
       const values = contents.flatMap(({ encoding, value }) =>
         encoding === "json" ? new RowValue(value) : [],
       );
-      for (const bytes of storedTerms(values, { fields, format }).keys()) {
+      for (const bytes of storedTerms(values, { fields }).keys()) {
         const term = toHex(Uint8Array.from(bytes, (byte) => byte.charCodeAt(0)));
         wanted++;
         if (!unclaimed.delete(`${term}00${toHex(row)}`))

@@ -1,9 +1,5 @@
 // Simulated people read what nodes tell them, as real ones do. No program of the product decides by these sentences.
 
-export function asksToFinalize(error: unknown): boolean {
-  return String(error).includes("upgrade finalize");
-}
-
 export function asksToReuseIds(advice: string): boolean {
   return advice.includes("cannot do without these ids");
 }

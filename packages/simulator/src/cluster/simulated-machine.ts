@@ -1,7 +1,6 @@
 import {
   assert,
   fraction,
-  LEVEL_OF,
   type NodeId,
   type RowKey,
   type SeededRandom,
@@ -17,7 +16,6 @@ import {
   ShardEngine,
   type ShardMailbox,
   type ShardStats,
-  StorageError,
 } from "@coterie/shard-engine";
 import { CachedStore, CommittedRowCache, LocalMailbox } from "@coterie/shard-engine/local";
 import { causalityOf, decodeVersions, live, operationsOf } from "@coterie/versions";
@@ -263,9 +261,6 @@ export class SimulatedMachine {
       },
     );
     if (!process.isAlive) return;
-    if (store.isLayoutUpgraded && this.featureLevel < LEVEL_OF.storeLayouts) {
-      throw new StorageError("foreign", "the disk was written by a newer version, start that one");
-    }
     this.#node = node;
     await node.begin(this.#beginning);
   }

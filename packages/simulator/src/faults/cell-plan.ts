@@ -11,19 +11,16 @@ export const ONE_CELL = "all";
 
 /**
  * Six to ten nodes. With regions, the first has six or seven, and the second three or six. If the ring changes,
- * some nodes own nothing at first, and some clusters begin as one cell. Those that are yet to be upgraded have none.
+ * some nodes own nothing at first, and some clusters begin as one cell.
  */
 export function drawCellLayout(
   random: SeededRandom,
-  {
-    regions = false,
-    upgrades = false,
-  }: { readonly regions?: boolean; readonly upgrades?: boolean },
+  { regions = false }: { readonly regions?: boolean },
   changesRing: boolean,
 ): Layout & { readonly nodes: number; readonly owners: number } {
   const nodes = TWO_CELLS + below(random, regions ? 2 : 5);
   const owners = changesRing ? pick(random, [OWNERS_MIN, TWO_CELLS, nodes]) : nodes;
-  const isOneCell = !upgrades && changesRing && below(random, 3) === 0;
+  const isOneCell = changesRing && below(random, 3) === 0;
   return {
     nodes,
     owners,

@@ -13,15 +13,7 @@ const CUTS_MS = [100, 400, 1_500, 1_500, 5_000, 30_000];
 export const DISASTER_KINDS = ["zoneLoss", "regionLoss", "regionAndNodeLoss"] as const;
 
 /** Why runs with these options cannot have regions. Undefined if they can. */
-export function whyNoRegions({
-  nodes,
-  upgrades,
-}: {
-  readonly nodes: number;
-  readonly upgrades?: boolean;
-}): string | undefined {
-  if (upgrades)
-    return "--upgrades begins with a release that has no regions: leave out --regions or --upgrades";
+export function whyNoRegions({ nodes }: { readonly nodes: number }): string | undefined {
   if (nodes >= OWNERS_MIN) return undefined;
   return `each region holds ${OWNERS_MIN} copies: --regions needs --nodes ${OWNERS_MIN} or more`;
 }

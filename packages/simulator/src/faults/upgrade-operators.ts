@@ -7,24 +7,6 @@ import type { World } from "../world/world.ts";
 import type { UpgradeFault } from "./fault.ts";
 import type { FaultParts } from "./fault-parts.ts";
 
-/**
- * The feature level that nodes of the old release know: the first one. With transactions, it is the last one without
- * them, or the one in which they do not share checked keys. With indexes alone, it is the last one without them,
- * or the one of their first format.
- */
-export function oldLevelOf({
-  seed,
-  transactions,
-  indexes,
-}: {
-  readonly seed: number;
-  readonly transactions?: boolean;
-  readonly indexes?: boolean;
-}): number {
-  if (transactions) return 4 + (seed % 2);
-  return indexes ? 5 + (seed % 2) : 1;
-}
-
 const NEW = FEATURE_LEVEL;
 /** How long the last orders may take. Nodes that crashed never answer theirs. */
 const PATIENCE_MS = 12_000;

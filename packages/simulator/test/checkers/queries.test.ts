@@ -23,7 +23,6 @@ function faultOf(shown: string, more: Partial<AnsweredQuery> = {}, writes = WRIT
     expired: { surelyMs: 0, perhapsMs: 9 },
     isWhole: true,
     isOnePage: false,
-    isCut: false,
     matches,
     ...more,
   };

@@ -53,7 +53,11 @@ export const CHANGE_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: COLLECTION, title: "a node that left after it alone had answered the sweep" },
     "late epochs share their numbers of collection rounds",
-    edit("node/upkeep/collection/collection-leader.js", ">= LEVEL_OF.wideRounds", "< 0"),
+    edit(
+      "node/upkeep/collection/collection-round.js",
+      "before = lastRoundBeforeEpoch(epoch)",
+      "before = lastRoundBeforeEpoch(Math.min(epoch, 1))",
+    ),
   ),
   mutationShownBy(
     { file: LATE_EPOCHS, title: "in a late epoch, a node that returns from an old disk" },

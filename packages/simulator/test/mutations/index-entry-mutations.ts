@@ -8,16 +8,7 @@ export const INDEX_ENTRY_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     scenario("long integers keep their digits"),
     "a term has a long integer as JavaScript rounds it",
-    edit(TERMS, "numberOf(digits, view)", "item"),
-  ),
-  mutationShownBy(
-    { file: "indexes/index-queries.test.ts", title: "its term is cut" },
-    "the bounds of a scan are not cut as terms are",
-    edit(
-      "shard-engine/indexes/positions.js",
-      "{ from: cutTerm(from), to: prefixEnd(",
-      "{ from, to: prefixEnd(",
-    ),
+    edit(TERMS, "numberOf(digits)", "item"),
   ),
   mutationShownBy(
     scenario("each sibling has its entries"),

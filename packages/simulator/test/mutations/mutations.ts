@@ -237,7 +237,11 @@ export const MUTATIONS: readonly Mutation[] = [
       title: "ends with the later of two writes in a network partition",
     },
     "a hint wins over a later write, because their stamps from the future do not tell the time",
-    edit("shard-engine/rows/add-write-to-row.js", "keepsWriteTimes ?", "false ?"),
+    edit(
+      "shard-engine/rows/add-write-to-row.js",
+      "writtenAtMs: writeTimeToKeep(",
+      "writtenAtMs: void writeTimeToKeep(",
+    ),
   ),
   mutationShownBy(
     {

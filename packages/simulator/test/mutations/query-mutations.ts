@@ -27,7 +27,7 @@ export const QUERY_MUTATIONS: readonly Mutation[] = [
     edit("node/local/wire/index-entries.js", "const [bound] =", "const [, bound] ="),
   ),
   mutationShownBy(
-    { file, title: "among stale entries" },
+    { file, title: "among entries of keys" },
     "query: a short page ends the query",
     edit(PAGE, "const last = isAtEnd ?", "const last = isAtEnd || this.#found.length === 0 ?"),
   ),
@@ -35,11 +35,6 @@ export const QUERY_MUTATIONS: readonly Mutation[] = [
     { file, title: "it has siblings" },
     "query: the cursor forgets the keys that were returned",
     edit(PAGE, "new Set(request.cursor?.returned)", "new Set()"),
-  ),
-  mutationShownBy(
-    { file, title: "its term is cut" },
-    "query: cut terms come in the order of their rows",
-    edit(PAGE, "hasAllTied && order", "false && order"),
   ),
   mutationShownBy(
     { file: "indexes/index-definitions.test.ts", title: "does not come back" },
@@ -52,12 +47,8 @@ export const QUERY_MUTATIONS: readonly Mutation[] = [
     edit(PAGE, "[...this.#found, ...moved]", "this.#found"),
   ),
   mutationShownBy(
-    { file, title: "while an upgrade rebuilds it" },
-    "query: the first format is dropped before the second one is built",
-    edit(
-      "node/features/indexes/index-maintenance.js",
-      "this.#definitions(true)",
-      "this.#definitions(false)",
-    ),
+    { file, title: "a stored cursor of the first format" },
+    "query: a cursor of the first format forgets which keys it has passed",
+    edit(PAGE, "!cutEdge || ", "true || "),
   ),
 ];

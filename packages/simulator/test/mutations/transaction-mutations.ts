@@ -4,7 +4,6 @@ const STEPS = "quorum/transactions/steps.js";
 const INTENTS = "quorum/transactions/intents.js";
 const LEADER = "quorum/transactions/transactions.js";
 const STATE = "quorum/linearizable/linearizable-state.js";
-const REGISTERS = "node/linearizable/cluster-registers.js";
 const RANGES = "node/linearizable/linearizable-ranges.js";
 const FEED = "node/features/feed/linearizable-state-reader.js";
 const LEDGER = { transactions: true, operations: 300 };
@@ -81,8 +80,8 @@ export const TRANSACTION_MUTATIONS: readonly Mutation[] = [
     edit(LEADER, "await this.#check(shared, rival)", "undefined"),
   ),
   mutationShownBy(
-    search("that put before feature level 6"),
-    "transactions, lock, then check: without feature level 6, a checked key gets no intent",
+    search("that put after an undecided attempt"),
+    "transactions, lock, then check: after an undecided attempt, a checked key gets no intent",
     edit(
       STEPS,
       "if (before.intent?.attempt.id === intent.attempt.id)",
@@ -107,12 +106,7 @@ export const TRANSACTION_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     sharing("commit side by side"),
     "transactions: those that check the same key take turns",
-    edit(REGISTERS, ">= LEVEL_OF.sharedChecks", ">= Infinity"),
-  ),
-  mutationShownBy(
-    sharing("until the upgrade is finalized"),
-    "transactions: checked keys are shared while older nodes may read",
-    edit(REGISTERS, ">= LEVEL_OF.sharedChecks", ">= 5"),
+    edit(LEADER, "sharesChecks === false ?", "sharesChecks !== false ?"),
   ),
   mutationShownBy(
     sharing("readers do not starve"),

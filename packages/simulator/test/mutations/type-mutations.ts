@@ -210,11 +210,6 @@ export const TYPE_MUTATIONS: readonly Mutation[] = [
     edit("data-types/spent-notes.js", "spent.delete(version);", ";"),
   ),
   mutationShownBy(
-    { file: OLD_KEYS, title: "notes stay until the upgrade is finalized" },
-    "notes are dropped while nodes of an earlier release may count",
-    edit("node/upkeep/collection/collectable-row-finder.js", ">= LEVEL_OF.spentNotes", ">= 1"),
-  ),
-  mutationShownBy(
     { file: OLD_KEYS, title: "keep one tally for each node" },
     "a recall finds the tallies of other processes",
     edit(SERIES, "id.startsWith(signatureOf(mark, tally.number))", "true"),

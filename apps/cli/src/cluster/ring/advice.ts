@@ -1,5 +1,5 @@
 import { nodesInWords } from "@coterie/core";
-import { isUndecided, type RingAdvice } from "@coterie/wire";
+import type { RingAdvice } from "@coterie/wire";
 import { ClusterAdmin } from "../../shared/connection/cluster-admin.ts";
 import type { ClusterOptions } from "../../shared/connection/cluster-options.ts";
 import { commandToPaste } from "../../shared/connection/command-to-paste.ts";
@@ -41,7 +41,7 @@ export function adviceInWords(
   const harmless = `Start ${nodesInWords(lost)} again, or repair the network.`;
   const warning = "The rest of this advice is only for nodes that are switched off for ever.";
   return [
-    ...(lost.length === 0 ? [] : [isUndecided(advice) ? harmless : `${harmless} ${warning}`]),
+    ...(lost.length === 0 ? [] : [advice.undecided ? harmless : `${harmless} ${warning}`]),
     ...risksInWords(advice),
     text,
     ...(command.length > 0 ? [`Next: ${commandToPaste(terminal, command, options, flags)}`] : []),

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Command, Option } from "@commander-js/extra-typings";
-import { LEVEL_OF, nodesInWords } from "@coterie/core";
+import { nodesInWords } from "@coterie/core";
 import {
   AmendRingChangeRequest_Order as Order,
   type RingChangeState,
@@ -26,7 +26,7 @@ import { defineForce } from "./force-command.ts";
 import { whyTooFewPartitions } from "./partition-count.ts";
 import { noteAwaited, noteFullDisks, planToJson, printPlan } from "./plan-text.ts";
 import { emptyVolumeFor, isPod } from "./pods.ts";
-import { nodesOrRegion, type RegionOptions, requireFinalized } from "./regions.ts";
+import { nodesOrRegion, type RegionOptions } from "./regions.ts";
 import { printState, stateToJson } from "./state-text.ts";
 import { throttle } from "./throttle.ts";
 import { TimeLeft } from "./time-left.ts";
@@ -102,9 +102,7 @@ export function defineChanges(command: Command, terminal: Terminal): void {
       1,
     )
     .option("--cell <cell>", "cell of the nodes (default: the cluster chooses)", notEmpty)
-    .action(async (nodes, options) =>
-      act(await joinOf(nodes, options.zone, options.weight, options), options),
-    );
+    .action((nodes, options) => act(joinOf(nodes, options.zone, options.weight, options), options));
   define("leave", "move all data away from nodes, so that they can be stopped")
     .argument("[node...]")
     .option("--region <region>", WHOLE_REGION)
@@ -137,7 +135,7 @@ export function defineChanges(command: Command, terminal: Terminal): void {
       "cell of all owners that are not named. Alone, it makes one cell",
       notEmpty,
     )
-    .action(async (nodes, options) => act(await regroupingOf(nodes, options), options));
+    .action((nodes, options) => act(regroupingOf(nodes, options), options));
   defineOrders(command, terminal);
 }
 
@@ -145,23 +143,22 @@ interface CellOptions extends RegionOptions {
   readonly cell?: string;
 }
 
-async function regroupingOf(named: readonly string[], options: CellOptions): Promise<Change> {
+function regroupingOf(named: readonly string[], options: CellOptions): Change {
   const cells = named.map((each) => {
     const [, id, name] = /^([^/]+)\/(.+)$/.exec(each) ?? [];
     if (id !== undefined && name !== undefined) return { name, owners: [id] };
     throw new CliError("usage", `"${each}" names no cell: write ID/CELL, such as n4/c2`);
   });
-  await requireFinalized(options, "ring regroup", LEVEL_OF.cells);
   const { cell } = options;
   return { case: "regroup", value: { cells, ...(cell !== undefined && { cell }) } };
 }
 
-async function joinOf(
+function joinOf(
   named: readonly string[],
   zone: string,
   weight: number,
   options: CellOptions,
-): Promise<Change> {
+): Change {
   const { region, cell } = options;
   const parts = named.map((each) => each.split(":"));
   // An address, and the ID:WEIGHT:ZONE of `init`, must not pass for ID:ZONE.
@@ -174,10 +171,6 @@ async function joinOf(
   }
   const nodes = parts.map(([id]) => id!);
   const zones = parts.some(({ length }) => length > 1) ? parts.map(([, own = zone]) => own) : [];
-  if (cell !== undefined) await requireFinalized(options, "--cell", LEVEL_OF.cells);
-  else if (region !== undefined) await requireFinalized(options, "--region", LEVEL_OF.regions);
-  else if (zones.length > 0)
-    await requireFinalized(options, "ID:ZONE in place of --zone", LEVEL_OF.zonesOfJoiners);
   return {
     case: "join",
     value: {
@@ -222,10 +215,7 @@ function defineOrders(command: Command, terminal: Terminal): void {
   );
   define("name-region", "name the region of the present owners, so that another region can join")
     .argument("<region>")
-    .action(async (region, options) => {
-      await requireFinalized(options, "a region", LEVEL_OF.regions);
-      await act(options, Order.NAME_REGION, { region });
-    });
+    .action((region, options) => act(options, Order.NAME_REGION, { region }));
   defineForce(command, terminal);
   define("status", "show the progress of the current change, and what it waits for")
     .option("--follow", "follow the change until it is complete")

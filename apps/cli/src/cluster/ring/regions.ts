@@ -27,20 +27,6 @@ export async function nodesOrRegion(nodes: string[], options: RegionOptions): Pr
   );
 }
 
-/** Throws `CliError` while the cluster may have nodes of an older release. They would ignore `what`. */
-export async function requireFinalized(
-  options: ClusterOptions,
-  what: string,
-  level: number,
-): Promise<void> {
-  const { featureLevel } = await new ClusterAdmin(options).ask("getStatus", {});
-  if (featureLevel >= level) return;
-  throw new CliError(
-    "usage",
-    `${what} needs feature level ${level}: run "coterie upgrade finalize" when all nodes have this release`,
-  );
-}
-
 /** For example `region us joins with 3 owners`. */
 export function regionInWords({ name, owners, nextOwners }: RegionChange): string {
   const after = `${nextOwners} owner${nextOwners === 1 ? "" : "s"}`;

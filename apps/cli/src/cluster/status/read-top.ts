@@ -1,5 +1,5 @@
 import type { UnaryCallOptions, UnaryResult } from "@coterie/transport-grpc/client";
-import { Error_Code, lacksCall, type TopEntry, type TopLists } from "@coterie/wire";
+import type { TopEntry, TopLists } from "@coterie/wire";
 import type { Admin } from "../../shared/connection/cluster-admin.ts";
 import { keyToJson } from "../../shared/output/key-value-text.ts";
 
@@ -38,16 +38,7 @@ export async function readTop(
   limit = 10,
 ): Promise<UnaryResult<Top>> {
   const result = await admin.getTop({}, call);
-  if (result.type !== "ok") {
-    if (!lacksCall(result.error)) return result;
-    const message =
-      "it runs a release before 0.3.0, which does not count keys: ask an upgraded node";
-    return {
-      ...result,
-      isSilent: false,
-      error: { ...result.error, code: Error_Code.NOT_READY, message },
-    };
-  }
+  if (result.type !== "ok") return result;
   const { windowMs, reads, writes, uncounted } = result.response;
   const response = {
     seconds: windowMs / 1_000,

@@ -1,5 +1,5 @@
 import type { Command } from "@commander-js/extra-typings";
-import { epochWarning, LEVEL_OF, nodesInWords, toHex } from "@coterie/core";
+import { epochWarning, nodesInWords, toHex } from "@coterie/core";
 import type {
   GetRingChangeResponse,
   GetRingResponse,
@@ -55,8 +55,6 @@ export function define(command: Command, terminal: Terminal): void {
     const hasZones = placed?.owners.some(({ zone }) => zone !== "") ?? false;
     printStatus(terminal, options, response, regions, { ring, hasZones, cutOff });
     if (minority !== undefined) print(terminal, colors(terminal).yellow(minorityInWords(minority)));
-    // If an older node refused this call, the command would go on to other addresses, and wait for silent ones.
-    if (response.featureLevel < LEVEL_OF.consumersInStatus) return;
     const surveyed = await ifAnswered(cluster.ask("listConsumers", { recent: true }));
     const [problem, ...more] =
       surveyed?.consumers.flatMap((each) => consumerProblem(each) ?? []) ?? [];
@@ -194,7 +192,7 @@ function statusToJson(
     epoch,
     partitions,
     answeredBy,
-    featureLevel: Math.max(1, featureLevel),
+    featureLevel,
   };
 }
 

@@ -33,7 +33,7 @@ export function cellStatus(nodes: readonly NodeStatus[]): CellStatus[] {
   });
 }
 
-/** One sentence for the cells, if there are any, and those about majorities. A node before release 0.6.0 has none. */
+/** One sentence for the cells, if there are any, and those about majorities. */
 export function survivalInWords({ nodes, margins, partitions }: GetStatusResponse): string[] {
   const cells = cellStatus(nodes);
   const regionsBySentence = new Map<string, string[]>();

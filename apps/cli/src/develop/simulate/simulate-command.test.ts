@@ -60,10 +60,7 @@ test("simulate prints the summary of the seeds that ran when it is interrupted",
   expect(written.stderr).toMatch(/interrupted after \d+ of 1,000 seeds\n/);
 });
 
-test.each([
-  [["--upgrades"], "leave out --regions or --upgrades"],
-  [["--nodes", "2"], "--nodes 3 or more"],
-])("simulate --regions refuses %j", async (flags, advice) => {
-  const refused = await runHere(["simulate", "--regions", ...flags]);
-  expect(refused).toMatchObject({ code: 2, stderr: expect.stringContaining(advice) });
+test("simulate --regions refuses too few nodes", async () => {
+  const refused = await runHere(["simulate", "--regions", "--nodes", "2"]);
+  expect(refused).toMatchObject({ code: 2, stderr: expect.stringContaining("--nodes 3 or more") });
 });

@@ -10,7 +10,6 @@ import {
   wholeNumber,
 } from "../../shared/connection/cluster-options.ts";
 import { groupOption, inGroup } from "../../shared/connection/group-option.ts";
-import { checkHasIndexes, onNewNodes } from "../../shared/connection/older-nodes.ts";
 import { ifAnswered } from "../../shared/connection/passing-errors.ts";
 import { withExistingBucket } from "../../shared/connection/with-store.ts";
 import { answerTo } from "../../shared/input/answer-to.ts";
@@ -136,7 +135,6 @@ function defineCreate(command: Command, terminal: Terminal): void {
     } satisfies Record<keyof BucketInfo | "rMin" | "wMin", unknown>;
     const cluster = new ClusterAdmin(options);
     const { bucket: made, existed } = await cluster.command("createBucket", { bucket });
-    if (indexes.length > 0) checkHasIndexes(made!);
     if (!existed) await warn(terminal, cluster, made!);
     if (options.json) return printJson(terminal, { bucket: bucketToJson(made!), existed });
     print(terminal, `${existed ? "was there already" : "created"}: ${line(made!)}`);
@@ -192,10 +190,7 @@ function defineSet(command: Command, terminal: Terminal): void {
     const expiry = ttlMs === false ? { noTtl: true } : { ttlMs };
     const request = { name, n, r, w, rMin, wMin, ...expiry, ...(mode && { mode: modes[mode] }) };
     const cluster = new ClusterAdmin(options);
-    const changed = await onNewNodes(
-      () => cluster.command("alterBucket", request),
-      "change buckets",
-    );
+    const changed = await cluster.command("alterBucket", request);
     const bucket = changed.bucket!;
     const { unheard, unchanged } = changed;
     await warn(terminal, cluster, bucket);
@@ -212,11 +207,6 @@ function defineSet(command: Command, terminal: Terminal): void {
           : `an earlier write with W=${bucket.wLowest}: run "coterie repair"`;
       note(terminal, `warning: a read with R=${bucket.r} can miss ${missed}`);
     }
-    if (!unchanged)
-      note(
-        terminal,
-        "programs with SDK 0.2.0 or older cannot open the bucket while their definition has the old values",
-      );
     printChange(terminal, options, unchanged ? "was set already" : "changed", bucket, unheard);
   });
 }
@@ -241,10 +231,7 @@ function defineDrop(command: Command, terminal: Terminal): void {
     const { yes, keepSettings = false } = options;
     const effect = `this deletes bucket "${name}" with all its keys, and only a backup can bring them back`;
     if (!yes && !terminal.stdin.isTTY) throw new CliError("usage", `${effect}: add --yes to do it`);
-    const found = await onNewNodes(
-      () => new ClusterAdmin(options).ask("dropBucket", { name, lookUp: true }),
-      "drop buckets",
-    );
+    const found = await new ClusterAdmin(options).ask("dropBucket", { name, lookUp: true });
     const bucket = found.bucket!;
     if (!yes && (await answerTo(terminal, `${effect}. Type its name to go on: `)) !== name) {
       throw new CliError("usage", `that is not "${name}": nothing was dropped`);

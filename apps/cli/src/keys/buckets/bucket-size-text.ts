@@ -1,7 +1,7 @@
 import type { BucketSize } from "@coterie/wire";
 import { bytesToText, countToText, quantityToText } from "../../shared/output/table.ts";
 
-// The size of a bucket is undefined if no owner could tell it, for example because all run an older release.
+// The size of a bucket is undefined if no owner could tell it.
 
 export function sizeToJson(size: BucketSize | undefined) {
   if (size === undefined) return {};

@@ -5,7 +5,6 @@ import type { IndexState } from "@coterie/wire";
 import { CliError } from "../../cli-error.ts";
 import { ClusterAdmin } from "../../shared/connection/cluster-admin.ts";
 import { addClusterOptions, type ClusterOptions } from "../../shared/connection/cluster-options.ts";
-import { onNewNodes } from "../../shared/connection/older-nodes.ts";
 import { ifAnswered } from "../../shared/connection/passing-errors.ts";
 import { bucketToJson, indexToText, indexWarnings } from "../../shared/output/bucket-text.ts";
 import { note, print, printJson, type Terminal } from "../../shared/output/terminal.ts";
@@ -67,9 +66,9 @@ async function alter(
     dropIndexes?: string[];
   },
 ) {
-  const { bucket, unheard, unchanged } = await onNewNodes(
-    () => new ClusterAdmin(options).command("alterBucket", request),
-    "keep an index",
+  const { bucket, unheard, unchanged } = await new ClusterAdmin(options).command(
+    "alterBucket",
+    request,
   );
   if (unheard.length > 0) {
     const warning = `warning: ${nodesInWords(unheard)} did not confirm, and will hear of it from other nodes`;

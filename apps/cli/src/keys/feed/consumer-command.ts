@@ -1,12 +1,6 @@
 import { type Command, Option } from "@commander-js/extra-typings";
-import { CoterieError, type Store } from "@coterie/client";
-import {
-  CONSUMER_LOCK_PREFIX,
-  LEASE_BUCKETS,
-  PLACE_SUFFIX,
-  type Place,
-  taskOf,
-} from "@coterie/wire";
+import type { Store } from "@coterie/client";
+import { type Place, taskOf } from "@coterie/wire";
 import { CliError } from "../../cli-error.ts";
 import {
   CONSUMER_COLUMNS,
@@ -19,20 +13,17 @@ import { ClusterAdmin } from "../../shared/connection/cluster-admin.ts";
 import { addClusterOptions, type ClusterOptions } from "../../shared/connection/cluster-options.ts";
 import { commandToPaste } from "../../shared/connection/command-to-paste.ts";
 import { groupOption } from "../../shared/connection/group-option.ts";
-import { onNewNodes } from "../../shared/connection/older-nodes.ts";
 import { withStore } from "../../shared/connection/with-store.ts";
 import { answerTo } from "../../shared/input/answer-to.ts";
 import { flagWords } from "../../shared/input/flag-words.ts";
 import type { OptionsOf } from "../../shared/input/option-types.ts";
 import { keyToJson } from "../../shared/output/key-value-text.ts";
 import { table } from "../../shared/output/table.ts";
-import { colors, note, print, printJson, type Terminal } from "../../shared/output/terminal.ts";
+import { colors, print, printJson, type Terminal } from "../../shared/output/terminal.ts";
 import { visible } from "../../shared/output/visible.ts";
 import { SavedConsumer } from "./saved-consumer.ts";
 
 const TIMEOUT_MS = 30_000;
-/** The search for consumers that have not announced themselves gets this share of the time. */
-const SEARCH_SHARE = 0.1;
 /** A healthy consumer is at some key too. A key that has not failed can be skipped only after this time. */
 const HANGING_MS = 10_000;
 
@@ -119,10 +110,9 @@ async function listConsumers(
   bucket: string | undefined,
   options: ClusterOptions,
 ): Promise<void> {
-  const locks = await withStore(options, (store) => unannounced(terminal, store, options));
-  const { consumers: all, whyIncomplete } = await onNewNodes(
-    () => new ClusterAdmin(options).ask("listConsumers", { locks }),
-    "list consumers",
+  const { consumers: all, whyIncomplete } = await new ClusterAdmin(options).ask(
+    "listConsumers",
+    {},
   );
   const consumers = all.filter((each) => each.bucket === (bucket ?? each.bucket));
   if (options.json) printJson(terminal, { consumers: consumers.map(consumerToJson) });
@@ -141,30 +131,6 @@ async function listConsumers(
   }
   if (whyIncomplete !== "")
     throw new CliError("unavailable", `consumers may be missing: ${whyIncomplete}`);
-}
-
-/** Finds the locks of consumers that only release 0.6.0 has run. Nodes must look at all linearizable keys for that. */
-async function unannounced(
-  terminal: Terminal,
-  store: Store,
-  { timeoutMs }: ClusterOptions,
-): Promise<string[]> {
-  if (!(await store.buckets()).some(({ name }) => name === LEASE_BUCKETS.locks)) return [];
-  const signal = AbortSignal.timeout(Math.ceil(SEARCH_SHARE * timeoutMs));
-  const keys = store.rawBucket(LEASE_BUCKETS.locks).keys({ prefix: CONSUMER_LOCK_PREFIX, signal });
-  const found: string[] = [];
-  const announced = new Set<string>();
-  try {
-    for await (const { key, group } of keys) {
-      if (group !== undefined) announced.add(key);
-      else if (key.endsWith(PLACE_SUFFIX)) found.push(key.slice(0, -PLACE_SUFFIX.length));
-    }
-  } catch (error) {
-    if (!(error instanceof CoterieError && (signal.aborted || error.retryable))) throw error;
-    const why = signal.aborted ? "a higher --timeout-ms gives it more time" : error.message;
-    note(terminal, `the search for consumers of release 0.6.0 has not finished: ${why}`);
-  }
-  return found.filter((lock) => !announced.has(lock));
 }
 
 function planSkip(consumer: SavedConsumer, place: Place): Plan {

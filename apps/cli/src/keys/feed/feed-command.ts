@@ -9,7 +9,6 @@ import { exportLine } from "../../import-export/record.ts";
 import { cliErrorOf } from "../../shared/connection/client-error.ts";
 import { ClusterAdmin } from "../../shared/connection/cluster-admin.ts";
 import { addClusterOptions, type ClusterOptions } from "../../shared/connection/cluster-options.ts";
-import { onNewNodes } from "../../shared/connection/older-nodes.ts";
 import { withExistingBucket } from "../../shared/connection/with-store.ts";
 import { notEmpty } from "../../shared/input/not-empty.ts";
 import type { OptionsOf } from "../../shared/input/option-types.ts";
@@ -105,10 +104,7 @@ async function setFeed(
   keepMsAsked = 0,
 ): Promise<void> {
   const request = { bucket, enabled, keepMs: keepMsAsked };
-  const { keepMs, changed, unheard } = await onNewNodes(
-    () => new ClusterAdmin(options).command("setFeed", request),
-    "keep a feed",
-  );
+  const { keepMs, changed, unheard } = await new ClusterAdmin(options).command("setFeed", request);
   const state = enabled ? `a feed that keeps changes for ${ttlToText(keepMs)}` : "no feed";
   if (options.json) printJson(terminal, { bucket, enabled, keepMs, changed, unheard });
   else print(terminal, `${bucket} has ${state}${changed ? " now" : ", as before"}`);

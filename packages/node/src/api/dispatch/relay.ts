@@ -143,9 +143,7 @@ export class Relay {
       const code = asked.type === "lost" ? Error_Code.IN_DOUBT : Error_Code.UNAVAILABLE;
       return this.#ownAnswer(failure(code, `node ${self} has asked node ${to}: ${asked.reason}`));
     }
-    if (asked.value.code !== Error_Code.INVALID) return this.#ownAnswer(asked.value);
-    const why = `node ${to} runs a release before 0.5.0, and answers this call only at its own address: upgrade it, or make that address reachable`;
-    return this.#ownAnswer(failure(Error_Code.UNAVAILABLE, why));
+    return this.#ownAnswer(asked.value);
   }
 
   #ownAnswer(answer: Failure): Relayed {

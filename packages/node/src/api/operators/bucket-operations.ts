@@ -1,5 +1,5 @@
 import type { NodeId } from "@coterie/core";
-import { LEVEL_OF, nodesInWords } from "@coterie/core";
+import { nodesInWords } from "@coterie/core";
 import { oldAndNewOwners } from "@coterie/hash-ring";
 import {
   type AlterBucketRequest,
@@ -12,7 +12,6 @@ import {
   DropBucketResponseSchema,
   Error_Code,
   type GetStatusResponse,
-  RELEASED_WORDS,
   type SetFeedRequest,
   type SetFeedResponse,
   type Bucket as WireBucket,
@@ -33,7 +32,6 @@ import {
   withIndexChange,
 } from "../../cluster/buckets/index-definitions.ts";
 import type { Core } from "../../cluster/core/core.ts";
-import { whyNotFinalized } from "../../cluster/peers/feature-levels.ts";
 import { type SetFeedParts, setFeed, unchangedFeed } from "../../features/feed/set-feed.ts";
 import type { LinearizableBuckets } from "../../linearizable/linearizable-buckets.ts";
 import { bucketToWire, droppedBucket, whyInvalidBucketName } from "../../local/wire/bucket.ts";
@@ -172,11 +170,9 @@ export class BucketOperations {
 
   /** The bucket as a majority of the owners knows it. Undefined if there is none. */
   async #find(name: string, what: string): Promise<WireBucket | Failure | undefined> {
-    const { cluster, readiness, buckets, bucketFinder, linearizableBuckets } = this.#parts;
+    const { readiness, buckets, bucketFinder, linearizableBuckets } = this.#parts;
     if (readiness.refusal) return readiness.refusal;
-    const why =
-      whyInvalidBucketName(name) ??
-      whyNotFinalized(cluster.ring.record, what, LEVEL_OF.bucketChanges);
+    const why = whyInvalidBucketName(name);
     if (why !== undefined) return failure(Error_Code.INVALID, why);
     let isCertain = false;
     for (let times = 0; times < ASKINGS && !isCertain; times++)
@@ -270,7 +266,7 @@ function whyInvalid(bucket: WireBucket, request: AlterBucketRequest): string | u
     return `bucket "${name}" is linearizable, and has nothing to change but its indexes: its calls always need a majority, and each put says when its value expires`;
   }
   if (!namesNumbers(request) && !namesIndexes)
-    return `${RELEASED_WORDS.nothingToChange}: name r, w, a time to live or an index`;
+    return "nothing to change: name r, w, a time to live or an index";
   for (const [field, value = 1] of Object.entries({ r, w })) {
     if (value < 1 || value > n)
       return `${field}=${value} is outside 1 to ${n}: bucket "${name}" has n=${n}`;

@@ -1,30 +1,18 @@
 import { create, type IndexState, IndexStateSchema } from "@coterie/wire";
 import { indexesOf, type NamedIndex } from "../../cluster/buckets/index-definitions.ts";
-import type { Core } from "../../cluster/core/core.ts";
 import type { IndexStepParts } from "../../requests/queries/index-step.ts";
-import {
-  bucketNamed,
-  holdsFirstFormat,
-  presentFormat,
-  type QueriedBucketParts,
-} from "../../requests/queries/queried-bucket.ts";
+import { bucketNamed, type QueriedBucketParts } from "../../requests/queries/queried-bucket.ts";
 import { surveyIndex } from "../../requests/queries/survey-index.ts";
 
-export type IndexStatesParts = IndexStepParts & QueriedBucketParts & Pick<Core, "store">;
+export type IndexStatesParts = IndexStepParts & QueriedBucketParts;
 
 /** How far the owners of all regions have built each index of a bucket. */
 export async function indexStates(parts: IndexStatesParts, name: string): Promise<IndexState[]> {
   const bucket = bucketNamed(parts, name);
   if (bucket === undefined) return [];
   const stateOf = async (index: NamedIndex): Promise<IndexState> => {
-    const format = presentFormat(parts);
-    const isRebuilt = format !== undefined && holdsFirstFormat(parts, bucket, index);
-    const [{ replies, isReady, copies }, old] = await Promise.all([
-      surveyIndex(parts, bucket, index, format),
-      isRebuilt ? surveyIndex(parts, bucket, index, undefined) : undefined,
-    ]);
-    const ready = isReady || old?.isReady === true;
-    const state = create(IndexStateSchema, { name: index.name, ready });
+    const { replies, isReady, copies } = await surveyIndex(parts, bucket, index);
+    const state = create(IndexStateSchema, { name: index.name, ready: isReady });
     for (const node of [...replies.keys()].sort()) {
       const reply = replies.get(node)!;
       if (typeof reply === "string") state.unheard.push(node);

@@ -60,7 +60,6 @@ import { describeBucket } from "../../cluster/buckets/feed-of-bucket.ts";
 import type { CoreWith } from "../../cluster/core/core.ts";
 import { askPeer } from "../../cluster/peers/ask-peer.ts";
 import { couldRegroup } from "../../cluster/peers/cells.ts";
-import { whyNoGroups } from "../../cluster/peers/feature-levels.ts";
 import type { NodeStart } from "../../cluster/start/node-start.ts";
 import type { ClusterBackup } from "../../features/backup/backup-feature.ts";
 import type { BackupChanges } from "../../features/backup/follow/backup-changes.ts";
@@ -150,6 +149,7 @@ export class OperatorService {
     withinMs: number,
   ): Promise<FoundClusterResponse | Failure> {
     const owners = named.map(({ id, weight, zone, region, cell }) => ({
+      // The command of release 0.9.0 sends the cell and the region in the id too.
       id: id.replace(`${cell ? `/${cell}` : ""}${region === undefined ? "" : `@${region}`}`, ""),
       weight: weight || 1,
       zone,
@@ -253,9 +253,6 @@ export class OperatorService {
     const { refusal } = this.#parts.readiness;
     if (refusal !== undefined) return refusal;
     const linearizable = this.#parts.linearizableBuckets.describe(name);
-    const whyNoGroup =
-      group && whyNoGroups(this.#parts.cluster.ring.record, linearizable !== undefined);
-    if (whyNoGroup !== undefined) return failure(Error_Code.INVALID, whyNoGroup);
     if (linearizable !== undefined)
       return explainLinearizableKey(this.#parts, linearizable, key, group);
     const bucket = this.#parts.buckets.get(name);

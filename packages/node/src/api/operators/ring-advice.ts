@@ -4,13 +4,7 @@ import { nodesInWords } from "@coterie/core";
 import { oldAndNewOwners } from "@coterie/hash-ring";
 import type { RingReports } from "@coterie/rebalance";
 import { wayOut } from "@coterie/rebalance";
-import {
-  isRecoveryStuck,
-  type NodeStatus,
-  RELEASED_WORDS,
-  type RingAdvice,
-  RingAdviceSchema,
-} from "@coterie/wire";
+import { type NodeStatus, type RingAdvice, RingAdviceSchema } from "@coterie/wire";
 import { replicationFactorsOf } from "../../cluster/buckets/bucket-rules.ts";
 import type { Core } from "../../cluster/core/core.ts";
 import { bucketsAtRisk } from "./buckets-at-risk.ts";
@@ -35,7 +29,7 @@ export async function ringAdvice(
   const recovering = nodes.filter(
     ({ id, recoveringPartitions }) => recoveringPartitions > 0 && ring.isOldOrNewOwner(id),
   );
-  const isStuck = recovering.some(isRecoveryStuck);
+  const isStuck = recovering.some(({ recoveryStuck }) => recoveryStuck);
   const withoutData = [...new Set([...lost, ...recovering.map(({ id }) => id)])].sort();
   const visible = [...buckets.list(), ...(ring.record.linearizable ?? [])].filter(({ name }) =>
     maySee(name),
@@ -47,7 +41,7 @@ export async function ringAdvice(
   // This comes first, because gossip calls such an owner alive whenever it reaches this node.
   const unnamed = lost.filter((id) => peers.nameFaultOf(id) !== undefined);
   if (unnamed.length > 0) {
-    const text = `${nodesInWords(unnamed)} may be running: ${peers.nameFaultOf(unnamed[0]!)}. Repair DNS on the node that has answered, and ${RELEASED_WORDS.undecided}.`;
+    const text = `${nodesInWords(unnamed)} may be running: ${peers.nameFaultOf(unnamed[0]!)}. Repair DNS on the node that has answered, and ask again.`;
     const others = lost.filter((id) => !unnamed.includes(id));
     return create(RingAdviceSchema, { lost: others, withoutData, atRisk, text, undecided: true });
   }

@@ -2,7 +2,6 @@ import type { NodeId } from "@coterie/core";
 import { parseRowKey, partitionOfRow } from "@coterie/shard-engine";
 import {
   create,
-  Error_Code,
   type GetTopResponse,
   GetTopResponseSchema,
   type ReadTrafficResult,
@@ -63,8 +62,7 @@ async function ask(
   const call = create(ReadTrafficSchema, { period });
   const asked = await askPeer(peers, id, "traffic", call, ASK_TIMEOUT_MS);
   if (asked.type === "answer") return asked.value;
-  if (asked.type !== "error") return `it does not answer (${asked.reason})`;
-  return asked.value.code === Error_Code.INVALID ? "it runs a release before 0.3.0" : asked.reason;
+  return asked.type === "error" ? asked.reason : `it does not answer (${asked.reason})`;
 }
 
 export function topLists(

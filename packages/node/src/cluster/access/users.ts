@@ -1,13 +1,6 @@
 import { create, equals, fromBinary, toBinary } from "@bufbuild/protobuf";
-import { ByteWriter, bytesEqual, isNodeId, type NodeId, nodesInWords } from "@coterie/core";
-import {
-  Error_Code,
-  RELEASED_WORDS,
-  type User,
-  UserSchema,
-  type UserSync,
-  UserSyncSchema,
-} from "@coterie/wire";
+import { ByteWriter, bytesEqual, isNodeId, type NodeId } from "@coterie/core";
+import { Error_Code, type User, UserSchema, type UserSync, UserSyncSchema } from "@coterie/wire";
 import type { NodeStore } from "../../local/storage/node-store.ts";
 import { StoreFailure } from "../../local/storage/store-failure.ts";
 import { type Failure, failure } from "../../local/wire/failure.ts";
@@ -47,8 +40,6 @@ export class Users {
   readonly #heard: Set<NodeId>;
   /** Users whose definition is not on disk yet. */
   readonly #unkept = new Set<string>();
-  /** The nodes whose last answer came from a release without revocations. */
-  readonly #outdated = new Set<NodeId>();
   #digest: Uint8Array | undefined;
 
   constructor(parts: UsersParts) {
@@ -124,14 +115,8 @@ export class Users {
         `"${certificate.slice(0, 80)}" names no certificate: ${form}`,
       );
     }
-    const outdated = [...(await this.#tellAll([]))].filter((id) => this.#outdated.has(id));
-    if (outdated.length > 0) {
-      return failure(
-        Error_Code.INVALID,
-        `an ${RELEASED_WORDS.olderNode} cannot revoke certificates: upgrade ${nodesInWords(outdated)} first`,
-        { reason: "OLDER_NODE" },
-      );
-    }
+    // Another node may know the revocation that is to be taken back.
+    if (undo) await this.#tellAll([]);
     if (undo && !this.#users.has(name)) {
       return failure(Error_Code.INVALID, `${name} is not revoked: see \`coterie user list\``);
     }
@@ -176,7 +161,6 @@ export class Users {
   /** Forgets what is known of a node that is no member any more. */
   forgetPeer(peer: NodeId): void {
     this.#heard.delete(peer);
-    this.#outdated.delete(peer);
   }
 
   /** Answers another node's `exchangeWith`. */
@@ -192,8 +176,6 @@ export class Users {
     if (asked.type !== "answer") return false;
     await this.learn(asked.value.users);
     this.#heard.add(peer);
-    if (asked.value.knowsRevocations) this.#outdated.delete(peer);
-    else this.#outdated.add(peer);
     return true;
   }
 

@@ -1,10 +1,9 @@
-import { LEVEL_OF, type NodeId, sleep, type Timers } from "@coterie/core";
+import { type NodeId, sleep, type Timers } from "@coterie/core";
 import { whyTooFewOwners } from "@coterie/hash-ring/internal";
 import type { Bucket } from "@coterie/quorum";
 import { Error_Code, type Bucket as WireBucket } from "@coterie/wire";
 import { droppedBucket } from "../../local/wire/bucket.ts";
 import { type Failure, failure } from "../../local/wire/failure.ts";
-import { whyNotFinalized } from "../peers/feature-levels.ts";
 import type { InstalledRing } from "../ring/installed/installed-ring.ts";
 import type { RingRegisterClient } from "../ring/register/ring-register-client.ts";
 import { type BucketCreator, noMajority } from "./bucket-creator.ts";
@@ -123,8 +122,6 @@ export class BucketFinder {
     const { buckets, ownerInquiry, replicasDefault } = this.#parts;
     const definition = definitionFromWire({ ...asked, unchosen: 0 }, replicasDefault);
     if (typeof definition === "string") return failure(Error_Code.INVALID, definition);
-    const early = this.#whyTooEarly(definition);
-    if (early !== undefined) return failure(Error_Code.INVALID, early);
     const { name } = definition;
     if (this.#isLinearizable(name)) return takenByLinearizable(name);
     // This node may have missed a creation or a drop. Without a majority, it stores no vote either.
@@ -170,15 +167,6 @@ export class BucketFinder {
       why &&
       `bucket "${name}" would have N copies in each region, but ${why}: choose a smaller N, or add nodes`
     );
-  }
-
-  /** Why the bucket must wait until an upgrade of the cluster is finalized. Undefined if it need not. */
-  #whyTooEarly({ name, mode, ttlMs }: Definition): string | undefined {
-    if (mode !== "types") return undefined;
-    const record = this.#parts.installedRing.ring?.record;
-    if (ttlMs !== undefined)
-      return whyNotFinalized(record, "a time to live for data types", LEVEL_OF.expiringDataTypes);
-    return whyNotFinalized(record, `bucket "${name}"`, LEVEL_OF.dataTypes);
   }
 }
 

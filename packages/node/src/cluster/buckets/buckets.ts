@@ -376,9 +376,7 @@ export class Buckets {
       return this.#sync({ ...about, digest: this.digest, slices });
     }
     const wanted = wantedSlices.length > 0 ? this.#slices.namesIn(wantedSlices) : names;
-    // A node before release 0.9.0 sends its whole catalog, and names nothing.
-    const isAll = names.length + wantedSlices.length === 0;
-    return this.#sync(about, this.#lackingIn(theirs, isAll ? this.#catalog.names() : wanted));
+    return this.#sync(about, this.#lackingIn(theirs, wanted));
   }
 
   /** Forgets what is known of a node that is no member any more. */
@@ -438,7 +436,6 @@ export class Buckets {
   async exchangeAll(ask: AskForBuckets): Promise<boolean> {
     const first = await ask(this.#sync({ digest: this.digest }), false);
     if (first === undefined) return false;
-    if (first.digest === undefined) return this.#complete(ask, first, this.#catalog.names());
     await this.#take(first);
     // The slices are missing if the digests were equal, and this node's may have changed since.
     const isSame = first.digest !== 0 && first.slices.length === 0;

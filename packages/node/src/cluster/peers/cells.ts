@@ -1,5 +1,4 @@
 import type { NodeId } from "@coterie/core";
-import { LEVEL_OF } from "@coterie/core";
 import type { Owner, RingRecord } from "@coterie/hash-ring";
 import { cellsOf, isSoundCell, ownersIn, regionsOf } from "@coterie/hash-ring/internal";
 
@@ -24,11 +23,8 @@ export function mostInOneCell(owners: readonly Owner[], nodes: readonly NodeId[]
 }
 
 /** Whether some region has no cell, although it could begin to form two now. */
-export function couldRegroup(
-  { owners, phase, featureLevel = 1 }: RingRecord,
-  defaultN: number,
-): boolean {
-  if (phase !== "stable" || featureLevel < LEVEL_OF.cells) return false;
+export function couldRegroup({ owners, phase }: RingRecord, defaultN: number): boolean {
+  if (phase !== "stable") return false;
   return regionsOf(owners)
     .map((region) => ownersIn(owners, region))
     .some((all) => all.length >= 2 * Math.max(3, defaultN) && !all.some(({ cell }) => cell));

@@ -69,10 +69,8 @@ export class ClockCheck {
     this.#clock = parts.clock;
   }
 
-  /** A peer's clock showed `toldMs` since the question left, at `sentMs` (monotonic) and `sentWallMs`. */
-  hear(peer: NodeId, toldMs: number, sentMs: number, sentWallMs = this.#clock.nowMs()): void {
-    // Release 0.1.0 tells no time. Such a peer counts as agreeing, or no value would expire until it is upgraded.
-    const wallMs = toldMs === 0 ? this.#clock.nowMs() : toldMs;
+  /** A peer's clock showed `wallMs` since the question left, at `sentMs` (monotonic) and `sentWallMs`. */
+  hear(peer: NodeId, wallMs: number, sentMs: number, sentWallMs = this.#clock.nowMs()): void {
     const atMs = this.#clock.monotonicMs();
     const ownMs = sentWallMs - sentMs;
     const reading = { lowMs: wallMs - atMs, highMs: wallMs - sentMs, atMs, ownMs };

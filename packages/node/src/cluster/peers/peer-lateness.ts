@@ -66,7 +66,6 @@ export class PeerLateness implements Lateness {
     const member = this.#judge.add({
       region: () => regionOf(id),
       distanceMs: () => (regionOf(id) === regionOf(this.#self) ? 0 : roundTripMs(id)),
-      // A node of an earlier release refuses the call, and that is an answer too.
       probe: async (timeoutMs) => (await link.call(PROBE, timeoutMs, true)).type === "reply",
       largeBytes: () => link.largeBytes,
       movesUntilMs: () => link.movesUntilMs,

@@ -24,8 +24,8 @@ export class EmptyPartitions {
   }
 
   /**
-   * Finds the partitions of which the node has nothing and lacks nothing: see `NodeStore.emptyPartitions`. A node of
-   * an older release names none. Undefined if the node does not answer.
+   * Finds the partitions of which the node has nothing and lacks nothing: see `NodeStore.emptyPartitions`.
+   * Undefined if the node does not answer.
    */
   async at(
     node: NodeId,

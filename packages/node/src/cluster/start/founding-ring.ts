@@ -30,7 +30,7 @@ export function withFirstCells(
   defaultN: number,
 ): RingRecord {
   const choice = ring.owners.some(({ cell }) => cell !== undefined) ? "named" : "chosen";
-  const owners = withCells({ ...ring, featureLevel, owners: [] }, ring.owners, choice, defaultN);
+  const owners = withCells({ ...ring, owners: [] }, ring.owners, choice, defaultN);
   if (typeof owners !== "string") return { ...ring, featureLevel, owners };
   throw new StartRefused(`no ring can be built of these owners: ${owners}`);
 }

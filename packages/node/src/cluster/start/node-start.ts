@@ -1,7 +1,7 @@
 // The start of a node: how it founds a cluster, joins one, or comes back to its own.
 
 import { founders } from "@coterie/caspaxos";
-import { assert, LEVEL_OF, type NodeId, randomBytes, sleep, toHex } from "@coterie/core";
+import { assert, type NodeId, randomBytes, sleep, toHex } from "@coterie/core";
 import { oldAndNewOwners, type RingRecord } from "@coterie/hash-ring";
 import { hasSeveralRegions } from "@coterie/hash-ring/internal";
 import { STEPS_UNHEARD } from "@coterie/rebalance";
@@ -11,7 +11,7 @@ import { StartRefused } from "../../local/storage/node-facts.ts";
 import { decodeRingRegisterState } from "../../local/storage/ring-register-state.ts";
 import { definitionsFromWire } from "../buckets/bucket-definition.ts";
 import type { CoreWith } from "../core/core.ts";
-import { featureLevelKnownBy, releaseOf } from "../peers/feature-levels.ts";
+import { featureLevelKnownBy } from "../peers/feature-levels.ts";
 import { isDenial } from "../peers/greeting.ts";
 import { FAR_HANDSHAKE_MS } from "../peers/peers.ts";
 import { askForObjection } from "./ask-for-objection.ts";
@@ -347,16 +347,6 @@ export class NodeStart {
       this.#parts.defaultN,
     );
     const featureLevel = Math.min(cluster.featureLevel, ...present.map(featureLevelKnownBy));
-    for (const [field, level] of [
-      ["region", LEVEL_OF.regions],
-      ["cell", LEVEL_OF.cells],
-    ] as const) {
-      if (featureLevel >= level || ring.owners.every((each) => each[field] === undefined)) continue;
-      const older = present.find((hello) => featureLevelKnownBy(hello) < level)?.nodeId ?? founder;
-      throw new StartRefused(
-        `${field}s need release ${releaseOf(level)} on all nodes, and ${older} has an older one`,
-      );
-    }
     const record = withFirstCells(ring, featureLevel, this.#parts.defaultN);
     this.#firstOwners = oldAndNewOwners(ring).filter((each) => firstOwners.includes(each));
     const id = randomBytes(random, 16);

@@ -14,7 +14,6 @@ import {
   PLACE_SUFFIX,
 } from "@coterie/wire";
 import type { CoreWith } from "../../cluster/core/core.ts";
-import { whyNoGroups } from "../../cluster/peers/feature-levels.ts";
 import type { LinearizableFeature } from "../../linearizable/linearizable-feature.ts";
 import { withinTime } from "../../local/background/within-time.ts";
 import { type Failure, failure, isFailure } from "../../local/wire/failure.ts";
@@ -137,9 +136,7 @@ export class ConsumerSurvey {
   }
 
   async #announced(bucket: LinearizableBucket): Promise<string[] | Failure> {
-    const { cluster } = this.#parts;
     const locks: string[] = [];
-    if (whyNoGroups(cluster.ring.record, true) !== undefined) return locks;
     const request = create(GetRangeRequestSchema, {
       bucket: bucket.name,
       group: encodeUtf8(CONSUMERS_GROUP),

@@ -1,5 +1,5 @@
 import { majorityOf } from "@coterie/caspaxos";
-import { bytesEqual, LEVEL_OF, nodesInWords } from "@coterie/core";
+import { bytesEqual, nodesInWords } from "@coterie/core";
 import { oldAndNewOwners, type RingRecord, RingView } from "@coterie/hash-ring";
 import type { Bucket } from "@coterie/quorum";
 import { mayHaveExpired } from "@coterie/quorum/internal";
@@ -14,7 +14,6 @@ import {
 import { feedOfBucket } from "../../cluster/buckets/feed-of-bucket.ts";
 import type { CoreWith } from "../../cluster/core/core.ts";
 import type { LongPoll } from "../../cluster/overload/long-polls.ts";
-import { whyNotFinalized } from "../../cluster/peers/feature-levels.ts";
 import { requestRegion } from "../../cluster/peers/request-region.ts";
 import type { LinearizableBuckets } from "../../linearizable/linearizable-buckets.ts";
 import { withinTime } from "../../local/background/within-time.ts";
@@ -155,10 +154,7 @@ export class FeedReader {
     if (target === undefined) {
       if (!isCertain) return notKnownHere(name);
       const sentence = `bucket "${name}" has no feed: run "coterie feed enable ${name}" first`;
-      return failure(
-        Error_Code.INVALID,
-        whyNotFinalized(cluster.ring.record, "a feed", LEVEL_OF.feeds) ?? sentence,
-      );
+      return failure(Error_Code.INVALID, sentence);
     }
     const { record, feed, bucket } = target;
     const identity = {

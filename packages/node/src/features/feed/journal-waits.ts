@@ -92,7 +92,7 @@ export class JournalWaits {
       ? undefined
       : await askPeer(peers, owner, "awaitChange", call, TIMEOUT_MS);
     if (asked?.type === "answer") return asked.value.changed;
-    // An owner that is full, or of an older release, refuses at once. Then the consumers poll.
+    // An owner that is full refuses at once. Then the consumers poll.
     const cannotWait = asked?.type === "error" && asked.value.code !== Error_Code.NOT_READY;
     if (cannotWait || journal.journals.length > 0) return true;
     await sleep(timers, lookMs(feed));

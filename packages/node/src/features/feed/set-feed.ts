@@ -1,11 +1,9 @@
 import type { NodeId } from "@coterie/core";
-import { LEVEL_OF } from "@coterie/core";
 import { oldAndNewOwners, type RingRecord } from "@coterie/hash-ring";
 import type { ChangeVerdict } from "@coterie/rebalance";
 import type { Feed } from "@coterie/shard-engine";
 import {
   type Bucket,
-  BucketMode,
   create,
   Error_Code,
   type SetFeedRequest,
@@ -14,7 +12,6 @@ import {
 } from "@coterie/wire";
 import { feedOfBucket } from "../../cluster/buckets/feed-of-bucket.ts";
 import type { Core } from "../../cluster/core/core.ts";
-import { whyNotFinalized } from "../../cluster/peers/feature-levels.ts";
 import { type Failure, failure, RING_CHANGING, recordFailure } from "../../local/wire/failure.ts";
 
 export type SetFeedParts = Pick<Core, "cluster" | "ringRegister" | "ringGossip" | "peers">;
@@ -31,16 +28,7 @@ export async function setFeed(
   bucket: Bucket,
   request: SetFeedRequest,
 ): Promise<SetFeedResponse | Failure> {
-  const isLinearizable = request.enabled && bucket.mode === BucketMode.LINEARIZABLE;
-  const why =
-    whyInvalid(request) ??
-    (isLinearizable
-      ? whyNotFinalized(
-          cluster.ring.record,
-          "the feed of a linearizable bucket",
-          LEVEL_OF.linearizableFeeds,
-        )
-      : undefined);
+  const why = whyInvalid(request);
   if (why !== undefined) return failure(Error_Code.INVALID, why);
   const outcome = await ringRegister.replaceRecord((record) =>
     request.enabled

@@ -1,19 +1,11 @@
 import { type IndexDefinition, identityOf } from "@coterie/shard-engine";
-import { indexesOf, type NamedIndex } from "../../cluster/buckets/index-definitions.ts";
-import type { Core } from "../../cluster/core/core.ts";
+import { indexesOf } from "../../cluster/buckets/index-definitions.ts";
+import type { Core, CoreWith } from "../../cluster/core/core.ts";
 import type { Feature } from "../../cluster/core/feature.ts";
 import { PassLoop } from "../../local/background/pass-loop.ts";
-import type { IndexStepParts } from "../../requests/queries/index-step.ts";
-import {
-  holdsFirstFormat,
-  presentFormat,
-  type QueriedBucket,
-  storedIndexOf,
-} from "../../requests/queries/queried-bucket.ts";
-import { surveyIndex } from "../../requests/queries/survey-index.ts";
+import { storedIndexOf } from "../../requests/queries/queried-bucket.ts";
 
-type Parts = IndexStepParts & Pick<Core, "cluster" | "store" | "buckets" | "isQuiet">;
-type BucketIndex = readonly [QueriedBucket, NamedIndex];
+type Parts = CoreWith<"cluster" | "store" | "buckets" | "isQuiet">;
 
 /** How soon the node sees that a shard has begun a damaged index anew, or tries a step again that has failed. */
 const IDLE_PAUSE_MS = 1_000;
@@ -68,51 +60,19 @@ class IndexMaintenance {
     return store.lastStats?.some(({ indexes }) => indexes) || this.#indexes().length > 0;
   }
 
-  #indexes(): BucketIndex[] {
+  #indexes(): IndexDefinition[] {
     const { buckets, cluster } = this.#parts;
     const { linearizable = [] } = cluster.ring.record;
     return [...buckets.list(), ...linearizable].flatMap((bucket) =>
-      indexesOf(bucket).map((index) => [bucket, index] as const),
+      indexesOf(bucket).map((index) => storedIndexOf(bucket, index)),
     );
-  }
-
-  /** The indexes that answer in the first format after an upgrade, while the second one is built beside it. */
-  #outdated(): BucketIndex[] {
-    const { lastStats } = this.#parts.store;
-    const hasAny = lastStats?.some(({ indexes }) => indexes?.some(({ format }) => !format));
-    if (!hasAny || presentFormat(this.#parts) === undefined) return [];
-    return this.#indexes().filter((each) => holdsFirstFormat(this.#parts, ...each));
-  }
-
-  #definitions(keepsOutdated: boolean): IndexDefinition[] {
-    return [
-      ...this.#indexes().map((each) => storedIndexOf(...each, presentFormat(this.#parts))),
-      ...(keepsOutdated ? this.#outdated() : []).map((each) => storedIndexOf(...each, undefined)),
-    ];
-  }
-
-  /** Drops the first format once no owner that answers is still building the second one. */
-  async #dropOutdated(): Promise<void> {
-    const outdated = this.#outdated();
-    for (const each of outdated) {
-      const { isReady, replies } = await surveyIndex(this.#parts, ...each, 2);
-      const isBuilding = [...replies.values()].some(
-        (reply) => typeof reply === "object" && reply.builtShare < 1,
-      );
-      // If all have answered and the index is not ready, the first format cannot help either.
-      const isUnsure = !isReady && [...replies.values()].some((reply) => typeof reply === "string");
-      if (isBuilding || isUnsure) return;
-    }
-    if (outdated.length === 0) return;
-    await this.#tellShards(this.#definitions(false));
-    await this.#parts.store.stats();
   }
 
   async #pass(): Promise<void> {
     const { clock, store, isQuiet } = this.#parts;
     this.#pauseMs = IDLE_PAUSE_MS;
     if (store.lastStats === undefined) await store.stats();
-    await this.#tellShards(this.#definitions(true));
+    await this.#tellShards(this.#indexes());
     // After a crash, a shard counts its rows only when it is asked. Until then it cannot tell that a bucket is new.
     if (!this.#hasAskedForCounts) await store.askEachShard("bucketCounts", () => undefined);
     this.#hasAskedForCounts = true;
@@ -124,7 +84,7 @@ class IndexMaintenance {
     );
     if (!mustRemove && !mustBuild) {
       this.#stepSize = STEP_SIZE.first;
-      return this.#dropOutdated();
+      return;
     }
     const size = Math.min(this.#stepSize, isQuiet() ? STEP_SIZE.max : STEP_SIZE.besideClients);
     const beganMs = clock.monotonicMs();

@@ -29,8 +29,9 @@ async function readIndex(store: NodeStore, request: ReadIndex): Promise<ReadInde
     view,
     expiredByMs,
   } = request;
-  const format = request.secondFormat ? 2 : undefined;
-  const index = { bucket, generation, linearizable, fields, format } as const;
+  // A node of release 0.9.0 tries the first format while an index is being built. No shard has that format.
+  if (!request.secondFormat) return create(ReadIndexResultSchema, { unbuilt: partitions });
+  const index = { bucket, generation, linearizable, fields };
   const limit = withSurplus(request.limit, 1 / store.shardCount);
   const answers = await store.scanIndex({
     epoch,

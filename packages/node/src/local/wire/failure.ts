@@ -1,12 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { EXPIRY_UNSURE } from "@coterie/quorum/internal";
-import {
-  Error_Code,
-  ErrorSchema,
-  type Error as Failure,
-  RELEASED_WORDS,
-  type Reason,
-} from "@coterie/wire";
+import { Error_Code, ErrorSchema, type Error as Failure, type Reason } from "@coterie/wire";
 
 export type { Failure };
 
@@ -36,7 +30,7 @@ export function failure(code: Error_Code, message: string, detail: FailureDetail
 }
 
 /** Refuses a change of the ring's record that needs a stable ring. */
-export const RING_CHANGING = `${RELEASED_WORDS.ringChanging}: wait for its end`;
+export const RING_CHANGING = "a ring change is in progress: wait for its end";
 
 /** The failure of a change of the ring's record. `why` comes from the ring register. */
 export function recordFailure(code: Error_Code, what: string, why: string): Failure {

@@ -5,7 +5,6 @@ import {
   type GetRangeRequest,
   type GetRequest,
   type PutRequest,
-  RELEASED_WORDS,
   Regions,
   Encoding as WireEncoding,
   Level as WireLevel,
@@ -94,7 +93,7 @@ export function whyInvalidKey(
   const badName = whyInvalidBucketName(bucket);
   if (badName !== undefined) return badName;
   const { key, group } = keyOf(fields);
-  if (key.length === 0) return RELEASED_WORDS.emptyKey;
+  if (key.length === 0) return "a key has 1 to 4096 bytes; this one is empty";
   if (key.length > KEY_BYTES_MAX) {
     return `a key has 1 to ${KEY_BYTES_MAX} bytes; this one has ${key.length}. Put what is long into the value`;
   }

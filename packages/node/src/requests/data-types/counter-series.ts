@@ -92,7 +92,7 @@ export class CounterSeries {
     const known = paths.map((path) => [
       ...(this.#tableOf(of).counters.get(of.name + path)?.series ?? []),
     ]);
-    // A node of an earlier release knows no recall. The increments make it refuse the request.
+    // An increment of 0 names each counter, and its known tallies follow.
     const changes = paths.flatMap((path, i) => [
       create(ChangeSchema, { path: JSON.parse(path), act: { case: "increment", value: 0 } }),
       ...known[i]!.map((tally) => changeOf(JSON.parse(path), tally)),

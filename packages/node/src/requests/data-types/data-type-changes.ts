@@ -25,12 +25,7 @@ import {
   type Version,
   type VersionSet,
 } from "@coterie/versions";
-import {
-  ChangeSchema,
-  RELEASED_WORDS,
-  type UpdateRequest,
-  type Change as WireChange,
-} from "@coterie/wire";
+import { ChangeSchema, type UpdateRequest, type Change as WireChange } from "@coterie/wire";
 import { TTL_MS_MAX } from "../../cluster/buckets/bucket-settings.ts";
 
 /** A change as its client means it. */
@@ -89,7 +84,7 @@ export function whyInvalidChanges(request: UpdateRequest): string | undefined {
   return undefined;
 }
 
-/** The guard is meant for nodes of release 0.2.0, which refuse a request that has it. */
+/** The SDK of release 0.9.0 sends the guard as the last change. It does nothing. */
 export function withoutGuard(changes: WireChange[]): WireChange[] {
   return changes.at(-1)?.act.case === "guard" ? changes.slice(0, -1) : changes;
 }
@@ -257,7 +252,7 @@ function intentOf({ path, act }: WireChange): Intent | Invalid {
       return { whyInvalid: "a guard must be the last change" };
     case undefined:
       return {
-        whyInvalid: `this node does not know what a change is to do: ${RELEASED_WORDS.unknownChange}`,
+        whyInvalid: "this node does not know what a change is to do: the client may be newer",
       };
   }
 }

@@ -1,6 +1,6 @@
-import { encodeUtf8, LEVEL_OF, type NodeId, sleep } from "@coterie/core";
+import { encodeUtf8, type NodeId, sleep } from "@coterie/core";
 import { requiredCount } from "@coterie/quorum";
-import { PAGE_BYTES_MAX, positionsOf, type TermRange, VIEW } from "@coterie/shard-engine";
+import { PAGE_BYTES_MAX, type TermRange, VIEW } from "@coterie/shard-engine";
 import {
   create,
   Error_Code,
@@ -14,7 +14,6 @@ import { hasFields, indexesOf, type NamedIndex } from "../../cluster/buckets/ind
 import type { Core } from "../../cluster/core/core.ts";
 import type { Origin } from "../../cluster/overload/fair-queue.ts";
 import { KEY_SLOTS, keySlotOf } from "../../cluster/overload/key-slot.ts";
-import { whyNotFinalized } from "../../cluster/peers/feature-levels.ts";
 import { withinTime } from "../../local/background/within-time.ts";
 import { droppedBucket, whyInvalidBucketName } from "../../local/wire/bucket.ts";
 import { type Failure, failure, isFailure } from "../../local/wire/failure.ts";
@@ -31,15 +30,12 @@ import {
 } from "./index-step.ts";
 import {
   bucketNamed,
-  holdsFirstFormat,
-  type IndexFormat,
   isOrdinary,
-  presentFormat,
   type QueriedBucket,
   ringOfReads,
   storedIndexOf,
 } from "./queried-bucket.ts";
-import { needsSecondFormat, startOfPage } from "./query-cursor.ts";
+import { startOfPage } from "./query-cursor.ts";
 import { QueryPage } from "./query-page.ts";
 import { type KeyCheck, readKey } from "./read-key.ts";
 
@@ -101,7 +97,7 @@ export class IndexQueries {
       const target = this.#find(request, isCertain ?? true);
       const answer = isFailure(target)
         ? target
-        : await this.#pageInAnyFormat(request, target, keySlot, deadlineMs);
+        : await this.#page(request, target, keySlot, deadlineMs);
       if (!isFailure(answer)) return answer;
       if (answer !== target) {
         // If the time runs out during a further look, the build is still the reason.
@@ -134,7 +130,7 @@ export class IndexQueries {
 
   /** The index of a query, as far as this node knows. Only if that `isCertain`, the failure is final. */
   #find(request: QueryIndexRequest, isCertain: boolean): Target | Failure {
-    const { buckets, cluster } = this.#parts;
+    const { buckets } = this.#parts;
     const { bucket: name, fields } = request;
     const bucket = bucketNamed(this.#parts, name);
     const index = bucket && indexesOf(bucket).find((each) => each.name === request.index);
@@ -143,8 +139,6 @@ export class IndexQueries {
     if (refused !== undefined) return refused;
     if (bucket && index && (fields.length === 0 || hasFields(index, fields)))
       return { bucket, index };
-    const tooEarly = whyNotFinalized(cluster.ring.record, "an index", LEVEL_OF.indexes);
-    if (tooEarly !== undefined) return failure(Error_Code.INVALID, tooEarly);
     const wanted = `index ${JSON.stringify(request.index.slice(0, 80))}`;
     if (!isCertain) {
       const sentence = `this node does not know ${wanted} of bucket "${name}", and too few owners answer to tell it: try again`;
@@ -156,28 +150,9 @@ export class IndexQueries {
     return failure(Error_Code.BUCKET_UNKNOWN, `there is no bucket "${name}", and so no ${wanted}`);
   }
 
-  /** After an upgrade, the owners change from one format to the other. This node's own shards show the likelier one. */
-  async #pageInAnyFormat(
-    request: QueryIndexRequest,
-    target: Target,
-    keySlot: number,
-    deadlineMs: number,
-  ): Promise<QueryIndexResponse | Failure> {
-    const pageIn = (format: IndexFormat): Promise<QueryIndexResponse | Failure> =>
-      this.#page(request, target, format, keySlot, deadlineMs);
-    if (needsSecondFormat(request)) return pageIn(2);
-    if (presentFormat(this.#parts) === undefined) return pageIn(undefined);
-    const isOutdated = holdsFirstFormat(this.#parts, target.bucket, target.index);
-    const page = await pageIn(isOutdated ? undefined : 2);
-    if (!isFailure(page) || page.builtShare === undefined) return page;
-    const other = await pageIn(isOutdated ? 2 : undefined);
-    return isOutdated || !isFailure(other) ? other : page;
-  }
-
   async #page(
     asked: QueryIndexRequest,
     { bucket, index }: Target,
-    format: IndexFormat,
     keySlot: number,
     deadlineMs: number,
   ): Promise<QueryIndexResponse | Failure> {
@@ -186,12 +161,12 @@ export class IndexQueries {
     const { reverse, limit = PAGE_ENTRIES.usual } = request;
     const r = requiredOf(request, bucket);
     if (typeof r === "string") return failure(Error_Code.INVALID, r);
-    const start = startOfPage(request, index, format, cluster.clusterId);
+    const start = startOfPage(request, index, cluster.clusterId);
     if (typeof start === "string") return failure(Error_Code.INVALID, start);
     const { terms, cursor } = start;
     const read = {
       name: index.name,
-      index: storedIndexOf(bucket, index, format),
+      index: storedIndexOf(bucket, index),
       n: bucket.n,
       r,
       reverse,
@@ -217,8 +192,7 @@ export class IndexQueries {
     const halfTimeMs = (clock.monotonicMs() + deadlineMs) / 2;
     const eachRegion = request.regions === Regions.EACH;
     const filling = new QueryPage({
-      range: format === undefined ? positionsOf(terms) : terms,
-      areTermsCut: format === undefined,
+      range: terms,
       reverse,
       limit,
       cursor,

@@ -177,7 +177,7 @@ export class IndexStep {
       reverse,
       limit: withSurplus(wanted, partitions.length / record.partitions),
       withSize: wanted === 0,
-      secondFormat: index.format === 2,
+      secondFormat: true,
       view,
       expiredByMs,
     };

@@ -18,7 +18,6 @@ import {
 } from "@coterie/shard-engine";
 import type { QueryIndexRequest } from "@coterie/wire";
 import type { NamedIndex } from "../../cluster/buckets/index-definitions.ts";
-import type { IndexFormat } from "./queried-bucket.ts";
 import { type QueriedTerms, termsOfQuery } from "./query-bounds.ts";
 
 /** Where a query goes on. It names no node and no ring, so every node can take it at any time. */
@@ -39,7 +38,10 @@ interface CursorScope {
   readonly terms: TermRange;
 }
 
-/** The first byte of a cursor names the format of its index. A `carried` query began in the first one. */
+/**
+ * The first byte of a cursor names the format of its index. Programs may have stored cursors of the first format, which
+ * no index has. Such a query goes on in the second format, and its cursors are then `carried`.
+ */
 const CURSOR_KIND = { first: 1, second: 2, carried: 3 } as const;
 /** A query keeps the order in which it began. One that began in the second format chooses its view. */
 const VIEWS: Readonly<Record<number, View>> = {
@@ -58,22 +60,15 @@ interface PageStart {
   encode(next: QueryCursor): Uint8Array;
 }
 
-/** Whether the query has gone on in an index of the second format. It cannot go back. */
-export function needsSecondFormat({ after }: QueryIndexRequest): boolean {
-  return after[0] === CURSOR_KIND.second || after[0] === CURSOR_KIND.carried;
-}
-
-/** Where a page begins in an index of this format, or the sentence that refuses the query. */
+/** Where a page begins, or the sentence that refuses the query. */
 export function startOfPage(
   request: QueryIndexRequest,
   index: NamedIndex,
-  format: IndexFormat,
   clusterId: Uint8Array,
 ): PageStart | string {
   const { bucket, generation, reverse, after } = request;
   const given = after[0] ?? CURSOR_KIND.second;
-  const inSecond = given === CURSOR_KIND.second ? given : CURSOR_KIND.carried;
-  const kind = format === undefined ? CURSOR_KIND.first : inSecond;
+  const kind = given === CURSOR_KIND.second ? given : CURSOR_KIND.carried;
   const terms = termsOfQuery(request, index, VIEWS[kind]);
   if (typeof terms === "string") return terms;
   const names = [bucket, generation, index.fields, reverse];
@@ -101,8 +96,7 @@ function encodeQueryCursor(
   const writer = new ByteWriter(128).uint8(kind);
   // A long text that the query has itself would only make the cursor long.
   const shared = sharedLength(edge, query.terms.from);
-  if (kind === CURSOR_KIND.first) writer.block(edge);
-  else writer.varint(shared).block(edge.subarray(shared));
+  writer.varint(shared).block(edge.subarray(shared));
   if (kind === CURSOR_KIND.carried) writer.block(cutEdge!);
   for (const fingerprint of returned) writer.varint(fingerprint);
   const body = writer.finish();

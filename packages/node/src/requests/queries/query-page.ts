@@ -1,13 +1,11 @@
-import { bytesEqual, compareBytes, type RowKey, toHex } from "@coterie/core";
+import { compareBytes, type RowKey, toHex } from "@coterie/core";
 import {
   cutTerm,
   PAGE_BYTES_MAX,
   rowOfPosition,
   sharedLength,
   successor,
-  TERM_BYTES_MAX,
   type TermRange,
-  termOfPosition,
 } from "@coterie/shard-engine";
 import type { IndexMatch } from "@coterie/wire";
 import { type Failure, isFailure } from "../../local/wire/failure.ts";
@@ -25,8 +23,6 @@ export interface ReadKey {
 export interface PageRequest {
   /** The positions of the whole query. */
   readonly range: TermRange;
-  /** The index has the first format. */
-  readonly areTermsCut: boolean;
   readonly reverse: boolean;
   readonly limit: number;
   readonly cursor: QueryCursor | undefined;
@@ -48,7 +44,6 @@ export interface Page {
 interface Found {
   readonly row: RowKey;
   readonly key: ReadKey;
-  readonly term: Uint8Array;
   readonly positions: readonly Uint8Array[];
 }
 
@@ -58,8 +53,6 @@ const KEYS_MAX = 2_000;
 const READ_BYTES_MAX = 8 * PAGE_BYTES_MAX;
 /** Keys that are read at a time. The first ones show how large they are. */
 const WAVE_KEYS = { first: 8, max: 64 };
-/** So many entries with the same cut term are sorted by their whole terms. More come in the order of their rows. */
-const TIED_MAX = 128;
 /** Keeps a cursor small enough for a URL. A key that it has forgotten can come a second time. */
 const RETURNED_MAX = 256;
 /** For the same reason, a longer edge keeps only the bytes that tell the positions on its two sides apart. */
@@ -74,7 +67,6 @@ const LONG_EDGE_BYTES = 512;
  * 3. A key with siblings has the place of the first one that is not behind the cursor. The earlier pages may not have
  *    seen the others, so only the cursor can tell that the key was returned.
  * 4. A page has each key that it has read and whose place it covers, even if it has met no entry at that place.
- * 5. In the first format, entries with the same cut term are *tied*. A page reads all of them before it returns one.
  */
 export class QueryPage {
   /** The keys that were read, and their bytes. */
@@ -88,9 +80,6 @@ export class QueryPage {
   readonly #found: Found[] = [];
   #foundBytes = 0;
   #handled: Uint8Array | undefined;
-  /** The last handled position that is not tied with one that may follow, and how many were handled since. */
-  #untied: Uint8Array | undefined;
-  #tied = 0;
 
   constructor(request: PageRequest) {
     this.#request = request;
@@ -104,28 +93,26 @@ export class QueryPage {
     let edge = cursor?.edge;
     for (let steps = 1, wanted = limit; ; steps++, wanted = Math.min(2 * wanted, KEYS_MAX)) {
       const entries = await readEntries(this.#rangeFrom(edge), wanted);
-      if (isFailure(entries)) return this.#untied ? this.#page(false) : entries;
+      if (isFailure(entries)) return this.#handled ? this.#page(false) : entries;
       const { positions, bound } = entries;
       const names = positions.map((position) => toHex(rowOfPosition(position)));
       for (const [at, position] of positions.entries()) {
         const name = names[at]!;
-        this.#approach(position);
         if (this.#isFull() || (!this.#read.has(name) && this.#isSpent()))
           return this.#page(false, position);
         if (!this.#read.has(name)) await this.#readWave(positions.slice(at), names.slice(at));
         const read = this.#read.get(name);
         if (read !== undefined && isFailure(read))
-          return this.#untied ? this.#page(false, position) : read;
+          return this.#handled ? this.#page(false, position) : read;
         if (read !== undefined && this.#order(read.positions[0]!, position) <= 0) {
           this.#found.push(read);
           this.#foundBytes += read.key.bytes;
           this.#read.set(name, undefined);
         }
-        this.#pass(position);
+        this.#handled = position;
       }
       if (bound === undefined) return this.#page(true);
-      this.#approach(bound);
-      this.#pass(bound);
+      this.#handled = bound;
       // A long edge needs the position after it.
       const mayEnd = this.#isFull() && !this.#isLong(bound);
       if (mayEnd || steps === STEPS_MAX || this.#isLate()) return this.#page(false);
@@ -133,22 +120,7 @@ export class QueryPage {
     }
   }
 
-  #approach(position: Uint8Array): void {
-    if (this.#tied === 0 || bytesEqual(termOfPosition(position), termOfPosition(this.#handled!)))
-      return;
-    this.#untied = this.#handled;
-    this.#tied = 0;
-  }
-
-  #pass(position: Uint8Array): void {
-    if (!this.#request.areTermsCut || termOfPosition(position).length < TERM_BYTES_MAX)
-      this.#untied = position;
-    else if (this.#handled === undefined || !bytesEqual(position, this.#handled)) this.#tied++;
-    this.#handled = position;
-  }
-
   #isFull(): boolean {
-    if (this.#tied > 0) return this.#tied > TIED_MAX;
     return this.#found.length >= this.#request.limit || this.#foundBytes >= PAGE_BYTES_MAX;
   }
 
@@ -159,7 +131,7 @@ export class QueryPage {
 
   /** A page does not hurry until it has got somewhere. */
   #isLate(): boolean {
-    return this.#untied !== undefined && this.#request.isLate();
+    return this.#handled !== undefined && this.#request.isLate();
   }
 
   /** Reads the next keys that are not read yet: as many as may still be needed, and as fit. */
@@ -168,12 +140,7 @@ export class QueryPage {
     const { cost } = this;
     const meanBytes = cost.keys === 0 ? keyBytes : cost.bytes / cost.keys;
     const fitting = meanBytes === 0 ? WAVE_KEYS.first : Math.ceil(PAGE_BYTES_MAX / meanBytes);
-    const needed = Math.max(
-      limit - this.#found.length,
-      cost.keys - this.#found.length,
-      this.#tied,
-      1,
-    );
+    const needed = Math.max(limit - this.#found.length, cost.keys - this.#found.length, 1);
     const count = Math.min(needed, fitting, WAVE_KEYS.max);
     const reads: Promise<void>[] = [];
     for (let at = 0; at < positions.length && reads.length < count; at++) {
@@ -193,15 +160,13 @@ export class QueryPage {
 
   /** Undefined if the key has no place in what is left of the query. */
   #placed(row: RowKey, key: ReadKey): Found | undefined {
-    const { areTermsCut, cursor } = this.#request;
-    const { edge, cutEdge } = cursor ?? {};
-    const ahead = key.terms
+    const { edge, cutEdge } = this.#request.cursor ?? {};
+    const positions = key.terms
       .filter((term) => !cutEdge || this.#isAhead(positionOf(cutTerm(term), row), cutEdge))
       .sort(this.#order)
-      .map((term) => ({ term, position: positionOf(areTermsCut ? cutTerm(term) : term, row) }))
-      .filter(({ position }) => edge === undefined || this.#isAhead(position, edge));
-    const positions = ahead.map(({ position }) => position);
-    return ahead[0] && { row, key, term: ahead[0].term, positions };
+      .map((term) => positionOf(term, row))
+      .filter((position) => edge === undefined || this.#isAhead(position, edge));
+    return positions.length === 0 ? undefined : { row, key, positions };
   }
 
   /** `following` is the first position that the page has not handled, if that is known. */
@@ -209,21 +174,20 @@ export class QueryPage {
     const { limit, cursor } = this.#request;
     const order = this.#order;
     const byPlace = (a: Found, b: Found): number => order(a.positions[0]!, b.positions[0]!);
-    const last = isAtEnd ? undefined : (this.#untied ?? this.#handled);
+    const last = isAtEnd ? undefined : this.#handled;
     const moved = [...this.#read.values()].filter(
       (read): read is Found => read !== undefined && !isFailure(read),
     );
     const all = [...this.#found, ...moved];
     const covered = all.filter(({ positions }) => !last || order(positions[0]!, last) <= 0);
-    const hasAllTied = isAtEnd || this.#untied !== undefined;
-    covered.sort((a, b) => (hasAllTied && order(a.term, b.term)) || byPlace(a, b));
+    covered.sort(byPlace);
     let bytes = 0;
     const taken = covered.filter(({ key }, i) => {
       bytes += key.bytes;
       return i === 0 || (i < limit && bytes <= 2 * PAGE_BYTES_MAX);
     });
     const matches = taken.map(({ key }) => key.match);
-    const [waiting] = covered.slice(taken.length).sort(byPlace);
+    const waiting = covered[taken.length];
     const left = moved.map(({ positions }) => positions[0]!);
     const [next] = following
       ? [following, ...left.filter((each) => order(each, last!) > 0)].sort(order)
@@ -250,8 +214,8 @@ export class QueryPage {
   }
 
   #isLong(position: Uint8Array): boolean {
-    const { areTermsCut, range } = this.#request;
-    return !areTermsCut && position.length - sharedLength(position, range.from) > LONG_EDGE_BYTES;
+    const { range } = this.#request;
+    return position.length - sharedLength(position, range.from) > LONG_EDGE_BYTES;
   }
 
   /** The shortest edge between two positions that follow each other, if one of them is long. */

@@ -2,13 +2,7 @@ import { VIEW } from "@coterie/shard-engine";
 import type { NamedIndex } from "../../cluster/buckets/index-definitions.ts";
 import type { Core } from "../../cluster/core/core.ts";
 import { IndexStep, type IndexStepParts, type Survey } from "./index-step.ts";
-import {
-  type IndexFormat,
-  isOrdinary,
-  type QueriedBucket,
-  ringOfReads,
-  storedIndexOf,
-} from "./queried-bucket.ts";
+import { isOrdinary, type QueriedBucket, ringOfReads, storedIndexOf } from "./queried-bucket.ts";
 
 const ASK_TIMEOUT_MS = 1_000;
 
@@ -17,11 +11,10 @@ export function surveyIndex(
   parts: IndexStepParts & Pick<Core, "cluster">,
   bucket: QueriedBucket,
   index: NamedIndex,
-  format: IndexFormat,
 ): Promise<Survey> {
   const read = {
     name: index.name,
-    index: storedIndexOf(bucket, index, format),
+    index: storedIndexOf(bucket, index),
     n: bucket.n,
     r: isOrdinary(bucket) ? bucket.r : undefined,
     reverse: false,

@@ -249,7 +249,7 @@ export class Watches {
       peers.lateness.unless(() => peers.canPass(primary, primaries), asking),
     );
     if (asked?.type === "answer" && asked.value.changed) wake(waiter);
-    // A primary that is down, full or of an older release answers at once. Then this becomes a poll.
+    // A primary that is down or full answers at once. Then this becomes a poll.
     const pauseMs = asked === undefined ? PAUSE_MS : POLL_MS;
     await sleep(timers, Math.max(0, askedMs + pauseMs - clock.monotonicMs()));
     waiter.relay = "none";

@@ -2,7 +2,6 @@ import {
   CLOCK_DIFFERENCE_MS_MAX,
   type Clock,
   compareTokens,
-  LEVEL_OF,
   type Token,
   xxh64,
 } from "@coterie/core";
@@ -13,7 +12,6 @@ import { replicationFactorsOf } from "../../cluster/buckets/bucket-rules.ts";
 import type { Buckets } from "../../cluster/buckets/buckets.ts";
 import type { ClockCheck } from "../../cluster/peers/clock-check.ts";
 import type { Cluster } from "../../cluster/peers/cluster.ts";
-import { featureLevelOf } from "../../cluster/peers/feature-levels.ts";
 import type { NodeStore } from "../../local/storage/node-store.ts";
 import { FirstSeenTimes } from "./first-seen-times.ts";
 
@@ -64,7 +62,7 @@ export interface DueRows {
 /** The state of a scope in which the last pass found nothing. While it stays the same, the scope is skipped. */
 interface IdleScope {
   readonly root: Token;
-  /** The actors that were living. If one has ended since, clocks can be folded. Also whether notes were looked for. */
+  /** The actors that were living. If one has ended since, clocks can be folded. */
   readonly actorsKey: string;
   /** The wall time at which the next version in the scope expires. */
   readonly expiryMs: number;
@@ -112,7 +110,7 @@ export class CollectableRowFinder {
     const { clockCheck, store, cluster } = this.#parts;
     const roots = await store.roots(cluster.ring.record.epoch, scopes);
     const nowMs = clockCheck.clusterMs;
-    const actorsKey = keyOfActors(livingActors, this.#dropsNotes);
+    const actorsKey = keyOfActors(livingActors);
     return scopes.flatMap((scope, i) => {
       const root = roots[i];
       const idle = this.#idleScopes.get(scopeKey(scope));
@@ -135,7 +133,6 @@ export class CollectableRowFinder {
     const { epoch } = cluster.ring.record;
     const key = scopeKey({ partition, n });
     const due: Candidate[] = [];
-    const dropsNotes = this.#dropsNotes;
     const found = { candidates: 0, tombstones: 0, inGrace: 0 };
     let nextExpiresAtMs = Number.POSITIVE_INFINITY;
     let from = first;
@@ -144,7 +141,7 @@ export class CollectableRowFinder {
       const page = await store.ask(question.partition, "collection", {
         ...question,
         living: livingActors,
-        notesGraceMs: livingActors && dropsNotes ? this.#graceMs : undefined,
+        notesGraceMs: livingActors && this.#graceMs,
         clusterMs: clockCheck.clusterMs,
       });
       if (page.type !== "candidates") return undefined;
@@ -171,17 +168,12 @@ export class CollectableRowFinder {
     if (isIdle)
       this.#idleScopes.set(key, {
         root,
-        actorsKey: keyOfActors(livingActors, dropsNotes),
+        actorsKey: keyOfActors(livingActors),
         expiryMs: nextExpiresAtMs,
       });
     else this.#idleScopes.delete(key);
     const { tombstones, inGrace } = found;
     return { due, tombstones, inGrace };
-  }
-
-  /** Nodes of earlier releases go on with a series whose note is gone. */
-  get #dropsNotes(): boolean {
-    return featureLevelOf(this.#parts.cluster.ring.record) >= LEVEL_OF.spentNotes;
   }
 
   /**
@@ -216,6 +208,6 @@ export function scopeKey({ partition, n }: RoundScope): string {
   return `${partition}/${n}`;
 }
 
-function keyOfActors(livingActors: readonly string[] | undefined, dropsNotes: boolean): string {
-  return `${livingActors?.toSorted()} ${dropsNotes}`;
+function keyOfActors(livingActors: readonly string[] | undefined): string {
+  return `${livingActors?.toSorted()}`;
 }

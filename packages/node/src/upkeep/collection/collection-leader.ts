@@ -1,18 +1,9 @@
-import {
-  inLanes,
-  LEVEL_OF,
-  type NodeId,
-  type RowKey,
-  randomBytes,
-  sleep,
-  toHex,
-} from "@coterie/core";
+import { inLanes, type NodeId, type RowKey, randomBytes, sleep, toHex } from "@coterie/core";
 import { type CollectableRow, partitionOfRow } from "@coterie/shard-engine";
 import { causalityOf, changedAtMs, decodeVersions, live } from "@coterie/versions";
 import { type CollectionCall, type CollectionResult, Refusal } from "@coterie/wire";
 import type { CoreWith } from "../../cluster/core/core.ts";
 import { askPeer } from "../../cluster/peers/ask-peer.ts";
-import { featureLevelOf } from "../../cluster/peers/feature-levels.ts";
 import { AS_TRANSFER } from "../../cluster/peers/transfer-window.ts";
 import { PassLoop } from "../../local/background/pass-loop.ts";
 import type { CollectionOptions } from "../../storage-node-config.ts";
@@ -140,7 +131,6 @@ export class CollectionLeader {
     }
     const outcome = await runRound({
       epoch: record.epoch,
-      hasWideNumbers: featureLevelOf(record) >= LEVEL_OF.wideRounds,
       partition,
       roundId: toHex(randomBytes(random, 8)),
       primaries: cluster.ring.allPrimaries(partition, n),

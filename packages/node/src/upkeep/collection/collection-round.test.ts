@@ -106,13 +106,11 @@ describe("a collection round", () => {
     const first = numberIn(7, 0);
     expect(numberIn(7, first)).toBe(first + 1);
     expect(numberIn(8, 0)).toBeGreaterThan(first + 10_000);
-    // An era has 32 bits.
-    expect(numberIn(2 ** 32 - 1, 0)).toBeLessThan(2 ** 31 + 2);
   });
 
-  test("takes no wide number that belongs to a later epoch, or that is not exact", () => {
+  test("takes no number that belongs to a later epoch, or that is not exact", () => {
     const after = (epoch: number, swept: number): unknown => {
-      const round = start({ epoch, hasWideNumbers: true });
+      const round = start({ epoch });
       round.receive("a", vote([true, true], { swept }));
       return round.receive("b", vote([true, true]))[0] ?? round.outcome;
     };

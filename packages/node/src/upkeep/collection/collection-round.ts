@@ -71,8 +71,6 @@ export interface RoundOptions<Row> {
   readonly owners: readonly NodeId[];
   /** The epoch of that stable ring. With the default 0, rounds of different rings share one sequence of numbers. */
   readonly epoch?: number;
-  /** Whether all nodes take round numbers of 53 bits. By default the numbers have 32 bits. */
-  readonly hasWideNumbers?: boolean;
   /** The rows to collect, as the leader has them. */
   readonly rows: readonly Row[];
   /** The highest round that some node is known to have been swept for. The new round gets a higher number. */
@@ -198,11 +196,11 @@ export class CollectionRound<Row> {
 
   /** Gives the round a number above all earlier ones, and sweeps all owners. */
   #beginSweep(): RoundMessage<Row>[] {
-    const { primaries, owners, epoch = 0, hasWideNumbers = false, sweptBefore } = this.#options;
-    const before = lastRoundBeforeEpoch(epoch, hasWideNumbers);
+    const { primaries, owners, epoch = 0, sweptBefore } = this.#options;
+    const before = lastRoundBeforeEpoch(epoch);
     this.#roundNumber = Math.max(this.#lastSwept, sweptBefore, before) + 1;
     this.#step = "sweep";
-    const reason = hasWideNumbers ? whyUnusable(this.#roundNumber, epoch) : undefined;
+    const reason = whyUnusable(this.#roundNumber, epoch);
     if (reason !== undefined) {
       this.#outcome = { type: "blocked", at: "sweep", by: [{ node: primaries[0]!, reason }] };
       return [];
@@ -230,9 +228,6 @@ export class CollectionRound<Row> {
   }
 }
 
-/** Numbers of 32 bits have ranges for only so many rounds and epochs. Later epochs share the upper half. */
-const NARROW = { rounds: 2 ** 15, epochs: 2 ** 16 };
-
 /**
  * Gives each epoch its own range of round numbers, above those of all earlier epochs. Returns the number just before
  * the range.
@@ -241,15 +236,15 @@ const NARROW = { rounds: 2 ** 15, epochs: 2 ** 16 };
  * n1 leaves the ring. If the remaining primaries continued from 7 and closed round 8, the old rows of n1 (`swept` 9)
  * would count as newer than that round.
  *
- * From epoch 1 on, wide numbers are above all narrow ones. So a cluster can change to them in any new epoch.
+ * Data of a feature level below 9 has round numbers of 32 bits. From epoch 1 on, every range is above those.
  */
-function lastRoundBeforeEpoch(epoch: number, isWide: boolean): number {
-  return isWide ? epoch * ROUNDS_PER_EPOCH : Math.min(epoch, NARROW.epochs) * NARROW.rounds;
+function lastRoundBeforeEpoch(epoch: number): number {
+  return epoch * ROUNDS_PER_EPOCH;
 }
 
-/** A wide number must be exact, and must leave the ranges of later epochs alone. */
+/** A number must be exact, and must leave the ranges of later epochs alone. */
 function whyUnusable(roundNumber: RoundNumber, epoch: number): string | undefined {
-  if (!Number.isSafeInteger(lastRoundBeforeEpoch(epoch, true))) return epochWarning(epoch);
-  if (roundNumber < lastRoundBeforeEpoch(epoch + 1, true)) return undefined;
+  if (!Number.isSafeInteger(lastRoundBeforeEpoch(epoch))) return epochWarning(epoch);
+  if (roundNumber < lastRoundBeforeEpoch(epoch + 1)) return undefined;
   return `it knows a round beyond those of epoch ${epoch}: change the ring to begin a new epoch`;
 }

@@ -1,11 +1,9 @@
 import type { NodeId } from "@coterie/core";
-import { LEVEL_OF } from "@coterie/core";
 import type { CollectableRow } from "@coterie/shard-engine";
 import { Refusal } from "@coterie/wire";
 import { bucketOfRow } from "../../cluster/buckets/bucket-of-row.ts";
 import type { CoreWith } from "../../cluster/core/core.ts";
 import { askPeer } from "../../cluster/peers/ask-peer.ts";
-import { featureLevelOf } from "../../cluster/peers/feature-levels.ts";
 import { AS_TRANSFER } from "../../cluster/peers/transfer-window.ts";
 import { PassLoop } from "../../local/background/pass-loop.ts";
 import type { CollectionOptions } from "../../storage-node-config.ts";
@@ -53,8 +51,6 @@ export class ExpiredValueRemover {
     const { cluster, readiness, self, collectionLeader } = this.#parts;
     if (readiness.whyNotReady !== undefined) return;
     const { ring } = cluster;
-    // Release 0.3.0 would extend such a tombstone in place of the value that a touch has read.
-    if (featureLevelOf(ring.record) < LEVEL_OF.expiryTombstones) return;
     const { blocked, ring_change } = collectionLeader.waiting;
     // Usually a round removes the whole row, which is less work.
     if (blocked + ring_change === 0 && ring.record.owners.every(({ id }) => this.#isUp(id))) return;

@@ -19,7 +19,6 @@ export interface RoundPlan extends RoundIdentity {
   readonly rows: readonly CollectableRow[];
   /** The highest round number known to be used. The new round gets a higher one. */
   readonly sweptBefore: number;
-  readonly hasWideNumbers?: boolean;
   /** Asks one node, or this one. A string says why there is no answer. */
   readonly ask: (to: NodeId, call: CollectionCall) => Promise<CollectionResult | string>;
   /** Called when a node refuses the sweep, with the number of the last sweep that it has answered. */

@@ -10,7 +10,6 @@ import {
   bytesEqual,
   type Clock,
   CodecError,
-  LEVEL_OF,
   type NodeId,
   type Random,
   type RowKey,
@@ -103,11 +102,7 @@ export class PeerComparison implements ComparePorts {
     return answer.type === "items" ? answer.items : undefined;
   };
 
-  /** Nodes before feature level 3 know no slices, and have no groups that would need them. */
-  slices = (): SlicePorts =>
-    (this.#parts.cluster.ring.record.featureLevel ?? 1) >= LEVEL_OF.leafSlices
-      ? this.#slices
-      : undefined;
+  slices = (): SlicePorts => this.#slices;
 
   readonly #slices: SlicePorts = {
     read: async (of, leaf, slice) => {

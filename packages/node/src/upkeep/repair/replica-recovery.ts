@@ -8,7 +8,6 @@ import type { Stuck } from "@coterie/anti-entropy/internal";
 import { layoutsOf } from "@coterie/hash-ring/internal";
 import { countToOverlapEveryQuorum, lastHintBlockers, type QuorumRules } from "@coterie/rebalance";
 import { EPOCH_OF_SKIP } from "@coterie/shard-engine";
-import { RELEASED_WORDS } from "@coterie/wire";
 import { rulesOf } from "../../cluster/buckets/bucket-rules.ts";
 import type { CoreWith } from "../../cluster/core/core.ts";
 import { recoverySources } from "../../cluster/peers/recovery-sources.ts";
@@ -111,7 +110,7 @@ export class ReplicaRecovery {
   get waitsFor(): string {
     const waitsFor = this.#waiting.blockers.join("; ");
     if (this.#waiting.stuck !== "sourceRecovers") return waitsFor;
-    return `${waitsFor}; if replicas wait for each other, see \`coterie repair ${RELEASED_WORDS.recoveryStuck}\``;
+    return `${waitsFor}; if replicas wait for each other, see \`coterie repair --accept-loss\``;
   }
 
   /** Whether the recovery may need `acceptLoss` to end. */

@@ -10,7 +10,6 @@ import {
 } from "@coterie/backup";
 import { pick, sleep } from "@coterie/core";
 import type { BackupMark } from "@coterie/wire";
-import { asksToFinalize } from "../../cluster/operator-reading.ts";
 import { MachineClock, SimulatedProcess } from "../../cluster/simulated-process.ts";
 import type { Harness } from "../harness.ts";
 import { BackupCalls, type Caller } from "./backup-calls.ts";
@@ -82,8 +81,7 @@ export class BackupMachine {
       onEvent: (event) => this.#onEvent(event),
     });
     follower.run().catch((error: Error) => {
-      // Nodes refuse a follower until their upgrade is finalized.
-      if (!isDiskError(error) && !asksToFinalize(error))
+      if (!isDiskError(error))
         harness.blame("follower", undefined, `the follower ends with ${error.message}`);
       process.after(RESTART_MS, () => this.start());
     });

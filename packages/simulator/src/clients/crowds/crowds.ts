@@ -50,10 +50,9 @@ export const crowds: OptionalWorkload = {
   stream: 137 * 2 ** 46,
   endsWithFaults: true,
   isJudgedLate: true,
-  async begin(harness, { options }) {
+  async begin(harness) {
     const { world, cluster, random } = harness;
-    // Without a finalized upgrade there is no linearizable bucket.
-    const writes = new UniqueWrites(harness, options.upgrades ? "lww" : pick(random, MODES));
+    const writes = new UniqueWrites(harness, pick(random, MODES));
     await harness.createBucket("crowd", writes.mode);
     const clients = pick(random, CLIENTS);
     const parts = { world, cluster, random, clients, region: world.geography.regions[0] };

@@ -1,4 +1,4 @@
-import { below, decodeUtf8, LEVEL_OF, pick } from "@coterie/core";
+import { below, decodeUtf8, pick } from "@coterie/core";
 import { BucketMode } from "@coterie/wire";
 import {
   type AnsweredQuery,
@@ -65,13 +65,11 @@ export const indexes: OptionalWorkload = {
 
 async function judge(harness: Harness, clients: readonly QueryClient[]): Promise<void> {
   const { world, cluster } = harness;
-  if ((cluster.ring.record.featureLevel ?? 1) < LEVEL_OF.indexes) return;
   await Promise.all(clients.map((client) => client.judge()));
   const buckets = clients.map(({ keys }) => keys.bucket);
   const fields = INDEXES.map((index) => index.fields);
   for (const { id } of cluster.ring.record.owners) {
-    const faultNow = () =>
-      faultOfEntries(cluster.node(id).disk, buckets, fields, cluster.ring.record.featureLevel!);
+    const faultNow = () => faultOfEntries(cluster.node(id).disk, buckets, fields);
     for (let { tries } = LAST_TRIES; tries > 0 && faultNow(); tries--) await world.sleep(500);
     const fault = faultNow();
     harness.blame("entries", undefined, fault && `at ${id}, ${fault}`);
@@ -84,7 +82,6 @@ class QueryClient {
   readonly #caller: WireCaller;
   readonly #times: ExpiryTimes;
   readonly #home: string | undefined;
-  readonly #beganInFirstFormat: boolean;
 
   constructor(
     harness: Harness,
@@ -98,7 +95,6 @@ class QueryClient {
     this.#harness = harness;
     this.#caller = caller;
     this.#home = home;
-    this.#beganInFirstFormat = harness.cluster.ring.record.featureLevel === LEVEL_OF.indexes;
   }
 
   /** Declares indexes, as a program does at its start. Returns whether the bucket has them. */
@@ -215,7 +211,6 @@ class QueryClient {
       isWhole = after.length === 0;
       isOnePage &&= isWhole;
     }
-    const isCut = index.name === "byNote" && this.#beganInFirstFormat;
     const expired = {
       surelyMs: this.#times.passedMs(beganMs),
       perhapsMs: this.#times.reachedMs("amid faults"),
@@ -227,7 +222,6 @@ class QueryClient {
       expired,
       isWhole,
       isOnePage,
-      isCut,
       matches,
     };
     harness.count("query", isWhole ? "ok" : "failed");

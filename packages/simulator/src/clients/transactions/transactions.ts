@@ -1,11 +1,11 @@
 import { CoterieError, type Store } from "@coterie/client/core";
-import { below, LEVEL_OF, pick } from "@coterie/core";
+import { below, pick } from "@coterie/core";
 import { LEADER_STEPS, nextSenderOf, unfinishedOn } from "../../cluster/transaction-steps.ts";
 import { keepLooking } from "../feed/expiry-causes.ts";
 import type { Harness } from "../harness.ts";
 import type { SdkProcess } from "../sdk-process.ts";
 import type { OptionalWorkload } from "../workload.ts";
-import { LEDGER, Ledger, placeOf } from "./ledger.ts";
+import { LEDGER, Ledger } from "./ledger.ts";
 import { LedgerClient } from "./ledger-client.ts";
 import { LedgerFollower } from "./ledger-follower.ts";
 
@@ -117,16 +117,10 @@ async function judge(
   for (const left of unfinishedOn(cluster.nodes)) harness.blame("intents", undefined, left);
   const insist = (key: string | undefined, fault: string, attempt: () => Promise<boolean>) =>
     harness.insist(key, fault, attempt, LAST_TRIES);
-  // Until an upgrade is finalized, there are only single keys without a group.
-  const isFinalized = (cluster.ring.record.featureLevel ?? 1) >= LEVEL_OF.transactions;
   for (const book of ledger.books) {
-    if (isFinalized) {
-      await insist(book.group, "its keys cannot be read", () => client.audit(book, book.keys));
-      await insist(book.group, "its pages cannot be read", () => client.browse(book));
-    }
-    for (const key of isFinalized ? [] : book.keys.filter((each) => !placeOf(each).group))
-      await insist(key, "it cannot be read", () => client.get(key));
+    await insist(book.group, "its keys cannot be read", () => client.audit(book, book.keys));
+    await insist(book.group, "its pages cannot be read", () => client.browse(book));
   }
-  if (isFinalized) await insist(undefined, "a consumer does not catch up", () => follower.poll());
+  await insist(undefined, "a consumer does not catch up", () => follower.poll());
   ledger.judge();
 }

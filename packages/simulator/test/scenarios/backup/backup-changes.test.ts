@@ -47,7 +47,7 @@ const ask = (via: string, fields = {}) => {
 async function begin(options: ScenarioOptions = {}, lease = 600_000, via = "n1"): Promise<void> {
   scenario = await Scenario.begin({ nodes: 3, ...options });
   [cursor, leaseMs, saved] = [new Uint8Array(), lease, new Map()];
-  if (options.featureLevel === undefined) await next(via);
+  await next(via);
 }
 afterEach(() => scenario.close());
 
@@ -237,7 +237,7 @@ it("marks go on while the follower never catches up, and each has all earlier wr
     for (let at = 0; at < 4; at++) {
       const key = `${pages} ${at}`;
       const put = { bucket: "story", key: encodeUtf8(key), value: new Uint8Array(400_000) };
-      await done(node("n1").clients.put(create(PutRequestSchema, put)));
+      await done(node("n1").clients.serve("put", create(PutRequestSchema, put)));
       acknowledgedMs.set(key, scenario.machine("n1").clock.nowMs());
     }
     await scenario.run(100);
@@ -388,11 +388,6 @@ it("a lease ends across restarts, and the lag grows until the follower is ended"
   expect(node("n2").monitoring.node().followers).toMatchObject([{ id: "f", lagMs: 0 }]);
 });
 
-it("the call is refused until the upgrade is finalized", async () => {
-  await begin({ featureLevel: 5 });
-  expect(await ask("n1")).toMatchObject({ message: expect.stringContaining("feature level 6") });
-});
-
 it("a mark does not vouch for a bucket whose last write only unread nodes have", async () => {
   await begin();
   scenario.isolate("n3");
@@ -415,7 +410,7 @@ it("a delayed mark does not vouch for a bucket that was created again behind a c
   // More than one page.
   for (const key of "abcd") {
     const put = { bucket: "story", key: encodeUtf8(key), value: new Uint8Array(600_000) };
-    expect(isFailure(await done(clients.put(create(PutRequestSchema, put))))).toBe(false);
+    expect(isFailure(await done(clients.serve("put", create(PutRequestSchema, put))))).toBe(false);
   }
   const { mark } = await next("n3");
   // The cursor keeps this time while linearizable rows delay the mark.

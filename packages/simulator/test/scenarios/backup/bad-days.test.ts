@@ -41,7 +41,7 @@ async function write(through: string, text: string, buckets = BUCKETS): Promise<
   for (const bucket of buckets) {
     for (const key of KEYS) {
       const request = { bucket, key: encodeUtf8(key), value: encodeUtf8(text) };
-      const answer = await harness.until(clients.put(create(PutRequestSchema, request)));
+      const answer = await harness.until(clients.serve("put", create(PutRequestSchema, request)));
       if (isFailure(answer)) throw new Error(answer.message);
     }
   }

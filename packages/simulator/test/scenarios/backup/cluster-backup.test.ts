@@ -42,14 +42,17 @@ async function put(
 ) {
   const { clients } = scenario.machine(through).storageNode!;
   const request = { bucket: "story", key: encodeUtf8("cart"), value: encodeUtf8(value) };
-  const written = clients.put(create(PutRequestSchema, { ...request, context, expiresAtMs, w: 1 }));
+  const written = clients.serve(
+    "put",
+    create(PutRequestSchema, { ...request, context, expiresAtMs, w: 1 }),
+  );
   return scenario.world.until(written, 10_000);
 }
 
 async function get(scenario: Scenario, through: NodeId) {
   const { clients } = scenario.machine(through).storageNode!;
   const request = create(GetRequestSchema, { bucket: "story", key: encodeUtf8("cart") });
-  const answer = await scenario.world.until(clients.get(request), 10_000);
+  const answer = await scenario.world.until(clients.serve("get", request), 10_000);
   if (answer.$typeName === "coterie.v1.Error") throw new Error(answer.message);
   return { context: answer.context, values: answer.siblings.map(({ value }) => decodeUtf8(value)) };
 }
@@ -248,7 +251,7 @@ it("partitions without data cost a backup no calls of their own", async () => {
   expect(calls).toBeLessThan(100);
 });
 
-it("a version with a time beside its stamp is restored without it while nodes of release 0.1.0 may run", async () => {
+it("a version with a time beside its stamp is restored with it", async () => {
   const bucket = { mode: "lww" } as const;
   const scenario = await Scenario.begin({ nodes: 3, bucket });
   const [a] = scenario.nodesOf("cart") as [NodeId];
@@ -265,9 +268,9 @@ it("a version with a time beside its stamp is restored without it while nodes of
   const backup = await backUp(scenario, a);
   expect(hasTime(backup)).toEqual([true]);
 
-  const older = await Scenario.begin({ nodes: 3, bucket, featureLevel: 1 });
-  expect(await restore(older, a, backup.rows)).toMatchObject(RESTORED);
-  expect(hasTime(await backUp(older, a))).toEqual([false]);
+  const other = await Scenario.begin({ nodes: 3, bucket });
+  expect(await restore(other, a, backup.rows)).toMatchObject(RESTORED);
+  expect(hasTime(await backUp(other, a))).toEqual([true]);
 });
 
 it("a backup has no generations and no dropped rows, and is restored into the present bucket", async () => {

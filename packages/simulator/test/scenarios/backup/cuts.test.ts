@@ -316,7 +316,9 @@ it("a leader that stalls holds writers for one lease, and takes another cut", as
     key: encodeUtf8("a1"),
     value: encodeUtf8(JSON.stringify(account(7))),
   };
-  await done(scenario.machine("n1").storageNode!.clients.put(create(PutRequestSchema, request)));
+  await done(
+    scenario.machine("n1").storageNode!.clients.serve("put", create(PutRequestSchema, request)),
+  );
   expect(nowMs() - beganMs).toBeGreaterThan(50);
   expect(nowMs() - beganMs).toBeLessThan(100);
   scenario.machine(via).resume();
@@ -424,7 +426,7 @@ it("a cursor expires if a new home loses its journals within its first cut", asy
 function putSeven(node: string): Promise<unknown> {
   const put = { bucket: "bank", key: encodeUtf8("a0"), value: encodeUtf8('{"amount":7}') };
   const request = create(PutRequestSchema, { encoding: Encoding.JSON, ...put });
-  return scenario.machine(node).storageNode!.clients.put(request);
+  return scenario.machine(node).storageNode!.clients.serve("put", request);
 }
 
 it("a mark does not count on a replica that recovers", async () => {

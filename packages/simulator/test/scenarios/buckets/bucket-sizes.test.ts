@@ -33,7 +33,7 @@ it("one pass collects all expired keys of a partition, also more than one round 
   for (let batch = 0; batch < 170; batch++) {
     const puts = Array.from({ length: 100 }, (_, i) => {
       const key = encodeUtf8(`${batch}/${i}`);
-      return clients.put(create(PutRequestSchema, { bucket: "story", key, expiresAtMs }));
+      return clients.serve("put", create(PutRequestSchema, { bucket: "story", key, expiresAtMs }));
     });
     await scenario.world.until(Promise.all(puts), 1_000);
   }

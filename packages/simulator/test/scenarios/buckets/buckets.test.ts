@@ -35,18 +35,22 @@ function at(scenario: Scenario, id: string) {
       ),
     put: (key: string, w = 0) =>
       heard(
-        node.clients.put(
+        node.clients.serve(
+          "put",
           create(PutRequestSchema, { bucket: "carts", key: bytes(key), value: bytes(id), w }),
         ),
       ),
     get: (level = 0) =>
       heard(
-        node.clients.get(create(GetRequestSchema, { bucket: "carts", key: bytes("key"), level })),
+        node.clients.serve(
+          "get",
+          create(GetRequestSchema, { bucket: "carts", key: bytes("key"), level }),
+        ),
       ),
     update: (lookUp: boolean, act: "add" | "remove" = "add") => {
       const changes = [create(ChangeSchema, { act: { case: act, value: bytes('"milk"') } })];
       const asked = { bucket: "carts", key: bytes("key"), changes, lookUp };
-      return heard(node.clients.update(create(UpdateRequestSchema, asked)));
+      return heard(node.clients.serve("update", create(UpdateRequestSchema, asked)));
     },
     definition: () => node.operators.listBuckets().buckets.find(({ name }) => name === "carts"),
   };
@@ -107,7 +111,7 @@ it("a linearizable bucket hides a stored ordinary one of its name", async () => 
   await scenario.run(5_000);
   const asked = create(GetRequestSchema, { bucket: "carts", key: encodeUtf8("key") });
   for (const { storageNode } of scenario.cluster.nodes) {
-    const read = await scenario.world.until(storageNode!.clients.get(asked), 60_000);
+    const read = await scenario.world.until(storageNode!.clients.serve("get", asked), 60_000);
     expect(read).toMatchObject({ siblings: [{}], version: expect.any(Number) });
   }
 });
@@ -133,7 +137,7 @@ it.each([
   const scenario = await Scenario.begin();
   const place = { bucket: "carts", key: encodeUtf8("key"), value: encodeUtf8("milk") };
   const { clients } = scenario.machine("n1").storageNode!;
-  const put = clients.put(create(PutRequestSchema, { ...place, ...wrong }));
+  const put = clients.serve("put", create(PutRequestSchema, { ...place, ...wrong }));
   expect(await scenario.world.until(put, 60_000)).toMatchObject({
     message: expect.stringMatching(why),
   });
@@ -147,19 +151,12 @@ it.each([{ ifVersion: 0 }, { fence: 7 }])(
     expect(await at(scenario, "n1").put("key")).toBe("ok");
     const place = { bucket: "carts", key: encodeUtf8("key"), value: encodeUtf8("milk") };
     const { clients } = scenario.machine("n1").storageNode!;
-    const put = clients.put(create(PutRequestSchema, { ...place, ...asked }));
+    const put = clients.serve("put", create(PutRequestSchema, { ...place, ...asked }));
     expect(await scenario.world.until(put, 60_000)).toMatchObject({
       message: expect.stringMatching(/"carts" is not linearizable/),
     });
   },
 );
-
-it("a bucket with data types waits until the upgrade of the cluster is finalized", async () => {
-  const scenario = await Scenario.begin({ nodes: 3, featureLevel: 1 });
-  const made = await at(scenario, "n1").make(3, { mode: BucketMode.TYPES });
-  expect(made).toContain('run "coterie upgrade finalize"');
-  expect(at(scenario, "n1").definition()).toBeUndefined();
-});
 
 it("the first update of a key gives its bucket data types, also after a read", async () => {
   const scenario = await Scenario.begin();
@@ -188,7 +185,7 @@ it.each([0, 1, 2, 3, 5, 10, 50])(
     await scenario.start("n3");
     await scenario.run(afterMs);
     const asked = create(GetRequestSchema, { bucket: "carts", key: encodeUtf8("key") });
-    const read = scenario.machine("n3").storageNode!.clients.get(asked);
+    const read = scenario.machine("n3").storageNode!.clients.serve("get", asked);
     expect(await scenario.world.until(read, 60_000)).toMatchObject({ siblings: [{}] });
   },
 );
@@ -254,7 +251,10 @@ it("each node stores and reports a bucket once, although many are first used at 
   });
   const { clients } = scenario.machine("n1").storageNode!;
   const puts = Array.from({ length: 40 }, (_, tenant) =>
-    clients.put(create(PutRequestSchema, { bucket: `tenant-${tenant}`, key: encodeUtf8("k") })),
+    clients.serve(
+      "put",
+      create(PutRequestSchema, { bucket: `tenant-${tenant}`, key: encodeUtf8("k") }),
+    ),
   );
   const answers = await scenario.world.until(Promise.all(puts), 60_000);
   expect(answers.filter(isFailure)).toEqual([]);

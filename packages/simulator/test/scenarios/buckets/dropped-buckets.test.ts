@@ -44,9 +44,9 @@ const alterAt = (id: string, fields: object) =>
   );
 const K = { bucket: "b", key: encodeUtf8("k") };
 const putAt = (id: string, fields = {}) =>
-  done(node(id).clients.put(create(PutRequestSchema, { ...K, ...fields })));
+  done(node(id).clients.serve("put", create(PutRequestSchema, { ...K, ...fields })));
 const getAt = (id: string, fields = {}) =>
-  done(node(id).clients.get(create(GetRequestSchema, { ...K, ...fields })));
+  done(node(id).clients.serve("get", create(GetRequestSchema, { ...K, ...fields })));
 const bucketAt = (id: string) =>
   node(id)
     .operators.listBuckets()
@@ -353,7 +353,7 @@ describe("a drop", () => {
     await begin();
     await fill(1);
     scenario.isolate("n3");
-    const writing = node("n3").clients.put(create(PutRequestSchema, K));
+    const writing = node("n3").clients.serve("put", create(PutRequestSchema, K));
     void node("n1").operators.buckets.drop(
       create(DropBucketRequestSchema, { name: "b", keepSettings: true }),
     );
@@ -505,14 +505,11 @@ describe("nothing is changed", () => {
     expect(bucketAt("n1")).toEqual(before);
   });
 
-  it.each([
-    { why: "before an upgrade is finalized", featureLevel: 2, down: [], words: "upgrade finalize" },
-    { why: "without a majority", featureLevel: 3, down: ["n2", "n3"], words: "needs a majority" },
-  ])("$why", async ({ featureLevel, down, words }) => {
-    await begin({ featureLevel });
+  it("without a majority", async () => {
+    await begin();
     await fill(1);
-    scenario.crash(...down);
-    const refusal = { message: expect.stringContaining(words) };
+    scenario.crash("n2", "n3");
+    const refusal = { message: expect.stringContaining("needs a majority") };
     expect([await dropAt("n1"), await alterAt("n1", { r: 1 })]).toMatchObject([refusal, refusal]);
     expect(bucketAt("n1")).toMatchObject({ r: 2, generation: 0 });
   });

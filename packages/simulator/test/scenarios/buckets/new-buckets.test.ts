@@ -28,9 +28,9 @@ const node = (id: string) => s.machine(id).storageNode!;
 const define = (id: string, fields: object = {}) =>
   node(id).clients.define(create(BucketSchema, { name: "carts", ...fields }));
 const put = (id: string) =>
-  node(id).clients.put(create(PutRequestSchema, { ...PLACE, level: Level.ONE }));
+  node(id).clients.serve("put", create(PutRequestSchema, { ...PLACE, level: Level.ONE }));
 const get = (id: string) =>
-  node(id).clients.get(create(GetRequestSchema, { ...PLACE, level: Level.ONE }));
+  node(id).clients.serve("get", create(GetRequestSchema, { ...PLACE, level: Level.ONE }));
 const bucketAt = (id: string) =>
   node(id)
     .operators.listBuckets()

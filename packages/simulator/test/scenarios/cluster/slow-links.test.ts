@@ -56,7 +56,9 @@ async function fill(bucket: string, valueBytes: number, bytes = BYTES): Promise<
   const value = new Uint8Array(valueBytes);
   for (let i = 0; i < bytes / valueBytes; i++) {
     const request = create(PutRequestSchema, { bucket, key: encodeUtf8(`k${i}`), value });
-    const answer = await done(scenario.cluster.nodes[0]!.storageNode!.clients.put(request));
+    const answer = await done(
+      scenario.cluster.nodes[0]!.storageNode!.clients.serve("put", request),
+    );
     if (isFailure(answer)) throw new Error(answer.message);
   }
   await scenario.run(1_000);
@@ -187,7 +189,7 @@ it("clients of a node that joins over a slow link wait less than a second", asyn
   const tookMs = await until(async () => {
     const beganMs = nowMs();
     const request = create(GetRequestSchema, { bucket: "story", key: encodeUtf8("absent") });
-    expect(isFailure(await done(node("n4").clients.get(request)))).toBe(false);
+    expect(isFailure(await done(node("n4").clients.serve("get", request)))).toBe(false);
     slowestMs = Math.max(slowestMs, nowMs() - beganMs);
     return isStable();
   });
@@ -215,7 +217,9 @@ it("an idle session carries a value that takes longer than it may be silent", as
     w: 3,
     timeoutMs: 30_000,
   });
-  expect(await done(node("n1").clients.put(request))).toMatchObject({ receipt: { primaries: 3 } });
+  expect(await done(node("n1").clients.serve("put", request))).toMatchObject({
+    receipt: { primaries: 3 },
+  });
 });
 
 it("a fast link with a round trip of 200 ms is filled within seconds", async () => {

@@ -1,4 +1,5 @@
 import { create } from "@bufbuild/protobuf";
+import { LOWEST_RUNNING_LEVEL } from "@coterie/core";
 import { FEATURE_LEVEL } from "@coterie/hash-ring";
 import { isFailure, type NodeEvent } from "@coterie/node";
 import { PeerLink } from "@coterie/peer-session";
@@ -15,7 +16,7 @@ import { Scenario } from "../../../src/scenario/scenario.ts";
 import { expectReplicasAgree } from "../agreement.ts";
 
 /** Releases by the highest feature level that they know. */
-const OLD = 1;
+const OLD = LOWEST_RUNNING_LEVEL;
 const NEW = FEATURE_LEVEL;
 
 async function install(scenario: Scenario, level: number, ...nodes: string[]): Promise<void> {
@@ -35,7 +36,7 @@ async function finalize(scenario: Scenario, at = "n1"): Promise<FinalizeUpgradeR
 }
 
 const levelsOf = ({ cluster }: Scenario): (number | undefined)[] =>
-  cluster.nodes.map(({ storageNode }) => storageNode?.ring?.record.featureLevel ?? OLD);
+  cluster.nodes.map(({ storageNode }) => storageNode?.ring?.record.featureLevel);
 
 describe("an upgrade", () => {
   it("is finalized when every member knows the new level, and until then each node can go back", async () => {

@@ -20,7 +20,9 @@ it("linearizable keys that are deleted although they are absent leave nothing fo
   while (keys.length > 0) {
     const deletes = keys
       .splice(0, 1_000)
-      .map((key) => clients.delete(create(DeleteRequestSchema, { bucket: "linearizable", key })));
+      .map((key) =>
+        clients.serve("delete", create(DeleteRequestSchema, { bucket: "linearizable", key })),
+      );
     for (const answer of await scenario.world.until(Promise.all(deletes), 60_000)) {
       expect(answer).not.toHaveProperty("code");
     }

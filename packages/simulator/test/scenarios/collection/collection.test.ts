@@ -1,5 +1,5 @@
 import { encodeUtf8 } from "@coterie/core";
-import { FEATURE_LEVEL, partitionOfRow, rowKey } from "@coterie/shard-engine";
+import { partitionOfRow, rowKey } from "@coterie/shard-engine";
 import { CreateBucketRequestSchema, create, ExplainKeyRequestSchema } from "@coterie/wire";
 import { expect, it } from "vitest";
 import { Scenario } from "../../../src/scenario/scenario.ts";
@@ -83,31 +83,13 @@ it("a node that missed a collection round and gains the partition again has disc
   await expectReplicasAgree(scenario, "cart", []);
 });
 
-/** Collects a key in epoch 70,000 under release 0.8.0, whose round numbers no longer grow there. Then upgrades. */
-async function upgradeInLateEpoch(scenario: Scenario): Promise<void> {
-  await skipToEpoch(scenario, 70_000);
-  await scenario.via("n1").put("cart", "tea", { w: 3 });
-  await scenario.via("n1").delete("cart", { w: 3 });
-  await scenario.run(ROUND_MS);
-  for (const machine of scenario.cluster.nodes) {
-    scenario.crash(machine.id);
-    machine.featureLevel = FEATURE_LEVEL;
-    await scenario.start(machine.id);
-    await scenario.run(2_000);
-  }
-  const { upgrades } = scenario.machine("n1").storageNode!.operators;
-  expect(await scenario.world.until(upgrades.finalize(), 60_000)).toMatchObject({ blockers: [] });
-  await scenario.run(1_000);
-}
-
-it.each<[string, number, (scenario: Scenario) => Promise<void>]>([
-  ["at feature level 8", 8, async () => {}],
-  ["in a late epoch", FEATURE_LEVEL, (scenario) => skipToEpoch(scenario, 2_000_000)],
-  ["after an upgrade in a late epoch", 8, upgradeInLateEpoch],
+it.each<[string, (scenario: Scenario) => Promise<void>]>([
+  ["in an early epoch", async () => {}],
+  ["in a late epoch", (scenario) => skipToEpoch(scenario, 2_000_000)],
 ])(
   "a node that left after it alone had answered the sweep of an abandoned round does not count as swept under the next ring, %s",
-  async (_, featureLevel, prepare) => {
-    const scenario = await Scenario.begin({ seed: 3, nodes: 5, collection: SLOW, featureLevel });
+  async (_, prepare) => {
+    const scenario = await Scenario.begin({ seed: 3, nodes: 5, collection: SLOW });
     await prepare(scenario);
     const [first, , leaver] = scenario.nodesOf("cart");
     const others = scenario.nodesOf("cart").filter((id) => id !== leaver);

@@ -84,14 +84,6 @@ it.each([
   expect(onDisks(...nodes)).toEqual([]);
 });
 
-it("values stay while nodes may go back to an earlier release", async () => {
-  const [a, b, down] = await begin({ featureLevel: 3 });
-  await put(a, 1_000);
-  scenario.crash(down);
-  await scenario.run(20_000);
-  expect(onDisks(a, b)).toEqual(["value", "value"]);
-});
-
 it("all expired values of a partition go in one pass, also in groups, and live ones stay", async () => {
   await begin({ nodes: 3, partitions: 1, collection: { graceMs: 0, intervalMs: 20_000 } });
   for (let i = 0; i < 300; i++) {

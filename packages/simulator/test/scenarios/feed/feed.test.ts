@@ -41,7 +41,7 @@ const ask = (fields = {}, via = "n4") =>
 const FROM_NOW = { fromNow: true, cursor: new Uint8Array() };
 const put = (key: string, value: string) => scenario.via("n1").put(key, value);
 const putRaw = (fields: object) =>
-  node("n1").clients.put(create(PutRequestSchema, { bucket, w: 3, ...fields }));
+  node("n1").clients.serve("put", create(PutRequestSchema, { bucket, w: 3, ...fields }));
 
 /** Three owners, and n4, which serves the consumer. */
 async function begin(options: ScenarioOptions = {}, keepMs = 0): Promise<void> {
@@ -148,7 +148,7 @@ describe("a feed", () => {
     for (const id of all) scenario.isolate(id);
     for (const [i, id] of [...all, ...all].entries()) {
       const large = { bucket, w: 1, key: encodeUtf8("k"), value: new Uint8Array(1e6).fill(i) };
-      await done(node(id).clients.put(create(PutRequestSchema, large)));
+      await done(node(id).clients.serve("put", create(PutRequestSchema, large)));
     }
     scenario.heal();
     const { store } = await SdkProcess.start({ name: "app", world, cluster, random: world.random });
@@ -427,11 +427,5 @@ describe("bad input", () => {
       wMin: 2,
     });
     expect(await setFeed({ bucket: "locks" })).toMatchObject({ changed: true });
-  });
-
-  it("includes a feed before the upgrade is finalized", async () => {
-    scenario = await Scenario.begin({ nodes: 3, featureLevel: 2 });
-    expect(await setFeed()).toMatchObject(saying(INVALID, "finalize"));
-    expect(await ask(FROM_NOW, "n1")).toMatchObject(saying(INVALID, "finalize"));
   });
 });

@@ -13,6 +13,7 @@ import { QUORUMS } from "../../../src/clients/harness.ts";
 import { SdkProcess } from "../../../src/clients/sdk-process.ts";
 import { Scenario, type ScenarioOptions } from "../../../src/scenario/scenario.ts";
 import { backUp } from "../backup/back-up.ts";
+import { forgetCells } from "../without-cells.ts";
 
 const ONE_OF_EACH = ["n2", "n6", "n7"];
 const KEYS = Array.from({ length: 40 }, (_, i) => `k${i}`).sort();
@@ -170,19 +171,10 @@ describe("the status", () => {
   });
 
   it("knows that a cluster without cells survives a zone, and could be regrouped", async () => {
-    await begin({ nodes: 6, featureLevel: 5, zones: ["a", "b", "c"] });
-    expect(await status()).toMatchObject({
-      couldRegroup: false,
-      margins: [{ survivesZone: true }],
-    });
-    for (const machine of scenario.cluster.nodes) {
-      scenario.crash(machine.id);
-      machine.featureLevel = 6;
-      await scenario.start(machine.id);
-      await scenario.run(2_000);
-    }
-    await done(node("n1").operators.upgrades.finalize());
-    expect(await status()).toMatchObject({ couldRegroup: true });
+    await begin({ nodes: 6, cell: "all", zones: ["a", "b", "c"] });
+    expect(await status()).toMatchObject({ couldRegroup: false });
+    await forgetCells(scenario);
+    expect(await status()).toMatchObject({ couldRegroup: true, margins: [{ survivesZone: true }] });
     await lose("n3");
     expect((await status()).margins[0]!.criticalNodes).not.toContain("n6");
   });

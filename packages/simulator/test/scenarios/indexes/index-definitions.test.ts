@@ -117,15 +117,6 @@ describe.each(["siblings", "linearizable"] as const)("in a bucket of mode %s", (
       "changed",
     );
   });
-
-  it("indexes wait until the upgrade is finalized", async () => {
-    await begin(mode, { featureLevel: 5 });
-    expect(await people.open("n1", { i: "age" })).toMatch(
-      /^INVALID: an index needs feature level 6/,
-    );
-    await people.open("n1", {});
-    expect(await people.alter("n1", adding({ i: "age" }))).toMatch(/needs feature level 6/);
-  });
 });
 
 it("both sides of a cut add indexes, and all of them stay", async () => {

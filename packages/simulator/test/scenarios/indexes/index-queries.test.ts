@@ -1,5 +1,6 @@
-import { encodeUtf8, type NodeId } from "@coterie/core";
+import { ByteWriter, compareBytes, encodeUtf8, type NodeId, xxh64 } from "@coterie/core";
 import { isFailure } from "@coterie/node";
+import { cutTerm, rowKey, termRangeOf, VIEW } from "@coterie/shard-engine";
 import {
   CommitKey_Action,
   CommitRequestSchema,
@@ -7,6 +8,7 @@ import {
   Encoding,
   ExplainKeyRequestSchema,
   GetRequestSchema,
+  type GetTopologyResponse,
   Level,
   Regions,
 } from "@coterie/wire";
@@ -28,8 +30,6 @@ async function begin(
   expect(await people.open(scenario.cluster.nodes[0]!.id, { i: fields })).toBe("i");
 }
 
-/** Its entries have cut terms, and know no expiry. */
-const FIRST_FORMAT = { featureLevel: 6 };
 const numbers = (count: number): number[] => Array.from({ length: count }, (_, i) => i);
 /** The keys k0, k1, … with their numbers as ages. */
 const aged = (count: number, more = {}) =>
@@ -121,7 +121,7 @@ describe.each(["siblings", "lww", "linearizable"] as const)("in a bucket of mode
     await scenario.run(15_000);
     for (const node of ["n1", "n2"]) expect(await people.find(node)).toBe("");
     const get = create(GetRequestSchema, { bucket: people.name, key: encodeUtf8("brief") });
-    const got = await people.until(people.at("n3").clients.get(get));
+    const got = await people.until(people.at("n3").clients.serve("get", get));
     expect(got).toMatchObject({ siblings: { length: (await people.page("n3")).matches.length } });
     await scenario.run(45_000);
     expect(await people.find("n3")).toBe("");
@@ -248,8 +248,8 @@ describe("each key comes once and in its place", () => {
     await expectOrder("n1", "a b c d", { prefix: '""' });
   });
 
-  it("although its term is cut", async () => {
-    await begin("lww", "url age", FIRST_FORMAT);
+  it("although its term begins like many others", async () => {
+    await begin("lww", "url age");
     const url = "/".repeat(300);
     await people.put("n1", { a: { url: "", age: 0 }, z: { url: "z", age: 0 } });
     await people.put("n1", { ...aged(12, { url }), y: { url: `${url}y`, age: 0 } });
@@ -257,8 +257,8 @@ describe("each key comes once and in its place", () => {
     await expectOrder("n1", "k3 k4", { equals: [`"${url}"`], from: "3", to: "5" });
   });
 
-  it("and still comes once if hundreds of terms are cut alike", async () => {
-    await begin("lww", "url age", FIRST_FORMAT);
+  it("and still comes once if hundreds of terms begin alike", async () => {
+    await begin("lww", "url age");
     await people.put("n1", aged(400, { url: "/".repeat(300) }));
     const found = await people.find("n1", { limit: 70 });
     expect(found.split(" ").sort()).toEqual(all(400).split(" ").sort());
@@ -292,21 +292,23 @@ describe("a page", () => {
   });
 
   it("goes only as far as every answer is complete", async () => {
-    await begin("lww", "age", FIRST_FORMAT);
+    await begin("lww");
     await people.put("n1", { k0: { age: 0 }, k8: { age: 8 }, k9: { age: 9 } });
     await behindTheBackOfN3(async () => {
       await people.put("n1", aged(8));
-      await people.put("n1", { x: { age: 0.3 }, y: { age: 0.6 } }, { expiresAtMs: 1 });
+      await people.put("n1", { k0: { age: numbers(30).map((i) => i / 30) } });
     });
     expect(await people.find("n2", { limit: 3 })).toBe(all(10));
   });
 
-  it("ends early among stale entries, and the query goes on", async () => {
-    await begin("lww", "age", FIRST_FORMAT);
-    await people.put("n1", aged(2_200), { ttlMs: 5_000 });
-    await people.put("n1", { last: { age: 9_999 } });
-    await scenario.run(8_000);
-    const { matches, next: after, lookedAt } = await people.page("n1");
+  it("ends early among entries of keys that came before, and the query goes on", async () => {
+    await begin("lww");
+    const twice = numbers(2_200).map((age) => [`k${age}`, { age: [age, 5_000 + age] }]);
+    await people.put("n1", { ...Object.fromEntries(twice), last: { age: 9_999 } });
+    let next: Uint8Array = new Uint8Array();
+    for (const limit of [1_000, 1_000, 200])
+      ({ next } = await people.page("n1", { limit, after: next }));
+    const { matches, next: after, lookedAt } = await people.page("n1", { after: next });
     expect([matches.length, after.length > 0, lookedAt < 2_200]).toEqual([0, true, true]);
     expect(await people.find("n1", { after })).toBe("last");
   });
@@ -361,40 +363,35 @@ describe("a page", () => {
   });
 });
 
-it.each(["lww", "linearizable"] as const)(
-  "an index of a %s bucket answers while an upgrade rebuilds it, and its cursors go on",
-  async (mode) => {
-    await begin(mode, "url age", FIRST_FORMAT);
-    await people.put("n1", { ...aged(200, { url: "/".repeat(300) }), z: { url: "z", age: 0 } });
-    const begun = [];
-    for (const reverse of [false, true])
-      begun.push({ reverse, page: await people.page("n1", { reverse, limit: 50 }) });
-    for (const node of scenario.cluster.nodes) {
-      scenario.crash(node.id);
-      node.featureLevel = 7;
-      await scenario.start(node.id);
-      await scenario.run(3_000);
-    }
-    scenario.machine("n2").disk.commitMs = 100;
-    scenario.machine("n3").disk.commitMs = 200;
-    await people.until(people.at("n1").operators.upgrades.finalize());
-    for (const step of numbers(60)) {
-      expect(await people.find(`n${1 + (step % 3)}`, { prefix: '"z"', timeoutMs: 5_000 })).toBe(
-        "z",
-      );
-      await scenario.run(200);
-    }
-    for (const node of scenario.cluster.nodes)
-      expect((await people.until(node.stats())).indexes).toMatchObject([{ format: 2 }]);
-    for (const { disk } of scenario.cluster.nodes) disk.commitMs = 1;
-    const whole = `${all(200)} z`;
-    expect(await people.find("n1")).toBe(whole);
-    for (const { reverse, page } of begun) {
-      const rest = await people.find("n2", { reverse, after: page.next });
-      expect([...keysOf(page), ...rest.split(" ")].sort()).toEqual(whole.split(" ").sort());
-    }
-  },
-);
+/** A cursor of the index on "url" and "age" as release 0.6.0 has made it, for a query without bounds. */
+function cursorOfFirstFormat(edge: Uint8Array, reverse: boolean): Uint8Array {
+  const body = new ByteWriter().uint8(1).block(edge).finish();
+  const { from, to } = termRangeOf({ equals: [] }, VIEW.firstFormat);
+  const query = new ByteWriter()
+    .block((people.at("n1").clients.topology() as GetTopologyResponse).clusterId)
+    .block(encodeUtf8(JSON.stringify([people.name, 0, ["url", "age"], reverse])))
+    .block(from)
+    .block(to)
+    .finish();
+  const { high, low } = xxh64(new ByteWriter().block(query).raw(body).finish());
+  return new ByteWriter().raw(body).uint32(high).uint32(low).finish();
+}
+
+it("a stored cursor of the first format goes on, also from among terms that were cut alike", async () => {
+  await begin("lww", "url age");
+  const url = "/".repeat(300);
+  await people.put("n1", { ...aged(200, { url }), z: { url: "z", age: 0 } });
+  const rowOf = (key: string): Uint8Array => rowKey(people.name, encodeUtf8(key));
+  const term = cutTerm(termRangeOf({ equals: [url] }).from);
+  const edge = Uint8Array.of(...term, 0, ...rowOf("k7"));
+  const keys = all(200).split(" ");
+  const before = keys.filter((key) => compareBytes(rowOf(key), rowOf("k7")) < 0);
+  const ahead = keys.filter((key) => !before.includes(key));
+  const rest = (reverse: boolean): Promise<string> =>
+    people.find("n2", { reverse, limit: 30, after: cursorOfFirstFormat(edge, reverse) });
+  expect(await rest(false)).toBe([...ahead, "z"].join(" "));
+  expect(await rest(true)).toBe(before.toReversed().join(" "));
+});
 
 describe("the owners that a query asks", () => {
   it("are R in each cell, and others take the place of one that hangs", async () => {

@@ -120,17 +120,19 @@ export class IndexedBucket {
       }),
     );
     while (all.length > 0) {
-      const puts = all.splice(0, 32).map((put) => this.at(node).clients.put(put));
+      const puts = all.splice(0, 32).map((put) => this.at(node).clients.serve("put", put));
       expect((await this.until(Promise.all(puts))).filter(isFailure).map(inWords)).toEqual([]);
     }
   }
 
   async delete(node: NodeId, key: string): Promise<void> {
     const { clients } = this.at(node);
-    const read = await this.until(clients.get(create(GetRequestSchema, this.#placeOf(key))));
+    const read = await this.until(
+      clients.serve("get", create(GetRequestSchema, this.#placeOf(key))),
+    );
     const context = isFailure(read) ? new Uint8Array() : read.context;
     const request = create(DeleteRequestSchema, { ...this.#placeOf(key), context });
-    expect(isFailure(await this.until(clients.delete(request)))).toBe(false);
+    expect(isFailure(await this.until(clients.serve("delete", request)))).toBe(false);
   }
 
   ask(node: NodeId, query: Query = {}): Promise<QueryIndexResponse | Failure> {

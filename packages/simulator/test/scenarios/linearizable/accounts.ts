@@ -60,13 +60,13 @@ export class Accounts {
   async send(at: NodeId, key: string, value: string, options: WriteOptions = {}) {
     const place = { bucket: BUCKET.name, key: encodeUtf8(key), value: encodeUtf8(value) };
     const request = create(PutRequestSchema, { ...place, ...options });
-    return told(await this.#node(at).clients.put(request));
+    return told(await this.#node(at).clients.serve("put", request));
   }
 
   async delete(at: NodeId, key: string, options: WriteOptions = {}) {
     const place = { bucket: BUCKET.name, key: encodeUtf8(key) };
     const request = create(DeleteRequestSchema, { ...place, ...options });
-    return told(await this.#until(this.#node(at).clients.delete(request)));
+    return told(await this.#until(this.#node(at).clients.serve("delete", request)));
   }
 
   get(at: NodeId, key: string) {
@@ -76,7 +76,7 @@ export class Accounts {
   /** Begins a get. Time does not pass by itself until its answer. */
   async sendGet(at: NodeId, key: string) {
     const request = create(GetRequestSchema, { bucket: BUCKET.name, key: encodeUtf8(key) });
-    const answer = await this.#node(at).clients.get(request);
+    const answer = await this.#node(at).clients.serve("get", request);
     if (answer.$typeName === "coterie.v1.Error") throw new Error(answer.message);
     return answer.siblings.map(({ value }) => decodeUtf8(value)).join() || undefined;
   }

@@ -44,7 +44,9 @@ function attempt(
   const content = { value: encodeUtf8("-1"), encoding: Encoding.JSON };
   const operationId = new Uint8Array(16).fill(7);
   const put = { bucket: "linearizable", key: encodeUtf8("k"), operationId, ...content, ...fields };
-  return done(scenario.machine(at).storageNode!.clients.put(create(PutRequestSchema, put)));
+  return done(
+    scenario.machine(at).storageNode!.clients.serve("put", create(PutRequestSchema, put)),
+  );
 }
 
 it("the first put of a program reads its key, and the next ones are one request, however often others have written", async () => {
@@ -188,15 +190,6 @@ it("a refusal for a version writes nothing, unless another node has changed the 
   await scenario.run(30_000);
   const fits = await done(orError(bucket.put("k", 4, { ifVersion: later })));
   expect(fits).toMatchObject({ kind: "written" });
-});
-
-it("below feature level 8, the SDK reads first, and a floor is refused", async () => {
-  await begin({ featureLevel: 7 });
-  await done((await program("app")).put("k", 1));
-  expect(requestsOf("app")).toEqual(["get", "put"]);
-  expect(await attempt({ sinceVersion: 1 })).toMatchObject({
-    message: expect.stringMatching(/needs feature level 8/),
-  });
 });
 
 it.each([-1, 0.5, Number.NaN])("the floor %d is refused", async (sinceVersion) => {

@@ -65,28 +65,21 @@ const LATER: Record<string, [(bucket: Bucket) => Promise<unknown>, string]> = {
   ],
 };
 const PAIRS = Object.keys(EARLIER).flatMap((earlier) =>
-  Object.keys(LATER).map((later) => ({ earlier, later, featureLevel: 8 })),
+  Object.keys(LATER).map((later) => ({ earlier, later })),
 );
 
-it.each([
-  ...PAIRS,
-  { earlier: "put", later: "a delete", featureLevel: 7 },
-  { earlier: "commit", later: "a put", featureLevel: 7 },
-])(
-  "an aborted $earlier loses against $later at feature level $featureLevel",
-  async ({ earlier, later, featureLevel }) => {
-    const { bucket, frozen, beside } = await begin({ featureLevel });
-    const abort = new AbortController();
-    const givenUp = orError(EARLIER[earlier]!(bucket, abort.signal, beside));
-    await scenario.run(10);
-    const [write, value] = LATER[later]!;
-    // The caller does not wait for the rejection.
-    abort.abort();
-    await done(write(bucket));
-    expect(await givenUp).toMatchObject({ code: "ABORTED", inDoubt: true });
-    expect(await finalValue(bucket, frozen)).toBe(value);
-  },
-);
+it.each(PAIRS)("an aborted $earlier loses against $later", async ({ earlier, later }) => {
+  const { bucket, frozen, beside } = await begin();
+  const abort = new AbortController();
+  const givenUp = orError(EARLIER[earlier]!(bucket, abort.signal, beside));
+  await scenario.run(10);
+  const [write, value] = LATER[later]!;
+  // The caller does not wait for the rejection.
+  abort.abort();
+  await done(write(bucket));
+  expect(await givenUp).toMatchObject({ code: "ABORTED", inDoubt: true });
+  expect(await finalValue(bucket, frozen)).toBe(value);
+});
 
 it("an aborted put with an id of its own loses against the put of another program", async () => {
   const { bucket, frozen } = await begin();
@@ -129,7 +122,9 @@ it("a write that another store has made void is sent anew, and its caller notice
   };
   const voidAll = async (): Promise<void> => {
     const voidBelow = (await done(bucket.put("k", "before"))).version + 1_000;
-    await done(frozen.storageNode!.clients.put(create(PutRequestSchema, { ...put, voidBelow })));
+    await done(
+      frozen.storageNode!.clients.serve("put", create(PutRequestSchema, { ...put, voidBelow })),
+    );
   };
   await voidAll();
   await done(bucket.atomic().put("first", "").put("k", "committed").commit());
@@ -154,7 +149,9 @@ it("a put that its key cannot tell of is not applied by a coordinator with a lon
       encoding: Encoding.JSON,
     };
     const ids = { sinceVersion, operationId: new Uint8Array(16).fill(7), ...fields };
-    return done(node.storageNode!.clients.put(create(PutRequestSchema, { ...put, ...ids })));
+    return done(
+      node.storageNode!.clients.serve("put", create(PutRequestSchema, { ...put, ...ids })),
+    );
   };
   for (let i = 0; i < 8; i++) await done(bucket.put("k", `${i}`));
   // A write with an old floor makes the coordinator keep a history.

@@ -99,7 +99,7 @@ async function writeFirst(): Promise<number> {
 /** Sends a put to the coordinator, and returns its whole answer. */
 function sendPut(fields: { value: Uint8Array; timeoutMs?: number; sinceEpoch?: number }) {
   const place = { bucket: BUCKET.name, key: encodeUtf8(KEY) };
-  return nodeOf(a).clients.put(create(PutRequestSchema, { ...place, ...fields }));
+  return nodeOf(a).clients.serve("put", create(PutRequestSchema, { ...place, ...fields }));
 }
 
 /** Has this node coordinate a put itself, as if another node had forwarded it. */

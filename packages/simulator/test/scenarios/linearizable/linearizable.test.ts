@@ -274,16 +274,6 @@ it("a single node with damaged rows keeps the keys that are whole, if the loss i
   scenario.close();
 });
 
-it("a cluster of the earlier release has to be upgraded before it gets a linearizable bucket", async () => {
-  const scenario = await Scenario.begin({ nodes: 3, featureLevel: 1 });
-  const { operators } = scenario.machine("n1").storageNode!;
-  const created = operators.createBucket(create(CreateBucketRequestSchema, { bucket: BUCKET }));
-  expect(await scenario.world.until(created, 60_000)).toMatchObject({
-    ...{ code: Error_Code.INVALID, message: expect.stringContaining("coterie upgrade finalize") },
-  });
-  scenario.close();
-});
-
 it("keys survive a ring change and a lost disk, and deleted ones leave nothing behind", async () => {
   const accounts = await Accounts.begin({ nodes: 4, owners: 3 });
   const { scenario } = accounts;
@@ -364,7 +354,10 @@ it.each([undefined, 0])(
       }),
     );
     expect(told(await scenario.world.until(put, 60_000)).version).toBeGreaterThan(0);
-    const got = await scenario.world.until(clients.get(create(GetRequestSchema, place)), 60_000);
+    const got = await scenario.world.until(
+      clients.serve("get", create(GetRequestSchema, place)),
+      60_000,
+    );
     expect(got).toMatchObject({ siblings: [{ value: encodeUtf8("10") }] });
     scenario.close();
   },
@@ -431,12 +424,13 @@ it("a node that is cut off gives no answer for a bucket that may be linearizable
   await scenario.world.until(operators.createBucket(request), 60_000);
   const { clients } = scenario.machine("n5").storageNode!;
   const place = { bucket: BUCKET.name, key: encodeUtf8("alice") };
-  const put = () => clients.put(create(PutRequestSchema, { ...place, value: encodeUtf8("10") }));
+  const put = () =>
+    clients.serve("put", create(PutRequestSchema, { ...place, value: encodeUtf8("10") }));
   const refused = {
     ...{ code: Error_Code.UNAVAILABLE, message: expect.stringContaining("majority") },
   };
   expect(await scenario.world.until(put(), 60_000)).toMatchObject(refused);
-  const got = clients.get(create(GetRequestSchema, place));
+  const got = clients.serve("get", create(GetRequestSchema, place));
   expect(await scenario.world.until(got, 60_000)).toMatchObject(refused);
   scenario.heal();
   await scenario.run(5_000);

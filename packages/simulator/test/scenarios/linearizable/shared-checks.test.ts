@@ -104,13 +104,6 @@ describe("transactions that check the same key", () => {
     await done(Promise.all(clients));
     expect(await done(shop.get("15"))).toMatchObject({ value: 7 });
   });
-
-  it("give it an intent until the upgrade is finalized", async () => {
-    await begin({ featureLevel: 5 });
-    await dieAtCommit();
-    await scenario.run(100);
-    expect(unfinished()).toEqual(OWNERS.map((id) => `${id} has fee of shop with an intent`));
-  });
 });
 
 describe("when a leader dies after it has read a checked key,", () => {

@@ -10,18 +10,18 @@ const CHECK = { commit: { a: "swap", b: "check" } } as const;
 
 it.each<[string, Setting]>([
   ["a put of a checked key", { calls: [CHECK, { put: "b" }], faults: 1 }],
-  ["that put before feature level 6", { calls: [CHECK, { put: "b" }], behind: [1] }],
+  ["that put after an undecided attempt", { calls: [CHECK, { put: "b" }], undecided: [1] }],
   ["that put and a get of the first key", { calls: [CHECK, { put: "b" }, { read: ["a"] }] }],
   [
     "that put and a get of another written key",
     { calls: [{ commit: { a: "swap", b: "check", c: "put" } }, { put: "b" }, { read: ["c"] }] },
   ],
-  ["that put and its own repeat", { calls: [CHECK, { put: "b" }, { repeat: 1 }], behind: [3] }],
+  ["that put and its own repeat", { calls: [CHECK, { put: "b" }, { repeat: 1 }], undecided: [3] }],
   ["a commit that checks the same key", { calls: [CHECK, { commit: { c: "swap", b: "check" } }] }],
   ["a write skew", { calls: [CHECK, { commit: { b: "swap", a: "check" } }] }],
   [
-    "a write skew while the upgrade ends",
-    { calls: [CHECK, { commit: { b: "swap", a: "check" } }], behind: [2] },
+    "a write skew after an undecided attempt",
+    { calls: [CHECK, { commit: { b: "swap", a: "check" } }], undecided: [2] },
   ],
   ["a put of the first key", { calls: [COMMIT, { put: "a" }], faults: 1 }],
   ["a put of another key", { calls: [COMMIT, { put: "b" }], faults: 1 }],

@@ -1,4 +1,4 @@
-// Where transactions meet explain, backups, expiry, regions, drops and upgrades.
+// Where transactions meet explain, backups, expiry, regions and drops.
 import type { CoterieError, Store } from "@coterie/client/core";
 import { encodeUtf8 } from "@coterie/core";
 import {
@@ -18,7 +18,6 @@ let s: Scenario;
 afterEach(() => s.close());
 
 const done = <T>(call: Promise<T>): Promise<T> => s.world.until(call, 120_000);
-const saying = (code: string, words: string) => ({ code, message: expect.stringContaining(words) });
 const bankOf = (store: Store, definition = {}) =>
   store.bucket<number>("bank", { mode: "linearizable", definition });
 type Bank = ReturnType<typeof bankOf>;
@@ -174,22 +173,3 @@ it.each([0, 7])(
     expect(a! + b!).toBe(0);
   },
 );
-
-it("before an upgrade is finalized, transactions, groups and the feed are refused, and nothing is written", async () => {
-  s = await Scenario.begin({ nodes: 3, featureLevel: 4 });
-  const bank = bankOf(await connect("app"));
-  await done(bank.put("a", 1));
-  const calls = [
-    () => bank.atomic().put("a", 2).put("b", 2).commit(),
-    () => bank.transact(async (tx) => tx.put("b", (await tx.get("a"))!)),
-    () => bank.group("g").put("b", 2),
-    () => bank.group("g").range(),
-    () => bank.enableFeed(),
-  ];
-  for (const call of calls)
-    expect(await done(orError<unknown>(call())), String(call)).toMatchObject(
-      saying("INVALID", "upgrade finalize"),
-    );
-  expect(await done(bank.get("a"))).toMatchObject({ value: 1 });
-  expect(await done(bank.get("b"))).toMatchObject({ kind: "absent" });
-});

@@ -50,7 +50,8 @@ it("finds a hot group without a hot key, and counts a range for its group", asyn
   const [bucket, group, { clients }] = ["story", encodeUtf8("room"), node("n4")];
   for (let i = 0; i < 30; i++)
     await done(
-      clients.put(
+      clients.serve(
+        "put",
         create(PutRequestSchema, { bucket, groupedKey: { group, key: encodeUtf8(`${i}`) } }),
       ),
     );

@@ -23,7 +23,10 @@ const heldBack = (id: string) => Object.fromEntries(nodeOf(id).monitoring.node()
 const times = <T>(length: number, call: (i: number) => Promise<T>): Promise<T[]> =>
   Promise.all(Array.from({ length }, (_, i) => call(i)));
 const putAt = (id: string, name: string, key: number) =>
-  nodeOf(id).clients.put(create(PutRequestSchema, { bucket: name, key: encodeUtf8(`k${key}`) }));
+  nodeOf(id).clients.serve(
+    "put",
+    create(PutRequestSchema, { bucket: name, key: encodeUtf8(`k${key}`) }),
+  );
 
 /** The store asks only n1. */
 async function begin(nodes: number): Promise<void> {

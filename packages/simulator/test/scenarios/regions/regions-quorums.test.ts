@@ -135,7 +135,8 @@ describe("quorums in regions", () => {
     const s = await Scenario.begin({ nodes: 3 });
     const put = (regions: number) =>
       s.world.until(
-        s.cluster.nodes[0]!.storageNode!.clients.put(
+        s.cluster.nodes[0]!.storageNode!.clients.serve(
+          "put",
           create(PutRequestSchema, { ...CART, regions }),
         ),
         1_000,

@@ -132,25 +132,19 @@ it("a replica with few of its keys recovers all of a large group before it count
   expect(read.atOnce).toBeLessThanOrEqual(COMMAND_ROWS_MAX);
 });
 
-it.each([
-  { featureLevel: 3, isSliced: true },
-  { featureLevel: 2, isSliced: false },
-])(
-  "large values are compared in slices only if all nodes know them: %o",
-  async ({ featureLevel, isSliced }) => {
-    await begin({ featureLevel });
-    let slices = 0;
-    wrap(ShardEngine.prototype, "ask", (call, [, question]) => {
-      if ((question as { slice?: { from?: unknown } })?.slice?.from !== undefined) slices++;
-      return call();
-    });
-    fill(NODES, 10, (node, key) => node !== "n2" || key !== 9, { value: new Uint8Array(600_000) });
-    await scenario.start(...NODES);
-    await scenario.run(20_000);
-    expect(NODES.map(rowsAt)).toEqual([10, 10, 10]);
-    expect(slices > 0).toBe(isSliced);
-  },
-);
+it("large values are compared in slices", async () => {
+  await begin();
+  let slices = 0;
+  wrap(ShardEngine.prototype, "ask", (call, [, question]) => {
+    if ((question as { slice?: { from?: unknown } })?.slice?.from !== undefined) slices++;
+    return call();
+  });
+  fill(NODES, 10, (node, key) => node !== "n2" || key !== 9, { value: new Uint8Array(600_000) });
+  await scenario.start(...NODES);
+  await scenario.run(20_000);
+  expect(NODES.map(rowsAt)).toEqual([10, 10, 10]);
+  expect(slices).toBeGreaterThan(0);
+});
 
 it("a large group moves, and its old replica deletes the first rows before it reads the last", async () => {
   await begin({ bucket: ONE_COPY });

@@ -298,7 +298,7 @@ describe("a removal that is looked up in eu, and minted at a stale replica in us
       key: encodeUtf8("k"),
       ...fields,
     });
-    return done(scenario.machine(node).storageNode!.clients.update(request));
+    return done(scenario.machine(node).storageNode!.clients.serve("update", request));
   };
   const lookUp = async (fields: object) => {
     const found = await update("eu1", { lookUp: true, ...fields });

@@ -33,9 +33,9 @@ const lww = () => store.bucket<number>("b", { merge: "lww" });
 const G = encodeUtf8("g");
 const inG = (key: string) => ({ bucket: "b", groupedKey: { group: G, key: encodeUtf8(key) } });
 const putAt = (id: string, fields: object) =>
-  done(node(id).clients.put(create(PutRequestSchema, fields)));
+  done(node(id).clients.serve("put", create(PutRequestSchema, fields)));
 const getAt = (id: string, fields: object) =>
-  done(node(id).clients.get(create(GetRequestSchema, fields)));
+  done(node(id).clients.serve("get", create(GetRequestSchema, fields)));
 const saying = (code: unknown, words: string) => ({
   code,
   message: expect.stringContaining(words),
@@ -146,12 +146,11 @@ describe("a key in a group", () => {
   });
 
   it("is refused with the cause, and creates no bucket", async () => {
-    await begin({ featureLevel: 2 });
+    await begin();
     const sized = (group: number, key: number) => ({
       groupedKey: { group: new Uint8Array(group), key: new Uint8Array(key) },
     });
     const cases = [
-      [{}, "upgrade finalize"],
       [{ key: G }, "both"],
       [sized(0, 1), "name of a group"],
       [sized(1_025, 1), "has 1025"],

@@ -179,7 +179,7 @@ it("a request for all three replicas says that two can answer while two run", as
   const answerOf = (call: Promise<unknown>) => scenario.world.until(call, 10_000);
   scenario.machine("n3").disk.isFull = true;
   scenario.machine("n2").disk.commitMs = 200;
-  expect(await answerOf(clients.put(create(PutRequestSchema, key)))).toMatchObject({
+  expect(await answerOf(clients.serve("put", create(PutRequestSchema, key)))).toMatchObject({
     message: expect.stringContaining(
       "needs 3 durable copies, and at most 2 nodes can confirm (too few can take it; n3:",
     ),
@@ -188,7 +188,7 @@ it("a request for all three replicas says that two can answer while two run", as
   await scenario.run(5_000);
   const range = create(GetRangeRequestSchema, { ...key, group: key.key });
   for (const read of [
-    () => clients.get(create(GetRequestSchema, key)),
+    () => clients.serve("get", create(GetRequestSchema, key)),
     () => clients.serve("getRange", range, undefined),
   ]) {
     expect(await answerOf(read())).toMatchObject({

@@ -203,11 +203,6 @@ it("a node refuses a bad range, and a read creates no bucket", async () => {
   expect(scenario.machine("n1").storageNode!.operators.listBuckets().buckets).toHaveLength(2);
 });
 
-it("a range needs a finalized upgrade", async () => {
-  await begin({ featureLevel: 2 });
-  expect(await page("n1")).toMatch(/^INVALID.*upgrade finalize/);
-});
-
 it("the SDK pages, lists and clears a range", async () => {
   await begin();
   await withSdk(async (store) => {

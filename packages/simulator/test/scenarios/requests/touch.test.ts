@@ -218,11 +218,6 @@ it("a touch that cannot be meant is refused with the cause, and creates no bucke
   expect(buckets.map(({ name }) => name)).not.toContain("typo");
 });
 
-it("a touch waits for the end of an upgrade", async () => {
-  await begin({ featureLevel: 2 });
-  await expect(touch("n1", 1_000)).rejects.toThrow("coterie upgrade finalize");
-});
-
 it("a bucket object that has no touch tells plain JavaScript what to do", async () => {
   await begin();
   const store = await connect();

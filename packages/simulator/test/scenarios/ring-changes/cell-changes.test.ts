@@ -3,6 +3,7 @@ import { AmendRingChangeRequest_Order as Order } from "@coterie/wire";
 import { afterEach, expect, it } from "vitest";
 import { CommandLine } from "../../../src/disasters/command-line.ts";
 import { Scenario, type ScenarioOptions } from "../../../src/scenario/scenario.ts";
+import { forgetCells } from "../without-cells.ts";
 import { operatorAt, until } from "./ring-operator.ts";
 
 const PLAIN = [..."abcdefghijkl"];
@@ -138,19 +139,12 @@ it.each([
   await expectAll("before", kept);
 });
 
-it("a cluster of the last release gets cells only when it is regrouped, also after an abort and a pause", async () => {
-  await begin({ nodes: 7, owners: 6, featureLevel: 5 });
+it("a cluster without cells gets them only when it is regrouped, also after an abort and a pause", async () => {
+  await begin({ nodes: 7, owners: 6, cell: "all" });
+  await forgetCells(s);
   const operator = () => operatorAt(s, "n1");
   const regroup = (id: string) =>
     operator().begin({ id: id.repeat(16), change: { case: "regroup", value: {} } });
-  expect(await regroup("1")).toContain("upgrade finalize");
-  for (const node of s.cluster.nodes) {
-    s.crash(node.id);
-    node.featureLevel = 6;
-    await s.start(node.id);
-    await s.run(3_000);
-  }
-  await s.world.until(s.machine("n1").storageNode!.operators.upgrades.finalize(), 60_000);
   await operator().begin({ change: { case: "join", value: { nodes: ["n7"] } } });
   expect(await sizes()).toEqual([7]);
   // The state says what a change is to reach, so that whoever only follows it can tell whether it was cancelled.

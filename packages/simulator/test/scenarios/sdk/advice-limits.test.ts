@@ -1,6 +1,5 @@
 // Each test runs into a limit of a cluster or a value, checks what the message advises, and does that.
-import { map, register, type Store, type StoreOptions, set } from "@coterie/client/core";
-import { FEATURE_LEVEL } from "@coterie/hash-ring";
+import { map, register, type Store, type StoreOptions } from "@coterie/client/core";
 import { afterEach, expect, it } from "vitest";
 import { CounterLoad } from "../../../src/clients/counter-load.ts";
 import { SdkProcess } from "../../../src/clients/sdk-process.ts";
@@ -100,32 +99,6 @@ it("each region that an unknown one is answered with can be used", async () => {
     store = await connect(region, { region });
     expect((await done(last().put("k", 1))).receipt.regions).toEqual([region]);
   }
-});
-
-it("what needs a feature level works once the upgrade is finalized", async () => {
-  await begin({ nodes: 3, featureLevel: 2 });
-  for (const { id } of scenario.cluster.nodes) {
-    scenario.crash(id);
-    scenario.machine(id).featureLevel = FEATURE_LEVEL;
-    await scenario.start(id);
-    await scenario.run(3_000);
-  }
-  const ttlMs = 60_000;
-  const calls: (() => Promise<unknown>)[] = [
-    () => last().group("g").put("k", 1),
-    () => last().touch("k", { ttlMs }),
-    () => last().enableFeed(),
-    () => store.bucket("sets", { type: set<string>() }).add("k", "a", { ttlMs }),
-    () => bank().group("g").put("k", 1),
-    () => bank().atomic().put("a", 1).put("b", 1).commit(),
-    () => bank().enableFeed(),
-    () => store.alterBucket("last", { ttlMs }),
-    () => store.dropBucket("last"),
-  ];
-  for (const call of calls) await advised(call(), 'run "coterie upgrade finalize"');
-  await done(scenario.machine("n1").storageNode!.operators.upgrades.finalize());
-  await scenario.run(100);
-  for (const call of calls) await done(call());
 });
 
 it("a cursor of another cluster is replaced by a new one", async () => {

@@ -57,9 +57,6 @@ export class ReplicaPages {
     const asked = await askInEpoch(this.#parts, node, "scan", value, AS_TRANSFER);
     if (asked.type !== "answer") return { ...asked, type: "none" };
     const page = asked.value;
-    if (request.hints === true && !page.hints) {
-      return { type: "none", reason: "it runs an older version, which cannot tell its hints" };
-    }
     return {
       type: "page",
       rows: page.rows,

@@ -1,5 +1,5 @@
 import { toBinary } from "@bufbuild/protobuf";
-import { bytesEqual, encodeUtf8, LEVEL_OF, type NodeId } from "@coterie/core";
+import { bytesEqual, encodeUtf8, type NodeId } from "@coterie/core";
 import {
   type BackupCursor,
   BackupCursorSchema,
@@ -15,7 +15,6 @@ import { bucketOfRow, rowInGeneration } from "../../../cluster/buckets/bucket-of
 import { digestOfBytes } from "../../../cluster/buckets/catalog-slices.ts";
 import { describeBucket } from "../../../cluster/buckets/feed-of-bucket.ts";
 import type { CoreWith } from "../../../cluster/core/core.ts";
-import { whyNotFinalized } from "../../../cluster/peers/feature-levels.ts";
 import { bytesOfRows } from "../../../cluster/replicas/cluster-replicas.ts";
 import type { LinearizableBuckets } from "../../../linearizable/linearizable-buckets.ts";
 import { bucketToWire } from "../../../local/wire/bucket.ts";
@@ -52,11 +51,9 @@ export class BackupChanges {
   }
 
   async read(request: ReadBackupChangesRequest): Promise<ReadBackupChangesResponse | Failure> {
-    const { readiness, cluster, clockCheck } = this.#parts;
+    const { readiness, clockCheck } = this.#parts;
     if (readiness.refusal) return readiness.refusal;
-    const why =
-      whyInvalid(request) ??
-      whyNotFinalized(cluster.ring.record, "a backup that reads changes", LEVEL_OF.leasedJournals);
+    const why = whyInvalid(request);
     if (why !== undefined) return failure(Error_Code.INVALID, why);
     if (request.step !== Step.UNSPECIFIED) return this.#renewOrEnd(request);
     // A plain backup needs no time, and the only node that is left may have a wrong clock.

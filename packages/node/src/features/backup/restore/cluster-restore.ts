@@ -12,7 +12,6 @@ import {
 } from "@coterie/wire";
 import { rowInGeneration } from "../../../cluster/buckets/bucket-of-row.ts";
 import type { CoreWith } from "../../../cluster/core/core.ts";
-import { whyNoGroups } from "../../../cluster/peers/feature-levels.ts";
 import { bytesOfRows, type CopiedRow } from "../../../cluster/replicas/cluster-replicas.ts";
 import { type Failure, failure } from "../../../local/wire/failure.ts";
 import { EpochSteps, type EpochStepsParts } from "../common/epoch-steps.ts";
@@ -100,11 +99,9 @@ export class ClusterRestore {
       return failure(Error_Code.INVALID, `a fence is a whole number from 0 on, not ${fence}`);
     }
     try {
-      const { bucket: name, keyGroup } = parseRowKey(row);
+      const { bucket: name } = parseRowKey(row);
       decodeVersions(versions);
       const key = linearizableKeyOf(this.#parts, row);
-      const why = keyGroup && whyNoGroups(this.#parts.cluster.ring.record, key !== undefined);
-      if (why !== undefined) return failure(Error_Code.INVALID, why);
       if (key !== undefined) return key;
       // It may have been created a moment ago at another node.
       if (buckets.get(name) === undefined) {

@@ -1,6 +1,4 @@
 import type { Clock, NodeId } from "@coterie/core";
-import { LEVEL_OF } from "@coterie/core";
-import { allowsWriteTimes, type RingRecord } from "@coterie/hash-ring";
 import {
   type Bucket,
   detailOf,
@@ -10,9 +8,8 @@ import {
   reasonOf,
 } from "@coterie/quorum";
 import { partitionOfRow, WRONG_ERA } from "@coterie/shard-engine";
-import { decodeVersions, type Era, encodeVersions } from "@coterie/versions";
+import type { Era } from "@coterie/versions";
 import type { Cluster } from "../../../cluster/peers/cluster.ts";
-import { whyNotFinalized } from "../../../cluster/peers/feature-levels.ts";
 import { AS_TRANSFER } from "../../../cluster/peers/transfer-window.ts";
 import type { ClusterReplicas, CopiedRow } from "../../../cluster/replicas/cluster-replicas.ts";
 import { PAGE_ROWS } from "../../../cluster/replicas/read-partition.ts";
@@ -54,11 +51,10 @@ export class RestoredRows {
     // The rows of a page share their primaries and their quorum.
     const open = new Map<string, CopiedRow[]>();
     const pages: CopiedRow[][] = [];
-    for (const { row, versions: saved, bucket } of rows) {
+    for (const { row, versions, bucket } of rows) {
       const place = `${partitionOfRow(row, record.partitions)} ${bucket.name}`;
       const page = open.get(place) ?? [];
       if (page.length === 0) pages.push(page);
-      const versions = bucket.mode === "lww" ? readableUnder(record, saved) : saved;
       page.push({ row, versions, bucket });
       open.set(place, page.length < PAGE_ROWS ? page : []);
     }
@@ -106,18 +102,6 @@ export class RestoredRows {
     }
     return obstacle;
   }
-}
-
-/** An `lww` set without the fields that older nodes of this cluster cannot read. Values and expiries stay. */
-function readableUnder(record: RingRecord, encoded: Uint8Array): Uint8Array {
-  if (whyNotFinalized(record, "touch", LEVEL_OF.touch) === undefined) return encoded;
-  const { context, siblings } = decodeVersions(encoded);
-  const untouched = siblings.map(({ touchOf: _, ...rest }) => rest);
-  if (allowsWriteTimes(record)) return encodeVersions({ context, siblings: untouched });
-  return encodeVersions({
-    context,
-    siblings: untouched.map(({ writtenAtMs: _, ...rest }) => rest),
-  });
 }
 
 function isEnough(

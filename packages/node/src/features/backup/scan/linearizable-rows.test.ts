@@ -63,7 +63,6 @@ class Partition {
       epoch: 1,
       patienceMs: 0,
       readPatienceMs: 0,
-      sharesChecks: true,
       notesRefusals: true,
       read: none,
       take: none,

@@ -33,12 +33,12 @@ const text = (kind: "add" | "set", value: string) => ({
 function update(node: string, act: object, fields: object = {}, path: string[] = []) {
   const changes = [{ path, act: act as typeof ONE }];
   const request = create(UpdateRequestSchema, { ...PLACE, changes, ...fields });
-  return until(scenario.machine(node).storageNode!.clients.update(request));
+  return until(scenario.machine(node).storageNode!.clients.serve("update", request));
 }
 
 async function get(): Promise<string> {
   const { clients } = scenario.machine("n1").storageNode!;
-  const read = await until(clients.get(create(GetRequestSchema, { ...PLACE, r: 3 })));
+  const read = await until(clients.serve("get", create(GetRequestSchema, { ...PLACE, r: 3 })));
   return "siblings" in read
     ? read.siblings.map(({ value }) => decodeUtf8(value)).join()
     : read.message;
@@ -75,20 +75,17 @@ it("a busy rate limit does not grow, and is collected when it is no longer used"
 });
 
 // From level 9 on, a round drops the note even if it does not expire.
-it.each([8, 9])(
-  "a counter that is cleared in its window begins at 0, and leaves nothing afterwards (level %i)",
-  async (featureLevel) => {
-    const store = await begin({ collection: { graceMs: 0, intervalMs: 500 }, featureLevel });
-    const calls = store.bucket("b", { type: counter() });
-    await nextWindow(10_000);
-    await until(calls.increment("k", 5, { ttlMs: 10_000 }));
-    await until(calls.delete("k"));
-    await scenario.run(5_000);
-    expect((await until(calls.increment("k", 1, { ttlMs: 10_000 }))).value).toBe(1);
-    await scenario.run(20_000);
-    expect(rowAt("n1")).toBeUndefined();
-  },
-);
+it("a counter that is cleared in its window begins at 0, and leaves nothing afterwards", async () => {
+  const store = await begin({ collection: { graceMs: 0, intervalMs: 500 } });
+  const calls = store.bucket("b", { type: counter() });
+  await nextWindow(10_000);
+  await until(calls.increment("k", 5, { ttlMs: 10_000 }));
+  await until(calls.delete("k"));
+  await scenario.run(5_000);
+  expect((await until(calls.increment("k", 1, { ttlMs: 10_000 }))).value).toBe(1);
+  await scenario.run(20_000);
+  expect(rowAt("n1")).toBeUndefined();
+});
 
 it("an older value of a register expires with the one that has won", async () => {
   await begin();
@@ -151,13 +148,4 @@ it("a wrong time to live is refused, and creates no bucket", async () => {
     await expect(call).rejects.toThrow(/ttlMs/);
   }
   expect((await until(store.buckets())).map(({ name }) => name)).not.toContain("b");
-});
-
-it("nothing expires before the upgrade is finalized", async () => {
-  const store = await begin({ featureLevel: 2 });
-  const refusal = { code: Error_Code.INVALID, message: expect.stringContaining("finalize") };
-  expect(await update("n1", ONE, { ttlMs: 1_000 })).toMatchObject(refusal);
-  expect((await until(store.buckets())).map(({ name }) => name)).not.toContain("b");
-  const calls = store.bucket("c", { type: counter(), definition: { ttlMs: 1_000 } });
-  await expect(until(calls.increment("k"))).rejects.toThrow(/finalize/);
 });

@@ -33,12 +33,12 @@ function increment(node: string, key: string, value = 1, fields: object = {}) {
   const changes = [{ act: { case: "increment", value } as const }];
   const place = { bucket: "b", key: encodeUtf8(key) };
   const request = create(UpdateRequestSchema, { ...place, changes, ...fields });
-  return until(scenario.machine(node).storageNode!.clients.update(request));
+  return until(scenario.machine(node).storageNode!.clients.serve("update", request));
 }
 
 async function countOf(key: string): Promise<string> {
   const request = create(GetRequestSchema, { bucket: "b", key: encodeUtf8(key), r: 3 });
-  const read = await until(scenario.machine("n1").storageNode!.clients.get(request));
+  const read = await until(scenario.machine("n1").storageNode!.clients.serve("get", request));
   return "siblings" in read
     ? read.siblings.map(({ value }) => decodeUtf8(value)).join()
     : read.message;
@@ -61,7 +61,7 @@ it("increments that come at the same time share the tally of their node", async 
   const changes = [{ act: { case: "increment", value: 1 } as const }];
   const request = () => create(UpdateRequestSchema, { bucket: "b", key: encodeUtf8("k"), changes });
   const { clients } = scenario.machine("n1").storageNode!;
-  await until(Promise.all(Array.from({ length: 20 }, () => clients.update(request()))));
+  await until(Promise.all(Array.from({ length: 20 }, () => clients.serve("update", request()))));
   expect(await countOf("k")).toBe("20");
   expect(rowsAt("n1")[0]!.siblings).toHaveLength(1);
 });
@@ -119,14 +119,6 @@ it("a counter that is cleared all the time does not gather the series that have 
     sizes.push(bytesAt("n1"));
   }
   expect(Math.max(...sizes.slice(30))).toBeLessThan(1.3 * Math.max(...sizes.slice(0, 15)));
-});
-
-it("notes stay until the upgrade is finalized", async () => {
-  const views = (await begin({ ...ROUNDS, featureLevel: 8 })).bucket("b", { type: counter() });
-  await increment("n1", "k", 5, { w: 3 });
-  await until(views.delete("k"));
-  await scenario.run(8_000);
-  expect(rowsAt("n1")).toHaveLength(1);
 });
 
 it.each([

@@ -56,7 +56,7 @@ it("a removal that its client has looked up anew takes nothing that was added si
   const { clients } = scenario.machine("n1").storageNode!;
   const place = { bucket: "types", key: encodeUtf8("bob") };
   const update = async (request: MessageInitShape<typeof UpdateRequestSchema>) => {
-    const asked = clients.update(create(UpdateRequestSchema, { ...place, ...request }));
+    const asked = clients.serve("update", create(UpdateRequestSchema, { ...place, ...request }));
     const answer = await scenario.world.until(asked, 60_000);
     if ("code" in answer) throw new Error(answer.message);
     return answer;
@@ -74,7 +74,10 @@ it("a removal that its client has looked up anew takes nothing that was added si
   await update({ changes: [of("remove", "milk")] });
   await update({ changes: [of("add", "eggs")] });
   await removeEggs(true);
-  const read = await scenario.world.until(clients.get(create(GetRequestSchema, place)), 60_000);
+  const read = await scenario.world.until(
+    clients.serve("get", create(GetRequestSchema, place)),
+    60_000,
+  );
   if ("code" in read) throw new Error(read.message);
   expect(decodeUtf8(read.siblings[0]!.value)).toBe('["eggs"]');
   scenario.close();

@@ -19,15 +19,20 @@ it("a removal that is limited to a read of an absent key removes nothing, and on
   await until(operators.createBucket(create(CreateBucketRequestSchema, { bucket })));
   const place = { bucket: "carts", key: encodeUtf8("alice") };
   const read = async () => {
-    const answer = await until(clients.get(create(GetRequestSchema, place)));
+    const answer = await until(clients.serve("get", create(GetRequestSchema, place)));
     if ("code" in answer) throw new Error(answer.message);
     return answer;
   };
   const before = await read();
   const milk = create(ChangeSchema, { act: { case: "add", value: encodeUtf8('"milk"') } });
-  await until(clients.update(create(UpdateRequestSchema, { ...place, changes: [milk] })));
+  await until(clients.serve("update", create(UpdateRequestSchema, { ...place, changes: [milk] })));
   const remove = (context?: Uint8Array) =>
-    until(clients.delete(create(DeleteRequestSchema, { ...place, ...(context && { context }) })));
+    until(
+      clients.serve(
+        "delete",
+        create(DeleteRequestSchema, { ...place, ...(context && { context }) }),
+      ),
+    );
   await remove(before.context);
   expect((await read()).siblings).toHaveLength(1);
   await remove();

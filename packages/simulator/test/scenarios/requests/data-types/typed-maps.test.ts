@@ -40,7 +40,7 @@ const clear = (field = "") => change(field, { case: "clear", value: true });
 
 function send(at: string, request: MessageInitShape<typeof UpdateRequestSchema>) {
   const { clients } = scenario.machine(at).storageNode!;
-  const answer = clients.update(create(UpdateRequestSchema, { ...PLACE, ...request }));
+  const answer = clients.serve("update", create(UpdateRequestSchema, { ...PLACE, ...request }));
   return scenario.world.until(answer, 60_000);
 }
 
@@ -51,7 +51,9 @@ async function update(at: string, request: MessageInitShape<typeof UpdateRequest
 }
 
 async function textAt(at: string): Promise<string | undefined> {
-  const asked = scenario.machine(at).storageNode!.clients.get(create(GetRequestSchema, PLACE));
+  const asked = scenario
+    .machine(at)
+    .storageNode!.clients.serve("get", create(GetRequestSchema, PLACE));
   const answer = await scenario.world.until(asked, 60_000);
   if ("code" in answer) throw new Error(answer.message);
   return answer.siblings.map(({ value }) => decodeUtf8(value))[0];

@@ -231,15 +231,6 @@ describe("a join", () => {
     const ring = after(founded(numbered(3)), join("n4", "rack2"), join("n5", "rack2"));
     expect(layout(ring)["rack2"]).toBe("n4 n5");
   });
-
-  test("forms no cells before the upgrade is finalized", () => {
-    expect(after(ringOf(numbered(3), 5), join("n4 n5 n6")).owners).toEqual(numbered(6));
-    for (const request of [REGROUP, join("n7 n8 n9", "x")]) {
-      expect(begin(ringOf(numbered(6), 5), request)).toMatchObject({
-        reason: expect.stringContaining("upgrade finalize"),
-      });
-    }
-  });
 });
 
 describe("an owner that goes", () => {

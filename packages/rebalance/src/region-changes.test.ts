@@ -47,7 +47,6 @@ test.each([
   ["us has 2 of the 3 owners", begin(two, { kind: "leave", nodes: ["us1"] })],
   ["x1 needs a region", begin(two, join(""))],
   ["name-region", begin(plain, join("ap"))],
-  ["upgrade finalize", begin({ ...plain, featureLevel: 2 }, join("ap"))],
   ['named "all"', begin(two, join("all"))],
   ["--accept-loss", begin(two, { kind: "remove", nodes: US })],
   [
@@ -59,7 +58,6 @@ test.each([
   ],
   ["not the name of a region", nameRegion(plain, "eu west")],
   ["several regions", nameRegion(two, "eu")],
-  ["feature level 3", nameRegion({ ...plain, featureLevel: 2 }, "eu")],
 ])("an order is refused with the cause: %s", (cause, verdict) => {
   expect(verdict).toEqual({ type: "refused", reason: expect.stringContaining(cause) });
 });

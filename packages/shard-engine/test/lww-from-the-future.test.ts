@@ -1,15 +1,15 @@
 import { encodeRingRecord, stableRing } from "@coterie/hash-ring";
 import { expect, test } from "vitest";
 import type { ShardEngine } from "../src/shard-engine.ts";
-import { merge, type Opened, put, ROW, readRow, setOf, start, values } from "./fixture.ts";
+import { merge, type Opened, put, ROW, readRow, start, values } from "./fixture.ts";
 
 const HOUR_MS = 3_600_000;
 const LWW = { mode: "lww" } as const;
 
 /** Three replicas whose clocks agree. The first two have a version that is stamped an hour ahead. */
-function stampedAhead(featureLevel = 2): [Opened, Opened, Opened] {
+function stampedAhead(): [Opened, Opened, Opened] {
   const owners = ["a", "b", "c"].map((id) => ({ id, weight: 1, zone: "" }));
-  const ring = encodeRingRecord(stableRing({ epoch: 1, partitions: 16, owners, featureLevel }));
+  const ring = encodeRingRecord(stableRing({ epoch: 1, partitions: 16, owners }));
   const astray = start({ ring });
   astray.time.jumpWallMs(HOUR_MS);
   const { versions } = put(astray.engine, "future", LWW);
@@ -76,14 +76,4 @@ test("an attempt that arrives late does not replace a later write above a stamp 
   const late = put(a.engine, "late", { ...LWW, begunAtMs, retry: true });
   expect(late.superseded).toBe(true);
   expect(values(late.versions)).toEqual(["later"]);
-});
-
-test("before an upgrade is finalized, no version has a time beside its stamp", () => {
-  const [a, b, c] = stampedAhead(1);
-  const rows = [
-    put(a.engine, "x", LWW).versions,
-    repair(b.engine, put(c.engine, "y", LWW).versions),
-  ];
-  const times = rows.flatMap((row) => setOf(row).siblings.map(({ writtenAtMs }) => writtenAtMs));
-  expect(times).toEqual([undefined, undefined]);
 });

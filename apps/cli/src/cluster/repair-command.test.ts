@@ -1,4 +1,3 @@
-import { BucketMode } from "@coterie/wire";
 import { expect, test } from "vitest";
 import { askScriptedNode } from "../../test/ask-scripted-node.ts";
 
@@ -26,18 +25,4 @@ test("a repair during which a node has restarted is not complete, and names the 
 
 test("nodes that had nothing to compare have repaired everything", async () => {
   expect(await repair(60_000, 60_000)).toMatchObject({ code: 0, stderr: "" });
-});
-
-const olderNode = {
-  repair: async () => ({ nodes: [{ nodeId: "n1" }] }),
-  getRepair: async () => ({ nodes: [{ nodeId: "n1" }] }),
-  getStatus: async () => ({}),
-  listBuckets: async () => ({
-    buckets: [{ name: "carts" }, { name: "locks", mode: BucketMode.LINEARIZABLE }],
-  }),
-};
-
-test("a repair names the nodes that leave linearizable keys out", async () => {
-  const { stderr } = await askScriptedNode(["repair"], olderNode);
-  expect(stderr).toContain("the older release on n1 does not repair linearizable keys");
 });

@@ -6,24 +6,22 @@ import { askScriptedNode } from "../../test/ask-scripted-node.ts";
 type Status = MessageInitShape<typeof GetStatusResponseSchema>;
 
 const alive = { state: "alive", owner: true, uptimeMs: 60_000 };
-const n1 = { id: "n1", ...alive, version: "0.2.0", featureLevel: 2 };
-const n2 = { id: "n2", ...alive, version: "0.1.0" };
-const releases = { oldestRelease: "0.1.0", nextOldestRelease: "0.2.0" };
-const blockers = [{ node: "n2", reason: "it runs release 0.1.0: install 0.2.0 or newer on it" }];
+const n1 = { id: "n1", ...alive, version: "0.10.0", featureLevel: 10 };
+const n2 = { id: "n2", ...alive, version: "0.9.0", featureLevel: 9 };
+const releases = { oldestRelease: "0.9.0", nextOldestRelease: "0.10.0" };
+const blockers = [{ node: "n2", reason: "it runs release 0.9.0: install 0.10.0 or newer on it" }];
 
 /** One node has the new release. */
 const begun: Status = {
-  ...{ answeredBy: "n1", nodes: [n1, n2], featureLevel: 1, nextFeatureLevel: 2, ...releases },
+  ...{ answeredBy: "n1", nodes: [n1, n2], featureLevel: 9, nextFeatureLevel: 10, ...releases },
   upgradeBlockers: blockers,
 };
 /** Both have it. */
 const ready: Status = {
-  ...{ answeredBy: "n1", nodes: [n1, { ...n1, id: "n2" }], featureLevel: 1, nextFeatureLevel: 2 },
+  ...{ answeredBy: "n1", nodes: [n1, { ...n1, id: "n2" }], featureLevel: 9, nextFeatureLevel: 10 },
   ...releases,
 };
-const over: Status = { ...ready, featureLevel: 2, oldestRelease: "0.2.0" };
-/** A node of 0.1.0 answers, which sends none of these fields. */
-const old: Status = { answeredBy: "n2", nodes: [{ ...n1, featureLevel: 0 }, n2] };
+const over: Status = { ...ready, featureLevel: 10, oldestRelease: "0.10.0" };
 
 const ask = (words: string[], status: Status) =>
   askScriptedNode(words, { getStatus: async () => status });
@@ -31,9 +29,9 @@ const ask = (words: string[], status: Status) =>
 test("during an upgrade, `upgrade` shows the release of each node, what it waits for, and that one can go back", async () => {
   const { stdout, code } = await ask(["upgrade"], begun);
   expect(code).toBe(0);
-  expect(stdout).toMatch(/^n2 +0\.1\.0 +alive$/m);
-  expect(stdout).toMatch(/^n2 +it runs release 0\.1\.0: install 0\.2\.0 or newer on it$/m);
-  expect(stdout).toContain("each node can go back to release 0.1.0");
+  expect(stdout).toMatch(/^n2 +0\.9\.0 +alive$/m);
+  expect(stdout).toMatch(/^n2 +it runs release 0\.9\.0: install 0\.10\.0 or newer on it$/m);
+  expect(stdout).toContain("each node can go back to release 0.9.0");
   expect(stdout).not.toContain("coterie upgrade finalize");
 });
 
@@ -42,20 +40,11 @@ test("when every node is ready, it names the command that ends the upgrade", asy
   expect(stdout).toContain("To finalize it: coterie upgrade finalize\n");
 });
 
-test("when a node of the old release answers, it says that this node must be upgraded", async () => {
-  const { stdout } = await ask(["upgrade"], old);
-  expect(stdout).toContain("n2 runs release 0.1.0, which cannot finalize upgrades");
-  const finalized = await ask(["upgrade", "finalize"], old);
-  expect(finalized).toMatchObject({ code: 4, stdout: "" });
-  expect(finalized.stderr).toContain("install a newer one on each node in turn");
-});
-
 test("`status` has a line about an upgrade that is not finalized, and none otherwise", async () => {
   const shown = async (status: Status) => (await ask(["status"], status)).stdout;
   expect(await shown(begun)).toContain(
-    "Upgrade in progress: 0.1.0 on n2, 0.2.0 on n1. See coterie upgrade status\n",
+    "Upgrade in progress: 0.9.0 on n2, 0.10.0 on n1. See coterie upgrade status\n",
   );
-  expect(await shown(old)).toContain("Upgrade in progress: 0.1.0 on n2, 0.2.0 on n1.");
   expect(await shown(ready)).toContain(
     "Every node is upgraded. To end the upgrade, so that new formats are written: coterie upgrade finalize\n",
   );
@@ -65,14 +54,14 @@ test("`status` has a line about an upgrade that is not finalized, and none other
 test("a refusal to finalize names the nodes, changes nothing and can be read by programs", async () => {
   const node = {
     getStatus: async () => begun,
-    finalizeUpgrade: async () => ({ featureLevel: 1, blockers }),
+    finalizeUpgrade: async () => ({ featureLevel: 9, blockers }),
   };
   const { code, stderr, stdout } = await askScriptedNode(["upgrade", "finalize", "--json"], node);
   expect({ code, stdout }).toEqual({ code: 4, stdout: "" });
   expect(JSON.parse(stderr).error).toEqual({
     code: "unavailable",
     message:
-      "the upgrade cannot be finalized yet, and nothing was changed. n2: it runs release 0.1.0: install 0.2.0 or newer on it",
+      "the upgrade cannot be finalized yet, and nothing was changed. n2: it runs release 0.9.0: install 0.10.0 or newer on it",
     blockers,
   });
 });

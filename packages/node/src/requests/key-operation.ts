@@ -1,3 +1,4 @@
+import type { RingRecord } from "@coterie/hash-ring";
 import type { Bucket, LinearizableKey } from "@coterie/quorum";
 import type { Error_Code } from "@coterie/wire";
 import type {
@@ -38,7 +39,7 @@ export interface KeyOperation<Kind extends RequestKind> {
   /** Fills in what all attempts must share. Only the node that got the request from its client does this. */
   complete?(request: RequestOf<Kind>, time: ClusterTime): void;
   /** Says why this bucket takes no such request. */
-  whyNotFor(request: RequestOf<Kind>, bucket: AnyBucket): string | undefined;
+  whyNotFor(request: RequestOf<Kind>, bucket: AnyBucket, record: RingRecord): string | undefined;
   /**
    * The code of that refusal for an ordinary bucket, if another node has forwarded the request. That node has checked
    * it, and so knows more. Default `NOT_PRIMARY`, after which it sends its ring and tries again.

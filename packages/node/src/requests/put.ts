@@ -28,7 +28,7 @@ export const put: KeyOperation<"put"> = {
     (isForwarded ? undefined : whyInvalidValue(request)),
   newBucket: newBucketOfWrite,
   complete: fixExpiry,
-  whyNotFor: (request, bucket) =>
+  whyNotFor: (request, bucket, record) =>
     whyNoSuchWrite(request, bucket) ??
     (bucket.mode === "linearizable"
       ? whyListTooLong(

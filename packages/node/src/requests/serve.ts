@@ -194,9 +194,10 @@ export class RequestPath {
     bucket: Bucket | LinearizableBucket,
     { kind, message, forwarded }: KeyRequest<Kind>,
   ): Failure | undefined {
+    const { record } = this.#parts.cluster.ring;
     const { whyNotFor, codeIfForwarded = Error_Code.NOT_PRIMARY } = KEY_OPERATIONS[kind];
     const isOrdinary = "mode" in bucket;
-    const why = whyNotFor(message, isOrdinary ? bucket : LINEARIZABLE);
+    const why = whyNotFor(message, isOrdinary ? bucket : LINEARIZABLE, record);
     if (why === undefined) return undefined;
     return failure(forwarded && isOrdinary ? codeIfForwarded : Error_Code.INVALID, why);
   }

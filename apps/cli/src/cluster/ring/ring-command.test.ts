@@ -102,7 +102,6 @@ test("a plan names the cells, a cheaper way, and the nodes whose disks are too s
   ];
   const cells = [{ name: "c1", owners: ["n1", "n2", "n3"] }];
   const { stdout, stderr } = await askScriptedNode(["ring", "regroup", "--plan"], {
-    getStatus: async () => ({ featureLevel: 6 }),
     getRingChange: async () => ({}),
     beginRingChange: async () => ({ plan: { nodes, cells, advice: ["Cheaper: wait."] } }),
   });
@@ -112,18 +111,12 @@ test("a plan names the cells, a cheaper way, and the nodes whose disks are too s
 });
 
 test.each([
-  ["join us1 --region us", "upgrade finalize"],
-  ["join us1:a", "upgrade finalize"],
-  ["name-region eu", "upgrade finalize"],
-  ["join n4 n5 n6 --cell x", "upgrade finalize"],
-  ["regroup", "upgrade finalize"],
   ["regroup n4", "write ID/CELL"],
   ["join us1:2:a", "ID:ZONE."],
   ["join 10.0.0.4:7400", "not a node id"],
   ["leave us1 --region us", "either nodes or a region"],
   ["leave", "at least one node"],
-])("ring %s sends no order to a node of an older release", async (line, cause) => {
-  const older = { getStatus: async () => ({ featureLevel: 2 }) };
-  const { code, stderr } = await askScriptedNode(["ring", ...line.split(" ")], older);
+])("ring %s is wrong usage, and sends no order", async (line, cause) => {
+  const { code, stderr } = await askScriptedNode(["ring", ...line.split(" ")], {});
   expect([code, stderr]).toEqual([2, expect.stringContaining(cause)]);
 });

@@ -258,19 +258,18 @@ test("--all and --json name each of a hundred nodes", async () => {
 });
 
 test("status shows how far the linking of keys has come, and says when it is done", async () => {
-  const linking = async (featureLevel: number, ...facts: Node[]): Promise<string | undefined> => {
+  const linking = async (...facts: Node[]): Promise<string | undefined> => {
     const nodes = facts.map((each, i) => ({ id: `n${i + 1}`, owner: true, ...lives, ...each }));
     const { stdout } = await askScriptedNode(["status"], {
-      getStatus: async () => ({ answeredBy: "n1", nodes, featureLevel }),
+      getStatus: async () => ({ answeredBy: "n1", nodes }),
     });
     return stdout.split("\n").find((line) => /linking/i.test(line));
   };
   const done = { linkedShare: 1, wasLinking: true };
-  expect(await linking(6, done, { linkedShare: 0.2 })).toContain("60% done, still running on n2.");
-  expect(await linking(6, done, done)).toBe("The linking of keys is done on all nodes.");
-  expect(await linking(6, done, { ...dead, uptimeMs: 0 })).toContain("not known for n2");
-  expect(await linking(4, { linkedShare: 0 })).toBeUndefined();
-  expect(await linking(6, { linkedShare: 1 })).toBeUndefined();
+  expect(await linking(done, { linkedShare: 0.2 })).toContain("60% done, still running on n2.");
+  expect(await linking(done, done)).toBe("The linking of keys is done on all nodes.");
+  expect(await linking(done, { ...dead, uptimeMs: 0 })).toContain("not known for n2");
+  expect(await linking({ linkedShare: 1 })).toBeUndefined();
 });
 
 /** What `status` prints for owners in cells of three, of which these are dead. */

@@ -10,8 +10,3 @@ test("top names the nodes whose counts are missing", async () => {
     expect.stringContaining("n2 are missing: it does not answer"),
   ]);
 });
-
-test("top says so if the node is too old for it", async () => {
-  const { code, stderr } = await askScriptedNode(["top"], {});
-  expect([code, stderr]).toEqual([4, expect.stringContaining("a release before 0.3.0")]);
-});

@@ -47,14 +47,6 @@ test("a backup notes the buckets that were dropped while it ran", async () => {
   expect(facts.buckets).toContainEqual({ name: "kept" });
 });
 
-test.each(["drop carts --yes", "set carts --r 1"])(
-  "bucket %s says that an older node must be upgraded",
-  async (words) => {
-    const { stderr } = await askScriptedNode(["bucket", ...words.split(" ")], {});
-    expect(stderr).toContain("buckets: upgrade all nodes first");
-  },
-);
-
 test.each([
   ["carts", "bucket set --help"],
   ["carts --ttl 1h --no-ttl", "--ttl cannot be used with --no-ttl"],

@@ -16,8 +16,6 @@ class Cluster {
   readonly disks = new Map<NodeId, Map<string, Uint8Array>>();
   readonly faults: string[] = [];
   isFull = false;
-  /** A node of release 0.2.0. */
-  outdated: NodeId | undefined;
   #nodes = new Map<NodeId, Users>();
 
   constructor() {
@@ -43,7 +41,6 @@ class Cluster {
         call: async (to, { value }) => {
           if (this.cut.has(to) || this.cut.has(self)) return { type: "notSent", reason: "cut" };
           const known = await this.node(to).exchange(value as UserSync);
-          if (to === this.outdated) known.knowsRevocations = false;
           const reply = create(PeerReplySchema, { body: { case: "users", value: known } });
           return { type: "reply", reply, latencyMs: 1 };
         },
@@ -156,10 +153,8 @@ test("a revocation reaches a node that was away and outlasts its restart, in one
 test.each([
   ["user/ann", /names no certificate/],
   ["node/n2/xyz", /names no certificate/],
-  ["node/n2", /upgrade n3 first/],
-])("%s is not revoked beside a node of an older release", async (certificate, reason) => {
+])("%s cannot be revoked", async (certificate, reason) => {
   const cluster = new Cluster();
-  cluster.outdated = "n3";
   expect(await cluster.node("n1").revoke(certificate, false)).toMatchObject({
     code: Error_Code.INVALID,
     message: expect.stringMatching(reason),

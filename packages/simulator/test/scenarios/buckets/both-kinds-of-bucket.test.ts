@@ -25,7 +25,10 @@ describe.each(["story", "linearizable"])("in the bucket %s", (bucket) => {
   const until = <T>(work: Promise<T>) => scenario.world.until(work, 60_000);
   const fields = (key: string) => ({ bucket, key: encodeUtf8(key), timeoutMs: 5_000 });
   const put = (node: string, key: string) =>
-    clientsOf(node).put(create(PutRequestSchema, { ...fields(key), value: encodeUtf8(key) }));
+    clientsOf(node).serve(
+      "put",
+      create(PutRequestSchema, { ...fields(key), value: encodeUtf8(key) }),
+    );
 
   async function fill(count: number) {
     const keys = Array.from({ length: count }, (_, i) => `k${i}`).sort();
@@ -73,7 +76,7 @@ describe.each(["story", "linearizable"])("in the bucket %s", (bucket) => {
     async (silent) => {
       expect([await until(put("n4", "k"))].filter(isFailure)).toEqual([]);
       scenario.isolate(silent);
-      const read = await until(clientsOf("n4").get(create(GetRequestSchema, fields("k"))));
+      const read = await until(clientsOf("n4").serve("get", create(GetRequestSchema, fields("k"))));
       expect(read).toMatchObject({ siblings: [{ value: encodeUtf8("k") }] });
       await scenario.run(10_000);
       expect([await until(put("n4", "k"))].filter(isFailure)).toEqual([]);

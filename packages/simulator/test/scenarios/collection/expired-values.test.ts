@@ -40,7 +40,7 @@ async function ok<T extends object>(call: Promise<T>) {
 
 function put(node: NodeId, ttlMs: number, more = {}) {
   const request = { ...KEY, value: encodeUtf8("ada"), expiresAtMs: inMs(ttlMs), w: 3, ...more };
-  return ok(at(node).put(create(PutRequestSchema, request)));
+  return ok(at(node).serve("put", create(PutRequestSchema, request)));
 }
 
 function touch(node: NodeId, level: Level) {
@@ -49,7 +49,7 @@ function touch(node: NodeId, level: Level) {
 }
 
 async function get(node: NodeId): Promise<string[]> {
-  const { siblings } = await ok(at(node).get(create(GetRequestSchema, KEY)));
+  const { siblings } = await ok(at(node).serve("get", create(GetRequestSchema, KEY)));
   return siblings.map(({ value }) => textOf(value));
 }
 

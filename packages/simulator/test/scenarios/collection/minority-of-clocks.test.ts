@@ -32,11 +32,13 @@ async function ok<T extends object>(call: Promise<T>) {
 }
 
 const putting = (node: NodeId, more: object) =>
-  at(node).put(create(PutRequestSchema, { ...KEY, value: encodeUtf8("ada"), ...more }));
+  at(node).serve("put", create(PutRequestSchema, { ...KEY, value: encodeUtf8("ada"), ...more }));
 
 /** The expiries of the values that a read finds. */
 async function expiries(node: NodeId, more = {}): Promise<number[]> {
-  const { siblings } = await ok(at(node).get(create(GetRequestSchema, { ...KEY, ...more })));
+  const { siblings } = await ok(
+    at(node).serve("get", create(GetRequestSchema, { ...KEY, ...more })),
+  );
   return siblings.map(({ expiresAtMs }) => expiresAtMs);
 }
 
@@ -96,7 +98,7 @@ it("all primaries of a key have fast clocks, and do not collect it", async () =>
 it("a fast clock does not shorten the grace period of a tombstone", async () => {
   const collection = { graceMs: 30_000, intervalMs: 1_000 };
   const [only] = await begin({ bucket: { n: 1, ...ONE }, collection });
-  await ok(at(only!).delete(create(DeleteRequestSchema, KEY)));
+  await ok(at(only!).serve("delete", create(DeleteRequestSchema, KEY)));
   setClocks([only!], 50_000);
   await scenario.run(25_000);
   expect(scenario.stored(only!)).toHaveLength(1);

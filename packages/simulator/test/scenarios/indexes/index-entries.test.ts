@@ -41,7 +41,7 @@ async function begin(fields: string[], wanted = BucketMode.SIBLINGS): Promise<vo
 /** "ok", or the message of the failure. */
 async function put(key: string, json: string): Promise<string> {
   const request = { bucket, key: encodeUtf8(key), value: encodeUtf8(json), encoding };
-  const answer = await until(clients().put(create(PutRequestSchema, request)));
+  const answer = await until(clients().serve("put", create(PutRequestSchema, request)));
   return isFailure(answer) ? answer.message : "ok";
 }
 

@@ -345,7 +345,8 @@ it.each([undefined, 0])(
     scenario.heal();
     const place = { bucket: BUCKET.name, key: encodeUtf8("alice") };
     const late = scenario.machine("n3").storageNode!.clients;
-    const put = late.put(
+    const put = late.serve(
+      "put",
       create(PutRequestSchema, {
         ...place,
         value: encodeUtf8("10"),

@@ -16,7 +16,7 @@ const until = <T>(call: Promise<T>) => scenario.world.until(call, 60_000);
 const total = async () => (await until(hits.get("k", { r: 3, timeoutMs: 20_000 }))).value;
 const clients = () => scenario.machine(node).storageNode!.clients;
 const send = (request: UpdateRequest, retry: boolean) =>
-  until(clients().update({ ...request, retry }));
+  until(clients().serve("update", { ...request, retry }));
 
 beforeEach(async () => {
   scenario = await Scenario.begin({ nodes: 3 });
@@ -94,7 +94,8 @@ it("no attempt of a call that was forgotten counts again", async () => {
 it("of the increments in one write, only those that ask are told the value", async () => {
   const changes = [{ act: { case: "increment", value: 1 } } as const];
   const calls = [false, false, true].map((wantValue) =>
-    clients().update(
+    clients().serve(
+      "update",
       create(UpdateRequestSchema, { bucket: "b", key: Uint8Array.of(1), changes, wantValue }),
     ),
   );

@@ -34,7 +34,7 @@ const clients = () => scenario.machine("n1").storageNode!.clients;
 
 function atOnce(requests: readonly Request[]) {
   const answers = requests.map((each) =>
-    clients().update(Object.assign(create(UpdateRequestSchema, each), PLACE)),
+    clients().serve("update", Object.assign(create(UpdateRequestSchema, each), PLACE)),
   );
   return scenario.world.until(Promise.all(answers), 60_000);
 }
@@ -46,7 +46,10 @@ async function outcomesOf(requests: readonly Request[]): Promise<string[]> {
 }
 
 async function items(): Promise<string[]> {
-  const answer = await scenario.world.until(clients().get(create(GetRequestSchema, PLACE)), 60_000);
+  const answer = await scenario.world.until(
+    clients().serve("get", create(GetRequestSchema, PLACE)),
+    60_000,
+  );
   if ("code" in answer) throw new Error(answer.message);
   return JSON.parse(decodeUtf8(answer.siblings[0]!.value));
 }

@@ -46,7 +46,8 @@ async function begin(options: ScenarioOptions = {}) {
   const putMany = (id: string, count: number, bytes: number, prefix = "k") =>
     Promise.all(
       Array.from({ length: count }, (_, i) =>
-        clients(id).put(
+        clients(id).serve(
+          "put",
           create(PutRequestSchema, {
             ...CART,
             key: encodeUtf8(prefix + i),
@@ -106,7 +107,7 @@ describe("quorums in regions", () => {
     const node = clients(eu[0]);
     const each = { ...CART, regions: Regions.EACH };
     const expiresAtMs = Math.floor(s.machine(eu[0]).clock.nowMs()) + HOUR_MS;
-    await wait(node.put(create(PutRequestSchema, { ...CART, expiresAtMs })));
+    await wait(node.serve("put", create(PutRequestSchema, { ...CART, expiresAtMs })));
     const touch = create(TouchRequestSchema, { ...each, expiresAtMs: expiresAtMs + HOUR_MS });
     expect(await wait(node.serve("touch", touch, undefined))).toMatchObject({
       found: true,
@@ -121,12 +122,12 @@ describe("quorums in regions", () => {
         lookUp,
         changes: [{ act: { case: "clear", value: true } }],
       });
-      expect(await wait(node.update(update))).toMatchObject(BOTH);
+      expect(await wait(node.serve("update", update))).toMatchObject(BOTH);
     }
     for (const more of [{ bucket: "absent" }, { monotonic: true }]) {
-      expect(await wait(node.get(create(GetRequestSchema, { ...each, ...more })))).toMatchObject(
-        BOTH,
-      );
+      expect(
+        await wait(node.serve("get", create(GetRequestSchema, { ...each, ...more }))),
+      ).toMatchObject(BOTH);
     }
     s.close();
   });
@@ -174,9 +175,11 @@ describe("quorums in regions", () => {
     });
     s.cutRegion("us");
     const node = clients(eu[0]);
-    const get = (regions: Regions) => node.get(create(GetRequestSchema, { ...CART, regions }));
+    const get = (regions: Regions) =>
+      node.serve("get", create(GetRequestSchema, { ...CART, regions }));
     const count = (regions: Regions) =>
-      node.update(
+      node.serve(
+        "update",
         create(UpdateRequestSchema, {
           ...CART,
           bucket: "types",
@@ -205,7 +208,10 @@ describe("quorums in regions", () => {
     });
     s.cutRegion("us");
     const get = (regions: Regions) =>
-      clients(eu[3]).get(create(GetRequestSchema, { ...CART, regions, timeoutMs: 20_000 }));
+      clients(eu[3]).serve(
+        "get",
+        create(GetRequestSchema, { ...CART, regions, timeoutMs: 20_000 }),
+      );
     const waiting = Promise.all(Array.from({ length: 3_200 }, () => get(Regions.EACH)));
     // The gate lets them begin by and by.
     await s.run(3_500);

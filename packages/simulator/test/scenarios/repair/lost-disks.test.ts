@@ -476,10 +476,10 @@ it("a node that has lost its disk cannot vouch that a bucket does not exist", as
   const clients = (id: string) => scenario.machine(id).storageNode!.clients;
   const request = { bucket: "new", key: Uint8Array.of(1), strict: true };
   const read = () =>
-    scenario.world.until(clients("n1").get(create(GetRequestSchema, request)), 10_000);
+    scenario.world.until(clients("n1").serve("get", create(GetRequestSchema, request)), 10_000);
   await scenario.run(3_000);
   scenario.crash("n1");
-  const put = clients("n2").put(create(PutRequestSchema, request));
+  const put = clients("n2").serve("put", create(PutRequestSchema, request));
   expect(await scenario.world.until(put, 10_000)).toHaveProperty("receipt");
   scenario.crash("n2", "n3");
   await scenario.start("n1");

@@ -36,7 +36,8 @@ function placeOfRoom(): { primaries: readonly NodeId[]; fallback: NodeId } {
 async function put(node: NodeId, keys: Iterable<string>, more = {}, group = ROOM): Promise<void> {
   const puts = [...keys].map((key) => {
     const groupedKey = { group, key: encodeUtf8(key) };
-    return at(node).put(
+    return at(node).serve(
+      "put",
       create(PutRequestSchema, { bucket, groupedKey, value: encodeUtf8("1"), w: 3, ...more }),
     );
   });

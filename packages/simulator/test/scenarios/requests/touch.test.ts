@@ -42,11 +42,11 @@ function put(node: NodeId, text: string, ttlMs: number, more = {}) {
     level: Level.ALL,
     ...more,
   };
-  return ok(at(node).put(create(PutRequestSchema, request)));
+  return ok(at(node).serve("put", create(PutRequestSchema, request)));
 }
 
 function remove(node: NodeId, more = {}) {
-  return ok(at(node).delete(create(DeleteRequestSchema, { ...KEY, ...more })));
+  return ok(at(node).serve("delete", create(DeleteRequestSchema, { ...KEY, ...more })));
 }
 
 async function touch(node: NodeId, ttlMs: number, more = {}): Promise<boolean> {
@@ -57,7 +57,7 @@ async function touch(node: NodeId, ttlMs: number, more = {}): Promise<boolean> {
 async function valuesAfter(ms: number): Promise<string[]> {
   scenario.heal();
   await scenario.run(ms);
-  const { siblings } = await ok(at("n1").get(create(GetRequestSchema, { ...KEY, r: 3 })));
+  const { siblings } = await ok(at("n1").serve("get", create(GetRequestSchema, { ...KEY, r: 3 })));
   return siblings.map(({ value }) => textOf(value));
 }
 

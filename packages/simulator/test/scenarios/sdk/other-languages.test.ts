@@ -94,7 +94,7 @@ describe("a node", () => {
   const key = encodeUtf8("k");
   const writesOf = (content: { value?: Uint8Array; encoding?: Encoding; expiresAtMs?: number }) => [
     ...["notes", "last", "bank"].map((bucket) =>
-      clients().put(create(PutRequestSchema, { bucket, key, ...content })),
+      clients().serve("put", create(PutRequestSchema, { bucket, key, ...content })),
     ),
     clients().commit(
       create(CommitRequestSchema, {

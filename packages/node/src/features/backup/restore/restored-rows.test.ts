@@ -3,7 +3,7 @@ import { VirtualTime } from "@coterie/core/testing";
 import { RingView, stableRing } from "@coterie/hash-ring";
 import type { ReplicaWrite } from "@coterie/quorum";
 import { rowKey } from "@coterie/shard-engine";
-import { decodeVersions, type Era } from "@coterie/versions";
+import type { Era } from "@coterie/versions";
 import { expect, test } from "vitest";
 import { TOUCHED } from "../../../../test/touched-value.ts";
 import { defaultBucket } from "../../../cluster/buckets/bucket-definition.ts";
@@ -82,12 +82,11 @@ test("a row that is refused as older than a collection round is sent again with 
   expect(restored).toEqual({ obstacle: undefined, hinted: [] });
 });
 
-test("before an upgrade is finalized, a touched value is restored as a plain one with its expiry", async () => {
-  let sent = TOUCHED;
+test("a touched value is restored as it was saved", async () => {
+  let sent: Uint8Array | undefined;
   await restore((_node, _era, versions) => {
     sent = versions;
     return DURABLE;
   });
-  const { touchOf, expiresAtMs } = decodeVersions(sent).siblings[0]!;
-  expect([touchOf, expiresAtMs]).toEqual([undefined, 50]);
+  expect(sent).toEqual(TOUCHED);
 });

@@ -24,19 +24,24 @@ it.each([
     const change = async (act: Change["act"]): Promise<void> => {
       const changes = [create(ChangeSchema, { act })];
       const answer = await until(
-        clientsOf("n3").update(create(UpdateRequestSchema, { ...place, changes })),
+        clientsOf("n3").serve("update", create(UpdateRequestSchema, { ...place, changes })),
       );
       expect(answer).not.toHaveProperty("code");
     };
     const value = async (): Promise<string | undefined> => {
-      const answer = await until(clientsOf("n3").get(create(GetRequestSchema, place)));
+      const answer = await until(clientsOf("n3").serve("get", create(GetRequestSchema, place)));
       if ("code" in answer) throw new Error(answer.message);
       const [sibling] = answer.siblings;
       return sibling && decodeUtf8(sibling.value);
     };
     const operationId = new Uint8Array(16).fill(7);
     const remove = (node: string, retry: boolean) =>
-      until(clientsOf(node).delete(create(DeleteRequestSchema, { ...place, operationId, retry })));
+      until(
+        clientsOf(node).serve(
+          "delete",
+          create(DeleteRequestSchema, { ...place, operationId, retry }),
+        ),
+      );
 
     await change({ case: "add", value: encodeUtf8('"old"') });
     await remove("n1", false);

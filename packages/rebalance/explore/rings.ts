@@ -10,6 +10,7 @@ import {
 } from "../src/index.ts";
 import { dutiesAround } from "../src/scan-duties.ts";
 import type { Setting } from "./setting.ts";
+import { withoutCells } from "./without-cells.ts";
 import { has, plus } from "./world.ts";
 
 export const RULES = { n: 3, rMin: 2, wMin: 2 };
@@ -76,7 +77,10 @@ export class Rings {
       const members = new Map(nodes.map((node) => [node, true]));
       const verdict = beginChange(last.record, request, { id, acceptLoss: false, members });
       if (verdict.type === "accepted") {
-        const after = { ...this.#with(history, verdict.record), begun: history.begun + 1 };
+        const after = {
+          ...this.#with(history, withoutCells(verdict.record)),
+          begun: history.begun + 1,
+        };
         orders.push([`an operator begins to ${request.kind}`, after]);
       }
     }

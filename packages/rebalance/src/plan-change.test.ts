@@ -1,6 +1,7 @@
 import type { NodeId } from "@coterie/core";
 import { RingView, stableRing } from "@coterie/hash-ring";
 import { describe, expect, test } from "vitest";
+import { withoutCells } from "../explore/without-cells.ts";
 import { beginChange, type ChangeRequest } from "./begin-change.ts";
 import { planChange } from "./plan-change.ts";
 
@@ -16,7 +17,9 @@ function planOf(count: number, request: ChangeRequest, rules = [RULES], partitio
   const scene = { id: "00c0ffee00c0ffee", acceptLoss: false, members };
   const verdict = beginChange(record, request, scene);
   if (verdict.type === "refused") throw new Error(verdict.reason);
-  return planChange(new RingView(verdict.record), rules, (n, p) => (n === 3 ? 10 : p));
+  return planChange(new RingView(withoutCells(verdict.record)), rules, (n, p) =>
+    n === 3 ? 10 : p,
+  );
 }
 
 describe("the plan of a ring change", () => {

@@ -1,5 +1,6 @@
 import { type RingRecord, RingView, stableRing } from "@coterie/hash-ring";
 import { expect, test } from "vitest";
+import { withoutCells } from "../explore/without-cells.ts";
 import { beginChange, type ChangeRequest } from "./begin-change.ts";
 import { nameRegion } from "./region-changes.ts";
 import { scanDuties } from "./scan-duties.ts";
@@ -38,7 +39,7 @@ function begin(record: RingRecord, request: ChangeRequest, largestN = 3) {
 function dutiesOf(record: RingRecord, request: ChangeRequest) {
   const verdict = begin(record, request);
   if (verdict.type === "refused") throw new Error(verdict.reason);
-  return scanDuties(new RingView(verdict.record), [{ n: 3, rMin: 2, wMin: 2 }]);
+  return scanDuties(new RingView(withoutCells(verdict.record)), [{ n: 3, rMin: 2, wMin: 2 }]);
 }
 
 test.each([

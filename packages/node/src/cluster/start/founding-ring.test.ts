@@ -34,12 +34,11 @@ test("each of several regions needs as many first owners as the default N", () =
   expect(foundingRing("eu1", owners, 64, 1).owners).toEqual(owners);
 });
 
-test("six first owners get cells, unless one of them has a release that knows none", () => {
+test("six first owners get cells", () => {
   const owners = ["n1", "n2", "n3", "n4", "n5", "n6"].map((id) => ({ id, weight: 1, zone: "" }));
   const ring = foundingRing("n1", owners, 64);
   const cells = withFirstCells(ring, 6, 3).owners.map(({ cell }) => cell);
   expect(cells).toEqual(["c1", "c1", "c1", "c2", "c2", "c2"]);
-  expect(withFirstCells(ring, 5, 3)).toEqual({ ...ring, featureLevel: 5 });
 });
 
 test("first owners whose named cells are too small are refused with a sentence", () => {

@@ -17,7 +17,7 @@ function begun(request: ChangeRequest, from = abc, acceptLoss = false): RingView
   const members = new Map(["a", "b", "d", "e"].map((id) => [id, true]));
   const verdict = beginChange(from, request, { id: ID, acceptLoss, members });
   if (verdict.type === "refused") throw new Error(verdict.reason);
-  return new RingView(verdict.record);
+  return new RingView(withoutCells(verdict.record));
 }
 
 const report = (epoch: number, scans?: Partial<ScanReport>): NodeRingReport => ({

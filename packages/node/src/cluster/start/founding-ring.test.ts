@@ -37,7 +37,7 @@ test("each of several regions needs as many first owners as the default N", () =
 test("six first owners get cells", () => {
   const owners = ["n1", "n2", "n3", "n4", "n5", "n6"].map((id) => ({ id, weight: 1, zone: "" }));
   const ring = foundingRing("n1", owners, 64);
-  const cells = withFirstCells(ring, 6, 3).owners.map(({ cell }) => cell);
+  const cells = withFirstCells(ring, 9, 3).owners.map(({ cell }) => cell);
   expect(cells).toEqual(["c1", "c1", "c1", "c2", "c2", "c2"]);
 });
 
@@ -49,5 +49,5 @@ test("first owners whose named cells are too small are refused with a sentence",
     cell,
   }));
   const ring = foundingRing("n1", owners, 64);
-  expect(() => withFirstCells(ring, 6, 3)).toThrow("cell y would have only n3");
+  expect(() => withFirstCells(ring, 9, 3)).toThrow("cell y would have only n3");
 });

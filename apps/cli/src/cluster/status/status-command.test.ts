@@ -74,7 +74,7 @@ test.each([
 ])(
   "status announces advice for lost nodes only if it follows: %s",
   async (text, command, follows) => {
-    const given = { lost: ["n2"], text, command };
+    const given = { lost: ["n2"], text, command, undecided: !follows };
     const shown = await status(cluster, { phase: "stable" }, given);
     expect(shown).toContain("Start n2 again, or repair the network.");
     expect(shown).toContain(text);

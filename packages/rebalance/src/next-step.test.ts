@@ -1,6 +1,7 @@
 import type { NodeId } from "@coterie/core";
 import { type RingRecord, RingView, stableRing } from "@coterie/hash-ring";
 import { describe, expect, test } from "vitest";
+import { withoutCells } from "../explore/without-cells.ts";
 import { beginChange, type ChangeRequest } from "./begin-change.ts";
 import { abortChange, pauseChange } from "./change-orders.ts";
 import { nextStep, type RingReports } from "./next-step.ts";

@@ -2,6 +2,7 @@ import type { NodeId } from "@coterie/core";
 import { type RingRecord, RingView } from "@coterie/hash-ring";
 import { stableRing } from "@coterie/hash-ring/internal";
 import { describe, expect, test } from "vitest";
+import { withoutCells } from "../explore/without-cells.ts";
 import { beginChange, type ChangeRequest } from "./begin-change.ts";
 import { abortChange, pauseChange } from "./change-orders.ts";
 import { nextStep, type RingReports } from "./next-step.ts";
@@ -18,7 +19,7 @@ function begun(request: ChangeRequest, from = abc, acceptLoss = false): RingView
   const members = new Map(["a", "b", "d", "e"].map((id) => [id, true]));
   const verdict = beginChange(from, request, { id: ID, acceptLoss, members });
   if (verdict.type === "refused") throw new Error(verdict.reason);
-  return new RingView(verdict.record);
+  return new RingView(withoutCells(verdict.record));
 }
 
 const report = (epoch: number, scans?: Partial<ScanReport>): NodeRingReport => ({

@@ -1,6 +1,7 @@
 import { type RingRecord, RingView } from "@coterie/hash-ring";
 import { stableRing } from "@coterie/hash-ring/internal";
 import { expect, test } from "vitest";
+import { withoutCells } from "../explore/without-cells.ts";
 import { beginChange, type ChangeRequest } from "./begin-change.ts";
 import { nameRegion } from "./region-changes.ts";
 import { scanDuties } from "./scan-duties.ts";
@@ -39,7 +40,7 @@ function begin(record: RingRecord, request: ChangeRequest, largestN = 3) {
 function dutiesOf(record: RingRecord, request: ChangeRequest) {
   const verdict = begin(record, request);
   if (verdict.type === "refused") throw new Error(verdict.reason);
-  return scanDuties(new RingView(verdict.record), [{ n: 3, rMin: 2, wMin: 2 }]);
+  return scanDuties(new RingView(withoutCells(verdict.record)), [{ n: 3, rMin: 2, wMin: 2 }]);
 }
 
 test.each([
@@ -48,7 +49,6 @@ test.each([
   ["us has 2 of the 3 owners", begin(two, { kind: "leave", nodes: ["us1"] })],
   ["x1 needs a region", begin(two, join(""))],
   ["name-region", begin(plain, join("ap"))],
-  ["upgrade finalize", begin({ ...plain, featureLevel: 2 }, join("ap"))],
   ['named "all"', begin(two, join("all"))],
   ["--accept-loss", begin(two, { kind: "remove", nodes: US })],
   [
@@ -60,7 +60,6 @@ test.each([
   ],
   ["not the name of a region", nameRegion(plain, "eu west")],
   ["several regions", nameRegion(two, "eu")],
-  ["feature level 3", nameRegion({ ...plain, featureLevel: 2 }, "eu")],
 ])("an order is refused with the cause: %s", (cause, verdict) => {
   expect(verdict).toEqual({ type: "refused", reason: expect.stringContaining(cause) });
 });

@@ -33,10 +33,7 @@ export interface KeyOperation<Kind extends RequestKind> {
   /** Asked before the gate, because such a request must not pass for load. */
   whyTooLarge?(request: RequestOf<Kind>, limits: ClientLimits): string | undefined;
   /** Says what is wrong with the fields that only this kind has, whatever the bucket is like. */
-  whyInvalid(
-    request: RequestOf<Kind>,
-    node: { readonly isForwarded: boolean; readonly record: RingRecord | undefined },
-  ): string | undefined;
+  whyInvalid(request: RequestOf<Kind>, node: { readonly isForwarded: boolean }): string | undefined;
   /** Absent for reads. */
   newBucket?(request: RequestOf<Kind>): NewBucket;
   /** Fills in what all attempts must share. Only the node that got the request from its client does this. */

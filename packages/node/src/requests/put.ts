@@ -29,7 +29,7 @@ export const put: KeyOperation<"put"> = {
   newBucket: newBucketOfWrite,
   complete: fixExpiry,
   whyNotFor: (request, bucket, record) =>
-    whyNoSuchWrite(request, bucket, record) ??
+    whyNoSuchWrite(request, bucket) ??
     (bucket.mode === "linearizable"
       ? whyListTooLong(
           request,

@@ -40,7 +40,7 @@ async function ok<T extends object>(call: Promise<T>) {
 
 function put(node: NodeId, ttlMs: number, more = {}) {
   const request = { ...KEY, value: encodeUtf8("ada"), expiresAtMs: inMs(ttlMs), w: 3, ...more };
-  return ok(at(node).put(create(PutRequestSchema, request)));
+  return ok(at(node).serve("put", create(PutRequestSchema, request)));
 }
 
 function touch(node: NodeId, level: Level) {
@@ -49,7 +49,7 @@ function touch(node: NodeId, level: Level) {
 }
 
 async function get(node: NodeId): Promise<string[]> {
-  const { siblings } = await ok(at(node).get(create(GetRequestSchema, KEY)));
+  const { siblings } = await ok(at(node).serve("get", create(GetRequestSchema, KEY)));
   return siblings.map(({ value }) => textOf(value));
 }
 
@@ -82,14 +82,6 @@ it.each([
   expect(await get(nodes[1])).toEqual([]);
   await scenario.run(15_000);
   expect(onDisks(...nodes)).toEqual([]);
-});
-
-it("values stay while nodes may go back to an earlier release", async () => {
-  const [a, b, down] = await begin({ featureLevel: 3 });
-  await put(a, 1_000);
-  scenario.crash(down);
-  await scenario.run(20_000);
-  expect(onDisks(a, b)).toEqual(["value", "value"]);
 });
 
 it("all expired values of a partition go in one pass, also in groups, and live ones stay", async () => {

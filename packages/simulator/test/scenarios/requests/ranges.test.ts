@@ -36,7 +36,8 @@ function placeOfRoom(): { primaries: readonly NodeId[]; fallback: NodeId } {
 async function put(node: NodeId, keys: Iterable<string>, more = {}, group = ROOM): Promise<void> {
   const puts = [...keys].map((key) => {
     const groupedKey = { group, key: encodeUtf8(key) };
-    return at(node).put(
+    return at(node).serve(
+      "put",
       create(PutRequestSchema, { bucket, groupedKey, value: encodeUtf8("1"), w: 3, ...more }),
     );
   });
@@ -201,11 +202,6 @@ it("a node refuses a bad range, and a read creates no bucket", async () => {
   }
   expect(await page("n1", { bucket: "unknown" })).toBe("|");
   expect(scenario.machine("n1").storageNode!.operators.listBuckets().buckets).toHaveLength(2);
-});
-
-it("a range needs a finalized upgrade", async () => {
-  await begin({ featureLevel: 2 });
-  expect(await page("n1")).toMatch(/^INVALID.*upgrade finalize/);
 });
 
 it("the SDK pages, lists and clears a range", async () => {

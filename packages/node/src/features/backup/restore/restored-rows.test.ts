@@ -4,7 +4,7 @@ import { RingView } from "@coterie/hash-ring";
 import { stableRing } from "@coterie/hash-ring/internal";
 import type { ReplicaWrite } from "@coterie/quorum";
 import { rowKey } from "@coterie/shard-engine";
-import { decodeVersions, type Era } from "@coterie/versions";
+import type { Era } from "@coterie/versions";
 import { expect, test } from "vitest";
 import { TOUCHED } from "../../../../test/touched-value.ts";
 import { defaultBucket } from "../../../cluster/buckets/bucket-definition.ts";
@@ -83,12 +83,11 @@ test("a row that is refused as older than a collection round is sent again with 
   expect(restored).toEqual({ obstacle: undefined, hinted: [] });
 });
 
-test("before an upgrade is finalized, a touched value is restored as a plain one with its expiry", async () => {
-  let sent = TOUCHED;
+test("a touched value is restored as it was saved", async () => {
+  let sent: Uint8Array | undefined;
   await restore((_node, _era, versions) => {
     sent = versions;
     return DURABLE;
   });
-  const { touchOf, expiresAtMs } = decodeVersions(sent).siblings[0]!;
-  expect([touchOf, expiresAtMs]).toEqual([undefined, 50]);
+  expect(sent).toEqual(TOUCHED);
 });

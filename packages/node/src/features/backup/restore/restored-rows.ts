@@ -1,13 +1,9 @@
 import type { Clock, NodeId } from "@coterie/core";
-import { LEVEL_OF } from "@coterie/core";
-import type { RingRecord } from "@coterie/hash-ring";
-import { allowsWriteTimes } from "@coterie/hash-ring/internal";
-import type { Bucket, Placement, ReplicaWrite } from "@coterie/quorum";
+import { type Bucket, type Placement, type ReplicaWrite } from "@coterie/quorum";
 import { detailOf, forStrictQuorum } from "@coterie/quorum/internal";
 import { partitionOfRow } from "@coterie/shard-engine";
-import { decodeVersions, type Era, encodeVersions } from "@coterie/versions";
+import { type Era } from "@coterie/versions";
 import type { Cluster } from "../../../cluster/peers/cluster.ts";
-import { whyNotFinalized } from "../../../cluster/peers/feature-levels.ts";
 import { AS_TRANSFER } from "../../../cluster/peers/transfer-window.ts";
 import type { ClusterReplicas, CopiedRow } from "../../../cluster/replicas/cluster-replicas.ts";
 import { PAGE_ROWS } from "../../../cluster/replicas/read-partition.ts";
@@ -49,11 +45,10 @@ export class RestoredRows {
     // The rows of a page share their primaries and their quorum.
     const open = new Map<string, CopiedRow[]>();
     const pages: CopiedRow[][] = [];
-    for (const { row, versions: saved, bucket } of rows) {
+    for (const { row, versions, bucket } of rows) {
       const place = `${partitionOfRow(row, record.partitions)} ${bucket.name}`;
       const page = open.get(place) ?? [];
       if (page.length === 0) pages.push(page);
-      const versions = bucket.mode === "lww" ? readableUnder(record, saved) : saved;
       page.push({ row, versions, bucket });
       open.set(place, page.length < PAGE_ROWS ? page : []);
     }
@@ -101,18 +96,6 @@ export class RestoredRows {
     }
     return obstacle;
   }
-}
-
-/** An `lww` set without the fields that older nodes of this cluster cannot read. Values and expiries stay. */
-function readableUnder(record: RingRecord, encoded: Uint8Array): Uint8Array {
-  if (whyNotFinalized(record, "touch", LEVEL_OF.touch) === undefined) return encoded;
-  const { context, siblings } = decodeVersions(encoded);
-  const untouched = siblings.map(({ touchOf: _, ...rest }) => rest);
-  if (allowsWriteTimes(record)) return encodeVersions({ context, siblings: untouched });
-  return encodeVersions({
-    context,
-    siblings: untouched.map(({ writtenAtMs: _, ...rest }) => rest),
-  });
 }
 
 function isEnough(

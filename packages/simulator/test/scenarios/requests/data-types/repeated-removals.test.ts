@@ -24,19 +24,24 @@ it.each([
     const change = async (act: Change["act"]): Promise<void> => {
       const changes = [create(ChangeSchema, { act })];
       const answer = await until(
-        clientsOf("n3").update(create(UpdateRequestSchema, { ...place, changes })),
+        clientsOf("n3").serve("update", create(UpdateRequestSchema, { ...place, changes })),
       );
       expect(answer).not.toHaveProperty("code");
     };
     const value = async (): Promise<string | undefined> => {
-      const answer = await until(clientsOf("n3").get(create(GetRequestSchema, place)));
+      const answer = await until(clientsOf("n3").serve("get", create(GetRequestSchema, place)));
       if ("code" in answer) throw new Error(answer.message);
       const [sibling] = answer.siblings;
       return sibling && decodeUtf8(sibling.value);
     };
     const operationId = new Uint8Array(16).fill(7);
     const remove = (node: string, retry: boolean) =>
-      until(clientsOf(node).delete(create(DeleteRequestSchema, { ...place, operationId, retry })));
+      until(
+        clientsOf(node).serve(
+          "delete",
+          create(DeleteRequestSchema, { ...place, operationId, retry }),
+        ),
+      );
 
     await change({ case: "add", value: encodeUtf8('"old"') });
     await remove("n1", false);
@@ -56,7 +61,7 @@ it("a removal that its client has looked up anew takes nothing that was added si
   const { clients } = scenario.machine("n1").storageNode!;
   const place = { bucket: "types", key: encodeUtf8("bob") };
   const update = async (request: MessageInitShape<typeof UpdateRequestSchema>) => {
-    const asked = clients.update(create(UpdateRequestSchema, { ...place, ...request }));
+    const asked = clients.serve("update", create(UpdateRequestSchema, { ...place, ...request }));
     const answer = await scenario.world.until(asked, 60_000);
     if ("code" in answer) throw new Error(answer.message);
     return answer;
@@ -74,7 +79,10 @@ it("a removal that its client has looked up anew takes nothing that was added si
   await update({ changes: [of("remove", "milk")] });
   await update({ changes: [of("add", "eggs")] });
   await removeEggs(true);
-  const read = await scenario.world.until(clients.get(create(GetRequestSchema, place)), 60_000);
+  const read = await scenario.world.until(
+    clients.serve("get", create(GetRequestSchema, place)),
+    60_000,
+  );
   if ("code" in read) throw new Error(read.message);
   expect(decodeUtf8(read.siblings[0]!.value)).toBe('["eggs"]');
   scenario.close();

@@ -22,7 +22,7 @@ import { waitInTime } from "../time/call-time.ts";
 import { KeyInGroup } from "../values/key.ts";
 import type { KeyCall, Kind, Performed, RequestOf } from "./call.ts";
 import type { ClusterView } from "./cluster-view.ts";
-import { NOTHING } from "./key-messages.ts";
+import { NOTHING } from "./key-fields.ts";
 import type { RequestSender } from "./request-sender.ts";
 
 /** Between the requests of a call that is behind. The pause doubles. */

@@ -1,4 +1,4 @@
-import type { Clock, NodeId, Token } from "@coterie/core";
+import type { Clock } from "@coterie/core";
 import { keyToken } from "@coterie/hash-ring";
 import type { ClientCall, ClientReply, ProcessTime } from "@coterie/wire";
 import type { CoterieError } from "../coterie-error.ts";
@@ -12,20 +12,9 @@ import {
 } from "../time/call-time.ts";
 import { type FullKey, idOfKey } from "../values/key.ts";
 import type { Policy } from "./attempts.ts";
-import { type KeyFields, keyFieldsOf } from "./key-messages.ts";
+import { type KeyFields, keyFieldsOf } from "./key-fields.ts";
 import type { Operation } from "./operation.ts";
-import type { Reach } from "./topology.ts";
-
-/** Where a request goes. With `{}`, any node will do. */
-export interface Route {
-  /** Whose load the request is. Requests without a bucket count as one bucket. */
-  readonly bucket?: string | undefined;
-  /** The place of its key on the ring. The key's primaries are asked first. */
-  readonly token?: Token | undefined;
-  readonly reach?: Reach | undefined;
-  /** Ask only this node. For facts that one replica reports about itself. */
-  readonly only?: NodeId | undefined;
-}
+import type { Reach, Route } from "./topology.ts";
 
 /**
  * The record of one call of a program. It is made when the call begins, and every later step takes its facts from

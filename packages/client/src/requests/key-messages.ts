@@ -3,21 +3,19 @@ import {
   type DeleteRequest,
   Encoding,
   type GetRequest,
-  Level,
   type PutRequest,
-  Regions,
   type Sibling,
   type Receipt as WireReceipt,
 } from "@coterie/wire";
 import { CoterieError } from "../coterie-error.ts";
-import type { CallOptions, PutOptions, ReadOptions } from "../options/call-options.ts";
+import type { PutOptions, ReadOptions } from "../options/call-options.ts";
 import type { Basis, Receipt } from "../result.ts";
 import type { Now } from "../time/nodes-clock.ts";
-import { type FullKey, idOfKey, KeyInGroup, keyBytes } from "../values/key.ts";
+import { type FullKey, idOfKey } from "../values/key.ts";
 import type { EncodingName, RawSibling, RawValue } from "../values/raw-value.ts";
+import { type KeyFields, NOTHING } from "./key-fields.ts";
 import type { Operation } from "./operation.ts";
 
-const LEVELS = { one: Level.ONE, quorum: Level.QUORUM, all: Level.ALL };
 const ENCODINGS = { bytes: Encoding.BYTES, utf8: Encoding.UTF8, json: Encoding.JSON };
 /**
  * The largest value that a session can carry in one call, with room for the key. The limit of the nodes is lower by
@@ -60,30 +58,7 @@ export function expiryToSend(
   return { expiresAtMs: Math.floor(Math.max(wallMs, nodesMs)) + ttlMs, ttlMs, clientWallMs };
 }
 
-/** The fields that all messages for a key have. */
-export type KeyFields = Pick<
-  PutRequest,
-  "bucket" | "key" | "groupedKey" | "level" | "strict" | "regions"
->;
-
-export const NOTHING: Uint8Array = new Uint8Array(0);
 const PUT = { $typeName: "coterie.v1.PutRequest" } as const;
-
-/** Throws a `CoterieError` if it is no key. */
-export function keyFieldsOf(bucket: string, full: FullKey, options: CallOptions): KeyFields {
-  const { level, strict = false } = options;
-  const isInGroup = full instanceof KeyInGroup;
-  return {
-    bucket,
-    key: isInGroup ? NOTHING : keyBytes(full),
-    groupedKey: isInGroup
-      ? { $typeName: "coterie.v1.GroupedKey", group: full.group, key: full.key }
-      : undefined,
-    level: level === undefined ? Level.UNSPECIFIED : LEVELS[level],
-    strict,
-    regions: options.regions === "each" ? Regions.EACH : undefined,
-  };
-}
 
 // These messages are literals, which is several times faster than `create`.
 

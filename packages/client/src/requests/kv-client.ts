@@ -30,12 +30,12 @@ import { BookmarkedCalls, type Keystream } from "./bookmarked-calls.ts";
 import type { Answer, KeyCall, Message, Sender } from "./call.ts";
 import { CallQueue, type CallQueueParts, READ } from "./call-queue.ts";
 import type { ClusterView } from "./cluster-view.ts";
+import { NOTHING } from "./key-fields.ts";
 import {
   contentOf,
   contextOf,
   expiryToSend,
   getMessage,
-  NOTHING,
   nameOfKey,
   receiptOf,
   siblingOf,

@@ -13,11 +13,11 @@ import type { RawRead, RawValue } from "../values/raw-value.ts";
 import { POLICY } from "./attempts.ts";
 import type { KeyCall, Sender } from "./call.ts";
 import type { ClusterView } from "./cluster-view.ts";
+import { NOTHING } from "./key-fields.ts";
 import {
   type Content,
   contentOf,
   getMessage,
-  NOTHING,
   receiptOf,
   siblingOf,
   writeMessage,

@@ -37,8 +37,8 @@ import {
   whyNoCommonProtocol,
 } from "@coterie/wire";
 import type { Priority } from "../time/call-time.ts";
-import type { Route } from "./call.ts";
 import { LinkCredits } from "./link-credits.ts";
+import type { Route } from "./topology.ts";
 
 /** The frames of a session, without what the generated messages carry for reflection. */
 export type ClientDialer = Dialer<

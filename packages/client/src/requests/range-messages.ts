@@ -5,7 +5,8 @@ import { CoterieError } from "../coterie-error.ts";
 import type { ReadOptions } from "../options/call-options.ts";
 import { type Key, keyBytes } from "../values/key.ts";
 import type { RawRead } from "../values/raw-value.ts";
-import { NOTHING, receiptOf, siblingOf } from "./key-messages.ts";
+import { NOTHING } from "./key-fields.ts";
+import { receiptOf, siblingOf } from "./key-messages.ts";
 
 /** Selects keys of a group by their order. */
 export interface GroupBounds {

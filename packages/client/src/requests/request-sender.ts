@@ -21,7 +21,6 @@ import {
   type Performed,
   type Request,
   type RequestOf,
-  type Route,
 } from "./call.ts";
 import type { CallLine } from "./call-line.ts";
 import type { ClusterView } from "./cluster-view.ts";
@@ -30,6 +29,7 @@ import { RequestDriver } from "./request-driver.ts";
 import { RetryBudget } from "./retry-budget.ts";
 import { endSpan, startSpan, type Tracer, traceparentOf } from "./spans.ts";
 import type { SharedByRequests } from "./targets.ts";
+import type { Route } from "./topology.ts";
 import { CONGESTED_WAIT_MS } from "./verdict.ts";
 
 export interface RequestSenderOptions {

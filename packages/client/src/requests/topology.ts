@@ -9,6 +9,17 @@ import type { ReadOptions } from "../options/call-options.ts";
  */
 export type Reach = "bound" | "far";
 
+/** Where a request goes. With `{}`, any node will do. */
+export interface Route {
+  /** Whose load the request is. Requests without a bucket count as one bucket. */
+  readonly bucket?: string | undefined;
+  /** The place of its key on the ring. The key's primaries are asked first. */
+  readonly token?: Token | undefined;
+  readonly reach?: Reach | undefined;
+  /** Ask only this node. For facts that one replica reports about itself. */
+  readonly only?: NodeId | undefined;
+}
+
 /** N of buckets whose definition is not known yet. */
 const REPLICAS_DEFAULT = 3;
 

@@ -1,7 +1,7 @@
 import type { Wait } from "@coterie/wire";
 import { POLICY } from "./attempts.ts";
 import type { Kind, Performed, RequestOf, Sender } from "./call.ts";
-import { NOTHING } from "./key-messages.ts";
+import { NOTHING } from "./key-fields.ts";
 import type { RequestSender } from "./request-sender.ts";
 
 /** What a watcher has. A node answers when its result differs. */

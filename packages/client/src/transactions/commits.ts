@@ -13,7 +13,8 @@ import type { LinearizableWriteOptions } from "../options/call-options.ts";
 import { checkLinearizableOptions } from "../options/option-checks.ts";
 import { POLICY } from "../requests/attempts.ts";
 import type { ClusterView } from "../requests/cluster-view.ts";
-import { type Content, NOTHING, nameOfKey, siblingOf } from "../requests/key-messages.ts";
+import { NOTHING } from "../requests/key-fields.ts";
+import { type Content, nameOfKey, siblingOf } from "../requests/key-messages.ts";
 import {
   earlierConditions,
   isUnanswerable,

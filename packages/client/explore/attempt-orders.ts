@@ -8,8 +8,8 @@ import {
   type Nodes,
   POLICY,
   type Terms,
-} from "../src/requests/attempts.ts";
-import { judge, judgeFailure, type Verdict } from "../src/requests/verdict.ts";
+} from "../src/attempts/attempts.ts";
+import { judge, judgeFailure, type Verdict } from "../src/links/verdict.ts";
 
 export interface Search {
   readonly policy: keyof typeof POLICY;

@@ -15,6 +15,8 @@ import type { ConsumerRecords } from "./feed/consumer.ts";
 import { Feed } from "./feed/feed.ts";
 import { DeclaredIndexes, mergeHasNoIndexes } from "./indexes/declared-indexes.ts";
 import type { LockRecord } from "./locks/lock-claim.ts";
+import type { KvClient } from "./messages/kv-client.ts";
+import { LinearizableKvClient } from "./messages/linearizable-kv-client.ts";
 import type { BucketDefinition, BucketModeName, BucketOptions } from "./options/bucket-options.ts";
 import {
   checkIndexes,
@@ -25,8 +27,6 @@ import { joinDefaults } from "./options/call-defaults.ts";
 import type { CallDefaults } from "./options/call-options.ts";
 import { checkEncoding, checkLinearizableBucket, mergeOf } from "./options/option-checks.ts";
 import { type Kind, OptionGate } from "./options/option-table.ts";
-import type { KvClient } from "./requests/kv-client.ts";
-import { LinearizableKvClient } from "./requests/linearizable-kv-client.ts";
 import { Commits } from "./transactions/commits.ts";
 import { Transactor } from "./transactions/transact.ts";
 import { ValueCodec } from "./values/value-codec.ts";

@@ -14,7 +14,7 @@ import {
 import { KvService } from "@coterie/wire";
 import type { ChannelCredentials } from "@grpc/grpc-js";
 import { CoterieError, openStore, type Store, type StoreOptions } from "./core.ts";
-import { distrustsServer } from "./requests/attempts-in-words.ts";
+import { distrustsServer } from "./links/attempts-in-words.ts";
 
 export interface ConnectOptions extends StoreOptions {
   /**

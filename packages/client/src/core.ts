@@ -1,3 +1,6 @@
+export { bytesOfRead, CallQueue, type QueuedCall } from "./attempts/call-queue.ts";
+export { FailedAttempts } from "./attempts/failed-attempts.ts";
+export type { Tracer, TracerSpan } from "./attempts/spans.ts";
 export type { Bookmark } from "./bookmarks/bookmark.ts";
 export type { TypeOptions } from "./bucket-opener.ts";
 export type {
@@ -56,10 +59,19 @@ export { shortageOfOwners } from "./definitions/bucket-guard.ts";
 export type { ConsumeHandler, ConsumeOptions } from "./feed/consumer.ts";
 export type { EnableFeedOptions, FeedEntry, FeedOptions, FeedPage } from "./feed/feed.ts";
 export type { BucketIndex } from "./indexes/bucket-index.ts";
+export {
+  ADVICE_IF_SILENT,
+  attemptsInWords,
+  isSilence,
+  type VainAttempt,
+} from "./links/attempts-in-words.ts";
+export type { ClientDialer } from "./links/node-link.ts";
+export { judgeFailure } from "./links/verdict.ts";
 export type { Election, ElectionOptions, Leadership } from "./locks/election.ts";
 export type { Lease, LeaseTerm } from "./locks/lease.ts";
 export type { Lock, LockHolder, LockOptions } from "./locks/lock.ts";
 export { mapConcurrently } from "./map-concurrently.ts";
+export type { VersionedWrite } from "./messages/linearizable-kv-client.ts";
 export type {
   AlterBucketOptions,
   BucketDefinition,
@@ -86,18 +98,6 @@ export type { RangeOptions, RangePage } from "./ranges/group-range.ts";
 export type { ClearOptions, EntriesOptions, KeyRange, KeysOptions } from "./ranges/key-range.ts";
 export type { LiveKey } from "./ranges/live-keys.ts";
 export { type FailedPut, ManyError, type ManyOptions } from "./ranges/many.ts";
-export {
-  ADVICE_IF_SILENT,
-  attemptsInWords,
-  isSilence,
-  type VainAttempt,
-} from "./requests/attempts-in-words.ts";
-export { bytesOfRead, CallQueue, type QueuedCall } from "./requests/call-queue.ts";
-export { FailedAttempts } from "./requests/failed-attempts.ts";
-export type { VersionedWrite } from "./requests/linearizable-kv-client.ts";
-export type { ClientDialer } from "./requests/node-link.ts";
-export type { Tracer, TracerSpan } from "./requests/spans.ts";
-export { judgeFailure } from "./requests/verdict.ts";
 export type {
   AbsentRead,
   Basis,

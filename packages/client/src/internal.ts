@@ -4,4 +4,4 @@ export {
   type NodeReply,
   type NodeView,
   type Unread,
-} from "./requests/node-choice.ts";
+} from "./links/node-choice.ts";

@@ -1,9 +1,9 @@
 import type { Clock, Random, Timers } from "@coterie/core";
 import type { LinkLimits } from "@coterie/peer-session";
+import type { Tracer } from "./attempts/spans.ts";
+import type { ClientDialer } from "./links/node-link.ts";
 import type { CallDefaults } from "./options/call-options.ts";
 import { checkBound, checkDuration, checkName, refuse } from "./options/option-checks.ts";
-import type { ClientDialer } from "./requests/node-link.ts";
-import type { Tracer } from "./requests/spans.ts";
 import type { AsyncStorage } from "./writes/running-functions.ts";
 
 /** Options of a store. All have defaults. */

@@ -9,6 +9,8 @@ import {
 } from "@coterie/core";
 import { LINK_LIMITS as ALL_LINK_LIMITS, type LinkLimits } from "@coterie/peer-session";
 import { LEASE_BUCKETS } from "@coterie/wire";
+import type { CallQueue } from "./attempts/call-queue.ts";
+import { RequestSender } from "./attempts/request-sender.ts";
 import { type Bookmark, BookmarkEntries } from "./bookmarks/bookmark.ts";
 import { BucketOpener, type TypeOptions } from "./bucket-opener.ts";
 import type { LinearizableBucket, LinearizableOptions } from "./buckets/linearizable-bucket.ts";
@@ -22,11 +24,14 @@ import {
   bucketInfoOf,
   type DropBucketOptions,
 } from "./definitions/bucket-admin.ts";
+import { ClusterView } from "./links/cluster-view.ts";
 import { Election, type ElectionOptions } from "./locks/election.ts";
 import { Lease } from "./locks/lease.ts";
 import { type Lock, type LockOptions, type LockPorts, takeLock } from "./locks/lock.ts";
 import type { LockRecord } from "./locks/lock-claim.ts";
 import { VersionWatch } from "./locks/version-watch.ts";
+import { KvClient } from "./messages/kv-client.ts";
+import { LinearizableKvClient } from "./messages/linearizable-kv-client.ts";
 import type {
   AlterBucketOptions,
   BucketInfo,
@@ -38,11 +43,6 @@ import type { Indexes, IndexQuery } from "./options/index-types.ts";
 import { checkCallOptions } from "./options/option-checks.ts";
 import { OptionGate } from "./options/option-table.ts";
 import { REMEMBERED_MAX } from "./recent.ts";
-import type { CallQueue } from "./requests/call-queue.ts";
-import { ClusterView } from "./requests/cluster-view.ts";
-import { KvClient } from "./requests/kv-client.ts";
-import { LinearizableKvClient } from "./requests/linearizable-kv-client.ts";
-import { RequestSender } from "./requests/request-sender.ts";
 import { checkStoreOptions, type StoreOptions, type StorePorts } from "./store-options.ts";
 import type { CallLimits } from "./time/call-time.ts";
 import type { LossIn, NameOfUnstorable, Unstorable } from "./values/storable.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { exploreAttempts, type Search } from "../explore/attempt-orders.ts";
-import { POLICY } from "../src/requests/attempts.ts";
+import { POLICY } from "../src/attempts/attempts.ts";
 
 const searches: Search[] = [
   { policy: "read", before: "nothing", attemptsMax: 2 },

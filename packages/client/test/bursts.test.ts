@@ -3,7 +3,7 @@ import { keyToken } from "@coterie/hash-ring";
 import { create, ReceiptSchema, UpdateResponseSchema } from "@coterie/wire";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { set } from "../src/core.ts";
-import { Topology } from "../src/requests/topology.ts";
+import { Topology } from "../src/links/topology.ts";
 import { obey, type Script, ScriptedCluster, topology } from "./scripted-cluster.ts";
 
 const FIRST = new Topology(topology(1)).preferenceList(

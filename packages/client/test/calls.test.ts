@@ -10,7 +10,7 @@ import {
 } from "@coterie/wire";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { counter } from "../src/core.ts";
-import { Topology } from "../src/requests/topology.ts";
+import { Topology } from "../src/links/topology.ts";
 import { ModelRegisters } from "./model-registers.ts";
 import { obey, refuse, type Script, ScriptedCluster, topology } from "./scripted-cluster.ts";
 

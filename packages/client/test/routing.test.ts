@@ -1,7 +1,7 @@
 import { encodeUtf8 } from "@coterie/core";
 import { keyToken } from "@coterie/hash-ring";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { Topology } from "../src/requests/topology.ts";
+import { Topology } from "../src/links/topology.ts";
 import { ModelRegisters } from "./model-registers.ts";
 import { ScriptedCluster, topology } from "./scripted-cluster.ts";
 

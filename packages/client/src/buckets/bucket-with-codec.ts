@@ -1,12 +1,12 @@
 import { bytesEqual } from "@coterie/core";
 import { joinContextTokens, readContextToken } from "@coterie/versions";
+import type { KeyCall, Sender } from "../attempts/call.ts";
+import type { Operation } from "../attempts/operation.ts";
 import { CoterieError, rejecting } from "../coterie-error.ts";
+import { contextOf } from "../messages/key-messages.ts";
 import type { PutOptions, ReadOptions, WriteOptions } from "../options/call-options.ts";
 import { checkBound } from "../options/option-checks.ts";
 import type { OptionGate } from "../options/option-table.ts";
-import type { KeyCall, Sender } from "../requests/call.ts";
-import { contextOf } from "../requests/key-messages.ts";
-import type { Operation } from "../requests/operation.ts";
 import type { Basis, Read, Written } from "../result.ts";
 import { TIME_MS_MIN } from "../time/call-time.ts";
 import { type FullKey, groupBytes, type Key, ownKey } from "../values/key.ts";

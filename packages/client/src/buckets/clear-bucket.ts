@@ -1,4 +1,6 @@
 import { BucketMode } from "@coterie/wire";
+import type { KeyCall } from "../attempts/call.ts";
+import type { Operation } from "../attempts/operation.ts";
 import { CoterieError } from "../coterie-error.ts";
 import { CONCURRENCY, mapConcurrently } from "../map-concurrently.ts";
 import type { WriteOptions } from "../options/call-options.ts";
@@ -6,8 +8,6 @@ import { refuse } from "../options/option-checks.ts";
 import type { ScanParts } from "../ranges/group-range.ts";
 import type { ClearOptions } from "../ranges/key-range.ts";
 import { liveEntries } from "../ranges/live-keys.ts";
-import type { KeyCall } from "../requests/call.ts";
-import type { Operation } from "../requests/operation.ts";
 import { ownKey } from "../values/key.ts";
 import type { RawRead } from "../values/raw-value.ts";
 import { deleteTypedKey } from "./delete-typed-key.ts";

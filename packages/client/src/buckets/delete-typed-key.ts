@@ -1,9 +1,9 @@
 import { type Change, ChangeSchema, create } from "@coterie/wire";
+import type { KeyCall } from "../attempts/call.ts";
+import type { Operation } from "../attempts/operation.ts";
 import { CoterieError } from "../coterie-error.ts";
+import type { KvClient } from "../messages/kv-client.ts";
 import type { WriteOptions } from "../options/call-options.ts";
-import type { KeyCall } from "../requests/call.ts";
-import type { KvClient } from "../requests/kv-client.ts";
-import type { Operation } from "../requests/operation.ts";
 import type { Written } from "../result.ts";
 
 /** The changes that delete a key. */

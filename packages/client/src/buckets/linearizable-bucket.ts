@@ -1,4 +1,12 @@
+import type { KeyCall, Sender } from "../attempts/call.ts";
+import { type Operation, withoutOperationId } from "../attempts/operation.ts";
 import { CoterieError, rejecting } from "../coterie-error.ts";
+import {
+  type LinearizableKvClient,
+  outrun,
+  type RawVersionedRead,
+  type VersionedWrite,
+} from "../messages/linearizable-kv-client.ts";
 import type { BucketDefinition, BucketOptions } from "../options/bucket-options.ts";
 import type {
   CallDefaults,
@@ -9,14 +17,6 @@ import type {
 import { checkConditions, checkLinearizableOptions } from "../options/option-checks.ts";
 import type { KeysOptions } from "../ranges/key-range.ts";
 import type { LiveKey } from "../ranges/live-keys.ts";
-import type { KeyCall, Sender } from "../requests/call.ts";
-import {
-  type LinearizableKvClient,
-  outrun,
-  type RawVersionedRead,
-  type VersionedWrite,
-} from "../requests/linearizable-kv-client.ts";
-import { type Operation, withoutOperationId } from "../requests/operation.ts";
 import type { Receipt } from "../result.ts";
 import { Atomic } from "../transactions/atomic.ts";
 import type { Commits } from "../transactions/commits.ts";

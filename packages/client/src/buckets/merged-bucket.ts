@@ -1,4 +1,8 @@
+import type { KeyCall } from "../attempts/call.ts";
+import { bytesOfRead } from "../attempts/call-queue.ts";
+import type { Operation } from "../attempts/operation.ts";
 import { rejecting } from "../coterie-error.ts";
+import { nameOfKey } from "../messages/key-messages.ts";
 import type { Merge } from "../options/bucket-options.ts";
 import type { PutOptions, TouchOptions, WriteOptions } from "../options/call-options.ts";
 import type { LiveKey } from "../ranges/live-keys.ts";
@@ -9,10 +13,6 @@ import {
   type Pacing,
   putMany,
 } from "../ranges/many.ts";
-import type { KeyCall } from "../requests/call.ts";
-import { bytesOfRead } from "../requests/call-queue.ts";
-import { nameOfKey } from "../requests/key-messages.ts";
-import type { Operation } from "../requests/operation.ts";
 import type { Basis, Read, SettledRead, ValueRead, Written } from "../result.ts";
 import { type FullKey, idOfKey, type Key } from "../values/key.ts";
 import { andThen } from "../values/shown.ts";

@@ -1,14 +1,14 @@
 import { BucketMode } from "@coterie/wire";
+import type { KeyCall } from "../attempts/call.ts";
+import type { Operation } from "../attempts/operation.ts";
 import { CoterieError } from "../coterie-error.ts";
 import { modeName } from "../definitions/bucket-guard.ts";
+import { contextOf } from "../messages/key-messages.ts";
+import type { LinearizableKvClient } from "../messages/linearizable-kv-client.ts";
 import type { BucketModeName } from "../options/bucket-options.ts";
 import type { PutOptions, TouchOptions, WriteOptions } from "../options/call-options.ts";
 import { checkConditions } from "../options/option-checks.ts";
 import type { LiveKey } from "../ranges/live-keys.ts";
-import type { KeyCall } from "../requests/call.ts";
-import { contextOf } from "../requests/key-messages.ts";
-import type { LinearizableKvClient } from "../requests/linearizable-kv-client.ts";
-import type { Operation } from "../requests/operation.ts";
 import type { Basis, Seen, Written } from "../result.ts";
 import { type CallLimits, waitInTime } from "../time/call-time.ts";
 import { Atomic } from "../transactions/atomic.ts";

@@ -1,3 +1,5 @@
+import type { KeyCall, Sender } from "../attempts/call.ts";
+import { READ } from "../attempts/call-queue.ts";
 import { CoterieError } from "../coterie-error.ts";
 import {
   type ConsumeHandler,
@@ -20,8 +22,6 @@ import {
 import type { ClearOptions, EntriesOptions, KeysOptions } from "../ranges/key-range.ts";
 import { type LiveKey, liveEntries, liveKeys } from "../ranges/live-keys.ts";
 import { getMany, type ManyOptions } from "../ranges/many.ts";
-import type { KeyCall, Sender } from "../requests/call.ts";
-import { READ } from "../requests/call-queue.ts";
 import type { CallLimits } from "../time/call-time.ts";
 import { fullKey, type Key, ownKey } from "../values/key.ts";
 import { printedBriefly, printedWithValues } from "../values/printed.ts";

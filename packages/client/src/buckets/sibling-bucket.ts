@@ -1,8 +1,8 @@
+import { withoutOperationId } from "../attempts/operation.ts";
 import { CoterieError, rejecting } from "../coterie-error.ts";
 import type { PutOptions, WriteOptions } from "../options/call-options.ts";
 import type { LiveKey } from "../ranges/live-keys.ts";
 import { type DeleteManyOptions, type ManyOptions, putMany } from "../ranges/many.ts";
-import { withoutOperationId } from "../requests/operation.ts";
 import type { Basis, Read, Seen, SiblingsRead, ValueRead, Written } from "../result.ts";
 import { waitInTime } from "../time/call-time.ts";
 import type { FullKey, Key } from "../values/key.ts";

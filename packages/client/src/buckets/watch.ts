@@ -1,9 +1,9 @@
 import { Backoff, below, bytesEqual } from "@coterie/core";
+import type { Sender } from "../attempts/call.ts";
+import type { RequestSender } from "../attempts/request-sender.ts";
 import { CoterieError } from "../coterie-error.ts";
+import { WaitingSender, type Watched } from "../messages/waiting-sender.ts";
 import type { KeyWithRead, RangePage } from "../ranges/group-range.ts";
-import type { Sender } from "../requests/call.ts";
-import type { RequestSender } from "../requests/request-sender.ts";
-import { WaitingSender, type Watched } from "../requests/waiting-sender.ts";
 import type { RawRead } from "../values/raw-value.ts";
 
 /** What a watch takes besides the options of its read. */

@@ -1,11 +1,11 @@
 import type { Change } from "@coterie/wire";
 import { lacksExpiryOfTypes } from "@coterie/wire";
+import type { KeyCall } from "../attempts/call.ts";
+import type { Operation } from "../attempts/operation.ts";
 import type { Scope } from "../buckets/readable-bucket.ts";
 import { CoterieError } from "../coterie-error.ts";
+import type { Updated } from "../messages/kv-client.ts";
 import type { WriteOptions } from "../options/call-options.ts";
-import type { KeyCall } from "../requests/call.ts";
-import type { Updated } from "../requests/kv-client.ts";
-import type { Operation } from "../requests/operation.ts";
 import type { Seen } from "../result.ts";
 import type { FullKey } from "../values/key.ts";
 import type { LastSeen } from "../writes/last-seen.ts";

@@ -7,13 +7,13 @@ import {
   SetFeedRequestSchema,
   type Bucket as WireBucket,
 } from "@coterie/wire";
+import { POLICY } from "../attempts/attempts.ts";
+import type { Answer, Message } from "../attempts/call.ts";
 import { CoterieError } from "../coterie-error.ts";
 import type { AlterBucketOptions, BucketInfo } from "../options/bucket-options.ts";
 import { checkDefinition, checkIndexes, indexesToWire } from "../options/bucket-settings.ts";
 import type { CallOptions } from "../options/call-options.ts";
 import { checkCallOptions, refuse } from "../options/option-checks.ts";
-import { POLICY } from "../requests/attempts.ts";
-import type { Answer, Message } from "../requests/call.ts";
 import { type CallLimits, waitInTime } from "../time/call-time.ts";
 import { type BucketGuardParts, modeName, modeToWire } from "./bucket-guard.ts";
 

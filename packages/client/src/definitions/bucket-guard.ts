@@ -6,7 +6,11 @@ import {
   GetRequestSchema,
   type Bucket as WireBucket,
 } from "@coterie/wire";
+import { POLICY } from "../attempts/attempts.ts";
+import type { RequestSender } from "../attempts/request-sender.ts";
 import { CoterieError, type ErrorCode } from "../coterie-error.ts";
+import type { ClusterView } from "../links/cluster-view.ts";
+import { hasNoBucket, hasVersion } from "../messages/linearizable-kv-client.ts";
 import type { BucketModeName } from "../options/bucket-options.ts";
 import {
   checkDefinition,
@@ -17,10 +21,6 @@ import {
   type Settings,
 } from "../options/bucket-settings.ts";
 import { checkCallOptions } from "../options/option-checks.ts";
-import { POLICY } from "../requests/attempts.ts";
-import type { ClusterView } from "../requests/cluster-view.ts";
-import { hasNoBucket, hasVersion } from "../requests/linearizable-kv-client.ts";
-import type { RequestSender } from "../requests/request-sender.ts";
 import { type CallLimits, waitInTime } from "../time/call-time.ts";
 
 /** For each mode, what its nodes do with two writes, and how a program opens such a bucket. */

@@ -7,16 +7,16 @@ import {
   Regions,
   type FeedEntry as WireEntry,
 } from "@coterie/wire";
+import { POLICY } from "../attempts/attempts.ts";
+import type { RequestSender } from "../attempts/request-sender.ts";
 import { CoterieError } from "../coterie-error.ts";
 import type { BucketAdmin } from "../definitions/bucket-admin.ts";
 import type { Readiness } from "../definitions/bucket-guard.ts";
+import { siblingOf } from "../messages/key-messages.ts";
+import type { KvClient } from "../messages/kv-client.ts";
 import type { OptionGate } from "../options/option-table.ts";
 import type { LiveKey } from "../ranges/live-keys.ts";
 import { Recent } from "../recent.ts";
-import { POLICY } from "../requests/attempts.ts";
-import { siblingOf } from "../requests/key-messages.ts";
-import type { KvClient } from "../requests/kv-client.ts";
-import type { RequestSender } from "../requests/request-sender.ts";
 import type { CallLimits } from "../time/call-time.ts";
 import { idOfKey, KeyInGroup, namesOf } from "../values/key.ts";
 import { printedBriefly, printedWithValues } from "../values/printed.ts";

@@ -8,9 +8,9 @@ import {
   taskOf,
   withTask,
 } from "@coterie/wire";
+import type { RequestSender } from "../attempts/request-sender.ts";
 import { CoterieError } from "../coterie-error.ts";
 import type { LinearizablePutOptions } from "../options/call-options.ts";
-import type { RequestSender } from "../requests/request-sender.ts";
 import type { CallLimits } from "../time/call-time.ts";
 import { KeyInGroup, showKey } from "../values/key.ts";
 

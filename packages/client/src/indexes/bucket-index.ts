@@ -6,17 +6,18 @@ import {
   QueryIndexRequestSchema,
   type QueryIndexResponse,
 } from "@coterie/wire";
+import { POLICY } from "../attempts/attempts.ts";
+import { READ } from "../attempts/call-queue.ts";
 import { CoterieError } from "../coterie-error.ts";
+import { keyFieldsOf } from "../attempts/key-fields.ts";
+import { receiptOf, siblingOf } from "../messages/key-messages.ts";
+import { GETS_AT_ONCE, LIMITS, rangeFields } from "../messages/range-messages.ts";
 import type { ReadOptions } from "../options/call-options.ts";
 import type { IndexQuery } from "../options/index-types.ts";
 import { checkBound, checkCallOptions } from "../options/option-checks.ts";
 import type { OptionGate } from "../options/option-table.ts";
 import type { RangeOptions, RangePage, ScanParts } from "../ranges/group-range.ts";
 import { decodeCursor, encodeCursor } from "../ranges/range-cursor.ts";
-import { POLICY } from "../requests/attempts.ts";
-import { READ } from "../requests/call-queue.ts";
-import { keyFieldsOf, receiptOf, siblingOf } from "../requests/key-messages.ts";
-import { GETS_AT_ONCE, LIMITS, rangeFields } from "../requests/range-messages.ts";
 import { type CallLimits, TIME_MS_MIN, waitInTime } from "../time/call-time.ts";
 import { KeyInGroup, type LiveKey, namesOf } from "../values/key.ts";
 import { printedWithValues } from "../values/printed.ts";

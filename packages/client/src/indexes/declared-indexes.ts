@@ -1,8 +1,8 @@
 import type { Bucket as WireBucket } from "@coterie/wire";
 import { CoterieError } from "../coterie-error.ts";
 import type { BucketAdmin } from "../definitions/bucket-admin.ts";
+import type { ClusterView } from "../links/cluster-view.ts";
 import type { Indexes } from "../options/index-types.ts";
-import type { ClusterView } from "../requests/cluster-view.ts";
 
 interface DeclaredIndexesParts {
   readonly bucket: string;

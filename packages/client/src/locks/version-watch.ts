@@ -1,8 +1,8 @@
+import type { RequestSender } from "../attempts/request-sender.ts";
 import { CoterieError } from "../coterie-error.ts";
+import type { LinearizableKvClient } from "../messages/linearizable-kv-client.ts";
+import { WaitingSender } from "../messages/waiting-sender.ts";
 import { onAbort } from "../on-abort.ts";
-import type { LinearizableKvClient } from "../requests/linearizable-kv-client.ts";
-import type { RequestSender } from "../requests/request-sender.ts";
-import { WaitingSender } from "../requests/waiting-sender.ts";
 
 const WAIT_MS_MAX = 30_000;
 /** After a node of an older release has answered, callers poll for this time. */

@@ -1,17 +1,17 @@
+import type { Sender } from "../attempts/call.ts";
+import { bytesOfRead, type CallQueue, type QueuedCall } from "../attempts/call-queue.ts";
 import { CoterieError } from "../coterie-error.ts";
 import type { Readiness } from "../definitions/bucket-guard.ts";
-import type { ReadOptions } from "../options/call-options.ts";
-import { checkBound } from "../options/option-checks.ts";
-import type { Sender } from "../requests/call.ts";
-import { bytesOfRead, type CallQueue, type QueuedCall } from "../requests/call-queue.ts";
-import type { ClusterView } from "../requests/cluster-view.ts";
-import type { KvClient } from "../requests/kv-client.ts";
+import type { ClusterView } from "../links/cluster-view.ts";
+import type { KvClient } from "../messages/kv-client.ts";
 import {
   type GroupBounds,
   LIMITS,
   type PageOptions,
   type RawPage,
-} from "../requests/range-messages.ts";
+} from "../messages/range-messages.ts";
+import type { ReadOptions } from "../options/call-options.ts";
+import { checkBound } from "../options/option-checks.ts";
 import type { CallLimits } from "../time/call-time.ts";
 import type { Key } from "../values/key.ts";
 import { textOfKey } from "../values/key.ts";

@@ -1,8 +1,8 @@
 import { compareBytes, compareTokens, encodeUtf8, isWellFormed, type Token } from "@coterie/core";
 import { keyToken, partitionOf } from "@coterie/hash-ring";
 import { CoterieError } from "../coterie-error.ts";
+import type { GroupBounds } from "../messages/range-messages.ts";
 import type { CallOptions, ReadOptions, WriteOptions } from "../options/call-options.ts";
-import type { GroupBounds } from "../requests/range-messages.ts";
 import { groupBytes, type Key, keyBytes } from "../values/key.ts";
 import type { ListOptions } from "../values/shown.ts";
 import type { ManyOptions } from "./many.ts";

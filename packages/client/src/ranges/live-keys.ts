@@ -1,12 +1,12 @@
 import { Backoff, type NodeId, sleep } from "@coterie/core";
 import { BucketMode, type Bucket as WireBucket } from "@coterie/wire";
+import { type CallQueue, READ } from "../attempts/call-queue.ts";
 import { CoterieError } from "../coterie-error.ts";
+import type { Topology } from "../links/topology.ts";
 import { CONCURRENCY, mapConcurrently } from "../map-concurrently.ts";
+import type { KvClient } from "../messages/kv-client.ts";
 import type { ReadOptions } from "../options/call-options.ts";
 import { checkBound, checkCallOptions } from "../options/option-checks.ts";
-import { type CallQueue, READ } from "../requests/call-queue.ts";
-import type { KvClient } from "../requests/kv-client.ts";
-import type { Topology } from "../requests/topology.ts";
 import { waitInTime } from "../time/call-time.ts";
 import { type LiveKey, textOfKey } from "../values/key.ts";
 import type { RawRead } from "../values/raw-value.ts";

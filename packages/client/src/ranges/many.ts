@@ -1,9 +1,9 @@
 import { shareInstances } from "@coterie/core";
+import type { CallQueue, QueuedCall } from "../attempts/call-queue.ts";
 import { CoterieError } from "../coterie-error.ts";
 import { CONCURRENCY, mapConcurrently } from "../map-concurrently.ts";
 import type { CallOptions, WriteOptions } from "../options/call-options.ts";
 import { checkBound } from "../options/option-checks.ts";
-import type { CallQueue, QueuedCall } from "../requests/call-queue.ts";
 import type { Written } from "../result.ts";
 import { type CallLimits, type Waits, waitInTime } from "../time/call-time.ts";
 import { type Key, showKey, textOfKey } from "../values/key.ts";

@@ -1,7 +1,7 @@
+import type { Operation } from "../attempts/operation.ts";
 import { CoterieError } from "../coterie-error.ts";
 import type { LinearizablePutOptions } from "../options/call-options.ts";
 import { checkLinearizableOptions } from "../options/option-checks.ts";
-import type { Operation } from "../requests/operation.ts";
 import { waitInTime } from "../time/call-time.ts";
 import type { Key } from "../values/key.ts";
 import { SCHEMA_TOO_SLOW } from "../values/value-codec.ts";

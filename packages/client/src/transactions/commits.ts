@@ -8,21 +8,21 @@ import {
   type CommitResponse,
   Encoding,
 } from "@coterie/wire";
+import { POLICY } from "../attempts/attempts.ts";
+import { NOTHING } from "../attempts/key-fields.ts";
+import type { Conditions, Operation } from "../attempts/operation.ts";
+import type { RequestSender } from "../attempts/request-sender.ts";
 import { CoterieError, type KeyMismatch } from "../coterie-error.ts";
-import type { LinearizableWriteOptions } from "../options/call-options.ts";
-import { checkLinearizableOptions } from "../options/option-checks.ts";
-import { POLICY } from "../requests/attempts.ts";
-import type { ClusterView } from "../requests/cluster-view.ts";
-import { NOTHING } from "../requests/key-fields.ts";
-import { type Content, nameOfKey, siblingOf } from "../requests/key-messages.ts";
+import type { ClusterView } from "../links/cluster-view.ts";
+import { type Content, nameOfKey, siblingOf } from "../messages/key-messages.ts";
 import {
   earlierConditions,
   isUnanswerable,
   type LinearizableKvClient,
   OUTRUNS_MAX,
-} from "../requests/linearizable-kv-client.ts";
-import type { Conditions, Operation } from "../requests/operation.ts";
-import type { RequestSender } from "../requests/request-sender.ts";
+} from "../messages/linearizable-kv-client.ts";
+import type { LinearizableWriteOptions } from "../options/call-options.ts";
+import { checkLinearizableOptions } from "../options/option-checks.ts";
 import { waitInTime } from "../time/call-time.ts";
 import { type FullKey, idOfKey, KeyInGroup, keyBytes, showKey, textOfKey } from "../values/key.ts";
 import type { RawSibling } from "../values/raw-value.ts";

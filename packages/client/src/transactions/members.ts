@@ -1,10 +1,10 @@
 import { CoterieError } from "../coterie-error.ts";
 import type { Readiness } from "../definitions/bucket-guard.ts";
+import { type Content, contentOf } from "../messages/key-messages.ts";
+import type { LinearizableKvClient } from "../messages/linearizable-kv-client.ts";
 import type { LinearizablePutOptions } from "../options/call-options.ts";
 import { checkLinearizableOptions } from "../options/option-checks.ts";
 import type { OptionGate } from "../options/option-table.ts";
-import { type Content, contentOf } from "../requests/key-messages.ts";
-import type { LinearizableKvClient } from "../requests/linearizable-kv-client.ts";
 import { type FullKey, groupBytes, type Key, ownKey } from "../values/key.ts";
 import type { RawValue } from "../values/raw-value.ts";
 import type { Operations } from "../writes/operations.ts";

@@ -1,5 +1,5 @@
+import type { Operation } from "../attempts/operation.ts";
 import { CoterieError } from "../coterie-error.ts";
-import type { Operation } from "../requests/operation.ts";
 import { type FullKey, showKey } from "../values/key.ts";
 import { RunningFunction } from "../writes/running-functions.ts";
 

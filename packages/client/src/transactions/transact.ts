@@ -1,8 +1,8 @@
 import { fraction } from "@coterie/core";
+import { type Operation, withoutOperationId } from "../attempts/operation.ts";
 import { CoterieError, type KeyMismatch } from "../coterie-error.ts";
+import { OUTRUN_MS } from "../messages/linearizable-kv-client.ts";
 import type { LinearizablePutOptions } from "../options/call-options.ts";
-import { OUTRUN_MS } from "../requests/linearizable-kv-client.ts";
-import { type Operation, withoutOperationId } from "../requests/operation.ts";
 import { hasTimeToWrite } from "../time/call-time.ts";
 import { type FullKey, idOfKey, type Key } from "../values/key.ts";
 import type { RawRead } from "../values/raw-value.ts";

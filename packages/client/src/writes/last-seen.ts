@@ -1,6 +1,6 @@
 import { hasLaterStamp, joinContextTokens } from "@coterie/versions";
-import type { KeyCall } from "../requests/call.ts";
-import { contextOf } from "../requests/key-messages.ts";
+import type { KeyCall } from "../attempts/call.ts";
+import { contextOf } from "../messages/key-messages.ts";
 import type { Basis, Seen } from "../result.ts";
 import { KeyTables } from "./key-tables.ts";
 

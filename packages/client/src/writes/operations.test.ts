@@ -1,8 +1,8 @@
 import { SeededRandom } from "@coterie/core";
 import { VirtualTime } from "@coterie/core/testing";
 import { expect, test } from "vitest";
+import type { RequestSender } from "../attempts/request-sender.ts";
 import { CoterieError } from "../coterie-error.ts";
-import type { RequestSender } from "../requests/request-sender.ts";
 import { Operations } from "./operations.ts";
 import { RunningFunctions } from "./running-functions.ts";
 

@@ -1,10 +1,10 @@
 import { surplusKeys } from "@coterie/core";
+import { Operation } from "../attempts/operation.ts";
+import type { RequestSender } from "../attempts/request-sender.ts";
 import { CoterieError } from "../coterie-error.ts";
+import { nameOfKey } from "../messages/key-messages.ts";
 import type { WriteOptions } from "../options/call-options.ts";
 import { checkCallOptions } from "../options/option-checks.ts";
-import { nameOfKey } from "../requests/key-messages.ts";
-import { Operation } from "../requests/operation.ts";
-import type { RequestSender } from "../requests/request-sender.ts";
 import type { CallLimits } from "../time/call-time.ts";
 import type { FullKey } from "../values/key.ts";
 import type { RunningFunctions } from "./running-functions.ts";

@@ -1,4 +1,4 @@
-import type { Operation } from "../requests/operation.ts";
+import type { Operation } from "../attempts/operation.ts";
 import { type CallLimits, type Waits, waitInTime } from "../time/call-time.ts";
 import type { FullKey } from "../values/key.ts";
 

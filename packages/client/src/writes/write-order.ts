@@ -1,10 +1,10 @@
 import { hasLaterStamp, joinContextTokens, readContextToken } from "@coterie/versions";
+import type { KeyCall } from "../attempts/call.ts";
+import type { Operation } from "../attempts/operation.ts";
+import type { RequestSender } from "../attempts/request-sender.ts";
 import { CoterieError, rejecting } from "../coterie-error.ts";
+import { contextOf } from "../messages/key-messages.ts";
 import type { WriteOptions } from "../options/call-options.ts";
-import type { KeyCall } from "../requests/call.ts";
-import { contextOf } from "../requests/key-messages.ts";
-import type { Operation } from "../requests/operation.ts";
-import type { RequestSender } from "../requests/request-sender.ts";
 import type { Basis, Written } from "../result.ts";
 import { waitInTime } from "../time/call-time.ts";
 import { type KeyOfBucket, LastSeen } from "./last-seen.ts";

@@ -7,7 +7,7 @@ function explored(policy: string, name: string, find: string, replace: string): 
   return mutationShownBy(
     { folder: "packages/client/test", file: "attempt-orders.test.ts", title: policy },
     `attempts: ${name}`,
-    editOfFile("packages/client/src/requests/attempts.ts", find, replace),
+    editOfFile("packages/client/src/attempts/attempts.ts", find, replace),
   );
 }
 
@@ -51,12 +51,12 @@ export const ATTEMPT_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: "sdk/late-copies.test.ts", title: "a date that is ahead" },
     "dates: a write is acknowledged before its date has come",
-    edit("client/requests/request-driver.js", "if (!aheadMs)", "if (true)"),
+    edit("client/attempts/request-driver.js", "if (!aheadMs)", "if (true)"),
   ),
   mutationShownBy(
     { file: "sdk/late-copies.test.ts", title: "a repeat does not replace" },
     "dates: a repeat wins against a write of the same millisecond",
-    edit("client/requests/operation.js", "begunAtMs - TIE_MS", "begunAtMs"),
+    edit("client/attempts/operation.js", "begunAtMs - TIE_MS", "begunAtMs"),
   ),
   mutationShownBy(
     links("a large put"),
@@ -85,7 +85,7 @@ export const ATTEMPT_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     links("keeps to the near"),
     "distance: a client takes the open calls of a near node for a queue",
-    edit("client/requests/cluster-view.js", "if (hasDistant)", "if (false)"),
+    edit("client/links/cluster-view.js", "if (hasDistant)", "if (false)"),
   ),
   mutationShownBy(
     links("has stalled"),

@@ -1,6 +1,6 @@
 import { edit, type Mutation, mutationIn, mutationShownBy } from "./mutation.ts";
 
-const CHOICE = "client/requests/node-choice.js";
+const CHOICE = "client/links/node-choice.js";
 const SAVER = "backup/save/cluster-saver.js";
 const SEEDS = { backup: true, operations: 150 } as const;
 

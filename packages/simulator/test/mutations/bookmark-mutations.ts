@@ -6,7 +6,7 @@ const ADAPTER = "node/requests/coordinator-adapter.js";
 const UPDATE = "node/requests/update.js";
 const WIDER = "quorum/read/wider-read.js";
 const ENTRIES = "client/bookmarks/bookmark.js";
-const CALLS = "client/requests/bookmarked-calls.js";
+const CALLS = "client/messages/bookmarked-calls.js";
 
 export const BOOKMARK_MUTATIONS: readonly Mutation[] = [
   mutationIn(

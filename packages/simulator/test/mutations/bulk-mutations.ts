@@ -1,6 +1,6 @@
 import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
 
-const QUEUE = "client/requests/call-queue.js";
+const QUEUE = "client/attempts/call-queue.js";
 const file = "sdk/bulk-work.test.ts";
 
 export const BULK_MUTATIONS: readonly Mutation[] = [

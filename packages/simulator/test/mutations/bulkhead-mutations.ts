@@ -2,7 +2,7 @@ import { edit, editOfFile, type Mutation, mutationShownBy } from "./mutation.ts"
 
 const file = "overload/bulkheads.test.ts";
 
-const CREDITS = "packages/client/src/requests/link-credits.ts";
+const CREDITS = "packages/client/src/links/link-credits.ts";
 const spare = (title: string) => ({ file: "overload/spare-replica.test.ts", title });
 const idle = (title: string) => ({ file: "overload/idle-nodes.test.ts", title });
 
@@ -72,7 +72,7 @@ export const BULKHEAD_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "has filled" },
     "bulkheads: a full client refuses all buckets",
-    edit("client/requests/request-sender.js", " || this.#shedFor(bucket)", ""),
+    edit("client/attempts/request-sender.js", " || this.#shedFor(bucket)", ""),
   ),
   mutationShownBy(
     {
@@ -87,7 +87,7 @@ export const BULKHEAD_MUTATIONS: readonly Mutation[] = [
     { file, title: "pauses only" },
     "bulkheads: a refusal pauses the other buckets of a client",
     edit(
-      "client/requests/targets.js",
+      "client/attempts/targets.js",
       'link.credits.noteRefusal(route.bucket ?? "", untilMs)',
       'link.credits.noteRefusal("quiet", untilMs)',
     ),

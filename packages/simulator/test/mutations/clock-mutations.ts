@@ -7,7 +7,7 @@ const story = (title: string) => ({ file: "collection/minority-of-clocks.test.ts
 const order = (title: string) => ({ file: "sdk/write-order.test.ts", title });
 const unsure = { file: "requests/unknown-time.test.ts", title: "does not pass for alive" };
 const updates = (title: string) => ({ file: "sdk/updates.test.ts", title });
-const DATES = "client/requests/write-dates.js";
+const DATES = "client/messages/write-dates.js";
 
 /** Bugs with which a minority of clocks ends or hides a value, or an old write wins by its stamp. */
 export const CLOCK_MUTATIONS: readonly Mutation[] = [
@@ -24,7 +24,7 @@ export const CLOCK_MUTATIONS: readonly Mutation[] = [
   mutationIn(
     CLOCKS,
     "clocks: a time to live counts from the client's clock",
-    edit("client/requests/key-messages.js", "Math.max(wallMs, nodesMs)", "wallMs"),
+    edit("client/messages/key-messages.js", "Math.max(wallMs, nodesMs)", "wallMs"),
     edit("node/requests/expiry.js", "if (ttlMs === undefined)", "if (true)"),
   ),
   mutationIn(
@@ -112,7 +112,7 @@ export const CLOCK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     order("has missed the earlier one"),
     "write order: a write that gets a new date keeps its id, and so its stamp",
-    edit("client/requests/operation.js", "this.#id = this.#bytes = undefined", ""),
+    edit("client/attempts/operation.js", "this.#id = this.#bytes = undefined", ""),
   ),
   mutationShownBy(
     order("has started alone"),

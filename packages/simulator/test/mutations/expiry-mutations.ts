@@ -145,14 +145,14 @@ export const EXPIRY_MUTATIONS: readonly Mutation[] = [
   mutationIn(
     SDK,
     "increments: the SDK repeats at any node",
-    edit("client/requests/targets.js", "if (isIncrement && mayBeDone)", "if (false)"),
-    edit("client/requests/request-driver.js", "targets.receiver?.process", "link.process"),
-    edit("client/requests/targets.js", "this.#receiver?.nodeId", "undefined"),
+    edit("client/attempts/targets.js", "if (isIncrement && mayBeDone)", "if (false)"),
+    edit("client/attempts/request-driver.js", "targets.receiver?.process", "link.process"),
+    edit("client/attempts/targets.js", "this.#receiver?.nodeId", "undefined"),
   ),
   mutationShownBy(
     repeats("is lost counts once"),
     "increments: a node of an earlier release would take a repeat",
-    edit("client/requests/kv-client.js", "isCounted && retry", "false"),
+    edit("client/messages/kv-client.js", "isCounted && retry", "false"),
   ),
   mutationShownBy(
     repeats("another process"),

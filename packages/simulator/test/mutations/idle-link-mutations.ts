@@ -22,9 +22,9 @@ export const IDLE_LINK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "fails over to another region in time" },
     "idle links: a late heartbeat wakes no other link",
-    edit("client/requests/member-links.js", "() => this.wakeAll()", "() => {}"),
+    edit("client/links/member-links.js", "() => this.wakeAll()", "() => {}"),
     // Probes would wake them too.
-    edit("client/requests/member-links.js", "othersMin: 1", "othersMin: 99"),
+    edit("client/links/member-links.js", "othersMin: 1", "othersMin: 99"),
   ),
   mutationShownBy(
     { file, title: "each is dialled by a few" },

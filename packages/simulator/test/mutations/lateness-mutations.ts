@@ -1,6 +1,6 @@
 import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
 
-const ATTEMPTS = "client/requests/attempts.js";
+const ATTEMPTS = "client/attempts/attempts.js";
 const FORWARDING = "node/cluster/forwarding/ask-coordinators.js";
 const file = "cluster/late-nodes.test.ts";
 
@@ -44,7 +44,7 @@ export const LATENESS_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "does not wait for room" },
     "lateness: a listing waits in the line of a late node",
-    edit("client/requests/targets.js", "POLICY.optionalRead && first.health.isLate", "null"),
+    edit("client/attempts/targets.js", "POLICY.optionalRead && first.health.isLate", "null"),
   ),
   mutationShownBy(
     { file, title: "if all links are slow" },

@@ -37,7 +37,7 @@ export const LINEARIZABLE_MUTATIONS: readonly Mutation[] = [
   mutationIn(
     LINEARIZABLE,
     "floors: a write does not make void what its store has given up",
-    edit("client/requests/write-floor.js", "voidBelow: this.#voidBelow, ", ""),
+    edit("client/links/write-floor.js", "voidBelow: this.#voidBelow, ", ""),
   ),
   mutationShownBy(
     floors("a busy program"),

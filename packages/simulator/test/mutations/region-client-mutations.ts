@@ -7,7 +7,7 @@ export const REGION_CLIENT_MUTATIONS: readonly Mutation[] = [
     { file, title: "seeds of two regions" },
     "regions: the SDK takes the region of the last answer",
     edit(
-      "client/requests/locality.js",
+      "client/links/locality.js",
       "named(wanted) ?? named(this.#topology?.region) ?? answer",
       "answer",
     ),
@@ -20,7 +20,7 @@ export const REGION_CLIENT_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "only the calls that may" },
     "regions: strict calls fail over unasked",
-    edit("client/requests/locality.js", "?? !isBound", "?? true"),
+    edit("client/links/locality.js", "?? !isBound", "?? true"),
   ),
   mutationShownBy(
     { file, title: "a listing with each" },
@@ -30,12 +30,12 @@ export const REGION_CLIENT_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "a slow link" },
     "regions: the SDK treats each like a local call",
-    edit("client/requests/topology.js", 'regions === "each"', "false"),
+    edit("client/links/topology.js", 'regions === "each"', "false"),
   ),
   mutationShownBy(
     { file, title: "a client that names its zone" },
     "regions: the SDK ignores its zone",
-    edit("client/requests/locality.js", "at < 1 ||", "true ||"),
+    edit("client/links/locality.js", "at < 1 ||", "true ||"),
   ),
   mutationShownBy(
     { file, title: "a node forwards" },

@@ -9,15 +9,15 @@ import {
 
 /** The connections of the SDK have faults of their own. */
 const SDK: Setting = { sdk: true, faults: [] };
-const ATTEMPTS = "client/requests/attempts.js";
-const DRIVER = "client/requests/request-driver.js";
+const ATTEMPTS = "client/attempts/attempts.js";
+const DRIVER = "client/attempts/request-driver.js";
 const APPLY = "data-types/apply-changes.js";
 const LINK = "peer-session/peer-link.js";
 const AGES = "node/linearizable/lease-ages.js";
 const ENDED = "node/linearizable/ended-leases.js";
 const ended = (title: string) => ({ file: "collection/ended-leases.test.ts", title });
 const CLOCKS = "sdk/client-clocks.test.ts";
-const OPERATION = "client/requests/operation.js";
+const OPERATION = "client/attempts/operation.js";
 const OPERATIONS = "client/writes/operations.js";
 const CLOCK = "client/time/nodes-clock.js";
 const SESSIONS = "node/api/dispatch/client-sessions.js";
@@ -73,7 +73,7 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
   mutationIn(
     SDK,
     "SDK: a write in doubt is reported as failed",
-    edit("client/requests/failed-attempts.js", "this.#inDoubt ||= verdict.doubt;", ""),
+    edit("client/attempts/failed-attempts.js", "this.#inDoubt ||= verdict.doubt;", ""),
   ),
   mutationIn(
     SDK,
@@ -218,7 +218,7 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: "requests/bookmarks.test.ts", title: "have the holder's writes" },
     "SDK calls: a range ignores its bookmark",
-    edit("client/requests/kv-client.js", "written.length === 0", "true"),
+    edit("client/messages/kv-client.js", "written.length === 0", "true"),
   ),
   mutationShownBy(
     CARELESS,

@@ -1,7 +1,7 @@
 import { edit, editOfFile, type Mutation, mutationShownBy } from "./mutation.ts";
 
 const GATE = "node/cluster/overload/overload-gate.js";
-const TARGETS = "client/requests/targets.js";
+const TARGETS = "client/attempts/targets.js";
 const load = (title: string) => ({ file: "overload/too-much-load.test.ts", title });
 const peak = (title: string) => ({ file: "overload/peaks.test.ts", title });
 const ofGate = (file: string, title: string, name: string, find: string, replace: string) =>
@@ -42,7 +42,7 @@ export const WINDOW_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { folder: "packages/client/test", file: "calls.test.ts", title: "would only forward" },
     "windows: hedges and refused calls go to nodes that only forward them",
-    editOfFile("packages/client/src/requests/targets.ts", "direct.length > 0", "false"),
+    editOfFile("packages/client/src/attempts/targets.ts", "direct.length > 0", "false"),
   ),
   mutationShownBy(
     { folder: "packages/peer-session/src", file: "circuit.test.ts", title: "has stood still" },

@@ -1,6 +1,6 @@
 // A crowd asks for three times what the nodes can do. The nodes are ten times slower than real ones.
 import { afterEach, expect, it, vi } from "vitest";
-import { LinearizableKvClient } from "../../../../client/dist/requests/linearizable-kv-client.js";
+import { LinearizableKvClient } from "../../../../client/dist/messages/linearizable-kv-client.js";
 import { PeerHealth } from "../../../../peer-session/dist/peer-health.js";
 import { Crowd } from "../../../src/clients/crowds/crowd.ts";
 import { MIXES } from "../../crowds/calls.ts";

@@ -1,11 +1,11 @@
 import { bytesEqual, compareBytes, inLanes, toHex } from "@coterie/core";
 import { type RepeatedOperations, readContextToken } from "@coterie/versions";
 import type { GetRangeRequest, GetRangeResponse } from "@coterie/wire";
+import { NOTHING } from "../attempts/key-fields.ts";
 import { CoterieError } from "../coterie-error.ts";
 import type { ReadOptions } from "../options/call-options.ts";
 import { type Key, keyBytes } from "../values/key.ts";
 import type { RawRead } from "../values/raw-value.ts";
-import { NOTHING } from "./key-fields.ts";
 import { receiptOf, siblingOf } from "./key-messages.ts";
 
 /** Selects keys of a group by their order. */

@@ -3,10 +3,10 @@ import { readContextToken } from "@coterie/versions";
 import type { Change } from "@coterie/wire";
 import type { Entry } from "../bookmarks/bookmark-text.ts";
 import { advisedError, CoterieError, type ErrorCode } from "../coterie-error.ts";
+import type { FloorOrder } from "../links/write-floor.ts";
 import type { LinearizablePutOptions } from "../options/call-options.ts";
 import type { Basis } from "../result.ts";
 import type { RawValue } from "../values/raw-value.ts";
-import type { FloorOrder } from "./write-floor.ts";
 
 /**
  * What a store knows of an operation.

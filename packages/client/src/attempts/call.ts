@@ -2,6 +2,7 @@ import type { Clock } from "@coterie/core";
 import { keyToken } from "@coterie/hash-ring";
 import type { ClientCall, ClientReply, ProcessTime } from "@coterie/wire";
 import type { CoterieError } from "../coterie-error.ts";
+import type { Reach, Route } from "../links/topology.ts";
 import type { CallOptions } from "../options/call-options.ts";
 import {
   type CallLimits,
@@ -14,7 +15,6 @@ import { type FullKey, idOfKey } from "../values/key.ts";
 import type { Policy } from "./attempts.ts";
 import { type KeyFields, keyFieldsOf } from "./key-fields.ts";
 import type { Operation } from "./operation.ts";
-import type { Reach, Route } from "./topology.ts";
 
 /**
  * The record of one call of a program. It is made when the call begins, and every later step takes its facts from

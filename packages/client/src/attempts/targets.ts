@@ -10,15 +10,16 @@ import {
 import { neededMs, transferMs } from "@coterie/peer-session";
 import { SECOND_WRITE_MS } from "@coterie/versions";
 import type { ProcessTime } from "@coterie/wire";
+import type { CallLine, News, Waiter } from "../links/call-line.ts";
+import type { ClusterView } from "../links/cluster-view.ts";
+import type { NodeLink } from "../links/node-link.ts";
+import { type Again, NO_ROOM, type Unfinished } from "../links/verdict.ts";
 import { type Priority, reserveMs } from "../time/call-time.ts";
 import { type Attempt, type Attempts, type Nodes, POLICY, type Purpose } from "./attempts.ts";
-import type { Request, Route } from "./call.ts";
-import type { CallLine, News, Waiter } from "./call-line.ts";
-import type { ClusterView } from "./cluster-view.ts";
+import type { Route } from "../links/topology.ts";
+import type { Request } from "./call.ts";
 import { unreachable } from "./failed-attempts.ts";
-import type { NodeLink } from "./node-link.ts";
 import type { RetryBudget } from "./retry-budget.ts";
-import { type Again, NO_ROOM, type Unfinished } from "./verdict.ts";
 
 /** What the calls of one store share. Those that cross regions share another one. */
 export interface SharedByRequests {

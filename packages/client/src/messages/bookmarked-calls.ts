@@ -14,16 +14,16 @@ import {
   type ClientReply,
   type Receipt,
 } from "@coterie/wire";
+import type { KeyCall, Kind, Performed, RequestOf } from "../attempts/call.ts";
+import { NOTHING } from "../attempts/key-fields.ts";
+import type { RequestSender } from "../attempts/request-sender.ts";
 import { type Bookmark, BookmarkEntries } from "../bookmarks/bookmark.ts";
 import type { Entry } from "../bookmarks/bookmark-text.ts";
 import { CoterieError } from "../coterie-error.ts";
+import type { ClusterView } from "../links/cluster-view.ts";
 import type { ReadOptions } from "../options/call-options.ts";
 import { waitInTime } from "../time/call-time.ts";
 import { KeyInGroup } from "../values/key.ts";
-import type { KeyCall, Kind, Performed, RequestOf } from "./call.ts";
-import type { ClusterView } from "./cluster-view.ts";
-import { NOTHING } from "./key-fields.ts";
-import type { RequestSender } from "./request-sender.ts";
 
 /** Between the requests of a call that is behind. The pause doubles. */
 const PAUSE_MS = { first: 100, max: 800 };

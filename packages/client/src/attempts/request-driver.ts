@@ -3,13 +3,13 @@ import type { CallResult } from "@coterie/peer-session";
 import type { ClientCall, ClientReply } from "@coterie/wire";
 import { weighCommit } from "@coterie/wire";
 import type { CoterieError } from "../coterie-error.ts";
+import type { BucketGeneration } from "../links/cluster-view.ts";
+import type { NodeLink } from "../links/node-link.ts";
+import { judge, MODE_UNKNOWN, type Verdict } from "../links/verdict.ts";
 import { reserveMs } from "../time/call-time.ts";
 import { type Attempt, Attempts, POLICY } from "./attempts.ts";
 import type { Performed, Request } from "./call.ts";
-import type { BucketGeneration } from "./cluster-view.ts";
-import type { NodeLink } from "./node-link.ts";
 import { type SharedByRequests, Targets } from "./targets.ts";
-import { judge, MODE_UNKNOWN, type Verdict } from "./verdict.ts";
 
 const NEVER = Number.POSITIVE_INFINITY;
 

@@ -1,10 +1,10 @@
+import type { KeyCall } from "../attempts/call.ts";
+import type { Operation } from "../attempts/operation.ts";
+import type { RequestSender } from "../attempts/request-sender.ts";
 import { CoterieError } from "../coterie-error.ts";
+import type { ClusterView } from "../links/cluster-view.ts";
 import { waitInTime } from "../time/call-time.ts";
 import type { Now } from "../time/nodes-clock.ts";
-import type { KeyCall } from "./call.ts";
-import type { ClusterView } from "./cluster-view.ts";
-import type { Operation } from "./operation.ts";
-import type { RequestSender } from "./request-sender.ts";
 
 const NO_ANSWER = "no node has answered (nothing was done)";
 const AFTER_DOUBT =

@@ -1,6 +1,12 @@
 import { backoffMs, fraction } from "@coterie/core";
 import type { ClientReply, GetResponse } from "@coterie/wire";
+import { POLICY } from "../attempts/attempts.ts";
+import type { KeyCall, Sender } from "../attempts/call.ts";
+import { NOTHING } from "../attempts/key-fields.ts";
+import type { Conditions, Operation } from "../attempts/operation.ts";
+import type { RequestSender } from "../attempts/request-sender.ts";
 import { CoterieError, type ErrorDetail } from "../coterie-error.ts";
+import type { ClusterView } from "../links/cluster-view.ts";
 import type { LinearizablePutOptions } from "../options/call-options.ts";
 import { checkConditions } from "../options/option-checks.ts";
 import { Recent } from "../recent.ts";
@@ -10,10 +16,6 @@ import type { Now } from "../time/nodes-clock.ts";
 import { type FullKey, showKey } from "../values/key.ts";
 import { printedBriefly } from "../values/printed.ts";
 import type { RawRead, RawValue } from "../values/raw-value.ts";
-import { POLICY } from "./attempts.ts";
-import type { KeyCall, Sender } from "./call.ts";
-import type { ClusterView } from "./cluster-view.ts";
-import { NOTHING } from "./key-fields.ts";
 import {
   type Content,
   contentOf,
@@ -22,8 +24,6 @@ import {
   siblingOf,
   writeMessage,
 } from "./key-messages.ts";
-import type { Conditions, Operation } from "./operation.ts";
-import type { RequestSender } from "./request-sender.ts";
 
 /** A read of a linearizable key whose value is not decoded yet. Version 0: the key is absent. */
 export interface RawVersionedRead extends RawRead {

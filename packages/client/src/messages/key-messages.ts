@@ -7,14 +7,14 @@ import {
   type Sibling,
   type Receipt as WireReceipt,
 } from "@coterie/wire";
+import { type KeyFields, NOTHING } from "../attempts/key-fields.ts";
+import type { Operation } from "../attempts/operation.ts";
 import { CoterieError } from "../coterie-error.ts";
 import type { PutOptions, ReadOptions } from "../options/call-options.ts";
 import type { Basis, Receipt } from "../result.ts";
 import type { Now } from "../time/nodes-clock.ts";
 import { type FullKey, idOfKey } from "../values/key.ts";
 import type { EncodingName, RawSibling, RawValue } from "../values/raw-value.ts";
-import { type KeyFields, NOTHING } from "./key-fields.ts";
-import type { Operation } from "./operation.ts";
 
 const ENCODINGS = { bytes: Encoding.BYTES, utf8: Encoding.UTF8, json: Encoding.JSON };
 /**

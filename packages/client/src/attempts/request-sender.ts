@@ -1,6 +1,10 @@
 import type { Clock, Random, Timer, Timers } from "@coterie/core";
 import { TRAFFIC, TransientMap } from "@coterie/core";
 import { CoterieError, stacklessError } from "../coterie-error.ts";
+import type { CallLine } from "../links/call-line.ts";
+import type { ClusterView } from "../links/cluster-view.ts";
+import type { Route } from "../links/topology.ts";
+import { CONGESTED_WAIT_MS } from "../links/verdict.ts";
 import { onAbort } from "../on-abort.ts";
 import type { CallOptions, WriteOptions } from "../options/call-options.ts";
 import { checkCallOptions } from "../options/option-checks.ts";
@@ -22,15 +26,11 @@ import {
   type Request,
   type RequestOf,
 } from "./call.ts";
-import type { CallLine } from "./call-line.ts";
-import type { ClusterView } from "./cluster-view.ts";
 import type { Operation } from "./operation.ts";
 import { RequestDriver } from "./request-driver.ts";
 import { RetryBudget } from "./retry-budget.ts";
 import { endSpan, startSpan, type Tracer, traceparentOf } from "./spans.ts";
 import type { SharedByRequests } from "./targets.ts";
-import type { Route } from "./topology.ts";
-import { CONGESTED_WAIT_MS } from "./verdict.ts";
 
 export interface RequestSenderOptions {
   readonly view: ClusterView;

@@ -1,8 +1,8 @@
 import { assert } from "@coterie/core";
 import { SECOND_WRITE_MS } from "@coterie/versions";
 import type { ClientReply } from "@coterie/wire";
+import { UNCONFIRMED, type Unfinished, type Verdict } from "../links/verdict.ts";
 import { FailedAttempts, unreachable } from "./failed-attempts.ts";
-import { UNCONFIRMED, type Unfinished, type Verdict } from "./verdict.ts";
 
 /** What may be done for a request, so that its caller is told the truth. */
 export interface Policy {

@@ -1,8 +1,8 @@
 import type { Wait } from "@coterie/wire";
-import { POLICY } from "./attempts.ts";
-import type { Kind, Performed, RequestOf, Sender } from "./call.ts";
-import { NOTHING } from "./key-fields.ts";
-import type { RequestSender } from "./request-sender.ts";
+import { POLICY } from "../attempts/attempts.ts";
+import type { Kind, Performed, RequestOf, Sender } from "../attempts/call.ts";
+import { NOTHING } from "../attempts/key-fields.ts";
+import type { RequestSender } from "../attempts/request-sender.ts";
 
 /** What a watcher has. A node answers when its result differs. */
 export type Watched = Partial<Pick<Wait, "digest" | "context" | "version">> & {

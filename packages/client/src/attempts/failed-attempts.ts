@@ -1,6 +1,6 @@
 import { withoutNothingDone } from "@coterie/wire";
 import { advisedError, CoterieError, stacklessError } from "../coterie-error.ts";
-import type { Unfinished, Verdict } from "./verdict.ts";
+import type { Unfinished, Verdict } from "../links/verdict.ts";
 
 const NO_ATTEMPT = unreachable(
   "the call's time ran out before it was sent, behind earlier calls of its key or in a busy process: make fewer calls at once, or raise timeoutMs",

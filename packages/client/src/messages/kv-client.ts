@@ -11,7 +11,14 @@ import {
   UpdateRequestSchema,
   WriteEffect,
 } from "@coterie/wire";
+import { POLICY } from "../attempts/attempts.ts";
+import type { Answer, KeyCall, Message, Sender } from "../attempts/call.ts";
+import { CallQueue, type CallQueueParts, READ } from "../attempts/call-queue.ts";
+import { NOTHING } from "../attempts/key-fields.ts";
+import type { Operation } from "../attempts/operation.ts";
+import type { RequestSender } from "../attempts/request-sender.ts";
 import { CoterieError } from "../coterie-error.ts";
+import type { ClusterView } from "../links/cluster-view.ts";
 import type {
   CallOptions,
   PutOptions,
@@ -25,12 +32,7 @@ import type { CallLimits } from "../time/call-time.ts";
 import { type FullKey, KeyInGroup, showKey } from "../values/key.ts";
 import { printedBriefly } from "../values/printed.ts";
 import type { RawRead, RawValue } from "../values/raw-value.ts";
-import { POLICY } from "./attempts.ts";
 import { BookmarkedCalls, type Keystream } from "./bookmarked-calls.ts";
-import type { Answer, KeyCall, Message, Sender } from "./call.ts";
-import { CallQueue, type CallQueueParts, READ } from "./call-queue.ts";
-import type { ClusterView } from "./cluster-view.ts";
-import { NOTHING } from "./key-fields.ts";
 import {
   contentOf,
   contextOf,
@@ -41,7 +43,6 @@ import {
   siblingOf,
   writeMessage,
 } from "./key-messages.ts";
-import type { Operation } from "./operation.ts";
 import {
   followingAll,
   type PageOptions,
@@ -50,7 +51,6 @@ import {
   rangeFields,
   withKeys,
 } from "./range-messages.ts";
-import type { RequestSender } from "./request-sender.ts";
 import { WriteDates } from "./write-dates.ts";
 
 const EFFECTS = {

@@ -33,7 +33,7 @@ import { ValueCodec } from "./values/value-codec.ts";
 import { Operations } from "./writes/operations.ts";
 import { type OwnWrites, ownWritesOfStore } from "./writes/own-writes.ts";
 import type { RunningFunctions } from "./writes/running-functions.ts";
-import { Turns } from "./writes/turns.ts";
+import { Turns } from "./writes/key-queues.ts";
 import { WriteOrder } from "./writes/write-order.ts";
 
 /** Options of a bucket with a data type. */

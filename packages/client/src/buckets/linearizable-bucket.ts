@@ -27,7 +27,7 @@ import { groupBytes, idOfKey, type Key, ownKey as keyInGroup } from "../values/k
 import type { RawRead } from "../values/raw-value.ts";
 import { andThen, shown } from "../values/shown.ts";
 import type { ValueCodec } from "../values/value-codec.ts";
-import type { Turns } from "../writes/turns.ts";
+import type { Turns } from "../writes/key-queues.ts";
 import { expiryAfter, type UpdateOptions } from "../writes/updates.ts";
 import { ReadableBucket, type Scope } from "./readable-bucket.ts";
 import { refuseTouch } from "./refuse-touch.ts";

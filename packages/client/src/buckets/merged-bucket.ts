@@ -17,7 +17,7 @@ import type { Basis, Read, SettledRead, ValueRead, Written } from "../result.ts"
 import { type FullKey, idOfKey, type Key } from "../values/key.ts";
 import { andThen } from "../values/shown.ts";
 import { lastingBasis } from "../writes/last-seen.ts";
-import type { Turns } from "../writes/turns.ts";
+import type { Turns } from "../writes/key-queues.ts";
 import { limitsOfChange, type UpdateOptions } from "../writes/updates.ts";
 import type { WriteOrder } from "../writes/write-order.ts";
 import type { BucketWithCodec } from "./bucket-with-codec.ts";

@@ -39,7 +39,7 @@ import {
   type FeedEntry,
   type LargeChange,
 } from "./feed.ts";
-import { KEYS_PER_SAVE, keyOfSaved, PlaceKeeper, type Places, savedKeyOf } from "./place-keeper.ts";
+import { KEYS_PER_SAVE, keyOfSaved, PlaceKeeper, type Places, savedKeyOf } from "./position-keeper.ts";
 
 /** Options of `consume`. `timeoutMs` limits each request, and `signal` stops the consumer. */
 export interface ConsumeOptions extends CallLimits, ListOptions {

@@ -9,7 +9,7 @@ import type { RawRead } from "../values/raw-value.ts";
 import { shown } from "../values/shown.ts";
 import { copyOf } from "../writes/last-seen.ts";
 import type { RunningFunction, RunningFunctions } from "../writes/running-functions.ts";
-import type { Turns } from "../writes/turns.ts";
+import type { Turns } from "../writes/key-queues.ts";
 import {
   type CommitOptions,
   type Item,

@@ -8,7 +8,7 @@ import { checkCallOptions } from "../options/option-checks.ts";
 import type { CallLimits } from "../time/call-time.ts";
 import type { FullKey } from "../values/key.ts";
 import type { RunningFunctions } from "./running-functions.ts";
-import { Turns } from "./turns.ts";
+import { Turns } from "./key-queues.ts";
 
 /** What an operation writes. A caller may use one id for several keys, and each is then an operation of its own. */
 interface Subject {

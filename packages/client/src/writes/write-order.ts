@@ -9,7 +9,7 @@ import type { Basis, Written } from "../result.ts";
 import { waitInTime } from "../time/call-time.ts";
 import { type KeyOfBucket, LastSeen } from "./last-seen.ts";
 import type { RunningFunctions } from "./running-functions.ts";
-import { type TurnLimits, Turns } from "./turns.ts";
+import { type TurnLimits, Turns } from "./key-queues.ts";
 
 type Write = () => Promise<Written>;
 

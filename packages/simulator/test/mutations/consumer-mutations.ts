@@ -1,7 +1,7 @@
 import { edit, type Mutation, mutationIn, mutationShownBy } from "./mutation.ts";
 
 const CONSUMER = "client/feed/consumer.js";
-const KEEPER = { source: "client/feed/place-keeper.js" };
+const KEEPER = { source: "client/feed/position-keeper.js" };
 const RUNS = { file: "feed/consumer-runs.test.ts" };
 
 /** A bug in `consume`, and a part of the title of the scenario that shows it. */

@@ -208,7 +208,7 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "whose function makes them" },
     "SDK calls: a write waits for the update that makes it",
-    edit("client/writes/turns.js", "this.#running.around.includes(holder)", "false"),
+    edit("client/writes/key-queues.js", "this.#running.around.includes(holder)", "false"),
   ),
   mutationShownBy(
     { file, title: "ends every loop at once" },

@@ -2,7 +2,7 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { VirtualTime } from "@coterie/core/testing";
 import { expect, test } from "vitest";
 import { type AsyncStorage, RunningFunctions } from "./running-functions.ts";
-import { Turns } from "./turns.ts";
+import { Turns } from "./key-queues.ts";
 
 function turnsOn(timers: VirtualTime, storage?: AsyncStorage): Turns {
   const waits = { timers, closed: new AbortController().signal };

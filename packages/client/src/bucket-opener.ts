@@ -1,5 +1,5 @@
 import type { Clock } from "@coterie/core";
-import { BucketMode, LEASE_BUCKETS, type Place } from "@coterie/wire";
+import { BucketMode, type ConsumerPosition, LEASE_BUCKETS } from "@coterie/wire";
 import { BucketWithCodec } from "./buckets/bucket-with-codec.ts";
 import { LinearizableBucket } from "./buckets/linearizable-bucket.ts";
 import { MergedBucket } from "./buckets/merged-bucket.ts";
@@ -30,10 +30,10 @@ import { type Kind, OptionGate } from "./options/option-table.ts";
 import { Commits } from "./transactions/commits.ts";
 import { Transactor } from "./transactions/transact.ts";
 import { ValueCodec } from "./values/value-codec.ts";
+import { KeyQueues } from "./writes/key-queues.ts";
 import { Operations } from "./writes/operations.ts";
 import { type OwnWrites, ownWritesOfStore } from "./writes/own-writes.ts";
 import type { RunningFunctions } from "./writes/running-functions.ts";
-import { Turns } from "./writes/key-queues.ts";
 import { WriteOrder } from "./writes/write-order.ts";
 
 /** Options of a bucket with a data type. */
@@ -89,7 +89,7 @@ export class BucketOpener {
     this.#linearizableKvClient = new LinearizableKvClient(sender, view);
     this.#transactions = {
       commits: new Commits({ sender, view, running }, this.#linearizableKvClient),
-      transactor: new Transactor(running, this.#turns()),
+      transactor: new Transactor(running, this.#queues()),
     };
   }
 
@@ -133,7 +133,7 @@ export class BucketOpener {
       order ? undefined : this.#ownWritesOf(name),
       order?.lastSeen,
     );
-    return new MergedBucket(calls, { merge, order, turns: order?.turns ?? this.#turns() });
+    return new MergedBucket(calls, { merge, order, queues: order?.queues ?? this.#queues() });
   }
 
   openRaw(name: string, options: Pick<BucketOptions<unknown>, "defaults">): RawBucket {
@@ -188,7 +188,7 @@ export class BucketOpener {
       ...this.#transactions,
       linearizableKvClient,
       codec,
-      turns: this.#turns(),
+      queues: this.#queues(),
     });
   }
 
@@ -207,7 +207,10 @@ export class BucketOpener {
     const parts = { bucket, gate, ready, kvClient, view };
     return {
       feed: new Feed({ sender, admin, ...parts }),
-      consumerRecords: () => ({ lock, places: this.leases<Place>(LEASE_BUCKETS.locks) }),
+      consumerRecords: () => ({
+        lock,
+        positions: this.leases<ConsumerPosition>(LEASE_BUCKETS.locks),
+      }),
       indexes,
       onWarning,
       operations: this.#operations,
@@ -220,8 +223,8 @@ export class BucketOpener {
     return new OptionGate(kind, this.#warnOnce);
   }
 
-  #turns(): Turns {
-    return new Turns(this.#parts.sender, this.#parts.running);
+  #queues(): KeyQueues {
+    return new KeyQueues(this.#parts.sender, this.#parts.running);
   }
 }
 

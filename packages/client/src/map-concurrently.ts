@@ -32,7 +32,7 @@ export async function* mapConcurrently<In, Out>(
       next = undefined;
       if (done) break;
       const mapped = map(value);
-      // A failure may wait here for its turn. This keeps Node from reporting it as unhandled.
+      // A failure may wait here for earlier results. This keeps Node from reporting it as unhandled.
       mapped.catch(() => {});
       underWay.push(mapped);
     }

@@ -4,8 +4,8 @@
 /** This group has a key for each consumer, named like its lock. So nodes find consumers without a scan. */
 export const CONSUMERS_GROUP = "consumers";
 export const CONSUMER_LOCK_PREFIX = "consumer/";
-/** The key of a consumer's place is that of its lock, with this end. */
-export const PLACE_SUFFIX = ":place";
+/** The key of a consumer's position is that of its lock, with this end. */
+export const POSITION_SUFFIX = ":place";
 
 export interface ConsumerId {
   readonly bucket: string;
@@ -29,8 +29,8 @@ export type SavedKey = readonly [key: string, group?: string];
  * How far a consumer has come. Release 0.6.0 reads only `clusterId`, `cursor` and the last key of `listing`. These are
  * enough to miss no key, so its processes can take turns with later ones.
  */
-export interface Place {
-  /** A restore brings places to a cluster that does not know their cursors. The consumer then begins again. */
+export interface ConsumerPosition {
+  /** A restore brings positions to a cluster that does not know their cursors. The consumer then begins again. */
   readonly clusterId: string;
   readonly cursor: string;
   /** Until the existing keys are handled: the last one that is, and when the listing began. */
@@ -46,7 +46,7 @@ export interface Place {
   readonly task?: ConsumerTask | undefined;
   /** Keys without this prefix were passed over. */
   readonly prefix?: string | undefined;
-  /** The token of the turn that has saved this. The last save of a turn has none, so a crash leaves it behind. */
+  /** The token of the tenure that has saved this. The last save of a tenure has none, so a crash leaves it behind. */
   readonly token?: number | undefined;
 }
 
@@ -68,13 +68,18 @@ export function stampOf(siblings: readonly { readonly writtenAtMs: number }[]): 
 }
 
 /** It belongs to no cluster, so its consumer begins with all existing keys. */
-export const PLACE_AT_START: Place = { clusterId: "", cursor: "" };
+export const POSITION_AT_START: ConsumerPosition = { clusterId: "", cursor: "" };
 
-export function taskOf(place: Place): ConsumerTask | undefined {
-  return (place.listing ?? place).task;
+export function taskOf(position: ConsumerPosition): ConsumerTask | undefined {
+  return (position.listing ?? position).task;
 }
 
 /** The task stands in the part that release 0.6.0 replaces when it gets further. So it never outlives its key. */
-export function withTask(place: Place, task: ConsumerTask | undefined): Place {
-  return place.listing ? { ...place, listing: { ...place.listing, task } } : { ...place, task };
+export function withTask(
+  position: ConsumerPosition,
+  task: ConsumerTask | undefined,
+): ConsumerPosition {
+  return position.listing
+    ? { ...position, listing: { ...position.listing, task } }
+    : { ...position, task };
 }

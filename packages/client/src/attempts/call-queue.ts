@@ -98,7 +98,7 @@ export class CallQueue {
     const bytes = (): number => this.#expectedBytes(about, wasLate);
     try {
       for (;;) {
-        const place = this.#enterNow(bytes()) ?? (await this.#enterInTurn(order, bytes));
+        const place = this.#enterNow(bytes()) ?? (await this.#enterInOrder(order, bytes));
         if (place === undefined) throw this.#ended!.error;
         const beganMs = monotonicMs();
         firstMs ??= beganMs;
@@ -171,7 +171,7 @@ export class CallQueue {
   }
 
   /** Undefined if the queue ends first. */
-  async #enterInTurn(order: number, bytes: () => number): Promise<CallInWindow | undefined> {
+  async #enterInOrder(order: number, bytes: () => number): Promise<CallInWindow | undefined> {
     if (this.#ended !== undefined) return undefined;
     return new Promise((begin) => {
       const before = this.#waiting.findLastIndex((each) => each.order < order);

@@ -20,7 +20,7 @@ import type { Operation } from "./operation.ts";
  * The record of one call of a program. It is made when the call begins, and every later step takes its facts from
  * here. A call sends one request, or several in a row that share its deadline. `RequestSender` makes the records.
  */
-export class Call<Options extends CallLimits = CallLimits> {
+export class CallRecord<Options extends CallLimits = CallLimits> {
   /** They are checked, and the caller cannot change them. */
   readonly options: Options;
   readonly route: Route;
@@ -57,7 +57,7 @@ export class Call<Options extends CallLimits = CallLimits> {
 }
 
 /** A call for one key. It has the key in each form that some step needs. */
-export class KeyCall<Options extends CallOptions = CallOptions> extends Call<Options> {
+export class KeyCallRecord<Options extends CallOptions = CallOptions> extends CallRecord<Options> {
   readonly bucket: string;
   readonly key: FullKey;
   /** Names the key in the tables of its bucket. */
@@ -94,7 +94,7 @@ export type Answer<K extends Kind> = Answers[K];
 
 /** What a call asks of the cluster. It may be sent several times. */
 export interface Request {
-  readonly call: Call;
+  readonly call: CallRecord;
   readonly kind: Kind;
   /** One of `POLICY`. The message of a write must make a second attempt the same write. */
   policy: Policy;

@@ -19,8 +19,8 @@ import type { Now } from "../time/nodes-clock.ts";
 import type { FullKey } from "../values/key.ts";
 import {
   type Answer,
-  Call,
-  KeyCall,
+  CallRecord,
+  KeyCallRecord,
   type Kind,
   type Performed,
   type Request,
@@ -127,7 +127,7 @@ export class RequestSender {
     const { timeoutMs = this.timeoutMs } = options;
     // A wrong limit is passed on to whoever refuses it.
     if (!Number.isFinite(timeoutMs) || timeoutMs <= 0) return () => ({ ...options, timeoutMs });
-    const whole = new Call(this.#options.clock, timeoutMs, options, {});
+    const whole = new CallRecord(this.#options.clock, timeoutMs, options, {});
     return () => whole.left();
   }
 
@@ -136,17 +136,22 @@ export class RequestSender {
     bucket: string,
     key: FullKey,
     options: Options,
-  ): KeyCall<Options> {
+  ): KeyCallRecord<Options> {
     checkCallOptions(options);
     const { clock, timeoutMs, view } = this.#options;
     const reach = view.topology.reachOf(bucket, options);
-    return new KeyCall(clock, timeoutMs, options, bucket, key, reach);
+    return new KeyCallRecord(clock, timeoutMs, options, bucket, key, reach);
   }
 
   /** Begins a call that has no key. It has no priority, also if it is a part of another one. */
-  beginAt(route: Route, { signal, timeoutMs }: CallLimits): Call {
+  beginAt(route: Route, { signal, timeoutMs }: CallLimits): CallRecord {
     checkCallOptions({ signal, timeoutMs });
-    return new Call(this.#options.clock, this.#options.timeoutMs, { signal, timeoutMs }, route);
+    return new CallRecord(
+      this.#options.clock,
+      this.#options.timeoutMs,
+      { signal, timeoutMs },
+      route,
+    );
   }
 
   /**

@@ -1,6 +1,6 @@
 import { bytesEqual } from "@coterie/core";
 import { joinContextTokens, readContextToken } from "@coterie/versions";
-import type { KeyCall, Sender } from "../attempts/call.ts";
+import type { KeyCallRecord, Sender } from "../attempts/call.ts";
 import type { Operation } from "../attempts/operation.ts";
 import { CoterieError, rejecting } from "../coterie-error.ts";
 import { contextOf } from "../messages/key-messages.ts";
@@ -62,7 +62,7 @@ export class BucketWithCodec<T> {
   }
 
   /** Begins a call that writes. Throws if it is wrong, or would be refused at present. */
-  beginWrite<Options extends WriteOptions>(key: FullKey, options: Options): KeyCall<Options> {
+  beginWrite<Options extends WriteOptions>(key: FullKey, options: Options): KeyCallRecord<Options> {
     const { bucket, kvClient } = this.scope;
     const call = kvClient.sender.begin(bucket, key, options);
     kvClient.sender.throwIfRefused(bucket, options);
@@ -70,7 +70,7 @@ export class BucketWithCodec<T> {
   }
 
   /** A watch, which has a `sender`, shows only what nodes have. */
-  read(call: KeyCall<ReadOptions>, sender?: Sender): Promise<RawRead> {
+  read(call: KeyCallRecord<ReadOptions>, sender?: Sender): Promise<RawRead> {
     const { kvClient, ready } = this.scope;
     const finish = (read: RawRead): RawRead => {
       this.#lastSeen?.keep(call, read.context);
@@ -85,7 +85,7 @@ export class BucketWithCodec<T> {
    */
   async readToReplace(
     operation: Operation,
-    call: KeyCall<ReadOptions>,
+    call: KeyCallRecord<ReadOptions>,
   ): Promise<{ read: RawRead; isDone: boolean }> {
     if (!operation.mayBeDone) return { read: await this.read(call), isDone: false };
     this.scope.kvClient.lookFor(call, operation);
@@ -152,7 +152,7 @@ export class BucketWithCodec<T> {
    */
   async #readToChange(
     operation: Operation,
-    call: KeyCall<ReadOptions>,
+    call: KeyCallRecord<ReadOptions>,
   ): Promise<{ read: RawRead; isDone: boolean }> {
     const { bucket, kvClient } = this.scope;
     let found = await this.readToReplace(operation, call);
@@ -180,7 +180,7 @@ export class BucketWithCodec<T> {
   /** Sends a value, or without one a delete. The write is remembered for this client's next calls. */
   put(
     operation: Operation,
-    call: KeyCall<PutOptions>,
+    call: KeyCallRecord<PutOptions>,
     raw: RawValue | undefined,
     basis: Basis,
   ): Promise<Written> {
@@ -205,7 +205,7 @@ export class BucketWithCodec<T> {
     });
   }
 
-  #withOwnWrite(call: KeyCall<ReadOptions>, read: RawRead): RawRead {
+  #withOwnWrite(call: KeyCallRecord<ReadOptions>, read: RawRead): RawRead {
     const { bucket, kvClient, view } = this.scope;
     const { bookmark } = call.options;
     this.#ownWrites?.enter(view.generationOf(bucket).generation);

@@ -1,5 +1,5 @@
 import { BucketMode } from "@coterie/wire";
-import type { KeyCall } from "../attempts/call.ts";
+import type { KeyCallRecord } from "../attempts/call.ts";
 import type { Operation } from "../attempts/operation.ts";
 import { CoterieError } from "../coterie-error.ts";
 import { CONCURRENCY, mapConcurrently } from "../map-concurrently.ts";
@@ -15,7 +15,7 @@ import { deleteTypedKey } from "./delete-typed-key.ts";
 /** Deletes what `clear` has read. Returns false if it has left the key as it is. */
 export type Remove = (
   operation: Operation,
-  call: KeyCall<WriteOptions>,
+  call: KeyCallRecord<WriteOptions>,
   read: RawRead,
 ) => Promise<unknown>;
 

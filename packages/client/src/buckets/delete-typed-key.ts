@@ -1,5 +1,5 @@
 import { type Change, ChangeSchema, create } from "@coterie/wire";
-import type { KeyCall } from "../attempts/call.ts";
+import type { KeyCallRecord } from "../attempts/call.ts";
 import type { Operation } from "../attempts/operation.ts";
 import { CoterieError } from "../coterie-error.ts";
 import type { KvClient } from "../messages/kv-client.ts";
@@ -18,7 +18,7 @@ export function clearAll(): Change[] {
 export async function deleteTypedKey(
   operation: Operation,
   kvClient: KvClient,
-  call: KeyCall<WriteOptions>,
+  call: KeyCallRecord<WriteOptions>,
 ): Promise<Written> {
   try {
     const changes = await kvClient.lookUp(operation, call, clearAll());

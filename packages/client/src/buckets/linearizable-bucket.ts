@@ -1,4 +1,4 @@
-import type { KeyCall, Sender } from "../attempts/call.ts";
+import type { KeyCallRecord, Sender } from "../attempts/call.ts";
 import { type Operation, withoutOperationId } from "../attempts/operation.ts";
 import { CoterieError, rejecting } from "../coterie-error.ts";
 import {
@@ -27,7 +27,7 @@ import { groupBytes, idOfKey, type Key, ownKey as keyInGroup } from "../values/k
 import type { RawRead } from "../values/raw-value.ts";
 import { andThen, shown } from "../values/shown.ts";
 import type { ValueCodec } from "../values/value-codec.ts";
-import type { Turns } from "../writes/key-queues.ts";
+import type { KeyQueues } from "../writes/key-queues.ts";
 import { expiryAfter, type UpdateOptions } from "../writes/updates.ts";
 import { ReadableBucket, type Scope } from "./readable-bucket.ts";
 import { refuseTouch } from "./refuse-touch.ts";
@@ -70,7 +70,7 @@ export interface LinearizableBucketParts<T> extends Scope {
   readonly commits: Commits;
   readonly transactor: Transactor;
   /** Of the updates of each key. */
-  readonly turns: Turns;
+  readonly queues: KeyQueues;
 }
 
 /**
@@ -165,7 +165,7 @@ export class LinearizableBucket<T, Queries = any> extends ReadableBucket<
     });
   }
 
-  #read(call: KeyCall, sender?: Sender): Promise<RawVersionedRead> {
+  #read(call: KeyCallRecord, sender?: Sender): Promise<RawVersionedRead> {
     const { linearizableKvClient, ready } = this.#parts;
     return ready(call, () => linearizableKvClient.get(call, sender));
   }
@@ -223,7 +223,7 @@ export class LinearizableBucket<T, Queries = any> extends ReadableBucket<
     options: Omit<LinearizablePutOptions, "ifVersion" | "firstAttempt"> &
       Pick<UpdateOptions, "keepExpiry"> = {},
   ): Promise<VersionedWrite> {
-    const { bucket, gate, linearizableKvClient: keys, codec, operations, turns } = this.#parts;
+    const { bucket, gate, linearizableKvClient: keys, codec, operations, queues } = this.#parts;
     const taken = gate.take("update", options);
     const ownKey = keyInGroup(key, this.#parts.group);
     const left = keys.sender.timeLeft({ signal: taken.signal, timeoutMs: taken.timeoutMs });
@@ -241,7 +241,7 @@ export class LinearizableBucket<T, Queries = any> extends ReadableBucket<
       const before = siblings[0] && (await codec.inTime(shown(decode, read, bucket, ownKey), left));
       const running = slips.begin((used) => idOfKey(used) === name);
       const work = () => codec.encodeChange(change(before), ownKey);
-      const value = await turns.run(name, work, left(), running);
+      const value = await queues.run(name, work, left(), running);
       const expiry = expiryAfter(siblings, taken);
       const terms = { fence: taken.fence, ifVersion: version, ...expiry };
       operation.bytesHeld = value?.bytes.length ?? 0;
@@ -263,7 +263,7 @@ export class LinearizableBucket<T, Queries = any> extends ReadableBucket<
       }
     };
     const update = (operation: Operation): Promise<VersionedWrite> =>
-      turns.take(name, () => untilFirst(operation), left());
+      queues.take(name, () => untilFirst(operation), left());
     return operations
       .run({ bucket, key: ownKey }, taken, (operation) =>
         update(operation).catch((error) => Promise.reject(withoutOperationId(error))),

@@ -1,4 +1,4 @@
-import type { KeyCall } from "../attempts/call.ts";
+import type { KeyCallRecord } from "../attempts/call.ts";
 import { bytesOfRead } from "../attempts/call-queue.ts";
 import type { Operation } from "../attempts/operation.ts";
 import { rejecting } from "../coterie-error.ts";
@@ -16,8 +16,8 @@ import {
 import type { Basis, Read, SettledRead, ValueRead, Written } from "../result.ts";
 import { type FullKey, idOfKey, type Key } from "../values/key.ts";
 import { andThen } from "../values/shown.ts";
+import type { KeyQueues } from "../writes/key-queues.ts";
 import { lastingBasis } from "../writes/last-seen.ts";
-import type { Turns } from "../writes/key-queues.ts";
 import { limitsOfChange, type UpdateOptions } from "../writes/updates.ts";
 import type { WriteOrder } from "../writes/write-order.ts";
 import type { BucketWithCodec } from "./bucket-with-codec.ts";
@@ -54,7 +54,7 @@ interface MergedParts<T> {
   readonly merge: Merge<T>;
   /** Only for `lww`. */
   readonly order: WriteOrder | undefined;
-  readonly turns: Turns;
+  readonly queues: KeyQueues;
 }
 
 /**
@@ -113,7 +113,7 @@ export class MergedBucket<T, Queries = any> extends ReadableBucket<
     });
   }
 
-  /** A put, or without `content` a delete. An entry of a list has its turn already, and passes no `order`. */
+  /** A put, or without `content` a delete. An entry of a list has its place already, and passes no `order`. */
   #replace(
     key: FullKey,
     content: { readonly value: T } | undefined,
@@ -165,7 +165,7 @@ export class MergedBucket<T, Queries = any> extends ReadableBucket<
     options: UpdateOptions = {},
   ): Promise<Written> {
     const calls = this.#calls;
-    const { order, turns } = this.#parts;
+    const { order, queues } = this.#parts;
     const taken = calls.gate.take("update", options);
     const ownKey = calls.ownKey(key);
     const { bucket } = calls.scope;
@@ -176,13 +176,13 @@ export class MergedBucket<T, Queries = any> extends ReadableBucket<
       const read = this.#mergeSiblings(found);
       const before = read.kind === "value" ? read.value : undefined;
       const work = () => calls.codec.encodeChange(change(before), ownKey);
-      return turns.run(name, work, limits);
+      return queues.run(name, work, limits);
     };
     const update = (operation: Operation): Promise<Written> => {
       const basisOf =
         order && ((read: Basis) => order.basisOf(operation, { bucket, id: idOfKey(ownKey) }, read));
       const work = () => calls.update(operation, ownKey, taken, changed, basisOf);
-      return order?.update(name, work, patience) ?? turns.take(name, work, patience);
+      return order?.update(name, work, patience) ?? queues.take(name, work, patience);
     };
     return calls.write(ownKey, taken, update, order !== undefined);
   }
@@ -252,12 +252,12 @@ export class MergedBucket<T, Queries = any> extends ReadableBucket<
     const { order } = this.#parts;
     if (order === undefined) return begin;
     let hasBegun = false;
-    const inTurn = (): Promise<Written> => {
+    const whenFirst = (): Promise<Written> => {
       hasBegun = true;
       return begin();
     };
     const name = nameOfKey(this.#calls.scope.bucket, key);
-    const outcome = order.announce(name, inTurn, { signal, timeoutMs, isPatient: true });
+    const outcome = order.announce(name, whenFirst, { signal, timeoutMs, isPatient: true });
     // If the entry repeats a write and gives up its wait, its error must tell what is known of that write.
     const fail = (error: unknown): Promise<never> =>
       this.#calls.write(key, { operationId, firstAttempt }, () => Promise.reject(error), true);
@@ -273,7 +273,7 @@ export class MergedBucket<T, Queries = any> extends ReadableBucket<
   }
 
   /** What a write replaces. In `lww` that takes no read, because the stamp decides. */
-  #basisOf(operation: Operation, call: KeyCall<SettledPutOptions>): Basis | Promise<Basis> {
+  #basisOf(operation: Operation, call: KeyCallRecord<SettledPutOptions>): Basis | Promise<Basis> {
     const { basis } = call.options;
     const order = basis !== undefined && operation.isIdFromCaller ? undefined : this.#parts.order;
     const known =

@@ -1,5 +1,5 @@
 import { BucketMode } from "@coterie/wire";
-import type { KeyCall } from "../attempts/call.ts";
+import type { KeyCallRecord } from "../attempts/call.ts";
 import type { Operation } from "../attempts/operation.ts";
 import { CoterieError } from "../coterie-error.ts";
 import { modeName } from "../definitions/bucket-guard.ts";
@@ -195,7 +195,7 @@ export class RawBucket extends ReadableBucket<RawRead, RawEntry> {
 
   #send(
     operation: Operation,
-    call: KeyCall<PutOptions & RawConditions>,
+    call: KeyCallRecord<PutOptions & RawConditions>,
     value: RawValue | undefined,
     basis: Basis,
     onWritten?: (written: Written) => void,
@@ -211,7 +211,7 @@ export class RawBucket extends ReadableBucket<RawRead, RawEntry> {
 
   async #write(
     operation: Operation,
-    call: KeyCall<PutOptions & RawConditions>,
+    call: KeyCallRecord<PutOptions & RawConditions>,
     value: RawValue | undefined,
     basis: Basis,
   ): Promise<Written> {

@@ -1,4 +1,4 @@
-import type { KeyCall, Sender } from "../attempts/call.ts";
+import type { KeyCallRecord, Sender } from "../attempts/call.ts";
 import { READ } from "../attempts/call-queue.ts";
 import { CoterieError } from "../coterie-error.ts";
 import {
@@ -43,7 +43,7 @@ type QueryOf<Queries, Name extends keyof Queries> = unknown extends Queries
 /** How the reads of one kind of bucket differ from those of the others. */
 interface Reader<R> {
   /** A watch passes its `sender`. */
-  readonly read: (call: KeyCall<ReadOptions>, sender?: Sender) => Promise<RawRead>;
+  readonly read: (call: KeyCallRecord<ReadOptions>, sender?: Sender) => Promise<RawRead>;
   /** Gives a read the form that callers get. */
   readonly show: (read: RawRead) => R | Promise<R>;
   /** Undefined if `show` runs no schema. */

@@ -1,6 +1,6 @@
 import type { Change } from "@coterie/wire";
 import { lacksExpiryOfTypes } from "@coterie/wire";
-import type { KeyCall } from "../attempts/call.ts";
+import type { KeyCallRecord } from "../attempts/call.ts";
 import type { Operation } from "../attempts/operation.ts";
 import type { Scope } from "../buckets/readable-bucket.ts";
 import { CoterieError } from "../coterie-error.ts";
@@ -38,7 +38,7 @@ export class TypeUpdates {
     this.#lastSeen = lastSeen;
   }
 
-  remember(call: KeyCall, { context }: Seen): void {
+  remember(call: KeyCallRecord, { context }: Seen): void {
     this.#lastSeen.keep(call, context);
   }
 
@@ -63,7 +63,7 @@ export class TypeUpdates {
 
   async #send(
     operation: Operation,
-    call: KeyCall<TypedUpdateOptions>,
+    call: KeyCallRecord<TypedUpdateOptions>,
     recorded: readonly Change[],
     wantValue: boolean,
   ): Promise<Updated> {

@@ -1,15 +1,15 @@
 // A named consumer of a bucket's feed (docs/feed.md). Its lock lets one process run at a time, and the lock's token
-// fences its saved place. A place is saved after all before it is handled, so each change comes at least once.
+// fences its saved position. A position is saved after all before it is handled, so each change comes at least once.
 
 import { backoffMs, bytesEqual, fromHex, toHex } from "@coterie/core";
 import {
   BucketMode,
   CONSUMER_LOCK_PREFIX,
+  type ConsumerPosition,
   type ConsumerTask,
   LEASE_BUCKETS,
   lockOfConsumer,
-  PLACE_AT_START,
-  type Place,
+  POSITION_AT_START,
   stampOf,
   waitsForRingChange,
   withoutCursorAdvice,
@@ -39,7 +39,13 @@ import {
   type FeedEntry,
   type LargeChange,
 } from "./feed.ts";
-import { KEYS_PER_SAVE, keyOfSaved, PlaceKeeper, type Places, savedKeyOf } from "./position-keeper.ts";
+import {
+  KEYS_PER_SAVE,
+  keyOfSaved,
+  PositionKeeper,
+  type Positions,
+  savedKeyOf,
+} from "./position-keeper.ts";
 
 /** Options of `consume`. `timeoutMs` limits each request, and `signal` stops the consumer. */
 export interface ConsumeOptions extends CallLimits, ListOptions {
@@ -69,35 +75,36 @@ export interface ConsumeOptions extends CallLimits, ListOptions {
 export type ConsumeHandler<R> = (
   entry: FeedEntry<R>,
   /** `attempt` counts the calls for this key from 1 until one succeeds, also across stops, crashes and processes. */
-  turn: Tenure & { readonly attempt: number },
+  tenure: TenureTerms & { readonly attempt: number },
 ) => unknown;
 
-/** The time in which one process has the consumer's lock. */
-type Tenure = {
+/** What a handler is told of the time in which its process has the consumer's lock. */
+type TenureTerms = {
   /** Aborts when the consumer is stopped, and before another process can take over. */
   readonly signal: AbortSignal;
   /** The token of the consumer's lock, for writes to linearizable buckets. */
   readonly fence: number;
 };
 
-interface Turn extends Tenure {
-  readonly keeper: PlaceKeeper;
+/** The time in which one process has the consumer's lock. */
+interface Tenure extends TenureTerms {
+  readonly keeper: PositionKeeper;
   readonly delivered: DeliveredStates;
 }
 
 /** Code of the caller, ready to be called. Undefined if there is nothing to call. */
-type Call = ((attempt: number) => unknown) | undefined;
+type Callback = ((attempt: number) => unknown) | undefined;
 
 /**
- * The locks of consumers, and their places. Both are in one bucket, so they need one permission, and no drop or restore
- * leaves a place with a fence that the lock's tokens never reach.
+ * The locks of consumers, and their positions. Both are in one bucket, so they need one permission, and no drop or restore
+ * leaves a position with a fence that the lock's tokens never reach.
  */
 export interface ConsumerRecords {
   lock(
     name: string,
     options: Pick<ConsumeOptions, "about" | "ttlMs" | "timeoutMs" | "signal">,
   ): Promise<{ readonly token: number; readonly signal: AbortSignal; release(): Promise<void> }>;
-  readonly places: Places;
+  readonly positions: Positions;
 }
 
 export interface ConsumerParts extends ScanParts {
@@ -107,14 +114,14 @@ export interface ConsumerParts extends ScanParts {
   readonly consumerRecords: () => ConsumerRecords;
 }
 
-/** A place names the rest of its page only if these keys have at most this many digits. */
+/** A position names the rest of its page only if these keys have at most this many digits. */
 const REST_DIGITS_MAX = 64 * 1024;
 const ERROR_LENGTH_MAX = 500;
 /** The pause after a failure doubles each time. */
 const PAUSE_MS = { first: 100, max: 30_000 };
-/** After this time without a break, the timers of the process get their turn. They renew the lock, or end it. */
+/** After this time without a break, the timers of the process may run. They renew the lock, or end it. */
 const BUSY_MS_MAX = 50;
-/** After these, the consumer waits for its next turn. */
+/** After these, the consumer waits for its next tenure. */
 const TURN_ENDS: readonly ErrorCode[] = ["LOCK_LOST", "FENCED", "IN_DOUBT"];
 
 export class Consumer<R> {
@@ -124,7 +131,7 @@ export class Consumer<R> {
   readonly #decode: Decode<R>;
   readonly #options: ConsumeOptions;
   readonly #records: ConsumerRecords;
-  /** The key of the lock. That of the place is beside it. */
+  /** The key of the lock. That of the position is beside it. */
   readonly #key: string;
   readonly #prefix: Uint8Array;
   /** An error that ends the consumer whatever its code is, such as one that `onRetry` has thrown. */
@@ -171,7 +178,7 @@ export class Consumer<R> {
     const isStopped = (): boolean => sender.closed.aborted || signal?.aborted === true;
     while (!isStopped()) {
       try {
-        await this.#takeTurn();
+        await this.#runTenure();
       } catch (error) {
         if (error === this.#verdict) throw error;
         if (isStopped()) return;
@@ -182,7 +189,7 @@ export class Consumer<R> {
     }
   }
 
-  async #takeTurn(): Promise<void> {
+  async #runTenure(): Promise<void> {
     const { sender } = this.#parts.kvClient;
     const { about, ttlMs, timeoutMs, signal: stop } = this.#options;
     const lock = await this.#records.lock(this.#key, { about, ttlMs, timeoutMs, signal: stop });
@@ -192,8 +199,8 @@ export class Consumer<R> {
       return each && onAbort(each, () => ended.abort(each.reason));
     });
     const { signal } = ended;
-    const keeper = new PlaceKeeper({
-      places: this.#records.places,
+    const keeper = new PositionKeeper({
+      positions: this.#records.positions,
       sender,
       lock: this.#key,
       fence: lock.token,
@@ -214,32 +221,36 @@ export class Consumer<R> {
   }
 
   /** Ends only by throwing. */
-  async #follow(turn: Turn): Promise<void> {
+  async #follow(tenure: Tenure): Promise<void> {
     const clusterId = toHex(this.#parts.view.topology.clusterId);
-    const saved = await turn.keeper.open(turn.signal);
-    let place = saved?.clusterId === clusterId ? saved : undefined;
-    if (place === undefined && saved !== undefined && saved.clusterId !== PLACE_AT_START.clusterId)
+    const saved = await tenure.keeper.open(tenure.signal);
+    let position = saved?.clusterId === clusterId ? saved : undefined;
+    if (
+      position === undefined &&
+      saved !== undefined &&
+      saved.clusterId !== POSITION_AT_START.clusterId
+    )
       this.#endUnlessPrepared("its position was restored from another cluster");
     if (saved === undefined && this.#options.from === "now") {
-      place = await turn.keeper.saveAt({ clusterId, cursor: await this.#firstCursor(turn) });
-      await this.#callOnBegin(turn);
-    } else if (place?.task !== undefined && place.task.key === undefined) {
-      // An earlier turn has ended in that call.
-      await this.#callOnBegin(turn);
+      position = await tenure.keeper.saveAt({ clusterId, cursor: await this.#firstCursor(tenure) });
+      await this.#callOnBegin(tenure);
+    } else if (position?.task !== undefined && position.task.key === undefined) {
+      // An earlier tenure has ended in that call.
+      await this.#callOnBegin(tenure);
     }
     for (;;) {
-      place ??= await this.#begin(clusterId, turn);
-      if (place.listing !== undefined) place = await this.#handleExisting(place, turn);
-      place = await this.#handleRest(place, turn);
+      position ??= await this.#begin(clusterId, tenure);
+      if (position.listing !== undefined) position = await this.#handleExisting(position, tenure);
+      position = await this.#handleRest(position, tenure);
       try {
-        await this.#handleChanges(place, turn);
+        await this.#handleChanges(position, tenure);
       } catch (error) {
         if (!hasCode(error, "CURSOR_EXPIRED") || error === this.#verdict) throw error;
         this.#endUnlessPrepared(withoutCursorAdvice(error.message), error);
         this.#report(error);
-        await this.#pause(pauseMs(++this.#failures), turn.signal);
-        turn.delivered.clear();
-        place = undefined;
+        await this.#pause(pauseMs(++this.#failures), tenure.signal);
+        tenure.delivered.clear();
+        position = undefined;
       }
     }
   }
@@ -255,17 +266,17 @@ export class Consumer<R> {
   }
 
   /** The cursor comes first, so that the feed has whatever the listing misses. */
-  async #begin(clusterId: string, turn: Turn): Promise<Place> {
-    const cursor = await this.#firstCursor(turn);
-    turn.keeper.moveTo(() => PLACE_AT_START);
-    await this.#callOnBegin(turn);
-    return turn.keeper.saveAt({ clusterId, cursor, listing: { sinceMs: this.#nowMs } });
+  async #begin(clusterId: string, tenure: Tenure): Promise<ConsumerPosition> {
+    const cursor = await this.#firstCursor(tenure);
+    tenure.keeper.moveTo(() => POSITION_AT_START);
+    await this.#callOnBegin(tenure);
+    return tenure.keeper.saveAt({ clusterId, cursor, listing: { sinceMs: this.#nowMs } });
   }
 
   /** Only a bucket without a feed needs the admin permission. */
-  #firstCursor(turn: Turn): Promise<string> {
+  #firstCursor(tenure: Tenure): Promise<string> {
     const { feed } = this.#parts;
-    const limits = this.#limitsOf(turn);
+    const limits = this.#limitsOf(tenure);
     return feed.cursor(limits).catch(async (error) => {
       if (!hasCode(error, "INVALID")) throw error;
       await feed.set("enableFeed", limits);
@@ -273,26 +284,29 @@ export class Consumer<R> {
     });
   }
 
-  #callOnBegin(turn: Turn): Promise<void> {
+  #callOnBegin(tenure: Tenure): Promise<void> {
     const { onBegin } = this.#options;
-    return this.#insist(undefined, turn, async () => onBegin && (() => onBegin()));
+    return this.#insist(undefined, tenure, async () => onBegin && (() => onBegin()));
   }
 
-  async #handleExisting({ clusterId, cursor, listing }: Place, turn: Turn): Promise<Place> {
+  async #handleExisting(
+    { clusterId, cursor, listing }: ConsumerPosition,
+    tenure: Tenure,
+  ): Promise<ConsumerPosition> {
     const { group, view } = this.#parts;
-    const { keeper } = turn;
+    const { keeper } = tenure;
     const [after, afterGroup] = [listing?.after, listing?.afterGroup].map((hex) =>
       hex === undefined ? undefined : fromHex(hex),
     );
     const sinceMs = listing?.sinceMs ?? this.#nowMs;
     await view.refresh();
-    const options = { after, afterGroup, prefix: this.#options.prefix, ...this.#freshRead(turn) };
+    const options = { after, afterGroup, prefix: this.#options.prefix, ...this.#freshRead(tenure) };
     let handled = 0;
     for await (const { read, keyBytes, groupBytes } of liveEntries(this.#parts, options)) {
       const inGroup = groupBytes ?? group;
       await this.#handle(
         { key: inGroup ? new KeyInGroup(inGroup, keyBytes) : keyBytes, read },
-        turn,
+        tenure,
       );
       const last = { after: toHex(keyBytes), afterGroup: groupBytes && toHex(groupBytes), sinceMs };
       keeper.moveTo(() => ({ clusterId, cursor, listing: last }));
@@ -306,59 +320,59 @@ export class Consumer<R> {
   }
 
   /**
-   * Finishes the page of an earlier turn. The feed would not give the same page twice, so its keys are read one by one.
-   * That needs every region, and the feed does not. So without one, the returned place still has its rest.
+   * Finishes the page of an earlier tenure. The feed would not give the same page twice, so its keys are read one by one.
+   * That needs every region, and the feed does not. So without one, the returned position still has its rest.
    */
-  async #handleRest(place: Place, turn: Turn): Promise<Place> {
-    if (place.rest?.keys === undefined) return place;
-    const changes = place.rest.keys
+  async #handleRest(position: ConsumerPosition, tenure: Tenure): Promise<ConsumerPosition> {
+    if (position.rest?.keys === undefined) return position;
+    const changes = position.rest.keys
       .map(keyOfSaved)
-      .map((key) => ({ key, readWhole: () => this.#readAnew(key, turn) }));
+      .map((key) => ({ key, readWhole: () => this.#readAnew(key, tenure) }));
     try {
-      const next = await this.#handlePage(place, changes, place.rest.cursor, turn);
-      turn.keeper.dropInherited();
+      const next = await this.#handlePage(position, changes, position.rest.cursor, tenure);
+      tenure.keeper.dropInherited();
       return next;
     } catch (error) {
       const hasRegions = this.#parts.view.topology.regions.length > 1;
       if (!hasRegions || !hasCode(error, "UNAVAILABLE") || error === this.#verdict) throw error;
-      turn.delivered.clear();
-      return place;
+      tenure.delivered.clear();
+      return position;
     }
   }
 
-  async #handleChanges(from: Place, turn: Turn): Promise<void> {
+  async #handleChanges(from: ConsumerPosition, tenure: Tenure): Promise<void> {
     const onRetry = (error: unknown): void => this.#report(error);
-    // A page that must be handled again comes in growing parts, so that a short turn finishes some of them.
+    // A page that must be handled again comes in growing parts, so that a short tenure finishes some of them.
     let limit = from.rest === undefined ? KEYS_PER_SAVE : 1;
-    const options = { cursor: from.cursor, limit: () => limit, onRetry, ...this.#limitsOf(turn) };
-    let place = from;
+    const options = { cursor: from.cursor, limit: () => limit, onRetry, ...this.#limitsOf(tenure) };
+    let position = from;
     for await (const page of this.#parts.feed.rawPages(options, "named")) {
-      if (page.cursor !== place.cursor || page.changes.length > 0) {
-        place = await this.#handlePage(place, page.changes, page.cursor, turn);
+      if (page.cursor !== position.cursor || page.changes.length > 0) {
+        position = await this.#handlePage(position, page.changes, page.cursor, tenure);
         limit = Math.min(2 * limit, KEYS_PER_SAVE);
       }
       if (!page.caughtUp) continue;
-      turn.keeper.dropInherited();
+      tenure.keeper.dropInherited();
       this.#failures = 0;
     }
   }
 
-  /** Handles the changes between a place and the cursor `next`. */
+  /** Handles the changes between a position and the cursor `next`. */
   async #handlePage(
-    { clusterId, cursor }: Place,
+    { clusterId, cursor }: ConsumerPosition,
     all: readonly (Change | LargeChange)[],
     next: string,
-    turn: Turn,
-  ): Promise<Place> {
-    const { keeper, delivered } = turn;
-    // Repeats are dropped first. In the rest of a page, they would be new to the next turn.
+    tenure: Tenure,
+  ): Promise<ConsumerPosition> {
+    const { keeper, delivered } = tenure;
+    // Repeats are dropped first. In the rest of a page, they would be new to the next tenure.
     const changes = all.filter(
       (each) => this.#takes(each.key) && (!("read" in each) || delivered.add(each)),
     );
     for (const [at, each] of changes.entries()) {
       keeper.moveTo(() => ({ clusterId, cursor, rest: restOf(changes.slice(at), next) }));
       const change = "read" in each ? each : await each.readWhole();
-      if (change === each || delivered.add(change)) await this.#handle(change, turn);
+      if (change === each || delivered.add(change)) await this.#handle(change, tenure);
     }
     return keeper.saveAt({ clusterId, cursor: next });
   }
@@ -371,33 +385,33 @@ export class Consumer<R> {
   }
 
   /** Each further attempt reads the key anew. So a key that always fails can be corrected or deleted. */
-  async #handle(first: Change, turn: Turn): Promise<void> {
+  async #handle(first: Change, tenure: Tenure): Promise<void> {
     const { bucket, kvClient } = this.#parts;
-    const { signal, fence } = turn;
-    const skipped = turn.keeper.takeSkip(first.key);
+    const { signal, fence } = tenure;
+    const skipped = tenure.keeper.takeSkip(first.key);
     if (skipped !== undefined && skipped === stampOf(first.read.siblings)) {
-      turn.delivered.add(first);
+      tenure.delivered.add(first);
       return;
     }
-    return this.#insist(first.key, turn, async (isFirst) => {
-      const change = isFirst ? first : await this.#readAnew(first.key, turn);
-      if (!isFirst) turn.delivered.add(change);
+    return this.#insist(first.key, tenure, async (isFirst) => {
+      const change = isFirst ? first : await this.#readAnew(first.key, tenure);
+      if (!isFirst) tenure.delivered.add(change);
       const decoding = entryOf(bucket, change, this.#decode, this.#options);
       const entry = await kvClient.sender.unlessEnded(decoding, signal);
       return entry && ((attempt) => this.#handler(entry, { attempt, signal, fence }));
     });
   }
 
-  async #readAnew(key: Change["key"], turn: Turn): Promise<Change> {
+  async #readAnew(key: Change["key"], tenure: Tenure): Promise<Change> {
     const { bucket, kvClient } = this.#parts;
-    return { key, read: await kvClient.get(bucket, key, this.#freshRead(turn)) };
+    return { key, read: await kvClient.get(bucket, key, this.#freshRead(tenure)) };
   }
 
-  /** Prepares and calls code of the caller until it succeeds, or the turn ends. */
+  /** Prepares and calls code of the caller until it succeeds, or the tenure ends. */
   async #insist(
     key: Change["key"] | undefined,
-    { signal, keeper }: Turn,
-    prepare: (isFirst: boolean) => Promise<Call>,
+    { signal, keeper }: Tenure,
+    prepare: (isFirst: boolean) => Promise<Callback>,
   ): Promise<void> {
     const { sender } = this.#parts.kvClient;
     let task = keeper.beginTask(key && savedKeyOf(key), this.#nowMs);
@@ -422,7 +436,7 @@ export class Consumer<R> {
         sender.throwIfEnded(signal);
         task = keeper.note({ ...task, error: messageOf(error).slice(0, ERROR_LENGTH_MAX) });
         if (isFenced(error)) {
-          // A later holder saves the place before it calls its handler. So if this save succeeds, there is none.
+          // A later holder saves the position before it calls its handler. So if this save succeeds, there is none.
           await keeper.save();
           // One refusal can belong to a lock that the handler has taken and lost.
           if (wasFenced) this.#endAsFenced(error, key);
@@ -456,15 +470,15 @@ export class Consumer<R> {
     this.#lastBreakMs = sender.monotonicMs;
   }
 
-  #limitsOf({ signal }: Turn): CallLimits {
+  #limitsOf({ signal }: Tenure): CallLimits {
     return { signal, timeoutMs: this.#options.timeoutMs };
   }
 
   /** Reads as the nodes do for the feed, whatever the bucket's R is: no write is missed, and no key goes backwards. */
-  #freshRead(turn: Turn): ReadOptions {
+  #freshRead(tenure: Tenure): ReadOptions {
     const { buckets, ownerCount } = this.#parts.view.topology;
     const known = buckets.get(this.#parts.bucket);
-    const limits = this.#limitsOf(turn);
+    const limits = this.#limitsOf(tenure);
     if (known === undefined || known.mode === BucketMode.LINEARIZABLE) return limits;
     const r = Math.max(known.rMin, Math.min(known.n, ownerCount) - known.wMin + 1);
     return { r, strict: true, monotonic: true, regions: "each", ...limits };
@@ -504,7 +518,10 @@ export class Consumer<R> {
   }
 }
 
-function restOf(changes: readonly Pick<Change, "key">[], cursor: string): Required<Place>["rest"] {
+function restOf(
+  changes: readonly Pick<Change, "key">[],
+  cursor: string,
+): Required<ConsumerPosition>["rest"] {
   const keys = changes.map(({ key }) => savedKeyOf(key));
   return keys.join().length <= REST_DIGITS_MAX ? { cursor, keys } : { cursor };
 }

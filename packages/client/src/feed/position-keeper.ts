@@ -1,9 +1,9 @@
 import { fromHex, toHex } from "@coterie/core";
 import {
   CONSUMERS_GROUP,
+  type ConsumerPosition,
   type ConsumerTask,
-  PLACE_SUFFIX,
-  type Place,
+  POSITION_SUFFIX,
   type SavedKey,
   taskOf,
   withTask,
@@ -14,48 +14,48 @@ import type { LinearizablePutOptions } from "../options/call-options.ts";
 import type { CallLimits } from "../time/call-time.ts";
 import { KeyInGroup, showKey } from "../values/key.ts";
 
-/** The bucket of the locks, as far as the places of consumers need it. */
-export interface Places {
-  get(name: string, options: CallLimits): Promise<{ value?: Place; version: number }>;
-  put(name: string, place: Place, options: LinearizablePutOptions): Promise<unknown>;
+/** The bucket of the locks, as far as the positions of consumers need it. */
+export interface Positions {
+  get(name: string, options: CallLimits): Promise<{ value?: ConsumerPosition; version: number }>;
+  put(name: string, position: ConsumerPosition, options: LinearizablePutOptions): Promise<unknown>;
   group(name: string): {
-    put(name: string, value: Partial<Place>, options: CallLimits): Promise<unknown>;
+    put(name: string, value: Partial<ConsumerPosition>, options: CallLimits): Promise<unknown>;
   };
 }
 
-interface PlaceKeeperParts {
-  readonly places: Places;
+interface PositionKeeperParts {
+  readonly positions: Positions;
   readonly sender: RequestSender;
-  /** The name of the consumer's lock, and the token of this turn. */
+  /** The name of the consumer's lock, and the token of this tenure. */
   readonly lock: string;
   readonly fence: number;
   readonly prefix: Uint8Array;
   readonly timeoutMs: number | undefined;
-  /** Somebody else has written the place, so this turn must end. */
+  /** Somebody else has written the position, so this tenure must end. */
   readonly onReplaced: (error: CoterieError) => void;
 }
 
 /** The most keys that are handled a second time after a crash. */
 export const KEYS_PER_SAVE = 100;
-/** This many calls of each turn are saved before they begin, so that even the shortest turn leaves a trace. */
+/** This many calls of each tenure are saved before they begin, so that even the shortest tenure leaves a trace. */
 const FIRST_CALLS = 4;
 const SAVE_MS = 1_000;
-/** After this many times `SAVE_MS` without a save, the keeper looks whether an operator has changed the place. */
+/** After this many times `SAVE_MS` without a save, the keeper looks whether an operator has changed the position. */
 const IDLE_TICKS = 3;
 
 /**
- * Decides when the place of a consumer is saved, for one turn. A save before each call of the handler would count each
+ * Decides when the position of a consumer is saved, for one tenure. A save before each call of the handler would count each
  * crash, but make every key cost a linearizable write. So a healthy consumer saves once a second, after each page, and
  * when it stops. After a crash, it saves before each call, until it has passed all keys that can have caused the crash.
  */
-export class PlaceKeeper {
-  readonly #parts: PlaceKeeperParts;
+export class PositionKeeper {
+  readonly #parts: PositionKeeperParts;
   readonly #key: string;
   readonly #closed = new AbortController();
-  /** A function, because most places are never saved. Undefined while there is nothing to save. */
-  #place: (() => Place) | undefined;
+  /** A function, because most positions are never saved. Undefined while there is nothing to save. */
+  #position: (() => ConsumerPosition) | undefined;
   #task: ConsumerTask | undefined;
-  /** What an earlier turn has left unfinished. Other keys may come before it. */
+  /** What an earlier tenure has left unfinished. Other keys may come before it. */
   #inherited: ConsumerTask | undefined;
   /** The first save replaces only the version that was read, because an operator may have come between. */
   #ifVersion: number | undefined;
@@ -64,16 +64,16 @@ export class PlaceKeeper {
   #isListed = false;
   #saving: Promise<unknown> = Promise.resolve();
 
-  constructor(parts: PlaceKeeperParts) {
+  constructor(parts: PositionKeeperParts) {
     this.#parts = parts;
-    this.#key = parts.lock + PLACE_SUFFIX;
+    this.#key = parts.lock + POSITION_SUFFIX;
   }
 
-  /** Takes the saved place over, if there is one. */
-  async open(signal: AbortSignal): Promise<Place | undefined> {
-    const { places, timeoutMs } = this.#parts;
+  /** Takes the saved position over, if there is one. */
+  async open(signal: AbortSignal): Promise<ConsumerPosition | undefined> {
+    const { positions, timeoutMs } = this.#parts;
     const [{ value: saved, version }] = await Promise.all([
-      places.get(this.#key, { signal, timeoutMs }),
+      positions.get(this.#key, { signal, timeoutMs }),
       this.#enterInList(signal),
     ]);
     this.#ifVersion = version;
@@ -89,19 +89,19 @@ export class PlaceKeeper {
     return this.saveAt(saved);
   }
 
-  /** All before this place is handled. */
-  moveTo(place: () => Place): void {
-    this.#place = place;
+  /** All before this position is handled. */
+  moveTo(position: () => ConsumerPosition): void {
+    this.#position = position;
     this.note(undefined);
   }
 
-  async saveAt(place: Place): Promise<Place> {
-    this.moveTo(() => place);
+  async saveAt(position: ConsumerPosition): Promise<ConsumerPosition> {
+    this.moveTo(() => position);
     await this.save();
-    return place;
+    return position;
   }
 
-  /** Begins the task of a key, or continues that of an earlier turn. */
+  /** Begins the task of a key, or continues that of an earlier tenure. */
   beginTask(key: SavedKey | undefined, nowMs: number): ConsumerTask {
     const inherited = this.#inherited;
     if (inherited === undefined || `${inherited.key}` !== `${key}`)
@@ -118,7 +118,7 @@ export class PlaceKeeper {
     return task.skip;
   }
 
-  /** The key of the earlier turn has not come again, because it was deleted or lacks the prefix. */
+  /** The key of the earlier tenure has not come again, because it was deleted or lacks the prefix. */
   dropInherited(): void {
     this.#isSaved &&= this.#inherited === undefined;
     this.#inherited = undefined;
@@ -150,23 +150,23 @@ export class PlaceKeeper {
     return saving;
   }
 
-  /** Never fails: without its last save, the next turn only handles some keys again. */
+  /** Never fails: without its last save, the next tenure only handles some keys again. */
   async close(): Promise<void> {
     this.#closed.abort();
     await this.save().catch(() => {});
   }
 
   async #write(): Promise<void> {
-    const { places, fence, prefix, timeoutMs } = this.#parts;
-    if (this.#place === undefined) return;
-    const place = {
-      ...withTask(this.#place(), this.#task ?? this.#inherited),
+    const { positions, fence, prefix, timeoutMs } = this.#parts;
+    if (this.#position === undefined) return;
+    const position = {
+      ...withTask(this.#position(), this.#task ?? this.#inherited),
       prefix: toHex(prefix) || undefined,
       token: this.#closed.signal.aborted ? undefined : fence,
     };
     this.#isSaved = true;
     try {
-      await places.put(this.#key, place, { fence, timeoutMs, ifVersion: this.#ifVersion });
+      await positions.put(this.#key, position, { fence, timeoutMs, ifVersion: this.#ifVersion });
       this.#ifVersion = undefined;
     } catch (error) {
       this.#isSaved = false;
@@ -185,16 +185,16 @@ export class PlaceKeeper {
       if (signal.aborted || sender.closed.aborted) return;
       // The next tick repeats what fails here.
       if (!this.#isSaved) await this.save().catch(() => {});
-      else if (tick % IDLE_TICKS === 0) await this.#lookAtPlace(signal).catch(() => {});
+      else if (tick % IDLE_TICKS === 0) await this.#lookAtPosition(signal).catch(() => {});
       if (!this.#isListed && tick % IDLE_TICKS === 0) await this.#enterInList(signal);
     }
   }
 
-  async #lookAtPlace(signal: AbortSignal): Promise<void> {
-    const { places, fence, timeoutMs } = this.#parts;
+  async #lookAtPosition(signal: AbortSignal): Promise<void> {
+    const { positions, fence, timeoutMs } = this.#parts;
     if (this.#ifVersion !== undefined) return;
-    const { value } = await places.get(this.#key, { signal, timeoutMs });
-    // Whoever has replaced the place has also raised its fence, so the save tells.
+    const { value } = await positions.get(this.#key, { signal, timeoutMs });
+    // Whoever has replaced the position has also raised its fence, so the save tells.
     if (value?.token !== fence) await this.save();
   }
 
@@ -205,12 +205,12 @@ export class PlaceKeeper {
 
   /** Only operators need the list, so a consumer also runs where it cannot be written. */
   async #enterInList(signal: AbortSignal): Promise<void> {
-    const { places, lock, timeoutMs } = this.#parts;
-    const entering = places.group(CONSUMERS_GROUP).put(lock, {}, { signal, timeoutMs });
+    const { positions, lock, timeoutMs } = this.#parts;
+    const entering = positions.group(CONSUMERS_GROUP).put(lock, {}, { signal, timeoutMs });
     this.#isListed = await entering.then(Boolean, () => false);
   }
 
-  #checkPrefix({ prefix: saved = "" }: Place): void {
+  #checkPrefix({ prefix: saved = "" }: ConsumerPosition): void {
     const { lock, prefix } = this.#parts;
     if (toHex(prefix).startsWith(saved)) return;
     throw new CoterieError(

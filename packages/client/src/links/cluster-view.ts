@@ -156,7 +156,7 @@ export class ClusterView {
     const primaries = this.primariesOf(route);
     const lot = token?.high ?? this.links.judge.drawLot();
     const monotonicMs = this.#options.clock.monotonicMs();
-    const takesTurns = ranked.length >= 2 * primaries.length && this.links.isBusy;
+    const keepsToNode = ranked.length >= 2 * primaries.length && this.links.isBusy;
     // Sorts by insertion, because the lists are short and each call needs one.
     const costs = new Array<number>(ranked.length);
     let healthyPrimaries = 0;
@@ -165,7 +165,7 @@ export class ClusterView {
       const link = ranked[i]!;
       const isPrimary = link.nodeId !== undefined && primaries.includes(link.nodeId);
       const tier = 2 * link.health.status(lot, monotonicMs) + (isPrimary ? 0 : 1);
-      const cost = tier * TIER_MS + link.costMs(bucket, monotonicMs, takesTurns);
+      const cost = tier * TIER_MS + link.costMs(bucket, monotonicMs, keepsToNode);
       if (cost < TIER_MS) healthyPrimaries++;
       if (cost < 2 * TIER_MS && !isClose(link)) {
         hasDistant = true;

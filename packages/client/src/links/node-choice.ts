@@ -75,7 +75,7 @@ export class NodeChoice {
   #side: readonly NodeId[] = [];
   /** When a view last differed from the one before. Older views of other nodes are in doubt. */
   #changedMs = Number.NEGATIVE_INFINITY;
-  #turn = 0;
+  #rotation = 0;
 
   constructor(parts: NodeChoiceParts) {
     this.#parts = parts;
@@ -129,12 +129,12 @@ export class NodeChoice {
    * better. Each question begins with another node. Undefined if none has answered.
    */
   async ask<T>(call: (address: string) => Promise<NodeReply<T>>): Promise<T | undefined> {
-    const turn = this.#turn++;
+    const rotation = this.#rotation++;
     const asked = new Set<string>();
     const lacking = new Map<string, T>();
     this.#lookAtDoubtful(LOOK_MS);
     for (;;) {
-      const chosen = this.#chosen(turn);
+      const chosen = this.#chosen(rotation);
       const next = chosen.find((address) => !asked.has(address));
       const best = chosen.find((address) => lacking.has(address));
       const mayBeBettered =
@@ -186,7 +186,7 @@ export class NodeChoice {
   }
 
   /** The addresses that may be asked now, the best one first. */
-  #chosen(turn = 0): readonly string[] {
+  #chosen(rotation = 0): readonly string[] {
     const usable = this.#usable();
     const top = Math.max(...usable.map((address) => this.#rank(address)));
     // A given address whose view has not come yet is asked last.
@@ -194,7 +194,7 @@ export class NodeChoice {
       const { heard, isSilent } = this.#at(address);
       return this.#rank(address) === top || (heard === undefined && !isSilent);
     });
-    const at = turn % chosen.length;
+    const at = rotation % chosen.length;
     const ordered = [...chosen.slice(at), ...chosen.slice(0, at)].sort((a, b) => {
       const [x, y] = [this.#at(a), this.#at(b)];
       // A dead connection is noticed only after half a minute. Meanwhile it must not collect the other questions.
@@ -204,7 +204,7 @@ export class NodeChoice {
     const lead = ordered.find((address) => this.#at(address).heard !== undefined);
     if (lead === undefined || this.#hearsMajority(lead) || this.#isOnSide(lead)) return ordered;
     this.#side = this.#at(lead).heard!;
-    return this.#side.length > 0 ? this.#chosen(turn) : ordered;
+    return this.#side.length > 0 ? this.#chosen(rotation) : ordered;
   }
 
   /** Only the nodes of the highest rank are asked. */

@@ -76,9 +76,9 @@ export interface NodeLinkOptions {
 const FULL_FRAME_CALLS = 32;
 /**
  * A busy client keeps to one node of a cell for this time, unless the node has this many calls. Then the client chooses
- * again, so that all nodes get their turn and a slow one keeps few calls waiting.
+ * again, so that all nodes get their share and a slow one keeps few calls waiting.
  */
-const TURN = { ms: 100, callsMax: 2 * FULL_FRAME_CALLS };
+const STAY = { ms: 100, callsMax: 2 * FULL_FRAME_CALLS };
 /** Added to each latency, so that calls count at a node that has not answered yet. */
 const BASE_MS = 0.1;
 /** More than any latency. So a call waits for room only if no node that is as good has any. */
@@ -129,8 +129,8 @@ export class NodeLink {
   /** Calls under way for which the node waits for another region. */
   readonly #farCalls = new Set<ClientCall>();
   #greetedMs = 0;
-  /** A turn begins when the node gets a call and has no other. */
-  #turnEndsMs = 0;
+  /** A stay begins when the node gets a call and has no other. */
+  #stayEndsMs = 0;
   #lastWaitId = 0;
   #nodeId: NodeId | undefined;
   #relays = false;
@@ -324,17 +324,17 @@ export class NodeLink {
    * A call that can join others in a frame costs next to nothing. Together they need one frame to the node, one to each
    * replica, and one commit there. These cost more than the calls themselves.
    *
-   * `takesTurns`: the client is busy, and keys have different primaries, so few calls that begin together can share a
+   * `keepsToNode`: the client is busy, and keys have different primaries, so few calls that begin together can share a
    * frame. A call then also joins the calls that the node has already. They meet in the node's queues.
    */
-  costMs(bucket: string, monotonicMs: number, takesTurns: boolean): number {
+  costMs(bucket: string, monotonicMs: number, keepsToNode: boolean): number {
     const { queued } = this.#link;
     const waiting = this.#nearCalls;
     const lineMs = this.credits.waitMs(bucket, monotonicMs);
     if (lineMs > 0) return NO_ROOM_MS + lineMs;
     if (this.state === "up") {
-      const hasTurn = takesTurns && monotonicMs < this.#turnEndsMs;
-      if (hasTurn && waiting > 0 && waiting < TURN.callsMax) return BASE_MS / (2 + waiting);
+      const isStaying = keepsToNode && monotonicMs < this.#stayEndsMs;
+      if (isStaying && waiting > 0 && waiting < STAY.callsMax) return BASE_MS / (2 + waiting);
       if (queued > 0 && queued < FULL_FRAME_CALLS) return BASE_MS / 2;
     }
     return (this.latencyMs(monotonicMs) + BASE_MS) * (1 + waiting);
@@ -362,7 +362,7 @@ export class NodeLink {
     { traceparent, nodeId, hasChoice, priority, mayLeave }: CallTerms = {},
   ): void {
     const isFar = reach === "far";
-    if (this.#nearCalls === 0) this.#turnEndsMs = startMs + TURN.ms;
+    if (this.#nearCalls === 0) this.#stayEndsMs = startMs + STAY.ms;
     const call: ClientCall = { $typeName: "coterie.v1.ClientCall", id: 0, timeoutMs: 0, body };
     if (traceparent !== undefined) call.traceparent = traceparent;
     if (nodeId !== undefined) call.nodeId = nodeId;

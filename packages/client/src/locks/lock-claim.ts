@@ -82,9 +82,9 @@ const RETRY_MS = 200;
 /** Without a watch, a claim reads after these pauses. They grow while nothing changes, and with each claim ahead. */
 const POLL_MS = { min: 15, max: 500 };
 /** A free lock is left to each claim ahead in the queue for this time. One that has not taken it then seems gone. */
-const TURN_MS = 3 * POLL_MS.max;
-/** However many waiters have crashed, a lock stays unused for no more turns than these. */
-const TURNS_MAX = 4;
+const CHANCE_MS = 3 * POLL_MS.max;
+/** However many waiters have crashed, a lock stays unused for no more chances than these. */
+const CHANCES_MAX = 4;
 
 /** The version of a lock that somebody else holds, and the time since which this claim or a node has seen it. */
 export interface Sighting {
@@ -207,14 +207,14 @@ export class LockClaim {
     const sighting = this.#sighting;
     if (sighting === undefined) return { type: "read" };
     const freeMs = sighting.sinceMs + (sighting.record?.ttlMs ?? 0);
-    const turnMs = sighting.record?.holder === holder ? undefined : this.#turnAfter(freeMs);
-    const isTurn = turnMs === undefined || monotonicMs >= turnMs;
-    if (isTurn && this.mayTake(sighting, monotonicMs)) {
+    const dueMs = sighting.record?.holder === holder ? undefined : this.#dueAfter(freeMs);
+    const isDue = dueMs === undefined || monotonicMs >= dueMs;
+    if (isDue && this.mayTake(sighting, monotonicMs)) {
       return this.#write(own, sighting.version, monotonicMs);
     }
     const readAgainMs = sighting.readMs + this.#pauseAfter(sighting);
     if (monotonicMs >= readAgainMs) return { type: "read" };
-    return { type: "wait", untilMs: Math.min(turnMs ?? freeMs, readAgainMs) };
+    return { type: "wait", untilMs: Math.min(dueMs ?? freeMs, readAgainMs) };
   }
 
   #pauseAfter({ readMs, sinceMs }: Sighting): number {
@@ -243,10 +243,10 @@ export class LockClaim {
     this.#pausedUntilMs = monotonicMs;
   }
 
-  /** When those ahead have missed their turns at a lock that is free from `freeMs` on. Undefined: none is ahead. */
-  #turnAfter(freeMs: number): number | undefined {
-    const turns = Math.min(this.#ahead.length, TURNS_MAX);
-    return turns === 0 ? undefined : Math.max(freeMs, this.#movedMs) + turns * TURN_MS;
+  /** When those ahead have missed their chances at a lock that is free from `freeMs` on. Undefined: none is ahead. */
+  #dueAfter(freeMs: number): number | undefined {
+    const chances = Math.min(this.#ahead.length, CHANCES_MAX);
+    return chances === 0 ? undefined : Math.max(freeMs, this.#movedMs) + chances * CHANCE_MS;
   }
 
   /** A read has found this. Version 0 and no record: nobody holds the lock. `ageMs` is what the node has told. */

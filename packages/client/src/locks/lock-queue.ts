@@ -14,7 +14,7 @@ const READS_IN_UPDATE = 4;
 const BACKOFF_MS = { first: 50, factor: 4, max: 2_000 };
 /**
  * The queue of a lock that nobody takes expires. Otherwise, waiters that have crashed would for ever hold up callers
- * that give up before their turn. Waiters that are alive join again.
+ * that give up before they are first. Waiters that are alive join again.
  */
 const IDLE_EXPIRY = { ttlMs: 10_000, keepExpiry: true };
 
@@ -46,7 +46,7 @@ export class LockQueue {
     this.#id = id;
   }
 
-  /** The claims whose turn comes before that of this one, as last read. */
+  /** The claims that are ahead of this one, as last read. */
   get ahead(): readonly string[] {
     return this.#ahead;
   }
@@ -121,7 +121,7 @@ export class LockQueue {
     await this.#bucket.update(this.#key, replace, { ...this.#limits, ...IDLE_EXPIRY });
   }
 
-  /** Takes this claim out. One that has got the lock also takes out those before it, which have missed their turn. */
+  /** Takes this claim out. One that has got the lock also takes out those before it, which have missed their chance. */
   async leave(hasLock: boolean): Promise<void> {
     const gone = new Set(hasLock ? this.#ahead : []);
     if (this.#joined !== "no") gone.add(this.#id);

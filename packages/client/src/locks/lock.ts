@@ -35,8 +35,8 @@ export interface LockOptions {
   /**
    * How long to wait in milliseconds while somebody else holds the lock. Then the call fails with `LOCKED`. 0: do not
    * wait. Default: without limit. A lock that was not renewed for its `ttlMs` is taken over at once. If the nodes have
-   * restarted since, the call waits up to that time in any case. It also waits for a waiter that does not take its
-   * turn. Use `signal` for a fixed limit.
+   * restarted since, the call waits up to that time in any case. It also waits for an earlier waiter that does not
+   * take the lock. Use `signal` for a fixed limit.
    */
   readonly waitMs?: number | undefined;
   /**
@@ -460,7 +460,7 @@ class LockKeeper {
       const untilMs = this.#monotonicMs + queue.backoffMs * fraction(this.#ports.random);
       this.#claim.pauseUntil(Math.min(untilMs, this.#patienceEndsMs));
     }
-    // Turns can be so short that no read finds a holder.
+    // Each holder can keep the lock so briefly that no read finds a holder.
     const isMoving = first !== undefined && queue.ahead.length > 0 && queue.ahead[0] !== first;
     if (isMoving && !this.#isPatient && this.#claim.rival === undefined) {
       this.#refuseAsLocked("other processes wait for");

@@ -14,7 +14,7 @@ import {
   type ClientReply,
   type Receipt,
 } from "@coterie/wire";
-import type { KeyCall, Kind, Performed, RequestOf } from "../attempts/call.ts";
+import type { KeyCallRecord, Kind, Performed, RequestOf } from "../attempts/call.ts";
 import { NOTHING } from "../attempts/key-fields.ts";
 import type { RequestSender } from "../attempts/request-sender.ts";
 import { type Bookmark, BookmarkEntries } from "../bookmarks/bookmark.ts";
@@ -35,7 +35,7 @@ const NO_MODE = "no node has said in time which mode the bucket has: nothing was
 export type Keystream = (secret: Uint8Array, length: number) => Uint8Array;
 
 interface Bookmarked {
-  readonly place: KeyCall;
+  readonly place: KeyCallRecord;
   readonly key: Token;
   readonly bookmark: BookmarkEntries;
   /** The entry of the key when the call began. All attempts send it. */
@@ -58,7 +58,7 @@ export class BookmarkedCalls {
 
   /** Performs a request for a key, with the bookmark of its call if that has one. */
   perform<K extends Kind, R>(
-    request: RequestOf<K, R> & { call: KeyCall<ReadOptions> },
+    request: RequestOf<K, R> & { call: KeyCallRecord<ReadOptions> },
   ): Promise<R> {
     const { call } = request;
     return call.options.bookmark === undefined
@@ -87,7 +87,7 @@ export class BookmarkedCalls {
   }
 
   /** For a value that the caller got from this client's memory, and not from a node. */
-  noteSeen(bookmark: Bookmark, place: KeyCall, context: Uint8Array): void {
+  noteSeen(bookmark: Bookmark, place: KeyCallRecord, context: Uint8Array): void {
     const { generation } = this.#view.generationOf(place.bucket);
     const atMs = this.#view.nodesClock.latestMs;
     const seen = { key: hashOf(place), context, epoch: 0, generation, isWritten: false, atMs };
@@ -96,7 +96,7 @@ export class BookmarkedCalls {
 
   async #perform<K extends Kind, R>(
     request: RequestOf<K, R>,
-    place: KeyCall<ReadOptions>,
+    place: KeyCallRecord<ReadOptions>,
   ): Promise<R> {
     const sender = this.#sender;
     const { operation, policy } = request;
@@ -234,7 +234,7 @@ function behindOrThrow(
   throw before ?? (call.isBehindAtOlderNode ? new CoterieError("BEHIND", OLDER_NODES) : error);
 }
 
-function hashOf({ bucket, key, route }: KeyCall): Token {
+function hashOf({ bucket, key, route }: KeyCallRecord): Token {
   return key instanceof KeyInGroup ? hashInGroup(bucket, key.group, key.key) : route.token!;
 }
 

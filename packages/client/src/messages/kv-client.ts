@@ -12,7 +12,7 @@ import {
   WriteEffect,
 } from "@coterie/wire";
 import { POLICY } from "../attempts/attempts.ts";
-import type { Answer, KeyCall, Message, Sender } from "../attempts/call.ts";
+import type { Answer, KeyCallRecord, Message, Sender } from "../attempts/call.ts";
 import { CallQueue, type CallQueueParts, READ } from "../attempts/call-queue.ts";
 import { NOTHING } from "../attempts/key-fields.ts";
 import type { Operation } from "../attempts/operation.ts";
@@ -112,7 +112,7 @@ export class KvClient {
   }
 
   /** Makes the reads of the key ask for this operation. If they find it, their context follows it. */
-  lookFor(call: KeyCall, operation: Operation): void {
+  lookFor(call: KeyCallRecord, operation: Operation): void {
     this.#retried.doubt(call.name, operation.id);
   }
 
@@ -126,7 +126,7 @@ export class KvClient {
    * `finish` may add to the read.
    */
   read(
-    call: KeyCall<ReadOptions>,
+    call: KeyCallRecord<ReadOptions>,
     sender?: Sender,
     finish?: (read: RawRead) => RawRead,
   ): Promise<RawRead> {
@@ -212,7 +212,7 @@ export class KvClient {
    */
   put(
     operation: Operation,
-    call: KeyCall<PutOptions>,
+    call: KeyCallRecord<PutOptions>,
     value: RawValue | undefined,
     basis: Basis,
     onWritten?: OnWritten,
@@ -254,7 +254,7 @@ export class KvClient {
   }
 
   /** Returns whether the key has a value. All attempts name the same expiry, so they need no operation id. */
-  touch(call: KeyCall<TouchOptions>): Promise<boolean> {
+  touch(call: KeyCallRecord<TouchOptions>): Promise<boolean> {
     return this.#dates.whenDue(call, undefined, (now) => {
       const asked = {
         $typeName: "coterie.v1.TouchRequest" as const,
@@ -284,7 +284,7 @@ export class KvClient {
    */
   async lookUp(
     operation: Operation,
-    call: KeyCall<WriteOptions>,
+    call: KeyCallRecord<WriteOptions>,
     changes: readonly Change[],
     seen?: Seen,
   ): Promise<readonly Change[]> {
@@ -318,7 +318,7 @@ export class KvClient {
    */
   update(
     operation: Operation,
-    call: KeyCall<WriteOptions & Pick<PutOptions, "ttlMs">>,
+    call: KeyCallRecord<WriteOptions & Pick<PutOptions, "ttlMs">>,
     changes: readonly Change[],
     basis: Basis,
     wantValue = false,
@@ -395,7 +395,11 @@ export class KvClient {
    * If a write ends in doubt, the client remembers its operation id. The write may have been carried out and may be
    * retried, so later writes of the key list that id in `follows`.
    */
-  #noteDoubt(call: KeyCall, operation?: Operation, dateMs?: number): (error: CoterieError) => void {
+  #noteDoubt(
+    call: KeyCallRecord,
+    operation?: Operation,
+    dateMs?: number,
+  ): (error: CoterieError) => void {
     return ({ inDoubt }) => {
       if (inDoubt && operation) this.lookFor(call, operation);
       if (inDoubt && dateMs) this.#dates.holdBack(call, dateMs);
@@ -404,7 +408,7 @@ export class KvClient {
 
   /** Turns the node's answer into the result of a write. A later write that is given this result replaces it. */
   #written(
-    call: KeyCall,
+    call: KeyCallRecord,
     answer: Answer<"put" | "delete" | "update">,
     operation: Operation,
     attempts: number,
@@ -422,12 +426,12 @@ export class KvClient {
   }
 
   /** The writes of this key that were sent more than once. The node returns only one version of each. */
-  #retriedWritesOf(call: KeyCall): Uint8Array[] {
+  #retriedWritesOf(call: KeyCallRecord): Uint8Array[] {
     return this.#retried.isEmpty ? [] : this.#retried.of(call.name);
   }
 
   /** Adds the retried writes of the key to a context, so that the next write replaces every version of them. */
-  #withRetriedWrites(call: KeyCall, context: Uint8Array): Uint8Array {
+  #withRetriedWrites(call: KeyCallRecord, context: Uint8Array): Uint8Array {
     return this.#retried.isEmpty ? context : this.#retried.follow(call.name, context);
   }
 }

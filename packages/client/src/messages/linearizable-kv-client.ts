@@ -1,7 +1,7 @@
 import { backoffMs, fraction } from "@coterie/core";
 import type { ClientReply, GetResponse } from "@coterie/wire";
 import { POLICY } from "../attempts/attempts.ts";
-import type { KeyCall, Sender } from "../attempts/call.ts";
+import type { KeyCallRecord, Sender } from "../attempts/call.ts";
 import { NOTHING } from "../attempts/key-fields.ts";
 import type { Conditions, Operation } from "../attempts/operation.ts";
 import type { RequestSender } from "../attempts/request-sender.ts";
@@ -51,7 +51,7 @@ interface Known {
   readonly exact: number;
 }
 
-type WriteCall = KeyCall<LinearizablePutOptions>;
+type WriteCall = KeyCallRecord<LinearizablePutOptions>;
 
 /** The longest pause after another write has come first. It doubles each time. */
 export const OUTRUN_MS = { first: 4, max: 64 };
@@ -89,7 +89,7 @@ export class LinearizableKvClient {
     return call;
   }
 
-  get(call: KeyCall, sender?: Sender): Promise<RawVersionedRead> {
+  get(call: KeyCallRecord, sender?: Sender): Promise<RawVersionedRead> {
     return this.#read(call, sender, ({ version }, { siblings, receipt, ageMs }) => {
       const read = {
         siblings: siblings.map(siblingOf),
@@ -102,7 +102,7 @@ export class LinearizableKvClient {
   }
 
   /** A read for a transaction, which checks the exact version later. */
-  getExact(call: KeyCall): Promise<Pick<RawRead, "siblings"> & Known> {
+  getExact(call: KeyCallRecord): Promise<Pick<RawRead, "siblings"> & Known> {
     return this.#read(call, undefined, ({ version, exact }, { siblings }) => {
       return { siblings: siblings.map(siblingOf), version, exact };
     });
@@ -113,7 +113,11 @@ export class LinearizableKvClient {
    * or if the key could not tell that the operation is none of the changes since.
    * Undefined if the user may not read. A write works without it, but a lost answer can then leave doubt.
    */
-  async versionOf(operation: Operation, call: KeyCall, asked?: number): Promise<Known | undefined> {
+  async versionOf(
+    operation: Operation,
+    call: KeyCallRecord,
+    asked?: number,
+  ): Promise<Known | undefined> {
     const known = this.#versions.get(call.name);
     const isEnough = known !== undefined && known.exact > 0 && (known.version === 0 || asked !== 0);
     try {
@@ -149,7 +153,7 @@ export class LinearizableKvClient {
   }
 
   #read<R>(
-    call: KeyCall,
+    call: KeyCallRecord,
     sender: Sender | undefined,
     result: (known: Known, answer: GetResponse) => R,
   ): Promise<R> {
@@ -228,7 +232,7 @@ export class LinearizableKvClient {
   /** Returns false if the key was written since it had this version. */
   async deleteVersion(
     operation: Operation,
-    call: KeyCall,
+    call: KeyCallRecord,
     ifVersion: number | undefined,
   ): Promise<boolean> {
     const options = { ...call.left(), ifVersion };

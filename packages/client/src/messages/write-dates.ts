@@ -1,4 +1,4 @@
-import type { KeyCall } from "../attempts/call.ts";
+import type { KeyCallRecord } from "../attempts/call.ts";
 import type { Operation } from "../attempts/operation.ts";
 import type { RequestSender } from "../attempts/request-sender.ts";
 import { CoterieError } from "../coterie-error.ts";
@@ -13,7 +13,7 @@ const TOO_EARLY =
   "the clocks of the nodes were set ahead, so this write may have lost against an earlier one, and it could not be sent again: write again";
 
 interface DatedWrite {
-  readonly call: KeyCall;
+  readonly call: KeyCallRecord;
   readonly operation?: Operation;
   readonly begun: Now;
   readonly toldMs: number | undefined;
@@ -36,7 +36,7 @@ export class WriteDates {
 
   /** Begins a write as soon as it may take its date, which is usually at once. */
   whenDue<R>(
-    call: KeyCall,
+    call: KeyCallRecord,
     operation: Operation | undefined,
     write: (now: Now) => Promise<R>,
   ): Promise<R> {
@@ -46,7 +46,7 @@ export class WriteDates {
     return this.#wait(call, operation, doubt).then(() => write(this.#sender.now()));
   }
 
-  async #wait(call: KeyCall, operation?: Operation, doubt?: Promise<void>): Promise<void> {
+  async #wait(call: KeyCallRecord, operation?: Operation, doubt?: Promise<void>): Promise<void> {
     if (doubt !== undefined) await waitInTime(doubt, call, this.#sender, AFTER_DOUBT);
     if (!this.#sender.now().isVague) return;
     if (await waitInTime(this.#view.learnTime(call.timeoutMs), call, this.#sender, NO_ANSWER))
@@ -89,7 +89,7 @@ export class WriteDates {
    * For a write whose attempt may still be on its way. A node stamps an attempt that is not late above all that its row
    * has. So the next write of the key waits as long as a repeat does.
    */
-  holdBack({ name }: KeyCall, dateMs: number): void {
+  holdBack({ name }: KeyCallRecord, dateMs: number): void {
     const waitMs = this.#view.nodesClock.repeatableAtMs(dateMs) - this.#sender.monotonicMs;
     if (waitMs <= 0) return;
     const waits = [this.#doubts.get(name), this.#sender.pause(waitMs, undefined)];

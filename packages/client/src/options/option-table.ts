@@ -144,7 +144,7 @@ export const OPTION_TABLE = {
 };
 
 export type Kind = keyof typeof OPTION_TABLE;
-type Call = { [K in Kind]: keyof (typeof OPTION_TABLE)[K] }[Kind];
+type CallName = { [K in Kind]: keyof (typeof OPTION_TABLE)[K] }[Kind];
 
 /** An `expiresAtMs` below this is a duration, or counts seconds. Only 1 is meant: it lets a value expire at once. */
 const EXPIRY_MS_MIN = 1e11;
@@ -168,7 +168,7 @@ const ADVICE: readonly (readonly [RegExp, string])[] = [
 /** Every public call takes its options through a gate, before it waits for anything. */
 export class OptionGate {
   readonly #kind: Kind;
-  readonly #calls: Partial<Record<Call, readonly string[]>>;
+  readonly #calls: Partial<Record<CallName, readonly string[]>>;
   readonly warn: (sentence: string) => void;
   readonly #defaults: (() => CallDefaults | undefined) | undefined;
 
@@ -189,7 +189,11 @@ export class OptionGate {
    * `CoterieError` for any other option. `surplus` has the arguments after the options. Callers pass one if they
    * expect a basis before the options, as in a bucket with siblings.
    */
-  take<Options extends object>(call: Call, given: Options, surplus?: readonly unknown[]): Options {
+  take<Options extends object>(
+    call: CallName,
+    given: Options,
+    surplus?: readonly unknown[],
+  ): Options {
     const names = this.#calls[call]!;
     if (surplus?.[0] !== undefined) {
       throw new CoterieError(
@@ -234,12 +238,12 @@ export class OptionGate {
   }
 
   /** Whether this kind of bucket has the call. */
-  has(call: Call): boolean {
+  has(call: CallName): boolean {
     return call in this.#calls;
   }
 
   /** Looks for an expiry or a condition that a call got as a part of its basis, and not among its options. */
-  checkBasis(call: Call, basis: unknown, taken: object): void {
+  checkBasis(call: CallName, basis: unknown, taken: object): void {
     if (typeof basis !== "object" || basis === null) return;
     for (const name of NOT_IN_BASIS) {
       if ((basis as Record<string, unknown>)[name] === undefined || name in taken) continue;
@@ -252,7 +256,7 @@ export class OptionGate {
 
   /** For a call that lists. It takes the options now, and its first step throws if they are refused. */
   list<Options extends CallOptions, Item>(
-    call: Call,
+    call: CallName,
     given: Options,
     list: (options: Options) => AsyncGenerator<Item, void, undefined>,
   ): AsyncGenerator<Item, void, undefined> {
@@ -266,7 +270,7 @@ export class OptionGate {
   }
 
   /** Refuses an option that the call does not have. Only `strict: true` may pass: linearizable calls are strict. */
-  #checkOther(call: Call, name: string, given: Record<string, unknown>): void {
+  #checkOther(call: CallName, name: string, given: Record<string, unknown>): void {
     if (this.#kind === "linearizable" && call !== "bucket") {
       if (name === "strict" && given[name] === true) return;
       checkLinearizableOptions({ [name]: given[name] });
@@ -286,7 +290,7 @@ export class OptionGate {
     );
   }
 
-  #nameOf(call: Call): string {
+  #nameOf(call: CallName): string {
     if (this.#kind === "store" || call.includes(".")) return call;
     const bucket =
       this.#kind === "merged" ? "a bucket with lww or a merge function" : `a ${this.#kind} bucket`;

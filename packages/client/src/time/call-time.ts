@@ -41,7 +41,7 @@ export function reserveMs(timeoutMs: number, expectedMs = 0, isFar = false): num
   return Math.max(TIME_MS_MIN, leastMs, Math.min(expectedMs, timeoutMs / 2));
 }
 
-/** Whether a call can write once more. `left` comes from `Call.left`. */
+/** Whether a call can write once more. `left` comes from `CallRecord.left`. */
 export function hasTimeToWrite(left: { readonly timeoutMs: number }): boolean {
   return left.timeoutMs > reserveMs((progressOf(left) ?? left).timeoutMs);
 }

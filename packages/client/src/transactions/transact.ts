@@ -7,9 +7,9 @@ import { hasTimeToWrite } from "../time/call-time.ts";
 import { type FullKey, idOfKey, type Key } from "../values/key.ts";
 import type { RawRead } from "../values/raw-value.ts";
 import { shown } from "../values/shown.ts";
+import type { KeyQueues } from "../writes/key-queues.ts";
 import { copyOf } from "../writes/last-seen.ts";
 import type { RunningFunction, RunningFunctions } from "../writes/running-functions.ts";
-import type { Turns } from "../writes/key-queues.ts";
 import {
   type CommitOptions,
   type Item,
@@ -181,7 +181,7 @@ export class Transaction<T> {
 type Work<T> = (transaction: Transaction<T>) => unknown;
 
 /** One call of `transact`. */
-interface Call<T> {
+interface TransactCall<T> {
   readonly member: Member<T>;
   readonly work: Work<T>;
   readonly left: () => CommitOptions & { readonly timeoutMs: number };
@@ -211,21 +211,21 @@ const RECORD_THE_JOB =
 
 /**
  * Runs the functions of `transact` with optimistic concurrency control. A run notes the versions that it reads, and its
- * commit checks them. If one has changed, the function runs again. It then waits its turn for that key, and so do
+ * commit checks them. If one has changed, the function runs again. It then waits in the queue of that key, and so do
  * later writers of the key. Otherwise the calls of one store would keep defeating each other.
  */
 export class Transactor {
   readonly #running: RunningFunctions;
-  readonly #turns: Turns;
+  readonly #queues: KeyQueues;
 
-  constructor(running: RunningFunctions, turns: Turns) {
+  constructor(running: RunningFunctions, queues: KeyQueues) {
     this.#running = running;
-    this.#turns = turns;
+    this.#queues = queues;
   }
 
   async run<T, R>(member: Member<T>, work: Work<T>, options: TransactOptions): Promise<R> {
     const { bucket, gate, operations, linearizableKvClient: keys } = member;
-    const call: Call<T> = {
+    const call: TransactCall<T> = {
       member,
       work,
       left: keys.sender.timeLeft({ signal: options.signal, timeoutMs: options.timeoutMs }),
@@ -243,29 +243,29 @@ export class Transactor {
   }
 
   /** Returns the decision that has committed. One in doubt is sent again as it was, because it could count twice. */
-  async #transact<T>(operation: Operation, call: Call<T>): Promise<Decision> {
+  async #transact<T>(operation: Operation, call: TransactCall<T>): Promise<Decision> {
     if (operation.fate === "unknown") throw operation.cannotTell(RECORD_THE_JOB, false);
     const { member, left } = call;
     const { sender } = member.linearizableKvClient;
     let wanted: readonly FullKey[] = [];
     let conflict: CoterieError | undefined;
-    const turnOf = ({ group, key }: Omit<KeyMismatch, "version">): string =>
+    const queueOf = ({ group, key }: Omit<KeyMismatch, "version">): string =>
       `${member.bucket} ${group} ${key}`;
-    const inTurn = (name: string): Promise<Decision> =>
-      this.#turns.take(name, () => runs(true), left());
-    const runs = async (hasTurn: boolean): Promise<Decision> => {
-      // The caller of a nested call may have the turn, or wait for one that has it.
-      const mayWait = !hasTurn && call.around.length === 0;
+    const inQueue = (name: string): Promise<Decision> =>
+      this.#queues.take(name, () => runs(true), left());
+    const runs = async (holdsKey: boolean): Promise<Decision> => {
+      // The caller of a nested call may hold the key, or wait for one that holds it.
+      const mayWait = !holdsKey && call.around.length === 0;
       for (;;) {
         const repeated = operation.recall("transaction") as Decision | undefined;
         const hadMs = left().timeoutMs;
-        if ((hasTurn || conflict) && !hasTimeToWrite(left())) throw tooLate(conflict);
+        if ((holdsKey || conflict) && !hasTimeToWrite(left())) throw tooLate(conflict);
         const decision = repeated ?? operation.choose("transaction", await decide(call, wanted));
         if (decision.items.length > 0 && !repeated && !hasTimeToWrite(left()))
           throw conflict ? tooLate(conflict) : new CoterieError("UNAVAILABLE", NO_TIME_TO_COMMIT);
-        const written = decision.items.filter(isWritten).map(({ key }) => turnOf(namesOf(key)));
-        const contested = written.find((name) => this.#turns.isTaken(name));
-        if (contested !== undefined && mayWait && !repeated) return inTurn(contested);
+        const written = decision.items.filter(isWritten).map(({ key }) => queueOf(namesOf(key)));
+        const contested = written.find((name) => this.#queues.isTaken(name));
+        if (contested !== undefined && mayWait && !repeated) return inQueue(contested);
         conflict = await commit(operation, call, decision);
         if (conflict === undefined) return decision;
         // A function that only reads needs no commit if its keys are read together. So writers cannot starve it.
@@ -276,7 +276,7 @@ export class Transactor {
         const pauseMs = Math.min(runMs * PAUSE_RUNS_MAX, leftMs / 4);
         await sender.pause(pauseMs * fraction(sender.random), signal);
         const [first] = conflict.mismatches ?? [];
-        if (first !== undefined && mayWait) return inTurn(turnOf(first));
+        if (first !== undefined && mayWait) return inQueue(queueOf(first));
       }
     };
     return runs(false);
@@ -286,7 +286,7 @@ export class Transactor {
 /** Returns the error if a key has changed. */
 async function commit<T>(
   operation: Operation,
-  { member: { bucket, commits, ready }, left, fence }: Call<T>,
+  { member: { bucket, commits, ready }, left, fence }: TransactCall<T>,
   { items }: Decision,
 ): Promise<CoterieError | undefined> {
   operation.bytesHeld = items.reduce((sum, { content }) => sum + (content?.value.length ?? 0), 0);
@@ -300,7 +300,7 @@ async function commit<T>(
 }
 
 /** Runs the function once. The keys in `wanted` are read before, as they all were at one moment. */
-async function decide<T>(call: Call<T>, wanted: readonly FullKey[]): Promise<Decision> {
+async function decide<T>(call: TransactCall<T>, wanted: readonly FullKey[]): Promise<Decision> {
   const { member, left, running, around, slips } = call;
   const { bucket, commits, ready, linearizableKvClient: keys } = member;
   const snapshot =
@@ -337,7 +337,7 @@ async function decide<T>(call: Call<T>, wanted: readonly FullKey[]): Promise<Dec
 }
 
 async function runFunction<T>(
-  { member, work }: Call<T>,
+  { member, work }: TransactCall<T>,
   run: Run,
   snapshot: readonly Noted[],
 ): Promise<Decision> {

@@ -60,7 +60,7 @@ export class ValueCodec<T> {
   }
 
   /**
-   * Like `encode`, for a put that may wait for its turn before it looks at the result. Only a failure or a schema needs
+   * Like `encode`, for a put that may wait in a queue before it looks at the result. Only a failure or a schema needs
    * a promise. The bytes may be a part of a larger array, so copy them to keep them.
    */
   encodePut(value: T, key: FullKey, limits: CallLimits): RawValue | Promise<RawValue> {

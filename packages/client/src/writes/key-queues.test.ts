@@ -1,36 +1,36 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { VirtualTime } from "@coterie/core/testing";
 import { expect, test } from "vitest";
+import { KeyQueues } from "./key-queues.ts";
 import { type AsyncStorage, RunningFunctions } from "./running-functions.ts";
-import { Turns } from "./key-queues.ts";
 
-function turnsOn(timers: VirtualTime, storage?: AsyncStorage): Turns {
+function queuesOn(timers: VirtualTime, storage?: AsyncStorage): KeyQueues {
   const waits = { timers, closed: new AbortController().signal };
-  return new Turns(waits, new RunningFunctions(waits, storage));
+  return new KeyQueues(waits, new RunningFunctions(waits, storage));
 }
 
-test("without a storage of the platform, a function cannot take its own turn before it first waits", async () => {
+test("without a storage of the platform, a function cannot wait for its own key before it first waits", async () => {
   const time = new VirtualTime();
-  const turns = turnsOn(time);
-  const take = (work: () => Promise<number>): Promise<number> => turns.take("k", work, {});
+  const queues = queuesOn(time);
+  const take = (work: () => Promise<number>): Promise<number> => queues.take("k", work, {});
   const nested = take(async () => {
     await Promise.resolve();
-    return turns.run("k", () => take(async () => 1), {});
+    return queues.run("k", () => take(async () => 1), {});
   });
   await new Promise((resolve) => setImmediate(resolve));
   time.advance(4_000);
   await expect(nested).rejects.toMatchObject({ code: "INVALID" });
-  const other = turnsOn(new VirtualTime());
-  const apart = take(() => turns.run("k", () => other.take("k", async () => 2, {}), {}));
+  const other = queuesOn(new VirtualTime());
+  const apart = take(() => queues.run("k", () => other.take("k", async () => 2, {}), {}));
   await expect(apart).resolves.toBe(2);
   await expect(take(async () => 3)).resolves.toBe(3);
 });
 
 test("two functions that wait for each other's keys are told so, and one that only waits long is not", async () => {
   const time = new VirtualTime();
-  const turns = turnsOn(time, new AsyncLocalStorage());
+  const queues = queuesOn(time, new AsyncLocalStorage());
   const update = (name: string, change: () => Promise<string>): Promise<string> =>
-    turns.take(name, async () => turns.run(name, change, {}), {});
+    queues.take(name, async () => queues.run(name, change, {}), {});
   const pause = (ms: number): Promise<void> => new Promise((resolve) => time.after(ms, resolve));
   const nested = (outer: string, inner: string): Promise<string> =>
     update(outer, async () => {
@@ -51,12 +51,12 @@ test("two functions that wait for each other's keys are told so, and one that on
 
 test("a patient call waits for as long as its queue moves, and no longer", async () => {
   const time = new VirtualTime();
-  const turns = turnsOn(time);
+  const queues = queuesOn(time);
   const pause = (ms: number) =>
     new Promise<string>((resolve) => time.after(ms, () => resolve("ok")));
   const limits = { timeoutMs: 100, isPatient: true };
   const calls = [...Array(10).fill(60), 1_000, 1].map((ms) =>
-    turns.take("k", () => pause(ms), limits).catch(({ code }) => code),
+    queues.take("k", () => pause(ms), limits).catch(({ code }) => code),
   );
   await time.run(2_000);
   expect(await Promise.all(calls)).toEqual([...Array(11).fill("ok"), "UNAVAILABLE"]);

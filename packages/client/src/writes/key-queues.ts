@@ -4,20 +4,20 @@ import { CoterieError } from "../coterie-error.ts";
 import { type CallLimits, type Waits, waitInTime } from "../time/call-time.ts";
 import { RunningFunction, type RunningFunctions, type Wait } from "./running-functions.ts";
 
-/** What ends the wait for a turn. */
-export interface TurnLimits extends CallLimits {
+/** What ends the wait in a queue. */
+export interface QueueLimits extends CallLimits {
   /** Whether `timeoutMs` begins again as long as the queue moves. So a long queue alone makes no call fail. */
   readonly isPatient?: boolean;
 }
 
 interface Queue {
   last: Promise<unknown>;
-  /** How many of its turns have ended. */
+  /** How many of its calls have ended. */
   ended: number;
 }
 
 /** Runs the calls for one key one after the other, in the order in which they were made. */
-export class Turns {
+export class KeyQueues {
   readonly #waits: Waits;
   readonly #running: RunningFunctions;
   readonly #queues = new TransientMap<string, Queue>();
@@ -32,15 +32,15 @@ export class Turns {
    * Runs `work` when all earlier work for the key `name` has ended. It rejects without running `work` if the timeout or
    * the signal in `limits` ends the wait, or if two updates that call each other seem to be deadlocked.
    */
-  take<T>(name: string, work: () => Promise<T>, limits: TurnLimits): Promise<T> {
+  take<T>(name: string, work: () => Promise<T>, limits: QueueLimits): Promise<T> {
     const { around } = this.#running;
     const earlier = this.#queues.get(name);
     const before = earlier?.last;
     let givenUp: Promise<never> | undefined;
-    const inTurn = (): Promise<T> => givenUp ?? work();
-    const turn = before === undefined ? work() : before.then(inTurn, inTurn);
-    const queue = earlier ?? { last: turn, ended: 0 };
-    queue.last = turn;
+    const whenFirst = (): Promise<T> => givenUp ?? work();
+    const outcome = before === undefined ? work() : before.then(whenFirst, whenFirst);
+    const queue = earlier ?? { last: outcome, ended: 0 };
+    queue.last = outcome;
     this.#queues.set(name, queue);
     const wait: Wait = { holder: () => this.#holders.get(name) };
     for (const { waitsFor } of around) waitsFor.add(wait);
@@ -50,17 +50,17 @@ export class Turns {
     const end = (): void => {
       stopWaiting();
       queue.ended++;
-      if (this.#queues.get(name)?.last === turn) this.#queues.delete(name);
+      if (this.#queues.get(name)?.last === outcome) this.#queues.delete(name);
     };
-    turn.then(end, end);
-    if (before === undefined) return turn;
+    outcome.then(end, end);
+    if (before === undefined) return outcome;
     const ended = before.then(ignore, ignore);
     const waits = [this.#waitIn(queue, ended, limits)];
     if (around.length > 0) {
       waits.push(this.#endOf(ended, around, wait, () => givenUp !== undefined));
     }
     return Promise.all(waits).then(
-      () => turn,
+      () => outcome,
       (error) => {
         stopWaiting();
         givenUp = Promise.reject(error);
@@ -69,11 +69,11 @@ export class Turns {
     );
   }
 
-  async #waitIn(queue: Queue, turn: Promise<void>, limits: TurnLimits): Promise<void> {
+  async #waitIn(queue: Queue, earlier: Promise<void>, limits: QueueLimits): Promise<void> {
     for (;;) {
       const { ended } = queue;
       try {
-        return await waitInTime(turn, limits, this.#waits, LATE);
+        return await waitInTime(earlier, limits, this.#waits, LATE);
       } catch (error) {
         const isLate = (error as CoterieError).code === "UNAVAILABLE";
         if (!isLate || !limits.isPatient || queue.ended === ended) throw error;
@@ -85,13 +85,13 @@ export class Turns {
     return this.#queues.get(name) !== undefined;
   }
 
-  /** The calls of a function that has the turn of a key cannot wait for it. They use a name that no key has. */
+  /** The calls of a function that holds a key cannot wait for it. They use a name that no key has. */
   nameFor(name: string): string {
     const holder = this.#holders.get(name);
     return holder !== undefined && this.#running.around.includes(holder) ? `${name}\u0101` : name;
   }
 
-  /** Runs a function of the caller within its turn. The limits end the turn, even if the function hangs. */
+  /** Runs a function of the caller while it holds the key. The limits free the key, even if the function hangs. */
   async run<T>(
     name: string,
     change: () => Promise<T>,
@@ -107,7 +107,7 @@ export class Turns {
   }
 
   /**
-   * Resolves when the turn has ended. Rejects if a function `around` and this wait are part of a circle. Functions
+   * Resolves when the earlier calls have ended. Rejects if a function `around` and this wait are part of a circle. Functions
    * can also wait for each other in ways that are not known here, so the wait ends in any case.
    */
   #endOf(
@@ -134,7 +134,7 @@ export class Turns {
   }
 }
 
-/** Whether one of the functions `around` waits for a turn whose holder waits for it, perhaps through others. */
+/** Whether one of the functions `around` waits for a key whose holder waits for it, perhaps through others. */
 function isCircle(around: readonly RunningFunction[], wait: Wait): boolean {
   const waits = new Set([wait]);
   for (const { holder: holderNow } of waits) {

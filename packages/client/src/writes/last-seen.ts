@@ -1,5 +1,5 @@
 import { hasLaterStamp, joinContextTokens } from "@coterie/versions";
-import type { KeyCall } from "../attempts/call.ts";
+import type { KeyCallRecord } from "../attempts/call.ts";
 import { contextOf } from "../messages/key-messages.ts";
 import type { Basis, Seen } from "../result.ts";
 import { KeyTables } from "./key-tables.ts";
@@ -9,7 +9,7 @@ const LONG_CONTEXT_BYTES = 2_048;
 /** One of this many long contexts causes a read, so that little is lost where reads fail or do not help. */
 const LONG_CONTEXTS_PER_READ = 64;
 
-export type KeyOfBucket = Pick<KeyCall, "bucket" | "id">;
+export type KeyOfBucket = Pick<KeyCallRecord, "bucket" | "id">;
 
 /** The newest contexts that a store has seen of keys whose nodes compare stamps: in `lww` and with data types. */
 export class LastSeen {

@@ -7,8 +7,8 @@ import type { WriteOptions } from "../options/call-options.ts";
 import { checkCallOptions } from "../options/option-checks.ts";
 import type { CallLimits } from "../time/call-time.ts";
 import type { FullKey } from "../values/key.ts";
+import { KeyQueues } from "./key-queues.ts";
 import type { RunningFunctions } from "./running-functions.ts";
-import { Turns } from "./key-queues.ts";
 
 /** What an operation writes. A caller may use one id for several keys, and each is then an operation of its own. */
 interface Subject {
@@ -33,7 +33,7 @@ const RECORDS_MIN = 100;
 export class Operations {
   readonly #sender: RequestSender;
   readonly #running: RunningFunctions;
-  readonly #turns: Turns;
+  readonly #queues: KeyQueues;
   /** These are never forgotten. */
   readonly #underWay = new Map<string, Operation>();
   // Two lists, so that no number of other writes makes the store forget a doubt.
@@ -43,7 +43,7 @@ export class Operations {
   constructor(sender: RequestSender, running: RunningFunctions) {
     this.#sender = sender;
     this.#running = running;
-    this.#turns = new Turns(sender, running);
+    this.#queues = new KeyQueues(sender, running);
     this.#inDoubt = new LatestRecords(sender.tableSize);
     this.#others = new LatestRecords(sender.tableSize);
   }
@@ -89,7 +89,7 @@ export class Operations {
       if (subject.isOrdered) return await work(operation);
       const { signal, timeoutMs = this.#sender.timeoutMs } = options;
       checkCallOptions({ signal, timeoutMs });
-      return await this.#turns.take(name, () => work(operation), { signal, timeoutMs });
+      return await this.#queues.take(name, () => work(operation), { signal, timeoutMs });
     } catch (error) {
       throw error instanceof CoterieError ? operation.errorOf(error) : error;
     } finally {

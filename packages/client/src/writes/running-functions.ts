@@ -16,7 +16,7 @@ export interface AsyncStorage {
 export class RunningFunction {
   /** Whether it has returned, or its call has ended without it. */
   isOver = false;
-  /** The turns for which the calls that it has made are waiting, or which they have. */
+  /** The keys for which the calls that it has made are waiting, or which they hold. */
   readonly waitsFor = new Set<Wait>();
   /** Hears of each key that these calls write, or without `write` read in a transaction. */
   readonly onUse: ((bucket: string, key: FullKey, write?: Operation) => void) | undefined;
@@ -28,7 +28,7 @@ export class RunningFunction {
 
 /** The place of a call in the queue of a key. */
 export interface Wait {
-  /** The function that runs in the present turn of that key. */
+  /** The function that holds that key at present. */
   readonly holder: () => RunningFunction | undefined;
 }
 

@@ -1,5 +1,5 @@
 import { hasLaterStamp, joinContextTokens, readContextToken } from "@coterie/versions";
-import type { KeyCall } from "../attempts/call.ts";
+import type { KeyCallRecord } from "../attempts/call.ts";
 import type { Operation } from "../attempts/operation.ts";
 import type { RequestSender } from "../attempts/request-sender.ts";
 import { CoterieError, rejecting } from "../coterie-error.ts";
@@ -7,9 +7,9 @@ import { contextOf } from "../messages/key-messages.ts";
 import type { WriteOptions } from "../options/call-options.ts";
 import type { Basis, Written } from "../result.ts";
 import { waitInTime } from "../time/call-time.ts";
+import { KeyQueues, type QueueLimits } from "./key-queues.ts";
 import { type KeyOfBucket, LastSeen } from "./last-seen.ts";
 import type { RunningFunctions } from "./running-functions.ts";
-import { type TurnLimits, Turns } from "./key-queues.ts";
 
 type Write = () => Promise<Written>;
 
@@ -39,7 +39,7 @@ const REPLACED =
  * Keys are named by `nameOfKey`.
  */
 export class WriteOrder {
-  readonly turns: Turns;
+  readonly queues: KeyQueues;
   readonly lastSeen: LastSeen;
   readonly #sender: RequestSender;
   /** The bursts that have not begun, and behind which no other call waits. */
@@ -49,22 +49,22 @@ export class WriteOrder {
 
   constructor(sender: RequestSender, running: RunningFunctions) {
     this.#sender = sender;
-    this.turns = new Turns(sender, running);
+    this.queues = new KeyQueues(sender, running);
     this.lastSeen = new LastSeen((bucket) => sender.generationOf(bucket), sender.tableSize);
   }
 
   /** Whether a write of the key would have to wait. */
   isTaken(key: string): boolean {
-    return this.turns.isTaken(this.#lineOf(key));
+    return this.queues.isTaken(this.#lineOf(key));
   }
 
   /** Runs `work` after the earlier writes of the key. */
-  take<T>(key: string, work: () => Promise<T>, limits: TurnLimits): Promise<T> {
+  take<T>(key: string, work: () => Promise<T>, limits: QueueLimits): Promise<T> {
     return this.#take(this.#lineOf(key), work, limits);
   }
 
   /** Like `take`, but an update within an update of the same key is refused: the outer one would undo it. */
-  update<T>(key: string, work: () => Promise<T>, limits: TurnLimits): Promise<T> {
+  update<T>(key: string, work: () => Promise<T>, limits: QueueLimits): Promise<T> {
     this.#beginAnnounced(key);
     return this.#take(key, work, limits);
   }
@@ -73,7 +73,7 @@ export class WriteOrder {
    * Like `take`, for a waiting write that does not depend on the key. Without bursts, a key would take one write for
    * each round trip, and a program that writes it more often would time out.
    */
-  replace(call: KeyCall<WriteOptions>, write: Write): Promise<Written> {
+  replace(call: KeyCallRecord<WriteOptions>, write: Write): Promise<Written> {
     const { options } = call;
     const name = this.#lineOf(call.name);
     if (options.operationId !== undefined || "basis" in options)
@@ -88,7 +88,7 @@ export class WriteOrder {
       burst.outcome ??= rejecting(begin);
       return burst.outcome;
     };
-    const inTurn = (): Promise<Written> => {
+    const whenFirst = (): Promise<Written> => {
       if (burst.last === write) return outcome(write);
       const failure = outcome(burst.last).then(
         () => undefined,
@@ -103,8 +103,8 @@ export class WriteOrder {
       });
     };
     // When the last write gives up its wait, it may have been sent already. If not, it must never be.
-    return this.turns
-      .take(name, inTurn, call.left())
+    return this.queues
+      .take(name, whenFirst, call.left())
       .catch((error) =>
         burst.last === write ? outcome(() => Promise.reject(error)) : Promise.reject(error),
       );
@@ -114,8 +114,8 @@ export class WriteOrder {
    * Keeps the place of a list's entry, and returns the function that begins it. A later write of the key begins it,
    * too, and so does not wait for the rest of the list.
    */
-  announce(key: string, write: Write, limits: TurnLimits): Write {
-    const name = this.turns.nameFor(key);
+  announce(key: string, write: Write, limits: QueueLimits): Write {
+    const name = this.queues.nameFor(key);
     let outcome: Promise<Written>;
     const waiting = this.#announced.get(name) ?? [];
     this.#announced.set(name, waiting);
@@ -140,9 +140,9 @@ export class WriteOrder {
     return isOlder ? { context: joinContextTokens(context, last.context) } : given;
   }
 
-  /** The name of the key's turns. Earlier entries of lists take theirs first. */
+  /** The name of the key's queue. Earlier entries of lists enter it first. */
   #lineOf(key: string): string {
-    const name = this.turns.nameFor(key);
+    const name = this.queues.nameFor(key);
     this.#beginAnnounced(name);
     return name;
   }
@@ -154,8 +154,8 @@ export class WriteOrder {
     for (const begin of waiting) begin();
   }
 
-  #take<T>(name: string, work: () => Promise<T>, limits: TurnLimits): Promise<T> {
+  #take<T>(name: string, work: () => Promise<T>, limits: QueueLimits): Promise<T> {
     this.#bursts.delete(name);
-    return this.turns.take(name, work, limits);
+    return this.queues.take(name, work, limits);
   }
 }

@@ -31,7 +31,7 @@ export const CONSUMER_MUTATIONS: readonly Mutation[] = [
   ),
   bug(
     "cannot set the cursor back",
-    "its place is saved without a fence",
+    "its position is saved without a fence",
     "{ fence, timeoutMs, ifVersion",
     "{ timeoutMs, ifVersion",
     KEEPER,
@@ -45,8 +45,8 @@ export const CONSUMER_MUTATIONS: readonly Mutation[] = [
   bug(
     "while processes and nodes are killed",
     "it does not wait for the handler of a change",
-    "await this.#handle(change, turn);",
-    "void this.#handle(change, turn).catch(() => {});",
+    "await this.#handle(change, tenure);",
+    "void this.#handle(change, tenure).catch(() => {});",
   ),
   bug(
     "goes on where it has stopped",
@@ -75,7 +75,7 @@ export const CONSUMER_MUTATIONS: readonly Mutation[] = [
   ),
   bug(
     "repeats at most a hundred",
-    "its saved place forgets that existing keys are left",
+    "its saved position forgets that existing keys are left",
     "cursor, listing: last }",
     "cursor }",
   ),
@@ -88,8 +88,8 @@ export const CONSUMER_MUTATIONS: readonly Mutation[] = [
   bug(
     "after its cursor has expired",
     "it goes on from now after an expired cursor",
-    "place = undefined;",
-    "place = { clusterId, cursor: await this.#parts.feed.cursor({}) };",
+    "position = undefined;",
+    "position = { clusterId, cursor: await this.#parts.feed.cursor({}) };",
   ),
   bug(
     "after it has missed changes",
@@ -99,7 +99,7 @@ export const CONSUMER_MUTATIONS: readonly Mutation[] = [
   ),
   bug(
     "restored from another cluster",
-    "it takes the place of another cluster",
+    "it takes the position of another cluster",
     "saved?.clusterId === clusterId",
     "saved",
   ),

@@ -2,9 +2,9 @@ import { type Command, Option } from "@commander-js/extra-typings";
 import { CoterieError, type Store } from "@coterie/client";
 import {
   CONSUMER_LOCK_PREFIX,
+  type ConsumerPosition,
   LEASE_BUCKETS,
-  PLACE_SUFFIX,
-  type Place,
+  POSITION_SUFFIX,
   taskOf,
 } from "@coterie/wire";
 import { CliError } from "../../cli-error.ts";
@@ -157,7 +157,7 @@ async function unannounced(
   try {
     for await (const { key, group } of keys) {
       if (group !== undefined) announced.add(key);
-      else if (key.endsWith(PLACE_SUFFIX)) found.push(key.slice(0, -PLACE_SUFFIX.length));
+      else if (key.endsWith(POSITION_SUFFIX)) found.push(key.slice(0, -POSITION_SUFFIX.length));
     }
   } catch (error) {
     if (!(error instanceof CoterieError && (signal.aborted || error.retryable))) throw error;
@@ -167,7 +167,7 @@ async function unannounced(
   return found.filter((lock) => !announced.has(lock));
 }
 
-function planSkip(consumer: SavedConsumer, place: Place): Plan {
+function planSkip(consumer: SavedConsumer, place: ConsumerPosition): Plan {
   const { key: saved, error, sinceMs = 0 } = taskOf(place) ?? {};
   const hangs = place.token !== undefined && Date.now() - sinceMs > HANGING_MS;
   if (saved === undefined || (error === undefined && !hangs))
@@ -186,7 +186,7 @@ function change(
   bucket: string,
   name: string,
   options: ChangeOptions,
-  plan: (consumer: SavedConsumer, place: Place) => Plan,
+  plan: (consumer: SavedConsumer, place: ConsumerPosition) => Plan,
 ): Promise<void> {
   const { group, yes, timeoutMs } = options;
   const id = { bucket, name, group: group && Buffer.from(group).toString("hex") };

@@ -2,11 +2,11 @@ import { CoterieError, type LinearizableBucket, type Store } from "@coterie/clie
 import {
   CONSUMERS_GROUP,
   type ConsumerId,
+  type ConsumerPosition,
   LEASE_BUCKETS,
   lockOfConsumer,
-  PLACE_AT_START,
-  PLACE_SUFFIX,
-  type Place,
+  POSITION_AT_START,
+  POSITION_SUFFIX,
   type SavedKey,
   stampOf,
   taskOf,
@@ -24,18 +24,18 @@ export class SavedConsumer {
   readonly #id: ConsumerId;
   readonly #lock: string;
   readonly #key: string;
-  readonly #places: LinearizableBucket<Place>;
+  readonly #places: LinearizableBucket<ConsumerPosition>;
 
   constructor(store: Store, id: ConsumerId) {
     this.#store = store;
     this.#id = id;
     this.#lock = lockOfConsumer(id);
-    this.#key = this.#lock + PLACE_SUFFIX;
-    this.#places = store.bucket<Place>(LEASE_BUCKETS.locks, { mode: "linearizable" });
+    this.#key = this.#lock + POSITION_SUFFIX;
+    this.#places = store.bucket<ConsumerPosition>(LEASE_BUCKETS.locks, { mode: "linearizable" });
   }
 
   /** Throws `CliError` if there is no such consumer. It does not create the bucket of the locks. */
-  async read(): Promise<{ readonly place: Place; readonly version: number }> {
+  async read(): Promise<{ readonly place: ConsumerPosition; readonly version: number }> {
     const raw = await this.#store.rawBucket(LEASE_BUCKETS.locks).get(this.#key);
     const read = raw.siblings.length > 0 ? await this.#places.get(this.#key) : undefined;
     if (read?.kind === "value") return { place: read.value, version: read.version };
@@ -50,7 +50,7 @@ export class SavedConsumer {
     const { clusterId } = this.#store;
     const place =
       from === "start"
-        ? PLACE_AT_START
+        ? POSITION_AT_START
         : { clusterId, cursor: await this.#store.rawBucket(this.#id.bucket).feedCursor() };
     await this.#replace(place);
   }
@@ -87,7 +87,9 @@ export class SavedConsumer {
    * Writes with a fence just above the token of the running process, and below that of each later turn. So that process
    * cannot save any more. It takes its lock again, and goes on from the new place.
    */
-  async #replace(next: Place | ((place: Place) => Place)): Promise<void> {
+  async #replace(
+    next: ConsumerPosition | ((place: ConsumerPosition) => ConsumerPosition),
+  ): Promise<void> {
     for (let tries = 1; ; tries++) {
       const { place, version } = await this.read();
       const holder = await this.#store.lease(this.#lock).holder();

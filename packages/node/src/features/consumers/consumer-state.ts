@@ -3,12 +3,12 @@ import { bytesEqual, decodeUtf8, fromHex, toHex } from "@coterie/core";
 import { parseRowKey } from "@coterie/shard-engine";
 import {
   type ConsumerId,
+  type ConsumerPosition,
   type ConsumerState,
   ConsumerState_TaskSchema,
   ConsumerStateSchema,
   create,
   type GetResponse,
-  type Place,
   taskOf,
 } from "@coterie/wire";
 import type { FeedReader } from "../feed/feed-reader.ts";
@@ -40,7 +40,7 @@ export function readRecords(
     const runner = runnerOf(lock, nowMs);
     const [stored] = saved.siblings;
     if (stored === undefined && runner === undefined) return undefined;
-    const place: Place = stored ? JSON.parse(decodeUtf8(stored.value)) : { cursor: "" };
+    const place: ConsumerPosition = stored ? JSON.parse(decodeUtf8(stored.value)) : { cursor: "" };
     const { cursor, listing, rest, prefix } = place;
     const savedMs = stored?.writtenAtMs ?? nowMs;
     const state = create(ConsumerStateSchema, {

@@ -11,7 +11,7 @@ import {
   type GetResponse,
   LEASE_BUCKETS,
   type ListConsumersRequest,
-  PLACE_SUFFIX,
+  POSITION_SUFFIX,
 } from "@coterie/wire";
 import type { CoreWith } from "../../cluster/core/core.ts";
 import { whyNoGroups } from "../../cluster/peers/feature-levels.ts";
@@ -86,7 +86,7 @@ export class ConsumerSurvey {
     if (bucket === undefined) return [...locks];
     const plain: string[] = [];
     for (const lock of locks) {
-      const key = encodeUtf8(lock + PLACE_SUFFIX);
+      const key = encodeUtf8(lock + POSITION_SUFFIX);
       const request = create(GetRequestSchema, { bucket: bucket.name, key });
       const place = await this.#read("get", bucket, request, deadlineMs);
       if (isFailure(place)) {
@@ -167,7 +167,7 @@ export class ConsumerSurvey {
       const request = create(GetRequestSchema, { bucket: bucket.name, key: encodeUtf8(key) });
       return this.#read("get", bucket, request);
     };
-    const [lock, place] = await Promise.all([get(name), get(name + PLACE_SUFFIX)]);
+    const [lock, place] = await Promise.all([get(name), get(name + POSITION_SUFFIX)]);
     if (isFailure(lock)) return lock;
     if (isFailure(place)) return place;
     const records = readRecords(id, lock, place, clockCheck.clusterMs);

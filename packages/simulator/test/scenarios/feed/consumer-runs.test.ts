@@ -1,6 +1,12 @@
 import type { ConsumeHandler, ConsumeOptions, StandardSchema, Store } from "@coterie/client/core";
 import { decodeUtf8, sleep } from "@coterie/core";
-import { create, ListConsumersRequestSchema, type Place, taskOf, withTask } from "@coterie/wire";
+import {
+  type ConsumerPosition,
+  create,
+  ListConsumersRequestSchema,
+  taskOf,
+  withTask,
+} from "@coterie/wire";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { SdkProcess } from "../../../src/clients/sdk-process.ts";
 import { orError } from "../../../src/clients/single-writes.ts";
@@ -263,8 +269,10 @@ it("operators see the key of a handler that never returns, also after a skip, an
   const [state] = await survey();
   expect(state).toMatchObject({ runner: "pod-7", listing: true, task: { stuck: true } });
   expect(decodeUtf8(state!.task!.key)).toBe(seen[14]);
-  const places = store.bucket<Place>("locks", { mode: "linearizable" });
-  const { value: place } = (await done(places.get("consumer/b/m:place"))) as { value: Place };
+  const places = store.bucket<ConsumerPosition>("locks", { mode: "linearizable" });
+  const { value: place } = (await done(places.get("consumer/b/m:place"))) as {
+    value: ConsumerPosition;
+  };
   const skipped = withTask({ ...place, token: undefined }, { ...taskOf(place)!, skip: "[]" });
   await done(places.put("consumer/b/m:place", skipped, { fence: place.token! + 1 }));
   await scenario.run(5_000);

@@ -7,7 +7,7 @@ import {
   set,
 } from "@coterie/client/core";
 import { below, sleep } from "@coterie/core";
-import { PLACE_AT_START } from "@coterie/wire";
+import { POSITION_AT_START } from "@coterie/wire";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { SdkProcess } from "../../../src/clients/sdk-process.ts";
 import { orError } from "../../../src/clients/single-writes.ts";
@@ -414,7 +414,7 @@ it("waits for a bucket that was dropped, and begins again with the new one", asy
 it("needs no onBegin after an operator has reset it to the start", async () => {
   await fill(1);
   const locks = store.bucket("locks", { mode: "linearizable" });
-  await done(locks.put("consumer/b/copy:place", PLACE_AT_START));
+  await done(locks.put("consumer/b/copy:place", POSITION_AT_START));
   const { seen } = consume(store);
   await scenario.run(2_000);
   expect(seen).toEqual(["k0=0"]);

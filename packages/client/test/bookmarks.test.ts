@@ -191,29 +191,6 @@ describe("calls", () => {
       });
     expect(cluster.asked).toEqual([]);
   });
-
-  test("to older nodes compare the clocks themselves", async () => {
-    const written = { context: entry("k").context, receipt: {} };
-    let holder = "";
-    for (const node of ["a", "b", "c"]) {
-      cluster.scripts.set(node, (call) => {
-        if (call.body.case === "put")
-          return { case: "put", value: create(PutResponseSchema, written) };
-        return node === holder
-          ? { case: "get", value: create(GetResponseSchema, written) }
-          : obey(call);
-      });
-    }
-    const notes = cluster.store.bucket("notes");
-    const marked = { bookmark: cluster.store.bookmark(), timeoutMs: 500 };
-    await result(notes.put("k", 1, "unseen", marked));
-    expect(await result(notes.get("k", { ifBehind: "return", ...marked }))).toMatchObject({
-      behind: true,
-    });
-    expect(await result(notes.get("k", marked))).toMatchObject({ code: "BEHIND" });
-    for (holder of ["a", "b", "c"])
-      expect(await result(notes.get("k", marked))).toMatchObject({ context: written.context });
-  });
 });
 
 test("a write that an earlier release has dated by a slow clock ages from its stamp", () => {

@@ -81,7 +81,6 @@ export class ScriptedCluster {
             protocolVersion: PROTOCOL_VERSION,
             nodeId: id,
             epoch: this.epoch,
-            knowsWindow: this.window !== undefined,
             credits: this.window && 64,
             ...(this.forbidding.has(id) && {
               refused: { code: Error_Code.FORBIDDEN, message: "it is revoked" },

@@ -13,10 +13,10 @@ import type { ProcessTime } from "@coterie/wire";
 import type { CallLine, News, Waiter } from "../links/call-line.ts";
 import type { ClusterView } from "../links/cluster-view.ts";
 import type { NodeLink } from "../links/node-link.ts";
+import type { Route } from "../links/topology.ts";
 import { type Again, NO_ROOM, type Unfinished } from "../links/verdict.ts";
 import { type Priority, reserveMs } from "../time/call-time.ts";
 import { type Attempt, type Attempts, type Nodes, POLICY, type Purpose } from "./attempts.ts";
-import type { Route } from "../links/topology.ts";
 import type { Request } from "./call.ts";
 import { unreachable } from "./failed-attempts.ts";
 import type { RetryBudget } from "./retry-budget.ts";
@@ -433,7 +433,7 @@ export class Targets implements Nodes<NodeLink> {
     if (process === undefined) return [];
     // Through a load balancer, the next connection leads to another node. That one relays the call.
     const link = this.#shared.view.links.linkFor(nodeId!) ?? first;
-    if (link.relays && link.nodeId !== nodeId) return [link];
+    if (link.nodeId !== undefined && link.nodeId !== nodeId) return [link];
     const present = link.state === "closed" ? undefined : link.process;
     return present && bytesEqual(process.startId, present.startId) ? [link] : [];
   }

@@ -1,5 +1,4 @@
 import type { Change } from "@coterie/wire";
-import { lacksExpiryOfTypes } from "@coterie/wire";
 import type { KeyCallRecord } from "../attempts/call.ts";
 import type { Operation } from "../attempts/operation.ts";
 import type { Scope } from "../buckets/readable-bucket.ts";
@@ -74,28 +73,14 @@ export class TypeUpdates {
       : recorded;
     const last = operation.unknownSinceMs === undefined ? this.#lastSeen.of(call) : undefined;
     const basis = operation.recall("basis") ?? operation.choose("basis", last ?? "unseen");
-    try {
-      const written = await ready(call, () =>
-        kvClient.update(operation, call, changes, basis, wantValue),
-      );
-      // No later write needs the dot of a tally, and the context of a busy counter would grow with each of them.
-      if (changes.some(({ act }) => act.case !== "increment"))
-        this.#lastSeen.keepWritten(call, written.context, () => kvClient.get(bucket, key, {}));
-      return written;
-    } catch (error) {
-      throw options.ttlMs === undefined ? error : explainGuard(error);
-    }
+    const written = await ready(call, () =>
+      kvClient.update(operation, call, changes, basis, wantValue),
+    );
+    // No later write needs the dot of a tally, and the context of a busy counter would grow with each of them.
+    if (changes.some(({ act }) => act.case !== "increment"))
+      this.#lastSeen.keepWritten(call, written.context, () => kvClient.get(bucket, key, {}));
+    return written;
   }
-}
-
-function explainGuard(error: unknown): unknown {
-  if (!(error instanceof CoterieError) || error.inDoubt) return error;
-  if (!lacksExpiryOfTypes(error)) return error;
-  return new CoterieError(
-    "INVALID",
-    'a time to live for data types needs release 0.3.0 on all nodes: upgrade them, and run "coterie upgrade finalize"',
-    { cause: error },
-  );
 }
 
 function isRemoval({ act }: Change): boolean {

@@ -38,7 +38,7 @@ export interface TypedRead<Value> extends Seen {
 export interface TypedWritten<Value> extends Written {
   /**
    * The value after the write, at the replica that made it. It may lack what other replicas have taken. Reading this
-   * property throws a `CoterieError` if the user may not read the bucket, or if the node has release 0.2.0.
+   * property throws a `CoterieError` if the user may not read the bucket.
    */
   readonly value: Value;
 }

@@ -3,7 +3,6 @@ import {
   AlterBucketRequestSchema,
   BucketSchema,
   DropBucketRequestSchema,
-  lacksIndexes,
   SetFeedRequestSchema,
   type Bucket as WireBucket,
 } from "@coterie/wire";
@@ -48,7 +47,7 @@ export class BucketAdmin {
       const asked = create(BucketSchema, { name });
       return bucketInfoOf(await this.#send("findBucket", asked, {}, false));
     } catch (error) {
-      // The name is unknown or invalid, or the node is of a release that lacks the call.
+      // The name is unknown or invalid.
       if (error instanceof CoterieError && error.code === "INVALID") return undefined;
       throw error;
     }
@@ -102,15 +101,8 @@ export class BucketAdmin {
     const noTtl = ttlMs === null;
     const value = create(AlterBucketRequestSchema, { name, n, mode, noTtl, ...changes });
     const left = this.#parts.sender.timeLeft(options);
-    // A node that knows no indexes carries out the rest of the request, or finds nothing to change.
-    const isOfIndexes = changes.addIndexes.length + dropIndexes.length > 0;
-    const { bucket, unheard } = await this.#send("alterBucket", value, left(), true).catch(
-      (error: CoterieError) => {
-        throw isOfIndexes && error.refusal && lacksIndexes(error.refusal) ? tooOld(name) : error;
-      },
-    );
+    const { bucket, unheard } = await this.#send("alterBucket", value, left(), true);
     await this.#learnOfChange(left());
-    if (changes.addIndexes.length > 0 && bucket!.indexes.length === 0) throw tooOld(name);
     return { bucket: bucketInfoOf(bucket!), unheard };
   }
 
@@ -151,13 +143,6 @@ export class BucketAdmin {
       throw new CoterieError("IN_DOUBT", sentence, { refusal });
     }
   }
-}
-
-function tooOld(bucket: string): CoterieError {
-  return new CoterieError(
-    "INVALID",
-    `a node runs an older release, which has ignored the indexes of bucket "${bucket}": upgrade all nodes first`,
-  );
 }
 
 function checkCall(name: string, { timeoutMs, signal }: CallLimits): void {

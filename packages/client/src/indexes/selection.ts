@@ -91,8 +91,6 @@ export class Selection {
       if (dates.length === 0) continue;
       const texts = stored.flatMap(({ bytes }) => valuesAt(parsed(bytes), field));
       const matching = texts.filter((text) => this.#admits(text, at));
-      if (matching.length === 0)
-        return `the nodes compare "${field}" as text. They compare moments once all have this release, and "coterie upgrade finalize" has rebuilt the index`;
       const moments = new Set(dates.map(millisecondOf));
       if (!matching.some((text) => moments.has(millisecondOf(text))))
         return `the schema reads "${field}" as another moment than the index, which knows only ISO dates and takes a time without a zone as UTC. Store the date with its zone, as toISOString does`;

@@ -25,8 +25,6 @@ class Lane {
   lot = 0.5;
   endedMs = Number.NEGATIVE_INFINITY;
   refusedUntilMs = Number.NEGATIVE_INFINITY;
-  /** Nodes before release 0.8.0 name no credits. They take about what was running at their last refusal. */
-  guess = ANY;
 }
 
 /**
@@ -101,7 +99,7 @@ export class LinkCredits {
     this.#running++;
   }
 
-  /** `reply` is undefined if none came. One of release 0.8.0 has its credits only in its frame. */
+  /** `reply` is undefined if none came. One that names no credits has those of its frame. */
   callEnded(
     bucket: string,
     reply: { readonly credits?: number | undefined } | undefined,
@@ -111,11 +109,10 @@ export class LinkCredits {
     lane.running--;
     this.#running--;
     lane.endedMs = monotonicMs;
-    if (reply !== undefined) lane.credits = reply.credits || Math.min(this.#window, ++lane.guess);
+    if (reply !== undefined) lane.credits = reply.credits || this.#window;
     if (this.isLimited) lane.lot = fraction(this.#parts.random);
     if (this.#waiting.size > 0) this.#serve(monotonicMs);
     if (lane.running + lane.line.length > 0) return;
-    lane.guess = ANY;
     // What a busy node has said of this bucket stays better than the figure in its frames.
     if (reply?.credits) lane.credits = Math.min(reply.credits, this.#firstCredits);
     else if (lane.credits! >= 1) lane.credits = undefined;
@@ -124,7 +121,6 @@ export class LinkCredits {
   /** To be called when the node has refused a call because of its load. */
   noteRefusal(bucket: string, untilMs: number): void {
     const lane = this.#laneOf(bucket);
-    if (this.#firstCredits === ANY) lane.guess = lane.running - 1;
     lane.refusedUntilMs = Math.max(untilMs, lane.refusedUntilMs);
   }
 

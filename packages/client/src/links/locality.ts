@@ -116,7 +116,7 @@ export class Locality {
     // A bridge whose connection is lost will be one again. So calls wait for it.
     this.#bridges =
       others.length > 0 && needsBridge
-        ? usable.filter((link) => link.relays && !own.includes(link))
+        ? usable.filter((link) => link.nodeId !== undefined && !own.includes(link))
         : [];
     const near = [...this.#bridges, ...own.filter((link) => usable.includes(link))];
     this.#near = others.length === 0 ? undefined : near.length > 0 ? near : own;

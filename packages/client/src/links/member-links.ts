@@ -136,7 +136,7 @@ export class MemberLinks {
     const links = members.flatMap((id) => this.linkTo(id) ?? []);
     if (links.filter(isUp).length >= required) return false;
     for (const link of links) if (link.state === "idle") link.connect();
-    if (this.#usable.some((link) => isRelay(link) && this.isGateway(link))) return false;
+    if (this.#usable.some((link) => isUp(link) && this.isGateway(link))) return false;
     return links.some(({ state, whyEnded }) => state === "connecting" && whyEnded === undefined);
   }
 
@@ -164,27 +164,15 @@ export class MemberLinks {
     return others.find(isUp) ?? (isUp(own) ? undefined : own) ?? others[0];
   }
 
-  /** The link for a call that only this member can answer: its own, or that of a node which relays the call. */
+  /** The link for a call that only this member can answer: its own, or that of another node, which relays it. */
   linkFor(id: NodeId): NodeLink | undefined {
     const own = this.linkTo(id);
     if (isUp(own)) return own;
-    const relay = this.#usable.find(isRelay);
+    const relay = this.#usable.find(isUp);
     if (relay !== undefined) return relay;
     // The call must wait for a connection.
     if (own !== undefined && this.#usable.includes(own)) return own;
-    return this.#usable.find(({ relays }) => relays) ?? own;
-  }
-
-  /** For the error of a call that needed these members. Undefined unless the release of the nodes may be the cause. */
-  whyNotRelayed(members: readonly NodeId[]): string | undefined {
-    const older = this.#usable.find(isUp);
-    const away = members.filter((id) => !isUp(this.linkTo(id)));
-    if (older === undefined || away.length === 0 || this.#usable.some(isRelay)) return undefined;
-    const addresses = away.map((id) => `${id} at ${this.#addressOf(id) ?? "its address"}`);
-    const cause = this.#options.discover
-      ? "cannot reach"
-      : "has discover: false, and does not connect to";
-    return `This client ${cause} ${addresses.join(", ")}. Node ${older.nodeId} cannot relay the call, because its release is before 0.5.0`;
+    return this.#usable.find(({ nodeId }) => nodeId !== undefined) ?? own;
   }
 
   isGateway({ address }: NodeLink): boolean {
@@ -273,8 +261,4 @@ export class MemberLinks {
 
 function isUp(link: NodeLink | undefined): boolean {
   return link?.state === "up";
-}
-
-function isRelay(link: NodeLink): boolean {
-  return isUp(link) && link.relays;
 }

@@ -84,7 +84,6 @@ const BASE_MS = 0.1;
 /** More than any latency. So a call waits for room only if no node that is as good has any. */
 const NO_ROOM_MS = 1e9;
 const END_WAIT_MS = 5_000;
-/** A node of an earlier release refuses it, and that is an answer too. */
 const PROBE: ClientCall = {
   $typeName: "coterie.v1.ClientCall",
   id: 0,
@@ -133,9 +132,6 @@ export class NodeLink {
   #stayEndsMs = 0;
   #lastWaitId = 0;
   #nodeId: NodeId | undefined;
-  #relays = false;
-  #knowsChoice = false;
-  #knowsWindow = false;
   /** What the last hello said of the node's process, and when it came. */
   #hello: { readonly process: ProcessTime; readonly atMs: number } | undefined;
   #refusal: Error_Code | undefined;
@@ -173,9 +169,6 @@ export class NodeLink {
       },
       check: (theirs, identity) => {
         this.#nodeId = theirs.nodeId;
-        this.#relays = theirs.relays === true;
-        this.#knowsChoice = theirs.knowsChoice === true;
-        this.#knowsWindow = theirs.knowsWindow === true;
         this.credits.begin(theirs.credits, this.#clock.monotonicMs());
         const before = this.#hello?.process.startId;
         if (before && theirs.process && !bytesEqual(before, theirs.process.startId))
@@ -229,12 +222,7 @@ export class NodeLink {
     return this.#nodeId;
   }
 
-  /** Whether the node that answered last passes a call on to the node that the call names. */
-  get relays(): boolean {
-    return this.#relays;
-  }
-
-  /** The process that answered last, and its time now. Undefined if it has release 0.2.0 or an earlier one. */
+  /** The process that answered last, and its time now. Undefined before the first hello. */
   get process(): ProcessTime | undefined {
     if (this.#hello === undefined) return undefined;
     const { process, atMs } = this.#hello;
@@ -366,8 +354,8 @@ export class NodeLink {
     const call: ClientCall = { $typeName: "coterie.v1.ClientCall", id: 0, timeoutMs: 0, body };
     if (traceparent !== undefined) call.traceparent = traceparent;
     if (nodeId !== undefined) call.nodeId = nodeId;
-    if (hasChoice && this.#knowsChoice) call.hasChoice = true;
-    if (priority === "begun" && this.#knowsWindow) call.goesFirst = true;
+    if (hasChoice) call.hasChoice = true;
+    if (priority === "begun") call.goesFirst = true;
     if (isFar) this.#farCalls.add(call);
     else this.credits.callBegan(bucket);
     this.#judge.callBegan(this.health, startMs);
@@ -377,7 +365,7 @@ export class NodeLink {
       if (isFar) this.#farCalls.delete(call);
       else this.#noteLatency(result, monotonicMs - startMs, monotonicMs);
       this.#closeIfRetired();
-      read(nodeId === undefined ? result : this.#from(nodeId, result), monotonicMs);
+      read(result, monotonicMs);
       // A refusal has paused its bucket by now.
       const reply = result.type === "reply" ? result.reply : undefined;
       if (!isFar) this.credits.callEnded(bucket, reply, monotonicMs);
@@ -392,12 +380,6 @@ export class NodeLink {
     // The topology is no work, and a definition takes many rounds. What a fault has held up says nothing about load.
     if (kind !== "topology" && kind !== "define" && this.health.share(monotonicMs) > 0)
       latency.noteCall(tookMs, kind === "error", monotonicMs);
-  }
-
-  /** A node that does not relay calls answers them itself. That must not pass for the answer of another one. */
-  #from(nodeId: NodeId, result: CallResult<ClientReply>): CallResult<ClientReply> {
-    if (result.type !== "reply" || this.#relays || this.#nodeId === nodeId) return result;
-    return { type: "lost", reason: `${this.address} leads to node ${this.#nodeId}` };
   }
 
   /** Sends a long poll. Returns a function that gives it up, so that it no longer takes a place at the node. */

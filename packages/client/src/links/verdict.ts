@@ -1,11 +1,5 @@
 import type { CallResult } from "@coterie/peer-session";
-import {
-  type ClientReply,
-  Error_Code,
-  type Error as Failure,
-  lacksGroups,
-  type Reasoned,
-} from "@coterie/wire";
+import { type ClientReply, Error_Code, type Error as Failure, type Reasoned } from "@coterie/wire";
 import type { ErrorCode, NodeRefusal } from "../coterie-error.ts";
 
 /** The result of one attempt. */
@@ -165,7 +159,7 @@ export function judgeFailure(failure: Failure, writes: boolean): Unfinished {
       return { ...final, code: "FENCED", version: failure.version, endsDoubt: true };
     case Error_Code.INVALID:
     case Error_Code.BUCKET_UNKNOWN:
-      return { ...final, code: "INVALID", detail: lacksGroups(failure) ? NO_GROUPS : detail };
+      return { ...final, code: "INVALID" };
     case Error_Code.UNSPECIFIED:
     case Error_Code.INTERNAL:
     case Error_Code.NOT_PRIMARY:
@@ -177,10 +171,6 @@ export function judgeFailure(failure: Failure, writes: boolean): Unfinished {
   // A node that failed while it carried out the request may already have done it.
   return { ...again, doubt: writes, waitMs: UNAVAILABLE_WAIT_MS };
 }
-
-/** The SDK sends an empty key only beside a grouped key. So only a node that knows no groups refuses it. */
-const NO_GROUPS =
-  'a group of keys needs release 0.3.0 on all nodes: upgrade them, and run "coterie upgrade finalize"';
 
 function overloaded(again: Omit<Again, "doubt" | "waitMs">, retryAfterMs: number): Again {
   const asked = { waitMs: retryAfterMs, avoidMs: retryAfterMs };

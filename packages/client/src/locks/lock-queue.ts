@@ -23,7 +23,7 @@ const IDLE_EXPIRY = { ttlMs: 10_000, keepExpiry: true };
  * any change of the lock's key would take the lock from its holder.
  *
  * The queue only decides who tries next. Mutual exclusion does not depend on it. So a claim goes on if a call fails
- * here, and can share a lock with clients of release 0.2.0, which have no queue.
+ * here.
  */
 export class LockQueue {
   readonly #bucket: LinearizableBucket<unknown>;

@@ -5,8 +5,6 @@ import { WaitingSender } from "../messages/waiting-sender.ts";
 import { onAbort } from "../on-abort.ts";
 
 const WAIT_MS_MAX = 30_000;
-/** After a node of an older release has answered, callers poll for this time. */
-const POLLING_MS = 60_000;
 
 /** A key, with the version at which it was last read. */
 export interface KeyAtVersion {
@@ -18,7 +16,6 @@ export interface KeyAtVersion {
 export class VersionWatch {
   readonly #sender: RequestSender;
   readonly #client: LinearizableKvClient;
-  #pollingEndsMs = Number.NEGATIVE_INFINITY;
 
   constructor(sender: RequestSender, client: LinearizableKvClient) {
     this.#sender = sender;
@@ -33,13 +30,12 @@ export class VersionWatch {
     ms = WAIT_MS_MAX,
   ): Promise<boolean> {
     const sender = this.#sender;
-    if (ms < 1 || signal?.aborted || sender.monotonicMs < this.#pollingEndsMs) return false;
+    if (ms < 1 || signal?.aborted) return false;
     const ended = new AbortController();
     const stopListening = signal && onAbort(signal, () => ended.abort());
     const changes = keys.map(async ({ key, version }) => {
       const waiting = new WaitingSender(sender, WAIT_MS_MAX, { version });
       await this.#client.get(sender.begin(bucket, key, { signal: ended.signal }), waiting);
-      if (waiting.watched === undefined) this.#pollingEndsMs = sender.monotonicMs + POLLING_MS;
       return waiting.watched !== undefined;
     });
     try {

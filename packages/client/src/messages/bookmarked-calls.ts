@@ -1,19 +1,12 @@
 import { Backoff, ByteWriter, compareTokens, type Token, xxh64 } from "@coterie/core";
 import { keyToken } from "@coterie/hash-ring";
 import {
-  covers,
   EMPTY_VERSIONS,
   encodeContextToken,
   joinContextTokens,
   readContextToken,
 } from "@coterie/versions";
-import {
-  type AtLeast,
-  BucketMode,
-  type ClientCall,
-  type ClientReply,
-  type Receipt,
-} from "@coterie/wire";
+import { type AtLeast, BucketMode, type ClientCall, type Receipt } from "@coterie/wire";
 import type { KeyCallRecord, Kind, Performed, RequestOf } from "../attempts/call.ts";
 import { NOTHING } from "../attempts/key-fields.ts";
 import type { RequestSender } from "../attempts/request-sender.ts";
@@ -27,9 +20,6 @@ import { KeyInGroup } from "../values/key.ts";
 
 /** Between the requests of a call that is behind. The pause doubles. */
 const PAUSE_MS = { first: 100, max: 800 };
-const OLDER_NODES =
-  "nodes of a release before 0.3.0 have answered, and could not show that they have what the bookmark has seen: nothing was done. Try again, or upgrade them";
-
 const NO_MODE = "no node has said in time which mode the bucket has: nothing was done";
 
 export type Keystream = (secret: Uint8Array, length: number) => Uint8Array;
@@ -41,7 +31,6 @@ interface Bookmarked {
   /** The entry of the key when the call began. All attempts send it. */
   readonly sent: Entry | undefined;
   readonly returnIfBehind: boolean;
-  isBehindAtOlderNode: boolean;
 }
 
 /** Sends the entry of a key with its request, and advances the bookmark with the answer. */
@@ -107,15 +96,7 @@ export class BookmarkedCalls {
     // The repeat of a write must not win over what the bookmark has seen since its first attempt.
     const now = { sent: operation?.unknownSinceMs ? undefined : bookmark.entryOf(key) };
     const { sent } = operation?.recall("bookmarked") ?? operation?.choose("bookmarked", now) ?? now;
-    const call: Bookmarked = {
-      place,
-      key,
-      bookmark,
-      sent,
-      returnIfBehind,
-      isBehindAtOlderNode: false,
-    };
-    request.accepts ??= (body) => policy.writes || this.#accepts(call, body);
+    const call: Bookmarked = { place, key, bookmark, sent, returnIfBehind };
     request.extension = {
       complete: (body) => this.#complete(call, body),
       note: (performed) => this.#advance(call, performed, policy.writes),
@@ -128,7 +109,7 @@ export class BookmarkedCalls {
       try {
         return await sender.perform(request);
       } catch (error) {
-        behind = behindOrThrow(error, behind, call);
+        behind = behindOrThrow(error, behind);
       }
       const pauseMs = backoff.nextMs();
       if (place.timeoutMs < pauseMs + PAUSE_MS.first) throw behind;
@@ -149,19 +130,6 @@ export class BookmarkedCalls {
     } else if (body.case === "put" || body.case === "delete") {
       body.value.context = withStamp(body.value.context, call.sent);
     }
-  }
-
-  /** A node of an older release ignores the entry. Then this client compares, and asks another node if need be. */
-  #accepts(call: Bookmarked, { case: kind, value }: ClientReply["body"]): boolean {
-    if ((kind !== "get" && kind !== "update") || value.covers !== undefined || !call.sent)
-      return true;
-    if (kind === "get" && (value.next.length > 0 || value.version !== undefined)) return true;
-    const found = readContextToken(value.context);
-    const isLww = this.#modeOf(call) === BucketMode.LWW;
-    value.covers =
-      found !== undefined && covers(found, readContextToken(call.sent.context)!, isLww);
-    call.isBehindAtOlderNode ||= !value.covers;
-    return value.covers || call.returnIfBehind;
   }
 
   #advance(call: Bookmarked, { body, generation }: Performed, isWritten: boolean): void {
@@ -223,15 +191,10 @@ function withStamp(basis: Uint8Array, entry: Entry | undefined): Uint8Array {
 }
 
 /** Returns the error of a call that may ask again. Its last request has little time, and may fail for that alone. */
-function behindOrThrow(
-  error: unknown,
-  before: CoterieError | undefined,
-  call: Bookmarked,
-): CoterieError {
+function behindOrThrow(error: unknown, before: CoterieError | undefined): CoterieError {
   if (!(error instanceof CoterieError)) throw error;
   if (error.code === "BEHIND") return error;
-  if (error.code !== "UNAVAILABLE") throw error;
-  throw before ?? (call.isBehindAtOlderNode ? new CoterieError("BEHIND", OLDER_NODES) : error);
+  throw error.code === "UNAVAILABLE" ? (before ?? error) : error;
 }
 
 function hashOf({ bucket, key, route }: KeyCallRecord): Token {

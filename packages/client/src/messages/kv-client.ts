@@ -68,9 +68,6 @@ export interface Updated extends Written {
   readonly json?: string;
 }
 
-/** Makes a node of release 0.2.0 refuse an update. It would ignore a time to live, and count a repeat again. */
-const GUARD = create(ChangeSchema, { act: { case: "guard", value: true } });
-
 /**
  * Hears of a write before its caller does. `isSuperseded`: others had deleted or replaced the value already. Unlike
  * `effect`, this is known after several attempts, too. `generation` is that of the bucket which has taken the write.
@@ -346,8 +343,7 @@ export class KvClient {
           create(UpdateRequestSchema, {
             timeoutMs,
             ...asked,
-            changes:
-              ttlMs !== undefined || (isCounted && retry) ? [...changes, GUARD] : [...changes],
+            changes: [...changes],
             countedBy,
             retry: retry || operation.isIdFromCaller,
           }),

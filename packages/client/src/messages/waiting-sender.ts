@@ -13,7 +13,7 @@ export type Watched = Partial<Pick<Wait, "digest" | "context" | "version">> & {
 export class WaitingSender implements Sender {
   /** If so, the read has returned no values. */
   isUnchanged = false;
-  /** For the next wait. Undefined if the node is of an older release, or if its digest does not cover the result. */
+  /** For the next wait. Undefined if the node has named no digest, or one that does not cover the result. */
   watched: Watched | undefined;
   readonly #sender: RequestSender;
   readonly #wait: Wait;

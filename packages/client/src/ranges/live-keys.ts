@@ -197,7 +197,7 @@ async function keysInRun(
     if (view.topology.epoch > topology.epoch) continue;
     const { lacking } = listed;
     if (!lacking.isMoving || waitMs >= left().timeoutMs)
-      throw lacking.overload ?? tooFew(lacking, topology.buckets.get(parts.bucket), view.links);
+      throw lacking.overload ?? tooFew(lacking, topology.buckets.get(parts.bucket));
     await view.refreshAfter(waitMs);
   }
 }
@@ -268,10 +268,7 @@ async function keysUnder(
 function tooFew(
   { partition, primaries, required, faults, received }: Listing,
   bucket: WireBucket | undefined,
-  links: ScanParts["view"]["links"],
 ): CoterieError {
-  const whyNotRelayed = links.whyNotRelayed(primaries);
-  const more = whyNotRelayed === undefined ? "" : `. ${whyNotRelayed}`;
   const why = faults.length > 0 ? faults.join("; ") : "no other node stores them";
   const advice = [
     primaries.length < required ? 'add nodes with "coterie ring join"' : "go on when they are back",
@@ -279,7 +276,7 @@ function tooFew(
   ];
   return new CoterieError(
     "UNAVAILABLE",
-    `${received} of ${required} replicas listed the keys of partition ${partition} (${why}): ${advice.join(", or ")}${more}`,
+    `${received} of ${required} replicas listed the keys of partition ${partition} (${why}): ${advice.join(", or ")}`,
     { required, received },
   );
 }

@@ -120,7 +120,6 @@ function withoutWindows(dialer: ClientDialer): ClientDialer {
       const channel = dialer.dial(to, {
         ...events,
         frame(frame) {
-          if (frame.hello) frame.hello.knowsWindow = false;
           events.frame(Object.assign(frame, { window: undefined }));
         },
       });
@@ -130,6 +129,7 @@ function withoutWindows(dialer: ClientDialer): ClientDialer {
         close: (reason) => channel.close(reason),
         send(frame, written) {
           if (frame.hello) frame.hello.knowsWindow = false;
+          for (const call of frame.requests) call.goesFirst &&= false;
           channel.send(frame, written);
         },
       };

@@ -150,11 +150,6 @@ export const EXPIRY_MUTATIONS: readonly Mutation[] = [
     edit("client/attempts/targets.js", "this.#receiver?.nodeId", "undefined"),
   ),
   mutationShownBy(
-    repeats("is lost counts once"),
-    "increments: a node of an earlier release would take a repeat",
-    edit("client/messages/kv-client.js", "isCounted && retry", "false"),
-  ),
-  mutationShownBy(
     repeats("another process"),
     "increments: another process counts a repeat",
     edit(RECENT, "!bytesEqual(startId, this.#startId)", "false"),

@@ -56,8 +56,6 @@ it.each(["request", "answer"])("an increment whose %s is lost counts once", asyn
   network.release(from, to);
   expect((await until(call)).value).toBe(1);
   expect(await total()).toBe(1);
-  // A node of release 0.2.0 that has taken the place of this process must refuse the repeat.
-  expect(received.at(-1)!.changes.at(-1)!.act.case).toBe("guard");
 });
 
 it("a repeat succeeds only when enough replicas have the total", async () => {

@@ -4,7 +4,7 @@ import { Scenario } from "@coterie/simulator";
 import { afterEach, expect, test } from "vitest";
 
 const KEYS = Array.from({ length: 40 }, (_, i) => `k${i}`).sort();
-const STRICT = { mode: "strict" } as const;
+const STRICT = { strict: true } as const;
 
 let scenario: Scenario;
 let store: Store;

@@ -90,7 +90,7 @@ describe("coterie feed", () => {
     await using store = await connect(cluster.addresses, { timeoutMs: PATIENCE_MS });
     const bucket = store.bucket<number>("spread", { merge: "lww" });
     const keys = Array.from({ length: 60 }, (_, i) => `k${i}`);
-    await Promise.all(keys.map((key) => bucket.put(key, 1, { mode: "strict" })));
+    await Promise.all(keys.map((key) => bucket.put(key, 1, { strict: true })));
     const delivered: string[] = [];
     for await (const { entries, caughtUp } of bucket.feed({ cursor, limit: 7 })) {
       expect(entries.length).toBeLessThanOrEqual(7);

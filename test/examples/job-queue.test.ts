@@ -45,7 +45,7 @@ test("the workers of the manual's job queue finish all jobs although one of them
   await using store = await cluster.connect();
   const queue = store.bucket<string>("jobs", { merge: "lww" }).group("mail");
   await eventually(() => expect(new Set(lines).size).toBe(20));
-  await eventually(async () => expect((await queue.range({ mode: "strict" })).entries).toEqual([]));
+  await eventually(async () => expect((await queue.range({ strict: true })).entries).toEqual([]));
   // Only the job of the killed worker has started twice.
   expect(lines.filter((line, index) => lines.indexOf(line) !== index)).toEqual([lines[0]]);
 });

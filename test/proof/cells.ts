@@ -41,7 +41,7 @@ class Trial {
     const entries = Array.from({ length: KEYS }, (_, i) => ({
       key: `${i}`,
       value: "x".repeat(500),
-      mode: "strict" as const,
+      strict: true,
     }));
     await this.#stores[0]!.bucket<string>("before", { merge: "lww" }).putMany(entries);
     this.#load = await CheckedLoad.begin(this.cluster, this.#stores, ["strict"], 4);
@@ -92,7 +92,7 @@ class Trial {
     await load.goesOn(100);
     for (const [i, store] of this.#stores.entries()) {
       const keys = new Set<unknown>();
-      for await (const key of store.bucket("before", { merge: "lww" }).keys({ mode: "strict" }))
+      for await (const key of store.bucket("before", { merge: "lww" }).keys({ strict: true }))
         keys.add(key);
       const sdk = Object.keys(SDKS)[i];
       if (keys.size !== KEYS) load.misses.push(`${what}: the ${sdk} SDK lists ${keys.size} keys`);

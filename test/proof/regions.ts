@@ -193,9 +193,9 @@ async function cut(): Promise<void> {
     for (const [side, bucket] of buckets.entries()) {
       const key = `cut ${side} ${i}`;
       const call = async (): Promise<void> => {
-        await bucket.put(key, small, { mode: "strict" });
+        await bucket.put(key, small, { strict: true });
         acknowledged.push(key);
-        assert.equal((await bucket.get(key, { mode: "strict" })).kind, "value");
+        assert.equal((await bucket.get(key, { strict: true })).kind, "value");
       };
       calls.push(
         call().catch((error) => {
@@ -215,7 +215,7 @@ async function cut(): Promise<void> {
       acknowledged,
       () => 64,
       async (key) => {
-        if ((await bucket.get(key, { mode: "strict" })).kind !== "value") lost++;
+        if ((await bucket.get(key, { strict: true })).kind !== "value") lost++;
       },
     );
   }

@@ -171,11 +171,10 @@ class Load {
 
 function sdkClient(store: Store, name: string, strict: boolean): Client {
   const bucket = store.bucket<string>(name);
-  const mode = strict ? "strict" : "sloppy";
   return {
-    put: (key, value) => bucket.put(key, value, "unseen", { w: 2, mode }),
+    put: (key, value) => bucket.put(key, value, "unseen", { w: 2, strict }),
     get: async (key) => {
-      const read = await bucket.get(key, { r: 2, mode });
+      const read = await bucket.get(key, { r: 2, strict });
       if (read.kind === "siblings") return read.siblings;
       return read.kind === "value" ? [read.value] : [];
     },

@@ -2,11 +2,10 @@ import { ByteWriter, below, encodeUtf8, randomBytes, SeededRandom, xxh64 } from 
 import { keyToken } from "@coterie/hash-ring";
 import { IntervalClock } from "@coterie/vector-clock";
 import { encodeContextToken, readContextToken } from "@coterie/versions";
-import { create, GetResponseSchema, PutResponseSchema } from "@coterie/wire";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { BookmarkEntries } from "../src/bookmarks/bookmark.ts";
 import { bookmarkToText, type Entry } from "../src/bookmarks/bookmark-text.ts";
-import { obey, ScriptedCluster } from "./scripted-cluster.ts";
+import { ScriptedCluster } from "./scripted-cluster.ts";
 
 const START_MS = 1_800_000_000_000;
 let nowMs: number;

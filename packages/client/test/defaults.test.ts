@@ -30,7 +30,7 @@ async function sent(call: () => Promise<unknown>): Promise<unknown[]> {
 }
 
 test("the defaults of a connection hold in each kind of bucket, also for the read within a write", async () => {
-  const store = await connect({ defaults: { mode: "strict", r: 3, w: 1 } });
+  const store = await connect({ defaults: { strict: true, r: 3, w: 1 } });
   const [read, write] = [
     { strict: true, r: 3 },
     { strict: true, w: 1 },
@@ -48,11 +48,11 @@ test("the defaults of a connection hold in each kind of bucket, also for the rea
 });
 
 test("a call has priority over its bucket, and that over the connection, also with a level against r", async () => {
-  const store = await connect({ defaults: { mode: "strict", r: 3 } });
+  const store = await connect({ defaults: { strict: true, r: 3 } });
   const notes = store.bucket("notes", { defaults: { level: "one", timeoutMs: 100 } });
   const own = { strict: true, r: 0, level: Level.ONE, timeoutMs: 90 };
   expect(await sent(() => notes.get("k"))).toMatchObject([own]);
-  expect(await sent(() => notes.get("k", { mode: "sloppy", r: 2 }))).toMatchObject([
+  expect(await sent(() => notes.get("k", { strict: false, r: 2 }))).toMatchObject([
     { strict: false, r: 2 },
   ]);
   const all = { r: 0, level: Level.ALL };
@@ -60,7 +60,7 @@ test("a call has priority over its bucket, and that over the connection, also wi
 });
 
 test("a linearizable bucket takes only the time limit of the defaults, also as a raw bucket", async () => {
-  const store = await connect({ defaults: { mode: "strict", level: "all", w: 3, timeoutMs: 100 } });
+  const store = await connect({ defaults: { strict: true, level: "all", w: 3, timeoutMs: 100 } });
   const plain = { strict: false, level: Level.UNSPECIFIED, timeoutMs: 90 };
   const scores = store.bucket<number>("scores", { mode: "linearizable" });
   expect(await sent(() => scores.put("k", 1, { ifVersion: 1 }))).toMatchObject([
@@ -69,21 +69,37 @@ test("a linearizable bucket takes only the time limit of the defaults, also as a
   expect(await sent(() => store.rawBucket("scores").get("k"))).toMatchObject([plain]);
 });
 
-test("strict of a call has priority over a default, in both spellings", async () => {
+test("strict of a call has priority over a default", async () => {
   const store = await connect({ defaults: { strict: true } });
   const get = (options: object) => store.bucket("notes").get("k", options);
-  const sloppy = store.bucket("notes", { defaults: { mode: "sloppy" } });
+  const sloppy = store.bucket("notes", { defaults: { strict: false } });
   for (const call of [() => get({}), () => sloppy.get("k", { strict: true })])
     expect(await sent(call)).toMatchObject([{ strict: true }]);
-  for (const call of [
-    () => get({ strict: false }),
-    () => get({ mode: "sloppy" }),
-    () => sloppy.get("k"),
-  ])
+  for (const call of [() => get({ strict: false }), () => sloppy.get("k")])
     expect(await sent(call)).toMatchObject([{ strict: false }]);
   await expect(get({ strict: "yes" })).rejects.toThrow("true or false");
-  await expect(get({ strict: true, mode: "sloppy" })).rejects.toThrow("because strict is true");
   expect(warnings).toEqual([]);
+});
+
+test.each([
+  ["strict", "pass { strict: true }"],
+  ["sloppy", "pass { strict: false }"],
+])("the mode %s is refused in calls and defaults, and nothing is sent", async (mode, advice) => {
+  const store = await connect({});
+  const notes = store.bucket("notes");
+  const options: object = { mode };
+  const ofClass = new (class {
+    get mode(): string {
+      return mode;
+    }
+  })() as object;
+  await expect(notes.get("k", options)).rejects.toThrow(advice);
+  await expect(notes.get("k", ofClass)).rejects.toThrow(advice);
+  await expect(notes.put("k", 1, "unseen", options)).rejects.toThrow(advice);
+  await expect(notes.keys(options).next()).rejects.toThrow(advice);
+  expect(() => store.bucket("notes", { defaults: options })).toThrow(advice);
+  expect(() => new ScriptedCluster({ defaults: options })).toThrow(advice);
+  expect(cluster.asked).toEqual([]);
 });
 
 test("a default in the wrong place, or a wrong one, is named", async () => {

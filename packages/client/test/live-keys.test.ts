@@ -151,16 +151,16 @@ test("a small bucket is listed in few calls, however many partitions there are",
 
 test("the keys of a strict listing come from as many replicas as its reads ask", async () => {
   for (const id of ["a", "b", "c"]) cluster.scripts.set(id, (call) => answer(call, 0));
-  const askedFor = async (mode: "sloppy" | "strict"): Promise<number> => {
+  const askedFor = async (strict: boolean): Promise<number> => {
     cluster.asked.length = 0;
-    await cluster.outcome(cluster.store.rawBucket("quick").keys({ mode }).next());
+    await cluster.outcome(cluster.store.rawBucket("quick").keys({ strict }).next());
     const lists = cluster.asked.flatMap(({ call: { body } }) =>
       body.case === "listKeys" && body.value.partition === 0 ? [body.value] : [],
     );
     return lists.length;
   };
-  expect(await askedFor("sloppy")).toBe(1);
-  expect(await askedFor("strict")).toBe(2);
+  expect(await askedFor(false)).toBe(1);
+  expect(await askedFor(true)).toBe(2);
 });
 
 test("a large bucket is read while it is listed, a few keys at a time", async () => {

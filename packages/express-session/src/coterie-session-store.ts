@@ -53,7 +53,7 @@ type MarkedSession = SessionData & { cookie: { storedAs?: string } };
 /** The longest time to live that a cluster takes: 100 years. People write "never" as the year 9999. */
 const TTL_MS_MAX = 3_155_760_000_000;
 /** A sloppy read could miss a logout. */
-const STRICT = { mode: "strict" } as const;
+const STRICT = { strict: true } as const;
 const LOCAL = { ...STRICT, regions: "local" } as const;
 /** During a cut, a visitor with an unknown cookie waits this long for an answer, and as long for room. */
 const EVERYWHERE = { ...STRICT, regions: "each", timeoutMs: 1_500 } as const;

@@ -44,7 +44,7 @@ test("the largest siblings that the sides of a network partition leave are read,
 test("a hint that is larger than one message is handed over", async () => {
   await using cluster = await testCluster({ nodes: 4, valueBytesMax: VALUE_BYTES_MAX });
   const files = cluster.store.bucket<string>("files");
-  const first = await files.put("large", "small", "unseen", { w: 3, mode: "strict", ...PATIENCE });
+  const first = await files.put("large", "small", "unseen", { w: 3, strict: true, ...PATIENCE });
   const [away, ...others] = first.receipt.acknowledged as [string, ...string[]];
   cluster.crash(away);
   for (const name of ["a0", "a1"]) {

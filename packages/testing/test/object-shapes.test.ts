@@ -25,8 +25,8 @@ const uses = stores.map((store, index) => {
   return async (round) => {
     const key = index + "-" + round;
     await siblings.put(key, 1, "unseen");
-    await siblings.put(key, 2, await siblings.get(key), { mode: "strict" });
-    await siblings.delete(key, await siblings.get(key, { mode: "strict", monotonic: true }));
+    await siblings.put(key, 2, await siblings.get(key), { strict: true });
+    await siblings.delete(key, await siblings.get(key, { strict: true, monotonic: true }));
     await lww.put(key, 1);
     await lww.get(key);
     await sets.add(key, "x");

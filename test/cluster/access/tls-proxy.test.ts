@@ -48,8 +48,8 @@ async function expectToWork(options: ConnectOptions): Promise<void> {
   await using store = await connect(address, { ...PATIENT, ...options });
   const notes = store.bucket<number>("notes", { merge: "lww" });
   const value = Math.random();
-  await notes.put("k", value, { mode: "strict" });
-  expect(await notes.get("k", { mode: "strict" })).toMatchObject({ value });
+  await notes.put("k", value, { strict: true });
+  expect(await notes.get("k", { strict: true })).toMatchObject({ value });
 }
 
 test.each([

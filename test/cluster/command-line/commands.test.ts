@@ -213,16 +213,16 @@ test("strict calls that name no number are met in buckets with quick reads or qu
   await json("bucket", "create", "quick-reads", "--r", "1", "--w", "3");
   await json("bucket", "create", "quick-writes", "--r", "3", "--w", "1");
   await using store = await cluster.connect();
-  const mode = "strict";
+  const strict = true;
   for (const [name, r, w] of [
     ["quick-reads", 2, 3],
     ["quick-writes", 3, 2],
   ] as const) {
     const bucket = store.bucket<string>(name, { merge: (a) => a });
-    expect((await bucket.put("alice", "1", { mode })).receipt.required).toBe(w);
-    await bucket.update("bob", () => "2", { mode });
-    expect((await bucket.get("bob", { mode })).receipt.required).toBe(r);
-    expect(await bucket.clear({ mode })).toBe(2);
+    expect((await bucket.put("alice", "1", { strict })).receipt.required).toBe(w);
+    await bucket.update("bob", () => "2", { strict });
+    expect((await bucket.get("bob", { strict })).receipt.required).toBe(r);
+    expect(await bucket.clear({ strict })).toBe(2);
   }
 });
 

@@ -41,7 +41,7 @@ test("an operator who follows ring status loses no each write with a region", as
   const load = [inEu, await ordersAt("n4", "us")].map(async (orders) => {
     while (begun < WRITES_MAX) {
       const key = `order ${begun++}`;
-      const put = orders.put(key, key, { mode: "strict", regions: "each", timeoutMs: 2_000 });
+      const put = orders.put(key, key, { strict: true, regions: "each", timeoutMs: 2_000 });
       await put.then(
         () => acknowledged.push(key),
         () => sleep(200),
@@ -74,7 +74,7 @@ test("an operator who follows ring status loses no each write with a region", as
 
   for (const orders of [inEu, await ordersAt("n7", "us")]) {
     for (const key of acknowledged)
-      expect(await orders.get(key, { mode: "strict" })).toMatchObject({ value: key });
+      expect(await orders.get(key, { strict: true })).toMatchObject({ value: key });
   }
   await run("restore --merge --bucket accounts", backup);
   expect(await run("get accounts alice")).toContain("100");

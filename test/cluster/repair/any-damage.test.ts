@@ -14,7 +14,7 @@ import { RealCluster } from "../../support/real-cluster.ts";
 const [FROM = 1, TO = 3] = process.env["DAMAGE_SEEDS"]?.split("-").map(Number) ?? [];
 const IDS = ["n1", "n2", "n3"];
 const KEYS = Array.from({ length: 60 }, (_, i) => `key ${i}`);
-const STRICT = { mode: "strict" } as const;
+const STRICT = { strict: true } as const;
 let cluster: RealCluster;
 let lastToken: number;
 

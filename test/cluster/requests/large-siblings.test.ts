@@ -54,7 +54,7 @@ test("siblings that are too large for one message reach a node that gains them, 
     await using store = await connect(four.node("n3").address, options);
     for (const name of ["a", "b"]) {
       const value = name.padEnd(VALUE_BYTES_MAX - 2, ".");
-      await store.bucket<string>("files").put("large", value, "unseen", { w: 3, mode: "strict" });
+      await store.bucket<string>("files").put("large", value, "unseen", { w: 3, strict: true });
     }
     // Nobody reads the key, so read repair cannot help. And n1 is gone before it could hand over its leftovers.
     await four.end("n1");

@@ -81,7 +81,7 @@ export interface LinearizableBucketParts<T> extends Scope {
 export class LinearizableBucket<T, Queries = any> extends ReadableBucket<
   VersionedRead<T>,
   VersionedEntry<T>,
-  "r" | "w" | "level" | "strict" | "mode" | "regions" | "monotonic",
+  "r" | "w" | "level" | "strict" | "regions" | "monotonic",
   Queries
 > {
   readonly #parts: LinearizableBucketParts<T>;

@@ -46,8 +46,8 @@ export function contentOf(
 }
 
 /**
- * Says when a value expires. An expiry of 0 leaves that to the bucket. A duration is counted by the node. Nodes before
- * release 0.5.0 need a time, which counts from the later of this client's clock and theirs.
+ * Says when a value expires. An expiry of 0 leaves that to the bucket. A duration is counted by the node. The time
+ * beside it is an estimate for `Transaction.expiresAtMs`, from the later of this client's clock and that of the nodes.
  */
 export function expiryToSend(
   { ttlMs, expiresAtMs = 0 }: Pick<PutOptions, "ttlMs" | "expiresAtMs">,

@@ -1,6 +1,6 @@
 import { CoterieError } from "../coterie-error.ts";
 import type { CallDefaults } from "./call-options.ts";
-import { checkCallOptions, strictOf } from "./option-checks.ts";
+import { checkCallOptions, refuseMode } from "./option-checks.ts";
 
 export const DEFAULT_NAMES: readonly string[] = [
   "strict",
@@ -16,8 +16,9 @@ export function joinDefaults(
   own: CallDefaults = {},
   outer?: CallDefaults,
 ): CallDefaults | undefined {
+  refuseMode(own ?? {});
   const given = Object.entries(own ?? {}).filter(([, value]) => value !== undefined);
-  const other = given.find(([name]) => !DEFAULT_NAMES.includes(name) && name !== "mode");
+  const other = given.find(([name]) => !DEFAULT_NAMES.includes(name));
   if (typeof own !== "object" || other !== undefined) {
     const got = typeof own === "object" ? `"${other![0]}"` : String(own);
     throw new CoterieError(
@@ -26,8 +27,7 @@ export function joinDefaults(
     );
   }
   if (given.length === 0) return outer;
-  const { mode, ...joined } = Object.fromEntries(given);
-  if (mode !== undefined) joined["strict"] = strictOf({ mode, ...joined });
+  const joined = Object.fromEntries(given);
   checkCallOptions(joined);
   if (outer !== undefined) fillIn(joined, outer, DEFAULT_NAMES);
   return joined;

@@ -12,8 +12,6 @@ export interface CallOptions {
    * place of a primary that cannot be reached.
    */
   readonly strict?: boolean | undefined;
-  /** @deprecated Use `strict`. */
-  readonly mode?: "sloppy" | "strict" | undefined;
   /**
    * Where the quorum is needed. `local` (default): in the region of this client. `each`: in every region, which takes a
    * round trip to the farthest one and fails while one is away.

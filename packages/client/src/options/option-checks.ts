@@ -46,13 +46,15 @@ export function checkCallOptions(options: ReadOptions & WriteOptions & PutOption
     refuse("regions", regions, "local or each");
 }
 
-/** The option `strict` of a call or of defaults that have its older spelling, `mode`. */
-export function strictOf({ mode, strict }: Readonly<Record<string, unknown>>): boolean {
-  if (!MODES.includes(mode))
-    refuse("mode", mode, "left out of a call. For a strict quorum, pass { strict: true }");
-  if (strict !== undefined && strict !== (mode === "strict"))
-    refuse("mode", mode, `left out, because strict is ${strict}`);
-  return mode === "strict";
+/** Refuses `mode` in a call or in defaults. If it were ignored, a call that is meant to be strict would be sloppy. */
+export function refuseMode(options: object): void {
+  const { mode } = options as { readonly mode?: unknown };
+  if (mode === undefined) return;
+  const advice =
+    mode === "sloppy"
+      ? "For a sloppy quorum, pass { strict: false }"
+      : "For a strict quorum, pass { strict: true }";
+  refuse("mode", mode, `left out of a call. ${advice}`);
 }
 
 /**

@@ -5,7 +5,7 @@ import { snapshot } from "../values/snapshot.ts";
 import { SETTING_NAMES, SETTINGS } from "./bucket-settings.ts";
 import { DEFAULT_NAMES, fillIn } from "./call-defaults.ts";
 import type { CallDefaults, CallOptions } from "./call-options.ts";
-import { checkCallOptions, checkLinearizableOptions, refuse, strictOf } from "./option-checks.ts";
+import { checkCallOptions, checkLinearizableOptions, refuse, refuseMode } from "./option-checks.ts";
 
 const LIMITS = ["signal", "timeoutMs"];
 const READ = [...LIMITS, "level", "strict", "regions", "r", "monotonic"];
@@ -209,20 +209,18 @@ export class OptionGate {
     }
     if (given instanceof BookmarkEntries)
       throw new CoterieError("INVALID", "a bookmark is one of the options: write { bookmark }");
+    if ("mode" in given && names.includes("strict")) refuseMode(given);
     const taken: Record<string, unknown> = {};
     for (const name in given) {
       const value = given[name];
       if (value === undefined) continue;
       if (names.includes(name)) taken[name] = copyOfOption(name, value);
-      else if (name !== "mode" || !names.includes("strict"))
-        this.#checkOther(call, name, given as Record<string, unknown>);
+      else this.#checkOther(call, name, given as Record<string, unknown>);
     }
     if (Object.getPrototypeOf(given) !== Object.prototype) {
       // The loop above does not see the getters of a class.
       for (const name of names) taken[name] ??= copyOfOption(name, given[name as keyof Options]);
     }
-    if ((given as Record<string, unknown>)["mode"] !== undefined && names.includes("strict"))
-      taken["strict"] = strictOf(given as Record<string, unknown>);
     const defaults = this.#defaults?.();
     if (defaults !== undefined) fillIn(taken, defaults, names);
     const { expiresAtMs } = taken;

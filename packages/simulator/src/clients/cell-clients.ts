@@ -11,7 +11,7 @@ import type { OptionalWorkload } from "./workload.ts";
 const BUCKET = "cells";
 /** The watchers of the shards tell keys apart by name alone, so these differ from those of other buckets. */
 const KEYS = Array.from({ length: 8 }, (_, i) => `cell${i}`);
-const STRICT = { mode: "strict" } as const;
+const STRICT = { strict: true } as const;
 /** The time in which the others notice that a node has gone, or is back. */
 const NOTICED_MS = 8_000;
 const ANSWER_MS = 5_000;

@@ -16,7 +16,7 @@ import { backUp } from "../backup/back-up.ts";
 
 const ONE_OF_EACH = ["n2", "n6", "n7"];
 const KEYS = Array.from({ length: 40 }, (_, i) => `k${i}`).sort();
-const STRICT = { mode: "strict" } as const;
+const STRICT = { strict: true } as const;
 const PARTITIONS = 16;
 let scenario: Scenario;
 let store: Store;

@@ -10,7 +10,7 @@ import { operatorAt, until } from "../ring-changes/ring-operator.ts";
 const ZONE = ["n3", "n6", "n9"];
 const OTHERS = ["n1", "n2", "n4", "n5", "n7", "n8", "n10"];
 const KEYS = Array.from({ length: 40 }, (_, i) => `k${i}`).sort();
-const STRICT = { mode: "strict" } as const;
+const STRICT = { strict: true } as const;
 let scenario: Scenario;
 let store: Store;
 

@@ -5,7 +5,7 @@ import { Scenario, type ScenarioOptions } from "../../../src/scenario/scenario.t
 
 const EU = ["eu1", "eu2", "eu3"];
 const KEYS = Array.from({ length: 30 }, (_, i) => `k${i}`).sort();
-const STRICT = { mode: "strict" } as const;
+const STRICT = { strict: true } as const;
 const EACH = { regions: "each" } as const;
 
 let scenario: Scenario;

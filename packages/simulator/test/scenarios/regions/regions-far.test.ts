@@ -10,7 +10,7 @@ import { orError } from "../../../src/clients/single-writes.ts";
 import { Scenario, type ScenarioOptions } from "../../../src/scenario/scenario.ts";
 import { operatorAt, until } from "../ring-changes/ring-operator.ts";
 
-const EACH = { regions: "each", mode: "strict" } as const;
+const EACH = { regions: "each", strict: true } as const;
 let s: Scenario;
 let events: NodeEvent[];
 afterEach(() => s.close());
@@ -198,7 +198,7 @@ it.each(["us", "all"])(
     );
     for (const pauseMs of [0, 2_500]) {
       await s.run(pauseMs);
-      await done(near.put("k", "b", { mode: "strict", level: "all", timeoutMs: 200 }));
+      await done(near.put("k", "b", { strict: true, level: "all", timeoutMs: 200 }));
     }
     expect(events.filter((event) => event.type === "circuit" && event.id.startsWith("eu"))).toEqual(
       [],

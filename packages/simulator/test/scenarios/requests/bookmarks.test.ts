@@ -287,7 +287,7 @@ describe("after a write was lost with its region,", () => {
     await loseUs();
     scenario.heal();
     expect((await done(next)).value).toMatchObject({ value: "kept" });
-    expect(await done(last(us).get("k", { mode: "strict" }))).toMatchObject({ value: "kept" });
+    expect(await done(last(us).get("k", { strict: true }))).toMatchObject({ value: "kept" });
   });
 });
 

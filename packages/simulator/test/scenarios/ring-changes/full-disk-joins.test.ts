@@ -8,7 +8,7 @@ import { backUp } from "../backup/back-up.ts";
 import { operatorAt } from "./ring-operator.ts";
 
 const KEYS = Array.from({ length: 100 }, (_, i) => `k${i}`);
-const STRICT = { mode: "strict" } as const;
+const STRICT = { strict: true } as const;
 let s: Scenario;
 let store: Store;
 afterEach(() => s.close());

@@ -103,7 +103,7 @@ function strayDependencies(tarball: Tarball): string[] {
 function unexportedTypesOfSdk(): string[] {
   const entries = ["client/dist/index", "client/dist/merge/index", "testing/dist/index"];
   // A store passes these to a `DataType`. No program gets hold of them.
-  const inner = ["BucketWithCodec", "Change", "TypeUpdates"];
+  const inner = ["Change", "TypedParts"];
   return unexportedTypes(entries.map((entry) => join(root, "packages", `${entry}.d.ts`)))
     .filter((name) => !inner.includes(name))
     .map((name) => `export ${name}`);

@@ -1,14 +1,12 @@
 import type { Clock } from "@coterie/core";
 import { BucketMode, type ConsumerPosition, LEASE_BUCKETS } from "@coterie/wire";
-import { BucketWithCodec } from "./buckets/bucket-with-codec.ts";
 import { LinearizableBucket } from "./buckets/linearizable-bucket.ts";
 import { MergedBucket } from "./buckets/merged-bucket.ts";
-import { RawBucket } from "./buckets/raw-bucket.ts";
+import { byMode, RawBucket } from "./buckets/raw-bucket.ts";
 import type { Scope } from "./buckets/readable-bucket.ts";
 import { SiblingBucket } from "./buckets/sibling-bucket.ts";
 import { CoterieError } from "./coterie-error.ts";
 import type { DataType } from "./data-types/data-type.ts";
-import { TypeUpdates } from "./data-types/type-updates.ts";
 import type { BucketAdmin } from "./definitions/bucket-admin.ts";
 import { BucketGuard, type BucketGuardParts } from "./definitions/bucket-guard.ts";
 import type { ConsumerRecords } from "./feed/consumer.ts";
@@ -35,6 +33,7 @@ import { Operations } from "./writes/operations.ts";
 import { type OwnWrites, ownWritesOfStore } from "./writes/own-writes.ts";
 import type { RunningFunctions } from "./writes/running-functions.ts";
 import { WriteOrder } from "./writes/write-order.ts";
+import { linearizableWrites, rawWrites, typedWrites, valueWrites } from "./writes/write-steps.ts";
 
 /** Options of a bucket with a data type. */
 export interface TypeOptions<Bucket, Value = unknown> {
@@ -125,15 +124,13 @@ export class BucketOpener {
     const merge = mergeOf(options as { merge?: unknown; mode?: unknown });
     if (typeof merge === "function" && indexes !== undefined) throw mergeHasNoIndexes(name);
     const scope = this.#scope(name, gate, merge === "lww" ? "lww" : "siblings", definition);
-    if (merge === undefined) return new SiblingBucket(new BucketWithCodec(scope, codec));
+    if (merge === undefined)
+      return new SiblingBucket({ codec, writes: valueWrites(scope), ...scope });
     const order = merge === "lww" ? this.#order : undefined;
-    const calls = new BucketWithCodec(
-      scope,
-      codec,
-      order ? undefined : this.#ownWritesOf(name),
-      order?.lastSeen,
-    );
-    return new MergedBucket(calls, { merge, order, queues: order?.queues ?? this.#queues() });
+    const ownWrites = order ? undefined : this.#ownWritesOf(name);
+    const parts = { order, lastSeen: order?.lastSeen, ownWrites, ...scope };
+    const queues = order?.queues ?? this.#queues();
+    return new MergedBucket({ merge, queues, codec, writes: valueWrites(parts), ...parts });
   }
 
   openRaw(name: string, options: Pick<BucketOptions<unknown>, "defaults">): RawBucket {
@@ -147,8 +144,12 @@ export class BucketOpener {
       this.#warnOnce,
       defaults && (() => (hasMode(BucketMode.LINEARIZABLE) ? ofLinearizable : defaults)),
     );
+    const scope = this.#scope(name, gate);
+    const ordered = { order: this.#order, lastSeen: this.#order.lastSeen, ...scope };
+    const step = byMode(scope, this.#linearizableKvClient);
     return new RawBucket({
-      ...this.#scope(name, gate),
+      ...scope,
+      writes: { ordered: rawWrites(ordered, step), plain: rawWrites(scope, step) },
       order: () => (hasMode(BucketMode.LWW) ? this.#order : undefined),
       linearizableKvClient: this.#linearizableKvClient,
       commits: this.#transactions.commits,
@@ -174,8 +175,10 @@ export class BucketOpener {
       );
     }
     const scope = this.#scope(name, gate, "types", definition, recreate);
-    const calls = new BucketWithCodec(scope, new ValueCodec<unknown>(name, "json"));
-    return type.open({ calls, updates: new TypeUpdates(scope, this.#order.lastSeen) });
+    const parts = { lastSeen: this.#order.lastSeen, ...scope };
+    const codec = new ValueCodec<unknown>(name, "json");
+    const remove = valueWrites(scope).send;
+    return type.open({ parts: { codec, change: typedWrites(parts), remove, ...parts } });
   }
 
   #linearizable<T>(
@@ -187,6 +190,7 @@ export class BucketOpener {
       ...scope,
       ...this.#transactions,
       linearizableKvClient,
+      writes: linearizableWrites(scope, linearizableKvClient),
       codec,
       queues: this.#queues(),
     });

@@ -38,8 +38,8 @@ export type {
   SetChanges,
   TypedCalls,
 } from "./data-types/data-type.ts";
-export type { ChangeOptions, TypedUpdateOptions } from "./data-types/type-updates.ts";
 export type {
+  ChangeOptions,
   CounterBucket,
   FlagBucket,
   MapBucket,
@@ -48,6 +48,7 @@ export type {
   TypedBucket,
   TypedEntry,
   TypedRead,
+  TypedUpdateOptions,
   TypedWritten,
 } from "./data-types/typed-bucket.ts";
 export { counter, flag, map, record, register, set } from "./data-types/types.ts";

@@ -4,6 +4,7 @@ import type { ClientCall, ClientReply, ProcessTime } from "@coterie/wire";
 import type { CoterieError } from "../coterie-error.ts";
 import type { Reach, Route } from "../links/topology.ts";
 import type { CallOptions } from "../options/call-options.ts";
+import { checkCallOptions } from "../options/option-checks.ts";
 import {
   type CallLimits,
   type CallProgress,
@@ -16,9 +17,17 @@ import type { Policy } from "./attempts.ts";
 import { type KeyFields, keyFieldsOf } from "./key-fields.ts";
 import type { Operation } from "./operation.ts";
 
+/** What the calls of a store take from it. */
+export interface CallSource {
+  readonly clock: Clock;
+  /** The default time limit of a call. */
+  readonly timeoutMs: number;
+  reachOf(bucket: string, options: CallOptions): Reach | undefined;
+}
+
 /**
  * The record of one call of a program. It is made when the call begins, and every later step takes its facts from
- * here. A call sends one request, or several in a row that share its deadline. `RequestSender` makes the records.
+ * here. A call sends one request, or several in a row that share its deadline.
  */
 export class CallRecord<Options extends CallLimits = CallLimits> {
   /** They are checked, and the caller cannot change them. */
@@ -31,7 +40,7 @@ export class CallRecord<Options extends CallLimits = CallLimits> {
   readonly progress: CallProgress;
   readonly #clock: Clock;
 
-  constructor(clock: Clock, defaultMs: number, options: Options, route: Route) {
+  constructor({ clock, timeoutMs: defaultMs }: CallSource, options: Options, route: Route) {
     this.#clock = clock;
     this.options = options;
     this.route = route;
@@ -66,18 +75,13 @@ export class KeyCallRecord<Options extends CallOptions = CallOptions> extends Ca
   readonly name: string;
   readonly fields: KeyFields;
 
-  /** Throws a `CoterieError` if it is no key. */
-  constructor(
-    clock: Clock,
-    defaultMs: number,
-    options: Options,
-    bucket: string,
-    key: FullKey,
-    reach: Reach | undefined,
-  ) {
+  /** Throws a `CoterieError` if the key or an option is wrong. */
+  constructor(source: CallSource, bucket: string, key: FullKey, options: Options) {
+    checkCallOptions(options);
+    const reach = source.reachOf(bucket, options);
     const fields = keyFieldsOf(bucket, key, options);
     const token = keyToken(bucket, fields.key, fields.groupedKey?.group);
-    super(clock, defaultMs, options, { bucket, token, reach, only: undefined });
+    super(source, options, { bucket, token, reach, only: undefined });
     this.bucket = bucket;
     this.key = key;
     this.id = idOfKey(key);
@@ -92,7 +96,7 @@ export type Kind = keyof Messages & keyof Answers;
 export type Message<K extends Kind> = Messages[K];
 export type Answer<K extends Kind> = Answers[K];
 
-/** What a call asks of the cluster. It may be sent several times. */
+/** What a call asks of the cluster. It only describes that: `RequestDriver` has the state of its attempts. */
 export interface Request {
   readonly call: CallRecord;
   readonly kind: Kind;

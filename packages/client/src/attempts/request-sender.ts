@@ -3,7 +3,7 @@ import { TRAFFIC, TransientMap } from "@coterie/core";
 import { CoterieError, stacklessError } from "../coterie-error.ts";
 import type { CallLine } from "../links/call-line.ts";
 import type { ClusterView } from "../links/cluster-view.ts";
-import type { Route } from "../links/topology.ts";
+import type { Reach, Route } from "../links/topology.ts";
 import { CONGESTED_WAIT_MS } from "../links/verdict.ts";
 import { onAbort } from "../on-abort.ts";
 import type { CallOptions, WriteOptions } from "../options/call-options.ts";
@@ -58,6 +58,7 @@ const BURST_CALLS = 8;
  * when one may be sent again, and `Targets` chooses its nodes.
  */
 export class RequestSender {
+  readonly clock: Clock;
   readonly timers: Timers;
   readonly random: Random;
   /** The default time limit of a call. */
@@ -82,6 +83,7 @@ export class RequestSender {
 
   constructor(options: RequestSenderOptions) {
     this.#options = options;
+    this.clock = options.clock;
     this.timers = options.timers;
     this.random = options.random;
     this.timeoutMs = options.timeoutMs;
@@ -122,12 +124,16 @@ export class RequestSender {
     return this.#options.view.generationOf(bucket).generation;
   }
 
+  reachOf(bucket: string, options: CallOptions): Reach | undefined {
+    return this.#options.view.topology.reachOf(bucket, options);
+  }
+
   /** For a call that is made of others. Returns a function that gives their options, with the time that is left. */
   timeLeft<Options extends CallLimits>(options: Options): () => Options & { timeoutMs: number } {
     const { timeoutMs = this.timeoutMs } = options;
     // A wrong limit is passed on to whoever refuses it.
     if (!Number.isFinite(timeoutMs) || timeoutMs <= 0) return () => ({ ...options, timeoutMs });
-    const whole = new CallRecord(this.#options.clock, timeoutMs, options, {});
+    const whole = new CallRecord(this, options, {});
     return () => whole.left();
   }
 
@@ -137,21 +143,13 @@ export class RequestSender {
     key: FullKey,
     options: Options,
   ): KeyCallRecord<Options> {
-    checkCallOptions(options);
-    const { clock, timeoutMs, view } = this.#options;
-    const reach = view.topology.reachOf(bucket, options);
-    return new KeyCallRecord(clock, timeoutMs, options, bucket, key, reach);
+    return new KeyCallRecord(this, bucket, key, options);
   }
 
   /** Begins a call that has no key. It has no priority, also if it is a part of another one. */
   beginAt(route: Route, { signal, timeoutMs }: CallLimits): CallRecord {
     checkCallOptions({ signal, timeoutMs });
-    return new CallRecord(
-      this.#options.clock,
-      this.#options.timeoutMs,
-      { signal, timeoutMs },
-      route,
-    );
+    return new CallRecord(this, { signal, timeoutMs }, route);
   }
 
   /**

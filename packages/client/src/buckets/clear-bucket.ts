@@ -1,23 +1,18 @@
 import { BucketMode } from "@coterie/wire";
-import type { KeyCallRecord } from "../attempts/call.ts";
 import type { Operation } from "../attempts/operation.ts";
 import { CoterieError } from "../coterie-error.ts";
 import { CONCURRENCY, mapConcurrently } from "../map-concurrently.ts";
-import type { WriteOptions } from "../options/call-options.ts";
+import { Write } from "../messages/write.ts";
 import { refuse } from "../options/option-checks.ts";
 import type { ScanParts } from "../ranges/group-range.ts";
 import type { ClearOptions } from "../ranges/key-range.ts";
 import { liveEntries } from "../ranges/live-keys.ts";
 import { ownKey } from "../values/key.ts";
 import type { RawRead } from "../values/raw-value.ts";
-import { deleteTypedKey } from "./delete-typed-key.ts";
+import { typedDeletes } from "../writes/write-steps.ts";
 
 /** Deletes what `clear` has read. Returns false if it has left the key as it is. */
-export type Remove = (
-  operation: Operation,
-  call: KeyCallRecord<WriteOptions>,
-  read: RawRead,
-) => Promise<unknown>;
+export type Remove = (write: Write, read: RawRead) => Promise<unknown>;
 
 /** A variable that is empty or unset by mistake must not select all keys. */
 export function checkBoundsOfClear(options: ClearOptions): void {
@@ -45,6 +40,7 @@ export async function clearBucket(
   const { bucket } = parts;
   const hasDataTypes = (): boolean =>
     parts.view.topology.buckets.get(bucket)?.mode === BucketMode.TYPES;
+  const deleteTyped = typedDeletes(parts);
   const queue = parts.newQueue(options);
   // Deletes go on beside the one that fails. So each counts when it ends.
   let deleted = 0;
@@ -56,10 +52,8 @@ export async function clearBucket(
       const key = ownKey(keyBytes, groupBytes);
       const each = { level, strict, regions, w, signal, timeoutMs };
       const work = async (operation: Operation): Promise<unknown> => {
-        const call = parts.kvClient.sender.begin(bucket, key, each);
-        return hasDataTypes()
-          ? deleteTypedKey(operation, parts.kvClient, call)
-          : remove(operation, call, read);
+        const write = new Write(parts.kvClient.sender, bucket, key, each, read).partOf(operation);
+        return hasDataTypes() ? deleteTyped(write) : remove(write, read);
       };
       // The answer may wait behind large values that are read. Then the delete is repeated as the same operation.
       let doubt: CoterieError | undefined;

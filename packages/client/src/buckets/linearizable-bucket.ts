@@ -7,6 +7,7 @@ import {
   type RawVersionedRead,
   type VersionedWrite,
 } from "../messages/linearizable-kv-client.ts";
+import { Write } from "../messages/write.ts";
 import type { BucketDefinition, BucketOptions } from "../options/bucket-options.ts";
 import type {
   CallDefaults,
@@ -29,6 +30,7 @@ import { andThen, shown } from "../values/shown.ts";
 import type { ValueCodec } from "../values/value-codec.ts";
 import type { KeyQueues } from "../writes/key-queues.ts";
 import { expiryAfter, type UpdateOptions } from "../writes/updates.ts";
+import type { Next } from "../writes/write-steps.ts";
 import { ReadableBucket, type Scope } from "./readable-bucket.ts";
 import { refuseTouch } from "./refuse-touch.ts";
 
@@ -67,6 +69,7 @@ export interface LinearizableKeysOptions
 export interface LinearizableBucketParts<T> extends Scope {
   readonly linearizableKvClient: LinearizableKvClient;
   readonly codec: ValueCodec<T>;
+  readonly writes: Next<VersionedWrite>;
   readonly commits: Commits;
   readonly transactor: Transactor;
   /** Of the updates of each key. */
@@ -99,8 +102,7 @@ export class LinearizableBucket<T, Queries = any> extends ReadableBucket<
       read: (call, sender) => this.#read(call, sender),
       show: (read) => this.#decoded(read),
       codec: parts.codec,
-      remove: (operation, call, { version }) =>
-        parts.linearizableKvClient.deleteVersion(operation, call, version),
+      remove: (write, { version }) => parts.linearizableKvClient.deleteVersion(write, version),
     });
     this.#parts = parts;
     makeJoinable(this, parts);
@@ -202,12 +204,9 @@ export class LinearizableBucket<T, Queries = any> extends ReadableBucket<
     content: { readonly value: T } | undefined,
     options: LinearizablePutOptions,
   ): Promise<VersionedWrite> {
-    const { bucket, group, linearizableKvClient: keys, codec, operations, ready } = this.#parts;
-    const call = keys.beginWrite(bucket, keyInGroup(key, group), options);
-    const encoded = content && codec.encodePut(content.value, call.key, call);
-    return operations.run(call, options, (operation) =>
-      andThen(encoded, (raw) => ready(call, () => keys.write(operation, call, raw))),
-    );
+    const { bucket, group, linearizableKvClient: keys, codec, writes } = this.#parts;
+    const write = keys.beginWrite(bucket, keyInGroup(key, group), options);
+    return writes(write.withValue(content && codec.encodePut(content.value, write.key, write)));
   }
 
   /**
@@ -253,9 +252,15 @@ export class LinearizableBucket<T, Queries = any> extends ReadableBucket<
         const { value, terms } = operation.recall("update") ?? (await decide(operation));
         // The function of the caller may write other keys. So only a mismatch of this write begins the update again.
         try {
-          const call = keys.sender.begin(bucket, ownKey, Object.assign(left(), terms));
-          checkConditions(call.options);
-          return await keys.write(operation, call, value);
+          const write = new Write(
+            keys.sender,
+            bucket,
+            ownKey,
+            Object.assign(left(), terms),
+            "unseen",
+          );
+          checkConditions(write.options);
+          return await keys.send(write.partOf(operation).withValue(value));
         } catch (error) {
           if (!(error instanceof CoterieError && error.code === "VERSION_MISMATCH")) throw error;
           if (!(await keys.giveWay(outruns, left))) throw outrun(ownKey, error);

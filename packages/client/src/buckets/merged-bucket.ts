@@ -1,5 +1,3 @@
-import type { KeyCallRecord } from "../attempts/call.ts";
-import { bytesOfRead } from "../attempts/call-queue.ts";
 import type { Operation } from "../attempts/operation.ts";
 import { rejecting } from "../coterie-error.ts";
 import { nameOfKey } from "../messages/key-messages.ts";
@@ -14,14 +12,19 @@ import {
   putMany,
 } from "../ranges/many.ts";
 import type { Basis, Read, SettledRead, ValueRead, Written } from "../result.ts";
-import { type FullKey, idOfKey, type Key } from "../values/key.ts";
+import { type FullKey, groupBytes, idOfKey, type Key, keyOfEntry } from "../values/key.ts";
 import { andThen } from "../values/shown.ts";
 import type { KeyQueues } from "../writes/key-queues.ts";
-import { lastingBasis } from "../writes/last-seen.ts";
-import { limitsOfChange, type UpdateOptions } from "../writes/updates.ts";
+import { readKey } from "../writes/own-reads.ts";
+import {
+  limitsOfChange,
+  type UpdateOptions,
+  type UpdateParts,
+  updateKey,
+} from "../writes/updates.ts";
 import type { WriteOrder } from "../writes/write-order.ts";
-import type { BucketWithCodec } from "./bucket-with-codec.ts";
-import { ReadableBucket } from "./readable-bucket.ts";
+import { beginWrite } from "../writes/write-steps.ts";
+import { ReadableBucket, type Scope } from "./readable-bucket.ts";
 
 /** One live key of a bucket with a merge. */
 export interface SettledEntry<T> extends ValueRead<T>, LiveKey {}
@@ -49,8 +52,7 @@ export interface SettledDeleteOptions extends WriteOptions {
   readonly basis?: Basis | undefined;
 }
 
-/** What a bucket shares with its groups. */
-interface MergedParts<T> {
+interface MergedParts<T> extends Scope, UpdateParts<T> {
   readonly merge: Merge<T>;
   /** Only for `lww`. */
   readonly order: WriteOrder | undefined;
@@ -70,22 +72,18 @@ export class MergedBucket<T, Queries = any> extends ReadableBucket<
   never,
   Queries
 > {
-  readonly #calls: BucketWithCodec<T>;
   readonly #parts: MergedParts<T>;
-  /** The size of the values that a write has last read to replace them. */
-  #lastBasisBytes = 0;
 
   /** Use `Store.bucket`. */
-  constructor(calls: BucketWithCodec<T>, parts: MergedParts<T>) {
+  constructor(parts: MergedParts<T>) {
     const merge = (read: Read<T>): SettledRead<T> => this.#mergeSiblings(read);
-    super(calls.scope, {
-      read: (call, sender) => calls.read(call, sender),
-      show: (read) => andThen(calls.codec.decodeRead(read), merge),
-      remove: (operation, call, read) => calls.put(operation, call, undefined, read),
-      codec: calls.codec,
+    super(parts, {
+      read: (call, sender) => readKey(parts, call, sender),
+      show: (read) => andThen(parts.codec.decodeRead(read), merge),
+      remove: parts.writes.send,
+      codec: parts.codec,
       mergesSiblings: parts.merge !== "lww",
     });
-    this.#calls = calls;
     this.#parts = parts;
   }
 
@@ -94,48 +92,40 @@ export class MergedBucket<T, Queries = any> extends ReadableBucket<
    * range of them. A group need not be created, and this call sends nothing.
    */
   group(name: Key): MergedBucket<T> {
-    return new MergedBucket(this.#calls.inGroup(name), this.#parts);
+    return new MergedBucket({ ...this.#parts, group: groupBytes(name, this.#parts.group) });
   }
 
   /** Replaces the value of the key. A concurrent write survives, and is merged with this one. */
   put(key: Key, value: T, options: SettledPutOptions = {}, ...surplus: []): Promise<Written> {
     return rejecting(() => {
-      const taken = this.#calls.gate.take("put", options, surplus);
-      return this.#replace(this.#calls.ownKey(key), { value }, taken, this.#parts.order);
+      const taken = this.#parts.gate.take("put", options, surplus);
+      return this.#replace(this.#keyOf(key), { value }, taken);
     });
   }
 
   /** Deletes the key. A concurrent write survives. */
   delete(key: Key, options: SettledDeleteOptions = {}, ...surplus: []): Promise<Written> {
     return rejecting(() => {
-      const taken = this.#calls.gate.take("delete", options, surplus);
-      return this.#replace(this.#calls.ownKey(key), undefined, taken, this.#parts.order);
+      const taken = this.#parts.gate.take("delete", options, surplus);
+      return this.#replace(this.#keyOf(key), undefined, taken);
     });
   }
 
-  /** A put, or without `content` a delete. An entry of a list has its place already, and passes no `order`. */
+  /** A put, or without `content` a delete. */
   #replace(
     key: FullKey,
     content: { readonly value: T } | undefined,
     options: SettledPutOptions,
-    order?: WriteOrder,
+    isOfList = false,
   ): Promise<Written> {
-    const calls = this.#calls;
-    const call = calls.beginWrite(key, options);
-    const encoded = content && calls.codec.encodePut(content.value, key, call);
-    const work = (operation: Operation): Promise<Written> => {
-      const write = (): Promise<Written> =>
-        andThen(encoded, (raw) =>
-          andThen(this.#basisOf(operation, call), (basis) =>
-            calls.put(operation, call, raw, basis),
-          ),
-        );
-      if (order === undefined) return write();
-      if (!order.isTaken(call.name)) return order.take(call.name, write, options);
-      // A bad value is refused, also if a later write takes its place.
-      return Promise.all([order.replace(call, write), encoded]).then(([written]) => written);
-    };
-    return calls.write(key, options, work, this.#parts.order !== undefined);
+    const { codec, writes } = this.#parts;
+    const write = beginWrite(this.#parts, key, options, "unseen");
+    write.hasPlace = isOfList;
+    return writes.write(write.withValue(content && codec.encodePut(content.value, key, write)));
+  }
+
+  #keyOf(key: Key, group?: Key): FullKey {
+    return keyOfEntry(key, group, this.#parts.group);
   }
 
   /**
@@ -147,8 +137,8 @@ export class MergedBucket<T, Queries = any> extends ReadableBucket<
    * if (!(await sessions.touch(id, { ttlMs: 30 * 60_000 }))) askToSignIn();
    */
   async touch(key: Key, options: TouchOptions = {}): Promise<boolean> {
-    const { gate, kvClient, ready } = this.#calls.scope;
-    const call = this.#calls.beginWrite(this.#calls.ownKey(key), gate.take("touch", options));
+    const { gate, kvClient, ready } = this.#parts;
+    const call = beginWrite(this.#parts, this.#keyOf(key), gate.take("touch", options), "unseen");
     const touch = () => ready(call, () => kvClient.touch(call));
     return this.#parts.order?.take(call.name, touch, call.left()) ?? touch();
   }
@@ -164,27 +154,25 @@ export class MergedBucket<T, Queries = any> extends ReadableBucket<
     change: (value: T | undefined) => T | undefined | Promise<T | undefined>,
     options: UpdateOptions = {},
   ): Promise<Written> {
-    const calls = this.#calls;
-    const { order, queues } = this.#parts;
-    const taken = calls.gate.take("update", options);
-    const ownKey = calls.ownKey(key);
-    const { bucket } = calls.scope;
+    const { bucket, gate, codec, kvClient, operations, order, queues } = this.#parts;
+    const taken = gate.take("update", options);
+    const ownKey = this.#keyOf(key);
     const name = nameOfKey(bucket, ownKey);
-    const limits = limitsOfChange(options, calls.scope.kvClient.sender.timeLeft(taken)());
+    const limits = limitsOfChange(options, kvClient.sender.timeLeft(taken)());
     const patience = { signal: taken.signal, timeoutMs: options.timeoutMs, isPatient: true };
     const changed = (found: Read<T>) => {
       const read = this.#mergeSiblings(found);
       const before = read.kind === "value" ? read.value : undefined;
-      const work = () => calls.codec.encodeChange(change(before), ownKey);
+      const work = () => codec.encodeChange(change(before), ownKey);
       return queues.run(name, work, limits);
     };
     const update = (operation: Operation): Promise<Written> => {
       const basisOf =
         order && ((read: Basis) => order.basisOf(operation, { bucket, id: idOfKey(ownKey) }, read));
-      const work = () => calls.update(operation, ownKey, taken, changed, basisOf);
+      const work = () => updateKey(this.#parts, operation, ownKey, taken, changed, basisOf);
       return order?.update(name, work, patience) ?? queues.take(name, work, patience);
     };
-    return calls.write(ownKey, taken, update, order !== undefined);
+    return operations.run({ bucket, key: ownKey, isOrdered: order !== undefined }, taken, update);
   }
 
   /**
@@ -195,24 +183,24 @@ export class MergedBucket<T, Queries = any> extends ReadableBucket<
     entries: Iterable<SettledPutEntry<T>> | AsyncIterable<SettledPutEntry<T>>,
     options: ManyOptions & Pick<WriteOptions, "bookmark"> = {},
   ): Promise<Written[]> {
-    const { concurrency, bookmark } = this.#calls.gate.take("putMany", options);
+    const { concurrency, bookmark } = this.#parts.gate.take("putMany", options);
     const write = (
       entry: SettledPutEntry<T> & Pick<Partial<ValueRead<T>>, "context" | "siblingsExpireAtMs">,
     ): Promise<Written> => {
       const { key, group, value, siblingsExpireAtMs: _, ...each } = entry;
       // The context of an entry that was read belongs to its source. Any other one may be meant as a basis.
       if ("kind" in entry) delete each.context;
-      const taken = this.#calls.gate.take("put", { ...each, bookmark: each.bookmark ?? bookmark });
-      return this.#replace(this.#calls.ownKey(key, group), { value }, taken);
+      const taken = this.#parts.gate.take("put", { ...each, bookmark: each.bookmark ?? bookmark });
+      return this.#replace(this.#keyOf(key, group), { value }, taken, true);
     };
     return putMany<SettledPutEntry<T>>(
       entries,
       { concurrency },
       {
-        ...this.#pacing(this.#calls.gate.take("put", {})),
+        ...this.#pacing(this.#parts.gate.take("put", {})),
         write,
         announce: (entry, begin) =>
-          this.#announce(this.#calls.ownKey(entry.key, entry.group), entry, begin),
+          this.#announce(this.#keyOf(entry.key, entry.group), entry, begin),
       },
     );
   }
@@ -222,24 +210,24 @@ export class MergedBucket<T, Queries = any> extends ReadableBucket<
     keys: Iterable<Key> | AsyncIterable<Key>,
     options: DeleteManyOptions = {},
   ): Promise<Written[]> {
-    const { concurrency, ...each } = this.#calls.gate.take("deleteMany", options);
+    const { concurrency, ...each } = this.#parts.gate.take("deleteMany", options);
     const { signal } = each;
     return deleteMany(
       keys,
       { concurrency, signal },
       {
         ...this.#pacing(each),
-        write: ({ key }) => this.#replace(this.#calls.ownKey(key), undefined, each),
+        write: ({ key }) => this.#replace(this.#keyOf(key), undefined, each, true),
         announce: ({ key }, begin) =>
-          this.#announce(this.#calls.ownKey(key), { signal, timeoutMs: options.timeoutMs }, begin),
+          this.#announce(this.#keyOf(key), { signal, timeoutMs: options.timeoutMs }, begin),
       },
     );
   }
 
   /** With a merge function, a write reads its key first. */
   #pacing(limits: WriteOptions): Pacing {
-    const { kvClient, newQueue } = this.#calls.scope;
-    const receivedBytes = this.#parts.order ? undefined : () => this.#lastBasisBytes;
+    const { kvClient, newQueue, ownWrites } = this.#parts;
+    const receivedBytes = ownWrites && (() => ownWrites.replacedBytes);
     return { waits: kvClient.sender, queue: newQueue(limits), receivedBytes };
   }
 
@@ -249,18 +237,20 @@ export class MergedBucket<T, Queries = any> extends ReadableBucket<
     { signal, timeoutMs, operationId, firstAttempt }: WriteOptions,
     begin: () => Promise<Written>,
   ): () => Promise<Written> {
-    const { order } = this.#parts;
+    const { bucket, operations, order } = this.#parts;
     if (order === undefined) return begin;
     let hasBegun = false;
     const whenFirst = (): Promise<Written> => {
       hasBegun = true;
       return begin();
     };
-    const name = nameOfKey(this.#calls.scope.bucket, key);
+    const name = nameOfKey(bucket, key);
     const outcome = order.announce(name, whenFirst, { signal, timeoutMs, isPatient: true });
     // If the entry repeats a write and gives up its wait, its error must tell what is known of that write.
     const fail = (error: unknown): Promise<never> =>
-      this.#calls.write(key, { operationId, firstAttempt }, () => Promise.reject(error), true);
+      operations.run({ bucket, key, isOrdered: true }, { operationId, firstAttempt }, () =>
+        Promise.reject(error),
+      );
     return () => outcome().catch((error) => (hasBegun ? Promise.reject(error) : fail(error)));
   }
 
@@ -270,19 +260,5 @@ export class MergedBucket<T, Queries = any> extends ReadableBucket<
     // For an `lww` key, the nodes keep only one version.
     const merge = this.#parts.merge === "lww" ? (a: T) => a : this.#parts.merge;
     return { value: siblings.reduce((a, b) => merge(a, b)), ...rest, kind: "value" };
-  }
-
-  /** What a write replaces. In `lww` that takes no read, because the stamp decides. */
-  #basisOf(operation: Operation, call: KeyCallRecord<SettledPutOptions>): Basis | Promise<Basis> {
-    const { basis } = call.options;
-    const order = basis !== undefined && operation.isIdFromCaller ? undefined : this.#parts.order;
-    const known =
-      operation.recall("basis") ?? order?.basisOf(operation, call, basis ?? "unseen") ?? basis;
-    if (known !== undefined) return operation.choose("basis", known);
-    // The values are not decoded, so a bad one can be replaced.
-    return this.#calls.readToReplace(operation, call).then(({ read, isDone }) => {
-      this.#lastBasisBytes = bytesOfRead(read);
-      return operation.choose("basis", isDone ? "unseen" : lastingBasis(read));
-    });
   }
 }

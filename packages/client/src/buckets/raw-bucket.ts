@@ -1,10 +1,9 @@
 import { BucketMode } from "@coterie/wire";
-import type { KeyCallRecord } from "../attempts/call.ts";
-import type { Operation } from "../attempts/operation.ts";
 import { CoterieError } from "../coterie-error.ts";
 import { modeName } from "../definitions/bucket-guard.ts";
 import { contextOf } from "../messages/key-messages.ts";
 import type { LinearizableKvClient } from "../messages/linearizable-kv-client.ts";
+import { Write } from "../messages/write.ts";
 import type { BucketModeName } from "../options/bucket-options.ts";
 import type { PutOptions, TouchOptions, WriteOptions } from "../options/call-options.ts";
 import { checkConditions } from "../options/option-checks.ts";
@@ -19,7 +18,7 @@ import { printedBriefly } from "../values/printed.ts";
 import type { RawRead, RawValue } from "../values/raw-value.ts";
 import { snapshot } from "../values/snapshot.ts";
 import type { WriteOrder } from "../writes/write-order.ts";
-import { deleteTypedKey } from "./delete-typed-key.ts";
+import { type Step, typedDeletes, type ValueWrites } from "../writes/write-steps.ts";
 import { ReadableBucket, type Scope } from "./readable-bucket.ts";
 
 /** One live key of a bucket, with values as bytes. */
@@ -48,6 +47,8 @@ export interface ReadNumbers {
 export interface RawBucketParts extends Scope {
   /** Undefined unless the bucket is `lww`, as far as this client knows. */
   readonly order: () => WriteOrder | undefined;
+  /** For a write with that order, and for one without. */
+  readonly writes: { readonly ordered: ValueWrites; readonly plain: ValueWrites };
   readonly linearizableKvClient: LinearizableKvClient;
   readonly commits: Commits;
 }
@@ -75,10 +76,10 @@ export class RawBucket extends ReadableBucket<RawRead, RawEntry> {
           return linearizableKvClient.get(call, sender);
         }),
       show: (read) => read,
-      remove: (operation, call, read) =>
+      remove: (write, read) =>
         this.isLinearizable
-          ? linearizableKvClient.deleteVersion(operation, call, read.version)
-          : kvClient.put(operation, call, undefined, read),
+          ? linearizableKvClient.deleteVersion(write, read.version)
+          : parts.writes.plain.send(write),
     });
     this.#parts = parts;
     makeJoinable(this, { ...parts, codec: AS_STORED });
@@ -140,7 +141,7 @@ export class RawBucket extends ReadableBucket<RawRead, RawEntry> {
     this.#parts.gate.checkBasis("put", basis, taken);
     const ownValue = { bytes: snapshot(value.bytes), encoding: value.encoding };
     const ownBasis = basis === "unseen" ? basis : { context: snapshot(basis?.context) };
-    return this.#inOrder(this.#ownKey(key), ownValue, ownBasis, taken);
+    return this.#write(this.#ownKey(key), ownValue, ownBasis, taken);
   }
 
   /**
@@ -151,7 +152,7 @@ export class RawBucket extends ReadableBucket<RawRead, RawEntry> {
     const taken = this.#parts.gate.take("delete", options);
     this.#parts.gate.checkBasis("delete", seen, taken);
     const ownSeen = typeof seen === "object" ? { context: snapshot(seen?.context) } : seen;
-    return this.#inOrder(this.#ownKey(key), undefined, ownSeen, taken);
+    return this.#write(this.#ownKey(key), undefined, ownSeen, taken);
   }
 
   /** Lets a value of an `lww` bucket expire later, and returns whether the key has one. See `MergedBucket.touch`. */
@@ -163,79 +164,51 @@ export class RawBucket extends ReadableBucket<RawRead, RawEntry> {
   }
 
   /** A put, or without `value` a delete. */
-  #inOrder(
+  #write(
     key: FullKey,
     value: RawValue | undefined,
     given: Basis,
     options: PutOptions & RawConditions,
   ): Promise<Written> {
-    const { bucket, kvClient, operations, ready } = this.#parts;
-    const call = kvClient.sender.begin(bucket, key, options);
+    const { bucket, kvClient, writes } = this.#parts;
+    const write = new Write(kvClient.sender, bucket, key, options, given).withValue(value);
     const order = this.#parts.order();
-    const subject = { bucket, key, isOrdered: order !== undefined };
-    return operations.run(subject, options, (operation) => {
-      if (order === undefined) return ready(call, () => this.#send(operation, call, value, given));
-      // The first attempt may have been made in another process, with no more than the given basis.
-      const basis = (): Basis =>
-        operation.recall("basis") ??
-        operation.choose(
-          "basis",
-          operation.isIdFromCaller ? given : order.basisOf(operation, call, given),
-        );
-      const remember = ({ context }: Written): void =>
-        order.lastSeen.keepWritten(call, context, () => kvClient.get(bucket, key, {}));
-      const write = () => ready(call, () => this.#send(operation, call, value, basis(), remember));
-      if (!order.isTaken(call.name)) return order.take(call.name, write, options);
-      kvClient.sender.throwIfRefused(bucket, options);
-      const isBlind =
-        contextOf(given).length === 0 && (options.ifVersion ?? options.fence) === undefined;
-      return isBlind ? order.replace(call, write) : order.take(call.name, write, call.left());
-    });
+    if (order?.isTaken(write.name)) kvClient.sender.throwIfRefused(bucket, options);
+    return (order ? writes.ordered : writes.plain).write(write);
   }
+}
 
-  #send(
-    operation: Operation,
-    call: KeyCallRecord<PutOptions & RawConditions>,
-    value: RawValue | undefined,
-    basis: Basis,
-    onWritten?: (written: Written) => void,
-  ): Promise<Written> {
-    const { kvClient } = this.#parts;
-    const { ifVersion, fence } = call.options;
-    if (this.isLinearizable || ifVersion !== undefined || fence !== undefined)
-      return this.#write(operation, call, value, basis);
-    return value === undefined && this.hasDataTypes && contextOf(basis).length === 0
-      ? deleteTypedKey(operation, kvClient, call)
-      : kvClient.put(operation, call, value, basis, onWritten);
-  }
-
-  async #write(
-    operation: Operation,
-    call: KeyCallRecord<PutOptions & RawConditions>,
-    value: RawValue | undefined,
-    basis: Basis,
-  ): Promise<Written> {
-    if (!this.isLinearizable) await this.#requireLinearizable(call);
-    if (basis !== "unseen" && basis?.context?.length > 0) {
-      throw new CoterieError(
-        "INVALID",
-        `bucket "${this.name}" is linearizable: a write there names the version that it replaces, not a context`,
-      );
-    }
-    checkConditions(call.options);
-    const written = await this.#parts.linearizableKvClient.write(operation, call, value);
-    return printedBriefly({ ...written, context: new Uint8Array(0) });
-  }
-
+/** The step of a raw write that looks at the mode which its bucket turns out to have. */
+export function byMode(scope: Scope, keys: LinearizableKvClient): Step {
+  const { bucket, view } = scope;
+  const hasMode = (mode: BucketMode): boolean => view.topology.buckets.get(bucket)?.mode === mode;
+  const deleteTyped = typedDeletes(scope);
   /** Asks the nodes before it refuses, because the bucket may be newer than what this client knows. */
-  async #requireLinearizable(limits: CallLimits): Promise<void> {
-    const { view, kvClient } = this.#parts;
-    const late = `no node has said in time whether bucket "${this.name}" is linearizable: nothing was done`;
-    await waitInTime(view.refreshAnew(), limits, kvClient.sender, late);
-    if (this.isLinearizable) return;
+  const requireLinearizable = async (limits: CallLimits): Promise<void> => {
+    const late = `no node has said in time whether bucket "${bucket}" is linearizable: nothing was done`;
+    await waitInTime(view.refreshAnew(), limits, keys.sender, late);
+    if (hasMode(BucketMode.LINEARIZABLE)) return;
     throw new CoterieError(
       "INVALID",
-      `a version or a fence as the condition of a write needs a linearizable bucket, and "${this.name}" is none: "coterie bucket create NAME --mode linearizable" makes one`,
+      `a version or a fence as the condition of a write needs a linearizable bucket, and "${bucket}" is none: "coterie bucket create NAME --mode linearizable" makes one`,
     );
-  }
+  };
+  const writeLinearizable = async (write: Write): Promise<Written> => {
+    if (!hasMode(BucketMode.LINEARIZABLE)) await requireLinearizable(write);
+    if (write.basis !== "unseen" && write.basis?.context?.length > 0) {
+      throw new CoterieError(
+        "INVALID",
+        `bucket "${bucket}" is linearizable: a write there names the version that it replaces, not a context`,
+      );
+    }
+    checkConditions(write.options);
+    return printedBriefly({ ...(await keys.send(write)), context: new Uint8Array(0) });
+  };
+  return (write, next) => {
+    const { ifVersion, fence } = write.options;
+    if (hasMode(BucketMode.LINEARIZABLE) || ifVersion !== undefined || fence !== undefined)
+      return writeLinearizable(write);
+    const isTypedDelete = write.value === undefined && hasMode(BucketMode.TYPES);
+    return isTypedDelete && contextOf(write.basis).length === 0 ? deleteTyped(write) : next(write);
+  };
 }

@@ -5,13 +5,18 @@ import type { LiveKey } from "../ranges/live-keys.ts";
 import { type DeleteManyOptions, type ManyOptions, putMany } from "../ranges/many.ts";
 import type { Basis, Read, Seen, SiblingsRead, ValueRead, Written } from "../result.ts";
 import { waitInTime } from "../time/call-time.ts";
-import type { FullKey, Key } from "../values/key.ts";
-import { andThen } from "../values/shown.ts";
+import { type FullKey, groupBytes, type Key, keyOfEntry, ownKey } from "../values/key.ts";
 import { lastingBasis } from "../writes/last-seen.ts";
+import { readKey } from "../writes/own-reads.ts";
 import { FUNCTION_TOO_SLOW } from "../writes/running-functions.ts";
-import { limitsOfChange, type UpdateOptions } from "../writes/updates.ts";
-import type { BucketWithCodec } from "./bucket-with-codec.ts";
-import { ReadableBucket } from "./readable-bucket.ts";
+import {
+  limitsOfChange,
+  type UpdateOptions,
+  type UpdateParts,
+  updateKey,
+} from "../writes/updates.ts";
+import { beginWrite } from "../writes/write-steps.ts";
+import { ReadableBucket, type Scope } from "./readable-bucket.ts";
 import { refuseTouch } from "./refuse-touch.ts";
 
 /** One live key of a bucket without a merge. */
@@ -40,7 +45,7 @@ export class SiblingBucket<T, Queries = any> extends ReadableBucket<
   never,
   Queries
 > {
-  readonly #calls: BucketWithCodec<T>;
+  readonly #parts: Scope & UpdateParts<T>;
 
   static {
     refuseTouch(
@@ -50,14 +55,14 @@ export class SiblingBucket<T, Queries = any> extends ReadableBucket<
   }
 
   /** Use `Store.bucket`. */
-  constructor(calls: BucketWithCodec<T>) {
-    super(calls.scope, {
-      read: (call, sender) => calls.read(call, sender),
-      show: (read) => calls.codec.decodeRead(read),
-      remove: (operation, call, read) => calls.put(operation, call, undefined, read),
-      codec: calls.codec,
+  constructor(parts: Scope & UpdateParts<T>) {
+    super(parts, {
+      read: (call, sender) => readKey(parts, call, sender),
+      show: (read) => parts.codec.decodeRead(read),
+      remove: parts.writes.send,
+      codec: parts.codec,
     });
-    this.#calls = calls;
+    this.#parts = parts;
   }
 
   /**
@@ -65,39 +70,30 @@ export class SiblingBucket<T, Queries = any> extends ReadableBucket<
    * range of them. A group need not be created, and this call sends nothing.
    */
   group(name: Key): SiblingBucket<T> {
-    return new SiblingBucket(this.#calls.inGroup(name));
+    return new SiblingBucket({ ...this.#parts, group: groupBytes(name, this.#parts.group) });
   }
 
   /** Replaces exactly what `basis` has seen. */
   put(key: Key, value: T, basis: Basis, options: PutOptions = {}): Promise<Written> {
-    return rejecting(() => this.#put(this.#calls.ownKey(key), value, basis, options));
+    return rejecting(() => this.#put(ownKey(key, this.#parts.group), value, basis, options));
   }
 
   #put(key: FullKey, value: T, basis: Basis, options: PutOptions): Promise<Written> {
-    const calls = this.#calls;
-    const taken = calls.gate.take("put", options);
-    calls.gate.checkBasis("put", basis, taken);
-    const ownBasis = lastingBasis(basis);
-    const call = calls.beginWrite(key, taken);
-    const encoded = calls.codec.encodePut(value, key, call);
-    return calls.write(key, taken, (operation) =>
-      andThen(encoded, (raw) => calls.put(operation, call, raw, ownBasis)),
-    );
+    const { gate, codec, writes } = this.#parts;
+    const taken = gate.take("put", options);
+    gate.checkBasis("put", basis, taken);
+    const write = beginWrite(this.#parts, key, taken, lastingBasis(basis));
+    return writes.write(write.withValue(codec.encodePut(value, key, write)));
   }
 
   /** Deletes what `seen` has seen. Other writes stay. */
   delete(key: Key, seen: Seen, options: WriteOptions = {}): Promise<Written> {
     return rejecting(() => {
-      const taken = this.#calls.gate.take("delete", options);
-      this.#calls.gate.checkBasis("delete", seen, taken);
-      return this.#delete(this.#calls.ownKey(key), lastingBasis(seen), taken);
+      const { gate, group, writes } = this.#parts;
+      const taken = gate.take("delete", options);
+      gate.checkBasis("delete", seen, taken);
+      return writes.write(beginWrite(this.#parts, ownKey(key, group), taken, lastingBasis(seen)));
     });
-  }
-
-  #delete(key: FullKey, basis: Basis, options: WriteOptions): Promise<Written> {
-    const calls = this.#calls;
-    const call = calls.beginWrite(key, options);
-    return calls.write(key, options, (operation) => calls.put(operation, call, undefined, basis));
   }
 
   /**
@@ -110,16 +106,16 @@ export class SiblingBucket<T, Queries = any> extends ReadableBucket<
     change: (read: Read<T>) => T | undefined | Promise<T | undefined>,
     options: UpdateOptions = {},
   ): Promise<Written> {
-    const calls = this.#calls;
-    const taken = calls.gate.take("update", options);
-    const ownKey = this.#calls.ownKey(key);
-    const limits = limitsOfChange(options, calls.scope.kvClient.sender.timeLeft(taken)());
+    const { bucket, gate, group, codec, kvClient, operations } = this.#parts;
+    const taken = gate.take("update", options);
+    const own = ownKey(key, group);
+    const limits = limitsOfChange(options, kvClient.sender.timeLeft(taken)());
     const changed = (read: Read<T>) => {
-      const value = calls.codec.encodeChange(change(read), ownKey);
-      return waitInTime(value, limits, calls.scope.kvClient.sender, FUNCTION_TOO_SLOW);
+      const value = codec.encodeChange(change(read), own);
+      return waitInTime(value, limits, kvClient.sender, FUNCTION_TOO_SLOW);
     };
-    return calls.write(ownKey, taken, (operation) =>
-      calls.update(operation, ownKey, taken, changed),
+    return operations.run({ bucket, key: own }, taken, (operation) =>
+      updateKey(this.#parts, operation, own, taken, changed),
     );
   }
 
@@ -131,7 +127,7 @@ export class SiblingBucket<T, Queries = any> extends ReadableBucket<
     entries: Iterable<PutEntry<T> | Copy<T>> | AsyncIterable<PutEntry<T> | Copy<T>>,
     options: ManyOptions & Pick<WriteOptions, "bookmark"> = {},
   ): Promise<Written[]> {
-    const { concurrency, bookmark } = this.#calls.gate.take("putMany", options);
+    const { concurrency, bookmark } = this.#parts.gate.take("putMany", options);
     const write = async (entry: PutEntry<T> | Copy<T>): Promise<Written> => {
       const {
         key,
@@ -142,9 +138,9 @@ export class SiblingBucket<T, Queries = any> extends ReadableBucket<
         ...rest
       } = entry as PutEntry<T> & Partial<SiblingsRead<T>>;
       const { siblings, siblingsExpireAtMs, ...each } = rest;
-      const ownKey = this.#calls.ownKey(key, group);
+      const own = keyOfEntry(key, group, this.#parts.group);
       const put = async (one: T, expiresAtMs = each.expiresAtMs): Promise<Written> =>
-        this.#put(ownKey, one, basis, {
+        this.#put(own, one, basis, {
           ...each,
           expiresAtMs,
           bookmark: each.bookmark ?? bookmark,
@@ -169,8 +165,8 @@ export class SiblingBucket<T, Queries = any> extends ReadableBucket<
         { cause: reason, inDoubt: true, retryable: false },
       );
     };
-    const { kvClient, newQueue } = this.#calls.scope;
-    const queue = newQueue(this.#calls.gate.take("put", {}));
+    const { kvClient, newQueue } = this.#parts;
+    const queue = newQueue(this.#parts.gate.take("put", {}));
     return putMany(entries, { concurrency }, { write, waits: kvClient.sender, queue });
   }
 
@@ -182,12 +178,14 @@ export class SiblingBucket<T, Queries = any> extends ReadableBucket<
     entries: Iterable<SeenKey> | AsyncIterable<SeenKey>,
     options: DeleteManyOptions = {},
   ): Promise<Written[]> {
-    const { concurrency, ...each } = this.#calls.gate.take("deleteMany", options);
+    const { concurrency, ...each } = this.#parts.gate.take("deleteMany", options);
     const write = (entry: SeenKey): Promise<Written> => {
       const { key, group, context } = entry;
-      this.#calls.gate.checkBasis("deleteMany", entry, {});
-      if (context !== undefined)
-        return this.#delete(this.#calls.ownKey(key, group), { context }, each);
+      this.#parts.gate.checkBasis("deleteMany", entry, {});
+      if (context !== undefined) {
+        const own = keyOfEntry(key, group, this.#parts.group);
+        return this.#parts.writes.write(beginWrite(this.#parts, own, each, { context }));
+      }
       throw new CoterieError(
         "INVALID",
         "a bucket with siblings deletes what was read: pass { key, context } for each key",
@@ -196,7 +194,7 @@ export class SiblingBucket<T, Queries = any> extends ReadableBucket<
     return putMany(
       entries,
       { concurrency, signal: each.signal },
-      { write, waits: this.#calls.scope.kvClient.sender, queue: this.#calls.scope.newQueue(each) },
+      { write, waits: this.#parts.kvClient.sender, queue: this.#parts.newQueue(each) },
     );
   }
 }

@@ -1,17 +1,25 @@
 import { create } from "@bufbuild/protobuf";
 import { encodeUtf8, jsonLosses, pathToText } from "@coterie/core";
 import { type Change, ChangeSchema } from "@coterie/wire";
-import type { BucketWithCodec } from "../buckets/bucket-with-codec.ts";
+import type { Scope } from "../buckets/readable-bucket.ts";
 import { CoterieError } from "../coterie-error.ts";
-import type { TypeUpdates } from "./type-updates.ts";
+import type { ValueCodec } from "../values/value-codec.ts";
+import type { ReadParts } from "../writes/own-reads.ts";
+import type { Next } from "../writes/write-steps.ts";
 
 /** Takes down one change of the value at a path. */
 type Recorder = (path: readonly string[], act: Change["act"]) => void;
 
 /** What a bucket with a data type needs to reach the cluster. */
 export interface TypedCalls {
-  readonly calls: BucketWithCodec<unknown>;
-  readonly updates: TypeUpdates;
+  readonly parts: TypedParts;
+}
+
+export interface TypedParts extends Scope, ReadParts {
+  readonly codec: ValueCodec<unknown>;
+  readonly change: Next;
+  /** Deletes what a read has seen. */
+  readonly remove: Next;
 }
 
 /**

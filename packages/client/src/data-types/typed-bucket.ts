@@ -1,15 +1,18 @@
-import type { BucketWithCodec } from "../buckets/bucket-with-codec.ts";
-import { clearAll } from "../buckets/delete-typed-key.ts";
+import type { Change } from "@coterie/wire";
 import { ReadableBucket } from "../buckets/readable-bucket.ts";
 import { refuseTouch } from "../buckets/refuse-touch.ts";
 import { CoterieError } from "../coterie-error.ts";
+import type { Updated } from "../messages/write.ts";
+import type { WriteOptions } from "../options/call-options.ts";
 import type { LiveKey } from "../ranges/live-keys.ts";
 import { type DeleteManyOptions, deleteMany } from "../ranges/many.ts";
 import type { Read, Receipt, Seen, Written } from "../result.ts";
-import type { Key } from "../values/key.ts";
+import { groupBytes, type Key, ownKey } from "../values/key.ts";
 import { printedBriefly } from "../values/printed.ts";
 import { andThen } from "../values/shown.ts";
 import { refuseRounded } from "../values/value-codec.ts";
+import { readKey } from "../writes/own-reads.ts";
+import { beginWrite, clearAll } from "../writes/write-steps.ts";
 import {
   type CounterChanges,
   type DataType,
@@ -21,8 +24,25 @@ import {
   recordChanges,
   type SetChanges,
   type TypedCalls,
+  type TypedParts,
 } from "./data-type.ts";
-import type { ChangeOptions, TypedUpdateOptions, TypeUpdates } from "./type-updates.ts";
+
+export interface ChangeOptions extends WriteOptions {
+  /**
+   * Limits removals to what this read or write has seen. Default: they remove what is there when the call begins.
+   * Either way, what is added at the same time stays.
+   */
+  readonly seen?: Seen | undefined;
+}
+
+/** The options of a call that adds something to a key with a data type. */
+export interface TypedUpdateOptions extends ChangeOptions {
+  /**
+   * How long the items, flags and values of this call live, in milliseconds. Increments count in fixed windows of this
+   * length. Default: as the bucket says.
+   */
+  readonly ttlMs?: number | undefined;
+}
 
 /** The result of a read in a bucket with a data type. */
 export interface TypedRead<Value> extends Seen {
@@ -56,8 +76,7 @@ export class TypedBucket<Value, Changes> extends ReadableBucket<
   TypedRead<Value>,
   TypedEntry<Value>
 > {
-  readonly #calls: BucketWithCodec<unknown>;
-  readonly #updates: TypeUpdates;
+  readonly #parts: TypedParts;
   readonly #type: DataType<Value, Changes>;
 
   static {
@@ -65,18 +84,13 @@ export class TypedBucket<Value, Changes> extends ReadableBucket<
   }
 
   /** Use `Store.bucket`. */
-  constructor({ calls, updates }: TypedCalls, type: DataType<Value, Changes>) {
-    super(calls.scope, {
-      read: async (call, sender) => {
-        const read = await calls.read(call, sender);
-        updates.remember(call, read);
-        return read;
-      },
-      show: (raw) => andThen(calls.codec.decodeRead(raw), (read) => this.#typed(read)),
-      remove: (operation, call, read) => calls.put(operation, call, undefined, read),
+  constructor({ parts }: TypedCalls, type: DataType<Value, Changes>) {
+    super(parts, {
+      read: (call, sender) => readKey(parts, call, sender),
+      show: (raw) => andThen(parts.codec.decodeRead(raw), (read) => this.#typed(read)),
+      remove: parts.remove,
     });
-    this.#calls = calls;
-    this.#updates = updates;
+    this.#parts = parts;
     this.#type = type;
   }
 
@@ -85,7 +99,8 @@ export class TypedBucket<Value, Changes> extends ReadableBucket<
    * range of them. A group need not be created, and this call sends nothing.
    */
   group(name: Key): this {
-    return this.#type.open({ calls: this.#calls.inGroup(name), updates: this.#updates }) as this;
+    const group = groupBytes(name, this.#parts.group);
+    return this.#type.open({ parts: { ...this.#parts, group } }) as this;
   }
 
   /**
@@ -98,12 +113,8 @@ export class TypedBucket<Value, Changes> extends ReadableBucket<
     options: TypedUpdateOptions = {},
     ...surplus: []
   ): Promise<Written> {
-    const taken = this.#calls.gate.take("update", options, surplus);
-    return this.#updates.send(
-      this.#calls.ownKey(key),
-      () => recordChanges(this.#type, change),
-      taken,
-    );
+    const taken = this.#parts.gate.take("update", options, surplus);
+    return this.#change(key, () => recordChanges(this.#type, change), taken);
   }
 
   /** Like `update`, and also returns the value of the whole key. That takes no further request. */
@@ -113,14 +124,9 @@ export class TypedBucket<Value, Changes> extends ReadableBucket<
     options: TypedUpdateOptions = {},
     ...surplus: []
   ): Promise<TypedWritten<Value>> {
-    const taken = this.#calls.gate.take("update", options, surplus);
+    const taken = this.#parts.gate.take("update", options, surplus);
     const record = () => recordChanges(this.#type, change);
-    const { json, ...written } = await this.#updates.send(
-      this.#calls.ownKey(key),
-      record,
-      taken,
-      true,
-    );
+    const { json, ...written } = await this.#change(key, record, taken, true);
     try {
       if (json === undefined) throw new CoterieError("UNREADABLE", NO_VALUE);
       refuseRounded(json);
@@ -139,11 +145,7 @@ export class TypedBucket<Value, Changes> extends ReadableBucket<
 
   /** Deletes the key. What is added at the same time stays. */
   async delete(key: Key, options: ChangeOptions = {}, ...surplus: []): Promise<Written> {
-    return this.#updates.send(
-      this.#calls.ownKey(key),
-      clearAll,
-      this.#calls.gate.take("delete", options, surplus),
-    );
+    return this.#change(key, clearAll, this.#parts.gate.take("delete", options, surplus));
   }
 
   /** Deletes many keys, each on its own. If some fail, the others are still deleted. Then throws a `ManyError`. */
@@ -151,16 +153,35 @@ export class TypedBucket<Value, Changes> extends ReadableBucket<
     keys: Iterable<Key> | AsyncIterable<Key>,
     options: DeleteManyOptions = {},
   ): Promise<Written[]> {
-    const { concurrency, ...each } = this.#calls.gate.take("deleteMany", options);
+    const { concurrency, ...each } = this.#parts.gate.take("deleteMany", options);
     return deleteMany(
       keys,
       { concurrency, signal: each.signal },
       {
         write: ({ key }) => this.delete(key, each),
-        waits: this.#calls.scope.kvClient.sender,
-        queue: this.#calls.scope.newQueue(each),
+        waits: this.#parts.kvClient.sender,
+        queue: this.#parts.newQueue(each),
       },
     );
+  }
+
+  async #change(
+    key: Key,
+    record: () => Change[],
+    options: TypedUpdateOptions,
+    wantsValue = false,
+  ): Promise<Updated> {
+    const write = beginWrite(this.#parts, ownKey(key, this.#parts.group), options, "unseen");
+    write.changes = record();
+    write.wantsValue = wantsValue;
+    if (
+      options.operationId !== undefined &&
+      write.changes.some(({ act }) => act.case === "increment")
+    ) {
+      const why = "an increment takes no operationId: if it were repeated, both would count";
+      throw new CoterieError("INVALID", why);
+    }
+    return this.#parts.change(write);
   }
 
   #typed(read: Read<unknown>): TypedRead<Value> {

@@ -7,7 +7,7 @@ import {
   readContextToken,
 } from "@coterie/versions";
 import { type AtLeast, BucketMode, type ClientCall, type Receipt } from "@coterie/wire";
-import type { KeyCallRecord, Kind, Performed, RequestOf } from "../attempts/call.ts";
+import type { KeyCallRecord, Kind, Performed, Request, RequestOf } from "../attempts/call.ts";
 import { NOTHING } from "../attempts/key-fields.ts";
 import type { RequestSender } from "../attempts/request-sender.ts";
 import { type Bookmark, BookmarkEntries } from "../bookmarks/bookmark.ts";
@@ -25,7 +25,7 @@ const NO_MODE = "no node has said in time which mode the bucket has: nothing was
 export type Keystream = (secret: Uint8Array, length: number) => Uint8Array;
 
 interface Bookmarked {
-  readonly place: KeyCallRecord;
+  readonly call: KeyCallRecord;
   readonly key: Token;
   readonly bookmark: BookmarkEntries;
   /** The entry of the key when the call began. All attempts send it. */
@@ -52,7 +52,7 @@ export class BookmarkedCalls {
     const { call } = request;
     return call.options.bookmark === undefined
       ? this.#sender.perform(request)
-      : this.#perform(request, call);
+      : this.around(request, call, () => this.#sender.perform(request));
   }
 
   /** The keys of a group that the holders of a bookmark have written or deleted. */
@@ -76,64 +76,66 @@ export class BookmarkedCalls {
   }
 
   /** For a value that the caller got from this client's memory, and not from a node. */
-  noteSeen(bookmark: Bookmark, place: KeyCallRecord, context: Uint8Array): void {
-    const { generation } = this.#view.generationOf(place.bucket);
+  noteSeen(bookmark: Bookmark, call: KeyCallRecord, context: Uint8Array): void {
+    const { generation } = this.#view.generationOf(call.bucket);
     const atMs = this.#view.nodesClock.latestMs;
-    const seen = { key: hashOf(place), context, epoch: 0, generation, isWritten: false, atMs };
+    const seen = { key: hashOf(call), context, epoch: 0, generation, isWritten: false, atMs };
     BookmarkEntries.of(bookmark, this.#view.topology.clusterId).join(seen);
   }
 
-  async #perform<K extends Kind, R>(
-    request: RequestOf<K, R>,
-    place: KeyCallRecord<ReadOptions>,
+  /** Adds the bookmark of the call to its request, and calls `send` until the nodes are no longer behind. */
+  async around<R>(
+    request: Request,
+    call: KeyCallRecord<ReadOptions>,
+    send: () => Promise<R>,
   ): Promise<R> {
     const sender = this.#sender;
     const { operation, policy } = request;
-    const { options, progress } = place;
+    const { options, progress } = call;
     const bookmark = BookmarkEntries.of(options.bookmark!, this.#view.topology.clusterId);
     const returnIfBehind = options.ifBehind === "return";
-    const key = hashOf(place);
+    const key = hashOf(call);
     // The repeat of a write must not win over what the bookmark has seen since its first attempt.
     const now = { sent: operation?.unknownSinceMs ? undefined : bookmark.entryOf(key) };
     const { sent } = operation?.recall("bookmarked") ?? operation?.choose("bookmarked", now) ?? now;
-    const call: Bookmarked = { place, key, bookmark, sent, returnIfBehind };
+    const marked: Bookmarked = { call, key, bookmark, sent, returnIfBehind };
     request.extension = {
-      complete: (body) => this.#complete(call, body),
-      note: (performed) => this.#advance(call, performed, policy.writes),
+      complete: (body) => this.#complete(marked, body),
+      note: (performed) => this.#advance(marked, performed, policy.writes),
     };
-    if (sent && policy.writes && this.#modeOf(call) === undefined)
-      await waitInTime(this.#view.refresh(), place, sender, NO_MODE);
+    if (sent && policy.writes && this.#modeOf(marked) === undefined)
+      await waitInTime(this.#view.refresh(), call, sender, NO_MODE);
     const { priority } = progress;
     const backoff = new Backoff(PAUSE_MS);
     for (let behind: CoterieError | undefined; ; progress.priority = priority) {
       try {
-        return await sender.perform(request);
+        return await send();
       } catch (error) {
         behind = behindOrThrow(error, behind);
       }
       const pauseMs = backoff.nextMs();
-      if (place.timeoutMs < pauseMs + PAUSE_MS.first) throw behind;
-      await sender.pause(pauseMs, place.signal);
+      if (call.timeoutMs < pauseMs + PAUSE_MS.first) throw behind;
+      await sender.pause(pauseMs, call.signal);
     }
   }
 
-  #complete(call: Bookmarked, body: ClientCall["body"]): void {
+  #complete(marked: Bookmarked, body: ClientCall["body"]): void {
     if (body.case === "get" || body.case === "touch") {
-      body.value.atLeast = atLeastOf(call);
+      body.value.atLeast = atLeastOf(marked);
     } else if (body.case === "update") {
       const { value } = body;
-      value.atLeast = atLeastOf(call);
+      value.atLeast = atLeastOf(marked);
       if (!value.lookUp && value.changes.some(({ act }) => act.case === "set"))
-        value.context = withStamp(value.context, call.sent);
-    } else if (body.case === "delete" && this.#modeOf(call) !== BucketMode.LWW) {
-      body.value.atLeast = atLeastOf(call);
+        value.context = withStamp(value.context, marked.sent);
+    } else if (body.case === "delete" && this.#modeOf(marked) !== BucketMode.LWW) {
+      body.value.atLeast = atLeastOf(marked);
     } else if (body.case === "put" || body.case === "delete") {
-      body.value.context = withStamp(body.value.context, call.sent);
+      body.value.context = withStamp(body.value.context, marked.sent);
     }
   }
 
-  #advance(call: Bookmarked, { body, generation }: Performed, isWritten: boolean): void {
-    const { bookmark, key, place, sent } = call;
+  #advance(marked: Bookmarked, { body, generation }: Performed, isWritten: boolean): void {
+    const { bookmark, key, call, sent } = marked;
     if (body.case === "get" && body.value.next.length > 0) return;
     const { context = NOTHING, receipt, covers } = body.value as KeyAnswer;
     // A touch may have only read.
@@ -141,15 +143,15 @@ export class BookmarkedCalls {
     // An answer that is behind does not renew the entry, or that of a lost write would never go.
     const atMs = covers === false && sent ? sent.atMs : this.#view.nodesClock.latestMs;
     const keyInGroup =
-      isWritten && place.key instanceof KeyInGroup ? this.#cipher(place.key.key, key) : undefined;
+      isWritten && call.key instanceof KeyInGroup ? this.#cipher(call.key.key, key) : undefined;
     const seen = { key, keyInGroup, context, epoch, generation, isWritten, atMs };
-    if (isWritten) bookmark.join(seen, this.#modeOf(call) === BucketMode.LWW);
+    if (isWritten) bookmark.join(seen, this.#modeOf(marked) === BucketMode.LWW);
     else if (covers === false) bookmark.join(seen);
     else bookmark.replace(sent, seen);
   }
 
-  #modeOf({ place }: Bookmarked): BucketMode | undefined {
-    return this.#view.generationOf(place.bucket).mode;
+  #modeOf({ call }: Bookmarked): BucketMode | undefined {
+    return this.#view.generationOf(call.bucket).mode;
   }
 }
 

@@ -12,7 +12,7 @@ import {
   WriteEffect,
 } from "@coterie/wire";
 import { POLICY } from "../attempts/attempts.ts";
-import type { Answer, KeyCallRecord, Message, Sender } from "../attempts/call.ts";
+import type { Answer, KeyCallRecord, Message, RequestOf, Sender } from "../attempts/call.ts";
 import { CallQueue, type CallQueueParts, READ } from "../attempts/call-queue.ts";
 import { NOTHING } from "../attempts/key-fields.ts";
 import type { Operation } from "../attempts/operation.ts";
@@ -24,14 +24,13 @@ import type {
   PutOptions,
   ReadOptions,
   TouchOptions,
-  WriteOptions,
 } from "../options/call-options.ts";
 import { Recent } from "../recent.ts";
-import type { Basis, Seen, Written } from "../result.ts";
+import type { Written } from "../result.ts";
 import type { CallLimits } from "../time/call-time.ts";
 import { type FullKey, KeyInGroup, showKey } from "../values/key.ts";
 import { printedBriefly } from "../values/printed.ts";
-import type { RawRead, RawValue } from "../values/raw-value.ts";
+import type { RawRead } from "../values/raw-value.ts";
 import { BookmarkedCalls, type Keystream } from "./bookmarked-calls.ts";
 import {
   contentOf,
@@ -51,6 +50,7 @@ import {
   rangeFields,
   withKeys,
 } from "./range-messages.ts";
+import type { Updated, Write } from "./write.ts";
 import { WriteDates } from "./write-dates.ts";
 
 const EFFECTS = {
@@ -62,24 +62,12 @@ const EFFECTS = {
 /** A large read comes in several answers, and starts again if the key changes. It takes at most this many. */
 const ANSWERS_MAX = 100;
 
-/** An update that was acknowledged. */
-export interface Updated extends Written {
-  /** The key after it, if that was asked for and the node has told it. Empty if nothing is left. */
-  readonly json?: string;
-}
-
-/**
- * Hears of a write before its caller does. `isSuperseded`: others had deleted or replaced the value already. Unlike
- * `effect`, this is known after several attempts, too. `generation` is that of the bucket which has taken the write.
- */
-type OnWritten = (written: Written, isSuperseded: boolean, generation: number) => void;
-
 /** The calls of `KvService` for keys and bytes. It makes the requests, and `RequestSender` carries them out. */
 export class KvClient {
   readonly sender: RequestSender;
   readonly bookmarks: BookmarkedCalls;
+  readonly dates: WriteDates;
   readonly #view: ClusterView;
-  readonly #dates: WriteDates;
   /** Writes that were sent more than once, so that nodes may have two versions of them (docs/decisions/0012). */
   readonly #retried: RepeatedOperations;
   /** By bucket. */
@@ -92,7 +80,7 @@ export class KvClient {
     // Its entries hold no values, so it can keep more of them than the other tables.
     this.#retried = new RepeatedOperations(5 * sender.tableSize);
     this.bookmarks = new BookmarkedCalls(sender, view, keystream);
-    this.#dates = new WriteDates(sender, view);
+    this.dates = new WriteDates(sender, view);
   }
 
   /** A queue for one piece of bulk work in the bucket. */
@@ -204,55 +192,52 @@ export class KvClient {
   }
 
   /**
-   * Sends a value, with the context of its basis and an operation id. Without a value, the node writes a tombstone.
-   * Resolves when W replicas have it on disk.
+   * The request for a value, with the context of its basis and an operation id. Without a value, the node writes a
+   * tombstone. It is answered when W replicas have it on disk.
    */
-  put(
-    operation: Operation,
-    call: KeyCallRecord<PutOptions>,
-    value: RawValue | undefined,
-    basis: Basis,
-    onWritten?: OnWritten,
-  ): Promise<Written> {
-    return this.#dates.whenDue(call, operation, (now) => {
-      const content = value && contentOf(value, call.options, now);
-      const begunAtMs = operation.dateOfCall(now.dateMs);
-      const { w = 0 } = call.options;
-      const context = contextOf(basis);
-      const write = { w, context, operationId: operation.bytesAt(now), begunAtMs, content };
-      const isOrderedByDate = this.#view.generationOf(call.bucket).mode !== BucketMode.SIBLINGS;
-      const dateMs = isOrderedByDate ? begunAtMs : undefined;
-      return this.bookmarks.perform({
-        call,
-        kind: content ? "put" : "delete",
-        policy: POLICY.repeatableWrite,
-        operation,
-        dateMs,
-        message: (leftMs, retry) =>
-          writeMessage(call.fields, write, leftMs, retry || operation.isIdFromCaller),
-        onError: this.#noteDoubt(call, operation, dateMs),
-        read: (answer, { attempts, generation, wallMs: toldMs }) => {
-          const isSuperseded = answer.effect === WriteEffect.SUPERSEDED;
-          if (isSuperseded && isOrderedByDate)
-            operation.throwIfTied(begunAtMs, answer.context, "key");
-          const written = this.#written(call, answer, operation, attempts);
-          onWritten?.(written, isSuperseded, generation);
-          if (toldMs === undefined || dateMs !== now.dateMs) return written;
-          return this.#dates.unlessEarly({ call, operation, begun: now, toldMs }, written, () => {
-            if (this.#view.generationOf(call.bucket).mode !== BucketMode.LWW) return undefined;
+  putRequest(write: Write): RequestOf<"put" | "delete", Written> {
+    const { operation, now, value, options, bucket } = write;
+    const content = value && contentOf(value, options, now);
+    const begunAtMs = operation.dateOfCall(now.dateMs);
+    const { w = 0 } = options;
+    const context = contextOf(write.basis);
+    const fields = { w, context, operationId: operation.bytesAt(now), begunAtMs, content };
+    const isOrderedByDate = this.#view.generationOf(bucket).mode !== BucketMode.SIBLINGS;
+    const dateMs = isOrderedByDate ? begunAtMs : undefined;
+    return {
+      call: write,
+      kind: content ? "put" : "delete",
+      policy: POLICY.repeatableWrite,
+      operation,
+      dateMs,
+      message: (leftMs, retry) =>
+        writeMessage(write.fields, fields, leftMs, retry || operation.isIdFromCaller),
+      onError: this.#noteDoubt(write, operation, dateMs),
+      read: (answer, { attempts, generation, wallMs: toldMs }) => {
+        const isSuperseded = answer.effect === WriteEffect.SUPERSEDED;
+        if (isSuperseded && isOrderedByDate)
+          operation.throwIfTied(begunAtMs, answer.context, "key");
+        const written = this.#written(write, answer, attempts);
+        write.onWritten?.(written, isSuperseded, generation);
+        if (toldMs === undefined || dateMs !== now.dateMs) return written;
+        return this.dates.unlessEarly(
+          { call: write, operation, begun: now, toldMs },
+          written,
+          () => {
+            if (this.#view.generationOf(bucket).mode !== BucketMode.LWW) return undefined;
             // The id of a caller must stay, and a node that has stored it would not stamp it again.
             if (operation.isIdFromCaller && !isSuperseded) return undefined;
             operation.renew();
-            return this.put(operation, call, value, basis, onWritten);
-          });
-        },
-      });
-    });
+            return write.sendAnew();
+          },
+        );
+      },
+    };
   }
 
   /** Returns whether the key has a value. All attempts name the same expiry, so they need no operation id. */
   touch(call: KeyCallRecord<TouchOptions>): Promise<boolean> {
-    return this.#dates.whenDue(call, undefined, (now) => {
+    return this.dates.whenDue(call, undefined, (now) => {
       const asked = {
         $typeName: "coterie.v1.TouchRequest" as const,
         ...call.fields,
@@ -269,37 +254,33 @@ export class KvClient {
         message: (timeoutMs, retry) => ({ timeoutMs, retry, ...asked }),
         onError: this.#noteDoubt(call, undefined, now.dateMs),
         read: ({ found }, { wallMs: toldMs }) =>
-          this.#dates.unlessEarly({ call, begun: now, toldMs }, found, () => this.touch(call)),
+          this.dates.unlessEarly({ call, begun: now, toldMs }, found, () => this.touch(call)),
       });
     });
   }
 
   /**
-   * Asks a node which entries the removals among these changes would remove now. With `seen`, only entries that it has
-   * seen count. If the operation was carried out before, the answer has no entry that was added since. A repeat
-   * gets the answer of its first call.
+   * Asks a node which entries the removals among the changes would remove now. With the option `seen`, only entries
+   * that it has seen count. If the operation was carried out before, the answer has no entry that was added
+   * since. A repeat gets the answer of its first call.
    */
-  async lookUp(
-    operation: Operation,
-    call: KeyCallRecord<WriteOptions>,
-    changes: readonly Change[],
-    seen?: Seen,
-  ): Promise<readonly Change[]> {
+  async lookUp(write: Write): Promise<readonly Change[]> {
+    const { operation, changes, options } = write;
     const before = operation.recall("changes");
     if (before !== undefined) return before;
     const asked = {
       changes: [...changes],
-      context: seen === undefined ? NOTHING : contextOf(seen),
+      context: options.seen === undefined ? NOTHING : contextOf(options.seen),
       lookUp: true,
-      attemptedAgain: this.#retriedWritesOf(call),
-      ...call.fields,
+      attemptedAgain: this.#retriedWritesOf(write),
+      ...write.fields,
       ...(operation.isIdFromCaller && { operationId: operation.bytes }),
     };
     return this.bookmarks.perform({
-      call,
+      call: write,
       kind: "update",
       policy: POLICY.read,
-      batchedAs: call.name,
+      batchedAs: write.name,
       message: (timeoutMs) => create(UpdateRequestSchema, { timeoutMs, ...asked }),
       read: (answer) => {
         // Their bytes are views of the message in which they came.
@@ -310,60 +291,57 @@ export class KvClient {
   }
 
   /**
-   * Sends changes of a key with a data type. Those that remove something must have been looked up. Changes with
-   * increments are repeated only at the process that got them.
+   * The request for changes of a key with a data type. Those that remove something must have been looked up. Changes
+   * with increments are repeated only at the process that got them.
    */
-  update(
-    operation: Operation,
-    call: KeyCallRecord<WriteOptions & Pick<PutOptions, "ttlMs">>,
-    changes: readonly Change[],
-    basis: Basis,
-    wantValue = false,
-  ): Promise<Updated> {
-    return this.#dates.whenDue(call, operation, (now) => {
-      const { w = 0, ttlMs } = call.options;
-      const begunAtMs = operation.dateOfCall(now.dateMs);
-      const isCounted = changes.some(({ act }) => act.case === "increment");
-      const asked = {
-        w,
-        ...call.fields,
-        ttlMs,
-        clientWallMs: Math.floor(now.wallMs),
-        wantValue,
-        context: contextOf(basis),
-        begunAtMs,
-        operationId: operation.bytesAt(now),
-      };
-      return this.bookmarks.perform({
-        call,
-        kind: "update",
-        policy: isCounted ? POLICY.sameProcess : POLICY.repeatableWrite,
-        ...(!isCounted && { operation, batchedAs: call.name, dateMs: begunAtMs }),
-        message: (timeoutMs, retry, countedBy) =>
-          create(UpdateRequestSchema, {
-            timeoutMs,
-            ...asked,
-            changes: [...changes],
-            countedBy,
-            retry: retry || operation.isIdFromCaller,
-          }),
-        onError: this.#noteDoubt(call, operation, isCounted ? undefined : begunAtMs),
-        read: (answer, { attempts, wallMs: toldMs }): Updated | Promise<Updated> => {
-          const { effect, context, value: json } = answer;
-          const setsRegister = changes.some(({ act }) => act.case === "set");
-          const isSuperseded = effect === WriteEffect.SUPERSEDED;
-          if (isSuperseded && setsRegister) operation.throwIfTied(begunAtMs, context, "register");
-          const written = this.#written(call, answer, operation, attempts);
-          const updated = json === undefined ? written : printedBriefly({ json, ...written });
-          if (!setsRegister || begunAtMs !== now.dateMs) return updated;
-          return this.#dates.unlessEarly({ call, operation, begun: now, toldMs }, updated, () => {
+  updateRequest(write: Write): RequestOf<"update", Updated> {
+    const { operation, now, changes } = write;
+    const { w = 0, ttlMs } = write.options;
+    const begunAtMs = operation.dateOfCall(now.dateMs);
+    const isCounted = changes.some(({ act }) => act.case === "increment");
+    const asked = {
+      w,
+      ...write.fields,
+      ttlMs,
+      clientWallMs: Math.floor(now.wallMs),
+      wantValue: write.wantsValue,
+      context: contextOf(write.basis),
+      begunAtMs,
+      operationId: operation.bytesAt(now),
+    };
+    return {
+      call: write,
+      kind: "update",
+      policy: isCounted ? POLICY.sameProcess : POLICY.repeatableWrite,
+      ...(!isCounted && { operation, batchedAs: write.name, dateMs: begunAtMs }),
+      message: (timeoutMs, retry, countedBy) =>
+        create(UpdateRequestSchema, {
+          timeoutMs,
+          ...asked,
+          changes: [...changes],
+          countedBy,
+          retry: retry || operation.isIdFromCaller,
+        }),
+      onError: this.#noteDoubt(write, operation, isCounted ? undefined : begunAtMs),
+      read: (answer, { attempts, wallMs: toldMs }) => {
+        const { effect, context, value: json } = answer;
+        const setsRegister = changes.some(({ act }) => act.case === "set");
+        const isSuperseded = effect === WriteEffect.SUPERSEDED;
+        if (isSuperseded && setsRegister) operation.throwIfTied(begunAtMs, context, "register");
+        const written = this.#written(write, answer, attempts);
+        const updated = json === undefined ? written : printedBriefly({ json, ...written });
+        if (!setsRegister || begunAtMs !== now.dateMs) return updated;
+        return this.dates.unlessEarly(
+          { call: write, operation, begun: now, toldMs },
+          updated,
+          () => {
             if (isCounted || operation.isIdFromCaller) return undefined;
             operation.renew();
-            return this.update(operation, call, changes, basis, wantValue);
-          });
-        },
-      });
-    });
+            return write.sendAnew();
+          },
+        );
+      },
+    };
   }
 
   /**
@@ -398,21 +376,17 @@ export class KvClient {
   ): (error: CoterieError) => void {
     return ({ inDoubt }) => {
       if (inDoubt && operation) this.lookFor(call, operation);
-      if (inDoubt && dateMs) this.#dates.holdBack(call, dateMs);
+      if (inDoubt && dateMs) this.dates.holdBack(call, dateMs);
     };
   }
 
   /** Turns the node's answer into the result of a write. A later write that is given this result replaces it. */
-  #written(
-    call: KeyCallRecord,
-    answer: Answer<"put" | "delete" | "update">,
-    operation: Operation,
-    attempts: number,
-  ): Written {
+  #written(write: Write, answer: Answer<"put" | "delete" | "update">, attempts: number): Written {
+    const { operation } = write;
     const { id: operationId, isIdFromCaller } = operation;
     if (attempts > 1 || isIdFromCaller || answer.attemptedAgain)
-      this.#retried.note(call.name, operationId, answer.context);
-    const context = this.#withRetriedWrites(call, answer.context);
+      this.#retried.note(write.name, operationId, answer.context);
+    const context = this.#withRetriedWrites(write, answer.context);
     const receipt = receiptOf(answer.receipt, operation);
     const written: Written = { kind: "written", context, receipt, operationId };
     // After several attempts, the effect would mislead: a node may say `unchanged` because the first attempt of this

@@ -15,7 +15,7 @@ import { type CallLimits, hasTimeToWrite } from "../time/call-time.ts";
 import type { Now } from "../time/nodes-clock.ts";
 import { type FullKey, showKey } from "../values/key.ts";
 import { printedBriefly } from "../values/printed.ts";
-import type { RawRead, RawValue } from "../values/raw-value.ts";
+import type { RawRead } from "../values/raw-value.ts";
 import {
   type Content,
   contentOf,
@@ -24,6 +24,7 @@ import {
   siblingOf,
   writeMessage,
 } from "./key-messages.ts";
+import { Write } from "./write.ts";
 
 /** A read of a linearizable key whose value is not decoded yet. Version 0: the key is absent. */
 export interface RawVersionedRead extends RawRead {
@@ -50,8 +51,6 @@ interface Known {
    */
   readonly exact: number;
 }
-
-type WriteCall = KeyCallRecord<LinearizablePutOptions>;
 
 /** The longest pause after another write has come first. It doubles each time. */
 export const OUTRUN_MS = { first: 4, max: 64 };
@@ -81,12 +80,12 @@ export class LinearizableKvClient {
     this.#versions = new Recent(sender.tableSize);
   }
 
-  /** Begins a call that writes. Throws if it is wrong, or would be refused at present. */
-  beginWrite(bucket: string, key: FullKey, options: LinearizablePutOptions): WriteCall {
+  /** Begins a write. Throws if it is wrong, or would be refused at present. */
+  beginWrite(bucket: string, key: FullKey, options: LinearizablePutOptions): Write {
     checkConditions(options);
-    const call = this.sender.begin(bucket, key, options);
+    const write = new Write(this.sender, bucket, key, options, "unseen");
     this.sender.throwIfRefused(bucket, options, this.#keepsLock);
-    return call;
+    return write;
   }
 
   get(call: KeyCallRecord, sender?: Sender): Promise<RawVersionedRead> {
@@ -175,20 +174,17 @@ export class LinearizableKvClient {
   }
 
   /**
-   * Writes a value, or deletes the key if `value` is undefined. Unless `ifVersion` is exact, it names a floor, so that
+   * Writes a value, or deletes the key if the write has none. Unless `ifVersion` is exact, it names a floor, so that
    * a lost answer leaves no doubt. If that is refused or there is none, it names the last version that this client has
    * seen. After a read, it tries the two in the other order. If others write the key all the time, it names nothing in
    * the end.
    */
-  async write(
-    operation: Operation,
-    call: WriteCall,
-    value: RawValue | undefined,
-  ): Promise<VersionedWrite> {
-    const { ifVersion } = call.options;
+  async send(write: Write): Promise<VersionedWrite> {
+    const { operation, value } = write;
+    const { ifVersion } = write.options;
     const { floor } = this.#view;
     let now = this.sender.now();
-    const content = value && contentOf(value, call.options, now);
+    const content = value && contentOf(value, write.options, now);
     const asked = `${ifVersion}`;
     let conditions = earlierConditions(operation, asked, [ifVersion], "another ifVersion");
     if (operation.fate === "unknown" && ifVersion === undefined)
@@ -203,8 +199,8 @@ export class LinearizableKvClient {
         const sinceEpoch = this.#view.topology.epoch;
         const isChosen = ifVersion === undefined ? outruns < OUTRUNS_MAX : ifVersion === 0;
         const namesVersion =
-          isChosen && (!mayNameFloor || (outruns === 0 && this.needsRead(operation, call.name)));
-        const version = namesVersion ? await this.#exactVersion(operation, call) : ifVersion;
+          isChosen && (!mayNameFloor || (outruns === 0 && this.needsRead(operation, write.name)));
+        const version = namesVersion ? await this.#exactVersion(write) : ifVersion;
         if (namesVersion || outruns > 0) now = this.sender.now();
         const order = floor.order();
         const sinceVersion = isChosen && mayNameFloor && !version ? order.knownVersion : undefined;
@@ -213,7 +209,7 @@ export class LinearizableKvClient {
       operation.choose("conditions", conditions);
       mayNameFloor &&= conditions.sinceVersion === undefined;
       try {
-        return await this.#attempt(operation, call, content, conditions, now);
+        return await this.#attempt(write, content, conditions, now);
       } catch (error) {
         if (!(error instanceof CoterieError)) throw error;
         if (error.inDoubt && isUnanswerable(conditions)) throw operation.stillUnknown(error);
@@ -224,21 +220,18 @@ export class LinearizableKvClient {
         // No attempt was carried out, and none of them ever will be: versions only grow. So the same operation goes on
         // with another version. A caller who repeats it later hears whether it was carried out with any of them.
         conditions = undefined;
-        if (!(await this.giveWay(outruns, () => call.left()))) throw outrun(call.key, error);
+        if (!(await this.giveWay(outruns, () => write.left()))) throw outrun(write.key, error);
       }
     }
   }
 
   /** Returns false if the key was written since it had this version. */
-  async deleteVersion(
-    operation: Operation,
-    call: KeyCallRecord,
-    ifVersion: number | undefined,
-  ): Promise<boolean> {
-    const options = { ...call.left(), ifVersion };
+  async deleteVersion(write: Write, ifVersion: number | undefined): Promise<boolean> {
+    const { bucket, key, operation } = write;
+    const options = { ...write.left(), ifVersion };
     checkConditions(options);
     try {
-      await this.write(operation, this.sender.begin(call.bucket, call.key, options), undefined);
+      await this.send(new Write(this.sender, bucket, key, options, "unseen").partOf(operation));
       return true;
     } catch (error) {
       if (error instanceof CoterieError && error.code === "VERSION_MISMATCH") return false;
@@ -254,9 +247,9 @@ export class LinearizableKvClient {
   }
 
   /** The version to name in a write that replaces any version, or only an absent key. This may take a read. */
-  async #exactVersion(operation: Operation, call: WriteCall): Promise<number | undefined> {
-    const asked = call.options.ifVersion;
-    const known = await this.versionOf(operation, call, asked);
+  async #exactVersion(write: Write): Promise<number | undefined> {
+    const asked = write.options.ifVersion;
+    const known = await this.versionOf(write.operation, write, asked);
     if (known === undefined) return asked;
     const { version, exact } = known;
     if (asked === undefined || version === 0) return exact;
@@ -264,19 +257,19 @@ export class LinearizableKvClient {
   }
 
   #attempt(
-    operation: Operation,
-    call: WriteCall,
+    write: Write,
     content: Content | undefined,
     { versions: [ifVersion], sinceEpoch, sinceVersion, order }: Conditions,
     now: Now,
   ): Promise<VersionedWrite> {
     const { floor } = this.#view;
-    const { fence } = call.options;
+    const { fence } = write.options;
+    const { operation } = write;
     const { mayBeDone } = operation;
     const operationId = operation.bytesAt(now);
-    const write = { w: 0, context: NOTHING, operationId, begunAtMs: now.nodesMs, content };
+    const fields = { w: 0, context: NOTHING, operationId, begunAtMs: now.nodesMs, content };
     return this.sender.perform({
-      call,
+      call: write,
       kind: content ? "put" : "delete",
       policy: ifVersion || sinceVersion !== undefined ? POLICY.exactWrite : POLICY.serialWrite,
       operation,
@@ -284,7 +277,7 @@ export class LinearizableKvClient {
       prefersFirstPrimary: this.goesDirect(),
       accepts: hasVersion,
       message: (leftMs, again) => {
-        const message = writeMessage(call.fields, write, leftMs, again || mayBeDone);
+        const message = writeMessage(write.fields, fields, leftMs, again || mayBeDone);
         // Optional fields of a message are left out, not undefined.
         if (ifVersion !== undefined) message.ifVersion = ifVersion;
         if (sinceEpoch !== undefined) message.sinceEpoch = sinceEpoch;
@@ -295,11 +288,11 @@ export class LinearizableKvClient {
         return message;
       },
       onError: ({ version, refusal }) => {
-        if (version !== undefined) this.noteVersion(call.name, version, version);
+        if (version !== undefined) this.noteVersion(write.name, version, version);
         floor.raise(refusal?.voidBelow);
       },
       read: ({ version = 0, receipt }) => {
-        this.noteVersion(call.name, content ? version : 0, version);
+        this.noteVersion(write.name, content ? version : 0, version);
         floor.renew();
         const written: VersionedWrite = {
           kind: "written",

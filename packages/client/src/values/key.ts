@@ -1,4 +1,4 @@
-import { encodeUtf8, isWellFormed, toHex } from "@coterie/core";
+import { bytesEqual, encodeUtf8, isWellFormed, toHex } from "@coterie/core";
 import { CoterieError } from "../coterie-error.ts";
 import { snapshot } from "./snapshot.ts";
 
@@ -33,6 +33,21 @@ export type FullKey = Key | KeyInGroup;
 /** A copy of the caller's key, in its group if there is one. */
 export function ownKey(key: Key, group: Uint8Array | undefined): FullKey {
   return fullKey(snapshot(key), group);
+}
+
+/** Like `ownKey`, for the entry of a list. That may name a `group`, if the call has none or the same one. */
+export function keyOfEntry(
+  key: Key,
+  group: Key | undefined,
+  ofCall: Uint8Array | undefined,
+): FullKey {
+  const named = group === undefined ? ofCall : groupBytes(group);
+  if (ofCall !== undefined && ofCall !== named && !bytesEqual(ofCall, named!))
+    throw new CoterieError(
+      "INVALID",
+      "the entry names another group than that of the call: call the bucket itself, or give the entry this group",
+    );
+  return ownKey(key, named);
 }
 
 export function fullKey(key: Key, group: Uint8Array | undefined): FullKey {

@@ -48,6 +48,8 @@ export function ownWritesOfStore(
  * it is forgotten earlier: after half of the time for which nodes remember a deleted key at least.
  */
 export class OwnWrites {
+  /** The size of the values that a write of the object has last read to replace them. It paces bulk work. */
+  replacedBytes = 0;
   readonly #clock: Clock;
   readonly #deletesKeptMs: () => number;
   readonly #tables: KeyTables<OwnWrite>;

@@ -1,9 +1,9 @@
 import { hasLaterStamp, joinContextTokens, readContextToken } from "@coterie/versions";
-import type { KeyCallRecord } from "../attempts/call.ts";
 import type { Operation } from "../attempts/operation.ts";
 import type { RequestSender } from "../attempts/request-sender.ts";
 import { CoterieError, rejecting } from "../coterie-error.ts";
 import { contextOf } from "../messages/key-messages.ts";
+import type { Write } from "../messages/write.ts";
 import type { WriteOptions } from "../options/call-options.ts";
 import type { Basis, Written } from "../result.ts";
 import { waitInTime } from "../time/call-time.ts";
@@ -11,12 +11,12 @@ import { KeyQueues, type QueueLimits } from "./key-queues.ts";
 import { type KeyOfBucket, LastSeen } from "./last-seen.ts";
 import type { RunningFunctions } from "./running-functions.ts";
 
-type Write = () => Promise<Written>;
+type Send = () => Promise<Written>;
 
 /** Puts and deletes of one key that wait directly behind one another. Only the last one needs to be sent. */
 interface Burst {
   readonly options: WriteOptions;
-  last: Write;
+  last: Send;
   outcome?: Promise<Written>;
 }
 
@@ -70,26 +70,34 @@ export class WriteOrder {
   }
 
   /**
-   * Like `take`, for a waiting write that does not depend on the key. Without bursts, a key would take one write for
-   * each round trip, and a program that writes it more often would time out.
+   * Calls `send` after the earlier writes of the key. If the write waits and does not depend on the key, a later one
+   * may take its place. Without such bursts, a key would take one write for each round trip, and a program that writes
+   * it more often would time out.
    */
-  replace(call: KeyCallRecord<WriteOptions>, write: Write): Promise<Written> {
+  enqueue(write: Write, send: Send): Promise<Written> {
+    const name = this.#lineOf(write.name);
+    if (!this.queues.isTaken(name)) return this.#take(name, send, write);
+    const sent = isBlind(write)
+      ? this.#joinBurst(name, write, send)
+      : this.#take(name, send, write.left());
+    // A bad value is refused, also if a later write takes its place.
+    return write.encoding ? Promise.all([sent, write.encoding]).then(([written]) => written) : sent;
+  }
+
+  #joinBurst(name: string, call: Write, send: Send): Promise<Written> {
     const { options } = call;
-    const name = this.#lineOf(call.name);
-    if (options.operationId !== undefined || "basis" in options)
-      return this.#take(name, write, call.left());
     const open = this.#bursts.get(name);
     const fits = open && SAME_IN_BURST.every((each) => open.options[each] === options[each]);
-    const burst: Burst = fits ? open : { options, last: write };
-    burst.last = write;
+    const burst: Burst = fits ? open : { options, last: send };
+    burst.last = send;
     this.#bursts.set(name, burst);
-    const outcome = (begin: Write): Promise<Written> => {
+    const outcome = (begin: Send): Promise<Written> => {
       if (this.#bursts.get(name) === burst) this.#bursts.delete(name);
       burst.outcome ??= rejecting(begin);
       return burst.outcome;
     };
     const whenFirst = (): Promise<Written> => {
-      if (burst.last === write) return outcome(write);
+      if (burst.last === send) return outcome(send);
       const failure = outcome(burst.last).then(
         () => undefined,
         (error) => ({ error }),
@@ -99,14 +107,14 @@ export class WriteOrder {
         // If this write were sent now, it would win over the later one.
         if (failed.error?.inDoubt)
           throw new CoterieError("UNAVAILABLE", REPLACED, { cause: failed.error });
-        return write();
+        return send();
       });
     };
     // When the last write gives up its wait, it may have been sent already. If not, it must never be.
     return this.queues
       .take(name, whenFirst, call.left())
       .catch((error) =>
-        burst.last === write ? outcome(() => Promise.reject(error)) : Promise.reject(error),
+        burst.last === send ? outcome(() => Promise.reject(error)) : Promise.reject(error),
       );
   }
 
@@ -114,13 +122,13 @@ export class WriteOrder {
    * Keeps the place of a list's entry, and returns the function that begins it. A later write of the key begins it,
    * too, and so does not wait for the rest of the list.
    */
-  announce(key: string, write: Write, limits: QueueLimits): Write {
+  announce(key: string, send: Send, limits: QueueLimits): Send {
     const name = this.queues.nameFor(key);
     let outcome: Promise<Written>;
     const waiting = this.#announced.get(name) ?? [];
     this.#announced.set(name, waiting);
     waiting.push(() => {
-      outcome = this.#take(name, write, limits);
+      outcome = this.#take(name, send, limits);
       // The list looks at a failure when it reaches the entry.
       outcome.catch(() => {});
     });
@@ -158,4 +166,10 @@ export class WriteOrder {
     this.#bursts.delete(name);
     return this.queues.take(name, work, limits);
   }
+}
+
+/** Whether a write has no id of the caller, no basis and no condition. */
+function isBlind({ options, given }: Write): boolean {
+  if (options.operationId !== undefined || "basis" in options) return false;
+  return contextOf(given).length === 0 && (options.ifVersion ?? options.fence) === undefined;
 }

@@ -122,7 +122,7 @@ export const CLOCK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     updates("behind a cut"),
     "update: it builds on an absence that one primary has told",
-    edit("client/buckets/bucket-with-codec.js", "found.read.receipt.intersects", "true"),
+    edit("client/writes/updates.js", "found.read.receipt.intersects", "true"),
   ),
   mutationShownBy(
     updates("behind a cut"),

@@ -189,7 +189,7 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "a later one that is refused" },
     "SDK calls: a refused write takes earlier ones with it",
-    edit("client/writes/write-order.js", "return write();", "return burst.outcome;"),
+    edit("client/writes/write-order.js", "return send();", "return burst.outcome;"),
   ),
   mutationShownBy(
     { file, title: "a later one that is in doubt" },
@@ -248,7 +248,7 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     repeats("what others have made of its result"),
     "repeats: an update in doubt is decided anew",
-    edit("client/buckets/bucket-with-codec.js", 'operation.recall("update") ?? ', ""),
+    edit("client/writes/updates.js", 'operation.recall("update") ?? ', ""),
   ),
   mutationShownBy(
     CARELESS,
@@ -258,7 +258,7 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     repeats("that others may have replaced"),
     "repeats: another store applies an update to its own result",
-    edit("client/buckets/bucket-with-codec.js", "if (!operation.mayBeDone)", "if (true)"),
+    edit("client/writes/own-reads.js", "if (!operation.mayBeDone)", "if (true)"),
   ),
   mutationShownBy(
     CARELESS,

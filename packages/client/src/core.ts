@@ -5,7 +5,6 @@ export type { Bookmark } from "./bookmarks/bookmark.ts";
 export type { TypeOptions } from "./bucket-opener.ts";
 export type {
   LinearizableBucket,
-  LinearizableKeysOptions,
   LinearizableOptions,
   VersionedEntry,
   VersionedRead,

@@ -65,7 +65,6 @@ export {
   type Level,
   type LinearizableBucket,
   type LinearizableCallOptions,
-  type LinearizableKeysOptions,
   type LinearizableOptions,
   type LinearizablePutOptions,
   type LinearizableWriteOptions,

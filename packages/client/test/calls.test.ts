@@ -206,6 +206,8 @@ test("while every node asks for a pause, further calls wait and are not sent", a
 });
 
 test("calls that nodes refuse because they are full are all answered in the end, however often they are refused", async () => {
+  // The nodes allow twice as many calls as they take, so the refusals go on.
+  cluster.window = 40;
   const refusals = new Map<string, number>();
   for (const id of ["a", "b", "c"]) {
     let underWay = 0;

@@ -194,6 +194,8 @@ test.each([
     const locks = cluster.store.bucket("locks", { mode: "linearizable" });
     await cluster.outcome(locks.put("job", record));
     await cluster.time.run(2 * TTL_MS);
+    // Nobody else changes the lock, so no wait for a change is answered.
+    script((call, nth) => (call.waitId === undefined ? obeyed(call, nth) : undefined));
     const askedBefore = cluster.asked.length;
     const { lock, tookMs } = await taken(cluster.store.lock("job", { waitMs }));
     // Whatever the wall clocks say, it has watched the lock for its whole time.

@@ -11,12 +11,10 @@ import { Write } from "../messages/write.ts";
 import type { BucketDefinition, BucketOptions } from "../options/bucket-options.ts";
 import type {
   CallDefaults,
-  LinearizableCallOptions,
   LinearizablePutOptions,
   LinearizableWriteOptions,
 } from "../options/call-options.ts";
 import { checkConditions, checkLinearizableOptions } from "../options/option-checks.ts";
-import type { KeysOptions } from "../ranges/key-range.ts";
 import type { LiveKey } from "../ranges/live-keys.ts";
 import type { Receipt } from "../result.ts";
 import { Atomic } from "../transactions/atomic.ts";
@@ -60,11 +58,6 @@ export type VersionedRead<T> =
 
 /** A live key of a linearizable bucket, with its value and its version. */
 export type VersionedEntry<T> = Extract<VersionedRead<T>, { kind: "value" }> & LiveKey;
-
-/** Options of `keys` in a linearizable bucket. */
-export interface LinearizableKeysOptions
-  extends LinearizableCallOptions,
-    Pick<KeysOptions, "prefix" | "after" | "limit" | "concurrency"> {}
 
 export interface LinearizableBucketParts<T> extends Scope {
   readonly linearizableKvClient: LinearizableKvClient;

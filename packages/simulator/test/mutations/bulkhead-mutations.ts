@@ -76,7 +76,7 @@ export const BULKHEAD_MUTATIONS: readonly Mutation[] = [
   ),
   mutationShownBy(
     {
-      folder: "packages/client/src/requests",
+      folder: "packages/client/src/links",
       file: "link-credits.test.ts",
       title: "in a full session",
     },

@@ -5,7 +5,7 @@ import {
   CONSUMERS_GROUP,
   consumerOfLock,
   LEASE_BUCKETS,
-  PLACE_SUFFIX,
+  POSITION_SUFFIX,
   QUEUE_PREFIX,
   type User,
   type Bucket as WireBucket,
@@ -90,8 +90,8 @@ export function isUsualLeaseBucket({ mode, n, ttlMs, home, indexes }: WireBucket
 /** The lock or election to which a key belongs. Its queue and the place of a consumer have keys of their own. */
 function leaseOf(key: string): string {
   const name = lockOf(key);
-  const lock = name.slice(0, -PLACE_SUFFIX.length);
-  return name.endsWith(PLACE_SUFFIX) && consumerOfLock(lock) !== undefined ? lock : name;
+  const lock = name.slice(0, -POSITION_SUFFIX.length);
+  return name.endsWith(POSITION_SUFFIX) && consumerOfLock(lock) !== undefined ? lock : name;
 }
 
 /** The name of a lock, from its own key or that of its queue. */

@@ -220,17 +220,14 @@ export class KvClient {
         const written = this.#written(write, answer, attempts);
         write.onWritten?.(written, isSuperseded, generation);
         if (toldMs === undefined || dateMs !== now.dateMs) return written;
-        return this.dates.unlessEarly(
-          { call: write, operation, begun: now, toldMs },
-          written,
-          () => {
-            if (this.#view.generationOf(bucket).mode !== BucketMode.LWW) return undefined;
-            // The id of a caller must stay, and a node that has stored it would not stamp it again.
-            if (operation.isIdFromCaller && !isSuperseded) return undefined;
-            operation.renew();
-            return write.sendAnew();
-          },
-        );
+        const dated = { call: write, operation, begun: now, toldMs };
+        return this.dates.unlessEarly(dated, written, () => {
+          if (this.#view.generationOf(bucket).mode !== BucketMode.LWW) return undefined;
+          // The id of a caller must stay, and a node that has stored it would not stamp it again.
+          if (operation.isIdFromCaller && !isSuperseded) return undefined;
+          operation.renew();
+          return write.sendAnew();
+        });
       },
     };
   }
@@ -331,15 +328,12 @@ export class KvClient {
         const written = this.#written(write, answer, attempts);
         const updated = json === undefined ? written : printedBriefly({ json, ...written });
         if (!setsRegister || begunAtMs !== now.dateMs) return updated;
-        return this.dates.unlessEarly(
-          { call: write, operation, begun: now, toldMs },
-          updated,
-          () => {
-            if (isCounted || operation.isIdFromCaller) return undefined;
-            operation.renew();
-            return write.sendAnew();
-          },
-        );
+        const dated = { call: write, operation, begun: now, toldMs };
+        return this.dates.unlessEarly(dated, updated, () => {
+          if (isCounted || operation.isIdFromCaller) return undefined;
+          operation.renew();
+          return write.sendAnew();
+        });
       },
     };
   }

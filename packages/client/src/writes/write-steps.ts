@@ -24,6 +24,8 @@ export interface WriteParts extends ReadParts {
 /** Takes a write through the remaining steps. */
 export type Next<R = Updated> = (write: Write) => Promise<R>;
 export type Step<R = Updated> = (write: Write, next: Next<R>, parts: WriteParts) => Promise<R>;
+/** A step that does not look at the result, and so fits every list. */
+type AnyStep = <R>(write: Write, next: Next<R>, parts: WriteParts) => Promise<R>;
 
 export interface ValueWrites {
   readonly write: Next;
@@ -109,30 +111,25 @@ function toSender(parts: WriteParts, steps: readonly Step[]): Next {
 }
 
 /** Finds the operation that the write repeats, or begins a new one. */
-function asOperation<R>(
-  write: Write,
-  next: Next<R>,
-  { operations, order }: WriteParts,
-): Promise<R> {
+const asOperation: AnyStep = (write, next, { operations, order }) => {
   const subject = { bucket: write.bucket, key: write.key, isOrdered: order !== undefined };
   return operations.run(subject, write.options, (operation) => next(write.partOf(operation)));
-}
+};
 
 /** In `lww`, waits for this store's earlier writes of the key. */
-function inKeyOrder(write: Write, next: Next, { order }: WriteParts): Promise<Updated> {
+const inKeyOrder: Step = (write, next, { order }) => {
   if (order === undefined || write.hasPlace) return next(write);
   return order.enqueue(write, () => next(write));
-}
+};
 
-function whenEncoded<R>(write: Write, next: Next<R>): Promise<R> {
-  return write.encoding?.then((value) => next(write.withValue(value))) ?? next(write);
-}
+const whenEncoded: AnyStep = (write, next) =>
+  write.encoding?.then((value) => next(write.withValue(value))) ?? next(write);
 
 /**
  * Chooses what a write replaces, if its bucket resolves conflicts itself. With a merge function, that takes a read. In
  * `lww` it takes none, because the stamp decides.
  */
-function withBasis(write: Write, next: Next, parts: WriteParts): Promise<Updated> {
+const withBasis: Step = (write, next, parts) => {
   const { ownWrites } = parts;
   if (ownWrites === undefined && parts.order === undefined) return next(write);
   const { operation } = write;
@@ -146,34 +143,30 @@ function withBasis(write: Write, next: Next, parts: WriteParts): Promise<Updated
     ownWrites!.replacedBytes = bytesOfRead(read);
     return next(write.basedOn(isDone ? "unseen" : lastingBasis(read)));
   });
-}
+};
 
 /** The first attempt may have been made in another process, with no more than the given basis. */
-function withRawBasis(write: Write, next: Next, { order }: WriteParts): Promise<Updated> {
+const withRawBasis: Step = (write, next, { order }) => {
   if (order === undefined) return next(write);
   const { operation, given } = write;
   const basis =
     operation.recall("basis") ??
     (operation.isIdFromCaller ? given : order.basisOf(operation, write, given));
   return next(write.basedOn(basis));
-}
+};
 
 /** Asks a node which entries the changes remove, if they remove any. */
-async function withRemovals(write: Write, next: Next, parts: WriteParts): Promise<Updated> {
+const withRemovals: Step = async (write, next, parts) => {
   const removes = write.changes.some(
     ({ act }) =>
       act.case === "remove" || act.case === "clear" || (act.case === "enable" && !act.value),
   );
   if (removes) write.changes = await parts.ready(write, () => parts.kvClient.lookUp(write));
   return next(write);
-}
+};
 
 /** With the last context that it has seen, this client's next value of a register wins over the one before. */
-async function afterLastSeen(
-  write: Write,
-  next: Next,
-  { kvClient, lastSeen }: WriteParts,
-): Promise<Updated> {
+const afterLastSeen: Step = async (write, next, { kvClient, lastSeen }) => {
   const { operation, bucket, key } = write;
   const last = operation.unknownSinceMs === undefined ? lastSeen?.of(write) : undefined;
   const written = await next(write.basedOn(operation.recall("basis") ?? last ?? "unseen"));
@@ -181,14 +174,10 @@ async function afterLastSeen(
   if (write.changes.some(({ act }) => act.case !== "increment"))
     lastSeen?.keepWritten(write, written.context, () => kvClient.get(bucket, key, {}));
   return written;
-}
+};
 
 /** Lets this client's next calls know of the write. */
-function remembered(
-  write: Write,
-  next: Next,
-  { kvClient, lastSeen, ownWrites }: WriteParts,
-): Promise<Updated> {
+const remembered: Step = (write, next, { kvClient, lastSeen, ownWrites }) => {
   if (lastSeen === undefined && ownWrites === undefined) return next(write);
   const { bucket, key, id, value, operation } = write;
   write.onWritten = (written, isSuperseded, generation) => {
@@ -206,35 +195,33 @@ function remembered(
     if (error instanceof CoterieError && !error.inDoubt) restore();
     throw error;
   });
-}
+};
 
 /** Waits until the bucket is known to exist with the expected mode. */
-function inReadyBucket<R>(write: Write, next: Next<R>, { ready }: WriteParts): Promise<R> {
-  return ready(write, () => next(write));
-}
+const inReadyBucket: AnyStep = (write, next, { ready }) => ready(write, () => next(write));
 
 /** Waits until the write may take its date. If the answer shows that the date was too early, it comes here again. */
-function dated(write: Write, next: Next, { kvClient }: WriteParts): Promise<Updated> {
+const dated: Step = (write, next, { kvClient }) => {
   write.sendAnew = () =>
     kvClient.dates.whenDue(write, write.operation, (now) => {
       write.now = now;
       return next(write);
     });
   return write.sendAnew();
-}
+};
 
-function asPutRequest(write: Write, next: Next, { kvClient }: WriteParts): Promise<Updated> {
+const asPutRequest: Step = (write, next, { kvClient }) => {
   write.request = kvClient.putRequest(write);
   return next(write);
-}
+};
 
-function asUpdateRequest(write: Write, next: Next, { kvClient }: WriteParts): Promise<Updated> {
+const asUpdateRequest: Step = (write, next, { kvClient }) => {
   write.request = kvClient.updateRequest(write);
   return next(write);
-}
+};
 
 /** Sends what the bookmark has seen of the key, and advances it with the answer. */
-function withBookmark(write: Write, next: Next, { kvClient }: WriteParts): Promise<Updated> {
+const withBookmark: Step = (write, next, { kvClient }) => {
   if (write.options.bookmark === undefined) return next(write);
   return kvClient.bookmarks.around(write.request, write, () => next(write));
-}
+};

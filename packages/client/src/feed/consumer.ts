@@ -96,8 +96,8 @@ interface Tenure extends TenureTerms {
 type Callback = ((attempt: number) => unknown) | undefined;
 
 /**
- * The locks of consumers, and their positions. Both are in one bucket, so they need one permission, and no drop or restore
- * leaves a position with a fence that the lock's tokens never reach.
+ * The locks of consumers, and their positions. Both are in one bucket, so they need one permission, and no drop or
+ * restore leaves a position with a fence that the lock's tokens never reach.
  */
 export interface ConsumerRecords {
   lock(
@@ -320,8 +320,8 @@ export class Consumer<R> {
   }
 
   /**
-   * Finishes the page of an earlier tenure. The feed would not give the same page twice, so its keys are read one by one.
-   * That needs every region, and the feed does not. So without one, the returned position still has its rest.
+   * Finishes the page of an earlier tenure. The feed would not give the same page twice, so its keys are read one by
+   * one. That needs every region, and the feed does not. So without one, the returned position still has its rest.
    */
   async #handleRest(position: ConsumerPosition, tenure: Tenure): Promise<ConsumerPosition> {
     if (position.rest?.keys === undefined) return position;

@@ -44,9 +44,10 @@ const SAVE_MS = 1_000;
 const IDLE_TICKS = 3;
 
 /**
- * Decides when the position of a consumer is saved, for one tenure. A save before each call of the handler would count each
- * crash, but make every key cost a linearizable write. So a healthy consumer saves once a second, after each page, and
- * when it stops. After a crash, it saves before each call, until it has passed all keys that can have caused the crash.
+ * Decides when the position of a consumer is saved, for one tenure. A save before each call of the handler would count
+ * each crash, but make every key cost a linearizable write. So a healthy consumer saves once a second, after each page,
+ * and when it stops. After a crash, it saves before each call, until it has passed all keys that can have caused the
+ * crash.
  */
 export class PositionKeeper {
   readonly #parts: PositionKeeperParts;

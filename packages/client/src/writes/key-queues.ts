@@ -107,8 +107,8 @@ export class KeyQueues {
   }
 
   /**
-   * Resolves when the earlier calls have ended. Rejects if a function `around` and this wait are part of a circle. Functions
-   * can also wait for each other in ways that are not known here, so the wait ends in any case.
+   * Resolves when the earlier calls have ended. Rejects if a function `around` and this wait are part of a circle.
+   * Functions can also wait for each other in ways that are not known here, so the wait ends in any case.
    */
   #endOf(
     ended: Promise<unknown>,

@@ -1,20 +1,20 @@
 import type { Clock } from "@coterie/core";
-import { BucketMode, LEASE_BUCKETS, type Place } from "@coterie/wire";
-import { BucketWithCodec } from "./buckets/bucket-with-codec.ts";
+import { BucketMode, type ConsumerPosition, LEASE_BUCKETS } from "@coterie/wire";
 import { LinearizableBucket } from "./buckets/linearizable-bucket.ts";
 import { MergedBucket } from "./buckets/merged-bucket.ts";
-import { RawBucket } from "./buckets/raw-bucket.ts";
+import { byMode, RawBucket } from "./buckets/raw-bucket.ts";
 import type { Scope } from "./buckets/readable-bucket.ts";
 import { SiblingBucket } from "./buckets/sibling-bucket.ts";
 import { CoterieError } from "./coterie-error.ts";
 import type { DataType } from "./data-types/data-type.ts";
-import { TypeUpdates } from "./data-types/type-updates.ts";
 import type { BucketAdmin } from "./definitions/bucket-admin.ts";
 import { BucketGuard, type BucketGuardParts } from "./definitions/bucket-guard.ts";
 import type { ConsumerRecords } from "./feed/consumer.ts";
 import { Feed } from "./feed/feed.ts";
 import { DeclaredIndexes, mergeHasNoIndexes } from "./indexes/declared-indexes.ts";
 import type { LockRecord } from "./locks/lock-claim.ts";
+import type { KvClient } from "./messages/kv-client.ts";
+import { LinearizableKvClient } from "./messages/linearizable-kv-client.ts";
 import type { BucketDefinition, BucketModeName, BucketOptions } from "./options/bucket-options.ts";
 import {
   checkIndexes,
@@ -25,16 +25,15 @@ import { joinDefaults } from "./options/call-defaults.ts";
 import type { CallDefaults } from "./options/call-options.ts";
 import { checkEncoding, checkLinearizableBucket, mergeOf } from "./options/option-checks.ts";
 import { type Kind, OptionGate } from "./options/option-table.ts";
-import type { KvClient } from "./requests/kv-client.ts";
-import { LinearizableKvClient } from "./requests/linearizable-kv-client.ts";
 import { Commits } from "./transactions/commits.ts";
 import { Transactor } from "./transactions/transact.ts";
 import { ValueCodec } from "./values/value-codec.ts";
+import { KeyQueues } from "./writes/key-queues.ts";
 import { Operations } from "./writes/operations.ts";
 import { type OwnWrites, ownWritesOfStore } from "./writes/own-writes.ts";
 import type { RunningFunctions } from "./writes/running-functions.ts";
-import { Turns } from "./writes/turns.ts";
 import { WriteOrder } from "./writes/write-order.ts";
+import { linearizableWrites, rawWrites, typedWrites, valueWrites } from "./writes/write-steps.ts";
 
 /** Options of a bucket with a data type. */
 export interface TypeOptions<Bucket, Value = unknown> {
@@ -89,7 +88,7 @@ export class BucketOpener {
     this.#linearizableKvClient = new LinearizableKvClient(sender, view);
     this.#transactions = {
       commits: new Commits({ sender, view, running }, this.#linearizableKvClient),
-      transactor: new Transactor(running, this.#turns()),
+      transactor: new Transactor(running, this.#queues()),
     };
   }
 
@@ -125,15 +124,13 @@ export class BucketOpener {
     const merge = mergeOf(options as { merge?: unknown; mode?: unknown });
     if (typeof merge === "function" && indexes !== undefined) throw mergeHasNoIndexes(name);
     const scope = this.#scope(name, gate, merge === "lww" ? "lww" : "siblings", definition);
-    if (merge === undefined) return new SiblingBucket(new BucketWithCodec(scope, codec));
+    if (merge === undefined)
+      return new SiblingBucket({ codec, writes: valueWrites(scope), ...scope });
     const order = merge === "lww" ? this.#order : undefined;
-    const calls = new BucketWithCodec(
-      scope,
-      codec,
-      order ? undefined : this.#ownWritesOf(name),
-      order?.lastSeen,
-    );
-    return new MergedBucket(calls, { merge, order, turns: order?.turns ?? this.#turns() });
+    const ownWrites = order ? undefined : this.#ownWritesOf(name);
+    const parts = { order, lastSeen: order?.lastSeen, ownWrites, ...scope };
+    const queues = order?.queues ?? this.#queues();
+    return new MergedBucket({ merge, queues, codec, writes: valueWrites(parts), ...parts });
   }
 
   openRaw(name: string, options: Pick<BucketOptions<unknown>, "defaults">): RawBucket {
@@ -147,8 +144,12 @@ export class BucketOpener {
       this.#warnOnce,
       defaults && (() => (hasMode(BucketMode.LINEARIZABLE) ? ofLinearizable : defaults)),
     );
+    const scope = this.#scope(name, gate);
+    const ordered = { order: this.#order, lastSeen: this.#order.lastSeen, ...scope };
+    const step = byMode(scope, this.#linearizableKvClient);
     return new RawBucket({
-      ...this.#scope(name, gate),
+      ...scope,
+      writes: { ordered: rawWrites(ordered, step), plain: rawWrites(scope, step) },
       order: () => (hasMode(BucketMode.LWW) ? this.#order : undefined),
       linearizableKvClient: this.#linearizableKvClient,
       commits: this.#transactions.commits,
@@ -174,8 +175,10 @@ export class BucketOpener {
       );
     }
     const scope = this.#scope(name, gate, "types", definition, recreate);
-    const calls = new BucketWithCodec(scope, new ValueCodec<unknown>(name, "json"));
-    return type.open({ calls, updates: new TypeUpdates(scope, this.#order.lastSeen) });
+    const parts = { lastSeen: this.#order.lastSeen, ...scope };
+    const codec = new ValueCodec<unknown>(name, "json");
+    const remove = valueWrites(scope).send;
+    return type.open({ parts: { codec, change: typedWrites(parts), remove, ...parts } });
   }
 
   #linearizable<T>(
@@ -187,8 +190,9 @@ export class BucketOpener {
       ...scope,
       ...this.#transactions,
       linearizableKvClient,
+      writes: linearizableWrites(scope, linearizableKvClient),
       codec,
-      turns: this.#turns(),
+      queues: this.#queues(),
     });
   }
 
@@ -207,7 +211,10 @@ export class BucketOpener {
     const parts = { bucket, gate, ready, kvClient, view };
     return {
       feed: new Feed({ sender, admin, ...parts }),
-      consumerRecords: () => ({ lock, places: this.leases<Place>(LEASE_BUCKETS.locks) }),
+      consumerRecords: () => ({
+        lock,
+        positions: this.leases<ConsumerPosition>(LEASE_BUCKETS.locks),
+      }),
       indexes,
       onWarning,
       operations: this.#operations,
@@ -220,8 +227,8 @@ export class BucketOpener {
     return new OptionGate(kind, this.#warnOnce);
   }
 
-  #turns(): Turns {
-    return new Turns(this.#parts.sender, this.#parts.running);
+  #queues(): KeyQueues {
+    return new KeyQueues(this.#parts.sender, this.#parts.running);
   }
 }
 

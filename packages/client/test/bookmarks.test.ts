@@ -2,11 +2,10 @@ import { ByteWriter, below, encodeUtf8, randomBytes, SeededRandom, xxh64 } from 
 import { keyToken } from "@coterie/hash-ring/internal";
 import { IntervalClock } from "@coterie/vector-clock";
 import { encodeContextToken, readContextToken } from "@coterie/versions";
-import { create, GetResponseSchema, PutResponseSchema } from "@coterie/wire";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { BookmarkEntries } from "../src/bookmarks/bookmark.ts";
 import { bookmarkToText, type Entry } from "../src/bookmarks/bookmark-text.ts";
-import { obey, ScriptedCluster } from "./scripted-cluster.ts";
+import { ScriptedCluster } from "./scripted-cluster.ts";
 
 const START_MS = 1_800_000_000_000;
 let nowMs: number;
@@ -190,29 +189,6 @@ describe("calls", () => {
         message: expect.stringContaining("bookmark"),
       });
     expect(cluster.asked).toEqual([]);
-  });
-
-  test("to older nodes compare the clocks themselves", async () => {
-    const written = { context: entry("k").context, receipt: {} };
-    let holder = "";
-    for (const node of ["a", "b", "c"]) {
-      cluster.scripts.set(node, (call) => {
-        if (call.body.case === "put")
-          return { case: "put", value: create(PutResponseSchema, written) };
-        return node === holder
-          ? { case: "get", value: create(GetResponseSchema, written) }
-          : obey(call);
-      });
-    }
-    const notes = cluster.store.bucket("notes");
-    const marked = { bookmark: cluster.store.bookmark(), timeoutMs: 500 };
-    await result(notes.put("k", 1, "unseen", marked));
-    expect(await result(notes.get("k", { ifBehind: "return", ...marked }))).toMatchObject({
-      behind: true,
-    });
-    expect(await result(notes.get("k", marked))).toMatchObject({ code: "BEHIND" });
-    for (holder of ["a", "b", "c"])
-      expect(await result(notes.get("k", marked))).toMatchObject({ context: written.context });
   });
 });
 

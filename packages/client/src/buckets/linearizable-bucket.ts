@@ -1,22 +1,21 @@
+import type { KeyCallRecord, Sender } from "../attempts/call.ts";
+import { type Operation, withoutOperationId } from "../attempts/operation.ts";
 import { CoterieError, rejecting } from "../coterie-error.ts";
-import type { BucketDefinition, BucketOptions } from "../options/bucket-options.ts";
-import type {
-  CallDefaults,
-  LinearizableCallOptions,
-  LinearizablePutOptions,
-  LinearizableWriteOptions,
-} from "../options/call-options.ts";
-import { checkConditions, checkLinearizableOptions } from "../options/option-checks.ts";
-import type { KeysOptions } from "../ranges/key-range.ts";
-import type { LiveKey } from "../ranges/live-keys.ts";
-import type { KeyCall, Sender } from "../requests/call.ts";
 import {
   type LinearizableKvClient,
   outrun,
   type RawVersionedRead,
   type VersionedWrite,
-} from "../requests/linearizable-kv-client.ts";
-import { type Operation, withoutOperationId } from "../requests/operation.ts";
+} from "../messages/linearizable-kv-client.ts";
+import { Write } from "../messages/write.ts";
+import type { BucketDefinition, BucketOptions } from "../options/bucket-options.ts";
+import type {
+  CallDefaults,
+  LinearizablePutOptions,
+  LinearizableWriteOptions,
+} from "../options/call-options.ts";
+import { checkConditions, checkLinearizableOptions } from "../options/option-checks.ts";
+import type { LiveKey } from "../ranges/live-keys.ts";
 import type { Receipt } from "../result.ts";
 import { Atomic } from "../transactions/atomic.ts";
 import type { Commits } from "../transactions/commits.ts";
@@ -27,8 +26,9 @@ import { groupBytes, idOfKey, type Key, ownKey as keyInGroup } from "../values/k
 import type { RawRead } from "../values/raw-value.ts";
 import { andThen, shown } from "../values/shown.ts";
 import type { ValueCodec } from "../values/value-codec.ts";
-import type { Turns } from "../writes/turns.ts";
+import type { KeyQueues } from "../writes/key-queues.ts";
 import { expiryAfter, type UpdateOptions } from "../writes/updates.ts";
+import type { Next } from "../writes/write-steps.ts";
 import { ReadableBucket, type Scope } from "./readable-bucket.ts";
 import { refuseTouch } from "./refuse-touch.ts";
 
@@ -59,18 +59,14 @@ export type VersionedRead<T> =
 /** A live key of a linearizable bucket, with its value and its version. */
 export type VersionedEntry<T> = Extract<VersionedRead<T>, { kind: "value" }> & LiveKey;
 
-/** Options of `keys` in a linearizable bucket. */
-export interface LinearizableKeysOptions
-  extends LinearizableCallOptions,
-    Pick<KeysOptions, "prefix" | "after" | "limit" | "concurrency"> {}
-
 export interface LinearizableBucketParts<T> extends Scope {
   readonly linearizableKvClient: LinearizableKvClient;
   readonly codec: ValueCodec<T>;
+  readonly writes: Next<VersionedWrite>;
   readonly commits: Commits;
   readonly transactor: Transactor;
   /** Of the updates of each key. */
-  readonly turns: Turns;
+  readonly queues: KeyQueues;
 }
 
 /**
@@ -81,7 +77,7 @@ export interface LinearizableBucketParts<T> extends Scope {
 export class LinearizableBucket<T, Queries = any> extends ReadableBucket<
   VersionedRead<T>,
   VersionedEntry<T>,
-  "r" | "w" | "level" | "strict" | "mode" | "regions" | "monotonic",
+  "r" | "w" | "level" | "strict" | "regions" | "monotonic",
   Queries
 > {
   readonly #parts: LinearizableBucketParts<T>;
@@ -99,8 +95,7 @@ export class LinearizableBucket<T, Queries = any> extends ReadableBucket<
       read: (call, sender) => this.#read(call, sender),
       show: (read) => this.#decoded(read),
       codec: parts.codec,
-      remove: (operation, call, { version }) =>
-        parts.linearizableKvClient.deleteVersion(operation, call, version),
+      remove: (write, { version }) => parts.linearizableKvClient.deleteVersion(write, version),
     });
     this.#parts = parts;
     makeJoinable(this, parts);
@@ -165,7 +160,7 @@ export class LinearizableBucket<T, Queries = any> extends ReadableBucket<
     });
   }
 
-  #read(call: KeyCall, sender?: Sender): Promise<RawVersionedRead> {
+  #read(call: KeyCallRecord, sender?: Sender): Promise<RawVersionedRead> {
     const { linearizableKvClient, ready } = this.#parts;
     return ready(call, () => linearizableKvClient.get(call, sender));
   }
@@ -202,12 +197,9 @@ export class LinearizableBucket<T, Queries = any> extends ReadableBucket<
     content: { readonly value: T } | undefined,
     options: LinearizablePutOptions,
   ): Promise<VersionedWrite> {
-    const { bucket, group, linearizableKvClient: keys, codec, operations, ready } = this.#parts;
-    const call = keys.beginWrite(bucket, keyInGroup(key, group), options);
-    const encoded = content && codec.encodePut(content.value, call.key, call);
-    return operations.run(call, options, (operation) =>
-      andThen(encoded, (raw) => ready(call, () => keys.write(operation, call, raw))),
-    );
+    const { bucket, group, linearizableKvClient: keys, codec, writes } = this.#parts;
+    const write = keys.beginWrite(bucket, keyInGroup(key, group), options);
+    return writes(write.withValue(content && codec.encodePut(content.value, write.key, write)));
   }
 
   /**
@@ -223,7 +215,7 @@ export class LinearizableBucket<T, Queries = any> extends ReadableBucket<
     options: Omit<LinearizablePutOptions, "ifVersion" | "firstAttempt"> &
       Pick<UpdateOptions, "keepExpiry"> = {},
   ): Promise<VersionedWrite> {
-    const { bucket, gate, linearizableKvClient: keys, codec, operations, turns } = this.#parts;
+    const { bucket, gate, linearizableKvClient: keys, codec, operations, queues } = this.#parts;
     const taken = gate.take("update", options);
     const ownKey = keyInGroup(key, this.#parts.group);
     const left = keys.sender.timeLeft({ signal: taken.signal, timeoutMs: taken.timeoutMs });
@@ -241,7 +233,7 @@ export class LinearizableBucket<T, Queries = any> extends ReadableBucket<
       const before = siblings[0] && (await codec.inTime(shown(decode, read, bucket, ownKey), left));
       const running = slips.begin((used) => idOfKey(used) === name);
       const work = () => codec.encodeChange(change(before), ownKey);
-      const value = await turns.run(name, work, left(), running);
+      const value = await queues.run(name, work, left(), running);
       const expiry = expiryAfter(siblings, taken);
       const terms = { fence: taken.fence, ifVersion: version, ...expiry };
       operation.bytesHeld = value?.bytes.length ?? 0;
@@ -253,9 +245,15 @@ export class LinearizableBucket<T, Queries = any> extends ReadableBucket<
         const { value, terms } = operation.recall("update") ?? (await decide(operation));
         // The function of the caller may write other keys. So only a mismatch of this write begins the update again.
         try {
-          const call = keys.sender.begin(bucket, ownKey, Object.assign(left(), terms));
-          checkConditions(call.options);
-          return await keys.write(operation, call, value);
+          const write = new Write(
+            keys.sender,
+            bucket,
+            ownKey,
+            Object.assign(left(), terms),
+            "unseen",
+          );
+          checkConditions(write.options);
+          return await keys.send(write.partOf(operation).withValue(value));
         } catch (error) {
           if (!(error instanceof CoterieError && error.code === "VERSION_MISMATCH")) throw error;
           if (!(await keys.giveWay(outruns, left))) throw outrun(ownKey, error);
@@ -263,7 +261,7 @@ export class LinearizableBucket<T, Queries = any> extends ReadableBucket<
       }
     };
     const update = (operation: Operation): Promise<VersionedWrite> =>
-      turns.take(name, () => untilFirst(operation), left());
+      queues.take(name, () => untilFirst(operation), left());
     return operations
       .run({ bucket, key: ownKey }, taken, (operation) =>
         update(operation).catch((error) => Promise.reject(withoutOperationId(error))),

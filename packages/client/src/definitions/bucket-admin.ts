@@ -3,17 +3,16 @@ import {
   AlterBucketRequestSchema,
   BucketSchema,
   DropBucketRequestSchema,
-  lacksIndexes,
   SetFeedRequestSchema,
   type Bucket as WireBucket,
 } from "@coterie/wire";
+import { POLICY } from "../attempts/attempts.ts";
+import type { Answer, Message } from "../attempts/call.ts";
 import { CoterieError } from "../coterie-error.ts";
 import type { AlterBucketOptions, BucketInfo } from "../options/bucket-options.ts";
 import { checkDefinition, checkIndexes, indexesToWire } from "../options/bucket-settings.ts";
 import type { CallOptions } from "../options/call-options.ts";
 import { checkCallOptions, refuse } from "../options/option-checks.ts";
-import { POLICY } from "../requests/attempts.ts";
-import type { Answer, Message } from "../requests/call.ts";
 import { type CallLimits, waitInTime } from "../time/call-time.ts";
 import { type BucketGuardParts, modeName, modeToWire } from "./bucket-guard.ts";
 
@@ -48,7 +47,7 @@ export class BucketAdmin {
       const asked = create(BucketSchema, { name });
       return bucketInfoOf(await this.#send("findBucket", asked, {}, false));
     } catch (error) {
-      // The name is unknown or invalid, or the node is of a release that lacks the call.
+      // The name is unknown or invalid.
       if (error instanceof CoterieError && error.code === "INVALID") return undefined;
       throw error;
     }
@@ -102,15 +101,8 @@ export class BucketAdmin {
     const noTtl = ttlMs === null;
     const value = create(AlterBucketRequestSchema, { name, n, mode, noTtl, ...changes });
     const left = this.#parts.sender.timeLeft(options);
-    // A node that knows no indexes carries out the rest of the request, or finds nothing to change.
-    const isOfIndexes = changes.addIndexes.length + dropIndexes.length > 0;
-    const { bucket, unheard } = await this.#send("alterBucket", value, left(), true).catch(
-      (error: CoterieError) => {
-        throw isOfIndexes && error.refusal && lacksIndexes(error.refusal) ? tooOld(name) : error;
-      },
-    );
+    const { bucket, unheard } = await this.#send("alterBucket", value, left(), true);
     await this.#learnOfChange(left());
-    if (changes.addIndexes.length > 0 && bucket!.indexes.length === 0) throw tooOld(name);
     return { bucket: bucketInfoOf(bucket!), unheard };
   }
 
@@ -151,13 +143,6 @@ export class BucketAdmin {
       throw new CoterieError("IN_DOUBT", sentence, { refusal });
     }
   }
-}
-
-function tooOld(bucket: string): CoterieError {
-  return new CoterieError(
-    "INVALID",
-    `a node runs an older release, which has ignored the indexes of bucket "${bucket}": upgrade all nodes first`,
-  );
 }
 
 function checkCall(name: string, { timeoutMs, signal }: CallLimits): void {

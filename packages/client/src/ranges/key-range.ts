@@ -2,8 +2,8 @@ import { compareBytes, compareTokens, encodeUtf8, isWellFormed, type Token } fro
 import { partitionOf } from "@coterie/hash-ring";
 import { keyToken } from "@coterie/hash-ring/internal";
 import { CoterieError } from "../coterie-error.ts";
+import type { GroupBounds } from "../messages/range-messages.ts";
 import type { CallOptions, ReadOptions, WriteOptions } from "../options/call-options.ts";
-import type { GroupBounds } from "../requests/range-messages.ts";
 import { groupBytes, type Key, keyBytes } from "../values/key.ts";
 import type { ListOptions } from "../values/shown.ts";
 import type { ManyOptions } from "./many.ts";

@@ -1,12 +1,12 @@
 import { Backoff, type NodeId, sleep } from "@coterie/core";
 import { BucketMode, type Bucket as WireBucket } from "@coterie/wire";
+import { type CallQueue, READ } from "../attempts/call-queue.ts";
 import { CoterieError } from "../coterie-error.ts";
+import type { Topology } from "../links/topology.ts";
 import { CONCURRENCY, mapConcurrently } from "../map-concurrently.ts";
+import type { KvClient } from "../messages/kv-client.ts";
 import type { ReadOptions } from "../options/call-options.ts";
 import { checkBound, checkCallOptions } from "../options/option-checks.ts";
-import { type CallQueue, READ } from "../requests/call-queue.ts";
-import type { KvClient } from "../requests/kv-client.ts";
-import type { Topology } from "../requests/topology.ts";
 import { waitInTime } from "../time/call-time.ts";
 import { type LiveKey, textOfKey } from "../values/key.ts";
 import type { RawRead } from "../values/raw-value.ts";
@@ -197,7 +197,7 @@ async function keysInRun(
     if (view.topology.epoch > topology.epoch) continue;
     const { lacking } = listed;
     if (!lacking.isMoving || waitMs >= left().timeoutMs)
-      throw lacking.overload ?? tooFew(lacking, topology.buckets.get(parts.bucket), view.links);
+      throw lacking.overload ?? tooFew(lacking, topology.buckets.get(parts.bucket));
     await view.refreshAfter(waitMs);
   }
 }
@@ -268,10 +268,7 @@ async function keysUnder(
 function tooFew(
   { partition, primaries, required, faults, received }: Listing,
   bucket: WireBucket | undefined,
-  links: ScanParts["view"]["links"],
 ): CoterieError {
-  const whyNotRelayed = links.whyNotRelayed(primaries);
-  const more = whyNotRelayed === undefined ? "" : `. ${whyNotRelayed}`;
   const why = faults.length > 0 ? faults.join("; ") : "no other node stores them";
   const advice = [
     primaries.length < required ? 'add nodes with "coterie ring join"' : "go on when they are back",
@@ -279,7 +276,7 @@ function tooFew(
   ];
   return new CoterieError(
     "UNAVAILABLE",
-    `${received} of ${required} replicas listed the keys of partition ${partition} (${why}): ${advice.join(", or ")}${more}`,
+    `${received} of ${required} replicas listed the keys of partition ${partition} (${why}): ${advice.join(", or ")}`,
     { required, received },
   );
 }

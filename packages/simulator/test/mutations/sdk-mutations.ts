@@ -9,15 +9,15 @@ import {
 
 /** The connections of the SDK have faults of their own. */
 const SDK: Setting = { sdk: true, faults: [] };
-const ATTEMPTS = "client/requests/attempts.js";
-const DRIVER = "client/requests/request-driver.js";
+const ATTEMPTS = "client/attempts/attempts.js";
+const DRIVER = "client/attempts/request-driver.js";
 const APPLY = "data-types/apply-changes.js";
 const LINK = "peer-session/peer-link.js";
 const AGES = "node/linearizable/lease-ages.js";
 const ENDED = "node/linearizable/ended-leases.js";
 const ended = (title: string) => ({ file: "collection/ended-leases.test.ts", title });
 const CLOCKS = "sdk/client-clocks.test.ts";
-const OPERATION = "client/requests/operation.js";
+const OPERATION = "client/attempts/operation.js";
 const OPERATIONS = "client/writes/operations.js";
 const CLOCK = "client/time/nodes-clock.js";
 const SESSIONS = "node/api/dispatch/client-sessions.js";
@@ -73,7 +73,7 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
   mutationIn(
     SDK,
     "SDK: a write in doubt is reported as failed",
-    edit("client/requests/failed-attempts.js", "this.#inDoubt ||= verdict.doubt;", ""),
+    edit("client/attempts/failed-attempts.js", "this.#inDoubt ||= verdict.doubt;", ""),
   ),
   mutationIn(
     SDK,
@@ -189,7 +189,7 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "a later one that is refused" },
     "SDK calls: a refused write takes earlier ones with it",
-    edit("client/writes/write-order.js", "return write();", "return burst.outcome;"),
+    edit("client/writes/write-order.js", "return send();", "return burst.outcome;"),
   ),
   mutationShownBy(
     { file, title: "a later one that is in doubt" },
@@ -208,7 +208,7 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "whose function makes them" },
     "SDK calls: a write waits for the update that makes it",
-    edit("client/writes/turns.js", "this.#running.around.includes(holder)", "false"),
+    edit("client/writes/key-queues.js", "this.#running.around.includes(holder)", "false"),
   ),
   mutationShownBy(
     { file, title: "ends every loop at once" },
@@ -218,7 +218,7 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: "requests/bookmarks.test.ts", title: "have the holder's writes" },
     "SDK calls: a range ignores its bookmark",
-    edit("client/requests/kv-client.js", "written.length === 0", "true"),
+    edit("client/messages/kv-client.js", "written.length === 0", "true"),
   ),
   mutationShownBy(
     CARELESS,
@@ -248,7 +248,7 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     repeats("what others have made of its result"),
     "repeats: an update in doubt is decided anew",
-    edit("client/buckets/bucket-with-codec.js", 'operation.recall("update") ?? ', ""),
+    edit("client/writes/updates.js", 'operation.recall("update") ?? ', ""),
   ),
   mutationShownBy(
     CARELESS,
@@ -258,7 +258,7 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     repeats("that others may have replaced"),
     "repeats: another store applies an update to its own result",
-    edit("client/buckets/bucket-with-codec.js", "if (!operation.mayBeDone)", "if (true)"),
+    edit("client/writes/own-reads.js", "if (!operation.mayBeDone)", "if (true)"),
   ),
   mutationShownBy(
     CARELESS,

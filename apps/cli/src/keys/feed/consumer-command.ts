@@ -1,6 +1,6 @@
 import { type Command, Option } from "@commander-js/extra-typings";
-import type { Store } from "@coterie/client";
-import { type Place, taskOf } from "@coterie/wire";
+import { type Store } from "@coterie/client";
+import { taskOf, type ConsumerPosition, POSITION_SUFFIX } from "@coterie/wire";
 import { CliError } from "../../cli-error.ts";
 import {
   CONSUMER_COLUMNS,
@@ -133,7 +133,7 @@ async function listConsumers(
     throw new CliError("unavailable", `consumers may be missing: ${whyIncomplete}`);
 }
 
-function planSkip(consumer: SavedConsumer, place: Place): Plan {
+function planSkip(consumer: SavedConsumer, place: ConsumerPosition): Plan {
   const { key: saved, error, sinceMs = 0 } = taskOf(place) ?? {};
   const hangs = place.token !== undefined && Date.now() - sinceMs > HANGING_MS;
   if (saved === undefined || (error === undefined && !hangs))
@@ -152,7 +152,7 @@ function change(
   bucket: string,
   name: string,
   options: ChangeOptions,
-  plan: (consumer: SavedConsumer, place: Place) => Plan,
+  plan: (consumer: SavedConsumer, place: ConsumerPosition) => Plan,
 ): Promise<void> {
   const { group, yes, timeoutMs } = options;
   const id = { bucket, name, group: group && Buffer.from(group).toString("hex") };

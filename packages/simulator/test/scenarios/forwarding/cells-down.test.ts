@@ -17,7 +17,7 @@ import { forgetCells } from "../without-cells.ts";
 
 const ONE_OF_EACH = ["n2", "n6", "n7"];
 const KEYS = Array.from({ length: 40 }, (_, i) => `k${i}`).sort();
-const STRICT = { mode: "strict" } as const;
+const STRICT = { strict: true } as const;
 const PARTITIONS = 16;
 let scenario: Scenario;
 let store: Store;

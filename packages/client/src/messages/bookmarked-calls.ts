@@ -1,47 +1,36 @@
 import { Backoff, ByteWriter, compareTokens, type Token, xxh64 } from "@coterie/core";
 import { keyToken } from "@coterie/hash-ring/internal";
 import {
-  covers,
   EMPTY_VERSIONS,
   encodeContextToken,
   joinContextTokens,
   readContextToken,
 } from "@coterie/versions";
-import {
-  type AtLeast,
-  BucketMode,
-  type ClientCall,
-  type ClientReply,
-  type Receipt,
-} from "@coterie/wire";
+import { type AtLeast, BucketMode, type ClientCall, type Receipt } from "@coterie/wire";
+import type { KeyCallRecord, Kind, Performed, Request, RequestOf } from "../attempts/call.ts";
+import { NOTHING } from "../attempts/key-fields.ts";
+import type { RequestSender } from "../attempts/request-sender.ts";
 import { type Bookmark, BookmarkEntries } from "../bookmarks/bookmark.ts";
 import type { Entry } from "../bookmarks/bookmark-text.ts";
 import { CoterieError } from "../coterie-error.ts";
+import type { ClusterView } from "../links/cluster-view.ts";
 import type { ReadOptions } from "../options/call-options.ts";
 import { waitInTime } from "../time/call-time.ts";
 import { KeyInGroup } from "../values/key.ts";
-import type { KeyCall, Kind, Performed, RequestOf } from "./call.ts";
-import type { ClusterView } from "./cluster-view.ts";
-import { NOTHING } from "./key-messages.ts";
-import type { RequestSender } from "./request-sender.ts";
 
 /** Between the requests of a call that is behind. The pause doubles. */
 const PAUSE_MS = { first: 100, max: 800 };
-const OLDER_NODES =
-  "nodes of a release before 0.3.0 have answered, and could not show that they have what the bookmark has seen: nothing was done. Try again, or upgrade them";
-
 const NO_MODE = "no node has said in time which mode the bucket has: nothing was done";
 
 export type Keystream = (secret: Uint8Array, length: number) => Uint8Array;
 
 interface Bookmarked {
-  readonly place: KeyCall;
+  readonly call: KeyCallRecord;
   readonly key: Token;
   readonly bookmark: BookmarkEntries;
   /** The entry of the key when the call began. All attempts send it. */
   readonly sent: Entry | undefined;
   readonly returnIfBehind: boolean;
-  isBehindAtOlderNode: boolean;
 }
 
 /** Sends the entry of a key with its request, and advances the bookmark with the answer. */
@@ -58,12 +47,12 @@ export class BookmarkedCalls {
 
   /** Performs a request for a key, with the bookmark of its call if that has one. */
   perform<K extends Kind, R>(
-    request: RequestOf<K, R> & { call: KeyCall<ReadOptions> },
+    request: RequestOf<K, R> & { call: KeyCallRecord<ReadOptions> },
   ): Promise<R> {
     const { call } = request;
     return call.options.bookmark === undefined
       ? this.#sender.perform(request)
-      : this.#perform(request, call);
+      : this.around(request, call, () => this.#sender.perform(request));
   }
 
   /** The keys of a group that the holders of a bookmark have written or deleted. */
@@ -87,85 +76,66 @@ export class BookmarkedCalls {
   }
 
   /** For a value that the caller got from this client's memory, and not from a node. */
-  noteSeen(bookmark: Bookmark, place: KeyCall, context: Uint8Array): void {
-    const { generation } = this.#view.generationOf(place.bucket);
+  noteSeen(bookmark: Bookmark, call: KeyCallRecord, context: Uint8Array): void {
+    const { generation } = this.#view.generationOf(call.bucket);
     const atMs = this.#view.nodesClock.latestMs;
-    const seen = { key: hashOf(place), context, epoch: 0, generation, isWritten: false, atMs };
+    const seen = { key: hashOf(call), context, epoch: 0, generation, isWritten: false, atMs };
     BookmarkEntries.of(bookmark, this.#view.topology.clusterId).join(seen);
   }
 
-  async #perform<K extends Kind, R>(
-    request: RequestOf<K, R>,
-    place: KeyCall<ReadOptions>,
+  /** Adds the bookmark of the call to its request, and calls `send` until the nodes are no longer behind. */
+  async around<R>(
+    request: Request,
+    call: KeyCallRecord<ReadOptions>,
+    send: () => Promise<R>,
   ): Promise<R> {
     const sender = this.#sender;
     const { operation, policy } = request;
-    const { options, progress } = place;
+    const { options, progress } = call;
     const bookmark = BookmarkEntries.of(options.bookmark!, this.#view.topology.clusterId);
     const returnIfBehind = options.ifBehind === "return";
-    const key = hashOf(place);
+    const key = hashOf(call);
     // The repeat of a write must not win over what the bookmark has seen since its first attempt.
     const now = { sent: operation?.unknownSinceMs ? undefined : bookmark.entryOf(key) };
     const { sent } = operation?.recall("bookmarked") ?? operation?.choose("bookmarked", now) ?? now;
-    const call: Bookmarked = {
-      place,
-      key,
-      bookmark,
-      sent,
-      returnIfBehind,
-      isBehindAtOlderNode: false,
-    };
-    request.accepts ??= (body) => policy.writes || this.#accepts(call, body);
+    const marked: Bookmarked = { call, key, bookmark, sent, returnIfBehind };
     request.extension = {
-      complete: (body) => this.#complete(call, body),
-      note: (performed) => this.#advance(call, performed, policy.writes),
+      complete: (body) => this.#complete(marked, body),
+      note: (performed) => this.#advance(marked, performed, policy.writes),
     };
-    if (sent && policy.writes && this.#modeOf(call) === undefined)
-      await waitInTime(this.#view.refresh(), place, sender, NO_MODE);
+    if (sent && policy.writes && this.#modeOf(marked) === undefined)
+      await waitInTime(this.#view.refresh(), call, sender, NO_MODE);
     const { priority } = progress;
     const backoff = new Backoff(PAUSE_MS);
     for (let behind: CoterieError | undefined; ; progress.priority = priority) {
       try {
-        return await sender.perform(request);
+        return await send();
       } catch (error) {
-        behind = behindOrThrow(error, behind, call);
+        behind = behindOrThrow(error, behind);
       }
       const pauseMs = backoff.nextMs();
-      if (place.timeoutMs < pauseMs + PAUSE_MS.first) throw behind;
-      await sender.pause(pauseMs, place.signal);
+      if (call.timeoutMs < pauseMs + PAUSE_MS.first) throw behind;
+      await sender.pause(pauseMs, call.signal);
     }
   }
 
-  #complete(call: Bookmarked, body: ClientCall["body"]): void {
+  #complete(marked: Bookmarked, body: ClientCall["body"]): void {
     if (body.case === "get" || body.case === "touch") {
-      body.value.atLeast = atLeastOf(call);
+      body.value.atLeast = atLeastOf(marked);
     } else if (body.case === "update") {
       const { value } = body;
-      value.atLeast = atLeastOf(call);
+      value.atLeast = atLeastOf(marked);
       if (!value.lookUp && value.changes.some(({ act }) => act.case === "set"))
-        value.context = withStamp(value.context, call.sent);
-    } else if (body.case === "delete" && this.#modeOf(call) !== BucketMode.LWW) {
-      body.value.atLeast = atLeastOf(call);
+        value.context = withStamp(value.context, marked.sent);
+    } else if (body.case === "delete" && this.#modeOf(marked) !== BucketMode.LWW) {
+      body.value.atLeast = atLeastOf(marked);
     } else if (body.case === "put" || body.case === "delete") {
-      body.value.context = withStamp(body.value.context, call.sent);
+      body.value.context = withStamp(body.value.context, marked.sent);
     }
   }
 
-  /** A node of an older release ignores the entry. Then this client compares, and asks another node if need be. */
-  #accepts(call: Bookmarked, { case: kind, value }: ClientReply["body"]): boolean {
-    if ((kind !== "get" && kind !== "update") || value.covers !== undefined || !call.sent)
-      return true;
-    if (kind === "get" && (value.next.length > 0 || value.version !== undefined)) return true;
-    const found = readContextToken(value.context);
-    const isLww = this.#modeOf(call) === BucketMode.LWW;
-    value.covers =
-      found !== undefined && covers(found, readContextToken(call.sent.context)!, isLww);
-    call.isBehindAtOlderNode ||= !value.covers;
-    return value.covers || call.returnIfBehind;
-  }
-
-  #advance(call: Bookmarked, { body, generation }: Performed, isWritten: boolean): void {
-    const { bookmark, key, place, sent } = call;
+  #advance(marked: Bookmarked, { body, generation }: Performed, isWritten: boolean): void {
+    const { bookmark, key, call, sent } = marked;
     if (body.case === "get" && body.value.next.length > 0) return;
     const { context = NOTHING, receipt, covers } = body.value as KeyAnswer;
     // A touch may have only read.
@@ -173,15 +143,15 @@ export class BookmarkedCalls {
     // An answer that is behind does not renew the entry, or that of a lost write would never go.
     const atMs = covers === false && sent ? sent.atMs : this.#view.nodesClock.latestMs;
     const keyInGroup =
-      isWritten && place.key instanceof KeyInGroup ? this.#cipher(place.key.key, key) : undefined;
+      isWritten && call.key instanceof KeyInGroup ? this.#cipher(call.key.key, key) : undefined;
     const seen = { key, keyInGroup, context, epoch, generation, isWritten, atMs };
-    if (isWritten) bookmark.join(seen, this.#modeOf(call) === BucketMode.LWW);
+    if (isWritten) bookmark.join(seen, this.#modeOf(marked) === BucketMode.LWW);
     else if (covers === false) bookmark.join(seen);
     else bookmark.replace(sent, seen);
   }
 
-  #modeOf({ place }: Bookmarked): BucketMode | undefined {
-    return this.#view.generationOf(place.bucket).mode;
+  #modeOf({ call }: Bookmarked): BucketMode | undefined {
+    return this.#view.generationOf(call.bucket).mode;
   }
 }
 
@@ -223,18 +193,13 @@ function withStamp(basis: Uint8Array, entry: Entry | undefined): Uint8Array {
 }
 
 /** Returns the error of a call that may ask again. Its last request has little time, and may fail for that alone. */
-function behindOrThrow(
-  error: unknown,
-  before: CoterieError | undefined,
-  call: Bookmarked,
-): CoterieError {
+function behindOrThrow(error: unknown, before: CoterieError | undefined): CoterieError {
   if (!(error instanceof CoterieError)) throw error;
   if (error.code === "BEHIND") return error;
-  if (error.code !== "UNAVAILABLE") throw error;
-  throw before ?? (call.isBehindAtOlderNode ? new CoterieError("BEHIND", OLDER_NODES) : error);
+  throw error.code === "UNAVAILABLE" ? (before ?? error) : error;
 }
 
-function hashOf({ bucket, key, route }: KeyCall): Token {
+function hashOf({ bucket, key, route }: KeyCallRecord): Token {
   return key instanceof KeyInGroup ? hashInGroup(bucket, key.group, key.key) : route.token!;
 }
 

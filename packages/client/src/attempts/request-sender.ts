@@ -1,6 +1,10 @@
 import type { Clock, Random, Timer, Timers } from "@coterie/core";
 import { TRAFFIC, TransientMap } from "@coterie/core";
 import { CoterieError, stacklessError } from "../coterie-error.ts";
+import type { CallLine } from "../links/call-line.ts";
+import type { ClusterView } from "../links/cluster-view.ts";
+import type { Reach, Route } from "../links/topology.ts";
+import { CONGESTED_WAIT_MS } from "../links/verdict.ts";
 import { onAbort } from "../on-abort.ts";
 import type { CallOptions, WriteOptions } from "../options/call-options.ts";
 import { checkCallOptions } from "../options/option-checks.ts";
@@ -15,22 +19,18 @@ import type { Now } from "../time/nodes-clock.ts";
 import type { FullKey } from "../values/key.ts";
 import {
   type Answer,
-  Call,
-  KeyCall,
+  CallRecord,
+  KeyCallRecord,
   type Kind,
   type Performed,
   type Request,
   type RequestOf,
-  type Route,
 } from "./call.ts";
-import type { CallLine } from "./call-line.ts";
-import type { ClusterView } from "./cluster-view.ts";
 import type { Operation } from "./operation.ts";
 import { RequestDriver } from "./request-driver.ts";
 import { RetryBudget } from "./retry-budget.ts";
 import { endSpan, startSpan, type Tracer, traceparentOf } from "./spans.ts";
 import type { SharedByRequests } from "./targets.ts";
-import { CONGESTED_WAIT_MS } from "./verdict.ts";
 
 export interface RequestSenderOptions {
   readonly view: ClusterView;
@@ -58,6 +58,7 @@ const BURST_CALLS = 8;
  * when one may be sent again, and `Targets` chooses its nodes.
  */
 export class RequestSender {
+  readonly clock: Clock;
   readonly timers: Timers;
   readonly random: Random;
   /** The default time limit of a call. */
@@ -82,6 +83,7 @@ export class RequestSender {
 
   constructor(options: RequestSenderOptions) {
     this.#options = options;
+    this.clock = options.clock;
     this.timers = options.timers;
     this.random = options.random;
     this.timeoutMs = options.timeoutMs;
@@ -122,12 +124,16 @@ export class RequestSender {
     return this.#options.view.generationOf(bucket).generation;
   }
 
+  reachOf(bucket: string, options: CallOptions): Reach | undefined {
+    return this.#options.view.topology.reachOf(bucket, options);
+  }
+
   /** For a call that is made of others. Returns a function that gives their options, with the time that is left. */
   timeLeft<Options extends CallLimits>(options: Options): () => Options & { timeoutMs: number } {
     const { timeoutMs = this.timeoutMs } = options;
     // A wrong limit is passed on to whoever refuses it.
     if (!Number.isFinite(timeoutMs) || timeoutMs <= 0) return () => ({ ...options, timeoutMs });
-    const whole = new Call(this.#options.clock, timeoutMs, options, {});
+    const whole = new CallRecord(this, options, {});
     return () => whole.left();
   }
 
@@ -136,17 +142,14 @@ export class RequestSender {
     bucket: string,
     key: FullKey,
     options: Options,
-  ): KeyCall<Options> {
-    checkCallOptions(options);
-    const { clock, timeoutMs, view } = this.#options;
-    const reach = view.topology.reachOf(bucket, options);
-    return new KeyCall(clock, timeoutMs, options, bucket, key, reach);
+  ): KeyCallRecord<Options> {
+    return new KeyCallRecord(this, bucket, key, options);
   }
 
   /** Begins a call that has no key. It has no priority, also if it is a part of another one. */
-  beginAt(route: Route, { signal, timeoutMs }: CallLimits): Call {
+  beginAt(route: Route, { signal, timeoutMs }: CallLimits): CallRecord {
     checkCallOptions({ signal, timeoutMs });
-    return new Call(this.#options.clock, this.#options.timeoutMs, { signal, timeoutMs }, route);
+    return new CallRecord(this, { signal, timeoutMs }, route);
   }
 
   /**

@@ -1,8 +1,10 @@
-import type { Clock, NodeId, Token } from "@coterie/core";
+import { type Clock } from "@coterie/core";
 import { keyToken } from "@coterie/hash-ring/internal";
 import type { ClientCall, ClientReply, ProcessTime } from "@coterie/wire";
 import type { CoterieError } from "../coterie-error.ts";
+import type { Reach, Route } from "../links/topology.ts";
 import type { CallOptions } from "../options/call-options.ts";
+import { checkCallOptions } from "../options/option-checks.ts";
 import {
   type CallLimits,
   type CallProgress,
@@ -12,26 +14,22 @@ import {
 } from "../time/call-time.ts";
 import { type FullKey, idOfKey } from "../values/key.ts";
 import type { Policy } from "./attempts.ts";
-import { type KeyFields, keyFieldsOf } from "./key-messages.ts";
+import { type KeyFields, keyFieldsOf } from "./key-fields.ts";
 import type { Operation } from "./operation.ts";
-import type { Reach } from "./topology.ts";
 
-/** Where a request goes. With `{}`, any node will do. */
-export interface Route {
-  /** Whose load the request is. Requests without a bucket count as one bucket. */
-  readonly bucket?: string | undefined;
-  /** The place of its key on the ring. The key's primaries are asked first. */
-  readonly token?: Token | undefined;
-  readonly reach?: Reach | undefined;
-  /** Ask only this node. For facts that one replica reports about itself. */
-  readonly only?: NodeId | undefined;
+/** What the calls of a store take from it. */
+export interface CallSource {
+  readonly clock: Clock;
+  /** The default time limit of a call. */
+  readonly timeoutMs: number;
+  reachOf(bucket: string, options: CallOptions): Reach | undefined;
 }
 
 /**
  * The record of one call of a program. It is made when the call begins, and every later step takes its facts from
- * here. A call sends one request, or several in a row that share its deadline. `RequestSender` makes the records.
+ * here. A call sends one request, or several in a row that share its deadline.
  */
-export class Call<Options extends CallLimits = CallLimits> {
+export class CallRecord<Options extends CallLimits = CallLimits> {
   /** They are checked, and the caller cannot change them. */
   readonly options: Options;
   readonly route: Route;
@@ -42,7 +40,7 @@ export class Call<Options extends CallLimits = CallLimits> {
   readonly progress: CallProgress;
   readonly #clock: Clock;
 
-  constructor(clock: Clock, defaultMs: number, options: Options, route: Route) {
+  constructor({ clock, timeoutMs: defaultMs }: CallSource, options: Options, route: Route) {
     this.#clock = clock;
     this.options = options;
     this.route = route;
@@ -68,7 +66,7 @@ export class Call<Options extends CallLimits = CallLimits> {
 }
 
 /** A call for one key. It has the key in each form that some step needs. */
-export class KeyCall<Options extends CallOptions = CallOptions> extends Call<Options> {
+export class KeyCallRecord<Options extends CallOptions = CallOptions> extends CallRecord<Options> {
   readonly bucket: string;
   readonly key: FullKey;
   /** Names the key in the tables of its bucket. */
@@ -77,18 +75,13 @@ export class KeyCall<Options extends CallOptions = CallOptions> extends Call<Opt
   readonly name: string;
   readonly fields: KeyFields;
 
-  /** Throws a `CoterieError` if it is no key. */
-  constructor(
-    clock: Clock,
-    defaultMs: number,
-    options: Options,
-    bucket: string,
-    key: FullKey,
-    reach: Reach | undefined,
-  ) {
+  /** Throws a `CoterieError` if the key or an option is wrong. */
+  constructor(source: CallSource, bucket: string, key: FullKey, options: Options) {
+    checkCallOptions(options);
+    const reach = source.reachOf(bucket, options);
     const fields = keyFieldsOf(bucket, key, options);
     const token = keyToken(bucket, fields.key, fields.groupedKey?.group);
-    super(clock, defaultMs, options, { bucket, token, reach, only: undefined });
+    super(source, options, { bucket, token, reach, only: undefined });
     this.bucket = bucket;
     this.key = key;
     this.id = idOfKey(key);
@@ -103,9 +96,9 @@ export type Kind = keyof Messages & keyof Answers;
 export type Message<K extends Kind> = Messages[K];
 export type Answer<K extends Kind> = Answers[K];
 
-/** What a call asks of the cluster. It may be sent several times. */
+/** What a call asks of the cluster. It only describes that: `RequestDriver` has the state of its attempts. */
 export interface Request {
-  readonly call: Call;
+  readonly call: CallRecord;
   readonly kind: Kind;
   /** One of `POLICY`. The message of a write must make a second attempt the same write. */
   policy: Policy;

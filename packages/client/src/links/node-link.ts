@@ -37,8 +37,8 @@ import {
   whyNoCommonProtocol,
 } from "@coterie/wire";
 import type { Priority } from "../time/call-time.ts";
-import type { Route } from "./call.ts";
 import { LinkCredits } from "./link-credits.ts";
+import type { Route } from "./topology.ts";
 
 /** The frames of a session, without what the generated messages carry for reflection. */
 export type ClientDialer = Dialer<
@@ -76,15 +76,14 @@ export interface NodeLinkOptions {
 const FULL_FRAME_CALLS = 32;
 /**
  * A busy client keeps to one node of a cell for this time, unless the node has this many calls. Then the client chooses
- * again, so that all nodes get their turn and a slow one keeps few calls waiting.
+ * again, so that all nodes get their share and a slow one keeps few calls waiting.
  */
-const TURN = { ms: 100, callsMax: 2 * FULL_FRAME_CALLS };
+const STAY = { ms: 100, callsMax: 2 * FULL_FRAME_CALLS };
 /** Added to each latency, so that calls count at a node that has not answered yet. */
 const BASE_MS = 0.1;
 /** More than any latency. So a call waits for room only if no node that is as good has any. */
 const NO_ROOM_MS = 1e9;
 const END_WAIT_MS = 5_000;
-/** A node of an earlier release refuses it, and that is an answer too. */
 const PROBE: ClientCall = {
   $typeName: "coterie.v1.ClientCall",
   id: 0,
@@ -129,13 +128,10 @@ export class NodeLink {
   /** Calls under way for which the node waits for another region. */
   readonly #farCalls = new Set<ClientCall>();
   #greetedMs = 0;
-  /** A turn begins when the node gets a call and has no other. */
-  #turnEndsMs = 0;
+  /** A stay begins when the node gets a call and has no other. */
+  #stayEndsMs = 0;
   #lastWaitId = 0;
   #nodeId: NodeId | undefined;
-  #relays = false;
-  #knowsChoice = false;
-  #knowsWindow = false;
   /** What the last hello said of the node's process, and when it came. */
   #hello: { readonly process: ProcessTime; readonly atMs: number } | undefined;
   #refusal: Error_Code | undefined;
@@ -173,9 +169,6 @@ export class NodeLink {
       },
       check: (theirs, identity) => {
         this.#nodeId = theirs.nodeId;
-        this.#relays = theirs.relays === true;
-        this.#knowsChoice = theirs.knowsChoice === true;
-        this.#knowsWindow = theirs.knowsWindow === true;
         this.credits.begin(theirs.credits, this.#clock.monotonicMs());
         const before = this.#hello?.process.startId;
         if (before && theirs.process && !bytesEqual(before, theirs.process.startId))
@@ -229,12 +222,7 @@ export class NodeLink {
     return this.#nodeId;
   }
 
-  /** Whether the node that answered last passes a call on to the node that the call names. */
-  get relays(): boolean {
-    return this.#relays;
-  }
-
-  /** The process that answered last, and its time now. Undefined if it has release 0.2.0 or an earlier one. */
+  /** The process that answered last, and its time now. Undefined before the first hello. */
   get process(): ProcessTime | undefined {
     if (this.#hello === undefined) return undefined;
     const { process, atMs } = this.#hello;
@@ -324,17 +312,17 @@ export class NodeLink {
    * A call that can join others in a frame costs next to nothing. Together they need one frame to the node, one to each
    * replica, and one commit there. These cost more than the calls themselves.
    *
-   * `takesTurns`: the client is busy, and keys have different primaries, so few calls that begin together can share a
+   * `keepsToNode`: the client is busy, and keys have different primaries, so few calls that begin together can share a
    * frame. A call then also joins the calls that the node has already. They meet in the node's queues.
    */
-  costMs(bucket: string, monotonicMs: number, takesTurns: boolean): number {
+  costMs(bucket: string, monotonicMs: number, keepsToNode: boolean): number {
     const { queued } = this.#link;
     const waiting = this.#nearCalls;
     const lineMs = this.credits.waitMs(bucket, monotonicMs);
     if (lineMs > 0) return NO_ROOM_MS + lineMs;
     if (this.state === "up") {
-      const hasTurn = takesTurns && monotonicMs < this.#turnEndsMs;
-      if (hasTurn && waiting > 0 && waiting < TURN.callsMax) return BASE_MS / (2 + waiting);
+      const isStaying = keepsToNode && monotonicMs < this.#stayEndsMs;
+      if (isStaying && waiting > 0 && waiting < STAY.callsMax) return BASE_MS / (2 + waiting);
       if (queued > 0 && queued < FULL_FRAME_CALLS) return BASE_MS / 2;
     }
     return (this.latencyMs(monotonicMs) + BASE_MS) * (1 + waiting);
@@ -362,12 +350,12 @@ export class NodeLink {
     { traceparent, nodeId, hasChoice, priority, mayLeave }: CallTerms = {},
   ): void {
     const isFar = reach === "far";
-    if (this.#nearCalls === 0) this.#turnEndsMs = startMs + TURN.ms;
+    if (this.#nearCalls === 0) this.#stayEndsMs = startMs + STAY.ms;
     const call: ClientCall = { $typeName: "coterie.v1.ClientCall", id: 0, timeoutMs: 0, body };
     if (traceparent !== undefined) call.traceparent = traceparent;
     if (nodeId !== undefined) call.nodeId = nodeId;
-    if (hasChoice && this.#knowsChoice) call.hasChoice = true;
-    if (priority === "begun" && this.#knowsWindow) call.goesFirst = true;
+    if (hasChoice) call.hasChoice = true;
+    if (priority === "begun") call.goesFirst = true;
     if (isFar) this.#farCalls.add(call);
     else this.credits.callBegan(bucket);
     this.#judge.callBegan(this.health, startMs);
@@ -377,7 +365,7 @@ export class NodeLink {
       if (isFar) this.#farCalls.delete(call);
       else this.#noteLatency(result, monotonicMs - startMs, monotonicMs);
       this.#closeIfRetired();
-      read(nodeId === undefined ? result : this.#from(nodeId, result), monotonicMs);
+      read(result, monotonicMs);
       // A refusal has paused its bucket by now.
       const reply = result.type === "reply" ? result.reply : undefined;
       if (!isFar) this.credits.callEnded(bucket, reply, monotonicMs);
@@ -392,12 +380,6 @@ export class NodeLink {
     // The topology is no work, and a definition takes many rounds. What a fault has held up says nothing about load.
     if (kind !== "topology" && kind !== "define" && this.health.share(monotonicMs) > 0)
       latency.noteCall(tookMs, kind === "error", monotonicMs);
-  }
-
-  /** A node that does not relay calls answers them itself. That must not pass for the answer of another one. */
-  #from(nodeId: NodeId, result: CallResult<ClientReply>): CallResult<ClientReply> {
-    if (result.type !== "reply" || this.#relays || this.#nodeId === nodeId) return result;
-    return { type: "lost", reason: `${this.address} leads to node ${this.#nodeId}` };
   }
 
   /** Sends a long poll. Returns a function that gives it up, so that it no longer takes a place at the node. */

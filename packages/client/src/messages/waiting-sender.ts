@@ -1,8 +1,8 @@
 import type { Wait } from "@coterie/wire";
-import { POLICY } from "./attempts.ts";
-import type { Kind, Performed, RequestOf, Sender } from "./call.ts";
-import { NOTHING } from "./key-messages.ts";
-import type { RequestSender } from "./request-sender.ts";
+import { POLICY } from "../attempts/attempts.ts";
+import type { Kind, Performed, RequestOf, Sender } from "../attempts/call.ts";
+import { NOTHING } from "../attempts/key-fields.ts";
+import type { RequestSender } from "../attempts/request-sender.ts";
 
 /** What a watcher has. A node answers when its result differs. */
 export type Watched = Partial<Pick<Wait, "digest" | "context" | "version">> & {
@@ -13,7 +13,7 @@ export type Watched = Partial<Pick<Wait, "digest" | "context" | "version">> & {
 export class WaitingSender implements Sender {
   /** If so, the read has returned no values. */
   isUnchanged = false;
-  /** For the next wait. Undefined if the node is of an older release, or if its digest does not cover the result. */
+  /** For the next wait. Undefined if the node has named no digest, or one that does not cover the result. */
   watched: Watched | undefined;
   readonly #sender: RequestSender;
   readonly #wait: Wait;

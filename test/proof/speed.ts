@@ -147,7 +147,7 @@ async function measure(names: readonly string[], save?: (saved: Saved) => void):
 
 async function buildRelease(): Promise<string> {
   console.error("building the last release");
-  return join((await releasedBuild()).unchangedProgram, "../../../..");
+  return join((await releasedBuild()).program, "../../../..");
 }
 
 function fileOf(name: string, run: number): string {

@@ -6,7 +6,6 @@ import { eventually } from "../support/eventually.ts";
 import { RealCluster } from "../support/real-cluster.ts";
 import { Teams } from "../support/teams.ts";
 import { releasedBuild, withoutRelease } from "./released-build.ts";
-import { longUnlessOuter, RELEASES } from "./releases.ts";
 
 const SETTINGS = ["--replicas-default", "1"];
 const WRITES = [
@@ -32,61 +31,56 @@ async function succeed(cluster: RealCluster, words: string[], build?: string): P
   return stdout;
 }
 
-for (const { commit, featureLevel } of RELEASES.filter((each) => each.featureLevel >= 7)) {
-  const options = { ...longUnlessOuter(commit), skip: withoutRelease !== undefined };
-  test(
-    `${commit} restores the backups that this build makes of its upgraded cluster`,
-    options,
-    async () => {
-      const released = (await releasedBuild(commit)).program;
-      const cluster = await startWith(released);
-      const teams = await Teams.begin(cluster, { nightly: "", shop: "" });
-      await cluster.end("n1");
-      cluster.programOf = () => program;
-      await cluster.restart("n1");
-      const users = ["user set nightly --backup", "user set shop --write notes,locks/shop-*"];
-      for (const line of [...users, ...WRITES])
-        await succeed(cluster, [...line.split(" "), ...teams.flagsOf("admin")]);
+test.skipIf(withoutRelease !== undefined)(
+  "the last release restores the backups that this build makes of its upgraded cluster",
+  async () => {
+    const released = (await releasedBuild()).program;
+    const cluster = await startWith(released);
+    const teams = await Teams.begin(cluster, { nightly: "", shop: "" });
+    await cluster.end("n1");
+    cluster.programOf = () => program;
+    await cluster.restart("n1");
+    const users = ["user set nightly --backup", "user set shop --write notes,locks/shop-*"];
+    for (const line of [...users, ...WRITES])
+      await succeed(cluster, [...line.split(" "), ...teams.flagsOf("admin")]);
 
-      const [plain, followed] = ["plain", "followed"].map((name) =>
-        join(cluster.directory, name),
-      ) as [string, string];
-      const saving = ["backup", "--cluster", cluster.addresses, ...teams.flagsOf("nightly")];
-      await succeed(cluster, [...saving, "--whole-cluster", plain]);
-      const follower = new CoterieProcess([...saving, "--whole-cluster", followed, "--follow"]);
-      await eventually(() => succeed(cluster, ["restore", followed, "--check"])).finally(() =>
-        follower.signal("SIGTERM"),
-      );
-      await follower.finished;
+    const [plain, followed] = ["plain", "followed"].map((name) =>
+      join(cluster.directory, name),
+    ) as [string, string];
+    const saving = ["backup", "--cluster", cluster.addresses, ...teams.flagsOf("nightly")];
+    await succeed(cluster, [...saving, "--whole-cluster", plain]);
+    const follower = new CoterieProcess([...saving, "--whole-cluster", followed, "--follow"]);
+    await eventually(() => succeed(cluster, ["restore", followed, "--check"])).finally(() =>
+      follower.signal("SIGTERM"),
+    );
+    await follower.finished;
 
-      for (const [backup, build] of [plain, followed].flatMap(
-        (each) =>
-          [
-            [each, released],
-            [each, program],
-          ] as const,
-      )) {
-        const target = await startWith(build);
-        await succeed(target, ["restore", backup], build);
-        for (const [words, value] of Object.entries({
-          "notes a --group g": "x",
-          "seats a": "ada",
-          "carts a": "milk",
-          "hits a": "1",
-        }))
-          expect(await succeed(target, ["get", ...words.split(" ")])).toContain(value);
-        const listed = JSON.parse(await succeed(target, ["user", "list", "--json"])).users;
-        const knowsAll = build === program || featureLevel >= 8;
-        expect(
-          listed.map(({ backup = false, write }: { backup?: boolean; write: string[] }) => [
-            backup,
-            write,
-          ]),
-        ).toEqual([
-          [knowsAll, []],
-          [false, knowsAll ? ["locks/shop-*", "notes"] : ["notes"]],
-        ]);
-      }
-    },
-  );
-}
+    for (const [backup, build] of [plain, followed].flatMap(
+      (each) =>
+        [
+          [each, released],
+          [each, program],
+        ] as const,
+    )) {
+      const target = await startWith(build);
+      await succeed(target, ["restore", backup], build);
+      for (const [words, value] of Object.entries({
+        "notes a --group g": "x",
+        "seats a": "ada",
+        "carts a": "milk",
+        "hits a": "1",
+      }))
+        expect(await succeed(target, ["get", ...words.split(" ")])).toContain(value);
+      const listed = JSON.parse(await succeed(target, ["user", "list", "--json"])).users;
+      expect(
+        listed.map(({ backup = false, write }: { backup?: boolean; write: string[] }) => [
+          backup,
+          write,
+        ]),
+      ).toEqual([
+        [true, []],
+        [false, ["locks/shop-*", "notes"]],
+      ]);
+    }
+  },
+);

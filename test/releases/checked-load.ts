@@ -1,22 +1,9 @@
-import {
-  connect,
-  type MergedBucket,
-  type Read,
-  type SiblingBucket,
-  type Store,
-} from "@coterie/client";
+import type { MergedBucket, Read, SiblingBucket, Store } from "@coterie/client";
 import { type Counter, count, counter, total } from "@coterie/client/merge";
 import { eventually } from "../support/eventually.ts";
-import type { RealCluster } from "../support/real-cluster.ts";
 
 const DEFINITION = { n: 3, r: 2, w: 2 } as const;
 const FAR_MS = 4_102_444_800_000;
-/**
- * A client sends a write to a second node after this time at the earliest. Clients and nodes of 0.1.0 do not know when
- * a write began, so in an `lww` bucket a late second attempt wins there over the next write. No such key is written
- * again.
- */
-const HEDGE_MS = 250;
 
 type Mode = "strict" | "sloppy";
 
@@ -47,7 +34,6 @@ export class CheckedLoad {
   readonly misses: string[] = [];
   /** Number of calls that succeeded. */
   calls = 0;
-  readonly #cluster: RealCluster;
   readonly #stores: readonly Store[];
   readonly #modes: readonly Mode[];
   /** By age, then by store. */
@@ -62,36 +48,21 @@ export class CheckedLoad {
    * The callers use the stores in turns, which may come from different builds. Sloppy writes can be checked only if
    * every node is a primary of every key. Without fallbacks, their quorums intersect as well.
    */
-  static async begin(
-    cluster: RealCluster,
-    stores: readonly Store[],
-    modes: readonly Mode[],
-    callers = 6,
-  ): Promise<CheckedLoad> {
-    const load = new CheckedLoad(cluster, stores, modes);
-    await load.addBuckets();
+  static begin(stores: readonly Store[], modes: readonly Mode[], callers = 6): CheckedLoad {
+    const load = new CheckedLoad(stores, modes);
+    load.addBuckets();
     load.#callers = Array.from({ length: callers }, (_, caller) => load.#work(caller));
     return load;
   }
 
-  private constructor(cluster: RealCluster, stores: readonly Store[], modes: readonly Mode[]) {
-    this.#cluster = cluster;
+  private constructor(stores: readonly Store[], modes: readonly Mode[]) {
     this.#stores = stores;
     this.#modes = modes;
   }
 
-  /**
-   * From then on, half of the work uses new buckets. A node of 0.1.0 that is asked for a bucket of which it has not
-   * heard makes another one. So every node is told first.
-   */
-  async addBuckets(): Promise<void> {
+  /** From then on, half of the work uses new buckets. */
+  addBuckets(): void {
     const age = this.#buckets.length;
-    for (const { address } of this.#cluster.nodes) {
-      await using store = await connect(address, { discover: false, timeoutMs: 15_000 });
-      const { notes, flags, visits } = bucketsOf(store, age);
-      for (const bucket of [notes, flags, visits])
-        await eventually<unknown>(() => bucket.get("none"));
-    }
     this.#visits.push(0);
     this.#buckets.push(this.#stores.map((store) => bucketsOf(store, age)));
   }
@@ -144,16 +115,16 @@ export class CheckedLoad {
     this.#kept.push(kept);
     for (let turn = 0; !this.#stopped; turn++) {
       const age = turn % 2 === 0 ? this.#buckets.length - 1 : below(this.#buckets.length);
-      const mode = this.#modes[below(this.#modes.length)]!;
+      const strict = this.#modes[below(this.#modes.length)] === "strict";
       const key = `${caller}-${turn}`;
       if (turn % 8 === 7) {
         await this.#attempt(this.#visit(age, store, `caller ${caller}`));
       } else if (turn % 3 === 0) {
         const flag: Kept = { bucket: "flags", age, key, values: [] };
-        if (await this.#attempt(this.#writeFlag(flag, store, mode))) kept.push(flag);
+        if (await this.#attempt(this.#writeFlag(flag, store, strict))) kept.push(flag);
       } else {
         const note: Kept = { bucket: "notes", age, key, values: [] };
-        if (await this.#attempt(this.#writeNote(note, store, mode))) kept.push(note);
+        if (await this.#attempt(this.#writeNote(note, store, strict))) kept.push(note);
       }
       const earlier = kept[below(kept.length)];
       if (earlier !== undefined) await this.#attempt(this.#readBack(earlier));
@@ -176,15 +147,15 @@ export class CheckedLoad {
   }
 
   /** Writes siblings, resolves them, deletes the key and writes it again. Stops after any of these steps. */
-  async #writeNote(kept: Kept, store: number, mode: Mode): Promise<void> {
+  async #writeNote(kept: Kept, store: number, strict: boolean): Promise<void> {
     const { notes } = this.#buckets[kept.age]![store]!;
     const { key } = kept;
     const steps = [
-      () => notes.put(key, "left", "unseen", { mode }),
-      () => notes.put(key, "right", "unseen", { mode }),
-      async () => notes.put(key, "both", await notes.get(key, { mode }), { mode }),
-      async () => notes.delete(key, await notes.get(key, { mode }), { mode }),
-      async () => notes.put(key, "again", await notes.get(key, { mode }), { mode }),
+      () => notes.put(key, "left", "unseen", { strict }),
+      () => notes.put(key, "right", "unseen", { strict }),
+      async () => notes.put(key, "both", await notes.get(key, { strict }), { strict }),
+      async () => notes.delete(key, await notes.get(key, { strict }), { strict }),
+      async () => notes.put(key, "again", await notes.get(key, { strict }), { strict }),
     ];
     const held = [["left"], ["left", "right"], ["both"], [], ["again"]];
     for (const [index, step] of steps.slice(0, 1 + below(steps.length)).entries()) {
@@ -195,20 +166,18 @@ export class CheckedLoad {
   }
 
   /** Writes a value, and then replaces it, deletes it or lets it expire. */
-  async #writeFlag(kept: Kept, store: number, mode: Mode): Promise<void> {
+  async #writeFlag(kept: Kept, store: number, strict: boolean): Promise<void> {
     const { flags } = this.#buckets[kept.age]![store]!;
     const { key } = kept;
-    const beganMs = performance.now();
-    await this.#counted(flags.put(key, "on", { mode }));
-    const wasHedged = performance.now() - beganMs >= HEDGE_MS;
+    await this.#counted(flags.put(key, "on", { strict }));
     kept.values = ["on"];
     await this.#readBack(kept);
     const last = below(4);
-    if (last === 0 || wasHedged) return;
-    if (last === 1) await this.#counted(flags.put(key, "off", { mode, expiresAtMs: FAR_MS }));
-    if (last === 2) await this.#counted(flags.delete(key, { mode }));
+    if (last === 0) return;
+    if (last === 1) await this.#counted(flags.put(key, "off", { strict, expiresAtMs: FAR_MS }));
+    if (last === 2) await this.#counted(flags.delete(key, { strict }));
     if (last === 3) {
-      await this.#counted(flags.put(key, "brief", { mode, expiresAtMs: Date.now() + 1 }));
+      await this.#counted(flags.put(key, "brief", { strict, expiresAtMs: Date.now() + 1 }));
       await new Promise((resolve) => setTimeout(resolve, 5));
     }
     kept.values = last === 1 ? ["off"] : [];
@@ -218,15 +187,13 @@ export class CheckedLoad {
   /** Changes a key that all callers change at the same time. */
   async #visit(age: number, store: number, caller: string): Promise<void> {
     const { visits } = this.#buckets[age]![store]!;
-    await this.#counted(
-      visits.update("home", (seen) => count(seen, caller, 1), { mode: "strict" }),
-    );
+    await this.#counted(visits.update("home", (seen) => count(seen, caller, 1), { strict: true }));
     this.#visits[age]!++;
   }
 
   async #readBack({ bucket, age, key, values }: Kept, store = below(this.#stores.length)) {
     const read = await this.#counted(
-      this.#buckets[age]![store]![bucket].get(key, { r: 2, mode: "strict" }),
+      this.#buckets[age]![store]![bucket].get(key, { r: 2, strict: true }),
     );
     const found = valuesOf(read);
     if (found.join() === values.join()) return;
@@ -235,7 +202,7 @@ export class CheckedLoad {
 
   async #countBack(age: number, store: number): Promise<void> {
     const read = await this.#counted(
-      this.#buckets[age]![store]!.visits.get("home", { mode: "strict" }),
+      this.#buckets[age]![store]!.visits.get("home", { strict: true }),
     );
     const found = total(read.kind === "value" ? read.value : undefined);
     if (found === this.#visits[age]) return;
@@ -262,7 +229,7 @@ export class CheckedLoad {
 function bucketsOf(store: Store, age: number): Buckets {
   return {
     notes: store.bucket<string>(`notes-${age}`, { definition: DEFINITION }),
-    flags: store.bucket(`flags-${age}`, { encoding: "utf8", merge: "lww" }),
+    flags: store.bucket(`flags-${age}`, { encoding: "utf8", mode: "lww" }),
     visits: store.bucket<Counter>(`visits-${age}`, { merge: counter }),
   };
 }

@@ -12,19 +12,14 @@ import {
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { eventually, isAlive, PATIENCE_MS } from "../support/eventually.ts";
-import { COMMITS } from "./releases.ts";
+import { LAST_RELEASE } from "./releases.ts";
 
 const root = join(import.meta.dirname, "../..");
 
-/** The last release. */
-const RELEASE = COMMITS.at(-1)!;
-
 /** A build of an earlier commit. */
 export interface ReleasedBuild {
-  /** The `coterie` program, started so that it cannot hang. That makes the first release slower. */
+  /** The `coterie` program. */
   readonly program: string;
-  /** The `coterie` program as it was released. */
-  readonly unchangedProgram: string;
   /** The SDK of that build. It has the types of the present one, as long as it is compatible. */
   readonly client: typeof import("@coterie/client");
 }
@@ -33,7 +28,7 @@ export interface ReleasedBuild {
  * Why tests with the release are skipped. Undefined if they are not. A person's clone may lack the commit, but the
  * clone of the CI must have it.
  */
-export const withoutRelease = process.env["CI"] ? undefined : COMMITS.map(missing).find(Boolean);
+export const withoutRelease = process.env["CI"] ? undefined : missing(LAST_RELEASE);
 
 function missing(commit: string): string | undefined {
   const found = git("cat-file", "-e", `${commit}^{commit}`);
@@ -45,7 +40,7 @@ function missing(commit: string): string | undefined {
  * Builds the release from this repository's history in `.coterie/releases`, once for each version of Node's binary
  * interface. This takes about 20 seconds if the dependencies are in the package manager's store.
  */
-export async function releasedBuild(commit: string = RELEASE): Promise<ReleasedBuild> {
+export async function releasedBuild(commit: string = LAST_RELEASE): Promise<ReleasedBuild> {
   const directory = join(root, ".coterie/releases", commit);
   const stamp = join(directory, ".built");
   const abi = process.versions.modules;
@@ -62,10 +57,8 @@ export async function releasedBuild(commit: string = RELEASE): Promise<ReleasedB
       });
       writeFileSync(stamp, abi);
     });
-  const unchangedProgram = join(directory, "apps/cli/bin/coterie");
   return {
-    program: commit === "f98fe97" ? carefulProgram(unchangedProgram) : unchangedProgram,
-    unchangedProgram,
+    program: join(directory, "apps/cli/bin/coterie"),
     client: await import(join(directory, "packages/client/dist/index.js")),
   };
 }
@@ -79,23 +72,6 @@ async function alone(lock: string, work: () => Promise<void>): Promise<void> {
     symlinkSync(String(process.pid), lock);
   }, 5 * PATIENCE_MS);
   await work().finally(() => unlinkSync(lock));
-}
-
-/**
- * Writes a program that starts release 0.1.0 without compilation in the background. Its threads wait for such
- * compilations while they load WebAssembly. If a compilation then waits for the thread to collect garbage, the node
- * hangs before it serves (nodejs/node#54918). Later builds never wait there.
- */
-function carefulProgram(released: string): string {
-  const careful = `${released}-careful`;
-  const started = /^exec node /m;
-  const script = readFileSync(released, "utf8");
-  if (!started.test(script)) throw new Error(`${released} does not start Node as expected`);
-  const flag = "--no-concurrent-recompilation";
-  // Another test file may be running it.
-  if (!existsSync(careful))
-    writeFileSync(careful, script.replace(started, `exec node ${flag} `), { mode: 0o755 });
-  return careful;
 }
 
 async function unpack(commit: string, directory: string): Promise<void> {

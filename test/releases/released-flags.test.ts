@@ -1,7 +1,7 @@
 import type { CommandUnknownOpts } from "@commander-js/extra-typings";
 import { expect, test } from "vitest";
 import { everyCommand } from "../support/every-command.ts";
-import { COMMITS, fixture } from "./releases.ts";
+import { fixture, LAST_RELEASE } from "./releases.ts";
 
 interface ReleasedCommand {
   /** As in the help text: `coterie put [options] <bucket> <key> <value>`. */
@@ -19,30 +19,27 @@ function takes(
   return required <= words.length && (isMany || words.length <= places.length);
 }
 
-test.each(COMMITS.slice(-1))(
-  "every command of %s takes its arguments and flags",
-  async (commit) => {
-    const released: Readonly<Record<string, ReleasedCommand>> = JSON.parse(
-      fixture(commit, "command-line.json"),
-    );
-    const commandsNow = await everyCommand();
-    const refused: string[] = [];
-    for (const [name, { usage, flags }] of Object.entries(released)) {
-      if (name === "coterie") continue;
-      const command = commandsNow.get(name);
-      if (command === undefined) {
-        refused.push(name);
-        continue;
-      }
-      const known = new Set(["--help", ...command.options.map(({ long }) => long)]);
-      refused.push(...flags.filter((flag) => !known.has(flag)).map((flag) => `${name} ${flag}`));
-      const required = usage.match(/<[^>]+>/g) ?? [];
-      const all = usage
-        .replace("[options]", "")
-        .replace("[command]", "")
-        .match(/[<[][^>\]]+[>\]]/g);
-      if (!takes(command, required) || !takes(command, all ?? [])) refused.push(usage);
+test("every command of the last release takes its arguments and flags", async () => {
+  const released: Readonly<Record<string, ReleasedCommand>> = JSON.parse(
+    fixture(LAST_RELEASE, "command-line.json"),
+  );
+  const commandsNow = await everyCommand();
+  const refused: string[] = [];
+  for (const [name, { usage, flags }] of Object.entries(released)) {
+    if (name === "coterie") continue;
+    const command = commandsNow.get(name);
+    if (command === undefined) {
+      refused.push(name);
+      continue;
     }
-    expect(refused).toEqual([]);
-  },
-);
+    const known = new Set(["--help", ...command.options.map(({ long }) => long)]);
+    refused.push(...flags.filter((flag) => !known.has(flag)).map((flag) => `${name} ${flag}`));
+    const required = usage.match(/<[^>]+>/g) ?? [];
+    const all = usage
+      .replace("[options]", "")
+      .replace("[command]", "")
+      .match(/[<[][^>\]]+[>\]]/g);
+    if (!takes(command, required) || !takes(command, all ?? [])) refused.push(usage);
+  }
+  expect(refused).toEqual([]);
+});

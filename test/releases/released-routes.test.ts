@@ -2,7 +2,7 @@
 import { beforeAll, expect, test } from "vitest";
 import { CoterieProcess } from "../support/coterie-process.ts";
 import { RealCluster } from "../support/real-cluster.ts";
-import { COMMITS, fixture } from "./releases.ts";
+import { fixture, LAST_RELEASE } from "./releases.ts";
 
 type Json = ReturnType<typeof JSON.parse>;
 
@@ -83,20 +83,17 @@ beforeAll(async () => {
   }
 });
 
-test.each(COMMITS.slice(-1))(
-  "every route of %s has its parameters, headers and fields, and requires no new one",
-  (commit) => {
-    const released = new Contract(JSON.parse(fixture(commit, "openapi.json")));
-    expect(released.offers).toContain(
-      "GET /v1/buckets/{bucket}/keys 200 application/json .entries[].key",
-    );
-    // Siblings have the status 409 now, as the changelog says.
-    const isReplaced = (offer: string) => /^GET \S+ 300\b/.test(offer);
-    const lost = [...released.offers].filter((offer) => !present.offers.has(offer));
-    expect(lost.filter((offer) => !isReplaced(offer))).toEqual([]);
-    const added = [...present.demands].filter(
-      ([demand, whole]) => released.offers.has(whole) && !released.demands.has(demand),
-    );
-    expect(added.map(([demand]) => demand)).toEqual([]);
-  },
-);
+test("every route of the last release has its parameters, headers and fields, and requires no new one", () => {
+  const released = new Contract(JSON.parse(fixture(LAST_RELEASE, "openapi.json")));
+  expect(released.offers).toContain(
+    "GET /v1/buckets/{bucket}/keys 200 application/json .entries[].key",
+  );
+  // Siblings have the status 409 now, as the changelog says.
+  const isReplaced = (offer: string) => /^GET \S+ 300\b/.test(offer);
+  const lost = [...released.offers].filter((offer) => !present.offers.has(offer));
+  expect(lost.filter((offer) => !isReplaced(offer))).toEqual([]);
+  const added = [...present.demands].filter(
+    ([demand, whole]) => released.offers.has(whole) && !released.demands.has(demand),
+  );
+  expect(added.map(([demand]) => demand)).toEqual([]);
+});

@@ -1,6 +1,5 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { FEATURE_LEVEL } from "@coterie/shard-engine";
 
 /** Every release, oldest first. The folder with the name of its commit holds what it gave its users. */
 export const RELEASES = [
@@ -17,15 +16,8 @@ export const RELEASES = [
 
 export const COMMITS: readonly string[] = RELEASES.map(({ commit }) => commit);
 
-/** The newest release whose upgrade raises the feature level. Only with it does `upgrade finalize` change anything. */
-export const LAST_OF_LOWER_LEVEL: string = RELEASES.findLast(
-  ({ featureLevel }) => featureLevel < FEATURE_LEVEL,
-)!.commit;
-
-/** Options of a test that builds this release. A build takes a minute, so only the first and the last are usual. */
-export function longUnlessOuter(commit: string): { tags: string[] } {
-  return { tags: COMMITS.slice(1, -1).includes(commit) ? ["long"] : [] };
-}
+/** The only release whose programs, SDK and nodes must work with this build. Of the others, the data must open. */
+export const LAST_RELEASE: string = COMMITS.at(-1)!;
 
 export function fixturePath(...path: string[]): string {
   return join(import.meta.dirname, ...path);

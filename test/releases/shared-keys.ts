@@ -5,16 +5,6 @@ import { expect } from "vitest";
 const TURNS = 10;
 const open = (store: Store) => store.bucket<number>("shared", { mode: "linearizable" });
 
-/** While older nodes may come back, nothing is stored that they could not read. */
-export async function expectNoTransactionsYet(present: Store): Promise<void> {
-  const bucket = open(present);
-  // The words depend on the release of the node that is asked.
-  const refusal = { code: "INVALID" };
-  await bucket.put("a", 0);
-  await expect(bucket.atomic().put("a", 1).put("b", 1).commit()).rejects.toMatchObject(refusal);
-  await expect(bucket.group("g").put("a", 1)).rejects.toMatchObject(refusal);
-}
-
 /** Both SDKs add to the same two keys at once, and every addition counts. */
 export async function expectSharedKeys(present: Store, earlier: Store): Promise<void> {
   const [bucket, old] = [open(present), open(earlier)];

@@ -6,7 +6,6 @@ import { program } from "../support/coterie-process.ts";
 import { succeed } from "../support/moves.ts";
 import { RealCluster } from "../support/real-cluster.ts";
 import { releasedBuild, withoutRelease } from "./released-build.ts";
-import { COMMITS, LAST_OF_LOWER_LEVEL, longUnlessOuter } from "./releases.ts";
 
 const KEYS = ["a", "b", "c"];
 const FREEZES_MS = [60, 150, 400, 900];
@@ -67,29 +66,27 @@ function contradictions(calls: Call[]): Call[][] {
   );
 }
 
-for (const commit of new Set([LAST_OF_LOWER_LEVEL, COMMITS.at(-1)!]))
-  test.skipIf(withoutRelease !== undefined)(
-    `keys stay linearizable under short freezes, with nodes of ${commit} and with both SDKs after the upgrade`,
-    longUnlessOuter(commit),
-    async () => {
-      const released = await releasedBuild(commit);
-      const cluster = await RealCluster.start(3, ["--partitions", "64"], 3, (id) =>
-        id === "n1" ? released.program : program,
+test.skipIf(withoutRelease !== undefined)(
+  "keys stay linearizable under short freezes, with a node of the last release and with both SDKs after the upgrade",
+  async () => {
+    const released = await releasedBuild();
+    const cluster = await RealCluster.start(3, ["--partitions", "64"], 3, (id) =>
+      id === "n1" ? released.program : program,
+    );
+    onTestFinished(() => cluster.stop());
+    await using present = await connect(cluster.addresses, { timeoutMs: 15_000 });
+    await using earlier = await released.client.connect(cluster.addresses, { timeoutMs: 15_000 });
+    const mixed = await callsUnderFreezes(cluster, [present, earlier]);
+    cluster.programOf = () => program;
+    await cluster.end("n1");
+    await cluster.restart("n1");
+    await cluster.settled();
+    await succeed(cluster, "upgrade", "finalize");
+    const upgraded = await callsUnderFreezes(cluster, [present, earlier]);
+    for (const calls of [mixed, upgraded])
+      expect(calls.filter(({ isWrite, version }) => isWrite && version > 0).length).toBeGreaterThan(
+        20,
       );
-      onTestFinished(() => cluster.stop());
-      await using present = await connect(cluster.addresses, { timeoutMs: 15_000 });
-      await using earlier = await released.client.connect(cluster.addresses, { timeoutMs: 15_000 });
-      const mixed = await callsUnderFreezes(cluster, [present, earlier]);
-      cluster.programOf = () => program;
-      await cluster.end("n1");
-      await cluster.restart("n1");
-      await cluster.settled();
-      await succeed(cluster, "upgrade", "finalize");
-      const upgraded = await callsUnderFreezes(cluster, [present, earlier]);
-      for (const calls of [mixed, upgraded])
-        expect(
-          calls.filter(({ isWrite, version }) => isWrite && version > 0).length,
-        ).toBeGreaterThan(20);
-      expect(contradictions([...mixed, ...upgraded]).slice(0, 3)).toEqual([]);
-    },
-  );
+    expect(contradictions([...mixed, ...upgraded]).slice(0, 3)).toEqual([]);
+  },
+);

@@ -6,7 +6,6 @@ import { succeed } from "../support/moves.ts";
 import { RealCluster } from "../support/real-cluster.ts";
 import { CheckedLoad } from "./checked-load.ts";
 import { releasedBuild, withoutRelease } from "./released-build.ts";
-import { RELEASES } from "./releases.ts";
 
 const CLIENTS = 32;
 const OPTIONS = { timeoutMs: 15_000 };
@@ -32,7 +31,7 @@ test("a cluster of the last release is upgraded under a crowd of both SDKs: no c
   skip,
 }) => {
   if (withoutRelease !== undefined) skip(withoutRelease);
-  const released = await releasedBuild(RELEASES.at(-1)!.commit);
+  const released = await releasedBuild();
   const cluster = await RealCluster.start(3, [], 3, () => released.program);
   const stores: Store[] = [];
   const stop = new AbortController();
@@ -41,7 +40,7 @@ test("a cluster of the last release is upgraded under a crowd of both SDKs: no c
       const open = stores.length % 2 === 0 ? connect : released.client.connect;
       stores.push(await open(cluster.addresses, OPTIONS));
     }
-    const load = await CheckedLoad.begin(cluster, stores, ["strict", "sloppy"], CLIENTS);
+    const load = CheckedLoad.begin(stores, ["strict", "sloppy"], CLIENTS);
     const counting = stores.map((store, at) => countUp(store, `client ${at}`, stop.signal));
     await load.goesOn(2_000);
     cluster.programOf = () => program;

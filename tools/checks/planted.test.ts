@@ -27,7 +27,7 @@ const NEEDED = [
   ),
   "packages/simulator/test/test-flags.ts",
   "proto",
-  "test/releases/2ed8f48e/proto.binpb",
+  "test/releases/fe0d8e5f/proto.binpb",
 ];
 
 let copy = "";

@@ -1,8 +1,8 @@
 // Checks the wire contract in proto/. It must be linted and formatted. It must be compatible with the last tag, and
-// with every release that has an image in test/releases (`buf build proto -o proto.binpb`). (Generated code cannot be
+// with the last release, whose image is in test/releases (`buf build proto -o proto.binpb`). (Generated code cannot be
 // stale, because it is not committed, and every build of packages/wire creates it.)
 import { spawnSync } from "node:child_process";
-import { existsSync, readdirSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { root } from "../workspace.ts";
 
@@ -18,18 +18,14 @@ function buf(...args: string[]): boolean {
   return status === 0;
 }
 
-const images = readdirSync(join(at, "test/releases"), { withFileTypes: true })
-  .filter((entry) => entry.isDirectory())
-  .map(({ name }) => `test/releases/${name}/proto.binpb`);
+const image = "test/releases/fe0d8e5f/proto.binpb";
 const tagged =
   release !== "" && existsSync(join(at, ".git")) ? [`.git#tag=${release},subdir=proto`] : [];
 
 const results = [
   buf("lint", "proto"),
   buf("format", "--diff", "--exit-code", "proto"),
-  ...[...images, ...tagged].map((earlier) => buf("breaking", "proto", "--against", earlier)),
+  ...[image, ...tagged].map((earlier) => buf("breaking", "proto", "--against", earlier)),
 ];
 if (results.includes(false)) process.exit(1);
-console.log(
-  `proto/ is linted, formatted, and compatible with ${[...images, ...tagged].join(", ")}`,
-);
+console.log(`proto/ is linted, formatted, and compatible with ${[image, ...tagged].join(", ")}`);

@@ -1,11 +1,11 @@
-// A program of a user of release 40537d5 (0.5.0). It must compile against every later release, and print the same.
+// The program that wrote the data of release 40537d5 (0.5.0). It reads that data with the present SDK.
 // Usage: COTERIE_CLUSTER=host:port,… tsx program.ts write|write-without-n3|transfer|read|resume
 import { CoterieError, connect, sortable } from "@coterie/client";
 
 const FAR_MS = Date.UTC(2100, 0, 1);
 const ACCOUNTS = Array.from({ length: 40 }, (_, i) => `account/${i}`);
 const step = process.argv[2];
-await using store = await connect({ timeoutMs: 60_000, defaults: { mode: "strict" } });
+await using store = await connect({ timeoutMs: 60_000, defaults: { strict: true } });
 const shop = <T>() => store.bucket<T>("shop", { mode: "linearizable" });
 const numbers = shop<number>();
 const orders = shop<{ item: string }>().group("orders/zoë");

@@ -1,4 +1,4 @@
-// A program of a user of release 492fe111 (0.6.0). It must compile against every later release, and print the same.
+// The program that wrote the data of release 492fe111 (0.6.0). It reads that data with the present SDK.
 // Usage: COTERIE_CLUSTER=host:port,… tsx program.ts write|write-without-n3|transfer|read|resume
 import { CoterieError, connect, counter } from "@coterie/client";
 

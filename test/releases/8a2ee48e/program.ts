@@ -1,4 +1,4 @@
-// A program of a user of release 8a2ee48e (0.7.0). It must compile against every later release, and print the same.
+// The program that wrote the data of release 8a2ee48e (0.7.0). It reads that data with the present SDK.
 // Usage: COTERIE_CLUSTER=host:port,… tsx program.ts write|write-without-n3|transfer|read|resume
 import { CoterieError, connect } from "@coterie/client";
 

@@ -1,4 +1,4 @@
-// A program of a user of release 92ca22a (0.3.0). It must compile against every later release, and print the same.
+// The program that wrote the data of release 92ca22a (0.3.0). It reads that data with the present SDK.
 // Usage: COTERIE_CLUSTER=host:port,… tsx program.ts write|read|resume
 import { connect, counter, record, set, sortable } from "@coterie/client";
 
@@ -13,10 +13,9 @@ const polls = store.bucket("polls", { type: record(counter()) });
 const online = store.bucket("online", { type: set<string>() });
 const cursors = store.bucket<string>("cursors", { mode: "linearizable" });
 const cache = store.bucket<string>("cache", { merge: "lww" });
-const strict = { mode: "strict" } as const;
+const strict = { strict: true } as const;
 const say = (name: string, value: unknown): void =>
   console.log(`${name}: ${JSON.stringify(value)}`);
-// biome-ignore lint/suspicious/noShadowRestrictedNames: the program of a release never changes
 const valueOf = <T>(read: { kind: string; value?: T }): T | undefined => read.value;
 
 if (step === "write") {

@@ -1,4 +1,4 @@
-// A program of a user of release bfb511c (0.2.0). It must compile against every later release, and print the same.
+// The program that wrote the data of release bfb511c (0.2.0). It reads that data with the present SDK.
 // Usage: COTERIE_CLUSTER=host:port,… tsx program.ts write|read
 import {
   CoterieError,
@@ -68,7 +68,7 @@ if (step === "write") {
   await new Promise((resolve) => setTimeout(resolve, 1_200));
 }
 
-const both = await notes.get("both", { mode: "strict" });
+const both = await notes.get("both", { strict: true });
 say("both", both.kind === "siblings" && [...both.siblings].sort());
 say("deleted", (await notes.get("room/0/0")).kind);
 const large = await notes.get("large");

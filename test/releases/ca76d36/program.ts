@@ -1,4 +1,4 @@
-// A program of a user of release ca76d36 (0.4.0). It must compile against every later release, and print the same.
+// The program that wrote the data of release ca76d36 (0.4.0). It reads that data with the present SDK.
 // Usage: COTERIE_CLUSTER=host:port,… tsx program.ts write|write-without-n3|read|resume
 import { connect, counter, sortable } from "@coterie/client";
 
@@ -12,10 +12,9 @@ const sessions = store.bucket<string>("sessions", { merge: "lww" });
 const views = store.bucket("views", { type: counter() });
 const stock = store.bucket<number>("stock", { mode: "linearizable" });
 const cursors = store.bucket<string>("cursors", { mode: "linearizable" });
-const strict = { mode: "strict" } as const;
+const strict = { strict: true } as const;
 const say = (name: string, value: unknown): void =>
   console.log(`${name}: ${JSON.stringify(value)}`);
-// biome-ignore lint/suspicious/noShadowRestrictedNames: the program of a release never changes
 const valueOf = <T>(read: { kind: string; value?: T }): T | undefined => read.value;
 
 if (step === "write") {

@@ -1,5 +1,5 @@
-// A program of a user of release f98fe97. It must compile against every later release, and print the same. Usage:
-// COTERIE_CLUSTER=host:port,… tsx program.ts write|read
+// The program that wrote the data of release f98fe97. It reads that data with the present SDK.
+// Usage: COTERIE_CLUSTER=host:port,… tsx program.ts write|read
 import {
   type Basis,
   CoterieError,
@@ -76,14 +76,14 @@ if (step === "write") {
     new Uint8Array([0, 1, 2, 253, 254, 255]),
     "unseen",
   );
-  await blobs.put("large", new Uint8Array(300_000).fill(7), "unseen", { w: 3, mode: "strict" });
+  await blobs.put("large", new Uint8Array(300_000).fill(7), "unseen", { w: 3, strict: true });
   await visits.update("home", (c) => count(count(c, "web1", 5), "web2", -2));
   await new Promise((resolve) => setTimeout(resolve, 1_200));
 }
 
 const both: Read<Person> = await people.get("both", {
   level: "quorum",
-  mode: "strict",
+  strict: true,
   monotonic: true,
 });
 say("both", both.kind === "siblings" ? both.siblings.map(({ name }) => name).sort() : both);

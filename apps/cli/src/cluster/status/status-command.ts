@@ -149,7 +149,7 @@ function statusToJson(
             ...(node.linearizableKeys === 0 ? {} : { linearizableKeys: node.linearizableKeys }),
             hints: node.hints,
             diskBytes: node.diskBytes,
-            /** 1 when all keys are linked: see docs/internals/old-upgrades.md#from-040. */
+            /** 1 when all keys are linked: see docs/upgrade.md#old-data-and-backups. */
             linkedShare: node.linkedShare,
             ...(node.diskSizeBytes === 0
               ? {}

@@ -12,6 +12,9 @@ export const RELEASE_OF_LEVEL = [
   "0.10.0",
 ] as const;
 
+/** No node serves below this level. A cluster whose data is older raises itself to it at its start. */
+export const LOWEST_RUNNING_LEVEL = 9;
+
 /**
  * The feature level from which nodes may use each feature.
  *

@@ -18,7 +18,7 @@ export { cutBytes } from "./cut-bytes.ts";
 export { dateOfId, newDatedId } from "./dated-id.ts";
 export { durationMsOf, durationToText } from "./duration.ts";
 export { epochWarning, LAST_EPOCH } from "./epoch-limit.ts";
-export { LEVEL_OF, RELEASE_OF_LEVEL } from "./feature-levels.ts";
+export { LEVEL_OF, LOWEST_RUNNING_LEVEL, RELEASE_OF_LEVEL } from "./feature-levels.ts";
 export { fieldAt } from "./field-path.ts";
 export { type Identity, identityInWords, identityOfUris, urisOfIdentity } from "./identity.ts";
 export { inLanes } from "./in-lanes.ts";

@@ -12,7 +12,7 @@ import type { Features } from "./feature-list.ts";
  */
 export function connectCallbacks(
   core: Core,
-  { list, linearizable: { linearizableBuckets } }: Features,
+  { running, linearizable: { linearizableBuckets } }: Features,
   peerService: PeerService,
   onRemoved: (notice: RemovalNotice) => void,
 ): void {
@@ -27,7 +27,7 @@ export function connectCallbacks(
     isDialledByOthers: (id) => membership.isDialledByOthers(id),
     onUp: (id) => {
       membership.noteSession();
-      for (const feature of list) feature.onPeerUp?.(id);
+      for (const feature of running()) feature.onPeerUp?.(id);
     },
     callSelf: (id, body, timeoutMs) =>
       id === core.self ? peerService.answerSelf(body, timeoutMs) : undefined,
@@ -47,9 +47,9 @@ export function connectCallbacks(
       return onRemoved("certain");
     }
     core.ringRegisterClient.learn(state);
-    for (const feature of list) feature.onRing?.(state.value.record);
+    for (const feature of running()) feature.onRing?.(state.value.record);
   };
   core.buckets.onChanged = () => {
-    for (const feature of list) feature.onBucketsChanged?.();
+    for (const feature of running()) feature.onBucketsChanged?.();
   };
 }

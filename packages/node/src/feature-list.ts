@@ -26,6 +26,8 @@ import { ringChangesFeature } from "./upkeep/ring-changes/ring-changes-feature.t
 /** The features of a node, and those of them that the node itself uses. */
 export interface Features {
   readonly list: readonly Feature[];
+  /** Those of the list that may work at present. */
+  readonly running: () => readonly Feature[];
   readonly answerers: Answerers;
   readonly start: StartFeature;
   readonly linearizable: LinearizableFeature;
@@ -76,5 +78,16 @@ export function featuresOf(core: Core, hooks: StartHooks): Features {
     requests,
     operators,
   ] as const;
-  return { list, answerers: answerersOf(list), start, linearizable, requests, feed, operators };
+  const early = list.filter(({ runsBeforeRaise }) => runsBeforeRaise);
+  const running = (): readonly Feature[] => (core.cluster.isRaised ? list : early);
+  return {
+    list,
+    running,
+    answerers: answerersOf(list),
+    start,
+    linearizable,
+    requests,
+    feed,
+    operators,
+  };
 }

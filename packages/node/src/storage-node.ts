@@ -13,6 +13,7 @@ import { PeerService } from "./api/peer-calls/peer-service.ts";
 import { type PeerSessions, peerSessions } from "./api/peer-calls/peer-sessions.ts";
 import type { Access } from "./cluster/access/access.ts";
 import { buildCore, type Core } from "./cluster/core/core.ts";
+import type { Feature } from "./cluster/core/feature.ts";
 import { type RemovalNotice, whyRemovedIsRefused } from "./cluster/peers/removed-node.ts";
 import type { RingReportPoller } from "./cluster/ring/register/ring-report-poller.ts";
 import { JoinRefused } from "./cluster/start/ask-to-join.ts";
@@ -90,11 +91,15 @@ export class StorageNode {
       if (event.type !== "fault" || !this.#isStoreClosed) given.onEvent(event);
     };
     const core = buildCore(config, { ...given, timers: Tick.of(given.timers), onEvent }, local);
+    const started = new Set<Feature>();
     const features = featuresOf(core, {
       isStopped: () => this.#ending !== undefined,
       serve: ({ founder }, members, isFounding) => {
-        for (const { work = [] } of features.list)
-          for (const each of work) each.start?.({ founder, members, isFounding });
+        for (const feature of features.running()) {
+          if (started.has(feature)) continue;
+          started.add(feature);
+          for (const each of feature.work ?? []) each.start?.({ founder, members, isFounding });
+        }
       },
     });
     const { answerers, requests, linearizable } = features;

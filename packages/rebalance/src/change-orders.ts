@@ -1,4 +1,4 @@
-import { assert, type NodeId } from "@coterie/core";
+import { assert, LOWEST_RUNNING_LEVEL, type NodeId } from "@coterie/core";
 import type { RecordedChange, RingRecord } from "@coterie/hash-ring";
 
 /** The answer to an operator's order. */
@@ -115,4 +115,24 @@ export function raiseFeatureLevel(
     return refused(`${unready.id} has just become an owner: try again`);
   }
   return { type: "accepted", record: { ...record, epoch: epoch + 1, featureLevel } };
+}
+
+/**
+ * The same record, at a level at which nodes serve. Only for a record with a new epoch: one epoch must not have two
+ * records, and shards take a ring only with a new epoch.
+ */
+export function atRunningLevel(record: RingRecord): RingRecord {
+  const { featureLevel = 1 } = record;
+  return { ...record, featureLevel: Math.max(featureLevel, LOWEST_RUNNING_LEVEL) };
+}
+
+/**
+ * Raises the ring of an older release to the lowest level at which nodes serve, in an epoch step. It waits for no
+ * owner, because nodes that do not know this level are refused anyway.
+ */
+export function raiseToRunningLevel(record: RingRecord): ChangeVerdict {
+  const { epoch, featureLevel = 1 } = record;
+  if (featureLevel >= LOWEST_RUNNING_LEVEL)
+    return refused(`the cluster has feature level ${featureLevel} already`);
+  return { type: "accepted", record: atRunningLevel({ ...record, epoch: epoch + 1 }) };
 }

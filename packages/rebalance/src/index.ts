@@ -11,9 +11,11 @@ export { whyCellsIncomplete, withCells } from "./cell-changes.ts";
 export type { ChangeVerdict } from "./change-orders.ts";
 export {
   abortChange,
+  atRunningLevel,
   changeAsOrdered,
   pauseChange,
   raiseFeatureLevel,
+  raiseToRunningLevel,
   resumeChange,
   stepToEpoch,
   throttleChange,

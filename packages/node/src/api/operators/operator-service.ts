@@ -176,7 +176,7 @@ export class OperatorService {
 
   async status(): Promise<GetStatusResponse | Failure> {
     const { cluster, self, buckets, defaultN } = this.#parts;
-    const { refusal } = this.#parts.readiness;
+    const refusal = this.#parts.readiness.ringRefusal;
     if (refusal !== undefined) return refusal;
     const { epoch, partitions } = cluster.ring.record;
     const nodes = await Promise.all(this.#nodeIds().map((id) => this.#statusOf(id)));
@@ -206,7 +206,7 @@ export class OperatorService {
   }
 
   ring({ n, withPartitions }: GetRingRequest): GetRingResponse | Failure {
-    const { refusal } = this.#parts.readiness;
+    const refusal = this.#parts.readiness.ringRefusal;
     if (refusal !== undefined) return refusal;
     const replicas = n === 0 ? 3 : n;
     if (replicas > REPLICAS_MAX) {

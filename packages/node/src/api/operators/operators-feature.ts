@@ -58,7 +58,7 @@ export function operatorsFeature(core: Core, observed: Observed): OperatorsFeatu
   };
   const reporter = new NodeReporter({
     ...parts,
-    troubles: () => Object.values(troubles()),
+    troubles: () => [core.readiness.whyNotRaised, ...Object.values(troubles())],
     featureLevel: core.cluster.featureLevel,
   });
   const logLevels = new LogLevels({ ...core, log: ports.log });

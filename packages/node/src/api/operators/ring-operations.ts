@@ -124,7 +124,7 @@ export class RingOperations {
   /** The change that the operator asks for, or why this node does not accept the request. */
   #checkedChange(request: BeginRingChangeRequest): ChangeRequest | Failure {
     const { cluster, readiness } = this.#parts;
-    if (readiness.refusal) return readiness.refusal;
+    if (readiness.ringRefusal) return readiness.ringRefusal;
     const { id, plan, throttle } = request;
     if (!plan && !CHANGE_ID.test(id)) {
       return failure(
@@ -141,7 +141,7 @@ export class RingOperations {
   /** Pauses, resumes, throttles or aborts the running change, forces a ring, or names its region. */
   async amend(request: AmendRingChangeRequest): Promise<AmendRingChangeResponse | Failure> {
     const { cluster, readiness, ringRegister } = this.#parts;
-    if (readiness.refusal) return readiness.refusal;
+    if (readiness.ringRefusal) return readiness.ringRefusal;
     if (request.order === AmendRingChangeRequest_Order.FORCE) return this.#force(request.gone);
     if (cluster.rivals.length > 0) return forcedTwice(cluster.rivals);
     const decide = ORDERS[request.order];
@@ -198,7 +198,7 @@ export class RingOperations {
     maySee: (bucket: string) => boolean = () => true,
   ): Promise<GetRingChangeResponse | Failure> {
     const { readiness, ringRegister } = this.#parts;
-    if (readiness.refusal) return readiness.refusal;
+    if (readiness.ringRefusal) return readiness.ringRefusal;
     const read = newest ? await ringRegister.newestRecord() : undefined;
     if (read?.type === "failed") return this.#failureOf(read);
     if (!advice) return create(GetRingChangeResponseSchema, { state: await this.#state() });

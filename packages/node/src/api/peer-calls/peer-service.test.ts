@@ -11,6 +11,7 @@ async function askSelf(countBuckets: Answerers["countBuckets"]) {
   const parts = {
     config: { address: "n1:7400" },
     timers: time,
+    cluster: {},
     installedRing: {},
     onEvent: (event: NodeEvent) => events.push(event),
     answerers: { countBuckets },

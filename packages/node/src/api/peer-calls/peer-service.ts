@@ -22,7 +22,7 @@ import { isForwarded } from "../dispatch/operations.ts";
 import type { Relay } from "../dispatch/relay.ts";
 
 export interface PeerServiceParts
-  extends CoreWith<"config" | "installedRing">,
+  extends CoreWith<"config" | "cluster" | "installedRing">,
     Pick<RequestsFeature, "clients" | "rowService" | "spans"> {
   readonly linearizableKeyService: LinearizableKeyService;
   readonly journalWaits: JournalWaits;
@@ -56,6 +56,24 @@ const NEED_A_RING: readonly PeerCall["body"]["case"][] = [
   "cut",
 ];
 
+/**
+ * The calls that a node answers under the ring of an older release. They touch no key, and the raise of that ring may
+ * need them. A relayed call is checked like that of a client.
+ */
+const BEFORE_THE_RAISE: readonly PeerCall["body"]["case"][] = [
+  "swim",
+  "probe",
+  "ring",
+  "register",
+  "ringReport",
+  "report",
+  "logLevel",
+  "relayed",
+  "join",
+  "users",
+  "buckets",
+];
+
 /** Answers every call from another node, or has it answered by the part of this node that it is for. */
 export class PeerService {
   readonly #parts: PeerServiceParts;
@@ -69,6 +87,11 @@ export class PeerService {
     const { id, body, traceparent } = call;
     const answer = (value: object): void => caller.answer(replyOf(id, body.case, value));
     const fail = (error: unknown): void => caller.fail(error);
+    const { cluster } = this.#parts;
+    if (!cluster.isRaised && cluster.hasRing && !BEFORE_THE_RAISE.includes(body.case)) {
+      answer(failure(Error_Code.NOT_READY, "this node still has the ring of an older release"));
+      return;
+    }
     if (body.case !== undefined && isForwarded(body.case)) {
       const { era, asFallback = false } = call;
       const forwarded = { receivedInEra: era && eraFromWire(era), asFallback, traceparent };

@@ -14,6 +14,7 @@ const VOTES_PAUSE_MS = 1_000;
 export function ringFeature(core: Core): Answering<"ring" | "register"> {
   const { ringGossip, ringRegisterClient, acceptor, buckets } = core;
   return {
+    runsBeforeRaise: true,
     work: [ringGossip, ringRegisterClient],
     onRing: () => buckets.hideLinearizableNames(),
     answers: {
@@ -46,6 +47,7 @@ export function membersFeature(core: Core): Answering<"swim" | "users"> {
     membership.start(members);
   };
   return {
+    runsBeforeRaise: true,
     load: async () => {
       await users.load();
       await formerOwners.load();
@@ -75,6 +77,7 @@ export function storageFeature(core: Core): Answering<"probe" | "scan" | "roots"
   const { store, cluster, isQuiet } = core;
   const partitions = new PartitionService(store, () => cluster.ring.record.epoch, isQuiet);
   return {
+    runsBeforeRaise: true,
     work: [core.slowness, core.disk.loop],
     answers: {
       probe: (probe) => core.peers.lateness.probe(core.self).then(() => probe),

@@ -35,6 +35,11 @@ export type Answerers = {
 
 /** What a feature wants from the node. Each hook is called for all features, in the order of their list. */
 export interface Feature {
+  /**
+   * The feature touches no key, and the raise of an old ring needs it. The other features get no hook but `load` until
+   * `Cluster.isRaised`.
+   */
+  readonly runsBeforeRaise?: true;
   /** Reads what the feature has stored, when the node is opened. */
   readonly load?: () => Promise<void>;
   /** Started when the node begins to serve, and stopped when it refuses new requests. */

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import type { NodeId } from "@coterie/core";
+import { LOWEST_RUNNING_LEVEL, type NodeId } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
 import {
   IDLE_HEARTBEAT_MS,
@@ -81,6 +81,14 @@ export class Cluster {
 
   get hasRing(): boolean {
     return this.#parts.installedRing.ring !== undefined;
+  }
+
+  /**
+   * Whether the ring in force has a level at which nodes serve. Until then, this node reads and writes no keys, for
+   * nobody. The ring of an older release is raised at the start: see `untilRaised`.
+   */
+  get isRaised(): boolean {
+    return (this.#parts.installedRing.ring?.record.featureLevel ?? 1) >= LOWEST_RUNNING_LEVEL;
   }
 
   /** The highest feature level that this node knows. */

@@ -1,4 +1,5 @@
-import { bytesEqual, type NodeId } from "@coterie/core";
+import { bytesEqual, LOWEST_RUNNING_LEVEL, type NodeId } from "@coterie/core";
+import { FEATURE_LEVEL } from "@coterie/hash-ring";
 import { commonProtocol, type NodeHello, whyNoCommonProtocol } from "@coterie/wire";
 import type { Lives } from "../../local/storage/lives.ts";
 import type { Cluster } from "./cluster.ts";
@@ -107,10 +108,11 @@ export class HelloCheck {
     return `${who} belongs to another cluster than ${self}: check its --join, or give it an empty data directory`;
   }
 
-  /** Refuses a node of a release that cannot read what this cluster writes since its upgrade was finalized. */
+  /** Refuses a node of a release that cannot read what this cluster writes, or will write when its ring is raised. */
   #whyUnfitRelease(theirs: NodeHello, who: string): string | undefined {
     const { cluster } = this.#parts;
-    const level = cluster.hasRing ? featureLevelOf(cluster.ring.record) : 1;
+    if (!cluster.isRaised) return isTooOld(theirs) ? whyTooOld(theirs) : undefined;
+    const level = featureLevelOf(cluster.ring.record);
     if (featureLevelKnownBy(theirs) >= level) return undefined;
     return `${who} runs release ${theirs.version || releaseOf(1)}, and its cluster needs release ${releaseOf(level)} or newer: install that on ${theirs.nodeId}, and start it again`;
   }
@@ -135,6 +137,20 @@ export class HelloCheck {
     if (successor === undefined) return undefined;
     return `${who} runs on an older copy of the data of node ${theirs.nodeId}, which was last met at ${successor}. ${CURE_OF_COPIES}`;
   }
+}
+
+/**
+ * Whether the node runs a release that no ring allows any more. Under an old ring it must be refused too, because it
+ * would vote for a ring that it cannot read.
+ */
+export function isTooOld(theirs: NodeHello): boolean {
+  return featureLevelKnownBy(theirs) < LOWEST_RUNNING_LEVEL;
+}
+
+/** The old node gets this sentence too, and writes it to its log. */
+export function whyTooOld({ nodeId, address, version }: NodeHello): string {
+  const [lowest, present] = [releaseOf(LOWEST_RUNNING_LEVEL), releaseOf(FEATURE_LEVEL)];
+  return `node ${nodeId} at ${address} runs release ${version || releaseOf(1)}, and release ${present} works only with nodes of ${lowest} or newer. Stop all nodes, install ${present} on each, and start them again. To upgrade without a stop, install ${lowest} on one node after the other first`;
 }
 
 /** A process that was silent for this long may be replaced by another one under its id. */

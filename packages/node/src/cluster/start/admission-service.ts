@@ -42,7 +42,7 @@ export class AdmissionService {
     if (this.#founder === undefined) {
       return failure(Error_Code.NOT_READY, `node ${cluster.self} belongs to no cluster yet`);
     }
-    if (readiness.refusal) return readiness.refusal;
+    if (readiness.ringRefusal) return readiness.ringRefusal;
     const state = installedRing.state!;
     const { record } = state.value;
     const founding = await this.#foundingOf(newcomer, this.#founder);

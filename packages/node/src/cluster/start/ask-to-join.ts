@@ -13,6 +13,7 @@ import type { Buckets } from "../buckets/buckets.ts";
 import type { Core } from "../core/core.ts";
 import { askedOf } from "../peers/ask-peer.ts";
 import type { Cluster } from "../peers/cluster.ts";
+import { isTooOld } from "../peers/hello-check.ts";
 import type { Link, Peers } from "../peers/peers.ts";
 
 /** The seed may be far away, and must ask the founder. One that cannot be reached fails sooner. */
@@ -143,6 +144,8 @@ export async function introduce(seeds: readonly string[], parts: AskToJoinParts)
       others.map((seed) => parts.peers.helloAt(seed, ATTEMPT_TIMEOUT_MS)),
     );
     const answered = hellos.filter((theirs) => theirs !== undefined);
+    // The operator is upgrading the cluster, and this node waits for the others.
+    if (answered.some(isTooOld)) return;
     const isSecond = meetsSecondCluster(answered, parts);
     // The seeds may be nodes that were removed. If members speak with this one, it is in the right cluster.
     const { removed } = parts.cluster.ring.record;

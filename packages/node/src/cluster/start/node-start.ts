@@ -1,7 +1,7 @@
 // The start of a node: how it founds a cluster, joins one, or comes back to its own.
 
 import { founders } from "@coterie/caspaxos";
-import { assert, LEVEL_OF, type NodeId, randomBytes, sleep, toHex } from "@coterie/core";
+import { assert, type NodeId, randomBytes, sleep, toHex } from "@coterie/core";
 import { oldAndNewOwners, type RingRecord } from "@coterie/hash-ring";
 import { hasSeveralRegions } from "@coterie/hash-ring/internal";
 import { STEPS_UNHEARD } from "@coterie/rebalance";
@@ -11,8 +11,9 @@ import { StartRefused } from "../../local/storage/node-facts.ts";
 import { decodeRingRegisterState } from "../../local/storage/ring-register-state.ts";
 import { definitionsFromWire } from "../buckets/bucket-definition.ts";
 import type { CoreWith } from "../core/core.ts";
-import { featureLevelKnownBy, releaseOf } from "../peers/feature-levels.ts";
+import { featureLevelKnownBy } from "../peers/feature-levels.ts";
 import { isDenial } from "../peers/greeting.ts";
+import { isTooOld, whyTooOld } from "../peers/hello-check.ts";
 import { FAR_HANDSHAKE_MS } from "../peers/peers.ts";
 import { askForObjection } from "./ask-for-objection.ts";
 import { askToJoin, fetchBuckets, introduce, JoinRefused } from "./ask-to-join.ts";
@@ -20,6 +21,7 @@ import { type Beginning, checkBeginning, type Founding } from "./check-start.ts"
 import type { FoundingGrants } from "./founding-grants.ts";
 import { foundingRing, withFirstCells } from "./founding-ring.ts";
 import { greetSeed } from "./greet-seed.ts";
+import { untilRaised } from "./until-raised.ts";
 import { type Contact, type SeedAnswer, whyNotFounded, whyNotJoined } from "./why-waiting.ts";
 
 export interface NodeStartParts
@@ -33,6 +35,7 @@ export interface NodeStartParts
     | "users"
     | "installedRing"
     | "ringGossip"
+    | "ringRegister"
     | "acceptor"
     | "cluster"
     | "readiness"
@@ -44,7 +47,10 @@ export interface NodeStartParts
   readonly defaultN: number;
   readonly grants: FoundingGrants;
   readonly isStopped: () => boolean;
-  /** Called when the node belongs to its cluster. `members` are addresses of others. */
+  /**
+   * Starts the work that may run by now. Called when the node belongs to its cluster, and again before it serves
+   * clients. `members` are addresses of others.
+   */
   readonly serve: (cluster: JoinedCluster, members: readonly string[], isFounding: boolean) => void;
 }
 
@@ -80,8 +86,8 @@ export class NodeStart {
   readonly #parts: NodeStartParts;
   /** The request to found a cluster that is being carried out. */
   #order: FoundingOrder | undefined;
-  /** Whether the node has entered a cluster. */
-  #belongs = false;
+  /** Set when the node has entered a cluster. */
+  #startWork: (() => void) | undefined;
   /** Whether the node was started to found a cluster. */
   #isFounder = false;
   /** The first owners that were running when this process founded its cluster. */
@@ -95,6 +101,15 @@ export class NodeStart {
    * Resolves when the node serves clients, or was stopped. Throws `StartRefused` or `JoinRefused` if it cannot go on.
    */
   async begin(beginning: Beginning | undefined): Promise<void> {
+    const { readiness, isStopped } = this.#parts;
+    await this.#findCluster(beginning);
+    await untilRaised({ ...this.#parts, onWaiting: (reason) => this.#wait(reason) });
+    if (isStopped()) return;
+    this.#startWork!();
+    readiness.becomeReady();
+  }
+
+  async #findCluster(beginning: Beginning | undefined): Promise<void> {
     const { birth, installedRing } = this.#parts;
     checkBeginning(this.#parts, installedRing.state?.value.record, beginning);
     const seeds = beginning?.seeds ?? [];
@@ -129,7 +144,7 @@ export class NodeStart {
   }
 
   async #placeOrder(founding: Founding, withinMs: number): Promise<FoundingOutcome> {
-    if (this.#belongs) return "existed";
+    if (this.#startWork !== undefined) return "existed";
     if (this.#order !== undefined)
       return { reason: "another request is already creating a cluster" };
     return new Promise((resolve) => {
@@ -187,10 +202,9 @@ export class NodeStart {
     if (seeds.length > 0) void introduce(seeds, this.#parts);
     // The cluster may have removed this node, or forced the ring without it. Nodes that come back together would make
     // quorums under their old ring, so the owners are asked before the first client is served.
-    const { peers, ringGossip, readiness } = this.#parts;
+    const { peers, ringGossip } = this.#parts;
     await peers.untilTried();
     await Promise.all(peers.up().map((id) => ringGossip.agreeWith(id)));
-    if (!isStopped()) readiness.becomeReady();
   }
 
   /**
@@ -346,17 +360,9 @@ export class NodeStart {
       partitions,
       this.#parts.defaultN,
     );
+    const tooOld = present.find(isTooOld);
+    if (tooOld !== undefined) throw new StartRefused(whyTooOld(tooOld));
     const featureLevel = Math.min(cluster.featureLevel, ...present.map(featureLevelKnownBy));
-    for (const [field, level] of [
-      ["region", LEVEL_OF.regions],
-      ["cell", LEVEL_OF.cells],
-    ] as const) {
-      if (featureLevel >= level || ring.owners.every((each) => each[field] === undefined)) continue;
-      const older = present.find((hello) => featureLevelKnownBy(hello) < level)?.nodeId ?? founder;
-      throw new StartRefused(
-        `${field}s need release ${releaseOf(level)} on all nodes, and ${older} has an older one`,
-      );
-    }
     const record = withFirstCells(ring, featureLevel, this.#parts.defaultN);
     this.#firstOwners = oldAndNewOwners(ring).filter((each) => firstOwners.includes(each));
     const id = randomBytes(random, 16);
@@ -415,11 +421,12 @@ export class NodeStart {
   }
 
   #serve(joined: JoinedCluster, members: readonly string[], role: Role): void {
-    assert(!this.#belongs, "a node enters one cluster");
-    this.#belongs = true;
-    this.#parts.cluster.intendToFound(false);
-    if (role !== "member") this.#parts.readiness.becomeReady();
-    this.#parts.serve(joined, members, role === "founder" || role === "firstOwner");
+    const { cluster, readiness, serve } = this.#parts;
+    assert(this.#startWork === undefined, "a node enters one cluster");
+    this.#startWork = () => serve(joined, members, role === "founder" || role === "firstOwner");
+    cluster.intendToFound(false);
+    if (role !== "member" && cluster.isRaised) readiness.becomeReady();
+    this.#startWork();
     this.#order?.answer(role === "founder" ? "founded" : "existed");
   }
 

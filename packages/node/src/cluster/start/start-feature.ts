@@ -19,6 +19,7 @@ export function startFeature(core: Core, hooks: StartHooks): StartFeature {
   const nodeStart = new NodeStart({ ...core, ...hooks, address, defaultN, grants });
   return {
     nodeStart,
+    runsBeforeRaise: true,
     work: [{ start: ({ founder }) => admissionService.start(founder) }],
     answers: { join: (request) => admissionService.answer(request) },
   };

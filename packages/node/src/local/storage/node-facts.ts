@@ -29,6 +29,7 @@ const MEMBER = "member/";
 const FORMER_OWNER = "former-owner/";
 const RING_LEFT = "ring-left";
 const ERAS_KNOWN = "node/knew-eras";
+const UNVERIFIED = "node/unverified";
 
 /** A node that has left the ring, or was removed from it. */
 export interface FormerOwner {
@@ -100,6 +101,15 @@ export class NodeFacts {
     if (!(await this.hasEverKnownEras())) return;
     await this.#store.putMeta(ERAS_KNOWN, undefined);
     this.#hasEverKnownEras = false;
+  }
+
+  /** Whether this directory has data from before keys had links, which no repair has verified since. */
+  async isUnverified(): Promise<boolean> {
+    return (await this.#store.meta(UNVERIFIED)).length > 0;
+  }
+
+  keepUnverified(isUnverified: boolean): Promise<void> {
+    return this.#store.putMeta(UNVERIFIED, isUnverified ? new Uint8Array() : undefined);
   }
 
   /** Whether this node has heard that it was removed from its cluster. */

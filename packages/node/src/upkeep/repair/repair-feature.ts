@@ -1,6 +1,7 @@
 import type { Core } from "../../cluster/core/core.ts";
 import type { Feature } from "../../cluster/core/feature.ts";
 import type { LinearizableFeature } from "../../linearizable/linearizable-feature.ts";
+import { FirstVerification } from "./first-verification.ts";
 import { PeerComparison } from "./peer-comparison.ts";
 import { RegionComparison } from "./region-comparison.ts";
 import { ReplicaComparison } from "./replica-comparison.ts";
@@ -35,11 +36,13 @@ export function repairFeature(
   });
   const replicaComparison = new ReplicaComparison({ ...parts, options: antiEntropy });
   const regionComparison = new RegionComparison({ ...parts, ...antiEntropy });
+  const firstVerification = new FirstVerification({ ...core, replicaComparison });
   return {
     recovery,
     replicaComparison,
     regionComparison,
-    work: [recovery, replicaComparison, regionComparison.loop],
+    load: () => firstVerification.load(),
+    work: [recovery, replicaComparison, regionComparison.loop, firstVerification.loop],
     onRing: () => {
       regionComparison.loop.start();
       unrecordedStart.onRing();

@@ -61,7 +61,7 @@ export class KeyHandover {
       const outcome = this.#outcomes.get(name) ?? "copying";
       if (outcome !== "done" && report[side] !== "lastCopy") report[side] = outcome;
     }
-    if (!this.#isWorking) void this.#work(duties);
+    if (!this.#isWorking && cluster.isRaised) void this.#work(duties);
     return report;
   }
 

@@ -1,7 +1,12 @@
 import type { NodeId } from "@coterie/core";
 import { epochWarning, LAST_EPOCH, nodesInWords } from "@coterie/core";
 import { oldAndNewOwners, type RingRecord } from "@coterie/hash-ring";
-import type { NewestRecord, ReplaceOutcome, RingRegister } from "@coterie/rebalance";
+import {
+  atRunningLevel,
+  type NewestRecord,
+  type ReplaceOutcome,
+  type RingRegister,
+} from "@coterie/rebalance";
 import {
   givenUpOwners,
   type RingRegisterValue,
@@ -42,7 +47,8 @@ export class ClusterRingRegister implements RingRegister {
 
   /**
    * Compare-and-set on the ring record: reads the register, lets `decide` make the next record, and writes that one if
-   * the register is still the same. If another node was faster, it begins again with that node's record.
+   * the register is still the same. If another node was faster, it begins again with that node's record. Every
+   * step also ends a feature level at which no node serves.
    *
    * `isUrgent`: over long links, the first try saves the read and uses the installed record. `decide` must be pure.
    */
@@ -67,7 +73,7 @@ export class ClusterRingRegister implements RingRegister {
         await installedRing.untilInstalled();
         return verdict;
       }
-      const { record } = verdict;
+      const record = atRunningLevel(verdict.record);
       if (record.epoch > LAST_EPOCH) return { type: "failed", reason: epochWarning(record.epoch)! };
       const acceptors = this.#acceptorsOf(record, current.value);
       // A joiner that was given up has no acceptor either, and must not keep its change from ending.

@@ -1,6 +1,11 @@
 import { founders } from "@coterie/caspaxos";
 import { type NodeId, type Random, randomBytes, toHex } from "@coterie/core";
-import { forceRing, type ReplaceOutcome, type RingReports } from "@coterie/rebalance";
+import {
+  atRunningLevel,
+  forceRing,
+  type ReplaceOutcome,
+  type RingReports,
+} from "@coterie/rebalance";
 import {
   acceptorSetsOf,
   type RingRegisterValue,
@@ -65,7 +70,7 @@ export async function forceRingRegister(
   const epoch = Math.max(value.record.epoch, ...installedRing.rivals.values());
   const verdict = forceRing({ ...value.record, epoch }, gone, answering);
   if (verdict.type === "refused") return verdict;
-  const { record } = verdict;
+  const record = atRunningLevel(verdict.record);
   const acceptors = new Map<NodeId, string>();
   for (const { id } of [...record.owners, ...record.next]) {
     const acceptor = gone.includes(id) ? undefined : processes.acceptorOf(id);
@@ -97,7 +102,7 @@ async function giveUpOwners(
 ): Promise<ReplaceOutcome> {
   const verdict = forceRing(value.record, gone, answering);
   if (verdict.type === "refused") return verdict;
-  const record = { ...value.record, epoch: value.record.epoch + 1 };
+  const record = atRunningLevel({ ...value.record, epoch: value.record.epoch + 1 });
   const acceptors = new Map([...value.acceptors].filter(([id]) => !gone.includes(id)));
   const swap = await ringRegisterClient.swap(value, { record, acceptors }, READ_TIMEOUT_MS);
   if (swap.type === "ok") return { type: "done", record };

@@ -1,35 +1,18 @@
-import { execFile, execFileSync } from "node:child_process";
-import { existsSync, readFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
 import { CoterieProcess, command } from "../support/coterie-process.ts";
 import { eventually } from "../support/eventually.ts";
-import { withTsx } from "../support/readme-block.ts";
 import { DATA_PARENT, RealCluster, temporaryDirectory } from "../support/real-cluster.ts";
-import { COMMITS, fixture, fixturePath } from "./releases.ts";
+import { COMMITS, fixturePath } from "./releases.ts";
+import { expectOutput, expectReads, expectResumed, STORED_CLUSTERS } from "./stored-clusters.ts";
 
 function unpack(commit: string, archive: string): string {
   const directory = temporaryDirectory(DATA_PARENT);
   onTestFinished(() => directory.remove());
   execFileSync("tar", ["-xzf", fixturePath(commit, archive), "-C", directory.path]);
   return directory.path;
-}
-
-/** What each step of a release's `program.ts` printed. `resume` goes on from cursors or a consumer's position. */
-const OUTPUTS = { read: "expected.txt", resume: "expected-resume.txt" } as const;
-
-async function expectOutput(
-  commit: string,
-  step: keyof typeof OUTPUTS,
-  cluster: string,
-): Promise<void> {
-  const { stdout } = await promisify(execFile)(
-    process.execPath,
-    [...withTsx(fixturePath(commit, "program.ts")), step],
-    { env: { ...process.env, COTERIE_CLUSTER: cluster } },
-  );
-  expect(stdout).toBe(fixture(commit, OUTPUTS[step]));
 }
 
 /** These releases left a continuous backup beside their data. */
@@ -59,27 +42,17 @@ async function expectFollowed(commit: string, address: string): Promise<void> {
   }
 }
 
-test.each([
-  ...COMMITS.map((commit) => ({ commit, archive: "data.tar.gz" })),
-  ...COMMITS.map((commit) => ({ commit, archive: "regions.tar.gz" })).filter(
-    ({ commit, archive }) => existsSync(fixturePath(commit, archive)),
-  ),
-])(
+test.each(STORED_CLUSTERS)(
   "$archive, which nodes of $commit left when they were killed, opens whole, its user's program reads what it did, and its continuous backup goes on",
-  async ({ commit, archive }) => {
+  async (stored) => {
+    const { commit, archive } = stored;
     const data = join(unpack(commit, archive), "data");
     const dev = new CoterieProcess(["dev", "--json", "--base-port", "0", "--data", data]);
     try {
       const { nodes } = JSON.parse(await dev.firstLine()) as { nodes: { address: string }[] };
       const addresses = nodes.map(({ address }) => address);
-      // The program runs once in each region. Where there are several regions, each has three nodes.
-      const regionSize = archive === "regions.tar.gz" ? 3 : addresses.length;
-      for (let first = 0; first < addresses.length; first += regionSize) {
-        const region = addresses.slice(first, first + regionSize).join(",");
-        await expectOutput(commit, "read", region);
-        if (existsSync(fixturePath(commit, OUTPUTS.resume)))
-          await expectOutput(commit, "resume", region);
-      }
+      await expectReads(stored, addresses);
+      await expectResumed(stored, addresses);
       if (FOLLOWED.includes(commit)) await expectFollowed(commit, addresses[0]!);
     } finally {
       dev.signal("SIGTERM");

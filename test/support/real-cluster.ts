@@ -64,7 +64,7 @@ export class RealCluster {
   private constructor(
     places: readonly Place[],
     options: readonly string[],
-    owners: number,
+    owners: number | "founded",
     programOf: (id: string) => string,
   ) {
     this.options = options;
@@ -87,14 +87,17 @@ export class RealCluster {
       program: ({ id }) => [this.programOf(id)],
       certificateOf: (id) => this.certificates && join(this.certificates, `${id}.crt`),
       settings: () => this.options,
-      founding: {
-        owners,
-        settings: [
-          ...(options.includes("--partitions") ? [] : partitions),
-          // Released builds do not have this flag.
-          ...(programOf("n1") === program ? ["--init-wait-ms", "0"] : []),
-        ],
-      },
+      founding:
+        owners === "founded"
+          ? "over"
+          : {
+              owners,
+              settings: [
+                ...(options.includes("--partitions") ? [] : partitions),
+                // Released builds do not have this flag.
+                ...(programOf("n1") === program ? ["--init-wait-ms", "0"] : []),
+              ],
+            },
       environment: cleanEnvironment(),
     });
     this.nodes = this.#cluster.nodes.map(({ id, address, spec }) => {
@@ -112,9 +115,12 @@ export class RealCluster {
     owners = size,
     programOf: (id: string) => string = () => program,
   ): Promise<RealCluster> {
-    const addresses = (await freePorts(size)).map((port) => `127.0.0.1:${port}`);
-    const places = addresses.map((address) => ({ listen: address, advertise: address, via: [] }));
-    return RealCluster.startAt(places, options, owners, programOf);
+    return RealCluster.startAt(await freePlaces(size), options, owners, programOf);
+  }
+
+  /** A cluster that was founded elsewhere. The test puts its data into `directory`, and starts the nodes. */
+  static async unstarted(size: number): Promise<RealCluster> {
+    return new RealCluster(await freePlaces(size), [], "founded", () => program);
   }
 
   /** The same, with one node at each of these places. */
@@ -219,6 +225,11 @@ export class RealCluster {
     await this.#cluster.stop();
     this.#directory.remove();
   }
+}
+
+async function freePlaces(count: number): Promise<Place[]> {
+  const addresses = (await freePorts(count)).map((port) => `127.0.0.1:${port}`);
+  return addresses.map((address) => ({ listen: address, advertise: address, via: [] }));
 }
 
 /** Resolves like `answer`, or to a complaint if that takes too long. */

@@ -44,10 +44,10 @@ function launch(cluster: RealCluster, ids: readonly string[]): void {
   for (const id of ids) cluster.process(id).start();
 }
 
-/** Repeats a command at n1 until it succeeds, and returns what it has printed. */
+/** Repeats a command at the first node until it succeeds, and returns what it has printed. */
 function run(cluster: RealCluster, line: string): Promise<string> {
   return eventually(async () => {
-    const { address } = cluster.node("n1");
+    const { address } = cluster.nodes[0]!;
     const { code, stdout, stderr } = await command(
       [...line.split(" "), "--cluster", address],
       address,
@@ -98,11 +98,12 @@ for (const stored of STORED_CLUSTERS) {
   const longUnlessOf = (level: number) => ({ tags: stored === ofLevel(level) ? [] : ["long"] });
 
   test.concurrent(
-    `${archive} of ${commit} is read whole without n3, after kills during the conversion, with n3, and after finalizing`,
+    `${archive} of ${commit} is read whole without its third node, after kills during the conversion, with that node, and after finalizing`,
     longUnlessOf(1),
     async (context) => {
       const cluster = await open(stored, context);
-      const first = idsOf(cluster).filter((id) => id !== "n3");
+      const late = idsOf(cluster)[2]!;
+      const first = idsOf(cluster).filter((id) => id !== late);
       launch(cluster, first);
       if (isOld) await killAtRaise(cluster, first);
       else await run(cluster, "status");
@@ -111,16 +112,16 @@ for (const stored of STORED_CLUSTERS) {
       // The program of 0.3.0 has a bucket whose reads need all three replicas.
       if (commit !== "92ca22a") await expectReads(stored, addressesOf(cluster));
 
-      launch(cluster, ["n3"]);
-      if (isOld) await killAtRaise(cluster, ["n3"]);
-      await cluster.restart("n3");
+      launch(cluster, [late]);
+      if (isOld) await killAtRaise(cluster, [late]);
+      await cluster.restart(late);
       await cluster.settled({ recovered: true });
       // The node verifies although it was raised in its previous start.
       const mustVerify = featureLevel < LEVEL_OF.linkedKeys;
-      await eventually(async () => expect(await hasVerified(cluster, "n3")).toBe(mustVerify));
+      await eventually(async () => expect(await hasVerified(cluster, late)).toBe(mustVerify));
       await expectReads(stored, addressesOf(cluster));
       await expectReadsAfterFinalize(stored, cluster);
-      expect(await hasVerified(cluster, "n3")).toBe(false);
+      expect(await hasVerified(cluster, late)).toBe(false);
       await expectResumed(stored, addressesOf(cluster));
     },
   );
@@ -130,7 +131,7 @@ for (const stored of STORED_CLUSTERS) {
     longUnlessOf(5),
     async (context) => {
       const cluster = await open(stored, context);
-      const survivors = idsOf(cluster).filter((id) => id === "n1" || id === "n4");
+      const survivors = idsOf(cluster).filter((_, index) => index % 3 === 0);
       const lost = idsOf(cluster).filter((id) => !survivors.includes(id));
       // Five owners have no cells, so no two of them have all keys. There, n5 comes back with its data.
       const wiped = cluster.nodes.length === 5 ? lost.slice(0, -1) : lost;
@@ -138,7 +139,9 @@ for (const stored of STORED_CLUSTERS) {
       launch(cluster, survivors);
       await run(cluster, "ring status");
       if (isOld) {
-        const advice = new RegExp(`${WAITS}: start n2.* with release 0.10.0.*coterie ring status`);
+        const advice = new RegExp(
+          `${WAITS}: start ${lost[0]}.* with release 0.10.0.*coterie ring status`,
+        );
         await eventually(async () => expect(await run(cluster, "status")).toMatch(advice));
         const put = await cluster.run([
           "put",
@@ -148,7 +151,7 @@ for (const stored of STORED_CLUSTERS) {
           "--timeout-ms",
           "3000",
           "--cluster",
-          cluster.node("n1").address,
+          cluster.nodes[0]!.address,
         ]);
         expect(put.stderr).toContain(WAITS);
         expect(await levelOf(cluster)).toBe(featureLevel);
@@ -222,7 +225,7 @@ test.concurrent("a node that waits for the raise refuses an older one, and both 
   const refusal = await eventually(
     () =>
       new Promise((resolve, reject) => {
-        const channel = dialer.dial(cluster.node("n1").address, {
+        const channel = dialer.dial(cluster.nodes[0]!.address, {
           frame: (answer) => resolve(answer.hello?.refused?.message),
           closed: reject,
         });
@@ -260,7 +263,7 @@ for (const cure of ["starts", "is removed"])
   }, async ({ skip, onTestFinished }) => {
     if (withoutRelease !== undefined) skip(withoutRelease);
     const old = await releasedBuild(ofLevel(8).commit);
-    const cluster = await RealCluster.unstarted(4);
+    const cluster = await RealCluster.unstarted(["n1", "n2", "n3", "n4"]);
     onTestFinished(() => cluster.stop());
     cluster.programOf = () => old.program;
     const first = ["n1", "n2", "n3"];

@@ -30,7 +30,11 @@ export async function unpackCluster(
 ): Promise<RealCluster> {
   const file = fixturePath(commit, archive);
   const marker = execFileSync("tar", ["-xzOf", file, "data/cluster.json"], { encoding: "utf8" });
-  const cluster = await RealCluster.unstarted(JSON.parse(marker).nodes + spares);
+  const { nodes, regions = ["n"] } = JSON.parse(marker) as { nodes: number; regions?: string[] };
+  const ids = regions.flatMap((region) =>
+    Array.from({ length: nodes / regions.length + spares }, (_, i) => `${region}${i + 1}`),
+  );
+  const cluster = await RealCluster.unstarted(ids);
   execFileSync("tar", ["-xzf", file, "--strip-components=1", "-C", cluster.directory]);
   return cluster;
 }

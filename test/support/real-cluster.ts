@@ -36,6 +36,8 @@ export interface RealNode {
 
 /** Where a node runs, if not at a free port of this machine. */
 export interface Place {
+  /** Default: n1, n2 and so on. */
+  readonly id?: string;
   readonly listen: string;
   /** The address for other nodes and for the test. Default: `listen`. */
   readonly advertise?: string;
@@ -71,8 +73,8 @@ export class RealCluster {
     this.programOf = programOf;
     const partitions = ["--partitions", String(PARTITIONS)];
     this.#cluster = new LocalCluster({
-      specs: places.map(({ listen, advertise, via, region }, index) => {
-        const id = `n${index + 1}`;
+      specs: places.map((place, index) => {
+        const { id = `n${index + 1}`, listen, advertise, via, region } = place;
         const dataDirectory = join(this.directory, id);
         const files = { dataDirectory, logFile: `${dataDirectory}.log` };
         return {
@@ -119,8 +121,9 @@ export class RealCluster {
   }
 
   /** A cluster that was founded elsewhere. The test puts its data into `directory`, and starts the nodes. */
-  static async unstarted(size: number): Promise<RealCluster> {
-    return new RealCluster(await freePlaces(size), [], "founded", () => program);
+  static async unstarted(ids: readonly string[]): Promise<RealCluster> {
+    const places = (await freePlaces(ids.length)).map((place, i) => ({ ...place, id: ids[i]! }));
+    return new RealCluster(places, [], "founded", () => program);
   }
 
   /** The same, with one node at each of these places. */

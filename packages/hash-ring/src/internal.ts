@@ -2,7 +2,7 @@
 export { fairParts } from "./bounds.ts";
 export { cellsOf, isSoundCell } from "./cells.ts";
 export { whyBadRegionName, whyNoClusterRing, whyTooFewOwners } from "./cluster-ring.ts";
-export { allowsWriteTimes, FEATURE_LEVEL } from "./feature-level.ts";
+export { FEATURE_LEVEL } from "./feature-level.ts";
 export { ALL_REGIONS, type Layout, layoutName, layoutOfBucket, layoutsOf } from "./homes.ts";
 export { keyToken } from "./key-token.ts";
 export { ownersIn, regionsOf } from "./owner.ts";

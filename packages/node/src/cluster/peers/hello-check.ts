@@ -1,5 +1,5 @@
 import { bytesEqual, LOWEST_RUNNING_LEVEL, type NodeId } from "@coterie/core";
-import { FEATURE_LEVEL } from "@coterie/hash-ring";
+import { FEATURE_LEVEL } from "@coterie/hash-ring/internal";
 import { commonProtocol, type NodeHello, whyNoCommonProtocol } from "@coterie/wire";
 import type { Lives } from "../../local/storage/lives.ts";
 import type { Cluster } from "./cluster.ts";

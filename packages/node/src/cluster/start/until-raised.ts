@@ -1,5 +1,5 @@
 import { LOWEST_RUNNING_LEVEL, nodesInWords, sleep } from "@coterie/core";
-import { oldAndNewOwners } from "@coterie/hash-ring";
+import { oldAndNewOwners } from "@coterie/hash-ring/internal";
 import { raiseToRunningLevel } from "@coterie/rebalance";
 import type { CoreWith } from "../core/core.ts";
 import { releaseOf } from "../peers/feature-levels.ts";

@@ -64,11 +64,13 @@ export function disagreementInWords(by: string, running: readonly string[]): str
   return `The nodes disagree: ${who} ${answer} this machine, but ${by} does not hear ${them}. If that lasts, repair the network between them. Give up none of these nodes`;
 }
 
-/** Says why the view of this node is not shown. Only the node itself knows if DNS is the cause. */
+/** Says why the view of this node is not shown. Only the node itself knows if DNS or its release is the cause. */
 export function minorityInWords({ answeredBy, nodes }: GetStatusResponse): string {
   const fault = nodes.find(({ nameFault }) => nameFault !== undefined)?.nameFault;
   const cause = fault === undefined ? "" : ` On ${answeredBy}, ${fault}.`;
-  return `Node ${answeredBy} does not reach most nodes, so another one has answered.${cause}`;
+  const degraded = nodes.find(({ id }) => id === answeredBy)?.degraded;
+  const trouble = degraded ? ` ${answeredBy} says: ${degraded}.` : "";
+  return `Node ${answeredBy} does not reach most nodes, so another one has answered.${cause}${trouble}`;
 }
 
 /** Throws `CliError` if one of these nodes, which the cluster is to take for lost, still serves. */

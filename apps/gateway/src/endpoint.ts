@@ -27,7 +27,7 @@ export interface Endpoint<Shape extends z.ZodRawShape = z.ZodRawShape> {
   readonly isIdempotent?: true;
   /** It needs no token. */
   readonly isOpen?: true;
-  answer(asked: Asked<Shape>, call: Call): Promise<Answer>;
+  answer(asked: Asked<Shape>, call: EndpointCall): Promise<Answer>;
 }
 
 export interface Described {
@@ -41,7 +41,7 @@ export interface Described {
 }
 
 /** What an endpoint gets besides its parameters. */
-export interface Call {
+export interface EndpointCall {
   readonly store: Store;
   readonly buckets: OpenBuckets;
   readonly caller: Caller;

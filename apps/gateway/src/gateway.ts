@@ -6,7 +6,7 @@ import cors from "@fastify/cors";
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
 import { API } from "./api.ts";
 import { Caller } from "./caller.ts";
-import { type Answer, type Call, checkerOf, type Endpoint } from "./endpoint.ts";
+import { type Answer, type EndpointCall, checkerOf, type Endpoint } from "./endpoint.ts";
 import { sendEvents, streamOf } from "./event-stream.ts";
 import { type Admission, Guard } from "./guard.ts";
 import { LIMITS } from "./limits.ts";
@@ -166,7 +166,7 @@ export class Gateway {
     const beganMs = performance.now();
     const { headers } = request;
     const isRepeatable = defined.isIdempotent ?? "idempotency-key" in headers;
-    let call: Call | undefined;
+    let call: EndpointCall | undefined;
     try {
       const inPath = request.params as Record<string, string>;
       const asked = check({ inPath, query: queryOf(request), headers });
@@ -187,7 +187,7 @@ export class Gateway {
     }
   }
 
-  #callOf(request: FastifyRequest, response: ServerResponse, asked: Record<string, unknown>): Call {
+  #callOf(request: FastifyRequest, response: ServerResponse, asked: Record<string, unknown>): EndpointCall {
     const { store } = this.#options;
     const marked = asked["Coterie-Bookmark"] as string | undefined;
     const caller = new Caller(response, asked["timeout"] as number | undefined);

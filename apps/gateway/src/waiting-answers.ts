@@ -21,10 +21,10 @@ export class WaitingAnswers {
   async reserve(response: ServerResponse, withinMs: number): Promise<void> {
     if (this.#reading.has(response)) return;
     if (response.destroyed) throw noRoom();
-    const turn = new Promise<boolean>((resolve) => this.#queue.set(response, resolve));
+    const admitted = new Promise<boolean>((resolve) => this.#queue.set(response, resolve));
     const timer = setTimeout(() => this.release(response), Math.max(0, withinMs));
     this.#admit();
-    const hasRoom = await turn;
+    const hasRoom = await admitted;
     clearTimeout(timer);
     if (!hasRoom) throw noRoom();
   }

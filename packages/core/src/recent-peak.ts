@@ -13,16 +13,16 @@ export class RecentPeak {
   }
 
   note(value: number, monotonicMs: number): void {
-    this.#turn(monotonicMs);
+    this.#advance(monotonicMs);
     this.#current = Math.max(this.#current, value);
   }
 
   at(monotonicMs: number): number {
-    this.#turn(monotonicMs);
+    this.#advance(monotonicMs);
     return Math.max(this.#current, this.#previous);
   }
 
-  #turn(monotonicMs: number): void {
+  #advance(monotonicMs: number): void {
     const windows = Math.floor((monotonicMs - this.#sinceMs) / this.#windowMs);
     if (windows < 1) return;
     this.#previous = windows === 1 ? this.#current : 0;

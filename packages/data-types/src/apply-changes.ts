@@ -36,7 +36,7 @@ import {
 import type { Change, CoveredEntries } from "./change.ts";
 import { changeIdsOf, isChangeOf } from "./change-ids.ts";
 import { ConcernedEntries } from "./concerned-entries.ts";
-import { decodeEntry, type Entry, entryOf, type Kind, type Place, placeOf } from "./entry.ts";
+import { decodeEntry, type Entry, entryOf, type Kind, type KindAndPath, placeOf } from "./entry.ts";
 import { withoutExpired } from "./expiry.ts";
 import { Shape } from "./shape.ts";
 import { countOf, isNote } from "./tally.ts";
@@ -337,7 +337,7 @@ function equalTo({ siblings }: VersionSet, entry: Uint8Array): readonly Version[
 }
 
 /** The entries of the same register or counter. */
-function entriesAt({ siblings }: VersionSet, { kind, encodedPath }: Place): readonly Version[] {
+function entriesAt({ siblings }: VersionSet, { kind, encodedPath }: KindAndPath): readonly Version[] {
   return siblings.filter(({ tombstone, encoding, value }) => {
     if (tombstone) return false;
     if (encoding !== "entry") return kind === "register" && encodedPath === "";
@@ -349,7 +349,7 @@ function entriesAt({ siblings }: VersionSet, { kind, encodedPath }: Place): read
 /** The earlier tallies of the same series. What removals have noted stays. */
 function talliesBeside(
   set: VersionSet,
-  place: Place,
+  place: KindAndPath,
   entry: Uint8Array,
 ): { readonly earlier: readonly Version[]; readonly later: readonly Version[] } {
   const count = countOf(decodeEntry(entry).text);

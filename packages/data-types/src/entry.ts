@@ -64,7 +64,7 @@ function kindOf(number: number): Kind {
 }
 
 /** The kind and the path of an encoded entry. */
-export interface Place {
+export interface KindAndPath {
   readonly kind: Kind;
   /**
    * The path as it is encoded, with a character for each byte. That of a map is a prefix of those of its fields only.
@@ -75,7 +75,7 @@ export interface Place {
 /**
  * Reads the place of an encoded entry. It is read for many entries of a row that is written, so the path stays encoded.
  */
-export function placeOf(entry: Uint8Array): Place {
+export function placeOf(entry: Uint8Array): KindAndPath {
   const kind = kindOf(entry[0]!);
   const end = textStart(entry, 0, entry.length) - 1;
   let encodedPath = "";

@@ -1,6 +1,6 @@
 import type { Version, VersionSet } from "@coterie/versions";
 import { Contents } from "./contents.ts";
-import { entryOf, type Kind, type Place, placeOf } from "./entry.ts";
+import { entryOf, type Kind, type KindAndPath, placeOf } from "./entry.ts";
 
 /** What readers see where in a key. It refuses a change that takes a field for something else. */
 export class Shape {
@@ -19,7 +19,7 @@ export class Shape {
   }
 
   /** What stands there instead of a value of this kind. Undefined if nothing else does. */
-  otherThan({ kind, encodedPath }: Place): Kind | "map" | undefined {
+  otherThan({ kind, encodedPath }: KindAndPath): Kind | "map" | undefined {
     const known = this.#contents.get(encodedPath)?.kind;
     if (known !== undefined) return known === kind ? undefined : known;
     for (const [otherPath, contents] of this.#contents) {

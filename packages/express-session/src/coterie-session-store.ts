@@ -184,7 +184,7 @@ export class CoterieSessionStore extends session.Store {
     const options = { ...STRICT, ttlMs: this.#ttlOf(data) };
     if (options.ttlMs <= 0) return this.#end(id);
     const text = JSON.stringify(data);
-    await this.#inTurn(id, async () => {
+    await this.#inOrder(id, async () => {
       const isNew = data.cookie.storedAs !== id;
       const queue = this.#writeQueue;
       if (!isNew && !(await queue.run(() => this.#bucket.touch(LIVE + id, options)))) return;
@@ -206,7 +206,7 @@ export class CoterieSessionStore extends session.Store {
 
   /** The own region comes first, so that the session ends here even if another region is cut off. */
   #end(id: string, regions: Regions = this.#logoutRegions): Promise<void> {
-    return this.#inTurn(id, async () => {
+    return this.#inOrder(id, async () => {
       const hasRegions = (await this.#delete(id, LOCAL)).regions !== undefined;
       if (!hasRegions || regions !== "each") return;
       await this.#delete(id, { ...STRICT, regions }).catch((error: Error) => {
@@ -233,7 +233,7 @@ export class CoterieSessionStore extends session.Store {
     return unread > numbers.n / 2 ? "all" : "quorum";
   }
 
-  async #inTurn(id: string, write: () => Promise<void>): Promise<void> {
+  async #inOrder(id: string, write: () => Promise<void>): Promise<void> {
     const written = this.#writes.get(id)?.then(write) ?? write();
     const ended = written.catch(() => {});
     this.#writes.set(id, ended);

@@ -43,7 +43,7 @@ export function confirmedOutcome(
   minted: Omit<Minted, "dot" | "recovering">,
   receipt: Receipt,
 ): WriteOutcome {
-  const { context, follows, stamp, versions } = minted;
+  const { encodedContext: context, follows, stamp, versions } = minted;
   const updates = minted.updates?.map((each): WriteOutcome => {
     if (each.type === "minted") return confirmedOutcome({ versions, ...each }, receipt);
     const { reason, detail } = each;
@@ -60,7 +60,7 @@ export function confirmedOutcome(
   const effect = effectOf(minted);
   return {
     type: "ok",
-    context,
+    encodedContext: context,
     follows,
     stamp,
     effect,
@@ -81,7 +81,7 @@ export type WriteOutcome =
   | {
       readonly type: "ok";
       /** Covers the request's context and this write, and nothing else. Encoded. */
-      readonly context: Uint8Array;
+      readonly encodedContext: Uint8Array;
       /** Ids of operations that the client has seen, and that may arrive again under other dots. */
       readonly follows: readonly string[];
       readonly stamp: HlcStamp;

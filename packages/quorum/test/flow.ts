@@ -47,7 +47,7 @@ export class Flow {
       bucket: BUCKET,
       consistency: { strict: false },
       deadlineMs: this.time.monotonicMs() + timeoutMs,
-      context: new Uint8Array(),
+      encodedContext: new Uint8Array(),
       contextStamp: undefined,
       follows: [],
       retry: false,

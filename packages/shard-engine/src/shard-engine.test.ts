@@ -100,7 +100,7 @@ describe("a batch", () => {
   test("sees its own uncommitted rows when it mints and merges", () => {
     const { engine } = start();
     const first = mint(engine, "1");
-    const second = mint(engine, "2", { context: first.context });
+    const second = mint(engine, "2", { encodedContext: first.encodedContext });
     expect(values(second.versions)).toEqual(["2"]);
     const other = put(start({ self: "b" }).engine, "3");
     expect(values((merge(engine, other.versions) as typeof second).versions)).toEqual(["2", "3"]);

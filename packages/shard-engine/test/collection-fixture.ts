@@ -52,6 +52,6 @@ export function count(engine: ShardEngine): void {
 /** A put and a delete that has seen it, and the row as it was in between. */
 export function deleted(engine: ShardEngine): Uint8Array {
   const first = put(engine, "milk");
-  put(engine, "", { tombstone: true, context: first.context });
+  put(engine, "", { tombstone: true, encodedContext: first.encodedContext });
   return first.versions;
 }

@@ -5,7 +5,7 @@ describe("a damaged row", () => {
   const damaged = () => {
     const opened = start();
     const copy = put(opened.engine, "1");
-    const later = put(opened.engine, "2", { context: copy.context });
+    const later = put(opened.engine, "2", { encodedContext: copy.encodedContext });
     opened.store.flipBit("rows", ROW, 8 * 40);
     return { ...opened, copy, later };
   };

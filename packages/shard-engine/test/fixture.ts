@@ -82,7 +82,7 @@ export function mintOf(
     epoch: 1,
     row: ROW,
     bucket: { n, mode },
-    context: new Uint8Array(),
+    encodedContext: new Uint8Array(),
     contextStamp: undefined,
     follows: [],
     retry: false,

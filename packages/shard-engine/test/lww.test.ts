@@ -30,7 +30,7 @@ describe("a last write wins by stamps", () => {
     const first = put(fast.engine, "first", lww);
     const second = put(engine, "second", {
       ...lww,
-      context: first.context,
+      encodedContext: first.encodedContext,
       contextStamp: first.stamp,
     });
     const staged = merge(fast.engine, second.versions, ROW, "lww");
@@ -154,7 +154,7 @@ describe("a last write wins by stamps", () => {
     const { engine } = start();
     const operationId = "ab".repeat(16);
     const first = put(engine, "first", { ...lww, operationId, retry: true });
-    const second = put(engine, "second", { ...lww, context: first.context });
+    const second = put(engine, "second", { ...lww, encodedContext: first.encodedContext });
     const stalled = start({ self: "b" });
     merge(stalled.engine, second.versions, ROW, "lww");
     const late = put(stalled.engine, "first", { ...lww, operationId });

@@ -145,9 +145,9 @@ class Schedule {
       ? [...dots].filter((each) => row.get(each) === "present")
       : [dot];
     const seen = new Set([...client.seen, ...own]);
-    this.#expectExact(clockOf(minted.context), seen, key);
+    this.#expectExact(clockOf(minted.encodedContext), seen, key);
     const follows = new Set(minted.follows);
-    this.#clients.push({ key, context: minted.context, seen, follows });
+    this.#clients.push({ key, context: minted.encodedContext, seen, follows });
     for (const to of NODES.keys()) {
       if (to !== node) this.#messages.push({ key, to, versions: minted.versions, row });
     }

@@ -147,7 +147,7 @@ export class ModelledReplica {
     { operationId, retry }: { readonly operationId: string; readonly retry: boolean },
   ): Minted {
     const row = KEYS[key]!;
-    const command = mintOf("v", { row, context, follows: [...follows], operationId, retry });
+    const command = mintOf("v", { row, encodedContext: context, follows: [...follows], operationId, retry });
     const minted = this.#engine.stage(command);
     if (minted.type !== "minted") throw new Error(JSON.stringify(minted));
     const dot = nameOf(minted.dot);

@@ -43,7 +43,7 @@ type Result<Type> = Extract<Staged, { type: Type }>;
 const put = whole<MintCommand>({
   type: fc.constant("mint"),
   ...onRow,
-  context: bytes,
+  encodedContext: bytes,
   contextStamp: optional(stamp),
   follows: fc.array(hex(32), { maxLength: 16 }),
   retry: fc.boolean(),
@@ -58,7 +58,7 @@ const put = whole<MintCommand>({
     fc.array(
       whole<NonNullable<MintCommand["furtherUpdates"]>[number]>({
         value: bytes,
-        context: bytes,
+        encodedContext: bytes,
         contextStamp: optional(stamp),
         follows: fc.array(hex(32), { maxLength: 2 }),
         operationId: hex(32),
@@ -236,7 +236,7 @@ const staged: fc.Arbitrary<Staged> = fc.oneof(
   whole<Result<"minted">>({
     type: fc.constant("minted"),
     versions: bytes,
-    context: bytes,
+    encodedContext: bytes,
     follows: fc.array(hex(32), { maxLength: 16 }),
     stamp,
     dot: fc.record({ actor: hex(16), counter: fc.maxSafeNat() }),

@@ -23,7 +23,7 @@ export function putOf(key: string, value: string, fields: Partial<MintCommand> =
     epoch: 1,
     row: rowOf(key),
     bucket: { n: 1, mode: "siblings" },
-    context: new Uint8Array(),
+    encodedContext: new Uint8Array(),
     contextStamp: undefined,
     follows: [],
     retry: false,

@@ -54,8 +54,8 @@ export class Reconnect {
         ? Math.min(ALONE_PERIODS * protocolPeriodMs, reconnectIntervalMs)
         : reconnectIntervalMs);
     const lost = this.#lost(members, ownAddress);
-    const turn = fraction(this.#random) * members.livingCount < ATTEMPTS * lost.length;
-    return turn ? pick(this.#random, lost) : undefined;
+    const isDue = fraction(this.#random) * members.livingCount < ATTEMPTS * lost.length;
+    return isDue ? pick(this.#random, lost) : undefined;
   }
 
   #lost(members: MemberTable, ownAddress: string): Peer[] {

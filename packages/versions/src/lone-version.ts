@@ -8,7 +8,7 @@ import type { WriteContent } from "./version.ts";
 /** The parts of a version that a reader gets, and the context of its set. */
 export interface LoneVersion extends WriteContent {
   /** Encoded, as a view. A context token takes it as it is. */
-  readonly context: Uint8Array;
+  readonly encodedContext: Uint8Array;
   readonly stamp: HlcStamp;
 }
 
@@ -32,5 +32,5 @@ export function loneVersionOf(encoded: Uint8Array): LoneVersion | undefined {
   const content = readContent(reader, flags);
   if (!content.tombstone) content.value = reader.block();
   const { tombstone, encoding, expiresAtMs, value } = content;
-  return { context, stamp, tombstone, encoding, expiresAtMs, value };
+  return { encodedContext: context, stamp, tombstone, encoding, expiresAtMs, value };
 }

@@ -170,7 +170,7 @@ function fill(
     epoch: 1,
     row: rowOf(0),
     bucket,
-    context: new Uint8Array(),
+    encodedContext: new Uint8Array(),
     contextStamp: undefined,
     follows: [],
     retry: false,

@@ -31,7 +31,7 @@ export const CROWD_PUTS = {
 
 /** In lengths of a turn. On one core, V8 needs this long for the code of each mode. */
 const WARM_UP = 10;
-const CAPACITY = { length: 2, turnsMax: 5, ratioMax: 1.1 };
+const CAPACITY = { length: 2, stepsMax: 5, ratioMax: 1.1 };
 /** Beyond either of these, the load program may have been the limit. */
 const LOAD_MAX = { cores: LOAD_CORES_MAX, behindMs: 250 };
 
@@ -55,7 +55,7 @@ export async function capacityOf(run: Run, store: Store, work: Work): Promise<nu
   const disagree = ([a = 0, b = 0] = rates.slice(-2)): boolean =>
     Math.max(a, b) > CAPACITY.ratioMax * Math.min(a, b);
   do rates.push((await run.turn(store, work, CAPACITY.length)).perSecond);
-  while (!run.pace.isQuick && disagree() && rates.length < CAPACITY.turnsMax);
+  while (!run.pace.isQuick && disagree() && rates.length < CAPACITY.stepsMax);
   return mean(rates.slice(-2));
 }
 

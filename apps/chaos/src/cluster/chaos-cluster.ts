@@ -176,14 +176,14 @@ export class ChaosCluster {
 }
 
 /** Where a node listens, and how to start it there. */
-type Place = Pick<NodeSpec, "address" | "advertise" | "launcher">;
+type NodeHost = Pick<NodeSpec, "address" | "advertise" | "launcher">;
 
 function inNamespaces(ids: readonly string[]): {
   network: NamespaceNetwork;
-  places: readonly Place[];
+  places: readonly NodeHost[];
 } {
   const network = NamespaceNetwork.open(ids);
-  const placeOf = (id: string): Place => ({
+  const placeOf = (id: string): NodeHost => ({
     address: network.addressOf(id),
     launcher: network.launcherOf(id),
   });
@@ -193,7 +193,7 @@ function inNamespaces(ids: readonly string[]): {
 async function behindProxies(
   ids: readonly string[],
   pidOf: (index: number) => number | undefined,
-): Promise<{ network: ProxyNetwork; places: readonly Place[] }> {
+): Promise<{ network: ProxyNetwork; places: readonly NodeHost[] }> {
   const ports = await freePorts(ids.length);
   const network = await ProxyNetwork.open(
     ids.map((id, i) => ({ id, port: ports[i]!, pid: () => pidOf(i) })),

@@ -66,9 +66,9 @@ async function finalState(
 ): Promise<FinalState> {
   const admins = cluster.addresses.map((address) => adminClient(address));
   const final = new Map<string, ReplicaState[]>();
-  let turn = 0;
+  let asked = 0;
   const views = mapConcurrently(keys, CONCURRENCY, async (key) => {
-    const admin = admins[turn++ % admins.length]!;
+    const admin = admins[asked++ % admins.length]!;
     const request = { bucket: CHAOS_BUCKET.name, key: encodeUtf8(key) };
     return { key, result: await admin.explainKey(request, { timeoutMs: 5_000 }) };
   });

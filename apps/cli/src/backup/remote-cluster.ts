@@ -14,7 +14,7 @@ import { refusedBy } from "../shared/connection/ask-cluster.ts";
 import { cliErrorOf } from "../shared/connection/client-error.ts";
 import {
   type Admin,
-  type Call,
+  type AdminCall,
   ClusterAdmin,
   callOf,
   type Method,
@@ -126,7 +126,7 @@ export class RemoteCluster implements Cluster {
     request: RequestOf<M>,
     writes: boolean,
   ): Promise<ResponseOf<M>> {
-    const call: Call<ResponseOf<M>> = callOf(method, request);
+    const call: AdminCall<ResponseOf<M>> = callOf(method, request);
     const attempts = new FailedAttempts();
     let reason = "";
     const askAt = async (address: string): Promise<NodeReply<ResponseOf<M>>> => {

@@ -16,13 +16,13 @@ export class KeyOrder<T> {
    */
   async run(key: Key, work: (before: T | undefined) => Promise<T>, group?: Key): Promise<T> {
     const name = Buffer.from(bytesOf(key, group)).toString("latin1");
-    const inTurn = (before: T | undefined): Promise<T> => {
+    const inOrder = (before: T | undefined): Promise<T> => {
       if (!this.#failed.has(name)) return work(before);
       const why = "an earlier record of its key has failed, and must be written first";
       return Promise.reject(new CoterieError("UNAVAILABLE", why));
     };
     const before = this.#last.get(name);
-    const result = before === undefined ? inTurn(undefined) : before.then(inTurn);
+    const result = before === undefined ? inOrder(undefined) : before.then(inOrder);
     const settled = result.catch((error) => {
       const isInvalid = error instanceof CoterieError && error.code === "INVALID";
       if (!isInvalid) this.#failed.add(name);

@@ -9,7 +9,7 @@ import {
 import { durationToText } from "@coterie/core";
 import * as z from "zod";
 import type { Limits } from "../caller.ts";
-import { type Call, endpoint, json } from "../endpoint.ts";
+import { type EndpointCall, endpoint, json } from "../endpoint.ts";
 import { BUCKET, duration, flag, TIMEOUT, whole } from "../parameters.ts";
 import { invalid, Problem } from "../problem.ts";
 
@@ -166,7 +166,7 @@ export const dropBucket = endpoint({
 
 /** The SDK creates a bucket at its first use. Whether that read itself succeeds does not matter. */
 async function create(
-  call: Call,
+  call: EndpointCall,
   name: string,
   mode: BucketModeName,
   definition: BucketDefinition,
@@ -191,7 +191,7 @@ async function create(
   return made;
 }
 
-async function find({ buckets, caller }: Call, name: string): Promise<BucketInfo | undefined> {
+async function find({ buckets, caller }: EndpointCall, name: string): Promise<BucketInfo | undefined> {
   return (await buckets.all(caller)).find((bucket) => bucket.name === name);
 }
 

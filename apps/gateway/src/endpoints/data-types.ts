@@ -67,17 +67,17 @@ const changesSchema = z.array(changeSchema).min(1).max(LIMITS.keys);
 type Change = z.infer<typeof changeSchema>;
 
 /** The changes that are possible at one path. */
-interface Place {
+interface ChangesAtPath {
   readonly counter?: CounterChanges;
   readonly set?: SetChanges<unknown>;
   readonly register?: RegisterChanges<unknown>;
   readonly flag?: FlagChanges;
-  readonly map?: RecordChanges<Place>;
+  readonly map?: RecordChanges<ChangesAtPath>;
 }
-type Kind = keyof Place;
+type Kind = keyof ChangesAtPath;
 
 /** A field of a map, which can have any type. */
-const FIELD: DataType<unknown, Place> = {
+const FIELD: DataType<unknown, ChangesAtPath> = {
   read: (value) => value,
   changes: (path, note) => {
     const lazy = Object.entries(TYPES).map(([kind, type]) => [
@@ -180,7 +180,7 @@ function kindOf(change: Change): Kind | undefined {
   return action === "clear" ? undefined : KINDS[action];
 }
 
-function apply(change: Change, root: Place): void {
+function apply(change: Change, root: ChangesAtPath): void {
   const { path = [], increment, enable } = change;
   const needed = kindOf(change);
   if (needed !== undefined && root[needed] === undefined)

@@ -15,7 +15,7 @@ import {
 import * as z from "zod";
 import {
   type Answer,
-  type Call,
+  type EndpointCall,
   type Described,
   endpoint,
   json,
@@ -240,7 +240,7 @@ export const touchKey = endpoint({
 
 async function write(
   asked: Asked<typeof PUT>,
-  call: Call,
+  call: EndpointCall,
   value: RawValue | undefined,
 ): Promise<Answer> {
   const isRepeatable = asked["Idempotency-Key"] !== undefined;
@@ -274,7 +274,7 @@ interface Write {
 /** Checks a put, or without `value` a delete. Returns the function that carries it out. */
 export function prepareWrite(
   asked: Asked<typeof PUT>,
-  { caller, bookmark }: Call,
+  { caller, bookmark }: EndpointCall,
   bucket: RawBucket,
   mode: BucketModeName | undefined,
   value: RawValue | undefined,

@@ -9,7 +9,7 @@ import { NodeTable } from "./overview/node-table.tsx";
 import { Plots } from "./overview/plots.tsx";
 import { Ring } from "./overview/ring.tsx";
 import { TextTable } from "./overview/text-table.tsx";
-import { go, type Place, place } from "./place.ts";
+import { go, type ConsoleAddress, place } from "./address.ts";
 
 const TABS = { Overview, Nodes, Data };
 
@@ -25,7 +25,7 @@ export function App() {
           <b>Coterie</b>
         </p>
         <nav class="tabs" aria-label="Tabs">
-          {(Object.keys(TABS) as Place["tab"][]).map((tab) => (
+          {(Object.keys(TABS) as ConsoleAddress["tab"][]).map((tab) => (
             <button
               type="button"
               key={tab}

@@ -36,8 +36,8 @@ export interface Answer<T> {
   readonly failure?: string;
 }
 
-/** Asks for `path`, and again when `turn` changes. It is empty until this path has an answer. */
-export function useAnswer<T>(path: string, turn = 0): Answer<T> {
+/** Asks for `path`, and again when `reloads` changes. It is empty until this path has an answer. */
+export function useAnswer<T>(path: string, reloads = 0): Answer<T> {
   const [last, setLast] = useState<Answer<T> & { path: string }>();
   useEffect(() => {
     let isWanted = true;
@@ -48,6 +48,6 @@ export function useAnswer<T>(path: string, turn = 0): Answer<T> {
     return () => {
       isWanted = false;
     };
-  }, [path, turn]);
+  }, [path, reloads]);
   return last?.path === path ? last : {};
 }

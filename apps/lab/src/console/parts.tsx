@@ -4,7 +4,7 @@ import { Drawing, useSize } from "../stage/drawing.tsx";
 import type { Answer } from "./ask.ts";
 import type { ClusterLook, KeyLook } from "./cluster-look.ts";
 import { consolePicture } from "./console-picture.ts";
-import { go, type Place } from "./place.ts";
+import { go, type ConsoleAddress } from "./address.ts";
 
 interface Parent {
   readonly children: ComponentChildren;
@@ -65,7 +65,7 @@ export function Table({
   );
 }
 
-export function Link({ to, children }: Parent & { to: Place }) {
+export function Link({ to, children }: Parent & { to: ConsoleAddress }) {
   return (
     <button type="button" class="to" onClick={() => go(to)}>
       {children}

@@ -3,7 +3,7 @@ import type { Scene } from "../scenes/scene.ts";
 import { type Click, decodeClicks, encodeClicks } from "../world/act.ts";
 
 /** Everything that a link has to say, so that whoever opens it sees the same. */
-export interface Place {
+export interface LabAddress {
   readonly scene: Scene;
   readonly bet: number | undefined;
   readonly clicks: readonly Click[];
@@ -12,13 +12,13 @@ export interface Place {
 
 const END_MS_MAX = 3_600_000;
 
-export function encodeAddress({ scene, bet, clicks, endMs }: Place): string {
+export function encodeAddress({ scene, bet, clicks, endMs }: LabAddress): string {
   if (bet === undefined && clicks.length === 0) return `#${scene.id}`;
   return `#${scene.id}/${bet ?? "-"}/${endMs}/${encodeClicks(clicks)}`;
 }
 
 /** Undefined if it is not an address of this page. */
-export function decodeAddress(hash: string): Place | undefined {
+export function decodeAddress(hash: string): LabAddress | undefined {
   const [id, bet = "-", end = "0", encoded = "", ...rest] = hash.replace(/^#/, "").split("/");
   const scene = scenes.find((each) => each.id === id);
   const clicks = decodeClicks(encoded);

@@ -1,10 +1,10 @@
 import { list, nameOf } from "../words.ts";
-import type { Call, Experiment } from "../world/experiment.ts";
+import type { ShownCall, Experiment } from "../world/experiment.ts";
 
 /** Who answered a call, or why nobody did, in the words of this page. */
 export function whoAnswered(
   experiment: Experiment,
-  { client, node, kind, key, isStrict, added, told }: Call,
+  { client, node, kind, key, isStrict, added, told }: ShownCall,
 ): string {
   if (told === undefined) return "";
   const name = nameOf(client);

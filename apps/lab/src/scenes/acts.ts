@@ -1,6 +1,6 @@
 import type { NodeId } from "@coterie/core";
 import type { Act } from "../world/act.ts";
-import type { Call, Experiment } from "../world/experiment.ts";
+import type { ShownCall, Experiment } from "../world/experiment.ts";
 import { isCalm } from "../world/opinions.ts";
 import type { Beat } from "../world/player.ts";
 
@@ -68,17 +68,17 @@ export function othersOf(experiment: Experiment, key: string): NodeId[] {
   return experiment.nodes.filter((id) => !primaries.includes(id));
 }
 
-export function lastCall(experiment: Experiment, of: Partial<Call>): Call | undefined {
-  const wanted = Object.entries(of) as [keyof Call, unknown][];
+export function lastCall(experiment: Experiment, of: Partial<ShownCall>): ShownCall | undefined {
+  const wanted = Object.entries(of) as [keyof ShownCall, unknown][];
   return experiment.calls.findLast((call) => wanted.every(([name, value]) => call[name] === value));
 }
 
-export function tookMs({ beganMs, endMs }: Call): number {
+export function tookMs({ beganMs, endMs }: ShownCall): number {
   return endMs! - beganMs;
 }
 
 /** The moment to look at again: a call that has ended, and some time after it. */
-export function during({ beganMs, endMs }: Call, afterMs = 0): { fromMs: number; toMs: number } {
+export function during({ beganMs, endMs }: ShownCall, afterMs = 0): { fromMs: number; toMs: number } {
   return { fromMs: beganMs, toMs: endMs! + afterMs };
 }
 

@@ -1,7 +1,7 @@
 import type { NodeId } from "@coterie/core";
 import { expect, test } from "vitest";
 import type { Act } from "../world/act.ts";
-import { type Call, Experiment } from "../world/experiment.ts";
+import { type ShownCall, Experiment } from "../world/experiment.ts";
 import { opinionsOf } from "../world/opinions.ts";
 import { Player } from "../world/player.ts";
 import { get, hasTombstone, holdersOf, othersOf, part, put, valuesAt } from "./acts.ts";
@@ -56,7 +56,7 @@ class Visitor {
     for (const trial of scenes.find((each) => each.id === id)!.trials!) await this.press(trial);
   }
 
-  get last(): Call {
+  get last(): ShownCall {
     return this.experiment.calls.at(-1)!;
   }
 }

@@ -1,6 +1,6 @@
 import { ms } from "../words.ts";
 import type { Act } from "../world/act.ts";
-import type { Call, Experiment } from "../world/experiment.ts";
+import type { ShownCall, Experiment } from "../world/experiment.ts";
 import type { Beat } from "../world/player.ts";
 import { during, get, NOTICED_MS, part, put, tookMs } from "./acts.ts";
 import type { Finding, Scene } from "./scene.ts";
@@ -16,7 +16,7 @@ const OCEAN = EUROPE.flatMap((from) =>
 
 const move = (node: string): Act => ({ type: "move", client: "alice", node });
 const getWithBookmark: Act = { type: "getAtLeast", client: "alice", key: SECOND };
-const valuesOf = ({ told }: Call): string | undefined =>
+const valuesOf = ({ told }: ShownCall): string | undefined =>
   told?.outcome === "ok" && "values" in told ? told.values.join() : undefined;
 
 function commentAndReload(key: string, comment: string, read: Act): Beat[] {
@@ -83,7 +83,7 @@ export const bookmark: Scene = {
 function findings({ calls }: Experiment): Finding[] | undefined {
   const reads = calls.filter(({ kind }) => kind === "get").slice(0, 3);
   if (reads.map(valuesOf).join() !== ",Wow!,Wow!") return undefined;
-  const [plain, far, near] = reads as [Call, Call, Call];
+  const [plain, far, near] = reads as [ShownCall, ShownCall, ShownCall];
   if (!far.told!.acknowledged.some((node) => EUROPE.includes(node))) return undefined;
   return [
     {

@@ -1,5 +1,5 @@
 import { nameOf } from "../words.ts";
-import type { Call } from "../world/experiment.ts";
+import type { ShownCall } from "../world/experiment.ts";
 import type { Finding } from "./scene.ts";
 
 interface Stamp {
@@ -12,9 +12,9 @@ interface Stamp {
  * The logical clocks of the calls of one key. Clients are the processes, and calls are their events. A put sends a
  * message, and a get receives that of the latest put of each value that it returns.
  */
-function stampCalls(calls: readonly Call[], clients: readonly string[]): Map<Call, Stamp> {
-  const atMs = ({ kind, beganMs, endMs = beganMs }: Call) => (kind === "get" ? endMs : beganMs);
-  const stamps = new Map<Call, Stamp>();
+function stampCalls(calls: readonly ShownCall[], clients: readonly string[]): Map<ShownCall, Stamp> {
+  const atMs = ({ kind, beganMs, endMs = beganMs }: ShownCall) => (kind === "get" ? endMs : beganMs);
+  const stamps = new Map<ShownCall, Stamp>();
   const ofClient = new Map<string, Stamp>();
   const ofValue = new Map<string, Stamp>();
   for (const call of calls.toSorted((a, b) => atMs(a) - atMs(b))) {
@@ -35,11 +35,11 @@ function stampCalls(calls: readonly Call[], clients: readonly string[]): Map<Cal
 }
 
 /** What Lamport clocks and vector clocks say about two writes of one key, which are among `calls`. */
-export function compareLogicalClocks(calls: readonly Call[], a: Call, b: Call): Finding[] {
+export function compareLogicalClocks(calls: readonly ShownCall[], a: ShownCall, b: ShownCall): Finding[] {
   const ofKey = calls.filter(({ key }) => key === a.key);
   const clients = [...new Set(ofKey.map(({ client }) => client))].sort();
   const stamps = stampCalls(ofKey, clients);
-  const describe = (call: Call) => ({
+  const describe = (call: ShownCall) => ({
     ...stamps.get(call)!,
     name: `${nameOf(call.client)}’s write`,
   });

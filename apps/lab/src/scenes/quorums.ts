@@ -1,6 +1,6 @@
 import { list } from "../words.ts";
 import type { Act } from "../world/act.ts";
-import type { Call, Experiment } from "../world/experiment.ts";
+import type { ShownCall, Experiment } from "../world/experiment.ts";
 import type { Beat } from "../world/player.ts";
 import { get, getAcquainted, put } from "./acts.ts";
 import type { Finding, Scene } from "./scene.ts";
@@ -32,7 +32,7 @@ function round(index: number): Beat[] {
 function answers(
   experiment: Experiment,
   index: number,
-): { read: string; set: string; call: Call }[] {
+): { read: string; set: string; call: ShownCall }[] {
   const prices = Array.from({ length: TRIES }, (_, attempt) => String(10 * (index + 1) + attempt));
   return prices.flatMap((set) => {
     const written = experiment.calls.find(({ value, key }) => key === KEY && value === set);

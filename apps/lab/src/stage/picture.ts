@@ -1,7 +1,7 @@
 import type { NodeId } from "@coterie/core";
 import { isShown, type Scene } from "../scenes/scene.ts";
 import { ms, nameOf, placeName } from "../words.ts";
-import type { Call, Experiment, Order } from "../world/experiment.ts";
+import type { ShownCall, Experiment, Order } from "../world/experiment.ts";
 import { opinionsOf } from "../world/opinions.ts";
 import type { Player } from "../world/player.ts";
 import {
@@ -249,7 +249,7 @@ function hasWire({ homes }: Experiment, from: string, to: string): boolean {
 
 /** What a client says: what it was told last, or that it waits. */
 export function speechOf(
-  call: Call | undefined,
+  call: ShownCall | undefined,
   elapsedMs: number,
 ): { text: string; isWaiting: boolean } {
   if (call === undefined) return { text: "", isWaiting: false };
@@ -262,7 +262,7 @@ export function speechOf(
   return { text: answerOf(call), isWaiting: false };
 }
 
-function answerOf({ told }: Call): string {
+function answerOf({ told }: ShownCall): string {
   if (told === undefined) return "";
   if (told.outcome === "ok" && "values" in told) {
     return told.values.length === 0 ? "reads nothing" : `reads “${told.values.join("” and “")}”`;

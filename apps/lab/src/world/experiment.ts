@@ -52,7 +52,7 @@ export interface Settings {
 }
 
 /** A call of a client, from its beginning. */
-export interface Call {
+export interface ShownCall {
   readonly client: string;
   readonly node: NodeId;
   /** Data types are updated, other keys are put. */
@@ -99,7 +99,7 @@ export class Experiment {
   readonly scenario: Scenario;
   readonly observed: Observations;
   readonly wires: Wires;
-  readonly calls: Call[] = [];
+  readonly calls: ShownCall[] = [];
   readonly orders: Order[] = [];
   readonly loads: Load[] = [];
   readonly followers = new Map<string, Follower>();
@@ -110,7 +110,7 @@ export class Experiment {
   readonly burnt = new Set<NodeId>();
   readonly #clicks: Click[] = [];
   readonly #caught = new Set<number>();
-  readonly #lastPuts = new Map<string, { client: ScenarioClient; call: Call }>();
+  readonly #lastPuts = new Map<string, { client: ScenarioClient; call: ShownCall }>();
   #elapsedMs = 0;
 
   private constructor(settings: Settings, scenario: Scenario, observed: Observations) {
@@ -407,7 +407,7 @@ export class Experiment {
     const client = this.scenario.client(act.client, key).via(node).inBackground;
     const kind = KINDS[act.type];
     const beganMs = this.#elapsedMs;
-    const call: Call = {
+    const call: ShownCall = {
       ...{ client: act.client, node, kind, key, value, isStrict, beganMs },
       ...(act.type === "add" && { added: act.item }),
       ...(act.type === "commit" && { other: { key: act.other, value: act.otherValue } }),

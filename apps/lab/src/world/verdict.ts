@@ -1,6 +1,6 @@
 import type { Scenario } from "@coterie/simulator/scenario";
 import { list, nameOf } from "../words.ts";
-import type { Call, Experiment } from "./experiment.ts";
+import type { ShownCall, Experiment } from "./experiment.ts";
 
 /** What the checkers found at the end of free play, in the words of the page. */
 export interface Verdict {
@@ -45,7 +45,7 @@ function sentenceOf(experiment: Experiment, { checker, detail }: Violation): str
 }
 
 /** Whether a write was never acknowledged, is on no disk, and was not replaced by a later one. */
-function isLostInDoubt(experiment: Experiment, call: Call): boolean {
+function isLostInDoubt(experiment: Experiment, call: ShownCall): boolean {
   const { kind, key, value, told } = call;
   if (kind !== "put" || told === undefined || told.outcome === "ok") return false;
   const later = experiment.calls.slice(experiment.calls.indexOf(call) + 1);
@@ -56,7 +56,7 @@ function isLostInDoubt(experiment: Experiment, call: Call): boolean {
   );
 }
 
-function withoutPromise({ client, value, told }: Call): string {
+function withoutPromise({ client, value, told }: ShownCall): string {
   const answer = told?.outcome === "failed" ? "refused" : "in doubt";
   return `“${value}” is on no machine. But ${nameOf(client)} was told “${answer}”, not “ok”, so nobody had promised to keep it.`;
 }

@@ -55,8 +55,8 @@ export class LogUpkeep {
   readonly #stop: Stop;
   readonly #mergedFiles: number;
   readonly #steadySteps: number;
-  readonly #tidying = new Turns();
-  readonly #consolidating = new Turns();
+  readonly #tidying = new JobQueue();
+  readonly #consolidating = new JobQueue();
 
   constructor(
     log: LogDirectory,
@@ -268,7 +268,7 @@ interface Consolidation {
 }
 
 /** Runs jobs one after the other. */
-class Turns {
+class JobQueue {
   #last: Promise<unknown> = Promise.resolve();
 
   take<T>(job: () => Promise<T>): Promise<T> {

@@ -101,7 +101,7 @@ export class CoordinatorAdapter {
       value: content.value,
       isUpdate: content.isUpdate,
       isTouch: content.isTouch,
-      context: seen?.encoded ?? NO_BYTES,
+      encodedContext: seen?.encoded ?? NO_BYTES,
       contextStamp: seen?.stamp,
       follows: seen?.follows ?? NO_IDS,
       consistency: consistencyOf(message.w, message),

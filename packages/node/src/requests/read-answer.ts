@@ -49,7 +49,7 @@ export function readOf(
 ): Pick<GetResponse, "siblings" | "context"> {
   const lone = attemptedAgain.length === 0 ? loneVersionOf(encoded) : undefined;
   if (lone !== undefined && isLive(lone, nowMs)) {
-    const { context, stamp } = lone;
+    const { encodedContext: context, stamp } = lone;
     return {
       siblings: [siblingOf(lone, stamp.wallMs)],
       context: encodeContextToken({ context, stamp, follows: [] }, token),

@@ -123,7 +123,7 @@ const STORIES: [string, string, (shard: ReturnType<typeof observed>) => void][] 
       let last = put(engine, "milk");
       for (let starts = 0; starts < 40; starts++) {
         ({ engine } = restart(shard, { observers: [shard.mirror] }));
-        last = put(engine, "tea", { context: last.context });
+        last = put(engine, "tea", { encodedContext: last.encodedContext });
       }
       sweep(engine);
       collect(engine, candidates(engine, [last.dot.actor]));

@@ -55,7 +55,7 @@ function tallies(engine: ShardEngine, series: string[] = [], swept = 0): unknown
 
 const clockOf = (engine: ShardEngine): IntervalClock => setOf(readRow(engine).versions).context;
 const overwrite = (engine: ShardEngine, seen = clockOf(engine)) =>
-  put(engine, "new", { context: encodedClock(seen) });
+  put(engine, "new", { encodedContext: encodedClock(seen) });
 
 /** A key that twelve processes have written, its first version, and the fold that its shard offers. */
 function oldKey() {
@@ -76,10 +76,10 @@ test("a key that was written since the vote is folded, and stays so if an old co
   sweep(engine);
   expect(collect(engine, rows)).toMatchObject({ folded: 1 });
   const era = { swept: 1, lastClosed: 1 };
-  const written = put(engine, "newer", { context: old.context, era });
+  const written = put(engine, "newer", { encodedContext: old.encodedContext, era });
   // The living actor, and the one that counts folds.
   expect(clockOf(engine).entries).toHaveLength(2);
-  expect(written.context.length).toBeLessThan(old.context.length / 4);
+  expect(written.encodedContext.length).toBeLessThan(old.encodedContext.length / 4);
 });
 
 test("a replica that has not seen the dots of a fold votes against it", () => {
@@ -95,7 +95,7 @@ test("a folded version that a backup has brought back can be replaced", () => {
   collect(engine, rows);
   const era = { swept: 1, lastClosed: 1 };
   write(engine, { type: "merge", epoch: 1, row: ROW, bucket: BUCKET, versions: first, era });
-  const written = put(engine, "newer", { context: encodedClock(clockOf(engine)), era });
+  const written = put(engine, "newer", { encodedContext: encodedClock(clockOf(engine)), era });
   expect(setOf(written.versions).siblings).toHaveLength(1);
 });
 

@@ -30,10 +30,10 @@ describe("a shard in a collection round", () => {
     const { engine } = start();
     put(engine, "milk");
     expect(candidates(engine)).toEqual([]);
-    const { context } = put(engine, "bread");
-    put(engine, "", { tombstone: true, context });
+    const { encodedContext: context } = put(engine, "bread");
+    put(engine, "", { tombstone: true, encodedContext: context });
     expect(candidates(engine)).toEqual([]);
-    put(engine, "", { tombstone: true, context: contextOf(engine) });
+    put(engine, "", { tombstone: true, encodedContext: contextOf(engine) });
     const causality = causalityOf(readRow(engine).versions!);
     expect(candidates(engine)).toMatchObject([{ row: ROW, causality, folded: undefined }]);
   });
@@ -214,10 +214,10 @@ describe("a shard in a collection round", () => {
 
   test("shortens clocks by the deleted dots of actors that mint no more, and keeps live versions", () => {
     let opened = start();
-    let context = put(opened.engine, "0").context;
+    let context = put(opened.engine, "0").encodedContext;
     for (let i = 1; i <= 12; i++) {
       opened = restart(opened);
-      context = put(opened.engine, `${i}`, { context }).context;
+      context = put(opened.engine, `${i}`, { encodedContext: context }).encodedContext;
     }
     const { engine } = opened;
     const before = readRow(engine).versions!;
@@ -232,7 +232,7 @@ describe("a shard in a collection round", () => {
     expect(folded.context.entries.length).toBe(2);
     expect(folded.dots).toEqual(decodeCausality(causalityOf(before)).dots);
     const era = { swept: 1, lastClosed: 1 };
-    put(engine, "13", { context, era });
+    put(engine, "13", { encodedContext: context, era });
     expect(readRow(engine).versions).not.toEqual(after);
   });
 
@@ -240,18 +240,18 @@ describe("a shard in a collection round", () => {
     timeout: 60_000,
   }, () => {
     let opened = start();
-    let context = put(opened.engine, "0").context;
+    let context = put(opened.engine, "0").encodedContext;
     let longest = 0;
     for (let i = 1; i <= 1_000; i++) {
       opened = restart(opened);
       const { engine } = opened;
       const era = { swept: 1_000, lastClosed: 0 };
       context = put(engine, `${i}`, {
-        context: i % 2 === 0 ? context : new Uint8Array(),
+        encodedContext: i % 2 === 0 ? context : new Uint8Array(),
         era,
-      }).context;
+      }).encodedContext;
       if (i % 20 === 0) {
-        put(engine, "all", { context: contextOf(engine), era });
+        put(engine, "all", { encodedContext: contextOf(engine), era });
         const rows = candidates(engine, [engine.stats().actor!]);
         sweep(engine, i, i.toString(16).padStart(16, "0"), i - 20);
         collect(engine, rows, i.toString(16).padStart(16, "0"));
@@ -268,7 +268,7 @@ describe("a shard in a collection round", () => {
     put(opened.engine, "0");
     for (let i = 0; i < 12; i++) {
       opened = restart(opened);
-      put(opened.engine, "", { context: contextOf(opened.engine), tombstone: true });
+      put(opened.engine, "", { encodedContext: contextOf(opened.engine), tombstone: true });
     }
     const { engine } = opened;
     const where = { epoch: 1, partition: PARTITION, from: undefined, limit: 100 };

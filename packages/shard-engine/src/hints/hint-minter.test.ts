@@ -61,8 +61,8 @@ describe("a write whose primaries cannot be reached", () => {
 
   test("is seen by a second write that is based on it, and stands beside a blind one", () => {
     const { engine, row } = fallback();
-    const { context } = mintHint(engine, row, "milk");
-    mintHint(engine, row, "eggs", { context });
+    const { encodedContext: context } = mintHint(engine, row, "milk");
+    mintHint(engine, row, "eggs", { encodedContext: context });
     expect(values(hintOf(engine).versions)).toEqual(["eggs"]);
     mintHint(engine, row, "bread");
     expect(values(hintOf(engine).versions)).toEqual(["bread", "eggs"]);
@@ -94,23 +94,23 @@ describe("a write whose primaries cannot be reached", () => {
 
   test("covers exactly the dots that were seen, even if other keys are written in between", () => {
     const { engine, row } = fallback();
-    let { context } = mintHint(engine, row, "1");
+    let { encodedContext: context } = mintHint(engine, row, "1");
     mintHint(engine, OTHER, "elsewhere");
-    ({ context } = mintHint(engine, row, "2", { context }));
+    ({ encodedContext: context } = mintHint(engine, row, "2", { encodedContext: context }));
     // One interval, because no write to this key can be in the gap.
     expect(runs(clockOf(context))).toHaveLength(1);
   });
 
   test("does not extend an interval over the dots of a hint that is gone", () => {
     const { engine, row } = fallback();
-    const { context } = mintHint(engine, row, "1");
+    const { encodedContext: context } = mintHint(engine, row, "1");
     engine.stage({ type: "dropHint", row, versions: hintOf(engine).versions });
     engine.commit();
     mintHint(engine, row, "blind, and lost on its way");
     engine.stage({ type: "dropHint", row, versions: hintOf(engine).versions });
     engine.commit();
-    const third = mintHint(engine, row, "3", { context });
-    expect(runs(clockOf(third.context)).map((run) => run.slice(5))).toEqual(["1..1", "3..3"]);
+    const third = mintHint(engine, row, "3", { encodedContext: context });
+    expect(runs(clockOf(third.encodedContext)).map((run) => run.slice(5))).toEqual(["1..1", "3..3"]);
   });
 
   test("has no dot of the actor that mints rows", () => {
@@ -123,7 +123,7 @@ describe("a write whose primaries cannot be reached", () => {
     const opened = fallback();
     const first = mintHint(opened.engine, opened.row, "milk");
     const { engine } = restart(opened);
-    const second = mintHint(engine, opened.row, "eggs", { context: first.context });
+    const second = mintHint(engine, opened.row, "eggs", { encodedContext: first.encodedContext });
     expect(second.dot.actor).not.toBe(first.dot.actor);
     expect(values(hintOf(engine).versions)).toEqual(["eggs"]);
   });
@@ -132,7 +132,7 @@ describe("a write whose primaries cannot be reached", () => {
     const { engine, row } = fallback();
     const primary = start({ self: "a" });
     const old = put(primary.engine, "old", { row });
-    mintHint(engine, row, "new", { context: old.context });
+    mintHint(engine, row, "new", { encodedContext: old.encodedContext });
     const { versions } = hintOf(engine);
     const merge = { type: "merge", epoch: 1, row, bucket: { n: 3, mode: "siblings" } } as const;
     const merged = primary.engine.stage({ ...merge, versions });

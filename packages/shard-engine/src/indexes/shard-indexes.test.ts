@@ -47,7 +47,7 @@ function putJson(
   value: unknown,
   context: Uint8Array = new Uint8Array(),
 ) {
-  return put(engine, JSON.stringify(value), { row: rowOf(key), encoding: "json", context });
+  return put(engine, JSON.stringify(value), { row: rowOf(key), encoding: "json", encodedContext: context });
 }
 
 function setIndexes(engine: ShardEngine, ...indexes: IndexDefinition[]): void {
@@ -152,9 +152,9 @@ test.each([1, 2, 3, 4])(
         const context = (below(random, 4) > 0 && contexts.get(toHex(row))) || new Uint8Array();
         const staged = write(
           engine,
-          mintOf(value(), { row, context, encoding: "json", ...fields }),
+          mintOf(value(), { row, encodedContext: context, encoding: "json", ...fields }),
         );
-        if (staged.type === "minted") contexts.set(toHex(row), staged.context);
+        if (staged.type === "minted") contexts.set(toHex(row), staged.encodedContext);
       };
       if (below(random, 8) === 0) store.failNextCommit("full");
       pick(random, [
@@ -470,7 +470,7 @@ describe("a damaged index answers nothing, and is built again", () => {
 
   test("if the scrub finds that its entries are whole but old", () => {
     const shard = filled(19, BY_AGE);
-    const { context } = putJson(shard.engine, "last", { age: 1 });
+    const { encodedContext: context } = putJson(shard.engine, "last", { age: 1 });
     const { indexEntries } = shard.store.snapshot().spaces;
     putJson(shard.engine, "last", { age: 2 }, context);
     const now = shard.store.snapshot();

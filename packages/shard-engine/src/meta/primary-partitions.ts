@@ -24,7 +24,7 @@ export class PrimaryPartitions {
 
   /** Whether this node is a primary of the partition, as `RingView.isPrimary` says. */
   has(partition: number, n: number): boolean {
-    if (this.#lastN !== n) this.#turnTo(n);
+    if (this.#lastN !== n) this.#switchTo(n);
     const known = this.#last[partition]!;
     if (known !== UNKNOWN) return known === PRIMARY;
     const isPrimary = this.#ring.isPrimary(this.#self, partition, n);
@@ -32,7 +32,7 @@ export class PrimaryPartitions {
     return isPrimary;
   }
 
-  #turnTo(n: number): void {
+  #switchTo(n: number): void {
     let known = this.#byN.get(n);
     if (known === undefined) {
       known = new Uint8Array(this.#ring.record.partitions);

@@ -78,13 +78,13 @@ export function addChangesToRow(
   if (applied.length === 0 && !(isBatch && stored)) return results.find(isRefused)!;
   const added = applied.findLast(({ wasStoredBefore }) => !wasStoredBefore);
   // If all updates of a batch are refused, only `updates` has a meaning.
-  const { context, follows, stamp, dot, superseded } = added ??
+  const { encodedContext: context, follows, stamp, dot, superseded } = added ??
     applied[0] ?? { ...command, stamp: ZERO_STAMP, dot: minter.next(), superseded: undefined };
   const typeOfRepeat = lastDot === undefined ? "unchanged" : "retryMarked";
   return {
     type: added === undefined ? typeOfRepeat : "versionAdded",
     versions,
-    context,
+    encodedContext: context,
     follows,
     stamp,
     dot: lastDot ?? dot,
@@ -155,7 +155,7 @@ function applyAll(
     const context = encodeContext(seen.context);
     return {
       type: "minted",
-      context,
+      encodedContext: context,
       follows: seen.follows,
       stamp: lostTo ?? stamp,
       dot,
@@ -178,7 +178,7 @@ function hasCountersOf({ siblings }: VersionSet, changes: readonly Change[]): bo
 }
 
 function checked(update: Update, { minter, hybridClock }: MintTools): CheckedUpdate | Refused {
-  const seen = decodeContext(update.context);
+  const seen = decodeContext(update.encodedContext);
   const decoded = decodeOrUndefined(decodeUpdate, update.value);
   if (seen === undefined || decoded === undefined) {
     return refused("invalid", "the changes or their context cannot be decoded");

@@ -21,7 +21,7 @@ export function addToRow(
 
 /** The answer of a shard that has minted in a row or in a hint. */
 export function mintedOf(
-  { type, versions, context, follows, stamp, dot, superseded, updates }: RowUpdate,
+  { type, versions, encodedContext: context, follows, stamp, dot, superseded, updates }: RowUpdate,
   recovering: boolean,
   era: Minted["era"],
 ): Minted {
@@ -31,7 +31,7 @@ export function mintedOf(
   return {
     type: "minted",
     versions,
-    context,
+    encodedContext: context,
     follows,
     stamp,
     dot,

@@ -37,9 +37,9 @@ describe("a put replaces what its context covers and nothing else", () => {
     const { engine } = start();
     const mine = put(engine, "mine");
     put(engine, "another's");
-    const next = put(engine, "mine again", { context: mine.context });
+    const next = put(engine, "mine again", { encodedContext: mine.encodedContext });
     expect(values(next.versions)).toEqual(["another's", "mine again"]);
-    expect(values(put(engine, "mine at last", { context: next.context }).versions)).toEqual([
+    expect(values(put(engine, "mine at last", { encodedContext: next.encodedContext }).versions)).toEqual([
       "another's",
       "mine at last",
     ]);
@@ -54,7 +54,7 @@ describe("a put replaces what its context covers and nothing else", () => {
       const { engine } = start();
       const first = put(engine, "1", { retry });
       putElsewhere(engine);
-      const command = mintOf(again, { context: first.context, tombstone: again === "" });
+      const command = mintOf(again, { encodedContext: first.encodedContext, tombstone: again === "" });
       const second = engine.stage(command);
       if (second.type !== "minted") throw new Error(JSON.stringify(second));
       const right = mintVersion(
@@ -64,14 +64,14 @@ describe("a put replaces what its context covers and nothing else", () => {
           ...command,
           dot: second.dot,
           stamp: second.stamp,
-          requestContext: clockOf(first.context),
+          requestContext: clockOf(first.encodedContext),
           repeated: false,
         },
       );
       expect(second.versions).toEqual(encodeVersions(right.set));
       expect(second).toMatchObject({ follows: right.follows, wasStoredBefore: false });
-      for (const { context } of [first, second]) {
-        const retried = engine.stage({ ...command, context });
+      for (const { encodedContext: context } of [first, second]) {
+        const retried = engine.stage({ ...command, encodedContext: context });
         expect(retried).toMatchObject({ wasStoredBefore: true, dot: second.dot });
       }
     }
@@ -80,7 +80,7 @@ describe("a put replaces what its context covers and nothing else", () => {
   test("a tombstone is a version like another", () => {
     const { engine } = start();
     const first = put(engine, "1");
-    const gone = put(engine, "", { tombstone: true, context: first.context });
+    const gone = put(engine, "", { tombstone: true, encodedContext: first.encodedContext });
     expect(setOf(gone.versions).siblings).toMatchObject([{ tombstone: true }]);
   });
 
@@ -98,7 +98,7 @@ describe("a put replaces what its context covers and nothing else", () => {
     const contexts = new Array<Uint8Array>(100).fill(NO_CONTEXT);
     for (let round = 0; round < 3; round++) {
       for (const [i, context] of contexts.entries()) {
-        contexts[i] = put(engine, `${i}`, { context }).context;
+        contexts[i] = put(engine, `${i}`, { encodedContext: context }).encodedContext;
         putElsewhere(engine);
       }
     }
@@ -118,7 +118,7 @@ describe("an operation is one write however often it is sent", () => {
     const again = put(engine, "x", { operationId: id });
     expect(again).toMatchObject({ wasStoredBefore: true, dot: first.dot, stamp: first.stamp });
     expect(values(again.versions)).toEqual(["beside it", "x"]);
-    expect(runs(clockOf(again.context))).toEqual(runs(clockOf(first.context)));
+    expect(runs(clockOf(again.encodedContext))).toEqual(runs(clockOf(first.encodedContext)));
   });
 
   test("a retry of a write that was deleted or replaced or has expired since changes nothing, and says so", () => {
@@ -126,8 +126,8 @@ describe("an operation is one write however often it is sent", () => {
       const { engine } = start();
       const first = put(engine, "x", { operationId: id, retry: true });
       expect(first.superseded).toBeUndefined();
-      const { context, follows } = first;
-      put(engine, tombstone ? "" : "y", { tombstone, context, follows });
+      const { encodedContext: context, follows } = first;
+      put(engine, tombstone ? "" : "y", { tombstone, encodedContext: context, follows });
       const again = put(engine, "x", { operationId: id, retry: true });
       expect(again).toMatchObject({ wasStoredBefore: true, superseded: true });
       expect(values(readRow(engine).versions)).toEqual([tombstone ? "" : "y"]);
@@ -171,9 +171,9 @@ function expectRefusal(engine: ShardEngine, ...command: Parameters<typeof mintOf
 describe("limits hold client writes, never merges", () => {
   test("a put that would leave too many siblings is refused, one that leaves fewer is not", () => {
     const { engine } = start({ siblingsMax: 3 });
-    const contexts = ["1", "2", "3"].map((value) => put(engine, value).context);
+    const contexts = ["1", "2", "3"].map((value) => put(engine, value).encodedContext);
     expectRefusal(engine, "4").toBe("siblingLimit");
-    const replaced = put(engine, "5", { context: contexts[0]! });
+    const replaced = put(engine, "5", { encodedContext: contexts[0]! });
     expect(values(replaced.versions)).toEqual(["2", "3", "5"]);
     const lax = start({ self: "b" }).engine;
     for (let i = 0; i < 10; i++) put(lax, `b${i}`);
@@ -181,9 +181,9 @@ describe("limits hold client writes, never merges", () => {
     expect(setOf(readRow(engine).versions).siblings).toHaveLength(13);
     expectRefusal(engine, "6").toBe("siblingLimit");
     const seen = encodedClock(clockOf(contexts[1]!).join(clockOf(contexts[2]!)));
-    expect(setOf(put(engine, "7", { context: seen }).versions).siblings).toHaveLength(12);
+    expect(setOf(put(engine, "7", { encodedContext: seen }).versions).siblings).toHaveLength(12);
     const all = encodedClock(setOf(readRow(engine).versions).context);
-    expect(values(put(engine, "8", { context: all }).versions)).toEqual(["8"]);
+    expect(values(put(engine, "8", { encodedContext: all }).versions)).toEqual(["8"]);
   });
 
   test("blind puts may leave twice the bytes of the largest value side by side, so that a set fits a message", () => {
@@ -192,15 +192,15 @@ describe("limits hold client writes, never merges", () => {
     put(engine, "ten bytes.");
     expectRefusal(engine, "x").toBe("siblingLimit");
     const context = encodedClock(setOf(readRow(engine).versions).context);
-    expect(values(put(engine, "ten bytes?", { context }).versions)).toEqual(["ten bytes?"]);
+    expect(values(put(engine, "ten bytes?", { encodedContext: context }).versions)).toEqual(["ten bytes?"]);
     expect(setOf(put(engine, "short").versions).siblings).toHaveLength(2);
   });
 
   test("what is deleted or has expired does not stand in the way of a put", () => {
     const { engine, time } = start({ siblingsMax: 3, valueBytesMax: 10 });
     for (let i = 0; i < 10; i++) {
-      const { context } = put(engine, `${i}`);
-      put(engine, "", { tombstone: true, context });
+      const { encodedContext: context } = put(engine, `${i}`);
+      put(engine, "", { tombstone: true, encodedContext: context });
     }
     const live = put(engine, "live");
     put(engine, "expiring", { expiresAtMs: time.nowMs() + 100 });
@@ -209,7 +209,7 @@ describe("limits hold client writes, never merges", () => {
     time.advance(100);
     const written = put(engine, "new");
     expect(values(written.versions)).toEqual(["live", "new"]);
-    expect(values(put(engine, "1", { context: live.context }).versions)).toEqual(["1", "new"]);
+    expect(values(put(engine, "1", { encodedContext: live.encodedContext }).versions)).toEqual(["1", "new"]);
   });
 
   test("a refused put uses no dot", () => {
@@ -218,7 +218,7 @@ describe("limits hold client writes, never merges", () => {
     expectRefusal(engine, "2").toBe("siblingLimit");
     expectRefusal(engine, "too long").toBe("valueLimit");
     const next = put(engine, "3", {
-      context: encodedClock(setOf(readRow(engine).versions).context),
+      encodedContext: encodedClock(setOf(readRow(engine).versions).context),
     });
     expect(next.dot.counter).toBe(dot.counter + 1);
   });
@@ -234,15 +234,15 @@ describe("limits hold client writes, never merges", () => {
 describe("invalid requests are refused", () => {
   test("a context that claims dots of this actor that it has not minted", () => {
     const { engine } = start();
-    const { context, dot } = put(engine, "1");
+    const { encodedContext: context, dot } = put(engine, "1");
     const claimed = clockOf(context).add({ actor: dot.actor, counter: dot.counter + 1 });
-    expectRefusal(engine, "2", { context: encodedClock(claimed) }).toBe("contextFromFuture");
+    expectRefusal(engine, "2", { encodedContext: encodedClock(claimed) }).toBe("contextFromFuture");
   });
 
   test("bytes that are no context and no version set, without harm to the batch", () => {
     const { engine } = start();
     mint(engine, "1");
-    expectRefusal(engine, "2", { context: Uint8Array.of(1, 2, 3) }).toBe("invalid");
+    expectRefusal(engine, "2", { encodedContext: Uint8Array.of(1, 2, 3) }).toBe("invalid");
     expect(merge(engine, Uint8Array.of(255, 0))).toMatchObject({ reason: "invalid" });
     expect(values(readRow(engine).versions)).toEqual(["1"]);
   });

@@ -97,7 +97,7 @@ function addUnlessSuperseded(
 
 /** Checks the size of the value and the client's context, and returns the decoded context. */
 function checkedContext(
-  { value, context }: MintCommand,
+  { value, encodedContext: context }: MintCommand,
   { minter, limits: { valueBytesMax } }: MintTools,
 ): IntervalClock | Refused {
   if (value.length > valueBytesMax) {
@@ -146,7 +146,7 @@ function addVersion(
   return {
     type: "versionAdded",
     versions: encodeVersions(minted.set),
-    context: encodeContext(minted.context),
+    encodedContext: encodeContext(minted.context),
     follows: minted.follows,
     stamp,
     dot: minted.version.dot,
@@ -190,7 +190,7 @@ function handleRetry(
     ...found,
     type: "retryMarked",
     versions: encodeVersions(marked.set),
-    context: told,
+    encodedContext: told,
     dot,
   };
 }
@@ -210,7 +210,7 @@ function unchanged(
   return {
     type: "unchanged",
     versions,
-    context: encodeContext(seen.context),
+    encodedContext: encodeContext(seen.context),
     follows: seen.follows,
     stamp,
     dot,

@@ -44,7 +44,7 @@ describe("an interval is extended over a gap only while the row has held its act
     const next = put(engine, "2");
     const { context } = setOf(next.versions);
     expect(context.contains(lost.dot)).toBe(false);
-    expect(clockOf(next.context).contains(lost.dot)).toBe(false);
+    expect(clockOf(next.encodedContext).contains(lost.dot)).toBe(false);
     expect(context.intervals(next.dot.actor)).toHaveLength(2);
     expect(values((merge(engine, lost.versions) as typeof lost).versions)).toEqual([
       "1",

@@ -15,7 +15,7 @@ test("a set that replaces the row is stored as it was sent", () => {
   const [a, b] = [start({ self: "a" }), start({ self: "b" })];
   const first = put(a.engine, "1");
   merge(b.engine, first.versions);
-  const second = put(a.engine, "2", { context: first.context });
+  const second = put(a.engine, "2", { encodedContext: first.encodedContext });
   expect(merge(b.engine, second.versions)).toMatchObject({ versions: second.versions });
   expect(readRow(b.engine).versions).toEqual(second.versions);
 });

@@ -3,13 +3,13 @@ import { ownersIn, regionsOf } from "@coterie/hash-ring/internal";
 import type { CallReceipt, History, ReadRecord, WriteRecord } from "../history/history.ts";
 import type { Violation } from "./violation.ts";
 
-type Call = ReadRecord | WriteRecord;
+type RecordedCall = ReadRecord | WriteRecord;
 
 /**
  * Whether the quorums of two successful calls are in a common region. A call that asked for `each` meets every other
  * one, whatever its receipt says, also in a region that has joined or left in between.
  */
-export function shareRegion(earlier: Call, later: Call): boolean {
+export function shareRegion(earlier: RecordedCall, later: RecordedCall): boolean {
   if (earlier.regions === "each" || later.regions === "each") return true;
   return overlap(earlier.receipts[0]?.regions, later.receipts[0]?.regions);
 }
@@ -41,7 +41,7 @@ export function checkRegionReceipts(
 }
 
 function faultOf(
-  call: Call,
+  call: RecordedCall,
   receipt: CallReceipt,
   rings: readonly RingRecord[],
 ): string | undefined {

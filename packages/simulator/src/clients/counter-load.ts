@@ -12,7 +12,7 @@ export interface CounterLoadOptions {
   /** The time limit of each call. */
   readonly timeoutMs: number;
   /** Each client stops after this many increments. Default: when it is told to. */
-  readonly turnsMax?: number;
+  readonly stepsMax?: number;
 }
 
 export const COUNTERS_BUCKET = "counters";
@@ -71,8 +71,8 @@ export class CounterLoad {
   }
 
   async #work(name: string, bucket: CounterBucket, random: SeededRandom): Promise<void> {
-    const { timers, timeoutMs, log, turnsMax = Number.POSITIVE_INFINITY } = this.#options;
-    for (let turns = 0; turns < turnsMax && !this.#isOver; turns++) {
+    const { timers, timeoutMs, log, stepsMax = Number.POSITIVE_INFINITY } = this.#options;
+    for (let steps = 0; steps < stepsMax && !this.#isOver; steps++) {
       await sleep(timers, below(random, THINK_MS));
       const key = `count${Math.floor(this.#calls++ / INCREMENTS_PER_KEY)}`;
       const increments = this.#increments.get(key) ?? [];

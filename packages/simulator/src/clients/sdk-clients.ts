@@ -17,7 +17,7 @@ const BUCKETS = [
 ] as const;
 const THINK_MS = 300;
 /** Each client stops after this many turns, so that runs of many virtual minutes stay cheap. */
-const TURNS_MAX = 40;
+const STEPS_MAX = 40;
 const LEASE_MS = 3_000;
 /** In every third seed, two calls make the second process busy, and its answers become slow. */
 const BUSY = { inFlightMax: 24, afterMs: 1_500, delayMsMax: 120 };
@@ -45,7 +45,7 @@ export const sdk: OptionalWorkload = {
     const parts = { ...facts, world, random, farStore, log: world.log };
     const writes = new SingleWrites(parts);
     const tenures: Tenure[] = [];
-    const turns = stores.flatMap((store, i) => {
+    const steps = stores.flatMap((store, i) => {
       const write = (): Promise<void> => writes.writeOne(store, stores[1 - i]!);
       const client = new RecordedClient({
         ...parts,
@@ -59,13 +59,13 @@ export const sdk: OptionalWorkload = {
       return [write, write, write, hold, job, ...(facts.keepsDeletes ? [share] : [])];
     });
     const expiring = expiry && new ExpiringKeys(parts);
-    if (expiring) turns.push(...[...stores, ...stores].map((store) => () => expiring.act(store)));
-    const limits = { timeoutMs: 3_000, turnsMax: TURNS_MAX };
+    if (expiring) steps.push(...[...stores, ...stores].map((store) => () => expiring.act(store)));
+    const limits = { timeoutMs: 3_000, stepsMax: STEPS_MAX };
     const counters = expiry && new CounterLoad({ ...parts, ...limits, stores, timers: world.time });
     if (counters) harness.run(harness.ended.then(() => counters.stop()));
-    for (const turn of turns) {
-      if (facts.isLong) harness.repeat(5 * THINK_MS, turn);
-      else harness.run(takeTurns(harness, turn));
+    for (const step of steps) {
+      if (facts.isLong) harness.repeat(5 * THINK_MS, step);
+      else harness.run(takeTurns(harness, step));
     }
     for (const process of [first, second]) harness.disturb(process);
     return {
@@ -85,11 +85,11 @@ export const sdk: OptionalWorkload = {
   },
 };
 
-async function takeTurns(harness: Harness, turn: () => Promise<void>): Promise<void> {
+async function takeTurns(harness: Harness, step: () => Promise<void>): Promise<void> {
   const { world, random } = harness;
-  for (let turns = 0; turns < TURNS_MAX && !harness.isOver; turns++) {
+  for (let steps = 0; steps < STEPS_MAX && !harness.isOver; steps++) {
     await world.sleep(below(random, THINK_MS));
-    await turn();
+    await step();
   }
 }
 

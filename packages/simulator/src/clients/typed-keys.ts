@@ -226,7 +226,7 @@ class TypedKeys implements Load {
   #noteJoin(
     key: string,
     versions: Uint8Array,
-    { operationId, context, follows }: MintedUpdate,
+    { operationId, encodedContext: context, follows }: MintedUpdate,
   ): void {
     const changes = this.#changes.get(key)!;
     if (changes.some(({ id }) => id === operationId)) return;

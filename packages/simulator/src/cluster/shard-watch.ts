@@ -246,7 +246,7 @@ export class ShardWatch {
     if (crowded) this.#crowdedKeys.add(key);
     if (command.asFallback === true) this.#reach("write without primaries");
     const how = `${result.wasStoredBefore ? "finds" : "mints"}${command.asFallback ? " in a hint" : ""}`;
-    const set = `context ${command.context.length} bytes -> [${operations.join(" ")}]`;
+    const set = `context ${command.encodedContext.length} bytes -> [${operations.join(" ")}]`;
     this.#log.add(node, `${how} ${command.operationId}, ${set}`, key);
     if (result.wasStoredBefore) this.#reach("retry finds its operation");
     if (operations.length > 1) this.#reach("siblings");

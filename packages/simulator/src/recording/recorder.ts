@@ -22,7 +22,7 @@ import {
 const N = 3;
 
 /** What is known of a place, to notice what has changed. */
-interface Place {
+interface SeenMachine {
   readonly states: RecordedState[];
   readonly rows: RecordedRows[];
   /** The rows of the disk as text, by key. */
@@ -39,7 +39,7 @@ interface Watched {
 /** Looks at a run between its events, and writes down what has changed. The run does not notice. */
 export class Recorder {
   #watched: Watched | undefined;
-  readonly #places: Place[] = [];
+  readonly #places: SeenMachine[] = [];
   /** The place behind each address that nodes ever had. */
   readonly #addresses = new Map<string, number>();
   readonly #messages: Message[] = [];
@@ -116,7 +116,7 @@ export class Recorder {
     this.#lookAtRing(atMs);
   }
 
-  #lookAt(place: Place, machine: SimulatedMachine, atMs: number): void {
+  #lookAt(place: SeenMachine, machine: SimulatedMachine, atMs: number): void {
     const { id: node, isPaused, isRunning, clock, disk, storageNode } = machine;
     const state = isPaused ? "asleep" : isRunning ? "up" : "off";
     const epoch = storageNode?.ring?.record.epoch;
@@ -137,7 +137,7 @@ export class Recorder {
     this.#lookAtDisk(place, machine, atMs);
   }
 
-  #lookAtDisk(place: Place, { disk }: SimulatedMachine, atMs: number): void {
+  #lookAtDisk(place: SeenMachine, { disk }: SimulatedMachine, atMs: number): void {
     const found = new Map<string, RecordedVersion[]>();
     for (const { row, key, versions, hintFor } of rowsOnDisk(disk.copy())) {
       const name = textOf(key);

@@ -226,7 +226,7 @@ function encodeUpdate(frame: FrameWriter, update: Update): void {
   if (contextStamp !== undefined) frame.stamp(contextStamp);
   frame.ascii(update.operationId);
   frame.operationIds(update.follows);
-  frame.block(update.context);
+  frame.block(update.encodedContext);
   frame.block(update.value);
 }
 
@@ -238,7 +238,7 @@ function decodeUpdate(frame: FrameReader): Update {
     contextStamp: (flags & STAMPED) === 0 ? undefined : frame.stamp(),
     operationId: frame.ascii(32),
     follows: frame.operationIds(),
-    context: frame.block(),
+    encodedContext: frame.block(),
     value: frame.block(),
   };
 }
@@ -246,7 +246,7 @@ function decodeUpdate(frame: FrameReader): Update {
 /** One literal without a spread, so that all mints have one shape (docs/decisions/0024). */
 function decodeMint(frame: FrameReader): MintCommand {
   const { epoch, row, bucket } = decodeRowFields(frame);
-  const { retry, begunAtMs, contextStamp, operationId, follows, context, value } =
+  const { retry, begunAtMs, contextStamp, operationId, follows, encodedContext: context, value } =
     decodeUpdate(frame);
   const { tombstone, encoding, expiresAtMs } = readContent(frame, frame.uint8());
   const flags = frame.uint8();
@@ -262,7 +262,7 @@ function decodeMint(frame: FrameReader): MintCommand {
     contextStamp,
     operationId,
     follows,
-    context,
+    encodedContext: context,
     value,
     tombstone,
     encoding: encoding as MintCommand["encoding"],

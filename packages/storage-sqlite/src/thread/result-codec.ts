@@ -172,7 +172,7 @@ function encodeMinted(frame: FrameWriter, minted: Minted): void {
   frame.stamp(minted.stamp);
   frame.ascii(minted.dot.actor);
   frame.number(minted.dot.counter);
-  frame.block(minted.context);
+  frame.block(minted.encodedContext);
   frame.operationIds(minted.follows);
   frame.block(minted.versions);
   if (updates === undefined) return;
@@ -215,7 +215,7 @@ function decodeMinted(frame: FrameReader): Minted {
     era: frame.era(),
     stamp: frame.stamp(),
     dot: { actor: frame.ascii(16), counter: frame.number() },
-    context: frame.block(),
+    encodedContext: frame.block(),
     follows: frame.operationIds(),
     versions: frame.block(),
     updates:

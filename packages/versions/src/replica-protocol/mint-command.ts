@@ -34,7 +34,7 @@ export interface MintCommand extends WriteContent {
    * The causal context of the read that the write is based on, an encoded `IntervalClock`. Empty if the client has seen
    * nothing.
    */
-  readonly context: Uint8Array;
+  readonly encodedContext: Uint8Array;
   /** The stamp in the context. In `lww` the new version gets a higher one. */
   readonly contextStamp: HlcStamp | undefined;
   /** Ids of operations that the client has seen and that may come up again under other dots. */
@@ -85,7 +85,7 @@ export interface Minted {
   /** The complete new version set of the row, which is sent to the other replicas. */
   readonly versions: Uint8Array;
   /** What the client has seen now: the context of its request and the new dot. An encoded `IntervalClock`. */
-  readonly context: Uint8Array;
+  readonly encodedContext: Uint8Array;
   /** The new `follows` of the client: see `MintCommand`. */
   readonly follows: readonly string[];
   readonly stamp: HlcStamp;

@@ -7,7 +7,7 @@ import type { Terminal } from "../../shared/output/terminal.ts";
 import { Refusal, servePages } from "../../shared/pages/page-server.ts";
 import { ClusterRecorder } from "./cluster-recorder.ts";
 import { ClusterWatcher } from "./cluster-watcher.ts";
-import { DataBrowser, type KeyPlace } from "./data-browser.ts";
+import { DataBrowser, type BrowsedKey } from "./data-browser.ts";
 
 const PORT = 7481;
 const ANSWER_MS = 5_000;
@@ -94,7 +94,7 @@ Examples:
   ${program} console
   ${program} console --cluster 10.0.0.1:7400 --tls-cert me.crt`;
 
-function placeIn(asked: URLSearchParams): KeyPlace {
+function placeIn(asked: URLSearchParams): BrowsedKey {
   return {
     bucket: asked.get("bucket") ?? "",
     group: bytesIn(asked, "group"),

@@ -18,12 +18,12 @@ const SEARCH_MS = 20_000;
 const KEY_BYTES_MAX = 4_096;
 const CONCURRENCY = 8;
 
-interface Place {
+interface BucketOrGroup {
   readonly bucket: string;
   readonly group: Uint8Array | undefined;
 }
 
-export interface KeyPlace extends Place {
+export interface BrowsedKey extends BucketOrGroup {
   readonly key: Uint8Array;
 }
 
@@ -41,7 +41,7 @@ export class DataBrowser {
     this.#options = options;
   }
 
-  list(place: Place, prefix: string, position: Position): Promise<KeyPage> {
+  list(place: BucketOrGroup, prefix: string, position: Position): Promise<KeyPage> {
     return this.#open(place, async (bucket) => {
       const signal = AbortSignal.timeout(SEARCH_MS);
       const rows: KeyRow[] = [];
@@ -76,7 +76,7 @@ export class DataBrowser {
     });
   }
 
-  async read(place: KeyPlace): Promise<ValueLook> {
+  async read(place: BrowsedKey): Promise<ValueLook> {
     const { siblings, version } = await this.#get(place);
     return {
       version,
@@ -91,14 +91,14 @@ export class DataBrowser {
   }
 
   /** All bytes of the sibling that `read` has shown, in base64. */
-  async download(place: KeyPlace, digest: string): Promise<string> {
+  async download(place: BrowsedKey, digest: string): Promise<string> {
     const found = (await this.#get(place)).siblings.find(({ bytes }) => digestOf(bytes) === digest);
     if (found === undefined)
       throw new CliError("not_found", "the value has changed: read it again");
     return Buffer.from(found.bytes).toString("base64");
   }
 
-  async explain({ bucket, group, key }: KeyPlace): Promise<KeyLook> {
+  async explain({ bucket, group, key }: BrowsedKey): Promise<KeyLook> {
     const request = group === undefined ? { bucket, key } : { bucket, groupedKey: { group, key } };
     const cluster = new ClusterAdmin(this.#options());
     const explained = await cluster.ask("explainKey", request);
@@ -127,7 +127,7 @@ export class DataBrowser {
     };
   }
 
-  #get(place: KeyPlace): Promise<RawRead> {
+  #get(place: BrowsedKey): Promise<RawRead> {
     return this.#open(place, (bucket) =>
       bucket.get(place.key, { timeoutMs: this.#options().timeoutMs }),
     );
@@ -135,7 +135,7 @@ export class DataBrowser {
 
   /** Opens only a bucket that exists, because a read of another one may create it. */
   async #open<T>(
-    { bucket: name, group }: Place,
+    { bucket: name, group }: BucketOrGroup,
     use: (bucket: RawBucket) => Promise<T>,
   ): Promise<T> {
     // To the SDK, a bucket that the user may not see looks absent. This call names the missing permission.

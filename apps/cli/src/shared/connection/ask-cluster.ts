@@ -43,14 +43,14 @@ export async function askCluster<T>(ask: Ask<T>): Promise<T> {
   const attempts = new FailedAttempts();
   const vain = new Map<string, VainAttempt>();
   const isOne = new Set(addresses).size === 1;
-  const turns: readonly string[] = isOne
+  const tries: readonly string[] = isOne
     ? Array(Math.max(TRIES_OF_ONE_ADDRESS, addresses.length)).fill(addresses[0])
     : addresses;
-  for (const [tried, address] of turns.entries()) {
+  for (const [tried, address] of tries.entries()) {
     const leftMs = endMs - monotonicMs();
     if (tried > 0 && leftMs < SHARE_MS_MIN) break;
     const leastMs = leftMs > FAR_MS + SPARE_MS ? FAR_MS : 1;
-    const shares = Math.min(SHARES_MAX, new Set(turns.slice(tried)).size);
+    const shares = Math.min(SHARES_MAX, new Set(tries.slice(tried)).size);
     const result = await call(address, Math.max(leastMs, leftMs / shares));
     if (result.type === "ok") return result.response;
     attempts.add(judgeFailure(result.error, ask.kind === "write"));

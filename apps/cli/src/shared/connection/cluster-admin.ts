@@ -23,13 +23,13 @@ import { type ClusterAccess, type ClusterOptions, certificateOf } from "./cluste
 import { signOfLife, whileAlive } from "./while-alive.ts";
 
 export type Admin = UnaryClient<typeof AdminService>;
-export type Call<T> = (client: Admin, options: UnaryCallOptions) => Promise<UnaryResult<T>>;
+export type AdminCall<T> = (client: Admin, options: UnaryCallOptions) => Promise<UnaryResult<T>>;
 export type Method = Exclude<keyof Admin, "close">;
 export type RequestOf<M extends Method> = Parameters<Admin[M]>[0];
 export type ResponseOf<M extends Method> = MessageShape<(typeof AdminService.method)[M]["output"]>;
 
 /** The compiler checks callers, but cannot see here that the method and the request belong together. */
-export function callOf<M extends Method>(method: M, request: RequestOf<M>): Call<ResponseOf<M>> {
+export function callOf<M extends Method>(method: M, request: RequestOf<M>): AdminCall<ResponseOf<M>> {
   type Send = (request: unknown, options: UnaryCallOptions) => Promise<never>;
   return (client, options) => (client[method] as Send)(request, options);
 }
@@ -40,7 +40,7 @@ const PAUSE_MS = 250;
 /** How long a command waits for a node to say whom it hears: at most this time, and this share of its own. */
 const LOOK = { short: { ms: 1_000, share: 0.1 }, long: { ms: 3_000, share: 0.3 } };
 /** Among more addresses, so many may be silent that a command cannot wait for each. */
-const IN_TURN_MAX = 9;
+const ONE_BY_ONE_MAX = 9;
 
 /** A command that makes thousands of calls. It also asks the other members, and ends with `close`. */
 interface LongWork {
@@ -120,7 +120,7 @@ export class ClusterAdmin {
   }
 
   /** For a call that changes the result of each node before it is judged. */
-  async send<T>(kind: "read" | "write", call: Call<T>): Promise<T> {
+  async send<T>(kind: "read" | "write", call: AdminCall<T>): Promise<T> {
     const addresses = await this.chooseFirst();
     return askCluster<T>({
       addresses,
@@ -157,7 +157,7 @@ export class ClusterAdmin {
     const addresses = this.#addresses;
     const clients: Admin[] = [];
     const probe = async (address: string): Promise<readonly string[]> => {
-      if (addresses.length <= IN_TURN_MAX) {
+      if (addresses.length <= ONE_BY_ONE_MAX) {
         const host = parseAddress(address)?.host;
         const isName = host !== undefined && !isIp(host);
         const found = isName ? (await findAddresses(host)).addresses.map(() => address) : [address];

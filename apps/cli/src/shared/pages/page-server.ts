@@ -31,7 +31,7 @@ export interface Served {
   readonly answers?: Readonly<Record<string, (request: IncomingMessage) => Promise<unknown>>>;
 }
 
-export interface Place {
+export interface PageAddress {
   readonly port: number;
   readonly open: boolean;
   /** Part of the address after "#", which browsers keep to themselves. */
@@ -49,7 +49,7 @@ export class Refusal extends Error {
 }
 
 /** Serves pages to this machine alone, and opens the first one, until the user ends the command. */
-export async function servePages(terminal: Terminal, place: Place, served: Served): Promise<void> {
+export async function servePages(terminal: Terminal, place: PageAddress, served: Served): Promise<void> {
   const supervisor = new Supervisor();
   // Other users of this machine can read the arguments of a browser. So it gets a way to the address that works once.
   let way = place.hash === undefined ? undefined : `/${randomBytes(16).toString("hex")}`;

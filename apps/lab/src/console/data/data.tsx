@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
 import type { ClusterLook } from "../cluster-look.ts";
 import { Link } from "../parts.tsx";
-import { place } from "../place.ts";
+import { place } from "../address.ts";
 import { Buckets } from "./buckets.tsx";
 import { Keys } from "./keys.tsx";
 import { Query } from "./query.tsx";
@@ -10,7 +10,7 @@ import { Value } from "./value.tsx";
 
 /** From the buckets down to one value. Data is read only when the visitor asks, because reads are load. */
 export function Data({ look }: { look: ClusterLook }) {
-  const [turn, setTurn] = useState(0);
+  const [reloads, setReloads] = useState(0);
   const at = place.value;
   const { tab, bucket, group, key } = at;
   if (bucket === undefined) return <Buckets buckets={look.buckets} />;
@@ -35,19 +35,19 @@ export function Data({ look }: { look: ClusterLook }) {
             </>
           )}
         </nav>
-        <button type="button" class="act" onClick={() => setTurn(turn + 1)}>
+        <button type="button" class="act" onClick={() => setReloads(reloads + 1)}>
           Read again
         </button>
       </div>
       {key === undefined ? (
         <>
-          <Keys key={turn} at={at} />
+          <Keys key={reloads} at={at} />
           {Object.entries(indexes ?? {}).map(([name, fields]) => (
-            <Query key={`${turn} ${bucket} ${name}`} at={at} name={name} fields={fields} />
+            <Query key={`${reloads} ${bucket} ${name}`} at={at} name={name} fields={fields} />
           ))}
         </>
       ) : (
-        <div key={turn} class="columns">
+        <div key={reloads} class="columns">
           <Value at={at} />
           <Replicas look={look} at={at} />
         </div>

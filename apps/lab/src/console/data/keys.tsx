@@ -4,10 +4,10 @@ import type { KeyPage, KeyRow } from "../cluster-look.ts";
 import { size } from "../figures.ts";
 import { count } from "../news.ts";
 import { Awaited, Card, Link, Table } from "../parts.tsx";
-import { go, type Place } from "../place.ts";
+import { go, type ConsoleAddress } from "../address.ts";
 
 /** One page of a bucket, or of a group. */
-export function Keys({ at }: { at: Place }) {
+export function Keys({ at }: { at: ConsoleAddress }) {
   const { bucket, group, prefix, pages = [] } = at;
   const path = pathOf("keys.json", { bucket, group, prefix, ...pages.at(-1) });
   const answer = useAnswer<KeyPage>(path);
@@ -50,7 +50,7 @@ export function Keys({ at }: { at: Place }) {
   );
 }
 
-export function Row({ row, at }: { row: KeyRow; at: Place }) {
+export function Row({ row, at }: { row: KeyRow; at: ConsoleAddress }) {
   return row.type === "group" ? (
     <tr>
       <td class="name">
@@ -78,7 +78,7 @@ export function Row({ row, at }: { row: KeyRow; at: Place }) {
   );
 }
 
-function Finder({ at }: { at: Place }) {
+function Finder({ at }: { at: ConsoleAddress }) {
   const [group, setGroup] = useState("");
   const [text, setText] = useState(at.prefix ?? "");
   const within = {

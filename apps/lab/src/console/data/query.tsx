@@ -2,7 +2,7 @@ import { useState } from "preact/hooks";
 import { pathOf, useAnswer } from "../ask.ts";
 import type { KeyPage } from "../cluster-look.ts";
 import { Awaited, Card, Table } from "../parts.tsx";
-import type { Place } from "../place.ts";
+import type { ConsoleAddress } from "../address.ts";
 import { Row } from "./keys.tsx";
 
 /** Finds keys of a bucket by one of its indexes. */
@@ -11,13 +11,13 @@ export function Query({
   name,
   fields,
 }: {
-  at: Place;
+  at: ConsoleAddress;
   name: string;
   fields: readonly string[];
 }) {
   const [words, setWords] = useState(fields.map(() => ""));
-  // `turn` counts, so that the same query is asked anew.
-  const [asked, setAsked] = useState<{ path: string; turn: number }>();
+  // `reloads` counts, so that the same query is asked anew.
+  const [asked, setAsked] = useState<{ path: string; reloads: number }>();
   return (
     <Card title={`Index ${name}`} aside="in the order of its fields">
       <form
@@ -27,7 +27,7 @@ export function Query({
           const equals = words.slice(0, words.findLastIndex((word) => word !== "") + 1);
           const path = pathOf("query.json", { bucket: at.bucket, index: name });
           const values = new URLSearchParams(equals.map((word) => ["equals", word]));
-          setAsked({ path: `${path}&${values}`, turn: (asked?.turn ?? 0) + 1 });
+          setAsked({ path: `${path}&${values}`, reloads: (asked?.reloads ?? 0) + 1 });
         }}
       >
         {fields.map((field, place) => (
@@ -43,12 +43,12 @@ export function Query({
           Find
         </button>
       </form>
-      {asked && <Matches key={asked.turn} at={at} path={asked.path} />}
+      {asked && <Matches key={asked.reloads} at={at} path={asked.path} />}
     </Card>
   );
 }
 
-function Matches({ at, path }: { at: Place; path: string }) {
+function Matches({ at, path }: { at: ConsoleAddress; path: string }) {
   const answer = useAnswer<KeyPage>(path);
   const { rows, hasMore, advice } = answer.value ?? {};
   return (

@@ -4,10 +4,10 @@ import { ask, pathOf, useAnswer } from "../ask.ts";
 import type { SiblingLook, ValueLook } from "../cluster-look.ts";
 import { dateTime, size } from "../figures.ts";
 import { Awaited, Card } from "../parts.tsx";
-import type { Place } from "../place.ts";
+import type { ConsoleAddress } from "../address.ts";
 
 /** The value of a key, or its siblings side by side. */
-export function Value({ at }: { at: Place }) {
+export function Value({ at }: { at: ConsoleAddress }) {
   const { bucket, group, key } = at;
   const answer = useAnswer<ValueLook>(pathOf("value.json", { bucket, group, key }));
   const { siblings = [], version } = answer.value ?? {};

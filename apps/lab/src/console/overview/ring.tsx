@@ -7,9 +7,9 @@ const LABELLED_SHARE_MIN = 0.06;
 const LABEL_LENGTH_MAX = 10;
 const GAP = 0.002;
 
-/** `turn` goes from 0 to 1, clockwise from the top. */
-function pointAt(radius: number, turn: number): [x: number, y: number] {
-  return [radius * Math.sin(2 * Math.PI * turn), -radius * Math.cos(2 * Math.PI * turn)];
+/** `angle` goes from 0 to 1, clockwise from the top. */
+function pointAt(radius: number, angle: number): [x: number, y: number] {
+  return [radius * Math.sin(2 * Math.PI * angle), -radius * Math.cos(2 * Math.PI * angle)];
 }
 
 function arc(radius: number, from: number, to: number): string {
@@ -19,7 +19,7 @@ function arc(radius: number, from: number, to: number): string {
 /** Outside, each owner's share of all copies. Inside, the partitions in the order of their tokens. */
 export function Ring({ look, placement }: { look: ClusterLook; placement: PlacementLook }) {
   const { region, owners, slices } = placement;
-  let turn = 0;
+  let angle = 0;
   return (
     <Card
       title={region ? `Ring of ${region}` : "Ring"}
@@ -32,8 +32,8 @@ export function Ring({ look, placement }: { look: ClusterLook; placement: Placem
         aria-label={owners.map(({ id, share }) => `${id} ${percent(share)}`).join(", ")}
       >
         {owners.map(({ id, share, fair, zone }) => {
-          const from = turn;
-          turn += share;
+          const from = angle;
+          angle += share;
           const [x, y] = pointAt(114, from + share / 2);
           const isUp = look.nodes.some((node) => node.id === id && node.isAnswering);
           const own = slices.map((first, index) =>
@@ -43,7 +43,7 @@ export function Ring({ look, placement }: { look: ClusterLook; placement: Placem
             <g key={id} class={isUp ? "" : "down"} style={{ color: `var(${colourOf(look, id)})` }}>
               <title>{`${id}${zone && ` in zone ${zone}`}: ${percent(share)}. By its weight: ${percent(fair)}`}</title>
               <path
-                d={arc(83, from + Math.min(GAP, share / 4), turn - Math.min(GAP, share / 4))}
+                d={arc(83, from + Math.min(GAP, share / 4), angle - Math.min(GAP, share / 4))}
                 stroke-width="20"
               />
               <path d={own.join("")} stroke-width="10" />

@@ -24,13 +24,13 @@ const LARGE_ROW_BYTES = 32 * 1024;
 const LARGE_ROWS_MAX = 4_096;
 
 /** `replicas`: see `Coordinator.write`. */
-interface Call<Request> {
+interface BatchedRequest<Request> {
   readonly asked: Request;
   readonly deadlineMs: number;
   readonly replicas: Replicas | undefined;
 }
 
-type QueuedWrite = Queued<Call<WriteRequest>, WriteOutcome>;
+type QueuedWrite = Queued<BatchedRequest<WriteRequest>, WriteOutcome>;
 
 /**
  * Keeps one key from taking all the time of its shard and of the links to its replicas. A row is read, stored and sent
@@ -44,8 +44,8 @@ type QueuedWrite = Queued<Call<WriteRequest>, WriteOutcome>;
  */
 export class BatchingCoordinator {
   readonly #coordinator: Pick<Coordinator, "write" | "get">;
-  readonly #writes: RowQueues<Call<WriteRequest>, WriteOutcome>;
-  readonly #reads: RowQueues<Call<ReadRequest>, GetOutcome>;
+  readonly #writes: RowQueues<BatchedRequest<WriteRequest>, WriteOutcome>;
+  readonly #reads: RowQueues<BatchedRequest<ReadRequest>, GetOutcome>;
   /** The size of each large row when it was last read or written. */
   readonly #largeRows = new Map<string, number>();
 
@@ -147,7 +147,7 @@ function queueName(
 
 /** The arguments of one call for a whole batch. It has the time of the most patient request. */
 function sharedCall<Request>(
-  batch: readonly { readonly request: Call<Request> }[],
+  batch: readonly { readonly request: BatchedRequest<Request> }[],
 ): [Request, Replicas | undefined] {
   const traced = batch.find(({ request }) => request.replicas !== undefined);
   return [

@@ -8,7 +8,7 @@ const STEP_MAX = { usual: 1.5, empty: 3 };
 const STEP_MS = { min: 20, max: 500 };
 
 /** What the gate has seen at a tick. */
-interface Tick {
+interface LoadSample {
   readonly isBusy: boolean;
   /** The permits that each bucket would have if all wanted more. */
   readonly share: number;
@@ -41,7 +41,7 @@ export class BucketCredits {
     return this.#credits;
   }
 
-  tick({ isBusy, share, connections, tookMs }: Tick, monotonicMs: number): void {
+  tick({ isBusy, share, connections, tookMs }: LoadSample, monotonicMs: number): void {
     if (isBusy) this.#waitingSum += this.waiting;
     this.#ticks++;
     if (monotonicMs < this.#stepAtMs) return;

@@ -187,9 +187,9 @@ export class CopyPace {
     const busyUntilMs = (): number => Math.max(this.#busyUntilMs, this.#sourcesBusyUntilMs);
     const beganMs = this.#parts.clock.monotonicMs();
     const isBusy = beganMs < busyUntilMs();
-    const turnMs = isBusy ? Math.max(this.#givenWayUntilMs, beganMs) + GIVE_WAY_MS * pages : 0;
-    this.#givenWayUntilMs = turnMs;
-    return this.#wait(copy, (monotonicMs) => Math.min(turnMs, busyUntilMs()) - monotonicMs);
+    const resumeMs = isBusy ? Math.max(this.#givenWayUntilMs, beganMs) + GIVE_WAY_MS * pages : 0;
+    this.#givenWayUntilMs = resumeMs;
+    return this.#wait(copy, (monotonicMs) => Math.min(resumeMs, busyUntilMs()) - monotonicMs);
   }
 
   /** Sleeps in short steps, because what `leftMsAt` says may change. */

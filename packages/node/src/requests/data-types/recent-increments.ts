@@ -6,7 +6,7 @@ import type { EraOfRequest, Tallies } from "./tallies.ts";
 import { type Answer, isInDoubt, type Send, type TallyWrite } from "./tally-write.ts";
 
 /** A call that was counted, or may have been. */
-interface Call {
+interface CountedIncrement {
   /** When its client began it (`UpdateRequest.counted_by`). All its attempts name the same time. */
   readonly begunMs: number;
   readonly arrivedMs: number;
@@ -34,7 +34,7 @@ export class RecentIncrements {
   readonly #startId: Uint8Array;
   readonly #tallies: Tallies;
   /** In the order in which they came. */
-  readonly #calls = new Map<string, Call>();
+  readonly #calls = new Map<string, CountedIncrement>();
   #bytes = 0;
   #nextSweepMs = 0;
   #forgottenUpToMs = Number.NEGATIVE_INFINITY;
@@ -76,7 +76,7 @@ export class RecentIncrements {
     const begunMs = countedBy.monotonicMs;
     if (retry) this.#noteOvertaken(name, begunMs);
     const arrivedMs = this.#clock.monotonicMs();
-    const call: Call = { begunMs, arrivedMs, answer: undefined, write: undefined, bytes: 0 };
+    const call: CountedIncrement = { begunMs, arrivedMs, answer: undefined, write: undefined, bytes: 0 };
     this.#calls.set(name, call);
     const onWrite = (write: TallyWrite): void => {
       call.write = write;
@@ -109,7 +109,7 @@ export class RecentIncrements {
     return failure(Error_Code.IN_DOUBT, "the node no longer knows whether it has counted this");
   }
 
-  #keep(name: string, call: Call, answer: Answer): void {
+  #keep(name: string, call: CountedIncrement, answer: Answer): void {
     if (!isFailure(answer)) {
       // The context of a forwarded write is a view of a whole frame.
       answer.context = Uint8Array.from(answer.context);

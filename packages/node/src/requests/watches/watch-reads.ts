@@ -39,7 +39,7 @@ export class WatchReads {
   readonly #read: Reader;
   /** The latest read of each page. */
   readonly #pages = new Map<string, PageRead>();
-  readonly #buckets = new Map<string, { reads: number; readonly turns: (() => void)[] }>();
+  readonly #buckets = new Map<string, { reads: number; readonly waiting: (() => void)[] }>();
 
   constructor(timers: Timers, read: Reader) {
     this.#timers = timers;
@@ -47,7 +47,7 @@ export class WatchReads {
   }
 
   read(request: WatchedRead, onBegin: OnBegin): Promise<WatchedResult | Failure> {
-    if (isGet(request)) return this.#readInTurn(request, [onBegin]);
+    if (isGet(request)) return this.#readWhenFree(request, [onBegin]);
     const name = nameOf(request);
     const previous = this.#pages.get(name);
     if (previous !== undefined && previous.watchers.length > 0) {
@@ -57,7 +57,7 @@ export class WatchReads {
     const watchers = [onBegin];
     const gathered = [sleep(this.#timers, GATHER_MS), previous?.result];
     const result = withinTime<unknown>(this.#timers, PREVIOUS_MS, gathered)
-      .then(() => this.#readInTurn(request, watchers))
+      .then(() => this.#readWhenFree(request, watchers))
       .finally(() => {
         if (this.#pages.get(name)?.watchers === watchers) this.#pages.delete(name);
       });
@@ -65,17 +65,17 @@ export class WatchReads {
     return result;
   }
 
-  async #readInTurn(request: WatchedRead, watchers: OnBegin[]): Promise<WatchedResult | Failure> {
-    const bucket = this.#buckets.get(request.bucket) ?? { reads: 0, turns: [] };
+  async #readWhenFree(request: WatchedRead, watchers: OnBegin[]): Promise<WatchedResult | Failure> {
+    const bucket = this.#buckets.get(request.bucket) ?? { reads: 0, waiting: [] };
     this.#buckets.set(request.bucket, bucket);
-    if (bucket.reads++ >= READS_MAX) await new Promise<void>((go) => bucket.turns.push(go));
+    if (bucket.reads++ >= READS_MAX) await new Promise<void>((go) => bucket.waiting.push(go));
     try {
       const present = watchers.splice(0).filter((onBegin) => onBegin());
       if (present.length === 0) return failure(Error_Code.UNAVAILABLE, "the wait was given up");
       return await this.#read(request);
     } finally {
       if (--bucket.reads === 0) this.#buckets.delete(request.bucket);
-      bucket.turns.shift()?.();
+      bucket.waiting.shift()?.();
     }
   }
 }

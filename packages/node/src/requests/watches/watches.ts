@@ -167,7 +167,7 @@ export class Watches {
     skipsSelf?: boolean;
   }> {
     const { clock, clockCheck, cluster } = this.#parts;
-    const result = await this.#readInTurn(waiter);
+    const result = await this.#readWhenFree(waiter);
     if (isFailure(result)) return { answer: result };
     const digest = digestOf(result);
     const found = compare(result, digest, waiter.wait);
@@ -209,14 +209,14 @@ export class Watches {
     const ofAll = { ...waiter.request, r, level: Level.ALL, strict: true, timeoutMs };
     // The caller may have its state from another region.
     if (hasRegions) ofAll.regions = Regions.EACH;
-    const result = await this.#readInTurn(waiter, ofAll);
+    const result = await this.#readWhenFree(waiter, ofAll);
     if (isFailure(result)) return undefined;
     const digest = digestOf(result);
     if (compare(result, digest, waiter.wait) === "same") return undefined;
     return { ...result, digest, unchanged: false };
   }
 
-  #readInTurn(waiter: Waiter, request = waiter.request): Promise<WatchedResult | Failure> {
+  #readWhenFree(waiter: Waiter, request = waiter.request): Promise<WatchedResult | Failure> {
     return this.#reads.read({ ...request, wait: undefined }, () => {
       waiter.isStale = false;
       return !waiter.poll.isOver;

@@ -200,7 +200,7 @@ export class ReplicaComparison {
       const own = groups.find((group) => group.includes(self));
       if (own === undefined) continue;
       for (const peer of all ? groups.flat() : own) {
-        if (peer !== self && (all || isTurnOf(self, peer, partition))) {
+        if (peer !== self && (all || leadsComparison(self, peer, partition))) {
           comparisons.push({ partition, n, peer });
         }
       }
@@ -213,6 +213,6 @@ export class ReplicaComparison {
  * Whether this node begins the comparison of a partition with `peer`. For half of the partitions the node with the
  * lower id does it, for the others the node with the higher id.
  */
-function isTurnOf(self: NodeId, peer: NodeId, partition: number): boolean {
+function leadsComparison(self: NodeId, peer: NodeId, partition: number): boolean {
   return self < peer === (partition % 2 === 0);
 }

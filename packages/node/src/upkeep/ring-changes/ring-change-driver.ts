@@ -87,9 +87,9 @@ export class RingChangeDriver {
     const alive = oldAndNewOwners(record)
       .filter((id) => id === self || membership.stateOf(id) === "alive")
       .sort();
-    const turn = alive.indexOf(self);
+    const rank = alive.indexOf(self);
     const waitMs = Math.max(TAKEOVER_WAIT_MS, ringRegisterClient.travelMs);
-    return turn >= 0 && clock.monotonicMs() - this.#waitingSinceMs >= turn * waitMs;
+    return rank >= 0 && clock.monotonicMs() - this.#waitingSinceMs >= rank * waitMs;
   }
 
   /** Asks all nodes for their reports, and writes the next phase if they allow it. */

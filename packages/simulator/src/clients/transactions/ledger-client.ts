@@ -141,7 +141,7 @@ export class LedgerClient {
     decide: (found: Values) => Values,
   ): Promise<boolean> {
     const { nowMs: startMs } = this.#ledger;
-    const isInTurn = below(this.#harness.random, 2) === 0;
+    const isOneByOne = below(this.#harness.random, 2) === 0;
     let last = { reads: {} as Values, writes: {} as Values };
     const work: Parameters<Books["transact"]>[0] = async (tx) => {
       const reads: Record<string, string> = {};
@@ -149,7 +149,7 @@ export class LedgerClient {
         const { name, group } = placeOf(key);
         reads[key] = (await tx.get(name, { group })) ?? "";
       };
-      if (isInTurn) for (const key of keys) await read(key);
+      if (isOneByOne) for (const key of keys) await read(key);
       else await Promise.all(keys.map(read));
       last = { reads, writes: {} };
       last.writes = decide(reads);

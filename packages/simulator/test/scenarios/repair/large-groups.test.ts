@@ -79,7 +79,7 @@ function fill(
     type: "mint",
     ...where,
     row: rowOf(0),
-    context: new Uint8Array(),
+    encodedContext: new Uint8Array(),
     contextStamp: undefined,
     follows: [],
     retry: false,

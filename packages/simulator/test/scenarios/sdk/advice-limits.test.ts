@@ -70,7 +70,7 @@ it("a cluster that has shrunk below N keeps its counts, and answers from N repli
     random,
     timers,
     timeoutMs: 3_000,
-    turnsMax: 3,
+    stepsMax: 3,
   });
   const change = async (kind: "leave" | "join"): Promise<void> => {
     const id = (kind === "leave" ? "a" : "b").repeat(16);

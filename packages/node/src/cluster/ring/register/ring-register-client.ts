@@ -113,7 +113,7 @@ export class RingRegisterClient {
       next.timeoutMs = Math.max(next.timeoutMs, timeoutMs);
       return next.outcome;
     }
-    const outcome = this.#inTurn(() => this.#startRead());
+    const outcome = this.#inOrder(() => this.#startRead());
     this.#nextRead = { untilMs, timeoutMs, outcome };
     return outcome;
   }
@@ -143,7 +143,7 @@ export class RingRegisterClient {
       }
       return { type: "write", value: bytes, acceptors: acceptorSetsOf(wanted) };
     };
-    return this.#inTurn(() => this.#run(change, timeoutMs));
+    return this.#inOrder(() => this.#run(change, timeoutMs));
   }
 
   stop(): void {
@@ -151,7 +151,7 @@ export class RingRegisterClient {
     this.#proposer = undefined;
   }
 
-  #inTurn<T>(job: () => Promise<T>): Promise<T> {
+  #inOrder<T>(job: () => Promise<T>): Promise<T> {
     const done = this.#lastJob.then(job);
     this.#lastJob = done.catch(() => {});
     return done;

@@ -2,7 +2,7 @@ import { signal } from "@preact/signals";
 import type { Name } from "./cluster-look.ts";
 
 /** What the visitor looks at. */
-export interface Place {
+export interface ConsoleAddress {
   readonly tab: "Overview" | "Nodes" | "Data";
   readonly node?: string | undefined;
   readonly bucket?: string | undefined;
@@ -13,7 +13,7 @@ export interface Place {
   readonly pages?: readonly { readonly after?: Name; readonly afterGroup?: Name }[];
 }
 
-const stored = (): Place => history.state ?? { tab: "Overview" };
+const stored = (): ConsoleAddress => history.state ?? { tab: "Overview" };
 
 /** It survives a reload, and "back" works. It is no part of the address, because keys may be secrets. */
 export const place = signal(stored());
@@ -22,7 +22,7 @@ addEventListener("popstate", () => {
   place.value = stored();
 });
 
-export function go(to: Place): void {
+export function go(to: ConsoleAddress): void {
   history.pushState(to, "");
   if (to.tab !== place.value.tab) scrollTo(0, 0);
   place.value = to;

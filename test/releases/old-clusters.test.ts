@@ -250,7 +250,7 @@ test.concurrent("nodes of 0.8.0 are refused by the first upgraded one, which ser
   for (const id of ["n1", "n2"]) await eventually(() => expect(cluster.log(id)).toContain(STEPS));
   // Longer than a node goes on asking seeds that refuse it.
   await sleep(20_000);
-  expect(await run(cluster, "status")).toContain(`${WAITS}: start n2 and n3`);
+  expect(await run(cluster, "status")).toContain(`${WAITS}: start n2, n3`);
   await cluster.end("n2");
   await cluster.restart("n1", "n2");
   expect(await run(cluster, "get carts alice")).toContain("milk");

@@ -127,7 +127,7 @@ async function writeWeek(chain: Chain): Promise<void> {
     });
     const keys = steps
       .map((step) => ({ ...saved[step % saved.length]!, step }))
-      .sort((a, b) => compareBytes(a.row, b.row));
+      .sort((a, b) => compareBytes(a.rowKey, b.rowKey));
     const header = {
       first,
       last: steps.at(-1)!,

@@ -2,7 +2,7 @@
 // the counting alone, and compares it with the CPU that three nodes take for a get, their cheapest request.
 import { PLAN_DEFAULTS, runBench } from "@coterie/bench";
 import { encodeUtf8, fraction, SeededRandom, systemClock } from "@coterie/core";
-import { rowKey } from "@coterie/shard-engine";
+import { encodeRowKey } from "@coterie/shard-engine";
 import { create, GetRequestSchema } from "@coterie/wire";
 import { TrafficCounter } from "../../packages/node/src/local/observation/traffic-counter.ts";
 import { RealCluster } from "../support/real-cluster.ts";
@@ -39,12 +39,12 @@ function countingUs(isSkewed: boolean, group: Uint8Array | undefined): number {
   const random = new SeededRandom(1);
   const rows = Array.from({ length: RECORDS }, () => {
     const key = isSkewed ? RECORDS ** fraction(random) : RECORDS * fraction(random);
-    return rowKey("bench", encodeUtf8(`user${Math.floor(key)}`), 0, group);
+    return encodeRowKey("bench", encodeUtf8(`user${Math.floor(key)}`), 0, group);
   });
   const get = create(GetRequestSchema, group && { groupedKey: { group } });
   const traffic = new TrafficCounter(systemClock, () => 1024);
   const before = process.cpuUsage();
-  for (let pass = 0; pass < PASSES; pass++) for (const row of rows) traffic.count(get, row);
+  for (let pass = 0; pass < PASSES; pass++) for (const rowKey of rows) traffic.count(get, rowKey);
   const { user, system } = process.cpuUsage(before);
   return (user + system) / (PASSES * RECORDS);
 }

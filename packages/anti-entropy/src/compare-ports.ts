@@ -77,7 +77,7 @@ export interface ComparePorts {
    */
   readonly repairRow: (
     peer: NodeId,
-    row: RowKey,
+    rowKey: RowKey,
     direction: "pull" | "push" | "both",
   ) => Promise<RepairedRow>;
   /** Copies all rows of the leaves `from` … `to` - 1, page by page. */

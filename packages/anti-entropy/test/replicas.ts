@@ -114,8 +114,8 @@ export class Replicas {
         const { reply } = respond(request, this.tree(peer), (leaf) => this.items(peer, leaf));
         return { type: "reply", reply, recovering: this.recovering.has(peer) };
       },
-      repairRow: async (peer, row, direction) => {
-        const name = decodeUtf8(row);
+      repairRow: async (peer, rowKey, direction) => {
+        const name = decodeUtf8(rowKey);
         const go = (from: NodeId, to: NodeId): boolean => {
           this.moved.push(`${name} ${from}>${to}`);
           return copy(from, to, name);

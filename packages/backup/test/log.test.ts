@@ -40,8 +40,8 @@ test("the changes between two marks are the keys whose states differ", async () 
     history.keysAt(history.timeline.marks[2]!),
   ))
     changes.push(...batch);
-  const told = changes.map(({ row, before, after }) => [
-    nameOfRow(row),
+  const told = changes.map(({ rowKey, before, after }) => [
+    nameOfRow(rowKey),
     valueOfParts(before),
     valueOfParts(after),
   ]);
@@ -85,7 +85,7 @@ test("a log that is too long for one merge is read through files that have no na
   };
   for await (const batch of keysAtStep(backup.directory, [base, ...huge], 21, scratch)) {
     expect(await scratch.list()).toEqual([]);
-    for (const { row, parts } of batch) state[nameOfRow(row)] = valueOfParts(parts);
+    for (const { rowKey, parts } of batch) state[nameOfRow(rowKey)] = valueOfParts(parts);
   }
   expect(state).toEqual([...backup.cluster.states.values()].at(-1));
   expect(made).toBeGreaterThan(4);

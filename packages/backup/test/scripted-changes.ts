@@ -1,6 +1,6 @@
 import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import { toHex } from "@coterie/core";
-import { parseRowKey, rowKey } from "@coterie/shard-engine";
+import { parseRowKey, encodeRowKey } from "@coterie/shard-engine";
 import {
   BackupCursorSchema,
   type BackupRow,
@@ -70,16 +70,16 @@ export class ScriptedChanges {
 
   #rowsOf(name: string): BackupRow[] {
     const [bucket, key] = name.split("/");
-    const row = rowKey(bucket!, Buffer.from(key!));
+    const rowKey = encodeRowKey(bucket!, Buffer.from(key!));
     const parts = (this.#values.get(name) ?? "").split("+");
     return parts.map((part, at) =>
-      create(BackupRowSchema, { row, versions: Buffer.from(part), continues: at > 0 }),
+      create(BackupRowSchema, { row: rowKey, versions: Buffer.from(part), continues: at > 0 }),
     );
   }
 }
 
-export function nameOfRow(row: Uint8Array): string {
-  const { bucket, key } = parseRowKey(row);
+export function nameOfRow(rowKey: Uint8Array): string {
+  const { bucket, key } = parseRowKey(rowKey);
   return `${bucket}/${Buffer.from(key)}`;
 }
 
@@ -92,10 +92,10 @@ export async function stateAt(history: Backup, mark: Mark): Promise<State> {
   const state: State = {};
   let last = "";
   for await (const batch of history.keysAt(mark)) {
-    for (const { row, parts } of batch) {
-      if (toHex(row) <= last) throw new Error(`${nameOfRow(row)} is out of order`);
-      last = toHex(row);
-      state[nameOfRow(row)] = valueOfParts(parts);
+    for (const { rowKey, parts } of batch) {
+      if (toHex(rowKey) <= last) throw new Error(`${nameOfRow(rowKey)} is out of order`);
+      last = toHex(rowKey);
+      state[nameOfRow(rowKey)] = valueOfParts(parts);
     }
   }
   return state;

@@ -31,23 +31,23 @@ function scene(options: HintDrainerOptions = {}) {
         };
       },
       drop: async (hint, stillFor) => {
-        const row = hint.row[0]!;
+        const row = hint.rowKey[0]!;
         if (hints.get(row)?.versions !== hint.versions) return;
         if (stillFor === undefined) hints.delete(row);
         else hints.set(row, { ...hint, intendedFor: stillFor });
       },
       primaries: () => ["a", "b", "c"],
       otherKeepers: () => keepers,
-      handOver: async (keeper, { row }, primary) => {
-        delivered.push(`${row[0]}>${keeper} for ${primary}`);
+      handOver: async (keeper, { rowKey }, primary) => {
+        delivered.push(`${rowKey[0]}>${keeper} for ${primary}`);
         return full.has(keeper) ? "later" : "durable";
       },
       isReachable: (node) => !down.has(node),
-      deliver: async (to, { row }) => {
+      deliver: async (to, { rowKey }) => {
         inFlightMax = Math.max(inFlightMax, ++inFlight);
         await new Promise<void>((resolve) => time.after(1, resolve));
         inFlight--;
-        delivered.push(`${row[0]}>${to}`);
+        delivered.push(`${rowKey[0]}>${to}`);
         return answer;
       },
     },
@@ -55,7 +55,7 @@ function scene(options: HintDrainerOptions = {}) {
   );
   const keep = (row: number, intendedFor = "c", sinceMs = 0): void => {
     const versions = Uint8Array.of(row);
-    hints.set(row, { row: Uint8Array.of(row), versions, intendedFor, sinceMs });
+    hints.set(row, { rowKey: Uint8Array.of(row), versions, intendedFor, sinceMs });
   };
   return {
     time,

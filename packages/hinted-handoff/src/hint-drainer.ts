@@ -225,8 +225,8 @@ export class HintDrainer {
   /** Returns the primaries that still lack the hint. Undefined if the hint was deleted. */
   async #deliverHint(hint: Hint): Promise<readonly NodeId[] | undefined> {
     const { primaries, otherKeepers, isReachable, deliver, drop } = this.#ports;
-    const targets = primaries(hint.row);
-    const others = otherKeepers(hint.row);
+    const targets = primaries(hint.rowKey);
+    const others = otherKeepers(hint.rowKey);
     const named = nodeIdsIn(hint.intendedFor);
     if (targets.length === 0) return named;
     // The hint names the primaries that missed the write, say n3. While n3 is away, there is nothing to do: the other

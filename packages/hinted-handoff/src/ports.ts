@@ -4,7 +4,7 @@ import type { Era } from "@coterie/versions";
 /** A write that a primary has missed. It is kept until all primaries have it. */
 export interface Hint {
   /** The row's key. */
-  readonly row: RowKey;
+  readonly rowKey: RowKey;
   /** The version set for the primaries, encoded. */
   readonly versions: Uint8Array;
   /** The primaries that missed it. When one of them is back, the hint is sent to all that lack it. */
@@ -41,12 +41,12 @@ export interface HandoffPorts {
    */
   readonly drop: (hint: Hint, stillFor?: string) => Promise<void>;
   /** The primaries of the row under the present ring. Empty if the bucket is not known yet. */
-  readonly primaries: (row: RowKey) => readonly NodeId[];
+  readonly primaries: (rowKey: RowKey) => readonly NodeId[];
   /**
    * For a node that is leaving the ring, or has left it: the other nodes that may keep a hint of the row, in order.
    * Undefined if this node stays and keeps its hints until they are delivered.
    */
-  readonly otherKeepers: (row: RowKey) => readonly NodeId[] | undefined;
+  readonly otherKeepers: (rowKey: RowKey) => readonly NodeId[] | undefined;
   /** Lets `keeper` keep the hint for a primary that lacks it, and waits until it is durable there. */
   readonly handOver: (keeper: NodeId, hint: Hint, primary: NodeId) => Promise<Delivery>;
   /** Whether it makes sense to send anything to the node. */

@@ -14,7 +14,7 @@ function watched(flow: Flow): ScriptedReplicas {
 }
 
 const get = (flow: Flow) => ({
-  row: ROW,
+  rowKey: ROW,
   bucket: BUCKET,
   consistency: { level: "all", strict: false } as const,
   monotonic: false,

@@ -43,7 +43,7 @@ export function confirmedOutcome(
   minted: Omit<Minted, "dot" | "recovering">,
   receipt: Receipt,
 ): WriteOutcome {
-  const { encodedContext: context, follows, stamp, versions } = minted;
+  const { encodedContext, follows, stamp, versions } = minted;
   const updates = minted.updates?.map((each): WriteOutcome => {
     if (each.type === "minted") return confirmedOutcome({ versions, ...each }, receipt);
     const { reason, detail } = each;
@@ -60,7 +60,7 @@ export function confirmedOutcome(
   const effect = effectOf(minted);
   return {
     type: "ok",
-    encodedContext: context,
+    encodedContext,
     follows,
     stamp,
     effect,

@@ -43,7 +43,7 @@ export class Flow {
     { timeoutMs = 100, runMs = 20_000 } = {},
   ): Promise<Timed<WriteOutcome>> {
     const outcome = this.coordinator.write({
-      row: ROW,
+      rowKey: ROW,
       bucket: BUCKET,
       consistency: { strict: false },
       deadlineMs: this.time.monotonicMs() + timeoutMs,
@@ -66,7 +66,7 @@ export class Flow {
     { timeoutMs = 100, runMs = 20_000 } = {},
   ): Promise<Timed<GetOutcome>> {
     const outcome = this.coordinator.get({
-      row: ROW,
+      rowKey: ROW,
       bucket: BUCKET,
       consistency: { strict: false },
       monotonic: false,

@@ -11,7 +11,7 @@ import type { Entry, Space } from "./store/ordered-store.ts";
 /** A row, or a hint of a row, as it is on a disk. */
 export interface DiskRow {
   /** Token, bucket and key. */
-  readonly row: RowKey;
+  readonly rowKey: RowKey;
   readonly bucket: string;
   /** Of the bucket. Absent: 0. */
   readonly generation?: number;
@@ -39,13 +39,13 @@ export function rowsOnDisk(disk: MemorySnapshot): DiskRow[] {
   const rows = entriesOf(disk, "rows").map(({ key, value }): DiskRow => {
     const stored = decodeRow(key, value);
     const versions = stored && decodeVersions(stored.versions);
-    return { row: key, ...parseRowKey(key), versions, hintFor: [] };
+    return { rowKey: key, ...parseRowKey(key), versions, hintFor: [] };
   });
   const hints = entriesOf(disk, "hints").map(({ key, value }): DiskRow => {
     const stored = decodeHint(key, value);
     const versions = stored && decodeVersions(stored.versions);
     return {
-      row: key,
+      rowKey: key,
       ...parseRowKey(key),
       versions,
       hintFor: nodeIdsIn(stored?.intendedFor ?? ""),

@@ -148,7 +148,7 @@ export {
   partitionOfRow,
   partitionRange,
   rowHashOf,
-  rowKey,
+  encodeRowKey,
   shardOfRow,
   tokenOf,
 } from "./row-format/row-key.ts";

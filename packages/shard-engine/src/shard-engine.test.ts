@@ -14,7 +14,7 @@ import {
   start,
   values,
 } from "../test/fixture.ts";
-import { rowKey } from "./row-format/row-key.ts";
+import { encodeRowKey } from "./row-format/row-key.ts";
 import type { ShardEngine } from "./shard-engine.ts";
 import { MemoryStore } from "./store/memory-store.ts";
 import { StorageError } from "./store/ordered-store.ts";
@@ -77,7 +77,7 @@ describe("a shard's actor", () => {
     const { versions, dot } = put(copy, "theirs again");
     expect(dot.actor).toBe(original.stats().actor);
 
-    original.stage({ type: "merge", epoch: 1, row: ROW, bucket, versions });
+    original.stage({ type: "merge", epoch: 1, rowKey: ROW, bucket, versions });
     expect(original.stage(mintOf("ours"))).toMatchObject({ type: "refused", reason: "storage" });
     expect(original.commit()).toEqual(COMMITTED);
     expect(original.stats().actors).toContain(original.stats().actor);
@@ -153,7 +153,7 @@ test("what a node has promised to others is on the disk, even if other commits d
   engine.commit();
   expect(store.unsyncedCommits).toBe(0);
 
-  const key = { epoch: 1, row: rowKey("accounts", Uint8Array.of(7)), n: 3 };
+  const key = { epoch: 1, rowKey: encodeRowKey("accounts", Uint8Array.of(7)), n: 3 };
   const ballot = { counter: COUNTERS, proposer: "p" };
   const state = new Uint8Array();
   engine.stage(mintOf("milk"));

@@ -110,9 +110,9 @@ export class ShardParts {
       store,
       meta,
       knownRows: (bucket) => (damagedRows.count === 0 ? counter.knownRows(bucket) : undefined),
-      onDamagedRow: (writing, space, row) => {
-        if (space === "rows") this.#dropper.recoverDamaged(writing, row);
-        else this.linearizable.dropIfDamaged(writing, row);
+      onDamagedRow: (writing, space, rowKey) => {
+        if (space === "rows") this.#dropper.recoverDamaged(writing, rowKey);
+        else this.linearizable.dropIfDamaged(writing, rowKey);
       },
     });
     this.#indexes = indexes;
@@ -162,7 +162,7 @@ export class ShardParts {
     namedRows: (reading, asked) =>
       readNamedRows(reading, asked, this.meta, this.#eraStore, this.rows),
     tallies: (reading, asked) => findTallies(reading, asked, this.#eraStore, this.#writer),
-    forgottenDots: (transaction, row) => this.#collector.forgottenDots(transaction, row),
+    forgottenDots: (transaction, rowKey) => this.#collector.forgottenDots(transaction, rowKey),
     merkle: (transaction, question) => this.rows.merkle(transaction, question),
     collection: (transaction, question) => this.#collector.answer(transaction, question),
     scanLinearizableKeys: (transaction, scan) => this.linearizable.scan(transaction, scan),

@@ -11,10 +11,10 @@ import type { WriteCommand } from "../src/commands/shard-commands.ts";
 import { promisedWrite } from "../src/commands/shard-listeners.ts";
 import { LocalMailbox } from "../src/local/local-mailbox.ts";
 import { promisedKey, promisedRow } from "../src/local/promised-reads.ts";
-import { rowKey } from "../src/row-format/row-key.ts";
+import { encodeRowKey } from "../src/row-format/row-key.ts";
 import { mintOf, ringOf, start } from "./fixture.ts";
 
-const ROWS = [0, 1, 2].map((key) => rowKey("accounts", Uint8Array.of(key)));
+const ROWS = [0, 1, 2].map((key) => encodeRowKey("accounts", Uint8Array.of(key)));
 
 function open() {
   const time = new VirtualTime();
@@ -29,12 +29,12 @@ function open() {
   const vote = (step: WriteLinearizableCommand["step"], counter: number, fields = {}) => {
     const ballot = { counter: engine.epoch * COUNTERS + counter, proposer: "p" };
     const state = step === "accept" || step === "copy" ? Uint8Array.of(counter) : new Uint8Array();
-    const place = { epoch: engine.epoch, row: ROWS[0]!, n: 3 };
+    const place = { epoch: engine.epoch, rowKey: ROWS[0]!, n: 3 };
     return write({ type: "linearizable", step, ...place, ballot, state, ...fields });
   };
   /** What the cache says, and what the shard says. Asked in one turn. */
   const read = async (fields: Partial<ReadLinearizableCommand> = {}) => {
-    const asked = { epoch: engine.epoch, row: ROWS[0]!, n: 3, want: "state", ...fields } as const;
+    const asked = { epoch: engine.epoch, rowKey: ROWS[0]!, n: 3, want: "state", ...fields } as const;
     const both = Promise.all([promisedKey(cache, asked), promisedKey(shard, asked)]);
     await time.run(20);
     return both;
@@ -72,7 +72,7 @@ test("no read of an ordinary row finds a linearizable key", async () => {
   await vote("accept", 1);
   await read();
   const bucket = { n: 3, mode: "siblings" } as const;
-  const row = promisedRow(cache, { epoch: 1, row: ROWS[0]!, bucket, want: "versions" });
+  const row = promisedRow(cache, { epoch: 1, rowKey: ROWS[0]!, bucket, want: "versions" });
   await read();
   expect(await row).toMatchObject({ type: "row", versions: undefined });
 });
@@ -91,7 +91,7 @@ test("the cache always says what the shard says", async () => {
       const { engine, store, write, vote, read } = open();
       for (const [index, { kind, row, want }] of acts.entries()) {
         const { epoch } = engine;
-        const at = { row: ROWS[row]! };
+        const at = { rowKey: ROWS[row]! };
         if (kind === "fail") store.failNextCommit("io");
         else if (kind === "recover" || kind === "recovered") {
           await write({ type: "setRecovering", partition: "all", recovering: kind === "recover" });
@@ -105,9 +105,9 @@ test("the cache always says what the shard says", async () => {
           const which = (["damaged", "leftover"] as const)[row % 2]!;
           await write({ type: "clearLinearizableKeys", epoch, partition: row % 2, which });
         } else if (kind === "damageRow") {
-          const ordinary = { row: rowKey("notes", Uint8Array.of(row)), epoch };
+          const ordinary = { rowKey: encodeRowKey("notes", Uint8Array.of(row)), epoch };
           const { type } = await write(mintOf("v", ordinary));
-          if (type === "committed") store.flipBit("rows", ordinary.row, 99);
+          if (type === "committed") store.flipBit("rows", ordinary.rowKey, 99);
           await write(mintOf("w", ordinary));
         } else
           await vote(kind, index + 1, { ...at, ...(kind === "drop" && { agreedIn: epoch - 1 }) });

@@ -106,7 +106,7 @@ describe("a damaged row", () => {
     put(engine, "3");
     expect(engine.stats().recoveringPartitions).toEqual([]);
     const elsewhere = ROW.with(0, ROW[0]! ^ 1);
-    expect(put(engine, "4", { row: elsewhere }).recovering).toBe(false);
+    expect(put(engine, "4", { rowKey: elsewhere }).recovering).toBe(false);
   });
 
   test("stays suspect when the commit over it fails", () => {

@@ -11,13 +11,13 @@ import type {
   RowRead,
   Staged,
 } from "../src/commands/shard-commands.ts";
-import { rowKey } from "../src/row-format/row-key.ts";
+import { encodeRowKey } from "../src/row-format/row-key.ts";
 import { ShardEngine } from "../src/shard-engine.ts";
 import type { ShardEngineOptions } from "../src/shard-parts.ts";
 import { MemoryStore } from "../src/store/memory-store.ts";
 
 const PARTITIONS = 16;
-export const ROW = rowKey("carts", Uint8Array.of(1));
+export const ROW = encodeRowKey("carts", Uint8Array.of(1));
 
 let seeds = 1;
 
@@ -80,7 +80,7 @@ export function mintOf(
   return {
     type: "mint",
     epoch: 1,
-    row: ROW,
+    rowKey: ROW,
     bucket: { n, mode },
     encodedContext: new Uint8Array(),
     contextStamp: undefined,
@@ -113,18 +113,18 @@ export function put(engine: ShardEngine, ...command: Parameters<typeof mintOf>):
 export function merge(
   engine: ShardEngine,
   versions: Uint8Array,
-  row: Uint8Array = ROW,
+  rowKey: Uint8Array = ROW,
   mode: Mode = "siblings",
 ): Staged {
-  const staged = engine.stage({ type: "merge", epoch: 1, row, bucket: { n: 3, mode }, versions });
+  const staged = engine.stage({ type: "merge", epoch: 1, rowKey, bucket: { n: 3, mode }, versions });
   engine.commit();
   return staged;
 }
 
 /** A read that expects not to be refused. */
-export function readRow(engine: ShardEngine, row: Uint8Array = ROW): RowRead {
+export function readRow(engine: ShardEngine, rowKey: Uint8Array = ROW): RowRead {
   const bucket = { n: 3, mode: "siblings" } as const;
-  const result = engine.read({ epoch: engine.epoch, row, bucket, want: "versions" });
+  const result = engine.read({ epoch: engine.epoch, rowKey, bucket, want: "versions" });
   engine.commit();
   if (result.type !== "row") throw new Error(JSON.stringify(result));
   return result;

@@ -18,7 +18,7 @@ export function rootsOf(engine: ShardEngine, n = 3): (Token | undefined)[] {
 /** The roots of trees that are built anew from what a scan of the rows shows. */
 export function rootsOfRows(
   engine: ShardEngine,
-  isOf: (row: Uint8Array) => boolean = () => true,
+  isOf: (rowKey: Uint8Array) => boolean = () => true,
 ): Token[] {
   const shape = leafShape(PARTITIONS);
   const space = new LeafSpace(PARTITIONS, shape.leaves);
@@ -27,11 +27,11 @@ export function rootsOfRows(
     const slice = { epoch: 1, partition, from: undefined, limit: 9999 } as const;
     const scan = engine.scan({ ...slice, want: "causality" });
     if (scan.type !== "rows") throw new Error(JSON.stringify(scan));
-    for (const { row, versions } of scan.rows) {
-      if (!isOf(row)) continue;
-      trees[partitionOfRow(row, PARTITIONS)]!.add(
-        space.leafOf(tokenOf(row)),
-        itemHash(row, versions),
+    for (const { rowKey, versions } of scan.rows) {
+      if (!isOf(rowKey)) continue;
+      trees[partitionOfRow(rowKey, PARTITIONS)]!.add(
+        space.leafOf(tokenOf(rowKey)),
+        itemHash(rowKey, versions),
       );
     }
   }

@@ -1,11 +1,11 @@
 import { encodeUtf8 } from "@coterie/core";
 import { expect, test } from "vitest";
-import { partitionOfRow, rowKey } from "../src/row-format/row-key.ts";
+import { partitionOfRow, encodeRowKey } from "../src/row-format/row-key.ts";
 import type { ShardEngine } from "../src/shard-engine.ts";
 import { mint, mintOf, put, ROW, readRow, restart, start } from "./fixture.ts";
 
-const ACCOUNT = rowKey("accounts", Uint8Array.of(7));
-const OTHERS = Array.from({ length: 200 }, (_, i) => rowKey("carts", encodeUtf8(`${i}`)));
+const ACCOUNT = encodeRowKey("accounts", Uint8Array.of(7));
+const OTHERS = Array.from({ length: 200 }, (_, i) => encodeRowKey("carts", encodeUtf8(`${i}`)));
 const HOUR_MS = 3_600_000;
 const BUCKET = { n: 3, mode: "siblings" } as const;
 
@@ -13,12 +13,12 @@ const BUCKET = { n: 3, mode: "siblings" } as const;
 function filled() {
   const opened = start();
   const { engine } = opened;
-  for (const row of OTHERS) mint(engine, "other", { row });
+  for (const rowKey of OTHERS) mint(engine, "other", { rowKey });
   const { versions } = put(engine, "milk");
   const ballot = { counter: 2 ** 40, proposer: "p" };
   engine.stageAll([
-    { type: "linearizable", step: "accept", epoch: 1, row: ACCOUNT, n: 3, ballot, state: ROW },
-    { type: "keepHint", epoch: 1, row: ROW, bucket: BUCKET, versions, intendedFor: "b" },
+    { type: "linearizable", step: "accept", epoch: 1, rowKey: ACCOUNT, n: 3, ballot, state: ROW },
+    { type: "keepHint", epoch: 1, rowKey: ROW, bucket: BUCKET, versions, intendedFor: "b" },
     { type: "putMeta", key: "fact", value: ROW },
   ]);
   engine.commit();
@@ -40,7 +40,7 @@ test("a read of a lost row is refused, and then only the partitions of its gap r
   const { engine, store } = opened;
   store.syncOnCommit = false;
   store.loseKey("rows", ROW);
-  expect(engine.read({ epoch: 1, row: ROW, bucket: BUCKET, want: "versions" })).toMatchObject({
+  expect(engine.read({ epoch: 1, rowKey: ROW, bucket: BUCKET, want: "versions" })).toMatchObject({
     reason: "storage",
   });
   engine.commit();

@@ -22,7 +22,7 @@ function stampedAhead(): [Opened, Opened, Opened] {
 /** Merges as a hint or a comparison of replicas does. Returns the row. */
 function repair(engine: ShardEngine, versions: Uint8Array): Uint8Array {
   const bucket = { n: 3, ...LWW };
-  engine.stage({ type: "merge", epoch: 1, row: ROW, bucket, versions, mayRestamp: true });
+  engine.stage({ type: "merge", epoch: 1, rowKey: ROW, bucket, versions, mayRestamp: true });
   engine.commit();
   return readRow(engine).versions!;
 }

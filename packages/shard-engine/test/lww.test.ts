@@ -55,7 +55,7 @@ describe("a last write wins by stamps", () => {
     expect(staged.type === "merged" && values(staged.versions)).toEqual(["today"]);
     const elsewhere = put(engine, "x", {
       ...lww,
-      row: Uint8Array.from(ROW.with(ROW.length - 1, 7)),
+      rowKey: Uint8Array.from(ROW.with(ROW.length - 1, 7)),
     });
     expect(elsewhere.stamp.wallMs).toBe(time.nowMs());
   });
@@ -66,7 +66,7 @@ describe("a last write wins by stamps", () => {
     put(engine, "from the future", lww);
     time.jumpWallMs(-7_200_000);
     expect(values(put(engine, "now", lww).versions)).toEqual(["now"]);
-    const other = { ...lww, row: Uint8Array.from(ROW.with(ROW.length - 1, 7)) };
+    const other = { ...lww, rowKey: Uint8Array.from(ROW.with(ROW.length - 1, 7)) };
     expect(put(engine, "elsewhere", other).stamp.wallMs).toBe(time.nowMs());
   });
 

@@ -2,7 +2,7 @@ import { SeededRandom } from "@coterie/core";
 import { VirtualTime } from "@coterie/core/testing";
 import type { Dot } from "@coterie/vector-clock";
 import type { Minted, RowRead } from "../src/commands/shard-commands.ts";
-import { rowKey } from "../src/row-format/row-key.ts";
+import { encodeRowKey } from "../src/row-format/row-key.ts";
 import { ShardEngine } from "../src/shard-engine.ts";
 import { MemoryStore } from "../src/store/memory-store.ts";
 import { mintOf, ringOf } from "./fixture.ts";
@@ -11,7 +11,7 @@ import { mintOf, ringOf } from "./fixture.ts";
 export type Seen = ReadonlyMap<string, "present" | "gone">;
 
 export const NODES = ["a", "b", "c"] as const;
-export const KEYS = [0, 1].map((key) => rowKey("model", Uint8Array.of(key)));
+export const KEYS = [0, 1].map((key) => encodeRowKey("model", Uint8Array.of(key)));
 const BUCKET = { n: 3, mode: "siblings" } as const;
 
 export function nameOf({ actor, counter }: Dot): string {
@@ -146,8 +146,8 @@ export class ModelledReplica {
     { context, seen, follows }: Writer & { readonly context: Uint8Array },
     { operationId, retry }: { readonly operationId: string; readonly retry: boolean },
   ): Minted {
-    const row = KEYS[key]!;
-    const command = mintOf("v", { row, encodedContext: context, follows: [...follows], operationId, retry });
+    const rowKey = KEYS[key]!;
+    const command = mintOf("v", { rowKey, encodedContext: context, follows: [...follows], operationId, retry });
     const minted = this.#engine.stage(command);
     if (minted.type !== "minted") throw new Error(JSON.stringify(minted));
     const dot = nameOf(minted.dot);
@@ -170,7 +170,7 @@ export class ModelledReplica {
   }
 
   merge(key: number, versions: Uint8Array, theirs: Seen): void {
-    const merge = { type: "merge", epoch: 1, row: KEYS[key]!, bucket: BUCKET } as const;
+    const merge = { type: "merge", epoch: 1, rowKey: KEYS[key]!, bucket: BUCKET } as const;
     const merged = this.#engine.stage({ ...merge, versions });
     if (merged.type !== "merged") throw new Error(JSON.stringify(merged));
     this.#stage(key, this.#writes.together(this.staged(key), theirs));
@@ -215,7 +215,7 @@ export class ModelledReplica {
 
   /** The committed row. Between batches. */
   read(key: number): RowRead {
-    const read = this.#engine.read({ epoch: 1, row: KEYS[key]!, bucket: BUCKET, want: "versions" });
+    const read = this.#engine.read({ epoch: 1, rowKey: KEYS[key]!, bucket: BUCKET, want: "versions" });
     this.#engine.commit();
     if (read.type !== "row") throw new Error(JSON.stringify(read));
     return read;

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { assert, encodeUtf8, systemClock, systemRandom } from "@coterie/core";
 import {
   encodeRingRecord,
-  rowKey,
+  encodeRowKey,
   ShardEngine,
   stableRing,
   tokenOf,
@@ -24,7 +24,7 @@ const PAGE_ROWS = 256;
 const DAY_MS = 86_400_000;
 
 const group = encodeUtf8("room");
-const rowOf = (key: number): Uint8Array => rowKey("test", encodeUtf8(String(1e9 + key)), 0, group);
+const rowOf = (key: number): Uint8Array => encodeRowKey("test", encodeUtf8(String(1e9 + key)), 0, group);
 // With 1,024 partitions of 256 leaves, these are the first 10 bits of the token, and the next 8.
 const partition = tokenOf(rowOf(0)).high >>> 22;
 const leaf = (tokenOf(rowOf(0)).high >>> 14) & 0xff;
@@ -78,14 +78,14 @@ function installRing(epoch: number, featureLevel: number): void {
 // Rows in order are written faster without the commit log, which comes with level 3.
 installRing(1, 2);
 while (!shard.stats().counted) shard.scrub(PAGE_ROWS);
-const put = putOf("any", "x".repeat(100), { row: rowOf(0), expiresAtMs: Date.now() + DAY_MS });
+const put = putOf("any", "x".repeat(100), { rowKey: rowOf(0), expiresAtMs: Date.now() + DAY_MS });
 const minted = shard.stage(put);
 assert(minted.type === "minted", "the first put was refused");
 const versions = Uint8Array.from(minted.versions);
 
 let key = 0;
 for (; key < KEYS - SAMPLE_KEYS; key++) {
-  stage({ type: "merge", epoch: 1, row: rowOf(key), bucket: put.bucket, versions });
+  stage({ type: "merge", epoch: 1, rowKey: rowOf(key), bucket: put.bucket, versions });
   if (key % 2_000 === 0) shard.commit();
 }
 shard.commit();
@@ -95,7 +95,7 @@ installRing(2, 3);
 
 while (key < KEYS) {
   const writes = Array.from({ length: Math.min(KEYS - key, PAGE_ROWS) }, () => {
-    return { type: "merge", epoch: 2, row: rowOf(key++), bucket: put.bucket, versions } as const;
+    return { type: "merge", epoch: 2, rowKey: rowOf(key++), bucket: put.bucket, versions } as const;
   });
   step("move: store a page", () => stage({ type: "page", writes }));
 }

@@ -188,7 +188,7 @@ describe("a shard's mailbox", () => {
     const shard = (await openWithRing()).mailboxes[0]!;
     const bucket = { n: 1, mode: "siblings" } as const;
     const theirs = await put(shard, "theirs", "theirs");
-    const merge = { type: "merge", epoch: 1, row: rowOf("k"), bucket } as const;
+    const merge = { type: "merge", epoch: 1, rowKey: rowOf("k"), bucket } as const;
     const first = await promisedWrite(shard, { ...merge, versions: theirs.versions }).staged;
     expect(first).toEqual({ type: "merged", versions: theirs.versions, recovering: false });
     await put(shard, "k", "ours");
@@ -217,7 +217,7 @@ describe("a shard's mailbox", () => {
       ),
     );
     const rows = scans.flatMap((scan) => (scan.type === "rows" ? scan.rows : []));
-    expect(rows.map(({ row }) => row)).toEqual([rowOf("k")]);
+    expect(rows.map(({ rowKey }) => rowKey)).toEqual([rowOf("k")]);
     expect(scans.every((scan) => scan.type === "rows" && scan.recovering)).toBe(true);
     const refused = await promisedWrite(shard, putOf("k", "v", { epoch: 9 })).staged;
     expect(refused).toMatchObject({ type: "refused", reason: "epoch", epoch: 1 });

@@ -24,9 +24,9 @@ export function flipBits(file: string, text: string): void {
  * Flips a bit of the byte that lies `offset` bytes after the beginning of this row key. SQLite stores the types of key
  * and value directly before the key. `bit` is 1, 2, 4 … 128.
  */
-export function flipBitNear(file: string, row: Uint8Array, offset: number, bit = 1): void {
+export function flipBitNear(file: string, rowKey: Uint8Array, offset: number, bit = 1): void {
   const bytes = readFileSync(file);
-  for (let at = bytes.indexOf(row); at >= 0; at = bytes.indexOf(row, at + 1)) {
+  for (let at = bytes.indexOf(rowKey); at >= 0; at = bytes.indexOf(rowKey, at + 1)) {
     overwrite(file, at + offset, Uint8Array.of(bytes[at + offset]! ^ bit));
   }
 }

@@ -228,13 +228,13 @@ describe("a bit that flips beside the value", () => {
 test("a row whose damaged key sorts after its successors is reported, wherever the scrub reads it", async () => {
   const { directory, files } = await filled();
   const rows = VALUES.map((_, i) => rowOf(`key ${i}`)).sort(compareBytes);
-  const partition = rows.filter((row) => row[0]! >> 4 === 3);
+  const partition = rows.filter((rowKey) => rowKey[0]! >> 4 === 3);
   // The scrub reads four rows first. With this bit, the last of them sorts after the next ones.
-  const row = partition[3]!;
-  const bit = [8, 4, 2, 1].find((each) => (row[0]! & each) === 0)!;
-  const moved = row.with(0, row[0]! | bit);
+  const rowKey = partition[3]!;
+  const bit = [8, 4, 2, 1].find((each) => (rowKey[0]! & each) === 0)!;
+  const moved = rowKey.with(0, rowKey[0]! | bit);
   expect(compareBytes(moved, partition[4]!)).toBeGreaterThan(0);
-  flipBitNear(files[0]!, row, 0, bit);
+  flipBitNear(files[0]!, rowKey, 0, bit);
 
   const opened = await openShards({ directory });
   const shard = opened.mailboxes[0]!;

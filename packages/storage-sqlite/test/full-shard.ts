@@ -6,7 +6,7 @@ import {
   encodeRingRecord,
   FEATURE_LEVEL,
   LINEARIZABLE_RULES,
-  rowKey,
+  encodeRowKey,
   ShardEngine,
   stableRing,
   type WriteCommand,
@@ -24,11 +24,11 @@ const rowsOf = (count: number, row: (name: Uint8Array) => Uint8Array) =>
   Array.from({ length: count }, (_, i) => row(bytes(`key ${i}`)));
 
 const ROWS = [
-  ...rowsOf(300, (name) => rowKey("carts", name)),
-  ...rowsOf(100, (name) => rowKey("carts", name, 0, bytes("a group"))),
+  ...rowsOf(300, (name) => encodeRowKey("carts", name)),
+  ...rowsOf(100, (name) => encodeRowKey("carts", name, 0, bytes("a group"))),
 ];
-const LINEARIZABLE = rowsOf(200, (name) => rowKey("accounts", name));
-const HINTED = rowsOf(100, (name) => rowKey("carts", name));
+const LINEARIZABLE = rowsOf(200, (name) => encodeRowKey("accounts", name));
+const HINTED = rowsOf(100, (name) => encodeRowKey("carts", name));
 const INDEX = { bucket: "carts", generation: 0, linearizable: false, fields: ["tags"] };
 const FACTS = Array.from({ length: 60 }, (_, i) => `fact/${i}`);
 
@@ -69,13 +69,13 @@ export class FullShard {
   /** Writes every `step`th key of each kind. Some values are large, and some rows are deletes. */
   write(round: number, step: number): void {
     const textOf = (i: number) => `round ${round}, value ${i}`.padEnd(i % 40 === 0 ? 9_000 : 90);
-    const mint = (row: Uint8Array, i: number) => {
+    const mint = (rowKey: Uint8Array, i: number) => {
       const tombstone = (i + round) % 11 === 0;
       const operationId = `${round}${i}`.padStart(32, "0");
       const json = JSON.stringify({ tags: [i, `${round} ${i}`], text: textOf(i) });
       return putOf("unused", tombstone ? "" : json, {
         encoding: "json",
-        row,
+        rowKey,
         bucket: BUCKET,
         tombstone,
         operationId,
@@ -85,8 +85,8 @@ export class FullShard {
     const accept = { type: "linearizable", step: "accept", epoch: 1, n: 1, ballot } as const;
     const commands: WriteCommand[] = [
       ...ROWS.map(mint),
-      ...LINEARIZABLE.map((row, i) => ({ ...accept, row, state: bytes(textOf(i)) })),
-      ...HINTED.map((row, i) => ({ ...mint(row, i), asFallback: true, intendedFor: "b" })),
+      ...LINEARIZABLE.map((rowKey, i) => ({ ...accept, rowKey, state: bytes(textOf(i)) })),
+      ...HINTED.map((rowKey, i) => ({ ...mint(rowKey, i), asFallback: true, intendedFor: "b" })),
       ...FACTS.map((key, i) => ({ type: "putMeta", key, value: bytes(textOf(i + 1)) }) as const),
     ].filter((_, i) => (i + round) % step === 0);
     for (let at = 0; at < commands.length; at += 20) this.#commit(commands.slice(at, at + 20));
@@ -106,12 +106,12 @@ export class FullShard {
       answers.set(question, hash.update(text).digest("hex"));
     };
     const epoch = 1;
-    for (const row of ROWS) {
-      note(`row ${toHex(row)}`, engine.read({ epoch, row, bucket: BUCKET, want: "versions" }));
+    for (const rowKey of ROWS) {
+      note(`row ${toHex(rowKey)}`, engine.read({ epoch, rowKey, bucket: BUCKET, want: "versions" }));
     }
-    for (const row of LINEARIZABLE) {
-      const read = engine.readLinearizableKey({ epoch, row, n: 1, want: "state" });
-      note(`linearizable key ${toHex(row)}`, read);
+    for (const rowKey of LINEARIZABLE) {
+      const read = engine.readLinearizableKey({ epoch, rowKey, n: 1, want: "state" });
+      note(`linearizable key ${toHex(rowKey)}`, read);
     }
     for (let partition = 0; partition < PARTITIONS; partition++) {
       const scan = { epoch, partition, from: undefined, limit: ALL };
@@ -121,8 +121,8 @@ export class FullShard {
         engine.ask("scanLinearizableKeys", { ...scan, want: "state" }),
       );
     }
-    const row = rowKey("carts", Uint8Array.of(0), 0, bytes("a group"));
-    const range = { epoch, row, bucket: BUCKET, from: NOTHING, to: NOTHING, limit: ALL, nowMs: 0 };
+    const rowKey = encodeRowKey("carts", Uint8Array.of(0), 0, bytes("a group"));
+    const range = { epoch, rowKey, bucket: BUCKET, from: NOTHING, to: NOTHING, limit: ALL, nowMs: 0 };
     for (const reverse of [false, true]) {
       const question = { ...range, reverse, causalityOnly: false, asFallback: false };
       note(`group, reverse: ${reverse}`, engine.ask("range", question));

@@ -72,7 +72,7 @@ test("many large values that are read at once come in parts, each to its reader,
   const reads = keys.map((key) =>
     promisedRow(shard, {
       epoch: 1,
-      row: rowOf(key),
+      rowKey: rowOf(key),
       bucket: { n: 1, mode: "siblings" },
       want: "versions",
     }),

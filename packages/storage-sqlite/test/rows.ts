@@ -3,7 +3,7 @@ import {
   type MintCommand,
   type Minted,
   promisedWrite,
-  rowKey,
+  encodeRowKey,
   type ShardMailbox,
   stableRing,
 } from "@coterie/shard-engine";
@@ -11,7 +11,7 @@ import { promisedRow } from "@coterie/shard-engine/local";
 import { decodeVersions } from "@coterie/versions";
 
 export function rowOf(key: string): Uint8Array {
-  return rowKey("test", new TextEncoder().encode(key));
+  return encodeRowKey("test", new TextEncoder().encode(key));
 }
 
 let operations = Math.floor(Math.random() * 2 ** 40);
@@ -21,7 +21,7 @@ export function putOf(key: string, value: string, fields: Partial<MintCommand> =
   return {
     type: "mint",
     epoch: 1,
-    row: rowOf(key),
+    rowKey: rowOf(key),
     bucket: { n: 1, mode: "siblings" },
     encodedContext: new Uint8Array(),
     contextStamp: undefined,
@@ -71,7 +71,7 @@ export interface Seen {
 
 export async function read(shard: ShardMailbox, key: string): Promise<Seen> {
   const bucket = { n: 1, mode: "siblings" } as const;
-  const result = await promisedRow(shard, { epoch: 1, row: rowOf(key), bucket, want: "versions" });
+  const result = await promisedRow(shard, { epoch: 1, rowKey: rowOf(key), bucket, want: "versions" });
   if (result.type === "refused") throw new Error(result.detail);
   const siblings = result.versions === undefined ? [] : decodeVersions(result.versions).siblings;
   const values = siblings.map(({ value }) => new TextDecoder().decode(value)).sort();

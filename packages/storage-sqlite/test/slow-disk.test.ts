@@ -33,7 +33,7 @@ async function slowShard() {
     clock: systemClock,
     random: systemRandom,
   });
-  new ShardLoop(port2, store, engine, (row) => cached.has(row)).run();
+  new ShardLoop(port2, store, engine, (rowKey) => cached.has(rowKey)).run();
   port1.on("close", () => port1.dispatchEvent(new Event("exit")));
   const shard: WorkerMailbox = Reflect.construct(WorkerMailbox, [port1, {}, expect.unreachable]);
   await installRing([shard]);

@@ -9,10 +9,10 @@ const text = fc.string({ maxLength: 50, unit: "binary" });
 
 test("a message never takes more bytes than its weight, and not much less", () => {
   fc.assert(
-    fc.property(bytes, bytes, text, fc.nat(), (row, versions, id, epoch) => {
+    fc.property(bytes, bytes, text, fc.nat(), (rowKey, versions, id, epoch) => {
       const call = create(PeerCallSchema, {
         id: epoch,
-        body: { case: "merge", value: { epoch, row, versions, repair: true } },
+        body: { case: "merge", value: { epoch, rowKey, versions, repair: true } },
       });
       const encoded = toBinary(PeerCallSchema, call).byteLength;
       expect(approximateBytes(call)).toBeGreaterThanOrEqual(encoded);
@@ -22,7 +22,7 @@ test("a message never takes more bytes than its weight, and not much less", () =
         body: {
           case: "get",
           value: {
-            siblings: [{ value: row }, { value: versions }],
+            siblings: [{ value: rowKey }, { value: versions }],
             receipt: { acknowledged: [id, id] },
           },
         },

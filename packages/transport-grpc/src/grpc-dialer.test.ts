@@ -65,11 +65,11 @@ describe("a link over gRPC", () => {
   test("values of 1 MiB, more at once than one message may hold, all arrive", async () => {
     const { node: b, address } = await node();
     const a = await up(link(address));
-    const row = new Uint8Array(1024 * 1024).fill(7);
-    const results = await Promise.all(Array.from({ length: 24 }, () => a.call(merge(row), 30_000)));
+    const rowKey = new Uint8Array(1024 * 1024).fill(7);
+    const results = await Promise.all(Array.from({ length: 24 }, () => a.call(merge(rowKey), 30_000)));
     for (const result of results) {
       expect(result.type === "reply" ? echoed(result.reply)?.byteLength : result.reason).toBe(
-        row.byteLength,
+        rowKey.byteLength,
       );
     }
     expect(Math.max(...b.frames)).toBe(1);
@@ -100,10 +100,10 @@ describe("a link over gRPC", () => {
       weighCall: () => 0,
       weighReply: () => 0,
       handle: async ({ body }) => {
-        const { row } = body.value as MergeRow;
-        const asked = new TextDecoder().decode(row);
-        if (asked === "epoch") return readResult(row, -1);
-        return readResult(asked === "large" ? new Uint8Array(9 << 20) : row);
+        const { rowKey } = body.value as MergeRow;
+        const asked = new TextDecoder().decode(rowKey);
+        if (asked === "epoch") return readResult(rowKey, -1);
+        return readResult(asked === "large" ? new Uint8Array(9 << 20) : rowKey);
       },
     });
     const a = await up(link(address, { weigh: () => 0 }));

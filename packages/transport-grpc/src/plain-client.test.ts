@@ -73,9 +73,9 @@ test.each(COMPRESSIONS)(
   async (compression) => {
     const asked: number[] = [];
     const handle = ({ body }: PeerCall) => {
-      const row = body.case === "merge" ? body.value.row : new Uint8Array();
-      asked.push(row.length);
-      return readResult(row);
+      const rowKey = body.case === "merge" ? body.value.rowKey : new Uint8Array();
+      asked.push(rowKey.length);
+      return readResult(rowKey);
     };
     const limits = { inFlightMax: 2 };
     const { stream, ask, sizes, status } = await openSession({ compression }, { handle, limits });

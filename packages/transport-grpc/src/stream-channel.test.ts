@@ -43,7 +43,7 @@ async function harness(): Promise<TransportHarness<Out, In>> {
       requests: [
         create(PeerCallSchema, {
           id,
-          body: { case: "merge", value: { row: new Uint8Array(16_384) } },
+          body: { case: "merge", value: { rowKey: new Uint8Array(16_384) } },
         }),
       ],
     }),
@@ -78,9 +78,9 @@ async function writtenToPaused(): Promise<number> {
   const channel = transport.dialer.dial(address, { frame: () => {}, closed: () => {} });
   let written = 0;
   for (let sent = 1; sent <= WINDOW_FRAMES + 40 && written === sent - 1; sent++) {
-    const row = new Uint8Array(32_768);
+    const rowKey = new Uint8Array(32_768);
     channel.send(
-      { requests: [create(PeerCallSchema, { body: { case: "merge", value: { row } } })] },
+      { requests: [create(PeerCallSchema, { body: { case: "merge", value: { rowKey } } })] },
       () => {
         written++;
       },

@@ -109,7 +109,7 @@ export class TestNode {
         create(PeerReplySchema, {
           body: {
             case: "read",
-            value: { versions: body.case === "merge" ? body.value.row : new Uint8Array() },
+            value: { versions: body.case === "merge" ? body.value.rowKey : new Uint8Array() },
           },
         }),
       reject: (_call, { detail }) =>
@@ -186,9 +186,9 @@ export function linkTo(
   });
 }
 
-export const merge = (row: Uint8Array, versions = new Uint8Array()): PeerCall =>
+export const merge = (rowKey: Uint8Array, versions = new Uint8Array()): PeerCall =>
   create(PeerCallSchema, {
-    body: { case: "merge", value: create(MergeRowSchema, { row, versions }) },
+    body: { case: "merge", value: create(MergeRowSchema, { rowKey, versions }) },
   });
 
 /** The answer of the echo: the row of the merge. */

@@ -18,9 +18,9 @@ const SMALL = 256;
 export function weighPeerCall({ body }: PeerCall): number {
   switch (body.case) {
     case "merge":
-      return LITTLE + body.value.row.length + body.value.versions.length;
+      return LITTLE + body.value.rowKey.length + body.value.versions.length;
     case "read":
-      return LITTLE + body.value.row.length;
+      return LITTLE + body.value.rowKey.length;
     case "linearizableKey":
       return SMALL + body.value.state.length;
     default:

@@ -1,5 +1,5 @@
 import { encodeUtf8 } from "@coterie/core";
-import { rowKey, tokenOf } from "@coterie/shard-engine";
+import { encodeRowKey, tokenOf } from "@coterie/shard-engine";
 import { kvClient } from "@coterie/transport-grpc";
 import { IntervalClock } from "@coterie/vector-clock";
 import { encodeContextToken } from "@coterie/versions";
@@ -113,7 +113,7 @@ describe("a context", () => {
         stamp: { wallMs: Date.now(), logical: 0 },
         follows: [],
       },
-      tokenOf(rowKey("carts", encodeUtf8("carol"))),
+      tokenOf(encodeRowKey("carts", encodeUtf8("carol"))),
     );
     const { code, stderr } = await cluster.run([
       ...["put", "carts", "carol", "v", "--context", Buffer.from(ahead).toString("base64url")],

@@ -29,12 +29,12 @@ export function bareReplica(shard: BareShard): SessionServer<NodeHello, PeerCall
     greet: () => ({ hello: create(NodeHelloSchema) }),
     handle: async ({ id, body }) => {
       if (body.case === "merge") {
-        await shard.write(body.value.row, body.value.versions);
+        await shard.write(body.value.rowKey, body.value.versions);
         return create(PeerReplySchema, { id, body: { case: "merge", value: merged } });
       }
       if (body.case !== "read") throw new Error(`the skeleton does not know ${body.case}`);
-      const row = await shard.read(body.value.row);
-      const value = create(ReadRowResultSchema, { epoch: 1, versions: row ?? new Uint8Array() });
+      const rowKey = await shard.read(body.value.rowKey);
+      const value = create(ReadRowResultSchema, { epoch: 1, versions: rowKey ?? new Uint8Array() });
       return create(PeerReplySchema, { id, body: { case: "read", value } });
     },
     reject: ({ id }) => create(PeerReplySchema, { id }),
@@ -66,8 +66,8 @@ export class BareReplicas {
   }
 
   /** Resolves when two of the three nodes have the row durably. */
-  write(row: Uint8Array, versions: Uint8Array): Promise<void> {
-    const value = create(MergeRowSchema, { epoch: 1, row, versions });
+  write(rowKey: Uint8Array, versions: Uint8Array): Promise<void> {
+    const value = create(MergeRowSchema, { epoch: 1, rowKey, versions });
     return new Promise((resolve, reject) => {
       let durable = 0;
       let failed = 0;
@@ -75,7 +75,7 @@ export class BareReplicas {
         if (isDurable && ++durable === 2) resolve();
         if (!isDurable && ++failed === 2) reject(new Error("fewer than two have it"));
       };
-      void this.#shard.write(row, versions).then(() => done(true));
+      void this.#shard.write(rowKey, versions).then(() => done(true));
       for (const link of this.#links) {
         const call = create(PeerCallSchema, { body: { case: "merge", value } });
         void link.call(call, CALL_MS).then(({ type }) => done(type === "reply"));
@@ -84,11 +84,11 @@ export class BareReplicas {
   }
 
   /** Returns this node's row when another node has answered as well. */
-  async read(row: Uint8Array): Promise<Uint8Array | undefined> {
+  async read(rowKey: Uint8Array): Promise<Uint8Array | undefined> {
     const link = this.#links[this.#turn++ % this.#links.length]!;
-    const value = create(ReadRowSchema, { epoch: 1, row, causalityOnly: true });
+    const value = create(ReadRowSchema, { epoch: 1, rowKey, causalityOnly: true });
     const asked = link.call(create(PeerCallSchema, { body: { case: "read", value } }), CALL_MS);
-    const [own, other] = await Promise.all([this.#shard.read(row), asked]);
+    const [own, other] = await Promise.all([this.#shard.read(rowKey), asked]);
     if (other.type !== "reply") throw new Error(other.reason);
     return own;
   }

@@ -44,8 +44,8 @@ export class BareShard {
   }
 
   read(key: Uint8Array): Promise<Uint8Array | undefined> {
-    const row = this.#rows.get(nameOf(key));
-    if (row !== undefined) return Promise.resolve(row);
+    const rowKey = this.#rows.get(nameOf(key));
+    if (rowKey !== undefined) return Promise.resolve(rowKey);
     return new Promise((resolve) => {
       const id = this.#nextRead++;
       this.#reads.set(id, resolve);

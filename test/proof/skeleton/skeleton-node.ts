@@ -3,7 +3,7 @@ import process from "node:process";
 import { create } from "@bufbuild/protobuf";
 import { systemClock, systemTimers } from "@coterie/core";
 import { SessionServer } from "@coterie/peer-session";
-import { rowKey } from "@coterie/shard-engine";
+import { encodeRowKey } from "@coterie/shard-engine";
 import { approximateBytes, GrpcServer } from "@coterie/transport-grpc";
 import {
   type Bucket,
@@ -49,11 +49,11 @@ async function answer({ body }: ClientCall): Promise<ClientReply["body"]> {
   switch (body.case) {
     case "put": {
       const { bucket, key, value } = body.value;
-      await replicas.write(rowKey(bucket, key), value);
+      await replicas.write(encodeRowKey(bucket, key), value);
       return { case: "put", value: create(PutResponseSchema, { context, receipt }) };
     }
     case "get": {
-      const value = await replicas.read(rowKey(body.value.bucket, body.value.key));
+      const value = await replicas.read(encodeRowKey(body.value.bucket, body.value.key));
       const siblings = value === undefined ? [] : [{ value }];
       return { case: "get", value: create(GetResponseSchema, { siblings, context, receipt }) };
     }

@@ -162,13 +162,13 @@ function fill(
   while (!shard.stats().counted) shard.scrub(BATCH_ROWS);
   const rowOf = (key: number): Uint8Array =>
     isGroup
-      ? rowKey(FILLED.bucket, encodeUtf8(orderedKey(key)), 0, encodeUtf8(GROUP))
-      : rowKey(FILLED.bucket, encodeUtf8(`user${key}`));
+      ? encodeRowKey(FILLED.bucket, encodeUtf8(orderedKey(key)), 0, encodeUtf8(GROUP))
+      : encodeRowKey(FILLED.bucket, encodeUtf8(`user${key}`));
   const bucket = { n: 3, mode: FILLED.mode };
   const first = shard.stage({
     type: "mint",
     epoch: 1,
-    row: rowOf(0),
+    rowKey: rowOf(0),
     bucket,
     encodedContext: new Uint8Array(),
     contextStamp: undefined,
@@ -190,7 +190,7 @@ function fill(
     shard.stage({
       type: "merge",
       epoch: 1,
-      row: rowOf(Number(entry & 0xffff_ffffn)),
+      rowKey: rowOf(Number(entry & 0xffff_ffffn)),
       bucket,
       versions,
     });

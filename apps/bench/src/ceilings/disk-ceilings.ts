@@ -1,7 +1,7 @@
 import { closeSync, fdatasyncSync, openSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { encodeUtf8, randomBytes, SeededRandom } from "@coterie/core";
-import { rowKey } from "@coterie/shard-engine";
+import { encodeRowKey } from "@coterie/shard-engine";
 import { SqliteStore } from "@coterie/storage-sqlite";
 import { KeySpace } from "../keys/key-space.ts";
 import { Latencies, type LatencySummary } from "../latencies.ts";
@@ -42,7 +42,7 @@ export function sqliteCeiling(
   const random = new SeededRandom(1);
   const distribution = "uniform";
   const keys = new KeySpace({ records, distribution, skew: 0.99, process: 0, processes: 1 });
-  const key = (number: number): Uint8Array => rowKey("bench", encodeUtf8(`user${number}`));
+  const key = (number: number): Uint8Array => encodeRowKey("bench", encodeUtf8(`user${number}`));
   try {
     for (let first = 0; first < records; first += FILL_ROWS) {
       const transaction = store.begin();

@@ -41,13 +41,13 @@ export async function streamCeiling(
       check: () => undefined,
       weigh: approximateBytes,
     });
-    const [row, versions] = [randomBytes(systemRandom, 24), randomBytes(systemRandom, rowBytes)];
+    const [rowKey, versions] = [randomBytes(systemRandom, 24), randomBytes(systemRandom, rowBytes)];
     const startMs = systemClock.monotonicMs();
     const countFromMs = startMs + (seconds * 1000) / 4;
     const untilMs = countFromMs + seconds * 1000;
     let calls = 0;
     const operate = async (): Promise<void> => {
-      const value = create(MergeRowSchema, { epoch: 1, row, versions });
+      const value = create(MergeRowSchema, { epoch: 1, rowKey, versions });
       const call = create(PeerCallSchema, { body: { case: "merge", value } });
       const result = await link.call(call, CALL_MS);
       if (result.type !== "reply") throw new Error(`the echo process: ${result.reason}`);

@@ -25,8 +25,8 @@ export async function* savedEntries(
 ): AsyncGenerator<ExportedEntry> {
   const wanted = group === undefined ? undefined : encodeUtf8(group);
   for await (const batch of backup.keysAt(mark)) {
-    for (const { row, parts } of batch) {
-      const { bucket, key, keyGroup } = parseRowKey(row);
+    for (const { rowKey, parts } of batch) {
+      const { bucket, key, keyGroup } = parseRowKey(rowKey);
       if (bucket !== name || (wanted && !(keyGroup && bytesEqual(keyGroup, wanted)))) continue;
       const set = versionsOf(parts);
       const siblings = siblingsOf(set, mode, mark.secondMs);

@@ -10,12 +10,12 @@ const RUNS = { seed: 1, numRuns: 100 };
 
 const rows = fc
   .array(fc.tuple(fc.uint8Array({ maxLength: 50 }), fc.uint8Array({ maxLength: 2_000 })))
-  .map((pairs) => pairs.map(([row, versions]) => create(BackupRowSchema, { row, versions })));
+  .map((pairs) => pairs.map(([rowKey, versions]) => create(BackupRowSchema, { row: rowKey, versions })));
 
 /** The rows of a file as text, which is quick to compare. */
 function textOf(all: readonly Pick<BackupRow, "row" | "versions">[]): string[] {
   return all.map(
-    ({ row, versions }) => Buffer.from(row).toString("hex") + Buffer.from(versions).toString("hex"),
+    ({ row: rowKey, versions }) => Buffer.from(rowKey).toString("hex") + Buffer.from(versions).toString("hex"),
   );
 }
 

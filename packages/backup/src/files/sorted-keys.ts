@@ -13,7 +13,7 @@ import type { RowFileWriter } from "./row-file.ts";
 
 /** The state of one key in a backup. */
 export interface SavedKey {
-  readonly row: Uint8Array;
+  readonly rowKey: Uint8Array;
   /** The step of the log in which the key got this state. A higher step replaces a lower one. */
   readonly step: number;
   /** Nearly always one row. Large concurrent values need several, which have to be merged. None: the key is absent. */
@@ -28,7 +28,7 @@ export type SortedKeys = AsyncIterable<readonly SavedKey[]> | Iterable<readonly 
 
 /** A key with two different states. */
 export interface KeyChange {
-  readonly row: Uint8Array;
+  readonly rowKey: Uint8Array;
   readonly before: SavedKey["parts"];
   readonly after: SavedKey["parts"];
 }
@@ -38,8 +38,8 @@ function partsOf(row: BackupRow): BackupRow[] {
   return row.versions.length === 0 && row.fence === 0 ? [] : [row];
 }
 
-export function bytesOfKey({ row, parts }: Omit<SavedKey, "step">): number {
-  return parts.reduce((sum, { versions }) => sum + versions.length, row.length);
+export function bytesOfKey({ rowKey, parts }: Omit<SavedKey, "step">): number {
+  return parts.reduce((sum, { versions }) => sum + versions.length, rowKey.length);
 }
 
 /** What a state takes in a file, with the tags and lengths around it. */
@@ -101,8 +101,8 @@ export async function* pagesOf<Item>(
 }
 
 /** Which share of all keys comes before this one, from 0 to 1. Row keys begin with a hash, so they spread evenly. */
-export function shareBefore(row: Uint8Array): number {
-  return new ByteReader(row).uint32() / 2 ** 32;
+export function shareBefore(rowKey: Uint8Array): number {
+  return new ByteReader(rowKey).uint32() / 2 ** 32;
 }
 
 /** The states in sorted pages. Rows for which a page names no step get `defaultStep`. */
@@ -115,12 +115,12 @@ export async function* keysIn(
     const batch: SavedKey[] = [];
     for (const [at, row] of rows.entries()) {
       const step = steps[at] ?? defaultStep;
-      if (last?.step === step && bytesEqual(last.row, row.row)) {
+      if (last?.step === step && bytesEqual(last.rowKey, row.row)) {
         last.parts.push(row);
         continue;
       }
       if (last !== undefined) batch.push(last);
-      last = { row: row.row, step, parts: partsOf(row) };
+      last = { rowKey: row.row, step, parts: partsOf(row) };
     }
     yield batch;
   }
@@ -139,7 +139,7 @@ export async function writeKeys(
     for (const key of batch) {
       for (const part of key.parts.length > 0
         ? key.parts
-        : [create(BackupRowSchema, { row: key.row })]) {
+        : [create(BackupRowSchema, { row: key.rowKey })]) {
         rows.push(part);
         steps.push(step ?? key.step);
       }
@@ -173,7 +173,7 @@ export function mergeKeys(streams: readonly SortedKeys[]): SortedKeys {
   return zip(
     mergeKeys(streams.slice(0, half)),
     mergeKeys(streams.slice(half)),
-    (a, b) => compareBytes(a.row, b.row) || a.step - b.step,
+    (a, b) => compareBytes(a.rowKey, b.rowKey) || a.step - b.step,
     (a, b) => b ?? a,
   );
 }
@@ -184,7 +184,7 @@ export async function* latestKeys(keys: SortedKeys): AsyncGenerator<SavedKey[]> 
   for await (const batch of keys) {
     const latest: SavedKey[] = [];
     for (const key of batch) {
-      if (last !== undefined && !bytesEqual(last.row, key.row)) latest.push(last);
+      if (last !== undefined && !bytesEqual(last.rowKey, key.rowKey)) latest.push(last);
       last = key;
     }
     yield latest;
@@ -197,9 +197,9 @@ export function differences(before: SortedKeys, after: SortedKeys): AsyncGenerat
   return zip(
     before,
     after,
-    (a, b) => compareBytes(a.row, b.row),
+    (a, b) => compareBytes(a.rowKey, b.rowKey),
     (a, b) => {
-      const change = { row: (a ?? b)!.row, before: a?.parts ?? [], after: b?.parts ?? [] };
+      const change = { rowKey: (a ?? b)!.rowKey, before: a?.parts ?? [], after: b?.parts ?? [] };
       return isSame(change) ? undefined : change;
     },
   );
@@ -286,7 +286,7 @@ const ROW_OVERHEAD_BYTES = 400;
 export class ChangedKeys {
   /** The memory that the rows take. A replaced row counts, because it shares its buffer with others. */
   bytes = 0;
-  readonly #keys = new Map<string, { row: Uint8Array; parts: BackupRow[] }>();
+  readonly #keys = new Map<string, { rowKey: Uint8Array; parts: BackupRow[] }>();
 
   get storedBytes(): number {
     return [...this.#keys.values()].reduce((sum, key) => sum + storedBytesOf(key), 0);
@@ -294,19 +294,19 @@ export class ChangedKeys {
 
   add(rows: readonly BackupRow[]): void {
     for (const each of rows) {
-      const { row } = each;
-      const id: string = Reflect.apply(String.fromCharCode, undefined, row);
+      const { row: rowKey } = each;
+      const id: string = Reflect.apply(String.fromCharCode, undefined, rowKey);
       const known = each.continues ? this.#keys.get(id) : undefined;
       if (known !== undefined) known.parts.push(each);
-      else this.#keys.set(id, { row, parts: partsOf(each) });
-      this.bytes += row.length + each.versions.length + ROW_OVERHEAD_BYTES;
+      else this.#keys.set(id, { rowKey, parts: partsOf(each) });
+      this.bytes += rowKey.length + each.versions.length + ROW_OVERHEAD_BYTES;
     }
   }
 
   /** Forgets the rows of a bucket that was dropped. */
   drop(bucket: string): void {
-    for (const [id, { row }] of this.#keys) {
-      if (parseRowKey(row).bucket === bucket) this.#keys.delete(id);
+    for (const [id, { rowKey }] of this.#keys) {
+      if (parseRowKey(rowKey).bucket === bucket) this.#keys.delete(id);
     }
   }
 

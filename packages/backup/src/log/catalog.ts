@@ -72,8 +72,8 @@ export function withGroups(catalog: Catalog, names: ReadonlySet<string>): Catalo
 
 export function groupedBucketsOf(keys: readonly SavedKey[]): Set<string> {
   const names = new Set<string>();
-  for (const { row } of keys) {
-    const { bucket, keyGroup } = parseRowKey(row);
+  for (const { rowKey } of keys) {
+    const { bucket, keyGroup } = parseRowKey(rowKey);
     if (keyGroup !== undefined) names.add(bucket);
   }
   return names;
@@ -92,7 +92,7 @@ export function hasBucketIn({ buckets }: Catalog): (key: Omit<SavedKey, "parts">
     if (definition === undefined) continue;
     for (const id of bucketIdsOf(name, 0)) sinceSteps.set(id, sinceStep);
   }
-  return ({ row, step }) => step >= (sinceSteps.get(bucketIdOf(row)) ?? Infinity);
+  return ({ rowKey, step }) => step >= (sinceSteps.get(bucketIdOf(rowKey)) ?? Infinity);
 }
 
 /** The catalog in the form that a plain backup has. */

@@ -86,7 +86,7 @@ export async function* changesTo(
   // A bucket that was created again needs all its rows, also those that the dropped one had.
   const saved = filterKeys(keysAtStep(directory, chain, fromStep, directory), existsIn(catalog));
   for await (const changes of differences(saved, keys))
-    yield changes.map(({ row, after }) => ({ row, step, parts: after }));
+    yield changes.map(({ rowKey, after }) => ({ rowKey, step, parts: after }));
 }
 
 /**

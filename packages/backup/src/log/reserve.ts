@@ -110,7 +110,7 @@ class KeySample {
   /** The largest base at the end of any file so far, with a margin for the error. */
   mostBytes = 0;
   readonly #unitBytes: number;
-  readonly #keys = new Map<number, { row: Uint8Array; step: number; bytes: number }>();
+  readonly #keys = new Map<number, { rowKey: Uint8Array; step: number; bytes: number }>();
   #catalogBytes = 0;
 
   constructor(base: string, unitBytes: number) {
@@ -138,13 +138,13 @@ class KeySample {
   }
 
   #addKey(key: SavedKey): void {
-    const { high, low } = xxh64(key.row);
+    const { high, low } = xxh64(key.rowKey);
     const chance = (high + low / 2 ** 32) / 2 ** 32;
     const bytes = key.parts.length === 0 ? 0 : storedBytesOf(key);
     if (bytes <= chance * this.#unitBytes) this.#keys.delete(chance);
     else
       this.#keys.set(chance, {
-        row: copyOf(key.row),
+        rowKey: copyOf(key.rowKey),
         step: key.step,
         bytes: Math.max(bytes, this.#unitBytes),
       });

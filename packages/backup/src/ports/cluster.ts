@@ -50,7 +50,7 @@ export async function listUsers(cluster: Cluster): Promise<ListedUsers> {
 }
 
 /** Yields keys of one bucket with their present states, as many at a time as one answer has. */
-export async function* readRows<Key extends { readonly row: Uint8Array }>(
+export async function* readRows<Key extends { readonly rowKey: Uint8Array }>(
   cluster: Cluster,
   generation: number,
   keys: readonly Key[],
@@ -58,7 +58,7 @@ export async function* readRows<Key extends { readonly row: Uint8Array }>(
   let parts: JoinedParts | undefined;
   let have: Uint8Array = new Uint8Array(0);
   for (let at = 0; at < keys.length; ) {
-    const rows = keys.slice(at).map(({ row }) => row);
+    const rows = keys.slice(at).map(({ rowKey }) => rowKey);
     const request = { rows, have, generation };
     const answer = await cluster.ask("readRows", request);
     const { versions } = answer;

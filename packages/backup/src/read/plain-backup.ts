@@ -95,8 +95,8 @@ export class PlainBackup implements Backup {
     const buckets = new Set(linearizableBucketsOf(this.manifest));
     let highest = 0;
     for await (const { rows } of this.#pagesOf(files)) {
-      for (const { row, versions } of rows) {
-        if (!buckets.has(parseRowKey(row).bucket)) continue;
+      for (const { row: rowKey, versions } of rows) {
+        if (!buckets.has(parseRowKey(rowKey).bucket)) continue;
         highest = Math.max(highest, decodeVersions(versions).siblings[0]?.dot.counter ?? 0);
       }
     }

@@ -93,12 +93,12 @@ export class Undeleter {
     }
   }
 
-  async #look({ row, parts }: SavedKey): Promise<void> {
+  async #look({ rowKey, parts }: SavedKey): Promise<void> {
     const { store, undelete, timeoutMs, cluster, machine } = this.#options;
     const set = versionsOf(parts);
     const [value, another] = live(set, await cluster.passedMs());
     if (value === undefined) return;
-    const { bucket: name, key, keyGroup } = parseRowKey(row);
+    const { bucket: name, key, keyGroup } = parseRowKey(rowKey);
     const bucket = keyGroup ? store.rawBucket(name).group(keyGroup) : store.rawBucket(name);
     const there = await this.#read(bucket, key);
     if (there.siblings.length > 0) return;
@@ -110,7 +110,7 @@ export class Undeleter {
     if (another !== undefined || encoding === "entry") {
       const nextDot = () => ({ actor: this.#actor, counter: ++this.#dots });
       const drawId = () => toHex(randomBytes(machine.random, 16));
-      await this.#mergeAll(row, renewed(set, { nextDot, drawId }));
+      await this.#mergeAll(rowKey, renewed(set, { nextDot, drawId }));
     } else {
       // In an `lww` bucket, only a node can give the write a time after that of the delete.
       const basis = bucket.isLinearizable ? "unseen" : there;
@@ -127,8 +127,8 @@ export class Undeleter {
    * Siblings and the entries of a data type come back in one message, or an interruption would lose some of them. Only
    * what is larger than a message takes several.
    */
-  async #mergeAll(row: Uint8Array, set: VersionSet): Promise<void> {
+  async #mergeAll(rowKey: Uint8Array, set: VersionSet): Promise<void> {
     for (const versions of partsToSend(encodeVersions(set)))
-      await this.#options.merge({ row, versions });
+      await this.#options.merge({ row: rowKey, versions });
   }
 }

@@ -15,7 +15,7 @@ export async function withoutReplaced(
   const rows: BackupRow[] = [];
   const toRead = new Map<Bucket, SavedKey[]>();
   for (const key of keys) {
-    const bucket = buckets.size === 0 ? undefined : buckets.get(parseRowKey(key.row).bucket);
+    const bucket = buckets.size === 0 ? undefined : buckets.get(parseRowKey(key.rowKey).bucket);
     if (
       bucket === undefined ||
       bucket.mode === BucketMode.LWW ||
@@ -27,13 +27,13 @@ export async function withoutReplaced(
   }
   for (const [{ generation }, some] of toRead) {
     for await (const read of readRows(cluster, generation, some)) {
-      for (const [{ row, parts }, present] of read) {
+      for (const [{ rowKey, parts }, present] of read) {
         const saved = versionsOf(parts);
         const rest = unreplaced(saved, present);
         if (rest.siblings.length === saved.siblings.length) rows.push(...parts);
         else if (rest.siblings.length > 0)
           for (const versions of partsToSend(encodeVersions(rest)))
-            rows.push(create(BackupRowSchema, { row, versions }));
+            rows.push(create(BackupRowSchema, { row: rowKey, versions }));
       }
     }
   }

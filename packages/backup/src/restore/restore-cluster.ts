@@ -166,8 +166,8 @@ async function restoreKeys(
     savedMs = machine.clock.monotonicMs();
   };
   const sentBefore = fromHex(upTo ?? "") ?? new Uint8Array(0);
-  const isDue = ({ row }: SavedKey): boolean =>
-    compareBytes(row, sentBefore) > 0 && isWanted(parseRowKey(row).bucket);
+  const isDue = ({ rowKey }: SavedKey): boolean =>
+    compareBytes(rowKey, sentBefore) > 0 && isWanted(parseRowKey(rowKey).bucket);
   const byName = new Map(same.map((bucket) => [bucket.name, bucket]));
   const pages = pagesOf(keysToSend(backup.keysAt(mark), isDue), bytesOfKey, PAGE);
   const sent = mapConcurrently(pages, PAGES_AT_ONCE, async (page) => {
@@ -180,10 +180,10 @@ async function restoreKeys(
   });
   try {
     for await (const page of sent) {
-      const { row } = page.at(-1)!;
-      upTo = toHex(row);
+      const { rowKey } = page.at(-1)!;
+      upTo = toHex(rowKey);
       for (const { parts } of page) rows += parts.length;
-      onProgress(shareBefore(row), rows);
+      onProgress(shareBefore(rowKey), rows);
       if (machine.clock.monotonicMs() > savedMs + SAVE_MS) await save();
     }
   } finally {
@@ -200,16 +200,16 @@ async function* keysToSend(
 ): AsyncGenerator<SavedKey[]> {
   for await (const batch of keys) {
     yield batch.filter(isWanted).map((key) => {
-      const row = copyOf(key.row);
+      const rowKey = copyOf(key.rowKey);
       // A deleted linearizable key may have nothing but its fence.
       const parts = key.parts.map(({ versions, fence }) =>
         create(BackupRowSchema, {
-          row,
+          row: rowKey,
           versions: versions.length > 0 ? copyOf(versions) : NO_VERSIONS,
           fence,
         }),
       );
-      return { row, step: key.step, parts };
+      return { rowKey, step: key.step, parts };
     });
   }
 }

@@ -330,8 +330,8 @@ export class ClusterSaver {
   }
 
   #noteGroups(rows: readonly BackupRow[]): void {
-    for (const { row } of rows) {
-      const { bucket, keyGroup } = parseRowKey(row);
+    for (const { row: rowKey } of rows) {
+      const { bucket, keyGroup } = parseRowKey(rowKey);
       if (keyGroup !== undefined) this.#groupedBuckets.add(bucket);
     }
   }

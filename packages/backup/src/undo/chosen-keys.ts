@@ -21,9 +21,9 @@ export class ChosenKeys {
     this.#group = choice.group === undefined ? undefined : encodeUtf8(choice.group);
   }
 
-  has(row: Uint8Array): boolean {
+  has(rowKey: Uint8Array): boolean {
     const [prefix, group, { listed }] = [this.#prefix, this.#group, this.#choice];
-    const { bucket, key, keyGroup } = parseRowKey(row);
+    const { bucket, key, keyGroup } = parseRowKey(rowKey);
     if (bucket !== this.#bucket || !bytesEqual(key.subarray(0, prefix.length), prefix))
       return false;
     if (group && !(keyGroup && bytesEqual(keyGroup, group))) return false;

@@ -31,7 +31,7 @@ export interface LiveBucketParts {
 }
 
 export interface OfRow {
-  readonly row: Uint8Array;
+  readonly rowKey: Uint8Array;
 }
 
 /** What to write in place of the state that was read. */
@@ -102,23 +102,23 @@ export class LiveBucket {
       for await (const _ of mapConcurrently(writes, WRITES_AT_ONCE, swap));
       return refused;
     }
-    const rows = writes.map(({ row, set }) => ({ row, versions: encodeVersions(set) }));
+    const rows = writes.map(({ rowKey, set }) => ({ rowKey, versions: encodeVersions(set) }));
     const { cluster } = this.#parts;
     // A large row has a page of its own.
     for await (const page of inPages([rows], ({ versions }) => versions.length)) {
-      const { row, versions } = page[0]!;
+      const { rowKey, versions } = page[0]!;
       if (page.length > 1) await cluster.write("restoreRows", { rows: page });
       else
         for (const part of partsToSend(versions))
-          await cluster.write("restoreRows", { rows: [{ row, versions: part }] });
+          await cluster.write("restoreRows", { rows: [{ row: rowKey, versions: part }] });
     }
     return [];
   }
 
   /** Writes a linearizable key if it still has the version that was read. Its fence stays. */
-  async #swap({ row, now, set }: KeyWrite): Promise<void> {
+  async #swap({ rowKey, now, set }: KeyWrite): Promise<void> {
     const { raw, queue, timeoutMs } = this.#parts;
-    const { key, keyGroup } = parseRowKey(row);
+    const { key, keyGroup } = parseRowKey(rowKey);
     const bucket = keyGroup ? raw.group(keyGroup) : raw;
     const { tombstone, value: bytes, encoding, expiresAtMs, operationId } = set.siblings[0]!;
     const ifVersion = now.siblings[0]?.dot.counter ?? 0;
@@ -140,5 +140,5 @@ export function inPages<Key extends OfRow>(
   batches: AsyncIterable<readonly Key[]> | Iterable<readonly Key[]>,
   bytesOf: (key: Key) => number,
 ): AsyncGenerator<Key[]> {
-  return pagesOf(batches, (key) => key.row.length + bytesOf(key), PAGE);
+  return pagesOf(batches, (key) => key.rowKey.length + bytesOf(key), PAGE);
 }

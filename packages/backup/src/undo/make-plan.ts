@@ -53,7 +53,7 @@ export async function makePlan(
   let keys = 0;
   for await (const page of planned) {
     keys += page.length;
-    onProgress(shareBefore(page.at(-1)!.row), keys);
+    onProgress(shareBefore(page.at(-1)!.rowKey), keys);
   }
 }
 
@@ -61,7 +61,7 @@ export async function makePlan(
 function lineOf(
   bucket: LiveBucket,
   { showName, showValue }: PlanOutput,
-  { row, before, after, between }: ChangedKey,
+  { rowKey, before, after, between }: ChangedKey,
   now: VersionSet,
   run: UndoRun,
 ): PlanLine | undefined {
@@ -76,7 +76,7 @@ function lineOf(
   const set = wasWritten ? undefined : opposite.set;
   const isChangedAgain = opposite.isChangedAgain || set !== opposite.set;
   if (set === undefined && !isChangedAgain) return undefined;
-  const { key, keyGroup } = parseRowKey(row);
+  const { key, keyGroup } = parseRowKey(rowKey);
   const shownBefore = showValue(before, run.nowMs);
   const action = bucket.hasDataTypes ? "reverse" : shownBefore === null ? "delete" : "restore";
   // With the delete itself in the plan, any write after it is told from it.
@@ -90,7 +90,7 @@ function lineOf(
     after: isChangedAgain ? showValue(after, run.nowMs) : undefined,
     now: showValue(now, run.nowMs),
     result: set !== undefined && bucket.hasDataTypes ? showValue(set, run.nowMs) : undefined,
-    row,
+    rowKey,
     states: sets.map((each) => encodeVersions(each)),
   };
 }

@@ -42,7 +42,7 @@ export interface PlanLine {
    * the same. It is the one field that people may change.
    */
   readonly overwrite?: boolean | undefined;
-  readonly row: Uint8Array;
+  readonly rowKey: Uint8Array;
   /** Encoded version sets: before the window, after it, and with `overwrite` when the plan was made. */
   readonly states: readonly Uint8Array[];
 }
@@ -55,8 +55,8 @@ export function headToText(head: PlanHead): string {
 }
 
 export function lineToText(codecs: Codecs, head: PlanHead, line: PlanLine): string {
-  const { key, group, action, overwrite, before, after, now, result, row, states } = line;
-  const writer = new ByteWriter(256).block(row);
+  const { key, group, action, overwrite, before, after, now, result, rowKey, states } = line;
+  const writer = new ByteWriter(256).block(rowKey);
   for (const state of states) writer.block(state);
   const data = codecs.toBase64(writer.finish());
   const check = checkOf(head, line, data);
@@ -106,11 +106,11 @@ export class PlanFile {
       throw new BackupError({ type: "planLine", path: this.path, line: number });
     }
     const reader = new ByteReader(this.#codecs.fromBase64(data));
-    const row = reader.block();
+    const rowKey = reader.block();
     const states: Uint8Array[] = [];
     while (reader.remaining > 0) states.push(reader.block());
     const { key, group, action, overwrite, before, after, now, result } = line;
-    return { key, group, action, overwrite, before, after, now, result, row, states };
+    return { key, group, action, overwrite, before, after, now, result, rowKey, states };
   }
 }
 

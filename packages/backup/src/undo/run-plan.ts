@@ -39,7 +39,7 @@ export async function runPlan(
         const before = decodeVersions(line.states[0]!);
         const after = decodeVersions(line.states[isReset(line) ? 2 : 1]!);
         const { set, isChangedAgain } = bucket.oppositeOf({ before, after, now }, run);
-        if (set !== undefined) writes.push({ row: line.row, now, set, line });
+        if (set !== undefined) writes.push({ rowKey: line.rowKey, now, set, line });
         if (isChangedAgain) outcome.left.add(line);
         else if (set === undefined) outcome.alreadyUndone++;
       }

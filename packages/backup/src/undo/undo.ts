@@ -134,7 +134,7 @@ export class Undo {
       ...request,
       ...{ bucket: name, nowMs, cluster, listed, patienceMs, onNote },
       copies: Math.min(wLowest || w, wMin, fewestOwners),
-      isChosen: (row) => chosen.has(row),
+      isChosen: (rowKey) => chosen.has(rowKey),
     });
     if (request.isUnseen) refuseWide(window);
     const { beginMs, earliestMs, endMs, fromMs, toMs } = window;

@@ -32,7 +32,7 @@ import { type MarkNeeds, reaches, wholeUntilMs } from "../read/timeline.ts";
 
 /** A key that differs between the two ends of a window. */
 export interface ChangedKey {
-  readonly row: Uint8Array;
+  readonly rowKey: Uint8Array;
   readonly before: VersionSet;
   readonly after: VersionSet;
   /** If the key was absent after the window: the last value that the backup has seen since. */
@@ -61,7 +61,7 @@ export interface WindowRequest {
   /** An acknowledged write of the bucket is on at least this many nodes. */
   readonly copies: number;
   /** Whether a row is one of those to undo. */
-  readonly isChosen: (row: Uint8Array) => boolean;
+  readonly isChosen: (rowKey: Uint8Array) => boolean;
   readonly from: Moment | undefined;
   /** Undefined: now. */
   readonly to: Moment | undefined;
@@ -111,9 +111,9 @@ async function betweenMarks(request: WindowRequest, manifest: ContinuousManifest
   const toMs = Math.ceil(to === undefined ? nowMs : (to.ms ?? last.secondMs));
   if (last.step <= first.step) throw new BackupError({ type: "emptyWindow", fromMs, toMs });
   for (const mark of [first, last]) refuseDropped(request, backup.stateAt(mark), first);
-  const chosen = (keys: SortedKeys): SortedKeys => filterKeys(keys, ({ row }) => isChosen(row));
-  const isValue = ({ row, parts }: SavedKey): boolean =>
-    isChosen(row) && parts.some(({ versions }) => versions.length > 0 && hasValue(versions));
+  const chosen = (keys: SortedKeys): SortedKeys => filterKeys(keys, ({ rowKey }) => isChosen(rowKey));
+  const isValue = ({ rowKey, parts }: SavedKey): boolean =>
+    isChosen(rowKey) && parts.some(({ versions }) => versions.length > 0 && hasValue(versions));
   return {
     beginMs: Math.ceil(first.secondMs),
     earliestMs: Math.floor(wholeUntilMs(first)),
@@ -141,7 +141,7 @@ async function sinceBackup(request: WindowRequest, manifest: PlainManifest): Pro
   const mark = backup.timeline.until(undefined, needs);
   refuseDropped(request, manifest, undefined);
   request.onNote({ type: "fromPlainBackup", manifest, bucket });
-  const chosen = (keys: SortedKeys): SortedKeys => filterKeys(keys, ({ row }) => isChosen(row));
+  const chosen = (keys: SortedKeys): SortedKeys => filterKeys(keys, ({ rowKey }) => isChosen(rowKey));
   return {
     beginMs: Math.floor(mark.firstMs),
     earliestMs: Math.floor(mark.firstMs),
@@ -239,10 +239,10 @@ async function* decoded(
 ): AsyncGenerator<ChangedKey[]> {
   const laterKeys = oneByOne(later);
   let next: IteratorResult<SavedKey> | undefined;
-  const laterOf = async (row: Uint8Array): Promise<VersionSet | undefined> => {
-    while (next === undefined || (!next.done && compareBytes(next.value.row, row) < 0))
+  const laterOf = async (rowKey: Uint8Array): Promise<VersionSet | undefined> => {
+    while (next === undefined || (!next.done && compareBytes(next.value.rowKey, rowKey) < 0))
       next = await laterKeys.next();
-    return next.done || compareBytes(next.value.row, row) > 0
+    return next.done || compareBytes(next.value.rowKey, rowKey) > 0
       ? undefined
       : versionsOf(next.value.parts);
   };
@@ -250,12 +250,12 @@ async function* decoded(
     for await (const batch of changes) {
       const keys: ChangedKey[] = [];
       for (const change of batch) {
-        const row = copyOf(change.row);
+        const rowKey = copyOf(change.rowKey);
         const [before, after] = [versionsOf(change.before), versionsOf(change.after)];
-        const between = after.siblings.length === 0 ? await laterOf(row) : undefined;
+        const between = after.siblings.length === 0 ? await laterOf(rowKey) : undefined;
         const parts = [...change.before, ...change.after];
         const bytes = parts.reduce((sum, { versions }) => sum + versions.length, 0);
-        keys.push({ row, before, after, between, bytes });
+        keys.push({ rowKey, before, after, between, bytes });
       }
       yield keys;
     }

@@ -60,10 +60,10 @@ export class ClusterLinearizableReplicas implements LinearizableReplicas {
     return this.#parts.asTransfers ? undefined : this.#parts.peers.lateness;
   }
 
-  placement({ row, n }: LinearizableKey): LinearizablePlacement {
-    const ring = homeRingOf(this.#parts.cluster.ring, row);
+  placement({ rowKey, n }: LinearizableKey): LinearizablePlacement {
+    const ring = homeRingOf(this.#parts.cluster.ring, rowKey);
     const { epoch, partitions } = ring.record;
-    const partition = partitionOfRow(row, partitions);
+    const partition = partitionOfRow(rowKey, partitions);
     return {
       epoch,
       readGroups: ring.readGroups(partition, n),
@@ -82,7 +82,7 @@ export class ClusterLinearizableReplicas implements LinearizableReplicas {
     if (to === self)
       linearizableKeyService.vote(key, request, options.epoch, this.#inTime(onVote, options));
     else {
-      const call = callToWire(options.epoch, key.row, request);
+      const call = callToWire(options.epoch, key.rowKey, request);
       const voteIn = (result: LinearizableResult): PaxosReply =>
         replyFromWire(result, request.type);
       this.#call(to, call, options, voteIn, onVote);
@@ -98,7 +98,7 @@ export class ClusterLinearizableReplicas implements LinearizableReplicas {
   ): AcceptedRead | undefined {
     const { self, linearizableKeyService } = this.#parts;
     if (from !== self) {
-      this.#call(from, callToWire(options.epoch, key.row, { type: want }), options, toldIn, onRead);
+      this.#call(from, callToWire(options.epoch, key.rowKey, { type: want }), options, toldIn, onRead);
       return undefined;
     }
     const known = linearizableKeyService.read(key, want, options.epoch, (read) =>

@@ -129,10 +129,10 @@ export class ClusterRegisters implements Registers {
   /** Answers the leader of a transaction, or a reader. */
   async answer(call: TransactionStep): Promise<TransactionStepResult | Failure> {
     const { self, clock, linearizableBuckets } = this.#parts;
-    const { row, type, intent, timeoutMs } = call;
+    const { rowKey, type, intent, timeoutMs } = call;
     if (!QUESTIONS.includes(type))
       return failure(Error_Code.INVALID, `this node does not know the step "${type}"`);
-    const key = { row, n: bucketOfRow(linearizableBuckets, row)?.n ?? 0 };
+    const key = { rowKey, n: bucketOfRow(linearizableBuckets, rowKey)?.n ?? 0 };
     if (key.n === 0 || !primariesOf(this.#parts, key).includes(self))
       return failure(Error_Code.NOT_PRIMARY, `${self} keeps no copy of the key under its ring`);
     const question = {
@@ -187,7 +187,7 @@ export class ClusterRegisters implements Registers {
   /** Asks the first of these nodes. */
   async #forward(
     nodes: readonly NodeId[],
-    { row }: LinearizableKey,
+    { rowKey }: LinearizableKey,
     question: Question,
     patienceMs: number,
   ) {
@@ -197,8 +197,8 @@ export class ClusterRegisters implements Registers {
       type: question.type === "release" ? "finish" : question.type,
       intent: "intent" in question ? encodeIntent(question.intent) : NOTHING,
       others: "others" in question ? [...question.others] : [],
-      bucket: bucketNameOf(row)!,
-      row,
+      bucket: bucketNameOf(rowKey)!,
+      rowKey,
       timeoutMs: Math.ceil(patienceMs * TRAFFIC.session.timeShare),
     };
     const call = create(TransactionStepSchema, Object.assign({}, question, fields));

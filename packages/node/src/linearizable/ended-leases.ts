@@ -1,7 +1,7 @@
 import { decodeUtf8, encodeUtf8, type RowKey, randomBytes, toHex } from "@coterie/core";
 import type { LinearizableCoordinator, LinearizableKey, LinearizableState } from "@coterie/quorum";
 import { readableLinearizableState } from "@coterie/quorum/internal";
-import { parseRowKey, rowKey, type ScannedLinearizableKey } from "@coterie/shard-engine";
+import { parseRowKey, encodeRowKey, type ScannedLinearizableKey } from "@coterie/shard-engine";
 import { isLeaseBucket, QUEUE_PREFIX } from "@coterie/wire";
 import { bucketNameOf } from "../cluster/buckets/bucket-of-row.ts";
 import type { CoreWith } from "../cluster/core/core.ts";
@@ -22,7 +22,7 @@ interface Sighting {
 
 /** A write of a lease bucket that is old enough. */
 interface OldWrite {
-  readonly row: RowKey;
+  readonly rowKey: RowKey;
   readonly name: string;
 }
 
@@ -55,13 +55,13 @@ export class EndedLeases {
     const before = this.#sightings.get(place);
     const sightings = new Map<string, Sighting>();
     const old: OldWrite[] = [];
-    for (const { row, state: head } of keys) {
-      const state = isLeaseRow(row) ? readableLinearizableState(head) : undefined;
+    for (const { rowKey, state: head } of keys) {
+      const state = isLeaseRow(rowKey) ? readableLinearizableState(head) : undefined;
       if (state?.content === undefined) continue;
-      const name = nameOf(row, state);
+      const name = nameOf(rowKey, state);
       const sighting = before?.get(name) ?? fresh;
       sightings.set(name, sighting);
-      if (this.#isOld(sighting)) old.push({ row, name });
+      if (this.#isOld(sighting)) old.push({ rowKey, name });
     }
     if (sightings.size > 0) this.#sightings.set(place, sightings);
     else this.#sightings.delete(place);
@@ -69,23 +69,23 @@ export class EndedLeases {
   }
 
   /** Deletes the key if it is a lock that has ended, or the queue of a free lock. False: it has no majority. */
-  async removeIfEnded(place: string, { row, name }: OldWrite, n: number): Promise<boolean> {
+  async removeIfEnded(place: string, { rowKey, name }: OldWrite, n: number): Promise<boolean> {
     const { clock, cluster, random, linearizableCoordinator, registers } = this.#parts;
     const deadlineMs = (): number => clock.monotonicMs() + TIMEOUT_MS;
-    const key: LinearizableKey = { row, n };
+    const key: LinearizableKey = { rowKey, n };
     const read = await linearizableCoordinator.read(key, deadlineMs());
     if (read.type === "failed") return false;
     const { state } = read;
     const sightings = this.#sightings.get(place);
     const seen = sightings?.get(name);
-    if (seen === undefined || state === undefined || nameOf(row, state) !== name) return true;
-    const { ttlMs, queueOf } = meaningOf(row, state);
+    if (seen === undefined || state === undefined || nameOf(rowKey, state) !== name) return true;
+    const { ttlMs, queueOf } = meaningOf(rowKey, state);
     const sighting = { sinceMs: seen.sinceMs, waitMs: ttlMs + GRACE_MS };
     sightings?.set(name, sighting);
     if (!this.#isOld(sighting)) return true;
     if (queueOf !== undefined) {
       // Waiters write nothing while the lock is held, and must keep their order.
-      const lock = await registers.read({ row: queueOf, n }, deadlineMs());
+      const lock = await registers.read({ rowKey: queueOf, n }, deadlineMs());
       if (lock.type === "failed" || lock.state?.content !== undefined) return true;
     }
     const change = {
@@ -105,21 +105,21 @@ export class EndedLeases {
   }
 }
 
-export function isLeaseRow(row: RowKey): boolean {
-  return isLeaseBucket(bucketNameOf(row) ?? "");
+export function isLeaseRow(rowKey: RowKey): boolean {
+  return isLeaseBucket(bucketNameOf(rowKey) ?? "");
 }
 
-function nameOf(row: RowKey, { version, changes }: LinearizableState): string {
-  return [version, changes.at(-1)?.operationId, keyOf({ row })].join();
+function nameOf(rowKey: RowKey, { version, changes }: LinearizableState): string {
+  return [version, changes.at(-1)?.operationId, keyOf({ rowKey })].join();
 }
 
 /** The TTL of a lock, or the lock of a queue. A key that does not have exactly the SDK's form lasts for ever. */
 function meaningOf(
-  row: RowKey,
+  rowKey: RowKey,
   { content }: LinearizableState,
 ): { ttlMs: number; queueOf?: RowKey } {
   const foreign = { ttlMs: Number.POSITIVE_INFINITY };
-  const { bucket, key, generation, keyGroup } = parseRowKey(row);
+  const { bucket, key, generation, keyGroup } = parseRowKey(rowKey);
   if (content?.encoding !== "json" || keyGroup?.length) return foreign;
   let name: string;
   let value: Record<string, unknown> | null;
@@ -132,7 +132,7 @@ function meaningOf(
   if (name.startsWith(QUEUE_PREFIX)) {
     if (!Array.isArray(value) || value.length === 0 || !value.every(isClaimId)) return foreign;
     const lock = encodeUtf8(name.slice(QUEUE_PREFIX.length));
-    return lock.length === 0 ? foreign : { ttlMs: 0, queueOf: rowKey(bucket, lock, generation) };
+    return lock.length === 0 ? foreign : { ttlMs: 0, queueOf: encodeRowKey(bucket, lock, generation) };
   }
   const { holder, ttlMs } = value ?? {};
   if (!isClaimId(holder) || typeof ttlMs !== "number" || ttlMs <= 0) return foreign;

@@ -49,20 +49,20 @@ export async function explainLinearizableKey(
 ): Promise<ExplainKeyResponse> {
   const ring = cluster.ring.atHome(bucket.home);
   const { epoch, partitions } = ring.record;
-  const row = rowOf(bucket, key, group);
-  const partition = partitionOfRow(row, partitions);
-  const linearizableKey: LinearizableKey = { row, n: bucket.n };
+  const rowKey = rowOf(bucket, key, group);
+  const partition = partitionOfRow(rowKey, partitions);
+  const linearizableKey: LinearizableKey = { rowKey, n: bucket.n };
   // Only reads the first key. So it leaves the intent as it is, which a read of the key itself may not.
   const askFate: AskFate = async (attempt) => {
     if (attempt.firstRow === undefined) return "open";
-    const first = { row: attempt.firstRow, n: bucket.n };
+    const first = { rowKey: attempt.firstRow, n: bucket.n };
     const read = await registers.read(first, clock.monotonicMs() + FATE_TIMEOUT_MS);
     return read.type === "ok" ? fateOf(read.state, attempt).type : "unknown";
   };
   const viewOf = async (nodeId: NodeId): Promise<ReplicaView> => {
     const options = { epoch, deadlineMs: clock.monotonicMs() + ASK_TIMEOUT_MS };
     const told = await linearizableReplicas.readAccepted(nodeId, linearizableKey, "state", options);
-    if (told.type === "accepted") return replicaView(nodeId, row, told.accepted, askFate, bucket);
+    if (told.type === "accepted") return replicaView(nodeId, rowKey, told.accepted, askFate, bucket);
     if (told.type === "refused" && told.reason === "recovering") {
       return create(ReplicaViewSchema, { nodeId, recovering: true });
     }
@@ -70,7 +70,7 @@ export async function explainLinearizableKey(
     return create(ReplicaViewSchema, { nodeId, error });
   };
   return create(ExplainKeyResponseSchema, {
-    token: row.subarray(0, 8),
+    token: rowKey.subarray(0, 8),
     partition,
     epoch,
     bucket,
@@ -81,7 +81,7 @@ export async function explainLinearizableKey(
 
 async function replicaView(
   nodeId: NodeId,
-  row: RowKey,
+  rowKey: RowKey,
   accepted: LinearizableProposal | undefined,
   askFate: AskFate,
   { indexes }: WireBucket,
@@ -109,13 +109,13 @@ async function replicaView(
     rowBytes: state.length,
     versions: [version],
     indexes: explainTerms(indexes, [content, held.intent?.write?.content]),
-    ...(await marksOf(row, held, askFate)),
+    ...(await marksOf(rowKey, held, askFate)),
   });
 }
 
 /** What unfinished transactions have left in the key. */
 async function marksOf(
-  row: RowKey,
+  rowKey: RowKey,
   { intent, commits }: LinearizableState,
   askFate: AskFate,
 ): Promise<Pick<ReplicaView, "intent" | "listedCommits">> {
@@ -124,7 +124,7 @@ async function marksOf(
   const { attempt, write } = intent;
   const first = attempt.firstRow && parseRowKey(attempt.firstRow);
   // The first key learns only at the commit how it is written.
-  const isFirst = attempt.firstRow !== undefined && bytesEqual(attempt.firstRow, row);
+  const isFirst = attempt.firstRow !== undefined && bytesEqual(attempt.firstRow, rowKey);
   const held = isFirst ? "write" : "check";
   const action = write === undefined ? held : write.content === undefined ? "delete" : "put";
   const view = {

@@ -12,9 +12,9 @@ interface Parts {
   readonly peers: Pick<Peers, "refuses" | "isThin" | "lateness">;
 }
 
-export function primariesOf({ cluster }: Parts, { row, n }: LinearizableKey): readonly NodeId[] {
-  const ring = homeRingOf(cluster.ring, row);
-  return ring.readGroups(partitionOfRow(row, ring.record.partitions), n)[0]!;
+export function primariesOf({ cluster }: Parts, { rowKey, n }: LinearizableKey): readonly NodeId[] {
+  const ring = homeRingOf(cluster.ring, rowKey);
+  return ring.readGroups(partitionOfRow(rowKey, ring.record.partitions), n)[0]!;
 }
 
 /**
@@ -23,7 +23,7 @@ export function primariesOf({ cluster }: Parts, { row, n }: LinearizableKey): re
  */
 export function coordinatorsOf(parts: Parts, key: LinearizableKey): readonly NodeId[] {
   const { self, peers } = parts;
-  const lot = tokenOf(key.row).high;
+  const lot = tokenOf(key.rowKey).high;
   const rankOf = (id: NodeId): number => {
     if (id !== self && peers.refuses(id)) return STATUS.down;
     return peers.isThin(id) ? STATUS.late : peers.lateness.status(id, lot);

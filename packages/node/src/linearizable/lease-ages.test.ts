@@ -2,7 +2,7 @@ import { encodeUtf8 } from "@coterie/core";
 import { VirtualTime } from "@coterie/core/testing";
 import type { LinearizableState } from "@coterie/quorum";
 import { encodeState } from "@coterie/quorum/internal";
-import { rowKey } from "@coterie/shard-engine";
+import { encodeRowKey } from "@coterie/shard-engine";
 import { beforeEach, expect, test } from "vitest";
 import { LEASES_MAX, LeaseAges } from "./lease-ages.ts";
 
@@ -13,7 +13,7 @@ beforeEach(() => {
   ages = new LeaseAges(time);
 });
 
-const row = (name = "job", bucket = "locks") => rowKey(bucket, encodeUtf8(name));
+const row = (name = "job", bucket = "locks") => encodeRowKey(bucket, encodeUtf8(name));
 
 function held(version: number, operation = "a"): LinearizableState {
   const value = encodeUtf8("{}");

@@ -41,18 +41,18 @@ export class LeaseAges {
   }
 
   /** To be called when this node has accepted a state of any linearizable key. */
-  noteAccepted(row: RowKey, state: Uint8Array): void {
-    if (isLeaseBucket(bucketNameOf(row) ?? "")) this.#see(row, readableLinearizableState(state));
+  noteAccepted(rowKey: RowKey, state: Uint8Array): void {
+    if (isLeaseBucket(bucketNameOf(rowKey) ?? "")) this.#see(rowKey, readableLinearizableState(state));
   }
 
   /** The age of the state that a read has found, in whole milliseconds. Undefined unless the key is a held lock. */
-  ageMsOf(bucket: string, row: RowKey, state: LinearizableState | undefined): number | undefined {
-    return isLeaseBucket(bucket) ? this.#see(row, state) : undefined;
+  ageMsOf(bucket: string, rowKey: RowKey, state: LinearizableState | undefined): number | undefined {
+    return isLeaseBucket(bucket) ? this.#see(rowKey, state) : undefined;
   }
 
-  #see(row: RowKey, state: LinearizableState | undefined): number | undefined {
+  #see(rowKey: RowKey, state: LinearizableState | undefined): number | undefined {
     const sightings = this.#sightings;
-    const { high, low } = xxh64(row);
+    const { high, low } = xxh64(rowKey);
     const name = high * 2 ** 21 + (low >>> 11);
     const before = sightings.get(name);
     sightings.delete(name);

@@ -124,9 +124,9 @@ export class LinearizableComparison {
     let failure: Obstacle | undefined;
     const copyAll = async (keys: Keys, from: NodeId, to: NodeId): Promise<number> => {
       let copied = 0;
-      await inLanes(keys, LANES, async ({ row, ballot }) => {
-        if (to === self && (await this.#hasMeanwhile({ row, n }, ballot, epoch))) return;
-        const obstacle = failure ?? (await this.#copy({ row, n }, epoch, from, to));
+      await inLanes(keys, LANES, async ({ rowKey, ballot }) => {
+        if (to === self && (await this.#hasMeanwhile({ rowKey, n }, ballot, epoch))) return;
+        const obstacle = failure ?? (await this.#copy({ rowKey, n }, epoch, from, to));
         if (obstacle === undefined) copied++;
         failure ??= obstacle;
       });
@@ -174,8 +174,8 @@ export class LinearizableComparison {
     for await (const page of pages) {
       if (page.type !== "answer") return page;
       if (page.value.same) return ours;
-      for (const { row, ballot, state } of page.value.keys) {
-        if (ballot !== undefined) all.push({ row, ballot: ballotFromWire(ballot), state });
+      for (const { rowKey, ballot, state } of page.value.keys) {
+        if (ballot !== undefined) all.push({ rowKey, ballot: ballotFromWire(ballot), state });
       }
     }
     return all;

@@ -55,7 +55,7 @@ interface Page {
 }
 
 /** A key that this replica had before it recovers. */
-interface OwnKey extends Pick<ScannedLinearizableKey, "row" | "ballot"> {
+interface OwnKey extends Pick<ScannedLinearizableKey, "rowKey" | "ballot"> {
   readonly layout: Layout;
 }
 
@@ -106,7 +106,7 @@ export class LinearizableCopier {
       if (stored.includes(false)) return "some of its linearizable keys could not be stored";
       for (const each of keys) taken?.add(stateName(epoch, each));
       onPage?.([...known, ...keys]);
-      const bytes = keys.reduce((sum, { row, state }) => sum + row.length + state.length, 0);
+      const bytes = keys.reduce((sum, { rowKey, state }) => sum + rowKey.length + state.length, 0);
       copyPace.spend(copy, bytes);
       this.#rowSizes.note(bytes, keys.length);
       const obstacle =
@@ -151,8 +151,8 @@ export class LinearizableCopier {
       const { keys, droppedBefore } = list.value;
       yield { keys: [], known: keys.filter(isTaken), droppedBefore };
       for (const key of keys) {
-        if (isTaken(key) || (fetchedTo && compareBytes(key.row, fetchedTo) < 0)) continue;
-        const page = await this.#statesFrom(source, scan, key.row);
+        if (isTaken(key) || (fetchedTo && compareBytes(key.rowKey, fetchedTo) < 0)) continue;
+        const page = await this.#statesFrom(source, scan, key.rowKey);
         yield page;
         if (typeof page === "string" || page.next.length === 0) return;
         fetchedTo = page.next;
@@ -241,7 +241,7 @@ export class LinearizableCopier {
     const { store } = this.#parts;
     const scan = { epoch, partition, ...layout, want: "ballot", evenRecovering: true } as const;
     const own = await scanWholePartition(store, scan);
-    if (own.type === "keys") return own.keys.map(({ row, ballot }) => ({ row, ballot, layout }));
+    if (own.type === "keys") return own.keys.map(({ rowKey, ballot }) => ({ rowKey, ballot, layout }));
     if (own.reason !== "storage") return own.detail;
     await store.clearLinearizableKeys({ epoch, partition, which: "damaged" });
     return "damaged linearizable keys were dropped: their partition has to recover anew";
@@ -256,9 +256,9 @@ export class LinearizableCopier {
     const { store } = this.#parts;
     const keys = [...ownOnly.values()].filter((each) => each.layout === layout);
     for (let at = 0; at < keys.length; at += FORGOTTEN_AT_ONCE) {
-      const writes = keys.slice(at, at + FORGOTTEN_AT_ONCE).map(({ row, ballot }) => {
+      const writes = keys.slice(at, at + FORGOTTEN_AT_ONCE).map(({ rowKey, ballot }) => {
         const forget = { type: "linearizable", step: "forget", epoch, state: NOTHING } as const;
-        return store.write({ ...forget, row, ballot, n: layout.n }).committed;
+        return store.write({ ...forget, rowKey, ballot, n: layout.n }).committed;
       });
       const failed = (await Promise.all(writes)).find(({ type }) => type === "failed");
       if (failed?.type === "failed") throw new StoreFailure(failed.detail);
@@ -267,18 +267,18 @@ export class LinearizableCopier {
 
   /** Returns false if the copy could not be stored. */
   async #take(
-    { row, ballot, state }: AcceptedKey,
+    { rowKey, ballot, state }: AcceptedKey,
     ring: RingView,
     partition: number,
     buckets: readonly LinearizableBucket[],
   ): Promise<boolean> {
     const { self, store } = this.#parts;
-    const bucket = bucketNameOf(row);
+    const bucket = bucketNameOf(rowKey);
     const n = buckets.find(({ name }) => name === bucket)?.n;
     if (n === undefined || ballot === undefined) return false;
-    if (!homeRingOf(ring, row).isPrimary(self, partition, n)) return true;
+    if (!homeRingOf(ring, rowKey).isPrimary(self, partition, n)) return true;
     const { epoch } = ring.record;
-    const copy = { epoch, row, n, ballot: ballotFromWire(ballot), state };
+    const copy = { epoch, rowKey, n, ballot: ballotFromWire(ballot), state };
     const write = store.write({ type: "linearizable", step: "copy", ...copy });
     return (await write.committed).type === "committed";
   }
@@ -319,8 +319,8 @@ class Sources {
 }
 
 /** Two replicas that have accepted the same ballot for a key have the same state. */
-function stateName(epoch: number, { row, ballot }: AcceptedKey): string {
+function stateName(epoch: number, { rowKey, ballot }: AcceptedKey): string {
   const { counter, proposer } =
     ballot === undefined ? { counter: 0, proposer: "" } : ballotFromWire(ballot);
-  return `${epoch} ${counter} ${proposer} ${keyOf({ row })}`;
+  return `${epoch} ${counter} ${proposer} ${keyOf({ rowKey })}`;
 }

@@ -45,7 +45,7 @@ export class LinearizableKeyService {
 
   /** Answers when the vote is durable, or at once if it is refused. */
   vote(
-    { row, n }: LinearizableKey,
+    { rowKey, n }: LinearizableKey,
     request: PaxosRequest,
     epoch: number,
     answer: (
@@ -58,7 +58,7 @@ export class LinearizableKeyService {
       type: "linearizable",
       step: request.type,
       epoch,
-      row,
+      rowKey,
       n,
       ballot,
       state,
@@ -66,7 +66,7 @@ export class LinearizableKeyService {
     this.#store.writeFor(command, {
       onStaged: (staged) => {
         if (staged.type === "voted" && staged.reply.type === "accepted")
-          this.#leaseAges.noteAccepted(row, state);
+          this.#leaseAges.noteAccepted(rowKey, state);
       },
       onCommitted: (commit, staged) => {
         if (staged.type === "refused") answer(staged);
@@ -79,7 +79,7 @@ export class LinearizableKeyService {
 
   /** Deletes the row of a deleted key: see `WriteLinearizableCommand`. Returns why not, or undefined. */
   async drop(
-    { row, n }: LinearizableKey,
+    { rowKey, n }: LinearizableKey,
     ballot: LinearizableProposal["ballot"],
     agreedIn: number,
     epoch: number,
@@ -88,7 +88,7 @@ export class LinearizableKeyService {
       type: "linearizable",
       step: "drop",
       epoch,
-      row,
+      rowKey,
       n,
       ballot,
       state: NOTHING,
@@ -100,22 +100,22 @@ export class LinearizableKeyService {
 
   /** Returns the key if it is in memory. Otherwise `answer` gets it later. */
   read(
-    { row, n }: LinearizableKey,
+    { rowKey, n }: LinearizableKey,
     want: "state" | "ballot",
     epoch: number,
     answer: (read: LinearizableRead) => void,
   ): LinearizableRead | undefined {
     const onRead = (read: LinearizableRead): void => {
-      if (read.type === "refused" && read.reason === "storage") this.#heal(row, n, epoch);
+      if (read.type === "refused" && read.reason === "storage") this.#heal(rowKey, n, epoch);
       answer(read);
     };
-    return this.#store.readKeyFor({ epoch, row, n, want }, { onRead });
+    return this.#store.readKeyFor({ epoch, rowKey, n, want }, { onRead });
   }
 
   /** Answers another node. */
   answer(call: LinearizableCall, answer: (result: LinearizableResult) => void): void {
-    const { epoch, row, step, state } = call;
-    const key = this.#keyOf(row);
+    const { epoch, rowKey, step, state } = call;
+    const key = this.#keyOf(rowKey);
     const ballot = call.ballot && ballotFromWire(call.ballot);
     if ("reason" in key) answer(refused(key));
     else if (step === LinearizableStep.READ || step === LinearizableStep.READ_BALLOT) {
@@ -180,15 +180,15 @@ export class LinearizableKeyService {
       if (page.type === "refused")
         return create(ScanLinearizableKeysResultSchema, refusalToWire(page));
       const { keys } = create(ScanLinearizableKeysResultSchema, {
-        keys: page.keys.map(({ row, ballot, state }) => {
-          return { row, ballot: ballotToWire(ballot), state };
+        keys: page.keys.map(({ rowKey, ballot, state }) => {
+          return { rowKey, ballot: ballotToWire(ballot), state };
         }),
       });
       answer.keys.push(...keys);
       answer.epoch = page.epoch;
       answer.next = page.next ?? NOTHING;
       answer.droppedBefore = page.droppedBefore;
-      for (const { row } of keys) bytes += row.length + BALLOT_BYTES;
+      for (const { rowKey } of keys) bytes += rowKey.length + BALLOT_BYTES;
     } while (
       isComparison &&
       answer.next.length > 0 &&
@@ -201,24 +201,24 @@ export class LinearizableKeyService {
   /**
    * A damaged key is deleted by its next write, which also lets its partition recover. This one writes nothing else.
    */
-  #heal(row: RowKey, n: number, epoch: number): void {
+  #heal(rowKey: RowKey, n: number, epoch: number): void {
     const nobody = { counter: 0, proposer: "" };
     this.#store.write({
       type: "linearizable",
       step: "drop",
       epoch,
-      row,
+      rowKey,
       n,
       ballot: nobody,
       state: NOTHING,
     });
   }
 
-  #keyOf(row: RowKey): LinearizableKey | Refused {
+  #keyOf(rowKey: RowKey): LinearizableKey | Refused {
     try {
-      const { bucket } = parseRowKey(row);
+      const { bucket } = parseRowKey(rowKey);
       const known = this.#buckets.get(bucket);
-      if (known !== undefined) return { row, n: known.n };
+      if (known !== undefined) return { rowKey, n: known.n };
       const detail = `no linearizable bucket ${bucket} is known here yet`;
       // The definition is part of the ring. So the two nodes have different rings.
       return { type: "refused", reason: "epoch", epoch: 0, detail };

@@ -29,13 +29,13 @@ export function ballotFromWire({ counter, proposer }: KeyBallot): Ballot {
 
 export function callToWire(
   epoch: number,
-  row: RowKey,
+  rowKey: RowKey,
   request: PaxosRequest | { readonly type: "state" | "ballot" },
 ): LinearizableCall {
   const call: LinearizableCall = {
     $typeName: "coterie.v1.LinearizableCall",
     epoch,
-    row,
+    rowKey,
     step: STEPS[request.type],
     state: NOTHING,
     agreedIn: 0,

@@ -111,12 +111,12 @@ export class LinearizableRanges {
   /** Lists the keys of this replica for the node that reads. */
   async answer(asked: ReadLinearizableRange): Promise<ReadLinearizableRangeResult> {
     const { store, linearizableBuckets } = this.#parts;
-    const { epoch, row, from, to, reverse, limit, withStates } = asked;
-    const n = bucketOfRow(linearizableBuckets, row)?.n;
+    const { epoch, rowKey, from, to, reverse, limit, withStates } = asked;
+    const n = bucketOfRow(linearizableBuckets, rowKey)?.n;
     // The definition is part of the ring. So the two nodes have different rings.
     const listed = await (n === undefined
       ? refused("epoch", "no such linearizable bucket is known here")
-      : store.readLinearizableRange({ epoch, row, n, from, to, reverse, limit, withStates }));
+      : store.readLinearizableRange({ epoch, rowKey, n, from, to, reverse, limit, withStates }));
     const fields = listed.type === "refused" ? refusalToWire(listed) : listed;
     return create(ReadLinearizableRangeResultSchema, fields);
   }
@@ -130,7 +130,7 @@ export class LinearizableRanges {
     const { self, clock, timers, peers, linearizableReplicas: replicas } = this.#parts;
     const placement = replicas.placement(first);
     const { epoch, writeGroups } = placement;
-    const { row, n } = first;
+    const { rowKey, n } = first;
     const all = nodesOf(writeGroups);
     const unasked = inAskingOrder(replicas, all);
     const limit = request.limit ?? PAGE_ENTRIES.usual;
@@ -139,7 +139,7 @@ export class LinearizableRanges {
     const reasons: string[] = [];
     let isOtherRing = false;
     const ask = async (node: NodeId, withStates: boolean): Promise<void> => {
-      const fields = { epoch, row, limit, withStates, ...rangeOf(request) };
+      const fields = { epoch, rowKey, limit, withStates, ...rangeOf(request) };
       const question = create(ReadLinearizableRangeSchema, fields);
       const leftMs = Math.max(1, deadlineMs - clock.monotonicMs());
       const asked = await askInEpoch(this.#parts, node, "linearizableRange", question, leftMs);
@@ -213,7 +213,7 @@ export class LinearizableRanges {
   async #fill(
     { keys, bound, lookedAt, receipt }: Page,
     { limit = PAGE_ENTRIES.usual, keysOnly }: GetRangeRequest,
-    { row: first, n }: LinearizableKey,
+    { rowKey: first, n }: LinearizableKey,
     deadlineMs: number,
   ): Promise<GetRangeResponse | Failure> {
     const { intents, clockCheck } = this.#parts;
@@ -226,7 +226,7 @@ export class LinearizableRanges {
     );
     await inLanes(open, LANES, async (each) => {
       if (failed !== undefined) return;
-      const key = { row: rowInGroup(first, each.key), n };
+      const key = { rowKey: rowInGroup(first, each.key), n };
       const { state } = each;
       const read = await (state?.intent === undefined
         ? intents.read(key, reader)

@@ -4,7 +4,7 @@ import { VirtualTime } from "@coterie/core/testing";
 import { RingView } from "@coterie/hash-ring";
 import { stableRing } from "@coterie/hash-ring/internal";
 import type { LinearizableCoordinator } from "@coterie/quorum";
-import { rowKey } from "@coterie/shard-engine";
+import { encodeRowKey } from "@coterie/shard-engine";
 import { PeerReplySchema, PutRequestSchema, PutResponseSchema } from "@coterie/wire";
 import { expect, test } from "vitest";
 import { NOBODY_LATE } from "../../test/nobody-late.ts";
@@ -51,7 +51,7 @@ test("an answer without a version is of an ordinary bucket: the node is told of 
     leaseAges: { ageMsOf: () => undefined },
   });
   const request = create(PutRequestSchema, { bucket: "accounts", key: encodeUtf8("alice") });
-  const key = { row: rowKey(request.bucket, request.key), n: 3 };
+  const key = { rowKey: encodeRowKey(request.bucket, request.key), n: 3 };
   const answer = await new Promise((finish, fail) => {
     const put = { kind: "put", message: request, deadlineMs: 1_000, finish, fail } as const;
     requests.write("coterie.v1.PutResponse", put, key, undefined);

@@ -119,7 +119,7 @@ export class LinearizableRequests {
     const answerOf = (read: VisibleRead): GetResponse | Failure => {
       if (read.type === "failed") return failureOf(read);
       if (mayHaveExpired(read.state, clockCheck)) return expiryUnsure();
-      return answerToRead(read, leaseAges.ageMsOf(message.bucket, key.row, read.state));
+      return answerToRead(read, leaseAges.ageMsOf(message.bucket, key.rowKey, read.state));
     };
     const answerWith = (read: ReadOutcome, answer: typeof finish): void => {
       if (read.type !== "ok" || read.state?.intent === undefined) answer(answerOf(read));
@@ -222,8 +222,8 @@ export class LinearizableRequests {
   }
 
   /** A majority of such a key is one long trip away. Through its coordinator, it could be two. */
-  #isSpread({ row }: LinearizableKey): boolean {
-    return homeRingOf(this.#parts.cluster.ring, row).regions.includes(ALL_REGIONS);
+  #isSpread({ rowKey }: LinearizableKey): boolean {
+    return homeRingOf(this.#parts.cluster.ring, rowKey).regions.includes(ALL_REGIONS);
   }
 
   /** Lets one primary after the other coordinate the request, until one has an answer. */

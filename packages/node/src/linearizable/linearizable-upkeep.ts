@@ -156,7 +156,7 @@ export class LinearizableUpkeep {
       const summary = summaryOfLinearizableState(key.state);
       if (summary === undefined) return false;
       return (
-        summary.isDeleted || summary.isUnfinished || this.#isExpired(key) || isLeaseRow(key.row)
+        summary.isDeleted || summary.isUnfinished || this.#isExpired(key) || isLeaseRow(key.rowKey)
       );
     });
     if (found.type === "refused") {
@@ -187,15 +187,15 @@ export class LinearizableUpkeep {
   #beginRemovals(place: string, n: number, keys: Keys): void {
     const { clock, intents, endedLeases, linearizableCoordinator } = this.#parts;
     const unfinished = keys.filter(({ state }) => summaryOfLinearizableState(state)?.isUnfinished);
-    this.#jobs.begin(`unfinished ${place}`, unfinished, async ({ row }) => {
-      await intents.cleanUp({ row, n });
+    this.#jobs.begin(`unfinished ${place}`, unfinished, async ({ rowKey }) => {
+      await intents.cleanUp({ rowKey, n });
       return true;
     });
     // A read deletes an expired value in a round. So all replicas agree, and the row goes as that of any deleted key.
     const expired = keys.filter((key) => this.#isExpired(key));
-    this.#jobs.begin(`expired ${place}`, expired, async ({ row }) => {
+    this.#jobs.begin(`expired ${place}`, expired, async ({ rowKey }) => {
       const deadlineMs = clock.monotonicMs() + CALL_TIMEOUT_MS;
-      return (await linearizableCoordinator.read({ row, n }, deadlineMs)).type !== "failed";
+      return (await linearizableCoordinator.read({ rowKey, n }, deadlineMs)).type !== "failed";
     });
     this.#jobs.begin(`leases ${place}`, endedLeases.see(place, keys), (write) =>
       endedLeases.removeIfEnded(place, write, n),
@@ -264,7 +264,7 @@ export class LinearizableUpkeep {
 
   /** Lets all primaries drop a deleted key. False if the primaries have changed, or one is down. */
   async #drop(
-    { row, ballot }: ScannedLinearizableKey,
+    { rowKey, ballot }: ScannedLinearizableKey,
     partition: number,
     { n, home }: Layout,
     { agreedIn, primaries }: Pick<DeletedKeys, "agreedIn" | "primaries">,
@@ -276,7 +276,7 @@ export class LinearizableUpkeep {
     if (present.some((id) => id !== self && !peers.isUp(id))) return false;
     const drop = {
       epoch,
-      row,
+      rowKey,
       step: LinearizableStep.DROP,
       ballot: ballotToWire(ballot),
       agreedIn,
@@ -285,7 +285,7 @@ export class LinearizableUpkeep {
     await Promise.all(
       present.map((primary) =>
         primary === self
-          ? linearizableKeyService.drop({ row, n }, ballot, agreedIn, epoch)
+          ? linearizableKeyService.drop({ rowKey, n }, ballot, agreedIn, epoch)
           : peers.call(primary, { case: "linearizableKey", value }, CALL_TIMEOUT_MS),
       ),
     );

@@ -15,7 +15,7 @@ import type { Obstacle } from "../local/background/obstacle.ts";
 export type ListAtHomeParts = Pick<Core, "peers" | "ringGossip">;
 
 export interface ListedPage {
-  readonly rows: readonly { readonly row: RowKey }[];
+  readonly rows: readonly { readonly rowKey: RowKey }[];
   readonly next: Uint8Array | undefined;
 }
 
@@ -68,9 +68,9 @@ export function unitePages(
     .sort(compareBytes);
   const keys = pages
     .flatMap((page) => page.rows)
-    .filter(({ row }) => !next || compareBytes(row, next) < 0);
-  const rows = [...new Map(keys.map((key) => [toHex(key.row), key])).values()];
-  return { rows: rows.sort((a, b) => compareBytes(a.row, b.row)), next };
+    .filter(({ rowKey }) => !next || compareBytes(rowKey, next) < 0);
+  const rows = [...new Map(keys.map((key) => [toHex(key.rowKey), key])).values()];
+  return { rows: rows.sort((a, b) => compareBytes(a.rowKey, b.rowKey)), next };
 }
 
 /**

@@ -40,14 +40,14 @@ export async function scanWholePartition(
 /** Two replicas with the same keys and ballots have the same digest. */
 export function digestOf(keys: readonly ScannedLinearizableKey[]): Uint8Array {
   let digest: Uint8Array = new Uint8Array(8);
-  for (const { row, ballot } of keys) {
-    const writer = new ByteWriter(row.length + 64).raw(digest).block(row);
+  for (const { rowKey, ballot } of keys) {
+    const writer = new ByteWriter(rowKey.length + 64).raw(digest).block(rowKey);
     digest = checksumOf(writer.varint(ballot.counter).block(encodeUtf8(ballot.proposer)).finish());
   }
   return digest;
 }
 
 /** The row of a linearizable key as a key for a `Map`. */
-export function keyOf({ row }: Pick<ScannedLinearizableKey, "row">): string {
-  return String.fromCharCode(...row);
+export function keyOf({ rowKey }: Pick<ScannedLinearizableKey, "rowKey">): string {
+  return String.fromCharCode(...rowKey);
 }

@@ -2,7 +2,7 @@ import { encodeUtf8 } from "@coterie/core";
 import { applyChanges, encodeEntry } from "@coterie/data-types";
 import { RingView } from "@coterie/hash-ring";
 import { stableRing } from "@coterie/hash-ring/internal";
-import { partitionOfRow, rowKey, tokenOf } from "@coterie/shard-engine";
+import { partitionOfRow, encodeRowKey, tokenOf } from "@coterie/shard-engine";
 import { IntervalClock } from "@coterie/vector-clock";
 import { decodeContextToken, EMPTY_VERSIONS } from "@coterie/versions";
 import {
@@ -19,13 +19,13 @@ import { absentAnswer } from "./absent-answer.ts";
 import { lookUpRemovals } from "./data-types/data-type-changes.ts";
 
 test("a removal limited to a read of a bucket that did not exist removes nothing", () => {
-  const row = rowKey("carts", encodeUtf8("alice"));
-  const token = tokenOf(row);
+  const rowKey = encodeRowKey("carts", encodeUtf8("alice"));
+  const token = tokenOf(rowKey);
   const ring = new RingView(
     stableRing({ epoch: 1, partitions: 8, owners: [{ id: "n1", weight: 1, zone: "" }] }),
   );
   const absent = { toldBy: ["n1"], wouldBe: defaultBucket("carts", 1) };
-  const read = absentAnswer(create(GetRequestSchema), row, absent, { self: "n1", ring });
+  const read = absentAnswer(create(GetRequestSchema), rowKey, absent, { self: "n1", ring });
   if (!("siblings" in read)) throw new Error("the read failed");
   expect(read.siblings).toEqual([]);
 
@@ -55,16 +55,16 @@ test("a removal limited to a read of a bucket that did not exist removes nothing
 });
 
 test("the owners that know no such bucket count as replicas, and the read needs as many as of any other", () => {
-  const row = rowKey("carts", encodeUtf8("alice"));
+  const rowKey = encodeRowKey("carts", encodeUtf8("alice"));
   const ids = ["n1", "n2", "n3", "n4", "n5"];
   const owners = ids.map((id) => ({ id, weight: 1, zone: "" }));
   const ring = new RingView(stableRing({ epoch: 1, partitions: 8, owners }));
-  const [group] = ring.readGroups(partitionOfRow(row, 8), 3);
+  const [group] = ring.readGroups(partitionOfRow(rowKey, 8), 3);
   const [silent, ...present] = group!;
   const toldBy = ids.filter((id) => id !== silent);
   const read = (asked: Partial<Pick<GetRequest, "r" | "strict">>) => {
     const absent = { toldBy, wouldBe: defaultBucket("carts") };
-    return absentAnswer(create(GetRequestSchema, asked), row, absent, { self: "n1", ring });
+    return absentAnswer(create(GetRequestSchema, asked), rowKey, absent, { self: "n1", ring });
   };
   const receipt = { acknowledged: expect.arrayContaining(present), primaries: 2 };
   expect(read({})).toMatchObject({ receipt: { ...receipt, required: 2, intersects: true } });
@@ -77,8 +77,8 @@ test("a cluster that is too small for the read says how to get more nodes or few
   const owners = [{ id: "n1", weight: 1, zone: "" }];
   const ring = new RingView(stableRing({ epoch: 1, partitions: 8, owners }));
   const absent = { toldBy: ["n1"], wouldBe: defaultBucket("carts") };
-  const row = rowKey("carts", encodeUtf8("alice"));
-  expect(absentAnswer(create(GetRequestSchema), row, absent, { self: "n1", ring })).toMatchObject({
+  const rowKey = encodeRowKey("carts", encodeUtf8("alice"));
+  expect(absentAnswer(create(GetRequestSchema), rowKey, absent, { self: "n1", ring })).toMatchObject({
     code: Error_Code.UNAVAILABLE,
     message: expect.stringMatching(/only 1 node stores data: .*coterie ring join.*--n 1/),
   });

@@ -34,7 +34,7 @@ import { contextOfAbsent } from "./data-types/typed-answer.ts";
  */
 export function absentAnswer(
   request: GetRequest | GetRangeRequest | UpdateRequest,
-  row: RowKey,
+  rowKey: RowKey,
   { toldBy, wouldBe }: AbsentBucket,
   { self, ring }: { readonly self: NodeId; readonly ring: RingView },
 ): GetResponse | GetRangeResponse | UpdateResponse | Failure {
@@ -43,7 +43,7 @@ export function absentAnswer(
   const wanted = requiredCount("r", consistency, wouldBe);
   if (wanted.type === "invalid") return failure(Error_Code.INVALID, wanted.detail);
   const required = wanted.count;
-  const placement = new Placements(ring, self).of(row, wouldBe.n, consistency.eachRegion === true);
+  const placement = new Placements(ring, self).of(rowKey, wouldBe.n, consistency.eachRegion === true);
   const { epoch, readGroups: groups, regions } = placement;
   const acknowledged: Acknowledgement[] = [];
   for (const group of groupsOf(groups, required, regions)) {
@@ -64,7 +64,7 @@ export function absentAnswer(
   const facts = { epoch, coordinator: self, required, acknowledged, groups, regions };
   const receipt = receiptToWire(receiptOf({ kind: "r", bucket: wouldBe, ...facts }));
   if (isRange(request)) return create(GetRangeResponseSchema, { receipt });
-  const token = contextOwnerOf(row);
+  const token = contextOwnerOf(rowKey);
   if (request.$typeName === "coterie.v1.GetRequest") {
     // The bucket may be created later for data types.
     return create(GetResponseSchema, { context: contextOfAbsent(token), receipt });

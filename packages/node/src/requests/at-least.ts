@@ -20,12 +20,12 @@ import type { RequestTarget } from "./key-request.ts";
 const ANYTHING: Wanted = { epoch: 0, isCoveredBy: () => true };
 const NOT_HERE: Wanted = { epoch: 0, isCoveredBy: () => false };
 
-export function wantedBy(atLeast: AtLeast, { row, bucket }: RequestTarget): Wanted | Failure {
+export function wantedBy(atLeast: AtLeast, { rowKey, bucket }: RequestTarget): Wanted | Failure {
   const present = bucket.generation ?? 0;
   const { context, epoch, generation = present } = atLeast;
   if (context.length === 0 || generation < present) return ANYTHING;
   if (generation > present) return NOT_HERE;
-  const seen = decodeContextToken(context, contextOwnerOf(row));
+  const seen = decodeContextToken(context, contextOwnerOf(rowKey));
   if (seen.type === "invalid") return failure(Error_Code.INVALID, `at_least: ${seen.reason}`);
   const isCoveredBy = (versions: Uint8Array): boolean => {
     if (bucket.mode !== "lww")

@@ -146,7 +146,7 @@ async function resolve(
     kind: "delete",
     message: create(DeleteRequestSchema, asked),
     forwarded: undefined,
-    row: NO_KEY,
+    rowKey: NO_KEY,
     era: undefined,
   });
   if (isFailure(bucket)) return bucket;
@@ -158,15 +158,15 @@ async function resolve(
   }
   return request.keys.map((each) => {
     const { key, group, action, ifVersion } = each;
-    const row = rowOf(bucket, key, group.length === 0 ? undefined : group);
-    traffic.countRow(row, { writes: isWritten(each), isKey: true, isGroup: group.length > 0 });
+    const rowKey = rowOf(bucket, key, group.length === 0 ? undefined : group);
+    traffic.countRow(rowKey, { writes: isWritten(each), isKey: true, isGroup: group.length > 0 });
     if (!isWritten(each))
-      return { row, n: bucket.n, ifVersion, write: undefined, isReturned: action === Action.READ };
+      return { rowKey, n: bucket.n, ifVersion, write: undefined, isReturned: action === Action.READ };
     const put = { begunAtMs, clientWallMs, ...each };
     fixExpiry(put, clockCheck);
     const content =
       action === Action.PUT ? { writtenAtMs: clock.nowMs(), ...contentOf(put) } : undefined;
-    return { row, n: bucket.n, ifVersion, write: { content, fence } };
+    return { rowKey, n: bucket.n, ifVersion, write: { content, fence } };
   });
 }
 

@@ -77,8 +77,8 @@ export class CoordinatorAdapter {
     basis: Uint8Array,
     onWritten: (answer: WriteResponse<Name>, outcome: WriteOutcome & { type: "ok" }) => void,
   ): void {
-    const { message, row, finish, fail } = request;
-    const keyToken = contextOwnerOf(row);
+    const { message, rowKey, finish, fail } = request;
+    const keyToken = contextOwnerOf(rowKey);
     const seen = basis.length === 0 ? undefined : decodeContextToken(basis, keyToken);
     if (seen?.type === "invalid") {
       finish(failure(Error_Code.INVALID, seen.reason));
@@ -90,7 +90,7 @@ export class CoordinatorAdapter {
       epoch: 0,
       asFallback: false,
       nowMs: undefined,
-      row,
+      rowKey,
       bucket: request.bucket,
       deadlineMs: request.deadlineMs,
       era: request.era,
@@ -114,7 +114,7 @@ export class CoordinatorAdapter {
       try {
         if (outcome.type !== "ok") finish(failureOfWrite(outcome, message));
         else {
-          this.#batches.noteSize(row, outcome.rowBytes ?? 0);
+          this.#batches.noteSize(rowKey, outcome.rowBytes ?? 0);
           onWritten(writeResponseOf($typeName, outcome, keyToken, message.retry), outcome);
         }
       } catch (error) {
@@ -135,7 +135,7 @@ export class CoordinatorAdapter {
   ): void {
     const onOutcome = (outcome: GetOutcome): void => {
       try {
-        if (outcome.type === "ok") this.#batches.noteSize(asked.row, outcome.versions.length);
+        if (outcome.type === "ok") this.#batches.noteSize(asked.rowKey, outcome.versions.length);
         onRead(outcome);
       } catch (error) {
         fail(error);
@@ -157,8 +157,8 @@ export class CoordinatorAdapter {
     monotonic: boolean,
     atLeast: AtLeast | undefined,
   ): Promise<Found | Failure> {
-    const { row, bucket, deadlineMs } = target;
-    const asked = { row, bucket, deadlineMs, consistency, monotonic };
+    const { rowKey, bucket, deadlineMs } = target;
+    const asked = { rowKey, bucket, deadlineMs, consistency, monotonic };
     const outcome = await this.#get(asked, target);
     if (outcome.type !== "ok") return failureOf(outcome);
     return atLeast ? this.cover(asked, outcome, atLeast, target) : outcome;
@@ -175,8 +175,8 @@ export class CoordinatorAdapter {
     if (isFailure(seen)) return seen;
     if (seen.isCoveredBy(first.versions)) return first;
     const { store, cluster } = this.#node;
-    const partition = partitionOfRow(target.row, cluster.ring.record.partitions);
-    const rest = afterRounds(atLeast, await store.ask(partition, "forgottenDots", target.row));
+    const partition = partitionOfRow(target.rowKey, cluster.ring.record.partitions);
+    const rest = afterRounds(atLeast, await store.ask(partition, "forgottenDots", target.rowKey));
     const wanted = rest ? wantedBy(rest, target) : seen;
     if (isFailure(wanted)) return wanted;
     if (rest && wanted.isCoveredBy(first.versions)) return first;
@@ -190,21 +190,21 @@ export class CoordinatorAdapter {
    * entries that were only replaced (`removedBefore`). A replica without their successors would show neither.
    */
   async catchUp(atLeast: AtLeast, target: RequestTarget): Promise<Failure | undefined> {
-    const { row, bucket, deadlineMs } = target;
+    const { rowKey, bucket, deadlineMs } = target;
     const { self } = this.replicas;
     const consistency = { count: 1, level: undefined, strict: false, eachRegion: false };
-    const asked = { row, bucket, deadlineMs, consistency, monotonic: false };
+    const asked = { rowKey, bucket, deadlineMs, consistency, monotonic: false };
     const first = await this.#get(asked, target);
     if (first.type !== "ok") return failure(Error_Code.UNAVAILABLE, first.detail);
     const found = await this.cover(asked, first, atLeast, target);
     if (isFailure(found)) return found;
     if (found === first && first.receipt.acknowledged.every((node) => node === self))
       return undefined;
-    const { epoch, writeGroups } = this.replicas.placement(row, bucket);
+    const { epoch, writeGroups } = this.replicas.placement(rowKey, bucket);
     const primaries = [...new Set(writeGroups.flat())];
     const asHint = primaries.includes(self) ? {} : { hintFor: listNodeIds(primaries) };
     const options = { epoch, deadlineMs, repair: true, era: found.era, ...asHint };
-    const merged = await this.replicas.merge(self, row, found.versions, bucket, options);
+    const merged = await this.replicas.merge(self, rowKey, found.versions, bucket, options);
     if (merged.type === "durable") return undefined;
     return failure(
       Error_Code.UNAVAILABLE,
@@ -213,12 +213,12 @@ export class CoordinatorAdapter {
   }
 
   /** Returns a function that finds tallies in this node's own row. */
-  findTallies({ row, era }: RequestTarget): FindTallies {
+  findTallies({ rowKey, era }: RequestTarget): FindTallies {
     const { store, cluster } = this.#node;
-    const partition = partitionOfRow(row, cluster.ring.record.partitions);
+    const partition = partitionOfRow(rowKey, cluster.ring.record.partitions);
     const swept = era?.swept ?? 0;
     return (paths, series) =>
-      store.ask(partition, "tallies", { row, partition, swept, paths, series });
+      store.ask(partition, "tallies", { rowKey, partition, swept, paths, series });
   }
 
   /** The replicas for a request that is observed. Undefined for the others, which use those of the coordinator. */

@@ -25,10 +25,10 @@ export const get: KeyOperation<"get"> = {
   whyNotFor: whyNoSuchRead,
 
   coordinate(request, rows) {
-    const { message, row, bucket, deadlineMs, finish } = request;
+    const { message, rowKey, bucket, deadlineMs, finish } = request;
     const { monotonic, atLeast } = message;
     const consistency = consistencyOf(message.r, message);
-    const asked = { row, bucket, deadlineMs, consistency, monotonic };
+    const asked = { rowKey, bucket, deadlineMs, consistency, monotonic };
     rows.get(asked, request, request.fail, (outcome) => {
       if (outcome.type !== "ok") return finish(failureOf(outcome));
       const answer = answerOf(request, outcome, rows.time);
@@ -51,7 +51,7 @@ export const get: KeyOperation<"get"> = {
 };
 
 function answerOf(
-  { message: request, row, bucket }: RoutedRequest<"get">,
+  { message: request, rowKey, bucket }: RoutedRequest<"get">,
   found: Found,
   time: ClusterTime,
 ): GetResponse | Failure {
@@ -61,8 +61,8 @@ function answerOf(
   const receipt = receiptToWire(found.receipt);
   const whole =
     bucket.mode === "types"
-      ? typedAnswer(found, attemptedAgain, contextOwnerOf(row), receipt, nowMs)
-      : readAnswer(found.versions, attemptedAgain, contextOwnerOf(row), receipt, nowMs);
+      ? typedAnswer(found, attemptedAgain, contextOwnerOf(rowKey), receipt, nowMs)
+      : readAnswer(found.versions, attemptedAgain, contextOwnerOf(rowKey), receipt, nowMs);
   const answer = answerPart(whole, found.versions, request);
   const { revision, generation, ttlMs = 0 }: Definition = bucket;
   if (isFailure(answer)) return answer;

@@ -40,7 +40,7 @@ export interface ForwardingFacts {
 /** The part of a request that a read or a write of its row needs. */
 export interface RequestTarget {
   bucket: Bucket;
-  row: RowKey;
+  rowKey: RowKey;
   /** On the monotonic clock, in milliseconds. */
   readonly deadlineMs: number;
   /**

@@ -62,8 +62,8 @@ export async function listKeys(
   const generation = buckets.generationOf(name);
   if (!linearizable && buckets.isDroppedName(name)) return droppedBucket(name, generation);
   const wantedGeneration = linearizable ? (linearizable.generation ?? 0) : generation;
-  const isOwn = ({ row }: Row): boolean => {
-    const { bucket, generation = 0, key, keyGroup } = parseRowKey(row);
+  const isOwn = ({ rowKey }: Row): boolean => {
+    const { bucket, generation = 0, key, keyGroup } = parseRowKey(rowKey);
     return bucket === name && generation === wantedGeneration && isShown(key, keyGroup);
   };
   const scanPage = linearizable ? scanLinearizableKeys : scanRows;
@@ -130,7 +130,7 @@ export async function listKeys(
 }
 
 interface Row {
-  readonly row: RowKey;
+  readonly rowKey: RowKey;
 }
 
 interface Rows {
@@ -160,10 +160,10 @@ async function scanOwn(
     own.passed += page.rows.length;
     const isCut = own.rows.splice(keysMax).length > 0;
     if (page.next === undefined && !isCut) return { ...own, next: undefined };
-    const last = own.rows.at(-1)?.row;
+    const last = own.rows.at(-1)?.rowKey;
     const afterOwn = last && afterGroup(last);
     if (2 * own.rows.length >= keysMax) return { ...own, next: afterOwn };
-    const next = isLate() && laterOf(afterOwn, roundPosition(page.rows[0]?.row, page.next!));
+    const next = isLate() && laterOf(afterOwn, roundPosition(page.rows[0]?.rowKey, page.next!));
     if (next) return { ...own, next };
     start = page.next;
   }
@@ -183,7 +183,7 @@ async function scanRows(store: Store, range: Range): Promise<Rows | Refused> {
 
 /** Where to go on after these rows. A listing only names a group, so it skips the rest of its rows. */
 function skipGroup(rows: Rows["rows"], next: Rows["next"]): Rows["next"] {
-  const last = rows.at(-1)?.row;
+  const last = rows.at(-1)?.rowKey;
   return next && laterOf(last && afterGroup(last), next);
 }
 
@@ -208,8 +208,8 @@ interface Names {
 
 /** Adds the keys that have no group, and each group once. */
 function addNames(names: Names, rows: readonly Row[]): void {
-  for (const { row } of rows) {
-    const { key, keyGroup } = parseRowKey(row);
+  for (const { rowKey } of rows) {
+    const { key, keyGroup } = parseRowKey(rowKey);
     const lastGroup = names.groups.at(-1);
     if (keyGroup && lastGroup && bytesEqual(keyGroup, lastGroup)) continue;
     (keyGroup ? names.groups : names.keys).push(keyGroup ?? key);

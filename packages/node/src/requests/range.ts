@@ -24,12 +24,12 @@ export const range: KeyOperation<"getRange"> = {
   whyNotFor: whyNoSuchRead,
 
   async coordinate(target, rows) {
-    const { message: request, row, bucket, deadlineMs, finish } = target;
+    const { message: request, rowKey, bucket, deadlineMs, finish } = target;
     const nowMs = rows.time.earliestMs;
     const untilMs = rows.time.unsureUntilMs(nowMs);
     let isUnsure = false;
     const asked = {
-      row,
+      rowKey,
       bucket,
       deadlineMs,
       nowMs,
@@ -41,7 +41,7 @@ export const range: KeyOperation<"getRange"> = {
         isUnsure ||= isExpiryUnsure(versions, nowMs, untilMs);
         return rangeEntryOf(
           key,
-          rowInGroup(row, key),
+          rowInGroup(rowKey, key),
           versions,
           bucket.mode,
           nowMs,
@@ -64,14 +64,14 @@ export const range: KeyOperation<"getRange"> = {
 /** What a get would answer for this version set, as an entry of a page. Undefined if the key has no value. */
 function rangeEntryOf(
   key: Uint8Array,
-  row: RowKey,
+  rowKey: RowKey,
   versions: Uint8Array,
   mode: Mode,
   nowMs: number,
   keysOnly: boolean,
 ): RangeEntry | undefined {
   const $typeName = "coterie.v1.RangeEntry";
-  const owner = contextOwnerOf(row);
+  const owner = contextOwnerOf(rowKey);
   const { siblings, context } =
     mode === "types"
       ? typedAnswer({ versions }, [], owner, NO_RECEIPT, nowMs)

@@ -95,7 +95,7 @@ export function requestsFeature(
   const rowService = new RowService({
     ...core,
     ...asFallback,
-    whyKept: (row, n, versions) => collectionLeader.explain(row, n, versions),
+    whyKept: (rowKey, n, versions) => collectionLeader.explain(rowKey, n, versions),
   });
   return {
     clients,
@@ -109,7 +109,7 @@ export function requestsFeature(
     answers: {
       mergePage: (page) => rowService.mergePage(page),
       readRange: (question) => rowService.readRange(question),
-      explain: ({ row }) => rowService.explain(row),
+      explain: ({ rowKey }) => rowService.explain(rowKey),
       traffic: ({ period }) => traffic.report(period),
     },
   };

@@ -114,7 +114,7 @@ export class RequestPath {
       origin: forwarded === undefined ? call.origin : FORWARDED,
       held: 0,
       beganMs: arrivedMs,
-      row: undefined!,
+      rowKey: undefined!,
       era: undefined,
       bucket: undefined!,
       isInDoubt: false,
@@ -164,17 +164,17 @@ export class RequestPath {
     if ("$typeName" in found) return request.finish(found);
     const { clockCheck, traffic, linearizableRequests, router, rows, dataTypeRequests } =
       this.#parts;
-    const { kind, message, row, forwarded, finish } = request;
+    const { kind, message, rowKey, forwarded, finish } = request;
     const operation = KEY_OPERATIONS[kind];
     if (forwarded === undefined) {
-      traffic.count(message, row);
+      traffic.count(message, rowKey);
       operation.complete?.(message, clockCheck);
     }
     const refusal = this.#refusalBy(found, request);
     if (refusal !== undefined) return finish(refusal);
     if (!("mode" in found)) {
       request.span?.tell({ answeredAs: "linearizable" });
-      return operation.linearizable!(request, { row, n: found.n }, linearizableRequests);
+      return operation.linearizable!(request, { rowKey, n: found.n }, linearizableRequests);
     }
     request.bucket = found;
     if (forwarded === undefined) {

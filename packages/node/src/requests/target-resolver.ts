@@ -43,7 +43,7 @@ export type Resolved<Kind extends RequestKind = RequestKind> =
 
 type Unresolved<Kind extends RequestKind = RequestKind> = Pick<
   KeyRequest<Kind>,
-  "kind" | "message" | "forwarded" | "span" | "row" | "era"
+  "kind" | "message" | "forwarded" | "span" | "rowKey" | "era"
 >;
 
 /**
@@ -68,8 +68,8 @@ export class TargetResolver {
     const { record } = cluster.ring;
     const known = buckets.getForClients(message.bucket) ?? linearizableBuckets.get(message.bucket);
     // The partition is the same in every generation.
-    request.row = rowFor(known ?? { name: message.bucket }, message);
-    const partition = partitionOfRow(request.row, record.partitions);
+    request.rowKey = rowFor(known ?? { name: message.bucket }, message);
+    const partition = partitionOfRow(request.rowKey, record.partitions);
     span?.tell({ partition });
     // A request gets the era in which the first node received it. If this node does not know the current era yet, `era`
     // stays undefined, and `RequestRouter` asks the primaries for it.
@@ -93,7 +93,7 @@ export class TargetResolver {
     const wasDropped = !followsDrop && buckets.isDroppedName(name);
     const found = linearizableBuckets.get(name) ?? (wasDropped ? this.#dropped(name) : answered);
     if (!("$typeName" in found)) {
-      request.row = rowFor(found, message);
+      request.rowKey = rowFor(found, message);
       return bindToGeneration(message, found) ?? found;
     }
     if (isFailure(found)) return found;

@@ -1,7 +1,7 @@
 import { encodeUtf8 } from "@coterie/core";
 import { VirtualTime } from "@coterie/core/testing";
 import type { Coordinator, Receipt, WriteRequest } from "@coterie/quorum";
-import { rowKey } from "@coterie/shard-engine";
+import { encodeRowKey } from "@coterie/shard-engine";
 import { predatesClosedRound } from "@coterie/versions";
 import { create, TouchRequestSchema } from "@coterie/wire";
 import { expect, test } from "vitest";
@@ -42,7 +42,7 @@ test.each([
     );
     const era = { swept: 8, lastClosed: 8 };
     const target = {
-      row: rowKey("b", encodeUtf8("k")),
+      rowKey: encodeRowKey("b", encodeUtf8("k")),
       bucket: defaultBucket("b"),
       deadlineMs: 1,
       era,

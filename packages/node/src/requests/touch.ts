@@ -45,7 +45,7 @@ export const touch: KeyOperation<"touch"> = {
     const { atLeast } = request;
     const read = await readValue(target, rows);
     if (isFailure(read)) return finish(read);
-    const keyToken = contextOwnerOf(target.row);
+    const keyToken = contextOwnerOf(target.rowKey);
     const seen = (versions: Uint8Array) => contextOf(decodeVersions(versions), [], keyToken);
     const context = atLeast && seen(read.versions);
     const { earliestMs, agreedMs } = rows.time;
@@ -82,12 +82,12 @@ async function readValue(
   target: OpenRequest<"touch">,
   rows: CoordinatorAdapter,
 ): Promise<Found | Failure> {
-  const { message: request, row, bucket } = target;
+  const { message: request, rowKey, bucket } = target;
   const consistency = consistencyOf(0, request);
   const read = await rows.read(target, consistency, false, request.atLeast);
   if (isFailure(read) || read.receipt.intersects) return read;
   if (live(decodeVersions(read.versions), rows.time.earliestMs).length > 0) return read;
-  const primaries = rows.replicas.placement(row, bucket).readGroups[0]!.length;
+  const primaries = rows.replicas.placement(rowKey, bucket).readGroups[0]!.length;
   const count = Math.max(bucket.r, primaries + 1 - (bucket.wLowest ?? bucket.w));
   return rows.read(
     target,

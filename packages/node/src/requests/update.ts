@@ -33,7 +33,7 @@ export const update: KeyOperation<"update"> = {
     const { message: request, finish } = target;
     // Only a recall gets here with this mark. The look-ups of clients end at the node that takes them.
     if (request.lookUp) return finish(await answerRecall(request, rows.findTallies(target)));
-    const changes = shardChangesOf(request, contextOwnerOf(target.row));
+    const changes = shardChangesOf(request, contextOwnerOf(target.rowKey));
     if ("whyInvalid" in changes) return finish(failure(Error_Code.INVALID, changes.whyInvalid));
     const atLeast = request.changes.find((change) => change.atLeast)?.atLeast ?? request.atLeast;
     if (atLeast?.context.length && request.changes.some(isRemoval)) {

@@ -12,7 +12,7 @@ import { LinearizableCoordinator } from "./linearizable-coordinator.ts";
 import type { LinearizableReplicas, NoAnswer } from "./linearizable-replicas.ts";
 
 const NODES = ["a", "b", "c"];
-const KEY = { row: Uint8Array.of(1), n: 3 };
+const KEY = { rowKey: Uint8Array.of(1), n: 3 };
 const EPOCH = 5;
 const LATE_MS = 1e9;
 const CONTENT = {

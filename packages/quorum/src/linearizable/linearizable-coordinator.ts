@@ -121,7 +121,7 @@ export class LinearizableCoordinator {
   read(key: LinearizableKey, deadlineMs: number): Promise<ReadOutcome> {
     return new Promise((resolve) => {
       const request = new PendingRead(deadlineMs, this.#timers, resolve);
-      const running = this.#keys.get(toHex(key.row));
+      const running = this.#keys.get(toHex(key.rowKey));
       request.hedgeAfterMs = this.#hedgeAfterMs(this.#ports.replicas.placement(key));
       this.#timers.begin(request, this.#ports.clock.monotonicMs());
       if (running !== undefined) running.add(request);
@@ -139,18 +139,18 @@ export class LinearizableCoordinator {
 
   /** `readQuietly` with a listener, like `beginChange`. */
   beginQuietRead(
-    { row, n }: LinearizableKey,
+    { rowKey, n }: LinearizableKey,
     deadlineMs: number,
     answer: (outcome: ReadOutcome | undefined) => void,
   ): void {
-    this.#quietReads.get({ row, n, deadlineMs }, answer);
+    this.#quietReads.get({ rowKey, n, deadlineMs }, answer);
   }
 
   /** Reads the value in a round above `counter`. So a replica that has promised that counter accepts the state, too. */
   chooseAgain(key: LinearizableKey, counter: number, deadlineMs: number): Promise<ReadOutcome> {
     this.#roundsOf(key).exceed(counter);
     // With a remembered state, the round would go on from its lower ballot.
-    if (counter > 0) this.#tools.chosen.take(toHex(key.row));
+    if (counter > 0) this.#tools.chosen.take(toHex(key.rowKey));
     return new Promise((resolve) => {
       const request = new PendingRead(deadlineMs, this.#timers, resolve);
       request.needsRound = true;
@@ -182,7 +182,7 @@ export class LinearizableCoordinator {
   }
 
   #roundsOf(key: LinearizableKey): LinearizableRounds {
-    const name = toHex(key.row);
+    const name = toHex(key.rowKey);
     let rounds = this.#keys.get(name);
     if (rounds === undefined) {
       rounds = new LinearizableRounds(this.#tools, name, key, () => this.#keys.delete(name));

@@ -8,7 +8,7 @@ import type { LinearizablePlacement } from "./round.ts";
 /** One linearizable key. */
 export interface LinearizableKey {
   /** See `rowKey`. */
-  readonly row: RowKey;
+  readonly rowKey: RowKey;
   /** The N of its bucket. */
   readonly n: number;
 }

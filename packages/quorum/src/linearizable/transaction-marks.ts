@@ -79,7 +79,7 @@ export function writeCommits(writer: ByteWriter, commits: readonly ListedCommit[
   for (const { id, operationId, version, atUs, rows } of commits) {
     writer.raw(fromHex(id)!).raw(fromHex(operationId)!).varint(version).varint(atUs);
     writer.varint(rows.length);
-    for (const row of rows) writer.block(row);
+    for (const rowKey of rows) writer.block(rowKey);
   }
 }
 

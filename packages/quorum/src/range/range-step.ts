@@ -25,7 +25,7 @@ interface RangeReplicas {
   ): Promise<RangeRows | ReplicaFailure>;
 }
 
-/** What all steps of a page have in common. `row` and `nowMs` are as in `RangeQuestion`. */
+/** What all steps of a page have in common. `rowKey` and `nowMs` are as in `RangeQuestion`. */
 export interface GroupRead extends Omit<ReadRequest, "monotonic"> {
   readonly nowMs: number;
   readonly replicas: RangeReplicas;
@@ -93,7 +93,7 @@ export class RangeStep extends HedgedRead {
     const { replicas } = this.#ports;
     const { read, required } = this.#request;
     const { strict, eachRegion } = read.consistency;
-    const placement = replicas.placement(read.row, read.bucket, eachRegion);
+    const placement = replicas.placement(read.rowKey, read.bucket, eachRegion);
     const fallbacks = strict ? [] : placement.fallbacks;
     return {
       placement,
@@ -133,7 +133,7 @@ export class RangeStep extends HedgedRead {
   #ask(candidate: Candidate, causalityOnly: boolean): void {
     const attempt = this.#attempt;
     const { read, range, limit } = this.#request;
-    const { row, nowMs, bucket, replicas } = read;
+    const { rowKey, nowMs, bucket, replicas } = read;
     const { from, to, reverse } = range;
     const { epoch } = attempt.placement;
     const asFallback = candidate.role === "fallback";
@@ -146,7 +146,7 @@ export class RangeStep extends HedgedRead {
       else this.#onFailure(candidate, detailOf(reply));
       if (!this.#isAnswered) this.#evaluate();
     };
-    const question = { epoch, row, from, to, reverse, limit, nowMs, causalityOnly, asFallback };
+    const question = { epoch, rowKey, from, to, reverse, limit, nowMs, causalityOnly, asFallback };
     replicas
       .readRange(candidate.node, question, bucket, this.deadlineMs)
       .then(onReply, (error) => onReply({ type: "lost", reason: String(error) }));

@@ -98,8 +98,8 @@ function settle(keys: readonly FoundKey[], read: GroupRead, get: Get): Promise<G
   const open = keys.filter(({ versions }) => versions === undefined).slice(0, GETS_AT_ONCE);
   return Promise.all(
     open.map(async (found) => {
-      const row = rowInGroup(read.row, found.key);
-      const outcome = await get({ row, bucket, deadlineMs, consistency, monotonic: false });
+      const rowKey = rowInGroup(read.rowKey, found.key);
+      const outcome = await get({ rowKey, bucket, deadlineMs, consistency, monotonic: false });
       if (outcome.type === "ok") found.versions = outcome.versions;
       return outcome;
     }),

@@ -32,7 +32,7 @@ export interface ReadFanOutListener {
 /** The row that a fan-out reads, and the nodes that it may ask. */
 export interface ReadFanOutOptions {
   readonly replicas: Replicas;
-  readonly row: RowKey;
+  readonly rowKey: RowKey;
   readonly bucket: Bucket;
   readonly placement: Placement;
   readonly required: number;
@@ -138,13 +138,13 @@ export class ReadFanOut {
   }
 
   #read(candidate: Candidate, needed: Want): void {
-    const { replicas, row, bucket, placement, deadlineMs, asksAllPrimaries } = this.#options;
+    const { replicas, rowKey, bucket, placement, deadlineMs, asksAllPrimaries } = this.#options;
     const want = asksAllPrimaries ? "versions" : needed;
     if (want === "versions") this.#versionsAwaited = [...this.#versionsAwaited, candidate.node];
     const { epoch } = placement;
     const options = { epoch, deadlineMs, asFallback: candidate.role === "fallback" };
     const onRead = (reply: ReplicaRead): void => this.#onReply(candidate, want, reply);
-    const known = replicas.readFor(candidate.node, row, want, bucket, options, onRead);
+    const known = replicas.readFor(candidate.node, rowKey, want, bucket, options, onRead);
     if (known !== undefined) onRead(known);
   }
 

@@ -21,7 +21,7 @@ function setUp(options: { concurrency?: number; queueMax?: number } = {}) {
   const add = (node: string, row = 1, set = versions(["a1"])) =>
     repairs.add({
       node,
-      row: Uint8Array.from([...ROW, row]),
+      rowKey: Uint8Array.from([...ROW, row]),
       bucket: BUCKET,
       versions: set,
       era: undefined,

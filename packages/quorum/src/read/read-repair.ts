@@ -27,7 +27,7 @@ export interface ReadRepairOptions {
 /** A primary that lacks a part of a row's version set. */
 export interface Repair {
   readonly node: NodeId;
-  readonly row: RowKey;
+  readonly rowKey: RowKey;
   readonly bucket: Bucket;
   /** The result of the read, encoded. */
   readonly versions: Uint8Array;
@@ -64,15 +64,15 @@ export class ReadRepair {
 
   add(repair: Repair): void {
     if (this.#isFromTheFuture(repair)) return;
-    const key = `${repair.node} ${toHex(repair.row)}`;
+    const key = `${repair.node} ${toHex(repair.rowKey)}`;
     const waiting = this.#waiting.get(key);
     if (waiting === undefined && this.#waiting.size >= this.#options.queueMax) {
       this.#dropped++;
       return;
     }
     const dueMs = waiting?.dueMs ?? this.#ports.clock.monotonicMs() + this.#options.delayMs;
-    const { node, row, bucket, versions, era, replicas = this.#ports.replicas } = repair;
-    this.#waiting.set(key, { node, row, bucket, versions, era, replicas, dueMs });
+    const { node, rowKey, bucket, versions, era, replicas = this.#ports.replicas } = repair;
+    this.#waiting.set(key, { node, rowKey, bucket, versions, era, replicas, dueMs });
     this.#pump();
   }
 
@@ -106,8 +106,8 @@ export class ReadRepair {
     });
   }
 
-  #send({ node, row, bucket, versions, era, replicas = this.#ports.replicas }: Repair): void {
-    const { epoch, writeGroups } = replicas.placement(row, bucket, true);
+  #send({ node, rowKey, bucket, versions, era, replicas = this.#ports.replicas }: Repair): void {
+    const { epoch, writeGroups } = replicas.placement(rowKey, bucket, true);
     if (!writeGroups.some((group) => group.includes(node))) return;
     this.#underWay++;
     this.#sent++;
@@ -117,6 +117,6 @@ export class ReadRepair {
     };
     const deadlineMs = this.#ports.clock.monotonicMs() + this.#options.timeoutMs;
     const options = { epoch, deadlineMs, repair: true, ...(era === undefined ? {} : { era }) };
-    replicas.mergeFor(node, row, versions, bucket, options, done);
+    replicas.mergeFor(node, rowKey, versions, bucket, options, done);
   }
 }

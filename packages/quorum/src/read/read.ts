@@ -17,7 +17,7 @@ import { WriteBack } from "./write-back.ts";
 
 /** A read of one row. */
 export interface ReadRequest {
-  readonly row: RowKey;
+  readonly rowKey: RowKey;
   readonly bucket: Bucket;
   /** Chooses r, and whether fallbacks count. */
   readonly consistency: Consistency;
@@ -113,12 +113,12 @@ class ReadFlow extends HedgedRead implements ReadFanOutListener {
   }
 
   #newFanOut(lastClosed = 0): ReadFanOut {
-    const { row, bucket, consistency, monotonic, deadlineMs } = this.#request;
+    const { rowKey, bucket, consistency, monotonic, deadlineMs } = this.#request;
     return new ReadFanOut(this, {
       replicas: this.#ports.replicas,
-      row,
+      rowKey,
       bucket,
-      placement: this.#ports.replicas.placement(row, bucket, consistency.eachRegion),
+      placement: this.#ports.replicas.placement(rowKey, bucket, consistency.eachRegion),
       required: this.#required,
       strict: consistency.strict || monotonic,
       deadlineMs,
@@ -209,14 +209,14 @@ class ReadFlow extends HedgedRead implements ReadFanOutListener {
   }
 
   #startWriteBack(receipt: Receipt): void {
-    const { row, bucket, deadlineMs } = this.#request;
+    const { rowKey, bucket, deadlineMs } = this.#request;
     const fanOut = this.#fanOut;
     const { merge, placement, era } = fanOut;
     const versions = merge.encoded;
     const writeBack = new WriteBack({
       replicas: this.#ports.replicas,
       placement,
-      row,
+      rowKey,
       bucket,
       r: this.#required,
       versions,
@@ -291,12 +291,12 @@ class ReadFlow extends HedgedRead implements ReadFanOutListener {
   }
 
   #repair(): void {
-    const { row, bucket } = this.#request;
+    const { rowKey, bucket } = this.#request;
     const { merge, placement, era } = this.#fanOut;
     const { replicas } = this.#ports;
     for (const node of merge.takeStale()) {
       if (!placement.writeGroups.some((group) => group.includes(node))) continue;
-      this.#tools.repairs.add({ node, row, bucket, versions: merge.encoded, era, replicas });
+      this.#tools.repairs.add({ node, rowKey, bucket, versions: merge.encoded, era, replicas });
     }
   }
 }

@@ -10,7 +10,7 @@ const NEW = versions(["a2"], ["a1"]);
 /** Starts a get without waiting for it. */
 function begin(flow: Flow, changes: Partial<ReadRequest> = {}): Promise<GetOutcome> {
   return flow.coordinator.get({
-    row: ROW,
+    rowKey: ROW,
     bucket: BUCKET,
     consistency: { strict: true },
     monotonic: false,
@@ -75,7 +75,7 @@ test("gets that ask for different things do not share", async () => {
     begin(flow, { consistency: { strict: false } }),
     begin(flow, { monotonic: true }),
     begin(flow, { bucket: { ...BUCKET, w: 3 } }),
-    begin(flow, { row: Uint8Array.from([...ROW, 1]) }),
+    begin(flow, { rowKey: Uint8Array.from([...ROW, 1]) }),
   ];
   await flow.time.run(50);
   for (const outcome of await Promise.all(gets)) expect(outcome.type).toBe("ok");
@@ -104,13 +104,13 @@ test("each get is answered by its own deadline, even if it shares a read", async
 test("nothing is kept for a key when no read of it is running", async () => {
   const flow = holding(OLD, 2);
   for (let i = 0; i < 10; i++) {
-    const row = Uint8Array.from([i, ...ROW.slice(1)]);
-    void begin(flow, { row });
-    void begin(flow, { row });
+    const rowKey = Uint8Array.from([i, ...ROW.slice(1)]);
+    void begin(flow, { rowKey });
+    void begin(flow, { rowKey });
   }
   await flow.time.run(200);
   const reads = flow.reads.length;
-  void begin(flow, { row: Uint8Array.from([0, ...ROW.slice(1)]) });
+  void begin(flow, { rowKey: Uint8Array.from([0, ...ROW.slice(1)]) });
   expect(flow.reads.length).toBe(reads + 2);
   await flow.time.run(200);
   expect(flow.time.nextMs).toBe(Number.POSITIVE_INFINITY);

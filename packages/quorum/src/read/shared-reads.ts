@@ -4,7 +4,7 @@ import type { Consistency } from "../required-count.ts";
 
 /** What every get has. */
 interface Get {
-  readonly row: RowKey;
+  readonly rowKey: RowKey;
   readonly consistency?: Pick<Consistency, "eachRegion">;
   /** On the monotonic clock, in milliseconds. */
   readonly deadlineMs: number;
@@ -79,7 +79,7 @@ export class SharedReads<Request extends Get, Outcome> {
   /** `replicas`: see `Coordinator.write`. */
   get(request: Request, answer: Answer<Outcome>, replicas?: Replicas): void {
     // A local get neither joins a read of all regions nor waits for one.
-    const row = toHex(request.row) + (request.consistency?.eachRegion ? " each" : "");
+    const row = toHex(request.rowKey) + (request.consistency?.eachRegion ? " each" : "");
     const reads = this.#byRow.get(row);
     if (reads !== undefined) {
       this.#gather(reads, request, answer, replicas);

@@ -49,7 +49,7 @@ export class WiderRead {
     this.#request = request;
     this.#first = first;
     this.#wanted = wanted;
-    this.#everywhere = ports.replicas.placement(request.row, request.bucket, true);
+    this.#everywhere = ports.replicas.placement(request.rowKey, request.bucket, true);
     this.#primaries = [...new Set(this.#everywhere.writeGroups.flat())];
     this.#merge = new ReadMerge(request.bucket.mode);
     this.#merge.addVersions(FIRST_READ, first.versions, true);
@@ -59,8 +59,8 @@ export class WiderRead {
 
   /** Undefined if the nodes that answer are behind. */
   async run(repairs: ReadRepair): Promise<Found | undefined> {
-    const { row, bucket, consistency, monotonic } = this.#request;
-    const placement = this.#ports.replicas.placement(row, bucket, consistency.eachRegion);
+    const { rowKey, bucket, consistency, monotonic } = this.#request;
+    const placement = this.#ports.replicas.placement(rowKey, bucket, consistency.eachRegion);
     const near = [...new Set(placement.writeGroups.flat())];
     const far = this.#primaries.filter((node) => !near.includes(node));
     const fallbacks = this.#everywhere.fallbacks.filter((node) => !this.#primaries.includes(node));
@@ -75,7 +75,7 @@ export class WiderRead {
     const versions = this.#merge.encoded;
     const { era } = this.#era;
     for (const node of near) {
-      if (!this.#merge.holds(node)) repairs.add({ node, row, bucket, versions, era });
+      if (!this.#merge.holds(node)) repairs.add({ node, rowKey, bucket, versions, era });
     }
     return { type: "ok", versions, era, receipt: this.#receipt() };
   }
@@ -103,12 +103,12 @@ export class WiderRead {
 
   async #read(node: NodeId): Promise<void> {
     const { replicas } = this.#ports;
-    const { row, bucket, deadlineMs } = this.#request;
+    const { rowKey, bucket, deadlineMs } = this.#request;
     const asFallback = !this.#primaries.includes(node);
     const options = { epoch: this.#everywhere.epoch, deadlineMs, asFallback };
     this.#awaited.add(node);
     const reply = await replyOf<ReplicaRead>((onRead) =>
-      replicas.readFor(node, row, "versions", bucket, options, onRead),
+      replicas.readFor(node, rowKey, "versions", bucket, options, onRead),
     );
     if (reply.type === "row" && this.#state === "open") this.#add(node, reply);
     if (reply.type === "refused" && reply.reason === "epoch")
@@ -145,12 +145,12 @@ export class WiderRead {
   }
 
   #writeBack(placement: Placement): Promise<boolean> {
-    const { row, bucket, deadlineMs } = this.#request;
+    const { rowKey, bucket, deadlineMs } = this.#request;
     return new Promise((resolve) =>
       new WriteBack({
         replicas: this.#ports.replicas,
         placement,
-        row,
+        rowKey,
         bucket,
         r: this.#first.receipt.required,
         versions: this.#merge.encoded,

@@ -11,7 +11,7 @@ import { WriteQuorum } from "../write/write-quorum.ts";
 export interface WriteBackRequest {
   readonly replicas: Replicas;
   readonly placement: Placement;
-  readonly row: RowKey;
+  readonly rowKey: RowKey;
   readonly bucket: Bucket;
   /** The r of the read. */
   readonly r: number;
@@ -74,10 +74,10 @@ export class WriteBack {
   }
 
   #send(node: NodeId): void {
-    const { replicas, row, bucket, versions, era, placement, deadlineMs } = this.#request;
+    const { replicas, rowKey, bucket, versions, era, placement, deadlineMs } = this.#request;
     const { epoch } = placement;
     const options = { epoch, deadlineMs, repair: true, ...(era === undefined ? {} : { era }) };
-    replicas.mergeFor(node, row, versions, bucket, options, (reply) => this.#onReply(node, reply));
+    replicas.mergeFor(node, rowKey, versions, bucket, options, (reply) => this.#onReply(node, reply));
   }
 
   #onReply(node: NodeId, reply: ReplicaWrite): void {

@@ -190,7 +190,7 @@ export class ReplicatedStores<T> implements Replicated<T> {
     ifFailed: string,
   ): Promise<Omit<WriteResult, "context"> & { set: VersionSet }> {
     const request = {
-      row: encodeUtf8(key),
+      rowKey: encodeUtf8(key),
       bucket: this.#bucket,
       consistency: { strict: this.#strict },
       monotonic: false,
@@ -263,7 +263,7 @@ export class ReplicatedStores<T> implements Replicated<T> {
     return new Promise((resolve, reject) => {
       const { replicas } = this.#ports;
       const bucket = this.#bucket;
-      const row = encodeUtf8(key);
+      const rowKey = encodeUtf8(key);
       const listener: ReplyListener = {
         onReply: (receiver, reply) => {
           // A fallback is asked also for a primary that fails after the answer, so that there are n copies.
@@ -292,7 +292,7 @@ export class ReplicatedStores<T> implements Replicated<T> {
       };
       const fanOut = new WriteFanOut(
         listener,
-        { replicas, row, bucket, placement: replicas.placement(row), deadlineMs: NO_DEADLINE },
+        { replicas, rowKey, bucket, placement: replicas.placement(rowKey), deadlineMs: NO_DEADLINE },
         { required: bucket.w, strict: this.#strict, asFallback: false, mayBeStored },
       );
       fanOut.replicate({ versions: encodeVersions(set) });

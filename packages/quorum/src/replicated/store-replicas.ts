@@ -36,21 +36,21 @@ export class StoreReplicas implements Replicas {
     this.#repair = repair;
   }
 
-  placement(row: RowKey): Placement {
-    const { primaries, fallbacks } = this.#storesOf(decodeUtf8(row));
+  placement(rowKey: RowKey): Placement {
+    const { primaries, fallbacks } = this.#storesOf(decodeUtf8(rowKey));
     return { epoch: 0, writeGroups: [primaries], readGroups: [primaries], fallbacks };
   }
 
   /** A fallback stores its copy like a primary. `StoreRepair` knows by the placement that it must move. */
   mergeFor(
     to: NodeId,
-    row: RowKey,
+    rowKey: RowKey,
     versions: Uint8Array,
     _bucket: Bucket,
     _options: MergeOptions,
     onReply: Listener<ReplicaWrite>,
   ): void {
-    const key = decodeUtf8(row);
+    const key = decodeUtf8(rowKey);
     const merging = this.#links.get(to)!.merge(key, decodeVersions(versions));
     const reply = this.#track(
       merging.then((stored) => {
@@ -65,13 +65,13 @@ export class StoreReplicas implements Replicas {
   /** Always answers with the whole version set, because a store cannot return a part of its record. */
   readFor(
     from: NodeId,
-    row: RowKey,
+    rowKey: RowKey,
     _want: Want,
     _bucket: Bucket,
     _options: ReadOptions,
     onRead: Listener<ReplicaRead>,
   ): undefined {
-    const reading = this.#links.get(from)!.read(decodeUtf8(row));
+    const reading = this.#links.get(from)!.read(decodeUtf8(rowKey));
     const reply = this.#track(
       reading.then((held): ReplicaRead => {
         if (held.type !== "held") return held;

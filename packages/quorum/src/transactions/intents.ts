@@ -67,7 +67,7 @@ export class Intents {
     const { state } = read;
     const { attempt, write } = read.state.intent;
     const { deadlineMs } = reader;
-    const isFirst = attempt.firstRow !== undefined && bytesEqual(attempt.firstRow, key.row);
+    const isFirst = attempt.firstRow !== undefined && bytesEqual(attempt.firstRow, key.rowKey);
     // A value cannot expire under an intent. A reader then waits as a writer does.
     const hasExpired = (each: LinearizableState) => isExpired(each, this.#ports.clock.nowMs());
     if (write === undefined && !isFirst && !hasExpired(state)) return read;
@@ -138,7 +138,7 @@ export class Intents {
   ): Promise<void> {
     const { clock, registers } = this.#ports;
     const deadlineMs = clock.monotonicMs() + CLEAN_UP_MS;
-    const keys = rows.map((row) => ({ row, n: first.n }));
+    const keys = rows.map((rowKey) => ({ rowKey, n: first.n }));
     const failed = await this.finish(keys, id, { type: "committed", version }, deadlineMs);
     if (failed === undefined) await registers.take(first, { type: "forget", id }, deadlineMs);
   }
@@ -210,7 +210,7 @@ export class Intents {
     const { firstRow } = attempt;
     if (firstRow === undefined) return CLOSED;
     const step = { type: "close", intent: { attempt, write: undefined } } as const;
-    const result = await this.#ports.registers.take({ row: firstRow, n: key.n }, step, deadlineMs);
+    const result = await this.#ports.registers.take({ rowKey: firstRow, n: key.n }, step, deadlineMs);
     if (result.type === "failed") return ofFirstKey(result);
     if (result.type === "committed") return result;
     this.counts.closed++;
@@ -224,7 +224,7 @@ export class Intents {
   ): Promise<Fate | Failed> {
     const { firstRow } = attempt;
     if (firstRow === undefined) return { type: "open", isChecking: false };
-    const read = await this.#ports.registers.read({ row: firstRow, n: key.n }, deadlineMs);
+    const read = await this.#ports.registers.read({ rowKey: firstRow, n: key.n }, deadlineMs);
     if (read.type === "failed") return ofFirstKey(read);
     const fate = fateOf(read.state, attempt);
     if (fate.type !== "open" || read.receipt.epoch <= attempt.ticket.epoch) return fate;

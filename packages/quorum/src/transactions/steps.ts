@@ -300,7 +300,7 @@ export function bytesOf(holder: Pick<LinearizableState, "content"> | undefined):
 
 function isListFull({ commits = [] }: LinearizableState): boolean {
   const rows = commits.flatMap(({ rows }) => rows);
-  return rows.reduce((sum, row) => sum + row.length, 0) > LISTED_BYTES_MAX;
+  return rows.reduce((sum, rowKey) => sum + rowKey.length, 0) > LISTED_BYTES_MAX;
 }
 
 /** Lists the commit, if other keys will ask for it. */

@@ -188,7 +188,7 @@ export class Transactions {
       knownVersion,
       voidBelow,
       ifVersion: first.ifVersion,
-      others: others.filter(({ write }) => write !== undefined).map(({ row }) => row),
+      others: others.filter(({ write }) => write !== undefined).map(({ rowKey }) => rowKey),
       version: Math.max(0, ...intended.flatMap((each) => ("version" in each ? each.version : []))),
       isRepeat: false,
     };
@@ -227,7 +227,7 @@ export class Transactions {
     await paced(keys, async (key, i) => {
       if (hasFailed) return 0;
       const { ifVersion } = key;
-      const write = key.row === attempt.firstRow ? undefined : key.write;
+      const write = key.rowKey === attempt.firstRow ? undefined : key.write;
       const order = key.write && { knownVersion, voidBelow };
       const step = {
         type: "intend",
@@ -287,7 +287,7 @@ export class Transactions {
       attempt,
       held.filter(({ write }) => write === undefined),
     );
-    const rows = held.filter((key) => key !== first && key.write).map(({ row }) => row);
+    const rows = held.filter((key) => key !== first && key.write).map(({ rowKey }) => rowKey);
     const { version } = decision;
     if (rows.length > 0) void this.intents.complete(first, { id: attempt.id, version, rows });
   }
@@ -433,7 +433,7 @@ export class Transactions {
     const ticket = isEnough ? own : { ...closed, atUs: Math.max(own.atUs, closed.atUs + 1) };
     return {
       id: newAttemptId(random, registers.self ?? ""),
-      firstRow: first?.row,
+      firstRow: first?.rowKey,
       ticket,
       begunAtMs: Math.max(0, begunAtMs),
     };

@@ -60,9 +60,9 @@ export class Relay implements ReplyListener {
       this.#count(receiver, reply);
       return;
     }
-    const { replicas, row, bucket, placement, deadlineMs } = this.#fanOut.target;
+    const { replicas, rowKey, bucket, placement, deadlineMs } = this.#fanOut.target;
     this.#agreement.seek(receiver.node, reply.epoch, deadlineMs, (agreed) => {
-      const isOutdated = replicas.placement(row, bucket).epoch !== placement.epoch;
+      const isOutdated = replicas.placement(rowKey, bucket).epoch !== placement.epoch;
       if (isOutdated) this.#refusal = reply;
       if (agreed && !isOutdated) this.#fanOut.send(receiver);
       else this.#count(receiver, reply);

@@ -17,9 +17,9 @@ export class UncommittedWrites {
    * reply of a replica. `refused` means "certainly not stored". So a failed commit counts as `lost` if an earlier
    * attempt has stored the write, or a later write has carried it to other nodes.
    */
-  track(row: RowKey, isStoredBefore: boolean): (commit: ReplicaWrite) => ReplicaWrite {
+  track(rowKey: RowKey, isStoredBefore: boolean): (commit: ReplicaWrite) => ReplicaWrite {
     let hash = 0;
-    for (let i = 0; i < row.length; i++) hash = Math.imul(hash ^ row[i]!, 0x01000193);
+    for (let i = 0; i < rowKey.length; i++) hash = Math.imul(hash ^ rowKey[i]!, 0x01000193);
     const slot = (hash ^ (hash >>> 16)) & (SLOTS - 1);
     const count = ++this.#counts[slot]!;
     return (commit) =>

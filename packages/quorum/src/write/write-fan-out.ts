@@ -26,7 +26,7 @@ export interface Copy {
 /** A row with its placement under one ring, as its coordinator needs it. */
 export interface RowTarget {
   readonly replicas: Replicas;
-  readonly row: RowKey;
+  readonly rowKey: RowKey;
   readonly bucket: Bucket;
   readonly placement: Placement;
   /** Monotonic milliseconds. */
@@ -141,9 +141,9 @@ export class WriteFanOut {
 
   /** Stores a hint on this node for each of `#missedPrimaries`. */
   keepHintsForMissed(): void {
-    const { replicas, row } = this.target;
+    const { replicas, rowKey } = this.target;
     for (const node of this.#missedPrimaries) {
-      void replicas.onMissed(node, row, this.#copy!.versions, this.#copy!.era);
+      void replicas.onMissed(node, rowKey, this.#copy!.versions, this.#copy!.era);
     }
     this.#missedPrimaries = NO_NODES;
   }
@@ -255,7 +255,7 @@ export class WriteFanOut {
 
   /** Sends a pending copy, perhaps again. A fallback is told to keep it as a hint. */
   send(receiver: Receiver, copy: Copy = this.#copy!): void {
-    const { replicas, row, bucket, placement, deadlineMs } = this.target;
+    const { replicas, rowKey, bucket, placement, deadlineMs } = this.target;
     const { inPlaceOf } = receiver;
     this.#copy = copy;
     receiver.sent = copy;
@@ -271,7 +271,7 @@ export class WriteFanOut {
         ? { epoch, deadlineMs, repair, era, relay, fromRelay, isSpare }
         : { epoch, deadlineMs, repair, era, hintFor: this.#hintRecipients(inPlaceOf) };
     const onReply = (reply: ReplicaWrite): void => this.#report(receiver, reply);
-    replicas.mergeFor(receiver.node, row, versions, bucket, options, onReply);
+    replicas.mergeFor(receiver.node, rowKey, versions, bucket, options, onReply);
   }
 
   /**

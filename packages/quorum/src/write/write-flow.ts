@@ -80,7 +80,7 @@ export class WriteFlow implements TimedRequest, ReplyListener, WriteSteps {
   /** 2. The whole row goes to the other primaries, while the shard is still committing. Returns who hears of that. */
   #send(minted: MintStaged & { type: "minted" }): Listener<ReplicaWrite> {
     const { request, fanOut } = this.#write;
-    const replyOf = this.#tools.uncommittedWrites.track(request.row, minted.wasStoredBefore);
+    const replyOf = this.#tools.uncommittedWrites.track(request.rowKey, minted.wasStoredBefore);
     this.#write.minted = minted;
     fanOut.replicate(minted, true);
     return (commit) => fanOut.onOwnCommit(replyOf(commit));

@@ -98,11 +98,11 @@ export class WriteRecovery {
   agreeOnRing(receiver: Receiver, refused: ReplicaWrite): void {
     assert(refused.type === "refused", "only a refusal names another ring");
     const { fanOut, node } = receiver;
-    const { replicas, row, bucket, placement, deadlineMs } = fanOut.target;
+    const { replicas, rowKey, bucket, placement, deadlineMs } = fanOut.target;
     this.#epochAgreement.seek(node, refused.epoch, deadlineMs, (agreed) => {
       if (fanOut !== this.#write.fanOut) return;
       if (!agreed) this.#steps.count(receiver, refused);
-      else if (replicas.placement(row, bucket).epoch === placement.epoch) fanOut.send(receiver);
+      else if (replicas.placement(rowKey, bucket).epoch === placement.epoch) fanOut.send(receiver);
       else {
         this.#write.replaceFanOut();
         this.#write.fanOut.replicate(this.#write.minted!);
@@ -175,11 +175,11 @@ export class WriteRecovery {
  * replica that merges it has the write. Undefined if it does not, or if its era is no newer than that of the copy.
  */
 async function renewCopy(
-  { replicas, row, bucket, placement: { epoch }, deadlineMs }: RowTarget,
+  { replicas, rowKey, bucket, placement: { epoch }, deadlineMs }: RowTarget,
   late: Copy,
 ): Promise<Copy | undefined> {
   const own = await replyOf<ReplicaRead>((onRead) =>
-    replicas.readFor(replicas.self, row, "versions", bucket, { epoch, deadlineMs }, onRead),
+    replicas.readFor(replicas.self, rowKey, "versions", bucket, { epoch, deadlineMs }, onRead),
   );
   if (own.type !== "row" || own.versions === undefined || own.recovering) return undefined;
   const { versions, era = FIRST_ERA } = own;
@@ -190,12 +190,12 @@ async function renewCopy(
 
 /** Returns the highest stamp in another replica's row. Undefined if it cannot be read. Never rejects. */
 async function highestStampAt(
-  { replicas, row, bucket, placement: { epoch }, deadlineMs }: RowTarget,
+  { replicas, rowKey, bucket, placement: { epoch }, deadlineMs }: RowTarget,
   node: NodeId,
 ): Promise<HlcStamp | undefined> {
   try {
     const held = await replyOf<ReplicaRead>((onRead) =>
-      replicas.readFor(node, row, "versions", bucket, { epoch, deadlineMs }, onRead),
+      replicas.readFor(node, rowKey, "versions", bucket, { epoch, deadlineMs }, onRead),
     );
     const isRow = held.type === "row" && held.versions !== undefined;
     return isRow ? highestStamp(decodeVersions(held.versions!)) : undefined;

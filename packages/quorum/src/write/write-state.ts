@@ -64,9 +64,9 @@ export class WriteState {
   }
 
   #newFanOut(deadlineMs: number, mayBeStored: boolean): WriteFanOut {
-    const { row, bucket, consistency } = this.request;
+    const { rowKey, bucket, consistency } = this.request;
     const replicas = this.#replicas;
-    const placement = replicas.placement(row, bucket, consistency.eachRegion);
+    const placement = replicas.placement(rowKey, bucket, consistency.eachRegion);
     const isPrimary = nearPartOf(placement).writeGroups.some((group) =>
       group.includes(replicas.self),
     );
@@ -76,7 +76,7 @@ export class WriteState {
     const isSpare = (): boolean => this.answered === "ok";
     return new WriteFanOut(
       this.#listener,
-      { replicas, row, bucket, placement, deadlineMs },
+      { replicas, rowKey, bucket, placement, deadlineMs },
       { required: this.#required, strict: consistency.strict, asFallback, mayBeStored, isSpare },
     );
   }

@@ -1,13 +1,13 @@
 import { bytesEqual } from "@coterie/core";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { rowKey } from "../row-format/row-key.ts";
+import { encodeRowKey } from "../row-format/row-key.ts";
 import { MemoryStore } from "../store/memory-store.ts";
 import type { OrderedStore, OrderedTransaction } from "../store/ordered-store.ts";
 import { orderedStoreContract } from "../store/ordered-store-contract.ts";
 import { CachedStore } from "./cached-store.ts";
 
-const ROWS = Array.from({ length: 12 }, (_, key) => rowKey("cached", Uint8Array.of(key)));
+const ROWS = Array.from({ length: 12 }, (_, key) => encodeRowKey("cached", Uint8Array.of(key)));
 
 orderedStoreContract({ describe, test, expect }, "CachedStore", () => {
   const store = new MemoryStore();

@@ -79,8 +79,8 @@ export class CachedStore implements Required<Omit<OrderedStore, "whyFull">> {
     return this.#store.hasIndexEntries;
   }
 
-  has(row: RowKey): boolean {
-    return this.#rows.find(row) !== undefined;
+  has(rowKey: RowKey): boolean {
+    return this.#rows.find(rowKey) !== undefined;
   }
 
   /** Reads a row in the open transaction, from the cache if possible. */
@@ -102,9 +102,9 @@ export class CachedStore implements Required<Omit<OrderedStore, "whyFull">> {
     this.#written = false;
   }
 
-  #keep(row: RowKey, value: Uint8Array | undefined): void {
-    if (value !== undefined && value.length > VALUE_BYTES_MAX) this.#rows.drop(row);
-    else this.#rows.keep({ row, value: value, n: 0, era: undefined });
+  #keep(rowKey: RowKey, value: Uint8Array | undefined): void {
+    if (value !== undefined && value.length > VALUE_BYTES_MAX) this.#rows.drop(rowKey);
+    else this.#rows.keep({ rowKey, value: value, n: 0, era: undefined });
   }
 }
 

@@ -6,10 +6,10 @@ import type { ReadCommand, ReadResult, WriteCommand } from "../commands/shard-co
 import { promisedWrite } from "../commands/shard-listeners.ts";
 import { LocalMailbox } from "../local/local-mailbox.ts";
 import { promisedRow } from "../local/promised-reads.ts";
-import { rowKey } from "../row-format/row-key.ts";
+import { encodeRowKey } from "../row-format/row-key.ts";
 import { CommittedRowCache } from "./committed-row-cache.ts";
 
-const ROWS = [0, 1, 2, 3, 4, 5].map((key) => rowKey("cached", Uint8Array.of(key)));
+const ROWS = [0, 1, 2, 3, 4, 5].map((key) => encodeRowKey("cached", Uint8Array.of(key)));
 
 function open(bytesMax = 1 << 20) {
   const time = new VirtualTime();
@@ -24,7 +24,7 @@ function open(bytesMax = 1 << 20) {
   const read = async (fields: Partial<ReadCommand> = {}): Promise<ReadResult> => {
     const reading = promisedRow(cache, {
       epoch: 1,
-      row: ROW,
+      rowKey: ROW,
       bucket: { n: 3, mode: "siblings" },
       want: "versions",
       ...fields,
@@ -57,8 +57,8 @@ describe("a cache of committed rows", () => {
     await read();
     const merge = { type: "merge", epoch: 1, bucket: { n: 3, mode: "siblings" } } as const;
     const writes = [
-      { ...merge, row: ROWS[0]!, versions: Uint8Array.of(255) },
-      { ...merge, row: ROW, versions: minted.versions },
+      { ...merge, rowKey: ROWS[0]!, versions: Uint8Array.of(255) },
+      { ...merge, rowKey: ROW, versions: minted.versions },
     ];
     expect((await write({ type: "page", writes })).staged).toMatchObject({ reason: "invalid" });
     const result = await read();
@@ -67,7 +67,7 @@ describe("a cache of committed rows", () => {
 
   test("keeps a large row only after a read, and then follows its writes", async () => {
     const { write, read, hit } = open(4 << 20);
-    await read({ row: ROWS[0]! });
+    await read({ rowKey: ROWS[0]! });
     await write(mintOf("x".repeat(70_000)));
     expect([await hit({ want: "causality" }), await hit()]).toEqual([true, false]);
     await write(mintOf("y"));
@@ -90,7 +90,7 @@ describe("a cache of committed rows", () => {
     const cached = await read({ want: "causality" });
     expect(cache.hits).toBe(1);
     const bucket = { n: 3, mode: "siblings" } as const;
-    const asked = promisedRow(shard, { epoch: 1, row: ROW, bucket, want: "causality" });
+    const asked = promisedRow(shard, { epoch: 1, rowKey: ROW, bucket, want: "causality" });
     await time.run(20);
     expect(cached).toEqual(await asked);
   });
@@ -101,8 +101,8 @@ describe("a cache of committed rows", () => {
     neighbour[7]! ^= 1;
     await read();
     await write(mintOf("x"));
-    await write(mintOf("y", { row: neighbour }));
-    const results = [await read(), await read({ row: neighbour })];
+    await write(mintOf("y", { rowKey: neighbour }));
+    const results = [await read(), await read({ rowKey: neighbour })];
     const found = results.map((result) => result.type === "row" && values(result.versions));
     expect([cache.hits, found]).toEqual([2, [["x"], ["y"]]]);
   });
@@ -141,10 +141,10 @@ describe("a cache of committed rows", () => {
     await read();
     const bucket = { n: 1, mode: "siblings" } as const;
     let hints = 0;
-    for (const row of ROWS) {
-      const { staged } = await write(mintOf("x", { row, n: 1, asFallback: true }));
+    for (const rowKey of ROWS) {
+      const { staged } = await write(mintOf("x", { rowKey, n: 1, asFallback: true }));
       if (staged.type === "minted") hints++;
-      const found = await read({ row, bucket });
+      const found = await read({ rowKey, bucket });
       expect(found.type === "row" && found.versions).toBeFalsy();
     }
     expect(hints).toBeGreaterThan(0);
@@ -161,79 +161,79 @@ describe("a cache of committed rows", () => {
 
   test("a write over a damaged row takes back what it said of the partition's other rows", async () => {
     const { read, write, hit, store } = open();
-    const [one, other] = ROWS.filter((row) => row[0]! >= 128);
-    await write(mintOf("1", { row: one! }));
-    await write(mintOf("2", { row: other! }));
-    await read({ row: other! });
-    expect(await hit({ row: other! })).toBe(true);
+    const [one, other] = ROWS.filter((rowKey) => rowKey[0]! >= 128);
+    await write(mintOf("1", { rowKey: one! }));
+    await write(mintOf("2", { rowKey: other! }));
+    await read({ rowKey: other! });
+    expect(await hit({ rowKey: other! })).toBe(true);
     store.flipBit("rows", one!, 99);
-    await write(mintOf("3", { row: one! }));
-    expect(await hit({ row: other! })).toBe(false);
-    expect(await read({ row: other! })).toMatchObject({ recovering: true });
+    await write(mintOf("3", { rowKey: one! }));
+    expect(await hit({ rowKey: other! })).toBe(false);
+    expect(await read({ rowKey: other! })).toMatchObject({ recovering: true });
   });
 
   test("forgets what the shard has discarded because of a write, although it refused that write", async () => {
     const { read, write, hit } = open();
-    const [one, other] = ROWS.filter((row) => row[0]! >= 128);
+    const [one, other] = ROWS.filter((rowKey) => rowKey[0]! >= 128);
     await read();
-    await write(mintOf("1", { row: one! }));
-    expect(await hit({ row: one! })).toBe(true);
+    await write(mintOf("1", { rowKey: one! }));
+    expect(await hit({ rowKey: one! })).toBe(true);
     const era = { swept: 5, lastClosed: 5 };
-    const tooLarge = { row: other!, era, value: new Uint8Array(2 << 20) };
+    const tooLarge = { rowKey: other!, era, value: new Uint8Array(2 << 20) };
     expect((await write(mintOf("", tooLarge))).staged).toMatchObject({ reason: "valueLimit" });
-    expect(await read({ row: one! })).toMatchObject({ versions: undefined, recovering: true });
+    expect(await read({ rowKey: one! })).toMatchObject({ versions: undefined, recovering: true });
   });
 
   test("a client that repeats its mistake does not empty the cache again and again", async () => {
     const { read, write, hit } = open();
-    const [one, other] = ROWS.filter((row) => row[0]! >= 128);
+    const [one, other] = ROWS.filter((rowKey) => rowKey[0]! >= 128);
     await read();
     const era = { swept: 5, lastClosed: 5 };
-    const tooLarge = mintOf("", { row: other!, era, value: new Uint8Array(2 << 20) });
+    const tooLarge = mintOf("", { rowKey: other!, era, value: new Uint8Array(2 << 20) });
     await write({ type: "adoptEra", partition: 1, swept: 5, lastClosed: 5 });
     await write({ type: "setRecovering", partition: 1, recovering: false });
     await write(tooLarge);
-    await write(mintOf("1", { row: one!, era }));
-    expect(await hit({ row: one! })).toBe(true);
+    await write(mintOf("1", { rowKey: one!, era }));
+    expect(await hit({ rowKey: one! })).toBe(true);
     await write(tooLarge);
-    expect(await hit({ row: one! })).toBe(true);
+    expect(await hit({ rowKey: one! })).toBe(true);
   });
 
   test("keeps an era of a late epoch exactly", async () => {
     const { read, write, hit } = open();
-    const [row] = ROWS.filter((each) => each[0]! >= 128);
+    const [rowKey] = ROWS.filter((each) => each[0]! >= 128);
     const era = { swept: 2 ** 53 - 5, lastClosed: 2 ** 53 - 5 };
     await read();
     await write({ type: "adoptEra", partition: 1, ...era });
     await write({ type: "setRecovering", partition: 1, recovering: false });
-    await write(mintOf("1", { row: row!, era }));
-    expect(await hit({ row: row! })).toBe(true);
-    expect(await read({ row: row! })).toMatchObject({ era });
+    await write(mintOf("1", { rowKey: rowKey!, era }));
+    expect(await hit({ rowKey: rowKey! })).toBe(true);
+    expect(await read({ rowKey: rowKey! })).toMatchObject({ era });
   });
 
   test("keeps to its bytes, the rows last used", async () => {
     const { write, read, hit, cache } = open(1600);
-    const rows = Array.from({ length: 30 }, (_, key) => rowKey("cached", Uint8Array.of(key)));
+    const rows = Array.from({ length: 30 }, (_, key) => encodeRowKey("cached", Uint8Array.of(key)));
     await read();
-    for (const row of rows) {
-      await write(mintOf("v", { row }));
-      await read({ row: rows[0]! });
+    for (const rowKey of rows) {
+      await write(mintOf("v", { rowKey }));
+      await read({ rowKey: rows[0]! });
     }
     expect(cache.bytes).toBeLessThanOrEqual(1600);
-    expect(await hit({ row: rows[0]! })).toBe(true);
-    expect(await hit({ row: rows[29]! })).toBe(true);
-    expect(await hit({ row: rows[1]! })).toBe(false);
+    expect(await hit({ rowKey: rows[0]! })).toBe(true);
+    expect(await hit({ rowKey: rows[29]! })).toBe(true);
+    expect(await hit({ rowKey: rows[1]! })).toBe(false);
   });
 
   test("knows the causality of many more large rows than it can keep whole", async () => {
     const { write, read, hit } = open(16_000);
-    const rows = Array.from({ length: 20 }, (_, key) => rowKey("large", Uint8Array.of(key)));
+    const rows = Array.from({ length: 20 }, (_, key) => encodeRowKey("large", Uint8Array.of(key)));
     const value = new Uint8Array(1_800);
     await read();
-    for (const row of rows) await write(mintOf("v", { row, value }));
+    for (const rowKey of rows) await write(mintOf("v", { rowKey, value }));
     const hits = async (want: ReadCommand["want"]): Promise<number> => {
       let count = 0;
-      for (const row of rows) if (await hit({ row, want })) count++;
+      for (const rowKey of rows) if (await hit({ rowKey, want })) count++;
       return count;
     };
     expect(await hits("causality")).toBe(20);
@@ -246,10 +246,10 @@ describe("a cache of committed rows", () => {
     await write(mintOf("v", { mode: "lww", value: new Uint8Array(1_800) }));
     await write(mintOf("v", { mode: "lww" }));
     for (let key = 0; key < 250; key++) {
-      await write(mintOf("v", { row: rowKey("cached", Uint8Array.of(key)) }));
+      await write(mintOf("v", { rowKey: encodeRowKey("cached", Uint8Array.of(key)) }));
     }
     const bucket = { n: 3, mode: "lww" } as const;
-    const asked = promisedRow(shard, { epoch: 1, row: ROW, bucket, want: "causality" });
+    const asked = promisedRow(shard, { epoch: 1, rowKey: ROW, bucket, want: "causality" });
     await time.run(20);
     expect(await read({ want: "causality", bucket })).toEqual(await asked);
   });
@@ -275,10 +275,10 @@ describe("a cache of committed rows", () => {
         const { cache, shard, time, engine, store } = open(2_000);
         for (const { kind, row, want } of acts) {
           const { epoch } = engine;
-          if (kind === "mint") promisedWrite(cache, mintOf("v", { row: ROWS[row]!, epoch }));
+          if (kind === "mint") promisedWrite(cache, mintOf("v", { rowKey: ROWS[row]!, epoch }));
           if (kind === "mintLarge") {
             const value = new Uint8Array(600);
-            promisedWrite(cache, mintOf("v", { row: ROWS[row]!, epoch, value }));
+            promisedWrite(cache, mintOf("v", { rowKey: ROWS[row]!, epoch, value }));
           }
           if (kind === "fail") store.failNextCommit("io");
           if (kind === "recover" || kind === "recovered") {
@@ -294,7 +294,7 @@ describe("a cache of committed rows", () => {
           }
           if (kind === "wait") await time.run(25);
           const bucket = { n: 3, mode: "siblings" } as const;
-          const asked = { epoch, row: ROWS[row]!, bucket, want } as const;
+          const asked = { epoch, rowKey: ROWS[row]!, bucket, want } as const;
           // Asked in one turn, at a time when no reply is on its way.
           await time.run(100);
           const both = Promise.all([promisedRow(cache, asked), promisedRow(shard, asked)]);

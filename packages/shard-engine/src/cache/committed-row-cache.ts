@@ -76,8 +76,8 @@ function roundShownBy(command: MintCommand | MergeCommand, { reason }: Refused):
 }
 
 /** The first 16 bits of a row's token. No partition is smaller than that. */
-function placeOf(row: RowKey): number {
-  return row[0]! * 256 + row[1]!;
+function placeOf(rowKey: RowKey): number {
+  return rowKey[0]! * 256 + rowKey[1]!;
 }
 
 /** A linearizable key is kept with this added to its N, so that no read of an ordinary row can find it. */
@@ -146,11 +146,11 @@ export class CommittedRowCache implements ShardMailbox {
   readFor(command: ReadCommand, listener: ReadListener): ReadResult | undefined {
     // Hints are not rows, and are not cached here.
     if (command.asFallback === true) return this.#shard.readFor(command, listener);
-    const { row, want, bucket, epoch } = command;
+    const { rowKey, want, bucket, epoch } = command;
     if (epoch === this.#epoch) {
       const found =
-        this.#find(this.#rows, row, bucket.n, want === "causality" ? causalityOf : undefined) ??
-        (want === "causality" ? this.#find(this.#causality, row, bucket.n) : undefined);
+        this.#find(this.#rows, rowKey, bucket.n, want === "causality" ? causalityOf : undefined) ??
+        (want === "causality" ? this.#find(this.#causality, rowKey, bucket.n) : undefined);
       if (found !== undefined) {
         this.#hits++;
         return found;
@@ -199,10 +199,10 @@ export class CommittedRowCache implements ShardMailbox {
 
   /** Lists of linearizable keys are kept like rows: a ballot stands for the causality, and a state for the versions. */
   #listKeys(question: QuestionOf<"linearizableRange">): Promise<AnswerTo<"linearizableRange">> {
-    const { epoch, row, n, from, to, reverse, limit, withStates } = question;
+    const { epoch, rowKey, n, from, to, reverse, limit, withStates } = question;
     const bucket = { n: KEY_MARK + n };
     const causalityOnly = !withStates;
-    const asRows = { epoch, row, bucket, from, to, reverse, limit, causalityOnly, nowMs: 0 };
+    const asRows = { epoch, rowKey, bucket, from, to, reverse, limit, causalityOnly, nowMs: 0 };
     const found = epoch === this.#epoch ? this.#ranges.find(asRows) : undefined;
     if (found !== undefined) {
       const { index, versions: states, bound, lookedAt } = found;
@@ -265,31 +265,31 @@ export class CommittedRowCache implements ShardMailbox {
 
   #find(
     rows: RowSlab,
-    row: RowKey,
+    rowKey: RowKey,
     n: number,
     cut?: (versions: Uint8Array) => Uint8Array,
   ): ReadResult | undefined {
-    const at = rows.find(row);
+    const at = rows.find(rowKey);
     if (at === undefined || rows.nAt(at) !== n) return undefined;
     const versions = rows.versionsAt(at, cut);
     return rowRead(versions, false, this.#epoch, rows.eraAt(at));
   }
 
-  #afterRead({ row, want, bucket, epoch }: ReadCommand, result: ReadResult): void {
+  #afterRead({ rowKey, want, bucket, epoch }: ReadCommand, result: ReadResult): void {
     this.#raiseEpoch(result.epoch);
     if (result.type === "refused" || result.recovering || epoch !== this.#epoch) return;
     const { versions, era } = result;
     const rows = want === "versions" || versions === undefined ? this.#rows : this.#causality;
-    rows.keep({ row, value: versions, n: bucket.n, era });
+    rows.keep({ rowKey, value: versions, n: bucket.n, era });
   }
 
-  #findKey({ row, n, want }: ReadLinearizableCommand): LinearizableRead | undefined {
+  #findKey({ rowKey, n, want }: ReadLinearizableCommand): LinearizableRead | undefined {
     const mark = KEY_MARK + n;
     let rows = this.#rows;
-    let at = rows.find(row);
+    let at = rows.find(rowKey);
     if (want === "ballot" && (at === undefined || rows.nAt(at) !== mark)) {
       rows = this.#causality;
-      at = rows.find(row);
+      at = rows.find(rowKey);
     }
     if (at === undefined || rows.nAt(at) !== mark) return undefined;
     const proposal = rows.versionsAt(at, want === "ballot" ? ballotOfProposal : undefined);
@@ -297,31 +297,31 @@ export class CommittedRowCache implements ShardMailbox {
     return { type: "key", accepted, epoch: this.#epoch };
   }
 
-  #afterReadKey({ row, n, want, epoch }: ReadLinearizableCommand, result: LinearizableRead): void {
+  #afterReadKey({ rowKey, n, want, epoch }: ReadLinearizableCommand, result: LinearizableRead): void {
     this.#raiseEpoch(result.epoch);
     if (result.type === "refused" || epoch !== this.#epoch) return;
     const { accepted } = result;
     const rows = want === "state" || accepted === undefined ? this.#rows : this.#causality;
-    rows.keep({ row, value: accepted && encodeProposal(accepted), n: KEY_MARK + n });
+    rows.keep({ rowKey, value: accepted && encodeProposal(accepted), n: KEY_MARK + n });
   }
 
   /**
    * A replica that recovers accepts proposals, but must not tell them. So an acceptance is kept only in place of what
    * the shard has told before. Whatever makes a partition recover has cleared that.
    */
-  #afterVote({ step, row, n, ballot, state }: WriteLinearizableCommand, staged: Staged): void {
+  #afterVote({ step, rowKey, n, ballot, state }: WriteLinearizableCommand, staged: Staged): void {
     // A cached list says whether each key has a promise, so even a prepare makes it outdated.
-    this.#ranges.drop(row);
+    this.#ranges.drop(rowKey);
     if (step === "prepare") return;
     const isAccepted = staged.type === "voted" && staged.reply.type === "accepted";
     if (staged.type === "voted" && !isAccepted) return;
     for (const rows of [this.#rows, this.#causality]) {
-      const at = rows.find(row);
+      const at = rows.find(rowKey);
       if (at === undefined) continue;
-      if (!isAccepted || rows.nAt(at) !== KEY_MARK + n) rows.drop(row);
+      if (!isAccepted || rows.nAt(at) !== KEY_MARK + n) rows.drop(rowKey);
       else {
         const kept = rows === this.#rows ? state : NO_STATE;
-        rows.keep({ row, value: encodeProposal({ ballot, state: kept }), n: KEY_MARK + n });
+        rows.keep({ rowKey, value: encodeProposal({ ballot, state: kept }), n: KEY_MARK + n });
       }
     }
   }
@@ -334,13 +334,13 @@ export class CommittedRowCache implements ShardMailbox {
     }
     if (command.type === "page") {
       // No client has asked for these rows, so they are not kept.
-      for (const { row } of command.writes) this.#drop(row);
+      for (const { rowKey } of command.writes) this.#drop(rowKey);
       if (staged.type !== "merged" || staged.recovering) this.#forget();
       return;
     }
     if (staged.type === "refused") {
       if (command.type === "mint" || command.type === "merge") {
-        this.#learnRound(command.row, roundShownBy(command, staged));
+        this.#learnRound(command.rowKey, roundShownBy(command, staged));
       }
       return;
     }
@@ -352,34 +352,34 @@ export class CommittedRowCache implements ShardMailbox {
     if (WRITE_TRAITS[command.type].forgetsCache) this.#forget();
     // What this node does not own is not here.
     if (command.type === "clearLinearizableKeys" && command.which !== "leftover") this.#forget();
-    if (command.type === "dropRow") this.#drop(command.row);
+    if (command.type === "dropRow") this.#drop(command.rowKey);
     if (command.type !== "mint" && command.type !== "merge") return;
     if (command.type === "mint" && command.asFallback === true) return;
     if (staged.type !== "minted" && staged.type !== "merged") return;
-    this.#ranges.drop(command.row);
+    this.#ranges.drop(command.rowKey);
     // A write over a damaged row makes the whole partition recovering, and other rows of it may be cached.
-    if (staged.recovering) this.#clearFor(command.row);
+    if (staged.recovering) this.#clearFor(command.rowKey);
     else if (command.epoch === this.#epoch) {
       const { versions, era } = staged;
-      const { row, bucket } = command;
-      if (versions.length <= UNREAD_BYTES_MAX || this.#rows.find(row) !== undefined) {
-        this.#rows.keep({ row, value: versions, n: bucket.n, era });
+      const { rowKey, bucket } = command;
+      if (versions.length <= UNREAD_BYTES_MAX || this.#rows.find(rowKey) !== undefined) {
+        this.#rows.keep({ rowKey, value: versions, n: bucket.n, era });
       }
       if (versions.length > LARGE_BYTES) {
-        this.#causality.keep({ row, value: causalityOf(versions), n: bucket.n, era });
-      } else if (this.#causality.bytes > 0) this.#causality.drop(row);
+        this.#causality.keep({ rowKey, value: causalityOf(versions), n: bucket.n, era });
+      } else if (this.#causality.bytes > 0) this.#causality.drop(rowKey);
     }
   }
 
-  #drop(row: RowKey): void {
-    this.#rows.drop(row);
-    this.#causality.drop(row);
-    this.#ranges.drop(row);
+  #drop(rowKey: RowKey): void {
+    this.#rows.drop(rowKey);
+    this.#causality.drop(rowKey);
+    this.#ranges.drop(rowKey);
   }
 
   /** The shard can have discarded the partition only once for each round. */
-  #learnRound(row: RowKey, round: number): void {
-    const where = placeOf(row);
+  #learnRound(rowKey: RowKey, round: number): void {
+    const where = placeOf(rowKey);
     if ((this.#rounds.get(where) ?? 0) >= round) return;
     this.#rounds.set(where, round);
     this.#forget();
@@ -392,8 +392,8 @@ export class CommittedRowCache implements ShardMailbox {
   }
 
   /** Clears the cache once for each place, because rows of a recovering partition are not cached again. */
-  #clearFor(row: RowKey): void {
-    const where = placeOf(row);
+  #clearFor(rowKey: RowKey): void {
+    const where = placeOf(rowKey);
     if (this.#recovering.has(where)) return;
     this.#recovering.add(where);
     this.#clear();

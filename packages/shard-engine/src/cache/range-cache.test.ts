@@ -8,7 +8,7 @@ import type { MintCommand, WriteCommand } from "../commands/shard-commands.ts";
 import { promisedWrite } from "../commands/shard-listeners.ts";
 import type { AnswerTo, QuestionOf } from "../commands/shard-questions.ts";
 import { LocalMailbox } from "../local/local-mailbox.ts";
-import { rowKey } from "../row-format/row-key.ts";
+import { encodeRowKey } from "../row-format/row-key.ts";
 import { CommittedRowCache } from "./committed-row-cache.ts";
 
 type Kind = "range" | "linearizableRange";
@@ -16,12 +16,12 @@ type Question = Partial<QuestionOf<"range">>;
 
 const NO_BOUND = new Uint8Array(0);
 const TOMBSTONE = { tombstone: true, encoding: "bytes", value: new Uint8Array(0) } as const;
-const rowOf = (key: Uint8Array): Uint8Array => rowKey("cached", key, 0, Uint8Array.of(7));
+const rowOf = (key: Uint8Array): Uint8Array => encodeRowKey("cached", key, 0, Uint8Array.of(7));
 /** Each odd key is the first one after the key before it. */
 const keyOf = (at: number): Uint8Array =>
   at % 2 === 0 ? Uint8Array.of(at) : Uint8Array.of(at - 1, 0);
 const putOf = (at: number, fields: Partial<MintCommand> = {}): MintCommand =>
-  mintOf("x", { mode: "lww", row: rowOf(keyOf(at)), ...fields });
+  mintOf("x", { mode: "lww", rowKey: rowOf(keyOf(at)), ...fields });
 
 function open(keys: readonly number[], rangeBytesMax = 1 << 20) {
   const time = new VirtualTime();
@@ -39,7 +39,7 @@ function open(keys: readonly number[], rangeBytesMax = 1 << 20) {
   const isCached = async (fields: Question = {}, kind: Kind = "range"): Promise<boolean> => {
     const question = {
       ...{ n: fields.bucket?.n ?? 3, withStates: !fields.causalityOnly },
-      ...{ epoch: 1, row: rowOf(FIRST_KEY), bucket: { n: 3 }, nowMs: time.nowMs(), limit: 100 },
+      ...{ epoch: 1, rowKey: rowOf(FIRST_KEY), bucket: { n: 3 }, nowMs: time.nowMs(), limit: 100 },
       ...{ from: NO_BOUND, to: NO_BOUND, reverse: false, causalityOnly: false, asFallback: false },
       ...fields,
     };
@@ -161,8 +161,8 @@ test("the cache lists linearizable keys as the shard does, whatever is promised 
         const ballot = { counter: (each.act === "copy" ? 0 : COUNTERS) + at + 1, proposer: "p" };
         const state = Uint8Array.of(1, 0, 0, 0, at, each.act === "delete" ? 3 : 0);
         const step = each.act === "delete" ? "accept" : each.act;
-        const row = rowOf(keyOf(each.key));
-        await write({ type: "linearizable", step, epoch: 1, row, n: 3, ballot, state });
+        const rowKey = rowOf(keyOf(each.key));
+        await write({ type: "linearizable", step, epoch: 1, rowKey, n: 3, ballot, state });
       }
     }),
     { seed: 75, numRuns: 50, endOnFailure: true },

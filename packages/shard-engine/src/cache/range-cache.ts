@@ -26,7 +26,7 @@ interface Span {
 
 interface Group {
   /** The row of its `FIRST_KEY`. */
-  readonly row: RowKey;
+  readonly rowKey: RowKey;
   readonly n: number;
   readonly era: Era | undefined;
   /** By `kindOf` their questions. */
@@ -58,7 +58,7 @@ export class RangeCache {
 
   /** What the shard would answer. Undefined if a part of it is not known. */
   find(question: CachedQuestion): RangeRows | undefined {
-    const group = this.#groups.get(slotOf(question.row));
+    const group = this.#groups.get(slotOf(question.rowKey));
     if (group === undefined || !isAskedFor(group, question)) return undefined;
     const rows = group.kinds[kindOf(question)]!.read(question);
     return rows && { type: "range", recovering: false, era: group.era, ...rows };
@@ -73,12 +73,12 @@ export class RangeCache {
     if (bytes > Math.min(ANSWER_BYTES_MAX, this.#bytesMax)) return;
     if (this.#bytes + bytes > this.#bytesMax) this.clear();
     this.#bytes += bytes;
-    const { row, bucket, reverse } = question;
-    let group = this.#groups.get(slotOf(row));
+    const { rowKey, bucket, reverse } = question;
+    let group = this.#groups.get(slotOf(rowKey));
     if (group === undefined || !isAskedFor(group, question) || !isSameEra(group.era, era)) {
       const kinds = [false, false, true, true].map((isReverse) => new Spans(isReverse));
-      group = { row, n: bucket.n, era, kinds };
-      this.#groups.set(slotOf(row), group);
+      group = { rowKey, n: bucket.n, era, kinds };
+      this.#groups.set(slotOf(rowKey), group);
     }
     const { untilMs, following } = lasting;
     const [start, askedEnd] = edgesOf(question);
@@ -89,10 +89,10 @@ export class RangeCache {
   }
 
   /** Call this for each row that is written or deleted. */
-  drop(row: RowKey): void {
-    const group = this.#groups.size > 0 ? this.#groups.get(slotOf(row)) : undefined;
+  drop(rowKey: RowKey): void {
+    const group = this.#groups.size > 0 ? this.#groups.get(slotOf(rowKey)) : undefined;
     if (group === undefined) return;
-    const key = row.subarray(group.row.length - FIRST_KEY.length);
+    const key = rowKey.subarray(group.rowKey.length - FIRST_KEY.length);
     for (const spans of group.kinds) spans.drop(key);
   }
 
@@ -188,16 +188,16 @@ class Spans {
 }
 
 /** V8 handles integers of 30 bits fastest. */
-function slotOf(row: RowKey): number {
-  return tokenOf(row).low >>> 2;
+function slotOf(rowKey: RowKey): number {
+  return tokenOf(rowKey).low >>> 2;
 }
 
 function kindOf({ reverse, causalityOnly }: CachedQuestion): number {
   return (reverse ? 2 : 0) + (causalityOnly ? 1 : 0);
 }
 
-function isAskedFor({ row, n }: Group, question: CachedQuestion): boolean {
-  return n === question.bucket.n && bytesEqual(row, question.row);
+function isAskedFor({ rowKey, n }: Group, question: CachedQuestion): boolean {
+  return n === question.bucket.n && bytesEqual(rowKey, question.rowKey);
 }
 
 function isSameEra(a: Era | undefined, b: Era | undefined): boolean {

@@ -1,22 +1,22 @@
 import { encodeUtf8, pick, SeededRandom } from "@coterie/core";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { rowKey } from "../row-format/row-key.ts";
+import { encodeRowKey } from "../row-format/row-key.ts";
 import { type KeptRow, RowSlab } from "./row-slab.ts";
 
-const ROWS = Array.from({ length: 40 }, (_, key) => rowKey("slab", Uint8Array.of(key)));
+const ROWS = Array.from({ length: 40 }, (_, key) => encodeRowKey("slab", Uint8Array.of(key)));
 const whole = (versions: Uint8Array): Uint8Array => versions;
 
 function kept(row: number, fill: number, length: number): KeptRow {
   const era = fill % 3 === 0 ? undefined : { swept: fill, lastClosed: fill - 1 };
   const versions = length === 0 ? undefined : new Uint8Array(length).fill(fill);
-  return { row: ROWS[row]!, value: versions, n: fill % 5, era };
+  return { rowKey: ROWS[row]!, value: versions, n: fill % 5, era };
 }
 
-function found(slab: RowSlab, row: Uint8Array): KeptRow | undefined {
-  const at = slab.find(row);
+function found(slab: RowSlab, rowKey: Uint8Array): KeptRow | undefined {
+  const at = slab.find(rowKey);
   if (at === undefined) return undefined;
-  return { row, value: slab.versionsAt(at, whole), n: slab.nAt(at), era: slab.eraAt(at) };
+  return { rowKey, value: slab.versionsAt(at, whole), n: slab.nAt(at), era: slab.eraAt(at) };
 }
 
 describe("a slab of rows", () => {
@@ -63,10 +63,10 @@ describe("a slab of rows", () => {
   test("of several rows with the same token the last one is found, and rows are never mixed up", () => {
     const rows = [1, 2, 3].map((last) => Uint8Array.of(9, 8, 7, 6, 5, 4, 3, 2, last));
     const slab = new RowSlab(1 << 12);
-    for (const [at, row] of rows.entries()) slab.keep({ ...kept(0, at, 50), row });
-    expect(rows.map((row) => found(slab, row)?.value?.[0])).toEqual([undefined, undefined, 2]);
+    for (const [at, rowKey] of rows.entries()) slab.keep({ ...kept(0, at, 50), rowKey });
+    expect(rows.map((rowKey) => found(slab, rowKey)?.value?.[0])).toEqual([undefined, undefined, 2]);
     slab.drop(rows[0]!);
-    expect(rows.map((row) => found(slab, row))).toEqual([undefined, undefined, undefined]);
+    expect(rows.map((rowKey) => found(slab, rowKey))).toEqual([undefined, undefined, undefined]);
   });
 
   test("everything that fits is found", () => {
@@ -76,16 +76,16 @@ describe("a slab of rows", () => {
   });
 
   test("rows that fit stay, even if they are written and read again and again in random order", () => {
-    const rows = Array.from({ length: 400 }, (_, key) => rowKey("slab", encodeUtf8(String(key))));
+    const rows = Array.from({ length: 400 }, (_, key) => encodeRowKey("slab", encodeUtf8(String(key))));
     // An entry has 24 bytes of head, about 16 of key and 160 of versions. So the slab is nine tenths full.
     const slab = new RowSlab((400 * 200 * 10) / 9);
     const random = new SeededRandom(7);
-    for (const row of rows) slab.keep({ ...kept(0, 1, 160), row });
+    for (const rowKey of rows) slab.keep({ ...kept(0, 1, 160), rowKey });
     let missing = 0;
     for (let turn = 0; turn < 40_000; turn++) {
-      const row = pick(random, rows);
-      if (slab.find(row) === undefined) missing++;
-      if (turn % 2 === 0) slab.keep({ ...kept(0, turn % 256, 160), row });
+      const rowKey = pick(random, rows);
+      if (slab.find(rowKey) === undefined) missing++;
+      if (turn % 2 === 0) slab.keep({ ...kept(0, turn % 256, 160), rowKey });
     }
     expect(missing).toBeLessThan(80);
   });
@@ -97,7 +97,7 @@ describe("a slab of rows", () => {
       if (turn === 0) slab.keep(kept(0, 7, 60));
       expect(found(slab, ROWS[0]!)).toEqual(kept(0, 7, 60));
     }
-    expect(ROWS.filter((row) => found(slab, row) !== undefined).length).toBeLessThan(22);
+    expect(ROWS.filter((rowKey) => found(slab, rowKey) !== undefined).length).toBeLessThan(22);
   });
 
   test("a value that looks like an entry is not read as one, even at the place of an old entry", () => {
@@ -113,7 +113,7 @@ describe("a slab of rows", () => {
       head.setUint32(4 * word, what, true);
     }
     value.set(ROWS[0]!, at - ROWS[0]!.length);
-    for (const row of ROWS.slice(2, 20)) slab.keep({ row, value: value, n: 3 });
+    for (const rowKey of ROWS.slice(2, 20)) slab.keep({ rowKey, value: value, n: 3 });
     expect(slab.find(ROWS[0]!)).toEqual(undefined);
   });
 

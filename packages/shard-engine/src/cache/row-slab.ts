@@ -4,7 +4,7 @@ import { rowHashOf } from "../row-format/row-key.ts";
 
 /** A row in the cache. */
 export interface KeptRow {
-  readonly row: RowKey;
+  readonly rowKey: RowKey;
   /** Undefined if there is no such row. */
   readonly value: Uint8Array | undefined;
   /** The N for which this node owns the row. */
@@ -82,12 +82,12 @@ export class RowSlab {
   }
 
   /** The offset of the row, which is valid until something is kept. Undefined if the row is not here. */
-  find(row: RowKey): number | undefined {
-    const place = this.#placeOf(rowHashOf(row));
+  find(rowKey: RowKey): number | undefined {
+    const place = this.#placeOf(rowHashOf(rowKey));
     if (place < 0) return undefined;
     const position = this.#index[place]!;
     const at = this.#memoryAt(position);
-    if (!this.#holds(at, row)) return undefined;
+    if (!this.#holds(at, rowKey)) return undefined;
     if (!this.#isAging(position)) return at;
     const size = this.#sizeAt(at);
     const fresh = this.#reserve(size);
@@ -124,9 +124,9 @@ export class RowSlab {
   }
 
   /** Keeps a row, in place of an earlier copy. A row that takes more than an eighth of the memory is not kept. */
-  keep({ row, value: versions, n, era }: KeptRow): void {
-    const size = sizeOf(row.length, versions?.length ?? 0);
-    const hash = rowHashOf(row);
+  keep({ rowKey, value: versions, n, era }: KeptRow): void {
+    const size = sizeOf(rowKey.length, versions?.length ?? 0);
+    const hash = rowHashOf(rowKey);
     const known = this.#placeOf(hash);
     if (size > this.#capacity / 8) {
       if (known >= 0) this.#index[known] = 0;
@@ -136,7 +136,7 @@ export class RowSlab {
     const at = this.#memoryFor(place, known >= 0, size);
     this.#tags[place] = hash.high;
     const word = at >> 2;
-    this.#words[word] = row.length;
+    this.#words[word] = rowKey.length;
     this.#words[word + 1] = versions === undefined ? 0 : versions.length + 1;
     const { swept, lastClosed } = era ?? FIRST_ERA;
     // A word takes the lowest 32 bits of a number's whole part.
@@ -144,12 +144,12 @@ export class RowSlab {
     this.#words[word + 3] = swept;
     this.#words[word + 4] = lastClosed;
     this.#words[word + 5] = swept / WORD;
-    this.#bytes.set(row, at + HEAD_BYTES);
-    if (versions !== undefined) this.#bytes.set(versions, at + HEAD_BYTES + row.length);
+    this.#bytes.set(rowKey, at + HEAD_BYTES);
+    if (versions !== undefined) this.#bytes.set(versions, at + HEAD_BYTES + rowKey.length);
   }
 
-  drop(row: RowKey): void {
-    const place = this.#placeOf(rowHashOf(row));
+  drop(rowKey: RowKey): void {
+    const place = this.#placeOf(rowHashOf(rowKey));
     if (place >= 0) this.#index[place] = 0;
   }
 
@@ -224,11 +224,11 @@ export class RowSlab {
     return (hash.low * WAYS) & (this.#index.length - 1);
   }
 
-  #holds(at: number, row: RowKey): boolean {
-    if (this.#words[at >> 2] !== row.length) return false;
+  #holds(at: number, rowKey: RowKey): boolean {
+    if (this.#words[at >> 2] !== rowKey.length) return false;
     const bytes = this.#bytes;
     const from = at + HEAD_BYTES;
-    for (let i = 0; i < row.length; i++) if (bytes[from + i] !== row[i]) return false;
+    for (let i = 0; i < rowKey.length; i++) if (bytes[from + i] !== rowKey[i]) return false;
     return true;
   }
 }

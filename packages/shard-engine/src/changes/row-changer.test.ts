@@ -22,7 +22,7 @@ import {
 } from "../../test/fixture.ts";
 import type { WriteLinearizableCommand } from "../commands/linearizable-commands.ts";
 import { encodeRow, type StoredRow } from "../row-format/row-codec.ts";
-import { partitionOfRow, rowKey } from "../row-format/row-key.ts";
+import { partitionOfRow, encodeRowKey } from "../row-format/row-key.ts";
 import { MemoryStore } from "../store/memory-store.ts";
 import type { OrderedTransaction } from "../store/ordered-store.ts";
 import type { RowChange, RowObserver } from "./row-changer.ts";
@@ -33,14 +33,14 @@ class Mirror implements RowObserver {
   readonly causes: string[] = [];
   #transaction: OrderedTransaction | undefined;
 
-  changed(_: OrderedTransaction, { space, row, before, after, cause }: RowChange): void {
-    const encode = ({ n, ownDot, versions }: StoredRow) => encodeRow(row, n, ownDot, versions);
+  changed(_: OrderedTransaction, { space, rowKey, before, after, cause }: RowChange): void {
+    const encode = ({ n, ownDot, versions }: StoredRow) => encodeRow(rowKey, n, ownDot, versions);
     this.#transaction ??= this.store.begin();
     if (before.state !== "damaged") {
-      expect(before.stored && encode(before.stored)).toEqual(this.#transaction.get(space, row));
+      expect(before.stored && encode(before.stored)).toEqual(this.#transaction.get(space, rowKey));
     }
-    if (after === undefined) this.#transaction.delete(space, row);
-    else this.#transaction.put(space, row, encode(after));
+    if (after === undefined) this.#transaction.delete(space, rowKey);
+    else this.#transaction.put(space, rowKey, encode(after));
     this.causes.push(`${space} ${cause}`);
   }
 
@@ -70,32 +70,32 @@ function observed(): Opened & { mirror: Mirror } {
 function paxos(
   step: WriteLinearizableCommand["step"],
   counter: number,
-  row = ROW,
+  rowKey = ROW,
 ): WriteLinearizableCommand {
   const ballot = { counter: COUNTERS + counter, proposer: "p" };
-  return { type: "linearizable", step, epoch: 1, row, n: 3, ballot, state: Uint8Array.of(counter) };
+  return { type: "linearizable", step, epoch: 1, rowKey, n: 3, ballot, state: Uint8Array.of(counter) };
 }
 
 test("a shard is rebuilt from the changes that were observed, through failed commits and a ring change", () => {
   const { engine, store, mirror } = observed();
   const other = start({ self: "b" }).engine;
   const random = new SeededRandom(1);
-  const rows = Array.from({ length: 12 }, (_, key) => rowKey("carts", Uint8Array.of(key)));
+  const rows = Array.from({ length: 12 }, (_, key) => encodeRowKey("carts", Uint8Array.of(key)));
   for (let step = 1; step <= 150; step++) {
-    const row = rows[random.uint32() % rows.length]!;
+    const rowKey = rows[random.uint32() % rows.length]!;
     if (step % 7 === 0) store.failNextCommit("full");
-    if (step % 4 === 0) merge(engine, put(other, `theirs ${step}`, { row }).versions, row);
+    if (step % 4 === 0) merge(engine, put(other, `theirs ${step}`, { rowKey }).versions, rowKey);
     const vote = (["prepare", "accept", "copy"] as const)[step % 3]!;
-    engine.stageAll([mintOf(`ours ${step}`, { row }), paxos(vote, 2 * step, row)]);
+    engine.stageAll([mintOf(`ours ${step}`, { rowKey }), paxos(vote, 2 * step, rowKey)]);
     engine.commit();
   }
   expect(contents(store)).toHaveLength(24);
   expect(contents(mirror.store)).toEqual(contents(store));
 
   write(engine, { type: "installRing", self: "a", record: ringOf(2, [..."abcdef"]) });
-  for (const row of rows) {
-    const partition = partitionOfRow(row, 16);
-    write(engine, { type: "dropRow", epoch: 2, row, n: 3 });
+  for (const rowKey of rows) {
+    const partition = partitionOfRow(rowKey, 16);
+    write(engine, { type: "dropRow", epoch: 2, rowKey, n: 3 });
     write(engine, { type: "clearLinearizableKeys", epoch: 2, partition, which: "leftover" });
   }
   expect(contents(mirror.store)).toEqual(contents(store));
@@ -186,12 +186,12 @@ test.each(STORIES)("%s is observed as: %s", (_, cause, story) => {
 test("what an observer writes commits with the row, or not at all", () => {
   const note = Uint8Array.of(255);
   const observer: RowObserver = {
-    changed: (transaction, { row }) => transaction.put("meta", note, row),
+    changed: (transaction, { rowKey }) => transaction.put("meta", note, rowKey),
     afterTransaction: () => {},
   };
   const { engine, store } = start({ observers: [observer] });
   put(engine, "milk");
   store.failNextCommit("full");
-  put(engine, "tea", { row: rowKey("carts", Uint8Array.of(2)) });
+  put(engine, "tea", { rowKey: encodeRowKey("carts", Uint8Array.of(2)) });
   expect(store.begin().get("meta", note)).toEqual(ROW);
 });

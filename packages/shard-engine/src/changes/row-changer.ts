@@ -23,7 +23,7 @@ export interface RowChange {
   readonly space: "rows" | "linearizableKeys";
   /** Undefined for a row that is dropped because its key is damaged. */
   readonly partition: number | undefined;
-  readonly row: RowKey;
+  readonly rowKey: RowKey;
   readonly before: HeldRow;
   /** Undefined if the row is deleted. */
   readonly after?: StoredRow | undefined;
@@ -68,15 +68,15 @@ export class RowChanger {
   }
 
   change(transaction: OrderedTransaction, change: RowChange): void {
-    const { space, partition, row, before, after } = change;
-    const value = after && encodeRow(row, after.n, after.ownDot, after.versions);
-    if (value === undefined) transaction.delete(space, row);
-    else transaction.put(space, row, value, this.#isInKeyOrder && before.state === "absent");
+    const { space, partition, rowKey, before, after } = change;
+    const value = after && encodeRow(rowKey, after.n, after.ownDot, after.versions);
+    if (value === undefined) transaction.delete(space, rowKey);
+    else transaction.put(space, rowKey, value, this.#isInKeyOrder && before.state === "absent");
     if (space === "rows") {
       const bytes = value?.length ?? 0;
       if (partition !== undefined)
-        this.#leaves.stage(transaction, partition, row, before, after, bytes);
-      this.#damagedRows.forget(row);
+        this.#leaves.stage(transaction, partition, rowKey, before, after, bytes);
+      this.#damagedRows.forget(rowKey);
     } else if (after === undefined) this.#meta.countLinearizableKey(transaction, -1);
     else if (before.state === "absent") this.#meta.countLinearizableKey(transaction, 1);
     for (const observer of this.#observers) observer.changed(transaction, change);

@@ -86,7 +86,7 @@ function lastingSpentNotes(set: VersionSet): readonly Version[] {
 
 /** A row without live versions may be deleted. Other rows may lose notes, and a part of their clock. */
 function candidateOf(
-  row: RowKey,
+  rowKey: RowKey,
   versions: Uint8Array,
   set: VersionSet,
   nowMs: number,
@@ -94,7 +94,7 @@ function candidateOf(
   dueNotes: ReadonlySet<Version>,
   graceMs = 0,
 ): Candidate | undefined {
-  const found = { row, causality: causalityOf(versions), changedAtMs: changedAtMs(set, nowMs) };
+  const found = { rowKey, causality: causalityOf(versions), changedAtMs: changedAtMs(set, nowMs) };
   const fold = () =>
     livingActors && foldClock(decodeCausality(found.causality), (actor) => livingActors.has(actor));
   if (!set.siblings.some((version) => isLive(version, nowMs))) {

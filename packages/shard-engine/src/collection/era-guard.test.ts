@@ -14,7 +14,7 @@ import {
 import { put, ROW, readRow, start } from "../../test/fixture.ts";
 import type { ShardEngine } from "../shard-engine.ts";
 
-const COPY = { type: "merge", epoch: 1, row: ROW, bucket: BUCKET } as const;
+const COPY = { type: "merge", epoch: 1, rowKey: ROW, bucket: BUCKET } as const;
 const CLOSED = { type: "adoptEra", partition: PARTITION, swept: 6, lastClosed: 4 } as const;
 
 describe("a shard that is told of a closed round", () => {

@@ -168,12 +168,12 @@ export class EraGuard {
   #discard(transaction: OrderedTransaction, partition: number): boolean {
     const space = "rows";
     const { from, to } = partitionRange(partition, this.#meta.partitions);
-    for (const { key: row } of entriesOf(transaction, space, from, to)) {
+    for (const { key: rowKey } of entriesOf(transaction, space, from, to)) {
       if (this.#discardedBytes >= DISCARD_BYTES_MAX) return false;
-      const before = getRow(transaction, row);
+      const before = getRow(transaction, rowKey);
       // A row with a damaged key may be found by no delete. It must not use up every step.
       if (before.state !== "absent") this.#discardedBytes += ROW_COST_BYTES + before.valueBytes;
-      this.#changer.change(transaction, { space, partition, row, before, cause: "outdated" });
+      this.#changer.change(transaction, { space, partition, rowKey, before, cause: "outdated" });
     }
     for (const hint of entriesOf(transaction, "hints", from, to)) {
       if (this.#discardedBytes >= DISCARD_BYTES_MAX) return false;

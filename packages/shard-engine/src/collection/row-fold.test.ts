@@ -43,7 +43,7 @@ function votes(engine: ShardEngine, rows: readonly CollectableRow[]): unknown {
 
 function tallies(engine: ShardEngine, series: string[] = [], swept = 0): unknown {
   const answer = engine.ask("tallies", {
-    row: ROW,
+    rowKey: ROW,
     partition: PARTITION,
     swept,
     paths: [[]],
@@ -94,7 +94,7 @@ test("a folded version that a backup has brought back can be replaced", () => {
   sweep(engine);
   collect(engine, rows);
   const era = { swept: 1, lastClosed: 1 };
-  write(engine, { type: "merge", epoch: 1, row: ROW, bucket: BUCKET, versions: first, era });
+  write(engine, { type: "merge", epoch: 1, rowKey: ROW, bucket: BUCKET, versions: first, era });
   const written = put(engine, "newer", { encodedContext: encodedClock(clockOf(engine)), era });
   expect(setOf(written.versions).siblings).toHaveLength(1);
 });

@@ -80,8 +80,8 @@ export class RecentFolds {
     this.#actorsMax = actorsMax;
   }
 
-  add(row: RowKey, dots: IntervalClock): void {
-    const name = toHex(row);
+  add(rowKey: RowKey, dots: IntervalClock): void {
+    const name = toHex(rowKey);
     this.#forget(name);
     this.#folds.set(name, { dots, atMs: this.#clock.nowMs() });
     this.#actors += dots.entries.length;
@@ -90,19 +90,19 @@ export class RecentFolds {
     if (this.#actors > 1.1 * this.#actorsMax) this.#forgetOld();
   }
 
-  of(row: RowKey): IntervalClock | undefined {
+  of(rowKey: RowKey): IntervalClock | undefined {
     this.#forgetOld();
-    return this.#folds.get(toHex(row))?.dots;
+    return this.#folds.get(toHex(rowKey))?.dots;
   }
 
   /** The encoded versions of a row without its folded dots. Undefined if it has none of them. */
-  shortened(row: RowKey, versions: Uint8Array): Uint8Array | undefined {
-    const dots = this.of(row);
+  shortened(rowKey: RowKey, versions: Uint8Array): Uint8Array | undefined {
+    const dots = this.of(rowKey);
     if (dots === undefined) return undefined;
     const { context, dots: present } = decodeCausalityOf(versions);
     if (present.some((dot) => dots.contains(dot))) {
       // A restored backup has brought one of these versions back. Whatever replaces it needs its dot.
-      this.#forget(toHex(row));
+      this.#forget(toHex(rowKey));
       return undefined;
     }
     const short = clockWithout(context, dots);
@@ -112,11 +112,11 @@ export class RecentFolds {
 
   /** The write with contexts that lack the folded dots of its row. Call `shortened` for the stored row first. */
   withShortContexts(command: MintCommand): MintCommand {
-    const dots = this.of(command.row);
+    const dots = this.of(command.rowKey);
     if (dots === undefined) return command;
-    const short = <Write extends { readonly context: Uint8Array }>(write: Write): Write => {
-      const seen = decodeContext(write.context);
-      return seen ? { ...write, context: encodeContext(clockWithout(seen, dots)) } : write;
+    const short = <Write extends { readonly encodedContext: Uint8Array }>(write: Write): Write => {
+      const seen = decodeContext(write.encodedContext);
+      return seen ? { ...write, encodedContext: encodeContext(clockWithout(seen, dots)) } : write;
     };
     const { furtherUpdates } = command;
     return {

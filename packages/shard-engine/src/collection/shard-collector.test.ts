@@ -35,7 +35,7 @@ describe("a shard in a collection round", () => {
     expect(candidates(engine)).toEqual([]);
     put(engine, "", { tombstone: true, encodedContext: contextOf(engine) });
     const causality = causalityOf(readRow(engine).versions!);
-    expect(candidates(engine)).toMatchObject([{ row: ROW, causality, folded: undefined }]);
+    expect(candidates(engine)).toMatchObject([{ rowKey: ROW, causality, folded: undefined }]);
   });
 
   test("deletes rows that have not changed since the vote, and updates the leaves", () => {
@@ -74,10 +74,10 @@ describe("a shard in a collection round", () => {
   test("refuses a sweep while it keeps a hint of the partition or recovers it", () => {
     const { engine } = start();
     const { versions } = put(engine, "milk");
-    const hint = { epoch: 1, row: ROW, bucket: BUCKET, versions, intendedFor: "b" };
+    const hint = { epoch: 1, rowKey: ROW, bucket: BUCKET, versions, intendedFor: "b" };
     write(engine, { type: "keepHint", ...hint });
     expect(sweep(engine)).toMatchObject({ type: "refused", reason: "hints" });
-    write(engine, { type: "dropHint", row: ROW, versions });
+    write(engine, { type: "dropHint", rowKey: ROW, versions });
     write(engine, { type: "setRecovering", partition: PARTITION, recovering: true });
     expect(sweep(engine)).toMatchObject({ type: "refused", reason: "recovering" });
   });
@@ -104,7 +104,7 @@ describe("a shard in a collection round", () => {
     const hint = {
       type: "keepHint",
       epoch: 1,
-      row: ROW,
+      rowKey: ROW,
       bucket: BUCKET,
       intendedFor: "b",
     } as const;
@@ -120,7 +120,7 @@ describe("a shard in a collection round", () => {
     const rows = candidates(engine);
     sweep(engine);
     collect(engine, rows);
-    const hint = { epoch: 1, row: ROW, bucket: BUCKET, versions: late, intendedFor: "b" } as const;
+    const hint = { epoch: 1, rowKey: ROW, bucket: BUCKET, versions: late, intendedFor: "b" } as const;
     expect(write(engine, { type: "keepHint", ...hint })).toMatchObject({ reason: "wrongEra" });
     const era = { swept: 1, lastClosed: 1 };
     expect(write(engine, { type: "keepHint", ...hint, era })).toEqual({ type: "accepted" });
@@ -138,7 +138,7 @@ describe("a shard in a collection round", () => {
     expect(merge(engine, late)).toMatchObject({ type: "merged" });
     const where = { epoch: 1, partition: PARTITION };
     engine.stage({ type: "delete", ...where, roundId: ROUND, rows });
-    const copy = { type: "merge", epoch: 1, row: ROW, bucket: BUCKET, versions: late } as const;
+    const copy = { type: "merge", epoch: 1, rowKey: ROW, bucket: BUCKET, versions: late } as const;
     expect(engine.stage(copy)).toMatchObject({ type: "refused", reason: "wrongEra" });
     engine.commit();
     expect(readRow(engine).versions).toBe(undefined);
@@ -180,12 +180,12 @@ describe("a shard in a collection round", () => {
     const { engine } = start();
     count(engine);
     const { versions } = put(engine, "old");
-    const hint = { epoch: 1, row: ROW, bucket: BUCKET, versions, intendedFor: "b" };
+    const hint = { epoch: 1, rowKey: ROW, bucket: BUCKET, versions, intendedFor: "b" };
     write(engine, { type: "keepHint", ...hint });
     const other = start({ self: "b" });
     const fresh = put(other.engine, "new").versions;
     const era = { swept: 3, lastClosed: 3 };
-    const copy = { type: "merge", epoch: 1, row: ROW, bucket: BUCKET, versions: fresh } as const;
+    const copy = { type: "merge", epoch: 1, rowKey: ROW, bucket: BUCKET, versions: fresh } as const;
     expect(write(engine, { ...copy, era })).toMatchObject({
       type: "merged",
       recovering: true,

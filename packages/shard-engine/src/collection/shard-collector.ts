@@ -71,13 +71,13 @@ export class ShardCollector {
   }
 
   /** What rounds have lately taken from a row, as far as this process remembers. */
-  forgottenDots(transaction: OrderedTransaction, row: RowKey): ForgottenDots {
+  forgottenDots(transaction: OrderedTransaction, rowKey: RowKey): ForgottenDots {
     const [folded = IntervalClock.EMPTY, collected = IntervalClock.EMPTY] = [
-      this.#parts.folds.of(row),
-      this.#collected.of(row),
+      this.#parts.folds.of(rowKey),
+      this.#collected.of(rowKey),
     ];
     const forgotten = folded.join(collected);
-    const stored = forgotten.isEmpty ? undefined : getRow(transaction, row).stored;
+    const stored = forgotten.isEmpty ? undefined : getRow(transaction, rowKey).stored;
     const present = stored ? decodeCausalityOf(stored.versions).context : IntervalClock.EMPTY;
     return {
       type: "forgottenDots",
@@ -125,15 +125,15 @@ export class ShardCollector {
     { partition, rows }: RemoveExpiredValuesCommand,
   ): Accepted {
     const { changer, clock } = this.#parts;
-    for (const { row, causality: atVote } of rows) {
-      const before = getRow(transaction, row);
+    for (const { rowKey, causality: atVote } of rows) {
+      const before = getRow(transaction, rowKey);
       const { stored } = before;
       if (stored === undefined || !bytesEqual(causalityOf(stored.versions), atVote)) continue;
       const tombstones = withoutExpiredValues(decodeVersions(stored.versions), clock.nowMs());
       if (tombstones === undefined) continue;
       const after = { n: stored.n, ownDot: stored.ownDot, versions: encodeVersions(tombstones) };
       const cause = "bookkeeping";
-      changer.change(transaction, { space: "rows", partition, row, before, after, cause });
+      changer.change(transaction, { space: "rows", partition, rowKey, before, after, cause });
     }
     return ACCEPTED;
   }
@@ -222,7 +222,7 @@ export class ShardCollector {
     const counts = { deleted: 0, folded: 0, kept: 0 };
     for (const collectable of rows) {
       const isInPartition =
-        partitionOfRow(collectable.row, this.#parts.meta.partitions) === partition;
+        partitionOfRow(collectable.rowKey, this.#parts.meta.partitions) === partition;
       counts[isInPartition ? this.#deleteOrFold(transaction, partition, collectable) : "kept"]++;
     }
     return { type: "collected", ...counts };
@@ -234,40 +234,40 @@ export class ShardCollector {
     partition: number,
     collectable: CollectableRow,
   ): "deleted" | "folded" | "kept" {
-    const { row, causality } = collectable;
+    const { rowKey, causality } = collectable;
     const { changer, clock, folds } = this.#parts;
-    const before = getRow(transaction, row);
+    const before = getRow(transaction, rowKey);
     const { stored } = before;
     if (stored === undefined) return "kept";
     if (isDeletable(collectable)) {
       if (!isDeletedAs(stored.versions, causality, clock.nowMs())) return "kept";
-      changer.change(transaction, { space: "rows", partition, row, before, cause: "collected" });
-      this.#collected.add(row, decodeCausality(causality).context);
+      changer.change(transaction, { space: "rows", partition, rowKey, before, cause: "collected" });
+      this.#collected.add(rowKey, decodeCausality(causality).context);
       return "deleted";
     }
     const fold = foldOf(causality, collectable.folded);
-    const folded = this.#afterFold(row, stored.versions, fold);
+    const folded = this.#afterFold(rowKey, stored.versions, fold);
     if (folded === undefined) return "kept";
-    if (!fold.forgotten.isEmpty) folds.add(row, fold.forgotten);
+    if (!fold.forgotten.isEmpty) folds.add(rowKey, fold.forgotten);
     const after = { n: stored.n, ownDot: stored.ownDot, versions: encodeVersions(folded) };
     const cause = "bookkeeping";
-    changer.change(transaction, { space: "rows", partition, row, before, after, cause });
+    changer.change(transaction, { space: "rows", partition, rowKey, before, after, cause });
     return "folded";
   }
 
   #agrees(transaction: OrderedTransaction, collectable: CollectableRow, nowMs: number): boolean {
-    const { row, causality, folded } = collectable;
-    const versions = getRow(transaction, row).stored?.versions;
+    const { rowKey, causality, folded } = collectable;
+    const versions = getRow(transaction, rowKey).stored?.versions;
     if (versions === undefined) return false;
     if (folded === undefined) return isDeletedAs(versions, causality, nowMs);
-    return this.#afterFold(row, versions, foldOf(causality, folded)) !== undefined;
+    return this.#afterFold(rowKey, versions, foldOf(causality, folded)) !== undefined;
   }
 
   /** The row has seen the dots of its last fold too, which the leader's row may have got back. */
-  #afterFold(row: RowKey, versions: Uint8Array, fold: RowFold): VersionSet | undefined {
+  #afterFold(rowKey: RowKey, versions: Uint8Array, fold: RowFold): VersionSet | undefined {
     const { context, siblings } = decodeVersions(versions);
     const lacking = clockWithout(fold.forgotten, context);
-    const wasFolded = this.#parts.folds.of(row)?.descends(lacking) === true;
+    const wasFolded = this.#parts.folds.of(rowKey)?.descends(lacking) === true;
     return afterFold({ context: wasFolded ? context.join(lacking) : context, siblings }, fold);
   }
 }

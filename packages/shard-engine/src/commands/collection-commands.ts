@@ -34,7 +34,7 @@ export interface SweepCommand extends RoundIdentity {
 export type CollectableRow = DeletableRow | FoldableRow;
 
 interface RowAtVote {
-  readonly row: RowKey;
+  readonly rowKey: RowKey;
   /** The row's causality (`causalityOf`) at the leader. A deleted row stays if it has another one. */
   readonly causality: Uint8Array;
 }

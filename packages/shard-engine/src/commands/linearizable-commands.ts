@@ -11,7 +11,7 @@ interface OfLinearizableKey {
   /** The epoch of the ring in which the round, the read or the copy belongs. */
   readonly epoch: number;
   /** See `rowKey`. */
-  readonly row: RowKey;
+  readonly rowKey: RowKey;
   /** The N of its bucket. */
   readonly n: number;
 }
@@ -98,7 +98,7 @@ export interface LinearizableScan {
 }
 
 export interface ScannedLinearizableKey extends LinearizableProposal {
-  readonly row: RowKey;
+  readonly rowKey: RowKey;
 }
 
 export type LinearizableScanResult =
@@ -118,7 +118,7 @@ export type LinearizableScanResult =
     }
   | Refused;
 
-/** Asks for the keys at the start of a range of one group. `row` is that of the group's `FIRST_KEY`. */
+/** Asks for the keys at the start of a range of one group. `rowKey` is that of the group's `FIRST_KEY`. */
 export interface LinearizableRange extends OfLinearizableKey, KeyRange {
   /** The list ends after this many keys that have a value. */
   readonly limit: number;

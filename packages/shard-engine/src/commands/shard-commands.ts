@@ -31,7 +31,7 @@ export type { ShardStats } from "./shard-stats.ts";
 export interface MergeCommand {
   readonly type: "merge";
   readonly epoch: number;
-  readonly row: RowKey;
+  readonly rowKey: RowKey;
   readonly bucket: BucketRules;
   /** `encodeVersions` of the set. */
   readonly versions: Uint8Array;
@@ -71,7 +71,7 @@ interface PutMetaCommand {
 export interface KeepHintCommand {
   readonly type: "keepHint";
   readonly epoch: number;
-  readonly row: RowKey;
+  readonly rowKey: RowKey;
   readonly bucket: BucketRules;
   /** `encodeVersions` of the set. */
   readonly versions: Uint8Array;
@@ -84,7 +84,7 @@ export interface KeepHintCommand {
 /** Removes a hint that all primaries have durable, unless it has grown since it was read. */
 export interface DropHintCommand {
   readonly type: "dropHint";
-  readonly row: RowKey;
+  readonly rowKey: RowKey;
   /** The versions that were delivered. */
   readonly versions: Uint8Array;
   /** The primaries that still miss it. The hint then stays, for them only. */
@@ -95,7 +95,7 @@ export interface DropHintCommand {
 export interface DropRowCommand {
   readonly type: "dropRow";
   readonly epoch: number;
-  readonly row: RowKey;
+  readonly rowKey: RowKey;
   /** The N of its bucket now. It may have grown since the row was written. */
   readonly n: number;
   /** The row is no leftover: its bucket was dropped. It is deleted whoever its primaries are, and `n` is not used. */
@@ -134,7 +134,7 @@ export type WriteCommand =
 /** Reads one row. */
 export interface ReadCommand {
   readonly epoch: number;
-  readonly row: RowKey;
+  readonly rowKey: RowKey;
   readonly bucket: BucketRules;
   /** `causality`: only the context and the dots (`causalityOf`), without values. */
   readonly want: "versions" | "causality";
@@ -151,7 +151,7 @@ export interface HintScan {
 }
 
 export interface KeptHint {
-  readonly row: RowKey;
+  readonly rowKey: RowKey;
   readonly versions: Uint8Array;
   /** The primaries that missed the versions. */
   readonly intendedFor: NodeIdList;
@@ -237,7 +237,7 @@ export function rowRead(
 }
 
 export interface ScannedRow {
-  readonly row: RowKey;
+  readonly rowKey: RowKey;
   readonly versions: Uint8Array;
 }
 

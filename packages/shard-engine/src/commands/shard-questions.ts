@@ -81,7 +81,7 @@ export interface NamedRows {
 
 /** Asks for tallies of some counters of a row. */
 export interface TalliesQuestion {
-  readonly row: RowKey;
+  readonly rowKey: RowKey;
   readonly partition: number;
   /** A shard that has not come as far as this sweep finds nothing. */
   readonly swept: RoundNumber;

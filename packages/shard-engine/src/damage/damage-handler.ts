@@ -60,7 +60,7 @@ interface Parts {
 export class DamageHandler {
   readonly #parts: Parts;
   #gaps: Gap[] = [];
-  #damagedKeys: { readonly space: "linearizableKeys" | "hints"; readonly row: RowKey }[] = [];
+  #damagedKeys: { readonly space: "linearizableKeys" | "hints"; readonly rowKey: RowKey }[] = [];
   #found = 0;
   /** The last error of the disk in a read, and when it occurred. */
   #readFault: { readonly detail: string; readonly wallMs: number } | undefined;
@@ -102,9 +102,9 @@ export class DamageHandler {
   }
 
   /** To be called for a stored value whose checksum fails. `DamagedRows` has those of rows. */
-  noteDamaged(space: "linearizableKeys" | "hints", row: RowKey): void {
+  noteDamaged(space: "linearizableKeys" | "hints", rowKey: RowKey): void {
     if (this.#damagedKeys.length < WAITING_MAX)
-      this.#damagedKeys.push({ space, row: new Uint8Array(row) });
+      this.#damagedKeys.push({ space, rowKey: new Uint8Array(rowKey) });
   }
 
   /** Lets the store check what only it knows of. To be called between transactions. */
@@ -151,10 +151,10 @@ export class DamageHandler {
     for (const gap of this.#gaps) this.#mend(transaction, gap);
     dropper.dropRowsWithDamagedKeys(transaction);
     for (const partition of leaves.lost) dropper.recoverLost(transaction, partition);
-    for (const { space, row } of this.#damagedKeys) {
+    for (const { space, rowKey } of this.#damagedKeys) {
       if (space === "hints")
-        hints.drop(transaction, { type: "dropHint", row, versions: new Uint8Array() });
-      else linearizable.dropIfDamaged(transaction, row);
+        hints.drop(transaction, { type: "dropHint", rowKey, versions: new Uint8Array() });
+      else linearizable.dropIfDamaged(transaction, rowKey);
     }
   }
 

@@ -42,15 +42,15 @@ export class HintMinter {
     const place = hints.placeIfMayKeep(transaction, command, eraGuard);
     if (isRefused(place)) return place;
     const { ring, partition } = place;
-    const { row, bucket } = command;
-    const held = hints.held(transaction, row);
+    const { rowKey, bucket } = command;
+    const held = hints.held(transaction, rowKey);
     const stored = held && { ...held, n: bucket.n };
     const minter = this.#openMinter(transaction);
     const written = addToRow(command, stored, { minter, hybridClock, limits });
     if (written.type === "refused") return written;
     const { dot, versions } = written;
     const isUnchanged = written.type === "unchanged";
-    const full = hints.put(transaction, row, {
+    const full = hints.put(transaction, rowKey, {
       intendedFor: listNodeIds(ring.allPrimaries(partition, bucket.n)),
       versions,
       ownDot: isUnchanged && held !== undefined ? held.ownDot : dot,

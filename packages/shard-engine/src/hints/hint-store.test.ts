@@ -3,16 +3,16 @@ import { encodeRingRecord } from "@coterie/hash-ring/internal";
 import { describe, expect, test } from "vitest";
 import { put, ROW, restart, ringOf, start, values } from "../../test/fixture.ts";
 import type { KeptHint, Staged } from "../commands/shard-commands.ts";
-import { partitionOfRow, rowKey } from "../row-format/row-key.ts";
+import { partitionOfRow, encodeRowKey } from "../row-format/row-key.ts";
 import type { ShardEngine } from "../shard-engine.ts";
 
 const BUCKET = { n: 3, mode: "siblings" } as const;
 
-function keep(engine: ShardEngine, versions: Uint8Array, row = ROW, epoch = 1): Staged {
+function keep(engine: ShardEngine, versions: Uint8Array, rowKey = ROW, epoch = 1): Staged {
   const staged = engine.stage({
     type: "keepHint",
     epoch,
-    row,
+    rowKey,
     bucket: BUCKET,
     versions,
     intendedFor: "b",
@@ -21,8 +21,8 @@ function keep(engine: ShardEngine, versions: Uint8Array, row = ROW, epoch = 1): 
   return staged;
 }
 
-function drop(engine: ShardEngine, { row, versions }: KeptHint): void {
-  engine.stage({ type: "dropHint", row, versions });
+function drop(engine: ShardEngine, { rowKey, versions }: KeptHint): void {
+  engine.stage({ type: "dropHint", rowKey, versions });
   engine.commit();
 }
 
@@ -40,7 +40,7 @@ function versionsOf(text: string): Uint8Array {
 
 describe("hints", () => {
   test("a fallback keeps rows that it does not own, and returns them only to sloppy reads", () => {
-    const asked = { epoch: 1, row: ROW, bucket: BUCKET, want: "versions" } as const;
+    const asked = { epoch: 1, rowKey: ROW, bucket: BUCKET, want: "versions" } as const;
     const owners = ["a", "b", "c", "d"];
     const engines = owners.map((self) => start({ self, ring: ringOf(1, owners) }).engine);
     const engine = engines.find((each) => each.read(asked).type === "refused")!;
@@ -90,7 +90,7 @@ describe("hints", () => {
   test("hints beyond their room are refused with a sentence, and those that are there stay", () => {
     const { engine } = start({ hintBytesMax: 150 });
     keep(engine, versionsOf("milk"));
-    const other = rowKey("carts", Uint8Array.of(2));
+    const other = encodeRowKey("carts", Uint8Array.of(2));
     expect(keep(engine, versionsOf("eggs"), other)).toMatchObject({
       type: "refused",
       reason: "overloaded",
@@ -148,7 +148,7 @@ describe("hints", () => {
     const scanned = engine.ask("hints", { from: undefined, limit: 9 });
     expect(scanned).toMatchObject({ hints: [], damaged: [ROW] });
     engine.commit();
-    engine.stage({ type: "dropHint", row: ROW, versions: new Uint8Array() });
+    engine.stage({ type: "dropHint", rowKey: ROW, versions: new Uint8Array() });
     engine.commit();
     expect(engine.stats()).toMatchObject({ hints: 0, hintBytes: 0 });
   });
@@ -156,13 +156,13 @@ describe("hints", () => {
   test("a hint whose key is damaged is listed with the damaged ones, and can be dropped", () => {
     const { engine, store } = start();
     keep(engine, versionsOf("milk"));
-    const row = store.flipKeyBit("hints", ROW, 8 * 12)!;
+    const rowKey = store.flipKeyBit("hints", ROW, 8 * 12)!;
     expect(engine.ask("hints", { from: undefined, limit: 9 })).toMatchObject({
       hints: [],
-      damaged: [row],
+      damaged: [rowKey],
     });
     engine.commit();
-    engine.stage({ type: "dropHint", row, versions: new Uint8Array() });
+    engine.stage({ type: "dropHint", rowKey, versions: new Uint8Array() });
     engine.commit();
     expect(engine.stats()).toMatchObject({ hints: 0, hintBytes: 0 });
   });
@@ -171,9 +171,9 @@ describe("hints", () => {
     const { engine } = start();
     const versions = versionsOf("milk");
     for (let i = 0, kept = 0; kept < 1_500; i++) {
-      const row = rowKey("carts", encodeUtf8(`k${i}`));
-      if (partitionOfRow(row, engine.partitions) !== 0) continue;
-      keep(engine, versions, row);
+      const rowKey = encodeRowKey("carts", encodeUtf8(`k${i}`));
+      if (partitionOfRow(rowKey, engine.partitions) !== 0) continue;
+      keep(engine, versions, rowKey);
       kept++;
     }
     const step = () => {
@@ -190,13 +190,13 @@ describe("hints", () => {
 
   test("slices go through all hints", () => {
     const { engine } = start();
-    for (let i = 0; i < 10; i++) keep(engine, versionsOf("v"), rowKey("carts", Uint8Array.of(i)));
+    for (let i = 0; i < 10; i++) keep(engine, versionsOf("v"), encodeRowKey("carts", Uint8Array.of(i)));
     const rows: Uint8Array[] = [];
     let from: Uint8Array | undefined;
     do {
       const slice = engine.ask("hints", { from, limit: 3 });
       if (slice.type === "refused") throw new Error(slice.detail);
-      rows.push(...slice.hints.map(({ row }) => row));
+      rows.push(...slice.hints.map(({ rowKey }) => rowKey));
       from = slice.next;
     } while (from !== undefined);
     expect(new Set(rows.map(String)).size).toBe(10);
@@ -207,7 +207,7 @@ describe("the primaries that a hint is for", () => {
   test("a later hint of the row is also for the primaries of the earlier one", () => {
     const { engine } = start();
     keep(engine, versionsOf("milk"));
-    const hint = { epoch: 1, row: ROW, bucket: BUCKET, versions: versionsOf("eggs") };
+    const hint = { epoch: 1, rowKey: ROW, bucket: BUCKET, versions: versionsOf("eggs") };
     engine.stage({ type: "keepHint", ...hint, intendedFor: "c" });
     engine.commit();
     expect(hintsOf(engine)[0]!.intendedFor).toBe("b, c");
@@ -217,15 +217,15 @@ describe("the primaries that a hint is for", () => {
     const { engine } = start();
     keep(engine, versionsOf("milk"));
     const [{ versions }] = hintsOf(engine) as [KeptHint];
-    engine.stage({ type: "dropHint", row: ROW, versions, stillFor: "c" });
+    engine.stage({ type: "dropHint", rowKey: ROW, versions, stillFor: "c" });
     engine.commit();
     expect(hintsOf(engine)[0]).toMatchObject({ intendedFor: "c", versions });
     keep(engine, versionsOf("eggs"));
-    engine.stage({ type: "dropHint", row: ROW, versions, stillFor: "a" });
+    engine.stage({ type: "dropHint", rowKey: ROW, versions, stillFor: "a" });
     engine.commit();
     expect(hintsOf(engine)[0]!.intendedFor).toBe("c, b");
     const [hint] = hintsOf(engine);
-    engine.stage({ type: "dropHint", row: ROW, versions: hint!.versions });
+    engine.stage({ type: "dropHint", rowKey: ROW, versions: hint!.versions });
     engine.commit();
     expect(engine.stats()).toMatchObject({ hints: 0, hintBytes: 0 });
   });

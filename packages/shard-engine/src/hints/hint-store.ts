@@ -47,7 +47,7 @@ export interface HintStoreOptions {
   /** Limit for the keys and values of all hints, in bytes. A hint beyond it is refused as `overloaded`. */
   readonly hintBytesMax: number;
   /** Called in the transaction in which the hint of a row gets new versions, or goes. */
-  readonly onChange: (transaction: OrderedTransaction, row: RowKey, bytes: number) => void;
+  readonly onChange: (transaction: OrderedTransaction, rowKey: RowKey, bytes: number) => void;
 }
 
 /**
@@ -102,7 +102,7 @@ export class HintStore {
   /** Returns where the row belongs if this node may keep a hint of it now, and otherwise why not. */
   placeIfMayKeep(
     transaction: OrderedTransaction,
-    { epoch, row, era }: Pick<KeepHintCommand, "epoch" | "row" | "era">,
+    { epoch, rowKey, era }: Pick<KeepHintCommand, "epoch" | "rowKey" | "era">,
     eraGuard: HintGuard,
   ): { readonly ring: RingView; readonly partition: number } | Refused {
     const shardRing = ringOfEpoch(this.#meta, epoch);
@@ -112,14 +112,14 @@ export class HintStore {
       const detail = `${self} keeps no hints: it does not own partitions, or may lose them in the current ring change`;
       return refused("notPrimary", detail);
     }
-    const partition = partitionOfRow(row, ring.record.partitions);
+    const partition = partitionOfRow(rowKey, ring.record.partitions);
     return eraGuard.checkHint(transaction, partition, era) ?? { ring, partition };
   }
 
   keep(transaction: OrderedTransaction, command: KeepHintCommand, eraGuard: HintGuard): Staged {
     const place = this.placeIfMayKeep(transaction, command, eraGuard);
     if (isRefused(place)) return place;
-    const held = this.held(transaction, command.row);
+    const held = this.held(transaction, command.rowKey);
     const ours = held === undefined ? EncodedSet.EMPTY : new EncodedSet(held.versions);
     const versions = mergeEncoded(
       command.bucket.mode,
@@ -128,13 +128,13 @@ export class HintStore {
     ).bytes;
     const { intendedFor } = command;
     const hint = { intendedFor, versions, ownDot: held?.ownDot };
-    return this.put(transaction, command.row, hint) ?? { type: "accepted" };
+    return this.put(transaction, command.rowKey, hint) ?? { type: "accepted" };
   }
 
   /** Reads the hint of a row in the open transaction. Undefined if there is none or it is damaged. */
-  held(transaction: OrderedTransaction, row: RowKey): StoredHint | undefined {
-    const value = transaction.get("hints", row);
-    return value === undefined ? undefined : decodeHint(row, value);
+  held(transaction: OrderedTransaction, rowKey: RowKey): StoredHint | undefined {
+    const value = transaction.get("hints", rowKey);
+    return value === undefined ? undefined : decodeHint(rowKey, value);
   }
 
   /**
@@ -142,15 +142,15 @@ export class HintStore {
    */
   put(
     transaction: OrderedTransaction,
-    row: RowKey,
+    rowKey: RowKey,
     hint: Omit<StoredHint, "sinceMs">,
   ): Refused | undefined {
-    const before = transaction.get("hints", row);
-    const held = before === undefined ? undefined : decodeHint(row, before);
+    const before = transaction.get("hints", rowKey);
+    const held = before === undefined ? undefined : decodeHint(rowKey, before);
     const sinceMs = held?.sinceMs ?? Math.max(0, this.#clock.nowMs());
     const missedBy = [...nodeIdsIn(held?.intendedFor ?? ""), ...nodeIdsIn(hint.intendedFor)];
-    const value = encodeHint(row, { ...hint, sinceMs, intendedFor: listNodeIds(missedBy) });
-    const grown = value.length - (before?.length ?? -row.length);
+    const value = encodeHint(rowKey, { ...hint, sinceMs, intendedFor: listNodeIds(missedBy) });
+    const grown = value.length - (before?.length ?? -rowKey.length);
     if (grown > 0 && !this.#hasRoom(grown)) {
       return refused(
         "overloaded",
@@ -163,41 +163,41 @@ export class HintStore {
         `hints for other regions may fill half of this shard's ${this.#bytesMax} bytes: the comparison of replicas will bring them further writes`,
       );
     }
-    transaction.put("hints", row, value);
+    transaction.put("hints", rowKey, value);
     this.#staged.bytes += grown;
     if (before === undefined) this.#staged.hints++;
-    this.#onChange(transaction, row, value.length);
+    this.#onChange(transaction, rowKey, value.length);
     return undefined;
   }
 
   /** Removes a hint that was delivered. A hint that has changed since the drainer read it stays. */
-  drop(transaction: OrderedTransaction, { row, versions, stillFor }: DropHintCommand): Staged {
-    const before = transaction.get("hints", row);
+  drop(transaction: OrderedTransaction, { rowKey, versions, stillFor }: DropHintCommand): Staged {
+    const before = transaction.get("hints", rowKey);
     if (before === undefined) return { type: "accepted" };
-    const held = decodeHint(row, before);
+    const held = decodeHint(rowKey, before);
     const isAsSeen = held === undefined || bytesEqual(held.versions, versions);
     // Once its own region has it, a hint falls under the limit for other regions. A ring change may still need it.
     const isStable = this.#meta.shardRing?.ring.record.phase === "stable";
     const stays = stillFor !== undefined && !(isStable && this.#exceedsFarShare(stillFor, 0));
     if (isAsSeen && held !== undefined && stays) {
-      const value = encodeHint(row, { ...held, intendedFor: stillFor });
+      const value = encodeHint(rowKey, { ...held, intendedFor: stillFor });
       const grown = value.length - before.length;
       // Without this update, deliveries of the hint are only tried more often than necessary.
       if (grown > 0 && !this.#hasRoom(grown)) return { type: "accepted" };
-      transaction.put("hints", row, value);
+      transaction.put("hints", rowKey, value);
       this.#staged.bytes += grown;
-    } else if (isAsSeen) this.discard(transaction, { key: row, value: before });
+    } else if (isAsSeen) this.discard(transaction, { key: rowKey, value: before });
     return { type: "accepted" };
   }
 
   /** Answers a sloppy read on a fallback with the hint of the row. */
-  read(transaction: OrderedTransaction, { epoch, row, want }: ReadCommand): ReadResult {
+  read(transaction: OrderedTransaction, { epoch, rowKey, want }: ReadCommand): ReadResult {
     const shardRing = ringOfEpoch(this.#meta, epoch);
     if (isRefused(shardRing)) return shardRing;
-    const value = transaction.get("hints", row);
-    const held = value === undefined ? undefined : decodeHint(row, value)?.versions;
+    const value = transaction.get("hints", rowKey);
+    const held = value === undefined ? undefined : decodeHint(rowKey, value)?.versions;
     const versions = held !== undefined && want === "causality" ? causalityOf(held) : held;
-    return rowRead(versions, false, epoch, this.#eraOf(row));
+    return rowRead(versions, false, epoch, this.#eraOf(rowKey));
   }
 
   /** Reads the next hints in the order of their rows. Damaged hints cannot be delivered, and are listed separately. */
@@ -215,7 +215,7 @@ export class HintStore {
       if (hint === undefined) damaged.push(key);
       else {
         const { versions, intendedFor, sinceMs } = hint;
-        hints.push({ row: key, versions, intendedFor, sinceMs, era: this.#eraOf(key) });
+        hints.push({ rowKey: key, versions, intendedFor, sinceMs, era: this.#eraOf(key) });
       }
       bytes += value.length;
     }
@@ -231,13 +231,13 @@ export class HintStore {
   }
 
   /** The primaries that a hint is for, as far as it can be read. */
-  intendedFor(row: RowKey, value: Uint8Array): string {
-    return decodeHint(row, value)?.intendedFor ?? "a node that a damaged hint does not name";
+  intendedFor(rowKey: RowKey, value: Uint8Array): string {
+    return decodeHint(rowKey, value)?.intendedFor ?? "a node that a damaged hint does not name";
   }
 
-  #eraOf(row: RowKey): Era | undefined {
+  #eraOf(rowKey: RowKey): Era | undefined {
     const { shardRing, partitions } = this.#meta;
-    return shardRing && this.#eraStore.committed(partitionOfRow(row, partitions));
+    return shardRing && this.#eraStore.committed(partitionOfRow(rowKey, partitions));
   }
 
   /** Hints that only other regions lack get half of the space. Otherwise a long cut would fail sloppy writes here. */
@@ -276,18 +276,18 @@ export interface StoredHint extends Pick<StoredRow, "ownDot"> {
 }
 
 /** A hint is stored like a row, with the same checksum. Its receivers and its time come before the versions. */
-function encodeHint(row: RowKey, hint: StoredHint): Uint8Array {
+function encodeHint(rowKey: RowKey, hint: StoredHint): Uint8Array {
   const body = new ByteWriter(32 + hint.versions.length)
     .block(encodeUtf8(hint.intendedFor))
     .varint(hint.sinceMs)
     .raw(hint.versions)
     .finish();
-  return encodeRow(row, HINT_N, hint.ownDot, body);
+  return encodeRow(rowKey, HINT_N, hint.ownDot, body);
 }
 
 /** Undefined if the hint is damaged. */
-export function decodeHint(row: RowKey, value: Uint8Array): StoredHint | undefined {
-  const stored = decodeFoundRow(row, value);
+export function decodeHint(rowKey: RowKey, value: Uint8Array): StoredHint | undefined {
+  const stored = decodeFoundRow(rowKey, value);
   if (stored?.n !== HINT_N) return undefined;
   const reader = new ByteReader(stored.versions);
   const intendedFor = decodeUtf8(reader.block());

@@ -54,11 +54,11 @@ export function keyAtPosition(id: number, position: Uint8Array = NO_BYTES): Uint
 }
 
 /** `term` is one of `storedTerms`. */
-export function entryKey(id: number, term: string, row: RowKey): Uint8Array {
-  const key = cutBytes(ID_BYTES + term.length + 1 + row.length);
+export function entryKey(id: number, term: string, rowKey: RowKey): Uint8Array {
+  const key = cutBytes(ID_BYTES + term.length + 1 + rowKey.length);
   writeUint32(key, 0, id);
   for (let i = 0; i < term.length; i++) key[ID_BYTES + i] = term.charCodeAt(i);
-  key.set(row, key.length - row.length);
+  key.set(rowKey, key.length - rowKey.length);
   return key;
 }
 

@@ -234,9 +234,9 @@ export class EntryWalk {
       const key = this.#transaction.range("indexEntries", from, to, 1)[0]?.key;
       if (key === undefined) return branches;
       if (branches.length >= TIE_MAX.texts || bytes >= TIE_MAX.bytes) return "tooManyAlike";
-      const row = rowOfPosition(key.subarray(ID_BYTES));
-      const value = known.has(hashOf(key)) ? undefined : this.#transaction.get(space, row);
-      for (const { fields } of valuesOf(space, value && decodeFoundRow(row, value))) {
+      const rowKey = rowOfPosition(key.subarray(ID_BYTES));
+      const value = known.has(hashOf(key)) ? undefined : this.#transaction.get(space, rowKey);
+      for (const { fields } of valuesOf(space, value && decodeFoundRow(rowKey, value))) {
         for (const part of fields.parts(definition.fields).map(encodeUtf8)) {
           if (!bytesEqual(part.subarray(0, PART_BYTES_MAX), beginning)) continue;
           const branch = branchOf(tie, part);

@@ -46,8 +46,8 @@ export function identityOf({ bucket, generation, linearizable, fields }: IndexDe
 }
 
 /** Whether building has come past this row, so that its entries must follow its changes. */
-export function hasReached({ unbuiltFrom }: Index, row: RowKey): boolean {
-  return unbuiltFrom === undefined || compareBytes(row, unbuiltFrom) < 0;
+export function hasReached({ unbuiltFrom }: Index, rowKey: RowKey): boolean {
+  return unbuiltFrom === undefined || compareBytes(rowKey, unbuiltFrom) < 0;
 }
 
 /**
@@ -106,9 +106,9 @@ export class IndexCatalog {
   }
 
   /** The live indexes of a row's bucket. Undefined if there are none. */
-  ofRow(space: RowChange["space"], row: RowKey): readonly Index[] | undefined {
+  ofRow(space: RowChange["space"], rowKey: RowKey): readonly Index[] | undefined {
     if (this.#byBucketId.size === 0) return undefined;
-    const indexes = this.#byBucketId.get(bucketIdOf(row));
+    const indexes = this.#byBucketId.get(bucketIdOf(rowKey));
     return indexes?.some((index) => index.space !== space)
       ? indexes.filter((index) => index.space === space)
       : indexes;

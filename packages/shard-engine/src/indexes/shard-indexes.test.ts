@@ -16,7 +16,7 @@ import type { IndexDefinition, IndexScan } from "../commands/index-commands.ts";
 import { rowsOnDisk } from "../disk-contents.ts";
 import { INDEX, listMeta, putMeta } from "../meta/meta-space.ts";
 import { copyMeta } from "../offline-store.ts";
-import { parseRowKey, partitionOfRow, rowKey } from "../row-format/row-key.ts";
+import { parseRowKey, partitionOfRow, encodeRowKey } from "../row-format/row-key.ts";
 import type { ShardEngine } from "../shard-engine.ts";
 import { MemoryStore } from "../store/memory-store.ts";
 import { PART_BYTES_MAX } from "./entry-format.ts";
@@ -32,7 +32,7 @@ const indexOn = (...fields: string[]): IndexDefinition => ({
 });
 const [BY_AGE, BY_TAG] = [indexOn("age"), indexOn("tags", "name")];
 const LONG = "x".repeat(PART_BYTES_MAX);
-const rowOf = (key: number | string) => rowKey("orders", encodeUtf8(String(key)));
+const rowOf = (key: number | string) => encodeRowKey("orders", encodeUtf8(String(key)));
 
 function ring(epoch: number, ids = "abc"): Uint8Array {
   const owners = [...ids].map((id) => ({ id, weight: 1, zone: "" }));
@@ -47,7 +47,7 @@ function putJson(
   value: unknown,
   context: Uint8Array = new Uint8Array(),
 ) {
-  return put(engine, JSON.stringify(value), { row: rowOf(key), encoding: "json", encodedContext: context });
+  return put(engine, JSON.stringify(value), { rowKey: rowOf(key), encoding: "json", encodedContext: context });
 }
 
 function setIndexes(engine: ShardEngine, ...indexes: IndexDefinition[]): void {
@@ -116,14 +116,14 @@ function expectedPositions(
 ): string[] {
   const positions = rowsOnDisk(store.snapshot())
     .filter(
-      ({ row, bucket }) => bucket === "orders" && partitions.includes(partitionOfRow(row, 16)),
+      ({ rowKey, bucket }) => bucket === "orders" && partitions.includes(partitionOfRow(rowKey, 16)),
     )
-    .flatMap(({ row, versions }) =>
+    .flatMap(({ rowKey, versions }) =>
       versions!.siblings
         .filter(({ encoding }) => encoding === "json")
         .flatMap(({ value }) => new JsonFields(value).terms(fields))
         .map(encodeUtf8)
-        .map((term) => `${toHex(term)}00${toHex(row)}`),
+        .map((term) => `${toHex(term)}00${toHex(rowKey)}`),
     );
   return [...new Set(positions)].sort();
 }
@@ -142,27 +142,27 @@ test.each([1, 2, 3, 4])(
     for (let step = 0; step < 400; step++) {
       const { engine, store } = shard;
       const key = encodeUtf8(String(below(random, 12)));
-      const row = rowKey(
+      const rowKey = encodeRowKey(
         pick(random, ["orders", "orders", "others"]),
         key,
         0,
         below(random, 4) ? undefined : key,
       );
       const mint = (fields: object) => {
-        const context = (below(random, 4) > 0 && contexts.get(toHex(row))) || new Uint8Array();
+        const context = (below(random, 4) > 0 && contexts.get(toHex(rowKey))) || new Uint8Array();
         const staged = write(
           engine,
-          mintOf(value(), { row, encodedContext: context, encoding: "json", ...fields }),
+          mintOf(value(), { rowKey, encodedContext: context, encoding: "json", ...fields }),
         );
-        if (staged.type === "minted") contexts.set(toHex(row), staged.encodedContext);
+        if (staged.type === "minted") contexts.set(toHex(rowKey), staged.encodedContext);
       };
       if (below(random, 8) === 0) store.failNextCommit("full");
       pick(random, [
         ...Array(5).fill(() => mint({})),
         () => mint({ tombstone: true, value: new Uint8Array() }),
         () => mint({ encoding: "utf8" }),
-        () => merge(engine, put(other, value(), { row, encoding: "json" }).versions, row),
-        () => write(engine, { type: "dropRow", epoch: 1, row, n: 3, ofDroppedBucket: true }),
+        () => merge(engine, put(other, value(), { rowKey, encoding: "json" }).versions, rowKey),
+        () => write(engine, { type: "dropRow", epoch: 1, rowKey, n: 3, ofDroppedBucket: true }),
         () =>
           below(random, 3) ||
           setIndexes(engine, ...[BY_AGE, BY_TAG].filter(() => below(random, 4) > 0)),
@@ -272,7 +272,7 @@ describe("a scan", () => {
       const { engine } = filled(0, BY_AGE);
       const expiresAtMs = 4e12;
       const ages = JSON.stringify({ age: [...Array(5_000).keys()] });
-      put(engine, ages, { row: rowOf("brief"), encoding: "json", expiresAtMs });
+      put(engine, ages, { rowKey: rowOf("brief"), encoding: "json", expiresAtMs });
       const later = { reverse, expiredByMs: expiresAtMs };
       expect(scan(engine, later)).toMatchObject({ keys: [], bound: expect.anything() });
       expect(scan(engine, later)).toMatchObject({ keys: [], bound: undefined });
@@ -327,12 +327,12 @@ describe("building", () => {
   test("is done at once for a small bucket, whose first writes may come before its index", () => {
     const { engine } = filled(2);
     for (let key = 0; key < 200; key++)
-      put(engine, "x", { row: rowKey("large", Uint8Array.of(key)) });
+      put(engine, "x", { rowKey: encodeRowKey("large", Uint8Array.of(key)) });
     put(engine, '{"age":9}', {
-      row: rowKey("orders", encodeUtf8("k"), 0, encodeUtf8("g")),
+      rowKey: encodeRowKey("orders", encodeUtf8("k"), 0, encodeUtf8("g")),
       encoding: "json",
     });
-    write(engine, { type: "dropRow", epoch: 1, row: rowOf(0), n: 3, ofDroppedBucket: true });
+    write(engine, { type: "dropRow", epoch: 1, rowKey: rowOf(0), n: 3, ofDroppedBucket: true });
     setIndexes(engine, BY_AGE);
     expect(scan(engine)).toMatchObject({ keys: ["1", "k"], unanswered: [] });
   });
@@ -420,7 +420,7 @@ describe("a stored index of the first format", () => {
   test("is stored as dropped by the first write that succeeds, so that no release trusts it again", () => {
     const { engine, store } = opened();
     store.failNextCommit("full");
-    write(engine, mintOf("{}", { row: rowOf(200), encoding: "json" }));
+    write(engine, mintOf("{}", { rowKey: rowOf(200), encoding: "json" }));
     putJson(engine, 200, { age: 200 });
     expect(savedOn(store)).toMatchObject([{ isDropped: true }]);
   });

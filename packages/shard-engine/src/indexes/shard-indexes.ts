@@ -46,7 +46,7 @@ const FIRST_ROW = new Uint8Array(8);
 interface IndexEntry {
   readonly index: Index;
   readonly term: string;
-  readonly row: RowKey;
+  readonly rowKey: RowKey;
   readonly audience: Audience;
 }
 
@@ -56,7 +56,7 @@ interface Parts {
   /** Keys among which are all rows of the bucket. Undefined if it has many, or if the shard is not sure. */
   readonly knownRows: (bucket: IndexDefinition) => readonly RowKey[] | undefined;
   /** Must see to it that the partition of the row recovers, in this transaction. */
-  readonly onDamagedRow: (transaction: Transaction, space: Index["space"], row: RowKey) => void;
+  readonly onDamagedRow: (transaction: Transaction, space: Index["space"], rowKey: RowKey) => void;
 }
 
 /**
@@ -96,23 +96,23 @@ export class ShardIndexes implements RowObserver {
     return this.#damaged.size > 0;
   }
 
-  changed(transaction: Transaction, { space, row, before, after }: RowChange): void {
-    const indexes = this.#catalog.ofRow(space, row);
+  changed(transaction: Transaction, { space, rowKey, before, after }: RowChange): void {
+    const indexes = this.#catalog.ofRow(space, rowKey);
     if (indexes === undefined) return;
     const [old, now] = [valuesOf(space, before.stored), valuesOf(space, after)];
     if (old.length === now.length && old.every((value, i) => isSameValue(value, now[i]!))) return;
     for (const index of indexes) {
-      if (!hasReached(index, row)) continue;
+      if (!hasReached(index, rowKey)) continue;
       const lacking = storedTerms(now, index.definition);
       for (const [term, audience] of storedTerms(old, index.definition)) {
-        const entry = { index, term, row, audience };
+        const entry = { index, term, rowKey, audience };
         if (isSameAudience(audience, lacking.get(term))) lacking.delete(term);
         // A put replaces it, which costs less than a delete.
         else if (lacking.has(term)) this.#count(entry, -1);
         else transaction.delete("indexEntries", this.#count(entry, -1).key);
       }
       for (const [term, audience] of lacking)
-        this.#put(transaction, { index, term, row, audience });
+        this.#put(transaction, { index, term, rowKey, audience });
       this.#countLongLists(index, old, now);
     }
   }
@@ -124,11 +124,11 @@ export class ShardIndexes implements RowObserver {
   }
 
   /** Notes that an entry comes (1) or goes (-1), and returns it as it is stored. */
-  #count({ index, term, row, audience }: IndexEntry, sign: 1 | -1): Entry {
-    const key = entryKey(index.id, term, row);
+  #count({ index, term, rowKey, audience }: IndexEntry, sign: 1 | -1): Entry {
+    const key = entryKey(index.id, term, rowKey);
     const value = entryValue(audience);
     this.#catalog.count(index, key, sign);
-    this.audit.changed(index, row, key, value, sign);
+    this.audit.changed(index, rowKey, key, value, sign);
     return { key, value };
   }
 
@@ -170,14 +170,14 @@ export class ShardIndexes implements RowObserver {
   /** `rows` includes all rows of the bucket. */
   #buildAtOnce(transaction: Transaction, index: Index, rows: readonly RowKey[]): void {
     const { space, definition } = index;
-    for (const row of rows) {
-      const value = hasReached(index, row) ? undefined : transaction.get(space, row);
+    for (const rowKey of rows) {
+      const value = hasReached(index, rowKey) ? undefined : transaction.get(space, rowKey);
       if (value === undefined) continue;
-      const stored = decodeFoundRow(row, value);
-      if (stored === undefined) this.#parts.onDamagedRow(transaction, space, row);
+      const stored = decodeFoundRow(rowKey, value);
+      if (stored === undefined) this.#parts.onDamagedRow(transaction, space, rowKey);
       const values = valuesOf(space, stored);
       for (const [term, audience] of storedTerms(values, definition))
-        this.#put(transaction, { index, term, row, audience });
+        this.#put(transaction, { index, term, rowKey, audience });
       this.#countLongLists(index, [], values);
     }
     this.#catalog.advance(index, undefined);
@@ -200,14 +200,14 @@ export class ShardIndexes implements RowObserver {
     const entries: IndexEntry[] = [];
     let left = rowsMax;
     let next: RowKey | undefined;
-    for (const { key: row, value } of entriesOf(transaction, space, last.unbuiltFrom!, undefined)) {
+    for (const { key: rowKey, value } of entriesOf(transaction, space, last.unbuiltFrom!, undefined)) {
       if (left <= 0) {
-        next = new Uint8Array(row);
+        next = new Uint8Array(rowKey);
         break;
       }
-      const stored = decodeFoundRow(row, value);
-      if (stored === undefined) this.#parts.onDamagedRow(transaction, space, row);
-      const lacking = this.#lackingEntries(space, row, stored);
+      const stored = decodeFoundRow(rowKey, value);
+      if (stored === undefined) this.#parts.onDamagedRow(transaction, space, rowKey);
+      const lacking = this.#lackingEntries(space, rowKey, stored);
       for (const entry of lacking) entries.push(entry);
       left -= Math.max(1, lacking.length, value.length / BYTES_PER_ROW);
     }
@@ -223,15 +223,15 @@ export class ShardIndexes implements RowObserver {
   }
 
   /** The entries of a row in the indexes that have not reached it. It also counts the row's long lists. */
-  #lackingEntries(space: Index["space"], row: RowKey, stored: StoredRow | undefined): IndexEntry[] {
+  #lackingEntries(space: Index["space"], rowKey: RowKey, stored: StoredRow | undefined): IndexEntry[] {
     const entries: IndexEntry[] = [];
     let values: RowValue[] | undefined;
-    for (const index of this.#catalog.ofRow(space, row) ?? []) {
-      if (hasReached(index, row)) continue;
+    for (const index of this.#catalog.ofRow(space, rowKey) ?? []) {
+      if (hasReached(index, rowKey)) continue;
       values ??= valuesOf(space, stored);
       this.#countLongLists(index, [], values);
       for (const [term, audience] of storedTerms(values, index.definition))
-        entries.push({ index, term, row, audience });
+        entries.push({ index, term, rowKey, audience });
     }
     return entries;
   }

@@ -97,10 +97,10 @@ export class Journal {
     this.#stageHead().next += START_JUMP;
   }
 
-  append(transaction: Transaction, row: RowKey, rowBytes: number): void {
-    if ((this.#pending?.length ?? 0) + row.length > BLOCK_BYTES) this.#endBlock(transaction);
+  append(transaction: Transaction, rowKey: RowKey, rowBytes: number): void {
+    if ((this.#pending?.length ?? 0) + rowKey.length > BLOCK_BYTES) this.#endBlock(transaction);
     this.#pending ??= new ByteWriter(256);
-    this.#pending.block(row);
+    this.#pending.block(rowKey);
     this.#pendingEntries++;
     this.#pendingRowBytes += rowBytes;
   }
@@ -197,8 +197,8 @@ export class Journal {
       }
     }
     const { refillFrom: next } = head;
-    for (const [row, bytes] of found)
-      if (next === undefined || compareBytes(row, next) < 0) this.append(transaction, row, bytes);
+    for (const [rowKey, bytes] of found)
+      if (next === undefined || compareBytes(rowKey, next) < 0) this.append(transaction, rowKey, bytes);
     return work;
   }
 

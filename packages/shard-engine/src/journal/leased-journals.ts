@@ -83,16 +83,16 @@ export class LeasedJournals {
   }
 
   /** Unlike a feed, a backup hears of each row that leaves this disk. Then no unseen ring change can hide a delete. */
-  changed(transaction: Transaction, { space, row, before, after, cause }: RowChange): void {
+  changed(transaction: Transaction, { space, rowKey, before, after, cause }: RowChange): void {
     if (this.#committed.length === 0 || cause === "bookkeeping" || cause === "dropped") return;
-    if (cause === "damaged" && !isRowKey(row)) return;
+    if (cause === "damaged" && !isRowKey(rowKey)) return;
     const bytes = after?.versions.length ?? before.valueBytes;
-    this.#append(transaction, space === "linearizableKeys", row, bytes);
+    this.#append(transaction, space === "linearizableKeys", rowKey, bytes);
   }
 
   /** An acknowledged write may exist only as hints. */
-  readonly hintChanged = (transaction: Transaction, row: RowKey, bytes: number): void =>
-    this.#append(transaction, false, row, bytes);
+  readonly hintChanged = (transaction: Transaction, rowKey: RowKey, bytes: number): void =>
+    this.#append(transaction, false, rowKey, bytes);
 
   stage(transaction: Transaction, command: LeaseJournalCommand): Staged {
     const { leaseMs, inPlaceOf, refill } = command;
@@ -184,9 +184,9 @@ export class LeasedJournals {
     return true;
   }
 
-  #append(transaction: Transaction, linearizable: boolean, row: RowKey, bytes: number): void {
+  #append(transaction: Transaction, linearizable: boolean, rowKey: RowKey, bytes: number): void {
     for (const lease of this.#committed)
-      if (lease.linearizable === linearizable) lease.journal.append(transaction, row, bytes);
+      if (lease.linearizable === linearizable) lease.journal.append(transaction, rowKey, bytes);
   }
 
   #tick(transaction: Transaction, lease: Lease): void {

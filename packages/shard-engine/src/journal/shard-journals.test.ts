@@ -3,11 +3,11 @@ import { decodeRingRecord, encodeRingRecord } from "@coterie/hash-ring/internal"
 import { expect, test } from "vitest";
 import { merge, mint, type Opened, put, restart, ringOf, start } from "../../test/fixture.ts";
 import { markAllRecovering } from "../offline-store.ts";
-import { parseRowKey, rowKey } from "../row-format/row-key.ts";
+import { parseRowKey, encodeRowKey } from "../row-format/row-key.ts";
 
 const FEED = { name: "carts", generation: 0, n: 3, keepMs: 100_000, firstEpoch: 1 };
 const at = (key: string, bucket = "carts", generation = 0) => ({
-  row: rowKey(bucket, encodeUtf8(key), generation),
+  rowKey: encodeRowKey(bucket, encodeUtf8(key), generation),
 });
 const ring = (epoch: number, feeds = [FEED]) =>
   encodeRingRecord({ ...decodeRingRecord(ringOf(epoch, ["a", "b", "c"])), featureLevel: 3, feeds });
@@ -52,7 +52,7 @@ function read({ engine }: Opened, from = { journal: 0, position: 0 }) {
 test("only committed changes of the feed's own bucket are entered", () => {
   const shard = begin();
   const { versions } = put(shard.engine, "v", at("a"));
-  merge(shard.engine, versions, at("a").row);
+  merge(shard.engine, versions, at("a").rowKey);
   put(shard.engine, "v", at("b", "users"));
   put(shard.engine, "v", at("c", "carts", 1));
   shard.store.failNextCommit("full");

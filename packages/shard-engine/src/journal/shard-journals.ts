@@ -111,12 +111,12 @@ export class ShardJournals implements RowObserver {
   changed(transaction: Transaction, change: RowChange): void {
     this.leased.changed(transaction, change);
     if (this.#byBucketId.size === 0) return;
-    const { row, after, cause } = change;
-    const journal = this.#byBucketId.get(bucketIdOf(row));
+    const { rowKey, after, cause } = change;
+    const journal = this.#byBucketId.get(bucketIdOf(rowKey));
     if (journal === undefined) return;
     // A row must not leave before the refill has come to it.
-    if (ENTERED.has(cause) || (journal.isRefilling && isRowKey(row)))
-      journal.append(transaction, row, after?.versions.length ?? 0);
+    if (ENTERED.has(cause) || (journal.isRefilling && isRowKey(rowKey)))
+      journal.append(transaction, rowKey, after?.versions.length ?? 0);
   }
 
   /** Called when the open transaction may end a recovery. */

@@ -32,7 +32,7 @@ export function answerMerkle(
   transaction: OrderedTransaction,
   leaves: MerkleLeaves,
   question: Exclude<MerkleQuestion, { type: "empty" }>,
-  noteDamaged: (row: RowKey) => void,
+  noteDamaged: (rowKey: RowKey) => void,
   isRecovering: (partition: number) => boolean,
 ): MerkleAnswer {
   if (question.type === "roots") {
@@ -107,7 +107,7 @@ class LeafReader {
   readonly #transaction: OrderedTransaction;
   readonly #leaves: MerkleLeaves;
   readonly #of: TreeId;
-  readonly #noteDamaged: (row: RowKey) => void;
+  readonly #noteDamaged: (rowKey: RowKey) => void;
   readonly #isBounded: boolean;
   readonly #left = { ...SLICE };
 
@@ -115,7 +115,7 @@ class LeafReader {
     transaction: OrderedTransaction,
     leaves: MerkleLeaves,
     of: TreeId,
-    noteDamaged: (row: RowKey) => void,
+    noteDamaged: (rowKey: RowKey) => void,
     isBounded: boolean,
   ) {
     this.#transaction = transaction;

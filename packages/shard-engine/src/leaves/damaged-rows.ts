@@ -28,32 +28,32 @@ export class DamagedRows {
   /** The partitions that have damaged rows. `count`: how many partitions there are. */
   partitions(count: number): number[] {
     if (this.#rows.size === 0) return [];
-    const met = new Set([...this.#rows.values()].map((row) => partitionOfRow(row, count)));
+    const met = new Set([...this.#rows.values()].map((rowKey) => partitionOfRow(rowKey, count)));
     return [...met].sort((a, b) => a - b);
   }
 
   /** The keys of the damaged rows in a partition. `count`: how many partitions there are. */
   in(partition: number, count: number): readonly Uint8Array[] {
-    return [...this.#rows.values()].filter((row) => partitionOfRow(row, count) === partition);
+    return [...this.#rows.values()].filter((rowKey) => partitionOfRow(rowKey, count) === partition);
   }
 
   /** The rows whose keys may be damaged. Nobody can ask for such a row, and another one is missing instead. */
   get withDamagedKeys(): readonly Uint8Array[] {
-    return [...this.#rows.values()].filter((row) => !isPlainRow(row) || !isRowKey(row));
+    return [...this.#rows.values()].filter((rowKey) => !isPlainRow(rowKey) || !isRowKey(rowKey));
   }
 
   /** Returns false if the row is known already. */
-  add(row: RowKey): boolean {
+  add(rowKey: RowKey): boolean {
     this.#onMet();
     const before = this.#rows.size;
-    if (before < DAMAGED_ROWS_MAX) this.#rows.set(toHex(row), row.slice());
+    if (before < DAMAGED_ROWS_MAX) this.#rows.set(toHex(rowKey), rowKey.slice());
     this.#found += this.#rows.size - before;
     return this.#rows.size > before;
   }
 
   /** To be called when the row is overwritten or deleted. */
-  forget(row: RowKey): void {
-    if (this.#rows.size > 0) this.#forgotten.push(toHex(row));
+  forget(rowKey: RowKey): void {
+    if (this.#rows.size > 0) this.#forgotten.push(toHex(rowKey));
   }
 
   /** To be called when the transaction has ended. */

@@ -3,16 +3,16 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { mint, mintOf, put, ROW, restart, start } from "../../test/fixture.ts";
 import { readAll, rootsOf, rootsOfRows } from "../../test/leaves.ts";
-import { partitionOfRow, rowKey } from "../row-format/row-key.ts";
+import { partitionOfRow, encodeRowKey } from "../row-format/row-key.ts";
 
-const rows = Array.from({ length: 200 }, (_, i) => rowKey("carts", Uint8Array.of(i)));
+const rows = Array.from({ length: 200 }, (_, i) => encodeRowKey("carts", Uint8Array.of(i)));
 const ofRow = partitionOfRow(ROW, 16);
 
 /** An engine with rows whose sums are known and stored. */
 function filled() {
   const opened = start();
   readAll(opened.engine);
-  for (const row of rows) mint(opened.engine, "x", { row });
+  for (const rowKey of rows) mint(opened.engine, "x", { rowKey });
   opened.engine.commit();
   opened.time.advance(61_000);
   for (let i = 0; i < 16; i++) opened.engine.scrub(100);
@@ -41,17 +41,17 @@ describe("the leaves of a shard", () => {
         let here = start();
         const there = start({ self: "b" });
         for (const { kind, row, rowsMax } of steps) {
-          if (kind === "put") put(here.engine, "x", { row: rows[row]! });
+          if (kind === "put") put(here.engine, "x", { rowKey: rows[row]! });
           if (kind === "merge") {
-            const { versions } = put(there.engine, "y", { row: rows[row]! });
+            const { versions } = put(there.engine, "y", { rowKey: rows[row]! });
             const bucket = { n: 3, mode: "siblings" } as const;
-            here.engine.stage({ type: "merge", epoch: 1, row: rows[row]!, bucket, versions });
-            mint(here.engine, "in the same batch", { row: rows[row]! });
+            here.engine.stage({ type: "merge", epoch: 1, rowKey: rows[row]!, bucket, versions });
+            mint(here.engine, "in the same batch", { rowKey: rows[row]! });
             here.engine.commit();
           }
           if (kind === "fail") {
             here.store.failNextCommit("io");
-            put(here.engine, "lost", { row: rows[row]! });
+            put(here.engine, "lost", { rowKey: rows[row]! });
           }
           if (kind === "scrub") here.engine.scrub(rowsMax);
           if (kind === "crash") here = restart(here);
@@ -131,12 +131,12 @@ describe("the leaves of a shard", () => {
     const whole = rootsOf(engine);
     store.flipBit("rows", ROW, 8 * 30);
     const bucket = { n: 3, mode: "siblings" } as const;
-    engine.read({ epoch: 1, row: ROW, bucket, want: "versions" });
+    engine.read({ epoch: 1, rowKey: ROW, bucket, want: "versions" });
     engine.commit();
     expect(rootsOf(engine)[ofRow]).toBeUndefined();
     readAll(engine);
     expect(rootsOf(engine)[ofRow]).not.toEqual(whole[ofRow]);
-    engine.stage({ type: "merge", epoch: 1, row: ROW, bucket, versions });
+    engine.stage({ type: "merge", epoch: 1, rowKey: ROW, bucket, versions });
     engine.commit();
     readAll(engine);
     expect(rootsOf(engine)).toEqual(whole);
@@ -147,7 +147,7 @@ describe("the leaves of a shard", () => {
     const { versions } = put(engine, "here");
     store.flipBit("rows", ROW, 8 * 30);
     const bucket = { n: 3, mode: "siblings" } as const;
-    engine.stage({ type: "merge", epoch: 1, row: ROW, bucket, versions });
+    engine.stage({ type: "merge", epoch: 1, rowKey: ROW, bucket, versions });
     engine.commit();
     expect(rootsOf(engine)[ofRow]).toBeUndefined();
     readAll(engine);
@@ -156,14 +156,14 @@ describe("the leaves of a shard", () => {
 
   test("are right when rows change behind and ahead of where they are being read", () => {
     const opened = filled();
-    for (const row of rows) put(opened.engine, "so that each has to be read again", { row });
+    for (const rowKey of rows) put(opened.engine, "so that each has to be read again", { rowKey });
     const { engine } = restart(opened);
     const inOrder = [...rows].sort(compareBytes);
     for (let at = 0; at < rows.length; at += 7) {
       engine.scrub(3);
-      put(engine, "anew", { row: inOrder[at]! });
-      put(engine, "anew", { row: inOrder[rows.length - 1 - at]! });
-      put(engine, "new", { row: rowKey("carts", Uint8Array.of(at, at)) });
+      put(engine, "anew", { rowKey: inOrder[at]! });
+      put(engine, "anew", { rowKey: inOrder[rows.length - 1 - at]! });
+      put(engine, "new", { rowKey: encodeRowKey("carts", Uint8Array.of(at, at)) });
     }
     readAll(engine);
     expect(rootsOf(engine)).toEqual(rootsOfRows(engine));
@@ -184,11 +184,11 @@ describe("the leaves of a shard", () => {
   test("are kept apart by N, because buckets of different N have different primaries", () => {
     const { engine } = filled();
     const before = rootsOf(engine);
-    const sparse = rowKey("sparse", Uint8Array.of(1));
-    engine.stage(mintOf("x", { row: sparse, n: 5 }));
+    const sparse = encodeRowKey("sparse", Uint8Array.of(1));
+    engine.stage(mintOf("x", { rowKey: sparse, n: 5 }));
     engine.commit();
     expect(rootsOf(engine)).toEqual(before);
-    const isSparse = (row: Uint8Array): boolean => String(row) === String(sparse);
+    const isSparse = (rowKey: Uint8Array): boolean => String(rowKey) === String(sparse);
     expect(rootsOf(engine, 5)).toEqual(rootsOfRows(engine, isSparse));
     expect(rootsOf(engine, 5)).not.toEqual(rootsOf(engine, 4));
   });
@@ -207,11 +207,11 @@ describe("the leaves of a shard", () => {
     const { engine } = filled();
     const { versions } = put(engine, "x");
     const bucket = { n: 5, mode: "siblings" } as const;
-    engine.stage({ type: "merge", epoch: 1, row: ROW, bucket, versions });
+    engine.stage({ type: "merge", epoch: 1, rowKey: ROW, bucket, versions });
     engine.commit();
-    const isRow = (row: Uint8Array): boolean => String(row) === String(ROW);
+    const isRow = (rowKey: Uint8Array): boolean => String(rowKey) === String(ROW);
     expect(rootsOf(engine, 5)).toEqual(rootsOfRows(engine, isRow));
-    expect(rootsOf(engine, 3)).toEqual(rootsOfRows(engine, (row) => !isRow(row)));
+    expect(rootsOf(engine, 3)).toEqual(rootsOfRows(engine, (rowKey) => !isRow(rowKey)));
   });
 });
 

@@ -10,7 +10,7 @@ import { PartitionWalk } from "./partition-walk.ts";
 
 interface StagedChange {
   readonly partition: number;
-  readonly row: RowKey;
+  readonly rowKey: RowKey;
   readonly leaf: number;
   readonly before: CountedRow | undefined;
   readonly after: CountedRow | undefined;
@@ -122,7 +122,7 @@ export class MerkleLeaves {
   stage(
     transaction: OrderedTransaction,
     partition: number,
-    row: RowKey,
+    rowKey: RowKey,
     held: HeldRow,
     after: StoredRow | undefined,
     afterBytes: number,
@@ -134,10 +134,10 @@ export class MerkleLeaves {
     if (!isSummed && this.#walk?.partition !== partition) return;
     this.#staged.push({
       partition,
-      row,
-      leaf: this.#space!.leafOf(tokenOf(row)),
-      before: held.stored && countedRow(row, held.stored, held.valueBytes),
-      after: after && countedRow(row, after, afterBytes),
+      rowKey,
+      leaf: this.#space!.leafOf(tokenOf(rowKey)),
+      before: held.stored && countedRow(rowKey, held.stored, held.valueBytes),
+      after: after && countedRow(rowKey, after, afterBytes),
     });
   }
 
@@ -177,12 +177,12 @@ export class MerkleLeaves {
         this.#unflushed.delete(partition);
         this.#stored[partition] = this.#known[partition]!.rows > 0 ? 1 : 0;
       }
-      for (const { partition, row, leaf, before, after } of this.#staged) {
+      for (const { partition, rowKey, leaf, before, after } of this.#staged) {
         const known = this.#known[partition];
         known?.replace(leaf, before, after);
         if (this.#doubtful.size > 0) this.#doubtful.get(partition)?.replace(leaf, before, after);
         if (known !== undefined) this.#unflushed.add(partition, nowMs);
-        if (this.#walk?.partition === partition) this.#walk.replace(row, leaf, before, after);
+        if (this.#walk?.partition === partition) this.#walk.replace(rowKey, leaf, before, after);
       }
       for (const partition of this.#stagedDeletes) this.#stored[partition] = 0;
       for (const partition of this.#stagedDoubts) {

@@ -115,10 +115,10 @@ export class PartitionLeaves {
  * Hashes only the clocks, in canonical form. So replicas with the same versions have the same hash, whatever else they
  * store with a row, and an expired version changes nothing.
  */
-export function countedRow(row: RowKey, stored: StoredRow, valueBytes: number): CountedRow {
+export function countedRow(rowKey: RowKey, stored: StoredRow, valueBytes: number): CountedRow {
   return {
     n: stored.n,
-    hash: itemHash(row, causalityOfRow(stored)),
-    bytes: row.length + valueBytes,
+    hash: itemHash(rowKey, causalityOfRow(stored)),
+    bytes: rowKey.length + valueBytes,
   };
 }

@@ -38,7 +38,7 @@ export class PartitionWalk {
   step(
     transaction: OrderedTransaction,
     rowsMax: number,
-    noteDamaged: (row: RowKey) => void,
+    noteDamaged: (rowKey: RowKey) => void,
   ): { readonly rows: number; readonly bytes: number; readonly ended: boolean } {
     const limit = Math.min(this.#rowsNext, rowsMax);
     const entries = transaction.range("rows", this.#cursor, this.#end, limit);
@@ -75,11 +75,11 @@ export class PartitionWalk {
    * are then.
    */
   replace(
-    row: RowKey,
+    rowKey: RowKey,
     leaf: number,
     before: CountedRow | undefined,
     after: CountedRow | undefined,
   ): void {
-    if (compareBytes(row, this.#cursor) < 0) this.found.replace(leaf, before, after);
+    if (compareBytes(rowKey, this.#cursor) < 0) this.found.replace(leaf, before, after);
   }
 }

@@ -144,7 +144,7 @@ export class Scrub {
   /** Reads the next rows of the walk. If the partition cannot be read, the next step reads another one. */
   #stepOf(walk: PartitionWalk, transaction: OrderedTransaction, rowsMax: number) {
     try {
-      const step = walk.step(transaction, rowsMax, (row) => this.#damagedRows.add(row));
+      const step = walk.step(transaction, rowsMax, (rowKey) => this.#damagedRows.add(rowKey));
       if (step.ended && !this.#leaves.isConfirmedBy(walk)) walk.lookAhead(transaction);
       return step;
     } catch (error) {

@@ -67,8 +67,8 @@ export class BucketSnapshots implements RowObserver {
     if (snapshot?.lastMark !== this.#meta.recoveryMarks.lastMark) return LOST;
     if (!LINEARIZABLE_RULES.isOneRound(snapshot.epoch, this.#meta.epoch)) return OTHER_RING;
     const keys: SnapshotKey[] = [];
-    for (const row of question.rows) {
-      const accepted = acceptedIn(snapshot, transaction, row);
+    for (const rowKey of question.rows) {
+      const accepted = acceptedIn(snapshot, transaction, rowKey);
       if (accepted === "damaged") return DAMAGED;
       const { ballot, state = NO_STATE } = accepted ?? {};
       keys.push({
@@ -76,7 +76,7 @@ export class BucketSnapshots implements RowObserver {
         // A copy, because a message to another thread takes the whole memory of a view along.
         state: question.withStates ? new Uint8Array(state) : NO_STATE,
         stateBytes: state.length,
-        isRecovering: snapshot.recovering.has(partitionOfRow(row, this.#meta.partitions)),
+        isRecovering: snapshot.recovering.has(partitionOfRow(rowKey, this.#meta.partitions)),
       });
     }
     return { type: "snapshotKeys", keys };
@@ -88,12 +88,12 @@ export class BucketSnapshots implements RowObserver {
     return { type: "accepted" };
   }
 
-  changed(_: OrderedTransaction, { space, row, before, cause }: RowChange): void {
+  changed(_: OrderedTransaction, { space, rowKey, before, cause }: RowChange): void {
     if (this.#snapshots.size === 0 || space !== "linearizableKeys" || cause === "bookkeeping")
       return;
-    const name = toHex(row);
+    const name = toHex(rowKey);
     for (const [id, snapshot] of this.#snapshots) {
-      if (!snapshot.bucketIds.has(bucketIdOf(row)) || snapshot.before.has(name)) continue;
+      if (!snapshot.bucketIds.has(bucketIdOf(rowKey)) || snapshot.before.has(name)) continue;
       const accepted = acceptedOf(before);
       if (accepted === "damaged" || this.#bytes > BYTES_MAX) {
         this.end(id);
@@ -114,10 +114,10 @@ const OTHER_RING = refused("epoch", "the ring has changed during the cut");
 const LOST = refused("invalid", "it no longer has the snapshot of the cut");
 const DAMAGED = refused("storage", "a stored key is damaged");
 
-function acceptedIn({ before }: Snapshot, transaction: OrderedTransaction, row: RowKey) {
-  const name = toHex(row);
+function acceptedIn({ before }: Snapshot, transaction: OrderedTransaction, rowKey: RowKey) {
+  const name = toHex(rowKey);
   if (before.has(name)) return before.get(name);
-  return acceptedOf(foundRow(row, transaction.get("linearizableKeys", row)));
+  return acceptedOf(foundRow(rowKey, transaction.get("linearizableKeys", rowKey)));
 }
 
 function acceptedOf({ state, stored }: HeldRow): LinearizableProposal | "damaged" | undefined {

@@ -5,13 +5,13 @@ import type { Feed } from "../commands/journal-commands.ts";
 import { parseRowKey } from "../row-format/row-key.ts";
 
 /** The home of a linearizable key's bucket. */
-export function homeOf(ring: RingView, row: RowKey): string | undefined {
-  return layoutOfBucket(ring.record, parseRowKey(row).bucket)?.home;
+export function homeOf(ring: RingView, rowKey: RowKey): string | undefined {
+  return layoutOfBucket(ring.record, parseRowKey(rowKey).bucket)?.home;
 }
 
 /** The view that places a linearizable key. */
-export function homeRingOf(ring: RingView, row: RowKey): RingView {
-  return ring.regions.length === 1 ? ring : ring.atHome(homeOf(ring, row));
+export function homeRingOf(ring: RingView, rowKey: RowKey): RingView {
+  return ring.regions.length === 1 ? ring : ring.atHome(homeOf(ring, rowKey));
 }
 
 /** The view that places the keys of a feed, if they are linearizable. */

@@ -20,8 +20,8 @@ const ACCEPTED = 2;
 const NOTHING = new Uint8Array(0);
 
 /** The result is valid until the next row is encoded. */
-export function encodeLinearizableRow(row: RowKey, n: number, held: LinearizableRow): Uint8Array {
-  return encodeRow(row, n, undefined, storedRowOf(n, held).versions);
+export function encodeLinearizableRow(rowKey: RowKey, n: number, held: LinearizableRow): Uint8Array {
+  return encodeRow(rowKey, n, undefined, storedRowOf(n, held).versions);
 }
 
 export function storedRowOf(n: number, { promised, accepted }: LinearizableRow): StoredRow {
@@ -36,10 +36,10 @@ export function storedRowOf(n: number, { promised, accepted }: LinearizableRow):
 
 /** Undefined if the checksum does not match. `state` is a view of the stored value. */
 export function decodeLinearizableRow(
-  row: RowKey,
+  rowKey: RowKey,
   value: Uint8Array,
 ): (LinearizableRow & { readonly n: number }) | undefined {
-  const stored = decodeFoundRow(row, value);
+  const stored = decodeFoundRow(rowKey, value);
   return stored && linearizableRowOf(stored);
 }
 

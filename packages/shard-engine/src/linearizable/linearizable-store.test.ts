@@ -5,10 +5,10 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type Opened, restart, ringOf, start } from "../../test/fixture.ts";
 import type { WriteLinearizableCommand } from "../commands/linearizable-commands.ts";
-import { partitionOfRow, rowKey } from "../row-format/row-key.ts";
+import { partitionOfRow, encodeRowKey } from "../row-format/row-key.ts";
 import { decodeLinearizableRow, encodeLinearizableRow } from "./linearizable-row-codec.ts";
 
-const ROW = rowKey("accounts", Uint8Array.of(7));
+const ROW = encodeRowKey("accounts", Uint8Array.of(7));
 const PARTITION = partitionOfRow(ROW, 16);
 const NOTHING = new Uint8Array();
 const state = (value: string): Uint8Array => new TextEncoder().encode(value);
@@ -31,7 +31,7 @@ function write(
     type: "linearizable",
     step,
     epoch,
-    row: ROW,
+    rowKey: ROW,
     n: 3,
     ballot: ballot(name),
   } as const;
@@ -45,7 +45,7 @@ function write(
 }
 
 function read({ engine }: Opened, epoch = 1) {
-  const result = engine.readLinearizableKey({ epoch, row: ROW, n: 3, want: "state" });
+  const result = engine.readLinearizableKey({ epoch, rowKey: ROW, n: 3, want: "state" });
   engine.commit();
   if (result.type === "refused") return result.reason;
   return result.accepted && new TextDecoder().decode(result.accepted.state);
@@ -156,7 +156,7 @@ describe("a replica that may have forgotten votes", () => {
 
   test("throws away what no other replica has, unless it was accepted since", () => {
     const opened = start();
-    const old = rowKey("accounts", Uint8Array.of(7));
+    const old = encodeRowKey("accounts", Uint8Array.of(7));
     write(opened, "accept", "1.1p", "from an old copy of the disk");
     lose(opened);
     comeBackIn(opened, 2);
@@ -222,16 +222,16 @@ test("a damaged key stays where the node gains the partition for one N and has i
       ...{ acceptLoss: false, aborting: false, paused: false },
     },
   };
-  const row = Array.from({ length: 99 }, (_, i) => rowKey("accounts4", Uint8Array.of(i))).find(
+  const rowKey = Array.from({ length: 99 }, (_, i) => encodeRowKey("accounts4", Uint8Array.of(i))).find(
     (each) => new RingView(leaving).gainers(partitionOfRow(each, 16), 3).includes("a"),
   )!;
   const opened = start({ ring: encodeRingRecord(stableRing({ ...ring, epoch: 1 })) });
-  const command = { type: "linearizable", step: "accept", epoch: 1, row, n: 4 } as const;
+  const command = { type: "linearizable", step: "accept", epoch: 1, rowKey, n: 4 } as const;
   opened.engine.stage({ ...command, ballot: ballot("1.1p"), state: state("x") });
   opened.engine.commit();
-  opened.store.flipBit("linearizableKeys", row, 40);
+  opened.store.flipBit("linearizableKeys", rowKey, 40);
   install(opened, encodeRingRecord(leaving));
-  expect(opened.store.snapshot().spaces.linearizableKeys.get(row)).toBeDefined();
+  expect(opened.store.snapshot().spaces.linearizableKeys.get(rowKey)).toBeDefined();
 });
 
 describe("the stored form of a linearizable key", () => {

@@ -70,11 +70,11 @@ export class LinearizableStore {
   stage(transaction: OrderedTransaction, command: WriteLinearizableCommand): Staged {
     const partition = this.#partitionOf(command);
     if (isRefused(partition)) return partition;
-    const { epoch, row, step, ballot, state, agreedIn = 0 } = command;
-    const before = getRow(transaction, row, space);
+    const { epoch, rowKey, step, ballot, state, agreedIn = 0 } = command;
+    const before = getRow(transaction, rowKey, space);
     const change = (cause: Cause, to?: LinearizableRow): void => {
       const after = to && storedRowOf(command.n, to);
-      this.#changer.change(transaction, { space, partition, row, before, after, cause });
+      this.#changer.change(transaction, { space, partition, rowKey, before, after, cause });
     };
     // A damaged key has forgotten its promise. So it is deleted, and its partition recovers: the mark is durable with
     // this batch, although the command is refused.
@@ -124,9 +124,9 @@ export class LinearizableStore {
   read(transaction: OrderedTransaction, command: ReadLinearizableCommand): LinearizableRead {
     const partition = this.#partitionOf(command);
     if (isRefused(partition)) return partition;
-    const value = transaction.get("linearizableKeys", command.row);
+    const value = transaction.get("linearizableKeys", command.rowKey);
     const held =
-      value === undefined ? EMPTY_LINEARIZABLE_ROW : decodeLinearizableRow(command.row, value);
+      value === undefined ? EMPTY_LINEARIZABLE_ROW : decodeLinearizableRow(command.rowKey, value);
     if (held === undefined) return DAMAGED;
     const told = tellRow(held, command.epoch, this.#standing(partition));
     if ("type" in told) return this.#abstained(told);
@@ -168,7 +168,7 @@ export class LinearizableStore {
         continue;
       }
       const accepted = CUTS[want](held.accepted);
-      keys.push({ row: key, ...accepted });
+      keys.push({ rowKey: key, ...accepted });
       bytes += key.length + accepted.state.length + KEY_BYTES;
     }
     // Also says whether this replica may tell anything, if the partition is empty.
@@ -191,15 +191,15 @@ export class LinearizableStore {
     if (shardRing === undefined || !LINEARIZABLE_RULES.isOneRound(epoch, this.#meta.epoch))
       return this.#abstained(OTHER_EPOCH);
     const isStable = shardRing.ring.record.phase === "stable";
-    const causeOf = (stored: StoredRow | undefined, row: RowKey): Cause | undefined => {
+    const causeOf = (stored: StoredRow | undefined, rowKey: RowKey): Cause | undefined => {
       if (which === "damaged") {
         if (stored !== undefined) return undefined;
-        this.#recoverLost(transaction, row);
+        this.#recoverLost(transaction, rowKey);
         return "damaged";
       }
       if (stored === undefined) return undefined;
-      if (isOfDroppedBucket(row, shardRing.ring.record)) return "dropped";
-      if (!this.#isPrimary(row, partition, stored.n)) return isStable ? "moved" : undefined;
+      if (isOfDroppedBucket(rowKey, shardRing.ring.record)) return "dropped";
+      if (!this.#isPrimary(rowKey, partition, stored.n)) return isStable ? "moved" : undefined;
       const { accepted, promised } = linearizableRowOf(stored);
       const isOldPromise = accepted === undefined && LINEARIZABLE_RULES.epochOf(promised) < epoch;
       return isOldPromise ? "bookkeeping" : undefined;
@@ -220,26 +220,26 @@ export class LinearizableStore {
   }
 
   /** Deletes a key that the scrub has found damaged, unless it was replaced since. */
-  dropIfDamaged(transaction: OrderedTransaction, row: RowKey): void {
-    const before = foundRow(row, transaction.get(space, row));
+  dropIfDamaged(transaction: OrderedTransaction, rowKey: RowKey): void {
+    const before = foundRow(rowKey, transaction.get(space, rowKey));
     if (before.state !== "damaged") return;
     this.#changer.change(transaction, {
       space,
       partition: undefined,
-      row,
+      rowKey,
       before,
       cause: "damaged",
     });
-    this.#recoverLost(transaction, row);
+    this.#recoverLost(transaction, rowKey);
   }
 
   /**
    * Lets the partition of a lost key recover. If the row's key itself is damaged, nobody knows which one is missing
    * instead, so several partitions may recover.
    */
-  #recoverLost(transaction: OrderedTransaction, row: RowKey): void {
+  #recoverLost(transaction: OrderedTransaction, rowKey: RowKey): void {
     const { partitions, shard, shards } = this.#meta;
-    for (const partition of partitionsOfDamagedKey(row, partitions)) {
+    for (const partition of partitionsOfDamagedKey(rowKey, partitions)) {
       if (partition % shards === shard) this.#meta.stageRecovering(transaction, partition, true);
     }
   }
@@ -264,10 +264,10 @@ export class LinearizableStore {
         (each) =>
           !gained.includes(each) && after.atHome(each.home).isPrimary(self, partition, each.n),
       );
-      this.#deleteWhere(transaction, partition, partitions, (stored, row) => {
+      this.#deleteWhere(transaction, partition, partitions, (stored, rowKey) => {
         if (stored === undefined) return hasOthers ? undefined : "damaged";
         const isGained = gained.some(
-          ({ n, home }) => n === stored.n && home === homeOf(after, row),
+          ({ n, home }) => n === stored.n && home === homeOf(after, rowKey),
         );
         return isGained ? "moved" : undefined;
       });
@@ -279,17 +279,17 @@ export class LinearizableStore {
     transaction: OrderedTransaction,
     partition: number,
     partitions: number,
-    causeOf: (stored: StoredRow | undefined, row: RowKey) => Cause | undefined,
+    causeOf: (stored: StoredRow | undefined, rowKey: RowKey) => Cause | undefined,
     slice?: { readonly from: RowKey | undefined; readonly limit: number },
   ): { deleted: number; next?: RowKey } {
     const { from, to } = partitionRange(partition, partitions);
     let deleted = 0;
-    for (const { key: row, value } of entriesOf(transaction, space, slice?.from ?? from, to)) {
-      if (deleted === slice?.limit) return { deleted, next: row };
-      const before = foundRow(row, value);
-      const cause = causeOf(before.stored, row);
+    for (const { key: rowKey, value } of entriesOf(transaction, space, slice?.from ?? from, to)) {
+      if (deleted === slice?.limit) return { deleted, next: rowKey };
+      const before = foundRow(rowKey, value);
+      const cause = causeOf(before.stored, rowKey);
       if (cause === undefined) continue;
-      this.#changer.change(transaction, { space, partition, row, before, cause });
+      this.#changer.change(transaction, { space, partition, rowKey, before, cause });
       deleted++;
     }
     return { deleted };
@@ -297,23 +297,23 @@ export class LinearizableStore {
 
   #partitionOf({
     epoch,
-    row,
+    rowKey,
     n,
-  }: Pick<WriteLinearizableCommand, "epoch" | "row" | "n">): number | Refused {
+  }: Pick<WriteLinearizableCommand, "epoch" | "rowKey" | "n">): number | Refused {
     const { shardRing } = this.#meta;
     if (shardRing === undefined || !LINEARIZABLE_RULES.isOneRound(epoch, this.#meta.epoch))
       return this.#abstained(OTHER_EPOCH);
-    if (isOfDroppedBucket(row, shardRing.ring.record)) return DROPPED;
-    const partition = partitionOfRow(row, this.#meta.partitions);
-    if (this.#isPrimary(row, partition, n)) return partition;
+    if (isOfDroppedBucket(rowKey, shardRing.ring.record)) return DROPPED;
+    const partition = partitionOfRow(rowKey, this.#meta.partitions);
+    if (this.#isPrimary(rowKey, partition, n)) return partition;
     const sentence = `${shardRing.self} is none of the ${n} primaries of partition ${partition} in epoch ${epoch}`;
     return refused("notPrimary", sentence);
   }
 
-  #isPrimary(row: RowKey, partition: number, n: number): boolean {
+  #isPrimary(rowKey: RowKey, partition: number, n: number): boolean {
     const { ring, self, primaryOf } = this.#meta.shardRing!;
     if (ring.regions.length === 1) return primaryOf.has(partition, n);
-    return homeRingOf(ring, row).isPrimary(self, partition, n);
+    return homeRingOf(ring, rowKey).isPrimary(self, partition, n);
   }
 
   #standing(partition: number): ReplicaStanding {
@@ -330,9 +330,9 @@ export class LinearizableStore {
 }
 
 /** A key is only stored under a ring that names its bucket. So if this ring does not, the bucket was dropped. */
-function isOfDroppedBucket(row: RowKey, { linearizable, nextGeneration }: RingRecord): boolean {
+function isOfDroppedBucket(rowKey: RowKey, { linearizable, nextGeneration }: RingRecord): boolean {
   if (nextGeneration === undefined) return false;
-  const { bucket, generation = 0 } = parseRowKey(row);
+  const { bucket, generation = 0 } = parseRowKey(rowKey);
   return !linearizable?.some(
     (each) => each.name === bucket && (each.generation ?? 0) === generation,
   );

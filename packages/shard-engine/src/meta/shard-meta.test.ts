@@ -211,7 +211,7 @@ describe("recovering partitions", () => {
     const { recoveryMark: mark } = engine.stats();
     store.flipBit("rows", ROW, 8 * 30);
     const bucket = { n: 3, mode: "siblings" } as const;
-    engine.stage({ type: "merge", epoch: 1, row: ROW, bucket, versions });
+    engine.stage({ type: "merge", epoch: 1, rowKey: ROW, bucket, versions });
     engine.stage({ type: "setRecovering", partition, recovering: false, mark });
     engine.commit();
     expect(engine.stats().recoveringPartitions).toEqual([partition]);

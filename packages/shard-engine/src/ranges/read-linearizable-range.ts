@@ -37,11 +37,11 @@ export function readLinearizableRange(
   question: LinearizableRange,
   store: Pick<LinearizableStore, "read">,
 ): ListedKeys | Refused {
-  const { epoch, row, n, limit, withStates } = question;
+  const { epoch, rowKey, n, limit, withStates } = question;
   // All keys of a group have the same primaries, so this replica may tell of all or of none.
-  const mayTell = store.read(transaction, { epoch, row, n, want: "ballot" });
+  const mayTell = store.read(transaction, { epoch, rowKey, n, want: "ballot" });
   if (mayTell.type === "refused") return mayTell;
-  const keyAt = row.length - FIRST_KEY.length;
+  const keyAt = rowKey.length - FIRST_KEY.length;
   const index = new ByteWriter(4_096);
   const states = withStates ? new ByteWriter(16_384) : undefined;
   let [live, lookedAt, bytes] = [0, 0, 0];

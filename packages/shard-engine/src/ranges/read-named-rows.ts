@@ -30,9 +30,9 @@ export interface NamedRow {
 
 const NO_BYTES = new Uint8Array(0);
 
-export function encodeNames(names: readonly { row: RowKey; wantsVersions: boolean }[]): Uint8Array {
+export function encodeNames(names: readonly { rowKey: RowKey; wantsVersions: boolean }[]): Uint8Array {
   const writer = new ByteWriter(48 * names.length);
-  for (const { row, wantsVersions } of names) writer.uint8(Number(wantsVersions)).block(row);
+  for (const { rowKey, wantsVersions } of names) writer.uint8(Number(wantsVersions)).block(rowKey);
   return writer.finish();
 }
 
@@ -52,13 +52,13 @@ export function readNamedRows(
   let index = 0;
   for (let bytes = 0; reader.remaining > 0 && bytes <= bytesMax; index++) {
     const wantsVersions = reader.uint8() === 1;
-    const row = reader.block();
-    const partition = partitionOfRow(row, meta.partitions);
+    const rowKey = reader.block();
+    const partition = partitionOfRow(rowKey, meta.partitions);
     if (partition % meta.shards !== meta.shard) continue;
-    const value = transaction.get(hints ? "hints" : "rows", row);
-    const stored = value && (hints ? decodeHint(row, value) : decodeRow(row, value));
+    const value = transaction.get(hints ? "hints" : "rows", rowKey);
+    const stored = value && (hints ? decodeHint(rowKey, value) : decodeRow(rowKey, value));
     const isDamaged = value !== undefined && stored === undefined;
-    if (isDamaged && !hints) rows.noteDamaged(row, partition);
+    if (isDamaged && !hints) rows.noteDamaged(rowKey, partition);
     recovering ||= isDamaged || meta.isCommittedAsRecovering(partition);
     const versions = stored?.versions ?? NO_BYTES;
     const era = eraStore.committed(partition);

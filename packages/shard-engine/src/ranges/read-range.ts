@@ -39,9 +39,9 @@ export function readRange(
   const { asFallback } = question;
   const place = asFallback ? ringOfEpoch(meta, question.epoch) : partitionIfPrimary(meta, question);
   if (isRefused(place)) return place;
-  const partition = partitionOfRow(question.row, meta.partitions);
+  const partition = partitionOfRow(question.rowKey, meta.partitions);
   const { damaged, ...found } = liveRows(transaction, question);
-  if (!asFallback) for (const row of damaged) rows.noteDamaged(row, partition);
+  if (!asFallback) for (const rowKey of damaged) rows.noteDamaged(rowKey, partition);
   const recovering = damaged.length > 0 || (!asFallback && meta.isCommittedAsRecovering(partition));
   return { type: "range", ...found, recovering, era: eraStore.committed(partition) };
 }
@@ -53,7 +53,7 @@ function liveRows(
   readonly damaged: readonly RowKey[];
 } {
   const { limit, nowMs, asFallback, causalityOnly } = question;
-  const keyAt = question.row.length - FIRST_KEY.length;
+  const keyAt = question.rowKey.length - FIRST_KEY.length;
   const index = new ByteWriter(4_096);
   const sets = causalityOnly ? undefined : new ByteWriter(16_384);
   const damaged: RowKey[] = [];
@@ -93,12 +93,12 @@ const NO_BYTES = new Uint8Array(0);
 /** Yields the entries of the range. If all are live, it reads only one beyond the limit, to see if more follow. */
 export function* storedIn(
   transaction: OrderedTransaction,
-  question: KeyRange & Pick<RangeQuestion, "row" | "limit">,
+  question: KeyRange & Pick<RangeQuestion, "rowKey" | "limit">,
   space: Space,
 ): Generator<Entry> {
-  const { row, from, to, reverse, limit } = question;
-  const end = to.length > 0 ? rowInGroup(row, to) : prefixEnd(rowInGroup(row, NO_BYTES));
-  let rest: KeyRange = { from: rowInGroup(row, from), to: end, reverse };
+  const { rowKey, from, to, reverse, limit } = question;
+  const end = to.length > 0 ? rowInGroup(rowKey, to) : prefixEnd(rowInGroup(rowKey, NO_BYTES));
+  let rest: KeyRange = { from: rowInGroup(rowKey, from), to: end, reverse };
   let expected = limit + 1;
   let fitting = READ_ROWS.first;
   while (compareBytes(rest.from, rest.to) < 0) {

@@ -1,13 +1,13 @@
 import { describe, expect, test } from "vitest";
 import { mintOf, put, ROW, readRow, ringOf, start, values } from "../../test/fixture.ts";
-import { partitionOfRow, rowKey } from "../row-format/row-key.ts";
+import { partitionOfRow, encodeRowKey } from "../row-format/row-key.ts";
 
 const bucket = { n: 3, mode: "siblings" } as const;
 describe("epoch and primaries", () => {
   test("a shard without a ring refuses rows, and says so by epoch 0", () => {
     const { engine } = start({ ring: null });
     const refused = { type: "refused", reason: "epoch", epoch: 0 };
-    expect(engine.read({ epoch: 0, row: ROW, bucket, want: "versions" })).toMatchObject(refused);
+    expect(engine.read({ epoch: 0, rowKey: ROW, bucket, want: "versions" })).toMatchObject(refused);
     expect(engine.stage(mintOf("x", { epoch: 0 }))).toMatchObject(refused);
   });
 
@@ -15,11 +15,11 @@ describe("epoch and primaries", () => {
     const { engine } = start();
     const { versions } = put(engine, "x");
     const refused = { type: "refused", reason: "epoch", epoch: 1 };
-    expect(engine.read({ epoch: 2, row: ROW, bucket, want: "versions" })).toMatchObject(refused);
+    expect(engine.read({ epoch: 2, rowKey: ROW, bucket, want: "versions" })).toMatchObject(refused);
     const scan = { epoch: 2, partition: 0, from: undefined, limit: 1, want: "versions" } as const;
     expect(engine.scan(scan)).toMatchObject(refused);
     expect(engine.stage(mintOf("y", { epoch: 2 }))).toMatchObject(refused);
-    expect(engine.stage({ type: "merge", epoch: 0, row: ROW, bucket, versions })).toMatchObject(
+    expect(engine.stage({ type: "merge", epoch: 0, rowKey: ROW, bucket, versions })).toMatchObject(
       refused,
     );
     engine.commit();
@@ -66,12 +66,12 @@ describe("epoch and primaries", () => {
     const { engine } = start({ self: "d", ring });
     expect(engine.stage(mintOf("x"))).toMatchObject({ type: "refused", reason: "notPrimary" });
     const { versions } = put(start().engine, "x");
-    expect(engine.stage({ type: "merge", epoch: 1, row: ROW, bucket, versions })).toMatchObject({
+    expect(engine.stage({ type: "merge", epoch: 1, rowKey: ROW, bucket, versions })).toMatchObject({
       type: "refused",
       reason: "notPrimary",
     });
     engine.commit();
-    expect(engine.read({ epoch: 1, row: ROW, bucket, want: "versions" })).toMatchObject({
+    expect(engine.read({ epoch: 1, rowKey: ROW, bucket, want: "versions" })).toMatchObject({
       reason: "notPrimary",
     });
   });
@@ -102,10 +102,10 @@ describe("epoch and primaries", () => {
 
   test("a row of another shard is a bug of the caller", () => {
     const { engine } = start({ shards: 2 });
-    const odd = Array.from({ length: 100 }, (_, i) => rowKey("carts", Uint8Array.of(i))).find(
-      (row) => partitionOfRow(row, 16) % 2 === 1,
+    const odd = Array.from({ length: 100 }, (_, i) => encodeRowKey("carts", Uint8Array.of(i))).find(
+      (rowKey) => partitionOfRow(rowKey, 16) % 2 === 1,
     )!;
-    expect(() => engine.stage(mintOf("x", { row: odd }))).toThrow(
+    expect(() => engine.stage(mintOf("x", { rowKey: odd }))).toThrow(
       "a row came to a shard that does not keep it",
     );
   });

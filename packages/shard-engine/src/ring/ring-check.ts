@@ -7,7 +7,7 @@ import { partitionOfRow } from "../row-format/row-key.ts";
 /** The fields that every command on a row has. */
 interface RowCommand {
   readonly epoch: number;
-  readonly row: RowKey;
+  readonly rowKey: RowKey;
   readonly bucket: Pick<BucketRules, "n">;
 }
 
@@ -20,7 +20,7 @@ export function partitionIfPrimary(meta: ShardMeta, command: RowCommand): number
   const shardRing = ringOfEpoch(meta, command.epoch);
   if (isRefused(shardRing)) return shardRing;
   const { ring, self, primaryOf } = shardRing;
-  const partition = partitionOfRow(command.row, ring.record.partitions);
+  const partition = partitionOfRow(command.rowKey, ring.record.partitions);
   assert(partition % meta.shards === meta.shard, "a row came to a shard that does not keep it");
   if (primaryOf.has(partition, command.bucket.n)) return partition;
   return refused(

@@ -15,16 +15,16 @@ const ABSENT: HeldRow = { state: "absent", stored: undefined, valueBytes: 0 };
 
 export function getRow(
   transaction: OrderedTransaction,
-  row: RowKey,
+  rowKey: RowKey,
   space: "rows" | "linearizableKeys" = "rows",
 ): HeldRow {
-  const value = transaction.get(space, row);
-  return value === undefined ? ABSENT : heldRow(value, decodeRow(row, value));
+  const value = transaction.get(space, rowKey);
+  return value === undefined ? ABSENT : heldRow(value, decodeRow(rowKey, value));
 }
 
 /** Like `getRow` for a value that is at hand, but checks the key as well. */
-export function foundRow(row: RowKey, value: Uint8Array | undefined): HeldRow {
-  return value === undefined ? ABSENT : heldRow(value, decodeFoundRow(row, value));
+export function foundRow(rowKey: RowKey, value: Uint8Array | undefined): HeldRow {
+  return value === undefined ? ABSENT : heldRow(value, decodeFoundRow(rowKey, value));
 }
 
 function heldRow(value: Uint8Array, decoded: StoredRow | undefined): HeldRow {

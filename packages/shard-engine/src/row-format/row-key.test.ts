@@ -6,7 +6,7 @@ import {
   parseRowKey,
   partitionOfRow,
   partitionRange,
-  rowKey,
+  encodeRowKey,
   shardOfRow,
   tokenOf,
 } from "./row-key.ts";
@@ -18,36 +18,36 @@ describe("a row key", () => {
   test("gives back its bucket and key", () => {
     fc.assert(
       fc.property(bucket, key, (name, bytes) => {
-        expect(parseRowKey(rowKey(name, bytes))).toEqual({ bucket: name, key: bytes });
+        expect(parseRowKey(encodeRowKey(name, bytes))).toEqual({ bucket: name, key: bytes });
       }),
       { numRuns: 200 },
     );
   });
 
   test("begins with its token, which bucket and key alone decide", () => {
-    const row = rowKey("carts", Uint8Array.of(1, 2, 3));
-    expect(tokenOf(row)).toEqual(tokenOf(rowKey("carts", Uint8Array.of(1, 2, 3))));
-    expect(toHex(row.subarray(8))).toBe("056361727473010203");
+    const rowKey = encodeRowKey("carts", Uint8Array.of(1, 2, 3));
+    expect(tokenOf(rowKey)).toEqual(tokenOf(encodeRowKey("carts", Uint8Array.of(1, 2, 3))));
+    expect(toHex(rowKey.subarray(8))).toBe("056361727473010203");
   });
 
   test("is different for every pair of bucket and key", () => {
-    const ab = rowKey(
+    const ab = encodeRowKey(
       "a",
       Uint8Array.from("b", (c) => c.charCodeAt(0)),
     );
-    const a = rowKey("ab", Uint8Array.of(1));
+    const a = encodeRowKey("ab", Uint8Array.of(1));
     expect(toHex(ab)).not.toBe(toHex(a));
   });
 
   test("lies in the range of its partition and of no other", () => {
     fc.assert(
       fc.property(bucket, key, fc.constantFrom(1, 2, 16, 1024, 65_536), (name, bytes, q) => {
-        const row = rowKey(name, bytes);
-        const partition = partitionOfRow(row, q);
+        const rowKey = encodeRowKey(name, bytes);
+        const partition = partitionOfRow(rowKey, q);
         const { from, to } = partitionRange(partition, q);
-        expect(compareBytes(from, row)).toBeLessThanOrEqual(0);
-        expect(to === undefined ? -1 : compareBytes(row, to)).toBeLessThan(0);
-        expect(shardOfRow(row, q, 3)).toBe(partition % 3);
+        expect(compareBytes(from, rowKey)).toBeLessThanOrEqual(0);
+        expect(to === undefined ? -1 : compareBytes(rowKey, to)).toBeLessThan(0);
+        expect(shardOfRow(rowKey, q, 3)).toBe(partition % 3);
       }),
       { numRuns: 200 },
     );
@@ -63,16 +63,16 @@ describe("a row key", () => {
   });
 
   test("from outside is refused unless every byte is right", () => {
-    const row = rowKey("carts", Uint8Array.of(1, 2, 3));
+    const rowKey = encodeRowKey("carts", Uint8Array.of(1, 2, 3));
     const bad = [
       new Uint8Array(),
-      row.subarray(0, 8),
-      row.subarray(0, row.length - 3),
-      row.subarray(0, row.length - 1),
-      row.with(0, row[0]! ^ 1),
-      row.with(8, 0),
-      row.with(8, 200),
-      row.with(9, 0x20),
+      rowKey.subarray(0, 8),
+      rowKey.subarray(0, rowKey.length - 3),
+      rowKey.subarray(0, rowKey.length - 1),
+      rowKey.with(0, rowKey[0]! ^ 1),
+      rowKey.with(8, 0),
+      rowKey.with(8, 200),
+      rowKey.with(9, 0x20),
       new Uint8Array(8 + 1 + 5 + 4097),
     ];
     for (const bytes of bad) expect(() => parseRowKey(bytes)).toThrow(CodecError);
@@ -80,7 +80,7 @@ describe("a row key", () => {
 });
 
 test("a text is not taken for other bytes", () => {
-  expect(() => rowKey("b", "alice" as never)).toThrow("Uint8Array");
+  expect(() => encodeRowKey("b", "alice" as never)).toThrow("Uint8Array");
 });
 
 describe("a row key with a generation or a group", () => {
@@ -92,9 +92,9 @@ describe("a row key with a generation or a group", () => {
     const keyGroup = fc.option(group, { nil: undefined });
     fc.assert(
       fc.property(fc.record({ bucket, key, generation, keyGroup }), (name) => {
-        const row = rowKey(name.bucket, name.key, name.generation, name.keyGroup);
-        expect(parseRowKey(row)).toEqual(name);
-        expect(tokenOf(row)).toEqual(tokenOf(rowKey(name.bucket, name.key, 0, name.keyGroup)));
+        const rowKey = encodeRowKey(name.bucket, name.key, name.generation, name.keyGroup);
+        expect(parseRowKey(rowKey)).toEqual(name);
+        expect(tokenOf(rowKey)).toEqual(tokenOf(encodeRowKey(name.bucket, name.key, 0, name.keyGroup)));
       }),
       runs,
     );
@@ -103,7 +103,7 @@ describe("a row key with a generation or a group", () => {
   test("sorts within its group as its key does", () => {
     fc.assert(
       fc.property(generation, group, key, key, (number, keyGroup, a, b) => {
-        const rowOf = (bytes: Uint8Array) => rowKey("chat", bytes, number, keyGroup);
+        const rowOf = (bytes: Uint8Array) => encodeRowKey("chat", bytes, number, keyGroup);
         expect(Math.sign(compareBytes(rowOf(a), rowOf(b)))).toBe(Math.sign(compareBytes(a, b)));
       }),
       runs,
@@ -111,13 +111,13 @@ describe("a row key with a generation or a group", () => {
   });
 
   test.each([
-    rowKey("chat", Uint8Array.of(1, 2), 2),
-    rowKey("chat", Uint8Array.of(1, 2), 0, Uint8Array.of(7)),
-  ])("does not pass for another after any bit has flipped (%#)", (row) => {
-    const value = encodeRow(row, 3, undefined, Uint8Array.of(9));
-    expect(decodeFoundRow(row, value)).toBeDefined();
-    for (let bit = 0; bit < 8 * row.length; bit++) {
-      const damaged = row.slice();
+    encodeRowKey("chat", Uint8Array.of(1, 2), 2),
+    encodeRowKey("chat", Uint8Array.of(1, 2), 0, Uint8Array.of(7)),
+  ])("does not pass for another after any bit has flipped (%#)", (rowKey) => {
+    const value = encodeRow(rowKey, 3, undefined, Uint8Array.of(9));
+    expect(decodeFoundRow(rowKey, value)).toBeDefined();
+    for (let bit = 0; bit < 8 * rowKey.length; bit++) {
+      const damaged = rowKey.slice();
       damaged[bit >> 3]! ^= 1 << (bit & 7);
       expect(decodeFoundRow(damaged, value)).toBeUndefined();
     }

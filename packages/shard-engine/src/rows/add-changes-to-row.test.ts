@@ -24,7 +24,7 @@ import {
   start,
 } from "../../test/fixture.ts";
 import type { MintCommand, Minted } from "../commands/shard-commands.ts";
-import { rowKey } from "../row-format/row-key.ts";
+import { encodeRowKey } from "../row-format/row-key.ts";
 import type { ShardEngine } from "../shard-engine.ts";
 
 const TYPES = { mode: "types", isUpdate: true } as const;
@@ -174,11 +174,11 @@ test("refused is a change that takes a set for a flag, one from the future, and 
 
 test("a fallback adds changes to its hint", () => {
   const { engine } = start({ self: "d", ring: ringOf(1, ["a", "b", "c", "d"]) });
-  const rows = Array.from({ length: 99 }, (_, key) => rowKey("carts", Uint8Array.of(key)));
+  const rows = Array.from({ length: 99 }, (_, key) => encodeRowKey("carts", Uint8Array.of(key)));
   const asked = { epoch: 1, bucket: { n: 3, mode: "types" }, want: "versions" } as const;
-  const row = rows.find((each) => engine.read({ ...asked, row: each }).type === "refused")!;
-  change(engine, [write("set", "a")], { row, asFallback: true });
-  change(engine, [write("set", "b")], { row, asFallback: true });
+  const rowKey = rows.find((each) => engine.read({ ...asked, rowKey: each }).type === "refused")!;
+  change(engine, [write("set", "a")], { rowKey, asFallback: true });
+  change(engine, [write("set", "b")], { rowKey, asFallback: true });
   const kept = engine.ask("hints", { from: undefined, limit: 2 });
   expect(kept.type === "hints" && kept.hints.map(({ versions }) => jsonIn(versions))).toEqual([
     ["a", "b"],

@@ -13,7 +13,7 @@ import type { StoredRow } from "../row-format/row-codec.ts";
 import type { MintTools, RowUpdate } from "./add-write-to-row.ts";
 
 /** The client of a touch has not seen the value, so it gets no context. */
-const NOTHING_SEEN = { context: new Uint8Array(0), follows: [] };
+const NOTHING_SEEN = { encodedContext: new Uint8Array(0), follows: [] };
 
 /**
  * Extends the value that the coordinator has read (`MintCommand.isTouch`). The row may lack that value, or have a later

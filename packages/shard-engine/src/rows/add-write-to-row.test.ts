@@ -14,7 +14,7 @@ import {
   start,
   values,
 } from "../../test/fixture.ts";
-import { rowKey } from "../row-format/row-key.ts";
+import { encodeRowKey } from "../row-format/row-key.ts";
 import type { ShardEngine } from "../shard-engine.ts";
 
 const NO_CONTEXT = new Uint8Array();
@@ -23,7 +23,7 @@ let others = 0;
 
 /** Puts another row, so that the next dot of the row under test leaves a gap. */
 function putElsewhere(engine: ShardEngine): void {
-  put(engine, "elsewhere", { row: rowKey("others", Uint8Array.from(`${others++}`)) });
+  put(engine, "elsewhere", { rowKey: encodeRowKey("others", Uint8Array.from(`${others++}`)) });
 }
 
 describe("a put replaces what its context covers and nothing else", () => {

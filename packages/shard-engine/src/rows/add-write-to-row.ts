@@ -42,7 +42,7 @@ export interface RowLimits {
 export interface RowUpdate
   extends Pick<
     Minted,
-    "versions" | "context" | "follows" | "stamp" | "dot" | "superseded" | "updates"
+    "versions" | "encodedContext" | "follows" | "stamp" | "dot" | "superseded" | "updates"
   > {
   /**
    * - `versionAdded`: the caller stores `versions`, with `dot` as `ownDot`.

@@ -2,11 +2,11 @@ import { encodeUtf8 } from "@coterie/core";
 import { expect, test } from "vitest";
 import { mint, mintOf, put, restart, ringOf, start } from "../../test/fixture.ts";
 import type { BucketCounts } from "../commands/shard-questions.ts";
-import { rowKey } from "../row-format/row-key.ts";
+import { encodeRowKey } from "../row-format/row-key.ts";
 import type { ShardEngine } from "../shard-engine.ts";
 
 function at(key: number, bucket = "carts", generation = 0) {
-  return { row: rowKey(bucket, encodeUtf8(`k${key}`), generation), mode: "lww" } as const;
+  return { rowKey: encodeRowKey(bucket, encodeUtf8(`k${key}`), generation), mode: "lww" } as const;
 }
 
 function counted(engine: ShardEngine): BucketCounts {
@@ -82,8 +82,8 @@ test("old counts are not used again, however many runs have stored none", () => 
 test("the keys of a group are no sample of their bucket, so an estimate does not multiply them", () => {
   const first = start();
   for (let key = 0; key < 5_000; key++) {
-    const row = rowKey("carts", encodeUtf8(`k${key}`), 0, encodeUtf8("room"));
-    first.engine.stage(mintOf("milk", { row, mode: "lww" }));
+    const rowKey = encodeRowKey("carts", encodeUtf8(`k${key}`), 0, encodeUtf8("room"));
+    first.engine.stage(mintOf("milk", { rowKey, mode: "lww" }));
   }
   first.engine.commit();
   first.store.close();
@@ -97,7 +97,7 @@ test("a key that is written over its damaged row counts once", () => {
   const { engine, store } = start();
   fill(engine, 0, 3);
   const transaction = store.begin();
-  transaction.put("rows", at(1).row, new Uint8Array(40));
+  transaction.put("rows", at(1).rowKey, new Uint8Array(40));
   transaction.commit();
   put(engine, "eggs", at(1));
   expect(counted(engine).counts).toMatchObject([{ keys: 3 }]);
@@ -108,7 +108,7 @@ test("the size of linearizable keys is known, after a crash too, without a quest
   const ballot = { counter: 2 ** 40, proposer: "p" };
   const accept = { type: "linearizable", step: "accept", epoch: 1, n: 3, ballot } as const;
   for (const key of [1, 2, 3])
-    first.engine.stage({ ...accept, row: at(key, "accounts").row, state: new Uint8Array(10_000) });
+    first.engine.stage({ ...accept, rowKey: at(key, "accounts").rowKey, state: new Uint8Array(10_000) });
   first.engine.commit();
   const { linearizableBytes } = first.engine.stats();
   expect(linearizableBytes).toBeCloseTo(30_000, -3);

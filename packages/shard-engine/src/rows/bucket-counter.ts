@@ -90,17 +90,17 @@ export class BucketCounter implements RowObserver {
     return rows > 0 ? allBytes / rows : this.#formerMeanBytes;
   }
 
-  changed(_: OrderedTransaction, { space, row, before, after, cause }: RowChange): void {
+  changed(_: OrderedTransaction, { space, rowKey, before, after, cause }: RowChange): void {
     if (before.state === "damaged" || cause === "damaged") this.forget();
     const counted = this.#spaces[space === "rows" ? 0 : 1];
     const stored = after ?? before.stored;
     if (stored === undefined) return;
-    if (counted.cursor !== undefined && compareBytes(row, counted.cursor) >= 0) return;
-    if (before.stored === undefined) noteNewRow(counted, row);
-    const count = countOf(counted, row, stored);
+    if (counted.cursor !== undefined && compareBytes(rowKey, counted.cursor) >= 0) return;
+    if (before.stored === undefined) noteNewRow(counted, rowKey);
+    const count = countOf(counted, rowKey, stored);
     if (!this.#undo.has(count)) this.#undo.set(count, scaled(count, 1));
-    if (before.stored !== undefined) add(count, row, before.stored, -1);
-    if (after !== undefined) add(count, row, after, 1);
+    if (before.stored !== undefined) add(count, rowKey, before.stored, -1);
+    if (after !== undefined) add(count, rowKey, after, 1);
   }
 
   afterTransaction(committed: boolean): void {
@@ -211,17 +211,17 @@ function countOn(transaction: OrderedTransaction, counted: CountedSpace, rowsMax
   counted.cursor = undefined;
 }
 
-function noteNewRow({ cursor, counts, small }: CountedSpace, row: RowKey): void {
-  const id = bucketIdOf(row);
+function noteNewRow({ cursor, counts, small }: CountedSpace, rowKey: RowKey): void {
+  const id = bucketIdOf(rowKey);
   if (cursor === undefined && !counts.has(id)) small.begin(id);
-  small.add(id, row);
+  small.add(id, rowKey);
 }
 
-function countOf({ space, counts }: CountedSpace, row: RowKey, { n }: StoredRow): Count {
-  const id = bucketIdOf(row);
+function countOf({ space, counts }: CountedSpace, rowKey: RowKey, { n }: StoredRow): Count {
+  const id = bucketIdOf(rowKey);
   let count = counts.get(id);
   if (count === undefined) {
-    const { bucket, generation = 0, keyGroup } = parseRowKey(row);
+    const { bucket, generation = 0, keyGroup } = parseRowKey(rowKey);
     const linearizable = space === "linearizableKeys";
     const isGrouped = keyGroup !== undefined;
     count = { bucket, generation, linearizable, n, isGrouped, keys: 0, tombstones: 0, bytes: 0 };
@@ -230,14 +230,14 @@ function countOf({ space, counts }: CountedSpace, row: RowKey, { n }: StoredRow)
   return count;
 }
 
-function add(count: Count, row: RowKey, stored: StoredRow, sign: 1 | -1): void {
+function add(count: Count, rowKey: RowKey, stored: StoredRow, sign: 1 | -1): void {
   const { versions } = stored;
   const isValue = count.linearizable
     ? hasLinearizableValue(versions)
     : hasValue(versions, causalityOfRow(stored));
   if (isValue) count.keys += sign;
   else count.tombstones += sign;
-  count.bytes += sign * (row.length + versions.length);
+  count.bytes += sign * (rowKey.length + versions.length);
 }
 
 function scaled({ keys, tombstones, bytes }: Sums, factor: number): Sums {

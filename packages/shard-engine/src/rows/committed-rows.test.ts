@@ -3,25 +3,25 @@ import { describe, expect, test } from "vitest";
 import { mint, put, ROW, restart, ringOf, start } from "../../test/fixture.ts";
 import type { WriteCommand } from "../commands/shard-commands.ts";
 import { leafShape } from "../leaves/merkle-leaves.ts";
-import { partitionOfRow, rowKey } from "../row-format/row-key.ts";
+import { partitionOfRow, encodeRowKey } from "../row-format/row-key.ts";
 import type { ShardEngine } from "../shard-engine.ts";
 
 describe("scanning", () => {
   test("slices follow one another through a partition and nothing else, in key order", () => {
     const { engine } = start({ ring: ringOf(1, ["a"], 2) });
-    const rows = Array.from({ length: 200 }, (_, i) => rowKey("carts", Uint8Array.of(i)));
-    for (const row of rows) mint(engine, "x", { row });
+    const rows = Array.from({ length: 200 }, (_, i) => encodeRowKey("carts", Uint8Array.of(i)));
+    for (const rowKey of rows) mint(engine, "x", { rowKey });
     engine.commit();
     const seen: Uint8Array[] = [];
     let slices = 0;
     for (let from: Uint8Array | undefined, more = true; more; slices++) {
       const slice = engine.scan({ epoch: 1, partition: 1, from, limit: 10, want: "causality" });
       if (slice.type !== "rows") throw new Error(slice.detail);
-      seen.push(...slice.rows.map(({ row }) => row));
+      seen.push(...slice.rows.map(({ rowKey }) => rowKey));
       from = slice.next;
       more = from !== undefined;
     }
-    const expected = rows.filter((row) => partitionOfRow(row, 2) === 1);
+    const expected = rows.filter((rowKey) => partitionOfRow(rowKey, 2) === 1);
     expect(slices).toBeGreaterThanOrEqual(Math.floor(expected.length / 10));
     expect(seen.map(String)).toEqual(expected.sort(compareBytes).map(String));
   });
@@ -29,7 +29,7 @@ describe("scanning", () => {
   test("a page ends with the row that makes it large, and the next goes on behind it", () => {
     const { engine } = start({ ring: ringOf(1, ["a"], 1) });
     const large = "x".repeat(400_000);
-    for (let i = 0; i < 8; i++) mint(engine, large, { row: rowKey("carts", Uint8Array.of(i)) });
+    for (let i = 0; i < 8; i++) mint(engine, large, { rowKey: encodeRowKey("carts", Uint8Array.of(i)) });
     engine.commit();
     const pages: number[] = [];
     for (let from: Uint8Array | undefined, more = true; more; ) {
@@ -45,7 +45,7 @@ describe("scanning", () => {
   test("a page without values ends, too, when the rows behind it are large", () => {
     const { engine } = start({ ring: ringOf(1, ["a"], 1) });
     const large = "x".repeat(400_000);
-    for (let i = 0; i < 12; i++) mint(engine, large, { row: rowKey("carts", Uint8Array.of(i)) });
+    for (let i = 0; i < 12; i++) mint(engine, large, { rowKey: encodeRowKey("carts", Uint8Array.of(i)) });
     engine.commit();
     const page = engine.scan({
       epoch: 1,
@@ -59,8 +59,8 @@ describe("scanning", () => {
 
   test("a slice ends where too many rows of another N have come one after the other", () => {
     const { engine } = start({ ring: ringOf(1, ["a"], 1) });
-    const rows = Array.from({ length: 5_000 }, (_, i) => rowKey("carts", Uint8Array.of(i >> 8, i)));
-    for (const row of rows) mint(engine, "x", { row });
+    const rows = Array.from({ length: 5_000 }, (_, i) => encodeRowKey("carts", Uint8Array.of(i >> 8, i)));
+    for (const rowKey of rows) mint(engine, "x", { rowKey });
     engine.commit();
     const leaves = { n: 5, from: 0, to: leafShape(1).leaves };
     const scan = { epoch: 1, partition: 0, limit: 10, want: "causality", leaves } as const;
@@ -72,14 +72,14 @@ describe("scanning", () => {
 
   test("rows are counted in the background, with what is written meanwhile", () => {
     const opened = start();
-    const row = (i: number): Uint8Array => rowKey("carts", Uint8Array.of(i));
-    for (let i = 0; i < 50; i++) mint(opened.engine, "x", { row: row(i) });
+    const row = (i: number): Uint8Array => encodeRowKey("carts", Uint8Array.of(i));
+    for (let i = 0; i < 50; i++) mint(opened.engine, "x", { rowKey: row(i) });
     opened.engine.commit();
     const { engine } = restart(opened);
     expect(engine.stats()).toMatchObject({ rows: 0, counted: false });
     for (let i = 40; i < 60; i++) {
       engine.scrub(7);
-      put(engine, "longer than before", { row: row(i) });
+      put(engine, "longer than before", { rowKey: row(i) });
     }
     expect(engine.stats()).toMatchObject({ rows: 60, counted: true });
     const bytes = engine.stats().rowBytes;
@@ -93,7 +93,7 @@ describe("scanning", () => {
     engine.scrub(10);
     put(engine, "x");
     store.failNextCommit("io");
-    mint(engine, "y", { row: rowKey("carts", Uint8Array.of(2)) });
+    mint(engine, "y", { rowKey: encodeRowKey("carts", Uint8Array.of(2)) });
     engine.commit();
     expect(engine.stats()).toMatchObject({ rows: 1, counted: true });
   });
@@ -115,7 +115,7 @@ describe("a partition is empty", () => {
   test("only without linearizable keys", () => {
     const { engine } = start({ ring });
     const ballot = { counter: 1, proposer: "a" };
-    const vote = { step: "accept", epoch: 1, row: ROW, n: 3, ballot, state: new Uint8Array(1) };
+    const vote = { step: "accept", epoch: 1, rowKey: ROW, n: 3, ballot, state: new Uint8Array(1) };
     expect(engine.stage({ type: "linearizable", ...vote } as WriteCommand).type).toBe("voted");
     engine.commit();
     expect(emptyOf(engine)).toEqual({ type: "empty", partitions: [1 - partition] });

@@ -40,8 +40,8 @@ export class CommittedRows {
   read(transaction: OrderedTransaction, command: ReadCommand): ReadResult {
     const partition = partitionIfPrimary(this.#meta, command);
     if (isRefused(partition)) return partition;
-    const held = getRow(transaction, command.row);
-    if (held.state === "damaged") this.noteDamaged(command.row, partition);
+    const held = getRow(transaction, command.rowKey);
+    if (held.state === "damaged") this.noteDamaged(command.rowKey, partition);
     const versions = held.stored?.versions;
     const causality = versions !== undefined && command.want === "causality";
     return rowRead(
@@ -64,7 +64,7 @@ export class CommittedRows {
         ? partitionRange(partition, this.#meta.partitions)
         : leafRange(this.#leaves, partition, leaves.from, leaves.to);
     const slice = scanRows(transaction, range, command);
-    for (const row of slice.damaged) this.noteDamaged(row, partition);
+    for (const rowKey of slice.damaged) this.noteDamaged(rowKey, partition);
     return {
       type: "rows",
       rows: slice.rows,
@@ -87,7 +87,7 @@ export class CommittedRows {
       transaction,
       this.#leaves,
       question,
-      (row) => this.#damagedRows.add(row),
+      (rowKey) => this.#damagedRows.add(rowKey),
       (partition) =>
         this.#meta.isCommittedAsRecovering(partition) ||
         this.#damagedRows.in(partition, this.#meta.partitions).length > 0,
@@ -108,8 +108,8 @@ export class CommittedRows {
    * Remembers a damaged row. If it is a new one, the sums of its partition still include it, so the partition is read
    * again.
    */
-  noteDamaged(row: RowKey, partition: number): void {
-    if (this.#damagedRows.add(row)) this.#leaves.doubt(partition);
+  noteDamaged(rowKey: RowKey, partition: number): void {
+    if (this.#damagedRows.add(rowKey)) this.#leaves.doubt(partition);
   }
 }
 
@@ -155,7 +155,7 @@ function scanRows(
       continue;
     }
     const versions = want === "causality" ? causalityOf(stored.versions) : stored.versions;
-    rows.push({ row: key, versions });
+    rows.push({ rowKey: key, versions });
     bytes += key.length + versions.length;
     readBytes += value.length;
   }

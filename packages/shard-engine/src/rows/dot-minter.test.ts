@@ -11,14 +11,14 @@ import {
   start,
   values,
 } from "../../test/fixture.ts";
-import { rowKey } from "../row-format/row-key.ts";
+import { encodeRowKey } from "../row-format/row-key.ts";
 import type { ShardEngine } from "../shard-engine.ts";
 
 let others = 0;
 
 /** Puts another row, so that the next dot of the row under test leaves a gap. */
 function putElsewhere(engine: ShardEngine): void {
-  put(engine, "elsewhere", { row: rowKey("others", Uint8Array.from(`${others++}`)) });
+  put(engine, "elsewhere", { rowKey: encodeRowKey("others", Uint8Array.from(`${others++}`)) });
 }
 
 /** Puts a value that leaves a gap. Returns how many runs of the newest actor the row's context has then. */

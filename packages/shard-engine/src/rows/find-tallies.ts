@@ -15,11 +15,11 @@ const NOTHING_SEEN = { context: IntervalClock.EMPTY, follows: [] };
 /** Finds the tallies with which a node can go on counting: those of the series that it names, and this shard's own. */
 export function findTallies(
   transaction: OrderedTransaction,
-  { row, partition, swept, paths, series }: TalliesQuestion,
+  { rowKey, partition, swept, paths, series }: TalliesQuestion,
   eraStore: EraStore,
   writer: RowWriter,
 ): RowTallies {
-  const { stored } = getRow(transaction, row);
+  const { stored } = getRow(transaction, rowKey);
   // An old copy of the disk may have a tally that was removed, and whose note is gone.
   const isCurrent = (eraStore.committed(partition)?.swept ?? 0) >= swept;
   if (stored === undefined || !isCurrent) return { type: "tallies", tallies: [] };

@@ -36,33 +36,33 @@ export class RowDropper {
    * that is a primary again keeps the row (unless `ofDroppedBucket` is set).
    */
   dropLeftover(transaction: OrderedTransaction, command: DropRowCommand): Staged {
-    const { epoch, row, n, ofDroppedBucket } = command;
+    const { epoch, rowKey, n, ofDroppedBucket } = command;
     const shardRing = ringOfEpoch(this.#meta, epoch);
     if (isRefused(shardRing)) return shardRing;
     const { ring, self } = shardRing;
-    const before = getRow(transaction, row);
+    const before = getRow(transaction, rowKey);
     if (before.state === "absent") return { type: "accepted" };
     if (before.stored === undefined) {
       return refused("invalid", "the row is damaged: nobody can tell whose it is");
     }
-    const partition = partitionOfRow(row, ring.record.partitions);
+    const partition = partitionOfRow(rowKey, ring.record.partitions);
     if (!ofDroppedBucket && ring.isPrimary(self, partition, n)) {
       return refused("invalid", `${self} is a primary of partition ${partition} in epoch ${epoch}`);
     }
     const cause = ofDroppedBucket ? "dropped" : "moved";
-    this.#changer.change(transaction, { space, partition, row, before, cause });
+    this.#changer.change(transaction, { space, partition, rowKey, before, cause });
     return { type: "accepted" };
   }
 
   /** Deletes the damaged rows of a partition that were found. Their contents are lost, so the partition recovers. */
   dropDamaged(transaction: OrderedTransaction, { partition }: DropDamagedCommand): Staged {
-    for (const row of this.#damagedRows.in(partition, this.#meta.partitions)) {
-      const before = getRow(transaction, row);
+    for (const rowKey of this.#damagedRows.in(partition, this.#meta.partitions)) {
+      const before = getRow(transaction, rowKey);
       if (before.state !== "damaged") {
-        this.#damagedRows.forget(row);
+        this.#damagedRows.forget(rowKey);
         continue;
       }
-      this.#changer.change(transaction, { space, partition, row, before, cause: "damaged" });
+      this.#changer.change(transaction, { space, partition, rowKey, before, cause: "damaged" });
       this.#meta.stageRecovering(transaction, partition, true);
     }
     return { type: "accepted" };
@@ -77,13 +77,13 @@ export class RowDropper {
    */
   dropRowsWithDamagedKeys(transaction: OrderedTransaction): void {
     const { shard, shards, partitions } = this.#meta;
-    for (const row of this.#damagedRows.withDamagedKeys) {
-      const before = foundRow(row, transaction.get(space, row));
+    for (const rowKey of this.#damagedRows.withDamagedKeys) {
+      const before = foundRow(rowKey, transaction.get(space, rowKey));
       const isFound = before.state !== "absent";
-      const change = { space, partition: undefined, row, before, cause: "damaged" } as const;
+      const change = { space, partition: undefined, rowKey, before, cause: "damaged" } as const;
       if (isFound) this.#changer.change(transaction, change);
-      else this.#damagedRows.forget(row);
-      for (const partition of partitionsOfDamagedKey(row, partitions)) {
+      else this.#damagedRows.forget(rowKey);
+      for (const partition of partitionsOfDamagedKey(rowKey, partitions)) {
         if (partition % shards !== shard) continue;
         if (isFound) this.recoverLost(transaction, partition);
         else this.#meta.stageRecovering(transaction, partition, true);
@@ -92,10 +92,10 @@ export class RowDropper {
   }
 
   /** Lets the partition of a damaged row recover at once, because something else now lacks what the row holds. */
-  recoverDamaged(transaction: OrderedTransaction, row: RowKey): void {
+  recoverDamaged(transaction: OrderedTransaction, rowKey: RowKey): void {
     const { shard, shards, partitions } = this.#meta;
-    this.#damagedRows.add(row);
-    for (const partition of partitionsOfDamagedKey(row, partitions))
+    this.#damagedRows.add(rowKey);
+    for (const partition of partitionsOfDamagedKey(rowKey, partitions))
       if (partition % shards === shard) this.recoverLost(transaction, partition);
   }
 

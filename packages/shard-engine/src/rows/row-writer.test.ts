@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { mintOf, ROW, readRow, ringOf, start, values } from "../../test/fixture.ts";
 import { partitionOfRow } from "../row-format/row-key.ts";
 
-const drop = (epoch: number, n = 3) => ({ type: "dropRow", epoch, row: ROW, n }) as const;
+const drop = (epoch: number, n = 3) => ({ type: "dropRow", epoch, rowKey: ROW, n }) as const;
 
 describe("a leftover of a ring change", () => {
   test("is deleted from the row space, the leaves and the counts", () => {

@@ -38,7 +38,7 @@ interface WriterPorts {
   /** See `RecentFolds`. */
   readonly folds: {
     readonly isEmpty: boolean;
-    shortened(row: RowKey, versions: Uint8Array): Uint8Array | undefined;
+    shortened(rowKey: RowKey, versions: Uint8Array): Uint8Array | undefined;
     withShortContexts(command: MintCommand): MintCommand;
   };
 }
@@ -112,7 +112,7 @@ export class RowWriter {
     if (this.#minter === undefined) return refusedWithoutActor();
     const refusal = this.#eraGuard.checkAndAdopt(transaction, partition, command.era);
     if (refusal !== undefined) return refusal;
-    const existing = getRow(transaction, command.row);
+    const existing = getRow(transaction, command.rowKey);
     const { hybridClock, limits } = this;
     const tools = { minter: this.#minter, hybridClock, limits };
     const written = this.#folds.isEmpty
@@ -134,7 +134,7 @@ export class RowWriter {
     if (isRefused(partition)) return partition;
     const refusal = this.#eraGuard.checkAndAdopt(transaction, partition, command.era);
     if (refusal !== undefined) return refusal;
-    const existing = getRow(transaction, command.row);
+    const existing = getRow(transaction, command.rowKey);
     const { stored } = existing;
     const merged = mergeRow(command, stored, this.#minter, this.hybridClock);
     if (merged.type === "refused") return merged;
@@ -148,7 +148,7 @@ export class RowWriter {
     const { n } = command.bucket;
     const versions = changed?.bytes ?? stored?.versions ?? EncodedSet.EMPTY.bytes;
     const short =
-      changed && !this.#folds.isEmpty ? this.#shortened(command.row, stored, changed) : undefined;
+      changed && !this.#folds.isEmpty ? this.#shortened(command.rowKey, stored, changed) : undefined;
     const after = restamped ?? {
       n,
       ownDot: stored?.ownDot,
@@ -181,18 +181,18 @@ export class RowWriter {
     stored: StoredRow | undefined,
     tools: MintTools,
   ): RowUpdate | Refused {
-    const versions = stored && this.#folds.shortened(command.row, stored.versions);
+    const versions = stored && this.#folds.shortened(command.rowKey, stored.versions);
     const short = versions ? { n: stored.n, ownDot: stored.ownDot, versions } : stored;
     return addToRow(this.#folds.withShortContexts(command), short, tools);
   }
 
   /** A copy without a new version brings folded dots back. Otherwise repair could never make the replicas equal. */
   #shortened(
-    row: RowKey,
+    rowKey: RowKey,
     stored: StoredRow | undefined,
     merged: EncodedSet,
   ): Uint8Array | undefined {
-    const short = this.#folds.shortened(row, merged.bytes);
+    const short = this.#folds.shortened(rowKey, merged.bytes);
     const seen = short && stored && decodeCausalityOf(stored.versions).context;
     return seen && merged.dots.some((dot) => !seen.contains(dot)) ? short : undefined;
   }
@@ -220,13 +220,13 @@ export class RowWriter {
 
   #storeRow(
     transaction: OrderedTransaction,
-    { type, row }: MintCommand | MergeCommand,
+    { type, rowKey }: MintCommand | MergeCommand,
     partition: number,
     before: HeldRow,
     after: StoredRow,
   ): void {
     const cause = type === "mint" ? "write" : "merge";
-    this.#changer.change(transaction, { space: "rows", partition, row, before, after, cause });
+    this.#changer.change(transaction, { space: "rows", partition, rowKey, before, after, cause });
     // The damaged row may have had versions that this write does not bring back. So the partition must be recovered.
     if (before.state === "damaged") this.#meta.stageRecovering(transaction, partition, true);
   }

@@ -23,11 +23,11 @@ export class SmallBuckets {
     this.#rows.set(id, new Set());
   }
 
-  add(id: string, row: RowKey): void {
+  add(id: string, rowKey: RowKey): void {
     const rows = this.#rows.get(id);
     if (rows === undefined) return;
     this.#size -= rows.size;
-    this.#size += rows.add(toHex(row)).size;
+    this.#size += rows.add(toHex(rowKey)).size;
     if (rows.size > ROWS_MAX) this.#forget(id);
     if (this.#size > ALL_ROWS_MAX) this.#forget(this.#rows.keys().next().value!);
   }

@@ -53,11 +53,11 @@ export function valueIn(state: LinearizableState | undefined): string {
 }
 
 export function placeOf(key: Key): LinearizableKey {
-  return { row: encodeUtf8(key) as RowKey, n: 3 };
+  return { rowKey: encodeUtf8(key) as RowKey, n: 3 };
 }
 
-export function keyAt({ row }: LinearizableKey): Key {
-  return decodeUtf8(row) as Key;
+export function keyAt({ rowKey }: LinearizableKey): Key {
+  return decodeUtf8(rowKey) as Key;
 }
 
 /** Carries out a question at one moment. */

@@ -1,7 +1,7 @@
 import { CoterieError, type Store } from "@coterie/client/core";
 import { below, decodeUtf8, encodeUtf8, pick, shuffle } from "@coterie/core";
 import { isFailure } from "@coterie/node";
-import { partitionOfRow, rowKey } from "@coterie/shard-engine";
+import { partitionOfRow, encodeRowKey } from "@coterie/shard-engine";
 import { create, ListKeysRequestSchema } from "@coterie/wire";
 import type { SimulatedMachine } from "../cluster/simulated-machine.ts";
 import type { Harness } from "./harness.ts";
@@ -52,7 +52,7 @@ async function listAtWrongNode(harness: Harness, stored: readonly string[]): Pro
   if (!ring?.isOldOrNewOwner(id)) return;
   if (new Set(ring.record.owners.map(({ cell }) => cell)).size === 1) return;
   const key = pick(random, stored);
-  const partition = partitionOfRow(rowKey(BUCKET, encodeUtf8(key)), ring.record.partitions);
+  const partition = partitionOfRow(encodeRowKey(BUCKET, encodeUtf8(key)), ring.record.partitions);
   if (ring.readGroups(partition, 3).flat().includes(id)) return;
   const request = create(ListKeysRequestSchema, { bucket: BUCKET, partition, limit: 1_024 });
   const page = await Promise.race([storageNode!.clients.listKeys(request), world.sleep(ANSWER_MS)]);

@@ -18,7 +18,7 @@ import { TypedClient } from "./typed-client.ts";
 import { TypedMap } from "./typed-map.ts";
 import type { Load, LoadReport, OptionalWorkload, RunFacts } from "./workload.ts";
 
-type MintedUpdate = Pick<MintCommand, "operationId" | "context" | "follows">;
+type MintedUpdate = Pick<MintCommand, "operationId" | "encodedContext" | "follows">;
 
 const BUCKET: Bucket = { name: "typed", n: 3, r: 2, w: 2, rMin: 2, wMin: 2, mode: "types" };
 const KEYS = ["s0", "s1"];

@@ -25,7 +25,7 @@ export async function disagreementsOf(
       sentences.push(`${id} does not serve`);
       continue;
     }
-    const strange = disk.rowKeys().filter((row) => !isAtHome(row, id, storageNode, ring)).length;
+    const strange = disk.rowKeys().filter((rowKey) => !isAtHome(rowKey, id, storageNode, ring)).length;
     if (strange > 0) sentences.push(`${id} still holds ${strange} rows that are not its own`);
     const { epoch, phase } = storageNode.ring.record;
     rings.add(`epoch ${epoch} (${phase})`);
@@ -58,9 +58,9 @@ export async function disagreementsOf(
 function unequalRows(nodes: readonly SimulatedMachine[], ring: RingView): string[] {
   const states = new Map<string, { bucket: string; key: Uint8Array; holders: string[] }>();
   for (const { id, disk } of nodes) {
-    for (const { row, bucket, key, versions, hintFor } of rowsOnDisk(disk.copy())) {
+    for (const { rowKey, bucket, key, versions, hintFor } of rowsOnDisk(disk.copy())) {
       if (versions === undefined || hintFor.length > 0) continue;
-      const state = `${toHex(row)} ${toHex(causalityOf(encodeVersions(versions)))}`;
+      const state = `${toHex(rowKey)} ${toHex(causalityOf(encodeVersions(versions)))}`;
       states.set(state, { bucket, key, holders: [...(states.get(state)?.holders ?? []), id] });
     }
   }
@@ -79,16 +79,16 @@ function unequalRows(nodes: readonly SimulatedMachine[], ring: RingView): string
  * leftovers does not report them.
  */
 function isAtHome(
-  row: RowKey,
+  rowKey: RowKey,
   id: string,
   { operators }: NonNullable<SimulatedMachine["storageNode"]>,
   ring: RingView,
 ): boolean {
-  const { bucket, generation = 0 } = parseRowKey(row);
+  const { bucket, generation = 0 } = parseRowKey(rowKey);
   const known = operators.listBuckets().buckets.find(({ name }) => name === bucket);
   return (
     known?.generation === generation &&
-    ring.isPrimary(id, partitionOfRow(row, ring.record.partitions), known.n)
+    ring.isPrimary(id, partitionOfRow(rowKey, ring.record.partitions), known.n)
   );
 }
 

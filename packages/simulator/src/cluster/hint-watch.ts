@@ -21,7 +21,7 @@ export interface HintWatchParts {
   readonly lookAtPrimaries: (
     key: string,
     node: NodeId,
-    row: RowKey,
+    rowKey: RowKey,
   ) => readonly Promise<Held | undefined>[];
   /** Whether the node is leaving the ring, and so may hand its hints to owners that stay: to one for each primary. */
   readonly mayHandOver: (node: NodeId) => boolean;
@@ -74,26 +74,26 @@ export class HintWatch {
    * answered. It answers none while it has hints, and discards its hints when it learns of a later sweep. So a hint is
    * delivered under the sweep under which it came, or not at all.
    */
-  async checkShard(row: RowKey, mailbox: ShardMailbox): Promise<number> {
+  async checkShard(rowKey: RowKey, mailbox: ShardMailbox): Promise<number> {
     const { partitions, bytesMax } = this.#parts;
     const { eras, hintBytes } = await mailbox.stats();
     if (hintBytes > bytesMax) {
       this.unbounded.push(`hints take ${hintBytes} bytes of a shard that has ${bytesMax}`);
     }
-    const partition = partitionOfRow(row, partitions);
+    const partition = partitionOfRow(rowKey, partitions);
     return eras.find(([each]) => each === partition)?.[1] ?? 0;
   }
 
   /** A write or a drop of a hint is staged. Returns whether more than half of the space was taken before it. */
   async staged(
     mailbox: ShardMailbox,
-    row: RowKey,
+    rowKey: RowKey,
     added: Uint8Array | undefined,
   ): Promise<boolean> {
     const { batches, hintBytes } = await mailbox.stats();
     const last = this.#growth.get(mailbox);
     const grown = last?.batches === batches ? last.bytes : 0;
-    const bytes = grown + HEADER_BYTES + (added === undefined ? 0 : row.length + added.length);
+    const bytes = grown + HEADER_BYTES + (added === undefined ? 0 : rowKey.length + added.length);
     this.#growth.set(mailbox, { batches, bytes });
     return hintBytes + grown > this.#parts.bytesMax / 2;
   }
@@ -126,17 +126,17 @@ export class HintWatch {
   async dropped(
     node: NodeId,
     key: string,
-    { row, stillFor = "" }: DropHintCommand,
+    { rowKey, stillFor = "" }: DropHintCommand,
     mailbox: ShardMailbox,
     wasHalfFull: boolean,
   ): Promise<void> {
     const { lookAtPrimaries, mayHandOver, regionOf } = this.#parts;
     const additions = this.#additions(node, key);
     const [present, sweep] = await Promise.all([
-      mailbox.ask("hints", { from: row, limit: 1 }),
-      this.checkShard(row, mailbox),
+      mailbox.ask("hints", { from: rowKey, limit: 1 }),
+      this.checkShard(rowKey, mailbox),
     ]);
-    if (present.type === "refused" || present.hints.some((hint) => bytesEqual(hint.row, row)))
+    if (present.type === "refused" || present.hints.some((hint) => bytesEqual(hint.rowKey, rowKey)))
       return;
     // What came while the shard was asked belongs to the next hint.
     this.#replace(node, key, this.#additions(node, key).slice(additions.length));
@@ -145,7 +145,7 @@ export class HintWatch {
       (id) => wasHalfFull && regionOf?.(id) !== regionOf?.(node),
     );
     let heirs = mayHandOver(node) ? this.#heirs(node, key, delivered) : 0;
-    for (const asked of lookAtPrimaries(key, node, row)) {
+    for (const asked of lookAtPrimaries(key, node, rowKey)) {
       void asked.then((held) => {
         if (held === undefined || this.#lost.has(held.node) || givenUp.includes(held.node)) return;
         const folded = this.#folded.get(`${held.node} ${key}`);

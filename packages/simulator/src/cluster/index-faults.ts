@@ -4,7 +4,7 @@ import {
   linearizableKeysOnDisk,
   parseRowKey,
   RowValue,
-  rowKey,
+  encodeRowKey,
   rowOfPosition,
   rowsOnDisk,
   storedTerms,
@@ -26,21 +26,21 @@ export function faultOfEntries(
   const snapshot = disk.copy();
   const ordinary = rowsOnDisk(snapshot)
     .filter(({ hintFor }) => hintFor.length === 0)
-    .map(({ row, versions }) => ({
-      row,
+    .map(({ rowKey, versions }) => ({
+      rowKey,
       contents: (versions?.siblings ?? []).flatMap((each) => [each, ...(each.twins ?? [])]),
     }));
   const linearizable = linearizableKeysOnDisk(snapshot).map((held) => {
     const { bucket, key, generation, keyGroup, accepted } = held;
     const state = accepted && readableLinearizableState(accepted.state);
     const contents = [state?.content, state?.intent?.write?.content].filter((each) => !!each);
-    return { row: rowKey(bucket, key, generation, keyGroup), contents };
+    return { rowKey: encodeRowKey(bucket, key, generation, keyGroup), contents };
   });
   const stored = snapshot.spaces.indexEntries?.range(new Uint8Array(), undefined, Infinity) ?? [];
   const unclaimed = new Map(stored.map(({ key }) => [toHex(key.subarray(ID_BYTES)), key]));
   let wanted = 0;
-  for (const { row, contents } of [...ordinary, ...linearizable]) {
-    const { bucket, key } = parseRowKey(row);
+  for (const { rowKey, contents } of [...ordinary, ...linearizable]) {
+    const { bucket, key } = parseRowKey(rowKey);
     for (const fields of buckets.includes(bucket) ? indexes : []) {
       const values = contents.flatMap(({ encoding, value }) =>
         encoding === "json" ? new RowValue(value) : [],
@@ -48,7 +48,7 @@ export function faultOfEntries(
       for (const bytes of storedTerms(values, { fields }).keys()) {
         const term = toHex(Uint8Array.from(bytes, (byte) => byte.charCodeAt(0)));
         wanted++;
-        if (!unclaimed.delete(`${term}00${toHex(row)}`))
+        if (!unclaimed.delete(`${term}00${toHex(rowKey)}`))
           return `key ${decodeUtf8(key)} of ${bucket} lacks an entry for ${fields.join(", ")}`;
       }
     }

@@ -27,8 +27,8 @@ export async function leafFaults(
     const scan = await scanWhole(mailbox, { epoch, partition, leaves });
     if (scan === undefined) continue;
     const built = new MerkleTree(shape);
-    for (const { row, versions } of scan.rows) {
-      built.add(space.leafOf(tokenOf(row)), itemHash(row, versions));
+    for (const { rowKey, versions } of scan.rows) {
+      built.add(space.leafOf(tokenOf(rowKey)), itemHash(rowKey, versions));
     }
     const where = `partition ${partition} at ${node}`;
     const { high, low } = built.root;

@@ -21,7 +21,7 @@ import type { ProtocolState } from "./protocol-state.ts";
 import { statesOfStep } from "./step-state.ts";
 import { wrapped } from "./wrapped-shard.ts";
 
-type RowWrite = Exclude<Extract<WriteCommand, { row: RowKey }>, { type: "linearizable" }>;
+type RowWrite = Exclude<Extract<WriteCommand, { rowKey: RowKey }>, { type: "linearizable" }>;
 
 /**
  * Watches every write to a shard from outside. It knows which nodes durably hold an operation. It reports a dot that is
@@ -126,7 +126,7 @@ export class ShardWatch {
         return mailbox.ask(kind, question);
       },
       writeFor: (command, listener) => {
-        if (command.type === "keepHint") this.onHint(node, this.#nameOf(command.row));
+        if (command.type === "keepHint") this.onHint(node, this.#nameOf(command.rowKey));
         const listeners = [...this.#watchesOf(node, command, mailbox), listener];
         mailbox.writeFor(command, {
           onStaged: (staged) => {
@@ -145,7 +145,7 @@ export class ShardWatch {
     if (command.type === "linearizable") return [];
     if (command.type === "page")
       return command.writes.map((each) => this.#watchWrite(node, each, mailbox));
-    if ("row" in command) return [this.#watchWrite(node, command, mailbox)];
+    if ("rowKey" in command) return [this.#watchWrite(node, command, mailbox)];
     return [
       { onCommitted: (commit, staged) => this.#onStep(node, command, commit, staged, mailbox) },
     ];
@@ -175,16 +175,16 @@ export class ShardWatch {
       if (phase === "stable" && isOut) void this.hints.left(node, mailbox);
     }
     if (command.type === "delete" && staged.type === "collected") {
-      for (const { row, causality, folded } of command.rows)
-        if (folded !== undefined) this.hints.folded(node, this.#nameOf(row), causality, folded);
+      for (const { rowKey, causality, folded } of command.rows)
+        if (folded !== undefined) this.hints.folded(node, this.#nameOf(rowKey), causality, folded);
     }
     for (const state of statesOfStep(command, staged)) this.#reach(state);
   }
 
   #watchWrite(node: NodeId, command: RowWrite, mailbox: ShardMailbox): WriteListener {
-    const key = this.#nameOf(command.row);
+    const key = this.#nameOf(command.rowKey);
     const isHint = command.type === "keepHint" || (command.type === "mint" && command.asFallback);
-    const sweep = isHint ? this.hints.checkShard(command.row, mailbox) : undefined;
+    const sweep = isHint ? this.hints.checkShard(command.rowKey, mailbox) : undefined;
     let operations: string[] = [];
     let hinted: Uint8Array | undefined;
     let wasHalfFull = false;
@@ -193,7 +193,7 @@ export class ShardWatch {
       if (command.type === "keepHint") hinted = command.versions;
       else if (isHint && result.type === "minted") hinted = result.versions;
       if (result.type !== "refused" && (isHint || command.type === "dropHint")) {
-        void this.hints.staged(mailbox, command.row, hinted).then((was) => {
+        void this.hints.staged(mailbox, command.rowKey, hinted).then((was) => {
           wasHalfFull = was;
         });
       }
@@ -330,12 +330,12 @@ export class ShardWatch {
    * The name of the key in the workload. Runs use few keys again and again, so names are cached by 53 bits of their
    * hash.
    */
-  #nameOf(row: RowKey): string {
-    const { high, low } = rowHashOf(row);
+  #nameOf(rowKey: RowKey): string {
+    const { high, low } = rowHashOf(rowKey);
     const hash = high * 0x20_0000 + (low >>> 11);
     let key = this.#keys.get(hash);
     if (key === undefined) {
-      key = String.fromCharCode(...parseRowKey(row).key);
+      key = String.fromCharCode(...parseRowKey(rowKey).key);
       this.#keys.set(hash, key);
     }
     return key;

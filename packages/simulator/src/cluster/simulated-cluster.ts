@@ -12,7 +12,7 @@ import { FEATURE_LEVEL } from "@coterie/hash-ring/internal";
 import type { Beginning } from "@coterie/node";
 import type { Bucket } from "@coterie/quorum";
 import { beginChange, type ChangeRequest } from "@coterie/rebalance";
-import { type MemorySnapshot, parseRowKey, partitionOfRow, rowKey } from "@coterie/shard-engine";
+import { type MemorySnapshot, parseRowKey, partitionOfRow, encodeRowKey } from "@coterie/shard-engine";
 import type { World } from "../world/world.ts";
 import { disagreementsOf } from "./agreement.ts";
 import type { FinalState, ReplicaState } from "./final-state.ts";
@@ -69,8 +69,8 @@ export class SimulatedCluster {
       new HintWatch({
         partitions,
         bytesMax: hintBytesMax,
-        lookAtPrimaries: (key, node, row) =>
-          parseRowKey(row).bucket === bucket.name ? this.#look(bucket, key, node) : [],
+        lookAtPrimaries: (key, node, rowKey) =>
+          parseRowKey(rowKey).bucket === bucket.name ? this.#look(bucket, key, node) : [],
         regionOf: (id) => this.node(id).region,
         mayHandOver: (id) => this.node(id).storageNode?.ring?.mayKeepHints(id) === false,
       }),
@@ -303,24 +303,24 @@ export class SimulatedCluster {
   /** The primaries of a key under the newest ring. During a ring change these are old and new ones. */
   primaries(bucket: Bucket, key: string): readonly NodeId[] {
     const { ring } = this;
-    const row = rowKey(bucket.name, encodeUtf8(key));
-    return ring.allPrimaries(partitionOfRow(row, ring.record.partitions), bucket.n);
+    const rowKey = encodeRowKey(bucket.name, encodeUtf8(key));
+    return ring.allPrimaries(partitionOfRow(rowKey, ring.record.partitions), bucket.n);
   }
 
   /**
    * Reads the row at each node that answers reads under the ring of `node`. Undefined for a node that cannot be asked.
    */
   #look(bucket: Bucket, key: string, node: NodeId): Promise<Held | undefined>[] {
-    const row = rowKey(bucket.name, encodeUtf8(key));
+    const rowKey = encodeRowKey(bucket.name, encodeUtf8(key));
     const ring = this.node(node).storageNode?.ring;
     if (ring === undefined) return [];
-    const partition = partitionOfRow(row, ring.record.partitions);
+    const partition = partitionOfRow(rowKey, ring.record.partitions);
     return ring
       .readGroups(partition, bucket.n)
       .flat()
       .map(async (id) => {
         const node = this.node(id);
-        const held = node.isRunning ? await node.held(bucket, row) : undefined;
+        const held = node.isRunning ? await node.held(bucket, rowKey) : undefined;
         return held && { node: id, versions: held.versions };
       });
   }
@@ -333,9 +333,9 @@ export class SimulatedCluster {
   async finalState(bucket: Bucket, keys: readonly string[]): Promise<FinalState> {
     const state = new Map<string, ReplicaState[]>();
     for (const key of keys) {
-      const row = rowKey(bucket.name, encodeUtf8(key));
+      const rowKey = encodeRowKey(bucket.name, encodeUtf8(key));
       const reads = this.primaries(bucket, key).map((id) =>
-        this.node(id).replicaState(bucket, row),
+        this.node(id).replicaState(bucket, rowKey),
       );
       state.set(key, await this.#world.until(Promise.all(reads), 60_000));
     }

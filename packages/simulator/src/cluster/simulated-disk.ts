@@ -171,15 +171,15 @@ export class SimulatedDisk {
   }
 
   /** Flips one bit in the key of a row. The row is then found under another key, or not at all. */
-  rotKey(row: RowKey, bit: number): void {
+  rotKey(rowKey: RowKey, bit: number): void {
     this.#everRotted = true;
-    this.#store.flipKeyBit("rows", row, bit);
+    this.#store.flipKeyBit("rows", rowKey, bit);
   }
 
   /** The page with this row cannot be read any more. */
-  breakPage(row: RowKey): void {
+  breakPage(rowKey: RowKey): void {
     this.#everRotted = true;
-    this.#store.breakPage("rows", row, row);
+    this.#store.breakPage("rows", rowKey, rowKey);
   }
 
   /** An operator puts the damaged file of a stopped node aside, as `coterie quarantine` does. */

@@ -304,8 +304,8 @@ export class SimulatedMachine {
   /**
    * What this replica holds of a row. The read bypasses the network, and does not depend on the epochs of other nodes.
    */
-  async replicaState(bucket: Bucket, row: RowKey): Promise<ReplicaState> {
-    const { versions } = (this.isRunning && (await this.held(bucket, row))) || {};
+  async replicaState(bucket: Bucket, rowKey: RowKey): Promise<ReplicaState> {
+    const { versions } = (this.isRunning && (await this.held(bucket, rowKey))) || {};
     if (versions === undefined) {
       return { node: this.id, operations: undefined, live: [], causality: "" };
     }
@@ -324,11 +324,11 @@ export class SimulatedMachine {
    */
   async held(
     bucket: Bucket,
-    row: RowKey,
+    rowKey: RowKey,
   ): Promise<{ readonly versions: Uint8Array | undefined } | undefined> {
     assert(this.isRunning && this.#mailbox !== undefined, `${this.id} does not run`);
     const { epoch } = await this.#mailbox.stats();
-    const read = await promisedRow(this.#mailbox, { epoch, row, bucket, want: "versions" });
+    const read = await promisedRow(this.#mailbox, { epoch, rowKey, bucket, want: "versions" });
     return read.type === "row" ? read : undefined;
   }
 

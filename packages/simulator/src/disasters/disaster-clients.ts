@@ -2,7 +2,7 @@ import { CoterieError } from "@coterie/client/core";
 import { below, type NodeId, pick } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
 import type { Bucket } from "@coterie/quorum";
-import { homeRingOf, type MemorySnapshot, partitionOfRow, rowKey } from "@coterie/shard-engine";
+import { homeRingOf, type MemorySnapshot, partitionOfRow, encodeRowKey } from "@coterie/shard-engine";
 import type { Loss } from "../checkers/excuses.ts";
 import type { Violation } from "../checkers/violation.ts";
 import { bytesOf, textOf } from "../clients/client-answer.ts";
@@ -209,9 +209,9 @@ export class DisasterClients {
 /** When a ring change has ended, the former replicas erase a linearizable key, whatever happens to the new ones. */
 function hasHandedOver(node: NodeId, key: string, ring: RingView): boolean {
   if (ring.record.phase !== "stable") return false;
-  const row = rowKey(LEDGER.name, bytesOf(key));
-  const partition = partitionOfRow(row, ring.record.partitions);
-  return !homeRingOf(ring, row).isPrimary(node, partition, LEDGER.n);
+  const rowKey = encodeRowKey(LEDGER.name, bytesOf(key));
+  const partition = partitionOfRow(rowKey, ring.record.partitions);
+  return !homeRingOf(ring, rowKey).isPrimary(node, partition, LEDGER.n);
 }
 
 /** The number that a disk has for a key of the ledger, or 0. */

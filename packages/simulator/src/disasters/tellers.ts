@@ -1,7 +1,7 @@
 import { compareBallots } from "@coterie/caspaxos";
 import { below, type NodeId, pick, toHex } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
-import { homeRingOf, linearizableKeysOnDisk, partitionOfRow, rowKey } from "@coterie/shard-engine";
+import { homeRingOf, linearizableKeysOnDisk, partitionOfRow, encodeRowKey } from "@coterie/shard-engine";
 import type { Violation } from "../checkers/violation.ts";
 import { textOf } from "../clients/client-answer.ts";
 import { Harness, type HarnessParts, QUORUMS } from "../clients/harness.ts";
@@ -141,14 +141,14 @@ function keysWithLostState(
       linearizableKeysOnDisk(disk.copy()).flatMap(({ bucket, key, keyGroup, accepted }) => {
         if (bucket !== VAULT || accepted === undefined) return [];
         const name = keyGroup ? `${textOf(keyGroup)}/${textOf(key)}` : textOf(key);
-        return [{ id, key: name, row: rowKey(VAULT, key, 0, keyGroup), ...accepted }];
+        return [{ id, key: name, rowKey: encodeRowKey(VAULT, key, 0, keyGroup), ...accepted }];
       }),
     )
     .sort((a, b) => compareBallots(b.ballot, a.ballot));
   const newest = states.filter((state) => state === states.find(({ key }) => key === state.key));
-  return newest.flatMap(({ key, row, state }) => {
-    const partition = partitionOfRow(row, ring.record.partitions);
-    const replicas = homeRingOf(ring, row).allPrimaries(partition, QUORUMS.n);
+  return newest.flatMap(({ key, rowKey, state }) => {
+    const partition = partitionOfRow(rowKey, ring.record.partitions);
+    const replicas = homeRingOf(ring, rowKey).allPrimaries(partition, QUORUMS.n);
     const survivors = replicas.filter((id) => !victims.includes(id));
     const kept = states.find((each) => each.key === key && survivors.includes(each.id));
     const isKept = kept !== undefined && toHex(kept.state) === toHex(state);

@@ -201,7 +201,7 @@ function keyOf({ body }: AnyRequest): string | undefined {
     case "linearizableKey":
     case "transactionStep":
     case "explain":
-      return textOf(parseRowKey(body.value.row).key);
+      return textOf(parseRowKey(body.value.rowKey).key);
     default:
       return undefined;
   }

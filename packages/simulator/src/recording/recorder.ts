@@ -139,9 +139,9 @@ export class Recorder {
 
   #lookAtDisk(place: SeenMachine, { disk }: SimulatedMachine, atMs: number): void {
     const found = new Map<string, RecordedVersion[]>();
-    for (const { row, key, versions, hintFor } of rowsOnDisk(disk.copy())) {
+    for (const { rowKey, key, versions, hintFor } of rowsOnDisk(disk.copy())) {
       const name = textOf(key);
-      this.#rowOf.set(name, row);
+      this.#rowOf.set(name, rowKey);
       const siblings = (versions?.siblings ?? []).map(({ operationId, tombstone }) => ({
         operation: operationId,
         isDeleted: tombstone,
@@ -185,7 +185,7 @@ export class Recorder {
   #ringOf(atMs: number, ring: RingView): RecordedRing {
     const { epoch, phase, partitions } = ring.record;
     const primaries = [...this.#rowOf].map(
-      ([key, row]) => [key, ring.allPrimaries(partitionOfRow(row, partitions), N)] as const,
+      ([key, rowKey]) => [key, ring.allPrimaries(partitionOfRow(rowKey, partitions), N)] as const,
     );
     return { atMs, epoch, phase, primaries: Object.fromEntries(primaries) };
   }

@@ -46,11 +46,11 @@ export interface StoredKey {
 export function storedKeys(disk: MemorySnapshot, bucketOf: (key: string) => string): StoredKey[] {
   const rows = rowsOnDisk(disk)
     .filter(({ bucket, key }) => bucket === bucketOf(textOf(key)))
-    .map(({ row, key, versions, hintFor }) => ({
+    .map(({ rowKey, key, versions, hintFor }) => ({
       key: textOf(key),
       hintFor,
       isDamaged: versions === undefined,
-      checksum: versions === undefined ? "" : checksumOf(row, versions),
+      checksum: versions === undefined ? "" : checksumOf(rowKey, versions),
       versions: versions === undefined ? [] : versionsOf(versions),
     }));
   return [...rows, ...storedLinearizableKeys(disk, bucketOf)];
@@ -99,6 +99,6 @@ function storedLinearizableKeys(
   });
 }
 
-function checksumOf(row: RowKey, versions: VersionSet): string {
-  return digestText(itemHash(row, causalityOf(encodeVersions(versions))));
+function checksumOf(rowKey: RowKey, versions: VersionSet): string {
+  return digestText(itemHash(rowKey, causalityOf(encodeVersions(versions))));
 }

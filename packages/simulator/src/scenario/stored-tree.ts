@@ -31,11 +31,11 @@ export function storedTree(
   const shape = leafShape(partitions);
   const space = new LeafSpace(partitions, shape.leaves);
   const tree = new MerkleTree(shape);
-  for (const { row, versions, hintFor } of rowsOnDisk(disk)) {
+  for (const { rowKey, versions, hintFor } of rowsOnDisk(disk)) {
     if (versions === undefined || hintFor.length > 0) continue;
-    if (partitionOfRow(row, partitions) !== partition) continue;
-    const hash = itemHash(row, causalityOf(encodeVersions(versions)));
-    tree.add(space.leafOf(tokenOf(row)), hash);
+    if (partitionOfRow(rowKey, partitions) !== partition) continue;
+    const hash = itemHash(rowKey, causalityOf(encodeVersions(versions)));
+    tree.add(space.leafOf(tokenOf(rowKey)), hash);
   }
   const levels = Array.from({ length: tree.depth + 1 }, (_, level) =>
     Array.from({ length: tree.width(level) }, (_, index) => {

@@ -22,7 +22,7 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
   mutationIn(
     LIFE,
     "drop: row keys have no generation",
-    edit(ROW, "rowKey(name, key, generation,", "rowKey(name, key, 0,"),
+    edit(ROW, "encodeRowKey(name, key, generation,", "encodeRowKey(name, key, 0,"),
     edit(ROW, "(bucket?.generation ?? 0) === (parts?.generation ?? 0)", "true"),
     edit(
       ROW,

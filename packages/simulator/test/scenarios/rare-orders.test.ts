@@ -1,14 +1,14 @@
 // Orders of events that one seed in thousands draws. Each has a planted bug.
 import { encodeUtf8 } from "@coterie/core";
 import { isFailure } from "@coterie/node";
-import { partitionOfRow, rowKey } from "@coterie/shard-engine";
+import { partitionOfRow, encodeRowKey } from "@coterie/shard-engine";
 import { LocalMailbox } from "@coterie/shard-engine/local";
 import { BucketMode, CreateBucketRequestSchema, create } from "@coterie/wire";
 import { expect, it, vi } from "vitest";
 import { Scenario } from "../../src/scenario/scenario.ts";
 import { expectReplicasAgree } from "./agreement.ts";
 
-const rowOf = (key: string) => rowKey("story", encodeUtf8(key));
+const rowOf = (key: string) => encodeRowKey("story", encodeUtf8(key));
 
 it("a leftover that is damaged during its handover is not sent with the values of the next key", async () => {
   const scenario = await Scenario.begin({ nodes: 4 });

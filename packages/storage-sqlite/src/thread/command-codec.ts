@@ -82,7 +82,7 @@ export function encodeReadLinearizableCommand(
 ): void {
   frame.uint8(READ_LINEARIZABLE);
   frame.uint32(command.epoch);
-  frame.block(command.row);
+  frame.block(command.rowKey);
   frame.uint8(command.n);
   frame.uint8(command.want === "ballot" ? 1 : 0);
 }
@@ -106,14 +106,14 @@ export function encodeWriteCommand(frame: FrameWriter, command: WriteCommand): v
       break;
     case "dropHint":
       frame.uint8(DROP_HINT);
-      frame.block(command.row);
+      frame.block(command.rowKey);
       frame.block(command.versions);
       frame.text(command.stillFor ?? "");
       break;
     case "dropRow":
       frame.uint8(DROP_ROW);
       frame.uint32(command.epoch);
-      frame.block(command.row);
+      frame.block(command.rowKey);
       frame.uint8(command.n);
       frame.uint8(command.ofDroppedBucket ? 1 : 0);
       break;
@@ -151,7 +151,7 @@ export function decodeCommand(frame: FrameReader): Command {
       return {
         type: "dropRow",
         epoch: frame.uint32(),
-        row: frame.block(),
+        rowKey: frame.block(),
         n: frame.uint8(),
         ...(frame.uint8() === 1 && { ofDroppedBucket: true }),
       };
@@ -161,20 +161,20 @@ export function decodeCommand(frame: FrameReader): Command {
     case LINEARIZABLE:
       return decodeLinearizableCommand(frame);
     case READ_LINEARIZABLE: {
-      const [epoch, row, n] = [frame.uint32(), frame.block(), frame.uint8()];
+      const [epoch, rowKey, n] = [frame.uint32(), frame.block(), frame.uint8()];
       const want = frame.uint8() === 1 ? "ballot" : "state";
-      return { type: "readLinearizableKey", read: { epoch, row, n, want } };
+      return { type: "readLinearizableKey", read: { epoch, rowKey, n, want } };
     }
     default:
       throw new Error("a shard's thread got a command that it does not know");
   }
 }
 
-type RowFields = Pick<ReadCommand, "epoch" | "row" | "bucket">;
+type RowFields = Pick<ReadCommand, "epoch" | "rowKey" | "bucket">;
 
-function encodeRowFields(frame: FrameWriter, { epoch, row, bucket }: RowFields): void {
+function encodeRowFields(frame: FrameWriter, { epoch, rowKey, bucket }: RowFields): void {
   frame.uint32(epoch);
-  frame.block(row);
+  frame.block(rowKey);
   frame.uint32(bucket.n);
   frame.uint8(MODES.indexOf(bucket.mode));
 }
@@ -182,7 +182,7 @@ function encodeRowFields(frame: FrameWriter, { epoch, row, bucket }: RowFields):
 function decodeRowFields(frame: FrameReader): RowFields {
   return {
     epoch: frame.uint32(),
-    row: frame.block(),
+    rowKey: frame.block(),
     bucket: { n: frame.uint32(), mode: MODES[frame.uint8()]! },
   };
 }
@@ -245,7 +245,7 @@ function decodeUpdate(frame: FrameReader): Update {
 
 /** One literal without a spread, so that all mints have one shape (docs/decisions/0024). */
 function decodeMint(frame: FrameReader): MintCommand {
-  const { epoch, row, bucket } = decodeRowFields(frame);
+  const { epoch, rowKey, bucket } = decodeRowFields(frame);
   const { retry, begunAtMs, contextStamp, operationId, follows, encodedContext: context, value } =
     decodeUpdate(frame);
   const { tombstone, encoding, expiresAtMs } = readContent(frame, frame.uint8());
@@ -255,7 +255,7 @@ function decodeMint(frame: FrameReader): MintCommand {
   return {
     type: "mint",
     epoch,
-    row,
+    rowKey,
     bucket,
     retry,
     begunAtMs,
@@ -292,26 +292,26 @@ function encodeMerge(frame: FrameWriter, kind: number, command: Omit<MergeComman
 }
 
 function decodeMerge(frame: FrameReader, mayRestamp: true | undefined): MergeCommand {
-  const { epoch, row, bucket } = decodeRowFields(frame);
+  const { epoch, rowKey, bucket } = decodeRowFields(frame);
   const era = frame.era();
-  return { type: "merge", epoch, row, bucket, era, versions: frame.block(), mayRestamp };
+  return { type: "merge", epoch, rowKey, bucket, era, versions: frame.block(), mayRestamp };
 }
 
 function decodeKeepHint(frame: FrameReader): KeepHintCommand {
-  const { epoch, row, bucket, era, versions } = decodeMerge(frame, undefined);
-  return { type: "keepHint", epoch, row, bucket, era, versions, intendedFor: frame.text() };
+  const { epoch, rowKey, bucket, era, versions } = decodeMerge(frame, undefined);
+  return { type: "keepHint", epoch, rowKey, bucket, era, versions, intendedFor: frame.text() };
 }
 
 function decodeDropHint(frame: FrameReader): WriteCommand {
-  const [row, versions, stillFor] = [frame.block(), frame.block(), frame.text()];
-  return { type: "dropHint", row, versions, ...(stillFor !== "" && { stillFor }) };
+  const [rowKey, versions, stillFor] = [frame.block(), frame.block(), frame.text()];
+  return { type: "dropHint", rowKey, versions, ...(stillFor !== "" && { stillFor }) };
 }
 
 function decodeReadCommand(frame: FrameReader): ReadCommand {
-  const { epoch, row, bucket } = decodeRowFields(frame);
+  const { epoch, rowKey, bucket } = decodeRowFields(frame);
   const flags = frame.uint8();
   const want = (flags & CAUSALITY) === 0 ? "versions" : "causality";
-  return { epoch, row, bucket, want, asFallback: (flags & AS_FALLBACK) !== 0 };
+  return { epoch, rowKey, bucket, want, asFallback: (flags & AS_FALLBACK) !== 0 };
 }
 
 function decodeScanCommand(frame: FrameReader): ScanCommand {

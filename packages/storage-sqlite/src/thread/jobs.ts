@@ -14,8 +14,8 @@ export interface Job {
 
 /** The fields by which commands and questions name what they read. */
 interface Subject {
-  readonly row?: RowKey;
-  readonly rows?: readonly { readonly row: RowKey }[];
+  readonly rowKey?: RowKey;
+  readonly rows?: readonly { readonly rowKey: RowKey }[];
   readonly partition?: number;
   readonly limit?: number;
   readonly asFallback?: boolean | undefined;
@@ -46,19 +46,19 @@ export function orderOf(job: Job, partitions: number): Order {
   const isWrite = kind === "write";
   if (kind === "read") return { follows: "nothing", isWrite };
   if (job.task.type === "close") return { follows: "everything", isWrite };
-  const { row, partition = "writes" } = subjectOf(job);
-  return { follows: row && partitions > 0 ? partitionOfRow(row, partitions) : partition, isWrite };
+  const { rowKey, partition = "writes" } = subjectOf(job);
+  return { follows: rowKey && partitions > 0 ? partitionOfRow(rowKey, partitions) : partition, isWrite };
 }
 
 /** The single rows that a job reads. A write reads its row first. */
 export function rowsOf(job: Job): { space: Space; rows: readonly RowKey[] } {
   const { type } = job.task;
-  const { row, rows, asFallback } = subjectOf(job);
+  const { rowKey, rows, asFallback } = subjectOf(job);
   let space: Space = "rows";
   if (type === "linearizable" || type === "readLinearizableKey") space = "linearizableKeys";
   if (type === "keepHint" || type === "dropHint" || asFallback) space = "hints";
   if (Array.isArray(rows)) return { space, rows: rows.map((each) => each.row) };
-  return { space, rows: row === undefined || type === "ask" ? [] : [row] };
+  return { space, rows: rowKey === undefined || type === "ask" ? [] : [rowKey] };
 }
 
 export function spanRowsOf(job: Job): number {
@@ -67,7 +67,7 @@ export function spanRowsOf(job: Job): number {
 
 function subjectOf({ task }: Job): Subject {
   if (task.type === "read" || task.type === "readLinearizableKey") return task.read;
-  if (task.type === "page") return { row: task.writes[0]!.row, rows: task.writes };
+  if (task.type === "page") return { rowKey: task.writes[0]!.rowKey, rows: task.writes };
   if (task.type === "scan") return task.scan;
   return (task.type === "ask" ? (task.question ?? {}) : task) as Subject;
 }

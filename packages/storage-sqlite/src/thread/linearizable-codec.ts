@@ -13,7 +13,7 @@ export function encodeLinearizableCommand(
 ): void {
   frame.uint8(STEPS.indexOf(command.step));
   frame.uint32(command.epoch);
-  frame.block(command.row);
+  frame.block(command.rowKey);
   frame.uint8(command.n);
   encodeBallot(frame, command.ballot);
   frame.block(command.state);
@@ -25,7 +25,7 @@ export function decodeLinearizableCommand(frame: FrameReader): WriteLinearizable
     type: "linearizable",
     step: STEPS[frame.uint8()]!,
     epoch: frame.uint32(),
-    row: frame.block(),
+    rowKey: frame.block(),
     n: frame.uint8(),
     ballot: decodeBallot(frame),
     state: frame.block(),

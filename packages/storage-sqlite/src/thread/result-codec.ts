@@ -78,8 +78,8 @@ export function encodeScanResult(frame: FrameWriter, result: ScanResult): void {
   }
   frame.uint8(ROWS);
   frame.uint32(result.rows.length);
-  for (const { row, versions } of result.rows) {
-    frame.block(row);
+  for (const { rowKey, versions } of result.rows) {
+    frame.block(rowKey);
     frame.block(versions);
   }
   frame.uint32(result.suspects);
@@ -93,7 +93,7 @@ export function decodeScanResult(frame: FrameReader): ScanResult {
   if (frame.uint8() === REFUSED) return decodeRefused(frame);
   const rows: ScannedRow[] = [];
   for (let left = frame.uint32(); left > 0; left--) {
-    rows.push({ row: frame.block(), versions: frame.block() });
+    rows.push({ rowKey: frame.block(), versions: frame.block() });
   }
   return {
     type: "rows",

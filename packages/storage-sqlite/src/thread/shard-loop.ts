@@ -68,7 +68,7 @@ export class ShardLoop {
   #reusableBuffers: ArrayBuffer[] = [];
   /** The outcome of the last batch with writes, if it has not been sent yet. */
   #unsentCommit: CommitResult | undefined;
-  readonly #isCached: (row: RowKey) => boolean;
+  readonly #isCached: (rowKey: RowKey) => boolean;
   readonly #jobs = new WaitingRoom<Job>(
     (job) => orderOf(job, this.#engine.partitions),
     () => this.#runFetched(),
@@ -86,7 +86,7 @@ export class ShardLoop {
     port: MessagePort,
     store: SqliteStore,
     engine: ShardEngine,
-    isCached: (row: RowKey) => boolean = () => false,
+    isCached: (rowKey: RowKey) => boolean = () => false,
   ) {
     this.#port = port;
     this.#store = store;
@@ -182,8 +182,8 @@ export class ShardLoop {
     const room = kindOf(job) === "write" ? this.#store.roomInLog : undefined;
     if (room !== undefined) return room.then(() => this.#prefetch(job));
     const { space, rows } = rowsOf(job);
-    const cold = rows.filter((row) => space !== "rows" || !this.#isCached(row));
-    const pages = cold.flatMap((row) => this.#store.prefetch(space, row) ?? []);
+    const cold = rows.filter((rowKey) => space !== "rows" || !this.#isCached(rowKey));
+    const pages = cold.flatMap((rowKey) => this.#store.prefetch(space, rowKey) ?? []);
     return pages.length > 1 ? Promise.all(pages) : pages[0];
   }
 

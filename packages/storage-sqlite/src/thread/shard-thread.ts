@@ -44,7 +44,7 @@ try {
   const engine = openEngine(cached);
   if (reserve !== undefined) store.keepReserve(reserve.blockBytes);
   port.postMessage({ type: "opened" } satisfies Opened);
-  new ShardLoop(port, store, engine, (row) => cached.has(row)).run();
+  new ShardLoop(port, store, engine, (rowKey) => cached.has(rowKey)).run();
 } catch (error) {
   if (!(error instanceof StorageError)) throw error;
   const { kind, message } = error;

@@ -17,10 +17,10 @@ export interface KeyRange {
 /** The row of `key` in the group whose `FIRST_KEY` has the row `first`. */
 export function rowInGroup(first: RowKey, key: Uint8Array): RowKey {
   const keyAt = first.length - FIRST_KEY.length;
-  const row = cutBytes(keyAt + key.length);
-  for (let i = 0; i < keyAt; i++) row[i] = first[i]!;
-  row.set(key, keyAt);
-  return row;
+  const rowKey = cutBytes(keyAt + key.length);
+  for (let i = 0; i < keyAt; i++) rowKey[i] = first[i]!;
+  rowKey.set(key, keyAt);
+  return rowKey;
 }
 
 /** The part of a range that is read after `key`. */

@@ -28,7 +28,7 @@ export interface MintCommand extends WriteContent {
   /** The epoch of the ring under which the coordinator chose this replica. */
   readonly epoch: number;
   /** A row key (`rowKey`, or checked by `parseRowKey`). */
-  readonly row: RowKey;
+  readonly rowKey: RowKey;
   readonly bucket: BucketRules;
   /**
    * The causal context of the read that the write is based on, an encoded `IntervalClock`. Empty if the client has seen
@@ -114,13 +114,13 @@ export interface Minted {
 /** What differs between the updates of one `MintCommand`. */
 export type Update = Pick<
   MintCommand,
-  "value" | "context" | "contextStamp" | "follows" | "operationId" | "retry" | "begunAtMs"
+  "value" | "encodedContext" | "contextStamp" | "follows" | "operationId" | "retry" | "begunAtMs"
 >;
 
 /** What one of these updates has done. One that is refused leaves no trace, and does not stop the others. */
 export type UpdateResult =
   | Pick<
       Minted,
-      "type" | "context" | "follows" | "stamp" | "dot" | "wasStoredBefore" | "superseded"
+      "type" | "encodedContext" | "follows" | "stamp" | "dot" | "wasStoredBefore" | "superseded"
     >
   | Refused;

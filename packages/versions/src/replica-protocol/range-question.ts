@@ -9,7 +9,7 @@ export const PAGE_BYTES_MAX = 1 << 20;
 export interface RangeQuestion extends KeyRange {
   readonly epoch: number;
   /** The row of the group's `FIRST_KEY`. */
-  readonly row: RowKey;
+  readonly rowKey: RowKey;
   readonly limit: number;
   /** The coordinator's time, so that all replicas agree on what has expired. */
   readonly nowMs: number;

@@ -333,7 +333,7 @@ const OPERATIONS: OperationTable = {
       operators.clusterBackup.readRows(request, leftMs),
   },
   restoreRows: {
-    need: ({ rows }) => needOfRows(rows.map(({ row }) => row)),
+    need: ({ rows }) => needOfRows(rows.map(({ row: rowKey }) => rowKey)),
     audited: false,
     serve: ({ operators, access }, request, { caller, leftMs = DEFAULT_LEFT_MS }) =>
       operators.clusterBackup.restore(request, leftMs, () =>

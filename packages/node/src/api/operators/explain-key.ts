@@ -35,27 +35,27 @@ export async function explainKey(
 ): Promise<ExplainKeyResponse> {
   const { ring } = parts.cluster;
   const { record } = ring;
-  const row = rowOf(bucket, key, group);
-  const partition = partitionOfRow(row, record.partitions);
+  const rowKey = rowOf(bucket, key, group);
+  const partition = partitionOfRow(rowKey, record.partitions);
   const primaries = ring.allPrimaries(partition, bucket.n);
   return create(ExplainKeyResponseSchema, {
-    token: row.subarray(0, 8),
+    token: rowKey.subarray(0, 8),
     partition,
     epoch: record.epoch,
     bucket: describeBucket(parts.cluster, bucket),
     preferenceList: [...ring.ownersRing(bucket.n).preferenceList(partition)],
     primaryCount: ring.ownersRing(bucket.n).primaries(partition).length,
-    replicas: await Promise.all(primaries.map((id) => viewOf(parts, id, row, indexesOf(bucket)))),
+    replicas: await Promise.all(primaries.map((id) => viewOf(parts, id, rowKey, indexesOf(bucket)))),
   });
 }
 
 async function viewOf(
   { peers }: ExplainKeyParts,
   id: NodeId,
-  row: RowKey,
+  rowKey: RowKey,
   indexes: readonly NamedIndex[],
 ): Promise<ReplicaView> {
-  const request = create(ExplainRowSchema, { row });
+  const request = create(ExplainRowSchema, { rowKey });
   const asked = await askPeer(peers, id, "explain", request, ASK_TIMEOUT_MS);
   if (asked.type !== "answer") return unseen(id, asked.reason);
   const { versions, recovering, keptBecause } = asked.value;

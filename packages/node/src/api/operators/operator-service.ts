@@ -354,8 +354,8 @@ export class OperatorService {
     if (refusal !== undefined) return refusal;
     const { hints } = await this.#parts.store.hints.list(undefined, limit === 0 ? 100 : limit);
     return create(ListHintsResponseSchema, {
-      hints: hints.map(({ row, intendedFor, sinceMs, versions }) => {
-        const { bucket, key, keyGroup: group } = parseRowKey(row);
+      hints: hints.map(({ rowKey, intendedFor, sinceMs, versions }) => {
+        const { bucket, key, keyGroup: group } = parseRowKey(rowKey);
         return { bucket, key, group, intendedFor, sinceMs, bytes: versions.length };
       }),
       nodes: await Promise.all(this.#nodeIds().map((id) => this.#hintCountOf(id))),

@@ -1,5 +1,5 @@
 import { below, decodeUtf8, encodeUtf8, fraction, SeededRandom } from "@coterie/core";
-import { rowKey } from "@coterie/shard-engine";
+import { encodeRowKey } from "@coterie/shard-engine";
 import type { ReadTrafficResult, TopLists } from "@coterie/wire";
 import { create, GetRequestSchema } from "@coterie/wire";
 import { expect, test } from "vitest";
@@ -12,7 +12,7 @@ function topOf(keys: readonly number[]): TopLists {
   const nodes = [0, 1, 2].map(() => new TrafficCounter(clock, () => 1024));
   const get = create(GetRequestSchema);
   for (const [index, key] of keys.entries())
-    nodes[index % 3]!.count(get, rowKey("b", encodeUtf8(`${key}`)));
+    nodes[index % 3]!.count(get, encodeRowKey("b", encodeUtf8(`${key}`)));
   return topLists(
     nodes.flatMap((node) => (node.report(0) as ReadTrafficResult).reads),
     () => true,

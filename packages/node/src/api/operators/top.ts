@@ -96,16 +96,16 @@ export function topLists(
 
 function topRows(traffic: readonly Traffic[], kind: "keys" | "groups", total: number): TopEntry[] {
   const sketches = traffic.map((each) => each[kind]!);
-  const merged = new Map<number, Pick<RowCount, "row" | "requests">>();
-  for (const { id, row, requests } of sketches.flatMap((sketch) => sketch.top))
-    merged.set(id, { row, requests: requests + (merged.get(id)?.requests ?? 0) });
+  const merged = new Map<number, Pick<RowCount, "rowKey" | "requests">>();
+  for (const { id, rowKey, requests } of sketches.flatMap((sketch) => sketch.top))
+    merged.set(id, { rowKey, requests: requests + (merged.get(id)?.requests ?? 0) });
   const totalOfKind = sum(sketches, ({ requests }) => requests);
   // This may be too few. Then the mean is too high, which never makes a key hot.
   const distinct = Math.max(merged.size, ...sketches.map(({ distinctMin }) => distinctMin));
-  return mostRequested([...merged.values()], total).map(({ row, requests }) => {
-    const { bucket, key, keyGroup } = parseRowKey(row);
+  return mostRequested([...merged.values()], total).map(({ rowKey, requests }) => {
+    const { bucket, key, keyGroup } = parseRowKey(rowKey);
     return create(TopEntrySchema, {
-      partition: partitionOfRow(row, traffic[0]!.partitions.length),
+      partition: partitionOfRow(rowKey, traffic[0]!.partitions.length),
       bucket,
       requests,
       hot: isHot(requests, totalOfKind, distinct),

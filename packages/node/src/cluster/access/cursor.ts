@@ -6,15 +6,15 @@ import { parseRowKey } from "@coterie/shard-engine";
 const TOKEN_BYTES = 8;
 
 /** The first position after a row. */
-export function afterRow(row: RowKey): Uint8Array {
-  return Uint8Array.of(...row, 0);
+export function afterRow(rowKey: RowKey): Uint8Array {
+  return Uint8Array.of(...rowKey, 0);
 }
 
 /** The first position after the group of a row, or after the row if it has no group. */
-export function afterGroup(row: RowKey): Uint8Array {
-  const { key, keyGroup } = parseRowKey(row);
-  if (keyGroup === undefined) return afterRow(row);
-  const shared = row.subarray(0, row.length - key.length);
+export function afterGroup(rowKey: RowKey): Uint8Array {
+  const { key, keyGroup } = parseRowKey(rowKey);
+  if (keyGroup === undefined) return afterRow(rowKey);
+  const shared = rowKey.subarray(0, rowKey.length - key.length);
   const at = shared.findLastIndex((byte) => byte < 0xff);
   return Uint8Array.of(...shared.subarray(0, at), shared[at]! + 1);
 }

@@ -123,9 +123,9 @@ export class DroppedRowRemover {
           want: "causality",
         });
         if (page.type === "refused") throw new StoreFailure(page.detail);
-        const dropped = page.rows.filter(({ row }) => isDroppedRow(buckets, row));
+        const dropped = page.rows.filter(({ rowKey }) => isDroppedRow(buckets, rowKey));
         await store.dropRows(
-          dropped.map(({ row }) => ({ type: "dropRow", epoch, row, n: 0, ofDroppedBucket: true })),
+          dropped.map(({ rowKey }) => ({ type: "dropRow", epoch, rowKey, n: 0, ofDroppedBucket: true })),
         );
         from = page.next;
       });

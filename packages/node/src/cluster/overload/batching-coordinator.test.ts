@@ -27,7 +27,7 @@ function setUp(takesMs: number, rowBytes = 100) {
   const startMs = time.monotonicMs();
   const batching = new BatchingCoordinator(coordinator, time, time);
   const common = {
-    row: Uint8Array.of(1),
+    rowKey: Uint8Array.of(1),
     bucket: { mode: "types", n: 3, r: 2, w: 2 },
     consistency: QUORUM,
     deadlineMs: startMs + 5_000,
@@ -40,7 +40,7 @@ function setUp(takesMs: number, rowBytes = 100) {
     const value = encodeChanges([]);
     const asked = { ...common, operationId, isUpdate: true, value, ...fields } as WriteRequest;
     const outcome = await (batching.takesWrite(asked) ? batching : coordinator).write(asked);
-    batching.noteSize(asked.row, rowBytes);
+    batching.noteSize(asked.rowKey, rowBytes);
     return outcome;
   };
   const get = (): Promise<GetOutcome> => batching.get(common as unknown as ReadRequest);
@@ -58,7 +58,7 @@ test("an update of another row, quorum or era neither waits nor joins the batch"
   const { writes, write } = setUp(10);
   void write("a");
   void write("waits");
-  void write("row", { row: Uint8Array.of(2) });
+  void write("row", { rowKey: Uint8Array.of(2) });
   void write("quorum", { consistency: { ...QUORUM, count: 3 } });
   void write("era", { era: { swept: 1, lastClosed: 1 } });
   expect(writes).toEqual([["a"], ["row"], ["quorum"], ["era"]]);

@@ -71,17 +71,17 @@ export class BatchingCoordinator {
     });
   }
 
-  takesWrite({ row, value, isUpdate }: WriteRequest): boolean {
-    return isUpdate === true || value.length >= LARGE_ROW_BYTES || this.#knownBytes(row) > 0;
+  takesWrite({ rowKey, value, isUpdate }: WriteRequest): boolean {
+    return isUpdate === true || value.length >= LARGE_ROW_BYTES || this.#knownBytes(rowKey) > 0;
   }
 
-  takesGet({ row, bucket }: ReadRequest): boolean {
-    return bucket.mode === "types" || this.#knownBytes(row) > 0;
+  takesGet({ rowKey, bucket }: ReadRequest): boolean {
+    return bucket.mode === "types" || this.#knownBytes(rowKey) > 0;
   }
 
   write(asked: WriteRequest, replicas?: Replicas): Promise<WriteOutcome> {
-    const { row, value, isUpdate, deadlineMs } = asked;
-    const bytes = isUpdate ? value.length : Math.max(value.length, this.#knownBytes(row));
+    const { rowKey, value, isUpdate, deadlineMs } = asked;
+    const bytes = isUpdate ? value.length : Math.max(value.length, this.#knownBytes(rowKey));
     const changes = isUpdate ? decodeChanges(value).length : 0;
     const cost = Math.max(1 / BATCH_REQUESTS, changes / BATCH_CHANGES, bytes / BATCH_BYTES);
     // A node that doubts its clock refuses to set registers, and takes other updates.
@@ -96,8 +96,8 @@ export class BatchingCoordinator {
   }
 
   get(asked: ReadRequest, replicas?: Replicas): Promise<GetOutcome> {
-    const { row, monotonic, deadlineMs } = asked;
-    const cost = Math.max(1 / BATCH_REQUESTS, this.#knownBytes(row) / BATCH_ANSWER_BYTES);
+    const { rowKey, monotonic, deadlineMs } = asked;
+    const cost = Math.max(1 / BATCH_REQUESTS, this.#knownBytes(rowKey) / BATCH_ANSWER_BYTES);
     return this.#reads.add(queueName(asked, monotonic), { asked, deadlineMs, replicas }, cost);
   }
 
@@ -123,26 +123,26 @@ export class BatchingCoordinator {
   }
 
   /** 0 unless the row is known to be large. */
-  #knownBytes(row: RowKey): number {
-    return this.#largeRows.size === 0 ? 0 : (this.#largeRows.get(toHex(row)) ?? 0);
+  #knownBytes(rowKey: RowKey): number {
+    return this.#largeRows.size === 0 ? 0 : (this.#largeRows.get(toHex(rowKey)) ?? 0);
   }
 
   /** To be called with the size of each row that was read or written. */
-  noteSize(row: RowKey, bytes: number): void {
+  noteSize(rowKey: RowKey, bytes: number): void {
     const rows = this.#largeRows;
-    if (rows.size > 0) rows.delete(toHex(row));
+    if (rows.size > 0) rows.delete(toHex(rowKey));
     if (bytes < LARGE_ROW_BYTES) return;
-    rows.set(toHex(row), bytes);
+    rows.set(toHex(rowKey), bytes);
     for (const oldest of surplusKeys(rows, LARGE_ROWS_MAX)) rows.delete(oldest);
   }
 }
 
 /** Requests share a queue only if one quorum can answer them all. So none waits for a replica that it does not need. */
 function queueName(
-  { row, bucket, consistency }: WriteRequest | ReadRequest,
+  { rowKey, bucket, consistency }: WriteRequest | ReadRequest,
   ...alike: readonly unknown[]
 ): string {
-  return toHex(row) + JSON.stringify([bucket, consistency, alike]);
+  return toHex(rowKey) + JSON.stringify([bucket, consistency, alike]);
 }
 
 /** The arguments of one call for a whole batch. It has the time of the most patient request. */

@@ -75,7 +75,7 @@ export interface ClusterReplicasParts {
 
 /** A row that is copied from another replica or from a backup. */
 export interface CopiedRow {
-  readonly row: RowKey;
+  readonly rowKey: RowKey;
   readonly versions: Uint8Array;
   readonly bucket: Bucket;
 }
@@ -130,8 +130,8 @@ export class ClusterReplicas implements Replicas {
   }
 
   /** The nodes of the row under the ring in force. Placements are cached until the ring changes. */
-  placement(row: RowKey, bucket: Bucket, eachRegion = false): Placement {
-    return this.#placements.of(row, bucket.n, eachRegion);
+  placement(rowKey: RowKey, bucket: Bucket, eachRegion = false): Placement {
+    return this.#placements.of(rowKey, bucket.n, eachRegion);
   }
 
   get #placements(): Placements {
@@ -178,33 +178,33 @@ export class ClusterReplicas implements Replicas {
   /** The usual copy fits into one call to another node. */
   mergeFor(
     to: NodeId,
-    row: RowKey,
+    rowKey: RowKey,
     versions: Uint8Array,
     bucket: Bucket,
     options: MergeOptions,
     onReply: Listener<ReplicaWrite>,
   ): void {
     if (to === this.self || versions.length > ROOM_BYTES)
-      listenTo(this.merge(to, row, versions, bucket, options), onReply);
-    else this.#mergeAtPeer(to, row, versions, options, onReply);
+      listenTo(this.merge(to, rowKey, versions, bucket, options), onReply);
+    else this.#mergeAtPeer(to, rowKey, versions, options, onReply);
   }
 
   /** Merges a version set at one replica: this node, or another one. */
   merge(
     to: NodeId,
-    row: RowKey,
+    rowKey: RowKey,
     versions: Uint8Array,
     bucket: Bucket,
     options: MergeOptions,
   ): Promise<ReplicaWrite> {
     // The parts of a large set depend on what each replica has. So this node does the relay's work itself.
     if (options.relay !== undefined && (to === this.self || versions.length > ROOM_BYTES)) {
-      return this.#relay(to, row, versions, bucket, options);
+      return this.#relay(to, rowKey, versions, bucket, options);
     }
     if (to === this.self) {
       if (this.#isDropped(bucket)) return Promise.resolve(DROPPED);
       const { epoch, era, hintFor } = options;
-      const versioned = { epoch, row, bucket, versions, era };
+      const versioned = { epoch, rowKey, bucket, versions, era };
       const restamps = mayRestamp(
         bucket,
         options.repair || options.fromRelay === true,
@@ -215,8 +215,8 @@ export class ClusterReplicas implements Replicas {
         : this.#writeToOwnShard({ type: "keepHint", ...versioned, intendedFor: hintFor });
     }
     return versions.length > ROOM_BYTES
-      ? this.#mergeInParts(to, row, versions, bucket, options)
-      : new Promise((resolve) => this.#mergeAtPeer(to, row, versions, options, resolve));
+      ? this.#mergeInParts(to, rowKey, versions, bucket, options)
+      : new Promise((resolve) => this.#mergeAtPeer(to, rowKey, versions, options, resolve));
   }
 
   /**
@@ -231,9 +231,9 @@ export class ClusterReplicas implements Replicas {
     if (rows.length === 0) return DURABLE;
     if (to === this.self) {
       if (rows.some(({ bucket }) => this.#isDropped(bucket))) return DROPPED;
-      const writes = rows.map(({ row, versions, bucket }): MergeCommand => {
+      const writes = rows.map(({ rowKey, versions, bucket }): MergeCommand => {
         const restamps = mayRestamp(bucket, true, this.#clockCheck);
-        return { type: "merge", epoch, era, row, bucket, versions, mayRestamp: restamps };
+        return { type: "merge", epoch, era, rowKey, bucket, versions, mayRestamp: restamps };
       });
       const write = this.#store.write({ type: "page", writes });
       const staged = await write.staged;
@@ -248,9 +248,9 @@ export class ClusterReplicas implements Replicas {
     }
     // Single merges also work for huge rows, for a release without pages, and for a peer that must learn a bucket.
     let worst: ReplicaWrite = DURABLE;
-    await inLanes(rows, SINGLE_ROW_LANES, async ({ row, versions, bucket }) => {
+    await inLanes(rows, SINGLE_ROW_LANES, async ({ rowKey, versions, bucket }) => {
       if (worst.type !== "durable") return;
-      const reply = await this.merge(to, row, versions, bucket, {
+      const reply = await this.merge(to, rowKey, versions, bucket, {
         epoch,
         era,
         deadlineMs: AS_TRANSFER,
@@ -265,7 +265,7 @@ export class ClusterReplicas implements Replicas {
   /** Spreads a version set over the replicas in the region of `to`. */
   #relay(
     to: NodeId,
-    row: RowKey,
+    rowKey: RowKey,
     versions: Uint8Array,
     bucket: Bucket,
     { epoch, era, deadlineMs, repair, relay }: MergeOptions,
@@ -275,11 +275,11 @@ export class ClusterReplicas implements Replicas {
       const detail = `the copy is for epoch ${epoch}, and the relay has epoch ${ours}`;
       return Promise.resolve({ type: "refused", reason: "epoch", epoch: ours, detail });
     }
-    const placement = this.#placements.forRelay(to, row, bucket.n, !repair);
+    const placement = this.#placements.forRelay(to, rowKey, bucket.n, !repair);
     // A relay needs a deadline. If it misses a replica, that one gets the row directly.
     const untilMs =
       deadlineMs === AS_TRANSFER ? this.#clock.monotonicMs() + TRANSFER_WORK_MS : deadlineMs;
-    const target = { replicas: this, row, bucket, placement, deadlineMs: untilMs };
+    const target = { replicas: this, rowKey, bucket, placement, deadlineMs: untilMs };
     return new Relay(this.#relayPorts, target, { repair, ...relay! }).spread({ versions, era });
   }
 
@@ -290,7 +290,7 @@ export class ClusterReplicas implements Replicas {
 
   #mergeAtPeer(
     to: NodeId,
-    row: RowKey,
+    rowKey: RowKey,
     versions: Uint8Array,
     options: MergeOptions,
     onReply: Listener<ReplicaWrite>,
@@ -300,7 +300,7 @@ export class ClusterReplicas implements Replicas {
     const value: MergeRow = {
       $typeName: "coterie.v1.MergeRow",
       epoch,
-      row,
+      rowKey,
       versions,
       repair,
       hintFor,
@@ -325,19 +325,19 @@ export class ClusterReplicas implements Replicas {
    */
   async #mergeInParts(
     to: NodeId,
-    row: RowKey,
+    rowKey: RowKey,
     versions: Uint8Array,
     bucket: Bucket,
     options: MergeOptions,
   ): Promise<ReplicaWrite> {
     const asFallback = options.hintFor !== undefined;
-    const theirRow = await this.read(to, row, "causality", bucket, { ...options, asFallback });
+    const theirRow = await this.read(to, rowKey, "causality", bucket, { ...options, asFallback });
     if (theirRow.type !== "row") return theirRow;
     let have = seenDotsOf(theirRow.versions);
     for (let sent = 0; ; sent++) {
       const part = partOfVersions(versions, have, ROOM_BYTES);
       const merged = await new Promise<ReplicaWrite>((resolve) =>
-        this.#mergeAtPeer(to, row, part.versions, options, resolve),
+        this.#mergeAtPeer(to, rowKey, part.versions, options, resolve),
       );
       if (merged.type === "refused" && sent > 0) return { type: "lost", reason: merged.detail };
       if (merged.type === "notSent" && sent > 0) return { type: "lost", reason: merged.reason };
@@ -362,7 +362,7 @@ export class ClusterReplicas implements Replicas {
 
   readFor(
     from: NodeId,
-    row: RowKey,
+    rowKey: RowKey,
     want: Want,
     bucket: Bucket,
     options: ReadOptions,
@@ -371,12 +371,12 @@ export class ClusterReplicas implements Replicas {
     const { epoch, deadlineMs, asFallback = false } = options;
     if (from === this.self) {
       if (this.#isDropped(bucket)) return DROPPED;
-      return this.#store.readFor({ epoch, row, bucket, want, asFallback }, { onRead });
+      return this.#store.readFor({ epoch, rowKey, bucket, want, asFallback }, { onRead });
     }
     const value: ReadRow = {
       $typeName: "coterie.v1.ReadRow",
       epoch,
-      row,
+      rowKey,
       causalityOnly: want === "causality",
       asFallback,
     };
@@ -396,13 +396,13 @@ export class ClusterReplicas implements Replicas {
   /** Like `readFor`, for background work. */
   read(
     from: NodeId,
-    row: RowKey,
+    rowKey: RowKey,
     want: Want,
     bucket: Bucket,
     options: ReadOptions,
   ): ReplicaRead | Promise<ReplicaRead> {
     return promisedRead((listener) =>
-      this.readFor(from, row, want, bucket, options, (read) => listener.onRead(read)),
+      this.readFor(from, rowKey, want, bucket, options, (read) => listener.onRead(read)),
     );
   }
 
@@ -471,8 +471,8 @@ export class ClusterReplicas implements Replicas {
     deadlineMs: number,
   ): Promise<CallResult<PeerReply>> {
     const { value } = body;
-    const row = value !== undefined && "row" in value ? value.row : undefined;
-    const name = row === undefined ? undefined : bucketNameOf(row);
+    const rowKey = value !== undefined && "rowKey" in value ? value.rowKey : undefined;
+    const name = rowKey === undefined ? undefined : bucketNameOf(rowKey);
     const names = name === undefined ? [] : [name];
     await this.#buckets.exchangeWith(to, deadlineMs - this.#clock.monotonicMs(), names);
     const leftMs = deadlineMs - this.#clock.monotonicMs();
@@ -480,8 +480,8 @@ export class ClusterReplicas implements Replicas {
   }
 }
 
-export function bytesOfRows(rows: readonly Pick<CopiedRow, "row" | "versions">[]): number {
-  return rows.reduce((sum, { row, versions }) => sum + row.length + versions.length, 0);
+export function bytesOfRows(rows: readonly Pick<CopiedRow, "rowKey" | "versions">[]): number {
+  return rows.reduce((sum, { rowKey, versions }) => sum + rowKey.length + versions.length, 0);
 }
 
 /** Whether the last write wins, by its stamp: in `lww` buckets, and for the data type that holds one value. */

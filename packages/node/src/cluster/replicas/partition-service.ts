@@ -120,7 +120,7 @@ export class PartitionService {
       epoch: result.epoch,
       rows: versions
         ? fitting(result.rows)
-        : result.rows.map(({ row, versions: causality }) => ({ row, causality })),
+        : result.rows.map(({ rowKey, versions: causality }) => ({ rowKey, causality })),
       next: result.next ?? new Uint8Array(),
       recovering: result.recovering,
       ...(result.suspects > 0 && { damaged: true }),
@@ -159,11 +159,11 @@ export class PartitionService {
 /** Leaves out the values of rows for which the message has no room. */
 function fitting(rows: readonly ScannedRow[]): MessageInitShape<typeof RowClockSchema>[] {
   let room = ROOM_BYTES;
-  return rows.map(({ row, versions }) => {
-    const size = ROW_BYTES + row.length + versions.length;
-    if (size > room) return { row, causality: causalityOf(versions) };
+  return rows.map(({ rowKey, versions }) => {
+    const size = ROW_BYTES + rowKey.length + versions.length;
+    if (size > room) return { rowKey, causality: causalityOf(versions) };
     room -= size;
-    return { row, versions };
+    return { rowKey, versions };
   });
 }
 

@@ -18,8 +18,8 @@ export class Placements {
     this.#near = requestRegion(ring, self);
   }
 
-  of(row: RowKey, n: number, eachRegion: boolean): Placement {
-    const partition = partitionOfRow(row, this.ring.record.partitions);
+  of(rowKey: RowKey, n: number, eachRegion: boolean): Placement {
+    const partition = partitionOfRow(rowKey, this.ring.record.partitions);
     const byN = eachRegion ? this.#each : this.#local;
     byN[n] ??= [];
     byN[n][partition] ??= this.#place(partition, n, eachRegion);
@@ -27,8 +27,8 @@ export class Placements {
   }
 
   /** The placement with which a relay serves the region of `node`. */
-  forRelay(node: NodeId, row: RowKey, n: number, withFallbacks: boolean): Placement {
-    const { epoch, regions } = this.of(row, n, false);
+  forRelay(node: NodeId, rowKey: RowKey, n: number, withFallbacks: boolean): Placement {
+    const { epoch, regions } = this.of(rowKey, n, false);
     const name = this.ring.regionOf(node);
     const { writeGroups, fallbacks } = regions!.find((region) => region.name === name)!;
     return { epoch, writeGroups, readGroups: [], fallbacks: withFallbacks ? fallbacks : [] };

@@ -30,13 +30,13 @@ function siblings(...counters: readonly number[]): Uint8Array {
 }
 
 /** A replica whose answers have room for one version. Its row changes after each of them. */
-function replica(...rows: readonly { readonly row: Uint8Array; readonly era: Era }[]) {
+function replica(...rows: readonly { readonly rowKey: Uint8Array; readonly era: Era }[]) {
   const left = [...rows];
   return (have: Uint8Array): Promise<PartialRead> => {
-    const { row, era } = left.length > 1 ? left.shift()! : left[0]!;
+    const { rowKey, era } = left.length > 1 ? left.shift()! : left[0]!;
     const clock =
       have.length === 0 ? IntervalClock.EMPTY : IntervalClock.decode(new ByteReader(have));
-    const { versions, more } = partOfVersions(row, clock, 150);
+    const { versions, more } = partOfVersions(rowKey, clock, 150);
     const read = { type: "row", versions, recovering: false, era } as const;
     return Promise.resolve({ read, hasMore: more });
   };
@@ -51,12 +51,12 @@ async function countersOf(ask: ReturnType<typeof replica>): Promise<readonly num
 const era = (round: number): Era => ({ swept: round, lastClosed: round });
 
 test("a large row is read in parts", async () => {
-  const row = siblings(1, 2, 3);
-  expect(await countersOf(replica({ row, era: era(5) }))).toEqual([1, 2, 3]);
+  const rowKey = siblings(1, 2, 3);
+  expect(await countersOf(replica({ rowKey, era: era(5) }))).toEqual([1, 2, 3]);
 });
 
 test("if a collection round ends between two parts, what it has deleted does not come back", async () => {
-  const before = { row: siblings(1, 2), era: era(5) };
-  const after = { row: siblings(4, 5), era: era(6) };
+  const before = { rowKey: siblings(1, 2), era: era(5) };
+  const after = { rowKey: siblings(4, 5), era: era(6) };
   expect(await countersOf(replica(before, after))).toEqual([4, 5]);
 });

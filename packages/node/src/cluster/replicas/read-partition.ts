@@ -26,7 +26,7 @@ export const PAGE_ROWS = 256;
 const NO_BYTES = new Uint8Array();
 
 /** A row with its `versions`, or else with its `causality`. The other field is empty. */
-export type PageRow = Pick<RowClock, "row" | "versions" | "causality">;
+export type PageRow = Pick<RowClock, "rowKey" | "versions" | "causality">;
 
 /** How a partition is read. */
 export interface ReadPartitionOptions {
@@ -134,10 +134,10 @@ async function readPage(
     want: withValues ? "versions" : "causality",
   });
   if (page.type === "refused") return page.detail;
-  const rows = page.rows.map(({ row, versions }) =>
+  const rows = page.rows.map(({ rowKey, versions }) =>
     withValues
-      ? { row, versions, causality: NO_BYTES }
-      : { row, versions: NO_BYTES, causality: versions },
+      ? { rowKey, versions, causality: NO_BYTES }
+      : { rowKey, versions: NO_BYTES, causality: versions },
   );
   return { ...page, rows, next: page.next ?? NO_BYTES, era: page.era ?? FIRST_ERA, quiet: true };
 }

@@ -34,7 +34,7 @@ interface RowCopierParts extends ReadPartitionParts {
 }
 
 interface CopyOptions extends ReadPartitionOptions, PacedCopy {
-  readonly wants?: (row: RowKey, bucket: Bucket) => boolean;
+  readonly wants?: (rowKey: RowKey, bucket: Bucket) => boolean;
   /** Called when this page and all before it are durable. */
   readonly onStored?: (page: PartitionPage) => Promise<void>;
 }
@@ -84,11 +84,11 @@ export class RowCopier {
         if (source !== self) copyPace.noteSource(source, page);
         const wanted: BucketRow[] = [];
         let unknown: Obstacle | undefined;
-        for (const { row, versions, causality } of page.rows) {
-          const bucket = bucketOfRow(buckets, row);
+        for (const { rowKey, versions, causality } of page.rows) {
+          const bucket = bucketOfRow(buckets, rowKey);
           if (bucket !== undefined) {
-            if (wants(row, bucket)) wanted.push({ row, versions, causality, bucket });
-          } else if (!isDroppedRow(buckets, row)) {
+            if (wants(rowKey, bucket)) wanted.push({ rowKey, versions, causality, bucket });
+          } else if (!isDroppedRow(buckets, rowKey)) {
             unknown = "it has rows of a bucket that is not known here yet, or with damaged keys";
           }
         }
@@ -119,14 +119,14 @@ export class RowCopier {
   ): Promise<BucketRow[] | Obstacle> {
     if (rows.length === 0) return [];
     const missing = new Set(rows);
-    const span = { from: rows[0]!.row, to: rows.at(-1)!.row };
+    const span = { from: rows[0]!.rowKey, to: rows.at(-1)!.rowKey };
     let at = 0;
     const { obstacle } = await readPartition(this.#parts, node, partition, span, async (page) => {
       this.#parts.copyPace.noteSource(node, { busyWithLostCopy: page.busyWithLostCopy });
-      for (const { row, causality } of page.rows) {
-        while (at < rows.length - 1 && compareBytes(rows[at]!.row, row) < 0) at++;
+      for (const { rowKey, causality } of page.rows) {
+        while (at < rows.length - 1 && compareBytes(rows[at]!.rowKey, rowKey) < 0) at++;
         const asked = rows[at]!;
-        if (bytesEqual(asked.row, row) && includes(causality, asked.causality))
+        if (bytesEqual(asked.rowKey, rowKey) && includes(causality, asked.causality))
           missing.delete(asked);
       }
       return undefined;
@@ -144,15 +144,15 @@ export class RowCopier {
     const { self, replicas, cluster, copyPace } = this.#parts;
     const missing = await this.missingAt(self, partition, listed);
     if (typeof missing === "string") return missing;
-    return untilObstacle(missing, async ({ row, causality, bucket }) => {
+    return untilObstacle(missing, async ({ rowKey, causality, bucket }) => {
       const failed = "some of its rows could not be fetched";
       const options = { epoch: cluster.ring.record.epoch, deadlineMs: AS_TRANSFER };
-      const theirs = await replicas.read(source, row, "versions", bucket, options);
+      const theirs = await replicas.read(source, rowKey, "versions", bucket, options);
       if (theirs.type !== "row" || hasLostListedRow(theirs, causality)) return failed;
       if (theirs.versions === undefined) return undefined;
-      copyPace.spend(copy, row.length + causality.length + theirs.versions.length);
+      copyPace.spend(copy, rowKey.length + causality.length + theirs.versions.length);
       const repair = { ...options, repair: true, era: theirs.era };
-      const { type } = await replicas.merge(self, row, theirs.versions, bucket, repair);
+      const { type } = await replicas.merge(self, rowKey, theirs.versions, bucket, repair);
       return type === "durable" ? copyPace.waitForThrottle(copy) : failed;
     });
   }

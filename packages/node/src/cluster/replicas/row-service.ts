@@ -53,7 +53,7 @@ export interface RowServiceParts {
   readonly onHintKept: (intendedFor: NodeIdList) => void;
   /** Why a deleted row is still kept: see `CollectionLeader.explain`. */
   readonly whyKept: (
-    row: RowKey,
+    rowKey: RowKey,
     n: number,
     versions: Uint8Array | undefined,
   ) => string | undefined;
@@ -75,11 +75,11 @@ export class RowService {
 
   /** Answers when the versions are durable here, in the row or as a hint. */
   merge(
-    { epoch, row, versions, repair, fromRelay = false, hintFor, era: theirs }: MergeRow,
+    { epoch, rowKey, versions, repair, fromRelay = false, hintFor, era: theirs }: MergeRow,
     answer: (result: MergeRowResult) => void,
   ): void {
     const { store, clockCheck, whyNotFallback, onHintKept } = this.#parts;
-    const bucket = this.#bucketOf(row);
+    const bucket = this.#bucketOf(rowKey);
     if ("reason" in bucket) return void answer(mergeRefused(bucket));
     const era = eraFromWire(theirs);
     const isHint = hintFor !== "";
@@ -102,8 +102,8 @@ export class RowService {
     };
     store.writeFor(
       isHint
-        ? { type: "keepHint", epoch, row, bucket, versions, intendedFor: hintFor, era }
-        : { type: "merge", epoch, row, bucket, versions, era, mayRestamp: restamps },
+        ? { type: "keepHint", epoch, rowKey, bucket, versions, intendedFor: hintFor, era }
+        : { type: "merge", epoch, rowKey, bucket, versions, era, mayRestamp: restamps },
       { onCommitted },
     );
   }
@@ -113,12 +113,12 @@ export class RowService {
     const { replicas, cluster } = this.#parts;
     const { partitions } = cluster.ring.record;
     const rows: CopiedRow[] = [];
-    for (const { row, versions } of page.rows) {
-      const bucket = this.#bucketOf(row);
+    for (const { rowKey, versions } of page.rows) {
+      const bucket = this.#bucketOf(rowKey);
       if ("reason" in bucket) return failure(Error_Code.BUCKET_UNKNOWN, bucket.detail);
-      rows.push({ row, versions, bucket });
+      rows.push({ rowKey, versions, bucket });
     }
-    if (new Set(rows.map(({ row }) => partitionOfRow(row, partitions))).size > 1)
+    if (new Set(rows.map(({ rowKey }) => partitionOfRow(rowKey, partitions))).size > 1)
       return failure(Error_Code.INVALID, "a page has rows of several partitions");
     const { epoch } = page;
     const reply = await replicas.mergePage(replicas.self, rows, {
@@ -132,17 +132,17 @@ export class RowService {
 
   /** Spreads the versions over the replicas of this node's region (see `Relay`). */
   async relay(
-    { epoch, row, versions, repair, era, relay: required = 1, strict = false }: MergeRow,
+    { epoch, rowKey, versions, repair, era, relay: required = 1, strict = false }: MergeRow,
     timeoutMs: number,
   ): Promise<MergeRowResult> {
     const { replicas, cluster, clock, whyNotFallback } = this.#parts;
-    const bucket = this.#bucketOf(row);
+    const bucket = this.#bucketOf(rowKey);
     if ("reason" in bucket) return mergeRefused(bucket);
     const detail = cluster.hasRing ? whyNotFallback() : undefined;
-    if (detail !== undefined && replicas.placement(row, bucket).fallbacks.includes(replicas.self)) {
+    if (detail !== undefined && replicas.placement(rowKey, bucket).fallbacks.includes(replicas.self)) {
       return mergeRefused({ reason: "keepsNoHints", epoch, detail });
     }
-    const reply = await replicas.merge(replicas.self, row, versions, bucket, {
+    const reply = await replicas.merge(replicas.self, rowKey, versions, bucket, {
       epoch,
       deadlineMs: clock.monotonicMs() + RELAY_SHARE * timeoutMs,
       repair,
@@ -166,23 +166,23 @@ export class RowService {
 
   /** Reads the row, or the hint of it if this node is asked as a fallback. */
   read(
-    { epoch, row, causalityOnly, asFallback, have }: ReadRow,
+    { epoch, rowKey, causalityOnly, asFallback, have }: ReadRow,
     answer: (result: ReadRowResult) => void,
   ): void {
-    const bucket = this.#bucketOf(row);
+    const bucket = this.#bucketOf(rowKey);
     if ("reason" in bucket) return void answer(readRefused(bucket));
     const want = causalityOnly ? "causality" : "versions";
     const seen =
       have &&
       (have.length === 0 ? IntervalClock.EMPTY : IntervalClock.decode(new ByteReader(have)));
     const onRead = (result: ReadResult): void => answer(readResultOf(result, seen));
-    const known = this.#parts.store.readFor({ epoch, row, bucket, want, asFallback }, { onRead });
+    const known = this.#parts.store.readFor({ epoch, rowKey, bucket, want, asFallback }, { onRead });
     if (known !== undefined) onRead(known);
   }
 
   /** Answers one step of a range read. */
   async readRange(question: ReadRange): Promise<ReadRangeResult> {
-    const bucket = this.#bucketOf(question.row);
+    const bucket = this.#bucketOf(question.rowKey);
     const rows = "reason" in bucket ? bucket : await this.#parts.store.readRange(question, bucket);
     if (rows.type === "refused") return create(ReadRangeResultSchema, refusalToWire(rows));
     return {
@@ -200,30 +200,30 @@ export class RowService {
   }
 
   /** The row as it is here, for an operator. */
-  async explain(row: RowKey): Promise<ExplainRowResult | Failure> {
-    const bucket = this.#bucketOf(row);
+  async explain(rowKey: RowKey): Promise<ExplainRowResult | Failure> {
+    const bucket = this.#bucketOf(rowKey);
     const epoch = this.#parts.cluster.ring.record.epoch;
     if ("reason" in bucket) return failure(Error_Code.UNAVAILABLE, bucket.detail);
-    const result = await this.#parts.store.read({ epoch, row, bucket, want: "versions" });
+    const result = await this.#parts.store.read({ epoch, rowKey, bucket, want: "versions" });
     if (result.type === "refused") return failure(Error_Code.UNAVAILABLE, result.detail);
     return create(ExplainRowResultSchema, {
       epoch,
       recovering: result.recovering,
       versions: result.versions ?? new Uint8Array(),
-      keptBecause: this.#parts.whyKept(row, bucket.n, result.versions) ?? "",
+      keptBecause: this.#parts.whyKept(rowKey, bucket.n, result.versions) ?? "",
     });
   }
 
   /** The bucket of a row from another node, or why there is none. */
-  #bucketOf(row: RowKey): Bucket | ReplicaRefused {
-    const bucket = bucketOfRow(this.#parts.buckets, row);
-    return bucket ?? unknownBucket(row);
+  #bucketOf(rowKey: RowKey): Bucket | ReplicaRefused {
+    const bucket = bucketOfRow(this.#parts.buckets, rowKey);
+    return bucket ?? unknownBucket(rowKey);
   }
 }
 
 /** The caller then exchanges the bucket's definition with this node. So whichever of the two is behind learns it. */
-function unknownBucket(row: RowKey): ReplicaRefused {
-  const name = bucketNameOf(row);
+function unknownBucket(rowKey: RowKey): ReplicaRefused {
+  const name = bucketNameOf(rowKey);
   const detail =
     name === undefined
       ? "the row key is malformed"

@@ -58,7 +58,7 @@ export class TracedReplicas implements Replicas {
 
   mergeFor(
     to: NodeId,
-    row: RowKey,
+    rowKey: RowKey,
     versions: Uint8Array,
     bucket: Bucket,
     options: MergeOptions,
@@ -72,7 +72,7 @@ export class TracedReplicas implements Replicas {
     const { traceparent } = span;
     this.#replicas.mergeFor(
       to,
-      row,
+      rowKey,
       versions,
       bucket,
       { ...options, traceparent },
@@ -82,7 +82,7 @@ export class TracedReplicas implements Replicas {
 
   readFor(
     from: NodeId,
-    row: RowKey,
+    rowKey: RowKey,
     want: Want,
     bucket: Bucket,
     options: ReadOptions,
@@ -92,7 +92,7 @@ export class TracedReplicas implements Replicas {
     const { traceparent } = span;
     const known = this.#replicas.readFor(
       from,
-      row,
+      rowKey,
       want,
       bucket,
       { ...options, traceparent },
@@ -102,12 +102,12 @@ export class TracedReplicas implements Replicas {
     return known;
   }
 
-  onMissed(node: NodeId, row: RowKey, versions: Uint8Array, era: Era | undefined): Promise<void> {
+  onMissed(node: NodeId, rowKey: RowKey, versions: Uint8Array, era: Era | undefined): Promise<void> {
     const span = this.#requestSpan.begin("hint", {
       node: this.self,
       intendedFor: listNodeIds([node]),
     });
-    const kept = Promise.resolve(this.#replicas.onMissed(node, row, versions, era));
+    const kept = Promise.resolve(this.#replicas.onMissed(node, rowKey, versions, era));
     kept.then(
       () => span.end("ok"),
       (error) => span.end("failed", String(error)),
@@ -115,8 +115,8 @@ export class TracedReplicas implements Replicas {
     return kept;
   }
 
-  placement(row: RowKey, bucket: Bucket, eachRegion?: boolean): Placement {
-    return this.#replicas.placement(row, bucket, eachRegion);
+  placement(rowKey: RowKey, bucket: Bucket, eachRegion?: boolean): Placement {
+    return this.#replicas.placement(rowKey, bucket, eachRegion);
   }
 
   rank(nodes: readonly NodeId[]): readonly NodeId[] {

@@ -179,7 +179,7 @@ export class ConsumerSurvey {
     deadlineMs = this.#parts.clock.monotonicMs() + READ_MS,
   ): Promise<AnswerOf<Kind> | Failure> {
     const { linearizableRequests } = this.#parts;
-    const key = { row: rowFor(bucket, message), n: bucket.n };
+    const key = { rowKey: rowFor(bucket, message), n: bucket.n };
     return new Promise((finish, fail) => {
       const request = { kind, message, deadlineMs, finish, fail };
       KEY_OPERATIONS[kind].linearizable!(request, key, linearizableRequests)?.catch(fail);

@@ -60,9 +60,9 @@ export async function fillPage(
     const wanted = Math.min(waveKeys, options.limit - page.size);
     let roomBytes = PAGE_BYTES - bytes;
     for (let at = from; at < entries.length && rows.size < wanted && roomBytes >= 0; at++) {
-      const { name, row, source, rowBytes } = entries[at]!;
+      const { name, rowKey, source, rowBytes } = entries[at]!;
       if (states.has(name) || rows.has(name) || stopped.has(source)) continue;
-      rows.set(name, row);
+      rows.set(name, rowKey);
       roomBytes -= rowBytes;
     }
     const read = await reader.read([...rows.values()]);
@@ -74,7 +74,7 @@ export async function fillPage(
     waveKeys = Math.max(1, Math.min(fitting, waveKeys * WAVE_KEYS.growth, WAVE_KEYS.max));
   };
 
-  const deliver = ({ name, row, source }: JournalEntry): boolean => {
+  const deliver = ({ name, rowKey, source }: JournalEntry): boolean => {
     const state = states.get(name);
     if (state === undefined || state.ahead.includes(source.node)) return false;
     if (page.has(name)) return true;
@@ -83,8 +83,8 @@ export async function fillPage(
       return false;
     }
     if (page.size === options.limit || bytes > PAGE_BYTES) return false;
-    const delivered = feedEntryOf(row, state, options);
-    bytes += row.length + delivered.entry!.context.length + bytesOf(delivered.entry!.siblings);
+    const delivered = feedEntryOf(rowKey, state, options);
+    bytes += rowKey.length + delivered.entry!.context.length + bytesOf(delivered.entry!.siblings);
     if (bytes <= PAGE_BYTES || page.size === 0) page.set(name, delivered);
     isFull ||= bytes > PAGE_BYTES || page.size === options.limit;
     return page.has(name);
@@ -103,17 +103,17 @@ export async function fillPage(
 }
 
 function feedEntryOf(
-  row: RowKey,
+  rowKey: RowKey,
   state: AnyState,
   { mode, keysOnly, nowMs }: PageOptions,
 ): FeedEntry {
-  const { key, keyGroup: group = NO_BYTES } = parseRowKey(row);
+  const { key, keyGroup: group = NO_BYTES } = parseRowKey(rowKey);
   if ("state" in state) {
     const entry = entryOf(key, state.state, false);
     if (keysOnly) entry.siblings = entry.siblings.map(withoutValue);
     return { $typeName: "coterie.v1.FeedEntry", group, entry };
   }
-  const token = contextOwnerOf(row);
+  const token = contextOwnerOf(rowKey);
   const { siblings: whole, context } =
     mode === "types"
       ? typedAnswer(state, [], token, NO_RECEIPT, nowMs)

@@ -18,7 +18,7 @@ export interface Source {
 export interface JournalEntry {
   readonly source: Source;
   readonly position: number;
-  readonly row: RowKey;
+  readonly rowKey: RowKey;
   /** The row as a key for a `Map`. */
   readonly name: string;
   readonly writtenAtMs: number;
@@ -171,9 +171,9 @@ export function entriesIn(source: Source): JournalEntry[] {
     writtenAtMs = Math.max(writtenAtMs, run.writtenAtMs);
     const reader = new ByteReader(run.rows);
     for (let position = run.first; reader.remaining > 0; position++) {
-      const row = reader.block();
-      const name: string = Reflect.apply(String.fromCharCode, undefined, row);
-      entries.push({ source, position, row, name, writtenAtMs, rowBytes: run.meanRowBytes });
+      const rowKey = reader.block();
+      const name: string = Reflect.apply(String.fromCharCode, undefined, rowKey);
+      entries.push({ source, position, rowKey, name, writtenAtMs, rowBytes: run.meanRowBytes });
       source.end = position;
     }
   }

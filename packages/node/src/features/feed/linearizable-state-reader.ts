@@ -68,7 +68,7 @@ export class LinearizableStateReader {
 
   /** Undefined for a key that cannot be read now. */
   read(rows: readonly RowKey[]): Promise<(LinearizableKeyState | undefined)[]> {
-    return Promise.all(rows.map((row) => this.#read({ row, n: this.#n })));
+    return Promise.all(rows.map((rowKey) => this.#read({ rowKey, n: this.#n })));
   }
 
   async #read(key: LinearizableKey): Promise<LinearizableKeyState | undefined> {
@@ -129,8 +129,8 @@ export class LinearizableStateReader {
     // It accepts proposals meanwhile, so its journal must not hold up the feed for as long as it recovers.
     const scan = create(ScanLinearizableKeysSchema, {
       epoch,
-      partition: partitionOfRow(key.row, cluster.ring.record.partitions),
-      from: key.row,
+      partition: partitionOfRow(key.rowKey, cluster.ring.record.partitions),
+      from: key.rowKey,
       limit: 1,
       ballots: true,
       acceptsLoss: true,
@@ -138,7 +138,7 @@ export class LinearizableStateReader {
     const leftMs = Math.max(1, this.leftMs);
     const page = await askInEpoch(this.#parts, node, "scanLinearizableKeys", scan, leftMs);
     if (page.type !== "answer") return undefined;
-    const ballot = page.value.keys.find(({ row }) => bytesEqual(row, key.row))?.ballot;
+    const ballot = page.value.keys.find(({ rowKey }) => bytesEqual(rowKey, key.rowKey))?.ballot;
     const accepted = ballot && { ballot: ballotFromWire(ballot), state: NO_STATE };
     return { accepted, isRecovering: true };
   }

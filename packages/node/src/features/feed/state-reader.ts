@@ -23,7 +23,7 @@ export interface KeyState {
 }
 
 interface Survey {
-  readonly row: RowKey;
+  readonly rowKey: RowKey;
   readonly placement: Placement;
   readonly eachRegion: boolean;
   /** The first sends the versions, the others their causality. */
@@ -70,11 +70,11 @@ export class StateReader {
   /** Undefined for a key that cannot be read now. */
   async read(rows: readonly RowKey[]): Promise<(KeyState | undefined)[]> {
     const { replicas, timers } = this.#parts;
-    const surveys = rows.map((row) => this.#surveyOf(row));
-    const asked = surveys.flatMap(({ row, nodes, placement: { epoch } }) => {
+    const surveys = rows.map((rowKey) => this.#surveyOf(rowKey));
+    const asked = surveys.flatMap(({ rowKey, nodes, placement: { epoch } }) => {
       const options = { epoch, deadlineMs: this.#deadlineMs };
       return nodes.map((node, i) =>
-        replicas.read(node, row, i === 0 ? "versions" : "causality", this.#bucket, options),
+        replicas.read(node, rowKey, i === 0 ? "versions" : "causality", this.#bucket, options),
       );
     });
     const nodes = surveys.flatMap((survey) => survey.nodes);
@@ -98,9 +98,9 @@ export class StateReader {
     return withinTime(timers, this.leftMs, states);
   }
 
-  #surveyOf(row: RowKey): Survey {
+  #surveyOf(rowKey: RowKey): Survey {
     const { replicas } = this.#parts;
-    const placement = replicas.placement(row, this.#bucket, true);
+    const placement = replicas.placement(rowKey, this.#bucket, true);
     const nodes: NodeId[] = [];
     for (const group of placement.writeGroups) {
       for (const node of group) {
@@ -110,13 +110,13 @@ export class StateReader {
       }
     }
     if (this.#mayReadAlone && !this.#areEnough(nodes, placement)) {
-      const local = replicas.placement(row, this.#bucket);
+      const local = replicas.placement(rowKey, this.#bucket);
       if (this.#areEnough(nodes, local)) {
         this.hasReadAlone = true;
-        return { row, placement: local, nodes, eachRegion: false };
+        return { rowKey, placement: local, nodes, eachRegion: false };
       }
     }
-    return { row, placement, nodes, eachRegion: true };
+    return { rowKey, placement, nodes, eachRegion: true };
   }
 
   /** Whether these nodes are enough both for a read and for its write-back. */
@@ -164,12 +164,12 @@ export class StateReader {
   }
 
   async #get(
-    { row, nodes, placement, eachRegion }: Survey,
+    { rowKey, nodes, placement, eachRegion }: Survey,
     replies: readonly Reply[],
   ): Promise<KeyState | undefined> {
     const r = this.#rOf(placement.readGroups[0]!);
     const outcome = await this.#parts.coordinator.get({
-      row,
+      rowKey,
       bucket: this.#bucket,
       deadlineMs: this.#deadlineMs,
       consistency: { count: r, level: undefined, strict: true, eachRegion },
@@ -191,19 +191,19 @@ export class StateReader {
   }
 
   async #copy(
-    { row, placement: { epoch } }: Survey,
+    { rowKey, placement: { epoch } }: Survey,
     from: NodeId,
     to: readonly NodeId[],
   ): Promise<void> {
     const { replicas } = this.#parts;
     const deadlineMs = this.#deadlineMs;
-    const read = await replicas.read(from, row, "versions", this.#bucket, { epoch, deadlineMs });
+    const read = await replicas.read(from, rowKey, "versions", this.#bucket, { epoch, deadlineMs });
     if (read.type !== "row" || read.versions === undefined) return;
     const { versions, era } = read;
     const options = { epoch, deadlineMs, repair: true, ...(era && { era }) };
     const others = to.filter((node) => node !== from);
     await Promise.all(
-      others.map((node) => replicas.merge(node, row, versions, this.#bucket, options)),
+      others.map((node) => replicas.merge(node, rowKey, versions, this.#bucket, options)),
     );
   }
 }

@@ -26,7 +26,7 @@ export class FrequentRows {
   #rounds = 0;
 
   /** Rows with the same `hash` count as one. */
-  add(hash: Token, row: RowKey): void {
+  add(hash: Token, rowKey: RowKey): void {
     this.#requests++;
     const id = (hash.high >>> 11) * 2 ** 32 + hash.low;
     const slot = this.#slotOf(id);
@@ -40,19 +40,19 @@ export class FrequentRows {
     }
     // Among many rows, most never get a second request, and are not worth a copy.
     if (++this.#counts[counter]! > 1 || this.#rounds === 0)
-      this.#rows[counter] ??= new Uint8Array(row);
+      this.#rows[counter] ??= new Uint8Array(rowKey);
   }
 
   /** The 100 highest counts. Without the others, the error is at most 1 % of the requests. */
   report(): RowCounts {
     const sorted = this.#rows
       .slice(0, this.#used)
-      .map((row, counter) => ({ id: this.#ids[counter]!, row, requests: this.#counts[counter]! }))
+      .map((rowKey, counter) => ({ id: this.#ids[counter]!, rowKey, requests: this.#counts[counter]! }))
       .sort((a, b) => b.requests - a.requests);
     const top = [];
-    for (const { id, row, requests } of sorted) {
-      if (row === undefined || top.length === REPORTED_MAX) break;
-      top.push({ id, row, requests });
+    for (const { id, rowKey, requests } of sorted) {
+      if (rowKey === undefined || top.length === REPORTED_MAX) break;
+      top.push({ id, rowKey, requests });
     }
     return create(RowCountsSchema, {
       top,
@@ -70,12 +70,12 @@ export class FrequentRows {
     }
   }
 
-  #append(slot: number, id: number, count: number, row: RowKey | undefined): number {
+  #append(slot: number, id: number, count: number, rowKey: RowKey | undefined): number {
     const counter = this.#used++;
     this.#slots[slot] = counter;
     this.#ids[counter] = id;
     this.#counts[counter] = count;
-    this.#rows[counter] = row;
+    this.#rows[counter] = rowKey;
     return counter;
   }
 

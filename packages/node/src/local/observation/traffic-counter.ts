@@ -37,20 +37,20 @@ export class TrafficCounter {
     this.#partitions = partitions;
   }
 
-  count(request: RequestOf<RequestKind>, row: RowKey): void {
+  count(request: RequestOf<RequestKind>, rowKey: RowKey): void {
     const isKey = !isRange(request);
     const isGroup = !isKey || request.groupedKey !== undefined;
-    this.countRow(row, { writes: !isRead(request), isKey, isGroup });
+    this.countRow(rowKey, { writes: !isRead(request), isKey, isGroup });
   }
 
   countRow(
-    row: RowKey,
+    rowKey: RowKey,
     { writes, isKey, isGroup }: Record<"writes" | "isKey" | "isGroup", boolean>,
   ): void {
     const { keys, groups, partitions } = this.#current(writes ? this.#writes : this.#reads);
-    partitions[partitionOfRow(row, partitions.length)]!++;
-    if (isKey) keys.add(contextOwnerOf(row), row);
-    if (isGroup) groups.add(tokenOf(row), row);
+    partitions[partitionOfRow(rowKey, partitions.length)]!++;
+    if (isKey) keys.add(contextOwnerOf(rowKey), rowKey);
+    if (isGroup) groups.add(tokenOf(rowKey), rowKey);
   }
 
   /** The current period, and the time that a report of it covers. */

@@ -13,7 +13,7 @@ export class AcceptHolds {
   queueOf(command: RowCommand): (() => void)[] | undefined {
     const mayWait =
       this.#waiting.size > 0 && command.type === "linearizable" && command.step !== "prepare";
-    return mayWait ? this.#waiting.get(bucketIdOf(command.row)) : undefined;
+    return mayWait ? this.#waiting.get(bucketIdOf(command.rowKey)) : undefined;
   }
 
   /**

@@ -24,14 +24,14 @@ export class CommitListeners {
   onWrites(writes: readonly EndedWrite[]): void {
     if (this.#bySlot.size === 0) return;
     for (const { command } of writes) {
-      if (command.type === "page") for (const { row } of command.writes) this.#tellOf(row);
-      else if ("row" in command) this.#tellOf(command.row);
+      if (command.type === "page") for (const { rowKey } of command.writes) this.#tellOf(rowKey);
+      else if ("rowKey" in command) this.#tellOf(command.rowKey);
     }
   }
 
   /** Calls `listener` when a write of the row or its group commits. Returns a function that ends this. */
-  listen(row: RowKey, to: "key" | "group", listener: () => void): () => void {
-    return this.#add(slotOf(to === "key" ? contextOwnerOf(row) : tokenOf(row)), listener);
+  listen(rowKey: RowKey, to: "key" | "group", listener: () => void): () => void {
+    return this.#add(slotOf(to === "key" ? contextOwnerOf(rowKey) : tokenOf(rowKey)), listener);
   }
 
   /** The same for all rows of a bucket. */
@@ -51,12 +51,12 @@ export class CommitListeners {
     };
   }
 
-  #tellOf(row: RowKey): void {
-    const ofKey = slotOf(contextOwnerOf(row));
-    const ofGroup = slotOf(tokenOf(row));
+  #tellOf(rowKey: RowKey): void {
+    const ofKey = slotOf(contextOwnerOf(rowKey));
+    const ofGroup = slotOf(tokenOf(rowKey));
     this.#tell(ofKey);
     if (ofGroup !== ofKey) this.#tell(ofGroup);
-    this.#tell(bucketIdOf(row));
+    this.#tell(bucketIdOf(rowKey));
   }
 
   #tell(slot: Slot): void {

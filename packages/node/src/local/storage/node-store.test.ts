@@ -3,7 +3,7 @@ import { VirtualTime } from "@coterie/core/testing";
 import {
   MemoryStore,
   partitionOfRow,
-  rowKey,
+  encodeRowKey,
   ShardEngine,
   stableRing,
 } from "@coterie/shard-engine";
@@ -36,14 +36,14 @@ async function keeper() {
   await settled(store.installRing("a", stableRing({ epoch: 1, partitions: PARTITIONS, owners })));
   const rows = [0, 1].map((shard) => {
     for (let key = 0; ; key++) {
-      const row = rowKey("carts", Uint8Array.of(key));
-      if (partitionOfRow(row, PARTITIONS) % 2 === shard) return row;
+      const rowKey = encodeRowKey("carts", Uint8Array.of(key));
+      if (partitionOfRow(rowKey, PARTITIONS) % 2 === shard) return rowKey;
     }
   });
   const versions = encodeVersions({ context: IntervalClock.EMPTY, siblings: [] });
   const bucket = { n: 1, mode: "siblings" } as const;
   const hint = { type: "keepHint", epoch: 1, bucket, versions, intendedFor: "b" } as const;
-  for (const row of rows) await settled(store.write({ ...hint, row }).committed);
+  for (const rowKey of rows) await settled(store.write({ ...hint, rowKey }).committed);
   return { time, delays, writeFor, disks, mailboxes, rows, store, settled };
 }
 
@@ -52,7 +52,7 @@ test("hints of one shard are read although the disk cannot return those of anoth
   disks[0]!.breakPage("hints", rows[0]!, rows[0]!);
   const { hints, next } = await settled(store.hints.list(undefined, 9));
   expect(hints).toEqual([]);
-  expect((await settled(store.hints.list(next, 9))).hints).toMatchObject([{ row: rows[1] }]);
+  expect((await settled(store.hints.list(next, 9))).hints).toMatchObject([{ rowKey: rows[1] }]);
 });
 
 test("a damaged hint can be dropped, also if its key now names another shard", async () => {
@@ -60,7 +60,7 @@ test("a damaged hint can be dropped, also if its key now names another shard", a
   disks[0]!.flipKeyBit("hints", rows[0]!, 4);
   const { damaged } = await settled(store.hints.list(undefined, 9));
   expect(damaged).toHaveLength(1);
-  expect(partitionOfRow(damaged[0]!.row, PARTITIONS) % 2).toBe(1);
+  expect(partitionOfRow(damaged[0]!.rowKey, PARTITIONS) % 2).toBe(1);
   store.hints.dropDamaged(damaged[0]!);
   await settled(Promise.resolve());
   expect(await settled(store.hints.list(undefined, 9))).toMatchObject({ hints: [], damaged: [] });
@@ -68,8 +68,8 @@ test("a damaged hint can be dropped, also if its key now names another shard", a
 
 test("a page wakes those who wait for any of its rows, and is marked while the ring may be old", async () => {
   const { store, settled } = await keeper();
-  const rows = Array.from({ length: 200 }, (_, key) => rowKey("carts", Uint8Array.of(key))).filter(
-    (row) => partitionOfRow(row, PARTITIONS) === 0,
+  const rows = Array.from({ length: 200 }, (_, key) => encodeRowKey("carts", Uint8Array.of(key))).filter(
+    (rowKey) => partitionOfRow(rowKey, PARTITIONS) === 0,
   );
   const woken = new Set<string>();
   store.commits.listen(rows.at(-1)!, "key", () => woken.add("watch"));
@@ -86,7 +86,7 @@ test("a page wakes those who wait for any of its rows, and is marked while the r
   } as const;
   const { committed } = store.write({
     type: "page",
-    writes: rows.map((row) => ({ ...merge, row })),
+    writes: rows.map((rowKey) => ({ ...merge, rowKey })),
   });
   expect(await settled(committed)).toEqual({ type: "committed", ringMayBeOld: true });
   expect([...woken].sort()).toEqual(["feed", "watch"]);
@@ -94,9 +94,9 @@ test("a page wakes those who wait for any of its rows, and is marked while the r
 
 test("a listener hears of a write that was under way when it came, although a later write has passed that one", async () => {
   const { writeFor, mailboxes, store, settled } = await keeper();
-  const rows = Array.from({ length: 200 }, (_, key) => rowKey("carts", Uint8Array.of(key)));
+  const rows = Array.from({ length: 200 }, (_, key) => encodeRowKey("carts", Uint8Array.of(key)));
   const [cold, warm] = [0, 2].map((partition) =>
-    rows.find((row) => partitionOfRow(row, PARTITIONS) === partition),
+    rows.find((rowKey) => partitionOfRow(rowKey, PARTITIONS) === partition),
   );
   // The first write waits for its pages. The shard lets the writes to other partitions pass it.
   const shard = mailboxes[0]!;
@@ -105,8 +105,8 @@ test("a listener hears of a write that was under way when it came, although a la
     fetchPages = () => shard.writeFor(command, listener);
   });
   const bucket = { n: 1, mode: "lww" } as const;
-  const [first, second] = [cold!, warm!].map((row) =>
-    store.write({ type: "merge", epoch: 1, bucket, versions: TOUCHED, row }),
+  const [first, second] = [cold!, warm!].map((rowKey) =>
+    store.write({ type: "merge", epoch: 1, bucket, versions: TOUCHED, rowKey }),
   );
   const woken = new Set<string>();
   store.commits.listen(cold!, "key", () => woken.add("watch"));
@@ -127,7 +127,7 @@ test("a write that waits at the gate is not timed as a commit", async () => {
   store.writeGate.hold(new Promise((resolve) => (release = resolve)));
   const versions = encodeVersions({ context: IntervalClock.EMPTY, siblings: [] });
   const bucket = { n: 1, mode: "siblings" } as const;
-  const write = store.write({ type: "merge", epoch: 1, row: rows[0]!, bucket, versions });
+  const write = store.write({ type: "merge", epoch: 1, rowKey: rows[0]!, bucket, versions });
   expect(watch).not.toHaveBeenCalled();
   release();
   await settled(write.committed);
@@ -141,7 +141,7 @@ test("a listener hears of its write when it is staged, and again when it is dura
   store.commits.listen(rows[0]!, "key", () => heard.push("watch"));
   for (const epoch of [1, 7]) {
     store.writeFor(
-      { type: "merge", epoch, row: rows[0]!, bucket, versions: TOUCHED },
+      { type: "merge", epoch, rowKey: rows[0]!, bucket, versions: TOUCHED },
       {
         onStaged: ({ type }) => heard.push(`${epoch} ${type}`),
         onCommitted: ({ type }, staged) => heard.push(`${epoch} ${staged.type} ${type}`),
@@ -162,7 +162,7 @@ test("a listener may ask for the next read at once", async () => {
   const { rows, store, settled } = await keeper();
   const read = {
     epoch: 1,
-    row: rows[0]!,
+    rowKey: rows[0]!,
     bucket: { n: 1, mode: "lww" },
     want: "versions",
   } as const;
@@ -177,7 +177,7 @@ test("the wait for a shard is told without its syncs, also those of writes that 
   const { time, delays, writeFor, mailboxes, rows, store } = await keeper();
   const waits: number[] = [];
   store.followWork(time, { began: () => {}, answered: (ms) => waits.push(ms), ended: () => {} });
-  const row = { epoch: 1, row: rows[0]!, bucket: { n: 1, mode: "lww" } } as const;
+  const row = { epoch: 1, rowKey: rows[0]!, bucket: { n: 1, mode: "lww" } } as const;
   delays.syncMs = 500;
   void store.putMeta("fact", Uint8Array.of(1));
   await time.run(10);

@@ -86,7 +86,7 @@ export class NodeStore {
     for (const shard of shards) shard.watchBatches(this.commits);
     this.writeGate = new QuorumWriteGate({
       write: this.#toShard.bind(this),
-      partitionOf: (row) => partitionOfRow(row, this.#partitions),
+      partitionOf: (rowKey) => partitionOfRow(rowKey, this.#partitions),
     });
     this.hints = new StoredHints(shards, () => this.#partitions);
   }
@@ -121,7 +121,7 @@ export class NodeStore {
 
   /** Reads a committed row. Returns it if the event loop has it in memory. If not, the listener hears it. */
   readFor(command: ReadCommand, listener: ReadListener): ReadResult | undefined {
-    const shard = this.#shardOf(command.row);
+    const shard = this.#shardOf(command.rowKey);
     return this.#follower?.isFollowing.read === false
       ? this.#follower.read(shard, shard.readFor, command, listener)
       : shard.readFor(command, listener);
@@ -135,13 +135,13 @@ export class NodeStore {
   /** Reads the live rows at the start of a range of a group. */
   readRange(question: RangeQuestion, { n }: { readonly n: number }): Promise<AnswerTo<"range">> {
     // Copies, because a view would take its whole buffer to the shard's thread.
-    const row = new Uint8Array(question.row);
+    const rowKey = new Uint8Array(question.rowKey);
     const from = new Uint8Array(question.from);
     const to = new Uint8Array(question.to);
-    return this.#askFollowed(this.#shardOf(row), "range", {
+    return this.#askFollowed(this.#shardOf(rowKey), "range", {
       bucket: { n },
       ...question,
-      row,
+      rowKey,
       from,
       to,
     });
@@ -377,7 +377,7 @@ export class NodeStore {
     command: ReadLinearizableCommand,
     listener: ReadListener<LinearizableRead>,
   ): LinearizableRead | undefined {
-    const shard = this.#shardOf(command.row);
+    const shard = this.#shardOf(command.rowKey);
     return this.#follower?.isFollowing.read === false
       ? this.#follower.read(shard, shard.readKeyFor, command, listener)
       : shard.readKeyFor(command, listener);
@@ -393,25 +393,25 @@ export class NodeStore {
     question: QuestionOf<"linearizableRange">,
   ): Promise<AnswerTo<"linearizableRange">> {
     // Copies, as in `readRange`.
-    const row = new Uint8Array(question.row);
+    const rowKey = new Uint8Array(question.rowKey);
     const bounds = { from: new Uint8Array(question.from), to: new Uint8Array(question.to) };
-    return this.#askFollowed(this.#shardOf(row), "linearizableRange", {
+    return this.#askFollowed(this.#shardOf(rowKey), "linearizableRange", {
       ...question,
       ...bounds,
-      row,
+      rowKey,
     });
   }
 
   /** Reads keys from a snapshot, in their order. Every shard must still have the snapshot. */
   async readSnapshot(question: QuestionOf<"readSnapshot">): Promise<AnswerTo<"readSnapshot">> {
-    const shards = question.rows.map((row) => this.#indexOf(row));
+    const shards = question.rows.map((rowKey) => this.#indexOf(rowKey));
     const answers = await Promise.all(
       this.#shards.map((shard, index) => {
         // Copies, as in `readRange`.
         const rows = question.rows.filter((_, at) => shards[at] === index);
         return shard.ask("readSnapshot", {
           ...question,
-          rows: rows.map((row) => new Uint8Array(row)),
+          rows: rows.map((rowKey) => new Uint8Array(rowKey)),
         });
       }),
     );
@@ -538,12 +538,12 @@ export class NodeStore {
     return this.#shards[partition % this.#shards.length]!;
   }
 
-  #shardOf(row: RowKey): ShardMailbox {
-    return this.#shards[this.#indexOf(row)]!;
+  #shardOf(rowKey: RowKey): ShardMailbox {
+    return this.#shards[this.#indexOf(rowKey)]!;
   }
 
-  #indexOf(row: RowKey): number {
-    return shardOfRow(row, this.#partitions, this.#shards.length);
+  #indexOf(rowKey: RowKey): number {
+    return shardOfRow(rowKey, this.#partitions, this.#shards.length);
   }
 
   async #onEveryShard(command: WriteCommand): Promise<void> {

@@ -12,15 +12,15 @@ const versions = new Uint8Array();
 
 /** The first byte of a row is its partition. */
 function mergeIn(partition: number): RowCommand {
-  return { type: "merge", epoch: 1, row: Uint8Array.of(partition), bucket, versions };
+  return { type: "merge", epoch: 1, rowKey: Uint8Array.of(partition), bucket, versions };
 }
 
-const DROP_HINT: RowCommand = { type: "dropHint", row: Uint8Array.of(1), versions };
+const DROP_HINT: RowCommand = { type: "dropHint", rowKey: Uint8Array.of(1), versions };
 
 function gateBeforeShard() {
   const passed: string[] = [];
   const gate = new QuorumWriteGate({
-    partitionOf: (row) => row[0]!,
+    partitionOf: (rowKey) => rowKey[0]!,
     write: ({ type }, listener) => {
       passed.push(type);
       listener.onCommitted({ type: "committed" }, { type: "accepted" });

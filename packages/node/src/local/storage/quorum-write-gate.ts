@@ -10,11 +10,11 @@ import {
 } from "@coterie/shard-engine";
 
 /** A write of one row, of its hint, or of a page with at least one row. */
-export type RowCommand = Extract<WriteCommand, { row: RowKey } | { type: "page" }>;
+export type RowCommand = Extract<WriteCommand, { rowKey: RowKey } | { type: "page" }>;
 
 /** The row that names the partition of a write. */
 export function firstRowOf(command: RowCommand): RowKey {
-  return command.type === "page" ? command.writes[0]!.row : command.row;
+  return command.type === "page" ? command.writes[0]!.rowKey : command.rowKey;
 }
 
 /** The commit of a row. `ringMayBeOld`: its epoch was checked while the ring was not trusted (`distrustRing`). */
@@ -31,7 +31,7 @@ export interface RowWrite {
 export interface QuorumWriteGateParts {
   /** Passes a write to its shard. */
   readonly write: (command: RowCommand, listener: RowListener) => void;
-  readonly partitionOf: (row: RowKey) => number;
+  readonly partitionOf: (rowKey: RowKey) => number;
 }
 
 /**

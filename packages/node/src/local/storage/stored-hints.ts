@@ -4,7 +4,7 @@ import { type HintScanResult, type KeptHint, partitionRange } from "@coterie/sha
 
 /** A hint that cannot be delivered, and the shard that keeps it. */
 export interface DamagedHint {
-  readonly row: RowKey;
+  readonly rowKey: RowKey;
   readonly shard: number;
 }
 
@@ -36,13 +36,13 @@ export class StoredHints {
     const result = await this.#shards[shard]!.ask("hints", { from: inner, limit });
     if (result.type === "refused") return { hints: [], damaged: [], next: nextShard };
     const { hints } = result;
-    const damaged = (result.damaged ?? []).map((row) => ({ row, shard }));
+    const damaged = (result.damaged ?? []).map((rowKey) => ({ rowKey, shard }));
     return { hints, damaged, next: result.next ? Uint8Array.of(shard, ...result.next) : nextShard };
   }
 
   /** Drops a damaged hint. Its key may be damaged, too, and then does not say in which shard it is. */
-  dropDamaged({ row, shard }: DamagedHint): void {
-    const drop = { type: "dropHint", row, versions: new Uint8Array() } as const;
+  dropDamaged({ rowKey, shard }: DamagedHint): void {
+    const drop = { type: "dropHint", rowKey, versions: new Uint8Array() } as const;
     this.#shards[shard]!.writeFor(drop, { onCommitted: () => {} });
   }
 
@@ -59,11 +59,11 @@ export class StoredHints {
     });
     if (result.type === "refused") return result;
     const { to } = range;
-    const isWithin = (row: RowKey): boolean => to === undefined || compareBytes(row, to) < 0;
+    const isWithin = (rowKey: RowKey): boolean => to === undefined || compareBytes(rowKey, to) < 0;
     const { damaged = [], next } = result;
     return {
       type: "hints",
-      hints: result.hints.filter(({ row }) => isWithin(row)),
+      hints: result.hints.filter(({ rowKey }) => isWithin(rowKey)),
       damaged: damaged.filter(isWithin),
       next: next !== undefined && isWithin(next) ? next : undefined,
     };

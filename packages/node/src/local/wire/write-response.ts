@@ -26,9 +26,10 @@ export function writeResponseOf<Name extends string>(
   keyToken: Token,
   isRetry: boolean,
 ): WriteResponse<Name> {
+  const { encodedContext, stamp, follows } = outcome;
   return {
     $typeName,
-    context: encodeContextToken(outcome, keyToken),
+    context: encodeContextToken({ context: encodedContext, stamp, follows }, keyToken),
     receipt: receiptToWire(outcome.receipt),
     attemptedAgain: isRetry,
     effect: EFFECTS[outcome.effect],

@@ -1,6 +1,6 @@
 import { SeededRandom } from "@coterie/core";
 import { VirtualTime } from "@coterie/core/testing";
-import { rowKey } from "@coterie/shard-engine";
+import { encodeRowKey } from "@coterie/shard-engine";
 import { IntervalClock } from "@coterie/vector-clock";
 import { encodeContextToken } from "@coterie/versions";
 import {
@@ -52,7 +52,7 @@ test("the many entries of an element that is added again and again without a con
   const bucket = { ...defaultBucket("tags", 3), mode: "types" } as const;
   const target = {
     bucket,
-    row: rowKey("tags", Uint8Array.of(1)),
+    rowKey: encodeRowKey("tags", Uint8Array.of(1)),
     deadlineMs: 10_000,
     era: undefined,
   };
@@ -112,8 +112,8 @@ test("entries are joined neither after a slow write nor in a request that also r
     } as DataTypeRequestsParts["router"],
   });
   const bucket = { ...defaultBucket("tags", 3), mode: "types" } as const;
-  const row = rowKey("tags", Uint8Array.of(1));
-  const target = { bucket, row, deadlineMs: 10_000, era: undefined };
+  const rowKey = encodeRowKey("tags", Uint8Array.of(1));
+  const target = { bucket, rowKey, deadlineMs: 10_000, era: undefined };
   const add = create(ChangeSchema, { act: { case: "add", value: Uint8Array.of(0x31) } });
   const remove = create(ChangeSchema, { act: { case: "remove", value: Uint8Array.of(0x31) } });
   const countOf = async (changes: (typeof add)[]): Promise<number> => {

@@ -177,10 +177,10 @@ export class DataTypeRequests {
       request.changes = withExpiries(request, ttlMs, clockCheck);
     }
     if (!request.changes.some(({ act }) => act.case === "increment")) return undefined;
-    const { row, deadlineMs } = target;
+    const { rowKey, deadlineMs } = target;
     const send: Send = (counted, era) => router.route({ ...routedUpdate(counted, target), era });
     const era = target.era ?? (() => router.findEra(routedUpdate(request, target)));
-    const answer = await increments.count(row, request, deadlineMs, send, era);
+    const answer = await increments.count(rowKey, request, deadlineMs, send, era);
     // The write may have been shared with a user who may read.
     const mayTell = isFailure(answer) || request.wantValue || answer.value === undefined;
     return mayTell ? answer : { ...answer, value: undefined };
@@ -188,8 +188,8 @@ export class DataTypeRequests {
 }
 
 function routedUpdate(message: UpdateRequest, target: RequestTarget): RoutedRequest<"update"> {
-  const { bucket, row, deadlineMs, era, span } = target;
-  return { kind: "update", message, bucket, row, deadlineMs, era, span, isInDoubt: false };
+  const { bucket, rowKey, deadlineMs, era, span } = target;
+  return { kind: "update", message, bucket, rowKey, deadlineMs, era, span, isInDoubt: false };
 }
 
 function isAddition({ act }: Change): boolean {

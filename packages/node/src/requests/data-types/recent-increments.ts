@@ -55,16 +55,16 @@ export class RecentIncrements {
 
   /** Answers a request that has increments. */
   async count(
-    row: RowKey,
+    rowKey: RowKey,
     request: UpdateRequest,
     deadlineMs: number,
     send: Send,
     era?: EraOfRequest,
   ): Promise<Answer> {
     const { countedBy, retry, operationId } = request;
-    if (countedBy === undefined) return this.#tallies.count(row, request, deadlineMs, send, era);
+    if (countedBy === undefined) return this.#tallies.count(rowKey, request, deadlineMs, send, era);
     this.#forgetOld();
-    const { high, low } = xxh64(row);
+    const { high, low } = xxh64(rowKey);
     const name = `${toHex(operationId)} ${high} ${low}`;
     const known = this.#calls.get(name);
     if (known !== undefined) {
@@ -81,7 +81,7 @@ export class RecentIncrements {
     const onWrite = (write: TallyWrite): void => {
       call.write = write;
     };
-    call.answer = this.#tallies.count(row, request, deadlineMs, send, era, onWrite);
+    call.answer = this.#tallies.count(rowKey, request, deadlineMs, send, era, onWrite);
     const answer = await call.answer;
     if (!isInDoubt(answer)) call.write = undefined;
     if (this.#calls.get(name) === call) this.#keep(name, call, answer);

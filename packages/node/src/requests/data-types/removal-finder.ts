@@ -68,17 +68,17 @@ export class RemovalFinder {
     if (!("set" in found)) return found;
     const isFirst = !this.#usedReads.has(found.set);
     this.#usedReads.add(found.set);
-    const changes = lookUpRemovals(request, found.set, contextOwnerOf(target.row), isFirst);
+    const changes = lookUpRemovals(request, found.set, contextOwnerOf(target.rowKey), isFirst);
     if ("whyInvalid" in changes) return failure(Error_Code.INVALID, changes.whyInvalid);
     if (wasCarriedOut(request, found.set)) {
-      const context = contextOf(found.set, [], contextOwnerOf(target.row));
+      const context = contextOf(found.set, [], contextOwnerOf(target.rowKey));
       const atLeast = create(AtLeastSchema, { context, epoch: found.receipt.epoch });
       const at = changes.findIndex(isRemoval);
       if (at >= 0) changes[at] = { ...changes[at]!, atLeast };
     }
     const seen = atLeast && {
       covers: true,
-      context: contextOf(found.set, [], contextOwnerOf(target.row)),
+      context: contextOf(found.set, [], contextOwnerOf(target.rowKey)),
     };
     return create(UpdateResponseSchema, {
       changes,

@@ -84,7 +84,7 @@ export class Tallies {
 
   /** Answers a request that has increments. */
   count(
-    row: RowKey,
+    rowKey: RowKey,
     request: UpdateRequest,
     deadlineMs: number,
     send: Send,
@@ -94,7 +94,7 @@ export class Tallies {
     return new Promise((answer) => {
       // Local increments have their own series, so that they never wait behind one that needs another region.
       const user = JSON.stringify(apart.get(request) ?? "");
-      const name = `${toHex(row)} ${windowOf(request)} ${isForEachRegion(request)} ${user}`;
+      const name = `${toHex(rowKey)} ${windowOf(request)} ${isForEachRegion(request)} ${user}`;
       const waiting: Waiting = { request, deadlineMs, send, era, onWrite, answer };
       const queue = this.#queues.get(name);
       if (queue === undefined) {

@@ -198,7 +198,7 @@ export class IndexQueries {
       cursor,
       keyBytes: this.#keyBytes[keySlot]!,
       isLate: () => clock.monotonicMs() >= halfTimeMs,
-      readKey: (row) => readKey(check, row),
+      readKey: (rowKey) => readKey(check, rowKey),
       readEntries: async (range, wanted) => {
         const entries = await this.#step(read, bucket, eachRegion, range, wanted);
         if (!isFailure(entries)) for (const node of entries.heard) heard.add(node);

@@ -83,8 +83,8 @@ export function startOfPage(
 }
 
 /** 53 bits of a row key's hash. */
-export function fingerprintOf(row: RowKey): number {
-  const { high, low } = xxh64(row);
+export function fingerprintOf(rowKey: RowKey): number {
+  const { high, low } = xxh64(rowKey);
   return (high >>> 11) * 2 ** 32 + (low >>> 0);
 }
 

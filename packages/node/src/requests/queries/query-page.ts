@@ -31,7 +31,7 @@ export interface PageRequest {
   /** The page should end now, so that it reaches the caller in time. */
   isLate(): boolean;
   readEntries(range: TermRange, wanted: number): Promise<Entries | Failure>;
-  readKey(row: RowKey): Promise<ReadKey | Failure>;
+  readKey(rowKey: RowKey): Promise<ReadKey | Failure>;
 }
 
 export interface Page {
@@ -42,7 +42,7 @@ export interface Page {
 
 /** A key that matches, with the positions of its siblings that are not behind the cursor. The first is its place. */
 interface Found {
-  readonly row: RowKey;
+  readonly rowKey: RowKey;
   readonly key: ReadKey;
   readonly positions: readonly Uint8Array[];
 }
@@ -144,29 +144,29 @@ export class QueryPage {
     const count = Math.min(needed, fitting, WAVE_KEYS.max);
     const reads: Promise<void>[] = [];
     for (let at = 0; at < positions.length && reads.length < count; at++) {
-      const [name, row] = [names[at]!, rowOfPosition(positions[at]!)];
+      const [name, rowKey] = [names[at]!, rowOfPosition(positions[at]!)];
       if (this.#read.has(name)) continue;
       this.#read.set(name, undefined);
-      if (this.#returned.size > 0 && this.#returned.has(fingerprintOf(row))) continue;
+      if (this.#returned.size > 0 && this.#returned.has(fingerprintOf(rowKey))) continue;
       const note = (key: ReadKey | Failure): void => {
         cost.keys++;
         if (!isFailure(key)) cost.bytes += key.bytes;
-        this.#read.set(name, isFailure(key) ? key : this.#placed(row, key));
+        this.#read.set(name, isFailure(key) ? key : this.#placed(rowKey, key));
       };
-      reads.push(readKey(row).then(note));
+      reads.push(readKey(rowKey).then(note));
     }
     await Promise.all(reads);
   }
 
   /** Undefined if the key has no place in what is left of the query. */
-  #placed(row: RowKey, key: ReadKey): Found | undefined {
+  #placed(rowKey: RowKey, key: ReadKey): Found | undefined {
     const { edge, cutEdge } = this.#request.cursor ?? {};
     const positions = key.terms
-      .filter((term) => !cutEdge || this.#isAhead(positionOf(cutTerm(term), row), cutEdge))
+      .filter((term) => !cutEdge || this.#isAhead(positionOf(cutTerm(term), rowKey), cutEdge))
       .sort(this.#order)
-      .map((term) => positionOf(term, row))
+      .map((term) => positionOf(term, rowKey))
       .filter((position) => edge === undefined || this.#isAhead(position, edge));
-    return positions.length === 0 ? undefined : { row, key, positions };
+    return positions.length === 0 ? undefined : { rowKey, key, positions };
   }
 
   /** `following` is the first position that the page has not handled, if that is known. */
@@ -198,7 +198,7 @@ export class QueryPage {
       : last && (this.#shortEdge(last, next) ?? this.#edgeAfter(last));
     if (edge === undefined) return { matches, next: undefined };
     const again = taken.filter(({ positions }) => this.#isAhead(positions.at(-1)!, edge));
-    const returned = [...(cursor?.returned ?? []), ...again.map(({ row }) => fingerprintOf(row))];
+    const returned = [...(cursor?.returned ?? []), ...again.map(({ rowKey }) => fingerprintOf(rowKey))];
     return {
       matches,
       next: { edge, returned: returned.slice(-RETURNED_MAX), cutEdge: cursor?.cutEdge },
@@ -237,9 +237,9 @@ export class QueryPage {
   }
 }
 
-function positionOf(term: Uint8Array, row: RowKey): Uint8Array {
-  const position = new Uint8Array(term.length + 1 + row.length);
+function positionOf(term: Uint8Array, rowKey: RowKey): Uint8Array {
+  const position = new Uint8Array(term.length + 1 + rowKey.length);
   position.set(term);
-  position.set(row, term.length + 1);
+  position.set(rowKey, term.length + 1);
   return position;
 }

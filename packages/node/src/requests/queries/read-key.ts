@@ -25,9 +25,9 @@ export interface KeyCheck {
 /** Gets a key with the options of a query, and finds the terms of its live values. */
 export async function readKey(
   { request, fields, terms: range, get }: KeyCheck,
-  row: RowKey,
+  rowKey: RowKey,
 ): Promise<ReadKey | Failure> {
-  const { key, keyGroup: group } = parseRowKey(row);
+  const { key, keyGroup: group } = parseRowKey(rowKey);
   const terms: Uint8Array[] = [];
   let answer: GetResponse | undefined;
   do {

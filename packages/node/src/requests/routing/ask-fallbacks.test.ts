@@ -21,7 +21,7 @@ const REQUEST = create(PutRequestSchema, { operationId: new Uint8Array(16) });
 const LOCATED = {
   deadlineMs: 1_000,
   bucket: defaultBucket("carts"),
-  row: new Uint8Array(),
+  rowKey: new Uint8Array(),
   era: undefined,
 };
 const ringOf = (epoch: number) => new RingView(stableRing({ epoch, partitions: 16, owners: [] }));

@@ -25,7 +25,7 @@ export interface EraOfPrimariesParts {
  */
 export async function eraOfPrimaries(
   { clock, cluster, peers, ringGossip, replicas }: EraOfPrimariesParts,
-  { row, bucket, deadlineMs }: RequestTarget,
+  { rowKey, bucket, deadlineMs }: RequestTarget,
   primaries: readonly NodeId[],
   fallbacks: readonly NodeId[],
 ): Promise<Era | undefined> {
@@ -41,7 +41,7 @@ export async function eraOfPrimaries(
     const options = { epoch, deadlineMs: monotonicMs + patienceMs, asFallback };
     const read = await peers.lateness.unless(
       () => peers.canPass(owner, owners.slice(tried)),
-      replicas.read(owner, row, "causality", bucket, options),
+      replicas.read(owner, rowKey, "causality", bucket, options),
     );
     if (read === undefined) continue;
     if (read.type === "row") return read.era ?? FIRST_ERA;

@@ -2,7 +2,7 @@ import { VirtualTime } from "@coterie/core/testing";
 import { RingView } from "@coterie/hash-ring";
 import { stableRing } from "@coterie/hash-ring/internal";
 import type { CallResult } from "@coterie/peer-session";
-import { rowKey } from "@coterie/shard-engine";
+import { encodeRowKey } from "@coterie/shard-engine";
 import { FIRST_ERA } from "@coterie/versions";
 import {
   create,
@@ -73,7 +73,7 @@ async function put(rings: readonly (readonly string[])[], answers: readonly Answ
   const operationId = new Uint8Array(16);
   const request = create(PutRequestSchema, { bucket: "b", key: Uint8Array.of(1), operationId });
   const bucket = { ...defaultBucket("b"), n: 2, r: 1, w: 1 };
-  const target = { bucket, row: rowKey("b", request.key), deadlineMs: 1_000, era: FIRST_ERA };
+  const target = { bucket, rowKey: encodeRowKey("b", request.key), deadlineMs: 1_000, era: FIRST_ERA };
   const answer = await router.route({
     kind: "put",
     message: request,

@@ -115,9 +115,9 @@ export class RequestRouter {
   /** The era for a write that has none. */
   async findEra(routed: RoutedRequest): Promise<Era | Failure> {
     const { self, store, cluster } = this.#parts;
-    const { message, row, bucket } = routed;
+    const { message, rowKey, bucket } = routed;
     const { ring } = cluster;
-    const partition = partitionUnder(row, ring);
+    const partition = partitionUnder(rowKey, ring);
     // Gainers are not asked, because a node that is just joining has taken part in no round.
     const primaries = this.#regionRing.ownersRing(bucket.n).primaries(partition);
     const fallbacks = isSloppy(message) ? this.#fallbacks(routed) : [];
@@ -188,15 +188,15 @@ export class RequestRouter {
     return cluster.ring.inRegion(requestRegion(cluster.ring, self));
   }
 
-  #primaries({ row, bucket }: RequestTarget): readonly NodeId[] {
+  #primaries({ rowKey, bucket }: RequestTarget): readonly NodeId[] {
     const ring = this.#regionRing;
-    return ring.allPrimaries(partitionUnder(row, ring), bucket.n);
+    return ring.allPrimaries(partitionUnder(rowKey, ring), bucket.n);
   }
 
   /** The fallbacks that may coordinate when no primary can be reached, in order. */
-  #fallbacks({ row, bucket }: RequestTarget): readonly NodeId[] {
+  #fallbacks({ rowKey, bucket }: RequestTarget): readonly NodeId[] {
     const ring = this.#regionRing;
-    return ring.fallbacks(partitionUnder(row, ring), bucket.n);
+    return ring.fallbacks(partitionUnder(rowKey, ring), bucket.n);
   }
 }
 
@@ -212,8 +212,8 @@ function lacksEra({ era, message }: RoutedRequest): boolean {
   return era === undefined && isWrite(message);
 }
 
-function partitionUnder(row: RowKey, { record }: RingView): number {
-  return partitionOfRow(row, record.partitions);
+function partitionUnder(rowKey: RowKey, { record }: RingView): number {
+  return partitionOfRow(rowKey, record.partitions);
 }
 
 export function isNotPrimary(answer: { readonly $typeName: string }): boolean {

@@ -50,7 +50,7 @@ const READ_OF_ALL_MS = 250;
 interface Waiter {
   readonly request: WatchedRead;
   readonly wait: Wait;
-  readonly row: RowKey;
+  readonly rowKey: RowKey;
   readonly poll: LongPoll;
   readonly endMs: number;
   /** `asked`: a primary waits for this node. `never`: this node waits for another one. */
@@ -98,12 +98,12 @@ export class Watches {
         : whyInvalidRequest(KEY_OPERATIONS.getRange, request, node)) ?? whyInvalidWait(wait);
     if (why !== undefined) return failure(Error_Code.INVALID, why);
     const { key, group } = keyOf(request);
-    const row = rowOf({ name: request.bucket }, key, group);
+    const rowKey = rowOf({ name: request.bucket }, key, group);
     const endMs = clock.monotonicMs() + Math.min(wait.waitMs || WAIT_MS, leftMs);
-    const waiter: Waiter = { request, wait, row, poll, endMs, relay, place: "", isStale: false };
+    const waiter: Waiter = { request, wait, rowKey, poll, endMs, relay, place: "", isStale: false };
     waiter.place = this.#placeOf(waiter);
     this.#waiters.add(waiter);
-    const stopListening = store.commits.listen(row, isGet(request) ? "key" : "group", () =>
+    const stopListening = store.commits.listen(rowKey, isGet(request) ? "key" : "group", () =>
       wake(waiter),
     );
     try {
@@ -257,7 +257,7 @@ export class Watches {
   }
 
   /** Those that answer the reads of this node. None if the bucket does not exist. */
-  #primariesOf({ request, row }: Waiter): readonly NodeId[] {
+  #primariesOf({ request, rowKey }: Waiter): readonly NodeId[] {
     const { cluster, buckets, linearizableBuckets } = this.#parts;
     if (!cluster.hasRing) return [];
     const { ring, self } = cluster;
@@ -266,7 +266,7 @@ export class Watches {
     const view = linearizable
       ? ring.atHome(linearizable.home)
       : ring.inRegion(requestRegion(ring, self));
-    return bucket ? view.allPrimaries(partitionOfRow(row, ring.record.partitions), bucket.n) : [];
+    return bucket ? view.allPrimaries(partitionOfRow(rowKey, ring.record.partitions), bucket.n) : [];
   }
 
   #placeOf(waiter: Waiter): string {

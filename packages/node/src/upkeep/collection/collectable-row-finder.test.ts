@@ -2,14 +2,14 @@ import type { Token } from "@coterie/core";
 import { VirtualTime } from "@coterie/core/testing";
 import { RingView } from "@coterie/hash-ring";
 import { stableRing } from "@coterie/hash-ring/internal";
-import { type Candidate, rowKey } from "@coterie/shard-engine";
+import { type Candidate, encodeRowKey } from "@coterie/shard-engine";
 import { expect, test } from "vitest";
 import { defaultBucket } from "../../cluster/buckets/bucket-definition.ts";
 import { CollectableRowFinder, type CollectableRowFinderParts } from "./collectable-row-finder.ts";
 
-const ROW = rowKey("cart", Uint8Array.of(1));
+const ROW = encodeRowKey("cart", Uint8Array.of(1));
 const DEAD: Candidate = {
-  row: ROW,
+  rowKey: ROW,
   causality: Uint8Array.of(7),
   folded: undefined,
   changedAtMs: 0,

@@ -147,11 +147,11 @@ export class CollectableRowFinder {
       if (page.type !== "candidates") return undefined;
       for (const candidate of page.rows) {
         found.candidates++;
-        if (bucketOfRow(buckets, candidate.row)?.n !== n) continue;
+        if (bucketOfRow(buckets, candidate.rowKey)?.n !== n) continue;
         const isInGrace = this.graceLeftMs(candidate) > 0;
         if (!isInGrace && due.length === ROUND_ROWS) {
           this.#idleScopes.delete(key);
-          return { due, tombstones: found.tombstones, inGrace: found.inGrace, next: candidate.row };
+          return { due, tombstones: found.tombstones, inGrace: found.inGrace, next: candidate.rowKey };
         }
         if (isDeletable(candidate)) {
           found.tombstones++;
@@ -199,8 +199,8 @@ export class CollectableRowFinder {
 }
 
 /** A number for this state of this row, from a hash: two changes get the same one practically never. */
-function fingerprintOf({ row, causality }: CollectableRow): number {
-  const { high, low } = xxh64(new Uint8Array([...row, ...causality]));
+function fingerprintOf({ rowKey, causality }: CollectableRow): number {
+  const { high, low } = xxh64(new Uint8Array([...rowKey, ...causality]));
   return high * 2 ** 21 + (low >>> 11);
 }
 

@@ -76,10 +76,10 @@ export function collectionRequestOf({ epoch, partition, step }: CollectionCall):
   }
 }
 
-function rowToWire({ row, causality, folded }: CollectableRow): CollectionRow {
-  return create(CollectionRowSchema, { row, causality, folded: folded ?? new Uint8Array() });
+function rowToWire({ rowKey, causality, folded }: CollectableRow): CollectionRow {
+  return create(CollectionRowSchema, { rowKey, causality, folded: folded ?? new Uint8Array() });
 }
 
-function rowFromWire({ row, causality, folded }: CollectionRow): CollectableRow {
-  return { row, causality, folded: folded.length === 0 ? undefined : folded };
+function rowFromWire({ rowKey, causality, folded }: CollectionRow): CollectableRow {
+  return { rowKey, causality, folded: folded.length === 0 ? undefined : folded };
 }

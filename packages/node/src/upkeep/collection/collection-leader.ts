@@ -198,15 +198,15 @@ export class CollectionLeader {
    * Why a deleted row is still kept, as a sentence. Undefined if it is not deleted, or if this node does not lead its
    * partition.
    */
-  explain(row: RowKey, n: number, versions: Uint8Array | undefined): string | undefined {
+  explain(rowKey: RowKey, n: number, versions: Uint8Array | undefined): string | undefined {
     const { cluster, self, clockCheck } = this.#parts;
     if (versions === undefined) return undefined;
     const set = decodeVersions(versions);
     if (live(set, clockCheck.earliestMs).length > 0) return undefined;
-    const partition = partitionOfRow(row, cluster.ring.record.partitions);
+    const partition = partitionOfRow(rowKey, cluster.ring.record.partitions);
     if (cluster.ring.firstPrimary(partition, n) !== self) return undefined;
     const graceLeftMs = this.#rowFinder.graceLeftMs({
-      row,
+      rowKey,
       causality: causalityOf(versions),
       folded: undefined,
       changedAtMs: changedAtMs(set, clockCheck.earliestMs),

@@ -3,7 +3,7 @@ import { CollectionStatus, TombstoneCount } from "./collection-status.ts";
 
 const scope = { partition: 7, n: 3 };
 const tombstone = {
-  row: Uint8Array.of(1),
+  rowKey: Uint8Array.of(1),
   causality: new Uint8Array(),
   folded: undefined,
   changedAtMs: 0,

@@ -70,8 +70,8 @@ export class ExpiredValueRemover {
       // An absent primary cannot vote, but its clock can still object.
       const slowestMs = clockCheck.slowestMs(primaries);
       const expired = found.due.filter(
-        ({ row, hasValue, changedAtMs }) =>
-          hasValue && changedAtMs <= slowestMs && bucketOfRow(buckets, row)?.mode !== "types",
+        ({ rowKey, hasValue, changedAtMs }) =>
+          hasValue && changedAtMs <= slowestMs && bucketOfRow(buckets, rowKey)?.mode !== "types",
       );
       for (let at = 0; at < expired.length; at += BATCH_ROWS) {
         const rows = await this.#vote(scope, expired.slice(at, at + BATCH_ROWS));

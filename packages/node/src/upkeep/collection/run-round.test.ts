@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { runRound } from "./run-round.ts";
 
 const rows: CollectableRow[] = Array.from({ length: 1_300 }, (_, i) => ({
-  row: Uint8Array.of(i >> 8, i & 0xff),
+  rowKey: Uint8Array.of(i >> 8, i & 0xff),
   causality: Uint8Array.of(7),
   folded: undefined,
 }));
@@ -14,7 +14,7 @@ const rows: CollectableRow[] = Array.from({ length: 1_300 }, (_, i) => ({
 /** Nodes that have every row but the last one. */
 function answerOf({ step }: CollectionCall, actor: string) {
   if (step.case === "vote") {
-    const holds = step.value.rows.map(({ row }) => row[0]! * 256 + row[1]! < 1_299);
+    const holds = step.value.rows.map(({ rowKey }) => rowKey[0]! * 256 + rowKey[1]! < 1_299);
     return create(CollectionResultSchema, { holds, actor });
   }
   const deleted = step.case === "end" ? step.value.rows.length : 0;
@@ -67,7 +67,7 @@ test("a note stays if a primary votes against it after the close, and other rows
   let isClosed = false;
   const outcome = await runRound({
     ...round,
-    rows: [rows[0]!, { row: Uint8Array.of(0, 1), causality, folded }],
+    rows: [rows[0]!, { rowKey: Uint8Array.of(0, 1), causality, folded }],
     ask: async (to, call) => {
       isClosed ||= call.step.case === "end";
       const refuses = isClosed && to === "b" && call.step.case === "vote";

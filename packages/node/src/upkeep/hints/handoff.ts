@@ -60,12 +60,12 @@ export class Handoff {
         clock,
         timers,
         slice: (from, limit) => this.#listHints(from, limit),
-        drop: async ({ row, versions }, stillFor) => {
-          const drop = { type: "dropHint", row, versions, ...(stillFor && { stillFor }) } as const;
+        drop: async ({ rowKey, versions }, stillFor) => {
+          const drop = { type: "dropHint", rowKey, versions, ...(stillFor && { stillFor }) } as const;
           await store.write(drop).committed;
         },
-        primaries: (row) => this.#primaries(row),
-        otherKeepers: (row) => this.#otherKeepers(row),
+        primaries: (rowKey) => this.#primaries(rowKey),
+        otherKeepers: (rowKey) => this.#otherKeepers(rowKey),
         handOver: (keeper, hint, primary) => this.#handOver(keeper, hint, primary),
         isReachable: (node) => node === self || peers.isUp(node),
         deliver: (to, hint) =>
@@ -151,14 +151,14 @@ export class Handoff {
    */
   async keepHint(
     node: NodeIdList,
-    row: RowKey,
+    rowKey: RowKey,
     versions: Uint8Array,
     era: Era | undefined,
   ): Promise<void> {
     const { self, clock, cluster, store, timers, onEvent } = this.#parts;
-    const bucket = this.#bucketOf(row);
+    const bucket = this.#bucketOf(rowKey);
     if (bucket === undefined) return;
-    const hint = { type: "keepHint", row, bucket, versions, era, intendedFor: node } as const;
+    const hint = { type: "keepHint", rowKey, bucket, versions, era, intendedFor: node } as const;
     const keepUnder = (epoch: number) => store.write({ ...hint, epoch }).staged;
     let staged = await keepUnder(cluster.ring.record.epoch);
     for (let tries = 0; tries < HINT_ATTEMPTS_MAX && isRefusedForEpoch(staged); tries++) {
@@ -196,36 +196,36 @@ export class Handoff {
       onEvent({ type: "fault", doing: "delivering hints", detail });
     }
     // So would a hint of a dropped bucket, which no primary takes.
-    const dropped = new Set(hints.filter(({ row }) => isDroppedRow(buckets, row)));
+    const dropped = new Set(hints.filter(({ rowKey }) => isDroppedRow(buckets, rowKey)));
     if (dropped.size === 0) return { hints, next };
     await Promise.all(
       [...dropped].map(
-        ({ row, versions }) => store.write({ type: "dropHint", row, versions }).committed,
+        ({ rowKey, versions }) => store.write({ type: "dropHint", rowKey, versions }).committed,
       ),
     );
     return { hints: hints.filter((hint) => !dropped.has(hint)), next };
   }
 
   /** A node that leaves the ring delivers its hints to the new primaries only. */
-  #primaries(row: RowKey): readonly NodeId[] {
-    const bucket = this.#bucketOf(row);
+  #primaries(rowKey: RowKey): readonly NodeId[] {
+    const bucket = this.#bucketOf(rowKey);
     if (bucket === undefined) return [];
     const { self, cluster } = this.#parts;
     const { ring } = cluster;
-    const partition = partitionOfRow(row, ring.record.partitions);
+    const partition = partitionOfRow(rowKey, ring.record.partitions);
     if (ring.mayKeepHints(self)) return ring.allPrimaries(partition, bucket.n);
     return ring.readGroups(partition, bucket.n).flat();
   }
 
-  #otherKeepers(row: RowKey): readonly NodeId[] | undefined {
+  #otherKeepers(rowKey: RowKey): readonly NodeId[] | undefined {
     const { self, cluster } = this.#parts;
     const { ring } = cluster;
-    const bucket = this.#bucketOf(row);
+    const bucket = this.#bucketOf(rowKey);
     if (bucket === undefined) return undefined;
     // Where loss is accepted, a hint does not wait for the primary that it names: the gainers may have no other source.
     if (ring.mayKeepHints(self)) return ring.record.change?.acceptLoss ? [] : undefined;
-    const primaries = this.#primaries(row);
-    const keepers = ring.hintKeepers(partitionOfRow(row, ring.record.partitions), bucket.n);
+    const primaries = this.#primaries(rowKey);
+    const keepers = ring.hintKeepers(partitionOfRow(rowKey, ring.record.partitions), bucket.n);
     return keepers.filter((id) => !primaries.includes(id));
   }
 
@@ -234,27 +234,27 @@ export class Handoff {
     return this.#send(keeper, hint, { epoch, deadlineMs: AS_TRANSFER, hintFor: primary });
   }
 
-  #bucketOf(row: RowKey): Bucket | undefined {
-    return bucketOfRow(this.#parts.buckets, row);
+  #bucketOf(rowKey: RowKey): Bucket | undefined {
+    return bucketOfRow(this.#parts.buckets, rowKey);
   }
 
   /** Asks for the causality first. Usually the primary already has the version, and its value need not be sent. */
   async #deliver(to: NodeId, hint: Hint): Promise<Delivery> {
-    const { row, versions, era } = hint;
+    const { rowKey, versions, era } = hint;
     const { self, replicas, cluster } = this.#parts;
-    const bucket = this.#bucketOf(row);
+    const bucket = this.#bucketOf(rowKey);
     if (bucket === undefined) return "later";
     const { epoch } = cluster.ring.record;
     const isFar = areFarApart(cluster.ring, self, to);
     const relayed = isFar ? await this.#sendToRelay(to, hint, bucket) : undefined;
     if (relayed?.type === "durable" && relayed.relayed?.confirmed.includes(to)) return "durable";
     const deadlineMs = AS_TRANSFER;
-    const theirRow = await replicas.read(to, row, "causality", bucket, { epoch, deadlineMs });
+    const theirRow = await replicas.read(to, rowKey, "causality", bucket, { epoch, deadlineMs });
     if (theirRow.type !== "row") return "later";
     if (theirRow.era !== undefined && predatesClosedRound(era ?? FIRST_ERA, theirRow.era)) {
       // A round was closed whose sweep this node has not answered. Every owner must answer the sweep, so this node must
       // run on an old copy of its disk. Adopting the round discards the hint.
-      const partition = partitionOfRow(row, cluster.ring.record.partitions);
+      const partition = partitionOfRow(rowKey, cluster.ring.record.partitions);
       await this.#parts.store.adoptClosedRound(partition, theirRow.era.lastClosed);
       return "later";
     }
@@ -273,7 +273,7 @@ export class Handoff {
    */
   #sendToRelay(to: NodeId, hint: Hint, bucket: Bucket): Promise<ReplicaWrite> | undefined {
     const { replicas, cluster } = this.#parts;
-    const { row, versions, era, intendedFor } = hint;
+    const { rowKey, versions, era, intendedFor } = hint;
     const { ring } = cluster;
     const region = ring.regionOf(to);
     if (nodeIdsIn(intendedFor).filter((id) => ring.regionOf(id) === region).length < bucket.n)
@@ -281,7 +281,7 @@ export class Handoff {
     const sent = this.#relayed.get(hint) ?? new Map<string | undefined, Promise<ReplicaWrite>>();
     const reply =
       sent.get(region) ??
-      replicas.merge(to, row, versions, bucket, {
+      replicas.merge(to, rowKey, versions, bucket, {
         epoch: ring.record.epoch,
         deadlineMs: AS_TRANSFER,
         repair: true,
@@ -295,13 +295,13 @@ export class Handoff {
   /** Sends a hint to a primary, which merges it, or with `hintFor` to another node, which keeps it. */
   async #send(
     to: NodeId,
-    { row, versions, era }: Hint,
+    { rowKey, versions, era }: Hint,
     options: Pick<MergeOptions, "epoch" | "deadlineMs" | "hintFor">,
   ): Promise<Delivery> {
-    const bucket = this.#bucketOf(row);
+    const bucket = this.#bucketOf(rowKey);
     if (bucket === undefined) return "later";
     const { replicas } = this.#parts;
-    const merged = await replicas.merge(to, row, versions, bucket, {
+    const merged = await replicas.merge(to, rowKey, versions, bucket, {
       ...options,
       repair: true,
       era,

@@ -145,34 +145,34 @@ export class PeerComparison implements ComparePorts {
 
   repairRow = async (
     peer: NodeId,
-    row: RowKey,
+    rowKey: RowKey,
     direction: "pull" | "push" | "both",
   ): Promise<RepairedRow> => {
-    const bucket = bucketOfRow(this.#parts.buckets, row);
+    const bucket = bucketOfRow(this.#parts.buckets, rowKey);
     const result = { pulled: false, pushed: false };
     const failed = (failure: string): RepairedRow => ({ ...result, failure });
-    if (isDroppedRow(this.#parts.buckets, row)) return { ...result, failure: undefined };
+    if (isDroppedRow(this.#parts.buckets, rowKey)) return { ...result, failure: undefined };
     if (bucket === undefined)
       return failed("a row is of a bucket that is not known here yet, or its key is damaged");
     let theirs: Uint8Array | undefined;
     if (direction !== "push") {
-      const read = await this.#parts.replicas.read(peer, row, "versions", bucket, this.#options);
+      const read = await this.#parts.replicas.read(peer, rowKey, "versions", bucket, this.#options);
       if (read.type !== "row") return failed(`${peer} could not be read`);
       theirs = read.versions;
       if (theirs === undefined && read.recovering) return failed(`a row is damaged at ${peer}`);
       if (theirs !== undefined) {
-        result.pulled = await this.#merge(this.#parts.self, row, theirs, bucket, read.era);
+        result.pulled = await this.#merge(this.#parts.self, rowKey, theirs, bucket, read.era);
         if (!result.pulled) return failed("this node's disk did not take a row");
       }
     }
     if (direction === "pull") return { ...result, failure: undefined };
     const { self, replicas } = this.#parts;
-    const ours = await replicas.read(self, row, "versions", bucket, this.#options);
+    const ours = await replicas.read(self, rowKey, "versions", bucket, this.#options);
     if (ours.type !== "row") return failed("this node's shard could not be read");
     if (ours.versions === undefined || isAlike(ours.versions, theirs)) {
       return { ...result, failure: undefined };
     }
-    result.pushed = await this.#merge(peer, row, ours.versions, bucket, ours.era);
+    result.pushed = await this.#merge(peer, rowKey, ours.versions, bucket, ours.era);
     return result.pushed ? { ...result, failure: undefined } : failed(`${peer} did not take a row`);
   };
 
@@ -205,15 +205,15 @@ export class PeerComparison implements ComparePorts {
 
   async #merge(
     to: NodeId,
-    row: RowKey,
+    rowKey: RowKey,
     versions: Uint8Array,
     bucket: Bucket,
     era: Era | undefined,
   ): Promise<boolean> {
     const options = { ...this.#options, repair: true, era };
     const { replicas, copyPace } = this.#parts;
-    const merged = await replicas.merge(to, row, versions, bucket, options);
-    copyPace.spend(this.#copy, row.length + versions.length);
+    const merged = await replicas.merge(to, rowKey, versions, bucket, options);
+    copyPace.spend(this.#copy, rowKey.length + versions.length);
     await copyPace.waitForThrottle(this.#copy);
     return merged.type === "durable";
   }

@@ -169,7 +169,7 @@ export class LeftoverRemover {
       if (this.loop.isStopped || page.epoch !== epoch || isBlocked()) return "it was interrupted";
       const beganMs = clock.monotonicMs();
       const rows = page.rows.flatMap((entry) => {
-        const bucket = bucketOfRow(buckets, entry.row);
+        const bucket = bucketOfRow(buckets, entry.rowKey);
         return bucket && this.#isLeftover(ring, partition, bucket.n) ? { bucket, ...entry } : [];
       });
       if (!(await this.#handOverPage(ring, partition, rows, obstacles))) isDone = false;
@@ -219,20 +219,20 @@ export class LeftoverRemover {
     const missing = await rowCopier.missingAt(primary, partition, rows);
     if (typeof missing === "string") return missing;
     if (missing.length === 0) return undefined;
-    const keys = new Set(missing.map(({ row }) => toHex(row)));
+    const keys = new Set(missing.map(({ rowKey }) => toHex(rowKey)));
     const sent = await rowCopier.copy(self, primary, partition, {
       purpose: "plannedChange",
       withValues: true,
-      from: missing[0]!.row,
-      to: missing.at(-1)!.row,
-      wants: (row) => keys.has(toHex(row)),
+      from: missing[0]!.rowKey,
+      to: missing.at(-1)!.rowKey,
+      wants: (rowKey) => keys.has(toHex(rowKey)),
     });
     return sent.rows === keys.size ? undefined : "it lacks a row that could not be sent to it";
   }
 
   #deleteRows(rows: readonly BucketRow[], epoch: number): Promise<void> {
     return this.#parts.store.dropRows(
-      rows.map(({ row, bucket: { n } }) => ({ type: "dropRow", epoch, row, n })),
+      rows.map(({ rowKey, bucket: { n } }) => ({ type: "dropRow", epoch, rowKey, n })),
     );
   }
 

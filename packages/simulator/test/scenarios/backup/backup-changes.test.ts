@@ -1,7 +1,7 @@
 import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import { decodeUtf8, encodeUtf8 } from "@coterie/core";
 import { isFailure } from "@coterie/node";
-import { parseRowKey, rowKey } from "@coterie/shard-engine";
+import { parseRowKey, encodeRowKey } from "@coterie/shard-engine";
 import { decodeVersions, EMPTY_VERSIONS, encodeVersions, JoinedParts } from "@coterie/versions";
 import {
   BackupCursorSchema,
@@ -82,8 +82,8 @@ async function saveBase(via: string): Promise<number[]> {
 }
 
 function keep(rows: readonly BackupRow[]): void {
-  for (const { row, versions, continues } of rows) {
-    const key = decodeUtf8(parseRowKey(row).key);
+  for (const { row: rowKey, versions, continues } of rows) {
+    const key = decodeUtf8(parseRowKey(rowKey).key);
     const parts = new JoinedParts();
     if (continues) for (const part of [saved.get(key)!, versions]) parts.add(part);
     if (versions.length === 0) saved.delete(key);
@@ -366,7 +366,7 @@ it("a row that is larger than a message comes in parts, with no mark between the
       context: EMPTY_VERSIONS.context.add(dot),
       siblings: [version],
     });
-    const rows = [{ row: rowKey("story", encodeUtf8("a")), versions }];
+    const rows = [{ rowKey: encodeRowKey("story", encodeUtf8("a")), versions }];
     await done(
       node("n1").operators.clusterBackup.restore(create(RestoreRowsRequestSchema, { rows }), 9_000),
     );

@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { decodeUtf8, encodeUtf8, type NodeId, xxh64 } from "@coterie/core";
 import { isFailure } from "@coterie/node";
-import { partitionOfRow, rowKey } from "@coterie/shard-engine";
+import { partitionOfRow, encodeRowKey } from "@coterie/shard-engine";
 import { decodeVersions, EMPTY_VERSIONS, encodeVersions } from "@coterie/versions";
 import {
   AlterBucketRequestSchema,
@@ -23,7 +23,7 @@ const NOTHING: Uint8Array = new Uint8Array();
 const HOUR_MS = 3_600_000;
 
 function partitionOf(key: string): number {
-  return partitionOfRow(rowKey("story", encodeUtf8(key)), 16);
+  return partitionOfRow(encodeRowKey("story", encodeUtf8(key)), 16);
 }
 
 async function restore(scenario: Scenario, through: NodeId, rows: readonly BackupRow[]) {
@@ -207,7 +207,7 @@ it("a key with more concurrent values than one message holds is saved and restor
   const scenario = await Scenario.begin({ seed: 40 });
   const [a] = scenario.nodesOf("cart");
   // Nine values of 1 MiB, as many writers can leave them on both sides of a network partition.
-  const row = rowKey("story", encodeUtf8("cart"));
+  const rowKey = encodeRowKey("story", encodeUtf8("cart"));
   const sets = Array.from({ length: 9 }, (_, at) => {
     const dot = { actor: `${at}`.padStart(16, "0"), counter: 1 };
     const version = {
@@ -222,7 +222,7 @@ it("a key with more concurrent values than one message holds is saved and restor
     return encodeVersions({ context: EMPTY_VERSIONS.context.add(dot), siblings: [version] });
   });
   for (const versions of sets)
-    await restore(scenario, a!, [create(BackupRowSchema, { row, versions })]);
+    await restore(scenario, a!, [create(BackupRowSchema, { row: rowKey, versions })]);
   const { rows } = await backUp(scenario, a!);
   expect(rows.length).toBeGreaterThan(2);
   const other = await Scenario.begin({ seed: 41, nodes: 3 });

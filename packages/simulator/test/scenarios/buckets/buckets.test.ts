@@ -2,7 +2,7 @@ import { create, toBinary } from "@bufbuild/protobuf";
 import { encodeUtf8 } from "@coterie/core";
 import { isFailure } from "@coterie/node";
 import type { Bucket } from "@coterie/quorum";
-import { putMeta, rowKey } from "@coterie/shard-engine";
+import { putMeta, encodeRowKey } from "@coterie/shard-engine";
 import {
   BucketMode,
   BucketSchema,
@@ -91,9 +91,9 @@ it("two stored definitions of one bucket become the safer one, and its rows reac
     /exists with another definition \(n=4, not 3; r=3, not 2/,
   );
   for (const key of kept) {
-    const row = rowKey("carts", encodeUtf8(key));
+    const rowKey = encodeRowKey("carts", encodeUtf8(key));
     const holds = async (id: string) =>
-      (await scenario.world.until(scenario.machine(id).held(bucket, row), 1_000))?.versions;
+      (await scenario.world.until(scenario.machine(id).held(bucket, rowKey), 1_000))?.versions;
     const holders = await Promise.all(ids.map(async (id) => ((await holds(id)) ? [id] : [])));
     expect(holders.flat(), key).toEqual([...primariesOf(key, 4)].sort());
   }

@@ -1,6 +1,6 @@
 import { counter, type Store } from "@coterie/client/core";
 import { encodeUtf8 } from "@coterie/core";
-import { linearizableKeysOnDisk, partitionOfRow, rowKey, rowsOnDisk } from "@coterie/shard-engine";
+import { linearizableKeysOnDisk, partitionOfRow, encodeRowKey, rowsOnDisk } from "@coterie/shard-engine";
 import {
   AlterBucketRequestSchema,
   BucketMode,
@@ -294,7 +294,7 @@ describe("a drop", () => {
     await begin({ nodes: 1, partitions: 16 });
     await done(KINDS["linearizable"]!(app).write("k"));
     const keys = Array.from({ length: 20_000 }, (_, at) => encodeUtf8(`k${at}`));
-    for (const key of keys.filter((each) => partitionOfRow(rowKey("b", each), 16) === 0))
+    for (const key of keys.filter((each) => partitionOfRow(encodeRowKey("b", each), 16) === 0))
       await putAt("n1", { key });
     expect(stored("n1")).toBeGreaterThan(1_100);
     await dropAt("n1");
@@ -369,7 +369,7 @@ describe("a drop", () => {
     await putAt("n1", { w: 3 });
     await dropAt("n1", { keepSettings: true });
     const { disk } = scenario.machine("n1");
-    disk.rotKey(rowKey("b", K.key, 2), LOWEST_BIT_OF_GENERATION);
+    disk.rotKey(encodeRowKey("b", K.key, 2), LOWEST_BIT_OF_GENERATION);
     expect(rowsOnDisk(disk.copy()).map(({ generation }) => generation)).toContain(3);
     expect(await getAt("n1")).toMatchObject({ siblings: [] });
   });

@@ -1,5 +1,5 @@
 import { encodeUtf8 } from "@coterie/core";
-import { partitionOfRow, rowKey } from "@coterie/shard-engine";
+import { partitionOfRow, encodeRowKey } from "@coterie/shard-engine";
 import { CreateBucketRequestSchema, create, ExplainKeyRequestSchema } from "@coterie/wire";
 import { expect, it } from "vitest";
 import { Scenario } from "../../../src/scenario/scenario.ts";
@@ -16,7 +16,7 @@ const GIVEN_UP = true;
 
 /** Another key of the same partition. */
 function besides(key: string): string {
-  const partitionOf = (name: string) => partitionOfRow(rowKey("story", encodeUtf8(name)), 16);
+  const partitionOf = (name: string) => partitionOfRow(encodeRowKey("story", encodeUtf8(name)), 16);
   for (let i = 0; ; i++) if (partitionOf(`${key}${i}`) === partitionOf(key)) return `${key}${i}`;
 }
 

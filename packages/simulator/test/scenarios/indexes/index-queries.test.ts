@@ -1,6 +1,6 @@
 import { ByteWriter, compareBytes, encodeUtf8, type NodeId, xxh64 } from "@coterie/core";
 import { isFailure } from "@coterie/node";
-import { cutTerm, rowKey, termRangeOf, VIEW } from "@coterie/shard-engine";
+import { cutTerm, encodeRowKey, termRangeOf, VIEW } from "@coterie/shard-engine";
 import {
   CommitKey_Action,
   CommitRequestSchema,
@@ -381,7 +381,7 @@ it("a stored cursor of the first format goes on, also from among terms that were
   await begin("lww", "url age");
   const url = "/".repeat(300);
   await people.put("n1", { ...aged(200, { url }), z: { url: "z", age: 0 } });
-  const rowOf = (key: string): Uint8Array => rowKey(people.name, encodeUtf8(key));
+  const rowOf = (key: string): Uint8Array => encodeRowKey(people.name, encodeUtf8(key));
   const term = cutTerm(termRangeOf({ equals: [url] }).from);
   const edge = Uint8Array.of(...term, 0, ...rowOf("k7"));
   const keys = all(200).split(" ");

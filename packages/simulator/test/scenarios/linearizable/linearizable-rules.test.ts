@@ -1,7 +1,7 @@
 // For each rule of `LINEARIZABLE_RULES` that seeds seldom need, an order of events in which a whole cluster gives a
 // wrong answer without it. `test/mutations/linearizable-mutations.ts` takes the rules away.
 import { encodeUtf8 } from "@coterie/core";
-import { partitionOfRow, rowKey } from "@coterie/shard-engine";
+import { partitionOfRow, encodeRowKey } from "@coterie/shard-engine";
 import { Error_Code } from "@coterie/wire";
 import { afterEach, expect, it } from "vitest";
 import type { Message } from "../../../src/recording/messages.ts";
@@ -19,7 +19,7 @@ async function begin(options: ScenarioOptions): Promise<[string, string, string]
   accounts = await Accounts.begin(options);
   const ring = accounts.scenario.machine("n1").storageNode!.ring!;
   const partition = partitionOfRow(
-    rowKey(BUCKET.name, encodeUtf8("alice")),
+    encodeRowKey(BUCKET.name, encodeUtf8("alice")),
     ring.record.partitions,
   );
   return ring.ownersRing(3).primaries(partition) as [string, string, string];

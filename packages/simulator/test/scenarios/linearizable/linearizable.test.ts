@@ -1,5 +1,5 @@
 import { encodeUtf8, SeededRandom } from "@coterie/core";
-import { partitionOfRow, rowKey } from "@coterie/shard-engine";
+import { partitionOfRow, encodeRowKey } from "@coterie/shard-engine";
 import {
   AmendRingChangeRequest_Order,
   CreateBucketRequestSchema,
@@ -111,8 +111,8 @@ it("writes that waited at a paused node change nothing when it goes on", async (
   const accounts = await Accounts.begin();
   const { scenario } = accounts;
   const { ring } = scenario.machine("n1").storageNode!;
-  const row = rowKey(BUCKET.name, encodeUtf8("alice"));
-  const [coordinator, other] = ring!.ownersRing(3).primaries(partitionOfRow(row, 16));
+  const rowKey = encodeRowKey(BUCKET.name, encodeUtf8("alice"));
+  const [coordinator, other] = ring!.ownersRing(3).primaries(partitionOfRow(rowKey, 16));
   let { version } = await accounts.put(other!, "alice", "0");
   const paused = scenario.machine(coordinator!);
   paused.pause();
@@ -131,8 +131,8 @@ it("a node whose disk hangs leads a write all the same, as soon as the other rep
   const accounts = await Accounts.begin();
   const { scenario } = accounts;
   const { ring } = scenario.machine("n1").storageNode!;
-  const row = rowKey(BUCKET.name, encodeUtf8("alice"));
-  const [coordinator, , last] = ring!.ownersRing(3).primaries(partitionOfRow(row, 16));
+  const rowKey = encodeRowKey(BUCKET.name, encodeUtf8("alice"));
+  const [coordinator, , last] = ring!.ownersRing(3).primaries(partitionOfRow(rowKey, 16));
   await accounts.put(coordinator!, "alice", "10");
   scenario.crash(last!);
   scenario.machine(coordinator!).disk.commitMs = 1e9;

@@ -177,7 +177,7 @@ describe("in one order of events,", () => {
     let attempts = 0;
     const { intents } = transactionsAt(1, async (key, question) => {
       const ticket = { epoch: 1, atUs: ++attempts };
-      const attempt = { id: `${attempts}`, firstRow: placeOf(key).row, ticket, begunAtMs: 0 };
+      const attempt = { id: `${attempts}`, firstRow: placeOf(key).rowKey, ticket, begunAtMs: 0 };
       const state = { ...FIRST_STORE.states[key]!, intent: { attempt, write: undefined } };
       expect(attempts).toBeLessThan(20);
       const read = { type: "ok", state, receipt: { epoch: 1 } };

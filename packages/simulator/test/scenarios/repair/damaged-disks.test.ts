@@ -1,13 +1,13 @@
 import { encodeUtf8 } from "@coterie/core";
 import type { NodeEvent } from "@coterie/node";
-import { rowKey } from "@coterie/shard-engine";
+import { encodeRowKey } from "@coterie/shard-engine";
 import { create, ExplainKeyRequestSchema, RepairRequestSchema } from "@coterie/wire";
 import { expect, it } from "vitest";
 import { Scenario } from "../../../src/scenario/scenario.ts";
 import { expectReplicasAgree } from "../agreement.ts";
 import { Accounts } from "../linearizable/accounts.ts";
 
-const CART = rowKey("story", encodeUtf8("cart"));
+const CART = encodeRowKey("story", encodeUtf8("cart"));
 
 it.each([
   ["key", 8 * (CART.length - 1)],

@@ -3,7 +3,7 @@ import {
   MemoryStore,
   type MintCommand,
   partitionOfRow,
-  rowKey,
+  encodeRowKey,
   ShardEngine,
 } from "@coterie/shard-engine";
 import { create, DropBucketRequestSchema } from "@coterie/wire";
@@ -15,7 +15,7 @@ const KEYS = 3_500;
 /** One slice, and the page in which it ends. */
 const COMMAND_ROWS_MAX = 1_024 + 64;
 const rowOf = (key: number) =>
-  rowKey("story", encodeUtf8(String(1e6 + key)), 0, encodeUtf8("room"));
+  encodeRowKey("story", encodeUtf8(String(1e6 + key)), 0, encodeUtf8("room"));
 
 let scenario: Scenario;
 /** Rows that the shards have read in ranges: all of them, and the most for one command. */
@@ -78,7 +78,7 @@ function fill(
   const minted = engines[0]!.stage({
     type: "mint",
     ...where,
-    row: rowOf(0),
+    rowKey: rowOf(0),
     encodedContext: new Uint8Array(),
     contextStamp: undefined,
     follows: [],
@@ -95,7 +95,7 @@ function fill(
   for (const [at, engine] of engines.entries()) {
     for (let key = 0; key < keys; key++) {
       if (has(nodes[at]!, key))
-        engine.stage({ type: "merge", ...where, row: rowOf(key), versions });
+        engine.stage({ type: "merge", ...where, rowKey: rowOf(key), versions });
     }
     engine.commit();
   }

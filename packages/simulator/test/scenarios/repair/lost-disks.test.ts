@@ -2,7 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { encodeUtf8 } from "@coterie/core";
 import type { NodeEvent } from "@coterie/node";
 import type { Bucket } from "@coterie/quorum";
-import { partitionOfRow, rowKey } from "@coterie/shard-engine";
+import { partitionOfRow, encodeRowKey } from "@coterie/shard-engine";
 import {
   Error_Code,
   GetRequestSchema,
@@ -146,7 +146,7 @@ it("without a majority of the owners a lost disk stays recovering, counts for sl
   const putToAll = (strict: boolean) => scenario.via(a!).put("cart", "eggs", { strict, w: 3 });
   expect(await putToAll(false)).toMatchObject({ outcome: "ok" });
   expect(await putToAll(true)).toMatchObject({ outcome: "inDoubt" });
-  const partition = partitionOfRow(rowKey("story", encodeUtf8("cart")), 16);
+  const partition = partitionOfRow(encodeRowKey("story", encodeUtf8("cart")), 16);
   const acceptLoss: RepairRequest = create(RepairRequestSchema, { acceptLoss: true, partition });
   await scenario.world.until(
     scenario.machine(a!).storageNode!.operators.repairs.begin(acceptLoss),
@@ -399,7 +399,7 @@ describe("a disk that is lost beside a member that has not heard of the newest r
     const old = scenario.machine("n2").storageNode!.ring!;
     // n2 was a primary of this key, and n5 has taken its place.
     const key = Array.from({ length: 999 }, (_, i) => `k${i}`).find((each) => {
-      const partition = partitionOfRow(rowKey("story", encodeUtf8(each)), 16);
+      const partition = partitionOfRow(encodeRowKey("story", encodeUtf8(each)), 16);
       const primaries = scenario.nodesOf(each).slice(0, 3);
       const hadBoth = ["n2", "n3"].every((id) => old.isPrimary(id, partition, 3));
       return hadBoth && primaries.includes("n3") && !primaries.includes("n2");
@@ -429,7 +429,7 @@ describe("a disk that is lost beside a member that has not heard of the newest r
     const old = scenario.machine("n2").storageNode!.ring!;
     // The join also moved a partition to n3, because the load of each node is bounded.
     const written = await putWith(scenario, "n3", (key) => {
-      const partition = partitionOfRow(rowKey("story", encodeUtf8(key)), 16);
+      const partition = partitionOfRow(encodeRowKey("story", encodeUtf8(key)), 16);
       return scenario.nodesOf(key).slice(0, 3).includes("n3") && !old.isPrimary("n3", partition, 3);
     });
     scenario.heal();

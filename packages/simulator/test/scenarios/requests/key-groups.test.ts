@@ -1,7 +1,7 @@
 import { counter, type LiveKey, type Store, set } from "@coterie/client/core";
 import { encodeUtf8 } from "@coterie/core";
 import { keyToken } from "@coterie/hash-ring/internal";
-import { partitionOfRow, rowKey, rowsOnDisk, tokenOf } from "@coterie/shard-engine";
+import { partitionOfRow, encodeRowKey, rowsOnDisk, tokenOf } from "@coterie/shard-engine";
 import {
   create,
   Error_Code,
@@ -95,9 +95,9 @@ describe("a key in a group", () => {
   it("does not become its neighbour by a flipped bit", async () => {
     await begin();
     await putAt("n1", { ...inG("b"), w: 3 });
-    const row = rowKey("b", encodeUtf8("b"), 0, G);
+    const rowKey = encodeRowKey("b", encodeUtf8("b"), 0, G);
     const { disk } = scenario.machine("n1");
-    disk.rotKey(row, 8 * (row.length - 1));
+    disk.rotKey(rowKey, 8 * (rowKey.length - 1));
     expect(rowsOnDisk(disk.copy())).toMatchObject([{ key: encodeUtf8("c") }]);
     expect(await getAt("n1", inG("c"))).toMatchObject({ siblings: [] });
   });
@@ -108,9 +108,9 @@ describe("a key in a group", () => {
     for (const id of ids) await putAt(id, { ...inG(id), w: 3 });
     const disks = ids.map((id) => rowsOnDisk(scenario.machine(id).disk.copy()));
     expect(disks.map(({ length }) => length).sort()).toEqual([0, 0, 5, 5, 5]);
-    for (const { row, key } of disks.flat()) expect(keyToken("b", key, G)).toEqual(tokenOf(row));
+    for (const { rowKey, key } of disks.flat()) expect(keyToken("b", key, G)).toEqual(tokenOf(rowKey));
     const long = new Uint8Array(300);
-    expect(keyToken("b", G, long)).toEqual(tokenOf(rowKey("b", G, 7, long)));
+    expect(keyToken("b", G, long)).toEqual(tokenOf(encodeRowKey("b", G, 7, long)));
   });
 
   it("is updated in turns through all objects of its group", async () => {
@@ -225,7 +225,7 @@ describe("the listing of a bucket", () => {
   it("names a group once, and fails for a client that would miss it", async () => {
     await fill();
     const { partitions } = node("n1").clients.topology() as { partitions: number };
-    const partition = partitionOfRow(rowKey("b", G, 0, G), partitions);
+    const partition = partitionOfRow(encodeRowKey("b", G, 0, G), partitions);
     const list = (fields: object) =>
       done(
         node("n1").clients.listKeys(

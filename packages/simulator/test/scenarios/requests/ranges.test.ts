@@ -3,7 +3,7 @@ import { counter, type Store } from "@coterie/client/core";
 import { encodeUtf8, type NodeId } from "@coterie/core";
 import { isFailure } from "@coterie/node";
 import { Coordinator } from "@coterie/quorum";
-import { partitionOfRow, rowKey } from "@coterie/shard-engine";
+import { partitionOfRow, encodeRowKey } from "@coterie/shard-engine";
 import { LocalMailbox } from "@coterie/shard-engine/local";
 import { create, Error_Code, GetRangeRequestSchema, PutRequestSchema } from "@coterie/wire";
 import { afterEach, expect, it, vi } from "vitest";
@@ -29,7 +29,7 @@ const at = (node: NodeId) => scenario.machine(node).storageNode!.clients;
 
 function placeOfRoom(): { primaries: readonly NodeId[]; fallback: NodeId } {
   const { ring } = scenario.cluster;
-  const partition = partitionOfRow(rowKey(bucket, ROOM, 0, ROOM), ring.record.partitions);
+  const partition = partitionOfRow(encodeRowKey(bucket, ROOM, 0, ROOM), ring.record.partitions);
   return { primaries: ring.allPrimaries(partition, 3), fallback: ring.fallbacks(partition, 3)[0]! };
 }
 

@@ -1,6 +1,6 @@
 import { encodeUtf8 } from "@coterie/core";
 import { StorageNode } from "@coterie/node";
-import { partitionOfRow, rowKey, ShardEngine } from "@coterie/shard-engine";
+import { partitionOfRow, encodeRowKey, ShardEngine } from "@coterie/shard-engine";
 import { LocalMailbox } from "@coterie/shard-engine/local";
 import {
   type BackupRow,
@@ -25,7 +25,7 @@ function statsOf(scenario: Scenario, node: string) {
 /** Writes keys of one partition, and returns the first of them. */
 async function fillPartition(scenario: Scenario, rows: number): Promise<string> {
   const keys = Array.from({ length: 20 * rows }, (_, i) => `k${i}`)
-    .filter((key) => partitionOfRow(rowKey("story", encodeUtf8(key)), 16) === 0)
+    .filter((key) => partitionOfRow(encodeRowKey("story", encodeUtf8(key)), 16) === 0)
     .slice(0, rows);
   for (const key of keys) await scenario.via("n1").put(key, key, { w: 3 });
   return keys[0]!;

@@ -32,7 +32,7 @@ async function begin(countsUpkeep: boolean) {
   });
   const { stageAll } = ShardEngine.prototype;
   vi.spyOn(ShardEngine.prototype, "stageAll").mockImplementation(function (this: ShardEngine, all) {
-    if (countsUpkeep || all.some((command) => "row" in command)) commits++;
+    if (countsUpkeep || all.some((command) => "rowKey" in command)) commits++;
     return stageAll.call(this, all);
   });
   return async (work: () => Promise<unknown>) => {

@@ -72,18 +72,18 @@ export class ReplicaPages {
    */
   async versionsOf(
     node: NodeId,
-    row: RowKey,
+    rowKey: RowKey,
     { epoch, partition, hints = false }: PageRequest,
   ): Promise<Uint8Array | undefined> {
-    const question = { epoch, partition, from: row, versions: true, hints, limit: 1 };
+    const question = { epoch, partition, from: rowKey, versions: true, hints, limit: 1 };
     const page = await this.read(node, question);
     if (page.type === "none") return undefined;
-    const found = page.rows.find((each) => bytesEqual(each.row, row));
+    const found = page.rows.find((each) => bytesEqual(each.rowKey, rowKey));
     if (found === undefined || found.versions.length > 0) return found?.versions;
-    const bucket = bucketOfRow(this.#parts.buckets, row);
+    const bucket = bucketOfRow(this.#parts.buckets, rowKey);
     if (bucket === undefined) return undefined;
     const options = { epoch, deadlineMs: AS_TRANSFER, asFallback: hints };
-    const read = await this.#parts.replicas.read(node, row, "versions", bucket, options);
+    const read = await this.#parts.replicas.read(node, rowKey, "versions", bucket, options);
     return read.type === "row" ? read.versions : undefined;
   }
 }

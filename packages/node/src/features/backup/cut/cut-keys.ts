@@ -20,7 +20,7 @@ const STATES_BYTES = 1 << 20;
 
 /** A key as a cut has it. */
 export interface CutKey {
-  readonly row: RowKey;
+  readonly rowKey: RowKey;
   /** With its intent settled. */
   readonly state: LinearizableState | undefined;
   /** Its value can change although no majority accepts anything new for it. */
@@ -29,7 +29,7 @@ export interface CutKey {
 
 /** Where the state of a key is. */
 interface Found {
-  readonly row: RowKey;
+  readonly rowKey: RowKey;
   /** Undefined if the key has no state. */
   readonly holder: NodeId | undefined;
   readonly bytes: number;
@@ -67,10 +67,10 @@ export class CutKeys {
     const states = await this.#statesOf(found);
     const firstKeys = await this.#commitsOf(states.flatMap((state) => decidingRowOf(state) ?? []));
     const keys: CutKey[] = [];
-    for (const [i, { row, isDecided }] of found.entries()) {
+    for (const [i, { rowKey, isDecided }] of found.entries()) {
       const firstRow = decidingRowOf(states[i]);
       const state = settled(states[i], firstRow && firstKeys.get(toHex(firstRow)));
-      keys.push({ row, state, mustRenew: !isDecided || firstRow !== undefined });
+      keys.push({ rowKey, state, mustRenew: !isDecided || firstRow !== undefined });
     }
     return keys;
   }
@@ -79,12 +79,12 @@ export class CutKeys {
   async #commitsOf(rows: readonly RowKey[]) {
     const lists = new Map<string, Pick<LinearizableState, "commits">>();
     if (rows.length === 0) return lists;
-    const distinct = [...new Map(rows.map((row) => [toHex(row), row])).values()];
+    const distinct = [...new Map(rows.map((rowKey) => [toHex(rowKey), rowKey])).values()];
     for (const portion of inPortions(await this.#find(distinct))) {
       for (const [i, state] of (await this.#statesOf(portion)).entries()) {
         // The rows of a list are views, which would keep the whole answer in memory.
         const commits = state?.commits?.map((commit) => ({ ...commit, rows: [] }));
-        if (commits !== undefined) lists.set(toHex(portion[i]!.row), { commits });
+        if (commits !== undefined) lists.set(toHex(portion[i]!.rowKey), { commits });
       }
     }
     return lists;
@@ -94,8 +94,8 @@ export class CutKeys {
   async #find(rows: readonly RowKey[]): Promise<Found[]> {
     const { members } = this.#cut;
     const { partitions } = this.#ring.record;
-    const groups = rows.map((row) =>
-      this.#ring.writeGroups(partitionOfRow(row, partitions), this.#n),
+    const groups = rows.map((rowKey) =>
+      this.#ring.writeGroups(partitionOfRow(rowKey, partitions), this.#n),
     );
     const votes = rows.map((): (CutVote & { readonly bytes: number })[] => []);
     await Promise.all(
@@ -115,11 +115,11 @@ export class CutKeys {
       }),
     );
     const nearest = this.#parts.peers.rank(members.map(({ node }) => node));
-    return rows.map((row, i) => {
+    return rows.map((rowKey, i) => {
       const { ballot, holders, isDecided } = cutVerdict(groups[i]!, this.#n, votes[i]!);
       const holder = ballot && nearest.find((node) => holders.includes(node));
       const bytes = votes[i]!.find(({ node }) => node === holder)?.bytes ?? 0;
-      return { row, holder, bytes: row.length + bytes, isDecided };
+      return { rowKey, holder, bytes: rowKey.length + bytes, isDecided };
     });
   }
 
@@ -131,7 +131,7 @@ export class CutKeys {
         const own = [...found.keys()].filter((i) => found[i]!.holder === node);
         const keys = await this.#ask(
           node,
-          own.map((i) => found[i]!.row),
+          own.map((i) => found[i]!.rowKey),
           true,
         );
         for (const [at, { state }] of keys.entries()) {

@@ -145,7 +145,7 @@ export class LayoutCuts {
     }
 
     const changed = new Set(
-      round.entries.flatMap(({ row }) => this.#buckets.get(bucketIdOf(row))?.name ?? []),
+      round.entries.flatMap(({ rowKey }) => this.#buckets.get(bucketIdOf(rowKey))?.name ?? []),
     );
     const isRead = round.sources.every(({ page, end }) => end >= (page.end ?? end));
     const whole = filled.filter((node) => !round.unread.has(node));
@@ -210,10 +210,10 @@ export class LayoutCuts {
     const entries = round.entries.filter(
       ({ source, position }) => position <= (ends.get(source.page.journal) ?? 0),
     );
-    const due = lastEntries(entries).filter(({ row }) => this.#buckets.has(bucketIdOf(row)));
+    const due = lastEntries(entries).filter(({ rowKey }) => this.#buckets.has(bucketIdOf(rowKey)));
     // Another bucket was unchanged a moment before the hold. Its keys are left to the next cut.
-    const wasHeld = ({ row }: CutKey): boolean =>
-      cut.buckets.includes(this.#buckets.get(bucketIdOf(row))!.name);
+    const wasHeld = ({ rowKey }: CutKey): boolean =>
+      cut.buckets.includes(this.#buckets.get(bucketIdOf(rowKey))!.name);
     let keys: CutKey[];
     try {
       for (const { node, journals } of cut.members) {
@@ -234,7 +234,7 @@ export class LayoutCuts {
     if (this.#isHomeNew(round)) round.addWitnesses(members);
     const rows = keys
       .filter(wasHeld)
-      .map(({ row, state }) => create(BackupRowSchema, { row, ...asRow({ row }, state) }));
+      .map(({ rowKey, state }) => create(BackupRowSchema, { row: rowKey, ...asRow({ rowKey }, state) }));
     if (round.sources.some(({ page, position }) => position < ends.get(page.journal)!))
       return pageOf(from, rows, { journals: round.progress, open: cut });
     this.#end(cut);
@@ -251,8 +251,8 @@ export class LayoutCuts {
   /** Writes keys again, so that the next cut looks at them whichever replicas it reaches. Throws `CutLost`. */
   #renew(keys: readonly CutKey[]): Promise<void> {
     const { self, clock, registers, transactions } = this.#parts;
-    return paced(keys, async ({ row, state }) => {
-      const key = { row, n: this.#target.layout.n };
+    return paced(keys, async ({ rowKey, state }) => {
+      const key = { rowKey, n: this.#target.layout.n };
       const result = await registers.take(key, { type: "renew" }, clock.monotonicMs() + RENEW_MS);
       if (result.type === "failed")
         throw new CutLost(self, `it cannot decide a key (${result.detail})`);
@@ -376,10 +376,10 @@ function lastEntries(entries: readonly JournalEntry[]): JournalEntry[] {
 function rowsOf(entries: readonly JournalEntry[]): RowKey[] {
   const rows = new Map<string, RowKey>();
   let bytes = 0;
-  for (const { name, row, rowBytes } of entries) {
+  for (const { name, rowKey, rowBytes } of entries) {
     if (rows.has(name)) continue;
     if (rows.size === PAGE_KEYS || bytes > LOOKED_UP_BYTES) break;
-    rows.set(name, row);
+    rows.set(name, rowKey);
     bytes += rowBytes;
   }
   return [...rows.values()];

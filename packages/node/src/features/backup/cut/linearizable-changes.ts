@@ -7,7 +7,7 @@ import {
   LayoutProgressSchema,
   ReadLeasedJournal_Step as Step,
 } from "@coterie/wire";
-import { bytesOfRows } from "../../../cluster/replicas/cluster-replicas.ts";
+import { bytesOfBackupRows } from "../common/bytes-of-backup-rows.ts";
 import type { Expired } from "../common/setback.ts";
 import { askBackupJournals, type Lease } from "../journals/backup-journals.ts";
 import { LayoutCuts, type LayoutCutsParts, placementOf } from "./layout-cuts.ts";
@@ -58,14 +58,14 @@ export async function readLinearizableChanges(
   let isAsked = false;
   for (const layout of layoutsIn(ring)) {
     const from = progressOf(layout, ring, known);
-    const bytes = bytesOfRows(rows);
+    const bytes = bytesOfBackupRows(rows);
     const isDue = from.rest === undefined && bytes < PAGE_BYTES;
     const page = isDue
       ? await new LayoutCuts(parts, { ring, layout, lease, keptAfter }).read(from)
       : undefined;
     if (page?.type === "expired") return page;
     isAsked ||= isDue;
-    const fits = page !== undefined && bytes + bytesOfRows(page.rows) <= bytesMax;
+    const fits = page !== undefined && bytes + bytesOfBackupRows(page.rows) <= bytesMax;
     if (fits) rows.push(...page.rows);
     layouts.push(fits ? page.progress : from);
   }

@@ -15,7 +15,7 @@ import { bucketOfRow, rowInGeneration } from "../../../cluster/buckets/bucket-of
 import { digestOfBytes } from "../../../cluster/buckets/catalog-slices.ts";
 import { describeBucket } from "../../../cluster/buckets/feed-of-bucket.ts";
 import type { CoreWith } from "../../../cluster/core/core.ts";
-import { bytesOfRows } from "../../../cluster/replicas/cluster-replicas.ts";
+import { bytesOfBackupRows } from "../common/bytes-of-backup-rows.ts";
 import type { LinearizableBuckets } from "../../../linearizable/linearizable-buckets.ts";
 import { bucketToWire } from "../../../local/wire/bucket.ts";
 import { type Failure, failure, isFailure } from "../../../local/wire/failure.ts";
@@ -86,7 +86,7 @@ export class BackupChanges {
     if (ordinary?.type === "expired") return expired(ordinary.reason);
     const wantsMark = from !== undefined && (onlyLinearizable || ordinary?.whole !== undefined);
     const linearizable = await readLinearizableChanges(this.#parts, {
-      bytesMax: ANSWER_BYTES - listBytes - bytesOfRows(ordinary?.rows ?? []),
+      bytesMax: ANSWER_BYTES - listBytes - bytesOfBackupRows(ordinary?.rows ?? []),
       lease,
       known: from?.layouts,
       wantsMark,
@@ -126,8 +126,8 @@ export class BackupChanges {
       [...described, ...linearizableBuckets.list()].map((bucket) => [bucket.name, bucket]),
     );
     const rows = [...(ordinary?.rows ?? []), ...linearizable.rows]
-      .filter(({ row }) => bucketOfRow(listed, row))
-      .map((each) => ({ ...each, row: rowInGeneration(each.row) }));
+      .filter(({ row: rowKey }) => bucketOfRow(listed, rowKey))
+      .map((each) => ({ ...each, rowKey: rowInGeneration(each.row) }));
     return create(ReadBackupChangesResponseSchema, {
       rows,
       cursor: toBinary(BackupCursorSchema, cursor),

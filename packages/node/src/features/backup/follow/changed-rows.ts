@@ -20,7 +20,7 @@ import { adds, OUTDATED, RECOVERING } from "../scan/merged-rows.ts";
 export type ChangedRowsParts = ReplicaPagesParts & CoreWith<"replicas">;
 
 export interface ChangedRow {
-  readonly row: RowKey;
+  readonly rowKey: RowKey;
   readonly bucket: Bucket;
 }
 
@@ -92,22 +92,22 @@ export class ChangedRows {
     return Promise.all(states);
   }
 
-  #readingOf({ row, bucket }: ChangedRow): Reading {
+  #readingOf({ rowKey, bucket }: ChangedRow): Reading {
     const { self } = this.#parts;
     const { ring, answers } = this.#round;
-    const partition = partitionOfRow(row, ring.record.partitions);
+    const partition = partitionOfRow(rowKey, ring.record.partitions);
     const primaries = ring.allPrimaries(partition, bucket.n);
     const near = ring.inRegion(requestRegion(ring, self)).readGroups(partition, bucket.n)[0] ?? [];
     const main = near.includes(self) ? self : near.find((node) => answers.has(node));
-    return { row, bucket, primaries, main, held: [], lastClosed: 0 };
+    return { rowKey, bucket, primaries, main, held: [], lastClosed: 0 };
   }
 
   async #ask(node: NodeId, hints: boolean, isAsked: (reading: Reading) => boolean): Promise<void> {
     const asked = this.#readings.filter(isAsked);
     if (asked.length === 0) return;
     const names = encodeNames(
-      asked.map(({ row, main, primaries }) => ({
-        row,
+      asked.map(({ rowKey, main, primaries }) => ({
+        rowKey,
         wantsVersions: hints || node === main || !primaries.includes(node),
       })),
     );
@@ -152,14 +152,14 @@ export class ChangedRows {
 
   /** Undefined if the versions cannot be read, or were collected meanwhile. */
   async #fetch(reading: Reading, { node, hints }: Held): Promise<Uint8Array | undefined> {
-    const { row, bucket, primaries, lastClosed } = reading;
+    const { rowKey, bucket, primaries, lastClosed } = reading;
     const { epoch, partitions } = this.#round.ring.record;
     if (!hints && !primaries.includes(node)) {
-      const page = { epoch, partition: partitionOfRow(row, partitions), from: row };
-      return new ReplicaPages(this.#parts).versionsOf(node, row, page);
+      const page = { epoch, partition: partitionOfRow(rowKey, partitions), from: rowKey };
+      return new ReplicaPages(this.#parts).versionsOf(node, rowKey, page);
     }
     const options = { epoch, deadlineMs: AS_TRANSFER, asFallback: hints };
-    const read = await this.#parts.replicas.read(node, row, "versions", bucket, options);
+    const read = await this.#parts.replicas.read(node, rowKey, "versions", bucket, options);
     return read.type === "row" && (read.era?.lastClosed ?? 0) <= lastClosed
       ? read.versions
       : undefined;

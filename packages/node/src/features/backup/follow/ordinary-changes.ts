@@ -157,12 +157,12 @@ async function deliver(
   const entries = part === undefined ? round.entries : [];
   const { wanted, skipped } = choose(
     entries.filter((each) => isIn(doubt, each)),
-    (row) => {
-      const bucket = bucketOfRow(forClients, row);
+    (rowKey) => {
+      const bucket = bucketOfRow(forClients, rowKey);
       return bucket && (doubt?.buckets.includes(bucket.name) ?? true) ? bucket : undefined;
     },
   );
-  const bucketOfPart = part && bucketOfRow(forClients, part.row);
+  const bucketOfPart = part && bucketOfRow(forClients, part.rowKey);
   if (part && bucketOfPart) wanted.set("", { bucket: bucketOfPart, ...part });
   const reader = new ChangedRows(parts, round);
   const states = await reader.read([...wanted.values()]);
@@ -177,7 +177,7 @@ async function deliver(
     const { versions, have } = nextPart(state, had ?? IntervalClock.EMPTY);
     rows.push({
       $typeName: "coterie.v1.BackupRow",
-      row: key.row,
+      row: key.rowKey,
       versions,
       fence: 0,
       continues: had && true,
@@ -207,19 +207,19 @@ async function deliver(
 /** The first keys of the entries, as many as make a page, and those among them that have no bucket. */
 function choose(
   entries: readonly JournalEntry[],
-  bucketOf: (row: Uint8Array) => Bucket | undefined,
+  bucketOf: (rowKey: Uint8Array) => Bucket | undefined,
 ): { wanted: Map<string, Wanted>; skipped: Set<string> } {
   const wanted = new Map<string, Wanted>();
   const skipped = new Set<string>();
   let bytes = 0;
-  for (const { name, row, rowBytes, source, position } of entries) {
+  for (const { name, rowKey, rowBytes, source, position } of entries) {
     if (wanted.size === KEYS_MAX || bytes > PAGE_BYTES) break;
     if (wanted.has(name)) continue;
-    const bucket = bucketOf(row);
+    const bucket = bucketOf(rowKey);
     if (bucket === undefined) skipped.add(name);
     else {
-      wanted.set(name, { row, bucket, journal: source.page.journal, position });
-      bytes += row.length + rowBytes;
+      wanted.set(name, { rowKey, bucket, journal: source.page.journal, position });
+      bytes += rowKey.length + rowBytes;
     }
   }
   return { wanted, skipped };

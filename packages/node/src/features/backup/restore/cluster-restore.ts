@@ -12,7 +12,8 @@ import {
 } from "@coterie/wire";
 import { rowInGeneration } from "../../../cluster/buckets/bucket-of-row.ts";
 import type { CoreWith } from "../../../cluster/core/core.ts";
-import { bytesOfRows, type CopiedRow } from "../../../cluster/replicas/cluster-replicas.ts";
+import { bytesOfBackupRows } from "../common/bytes-of-backup-rows.ts";
+import type { CopiedRow } from "../../../cluster/replicas/cluster-replicas.ts";
 import { type Failure, failure } from "../../../local/wire/failure.ts";
 import { EpochSteps, type EpochStepsParts } from "../common/epoch-steps.ts";
 import type { LinearizableRowsParts } from "../scan/linearizable-rows.ts";
@@ -56,10 +57,10 @@ export class ClusterRestore {
     for (const row of rows) {
       const bucket = await this.#check(row);
       if ("$typeName" in bucket) return bucket;
-      if ("row" in bucket) keys.push({ ...row, key: bucket });
+      if ("rowKey" in bucket) keys.push({ ...row, key: bucket });
       else
         ordinary.push({
-          row: rowInGeneration(row.row, bucket.generation),
+          rowKey: rowInGeneration(row.row, bucket.generation),
           versions: row.versions,
           bucket,
         });
@@ -77,7 +78,7 @@ export class ClusterRestore {
         "this node's throttle leaves no room for more rows now: try again, or raise it";
       return failure(Error_Code.UNAVAILABLE, detail);
     }
-    copyPace.spend(copy, bytesOfRows(rows));
+    copyPace.spend(copy, bytesOfBackupRows(rows));
     const beganMs = clock.monotonicMs();
     const obstacles = await Promise.all([
       this.#restored.store(ordinary, deadlineMs),
@@ -93,15 +94,15 @@ export class ClusterRestore {
     return failure(Error_Code.IN_DOUBT, detail);
   }
 
-  async #check({ row, versions, fence }: BackupRow): Promise<Bucket | LinearizableKey | Failure> {
+  async #check({ row: rowKey, versions, fence }: BackupRow): Promise<Bucket | LinearizableKey | Failure> {
     const { buckets, peers } = this.#parts;
     if (!Number.isSafeInteger(fence) || fence < 0) {
       return failure(Error_Code.INVALID, `a fence is a whole number from 0 on, not ${fence}`);
     }
     try {
-      const { bucket: name } = parseRowKey(row);
+      const { bucket: name } = parseRowKey(rowKey);
       decodeVersions(versions);
-      const key = linearizableKeyOf(this.#parts, row);
+      const key = linearizableKeyOf(this.#parts, rowKey);
       if (key !== undefined) return key;
       // It may have been created a moment ago at another node.
       if (buckets.get(name) === undefined) {

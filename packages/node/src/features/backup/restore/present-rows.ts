@@ -25,7 +25,7 @@ export type PresentRowsParts = CoreWith<"cluster" | "buckets" | "coordinator"> &
   Pick<LinearizableRowsParts, "linearizableBuckets" | "transferCoordinator" | "transactions">;
 
 /** Reads the version set of one row. */
-type Reader = (row: RowKey) => Promise<Uint8Array | NotNow>;
+type Reader = (rowKey: RowKey) => Promise<Uint8Array | NotNow>;
 
 const ROWS_AT_ONCE = 64;
 const ROW_TIMEOUT_MS = 30_000;
@@ -48,7 +48,7 @@ export async function readPresentRows(
   const reader = readerOf(parts, { name, generation }, deadlineMs);
   if (reader === undefined)
     return failure(Error_Code.BUCKET_UNKNOWN, `bucket "${name}" was dropped`);
-  const get = (row: RowKey) => reader(rowInGeneration(row, generation));
+  const get = (rowKey: RowKey) => reader(rowInGeneration(rowKey, generation));
   const sizes = new RowSizes(PART_BYTES / 4);
   const { versions } = answer;
   for (let bytes = 0; versions.length < rows.length; ) {
@@ -88,8 +88,8 @@ function readerOf(
   const linearizable = linearizableBuckets.get(name);
   if (linearizable !== undefined) {
     if ((linearizable.generation ?? 0) !== generation) return undefined;
-    return async (row) => {
-      const key = { row, n: linearizable.n };
+    return async (rowKey) => {
+      const key = { rowKey, n: linearizable.n };
       const stored = await transferCoordinator.read(key, deadlineMs);
       const read = await transactions.intents.lookThrough(key, stored, { deadlineMs });
       return read.type === "ok" ? versionsOf(read.state) : notNow(read.detail);
@@ -98,8 +98,8 @@ function readerOf(
   const bucket = buckets.get(name);
   if (bucket === undefined || (bucket.generation ?? 0) !== generation) return undefined;
   const consistency = majorityOf(bucket, cluster.ring.record.owners.length);
-  return async (row) => {
-    const read = await coordinator.get({ row, bucket, consistency, monotonic: false, deadlineMs });
+  return async (rowKey) => {
+    const read = await coordinator.get({ rowKey, bucket, consistency, monotonic: false, deadlineMs });
     return read.type === "ok" ? read.versions : notNow(read.detail);
   };
 }

@@ -3,14 +3,14 @@ import { VirtualTime } from "@coterie/core/testing";
 import { RingView } from "@coterie/hash-ring";
 import { stableRing } from "@coterie/hash-ring/internal";
 import type { ReplicaWrite } from "@coterie/quorum";
-import { rowKey } from "@coterie/shard-engine";
+import { encodeRowKey } from "@coterie/shard-engine";
 import type { Era } from "@coterie/versions";
 import { expect, test } from "vitest";
 import { TOUCHED } from "../../../../test/touched-value.ts";
 import { defaultBucket } from "../../../cluster/buckets/bucket-definition.ts";
 import { RestoredRows } from "./restored-rows.ts";
 
-const ROW = rowKey("carts", encodeUtf8("alice"));
+const ROW = encodeRowKey("carts", encodeUtf8("alice"));
 const OWNERS = ["a", "b", "c", "d"].map((id) => ({ id, weight: 1, zone: "" }));
 const DURABLE: ReplicaWrite = { type: "durable" };
 const DOWN: ReplicaWrite = { type: "notSent", reason: "no connection" };
@@ -43,7 +43,7 @@ async function restore(
   });
   const bucket = { ...defaultBucket("carts"), mode: "lww" as const };
   const obstacle = await rows.store(
-    [{ row: ROW, versions: TOUCHED, bucket }],
+    [{ rowKey: ROW, versions: TOUCHED, bucket }],
     Number.POSITIVE_INFINITY,
   );
   return { obstacle, hinted };

@@ -45,11 +45,11 @@ export class RestoredRows {
     // The rows of a page share their primaries and their quorum.
     const open = new Map<string, CopiedRow[]>();
     const pages: CopiedRow[][] = [];
-    for (const { row, versions, bucket } of rows) {
-      const place = `${partitionOfRow(row, record.partitions)} ${bucket.name}`;
+    for (const { rowKey, versions, bucket } of rows) {
+      const place = `${partitionOfRow(rowKey, record.partitions)} ${bucket.name}`;
       const page = open.get(place) ?? [];
       if (page.length === 0) pages.push(page);
-      page.push({ row, versions, bucket });
+      page.push({ rowKey, versions, bucket });
       open.set(place, page.length < PAGE_ROWS ? page : []);
     }
     const obstacles = await Promise.all(pages.map((page) => this.#storePage(page, untilMs)));
@@ -58,12 +58,12 @@ export class RestoredRows {
 
   async #storePage(page: readonly CopiedRow[], untilMs: number): Promise<Obstacle | undefined> {
     const { clock, cluster, replicas, store } = this.#parts;
-    const { row, bucket } = page[0]!;
-    const partition = partitionOfRow(row, cluster.ring.record.partitions);
+    const { rowKey, bucket } = page[0]!;
+    const partition = partitionOfRow(rowKey, cluster.ring.record.partitions);
     let era: Era | undefined;
     let obstacle = "";
     for (let tries = 0; tries < TRIES && clock.monotonicMs() < untilMs; tries++) {
-      const placement = replicas.placement(row, bucket, true);
+      const placement = replicas.placement(rowKey, bucket, true);
       const { epoch, writeGroups } = placement;
       era ??= store.eraOf(partition);
       const nodes = [...new Set(writeGroups.flat())];
@@ -76,7 +76,7 @@ export class RestoredRows {
       const missed = nodes.filter((node) => replies.get(node)!.type !== "durable");
       if (isEnough(placement, bucket, missed)) {
         for (const node of missed) {
-          for (const each of page) replicas.onMissed(node, each.row, each.versions, era);
+          for (const each of page) replicas.onMissed(node, each.rowKey, each.versions, era);
         }
         return undefined;
       }
@@ -87,7 +87,7 @@ export class RestoredRows {
         if (reply.type === "refused" && reason === "epoch") await replicas.agreeOnEpoch(node);
         if (reason !== "wrongEra") continue;
         // Rows of a backup are as new as this request, whatever was collected before.
-        const held = await replicas.read(node, row, "causality", bucket, {
+        const held = await replicas.read(node, rowKey, "causality", bucket, {
           epoch,
           deadlineMs: AS_TRANSFER,
         });

@@ -143,23 +143,23 @@ export class ClusterScan {
       return failure(Error_Code.UNAVAILABLE, detail);
     }
     const isWanted = (name: string): boolean => name === (request.bucket ?? name);
-    const isShown = ({ row }: MergedRow): boolean =>
-      this.#hasBucket(row) && (request.bucket === undefined || isWanted(parseRowKey(row).bucket));
+    const isShown = ({ rowKey }: MergedRow): boolean =>
+      this.#hasBucket(rowKey) && (request.bucket === undefined || isWanted(parseRowKey(rowKey).bucket));
     const rows = pages.flatMap((page) => page.rows).filter(isShown);
     const following = partition + pages.length;
     const last = pages.at(-1)!;
     let { next } = last;
     if (next !== undefined && request.bucket !== undefined) {
-      const shown = last.rows.findLast(isShown)?.row;
-      const end = laterOf(last.rows.at(-1) && afterGroup(last.rows.at(-1)!.row), next);
-      next = laterOf(shown && afterRow(shown), roundPosition(last.rows[0]?.row, next));
+      const shown = last.rows.findLast(isShown)?.rowKey;
+      const end = laterOf(last.rows.at(-1) && afterGroup(last.rows.at(-1)!.rowKey), next);
+      next = laterOf(shown && afterRow(shown), roundPosition(last.rows[0]?.rowKey, next));
       // The page is one large row or group of another bucket. If it is not the first, the next answer begins with it.
       if (next === undefined && pages.length === 1) return this.read({ ...request, from: end });
       next ??= new Uint8Array(0);
     }
     const rest =
       next === undefined ? { nextPartition: following } : { nextPartition: following - 1, next };
-    const names = new Set(rows.map(({ row }) => parseRowKey(row).bucket));
+    const names = new Set(rows.map(({ rowKey }) => parseRowKey(rowKey).bucket));
     const gaps = new Map(pages.flatMap((page) => [...page.gaps]));
     // Unread owners that are a majority may have created a bucket of which this node knows nothing.
     const { owners } = cluster.ring.record;
@@ -180,9 +180,9 @@ export class ClusterScan {
   }
 
   /** False if the bucket was dropped since the row was read. Its name may be that of another one now. */
-  #hasBucket(row: RowKey): boolean {
+  #hasBucket(rowKey: RowKey): boolean {
     const { buckets, linearizableBuckets } = this.#parts;
-    return (bucketOfRow(buckets, row) ?? bucketOfRow(linearizableBuckets, row)) !== undefined;
+    return (bucketOfRow(buckets, rowKey) ?? bucketOfRow(linearizableBuckets, rowKey)) !== undefined;
   }
 
   /** The definitions of these buckets, and of all linearizable ones. */
@@ -220,12 +220,12 @@ export class ClusterScan {
       if (isNotNow(linearizable)) return linearizable;
       const { next = page.next, incompleteBuckets } = linearizable;
       const ordinary = page.rows.filter(
-        ({ row }) =>
-          linearizableKeyOf(this.#parts, row) === undefined &&
-          (next === undefined || compareBytes(row, next) < 0),
+        ({ rowKey }) =>
+          linearizableKeyOf(this.#parts, rowKey) === undefined &&
+          (next === undefined || compareBytes(rowKey, next) < 0),
       );
       const rows = [...ordinary, ...linearizable.rows];
-      rows.sort((a, b) => compareBytes(a.row, b.row));
+      rows.sort((a, b) => compareBytes(a.rowKey, b.rowKey));
       all.push({ ...page, rows, next, incompleteBuckets });
       bytes += bytesOfRows(linearizable.rows);
       if (next !== undefined || bytes > FURTHER_BYTES || clock.monotonicMs() > untilMs) break;
@@ -315,12 +315,12 @@ function inParts(
 ): Cursor & { rows: MergedRow[] } {
   const rows: MergedRow[] = [];
   let bytes = 0;
-  for (const { row, versions, fence = 0 } of all) {
-    const next = { rows, nextPartition: partitionOfRow(row, partitions), next: row };
+  for (const { rowKey, versions, fence = 0 } of all) {
+    const next = { rows, nextPartition: partitionOfRow(rowKey, partitions), next: rowKey };
     if (rows.length > 0 && bytes + versions.length > PART_BYTES) return next;
-    const had = bytesEqual(row, from) ? have : IntervalClock.EMPTY;
+    const had = bytesEqual(rowKey, from) ? have : IntervalClock.EMPTY;
     const part = nextPart(versions, had);
-    rows.push({ row: rowInGeneration(row, 0), versions: part.versions, fence });
+    rows.push({ rowKey: rowInGeneration(rowKey, 0), versions: part.versions, fence });
     bytes += part.versions.length;
     if (part.have !== undefined) return { ...next, nextHave: part.have };
   }

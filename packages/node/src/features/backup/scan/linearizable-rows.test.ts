@@ -3,7 +3,7 @@ import { VirtualTime } from "@coterie/core/testing";
 import { RingView } from "@coterie/hash-ring";
 import { stableRing } from "@coterie/hash-ring/internal";
 import { Transactions } from "@coterie/quorum/internal";
-import { rowKey } from "@coterie/shard-engine";
+import { encodeRowKey } from "@coterie/shard-engine";
 import {
   BucketSchema,
   create,
@@ -35,7 +35,7 @@ const RECEIPT = {
 
 /** The rows of `count` keys in the order of a partition. */
 function rowsOf(count: number): readonly Uint8Array[] {
-  const rows = Array.from({ length: count }, (_, at) => rowKey("accounts", encodeUtf8(`${at}`)));
+  const rows = Array.from({ length: count }, (_, at) => encodeRowKey("accounts", encodeUtf8(`${at}`)));
   return rows.sort(compareBytes);
 }
 
@@ -95,9 +95,9 @@ class Partition {
 
   #scan(node: NodeId, { from, ballots }: ScanLinearizableKeys): ScanLinearizableKeysResult {
     const has = (at: number): boolean => NODES[at % NODES.length] !== node;
-    const held = this.#keys.filter((row, at) => has(at) && compareBytes(row, from) >= 0);
+    const held = this.#keys.filter((rowKey, at) => has(at) && compareBytes(rowKey, from) >= 0);
     const accepted = { ballot: { counter: 1, proposer: "a" }, state: ballots ? NOTHING : FENCED };
-    const keys = held.slice(0, SCAN_KEYS).map((row) => ({ row, ...accepted }));
+    const keys = held.slice(0, SCAN_KEYS).map((rowKey) => ({ rowKey, ...accepted }));
     this.listed += keys.length;
     return create(ScanLinearizableKeysResultSchema, {
       epoch: 1,
@@ -121,7 +121,7 @@ test("page by page, each key comes once, and keys are not listed again for every
   while (next !== undefined) {
     const page = await partition.rows.read(0, next, undefined, NOBODY);
     if (isNotNow(page)) throw new Error(page.reason);
-    found.push(...page.rows.map(({ row }) => row));
+    found.push(...page.rows.map(({ rowKey }) => rowKey));
     ({ next } = page);
     pages++;
   }
@@ -141,7 +141,7 @@ test("no key is listed far behind the end of the page", async () => {
   const keys = rowsOf(10_000);
   const partition = new Partition(keys, 1);
   const page = await partition.rows.read(0, keys[10]!, keys[20], NOBODY);
-  expect(page).toMatchObject({ rows: keys.slice(10, 20).map((row) => ({ row })), next: undefined });
+  expect(page).toMatchObject({ rows: keys.slice(10, 20).map((rowKey) => ({ rowKey })), next: undefined });
   expect(partition.listed).toBeLessThanOrEqual(2 * SCAN_KEYS);
 });
 

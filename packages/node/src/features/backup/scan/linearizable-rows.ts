@@ -166,13 +166,13 @@ export class LinearizableRows {
           if (isNotNow(each)) return each;
           if (each === undefined) continue;
           rows.push(each);
-          bytes += each.row.length + each.versions.length;
+          bytes += each.rowKey.length + each.versions.length;
         }
         this.#rowSizes.note(bytes - bytesBefore, batch.length);
         at += batch.length;
       }
       count += keys.length;
-      next = keys[at]?.row ?? listed.next;
+      next = keys[at]?.rowKey ?? listed.next;
     }
     const incomplete = this.#parts.linearizableBuckets
       .list()
@@ -184,7 +184,7 @@ export class LinearizableRows {
   async #valueOf(reading: Reading, key: ListedKey): Promise<MergedRow | NotNow | undefined> {
     const { transferCoordinator, transactions, clock, cluster } = this.#parts;
     const only = reading.base?.only;
-    if (only !== undefined && parseRowKey(key.row).bucket !== only) return undefined;
+    if (only !== undefined && parseRowKey(key.rowKey).bucket !== only) return undefined;
     const { state } = key.newest;
     const listed = state.length === 0 ? undefined : readableLinearizableState(state);
     const isPlain =
@@ -197,19 +197,19 @@ export class LinearizableRows {
       return this.#isLost(reading, key) ? undefined : notNow(stored.detail);
     const deciding = decidingRowOf(stored.state);
     const read =
-      (deciding && (await this.#renew(reading, { row: deciding, n: key.n }, untilMs))) ??
+      (deciding && (await this.#renew(reading, { rowKey: deciding, n: key.n }, untilMs))) ??
       (await transactions.intents.lookThrough(key, stored, { deadlineMs: untilMs }));
     if (read.type === "ok") return asRow(key, read.state);
     // The key's intent is decided in another partition. Without a majority there, the backup has the old value.
-    const { firstRow = key.row } = stored.state!.intent!.attempt;
+    const { firstRow = key.rowKey } = stored.state!.intent!.attempt;
     const partition = partitionOfRow(firstRow, cluster.ring.record.partitions);
     return this.#isLost({ ...reading, partition }, key) ? undefined : notNow(read.detail);
   }
 
   /** Makes the first cut look at a key. Undefined if that is done, or not needed. */
-  async #renew({ base }: Reading, { row, n }: LinearizableKey, untilMs: number) {
+  async #renew({ base }: Reading, { rowKey, n }: LinearizableKey, untilMs: number) {
     const result =
-      base && (await this.#parts.registers.take({ row, n }, { type: "renew" }, untilMs));
+      base && (await this.#parts.registers.take({ rowKey, n }, { type: "renew" }, untilMs));
     return result?.type === "failed" ? result : undefined;
   }
 
@@ -242,13 +242,13 @@ export class LinearizableRows {
         lost.add(layoutName(layout));
       }
       for (const page of pages) {
-        for (const { row, ballot, state } of page.keys) {
-          const id = toHex(row);
+        for (const { rowKey, ballot, state } of page.keys) {
+          const id = toHex(rowKey);
           const other = found.get(id);
           const order = other === undefined ? 1 : compareBallots(ballot!, other.newest.ballot);
           if (order > 0)
             found.set(id, {
-              row,
+              rowKey,
               newest: { ballot: ballot!, state },
               others: pages.length - 1,
               ...layout,
@@ -259,8 +259,8 @@ export class LinearizableRows {
         if (page.next.length > 0 && isBefore(page.next, stop)) stop = page.next.slice();
       }
     }
-    const keys = [...found.values()].filter(({ row }) => isBefore(row, stop));
-    keys.sort((a, b) => compareBytes(a.row, b.row));
+    const keys = [...found.values()].filter(({ rowKey }) => isBefore(rowKey, stop));
+    keys.sort((a, b) => compareBytes(a.rowKey, b.rowKey));
     return { keys, next: stop === end ? undefined : stop };
   }
 
@@ -313,27 +313,27 @@ export class LinearizableRows {
 /** The key of a row from a backup, if its bucket is linearizable here. Throws `CodecError`. */
 export function linearizableKeyOf(
   { linearizableBuckets }: LinearizableRowsParts,
-  row: RowKey,
+  rowKey: RowKey,
 ): LinearizableKey | undefined {
-  const bucket = linearizableBuckets.get(parseRowKey(row).bucket);
-  return bucket && { row: rowInGeneration(row, bucket.generation), n: bucket.n };
+  const bucket = linearizableBuckets.get(parseRowKey(rowKey).bucket);
+  return bucket && { rowKey: rowInGeneration(rowKey, bucket.generation), n: bucket.n };
 }
 
 /** Without `end`, every row is before it. */
-function isBefore(row: RowKey, end: Uint8Array | undefined): boolean {
-  return end === undefined || compareBytes(row, end) < 0;
+function isBefore(rowKey: RowKey, end: Uint8Array | undefined): boolean {
+  return end === undefined || compareBytes(rowKey, end) < 0;
 }
 
 /** A key as backups have it. Undefined if there is nothing to save. */
 export function asRow(
-  { row }: Pick<LinearizableKey, "row">,
+  { rowKey }: Pick<LinearizableKey, "rowKey">,
   state: LinearizableState | undefined,
 ): MergedRow | undefined {
   if (state === undefined) return undefined;
   const { content, fence } = state;
-  if (content !== undefined) return { row, fence, versions: asVersions(content, state) };
+  if (content !== undefined) return { rowKey, fence, versions: asVersions(content, state) };
   if (fence === 0) return undefined;
-  return { row, fence, versions: encodeVersions({ context: IntervalClock.EMPTY, siblings: [] }) };
+  return { rowKey, fence, versions: encodeVersions({ context: IntervalClock.EMPTY, siblings: [] }) };
 }
 
 export function asVersions(

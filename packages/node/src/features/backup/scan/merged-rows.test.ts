@@ -2,7 +2,7 @@ import { decodeUtf8, encodeUtf8, type NodeId } from "@coterie/core";
 import { VirtualTime } from "@coterie/core/testing";
 import { RingView } from "@coterie/hash-ring";
 import { stableRing } from "@coterie/hash-ring/internal";
-import { rowKey } from "@coterie/shard-engine";
+import { encodeRowKey } from "@coterie/shard-engine";
 import { IntervalClock } from "@coterie/vector-clock";
 import { causalityOf, decodeVersions, type Era, encodeVersions, mint } from "@coterie/versions";
 import { create, RowClockSchema } from "@coterie/wire";
@@ -12,7 +12,7 @@ import type { NoPage, Page, PageRequest } from "../common/replica-pages.ts";
 import { isNotNow } from "../common/setback.ts";
 import { MergedRows } from "./merged-rows.ts";
 
-const ROW = rowKey("carts", encodeUtf8("alice"));
+const ROW = encodeRowKey("carts", encodeUtf8("alice"));
 const owners = ["a", "b", "c"].map((id) => ({ id, weight: 1, zone: "" }));
 
 /** The version set of a row with this value. */
@@ -36,7 +36,7 @@ function page(versions: Uint8Array | undefined, era: Era): Page {
   const rows =
     versions === undefined
       ? []
-      : [create(RowClockSchema, { row: ROW, versions, causality: causalityOf(versions) })];
+      : [create(RowClockSchema, { rowKey: ROW, versions, causality: causalityOf(versions) })];
   return { type: "page", rows, next: undefined, era, recovering: false };
 }
 

@@ -33,7 +33,7 @@ export interface MergedRowsParts extends Pick<Core, "self" | "timers"> {
 }
 
 export interface MergedRow {
-  readonly row: RowKey;
+  readonly rowKey: RowKey;
   /** Everything that any node has of the row (`encodeVersions`). */
   readonly versions: Uint8Array;
   /** Of a linearizable key. */
@@ -214,7 +214,7 @@ export class MergedRows {
       const first = aligned[at]!;
       // Values that have come with a page would have to cross the network again.
       const isAtHand = first.held[0]!.versions !== undefined;
-      if (bytes >= (isAtHand ? AT_HAND_BYTES : PAGE_BYTES)) return { rows, next: first.row };
+      if (bytes >= (isAtHand ? AT_HAND_BYTES : PAGE_BYTES)) return { rows, next: first.rowKey };
       const batch = aligned.slice(at, at + this.#rowSizes.rowsIn(PAGE_BYTES, ROWS_AT_ONCE));
       const bytesBefore = bytes;
       const merging = batch.map((row) => this.#merge(row, request, isLeftOut));
@@ -222,7 +222,7 @@ export class MergedRows {
         if (isNotNow(merged)) return merged;
         if (merged.versions.length === 0) continue;
         rows.push(merged);
-        bytes += merged.row.length + merged.versions.length;
+        bytes += merged.rowKey.length + merged.versions.length;
       }
       this.#rowSizes.note(bytes - bytesBefore, batch.length);
       at += batch.length;
@@ -236,19 +236,19 @@ export class MergedRows {
     request: PageRequest,
     isLeftOut: RowFilter,
   ): Promise<MergedRow | NotNow> {
-    const { row, held } = aligned;
-    const bucket = await this.#bucketOf(row, held[0]!.source.node);
+    const { rowKey, held } = aligned;
+    const bucket = await this.#bucketOf(rowKey, held[0]!.source.node);
     if (bucket === undefined) {
-      if (isDroppedRow(this.#parts.buckets, row)) return { row, versions: NOTHING };
+      if (isDroppedRow(this.#parts.buckets, rowKey)) return { rowKey, versions: NOTHING };
       return notNow(`the bucket of a row is not known to ${this.#parts.self} yet`);
     }
-    if (isLeftOut(aligned, bucket.n)) return { row, versions: NOTHING };
+    if (isLeftOut(aligned, bucket.n)) return { rowKey, versions: NOTHING };
     let merged: Uint8Array | undefined;
     for (const { source, causality, versions } of held) {
       if (merged !== undefined && !adds(causality, merged)) continue;
       const { node, hints } = source;
       const theirs =
-        versions ?? (await this.#parts.pages.versionsOf(node, row, { ...request, hints }));
+        versions ?? (await this.#parts.pages.versionsOf(node, rowKey, { ...request, hints }));
       // It was delivered, collected or moved since the page was read.
       if (theirs === undefined) return notNow(`a row has changed its place at ${node}`);
       merged =
@@ -260,15 +260,15 @@ export class MergedRows {
     }
     const set = merged === undefined ? EMPTY_VERSIONS : decodeVersions(merged);
     const isDeleted = set.siblings.every(({ tombstone }) => tombstone);
-    return { row, versions: isDeleted ? NOTHING : merged! };
+    return { rowKey, versions: isDeleted ? NOTHING : merged! };
   }
 
-  async #bucketOf(row: RowKey, holder: NodeId): Promise<ReturnType<Buckets["get"]>> {
+  async #bucketOf(rowKey: RowKey, holder: NodeId): Promise<ReturnType<Buckets["get"]>> {
     const { buckets, self } = this.#parts;
-    const known = bucketOfRow(buckets, row);
-    if (known !== undefined || holder === self || isDroppedRow(buckets, row)) return known;
+    const known = bucketOfRow(buckets, rowKey);
+    if (known !== undefined || holder === self || isDroppedRow(buckets, rowKey)) return known;
     await buckets.exchangeWith(holder);
-    return bucketOfRow(buckets, row);
+    return bucketOfRow(buckets, rowKey);
   }
 }
 
@@ -283,7 +283,7 @@ export function adds(theirs: Uint8Array, merged: Uint8Array): boolean {
 
 /** One row, and what each node has of it. Sets whose versions are at hand come first. */
 interface AlignedRow {
-  readonly row: RowKey;
+  readonly rowKey: RowKey;
   readonly held: readonly {
     readonly source: Source;
     readonly causality: Uint8Array;
@@ -301,22 +301,22 @@ function* alignRows(
 ): Generator<AlignedRow> {
   const indices = sources.map(() => 0);
   for (;;) {
-    let row: RowKey | undefined;
+    let rowKey: RowKey | undefined;
     for (const [at, { page }] of sources.entries()) {
-      const head = page.rows[indices[at]!]?.row;
-      if (head !== undefined && (row === undefined || compareBytes(head, row) < 0)) row = head;
+      const head = page.rows[indices[at]!]?.rowKey;
+      if (head !== undefined && (rowKey === undefined || compareBytes(head, rowKey) < 0)) rowKey = head;
     }
-    if (row === undefined || (end !== undefined && compareBytes(row, end) >= 0)) return;
+    if (rowKey === undefined || (end !== undefined && compareBytes(rowKey, end) >= 0)) return;
     const held: AlignedRow["held"][number][] = [];
     for (const [at, source] of sources.entries()) {
       const head = source.page.rows[indices[at]!];
-      if (head === undefined || !bytesEqual(head.row, row)) continue;
+      if (head === undefined || !bytesEqual(head.rowKey, rowKey)) continue;
       indices[at]!++;
       const isWhole = head.versions.length > 0;
       const causality = isWhole ? causalityOf(head.versions) : head.causality;
       held.push({ source, causality, versions: isWhole ? head.versions : undefined });
     }
     held.sort((a, b) => Number(a.versions === undefined) - Number(b.versions === undefined));
-    yield { row, held };
+    yield { rowKey, held };
   }
 }

@@ -13,7 +13,7 @@ import {
   useBuckets,
 } from "./daily-work.ts";
 import { heapTables } from "./heap-tables.ts";
-import { Figures, FOUNDERS, LastingCluster, PASS_MS } from "./lasting-cluster.ts";
+import { Figures, FIRST_OWNERS, LastingCluster, PASS_MS } from "./lasting-cluster.ts";
 
 export interface GrowthOptions {
   /** The day of the first measurement. */
@@ -94,7 +94,7 @@ class Days {
 
   async begin(): Promise<void> {
     const cluster = this.#cluster;
-    await this.#until(Promise.all(FOUNDERS.map((id) => cluster.start(id))));
+    await this.#until(Promise.all(FIRST_OWNERS.map((id) => cluster.start(id))));
     await cluster.world.run(MORNING_MS);
     await this.#until(this.#join(0));
     for (const name of ["shop", "office"]) {

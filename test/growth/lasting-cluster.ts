@@ -26,7 +26,7 @@ import {
 import { bytesOnWire } from "../../packages/simulator/src/world/through-wire.ts";
 import { World } from "../../packages/simulator/src/world/world.ts";
 
-export const FOUNDERS = ["n1", "n2", "n3"];
+export const FIRST_OWNERS = ["n1", "n2", "n3"];
 /** Small, so that the caches are full after a day. */
 const CACHE_BYTES = 16 << 10;
 /** Less than the number of keys, so that the tables of a program are full after a day, too. */
@@ -148,7 +148,7 @@ export class LastingCluster {
       network.listen(`${id}/clients`, process.listener(node.clientSessions)),
     ];
     this.#running.set(id, { process, node, disk, listeners });
-    const owners = FOUNDERS.map((each) => ({ id: each, weight: 1, zone: each }));
+    const owners = FIRST_OWNERS.map((each) => ({ id: each, weight: 1, zone: each }));
     await node.begin(
       id === "n1"
         ? { type: "init", owners, partitions: 8, listenMs: 0 }
@@ -179,7 +179,7 @@ export class LastingCluster {
     const process = new SimulatedProcess(time, new MachineClock(time));
     const inner = process.dialer(network.dialer<never, never>(address));
     const store = new Store(
-      FOUNDERS,
+      FIRST_OWNERS,
       {
         dialer: { dial: (to, events) => inner.dial(`${to}/clients`, events) },
         clock: process,

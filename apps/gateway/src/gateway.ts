@@ -17,7 +17,7 @@ import { Status } from "./status.ts";
 import { JSON_TYPE } from "./values.ts";
 
 export interface GatewayOptions extends Admission {
-  /** The gateway has the rights of this store's user. The caller closes the store. */
+  /** The gateway has the permissions of this store's user. The caller closes the store. */
   readonly store: Store;
   readonly host: string;
   /** 0 picks a free port. */

@@ -44,7 +44,7 @@ export interface LocalClusterOptions {
 interface Founding {
   /** This many of the first nodes own all data. */
   readonly owners: number;
-  /** Further arguments of the founder, such as `--partitions 64`. */
+  /** Further arguments of the bootstrap node, such as `--partitions 64`. */
   readonly settings?: readonly string[];
 }
 

@@ -108,7 +108,7 @@ const sentences: Readonly<Record<NodeEvent["type"], string>> = {
   noDescriptors: "no file descriptors are left, so new connections are turned away",
   lowMemory: "this node may be killed for lack of memory",
   hidden: "other machines cannot reach this node",
-  accessDenied: "a client asked for something that it has no right to",
+  accessDenied: "a client asked for something that it has no permission to",
   administered: "an operator asked for a change",
   settingIgnored: "a setting has no effect",
   tracesLost: "traces cannot be sent: check OTEL_EXPORTER_OTLP_ENDPOINT and the collector there",

@@ -1,5 +1,5 @@
 import { type NodeId, systemRandom } from "@coterie/core";
-import { birthOfRestoredNode, drawNodeId } from "@coterie/node";
+import { firstStartOfRestoredNode, drawNodeId } from "@coterie/node";
 import { type RestoreOptions, restore } from "@coterie/storage-sqlite";
 
 /**
@@ -14,7 +14,7 @@ export async function restoreAsNew(
 ): Promise<NodeId> {
   await restore(backup, directory, {
     ...options,
-    replaceBirth: (birth) => birthOfRestoredNode(birth, id, systemRandom),
+    replaceFirstStart: (firstStart) => firstStartOfRestoredNode(firstStart, id, systemRandom),
   });
   return id;
 }

@@ -281,7 +281,7 @@ function storageNodeConfig(
   return {
     ...(id === undefined ? {} : { id }),
     ...(config.init && config.join.every((seed) => seed === address)
-      ? { idIfNew: founderIdAt(address) }
+      ? { idIfNew: bootstrapIdAt(address) }
       : {}),
     address,
     tls: certifiedId === undefined ? "off" : config["tls-optional"] ? "optional" : "required",
@@ -304,10 +304,11 @@ function storageNodeConfig(
 }
 
 /**
- * The id of a founder that was given none. If it loses its disk and is started in the same way, it has the same id
- * again. Only then can it tell that the members who call it are those of its own cluster, and it founds no second one.
+ * The id of a bootstrap node that was given none. If it loses its disk and is started in the same way, it has the same
+ * id again. Only then can it tell that the members who call it are those of its own cluster, and it founds no second
+ * one.
  */
-function founderIdAt(address: string): NodeId {
+function bootstrapIdAt(address: string): NodeId {
   return `node-${createHash("sha256").update(address).digest("hex").slice(0, 8)}`;
 }
 

@@ -10,7 +10,7 @@ import {
   encodeVersions,
   mergeVersions,
   mint,
-  ZERO_STAMP,
+  ZERO_TIMESTAMP,
 } from "@coterie/versions";
 import type { ComparePorts, MovedRows } from "../src/index.ts";
 
@@ -24,7 +24,7 @@ export function value(): Uint8Array {
   counter++;
   const minted = mint("siblings", undefined, {
     dot: { actor: "00000000000000aa", counter },
-    stamp: ZERO_STAMP,
+    timestamp: ZERO_TIMESTAMP,
     follows: [],
     repeated: false,
     requestContext: IntervalClock.EMPTY,

@@ -20,7 +20,7 @@ import { shareInstances } from "@coterie/core";
  * - `BEHIND`: the nodes that can be reached lack a write that the bookmark has seen. Nothing was written.
  * - `ABORTED`: the call's signal has ended it. If a write was already sent, it may be carried out.
  * - `WRONG_CLUSTER`: the nodes belong to another cluster, or speak another protocol version.
- * - `FORBIDDEN`: the cluster does not know this user, or the user has no right to do this.
+ * - `FORBIDDEN`: the cluster does not know this user, or the user has no permission to do this.
  * - `CLOSED`: the store was closed. If a write was already sent, it may be carried out.
  */
 export type ErrorCode =

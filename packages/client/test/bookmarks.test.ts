@@ -32,8 +32,8 @@ function entry(name: string, counters = [1], others: Partial<Entry> = {}): Entry
   const clock = IntervalClock.of(
     counters.map((counter) => ({ actor: "00000000000000aa", counter })),
   );
-  const stamp = { wallMs: START_MS, logical: 0 };
-  const context = encodeContextToken({ context: clock, stamp, follows: [] }, key);
+  const timestamp = { wallMs: START_MS, logical: 0 };
+  const context = encodeContextToken({ context: clock, timestamp, follows: [] }, key);
   return { key, context, epoch: 1, generation: 0, isWritten: false, atMs: nowMs, ...others };
 }
 
@@ -192,7 +192,7 @@ describe("calls", () => {
   });
 });
 
-test("a write that an earlier release has dated by a slow clock ages from its stamp", () => {
+test("a write that an earlier release has dated by a slow clock ages from its timestamp", () => {
   const slow = bookmarkToText(0x01010101, [entry("a", [1], { atMs: START_MS - 3_600_000 })]);
   nowMs += 14 * 60_000;
   expect(has(bookmarkOf(slow), "a")).toBe(true);
@@ -200,7 +200,7 @@ test("a write that an earlier release has dated by a slow clock ages from its st
   expect(has(bookmarkOf(slow), "a")).toBe(false);
 });
 
-test("a stamp from the future does not keep an entry for ever", () => {
+test("a timestamp from the future does not keep an entry for ever", () => {
   nowMs = START_MS - 86_400_000;
   const text = `${withEntries(entry("a"))}`;
   nowMs += 15 * 60_000;

@@ -26,8 +26,8 @@ afterEach(() => cluster.store.close());
 
 test("a write that is based on a hedged write follows it, whichever node answered first", async () => {
   const key = keyToken("notes", new TextEncoder().encode("k"));
-  const stamp = { wallMs: 1, logical: 0 };
-  const context = encodeContextToken({ context: EMPTY_VERSIONS.context, stamp, follows: [] }, key);
+  const timestamp = { wallMs: 1, logical: 0 };
+  const context = encodeContextToken({ context: EMPTY_VERSIONS.context, timestamp, follows: [] }, key);
   const receipt = create(ReceiptSchema);
   let answers = 0;
   for (const id of ["a", "b", "c"]) {
@@ -45,9 +45,9 @@ test("a write that is based on a hedged write follows it, whichever node answere
 
 test("only reads that have seen a repeated write follow it", async () => {
   const key = keyToken("notes", new TextEncoder().encode("k"));
-  const stamp = { wallMs: 1, logical: 0 };
+  const timestamp = { wallMs: 1, logical: 0 };
   const dot = { actor: "00000000000000a1", counter: 1 };
-  const seen = { context: EMPTY_VERSIONS.context.add(dot), stamp, follows: [] };
+  const seen = { context: EMPTY_VERSIONS.context.add(dot), timestamp, follows: [] };
   const receipt = create(ReceiptSchema);
   let told = encodeContextToken(seen, key);
   for (const id of ["a", "b", "c"]) {
@@ -71,8 +71,8 @@ test("only reads that have seen a repeated write follow it", async () => {
 
 test("later reads of the key hear of an operation that a node has repeated", async () => {
   const key = keyToken("notes", new TextEncoder().encode("k"));
-  const stamp = { wallMs: 1, logical: 0 };
-  const context = encodeContextToken({ context: EMPTY_VERSIONS.context, stamp, follows: [] }, key);
+  const timestamp = { wallMs: 1, logical: 0 };
+  const context = encodeContextToken({ context: EMPTY_VERSIONS.context, timestamp, follows: [] }, key);
   const answer = { context, receipt: create(ReceiptSchema) };
   let attemptedAgain = false;
   for (const id of ["a", "b", "c"]) {

@@ -18,7 +18,7 @@ import { type Answer, obey, refuse, ScriptedCluster } from "./scripted-cluster.t
 /** What a node tells a client that has written. */
 const SEEN = {
   context: IntervalClock.EMPTY.add({ actor: "a1b2c3d4e5f60718", counter: 1 }),
-  stamp: { wallMs: 1_700_000_000_000, logical: 0 },
+  timestamp: { wallMs: 1_700_000_000_000, logical: 0 },
   follows: [],
 };
 

@@ -29,7 +29,7 @@ export const sleep = (timers: Pick<Timers, "after">, ms: number) =>
   new Promise<void>((resolve) => timers.after(ms, resolve));
 
 /**
- * Correct clocks of two machines differ by less than this. A stamp that is further ahead is *from the future*, and a
- * node whose clock differs from most others by more does not trust it.
+ * Correct clocks of two machines differ by less than this. A timestamp that is further ahead is *from the future*, and
+ * a node whose clock differs from most others by more does not trust it.
  */
 export const CLOCK_DIFFERENCE_MS_MAX = 60_000;

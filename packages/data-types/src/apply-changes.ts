@@ -11,7 +11,7 @@
 // if the row has its first attempt already, or a later value of its register.
 //
 // Registers and counters are exceptions. There, versions of one place have an order, and the last one counts: see
-// `stampAbove` and `Tally`.
+// `timestampAbove` and `Tally`.
 //
 // A removal adds the dots that it takes to the clock, also at a replica that has never had them. That replica still
 // shows what they had replaced. So a request that replaces something first adds a *request dot* to the clock: a dot
@@ -22,7 +22,7 @@ import { compareDots } from "@coterie/vector-clock/internal";
 import {
   EMPTY_VERSIONS,
   followedBy,
-  type HlcStamp,
+  type HlcTimestamp,
   joinSeen,
   mergeVersions,
   mint,
@@ -31,7 +31,7 @@ import {
   type Version,
   type VersionSet,
   versionOf,
-  ZERO_STAMP,
+  ZERO_TIMESTAMP,
 } from "@coterie/versions";
 import type { Change, CoveredEntries } from "./change.ts";
 import { changeIdsOf, isChangeOf } from "./change-ids.ts";
@@ -56,11 +56,11 @@ export interface ChangesRequest {
   /** Whether the request leaves a request dot if it replaces something. Bookmarks rely on it. */
   readonly addsRequestDot?: boolean;
   /**
-   * Returns a stamp that is higher than those of the registers that a change replaces. Undefined if one of them was
+   * Returns a timestamp that is higher than those of the registers that a change replaces. Undefined if one of them was
    * written after this request began, so that it wins. For changes of sets and flags, `registers` is undefined: no
-   * reader compares their stamps.
+   * reader compares their timestamps.
    */
-  readonly stampAbove: (registers: readonly Version[] | undefined) => HlcStamp | undefined;
+  readonly timestampAbove: (registers: readonly Version[] | undefined) => HlcTimestamp | undefined;
 }
 
 /** What `applyChanges` has made. */
@@ -155,22 +155,22 @@ export function applyChanges(
       const is = shape.otherThan(place);
       if (is !== undefined) return { type: "clash", entry: decodeEntry(change.entry), is };
     }
-    const { replaced, met = NO_ENTRIES, stamp } = replacementOf(set, change, request);
+    const { replaced, met = NO_ENTRIES, timestamp } = replacementOf(set, change, request);
     seen = joinSeen(seen, met);
     const isRemoval = change.type === "remove";
     // A removal names exact dots, so it does no harm twice. And whoever follows it has only seen that it was carried
     // out somewhere: this row may still have what it removes.
     const isFollowed = !isRemoval && set.siblings.some((each) => isFollowedBy(operationId, each));
     const content: Omit<Version, "dot"> = {
-      // A value of a register that has lost stands beside the winner, and the lowest stamp hides it from readers.
-      stamp: stamp ?? ZERO_STAMP,
+      // A value of a register that has lost stands beside the winner, and the lowest timestamp hides it from readers.
+      timestamp: timestamp ?? ZERO_TIMESTAMP,
       operationId,
       tombstone: isRemoval,
       encoding: "entry",
       expiresAtMs: isRemoval ? undefined : change.expiresAtMs,
       value: isRemoval ? NOTHING : change.entry,
     };
-    if (stamp === undefined || isFollowed) {
+    if (timestamp === undefined || isFollowed) {
       superseded = true;
       if (needsMark && !isFollowed) add(content, NO_ENTRIES);
       continue;
@@ -242,7 +242,7 @@ function rejoined(set: VersionSet, aside: readonly Version[]): VersionSet {
  */
 function addNotes(
   set: VersionSet,
-  { changes, repeated, nextDot, stampAbove }: ChangesRequest,
+  { changes, repeated, nextDot, timestampAbove }: ChangesRequest,
   ids: readonly string[],
   from: number,
 ): Omit<ChangedRow, "type"> {
@@ -258,14 +258,14 @@ function addNotes(
   for (let index = from; index < changes.length; index++) {
     const operationId = ids[index]!;
     const before = known.get(operationId);
-    const stamp = stampAbove(undefined);
+    const timestamp = timestampAbove(undefined);
     if (before !== undefined) found.push({ ...before, repeated: true });
-    else if (followed.has(operationId) || stamp === undefined) superseded = true;
+    else if (followed.has(operationId) || timestamp === undefined) superseded = true;
     else {
       const { entry: value, expiresAtMs } = changes[index] as Extract<Change, { type: "write" }>;
       const dot = nextDot();
       const of = { operationId, repeated, tombstone: false, encoding: "entry" } as const;
-      added.push(versionOf({ ...of, dot, stamp, expiresAtMs, value }, []));
+      added.push(versionOf({ ...of, dot, timestamp, expiresAtMs, value }, []));
     }
   }
   const context = IntervalClock.of(added.map(({ dot }) => dot));
@@ -294,16 +294,16 @@ interface Replacement {
   /** Entries of the same element or register, for the context of the client. */
   readonly met?: CoveredEntries;
   /** Undefined if a later write has taken this place. */
-  readonly stamp: HlcStamp | undefined;
+  readonly timestamp: HlcTimestamp | undefined;
 }
 
 /** What a change replaces, by the rules at the top of this file. */
 function replacementOf(
   set: VersionSet,
   change: Change,
-  { seen, stampAbove }: ChangesRequest,
+  { seen, timestampAbove }: ChangesRequest,
 ): Replacement {
-  if (change.type === "remove") return { replaced: change.removed, stamp: stampAbove(undefined) };
+  if (change.type === "remove") return { replaced: change.removed, timestamp: timestampAbove(undefined) };
   const { entry } = change;
   const place = placeOf(entry);
   const mayReturn = (id: string): boolean =>
@@ -311,13 +311,13 @@ function replacementOf(
   switch (place.kind) {
     case "counter": {
       const { earlier, later } = talliesBeside(set, place, entry);
-      const stamp = later.length > 0 ? undefined : stampAbove(undefined);
-      return { replaced: coveredEntries(earlier, mayReturn), stamp };
+      const timestamp = later.length > 0 ? undefined : timestampAbove(undefined);
+      return { replaced: coveredEntries(earlier, mayReturn), timestamp };
     }
     case "register": {
       const same = entriesAt(set, place);
       const met = coveredEntries(same, mayReturn);
-      return { replaced: met, met, stamp: stampAbove(same) };
+      return { replaced: met, met, timestamp: timestampAbove(same) };
     }
     case "set":
     case "flag": {
@@ -326,7 +326,7 @@ function replacementOf(
         same.filter((each) => isSeen(each, seen)),
         mayReturn,
       );
-      return { replaced, met: coveredEntries(same, mayReturn), stamp: stampAbove(undefined) };
+      return { replaced, met: coveredEntries(same, mayReturn), timestamp: timestampAbove(undefined) };
     }
   }
 }

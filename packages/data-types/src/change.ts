@@ -67,7 +67,7 @@ export function decodeUpdate(bytes: Uint8Array): { changes: readonly Change[]; n
   return { changes, nowMs };
 }
 
-/** Whether one of these encoded changes sets a register, so that its stamp decides what readers see. */
+/** Whether one of these encoded changes sets a register, so that its timestamp decides what readers see. */
 export function setsRegister(encoded: Uint8Array): boolean {
   return decodeChanges(encoded).some(
     (change) => change.type === "write" && placeOf(change.entry).kind === "register",

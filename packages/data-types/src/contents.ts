@@ -1,6 +1,6 @@
 import { compareDots } from "@coterie/vector-clock/internal";
 import type { Version } from "@coterie/versions";
-import { compareStamps } from "@coterie/versions";
+import { compareTimestamps } from "@coterie/versions";
 import type { Entry, Kind } from "./entry.ts";
 import { Counter, countOf } from "./tally.ts";
 
@@ -59,6 +59,6 @@ export class Contents {
 
 /** Of two registers that were set at the same time, all readers see the same one. */
 export function isLater(a: Version, b: Version): boolean {
-  const order = compareStamps(a.stamp, b.stamp);
+  const order = compareTimestamps(a.timestamp, b.timestamp);
   return order !== 0 ? order > 0 : compareDots(a.dot, b.dot) > 0;
 }

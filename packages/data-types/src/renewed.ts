@@ -24,12 +24,12 @@ export function renewed({ siblings }: VersionSet, { nextDot, drawId }: RenewalPo
   };
   const entries = siblings
     .filter(({ tombstone }) => !tombstone)
-    .map(({ stamp, encoding, expiresAtMs, value, ...old }): Version => {
+    .map(({ timestamp, encoding, expiresAtMs, value, ...old }): Version => {
       const entry = entryOf({ encoding, value });
       const isCounter = entry.kind === "counter";
       return {
         dot: nextDot(),
-        stamp,
+        timestamp,
         operationId: drawId(),
         tombstone: old.tombstone,
         encoding,

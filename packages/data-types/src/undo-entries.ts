@@ -7,11 +7,11 @@ import {
   hasLaterWrite,
   isOfUndo,
   type KeyToUndo,
-  laterStamp,
+  laterTimestamp,
   laterWrites,
   mergeVersions,
   newerThan,
-  nextStamp,
+  nextTimestamp,
   originOf,
   tombstoneOf,
   UndoDots,
@@ -21,7 +21,7 @@ import {
   type Version,
   type VersionSet,
   withUndo,
-  ZERO_STAMP,
+  ZERO_TIMESTAMP,
 } from "@coterie/versions";
 import { dotsOf } from "./apply-changes.ts";
 import { isLater } from "./contents.ts";
@@ -96,10 +96,10 @@ function undoPart({ entry, before, after, now }: Part, since: Since): Opposite {
   if (wanted === undefined) return { removed: now, added: [] };
   if (now.length === 0 && (after.length > 0 || since.mayHaveRemoved)) return "changedAgain";
   if (entry.kind !== "register") return { removed: now, added: before.map(copyOf) };
-  // As in `lww`, the next stamp loses against a value that is set at the same time.
-  const last = [wanted, ...now].reduce((stamp, each) => laterStamp(stamp, each.stamp), ZERO_STAMP);
+  // As in `lww`, the next timestamp loses against a value that is set at the same time.
+  const last = [wanted, ...now].reduce((timestamp, each) => laterTimestamp(timestamp, each.timestamp), ZERO_TIMESTAMP);
   const value = encodeEntry(entryOf(wanted));
-  const write = { ...copyOf(wanted), encoding: "entry", value, stamp: nextStamp(last) } as const;
+  const write = { ...copyOf(wanted), encoding: "entry", value, timestamp: nextTimestamp(last) } as const;
   return { removed: now, added: [write] };
 }
 

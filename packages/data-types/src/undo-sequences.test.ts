@@ -48,7 +48,7 @@ class ValueKey implements Key {
   write(time: number, _choice: number, tombstone = false): void {
     const request = {
       dot: { actor: "a".repeat(16), counter: time },
-      stamp: { wallMs: time, logical: 0 },
+      timestamp: { wallMs: time, logical: 0 },
       requestContext: this.set.context,
       follows: [],
       operationId: `${time}`.padStart(32, "0"),

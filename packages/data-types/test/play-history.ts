@@ -105,7 +105,7 @@ export function playHistory(seed: number, rules: Rules = RULES): string | undefi
       seen: rules.seenOnly ? attempt.seen : everything,
       changes: [removed === undefined ? change : { type: "remove", removed }],
       nextDot: () => ({ actor: replica.actor, counter: ++counter }),
-      stampAbove: () => ({ wallMs: 1, logical: 0 }),
+      timestampAbove: () => ({ wallMs: 1, logical: 0 }),
     });
     if (result.type === "clash") throw new Error("there is only one kind");
     const isBare = change.type === "remove" && !rules.ownDot;

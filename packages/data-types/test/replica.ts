@@ -47,7 +47,7 @@ export class Replica {
         operationId: `${operation}`.padStart(28, "0").padEnd(32, "0"),
         repeated: false,
         nextDot: () => ({ actor: this.#actor, counter: ++this.#counter }),
-        stampAbove: () => ({ wallMs, logical: 0 }),
+        timestampAbove: () => ({ wallMs, logical: 0 }),
       },
     );
     if (result.type === "clash") return result;

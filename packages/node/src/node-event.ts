@@ -117,7 +117,7 @@ export type NodeEvent =
   | { readonly type: "lowMemory"; readonly reason: string }
   /** No other machine can reach this node at the address that it listens on. */
   | { readonly type: "hidden"; readonly reason: string }
-  /** A client has asked for something that it has no right to. Without `isEnforced` it got it all the same. */
+  /** A client has asked for something that it has no permission to. Without `isEnforced` it got it all the same. */
   | {
       readonly type: "accessDenied";
       readonly who: string;

@@ -47,7 +47,8 @@ const GOODBYE_WAIT_MS = 50;
  */
 export class StorageNode {
   /**
-   * What a caller may do. `clients` and `operators` check no rights, so whoever calls them for a user asks this first.
+   * What a caller may do. `clients` and `operators` check no permissions, so whoever calls them for a user asks this
+   * first.
    */
   readonly access: Access;
   /** Requests of clients. */
@@ -88,11 +89,11 @@ export class StorageNode {
     const started = new Set<Feature>();
     const features = featuresOf(core, {
       isStopped: () => this.#ending !== undefined,
-      serve: ({ founder }, members, isFounding) => {
+      serve: ({ bootstrapNode }, members, isFounding) => {
         for (const feature of features.running()) {
           if (started.has(feature)) continue;
           started.add(feature);
-          for (const each of feature.work ?? []) each.start?.({ founder, members, isFounding });
+          for (const each of feature.work ?? []) each.start?.({ bootstrapNode, members, isFounding });
         }
       },
     });
@@ -137,9 +138,9 @@ export class StorageNode {
     }
     const local = await openLocalState(config, ports);
     if (await local.facts.wasRemoved())
-      throw new JoinRefused(whyRemovedIsRefused(local.birth.nodeId));
+      throw new JoinRefused(whyRemovedIsRefused(local.firstStart.nodeId));
     const node = new StorageNode(config, ports, local);
-    if (local.birth.cluster !== undefined) {
+    if (local.firstStart.cluster !== undefined) {
       node.#core.readiness.heldPeerCalls = [];
       await node.#core.installedRing.restore();
     }
@@ -153,7 +154,7 @@ export class StorageNode {
   }
 
   get id(): NodeId {
-    return this.#core.birth.nodeId;
+    return this.#core.firstStart.nodeId;
   }
 
   /** Placement under the current ring of this node. Undefined before it has one. */
@@ -193,7 +194,7 @@ export class StorageNode {
 
   /** Whether the node already belongs to a cluster. `begin` then needs no argument. */
   get belongs(): boolean {
-    return this.#core.birth.cluster !== undefined;
+    return this.#core.firstStart.cluster !== undefined;
   }
 
   /**

@@ -10,7 +10,7 @@ export const TOUCHED: Uint8Array = encodeVersions({
     {
       dot,
       touchOf,
-      stamp: { wallMs: 1, logical: 0 },
+      timestamp: { wallMs: 1, logical: 0 },
       operationId: "0".repeat(32),
       tombstone: false,
       encoding: "bytes",

@@ -1,4 +1,4 @@
-import type { Era, HlcStamp, Minted } from "@coterie/versions";
+import type { Era, HlcTimestamp, Minted } from "@coterie/versions";
 import type { Receipt } from "./receipt.ts";
 import type { ReplicaRefusalReason } from "./replica-failure.ts";
 
@@ -43,7 +43,7 @@ export function confirmedOutcome(
   minted: Omit<Minted, "dot" | "recovering">,
   receipt: Receipt,
 ): WriteOutcome {
-  const { encodedContext, follows, stamp, versions } = minted;
+  const { encodedContext, follows, timestamp, versions } = minted;
   const updates = minted.updates?.map((each): WriteOutcome => {
     if (each.type === "minted") return confirmedOutcome({ versions, ...each }, receipt);
     const { reason, detail } = each;
@@ -62,7 +62,7 @@ export function confirmedOutcome(
     type: "ok",
     encodedContext,
     follows,
-    stamp,
+    timestamp,
     effect,
     receipt,
     rowBytes: versions.length,
@@ -84,7 +84,7 @@ export type WriteOutcome =
       readonly encodedContext: Uint8Array;
       /** Ids of operations that the client has seen, and that may arrive again under other dots. */
       readonly follows: readonly string[];
-      readonly stamp: HlcStamp;
+      readonly timestamp: HlcTimestamp;
       readonly effect: WriteEffect;
       readonly receipt: Receipt;
       /** The size of the version set that went to each replica. */

@@ -3,7 +3,7 @@ import type { RefusalReason, Refused } from "@coterie/versions";
 /**
  * Why a replica has written or read nothing. Most reasons are those of its shard. Two are of the node itself:
  * - `bucket`: it does not know the bucket.
- * - `clock`: its clock is wrong, and stamps decide the write: in `lww`, and for a register.
+ * - `clock`: its clock is wrong, and timestamps decide the write: in `lww`, and for a register.
  */
 export type ReplicaRefusalReason = RefusalReason | "bucket" | "clock";
 

@@ -48,7 +48,7 @@ export class Flow {
       consistency: { strict: false },
       deadlineMs: this.time.monotonicMs() + timeoutMs,
       encodedContext: new Uint8Array(),
-      contextStamp: undefined,
+      contextTimestamp: undefined,
       follows: [],
       retry: false,
       operationId: "00112233445566778899aabbccddeeff",

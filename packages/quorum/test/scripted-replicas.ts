@@ -81,7 +81,7 @@ export function versions(
 function versionOf(name: string): Version {
   return {
     dot: dot(name),
-    stamp: { wallMs: 1_000, logical: dot(name).counter },
+    timestamp: { wallMs: 1_000, logical: dot(name).counter },
     operationId: `${ACTOR[name[0] as "a"]}${String(dot(name).counter).padStart(16, "0")}`,
     tombstone: false,
     encoding: "utf8",
@@ -126,7 +126,7 @@ export class ScriptedReplicas implements Replicas {
         versions: this.minted,
         context: new Uint8Array([1]),
         follows: [],
-        stamp: { wallMs: 1, logical: 0 },
+        timestamp: { wallMs: 1, logical: 0 },
         wasStoredBefore: false,
       });
   }

@@ -66,9 +66,9 @@ function* history(seed: number): Iterable<Step> {
     }));
   const fewest = Math.max(3, n);
   const more = pick(random, [6, 30 / regions.length - fewest]);
-  const founders = regions.flatMap((region) => draw(fewest + below(random, more), region));
+  const firstOwners = regions.flatMap((region) => draw(fewest + below(random, more), region));
   let ring = ringOf(
-    withCells({ ...ringOf(founders), owners: [] }, founders, "chosen", n) as Owner[],
+    withCells({ ...ringOf(firstOwners), owners: [] }, firstOwners, "chosen", n) as Owner[],
   );
   for (let step = 0; step < 12; step++) {
     const region = pick(random, regions);

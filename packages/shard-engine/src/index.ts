@@ -152,7 +152,7 @@ export {
   shardOfRow,
   tokenOf,
 } from "./row-format/row-key.ts";
-export { LATE_MS, SKEW_MS } from "./rows/mint-stamp.ts";
+export { LATE_MS, SKEW_MS } from "./rows/mint-timestamp.ts";
 export { decodeContext } from "./rows/request-context.ts";
 export { ShardEngine } from "./shard-engine.ts";
 export { successor } from "./store/entries-of.ts";

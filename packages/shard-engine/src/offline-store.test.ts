@@ -5,30 +5,30 @@ import { getMeta, putMeta } from "./meta/meta-space.ts";
 import { leaveCluster, markAllRecovering } from "./offline-store.ts";
 import { MemoryStore } from "./store/memory-store.ts";
 
-const BIRTH = "node/node/birth";
+const FIRST_START = "node/node/birth";
 
-/** A store with this birth record. */
-function storeOf(birth: Uint8Array): MemoryStore {
+/** A store with this record of the first start. */
+function storeOf(firstStart: Uint8Array): MemoryStore {
   const store = new MemoryStore();
   const transaction = store.begin();
-  putMeta(transaction, BIRTH, birth);
+  putMeta(transaction, FIRST_START, firstStart);
   transaction.commit();
   return store;
 }
 
-test("a copy that leaves its cluster gets a new birth record", () => {
+test("a copy that leaves its cluster gets a new record of the first start", () => {
   const store = storeOf(Uint8Array.of(1, 2));
-  leaveCluster(store, (birth) => Uint8Array.of(...birth, 3));
-  expect(getMeta(store.begin(), BIRTH)).toEqual(Uint8Array.of(1, 2, 3));
+  leaveCluster(store, (firstStart) => Uint8Array.of(...firstStart, 3));
+  expect(getMeta(store.begin(), FIRST_START)).toEqual(Uint8Array.of(1, 2, 3));
 });
 
-test("a copy whose birth record cannot be read is refused with a sentence", () => {
+test("a copy whose record of the first start cannot be read is refused with a sentence", () => {
   const leave = () =>
     leaveCluster(storeOf(Uint8Array.of(2)), () => {
-      throw new CodecError("a birth record of format 2");
+      throw new CodecError("a record of the first start of format 2");
     });
   expect(leave).toThrow(expect.objectContaining({ kind: "foreign" }));
-  expect(leave).toThrow("(a birth record of format 2): use the newest release");
+  expect(leave).toThrow("(a record of the first start of format 2): use the newest release");
 });
 
 test("a restored copy waits for a new epoch in all partitions, also in one that was recovering when it was made", () => {

@@ -46,10 +46,11 @@ const PROMISES = [`${NODE}once/`, `${NODE}founding/`];
 const MEMBERS = `${NODE}member/`;
 /**
  * Facts that are still true in another cluster: definitions of buckets, the buckets whose rows follow an older one, and
- * users with their rights. Without them, a certificate that gives all rights would count again after `user revoke`.
+ * users with their permissions. Without them, a certificate that gives all permissions would count again after `user
+ * revoke`.
  */
 const SHARED = [`${NODE}bucket/`, `${NODE}redefined/`, `${NODE}user/`];
-const BIRTH = `${NODE}node/birth`;
+const FIRST_START = `${NODE}node/birth`;
 /** See `markReplacement`. */
 const REPLACED = `${NODE}replaced`;
 
@@ -107,18 +108,18 @@ export function forgetRing(store: OrderedStore): void {
 }
 
 /**
- * Takes a store out of its cluster. Rows, linearizable keys, buckets and users with their rights stay. The ring, the
- * recovery marks, and what the node knew of itself and others are deleted. `replaceBirth` makes the new birth record
- * from the old one. No engine may have the store open. Throws `StorageError`, also if `replaceBirth` cannot read the
- * old record.
+ * Takes a store out of its cluster. Rows, linearizable keys, buckets and users with their permissions stay. The ring,
+ * the recovery marks, and what the node knew of itself and others are deleted. `replaceFirstStart` makes the new record
+ * of the first start from the old one. No engine may have the store open. Throws `StorageError`, also if
+ * `replaceFirstStart` cannot read the old record.
  */
 export function leaveCluster(
   store: OrderedStore,
-  replaceBirth: (birth: Uint8Array) => Uint8Array,
+  replaceFirstStart: (firstStart: Uint8Array) => Uint8Array,
 ): void {
   const transaction = store.begin();
-  const oldBirth = getMeta(transaction, BIRTH);
-  const birth = oldBirth && replacedBy(replaceBirth, oldBirth);
+  const oldFirstStart = getMeta(transaction, FIRST_START);
+  const firstStart = oldFirstStart && replacedBy(replaceFirstStart, oldFirstStart);
   for (const { key } of listMeta(transaction, NODE)) {
     if (!SHARED.some((kept) => key.startsWith(kept))) deleteMeta(transaction, key);
   }
@@ -132,16 +133,16 @@ export function leaveCluster(
   deleteMeta(transaction, RING);
   lowerBallots(transaction);
   deleteMetaUnder(transaction, DROPPED_KEYS);
-  if (birth !== undefined) putMeta(transaction, BIRTH, birth);
+  if (firstStart !== undefined) putMeta(transaction, FIRST_START, firstStart);
   transaction.commit();
 }
 
 function replacedBy(
-  replaceBirth: (birth: Uint8Array) => Uint8Array,
-  birth: Uint8Array,
+  replaceFirstStart: (firstStart: Uint8Array) => Uint8Array,
+  firstStart: Uint8Array,
 ): Uint8Array {
   try {
-    return replaceBirth(birth);
+    return replaceFirstStart(firstStart);
   } catch (error) {
     if (!(error instanceof CodecError)) throw error;
     throw new StorageError(

@@ -2,7 +2,7 @@ import { ByteReader, ByteWriter, SeededRandom } from "@coterie/core";
 import { VirtualTime } from "@coterie/core/testing";
 import { encodeRingRecord, stableRing } from "@coterie/hash-ring/internal";
 import { IntervalClock } from "@coterie/vector-clock";
-import type { HlcStamp } from "@coterie/versions";
+import type { HlcTimestamp } from "@coterie/versions";
 import { decodeVersions, type Mode, type VersionSet } from "@coterie/versions";
 import type {
   CommitResult,
@@ -83,7 +83,7 @@ export function mintOf(
     rowKey: ROW,
     bucket: { n, mode },
     encodedContext: new Uint8Array(),
-    contextStamp: undefined,
+    contextTimestamp: undefined,
     follows: [],
     retry: false,
     operationId: operationId(),
@@ -160,6 +160,6 @@ export function runs(context: IntervalClock): string[] {
 
 export const COMMITTED: CommitResult = { type: "committed" };
 
-export function ahead(stamp: HlcStamp, byMs: number): HlcStamp {
-  return { wallMs: stamp.wallMs + byMs, logical: 0 };
+export function ahead(timestamp: HlcTimestamp, byMs: number): HlcTimestamp {
+  return { wallMs: timestamp.wallMs + byMs, logical: 0 };
 }

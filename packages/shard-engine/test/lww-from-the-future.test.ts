@@ -43,7 +43,7 @@ test("replicas that have each minted a write again agree after one exchange, and
   expect(repair(a.engine, versions)).toEqual(merged);
 });
 
-test("a later write with a lower stamp is kept when earlier ones come back from a replica that missed it", () => {
+test("a later write with a lower timestamp is kept when earlier ones come back from a replica that missed it", () => {
   const [a, b, c] = stampedAhead();
   for (const value of ["first", "second"]) {
     a.time.advance(10);
@@ -68,7 +68,7 @@ test("a hint that arrives after time has caught up stays below what was written 
   expect(values(readRow(b.engine).versions)).toEqual(["last"]);
 });
 
-test("an attempt that arrives late does not replace a later write above a stamp from the future", () => {
+test("an attempt that arrives late does not replace a later write above a timestamp from the future", () => {
   const [a] = stampedAhead();
   const begunAtMs = a.time.nowMs();
   a.time.advance(1_000);

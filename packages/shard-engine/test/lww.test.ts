@@ -8,7 +8,7 @@ function expectRefusal(engine: ShardEngine, ...command: Parameters<typeof mintOf
   return expect(staged.type === "refused" ? staged.reason : staged.type);
 }
 
-describe("a last write wins by stamps", () => {
+describe("a last write wins by timestamps", () => {
   const lww = { mode: "lww" } as const;
 
   test("a put is stamped above the local row, though this node's clock is behind", () => {
@@ -18,7 +18,7 @@ describe("a last write wins by stamps", () => {
     const theirs = put(fast.engine, "theirs", lww);
     merge(slow.engine, theirs.versions, ROW, "lww");
     const ours = put(slow.engine, "ours", lww);
-    expect(ours.stamp.wallMs).toBeGreaterThanOrEqual(theirs.stamp.wallMs);
+    expect(ours.timestamp.wallMs).toBeGreaterThanOrEqual(theirs.timestamp.wallMs);
     expect(values(ours.versions)).toEqual(["ours"]);
     expect(values(put(fast.engine, "last", lww).versions)).toEqual(["last"]);
   });
@@ -31,20 +31,20 @@ describe("a last write wins by stamps", () => {
     const second = put(engine, "second", {
       ...lww,
       encodedContext: first.encodedContext,
-      contextStamp: first.stamp,
+      contextTimestamp: first.timestamp,
     });
     const staged = merge(fast.engine, second.versions, ROW, "lww");
     expect(staged.type === "merged" && values(staged.versions)).toEqual(["second"]);
   });
 
-  test("a stamp too far ahead of this node's clock is refused at minting", () => {
+  test("a timestamp too far ahead of this node's clock is refused at minting", () => {
     const { engine, time } = start({ maxDriftMs: 1_000 });
     const now = { wallMs: time.nowMs(), logical: 0 };
-    expectRefusal(engine, "x", { ...lww, contextStamp: ahead(now, 1_001) }).toBe("drift");
-    expectRefusal(engine, "x", { ...lww, contextStamp: ahead(now, 900) }).toBe("minted");
+    expectRefusal(engine, "x", { ...lww, contextTimestamp: ahead(now, 1_001) }).toBe("drift");
+    expectRefusal(engine, "x", { ...lww, contextTimestamp: ahead(now, 900) }).toBe("minted");
   });
 
-  test("a merge with a stamp from far ahead is taken, written over, and does not drag this node's clock along", () => {
+  test("a merge with a timestamp from far ahead is taken, written over, and does not drag this node's clock along", () => {
     const { engine, time } = start();
     const astray = start({ self: "b" });
     astray.time.jumpWallMs(86_400_000);
@@ -57,7 +57,7 @@ describe("a last write wins by stamps", () => {
       ...lww,
       rowKey: Uint8Array.from(ROW.with(ROW.length - 1, 7)),
     });
-    expect(elsewhere.stamp.wallMs).toBe(time.nowMs());
+    expect(elsewhere.timestamp.wallMs).toBe(time.nowMs());
   });
 
   test("a node whose own clock ran ahead and was put right writes on at once", () => {
@@ -67,7 +67,7 @@ describe("a last write wins by stamps", () => {
     time.jumpWallMs(-7_200_000);
     expect(values(put(engine, "now", lww).versions)).toEqual(["now"]);
     const other = { ...lww, rowKey: Uint8Array.from(ROW.with(ROW.length - 1, 7)) };
-    expect(put(engine, "elsewhere", other).stamp.wallMs).toBe(time.nowMs());
+    expect(put(engine, "elsewhere", other).timestamp.wallMs).toBe(time.nowMs());
   });
 
   test("an acknowledged write rises above a version from the future, but not over a later write", () => {
@@ -77,19 +77,19 @@ describe("a last write wins by stamps", () => {
     const theirs = put(astray.engine, "from tomorrow", lww);
     const fields = { ...lww, operationId: operationId() };
     put(engine, "today", fields);
-    const restamp = { above: theirs.stamp, isAcknowledged: true };
+    const restamp = { above: theirs.timestamp, isAcknowledged: true };
     const again = { ...fields, retry: true, restamp };
     const risen = put(engine, "today", again);
     const staged = merge(astray.engine, risen.versions, ROW, "lww");
     expect(staged.type === "merged" && values(staged.versions)).toEqual(["today"]);
     expect(put(engine, "today", again)).toMatchObject({
-      stamp: risen.stamp,
+      timestamp: risen.timestamp,
       wasStoredBefore: true,
     });
 
     time.advance(1_000);
     put(engine, "later", lww);
-    const above = put(astray.engine, "from tomorrow again", lww).stamp;
+    const above = put(astray.engine, "from tomorrow again", lww).timestamp;
     const late = { ...again, restamp: { above, isAcknowledged: true } };
     expect(put(engine, "today", late)).toMatchObject({ superseded: true });
     expect(values(readRow(engine).versions)).toEqual(["later"]);
@@ -100,15 +100,15 @@ describe("a last write wins by stamps", () => {
       const { engine } = start();
       const astray = start({ self: "b" });
       astray.time.jumpWallMs(86_400_000);
-      const { versions, stamp } = put(astray.engine, "from tomorrow", lww);
+      const { versions, timestamp } = put(astray.engine, "from tomorrow", lww);
       const fields = { ...lww, operationId: operationId() };
-      const { stamp: contextStamp } = put(engine, "today", fields);
+      const { timestamp: contextTimestamp } = put(engine, "today", fields);
       merge(engine, versions, ROW, "lww");
       put(engine, "today", {
         ...fields,
         retry: true,
-        contextStamp,
-        restamp: { above: stamp, isAcknowledged },
+        contextTimestamp,
+        restamp: { above: timestamp, isAcknowledged },
       });
       expect(values(readRow(engine).versions)).toEqual([
         isAcknowledged ? "from tomorrow" : "today",
@@ -125,7 +125,7 @@ describe("a last write wins by stamps", () => {
     put(engine, "first", { ...lww, begunAtMs, retry: true });
     const second = put(engine, "second", { ...lww, begunAtMs: begunAtMs + 500 });
     const late = put(stalled.engine, "first", { ...lww, begunAtMs });
-    expect(late.stamp).toEqual({ wallMs: begunAtMs, logical: 0 });
+    expect(late.timestamp).toEqual({ wallMs: begunAtMs, logical: 0 });
     const staged = merge(stalled.engine, second.versions, ROW, "lww");
     expect(staged.type === "merged" && values(staged.versions)).toEqual(["second"]);
   });
@@ -168,6 +168,6 @@ describe("a last write wins by stamps", () => {
     const { engine } = start();
     const first = put(engine, "1");
     merge(engine, put(astray.engine, "from tomorrow").versions);
-    expect(put(engine, "2").stamp.logical).toBe(first.stamp.logical + 1);
+    expect(put(engine, "2").timestamp.logical).toBe(first.timestamp.logical + 1);
   });
 });

@@ -22,7 +22,7 @@ const optional = <T>(arbitrary: fc.Arbitrary<T>): fc.Arbitrary<T | undefined> =>
   fc.option(arbitrary, { nil: undefined });
 const hex = (length: number): fc.Arbitrary<string> =>
   fc.string({ unit: fc.constantFrom(..."0123456789abcdef"), minLength: length, maxLength: length });
-const stamp = fc.record({ wallMs: fc.nat(2 ** 48 - 1), logical: fc.nat(65_535) });
+const timestamp = fc.record({ wallMs: fc.nat(2 ** 48 - 1), logical: fc.nat(65_535) });
 const want = fc.constantFrom("versions" as const, "causality" as const);
 const bucket = fc.record({
   n: fc.integer({ min: 1, max: 9 }),
@@ -44,14 +44,14 @@ const put = whole<MintCommand>({
   type: fc.constant("mint"),
   ...onRow,
   encodedContext: bytes,
-  contextStamp: optional(stamp),
+  contextTimestamp: optional(timestamp),
   follows: fc.array(hex(32), { maxLength: 16 }),
   retry: fc.boolean(),
   operationId: hex(32),
   begunAtMs: optional(fc.maxSafeNat()),
   clusterMs: optional(fc.maxSafeNat()),
   nowMs: optional(fc.maxSafeNat()),
-  restamp: optional(fc.record({ above: stamp, isAcknowledged: fc.boolean() })),
+  restamp: optional(fc.record({ above: timestamp, isAcknowledged: fc.boolean() })),
   isUpdate: fc.constant(undefined),
   isTouch: optional(fc.constant(true)),
   furtherUpdates: optional(
@@ -59,7 +59,7 @@ const put = whole<MintCommand>({
       whole<NonNullable<MintCommand["furtherUpdates"]>[number]>({
         value: bytes,
         encodedContext: bytes,
-        contextStamp: optional(stamp),
+        contextTimestamp: optional(timestamp),
         follows: fc.array(hex(32), { maxLength: 2 }),
         operationId: hex(32),
         retry: fc.boolean(),
@@ -238,7 +238,7 @@ const staged: fc.Arbitrary<Staged> = fc.oneof(
     versions: bytes,
     encodedContext: bytes,
     follows: fc.array(hex(32), { maxLength: 16 }),
-    stamp,
+    timestamp,
     dot: fc.record({ actor: hex(16), counter: fc.maxSafeNat() }),
     wasStoredBefore: fc.boolean(),
     superseded: fc.constantFrom(true as const, undefined),
@@ -252,7 +252,7 @@ const staged: fc.Arbitrary<Staged> = fc.oneof(
             recovering: fc.constant(false),
             context: bytes,
             follows: fc.array(hex(32), { maxLength: 2 }),
-            stamp,
+            timestamp,
             dot: fc.record({ actor: hex(16), counter: fc.maxSafeNat() }),
             wasStoredBefore: fc.boolean(),
             superseded: fc.constantFrom(true as const, undefined),

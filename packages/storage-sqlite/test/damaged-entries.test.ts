@@ -64,7 +64,7 @@ test.each([
 
 test("a restore takes a copy that has lost an entry, and does not hide the loss", async () => {
   const directory = join(root, "restored");
-  await restore(damaged(LOSE_ONE), directory, { replaceBirth: (birth) => birth });
+  await restore(damaged(LOSE_ONE), directory, { replaceFirstStart: (firstStart) => firstStart });
   const shard = new FullShard(directory, 2);
   shard.installRing();
   expectRebuilt(shard);

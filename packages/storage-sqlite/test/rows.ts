@@ -24,7 +24,7 @@ export function putOf(key: string, value: string, fields: Partial<MintCommand> =
     rowKey: rowOf(key),
     bucket: { n: 1, mode: "siblings" },
     encodedContext: new Uint8Array(),
-    contextStamp: undefined,
+    contextTimestamp: undefined,
     follows: [],
     retry: false,
     operationId: (operations++).toString(16).padStart(32, "0"),

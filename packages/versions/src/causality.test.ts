@@ -39,11 +39,11 @@ describe("causalityOf", () => {
     );
   });
 
-  test("values, stamps and expiry are no part of it", () => {
+  test("values, timestamps and expiry are no part of it", () => {
     const dot = { actor: ACTORS[2]!, counter: 3 };
     const context = clockOf([dot]);
     const one = versionOf(dot, { value: new Uint8Array([1]), tombstone: false });
-    const other = { ...one, value: new Uint8Array([2]), stamp: { wallMs: 1, logical: 1 } };
+    const other = { ...one, value: new Uint8Array([2]), timestamp: { wallMs: 1, logical: 1 } };
     expect(causalityOf(encodeVersions({ context, siblings: [one] }))).toEqual(
       causalityOf(encodeVersions({ context, siblings: [other] })),
     );

@@ -2,13 +2,13 @@ import { ByteWriter, type Token, xxh64 } from "@coterie/core";
 import { IntervalClock } from "@coterie/vector-clock";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { clock, operation, stampAt } from "../test/arbitraries.ts";
+import { clock, operation, timestampAt } from "../test/arbitraries.ts";
 import { decodeContextToken, encodeContextToken } from "./context-token.ts";
 
 const KEY: Token = { high: 0xfedcba98, low: 0x76543210 };
 const seen = {
   context: IntervalClock.EMPTY.add({ actor: "a1b2c3d4e5f60718", counter: 300 }),
-  stamp: stampAt(1_700_000_000_000, 7),
+  timestamp: timestampAt(1_700_000_000_000, 7),
   follows: [],
 };
 
@@ -22,17 +22,17 @@ describe("context tokens", () => {
     fc.assert(
       fc.property(clock, fc.nat(0xffffffff), fc.nat(0xffff), (context, half, logical) => {
         fc.pre(half !== logical + 7); // No operation is followed twice.
-        const stamp = stampAt(half * 3, logical);
+        const timestamp = timestampAt(half * 3, logical);
         const token = { high: half, low: 0xffffffff - half };
         const follows = [operation(half), operation(logical + 7)].slice(half % 3);
-        const encoded = encodeContextToken({ context, stamp, follows }, token);
+        const encoded = encodeContextToken({ context, timestamp, follows }, token);
         const writer = new ByteWriter();
         context.encode(writer);
         expect(decodeContextToken(encoded, token)).toEqual({
           type: "context",
           context,
           encoded: writer.finish(),
-          stamp,
+          timestamp,
           follows,
         });
       }),

@@ -1,13 +1,13 @@
 import { ByteReader, ByteWriter, CodecError, type Token, xxh64 } from "@coterie/core";
 import { IntervalClock } from "@coterie/vector-clock";
 import { FOLLOWS_MAX, readFollows, writeFollows } from "./follows.ts";
-import { decodeStamp, encodeStamp, type HlcStamp, laterStamp } from "./hlc-stamp.ts";
+import { decodeTimestamp, encodeTimestamp, type HlcTimestamp, laterTimestamp } from "./hlc-timestamp.ts";
 import { joinSeen, type Seen } from "./seen.ts";
 
 /** What a context token holds. A client gets one with every answer, and sends it with its next put. */
 export interface CausalContext extends Seen {
-  /** The highest stamp that the client has seen. A `lww` put gets a higher one. */
-  readonly stamp: HlcStamp;
+  /** The highest timestamp that the client has seen. A `lww` put gets a higher one. */
+  readonly timestamp: HlcTimestamp;
 }
 
 /** `reason` is a sentence for the sender of the token. */
@@ -22,19 +22,19 @@ export type DecodedContext =
 const FORMAT = 1;
 const CHECKSUM_BYTES = 8;
 /** After the format and the token of the key. */
-const STAMP_OFFSET = 9;
-const STAMP_BYTES = 8;
+const TIMESTAMP_OFFSET = 9;
+const TIMESTAMP_BYTES = 8;
 
 /**
- * Encodes a context as opaque bytes for clients: format, token of the key, stamp, clock, followed operations, and the
- * XXH64 of everything before. Every format begins with its number and ends with this checksum. So a damaged token can
- * be told from one of a newer format. The checksum finds damage, not forgery. A clock that is already encoded is
+ * Encodes a context as opaque bytes for clients: format, token of the key, timestamp, clock, followed operations, and
+ * the XXH64 of everything before. Every format begins with its number and ends with this checksum. So a damaged token
+ * can be told from one of a newer format. The checksum finds damage, not forgery. A clock that is already encoded is
  * copied.
  */
 export function encodeContextToken(
   {
     context,
-    stamp,
+    timestamp,
     follows,
   }: Omit<CausalContext, "context"> & { readonly context: IntervalClock | Uint8Array },
   token: Token,
@@ -43,7 +43,7 @@ export function encodeContextToken(
   const clockBytes = isEncoded ? context.length : 24 * context.entries.length;
   const writer = new ByteWriter(32 + clockBytes + 16 * follows.length);
   writer.uint8(FORMAT).uint32(token.high).uint32(token.low);
-  encodeStamp(writer, stamp);
+  encodeTimestamp(writer, timestamp);
   if (isEncoded) writer.raw(context);
   else context.encode(writer);
   writeFollows(writer, follows);
@@ -75,13 +75,13 @@ export function decodeContextToken(bytes: Uint8Array, token: Token): DecodedCont
     if (reader.uint32() !== token.high || reader.uint32() !== token.low) {
       return invalid("The context belongs to another key or bucket.");
     }
-    const stamp = decodeStamp(reader);
+    const timestamp = decodeTimestamp(reader);
     const from = reader.offset;
     const context = IntervalClock.decode(reader);
     const encoded = body.subarray(from, reader.offset);
     const follows = readFollows(reader);
     reader.end();
-    return { type: "context", context, encoded, stamp, follows };
+    return { type: "context", context, encoded, timestamp, follows };
   } catch (error) {
     if (!(error instanceof CodecError)) throw error;
     return invalid(`The context is malformed, or a newer release made it: ${error.message}.`);
@@ -125,27 +125,27 @@ export function joinContextTokens(a: Uint8Array, b: Uint8Array): Uint8Array {
   const other = readContextToken(b);
   if (other === undefined) return a;
   const { context, follows } = joinSeen(other, one);
-  const stamp = laterStamp(one.stamp, other.stamp);
-  return encodeContextToken({ context, stamp, follows }, one.token);
+  const timestamp = laterTimestamp(one.timestamp, other.timestamp);
+  return encodeContextToken({ context, timestamp, follows }, one.token);
 }
 
-/** Whether the stamp of token `a` is later than that of `b`. Both must be tokens of this format. */
-export function hasLaterStamp(a: Uint8Array, b: Uint8Array): boolean {
+/** Whether the timestamp of token `a` is later than that of `b`. Both must be tokens of this format. */
+export function hasLaterTimestamp(a: Uint8Array, b: Uint8Array): boolean {
   if (a[0] !== FORMAT || b[0] !== FORMAT) return false;
-  // The bytes of stamps sort as the stamps do. A view of a short array would move it out of V8's heap.
-  for (let at = STAMP_OFFSET; at < STAMP_OFFSET + STAMP_BYTES; at++)
+  // The bytes of timestamps sort as the timestamps do. A view of a short array would move it out of V8's heap.
+  for (let at = TIMESTAMP_OFFSET; at < TIMESTAMP_OFFSET + TIMESTAMP_BYTES; at++)
     if (a[at] !== b[at]) return a[at]! > b[at]!;
   return false;
 }
 
-/** Writes only the stamp and the clock, for a list of contexts that has its own checksum. */
-export function writeBareContext(writer: ByteWriter, { stamp, context }: CausalContext): void {
-  encodeStamp(writer, stamp);
+/** Writes only the timestamp and the clock, for a list of contexts that has its own checksum. */
+export function writeBareContext(writer: ByteWriter, { timestamp, context }: CausalContext): void {
+  encodeTimestamp(writer, timestamp);
   context.encode(writer);
 }
 
 /** Makes a context token of what `writeBareContext` wrote. Throws `CodecError` for other bytes. */
 export function readBareContext(reader: ByteReader, token: Token): Uint8Array {
-  const stamp = decodeStamp(reader);
-  return encodeContextToken({ stamp, context: IntervalClock.decode(reader), follows: [] }, token);
+  const timestamp = decodeTimestamp(reader);
+  return encodeContextToken({ timestamp, context: IntervalClock.decode(reader), follows: [] }, token);
 }

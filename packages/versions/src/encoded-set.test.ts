@@ -33,10 +33,10 @@ function outcomeOf(work: () => Uint8Array): string {
   }
 }
 
-/** Like `versionOf`, and some versions follow an operation or are touches. All have one of two stamps. */
+/** Like `versionOf`, and some versions follow an operation or are touches. All have one of two timestamps. */
 function richVersionOf(dot: Dot): Version {
   return versionOf(dot, {
-    stamp: { wallMs: 1_000, logical: dot.counter % 4 === 0 ? 1 : 0 },
+    timestamp: { wallMs: 1_000, logical: dot.counter % 4 === 0 ? 1 : 0 },
     ...(dot.counter % 4 === 1 && { follows: [operation(dot.counter % 6)] }),
     ...(dot.counter % 3 === 2 && { touchOf: { actor: ACTORS[2]!, counter: 1 } }),
   });
@@ -88,7 +88,7 @@ describe.each(["siblings", "lww", "types"] as const)("in %s", (mode) => {
   test("a set that replaces the row is taken as it was sent", () => {
     const [one, two] = [1, 2].map((counter) => ({ actor: ACTORS[0]!, counter })) as [Dot, Dot];
     const a = encodeVersions(setOf([one], IntervalClock.of([one])));
-    const later = versionOf(two, { stamp: { wallMs: 5_000, logical: 0 } });
+    const later = versionOf(two, { timestamp: { wallMs: 5_000, logical: 0 } });
     const b = encodeVersions({ context: IntervalClock.of([one, two]), siblings: [later] });
     expect(merge(mode, a, b)).toBe(b);
   });
@@ -123,7 +123,7 @@ test.each([1, 2, 3, 4, 5])("encoded rows merge exactly as decoded ones do (seed 
       { set, lastOwnCounter: undefined },
       {
         dot: { actor: `${at + 1}`.repeat(16), counter },
-        stamp: { wallMs: counter, logical: 0 },
+        timestamp: { wallMs: counter, logical: 0 },
         requestContext: IntervalClock.of(seen.map(({ dot }) => dot)),
         follows: below(5) === 0 ? [someId()] : [],
         operationId: someId(),

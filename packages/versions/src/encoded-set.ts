@@ -6,7 +6,7 @@ import {
   type SiblingSet,
 } from "@coterie/vector-clock";
 import { type Causality, readCausality, subsumes, writeCausality } from "./causality.ts";
-import { decodeStamp, type HlcStamp, laterStamp, ZERO_STAMP } from "./hlc-stamp.ts";
+import { decodeTimestamp, type HlcTimestamp, laterTimestamp, ZERO_TIMESTAMP } from "./hlc-timestamp.ts";
 import { EMPTY_VERSIONS, mergeLastWrite, mergeVersions, type Ranked } from "./merge.ts";
 import { OPERATION_ID_BYTES, operationTailAt, operationTailOf } from "./operation-id.ts";
 import type { Mode, Version } from "./version.ts";
@@ -14,7 +14,7 @@ import {
   decodeVersions,
   encodeVersions,
   readRest,
-  STAMP_BYTES,
+  TIMESTAMP_BYTES,
   writePayload,
 } from "./version-codec.ts";
 
@@ -59,20 +59,20 @@ export class EncodedSet implements Causality, SiblingSet<EncodedVersion> {
     const siblings = this.dots.map((dot) => {
       const from = reader.offset;
       const flags = reader.uint8();
-      const stamp = decodeStamp(reader);
+      const timestamp = decodeTimestamp(reader);
       reader.skip(OPERATION_ID_BYTES);
       const { expiresAtMs, follows, touchOf } = readRest(reader, flags);
-      return { dot, stamp, expiresAtMs, follows, touchOf, bytes, from, to: reader.offset };
+      return { dot, timestamp, expiresAtMs, follows, touchOf, bytes, from, to: reader.offset };
     });
     reader.end();
     this.#siblings = siblings;
     return siblings;
   }
 
-  /** The latest stamp in the set, or `ZERO_STAMP` if it is empty. */
-  get highestStamp(): HlcStamp {
-    let highest = ZERO_STAMP;
-    for (const { stamp } of this.siblings) highest = laterStamp(highest, stamp);
+  /** The latest timestamp in the set, or `ZERO_TIMESTAMP` if it is empty. */
+  get highestTimestamp(): HlcTimestamp {
+    let highest = ZERO_TIMESTAMP;
+    for (const { timestamp } of this.siblings) highest = laterTimestamp(highest, timestamp);
     return highest;
   }
 }
@@ -136,6 +136,6 @@ function mayHaveFollowed(versions: readonly EncodedVersion[]): boolean {
     if (follows !== undefined) for (const each of follows) tails.add(operationTailOf(each));
   return (
     tails.size > 0 &&
-    versions.some(({ bytes, from }) => tails.has(operationTailAt(bytes, from + 1 + STAMP_BYTES)))
+    versions.some(({ bytes, from }) => tails.has(operationTailAt(bytes, from + 1 + TIMESTAMP_BYTES)))
   );
 }

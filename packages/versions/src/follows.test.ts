@@ -2,7 +2,7 @@ import { ByteReader, ByteWriter } from "@coterie/core";
 import { IntervalClock } from "@coterie/vector-clock";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { ACTORS, clockOf, operation, stampAt, versionOf } from "../test/arbitraries.ts";
+import { ACTORS, clockOf, operation, timestampAt, versionOf } from "../test/arbitraries.ts";
 import { dropFollowed, FOLLOWS_MAX, followedBy, readFollows, writeFollows } from "./follows.ts";
 import { EMPTY_VERSIONS, mergeVersions } from "./merge.ts";
 import { mint } from "./mint.ts";
@@ -14,7 +14,7 @@ const ONCE = operation(1);
 function put(actor: string, over: Partial<Parameters<typeof mint>[2]> = {}, set?: VersionSet) {
   return mint("siblings", set && { set, lastOwnCounter: undefined }, {
     dot: { actor, counter: 1 },
-    stamp: stampAt(1_000),
+    timestamp: timestampAt(1_000),
     requestContext: IntervalClock.EMPTY,
     follows: [],
     operationId: ONCE,

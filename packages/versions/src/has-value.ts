@@ -2,7 +2,7 @@ import { ByteReader } from "@coterie/core";
 import { causalityOf } from "./causality.ts";
 import { EXPIRES, TOMBSTONE } from "./content-codec.ts";
 import { OPERATION_ID_BYTES } from "./operation-id.ts";
-import { readRest, STAMP_BYTES } from "./version-codec.ts";
+import { readRest, TIMESTAMP_BYTES } from "./version-codec.ts";
 
 /** Whether an encoded set has a version that is no tombstone. It may have expired. */
 export function hasValue(
@@ -23,7 +23,7 @@ export function hasLiveValue(
   while (reader.remaining > 0) {
     const flags = reader.uint8();
     if ((flags & (TOMBSTONE | EXPIRES)) === 0) return true;
-    reader.skip(STAMP_BYTES + OPERATION_ID_BYTES);
+    reader.skip(TIMESTAMP_BYTES + OPERATION_ID_BYTES);
     const { expiresAtMs } = readRest(reader, flags);
     if ((flags & TOMBSTONE) === 0 && nowMs < expiresAtMs!) return true;
   }

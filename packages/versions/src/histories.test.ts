@@ -3,7 +3,7 @@ import { compareDots } from "@coterie/vector-clock/internal";
 import { describe, expect, test } from "vitest";
 import { playHistory } from "../test/history.ts";
 import { type Causality, subsumes } from "./causality.ts";
-import { compareStamps } from "./hlc-stamp.ts";
+import { compareTimestamps } from "./hlc-timestamp.ts";
 import { EMPTY_VERSIONS, findOperation, mergeVersions } from "./merge.ts";
 import { expandTwins } from "./twins.ts";
 import { live, type Mode, type VersionSet } from "./version.ts";
@@ -80,11 +80,11 @@ test("an operation that may have been sent twice does not come back after a read
   expect(back).toBeGreaterThan(0);
 });
 
-test("in lww the version with the highest stamp of all that were minted is left", () => {
+test("in lww the version with the highest timestamp of all that were minted is left", () => {
   for (let seed = 0; seed < HISTORIES; seed++) {
     const { final, minted } = playHistory("lww", seed);
     const latest = [...minted].sort(
-      (a, b) => compareStamps(a.stamp, b.stamp) || compareDots(a.dot, b.dot),
+      (a, b) => compareTimestamps(a.timestamp, b.timestamp) || compareDots(a.dot, b.dot),
     );
     expect(final.siblings, `seed ${seed}`).toEqual(latest.slice(-1));
   }

@@ -12,7 +12,7 @@ export {
   decodeContextToken,
   encodeContextToken,
   followInContextToken,
-  hasLaterStamp,
+  hasLaterTimestamp,
   joinContextTokens,
   readBareContext,
   readContextToken,
@@ -34,20 +34,20 @@ export { clockWithout, foldClock, foldCountAfter, hasReplaced, wasFoldedSince } 
 export { FOLLOWS_MAX, followedBy } from "./follows.ts";
 export { hasLiveValue, hasValue } from "./has-value.ts";
 export {
-  compareStamps,
-  type HlcStamp,
-  laterStamp,
+  compareTimestamps,
+  type HlcTimestamp,
+  laterTimestamp,
   MAX_WALL_MS,
-  nextStamp,
-  ZERO_STAMP,
-} from "./hlc-stamp.ts";
+  nextTimestamp,
+  ZERO_TIMESTAMP,
+} from "./hlc-timestamp.ts";
 export { HybridClock } from "./hybrid-clock.ts";
 export { loneVersionOf } from "./lone-version.ts";
 export {
   changedAtMs,
   EMPTY_VERSIONS,
   findOperation,
-  highestStamp,
+  highestTimestamp,
   mergeVersions,
   withTwinsApart,
 } from "./merge.ts";

@@ -11,12 +11,12 @@ import { encodeVersions } from "./version-codec.ts";
 function expectedOf({ context, siblings }: VersionSet) {
   const [only, ...others] = siblings;
   if (only === undefined || others.length > 0) return undefined;
-  const { stamp, tombstone, encoding, expiresAtMs, value, repeated, twins, follows } = only;
+  const { timestamp, tombstone, encoding, expiresAtMs, value, repeated, twins, follows } = only;
   if (repeated !== undefined || twins !== undefined || follows !== undefined) return undefined;
   if (only.writtenAtMs !== undefined) return undefined;
   const writer = new ByteWriter();
   context.encode(writer);
-  return { context: writer.finish(), stamp, tombstone, encoding, expiresAtMs, value };
+  return { context: writer.finish(), timestamp, tombstone, encoding, expiresAtMs, value };
 }
 
 test("a single version is read without decoding the set, and all other sets must be decoded", () => {

@@ -8,16 +8,16 @@ import {
   lastWriteSet,
   nameOf,
   operation,
-  stampAt,
+  timestampAt,
   versionOf,
   versionSet,
 } from "../test/arbitraries.ts";
-import { compareStamps, ZERO_STAMP } from "./hlc-stamp.ts";
+import { compareTimestamps, ZERO_TIMESTAMP } from "./hlc-timestamp.ts";
 import {
   changedAtMs,
   EMPTY_VERSIONS,
   findOperation,
-  highestStamp,
+  highestTimestamp,
   mergeVersions,
 } from "./merge.ts";
 import { expandTwins } from "./twins.ts";
@@ -164,11 +164,11 @@ describe("siblings of one operation", () => {
 describe("the last write", () => {
   const at = (actor: string, counter: number, wallMs: number): VersionSet => ({
     context: clockOf([{ actor, counter }]),
-    siblings: [versionOf({ actor, counter }, { stamp: stampAt(wallMs) })],
+    siblings: [versionOf({ actor, counter }, { timestamp: timestampAt(wallMs) })],
   });
   const merge = (a: VersionSet, b: VersionSet): VersionSet => mergeVersions("lww", a, b);
 
-  test("the highest stamp wins, and the context covers the loser", () => {
+  test("the highest timestamp wins, and the context covers the loser", () => {
     expect(merge(at(A, 9, 1_000), at(B, 1, 1_001))).toEqual({
       context: clockOf([
         { actor: A, counter: 9 },
@@ -178,7 +178,7 @@ describe("the last write", () => {
     });
   });
 
-  test("if stamps are equal, the higher dot wins at every replica", () => {
+  test("if timestamps are equal, the higher dot wins at every replica", () => {
     const [a, b] = [at(A, 9, 1_000), at(B, 1, 1_000)];
     expect(merge(a, b).siblings).toEqual(b.siblings);
     expect(merge(b, a).siblings).toEqual(b.siblings);
@@ -191,7 +191,7 @@ describe("the last write", () => {
         const { siblings } = merge(a, b);
         expect(siblings.length).toBe(Math.min(all.length, 1));
         for (const version of all) {
-          expect(compareStamps(siblings[0]!.stamp, version.stamp)).toBeGreaterThanOrEqual(0);
+          expect(compareTimestamps(siblings[0]!.timestamp, version.timestamp)).toBeGreaterThanOrEqual(0);
         }
       }),
     );
@@ -209,18 +209,18 @@ test("an operation is found under the version that readers see, whichever attemp
   expect(findOperation(set, operation(2))).toBeUndefined();
 });
 
-test("the highest stamp of a set is that of any sibling or twin, and the zero stamp when it is empty", () => {
-  expect(highestStamp(EMPTY_VERSIONS)).toEqual(ZERO_STAMP);
-  const low = versionOf({ actor: A, counter: 1 }, { stamp: stampAt(5) });
-  const high = versionOf({ actor: B, counter: 1 }, { stamp: stampAt(5, 2) });
+test("the highest timestamp of a set is that of any sibling or twin, and the zero timestamp when it is empty", () => {
+  expect(highestTimestamp(EMPTY_VERSIONS)).toEqual(ZERO_TIMESTAMP);
+  const low = versionOf({ actor: A, counter: 1 }, { timestamp: timestampAt(5) });
+  const high = versionOf({ actor: B, counter: 1 }, { timestamp: timestampAt(5, 2) });
   const context = clockOf([low.dot, high.dot]);
-  expect(highestStamp({ context, siblings: [low, high] })).toEqual(stampAt(5, 2));
-  expect(highestStamp({ context, siblings: [{ ...low, twins: [high] }] })).toEqual(stampAt(5, 2));
+  expect(highestTimestamp({ context, siblings: [low, high] })).toEqual(timestampAt(5, 2));
+  expect(highestTimestamp({ context, siblings: [{ ...low, twins: [high] }] })).toEqual(timestampAt(5, 2));
 });
 
 test("a set has changed last with its latest write, or when a version expired", () => {
-  const first = versionOf({ actor: A, counter: 1 }, { stamp: stampAt(5), expiresAtMs: 50 });
-  const second = versionOf({ actor: B, counter: 1 }, { stamp: stampAt(20), expiresAtMs: 90 });
+  const first = versionOf({ actor: A, counter: 1 }, { timestamp: timestampAt(5), expiresAtMs: 50 });
+  const second = versionOf({ actor: B, counter: 1 }, { timestamp: timestampAt(20), expiresAtMs: 90 });
   const set = { context: clockOf([first.dot, second.dot]), siblings: [first, second] };
   expect([30, 50, 80, 90].map((nowMs) => changedAtMs(set, nowMs))).toEqual([20, 50, 50, 90]);
 });

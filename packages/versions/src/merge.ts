@@ -1,7 +1,7 @@
 import { type Dot, EMPTY_SET, mergeSiblings, type SiblingSet } from "@coterie/vector-clock";
 import { compareDots } from "@coterie/vector-clock/internal";
 import { dropFollowed } from "./follows.ts";
-import { compareStamps, type HlcStamp, laterStamp, ZERO_STAMP } from "./hlc-stamp.ts";
+import { compareTimestamps, type HlcTimestamp, laterTimestamp, ZERO_TIMESTAMP } from "./hlc-timestamp.ts";
 import { collapseTwins, expandTwins } from "./twins.ts";
 import { dotOfWrite, type Mode, type Version, type VersionSet } from "./version.ts";
 
@@ -14,9 +14,9 @@ export const EMPTY_VERSIONS: VersionSet = EMPTY_SET;
  *
  * - `siblings` and `types`: merges dotted version vector sets. Siblings of one operation become one, with the lowest
  *   dot. Siblings that another one follows are removed. The merged clock covers all of them.
- * - `lww`: the highest stamp wins. For equal stamps, the higher dot wins. The merged clock covers all dots. Dots
- *   are not compared otherwise: a put's stamp is higher than those that it has seen, so the order of stamps
- *   includes the causal order. Of a write and its touches, the one with the latest expiry wins.
+ * - `lww`: the highest timestamp wins. For equal timestamps, the higher dot wins. The merged clock covers all dots.
+ *   Dots are not compared otherwise: a put's timestamp is higher than those that it has seen, so the order of
+ *   timestamps includes the causal order. Of a write and its touches, the one with the latest expiry wins.
  */
 export function mergeVersions(mode: Mode, a: VersionSet, b: VersionSet): VersionSet {
   return mode === "lww" ? mergeLastWrite(a, b) : mergeAll(a, b);
@@ -29,7 +29,7 @@ function mergeAll(a: VersionSet, b: VersionSet): VersionSet {
 }
 
 /** What decides which of two `lww` versions wins. */
-export interface Ranked extends Pick<Version, "dot" | "stamp" | "expiresAtMs"> {
+export interface Ranked extends Pick<Version, "dot" | "timestamp" | "expiresAtMs"> {
   readonly touchOf?: Dot | undefined;
 }
 
@@ -54,7 +54,7 @@ function lastWrite<V extends Ranked>(siblings: readonly V[], rival: V | undefine
 
 function isLaterWrite(a: Ranked, b: Ranked): boolean {
   const order =
-    compareStamps(a.stamp, b.stamp) ||
+    compareTimestamps(a.timestamp, b.timestamp) ||
     compareDots(dotOfWrite(a), dotOfWrite(b)) ||
     (a.expiresAtMs ?? 0) - (b.expiresAtMs ?? 0) ||
     compareDots(a.dot, b.dot);
@@ -84,19 +84,19 @@ export function findOperation(set: VersionSet, operationId: string): Version | u
  * that a version expired.
  */
 export function changedAtMs(set: VersionSet, nowMs: number): number {
-  let latest = highestStamp(set).wallMs;
+  let latest = highestTimestamp(set).wallMs;
   for (const { expiresAtMs = 0 } of set.siblings) {
     if (expiresAtMs <= nowMs) latest = Math.max(latest, expiresAtMs);
   }
   return latest;
 }
 
-/** The latest stamp in the set, or `ZERO_STAMP` if it is empty. A `lww` put must get a higher one. */
-export function highestStamp(set: VersionSet): HlcStamp {
-  let highest = ZERO_STAMP;
-  for (const { stamp, twins } of set.siblings) {
-    highest = laterStamp(highest, stamp);
-    for (const twin of twins ?? []) highest = laterStamp(highest, twin.stamp);
+/** The latest timestamp in the set, or `ZERO_TIMESTAMP` if it is empty. A `lww` put must get a higher one. */
+export function highestTimestamp(set: VersionSet): HlcTimestamp {
+  let highest = ZERO_TIMESTAMP;
+  for (const { timestamp, twins } of set.siblings) {
+    highest = laterTimestamp(highest, timestamp);
+    for (const twin of twins ?? []) highest = laterTimestamp(highest, twin.timestamp);
   }
   return highest;
 }

@@ -1,9 +1,9 @@
 import { VirtualTime } from "@coterie/core/testing";
 import { IntervalClock } from "@coterie/vector-clock";
 import { describe, expect, test } from "vitest";
-import { ACTORS, clockOf, operation, stampAt, versionOf } from "../test/arbitraries.ts";
+import { ACTORS, clockOf, operation, timestampAt, versionOf } from "../test/arbitraries.ts";
 import { HybridClock } from "./hybrid-clock.ts";
-import { highestStamp, mergeVersions } from "./merge.ts";
+import { highestTimestamp, mergeVersions } from "./merge.ts";
 import { claimsFuture, type MintRequest, mint, seenByRepeat } from "./mint.ts";
 import type { VersionSet } from "./version.ts";
 
@@ -12,7 +12,7 @@ const [A, B] = [ACTORS[0]!, ACTORS[1]!];
 function request(actor: string, counter: number, over: Partial<MintRequest> = {}): MintRequest {
   return {
     dot: { actor, counter },
-    stamp: stampAt(1_000 + counter),
+    timestamp: timestampAt(1_000 + counter),
     requestContext: IntervalClock.EMPTY,
     follows: [],
     operationId: operation(counter),
@@ -94,7 +94,7 @@ describe("mint", () => {
 describe("mint in lww", () => {
   test("a write replaces everything and covers it, its client's context still only what was seen", () => {
     const before = mint("lww", undefined, request(A, 5)).set;
-    const blind = request(B, 1, { stamp: stampAt(2_000) });
+    const blind = request(B, 1, { timestamp: timestampAt(2_000) });
     const minted = mint("lww", { set: before, lastOwnCounter: undefined }, blind);
     expect(minted.set).toEqual({
       context: clockOf([{ actor: A, counter: 5 }, blind.dot]),
@@ -103,9 +103,9 @@ describe("mint in lww", () => {
     expect(minted.context).toEqual(clockOf([blind.dot]));
   });
 
-  test("a stamp that is not above the row's is a bug", () => {
+  test("a timestamp that is not above the row's is a bug", () => {
     const before = mint("lww", undefined, request(A, 5)).set;
-    const late = request(A, 6, { stamp: stampAt(1_005) });
+    const late = request(A, 6, { timestamp: timestampAt(1_005) });
     expect(() => mint("lww", { set: before, lastOwnCounter: 5 }, late)).toThrow(
       "not above the row's",
     );
@@ -117,22 +117,22 @@ describe("mint in lww", () => {
       actor: `${index}`.repeat(16),
       clock: new HybridClock({ clock: new VirtualTime(1_000_000 + skewMs), maxDriftMs: 1_000 }),
     }));
-    let seen = { context: IntervalClock.EMPTY, stamp: stampAt(0) };
+    let seen = { context: IntervalClock.EMPTY, timestamp: timestampAt(0) };
     const sets: VersionSet[] = [];
     for (let i = 0; i < 50; i++) {
       // No node holds anything. This is the worst case: only the client carries the order from one node to the next.
       const { actor, clock } = nodes[(i * 3) % nodes.length]!;
-      const minted = clock.mintAbove(seen.stamp);
-      if (minted.type !== "stamp") throw new Error("the skews are within the drift");
+      const minted = clock.mintAbove(seen.timestamp);
+      if (minted.type !== "timestamp") throw new Error("the skews are within the drift");
       const dot = { actor, counter: i + 1 };
       const put = { ...request(actor, i + 1), dot, requestContext: seen.context };
-      const { set, context } = mint("lww", undefined, { ...put, stamp: minted.stamp });
+      const { set, context } = mint("lww", undefined, { ...put, timestamp: minted.timestamp });
       sets.unshift(set);
-      seen = { context, stamp: minted.stamp };
+      seen = { context, timestamp: minted.timestamp };
     }
     const merged = sets.reduce((a, b) => mergeVersions("lww", a, b));
     expect(merged.siblings[0]!.value).toEqual(new Uint8Array([50]));
-    expect(highestStamp(merged)).toEqual(seen.stamp);
+    expect(highestTimestamp(merged)).toEqual(seen.timestamp);
   });
 });
 

@@ -7,8 +7,8 @@ import {
   putSibling,
 } from "@coterie/vector-clock";
 import { followedBy } from "./follows.ts";
-import { compareStamps, type HlcStamp } from "./hlc-stamp.ts";
-import { EMPTY_VERSIONS, highestStamp, withTwinsApart, withTwinsJoined } from "./merge.ts";
+import { compareTimestamps, type HlcTimestamp } from "./hlc-timestamp.ts";
+import { EMPTY_VERSIONS, highestTimestamp, withTwinsApart, withTwinsJoined } from "./merge.ts";
 import type { Seen } from "./seen.ts";
 import {
   type Mode,
@@ -23,12 +23,14 @@ export interface RowToMint extends LastOwnCounter {
   readonly set: VersionSet;
 }
 
-/** A client's put or delete, with the dot and the stamp that it gets. */
+/** A client's put or delete, with the dot and the timestamp that it gets. */
 export interface MintRequest extends WriteContent {
   /** A new dot, higher than every counter that its actor has used. */
   readonly dot: Dot;
-  /** In `lww` it must be higher than the stamps of the row and of the request's context (`HybridClock.mintAbove`). */
-  readonly stamp: HlcStamp;
+  /**
+   * In `lww` it must be higher than the timestamps of the row and of the request's context (`HybridClock.mintAbove`).
+   */
+  readonly timestamp: HlcTimestamp;
   /** What the client had seen. The caller of `mint` must refuse a request for which `claimsFuture` is true. */
   readonly requestContext: IntervalClock;
   /** Ids of operations that the client has replaced, now or before, and that may arrive again. */
@@ -84,8 +86,8 @@ export function mintContent(
   });
   if (mode === "lww") {
     assert(
-      compareStamps(version.stamp, highestStamp(before)) > 0,
-      "a lww stamp is not above the row's: the write would be lost",
+      compareTimestamps(version.timestamp, highestTimestamp(before)) > 0,
+      "a lww timestamp is not above the row's: the write would be lost",
     );
     return { set, context: clientContext, follows, version };
   }
@@ -110,7 +112,7 @@ function versionWith(
   request: Omit<Envelope, "requestContext" | "follows">,
   follows: readonly string[],
 ): Version {
-  const version = newVersion(request.dot, request.stamp, request.operationId, content);
+  const version = newVersion(request.dot, request.timestamp, request.operationId, content);
   // The same order as in `decodeVersions`, so that V8 sees one shape of object.
   if (request.repeated) version.repeated = true;
   if (follows.length > 0) version.follows = follows;

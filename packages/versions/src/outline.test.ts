@@ -2,16 +2,16 @@ import { CodecError } from "@coterie/core";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { versionSet } from "../test/arbitraries.ts";
-import { highestStamp } from "./merge.ts";
+import { highestTimestamp } from "./merge.ts";
 import { outlineOf } from "./outline.ts";
 import { expandTwins } from "./twins.ts";
 import { decodeVersions, encodeVersions } from "./version-codec.ts";
 
-test("an outline has the clock, the dots and the highest stamp of its set", () => {
+test("an outline has the clock, the dots and the highest timestamp of its set", () => {
   fc.assert(
     fc.property(versionSet, (set) => {
       const dots = expandTwins(set.siblings).map(({ dot }) => dot);
-      const outline = { context: set.context, dots, highestStamp: highestStamp(set) };
+      const outline = { context: set.context, dots, highestTimestamp: highestTimestamp(set) };
       expect(outlineOf(encodeVersions(set))).toEqual(outline);
     }),
   );

@@ -8,7 +8,7 @@ import { withTwinsJoined } from "./merge.ts";
 import { OPERATION_ID_BYTES, operationTailAt, operationTailOf } from "./operation-id.ts";
 import { expandTwins } from "./twins.ts";
 import type { Version, VersionSet } from "./version.ts";
-import { REPEATED, readPayload, STAMP_BYTES } from "./version-codec.ts";
+import { REPEATED, readPayload, TIMESTAMP_BYTES } from "./version-codec.ts";
 
 /** What a change says about the versions that it may read or replace. */
 export interface Concern {
@@ -60,7 +60,7 @@ export class PartlyDecoded {
       const from = reader.offset;
       const flags = reader.uint8();
       if ((flags & ~(REPEATED | EXPIRES)) === PLAIN_ENTRY) {
-        reader.skip(STAMP_BYTES + OPERATION_ID_BYTES);
+        reader.skip(TIMESTAMP_BYTES + OPERATION_ID_BYTES);
         const isExpired = (flags & EXPIRES) !== 0 && reader.varint() <= nowMs;
         const length = reader.varint();
         const valueFrom = reader.offset;
@@ -79,7 +79,7 @@ export class PartlyDecoded {
     }
     reader.end();
     const untouched = others.filter(({ dot, from }) => {
-      if (!tails.has(operationTailAt(encoded, from + 1 + STAMP_BYTES))) return true;
+      if (!tails.has(operationTailAt(encoded, from + 1 + TIMESTAMP_BYTES))) return true;
       decoded.push(readPayload(new ByteReader(encoded.subarray(from)), dot));
       return false;
     });

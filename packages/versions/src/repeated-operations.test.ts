@@ -3,7 +3,7 @@ import { IntervalClock } from "@coterie/vector-clock";
 import { expect, test } from "vitest";
 import { decodeContextToken, encodeContextToken } from "./context-token.ts";
 import { FOLLOWS_MAX } from "./follows.ts";
-import { ZERO_STAMP } from "./hlc-stamp.ts";
+import { ZERO_TIMESTAMP } from "./hlc-timestamp.ts";
 import { RepeatedOperations } from "./repeated-operations.ts";
 
 const TOKEN = { high: 1, low: 2 };
@@ -14,7 +14,7 @@ const operation = (n: number): string => n.toString(16).padStart(32, "0");
 function contextOf(counter: number, ...follows: string[]): Uint8Array {
   let context = IntervalClock.EMPTY;
   for (let i = 1; i <= counter; i++) context = context.add({ actor: ACTOR, counter: i });
-  return encodeContextToken({ context, stamp: ZERO_STAMP, follows }, TOKEN);
+  return encodeContextToken({ context, timestamp: ZERO_TIMESTAMP, follows }, TOKEN);
 }
 
 function followed(context: Uint8Array): readonly string[] {

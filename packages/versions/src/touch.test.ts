@@ -20,7 +20,7 @@ it("in any order of merges, touches change the expiry of the last write, but not
       (tombstone, i) =>
         mint("lww", undefined, {
           dot: nextDot(),
-          stamp: { wallMs: 1 + below(random, 2), logical: 0 },
+          timestamp: { wallMs: 1 + below(random, 2), logical: 0 },
           operationId: String(i).repeat(32),
           requestContext: IntervalClock.EMPTY,
           follows: [],

@@ -5,8 +5,9 @@ import { dotOfWrite, type VersionSet } from "./version.ts";
 
 /**
  * Gives the value of an `lww` row a later expiry. The new version has a new dot, so that replicas notice it. But it
- * keeps the place of its write in the order of writes: the stamp, and in `touchOf` the dot, which decides between equal
- * stamps. So a put or a delete that wins over the write wins over all its touches, whether it has seen them or not.
+ * keeps the place of its write in the order of writes: the timestamp, and in `touchOf` the dot, which decides between
+ * equal timestamps. So a put or a delete that wins over the write wins over all its touches, whether it has seen them
+ * or not.
  */
 export function touch(current: RowToMint, dot: Dot, expiresAtMs: number): VersionSet {
   const [held] = current.set.siblings;

@@ -19,7 +19,7 @@ describe.each(["siblings", "lww"] as const)("an undo in a bucket with the mode %
       { set, lastOwnCounter: undefined },
       {
         dot: { actor: "a".repeat(16), counter: ++count },
-        stamp: { wallMs, logical: 0 },
+        timestamp: { wallMs, logical: 0 },
         requestContext: set.context,
         follows: [],
         operationId: `${count}`.padStart(32, "0"),

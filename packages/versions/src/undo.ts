@@ -2,7 +2,7 @@
 //
 // An undo reads the key, and makes a version set that is merged into the replicas like a copy. That set replaces only
 // what the read has found. So a write that races with the undo stays, as it would beside the put of any client. In
-// `lww`, such a put would win over every write before it. So the undo takes the next stamp after the one that it
+// `lww`, such a put would win over every write before it. So the undo takes the next timestamp after the one that it
 // replaces, which loses against every later write.
 //
 // One rule makes undos compose: what differs between the two ends of a window goes back to its first state, if it is
@@ -13,8 +13,8 @@ import { ByteWriter, bytesEqual, encodeUtf8, xxh64 } from "@coterie/core";
 import { type ActorId, type Dot, IntervalClock } from "@coterie/vector-clock";
 import { compareDots } from "@coterie/vector-clock/internal";
 import { followedBy } from "./follows.ts";
-import { type HlcStamp, laterStamp, nextStamp } from "./hlc-stamp.ts";
-import { highestStamp, mergeVersions } from "./merge.ts";
+import { type HlcTimestamp, laterTimestamp, nextTimestamp } from "./hlc-timestamp.ts";
+import { highestTimestamp, mergeVersions } from "./merge.ts";
 import {
   isLive,
   live,
@@ -52,12 +52,14 @@ export interface Undone {
 
 /** A version that an undo writes, before it has a dot. */
 export interface UndoWrite extends WriteContent {
-  readonly stamp?: HlcStamp;
+  readonly timestamp?: HlcTimestamp;
   /** Only for a copy: see `originOf`. */
   readonly origin?: string;
 }
 
-/** The actors of an undo are lower than those of nodes, so that it also loses against a write with the same stamp. */
+/**
+ * The actors of an undo are lower than those of nodes, so that it also loses against a write with the same timestamp.
+ */
 const ACTOR_PREFIX = "000000";
 /** The operation id of an undo's write has 16 digits for its origin, 8 that set it apart, and then these. */
 const OPERATION_SUFFIX = "756e646f";
@@ -104,8 +106,8 @@ export function undoValues(mode: "siblings" | "lww", key: KeyToUndo, run: UndoRu
   const now = mergeVersions(mode, key.now, key.after);
   if (isAsBefore(now)) return { set: undefined, isChangedAgain: false };
   if (mode === "lww") {
-    const stamp = nextStamp(stampToBeat(now, key.before, run));
-    const write = { ...(wanted[0] ? copyOf(wanted[0]) : tombstoneOf("bytes")), stamp };
+    const timestamp = nextTimestamp(timestampToBeat(now, key.before, run));
+    const write = { ...(wanted[0] ? copyOf(wanted[0]) : tombstoneOf("bytes")), timestamp };
     return { set: withUndo(now, now.siblings, [write], run), isChangedAgain: false };
   }
   const removed = now.siblings.filter((version) => !isAmong(version, wanted));
@@ -179,7 +181,7 @@ export function withUndo(
   const versions = added.map((write, index): Version => {
     const own = hashOf(encodeUtf8(`${basis} ${index} ${hashOf(write.value)}`));
     const operationId = (write.origin ?? own) + own.slice(0, 8) + OPERATION_SUFFIX;
-    const version = newVersion(dots.next(write), write.stamp ?? present, operationId, write);
+    const version = newVersion(dots.next(write), write.timestamp ?? present, operationId, write);
     if (index === 0 && follows.length > 0) version.follows = follows;
     return version;
   });
@@ -219,13 +221,13 @@ function haveSameValues(a: readonly WriteContent[], b: readonly WriteContent[]):
 }
 
 /**
- * The stamp of the write that is undone. If that was a delete which is collected, its stamp is lost, though a replica
- * may still have it. It was not after the window, and a write that is still on its way began later.
+ * The timestamp of the write that is undone. If that was a delete which is collected, its timestamp is lost, though a
+ * replica may still have it. It was not after the window, and a write that is still on its way began later.
  */
-function stampToBeat(now: VersionSet, before: VersionSet, { nowMs, endMs }: UndoRun): HlcStamp {
-  if (now.siblings.length > 0) return highestStamp(now);
+function timestampToBeat(now: VersionSet, before: VersionSet, { nowMs, endMs }: UndoRun): HlcTimestamp {
+  if (now.siblings.length > 0) return highestTimestamp(now);
   const wallMs = Math.floor(Math.max(0, Math.min(endMs, nowMs - WRITE_MS)));
-  return laterStamp(highestStamp(before), { wallMs, logical: 0 });
+  return laterTimestamp(highestTimestamp(before), { wallMs, logical: 0 });
 }
 
 function isAmong({ operationId }: Version, versions: readonly Version[]): boolean {

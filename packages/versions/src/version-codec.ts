@@ -4,7 +4,7 @@ import { readActor, writeActor } from "@coterie/vector-clock/internal";
 import { readCausality, skipCausality, writeCausality } from "./causality.ts";
 import { contentFlags, readContent, writeContent } from "./content-codec.ts";
 import { FOLLOWS_MAX, readFollows, writeFollows } from "./follows.ts";
-import { decodeStamp, encodeStamp } from "./hlc-stamp.ts";
+import { decodeTimestamp, encodeTimestamp } from "./hlc-timestamp.ts";
 import { withTwinsJoined } from "./merge.ts";
 import { readOperationId, writeOperationId } from "./operation-id.ts";
 import { expandTwins } from "./twins.ts";
@@ -20,13 +20,13 @@ const MORE_FLAGS = 128;
 // The flags in the second byte.
 const TOUCHED = 1;
 
-/** Size of an encoded stamp. */
-export const STAMP_BYTES = 8;
+/** Size of an encoded timestamp. */
+export const TIMESTAMP_BYTES = 8;
 
 /**
- * Encodes a set in canonical form: first its causality (see `causalityOf`), then for each dot, ascending: flags, stamp,
- * operation id, expiry if any, followed operations if any, time of writing if any, the touched write if any, and value.
- * Equal sets have equal bytes.
+ * Encodes a set in canonical form: first its causality (see `causalityOf`), then for each dot, ascending: flags,
+ * timestamp, operation id, expiry if any, followed operations if any, time of writing if any, the touched write if any,
+ * and value. Equal sets have equal bytes.
  */
 export function encodeVersions(set: VersionSet): Uint8Array {
   const flat = expandTwins(set.siblings);
@@ -70,7 +70,7 @@ export function operationsOf(encoded: Uint8Array): Operations {
   let crowded = false;
   for (let count = skipCausality(reader); count > 0; count--) {
     const flags = reader.uint8();
-    decodeStamp(reader);
+    decodeTimestamp(reader);
     present.push(readOperationId(reader));
     const follows = readRest(reader, flags).follows ?? [];
     followed.push(...follows);
@@ -81,7 +81,7 @@ export function operationsOf(encoded: Uint8Array): Operations {
 
 /** Writes a version without its dot. */
 export function writePayload(writer: ByteWriter, version: Version): void {
-  const { stamp, operationId, repeated, follows, writtenAtMs, touchOf } = version;
+  const { timestamp, operationId, repeated, follows, writtenAtMs, touchOf } = version;
   writer.uint8(
     contentFlags(version) +
       (repeated ? REPEATED : 0) +
@@ -89,7 +89,7 @@ export function writePayload(writer: ByteWriter, version: Version): void {
       (writtenAtMs === undefined ? 0 : WRITE_TIME) +
       (touchOf === undefined ? 0 : MORE_FLAGS),
   );
-  encodeStamp(writer, stamp);
+  encodeTimestamp(writer, timestamp);
   writeOperationId(writer, operationId);
   writeContent(writer, version);
   if (follows !== undefined) writeFollows(writer, follows);
@@ -104,8 +104,8 @@ export function writePayload(writer: ByteWriter, version: Version): void {
 /** The inverse of `writePayload`. */
 export function readPayload(reader: ByteReader, dot: Dot): Version {
   const flags = reader.uint8();
-  const stamp = decodeStamp(reader);
-  const version = newVersion(dot, stamp, readOperationId(reader), readContent(reader, flags));
+  const timestamp = decodeTimestamp(reader);
+  const version = newVersion(dot, timestamp, readOperationId(reader), readContent(reader, flags));
   // Set one by one instead of spread: see docs/decisions/0024.
   if ((flags & REPEATED) !== 0) version.repeated = true;
   if ((flags & FOLLOWS) !== 0) version.follows = readSomeFollows(reader);

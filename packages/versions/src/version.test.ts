@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ACTORS, clockOf, stampAt, versionOf } from "../test/arbitraries.ts";
+import { ACTORS, clockOf, timestampAt, versionOf } from "../test/arbitraries.ts";
 import { mergeVersions } from "./merge.ts";
 import { isLive, live, type Version, type VersionSet } from "./version.ts";
 
@@ -29,7 +29,7 @@ test("a reader sees no tombstones and no expired versions", () => {
 
 test("an expired version counts as a tombstone: it still covers what it replaced", () => {
   const old = version(A, 1, {});
-  const expiring = version(A, 2, { expiresAtMs: 5_000, stamp: stampAt(9_000) });
+  const expiring = version(A, 2, { expiresAtMs: 5_000, timestamp: timestampAt(9_000) });
   const stale: VersionSet = { context: clockOf([old.dot]), siblings: [old] };
   const current: VersionSet = { context: clockOf([old.dot, expiring.dot]), siblings: [expiring] };
   for (const mode of ["siblings", "lww"] as const) {

@@ -1,5 +1,5 @@
 import type { Dot, SiblingSet } from "@coterie/vector-clock";
-import type { HlcStamp } from "./hlc-stamp.ts";
+import type { HlcTimestamp } from "./hlc-timestamp.ts";
 
 /** How clients read a value that they have written. The store does not look into it. */
 export type ValueEncoding = "bytes" | "utf8" | "json";
@@ -30,7 +30,7 @@ export interface WriteContent {
 /** One write of a key. Immutable. */
 export interface Version extends WriteContent {
   readonly dot: Dot;
-  readonly stamp: HlcStamp;
+  readonly timestamp: HlcTimestamp;
   /** 32 lower-case hexadecimal digits, drawn by the client. A retry has the same id. */
   readonly operationId: string;
   /**
@@ -46,8 +46,8 @@ export interface Version extends WriteContent {
    */
   readonly follows?: readonly string[];
   /**
-   * When it was written, in milliseconds since the Unix epoch. Only present if the stamp does not tell this, because it
-   * had to be above one from the future (docs/decisions/0023). See `timeOfWrite`.
+   * When it was written, in milliseconds since the Unix epoch. Only present if the timestamp does not tell this,
+   * because it had to be above one from the future (docs/decisions/0023). See `timeOfWrite`.
    */
   readonly writtenAtMs?: number;
   /** Only in `lww`: this version extends the life of the write with that dot. See `touch`. */
@@ -59,19 +59,19 @@ export type Writable<T> = { -readonly [Field in keyof T]: T[Field] };
 /** Minted and decoded versions come from this one literal, so that V8 sees one shape (docs/decisions/0024). */
 export function newVersion(
   dot: Dot,
-  stamp: HlcStamp,
+  timestamp: HlcTimestamp,
   operationId: string,
   { tombstone, encoding, expiresAtMs, value }: WriteContent,
 ): Writable<Version> {
-  return { dot, stamp, operationId, tombstone, encoding, expiresAtMs, value };
+  return { dot, timestamp, operationId, tombstone, encoding, expiresAtMs, value };
 }
 
 /** Everything that a replica stores for a key: its siblings, ascending by dot, one for each operation. */
 export type VersionSet = SiblingSet<Version>;
 
 /** When a version was written, by the clock of its coordinator. In milliseconds since the Unix epoch. */
-export function timeOfWrite({ writtenAtMs, stamp }: Version): number {
-  return writtenAtMs ?? stamp.wallMs;
+export function timeOfWrite({ writtenAtMs, timestamp }: Version): number {
+  return writtenAtMs ?? timestamp.wallMs;
 }
 
 /** The dot that the put or delete of this version was given. */

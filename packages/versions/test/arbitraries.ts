@@ -1,6 +1,6 @@
 import { type ActorId, type Dot, IntervalClock } from "@coterie/vector-clock";
 import fc from "fast-check";
-import type { HlcStamp } from "../src/hlc-stamp.ts";
+import type { HlcTimestamp } from "../src/hlc-timestamp.ts";
 import { withTwinsJoined } from "../src/merge.ts";
 import type { Encoding, Version, VersionSet } from "../src/version.ts";
 
@@ -45,7 +45,7 @@ export function versionOf({ actor, counter }: Dot, over: Partial<Version> = {}):
   const tombstone = mixed % 5 === 0;
   return {
     dot: { actor, counter },
-    stamp: { wallMs: 1_000 + (mixed % 4), logical: mixed % 3 },
+    timestamp: { wallMs: 1_000 + (mixed % 4), logical: mixed % 3 },
     operationId: operation(mixed % 6),
     tombstone,
     encoding: (["bytes", "utf8", "json", "entry"] satisfies Encoding[])[mixed % 4]!,
@@ -61,7 +61,7 @@ export function operation(number: number): string {
   return number.toString(16).padStart(32, "0");
 }
 
-export function stampAt(wallMs: number, logical = 0): HlcStamp {
+export function timestampAt(wallMs: number, logical = 0): HlcTimestamp {
   return { wallMs, logical };
 }
 

@@ -1,16 +1,16 @@
 import { below, pick, SeededRandom } from "@coterie/core";
 import { IntervalClock } from "@coterie/vector-clock";
 import { followedBy } from "../src/follows.ts";
-import type { HlcStamp } from "../src/hlc-stamp.ts";
-import { compareStamps, laterStamp, ZERO_STAMP } from "../src/hlc-stamp.ts";
-import { EMPTY_VERSIONS, findOperation, highestStamp, mergeVersions } from "../src/merge.ts";
+import type { HlcTimestamp } from "../src/hlc-timestamp.ts";
+import { compareTimestamps, laterTimestamp, ZERO_TIMESTAMP } from "../src/hlc-timestamp.ts";
+import { EMPTY_VERSIONS, findOperation, highestTimestamp, mergeVersions } from "../src/merge.ts";
 import { mint, seenByRepeat } from "../src/mint.ts";
 import { live, type Mode, type Version, type VersionSet } from "../src/version.ts";
 import { ACTORS, operation } from "./arbitraries.ts";
 
 interface Seen {
   readonly context: IntervalClock;
-  readonly stamp: HlcStamp;
+  readonly timestamp: HlcTimestamp;
   readonly follows: readonly string[];
   /** The operations whose values the client has really seen. */
   readonly operations: readonly string[];
@@ -49,7 +49,7 @@ export function playHistory(mode: Mode, seed: number, { foreseen = false } = {})
   const minted: Version[] = [];
   const attempts: Attempt[] = [];
   const contexts: Seen[] = [
-    { context: IntervalClock.EMPTY, stamp: ZERO_STAMP, follows: [], operations: [] },
+    { context: IntervalClock.EMPTY, timestamp: ZERO_TIMESTAMP, follows: [], operations: [] },
   ];
   const replaced = new Set<string>();
   let counter = 0;
@@ -58,7 +58,7 @@ export function playHistory(mode: Mode, seed: number, { foreseen = false } = {})
     const { set } = pick(random, rows);
     const operations = live(set, 0).map(({ operationId }) => operationId);
     const follows = followedBy(set.siblings);
-    contexts.push({ context: set.context, stamp: highestStamp(set), follows, operations });
+    contexts.push({ context: set.context, timestamp: highestTimestamp(set), follows, operations });
   };
 
   const put = ({ operationId, seen }: Attempt, repeated: boolean): void => {
@@ -68,18 +68,18 @@ export function playHistory(mode: Mode, seed: number, { foreseen = false } = {})
     const found = findOperation(row.set, operationId);
     if (found !== undefined) {
       const operations = [...seen.operations, operationId];
-      const stamp = laterStamp(seen.stamp, found.stamp);
+      const timestamp = laterTimestamp(seen.timestamp, found.timestamp);
       const request = { requestContext: seen.context, follows: seen.follows };
-      contexts.push({ ...seenByRepeat(found, request), stamp, operations });
+      contexts.push({ ...seenByRepeat(found, request), timestamp, operations });
       return;
     }
     counter += 1 + below(random, 2);
-    const floor = laterStamp(highestStamp(row.set), seen.stamp);
+    const floor = laterTimestamp(highestTimestamp(row.set), seen.timestamp);
     const wallMs = 100 + below(random, 20);
     const { set, context, follows, version } = mint(mode, row, {
       dot: { actor: ACTORS[at]!, counter },
-      stamp:
-        compareStamps({ wallMs, logical: 0 }, floor) > 0
+      timestamp:
+        compareTimestamps({ wallMs, logical: 0 }, floor) > 0
           ? { wallMs, logical: 0 }
           : { wallMs: floor.wallMs, logical: floor.logical + 1 },
       requestContext: seen.context,
@@ -95,7 +95,7 @@ export function playHistory(mode: Mode, seed: number, { foreseen = false } = {})
     sets.push(set);
     minted.push(version);
     const operations = [...seen.operations, operationId];
-    contexts.push({ context, stamp: version.stamp, follows, operations });
+    contexts.push({ context, timestamp: version.timestamp, follows, operations });
   };
 
   for (let steps = 5 + below(random, 20); steps > 0; steps--) {

@@ -59,11 +59,11 @@ export interface ConsumerTask {
   readonly attempts: number;
   /** Why the last one has failed. */
   readonly error?: string | undefined;
-  /** An operator has given the key up in the state with this `stampOf`. Any other state is still handled. */
+  /** An operator has given the key up in the state with this `timestampOf`. Any other state is still handled. */
   readonly skip?: string;
 }
 
-export function stampOf(siblings: readonly { readonly writtenAtMs: number }[]): string {
+export function timestampOf(siblings: readonly { readonly writtenAtMs: number }[]): string {
   return JSON.stringify(siblings.map(({ writtenAtMs }) => writtenAtMs).sort());
 }
 

@@ -29,12 +29,12 @@ test("while TLS is optional, one run of a program is enough to log each permissi
       .map((line) => JSON.parse(line).reason)
       .join("\n");
   for (const lack of [
-    'job has no right to read bucket "prices"',
-    'job has no right to read bucket "invoices"',
-    'job has no right to read bucket "hits", so its increments and updates will return no value',
-    'job has no right to write "locks/a"',
-    'job has no right to write "locks/consumer/queue/3"',
-    'stranger has no right to write bucket "prices"',
+    'job has no permission to read bucket "prices"',
+    'job has no permission to read bucket "invoices"',
+    'job has no permission to read bucket "hits", so its increments and updates will return no value',
+    'job has no permission to write "locks/a"',
+    'job has no permission to write "locks/consumer/queue/3"',
+    'stranger has no permission to write bucket "prices"',
   ])
     await eventually(() => expect(logged()).toContain(lack));
   expect(logged()).not.toMatch(/write "locks\/own"|bucket "queue"/);

@@ -346,8 +346,8 @@ test("top shows keys as text, and only to a user who may read their bucket", asy
 });
 
 test("who may use only one bucket imports the newest change of DynamoDB into it, and hears of the limit", async () => {
-  const rights = ["--read", "carts", "--write", "carts"];
-  await cluster.changeUser("set", "mover", ...rights, "--tls-cert", tlsOf("admin").cert);
+  const permissions = ["--read", "carts", "--write", "carts"];
+  await cluster.changeUser("set", "mover", ...permissions, "--tls-cert", tlsOf("admin").cert);
   const file = join(cluster.directory, "changes.json");
   const Keys = { id: { S: "moved" } };
   const changes = ["2", "1"].map((N) => ({

@@ -88,8 +88,8 @@ test("a running cluster changes over to TLS by restarts of single nodes, and no 
     expect(logs).toMatch(/does not know user till.*"isEnforced":false/);
   });
   const admin = ["--tls-cert", certificate("admin")];
-  const rights = ["--write", "carts", "--read", "carts"];
-  const printed = await cluster.changeUser("set", "till", ...rights, ...admin);
+  const permissions = ["--write", "carts", "--read", "carts"];
+  const printed = await cluster.changeUser("set", "till", ...permissions, ...admin);
   expect(printed).toBe("user till may read carts; write carts\n");
   cluster.options = [];
   await roll();
@@ -126,7 +126,7 @@ test("a user without the right is refused with a sentence that names the cause",
   );
   expect(await refusal({ tls: { cert: certificate("till") } })).toBe("none");
   expect(await refusal({ tls: { cert: certificate("till") } }, "salaries")).toBe(
-    'FORBIDDEN: user till has no right to read bucket "salaries"',
+    'FORBIDDEN: user till has no permission to read bucket "salaries"',
   );
   expect(await refusal({ tls: false })).toMatch(/^FORBIDDEN: .* accepts only connections with TLS/);
   expect(await refusal({ tls: true })).toMatch(/Nodes need a certificate of the client/);
@@ -172,7 +172,7 @@ test("a node that has lost its certificate from its settings does not open the d
     ...["--data", cluster.node("n3").dataDirectory, "--insecure", "--log-level", "silent"],
   ]);
   expect(code).toBe(2);
-  expect(stderr).toMatch(/^coterie: the cluster has users with rights, .* --ignore-users/);
+  expect(stderr).toMatch(/^coterie: the cluster has users with permissions, .* --ignore-users/);
   await cluster.restart("n3");
 });
 

@@ -50,7 +50,7 @@ test("a reader may start before the writer, and then sees what is written", asyn
   }
   expect(await sums.get("tea")).toMatchObject({ value: 0 });
   expect(await display.election("importer").leader()).toBeUndefined();
-  await expect(prices.put("tea", 1)).rejects.toThrow('no right to write bucket "price-eu"');
+  await expect(prices.put("tea", 1)).rejects.toThrow('no permission to write bucket "price-eu"');
   const watches = [prices.watch("tea"), exact.watch("tea")];
   for (const watch of watches) expect((await watch.next()).value).toMatchObject({ kind: "absent" });
   const changes = watches.map((watch) => watch.next());
@@ -119,7 +119,7 @@ test("a team runs, lists, resets and removes its own consumer, and another team 
   expect(await succeed("office", "consumer", "list")).not.toContain("mailer");
   for (const words of ["reset orders mailer --from start --yes", "remove orders mailer --yes"]) {
     const { stderr } = await teams.run("office", "consumer", ...words.split(" "));
-    expect(stderr).toContain('no right to read bucket "orders"');
+    expect(stderr).toContain('no permission to read bucket "orders"');
     await succeed("shop", "consumer", ...words.split(" "));
   }
 });
@@ -152,7 +152,7 @@ test("a lock with the name of a consumer is like any other, until such a consume
     () => locks.put("consumer/orders/4:place", {}),
     () => locks.group("consumers").put("consumer/orders/4", {}),
   ])
-    await expect(call()).rejects.toThrow('no right to read bucket "orders"');
+    await expect(call()).rejects.toThrow('no permission to read bucket "orders"');
   await succeed("shop", "consumer", "remove", "orders", "3", "--yes");
 });
 
@@ -179,7 +179,7 @@ test("a user who may only write learns that its bucket is absent, and nothing of
   for (const name of ["orders", "no-orders"]) {
     expect(await statusOf(name)).toBe(403);
     expect(await statusOf(`${name}/commit`, commit)).toBe(403);
-    expect((await teams.run("collector", "export", name)).stderr).toContain("no right to");
+    expect((await teams.run("collector", "export", name)).stderr).toContain("no permission to");
   }
 });
 
@@ -308,7 +308,7 @@ test("a backup job changes nothing, and the administrator of a bucket undoes and
     `restore ${backup} --bucket staff --merge`,
     `undo ${backup} --bucket staff --yes`,
   ])
-    expect((await teams.run("shop", ...words.split(" "))).stderr).toMatch(/no right to/);
+    expect((await teams.run("shop", ...words.split(" "))).stderr).toMatch(/no permission to/);
   const higher = await teams.run(
     "shop",
     "restore",

@@ -145,7 +145,7 @@ test("three new nodes get all that was acknowledged before the backup, also when
       stdout: expect.stringMatching(/ and 3 users restored in /),
     });
     expect(restored.stderr).toMatch(/continuing after [\d,]+ rows/);
-    expect(restored.stderr).toMatch(/other rights than in the backup stay in force for bob: /);
+    expect(restored.stderr).toMatch(/other permissions than in the backup stay in force for bob: /);
     const { stdout: users } = await smaller.run(["user", "list", "--json"]);
     expect(JSON.parse(users).users).toEqual([
       { name: "bob", read: ["notes"], write: [], admin: [] },

@@ -110,7 +110,7 @@ describe("a context", () => {
     const ahead = encodeContextToken(
       {
         context: IntervalClock.EMPTY.add({ actor, counter: 1_000_000 }),
-        stamp: { wallMs: Date.now(), logical: 0 },
+        timestamp: { wallMs: Date.now(), logical: 0 },
         follows: [],
       },
       tokenOf(encodeRowKey("carts", encodeUtf8("carol"))),

@@ -216,7 +216,7 @@ describe("a start that is refused", () => {
     ["in use", killed, { listen: "TAKEN" }],
     ["status-listen", killed, { "status-listen": "TAKEN" }],
     ["--tls-cert", killed, { "tls-cert": "/nowhere.crt" }],
-    ["has users with rights", killed, { listen: "192.0.2.1:7400", insecure: "true" }],
+    ["has users with permissions", killed, { listen: "192.0.2.1:7400", insecure: "true" }],
     ["is damaged", damaged, {}],
     ["was removed", withFact("node/removed", (stored) => stored), {}],
     ["belongs to a newer release", withFact("node/birth", () => Uint8Array.of(99)), {}],

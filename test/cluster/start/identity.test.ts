@@ -152,8 +152,8 @@ test("a node whose directory was rolled back in place recovers without an operat
   expect((await cluster.run(["get", "ids", "b"])).stdout).toBe("2");
 });
 
-describe("a founder whose disk was lost, started by a service file that says --init,", () => {
-  const founder = (): string[] => {
+describe("a bootstrap node whose disk was lost, started by a service file that says --init,", () => {
+  const bootstrapNode = (): string[] => {
     const { id, address, dataDirectory } = cluster.node("n1");
     const where = ["--id", id, "--listen", address, "--data", dataDirectory];
     return ["node", "--json", ...where, "--init", "--owners", "n1,n2,n3"];
@@ -162,7 +162,7 @@ describe("a founder whose disk was lost, started by a service file that says --i
   test("comes back to its cluster as one that lost its data", async () => {
     await cluster.kill("n1");
     rmSync(cluster.node("n1").dataDirectory, { recursive: true });
-    const again = new CoterieProcess(founder());
+    const again = new CoterieProcess(bootstrapNode());
     await again.firstLine();
     expect(again.stderr).toMatch(/"recovering":true/);
     await expectIntact();
@@ -173,7 +173,7 @@ describe("a founder whose disk was lost, started by a service file that says --i
   test("founds a second cluster when nobody answers, and the others go on with the first", async () => {
     await cluster.kill("n2", "n3");
     rmSync(cluster.node("n1").dataDirectory, { recursive: true });
-    const second = new CoterieProcess(founder());
+    const second = new CoterieProcess(bootstrapNode());
     await second.firstLine();
     const { address } = cluster.node("n1");
     const others = ["n2", "n3"].map((id) => {
@@ -209,7 +209,7 @@ describe("a founder whose disk was lost, started by a service file that says --i
   });
 });
 
-test("a founder without --id whose disk was lost comes back to its cluster, too", async () => {
+test("a bootstrap node without --id whose disk was lost comes back to its cluster, too", async () => {
   const [address, other] = (await freePorts(2)).map((port) => `127.0.0.1:${port}`) as [
     string,
     string,

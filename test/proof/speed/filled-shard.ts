@@ -171,7 +171,7 @@ function fill(
     rowKey: rowOf(0),
     bucket,
     encodedContext: new Uint8Array(),
-    contextStamp: undefined,
+    contextTimestamp: undefined,
     follows: [],
     retry: false,
     operationId: randomBytes(16).toString("hex"),

@@ -24,7 +24,7 @@ import { restore, restoreAsNew } from "@coterie/storage-node";
 import { checkNodeBackup } from "@coterie/storage-node/internal";
 import { CliError } from "../cli-error.ts";
 import { ownCertificateIds, ownUser } from "../cluster/access/own-user.ts";
-import { RIGHTS_NEED_TLS, unheardInWords } from "../cluster/access/rights-text.ts";
+import { PERMISSIONS_NEED_TLS, unheardInWords } from "../cluster/access/permissions-text.ts";
 import { onDataFiles } from "../data-files.ts";
 import {
   addClusterOptions,
@@ -433,13 +433,13 @@ function noteUsers(
   const command = (...words: string[]): string =>
     commandToPaste(terminal, ["user", ...words], options);
   if (saved.users === undefined && certificateOf(options) !== undefined) {
-    const cure = `give them their rights with ${command("set")}`;
+    const cure = `give them their permissions with ${command("set")}`;
     note(terminal, `the backup has no users, because an earlier version made it: ${cure}`);
   }
-  if (restored.length > 0 && certificateOf(options) === undefined) note(terminal, RIGHTS_NEED_TLS);
+  if (restored.length > 0 && certificateOf(options) === undefined) note(terminal, PERMISSIONS_NEED_TLS);
   if (kept.length > 0) {
     const cure = `compare ${command("list")} with "users" in backup.json`;
-    note(terminal, `other rights than in the backup stay in force for ${kept.join(", ")}: ${cure}`);
+    note(terminal, `other permissions than in the backup stay in force for ${kept.join(", ")}: ${cure}`);
   }
 }
 

@@ -39,8 +39,8 @@ export function define(command: Command, terminal: Terminal): void {
         throw new CliError("usage", `${first}${first!.startsWith("--owners") ? form : ""}`);
       }
       const { config } = resolved;
-      const founders = config.owners.length > 0 ? config.owners : members.map(() => ({}));
-      const count = partitions === undefined ? partitionsFor(founders) : config.partitions;
+      const firstOwners = config.owners.length > 0 ? config.owners : members.map(() => ({}));
+      const count = partitions === undefined ? partitionsFor(firstOwners) : config.partitions;
       // One address may be that of a tunnel, which means nothing to the node. It knows the others from its --join.
       const request = {
         members: members.length > 1 ? members : [],
@@ -56,7 +56,7 @@ export function define(command: Command, terminal: Terminal): void {
       const founded = await cluster.ask("foundCluster", request);
       const clusterId = toHex(founded.clusterId);
       const { existed } = founded;
-      const few = existed ? undefined : whyTooFewPartitions(count, founders);
+      const few = existed ? undefined : whyTooFewPartitions(count, firstOwners);
       const cure =
         "Before you store data, you can stop all nodes, empty their data directories, and begin again";
       if (few !== undefined) note(terminal, `warning: ${few}. ${cure}.`);

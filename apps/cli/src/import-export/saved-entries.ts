@@ -8,7 +8,7 @@ import type { RawSibling } from "@coterie/client";
 import { bytesEqual, encodeUtf8 } from "@coterie/core";
 import { jsonOf, withoutExpired } from "@coterie/data-types";
 import { parseRowKey } from "@coterie/shard-engine";
-import { highestStamp, live, timeOfWrite, type VersionSet } from "@coterie/versions";
+import { highestTimestamp, live, timeOfWrite, type VersionSet } from "@coterie/versions";
 import { type Bucket, BucketMode } from "@coterie/wire";
 import { cleanUpAtSignals } from "../shared/process/clean-up-at-signals.ts";
 import type { ExportedEntry } from "./record.ts";
@@ -47,7 +47,7 @@ function siblingsOf(set: VersionSet, mode: BucketMode, nowMs: number): RawSiblin
   if (mode === BucketMode.TYPES) {
     const json = jsonOf(withoutExpired(set, nowMs));
     if (json === undefined) return [];
-    const writtenAtMs = highestStamp(set).wallMs;
+    const writtenAtMs = highestTimestamp(set).wallMs;
     return [{ bytes: encodeUtf8(json), encoding: "json", writtenAtMs, expiresAtMs: undefined }];
   }
   return live(set, nowMs).map((version) => ({

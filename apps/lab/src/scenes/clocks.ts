@@ -55,7 +55,7 @@ export const clocks: Scene = {
         { acts: () => [get("ann", "shop"), get("ben", "shop")] },
         { acts: () => [get("ben", KEY)] },
         { acts: () => [put("ben", KEY, "10")], restMs: LATER_MS },
-        // As long as Ben's stamp lies in the future for most machines, they would let Ann's write win.
+        // As long as Ben's timestamp lies in the future for most machines, they would let Ann's write win.
         { acts: () => [put("ann", KEY, "12")], restMs: BEHIND_MS },
       ],
     },

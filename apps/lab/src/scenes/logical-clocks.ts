@@ -2,7 +2,7 @@ import { nameOf } from "../words.ts";
 import type { ShownCall } from "../world/experiment.ts";
 import type { Finding } from "./scene.ts";
 
-interface Stamp {
+interface Timestamp {
   readonly lamport: number;
   /** One counter for each client. */
   readonly vector: readonly number[];
@@ -12,42 +12,42 @@ interface Stamp {
  * The logical clocks of the calls of one key. Clients are the processes, and calls are their events. A put sends a
  * message, and a get receives that of the latest put of each value that it returns.
  */
-function stampCalls(calls: readonly ShownCall[], clients: readonly string[]): Map<ShownCall, Stamp> {
+function timestampCalls(calls: readonly ShownCall[], clients: readonly string[]): Map<ShownCall, Timestamp> {
   const atMs = ({ kind, beganMs, endMs = beganMs }: ShownCall) => (kind === "get" ? endMs : beganMs);
-  const stamps = new Map<ShownCall, Stamp>();
-  const ofClient = new Map<string, Stamp>();
-  const ofValue = new Map<string, Stamp>();
+  const timestamps = new Map<ShownCall, Timestamp>();
+  const ofClient = new Map<string, Timestamp>();
+  const ofValue = new Map<string, Timestamp>();
   for (const call of calls.toSorted((a, b) => atMs(a) - atMs(b))) {
     const { client, value, told } = call;
     const read = told !== undefined && "values" in told ? told.values : [];
     const known = [ofClient.get(client), ...read.map((each) => ofValue.get(each))];
-    const highest = (counter: (stamp: Stamp) => number) =>
-      Math.max(...known.map((stamp) => (stamp === undefined ? 0 : counter(stamp))));
-    const stamp = {
+    const highest = (counter: (timestamp: Timestamp) => number) =>
+      Math.max(...known.map((timestamp) => (timestamp === undefined ? 0 : counter(timestamp))));
+    const timestamp = {
       lamport: highest(({ lamport }) => lamport) + 1,
       vector: clients.map((id, at) => highest(({ vector }) => vector[at]!) + Number(id === client)),
     };
-    stamps.set(call, stamp);
-    ofClient.set(client, stamp);
-    if (value !== undefined) ofValue.set(value, stamp);
+    timestamps.set(call, timestamp);
+    ofClient.set(client, timestamp);
+    if (value !== undefined) ofValue.set(value, timestamp);
   }
-  return stamps;
+  return timestamps;
 }
 
 /** What Lamport clocks and vector clocks say about two writes of one key, which are among `calls`. */
 export function compareLogicalClocks(calls: readonly ShownCall[], a: ShownCall, b: ShownCall): Finding[] {
   const ofKey = calls.filter(({ key }) => key === a.key);
   const clients = [...new Set(ofKey.map(({ client }) => client))].sort();
-  const stamps = stampCalls(ofKey, clients);
+  const timestamps = timestampCalls(ofKey, clients);
   const describe = (call: ShownCall) => ({
-    ...stamps.get(call)!,
+    ...timestamps.get(call)!,
     name: `${nameOf(call.client)}’s write`,
   });
   const [x, y] = [describe(a), describe(b)];
   const isTie = x.lamport === y.lamport;
   const [first, last] = (isTie ? a.client < b.client : x.lamport < y.lamport) ? [x, y] : [y, x];
   // No-break spaces keep a vector on one line.
-  const counters = ({ vector }: Stamp) =>
+  const counters = ({ vector }: Timestamp) =>
     clients.map((id, at) => `${nameOf(id)}\u00a0${vector[at]}`).join(",\u00a0");
   const verdict = first.vector.every((counter, at) => counter <= last.vector[at]!)
     ? `No counter is lower in ${last.name}, so its writer knew of the other write.`

@@ -172,12 +172,12 @@ export function isOpenToAll({ listen, "tls-cert": certificate }: NodeSettings): 
 }
 
 /**
- * Why a node must not run with these settings in a cluster that has users. Whoever gives rights to users relies on TLS,
- * and one line of a file or a manifest is enough to lose it. Undefined if the settings are safe or were meant.
+ * Why a node must not run with these settings in a cluster that has users. Whoever gives permissions to users relies on
+ * TLS, and one line of a file or a manifest is enough to lose it. Undefined if the settings are safe or were meant.
  */
 export function whyUsersNeedTls(config: NodeSettings): string | undefined {
   if (!isOpenToAll(config) || config["ignore-users"]) return undefined;
-  return `the cluster has users with rights, which do not count without TLS: everybody who reaches ${config.listen} could do everything. Add --tls-cert, the certificate of this node, or --ignore-users if you mean that`;
+  return `the cluster has users with permissions, which do not count without TLS: everybody who reaches ${config.listen} could do everything. Add --tls-cert, the certificate of this node, or --ignore-users if you mean that`;
 }
 
 /** Whether only this machine can reach the host. */

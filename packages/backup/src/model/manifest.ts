@@ -64,7 +64,7 @@ export interface Definitions {
   readonly groupedBuckets?: readonly string[];
   /** Buckets that were dropped while the backup ran. It may have a part of their rows. */
   readonly droppedBuckets?: readonly string[];
-  /** All users with their rights. Undefined if an earlier version has made the backup, which left them out. */
+  /** All users with their permissions. Undefined if an earlier version has made the backup, which left them out. */
   readonly users?: readonly User[];
   /** Revoked certificates, and `node/ID` for each removed node. Release 0.2.0 leaves them out. */
   readonly revoked?: readonly string[];

@@ -12,7 +12,9 @@ import { BackupError } from "./backup-error.ts";
 
 export interface SavedUsers {
   readonly users: readonly JsonValue[];
-  /** Only in backups of clusters below feature level 8: those of `users` that lack permissions there, with all of them. */
+  /**
+   * Only in backups of clusters below feature level 8: those of `users` that lack permissions there, with all of them.
+   */
   readonly wholeUsers?: readonly JsonValue[] | undefined;
 }
 

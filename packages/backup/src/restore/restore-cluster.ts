@@ -73,7 +73,7 @@ export interface Restored {
 
 /**
  * Merges the rows of a backup into a running cluster, whatever its size and its number of partitions. Then its users
- * get their rights.
+ * get their permissions.
  */
 export async function restoreCluster(options: RestoreOptions): Promise<Restored> {
   const { cluster, backup, mark, merge, aboveToken, onNote } = options;

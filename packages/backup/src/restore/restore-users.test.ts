@@ -5,7 +5,7 @@ import { usersToKeep } from "./restore-users.ts";
 
 const user = (name: string, ...admin: string[]): User => create(UserSchema, { name, admin });
 
-test("a user whom the cluster knows with other rights keeps them", () => {
+test("a user whom the cluster knows with other permissions keeps them", () => {
   const saved = [user("ann", "*"), user("bob", "carts"), user("eve")];
   expect(usersToKeep(saved, [user("ann", "*"), user("bob")], undefined)).toEqual(["bob"]);
 });

@@ -12,11 +12,11 @@ export interface Restorer {
 
 /** Names of users. */
 export interface RestoredUsers {
-  /** Users that have the rights of the backup. */
+  /** Users that have the permissions of the backup. */
   readonly restored: readonly string[];
-  /** Users that have other rights, which stay. */
+  /** Users that have other permissions, which stay. */
   readonly kept: readonly string[];
-  /** Nodes that have not heard of some of these rights yet. */
+  /** Nodes that have not heard of some of these permissions yet. */
   readonly unheard: readonly string[];
 }
 
@@ -49,7 +49,7 @@ export async function restoreRevocations(
   return unheard;
 }
 
-/** Gives the users of a backup their rights. */
+/** Gives the users of a backup their permissions. */
 export async function restoreUsers(
   cluster: Cluster,
   restorer: Restorer | undefined,
@@ -64,7 +64,7 @@ export async function restoreUsers(
   const present = new Set(known.users.map(({ name }) => name));
   const unheard = new Set<string>();
   for (const user of restored) {
-    // If the cluster knows the user, it has these very rights.
+    // If the cluster knows the user, it has these very permissions.
     if (present.has(user.name)) continue;
     const told = await cluster.write("setUser", { user });
     for (const node of told.unheard) unheard.add(node);
@@ -73,24 +73,25 @@ export async function restoreUsers(
 }
 
 /**
- * The users whose rights stay as they are: those that the cluster knows already, and the one who restores, if the
- * backup would take the right to do so. All others get the rights of the backup, also if these are none. Otherwise a
- * stolen certificate that was made with `--admin` would have all rights again in a cluster that does not know its user.
+ * The users whose permissions stay as they are: those that the cluster knows already, and the one who restores, if the
+ * backup would take the right to do so. All others get the permissions of the backup, also if these are none. Otherwise
+ * a stolen certificate that was made with `--admin` would have all permissions again in a cluster that does not know
+ * its user.
  */
 export function usersToKeep(
   users: readonly User[],
   known: readonly User[],
   self: string | undefined,
 ): string[] {
-  const rights = new Map(known.map((user) => [user.name, rightsOf(user)]));
+  const permissions = new Map(known.map((user) => [user.name, permissionsOf(user)]));
   const kept = users.filter((user) => {
-    const present = rights.get(user.name);
-    if (present !== undefined) return present !== rightsOf(user);
+    const present = permissions.get(user.name);
+    if (present !== undefined) return present !== permissionsOf(user);
     return user.name === self && !user.admin.includes("*");
   });
   return kept.map(({ name }) => name);
 }
 
-function rightsOf({ read, write, admin, backup }: User): string {
+function permissionsOf({ read, write, admin, backup }: User): string {
   return JSON.stringify([read, write, admin, backup === true]);
 }

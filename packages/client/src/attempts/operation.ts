@@ -178,7 +178,7 @@ export class Operation {
     const winner = readContextToken(context);
     // A key names the operation only if it has its value, which has then expired. A register also names one that lost.
     if (winner === undefined || (of === "key" && winner.follows.includes(this.id))) return;
-    const { wallMs } = winner.stamp;
+    const { wallMs } = winner.timestamp;
     if (wallMs <= sentDateMs || wallMs > sentDateMs + TIE_MS) return;
     this.#fate = fate;
     throw this.cannotTell(
@@ -187,7 +187,7 @@ export class Operation {
     );
   }
 
-  /** For a write that may have lost by a date that was too early. Nodes keep the first stamp of an id. */
+  /** For a write that may have lost by a date that was too early. Nodes keep the first timestamp of an id. */
   renew(): void {
     if (!this.isIdFromCaller) this.#id = this.#bytes = undefined;
     this.#chosen.begunAtMs = 0;

@@ -5,7 +5,7 @@ import {
   CLOCK_DIFFERENCE_MS_MAX,
   type Token,
 } from "@coterie/core";
-import { hasLaterStamp, joinContextTokens, readContextToken } from "@coterie/versions";
+import { hasLaterTimestamp, joinContextTokens, readContextToken } from "@coterie/versions";
 import { CoterieError } from "../coterie-error.ts";
 import type { ClusterTime } from "../time/nodes-clock.ts";
 import {
@@ -119,7 +119,7 @@ export class BookmarkEntries implements Bookmark {
     const others: Entry[] = [];
     for (const part of this.#current(seen.key)?.parts ?? []) {
       const isRival = isLwwWrite && part.generation === seen.generation;
-      if (isRival && hasLaterStamp(seen.context, part.context)) continue;
+      if (isRival && hasLaterTimestamp(seen.context, part.context)) continue;
       if (agesWith(part, { ...seen, atMs })) newest = joined(part, newest);
       else others.push(part);
     }
@@ -187,9 +187,9 @@ export class BookmarkEntries implements Bookmark {
    */
   #dateOf({ atMs, context }: Entry): number {
     const { latestMs } = this.#time;
-    const stampMs = readContextToken(context)!.stamp.wallMs;
-    const isStampRight = stampMs <= latestMs + CLOCK_DIFFERENCE_MS_MAX;
-    return Math.min(Math.max(atMs, isStampRight ? stampMs : 0), latestMs);
+    const timestampMs = readContextToken(context)!.timestamp.wallMs;
+    const isTimestampRight = timestampMs <= latestMs + CLOCK_DIFFERENCE_MS_MAX;
+    return Math.min(Math.max(atMs, isTimestampRight ? timestampMs : 0), latestMs);
   }
 
   #isOld({ atMs }: Entry): boolean {
@@ -236,7 +236,7 @@ function joined(a: Entry, b: Entry): Entry {
 /** Whether it has seen no write. */
 function isBlank({ context }: Entry): boolean {
   const seen = readContextToken(context);
-  return seen === undefined || (seen.context.isEmpty && seen.stamp.wallMs === 0);
+  return seen === undefined || (seen.context.isEmpty && seen.timestamp.wallMs === 0);
 }
 
 function nameOf({ high, low }: Token): string {

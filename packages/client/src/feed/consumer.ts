@@ -10,7 +10,7 @@ import {
   LEASE_BUCKETS,
   lockOfConsumer,
   POSITION_AT_START,
-  stampOf,
+  timestampOf,
   waitsForRingChange,
   withoutCursorAdvice,
 } from "@coterie/wire";
@@ -389,7 +389,7 @@ export class Consumer<R> {
     const { bucket, kvClient } = this.#parts;
     const { signal, fence } = tenure;
     const skipped = tenure.keeper.takeSkip(first.key);
-    if (skipped !== undefined && skipped === stampOf(first.read.siblings)) {
+    if (skipped !== undefined && skipped === timestampOf(first.read.siblings)) {
       tenure.delivered.add(first);
       return;
     }

@@ -111,7 +111,7 @@ export class PositionKeeper {
     return this.note(inherited);
   }
 
-  /** Ends the task of a key that an operator has given up, and returns the stamp of the state to leave out. */
+  /** Ends the task of a key that an operator has given up, and returns the timestamp of the state to leave out. */
   takeSkip(key: Uint8Array | KeyInGroup): string | undefined {
     const task = this.#inherited;
     if (task?.skip === undefined || `${task.key}` !== `${savedKeyOf(key)}`) return undefined;

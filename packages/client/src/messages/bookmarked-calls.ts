@@ -126,11 +126,11 @@ export class BookmarkedCalls {
       const { value } = body;
       value.atLeast = atLeastOf(marked);
       if (!value.lookUp && value.changes.some(({ act }) => act.case === "set"))
-        value.context = withStamp(value.context, marked.sent);
+        value.context = withTimestamp(value.context, marked.sent);
     } else if (body.case === "delete" && this.#modeOf(marked) !== BucketMode.LWW) {
       body.value.atLeast = atLeastOf(marked);
     } else if (body.case === "put" || body.case === "delete") {
-      body.value.context = withStamp(body.value.context, marked.sent);
+      body.value.context = withTimestamp(body.value.context, marked.sent);
     }
   }
 
@@ -178,18 +178,18 @@ function atLeastOf({ sent, returnIfBehind }: Bookmarked): AtLeast {
 }
 
 /**
- * Where stamps decide, a write wins over what the bookmark has seen. It takes no dots of the entry: it would replace
- * siblings that this process has never seen.
+ * Where timestamps decide, a write wins over what the bookmark has seen. It takes no dots of the entry: it would
+ * replace siblings that this process has never seen.
  */
-function withStamp(basis: Uint8Array, entry: Entry | undefined): Uint8Array {
+function withTimestamp(basis: Uint8Array, entry: Entry | undefined): Uint8Array {
   // A damaged basis stays as it is, for the node to refuse.
   if (entry === undefined || (basis.length > 0 && !readContextToken(basis))) return basis;
-  const { stamp, token } = readContextToken(entry.context)!;
-  const stampOnly = encodeContextToken(
-    { context: EMPTY_VERSIONS.context, stamp, follows: [] },
+  const { timestamp, token } = readContextToken(entry.context)!;
+  const timestampOnly = encodeContextToken(
+    { context: EMPTY_VERSIONS.context, timestamp, follows: [] },
     token,
   );
-  return joinContextTokens(basis, stampOnly);
+  return joinContextTokens(basis, timestampOnly);
 }
 
 /** Returns the error of a call that may ask again. Its last request has little time, and may fail for that alone. */

@@ -223,7 +223,7 @@ export class KvClient {
         const dated = { call: write, operation, begun: now, toldMs };
         return this.dates.unlessEarly(dated, written, () => {
           if (this.#view.generationOf(bucket).mode !== BucketMode.LWW) return undefined;
-          // The id of a caller must stay, and a node that has stored it would not stamp it again.
+          // The id of a caller must stay, and a node that has stored it would not timestamp it again.
           if (operation.isIdFromCaller && !isSuperseded) return undefined;
           operation.renew();
           return write.sendAnew();

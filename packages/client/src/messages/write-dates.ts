@@ -21,7 +21,7 @@ interface DatedWrite {
 
 /**
  * Says when a write may take its date (docs/decisions/0027). It waits until the time of the nodes is known, and until
- * no earlier write of this store can still get a later stamp in its key.
+ * no earlier write of this store can still get a later timestamp in its key.
  */
 export class WriteDates {
   readonly #sender: RequestSender;
@@ -86,8 +86,8 @@ export class WriteDates {
   }
 
   /**
-   * For a write whose attempt may still be on its way. A node stamps an attempt that is not late above all that its row
-   * has. So the next write of the key waits as long as a repeat does.
+   * For a write whose attempt may still be on its way. A node timestamps an attempt that is not late above all that its
+   * row has. So the next write of the key waits as long as a repeat does.
    */
   holdBack({ name }: KeyCallRecord, dateMs: number): void {
     const waitMs = this.#view.nodesClock.repeatableAtMs(dateMs) - this.#sender.monotonicMs;

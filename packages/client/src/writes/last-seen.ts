@@ -1,4 +1,4 @@
-import { hasLaterStamp, joinContextTokens } from "@coterie/versions";
+import { hasLaterTimestamp, joinContextTokens } from "@coterie/versions";
 import type { KeyCallRecord } from "../attempts/call.ts";
 import { contextOf } from "../messages/key-messages.ts";
 import type { Basis, Seen } from "../result.ts";
@@ -11,7 +11,7 @@ const LONG_CONTEXTS_PER_READ = 64;
 
 export type KeyOfBucket = Pick<KeyCallRecord, "bucket" | "id">;
 
-/** The newest contexts that a store has seen of keys whose nodes compare stamps: in `lww` and with data types. */
+/** The newest contexts that a store has seen of keys whose nodes compare timestamps: in `lww` and with data types. */
 export class LastSeen {
   readonly #contexts: KeyTables<Seen & { readonly generation: number }>;
   readonly #generationOf: (bucket: string) => number;
@@ -48,7 +48,7 @@ export class LastSeen {
   keep(key: KeyOfBucket, context: Uint8Array): void {
     if (context.length === 0) return;
     const before = this.of(key)?.context;
-    const isOlder = before !== undefined && hasLaterStamp(before, context);
+    const isOlder = before !== undefined && hasLaterTimestamp(before, context);
     const newest = isOlder ? joinContextTokens(before, context) : context;
     const generation = this.#generationOf(key.bucket);
     this.#contexts.keep(key.bucket, key.id, { context: copyOf(newest), generation });

@@ -16,11 +16,11 @@ export interface ReadParts {
   readonly ready: Readiness;
   /** Only with a merge function. If a read has missed this object's last write, it gets that as one more sibling. */
   readonly ownWrites?: OwnWrites | undefined;
-  /** Only where stamps decide: in `lww` and with data types. */
+  /** Only where timestamps decide: in `lww` and with data types. */
   readonly lastSeen?: LastSeen | undefined;
 }
 
-/** How far a client's idea of the nodes' time may be ahead of the node that stamps a write. */
+/** How far a client's idea of the nodes' time may be ahead of the node that timestamps a write. */
 const CLOCK_ERROR_MS = 250;
 
 /** Reads a key of a bucket that is not linearizable. A watch, which has a `sender`, shows only what nodes have. */
@@ -51,7 +51,7 @@ export async function readToReplace(
   const seen = readContextToken(read.context);
   const isDone = seen?.follows.includes(operation.id) ?? false;
   const sinceMs = (operation.unknownSinceMs ?? Number.POSITIVE_INFINITY) - CLOCK_ERROR_MS;
-  if (!isDone && seen !== undefined && seen.stamp.wallMs >= sinceMs)
+  if (!isDone && seen !== undefined && seen.timestamp.wallMs >= sinceMs)
     throw operation.cannotTell("the key may have been written since, so read it and decide again");
   return { read, isDone };
 }

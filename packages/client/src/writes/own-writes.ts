@@ -1,5 +1,5 @@
 import type { Clock } from "@coterie/core";
-import { hasLaterStamp, readContextToken, wasFoldedSince } from "@coterie/versions";
+import { hasLaterTimestamp, readContextToken, wasFoldedSince } from "@coterie/versions";
 import { REMEMBERED_MAX } from "../recent.ts";
 import type { Receipt, Written } from "../result.ts";
 import type { RawRead, RawValue } from "../values/raw-value.ts";
@@ -164,7 +164,7 @@ function hasSeen(context: Uint8Array, write: OwnWrite): boolean {
   if (written === undefined) return true;
   const read = readContextToken(context)?.context;
   if (read === undefined) return false;
-  // A fold has taken dots that the write had seen, so only the stamps can be compared.
-  if (wasFoldedSince(read, written)) return !hasLaterStamp(write.context, context);
+  // A fold has taken dots that the write had seen, so only the timestamps can be compared.
+  if (wasFoldedSince(read, written)) return !hasLaterTimestamp(write.context, context);
   return read.descends(written);
 }

@@ -1,4 +1,4 @@
-import { hasLaterStamp, joinContextTokens, readContextToken } from "@coterie/versions";
+import { hasLaterTimestamp, joinContextTokens, readContextToken } from "@coterie/versions";
 import type { Operation } from "../attempts/operation.ts";
 import type { RequestSender } from "../attempts/request-sender.ts";
 import { CoterieError, rejecting } from "../coterie-error.ts";
@@ -35,8 +35,8 @@ const REPLACED =
 
 /**
  * Lets the writes of one store to a key of an `lww` bucket take effect in the order of their calls. Each waits for the
- * one before, and then names its stamp, so that it wins whatever the clocks say. All buckets of the store share this.
- * Keys are named by `nameOfKey`.
+ * one before, and then names its timestamp, so that it wins whatever the clocks say. All buckets of the store share
+ * this. Keys are named by `nameOfKey`.
  */
 export class WriteOrder {
   readonly queues: KeyQueues;
@@ -144,7 +144,7 @@ export class WriteOrder {
     const context = contextOf(given);
     if (last === undefined || context.length === 0) return last ?? given;
     // A damaged basis stays as it is, for the node to refuse.
-    const isOlder = readContextToken(context) && hasLaterStamp(last.context, context);
+    const isOlder = readContextToken(context) && hasLaterTimestamp(last.context, context);
     return isOlder ? { context: joinContextTokens(context, last.context) } : given;
   }
 

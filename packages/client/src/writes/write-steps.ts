@@ -127,7 +127,7 @@ const whenEncoded: AnyStep = (write, next) =>
 
 /**
  * Chooses what a write replaces, if its bucket resolves conflicts itself. With a merge function, that takes a read. In
- * `lww` it takes none, because the stamp decides.
+ * `lww` it takes none, because the timestamp decides.
  */
 const withBasis: Step = (write, next, parts) => {
   const { ownWrites } = parts;

@@ -38,7 +38,7 @@ test("a removal limited to a read of a bucket that did not exist removes nothing
       operationId: "1".repeat(32),
       repeated: false,
       nextDot: () => ({ actor: "1".repeat(16), counter: 1 }),
-      stampAbove: () => ({ wallMs: 1, logical: 0 }),
+      timestampAbove: () => ({ wallMs: 1, logical: 0 }),
     },
   );
   if (added.type === "clash") throw new Error("the change clashes");

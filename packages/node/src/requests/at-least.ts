@@ -10,7 +10,7 @@ import {
   decodeVersions,
   EMPTY_VERSIONS,
   encodeContextToken,
-  highestStamp,
+  highestTimestamp,
   readContextToken,
 } from "@coterie/versions";
 import { type AtLeast, Error_Code } from "@coterie/wire";
@@ -30,12 +30,12 @@ export function wantedBy(atLeast: AtLeast, { rowKey, bucket }: RequestTarget): W
   const isCoveredBy = (versions: Uint8Array): boolean => {
     if (bucket.mode !== "lww")
       return covers(
-        { context: decodeCausalityOf(versions).context, stamp: seen.stamp },
+        { context: decodeCausalityOf(versions).context, timestamp: seen.timestamp },
         seen,
         false,
       );
     const set = decodeVersions(versions);
-    return covers({ context: set.context, stamp: highestStamp(set) }, seen, true);
+    return covers({ context: set.context, timestamp: highestTimestamp(set) }, seen, true);
   };
   return { epoch, isCoveredBy };
 }
@@ -53,10 +53,10 @@ export function afterRounds(
   const clockOf = (bytes: Uint8Array) => decodeContext(bytes)!;
   const rest = clockWithout(seen.context, clockOf(dots.forgotten));
   if (rest.equals(seen.context)) return undefined;
-  // In `lww` the stamp decides, and that of a collected delete is gone too.
-  const stamp = rest.isEmpty ? highestStamp(EMPTY_VERSIONS) : seen.stamp;
+  // In `lww` the timestamp decides, and that of a collected delete is gone too.
+  const timestamp = rest.isEmpty ? highestTimestamp(EMPTY_VERSIONS) : seen.timestamp;
   const context = rest.join(clockOf(dots.present));
-  return { ...atLeast, context: encodeContextToken({ ...seen, context, stamp }, seen.token) };
+  return { ...atLeast, context: encodeContextToken({ ...seen, context, timestamp }, seen.token) };
 }
 
 /**
@@ -64,7 +64,7 @@ export function afterRounds(
  * It adds no dot of an entry of the row, so the context replaces and removes no more than before.
  */
 export function withRequestDots(contextToken: Uint8Array, versions: Uint8Array): Uint8Array {
-  const { context, stamp, follows, token } = readContextToken(contextToken)!;
+  const { context, timestamp, follows, token } = readContextToken(contextToken)!;
   const row = decodeCausalityOf(versions);
   const present = IntervalClock.of(row.dots);
   const requestDots = context
@@ -72,7 +72,7 @@ export function withRequestDots(contextToken: Uint8Array, versions: Uint8Array):
     .map(({ actor, from }) => ({ actor, counter: from - 1 }))
     .filter((dot) => row.context.contains(dot) && !present.contains(dot));
   return encodeContextToken(
-    { context: context.join(IntervalClock.of(requestDots)), stamp, follows },
+    { context: context.join(IntervalClock.of(requestDots)), timestamp, follows },
     token,
   );
 }

@@ -102,7 +102,7 @@ export class CoordinatorAdapter {
       isUpdate: content.isUpdate,
       isTouch: content.isTouch,
       encodedContext: seen?.encoded ?? NO_BYTES,
-      contextStamp: seen?.stamp,
+      contextTimestamp: seen?.timestamp,
       follows: seen?.follows ?? NO_IDS,
       consistency: consistencyOf(message.w, message),
       operationId: toHex(message.operationId),

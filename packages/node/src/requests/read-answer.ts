@@ -4,7 +4,7 @@ import {
   decodeVersions,
   encodeContextToken,
   followedBy,
-  highestStamp,
+  highestTimestamp,
   isLive,
   live,
   loneVersionOf,
@@ -49,10 +49,10 @@ export function readOf(
 ): Pick<GetResponse, "siblings" | "context"> {
   const lone = attemptedAgain.length === 0 ? loneVersionOf(encoded) : undefined;
   if (lone !== undefined && isLive(lone, nowMs)) {
-    const { encodedContext: context, stamp } = lone;
+    const { encodedContext: context, timestamp } = lone;
     return {
-      siblings: [siblingOf(lone, stamp.wallMs)],
-      context: encodeContextToken({ context, stamp, follows: [] }, token),
+      siblings: [siblingOf(lone, timestamp.wallMs)],
+      context: encodeContextToken({ context, timestamp, follows: [] }, token),
     };
   }
   const versions = decodeVersions(encoded);
@@ -82,7 +82,7 @@ export function contextOf(
     ? siblings.map(({ operationId }) => operationId).filter((id) => starts.has(id.slice(0, 8)))
     : [];
   const met = requests.flatMap((request) => ids.filter((id) => isOf(id, request)));
-  const seen = { context, stamp: highestStamp(versions), follows: followedBy(siblings, met) };
+  const seen = { context, timestamp: highestTimestamp(versions), follows: followedBy(siblings, met) };
   return encodeContextToken(seen, token);
 }
 

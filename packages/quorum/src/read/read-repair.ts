@@ -5,7 +5,7 @@ import {
   type Timer,
   toHex,
 } from "@coterie/core";
-import { decodeVersions, type Era, highestStamp } from "@coterie/versions";
+import { decodeVersions, type Era, highestTimestamp } from "@coterie/versions";
 import type { Bucket } from "../bucket.ts";
 import type { Ports, Replicas } from "../replicas.ts";
 
@@ -77,12 +77,12 @@ export class ReadRepair {
   }
 
   /**
-   * The result of a read has seen all versions that lost in it. A later write that lost only to a stamp from the future
-   * would then count as replaced, and not be minted again when its hint arrives (docs/decisions/0023).
+   * The result of a read has seen all versions that lost in it. A later write that lost only to a timestamp from the
+   * future would then count as replaced, and not be minted again when its hint arrives (docs/decisions/0023).
    */
   #isFromTheFuture({ bucket, versions }: Repair): boolean {
     if (bucket.mode !== "lww") return false;
-    const { wallMs } = highestStamp(decodeVersions(versions));
+    const { wallMs } = highestTimestamp(decodeVersions(versions));
     return wallMs > this.#ports.clock.nowMs() + CLOCK_DIFFERENCE_MS_MAX;
   }
 

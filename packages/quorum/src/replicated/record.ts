@@ -8,7 +8,7 @@ import {
   encodeContextToken,
   encodeVersions,
   type VersionSet,
-  ZERO_STAMP,
+  ZERO_TIMESTAMP,
 } from "@coterie/versions";
 
 // biome-ignore lint/plugin: a pure function that every platform has.
@@ -49,7 +49,7 @@ export function fromRecord(key: string, record: string): VersionSet {
 /** The text names its key and has a checksum, because a wrong context would replace values that nobody has seen. */
 export function toContext(key: string, context: IntervalClock): string {
   const token = xxh64(encodeUtf8(key));
-  return toBase64Url(encodeContextToken({ context, stamp: ZERO_STAMP, follows: [] }, token));
+  return toBase64Url(encodeContextToken({ context, timestamp: ZERO_TIMESTAMP, follows: [] }, token));
 }
 
 /** Throws a `TypeError` unless `toContext` has made the text for this key. */

@@ -14,15 +14,15 @@ import {
 import type { IntervalClock } from "@coterie/vector-clock";
 import { nextOwnDot } from "@coterie/vector-clock/internal";
 import {
-  compareStamps,
+  compareTimestamps,
   decodeVersions,
   encodeVersions,
-  type HlcStamp,
-  laterStamp,
+  type HlcTimestamp,
+  laterTimestamp,
   mint,
-  nextStamp,
+  nextTimestamp,
   type VersionSet,
-  ZERO_STAMP,
+  ZERO_TIMESTAMP,
 } from "@coterie/versions";
 import type { Bucket } from "../bucket.ts";
 import type { GetOutcome } from "../outcomes.ts";
@@ -100,7 +100,7 @@ export class ReplicatedStores<T> implements Replicated<T> {
   readonly #repair: StoreRepair;
   readonly #ports: Ports & { readonly replicas: StoreReplicas };
   readonly #readTools: ReadTools;
-  #lastStamp: HlcStamp = ZERO_STAMP;
+  #lastTimestamp: HlcTimestamp = ZERO_TIMESTAMP;
 
   constructor(stores: Stores, options: ReplicatedOptions<T>, system: Omit<Ports, "replicas">) {
     const { named, storesOf, n, r, w, strict, timeoutMs } = settingsOf(stores, options);
@@ -142,7 +142,7 @@ export class ReplicatedStores<T> implements Replicated<T> {
     );
     const siblings: T[] = set.siblings
       .filter(({ tombstone }) => !tombstone)
-      .sort((a, b) => compareStamps(a.stamp, b.stamp))
+      .sort((a, b) => compareTimestamps(a.timestamp, b.timestamp))
       .map(({ value }) => JSON.parse(decodeUtf8(value)));
     const found = { siblings, context: toContext(key, set.context), stores, usedFallback };
     if (siblings.length < 2) return { value: siblings[0], ...found };
@@ -233,12 +233,12 @@ export class ReplicatedStores<T> implements Replicated<T> {
   #mint(seen: IntervalClock, value: Uint8Array, tombstone: boolean): VersionSet {
     const dot = nextOwnDot(seen);
     const now = { wallMs: this.#ports.clock.nowMs(), logical: 0 };
-    this.#lastStamp = laterStamp(now, nextStamp(this.#lastStamp));
+    this.#lastTimestamp = laterTimestamp(now, nextTimestamp(this.#lastTimestamp));
     return mint("siblings", undefined, {
       dot,
       requestContext: seen,
-      // The stamp only sorts the siblings for readers.
-      stamp: this.#lastStamp,
+      // The timestamp only sorts the siblings for readers.
+      timestamp: this.#lastTimestamp,
       // A retry has the same dot, so no version has a twin.
       operationId: dot.actor + dot.counter.toString(16).padStart(16, "0"),
       repeated: false,

@@ -17,7 +17,7 @@ type Order = RelayOrder & Pick<MergeOptions, "repair">;
  * answers when W have confirmed, or when all have replied, and names those that have the copy.
  *
  * A relay decides nothing. The copy keeps the epoch and the era of its sender: with a newer era, a delayed copy could
- * bring a collected key back. What needs another ring, era or stamp goes back to the sender.
+ * bring a collected key back. What needs another ring, era or timestamp goes back to the sender.
  */
 export class Relay implements ReplyListener {
   readonly #fanOut: WriteFanOut;

@@ -111,7 +111,7 @@ test("an answer says whether the write changed anything", async () => {
 describe("a write that is lost to a version from the future", () => {
   const OUTDONE: ReplicaWrite = { type: "durable", outdone: true };
 
-  test("is minted again with a higher stamp, and counts only then", async () => {
+  test("is minted again with a higher timestamp, and counts only then", async () => {
     const flow = new Flow();
     flow.replicas.durable = () => after(9, DURABLE);
     flow.replicas.node("c").merge = () => "silence";
@@ -141,7 +141,7 @@ describe("a write that is lost to a version from the future", () => {
     expect(flow.replicas.mints).toHaveLength(2);
   });
 
-  test("gets a higher stamp than the version of each replica, and counts where a later version has come since", async () => {
+  test("gets a higher timestamp than the version of each replica, and counts where a later version has come since", async () => {
     const flow = new Flow();
     for (const node of ["b", "c"]) {
       flow.replicas.holds(node, versions([`${node}1`]));
@@ -152,7 +152,7 @@ describe("a write that is lost to a version from the future", () => {
     expect(flow.replicas.mints).toHaveLength(3);
   });
 
-  test("is minted again after the answer only if the other version has a much later stamp", async () => {
+  test("is minted again after the answer only if the other version has a much later timestamp", async () => {
     for (const [laterMs, mints] of [
       [30_000, 1],
       [90_000, 2],
@@ -163,8 +163,8 @@ describe("a write that is lost to a version from the future", () => {
         const minted = staged();
         if (minted === "silence" || minted.reply.type !== "minted") throw new Error("not minted");
         // The other replicas have versions that are stamped at 1,000 ms.
-        const stamp = { wallMs: 1_000 - laterMs, logical: 0 };
-        return after(0, { ...minted.reply, stamp });
+        const timestamp = { wallMs: 1_000 - laterMs, logical: 0 };
+        return after(0, { ...minted.reply, timestamp });
       };
       flow.replicas.holds("c", versions(["c1"]));
       flow.replicas.node("c").merge = () =>
@@ -215,7 +215,7 @@ describe("a write that is lost to a version from the future", () => {
       const minted = staged();
       if (minted === "silence" || minted.reply.type !== "minted") throw new Error("not minted");
       // The version at c is stamped 90 s later.
-      return after(0, { ...minted.reply, stamp: { wallMs: 1_000 - 90_000, logical: 0 } });
+      return after(0, { ...minted.reply, timestamp: { wallMs: 1_000 - 90_000, logical: 0 } });
     };
     flow.replicas.holds("c", versions(["c1"]));
     flow.replicas.node("c").merge = () =>

@@ -3,9 +3,9 @@ import {
   decodeCausalityOf,
   decodeVersions,
   FIRST_ERA,
-  type HlcStamp,
-  highestStamp,
-  laterStamp,
+  type HlcTimestamp,
+  highestTimestamp,
+  laterTimestamp,
   subsumes,
 } from "@coterie/versions";
 import { EpochAgreement } from "../epoch-agreement.ts";
@@ -41,7 +41,7 @@ export class WriteRecovery {
   readonly #write: WriteState;
   readonly #steps: WriteSteps;
   readonly #epochAgreement: EpochAgreement;
-  /** Nodes where another version had won over the write, which has got a higher stamp since. */
+  /** Nodes where another version had won over the write, which has got a higher timestamp since. */
   readonly #restampedFor: NodeId[] = [];
   #restamping: Promise<void> = Promise.resolve();
 
@@ -124,17 +124,17 @@ export class WriteRecovery {
   }
 
   /**
-   * In an `lww` bucket, the replica has kept a version with a higher stamp, which the coordinator did not know. It may
-   * come from a clock that ran ahead, and would then win over every such write (docs/decisions/0023). Three cases:
+   * In an `lww` bucket, the replica has kept a version with a higher timestamp, which the coordinator did not know. It
+   * may come from a clock that ran ahead, and would then win over every such write (docs/decisions/0023). Three cases:
    * 1. What wins there now has come after this write: the write was already minted again above what had won there, or a
    *    later write had replaced it from the start. That later write sees to its own copies, and this copy counts.
-   *    The same holds for every touch, which is meant to lose to later stamps.
-   * 2. This write can be minted again, with a higher stamp. A new fan-out sends it to all nodes.
+   *    The same holds for every touch, which is meant to lose to later timestamps.
+   * 2. This write can be minted again, with a higher timestamp. A new fan-out sends it to all nodes.
    * 3. The other version stays. While the caller waits, it would hide a write that the answer promises, so the copy
    *    does not count. After the answer, only much later versions are overwritten. So this one is probably a write that
    *    has come since, and has rightly replaced this one: the copy counts.
    *
-   * Nodes are handled one after the other, because the first to answer usually has the highest stamp.
+   * Nodes are handled one after the other, because the first to answer usually has the highest timestamp.
    */
   restamp(receiver: Receiver, durable: ReplicaWrite): void {
     const write = this.#write;
@@ -144,20 +144,20 @@ export class WriteRecovery {
       if (fanOut !== write.fanOut) return;
       const hasComeAfter = this.#restampedFor.includes(node) || write.minted!.superseded;
       if (hasComeAfter || write.request.isTouch) return this.#steps.count(receiver, durable); // case 1
-      const above = await highestStampAt(fanOut.target, node);
+      const above = await highestTimestampAt(fanOut.target, node);
       const { isCallerWaiting, request } = write;
-      const { stamp } = write.minted!;
-      // After the answer, others may have written, with similar stamps. Their writes are later ones.
-      const afterMs = isCallerWaiting ? 0 : stamp.wallMs + CLOCK_DIFFERENCE_MS_MAX;
+      const { timestamp } = write.minted!;
+      // After the answer, others may have written, with similar timestamps. Their writes are later ones.
+      const afterMs = isCallerWaiting ? 0 : timestamp.wallMs + CLOCK_DIFFERENCE_MS_MAX;
       if (above === undefined || above.wallMs <= afterMs) {
         return this.#steps.count(receiver, isCallerWaiting ? OUTDONE : durable); // case 3
       }
       this.#restampedFor.push(node);
-      // The row still has the first version of this write. Put its stamp into the context. Otherwise the shard would
-      // take that version for a later write of another client, and mint nothing.
-      const contextStamp = laterStamp(request.contextStamp ?? stamp, stamp);
+      // The row still has the first version of this write. Put its timestamp into the context. Otherwise the shard
+      // would take that version for a later write of another client, and mint nothing.
+      const contextTimestamp = laterTimestamp(request.contextTimestamp ?? timestamp, timestamp);
       const restamp = { above, isAcknowledged: !isCallerWaiting };
-      write.request = { ...request, restamp, contextStamp, retry: true };
+      write.request = { ...request, restamp, contextTimestamp, retry: true };
       this.#mintAgain(); // case 2
     });
   }
@@ -188,17 +188,17 @@ async function renewCopy(
   return holds ? { versions, era } : undefined;
 }
 
-/** Returns the highest stamp in another replica's row. Undefined if it cannot be read. Never rejects. */
-async function highestStampAt(
+/** Returns the highest timestamp in another replica's row. Undefined if it cannot be read. Never rejects. */
+async function highestTimestampAt(
   { replicas, rowKey, bucket, placement: { epoch }, deadlineMs }: RowTarget,
   node: NodeId,
-): Promise<HlcStamp | undefined> {
+): Promise<HlcTimestamp | undefined> {
   try {
     const held = await replyOf<ReplicaRead>((onRead) =>
       replicas.readFor(node, rowKey, "versions", bucket, { epoch, deadlineMs }, onRead),
     );
     const isRow = held.type === "row" && held.versions !== undefined;
-    return isRow ? highestStamp(decodeVersions(held.versions!)) : undefined;
+    return isRow ? highestTimestamp(decodeVersions(held.versions!)) : undefined;
   } catch {
     return undefined;
   }

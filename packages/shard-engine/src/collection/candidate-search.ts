@@ -8,7 +8,7 @@ import {
   decodeVersions,
   encodeCausality,
   foldClock,
-  highestStamp,
+  highestTimestamp,
   isLive,
   type Version,
   type VersionSet,
@@ -53,7 +53,7 @@ export function candidatesIn(
     const set = decodeVersions(stored.versions);
     const notes = notesGraceMs === undefined ? [] : lastingSpentNotes(set);
     const dueMs = (note: Version): number =>
-      notesGraceMs ? highestStamp({ ...set, siblings: [note] }).wallMs + notesGraceMs : 0;
+      notesGraceMs ? highestTimestamp({ ...set, siblings: [note] }).wallMs + notesGraceMs : 0;
     for (const atMs of [
       ...set.siblings.map((each) => each.expiresAtMs ?? 0),
       ...notes.map(dueMs),

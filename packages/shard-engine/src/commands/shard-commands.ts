@@ -41,8 +41,8 @@ export interface MergeCommand {
    */
   readonly era?: Era | undefined;
   /**
-   * In `lww`: if a write loses in the merge only because the other stamp is from the future, it is minted again here.
-   * The node sets this when no coordinator sees to the write any more, and only while its own clock is right.
+   * In `lww`: if a write loses in the merge only because the other timestamp is from the future, it is minted again
+   * here. The node sets this when no coordinator sees to the write any more, and only while its own clock is right.
    */
   readonly mayRestamp?: boolean | undefined;
 }

@@ -160,6 +160,6 @@ test("where the last write wins, it wins over what the hint holds", () => {
   const first = mintHint(engine, rowKey, "1", { bucket });
   const second = mintHint(engine, rowKey, "2", { bucket });
   expect(decodeVersions(hintOf(engine).versions).siblings).toHaveLength(1);
-  expect(second.stamp.wallMs >= first.stamp.wallMs).toBe(true);
+  expect(second.timestamp.wallMs >= first.timestamp.wallMs).toBe(true);
   expect(values(hintOf(engine).versions)).toEqual(["2"]);
 });

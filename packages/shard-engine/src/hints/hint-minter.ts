@@ -17,7 +17,7 @@ export interface HintMinterParts {
   readonly eraGuard: HintGuard;
   readonly random: Random;
   readonly clock: Pick<Clock, "nowMs">;
-  /** The clock that stamps rows as well. */
+  /** The clock that timestamps rows as well. */
   readonly hybridClock: HybridClock;
   readonly limits: RowLimits;
 }

@@ -114,7 +114,7 @@ test("a register is stamped above what its client has seen, though this node's c
   fast.time.jumpWallMs(5_000);
   const { engine } = start();
   const first = change(fast.engine, [write("register", 1)]);
-  const second = change(engine, [write("register", 2)], { contextStamp: first.stamp });
+  const second = change(engine, [write("register", 2)], { contextTimestamp: first.timestamp });
   merge(fast.engine, second.versions, ROW, "types");
   expect(jsonIn(readRow(fast.engine).versions)).toBe(2);
 });

@@ -14,20 +14,20 @@ import {
 } from "@coterie/data-types";
 import {
   claimsFuture,
-  compareStamps,
+  compareTimestamps,
   encodeVersions,
-  type HlcStamp,
-  highestStamp,
+  type HlcTimestamp,
+  highestTimestamp,
   type RowToMint,
   type Version,
   type VersionSet,
-  ZERO_STAMP,
+  ZERO_TIMESTAMP,
 } from "@coterie/versions";
 import { isRefused, type Refused, refused } from "../commands/refusal.ts";
 import type { MintCommand, Update, UpdateResult } from "../commands/shard-commands.ts";
 import type { StoredRow } from "../row-format/row-codec.ts";
 import type { MintTools, RowUpdate } from "./add-write-to-row.ts";
-import { mintStamp, supersedingVersion, tooFarAhead } from "./mint-stamp.ts";
+import { mintTimestamp, supersedingVersion, tooFarAhead } from "./mint-timestamp.ts";
 import { decodeContext, encodeContext } from "./request-context.ts";
 
 /** Each group costs one pass over the row, and each update one over the entries of its group. */
@@ -78,15 +78,15 @@ export function addChangesToRow(
   if (applied.length === 0 && !(isBatch && stored)) return results.find(isRefused)!;
   const added = applied.findLast(({ wasStoredBefore }) => !wasStoredBefore);
   // If all updates of a batch are refused, only `updates` has a meaning.
-  const { encodedContext: context, follows, stamp, dot, superseded } = added ??
-    applied[0] ?? { ...command, stamp: ZERO_STAMP, dot: minter.next(), superseded: undefined };
+  const { encodedContext: context, follows, timestamp, dot, superseded } = added ??
+    applied[0] ?? { ...command, timestamp: ZERO_TIMESTAMP, dot: minter.next(), superseded: undefined };
   const typeOfRepeat = lastDot === undefined ? "unchanged" : "retryMarked";
   return {
     type: added === undefined ? typeOfRepeat : "versionAdded",
     versions,
     encodedContext: context,
     follows,
-    stamp,
+    timestamp,
     dot: lastDot ?? dot,
     ...(superseded && { superseded }),
     ...(isBatch && { updates: results }),
@@ -151,13 +151,13 @@ function applyAll(
     if (last !== undefined) row = { set, lastOwnCounter: last.dot.counter };
     lastDot = last?.dot ?? lastDot;
     // If every change was known or has lost, the row has that version or the one that has won.
-    const { stamp, dot } = last ?? set.siblings[0]!;
+    const { timestamp, dot } = last ?? set.siblings[0]!;
     const context = encodeContext(seen.context);
     return {
       type: "minted",
       encodedContext: context,
       follows: seen.follows,
-      stamp: lostTo ?? stamp,
+      timestamp: lostTo ?? timestamp,
       dot,
       wasStoredBefore: last === undefined || changed.onlyMarks === true,
       ...(superseded && { superseded }),
@@ -203,37 +203,37 @@ function checked(update: Update, { minter, hybridClock }: MintTools): CheckedUpd
   };
 }
 
-/** `lostTo` is the lowest stamp that a value of a register has lost against. */
+/** `lostTo` is the lowest timestamp that a value of a register has lost against. */
 function apply(
   command: MintCommand,
   { update, changes, nowMs, seen: covered }: CheckedUpdate,
   row: RowToMint,
   { minter, hybridClock }: MintTools,
-): (ChangedRow & { readonly lostTo?: HlcStamp }) | Refused {
+): (ChangedRow & { readonly lostTo?: HlcTimestamp }) | Refused {
   const { operationId, retry, begunAtMs } = update;
   const seen = covered.context;
   let drift: Refused | undefined;
-  let lostTo: HlcStamp | undefined;
-  /** A register gets its stamp as a key of an `lww` bucket does. */
+  let lostTo: HlcTimestamp | undefined;
+  /** A register gets its timestamp as a key of an `lww` bucket does. */
   const asLww: MintCommand = {
     ...command,
     ...update,
     begunAtMs,
     bucket: { ...command.bucket, mode: "lww" },
   };
-  const stampAbove = (registers: readonly Version[] | undefined): HlcStamp | undefined => {
+  const timestampAbove = (registers: readonly Version[] | undefined): HlcTimestamp | undefined => {
     if (registers === undefined) return hybridClock.nearWallTime();
     const later = registers.filter((each) =>
       supersedingVersion(asLww, { context: seen, siblings: [each] }, hybridClock),
     );
     if (later.length > 0) {
-      const winner = highestStamp({ context: seen, siblings: later });
-      if (lostTo === undefined || compareStamps(winner, lostTo) < 0) lostTo = winner;
+      const winner = highestTimestamp({ context: seen, siblings: later });
+      if (lostTo === undefined || compareTimestamps(winner, lostTo) < 0) lostTo = winner;
       return undefined;
     }
-    const stamp = mintStamp(asLww, { context: seen, siblings: registers }, hybridClock);
-    if (!("aheadMs" in stamp)) return stamp;
-    drift = tooFarAhead(stamp);
+    const timestamp = mintTimestamp(asLww, { context: seen, siblings: registers }, hybridClock);
+    if (!("aheadMs" in timestamp)) return timestamp;
+    drift = tooFarAhead(timestamp);
     return undefined;
   };
   const changed = applyChanges(row, {
@@ -244,7 +244,7 @@ function apply(
     repeated: retry,
     nextDot: () => minter.next(),
     addsRequestDot: true,
-    stampAbove,
+    timestampAbove,
   });
   if (drift !== undefined) return drift;
   if (changed.type === "clash") return refused("invalid", clashInWords(changed));

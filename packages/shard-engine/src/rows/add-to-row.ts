@@ -21,7 +21,7 @@ export function addToRow(
 
 /** The answer of a shard that has minted in a row or in a hint. */
 export function mintedOf(
-  { type, versions, encodedContext: context, follows, stamp, dot, superseded, updates }: RowUpdate,
+  { type, versions, encodedContext: context, follows, timestamp, dot, superseded, updates }: RowUpdate,
   recovering: boolean,
   era: Minted["era"],
 ): Minted {
@@ -33,7 +33,7 @@ export function mintedOf(
     versions,
     encodedContext: context,
     follows,
-    stamp,
+    timestamp,
     dot,
     wasStoredBefore,
     superseded,
@@ -43,7 +43,7 @@ export function mintedOf(
   };
 }
 
-/** The shard's own clock may be wrong, or may have adopted the stamp of a wrong one. So it has no say here. */
+/** The shard's own clock may be wrong, or may have adopted the timestamp of a wrong one. So it has no say here. */
 function atTime({ minter, limits }: MintTools, nowMs: number): MintTools {
   const clock = { nowMs: (): number => nowMs };
   const hybridClock = new HybridClock({ clock, maxDriftMs: CLOCK_DIFFERENCE_MS_MAX });

@@ -28,9 +28,10 @@ export function addTouchToRow(
   const ours = stored === undefined ? EMPTY_VERSIONS : decodeVersions(stored.versions);
   const set = mergeVersions("lww", ours, read);
   const winner = set.siblings[0]!;
-  const { stamp, expiresAtMs: heldUntilMs = 0 } = winner;
-  // A later delete may have lost to this stamp. Repair lets it win only if no row has seen it (docs/decisions/0023).
-  if (hybridClock.isAhead(stamp)) {
+  const { timestamp, expiresAtMs: heldUntilMs = 0 } = winner;
+  // A later delete may have lost to this timestamp. Repair lets it win only if no row has seen it
+  // (docs/decisions/0023).
+  if (hybridClock.isAhead(timestamp)) {
     const why = "the value has a timestamp from the future, because a clock is or was wrong";
     return refused("drift", `${why}: only a put can extend it`);
   }
@@ -42,11 +43,11 @@ export function addTouchToRow(
   ) {
     const { versions } = stored!;
     const deleted = winner.tombstone ? { superseded: true as const } : undefined;
-    return { type: "unchanged", versions, stamp, dot: winner.dot, ...NOTHING_SEEN, ...deleted };
+    return { type: "unchanged", versions, timestamp, dot: winner.dot, ...NOTHING_SEEN, ...deleted };
   }
   const current = { set, lastOwnCounter: stored && minter.lastOwnCounter(stored) };
   const dot = minter.next();
   // A longer touch that this row lacks may be on one replica only. So this one is written too, and must win over it.
   const versions = encodeVersions(touch(current, dot, Math.max(expiresAtMs, heldUntilMs + 1)));
-  return { type: "versionAdded", versions, stamp, dot, ...NOTHING_SEEN };
+  return { type: "versionAdded", versions, timestamp, dot, ...NOTHING_SEEN };
 }

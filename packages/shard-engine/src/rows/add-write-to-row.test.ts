@@ -63,7 +63,7 @@ describe("a put replaces what its context covers and nothing else", () => {
         {
           ...command,
           dot: second.dot,
-          stamp: second.stamp,
+          timestamp: second.timestamp,
           requestContext: clockOf(first.encodedContext),
           repeated: false,
         },
@@ -116,7 +116,7 @@ describe("an operation is one write however often it is sent", () => {
     const first = put(engine, "x", { operationId: id });
     put(engine, "beside it");
     const again = put(engine, "x", { operationId: id });
-    expect(again).toMatchObject({ wasStoredBefore: true, dot: first.dot, stamp: first.stamp });
+    expect(again).toMatchObject({ wasStoredBefore: true, dot: first.dot, timestamp: first.timestamp });
     expect(values(again.versions)).toEqual(["beside it", "x"]);
     expect(runs(clockOf(again.encodedContext))).toEqual(runs(clockOf(first.encodedContext)));
   });

@@ -2,7 +2,7 @@ import { coveredEntries } from "@coterie/data-types";
 import { IntervalClock } from "@coterie/vector-clock";
 import {
   claimsFuture,
-  compareStamps,
+  compareTimestamps,
   decodeVersions,
   EMPTY_VERSIONS,
   encodeVersions,
@@ -22,7 +22,7 @@ import { type Refused, refused } from "../commands/refusal.ts";
 import type { MintCommand, Minted } from "../commands/shard-commands.ts";
 import type { StoredRow } from "../row-format/row-codec.ts";
 import type { DotMinter } from "./dot-minter.ts";
-import { mintStamp, supersedingVersion, tooFarAhead, writeTimeToKeep } from "./mint-stamp.ts";
+import { mintTimestamp, supersedingVersion, tooFarAhead, writeTimeToKeep } from "./mint-timestamp.ts";
 import { decodeContext, encodeContext } from "./request-context.ts";
 
 /**
@@ -42,13 +42,13 @@ export interface RowLimits {
 export interface RowUpdate
   extends Pick<
     Minted,
-    "versions" | "encodedContext" | "follows" | "stamp" | "dot" | "superseded" | "updates"
+    "versions" | "encodedContext" | "follows" | "timestamp" | "dot" | "superseded" | "updates"
   > {
   /**
    * - `versionAdded`: the caller stores `versions`, with `dot` as `ownDot`.
    * - `retryMarked`: the same, but readers see no change. The new version only says that its operation was retried.
-   * - `unchanged`: the row already has this operation, or a later write that wins over it. `stamp` and `dot` are those
-   *   of the version that it has.
+   * - `unchanged`: the row already has this operation, or a later write that wins over it. `timestamp` and `dot` are
+   *   those of the version that it has.
    */
   readonly type: "versionAdded" | "retryMarked" | "unchanged";
 }
@@ -115,7 +115,7 @@ function checkedContext(
   );
 }
 
-/** Adds the write to the row as a version with a new dot and a new stamp, unless a limit forbids it. */
+/** Adds the write to the row as a version with a new dot and a new timestamp, unless a limit forbids it. */
 function addVersion(
   command: MintCommand,
   current: RowToMint | undefined,
@@ -130,17 +130,17 @@ function addVersion(
     const refusal = siblingLimitRefusal(command, siblings, toReplace.context, limits);
     if (refusal !== undefined) return refusal;
   }
-  const stamp = mintStamp(command, current?.set, hybridClock);
-  if ("aheadMs" in stamp) return tooFarAhead(stamp);
+  const timestamp = mintTimestamp(command, current?.set, hybridClock);
+  if ("aheadMs" in timestamp) return tooFarAhead(timestamp);
   const request = {
     dot: minter.next(),
-    stamp,
+    timestamp,
     requestContext: toReplace.context,
     follows: toReplace.follows,
     operationId: command.operationId,
     // The version keeps this mark, because an earlier attempt may have been carried out at another node.
     repeated: command.retry,
-    writtenAtMs: writeTimeToKeep(stamp, command, hybridClock),
+    writtenAtMs: writeTimeToKeep(timestamp, command, hybridClock),
   };
   const minted = mintContent(command.bucket.mode, current, request, command);
   return {
@@ -148,7 +148,7 @@ function addVersion(
     versions: encodeVersions(minted.set),
     encodedContext: encodeContext(minted.context),
     follows: minted.follows,
-    stamp,
+    timestamp,
     dot: minted.version.dot,
     // `mint` drops the new version at once if another write has already replaced an earlier attempt of this operation.
     superseded: (command.retry && !findOperation(minted.set, command.operationId)) || undefined,
@@ -166,8 +166,8 @@ function handleRetry(
   { context, follows }: Seen,
   tools: MintTools,
 ): RowUpdate | Refused {
-  if (needsHigherStamp(command, alreadyStored)) {
-    // This `lww` write has lost to a stamp from the future. Its first version is dropped, and it is minted again.
+  if (needsHigherTimestamp(command, alreadyStored)) {
+    // This `lww` write has lost to a timestamp from the future. Its first version is dropped, and it is minted again.
     const seen = { context, follows: followedBy([alreadyStored], follows) };
     return addUnlessSuperseded(command, stored, { ...set, siblings: [] }, seen, tools);
   }
@@ -195,15 +195,15 @@ function handleRetry(
   };
 }
 
-/** Whether the coordinator asks for a higher stamp (`restamp`), and the stored version does not have one yet. */
-function needsHigherStamp({ bucket, restamp }: MintCommand, { stamp }: Version): boolean {
-  return bucket.mode === "lww" && restamp !== undefined && compareStamps(stamp, restamp.above) <= 0;
+/** Whether the coordinator asks for a higher timestamp (`restamp`), and the stored version does not have one yet. */
+function needsHigherTimestamp({ bucket, restamp }: MintCommand, { timestamp }: Version): boolean {
+  return bucket.mode === "lww" && restamp !== undefined && compareTimestamps(timestamp, restamp.above) <= 0;
 }
 
 /** The result if nothing is minted. It describes the version that the row already has. */
 function unchanged(
   { versions }: StoredRow,
-  { stamp, dot }: Version,
+  { timestamp, dot }: Version,
   seen: Seen,
   isSuperseded: boolean,
 ): RowUpdate {
@@ -212,7 +212,7 @@ function unchanged(
     versions,
     encodedContext: encodeContext(seen.context),
     follows: seen.follows,
-    stamp,
+    timestamp,
     dot,
     superseded: isSuperseded || undefined,
   };

@@ -38,7 +38,7 @@ export function mergeRow(
   let theirs: EncodedSet;
   try {
     theirs = new EncodedSet(versions);
-    hybridClock.observe(theirs.highestStamp);
+    hybridClock.observe(theirs.highestTimestamp);
   } catch (error) {
     if (!(error instanceof CodecError)) throw error;
     return refused("invalid", "the versions to merge cannot be decoded");

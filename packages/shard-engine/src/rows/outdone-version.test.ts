@@ -12,7 +12,7 @@ const [WRITE, FIRST_TOUCH, TOUCH, PUT] = [dotOf("a"), dotOf("b"), dotOf("c"), do
 function row(dots: { dot: Dot; touchOf?: Dot }, wallMs: number, seen: readonly Dot[]): Uint8Array {
   const version = {
     ...dots,
-    stamp: { wallMs, logical: 0 },
+    timestamp: { wallMs, logical: 0 },
     operationId: dots.dot.actor.repeat(2),
     tombstone: false,
     encoding: "bytes" as const,

@@ -1,17 +1,17 @@
-// In `lww` the highest stamp wins, also one from the future. A write that was minted without the row, for example by a
-// fallback, has a stamp of today, and would lose when its hint arrives. So the primary mints it again, above the row.
-// See docs/decisions/0023.
+// In `lww` the highest timestamp wins, also one from the future. A write that was minted without the row, for example
+// by a fallback, has a timestamp of today, and would lose when its hint arrives. So the primary mints it again, above
+// the row. See docs/decisions/0023.
 
 import { type Dot, IntervalClock } from "@coterie/vector-clock";
 import {
   decodeVersions,
   dotOfWrite,
   type HybridClock,
-  highestStamp,
+  highestTimestamp,
   MAX_WALL_MS,
   mergeVersions,
   mint,
-  nextStamp,
+  nextTimestamp,
   type RowToMint,
   timeOfWrite,
   type Version,
@@ -45,7 +45,7 @@ export function outdoneVersion(
     winner.operationId === outdone.operationId ||
     winner.follows?.includes(outdone.operationId) === true;
   const isLater = believedTime(outdone, hybridClock) > believedTime(winner, hybridClock);
-  const hasRoomAbove = winner.stamp.wallMs < MAX_WALL_MS;
+  const hasRoomAbove = winner.timestamp.wallMs < MAX_WALL_MS;
   return isLater && !isKnown && hasRoomAbove ? outdone : undefined;
 }
 
@@ -56,15 +56,15 @@ function believedTime(version: Version, hybridClock: HybridClock): number {
 }
 
 /**
- * Mints the version again in the merged row. It keeps its operation and its time. Its stamp is the next one after the
- * row's. If it took the present time, and that is past the row's stamp by now, this old write would win over
+ * Mints the version again in the merged row. It keeps its operation and its time. Its timestamp is the next one after
+ * the row's. If it took the present time, and that is past the row's timestamp by now, this old write would win over
  * newer ones.
  */
 export function restampOutdone(outdone: Version, merged: RowToMint, dot: Dot): VersionSet {
   return mint("lww", merged, {
     ...outdone,
     dot,
-    stamp: nextStamp(highestStamp(merged.set)),
+    timestamp: nextTimestamp(highestTimestamp(merged.set)),
     writtenAtMs: timeOfWrite(outdone),
     requestContext: IntervalClock.EMPTY,
     follows: outdone.follows ?? [],

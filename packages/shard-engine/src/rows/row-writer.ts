@@ -46,7 +46,7 @@ interface WriterPorts {
 export interface RowWriterOptions extends Partial<RowLimits> {
   readonly clock: Pick<Clock, "nowMs">;
   readonly random: Random;
-  /** How far a stamp may run ahead of the wall clock; see `HybridClock`. Default 60,000. */
+  /** How far a timestamp may run ahead of the wall clock; see `HybridClock`. Default 60,000. */
   readonly maxDriftMs?: number;
 }
 
@@ -232,8 +232,8 @@ export class RowWriter {
   }
 
   /**
-   * In `lww`, the later of two writes may have lost the merge to a stamp from the future. Then it is minted again, so
-   * that it wins (docs/decisions/0023). Undefined if `merged` is right as it is, which is nearly always so.
+   * In `lww`, the later of two writes may have lost the merge to a timestamp from the future. Then it is minted again,
+   * so that it wins (docs/decisions/0023). Undefined if `merged` is right as it is, which is nearly always so.
    */
   #restampIfOutdone(
     command: MergeCommand,

@@ -133,17 +133,17 @@ function isStableOwner(scene: AmbushScene, id: NodeId): boolean {
 }
 
 /**
- * A random node, but not the founder, that is a primary of a partition where `id` is none. There `id` may be a
+ * A random node, but not the bootstrap node, that is a primary of a partition where `id` is none. There `id` may be a
  * fallback.
  */
 function primaryBeside(scene: AmbushScene, id: NodeId): NodeId | undefined {
   const { ring } = scene.cluster;
-  const founder = scene.ids[0]!;
+  const bootstrapNode = scene.ids[0]!;
   const lists = Array.from({ length: ring.record.partitions }, (_, partition) =>
     ring.allPrimaries(partition, scene.bucket.n),
   );
   const beside = lists.filter((list) => !list.includes(id)).flat();
-  const able = [...new Set(beside)].filter((each) => each !== founder);
+  const able = [...new Set(beside)].filter((each) => each !== bootstrapNode);
   return able.length === 0 ? undefined : pick(scene.random, able);
 }
 

@@ -38,8 +38,8 @@ const oneSource: Ambush = {
   async play(scene) {
     const { key } = await scene.mint();
     const { primaries, others } = scene.aroundKey(key);
-    const founder = scene.ids[0]!;
-    const [lost, third] = primaries.filter((id) => id !== founder);
+    const bootstrapNode = scene.ids[0]!;
+    const [lost, third] = primaries.filter((id) => id !== bootstrapNode);
     if (lost === undefined || third === undefined) return;
     const lacking = primaries.filter((id) => id !== lost && id !== third);
     scene.part([lost, third]);
@@ -124,12 +124,12 @@ const lostConfirmation: Ambush = {
   bucket: { n: 5, r: 3, w: 3, rMin: 3, wMin: 3 },
   async play(scene) {
     const { node: coordinator } = await scene.mint();
-    const founder = scene.ids[0]!;
+    const bootstrapNode = scene.ids[0]!;
     const [lost, last, ...late] = shuffle(
       scene.random,
       scene.ids.filter((id) => id !== coordinator),
     );
-    if (lost === founder) return;
+    if (lost === bootstrapNode) return;
     for (const id of [last!, ...late]) scene.hold(coordinator, id);
     await scene.sleep(20, 60);
     if (!(await scene.wipe(lost!))) return;

@@ -154,7 +154,7 @@ class BookmarkUsers implements Load {
     if (subject.mode === "lww") known.noteGone(final, final);
     if (value === undefined) return;
     known.present.add(value);
-    // A write that has lost to a stamp from the future is minted again.
+    // A write that has lost to a timestamp from the future is minted again.
     const mayReturn = subject.mode === "lww" && !this.#facts.areClocksRight;
     if (!mayReturn && !wasRepeated(written)) subject.writes.final.add(value);
   }

@@ -17,7 +17,7 @@ export interface Layout {
 export interface Place {
   readonly id: NodeId;
   readonly owner: Owner;
-  readonly isFounder: boolean;
+  readonly isFirstOwner: boolean;
 }
 
 export function placesOf({
@@ -28,7 +28,7 @@ export function placesOf({
   zones = [""],
   cell,
 }: Layout & { readonly nodes: number; readonly owners?: number }): Place[] {
-  const placesIn = (region: string | undefined, length: number, founders: number): Place[] =>
+  const placesIn = (region: string | undefined, length: number, firstOwners: number): Place[] =>
     Array.from({ length }, (_, i) => {
       const id = `${region ?? "n"}${i + 1}`;
       const owner = {
@@ -38,11 +38,11 @@ export function placesOf({
         ...(region && { region }),
         ...(cell && { cell }),
       };
-      return { id, owner, isFounder: i < founders };
+      return { id, owner, isFirstOwner: i < firstOwners };
     });
   if (regions === undefined) return placesIn(undefined, nodes, owners);
   return Object.keys({ ...regions, ...spares }).flatMap((region) => {
-    const founders = regions[region] ?? 0;
-    return placesIn(region, founders + (spares[region] ?? 0), founders);
+    const firstOwners = regions[region] ?? 0;
+    return placesIn(region, firstOwners + (spares[region] ?? 0), firstOwners);
   });
 }

@@ -81,7 +81,7 @@ export class SimulatedCluster {
     this.#places = ids;
     this.#zones = places.map(({ owner }) => owner.zone);
     for (const { id, owner } of places) world.geography.place(`${id}/clients`, owner.region);
-    const owners = places.filter(({ isFounder }) => isFounder).map(({ owner }) => owner);
+    const owners = places.filter(({ isFirstOwner }) => isFirstOwner).map(({ owner }) => owner);
     // Simulated machines refuse connections at once while they are down, so members call at least once a second.
     const founding = { type: "init", owners, partitions, listenMs: 1_200 } as const;
     this.#nodes = ids.map((id, i) => this.#build(id, id, i === 0 ? founding : this.#joining));

@@ -1,5 +1,5 @@
 import { bytesEqual, fraction, type NodeId, type Random, type RowKey, toHex } from "@coterie/core";
-import { birthOfRestoredNode } from "@coterie/node";
+import { firstStartOfRestoredNode } from "@coterie/node";
 import {
   copyMeta,
   type Entry,
@@ -222,6 +222,6 @@ export class SimulatedDisk {
   /** An operator restores a copy as another node, with this id, in a cluster of its own. */
   restoreAsNew(copy: MemorySnapshot, id: NodeId, random: Random): void {
     this.copyFrom(copy);
-    leaveCluster(this.#store.reopen(), (birth) => birthOfRestoredNode(birth, id, random));
+    leaveCluster(this.#store.reopen(), (firstStart) => firstStartOfRestoredNode(firstStart, id, random));
   }
 }

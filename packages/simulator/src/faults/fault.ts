@@ -157,7 +157,7 @@ export type IdentityFault =
       /** Time until somebody stops the copy. */
       readonly forMs: number;
     }
-  /** The founder loses its disk and starts with the settings that founded the cluster. */
+  /** The bootstrap node loses its disk and starts with the settings that founded the cluster. */
   | {
       readonly kind: "refound";
       readonly node: NodeId;

@@ -12,7 +12,7 @@ const COPY_MS_MAX = 60_000;
 const NOTICE_MS = 2_000;
 
 /**
- * Starts copies of disks beside their originals, and acts as the operator of a founder that has founded a second
+ * Starts copies of disks beside their originals, and acts as the operator of a bootstrap node that has founded a second
  * cluster.
  */
 export class IdentityFaults {

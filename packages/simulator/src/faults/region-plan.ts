@@ -4,7 +4,7 @@ import type { FaultKind } from "./fault.ts";
 import type { Plan } from "./fault-schedule.ts";
 import { OWNERS_MIN } from "./ring-order.ts";
 
-/** The first region has the founder, and never leaves. It sorts first, so nodes that own nothing use it. */
+/** The first region has the bootstrap node, and never leaves. It sorts first, so nodes that own nothing use it. */
 const REGIONS = ["eu", "jp", "us"];
 /** During the longest cut, each side declares the other dead. */
 const CUTS_MS = [100, 400, 1_500, 1_500, 5_000, 30_000];
@@ -26,8 +26,8 @@ export function drawLayout(random: SeededRandom, nodesMax: number, hasSpares: bo
   for (const [i, name] of REGIONS.slice(0, pick(random, [2, 2, 3])).entries()) {
     // Later regions tend to be small, because the cost of a run grows with the square of its nodes.
     const nodes = upTo(i === 0 ? nodesMax : upTo(nodesMax));
-    const founders = i > 0 && below(random, 3) === 0 ? 0 : upTo(nodes);
-    regions[name] = hasSpares ? founders : nodes;
+    const firstOwners = i > 0 && below(random, 3) === 0 ? 0 : upTo(nodes);
+    regions[name] = hasSpares ? firstOwners : nodes;
     spares[name] = nodes - regions[name];
   }
   return { regions, spares, zones: pick(random, [[""], ["a", "b", "c"]]) };

@@ -68,7 +68,7 @@ export class RingForcing {
     }
   }
 
-  /** New nodes join through the founder, so it stays. */
+  /** New nodes join through the bootstrap node, so it stays. */
   #mayLose(node: SimulatedMachine): boolean {
     const { cluster, isPromised } = this.#parts;
     const { nodes, watch } = cluster;

@@ -223,14 +223,14 @@ export class RingOperators {
       const zones = joining.map((each) => cluster.zoneOf(each));
       return { case: "join", value: { nodes: joining.map(({ id }) => id), region, zones } };
     }
-    const hasFounder = region === cluster.nodes[0]!.region;
+    const hasBootstrapNode = region === cluster.nodes[0]!.region;
     // A cluster of one region lets owners leave below N. So a spare one stays, in case a late order takes another.
     const spare = owners.length === cluster.ring.record.owners.length ? 1 : 0;
-    if (owners.length > OWNERS_MIN + spare && (hasFounder || !asRegion)) {
+    if (owners.length > OWNERS_MIN + spare && (hasBootstrapNode || !asRegion)) {
       return { case: "leave", value: { nodes: [node.id] } };
     }
     // The first region stays, so the last one moves in its place.
-    if (hasFounder) return this.#moveInRegion(cluster.nodes.at(-1)!, true);
+    if (hasBootstrapNode) return this.#moveInRegion(cluster.nodes.at(-1)!, true);
     return { case: "leave", value: { nodes: owners } };
   }
 

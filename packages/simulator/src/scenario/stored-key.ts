@@ -57,11 +57,11 @@ export function storedKeys(disk: MemorySnapshot, bucketOf: (key: string) => stri
 }
 
 function versionsOf(set: VersionSet): StoredVersion[] {
-  const versions = set.siblings.map(({ operationId, tombstone, dot, stamp }) => ({
+  const versions = set.siblings.map(({ operationId, tombstone, dot, timestamp }) => ({
     operation: operationId,
     isDeleted: tombstone,
     dot: { actor: dot.actor, counter: dot.counter },
-    writtenAtMs: stamp.wallMs,
+    writtenAtMs: timestamp.wallMs,
   }));
   if (!set.siblings.some(({ encoding }) => encoding === "entry")) return versions;
   // What was removed leaves tombstones among the entries.

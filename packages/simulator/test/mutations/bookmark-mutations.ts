@@ -56,12 +56,12 @@ export const BOOKMARK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "a blind put" },
     "bookmarks: the entry is the basis of a put",
-    edit(CALLS, "(basis, stampOnly)", "(basis, entry.context)"),
+    edit(CALLS, "(basis, timestampOnly)", "(basis, entry.context)"),
   ),
   mutationShownBy(
     { file, title: "faster clock" },
-    "bookmarks: a write does not take the stamp",
-    edit(CALLS, "joinContextTokens(basis, stampOnly)", "basis"),
+    "bookmarks: a write does not take the timestamp",
+    edit(CALLS, "joinContextTokens(basis, timestampOnly)", "basis"),
   ),
   mutationShownBy(
     { file, title: "hides no entry" },
@@ -94,7 +94,7 @@ export const BOOKMARK_MUTATIONS: readonly Mutation[] = [
   ),
   mutationShownBy(
     { file, title: "a later lww write" },
-    "bookmarks: a later stamp does not cover a lost write",
+    "bookmarks: a later timestamp does not cover a lost write",
     edit("versions/covers.js", "order !== 0", "order < 0"),
   ),
   mutationShownBy(

@@ -9,7 +9,7 @@ const unsure = { file: "requests/unknown-time.test.ts", title: "does not pass fo
 const updates = (title: string) => ({ file: "sdk/updates.test.ts", title });
 const DATES = "client/messages/write-dates.js";
 
-/** Bugs with which a minority of clocks ends or hides a value, or an old write wins by its stamp. */
+/** Bugs with which a minority of clocks ends or hides a value, or an old write wins by its timestamp. */
 export const CLOCK_MUTATIONS: readonly Mutation[] = [
   mutationIn(
     CLOCKS,
@@ -82,7 +82,7 @@ export const CLOCK_MUTATIONS: readonly Mutation[] = [
   ),
   mutationShownBy(
     order("its coordinator has missed"),
-    "write order: a replica judges by its own clock whether a stamp is from the future",
+    "write order: a replica judges by its own clock whether a timestamp is from the future",
     edit(
       "node/cluster/replicas/row-service.js",
       "staged, clockCheck)",
@@ -111,7 +111,7 @@ export const CLOCK_MUTATIONS: readonly Mutation[] = [
   ),
   mutationShownBy(
     order("has missed the earlier one"),
-    "write order: a write that gets a new date keeps its id, and so its stamp",
+    "write order: a write that gets a new date keeps its id, and so its timestamp",
     edit("client/attempts/operation.js", "this.#id = this.#bytes = undefined", ""),
   ),
   mutationShownBy(

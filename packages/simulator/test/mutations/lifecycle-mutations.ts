@@ -129,11 +129,11 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
   ),
   mutationIn(
     LIFE,
-    "touch: it gets a new stamp",
+    "touch: it gets a new timestamp",
     edit(
       "versions/touch.js",
       "...held, dot,",
-      "...held, stamp: { wallMs: expiresAtMs - 86_400_000, logical: 0 }, dot,",
+      "...held, timestamp: { wallMs: expiresAtMs - 86_400_000, logical: 0 }, dot,",
     ),
   ),
   mutationIn(
@@ -142,12 +142,12 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
     edit(MERGE, "(a.expiresAtMs ?? 0) - (b.expiresAtMs ?? 0)", "0"),
   ),
   mutationShownBy(
-    { file, title: "with equal stamps" },
-    "touch: it wins over every write with an equal stamp",
+    { file, title: "with equal timestamps" },
+    "touch: it wins over every write with an equal timestamp",
     edit(MERGE, "compareDots(dotOfWrite(a), dotOfWrite(b))", "!b.touchOf - !a.touchOf"),
   ),
   mutationShownBy(
-    { file, title: "gets no higher stamp" },
+    { file, title: "gets no higher timestamp" },
     "touch: its coordinator mints it again above a later delete",
     edit("quorum/write/write-recovery.js", " || write.request.isTouch", ""),
     edit(

@@ -215,20 +215,20 @@ export const MUTATIONS: readonly Mutation[] = [
     edit("node/cluster/replicas/cluster-replicas.js", "|| committed.inDoubt", ""),
   ),
   mutation(
-    "a later write loses to a version with a stamp from the future",
-    edit("shard-engine/rows/mint-stamp.js", "minted = hybridClock.mintBeyondDrift(floor);", ""),
+    "a later write loses to a version with a timestamp from the future",
+    edit("shard-engine/rows/mint-timestamp.js", "minted = hybridClock.mintBeyondDrift(floor);", ""),
   ),
   mutation(
-    "a write that loses to a version with a stamp from the future is acknowledged",
+    "a write that loses to a version with a timestamp from the future is acknowledged",
     edit(
       "node/cluster/replicas/outdone.js",
-      "return winner.stamp.wallMs >",
-      "return false && winner.stamp.wallMs >",
+      "return winner.timestamp.wallMs >",
+      "return false && winner.timestamp.wallMs >",
     ),
   ),
   mutationShownBy(
     { file: "requests/clocks.test.ts", title: "takes a put that only fallbacks have acknowledged" },
-    "a write that only fallbacks took loses to a stamp from the future",
+    "a write that only fallbacks took loses to a timestamp from the future",
     edit("shard-engine/rows/outdone-version.js", "isLater && !isKnown", "false"),
   ),
   mutationShownBy(
@@ -236,7 +236,7 @@ export const MUTATIONS: readonly Mutation[] = [
       file: "requests/clocks.test.ts",
       title: "ends with the later of two writes in a network partition",
     },
-    "a hint wins over a later write, because their stamps from the future do not tell the time",
+    "a hint wins over a later write, because their timestamps from the future do not tell the time",
     edit(
       "shard-engine/rows/add-write-to-row.js",
       "writtenAtMs: writeTimeToKeep(",
@@ -248,13 +248,13 @@ export const MUTATIONS: readonly Mutation[] = [
       file: "requests/clocks.test.ts",
       title: "takes a write whose hint arrives after a read has met",
     },
-    "a read repair hides a write behind a stamp from the future",
+    "a read repair hides a write behind a timestamp from the future",
     edit("quorum/read/read-repair.js", "if (this.#isFromTheFuture(repair))", "if (false)"),
   ),
   mutationShownBy(
     { file: "requests/clocks.test.ts", title: "a node with a wrong clock refuses writes" },
-    "a node that knows its clock to be wrong stamps writes all the same",
-    edit("node/cluster/replicas/cluster-replicas.js", "isDecidedByStamp(command) ?", "false ?"),
+    "a node that knows its clock to be wrong timestamps writes all the same",
+    edit("node/cluster/replicas/cluster-replicas.js", "isDecidedByTimestamp(command) ?", "false ?"),
   ),
   mutationShownBy(
     { file: "repair/lost-disks.test.ts", title: "counts for no strict write under the old ring" },
@@ -342,7 +342,7 @@ export const MUTATIONS: readonly Mutation[] = [
     ),
   ),
   mutation(
-    "the founder lets a node start without data twice",
+    "the bootstrap node lets a node start without data twice",
     edit(
       "node/cluster/start/founding-grants.js",
       "return bytesEqual(given, directoryId);",
@@ -366,13 +366,13 @@ export const MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     {
       file: "start/identity.test.ts",
-      title: "a founder that lost its disk and starts as it once did",
+      title: "a bootstrap node that lost its disk and starts as it once did",
     },
-    "a founder that lost its disk comes back as if nothing had been written",
+    "a bootstrap node that lost its disk comes back as if nothing had been written",
     edit(
       "node/cluster/start/node-start.js",
       "if (!admitted.founding)",
-      "if (!admitted.founding && admitted.founder !== birth.nodeId)",
+      "if (!admitted.founding && admitted.bootstrapNode !== firstStart.nodeId)",
     ),
   ),
   mutation(
@@ -485,7 +485,7 @@ export const MUTATIONS: readonly Mutation[] = [
     { file: "requests/last-write-wins.test.ts", title: "a later write of another client" },
     "an `lww` write that arrives late is stamped with the time of its arrival",
     edit(
-      "shard-engine/rows/mint-stamp.js",
+      "shard-engine/rows/mint-timestamp.js",
       "if (begunAtMs !== undefined && hybridClock.hasReached(begunAtMs)) {",
       "if (false) {",
     ),

@@ -53,8 +53,8 @@ export const OLD_DISK_MUTATIONS: readonly Mutation[] = [
     edit("node/cluster/peers/former-owners.js", "this.#former.size > 0", "false"),
   ),
   mutationShownBy(
-    { file: FORGOTTEN, title: "loses its rights" },
-    "former owners: a node that has left keeps its rights",
+    { file: FORGOTTEN, title: "loses its permissions" },
+    "former owners: a node that has left keeps its permissions",
     edit("node/cluster/core/core-features.js", "hasLeft && ", "false && "),
   ),
 ];

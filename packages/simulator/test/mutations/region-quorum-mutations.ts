@@ -26,7 +26,7 @@ export const REGION_QUORUM_MUTATIONS: readonly Mutation[] = [
   ),
   mutationShownBy(
     { file, title: "a replica that replies late" },
-    "regions: a relayed copy loses to a future stamp at a late replica",
+    "regions: a relayed copy loses to a future timestamp at a late replica",
     edit("quorum/write/relay.js", "fromRelay: true", "fromRelay: false"),
   ),
   mutationShownBy(
@@ -65,8 +65,8 @@ export const REGION_QUORUM_MUTATIONS: readonly Mutation[] = [
     edit("shard-engine/hints/hint-store.js", "this.#bytesMax / 2", "0"),
   ),
   mutationShownBy(
-    { file, title: "reports a stamp from the future" },
-    "regions: a relay hides that a write has lost to a future stamp",
+    { file, title: "reports a timestamp from the future" },
+    "regions: a relay hides that a write has lost to a future timestamp",
     edit("quorum/write/relay.js", 'next === "restamp"', "false"),
   ),
   mutationShownBy(

@@ -63,7 +63,7 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     copies("has read a value"),
     "late copies: a write that is older than what it has read gets the present time",
-    edit("shard-engine/rows/mint-stamp.js", "isDelayed &&", "false &&"),
+    edit("shard-engine/rows/mint-timestamp.js", "isDelayed &&", "false &&"),
   ),
   mutationShownBy(
     copies("a node that forwards"),

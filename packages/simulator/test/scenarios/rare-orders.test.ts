@@ -110,7 +110,7 @@ it("a late attempt of a put is not stamped again above the put that replaced it"
   void alice.put("cart", "first");
   await scenario.run(20);
   await scenario.world.until(alice.retry("n2"), 1_000);
-  // Until n3 hears of these clocks, the next stamp is from the future for it.
+  // Until n3 hears of these clocks, the next timestamp is from the future for it.
   for (const node of ["n1", "n2"]) scenario.machine(node).clock.offsetMs += 500;
   expect((await scenario.via("n2").put("cart", "second")).outcome).toBe("ok");
   await scenario.run(20);

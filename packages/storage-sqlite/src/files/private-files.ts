@@ -78,7 +78,7 @@ function giveToOwnerOf(directory: string, handle: number): void {
     const { uid, gid } = statSync(directory);
     fchownSync(handle, uid, gid);
   } catch {
-    // In some containers, root has no right to do this.
+    // In some containers, root has no permission to do this.
   } finally {
     closeSync(handle);
   }

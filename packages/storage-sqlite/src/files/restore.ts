@@ -28,10 +28,10 @@ import {
 
 export interface RestoreOptions {
   /**
-   * Takes the copy out of its cluster, by making a new birth record from the old one. Without it, the copy is the node
-   * that was backed up.
+   * Takes the copy out of its cluster, by making a new record of the first start from the old one. Without it, the copy
+   * is the node that was backed up.
    */
-  readonly replaceBirth?: (birth: Uint8Array) => Uint8Array;
+  readonly replaceFirstStart?: (firstStart: Uint8Array) => Uint8Array;
   /** Restores a backup although some of its rows are damaged or missing. Default false. */
   readonly acceptLoss?: boolean | undefined;
   /** Gets the bytes and the rows that have been checked so far. */
@@ -51,7 +51,7 @@ export async function restore(
   directory: string,
   options: RestoreOptions = {},
 ): Promise<void> {
-  const { replaceBirth } = options;
+  const { replaceFirstStart } = options;
   const shards = shardsOfBackup(backup);
   const check = checker(options);
   await makeDirectory(resolve(directory), async (partial) => {
@@ -68,7 +68,7 @@ export async function restore(
         }));
         // The file of a stopped node lacks nothing, although its last-commit file is not copied.
         if (wasClosed) markStandalone(file);
-        prepareCopy(file, gaps, replaceBirth);
+        prepareCopy(file, gaps, replaceFirstStart);
       });
     }
   });
@@ -77,14 +77,14 @@ export async function restore(
 function prepareCopy(
   file: string,
   gaps: FoundDamage["gaps"],
-  replaceBirth: RestoreOptions["replaceBirth"],
+  replaceFirstStart: RestoreOptions["replaceFirstStart"],
 ): void {
   withStore(file, (store) => {
     const transaction = store.begin();
     for (const gap of gaps) transaction.mend(gap);
     transaction.commit();
-    if (replaceBirth !== undefined) {
-      leaveCluster(store, replaceBirth);
+    if (replaceFirstStart !== undefined) {
+      leaveCluster(store, replaceFirstStart);
     } else {
       markAllRecovering(store);
       markReplacement(store);

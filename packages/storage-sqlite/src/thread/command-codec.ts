@@ -205,7 +205,7 @@ function encodeMint(frame: FrameWriter, command: MintCommand): void {
   frame.number(command.nowMs ?? Number.NaN);
   frame.era(command.era);
   if (restamp !== undefined) {
-    frame.stamp(restamp.above);
+    frame.timestamp(restamp.above);
     frame.uint8(restamp.isAcknowledged ? 1 : 0);
   }
   if (furtherUpdates === undefined) return;
@@ -216,14 +216,14 @@ function encodeMint(frame: FrameWriter, command: MintCommand): void {
 type Update = NonNullable<MintCommand["furtherUpdates"]>[number];
 
 function encodeUpdate(frame: FrameWriter, update: Update): void {
-  const { contextStamp, begunAtMs, retry } = update;
+  const { contextTimestamp, begunAtMs, retry } = update;
   frame.uint8(
-    (contextStamp === undefined ? 0 : STAMPED) +
+    (contextTimestamp === undefined ? 0 : STAMPED) +
       (retry ? RETRY : 0) +
       (begunAtMs === undefined ? 0 : BEGUN),
   );
   if (begunAtMs !== undefined) frame.number(begunAtMs);
-  if (contextStamp !== undefined) frame.stamp(contextStamp);
+  if (contextTimestamp !== undefined) frame.timestamp(contextTimestamp);
   frame.ascii(update.operationId);
   frame.operationIds(update.follows);
   frame.block(update.encodedContext);
@@ -235,7 +235,7 @@ function decodeUpdate(frame: FrameReader): Update {
   return {
     retry: (flags & RETRY) !== 0,
     begunAtMs: (flags & BEGUN) === 0 ? undefined : frame.number(),
-    contextStamp: (flags & STAMPED) === 0 ? undefined : frame.stamp(),
+    contextTimestamp: (flags & STAMPED) === 0 ? undefined : frame.timestamp(),
     operationId: frame.ascii(32),
     follows: frame.operationIds(),
     encodedContext: frame.block(),
@@ -246,7 +246,7 @@ function decodeUpdate(frame: FrameReader): Update {
 /** One literal without a spread, so that all mints have one shape (docs/decisions/0024). */
 function decodeMint(frame: FrameReader): MintCommand {
   const { epoch, rowKey, bucket } = decodeRowFields(frame);
-  const { retry, begunAtMs, contextStamp, operationId, follows, encodedContext: context, value } =
+  const { retry, begunAtMs, contextTimestamp, operationId, follows, encodedContext: context, value } =
     decodeUpdate(frame);
   const { tombstone, encoding, expiresAtMs } = readContent(frame, frame.uint8());
   const flags = frame.uint8();
@@ -259,7 +259,7 @@ function decodeMint(frame: FrameReader): MintCommand {
     bucket,
     retry,
     begunAtMs,
-    contextStamp,
+    contextTimestamp,
     operationId,
     follows,
     encodedContext: context,
@@ -276,7 +276,7 @@ function decodeMint(frame: FrameReader): MintCommand {
     restamp:
       (flags & RESTAMP) === 0
         ? undefined
-        : { above: frame.stamp(), isAcknowledged: frame.uint8() === 1 },
+        : { above: frame.timestamp(), isAcknowledged: frame.uint8() === 1 },
     furtherUpdates:
       (flags & FURTHER_UPDATES) === 0
         ? undefined

@@ -3,7 +3,7 @@ import { encodeUtf8 } from "@coterie/core";
 import type { Minted } from "@coterie/shard-engine";
 
 type Era = NonNullable<Minted["era"]>;
-type Stamp = Minted["stamp"];
+type Timestamp = Minted["timestamp"];
 
 /** A frame begins in a buffer like that of an earlier frame, unless that was larger than this. */
 export const USUAL_FRAME_BYTES_MAX = 64 << 10;
@@ -94,7 +94,7 @@ export class FrameWriter {
     this.number(era.lastClosed);
   }
 
-  stamp({ wallMs, logical }: Stamp): void {
+  timestamp({ wallMs, logical }: Timestamp): void {
     this.number(wallMs);
     this.uint32(logical);
   }
@@ -201,7 +201,7 @@ export class FrameReader {
     return this.uint8() === 0 ? undefined : { swept: this.number(), lastClosed: this.number() };
   }
 
-  stamp(): Stamp {
+  timestamp(): Timestamp {
     return { wallMs: this.number(), logical: this.uint32() };
   }
 

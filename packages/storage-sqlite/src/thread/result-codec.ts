@@ -169,7 +169,7 @@ function encodeMinted(frame: FrameWriter, minted: Minted): void {
       (updates ? UPDATES : 0),
   );
   frame.era(minted.era);
-  frame.stamp(minted.stamp);
+  frame.timestamp(minted.timestamp);
   frame.ascii(minted.dot.actor);
   frame.number(minted.dot.counter);
   frame.block(minted.encodedContext);
@@ -213,7 +213,7 @@ function decodeMinted(frame: FrameReader): Minted {
     recovering: (flags & RECOVERING) !== 0,
     superseded: (flags & SUPERSEDED) !== 0 || undefined,
     era: frame.era(),
-    stamp: frame.stamp(),
+    timestamp: frame.timestamp(),
     dot: { actor: frame.ascii(16), counter: frame.number() },
     encodedContext: frame.block(),
     follows: frame.operationIds(),

@@ -1,7 +1,7 @@
 import type { RowKey } from "@coterie/core";
 import type { Dot } from "@coterie/vector-clock";
 import type { Era } from "../era.ts";
-import type { HlcStamp } from "../hlc-stamp.ts";
+import type { HlcTimestamp } from "../hlc-timestamp.ts";
 import type { Mode, ValueEncoding, WriteContent } from "../version.ts";
 import type { Refused } from "./refusal.ts";
 
@@ -11,10 +11,10 @@ export interface BucketRules {
   readonly mode: Mode;
 }
 
-/** Asks for a higher stamp for an `lww` write that has lost to a version from a clock that ran ahead. */
+/** Asks for a higher timestamp for an `lww` write that has lost to a version from a clock that ran ahead. */
 interface Restamp {
-  /** The stamp of the version that has won at another replica. */
-  readonly above: HlcStamp;
+  /** The timestamp of the version that has won at another replica. */
+  readonly above: HlcTimestamp;
   /** Whether the client of the write was answered already. */
   readonly isAcknowledged: boolean;
 }
@@ -35,8 +35,8 @@ export interface MintCommand extends WriteContent {
    * nothing.
    */
   readonly encodedContext: Uint8Array;
-  /** The stamp in the context. In `lww` the new version gets a higher one. */
-  readonly contextStamp: HlcStamp | undefined;
+  /** The timestamp in the context. In `lww` the new version gets a higher one. */
+  readonly contextTimestamp: HlcTimestamp | undefined;
   /** Ids of operations that the client has seen and that may come up again under other dots. */
   readonly follows: readonly string[];
   /** 32 hexadecimal digits. A retry has the same id, and asks for the same version. */
@@ -50,14 +50,14 @@ export interface MintCommand extends WriteContent {
   readonly begunAtMs?: number | undefined;
   /**
    * The time that dates writes, when the command was passed to the shard. The row has nothing that came later. It
-   * decides the stamp, and whether the attempt is late. Default: the shard's clock.
+   * decides the timestamp, and whether the attempt is late. Default: the shard's clock.
    */
   readonly nowMs?: number | undefined;
   /** The time of the cluster. What expires later still lives, whatever this shard's clock says. Default: that clock. */
   readonly clusterMs?: number | undefined;
   /**
    * Set if another replica has said that this write has lost there (docs/decisions/0023). There are two cases:
-   * - The write is still in the row here. It gets a stamp above the winner's.
+   * - The write is still in the row here. It gets a timestamp above the winner's.
    * - The winner has replaced it here, too. It is written again only if it is not acknowledged yet.
    */
   readonly restamp?: Restamp | undefined;
@@ -88,10 +88,10 @@ export interface Minted {
   readonly encodedContext: Uint8Array;
   /** The new `follows` of the client: see `MintCommand`. */
   readonly follows: readonly string[];
-  readonly stamp: HlcStamp;
+  readonly timestamp: HlcTimestamp;
   readonly dot: Dot;
   /**
-   * Nothing was minted, because the row already had this operation or a later write that wins over it. `stamp` and
+   * Nothing was minted, because the row already had this operation or a later write that wins over it. `timestamp` and
    * `dot` are those of the version that was there. `versions` must be replicated again all the same.
    */
   readonly wasStoredBefore: boolean;
@@ -114,13 +114,13 @@ export interface Minted {
 /** What differs between the updates of one `MintCommand`. */
 export type Update = Pick<
   MintCommand,
-  "value" | "encodedContext" | "contextStamp" | "follows" | "operationId" | "retry" | "begunAtMs"
+  "value" | "encodedContext" | "contextTimestamp" | "follows" | "operationId" | "retry" | "begunAtMs"
 >;
 
 /** What one of these updates has done. One that is refused leaves no trace, and does not stop the others. */
 export type UpdateResult =
   | Pick<
       Minted,
-      "type" | "encodedContext" | "follows" | "stamp" | "dot" | "wasStoredBefore" | "superseded"
+      "type" | "encodedContext" | "follows" | "timestamp" | "dot" | "wasStoredBefore" | "superseded"
     >
   | Refused;

@@ -6,7 +6,7 @@
  * - `overloaded`: the queue is full.
  * - `invalid`: the bytes cannot be decoded, or the command makes no sense.
  * - `contextFromFuture`: the context covers writes of this process that were never made.
- * - `drift`: the stamp would be too far ahead of this node's clock (`lww`).
+ * - `drift`: the timestamp would be too far ahead of this node's clock (`lww`).
  * - `siblingLimit`, `valueLimit`: the write exceeds a limit for clients.
  * - `wrongEra`: the versions may bring back what a collection round has deleted (see `Era`). As the answer to a step
  *   of a round: this node has missed an earlier round, has not answered this round's sweep, or has already answered a

@@ -178,8 +178,8 @@ function defineClient(command: Command, terminal: Terminal): void {
     // After a renewal, the command below would replace the permissions that the user has.
     if (isAdmin || earlier !== undefined) return;
     const flags = ["--read", "BUCKET", "--write", "BUCKET"];
-    const rights = commandToPaste(terminal, ["user", "set", name], undefined, flags);
-    note(terminal, `let the user read and write a bucket: ${rights}`);
+    const permissions = commandToPaste(terminal, ["user", "set", name], undefined, flags);
+    note(terminal, `let the user read and write a bucket: ${permissions}`);
   });
 }
 

@@ -6,7 +6,7 @@ import { addClusterOptions } from "../../shared/connection/cluster-options.ts";
 import { print, printJson, type Terminal } from "../../shared/output/terminal.ts";
 import { certificateId, readChain } from "./certificate-file.ts";
 import { ownCertificateIds } from "./own-user.ts";
-import { unheardInWords } from "./rights-text.ts";
+import { unheardInWords } from "./permissions-text.ts";
 
 export function defineRevoke(command: Command, terminal: Terminal): void {
   const defined = command

@@ -7,7 +7,7 @@ const revoke = (...unheard: string[]) =>
     setUser: async () => ({ user, unheard }),
   });
 
-test("rights that a node may still grant are not taken away yet, and the exit code says so", async () => {
+test("permissions that a node may still grant are not taken away yet, and the exit code says so", async () => {
   expect(await revoke()).toMatchObject({ code: 0, stderr: "" });
   const { code, stdout, stderr } = await revoke("n2", "n3");
   expect(code).toBe(5);

@@ -19,7 +19,7 @@ import {
 } from "../../shared/output/terminal.ts";
 import { visible } from "../../shared/output/visible.ts";
 import { ownUser } from "./own-user.ts";
-import { RIGHTS_NEED_TLS, unheardInWords } from "./rights-text.ts";
+import { PERMISSIONS_NEED_TLS, unheardInWords } from "./permissions-text.ts";
 
 function declareSet(command: Command) {
   const set = command
@@ -43,7 +43,7 @@ export function define(command: Command, terminal: Terminal): void {
   const set = declareSet(command).action((name, options) => {
     if ((options.read ?? options.write ?? options.admin ?? options.backup) === undefined) {
       const cure = "give --read, --write, --admin or --backup, or use `user revoke`";
-      throw new CliError("usage", `no right is named: ${cure}`);
+      throw new CliError("usage", `no permission is named: ${cure}`);
     }
     return setOne(terminal, name, options);
   });
@@ -59,7 +59,7 @@ export function define(command: Command, terminal: Terminal): void {
 }
 
 export const help = (program: string): string => `
-Rights count in a cluster with TLS, where each user has a certificate (\`${program} certs client\`). There a user that the
+Permissions count in a cluster with TLS, where each user has a certificate (\`${program} certs client\`). There a user that the
 cluster does not know may do nothing. Without TLS everybody may do everything.
 
 Examples:
@@ -76,7 +76,7 @@ Examples:
   ${program} user set nightly --backup
   ${program} user set ann --admin '*'`;
 
-/** Throws `CliError` if a node still goes by the earlier rights. Whoever has taken some away must know that. */
+/** Throws `CliError` if a node still goes by the earlier permissions. Whoever has taken some away must know that. */
 async function setOne(terminal: Terminal, name: string, options: SetOptions): Promise<void> {
   const { read = [], write = [], admin = [], backup } = options;
   const asked = { name, read, write, admin, ...(backup && { backup }) };
@@ -84,12 +84,12 @@ async function setOne(terminal: Terminal, name: string, options: SetOptions): Pr
   if (options.json) {
     printJson(terminal, { user: toJson(user!), unheard });
   } else {
-    print(terminal, `user ${name} ${rightsInWords(user!)}`);
+    print(terminal, `user ${name} ${permissionsInWords(user!)}`);
     if (ownUser(options) === name && !user!.admin.includes("*")) {
       const cure = `make one with ${programName(terminal)} certs client NEW_NAME --admin`;
       note(terminal, `you are no administrator any more. If nobody else is one, ${cure}`);
     }
-    if (certificateOf(options) === undefined) note(terminal, RIGHTS_NEED_TLS);
+    if (certificateOf(options) === undefined) note(terminal, PERMISSIONS_NEED_TLS);
   }
   if (unheard.length > 0) throw new CliError("in_doubt", unheardInWords(unheard));
 }
@@ -119,9 +119,9 @@ function bucketList(text: string): string[] {
   const buckets = text.split(",").map((part) => part.trim());
   const named = buckets.filter((part) => part !== "");
   if (named.length > 0) return named;
-  // A shell passes an empty text for a variable that is not set, and the user would lose this right.
+  // A shell passes an empty text for a variable that is not set, and the user would lose this permission.
   throw new InvalidArgumentError(
-    "It names no bucket: leave out the option to take this right away, or use `user revoke` for all rights.",
+    "It names no bucket: leave out the option to take this permission away, or use `user revoke` for all permissions.",
   );
 }
 
@@ -129,13 +129,13 @@ function toJson({ name, read, write, admin, backup }: User) {
   return { name, read, write, admin, ...(backup && { backup }) };
 }
 
-function rightsInWords({ read, write, admin, backup }: User): string {
-  const rights = [
+function permissionsInWords({ read, write, admin, backup }: User): string {
+  const permissions = [
     { verb: "read", buckets: read },
     { verb: "write", buckets: write },
     { verb: "administer", buckets: admin },
     { verb: "back up", buckets: backup ? ["the cluster"] : [] },
   ].filter(({ buckets }) => buckets.length > 0);
-  if (rights.length === 0) return "has no rights";
-  return `may ${rights.map(({ verb, buckets }) => `${verb} ${buckets.join(", ")}`).join("; ")}`;
+  if (permissions.length === 0) return "has no permissions";
+  return `may ${permissions.map(({ verb, buckets }) => `${verb} ${buckets.join(", ")}`).join("; ")}`;
 }

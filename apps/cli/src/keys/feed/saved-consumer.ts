@@ -8,7 +8,7 @@ import {
   POSITION_AT_START,
   POSITION_SUFFIX,
   type SavedKey,
-  stampOf,
+  timestampOf,
   taskOf,
   withTask,
 } from "@coterie/wire";
@@ -59,7 +59,7 @@ export class SavedConsumer {
   async skip(key: SavedKey): Promise<void> {
     const whole = this.#store.rawBucket(this.#id.bucket);
     const bucket = key[1] === undefined ? whole : whole.group(Buffer.from(key[1], "hex"));
-    const skip = stampOf((await bucket.get(Buffer.from(key[0], "hex"))).siblings);
+    const skip = timestampOf((await bucket.get(Buffer.from(key[0], "hex"))).siblings);
     await this.#replace((place) => {
       const task = taskOf(place);
       if (task !== undefined && `${task.key}` === `${key}`)

@@ -7,7 +7,7 @@ import {
   type BucketNeed,
   isConsumersGroup,
   isUsualLeaseBucket,
-} from "../../cluster/access/lease-rights.ts";
+} from "../../cluster/access/lease-permissions.ts";
 import type { Origin } from "../../cluster/overload/fair-queue.ts";
 import type { LongPoll, PollOrigin } from "../../cluster/overload/long-polls.ts";
 import { bucketOfAll } from "../../features/backup/restore/present-rows.ts";
@@ -107,7 +107,7 @@ const OPERATIONS: OperationTable = {
     ...ofKey("getRange", () => "read"),
     need: (request) =>
       isConsumersGroup(request.bucket, request.group)
-        ? { right: "read", bucket: request.bucket }
+        ? { permission: "read", bucket: request.bucket }
         : needOfKeys("read", request.bucket, () => [keyOf(request)]),
   },
   delete: ofKey("delete", () => "write"),
@@ -151,7 +151,7 @@ const OPERATIONS: OperationTable = {
     },
   },
   queryIndex: {
-    need: ({ bucket }) => ({ right: "read", bucket }),
+    need: ({ bucket }) => ({ permission: "read", bucket }),
     audited: false,
     serve: ({ clients }, request, { leftMs, traceparent, origin }) => {
       if (leftMs !== undefined) request.timeoutMs = Math.min(request.timeoutMs || leftMs, leftMs);
@@ -159,7 +159,7 @@ const OPERATIONS: OperationTable = {
     },
   },
   readFeed: {
-    need: ({ bucket }) => ({ right: "read", bucket }),
+    need: ({ bucket }) => ({ permission: "read", bucket }),
     audited: false,
     serve: ({ feeds }, request, { leftMs, poll }) => feeds.read(request, leftMs, poll),
   },
@@ -195,17 +195,17 @@ const OPERATIONS: OperationTable = {
       ),
   },
   dropBucket: {
-    need: ({ name }) => ({ right: "admin", bucket: name }),
+    need: ({ name }) => ({ permission: "admin", bucket: name }),
     audited: true,
     serve: ({ operators }, request) => operators.buckets.drop(request),
   },
   alterBucket: {
-    need: ({ name }) => ({ right: "admin", bucket: name }),
+    need: ({ name }) => ({ permission: "admin", bucket: name }),
     audited: true,
     serve: ({ operators }, request) => operators.buckets.alter(request),
   },
   setFeed: {
-    need: ({ bucket }) => ({ right: "admin", bucket }),
+    need: ({ bucket }) => ({ permission: "admin", bucket }),
     audited: true,
     serve: ({ operators }, request) => operators.buckets.setFeed(request),
   },
@@ -297,7 +297,7 @@ const OPERATIONS: OperationTable = {
   getRepair: { ...KNOWN_USERS, serve: ({ operators }) => operators.repairs.progress() },
   repair: {
     need: ({ bucket, acceptLoss }) =>
-      bucket === "" || acceptLoss ? "administrator" : { right: "admin", bucket },
+      bucket === "" || acceptLoss ? "administrator" : { permission: "admin", bucket },
     audited: true,
     serve: ({ operators }, request) => operators.repairs.begin(request),
   },
@@ -313,7 +313,7 @@ const OPERATIONS: OperationTable = {
     },
   },
   readClusterBackup: {
-    need: ({ bucket, cursor }) => (bucket && !cursor ? { right: "admin", bucket } : "backup"),
+    need: ({ bucket, cursor }) => (bucket && !cursor ? { permission: "admin", bucket } : "backup"),
     audited: false,
     serve: ({ operators }, request) => operators.clusterBackup.read(request),
   },
@@ -346,13 +346,13 @@ const OPERATIONS: OperationTable = {
 function needToCreate(bucket: Bucket | undefined): Need {
   const name = bucket?.name ?? "";
   const isUnusual = isLeaseBucket(name) && !isUsualLeaseBucket(bucket!);
-  return isUnusual ? { right: "admin", bucket: name } : needOfKeys("create", name);
+  return isUnusual ? { permission: "admin", bucket: name } : needOfKeys("create", name);
 }
 
 /** Rows of one bucket are the business of its administrator. */
 function needOfRows(rows: readonly Uint8Array[]): Need {
   const bucket = bucketOfAll(rows);
-  return bucket === undefined ? "administrator" : { right: "admin", bucket };
+  return bucket === undefined ? "administrator" : { permission: "admin", bucket };
 }
 
 /** An operation on one key. */

@@ -331,7 +331,7 @@ export class OperatorService {
     });
   }
 
-  /** The other nodes that must hear of new rights. Whoever is dead or has left serves nobody. */
+  /** The other nodes that must hear of new permissions. Whoever is dead or has left serves nobody. */
   get #living(): string[] {
     return this.#parts.membership.others
       .filter(({ state }) => state === "alive" || state === "suspect")

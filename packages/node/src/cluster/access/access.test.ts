@@ -39,27 +39,27 @@ function accessWith(tls: TlsMode, isInformed = true) {
 }
 
 describe("with TLS", () => {
-  test("a user has its rights and no more", () => {
+  test("a user has its permissions and no more", () => {
     const { refusal } = accessWith("required");
     const ofShop = (method: string, request?: object) => refusal(user("shop"), method, request);
     expect(ofShop("put", { bucket: "carts" })).toBeUndefined();
     expect(ofShop("getStatus")).toBeUndefined();
     expect(ofShop("createBucket", { bucket: { name: "carts" } })).toBeUndefined();
     expect(ofShop("get", { bucket: "salaries" })).toBe(
-      'FORBIDDEN: user shop has no right to read bucket "salaries"',
+      'FORBIDDEN: user shop has no permission to read bucket "salaries"',
     );
-    expect(ofShop("createBucket", { bucket: { name: "x" } })).toMatch(/no right to create/);
+    expect(ofShop("createBucket", { bucket: { name: "x" } })).toMatch(/no permission to create/);
     for (const method of ["backUp", "setUser", "listHints", "aMethodOfTomorrow"]) {
       expect(ofShop(method)).toBe("FORBIDDEN: user shop is no administrator of the cluster");
     }
     expect(refusal(user("boss"), "setUser")).toBeUndefined();
   });
 
-  test("a user that nobody knows has no rights, unless its certificate makes it the first administrator", () => {
+  test("a user that nobody knows has no permissions, unless its certificate makes it the first administrator", () => {
     const { refusal } = accessWith("required");
     expect(refusal(user("eve"), "getStatus")).toMatch(/^FORBIDDEN: the cluster does not know/);
     expect(refusal(user("root", true), "setUser")).toBeUndefined();
-    expect(refusal(user("gone", true), "getStatus")).toMatch(/^FORBIDDEN.*no rights any more/);
+    expect(refusal(user("gone", true), "getStatus")).toMatch(/^FORBIDDEN.*no permissions any more/);
   });
 
   test("a node that may have missed a user sends it to another node", () => {
@@ -75,7 +75,7 @@ describe("with TLS", () => {
     expect(refusal({ ...user("n9"), kind: "node" }, "getStatus")).toMatch(/was removed/);
   });
 
-  test("users see only the buckets that they have a right to", () => {
+  test("users see only the buckets that they have a permission to", () => {
     const { access } = accessWith("required");
     const buckets = [{ name: "carts" }, { name: "salaries" }];
     const seenBy = (name: string) => access.visible({ identity: user(name), from: "" }, buckets);
@@ -102,7 +102,7 @@ test("each refusal is an event that says who asked for what from where", () => {
       type: "accessDenied",
       who: "user shop",
       from: "10.0.0.9:1",
-      reason: 'user shop has no right to read bucket "salaries"',
+      reason: 'user shop has no permission to read bucket "salaries"',
       isEnforced: true,
     },
   ]);
@@ -121,9 +121,9 @@ test("without TLS everybody may do everything", () => {
   expect(events).toEqual([]);
 });
 
-test("who asks what a removal would take needs the right to read", () => {
-  expect(needOf("update", { bucket: "carts", lookUp: true })).toMatchObject({ right: "read" });
-  expect(needOf("update", { bucket: "carts", lookUp: false })).toMatchObject({ right: "write" });
+test("who asks what a removal would take needs the permission to read", () => {
+  expect(needOf("update", { bucket: "carts", lookUp: true })).toMatchObject({ permission: "read" });
+  expect(needOf("update", { bucket: "carts", lookUp: false })).toMatchObject({ permission: "write" });
 });
 
 test("requests for changes of the cluster are recorded, and those that only look are not", () => {

@@ -4,14 +4,14 @@ import { type Failure, failure } from "../../local/wire/failure.ts";
 import type { RequestKey } from "../../local/wire/request-key.ts";
 import type { NodeEvent } from "../../node-event.ts";
 import { whyRemovedIsRefused } from "../peers/removed-node.ts";
-import { type BucketNeed, type Lack, lacksOfLeases, locksLikeConsumers } from "./lease-rights.ts";
+import { type BucketNeed, type Lack, lacksOfLeases, locksLikeConsumers } from "./lease-permissions.ts";
 import { isInForce, revocationName } from "./revocations.ts";
-import { hasNoRights, hasRight, isAdministrator, type Right } from "./rights.ts";
+import { hasNoPermissions, hasPermission, isAdministrator, type Permission } from "./permissions.ts";
 import type { Users } from "./users.ts";
 
 /**
  * Whether connections are encrypted and their ends prove who they are. `optional` is for the time in which a running
- * cluster changes over: nobody is refused a right then, but the log says who would be.
+ * cluster changes over: nobody is refused a permission then, but the log says who would be.
  */
 export type TlsMode = "off" | "optional" | "required";
 
@@ -23,16 +23,16 @@ export interface Caller {
   readonly from: string;
 }
 
-/** What a request needs: a right to a bucket, to administer or to save the cluster, or only to be a known user. */
+/** What a request needs: a permission to a bucket, to administer or to save the cluster, or only to be a known user. */
 export type Need = BucketNeed | "administrator" | "backup" | "known";
 
 /** The need of a request for these keys. `keysOf` is asked only where they matter. */
 export function needOfKeys(
-  right: Right,
+  permission: Permission,
   bucket: string,
   keysOf: () => readonly RequestKey[] = () => [],
 ): BucketNeed {
-  return isLeaseBucket(bucket) ? { right, bucket, keys: keysOf() } : { right, bucket };
+  return isLeaseBucket(bucket) ? { permission, bucket, keys: keysOf() } : { permission, bucket };
 }
 
 export interface AccessParts {
@@ -49,7 +49,7 @@ const NAME_SHOWN = 80;
 /** Nor was the number of a request's keys. */
 const LACKS_MAX = 200;
 
-const VERBS: Readonly<Record<Right, string>> = {
+const VERBS: Readonly<Record<Permission, string>> = {
   read: "read",
   write: "write",
   create: "create",
@@ -70,9 +70,9 @@ export class Access {
   }
 
   /** Why the caller may not read or write a bucket. Undefined if it may. */
-  bucketRefusal(caller: Caller, right: Right, bucket: string): Failure | undefined {
+  bucketRefusal(caller: Caller, permission: Permission, bucket: string): Failure | undefined {
     if (this.#parts.tls === "off") return undefined;
-    return this.refusal(caller, { right, bucket });
+    return this.refusal(caller, { permission, bucket });
   }
 
   /** Why the caller may not do what has this need. Undefined if it may. */
@@ -96,7 +96,7 @@ export class Access {
   mayGetValue(caller: Caller, bucket: string, isWanted: boolean): boolean {
     if (isWanted && this.#parts.tls === "optional") {
       const effect = "so its increments and updates will return no value";
-      for (const reason of this.#lacksInWords(caller, { right: "read", bucket }))
+      for (const reason of this.#lacksInWords(caller, { permission: "read", bucket }))
         this.#noteDenied(caller, `${reason}, ${effect}`);
     }
     return this.mayRead(caller, bucket);
@@ -169,7 +169,7 @@ export class Access {
       return forbidden(`the cluster does not know ${identityInWords(identity)}: ${cure}${first}`);
     }
     if (need === "known") {
-      return hasNoRights(user) ? forbidden(`user ${user.name} has no rights any more`) : undefined;
+      return hasNoPermissions(user) ? forbidden(`user ${user.name} has no permissions any more`) : undefined;
     }
     if (need === "administrator") {
       if (isAdministrator(user)) return undefined;
@@ -198,7 +198,7 @@ export class Access {
   mayRead({ identity }: Caller, bucket: string, keys?: readonly RequestKey[]): boolean {
     if (this.#parts.tls !== "required") return true;
     return (
-      this.#refusalOf(identity, { right: "read", bucket, ...(keys && { keys }) }) === undefined
+      this.#refusalOf(identity, { permission: "read", bucket, ...(keys && { keys }) }) === undefined
     );
   }
 
@@ -209,15 +209,15 @@ export class Access {
 }
 
 function lacksOf(user: User, need: BucketNeed): Iterable<Lack> {
-  const { right, bucket } = need;
+  const { permission, bucket } = need;
   if (isLeaseBucket(bucket)) return lacksOfLeases(user, need);
-  return hasRight(user, right, bucket)
+  return hasPermission(user, permission, bucket)
     ? []
-    : [{ right, to: `bucket "${bucket.slice(0, NAME_SHOWN)}"` }];
+    : [{ permission, to: `bucket "${bucket.slice(0, NAME_SHOWN)}"` }];
 }
 
-function lackInWords({ name }: User, { right, to }: Lack): string {
-  return `user ${name} has no right to ${VERBS[right]} ${to.slice(0, 3 * NAME_SHOWN)}`;
+function lackInWords({ name }: User, { permission, to }: Lack): string {
+  return `user ${name} has no permission to ${VERBS[permission]} ${to.slice(0, 3 * NAME_SHOWN)}`;
 }
 
 function inWords(identity: Identity | undefined): string {

@@ -1,8 +1,8 @@
-// A revocation is kept as the definition of a user without rights, under a name that no user can have. So it is stored,
-// spread and compared as users are. If it is made and taken back at the same time, it stands (`joinUsers`).
+// A revocation is kept as the definition of a user without permissions, under a name that no user can have. So it is
+// stored, spread and compared as users are. If it is made and taken back at the same time, it stands (`joinUsers`).
 import { create } from "@bufbuild/protobuf";
 import { type User, UserSchema } from "@coterie/wire";
-import { hasNoRights } from "./rights.ts";
+import { hasNoPermissions } from "./permissions.ts";
 
 const FORM = /^(node|user)\/([\w.-]{1,64})(?:\/((?::?[0-9a-fA-F]){1,64}))?$/;
 
@@ -28,5 +28,5 @@ export function isRevocation({ name }: User): boolean {
 }
 
 export function isInForce(entry: User | undefined): boolean {
-  return entry !== undefined && isRevocation(entry) && hasNoRights(entry);
+  return entry !== undefined && isRevocation(entry) && hasNoPermissions(entry);
 }

@@ -75,7 +75,7 @@ test("a change reaches every node, and the last one stands", async () => {
   ]);
 });
 
-test("a node that was away is named, and goes by the new rights when it is back", async () => {
+test("a node that was away is named, and goes by the new permissions when it is back", async () => {
   const cluster = new Cluster();
   await cluster.node("n1").set(ann("carts"));
   cluster.cut.add("n3");
@@ -110,7 +110,7 @@ test("a restarted node knows its users, and says whether it may be behind", asyn
   expect(again.isInformed).toBe(true);
 });
 
-test("a right that was taken away is gone at once, also if the disk is full, and is written later", async () => {
+test("a permission that was taken away is gone at once, also if the disk is full, and is written later", async () => {
   const cluster = new Cluster();
   await cluster.node("n1").set(ann("carts"));
   cluster.isFull = true;

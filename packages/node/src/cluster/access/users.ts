@@ -10,7 +10,7 @@ import { askPeer } from "../peers/ask-peer.ts";
 import type { Peers } from "../peers/peers.ts";
 import type { InstalledRing } from "../ring/installed/installed-ring.ts";
 import { isInForce, revocation, revocationName } from "./revocations.ts";
-import { joinUsers, normalized, whyInvalidPatterns } from "./rights.ts";
+import { joinUsers, normalized, whyInvalidPatterns } from "./permissions.ts";
 
 const META = "user/";
 const ASK_TIMEOUT_MS = 500;
@@ -29,7 +29,7 @@ export async function storedUsers(store: Pick<NodeStore, "meta">): Promise<User[
 }
 
 /**
- * The users of the cluster and their rights, as this node knows them. A change is told to every node that can be
+ * The users of the cluster and their permissions, as this node knows them. A change is told to every node that can be
  * reached. A node that missed it notices within seconds, because nodes compare digests of their users whenever they
  * compare their rings. Each definition has a revision, and the later one stands.
  */
@@ -180,8 +180,8 @@ export class Users {
   }
 
   /**
-   * Takes over definitions. They count at once, also if the disk refuses them, because a right that was taken away must
-   * not stay for that reason. Those are written again at the next exchange.
+   * Takes over definitions. They count at once, also if the disk refuses them, because a permission that was taken away
+   * must not stay for that reason. Those are written again at the next exchange.
    */
   async learn(theirs: readonly User[]): Promise<void> {
     for (const their of theirs) {

@@ -32,7 +32,7 @@ export function membersFeature(core: Core): Answering<"swim" | "users"> {
   const { cluster, peers, membership, buckets, users, ringGossip, formerOwners } = core;
   const { tls = "off" } = core.config;
   membership.onForgotten = (id) => {
-    // The machine may have been given away, and the certificate of a node gives all rights.
+    // The machine may have been given away, and the certificate of a node gives all permissions.
     const hasLeft = formerOwners.has(id) && !cluster.ring.record.removed.includes(id);
     if (hasLeft && tls !== "off") void users.revokeNode(id);
     for (const each of [core.processes, core.clockCheck, core.greeting]) each.forget(id);

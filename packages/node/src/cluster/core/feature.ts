@@ -10,7 +10,7 @@ import type {
 
 /** How a node has come into its cluster. */
 export interface Arrival {
-  readonly founder: NodeId;
+  readonly bootstrapNode: NodeId;
   /** The addresses of the members that it dials first. */
   readonly members: readonly string[];
   readonly isFounding: boolean;

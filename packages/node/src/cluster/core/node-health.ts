@@ -28,7 +28,7 @@ export interface NodeHealth {
 export function buildNodeHealth(
   { limits }: StorageNodeConfig,
   { clock, timers, freeBytes, onEvent }: NodePorts,
-  { store, birth }: LocalState,
+  { store, firstStart }: LocalState,
   { clockCheck, membership, peers }: NodeNetwork,
 ): NodeHealth {
   const slowness = new SlownessMonitor({
@@ -37,7 +37,7 @@ export function buildNodeHealth(
     onLag: (lagMs) => membership.noteLag(lagMs),
     onChange: (reason) => onEvent({ type: "degraded", reason }),
   });
-  peers.lateness.addOwnShards(birth.nodeId, () => store.untilAnswering());
+  peers.lateness.addOwnShards(firstStart.nodeId, () => store.untilAnswering());
   const disk = new DiskWatch({
     timers,
     store,
@@ -46,7 +46,7 @@ export function buildNodeHealth(
     onReadFault: (detail) => onEvent({ type: "fault", doing: "reading from the disk", detail }),
   });
   const slownessMs = (): number => slowness.slownessMs;
-  const loadMeter = new LoadMeter(birth.nodeId, clock, timers);
+  const loadMeter = new LoadMeter(firstStart.nodeId, clock, timers);
   store.followWork(clock, {
     began: (kind, monotonicMs) => {
       if (kind !== "question") peers.lateness.ownWorkBegan(monotonicMs);

@@ -43,8 +43,8 @@ export function buildNodeNetwork(
   { clock, timers, random, dialer, onEvent }: NodePorts,
   local: LocalState,
 ): NodeNetwork {
-  const { facts, birth, acceptor, startId, lives, remembered } = local;
-  const self = birth.nodeId;
+  const { facts, firstStart, acceptor, startId, lives, remembered } = local;
+  const self = firstStart.nodeId;
   const peers = new Peers({ clock, timers, random, dialer, onEvent });
   const installedRing = new InstalledRing({ self, clock, facts, onEvent, featureLevel });
   const base = { ...local, self, address, clock, timers, random, onEvent, peers, installedRing };
@@ -56,7 +56,7 @@ export function buildNodeNetwork(
   });
   const membership = new Membership(base, local.incarnation);
   const cluster = new Cluster({
-    birth,
+    firstStart,
     address,
     startId,
     acceptor: acceptor.id,

@@ -111,7 +111,7 @@ export class ClockCheck {
     return owners().flatMap(({ id }) => (id !== self && isDue(this.#heard.get(id)) ? id : []));
   }
 
-  /** Why stamps of this node cannot be trusted, as a sentence. Undefined if they can. */
+  /** Why timestamps of this node cannot be trusted, as a sentence. Undefined if they can. */
   get whyUntrusted(): string | undefined {
     const aheadMs = this.#aheadMs();
     return Math.abs(aheadMs) > CLOCK_DIFFERENCE_MS_MAX ? sentence(aheadMs) : undefined;

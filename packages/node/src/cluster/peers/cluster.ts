@@ -10,12 +10,12 @@ import {
   protocolsInHello,
 } from "@coterie/wire";
 import type { Lives } from "../../local/storage/lives.ts";
-import type { JoinedCluster, NodeBirth } from "../../local/storage/node-birth.ts";
+import type { JoinedCluster, FirstStart } from "../../local/storage/first-start.ts";
 import { VERSION } from "../../version.ts";
 import type { Membership } from "./membership.ts";
 
 export interface ClusterParts {
-  readonly birth: NodeBirth;
+  readonly firstStart: FirstStart;
   readonly address: string;
   /** 16 random bytes of this process. */
   readonly startId: Uint8Array;
@@ -44,12 +44,12 @@ export class Cluster {
 
   constructor(parts: ClusterParts) {
     this.#parts = parts;
-    const { cluster } = parts.birth;
+    const { cluster } = parts.firstStart;
     if (cluster !== undefined) this.belongTo(cluster);
   }
 
   get self(): NodeId {
-    return this.#parts.birth.nodeId;
+    return this.#parts.firstStart.nodeId;
   }
 
   /** Empty before the node belongs to a cluster. */
@@ -111,7 +111,7 @@ export class Cluster {
       Pick<NodeHello, "refused" | "superseded" | "knownLife" | "endedLives" | "wentBack">
     > = {},
   ): NodeHello {
-    const { birth, address, startId, lives } = this.#parts;
+    const { firstStart, address, startId, lives } = this.#parts;
     return create(NodeHelloSchema, {
       featureLevel: this.#parts.featureLevel,
       ...protocolsInHello(),
@@ -119,8 +119,8 @@ export class Cluster {
       version: VERSION,
       clusterId: this.clusterId,
       partitions: this.partitions,
-      nodeId: birth.nodeId,
-      identity: birth.directoryId,
+      nodeId: firstStart.nodeId,
+      identity: firstStart.directoryId,
       startId,
       address,
       epoch: this.#parts.installedRing.ring?.record.epoch ?? 0,

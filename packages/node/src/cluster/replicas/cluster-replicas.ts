@@ -167,11 +167,11 @@ export class ClusterReplicas implements Replicas {
     });
   }
 
-  /** Where the last write wins, its stamp decides. So a node with a wrong clock must not mint such a write. */
+  /** Where the last write wins, its timestamp decides. So a node with a wrong clock must not mint such a write. */
   #clockRefusal(command: LocalMint): MintStaged | undefined {
-    const why = isDecidedByStamp(command) ? this.#clockCheck.whyUntrusted : undefined;
+    const why = isDecidedByTimestamp(command) ? this.#clockCheck.whyUntrusted : undefined;
     if (why === undefined) return undefined;
-    const detail = `${why}, and stamps decide in this bucket`;
+    const detail = `${why}, and timestamps decide in this bucket`;
     return { type: "refused", reason: "clock", epoch: NO_EPOCH, detail };
   }
 
@@ -484,8 +484,8 @@ export function bytesOfRows(rows: readonly Pick<CopiedRow, "rowKey" | "versions"
   return rows.reduce((sum, { rowKey, versions }) => sum + rowKey.length + versions.length, 0);
 }
 
-/** Whether the last write wins, by its stamp: in `lww` buckets, and for the data type that holds one value. */
-function isDecidedByStamp({ bucket: { mode }, isUpdate, value }: LocalMint): boolean {
+/** Whether the last write wins, by its timestamp: in `lww` buckets, and for the data type that holds one value. */
+function isDecidedByTimestamp({ bucket: { mode }, isUpdate, value }: LocalMint): boolean {
   return mode === "lww" || (mode === "types" && isUpdate === true && setsRegister(value));
 }
 

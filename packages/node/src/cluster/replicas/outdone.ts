@@ -5,9 +5,10 @@ import { decodeVersions, type Version, type VersionSet } from "@coterie/versions
 import type { ClockCheck } from "../peers/clock-check.ts";
 
 /**
- * Whether a write to an `lww` row has lost against a stamp from the future, which its coordinator cannot have known.
- * (Had it known the version, the write would have a higher stamp.) Such a stamp says nothing about the time of its
- * write, so the winner may well be the earlier write. A stamp whose time has come wins rightly, however late it is.
+ * Whether a write to an `lww` row has lost against a timestamp from the future, which its coordinator cannot have
+ * known. (Had it known the version, the write would have a higher timestamp.) Such a timestamp says nothing about the
+ * time of its write, so the winner may well be the earlier write. A timestamp whose time has come wins rightly, however
+ * late it is.
  */
 export function isOutdone(
   sent: Uint8Array,
@@ -27,14 +28,14 @@ export function isOutdone(
   // The winner has replaced another attempt of this write, which had another dot.
   if (winner.follows?.includes(written.operationId)) return false;
   const nowMs = clockCheck.agreedMs;
-  const isLate = nowMs - written.stamp.wallMs >= LATE_MS;
-  return winner.stamp.wallMs > nowMs + (isLate ? SKEW_MS : 0);
+  const isLate = nowMs - written.timestamp.wallMs >= LATE_MS;
+  return winner.timestamp.wallMs > nowMs + (isLate ? SKEW_MS : 0);
 }
 
 /**
- * Whether the shard may itself mint a write again that loses to a stamp from the future (`MergeCommand.mayRestamp`). A
- * coordinator does this for the copies whose answers it hears. A node whose clock is behind would mistake correct
- * stamps for stamps from the future, so it never does.
+ * Whether the shard may itself mint a write again that loses to a timestamp from the future
+ * (`MergeCommand.mayRestamp`). A coordinator does this for the copies whose answers it hears. A node whose clock is
+ * behind would mistake correct timestamps for timestamps from the future, so it never does.
  */
 export function mayRestamp(
   { mode }: BucketRules,

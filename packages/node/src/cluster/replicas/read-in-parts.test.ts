@@ -22,7 +22,7 @@ function siblings(...counters: readonly number[]): Uint8Array {
     const value = new Uint8Array(100);
     ({ set } = mint("siblings", set && { set, lastOwnCounter: undefined }, {
       ...{ dot, operationId, value, encoding: "bytes", tombstone: false, repeated: false },
-      ...{ stamp: { wallMs: 1, logical: 0 }, expiresAtMs: undefined, follows: [] },
+      ...{ timestamp: { wallMs: 1, logical: 0 }, expiresAtMs: undefined, follows: [] },
       requestContext: IntervalClock.EMPTY,
     }));
   }

@@ -14,7 +14,7 @@ async function told(seed: string, up: readonly string[]): Promise<string[]> {
   const owners = [{ id: "n2", weight: 1, zone: "" }];
   const ring = new RingView(stableRing({ epoch: 1, partitions: 1, owners, removed: ["n1"] }));
   const parts: AskToJoinParts = {
-    birth: { nodeId: "n2", directoryId: new Uint8Array(16) },
+    firstStart: { nodeId: "n2", directoryId: new Uint8Array(16) },
     address: "n2:7400",
     cluster: { clusterId, ring, memberAt: () => undefined },
     peers: {

@@ -6,7 +6,7 @@ import {
   type NodeHello,
   PeerCallSchema,
 } from "@coterie/wire";
-import type { NodeBirth } from "../../local/storage/node-birth.ts";
+import type { FirstStart } from "../../local/storage/first-start.ts";
 import { StartRefused } from "../../local/storage/node-facts.ts";
 import { decodeRingRegisterState } from "../../local/storage/ring-register-state.ts";
 import type { Buckets } from "../buckets/buckets.ts";
@@ -16,7 +16,7 @@ import type { Cluster } from "../peers/cluster.ts";
 import { isTooOld } from "../peers/hello-check.ts";
 import type { Link, Peers } from "../peers/peers.ts";
 
-/** The seed may be far away, and must ask the founder. One that cannot be reached fails sooner. */
+/** The seed may be far away, and must ask the bootstrap node. One that cannot be reached fails sooner. */
 const ATTEMPT_TIMEOUT_MS = 15_000;
 const PAUSE_MS = 300;
 /**
@@ -26,7 +26,7 @@ const PAUSE_MS = 300;
 const REFUSALS_MAX = 20;
 
 export interface AskToJoinParts extends Pick<Core, "timers" | "onEvent"> {
-  readonly birth: Pick<NodeBirth, "nodeId" | "directoryId">;
+  readonly firstStart: Pick<FirstStart, "nodeId" | "directoryId">;
   readonly address: string;
   readonly cluster: Pick<Cluster, "clusterId" | "ring" | "memberAt">;
   readonly peers: Pick<Peers, "helloAt" | "up"> & {
@@ -134,10 +134,10 @@ export async function introduce(seeds: readonly string[], parts: AskToJoinParts)
   const timer = parts.timers.after(INTRODUCE_TIMEOUT_MS, () => {
     over = true;
   });
-  const { birth, address, cluster, peers, timers, onEvent } = parts;
+  const { firstStart, address, cluster, peers, timers, onEvent } = parts;
   const isStopped = (): boolean => over || parts.isStopped();
   try {
-    await askToJoin(() => others, { birth, address, cluster, peers, timers, onEvent, isStopped });
+    await askToJoin(() => others, { firstStart, address, cluster, peers, timers, onEvent, isStopped });
   } catch (error) {
     if (!(error instanceof JoinRefused)) throw error;
     const hellos = await Promise.all(
@@ -158,8 +158,8 @@ export async function introduce(seeds: readonly string[], parts: AskToJoinParts)
 }
 
 /**
- * Whether another cluster answers at the addresses of this cluster's members. Then a founder that had lost its disk has
- * founded that cluster. This node is in the right one, and goes on.
+ * Whether another cluster answers at the addresses of this cluster's members. Then a bootstrap node that had lost its
+ * disk has founded that cluster. This node is in the right one, and goes on.
  */
 function meetsSecondCluster(hellos: readonly NodeHello[], { cluster }: AskToJoinParts): boolean {
   const foreign = hellos.filter(({ clusterId }) => !bytesEqual(clusterId, cluster.clusterId));
@@ -194,14 +194,14 @@ async function askEach(
 /** The response, or a sentence that says why there is none. */
 async function ask(
   seed: string,
-  { birth, address, peers }: AskToJoinParts,
+  { firstStart, address, peers }: AskToJoinParts,
   onRefused: (reason: string) => void,
 ): Promise<JoinResponse | string> {
   const link = peers.openLink(seed, onRefused);
   try {
     const request = create(JoinRequestSchema, {
-      nodeId: birth.nodeId,
-      identity: birth.directoryId,
+      nodeId: firstStart.nodeId,
+      identity: firstStart.directoryId,
       address,
       fetchesBuckets: true,
     });

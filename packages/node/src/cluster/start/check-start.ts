@@ -4,7 +4,7 @@ import type { Owner, RingRecord } from "@coterie/hash-ring";
 import { FEATURE_LEVEL, oldAndNewOwners } from "@coterie/hash-ring/internal";
 import type { MetaEntry } from "@coterie/shard-engine";
 import { Lives } from "../../local/storage/lives.ts";
-import type { NodeBirth } from "../../local/storage/node-birth.ts";
+import type { FirstStart } from "../../local/storage/first-start.ts";
 import { NodeFacts, StartRefused } from "../../local/storage/node-facts.ts";
 import { RingRegisterAcceptor } from "../../local/storage/ring-register-acceptor.ts";
 import type { StorageNodeConfig } from "../../storage-node-config.ts";
@@ -57,18 +57,18 @@ export async function checkStart(
     installRing: async () => {},
   };
   const facts = new NodeFacts(store);
-  const birth = await facts.openBirth(id, random, idIfNew);
-  if (await facts.wasRemoved()) throw new JoinRefused(whyRemovedIsRefused(birth.nodeId));
-  const isNew = birth.cluster === undefined;
+  const firstStart = await facts.openFirstStart(id, random, idIfNew);
+  if (await facts.wasRemoved()) throw new JoinRefused(whyRemovedIsRefused(firstStart.nodeId));
+  const isNew = firstStart.cluster === undefined;
   const state = isNew ? undefined : await facts.ringRegister().catch(refuseUnreadable);
   const unknown = state && whyUnknownLevel(state, featureLevel);
   if (unknown !== undefined) throw new StartRefused(unknown);
   const startId = randomBytes(random, 16);
   const lives = await Lives.open({ store, timers, onEvent: () => {}, address, startId, isNew });
   const remembered = new Map(await facts.members());
-  remembered.delete(birth.nodeId);
+  remembered.delete(firstStart.nodeId);
   const parts = {
-    birth,
+    firstStart,
     lives,
     remembered,
     address,
@@ -104,7 +104,7 @@ function refuseUnreadable(error: unknown): never {
 }
 
 interface BeginningParts {
-  readonly birth: NodeBirth;
+  readonly firstStart: FirstStart;
   readonly lives: Pick<Lives, "mayBeCopy" | "isReplacement">;
   readonly remembered: ReadonlyMap<NodeId, string>;
   readonly address: string;
@@ -113,13 +113,13 @@ interface BeginningParts {
 
 /** Throws `StartRefused` if the node cannot come to a cluster in this way, whatever other nodes say. */
 export function checkBeginning(
-  { birth, lives, remembered, address, defaultN }: BeginningParts,
+  { firstStart, lives, remembered, address, defaultN }: BeginningParts,
   ring: RingRecord | undefined,
   beginning: Beginning | undefined,
 ): void {
-  if (birth.cluster !== undefined) {
+  if (firstStart.cluster !== undefined) {
     const known = [...remembered.values(), ...(beginning?.seeds ?? [])];
-    const isAlone = ring === undefined || oldAndNewOwners(ring).every((id) => id === birth.nodeId);
+    const isAlone = ring === undefined || oldAndNewOwners(ring).every((id) => id === firstStart.nodeId);
     const isRestored = lives.mayBeCopy && lives.isReplacement;
     if (isAlone || !isRestored || known.some((each) => each !== address)) return;
     throw new StartRefused(
@@ -134,7 +134,7 @@ export function checkBeginning(
   if (beginning.type === "join") {
     otherSeeds(beginning.seeds, address);
   } else if (beginning.owners.length > 0) {
-    const first = foundingRing(birth.nodeId, beginning.owners, beginning.partitions, defaultN);
+    const first = foundingRing(firstStart.nodeId, beginning.owners, beginning.partitions, defaultN);
     withFirstCells(first, FEATURE_LEVEL, defaultN);
   }
 }

@@ -18,7 +18,7 @@ test("the first owners stand by id, whatever order they were given in", () => {
   expect(foundingRing("n2", owners, 64).owners.map(({ id }) => id)).toEqual(["n1", "n2", "n3"]);
 });
 
-test("a founder that is no owner is refused with a sentence", () => {
+test("a bootstrap node that is no owner is refused with a sentence", () => {
   const owners = [{ id: "n2", weight: 1, zone: "" }];
   expect(() => foundingRing("n1", owners, 64)).toThrow(/do not include this node, n1/);
 });

@@ -11,16 +11,16 @@ export function foundingRing(
   partitions: number,
   defaultN = 3,
 ): RingRecord {
-  const founders = owners.length === 0 ? [{ id: self, weight: 1, zone: "" }] : [...owners];
-  if (!founders.some((owner) => owner.id === self)) {
+  const firstOwners = owners.length === 0 ? [{ id: self, weight: 1, zone: "" }] : [...owners];
+  if (!firstOwners.some((owner) => owner.id === self)) {
     throw new StartRefused(
-      `the first owners (${founders.map(({ id }) => id).join(", ")}) do not include this node, ${self}: the node that founds a cluster owns a part of it`,
+      `the first owners (${firstOwners.map(({ id }) => id).join(", ")}) do not include this node, ${self}: the node that founds a cluster owns a part of it`,
     );
   }
-  founders.sort((a, b) => (a.id < b.id ? -1 : 1));
-  const why = whyNoClusterRing(founders, partitions) ?? whyTooFewOwners(founders, defaultN);
+  firstOwners.sort((a, b) => (a.id < b.id ? -1 : 1));
+  const why = whyNoClusterRing(firstOwners, partitions) ?? whyTooFewOwners(firstOwners, defaultN);
   if (why !== undefined) throw new StartRefused(`no ring can be built of these owners: ${why}`);
-  return stableRing({ epoch: 1, partitions, owners: founders });
+  return stableRing({ epoch: 1, partitions, owners: firstOwners });
 }
 
 /** The first ring with its feature level and its cells. Throws `StartRefused` if the named cells cannot be built. */

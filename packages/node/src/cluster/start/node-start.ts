@@ -6,7 +6,7 @@ import { type RingRecord } from "@coterie/hash-ring";
 import { hasSeveralRegions, oldAndNewOwners } from "@coterie/hash-ring/internal";
 import { STEPS_UNHEARD } from "@coterie/rebalance";
 import type { JoinResponse, NodeHello } from "@coterie/wire";
-import type { JoinedCluster } from "../../local/storage/node-birth.ts";
+import type { JoinedCluster } from "../../local/storage/first-start.ts";
 import { StartRefused } from "../../local/storage/node-facts.ts";
 import { decodeRingRegisterState } from "../../local/storage/ring-register-state.ts";
 import { definitionsFromWire } from "../buckets/bucket-definition.ts";
@@ -26,7 +26,7 @@ import { type Contact, type SeedAnswer, whyNotFounded, whyNotJoined } from "./wh
 
 export interface NodeStartParts
   extends CoreWith<
-    | "birth"
+    | "firstStart"
     | "facts"
     | "lives"
     | "remembered"
@@ -58,7 +58,7 @@ export interface NodeStartParts
  * What this node is to the cluster that it serves from now on. A first owner starts without data because nothing was
  * written yet, a newcomer may have lost its data, and a member comes back with its own.
  */
-type Role = "founder" | "firstOwner" | "newcomer" | "member";
+type Role = "bootstrapNode" | "firstOwner" | "newcomer" | "member";
 
 /** An operator's request to found a cluster, while the node waits to join one. */
 interface FoundingOrder {
@@ -70,10 +70,10 @@ interface FoundingOrder {
 export type FoundingOutcome = "founded" | "existed" | { readonly reason: string };
 
 /**
- * How long a founder waits for calls from an older cluster. The members of a cluster dial each known address again and
- * again. If the network drops their packets, as before this machine was up, one attempt and the pause after it take up
- * to 3 s (`LINK_LIMITS.connectTimeoutMs` and `backoffMaxMs`). So a founder that has lost its disk hears of them before
- * it founds a second cluster.
+ * How long a bootstrap node waits for calls from an older cluster. The members of a cluster dial each known address
+ * again and again. If the network drops their packets, as before this machine was up, one attempt and the pause after
+ * it take up to 3 s (`LINK_LIMITS.connectTimeoutMs` and `backoffMaxMs`). So a bootstrap node that has lost its disk
+ * hears of them before it founds a second cluster.
  */
 const LISTEN_MS = 3_500;
 /** A member that has called is asked for this much longer, because it may be slow, or restarting. */
@@ -81,7 +81,7 @@ const CALLER_WAIT_MS = 30_000;
 const PAUSE_MS = 300;
 const HELLO_TIMEOUT_MS = 1_000 + FAR_HANDSHAKE_MS;
 
-/** Starts a node: as the founder of a cluster, as a newcomer to one, or as a member that comes back. */
+/** Starts a node: as the bootstrap node of a cluster, as a newcomer to one, or as a member that comes back. */
 export class NodeStart {
   readonly #parts: NodeStartParts;
   /** The request to found a cluster that is being carried out. */
@@ -89,7 +89,7 @@ export class NodeStart {
   /** Set when the node has entered a cluster. */
   #startWork: (() => void) | undefined;
   /** Whether the node was started to found a cluster. */
-  #isFounder = false;
+  #isFirstOwner = false;
   /** The first owners that were running when this process founded its cluster. */
   #firstOwners: readonly NodeId[] = [];
 
@@ -110,11 +110,11 @@ export class NodeStart {
   }
 
   async #findCluster(beginning: Beginning | undefined): Promise<void> {
-    const { birth, installedRing } = this.#parts;
+    const { firstStart, installedRing } = this.#parts;
     checkBeginning(this.#parts, installedRing.state?.value.record, beginning);
     const seeds = beginning?.seeds ?? [];
-    if (birth.cluster !== undefined) {
-      await this.#comeBack(birth.cluster, seeds);
+    if (firstStart.cluster !== undefined) {
+      await this.#comeBack(firstStart.cluster, seeds);
       return;
     }
     assert(beginning !== undefined, "a node without a cluster was told how to get one");
@@ -151,7 +151,7 @@ export class NodeStart {
       const answer = (outcome: FoundingOutcome): void => {
         timer.cancel();
         this.#order = undefined;
-        this.#parts.cluster.intendToFound(this.#isFounder);
+        this.#parts.cluster.intendToFound(this.#isFirstOwner);
         resolve(outcome);
       };
       const timer = this.#parts.timers.after(withinMs, () =>
@@ -164,9 +164,9 @@ export class NodeStart {
 
   async #comeBack(cluster: JoinedCluster, seeds: readonly string[]): Promise<void> {
     const { lives, remembered, installedRing, address, isStopped, facts } = this.#parts;
-    // A restored copy that has left its old cluster (see `birthOfRestoredNode`) has rows, but no ring yet.
+    // A restored copy that has left its old cluster (see `firstStartOfRestoredNode`) has rows, but no ring yet.
     if (installedRing.state === undefined) {
-      const ring = foundingRing(this.#parts.birth.nodeId, [], cluster.partitions);
+      const ring = foundingRing(this.#parts.firstStart.nodeId, [], cluster.partitions);
       const { featureLevel } = this.#parts.cluster;
       const left = await facts.ringLeft();
       const nextGeneration = left?.nextGeneration;
@@ -229,7 +229,7 @@ export class NodeStart {
    * address, it joins them instead.
    */
   async #foundAlone(founding: Founding): Promise<void> {
-    const { birth, address, greeting, clock, timers, isStopped } = this.#parts;
+    const { firstStart, address, greeting, clock, timers, isStopped } = this.#parts;
     const farMs = founding.owners.some(({ region }) => region) ? FAR_HANDSHAKE_MS : 0;
     const untilMs = clock.monotonicMs() + (founding.listenMs ?? LISTEN_MS + farMs);
     const callers = new Set<string>();
@@ -247,7 +247,7 @@ export class NodeStart {
       callers.clear();
       // Another cluster may have had a member at this address by chance.
       const knowsUs = joined.admitted.members.some(
-        (member) => member.id === birth.nodeId && member.address === address,
+        (member) => member.id === firstStart.nodeId && member.address === address,
       );
       if (knowsUs) {
         await this.#enterAs(joined.admitted, joined.via);
@@ -267,8 +267,8 @@ export class NodeStart {
       await this.#foundAlone(intended);
       return;
     }
-    this.#isFounder = intended !== undefined;
-    cluster.intendToFound(this.#isFounder);
+    this.#isFirstOwner = intended !== undefined;
+    cluster.intendToFound(this.#isFirstOwner);
     this.#wait(`this node belongs to no cluster yet, and asks ${seeds.join(", ")} to let it in`);
     const all = (): readonly string[] =>
       [...seeds, ...(this.#order?.founding.seeds ?? [])].flatMap((seed) => [
@@ -305,13 +305,13 @@ export class NodeStart {
     needed: readonly string[],
     known: readonly string[],
   ): Promise<boolean> {
-    const { birth } = this.#parts;
+    const { firstStart } = this.#parts;
     const met = await this.#greet([...needed, ...known]);
     const hellos = met.flatMap(({ hello }) => hello ?? []);
     if (hellos.some(({ clusterId }) => clusterId.length > 0)) return false;
     const wanted = met.filter(({ seed }) => needed.includes(seed));
     const [first] = hellos
-      .filter(({ founds, nodeId }) => founds && nodeId < birth.nodeId)
+      .filter(({ founds, nodeId }) => founds && nodeId < firstStart.nodeId)
       .sort((a, b) => (a.nodeId < b.nodeId ? -1 : 1));
     const why = whyNotFounded(this.#self, wanted, first);
     if (why !== undefined) {
@@ -330,12 +330,12 @@ export class NodeStart {
 
   /** Asks each of the others for its hello. */
   async #greet(seeds: readonly string[]): Promise<SeedAnswer[]> {
-    const { birth, peers } = this.#parts;
+    const { firstStart, peers } = this.#parts;
     const met = await Promise.all(
       this.#others(seeds).map((seed) => greetSeed(seed, peers, HELLO_TIMEOUT_MS)),
     );
     // One of the seeds may be another address of this node.
-    return met.flat().filter(({ hello }) => hello?.nodeId !== birth.nodeId);
+    return met.flat().filter(({ hello }) => hello?.nodeId !== firstStart.nodeId);
   }
 
   #others(seeds: readonly string[]): string[] {
@@ -350,12 +350,12 @@ export class NodeStart {
     { owners, partitions }: Founding,
     present: readonly NodeHello[],
   ): Promise<void> {
-    const { birth, grants, random, cluster, onEvent } = this.#parts;
-    const founder: NodeId = birth.nodeId;
-    const firstOwners = [...new Set([founder, ...present.map(({ nodeId }) => nodeId)])];
+    const { firstStart, grants, random, cluster, onEvent } = this.#parts;
+    const bootstrapNode: NodeId = firstStart.nodeId;
+    const firstOwners = [...new Set([bootstrapNode, ...present.map(({ nodeId }) => nodeId)])];
     const equal = firstOwners.map((id) => ({ id, weight: 1, zone: "" }));
     const ring = foundingRing(
-      founder,
+      bootstrapNode,
       owners.length === 0 ? equal : owners,
       partitions,
       this.#parts.defaultN,
@@ -366,16 +366,16 @@ export class NodeStart {
     const record = withFirstCells(ring, featureLevel, this.#parts.defaultN);
     this.#firstOwners = oldAndNewOwners(ring).filter((each) => firstOwners.includes(each));
     const id = randomBytes(random, 16);
-    await grants.grantFounder(founder, birth.directoryId);
+    await grants.grantBootstrapNode(bootstrapNode, firstStart.directoryId);
     await this.#foundRingRegister(record);
-    await this.#enter({ id, partitions, founder }, [], "founder");
+    await this.#enter({ id, partitions, bootstrapNode }, [], "bootstrapNode");
     onEvent({ type: "born", clusterId: toHex(id), owners: ring.owners.length });
   }
 
   /** Creates the ring register of a new cluster. This node alone decides on it until it has met the other owners. */
   async #foundRingRegister(record: RingRecord): Promise<void> {
-    const { birth, installedRing, acceptor } = this.#parts;
-    const acceptors = new Map([[birth.nodeId, acceptor.id]]);
+    const { firstStart, installedRing, acceptor } = this.#parts;
+    const acceptors = new Map([[firstStart.nodeId, acceptor.id]]);
     const membership = founders([[acceptor.id]]);
     await installedRing.adopt({
       generation: 1,
@@ -385,10 +385,10 @@ export class NodeStart {
   }
 
   async #enterAs(admitted: JoinResponse, via: string): Promise<void> {
-    const { birth, store, buckets, users, installedRing, onEvent } = this.#parts;
+    const { firstStart, store, buckets, users, installedRing, onEvent } = this.#parts;
     const isOldOrNewOwner = oldAndNewOwners(
       decodeRingRegisterState(admitted.ringState).value.record,
-    ).includes(birth.nodeId);
+    ).includes(firstStart.nodeId);
     const recovering = isOldOrNewOwner && !admitted.founding;
     // Marked even if this node is no owner, because that member's ring may be old. `RecoveryEpochs` asks a majority.
     if (!admitted.founding) {
@@ -403,19 +403,19 @@ export class NodeStart {
     // This also fails if the disk has refused a fetched bucket.
     await buckets.merge(definitionsFromWire(admitted.buckets));
     await users.learn(admitted.users);
-    const { clusterId: id, partitions, founder } = admitted;
+    const { clusterId: id, partitions, bootstrapNode } = admitted;
     const members = admitted.members.map(({ address }) => address);
     await installedRing.adopt(decodeRingRegisterState(admitted.ringState));
     const role = admitted.founding ? "firstOwner" : "newcomer";
-    await this.#enter({ id, partitions, founder }, [via, ...members], role);
-    const advice = `this node stores no data until you run: coterie ring join ${birth.nodeId} (or, if it replaces a node: coterie ring replace OLD ${birth.nodeId})`;
+    await this.#enter({ id, partitions, bootstrapNode }, [via, ...members], role);
+    const advice = `this node stores no data until you run: coterie ring join ${firstStart.nodeId} (or, if it replaces a node: coterie ring replace OLD ${firstStart.nodeId})`;
     onEvent({ type: "joined", via, recovering, ...(isOldOrNewOwner ? {} : { advice }) });
   }
 
   /** The joined cluster is written last. After a crash before that, the node begins again with the same ids. */
   async #enter(joined: JoinedCluster, members: readonly string[], role: Role): Promise<void> {
-    const { birth, facts, cluster } = this.#parts;
-    await facts.keepBirth({ ...birth, cluster: joined });
+    const { firstStart, facts, cluster } = this.#parts;
+    await facts.keepFirstStart({ ...firstStart, cluster: joined });
     cluster.belongTo(joined);
     this.#serve(joined, members, role);
   }
@@ -423,16 +423,16 @@ export class NodeStart {
   #serve(joined: JoinedCluster, members: readonly string[], role: Role): void {
     const { cluster, readiness, serve } = this.#parts;
     assert(this.#startWork === undefined, "a node enters one cluster");
-    this.#startWork = () => serve(joined, members, role === "founder" || role === "firstOwner");
+    this.#startWork = () => serve(joined, members, role === "bootstrapNode" || role === "firstOwner");
     cluster.intendToFound(false);
     if (role !== "member" && cluster.isRaised) readiness.becomeReady();
     this.#startWork();
-    this.#order?.answer(role === "founder" ? "founded" : "existed");
+    this.#order?.answer(role === "bootstrapNode" ? "founded" : "existed");
   }
 
   get #self(): Contact {
-    const { birth, address } = this.#parts;
-    return { nodeId: birth.nodeId, address };
+    const { firstStart, address } = this.#parts;
+    return { nodeId: firstStart.nodeId, address };
   }
 
   /** Tells clients why the node waits, and reports each reason once. */

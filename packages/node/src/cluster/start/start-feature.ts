@@ -20,7 +20,7 @@ export function startFeature(core: Core, hooks: StartHooks): StartFeature {
   return {
     nodeStart,
     runsBeforeRaise: true,
-    work: [{ start: ({ founder }) => admissionService.start(founder) }],
+    work: [{ start: ({ bootstrapNode }) => admissionService.start(bootstrapNode) }],
     answers: { join: (request) => admissionService.answer(request) },
   };
 }

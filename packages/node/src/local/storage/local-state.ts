@@ -2,7 +2,7 @@ import { type NodeId, type Random, randomBytes, type Timers } from "@coterie/cor
 import type { ShardMailbox } from "@coterie/shard-engine";
 import type { NodeEvent } from "../../node-event.ts";
 import { Lives } from "./lives.ts";
-import type { NodeBirth } from "./node-birth.ts";
+import type { FirstStart } from "./first-start.ts";
 import { NodeFacts } from "./node-facts.ts";
 import { NodeStore } from "./node-store.ts";
 import { RingRegisterAcceptor } from "./ring-register-acceptor.ts";
@@ -21,7 +21,7 @@ export interface LocalStateParts {
 export interface LocalState {
   readonly store: NodeStore;
   readonly facts: NodeFacts;
-  readonly birth: NodeBirth;
+  readonly firstStart: FirstStart;
   /** The highest SWIM incarnation that this node may have used. */
   readonly incarnation: number;
   readonly acceptor: RingRegisterAcceptor;
@@ -46,15 +46,15 @@ export async function openLocalState(
 ): Promise<LocalState> {
   const store = new NodeStore(shards);
   const facts = new NodeFacts(store);
-  const birth = await facts.openBirth(id, random, idIfNew);
+  const firstStart = await facts.openFirstStart(id, random, idIfNew);
   const incarnation = await facts.incarnation();
   const acceptor = await RingRegisterAcceptor.open(store, random);
   const startId = randomBytes(random, 16);
-  const isNew = birth.cluster === undefined;
+  const isNew = firstStart.cluster === undefined;
   const lives = await Lives.open({ store, timers, onEvent, address, startId, isNew });
   const remembered = new Map(await facts.members());
-  remembered.delete(birth.nodeId);
+  remembered.delete(firstStart.nodeId);
   const removed = (await facts.ringRegister())?.value.record.removed ?? [];
   for (const gone of removed) if (remembered.delete(gone)) await facts.forgetMember(gone);
-  return { store, facts, birth, incarnation, acceptor, startId, lives, remembered };
+  return { store, facts, firstStart, incarnation, acceptor, startId, lives, remembered };
 }

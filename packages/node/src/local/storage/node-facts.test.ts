@@ -30,13 +30,13 @@ test("the mark that a node knew the closed rounds survives restarts, until the n
   expect(await start().hasEverKnownEras()).toBe(false);
 });
 
-test("a directory whose birth record is of a newer release is refused with a sentence", async () => {
+test("a directory whose record of the first start is of a newer release is refused with a sentence", async () => {
   const { start, facts } = directory();
   const random = new SeededRandom(1);
-  await start().openBirth("n1", random);
-  const [[key, birth]] = [...facts] as [[string, Uint8Array]];
-  facts.set(key, Uint8Array.of(birth[0]! + 1, ...birth.subarray(1)));
-  const opened = start().openBirth("n1", random);
+  await start().openFirstStart("n1", random);
+  const [[key, firstStart]] = [...facts] as [[string, Uint8Array]];
+  facts.set(key, Uint8Array.of(firstStart[0]! + 1, ...firstStart.subarray(1)));
+  const opened = start().openFirstStart("n1", random);
   await expect(opened).rejects.toBeInstanceOf(StartRefused);
   await expect(opened).rejects.toThrow("start the newest release");
 });

@@ -9,7 +9,7 @@ import {
 } from "@coterie/core";
 import type { RingRecord } from "@coterie/hash-ring";
 import { decodeRingRecord } from "@coterie/hash-ring/internal";
-import { decodeBirth, drawNodeId, encodeBirth, type NodeBirth, newBirth } from "./node-birth.ts";
+import { decodeFirstStart, drawNodeId, encodeFirstStart, type FirstStart, newFirstStart } from "./first-start.ts";
 import type { NodeStore } from "./node-store.ts";
 import {
   decodeRingRegisterState,
@@ -22,7 +22,7 @@ export class StartRefused extends Error {
   override readonly name = "StartRefused";
 }
 
-const BIRTH = "node/birth";
+const FIRST_START = "node/birth";
 const REGISTER = "node/register";
 const INCARNATION = "node/incarnation";
 const REMOVED = "node/removed";
@@ -52,27 +52,27 @@ export class NodeFacts {
   }
 
   /**
-   * Reads the directory's birth record at a start, and creates it if there is none. Without an `id`, the node keeps the
-   * one that it has. A new one takes `idIfNew`, or draws one. Throws `StartRefused`.
+   * Reads the directory's record of the first start at a start, and creates it if there is none. Without an `id`, the
+   * node keeps the one that it has. A new one takes `idIfNew`, or draws one. Throws `StartRefused`.
    */
-  async openBirth(id: NodeId | undefined, random: Random, idIfNew?: NodeId): Promise<NodeBirth> {
-    const [stored] = await this.#store.meta(BIRTH);
+  async openFirstStart(id: NodeId | undefined, random: Random, idIfNew?: NodeId): Promise<FirstStart> {
+    const [stored] = await this.#store.meta(FIRST_START);
     if (stored === undefined) {
-      const birth = newBirth(id ?? idIfNew ?? drawNodeId(random), random);
-      await this.keepBirth(birth);
-      return birth;
+      const firstStart = newFirstStart(id ?? idIfNew ?? drawNodeId(random), random);
+      await this.keepFirstStart(firstStart);
+      return firstStart;
     }
-    const birth = readBirth(stored.value);
-    if (id !== undefined && birth.nodeId !== id) {
+    const firstStart = readFirstStart(stored.value);
+    if (id !== undefined && firstStart.nodeId !== id) {
       throw new StartRefused(
-        `this data directory belongs to node ${birth.nodeId}, not ${id}: start it under its own id, or give ${id} an empty directory`,
+        `this data directory belongs to node ${firstStart.nodeId}, not ${id}: start it under its own id, or give ${id} an empty directory`,
       );
     }
-    return birth;
+    return firstStart;
   }
 
-  keepBirth(birth: NodeBirth): Promise<void> {
-    return this.#store.putMeta(BIRTH, encodeBirth(birth));
+  keepFirstStart(firstStart: FirstStart): Promise<void> {
+    return this.#store.putMeta(FIRST_START, encodeFirstStart(firstStart));
   }
 
   /** The highest SWIM incarnation that this node may have used. 0 before the first. */
@@ -178,9 +178,9 @@ export class NodeFacts {
   }
 }
 
-function readBirth(stored: Uint8Array): NodeBirth {
+function readFirstStart(stored: Uint8Array): FirstStart {
   try {
-    return decodeBirth(stored);
+    return decodeFirstStart(stored);
   } catch (error) {
     if (!(error instanceof CodecError)) throw error;
     // The store has checked the checksum of the record.

@@ -26,10 +26,10 @@ export function writeResponseOf<Name extends string>(
   keyToken: Token,
   isRetry: boolean,
 ): WriteResponse<Name> {
-  const { encodedContext, stamp, follows } = outcome;
+  const { encodedContext, timestamp, follows } = outcome;
   return {
     $typeName,
-    context: encodeContextToken({ context: encodedContext, stamp, follows }, keyToken),
+    context: encodeContextToken({ context: encodedContext, timestamp, follows }, keyToken),
     receipt: receiptToWire(outcome.receipt),
     attemptedAgain: isRetry,
     effect: EFFECTS[outcome.effect],

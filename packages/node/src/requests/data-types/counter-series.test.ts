@@ -5,7 +5,7 @@ import { SeededRandom, toHex } from "@coterie/core";
 import { VirtualTime } from "@coterie/core/testing";
 import { countOf, type Tally } from "@coterie/data-types";
 import { IntervalClock } from "@coterie/vector-clock";
-import { EMPTY_VERSIONS, encodeContextToken, highestStamp } from "@coterie/versions";
+import { EMPTY_VERSIONS, encodeContextToken, highestTimestamp } from "@coterie/versions";
 import { Error_Code, UpdateRequestSchema, UpdateResponseSchema } from "@coterie/wire";
 import { expect, test } from "vitest";
 import { failure } from "../../local/wire/failure.ts";
@@ -51,7 +51,7 @@ async function play(events: readonly Event[]) {
       if (isLate) return failure(Error_Code.IN_DOUBT, "who knows");
       const seen = {
         context: IntervalClock.of([dot]),
-        stamp: highestStamp(EMPTY_VERSIONS),
+        timestamp: highestTimestamp(EMPTY_VERSIONS),
         follows: [],
       };
       const context = encodeContextToken(seen, { high: 0, low: 0 });

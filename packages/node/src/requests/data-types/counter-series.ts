@@ -9,7 +9,7 @@ import {
   EMPTY_VERSIONS,
   encodeContextToken,
   hashOf,
-  highestStamp,
+  highestTimestamp,
   type RoundNumber,
   readContextToken,
 } from "@coterie/versions";
@@ -264,7 +264,7 @@ export async function answerRecall(
       named.includes(tally.series) || id.startsWith(signatureOf(mark, tally.number)),
   );
   const context = IntervalClock.of(told.flatMap(({ ownDot }) => ownDot ?? []));
-  const seen = { context, stamp: highestStamp(EMPTY_VERSIONS), follows: [] };
+  const seen = { context, timestamp: highestTimestamp(EMPTY_VERSIONS), follows: [] };
   return create(UpdateResponseSchema, {
     changes: told.map(({ path, tally }) => changeOf(path, tally)),
     context: encodeContextToken(seen, { high: 0, low: 0 }),

@@ -21,7 +21,7 @@ import {
 import {
   decodeContextToken,
   encodeContextToken,
-  highestStamp,
+  highestTimestamp,
   type Version,
   type VersionSet,
 } from "@coterie/versions";
@@ -104,7 +104,7 @@ export function lookUpRemovals(
   if (seen?.type === "invalid") return { whyInvalid: seen.reason };
   const isRepeat = wasCarriedOut(request, set);
   const options: RemovalOptions = { seen, repeated: attemptedAgain.map(toHex) };
-  const { stamp } = factsOf(set);
+  const { timestamp } = factsOf(set);
   const entries = new FoundEntries(set, takesTombstones);
   const counts: WireChange[] = [];
   const found: WireChange[] = [];
@@ -129,7 +129,7 @@ export function lookUpRemovals(
     }
     const parts = isRepeat ? [removedBefore(set)] : entries.removedBy(removal, options);
     for (const removed of parts) {
-      found.push({ ...change, removed: encodeContextToken({ stamp, ...removed }, token) });
+      found.push({ ...change, removed: encodeContextToken({ timestamp, ...removed }, token) });
     }
   }
   return [...found, ...counts];
@@ -155,14 +155,14 @@ function operationsShownBy(versions: readonly Version[], shown = new Set<string>
 
 /** What the look-ups that share a read compute only once, because it takes time for every entry of the key. */
 interface ReadFacts {
-  readonly stamp: Version["stamp"];
+  readonly timestamp: Version["timestamp"];
   operations?: ReadonlySet<string>;
 }
 
 const readFacts = new WeakMap<VersionSet, ReadFacts>();
 
 function factsOf(set: VersionSet): ReadFacts {
-  const facts = readFacts.get(set) ?? { stamp: highestStamp(set) };
+  const facts = readFacts.get(set) ?? { timestamp: highestTimestamp(set) };
   readFacts.set(set, facts);
   return facts;
 }

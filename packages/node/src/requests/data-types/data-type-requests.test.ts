@@ -21,8 +21,8 @@ function contextOf(entries: number): Uint8Array {
   for (let counter = 1; counter <= entries; counter++) {
     context = context.add({ actor: "0".repeat(16), counter });
   }
-  const stamp = { wallMs: 1, logical: 0 };
-  return encodeContextToken({ context, stamp, follows: [] }, { high: 0, low: 0 });
+  const timestamp = { wallMs: 1, logical: 0 };
+  return encodeContextToken({ context, timestamp, follows: [] }, { high: 0, low: 0 });
 }
 
 test("the many entries of an element that is added again and again without a context are joined", async () => {

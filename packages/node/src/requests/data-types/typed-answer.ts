@@ -5,7 +5,7 @@ import {
   decodeVersions,
   EMPTY_VERSIONS,
   encodeContextToken,
-  highestStamp,
+  highestTimestamp,
   type VersionSet,
 } from "@coterie/versions";
 import {
@@ -26,7 +26,7 @@ import { timeOfValue } from "./change-expiry.ts";
  */
 export function contextOfAbsent(token: Token): Uint8Array {
   const { context } = EMPTY_VERSIONS;
-  return encodeContextToken({ context, stamp: highestStamp(EMPTY_VERSIONS), follows: [] }, token);
+  return encodeContextToken({ context, timestamp: highestTimestamp(EMPTY_VERSIONS), follows: [] }, token);
 }
 
 /** What the requests that share a read compute only once, because it takes time for every entry of the key. */
@@ -107,7 +107,7 @@ function siblingsOf(set: VersionSet): Sibling[] {
   const json = jsonOf(set);
   if (json === undefined) return [];
   const value = encodeUtf8(json);
-  const writtenAtMs = highestStamp(set).wallMs;
+  const writtenAtMs = highestTimestamp(set).wallMs;
   const $typeName = "coterie.v1.Sibling";
   const sibling: Sibling = {
     $typeName,

@@ -121,7 +121,7 @@ test("however many rows are in their grace period, those whose period has ended 
   expect(found!.due).toHaveLength(2_000);
 });
 
-test("a tombstone whose stamp is ahead is due a grace period after it was first seen, not at once, and not years later", async () => {
+test("a tombstone whose timestamp is ahead is due a grace period after it was first seen, not at once, and not years later", async () => {
   const { is, time, collectable } = partition();
   const row = { ...DEAD, changedAtMs: time.nowMs() + 365 * 86_400_000 };
   is.rows = [row];
@@ -136,7 +136,7 @@ test("a tombstone whose stamp is ahead is due a grace period after it was first 
   expect(await collectable.findDue(scope, []))!.toEqual({ due: [row], tombstones: 2, inGrace: 1 });
 });
 
-test("a clock can be folded at once where a stamp is ahead", async () => {
+test("a clock can be folded at once where a timestamp is ahead", async () => {
   const { is, time, collectable } = partition();
   const changedAtMs = time.nowMs() + 365 * 86_400_000;
   const row = { ...DEAD, folded: Uint8Array.of(1), changedAtMs };

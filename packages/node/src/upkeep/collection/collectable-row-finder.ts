@@ -189,8 +189,8 @@ export class CollectableRowFinder {
     const { changedAtMs } = candidate;
     if (changedAtMs <= nowMs + CLOCK_DIFFERENCE_MS_MAX)
       return Math.max(0, changedAtMs + this.#graceMs - nowMs);
-    // The stamp is from the future, so it does not say when the row changed. Such a row may be folded at once, because
-    // only deletes need the grace period. For a tombstone, the period begins when this node first sees it.
+    // The timestamp is from the future, so it does not say when the row changed. Such a row may be folded at once,
+    // because only deletes need the grace period. For a tombstone, the period begins when this node first sees it.
     if (!isDeletable(candidate)) return 0;
     const monotonicMs = clock.monotonicMs();
     const seenMs = this.#futureTombstones.see(fingerprintOf(candidate), monotonicMs) ?? monotonicMs;

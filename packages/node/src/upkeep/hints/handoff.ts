@@ -258,7 +258,7 @@ export class Handoff {
       await this.#parts.store.adoptClosedRound(partition, theirRow.era.lastClosed);
       return "later";
     }
-    // The hint is done if the primary has seen its dots, even if they lost to a higher stamp in `lww`
+    // The hint is done if the primary has seen its dots, even if they lost to a higher timestamp in `lww`
     // (docs/decisions/0023).
     const hinted = decodeCausalityOf(versions);
     if (theirRow.versions !== undefined && subsumes(decodeCausality(theirRow.versions), hinted)) {

@@ -1,15 +1,15 @@
 import type { CoreWith } from "../../cluster/core/core.ts";
 
 const WHY =
-  "this node first started while the founder of its cluster was away: it takes writes when it reaches a majority of the owners that had started before";
+  "this node first started while the bootstrap node of its cluster was away: it takes writes when it reaches a majority of the owners that had started before";
 
 export type UnrecordedStartParts = CoreWith<"store" | "installedRing">;
 
 /**
- * A first owner may start while the founder cannot be asked. If it then lost its disk before anybody has a record of
- * that start, the founder would let it start without data, as if for the first time, and it would answer "not found"
- * for what it had confirmed. So it confirms no write before there is a record: the ring register names its acceptor, or
- * the first epoch is over. The founder looks for both (see `AdmissionService`).
+ * A first owner may start while the bootstrap node cannot be asked. If it then lost its disk before anybody has a
+ * record of that start, the bootstrap node would let it start without data, as if for the first time, and it would
+ * answer "not found" for what it had confirmed. So it confirms no write before there is a record: the ring register
+ * names its acceptor, or the first epoch is over. The bootstrap node looks for both (see `AdmissionService`).
  */
 export class UnrecordedStart {
   readonly #parts: UnrecordedStartParts;

@@ -79,7 +79,7 @@ export class TouchedSessions {
     for (const session of this.#sessions) {
       const read = await this.#client.readInTheEnd(SESSIONS.name, session.key, SESSIONS.r);
       const hasTwins = this.#harness.cluster.watch.timesMinted.get(session.operation)! > 1;
-      // With a wrong clock, another attempt of the first put may have any stamp.
+      // With a wrong clock, another attempt of the first put may have any timestamp.
       if (read === undefined || (hasTwins && !areClocksRight)) continue;
       if (read.siblings.length === 0 && this.#client.mayHaveReached(session.livesUntilMs)) continue;
       const fault = faultOf(session, read.siblings[0], areClocksRight && !hasTwins);

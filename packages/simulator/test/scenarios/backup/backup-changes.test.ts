@@ -355,7 +355,7 @@ it("a row that is larger than a message comes in parts, with no mark between the
     const dot = { actor: `${at}`.padStart(16, "0"), counter: 1 };
     const version = {
       dot,
-      stamp: { wallMs: 1, logical: 0 },
+      timestamp: { wallMs: 1, logical: 0 },
       operationId: `${at}`.padStart(32, "0"),
       tombstone: false,
       encoding: "bytes" as const,

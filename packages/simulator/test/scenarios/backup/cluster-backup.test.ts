@@ -212,7 +212,7 @@ it("a key with more concurrent values than one message holds is saved and restor
     const dot = { actor: `${at}`.padStart(16, "0"), counter: 1 };
     const version = {
       dot,
-      stamp: { wallMs: 1, logical: 0 },
+      timestamp: { wallMs: 1, logical: 0 },
       operationId: `${at}`.padStart(32, "0"),
       tombstone: false,
       encoding: "bytes" as const,
@@ -251,7 +251,7 @@ it("partitions without data cost a backup no calls of their own", async () => {
   expect(calls).toBeLessThan(100);
 });
 
-it("a version with a time beside its stamp is restored with it", async () => {
+it("a version with a time beside its timestamp is restored with it", async () => {
   const bucket = { mode: "lww" } as const;
   const scenario = await Scenario.begin({ nodes: 3, bucket });
   const [a] = scenario.nodesOf("cart") as [NodeId];

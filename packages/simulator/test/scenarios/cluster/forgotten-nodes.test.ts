@@ -134,7 +134,7 @@ it.each(["leave", "remove"] as const)(
   },
 );
 
-it("with TLS, a node that has left the ring loses its rights when it is forgotten, and other members keep theirs", async () => {
+it("with TLS, a node that has left the ring loses its permissions when it is forgotten, and other members keep theirs", async () => {
   scenario = await Scenario.begin({ nodes: 5, owners: 4, partitions: 2 });
   for (const id of OWNERS) {
     scenario.machine(id).tls = "optional";

@@ -28,7 +28,7 @@ it("a node comes back under another address and is the same node", async () => {
   await expectReplicasAgree(scenario, "cart", ["eggs"]);
 });
 
-it("a node that was not sent a user's new rights hears of them without a new connection", async () => {
+it("a node that was not sent a user's new permissions hears of them without a new connection", async () => {
   const scenario = await Scenario.begin({ seed: 3, nodes: 3 });
   const { world } = scenario;
   const operators = (id: string) => scenario.machine(id).storageNode!.operators;

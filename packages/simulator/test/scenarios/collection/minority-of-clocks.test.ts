@@ -87,7 +87,7 @@ it.each<[string, ScenarioOptions, (nodes: NodeId[]) => NodeId[]]>([
 it("all primaries of a key have fast clocks, and do not collect it", async () => {
   const nodes = await begin({ nodes: 7, collection: { graceMs: 0, intervalMs: 1_000 } });
   await ok(putting(nodes[0]!, { ttlMs: 20_000, w: 3 }));
-  // Too little for the nodes to distrust their stamps.
+  // Too little for the nodes to distrust their timestamps.
   setClocks(nodes.slice(0, 3), 50_000);
   await scenario.run(15_000);
   expect(await expiries(nodes[0]!)).toHaveLength(1);

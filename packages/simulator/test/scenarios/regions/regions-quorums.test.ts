@@ -299,7 +299,7 @@ describe("the relay", () => {
   });
 
   /** The last `count` primaries in us have a value that was written while all clocks were ahead. */
-  async function withFutureStamp(aheadMs: number, count: number) {
+  async function withFutureTimestamp(aheadMs: number, count: number) {
     const { s, eu, us, holders } = await begin({ bucket: { mode: "lww" } });
     for (const machine of s.cluster.nodes) machine.comparisonIntervalMs = 24 * HOUR_MS;
     s.crash(...eu, ...us);
@@ -323,15 +323,15 @@ describe("the relay", () => {
     return { s, eu, us };
   }
 
-  it("reports a stamp from the future", async () => {
-    const { s, eu, us } = await withFutureStamp(55_000, 3);
+  it("reports a timestamp from the future", async () => {
+    const { s, eu, us } = await withFutureTimestamp(55_000, 3);
     expect(await s.client("bob").via(eu[1]).put("cart", "now", EACH)).toMatchObject(OK);
     expect((await s.via(us[2]).get("cart", LOCAL)).values).toEqual(["now"]);
     s.close();
   });
 
-  it("loses no write to such a stamp at a replica that replies late", async () => {
-    const { s, eu, us } = await withFutureStamp(HOUR_MS, 1);
+  it("loses no write to such a timestamp at a replica that replies late", async () => {
+    const { s, eu, us } = await withFutureTimestamp(HOUR_MS, 1);
     s.world.network.delay(us[0], us[2], () => 100);
     expect(await s.client("bob").via(eu[1]).put("cart", "now", EACH)).toMatchObject(OK);
     await s.run(500);

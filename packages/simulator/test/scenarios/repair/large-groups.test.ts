@@ -80,7 +80,7 @@ function fill(
     ...where,
     rowKey: rowOf(0),
     encodedContext: new Uint8Array(),
-    contextStamp: undefined,
+    contextTimestamp: undefined,
     follows: [],
     retry: false,
     operationId: "1".repeat(32),

@@ -260,7 +260,7 @@ it("a node that lost its disk confirms no write before it has asked a majority f
   expect(await scenario.settle()).toEqual([]);
 });
 
-describe("a first owner that starts while the founder is away, and then loses its disk", () => {
+describe("a first owner that starts while the bootstrap node is away, and then loses its disk", () => {
   const keyWith = (scenario: Scenario, ...primaries: string[]): string =>
     Array.from({ length: 999 }, (_, i) => `k${i}`).find((key) =>
       primaries.every((id) => scenario.nodesOf(key).slice(0, 3).includes(id)),

@@ -1,6 +1,6 @@
 import { counter, register, type Store, set } from "@coterie/client/core";
 import { encodeUtf8 } from "@coterie/core";
-import { hasLaterStamp } from "@coterie/versions";
+import { hasLaterTimestamp } from "@coterie/versions";
 import { create, UpdateRequestSchema } from "@coterie/wire";
 import { afterEach, describe, expect, it } from "vitest";
 import { SdkProcess } from "../../../src/clients/sdk-process.ts";
@@ -218,7 +218,7 @@ describe("in another region", () => {
     const [before, after] = await done(
       Promise.all([eu, us].map((store) => store.rawBucket("last").get("k"))),
     );
-    expect(hasLaterStamp(after!.context, before!.context)).toBe(true);
+    expect(hasLaterTimestamp(after!.context, before!.context)).toBe(true);
     scenario.heal();
     const patient = { timeoutMs: 50_000, ...marked };
     expect(await done(last(eu).get("k", patient))).toMatchObject({ value: "new" });

@@ -66,7 +66,7 @@ it.each([
       expect(await scenario.via(a).put("cart", value, strict)).toMatchObject({ outcome: "ok" });
     }
     scenario.machine(c).disk.heal();
-    // It must not know the stamps of the copies that it could not store.
+    // It must not know the timestamps of the copies that it could not store.
     scenario.crash(c);
     await scenario.start(c);
     expect(await scenario.via(c).put("cart", "three", strict)).toMatchObject({ outcome: "ok" });
@@ -74,7 +74,7 @@ it.each([
   },
 );
 
-it("a node with a wrong clock refuses writes that are decided by stamps, and says why", async () => {
+it("a node with a wrong clock refuses writes that are decided by timestamps, and says why", async () => {
   const scenario = await Scenario.begin({ bucket: LWW, seed: 4 });
   const [a, b] = scenario.nodesOf("cart") as [string, string];
   await scenario.run(10_000);

@@ -108,7 +108,7 @@ it.each([
 });
 
 it.each([0, 60_000])(
-  "a touch that loses to a delete %i ms ahead gets no higher stamp",
+  "a touch that loses to a delete %i ms ahead gets no higher timestamp",
   async (aheadMs) => {
     await begin();
     await put("n1", "ada", HOUR_MS, { begunAtMs: inMs(-HOUR_MS) });
@@ -131,7 +131,7 @@ it.each([
   ["n2", "n1", "n3"],
   ["n3", "n2", "n1"],
 ])(
-  "a touch does not decide between a put at %s and a delete at %s with equal stamps",
+  "a touch does not decide between a put at %s and a delete at %s with equal timestamps",
   async (putter, deleter, toucher) => {
     await begin();
     scenario.isolate(deleter);
@@ -160,7 +160,7 @@ function shiftClocks(ms: number): Promise<void> {
   return scenario.run(5_000);
 }
 
-it("a value with a stamp from the future is not touched", async () => {
+it("a value with a timestamp from the future is not touched", async () => {
   await begin();
   await shiftClocks(HOUR_MS);
   await put("n1", "ada", 2 * HOUR_MS);
@@ -169,7 +169,7 @@ it("a value with a stamp from the future is not touched", async () => {
 });
 
 it.each(["put", "delete"])(
-  "repair does not lift a touch over a %s with a stamp from the future",
+  "repair does not lift a touch over a %s with a timestamp from the future",
   async (kind) => {
     await begin();
     await put("n1", "ada", 3 * HOUR_MS);

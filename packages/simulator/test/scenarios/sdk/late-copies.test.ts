@@ -193,7 +193,7 @@ test("a node that has stood still refuses the write of a released SDK that has n
   expect(await until(send())).toMatchObject({ reply: { body: { case: "put" } } });
 });
 
-test("a late copy loses although its client has read a value whose stamp is above its own date", async () => {
+test("a late copy loses although its client has read a value whose timestamp is above its own date", async () => {
   const other = await begin();
   const begunAtMs = scenario.world.time.nowMs() - 5;
   const { context } = await until(other.put("k", "earlier", { level: "all" }));

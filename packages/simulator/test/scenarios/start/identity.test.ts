@@ -182,63 +182,63 @@ it("a newcomer that is given a member's id by mistake does not shut that member 
   expect(told.filter((each) => each.startsWith("n3"))).toEqual([]);
 });
 
-it("a founder that lost its disk and starts as it once did comes back to its cluster, and recovers", async () => {
+it("a bootstrap node that lost its disk and starts as it once did comes back to its cluster, and recovers", async () => {
   const scenario = await Scenario.begin({ seed: 6 });
-  const founder = scenario.machine("n1");
+  const bootstrapNode = scenario.machine("n1");
   await scenario.via("n2").put("cart", "milk", { strict: true });
-  const { clusterId } = founder.storageNode!;
+  const { clusterId } = bootstrapNode.storageNode!;
   scenario.crash("n1");
-  founder.wipe();
+  bootstrapNode.wipe();
   await scenario.start("n1");
-  expect(founder.storageNode!.clusterId).toEqual(clusterId);
-  expect((await founder.stats()).recoveringPartitions.length).toBeGreaterThan(0);
+  expect(bootstrapNode.storageNode!.clusterId).toEqual(clusterId);
+  expect((await bootstrapNode.stats()).recoveringPartitions.length).toBeGreaterThan(0);
   await scenario.run(20_000);
   await expectReplicasAgree(scenario, "cart", ["milk"]);
 });
 
 it.each([5_000, 5_500, 6_000, 6_500, 7_000])(
-  "a founder that lost its disk finds its cluster although its network came up only now, after %i ms",
+  "a bootstrap node that lost its disk finds its cluster although its network came up only now, after %i ms",
   async (downMs) => {
     const scenario = await Scenario.begin({ seed: 6, nodes: 2 });
-    const founder = scenario.machine("n1");
-    const { clusterId } = founder.storageNode!;
+    const bootstrapNode = scenario.machine("n1");
+    const { clusterId } = bootstrapNode.storageNode!;
     scenario.crash("n1");
-    founder.wipe();
+    bootstrapNode.wipe();
     scenario.isolate("n1");
     await scenario.run(downMs);
     // The packets of the attempt that is under way were dropped.
     scenario.world.network.hang("n2", "n1");
     scenario.heal();
-    founder.beginWith({ type: "init", owners: [], partitions: 16 });
+    bootstrapNode.beginWith({ type: "init", owners: [], partitions: 16 });
     await scenario.start("n1");
-    expect(founder.storageNode!.clusterId).toEqual(clusterId);
+    expect(bootstrapNode.storageNode!.clusterId).toEqual(clusterId);
     scenario.close();
   },
 );
 
-it("a founder that lost its disk waits for a member that has called it, and is away for a while", async () => {
+it("a bootstrap node that lost its disk waits for a member that has called it, and is away for a while", async () => {
   let onJoining = () => {};
   const scenario = await Scenario.begin({
     seed: 6,
     nodes: 2,
     onEvent: (_, { type }) => type === "joining" && onJoining(),
   });
-  const founder = scenario.machine("n1");
-  const { clusterId } = founder.storageNode!;
+  const bootstrapNode = scenario.machine("n1");
+  const { clusterId } = bootstrapNode.storageNode!;
   scenario.crash("n1");
-  founder.wipe();
-  founder.beginWith({ type: "init", owners: [], partitions: 16 });
+  bootstrapNode.wipe();
+  bootstrapNode.beginWith({ type: "init", owners: [], partitions: 16 });
   onJoining = () => {
     onJoining = () => {};
     scenario.crash("n2");
     scenario.world.time.after(10_000, () => void scenario.machine("n2").start());
   };
   await scenario.start("n1");
-  expect(founder.storageNode!.clusterId).toEqual(clusterId);
+  expect(bootstrapNode.storageNode!.clusterId).toEqual(clusterId);
   scenario.close();
 });
 
-it("a founder that lost its disk lets no node start without data", async () => {
+it("a bootstrap node that lost its disk lets no node start without data", async () => {
   const scenario = await Scenario.begin({ seed: 7 });
   for (const id of ["n1", "n2"]) {
     scenario.crash(id);
@@ -249,7 +249,7 @@ it("a founder that lost its disk lets no node start without data", async () => {
   }
 });
 
-it("members that meet a second cluster where their founder was go on with their own", async () => {
+it("members that meet a second cluster where their bootstrap node was go on with their own", async () => {
   const told: string[] = [];
   const scenario = await Scenario.begin({
     seed: 8,
@@ -326,7 +326,7 @@ it.each(["join", "init"] as const)(
   },
 );
 
-it("a founder that missed the end of the first epoch does not let an owner that lost its disk start as a new one", async () => {
+it("a bootstrap node that missed the end of the first epoch does not let an owner that lost its disk start as a new one", async () => {
   const scenario = await Scenario.begin({ seed: 7, absent: ["n5"], timeoutMs: 3_000 });
   const late = scenario.machine("n5");
   scenario.isolate("n1");

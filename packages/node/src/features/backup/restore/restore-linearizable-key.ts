@@ -19,10 +19,10 @@ export async function restoreLinearizableKey(
   const [version] = decodeVersions(versions).siblings;
   let saved: LinearizableContent | undefined;
   if (version !== undefined) {
-    const { value, encoding, expiresAtMs, stamp } = version;
+    const { value, encoding, expiresAtMs, timestamp } = version;
     if (encoding === "entry")
       return "it has a value of a data type, which a linearizable key cannot have";
-    saved = { value, encoding, expiresAtMs, writtenAtMs: stamp.wallMs };
+    saved = { value, encoding, expiresAtMs, writtenAtMs: timestamp.wallMs };
   }
   const rival = { deadlineMs: untilMs };
   const read =

@@ -24,7 +24,7 @@ export interface RestoredRowsParts {
 const TRIES = 5;
 
 /**
- * Merges rows of a backup into this cluster. Their versions keep dots, clocks and stamps. So what a client had read
+ * Merges rows of a backup into this cluster. Their versions keep dots, clocks and timestamps. So what a client had read
  * before the backup can still be replaced with the context of that read. No dot is used twice: each start of a process
  * draws a new actor, and the actors of the backup never mint here.
  */

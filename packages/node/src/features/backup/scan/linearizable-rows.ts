@@ -341,13 +341,13 @@ export function asVersions(
   { version, changes }: Pick<LinearizableState, "version" | "changes">,
 ): Uint8Array {
   const dot = { actor: ACTOR, counter: version };
-  const stamp = { wallMs: writtenAtMs, logical: 0 };
+  const timestamp = { wallMs: writtenAtMs, logical: 0 };
   // The id of an undo's write tells which earlier write it has brought back.
   const ofUndo = changes.find((change) => change.version === version && isOfUndo(change));
   const operationId = ofUndo?.operationId ?? version.toString(16).padStart(32, "0");
   const sibling = {
     dot,
-    stamp,
+    timestamp,
     operationId,
     tombstone: false,
     encoding,

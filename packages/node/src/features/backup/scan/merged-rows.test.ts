@@ -19,7 +19,7 @@ const owners = ["a", "b", "c"].map((id) => ({ id, weight: 1, zone: "" }));
 function holding(value: string): Uint8Array {
   const { set } = mint("siblings", undefined, {
     dot: { actor: "1".padStart(16, "0"), counter: 1 },
-    stamp: { wallMs: 1, logical: 0 },
+    timestamp: { wallMs: 1, logical: 0 },
     requestContext: IntervalClock.EMPTY,
     follows: [],
     operationId: "1".padStart(32, "0"),

@@ -11,21 +11,21 @@ import {
   type Bucket as WireBucket,
 } from "@coterie/wire";
 import type { RequestKey } from "../../local/wire/request-key.ts";
-import { hasRight, type Right } from "./rights.ts";
+import { hasPermission, type Permission } from "./permissions.ts";
 
 /** A permission that a user lacks. `to` is the end of a sentence. */
 export interface Lack {
-  readonly right: Right;
+  readonly permission: Permission;
   readonly to: string;
 }
 
 /** What a request needs of a bucket. */
 export interface BucketNeed {
-  readonly right: Right;
+  readonly permission: Permission;
   readonly bucket: string;
   /**
    * Only in a lease bucket. Without `keys`, the request concerns all of them. With none, its answer is filtered, so a
-   * right to any of them will do.
+   * permission to any of them will do.
    */
   readonly keys?: readonly RequestKey[];
   /** Those of `locksLikeConsumers` that belong to no consumer. */
@@ -35,20 +35,20 @@ export interface BucketNeed {
 /** All that the user lacks to use these keys of a lease bucket. */
 export function* lacksOfLeases(
   user: User,
-  { right, bucket, keys, plainLocks }: BucketNeed,
+  { permission, bucket, keys, plainLocks }: BucketNeed,
 ): Generator<Lack, undefined> {
-  const hasBucket = hasRight(user, right, bucket);
-  const ofBucket = { right, to: `bucket "${bucket}"` };
+  const hasBucket = hasPermission(user, permission, bucket);
+  const ofBucket = { permission, to: `bucket "${bucket}"` };
   if (keys === undefined) {
     if (!hasBucket) yield ofBucket;
     if (bucket === LEASE_BUCKETS.locks && !user.admin.includes("*") && !user.read.includes("*"))
-      yield { right: "read", to: `all buckets, whose consumers are in "${bucket}"` };
+      yield { permission: "read", to: `all buckets, whose consumers are in "${bucket}"` };
     return;
   }
   if (keys.length === 0) {
     const patterns = [...user.read, ...user.write, ...user.admin];
     const hasSome = patterns.some(
-      (pattern) => pattern.startsWith(`${bucket}/`) && hasRight(user, right, pattern),
+      (pattern) => pattern.startsWith(`${bucket}/`) && hasPermission(user, permission, pattern),
     );
     if (!hasSome && !hasBucket) yield ofBucket;
   }
@@ -58,13 +58,13 @@ export function* lacksOfLeases(
       continue;
     }
     const name = leaseOf(textOf(key));
-    if (!hasBucket && !hasRight(user, right, `${bucket}/${name}`))
-      yield { right, to: `"${bucket}/${name}", or all of bucket "${bucket}"` };
+    if (!hasBucket && !hasPermission(user, permission, `${bucket}/${name}`))
+      yield { permission, to: `"${bucket}/${name}", or all of bucket "${bucket}"` };
     if (bucket !== LEASE_BUCKETS.locks) continue;
     if (!group?.length && plainLocks?.has(lockOf(textOf(key)))) continue;
     const consumed = consumerOfLock(name)?.bucket;
-    if (consumed !== undefined && !hasRight(user, "read", consumed))
-      yield { right: "read", to: `bucket "${consumed}", to which this consumer belongs` };
+    if (consumed !== undefined && !hasPermission(user, "read", consumed))
+      yield { permission: "read", to: `bucket "${consumed}", to which this consumer belongs` };
   }
 }
 

@@ -2,7 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { type User, UserSchema } from "@coterie/wire";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { hasRight, joinUsers, normalized, type Right, whyInvalidPatterns } from "./rights.ts";
+import { hasPermission, joinUsers, normalized, type Permission, whyInvalidPatterns } from "./permissions.ts";
 
 const patterns = fc.subarray(["*", "carts", "shop-*", "shop-eu"]);
 const anyUser = fc
@@ -20,21 +20,21 @@ describe("two definitions of a user", () => {
     );
   });
 
-  test("never give a right that the later one does not give", () => {
-    const rights = fc.constantFrom<Right>("read", "write", "admin");
+  test("never give a permission that the later one does not give", () => {
+    const permissions = fc.constantFrom<Permission>("read", "write", "admin");
     const buckets = fc.constantFrom("carts", "shop-eu", "other");
     fc.assert(
-      fc.property(anyUser, anyUser, rights, buckets, (a, b, right, bucket) => {
-        fc.pre(a.revision >= b.revision && hasRight(joinUsers(a, b), right, bucket));
-        expect(hasRight(a, right, bucket)).toBe(true);
+      fc.property(anyUser, anyUser, permissions, buckets, (a, b, permission, bucket) => {
+        fc.pre(a.revision >= b.revision && hasPermission(joinUsers(a, b), permission, bucket));
+        expect(hasPermission(a, permission, bucket)).toBe(true);
       }),
     );
   });
 });
 
-test("a right covers a name, the names with a beginning, or all", () => {
+test("a permission covers a name, the names with a beginning, or all", () => {
   const user = create(UserSchema, { read: ["carts", "shop-*"], admin: ["logs*"] });
-  const may = (right: Right, bucket: string) => hasRight(user, right, bucket);
+  const may = (permission: Permission, bucket: string) => hasPermission(user, permission, bucket);
   expect(["carts", "carts2", "shop-", "shop-eu", "shop"].map((name) => may("read", name))).toEqual([
     ...[true, false, true, true, false],
   ]);
@@ -44,7 +44,7 @@ test("a right covers a name, the names with a beginning, or all", () => {
   ]);
   expect([may("any", "carts"), may("any", "other")]).toEqual([true, false]);
   const all: User = create(UserSchema, { write: ["*"] });
-  expect([hasRight(all, "write", "x"), hasRight(all, "admin", "x")]).toEqual([true, false]);
+  expect([hasPermission(all, "write", "x"), hasPermission(all, "admin", "x")]).toEqual([true, false]);
 });
 
 test("an invalid pattern of bucket names is refused with a sentence", () => {

@@ -1,7 +1,7 @@
 import type { User } from "@coterie/wire";
 
 /** Who may write a bucket may also `create` it. `any`: one of the others, whichever it is. */
-export type Right = "read" | "write" | "create" | "admin" | "any";
+export type Permission = "read" | "write" | "create" | "admin" | "any";
 
 /** The name of a bucket, the beginning of one followed by `*`, or `*` for all. */
 const PATTERN = /^[A-Za-z0-9._-]{0,64}\*?$/;
@@ -26,12 +26,12 @@ function covers(patterns: readonly string[], bucket: string): boolean {
   return false;
 }
 
-/** Whether the user has the right to the bucket. `admin` includes the others. */
-export function hasRight(user: User, right: Right, bucket: string): boolean {
+/** Whether the user has the permission to the bucket. `admin` includes the others. */
+export function hasPermission(user: User, permission: Permission, bucket: string): boolean {
   if (covers(user.admin, bucket)) return true;
-  if (right === "any") return covers(user.read, bucket) || covers(user.write, bucket);
-  if (right === "admin") return false;
-  return covers(right === "read" ? user.read : user.write, bucket);
+  if (permission === "any") return covers(user.read, bucket) || covers(user.write, bucket);
+  if (permission === "admin") return false;
+  return covers(permission === "read" ? user.read : user.write, bucket);
 }
 
 /** Whether the user may change the cluster and its users, and not only the contents of some buckets. */
@@ -39,13 +39,13 @@ export function isAdministrator({ admin }: User): boolean {
   return admin.includes("*");
 }
 
-export function hasNoRights({ read, write, admin, backup }: User): boolean {
+export function hasNoPermissions({ read, write, admin, backup }: User): boolean {
   return read.length + write.length + admin.length === 0 && !backup;
 }
 
 /**
  * Decides between two definitions of one user. The later one stands. If two administrators changed the user at the same
- * time, it has only the rights that both of them gave. All nodes come to the same result in any order.
+ * time, it has only the permissions that both of them gave. All nodes come to the same result in any order.
  */
 export function joinUsers(ours: User, theirs: User): User {
   if (ours.revision !== theirs.revision) return ours.revision > theirs.revision ? ours : theirs;
@@ -60,7 +60,7 @@ export function joinUsers(ours: User, theirs: User): User {
   };
 }
 
-/** Names each right once and in order, so that equal definitions have equal bytes. */
+/** Names each permission once and in order, so that equal definitions have equal bytes. */
 export function normalized(user: User): User {
   const tidy = (patterns: readonly string[]): string[] => [...new Set(patterns)].sort();
   const lists = { read: tidy(user.read), write: tidy(user.write), admin: tidy(user.admin) };

@@ -1,13 +1,10 @@
 # The image of Coterie. In a clone: docker build -t coterie:0.10.0 .
 #
 # Behind a mirror, name it: --build-arg NODE_IMAGE=… for the base image, and --build-arg npm_config_registry=… for npm.
-ARG NODE_IMAGE=node:24-bookworm-slim
+ARG NODE_IMAGE=node:26-bookworm-slim
 
 FROM ${NODE_IMAGE} AS build
 RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates git
-# Only Node 20 compiles SQLite. It uses the headers that come with Node, so nothing is fetched from nodejs.org.
-RUN node -e 'process.exit(process.versions.napi >= 10 ? 0 : 1)' || apt-get install -y --no-install-recommends g++ make python3
-ENV npm_config_nodedir=/usr/local
 ARG npm_config_registry
 WORKDIR /source
 COPY . .

@@ -1,6 +1,6 @@
 // npm runs this script after it has installed the package from git, to build it there. In a checkout there is nothing
 // to do, because pnpm installs and `npm run build` builds.
-import { execFileSync, spawnSync } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 
@@ -16,26 +16,11 @@ const isBuiltClone = isTemporaryClone && existsSync(join(root, "bin/coterie.bin"
 
 if (!isPnpm && !isNpxInCheckout && !isBuiltClone) {
   linkPackages();
-  compileSqlite();
   for (const folder of ["packages/core", "packages/wire"]) run(folder, "node", "generate.mjs");
   run(".", "tsc", "-b", "packages/client", "packages/testing", "apps/cli");
   run("apps/lab", "node", "build.mjs");
   run(".", "node", "tools/packing/bundle-program.mjs");
   run(".", "node", "--import", "tsx", "tools/packing/bundle.ts");
-}
-
-/**
- * The build runs a node for a moment, to rehearse the commands. The user's project gets a SQLite of its own, so that of
- * the temporary clone needs no optimisation, which takes most of the compiler's time. For that reason, `allowScripts`
- * in package.json keeps npm from compiling it. If this step fails, only the rehearsal is left out.
- */
-function compileSqlite() {
-  const cwd = join(root, "node_modules/better-sqlite3");
-  if (spawnSync("node", ["--eval", 'new (require("./"))(":memory:")'], { cwd }).status === 0)
-    return;
-  const flags = isTemporaryClone ? { CFLAGS: "-O0", CXXFLAGS: "-O0" } : {};
-  const env = { ...process.env, ...flags };
-  spawnSync("npm", ["run", "install", "--if-present"], { cwd, env, stdio: "inherit" });
 }
 
 /** npm does not know the workspace. These links let its packages find one another. */

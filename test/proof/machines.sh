@@ -12,7 +12,7 @@ while [ $# -gt 1 ]; do
   shift 2
 done
 if [ ! -x "$node/bin/node" ] || [ ! -x "$compose" ]; then
-  echo "skipped: this proof needs --node with the directory of a Node.js 24, and --compose with a static docker-compose 2" >&2
+  echo "skipped: this proof needs --node with the directory of a Node.js 26, and --compose with a static docker-compose 2" >&2
   exit 2
 fi
 work=$PWD/.coterie/machines
@@ -22,7 +22,7 @@ mkdir -p "$work"
 build() { buildah --root "$work/images" --runroot "$work/run" --storage-driver vfs "$@"; }
 debian() { mmdebstrap --quiet --variant=minbase --dpkgopt='path-exclude=/usr/share/doc/*' --include="$2" bookworm "$1" "$mirror"; }
 
-# A stand-in for node:24-bookworm-slim, so that no registry of images is needed. Like that image, it is a minimal Debian
+# A stand-in for node:26-bookworm-slim, so that no registry of images is needed. Like that image, it is a minimal Debian
 # with Node in /usr/local and a user 1000. It trusts the authorities of this machine, in case npm is behind a mirror.
 make_base() {
   echo "making a stand-in for the base image"

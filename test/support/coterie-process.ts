@@ -15,7 +15,7 @@ process.on("exit", () => {
   for (const child of running) send(child, "SIGKILL");
 });
 
-/** Without an id it could not be started, and Node.js 20 would signal the whole group of this process. */
+/** Without an id it could not be started, and Node.js could signal the whole group of this process. */
 function send(child: ChildProcessWithoutNullStreams, signal: NodeJS.Signals): void {
   if (child.pid !== undefined) child.kill(signal);
 }

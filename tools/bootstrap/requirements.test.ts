@@ -27,41 +27,24 @@ afterEach(() => {
   rmSync(checkout, { recursive: true, force: true });
 });
 
-/** As under Node 20, which has version 9 of Node-API. */
-const bootstrap = (command: string) => node(9, "tools/bootstrap.mjs", command);
+const bootstrap = (command: string) => node("24.11.0", "tools/bootstrap.mjs", command);
 
 function node(
-  napi: number,
+  version: string,
   ...args: string[]
 ): { status: number | null; stdout: string; stderr: string } {
-  const { CXX: _, ...env } = process.env;
-  const preload = `data:text/javascript,Object.defineProperty(process.versions, "napi", { value: "${napi}" })`;
+  const preload = `data:text/javascript,Object.defineProperty(process.versions, "node", { value: "${version}" })`;
   return spawnSync(process.execPath, ["--import", preload, ...args], {
     cwd: checkout,
-    env: { ...env, PATH: join(checkout, "bin") },
+    env: { ...process.env, PATH: join(checkout, "bin") },
     encoding: "utf8",
   });
 }
 
-test("each missing requirement is named, with the command that installs it", () => {
+test("an older Node is refused, with the way to get a newer one", () => {
   const { status, stderr } = bootstrap("build");
   expect(status).toBe(1);
-  expect(stderr).toContain("Missing: a C++ compiler, make, python3.");
-  expect(stderr).toMatch(
-    /apt-get install -y g\+\+ make python3|dnf install|xcode-select --install/,
-  );
-});
-
-test("only what is missing is named", () => {
-  for (const present of ["g++", "make"]) {
-    writeFileSync(join(checkout, "bin", present), "", { mode: 0o755 });
-  }
-  expect(bootstrap("build").stderr).toContain("Missing: python3.");
-});
-
-test("a Node that can load the prebuilt SQLite goes on without a compiler", () => {
-  const check = 'import("./tools/bootstrap/requirements.mjs").then((it) => it.checkRequirements())';
-  expect([9, 10].map((napi) => node(napi, "-e", check).status)).toEqual([1, 0]);
+  expect(stderr).toMatch(/Node 26 or newer is needed; this is 24\.11\.0.*nvm install/);
 });
 
 test("on Windows, each script gives the advice to use WSL before it needs `exec`", () => {
@@ -73,7 +56,7 @@ test("on Windows, each script gives the advice to use WSL before it needs `exec`
   for (const first of new Set(lines.map((line) => line.split(" && ")[0]!))) {
     const [program, ...args] = first.split(" ");
     expect(program).toBe("node");
-    const { status, stderr } = node(10, "--import", preload, ...args);
+    const { status, stderr } = node("26.0.0", "--import", preload, ...args);
     expect([status, stderr]).toEqual([1, expect.stringContaining("inside WSL")]);
   }
 });

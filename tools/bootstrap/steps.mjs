@@ -3,8 +3,6 @@ import { existsSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "no
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { Failure, root, run, say } from "./processes.mjs";
-import { checkCompiler } from "./requirements.mjs";
-import { linkSqlite, mayUsePrebuilt } from "./sqlite.mjs";
 
 /** One more than there are cores, because tasks also wait for disks, sockets and timers. */
 const concurrency = Math.min(8, availableParallelism() + 1);
@@ -16,27 +14,16 @@ const stampPath = join(root, "node_modules/.coterie-installed");
 export async function install(env) {
   const lockfile = fingerprint("pnpm-lock.yaml");
   const warm = readStamp().lockfile === lockfile;
-  const remark = mayUsePrebuilt
-    ? ""
-    : " (the first time takes minutes: better-sqlite3 is compiled)";
-  if (!warm) say(`installing${remark}`);
-  // Only better-sqlite3 12 needs its install script.
-  const command = ["install", "--frozen-lockfile", ...(mayUsePrebuilt ? ["--ignore-scripts"] : [])];
+  if (!warm) say("installing");
+  const command = ["install", "--frozen-lockfile", "--ignore-scripts"];
   const reporter = warm ? "silent" : process.stdout.isTTY ? "default" : "append-only";
   let code = await pnpm(env, [...command, `--reporter=${reporter}`]);
   if (code !== 0 && warm) code = await pnpm(env, command);
-  // pnpm shares what it has compiled between all checkouts, even if that was for another version of Node.
-  if (code === 0 && !linkSqlite(env)) {
-    checkCompiler();
-    say(`compiling better-sqlite3 for Node ${process.versions.node}`);
-    code = await pnpm(env, ["rebuild", "--recursive", "better-sqlite3"]);
-  }
   if (code !== 0) {
     throw new Failure(
       "The installation failed; the reason stands above. If it names a download, check that npm " +
-        "reaches its registry (`npm ping`). If it names better-sqlite3, the compiler's messages " +
-        "say what is missing. If it calls pnpm-lock.yaml outdated, a package.json was changed: run " +
-        "`pnpm install` and commit the lockfile. Then run the same command again.",
+        "reaches its registry (`npm ping`). If it calls pnpm-lock.yaml outdated, a package.json was " +
+        "changed: run `pnpm install` and commit the lockfile. Then run the same command again.",
     );
   }
   writeFileSync(stampPath, JSON.stringify({ lockfile }));

@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { Failure, root, say } from "./processes.mjs";
 
@@ -21,24 +21,11 @@ export function environment() {
     COTERIE_NODE: `${process.version}-${process.platform}-${process.arch}`,
   };
   if (!process.stdout.isTTY && env["FORCE_COLOR"] === undefined) env["NO_COLOR"] = "1";
-  // Uses installed headers, because otherwise node-gyp downloads them. The user's own setting may be for another
-  // version of Node.
-  const nodedir = [env["npm_config_nodedir"], dirname(node)].find(hasOurHeaders);
-  if (nodedir === undefined) delete env["npm_config_nodedir"];
-  else env["npm_config_nodedir"] = nodedir;
   const path = [join(root, "node_modules/.bin"), node, process.env["PATH"] ?? ""];
   env["PATH"] = path.join(delimiter);
   const pnpm = pnpmFolder(env);
   if (pnpm !== undefined) env["PATH"] = [pnpm, env["PATH"]].join(delimiter);
   return env;
-}
-
-/** Whether this Node can load addons that are compiled with these headers. @param {string | undefined} prefix */
-function hasOurHeaders(prefix) {
-  const header = join(prefix ?? "", "include/node/node_version.h");
-  if (prefix === undefined || !existsSync(header)) return false;
-  const [, major] = /^#define NODE_MAJOR_VERSION (\d+)/m.exec(readFileSync(header, "utf8")) ?? [];
-  return major === process.versions.node.split(".")[0];
 }
 
 /**

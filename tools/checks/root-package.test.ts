@@ -2,7 +2,6 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
-import { SQLITE_USERS } from "../bootstrap/sqlite.mjs";
 import { fieldsForCommonJs } from "../packing/common-js.ts";
 import { manifestAt } from "../packing/manifest.ts";
 import { root } from "../workspace.ts";
@@ -45,8 +44,6 @@ test("users can update every library of our packages but SQLite", () => {
 
 test("the root has the libraries that its bundles need, and no other", () => {
   const needed = librariesOf("apps/cli", "packages/testing");
-  // By itself, pino-pretty takes a newer version, which needs Node 22.
-  needed.add("strip-json-comments");
   const libraries = Object.keys({ ...manifest.dependencies, ...manifest.devDependencies });
   expect([...needed].filter((name) => !libraries.includes(name))).toEqual([]);
   expect(Object.keys(manifest.dependencies ?? {}).filter((name) => !needed.has(name))).toEqual([]);
@@ -57,19 +54,6 @@ test("users of the SDK get the libraries that it imports", () => {
   expect(dependencies).toEqual(
     expect.arrayContaining([...librariesOf("packages/client", "packages/testing")]),
   );
-});
-
-test("the prebuilt SQLite is linked wherever better-sqlite3 is used", () => {
-  const packages = ["packages", "apps"].flatMap((group) =>
-    readdirSync(join(root, group)).map((name) => `${group}/${name}`),
-  );
-  const users = [".", "test", "examples", ...packages]
-    .filter((folder) => existsSync(join(root, folder, "package.json")))
-    .filter(
-      (folder) =>
-        "better-sqlite3" in { ...load(folder).dependencies, ...load(folder).devDependencies },
-    );
-  expect(users).toEqual(SQLITE_USERS);
 });
 
 /** The libraries of other people that these folders and the workspace packages below them depend on. */

@@ -14,7 +14,7 @@ export function runSnippet(folder: string, name: string, text: string): SpawnSyn
   const source = `${text}\nexport {};\n`;
   writeFileSync(join(folder, `${name}.ts`), source);
   const program = join(folder, `${name}.mjs`);
-  writeFileSync(program, transformSync(source, { loader: "ts", target: "node20" }).code);
+  writeFileSync(program, transformSync(source, { loader: "ts", target: "node26" }).code);
   return spawnSync(process.execPath, [program], {
     cwd: folder,
     encoding: "utf8",

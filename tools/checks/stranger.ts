@@ -8,10 +8,6 @@ import { readmeSnippet, whyOtherOutput } from "./readme-snippet.ts";
 import { runSnippet } from "./run-snippet.ts";
 
 const bin = (name: string): string => join(root, "node_modules/.bin", name);
-const sqlite = join(root, "node_modules/better-sqlite3");
-const sqliteVersion: string = JSON.parse(
-  readFileSync(join(sqlite, "package.json"), "utf8"),
-).version;
 
 /** With this flag, `require` loads only CommonJS, as that of Jest does. */
 const WITHOUT_ESM = "--no-experimental-require-module";
@@ -52,15 +48,13 @@ export class Stranger {
     writeFileSync(
       join(project, "pnpm-workspace.yaml"),
       JSON.stringify({
-        // Unlike npm, pnpm takes the newest version even if that needs a newer Node.
-        overrides: { ...ours, "better-sqlite3": sqliteVersion },
+        overrides: ours,
         allowBuilds: { "better-sqlite3": false, protobufjs: false },
       }),
     );
     const install = ["install", "--prefer-offline", "--reporter=append-only"];
     const installed = spawnSync("pnpm", install, { cwd: project, encoding: "utf8" });
     if (installed.status !== 0) return [`install: ${installed.stdout}${installed.stderr}`];
-    lendCompiledAddon(join(project, `node_modules/.pnpm/better-sqlite3@${sqliteVersion}`));
     const entries = Object.keys(exports)
       .filter((subpath) => subpath !== "./package.json")
       .map((subpath) => `${name}${subpath.slice(1)}`);
@@ -112,7 +106,6 @@ export class Stranger {
     const project = this.#project("coterie", {});
     const faults = npmInstall(project, [{ path: tarball }]);
     if (faults.length > 0) return faults;
-    lendCompiledAddon(project);
     const service = `${serviceOf("coterie", "node_modules/.bin/coterie")}
       import { testCluster } from "coterie/testing";
       assert.equal(typeof testCluster, "function");`;
@@ -125,7 +118,7 @@ export class Stranger {
       noEmit: true,
       strict: true,
       module: "nodenext",
-      target: "es2023",
+      target: "es2025",
       types: ["node"],
       typeRoots: [join(root, "node_modules/@types")],
     };
@@ -168,7 +161,7 @@ function run(project: string, name: string, text: string, readme?: string): stri
 
 function runCommonJs(project: string, text: string, flags: readonly string[]): string[] {
   writeFileSync(join(project, "common.cts"), text);
-  const { code } = transformSync(text, { loader: "ts", format: "cjs", target: "node20" });
+  const { code } = transformSync(text, { loader: "ts", format: "cjs", target: "node26" });
   writeFileSync(join(project, "common.cjs"), code);
   const options = { cwd: project, encoding: "utf8", timeout: 60_000 } as const;
   const { status, stderr } = spawnSync(process.execPath, [...flags, "common.cjs"], options);
@@ -266,10 +259,3 @@ async function main() {
 }
 process.exitCode = 1;
 void main();`;
-
-/** Copies the compiled SQLite of the workspace, because compiling it takes a minute and a half. */
-function lendCompiledAddon(folder: string): void {
-  const from = join(sqlite, "build/Release/better_sqlite3.node");
-  const to = join(folder, "node_modules/better-sqlite3");
-  if (existsSync(from) && existsSync(to)) cpSync(from, join(to, "build/better_sqlite3.node"));
-}

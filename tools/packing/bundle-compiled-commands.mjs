@@ -30,7 +30,7 @@ async function bundle(name, commands, output, external) {
     bundle: true,
     format: "cjs",
     platform: "node",
-    target: "node20",
+    target: "node26",
     minifySyntax: true,
     minifyWhitespace: true,
     // With short lines, the stack of an error still says where it came from.

@@ -44,7 +44,7 @@ const { metafile } = await build({
   splitting: true,
   format: "esm",
   platform: "node",
-  target: "node20",
+  target: "node26",
   external: installed,
   banner: { js: commonJs },
   legalComments: "none",

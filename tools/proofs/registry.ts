@@ -18,8 +18,7 @@ import { manifestAt } from "../packing/manifest.ts";
 import { brokenLinks } from "../packing/pages.ts";
 import { publishablePackages, root } from "../workspace.ts";
 
-/** Later versions need Node 22. */
-const VERDACCIO = "verdaccio@6.8.0";
+const VERDACCIO = "verdaccio@6.10.4";
 const INTERRUPT_AFTER = 5;
 
 const { only } = parseArgs({ options: { only: { type: "string" } } }).values;
@@ -188,7 +187,7 @@ function useLibraries(env: NodeJS.ProcessEnv): void {
 
 async function useCommand(env: NodeJS.ProcessEnv): Promise<void> {
   const project = emptyFolder("command");
-  console.error("npx coterie dev (on Node 20 it compiles SQLite first)");
+  console.error("npx coterie dev");
   const npx = ["npx", "--yes", "coterie"];
   const dev = start([...npx, "dev", "--json", "--base-port", "0"], project, env);
   const { value: line } = await dev.lines[Symbol.asyncIterator]().next();
@@ -228,8 +227,7 @@ try {
     "loglevel=error",
   ]);
   if (only !== "command") useLibraries(user);
-  // Otherwise better-sqlite3 12 first looks for a compiled file outside the registry.
-  if (only !== "libraries") await useCommand({ ...user, npm_config_build_from_source: "true" });
+  if (only !== "libraries") await useCommand(user);
 } finally {
   await cleanUp();
 }

@@ -1,7 +1,7 @@
 // Starts a node, or a command that reads or writes a key. The build has put each of the two into one file, with the
 // code that V8 has compiled of it. So they start in a third less time, with a third less CPU. Another version of V8
 // cannot use the compiled code, and runs the usual program instead.
-// Node's own compile cache cannot replace this: Node 20 has none, and it is empty at each start of a new container.
+// Node's own compile cache cannot replace this: it is empty at each start of a new container.
 const { readFileSync } = require("node:fs");
 const { wrap } = require("node:module");
 const { join } = require("node:path");

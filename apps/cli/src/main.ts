@@ -1,13 +1,13 @@
 import { readFileSync } from "node:fs";
-import nodeModule from "node:module";
+import { enableCompileCache } from "node:module";
 import process from "node:process";
 import { CommandOutput } from "./command-output.ts";
 import { commandOf } from "./commands.ts";
 import { run } from "./run.ts";
 import { obeyNohup } from "./shared/process/hangup.ts";
 
-// From Node 22 on, the next start finds the modules that `run` loads compiled.
-(nodeModule as { enableCompileCache?: () => void }).enableCompileCache?.();
+// The next start finds the modules that `run` loads compiled.
+enableCompileCache();
 
 const { stdout, stderr, env } = process;
 const terminal = {

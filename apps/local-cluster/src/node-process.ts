@@ -55,7 +55,7 @@ process.on("exit", () => {
 });
 
 /**
- * Does nothing if the process could not be started. It has no id then, and Node.js 20 would signal the whole group of
+ * Does nothing if the process could not be started. It has no id then, and Node.js could signal the whole group of
  * this process.
  */
 function send(child: ChildProcess, signal: NodeJS.Signals): void {

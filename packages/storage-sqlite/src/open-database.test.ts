@@ -4,13 +4,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 
-/** What opening says beside a version 13 without binaries. (A clone on Node 20 does not have the real one.) */
-function messageWith(napi: string): string {
+test("a machine for which better-sqlite3 has no binary is told how to compile it", () => {
   const project = mkdtempSync(join(tmpdir(), "coterie-binary-"));
   onTestFinished(() => rmSync(project, { recursive: true }));
   const library = join(project, "node_modules/better-sqlite3");
   mkdirSync(library, { recursive: true });
-  writeFileSync(join(library, "package.json"), '{ "version": "13.2.0" }');
   writeFileSync(
     join(library, "index.js"),
     'module.exports = function () { require("./addon.node"); };',
@@ -20,15 +18,7 @@ function messageWith(napi: string): string {
     join(project, "node_modules/@coterie"),
   );
   cpSync(join(import.meta.dirname, "../dist/open-database.js"), join(project, "open.mjs"));
-  const program = `Object.defineProperty(process.versions, "napi", { value: "${napi}" });
-    import("./open.mjs").then((it) => it.openDatabase(":memory:")).catch((error) => console.log(error.message));`;
-  return spawnSync(process.execPath, ["-e", program], { cwd: project, encoding: "utf8" }).stdout;
-}
-
-test("version 13 is not loaded by a Node that it would crash", () => {
-  expect(messageWith("9")).toMatch(/^better-sqlite3 13.2.0 needs Node 22.14.*better-sqlite3@12/);
-});
-
-test("a machine for which version 13 has no binary is told how to get version 12", () => {
-  expect(messageWith("10")).toMatch(/has no binary that runs on this machine.*better-sqlite3@12/);
+  const program = `import("./open.mjs").then((it) => it.openDatabase(":memory:")).catch((error) => console.log(error.message));`;
+  const { stdout } = spawnSync(process.execPath, ["-e", program], { cwd: project, encoding: "utf8" });
+  expect(stdout).toMatch(/has no binary that runs on this machine.*npm run build-release/);
 });

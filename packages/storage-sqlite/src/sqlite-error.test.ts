@@ -33,12 +33,3 @@ test("an error of the disk itself comes with what an operator can do", () => {
     /^the disk failed under x\.sqlite \(.*\): .*start this node with its id on another disk/,
   );
 });
-
-test.each([
-  Object.assign(new Error("was compiled against …"), { code: "ERR_DLOPEN_FAILED" }),
-  new Error("Could not locate the bindings file. Tried: …"),
-])("an addon that is not compiled for this Node is told with the command that does it", (error) => {
-  expect(storageErrorOf(error, "x.sqlite").message).toMatch(
-    /^better-sqlite3 is not compiled for Node [\d.]+ In a project, .*npm rebuild better-sqlite3`.*`npm rebuild --global --allow-scripts/,
-  );
-});

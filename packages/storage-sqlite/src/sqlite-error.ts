@@ -14,9 +14,6 @@ export function storageErrorOf(error: unknown, file: string): StorageError {
   if (error instanceof StorageError) return error;
   if (!(error instanceof Database.SqliteError)) {
     if (error instanceof Error && "syscall" in error) return fileError(error, file);
-    if (error instanceof Error && isNotCompiled(error)) {
-      return new StorageError("io", NOT_COMPILED, { cause: error });
-    }
     throw error;
   }
   const denied = /^SQLITE_(CANTOPEN|READONLY|PERM)/.test(error.code) && whyNotPermitted(file);
@@ -33,18 +30,6 @@ export function namingFile(error: unknown, file: string): unknown {
   );
   return new StorageError(error.kind, `${file}: ${sentence}`, { cause: error });
 }
-
-/** Whether the addon was compiled for another version of Node, or never. */
-function isNotCompiled(error: Error & { code?: string }): boolean {
-  return error.code === "ERR_DLOPEN_FAILED" || error.message.startsWith("Could not locate the b");
-}
-
-const NOT_COMPILED =
-  `better-sqlite3 is not compiled for Node ${process.versions.node}. ` +
-  "In a project, run `npm pkg set allowScripts.better-sqlite3=true --json && npm rebuild better-sqlite3` " +
-  "(with pnpm: `pnpm approve-builds` and `pnpm rebuild`). " +
-  "For a global installation, run `npm rebuild --global --allow-scripts=better-sqlite3 better-sqlite3`. " +
-  "In a clone of Coterie, run `npm run build`";
 
 /**
  * Codes of a COMMIT that has written no commit record. FULL means that a write found no space, and the commit record is

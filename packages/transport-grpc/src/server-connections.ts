@@ -52,7 +52,7 @@ export class ServerConnections {
     // The listener of grpc-js comes between these two, and calls the handler of the stream.
     server.prependListener("stream", (stream, headers) => {
       this.#accepting = {
-        stream,
+        stream: stream as ServerHttp2Stream,
         encoding: headers["grpc-encoding"]?.toString(),
         farTimeoutMs: removeFarTimeout(headers),
         room: stream.session && this.#rooms.get(stream.session),

@@ -12,9 +12,9 @@ const packages = join(import.meta.dirname, "../../../packages");
 /** Plants a bug in the modules that a process loads. The bundled program has none, so the built files are run. */
 function planted(name: string): string {
   const { edits } = MUTATIONS.find((mutation) => mutation.name === name)!;
-  const hooks = pathToFileURL(join(packages, "simulator/test/mutations/hooks.mjs")).href;
-  const script = `import { register } from "node:module";
-    register(${JSON.stringify(hooks)}, { data: ${JSON.stringify(edits)} });`;
+  const register = pathToFileURL(join(packages, "simulator/test/mutations/register.mjs")).href;
+  const script = `process.env.PLANTED_EDITS = ${JSON.stringify(JSON.stringify(edits))};
+    await import(${JSON.stringify(register)});`;
   return `data:text/javascript,${encodeURIComponent(script)}`;
 }
 

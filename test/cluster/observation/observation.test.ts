@@ -5,7 +5,7 @@ import { type GetRequest, GetRequestSchema } from "@coterie/wire";
 import { Client, credentials, Metadata } from "@grpc/grpc-js";
 import { OTLPTraceExporter } from "@opentelemetry/exporter-trace-otlp-http";
 import { resourceFromAttributes } from "@opentelemetry/resources";
-import { BasicTracerProvider, BatchSpanProcessor } from "@opentelemetry/sdk-trace-base";
+import { TracerProvider, BatchSpanProcessor } from "@opentelemetry/sdk-trace";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { CoterieProcess } from "../../support/coterie-process.ts";
 import { eventually, PATIENCE_MS } from "../../support/eventually.ts";
@@ -42,9 +42,9 @@ function tree(spans: readonly ReceivedSpan[], parent?: string, indent = ""): str
 }
 
 test("one trace leads from the program through the node that forwards and the coordinator to each replica, and to the hint for a dead one", async () => {
-  const provider = new BasicTracerProvider({
+  const provider = new TracerProvider({
     resource: resourceFromAttributes({ "service.name": "shop" }),
-    spanProcessors: [new BatchSpanProcessor(new OTLPTraceExporter())],
+    spanProcessors: [new BatchSpanProcessor({ exporter: new OTLPTraceExporter() })],
   });
   await using store = await connect(cluster.node("n4").address, {
     tracer: provider.getTracer("shop"),

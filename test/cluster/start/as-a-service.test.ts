@@ -93,12 +93,12 @@ test("files that the node may not read are not taken for a failed disk", async (
 
 test.each([
   ["v18.19.0", 2],
-  ["v20.18.3", 2],
-  ["v20.19.0", 0],
+  ["v25.9.0", 2],
   ["v26.0.0", 0],
+  ["v100.0.0", 0],
 ])("with Node.js %s, the command ends with %i", async (version, expected) => {
   const { code, stderr } = await coterie(["status"], {
     env: withProgram("node", `echo ${version}`),
   });
-  expect([code, stderr.includes("needs Node.js 22.14")]).toEqual([expected, expected === 2]);
+  expect([code, stderr.includes("needs Node.js 26")]).toEqual([expected, expected === 2]);
 });

@@ -66,7 +66,7 @@ async function compile(): Promise<string> {
     packages: "external",
     format: "esm",
     platform: "node",
-    target: "node20",
+    target: "node26",
   });
   return join(outdir, "skeleton-node.mjs");
 }

@@ -65,7 +65,7 @@ export class LoadFleet {
   close(): void {
     for (const child of this.#children) {
       child.removeAllListeners("exit");
-      // Without an id it could not be started, and Node.js 20 would signal the whole group of this process.
+      // Without an id it could not be started, and Node.js could signal the whole group of this process.
       if (child.pid !== undefined) child.kill("SIGKILL");
     }
     this.#fail(new Error("the run was ended"));

@@ -17,7 +17,7 @@ import {
   type Tracer,
   trace,
 } from "@opentelemetry/api";
-import { parseTraceParent } from "@opentelemetry/core";
+import { getNumberFromEnv, parseTraceParent } from "@opentelemetry/core";
 import { OTLPTraceExporter } from "@opentelemetry/exporter-trace-otlp-http";
 import {
   defaultResource,
@@ -27,10 +27,10 @@ import {
 } from "@opentelemetry/resources";
 import {
   AlwaysOnSampler,
-  BasicTracerProvider,
+  TracerProvider,
   BatchSpanProcessor,
   type SpanExporter,
-} from "@opentelemetry/sdk-trace-base";
+} from "@opentelemetry/sdk-trace";
 
 /** How long the last spans may take to be sent when the node stops. */
 const FLUSH_MS = 1_000;
@@ -48,7 +48,7 @@ export interface TraceOptions {
  */
 export class OtlpTraces implements Spans {
   readonly #share: number;
-  readonly #provider: BasicTracerProvider;
+  readonly #provider: TracerProvider;
   readonly #tracer: Tracer;
   /** Tells the id of the node, which is known only when its data is open. */
   readonly nameNode: (id: string) => void;
@@ -60,7 +60,7 @@ export class OtlpTraces implements Spans {
       nameNode = resolve;
     });
     this.nameNode = nameNode;
-    this.#provider = new BasicTracerProvider({
+    this.#provider = new TracerProvider({
       resource: defaultResource()
         .merge(
           resourceFromAttributes({
@@ -73,7 +73,10 @@ export class OtlpTraces implements Spans {
       // `begin` decides before it creates anything.
       sampler: new AlwaysOnSampler(),
       spanProcessors: [
-        new BatchSpanProcessor(new ReportingExporter(new OTLPTraceExporter(), onFailure)),
+        new BatchSpanProcessor({
+          exporter: new ReportingExporter(new OTLPTraceExporter(), onFailure),
+          ...batchOptions(),
+        }),
       ],
     });
     this.#tracer = this.#provider.getTracer("coterie", VERSION);
@@ -98,6 +101,22 @@ export class OtlpTraces implements Spans {
   async close(): Promise<void> {
     await withinTime(systemTimers, FLUSH_MS, [this.#provider.shutdown().catch(() => {})]);
   }
+}
+
+/** The processor does not read its standard variables itself. */
+function batchOptions(): Record<string, number> {
+  const variables = Object.entries({
+    scheduledDelayMillis: "OTEL_BSP_SCHEDULE_DELAY",
+    exportTimeoutMillis: "OTEL_BSP_EXPORT_TIMEOUT",
+    maxQueueSize: "OTEL_BSP_MAX_QUEUE_SIZE",
+    maxExportBatchSize: "OTEL_BSP_MAX_EXPORT_BATCH_SIZE",
+  });
+  return Object.fromEntries(
+    variables.flatMap(([option, name]) => {
+      const value = getNumberFromEnv(name);
+      return value === undefined ? [] : [[option, value]];
+    }),
+  );
 }
 
 class OtlpSpan implements Span {

@@ -34,7 +34,7 @@ function environmentOf({ edits }: Mutation): NodeJS.ProcessEnv {
   return {
     ...process.env,
     PLANTED_EDITS: JSON.stringify(edits),
-    // From Node 22 on. An entry is used only for the text that it was compiled from, so no bug stays behind in it.
+    // An entry is used only for the text that it was compiled from, so no bug stays behind in it.
     NODE_COMPILE_CACHE: join(cwd, "node_modules/.cache/planted"),
   };
 }

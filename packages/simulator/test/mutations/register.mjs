@@ -13,9 +13,4 @@ if (edits.some((each) => each.module.endsWith(".yaml"))) {
   module.syncBuiltinESMExports();
 }
 
-if (module.registerHooks === undefined) {
-  // Before Node 22.15, hooks run in another thread, which doubles the time that loading takes.
-  module.register(new URL("./hooks.mjs", import.meta.url), { data: edits });
-} else {
-  module.registerHooks({ load: (url, context, next) => plant(edits, url, next(url, context)) });
-}
+module.registerHooks({ load: (url, context, next) => plant(edits, url, next(url, context)) });

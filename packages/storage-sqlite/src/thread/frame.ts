@@ -1,4 +1,3 @@
-import { MessageChannel, type MessagePort } from "node:worker_threads";
 import { encodeUtf8 } from "@coterie/core";
 import type { Minted } from "@coterie/shard-engine";
 
@@ -210,18 +209,4 @@ export class FrameReader {
     this.#at += length;
     return this.#text.toString(encoding, this.#at - length, this.#at);
   }
-}
-
-let nowhere: MessagePort | undefined;
-
-/**
- * Frees frames now, and leaves their views empty. Otherwise V8 would collect its whole heap for every few large values.
- * Node 20 has no `ArrayBuffer.transfer`, so they are transferred to a port that nobody reads.
- */
-export function freeFrames(frames: ArrayBuffer[]): void {
-  if (nowhere === undefined) {
-    nowhere = new MessageChannel().port1;
-    nowhere.close();
-  }
-  nowhere.postMessage(undefined, frames);
 }

@@ -9,7 +9,7 @@ import {
 import type { SqliteStore } from "../sqlite-store.ts";
 import { collectBuffersAfter } from "./buffer-collector.ts";
 import { decodeCommand } from "./command-codec.ts";
-import { FrameReader, FrameWriter, freeFrames, USUAL_FRAME_BYTES_MAX } from "./frame.ts";
+import { FrameReader, FrameWriter, USUAL_FRAME_BYTES_MAX } from "./frame.ts";
 import { type Job, kindOf, orderOf, rowsOf, spanRowsOf } from "./jobs.ts";
 import { type Answer, END, type ToThread } from "./protocol.ts";
 import {
@@ -244,8 +244,8 @@ export class ShardLoop {
     this.#reusableBuffers = frames
       .filter(({ byteLength }) => byteLength <= USUAL_FRAME_BYTES_MAX)
       .slice(-REUSABLE_BUFFERS_MAX);
-    const large = frames.filter(({ byteLength }) => byteLength > USUAL_FRAME_BYTES_MAX);
-    if (large.length > 0) freeFrames(large);
+    // Frees large frames now. Otherwise V8 would collect its whole heap for every few large values.
+    for (const frame of frames) if (frame.byteLength > USUAL_FRAME_BYTES_MAX) frame.transfer(0);
   }
 
   #sendCommitted(): void {

@@ -56,15 +56,7 @@ describe("with credentials for TLS", () => {
     expect(await plain.getTopology({})).toMatchObject({ type: "failed" });
   });
 
-  // The second case takes the way of newer versions of Node, also if this one is older.
-  test.each([process.versions.node, "26.0.0"])(
-    "on Node %s, they reach an IP address, but only if the certificate names it",
-    async (version) => {
-      const setVersion = (value: string): void =>
-        void Object.defineProperty(process.versions, "node", { value });
-      const real = process.versions.node;
-      cleanup.push(() => setVersion(real));
-      setVersion(version);
+  test("they reach an IP address, but only if the certificate names it", async () => {
       const askAt = async (at: string) => {
         const { address } = await secureNode(at);
         const client = kvClient(address, { credentials: credentials.createSsl(certificate) });
@@ -75,8 +67,7 @@ describe("with credentials for TLS", () => {
       expect(await askAt("[::1]:0")).toMatchObject({
         error: { message: expect.stringMatching(/::1.* is not in the cert's/) },
       });
-    },
-  );
+  });
 
   test("credentials need not be of our class, as those of another copy of grpc-js are not", async () => {
     const { address } = await secureNode();

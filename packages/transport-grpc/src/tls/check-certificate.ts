@@ -1,4 +1,4 @@
-import { Duplex, PassThrough } from "node:stream";
+import { duplexPair } from "node:stream";
 import { connect, createServer, type TLSSocket } from "node:tls";
 import { whyNotValidYet, whyWrongPurpose } from "./certificate-chain.ts";
 import {
@@ -28,17 +28,16 @@ export async function checkCertificate(files: CertificateFiles): Promise<Certifi
 }
 
 async function whyHandshakeFails({ options, identity }: Certificates): Promise<string | undefined> {
-  const [up, down] = [new PassThrough(), new PassThrough()];
-  const end = (readable: PassThrough, writable: PassThrough): Duplex =>
-    Duplex.from({ readable, writable }).on("error", () => {});
+  const [clientEnd, serverEnd] = duplexPair();
+  for (const end of [clientEnd, serverEnd]) end.on("error", () => {});
   const both = { ...options, rejectUnauthorized: false };
   const server = createServer({ ...both, requestCert: true });
-  const client = connect({ ...both, socket: end(down, up), checkServerIdentity: () => undefined });
+  const client = connect({ ...both, socket: clientEnd, checkServerIdentity: () => undefined });
   try {
     const accepted = await new Promise<TLSSocket>((resolve, reject) => {
       client.on("error", reject);
       server.on("tlsClientError", reject).on("secureConnection", resolve);
-      server.emit("connection", end(up, down));
+      server.emit("connection", serverEnd);
     });
     accepted.on("error", () => {});
     // A user is never the server.

@@ -37,10 +37,9 @@ export async function secureWith(
   if (typeof credentials._createSecureConnector !== "function")
     throw new TypeError("these are no channel credentials of @grpc/grpc-js 1.13 or newer");
   const host = parseAddress(authority)?.host ?? "";
-  // grpc-js always sends a server name, and Node refuses an IP address there since version 25. With a dot at its end,
+  // grpc-js always sends a server name, and Node refuses an IP address there. With a dot at its end,
   // Node takes it, and still looks for that IP address in the certificate.
-  const isRefused = isIp(host) && Number.parseInt(process.versions.node, 10) >= 25;
-  const options = isRefused ? { "grpc.ssl_target_name_override": `${host}.` } : {};
+  const options = isIp(host) ? { "grpc.ssl_target_name_override": `${host}.` } : {};
   const connector = credentials._createSecureConnector({ scheme: "dns", path: authority }, options);
   signal.addEventListener("abort", () => connector.destroy());
   await connector.waitForReady();

@@ -54,7 +54,7 @@ export class Supervisor {
   leave(): void {
     for (const signal of signals) process.off(signal, this.#onSignal);
     process.off("disconnect", this.#onDisconnect);
-    if (process.connected) process.disconnect();
+    if (process.connected) process.disconnect?.();
   }
 
   #stop(why: string): void {

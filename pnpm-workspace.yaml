@@ -92,3 +92,5 @@ overrides:
   # The suite imports neither, and sqlite3 would be compiled.
   "@keyv/test-suite>sqlite3": "-"
   "@keyv/test-suite>@vitest/coverage-v8": "-"
+  # The suite is given our vitest.
+  "@keyv/test-suite>vitest": "catalog:"

@@ -26,7 +26,7 @@ async function work(machine: string): Promise<void> {
       process.send!("is fenced off");
     }
   }
-  process.disconnect();
+  process.disconnect?.();
 }
 
 /** What the process that has started this one wants. Undefined if it is gone. */

@@ -13,7 +13,7 @@ import {
   useBuckets,
 } from "./daily-work.ts";
 import { heapTables } from "./heap-tables.ts";
-import { Figures, FIRST_OWNERS, LastingCluster, PASS_MS } from "./lasting-cluster.ts";
+import { FIRST_OWNERS, Figures, LastingCluster, PASS_MS } from "./lasting-cluster.ts";
 
 export interface GrowthOptions {
   /** The day of the first measurement. */

@@ -27,7 +27,8 @@ test("the program of the last release fills a new cluster as a user with few per
   const teams = await Teams.begin(cluster, { app: PERMISSIONS });
   await run("write", cluster.addresses, teams.tlsOf("app").cert);
   // Some steps catch an error, and go on.
-  for (const { id } of cluster.nodes) expect(cluster.log(id)).not.toMatch(/has no (right|permission) to/);
+  for (const { id } of cluster.nodes)
+    expect(cluster.log(id)).not.toMatch(/has no (right|permission) to/);
 });
 
 test("the program of the last release reads its stored data as a user with few permissions", async () => {

@@ -1,5 +1,5 @@
 import { CoterieError } from "@coterie/client";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type BenchResult, compareResults, planDifferences } from "./bench-result.ts";
 import { Latencies } from "./latencies.ts";
@@ -7,8 +7,8 @@ import { Measurement } from "./load/measurement.ts";
 import { PLAN_DEFAULTS } from "./plan.ts";
 import { operationAt, WORKLOADS } from "./workload.ts";
 
-test("percentiles are those of the sorted latencies, to three digits, also across processes", () => {
-  fc.assert(
+test("percentiles are those of the sorted latencies, to three digits, also across processes", async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.double({ min: 0.001, max: 60_000, noNaN: true }), { minLength: 1 }),
       (all) => {

@@ -6,7 +6,7 @@ import cors from "@fastify/cors";
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
 import { API } from "./api.ts";
 import { Caller } from "./caller.ts";
-import { type Answer, type EndpointCall, checkerOf, type Endpoint } from "./endpoint.ts";
+import { type Answer, checkerOf, type Endpoint, type EndpointCall } from "./endpoint.ts";
 import { sendEvents, streamOf } from "./event-stream.ts";
 import { type Admission, Guard } from "./guard.ts";
 import { LIMITS } from "./limits.ts";
@@ -187,7 +187,11 @@ export class Gateway {
     }
   }
 
-  #callOf(request: FastifyRequest, response: ServerResponse, asked: Record<string, unknown>): EndpointCall {
+  #callOf(
+    request: FastifyRequest,
+    response: ServerResponse,
+    asked: Record<string, unknown>,
+  ): EndpointCall {
     const { store } = this.#options;
     const marked = asked["Coterie-Bookmark"] as string | undefined;
     const caller = new Caller(response, asked["timeout"] as number | undefined);

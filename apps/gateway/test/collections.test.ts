@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { partsOf } from "../src/entries.ts";
 import { JSON_BODY, twoGateways } from "./two-gateways.ts";
@@ -8,7 +8,7 @@ const world = twoGateways();
 /** Reads all pages, each at another gateway than the one before. */
 async function pages(path: string) {
   const all: { key: unknown; group?: unknown; value?: unknown }[][] = [];
-  for (let cursor = ""; cursor !== null; ) {
+  for (let cursor = ""; cursor !== null;) {
     const client = all.length % 2 === 0 ? world.one : world.other;
     const { json } = await client.send(`GET ${path}${cursor && `&cursor=${cursor}`}`);
     all.push(json.entries);
@@ -158,12 +158,12 @@ describe("transactions", () => {
     expect(await text("u")).toContain("NOT_FOUND");
   });
 
-  test("the parts of any JSON list are its items", () => {
+  test("the parts of any JSON list are its items", async () => {
     const property = fc.property(fc.array(fc.jsonValue()), fc.nat(2), (items, indent) => {
       const json = JSON.stringify(items, null, indent);
       expect(partsOf(json).map((part) => JSON.parse(part))).toEqual(JSON.parse(json));
     });
-    fc.assert(property, { seed: 1, numRuns: 300 });
+    await fc.assert(property, { seed: 1, numRuns: 300 });
   });
 });
 

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { JSON_BODY, twoGateways } from "./two-gateways.ts";
 
@@ -67,7 +67,7 @@ describe("values", () => {
   });
 
   test("a key of any bytes is the same in the path, in the query and in the SDK", async () => {
-    const keys = fc.sample(fc.uint8Array({ minLength: 1, maxLength: 12 }), {
+    const keys = await fc.sample(fc.uint8Array({ minLength: 1, maxLength: 12 }), {
       seed: 1,
       numRuns: 30,
     });

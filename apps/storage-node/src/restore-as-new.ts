@@ -1,5 +1,5 @@
 import { type NodeId, systemRandom } from "@coterie/core";
-import { firstStartOfRestoredNode, drawNodeId } from "@coterie/node";
+import { drawNodeId, firstStartOfRestoredNode } from "@coterie/node";
 import { type RestoreOptions, restore } from "@coterie/storage-sqlite";
 
 /**

@@ -1,6 +1,6 @@
 import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import { toHex } from "@coterie/core";
-import { parseRowKey, encodeRowKey } from "@coterie/shard-engine";
+import { encodeRowKey, parseRowKey } from "@coterie/shard-engine";
 import {
   BackupCursorSchema,
   type BackupRow,

@@ -1,5 +1,5 @@
 import { CodecError } from "@coterie/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type AcceptorState, EMPTY_ACCEPTOR } from "./acceptor.ts";
 import { NO_BALLOT } from "./ballot.ts";
@@ -40,8 +40,8 @@ const reply: fc.Arbitrary<Reply> = fc.oneof(
 );
 
 describe("the codec of a register", () => {
-  test("acceptor states, requests and replies are read back", () => {
-    fc.assert(
+  test("acceptor states, requests and replies are read back", async () => {
+    await fc.assert(
       fc.property(state, request, reply, (a, b, c) => {
         expect(decodeAcceptorState(encodeAcceptorState(a))).toEqual(a);
         expect(decodeRequest(encodeRequest(b))).toEqual(b);
@@ -51,9 +51,9 @@ describe("the codec of a register", () => {
     expect(decodeAcceptorState(encodeAcceptorState(EMPTY_ACCEPTOR))).toEqual(EMPTY_ACCEPTOR);
   });
 
-  test("truncated or changed bytes are refused, or are the only encoding of another value", () => {
+  test("truncated or changed bytes are refused, or are the only encoding of another value", async () => {
     const flip = fc.tuple(fc.nat(), fc.integer({ min: 1, max: 255 }));
-    fc.assert(
+    await fc.assert(
       fc.property(state, flip, fc.nat(), (value, [at, change], cut) => {
         const whole = encodeAcceptorState(value);
         expect(() => decodeAcceptorState(whole.subarray(0, cut % whole.length))).toThrow(

@@ -27,7 +27,10 @@ afterEach(() => cluster.store.close());
 test("a write that is based on a hedged write follows it, whichever node answered first", async () => {
   const key = keyToken("notes", new TextEncoder().encode("k"));
   const timestamp = { wallMs: 1, logical: 0 };
-  const context = encodeContextToken({ context: EMPTY_VERSIONS.context, timestamp, follows: [] }, key);
+  const context = encodeContextToken(
+    { context: EMPTY_VERSIONS.context, timestamp, follows: [] },
+    key,
+  );
   const receipt = create(ReceiptSchema);
   let answers = 0;
   for (const id of ["a", "b", "c"]) {
@@ -72,7 +75,10 @@ test("only reads that have seen a repeated write follow it", async () => {
 test("later reads of the key hear of an operation that a node has repeated", async () => {
   const key = keyToken("notes", new TextEncoder().encode("k"));
   const timestamp = { wallMs: 1, logical: 0 };
-  const context = encodeContextToken({ context: EMPTY_VERSIONS.context, timestamp, follows: [] }, key);
+  const context = encodeContextToken(
+    { context: EMPTY_VERSIONS.context, timestamp, follows: [] },
+    key,
+  );
   const answer = { context, receipt: create(ReceiptSchema) };
   let attemptedAgain = false;
   for (const id of ["a", "b", "c"]) {

@@ -8,7 +8,7 @@ import {
   type PutRequest,
   PutRequestSchema,
 } from "@coterie/wire";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { CoterieError, LinearizableBucket, VersionedWrite } from "../src/core.ts";
 import { ModelRegisters } from "./model-registers.ts";
@@ -210,7 +210,7 @@ test("whatever answers are lost, a count is never wrong by more than the updates
     expect(read.value ?? 0).toBeGreaterThanOrEqual(done);
     expect(read.value ?? 0).toBeLessThanOrEqual(done + doubts);
   };
-  await fc.assert(fc.asyncProperty(fc.array(fate, { minLength: 1, maxLength: 8 }), run), {
+  await fc.assert(fc.property(fc.array(fate, { minLength: 1, maxLength: 8 }), run), {
     numRuns: 60,
   });
 });

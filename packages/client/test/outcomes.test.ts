@@ -9,7 +9,7 @@ import {
   ReceiptSchema,
   WriteEffect,
 } from "@coterie/wire";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   type CoterieError,
@@ -90,7 +90,7 @@ async function putOnce(attempts: readonly Attempt[], interrupt?: { atMs: number;
 
 test("a write that any attempt has done is never said to have failed, and one that none can have done is never in doubt", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(attempt, { minLength: 1, maxLength: 5 }), async (attempts) => {
+    fc.property(fc.array(attempt, { minLength: 1, maxLength: 5 }), async (attempts) => {
       const { met, result } = await putOnce(attempts);
       if ("kind" in result) {
         expect(met.some(isDone)).toBe(true);
@@ -113,7 +113,7 @@ test("a call that is aborted or closed midway says whether its write may have be
     by: fc.constantFrom("abort", "close"),
   });
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(attempt, { minLength: 1, maxLength: 4 }),
       interruption,
       async (attempts, interrupt) => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ByteReader, ByteWriter, CodecError } from "./byte-codec.ts";
 import { compareBytes } from "./bytes.ts";
@@ -19,8 +19,8 @@ describe("ByteWriter and ByteReader", () => {
     reader.end();
   });
 
-  test("every unsigned integer has one varint, and it is read back", () => {
-    fc.assert(
+  test("every unsigned integer has one varint, and it is read back", async () => {
+    await fc.assert(
       fc.property(fc.maxSafeNat(), (value) => {
         const bytes = new ByteWriter().varint(value).finish();
         expect(new ByteReader(bytes).varint()).toBe(value);
@@ -62,9 +62,9 @@ describe("ByteWriter and ByteReader", () => {
     expect(() => new ByteReader(new Uint8Array(1)).end()).toThrow("1 bytes too many");
   });
 
-  test("big-endian words sort as the numbers do", () => {
+  test("big-endian words sort as the numbers do", async () => {
     const uint32 = fc.integer({ min: 0, max: 0xffffffff });
-    fc.assert(
+    await fc.assert(
       fc.property(uint32, uint32, (a, b) => {
         const order = compareBytes(
           new ByteWriter().uint32(a).finish(),

@@ -155,7 +155,7 @@ function lossOfObject(value: object): string | undefined {
  * Whether the class or one of its base classes has methods. An object without methods can be restored from its data.
  */
 export function hasMethods(prototype: object): boolean {
-  for (let at = prototype; ; ) {
+  for (let at = prototype; ;) {
     const next = Object.getPrototypeOf(at) as object | null;
     // An object without a prototype is `Object.prototype`, of this realm or another.
     if (next === null) return false;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { below, fraction, randomBytes, SeededRandom, shuffle } from "./random.ts";
 import { systemRandom } from "./system-random.ts";
@@ -34,8 +34,8 @@ describe("SeededRandom", () => {
   });
 });
 
-test("integers below a bound stay below it and reach all of it", () => {
-  fc.assert(
+test("integers below a bound stay below it and reach all of it", async () => {
+  await fc.assert(
     fc.property(fc.integer(), fc.integer({ min: 1, max: 9 }), (seed, bound) => {
       const random = new SeededRandom(seed);
       const seen = new Set(Array.from({ length: 300 }, () => below(random, bound)));

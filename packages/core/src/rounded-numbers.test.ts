@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { keepsItsValue, findRounded as roundedOf } from "./rounded-numbers.ts";
 
@@ -44,17 +44,17 @@ const doubles = fc.oneof(
   fc.integer().map((whole) => whole / 1_000),
 );
 
-test("a double is exact, with however many digits it is printed", () => {
+test("a double is exact, with however many digits it is printed", async () => {
   const property = fc.property(doubles, fc.integer({ min: 1, max: 100 }), (number, digits) => {
     const prints = [String(number), number.toExponential(digits), number.toFixed(digits)];
     // A print that is too short stands for another double.
     const full = prints.filter((text) => Number(text) === number);
     expect(roundedOf(`[${full}]`)).toEqual([]);
   });
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 });
 
-test("a long decimal is rounded if one digit differs from those of its double", () => {
+test("a long decimal is rounded if one digit differs from those of its double", async () => {
   const lengths = fc.integer({ min: 19, max: 60 });
   const property = fc.property(
     doubles,
@@ -67,10 +67,10 @@ test("a long decimal is rounded if one digit differs from those of its double", 
       expect(roundedOf(other)).toEqual([other]);
     },
   );
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 });
 
-test("a whole number is exact only if JavaScript writes the same number back", () => {
+test("a whole number is exact only if JavaScript writes the same number back", async () => {
   const property = fc.property(fc.bigInt(-(2n ** 64n), 2n ** 64n), fc.nat(40), (large, shift) => {
     const whole = large >> BigInt(shift);
     const isSame = BigInt(String(Number(whole))) === whole;
@@ -79,7 +79,7 @@ test("a whole number is exact only if JavaScript writes the same number back", (
       isSame,
     ]);
   });
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 });
 
 test("a number with a million digits is judged", () => {

@@ -1,11 +1,11 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { CodecError } from "./byte-codec.ts";
 import { decodeUtf8, encodeUtf8, isWellFormed } from "./utf8.ts";
 
 describe("UTF-8", () => {
-  test("every well-formed text comes back as it went", () => {
-    fc.assert(
+  test("every well-formed text comes back as it went", async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: "grapheme" }), (text) => {
         expect(decodeUtf8(encodeUtf8(text))).toBe(text);
       }),

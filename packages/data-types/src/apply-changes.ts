@@ -303,7 +303,8 @@ function replacementOf(
   change: Change,
   { seen, timestampAbove }: ChangesRequest,
 ): Replacement {
-  if (change.type === "remove") return { replaced: change.removed, timestamp: timestampAbove(undefined) };
+  if (change.type === "remove")
+    return { replaced: change.removed, timestamp: timestampAbove(undefined) };
   const { entry } = change;
   const place = placeOf(entry);
   const mayReturn = (id: string): boolean =>
@@ -326,7 +327,11 @@ function replacementOf(
         same.filter((each) => isSeen(each, seen)),
         mayReturn,
       );
-      return { replaced, met: coveredEntries(same, mayReturn), timestamp: timestampAbove(undefined) };
+      return {
+        replaced,
+        met: coveredEntries(same, mayReturn),
+        timestamp: timestampAbove(undefined),
+      };
     }
   }
 }
@@ -337,7 +342,10 @@ function equalTo({ siblings }: VersionSet, entry: Uint8Array): readonly Version[
 }
 
 /** The entries of the same register or counter. */
-function entriesAt({ siblings }: VersionSet, { kind, encodedPath }: KindAndPath): readonly Version[] {
+function entriesAt(
+  { siblings }: VersionSet,
+  { kind, encodedPath }: KindAndPath,
+): readonly Version[] {
   return siblings.filter(({ tombstone, encoding, value }) => {
     if (tombstone) return false;
     if (encoding !== "entry") return kind === "register" && encodedPath === "";

@@ -85,7 +85,7 @@ export function placeOf(entry: Uint8Array): KindAndPath {
 
 /** The offset of the text of an entry that stands between `from` and `to`. The bytes before it are its place. */
 export function textStart(bytes: Uint8Array, from: number, to: number): number {
-  for (let at = from + 1; at < to; ) {
+  for (let at = from + 1; at < to;) {
     let length = 0;
     let scale = 1;
     for (let more = true; more; scale *= 0x80) {

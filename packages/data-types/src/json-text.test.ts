@@ -1,5 +1,5 @@
 import { encodeUtf8 } from "@coterie/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { jsonTextOf } from "./json-text.ts";
 
@@ -12,8 +12,8 @@ test("equal values have the same text, whatever the order of their fields and th
   expect(textOf('"\\u00fc"')).toEqual({ text: '"ü"' });
 });
 
-test("the text means the same value", () => {
-  fc.assert(
+test("the text means the same value", async () => {
+  await fc.assert(
     fc.property(fc.json(), (json) => {
       const result = textOf(json) as { text?: string };
       if (result.text !== undefined) expect(JSON.parse(result.text)).toEqual(JSON.parse(json));
@@ -21,12 +21,12 @@ test("the text means the same value", () => {
   );
 });
 
-test("a stored item names itself, so it can be removed as it is read", () => {
+test("a stored item names itself, so it can be removed as it is read", async () => {
   const property = fc.property(fc.double({ noNaN: true, noDefaultInfinity: true }), (number) => {
     const text = JSON.stringify([number]);
     expect(textOf(text)).toEqual({ text });
   });
-  fc.assert(property, { seed: 1, numRuns: 1_000 });
+  await fc.assert(property, { seed: 1, numRuns: 1_000 });
 });
 
 describe("refused is", () => {

@@ -1,6 +1,6 @@
 // Undos of a counter with any windows, while rounds drop its notes and collect its row.
 import { EMPTY_VERSIONS, mergeVersions, UndoDots, type VersionSet } from "@coterie/versions";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Replica } from "../test/replica.ts";
 import { encodeEntry } from "./entry.ts";
@@ -63,10 +63,10 @@ test.each<[string, Step[]]>([
   ["the name of a correction is used again", [["round"], ["undo", 1, 2], ["undo", 3, 4]]],
 ])("a deleted counter comes back once if %s", (_, steps) => play([...UNDONE_TWICE, ...steps]));
 
-test("whatever rounds have dropped, no increment counts twice or is taken back twice", () => {
+test("whatever rounds have dropped, no increment counts twice or is taken back twice", async () => {
   const step = fc.tuple(fc.constantFrom(...ACTS), fc.nat(19), fc.nat(19));
   const steps = fc.array(step, { minLength: 1, maxLength: 20, size: "max" });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (each) => play([["count"], ...each])),
     { numRuns: 200 },
   );

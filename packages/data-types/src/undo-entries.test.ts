@@ -5,7 +5,7 @@ import {
   UndoDots,
   type VersionSet,
 } from "@coterie/versions";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Replica, write } from "../test/replica.ts";
 import { encodeEntry } from "./entry.ts";
@@ -65,7 +65,7 @@ describe("an undo of a counter", () => {
     expect(undo(node, ...window)).toEqual({ wrote: false, isChangedAgain: false });
   });
 
-  it("takes only the rest when windows overlap", () => {
+  it("takes only the rest when windows overlap", async () => {
     const steps = fc.array(fc.tuple(fc.nat(1), fc.integer({ min: 1, max: 99 })), { maxLength: 8 });
     const windows = fc.array(fc.tuple(fc.nat(8), fc.nat(8)), { maxLength: 5 });
     const property = fc.property(steps, windows, (increments, spans) => {
@@ -85,7 +85,7 @@ describe("an undo of a counter", () => {
         expect(node.value).toBe(left.reduce((sum, by) => sum + by, 1_000));
       }
     });
-    fc.assert(property, { seed: 1, numRuns: 60 });
+    await fc.assert(property, { seed: 1, numRuns: 60 });
   });
 
   it("changes nothing more if the window is widened to include the first undo", () => {

@@ -97,9 +97,17 @@ function undoPart({ entry, before, after, now }: Part, since: Since): Opposite {
   if (now.length === 0 && (after.length > 0 || since.mayHaveRemoved)) return "changedAgain";
   if (entry.kind !== "register") return { removed: now, added: before.map(copyOf) };
   // As in `lww`, the next timestamp loses against a value that is set at the same time.
-  const last = [wanted, ...now].reduce((timestamp, each) => laterTimestamp(timestamp, each.timestamp), ZERO_TIMESTAMP);
+  const last = [wanted, ...now].reduce(
+    (timestamp, each) => laterTimestamp(timestamp, each.timestamp),
+    ZERO_TIMESTAMP,
+  );
   const value = encodeEntry(entryOf(wanted));
-  const write = { ...copyOf(wanted), encoding: "entry", value, timestamp: nextTimestamp(last) } as const;
+  const write = {
+    ...copyOf(wanted),
+    encoding: "entry",
+    value,
+    timestamp: nextTimestamp(last),
+  } as const;
   return { removed: now, added: [write] };
 }
 

@@ -15,7 +15,7 @@ import {
   undoValues,
   type VersionSet,
 } from "@coterie/versions";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Replica, write } from "../test/replica.ts";
 import { undoEntries } from "./undo-entries.ts";
@@ -151,7 +151,7 @@ const STEPS = fc.array(fc.tuple(fc.constantFrom(...ACTS), fc.nat(5), fc.nat(99),
 
 test.each(Object.keys(KINDS))(
   "%s: an undo puts back each part that is as its window has left it, or says that it cannot",
-  (kind) => {
+  async (kind) => {
     const property = fc.property(STEPS, (steps) => {
       const key = KINDS[kind]!();
       const states = [{ set: key.set, parts: key.parts }];
@@ -201,6 +201,6 @@ test.each(Object.keys(KINDS))(
         states.push({ set: key.set, parts: key.parts });
       }
     });
-    fc.assert(property, { seed: 1, numRuns: 100 });
+    await fc.assert(property, { seed: 1, numRuns: 100 });
   },
 );

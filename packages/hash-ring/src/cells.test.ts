@@ -1,5 +1,5 @@
 import { CodecError, xxh64 } from "@coterie/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { cellsOf, isSoundCell } from "./cells.ts";
 import { whyNoClusterRing } from "./cluster-ring.ts";
@@ -58,8 +58,8 @@ const shapes = (isWhole: boolean) =>
     });
 const anyShape = fc.oneof(shapes(true), shapes(false));
 
-function forAll(shape: typeof anyShape, check: (ring: Ring) => void): void {
-  fc.assert(
+async function forAll(shape: typeof anyShape, check: (ring: Ring) => void): Promise<void> {
+  await fc.assert(
     fc.property(shape, ({ owners, replicas, partitions }) => {
       check(build(owners, replicas, partitions));
     }),
@@ -68,15 +68,15 @@ function forAll(shape: typeof anyShape, check: (ring: Ring) => void): void {
 }
 
 describe("for any cells, weights and zones, N from 1 to 7 and Q from 1 to 256", () => {
-  test("if all cells are sound, every partition lies in one cell", () => {
-    forAll(shapes(true), (ring) => {
+  test("if all cells are sound, every partition lies in one cell", async () => {
+    await forAll(shapes(true), (ring) => {
       expect(isSound(ring.owners, ring.replicas)).toBe(true);
       expect(cellsOfPartitions(ring).filter(({ length }) => length > 1)).toEqual([]);
     });
   });
 
-  test("a list names every owner once, zones rank above cells, and no owner exceeds its cap", () => {
-    forAll(anyShape, (ring) => {
+  test("a list names every owner once, zones rank above cells, and no owner exceeds its cap", async () => {
+    await forAll(anyShape, (ring) => {
       const ids = ring.owners.map(({ id }) => id);
       const zones = distinct(ring, ids, "zone").length;
       const seen = each(ring, (p) => {
@@ -91,16 +91,16 @@ describe("for any cells, weights and zones, N from 1 to 7 and Q from 1 to 256", 
     });
   });
 
-  test("if a cell is not sound, the caps are those of a ring without cells", () => {
-    forAll(shapes(false), (ring) => {
+  test("if a cell is not sound, the caps are those of a ring without cells", async () => {
+    await forAll(shapes(false), (ring) => {
       const { owners, partitions, replicas } = ring;
       fc.pre(!isSound(owners, replicas));
       expect(capsOf(ring)).toEqual(capsOf(Ring.build(owners, { partitions, replicas })));
     });
   });
 
-  test("one cell, whatever its name, is placed like owners without cells", () => {
-    forAll(anyShape, ({ owners, partitions, replicas }) => {
+  test("one cell, whatever its name, is placed like owners without cells", async () => {
+    await forAll(anyShape, ({ owners, partitions, replicas }) => {
       const inOne = owners.map((owner) => ({ ...owner, cell: "only" }));
       expect(listsOf(build(inOne, replicas, partitions))).toEqual(
         listsOf(Ring.build(owners, { partitions, replicas })),
@@ -108,8 +108,8 @@ describe("for any cells, weights and zones, N from 1 to 7 and Q from 1 to 256", 
     });
   });
 
-  test("an owner that takes another's seat takes its place in every list, in any order of the input", () => {
-    forAll(anyShape, (ring) => {
+  test("an owner that takes another's seat takes its place in every list, in any order of the input", async () => {
+    await forAll(anyShape, (ring) => {
       const [old, ...others] = ring.owners as [Owner, ...Owner[]];
       const owners = [{ ...old, id: "newcomer", seat: old.id }, ...others].reverse();
       expect(listsOf(build(owners, ring.replicas, ring.partitions))).toEqual(

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { compareRings } from "./compare-rings.ts";
 import type { OwnerInput } from "./owner.ts";
@@ -41,7 +41,7 @@ describe("compareRings", () => {
     }
   });
 
-  test("the gained and lost partitions lead exactly from one ring to the other", () => {
+  test("the gained and lost partitions lead exactly from one ring to the other", async () => {
     const owners = fc.uniqueArray(
       fc.record({
         id: fc.constantFrom(..."abcdefghijklmnop"),
@@ -51,7 +51,7 @@ describe("compareRings", () => {
       { selector: ({ id }) => id, minLength: 1 },
     );
     const replicas = fc.integer({ min: 1, max: 5 });
-    fc.assert(
+    await fc.assert(
       fc.property(owners, owners, replicas, (from, to, n) => {
         const options = { partitions: 32, replicas: n };
         const [before, after] = [Ring.build(from, options), Ring.build(to, options)];

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { boundsOf } from "./bounds.ts";
 import { type OwnerInput, ownersById } from "./owner.ts";
@@ -97,12 +97,12 @@ function bisectedCaps(owners: readonly OwnerInput[], q: number, n: number): numb
   });
 }
 
-test("fair shares are computed zone by zone, and then within each zone", () => {
+test("fair shares are computed zone by zone, and then within each zone", async () => {
   const owner = fc.record({
     weight: fc.oneof(fc.constant(1), fc.integer({ min: 1, max: 100 })),
     zone: fc.constantFrom("", "a", "b", "c", "d", "e"),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(owner, { minLength: 1, maxLength: 40 }),
       fc.constantFrom(1, 2, 16, 256, 1024),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, expect, test, vi } from "vitest";
 import { HashRing } from "./hash-ring.ts";
 import { Ring } from "./ring.ts";
@@ -24,7 +24,7 @@ test("removing one of 100 nodes moves its keys and no others", () => {
   expect(moved.length / keys.length).toBeCloseTo(0.01, 2);
 });
 
-test("a new node takes the place of at most one replica, and replicas are in as many zones as possible", () => {
+test("a new node takes the place of at most one replica, and replicas are in as many zones as possible", async () => {
   const node = fc.record({
     weight: fc.integer({ min: 1, max: 3 }),
     zone: fc.constantFrom("", "x", "y"),
@@ -48,7 +48,7 @@ test("a new node takes the place of at most one replica, and replicas are in as 
       expect(after.get(key)).toBe(list[0]);
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 60 });
+  await fc.assert(property, { seed: 1, numRuns: 60 });
 });
 
 test("a node that is added again gets its new weight", () => {

@@ -1,5 +1,5 @@
 import { compareTokens } from "@coterie/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { partitionOf } from "./partition.ts";
 
@@ -8,8 +8,8 @@ const token = fc.record({ high: word, low: word });
 const partitions = fc.integer({ min: 0, max: 16 }).map((bits) => 2 ** bits);
 
 describe("partitionOf", () => {
-  test("token order is partition order, so that a partition is one range of tokens", () => {
-    fc.assert(
+  test("token order is partition order, so that a partition is one range of tokens", async () => {
+    await fc.assert(
       fc.property(token, token, partitions, (a, b, q) => {
         const [first, second] = compareTokens(a, b) <= 0 ? [a, b] : [b, a];
         expect(partitionOf(first, q)).toBeLessThanOrEqual(partitionOf(second, q));
@@ -18,8 +18,8 @@ describe("partitionOf", () => {
     );
   });
 
-  test("partitions are equal ranges that begin with the first token and end with the last", () => {
-    fc.assert(
+  test("partitions are equal ranges that begin with the first token and end with the last", async () => {
+    await fc.assert(
       fc.property(partitions, fc.nat(), (q, n) => {
         const p = n % q;
         const width = 2 ** 32 / q;

@@ -1,5 +1,5 @@
 import { CodecError } from "@coterie/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { FEATURE_LEVEL } from "./feature-level.ts";
 import { decodeRingRecord, encodeRingRecord, type RingRecord, stableRing } from "./ring-record.ts";
@@ -84,8 +84,8 @@ const JOINING: RingRecord = {
 };
 
 describe("a ring record", () => {
-  test("comes back from its bytes with owners and removed nodes by id, however they were ordered", () => {
-    fc.assert(
+  test("comes back from its bytes with owners and removed nodes by id, however they were ordered", async () => {
+    await fc.assert(
       fc.property(record, (written) => {
         const bytes = encodeRingRecord(written);
         const byId = <T extends { id: string }>(list: readonly T[]): T[] =>

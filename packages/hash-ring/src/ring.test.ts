@@ -1,5 +1,5 @@
 import { xxh64 } from "@coterie/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { boundsOf } from "./bounds.ts";
 import type { OwnerInput } from "./owner.ts";
@@ -48,7 +48,9 @@ const listsOf = (ring: Ring): (readonly string[])[] =>
   Array.from({ length: ring.partitions }, (_, p) => ring.preferenceList(p));
 
 describe("Ring, for 1 to 64 nodes, any weights and zones, N from 1 to 7 and Q from 1 to 1024", () => {
-  const property = (check: (ring: Ring, zoneOf: ReadonlyMap<string, string>) => void): void =>
+  const property = (
+    check: (ring: Ring, zoneOf: ReadonlyMap<string, string>) => void,
+  ): Promise<void> =>
     fc.assert(
       fc.property(shape, ({ owners, partitions, replicas }) => {
         const ring = Ring.build(owners, { partitions, replicas });
@@ -57,8 +59,8 @@ describe("Ring, for 1 to 64 nodes, any weights and zones, N from 1 to 7 and Q fr
       { numRuns: 120 },
     );
 
-  test("a preference list names every owner once, and its head of min(N, owners) are the primaries", () => {
-    property((ring) => {
+  test("a preference list names every owner once, and its head of min(N, owners) are the primaries", async () => {
+    await property((ring) => {
       const ids = ring.owners.map(({ id }) => id);
       const copies = Math.min(ring.replicas, ids.length);
       listsOf(ring).forEach((list, p) => {
@@ -68,8 +70,8 @@ describe("Ring, for 1 to 64 nodes, any weights and zones, N from 1 to 7 and Q fr
     });
   });
 
-  test("as long as zones are left, a preference list goes on to another zone", () => {
-    property((ring, zoneOf) => {
+  test("as long as zones are left, a preference list goes on to another zone", async () => {
+    await property((ring, zoneOf) => {
       const zones = new Set(zoneOf.values()).size;
       for (const list of listsOf(ring)) {
         expect(new Set(list.slice(0, zones).map((id) => zoneOf.get(id))).size).toBe(zones);
@@ -77,8 +79,8 @@ describe("Ring, for 1 to 64 nodes, any weights and zones, N from 1 to 7 and Q fr
     });
   });
 
-  test("no owner is primary of more partitions than its cap", () => {
-    property((ring) => {
+  test("no owner is primary of more partitions than its cap", async () => {
+    await property((ring) => {
       const { caps } = boundsOf(ring.owners, ring.partitions, ring.replicas);
       ring.owners.forEach(({ id }, i) => {
         expect(ring.partitionsOf(id).length).toBeLessThanOrEqual(caps[i]!);
@@ -88,8 +90,8 @@ describe("Ring, for 1 to 64 nodes, any weights and zones, N from 1 to 7 and Q fr
     });
   });
 
-  test("an owner that takes another's seat takes its place in every list", () => {
-    fc.assert(
+  test("an owner that takes another's seat takes its place in every list", async () => {
+    await fc.assert(
       fc.property(shape, fc.nat(), ({ owners, partitions, replicas }, drawn) => {
         const leaver = owners[drawn % owners.length]!;
         const ring = Ring.build(owners, { partitions, replicas });
@@ -104,8 +106,8 @@ describe("Ring, for 1 to 64 nodes, any weights and zones, N from 1 to 7 and Q fr
     );
   });
 
-  test("both parts of a preference list are in walk order, with new zones first", () => {
-    property((ring, zoneOf) => {
+  test("both parts of a preference list are in walk order, with new zones first", async () => {
+    await property((ring, zoneOf) => {
       const orders = walkOrders(ring.owners, ring.partitions);
       const count = ring.owners.length;
       const copies = Math.min(ring.replicas, count);
@@ -125,8 +127,8 @@ describe("Ring, for 1 to 64 nodes, any weights and zones, N from 1 to 7 and Q fr
     });
   });
 
-  test("isPrimary, partitionsOf and primaries agree", () => {
-    property((ring) => {
+  test("isPrimary, partitionsOf and primaries agree", async () => {
+    await property((ring) => {
       for (const { id } of ring.owners) {
         const owned = listsOf(ring).flatMap((_, p) => (ring.primaries(p).includes(id) ? [p] : []));
         expect(ring.partitionsOf(id)).toEqual(owned);
@@ -135,14 +137,14 @@ describe("Ring, for 1 to 64 nodes, any weights and zones, N from 1 to 7 and Q fr
     });
   });
 
-  test("placement depends on the set of owners, not on the order in which they are named", () => {
+  test("placement depends on the set of owners, not on the order in which they are named", async () => {
     const shuffled = shape.chain(({ owners, ...options }) =>
       fc.tuple(
         fc.constant({ owners, options }),
         fc.shuffledSubarray(owners, { minLength: owners.length }),
       ),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(shuffled, ([{ owners, options }, otherOrder]) => {
         expect(listsOf(Ring.build(otherOrder, options))).toEqual(
           listsOf(Ring.build(owners, options)),

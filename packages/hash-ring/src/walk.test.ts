@@ -1,5 +1,5 @@
 import { xxh64 } from "@coterie/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ownersById } from "./owner.ts";
 import { walkOrders } from "./walk.ts";
@@ -20,13 +20,13 @@ function walkedOrder(ids: readonly (readonly [string, number])[], start: number)
 }
 
 describe("walkOrders", () => {
-  test("every partition meets the owners as a clockwise walk from its start token does [Dynamo §4.3]", () => {
+  test("every partition meets the owners as a clockwise walk from its start token does [Dynamo §4.3]", async () => {
     const ids = fc.uniqueArray(fc.stringMatching(/^[a-z0-9]{1,6}$/), {
       minLength: 1,
       maxLength: 9,
     });
     const weights = fc.array(fc.integer({ min: 1, max: 4 }), { minLength: 9, maxLength: 9 });
-    fc.assert(
+    await fc.assert(
       fc.property(ids, weights, fc.integer({ min: 0, max: 4 }), (names, weighing, bits) => {
         const owners = ownersById(names.map((id, i) => ({ id, weight: weighing[i]! })));
         const partitions = 2 ** bits;

@@ -1,5 +1,5 @@
 import { CodecError } from "@coterie/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   decodeExchangeReply,
@@ -57,25 +57,25 @@ const reply: fc.Arbitrary<ExchangeReply> = fc.oneof(
 );
 
 describe("the codec of an exchange", () => {
-  test("requests are read back", () => {
-    fc.assert(
+  test("requests are read back", async () => {
+    await fc.assert(
       fc.property(request, (value) => {
         expect(decodeExchangeRequest(encodeExchangeRequest(value))).toEqual(value);
       }),
     );
   });
 
-  test("replies are read back", () => {
-    fc.assert(
+  test("replies are read back", async () => {
+    await fc.assert(
       fc.property(reply, (value) => {
         expect(decodeExchangeReply(encodeExchangeReply(value))).toEqual(value);
       }),
     );
   });
 
-  test("truncated or changed messages are refused, or are the only encoding of another message", () => {
+  test("truncated or changed messages are refused, or are the only encoding of another message", async () => {
     const flip = fc.tuple(fc.nat(), fc.integer({ min: 1, max: 255 }));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(request, reply), flip, fc.nat(), (value, [at, change], cut) => {
         const asks = value.type === "compare" || value.type === "list";
         const whole = asks ? encodeExchangeRequest(value) : encodeExchangeReply(value);

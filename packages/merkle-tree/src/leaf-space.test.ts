@@ -1,5 +1,5 @@
 import { compareTokens, type Token } from "@coterie/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { LeafSpace } from "./leaf-space.ts";
 
@@ -13,8 +13,8 @@ function partitionOf({ high }: Token, { partitions }: LeafSpace): number {
   return partitions === 1 ? 0 : high >>> (32 - Math.log2(partitions));
 }
 
-test("a token lies between the first token of its leaf and that of the next", () => {
-  fc.assert(
+test("a token lies between the first token of its leaf and that of the next", async () => {
+  await fc.assert(
     fc.property(space, token, (leaves, at) => {
       const partition = partitionOf(at, leaves);
       const leaf = leaves.leafOf(at);
@@ -27,8 +27,8 @@ test("a token lies between the first token of its leaf and that of the next", ()
   );
 });
 
-test("the first token of a leaf is in it, and the one before is not", () => {
-  fc.assert(
+test("the first token of a leaf is in it, and the one before is not", async () => {
+  await fc.assert(
     fc.property(space, fc.nat(), (leaves, at) => {
       const leaf = at % leaves.leaves;
       const first = leaves.firstToken(0, leaf)!;

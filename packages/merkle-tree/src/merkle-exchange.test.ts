@@ -1,5 +1,5 @@
 import { ByteReader, ByteWriter, SeededRandom, type Token, toHex, xxh64 } from "@coterie/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { keysFound, Replica, run, total } from "../bench/replica.ts";
 import type { ExchangeEffect, Suspect } from "./exchange-effect.ts";
@@ -37,7 +37,7 @@ describe("MerkleExchange", () => {
     expect(total(compared.requestBytes) + total(compared.replyBytes)).toBeLessThan(30);
   });
 
-  test("an exchange finds exactly the damaged keys, for any damage and any bounds on messages", () => {
+  test("an exchange finds exactly the damaged keys, for any damage and any bounds on messages", async () => {
     const damage = fc.record({
       number: fc.nat({ max: 149 }),
       what: fc.constantFrom("changed", "lost here", "lost there", "new here", "new there"),
@@ -51,7 +51,7 @@ describe("MerkleExchange", () => {
       leavesPerRequest: fc.integer({ min: 1, max: 5 }),
       replyBytes: fc.integer({ min: 1, max: 200 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(setting, ({ leaves, fanOut, count, damages, replyBytes, ...limits }) => {
         const { here, there } = pair(leaves, fanOut, count);
         const damaged = new Map<string, string>();

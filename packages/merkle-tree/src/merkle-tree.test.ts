@@ -1,5 +1,5 @@
 import { CodecError, SeededRandom, type Token } from "@coterie/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { MerkleTree } from "./merkle-tree.ts";
 
@@ -31,9 +31,9 @@ describe("MerkleTree", () => {
     expect(widths(257, 16)).toEqual([1, 2, 17, 257]);
   });
 
-  test("a tree that was changed step by step equals one that is built from its items", () => {
+  test("a tree that was changed step by step equals one that is built from its items", async () => {
     const change = fc.tuple(fc.nat(), hash, fc.constantFrom("add", "replace", "remove", "ask"));
-    fc.assert(
+    await fc.assert(
       fc.property(shape, fc.array(change, { maxLength: 60 }), (size, changes) => {
         const tree = new MerkleTree(size);
         const items: [leaf: number, hash: Token][] = [];
@@ -60,14 +60,14 @@ describe("MerkleTree", () => {
     );
   });
 
-  test("a leaf is the sum of its items mod 2^64, wherever one half carries into the other", () => {
+  test("a leaf is the sum of its items mod 2^64, wherever one half carries into the other", async () => {
     const word = fc.oneof(
       fc.integer({ min: 0, max: 0xffffffff }),
       fc.constantFrom(0, 1, 0x7fffffff, 0x80000000, 0xffffffff),
     );
     const token = fc.record({ high: word, low: word });
     const big = ({ high, low }: Token): bigint => (BigInt(high) << 32n) | BigInt(low);
-    fc.assert(
+    await fc.assert(
       fc.property(token, token, token, (a, b, c) => {
         const tree = new MerkleTree({ leaves: 2, fanOut: 2 });
         tree.add(1, a);
@@ -82,8 +82,8 @@ describe("MerkleTree", () => {
     );
   });
 
-  test("one changed leaf changes exactly the digests above it", () => {
-    fc.assert(
+  test("one changed leaf changes exactly the digests above it", async () => {
+    await fc.assert(
       fc.property(shape, fc.nat(), (size, at) => {
         const tree = new MerkleTree(size);
         const random = new SeededRandom(at);
@@ -122,8 +122,8 @@ describe("MerkleTree", () => {
     expect(digests(tree)).toEqual(digests(new MerkleTree(tree.shape)));
   });
 
-  test("leaves that were stored are read back, in less than 10 bytes a filled leaf", () => {
-    fc.assert(
+  test("leaves that were stored are read back, in less than 10 bytes a filled leaf", async () => {
+    await fc.assert(
       fc.property(shape, fc.array(fc.tuple(fc.nat(), hash)), (size, items) => {
         const tree = new MerkleTree(size);
         for (const [at, item] of items) tree.add(at % size.leaves, item);

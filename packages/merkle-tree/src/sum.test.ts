@@ -1,5 +1,5 @@
 import type { Token } from "@coterie/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { add, itemHash, leafSum } from "./sum.ts";
 
@@ -10,8 +10,8 @@ const word = fc.oneof(
 const token = fc.record({ high: word, low: word });
 const big = ({ high, low }: Token): bigint => (BigInt(high) << 32n) | BigInt(low);
 
-test("sums are those of 64-bit integers", () => {
-  fc.assert(
+test("sums are those of 64-bit integers", async () => {
+  await fc.assert(
     fc.property(token, token, (a, b) => {
       expect(big(add(a, b))).toBe(BigInt.asUintN(64, big(a) + big(b)));
     }),
@@ -19,8 +19,8 @@ test("sums are those of 64-bit integers", () => {
   );
 });
 
-test("a leaf's sum does not depend on the order of its items", () => {
-  fc.assert(
+test("a leaf's sum does not depend on the order of its items", async () => {
+  await fc.assert(
     fc.property(fc.array(token), (hashes) => {
       const items = hashes.map((hash) => ({ hash }));
       expect(leafSum(items)).toEqual(leafSum(items.toReversed()));

@@ -9,7 +9,7 @@ export { checkStart } from "./cluster/start/check-start.ts";
 export { withinTime } from "./local/background/within-time.ts";
 export type { AnsweredRequest } from "./local/observation/answered-request.ts";
 export type { Span, SpanFacts, SpanName, Spans } from "./local/observation/spans.ts";
-export { firstStartOfRestoredNode, drawNodeId } from "./local/storage/first-start.ts";
+export { drawNodeId, firstStartOfRestoredNode } from "./local/storage/first-start.ts";
 export { StartRefused } from "./local/storage/node-facts.ts";
 export { StoreFailure } from "./local/storage/store-failure.ts";
 export { type Failure, isFailure } from "./local/wire/failure.ts";

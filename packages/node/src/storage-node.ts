@@ -93,7 +93,8 @@ export class StorageNode {
         for (const feature of features.running()) {
           if (started.has(feature)) continue;
           started.add(feature);
-          for (const each of feature.work ?? []) each.start?.({ bootstrapNode, members, isFounding });
+          for (const each of feature.work ?? [])
+            each.start?.({ bootstrapNode, members, isFounding });
         }
       },
     });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type Call, call, inWords, type Reply } from "../test/fixture.ts";
 import { type CallResult, CallTable } from "./call-table.ts";
@@ -16,7 +16,7 @@ const step = fc.oneof(
 
 test("each call always gets one result, which tells whether the call was sent", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 60 }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 60 }), async (steps) => {
       let monotonicMs = 0;
       let added = 0;
       const limits = {

@@ -1,14 +1,14 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Fifo } from "./fifo.ts";
 
-test("items leave in the order in which they came", () => {
+test("items leave in the order in which they came", async () => {
   const step = fc.oneof(
     { weight: 4, arbitrary: fc.record({ push: fc.integer({ min: 1, max: 40 }) }) },
     { weight: 4, arbitrary: fc.record({ shift: fc.integer({ min: 1, max: 40 }) }) },
     { weight: 1, arbitrary: fc.record({ keepEvery: fc.integer({ min: 1, max: 4 }) }) },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 80 }), (steps) => {
       const queue = new Fifo<number>();
       let model: number[] = [];

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { InFlight } from "./in-flight.ts";
 
@@ -6,12 +6,12 @@ interface Call {
   id: number;
 }
 
-test("each is found under its id until it is deleted, however many others come and go", () => {
+test("each is found under its id until it is deleted, however many others come and go", async () => {
   const step = fc.oneof(
     fc.record({ add: fc.integer({ min: 1, max: 100 }) }),
     fc.record({ end: fc.integer({ min: 1, max: 200 }), stride: fc.integer({ min: 1, max: 2 }) }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
       const calls = new InFlight<Call>();
       const there = new Map<number, Call>();

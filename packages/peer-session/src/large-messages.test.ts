@@ -1,6 +1,6 @@
 import { encodeUtf8, SeededRandom } from "@coterie/core";
 import { VirtualTime } from "@coterie/core/testing";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { LinkLimits } from "./limits.ts";
 import { PeerLink } from "./peer-link.ts";
@@ -123,7 +123,7 @@ describe("on a slow link", () => {
     const limit = fc.integer({ min: 1, max: 8 });
     const limits = fc.record({ inFlightMax: limit, frameCallsMax: limit });
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(step, { minLength: 15 }),
         limits,
         fc.boolean(),

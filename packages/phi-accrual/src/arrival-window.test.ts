@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ArrivalWindow } from "./arrival-window.ts";
 
@@ -30,13 +30,13 @@ describe("ArrivalWindow", () => {
     expect(window.variance).toBeCloseTo(200 / 3, 9);
   });
 
-  test("mean and variance are those of a fresh two-pass sum, whatever came and went", () => {
+  test("mean and variance are those of a fresh two-pass sum, whatever came and went", async () => {
     const interval = fc.oneof(
       fc.double({ min: 0, max: 2000, noNaN: true }),
       fc.double({ min: 99.9, max: 100.1, noNaN: true }),
       fc.constantFrom(0, 1e-3, 1e7),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.integer({ min: 2, max: 12 }),
         fc.array(interval, { minLength: 1, maxLength: 80 }),

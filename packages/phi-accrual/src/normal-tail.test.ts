@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { lnNormalTail } from "./normal-tail.ts";
 
@@ -16,8 +16,8 @@ test("the tail has its published values, far beyond where it underflows", () => 
   for (const [z, ln] of known) expect(Math.abs(lnNormalTail(z) / ln - 1)).toBeLessThan(1e-12);
 });
 
-test("the two tails add up to one", () => {
-  fc.assert(
+test("the two tails add up to one", async () => {
+  await fc.assert(
     fc.property(fc.double({ min: -9, max: 9, noNaN: true }), (z) => {
       expect(Math.exp(lnNormalTail(z)) + Math.exp(lnNormalTail(-z))).toBeCloseTo(1, 12);
     }),
@@ -34,9 +34,9 @@ test("the tail falls without a step where the two formulas meet", () => {
   }
 });
 
-test("the tail falls everywhere else too", () => {
+test("the tail falls everywhere else too", async () => {
   const place = fc.double({ min: -8, max: 1e6, noNaN: true });
-  fc.assert(
+  await fc.assert(
     fc.property(place, fc.double({ min: 1e-6, max: 100, noNaN: true }), (z, step) => {
       expect(lnNormalTail(z + step)).toBeLessThanOrEqual(lnNormalTail(z));
     }),

@@ -1,5 +1,5 @@
 import { fraction, SeededRandom } from "@coterie/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { PhiAccrual } from "./phi-accrual.ts";
 
@@ -49,10 +49,10 @@ describe("PhiAccrual", () => {
     }
   });
 
-  test("phi never falls while the peer is silent, and stays a number for centuries", () => {
+  test("phi never falls while the peer is silent, and stays a number for centuries", async () => {
     const { detector, lastMs } = steady();
     const silence = fc.double({ min: 0, max: 1e13, noNaN: true });
-    fc.assert(
+    await fc.assert(
       fc.property(silence, fc.double({ min: 1e-3, max: 1e4, noNaN: true }), (silenceMs, moreMs) => {
         const before = detector.phi(lastMs + silenceMs);
         const after = detector.phi(lastMs + silenceMs + moreMs);

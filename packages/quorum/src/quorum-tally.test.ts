@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type QuorumShape, QuorumTally } from "./quorum-tally.ts";
 
@@ -24,8 +24,8 @@ const shapes: fc.Arbitrary<QuorumShape> = fc
 const answers = fc.array(fc.boolean(), { minLength: NODES.length, maxLength: NODES.length });
 const orders = fc.shuffledSubarray(NODES, { minLength: NODES.length, maxLength: NODES.length });
 
-test("replies in any order come to the same outcome, and an outcome once reached or unreachable stays", () => {
-  fc.assert(
+test("replies in any order come to the same outcome, and an outcome once reached or unreachable stays", async () => {
+  await fc.assert(
     fc.property(shapes, answers, orders, orders, (shape, counts, one, other) => {
       const run = (order: readonly string[]) => {
         const tally = new QuorumTally(shape);
@@ -46,8 +46,8 @@ test("replies in any order come to the same outcome, and an outcome once reached
   );
 });
 
-test("it is reached exactly when every group has its number of distinct nodes", () => {
-  fc.assert(
+test("it is reached exactly when every group has its number of distinct nodes", async () => {
+  await fc.assert(
     fc.property(shapes, answers, orders, (shape, counts, order) => {
       const tally = new QuorumTally(shape);
       const said = (node: string): boolean => counts[NODES.indexOf(node)]!;

@@ -124,7 +124,7 @@ export class ScriptedReplicas implements Replicas {
       after(0, {
         type: "minted",
         versions: this.minted,
-        context: new Uint8Array([1]),
+        encodedContext: new Uint8Array([1]),
         follows: [],
         timestamp: { wallMs: 1, logical: 0 },
         wasStoredBefore: false,

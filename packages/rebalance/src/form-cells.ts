@@ -126,7 +126,7 @@ function withFewestMoves(before: readonly Owner[], after: Owner[], rules: CellRu
     }
     return { owner, cell: owner.cell ?? "", holds: (cell: string) => held.get(cell) ?? 0 };
   });
-  for (let swapped = true; swapped; ) {
+  for (let swapped = true; swapped;) {
     swapped = false;
     for (const a of seats) {
       for (const b of seats) {

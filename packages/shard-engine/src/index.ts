@@ -144,11 +144,11 @@ export {
   bucketIdOf,
   bucketIdsOf,
   contextOwnerOf,
+  encodeRowKey,
   parseRowKey,
   partitionOfRow,
   partitionRange,
   rowHashOf,
-  encodeRowKey,
   shardOfRow,
   tokenOf,
 } from "./row-format/row-key.ts";

@@ -239,7 +239,7 @@ export function findDamage(
   for (const space of spaces) {
     const isData = space !== "indexEntries";
     if (!isData && !store.hasIndexEntries) continue;
-    for (let from: Uint8Array | undefined = new Uint8Array(); from !== undefined; ) {
+    for (let from: Uint8Array | undefined = new Uint8Array(); from !== undefined;) {
       const transaction = store.begin();
       const start: Uint8Array = from;
       let [bytes, entries] = [0, 0];

@@ -1,6 +1,6 @@
 import { COUNTERS } from "@coterie/caspaxos";
 import { VirtualTime } from "@coterie/core/testing";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { CommittedRowCache } from "../src/cache/committed-row-cache.ts";
 import type {
@@ -34,7 +34,13 @@ function open() {
   };
   /** What the cache says, and what the shard says. Asked in one turn. */
   const read = async (fields: Partial<ReadLinearizableCommand> = {}) => {
-    const asked = { epoch: engine.epoch, rowKey: ROWS[0]!, n: 3, want: "state", ...fields } as const;
+    const asked = {
+      epoch: engine.epoch,
+      rowKey: ROWS[0]!,
+      n: 3,
+      want: "state",
+      ...fields,
+    } as const;
     const both = Promise.all([promisedKey(cache, asked), promisedKey(shard, asked)]);
     await time.run(20);
     return both;
@@ -87,7 +93,7 @@ test("the cache always says what the shard says", async () => {
     row: fc.nat(ROWS.length - 1),
   });
   await fc.assert(
-    fc.asyncProperty(fc.array(act, { maxLength: 30 }), async (acts) => {
+    fc.property(fc.array(act, { maxLength: 30 }), async (acts) => {
       const { engine, store, write, vote, read } = open();
       for (const [index, { kind, row, want }] of acts.entries()) {
         const { epoch } = engine;

@@ -116,7 +116,13 @@ export function merge(
   rowKey: Uint8Array = ROW,
   mode: Mode = "siblings",
 ): Staged {
-  const staged = engine.stage({ type: "merge", epoch: 1, rowKey, bucket: { n: 3, mode }, versions });
+  const staged = engine.stage({
+    type: "merge",
+    epoch: 1,
+    rowKey,
+    bucket: { n: 3, mode },
+    versions,
+  });
   engine.commit();
   return staged;
 }

@@ -1,6 +1,6 @@
 import { encodeUtf8 } from "@coterie/core";
 import { expect, test } from "vitest";
-import { partitionOfRow, encodeRowKey } from "../src/row-format/row-key.ts";
+import { encodeRowKey, partitionOfRow } from "../src/row-format/row-key.ts";
 import type { ShardEngine } from "../src/shard-engine.ts";
 import { mint, mintOf, put, ROW, readRow, restart, start } from "./fixture.ts";
 

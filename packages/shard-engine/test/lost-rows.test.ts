@@ -3,7 +3,7 @@ import { encodeExchangeRequest, LeafSpace } from "@coterie/merkle-tree";
 import { describe, expect, test } from "vitest";
 import { rowsOnDisk } from "../src/disk-contents.ts";
 import { leafShape } from "../src/leaves/merkle-leaves.ts";
-import { partitionOfRow, encodeRowKey, tokenOf } from "../src/row-format/row-key.ts";
+import { encodeRowKey, partitionOfRow, tokenOf } from "../src/row-format/row-key.ts";
 import { COMMITTED, mintOf, put, ROW, readRow, restart, start, values } from "./fixture.ts";
 import { readAll, rootsOf, rootsOfRows } from "./leaves.ts";
 
@@ -14,7 +14,8 @@ const PARTITION = partitionOfRow(ROW, PARTITIONS);
 function filled(keys = [1]) {
   const opened = start();
   readAll(opened.engine);
-  for (const key of keys) put(opened.engine, "1", { rowKey: encodeRowKey("carts", Uint8Array.of(key)) });
+  for (const key of keys)
+    put(opened.engine, "1", { rowKey: encodeRowKey("carts", Uint8Array.of(key)) });
   return opened;
 }
 
@@ -175,7 +176,8 @@ describe("a page that the disk cannot return", () => {
 
   test("fails only those writes of a batch that need it", () => {
     const { engine, store } = broken();
-    const other = (key: number) => mintOf("2", { rowKey: encodeRowKey("carts", Uint8Array.of(key)) });
+    const other = (key: number) =>
+      mintOf("2", { rowKey: encodeRowKey("carts", Uint8Array.of(key)) });
     const batch = [other(2), mintOf("2"), other(3), mintOf("2")];
     expect(engine.stageAll(batch).map(({ type }) => type)).toEqual([
       "minted",

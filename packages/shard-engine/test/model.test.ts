@@ -1,5 +1,5 @@
 import type { Dot, IntervalClock } from "@coterie/vector-clock";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { clockOf, encodedClock, setOf } from "./fixture.ts";
 import {
@@ -210,8 +210,8 @@ class Schedule {
   }
 }
 
-test("no acknowledged write is lost, no dot is minted twice, no context claims what was not seen", () => {
-  fc.assert(
+test("no acknowledged write is lost, no dot is minted twice, no context claims what was not seen", async () => {
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 10, maxLength: 60 }), (steps) => {
       const schedule = new Schedule();
       for (const each of steps) schedule.play(each);

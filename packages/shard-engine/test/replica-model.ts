@@ -147,7 +147,13 @@ export class ModelledReplica {
     { operationId, retry }: { readonly operationId: string; readonly retry: boolean },
   ): Minted {
     const rowKey = KEYS[key]!;
-    const command = mintOf("v", { rowKey, encodedContext: context, follows: [...follows], operationId, retry });
+    const command = mintOf("v", {
+      rowKey,
+      encodedContext: context,
+      follows: [...follows],
+      operationId,
+      retry,
+    });
     const minted = this.#engine.stage(command);
     if (minted.type !== "minted") throw new Error(JSON.stringify(minted));
     const dot = nameOf(minted.dot);
@@ -215,7 +221,12 @@ export class ModelledReplica {
 
   /** The committed row. Between batches. */
   read(key: number): RowRead {
-    const read = this.#engine.read({ epoch: 1, rowKey: KEYS[key]!, bucket: BUCKET, want: "versions" });
+    const read = this.#engine.read({
+      epoch: 1,
+      rowKey: KEYS[key]!,
+      bucket: BUCKET,
+      want: "versions",
+    });
     this.#engine.commit();
     if (read.type !== "row") throw new Error(JSON.stringify(read));
     return read;

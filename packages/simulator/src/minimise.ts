@@ -44,7 +44,7 @@ export async function minimise(
   let size = Math.ceil(best.report.schedule.length / 2);
   while (size > 0 && runs < runsMax) {
     let dropped = false;
-    for (let from = 0; from < best.report.schedule.length && runs < runsMax; ) {
+    for (let from = 0; from < best.report.schedule.length && runs < runsMax;) {
       const rest = best.report.schedule.toSpliced(from, size);
       if (await stillFails({ keep: rest.map(({ number }) => number) })) dropped = true;
       else from += size;

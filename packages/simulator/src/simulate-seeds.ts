@@ -60,7 +60,7 @@ export async function* simulateSeeds(options: SeedsOptions): AsyncGenerator<Seed
   try {
     for (; due < first + count; due++) {
       give();
-      for (; !results.has(due); ) {
+      for (; !results.has(due);) {
         if (failure !== undefined) throw failure;
         if (isCancelled) return;
         await new Promise<void>((resolve) => {

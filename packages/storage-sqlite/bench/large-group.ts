@@ -24,7 +24,8 @@ const PAGE_ROWS = 256;
 const DAY_MS = 86_400_000;
 
 const group = encodeUtf8("room");
-const rowOf = (key: number): Uint8Array => encodeRowKey("test", encodeUtf8(String(1e9 + key)), 0, group);
+const rowOf = (key: number): Uint8Array =>
+  encodeRowKey("test", encodeUtf8(String(1e9 + key)), 0, group);
 // With 1,024 partitions of 256 leaves, these are the first 10 bits of the token, and the next 8.
 const partition = tokenOf(rowOf(0)).high >>> 22;
 const leaf = (tokenOf(rowOf(0)).high >>> 14) & 0xff;

@@ -42,7 +42,7 @@ function fill(file: string): void {
 /** Returns the durations of the transactions, in ascending order. */
 function write(store: SqliteStore, count: number, keyOf: () => Uint8Array): number[] {
   const durationsMs: number[] = [];
-  for (let done = 0; done < count; ) {
+  for (let done = 0; done < count;) {
     const startedMs = performance.now();
     const transaction = store.begin();
     for (let left = randomInt(batchMax) + 1; left > 0 && done < count; left--) {

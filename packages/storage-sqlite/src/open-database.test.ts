@@ -19,6 +19,9 @@ test("a machine for which better-sqlite3 has no binary is told how to compile it
   );
   cpSync(join(import.meta.dirname, "../dist/open-database.js"), join(project, "open.mjs"));
   const program = `import("./open.mjs").then((it) => it.openDatabase(":memory:")).catch((error) => console.log(error.message));`;
-  const { stdout } = spawnSync(process.execPath, ["-e", program], { cwd: project, encoding: "utf8" });
+  const { stdout } = spawnSync(process.execPath, ["-e", program], {
+    cwd: project,
+    encoding: "utf8",
+  });
   expect(stdout).toMatch(/has no binary that runs on this machine.*npm run build-release/);
 });

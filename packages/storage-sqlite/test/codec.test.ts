@@ -10,7 +10,7 @@ import type {
   Staged,
   WriteCommand,
 } from "@coterie/shard-engine";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import * as commands from "../src/thread/command-codec.ts";
 import { FrameReader, FrameWriter } from "../src/thread/frame.ts";
@@ -28,7 +28,7 @@ const bucket = fc.record({
   n: fc.integer({ min: 1, max: 9 }),
   mode: fc.constantFrom("siblings" as const, "lww" as const, "types" as const),
 });
-const onRow = { epoch, row: bytes, bucket };
+const onRow = { epoch, rowKey: bytes, bucket };
 const era = optional(
   fc.record({ swept: fc.integer({ min: 1, max: 2 ** 53 - 1 }), lastClosed: fc.maxSafeNat() }),
 );
@@ -78,7 +78,7 @@ const put = whole<MintCommand>({
 const update = put.map((each): MintCommand => ({ ...each, encoding: "bytes", isUpdate: true }));
 const ballot = fc.record({ counter: fc.maxSafeNat(), proposer: fc.string() });
 const proposal = optional(fc.record({ ballot, state: bytes }));
-const onLinearizableKey = { epoch, row: bytes, n: fc.integer({ min: 1, max: 9 }) };
+const onLinearizableKey = { epoch, rowKey: bytes, n: fc.integer({ min: 1, max: 9 }) };
 const write: fc.Arbitrary<WriteCommand> = fc.oneof(
   put,
   update,
@@ -126,13 +126,13 @@ const write: fc.Arbitrary<WriteCommand> = fc.oneof(
   }),
   whole<Command<"dropHint">>({
     type: fc.constant("dropHint"),
-    row: bytes,
+    rowKey: bytes,
     versions: bytes,
     stillFor: optional(fc.string({ minLength: 1 })),
   }),
   whole<Command<"dropRow">>({
     type: fc.constant("dropRow"),
-    ...{ epoch, row: bytes, n: fc.nat(255) },
+    ...{ epoch, rowKey: bytes, n: fc.nat(255) },
     ofDroppedBucket: optional(fc.constant(true)),
   }),
   whole<Command<"installRing">>({
@@ -178,7 +178,7 @@ const write: fc.Arbitrary<WriteCommand> = fc.oneof(
     epoch,
     partition: fc.nat(65_535),
     roundId: hex(16),
-    rows: fc.array(fc.record({ row: bytes, causality: bytes, folded: optional(bytes) })),
+    rows: fc.array(fc.record({ rowKey: bytes, causality: bytes, folded: optional(bytes) })),
   }),
   whole<Command<"adoptEra">>({
     type: fc.constant("adoptEra"),
@@ -250,7 +250,7 @@ const staged: fc.Arbitrary<Staged> = fc.oneof(
             type: fc.constant("minted" as const),
             versions: fc.constant(new Uint8Array(0)),
             recovering: fc.constant(false),
-            context: bytes,
+            encodedContext: bytes,
             follows: fc.array(hex(32), { maxLength: 2 }),
             timestamp,
             dot: fc.record({ actor: hex(16), counter: fc.maxSafeNat() }),
@@ -287,7 +287,7 @@ const scanResult: fc.Arbitrary<ScanResult> = fc.oneof(
   refused,
   fc.record({
     type: fc.constant("rows" as const),
-    rows: fc.array(fc.record({ row: bytes, versions: bytes }), { maxLength: 5 }),
+    rows: fc.array(fc.record({ rowKey: bytes, versions: bytes }), { maxLength: 5 }),
     suspects: fc.nat(100),
     next: optional(bytes),
     recovering: fc.boolean(),
@@ -297,12 +297,12 @@ const scanResult: fc.Arbitrary<ScanResult> = fc.oneof(
 );
 
 /** Writes several values into one frame, which is too small at first, and expects each of them back unchanged. */
-function comesBack<T>(
+async function comesBack<T>(
   arbitrary: fc.Arbitrary<T>,
   writeTo: (frame: FrameWriter, each: T) => void,
   readFrom: (frame: FrameReader, index: number, all: readonly T[]) => unknown,
-): void {
-  fc.assert(
+): Promise<void> {
+  await fc.assert(
     fc.property(fc.array(arbitrary, { maxLength: 5 }), (all) => {
       const frame = new FrameWriter(new ArrayBuffer(4));
       for (const each of all) writeTo(frame, each);
@@ -314,34 +314,34 @@ function comesBack<T>(
 }
 
 describe("between the event loop and a shard's thread", () => {
-  test("every write comes through", () => {
-    comesBack(write, commands.encodeWriteCommand, commands.decodeCommand);
+  test("every write comes through", async () => {
+    await comesBack(write, commands.encodeWriteCommand, commands.decodeCommand);
   });
 
-  test("every read and scan comes through", () => {
-    comesBack(read, commands.encodeReadCommand, (frame) => {
+  test("every read and scan comes through", async () => {
+    await comesBack(read, commands.encodeReadCommand, (frame) => {
       const command = commands.decodeCommand(frame);
       return command.type === "read" && command.read;
     });
-    comesBack(readLinearizableKey, commands.encodeReadLinearizableCommand, (frame) => {
+    await comesBack(readLinearizableKey, commands.encodeReadLinearizableCommand, (frame) => {
       const command = commands.decodeCommand(frame);
       return command.type === "readLinearizableKey" && command.read;
     });
-    comesBack(scan, commands.encodeScanCommand, (frame) => {
+    await comesBack(scan, commands.encodeScanCommand, (frame) => {
       const command = commands.decodeCommand(frame);
       return command.type === "scan" && command.scan;
     });
   });
 
-  test("every result comes back", () => {
-    comesBack(readResult, results.encodeReadResult, results.decodeReadResult);
-    comesBack(
+  test("every result comes back", async () => {
+    await comesBack(readResult, results.encodeReadResult, results.decodeReadResult);
+    await comesBack(
       linearizableRead,
       results.encodeReadLinearizableResult,
       results.decodeReadLinearizableResult,
     );
-    comesBack(scanResult, results.encodeScanResult, results.decodeScanResult);
-    comesBack(
+    await comesBack(scanResult, results.encodeScanResult, results.decodeScanResult);
+    await comesBack(
       staged,
       (frame, each) => results.encodeStaged(frame, each, undefined),
       (frame) => results.decodeStaged(frame, undefined),

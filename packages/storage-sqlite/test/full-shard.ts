@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { SeededRandom, toHex } from "@coterie/core";
 import {
   encodeRingRecord,
+  encodeRowKey,
   FEATURE_LEVEL,
   LINEARIZABLE_RULES,
-  encodeRowKey,
   ShardEngine,
   stableRing,
   type WriteCommand,
@@ -107,7 +107,10 @@ export class FullShard {
     };
     const epoch = 1;
     for (const rowKey of ROWS) {
-      note(`row ${toHex(rowKey)}`, engine.read({ epoch, rowKey, bucket: BUCKET, want: "versions" }));
+      note(
+        `row ${toHex(rowKey)}`,
+        engine.read({ epoch, rowKey, bucket: BUCKET, want: "versions" }),
+      );
     }
     for (const rowKey of LINEARIZABLE) {
       const read = engine.readLinearizableKey({ epoch, rowKey, n: 1, want: "state" });
@@ -122,7 +125,15 @@ export class FullShard {
       );
     }
     const rowKey = encodeRowKey("carts", Uint8Array.of(0), 0, bytes("a group"));
-    const range = { epoch, rowKey, bucket: BUCKET, from: NOTHING, to: NOTHING, limit: ALL, nowMs: 0 };
+    const range = {
+      epoch,
+      rowKey,
+      bucket: BUCKET,
+      from: NOTHING,
+      to: NOTHING,
+      limit: ALL,
+      nowMs: 0,
+    };
     for (const reverse of [false, true]) {
       const question = { ...range, reverse, causalityOnly: false, asFallback: false };
       note(`group, reverse: ${reverse}`, engine.ask("range", question));

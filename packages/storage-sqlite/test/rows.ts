@@ -1,9 +1,9 @@
 import {
   encodeRingRecord,
+  encodeRowKey,
   type MintCommand,
   type Minted,
   promisedWrite,
-  encodeRowKey,
   type ShardMailbox,
   stableRing,
 } from "@coterie/shard-engine";
@@ -71,7 +71,12 @@ export interface Seen {
 
 export async function read(shard: ShardMailbox, key: string): Promise<Seen> {
   const bucket = { n: 1, mode: "siblings" } as const;
-  const result = await promisedRow(shard, { epoch: 1, rowKey: rowOf(key), bucket, want: "versions" });
+  const result = await promisedRow(shard, {
+    epoch: 1,
+    rowKey: rowOf(key),
+    bucket,
+    want: "versions",
+  });
   if (result.type === "refused") throw new Error(result.detail);
   const siblings = result.versions === undefined ? [] : decodeVersions(result.versions).siblings;
   const values = siblings.map(({ value }) => new TextDecoder().decode(value)).sort();

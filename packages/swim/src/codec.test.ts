@@ -1,5 +1,5 @@
 import { CodecError } from "@coterie/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { anyMessage } from "../test/any-message.ts";
 import { memberRecord, messageFrom } from "../test/live-swim.ts";
@@ -8,8 +8,8 @@ import { MESSAGE_BYTES_MIN } from "./config.ts";
 import { ADDRESS_CHARACTERS_MAX, METADATA_BYTES_MAX } from "./member-record.ts";
 import { emptyMessageBytes, RANGE_BYTES_MAX, recordBytes } from "./message-size.ts";
 
-test("a message is what it was after encoding and decoding", () => {
-  fc.assert(
+test("a message is what it was after encoding and decoding", async () => {
+  await fc.assert(
     fc.property(anyMessage, (any) => {
       expect(decodeMessage(encodeMessage(any))).toEqual(any);
     }),
@@ -17,8 +17,8 @@ test("a message is what it was after encoding and decoding", () => {
   );
 });
 
-test("sizes are computed without encoding, up to one byte for each count", () => {
-  fc.assert(
+test("sizes are computed without encoding, up to one byte for each count", async () => {
+  await fc.assert(
     fc.property(anyMessage, (any) => {
       const { from, to, knows, updates } = any;
       const counted =
@@ -32,7 +32,7 @@ test("sizes are computed without encoding, up to one byte for each count", () =>
   );
 });
 
-test("other bytes are refused with a CodecError and nothing else", () => {
+test("other bytes are refused with a CodecError and nothing else", async () => {
   const refusedOrSame = (bytes: Uint8Array): void => {
     try {
       expect(encodeMessage(decodeMessage(bytes))).toEqual(bytes);
@@ -40,9 +40,9 @@ test("other bytes are refused with a CodecError and nothing else", () => {
       if (!(error instanceof CodecError)) throw error;
     }
   };
-  fc.assert(fc.property(fc.uint8Array({ maxLength: 200 }), refusedOrSame), { numRuns: 500 });
+  await fc.assert(fc.property(fc.uint8Array({ maxLength: 200 }), refusedOrSame), { numRuns: 500 });
   const damaged = fc.tuple(anyMessage, fc.nat(), fc.integer({ min: 0, max: 255 }), fc.nat());
-  fc.assert(
+  await fc.assert(
     fc.property(damaged, ([any, at, byte, cut]) => {
       const bytes = encodeMessage(any);
       bytes[at % bytes.length] = byte;

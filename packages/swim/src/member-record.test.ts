@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { memberRecord } from "../test/live-swim.ts";
 import { isAddress, type MemberState, recordHash, supersedes } from "./member-record.ts";
@@ -35,8 +35,8 @@ describe("supersedes", () => {
     expect(supersedes(parse(a), parse(b))).toBe(expected);
   });
 
-  test("is a strict total order, except for records with the same claim and state", () => {
-    fc.assert(
+  test("is a strict total order, except for records with the same claim and state", async () => {
+    await fc.assert(
       fc.property(anyRecord, anyRecord, anyRecord, (a, b, c) => {
         const same =
           a.incarnation === b.incarnation && a.session === b.session && a.state === b.state;

@@ -1,5 +1,5 @@
 import { SeededRandom, shuffle } from "@coterie/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { memberRecord } from "../test/live-swim.ts";
 import type { MemberState } from "./member-record.ts";
@@ -15,8 +15,8 @@ const changes = fc.array(
   { maxLength: 30 },
 );
 
-test("the digest depends on what is held, not on how it came about", () => {
-  fc.assert(
+test("the digest depends on what is held, not on how it came about", async () => {
+  await fc.assert(
     fc.property(changes, fc.integer(), (steps, seed) => {
       const members = new MemberTable();
       for (const { id, isDeleted, ...given } of steps) {

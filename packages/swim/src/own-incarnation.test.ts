@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { OwnIncarnation } from "./own-incarnation.ts";
 
@@ -37,12 +37,12 @@ test("without a reserve, each number is stored before it is used", () => {
   expect([own.current, own.toPersist()]).toEqual([8, 9]);
 });
 
-test("no incarnation is used in two lives, wherever a crash falls", () => {
+test("no incarnation is used in two lives, wherever a crash falls", async () => {
   const step = fc.oneof(
     fc.record({ type: fc.constant("raise"), by: fc.integer({ min: 1, max: 40 }) }),
     fc.record({ type: fc.constantFrom("store", "crash") }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 0, max: 20 }), fc.array(step), (reserve, steps) => {
       let stored = 0;
       let own = new OwnIncarnation(stored, reserve);

@@ -1,12 +1,12 @@
 import { SeededRandom } from "@coterie/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { ProbeOrder } from "./probe-order.ts";
 
 const everyone = (): boolean => true;
 
-test("[SWIM §4.3] every member is probed once in each pass, so within 2n - 1 probes of the last time", () => {
-  fc.assert(
+test("[SWIM §4.3] every member is probed once in each pass, so within 2n - 1 probes of the last time", async () => {
+  await fc.assert(
     fc.property(fc.integer(), fc.integer({ min: 1, max: 20 }), (seed, members) => {
       const order = new ProbeOrder(new SeededRandom(seed));
       for (let i = 0; i < members; i++) order.add(`m${i}`);
@@ -26,8 +26,8 @@ test("[SWIM §4.3] the order changes from pass to pass", () => {
   expect(pass()).not.toBe(pass());
 });
 
-test("[SWIM §4.3] a newcomer enters at a random place and is probed in the pass under way", () => {
-  fc.assert(
+test("[SWIM §4.3] a newcomer enters at a random place and is probed in the pass under way", async () => {
+  await fc.assert(
     fc.property(fc.integer(), fc.integer({ min: 0, max: 9 }), (seed, probed) => {
       const order = new ProbeOrder(new SeededRandom(seed));
       for (let i = 0; i < 10; i++) order.add(`m${i}`);

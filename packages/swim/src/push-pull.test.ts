@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { memberRecord } from "../test/live-swim.ts";
 import type { MemberState } from "./member-record.ts";
@@ -21,8 +21,8 @@ const table = fc
     return members;
   });
 
-test("ranges cover every id once and respect the budget", () => {
-  fc.assert(
+test("ranges cover every id once and respect the budget", async () => {
+  await fc.assert(
     fc.property(table, fc.integer({ min: 30, max: 200 }), (members, bytesMax) => {
       const parts = ranges(members, bytesMax);
       expect(parts.flatMap((part) => part.records.map(({ id }) => id))).toEqual(members.sortedIds);
@@ -40,8 +40,8 @@ test("ranges cover every id once and respect the budget", () => {
   );
 });
 
-test("an answer is what the other lacks or holds wrongly, and only that", () => {
-  fc.assert(
+test("an answer is what the other lacks or holds wrongly, and only that", async () => {
+  await fc.assert(
     fc.property(table, table, (mine, theirs) => {
       const answers = ranges(theirs, 60).flatMap((range) => answerTo(range, mine));
       const union = new MemberTable();

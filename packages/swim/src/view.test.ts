@@ -1,5 +1,5 @@
 import { SeededRandom, shuffle } from "@coterie/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { changed, memberRecord } from "../test/live-swim.ts";
 import { swimConfig } from "./config.ts";
@@ -58,14 +58,14 @@ describe("changes", () => {
 });
 
 describe("hearsay", () => {
-  test("[SWIM §4.2] views that heard the same gossip agree, in whatever order it came", () => {
+  test("[SWIM §4.2] views that heard the same gossip agree, in whatever order it came", async () => {
     const rumour = fc
       .record({
         incarnation: fc.integer({ min: 1, max: 4 }),
         state: fc.constantFrom<MemberState>("alive", "suspect", "dead", "left"),
       })
       .map(({ incarnation, state }) => x(state, incarnation));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(rumour, { minLength: 1 }), fc.integer(), (rumours, seed) => {
         const highest = rumours.reduce((a, b) => (supersedes(b, a) ? b : a));
         const shuffled = shuffle(new SeededRandom(seed), [...rumours]);

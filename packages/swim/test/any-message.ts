@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { METADATA_BYTES_MAX, type MemberState } from "../src/member-record.ts";
 import type { Message, MessageBody } from "../src/messages.ts";
 

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { encodeMessage } from "../src/codec.ts";
 import { defaultSwimConfig } from "../src/config.ts";
@@ -22,9 +22,9 @@ function aboutFew(message: Message, picks: readonly number[]): Message {
   return { ...message, from: name(7), to, body: renamed, updates: message.updates.map(rename) };
 }
 
-test("whatever members say, a member neither fails nor says anything that cannot be encoded", () => {
+test("whatever members say, a member neither fails nor says anything that cannot be encoded", async () => {
   const step = fc.tuple(anyMessage, fc.array(fc.nat(9), { minLength: 3 }), fc.nat(40_000));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
       const swim = liveSwim("self", [memberRecord("a"), memberRecord("b")]);
       let monotonicMs = 0;

@@ -1,14 +1,14 @@
 import { create, toBinary } from "@bufbuild/protobuf";
 import { PeerCallSchema, PeerReplySchema } from "@coterie/wire";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { approximateBytes } from "./approximate-bytes.ts";
 
 const bytes = fc.uint8Array({ maxLength: 2000 });
 const text = fc.string({ maxLength: 50, unit: "binary" });
 
-test("a message never takes more bytes than its weight, and not much less", () => {
-  fc.assert(
+test("a message never takes more bytes than its weight, and not much less", async () => {
+  await fc.assert(
     fc.property(bytes, bytes, text, fc.nat(), (rowKey, versions, id, epoch) => {
       const call = create(PeerCallSchema, {
         id: epoch,

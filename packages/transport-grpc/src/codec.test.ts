@@ -16,7 +16,7 @@ import {
   frameCodecOf,
   PutRequestSchema,
 } from "@coterie/wire";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { deserializer, frameEncoder } from "./codec.ts";
 import { PREFIX_BYTES, prefixed } from "./grpc-messages.ts";
@@ -82,8 +82,8 @@ describe.each(FRAMES)("the generated codec of $name", (schema) => {
   const codec = frameCodecOf(schema)!;
   const frames = anyMessage(schema);
 
-  test("writes the bytes that the library writes, and reads what the library reads", () => {
-    fc.assert(
+  test("writes the bytes that the library writes, and reads what the library reads", async () => {
+    await fc.assert(
       fc.property(frames, (frame) => {
         const bytes = toBinary(schema, frame);
         expect(codec.encode(frame)).toEqual(bytes);
@@ -93,9 +93,9 @@ describe.each(FRAMES)("the generated codec of $name", (schema) => {
     );
   });
 
-  test("makes of damaged, cut or joined bytes what the library makes of them", () => {
+  test("makes of damaged, cut or joined bytes what the library makes of them", async () => {
     const damage = fc.array(fc.tuple(fc.nat(), fc.nat(255)), { maxLength: 2 });
-    fc.assert(
+    await fc.assert(
       fc.property(frames, frames, damage, fc.nat(2), (first, second, changes, cut) => {
         const whole = Uint8Array.from([...toBinary(schema, first), ...toBinary(schema, second)]);
         for (const [at, byte] of changes) whole[at % whole.length] = byte;
@@ -110,10 +110,10 @@ describe.each(FRAMES)("the generated codec of $name", (schema) => {
 
 test.each(FRAMES)(
   "what the generated codec reads of damaged bytes of $name, the library reads too",
-  (schema) => {
+  async (schema) => {
     const codec = frameCodecOf(schema)!;
     let read = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(anyMessage(schema), (frame) => {
         const whole = toBinary(schema, frame);
         for (let at = 0; at < Math.min(whole.length, 200); at++) {
@@ -143,11 +143,11 @@ describe("a frame", () => {
     return Buffer.from(buffer, byteOffset, length).subarray(PREFIX_BYTES);
   };
 
-  test("with large values has the bytes that the library writes, behind their prefix", () => {
+  test("with large values has the bytes that the library writes, behind their prefix", async () => {
     const sizes = fc.array(fc.constantFrom(0, 130, 32_767, 32_768, 100_000, 2 ** 21 - 9), {
       maxLength: 4,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(anyMessage(PutRequestSchema), sizes, (put, lengths) => {
         const values = lengths.map((length, i) => new Uint8Array(length).fill(i + 1));
         const requests = values.flatMap(

@@ -66,7 +66,9 @@ describe("a link over gRPC", () => {
     const { node: b, address } = await node();
     const a = await up(link(address));
     const rowKey = new Uint8Array(1024 * 1024).fill(7);
-    const results = await Promise.all(Array.from({ length: 24 }, () => a.call(merge(rowKey), 30_000)));
+    const results = await Promise.all(
+      Array.from({ length: 24 }, () => a.call(merge(rowKey), 30_000)),
+    );
     for (const result of results) {
       expect(result.type === "reply" ? echoed(result.reply)?.byteLength : result.reason).toBe(
         rowKey.byteLength,

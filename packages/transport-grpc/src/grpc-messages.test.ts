@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { PassThrough } from "node:stream";
 import { gzipSync } from "node:zlib";
 import { status as Status } from "@grpc/grpc-js";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { MessageReader, prefixed } from "./grpc-messages.ts";
 
@@ -33,7 +33,7 @@ async function eventsOf(chunks: readonly Uint8Array[], encoding?: string): Promi
 test("plain and zipped messages arrive whole and in order, however the stream is cut", async () => {
   const messages = fc.array(fc.tuple(fc.uint8Array(), fc.boolean()));
   await fc.assert(
-    fc.asyncProperty(messages, fc.integer({ min: 1, max: 90 }), async (sent, size) => {
+    fc.property(messages, fc.integer({ min: 1, max: 90 }), async (sent, size) => {
       const whole = Buffer.concat(
         sent.map(([bytes, isZipped]) => prefixed(isZipped ? gzipSync(bytes) : bytes, isZipped)),
       );

@@ -58,7 +58,7 @@ export class MessageReader {
       this.#missingBytes -= chunk.length;
       if (this.#missingBytes <= 0) bytes = Buffer.concat(this.#parts.splice(0));
     }
-    for (let at = 0; this.#parts.length === 0; ) {
+    for (let at = 0; this.#parts.length === 0;) {
       if (at === bytes.length || this.#isStopped) return;
       if (this.#isPaused || this.#unzipping !== undefined) {
         this.#stream.pause().unshift(bytes.subarray(at));

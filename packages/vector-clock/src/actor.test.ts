@@ -1,5 +1,5 @@
 import { ByteReader, ByteWriter, SeededRandom, toHex } from "@coterie/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { drawActor, isActorId, readActor, writeActor } from "./actor.ts";
 
@@ -9,8 +9,8 @@ const encoded = (actor: string): Uint8Array => {
   return writer.finish();
 };
 
-test("an actor is 8 bytes on the wire, the ones its digits spell, and is read back", () => {
-  fc.assert(
+test("an actor is 8 bytes on the wire, the ones its digits spell, and is read back", async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ minLength: 8, maxLength: 8 }), (bytes) => {
       expect(encoded(toHex(bytes))).toEqual(bytes);
       expect(readActor(new ByteReader(bytes))).toBe(toHex(bytes));

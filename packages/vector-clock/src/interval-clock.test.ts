@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ACTORS, actor, clock, clockOf, counter, dot, dots, nameOf } from "../test/arbitraries.ts";
 import { IntervalClock } from "./interval-clock.ts";
@@ -7,8 +7,8 @@ const A = ACTORS[0]!;
 const B = ACTORS[1]!;
 
 describe("IntervalClock as a set of dots", () => {
-  test("it contains what was added and nothing else", () => {
-    fc.assert(
+  test("it contains what was added and nothing else", async () => {
+    await fc.assert(
       fc.property(dots, dots, (added, asked) => {
         const names = new Set(added.map(nameOf));
         const built = clockOf(added);
@@ -19,8 +19,8 @@ describe("IntervalClock as a set of dots", () => {
     );
   });
 
-  test("one set has one representation, whatever the order in which its dots came", () => {
-    fc.assert(
+  test("one set has one representation, whatever the order in which its dots came", async () => {
+    await fc.assert(
       fc.property(dots, (added) => {
         const there = clockOf(added);
         const back = clockOf([...added].reverse());
@@ -52,8 +52,8 @@ describe("IntervalClock as a set of dots", () => {
     expect([built.isEmpty, IntervalClock.EMPTY.isEmpty]).toEqual([false, true]);
   });
 
-  test("adding what is known gives the clock itself", () => {
-    fc.assert(
+  test("adding what is known gives the clock itself", async () => {
+    await fc.assert(
       fc.property(clock, dot, (some, one) => {
         const grown = some.add(one);
         expect(grown.add(one)).toBe(grown);
@@ -64,8 +64,8 @@ describe("IntervalClock as a set of dots", () => {
 });
 
 describe("extend", () => {
-  test("it adds the interval from a known dot", () => {
-    fc.assert(
+  test("it adds the interval from a known dot", async () => {
+    await fc.assert(
       fc.property(
         clock,
         actor,
@@ -102,8 +102,8 @@ describe("extend", () => {
 });
 
 describe("join", () => {
-  test("it is commutative, associative and idempotent, and the empty clock is its unit", () => {
-    fc.assert(
+  test("it is commutative, associative and idempotent, and the empty clock is its unit", async () => {
+    await fc.assert(
       fc.property(clock, clock, clock, (a, b, c) => {
         expect(a.join(b)).toEqual(b.join(a));
         expect(a.join(b).join(c)).toEqual(a.join(b.join(c)));
@@ -113,16 +113,16 @@ describe("join", () => {
     );
   });
 
-  test("it is the union", () => {
-    fc.assert(
+  test("it is the union", async () => {
+    await fc.assert(
       fc.property(dots, dots, (a, b) => {
         expect(clockOf(a).join(clockOf(b))).toEqual(clockOf([...a, ...b]));
       }),
     );
   });
 
-  test("a clock that has all of the other is returned itself", () => {
-    fc.assert(
+  test("a clock that has all of the other is returned itself", async () => {
+    await fc.assert(
       fc.property(clock, clock, (a, b) => {
         const joined = a.join(b);
         expect(joined.join(a)).toBe(joined);
@@ -134,8 +134,8 @@ describe("join", () => {
 });
 
 describe("descends", () => {
-  test("it is a partial order: reflexive, antisymmetric, transitive", () => {
-    fc.assert(
+  test("it is a partial order: reflexive, antisymmetric, transitive", async () => {
+    await fc.assert(
       fc.property(clock, clock, clock, (a, b, c) => {
         expect(a.descends(a)).toBe(true);
         expect(a.descends(b) && b.descends(a)).toBe(a.equals(b));
@@ -150,8 +150,8 @@ describe("descends", () => {
     );
   });
 
-  test("it holds exactly when every dot of the other is contained", () => {
-    fc.assert(
+  test("it holds exactly when every dot of the other is contained", async () => {
+    await fc.assert(
       fc.property(clock, dots, (a, list) => {
         const all = list.every((one) => a.contains(one));
         expect(a.descends(clockOf(list))).toBe(all);
@@ -159,8 +159,8 @@ describe("descends", () => {
     );
   });
 
-  test("a later dot of an actor does not stand for an earlier one", () => {
-    fc.assert(
+  test("a later dot of an actor does not stand for an earlier one", async () => {
+    await fc.assert(
       fc.property(actor, counter, counter, (who, a, b) => {
         fc.pre(a !== b);
         const one = clockOf([{ actor: who, counter: a }]);

@@ -1,5 +1,5 @@
 import { ByteReader, ByteWriter, bytesEqual, CodecError } from "@coterie/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ACTORS, clock, clockOf, dots } from "../test/arbitraries.ts";
 import { writeActor } from "./actor.ts";
@@ -21,16 +21,16 @@ function decode(bytes: Uint8Array): IntervalClock {
 }
 
 describe("the encoding of interval clocks", () => {
-  test("is read back", () => {
-    fc.assert(
+  test("is read back", async () => {
+    await fc.assert(
       fc.property(clock, (some) => {
         expect(decode(encode(some))).toEqual(some);
       }),
     );
   });
 
-  test("is equal exactly for equal clocks", () => {
-    fc.assert(
+  test("is equal exactly for equal clocks", async () => {
+    await fc.assert(
       fc.property(dots, dots, (a, b) => {
         const [one, other] = [clockOf(a), clockOf(b)];
         expect(bytesEqual(encode(one), encode(other))).toBe(one.equals(other));
@@ -39,9 +39,9 @@ describe("the encoding of interval clocks", () => {
     );
   });
 
-  test("bytes that can be decoded are encoded to the same bytes, and all others are a CodecError", () => {
+  test("bytes that can be decoded are encoded to the same bytes, and all others are a CodecError", async () => {
     let read = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(mangled(), (bytes) => {
         const some = decodeOrFault(bytes);
         if (some instanceof CodecError) return;
@@ -53,8 +53,8 @@ describe("the encoding of interval clocks", () => {
     expect(read).toBeGreaterThan(50);
   });
 
-  test("random bytes are read or refused by a CodecError, whole and skipped alike", () => {
-    fc.assert(
+  test("random bytes are read or refused by a CodecError, whole and skipped alike", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 40 }), (bytes) => {
         decodeOrFault(bytes);
         try {
@@ -73,8 +73,8 @@ describe("the encoding of interval clocks", () => {
     expect(encode(clockOf([{ actor: A, counter: 100_000 }])).length).toBe(14);
   });
 
-  test("skipping ends where decoding does", () => {
-    fc.assert(
+  test("skipping ends where decoding does", async () => {
+    await fc.assert(
       fc.property(clock, (some) => {
         const reader = new ByteReader(new ByteWriter().raw(encode(some)).uint8(9).finish());
         IntervalClock.skip(reader);

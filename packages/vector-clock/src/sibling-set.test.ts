@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ACTORS, clock, clockOf, dots, nameOf, setOf, siblingSet } from "../test/arbitraries.ts";
 import type { Dot } from "./dot.ts";
@@ -12,8 +12,8 @@ const run = (actor: string, from: number, to: number): IntervalClock =>
   clockOf([{ actor, counter: from }]).extend(actor, from, to);
 
 describe("mergeSiblings", () => {
-  test("it is commutative, associative and idempotent", () => {
-    fc.assert(
+  test("it is commutative, associative and idempotent", async () => {
+    await fc.assert(
       fc.property(siblingSet, siblingSet, siblingSet, (a, b, c) => {
         expect(mergeSiblings(a, b)).toEqual(mergeSiblings(b, a));
         expect(mergeSiblings(mergeSiblings(a, b), c)).toEqual(
@@ -25,8 +25,8 @@ describe("mergeSiblings", () => {
     );
   });
 
-  test("a sibling survives when both hold it, or one does and the other never saw it", () => {
-    fc.assert(
+  test("a sibling survives when both hold it, or one does and the other never saw it", async () => {
+    await fc.assert(
       fc.property(siblingSet, siblingSet, (a, b) => {
         const holds = (set: typeof a, dot: Dot): boolean =>
           set.siblings.some((sibling) => nameOf(sibling.dot) === nameOf(dot));
@@ -39,8 +39,8 @@ describe("mergeSiblings", () => {
     );
   });
 
-  test("a set that the other changes nothing in is returned itself", () => {
-    fc.assert(
+  test("a set that the other changes nothing in is returned itself", async () => {
+    await fc.assert(
       fc.property(siblingSet, siblingSet, (a, b) => {
         const merged = mergeSiblings(a, b);
         expect(mergeSiblings(merged, a)).toBe(merged);
@@ -51,8 +51,8 @@ describe("mergeSiblings", () => {
 });
 
 describe("replaceSeen", () => {
-  test("it drops what is covered and keeps the context", () => {
-    fc.assert(
+  test("it drops what is covered and keeps the context", async () => {
+    await fc.assert(
       fc.property(siblingSet, clock, (set, seen) => {
         expect(replaceSeen(set, seen)).toEqual({
           context: set.context,
@@ -121,9 +121,9 @@ describe("putSibling", () => {
     expect(unaware.context).toEqual(run(A, 1, 2).add(at(A, 9).dot));
   });
 
-  test("it leaves what the writer has not seen, and its context covers none of that", () => {
+  test("it leaves what the writer has not seen, and its context covers none of that", async () => {
     const unseen = fc.record({ set: siblingSet, seen: clock, owned: fc.boolean(), gap: fc.nat(5) });
-    fc.assert(
+    await fc.assert(
       fc.property(unseen, dots, ({ set, seen, owned, gap }, asked) => {
         const last = Math.max(set.context.lastOf(A), seen.lastOf(A));
         fc.pre(last < 2 ** 53 - 10);

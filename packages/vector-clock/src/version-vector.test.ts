@@ -1,5 +1,5 @@
 import { ByteReader, ByteWriter, bytesEqual, CodecError } from "@coterie/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ACTORS, actor, dots } from "../test/arbitraries.ts";
 import { writeActor } from "./actor.ts";
@@ -40,8 +40,8 @@ describe("VersionVector", () => {
     expect(jumped.contains({ actor: A, counter: 6 })).toBe(false);
   });
 
-  test("merge is commutative, associative and idempotent", () => {
-    fc.assert(
+  test("merge is commutative, associative and idempotent", async () => {
+    await fc.assert(
       fc.property(vector, vector, vector, (a, b, c) => {
         expect(a.merge(b)).toEqual(b.merge(a));
         expect(a.merge(b).merge(c)).toEqual(a.merge(b.merge(c)));
@@ -50,8 +50,8 @@ describe("VersionVector", () => {
     );
   });
 
-  test("descends is a partial order, and merge the least that descends from both", () => {
-    fc.assert(
+  test("descends is a partial order, and merge the least that descends from both", async () => {
+    await fc.assert(
       fc.property(vector, vector, vector, (a, b, c) => {
         expect(a.descends(a)).toBe(true);
         expect(a.descends(b) && b.descends(a)).toBe(a.equals(b));
@@ -63,8 +63,8 @@ describe("VersionVector", () => {
     );
   });
 
-  test("an increment is strictly after, whatever was seen", () => {
-    fc.assert(
+  test("an increment is strictly after, whatever was seen", async () => {
+    await fc.assert(
       fc.property(vector, actor, (some, who) => {
         fc.pre(some.get(who) < Number.MAX_SAFE_INTEGER);
         expect(some.increment(who).compare(some)).toBe("after");
@@ -79,8 +79,8 @@ describe("VersionVector", () => {
 });
 
 describe("the encoding of version vectors", () => {
-  test("is read back, and equal exactly for equal vectors", () => {
-    fc.assert(
+  test("is read back, and equal exactly for equal vectors", async () => {
+    await fc.assert(
       fc.property(vector, vector, (a, b) => {
         expect(decode(encode(a))).toEqual(a);
         expect(bytesEqual(encode(a), encode(b))).toBe(a.equals(b));
@@ -88,13 +88,13 @@ describe("the encoding of version vectors", () => {
     );
   });
 
-  test("random bytes are refused by a CodecError or written back byte for byte", () => {
+  test("random bytes are refused by a CodecError or written back byte for byte", async () => {
     const near = fc.tuple(vector, fc.nat(60), fc.nat(255)).map(([some, at, to]) => {
       const bytes = encode(some);
       bytes[at % bytes.length] = to;
       return bytes;
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(near, fc.uint8Array({ maxLength: 30 })), (bytes) => {
         let some: VersionVector;
         try {
@@ -123,9 +123,9 @@ describe("the encoding of version vectors", () => {
 });
 
 describe("version vectors as JSON", () => {
-  test("both forms are read back, whatever the actors are called", () => {
+  test("both forms are read back, whatever the actors are called", async () => {
     const name = fc.constantFrom("10.0.0.1:6379", "__proto__", "entries", "9", "10", "ä", "");
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(name), (names) => {
         const some = names.reduce((grown, each) => grown.increment(each), VersionVector.EMPTY);
         for (const form of [some.toJSON(), some.toObject()]) {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Versioned } from "./versioned.ts";
 
@@ -49,7 +49,7 @@ test("a write on top of a restored backup is not taken for an old one", () => {
   expect(actorsOf(restored)).toHaveLength(2);
 });
 
-test("copies keep exactly the writes that no write or delete has seen, in any history", () => {
+test("copies keep exactly the writes that no write or delete has seen, in any history", async () => {
   const step = fc.tuple(fc.constantFrom("write", "delete", "merge"), fc.nat(), fc.nat());
   const property = fc.property(fc.array(step, { maxLength: 40, size: "max" }), (steps) => {
     // Any earlier copy can be used again. The model lists the writes that it has seen, and those that are gone.
@@ -70,7 +70,7 @@ test("copies keep exactly the writes that no write or delete has seen, in any hi
       copies.push({ copy: travelled(copy), seen, gone });
     });
   });
-  fc.assert(property, { seed: 1, numRuns: 100 });
+  await fc.assert(property, { seed: 1, numRuns: 100 });
 });
 
 test("a change of an object does not change what was written", () => {

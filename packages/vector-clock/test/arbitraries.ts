@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { ActorId } from "../src/actor.ts";
 import type { Dot } from "../src/dot.ts";
 import { IntervalClock } from "../src/interval-clock.ts";

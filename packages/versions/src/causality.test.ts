@@ -1,5 +1,5 @@
 import { bytesEqual, CodecError } from "@coterie/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ACTORS, clockOf, setOf, versionOf, versionSet } from "../test/arbitraries.ts";
 import { type Causality, causalityOf, decodeCausality, subsumes } from "./causality.ts";
@@ -14,8 +14,8 @@ const describedBy = (set: VersionSet): Causality => ({
 });
 
 describe("causalityOf", () => {
-  test("it is a view of the beginning, and holds the context and the dots", () => {
-    fc.assert(
+  test("it is a view of the beginning, and holds the context and the dots", async () => {
+    await fc.assert(
       fc.property(versionSet, (set) => {
         const encoded = encodeVersions(set);
         const causality = causalityOf(encoded);
@@ -26,8 +26,8 @@ describe("causalityOf", () => {
     );
   });
 
-  test("it is equal exactly for equal clocks, however the sets came about", () => {
-    fc.assert(
+  test("it is equal exactly for equal clocks, however the sets came about", async () => {
+    await fc.assert(
       fc.property(versionSet, versionSet, (a, b) => {
         const bytes = (set: VersionSet) => causalityOf(encodeVersions(set));
         const same = JSON.stringify(describedBy(a)) === JSON.stringify(describedBy(b));
@@ -54,8 +54,8 @@ describe("causalityOf", () => {
     expect(causalityOf(encodeVersions(setOf([dot], clockOf([dot])))).length).toBe(16);
   });
 
-  test("random bytes give a beginning or a CodecError", () => {
-    fc.assert(
+  test("random bytes give a beginning or a CodecError", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 40 }), fc.boolean(), (bytes, known) => {
         if (known && bytes.length > 0) bytes[0] = 1;
         for (const read of [causalityOf, decodeCausality]) {
@@ -72,8 +72,8 @@ describe("causalityOf", () => {
 });
 
 describe("subsumes", () => {
-  test("it holds exactly when merging the other in changes nothing", () => {
-    fc.assert(
+  test("it holds exactly when merging the other in changes nothing", async () => {
+    await fc.assert(
       fc.property(versionSet, versionSet, (a, b) => {
         const merged = mergeVersions("siblings", a, b);
         for (const [mine, other] of [
@@ -89,8 +89,8 @@ describe("subsumes", () => {
     );
   });
 
-  test("a merge subsumes what went into it", () => {
-    fc.assert(
+  test("a merge subsumes what went into it", async () => {
+    await fc.assert(
       fc.property(versionSet, versionSet, (a, b) => {
         const merged = describedBy(mergeVersions("siblings", a, b));
         expect(subsumes(merged, describedBy(a)) && subsumes(merged, describedBy(b))).toBe(true);

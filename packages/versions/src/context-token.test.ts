@@ -1,6 +1,6 @@
 import { ByteWriter, type Token, xxh64 } from "@coterie/core";
 import { IntervalClock } from "@coterie/vector-clock";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { clock, operation, timestampAt } from "../test/arbitraries.ts";
 import { decodeContextToken, encodeContextToken } from "./context-token.ts";
@@ -18,8 +18,8 @@ function sealed(writer: ByteWriter): Uint8Array {
 }
 
 describe("context tokens", () => {
-  test("are read back for their key", () => {
-    fc.assert(
+  test("are read back for their key", async () => {
+    await fc.assert(
       fc.property(clock, fc.nat(0xffffffff), fc.nat(0xffff), (context, half, logical) => {
         fc.pre(half !== logical + 7); // No operation is followed twice.
         const timestamp = timestampAt(half * 3, logical);
@@ -39,8 +39,8 @@ describe("context tokens", () => {
     );
   });
 
-  test("are the same from a clock and from its encoding", () => {
-    fc.assert(
+  test("are the same from a clock and from its encoding", async () => {
+    await fc.assert(
       fc.property(clock, (context) => {
         const writer = new ByteWriter();
         context.encode(writer);
@@ -109,8 +109,8 @@ describe("context tokens", () => {
     expect(decodeContextToken(sealed(new ByteWriter().uint8(1)), KEY).type).toBe("invalid");
   });
 
-  test("garbage is refused with a sentence and never throws", () => {
-    fc.assert(
+  test("garbage is refused with a sentence and never throws", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 80 }), (bytes) => {
         expect(decodeContextToken(bytes, KEY)).toMatchObject({
           type: "invalid",

@@ -1,7 +1,12 @@
 import { ByteReader, ByteWriter, CodecError, type Token, xxh64 } from "@coterie/core";
 import { IntervalClock } from "@coterie/vector-clock";
 import { FOLLOWS_MAX, readFollows, writeFollows } from "./follows.ts";
-import { decodeTimestamp, encodeTimestamp, type HlcTimestamp, laterTimestamp } from "./hlc-timestamp.ts";
+import {
+  decodeTimestamp,
+  encodeTimestamp,
+  type HlcTimestamp,
+  laterTimestamp,
+} from "./hlc-timestamp.ts";
 import { joinSeen, type Seen } from "./seen.ts";
 
 /** What a context token holds. A client gets one with every answer, and sends it with its next put. */
@@ -147,5 +152,8 @@ export function writeBareContext(writer: ByteWriter, { timestamp, context }: Cau
 /** Makes a context token of what `writeBareContext` wrote. Throws `CodecError` for other bytes. */
 export function readBareContext(reader: ByteReader, token: Token): Uint8Array {
   const timestamp = decodeTimestamp(reader);
-  return encodeContextToken({ timestamp, context: IntervalClock.decode(reader), follows: [] }, token);
+  return encodeContextToken(
+    { timestamp, context: IntervalClock.decode(reader), follows: [] },
+    token,
+  );
 }

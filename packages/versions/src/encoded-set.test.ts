@@ -1,6 +1,6 @@
 import { CodecError, fraction, SeededRandom } from "@coterie/core";
 import { type Dot, IntervalClock } from "@coterie/vector-clock";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   ACTORS,
@@ -59,8 +59,8 @@ describe.each(["siblings", "lww", "types"] as const)("in %s", (mode) => {
   const expected = (a: Uint8Array, b: Uint8Array): Uint8Array =>
     encodeVersions(mergeVersions(mode, decodeVersions(a), decodeVersions(b)));
 
-  test("encoded sets merge to the bytes of the decoded merge, and a row that gains nothing stays", () => {
-    fc.assert(
+  test("encoded sets merge to the bytes of the decoded merge, and a row that gains nothing stays", async () => {
+    await fc.assert(
       fc.property(ours, encodedSets(mode), fc.boolean(), (a, drawn, descends) => {
         const b = descends ? expected(drawn, a) : drawn;
         const merged = merge(mode, a, b);
@@ -72,10 +72,10 @@ describe.each(["siblings", "lww", "types"] as const)("in %s", (mode) => {
     );
   });
 
-  test("damaged bytes are refused exactly if they cannot be decoded", () => {
+  test("damaged bytes are refused exactly if they cannot be decoded", async () => {
     // With data types, damage to a version that both have goes unseen.
     const rows = mode === "types" ? fc.constant(EncodedSet.EMPTY.bytes) : ours;
-    fc.assert(
+    await fc.assert(
       fc.property(rows, encodedSets(mode), fc.nat(400), fc.nat(300), (a, sound, place, to) => {
         const b =
           to > 255 ? sound.slice(0, place % sound.length) : sound.with(place % sound.length, to);
@@ -94,8 +94,8 @@ describe.each(["siblings", "lww", "types"] as const)("in %s", (mode) => {
   });
 });
 
-test("the causality of an encoded set, and whether it has a value, are found without decoding it", () => {
-  fc.assert(
+test("the causality of an encoded set, and whether it has a value, are found without decoding it", async () => {
+  await fc.assert(
     fc.property(versionSet, fc.integer({ min: 2_000, max: 2_070 }), (set, nowMs) => {
       const bytes = encodeVersions(set);
       const { siblings } = withTwinsApart(set);

@@ -6,7 +6,12 @@ import {
   type SiblingSet,
 } from "@coterie/vector-clock";
 import { type Causality, readCausality, subsumes, writeCausality } from "./causality.ts";
-import { decodeTimestamp, type HlcTimestamp, laterTimestamp, ZERO_TIMESTAMP } from "./hlc-timestamp.ts";
+import {
+  decodeTimestamp,
+  type HlcTimestamp,
+  laterTimestamp,
+  ZERO_TIMESTAMP,
+} from "./hlc-timestamp.ts";
 import { EMPTY_VERSIONS, mergeLastWrite, mergeVersions, type Ranked } from "./merge.ts";
 import { OPERATION_ID_BYTES, operationTailAt, operationTailOf } from "./operation-id.ts";
 import type { Mode, Version } from "./version.ts";
@@ -136,6 +141,8 @@ function mayHaveFollowed(versions: readonly EncodedVersion[]): boolean {
     if (follows !== undefined) for (const each of follows) tails.add(operationTailOf(each));
   return (
     tails.size > 0 &&
-    versions.some(({ bytes, from }) => tails.has(operationTailAt(bytes, from + 1 + TIMESTAMP_BYTES)))
+    versions.some(({ bytes, from }) =>
+      tails.has(operationTailAt(bytes, from + 1 + TIMESTAMP_BYTES)),
+    )
   );
 }

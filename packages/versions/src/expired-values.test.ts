@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { ACTORS, clockOf, lastWriteSet, versionOf, versionSet } from "../test/arbitraries.ts";
 import { causalityOf } from "./causality.ts";
@@ -28,7 +28,7 @@ function observed(set: VersionSet) {
 it.each([
   ["siblings", versionSet],
   ["lww", lastWriteSet],
-] as const)("an expired set merges alike with and without its values (%s)", (mode, sets) => {
+] as const)("an expired set merges alike with and without its values (%s)", async (mode, sets) => {
   const property = fc.property(sets, sets, (a, b) => {
     const [whole, other] = [expiring(a, a), expiring(b, a)];
     fc.pre(hasValue(encodeVersions(whole)));
@@ -40,7 +40,7 @@ it.each([
     expect(observed(mergeVersions(mode, other, freed))).toEqual(expected);
     expect(withoutExpiredValues(freed, NOW_MS)).toBe(undefined);
   });
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  await fc.assert(property, { seed: 1, numRuns: 300 });
 });
 
 it("a set keeps its values until its last twin has expired", () => {

@@ -1,5 +1,5 @@
 import { IntervalClock } from "@coterie/vector-clock";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { clockWithout, foldClock } from "./fold.ts";
 
@@ -11,8 +11,8 @@ const dots = fc.array(
   { maxLength: 24, size: "max" },
 );
 
-test("a clock without another one has exactly the dots that the other lacks", () => {
-  fc.assert(
+test("a clock without another one has exactly the dots that the other lacks", async () => {
+  await fc.assert(
     fc.property(dots, dots.map(IntervalClock.of), (all, other) => {
       const left = IntervalClock.of(all.filter((dot) => !other.contains(dot)));
       expect(clockWithout(IntervalClock.of(all), other).entries).toEqual(left.entries);

@@ -1,6 +1,6 @@
 import { ByteReader, ByteWriter } from "@coterie/core";
 import { IntervalClock } from "@coterie/vector-clock";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ACTORS, clockOf, operation, timestampAt, versionOf } from "../test/arbitraries.ts";
 import { dropFollowed, FOLLOWS_MAX, followedBy, readFollows, writeFollows } from "./follows.ts";
@@ -90,12 +90,12 @@ test("two operations that follow one another, as ids used twice would make them,
 
 const idOf = fc.integer({ min: 1, max: 5 }).map(operation);
 
-test("a version is removed exactly if another one follows it and is not followed by it", () => {
+test("a version is removed exactly if another one follows it and is not followed by it", async () => {
   const written = fc.record({
     operationId: idOf,
     follows: fc.option(fc.uniqueArray(idOf), { nil: undefined }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(written, { maxLength: 8 }), (all) => {
       const flat = all.map(({ operationId, follows }, i) =>
         versionOf(

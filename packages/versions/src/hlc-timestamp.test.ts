@@ -1,5 +1,5 @@
 import { ByteReader, ByteWriter, CodecError, compareBytes } from "@coterie/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   compareTimestamps,
@@ -21,8 +21,8 @@ function encoded(some: HlcTimestamp): Uint8Array {
   return writer.finish();
 }
 
-test("a timestamp is 8 bytes and read back", () => {
-  fc.assert(
+test("a timestamp is 8 bytes and read back", async () => {
+  await fc.assert(
     fc.property(timestamp, (some) => {
       expect(encoded(some).length).toBe(8);
       expect(decodeTimestamp(new ByteReader(encoded(some)))).toEqual(some);
@@ -30,8 +30,8 @@ test("a timestamp is 8 bytes and read back", () => {
   );
 });
 
-test("any 8 bytes are a timestamp with these bytes, and fewer are a CodecError", () => {
-  fc.assert(
+test("any 8 bytes are a timestamp with these bytes, and fewer are a CodecError", async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ minLength: 8, maxLength: 8 }), (bytes) => {
       expect(encoded(decodeTimestamp(new ByteReader(bytes)))).toEqual(bytes);
       expect(() => decodeTimestamp(new ByteReader(bytes.subarray(1)))).toThrow(CodecError);
@@ -39,8 +39,8 @@ test("any 8 bytes are a timestamp with these bytes, and fewer are a CodecError",
   );
 });
 
-test("timestamps are ordered by milliseconds, then by the logical part, and their bytes likewise", () => {
-  fc.assert(
+test("timestamps are ordered by milliseconds, then by the logical part, and their bytes likewise", async () => {
+  await fc.assert(
     fc.property(timestamp, timestamp, (a, b) => {
       const order = a.wallMs === b.wallMs ? a.logical - b.logical : a.wallMs - b.wallMs;
       expect(Math.sign(compareTimestamps(a, b))).toBe(Math.sign(order));

@@ -1,5 +1,5 @@
 import { VirtualTime } from "@coterie/core/testing";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { compareTimestamps, type HlcTimestamp, ZERO_TIMESTAMP } from "./hlc-timestamp.ts";
 import { HybridClock } from "./hybrid-clock.ts";
@@ -134,7 +134,7 @@ describe("observe", () => {
   });
 });
 
-test("whatever is observed and however wall time jumps, each timestamp is later than all before", () => {
+test("whatever is observed and however wall time jumps, each timestamp is later than all before", async () => {
   const foreign = fc.record({
     wallMs: fc.integer({ min: START_MS - 900, max: START_MS + 900 }),
     logical: fc.constantFrom(0, 1, 0xfffe, 0xffff),
@@ -145,7 +145,7 @@ test("whatever is observed and however wall time jumps, each timestamp is later 
     fc.record({ type: fc.constant("observe" as const), timestamp: foreign }),
     fc.record({ type: fc.constant("jump" as const), byMs: fc.integer({ min: -300, max: 300 }) }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(act, { maxLength: 40 }), (acts) => {
       const { time, clock } = clockAt(200);
       let last = ZERO_TIMESTAMP;
@@ -161,7 +161,8 @@ test("whatever is observed and however wall time jumps, each timestamp is later 
         if (step.type === "observe") {
           const adopted = step.timestamp.wallMs <= time.nowMs() + 200;
           clock.observe(step.timestamp);
-          if (adopted) expect(compareTimestamps(clock.last, step.timestamp)).toBeGreaterThanOrEqual(0);
+          if (adopted)
+            expect(compareTimestamps(clock.last, step.timestamp)).toBeGreaterThanOrEqual(0);
           last = clock.last;
         }
         if (step.type === "mint") {

@@ -1,5 +1,5 @@
 import { ByteWriter } from "@coterie/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { ACTORS, lastWriteSet, setOf, versionOf, versionSet } from "../test/arbitraries.ts";
 import { loneVersionOf } from "./lone-version.ts";
@@ -19,9 +19,9 @@ function expectedOf({ context, siblings }: VersionSet) {
   return { context: writer.finish(), timestamp, tombstone, encoding, expiresAtMs, value };
 }
 
-test("a single version is read without decoding the set, and all other sets must be decoded", () => {
+test("a single version is read without decoding the set, and all other sets must be decoded", async () => {
   let lone = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(versionSet, lastWriteSet), (set) => {
       const read = loneVersionOf(encodeVersions(set));
       expect(read).toEqual(expectedOf(set));

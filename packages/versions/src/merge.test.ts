@@ -1,6 +1,6 @@
 import { IntervalClock } from "@coterie/vector-clock";
 import { compareDots } from "@coterie/vector-clock/internal";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   ACTORS,
@@ -31,8 +31,8 @@ describe.each<[Mode, fc.Arbitrary<VersionSet>]>([
 ])("mergeVersions in mode %s", (mode, set) => {
   const merge = (a: VersionSet, b: VersionSet): VersionSet => mergeVersions(mode, a, b);
 
-  test("it is commutative, associative and idempotent, and the empty set is its unit", () => {
-    fc.assert(
+  test("it is commutative, associative and idempotent, and the empty set is its unit", async () => {
+    await fc.assert(
       fc.property(set, set, set, (a, b, c) => {
         expect(merge(a, b)).toEqual(merge(b, a));
         expect(merge(merge(a, b), c)).toEqual(merge(a, merge(b, c)));
@@ -44,8 +44,8 @@ describe.each<[Mode, fc.Arbitrary<VersionSet>]>([
     );
   });
 
-  test("merging a set again changes nothing and returns the same object", () => {
-    fc.assert(
+  test("merging a set again changes nothing and returns the same object", async () => {
+    await fc.assert(
       fc.property(set, set, set, (a, b, c) => {
         const merged = merge(merge(a, b), c);
         for (const part of [a, b, c, merge(a, c)]) expect(merge(merged, part)).toBe(merged);
@@ -53,8 +53,8 @@ describe.each<[Mode, fc.Arbitrary<VersionSet>]>([
     );
   });
 
-  test("the context covers both, and every dot that is left", () => {
-    fc.assert(
+  test("the context covers both, and every dot that is left", async () => {
+    await fc.assert(
       fc.property(set, set, (a, b) => {
         const merged = merge(a, b);
         expect(merged.context).toEqual(a.context.join(b.context));
@@ -132,8 +132,8 @@ describe("siblings of one operation", () => {
     expect(merged.siblings).toEqual([{ ...first, twins: [retry, again] }]);
   });
 
-  test("there is one sibling for each operation, the lowest of its dots, and none is forgotten", () => {
-    fc.assert(
+  test("there is one sibling for each operation, the lowest of its dots, and none is forgotten", async () => {
+    await fc.assert(
       fc.property(versionSet, versionSet, (a, b) => {
         const { siblings } = merge(a, b);
         const ids = siblings.map(({ operationId }) => operationId);
@@ -184,14 +184,16 @@ describe("the last write", () => {
     expect(merge(b, a).siblings).toEqual(b.siblings);
   });
 
-  test("no version of either side is later than the one that is left", () => {
-    fc.assert(
+  test("no version of either side is later than the one that is left", async () => {
+    await fc.assert(
       fc.property(lastWriteSet, lastWriteSet, (a, b) => {
         const all = [...a.siblings, ...b.siblings];
         const { siblings } = merge(a, b);
         expect(siblings.length).toBe(Math.min(all.length, 1));
         for (const version of all) {
-          expect(compareTimestamps(siblings[0]!.timestamp, version.timestamp)).toBeGreaterThanOrEqual(0);
+          expect(
+            compareTimestamps(siblings[0]!.timestamp, version.timestamp),
+          ).toBeGreaterThanOrEqual(0);
         }
       }),
     );
@@ -215,12 +217,17 @@ test("the highest timestamp of a set is that of any sibling or twin, and the zer
   const high = versionOf({ actor: B, counter: 1 }, { timestamp: timestampAt(5, 2) });
   const context = clockOf([low.dot, high.dot]);
   expect(highestTimestamp({ context, siblings: [low, high] })).toEqual(timestampAt(5, 2));
-  expect(highestTimestamp({ context, siblings: [{ ...low, twins: [high] }] })).toEqual(timestampAt(5, 2));
+  expect(highestTimestamp({ context, siblings: [{ ...low, twins: [high] }] })).toEqual(
+    timestampAt(5, 2),
+  );
 });
 
 test("a set has changed last with its latest write, or when a version expired", () => {
   const first = versionOf({ actor: A, counter: 1 }, { timestamp: timestampAt(5), expiresAtMs: 50 });
-  const second = versionOf({ actor: B, counter: 1 }, { timestamp: timestampAt(20), expiresAtMs: 90 });
+  const second = versionOf(
+    { actor: B, counter: 1 },
+    { timestamp: timestampAt(20), expiresAtMs: 90 },
+  );
   const set = { context: clockOf([first.dot, second.dot]), siblings: [first, second] };
   expect([30, 50, 80, 90].map((nowMs) => changedAtMs(set, nowMs))).toEqual([20, 50, 50, 90]);
 });

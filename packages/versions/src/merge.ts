@@ -1,7 +1,12 @@
 import { type Dot, EMPTY_SET, mergeSiblings, type SiblingSet } from "@coterie/vector-clock";
 import { compareDots } from "@coterie/vector-clock/internal";
 import { dropFollowed } from "./follows.ts";
-import { compareTimestamps, type HlcTimestamp, laterTimestamp, ZERO_TIMESTAMP } from "./hlc-timestamp.ts";
+import {
+  compareTimestamps,
+  type HlcTimestamp,
+  laterTimestamp,
+  ZERO_TIMESTAMP,
+} from "./hlc-timestamp.ts";
 import { collapseTwins, expandTwins } from "./twins.ts";
 import { dotOfWrite, type Mode, type Version, type VersionSet } from "./version.ts";
 

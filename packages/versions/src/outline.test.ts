@@ -1,5 +1,5 @@
 import { CodecError } from "@coterie/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { versionSet } from "../test/arbitraries.ts";
 import { highestTimestamp } from "./merge.ts";
@@ -7,8 +7,8 @@ import { outlineOf } from "./outline.ts";
 import { expandTwins } from "./twins.ts";
 import { decodeVersions, encodeVersions } from "./version-codec.ts";
 
-test("an outline has the clock, the dots and the highest timestamp of its set", () => {
-  fc.assert(
+test("an outline has the clock, the dots and the highest timestamp of its set", async () => {
+  await fc.assert(
     fc.property(versionSet, (set) => {
       const dots = expandTwins(set.siblings).map(({ dot }) => dot);
       const outline = { context: set.context, dots, highestTimestamp: highestTimestamp(set) };
@@ -17,7 +17,7 @@ test("an outline has the clock, the dots and the highest timestamp of its set", 
   );
 });
 
-test("the same bytes are refused as by decodeVersions", () => {
+test("the same bytes are refused as by decodeVersions", async () => {
   const faultOf = (read: () => unknown): string | undefined => {
     try {
       read();
@@ -27,7 +27,7 @@ test("the same bytes are refused as by decodeVersions", () => {
       return (error as CodecError).message;
     }
   };
-  fc.assert(
+  await fc.assert(
     fc.property(versionSet, fc.nat(400), fc.nat(255), fc.boolean(), (set, place, to, cut) => {
       const bytes = encodeVersions(set).slice();
       bytes[place % bytes.length] = to;

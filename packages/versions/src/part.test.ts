@@ -1,5 +1,5 @@
 import type { IntervalClock } from "@coterie/vector-clock";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { versionSet } from "../test/arbitraries.ts";
 import { mergeVersions, withTwinsApart } from "./merge.ts";
@@ -15,7 +15,7 @@ const bytesMax = fc.integer({ min: 0, max: 140 });
 function partsOf(set: VersionSet, most: number): VersionSet[] {
   const parts: VersionSet[] = [];
   const joined = new JoinedParts();
-  for (let more = true; more; ) {
+  for (let more = true; more;) {
     const part = partOfVersions(encodeVersions(set), joined.have, most);
     joined.add(part.versions);
     parts.push(decodeVersions(part.versions));
@@ -25,8 +25,8 @@ function partsOf(set: VersionSet, most: number): VersionSet[] {
 }
 
 describe("parts of a version set", () => {
-  test("a set that fits into one message is one part", () => {
-    fc.assert(
+  test("a set that fits into one message is one part", async () => {
+    await fc.assert(
       fc.property(versionSet, (set) => {
         const encoded = encodeVersions(set);
         const { versions, more } = partOfVersions(encoded, new JoinedParts().have, encoded.length);
@@ -36,8 +36,8 @@ describe("parts of a version set", () => {
     );
   });
 
-  test("merged in their order, they come to the set, wherever they are merged into", () => {
-    fc.assert(
+  test("merged in their order, they come to the set, wherever they are merged into", async () => {
+    await fc.assert(
       fc.property(versionSet, versionSet, bytesMax, (set, other, most) => {
         expect(partsOf(set, most).reduce(merge)).toEqual(set);
         expect(partsOf(set, most).reduce(merge, other)).toEqual(merge(other, set));
@@ -46,11 +46,11 @@ describe("parts of a version set", () => {
     );
   });
 
-  test("if a replica already has some versions, the others are enough", () => {
-    fc.assert(
+  test("if a replica already has some versions, the others are enough", async () => {
+    await fc.assert(
       fc.property(versionSet, versionSet, bytesMax, (set, other, most) => {
         let held = other;
-        for (let more = true; more; ) {
+        for (let more = true; more;) {
           const part = partOfVersions(encodeVersions(set), held.context, most);
           held = merge(held, decodeVersions(part.versions));
           more = part.more;
@@ -61,8 +61,8 @@ describe("parts of a version set", () => {
     );
   });
 
-  test("no existing version is removed before the last part has come", () => {
-    fc.assert(
+  test("no existing version is removed before the last part has come", async () => {
+    await fc.assert(
       fc.property(versionSet, versionSet, bytesMax, (set, other, most) => {
         const some = partsOf(set, most).slice(0, -1).reduce(merge, other);
         const present = withTwinsApart(some).siblings.map(({ dot }) => dot);
@@ -72,8 +72,8 @@ describe("parts of a version set", () => {
     );
   });
 
-  test("a set that changes while its parts are fetched ends as it was at the last part", () => {
-    fc.assert(
+  test("a set that changes while its parts are fetched ends as it was at the last part", async () => {
+    await fc.assert(
       fc.property(versionSet, versionSet, bytesMax, (before, news, most) => {
         const after = merge(before, news);
         const joined = new JoinedParts();

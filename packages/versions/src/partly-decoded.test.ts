@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { ACTORS, clockOf, operation, versionOf, versionSet } from "../test/arbitraries.ts";
 import { withTwinsApart } from "./merge.ts";
@@ -10,8 +10,8 @@ const nothing = { concerns: () => false, operations: [] };
 const dotsOf = ({ concerned }: PartlyDecoded): readonly number[] =>
   expandTwins(concerned.siblings).map(({ dot }) => dot.counter);
 
-test("whatever is decoded, the whole set is encoded again", () => {
-  fc.assert(
+test("whatever is decoded, the whole set is encoded again", async () => {
+  await fc.assert(
     fc.property(versionSet, fc.func(fc.boolean()), (set, concerns) => {
       const encoded = encodeVersions(set);
       const part = PartlyDecoded.decode(encoded, {

@@ -224,7 +224,11 @@ function haveSameValues(a: readonly WriteContent[], b: readonly WriteContent[]):
  * The timestamp of the write that is undone. If that was a delete which is collected, its timestamp is lost, though a
  * replica may still have it. It was not after the window, and a write that is still on its way began later.
  */
-function timestampToBeat(now: VersionSet, before: VersionSet, { nowMs, endMs }: UndoRun): HlcTimestamp {
+function timestampToBeat(
+  now: VersionSet,
+  before: VersionSet,
+  { nowMs, endMs }: UndoRun,
+): HlcTimestamp {
   if (now.siblings.length > 0) return highestTimestamp(now);
   const wallMs = Math.floor(Math.max(0, Math.min(endMs, nowMs - WRITE_MS)));
   return laterTimestamp(highestTimestamp(before), { wallMs, logical: 0 });

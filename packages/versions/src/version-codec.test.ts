@@ -1,5 +1,5 @@
 import { ByteWriter, bytesEqual, CodecError } from "@coterie/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ACTORS, clockOf, setOf, versionOf, versionSet } from "../test/arbitraries.ts";
 import { EMPTY_VERSIONS, mergeVersions } from "./merge.ts";
@@ -19,16 +19,16 @@ function decodeOrFault(bytes: Uint8Array): VersionSet | CodecError {
 }
 
 describe("the encoding of version sets", () => {
-  test("is read back, twins and all", () => {
-    fc.assert(
+  test("is read back, twins and all", async () => {
+    await fc.assert(
       fc.property(versionSet, (set) => {
         expect(decodeVersions(encodeVersions(set))).toEqual(set);
       }),
     );
   });
 
-  test("shows its operation ids, twins and all, without being decoded", () => {
-    fc.assert(
+  test("shows its operation ids, twins and all, without being decoded", async () => {
+    await fc.assert(
       fc.property(versionSet, (set) => {
         const ids = expandTwins(set.siblings).map((version) => version.operationId);
         expect(operationsOf(encodeVersions(set)).present).toEqual(ids);
@@ -36,8 +36,8 @@ describe("the encoding of version sets", () => {
     );
   });
 
-  test("is equal for equal sets, in whatever order they were merged", () => {
-    fc.assert(
+  test("is equal for equal sets, in whatever order they were merged", async () => {
+    await fc.assert(
       fc.property(versionSet, versionSet, (a, b) => {
         expect(encodeVersions(mergeVersions("siblings", a, b))).toEqual(
           encodeVersions(mergeVersions("siblings", b, a)),
@@ -48,10 +48,10 @@ describe("the encoding of version sets", () => {
     );
   });
 
-  test("bytes that can be decoded are encoded to the same bytes, and all others are a CodecError", () => {
+  test("bytes that can be decoded are encoded to the same bytes, and all others are a CodecError", async () => {
     const change = fc.record({ at: fc.nat(400), to: fc.nat(255), how: fc.nat(3) });
     let read = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(versionSet, change, (set, { at, to, how }) => {
         const list = [...encodeVersions(set)];
         const place = at % list.length;
@@ -70,8 +70,8 @@ describe("the encoding of version sets", () => {
     expect(read).toBeGreaterThan(150);
   });
 
-  test("random bytes and every truncation are a CodecError or read", () => {
-    fc.assert(
+  test("random bytes and every truncation are a CodecError or read", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
         decodeOrFault(bytes);
         if (bytes.length > 0) bytes[0] = 1;

@@ -1,5 +1,5 @@
 import { type ActorId, type Dot, IntervalClock } from "@coterie/vector-clock";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { HlcTimestamp } from "../src/hlc-timestamp.ts";
 import { withTwinsJoined } from "../src/merge.ts";
 import type { Encoding, Version, VersionSet } from "../src/version.ts";

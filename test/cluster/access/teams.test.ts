@@ -326,7 +326,7 @@ test("a backup job changes nothing, and the administrator of a bucket undoes and
   });
   onTestFinished(() => client.close());
   let rows = 0;
-  for (let at = { partition: 0, from: new Uint8Array() as Uint8Array }; at.partition < 16; ) {
+  for (let at = { partition: 0, from: new Uint8Array() as Uint8Array }; at.partition < 16;) {
     const read = await client.readClusterBackup({ bucket: "orders", end: 16, ...at });
     if (read.type === "failed") throw new Error(read.error.message);
     expect(Buffer.from(read.response.next).toString("latin1")).not.toContain("staff");

@@ -5,7 +5,7 @@ import { type GetRequest, GetRequestSchema } from "@coterie/wire";
 import { Client, credentials, Metadata } from "@grpc/grpc-js";
 import { OTLPTraceExporter } from "@opentelemetry/exporter-trace-otlp-http";
 import { resourceFromAttributes } from "@opentelemetry/resources";
-import { TracerProvider, BatchSpanProcessor } from "@opentelemetry/sdk-trace";
+import { BatchSpanProcessor, TracerProvider } from "@opentelemetry/sdk-trace";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { CoterieProcess } from "../../support/coterie-process.ts";
 import { eventually, PATIENCE_MS } from "../../support/eventually.ts";

@@ -18,7 +18,7 @@ store.upgradeLayout();
 port.on("message", (first: ToThread) => {
   const frames: Uint8Array[] = [];
   const keys: { id: number; key: Uint8Array }[] = [];
-  for (let message: ToThread | undefined = first; message !== undefined; ) {
+  for (let message: ToThread | undefined = first; message !== undefined;) {
     if (message.type === "write") frames.push(message.rows);
     else keys.push(message);
     message = receiveMessageOnPort(port)?.message as ToThread | undefined;

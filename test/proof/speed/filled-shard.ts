@@ -128,7 +128,7 @@ async function openStore(
 }
 
 function fill(
-  { ShardEngine, encodeRingRecord, rowKey, tokenOf }: Engine,
+  { ShardEngine, encodeRingRecord, encodeRowKey, tokenOf }: Engine,
   store: OrderedStore,
   { keys, isGroup, valueBytes = FILLED.valueBytes }: Filling,
 ): void {

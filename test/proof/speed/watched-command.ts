@@ -74,7 +74,7 @@ export class Follower extends WatchedCommand {
 
   /** Resolves when it has stored all that was written before this call. */
   async catchUp(): Promise<void> {
-    for (const sinceMs = performance.now(); ; ) {
+    for (const sinceMs = performance.now(); ;) {
       const waitedMs = performance.now() - sinceMs;
       if ((await this.nextLagMs()) < waitedMs) return;
       if (waitedMs > CATCH_UP_MS_MAX) throw new Error("the backup does not catch up");

@@ -78,7 +78,7 @@ if (step === "write") {
     count = 0;
   for (const town of TOWNS) {
     for await (const { value } of accounts.index("byTown").entries({ equals: [town] }))
-      (sum += value.amount), count++;
+      ((sum += value.amount), count++);
   }
   say("accounts", [count, sum]);
   say(

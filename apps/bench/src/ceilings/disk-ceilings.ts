@@ -16,7 +16,7 @@ export function syncCeiling(directory: string, seconds: number): LatencySummary 
   const block = randomBytes(new SeededRandom(1), BLOCK_BYTES);
   try {
     const untilMs = performance.now() + seconds * 1000;
-    for (let startMs = performance.now(); startMs < untilMs; ) {
+    for (let startMs = performance.now(); startMs < untilMs;) {
       writeSync(file, block);
       fdatasyncSync(file);
       const endMs = performance.now();

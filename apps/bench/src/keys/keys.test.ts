@@ -1,5 +1,5 @@
 import { SeededRandom } from "@coterie/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { KeySpace, type KeySpaceOptions } from "./key-space.ts";
 import { scramble } from "./scramble.ts";
@@ -49,8 +49,8 @@ test("a count that grows draws the same as one that was large from the start", (
   for (let i = 0; i < 1000; i++) expect(grown.next(a)).toBe(fresh.next(b));
 });
 
-test("scrambling is YCSB's hash", () => {
-  fc.assert(
+test("scrambling is YCSB's hash", async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 0, max: 10_000_000_000 }),
       fc.integer({ min: 1, max: 50_000_000 }),
@@ -61,8 +61,8 @@ test("scrambling is YCSB's hash", () => {
   );
 });
 
-test("every requested key exists, for each distribution and any number of inserted keys", () => {
-  fc.assert(
+test("every requested key exists, for each distribution and any number of inserted keys", async () => {
+  await fc.assert(
     fc.property(
       fc.constantFrom("uniform", "zipfian", "latest" as const),
       fc.integer({ min: 1, max: 300 }),

@@ -48,7 +48,7 @@ export async function openLoop(
 ): Promise<void> {
   const startMs = clock.monotonicMs();
   const underWay = new Set<Promise<void>>();
-  for (let started = 0; ; ) {
+  for (let started = 0; ;) {
     const monotonicMs = clock.monotonicMs();
     let dueMs = startMs + (started * 1000) / perSecond;
     const upTo = started + STARTED_A_TURN;

@@ -20,7 +20,7 @@ import {
   writeManifest,
 } from "@coterie/backup";
 import { BackupRowSchema, BucketSchema, create } from "@coterie/wire";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { withWordedFaults } from "./fault-text.ts";
 import { localDirectory } from "./local-directory.ts";
@@ -83,7 +83,7 @@ test("a change of any byte of any file is found, and the error names the file", 
   const names = readdirSync(directory).filter((name) => name !== "SHA256SUMS");
   expect(names.sort()).toEqual(["backup.json", "rows-00", "rows-01"]);
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.constantFrom(...names),
       fc.nat(),
       fc.integer({ min: 1, max: 255 }),

@@ -436,10 +436,14 @@ function noteUsers(
     const cure = `give them their permissions with ${command("set")}`;
     note(terminal, `the backup has no users, because an earlier version made it: ${cure}`);
   }
-  if (restored.length > 0 && certificateOf(options) === undefined) note(terminal, PERMISSIONS_NEED_TLS);
+  if (restored.length > 0 && certificateOf(options) === undefined)
+    note(terminal, PERMISSIONS_NEED_TLS);
   if (kept.length > 0) {
     const cure = `compare ${command("list")} with "users" in backup.json`;
-    note(terminal, `other permissions than in the backup stay in force for ${kept.join(", ")}: ${cure}`);
+    note(
+      terminal,
+      `other permissions than in the backup stay in force for ${kept.join(", ")}: ${cure}`,
+    );
   }
 }
 

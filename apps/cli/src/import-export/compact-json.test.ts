@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { compactJson } from "./compact-json.ts";
 
@@ -7,7 +7,7 @@ test("only white space outside strings is removed", () => {
   expect(compactJson(text)).toBe('{"a b":[1.0,1e400,-0],"a b":"\\" \\\\","\\u0061":{}}');
 });
 
-test("any indentation gives the text that JSON.stringify writes", () => {
+test("any indentation gives the text that JSON.stringify writes", async () => {
   const indent = fc.constantFrom("", " ", "\t", "    ");
   const property = fc.property(fc.jsonValue(), indent, (value, space) => {
     const printed = JSON.stringify(value, undefined, space);
@@ -15,5 +15,5 @@ test("any indentation gives the text that JSON.stringify writes", () => {
     expect(compactJson(printed)).toBe(plain);
     expect(compactJson(printed.replaceAll("\n", "\r\n"))).toBe(plain);
   });
-  fc.assert(property, { numRuns: 200 });
+  await fc.assert(property, { numRuns: 200 });
 });

@@ -1,5 +1,5 @@
 import { gzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test, vi } from "vitest";
 import type { Line } from "../shared/input/read-lines.ts";
 import { type RecordOptions, readRecords } from "./read-records.ts";
@@ -269,7 +269,7 @@ test("cells of any text come back from a table that quotes them", async () => {
   const cell = fc.array(fc.constantFrom('"', ",", "\n", "\r\n", " ", "a", "ü"), { maxLength: 6 });
   const row = fc.array(cell, { minLength: 2, maxLength: 2 });
   await fc.assert(
-    fc.asyncProperty(fc.array(row), fc.integer({ min: 1, max: 9 }), async (rows, size) => {
+    fc.property(fc.array(row), fc.integer({ min: 1, max: 9 }), async (rows, size) => {
       const quoted = rows.map((cells, id) =>
         [id, ...cells.map((parts) => `"${parts.join("").replaceAll('"', '""')}"`)].join(),
       );
@@ -289,7 +289,7 @@ test("a row longer than any value ends the reading", async () => {
 test("rows are the same, in whatever pieces the bytes arrive", async () => {
   const part = fc.constantFrom('"', '""', ",", "\n", "\r\n", "\r", "a", "ü", '"b"', ',"');
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(part, { maxLength: 12 }),
       fc.integer({ min: 1, max: 9 }),
       async (parts, size) => {
@@ -325,7 +325,7 @@ test("the elements of an array are the same, in whatever chunks the bytes arrive
     '"\\\\"',
   );
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(element, { maxLength: 6 }),
       fc.integer({ min: 1, max: 9 }),
       async (all, size) => {

@@ -1,5 +1,5 @@
 import type { RawEntry, RawSibling } from "@coterie/client";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { exportLine, parseLine } from "./record.ts";
 
@@ -35,7 +35,7 @@ const sibling: fc.Arbitrary<RawSibling> = fc
     })),
   );
 
-test("an import restores an export, byte for byte", () => {
+test("an import restores an export, byte for byte", async () => {
   const keys = fc.uint8Array({ minLength: 1, maxLength: 8 });
   const siblings = fc.array(sibling, { minLength: 1, maxLength: 3 });
   const property = fc.property(keys, siblings, fc.uint8Array(), (keyBytes, values, context) => {
@@ -46,7 +46,7 @@ test("an import restores an export, byte for byte", () => {
     expect([...bytes]).toEqual([...keyBytes]);
     expect(record.values.map(shape)).toEqual(values.map(shape));
   });
-  fc.assert(property, { numRuns: 300 });
+  await fc.assert(property, { numRuns: 300 });
 });
 
 function shape({ bytes, encoding, expiresAtMs }: Omit<RawSibling, "writtenAtMs">): unknown {

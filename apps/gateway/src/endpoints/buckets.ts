@@ -191,7 +191,10 @@ async function create(
   return made;
 }
 
-async function find({ buckets, caller }: EndpointCall, name: string): Promise<BucketInfo | undefined> {
+async function find(
+  { buckets, caller }: EndpointCall,
+  name: string,
+): Promise<BucketInfo | undefined> {
   return (await buckets.all(caller)).find((bucket) => bucket.name === name);
 }
 

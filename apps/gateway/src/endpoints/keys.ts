@@ -15,8 +15,8 @@ import {
 import * as z from "zod";
 import {
   type Answer,
-  type EndpointCall,
   type Described,
+  type EndpointCall,
   endpoint,
   json,
   notIdempotent,

@@ -1,3 +1,4 @@
+import { type ConsoleAddress, go, place } from "./address.ts";
 import type { ClusterLook } from "./cluster-look.ts";
 import { cluster } from "./console.ts";
 import { Buckets } from "./data/buckets.tsx";
@@ -9,7 +10,6 @@ import { NodeTable } from "./overview/node-table.tsx";
 import { Plots } from "./overview/plots.tsx";
 import { Ring } from "./overview/ring.tsx";
 import { TextTable } from "./overview/text-table.tsx";
-import { go, type ConsoleAddress, place } from "./address.ts";
 
 const TABS = { Overview, Nodes, Data };
 

@@ -1,9 +1,9 @@
+import { place } from "./address.ts";
 import type { ClusterLook, NodeLook } from "./cluster-look.ts";
 import { duration, size } from "./figures.ts";
 import { CROWD, illFirst } from "./news.ts";
 import { Plots } from "./overview/plots.tsx";
 import { Card, Link, Table, World } from "./parts.tsx";
-import { place } from "./address.ts";
 
 /** How the nodes see one another, and the plots of a chosen one. */
 export function Nodes({ look }: { look: ClusterLook }) {

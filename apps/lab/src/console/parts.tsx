@@ -1,10 +1,10 @@
 // What all sections of the page are made of.
 import type { ComponentChildren } from "preact";
 import { Drawing, useSize } from "../stage/drawing.tsx";
+import { type ConsoleAddress, go } from "./address.ts";
 import type { Answer } from "./ask.ts";
 import type { ClusterLook, KeyLook } from "./cluster-look.ts";
 import { consolePicture } from "./console-picture.ts";
-import { go, type ConsoleAddress } from "./address.ts";
 
 interface Parent {
   readonly children: ComponentChildren;

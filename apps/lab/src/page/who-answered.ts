@@ -1,5 +1,5 @@
 import { list, nameOf } from "../words.ts";
-import type { ShownCall, Experiment } from "../world/experiment.ts";
+import type { Experiment, ShownCall } from "../world/experiment.ts";
 
 /** Who answered a call, or why nobody did, in the words of this page. */
 export function whoAnswered(

@@ -1,6 +1,6 @@
 import type { NodeId } from "@coterie/core";
 import type { Act } from "../world/act.ts";
-import type { ShownCall, Experiment } from "../world/experiment.ts";
+import type { Experiment, ShownCall } from "../world/experiment.ts";
 import { isCalm } from "../world/opinions.ts";
 import type { Beat } from "../world/player.ts";
 
@@ -78,7 +78,10 @@ export function tookMs({ beganMs, endMs }: ShownCall): number {
 }
 
 /** The moment to look at again: a call that has ended, and some time after it. */
-export function during({ beganMs, endMs }: ShownCall, afterMs = 0): { fromMs: number; toMs: number } {
+export function during(
+  { beganMs, endMs }: ShownCall,
+  afterMs = 0,
+): { fromMs: number; toMs: number } {
   return { fromMs: beganMs, toMs: endMs! + afterMs };
 }
 

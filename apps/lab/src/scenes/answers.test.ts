@@ -1,7 +1,7 @@
 import type { NodeId } from "@coterie/core";
 import { expect, test } from "vitest";
 import type { Act } from "../world/act.ts";
-import { type ShownCall, Experiment } from "../world/experiment.ts";
+import { Experiment, type ShownCall } from "../world/experiment.ts";
 import { opinionsOf } from "../world/opinions.ts";
 import { Player } from "../world/player.ts";
 import { get, hasTombstone, holdersOf, othersOf, part, put, valuesAt } from "./acts.ts";

@@ -1,7 +1,7 @@
 import type { NodeId } from "@coterie/core";
 import { list, ms } from "../words.ts";
 import type { Act } from "../world/act.ts";
-import type { ShownCall, Experiment } from "../world/experiment.ts";
+import type { Experiment, ShownCall } from "../world/experiment.ts";
 import { type Beat, isAnswered } from "../world/player.ts";
 import { during, get, lastCall, tookMs, untilCalm } from "./acts.ts";
 import type { Finding, Scene } from "./scene.ts";
@@ -33,7 +33,8 @@ function interrupted(ann: number, ben: number, after: "intend" | "commit"): Beat
 }
 
 const readBoth: Beat = { acts: () => [get("colleague", ANN), get("colleague", BEN)] };
-const valueIn = ({ told }: ShownCall): string => (told && "values" in told ? told.values.join() : "");
+const valueIn = ({ told }: ShownCall): string =>
+  told && "values" in told ? told.values.join() : "";
 
 /** The colleague's calls in the steps: two reads, a transaction, and two reads. */
 function callsOfColleague(experiment: Experiment): ShownCall[] {

@@ -12,8 +12,12 @@ interface Timestamp {
  * The logical clocks of the calls of one key. Clients are the processes, and calls are their events. A put sends a
  * message, and a get receives that of the latest put of each value that it returns.
  */
-function timestampCalls(calls: readonly ShownCall[], clients: readonly string[]): Map<ShownCall, Timestamp> {
-  const atMs = ({ kind, beganMs, endMs = beganMs }: ShownCall) => (kind === "get" ? endMs : beganMs);
+function timestampCalls(
+  calls: readonly ShownCall[],
+  clients: readonly string[],
+): Map<ShownCall, Timestamp> {
+  const atMs = ({ kind, beganMs, endMs = beganMs }: ShownCall) =>
+    kind === "get" ? endMs : beganMs;
   const timestamps = new Map<ShownCall, Timestamp>();
   const ofClient = new Map<string, Timestamp>();
   const ofValue = new Map<string, Timestamp>();
@@ -35,7 +39,11 @@ function timestampCalls(calls: readonly ShownCall[], clients: readonly string[])
 }
 
 /** What Lamport clocks and vector clocks say about two writes of one key, which are among `calls`. */
-export function compareLogicalClocks(calls: readonly ShownCall[], a: ShownCall, b: ShownCall): Finding[] {
+export function compareLogicalClocks(
+  calls: readonly ShownCall[],
+  a: ShownCall,
+  b: ShownCall,
+): Finding[] {
   const ofKey = calls.filter(({ key }) => key === a.key);
   const clients = [...new Set(ofKey.map(({ client }) => client))].sort();
   const timestamps = timestampCalls(ofKey, clients);

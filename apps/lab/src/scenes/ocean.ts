@@ -1,6 +1,6 @@
 import { ms } from "../words.ts";
 import type { Act } from "../world/act.ts";
-import type { ShownCall, Experiment } from "../world/experiment.ts";
+import type { Experiment, ShownCall } from "../world/experiment.ts";
 import {
   during,
   get,
@@ -96,7 +96,13 @@ function findings(experiment: Experiment): Finding[] | undefined {
   );
   const outcomes = calls.map((call) => call?.told?.outcome).join();
   if (outcomes !== "ok,ok,failed,ok,ok" || !hasCaughtUp(experiment)) return undefined;
-  const [near, far, refused, alice, bob] = calls as [ShownCall, ShownCall, ShownCall, ShownCall, ShownCall];
+  const [near, far, refused, alice, bob] = calls as [
+    ShownCall,
+    ShownCall,
+    ShownCall,
+    ShownCall,
+    ShownCall,
+  ];
   return [
     {
       subject: "Own region",

@@ -1,6 +1,6 @@
 import { list } from "../words.ts";
 import type { Act } from "../world/act.ts";
-import type { ShownCall, Experiment } from "../world/experiment.ts";
+import type { Experiment, ShownCall } from "../world/experiment.ts";
 import type { Beat } from "../world/player.ts";
 import { get, getAcquainted, put } from "./acts.ts";
 import type { Finding, Scene } from "./scene.ts";

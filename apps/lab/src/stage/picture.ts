@@ -1,7 +1,7 @@
 import type { NodeId } from "@coterie/core";
 import { isShown, type Scene } from "../scenes/scene.ts";
 import { ms, nameOf, placeName } from "../words.ts";
-import type { ShownCall, Experiment, Order } from "../world/experiment.ts";
+import type { Experiment, Order, ShownCall } from "../world/experiment.ts";
 import { opinionsOf } from "../world/opinions.ts";
 import type { Player } from "../world/player.ts";
 import {

@@ -1,6 +1,6 @@
 import type { Scenario } from "@coterie/simulator/scenario";
 import { list, nameOf } from "../words.ts";
-import type { ShownCall, Experiment } from "./experiment.ts";
+import type { Experiment, ShownCall } from "./experiment.ts";
 
 /** What the checkers found at the end of free play, in the words of the page. */
 export interface Verdict {

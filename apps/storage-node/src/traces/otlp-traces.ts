@@ -27,9 +27,9 @@ import {
 } from "@opentelemetry/resources";
 import {
   AlwaysOnSampler,
-  TracerProvider,
   BatchSpanProcessor,
   type SpanExporter,
+  TracerProvider,
 } from "@opentelemetry/sdk-trace";
 
 /** How long the last spans may take to be sent when the node stops. */

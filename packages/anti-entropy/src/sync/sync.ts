@@ -106,7 +106,7 @@ class SyncRun<T> {
     const { mirror } = this.#options;
     if (!mirror) for (const key of onlyHere) await this.#settle(key, undefined);
     const keys = [...onlyThere, ...different, ...(mirror ? onlyHere : [])];
-    for (let done = 0; done < keys.length; ) {
+    for (let done = 0; done < keys.length;) {
       const asked = keys.slice(done, done + KEYS_MAX);
       const found = await this.#ask({ type: "get", body: asked }, "got");
       if (found.length === 0 || found.length > asked.length) throw new Error(OTHER_REQUEST);

@@ -1,5 +1,5 @@
 import { type BackupRow, BackupRowSchema, create } from "@coterie/wire";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { MemoryMachine } from "../../test/memory-machine.ts";
 import { pagesIn, RowFileWriter, readPages } from "./row-file.ts";
@@ -10,12 +10,15 @@ const RUNS = { seed: 1, numRuns: 100 };
 
 const rows = fc
   .array(fc.tuple(fc.uint8Array({ maxLength: 50 }), fc.uint8Array({ maxLength: 2_000 })))
-  .map((pairs) => pairs.map(([rowKey, versions]) => create(BackupRowSchema, { row: rowKey, versions })));
+  .map((pairs) =>
+    pairs.map(([rowKey, versions]) => create(BackupRowSchema, { row: rowKey, versions })),
+  );
 
 /** The rows of a file as text, which is quick to compare. */
 function textOf(all: readonly Pick<BackupRow, "row" | "versions">[]): string[] {
   return all.map(
-    ({ row: rowKey, versions }) => Buffer.from(rowKey).toString("hex") + Buffer.from(versions).toString("hex"),
+    ({ row: rowKey, versions }) =>
+      Buffer.from(rowKey).toString("hex") + Buffer.from(versions).toString("hex"),
   );
 }
 
@@ -39,7 +42,7 @@ async function rowsIn(chunks: Iterable<Uint8Array>): Promise<string[]> {
 
 test("rows come back from a file in their order, in whatever chunks it is read", async () => {
   await fc.assert(
-    fc.asyncProperty(rows, fc.integer({ min: 1, max: 5_000 }), async (all, size) => {
+    fc.property(rows, fc.integer({ min: 1, max: 5_000 }), async (all, size) => {
       const { bytes } = await written(all);
       const chunks = [];
       for (let at = 0; at < bytes.length; at += size) chunks.push(bytes.subarray(at, at + size));
@@ -52,7 +55,7 @@ test("rows come back from a file in their order, in whatever chunks it is read",
 test("a file that ends within a page is refused", async () => {
   const some = rows.filter((all) => all.length > 0);
   await fc.assert(
-    fc.asyncProperty(some, fc.double({ min: 0, max: 1, noNaN: true }), async (all, share) => {
+    fc.property(some, fc.double({ min: 0, max: 1, noNaN: true }), async (all, share) => {
       const { bytes } = await written(all);
       const cut = bytes.subarray(0, 1 + Math.floor(share * (bytes.length - 2)));
       await expect(rowsIn([cut])).rejects.toThrow();
@@ -63,7 +66,7 @@ test("a file that ends within a page is refused", async () => {
 
 test("bytes that are no rows end in an error or in rows, and never in more than they are", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.uint8Array({ maxLength: 500 }), async (bytes) => {
+    fc.property(fc.uint8Array({ maxLength: 500 }), async (bytes) => {
       const read = await rowsIn([bytes]).catch(() => []);
       expect(read.join("").length).toBeLessThanOrEqual(2 * bytes.length);
     }),

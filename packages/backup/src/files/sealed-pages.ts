@@ -38,7 +38,7 @@ export async function* wholePages(directory: Directory, name: string): AsyncGene
   };
   try {
     const end = (await directory.stat(name))?.bytes ?? 0;
-    for (let at = 0; at + SEAL_BYTES <= end; ) {
+    for (let at = 0; at + SEAL_BYTES <= end;) {
       const bytes = await read(at, SEARCH_BYTES);
       const found = findStart(bytes.subarray(0, -8));
       at += found < 0 ? SEARCH_BYTES - SEAL_BYTES : found;

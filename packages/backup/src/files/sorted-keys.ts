@@ -62,7 +62,7 @@ const MESSAGE_BYTES = 7 << 20;
 
 /** An encoded version set in as few parts as messages allow. */
 export function* partsToSend(versions: Uint8Array): Generator<Uint8Array> {
-  for (const sent = new JoinedParts(); ; ) {
+  for (const sent = new JoinedParts(); ;) {
     const part = partOfVersions(versions, sent.have, MESSAGE_BYTES);
     yield part.versions;
     if (!part.more) return;

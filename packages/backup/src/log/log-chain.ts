@@ -33,7 +33,7 @@ export function chainsOf(files: readonly LogFile[]): Chain[] {
   return bases.map((base) => {
     const chain: [LogFile, ...LogFile[]] = [base];
     let begun: LogFile[] = [];
-    for (let at = 0; ; ) {
+    for (let at = 0; ;) {
       const end = endOf(chain);
       while (at < logs.length && logs[at]!.first <= end.last + 1) begun.push(logs[at++]!);
       begun = begun.filter(({ last }) => last > end.last).sort((a, b) => b.last - a.last);

@@ -57,7 +57,7 @@ export async function* readRows<Key extends { readonly rowKey: Uint8Array }>(
 ): AsyncGenerator<[Key, VersionSet][]> {
   let parts: JoinedParts | undefined;
   let have: Uint8Array = new Uint8Array(0);
-  for (let at = 0; at < keys.length; ) {
+  for (let at = 0; at < keys.length;) {
     const rows = keys.slice(at).map(({ rowKey }) => rowKey);
     const request = { rows, have, generation };
     const answer = await cluster.ask("readRows", request);

@@ -106,7 +106,7 @@ export async function* chunksOf(
   chunkBytes: number,
 ): AsyncGenerator<Uint8Array> {
   let next = file.read(0, chunkBytes);
-  for (let position = 0; ; ) {
+  for (let position = 0; ;) {
     const chunk = await next;
     if (chunk.length === 0) return;
     position += chunk.length;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { BackupError } from "../model/backup-error.ts";
 import type { Mark } from "../model/mark.ts";
@@ -63,12 +63,12 @@ test("a mark that lacks a bucket is taken only for other buckets, or with an acc
     expect(timeline.until(at(25), { ...AT, ...needs }).step).toBe(20);
 });
 
-test("whatever the clocks do, each mark can be named, and no time leads to a mark that is far from it", () => {
+test("whatever the clocks do, each mark can be named, and no time leads to a mark that is far from it", async () => {
   const jump = fc.constantFrom(3, 3, 3, 0, -1, -10, 50, 70, -100, 7_200);
   const steps = fc.array(fc.tuple(jump, fc.constantFrom(0, 0, 1, 40, 7_200, -100)), {
     minLength: 1,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, fc.integer({ min: -80, max: 80 }), (drawn, off) => {
       let secondMs = START_MS;
       const all = drawn.map(([by, lag], step): Mark => {

@@ -76,7 +76,7 @@ export class BackupCut {
     const changes: RowFile[] = [];
     let keys = new ChangedKeys();
     let untilMs: number | undefined;
-    for (let { cursor } = options; ; ) {
+    for (let { cursor } = options; ;) {
       const answer = await this.#ask({ cursor });
       const { mark, gaps } = answer;
       ({ cursor } = answer);

@@ -149,7 +149,7 @@ export class ClusterSaver {
 
   /** Rows are read again unless the journals for the cut have begun before them, and still exist. */
   async #saveWithCut(cut: BackupCut): Promise<number[]> {
-    for (let hasExpired = false; ; ) {
+    for (let hasExpired = false; ;) {
       if (this.#checkpoint.cursor === undefined && this.#needsCut) {
         const cursor = this.#machine.codecs.toBase64(await cut.begin());
         this.#files.clear();

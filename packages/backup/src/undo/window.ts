@@ -111,7 +111,8 @@ async function betweenMarks(request: WindowRequest, manifest: ContinuousManifest
   const toMs = Math.ceil(to === undefined ? nowMs : (to.ms ?? last.secondMs));
   if (last.step <= first.step) throw new BackupError({ type: "emptyWindow", fromMs, toMs });
   for (const mark of [first, last]) refuseDropped(request, backup.stateAt(mark), first);
-  const chosen = (keys: SortedKeys): SortedKeys => filterKeys(keys, ({ rowKey }) => isChosen(rowKey));
+  const chosen = (keys: SortedKeys): SortedKeys =>
+    filterKeys(keys, ({ rowKey }) => isChosen(rowKey));
   const isValue = ({ rowKey, parts }: SavedKey): boolean =>
     isChosen(rowKey) && parts.some(({ versions }) => versions.length > 0 && hasValue(versions));
   return {
@@ -141,7 +142,8 @@ async function sinceBackup(request: WindowRequest, manifest: PlainManifest): Pro
   const mark = backup.timeline.until(undefined, needs);
   refuseDropped(request, manifest, undefined);
   request.onNote({ type: "fromPlainBackup", manifest, bucket });
-  const chosen = (keys: SortedKeys): SortedKeys => filterKeys(keys, ({ rowKey }) => isChosen(rowKey));
+  const chosen = (keys: SortedKeys): SortedKeys =>
+    filterKeys(keys, ({ rowKey }) => isChosen(rowKey));
   return {
     beginMs: Math.floor(mark.firstMs),
     earliestMs: Math.floor(mark.firstMs),

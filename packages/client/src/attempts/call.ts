@@ -1,4 +1,4 @@
-import { type Clock } from "@coterie/core";
+import type { Clock } from "@coterie/core";
 import { keyToken } from "@coterie/hash-ring/internal";
 import type { ClientCall, ClientReply, ProcessTime } from "@coterie/wire";
 import type { CoterieError } from "../coterie-error.ts";

@@ -416,7 +416,7 @@ export class Consumer<R> {
     const { sender } = this.#parts.kvClient;
     let task = keeper.beginTask(key && savedKeyOf(key), this.#nowMs);
     let wasFenced = false;
-    for (let failures = 0; ; ) {
+    for (let failures = 0; ;) {
       if (sender.monotonicMs - this.#lastBreakMs > BUSY_MS_MAX) await this.#pause(0, signal);
       sender.throwIfEnded(signal);
       let isSaving = false;

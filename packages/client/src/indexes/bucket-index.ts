@@ -8,8 +8,8 @@ import {
 } from "@coterie/wire";
 import { POLICY } from "../attempts/attempts.ts";
 import { READ } from "../attempts/call-queue.ts";
-import { CoterieError } from "../coterie-error.ts";
 import { keyFieldsOf } from "../attempts/key-fields.ts";
+import { CoterieError } from "../coterie-error.ts";
 import { receiptOf, siblingOf } from "../messages/key-messages.ts";
 import { GETS_AT_ONCE, LIMITS, rangeFields } from "../messages/range-messages.ts";
 import type { ReadOptions } from "../options/call-options.ts";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { MergeFunction } from "../core.ts";
 import {
@@ -31,24 +31,24 @@ function laws<T>(name: string, values: fc.Arbitrary<T>, merge: MergeFunction<T>)
   /** Merging a value with itself brings it into the form that merges return. */
   const settle = (value: T): T => merge(value, value);
   describe(name, () => {
-    test("gives the same whichever comes first", () => {
-      fc.assert(
+    test("gives the same whichever comes first", async () => {
+      await fc.assert(
         fc.property(values, values, (a, b) => {
           expect(merge(a, b)).toEqual(merge(b, a));
         }),
         { numRuns: 200 },
       );
     });
-    test("gives the same however three are paired", () => {
-      fc.assert(
+    test("gives the same however three are paired", async () => {
+      await fc.assert(
         fc.property(values, values, values, (a, b, c) => {
           expect(merge(merge(a, b), c)).toEqual(merge(a, merge(b, c)));
         }),
         { numRuns: 200 },
       );
     });
-    test("changes nothing when it is done again", () => {
-      fc.assert(
+    test("changes nothing when it is done again", async () => {
+      await fc.assert(
         fc.property(values, values, (a, b) => {
           expect(merge(merge(a, b), b)).toEqual(merge(a, b));
           expect(settle(settle(a))).toEqual(settle(a));

@@ -144,7 +144,7 @@ class Runs implements Iterable<readonly number[]> {
   }
 
   *[Symbol.iterator](): Generator<readonly number[]> {
-    for (let first = this.#first; first < this.#partitions; ) {
+    for (let first = this.#first; first < this.#partitions;) {
       const length = Math.min(this.#length(), this.#partitions - first);
       yield Array.from({ length }, (_, i) => first + i);
       first += length;

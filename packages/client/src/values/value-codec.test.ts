@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import * as z from "zod";
 import { ValueCodec } from "./value-codec.ts";
@@ -6,7 +6,7 @@ import { ValueCodec } from "./value-codec.ts";
 test("any JSON value comes back as it was", async () => {
   const codec = new ValueCodec<unknown>("b", "json");
   await fc.assert(
-    fc.asyncProperty(fc.jsonValue(), async (value) => {
+    fc.property(fc.jsonValue(), async (value) => {
       expect(await codec.decode(await codec.encode(value))).toEqual(
         JSON.parse(JSON.stringify(value)),
       );

@@ -98,7 +98,13 @@ export class ClusterLinearizableReplicas implements LinearizableReplicas {
   ): AcceptedRead | undefined {
     const { self, linearizableKeyService } = this.#parts;
     if (from !== self) {
-      this.#call(from, callToWire(options.epoch, key.rowKey, { type: want }), options, toldIn, onRead);
+      this.#call(
+        from,
+        callToWire(options.epoch, key.rowKey, { type: want }),
+        options,
+        toldIn,
+        onRead,
+      );
       return undefined;
     }
     const known = linearizableKeyService.read(key, want, options.epoch, (read) =>

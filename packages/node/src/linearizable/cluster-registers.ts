@@ -163,7 +163,7 @@ export class ClusterRegisters implements Registers {
     const { self, clock, peers } = this.#parts;
     let last = givenUp("the deadline passed");
     let { epoch } = this;
-    for (let nodes = coordinatorsOf(this.#parts, key); nodes.length > 0 && !this.#isClosed; ) {
+    for (let nodes = coordinatorsOf(this.#parts, key); nodes.length > 0 && !this.#isClosed;) {
       const leftMs = deadlineMs - clock.monotonicMs();
       if (leftMs < 1) break;
       const leastMs = leastPatienceMs(leftMs, peers.longestRoundTripMs);

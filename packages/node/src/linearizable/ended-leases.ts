@@ -1,7 +1,7 @@
 import { decodeUtf8, encodeUtf8, type RowKey, randomBytes, toHex } from "@coterie/core";
 import type { LinearizableCoordinator, LinearizableKey, LinearizableState } from "@coterie/quorum";
 import { readableLinearizableState } from "@coterie/quorum/internal";
-import { parseRowKey, encodeRowKey, type ScannedLinearizableKey } from "@coterie/shard-engine";
+import { encodeRowKey, parseRowKey, type ScannedLinearizableKey } from "@coterie/shard-engine";
 import { isLeaseBucket, QUEUE_PREFIX } from "@coterie/wire";
 import { bucketNameOf } from "../cluster/buckets/bucket-of-row.ts";
 import type { CoreWith } from "../cluster/core/core.ts";
@@ -132,7 +132,9 @@ function meaningOf(
   if (name.startsWith(QUEUE_PREFIX)) {
     if (!Array.isArray(value) || value.length === 0 || !value.every(isClaimId)) return foreign;
     const lock = encodeUtf8(name.slice(QUEUE_PREFIX.length));
-    return lock.length === 0 ? foreign : { ttlMs: 0, queueOf: encodeRowKey(bucket, lock, generation) };
+    return lock.length === 0
+      ? foreign
+      : { ttlMs: 0, queueOf: encodeRowKey(bucket, lock, generation) };
   }
   const { holder, ttlMs } = value ?? {};
   if (!isClaimId(holder) || typeof ttlMs !== "number" || ttlMs <= 0) return foreign;

@@ -62,7 +62,8 @@ export async function explainLinearizableKey(
   const viewOf = async (nodeId: NodeId): Promise<ReplicaView> => {
     const options = { epoch, deadlineMs: clock.monotonicMs() + ASK_TIMEOUT_MS };
     const told = await linearizableReplicas.readAccepted(nodeId, linearizableKey, "state", options);
-    if (told.type === "accepted") return replicaView(nodeId, rowKey, told.accepted, askFate, bucket);
+    if (told.type === "accepted")
+      return replicaView(nodeId, rowKey, told.accepted, askFate, bucket);
     if (told.type === "refused" && told.reason === "recovering") {
       return create(ReplicaViewSchema, { nodeId, recovering: true });
     }

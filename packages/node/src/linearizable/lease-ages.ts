@@ -42,11 +42,16 @@ export class LeaseAges {
 
   /** To be called when this node has accepted a state of any linearizable key. */
   noteAccepted(rowKey: RowKey, state: Uint8Array): void {
-    if (isLeaseBucket(bucketNameOf(rowKey) ?? "")) this.#see(rowKey, readableLinearizableState(state));
+    if (isLeaseBucket(bucketNameOf(rowKey) ?? ""))
+      this.#see(rowKey, readableLinearizableState(state));
   }
 
   /** The age of the state that a read has found, in whole milliseconds. Undefined unless the key is a held lock. */
-  ageMsOf(bucket: string, rowKey: RowKey, state: LinearizableState | undefined): number | undefined {
+  ageMsOf(
+    bucket: string,
+    rowKey: RowKey,
+    state: LinearizableState | undefined,
+  ): number | undefined {
     return isLeaseBucket(bucket) ? this.#see(rowKey, state) : undefined;
   }
 

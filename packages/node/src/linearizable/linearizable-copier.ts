@@ -241,7 +241,8 @@ export class LinearizableCopier {
     const { store } = this.#parts;
     const scan = { epoch, partition, ...layout, want: "ballot", evenRecovering: true } as const;
     const own = await scanWholePartition(store, scan);
-    if (own.type === "keys") return own.keys.map(({ rowKey, ballot }) => ({ rowKey, ballot, layout }));
+    if (own.type === "keys")
+      return own.keys.map(({ rowKey, ballot }) => ({ rowKey, ballot, layout }));
     if (own.reason !== "storage") return own.detail;
     await store.clearLinearizableKeys({ epoch, partition, which: "damaged" });
     return "damaged linearizable keys were dropped: their partition has to recover anew";

@@ -2,7 +2,7 @@ import { encodeUtf8 } from "@coterie/core";
 import { applyChanges, encodeEntry } from "@coterie/data-types";
 import { RingView } from "@coterie/hash-ring";
 import { stableRing } from "@coterie/hash-ring/internal";
-import { partitionOfRow, encodeRowKey, tokenOf } from "@coterie/shard-engine";
+import { encodeRowKey, partitionOfRow, tokenOf } from "@coterie/shard-engine";
 import { IntervalClock } from "@coterie/vector-clock";
 import { decodeContextToken, EMPTY_VERSIONS } from "@coterie/versions";
 import {
@@ -78,7 +78,9 @@ test("a cluster that is too small for the read says how to get more nodes or few
   const ring = new RingView(stableRing({ epoch: 1, partitions: 8, owners }));
   const absent = { toldBy: ["n1"], wouldBe: defaultBucket("carts") };
   const rowKey = encodeRowKey("carts", encodeUtf8("alice"));
-  expect(absentAnswer(create(GetRequestSchema), rowKey, absent, { self: "n1", ring })).toMatchObject({
+  expect(
+    absentAnswer(create(GetRequestSchema), rowKey, absent, { self: "n1", ring }),
+  ).toMatchObject({
     code: Error_Code.UNAVAILABLE,
     message: expect.stringMatching(/only 1 node stores data: .*coterie ring join.*--n 1/),
   });

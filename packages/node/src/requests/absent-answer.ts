@@ -43,7 +43,11 @@ export function absentAnswer(
   const wanted = requiredCount("r", consistency, wouldBe);
   if (wanted.type === "invalid") return failure(Error_Code.INVALID, wanted.detail);
   const required = wanted.count;
-  const placement = new Placements(ring, self).of(rowKey, wouldBe.n, consistency.eachRegion === true);
+  const placement = new Placements(ring, self).of(
+    rowKey,
+    wouldBe.n,
+    consistency.eachRegion === true,
+  );
   const { epoch, readGroups: groups, regions } = placement;
   const acknowledged: Acknowledgement[] = [];
   for (const group of groupsOf(groups, required, regions)) {

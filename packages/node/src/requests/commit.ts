@@ -161,7 +161,13 @@ async function resolve(
     const rowKey = rowOf(bucket, key, group.length === 0 ? undefined : group);
     traffic.countRow(rowKey, { writes: isWritten(each), isKey: true, isGroup: group.length > 0 });
     if (!isWritten(each))
-      return { rowKey, n: bucket.n, ifVersion, write: undefined, isReturned: action === Action.READ };
+      return {
+        rowKey,
+        n: bucket.n,
+        ifVersion,
+        write: undefined,
+        isReturned: action === Action.READ,
+      };
     const put = { begunAtMs, clientWallMs, ...each };
     fixExpiry(put, clockCheck);
     const content =

@@ -152,7 +152,7 @@ async function scanOwn(
   { isOwn, keysMax, isLate }: { isOwn(row: Row): boolean; keysMax: number; isLate(): boolean },
 ): Promise<(Rows & { readonly passed: number }) | Unlisted> {
   const own = { type: "rows" as const, rows: [] as Row[], isLacking: false, passed: 0 };
-  for (let start = from.length === 0 ? undefined : from; ; ) {
+  for (let start = from.length === 0 ? undefined : from; ;) {
     const page = await scan(start);
     if (page.type === "refused") return page;
     own.rows.push(...page.rows.filter(isOwn));

@@ -82,7 +82,11 @@ export function contextOf(
     ? siblings.map(({ operationId }) => operationId).filter((id) => starts.has(id.slice(0, 8)))
     : [];
   const met = requests.flatMap((request) => ids.filter((id) => isOf(id, request)));
-  const seen = { context, timestamp: highestTimestamp(versions), follows: followedBy(siblings, met) };
+  const seen = {
+    context,
+    timestamp: highestTimestamp(versions),
+    follows: followedBy(siblings, met),
+  };
   return encodeContextToken(seen, token);
 }
 

@@ -1,6 +1,6 @@
 import { jsonValuesOfState, summaryOf } from "@coterie/caspaxos";
 import { STATE_HEAD_BYTES } from "@coterie/shard-engine";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   applyChange,
@@ -98,13 +98,13 @@ test("a delete raises the fence, also if there is nothing to delete", () => {
   expect(applyChange(state, fenced, COUNTERS + 2)).toEqual(told);
 });
 
-test("whoever has succeeded with a fence keeps out all lower ones, whatever else happens to the key", () => {
+test("whoever has succeeded with a fence keeps out all lower ones, whatever else happens to the key", async () => {
   const step = fc.record({
     fence: fc.option(fc.integer({ min: 1, max: 9 }), { nil: undefined }),
     deletes: fc.boolean(),
     ifVersion: fc.constantFrom(undefined, 0),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 20 }), (steps) => {
       let state: LinearizableState | undefined;
       let highest = 0;
@@ -214,7 +214,7 @@ test("a list that an earlier release has left too long gets its length back", ()
   });
 });
 
-test("a state comes back from its bytes, and its beginning says everything but the value", () => {
+test("a state comes back from its bytes, and its beginning says everything but the value", async () => {
   const moment = fc.maxSafeNat();
   const content = fc.record({
     value: fc.uint8Array(),
@@ -243,7 +243,7 @@ test("a state comes back from its bytes, and its beginning says everything but t
       const changes = operationIds.map((operationId, i) => ({ operationId, version: later[i]! }));
       return { ...rest, changes, knownAbove: knownAbove!, version: later.at(-1)! };
     });
-  fc.assert(
+  await fc.assert(
     fc.property(state, (each) => {
       const bytes = encodeState(each);
       expect(decodeState(bytes)).toEqual(each);
@@ -256,7 +256,7 @@ test("a state comes back from its bytes, and its beginning says everything but t
   );
 });
 
-test("a shard finds the JSON values of a state and of its intent", () => {
+test("a shard finds the JSON values of a state and of its intent", async () => {
   const optional = <T>(present: fc.Arbitrary<T>) => fc.option(present, { nil: undefined, freq: 3 });
   const [number, id, row] = [fc.maxSafeNat(), fc.constant("ab".repeat(16)), fc.uint8Array()];
   const content = optional(
@@ -294,5 +294,5 @@ test("a shard finds the JSON values of a state and of its intent", () => {
     );
     expect(jsonValuesOfState(encodeState(state))).toEqual(values);
   });
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  await fc.assert(property, { seed: 1, numRuns: 300 });
 });

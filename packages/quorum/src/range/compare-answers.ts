@@ -30,7 +30,7 @@ export function compareAnswers(answers: readonly RangeRows[], reverse: boolean):
     .filter(({ key }) => bound === undefined || order(key, bound) <= 0);
   rows.sort((a, b) => order(a.key, b.key));
   const keys: FoundKey[] = [];
-  for (let at = 0; at < rows.length; ) {
+  for (let at = 0; at < rows.length;) {
     const { key, causality } = rows[at]!;
     const copies = rows.slice(at, at + answers.length).filter((row) => bytesEqual(row.key, key));
     const isEverywhere = copies.length === answers.length;

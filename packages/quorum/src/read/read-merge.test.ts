@@ -1,6 +1,6 @@
 import { CodecError } from "@coterie/core";
 import { causalityOf, decodeVersions, mergeVersions } from "@coterie/versions";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { versions } from "../../test/scripted-replicas.ts";
 import { ReadMerge } from "./read-merge.ts";
@@ -75,7 +75,7 @@ test("bytes that are no version set are a CodecError and change nothing", () => 
   expect([merge.hasVersions, merge.takeStale()]).toEqual([false, []]);
 });
 
-test("sets and causality give the same merge in any order and from any replicas", () => {
+test("sets and causality give the same merge in any order and from any replicas", async () => {
   const DOTS = ["a1", "a2", "b1", "b2", "c1"];
   const anySet = fc.tuple(fc.subarray(DOTS), fc.subarray(DOTS)).map(([seen, gone]) =>
     versions(
@@ -87,7 +87,7 @@ test("sets and causality give the same merge in any order and from any replicas"
     fc.record({ set: anySet, first: fc.constantFrom("versions", "causality") }),
     { minLength: 1, maxLength: 4 },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(replicas, (all) => {
       const merge = new ReadMerge("siblings");
       const known = new Set<string>();

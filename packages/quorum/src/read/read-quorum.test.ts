@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type Candidate, ReadQuorum } from "./read-quorum.ts";
 
@@ -58,12 +58,12 @@ test("with two groups it asks the fewest that complete both", () => {
   expect(nodes(read.choose(ranked))).toEqual(["c", "a"]);
 });
 
-test("it always asks enough replicas: the quorum is reached when all of them answer, whatever failed before", () => {
+test("it always asks enough replicas: the quorum is reached when all of them answer, whatever failed before", async () => {
   const types = fc.array(fc.constantFrom("counted", "recovering", "failed"), {
     minLength: 3,
     maxLength: 3,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(types, fc.integer({ min: 1, max: 3 }), (said, required) => {
       const read = quorum(required);
       const queue = [...read.choose(CANDIDATES)];

@@ -77,7 +77,9 @@ export class WriteBack {
     const { replicas, rowKey, bucket, versions, era, placement, deadlineMs } = this.#request;
     const { epoch } = placement;
     const options = { epoch, deadlineMs, repair: true, ...(era === undefined ? {} : { era }) };
-    replicas.mergeFor(node, rowKey, versions, bucket, options, (reply) => this.#onReply(node, reply));
+    replicas.mergeFor(node, rowKey, versions, bucket, options, (reply) =>
+      this.#onReply(node, reply),
+    );
   }
 
   #onReply(node: NodeId, reply: ReplicaWrite): void {

@@ -49,7 +49,9 @@ export function fromRecord(key: string, record: string): VersionSet {
 /** The text names its key and has a checksum, because a wrong context would replace values that nobody has seen. */
 export function toContext(key: string, context: IntervalClock): string {
   const token = xxh64(encodeUtf8(key));
-  return toBase64Url(encodeContextToken({ context, timestamp: ZERO_TIMESTAMP, follows: [] }, token));
+  return toBase64Url(
+    encodeContextToken({ context, timestamp: ZERO_TIMESTAMP, follows: [] }, token),
+  );
 }
 
 /** Throws a `TypeError` unless `toContext` has made the text for this key. */

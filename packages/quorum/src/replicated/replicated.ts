@@ -292,7 +292,13 @@ export class ReplicatedStores<T> implements Replicated<T> {
       };
       const fanOut = new WriteFanOut(
         listener,
-        { replicas, rowKey, bucket, placement: replicas.placement(rowKey), deadlineMs: NO_DEADLINE },
+        {
+          replicas,
+          rowKey,
+          bucket,
+          placement: replicas.placement(rowKey),
+          deadlineMs: NO_DEADLINE,
+        },
         { required: bucket.w, strict: this.#strict, asFallback: false, mayBeStored },
       );
       fanOut.replicate({ versions: encodeVersions(set) });

@@ -210,7 +210,11 @@ export class Intents {
     const { firstRow } = attempt;
     if (firstRow === undefined) return CLOSED;
     const step = { type: "close", intent: { attempt, write: undefined } } as const;
-    const result = await this.#ports.registers.take({ rowKey: firstRow, n: key.n }, step, deadlineMs);
+    const result = await this.#ports.registers.take(
+      { rowKey: firstRow, n: key.n },
+      step,
+      deadlineMs,
+    );
     if (result.type === "failed") return ofFirstKey(result);
     if (result.type === "committed") return result;
     this.counts.closed++;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { WriteQuorum, type WriteReply, whyUnreachable } from "./write-quorum.ts";
 
@@ -39,10 +39,10 @@ test("an earlier fan-out that may have left it somewhere leaves a doubt", () => 
   expect(quorum(2, true).verdict).toBe("inDoubt");
 });
 
-test("failed is said exactly when every node that was asked has proved that it does not have it", () => {
+test("failed is said exactly when every node that was asked has proved that it does not have it", async () => {
   const kinds = fc.array(fc.constantFrom(...KINDS), { minLength: 3, maxLength: 3 });
   const orders = fc.shuffledSubarray(PRIMARIES, { minLength: 3, maxLength: 3 });
-  fc.assert(
+  await fc.assert(
     fc.property(kinds, orders, fc.integer({ min: 1, max: 3 }), (types, order, required) => {
       const write = quorum(required);
       for (const _ of PRIMARIES) write.noteSent();

@@ -1,5 +1,5 @@
 import { bytesEqual } from "@coterie/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { encodeRowKey } from "../row-format/row-key.ts";
 import { MemoryStore } from "../store/memory-store.ts";
@@ -33,8 +33,8 @@ const batch = fc.record({
 });
 
 describe("a store that remembers rows", () => {
-  test("gives what the store gives, through failures, rollbacks and forgetting", () => {
-    fc.assert(
+  test("gives what the store gives, through failures, rollbacks and forgetting", async () => {
+    await fc.assert(
       fc.property(
         fc.array(batch, { maxLength: 20 }),
         fc.constantFrom(0, 500, 3000, 1 << 17),

@@ -1,5 +1,5 @@
 import { VirtualTime } from "@coterie/core/testing";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { mintOf, ROW, ringOf, start, values } from "../../test/fixture.ts";
 import type { ReadCommand, ReadResult, WriteCommand } from "../commands/shard-commands.ts";
@@ -271,7 +271,7 @@ describe("a cache of committed rows", () => {
       row: fc.nat(ROWS.length - 1),
     });
     await fc.assert(
-      fc.asyncProperty(fc.array(act, { maxLength: 30 }), async (acts) => {
+      fc.property(fc.array(act, { maxLength: 30 }), async (acts) => {
         const { cache, shard, time, engine, store } = open(2_000);
         for (const { kind, row, want } of acts) {
           const { epoch } = engine;

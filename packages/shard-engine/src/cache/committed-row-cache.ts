@@ -297,7 +297,10 @@ export class CommittedRowCache implements ShardMailbox {
     return { type: "key", accepted, epoch: this.#epoch };
   }
 
-  #afterReadKey({ rowKey, n, want, epoch }: ReadLinearizableCommand, result: LinearizableRead): void {
+  #afterReadKey(
+    { rowKey, n, want, epoch }: ReadLinearizableCommand,
+    result: LinearizableRead,
+  ): void {
     this.#raiseEpoch(result.epoch);
     if (result.type === "refused" || epoch !== this.#epoch) return;
     const { accepted } = result;

@@ -1,7 +1,7 @@
 import { COUNTERS } from "@coterie/caspaxos";
 import { VirtualTime } from "@coterie/core/testing";
 import { FIRST_KEY } from "@coterie/versions";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { mintOf, ringOf, start } from "../../test/fixture.ts";
 import type { MintCommand, WriteCommand } from "../commands/shard-commands.ts";
@@ -110,7 +110,7 @@ test("the cache answers as the shard does, whatever is read and written", async 
   const steps = fc.array(step, { minLength: 40, maxLength: 60 });
   let hits = 0;
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(key, { size: "medium" }),
       fc.boolean(),
       steps,
@@ -148,7 +148,7 @@ test("the cache lists linearizable keys as the shard does, whatever is promised 
   const steps = fc.array(step, { minLength: 40, maxLength: 60 });
   let hits = 0;
   await fc.assert(
-    fc.asyncProperty(votes, fc.boolean(), steps, async (first, reverse, later) => {
+    fc.property(votes, fc.boolean(), steps, async (first, reverse, later) => {
       const { write, isCached } = open([0, 5]);
       for (const [at, each] of [...first, ...later].entries()) {
         if ("read" in each) {

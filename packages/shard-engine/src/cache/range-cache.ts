@@ -244,7 +244,7 @@ function keyAt(span: Span, at: number): Uint8Array {
 /** A binary search for the number of first places of which `holds` is true. It must be false for all later ones. */
 function countWhile(length: number, holds: (at: number) => boolean): number {
   let low = 0;
-  for (let high = length; low < high; ) {
+  for (let high = length; low < high;) {
     const middle = (low + high) >>> 1;
     if (holds(middle)) low = middle + 1;
     else high = middle;

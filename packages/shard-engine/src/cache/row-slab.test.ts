@@ -1,5 +1,5 @@
 import { encodeUtf8, pick, SeededRandom } from "@coterie/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { encodeRowKey } from "../row-format/row-key.ts";
 import { type KeptRow, RowSlab } from "./row-slab.ts";
@@ -20,14 +20,14 @@ function found(slab: RowSlab, rowKey: Uint8Array): KeptRow | undefined {
 }
 
 describe("a slab of rows", () => {
-  test("the last stored state of a row is found, however often the memory was reused", () => {
+  test("the last stored state of a row is found, however often the memory was reused", async () => {
     const act = fc.record({
       kind: fc.constantFrom("keep", "keep", "keep", "keep", "find", "find", "drop", "clear"),
       row: fc.nat(ROWS.length - 1),
       fill: fc.nat(255),
       length: fc.nat(120),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(act, { maxLength: 400 }),
         fc.integer({ min: 0, max: 4000 }),
@@ -64,7 +64,11 @@ describe("a slab of rows", () => {
     const rows = [1, 2, 3].map((last) => Uint8Array.of(9, 8, 7, 6, 5, 4, 3, 2, last));
     const slab = new RowSlab(1 << 12);
     for (const [at, rowKey] of rows.entries()) slab.keep({ ...kept(0, at, 50), rowKey });
-    expect(rows.map((rowKey) => found(slab, rowKey)?.value?.[0])).toEqual([undefined, undefined, 2]);
+    expect(rows.map((rowKey) => found(slab, rowKey)?.value?.[0])).toEqual([
+      undefined,
+      undefined,
+      2,
+    ]);
     slab.drop(rows[0]!);
     expect(rows.map((rowKey) => found(slab, rowKey))).toEqual([undefined, undefined, undefined]);
   });
@@ -76,7 +80,9 @@ describe("a slab of rows", () => {
   });
 
   test("rows that fit stay, even if they are written and read again and again in random order", () => {
-    const rows = Array.from({ length: 400 }, (_, key) => encodeRowKey("slab", encodeUtf8(String(key))));
+    const rows = Array.from({ length: 400 }, (_, key) =>
+      encodeRowKey("slab", encodeUtf8(String(key))),
+    );
     // An entry has 24 bytes of head, about 16 of key and 160 of versions. So the slab is nine tenths full.
     const slab = new RowSlab((400 * 200 * 10) / 9);
     const random = new SeededRandom(7);

@@ -22,7 +22,7 @@ import {
 } from "../../test/fixture.ts";
 import type { WriteLinearizableCommand } from "../commands/linearizable-commands.ts";
 import { encodeRow, type StoredRow } from "../row-format/row-codec.ts";
-import { partitionOfRow, encodeRowKey } from "../row-format/row-key.ts";
+import { encodeRowKey, partitionOfRow } from "../row-format/row-key.ts";
 import { MemoryStore } from "../store/memory-store.ts";
 import type { OrderedTransaction } from "../store/ordered-store.ts";
 import type { RowChange, RowObserver } from "./row-changer.ts";
@@ -73,7 +73,15 @@ function paxos(
   rowKey = ROW,
 ): WriteLinearizableCommand {
   const ballot = { counter: COUNTERS + counter, proposer: "p" };
-  return { type: "linearizable", step, epoch: 1, rowKey, n: 3, ballot, state: Uint8Array.of(counter) };
+  return {
+    type: "linearizable",
+    step,
+    epoch: 1,
+    rowKey,
+    n: 3,
+    ballot,
+    state: Uint8Array.of(counter),
+  };
 }
 
 test("a shard is rebuilt from the changes that were observed, through failed commits and a ring change", () => {

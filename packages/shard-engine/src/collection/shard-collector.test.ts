@@ -120,7 +120,13 @@ describe("a shard in a collection round", () => {
     const rows = candidates(engine);
     sweep(engine);
     collect(engine, rows);
-    const hint = { epoch: 1, rowKey: ROW, bucket: BUCKET, versions: late, intendedFor: "b" } as const;
+    const hint = {
+      epoch: 1,
+      rowKey: ROW,
+      bucket: BUCKET,
+      versions: late,
+      intendedFor: "b",
+    } as const;
     expect(write(engine, { type: "keepHint", ...hint })).toMatchObject({ reason: "wrongEra" });
     const era = { swept: 1, lastClosed: 1 };
     expect(write(engine, { type: "keepHint", ...hint, era })).toEqual({ type: "accepted" });

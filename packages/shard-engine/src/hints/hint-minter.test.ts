@@ -24,7 +24,12 @@ function fallback(options: Parameters<typeof start>[0] = {}): Opened & { rowKey:
   const opened = start({ self: "d", ring: RING, ...options });
   for (let key = 0; ; key++) {
     const rowKey = encodeRowKey("carts", Uint8Array.of(key));
-    const asked = { epoch: 1, rowKey, bucket: { n: 3, mode: "siblings" }, want: "versions" } as const;
+    const asked = {
+      epoch: 1,
+      rowKey,
+      bucket: { n: 3, mode: "siblings" },
+      want: "versions",
+    } as const;
     const read = opened.engine.read(asked);
     opened.engine.commit();
     if (read.type === "refused") return { ...opened, rowKey };
@@ -110,7 +115,10 @@ describe("a write whose primaries cannot be reached", () => {
     engine.stage({ type: "dropHint", rowKey, versions: hintOf(engine).versions });
     engine.commit();
     const third = mintHint(engine, rowKey, "3", { encodedContext: context });
-    expect(runs(clockOf(third.encodedContext)).map((run) => run.slice(5))).toEqual(["1..1", "3..3"]);
+    expect(runs(clockOf(third.encodedContext)).map((run) => run.slice(5))).toEqual([
+      "1..1",
+      "3..3",
+    ]);
   });
 
   test("has no dot of the actor that mints rows", () => {
@@ -123,7 +131,9 @@ describe("a write whose primaries cannot be reached", () => {
     const opened = fallback();
     const first = mintHint(opened.engine, opened.rowKey, "milk");
     const { engine } = restart(opened);
-    const second = mintHint(engine, opened.rowKey, "eggs", { encodedContext: first.encodedContext });
+    const second = mintHint(engine, opened.rowKey, "eggs", {
+      encodedContext: first.encodedContext,
+    });
     expect(second.dot.actor).not.toBe(first.dot.actor);
     expect(values(hintOf(engine).versions)).toEqual(["eggs"]);
   });

@@ -3,7 +3,7 @@ import { encodeRingRecord } from "@coterie/hash-ring/internal";
 import { describe, expect, test } from "vitest";
 import { put, ROW, restart, ringOf, start, values } from "../../test/fixture.ts";
 import type { KeptHint, Staged } from "../commands/shard-commands.ts";
-import { partitionOfRow, encodeRowKey } from "../row-format/row-key.ts";
+import { encodeRowKey, partitionOfRow } from "../row-format/row-key.ts";
 import type { ShardEngine } from "../shard-engine.ts";
 
 const BUCKET = { n: 3, mode: "siblings" } as const;
@@ -190,7 +190,8 @@ describe("hints", () => {
 
   test("slices go through all hints", () => {
     const { engine } = start();
-    for (let i = 0; i < 10; i++) keep(engine, versionsOf("v"), encodeRowKey("carts", Uint8Array.of(i)));
+    for (let i = 0; i < 10; i++)
+      keep(engine, versionsOf("v"), encodeRowKey("carts", Uint8Array.of(i)));
     const rows: Uint8Array[] = [];
     let from: Uint8Array | undefined;
     do {

@@ -49,7 +49,8 @@ export class IndexAudit {
 
   /** To be called when the entry `key` of a row is put (1) or deleted (-1). */
   changed(index: Index, rowKey: RowKey, key: Uint8Array, value: Uint8Array, sign: 1 | -1): void {
-    if (this.#audited?.get(index.id)?.index !== index || !this.#hasPassed(index.space, rowKey)) return;
+    if (this.#audited?.get(index.id)?.index !== index || !this.#hasPassed(index.space, rowKey))
+      return;
     const sums = this.#staged.get(index) ?? { difference: 0, entries: 0, bytes: 0 };
     this.#staged.set(index, sums);
     sums.difference ^= hashOf(key, value);

@@ -16,7 +16,7 @@ import type { IndexDefinition, IndexScan } from "../commands/index-commands.ts";
 import { rowsOnDisk } from "../disk-contents.ts";
 import { INDEX, listMeta, putMeta } from "../meta/meta-space.ts";
 import { copyMeta } from "../offline-store.ts";
-import { parseRowKey, partitionOfRow, encodeRowKey } from "../row-format/row-key.ts";
+import { encodeRowKey, parseRowKey, partitionOfRow } from "../row-format/row-key.ts";
 import type { ShardEngine } from "../shard-engine.ts";
 import { MemoryStore } from "../store/memory-store.ts";
 import { PART_BYTES_MAX } from "./entry-format.ts";
@@ -47,7 +47,11 @@ function putJson(
   value: unknown,
   context: Uint8Array = new Uint8Array(),
 ) {
-  return put(engine, JSON.stringify(value), { rowKey: rowOf(key), encoding: "json", encodedContext: context });
+  return put(engine, JSON.stringify(value), {
+    rowKey: rowOf(key),
+    encoding: "json",
+    encodedContext: context,
+  });
 }
 
 function setIndexes(engine: ShardEngine, ...indexes: IndexDefinition[]): void {
@@ -95,7 +99,7 @@ function scan(
   engine.commit();
   if (answer.type === "refused") throw new Error(answer.detail);
   const positions: Uint8Array[] = [];
-  for (const reader = new ByteReader(answer.positions); reader.remaining > 0; )
+  for (const reader = new ByteReader(answer.positions); reader.remaining > 0;)
     positions.push(reader.block());
   const keys = positions.map((position) => decodeUtf8(parseRowKey(rowOfPosition(position)).key));
   return { ...answer, positions, keys };
@@ -116,7 +120,8 @@ function expectedPositions(
 ): string[] {
   const positions = rowsOnDisk(store.snapshot())
     .filter(
-      ({ rowKey, bucket }) => bucket === "orders" && partitions.includes(partitionOfRow(rowKey, 16)),
+      ({ rowKey, bucket }) =>
+        bucket === "orders" && partitions.includes(partitionOfRow(rowKey, 16)),
     )
     .flatMap(({ rowKey, versions }) =>
       versions!.siblings

@@ -200,7 +200,12 @@ export class ShardIndexes implements RowObserver {
     const entries: IndexEntry[] = [];
     let left = rowsMax;
     let next: RowKey | undefined;
-    for (const { key: rowKey, value } of entriesOf(transaction, space, last.unbuiltFrom!, undefined)) {
+    for (const { key: rowKey, value } of entriesOf(
+      transaction,
+      space,
+      last.unbuiltFrom!,
+      undefined,
+    )) {
       if (left <= 0) {
         next = new Uint8Array(rowKey);
         break;
@@ -223,7 +228,11 @@ export class ShardIndexes implements RowObserver {
   }
 
   /** The entries of a row in the indexes that have not reached it. It also counts the row's long lists. */
-  #lackingEntries(space: Index["space"], rowKey: RowKey, stored: StoredRow | undefined): IndexEntry[] {
+  #lackingEntries(
+    space: Index["space"],
+    rowKey: RowKey,
+    stored: StoredRow | undefined,
+  ): IndexEntry[] {
     const entries: IndexEntry[] = [];
     let values: RowValue[] | undefined;
     for (const index of this.#catalog.ofRow(space, rowKey) ?? []) {

@@ -1,5 +1,5 @@
 import { compareBytes, encodeUtf8 } from "@coterie/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { RowValue, storedTerms } from "./entry-format.ts";
 import { TERM_BYTES_MAX } from "./positions.ts";
@@ -49,7 +49,7 @@ function compare(a: FieldValue, b: FieldValue): number {
 }
 
 describe("terms", () => {
-  test("sort like the tuples of their fields", () => {
+  test("sort like the tuples of their fields", async () => {
     const pair = fc.tuple(fieldValue, fieldValue);
     const property = fc.property(pair, pair, fc.boolean(), (one, [a, b], isFirstSame) => {
       const other = [isFirstSame ? one[0] : a, b] as const;
@@ -60,10 +60,10 @@ describe("terms", () => {
       const expected = compare(one[0], other[0]) || compare(one[1], other[1]);
       expect(Math.sign(order) + 0).toBe(Math.sign(expected) + 0);
     });
-    fc.assert(property, RUNS);
+    await fc.assert(property, RUNS);
   });
 
-  test("a value matches exactly if its fields are within the bounds", () => {
+  test("a value matches exactly if its fields are within the bounds", async () => {
     const queries = fc.oneof(
       ...[text, number, fc.boolean()].map((ofType: fc.Arbitrary<FieldValue>) => {
         const bound = fc.option(ofType, { nil: undefined });
@@ -85,7 +85,7 @@ describe("terms", () => {
         expect(term !== undefined).toBe(expected);
       },
     );
-    fc.assert(property, RUNS);
+    await fc.assert(property, RUNS);
   });
 
   test("decimals sort by all their digits, among doubles and long integers", () => {
@@ -103,21 +103,21 @@ describe("terms", () => {
     }
   });
 
-  test("a prefix matches the texts that begin with it", () => {
+  test("a prefix matches the texts that begin with it", async () => {
     const property = fc.property(text, text, fc.boolean(), (prefix, rest, isJoined) => {
       const value = isJoined ? prefix + rest : rest;
       expect(matches(JSON.stringify({ a: value }), ["a"], { equals: [], prefix })).toBe(
         value.startsWith(prefix),
       );
     });
-    fc.assert(property, RUNS);
+    await fc.assert(property, RUNS);
   });
 
-  test("every number that JavaScript writes is found by that number", () => {
+  test("every number that JavaScript writes is found by that number", async () => {
     const property = fc.property(fc.double({ noNaN: true, noDefaultInfinity: true }), (a) => {
       expect(matches(JSON.stringify({ a }), ["a"], { equals: [a] })).toBe(true);
     });
-    fc.assert(property, RUNS);
+    await fc.assert(property, RUNS);
   });
 
   test.each<[string, FieldValue, FieldValue]>([
@@ -166,7 +166,7 @@ describe("terms", () => {
     expect(new JsonFields(Uint8Array.of(0x1f, 0x8b, 8, 0)).terms(["a"])).toEqual([]);
   });
 
-  test("a list between two texts gives the same entries and places as its items would alone", () => {
+  test("a list between two texts gives the same entries and places as its items would alone", async () => {
     const long = fc.tuple(text, text).map((both) => both.join(""));
     const items = fc.array(fieldValue, { maxLength: 4 });
     const property = fc.property(long, items, long, items, (a, list, c, [from, to]) => {
@@ -181,7 +181,7 @@ describe("terms", () => {
       expect(value.firstTermIn(fields, range, false)).toEqual(inRange[0]);
       expect(value.firstTermIn(fields, range, true)).toEqual(inRange.at(-1));
     });
-    fc.assert(property, { ...RUNS, numRuns: 300 });
+    await fc.assert(property, { ...RUNS, numRuns: 300 });
   });
 
   test("a long list does not multiply a long text", () => {

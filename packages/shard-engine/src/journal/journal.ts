@@ -198,7 +198,8 @@ export class Journal {
     }
     const { refillFrom: next } = head;
     for (const [rowKey, bytes] of found)
-      if (next === undefined || compareBytes(rowKey, next) < 0) this.append(transaction, rowKey, bytes);
+      if (next === undefined || compareBytes(rowKey, next) < 0)
+        this.append(transaction, rowKey, bytes);
     return work;
   }
 

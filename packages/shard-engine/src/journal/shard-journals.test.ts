@@ -3,7 +3,7 @@ import { decodeRingRecord, encodeRingRecord } from "@coterie/hash-ring/internal"
 import { expect, test } from "vitest";
 import { merge, mint, type Opened, put, restart, ringOf, start } from "../../test/fixture.ts";
 import { markAllRecovering } from "../offline-store.ts";
-import { parseRowKey, encodeRowKey } from "../row-format/row-key.ts";
+import { encodeRowKey, parseRowKey } from "../row-format/row-key.ts";
 
 const FEED = { name: "carts", generation: 0, n: 3, keepMs: 100_000, firstEpoch: 1 };
 const at = (key: string, bucket = "carts", generation = 0) => ({

@@ -1,9 +1,9 @@
 import { compareBytes } from "@coterie/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { mint, mintOf, put, ROW, restart, start } from "../../test/fixture.ts";
 import { readAll, rootsOf, rootsOfRows } from "../../test/leaves.ts";
-import { partitionOfRow, encodeRowKey } from "../row-format/row-key.ts";
+import { encodeRowKey, partitionOfRow } from "../row-format/row-key.ts";
 
 const rows = Array.from({ length: 200 }, (_, i) => encodeRowKey("carts", Uint8Array.of(i)));
 const ofRow = partitionOfRow(ROW, 16);
@@ -20,7 +20,7 @@ function filled() {
 }
 
 describe("the leaves of a shard", () => {
-  test("are what its committed rows add up to, whatever happens to them", () => {
+  test("are what its committed rows add up to, whatever happens to them", async () => {
     const step = fc.record({
       kind: fc.constantFrom(
         "put",
@@ -36,7 +36,7 @@ describe("the leaves of a shard", () => {
       row: fc.nat(rows.length - 1),
       rowsMax: fc.integer({ min: 1, max: 12 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { minLength: 5, maxLength: 60 }), (steps) => {
         let here = start();
         const there = start({ self: "b" });

@@ -110,7 +110,7 @@ export class Scrub {
         return;
       }
       const walk = this.#leaves.walk(this.#next, this.#clock.nowMs())!;
-      for (let ended = false; !ended; ) {
+      for (let ended = false; !ended;) {
         if (rows >= rowsMax || bytes >= STEP_BYTES) return;
         const step = this.#stepOf(walk, transaction, rowsMax - rows);
         rows += step.rows;

@@ -20,7 +20,11 @@ const ACCEPTED = 2;
 const NOTHING = new Uint8Array(0);
 
 /** The result is valid until the next row is encoded. */
-export function encodeLinearizableRow(rowKey: RowKey, n: number, held: LinearizableRow): Uint8Array {
+export function encodeLinearizableRow(
+  rowKey: RowKey,
+  n: number,
+  held: LinearizableRow,
+): Uint8Array {
   return encodeRow(rowKey, n, undefined, storedRowOf(n, held).versions);
 }
 

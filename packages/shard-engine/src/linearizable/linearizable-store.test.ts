@@ -1,11 +1,11 @@
 import { COUNTERS } from "@coterie/caspaxos";
 import { type RingRecord, RingView } from "@coterie/hash-ring";
 import { encodeRingRecord, stableRing } from "@coterie/hash-ring/internal";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type Opened, restart, ringOf, start } from "../../test/fixture.ts";
 import type { WriteLinearizableCommand } from "../commands/linearizable-commands.ts";
-import { partitionOfRow, encodeRowKey } from "../row-format/row-key.ts";
+import { encodeRowKey, partitionOfRow } from "../row-format/row-key.ts";
 import { decodeLinearizableRow, encodeLinearizableRow } from "./linearizable-row-codec.ts";
 
 const ROW = encodeRowKey("accounts", Uint8Array.of(7));
@@ -222,9 +222,9 @@ test("a damaged key stays where the node gains the partition for one N and has i
       ...{ acceptLoss: false, aborting: false, paused: false },
     },
   };
-  const rowKey = Array.from({ length: 99 }, (_, i) => encodeRowKey("accounts4", Uint8Array.of(i))).find(
-    (each) => new RingView(leaving).gainers(partitionOfRow(each, 16), 3).includes("a"),
-  )!;
+  const rowKey = Array.from({ length: 99 }, (_, i) =>
+    encodeRowKey("accounts4", Uint8Array.of(i)),
+  ).find((each) => new RingView(leaving).gainers(partitionOfRow(each, 16), 3).includes("a"))!;
   const opened = start({ ring: encodeRingRecord(stableRing({ ...ring, epoch: 1 })) });
   const command = { type: "linearizable", step: "accept", epoch: 1, rowKey, n: 4 } as const;
   opened.engine.stage({ ...command, ballot: ballot("1.1p"), state: state("x") });
@@ -240,8 +240,8 @@ describe("the stored form of a linearizable key", () => {
     proposer: fc.stringMatching(/^[a-z0-9.]{1,20}$/),
   });
 
-  test("comes back whole, with the promise that an acceptance implies", () => {
-    fc.assert(
+  test("comes back whole, with the promise that an acceptance implies", async () => {
+    await fc.assert(
       fc.property(anyBallot, fc.uint8Array(), (accepted, bytes) => {
         const promised = { ...accepted, counter: accepted.counter + 1 };
         const held = { promised, accepted: { ballot: accepted, state: bytes } };

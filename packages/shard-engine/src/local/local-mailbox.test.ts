@@ -6,7 +6,12 @@ import { promisedWrite } from "../commands/shard-listeners.ts";
 import { LocalMailbox } from "./local-mailbox.ts";
 import { promisedRow } from "./promised-reads.ts";
 
-const READ = { epoch: 1, rowKey: ROW, bucket: { n: 3, mode: "siblings" }, want: "versions" } as const;
+const READ = {
+  epoch: 1,
+  rowKey: ROW,
+  bucket: { n: 3, mode: "siblings" },
+  want: "versions",
+} as const;
 
 function open(commitMs = 10, answerMs = 1) {
   const time = new VirtualTime();

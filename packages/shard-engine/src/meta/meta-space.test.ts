@@ -1,11 +1,11 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { MemoryStore } from "../store/memory-store.ts";
 import { StorageError } from "../store/ordered-store.ts";
 import { decodeMeta, encodeMeta, listMeta, putMeta } from "./meta-space.ts";
 
-test("a meta value gives back what was stored, and any flipped bit in it is found", () => {
-  fc.assert(
+test("a meta value gives back what was stored, and any flipped bit in it is found", async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 300 }), fc.nat(), (bytes, bit) => {
       const sealed = encodeMeta(bytes);
       expect(decodeMeta(sealed)).toEqual(bytes);

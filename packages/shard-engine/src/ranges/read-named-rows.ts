@@ -30,7 +30,9 @@ export interface NamedRow {
 
 const NO_BYTES = new Uint8Array(0);
 
-export function encodeNames(names: readonly { rowKey: RowKey; wantsVersions: boolean }[]): Uint8Array {
+export function encodeNames(
+  names: readonly { rowKey: RowKey; wantsVersions: boolean }[],
+): Uint8Array {
   const writer = new ByteWriter(48 * names.length);
   for (const { rowKey, wantsVersions } of names) writer.uint8(Number(wantsVersions)).block(rowKey);
   return writer.finish();
@@ -76,7 +78,7 @@ export function readNamedRows(
 }
 
 export function* decodeNamedRows(answer: Uint8Array): Generator<NamedRow> {
-  for (const reader = new ByteReader(answer); reader.remaining > 0; ) {
+  for (const reader = new ByteReader(answer); reader.remaining > 0;) {
     const index = reader.varint();
     const era = { swept: reader.varint(), lastClosed: reader.varint() };
     const size = reader.varint();

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { mintOf, put, ROW, readRow, ringOf, start, values } from "../../test/fixture.ts";
-import { partitionOfRow, encodeRowKey } from "../row-format/row-key.ts";
+import { encodeRowKey, partitionOfRow } from "../row-format/row-key.ts";
 
 const bucket = { n: 3, mode: "siblings" } as const;
 describe("epoch and primaries", () => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { ROW } from "../../test/fixture.ts";
 import { decodeRow, encodeRow } from "./row-codec.ts";
@@ -7,8 +7,8 @@ const ACTOR = "0123456789abcdef";
 const versions = fc.uint8Array({ maxLength: 300 });
 const counters = fc.maxSafeNat().map((counter) => Math.max(0, counter - 1));
 
-test("a row gives back what was stored, and its own dot only when there is one", () => {
-  fc.assert(
+test("a row gives back what was stored, and its own dot only when there is one", async () => {
+  await fc.assert(
     fc.property(counters, versions, (counter, bytes) => {
       const ownDot = counter === 0 ? undefined : { actor: ACTOR, counter };
       const value = encodeRow(ROW, 3, ownDot, bytes).slice();
@@ -18,8 +18,8 @@ test("a row gives back what was stored, and its own dot only when there is one",
   );
 });
 
-test("any flipped bit, any missing byte and another row's key are found", () => {
-  fc.assert(
+test("any flipped bit, any missing byte and another row's key are found", async () => {
+  await fc.assert(
     fc.property(counters, versions, fc.nat(), (counter, bytes, bit) => {
       const value = encodeRow(ROW, 3, { actor: ACTOR, counter: counter + 1 }, bytes).slice();
       const at = bit % value.length;

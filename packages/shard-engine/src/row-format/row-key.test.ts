@@ -1,12 +1,12 @@
 import { CodecError, compareBytes, toHex } from "@coterie/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { decodeFoundRow, encodeRow } from "./row-codec.ts";
 import {
+  encodeRowKey,
   parseRowKey,
   partitionOfRow,
   partitionRange,
-  encodeRowKey,
   shardOfRow,
   tokenOf,
 } from "./row-key.ts";
@@ -15,8 +15,8 @@ const bucket = fc.stringMatching(/^[A-Za-z0-9._-]{1,64}$/);
 const key = fc.uint8Array({ minLength: 1, maxLength: 80 });
 
 describe("a row key", () => {
-  test("gives back its bucket and key", () => {
-    fc.assert(
+  test("gives back its bucket and key", async () => {
+    await fc.assert(
       fc.property(bucket, key, (name, bytes) => {
         expect(parseRowKey(encodeRowKey(name, bytes))).toEqual({ bucket: name, key: bytes });
       }),
@@ -39,8 +39,8 @@ describe("a row key", () => {
     expect(toHex(ab)).not.toBe(toHex(a));
   });
 
-  test("lies in the range of its partition and of no other", () => {
-    fc.assert(
+  test("lies in the range of its partition and of no other", async () => {
+    await fc.assert(
       fc.property(bucket, key, fc.constantFrom(1, 2, 16, 1024, 65_536), (name, bytes, q) => {
         const rowKey = encodeRowKey(name, bytes);
         const partition = partitionOfRow(rowKey, q);
@@ -88,20 +88,22 @@ describe("a row key with a generation or a group", () => {
   const group = fc.uint8Array({ minLength: 1, maxLength: 300, size: "max" });
   const runs = { numRuns: 100, seed: 1 };
 
-  test("gives back all its parts, and keeps its token in every generation", () => {
+  test("gives back all its parts, and keeps its token in every generation", async () => {
     const keyGroup = fc.option(group, { nil: undefined });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.record({ bucket, key, generation, keyGroup }), (name) => {
         const rowKey = encodeRowKey(name.bucket, name.key, name.generation, name.keyGroup);
         expect(parseRowKey(rowKey)).toEqual(name);
-        expect(tokenOf(rowKey)).toEqual(tokenOf(encodeRowKey(name.bucket, name.key, 0, name.keyGroup)));
+        expect(tokenOf(rowKey)).toEqual(
+          tokenOf(encodeRowKey(name.bucket, name.key, 0, name.keyGroup)),
+        );
       }),
       runs,
     );
   });
 
-  test("sorts within its group as its key does", () => {
-    fc.assert(
+  test("sorts within its group as its key does", async () => {
+    await fc.assert(
       fc.property(generation, group, key, key, (number, keyGroup, a, b) => {
         const rowOf = (bytes: Uint8Array) => encodeRowKey("chat", bytes, number, keyGroup);
         expect(Math.sign(compareBytes(rowOf(a), rowOf(b)))).toBe(Math.sign(compareBytes(a, b)));

@@ -82,7 +82,8 @@ export function bucketIdOf(rowKey: RowKey): string {
   let same = end - TOKEN_BYTES === lastId.length;
   for (let i = TOKEN_BYTES; same && i < end; i++)
     same = rowKey[i] === lastId.charCodeAt(i - TOKEN_BYTES);
-  if (!same) lastId = Reflect.apply(String.fromCharCode, undefined, rowKey.subarray(TOKEN_BYTES, end));
+  if (!same)
+    lastId = Reflect.apply(String.fromCharCode, undefined, rowKey.subarray(TOKEN_BYTES, end));
   return lastId;
 }
 
@@ -131,7 +132,9 @@ export function rowHashOf(rowKey: RowKey): Token {
  */
 export function contextOwnerOf(rowKey: RowKey): Token {
   const lengthAt = lengthOffset(rowKey);
-  return rowKey[lengthAt]! < GROUPED ? tokenOf(rowKey) : xxh64Between(rowKey, lengthAt, rowKey.length);
+  return rowKey[lengthAt]! < GROUPED
+    ? tokenOf(rowKey)
+    : xxh64Between(rowKey, lengthAt, rowKey.length);
 }
 
 /**

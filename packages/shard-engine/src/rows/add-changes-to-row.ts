@@ -78,8 +78,19 @@ export function addChangesToRow(
   if (applied.length === 0 && !(isBatch && stored)) return results.find(isRefused)!;
   const added = applied.findLast(({ wasStoredBefore }) => !wasStoredBefore);
   // If all updates of a batch are refused, only `updates` has a meaning.
-  const { encodedContext: context, follows, timestamp, dot, superseded } = added ??
-    applied[0] ?? { ...command, timestamp: ZERO_TIMESTAMP, dot: minter.next(), superseded: undefined };
+  const {
+    encodedContext: context,
+    follows,
+    timestamp,
+    dot,
+    superseded,
+  } = added ??
+    applied[0] ?? {
+      ...command,
+      timestamp: ZERO_TIMESTAMP,
+      dot: minter.next(),
+      superseded: undefined,
+    };
   const typeOfRepeat = lastDot === undefined ? "unchanged" : "retryMarked";
   return {
     type: added === undefined ? typeOfRepeat : "versionAdded",

@@ -21,7 +21,16 @@ export function addToRow(
 
 /** The answer of a shard that has minted in a row or in a hint. */
 export function mintedOf(
-  { type, versions, encodedContext: context, follows, timestamp, dot, superseded, updates }: RowUpdate,
+  {
+    type,
+    versions,
+    encodedContext: context,
+    follows,
+    timestamp,
+    dot,
+    superseded,
+    updates,
+  }: RowUpdate,
   recovering: boolean,
   era: Minted["era"],
 ): Minted {

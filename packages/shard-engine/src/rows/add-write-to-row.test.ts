@@ -39,10 +39,9 @@ describe("a put replaces what its context covers and nothing else", () => {
     put(engine, "another's");
     const next = put(engine, "mine again", { encodedContext: mine.encodedContext });
     expect(values(next.versions)).toEqual(["another's", "mine again"]);
-    expect(values(put(engine, "mine at last", { encodedContext: next.encodedContext }).versions)).toEqual([
-      "another's",
-      "mine at last",
-    ]);
+    expect(
+      values(put(engine, "mine at last", { encodedContext: next.encodedContext }).versions),
+    ).toEqual(["another's", "mine at last"]);
   });
 
   test("the fast path for a single version has the same result as the normal one", () => {
@@ -54,7 +53,10 @@ describe("a put replaces what its context covers and nothing else", () => {
       const { engine } = start();
       const first = put(engine, "1", { retry });
       putElsewhere(engine);
-      const command = mintOf(again, { encodedContext: first.encodedContext, tombstone: again === "" });
+      const command = mintOf(again, {
+        encodedContext: first.encodedContext,
+        tombstone: again === "",
+      });
       const second = engine.stage(command);
       if (second.type !== "minted") throw new Error(JSON.stringify(second));
       const right = mintVersion(
@@ -116,7 +118,11 @@ describe("an operation is one write however often it is sent", () => {
     const first = put(engine, "x", { operationId: id });
     put(engine, "beside it");
     const again = put(engine, "x", { operationId: id });
-    expect(again).toMatchObject({ wasStoredBefore: true, dot: first.dot, timestamp: first.timestamp });
+    expect(again).toMatchObject({
+      wasStoredBefore: true,
+      dot: first.dot,
+      timestamp: first.timestamp,
+    });
     expect(values(again.versions)).toEqual(["beside it", "x"]);
     expect(runs(clockOf(again.encodedContext))).toEqual(runs(clockOf(first.encodedContext)));
   });
@@ -192,7 +198,9 @@ describe("limits hold client writes, never merges", () => {
     put(engine, "ten bytes.");
     expectRefusal(engine, "x").toBe("siblingLimit");
     const context = encodedClock(setOf(readRow(engine).versions).context);
-    expect(values(put(engine, "ten bytes?", { encodedContext: context }).versions)).toEqual(["ten bytes?"]);
+    expect(values(put(engine, "ten bytes?", { encodedContext: context }).versions)).toEqual([
+      "ten bytes?",
+    ]);
     expect(setOf(put(engine, "short").versions).siblings).toHaveLength(2);
   });
 
@@ -209,7 +217,10 @@ describe("limits hold client writes, never merges", () => {
     time.advance(100);
     const written = put(engine, "new");
     expect(values(written.versions)).toEqual(["live", "new"]);
-    expect(values(put(engine, "1", { encodedContext: live.encodedContext }).versions)).toEqual(["1", "new"]);
+    expect(values(put(engine, "1", { encodedContext: live.encodedContext }).versions)).toEqual([
+      "1",
+      "new",
+    ]);
   });
 
   test("a refused put uses no dot", () => {

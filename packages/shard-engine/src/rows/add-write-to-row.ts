@@ -22,7 +22,12 @@ import { type Refused, refused } from "../commands/refusal.ts";
 import type { MintCommand, Minted } from "../commands/shard-commands.ts";
 import type { StoredRow } from "../row-format/row-codec.ts";
 import type { DotMinter } from "./dot-minter.ts";
-import { mintTimestamp, supersedingVersion, tooFarAhead, writeTimeToKeep } from "./mint-timestamp.ts";
+import {
+  mintTimestamp,
+  supersedingVersion,
+  tooFarAhead,
+  writeTimeToKeep,
+} from "./mint-timestamp.ts";
 import { decodeContext, encodeContext } from "./request-context.ts";
 
 /**
@@ -197,7 +202,11 @@ function handleRetry(
 
 /** Whether the coordinator asks for a higher timestamp (`restamp`), and the stored version does not have one yet. */
 function needsHigherTimestamp({ bucket, restamp }: MintCommand, { timestamp }: Version): boolean {
-  return bucket.mode === "lww" && restamp !== undefined && compareTimestamps(timestamp, restamp.above) <= 0;
+  return (
+    bucket.mode === "lww" &&
+    restamp !== undefined &&
+    compareTimestamps(timestamp, restamp.above) <= 0
+  );
 }
 
 /** The result if nothing is minted. It describes the version that the row already has. */

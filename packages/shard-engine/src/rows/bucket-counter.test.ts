@@ -108,7 +108,11 @@ test("the size of linearizable keys is known, after a crash too, without a quest
   const ballot = { counter: 2 ** 40, proposer: "p" };
   const accept = { type: "linearizable", step: "accept", epoch: 1, n: 3, ballot } as const;
   for (const key of [1, 2, 3])
-    first.engine.stage({ ...accept, rowKey: at(key, "accounts").rowKey, state: new Uint8Array(10_000) });
+    first.engine.stage({
+      ...accept,
+      rowKey: at(key, "accounts").rowKey,
+      state: new Uint8Array(10_000),
+    });
   first.engine.commit();
   const { linearizableBytes } = first.engine.stats();
   expect(linearizableBytes).toBeCloseTo(30_000, -3);

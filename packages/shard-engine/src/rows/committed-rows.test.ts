@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { mint, put, ROW, restart, ringOf, start } from "../../test/fixture.ts";
 import type { WriteCommand } from "../commands/shard-commands.ts";
 import { leafShape } from "../leaves/merkle-leaves.ts";
-import { partitionOfRow, encodeRowKey } from "../row-format/row-key.ts";
+import { encodeRowKey, partitionOfRow } from "../row-format/row-key.ts";
 import type { ShardEngine } from "../shard-engine.ts";
 
 describe("scanning", () => {
@@ -29,10 +29,11 @@ describe("scanning", () => {
   test("a page ends with the row that makes it large, and the next goes on behind it", () => {
     const { engine } = start({ ring: ringOf(1, ["a"], 1) });
     const large = "x".repeat(400_000);
-    for (let i = 0; i < 8; i++) mint(engine, large, { rowKey: encodeRowKey("carts", Uint8Array.of(i)) });
+    for (let i = 0; i < 8; i++)
+      mint(engine, large, { rowKey: encodeRowKey("carts", Uint8Array.of(i)) });
     engine.commit();
     const pages: number[] = [];
-    for (let from: Uint8Array | undefined, more = true; more; ) {
+    for (let from: Uint8Array | undefined, more = true; more;) {
       const page = engine.scan({ epoch: 1, partition: 0, from, limit: 256, want: "versions" });
       if (page.type !== "rows") throw new Error(page.detail);
       pages.push(page.rows.length);
@@ -45,7 +46,8 @@ describe("scanning", () => {
   test("a page without values ends, too, when the rows behind it are large", () => {
     const { engine } = start({ ring: ringOf(1, ["a"], 1) });
     const large = "x".repeat(400_000);
-    for (let i = 0; i < 12; i++) mint(engine, large, { rowKey: encodeRowKey("carts", Uint8Array.of(i)) });
+    for (let i = 0; i < 12; i++)
+      mint(engine, large, { rowKey: encodeRowKey("carts", Uint8Array.of(i)) });
     engine.commit();
     const page = engine.scan({
       epoch: 1,
@@ -59,7 +61,9 @@ describe("scanning", () => {
 
   test("a slice ends where too many rows of another N have come one after the other", () => {
     const { engine } = start({ ring: ringOf(1, ["a"], 1) });
-    const rows = Array.from({ length: 5_000 }, (_, i) => encodeRowKey("carts", Uint8Array.of(i >> 8, i)));
+    const rows = Array.from({ length: 5_000 }, (_, i) =>
+      encodeRowKey("carts", Uint8Array.of(i >> 8, i)),
+    );
     for (const rowKey of rows) mint(engine, "x", { rowKey });
     engine.commit();
     const leaves = { n: 5, from: 0, to: leafShape(1).leaves };

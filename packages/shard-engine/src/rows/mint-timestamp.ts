@@ -54,9 +54,11 @@ export function supersedingVersion(
   if (follower !== undefined || bucket.mode !== "lww") return follower;
   const [last] = siblings;
   if (last === undefined) return undefined;
-  const isSeen = contextTimestamp !== undefined && compareTimestamps(contextTimestamp, last.timestamp) >= 0;
+  const isSeen =
+    contextTimestamp !== undefined && compareTimestamps(contextTimestamp, last.timestamp) >= 0;
   if (restamp !== undefined) {
-    const isRival = !restamp.isAcknowledged && compareTimestamps(restamp.above, last.timestamp) === 0;
+    const isRival =
+      !restamp.isAcknowledged && compareTimestamps(restamp.above, last.timestamp) === 0;
     return isSeen || isRival ? undefined : last;
   }
   if (begunAtMs === undefined || !isLate(command, hybridClock)) return undefined;

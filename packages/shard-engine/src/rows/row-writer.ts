@@ -148,7 +148,9 @@ export class RowWriter {
     const { n } = command.bucket;
     const versions = changed?.bytes ?? stored?.versions ?? EncodedSet.EMPTY.bytes;
     const short =
-      changed && !this.#folds.isEmpty ? this.#shortened(command.rowKey, stored, changed) : undefined;
+      changed && !this.#folds.isEmpty
+        ? this.#shortened(command.rowKey, stored, changed)
+        : undefined;
     const after = restamped ?? {
       n,
       ownDot: stored?.ownDot,

@@ -18,7 +18,7 @@ export function* entriesOf(
   to: Uint8Array | undefined,
 ): Generator<Entry, void, undefined> {
   let limit = PAGE_ENTRIES.first;
-  for (let next = from; ; ) {
+  for (let next = from; ;) {
     const page = transaction.range(space, next, to, limit);
     yield* page;
     const last = page.at(-1);

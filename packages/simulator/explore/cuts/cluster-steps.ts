@@ -111,9 +111,21 @@ function effectOf(
       afterwards: { ...writer, next: "done" },
     };
   }
-  const attempt = { id: ID, firstRow: placeOf("a").rowKey, ticket: { epoch, atUs: 1 }, begunAtMs: 0 };
+  const attempt = {
+    id: ID,
+    firstRow: placeOf("a").rowKey,
+    ticket: { epoch, atUs: 1 },
+    begunAtMs: 0,
+  };
   const intent = { attempt, write: writeOf(next === "intend" ? "b" : "a") };
-  const fields = { ...ASKED, id: ID, intent, version, others: [placeOf("b").rowKey], isRepeat: false };
+  const fields = {
+    ...ASKED,
+    id: ID,
+    intent,
+    version,
+    others: [placeOf("b").rowKey],
+    isRepeat: false,
+  };
   const { state, ...result } = applyStep(before, { type: next, ...fields } as KeyStep, counter);
   const decided = result.type === "committed" ? "finish" : "release";
   const following = {

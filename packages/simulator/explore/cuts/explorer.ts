@@ -16,7 +16,7 @@ const WRITTEN = { put: "1 0", commit: "1 1", "delete a": "- 1", "delete b": "1 -
 export function exploreCuts(setting: Setting): Verdict {
   const first = firstWorld(setting);
   const seen = new Set([nameOf(first)]);
-  for (let frontier: [World, Path?][] = [[first]]; frontier.length > 0; ) {
+  for (let frontier: [World, Path?][] = [[first]]; frontier.length > 0;) {
     const next: [World, Path][] = [];
     for (const [world, before] of frontier) {
       for (const [event, reached] of stepsOf(world, setting)) {

@@ -83,7 +83,7 @@ export async function explore(setting: Setting): Promise<Verdict> {
   const first: World = { store: FIRST_STORE, parties, copies: [], faults: 0, history: [] };
   const seen = new Set([nameOf(first)]);
   const audited = new Set<string>();
-  for (let frontier: [World, Path?][] = [[first]]; frontier.length > 0; ) {
+  for (let frontier: [World, Path?][] = [[first]]; frontier.length > 0;) {
     const next: [World, Path][] = [];
     for (const [world, before] of frontier) {
       for (const [event, after] of await stepsOf(world, setting, callers)) {

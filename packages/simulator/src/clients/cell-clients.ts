@@ -1,7 +1,7 @@
 import { CoterieError, type Store } from "@coterie/client/core";
 import { below, decodeUtf8, encodeUtf8, pick, shuffle } from "@coterie/core";
 import { isFailure } from "@coterie/node";
-import { partitionOfRow, encodeRowKey } from "@coterie/shard-engine";
+import { encodeRowKey, partitionOfRow } from "@coterie/shard-engine";
 import { create, ListKeysRequestSchema } from "@coterie/wire";
 import type { SimulatedMachine } from "../cluster/simulated-machine.ts";
 import type { Harness } from "./harness.ts";

@@ -25,7 +25,9 @@ export async function disagreementsOf(
       sentences.push(`${id} does not serve`);
       continue;
     }
-    const strange = disk.rowKeys().filter((rowKey) => !isAtHome(rowKey, id, storageNode, ring)).length;
+    const strange = disk
+      .rowKeys()
+      .filter((rowKey) => !isAtHome(rowKey, id, storageNode, ring)).length;
     if (strange > 0) sentences.push(`${id} still holds ${strange} rows that are not its own`);
     const { epoch, phase } = storageNode.ring.record;
     rings.add(`epoch ${epoch} (${phase})`);

@@ -1,10 +1,10 @@
 import { decodeUtf8, toHex } from "@coterie/core";
 import { readableLinearizableState } from "@coterie/quorum/internal";
 import {
+  encodeRowKey,
   linearizableKeysOnDisk,
   parseRowKey,
   RowValue,
-  encodeRowKey,
   rowOfPosition,
   rowsOnDisk,
   storedTerms,

@@ -12,7 +12,12 @@ import { FEATURE_LEVEL } from "@coterie/hash-ring/internal";
 import type { Beginning } from "@coterie/node";
 import type { Bucket } from "@coterie/quorum";
 import { beginChange, type ChangeRequest } from "@coterie/rebalance";
-import { type MemorySnapshot, parseRowKey, partitionOfRow, encodeRowKey } from "@coterie/shard-engine";
+import {
+  encodeRowKey,
+  type MemorySnapshot,
+  parseRowKey,
+  partitionOfRow,
+} from "@coterie/shard-engine";
 import type { World } from "../world/world.ts";
 import { disagreementsOf } from "./agreement.ts";
 import type { FinalState, ReplicaState } from "./final-state.ts";

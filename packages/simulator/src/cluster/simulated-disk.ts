@@ -222,6 +222,8 @@ export class SimulatedDisk {
   /** An operator restores a copy as another node, with this id, in a cluster of its own. */
   restoreAsNew(copy: MemorySnapshot, id: NodeId, random: Random): void {
     this.copyFrom(copy);
-    leaveCluster(this.#store.reopen(), (firstStart) => firstStartOfRestoredNode(firstStart, id, random));
+    leaveCluster(this.#store.reopen(), (firstStart) =>
+      firstStartOfRestoredNode(firstStart, id, random),
+    );
   }
 }

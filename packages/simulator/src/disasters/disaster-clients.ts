@@ -2,7 +2,12 @@ import { CoterieError } from "@coterie/client/core";
 import { below, type NodeId, pick } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
 import type { Bucket } from "@coterie/quorum";
-import { homeRingOf, type MemorySnapshot, partitionOfRow, encodeRowKey } from "@coterie/shard-engine";
+import {
+  encodeRowKey,
+  homeRingOf,
+  type MemorySnapshot,
+  partitionOfRow,
+} from "@coterie/shard-engine";
 import type { Loss } from "../checkers/excuses.ts";
 import type { Violation } from "../checkers/violation.ts";
 import { bytesOf, textOf } from "../clients/client-answer.ts";

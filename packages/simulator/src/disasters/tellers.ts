@@ -1,7 +1,12 @@
 import { compareBallots } from "@coterie/caspaxos";
 import { below, type NodeId, pick, toHex } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
-import { homeRingOf, linearizableKeysOnDisk, partitionOfRow, encodeRowKey } from "@coterie/shard-engine";
+import {
+  encodeRowKey,
+  homeRingOf,
+  linearizableKeysOnDisk,
+  partitionOfRow,
+} from "@coterie/shard-engine";
 import type { Violation } from "../checkers/violation.ts";
 import { textOf } from "../clients/client-answer.ts";
 import { Harness, type HarnessParts, QUORUMS } from "../clients/harness.ts";

@@ -9,7 +9,7 @@ export type Plan = Generator<FaultMoment, undefined>;
 
 /** Draws faults without end, at independent moments (a Poisson process). */
 export function* plan(random: Random, meanGapMs: number, draw: () => Fault): Plan {
-  for (let atMs = 0; ; ) {
+  for (let atMs = 0; ;) {
     atMs += -Math.log(1 - fraction(random)) * meanGapMs;
     yield { atMs, fault: draw() };
   }

@@ -32,7 +32,7 @@ export function* planLinks(
   kind: LinkFaultKind,
   { places, regions }: { readonly places: readonly NodeId[]; readonly regions: readonly string[] },
 ): Generator<{ atMs: number; fault: LinkFault }, undefined> {
-  for (let endMs = 0; ; ) {
+  for (let endMs = 0; ;) {
     const sites: Site[] = [
       { behind: "clients" },
       { behind: "client", name: LARGE_VALUE_CLIENT },

@@ -42,7 +42,7 @@ export function* planCuts(
   const kinds = faults.filter((kind) => kind === "partition" || kind === "oneWay");
   if (regions.length === 0 || kinds.length === 0) return;
   const gapMsMax = 2_000 * 2 ** below(random, 5);
-  for (let healedMs = 0; ; ) {
+  for (let healedMs = 0; ;) {
     const [from, ...others] = shuffle(random, [...regions]);
     // Of three regions, one may still reach both others.
     const to = others.slice(below(random, others.length));

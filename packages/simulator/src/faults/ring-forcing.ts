@@ -44,7 +44,7 @@ export class RingForcing {
     const { world, cluster, fault, isActive, count, random } = this.#parts;
     const phase = !fault.replaces && below(random, 3) === 0 ? "switched" : "stable";
     const isStill = (): boolean => this.#isStill(phase);
-    for (let looks = 1; !(isStill() && (await cluster.isWhole()) && isStill()); ) {
+    for (let looks = 1; !(isStill() && (await cluster.isWhole()) && isStill());) {
       if (looks++ === LOOKS || !isActive()) return;
       await world.sleep(LOOK_MS);
     }

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { checkLinearizable, type Operation } from "./linearizable.ts";
 import {
@@ -133,8 +133,8 @@ const callArbitrary: fc.Arbitrary<Call> = fc
     return answered === 0 ? lost(call) : call;
   });
 
-it("agrees with trying all orders, on short histories of any kind", () => {
-  fc.assert(
+it("agrees with trying all orders, on short histories of any kind", async () => {
+  await fc.assert(
     fc.property(fc.array(callArbitrary, { maxLength: 6 }), (calls) => {
       const { type } = checkLinearizable(registerModel, calls);
       expect(type).toBe(fitsInSomeOrder(calls) ? "linearizable" : "violation");

@@ -76,7 +76,7 @@ function withoutFittingReads(
   values: Values,
   calls: readonly TransactionCall[],
 ): { left: readonly TransactionCall[]; dueMs: number } {
-  for (let left = calls; ; ) {
+  for (let left = calls; ;) {
     const dueMs = left.reduce((first, { endMs }) => Math.min(first, endMs), Infinity);
     const rest = left.filter(
       (call) => call.startMs > dueMs || !isRead(call) || !fits(call, values),

@@ -2,7 +2,7 @@ import { encodeUtf8, type NodeId } from "@coterie/core";
 import type { CollectionOptions, NodeEvent } from "@coterie/node";
 import type { Bucket } from "@coterie/quorum";
 import type { ChangeRequest } from "@coterie/rebalance";
-import { partitionOfRow, encodeRowKey } from "@coterie/shard-engine";
+import { encodeRowKey, partitionOfRow } from "@coterie/shard-engine";
 import { judge } from "../checkers/judge.ts";
 import type { Violation } from "../checkers/violation.ts";
 import { createBucket } from "../clients/create-bucket.ts";
@@ -243,7 +243,10 @@ export class Scenario {
   tree(node: NodeId, key: string): StoredTree {
     const { disk } = this.machine(node);
     const { partitions } = this.cluster.ring.record;
-    const partition = partitionOfRow(encodeRowKey(this.#nameOfBucket(key), encodeUtf8(key)), partitions);
+    const partition = partitionOfRow(
+      encodeRowKey(this.#nameOfBucket(key), encodeUtf8(key)),
+      partitions,
+    );
     return this.#read(node, `tree ${partition}`, () =>
       storedTree(disk.copy(), partition, partitions),
     );

@@ -1,7 +1,7 @@
 // Orders of events that one seed in thousands draws. Each has a planted bug.
 import { encodeUtf8 } from "@coterie/core";
 import { isFailure } from "@coterie/node";
-import { partitionOfRow, encodeRowKey } from "@coterie/shard-engine";
+import { encodeRowKey, partitionOfRow } from "@coterie/shard-engine";
 import { LocalMailbox } from "@coterie/shard-engine/local";
 import { BucketMode, CreateBucketRequestSchema, create } from "@coterie/wire";
 import { expect, it, vi } from "vitest";

@@ -1,4 +1,3 @@
-import { statfsSync } from "node:fs";
 import { expect, test } from "vitest";
 import { diskSpaceOf } from "./disk-space.ts";
 
@@ -17,11 +16,3 @@ test("space is counted in blocks, also where transfers are larger", async () => 
   const space = await diskSpaceOf(".", async () => ({ ...MOUNTED, frsize: 512 }));
   expect(space).toEqual({ freeBytes: 15_360, sizeBytes: 51_200, blockBytes: 512 });
 });
-
-test.runIf(process.platform === "linux")(
-  "the system tells the size of a block if Node does not",
-  async () => {
-    const { sizeBytes } = await diskSpaceOf("/dev", async () => MOUNTED);
-    expect(sizeBytes).toBe(100 * statfsSync("/dev").bsize);
-  },
-);

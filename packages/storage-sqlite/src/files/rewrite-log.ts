@@ -13,10 +13,10 @@ export function rewriteLog(file: string, bytes: number): void {
   const handle = openSync(file, "r+");
   try {
     const chunk = new Uint8Array(Math.min(bytes, CHUNK_BYTES));
-    for (let at = 0; at < bytes; ) {
+    for (let at = 0; at < bytes;) {
       const length = readSync(handle, chunk, 0, Math.min(chunk.length, bytes - at), at);
       if (length === 0) break;
-      for (let done = 0; done < length; ) {
+      for (let done = 0; done < length;) {
         done += writeSync(handle, chunk, done, length - done, at + done);
       }
       at += length;

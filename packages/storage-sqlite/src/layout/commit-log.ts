@@ -114,7 +114,7 @@ export class CommitLog {
     this.#blocks.forget();
     const head = this.#frames.subarray(0, HEAD_BYTES);
     let position = Math.max(start, from);
-    for (const stop = position + bytesMax; position < stop; ) {
+    for (const stop = position + bytesMax; position < stop;) {
       this.#blocks.read(position, head);
       const bytes = HEAD_BYTES + head.readUInt32BE(0);
       const record = this.#frames.subarray(HEAD_BYTES, bytes);

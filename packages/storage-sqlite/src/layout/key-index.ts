@@ -103,14 +103,14 @@ export class KeyIndex {
     )
       return true;
     this.#chunk = 0;
-    for (let high = this.#chunks.length - 1; this.#chunk < high; ) {
+    for (let high = this.#chunks.length - 1; this.#chunk < high;) {
       const middle = (this.#chunk + high + 1) >>> 1;
       if (this.#compare(this.#chunks[middle]!, 0, prefix, key) <= 0) this.#chunk = middle;
       else high = middle - 1;
     }
     const chunk = this.#chunks[this.#chunk]!;
     this.#slot = 0;
-    for (let high = chunk.keys; this.#slot < high; ) {
+    for (let high = chunk.keys; this.#slot < high;) {
       const middle = (this.#slot + high) >>> 1;
       const order = this.#compare(chunk, middle, prefix, key);
       if (order === 0) {

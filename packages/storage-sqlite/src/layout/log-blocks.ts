@@ -33,7 +33,7 @@ export class LogBlocks {
   }
 
   read(position: number, into: Uint8Array): void {
-    for (let done = 0; done < into.length; ) {
+    for (let done = 0; done < into.length;) {
       const part = this.#partAt(position + done, into.length - done);
       into.set(part, done);
       done += part.length;
@@ -41,7 +41,7 @@ export class LogBlocks {
   }
 
   write(position: number, bytes: Uint8Array): void {
-    for (let done = 0; done < bytes.length; ) {
+    for (let done = 0; done < bytes.length;) {
       const part = this.#partAt(position + done, bytes.length - done);
       const id = this.#id!;
       part.set(bytes.subarray(done, done + part.length));

@@ -103,7 +103,7 @@ export class LoggedLayout implements Layout {
     direction: 1 | -1,
   ): Entry[] {
     const entries: Entry[] = [];
-    for (let o = 0, n = 0; entries.length < limit && (o < older.length || n < newer.length); ) {
+    for (let o = 0, n = 0; entries.length < limit && (o < older.length || n < newer.length);) {
       const old = older[o];
       const recent = newer[n];
       let order = old === undefined ? 1 : -1;

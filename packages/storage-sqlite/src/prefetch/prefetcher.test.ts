@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import Database from "better-sqlite3";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, expect, onTestFinished, test, vi } from "vitest";
 import { temporaryDirectory } from "../../test/temporary-directory.ts";
 import { SqliteStore } from "../sqlite-store.ts";
@@ -99,7 +99,7 @@ test("ends without an error whatever the pages contain", async () => {
   const database = filled(40, 10_000);
   const whole = readFileSync(database.name);
   const place = fc.tuple(fc.integer({ min: 2, max: 40 }), fc.integer({ min: -40, max: 20 }));
-  for (const flips of fc.sample(fc.array(fc.tuple(place, fc.nat(255)), { minLength: 60 }), {
+  for (const flips of await fc.sample(fc.array(fc.tuple(place, fc.nat(255)), { minLength: 60 }), {
     seed: 1,
   })) {
     const damaged = Buffer.from(whole);

@@ -109,7 +109,7 @@ export class Prefetcher {
       const { page, cell } = (await this.#path("large_values", id)).at(-1)!;
       if (!page.isRowOf(cell, id)) return 1;
       const { first, pages } = page.overflow(cell);
-      for (let next = first, left = Math.min(pages, SPAN_PAGES_MAX); left > 0; ) {
+      for (let next = first, left = Math.min(pages, SPAN_PAGES_MAX); left > 0;) {
         // Each page names the next one. That is usually its neighbour, so those are read at the same time.
         const guessed = numbers(next, Math.min(left, CHAIN_PAGES_AT_ONCE));
         const read = await this.#all(guessed);
@@ -143,7 +143,7 @@ export class Prefetcher {
       }
       if (typeof from === "number") return;
       const ids = steps.slice(0, rows).flatMap(({ page, cell }) => page.largeId(cell) ?? []);
-      for (let pages = 0; pages < SPAN_PAGES_MAX && ids.length > 0; ) {
+      for (let pages = 0; pages < SPAN_PAGES_MAX && ids.length > 0;) {
         const next = ids.splice(0, pages === 0 ? 1 : LARGE_VALUES_AT_ONCE);
         for (const each of await Promise.all(next.map((id) => this.largeValue(id)))) pages += each;
       }
@@ -161,7 +161,7 @@ export class Prefetcher {
   async #path(table: string, key: TreeKey): Promise<Step[]> {
     const monotonicMs = performance.now();
     const path: Step[] = [];
-    for (let number = this.#roots.get(table)!; path.length < DEPTH_MAX; ) {
+    for (let number = this.#roots.get(table)!; path.length < DEPTH_MAX;) {
       const found = this.#pages.get(number, monotonicMs);
       const page = found instanceof TreePage ? found : await found;
       const cell = page.find(key);

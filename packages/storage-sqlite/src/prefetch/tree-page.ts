@@ -114,7 +114,7 @@ export class TreePage {
   }
 
   #varint(): number {
-    for (let value = 0; ; ) {
+    for (let value = 0; ;) {
       const byte = this.bytes[this.#at++] ?? 0;
       value = value * 128 + (byte & 127);
       if (byte < 128) return value;

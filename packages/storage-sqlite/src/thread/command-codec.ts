@@ -246,8 +246,15 @@ function decodeUpdate(frame: FrameReader): Update {
 /** One literal without a spread, so that all mints have one shape (docs/decisions/0024). */
 function decodeMint(frame: FrameReader): MintCommand {
   const { epoch, rowKey, bucket } = decodeRowFields(frame);
-  const { retry, begunAtMs, contextTimestamp, operationId, follows, encodedContext: context, value } =
-    decodeUpdate(frame);
+  const {
+    retry,
+    begunAtMs,
+    contextTimestamp,
+    operationId,
+    follows,
+    encodedContext: context,
+    value,
+  } = decodeUpdate(frame);
   const { tombstone, encoding, expiresAtMs } = readContent(frame, frame.uint8());
   const flags = frame.uint8();
   const clusterMs = frame.number();

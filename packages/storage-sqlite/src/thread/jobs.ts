@@ -47,7 +47,10 @@ export function orderOf(job: Job, partitions: number): Order {
   if (kind === "read") return { follows: "nothing", isWrite };
   if (job.task.type === "close") return { follows: "everything", isWrite };
   const { rowKey, partition = "writes" } = subjectOf(job);
-  return { follows: rowKey && partitions > 0 ? partitionOfRow(rowKey, partitions) : partition, isWrite };
+  return {
+    follows: rowKey && partitions > 0 ? partitionOfRow(rowKey, partitions) : partition,
+    isWrite,
+  };
 }
 
 /** The single rows that a job reads. A write reads its row first. */

@@ -57,16 +57,16 @@ describe("with credentials for TLS", () => {
   });
 
   test("they reach an IP address, but only if the certificate names it", async () => {
-      const askAt = async (at: string) => {
-        const { address } = await secureNode(at);
-        const client = kvClient(address, { credentials: credentials.createSsl(certificate) });
-        cleanup.push(() => client.close());
-        return client.getTopology({});
-      };
-      expect(await askAt("127.0.0.1:0")).toMatchObject({ type: "ok" });
-      expect(await askAt("[::1]:0")).toMatchObject({
-        error: { message: expect.stringMatching(/::1.* is not in the cert's/) },
-      });
+    const askAt = async (at: string) => {
+      const { address } = await secureNode(at);
+      const client = kvClient(address, { credentials: credentials.createSsl(certificate) });
+      cleanup.push(() => client.close());
+      return client.getTopology({});
+    };
+    expect(await askAt("127.0.0.1:0")).toMatchObject({ type: "ok" });
+    expect(await askAt("[::1]:0")).toMatchObject({
+      error: { message: expect.stringMatching(/::1.* is not in the cert's/) },
+    });
   });
 
   test("credentials need not be of our class, as those of another copy of grpc-js are not", async () => {

@@ -30,7 +30,7 @@ async function serve(
 ): Promise<string> {
   const server = createServer().on("session", (session) => session.on("error", () => {}));
   server.on("stream", (stream, headers) =>
-    onStream(stream.on("error", () => {}).resume(), headers),
+    onStream(stream.on("error", () => {}).resume() as ServerHttp2Stream, headers),
   );
   await once(server.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => void server.close());

@@ -114,7 +114,13 @@ export interface Minted {
 /** What differs between the updates of one `MintCommand`. */
 export type Update = Pick<
   MintCommand,
-  "value" | "encodedContext" | "contextTimestamp" | "follows" | "operationId" | "retry" | "begunAtMs"
+  | "value"
+  | "encodedContext"
+  | "contextTimestamp"
+  | "follows"
+  | "operationId"
+  | "retry"
+  | "begunAtMs"
 >;
 
 /** What one of these updates has done. One that is refused leaves no trace, and does not stop the others. */

@@ -7,7 +7,7 @@ import type { Terminal } from "../../shared/output/terminal.ts";
 import { Refusal, servePages } from "../../shared/pages/page-server.ts";
 import { ClusterRecorder } from "./cluster-recorder.ts";
 import { ClusterWatcher } from "./cluster-watcher.ts";
-import { DataBrowser, type BrowsedKey } from "./data-browser.ts";
+import { type BrowsedKey, DataBrowser } from "./data-browser.ts";
 
 const PORT = 7481;
 const ANSWER_MS = 5_000;

@@ -1,6 +1,6 @@
 import { type Command, Option } from "@commander-js/extra-typings";
-import { type Store } from "@coterie/client";
-import { taskOf, type ConsumerPosition } from "@coterie/wire";
+import type { Store } from "@coterie/client";
+import { type ConsumerPosition, taskOf } from "@coterie/wire";
 import { CliError } from "../../cli-error.ts";
 import {
   CONSUMER_COLUMNS,

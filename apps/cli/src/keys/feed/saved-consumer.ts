@@ -8,8 +8,8 @@ import {
   POSITION_AT_START,
   POSITION_SUFFIX,
   type SavedKey,
-  timestampOf,
   taskOf,
+  timestampOf,
   withTask,
 } from "@coterie/wire";
 import { CliError } from "../../cli-error.ts";

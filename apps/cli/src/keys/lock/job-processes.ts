@@ -63,7 +63,7 @@ export class JobProcesses {
   /** Kills them all. They are stopped first, so that none starts a child that could no longer be traced to it. */
   kill(): void {
     const stopped = new Set<number>();
-    for (let before = -1; stopped.size > before; ) {
+    for (let before = -1; stopped.size > before;) {
       before = stopped.size;
       for (const { pid } of this.list()) if (sendTo(pid, "SIGSTOP")) stopped.add(pid);
     }

@@ -29,7 +29,10 @@ export type RequestOf<M extends Method> = Parameters<Admin[M]>[0];
 export type ResponseOf<M extends Method> = MessageShape<(typeof AdminService.method)[M]["output"]>;
 
 /** The compiler checks callers, but cannot see here that the method and the request belong together. */
-export function callOf<M extends Method>(method: M, request: RequestOf<M>): AdminCall<ResponseOf<M>> {
+export function callOf<M extends Method>(
+  method: M,
+  request: RequestOf<M>,
+): AdminCall<ResponseOf<M>> {
   type Send = (request: unknown, options: UnaryCallOptions) => Promise<never>;
   return (client, options) => (client[method] as Send)(request, options);
 }

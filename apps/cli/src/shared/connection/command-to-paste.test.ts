@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { Command } from "commander";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Terminal } from "../output/terminal.ts";
 import { commandToPaste, quote } from "./command-to-paste.ts";
@@ -8,13 +8,13 @@ import { commandToPaste, quote } from "./command-to-paste.ts";
 const { stdin, stdout, stderr } = process;
 const terminal = (env: Record<string, string> = {}): Terminal => ({ stdin, stdout, stderr, env });
 
-test("a shell and the command line read back the words that were pasted, also those that look like options", () => {
+test("a shell and the command line read back the words that were pasted, also those that look like options", async () => {
   const text = fc.string({ unit: "grapheme" }).filter((each) => !each.includes("\0"));
   const word = fc.oneof(
     text,
     text.map((each) => `-${each}`),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(word, { minLength: 1, maxLength: 4 }), word, (words, context) => {
       const options = { cluster: "127.0.0.1:9", timeoutMs: 1 };
       const line = commandToPaste(terminal(), words, options, ["--context", context]);

@@ -1,11 +1,11 @@
 import { sortable } from "@coterie/client";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { sortablePart } from "./key-types.ts";
 
 const SEEDED = { seed: 1, numRuns: 500 };
 
-test("the keys of all numbers that DynamoDB can have sort by value", () => {
+test("the keys of all numbers that DynamoDB can have sort by value", async () => {
   const digits = fc.oneof(fc.bigInt(-(10n ** 38n), 10n ** 38n), fc.bigInt(-11n, 11n));
   const exponent = fc.oneof(
     fc.integer({ min: -168, max: 88 }),
@@ -18,12 +18,12 @@ test("the keys of all numbers that DynamoDB can have sort by value", () => {
   const isInOrder = fc.property(fc.array(number), (all) =>
     all.every((a) => all.every((b) => a.key < b.key === a.value < b.value)),
   );
-  fc.assert(isInOrder, SEEDED);
+  await fc.assert(isInOrder, SEEDED);
 });
 
-test("a program makes the same key with sortable", () => {
+test("a program makes the same key with sortable", async () => {
   const number = fc.oneof(fc.double({ min: -(2 ** 53), max: 2 ** 53, noNaN: true }), fc.bigInt());
-  fc.assert(
+  await fc.assert(
     fc.property(number, (n) => sortablePart(String(n), "number") === sortable(n)),
     SEEDED,
   );

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type Line, readLines } from "./read-lines.ts";
 
@@ -16,7 +16,7 @@ async function linesOf(chunks: readonly Uint8Array[], start = START): Promise<Li
 test("lines are the same however the bytes are cut into chunks, and their offsets are where the next begins", async () => {
   const text = fc.array(fc.constantFrom("a", "ü", "\n", "\r\n", "{}"), { maxLength: 30 });
   await fc.assert(
-    fc.asyncProperty(text, fc.array(fc.nat(40), { maxLength: 5 }), async (parts, cuts) => {
+    fc.property(text, fc.array(fc.nat(40), { maxLength: 5 }), async (parts, cuts) => {
       const bytes = Buffer.from(parts.join(""));
       const at = [0, ...cuts.map((cut) => Math.min(cut, bytes.length)), bytes.length];
       at.sort((a, b) => a - b);

@@ -1,5 +1,5 @@
 import { encodeUtf8 } from "@coterie/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   contextBytesFromText,
@@ -12,8 +12,8 @@ import {
 const shown = (bytes: Uint8Array, asJson = false): unknown =>
   JSON.parse(valueToJson(encodeValue(bytes, asJson)));
 
-test("text is stored as text and shown as a string", () => {
-  fc.assert(
+test("text is stored as text and shown as a string", async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: "grapheme" }), (text) => {
       expect(shown(encodeUtf8(text))).toBe(text);
     }),
@@ -21,8 +21,8 @@ test("text is stored as text and shown as a string", () => {
   );
 });
 
-test("JSON is stored as it is written and shown as what it means", () => {
-  fc.assert(
+test("JSON is stored as it is written and shown as what it means", async () => {
+  await fc.assert(
     fc.property(fc.json(), (text) => {
       expect(shown(encodeUtf8(text), true)).toEqual(JSON.parse(text));
     }),
@@ -39,8 +39,8 @@ test("JSON is shown in one line with the digits that it is stored with", () => {
   );
 });
 
-test("bytes that are no text are stored as bytes, and come back whole from base64", () => {
-  fc.assert(
+test("bytes that are no text are stored as bytes, and come back whole from base64", async () => {
+  await fc.assert(
     fc.property(fc.uint8Array(), (random) => {
       const bytes = Uint8Array.from([0xff, ...random]);
       expect(encodeValue(bytes, false).encoding).toBe("bytes");
@@ -73,8 +73,8 @@ test("a value cannot forge a line or colour the terminal", () => {
   expect(valueToText({ bytes, encoding: "utf8" })).toBe("one\\n[2] two\\u001b[31m");
 });
 
-test("a context survives being copied as text, and what cannot be one is refused", () => {
-  fc.assert(
+test("a context survives being copied as text, and what cannot be one is refused", async () => {
+  await fc.assert(
     fc.property(fc.uint8Array(), (context) => {
       expect(contextBytesFromText(contextBytesToText(context))).toEqual(Uint8Array.from(context));
     }),

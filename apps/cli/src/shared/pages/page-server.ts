@@ -49,7 +49,11 @@ export class Refusal extends Error {
 }
 
 /** Serves pages to this machine alone, and opens the first one, until the user ends the command. */
-export async function servePages(terminal: Terminal, place: PageAddress, served: Served): Promise<void> {
+export async function servePages(
+  terminal: Terminal,
+  place: PageAddress,
+  served: Served,
+): Promise<void> {
   const supervisor = new Supervisor();
   // Other users of this machine can read the arguments of a browser. So it gets a way to the address that works once.
   let way = place.hash === undefined ? undefined : `/${randomBytes(16).toString("hex")}`;

@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
+import { place } from "../address.ts";
 import type { ClusterLook } from "../cluster-look.ts";
 import { Link } from "../parts.tsx";
-import { place } from "../address.ts";
 import { Buckets } from "./buckets.tsx";
 import { Keys } from "./keys.tsx";
 import { Query } from "./query.tsx";

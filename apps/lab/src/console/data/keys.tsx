@@ -1,10 +1,10 @@
 import { useState } from "preact/hooks";
+import { type ConsoleAddress, go } from "../address.ts";
 import { pathOf, useAnswer } from "../ask.ts";
 import type { KeyPage, KeyRow } from "../cluster-look.ts";
 import { size } from "../figures.ts";
 import { count } from "../news.ts";
 import { Awaited, Card, Link, Table } from "../parts.tsx";
-import { go, type ConsoleAddress } from "../address.ts";
 
 /** One page of a bucket, or of a group. */
 export function Keys({ at }: { at: ConsoleAddress }) {

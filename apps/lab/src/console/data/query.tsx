@@ -1,8 +1,8 @@
 import { useState } from "preact/hooks";
+import type { ConsoleAddress } from "../address.ts";
 import { pathOf, useAnswer } from "../ask.ts";
 import type { KeyPage } from "../cluster-look.ts";
 import { Awaited, Card, Table } from "../parts.tsx";
-import type { ConsoleAddress } from "../address.ts";
 import { Row } from "./keys.tsx";
 
 /** Finds keys of a bucket by one of its indexes. */

@@ -1,16 +1,22 @@
 import { useEffect, useState } from "preact/hooks";
 import { list } from "../../words.ts";
+import type { ConsoleAddress } from "../address.ts";
 import { pathOf, useAnswer } from "../ask.ts";
 import type { ClusterLook, KeyLook } from "../cluster-look.ts";
 import { operationName } from "../console-picture.ts";
 import { dateTime, size } from "../figures.ts";
 import { Awaited, Card, Table, World } from "../parts.tsx";
-import type { ConsoleAddress } from "../address.ts";
 
 const PAUSE_MS = 2_000;
 
 /** Where a key is stored. It follows the replicas as they change, and needs no quorum. */
-export function Replicas({ look, at: { bucket, group, key } }: { look: ClusterLook; at: ConsoleAddress }) {
+export function Replicas({
+  look,
+  at: { bucket, group, key },
+}: {
+  look: ClusterLook;
+  at: ConsoleAddress;
+}) {
   const [round, setRound] = useState(0);
   const answer = useAnswer<KeyLook>(pathOf("key.json", { bucket, group, key }), round);
   const found = answer.value;

@@ -1,10 +1,10 @@
 import type { ComponentChildren } from "preact";
 import { useMemo, useState } from "preact/hooks";
+import type { ConsoleAddress } from "../address.ts";
 import { ask, pathOf, useAnswer } from "../ask.ts";
 import type { SiblingLook, ValueLook } from "../cluster-look.ts";
 import { dateTime, size } from "../figures.ts";
 import { Awaited, Card } from "../parts.tsx";
-import type { ConsoleAddress } from "../address.ts";
 
 /** The value of a key, or its siblings side by side. */
 export function Value({ at }: { at: ConsoleAddress }) {

@@ -45,7 +45,9 @@ export async function explainKey(
     bucket: describeBucket(parts.cluster, bucket),
     preferenceList: [...ring.ownersRing(bucket.n).preferenceList(partition)],
     primaryCount: ring.ownersRing(bucket.n).primaries(partition).length,
-    replicas: await Promise.all(primaries.map((id) => viewOf(parts, id, rowKey, indexesOf(bucket)))),
+    replicas: await Promise.all(
+      primaries.map((id) => viewOf(parts, id, rowKey, indexesOf(bucket))),
+    ),
   });
 }
 

@@ -123,7 +123,9 @@ test("without TLS everybody may do everything", () => {
 
 test("who asks what a removal would take needs the permission to read", () => {
   expect(needOf("update", { bucket: "carts", lookUp: true })).toMatchObject({ permission: "read" });
-  expect(needOf("update", { bucket: "carts", lookUp: false })).toMatchObject({ permission: "write" });
+  expect(needOf("update", { bucket: "carts", lookUp: false })).toMatchObject({
+    permission: "write",
+  });
 });
 
 test("requests for changes of the cluster are recorded, and those that only look are not", () => {

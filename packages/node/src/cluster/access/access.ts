@@ -4,9 +4,19 @@ import { type Failure, failure } from "../../local/wire/failure.ts";
 import type { RequestKey } from "../../local/wire/request-key.ts";
 import type { NodeEvent } from "../../node-event.ts";
 import { whyRemovedIsRefused } from "../peers/removed-node.ts";
-import { type BucketNeed, type Lack, lacksOfLeases, locksLikeConsumers } from "./lease-permissions.ts";
+import {
+  type BucketNeed,
+  type Lack,
+  lacksOfLeases,
+  locksLikeConsumers,
+} from "./lease-permissions.ts";
+import {
+  hasNoPermissions,
+  hasPermission,
+  isAdministrator,
+  type Permission,
+} from "./permissions.ts";
 import { isInForce, revocationName } from "./revocations.ts";
-import { hasNoPermissions, hasPermission, isAdministrator, type Permission } from "./permissions.ts";
 import type { Users } from "./users.ts";
 
 /**
@@ -169,7 +179,9 @@ export class Access {
       return forbidden(`the cluster does not know ${identityInWords(identity)}: ${cure}${first}`);
     }
     if (need === "known") {
-      return hasNoPermissions(user) ? forbidden(`user ${user.name} has no permissions any more`) : undefined;
+      return hasNoPermissions(user)
+        ? forbidden(`user ${user.name} has no permissions any more`)
+        : undefined;
     }
     if (need === "administrator") {
       if (isAdministrator(user)) return undefined;

@@ -1,8 +1,14 @@
 import { create } from "@bufbuild/protobuf";
 import { type User, UserSchema } from "@coterie/wire";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { hasPermission, joinUsers, normalized, type Permission, whyInvalidPatterns } from "./permissions.ts";
+import {
+  hasPermission,
+  joinUsers,
+  normalized,
+  type Permission,
+  whyInvalidPatterns,
+} from "./permissions.ts";
 
 const patterns = fc.subarray(["*", "carts", "shop-*", "shop-eu"]);
 const anyUser = fc
@@ -10,8 +16,8 @@ const anyUser = fc
   .map((fields) => normalized(create(UserSchema, { name: "ann", ...fields })));
 
 describe("two definitions of a user", () => {
-  test("become the same one at every node, in whatever order they arrive", () => {
-    fc.assert(
+  test("become the same one at every node, in whatever order they arrive", async () => {
+    await fc.assert(
       fc.property(anyUser, anyUser, anyUser, (a, b, c) => {
         expect(joinUsers(a, b)).toEqual(joinUsers(b, a));
         expect(joinUsers(joinUsers(a, b), c)).toEqual(joinUsers(a, joinUsers(b, c)));
@@ -20,10 +26,10 @@ describe("two definitions of a user", () => {
     );
   });
 
-  test("never give a permission that the later one does not give", () => {
+  test("never give a permission that the later one does not give", async () => {
     const permissions = fc.constantFrom<Permission>("read", "write", "admin");
     const buckets = fc.constantFrom("carts", "shop-eu", "other");
-    fc.assert(
+    await fc.assert(
       fc.property(anyUser, anyUser, permissions, buckets, (a, b, permission, bucket) => {
         fc.pre(a.revision >= b.revision && hasPermission(joinUsers(a, b), permission, bucket));
         expect(hasPermission(a, permission, bucket)).toBe(true);
@@ -44,7 +50,10 @@ test("a permission covers a name, the names with a beginning, or all", () => {
   ]);
   expect([may("any", "carts"), may("any", "other")]).toEqual([true, false]);
   const all: User = create(UserSchema, { write: ["*"] });
-  expect([hasPermission(all, "write", "x"), hasPermission(all, "admin", "x")]).toEqual([true, false]);
+  expect([hasPermission(all, "write", "x"), hasPermission(all, "admin", "x")]).toEqual([
+    true,
+    false,
+  ]);
 });
 
 test("an invalid pattern of bucket names is refused with a sentence", () => {

@@ -9,8 +9,8 @@ import type { NodeEvent } from "../../node-event.ts";
 import { askPeer } from "../peers/ask-peer.ts";
 import type { Peers } from "../peers/peers.ts";
 import type { InstalledRing } from "../ring/installed/installed-ring.ts";
-import { isInForce, revocation, revocationName } from "./revocations.ts";
 import { joinUsers, normalized, whyInvalidPatterns } from "./permissions.ts";
+import { isInForce, revocation, revocationName } from "./revocations.ts";
 
 const META = "user/";
 const ASK_TIMEOUT_MS = 500;

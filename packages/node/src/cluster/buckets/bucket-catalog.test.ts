@@ -1,6 +1,6 @@
 import { create, toBinary } from "@bufbuild/protobuf";
 import { BucketMode, BucketSchema } from "@coterie/wire";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { bucketToWire } from "../../local/wire/bucket.ts";
 import { BucketCatalog } from "./bucket-catalog.ts";
@@ -46,8 +46,8 @@ function merged(...batches: Definition[][]): readonly Definition[] {
 }
 
 describe("BucketCatalog", () => {
-  test("every node comes to the same definitions, in whatever order they arrive", () => {
-    fc.assert(
+  test("every node comes to the same definitions, in whatever order they arrive", async () => {
+    await fc.assert(
       fc.property(fc.array(definition, { maxLength: 6 }), fc.array(definition), (x, y) => {
         expect(merged(x, y)).toEqual(merged(y, x));
         expect(merged(x, y, x)).toEqual(merged(x, y));
@@ -55,7 +55,7 @@ describe("BucketCatalog", () => {
     );
   });
 
-  test("drops and changes of settings give the same result in any order and grouping, too", () => {
+  test("drops and changes of settings give the same result in any order and grouping, too", async () => {
     const small = fc.integer({ min: 1, max: 2 });
     const revised = fc
       .tuple(living, fc.record({ revision: small, rLowest: small, wLowest: small }))
@@ -66,7 +66,7 @@ describe("BucketCatalog", () => {
         .tuple(fc.oneof(definition, revised), fc.nat(1))
         .map(([bucket, generation]) => inGeneration({ ...bucket, name: "a" }, generation)),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(entry, entry, entry, (x, y, z) => {
         expect(merged([x, y, z, x])).toEqual(merged([z, y, x]));
       }),
@@ -74,9 +74,9 @@ describe("BucketCatalog", () => {
     );
   });
 
-  test("a node reads every joined definition back, from its disk and from others", () => {
+  test("a node reads every joined definition back, from its disk and from others", async () => {
     const valid = definition.filter(({ n, r, w, rMin, wMin }) => Math.max(r, w, rMin, wMin) <= n);
-    fc.assert(
+    await fc.assert(
       fc.property(valid, valid, (x, y) => {
         const joined = merged([{ ...x, name: "a" }], [{ ...y, name: "a" }]);
         expect(definitionsFromWire(joined.map(bucketToWire))).toEqual(joined);
@@ -110,9 +110,9 @@ describe("BucketCatalog", () => {
     expect(merged([fast], [careful])).toMatchObject([{ n: 5, mode: "siblings", wMin: 3 }]);
   });
 
-  test("if quorums intersect under both definitions, they intersect under the joined one", () => {
+  test("if quorums intersect under both definitions, they intersect under the joined one", async () => {
     const crossing = definition.filter(({ n, r, w }) => r <= n && w <= n && r + w > n);
-    fc.assert(
+    await fc.assert(
       fc.property(crossing, crossing, (x, y) => {
         const [stands] = merged([{ ...x, name: "a" }], [{ ...y, name: "a" }]);
         expect(stands!.r + stands!.w).toBeGreaterThan(stands!.n);

@@ -1,7 +1,7 @@
 // From a bucket and a key to the row, and from a row back to its bucket.
 import { CodecError, type RowKey } from "@coterie/core";
 import type { Bucket } from "@coterie/quorum";
-import { parseRowKey, encodeRowKey } from "@coterie/shard-engine";
+import { encodeRowKey, parseRowKey } from "@coterie/shard-engine";
 import type { Buckets } from "./buckets.ts";
 
 /** What the keys of a bucket's rows depend on. Ordinary and linearizable buckets both have it. */

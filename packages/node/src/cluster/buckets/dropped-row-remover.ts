@@ -125,7 +125,13 @@ export class DroppedRowRemover {
         if (page.type === "refused") throw new StoreFailure(page.detail);
         const dropped = page.rows.filter(({ rowKey }) => isDroppedRow(buckets, rowKey));
         await store.dropRows(
-          dropped.map(({ rowKey }) => ({ type: "dropRow", epoch, rowKey, n: 0, ofDroppedBucket: true })),
+          dropped.map(({ rowKey }) => ({
+            type: "dropRow",
+            epoch,
+            rowKey,
+            n: 0,
+            ofDroppedBucket: true,
+          })),
         );
         from = page.next;
       });

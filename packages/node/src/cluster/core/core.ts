@@ -55,7 +55,15 @@ export type CoreWith<Member extends keyof Core> = Pick<
 export function buildCore(config: StorageNodeConfig, ports: NodePorts, local: LocalState): Core {
   const { clock, timers, random, onEvent } = ports;
   const network = buildNodeNetwork(config, ports, local);
-  const base = { self: local.firstStart.nodeId, clock, timers, random, onEvent, ...local, ...network };
+  const base = {
+    self: local.firstStart.nodeId,
+    clock,
+    timers,
+    random,
+    onEvent,
+    ...local,
+    ...network,
+  };
   const buckets = new Buckets(base);
   const bucketVotes = new BucketVotes({ ...base, buckets });
   const ownerInquiry = new OwnerInquiry({ ...base, buckets });

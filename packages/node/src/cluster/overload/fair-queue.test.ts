@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { FairQueue, type Queued } from "./fair-queue.ts";
 
@@ -55,13 +55,13 @@ test("only the longest bucket gives a place up, and only to a shorter one or to 
   expect([queue.length, queue.lengthOf("job", "a")]).toEqual([5, 3]);
 });
 
-test("each request leaves once, and those of a connection in their order", () => {
+test("each request leaves once, and those of a connection in their order", async () => {
   const requests = fc.array(
     fc
       .tuple(fc.constantFrom("a/x", "a/y", "b/x"), fc.constantFrom(1 / 8, 1, 32), fc.boolean())
       .map(([name, permits, isBegun]) => request(name, permits, isBegun ? "begun" : "new")),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(requests, fc.nat(3), (all, nth) => {
       const queue = queueOf(all);
       const removed = queue.remove((each) => all.indexOf(each) % 4 === nth);

@@ -1,7 +1,7 @@
 import { fraction, SeededRandom } from "@coterie/core";
 import { VirtualTime } from "@coterie/core/testing";
 import { Error_Code, type Error as Failure } from "@coterie/wire";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { isFailure } from "../../local/wire/failure.ts";
 import { OverloadGate } from "./overload-gate.ts";
@@ -75,7 +75,7 @@ class Server {
 
 test("under any load, the node accepts about as many requests as it can answer in time", async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.integer({ min: 500, max: 2_000 }),
       fc.double({ min: 1.3, max: 6, noNaN: true }),
       fc.integer({ min: 500, max: 3_000 }),

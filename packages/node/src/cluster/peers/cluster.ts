@@ -9,8 +9,8 @@ import {
   NodeHelloSchema,
   protocolsInHello,
 } from "@coterie/wire";
+import type { FirstStart, JoinedCluster } from "../../local/storage/first-start.ts";
 import type { Lives } from "../../local/storage/lives.ts";
-import type { JoinedCluster, FirstStart } from "../../local/storage/first-start.ts";
 import { VERSION } from "../../version.ts";
 import type { Membership } from "./membership.ts";
 

@@ -1,5 +1,5 @@
 import { RELEASE_OF_LEVEL } from "@coterie/core";
-import { type RingRecord } from "@coterie/hash-ring";
+import type { RingRecord } from "@coterie/hash-ring";
 import { FEATURE_LEVEL } from "@coterie/hash-ring/internal";
 import type { NodeHello } from "@coterie/wire";
 

@@ -23,7 +23,7 @@ export async function readInParts(
   let joined = new JoinedParts();
   let era: Era | undefined;
   let recovering = false;
-  for (let part = first; ; ) {
+  for (let part = first; ;) {
     const { read, hasMore } = part;
     if (read.type !== "row" || read.versions === undefined) return read;
     const { era: theirs = FIRST_ERA } = read;

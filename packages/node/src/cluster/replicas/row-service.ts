@@ -139,7 +139,10 @@ export class RowService {
     const bucket = this.#bucketOf(rowKey);
     if ("reason" in bucket) return mergeRefused(bucket);
     const detail = cluster.hasRing ? whyNotFallback() : undefined;
-    if (detail !== undefined && replicas.placement(rowKey, bucket).fallbacks.includes(replicas.self)) {
+    if (
+      detail !== undefined &&
+      replicas.placement(rowKey, bucket).fallbacks.includes(replicas.self)
+    ) {
       return mergeRefused({ reason: "keepsNoHints", epoch, detail });
     }
     const reply = await replicas.merge(replicas.self, rowKey, versions, bucket, {
@@ -176,7 +179,10 @@ export class RowService {
       have &&
       (have.length === 0 ? IntervalClock.EMPTY : IntervalClock.decode(new ByteReader(have)));
     const onRead = (result: ReadResult): void => answer(readResultOf(result, seen));
-    const known = this.#parts.store.readFor({ epoch, rowKey, bucket, want, asFallback }, { onRead });
+    const known = this.#parts.store.readFor(
+      { epoch, rowKey, bucket, want, asFallback },
+      { onRead },
+    );
     if (known !== undefined) onRead(known);
   }
 

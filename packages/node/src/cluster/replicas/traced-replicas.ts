@@ -102,7 +102,12 @@ export class TracedReplicas implements Replicas {
     return known;
   }
 
-  onMissed(node: NodeId, rowKey: RowKey, versions: Uint8Array, era: Era | undefined): Promise<void> {
+  onMissed(
+    node: NodeId,
+    rowKey: RowKey,
+    versions: Uint8Array,
+    era: Era | undefined,
+  ): Promise<void> {
     const span = this.#requestSpan.begin("hint", {
       node: this.self,
       intendedFor: listNodeIds([node]),

@@ -70,7 +70,7 @@ export async function askToJoin(
   parts: AskToJoinParts,
   isOver: () => Promise<boolean> = async () => false,
 ): Promise<Admission | undefined> {
-  for (let refusals = 0; !parts.isStopped(); ) {
+  for (let refusals = 0; !parts.isStopped();) {
     const others = otherSeeds(seeds(), parts.address);
     let refused: string | undefined;
     const admission = await askEach(others, parts, (reason) => {
@@ -94,7 +94,7 @@ export async function fetchBuckets(
   parts: AskToJoinParts & { readonly buckets: Pick<Buckets, "exchangeAll"> },
 ): Promise<void> {
   const members = [via, ...admitted.members.map(({ address }) => address)];
-  for (let from: string | undefined = via; !parts.isStopped(); ) {
+  for (let from: string | undefined = via; !parts.isStopped();) {
     if (from !== undefined && (await fetchFrom(from, parts.buckets, parts))) return;
     await sleep(parts.timers, PAUSE_MS);
     const again = await askToJoin(() => members, parts);
@@ -137,7 +137,15 @@ export async function introduce(seeds: readonly string[], parts: AskToJoinParts)
   const { firstStart, address, cluster, peers, timers, onEvent } = parts;
   const isStopped = (): boolean => over || parts.isStopped();
   try {
-    await askToJoin(() => others, { firstStart, address, cluster, peers, timers, onEvent, isStopped });
+    await askToJoin(() => others, {
+      firstStart,
+      address,
+      cluster,
+      peers,
+      timers,
+      onEvent,
+      isStopped,
+    });
   } catch (error) {
     if (!(error instanceof JoinRefused)) throw error;
     const hellos = await Promise.all(

@@ -3,8 +3,8 @@ import { CodecError, type NodeId, randomBytes } from "@coterie/core";
 import type { Owner, RingRecord } from "@coterie/hash-ring";
 import { FEATURE_LEVEL, oldAndNewOwners } from "@coterie/hash-ring/internal";
 import type { MetaEntry } from "@coterie/shard-engine";
-import { Lives } from "../../local/storage/lives.ts";
 import type { FirstStart } from "../../local/storage/first-start.ts";
+import { Lives } from "../../local/storage/lives.ts";
 import { NodeFacts, StartRefused } from "../../local/storage/node-facts.ts";
 import { RingRegisterAcceptor } from "../../local/storage/ring-register-acceptor.ts";
 import type { StorageNodeConfig } from "../../storage-node-config.ts";
@@ -119,7 +119,8 @@ export function checkBeginning(
 ): void {
   if (firstStart.cluster !== undefined) {
     const known = [...remembered.values(), ...(beginning?.seeds ?? [])];
-    const isAlone = ring === undefined || oldAndNewOwners(ring).every((id) => id === firstStart.nodeId);
+    const isAlone =
+      ring === undefined || oldAndNewOwners(ring).every((id) => id === firstStart.nodeId);
     const isRestored = lives.mayBeCopy && lives.isReplacement;
     if (isAlone || !isRestored || known.some((each) => each !== address)) return;
     throw new StartRefused(

@@ -2,7 +2,7 @@
 
 import { founders } from "@coterie/caspaxos";
 import { assert, type NodeId, randomBytes, sleep, toHex } from "@coterie/core";
-import { type RingRecord } from "@coterie/hash-ring";
+import type { RingRecord } from "@coterie/hash-ring";
 import { hasSeveralRegions, oldAndNewOwners } from "@coterie/hash-ring/internal";
 import { STEPS_UNHEARD } from "@coterie/rebalance";
 import type { JoinResponse, NodeHello } from "@coterie/wire";
@@ -423,7 +423,8 @@ export class NodeStart {
   #serve(joined: JoinedCluster, members: readonly string[], role: Role): void {
     const { cluster, readiness, serve } = this.#parts;
     assert(this.#startWork === undefined, "a node enters one cluster");
-    this.#startWork = () => serve(joined, members, role === "bootstrapNode" || role === "firstOwner");
+    this.#startWork = () =>
+      serve(joined, members, role === "bootstrapNode" || role === "firstOwner");
     cluster.intendToFound(false);
     if (role !== "member" && cluster.isRaised) readiness.becomeReady();
     this.#startWork();

@@ -103,7 +103,10 @@ export async function addBacklog(
 }
 
 /** The key as a place names it, if the consumer takes it. */
-function nameIfTaken({ group, prefix }: ConsumerState, { rowKey }: JournalEntry): string | undefined {
+function nameIfTaken(
+  { group, prefix }: ConsumerState,
+  { rowKey }: JournalEntry,
+): string | undefined {
   const { key, keyGroup } = parseRowKey(rowKey);
   const isInGroup = group.length === 0 || (keyGroup !== undefined && bytesEqual(keyGroup, group));
   if (!isInGroup || !bytesEqual(key.subarray(0, prefix.length), prefix)) return undefined;

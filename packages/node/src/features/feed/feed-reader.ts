@@ -187,7 +187,7 @@ export class FeedReader {
     const untilMs = clock.monotonicMs() + waitMs;
     // Timers can fire up to 1 ms early.
     const isOver = (): boolean => poll?.isOver || clock.monotonicMs() + 1 >= untilMs;
-    for (let before: ReadFeedResponse | undefined; ; ) {
+    for (let before: ReadFeedResponse | undefined; ;) {
       const read = await this.#page(request, (before ?? request).cursor, workMs);
       if (isFailure(read)) return read;
       const { round, tiesCursor, ...page } = read;

@@ -1,5 +1,5 @@
 import type { NodeId } from "@coterie/core";
-import { type RingRecord } from "@coterie/hash-ring";
+import type { RingRecord } from "@coterie/hash-ring";
 import { oldAndNewOwners } from "@coterie/hash-ring/internal";
 import type { ChangeVerdict } from "@coterie/rebalance";
 import type { Feed } from "@coterie/shard-engine";

@@ -47,7 +47,11 @@ export class FrequentRows {
   report(): RowCounts {
     const sorted = this.#rows
       .slice(0, this.#used)
-      .map((rowKey, counter) => ({ id: this.#ids[counter]!, rowKey, requests: this.#counts[counter]! }))
+      .map((rowKey, counter) => ({
+        id: this.#ids[counter]!,
+        rowKey,
+        requests: this.#counts[counter]!,
+      }))
       .sort((a, b) => b.requests - a.requests);
     const top = [];
     for (const { id, rowKey, requests } of sorted) {

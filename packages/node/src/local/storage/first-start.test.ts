@@ -27,5 +27,7 @@ test("a record of the first start of another format is refused", () => {
 
 test("two directories never share an id", () => {
   const random = new SeededRandom(2);
-  expect(newFirstStart("n1", random).directoryId).not.toEqual(newFirstStart("n1", random).directoryId);
+  expect(newFirstStart("n1", random).directoryId).not.toEqual(
+    newFirstStart("n1", random).directoryId,
+  );
 });

@@ -45,7 +45,11 @@ export function newFirstStart(nodeId: NodeId, random: Random): FirstStart {
  * new cluster at its first start. Rows stay where they are, so the hash space is split as before. Throws
  * `CodecError`.
  */
-export function firstStartOfRestoredNode(firstStart: Uint8Array, id: NodeId, random: Random): Uint8Array {
+export function firstStartOfRestoredNode(
+  firstStart: Uint8Array,
+  id: NodeId,
+  random: Random,
+): Uint8Array {
   const { cluster } = decodeFirstStart(firstStart);
   const born = newFirstStart(id, random);
   if (cluster === undefined) return encodeFirstStart(born);

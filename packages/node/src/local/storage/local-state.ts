@@ -1,8 +1,8 @@
 import { type NodeId, type Random, randomBytes, type Timers } from "@coterie/core";
 import type { ShardMailbox } from "@coterie/shard-engine";
 import type { NodeEvent } from "../../node-event.ts";
-import { Lives } from "./lives.ts";
 import type { FirstStart } from "./first-start.ts";
+import { Lives } from "./lives.ts";
 import { NodeFacts } from "./node-facts.ts";
 import { NodeStore } from "./node-store.ts";
 import { RingRegisterAcceptor } from "./ring-register-acceptor.ts";

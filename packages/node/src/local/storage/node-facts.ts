@@ -9,7 +9,13 @@ import {
 } from "@coterie/core";
 import type { RingRecord } from "@coterie/hash-ring";
 import { decodeRingRecord } from "@coterie/hash-ring/internal";
-import { decodeFirstStart, drawNodeId, encodeFirstStart, type FirstStart, newFirstStart } from "./first-start.ts";
+import {
+  decodeFirstStart,
+  drawNodeId,
+  encodeFirstStart,
+  type FirstStart,
+  newFirstStart,
+} from "./first-start.ts";
 import type { NodeStore } from "./node-store.ts";
 import {
   decodeRingRegisterState,
@@ -55,7 +61,11 @@ export class NodeFacts {
    * Reads the directory's record of the first start at a start, and creates it if there is none. Without an `id`, the
    * node keeps the one that it has. A new one takes `idIfNew`, or draws one. Throws `StartRefused`.
    */
-  async openFirstStart(id: NodeId | undefined, random: Random, idIfNew?: NodeId): Promise<FirstStart> {
+  async openFirstStart(
+    id: NodeId | undefined,
+    random: Random,
+    idIfNew?: NodeId,
+  ): Promise<FirstStart> {
     const [stored] = await this.#store.meta(FIRST_START);
     if (stored === undefined) {
       const firstStart = newFirstStart(id ?? idIfNew ?? drawNodeId(random), random);

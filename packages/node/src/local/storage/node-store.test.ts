@@ -1,9 +1,9 @@
 import { SeededRandom } from "@coterie/core";
 import { VirtualTime } from "@coterie/core/testing";
 import {
+  encodeRowKey,
   MemoryStore,
   partitionOfRow,
-  encodeRowKey,
   ShardEngine,
   stableRing,
 } from "@coterie/shard-engine";
@@ -68,9 +68,9 @@ test("a damaged hint can be dropped, also if its key now names another shard", a
 
 test("a page wakes those who wait for any of its rows, and is marked while the ring may be old", async () => {
   const { store, settled } = await keeper();
-  const rows = Array.from({ length: 200 }, (_, key) => encodeRowKey("carts", Uint8Array.of(key))).filter(
-    (rowKey) => partitionOfRow(rowKey, PARTITIONS) === 0,
-  );
+  const rows = Array.from({ length: 200 }, (_, key) =>
+    encodeRowKey("carts", Uint8Array.of(key)),
+  ).filter((rowKey) => partitionOfRow(rowKey, PARTITIONS) === 0);
   const woken = new Set<string>();
   store.commits.listen(rows.at(-1)!, "key", () => woken.add("watch"));
   const feed = { name: "carts", generation: 0, n: 1, firstEpoch: 1, keepMs: 1 };

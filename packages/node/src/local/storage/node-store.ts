@@ -491,7 +491,7 @@ export class NodeStore {
 
   /** Like `meta`, for facts that may be too many to hold at once. Their keys are longer than `prefix`. */
   async *metaPages(prefix: string): AsyncGenerator<readonly MetaEntry[]> {
-    for (let after = prefix; ; ) {
+    for (let after = prefix; ;) {
       const page = await this.#shards[0]!.ask("metaPage", { prefix, after });
       if (page.type === "refused") throw new StoreFailure(page.detail);
       if (page.entries.length === 0) return;

@@ -15,8 +15,7 @@ export function orderOf(reverse: boolean): (a: Uint8Array, b: Uint8Array) => num
 
 export function positionsIn(blocks: Uint8Array): Uint8Array[] {
   const positions: Uint8Array[] = [];
-  for (const reader = new ByteReader(blocks); reader.remaining > 0; )
-    positions.push(reader.block());
+  for (const reader = new ByteReader(blocks); reader.remaining > 0;) positions.push(reader.block());
   return positions;
 }
 

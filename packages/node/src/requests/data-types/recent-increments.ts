@@ -76,7 +76,13 @@ export class RecentIncrements {
     const begunMs = countedBy.monotonicMs;
     if (retry) this.#noteOvertaken(name, begunMs);
     const arrivedMs = this.#clock.monotonicMs();
-    const call: CountedIncrement = { begunMs, arrivedMs, answer: undefined, write: undefined, bytes: 0 };
+    const call: CountedIncrement = {
+      begunMs,
+      arrivedMs,
+      answer: undefined,
+      write: undefined,
+      bytes: 0,
+    };
     this.#calls.set(name, call);
     const onWrite = (write: TallyWrite): void => {
       call.write = write;

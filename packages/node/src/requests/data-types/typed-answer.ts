@@ -26,7 +26,10 @@ import { timeOfValue } from "./change-expiry.ts";
  */
 export function contextOfAbsent(token: Token): Uint8Array {
   const { context } = EMPTY_VERSIONS;
-  return encodeContextToken({ context, timestamp: highestTimestamp(EMPTY_VERSIONS), follows: [] }, token);
+  return encodeContextToken(
+    { context, timestamp: highestTimestamp(EMPTY_VERSIONS), follows: [] },
+    token,
+  );
 }
 
 /** What the requests that share a read compute only once, because it takes time for every entry of the key. */

@@ -93,7 +93,7 @@ export class IndexQueries {
     const beganMs = clock.monotonicMs();
     const waitsUntilMs = beganMs + Math.min(BUILD.waitMs, (deadlineMs - beganMs) / 4);
     let unbuilt: Failure | undefined;
-    for (let isCertain: boolean | undefined; ; ) {
+    for (let isCertain: boolean | undefined; ;) {
       const target = this.#find(request, isCertain ?? true);
       const answer = isFailure(target)
         ? target

@@ -198,7 +198,10 @@ export class QueryPage {
       : last && (this.#shortEdge(last, next) ?? this.#edgeAfter(last));
     if (edge === undefined) return { matches, next: undefined };
     const again = taken.filter(({ positions }) => this.#isAhead(positions.at(-1)!, edge));
-    const returned = [...(cursor?.returned ?? []), ...again.map(({ rowKey }) => fingerprintOf(rowKey))];
+    const returned = [
+      ...(cursor?.returned ?? []),
+      ...again.map(({ rowKey }) => fingerprintOf(rowKey)),
+    ];
     return {
       matches,
       next: { edge, returned: returned.slice(-RETURNED_MAX), cutEdge: cursor?.cutEdge },

@@ -73,7 +73,12 @@ async function put(rings: readonly (readonly string[])[], answers: readonly Answ
   const operationId = new Uint8Array(16);
   const request = create(PutRequestSchema, { bucket: "b", key: Uint8Array.of(1), operationId });
   const bucket = { ...defaultBucket("b"), n: 2, r: 1, w: 1 };
-  const target = { bucket, rowKey: encodeRowKey("b", request.key), deadlineMs: 1_000, era: FIRST_ERA };
+  const target = {
+    bucket,
+    rowKey: encodeRowKey("b", request.key),
+    deadlineMs: 1_000,
+    era: FIRST_ERA,
+  };
   const answer = await router.route({
     kind: "put",
     message: request,

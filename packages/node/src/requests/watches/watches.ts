@@ -266,7 +266,9 @@ export class Watches {
     const view = linearizable
       ? ring.atHome(linearizable.home)
       : ring.inRegion(requestRegion(ring, self));
-    return bucket ? view.allPrimaries(partitionOfRow(rowKey, ring.record.partitions), bucket.n) : [];
+    return bucket
+      ? view.allPrimaries(partitionOfRow(rowKey, ring.record.partitions), bucket.n)
+      : [];
   }
 
   #placeOf(waiter: Waiter): string {

@@ -151,7 +151,12 @@ export class CollectableRowFinder {
         const isInGrace = this.graceLeftMs(candidate) > 0;
         if (!isInGrace && due.length === ROUND_ROWS) {
           this.#idleScopes.delete(key);
-          return { due, tombstones: found.tombstones, inGrace: found.inGrace, next: candidate.rowKey };
+          return {
+            due,
+            tombstones: found.tombstones,
+            inGrace: found.inGrace,
+            next: candidate.rowKey,
+          };
         }
         if (isDeletable(candidate)) {
           found.tombstones++;

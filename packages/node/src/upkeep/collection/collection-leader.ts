@@ -108,7 +108,7 @@ export class CollectionLeader {
     count: TombstoneCount,
   ): Promise<void> {
     let obstacle: TombstoneWait | undefined;
-    for (let rest = scope; ; ) {
+    for (let rest = scope; ;) {
       const found = await this.#rowFinder.findDue(rest, livingActors);
       const result: RoundResult = found?.due.length
         ? (obstacle ?? (await this.#leadRound(scope, found.due)))

@@ -64,7 +64,7 @@ export class ExpiredValueRemover {
   async #removeIn(scope: ChangedScope): Promise<void> {
     const { buckets, clockCheck, cluster, store } = this.#parts;
     const primaries = cluster.ring.ownersRing(scope.n).primaries(scope.partition);
-    for (let rest = scope; !this.loop.isStopped; ) {
+    for (let rest = scope; !this.loop.isStopped;) {
       const found = await this.#rowFinder.findDue(rest, undefined);
       if (found === undefined) return;
       // An absent primary cannot vote, but its clock can still object.

@@ -61,7 +61,12 @@ export class Handoff {
         timers,
         slice: (from, limit) => this.#listHints(from, limit),
         drop: async ({ rowKey, versions }, stillFor) => {
-          const drop = { type: "dropHint", rowKey, versions, ...(stillFor && { stillFor }) } as const;
+          const drop = {
+            type: "dropHint",
+            rowKey,
+            versions,
+            ...(stillFor && { stillFor }),
+          } as const;
           await store.write(drop).committed;
         },
         primaries: (rowKey) => this.#primaries(rowKey),

@@ -9,7 +9,8 @@ export interface HintsFeature extends Feature {
 /** Keeps the copies that a replica has missed, and delivers them. */
 export function hintsFeature(core: Core): HintsFeature {
   const handoff = new Handoff(core);
-  core.replicas.onMissed = (node, rowKey, versions, era) => handoff.keepHint(node, rowKey, versions, era);
+  core.replicas.onMissed = (node, rowKey, versions, era) =>
+    handoff.keepHint(node, rowKey, versions, era);
   return {
     handoff,
     work: [handoff],

@@ -195,7 +195,7 @@ class QueryClient {
     const matches: AnsweredQuery["matches"][number][] = [];
     let isWhole = false;
     let isOnePage = limit === ALL_ENTRIES;
-    for (let after: Uint8Array = new Uint8Array(), failures = 0; !isWhole && failures < 2; ) {
+    for (let after: Uint8Array = new Uint8Array(), failures = 0; !isWhole && failures < 2;) {
       const { value: page } = await this.#caller.call("queryIndex", { ...request, after });
       if (page === undefined) {
         failures++;

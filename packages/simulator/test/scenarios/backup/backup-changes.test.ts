@@ -1,7 +1,7 @@
 import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import { decodeUtf8, encodeUtf8 } from "@coterie/core";
 import { isFailure } from "@coterie/node";
-import { parseRowKey, encodeRowKey } from "@coterie/shard-engine";
+import { encodeRowKey, parseRowKey } from "@coterie/shard-engine";
 import { decodeVersions, EMPTY_VERSIONS, encodeVersions, JoinedParts } from "@coterie/versions";
 import {
   BackupCursorSchema,
@@ -70,7 +70,7 @@ function askShort(via: string, bucketsDigest: number | undefined) {
 async function saveBase(via: string): Promise<number[]> {
   const end = scenario.cluster.ring.record.partitions;
   const incomplete: number[] = [];
-  for (let partition = 0; partition < end; ) {
+  for (let partition = 0; partition < end;) {
     const request = create(ReadClusterBackupRequestSchema, { partition, end, cursor });
     const page = await done(node(via).operators.clusterBackup.read(request));
     if (isFailure(page)) return expect.fail(page.message);

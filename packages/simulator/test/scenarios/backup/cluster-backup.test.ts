@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { decodeUtf8, encodeUtf8, type NodeId, xxh64 } from "@coterie/core";
 import { isFailure } from "@coterie/node";
-import { partitionOfRow, encodeRowKey } from "@coterie/shard-engine";
+import { encodeRowKey, partitionOfRow } from "@coterie/shard-engine";
 import { decodeVersions, EMPTY_VERSIONS, encodeVersions } from "@coterie/versions";
 import {
   AlterBucketRequestSchema,
@@ -282,7 +282,7 @@ it("a backup has no generations and no dropped rows, and is restored into the pr
   await put(scenario, "n1", "milk");
   const { rows } = await backUp(scenario, "n1");
   expect(valuesOf(rows)).toEqual(["milk"]);
-  expect([...rows[0]!.row]).toEqual([...rowKey("story", encodeUtf8("cart"))]);
+  expect([...rows[0]!.row]).toEqual([...encodeRowKey("story", encodeUtf8("cart"))]);
   await scenario.world.until(buckets.drop(request), 10_000);
   expect(await restore(scenario, "n1", rows)).toMatchObject(RESTORED);
   expect((await get(scenario, "n2")).values).toEqual(["milk"]);

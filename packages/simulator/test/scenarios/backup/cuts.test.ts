@@ -94,7 +94,7 @@ async function saveBase(meanwhile = async () => {}): Promise<string[]> {
   await meanwhile();
   const incomplete = new Set<string>();
   const end = scenario.cluster.ring.record.partitions;
-  for (let at = { partition: 0, from: new Uint8Array() as Uint8Array }; at.partition < end; ) {
+  for (let at = { partition: 0, from: new Uint8Array() as Uint8Array }; at.partition < end;) {
     const request = create(ReadClusterBackupRequestSchema, { ...at, end, cursor });
     const page = await done(operators().clusterBackup.read(request));
     if (isFailure(page)) return expect.fail(page.message);

@@ -2,7 +2,7 @@ import { create, toBinary } from "@bufbuild/protobuf";
 import { encodeUtf8 } from "@coterie/core";
 import { isFailure } from "@coterie/node";
 import type { Bucket } from "@coterie/quorum";
-import { putMeta, encodeRowKey } from "@coterie/shard-engine";
+import { encodeRowKey, putMeta } from "@coterie/shard-engine";
 import {
   BucketMode,
   BucketSchema,

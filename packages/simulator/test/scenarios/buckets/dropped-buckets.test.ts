@@ -1,6 +1,11 @@
 import { counter, type Store } from "@coterie/client/core";
 import { encodeUtf8 } from "@coterie/core";
-import { linearizableKeysOnDisk, partitionOfRow, encodeRowKey, rowsOnDisk } from "@coterie/shard-engine";
+import {
+  encodeRowKey,
+  linearizableKeysOnDisk,
+  partitionOfRow,
+  rowsOnDisk,
+} from "@coterie/shard-engine";
 import {
   AlterBucketRequestSchema,
   BucketMode,

@@ -36,7 +36,7 @@ it("a node that was not sent a user's new permissions hears of them without a ne
   await scenario.run(2_500);
   // The first changes wait for an answer of n3. This one finds that n3 does not answer, and is not sent there.
   let bucket = "";
-  for (let tookMs = Number.POSITIVE_INFINITY; tookMs > 100; ) {
+  for (let tookMs = Number.POSITIVE_INFINITY; tookMs > 100;) {
     const beginMs = world.time.monotonicMs();
     bucket = `bucket${beginMs}`;
     const request = create(SetUserRequestSchema, { user: { name: "ann", read: [bucket] } });

@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
-import { FEATURE_LEVEL } from "@coterie/hash-ring/internal";
 import { LOWEST_RUNNING_LEVEL } from "@coterie/core";
+import { FEATURE_LEVEL } from "@coterie/hash-ring/internal";
 import { isFailure, type NodeEvent } from "@coterie/node";
 import { PeerLink } from "@coterie/peer-session";
 import {

@@ -1,5 +1,5 @@
 import { encodeUtf8 } from "@coterie/core";
-import { partitionOfRow, encodeRowKey } from "@coterie/shard-engine";
+import { encodeRowKey, partitionOfRow } from "@coterie/shard-engine";
 import { CreateBucketRequestSchema, create, ExplainKeyRequestSchema } from "@coterie/wire";
 import { expect, it } from "vitest";
 import { Scenario } from "../../../src/scenario/scenario.ts";

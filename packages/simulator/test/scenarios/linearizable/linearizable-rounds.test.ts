@@ -4,7 +4,7 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { encodeUtf8, type NodeId } from "@coterie/core";
 import { stepToEpoch } from "@coterie/rebalance";
-import { partitionOfRow, encodeRowKey } from "@coterie/shard-engine";
+import { encodeRowKey, partitionOfRow } from "@coterie/shard-engine";
 import {
   create,
   Error_Code,
@@ -63,7 +63,10 @@ beforeEach(async () => {
   accounts = await Accounts.begin({ nodes: 3, onMessage });
   await accounts.scenario.run(1_000);
   const { ring } = nodeOf("n1");
-  const partition = partitionOfRow(encodeRowKey(BUCKET.name, encodeUtf8(KEY)), ring!.record.partitions);
+  const partition = partitionOfRow(
+    encodeRowKey(BUCKET.name, encodeUtf8(KEY)),
+    ring!.record.partitions,
+  );
   [a, b, c] = ring!.ownersRing(3).primaries(partition) as [NodeId, NodeId, NodeId];
 });
 afterEach(() => accounts.scenario.close());

@@ -1,7 +1,7 @@
 // For each rule of `LINEARIZABLE_RULES` that seeds seldom need, an order of events in which a whole cluster gives a
 // wrong answer without it. `test/mutations/linearizable-mutations.ts` takes the rules away.
 import { encodeUtf8 } from "@coterie/core";
-import { partitionOfRow, encodeRowKey } from "@coterie/shard-engine";
+import { encodeRowKey, partitionOfRow } from "@coterie/shard-engine";
 import { Error_Code } from "@coterie/wire";
 import { afterEach, expect, it } from "vitest";
 import type { Message } from "../../../src/recording/messages.ts";

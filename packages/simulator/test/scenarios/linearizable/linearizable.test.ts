@@ -1,5 +1,5 @@
 import { encodeUtf8, SeededRandom } from "@coterie/core";
-import { partitionOfRow, encodeRowKey } from "@coterie/shard-engine";
+import { encodeRowKey, partitionOfRow } from "@coterie/shard-engine";
 import {
   AmendRingChangeRequest_Order,
   CreateBucketRequestSchema,

@@ -328,7 +328,7 @@ it("the feed brings every key that a put, a delete or a transaction has changed,
   const { version } = await done(bank.atomic().put("a", 1).put("b", 2, { group: "g" }).commit());
   await scenario.run(500);
   const last = new Map<string, unknown>();
-  for (let isCaughtUp = false; !isCaughtUp; ) {
+  for (let isCaughtUp = false; !isCaughtUp;) {
     const page = (await done(pages.next())).value!;
     for (const { group = "", key, read } of page.entries) last.set(`${group}/${key}`, read);
     isCaughtUp = page.caughtUp;

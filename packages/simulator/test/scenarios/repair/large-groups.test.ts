@@ -1,9 +1,9 @@
 import { encodeUtf8, type NodeId } from "@coterie/core";
 import {
+  encodeRowKey,
   MemoryStore,
   type MintCommand,
   partitionOfRow,
-  encodeRowKey,
   ShardEngine,
 } from "@coterie/shard-engine";
 import { create, DropBucketRequestSchema } from "@coterie/wire";

@@ -2,7 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { encodeUtf8 } from "@coterie/core";
 import type { NodeEvent } from "@coterie/node";
 import type { Bucket } from "@coterie/quorum";
-import { partitionOfRow, encodeRowKey } from "@coterie/shard-engine";
+import { encodeRowKey, partitionOfRow } from "@coterie/shard-engine";
 import {
   Error_Code,
   GetRequestSchema,

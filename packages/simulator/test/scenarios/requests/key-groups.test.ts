@@ -1,7 +1,7 @@
 import { counter, type LiveKey, type Store, set } from "@coterie/client/core";
 import { encodeUtf8 } from "@coterie/core";
 import { keyToken } from "@coterie/hash-ring/internal";
-import { partitionOfRow, encodeRowKey, rowsOnDisk, tokenOf } from "@coterie/shard-engine";
+import { encodeRowKey, partitionOfRow, rowsOnDisk, tokenOf } from "@coterie/shard-engine";
 import {
   create,
   Error_Code,
@@ -108,7 +108,8 @@ describe("a key in a group", () => {
     for (const id of ids) await putAt(id, { ...inG(id), w: 3 });
     const disks = ids.map((id) => rowsOnDisk(scenario.machine(id).disk.copy()));
     expect(disks.map(({ length }) => length).sort()).toEqual([0, 0, 5, 5, 5]);
-    for (const { rowKey, key } of disks.flat()) expect(keyToken("b", key, G)).toEqual(tokenOf(rowKey));
+    for (const { rowKey, key } of disks.flat())
+      expect(keyToken("b", key, G)).toEqual(tokenOf(rowKey));
     const long = new Uint8Array(300);
     expect(keyToken("b", G, long)).toEqual(tokenOf(encodeRowKey("b", G, 7, long)));
   });

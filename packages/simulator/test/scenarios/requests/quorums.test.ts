@@ -148,7 +148,9 @@ it("a read does not wait for a replica that stands still: it asks another one", 
 
 /** These three nodes. If the bootstrap node is among them it comes first, because it never loses its disk. */
 function orderedWithout(bootstrapNode: string, nodes: readonly string[]): [string, string, string] {
-  const [x, y, z] = [...nodes].sort((p, q) => Number(q === bootstrapNode) - Number(p === bootstrapNode));
+  const [x, y, z] = [...nodes].sort(
+    (p, q) => Number(q === bootstrapNode) - Number(p === bootstrapNode),
+  );
   return [x!, y!, z!];
 }
 

@@ -3,7 +3,7 @@ import { counter, type Store } from "@coterie/client/core";
 import { encodeUtf8, type NodeId } from "@coterie/core";
 import { isFailure } from "@coterie/node";
 import { Coordinator } from "@coterie/quorum";
-import { partitionOfRow, encodeRowKey } from "@coterie/shard-engine";
+import { encodeRowKey, partitionOfRow } from "@coterie/shard-engine";
 import { LocalMailbox } from "@coterie/shard-engine/local";
 import { create, Error_Code, GetRangeRequestSchema, PutRequestSchema } from "@coterie/wire";
 import { afterEach, expect, it, vi } from "vitest";

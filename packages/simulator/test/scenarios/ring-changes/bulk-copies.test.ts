@@ -1,6 +1,6 @@
 import { encodeUtf8 } from "@coterie/core";
 import { StorageNode } from "@coterie/node";
-import { partitionOfRow, encodeRowKey, ShardEngine } from "@coterie/shard-engine";
+import { encodeRowKey, partitionOfRow, ShardEngine } from "@coterie/shard-engine";
 import { LocalMailbox } from "@coterie/shard-engine/local";
 import {
   type BackupRow,

@@ -1,7 +1,7 @@
 // The recoveries of docs/add-and-remove-nodes.md, step by step. A test states the loss, or a seed draws one.
 import { create } from "@bufbuild/protobuf";
 import { below, encodeUtf8, type NodeId, pick, SeededRandom, shuffle } from "@coterie/core";
-import { partitionOfRow, encodeRowKey } from "@coterie/shard-engine";
+import { encodeRowKey, partitionOfRow } from "@coterie/shard-engine";
 import { AmendRingChangeRequest_Order as Order, RepairRequestSchema } from "@coterie/wire";
 import { expect } from "vitest";
 import { Scenario } from "../../../src/scenario/scenario.ts";
@@ -163,7 +163,10 @@ function survives(scenario: Scenario, key: string, left: readonly NodeId[]): boo
   if (CARTS.includes(key))
     return left.some((id) => scenario.stored(id).some((row) => row.key === key));
   const { ring } = scenario.cluster;
-  const partition = partitionOfRow(encodeRowKey("linearizable", encodeUtf8(key)), ring.record.partitions);
+  const partition = partitionOfRow(
+    encodeRowKey("linearizable", encodeUtf8(key)),
+    ring.record.partitions,
+  );
   return ring.writeGroups(partition, 3).every((group) => group.some((id) => left.includes(id)));
 }
 

@@ -1,7 +1,7 @@
 // Random programs use the SDK against simulated nodes, and a plain map says what they must find.
 import { type CoterieError, type LiveKey, register, type Store } from "@coterie/client/core";
 import { decodeUtf8, encodeUtf8 } from "@coterie/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { SdkProcess } from "../../../src/clients/sdk-process.ts";
 import { Scenario } from "../../../src/scenario/scenario.ts";
@@ -297,7 +297,7 @@ async function readOne(call: string, bucket: Untyped, place: Place): Promise<Unt
 
 it.each(KINDS)("a bucket of kind %s behaves like a map", async (kind) => {
   const steps = fc.array(fc.oneof(STEPS[0], ...STEPS), { maxLength: 20, size: "max" });
-  const property = fc.asyncProperty(setups, steps, async (setup, drawn) => {
+  const property = fc.property(setups, steps, async (setup, drawn) => {
     const scenario = await Scenario.begin(
       setup.regions ? { regions: { eu: 3, us: 3 } } : { nodes: 3 },
     );

@@ -1,8 +1,13 @@
 import type { NodeId } from "@coterie/core";
 import { epochWarning, LAST_EPOCH, nodesInWords } from "@coterie/core";
-import { type RingRecord } from "@coterie/hash-ring";
+import type { RingRecord } from "@coterie/hash-ring";
 import { oldAndNewOwners } from "@coterie/hash-ring/internal";
-import { type NewestRecord, type ReplaceOutcome, type RingRegister, atRunningLevel } from "@coterie/rebalance";
+import {
+  atRunningLevel,
+  type NewestRecord,
+  type ReplaceOutcome,
+  type RingRegister,
+} from "@coterie/rebalance";
 import {
   givenUpOwners,
   type RingRegisterValue,

@@ -234,7 +234,9 @@ export class LayoutCuts {
     if (this.#isHomeNew(round)) round.addWitnesses(members);
     const rows = keys
       .filter(wasHeld)
-      .map(({ rowKey, state }) => create(BackupRowSchema, { row: rowKey, ...asRow({ rowKey }, state) }));
+      .map(({ rowKey, state }) =>
+        create(BackupRowSchema, { row: rowKey, ...asRow({ rowKey }, state) }),
+      );
     if (round.sources.some(({ page, position }) => position < ends.get(page.journal)!))
       return pageOf(from, rows, { journals: round.progress, open: cut });
     this.#end(cut);

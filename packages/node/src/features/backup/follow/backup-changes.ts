@@ -15,11 +15,11 @@ import { bucketOfRow, rowInGeneration } from "../../../cluster/buckets/bucket-of
 import { digestOfBytes } from "../../../cluster/buckets/catalog-slices.ts";
 import { describeBucket } from "../../../cluster/buckets/feed-of-bucket.ts";
 import type { CoreWith } from "../../../cluster/core/core.ts";
-import { bytesOfBackupRows } from "../common/bytes-of-backup-rows.ts";
 import type { LinearizableBuckets } from "../../../linearizable/linearizable-buckets.ts";
 import { bucketToWire } from "../../../local/wire/bucket.ts";
 import { type Failure, failure, isFailure } from "../../../local/wire/failure.ts";
 import { decodeCursor } from "../common/backup-cursor.ts";
+import { bytesOfBackupRows } from "../common/bytes-of-backup-rows.ts";
 import type { LayoutCutsParts } from "../cut/layout-cuts.ts";
 import { readLinearizableChanges } from "../cut/linearizable-changes.ts";
 import { askBackupJournals, type Lease } from "../journals/backup-journals.ts";

@@ -12,9 +12,9 @@ import {
 } from "@coterie/wire";
 import { rowInGeneration } from "../../../cluster/buckets/bucket-of-row.ts";
 import type { CoreWith } from "../../../cluster/core/core.ts";
-import { bytesOfBackupRows } from "../common/bytes-of-backup-rows.ts";
 import type { CopiedRow } from "../../../cluster/replicas/cluster-replicas.ts";
 import { type Failure, failure } from "../../../local/wire/failure.ts";
+import { bytesOfBackupRows } from "../common/bytes-of-backup-rows.ts";
 import { EpochSteps, type EpochStepsParts } from "../common/epoch-steps.ts";
 import type { LinearizableRowsParts } from "../scan/linearizable-rows.ts";
 import { linearizableKeyOf } from "../scan/linearizable-rows.ts";
@@ -94,7 +94,11 @@ export class ClusterRestore {
     return failure(Error_Code.IN_DOUBT, detail);
   }
 
-  async #check({ row: rowKey, versions, fence }: BackupRow): Promise<Bucket | LinearizableKey | Failure> {
+  async #check({
+    row: rowKey,
+    versions,
+    fence,
+  }: BackupRow): Promise<Bucket | LinearizableKey | Failure> {
     const { buckets, peers } = this.#parts;
     if (!Number.isSafeInteger(fence) || fence < 0) {
       return failure(Error_Code.INVALID, `a fence is a whole number from 0 on, not ${fence}`);

@@ -51,7 +51,7 @@ export async function readPresentRows(
   const get = (rowKey: RowKey) => reader(rowInGeneration(rowKey, generation));
   const sizes = new RowSizes(PART_BYTES / 4);
   const { versions } = answer;
-  for (let bytes = 0; versions.length < rows.length; ) {
+  for (let bytes = 0; versions.length < rows.length;) {
     const count = sizes.rowsIn(PART_BYTES, ROWS_AT_ONCE);
     const batch = rows.slice(versions.length, versions.length + count);
     const bytesBefore = bytes;
@@ -99,7 +99,13 @@ function readerOf(
   if (bucket === undefined || (bucket.generation ?? 0) !== generation) return undefined;
   const consistency = majorityOf(bucket, cluster.ring.record.owners.length);
   return async (rowKey) => {
-    const read = await coordinator.get({ rowKey, bucket, consistency, monotonic: false, deadlineMs });
+    const read = await coordinator.get({
+      rowKey,
+      bucket,
+      consistency,
+      monotonic: false,
+      deadlineMs,
+    });
     return read.type === "ok" ? read.versions : notNow(read.detail);
   };
 }

@@ -1,8 +1,8 @@
 import type { Clock, NodeId } from "@coterie/core";
-import { type Bucket, type Placement, type ReplicaWrite } from "@coterie/quorum";
+import type { Bucket, Placement, ReplicaWrite } from "@coterie/quorum";
 import { detailOf, forStrictQuorum } from "@coterie/quorum/internal";
 import { partitionOfRow } from "@coterie/shard-engine";
-import { type Era } from "@coterie/versions";
+import type { Era } from "@coterie/versions";
 import type { Cluster } from "../../../cluster/peers/cluster.ts";
 import { AS_TRANSFER } from "../../../cluster/peers/transfer-window.ts";
 import type { ClusterReplicas, CopiedRow } from "../../../cluster/replicas/cluster-replicas.ts";

@@ -144,7 +144,8 @@ export class ClusterScan {
     }
     const isWanted = (name: string): boolean => name === (request.bucket ?? name);
     const isShown = ({ rowKey }: MergedRow): boolean =>
-      this.#hasBucket(rowKey) && (request.bucket === undefined || isWanted(parseRowKey(rowKey).bucket));
+      this.#hasBucket(rowKey) &&
+      (request.bucket === undefined || isWanted(parseRowKey(rowKey).bucket));
     const rows = pages.flatMap((page) => page.rows).filter(isShown);
     const following = partition + pages.length;
     const last = pages.at(-1)!;

@@ -35,7 +35,9 @@ const RECEIPT = {
 
 /** The rows of `count` keys in the order of a partition. */
 function rowsOf(count: number): readonly Uint8Array[] {
-  const rows = Array.from({ length: count }, (_, at) => encodeRowKey("accounts", encodeUtf8(`${at}`)));
+  const rows = Array.from({ length: count }, (_, at) =>
+    encodeRowKey("accounts", encodeUtf8(`${at}`)),
+  );
   return rows.sort(compareBytes);
 }
 
@@ -141,7 +143,10 @@ test("no key is listed far behind the end of the page", async () => {
   const keys = rowsOf(10_000);
   const partition = new Partition(keys, 1);
   const page = await partition.rows.read(0, keys[10]!, keys[20], NOBODY);
-  expect(page).toMatchObject({ rows: keys.slice(10, 20).map((rowKey) => ({ rowKey })), next: undefined });
+  expect(page).toMatchObject({
+    rows: keys.slice(10, 20).map((rowKey) => ({ rowKey })),
+    next: undefined,
+  });
   expect(partition.listed).toBeLessThanOrEqual(2 * SCAN_KEYS);
 });
 

@@ -333,7 +333,11 @@ export function asRow(
   const { content, fence } = state;
   if (content !== undefined) return { rowKey, fence, versions: asVersions(content, state) };
   if (fence === 0) return undefined;
-  return { rowKey, fence, versions: encodeVersions({ context: IntervalClock.EMPTY, siblings: [] }) };
+  return {
+    rowKey,
+    fence,
+    versions: encodeVersions({ context: IntervalClock.EMPTY, siblings: [] }),
+  };
 }
 
 export function asVersions(

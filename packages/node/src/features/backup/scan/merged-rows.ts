@@ -210,7 +210,7 @@ export class MergedRows {
     const rows: MergedRow[] = [];
     const aligned = [...alignRows(sources, end)];
     let bytes = 0;
-    for (let at = 0; at < aligned.length; ) {
+    for (let at = 0; at < aligned.length;) {
       const first = aligned[at]!;
       // Values that have come with a page would have to cross the network again.
       const isAtHand = first.held[0]!.versions !== undefined;
@@ -304,7 +304,8 @@ function* alignRows(
     let rowKey: RowKey | undefined;
     for (const [at, { page }] of sources.entries()) {
       const head = page.rows[indices[at]!]?.rowKey;
-      if (head !== undefined && (rowKey === undefined || compareBytes(head, rowKey) < 0)) rowKey = head;
+      if (head !== undefined && (rowKey === undefined || compareBytes(head, rowKey) < 0))
+        rowKey = head;
     }
     if (rowKey === undefined || (end !== undefined && compareBytes(rowKey, end) >= 0)) return;
     const held: AlignedRow["held"][number][] = [];

@@ -1,4 +1,4 @@
-// vitest finds this file from each package that has no configuration of its own.
+// The configuration of all packages and apps. The vitest.config.ts of each one exports it.
 import { getPriority, setPriority } from "node:os";
 import { basename, join } from "node:path";
 import { defineConfig } from "vitest/config";

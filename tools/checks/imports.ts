@@ -28,7 +28,7 @@ function sourceFiles(folder: string): string[] {
 const expected = groups.flatMap((group) => sourceFiles(join(at, group)));
 
 const bin = join(root, "node_modules/.bin");
-const cruiser = join(root, "node_modules/dependency-cruiser/bin/dependency-cruise.mjs");
+const cruiser = join(root, "node_modules/dependency-cruiser/bin/dependency-cruiser.mjs");
 const cruised = spawnSync(
   process.execPath,
   [

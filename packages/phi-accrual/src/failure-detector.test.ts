@@ -4,9 +4,9 @@ import { FailureDetector } from "./failure-detector.ts";
 
 const [STEADY, SILENT] = ["10.0.0.1:6379", "10.0.0.2:6379"];
 
-test("a threshold from the environment counts as a number, as it did in 0.4.0", () => {
-  const detector = afterThreeSeconds({ threshold: "1e9" as never });
-  expect(detector.isAlive(SILENT)).toBe(true);
+test("a threshold that is text, as from the environment, is refused", () => {
+  expect(() => afterThreeSeconds({ threshold: "1e9" as never })).toThrow("it must be a number");
+  expect(afterThreeSeconds({ threshold: 1e9 }).isAlive(SILENT)).toBe(true);
 });
 
 function afterThreeSeconds(options: { readonly threshold?: number } = {}): FailureDetector {

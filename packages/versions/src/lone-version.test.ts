@@ -16,7 +16,7 @@ function expectedOf({ context, siblings }: VersionSet) {
   if (only.writtenAtMs !== undefined) return undefined;
   const writer = new ByteWriter();
   context.encode(writer);
-  return { context: writer.finish(), timestamp, tombstone, encoding, expiresAtMs, value };
+  return { encodedContext: writer.finish(), timestamp, tombstone, encoding, expiresAtMs, value };
 }
 
 test("a single version is read without decoding the set, and all other sets must be decoded", async () => {

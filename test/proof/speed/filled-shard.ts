@@ -14,6 +14,7 @@ import { join } from "node:path";
 import { finished } from "node:stream/promises";
 import { encodeUtf8, systemClock, systemRandom } from "@coterie/core";
 import type { OrderedStore } from "@coterie/shard-engine";
+import { encodeRowKey } from "@coterie/shard-engine";
 import { RELEASES } from "../../releases/releases.ts";
 import { thousands } from "../report/text-table.ts";
 import { GROUP, orderedKey } from "./load.ts";
@@ -128,7 +129,7 @@ async function openStore(
 }
 
 function fill(
-  { ShardEngine, encodeRingRecord, encodeRowKey, tokenOf }: Engine,
+  { ShardEngine, encodeRingRecord, tokenOf }: Engine,
   store: OrderedStore,
   { keys, isGroup, valueBytes = FILLED.valueBytes }: Filling,
 ): void {

@@ -102,15 +102,15 @@ export class LiveBucket {
       for await (const _ of mapConcurrently(writes, WRITES_AT_ONCE, swap));
       return refused;
     }
-    const rows = writes.map(({ rowKey, set }) => ({ rowKey, versions: encodeVersions(set) }));
+    const rows = writes.map(({ rowKey, set }) => ({ row: rowKey, versions: encodeVersions(set) }));
     const { cluster } = this.#parts;
     // A large row has a page of its own.
     for await (const page of inPages([rows], ({ versions }) => versions.length)) {
-      const { rowKey, versions } = page[0]!;
+      const { row, versions } = page[0]!;
       if (page.length > 1) await cluster.write("restoreRows", { rows: page });
       else
         for (const part of partsToSend(versions))
-          await cluster.write("restoreRows", { rows: [{ row: rowKey, versions: part }] });
+          await cluster.write("restoreRows", { rows: [{ row, versions: part }] });
     }
     return [];
   }

@@ -32,7 +32,7 @@ describe("ok", () => {
     expect(await flow.put()).toMatchObject({
       type: "ok",
       atMs: 9,
-      context: new Uint8Array([1]),
+      encodedContext: new Uint8Array([1]),
       receipt: { epoch: 1, acknowledged: ["b", "c"], primaries: 2, required: 2, intersects: true },
     });
   });

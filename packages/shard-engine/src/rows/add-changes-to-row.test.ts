@@ -123,7 +123,11 @@ test("a delete removes what its context covers, and what comes later stays", () 
   const { engine } = start();
   const { context } = setOf(change(engine, [write("set", "a"), write("set", "b")]).versions);
   change(engine, [write("set", "c")]);
-  const nothing = { value: new Uint8Array(), tombstone: true, context: encodedClock(context) };
+  const nothing = {
+    value: new Uint8Array(),
+    tombstone: true,
+    encodedContext: encodedClock(context),
+  };
   put(engine, "", { mode: "types", ...nothing });
   expect(jsonIn(readRow(engine).versions)).toEqual(["c"]);
 });

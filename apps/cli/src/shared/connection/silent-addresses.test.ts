@@ -11,6 +11,7 @@ const silent = Array.from({ length: 33 }, () => createServer((socket) => sockets
 const addresses: string[] = [];
 const server = new GrpcServer().addService(AdminService, {
   listBuckets: async () => ({}),
+  listConsumers: async () => ({}),
   getRing: async () => ({}),
   getRingChange: async () => ({}),
   getStatus: async () => ({

@@ -1,3 +1,4 @@
+import { LOWEST_RUNNING_LEVEL } from "@coterie/core";
 import { VirtualTime } from "@coterie/core/testing";
 import { RingView } from "@coterie/hash-ring";
 import { stableRing } from "@coterie/hash-ring/internal";
@@ -19,7 +20,8 @@ async function told(seed: string, up: readonly string[]): Promise<string[]> {
     cluster: { clusterId, ring, memberAt: () => undefined },
     peers: {
       up: () => [...up],
-      helloAt: async () => create(NodeHelloSchema, { nodeId: seed, clusterId }),
+      helloAt: async () =>
+        create(NodeHelloSchema, { nodeId: seed, clusterId, featureLevel: LOWEST_RUNNING_LEVEL }),
       openLink: (_, onRefused) => {
         onRefused("it was removed");
         return { call: async () => ({ type: "notSent", reason: "refused" }), close: () => {} };

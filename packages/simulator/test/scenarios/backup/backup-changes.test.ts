@@ -366,7 +366,7 @@ it("a row that is larger than a message comes in parts, with no mark between the
       context: EMPTY_VERSIONS.context.add(dot),
       siblings: [version],
     });
-    const rows = [{ rowKey: encodeRowKey("story", encodeUtf8("a")), versions }];
+    const rows = [{ row: encodeRowKey("story", encodeUtf8("a")), versions }];
     await done(
       node("n1").operators.clusterBackup.restore(create(RestoreRowsRequestSchema, { rows }), 9_000),
     );

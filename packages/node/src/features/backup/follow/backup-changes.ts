@@ -127,7 +127,7 @@ export class BackupChanges {
     );
     const rows = [...(ordinary?.rows ?? []), ...linearizable.rows]
       .filter(({ row: rowKey }) => bucketOfRow(listed, rowKey))
-      .map((each) => ({ ...each, rowKey: rowInGeneration(each.row) }));
+      .map((each) => ({ ...each, row: rowInGeneration(each.row) }));
     return create(ReadBackupChangesResponseSchema, {
       rows,
       cursor: toBinary(BackupCursorSchema, cursor),

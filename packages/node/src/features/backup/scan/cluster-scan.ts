@@ -3,6 +3,8 @@ import { bytesEqual, compareBytes, type RowKey, sleep } from "@coterie/core";
 import { parseRowKey, partitionOfRow } from "@coterie/shard-engine";
 import { IntervalClock } from "@coterie/vector-clock";
 import {
+  type BackupRow,
+  BackupRowSchema,
   Error_Code,
   type PlanClusterBackupRequest,
   type PlanClusterBackupResponse,
@@ -313,15 +315,16 @@ interface Limits {
 function inParts(
   all: readonly MergedRow[],
   { from, have, partitions, rest }: Limits,
-): Cursor & { rows: MergedRow[] } {
-  const rows: MergedRow[] = [];
+): Cursor & { rows: BackupRow[] } {
+  const rows: BackupRow[] = [];
   let bytes = 0;
   for (const { rowKey, versions, fence = 0 } of all) {
     const next = { rows, nextPartition: partitionOfRow(rowKey, partitions), next: rowKey };
     if (rows.length > 0 && bytes + versions.length > PART_BYTES) return next;
     const had = bytesEqual(rowKey, from) ? have : IntervalClock.EMPTY;
     const part = nextPart(versions, had);
-    rows.push({ rowKey: rowInGeneration(rowKey, 0), versions: part.versions, fence });
+    const row = rowInGeneration(rowKey, 0);
+    rows.push(create(BackupRowSchema, { row, versions: part.versions, fence }));
     bytes += part.versions.length;
     if (part.have !== undefined) return { ...next, nextHave: part.have };
   }

@@ -2,6 +2,13 @@
 export { create, toBinary } from "@bufbuild/protobuf";
 export { keyOfCall } from "./call-key.ts";
 export * from "./consumer-records.ts";
+export {
+  type Reason,
+  type Reasoned,
+  waitsForRingChange,
+  withoutCursorAdvice,
+  withoutNothingDone,
+} from "./error-words.ts";
 export { encodeFrame, frameCodecOf } from "./frame-codec.ts";
 export * from "./gen/coterie/v1/admin_pb.ts";
 export * from "./gen/coterie/v1/common_pb.ts";
@@ -21,16 +28,6 @@ export {
   protocolsInHello,
   whyNoCommonProtocol,
 } from "./protocol-version.ts";
-export {
-  lacksExpiryOfTypes,
-  lacksGroups,
-  lacksIndexes,
-  type Reason,
-  type Reasoned,
-  waitsForRingChange,
-  withoutCursorAdvice,
-  withoutNothingDone,
-} from "./released-sentences.ts";
 export { UNREAD_BYTES_MAX, unreadFailure } from "./unread-answer.ts";
 export {
   weighChanges,

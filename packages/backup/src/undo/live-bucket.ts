@@ -102,12 +102,13 @@ export class LiveBucket {
       for await (const _ of mapConcurrently(writes, WRITES_AT_ONCE, swap));
       return refused;
     }
-    const rows = writes.map(({ rowKey, set }) => ({ row: rowKey, versions: encodeVersions(set) }));
+    const rows = writes.map(({ rowKey, set }) => ({ rowKey, versions: encodeVersions(set) }));
     const { cluster } = this.#parts;
     // A large row has a page of its own.
     for await (const page of inPages([rows], ({ versions }) => versions.length)) {
-      const { row, versions } = page[0]!;
-      if (page.length > 1) await cluster.write("restoreRows", { rows: page });
+      const sent = page.map(({ rowKey, versions }) => ({ row: rowKey, versions }));
+      const { row, versions } = sent[0]!;
+      if (sent.length > 1) await cluster.write("restoreRows", { rows: sent });
       else
         for (const part of partsToSend(versions))
           await cluster.write("restoreRows", { rows: [{ row, versions: part }] });

@@ -16,7 +16,7 @@ export const BACKUP_CHANGE_MUTATIONS: readonly Mutation[] = [
     "only as hints",
     "a hint gets no entry",
     LEASES,
-    "this.#append(transaction, false, row, bytes)",
+    "this.#append(transaction, false, rowKey, bytes)",
     "{}",
   ),
   bug("never seen", "a moved row gets no entry", LEASES, '=== "dropped"', '=== "moved"'),
@@ -139,7 +139,7 @@ export const BACKUP_CHANGE_MUTATIONS: readonly Mutation[] = [
     "takes a name",
     "a new bucket gets the rows of a dropped one",
     ANSWERS,
-    "bucketOfRow(listed, row)",
+    "bucketOfRow(listed, rowKey)",
     "true",
   ),
   bug(

@@ -100,7 +100,7 @@ export const FEED_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: "feed/feed-waits.test.ts", title: "a write wakes" },
     "feed waits: a commit wakes no consumer",
-    edit("node/local/storage/commit-listeners.js", "this.#tell(bucketIdOf(row));", ""),
+    edit("node/local/storage/commit-listeners.js", "this.#tell(bucketIdOf(rowKey));", ""),
   ),
   mutationShownBy(
     { file: "feed/feed-waits.test.ts", title: "idle consumers share" },

@@ -8,12 +8,12 @@ export const GROUP_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "context of its neighbour" },
     "key groups: a context belongs to the whole group",
-    edit(ROW_KEY, "row[lengthAt] < GROUPED ? tokenOf(row)", "true ? tokenOf(row)"),
+    edit(ROW_KEY, "return rowKey[lengthAt] < GROUPED\n", "return true\n"),
   ),
   mutationShownBy(
     { file, title: "from before a drop" },
     "key groups: a context belongs to one generation",
-    edit(ROW_KEY, "xxh64Between(row, lengthAt, row.length)", "rowHashOf(row)"),
+    edit(ROW_KEY, "xxh64Between(rowKey, lengthAt, rowKey.length)", "rowHashOf(rowKey)"),
   ),
   mutationShownBy(
     { file, title: "flipped bit" },

@@ -43,22 +43,22 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
   mutationIn(
     LIFE,
     "drop: hints of a dropped bucket wait for ever",
-    edit("node/upkeep/hints/handoff.js", "isDroppedRow(buckets, row)", "false"),
+    edit("node/upkeep/hints/handoff.js", "isDroppedRow(buckets, rowKey)", "false"),
   ),
   mutationShownBy(
     { file: DROPS, title: "does not hold up a new owner" },
     "drop: a ring change waits for the rows of a dropped bucket",
-    edit("node/cluster/replicas/row-copier.js", "isDroppedRow(buckets, row)", "false"),
+    edit("node/cluster/replicas/row-copier.js", "isDroppedRow(buckets, rowKey)", "false"),
   ),
   mutationShownBy(
     { file: DROPS, title: "lets a repair succeed" },
     "drop: a repair fails at the rows of a dropped bucket",
     edit(
       "node/upkeep/repair/peer-comparison.js",
-      "if (isDroppedRow(this.#parts.buckets, row))",
+      "if (isDroppedRow(this.#parts.buckets, rowKey))",
       "if (false)",
     ),
-    edit("node/cluster/replicas/row-copier.js", "isDroppedRow(buckets, row)", "false"),
+    edit("node/cluster/replicas/row-copier.js", "isDroppedRow(buckets, rowKey)", "false"),
   ),
   mutationIn(
     LIFE,
@@ -109,8 +109,8 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
     "drop: the token of a row depends on its generation",
     edit(
       "shard-engine/row-format/row-key.js",
-      "xxh64Between(row, lengthAt, end)",
-      "xxh64Between(row, TOKEN_BYTES, end)",
+      "xxh64Between(rowKey, lengthAt, end)",
+      "xxh64Between(rowKey, TOKEN_BYTES, end)",
     ),
   ),
   mutationShownBy(
@@ -184,29 +184,29 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
     "drop: the checksum of a row does not cover its generation",
     edit(
       "shard-engine/row-format/row-key.js",
-      "isPlainRow(row) ? tokenOf(row)",
-      "true ? tokenOf(row)",
+      "isPlainRow(rowKey) ? tokenOf(rowKey)",
+      "true ? tokenOf(rowKey)",
     ),
   ),
   mutationShownBy(
     { file: BACKUPS, title: "has no generations" },
     "drop: a backup keeps the generations of its rows",
-    edit(BACKUP, "rowInGeneration(row, 0)", "row"),
+    edit(BACKUP, "rowInGeneration(rowKey, 0)", "rowKey"),
   ),
   mutationShownBy(
     { file: BACKUPS, title: "has no generations" },
     "drop: a backup has the rows of dropped generations",
     edit(
       "node/features/backup/scan/merged-rows.js",
-      "const known = bucketOfRow(buckets, row)",
+      "const known = bucketOfRow(buckets, rowKey)",
       "const known = buckets.list()[0]",
     ),
-    edit(BACKUP, "this.#hasBucket(row)", "true"),
+    edit(BACKUP, "this.#hasBucket(rowKey)", "true"),
   ),
   mutationShownBy(
     { file: BACKUPS, title: "overlaps a drop" },
     "drop: a page of a backup gives its rows to the next bucket of their name",
-    edit(BACKUP, "this.#hasBucket(row)", "true"),
+    edit(BACKUP, "this.#hasBucket(rowKey)", "true"),
   ),
   mutationShownBy(
     { file: BACKUPS, title: "has no generations" },

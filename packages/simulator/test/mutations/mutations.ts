@@ -79,8 +79,8 @@ export const MUTATIONS: readonly Mutation[] = [
     "a put's context covers siblings that its writer has not seen",
     edit(
       "shard-engine/rows/add-write-to-row.js",
-      "context: encodeContext(minted.context)",
-      "context: encodeContext(minted.set.context)",
+      "encodedContext: encodeContext(minted.context)",
+      "encodedContext: encodeContext(minted.set.context)",
     ),
   ),
   mutation(
@@ -168,7 +168,7 @@ export const MUTATIONS: readonly Mutation[] = [
     edit(
       "shard-engine/rows/row-writer.js",
       "return mintedOf(",
-      'if (command.tombstone) transaction.delete("rows", command.row);\n        return mintedOf(',
+      'if (command.tombstone) transaction.delete("rows", command.rowKey);\n        return mintedOf(',
     ),
   ),
   mutation(
@@ -493,7 +493,7 @@ export const MUTATIONS: readonly Mutation[] = [
   mutationIn(
     { ambushes: true },
     "a fallback that coordinates a write ignores the hint that it has",
-    edit("shard-engine/hints/hint-minter.js", "hints.held(transaction, row)", "undefined"),
+    edit("shard-engine/hints/hint-minter.js", "hints.held(transaction, rowKey)", "undefined"),
   ),
   mutationIn(
     { ambushes: true },

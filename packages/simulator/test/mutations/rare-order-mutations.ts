@@ -21,7 +21,7 @@ export const RARE_ORDER_MUTATIONS: readonly Mutation[] = [
     edit(
       "node/cluster/replicas/row-service.js",
       "eraFromWire(page.era)",
-      "this.#parts.store.eraOf(partitionOfRow(rows[0].row, partitions))",
+      "this.#parts.store.eraOf(partitionOfRow(rows[0].rowKey, partitions))",
     ),
   ),
   mutationShownBy(

@@ -8,7 +8,7 @@ export const REGION_HOME_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: HOMES, title: "a home has all" },
     "regions: a linearizable key has replicas in every region",
-    edit("shard-engine/linearizable/home-of-row.js", "ring.atHome(homeOf(ring, row))", "ring"),
+    edit("shard-engine/linearizable/home-of-row.js", "ring.atHome(homeOf(ring, rowKey))", "ring"),
   ),
   mutationShownBy(
     { file: HOMES, title: "the default home is all" },

@@ -12,7 +12,7 @@ export const REGION_QUORUM_MUTATIONS: readonly Mutation[] = [
     edit(
       "node/cluster/replicas/row-service.js",
       "era: eraFromWire(era),",
-      "era: (await this.#parts.store.read({ epoch, row, bucket })).era,",
+      "era: (await this.#parts.store.read({ epoch, rowKey, bucket })).era,",
     ),
   ),
   mutationShownBy(

@@ -94,7 +94,7 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
     "leases: a replica notes a write only when it is read",
     edit(
       "node/linearizable/linearizable-key-service.js",
-      "this.#leaseAges.noteAccepted(row, state)",
+      "this.#leaseAges.noteAccepted(rowKey, state)",
       "",
     ),
   ),
@@ -116,7 +116,7 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     ended("races with the removal"),
     "ended leases: the age of an earlier write counts",
-    edit(ENDED, " || nameOf(row, state) !== name", ""),
+    edit(ENDED, " || nameOf(rowKey, state) !== name", ""),
   ),
   mutationShownBy(
     ended("races with the removal"),

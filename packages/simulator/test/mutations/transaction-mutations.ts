@@ -221,7 +221,7 @@ export const TRANSACTION_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     story("upkeep finishes the transaction"),
     "transactions: upkeep leaves what dead leaders have left",
-    edit("node/linearizable/linearizable-upkeep.js", "await intents.cleanUp({ row, n });", ""),
+    edit("node/linearizable/linearizable-upkeep.js", "await intents.cleanUp({ rowKey, n });", ""),
   ),
   mutationShownBy(
     story("large commits of dead leaders"),
@@ -260,7 +260,7 @@ export const TRANSACTION_MUTATIONS: readonly Mutation[] = [
     "transactions: a vote leaves a cached list of keys as it is",
     edit(
       "shard-engine/cache/committed-row-cache.js",
-      'this.#ranges.drop(row);\n        if (step === "prepare")',
+      'this.#ranges.drop(rowKey);\n        if (step === "prepare")',
       'if (step === "prepare")',
     ),
   ),

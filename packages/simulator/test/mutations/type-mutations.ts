@@ -202,7 +202,11 @@ export const TYPE_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { ...IN_SHARD, title: "a backup has brought back" },
     "writes leave out the dot of a restored version",
-    editOfFile("packages/shard-engine/src/collection/row-fold.ts", "this.#forget(toHex(row));", ""),
+    editOfFile(
+      "packages/shard-engine/src/collection/row-fold.ts",
+      "this.#forget(toHex(rowKey));",
+      "",
+    ),
   ),
   mutationShownBy(
     { file: OLD_KEYS, title: "a note stays while its series counts on" },

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { waitsForRingChange } from "./released-sentences.ts";
+import { waitsForRingChange } from "./error-words.ts";
 
 test("a reason counts, whatever the message says", () => {
   expect(waitsForRingChange({ reason: "RING_CHANGING", message: "later" })).toBe(true);

@@ -42,5 +42,7 @@ export async function createBucket(
     const told = await world.until(operators.createBucket(request), 60_000);
     if (!isFailure(told) || world.geography.regions.length === 0) return;
     if (tries === TRIES || !OUTVOTED.includes(told.code)) throw new Error(told.message);
+    // Distant nodes that have just started need some round trips to connect.
+    await world.run(1_000);
   }
 }

@@ -163,6 +163,8 @@ it("proposers of the ring register let one another finish over long links", asyn
 it("a put that has too few of the old primaries during a ring change does not say that it intersects", async () => {
   const scenario = await Scenario.begin({ nodes: 5 });
   const [staying, away, leaver] = scenario.nodesOf("cart") as [string, string, string];
+  // The gainer answers before the last fallback.
+  scenario.machine(scenario.nodesOf("cart")[4]!).disk.commitMs = 50;
   await scenario.via(staying).put("other", "bread");
   await scenario.changeRing(staying, { kind: "leave", nodes: [leaver] });
   scenario.crash(away, leaver);

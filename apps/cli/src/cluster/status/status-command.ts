@@ -84,22 +84,23 @@ Examples:
 
 /** Asks a node that hears a majority, if there is one. `cutOff`: the owners that run, and that it does not hear. */
 async function look(options: ClusterOptions) {
-  const askAll = (asked: ClusterOptions) => {
-    const cluster = new ClusterAdmin(asked, "quick");
-    return Promise.all([
+  const askAll = (cluster: ClusterAdmin) =>
+    Promise.all([
       cluster.ask("getStatus", {}),
       // The status of the nodes is worth printing even if no node says how the ring is.
       options.json ? undefined : ifAnswered(cluster.ask("getRingChange", { advice: true })),
       options.json ? undefined : ifAnswered(cluster.ask("getRing", {})),
     ]);
-  };
-  const first = await askAll(options);
+  const given = new ClusterAdmin(options, "quick");
+  const first = await askAll(given);
   const others = await viewsOfUnheard(options, first[0]);
   const better = hearsMajority(first[0])
     ? undefined
     : others.find((each) => hearsMajority(each.status));
-  const asked = better === undefined ? options : { ...options, cluster: better.address };
-  const [response, ring, placed] = better === undefined ? first : await askAll(asked);
+  // Further requests begin with a node that has answered, and so wait for no silent one.
+  const asked = { ...options, cluster: better?.address ?? (await given.chooseFirst()).join() };
+  const [response, ring, placed] =
+    better === undefined ? first : await askAll(new ClusterAdmin(asked, "quick"));
   const running = [first[0], ...others.map(({ status }) => status)].flatMap(({ nodes }) =>
     nodes.filter(({ uptimeMs }) => uptimeMs > 0).map(({ id }) => id),
   );

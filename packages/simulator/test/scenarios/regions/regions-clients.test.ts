@@ -75,7 +75,9 @@ it("unknown regions and values are refused with the choices", async () => {
   await expect(open({ failover: "no" as never })).rejects.toThrow("true or false");
   const store = await open();
   await expect(regionsOf(store, { regions: "all" })).rejects.toThrow("local or each");
-  await expect(regionsOf(store, { eachRegion: true })).rejects.toThrow('{ regions: "each" }');
+  await expect(regionsOf(store, { eachRegion: true })).rejects.toThrow(
+    /no option "eachRegion".* regions,/,
+  );
   expect(() => store.bucket("b", { regions: "us" as never })).toThrow("local or each");
 });
 

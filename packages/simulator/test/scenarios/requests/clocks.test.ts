@@ -195,6 +195,8 @@ describe("a key that is stamped two hours ahead", () => {
     scenario.machine(a).disk.heal();
     await scenario.start(a);
     await scenario.run(NOTICED_MS);
+    // The primary answers before the fallbacks.
+    for (const id of fallbacks) scenario.machine(id).disk.commitMs = 50;
     const put = await scenario.via(a).put("cart", "now", BLIND);
     expect(put).toMatchObject({ outcome: "ok", primaries: 1 });
     scenario.splitNetwork([a, b, c], fallbacks);

@@ -186,7 +186,9 @@ class Run {
       return;
     }
     if (call === "update" && kind !== "raw" && kind !== "typed") {
-      this.#model.set(name, { value, hours: hours ?? this.#bucketHours ?? before?.hours });
+      // An update never shortens an expiry unasked.
+      const longest = Math.max(this.#bucketHours ?? 0, before?.hours ?? 0) || undefined;
+      this.#model.set(name, { value, hours: hours ?? longest });
       const change = (found: Untyped): number => {
         expect(kind === "siblings" ? found.value : found).toBe(before?.value);
         return value;

@@ -128,23 +128,25 @@ it.each([
 ] as const)("the clock of a busy key is folded, if its client %s (%s)", async (_, mode, reads) => {
   const store = await begin({ collection: { graceMs: 2_000, intervalMs: 1_000 }, partitions: 1 });
   const bucket = store.bucket<number>("b", { mode: mode as "siblings" });
-  await until(bucket.put("k", 0, await until(bucket.get("k"))));
+  const put = (value: number, basis: Parameters<typeof bucket.put>[2]) =>
+    bucket.put("k", value, mode === "lww" ? ({ basis } as never) : basis);
+  await until(put(0, await until(bucket.get("k"))));
   const actors = () => NODES.map((node) => rowsAt(node)[0]!.context.entries.length);
   for (let start = 0; start < 12; start++) {
     scenario.crash(...NODES);
     await scenario.start(...NODES);
     await scenario.run(1_000);
-    await until(bucket.put("k", 0, await until(bucket.get("k"))));
+    await until(put(0, await until(bucket.get("k"))));
     if (Math.min(...actors()) > 10) break;
   }
-  let last = await until(bucket.put("k", 0, await until(bucket.get("k"))));
+  let last = await until(put(0, await until(bucket.get("k"))));
   const before = last.context.length;
   expect(Math.min(...actors())).toBeGreaterThan(10);
   let isOver = false;
   const writing = (async () => {
     while (!isOver) {
       const basis = reads ? await bucket.get("k") : last;
-      last = await bucket.put("k", 1, basis).catch(() => last);
+      last = await put(1, basis).catch(() => last);
     }
   })();
   await scenario.run(4_000);

@@ -108,7 +108,7 @@ describe("the cruiser of imports", () => {
     plant("packages/transport-grpc/src/upward.ts", 'import "../../../apps/cli/src/base.ts";');
     plant("packages/versions/src/sideways.ts", 'import "../../core/src/index.ts";');
     plant("packages/wire/src/planted.ts", 'import "@coterie/core";');
-    plant("packages/client/src/planted.ts", 'import "@grpc/grpc-js";', 'import "node:dns";');
+    plant("packages/client/src/grpc.ts", 'import "@grpc/grpc-js";', 'import "node:dns";');
     plant("apps/cli/src/planted.ts", 'import "../../../tools/workspace.ts";');
     plant("packages/vector-clock/src/one.ts", 'import "./two.ts";');
     plant("packages/vector-clock/src/two.ts", 'import "./one.ts";', 'import "./nowhere.ts";');

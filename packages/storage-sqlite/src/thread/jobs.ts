@@ -60,7 +60,7 @@ export function rowsOf(job: Job): { space: Space; rows: readonly RowKey[] } {
   let space: Space = "rows";
   if (type === "linearizable" || type === "readLinearizableKey") space = "linearizableKeys";
   if (type === "keepHint" || type === "dropHint" || asFallback) space = "hints";
-  if (Array.isArray(rows)) return { space, rows: rows.map((each) => each.row) };
+  if (Array.isArray(rows)) return { space, rows: rows.map((each) => each.rowKey) };
   return { space, rows: rowKey === undefined || type === "ask" ? [] : [rowKey] };
 }
 

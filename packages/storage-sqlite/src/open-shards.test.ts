@@ -253,6 +253,13 @@ describe("a shard's mailbox", () => {
     await put(shard, "later", "v");
   });
 
+  test("the command that closes a collection round leaves the shard open", async () => {
+    const shard = (await openWithRing()).mailboxes[0]!;
+    await promisedWrite(shard, { type: "close", epoch: 1, partition: 0, roundId: "1".repeat(16) });
+    await put(shard, "k", "v");
+    expect(await read(shard, "k")).toEqual({ values: ["v"], recovering: false });
+  });
+
   test("closing carries out the commands that were accepted, and refuses later ones", async () => {
     const directory = newDirectory();
     const shards = await openWithRing(directory);

@@ -4,10 +4,13 @@ import type { Command } from "./command-codec.ts";
 import type { Question } from "./protocol.ts";
 import type { Order } from "./waiting-room.ts";
 
+/** The thread tells commands from questions by their types. A question with the type of a command does not compile. */
+type Ask = Exclude<Question["ask"], { readonly type: Command["type"] }>;
+
 /** A command or question in the shard's thread. */
 export interface Job {
   readonly id: number;
-  readonly task: Command | Question["ask"];
+  readonly task: Command | Ask;
   /** It has waited for the pages of a span already. */
   wasPutOff: boolean;
 }
@@ -33,7 +36,7 @@ export function kindOf({ task }: Job): "read" | "write" | "question" {
     case "ask":
     case "stats":
     case "backUp":
-    case "close":
+    case "shutDown":
       return "question";
     default:
       return "write";
@@ -45,7 +48,7 @@ export function orderOf(job: Job, partitions: number): Order {
   const kind = kindOf(job);
   const isWrite = kind === "write";
   if (kind === "read") return { follows: "nothing", isWrite };
-  if (job.task.type === "close") return { follows: "everything", isWrite };
+  if (job.task.type === "shutDown") return { follows: "everything", isWrite };
   const { rowKey, partition = "writes" } = subjectOf(job);
   return {
     follows: rowKey && partitions > 0 ? partitionOfRow(rowKey, partitions) : partition,

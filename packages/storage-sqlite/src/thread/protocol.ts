@@ -44,7 +44,7 @@ export interface Question {
       }
     | { readonly type: "stats" }
     | { readonly type: "backUp"; readonly file: string }
-    | { readonly type: "close" };
+    | { readonly type: "shutDown" };
 }
 
 /**

@@ -44,7 +44,7 @@ async function toldOf(first: ArrayBuffer, second: ArrayBuffer): Promise<number[]
   await turn();
   // The loop closes the store itself. Otherwise its background work would continue on a closed store.
   const closed = once(ours, "close");
-  ours.postMessage({ id: 1, ask: { type: "close" } } satisfies Question);
+  ours.postMessage({ id: 1, ask: { type: "shutDown" } } satisfies Question);
   await closed;
   return told;
 }

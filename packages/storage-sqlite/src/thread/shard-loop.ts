@@ -167,7 +167,7 @@ export class ShardLoop {
     }
     for (const { id, ask } of [message].flat()) {
       this.#add([{ id, task: ask, wasPutOff: false }]);
-      if (ask.type === "close") this.#state = "closing";
+      if (ask.type === "shutDown") this.#state = "closing";
     }
   }
 
@@ -300,7 +300,7 @@ export class ShardLoop {
     if (answers.length > 0) this.#port.postMessage(answers);
     // Ends the transaction in which the answers were read.
     this.#engine.commit();
-    if (questions.at(-1)!.task.type !== "close") return;
+    if (questions.at(-1)!.task.type !== "shutDown") return;
     this.#state = "closed";
     this.#engine.close();
     this.#port.close();

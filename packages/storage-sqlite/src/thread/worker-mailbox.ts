@@ -200,7 +200,7 @@ export class WorkerMailbox implements ShardMailbox {
   async #close(): Promise<void> {
     if (this.#state === "gone") return;
     this.#state = "closing";
-    const last = await this.#ask({ type: "close" });
+    const last = await this.#ask({ type: "shutDown" });
     if (last?.type === "stats") this.#stats = last.stats;
     await this.ended;
   }

@@ -35,7 +35,12 @@ const refused: readonly (readonly [string, readonly string[], RegExp, (string | 
     /1048577 bytes.*1048576/,
     "v".repeat(MIB + 1),
   ],
-  ["a value above what a message takes", ["put", "carts", "k", "-"], /large/i, "v".repeat(9 * MIB)],
+  [
+    "a value above what a message takes",
+    ["put", "carts", "k", "-"],
+    /more than 8 MiB/,
+    "v".repeat(9 * MIB),
+  ],
   ["a context that is no base64url", ["put", "carts", "alice", "v", "--context", "§"], /context/],
   [
     "a context that is garbage",

@@ -366,6 +366,7 @@ test("an import that cannot write fails with exit code 4, and says if an earlier
   writeFileSync(file, '{"id":"a"}\n');
   const args = ["import", "early", file, "--key", "id", "--timeout-ms", "1000", "--json"];
   const { address } = cluster.node("n1");
+  expect(await cluster.run(["bucket", "create", "early"])).toMatchObject({ code: 0 });
   const withoutQuorum = async () => {
     await cluster.kill("n2", "n3");
     const { code, stderr } = await cluster.run([...args, "--cluster", address]);

@@ -38,6 +38,8 @@ describe("three nodes at N=3 R=W=2", () => {
   });
 
   test("two nodes killed: a quorum call fails long before its deadline and says what is missing; once one is back it succeeds", async () => {
+    // A new bucket needs a majority.
+    expect((await cluster.run(["put", "carts", "alice", "milk"])).code).toBe(0);
     await cluster.kill("n2", "n3");
     const alone = cluster.node("n1").address;
     const beganMs = Date.now();

@@ -72,7 +72,9 @@ export class ForgettingStory {
   async delete(name: ForgettingBucket): Promise<void> {
     const { store, harness } = this.story;
     const bucket = store.rawBucket(name);
-    await harness.until(bucket.delete(this.key, await harness.until(bucket.get(this.key)), CALL));
+    // The delete of a counter takes no context.
+    const basis = name === "views" ? "unseen" : await harness.until(bucket.get(this.key));
+    await harness.until(bucket.delete(this.key, basis, CALL));
   }
 
   /** Writes the keys through so many processes that their clocks can be folded. */

@@ -168,7 +168,10 @@ export class ClusterScan {
     const { owners } = cluster.ring.record;
     const unread = owners.filter(({ id }) => gaps.has(id));
     const mayLackBucket =
-      (request.bucket ?? only) === undefined && 2 * unread.length > owners.length;
+      (request.bucket ?? only) === undefined &&
+      2 * unread.length > owners.length &&
+      // A follower gets all rows of a node whose journal begins later.
+      early?.areAtAnyOf([...gaps.keys()]) !== false;
     const incomplete = pages
       .map((page, at) => this.#incomplete(partition + at, page, early))
       .map((buckets) => (mayLackBucket && buckets.length === 0 ? [UNKNOWN_BUCKET] : buckets));

@@ -73,8 +73,10 @@ export class ForgettingStory {
     const { store, harness } = this.story;
     const bucket = store.rawBucket(name);
     // The delete of a counter takes no context.
-    const basis = name === "views" ? "unseen" : await harness.until(bucket.get(this.key));
-    await harness.until(bucket.delete(this.key, basis, CALL));
+    if (name === "views")
+      await harness.until(store.bucket(name, { type: counter() }).delete(this.key, CALL));
+    else
+      await harness.until(bucket.delete(this.key, await harness.until(bucket.get(this.key)), CALL));
   }
 
   /** Writes the keys through so many processes that their clocks can be folded. */
